@@ -17,11 +17,11 @@ type Options struct {
 	// Config applies to every server, except for ID and Seed. Server n has the ID n+1.
 	// If Members has no voters, all servers are voters.
 	Config raft.Config
-	// OneWay sends all messages as one-way messages. Otherwise requests are calls, as in
-	// the lab, so the network never delivers a reply twice or to a restarted server.
+	// OneWay sends all messages as one-way messages. By default, requests are RPCs as in the lab, so the network never
+	// delivers a reply twice or to a restarted server.
 	OneWay bool
-	// Service creates the service that runs on a node. It may be nil. The server then
-	// takes a snapshot only if a request asks for it.
+	// Service creates the service that runs on a node. If Service is nil, a server takes snapshots only on a
+	// "snapshot" request.
 	Service func(node int) Service
 }
 
@@ -34,9 +34,9 @@ type Service interface {
 	Restore(snapshot []byte)
 }
 
-// Lab returns a configuration that satisfies the lab's rules. The first command has index
-// 1, so new leaders append no entry. Leaders send at most ten heartbeats per second. There
-// is one AppendEntries in flight at a time, so that concurrent commands share a message.
+// Lab returns a configuration that meets the requirements of the Raft lab. The first command must get index 1, so new
+// leaders append no no-op entry. Leaders send at most ten heartbeats per second. Only one AppendEntries is in flight
+// to each follower, so that concurrent commands share a message.
 func Lab() raft.Config {
 	return raft.Config{
 		ElectionTimeoutMin:    300 * time.Millisecond,
@@ -62,63 +62,72 @@ func New(o Options) sim.Factory {
 	}
 }
 
+// A server adapts a raft.Server to sim.Server. Methods with a parameter fx append effects to it and return the
+// extended slice.
 type server struct {
 	cfg    raft.Config
 	core   *raft.Server
 	oneWay bool
 
-	service       Service // nil if none
-	snapshotEvery uint64
-	compacted     bool // the service took a snapshot in this step
+	service       Service // nil if Options.Service is nil
+	snapshotEvery uint64  // take a snapshot at each multiple of this index; 0 means never
+	compacted     bool    // the service took a snapshot whose effects are not yet translated
 
-	call    uint64 // number of the last call sent
-	readID  uint64
-	reads   map[uint64]uint64 // read number in core -> request ID
-	in      raft.Message      // the received message, reused
-	serving uint64            // the call that is being answered, or 0
+	lastCall     uint64 // ID of the last RPC that this server sent
+	lastReadID   uint64
+	reads        map[uint64]uint64 // maps the core's ID of each pending read to the simulator's request ID
+	incoming     raft.Message      // reused for decoding each received message
+	incomingCall uint64            // ID of the RPC that the current step answers, or 0
 
-	// While paused, nobody reads the apply channel, and held collects its contents.
-	paused  bool
-	held    []sim.Effect
-	applied uint64 // last index passed to the service
+	// applyPaused simulates a service that does not read applyCh. Meanwhile, committed commands and snapshots queue up
+	// in pendingApplies.
+	applyPaused    bool
+	pendingApplies []sim.Effect
+	applied        uint64 // last index passed to the service
 
-	shown raft.Status // the last reported status
-	seen  uint64      // the value of applied at that time
-	arena []byte      // buffer for encoded messages, which the simulation keeps
+	// These fields hold the values that reportStatus last reported.
+	reportedStatus  raft.Status
+	reportedApplied uint64
+
+	// arena is an append-only buffer for encoded messages and disk writes. The simulator keeps slices of it, so its
+	// contents must never be overwritten.
+	arena []byte
 }
 
 func (s *server) Close() {}
 
-// Step passes the event to the Raft server and returns its effects.
+// Step passes the event to the Raft core. It returns the resulting effects and the time of the next timer.
 func (s *server) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
 	t := time.Duration(now)
-	s.serving = 0
+	s.incomingCall = 0
+
 	var respond *sim.Effect
 	switch ev.Kind {
 	case sim.Boot:
 		if err := s.boot(t, ev.Boot); err != nil {
 			return append(fx, sim.Effect{Kind: sim.Fault, Text: sim.FaultPanic, Data: []byte(err.Error())}), sim.Never
 		}
-		fx = s.showLog(fx)
+		fx = s.reportBootLog(fx)
 	case sim.Tick:
 		s.core.Tick(t)
 	case sim.Receive:
 		if ev.Msg.Kind == sim.MsgCall {
-			s.serving = ev.Msg.Call
+			s.incomingCall = ev.Msg.Call
 		}
-		err := raft.DecodeMessage(ev.Msg.Body, &s.in)
+		err := raft.DecodeMessage(ev.Msg.Body, &s.incoming)
 		if err == nil {
-			err = s.core.Step(t, &s.in)
+			err = s.core.Step(t, &s.incoming)
 		}
 		if err != nil {
 			fx = append(fx, sim.Effect{Kind: sim.Note, Text: "bad message", Data: []byte(err.Error())})
 		}
 	case sim.CallFailed:
-		// Raft resends what was lost after its own timeouts.
+		// There is nothing to do, because the core retransmits lost messages on its own timers.
 	case sim.RequestOp:
-		fx, respond = s.request(t, ev.Req, fx)
+		fx, respond = s.handleRequest(t, ev.Req, fx)
 	}
-	fx = s.effects(fx, respond)
+
+	fx = s.translateEffects(fx, respond)
 	return fx, sim.Time(s.core.Deadline())
 }
 
@@ -128,9 +137,11 @@ func (s *server) boot(now time.Duration, b *sim.BootInfo) error {
 			s.cfg.Members.Voters = append(s.cfg.Members.Voters[:n:n], raft.ID(n+1))
 		}
 	}
+
 	config, _ := b.Config.(wire.ServerConfig)
 	s.snapshotEvery = uint64(config.SnapshotEvery)
 	s.reads = map[uint64]uint64{}
+
 	disk, err := raft.ReadDisk(b.Disk.State, b.Disk.Snapshot, b.Disk.WAL)
 	if err != nil {
 		return err
@@ -139,6 +150,7 @@ func (s *server) boot(now time.Duration, b *sim.BootInfo) error {
 	if err != nil {
 		return err
 	}
+
 	s.applied = s.core.Status().Applied
 	if s.service != nil && s.applied > 0 {
 		s.service.Restore(disk.Snapshot.Data)
@@ -146,9 +158,9 @@ func (s *server) boot(now time.Duration, b *sim.BootInfo) error {
 	return nil
 }
 
-// request carries out an operation. It returns the answer, or nil if a later effect
-// contains it.
-func (s *server) request(now time.Duration, r *sim.Request, fx []sim.Effect) ([]sim.Effect, *sim.Effect) {
+// handleRequest executes a request. It returns the extended fx and the answer. The answer is nil for an accepted read,
+// which translateEffects answers once the core completes it.
+func (s *server) handleRequest(now time.Duration, r *sim.Request, fx []sim.Effect) ([]sim.Effect, *sim.Effect) {
 	answer := &sim.Effect{Kind: sim.Respond, ID: r.ID}
 	var err error
 	switch request.Op(r.Op) {
@@ -157,19 +169,19 @@ func (s *server) request(now time.Duration, r *sim.Request, fx []sim.Effect) ([]
 	case request.Snapshot:
 		err = s.core.Compact(r.Index, r.Data)
 	case request.Pause:
-		s.paused = true
+		s.applyPaused = true
 	case request.Resume:
-		s.paused = false
-		for i := range s.held {
-			fx = s.give(fx, s.held[i])
+		s.applyPaused = false
+		for i := range s.pendingApplies {
+			fx = s.apply(fx, s.pendingApplies[i])
 		}
-		s.held = nil
+		s.pendingApplies = nil
 	case request.Dump:
 		answer.Data = fmt.Appendf(nil, "%+v", s.core.Status())
 	case "read":
-		s.readID++
-		if err = s.core.ReadIndex(now, s.readID); err == nil {
-			s.reads[s.readID] = r.ID
+		s.lastReadID++
+		if err = s.core.ReadIndex(now, s.lastReadID); err == nil {
+			s.reads[s.lastReadID] = r.ID
 			return fx, nil
 		}
 	case "transfer":
@@ -180,11 +192,12 @@ func (s *server) request(now time.Duration, r *sim.Request, fx []sim.Effect) ([]
 		if err == nil {
 			err = s.core.ChangeMembership(now, voters, learners)
 		}
-	case request.Kill, request.BeginHolds, request.EndHolds: // the core has no goroutines to stop
+	case request.Kill, request.BeginHolds, request.EndHolds: // unsupported, because the core has no goroutines
 		fallthrough
 	default:
 		err = fmt.Errorf("reference: unknown request %q", r.Op)
 	}
+
 	answer.Flag = err == nil
 	if err != nil {
 		answer.Data = []byte(err.Error())
@@ -208,12 +221,13 @@ func parseMembers(text string) (voters, learners []raft.ID, err error) {
 	return voters, learners, nil
 }
 
-// effects translates the effects of the Raft server, in order.
-func (s *server) effects(fx []sim.Effect, respond *sim.Effect) []sim.Effect {
+// translateEffects converts the core's pending output into effects, with disk writes first. respond, if not nil, is
+// the answer to a request, and is added after the disk writes.
+func (s *server) translateEffects(fx []sim.Effect, respond *sim.Effect) []sim.Effect {
 	for {
 		out := s.core.Effects()
-		fx = s.durable(fx, out)
-		fx = s.observe(fx)
+		fx = s.persist(fx, out)
+		fx = s.reportStatus(fx)
 		if respond != nil {
 			fx = append(fx, *respond)
 			respond = nil
@@ -221,48 +235,56 @@ func (s *server) effects(fx []sim.Effect, respond *sim.Effect) []sim.Effect {
 		for i := range out.Messages {
 			fx = s.send(fx, &out.Messages[i])
 		}
+
 		if out.Restore {
-			fx = s.deliver(fx, sim.Effect{Kind: sim.ApplySnapshot,
+			fx = s.applyOrQueue(fx, sim.Effect{Kind: sim.ApplySnapshot,
 				Index: out.Snapshot.Index, Term: out.Snapshot.Term, Data: out.Snapshot.Data})
 		}
 		for i := range out.Apply {
 			e := &out.Apply[i]
 			if e.Kind == raft.Command {
-				fx = s.deliver(fx, sim.Effect{Kind: sim.Apply, Index: e.Index, Term: e.Term, Data: e.Data})
+				fx = s.applyOrQueue(fx, sim.Effect{Kind: sim.Apply, Index: e.Index, Term: e.Term, Data: e.Data})
 			}
 		}
 		for _, r := range out.Reads {
 			fx = append(fx, sim.Effect{Kind: sim.Respond, ID: s.reads[r.ID], Index: r.Index, Flag: r.OK})
 			delete(s.reads, r.ID)
 		}
+
+		// Applying a command can trigger a snapshot. The core then has new output, which needs another round.
 		if !s.compacted {
-			return s.observe(fx)
+			return s.reportStatus(fx)
 		}
 		s.compacted = false
 	}
 }
 
-func (s *server) durable(fx []sim.Effect, out *raft.Effects) []sim.Effect {
+// persist adds the disk write for out. It appends to the write-ahead log, or replaces the whole saved state if there
+// is a new snapshot.
+func (s *server) persist(fx []sim.Effect, out *raft.Effects) []sim.Effect {
 	if !out.Durable() {
 		return fx
 	}
+
 	if out.Snapshot == nil {
-		from := len(s.reserve())
+		from := len(s.reserveArena())
 		s.arena = raft.AppendRecord(s.arena, out)
-		fx = append(fx, sim.Effect{Kind: sim.WriteAhead, Data: s.cut(from)})
+		fx = append(fx, sim.Effect{Kind: sim.WriteAhead, Data: s.sliceArena(from)})
 		if len(out.Append) == 0 {
 			return fx
 		}
-		return s.logWrite(fx, out.Append[0].Index, out.Append)
+		return s.reportLogWrite(fx, out.Append[0].Index, out.Append)
 	}
-	from := len(s.reserve())
+
+	from := len(s.reserveArena())
 	s.arena = raft.AppendImage(s.arena, out)
-	fx = append(fx, sim.Effect{Kind: sim.Save, Data: s.cut(from), More: out.Snapshot.Data})
+	fx = append(fx, sim.Effect{Kind: sim.Save, Data: s.sliceArena(from), More: out.Snapshot.Data})
 	fx = append(fx, sim.Effect{Kind: sim.LogCompact, Index: out.Snapshot.Index, Term: out.Snapshot.Term})
-	return s.logWrite(fx, out.Snapshot.Index+1, out.Append)
+	return s.reportLogWrite(fx, out.Snapshot.Index+1, out.Append)
 }
 
-func (s *server) logWrite(fx []sim.Effect, index uint64, entries []raft.Entry) []sim.Effect {
+// reportLogWrite tells the simulator's watchers that the log contains these entries, starting at index.
+func (s *server) reportLogWrite(fx []sim.Effect, index uint64, entries []raft.Entry) []sim.Effect {
 	shown := make([]sim.LogEntry, len(entries))
 	for i, e := range entries {
 		shown[i] = sim.LogEntry{Term: e.Term, Data: e.Data}
@@ -270,14 +292,14 @@ func (s *server) logWrite(fx []sim.Effect, index uint64, entries []raft.Entry) [
 	return append(fx, sim.Effect{Kind: sim.LogWrite, Index: index, Entries: shown})
 }
 
-// showLog reports the log that a server boots with.
-func (s *server) showLog(fx []sim.Effect) []sim.Effect {
+// reportBootLog reports the log that a server boots with.
+func (s *server) reportBootLog(fx []sim.Effect) []sim.Effect {
 	st := s.core.Status()
 	if st.Applied > 0 {
 		fx = append(fx, sim.Effect{Kind: sim.LogCompact, Index: st.Applied, Term: s.core.Snapshot().Term})
 	}
 	if st.Last >= st.First {
-		fx = s.logWrite(fx, st.First, s.core.Entries(st.First, st.Last))
+		fx = s.reportLogWrite(fx, st.First, s.core.Entries(st.First, st.Last))
 	}
 	return fx
 }
@@ -285,12 +307,15 @@ func (s *server) showLog(fx []sim.Effect) []sim.Effect {
 var roles = [...]sim.Role{raft.Follower: sim.Follower, raft.PreCandidate: sim.PreCandidate,
 	raft.Candidate: sim.Candidate, raft.Leader: sim.Leader}
 
-func (s *server) observe(fx []sim.Effect) []sim.Effect {
+// reportStatus reports the server's term, role and indexes if they changed since the last report.
+func (s *server) reportStatus(fx []sim.Effect) []sim.Effect {
 	st := s.core.Status()
-	if st == s.shown && s.applied == s.seen {
+	if st == s.reportedStatus && s.applied == s.reportedApplied {
 		return fx
 	}
-	s.shown, s.seen = st, s.applied
+	s.reportedStatus = st
+	s.reportedApplied = s.applied
+
 	role := roles[st.Role]
 	if role == sim.Follower && !st.Voter {
 		role = sim.Learner
@@ -301,33 +326,33 @@ func (s *server) observe(fx []sim.Effect) []sim.Effect {
 }
 
 func (s *server) send(fx []sim.Effect, m *raft.Message) []sim.Effect {
-	from := len(s.reserve())
+	from := len(s.reserveArena())
 	s.arena = raft.AppendMessage(s.arena, m)
-	msg := sim.Message{Kind: sim.MsgOneWay, Method: m.Kind.String(), Body: s.cut(from)}
+
+	msg := sim.Message{Kind: sim.MsgOneWay, Method: m.Kind.String(), Body: s.sliceArena(from)}
 	switch {
 	case s.oneWay || m.Kind == raft.TimeoutNow:
 	case m.Kind.IsReply():
 		msg.Kind = sim.MsgReply
-		msg.Call = s.serving
+		msg.Call = s.incomingCall
 	default:
-		s.call++
+		s.lastCall++
 		msg.Kind = sim.MsgCall
-		msg.Call = s.call
+		msg.Call = s.lastCall
 	}
 	return append(fx, sim.Effect{Kind: sim.Send, To: int(m.To) - 1, Msg: msg})
 }
 
-// deliver passes a command or snapshot to the service, or holds it while the apply
-// channel is paused.
-func (s *server) deliver(fx []sim.Effect, e sim.Effect) []sim.Effect {
-	if s.paused {
-		s.held = append(s.held, e)
+// applyOrQueue passes a command or snapshot to the service, or queues it while applying is paused.
+func (s *server) applyOrQueue(fx []sim.Effect, e sim.Effect) []sim.Effect {
+	if s.applyPaused {
+		s.pendingApplies = append(s.pendingApplies, e)
 		return fx
 	}
-	return s.give(fx, e)
+	return s.apply(fx, e)
 }
 
-func (s *server) give(fx []sim.Effect, e sim.Effect) []sim.Effect {
+func (s *server) apply(fx []sim.Effect, e sim.Effect) []sim.Effect {
 	s.applied = e.Index
 	if s.service != nil {
 		if e.Kind == sim.Apply {
@@ -342,9 +367,8 @@ func (s *server) give(fx []sim.Effect, e sim.Effect) []sim.Effect {
 	return append(fx, e)
 }
 
-// reserve returns the arena, with room for at least a typical message. Never modify its
-// existing contents, which are in use.
-func (s *server) reserve() []byte {
+// reserveArena returns the arena, after replacing it with a new buffer if it lacks room for a typical message.
+func (s *server) reserveArena() []byte {
 	const usual, size = 128, 16 << 10
 	if cap(s.arena)-len(s.arena) < usual {
 		s.arena = make([]byte, 0, size)
@@ -352,8 +376,8 @@ func (s *server) reserve() []byte {
 	return s.arena
 }
 
-// cut returns the part of the arena after from. If append has moved the arena to a larger
-// array, the offset is still valid.
-func (s *server) cut(from int) []byte {
+// sliceArena returns the bytes of the arena that start at the offset from. The offset stays valid even if append moved
+// the arena to a larger array.
+func (s *server) sliceArena(from int) []byte {
 	return s.arena[from:len(s.arena):len(s.arena)]
 }

@@ -1,5 +1,8 @@
 package script
 
+// This file implements lab(...), part(...) and test(...), the Starlark functions with which a lab declares its
+// contents. docs/lab-authors/reference.md describes their arguments.
+
 import (
 	"cmp"
 	"errors"
@@ -34,21 +37,23 @@ func constants() starlark.StringDict {
 	return d
 }
 
+// predeclared returns the constants and functions that are available in the file being loaded.
 func (ld *loader) predeclared() starlark.StringDict {
 	d := constants()
 	if ld.scenario {
-		d["scenario"] = starlark.NewBuiltin("scenario", ld.scenarioCall)
-		d["world"] = d["scenario"] // the old name
+		d["scenario"] = starlark.NewBuiltin("scenario", ld.declareScenario)
+		d["world"] = d["scenario"] // alias for scenario files of earlier releases
 		return d
 	}
-	d["lab"] = starlark.NewBuiltin("lab", ld.labCall)
-	d["part"] = starlark.NewBuiltin("part", ld.partCall)
-	d["test"] = starlark.NewBuiltin("test", ld.testCall)
-	d["on_wrong_step"] = starlark.NewBuiltin("on_wrong_step", ld.strikeCall)
+	d["lab"] = starlark.NewBuiltin("lab", ld.declareLab)
+	d["part"] = starlark.NewBuiltin("part", ld.declarePart)
+	d["test"] = starlark.NewBuiltin("test", ld.declareTest)
+	d["on_wrong_step"] = starlark.NewBuiltin("on_wrong_step", ld.declareTargetedFault)
 	return d
 }
 
-// extend copies from the named lab what this one does not define itself.
+// extend inherits settings from the built-in lab with the given name. If name is "", only a lab that declares no
+// packages inherits, and it does so from the default lab.
 func (ld *loader) extend(name string) error {
 	l := ld.lab
 	if err := l.Service.validate(); err != nil {
@@ -58,11 +63,11 @@ func (ld *loader) extend(name string) error {
 		return nil
 	}
 
-	files, ok := ld.named(name)
+	files, ok := ld.findLab(name)
 	if !ok {
 		return fmt.Errorf("extends: no lab is named %q", name)
 	}
-	declared, err := loadDeclaration(files, ld.named)
+	declared, err := loadDeclaration(files, ld.findLab)
 	if err != nil {
 		return err
 	}
@@ -84,13 +89,14 @@ func (ld *loader) extend(name string) error {
 	return nil
 }
 
-func (ld *loader) labCall(
+// declareLab implements lab(...).
+func (ld *loader) declareLab(
 	_ *starlark.Thread, b *starlark.Builtin, args starlark.Tuple, kw []starlark.Tuple,
 ) (starlark.Value, error) {
 	var title textValue
 	var parts, packages, drop, first, races starlark.Value
 	var points *starlark.Dict
-	extends, service := "", "" // the second is the old name
+	extends, service := "", "" // service is the old name of the argument extends
 	l := ld.lab
 	if err := starlark.UnpackArgs(b.Name(), args, kw, "name", &l.Name, "parts", &parts, "title?", &title,
 		"hints?", &l.Hints, "max_log?", &l.MaxLog, "packages?", &packages, "model?", &l.Service.Model,
@@ -101,6 +107,7 @@ func (ld *loader) labCall(
 		return nil, err
 	}
 	extends = cmp.Or(extends, service)
+
 	var err error
 	ld.drop, err = stringList("drop", drop)
 	if err != nil {
@@ -122,12 +129,14 @@ func (ld *loader) labCall(
 	if err != nil {
 		return nil, err
 	}
+
 	if l.Service.Model != "" {
 		l.Service.Lab = l.Name
 	}
 	if err := ld.extend(extends); err != nil {
 		return nil, err
 	}
+
 	if ld.lab.Hints < -1 {
 		return nil, fmt.Errorf("hints is how many steps of hints a failure gives away, or -1 for all, found %d",
 			ld.lab.Hints)
@@ -135,6 +144,7 @@ func (ld *loader) labCall(
 	if ld.lab.MaxLog < 0 {
 		return nil, fmt.Errorf("max_log is a number of bytes, found %d", ld.lab.MaxLog)
 	}
+
 	if len(ld.partFiles) > 0 {
 		return nil, errors.New("lab was called before")
 	}
@@ -145,11 +155,12 @@ func (ld *loader) labCall(
 	if len(ld.partFiles) == 0 || ld.lab.Name == "" {
 		return nil, errors.New("a lab needs a name and at least one part")
 	}
-	ld.lab.Title = title.or(ld.lab.Name)
+	ld.lab.Title = title.orDefault(ld.lab.Name)
 	return starlark.None, err
 }
 
-func (ld *loader) partCall(
+// declarePart implements part(...).
+func (ld *loader) declarePart(
 	th *starlark.Thread, b *starlark.Builtin, args starlark.Tuple, kw []starlark.Tuple,
 ) (starlark.Value, error) {
 	p := &Part{File: th.Name}
@@ -163,12 +174,13 @@ func (ld *loader) partCall(
 	if p.Name == "" || strings.ContainsAny(p.Name, "/ \t\n") {
 		return nil, fmt.Errorf("a part's name has no space and no slash, found %q", p.Name)
 	}
+
 	names, err := stringList("also", also)
 	if err != nil {
 		return nil, err
 	}
 	for _, n := range names {
-		// An alias can be restricted to editions, as in "4A 6.5840-2024".
+		// An alias can be followed by the course years in which it is valid, as in "4A 6.5840-2024".
 		words := strings.Fields(n)
 		if len(words) == 0 {
 			return nil, errors.New("also: expected a name, found none")
@@ -181,6 +193,7 @@ func (ld *loader) partCall(
 			p.Editions[words[0]] = words[1:]
 		}
 	}
+
 	p.Requires, err = stringList("requires", requires)
 	if err != nil {
 		return nil, err
@@ -189,41 +202,46 @@ func (ld *loader) partCall(
 	if err != nil {
 		return nil, err
 	}
-	p.Points, err = pointsOf(points)
+	p.Points, err = parsePoints(points)
 	if err != nil {
 		return nil, err
 	}
-	p.Title = title.or(p.Name)
+
+	p.Title = title.orDefault(p.Name)
 	ld.part = p
 	ld.lab.Parts = append(ld.lab.Parts, p)
 	return starlark.None, nil
 }
 
-func (ld *loader) testCall(
+// declareTest implements test(...).
+func (ld *loader) declareTest(
 	th *starlark.Thread, b *starlark.Builtin, args starlark.Tuple, kw []starlark.Tuple,
 ) (starlark.Value, error) {
 	t := &Test{Servers: 3, Seeds: 2, TimeLimit: 300 * sim.Second, Link: sim.Reliable}
 	t.Config.Preempt = -1
 	t.workPerFollower = ld.lab.workPerFollower
 	t.OnlyHarm = ld.lab.OnlyHarm
+
 	var title textValue
 	var points starlark.Value = starlark.MakeInt(0)
 	net := linkValue{t.Link}
 	within := int64(t.TimeLimit)
 	rsm := false // the old way to write component = "rsm"
 	var replaces *starlark.List
-	countsIn, shortLog := "", true
+	countsIn := ""
+	shortLog := true
 	if err := starlark.UnpackArgs(b.Name(), args, kw, "run", &t.fn, "title?", &title, "name?", &t.Name,
 		"points?", &points, "servers?", &t.Servers, "seeds?", &t.Seeds, "net?", &net,
 		"clients?", &t.Clients, "max_state?", &t.Config.MaxRaftState, "component?", &t.Config.Component,
 		"group_size?", &t.Config.GroupSize,
 		"snapshot_every?", &t.Config.SnapshotEvery, "preempt?", &t.Config.Preempt, "within?", &within,
 		"like?", &t.CourseTest, "after?", &t.RequiresPart, "replaces?", &replaces, "rsm?", &rsm,
-		"counts_in?", &countsIn, "short_log?", &shortLog, "hold_every?", &t.holdEvery,
+		"counts_in?", &countsIn, "short_log?", &shortLog, "hold_every?", &t.pauseEvery,
 		"since?", &t.years.since, "until?", &t.years.until); err != nil {
 		return nil, err
 	}
-	t.anyLog = t.OnlyHarm && !shortLog
+
+	t.skipMaxLog = t.OnlyHarm && !shortLog
 	var err error
 	if replaces != nil {
 		t.Replaces, err = stringList("replaces", replaces)
@@ -234,6 +252,7 @@ func (ld *loader) testCall(
 	if rsm {
 		t.Config.Component = "rsm"
 	}
+
 	if ld.part == nil || len(ld.lab.Parts) == 0 {
 		return nil, errors.New("test(...) stands before part(...)")
 	}
@@ -243,6 +262,7 @@ func (ld *loader) testCall(
 	t.Part = ld.part
 	pos := th.CallFrame(1).Pos
 	t.Pos = fmt.Sprintf("%s:%d", pos.Filename(), pos.Line)
+
 	switch {
 	case strings.ContainsAny(t.Name, "/ \t\n") || t.Name == "lambda":
 		return nil, fmt.Errorf("a test's name has no space and no slash, found %q", t.Name)
@@ -257,25 +277,27 @@ func (ld *loader) testCall(
 	case t.CourseTest != "" && ld.part.Editions != nil && !strings.HasPrefix(t.CourseTest, "Test"):
 		return nil, fmt.Errorf("test %s: like is a test of the course without its part, such as TestBasic, found %q",
 			t.Name, t.CourseTest)
-	case t.CourseTest != "" && ld.part.Editions == nil && !courseTest.MatchString(t.CourseTest):
+	case t.CourseTest != "" && ld.part.Editions == nil && !courseTestPattern.MatchString(t.CourseTest):
 		return nil, fmt.Errorf("test %s: like is a test of the course without the lab's number, such as "+
 			"TestBackupB, found %q", t.Name, t.CourseTest)
-	case t.holdEvery < 0:
-		return nil, fmt.Errorf("test %s: hold_every is a number of seeds, found %d", t.Name, t.holdEvery)
+	case t.pauseEvery < 0:
+		return nil, fmt.Errorf("test %s: hold_every is a number of seeds, found %d", t.Name, t.pauseEvery)
 	case within < 1:
 		return nil, fmt.Errorf("test %s: within is a virtual time above 0", t.Name)
 	}
 	if err := cmp.Or(t.validate(ld.lab.Service.Model), t.years.validate()); err != nil {
 		return nil, fmt.Errorf("test %s: %w", t.Name, err)
 	}
-	t.Points, err = pointsOf(points)
+
+	t.Points, err = parsePoints(points)
 	if err != nil {
 		return nil, err
 	}
 	t.Link = net.Link
 	t.TimeLimit = sim.Time(within)
 	t.Doc = t.fn.Doc()
-	t.Title = title.or(strings.ReplaceAll(t.Name, "_", " "))
+	t.Title = title.orDefault(strings.ReplaceAll(t.Name, "_", " "))
+
 	if countsIn != "" {
 		ld.moves = append(ld.moves, move{t, countsIn})
 		return starlark.None, nil
@@ -283,8 +305,7 @@ func (ld *loader) testCall(
 	return starlark.None, ld.part.add(t)
 }
 
-// validate checks the properties that tests of labs and scenarios have in common. model is the
-// one of the lab's service.
+// validate checks the settings that test(...) and scenario(...) have in common. model is the lab's Service.Model.
 func (t *Test) validate(model string) error {
 	every := t.Config.SnapshotEvery
 	maxState := t.Config.MaxRaftState
@@ -293,9 +314,11 @@ func (t *Test) validate(model string) error {
 		return fmt.Errorf("expected a function of one argument, the cluster; %s takes %d",
 			t.fn.Name(), t.fn.NumParams())
 	case t.Servers < 1 || (t.Servers > maxServers && t.Config.GroupSize == 0) || t.Servers > maxGrouped:
-		return fmt.Errorf("expected 1 to %d servers, found %d; with group_size, up to %d", maxServers, t.Servers, maxGrouped)
+		return fmt.Errorf("expected 1 to %d servers, found %d; with group_size, up to %d",
+			maxServers, t.Servers, maxGrouped)
 	case t.Config.GroupSize < 0 || (t.Config.GroupSize > 0 && t.Servers%t.Config.GroupSize != 0):
-		return fmt.Errorf("group_size divides the servers into groups, found %d for %d servers", t.Config.GroupSize, t.Servers)
+		return fmt.Errorf("group_size divides the servers into groups, found %d for %d servers",
+			t.Config.GroupSize, t.Servers)
 	case t.Clients < 0 || t.Clients > maxClients || (t.Clients > 0 && model == ""):
 		return fmt.Errorf("expected 0 to %d clients, and those only in a lab with a model, found %d",
 			maxClients, t.Clients)
@@ -308,9 +331,9 @@ func (t *Test) validate(model string) error {
 	return nil
 }
 
-var courseTest = regexp.MustCompile(`^Test\w+$`)
+var courseTestPattern = regexp.MustCompile(`^Test\w+$`)
 
-func pointsOf(v starlark.Value) (float64, error) {
+func parsePoints(v starlark.Value) (float64, error) {
 	f, ok := starlark.AsFloat(v)
 	if !ok || f < 0 || f > 1e6 {
 		return 0, fmt.Errorf("points: expected a number from 0 to 1000000, found %s", v)
@@ -318,19 +341,20 @@ func pointsOf(v starlark.Value) (float64, error) {
 	return f, nil
 }
 
-// pointsByName converts the points of parts and tests.
+// pointsByName converts the dictionary of lab(points = ...), whose keys are names of parts and tests. d may be nil.
 func pointsByName(d *starlark.Dict) (map[string]float64, error) {
 	points := map[string]float64{}
 	if d == nil {
 		return points, nil
 	}
+
 	for _, item := range d.Items() {
 		name, ok := starlark.AsString(item[0])
 		if !ok {
 			return nil, fmt.Errorf("points: expected the name of a part or test, found %s", item[0])
 		}
 		var err error
-		points[name], err = pointsOf(item[1])
+		points[name], err = parsePoints(item[1])
 		if err != nil {
 			return nil, err
 		}
@@ -338,6 +362,8 @@ func pointsByName(d *starlark.Dict) (map[string]float64, error) {
 	return points, nil
 }
 
+// stringList converts a Starlark list of strings. It returns nil for None or an omitted argument. what is the
+// argument's name, for error messages.
 func stringList(what string, v starlark.Value) ([]string, error) {
 	if v == nil || v == starlark.None {
 		return nil, nil
@@ -346,6 +372,7 @@ func stringList(what string, v starlark.Value) ([]string, error) {
 	if !ok {
 		return nil, fmt.Errorf("%s: expected a list of strings, found %s", what, v.Type())
 	}
+
 	var out []string
 	for x := range starlark.Elements(it) {
 		s, ok := starlark.AsString(x)
@@ -357,8 +384,8 @@ func stringList(what string, v starlark.Value) ([]string, error) {
 	return out, nil
 }
 
-// propertyOf parses the name of a property.
-func propertyOf(name string) (check.Property, error) {
+// parseProperty parses the name of a property.
+func parseProperty(name string) (check.Property, error) {
 	p := check.Property(name)
 	if !check.Known(p) {
 		return "", fmt.Errorf("no property is named %q: see docs/lab-authors/properties.md", name)

@@ -1,5 +1,8 @@
 package script
 
+// This file implements the cluster methods that inject and end faults: crashes, partitions and delayed messages. The
+// Go method mCrashOn implements c.crash_on in Starlark, and so on. As an end of a link, -1 stands for all nodes.
+
 import (
 	"fmt"
 	"slices"
@@ -10,11 +13,12 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// delayedKinds maps the arguments of hold to kinds of messages.
-var delayedKinds = map[string]sim.MsgKind{"any": 0, "call": sim.MsgCall, "reply": sim.MsgReply}
+// messageKinds maps the names that tests use for kinds of messages to the simulator's constants.
+var messageKinds = map[string]sim.MsgKind{"any": 0, "call": sim.MsgCall, "reply": sim.MsgReply}
 
-// changes maps the argument until of hold to a change of the receiver.
-var changes = map[string]sim.Change{"": 0, "new term": sim.NewTerm, "elected": sim.Elected}
+// receiverChanges maps the values of c.hold(until = ...) to the change in the receiver's state that releases the
+// delayed messages.
+var receiverChanges = map[string]sim.Change{"": 0, "new term": sim.NewTerm, "elected": sim.Elected}
 
 // mHold delays the next messages from one server to another.
 func (r *runner) mHold(a call) (starlark.Value, error) {
@@ -28,20 +32,22 @@ func (r *runner) mHold(a call) (starlark.Value, error) {
 		"count?", &count, "until?", &until); err != nil {
 		return nil, err
 	}
+
 	for _, n := range []int{from, to} {
 		if err := r.checkServer(n); err != nil {
 			return nil, err
 		}
 	}
-	kind, ok := delayedKinds[what]
+	kind, ok := messageKinds[what]
 	if !ok || skip < 0 || count < 1 {
 		return nil, fmt.Errorf("hold: expected \"reply\", \"call\" or \"any\", skip >= 0 and count >= 1, "+
 			"found %q, %d and %d", what, skip, count)
 	}
-	change, ok := changes[until]
+	change, ok := receiverChanges[until]
 	if !ok {
 		return nil, fmt.Errorf("hold: until is \"new term\" or \"elected\", found %q", until)
 	}
+
 	switch {
 	case by != 0:
 	case change != 0:
@@ -53,32 +59,35 @@ func (r *runner) mHold(a call) (starlark.Value, error) {
 	return starlark.None, nil
 }
 
-// mCalm ends all faults for some of the servers. They are up, connected to each other and to the
-// clients, and their services read the applyCh. Crash points and delays are removed. The other
-// servers, if any, are isolated.
+// mCalm ends all faults for the given servers, by default for all servers. Afterwards these servers are up, are
+// connected to each other and to the clients, and have their applyCh read again. The remaining servers are cut off
+// from all other servers. All crash points and message delays are removed.
 func (r *runner) mCalm(a call) (starlark.Value, error) {
 	var v starlark.Value
 	if err := a.unpack("servers?", &v); err != nil {
 		return nil, err
 	}
+
 	all := make([]int, r.cluster.Servers())
 	for i := range all {
 		all[i] = i
 	}
-	core, err := r.servers(v, all)
+	healthy, err := r.parseServers(v, all)
 	if err != nil {
 		return nil, err
 	}
+
 	clear(r.isolated)
 	r.cluster.ClearDelays()
 	r.cluster.Unblock(-1, -1)
 	r.cluster.SetLink(-1, -1, sim.Reliable)
+
 	for _, n := range all {
 		r.cluster.SetCrashPoint(n, nil)
 		for _, to := range all {
-			switch in := slices.Contains(core, n) && slices.Contains(core, to); {
+			switch bothHealthy := slices.Contains(healthy, n) && slices.Contains(healthy, to); {
 			case n == to:
-			case in:
+			case bothHealthy:
 				r.cluster.Heal(n, to)
 			default:
 				r.cluster.Cut(n, to)
@@ -88,7 +97,8 @@ func (r *runner) mCalm(a call) (starlark.Value, error) {
 			r.cluster.Heal(n, i)
 			r.cluster.Heal(i, n)
 		}
-		if !slices.Contains(core, n) {
+
+		if !slices.Contains(healthy, n) {
 			r.isolated[n] = true
 			continue
 		}
@@ -101,7 +111,8 @@ func (r *runner) mCalm(a call) (starlark.Value, error) {
 	return starlark.None, nil
 }
 
-func (r *runner) oneServer(a call) (int, error) {
+// unpackServer returns the server ID that is the only argument of a call.
+func (r *runner) unpackServer(a call) (int, error) {
 	var n int
 	if err := a.unpack("server", &n); err != nil {
 		return 0, err
@@ -109,13 +120,13 @@ func (r *runner) oneServer(a call) (int, error) {
 	return n, r.checkServer(n)
 }
 
-// mPostpone keeps servers from starting with the test.
+// mPostpone keeps servers down at the start of the test, until the test restarts them.
 func (r *runner) mPostpone(a call) (starlark.Value, error) {
 	var list starlark.Value
 	if err := a.unpack("servers", &list); err != nil {
 		return nil, err
 	}
-	servers, err := r.servers(list, nil)
+	servers, err := r.parseServers(list, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -129,7 +140,7 @@ func (r *runner) mPostpone(a call) (starlark.Value, error) {
 }
 
 func (r *runner) mCrash(a call) (starlark.Value, error) {
-	n, err := r.oneServer(a)
+	n, err := r.unpackServer(a)
 	if err == nil {
 		r.cluster.Crash(n)
 	}
@@ -137,7 +148,7 @@ func (r *runner) mCrash(a call) (starlark.Value, error) {
 }
 
 func (r *runner) mRestart(a call) (starlark.Value, error) {
-	n, err := r.oneServer(a)
+	n, err := r.unpackServer(a)
 	if err == nil {
 		r.cluster.Crash(n)
 		r.boot(n)
@@ -145,27 +156,28 @@ func (r *runner) mRestart(a call) (starlark.Value, error) {
 	return starlark.None, err
 }
 
-// mKill calls Kill on a server's Raft, which keeps running. It reports whether it has done so, which depends
-// on the edition of the course.
+// mKill calls Kill on a server's Raft, but leaves the server's process running. It returns whether Kill was called,
+// which depends on the course year.
 func (r *runner) mKill(a call) (starlark.Value, error) {
-	n, err := r.oneServer(a)
+	n, err := r.unpackServer(a)
 	if err != nil {
 		return nil, err
 	}
+
 	called := false
 	r.cluster.Request(n, string(request.Kill), 0, nil, func(e *sim.Effect) { called = e.Flag })
 	return starlark.Bool(called), nil
 }
 
 func (r *runner) mUp(a call) (starlark.Value, error) {
-	n, err := r.oneServer(a)
+	n, err := r.unpackServer(a)
 	if err != nil {
 		return nil, err
 	}
 	return starlark.Bool(r.cluster.Up(n)), nil
 }
 
-// crashPoints are the effects at which crash_on can crash a server.
+// crashPoints lists the actions of a server at which c.crash_on can crash it.
 var crashPoints = map[string]sim.CrashPoint{
 	"save":  {Effect: sim.Save},
 	"send":  {Effect: sim.Send},
@@ -173,13 +185,15 @@ var crashPoints = map[string]sim.CrashPoint{
 	"apply": {Effect: sim.Apply},
 }
 
+// mCrashOn sets a crash point: the server will crash just before or after it saves, sends, replies or applies.
 func (r *runner) mCrashOn(a call) (starlark.Value, error) {
 	var n int
 	var what string
 	when := "after"
 	var skip int
 	var inStep, again bool
-	if err := a.unpack("server", &n, "what", &what, "when?", &when, "skip?", &skip, "in_step?", &inStep, "again?", &again); err != nil {
+	if err := a.unpack("server", &n, "what", &what, "when?", &when, "skip?", &skip,
+		"in_step?", &inStep, "again?", &again); err != nil {
 		return nil, err
 	}
 	if err := r.checkServer(n); err != nil {
@@ -190,8 +204,10 @@ func (r *runner) mCrashOn(a call) (starlark.Value, error) {
 		return nil, fmt.Errorf("crash_on: expected \"save\", \"send\", \"reply\" or \"apply\", "+
 			"and \"before\" or \"after\", found %q and %q", what, when)
 	}
+
+	// With again = True, the server restarts after each crash, so it needs persistence.
 	if again {
-		r.reliesOn(featureDisk)
+		r.noteFeatureUse(featureDisk)
 	}
 	p.Before = when == "before"
 	p.Skip = skip
@@ -201,8 +217,9 @@ func (r *runner) mCrashOn(a call) (starlark.Value, error) {
 	return starlark.None, nil
 }
 
+// mDisarm removes a server's crash point.
 func (r *runner) mDisarm(a call) (starlark.Value, error) {
-	n, err := r.oneServer(a)
+	n, err := r.unpackServer(a)
 	if err == nil {
 		r.cluster.SetCrashPoint(n, nil)
 	}
@@ -218,13 +235,13 @@ func (r *runner) mWaitCrash(a call) (starlark.Value, error) {
 	if err := r.checkServer(n); err != nil {
 		return nil, err
 	}
+
 	ok, err := r.wait(r.cluster.Now()+sim.Time(within), func() bool { return !r.cluster.Up(n) })
 	return starlark.Bool(ok), err
 }
 
-// linkEnds converts the two ends of a link. They are servers, or clients as returned by
-// c.client(i).
-func (r *runner) linkEnds(a call) (from, to int, err error) {
+// unpackLinkEnds returns the two node IDs that are the arguments of a call. Each is a server or a client.
+func (r *runner) unpackLinkEnds(a call) (from, to int, err error) {
 	if err := a.unpack("from", &from, "to", &to); err != nil {
 		return 0, 0, err
 	}
@@ -237,7 +254,7 @@ func (r *runner) linkEnds(a call) (from, to int, err error) {
 }
 
 func (r *runner) mCut(a call) (starlark.Value, error) {
-	from, to, err := r.linkEnds(a)
+	from, to, err := r.unpackLinkEnds(a)
 	if err == nil {
 		r.cluster.Cut(from, to)
 	}
@@ -250,7 +267,8 @@ func (r *runner) mHeal(a call) (starlark.Value, error) {
 		r.cluster.Heal(-1, -1)
 		return starlark.None, nil
 	}
-	from, to, err := r.linkEnds(a)
+
+	from, to, err := r.unpackLinkEnds(a)
 	if err == nil {
 		r.cluster.Heal(from, to)
 	}
@@ -258,7 +276,7 @@ func (r *runner) mHeal(a call) (starlark.Value, error) {
 }
 
 func (r *runner) mIsolate(a call) (starlark.Value, error) {
-	n, err := r.oneServer(a)
+	n, err := r.unpackServer(a)
 	if err == nil {
 		r.isolated[n] = true
 		r.cluster.Cut(n, -1)
@@ -268,7 +286,7 @@ func (r *runner) mIsolate(a call) (starlark.Value, error) {
 }
 
 func (r *runner) mRejoin(a call) (starlark.Value, error) {
-	n, err := r.oneServer(a)
+	n, err := r.unpackServer(a)
 	if err == nil {
 		// Links to other isolated servers stay cut.
 		delete(r.isolated, n)
@@ -290,7 +308,7 @@ func (r *runner) mPartition(a call) (starlark.Value, error) {
 	var groups [][]int
 	seen := map[int]bool{}
 	for _, v := range a.args {
-		g, err := r.servers(v, nil)
+		g, err := r.parseServers(v, nil)
 		if err != nil {
 			return nil, err
 		}
@@ -302,17 +320,21 @@ func (r *runner) mPartition(a call) (starlark.Value, error) {
 		}
 		groups = append(groups, g)
 	}
+
 	clear(r.isolated)
-	// The links of clients do not change.
+
+	// side maps each server to its side of the partition. A server that is in no group gets a unique negative number,
+	// which isolates it. The links of clients do not change.
 	side := make([]int, r.cluster.Servers())
 	for n := range side {
-		side[n] = -1 - n // not in a group, so isolated
+		side[n] = -1 - n
 	}
 	for g, servers := range groups {
 		for _, n := range servers {
 			side[n] = g
 		}
 	}
+
 	for a := range side {
 		for b := range side {
 			switch {
@@ -340,6 +362,7 @@ func (r *runner) mNetwork(a call) (starlark.Value, error) {
 			}
 		}
 	}
+
 	r.cluster.SetLink(from, to, l.Link)
 	return starlark.None, nil
 }
@@ -348,16 +371,18 @@ func (r *runner) mReachable(a call) (starlark.Value, error) {
 	return intList(r.reachable()), a.unpack()
 }
 
-func (r *runner) control(a call, op request.Op) (starlark.Value, error) {
-	n, err := r.oneServer(a)
+// sendRequest sends op to the server that the call names, and does not wait for an answer.
+func (r *runner) sendRequest(a call, op request.Op) (starlark.Value, error) {
+	n, err := r.unpackServer(a)
 	if err == nil {
 		r.cluster.Request(n, string(op), 0, nil, nil)
 	}
 	return starlark.None, err
 }
 
-// mSnapshot lets a server's service take a snapshot of what it had applied some commands ago. If
-// the server has a newer one, it does so only if it is late: then it doesn't know that yet.
+// mSnapshot makes a server's service take a snapshot at its last applied index minus the argument back. If the
+// server's snapshot already covers that index, nothing happens. late = True takes the snapshot anyway, like a service
+// that has not yet learned of the newer one.
 func (r *runner) mSnapshot(a call) (starlark.Value, error) {
 	var n, back int
 	var late bool
@@ -367,7 +392,8 @@ func (r *runner) mSnapshot(a call) (starlark.Value, error) {
 	if err := r.checkServer(n); err != nil {
 		return nil, err
 	}
-	r.reliesOn(featureSnapshots)
+
+	r.noteFeatureUse(featureSnapshots)
 	index := int64(r.checker.Applied(n)) - int64(back)
 	if back >= 0 && index > 0 && (late || index > int64(r.checker.SnapshotIndex(n))) {
 		r.cluster.Request(n, string(request.Snapshot), uint64(index), r.checker.Digest(uint64(index)).Append(nil), nil)
@@ -375,5 +401,8 @@ func (r *runner) mSnapshot(a call) (starlark.Value, error) {
 	return starlark.None, nil
 }
 
-func (r *runner) mPauseApply(a call) (starlark.Value, error)  { return r.control(a, request.Pause) }
-func (r *runner) mResumeApply(a call) (starlark.Value, error) { return r.control(a, request.Resume) }
+func (r *runner) mPauseApply(a call) (starlark.Value, error) { return r.sendRequest(a, request.Pause) }
+
+func (r *runner) mResumeApply(a call) (starlark.Value, error) {
+	return r.sendRequest(a, request.Resume)
+}

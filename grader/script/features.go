@@ -1,5 +1,9 @@
 package script
 
+// This file checks that a test needs only code that students have written when they reach its part. For example, a
+// test of log replication must not restart a server, because persistence comes later. The check happens at run time,
+// because a method such as c.calm restarts a server only if one is down.
+
 import (
 	"cmp"
 	"fmt"
@@ -21,18 +25,19 @@ const (
 
 var allFeatures = []feature{featureLog, featureDisk, featureSnapshots}
 
-// reliance says how a test comes to rely on each feature.
-var reliance = map[feature]i18n.Text{
+// featureTriggers describes, for each feature, the action of a test that requires it.
+var featureTriggers = map[feature]i18n.Text{
 	featureLog:       i18n.New("calls Start", "调用了 Start"),
 	featureDisk:      i18n.New("restarts a server", "重启了服务器"),
 	featureSnapshots: i18n.New("asks for snapshots", "要求生成快照"),
 }
 
-// featureList converts the argument uses of part. Without it, a part may rely on everything.
+// featureList converts the list in part(uses = ...). If the argument is omitted, the part may use all features.
 func featureList(v starlark.Value) ([]feature, error) {
 	if v == nil {
 		return allFeatures, nil
 	}
+
 	names, err := stringList("uses", v)
 	var list []feature
 	for _, name := range names {
@@ -44,21 +49,21 @@ func featureList(v starlark.Value) ([]feature, error) {
 	return list, err
 }
 
-// boot starts a server again, from its disk.
+// boot starts server n from its disk. If the server ran before, the test relies on persistence.
 func (r *runner) boot(n int) {
 	if r.cluster.Stats(n).Steps > 0 {
-		r.reliesOn(featureDisk)
+		r.noteFeatureUse(featureDisk)
 	}
 	r.cluster.Boot(n)
 }
 
-// reliesOn notes the first feature that the test's part doesn't declare.
-func (r *runner) reliesOn(f feature) {
+// noteFeatureUse sets Outcome.Undeclared if the test's part does not declare f. Only the first such use is reported.
+func (r *runner) noteFeatureUse(f feature) {
 	if p := r.test.Part; r.test.Scenario == nil && r.outcome.Undeclared.IsZero() && !slices.Contains(p.uses, f) {
 		r.outcome.Undeclared = i18n.Sprintf(
 			"%s: the test %s %v, but its part %s doesn't list %q in uses. Change the test, or move it to a later "+
 				"part with counts_in.",
 			"%s：测试 %s %v，但它所属的部分 %s 没有在 uses 里列出 %q。请修改测试，或用 counts_in 把它移到后面的部分。",
-			cmp.Or(r.line, r.test.Pos), r.test.Name, reliance[f], p.Name, string(f))
+			cmp.Or(r.line, r.test.Pos), r.test.Name, featureTriggers[f], p.Name, string(f))
 	}
 }

@@ -12,12 +12,12 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// shortLogWrites is the number of small writes after which a snapshot must have shortened the
-// log. Raft may ignore a snapshot that comes too early, so later ones count too.
+// shortLogWrites is the maximum number of small writes that c.short_log makes while it waits for the logs to shrink.
+// It allows for several snapshots, because Raft may ignore a snapshot that comes too early.
 const shortLogWrites = 50
 
-// mShortLog checks that snapshots keep every log short. It first writes more than the limit, so
-// that a log without snapshots would exceed it.
+// mShortLog implements c.short_log, which checks that snapshots keep each server's saved state within a limit in
+// bytes. It first writes at least that many bytes, so that a log without snapshots would exceed the limit.
 func (r *runner) mShortLog(a call) (starlark.Value, error) {
 	limit := 0
 	if err := a.unpack("limit", &limit); err != nil {
@@ -26,21 +26,25 @@ func (r *runner) mShortLog(a call) (starlark.Value, error) {
 	if r.test.Config.SnapshotEvery+r.test.Config.MaxRaftState == 0 {
 		return starlark.None, r.checkNoSnapshots()
 	}
+
 	r.recordInner("c.calm()")
 	if _, err := r.mCalm(call{name: a.name}); err != nil {
 		return nil, err
 	}
+
 	size := limit
 	if r.lab.Service.Model != "" {
-		size = limit / 8 // about maxraftstate
+		// A service gets several writes of about maxraftstate bytes, its threshold for taking a snapshot.
+		size = limit / 8
 	}
 	for written := 0; written < limit; written += size {
-		if err := r.write(size); err != nil {
+		if err := r.growLog(size); err != nil {
 			return nil, err
 		}
 	}
-	for k := 0; k < shortLogWrites && r.longestLog() > limit; k++ {
-		if err := r.write(0); err != nil {
+
+	for k := 0; k < shortLogWrites && r.maxStateSize() > limit; k++ {
+		if err := r.growLog(0); err != nil {
 			return nil, err
 		}
 		soon := r.cluster.Now() + 10*sim.Millisecond
@@ -48,9 +52,11 @@ func (r *runner) mShortLog(a call) (starlark.Value, error) {
 			return nil, err
 		}
 	}
+
 	for n := 0; n < r.cluster.Servers(); n++ {
-		// Without a snapshot, the test has not tested what it is for.
-		advice := r.beyondCourse() && limit == r.lab.MaxLog && len(r.cluster.Disk(n).Snapshot) > 0
+		// An oversized log can be mere advice only if the server has a snapshot. Otherwise a program without snapshots
+		// would pass the snapshot tests.
+		advice := r.hasRelaxedLimits() && limit == r.lab.MaxLog && len(r.cluster.Disk(n).Snapshot) > 0
 		_, err := r.mBudget(call{name: a.name, args: starlark.Tuple{
 			starlark.String(check.LogSize), textValue{i18n.Sprintf(
 				"size of server %d's saved state without the snapshot",
@@ -76,7 +82,7 @@ func (r *runner) checkNoSnapshots() error {
 				Expected: i18n.New("no snapshot", "没有快照"),
 				Found:    i18n.Sprintf("a snapshot of %d bytes", "%d 字节的快照", size),
 			}
-			if !r.beyondCourse() {
+			if !r.hasRelaxedLimits() {
 				return r.violate(v)
 			}
 			r.advise(v)
@@ -85,8 +91,8 @@ func (r *runner) checkNoSnapshots() error {
 	return nil
 }
 
-// write adds at least size bytes to every server's log.
-func (r *runner) write(size int) error {
+// growLog adds at least size bytes to every server's log.
+func (r *runner) growLog(size int) error {
 	// The time makes the text unique. A scenario that repeats this run generates the same text.
 	text := fmt.Sprintf("%d:%s", r.cluster.Now()/sim.Microsecond, strings.Repeat(".", size))
 	switch {
@@ -101,24 +107,26 @@ func (r *runner) write(size int) error {
 		}
 		return err
 	}
+
 	get := &history.Operation{Op: "get", Key: "log"}
 	r.recordInner(`c.get(0, "log", wait = False)`)
 	if err := r.clerkCall(get, 0, get.Key); err != nil {
 		return err
 	}
+
 	put := &history.Operation{Op: "put", Key: get.Key, Value: text, Version: get.GotVersion}
 	r.recordInner(fmt.Sprintf(`c.put(0, "log", %q, %d, wait = False)`, put.Value, put.Version))
 	return r.clerkCall(put, 0, put.Key, put.Value)
 }
 
-// recordInner records something that the running method does internally.
+// recordInner records an internal action of the running cluster method as a line of Starlark, if the run is recorded.
 func (r *runner) recordInner(line string) {
 	if r.recorder != nil {
 		r.recorder.Line(r.cluster.Now(), line)
 	}
 }
 
-func (r *runner) longestLog() int {
+func (r *runner) maxStateSize() int {
 	longest := 0
 	for n := 0; n < r.cluster.Servers(); n++ {
 		longest = max(longest, r.stateSize(n))

@@ -1,5 +1,8 @@
 package script
 
+// This file implements the cluster methods with which a test chooses exactly when a message arrives or a fault
+// happens. The Go method mWaitRisk implements c.wait_risk in Starlark, and so on.
+
 import (
 	"bytes"
 	"fmt"
@@ -12,14 +15,14 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// With the methods in this file, a test chooses the moment at which a message arrives or a fault happens.
-
-// mWaitRisk waits until a server takes a wrong step that a fault could turn into a violation.
+// mWaitRisk waits until a server makes a mistake that a fault could turn into a violation, such as granting a vote
+// without saving it. It returns None on timeout.
 func (r *runner) mWaitRisk(a call) (starlark.Value, error) {
 	var within duration
 	if err := a.unpack("within", &within); err != nil {
 		return nil, err
 	}
+
 	var risk *observer.Risk
 	found, err := r.wait(r.cluster.Now()+sim.Time(within), func() bool {
 		if risk == nil {
@@ -30,21 +33,24 @@ func (r *runner) mWaitRisk(a call) (starlark.Value, error) {
 	if !found {
 		return starlark.None, err
 	}
+
 	return starlarkstruct.FromStringDict(starlark.String("risk"), starlark.StringDict{
-		"server": starlark.MakeInt(risk.Server), "index": starlark.MakeInt64(risk.Index), "without": intList(risk.Without),
+		"server":  starlark.MakeInt(risk.Server),
+		"index":   starlark.MakeInt64(risk.Index),
+		"without": intList(risk.Without),
 	}), nil
 }
 
-// An awaitedMessage is a call of wait_messages.
-type awaitedMessage struct {
-	a, b []int
-	sent []starlark.Value
+// A messageWaiter is a pending call of c.wait_messages.
+type messageWaiter struct {
+	a, b []int            // two sets of node IDs
+	sent []starlark.Value // messages sent between a and b, in either direction, since the call began
 }
 
-type awaitedMessages []*awaitedMessage
+type messageWaiters []*messageWaiter
 
 // Watch implements sim.Watcher.
-func (all *awaitedMessages) Watch(r *sim.Record) {
+func (all *messageWaiters) Watch(r *sim.Record) {
 	if r.Kind != sim.RecSend {
 		return
 	}
@@ -67,18 +73,20 @@ func (r *runner) mWaitMessages(a call) (starlark.Value, error) {
 	if err != nil {
 		return nil, err
 	}
-	m := new(awaitedMessage)
-	m.a, err = numbers(one, r.checkNode)
+
+	m := new(messageWaiter)
+	m.a, err = parseNodes(one, r.checkNode)
 	if err != nil {
 		return nil, err
 	}
-	m.b, err = numbers(other, r.checkNode)
+	m.b, err = parseNodes(other, r.checkNode)
 	if err != nil {
 		return nil, err
 	}
-	r.awaited = append(r.awaited, m)
+
+	r.messageWaiters = append(r.messageWaiters, m)
 	_, err = r.wait(r.cluster.Now()+sim.Time(within), func() bool { return m.sent != nil })
-	r.awaited = slices.DeleteFunc(r.awaited, func(x *awaitedMessage) bool { return x == m })
+	r.messageWaiters = slices.DeleteFunc(r.messageWaiters, func(x *messageWaiter) bool { return x == m })
 	return starlark.NewList(m.sent), err
 }
 
@@ -88,7 +96,7 @@ type messageKind sim.MsgKind
 // Unpack implements starlark.Unpacker.
 func (k *messageKind) Unpack(v starlark.Value) error {
 	name, _ := starlark.AsString(v)
-	kind, ok := delayedKinds[name]
+	kind, ok := messageKinds[name]
 	if !ok {
 		return fmt.Errorf(`expected "reply", "call" or "any", found %s`, v)
 	}
@@ -96,17 +104,19 @@ func (k *messageKind) Unpack(v starlark.Value) error {
 	return nil
 }
 
-// eachLink unpacks sources, targets and more arguments. It calls f for each link between them.
+// eachLink calls f for each link from a server in the call's first argument to a server in its second argument. more
+// lists further arguments to unpack, as pairs of name and pointer.
 func (r *runner) eachLink(a call, f func(from, to int), more ...any) error {
 	var source, target starlark.Value
 	if err := a.unpack(append([]any{"source", &source, "target", &target}, more...)...); err != nil {
 		return err
 	}
-	sources, err := r.servers(source, nil)
+
+	sources, err := r.parseServers(source, nil)
 	if err != nil {
 		return err
 	}
-	targets, err := r.servers(target, nil)
+	targets, err := r.parseServers(target, nil)
 	for _, from := range sources {
 		for _, to := range targets {
 			if from != to {
@@ -117,15 +127,18 @@ func (r *runner) eachLink(a call, f func(from, to int), more ...any) error {
 	return err
 }
 
+// mBlock makes messages on the given links queue up at the receiver, until c.deliver or c.unblock releases them.
 func (r *runner) mBlock(a call) (starlark.Value, error) {
 	var kind messageKind
-	return starlark.None, r.eachLink(a, func(from, to int) { r.cluster.Block(from, to, sim.MsgKind(kind)) }, "what?", &kind)
+	block := func(from, to int) { r.cluster.Block(from, to, sim.MsgKind(kind)) }
+	return starlark.None, r.eachLink(a, block, "what?", &kind)
 }
 
 func (r *runner) mUnblock(a call) (starlark.Value, error) {
 	return starlark.None, r.eachLink(a, r.cluster.Unblock)
 }
 
+// mDeliver delivers one blocked message on each of the given links, and returns whether there was any.
 func (r *runner) mDeliver(a call) (starlark.Value, error) {
 	var kind messageKind
 	var newest, found bool
@@ -135,6 +148,8 @@ func (r *runner) mDeliver(a call) (starlark.Value, error) {
 	return starlark.Bool(found), err
 }
 
+// mRepeat delivers a duplicate of an earlier request on each of the given links, and returns whether there was any.
+// back = 0 selects the latest request.
 func (r *runner) mRepeat(a call) (starlark.Value, error) {
 	var back uint
 	var found bool
@@ -147,31 +162,35 @@ func (r *runner) mRepeat(a call) (starlark.Value, error) {
 	return starlark.Bool(found), err
 }
 
+// mGather makes a server handle its next messages, commands and snapshots in a single step, so that their goroutines
+// run concurrently. This lasts until the test next waits.
 func (r *runner) mGather(a call) (starlark.Value, error) {
-	n, err := r.oneServer(a)
+	n, err := r.unpackServer(a)
 	if err == nil {
 		r.cluster.Gather(n)
 	}
 	return starlark.None, err
 }
 
-// sentRequests has the latest requests on each link, for repeat. A request that equals the one before
-// it doesn't count.
+// sentRequests maps each link, as {sender, receiver}, to its recent requests, oldest first. c.repeat duplicates them.
+// Consecutive identical requests, such as heartbeats, are stored only once.
 type sentRequests map[[2]int][]sim.Message
 
-const maxRepeated = 32
+// maxSentRequests is the number of requests that are kept for each link.
+const maxSentRequests = 32
 
 // Watch implements sim.Watcher.
 func (s sentRequests) Watch(r *sim.Record) {
 	if r.Kind != sim.RecSend || sim.MsgKind(r.Term) == sim.MsgReply {
 		return
 	}
+
 	link := [2]int{r.Node, r.Peer}
 	list := s[link]
 	if n := len(list); n > 0 && bytes.Equal(list[n-1].Body, r.Data) {
 		return
 	}
-	if len(list) == maxRepeated {
+	if len(list) == maxSentRequests {
 		list = slices.Delete(list, 0, 1)
 	}
 	s[link] = append(list, sim.Message{Kind: sim.MsgKind(r.Term), Call: r.Call, Method: r.Name, Body: r.Data, ID: r.ID})

@@ -1,0 +1,138 @@
+package script
+
+// This file decides whether a failed assertion or a missed time limit fails the test, or is only advice: a remark that
+// costs no points. The distinction applies only if Test.OnlyHarm is set.
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"go.starlark.net/starlark"
+
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/internal/protocol/request"
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// stallTimeout is the time after which a cluster counts as stuck and not just slow. It allows for two consecutive RPCs
+// that each take 7 s to fail, and for several elections.
+const stallTimeout = 20 * sim.Second
+
+// assertions lists the cluster methods that accept harm = False, which turns their failure into advice.
+var assertions = []string{
+	"budget", "catch_up", "expect", "fail", "no_busy_loop", "no_leader", "not_applied", "same_term", "stable_leader",
+	"wait_applied", "wait_leader",
+}
+
+// errAdviceOnly aborts a failed assertion without ending the test.
+var errAdviceOnly = errors.New("the claim has failed without harm")
+
+// callAssertion calls the assertion m and handles its keyword argument "harm". If the assertion fails but is only
+// advice, the result is None and the test continues.
+func (r *runner) callAssertion(m method, a call) (starlark.Value, error) {
+	i := slices.IndexFunc(a.kw, func(pair starlark.Tuple) bool { return pair[0] == starlark.String("harm") })
+	if i < 0 {
+		return m(r, a)
+	}
+
+	harm, ok := a.kw[i][1].(starlark.Bool)
+	if !ok {
+		return nil, fmt.Errorf("%s: harm is True or False, found %s", a.name, a.kw[i][1])
+	}
+	a.kw = slices.Concat(a.kw[:i], a.kw[i+1:])
+
+	th := r.running
+	th.adviceOnly = r.test.OnlyHarm && !bool(harm)
+	defer func() { th.adviceOnly = false }()
+	v, err := m(r, a)
+	if errors.Is(err, errAdviceOnly) {
+		return starlark.None, nil
+	}
+	return v, err
+}
+
+// isAdviceOnly reports whether the running thread executes an assertion whose failure is only advice.
+func (r *runner) isAdviceOnly() bool { return r.running != nil && r.running.adviceOnly }
+
+// advise stores v as advice. It ignores v if there is already advice for the same property, if a long pause may have
+// caused v, or if the run already failed.
+func (r *runner) advise(v *check.Violation) {
+	known := slices.ContainsFunc(r.outcome.Harmless, func(o *check.Violation) bool { return o.Property == v.Property })
+	if !known && !r.pauses.mayCause(v) && r.checker.Violation() == nil {
+		v.Time = r.cluster.Now()
+		r.outcome.Harmless = append(r.outcome.Harmless, v)
+	}
+}
+
+// hasRelaxedLimits reports whether exceeding MIT's limits for time and log size is only advice. This applies to tests
+// that do not mirror an MIT test.
+func (r *runner) hasRelaxedLimits() bool {
+	return r.test.OnlyHarm && r.test.CourseTest == "" && r.test.Scenario == nil
+}
+
+// A deadline holds two time limits, as durations. Missing the soft limit is advice, and missing the hard limit fails
+// the test. The two may be equal.
+type deadline struct {
+	soft, hard sim.Time
+	noRetry    bool // the operation has side effects, so it must be attempted only once
+}
+
+// unset marks a duration argument that the test omitted.
+const unset duration = -1
+
+// chooseDeadline returns the time limits for a call. within is the limit that the test passed, or unset. courseLimit
+// is the limit that MIT's tests use.
+func (r *runner) chooseDeadline(within duration, courseLimit sim.Time) deadline {
+	switch {
+	case within != unset:
+		return deadline{soft: sim.Time(within), hard: sim.Time(within)}
+	case r.hasRelaxedLimits():
+		return deadline{soft: courseLimit, hard: stallTimeout}
+	}
+	return deadline{soft: courseLimit, hard: courseLimit}
+}
+
+// enforceDeadline calls try, and reports a violation unless it succeeds within d. try must give up at the time until,
+// and report whether it succeeded. It may be called several times. missed returns the violation for a timeout after
+// the given duration.
+func (r *runner) enforceDeadline(
+	d deadline, try func(until sim.Time) (bool, error), missed func(sim.Time) *check.Violation,
+) error {
+	// Paused goroutines can delay a correct server, so a failure of this first attempt does not count.
+	if r.pauses.active() && !d.noRetry {
+		if ok, err := try(r.cluster.Now() + min(d.soft, pausedTimeout)); err != nil || ok {
+			return err
+		}
+	}
+	return r.withoutPauses(func() error { return r.enforceDeadlineUnpaused(d, try, missed) })
+}
+
+// enforceDeadlineUnpaused is the part of enforceDeadline that runs while no goroutine is paused.
+func (r *runner) enforceDeadlineUnpaused(
+	d deadline, try func(sim.Time) (bool, error), missed func(sim.Time) *check.Violation,
+) error {
+	begin := r.cluster.Now()
+	ok, err := try(begin + d.soft)
+	if err == nil && !ok && d.hard > d.soft {
+		r.advise(missed(d.soft))
+		r.resumeServices()
+		ok, err = try(begin + d.hard)
+	}
+
+	if err != nil || ok {
+		return err
+	}
+	return r.violate(missed(d.hard))
+}
+
+// resumeServices undoes c.pause_apply on all servers, so that a server that only waits for its applyCh to be read does
+// not count as stuck.
+func (r *runner) resumeServices() {
+	for n := range r.cluster.Servers() {
+		if r.checker.Unread(n) {
+			r.recordInner(fmt.Sprintf("c.resume_apply(%d)", n))
+			r.cluster.Request(n, string(request.Resume), 0, nil, nil)
+		}
+	}
+}
