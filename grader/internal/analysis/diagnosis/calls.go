@@ -18,7 +18,7 @@ func newCall(c *schema.Call) *call {
 func (c *call) asksForVote() bool { return c.request.Kind.AsksForVotes() }
 func (c *call) isVote() bool      { return c.request.Kind == schema.Vote }
 func (c *call) isAppend() bool    { return c.request.Kind == schema.Append }
-func (c *call) located() bool     { return c.request.Located() }
+func (c *call) namesEntry() bool  { return c.request.Located() }
 
 // These numbers are 0 if they are unknown. A rule that depends on an index or its term must ask located first.
 func (c *call) term() int64    { return c.request.Term.Or(0) }

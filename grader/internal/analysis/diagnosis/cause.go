@@ -42,7 +42,7 @@ type Cause struct {
 }
 
 // VetChecks returns the checks of grade vet that look for this kind of mistake.
-func (c *Cause) VetChecks() []string { return slices.Clone(ruleNamed(c.Rule).vet) }
+func (c *Cause) VetChecks() []string { return slices.Clone(ruleNamed(c.Rule).vetChecks) }
 
 // Values of Cause.Kind. Results store them, so they must not change.
 const (
@@ -117,13 +117,13 @@ const maxLines = 3
 
 func (c *Cause) addLines(lines []Line) {
 	for _, l := range lines {
-		if len(c.Lines) < maxLines && !c.has(l) {
+		if len(c.Lines) < maxLines && !c.hasLine(l) {
 			c.Lines = append(c.Lines, l)
 		}
 	}
 }
 
-func (c *Cause) has(l Line) bool {
+func (c *Cause) hasLine(l Line) bool {
 	return slices.ContainsFunc(c.Lines, func(k Line) bool { return k.Place() == l.Place() })
 }
 
@@ -147,7 +147,7 @@ type Symptom struct {
 
 // Find returns the cause of a failure that a tape shows, or nil.
 func Find(t *exectrace.Trace, known *roles.Roles, v *schema.Schema, s Symptom) *Cause {
-	r := newReplay(t, known, v, tapeRules)
+	r := newReplay(t, known, v, replayRules)
 	r.play()
 	f, sure := r.choose(s)
 	kind := kindUnrelated
@@ -160,12 +160,12 @@ func Find(t *exectrace.Trace, known *roles.Roles, v *schema.Schema, s Symptom) *
 		kind = kindWrong
 	}
 	c := r.causeOf(f, kind, f.lines())
-	for _, l := range r.changedByRestart(r.servers[f.server], f.at) {
-		if sure && c.Lines != nil && !c.has(l) {
+	for _, l := range r.showWrongRestore(r.servers[f.server], f.at) {
+		if sure && c.Lines != nil && !c.hasLine(l) {
 			c.Lines = append(c.Lines, l)
 		}
 	}
-	c.Others = r.others(c, f)
+	c.Others = r.findOthers(c, f)
 	c.Variable = r.variableIn(c)
 	return c
 }
@@ -206,7 +206,7 @@ func FindLinked(t *exectrace.Trace, known *roles.Roles, v *schema.Schema, s Symp
 
 func (r *replay) causeOf(f *finding, kind string, lines []Line) *Cause {
 	c := newCause(f.rule, kind, r.Time(f.at), f.server)
-	c.What = f.what
+	c.What = f.message
 	c.hint = f.hint
 	c.link = f.link
 	c.addLines(lines)

@@ -10,8 +10,8 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// An office is what is known about the leader of a term.
-type office struct {
+// An leadership is what is known about the leader of a term.
+type leadership struct {
 	leader, since int
 	log           map[int64]int64 // terms by index
 	confirmed     []int64         // by each follower, as far as the leader has heard
@@ -30,58 +30,58 @@ type state struct {
 type server struct {
 	id    int
 	state // between two critical sections; while it is down, before the crash
-	life
+	incarnation
 
-	votes    map[int64][]*call // that it has given, by term; to itself with a request
-	voters   map[int64]uint64  // that have said yes to it, by term, as a bit mask
-	granted  map[int64]uint64  // those of them that are certain not to have answered a poll
-	spent    map[int64]uint64  // servers that have answered it after voting, for it or for a rival, likewise
-	led      map[int64]bool    // the terms for which GetState has said so
-	acted    map[int64]bool    // the terms in which it has sent a leader's request
-	promised *call             // its highest confirmation in its latest term
-	saves    []int
-	crashes  []int
-	snapshot int64 // the index of the saved one
-	told     int64 // the highest term that it has been in when it sent a message with it
-	observed int64 // its term, from GetState
+	votes          map[int64][]*call // that it has given, by term; to itself with a request
+	possibleVoters map[int64]uint64  // that have said yes to it, by term, as a bit mask
+	certainVoters  map[int64]uint64  // those of them that are certain not to have answered a poll
+	decidedVoters  map[int64]uint64  // servers that have answered it after voting, for it or for a rival, likewise
+	claimedTerms   map[int64]bool    // the terms for which GetState has said so
+	actedTerms     map[int64]bool    // the terms in which it has sent a leader's request
+	highestAck     *call             // its highest confirmation in its latest term
+	saves          []int
+	crashes        []int
+	snapshotIndex  int64 // the index of the saved one
+	sentTerm       int64 // the highest term that it has been in when it sent a message with it
+	reportedTerm   int64 // its term, from GetState
 }
 
-// life is what a crash erases.
-type life struct {
-	delayed []int32 // goroutines that have sent nothing since a long hold
+// incarnation is what a crash erases.
+type incarnation struct {
+	pausedGoroutines []int32 // goroutines that have sent nothing since a long hold
 
-	running bool
-	made    bool // Make has returned
-	heard   bool // a message has arrived
-	boot    int
-	calm    int // when it last had a reason not to start an election
+	running      bool
+	initialized  bool // Make has returned
+	gotMessage   bool // a message has arrived
+	boot         int
+	timeoutStart int // when it last had a reason not to start an election
 
-	writer  int32 // the goroutine that has changed variables since state; 0 if none has
-	holding bool  // the writer is in the middle of a critical section, or has ended with a save
-	heldAt  int
+	writer      int32 // the goroutine that has changed variables since state; 0 if none has
+	midChange   bool  // the writer is in the middle of a critical section, or has ended with a save
+	writerRanAt int
 
-	links     []link
-	handled   *call // the last request that it has got
-	heartbeat *call // the last one from its leader
-	rejected  *call // the last one that gave it no reason to wait
-	oldVote   *call // the last vote that came for an earlier term
-	lastVote  *call // the last reply to a request for a vote
-	wonBy     *call // the last vote that has completed a majority
+	links       []link
+	lastRequest *call // the last request that it has got
+	heartbeat   *call // the last one from its leader
+	lastRefused *call // the last one that gave it no reason to wait
+	oldVote     *call // the last vote that came for an earlier term
+	lastVote    *call // the last reply to a request for a vote
+	winningVote *call // the last vote that has completed a majority
 
-	unread    bool // its service has stopped reading
-	applied   int64
-	command   int64 // at that index
-	appliedAt int
-	known     []*call // from which it knows that more is committed, with growing indexes
+	servicePaused bool // its service has stopped reading
+	applied       int64
+	command       int64 // at that index
+	appliedAt     int
+	commitNotices []*call // from which it knows that more is committed, with growing indexes
 }
 
 // A link is a server's view of its calls to one peer.
 type link struct {
-	sent, returned *call
-	lowest         int64 // the oldest index that was tried since the last progress
-	// last says why the latest reply has brought no progress. count has the number of such replies of each kind.
-	last  setback
-	count [setbacks]int
+	lastSent, lastReturned *call
+	lowestIndex            int64 // the oldest index that was tried since the last progress
+	// lastSetback says why the latest reply has brought no progress. count has the number of such replies of each kind.
+	lastSetback setback
+	count       [numSetbacks]int
 }
 
 // A setback is a reply that confirms nothing new.
@@ -92,29 +92,35 @@ const (
 	sentNothing         // the request had no entries, although the follower lacks some
 	wentBackOne         // it began one entry before the oldest one that was tried
 	sentSame            // it began where an earlier one did
-	setbacks
+	numSetbacks
 )
 
-// reached reports whether the latest reply is the nth setback of a kind.
-func (l *link) reached(kind setback, n int) bool { return l.last == kind && l.count[kind] == n }
+// isNthSetback reports whether the latest reply is the nth setback of a kind.
+func (l *link) isNthSetback(kind setback, n int) bool {
+	return l.lastSetback == kind && l.count[kind] == n
+}
 
-// count returns the number of some voters, with the candidate itself.
-func count(voters uint64, candidate *server) int { return bits.OnesCount64(voters | 1<<candidate.id) }
+// countVoters returns the number of some voters, with the candidate itself.
+func countVoters(voters uint64, candidate *server) int {
+	return bits.OnesCount64(voters | 1<<candidate.id)
+}
 
-// elected reports whether a server is certain to have won a term.
-func (r *replay) elected(s *server, term int64) bool { return 2*count(s.granted[term], s) > r.Servers }
+// isElected reports whether a server is certain to have won a term.
+func (r *replay) isElected(s *server, term int64) bool {
+	return 2*countVoters(s.certainVoters[term], s) > r.Servers
+}
 
-// unelected reports whether a server is certain not to have won a term.
-func (r *replay) unelected(s *server, term int64) bool {
-	return 2*count(s.voters[term], s) <= r.Servers && !r.unreadableVotes
+// isUnelected reports whether a server is certain not to have won a term.
+func (r *replay) isUnelected(s *server, term int64) bool {
+	return 2*countVoters(s.possibleVoters[term], s) <= r.Servers && !r.unreadableVotes
 }
 
 func (s *server) votedTwice(term int64) bool {
 	return slices.ContainsFunc(s.votes[term], func(c *call) bool { return c.From != s.votes[term][0].From })
 }
 
-// candidacy returns a server's first request for votes in a term, or nil.
-func (s *server) candidacy(term int64) *call {
+// firstVoteRequest returns a server's first request for votes in a term, or nil.
+func (s *server) firstVoteRequest(term int64) *call {
 	if i := slices.IndexFunc(s.votes[term], func(c *call) bool { return c.From == s.id }); i >= 0 {
 		return s.votes[term][i]
 	}
@@ -130,36 +136,36 @@ func (r *replay) countVote(s *server, c *call) {
 	if c.isVote() && c.term() < s.term {
 		s.oldVote = c
 	}
-	hadWon := r.elected(s, c.term())
-	s.voters[c.term()] |= 1 << c.To
+	hadWon := r.isElected(s, c.term())
+	s.possibleVoters[c.term()] |= 1 << c.To
 	if c.isVote() {
-		s.granted[c.term()] |= 1 << c.To
+		s.certainVoters[c.term()] |= 1 << c.To
 	}
-	if !hadWon && r.elected(s, c.term()) {
-		s.wonBy = c
+	if !hadWon && r.isElected(s, c.term()) {
+		s.winningVote = c
 	}
 }
 
-// officeOf returns the office of a term if s holds it, or nil.
-func (r *replay) officeOf(s *server, term int64) *office {
-	if o := r.offices[term]; o != nil && o.leader == s.id {
+// leadershipOf returns the office of a term if s holds it, or nil.
+func (r *replay) leadershipOf(s *server, term int64) *leadership {
+	if o := r.leaderships[term]; o != nil && o.leader == s.id {
 		return o
 	}
 	return nil
 }
 
-// takeOffice notes the log and the commit index of a leader.
-func (r *replay) takeOffice(s *server, now state) {
-	if !now.leads || r.Term == "" || r.unelected(s, now.term) {
+// updateLeadership notes the log and the commit index of a leader.
+func (r *replay) updateLeadership(s *server, now state) {
+	if !now.leads || r.Term == "" || r.isUnelected(s, now.term) {
 		return
 	}
-	if r.offices[now.term] == nil {
-		r.offices[now.term] = &office{
+	if r.leaderships[now.term] == nil {
+		r.leaderships[now.term] = &leadership{
 			leader: s.id, since: now.at, log: map[int64]int64{},
 			confirmed: make([]int64, r.Servers), confirmedAt: make([]int, r.Servers),
 		}
 	}
-	if o := r.officeOf(s, now.term); o != nil {
+	if o := r.leadershipOf(s, now.term); o != nil {
 		for i := now.log.Last(); now.log.Has(i) && o.log[i] == 0; i-- {
 			o.log[i] = now.log.Term(i)
 		}
@@ -167,9 +173,9 @@ func (r *replay) takeOffice(s *server, now state) {
 	}
 }
 
-// leaveOffice notes the entries that a leader has added in the critical section in which it has stepped down.
-func (r *replay) leaveOffice(s *server, old state) {
-	o := r.officeOf(s, old.term)
+// recordFinalEntries notes the entries that a leader has added in the critical section in which it has stepped down.
+func (r *replay) recordFinalEntries(s *server, old state) {
+	o := r.leadershipOf(s, old.term)
 	if o == nil || !old.leads || !r.logsKnown(s, old) {
 		return
 	}
@@ -202,18 +208,18 @@ func (r *replay) newCommit(s *server, old state) (i int64, ok bool) {
 
 // commitsAsFollower reports whether a server has just committed an entry that it can only know about from a leader.
 func (r *replay) commitsAsFollower(s *server, old state, i int64) bool {
-	follows := !s.leads && r.officeOf(s, s.term) == nil
+	follows := !s.leads && r.leadershipOf(s, s.term) == nil
 	steppedDownSince := old.leads && r.committed[i] == 0
-	return follows && !steppedDownSince && r.isNews(s, i)
+	return follows && !steppedDownSince && r.hasUncommitted(s, i)
 }
 
-// isNews reports whether a server has an entry that isn't known to be committed.
-func (r *replay) isNews(s *server, i int64) bool {
+// hasUncommitted reports whether a server has an entry that isn't known to be committed.
+func (r *replay) hasUncommitted(s *server, i int64) bool {
 	return s.log.Has(i) && r.committed[i] != s.log.Term(i)
 }
 
-// noteCommit notes the entries that a leader has just committed.
-func (r *replay) noteCommit(s *server, old state) {
+// recordCommit notes the entries that a leader has just committed.
+func (r *replay) recordCommit(s *server, old state) {
 	i, ok := r.newCommit(s, old)
 	if !ok || r.commitsAsFollower(s, old, i) {
 		return
@@ -231,8 +237,8 @@ func (r *replay) termAt(l roles.Log, i int64) int64 {
 	return l.Term(i)
 }
 
-// regains returns the healed of a finding about an entry that a server lacks.
-func (r *replay) regains(s *server, i, term int64) func() bool {
+// harmlessIfRegained returns the healed of a finding about an entry that a server lacks.
+func (r *replay) harmlessIfRegained(s *server, i, term int64) func() bool {
 	return func() bool {
 		if i <= s.log.Base {
 			return r.committed[i] == term
@@ -241,21 +247,21 @@ func (r *replay) regains(s *server, i, term int64) func() bool {
 	}
 }
 
-// promise notes that a server has accepted a request of its leader.
-func (s *server) promise(c *call) {
-	p := s.promised
+// recordAck notes that a server has accepted a request of its leader.
+func (s *server) recordAck(c *call) {
+	p := s.highestAck
 	higher := p == nil || p.term() < c.term() || p.end() < c.end()
 	if higher && !c.request.Chunk {
-		s.promised = c
+		s.highestAck = c
 	}
-	if c.isAppend() && c.located() {
-		s.learn(c)
+	if c.isAppend() && c.namesEntry() {
+		s.recordCommitNotice(c)
 	}
 }
 
-// promisedIn returns the highest index that a server has confirmed in a term, or 0.
-func (s *server) promisedIn(term int64) int64 {
-	if p := s.promised; p != nil && p.term() == term {
+// ackedIndex returns the highest index that a server has confirmed in a term, or 0.
+func (s *server) ackedIndex(term int64) int64 {
+	if p := s.highestAck; p != nil && p.term() == term {
 		return p.end()
 	}
 	return 0
@@ -264,60 +270,60 @@ func (s *server) promisedIn(term int64) int64 {
 // committedBy returns the index up to which both ends of an accepted call know the log to be committed.
 func committedBy(c *call) int64 { return min(c.commit(), c.end()) }
 
-// learn notes a request that a server has sent or accepted.
-func (s *server) learn(c *call) {
-	if n := len(s.known); n == 0 || committedBy(c) > committedBy(s.known[n-1]) {
-		s.known = append(s.known, c)
+// recordCommitNotice notes a request that a server has sent or accepted.
+func (s *server) recordCommitNotice(c *call) {
+	if n := len(s.commitNotices); n == 0 || committedBy(c) > committedBy(s.commitNotices[n-1]) {
+		s.commitNotices = append(s.commitNotices, c)
 	}
 }
 
-// follow notes a follower's reply to its leader, and whether that has got the leader anywhere.
-func (r *replay) follow(s *server, o *office, c *call) {
+// trackProgress notes a follower's reply to its leader, and whether that has got the leader anywhere.
+func (r *replay) trackProgress(s *server, o *leadership, c *call) {
 	l := &s.links[c.To]
 	q := c.request
-	before, index := l.returned, c.index()
+	previous, index := l.lastReturned, c.index()
 	confirms := c.Accepted() && c.end() > o.confirmed[c.To]
 	if confirms {
 		o.confirmed[c.To] = c.end()
 		o.confirmedAt[c.To] = r.now
 	}
-	isFirst := before == nil || before.term() != c.term() || before.asksForVote()
+	isFirst := previous == nil || previous.term() != c.term() || previous.asksForVote()
 	if confirms || isFirst {
-		*l = link{sent: l.sent, returned: l.returned, lowest: index}
+		*l = link{lastSent: l.lastSent, lastReturned: l.lastReturned, lowestIndex: index}
 		return
 	}
 	unclear := !q.Index.Known() || q.Chunk
 	deposed := c.Reply().Term.Above(c.term())
-	overtaken := c.Sent < before.Returned && r.age(c.Sent) > longestPause
+	overtaken := c.Sent < previous.Returned && r.age(c.Sent) > longestPause
 	switch {
 	case unclear || deposed || overtaken:
 	case c.Accepted() && c.isAppend():
 		if len(q.Entries) == 0 && r.servers[c.To].log.Lacks(s.log.Last(), 0) {
-			l.last = sentNothing
+			l.lastSetback = sentNothing
 		} else {
 			l.count[sentNothing] = 0
 		}
-	case index < l.lowest:
-		if index == l.lowest-1 {
-			l.last = wentBackOne
+	case index < l.lowestIndex:
+		if index == l.lowestIndex-1 {
+			l.lastSetback = wentBackOne
 		}
-		l.lowest = index
+		l.lowestIndex = index
 		l.count[sentSame] = 0
-	case index == l.lowest || index == before.index():
-		l.last = sentSame
+	case index == l.lowestIndex || index == previous.index():
+		l.lastSetback = sentSame
 	}
-	l.count[l.last]++
+	l.count[l.lastSetback]++
 }
 
-// crashesUnsaved reports whether the server crashes after a position, before it saves again.
-func (s *server) crashesUnsaved(at int) bool {
+// crashesBeforeSave reports whether the server crashes after a position, before it saves again.
+func (s *server) crashesBeforeSave(at int) bool {
 	crash, _ := slices.BinarySearch(s.crashes, at)
 	save, _ := slices.BinarySearch(s.saves, at+1)
 	return crash < len(s.crashes) && (save == len(s.saves) || s.crashes[crash] < s.saves[save])
 }
 
-// majority reports whether a server and the peers that ok accepts are more than half of all servers. s may be nil.
-func (r *replay) majority(s *server, ok func(peer *server) bool) bool {
+// hasMajority reports whether a server and the peers that ok accepts are more than half of all servers. s may be nil.
+func (r *replay) hasMajority(s *server, ok func(peer *server) bool) bool {
 	n := 0
 	for _, peer := range r.servers {
 		if peer == s || ok(peer) {
@@ -327,13 +333,13 @@ func (r *replay) majority(s *server, ok func(peer *server) bool) bool {
 	return 2*n > r.Servers
 }
 
-// led reports whether the run ends with a leader that a majority answers.
-func (r *replay) led() bool {
-	const recently = 2 * sim.Second // several of the slowest heartbeats
+// endsWithLeader reports whether the run ends with a leader that a majority answers.
+func (r *replay) endsWithLeader() bool {
+	const maxReplyAge = 2 * sim.Second // several of the slowest heartbeats
 	return slices.ContainsFunc(r.servers, func(s *server) bool {
-		return s.running && s.led[s.observed] && r.majority(s, func(peer *server) bool {
-			c := s.links[peer.id].returned
-			return c != nil && r.End-r.Time(c.Returned) < recently
+		return s.running && s.claimedTerms[s.reportedTerm] && r.hasMajority(s, func(peer *server) bool {
+			c := s.links[peer.id].lastReturned
+			return c != nil && r.End-r.Time(c.Returned) < maxReplyAge
 		})
 	})
 }

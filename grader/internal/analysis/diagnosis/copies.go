@@ -29,10 +29,10 @@ func (r *replay) returnsCopy(f *ast.FuncDecl) bool {
 	})
 }
 
-// dropped shows the last call between two positions that ignores a copy of the state, although the function leads to a
+// showIgnoredCopy shows the last call between two positions that ignores a copy of the state, although the function leads to a
 // statement that target accepts. The compiler may have removed that statement, so it need not be on the tape.
-func (r *replay) dropped(server, from, to int, target filter) []Line {
-	leads := r.leadingTo(target)
+func (r *replay) showIgnoredCopy(server, from, to int, target filter) []Line {
+	leads := r.functionsReaching(target)
 	copies := map[string]bool{}
 	for _, s := range r.Statements {
 		name := s.Function.Name.Name
@@ -93,9 +93,9 @@ func (r *replay) buildsState(s *statement) (builds bool) {
 	return builds
 }
 
-// leftOut shows the last literal between two positions that builds the server's state without v. It shows nothing if
+// showOmittedField shows the last literal between two positions that builds the server's state without v. It shows nothing if
 // a later statement sets v.
-func (r *replay) leftOut(server, from, to int, v variable) []Line {
+func (r *replay) showOmittedField(server, from, to int, v variable) []Line {
 	sets := r.setting(v)
 	at := r.Last(server, from, to, func(s *statement) bool { return sets(s) || r.buildsState(s) })
 	if at < 0 || sets(r.Statement(at)) {

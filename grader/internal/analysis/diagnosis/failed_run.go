@@ -63,17 +63,17 @@ func NewFailedRun(s Setting) *FailedRun {
 	return r
 }
 
-func (r *FailedRun) broke(properties ...check.Property) bool {
+func (r *FailedRun) violates(properties ...check.Property) bool {
 	return slices.Contains(properties, r.Violation.Property)
 }
 
-func (r *FailedRun) is(kinds ...check.Kind) bool {
+func (r *FailedRun) hasKind(kinds ...check.Kind) bool {
 	return slices.Contains(kinds, check.KindOf(r.Violation.Property))
 }
 
-// wrongAnswer reports whether a service has returned a wrong value, version or error.
-func (r *FailedRun) wrongAnswer() bool {
-	return r.broke(check.Linearizability, check.ExactlyOnce, check.LostUpdate, check.StaleRead)
+// hasWrongAnswer reports whether a service has returned a wrong value, version or error.
+func (r *FailedRun) hasWrongAnswer() bool {
+	return r.violates(check.Linearizability, check.ExactlyOnce, check.LostUpdate, check.StaleRead)
 }
 
 // testsRSM reports whether the test calls Submit itself, so that there is no clerk and no handler.
@@ -82,8 +82,8 @@ func (r *FailedRun) testsRSM() bool { return r.rsm != nil && r.Clients == 0 }
 // hasErrMaybe reports whether the clerk's Put may return ErrMaybe, as in the course since 2025.
 func (r *FailedRun) hasErrMaybe() bool { return r.code.Package("rsm", "kvsrv") != nil }
 
-// called returns the operations with one of these names.
-func (r *FailedRun) called(names ...string) (list []*operation) {
+// operationsNamed returns the operations with one of these names.
+func (r *FailedRun) operationsNamed(names ...string) (list []*operation) {
 	for _, o := range r.Operations {
 		if slices.Contains(names, o.Name) {
 			list = append(list, o)
@@ -92,9 +92,9 @@ func (r *FailedRun) called(names ...string) (list []*operation) {
 	return list
 }
 
-// decisive returns the operation at which the run has failed, or nil: the one that the violation names, or the last
+// failedOperation returns the operation at which the run has failed, or nil: the one that the violation names, or the last
 // one that has returned at that moment.
-func (r *FailedRun) decisive() *operation {
+func (r *FailedRun) failedOperation() *operation {
 	v := r.Violation
 	for _, o := range slices.Backward(r.Operations) {
 		if o.ID == v.OperationID || (v.OperationID == 0 && o.End == v.Time) {
@@ -104,9 +104,9 @@ func (r *FailedRun) decisive() *operation {
 	return nil
 }
 
-// changes returns the operations that change the configuration of a sharded service, after the one that creates it.
-func (r *FailedRun) changes() []*operation {
-	all := r.called("InitConfig", "ChangeConfigTo", "Join", "Leave", "Move")
+// configChanges returns the operations that change the configuration of a sharded service, after the one that creates it.
+func (r *FailedRun) configChanges() []*operation {
+	all := r.operationsNamed("InitConfig", "ChangeConfigTo", "Join", "Leave", "Move")
 	if len(all) < 2 {
 		return nil
 	}
@@ -115,11 +115,13 @@ func (r *FailedRun) changes() []*operation {
 
 // movesData reports whether the configuration has changed after the first write.
 func (r *FailedRun) movesData() bool {
-	writes := r.called("Put", "Append")
-	return writes != nil && slices.ContainsFunc(r.changes(), func(o *operation) bool { return o.Begin > writes[0].Begin })
+	writes := r.operationsNamed("Put", "Append")
+	return writes != nil && slices.ContainsFunc(r.configChanges(), func(o *operation) bool { return o.Begin > writes[0].Begin })
 }
 
-func (r *FailedRun) sent(ok func(timeline.Route) bool) bool { return slices.ContainsFunc(r.Routes, ok) }
+func (r *FailedRun) hasRoute(ok func(timeline.Route) bool) bool {
+	return slices.ContainsFunc(r.Routes, ok)
+}
 
 // serversOf returns the package that runs on the servers of a group. In a sharded service, group 0 has the
 // configurations.
@@ -135,10 +137,10 @@ func (r *FailedRun) serversOf(group int) decls {
 	return r.controller
 }
 
-// services returns the packages whose servers the clients have called.
-func (r *FailedRun) services() (list []decls) {
+// calledServices returns the packages whose servers the clients have called.
+func (r *FailedRun) calledServices() (list []decls) {
 	for group := range 2 { // all further groups run the same code as group 1
-		isCalled := r.sent(func(to timeline.Route) bool { return to.From == timeline.Clients && min(to.To, 1) == group })
+		isCalled := r.hasRoute(func(to timeline.Route) bool { return to.From == timeline.Clients && min(to.To, 1) == group })
 		if servers := r.serversOf(group); isCalled && servers != nil {
 			list = append(list, servers)
 		}
@@ -146,8 +148,8 @@ func (r *FailedRun) services() (list []decls) {
 	return list
 }
 
-// handlers returns the handlers in a package to which the run has sent requests.
-func (r *FailedRun) handlers(pkg decls) decls {
+// calledHandlers returns the handlers in a package to which the run has sent requests.
+func (r *FailedRun) calledHandlers(pkg decls) decls {
 	requested := map[string]bool{}
 	for _, route := range r.Routes {
 		servers := r.raft
@@ -161,8 +163,8 @@ func (r *FailedRun) handlers(pkg decls) decls {
 	return pkg.Where(func(d *decl) bool { return d.IsHandler() && requested[d.Receiver+"."+d.Name] })
 }
 
-// line shows a node of a function.
-func (r *FailedRun) line(d *decl, n ast.Node, role i18n.Text) Line {
+// showNode shows a node of a function.
+func (r *FailedRun) showNode(d *decl, n ast.Node, role i18n.Text) Line {
 	file, line, text := r.code.Line(n)
 	return Line{
 		File: file, Line: line, Function: d.Name, Text: shortLine(text), Role: role,
@@ -170,11 +172,11 @@ func (r *FailedRun) line(d *decl, n ast.Node, role i18n.Text) Line {
 	}
 }
 
-// heads shows the first lines of some functions.
-func (r *FailedRun) heads(functions decls, role i18n.Text) (lines []Line) {
+// showSignatures shows the first lines of some functions.
+func (r *FailedRun) showSignatures(functions decls, role i18n.Text) (lines []Line) {
 	for _, d := range functions {
 		if d.Func != nil && len(lines) < maxLines {
-			lines = append(lines, r.line(d, d.Func, role))
+			lines = append(lines, r.showNode(d, d.Func, role))
 		}
 	}
 	return lines

@@ -33,23 +33,23 @@ type filter = func(*statement) bool
 
 func anything(*statement) bool { return true }
 
-func saves(s *statement) bool { return s.Call("Save", "SaveRaftState", "SaveStateAndSnapshot") != nil }
+func isSave(s *statement) bool { return s.Call("Save", "SaveRaftState", "SaveStateAndSnapshot") != nil }
 
 func is[T ast.Stmt](s *statement) bool {
 	_, ok := s.Node.(T)
 	return ok
 }
 
-// waits reports whether a goroutine is done with a change when it gets to s.
-func waits(s *statement) bool {
+// isWait reports whether a goroutine is done with a change when it gets to s.
+func isWait(s *statement) bool {
 	if n, ok := s.Node.(*ast.SelectStmt); ok {
 		return !slices.ContainsFunc(n.Body.List, func(c ast.Stmt) bool { return c.(*ast.CommClause).Comm == nil })
 	}
 	return s.Call("Wait", "Sleep") != nil
 }
 
-// raises reports whether a statement computes a new value of a variable from its old one. name is a result of exectrace.Name.
-func raises(s *statement, name string) bool {
+// isIncrement reports whether a statement computes a new value of a variable from its old one. name is a result of exectrace.Name.
+func isIncrement(s *statement, name string) bool {
 	value := s.Assigns(name)
 	if value == nil {
 		return false
@@ -59,7 +59,7 @@ func raises(s *statement, name string) bool {
 	return !assigns || n.Tok == token.ADD_ASSIGN || (computed && slices.Contains(exectrace.Names(value), name))
 }
 
-func in(function string) filter {
+func inFunction(function string) filter {
 	return func(s *statement) bool { return s.Function.Name.Name == function }
 }
 
@@ -134,7 +134,7 @@ func (r *replay) showAction(at int) []Line {
 func (r *replay) showCall(at int) []Line {
 	if s := r.Statement(at); s != nil {
 		for _, c := range s.Calls {
-			if name := exectrace.Callee(c); slices.ContainsFunc(r.Statements, in(name)) {
+			if name := exectrace.Callee(c); slices.ContainsFunc(r.Statements, inFunction(name)) {
 				return r.show(i18n.Sprintf("calls %s", "调用 %s", name), at)
 			}
 		}
@@ -178,8 +178,8 @@ func shortLine(line string) string {
 	return string(text[:min(len(text), maxText)])
 }
 
-// top returns the first n lines that differ.
-func top(n int, lines []Line) []Line {
+// firstLines returns the first n lines that differ.
+func firstLines(n int, lines []Line) []Line {
 	var c Cause
 	c.addLines(lines)
 	return slices.Clip(c.Lines[:min(n, len(c.Lines))])
@@ -195,46 +195,46 @@ func (r *replay) bootOf(at int) (boot int) {
 	return boot
 }
 
-// before returns the last statement before a position that the same server ran and that ok accepts.
-func (r *replay) before(at int, ok filter) int {
+// findOnServer returns the last statement before a position that the same server ran and that ok accepts.
+func (r *replay) findOnServer(at int, ok filter) int {
 	if at < 0 {
 		return -1
 	}
 	return r.Last(int(r.Marks[at].Server), r.bootOf(at), at-1, ok)
 }
 
-// own is like before, but only for the same goroutine.
-func (r *replay) own(at int, ok filter) int {
-	found := r.before(at, ok)
+// findInGoroutine is like before, but only for the same goroutine.
+func (r *replay) findInGoroutine(at int, ok filter) int {
+	found := r.findOnServer(at, ok)
 	for found >= 0 && r.Marks[found].Goroutine != r.Marks[at].Goroutine {
-		found = r.before(found, ok)
+		found = r.findOnServer(found, ok)
 	}
 	return found
 }
 
-// leading is like inherited, but searches all goroutines if that finds nothing.
-func (r *replay) leading(at int, ok filter) int {
-	if found := r.inherited(at, ok); found >= 0 {
+// findPreceding is like inherited, but searches all goroutines if that finds nothing.
+func (r *replay) findPreceding(at int, ok filter) int {
+	if found := r.findInAncestors(at, ok); found >= 0 {
 		return found
 	}
-	return r.before(at, ok)
+	return r.findOnServer(at, ok)
 }
 
-// inherited is like own, but also searches the goroutine's ancestors.
-func (r *replay) inherited(at int, ok filter) int {
-	for from, depth := at, 0; from >= 0 && depth < 3; from, depth = r.starter(from), depth+1 {
+// findInAncestors is like own, but also searches the goroutine's ancestors.
+func (r *replay) findInAncestors(at int, ok filter) int {
+	for from, depth := at, 0; from >= 0 && depth < 3; from, depth = r.findGoStatement(from), depth+1 {
 		if depth > 0 && ok(r.Statement(from)) {
 			return from
 		}
-		if found := r.own(from, ok); found >= 0 {
+		if found := r.findInGoroutine(from, ok); found >= 0 {
 			return found
 		}
 	}
 	return -1
 }
 
-// starter returns the go statement that has started the goroutine of a position.
-func (r *replay) starter(at int) int {
+// findGoStatement returns the go statement that has started the goroutine of a position.
+func (r *replay) findGoStatement(at int) int {
 	if at < 0 {
 		return -1
 	}
@@ -243,51 +243,51 @@ func (r *replay) starter(at int) int {
 	})
 	s := r.Statement(first)
 	for found := first; found >= 0; {
-		found = r.before(found, func(g *statement) bool {
+		found = r.findOnServer(found, func(g *statement) bool {
 			return is[*ast.GoStmt](g) && (g == s || g == s.Parent || g.Call(s.Function.Name.Name) != nil)
 		})
-		if r.own(found, anything) >= 0 { // else it is the first statement of a sibling
+		if r.findInGoroutine(found, anything) >= 0 { // else it is the first statement of a sibling
 			return found
 		}
 	}
 	return -1
 }
 
-// latest returns the last statement up to a position in the goroutine of another one.
-func (r *replay) latest(of, until int) int {
-	for at := until; of >= 0 && at >= 0; at-- {
-		if m := r.Marks[at]; m.Kind == exectrace.Ran && m.Goroutine == r.Marks[of].Goroutine {
+// findLatest returns the last statement up to a position in the goroutine of another one.
+func (r *replay) findLatest(member, until int) int {
+	for at := until; member >= 0 && at >= 0; at-- {
+		if m := r.Marks[at]; m.Kind == exectrace.Ran && m.Goroutine == r.Marks[member].Goroutine {
 			return at
 		}
 	}
 	return -1
 }
 
-// caller returns the statement that has called the function of a statement.
-func (r *replay) caller(at int) int {
+// findCaller returns the statement that has called the function of a statement.
+func (r *replay) findCaller(at int) int {
 	s := r.Statement(at)
 	if s == nil {
 		return -1
 	}
-	return r.leading(at, func(c *statement) bool { return c.Function != s.Function && c.Call(s.Function.Name.Name) != nil })
+	return r.findPreceding(at, func(c *statement) bool { return c.Function != s.Function && c.Call(s.Function.Name.Name) != nil })
 }
 
-// outside leaves small helpers that decide nothing themselves.
-func (r *replay) outside(at int) int {
+// skipHelpers leaves small helpers that decide nothing themselves.
+func (r *replay) skipHelpers(at int) int {
 	for range 2 {
-		if s := r.Statement(at); s == nil || !inSmallHelper(s) || r.caller(at) < 0 {
+		if s := r.Statement(at); s == nil || !inSmallHelper(s) || r.findCaller(at) < 0 {
 			break
 		}
-		at = r.caller(at)
+		at = r.findCaller(at)
 	}
 	return at
 }
 
 // inSmallHelper reports whether a statement runs without a condition in a short function without loops.
 func inSmallHelper(s *statement) bool {
-	const short = 5 // statements, as in a becomeFollower
+	const maxStatements = 5 // statements, as in a becomeFollower
 	body := s.Function.Body.List
-	return s.Parent == nil && len(body) <= short && !slices.ContainsFunc(body, isLoop)
+	return s.Parent == nil && len(body) <= maxStatements && !slices.ContainsFunc(body, isLoop)
 }
 
 // inLoop reports whether a statement is within a loop, also through function literals.
@@ -308,9 +308,9 @@ func isLoop(s ast.Stmt) bool {
 	return false
 }
 
-// guard returns the innermost condition around a statement, or else the last one before it in its function
+// findGuard returns the innermost condition around a statement, or else the last one before it in its function
 // or in the caller.
-func (r *replay) guard(at int) int {
+func (r *replay) findGuard(at int) int {
 	for range 3 {
 		s := r.Statement(at)
 		if s == nil {
@@ -318,21 +318,21 @@ func (r *replay) guard(at int) int {
 		}
 		for p := s.Parent; p != nil; p = p.Parent {
 			if p.Tests && !is[*ast.ForStmt](p) {
-				return r.leading(at, func(c *statement) bool { return c == p })
+				return r.findPreceding(at, func(c *statement) bool { return c == p })
 			}
 		}
 		earlier := func(c *statement) bool { return c.Function == s.Function && c.Tests && c.Node.Pos() < s.Node.Pos() }
-		if found := r.own(at, earlier); found >= 0 {
+		if found := r.findInGoroutine(at, earlier); found >= 0 {
 			return found
 		}
-		at = r.caller(at)
+		at = r.findCaller(at)
 	}
 	return -1
 }
 
-// missed returns the last condition between two positions that stands before a statement which target accepts,
+// findBlockingTest returns the last condition between two positions that stands before a statement which target accepts,
 // or before a call that leads to one.
-func (r *replay) missed(server, from, to int, target filter) int {
+func (r *replay) findBlockingTest(server, from, to int, target filter) int {
 	for range 3 {
 		end := map[*ast.FuncDecl]token.Pos{}
 		var functions []string
@@ -353,9 +353,9 @@ func (r *replay) missed(server, from, to int, target filter) int {
 	return -1
 }
 
-// skipped shows the condition around a statement that target accepts, if the handler of a call has gone past that
+// showSkippedIf shows the condition around a statement that target accepts, if the handler of a call has gone past that
 // statement without running it. The tape can lack a condition of which only the first part has run.
-func (r *replay) skipped(c *call, target filter) []Line {
+func (r *replay) showSkippedIf(c *call, target filter) []Line {
 	ran := func(ok filter) bool { return r.Last(c.To, c.Arrived, c.Answered, ok) >= 0 }
 	for _, t := range r.Statements {
 		outer := t.Parent
@@ -372,43 +372,45 @@ func (r *replay) skipped(c *call, target filter) []Line {
 	return nil
 }
 
-// decided shows a condition, and where its values come from. If a loop has ended without a match, that is the last
+// showDecision shows a condition, and where its values come from. If a loop has ended without a match, that is the last
 // condition in its body.
-func (r *replay) decided(at int) []Line {
+func (r *replay) showDecision(at int) []Line {
 	if s := r.Statement(at); s != nil {
-		last := r.own(at, func(c *statement) bool { return c != s && c.Function == s.Function })
+		last := r.findInGoroutine(at, func(c *statement) bool { return c != s && c.Function == s.Function })
 		if inner := r.Statement(last); isLoop(s.Node) && inner != nil && inner.Parent == s && is[*ast.IfStmt](inner) {
-			return append(r.decided(last), r.show(roleCondition, at)...)
+			return append(r.showDecision(last), r.show(roleCondition, at)...)
 		}
 		if n, ok := s.Node.(*ast.IfStmt); ok {
-			return append(r.show(roleCondition, at), r.sources(at, n.Cond)...)
+			return append(r.show(roleCondition, at), r.showSources(at, n.Cond)...)
 		}
 	}
 	return r.show(roleCondition, at)
 }
 
-// replied shows what has decided a reply.
-func (r *replay) replied(c *call) []Line {
+// showReply shows what has decided a reply.
+func (r *replay) showReply(c *call) []Line {
 	yes := c.Reply().AnswerName
-	sets := r.Last(c.To, c.Arrived, c.Answered, r.filling(yes))
+	sets := r.Last(c.To, c.Arrived, c.Answered, r.settingField(yes))
 	if c.Accepted() && sets >= 0 {
-		return append(r.show(roleSets(yes), sets), r.show(roleCondition, r.guard(sets))...)
+		return append(r.show(roleSets(yes), sets), r.show(roleCondition, r.findGuard(sets))...)
 	}
-	return r.decided(r.missed(c.To, c.Arrived, c.Answered, r.filling(yes)))
+	return r.showDecision(r.findBlockingTest(c.To, c.Arrived, c.Answered, r.settingField(yes)))
 }
 
-// sender returns the statement that makes a call, outside of helpers such as sendRequestVote.
-func (r *replay) sender(c *call) int { return r.outside(r.own(c.Sent, calling("Call"))) }
+// findSend returns the statement that makes a call, outside of helpers such as sendRequestVote.
+func (r *replay) findSend(c *call) int {
+	return r.skipHelpers(r.findInGoroutine(c.Sent, calling("Call")))
+}
 
-// handling returns the position up to which a server has dealt with a reply. The simulation can pause it for a
+// replyHandlingEnd returns the position up to which a server has dealt with a reply. The simulation can pause it for a
 // few milliseconds.
-func (r *replay) handling(c *call) int {
+func (r *replay) replyHandlingEnd(c *call) int {
 	const pauses = 10 * sim.Millisecond
-	return max(r.StepEnd(c.Returned), r.latest(c.Sent, r.Since(r.Time(c.Returned)+pauses)-1))
+	return max(r.StepEnd(c.Returned), r.findLatest(c.Sent, r.Since(r.Time(c.Returned)+pauses)-1))
 }
 
-// firstUses reports whether the first of some lines mentions a field.
-func (r *replay) firstUses(lines []Line, field string) bool {
+// firstLineUses reports whether the first of some lines mentions a field.
+func (r *replay) firstLineUses(lines []Line, field string) bool {
 	if len(lines) == 0 {
 		return false
 	}
@@ -416,8 +418,8 @@ func (r *replay) firstUses(lines []Line, field string) bool {
 	return s != nil && s.Uses(field)
 }
 
-// next returns the first statement from a position on that a node ran and that ok accepts.
-func (r *replay) next(node, from int, ok filter) int {
+// findNext returns the first statement from a position on that a node ran and that ok accepts.
+func (r *replay) findNext(node, from int, ok filter) int {
 	for at := from; at < len(r.Marks); at++ {
 		if s := r.Statement(at); s != nil && int(r.Marks[at].Server) == node && ok(s) {
 			return at
@@ -426,4 +428,4 @@ func (r *replay) next(node, from int, ok filter) int {
 	return -1
 }
 
-func decides(s *statement) bool { return s.Tests && (is[*ast.IfStmt](s) || is[*ast.CaseClause](s)) }
+func isBranch(s *statement) bool { return s.Tests && (is[*ast.IfStmt](s) || is[*ast.CaseClause](s)) }

@@ -21,14 +21,14 @@ func (r *replay) sendToService(s *statement) (found ast.Node) {
 	return found
 }
 
-func (r *replay) applies(s *statement) bool {
+func (r *replay) isApply(s *statement) bool {
 	return (is[*ast.SendStmt](s) || is[*ast.SelectStmt](s)) && r.sendToService(s) != nil
 }
 
-// applied shows statements that send to the service, outside of helpers.
-func (r *replay) applied(positions ...int) (lines []Line) {
+// showApply shows statements that send to the service, outside of helpers.
+func (r *replay) showApply(positions ...int) (lines []Line) {
 	for _, at := range positions {
-		if outer := r.outside(at); outer != at {
+		if outer := r.skipHelpers(at); outer != at {
 			lines = append(lines, r.show(roleApplies, outer)...)
 		} else if at >= 0 {
 			lines = append(lines, r.showPart(roleApplies, at, r.sendToService(r.Statement(at)).Pos()))
@@ -37,15 +37,15 @@ func (r *replay) applied(positions ...int) (lines []Line) {
 	return lines
 }
 
-// ordered shows what has decided the order of two messages to the service.
-func (r *replay) ordered(s *server, beforeAt, at int) []Line {
-	sends := r.before(at, r.applies)
+// showApplyOrder shows what has decided the order of two messages to the service.
+func (r *replay) showApplyOrder(s *server, previousAt, at int) []Line {
+	sends := r.findOnServer(at, r.isApply)
 	v := r.Named.Applied
 	// A second goroutine that was sending since the message before can overtake the first.
-	for other, n := sends, 0; other >= 0 && n < 100; other, n = r.before(other, r.applies), n+1 {
+	for other, n := sends, 0; other >= 0 && n < 100; other, n = r.findOnServer(other, r.isApply), n+1 {
 		if r.Marks[other].Goroutine != r.Marks[sends].Goroutine &&
-			(other >= r.before(beforeAt, r.applies) || r.latest(other, at) == other) {
-			return append(r.applied(sends, other), r.show(roleStarts, max(r.starter(sends), r.starter(other)))...)
+			(other >= r.findOnServer(previousAt, r.isApply) || r.findLatest(other, at) == other) {
+			return append(r.showApply(sends, other), r.show(roleStarts, max(r.findGoStatement(sends), r.findGoStatement(other)))...)
 		}
 	}
 	// Otherwise, look for the last jump of the counter.
@@ -55,76 +55,76 @@ func (r *replay) ordered(s *server, beforeAt, at int) []Line {
 	}
 	var lines []Line
 	for _, jump := range slices.Backward(h[max(0, len(h)-2):]) {
-		if len(lines) == 0 || jump.At > max(beforeAt, s.boot) {
-			lines = append(lines, r.showWrite(v, r.writer(s.id, v, whole, jump.At))...)
+		if len(lines) == 0 || jump.At > max(previousAt, s.boot) {
+			lines = append(lines, r.showWrite(v, r.findWrite(s.id, v, allElements, jump.At))...)
 		}
 	}
-	if beforeAt < 0 && len(s.crashes) > 0 {
-		lines = append(lines, top(1, r.restored(s, r.Layout.Base, at))...)
+	if previousAt < 0 && len(s.crashes) > 0 {
+		lines = append(lines, firstLines(1, r.showRestore(s, r.Layout.Base, at))...)
 	}
-	return slices.Concat(lines, r.applied(sends), r.filled(at, "CommandIndex"))
+	return slices.Concat(lines, r.showApply(sends), r.showField(at, "CommandIndex"))
 }
 
-// stuckIn shows how far a function has got that was called at a position and has not returned.
-func (r *replay) stuckIn(s *server, function string, called int) []Line {
-	last := r.Last(s.id, called, r.now, in(function))
+// showStuckCall shows how far a function has got that was called at a position and has not returned.
+func (r *replay) showStuckCall(s *server, function string, called int) []Line {
+	last := r.Last(s.id, called, r.now, inFunction(function))
 	// Another goroutine may be stuck with the lock, or be the loop that this one waits for.
 	holder := r.Last(s.id, s.boot, r.now, func(st *statement) bool { return is[*ast.SendStmt](st) || st.Call("Call") != nil })
-	for holder >= 0 && r.latest(holder, r.now) != holder {
-		holder = r.before(holder, is[*ast.SendStmt])
+	for holder >= 0 && r.findLatest(holder, r.now) != holder {
+		holder = r.findOnServer(holder, is[*ast.SendStmt])
 	}
 	return append(r.show(i18n.Sprintf("%s gets this far", "%s 执行到这里", function), last),
-		r.showLast(holder, r.latest(last, r.now))...)
+		r.showLast(holder, r.findLatest(last, r.now))...)
 }
 
-// startReturns blames the index that a call of Start has returned.
-func (r *replay) startReturns(c *start) blame {
+// blameStartResult blames the index that a call of Start has returned.
+func (r *replay) blameStartResult(c *start) lineFinder {
 	return func() []Line {
-		w := r.own(c.Returned, func(st *statement) bool { return in("Start")(st) && is[*ast.ReturnStmt](st) })
+		w := r.findInGoroutine(c.Returned, func(st *statement) bool { return inFunction("Start")(st) && is[*ast.ReturnStmt](st) })
 		if w < 0 || len(r.Statement(w).Node.(*ast.ReturnStmt).Results) == 0 {
 			return r.show(roleReturns, w)
 		}
-		return append(r.sources(w, r.Statement(w).Node.(*ast.ReturnStmt).Results[0]), r.show(roleReturns, w)...)
+		return append(r.showSources(w, r.Statement(w).Node.(*ast.ReturnStmt).Results[0]), r.show(roleReturns, w)...)
 	}
 }
 
-// appliedEarly blames the code that has committed an entry. If the server hasn't even committed it, it blames the
+// blameEarlyApply blames the code that has committed an entry. If the server hasn't even committed it, it blames the
 // message to the service.
-func (r *replay) appliedEarly(s *server, index int64, committed blame) blame {
+func (r *replay) blameEarlyApply(s *server, index int64, committed lineFinder) lineFinder {
 	at, v := r.now, r.Named.Commit
 	return func() []Line {
-		sends := r.before(at, r.applies)
+		sends := r.findOnServer(at, r.isApply)
 		if v != "" && r.Number(s.id, v, at) < index {
-			return append(r.applied(sends), r.decided(r.guard(sends))...)
+			return append(r.showApply(sends), r.showDecision(r.findGuard(sends))...)
 		}
-		return append(committed(), r.applied(sends)...)
+		return append(committed(), r.showApply(sends)...)
 	}
 }
 
-// leftUncommitted shows why a follower has not raised its commit index while it handled a call.
-func (r *replay) leftUncommitted(c *call) []Line {
+// showMissedCommit shows why a follower has not raised its commit index while it handled a call.
+func (r *replay) showMissedCommit(c *call) []Line {
 	sets := r.setting(r.Named.Commit)
 	w := r.Last(c.To, c.Arrived, c.Answered, sets)
-	decides := r.skipped(c, sets)
+	decides := r.showSkippedIf(c, sets)
 	if decides == nil {
-		decides = r.decided(r.missed(c.To, c.Arrived, c.Answered, sets))
+		decides = r.showDecision(r.findBlockingTest(c.To, c.Arrived, c.Answered, sets))
 	}
-	return append(r.assigned(r.Named.Commit, w), decides...)
+	return append(r.showAssignment(r.Named.Commit, w), decides...)
 }
 
-// leftUnapplied shows why a server has not applied what it has learned from a call.
-func (r *replay) leftUnapplied(s *server, c *call) []Line {
+// showMissedApply shows why a server has not applied what it has learned from a call.
+func (r *replay) showMissedApply(s *server, c *call) []Line {
 	index := committedBy(c)
 	commit := r.Named.Commit
 	applied := r.Named.Applied
 	if c.To == s.id && commit != "" && r.Number(s.id, commit, r.now) < index {
-		return r.leftUncommitted(c)
+		return r.showMissedCommit(c)
 	}
 	if r.Number(s.id, applied, r.now) >= index {
-		return r.wrote(s, applied, whole)()
+		return r.blameWrite(s, applied, allElements)()
 	}
 	reads := func(st *statement) bool { return st.Uses(nameOf(applied)) }
-	applier := r.Last(s.id, s.boot, r.now, func(st *statement) bool { return (st.Tests && reads(st)) || r.applies(st) })
-	last := r.latest(applier, r.now)
-	return slices.Concat(top(1, r.changed(s.id, commit, r.now)), r.showLast(last), r.show(roleUses(applied), r.before(last, reads)))
+	applier := r.Last(s.id, s.boot, r.now, func(st *statement) bool { return (st.Tests && reads(st)) || r.isApply(st) })
+	last := r.findLatest(applier, r.now)
+	return slices.Concat(firstLines(1, r.showChange(s.id, commit, r.now)), r.showLast(last), r.show(roleUses(applied), r.findOnServer(last, reads)))
 }

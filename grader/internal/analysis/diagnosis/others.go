@@ -10,12 +10,12 @@ const (
 	maxExamined = 40
 )
 
-// others returns steps that make the same mistake as a cause in other code. f is the cause's finding.
-func (r *replay) others(c *Cause, f *finding) (others []Cause) {
+// findOthers returns steps that make the same mistake as a cause in other code. f is the cause's finding.
+func (r *replay) findOthers(c *Cause, f *finding) (others []Cause) {
 	if c.Lines == nil {
 		return nil
 	}
-	same := slices.DeleteFunc(slices.Clone(r.findings), func(o *finding) bool { return !o.repeats(f) })
+	same := slices.DeleteFunc(slices.Clone(r.findings), func(o *finding) bool { return !o.isSameMistake(f) })
 	named := slices.Clone(c.Lines)
 	for i := 0; i < len(same) && len(others) < maxOthers; i += 1 + len(same)/maxExamined {
 		other := r.causeOf(same[i], kindUnrelated, same[i].lines())
@@ -28,10 +28,10 @@ func (r *replay) others(c *Cause, f *finding) (others []Cause) {
 	return others
 }
 
-// repeats reports whether a finding shows the same mistake as another one.
-func (f *finding) repeats(first *finding) bool {
-	sameSentence := f.rule.recurs && f.rule == first.rule && f.sentence == first.sentence
-	return f.rule == first.latent || (sameSentence && (f.healed == nil || !f.healed()))
+// isSameMistake reports whether a finding shows the same mistake as another one.
+func (f *finding) isSameMistake(first *finding) bool {
+	sameSentence := f.rule.canRecur && f.rule == first.rule && f.format == first.format
+	return f.rule == first.latentRule || (sameSentence && (f.isHarmless == nil || !f.isHarmless()))
 }
 
 // sharesCode reports whether the lines of a step have a function in common with others. Then a single repair may

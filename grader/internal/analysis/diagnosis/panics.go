@@ -20,26 +20,26 @@ func BadIndex(t *exectrace.Trace, known *roles.Roles, v *schema.Schema, stop *Ca
 	}
 	damage := slices.DeleteFunc(r.findings, func(f *finding) bool {
 		damagesLog := slices.Contains([]*rule{entryDropped, oldSnapshot, logGap, entryLost}, f.rule)
-		return f.server != stop.Server || !damagesLog || r.harmless(f)
+		return f.server != stop.Server || !damagesLog || r.isHarmless(f)
 	})
-	if len(damage) > 0 && r.firstUses(stop.Lines, nameOf(r.Named.Log)) {
+	if len(damage) > 0 && r.firstLineUses(stop.Lines, nameOf(r.Named.Log)) {
 		f := slices.MinFunc(damage, func(a, b *finding) int { return cmp.Compare(a.at, b.at) })
 		panics := stop.Lines[0]
 		panics.Role = i18n.New("later panics here", "之后在这里 panic")
-		return r.causeOf(f, kindWrong, append(top(2, f.lines()), panics))
+		return r.causeOf(f, kindWrong, append(firstLines(2, f.lines()), panics))
 	}
 	c := *stop
 	c.Lines = nil
-	c.addLines(slices.Concat(top(2, stop.Lines), r.lastJump(stop), stop.Lines))
+	c.addLines(slices.Concat(firstLines(2, stop.Lines), r.showLastJump(stop), stop.Lines))
 	return &c
 }
 
-// lastJump shows the latest change of a number that the lines of a panic read. Counting up doesn't count.
-func (r *replay) lastJump(stop *Cause) []Line {
+// showLastJump shows the latest change of a number that the lines of a panic read. Counting up doesn't count.
+func (r *replay) showLastJump(stop *Cause) []Line {
 	var v variable
 	latest := version{At: -1}
 	for _, candidate := range r.Variables {
-		read := slices.ContainsFunc(top(2, stop.Lines), func(l Line) bool { return r.firstUses([]Line{l}, nameOf(candidate)) })
+		read := slices.ContainsFunc(firstLines(2, stop.Lines), func(l Line) bool { return r.firstLineUses([]Line{l}, nameOf(candidate)) })
 		if !read || candidate.IsList() {
 			continue
 		}
@@ -54,7 +54,7 @@ func (r *replay) lastJump(stop *Cause) []Line {
 	if latest.At < 0 {
 		return nil
 	}
-	w := r.writerAt(v, latest.At)
+	w := r.findWriteOfChange(v, latest.At)
 	if s := r.Statement(w); s == nil || !r.setting(v)(s) {
 		return nil
 	}

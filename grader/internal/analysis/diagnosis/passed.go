@@ -14,7 +14,7 @@ import (
 
 // Locate returns one of the observer's steps with its lines, or nil if the tape has none for it.
 func Locate(t *exectrace.Trace, known *roles.Roles, v *schema.Schema, step observer.WrongStep) *Cause {
-	r := newReplay(t, known, v, tapeRules)
+	r := newReplay(t, known, v, replayRules)
 	lines := r.blameStep(step)
 	if lines == nil {
 		return nil
@@ -29,24 +29,24 @@ func Locate(t *exectrace.Trace, known *roles.Roles, v *schema.Schema, step obser
 }
 
 // blameStep plays the tape, and returns the blame for one of the observer's steps, or nil.
-func (r *replay) blameStep(step observer.WrongStep) (lines blame) {
+func (r *replay) blameStep(step observer.WrongStep) (lines lineFinder) {
 	r.observer.OnWrongStep = func(seen observer.WrongStep, index int64) {
 		n := len(r.findings)
-		r.observed(seen, index)
+		r.handleWrongStep(seen, index)
 		if seen == step && lines == nil {
 			lines = r.blameFor(step, r.findings[:n], r.findings[n:])
 		}
 	}
 	r.play()
 	if step.Rule == observer.TimerKept { // only a whole run shows it, but the tape ends with the vote
-		return r.grantAt(step.Server, step.Time)
+		return r.blameGrant(step.Server, step.Time)
 	}
 	return lines
 }
 
 // blameFor returns the lines of the finding that a step has added. If the variables say more than the observer, it
 // has added none, and the server's last finding about the same matter has the lines.
-func (r *replay) blameFor(step observer.WrongStep, earlier, added []*finding) blame {
+func (r *replay) blameFor(step observer.WrongStep, earlier, added []*finding) lineFinder {
 	if len(added) > 0 {
 		return added[0].lines
 	}
@@ -59,13 +59,13 @@ func (r *replay) blameFor(step observer.WrongStep, earlier, added []*finding) bl
 	return nil
 }
 
-// grantAt blames the reply with which a server grants a vote at a time. It returns nil without such a reply, and
+// blameGrant blames the reply with which a server grants a vote at a time. It returns nil without such a reply, and
 // if the handler has set a timer.
-func (r *replay) grantAt(server int, time sim.Time) blame {
+func (r *replay) blameGrant(server int, time sim.Time) lineFinder {
 	for at := r.Since(time); at < len(r.Marks) && r.Time(at) == time; at++ {
 		if rec := r.Record(at); rec != nil && rec.Kind == sim.RecSend && rec.Node == server {
-			if c := newCall(r.calls.Of(rec.ID)); c != nil && c.Granted() && r.timerReset(server, c.Arrived, at) < 0 {
-				return func() []Line { return append(top(1, r.replied(c)), r.changed(server, r.Named.Vote, at)...) }
+			if c := newCall(r.calls.Of(rec.ID)); c != nil && c.Granted() && r.findTimerReset(server, c.Arrived, at) < 0 {
+				return func() []Line { return append(firstLines(1, r.showReply(c)), r.showChange(server, r.Named.Vote, at)...) }
 			}
 		}
 	}
@@ -74,9 +74,9 @@ func (r *replay) grantAt(server int, time sim.Time) blame {
 
 // FindWaste returns a step with lines that wastes messages again and again, or nil.
 func FindWaste(t *exectrace.Trace, known *roles.Roles, v *schema.Schema) *Cause {
-	r := newReplay(t, known, v, tapeRules)
+	r := newReplay(t, known, v, replayRules)
 	r.play()
-	f := first(r.findings, []topic{wasteful})
+	f := bestFinding(r.findings, []topic{wasteful})
 	if f == nil {
 		return nil
 	}

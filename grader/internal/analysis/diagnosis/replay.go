@@ -23,22 +23,22 @@ type (
 type replay struct {
 	*exectrace.Trace
 	*roles.Roles
-	rules      []*rule
-	vocabulary *schema.Schema
-	now        int // position
-	observer   *observer.Observer
-	calls      *schema.Calls
-	starts     *roles.Starts
-	findings   []*finding
-	outdated   bool // the current record may stand for a state of seconds ago, so no rule judges it
+	rules     []*rule
+	schema    *schema.Schema
+	now       int // position
+	observer  *observer.Observer
+	calls     *schema.Calls
+	starts    *roles.Starts
+	findings  []*finding
+	skipRules bool // the current record may stand for a state of seconds ago, so no rule judges it
 
-	servers     []*server
-	offices     map[int64]*office // by term
-	committed   map[int64]int64   // terms by index, as the leaders see it
-	snapshots   bool              // the run has some
-	stateStruct string            // see roles.Roles.StateStruct
-	stateType   string            // the name of its type, or ""
-	renumbers   bool              // the service gets other indexes than the log has
+	servers      []*server
+	leaderships  map[int64]*leadership // by term
+	committed    map[int64]int64       // terms by index, as the leaders see it
+	hasSnapshots bool                  // the run has some
+	stateStruct  string                // see roles.Roles.StateStruct
+	stateType    string                // the name of its type, or ""
+	renumbers    bool                  // the service gets other indexes than the log has
 	// unreadable means that some messages can't be read. They may hold confirmations or, unless their method
 	// is known to be a leader's, votes.
 	unreadable, unreadableVotes bool
@@ -54,7 +54,7 @@ type save struct {
 }
 
 // A claim is an answer of GetState from a leader. before is the term in the previous answer.
-type claim struct{ term, before int64 }
+type claim struct{ term, previousTerm int64 }
 
 // An applyMsg is a message to the service.
 type applyMsg struct {
@@ -75,16 +75,16 @@ const longestPause = 50
 
 func newReplay(t *exectrace.Trace, known *roles.Roles, v *schema.Schema, rules []*rule) *replay {
 	r := &replay{
-		Trace: t, Roles: known, rules: rules, vocabulary: v,
+		Trace: t, Roles: known, rules: rules, schema: v,
 		observer: observer.For(t.Servers, v), calls: schema.NewCalls(v), starts: roles.NewStarts(),
-		offices: map[int64]*office{}, committed: map[int64]int64{}, snapshots: roles.HasSnapshots(t),
+		leaderships: map[int64]*leadership{}, committed: map[int64]int64{}, hasSnapshots: roles.HasSnapshots(t),
 		stateStruct: known.StateStruct(), stateType: stateTypeOf(t, known.StateStruct()),
 	}
-	r.observer.OnWrongStep = r.observed
+	r.observer.OnWrongStep = r.handleWrongStep
 	for id := range t.Servers {
 		r.servers = append(r.servers, &server{
-			id: id, votes: map[int64][]*call{}, voters: map[int64]uint64{}, granted: map[int64]uint64{}, led: map[int64]bool{},
-			acted: map[int64]bool{}, spent: map[int64]uint64{},
+			id: id, votes: map[int64][]*call{}, possibleVoters: map[int64]uint64{}, certainVoters: map[int64]uint64{}, claimedTerms: map[int64]bool{},
+			actedTerms: map[int64]bool{}, decidedVoters: map[int64]uint64{},
 		})
 	}
 	return r
@@ -96,151 +96,151 @@ func (r *replay) play() {
 		r.now = at
 		switch m.Kind {
 		case exectrace.Ran:
-			r.ran(s, r.Statement(at), m.Goroutine)
+			r.handleStatement(s, r.Statement(at), m.Goroutine)
 		case exectrace.Wrote:
 			if m.Goroutine != s.writer {
-				r.settle(s, at-1)
+				r.finishChange(s, at-1)
 			}
 			s.writer = m.Goroutine
-			s.holding = false
+			s.midChange = false
 		case exectrace.Idle:
-			r.settle(s, at)
+			r.finishChange(s, at)
 		case exectrace.Recorded:
-			r.watch(s, r.Record(at))
+			r.handleRecord(s, r.Record(at))
 			r.observer.Watch(r.Record(at))
-			r.outdated = false
+			r.skipRules = false
 		}
 	}
 	for _, s := range r.servers {
-		r.settle(s, r.now)
+		r.finishChange(s, r.now)
 		if s.running && !r.Full {
-			judgeAll(r, s, struct{}{}, func(x *rule) condition[struct{}] { return x.ended })
+			checkRules(r, s, struct{}{}, func(x *rule) condition[struct{}] { return x.onEnd })
 		}
 	}
 }
 
-// ran follows the critical section of the goroutine that is changing a server's variables.
-func (r *replay) ran(s *server, st *statement, goroutine int32) {
+// handleStatement follows the critical section of the goroutine that is changing a server's variables.
+func (r *replay) handleStatement(s *server, st *statement, goroutine int32) {
 	if goroutine != s.writer {
 		return
 	}
-	s.holding = saves(st) || st.Call("Lock", "RLock") != nil
-	s.heldAt = r.now
-	if waits(st) {
-		r.settle(s, r.now)
+	s.midChange = isSave(st) || st.Call("Lock", "RLock") != nil
+	s.writerRanAt = r.now
+	if isWait(st) {
+		r.finishChange(s, r.now)
 	}
 }
 
-// settle judges what a server has changed, unless it is in the middle of that.
-func (r *replay) settle(s *server, at int) {
-	midway := s.holding && r.age(s.heldAt) < longestPause
+// finishChange judges what a server has changed, unless it is in the middle of that.
+func (r *replay) finishChange(s *server, at int) {
+	midway := s.midChange && r.age(s.writerRanAt) < longestPause
 	if s.writer == 0 || midway {
 		return
 	}
-	old, wasMade := s.state, s.made
+	old, wasMade := s.state, s.initialized
 	s.state = r.stateAt(s.id, at)
 	s.writer = 0
-	s.made = true
+	s.initialized = true
 	switch {
 	case r.Term == "":
 	case wasMade:
 		if old.leads && !s.leads {
-			s.calm = s.at
+			s.timeoutStart = s.at
 		}
-		r.takeOffice(s, s.state)
-		r.leaveOffice(s, old)
-		judgeAll(r, s, old, func(x *rule) condition[state] { return x.changed })
-		r.noteCommit(s, old)
+		r.updateLeadership(s, s.state)
+		r.recordFinalEntries(s, old)
+		checkRules(r, s, old, func(x *rule) condition[state] { return x.onChange })
+		r.recordCommit(s, old)
 	case len(s.crashes) > 0:
 		c := crash{old, state{at: -1}}
 		if n, _ := slices.BinarySearch(s.saves, s.boot); n > 0 {
 			c.saved = r.stateAt(s.id, s.saves[n-1])
 		}
-		judgeAll(r, s, c, func(x *rule) condition[crash] { return x.restarted })
-		s.told = 0
+		checkRules(r, s, c, func(x *rule) condition[crash] { return x.onRestart })
+		s.sentTerm = 0
 	}
 }
 
-func (r *replay) watch(s *server, rec *sim.Record) {
+func (r *replay) handleRecord(s *server, rec *sim.Record) {
 	if rec.Kind != sim.RecSave && rec.Kind != sim.RecNote {
-		s.holding = s.holding && r.Marks[r.now].Goroutine != s.writer
-		r.settle(s, r.now)
+		s.midChange = s.midChange && r.Marks[r.now].Goroutine != s.writer
+		r.finishChange(s, r.now)
 	}
-	r.outdated = s.wasHeld(rec, r.Marks[r.now].Goroutine)
+	r.skipRules = s.trackLongPause(rec, r.Marks[r.now].Goroutine)
 	if c := r.starts.Watch(rec, r.now); c != nil {
-		judgeAll(r, s, c, func(x *rule) condition[*start] { return x.accepted })
+		checkRules(r, s, c, func(x *rule) condition[*start] { return x.onCommand })
 	}
 	switch rec.Kind {
 	case sim.RecBoot:
-		s.life = life{running: true, boot: r.now, calm: r.now, links: make([]link, r.Servers), applied: s.snapshot, appliedAt: -1}
+		s.incarnation = incarnation{running: true, boot: r.now, timeoutStart: r.now, links: make([]link, r.Servers), applied: s.snapshotIndex, appliedAt: -1}
 	case sim.RecCrash, sim.RecFault:
-		if s.made {
+		if s.initialized {
 			s.state = r.stateAt(s.id, r.now)
 		}
-		s.life = life{}
+		s.incarnation = incarnation{}
 		s.crashes = append(s.crashes, r.now)
 	case sim.RecObserve:
-		r.reported(s, rec.Status)
+		r.handleStatus(s, rec.Status)
 	case sim.RecRequest:
 		if request.Pause.Is(rec.Name) || request.Resume.Is(rec.Name) {
-			s.unread = request.Pause.Is(rec.Name)
+			s.servicePaused = request.Pause.Is(rec.Name)
 		} else {
-			judgeAll(r, s, struct{}{}, func(x *rule) condition[struct{}] { return x.called })
+			checkRules(r, s, struct{}{}, func(x *rule) condition[struct{}] { return x.onTestCall })
 		}
 	case sim.RecSave:
-		r.saved(s, rec.More)
+		r.handleSave(s, rec.More)
 	case sim.RecApply, sim.RecApplySnapshot:
-		r.handedOver(s, rec)
+		r.handleApply(s, rec)
 	case sim.RecSend, sim.RecReceive:
-		s.heard = s.heard || rec.Kind == sim.RecReceive
-		r.message(s, newCall(r.calls.Watch(rec, r.now)))
+		s.gotMessage = s.gotMessage || rec.Kind == sim.RecReceive
+		r.handleMessage(s, newCall(r.calls.Watch(rec, r.now)))
 	}
 }
 
-// wasHeld reports whether a record is the first message or result of a goroutine after a long hold.
-func (s *server) wasHeld(rec *sim.Record, goroutine int32) bool {
-	i := slices.Index(s.delayed, goroutine)
+// trackLongPause reports whether a record is the first message or result of a goroutine after a long hold.
+func (s *server) trackLongPause(rec *sim.Record, goroutine int32) bool {
+	i := slices.Index(s.pausedGoroutines, goroutine)
 	switch {
 	case i < 0 && rec.Kind == sim.RecNote && rec.Name == wire.NoteHold:
-		s.delayed = append(s.delayed, goroutine)
+		s.pausedGoroutines = append(s.pausedGoroutines, goroutine)
 	case i >= 0 && (rec.Kind == sim.RecSend || rec.Kind == sim.RecRespond):
-		s.delayed = slices.Delete(s.delayed, i, i+1)
+		s.pausedGoroutines = slices.Delete(s.pausedGoroutines, i, i+1)
 		return true
 	}
 	return false
 }
 
-// reported notes an answer of GetState.
-func (r *replay) reported(s *server, status *sim.Status) {
-	c := claim{term: int64(status.Term), before: s.observed}
-	s.observed = c.term
+// handleStatus notes an answer of GetState.
+func (r *replay) handleStatus(s *server, status *sim.Status) {
+	c := claim{term: int64(status.Term), previousTerm: s.reportedTerm}
+	s.reportedTerm = c.term
 	if status.Role == sim.Leader {
-		s.led[c.term] = true
-		judgeAll(r, s, c, func(x *rule) condition[claim] { return x.claimed })
+		s.claimedTerms[c.term] = true
+		checkRules(r, s, c, func(x *rule) condition[claim] { return x.onLeaderClaim })
 	}
 }
 
-// saved notes a save. A leader may crash right after it, with an entry that it has just added.
-func (r *replay) saved(s *server, snapshot []byte) {
+// handleSave notes a save. A leader may crash right after it, with an entry that it has just added.
+func (r *replay) handleSave(s *server, snapshot []byte) {
 	digest, _ := wire.ParseDigest(snapshot)
 	s.saves = append(s.saves, r.now)
-	s.snapshot = int64(digest.Index)
-	if !s.made {
+	s.snapshotIndex = int64(digest.Index)
+	if !s.initialized {
 		return
 	}
 	now := r.stateAt(s.id, r.now)
 	if now.term == s.term {
-		r.takeOffice(s, now)
+		r.updateLeadership(s, now)
 	}
-	judgeAll(r, s, save{now, snapshot}, func(x *rule) condition[save] { return x.saved })
+	checkRules(r, s, save{now, snapshot}, func(x *rule) condition[save] { return x.onSave })
 }
 
-// handedOver notes a message to the service. The checker ends a run at a wrong one, so only the last can be wrong.
-func (r *replay) handedOver(s *server, rec *sim.Record) {
+// handleApply notes a message to the service. The checker ends a run at a wrong one, so only the last can be wrong.
+func (r *replay) handleApply(s *server, rec *sim.Record) {
 	m := applyMsg{Record: rec, index: int64(rec.Index), command: roles.CommandNumber(rec.Data)}
 	m.differs = rec.Kind == sim.RecApply && s.log.Has(m.index) && s.log.Command(m.index) != m.command
 	if r.Broke(r.now) {
-		judgeAll(r, s, m, func(x *rule) condition[applyMsg] { return x.applied })
+		checkRules(r, s, m, func(x *rule) condition[applyMsg] { return x.onFailedApply })
 	} else if m.differs {
 		r.renumbers = true
 	}
@@ -249,116 +249,116 @@ func (r *replay) handedOver(s *server, rec *sim.Record) {
 	s.command = m.command
 }
 
-// message notes one of the four moments of a call. c may be nil.
-func (r *replay) message(s *server, c *call) {
+// handleMessage notes one of the four moments of a call. c may be nil.
+func (r *replay) handleMessage(s *server, c *call) {
 	switch {
 	case c == nil || c.To >= r.Servers:
 	case !s.running: // only in a damaged trace
 	case r.now == c.Sent:
-		r.sent(s, c)
+		r.handleRequestSent(s, c)
 	case r.now == c.Arrived:
-		s.handled = c
+		s.lastRequest = c
 	case !c.Readable():
-		r.skip(s, c)
+		r.handleUnreadable(s, c)
 	case r.now == c.Answered && c.Arrived > s.boot:
-		r.answered(s, c)
+		r.handleReplySent(s, c)
 	case r.now == c.Returned:
-		r.returned(s, c)
+		r.handleReplyReceived(s, c)
 	}
 }
 
-// skip notes a call that can't be read.
-func (r *replay) skip(s *server, c *call) {
+// handleUnreadable notes a call that can't be read.
+func (r *replay) handleUnreadable(s *server, c *call) {
 	r.unreadable = true
-	s.calm = r.now
-	r.unreadableVotes = r.unreadableVotes || !r.vocabulary.KindOf("."+c.Method).FromLeader()
+	s.timeoutStart = r.now
+	r.unreadableVotes = r.unreadableVotes || !r.schema.KindOf("."+c.Method).FromLeader()
 }
 
-func (r *replay) sent(s *server, c *call) {
+func (r *replay) handleRequestSent(s *server, c *call) {
 	late := r.Term != "" && c.term() != s.term
 	switch {
 	case c.request.Kind == schema.Unknown:
-		r.skip(s, c)
+		r.handleUnreadable(s, c)
 	case !c.asksForVote():
-		s.acted[c.term()] = true
-		r.takeOffice(s, r.stateAt(s.id, r.now))
-		if r.officeOf(s, c.term()) != nil {
-			s.learn(c)
+		s.actedTerms[c.term()] = true
+		r.updateLeadership(s, r.stateAt(s.id, r.now))
+		if r.leadershipOf(s, c.term()) != nil {
+			s.recordCommitNotice(c)
 		}
-		r.judgeCall(s, c, func(x *rule) condition[*call] { return x.sent })
+		r.checkCall(s, c, func(x *rule) condition[*call] { return x.onLeaderRequest })
 	case !c.isVote() || late:
-		s.calm = r.now
-	case s.candidacy(c.term()) == nil:
-		s.votes[c.term()], s.calm = append(s.votes[c.term()], c), r.now
-		judgeAll(r, s, c, func(x *rule) condition[*call] { return x.campaigned })
+		s.timeoutStart = r.now
+	case s.firstVoteRequest(c.term()) == nil:
+		s.votes[c.term()], s.timeoutStart = append(s.votes[c.term()], c), r.now
+		checkRules(r, s, c, func(x *rule) condition[*call] { return x.onCampaign })
 	}
-	s.links[c.To].sent = c
-	r.tell(s, c.term())
+	s.links[c.To].lastSent = c
+	r.recordSentTerm(s, c.term())
 }
 
-// judgeCall shows a moment of a call to the rules. Raft says nothing about a server's calls to itself.
-func (r *replay) judgeCall(s *server, c *call, moment func(*rule) condition[*call]) {
+// checkCall shows a moment of a call to the rules. Raft says nothing about a server's calls to itself.
+func (r *replay) checkCall(s *server, c *call, hook func(*rule) condition[*call]) {
 	if c.From != c.To {
-		judgeAll(r, s, c, moment)
+		checkRules(r, s, c, hook)
 	}
 }
 
-// tell notes that a server's message stands for a term.
-func (r *replay) tell(s *server, term int64) {
+// recordSentTerm notes that a server's message stands for a term.
+func (r *replay) recordSentTerm(s *server, term int64) {
 	term = min(term, s.term)
-	if term > s.told {
-		s.told = term
-		judgeAll(r, s, term, func(x *rule) condition[int64] { return x.told })
+	if term > s.sentTerm {
+		s.sentTerm = term
+		checkRules(r, s, term, func(x *rule) condition[int64] { return x.onTermSent })
 	}
 }
 
-func (r *replay) answered(s *server, c *call) {
-	r.tell(s, c.Reply().Term.Or(0))
+func (r *replay) handleReplySent(s *server, c *call) {
+	r.recordSentTerm(s, c.Reply().Term.Or(0))
 	if c.Confirmed() || c.Granted() { // whatever term the reply names
-		r.tell(s, c.term())
+		r.recordSentTerm(s, c.term())
 	}
 	switch {
 	case c.isVote() && c.Accepted():
-		s.votes[c.term()], s.calm = append(s.votes[c.term()], c), r.now
-	case r.fromLeader(c):
-		s.heartbeat, s.calm = c, r.now
+		s.votes[c.term()], s.timeoutStart = append(s.votes[c.term()], c), r.now
+	case r.isFromLeader(c):
+		s.heartbeat, s.timeoutStart = c, r.now
 		if c.Accepted() {
-			s.promise(c)
+			s.recordAck(c)
 		}
 	case c.asksForVote() && c.Accepted(), !c.asksForVote() && r.Term == "": // it may be a vote, or from its leader
-		s.calm = r.now
+		s.timeoutStart = r.now
 	case c.Refused():
-		s.rejected = c
+		s.lastRefused = c
 	}
 	if c.isVote() && len(s.votes[c.term()]) > 0 {
-		r.servers[c.From].spent[c.term()] |= 1 << s.id
+		r.servers[c.From].decidedVoters[c.term()] |= 1 << s.id
 	}
-	r.judgeCall(s, c, func(x *rule) condition[*call] { return x.answered })
+	r.checkCall(s, c, func(x *rule) condition[*call] { return x.onReplySent })
 }
 
-// fromLeader reports whether an answered call is certain to come from the leader of its receiver's term.
-func (r *replay) fromLeader(c *call) bool {
+// isFromLeader reports whether an answered call is certain to come from the leader of its receiver's term.
+func (r *replay) isFromLeader(c *call) bool {
 	return !c.asksForVote() && r.Term != "" && c.term() == r.Number(c.To, r.Term, c.Answered)
 }
 
-func (r *replay) returned(s *server, c *call) {
-	s.links[c.To].last = noSetback
+func (r *replay) handleReplyReceived(s *server, c *call) {
+	s.links[c.To].lastSetback = noSetback
 	if c.asksForVote() {
 		r.countVote(s, c)
-	} else if o := r.officeOf(s, c.term()); o != nil {
-		r.follow(s, o, c)
+	} else if o := r.leadershipOf(s, c.term()); o != nil {
+		r.trackProgress(s, o, c)
 	}
-	r.judgeCall(s, c, func(x *rule) condition[*call] { return x.returned })
-	s.links[c.To].returned = c
+	r.checkCall(s, c, func(x *rule) condition[*call] { return x.onReplyReceived })
+	s.links[c.To].lastReturned = c
 }
 
-func (r *replay) observed(step observer.WrongStep, index int64) {
+func (r *replay) handleWrongStep(step observer.WrongStep, index int64) {
 	w := wrongStep{step, index, newCall(r.calls.Of(r.Record(r.now).ID))}
-	judgeAll(r, r.servers[step.Server], w, func(x *rule) condition[wrongStep] {
+	checkRules(r, r.servers[step.Server], w, func(x *rule) condition[wrongStep] {
 		if x.name != string(step.Rule) {
 			return nil
 		}
-		return x.observed
+		return x.onWrongStep
 	})
 }
 
@@ -366,12 +366,12 @@ func (r *replay) stateAt(server, at int) state {
 	number := func(v variable) int64 { return r.Number(server, v, at) }
 	return state{
 		at: at, term: number(r.Term), vote: number(r.Vote), commit: number(r.Commit),
-		leads: r.Role != "" && number(r.Role) == r.Leader, log: r.Layout.Read(r.Trace, server, at, r.snapshots),
+		leads: r.Role != "" && number(r.Role) == r.Leader, log: r.Layout.Read(r.Trace, server, at, r.hasSnapshots),
 	}
 }
 
-// always reports whether ok accepts each log that the receiver of a call has had while it handled that call.
-func (r *replay) always(c *call, ok func(roles.Log) bool) bool {
+// holdsDuringCall reports whether ok accepts each log that the receiver of a call has had while it handled that call.
+func (r *replay) holdsDuringCall(c *call, ok func(roles.Log) bool) bool {
 	wrote := func(at int) bool { return at <= c.Answered && r.Marks[at].Kind == exectrace.Wrote }
 	for at := c.Arrived; at <= c.Answered; at++ {
 		lastWrite := wrote(at) && !wrote(at+1) && int(r.Marks[at].Server) == c.To

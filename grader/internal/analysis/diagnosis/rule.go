@@ -9,49 +9,49 @@ import (
 
 // A rule describes one thing that can go wrong: when it happens, what to say about it, and what helps.
 type rule struct {
-	name   string
-	topics topic // of the failures that it can explain
-	hint   i18n.Text
-	vet    []string // the checks of vet that look for the mistake in the code
+	name      string
+	topics    topic // of the failures that it can explain
+	hint      i18n.Text
+	vetChecks []string // the checks of vet that look for the mistake in the code
 
-	// times is how often it must happen to count. A correct server can do some things once, for example
+	// minCount is how often it must happen to count. A correct server can do some things once, for example
 	// because two messages cross.
-	times int
-	// needsRestart means that it does harm only if a server restarts, and needsRival that it does harm only
+	minCount int
+	// needsRestart means that it does harm only if a server restarts, and needsSecondLeader that it does harm only
 	// if its term gets a second leader.
-	needsRestart, needsRival bool
-	// recurs means that each handler or caller must avoid the mistake by itself, so a program can have it in
+	needsRestart, needsSecondLeader bool
+	// canRecur means that each handler or caller must avoid the mistake by itself, so a program can have it in
 	// several places.
-	recurs bool
+	canRecur bool
 
 	// The replay calls these conditions at their moments. A condition changes nothing. If it holds, it
 	// calls note with its sentence.
-	restarted  condition[crash]     // Make has returned after a crash
-	changed    condition[state]     // a critical section has changed this earlier state
-	saved      condition[save]      // the server has saved its state
-	claimed    condition[claim]     // GetState says that it leads
-	campaigned condition[*call]     // it asks for the first vote of a term
-	sent       condition[*call]     // it sends entries or a snapshot
-	told       condition[int64]     // it first sends a message in this term
-	answered   condition[*call]     // it replies
-	returned   condition[*call]     // it gets a reply
-	accepted   condition[*start]    // Start has accepted a command
-	applied    condition[applyMsg]  // its message to the service has ended the run
-	called     condition[struct{}]  // the test calls it
-	ended      condition[struct{}]  // the run ends while it is up
-	observed   condition[wrongStep] // the observer has found a step with the rule's name
+	onRestart       condition[crash]     // Make has returned after a crash
+	onChange        condition[state]     // a critical section has changed this earlier state
+	onSave          condition[save]      // the server has saved its state
+	onLeaderClaim   condition[claim]     // GetState says that it leads
+	onCampaign      condition[*call]     // it asks for the first vote of a term
+	onLeaderRequest condition[*call]     // it sends entries or a snapshot
+	onTermSent      condition[int64]     // it first sends a message in this term
+	onReplySent     condition[*call]     // it replies
+	onReplyReceived condition[*call]     // it gets a reply
+	onCommand       condition[*start]    // Start has accepted a command
+	onFailedApply   condition[applyMsg]  // its message to the service has ended the run
+	onTestCall      condition[struct{}]  // the test calls it
+	onEnd           condition[struct{}]  // the run ends while it is up
+	onWrongStep     condition[wrongStep] // the observer has found a step with the rule's name
 
-	// served is the condition of a rule about a service. It looks at the whole run.
-	served func(r serviceJudge) *finding
+	// checkService is the condition of a rule about a service. It looks at the whole run.
+	checkService func(r serviceContext) *finding
 }
 
-type condition[T any] func(r judge, s *server, moment T)
+type condition[T any] func(r ruleContext, s *server, moment T)
 
-// judgeAll calls one condition of each rule.
-func judgeAll[T any](r *replay, s *server, moment T, which func(*rule) condition[T]) {
+// checkRules calls one condition of each rule.
+func checkRules[T any](r *replay, s *server, event T, hook func(*rule) condition[T]) {
 	for _, rule := range r.rules {
-		if holds := which(rule); holds != nil && !r.outdated {
-			holds(judge{r, rule}, s, moment)
+		if evaluate := hook(rule); evaluate != nil && !r.skipRules {
+			evaluate(ruleContext{r, rule}, s, event)
 		}
 	}
 }
@@ -72,12 +72,12 @@ var stalls = []*rule{
 	slowBackUp, sentAgain,
 }
 
-// tapeRules are those that the replay of a tape checks.
-var tapeRules = slices.Concat(wrongSteps, stalls)
+// replayRules are those that the replay of a tape checks.
+var replayRules = slices.Concat(wrongSteps, stalls)
 
 // ruleNamed returns a rule. An unknown one explains nothing.
 func ruleNamed(name string) *rule {
-	for _, r := range slices.Concat(tapeRules, faults, serviceRules, evidentRules) {
+	for _, r := range slices.Concat(replayRules, faultRules, serviceRules, evidentRules) {
 		if r.name == name {
 			return r
 		}
@@ -93,13 +93,13 @@ type finding struct {
 	topics     topic // those of the rule, and any that fit only this sentence
 	server, at int
 	term       int64 // of the server, or 0 if it is unknown
-	what       i18n.Text
-	sentence   string // the English format of what, or "" if the observer has written it
-	lines      blame
-	// healed, unless it is nil, reports at the end of the run whether the step has done no harm.
-	healed func() bool
-	// latent, unless it is nil, is the rule that finds the same mistake where it has done no harm.
-	latent *rule
+	message    i18n.Text
+	format     string // the English format of what, or "" if the observer has written it
+	lines      lineFinder
+	// isHarmless, unless it is nil, reports at the end of the run whether the step has done no harm.
+	isHarmless func() bool
+	// latentRule, unless it is nil, is the rule that finds the same mistake where it has done no harm.
+	latentRule *rule
 	// hint, unless it is empty, fits this sentence better than the rule's hint.
 	hint i18n.Text
 	// link names the two servers of a stall between them. It is nil for all other findings.
@@ -109,8 +109,8 @@ type finding struct {
 // A stuckLink is a pair of servers that exchange messages but make no progress.
 type stuckLink struct{ server, peer int }
 
-// between sets the link of a finding, and returns the finding.
-func (f *finding) between(server, peer int) *finding {
+// withLink sets the link of a finding, and returns the finding.
+func (f *finding) withLink(server, peer int) *finding {
 	f.link = &stuckLink{server, peer}
 	return f
 }
@@ -118,11 +118,11 @@ func (f *finding) between(server, peer int) *finding {
 // never is the healed of a finding that counts however old it is.
 func never() bool { return false }
 
-// A blame finds the lines of a finding. It runs after the replay, so it must not read a server's fields.
-type blame func() []Line
+// A lineFinder finds the lines of a finding. It runs after the replay, so it must not read a server's fields.
+type lineFinder func() []Line
 
-// A judge is a replay as one rule sees it.
-type judge struct {
+// A ruleContext is a replay as one rule sees it.
+type ruleContext struct {
 	*replay
 	rule *rule
 }
@@ -130,19 +130,19 @@ type judge struct {
 // maxFindings limits the memory for a run.
 const maxFindings = 20_000
 
-// note adds a finding about a position. The server is the first argument of its sentence.
-func (r judge) note(s *server, at int, lines blame, en, zh string, args ...any) *finding {
+// report adds a finding about a position. The server is the first argument of its sentence.
+func (r ruleContext) report(s *server, at int, lines lineFinder, en, zh string, args ...any) *finding {
 	if len(r.findings) >= maxFindings {
 		return new(finding)
 	}
-	f := r.noteText(s, at, lines, i18n.Sprintf(en, zh, append([]any{s.id}, args...)...))
-	f.sentence = en
+	f := r.reportText(s, at, lines, i18n.Sprintf(en, zh, append([]any{s.id}, args...)...))
+	f.format = en
 	return f
 }
 
-// noteText is note for a finished sentence.
-func (r judge) noteText(s *server, at int, lines blame, what i18n.Text) *finding {
-	f := &finding{rule: r.rule, topics: r.rule.topics, server: s.id, at: at, term: max(s.term, s.observed), what: what, lines: lines}
+// reportText is note for a finished sentence.
+func (r ruleContext) reportText(s *server, at int, lines lineFinder, what i18n.Text) *finding {
+	f := &finding{rule: r.rule, topics: r.rule.topics, server: s.id, at: at, term: max(s.term, s.reportedTerm), message: what, lines: lines}
 	if len(r.findings) < maxFindings {
 		r.findings = append(r.findings, f)
 	}

@@ -12,31 +12,31 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// noteLoss notes that a server has restarted without what it had in v. wasSaved says whether it had that at its
+// reportLoss notes that a server has restarted without what it had in v. wasSaved says whether it had that at its
 // last save. If not, confirmed is a reply that has promised it, or nil.
-func (r judge) noteLoss(s *server, c crash, v variable, what i18n.Text, wasSaved bool, confirmed *call) *finding {
+func (r ruleContext) reportLoss(s *server, c crash, v variable, what i18n.Text, wasSaved bool, confirmed *call) *finding {
 	at := s.at
 	if wasSaved {
-		return r.note(s, at, func() []Line { return append(top(2, r.restored(s, v, at)), r.encoded(v, c.saved.at)...) },
+		return r.report(s, at, func() []Line { return append(firstLines(2, r.showRestore(s, v, at)), r.showEncode(v, c.saved.at)...) },
 			"Server %d restarts without %v, which it had when it last saved its state.",
 			"服务器 %d 重启后丢失了%v，而它最后一次保存状态时还有。", what)
 	}
-	return r.note(s, max(0, r.Version(s.id, v, c.old.at).At), func() []Line {
+	return r.report(s, max(0, r.Version(s.id, v, c.old.at).At), func() []Line {
 		if confirmed != nil {
-			return append(top(2, r.unsaved(s, v, c.old.at)), r.replied(confirmed)...)
+			return append(firstLines(2, r.showUnsaved(s, v, c.old.at)), r.showReply(confirmed)...)
 		}
-		return r.unsaved(s, v, c.old.at)
+		return r.showUnsaved(s, v, c.old.at)
 	}, "Server %d doesn't save %v, and loses it in a crash at %.3f s.",
 		"服务器 %d 没有保存%v，在 %.3f s 崩溃时把它丢失了。", what, r.seconds(r.bootOf(at)))
 }
 
 var termLost = &rule{
 	name: "term-lost", topics: terms, hint: hintSave,
-	restarted: func(r judge, s *server, c crash) {
-		if s.term < s.told {
-			wasSaved := c.saved.term >= s.told
-			if f := r.noteLoss(s, c, r.Term, i18n.Sprintf("term %d", "任期 %d", s.told), wasSaved, nil); !wasSaved {
-				f.latent = termUnsaved
+	onRestart: func(r ruleContext, s *server, c crash) {
+		if s.term < s.sentTerm {
+			wasSaved := c.saved.term >= s.sentTerm
+			if f := r.reportLoss(s, c, r.Term, i18n.Sprintf("term %d", "任期 %d", s.sentTerm), wasSaved, nil); !wasSaved {
+				f.latentRule = termUnsaved
 			}
 		}
 	},
@@ -45,13 +45,13 @@ var termLost = &rule{
 // termUnsaved has no topics, because only a crash makes it do harm. It finds the other places of a termLost.
 var termUnsaved = &rule{
 	name: "term-unsaved", hint: hintSave,
-	told: func(r judge, s *server, term int64) {
+	onTermSent: func(r ruleContext, s *server, term int64) {
 		at, saved := r.now, int64(0)
 		if n := len(s.saves); n > 0 {
 			saved = r.Number(s.id, r.Term, s.saves[n-1])
 		}
 		if saved < term {
-			r.note(s, at, func() []Line { return r.unsaved(s, r.Term, at) },
+			r.report(s, at, func() []Line { return r.showUnsaved(s, r.Term, at) },
 				"Server %d sends a message in term %d, but it has not saved that term.",
 				"服务器 %d 在任期 %d 发出了消息，却还没有保存该任期。", term)
 		}
@@ -59,16 +59,16 @@ var termUnsaved = &rule{
 }
 
 var voteLost = &rule{
-	name: "vote-lost", topics: votes, hint: hintSave, needsRival: true,
-	restarted: func(r judge, s *server, c crash) {
+	name: "vote-lost", topics: votes, hint: hintSave, needsSecondLeader: true,
+	onRestart: func(r ruleContext, s *server, c crash) {
 		term, vote := s.term, c.old.vote
-		if r.Vote == "" || term < s.told || term != c.old.term {
+		if r.Vote == "" || term < s.sentTerm || term != c.old.term {
 			return
 		}
 		if given := s.votes[term]; len(given) > 0 && vote == int64(given[0].From) && s.vote != vote {
 			what := i18n.Sprintf("its vote for server %d in term %d", "任期 %[2]d 投给服务器 %[1]d 的一票", vote, term)
 			wasSaved := c.saved.term == term && c.saved.vote == vote
-			r.noteLoss(s, c, r.Vote, what, wasSaved, nil).healed = func() bool { return !s.votedTwice(term) }
+			r.reportLoss(s, c, r.Vote, what, wasSaved, nil).isHarmless = func() bool { return !s.votedTwice(term) }
 		}
 	},
 }
@@ -79,11 +79,11 @@ type loss struct {
 	snapshot    bool // the server has lost it together with the index of its snapshot
 }
 
-// lossIn returns what a server has lost in a crash, or nil.
-func (r *replay) lossIn(s *server, c crash) *loss {
+// findLoss returns what a server has lost in a crash, or nil.
+func (r *replay) findLoss(s *server, c crash) *loss {
 	old := c.old
 	saved := c.saved
-	p := s.promised
+	p := s.highestAck
 	savedKnown := saved.at < 0 || saved.log.Known
 	if !old.log.Known || !savedKnown {
 		return nil
@@ -91,14 +91,14 @@ func (r *replay) lossIn(s *server, c crash) *loss {
 	i := old.commit
 	// After a save with a later term, that term's leader may have replaced the entries.
 	if p != nil && saved.term <= old.term && !p.Reply().Qualified {
-		i = max(i, s.promisedIn(old.term))
+		i = max(i, s.ackedIndex(old.term))
 	}
 	i = min(i, old.log.Last())
 	term := r.termAt(old.log, i)
 
 	// A follower may lose a committed entry that it has never confirmed, as long as a majority keeps it.
 	confirmed := i > old.commit || (p != nil && p.end() >= i)
-	keptElsewhere := r.majority(nil, func(peer *server) bool { return !peer.log.Lacks(i, term) })
+	keptElsewhere := r.hasMajority(nil, func(peer *server) bool { return !peer.log.Lacks(i, term) })
 	if !s.log.Lacks(i, term) || (keptElsewhere && !confirmed) {
 		return nil
 	}
@@ -108,78 +108,78 @@ func (r *replay) lossIn(s *server, c crash) *loss {
 
 var entryLost = &rule{
 	name: "entry-lost", topics: logs, hint: hintSave,
-	restarted: func(r judge, s *server, c crash) {
-		l := r.lossIn(s, c)
+	onRestart: func(r ruleContext, s *server, c crash) {
+		l := r.findLoss(s, c)
 		if l == nil || l.snapshot {
 			return
 		}
 		var confirmed *call
-		if p := s.promised; p != nil && p.term() == c.old.term {
+		if p := s.highestAck; p != nil && p.term() == c.old.term {
 			confirmed = p
 		}
 		wasSaved := c.saved.log.Known && !c.saved.log.Lacks(l.index, l.term)
-		f := r.noteLoss(s, c, r.Named.Log, i18n.Sprintf("entry %d", "条目 %d", l.index), wasSaved, confirmed)
-		f.healed = r.regains(s, l.index, l.term)
+		f := r.reportLoss(s, c, r.Named.Log, i18n.Sprintf("entry %d", "条目 %d", l.index), wasSaved, confirmed)
+		f.isHarmless = r.harmlessIfRegained(s, l.index, l.term)
 		if !wasSaved {
-			f.latent = entryUnsaved
+			f.latentRule = entryUnsaved
 		}
 	},
 }
 
 var entryUnsaved = &rule{
 	name: string(observer.EntryUnsaved), topics: logs, hint: hintSave, needsRestart: true,
-	observed: func(r judge, s *server, w wrongStep) {
+	onWrongStep: func(r ruleContext, s *server, w wrongStep) {
 		at := r.now
-		r.noteText(s, at, func() []Line { return append(top(2, r.unsaved(s, r.Named.Log, at)), r.replied(w.call)...) }, w.What).
-			healed = func() bool { return !s.crashesUnsaved(at) }
+		r.reportText(s, at, func() []Line { return append(firstLines(2, r.showUnsaved(s, r.Named.Log, at)), r.showReply(w.call)...) }, w.What).
+			isHarmless = func() bool { return !s.crashesBeforeSave(at) }
 	},
 }
 
 var logGap = &rule{
 	name: string(observer.LogGap), topics: snapshots, hint: hintSaveSnapshot, needsRestart: true,
-	saved: func(r judge, s *server, now save) {
+	onSave: func(r ruleContext, s *server, now save) {
 		_, err := wire.ParseDigest(now.snapshot)
 		readable := err == nil || len(now.snapshot) == 0
 		// After a snapshot, the first element of a log may only stand for it.
-		gap := now.log.Base > s.snapshot+min(1, s.snapshot)
+		gap := now.log.Base > s.snapshotIndex+min(1, s.snapshotIndex)
 		if at := r.now; r.SameIndexes && readable && gap {
-			r.note(s, at, func() []Line { return r.savedSnapshot(s, at) },
+			r.report(s, at, func() []Line { return r.showSnapshotSave(s, at) },
 				"Server %d saves a log that begins after index %d, with %v as its snapshot.",
 				"服务器 %d 保存的日志从索引 %d 之后开始，一起保存的快照却是%v。", now.log.Base, snapshotText(now.snapshot),
-			).healed = func() bool { return !s.crashesUnsaved(at) }
+			).isHarmless = func() bool { return !s.crashesBeforeSave(at) }
 		}
 	},
-	observed: func(r judge, s *server, w wrongStep) {
+	onWrongStep: func(r ruleContext, s *server, w wrongStep) {
 		at := r.now
-		r.noteText(s, at, func() []Line { return r.savedSnapshot(s, at) }, w.What).
-			healed = func() bool { return !s.crashesUnsaved(at) }
+		r.reportText(s, at, func() []Line { return r.showSnapshotSave(s, at) }, w.What).
+			isHarmless = func() bool { return !s.crashesBeforeSave(at) }
 	},
 }
 
 var oldSnapshot = &rule{
 	name: "old-snapshot", topics: snapshots, hint: hintOldSnapshot,
-	changed: func(r judge, s *server, old state) {
+	onChange: func(r ruleContext, s *server, old state) {
 		if was := old.log.Base; r.logsKnown(s, old) && s.log.Base < was && was > 0 {
-			r.note(s, s.at, r.wrote(s, r.Layout.Base, whole), "Server %d moves the start of its log back from index %d to %d.",
+			r.report(s, s.at, r.blameWrite(s, r.Layout.Base, allElements), "Server %d moves the start of its log back from index %d to %d.",
 				"服务器 %d 把日志的起点从索引 %d 退回到了 %d。", was+1, s.log.Base+1,
-			).healed = func() bool { return s.log.Base > was }
+			).isHarmless = func() bool { return s.log.Base > was }
 		}
 	},
 }
 
 var wrongSnapshot = &rule{
 	name: "wrong-snapshot", topics: snapshots, hint: hintSaveSnapshot,
-	restarted: func(r judge, s *server, c crash) {
-		if l := r.lossIn(s, c); l != nil && l.snapshot {
+	onRestart: func(r ruleContext, s *server, c crash) {
+		if l := r.findLoss(s, c); l != nil && l.snapshot {
 			what := i18n.Sprintf("its snapshot's index %d", "快照的索引 %d", c.old.log.Base)
-			r.noteLoss(s, c, r.Layout.Base, what, c.saved.log.Base > s.log.Base, nil).healed = r.regains(s, l.index, l.term)
+			r.reportLoss(s, c, r.Layout.Base, what, c.saved.log.Base > s.log.Base, nil).isHarmless = r.harmlessIfRegained(s, l.index, l.term)
 		}
 	},
-	sent: func(r judge, s *server, c *call) {
+	onLeaderRequest: func(r ruleContext, s *server, c *call) {
 		q := c.request
 		chunked := slices.ContainsFunc(q.Others, func(f schema.Field) bool { return f.Bool })
 		complete := q.Kind == schema.Snapshot && !chunked && c.index() > 0
-		if !complete || !r.SameIndexes || r.officeOf(s, c.term()) == nil {
+		if !complete || !r.SameIndexes || r.leadershipOf(s, c.term()) == nil {
 			return
 		}
 		data := slices.Concat(q.Blobs...)
@@ -192,13 +192,15 @@ var wrongSnapshot = &rule{
 		if len(s.crashes) > 0 {
 			restarted = i18n.Sprintf(" It has restarted at %.3f s.", "它在 %.3f s 重启过。", r.seconds(s.boot))
 		}
-		r.note(s, r.now, func() []Line { return append(r.keptSnapshot(s, c.Sent), r.requested(c, "Data")...) },
+		r.report(s, r.now, func() []Line { return append(r.showSnapshotUpdate(s, c.Sent), r.showFieldAndSend(c, "Data")...) },
 			"Server %d sends %v as the snapshot up to index %d.%v",
 			"服务器 %d 把%v当作截至索引 %d 的快照发了出去。%v", snapshotText(data), c.index(), restarted)
 	},
-	applied: func(r judge, s *server, m applyMsg) {
+	onFailedApply: func(r ruleContext, s *server, m applyMsg) {
 		if at := r.now; m.isWrongSnapshot() {
-			r.note(s, at, func() []Line { return append(top(1, r.filled(at, "Snapshot")), r.keptSnapshot(s, at)...) },
+			r.report(s, at, func() []Line {
+				return append(firstLines(1, r.showField(at, "Snapshot")), r.showSnapshotUpdate(s, at)...)
+			},
 				"Server %d hands its service %v as the snapshot up to index %d.",
 				"服务器 %d 把%v当作截至索引 %d 的快照交给了服务。", snapshotText(m.Data), m.index)
 		}

@@ -19,19 +19,19 @@ import (
 
 var (
 	stopped     = &rule{name: "stopped"}
-	deadlock    = &rule{name: "deadlock", vet: []string{"missingunlock", "lockacross"}}
-	lockKept    = &rule{name: "lock-kept", hint: hintUnlock, vet: []string{"missingunlock"}}
-	lockedTwice = &rule{name: "locked-twice", hint: hintDeferInLoop, vet: []string{"missingunlock"}}
+	deadlock    = &rule{name: "deadlock", vetChecks: []string{"missingunlock", "lockacross"}}
+	lockKept    = &rule{name: "lock-kept", hint: hintUnlock, vetChecks: []string{"missingunlock"}}
+	lockedTwice = &rule{name: "locked-twice", hint: hintDeferInLoop, vetChecks: []string{"missingunlock"}}
 	unexported  = &rule{name: "lower-case-field"}
 
-	faults = []*rule{stopped, deadlock, lockKept, lockedTwice, unexported}
+	faultRules = []*rule{stopped, deadlock, lockKept, lockedTwice, unexported}
 )
 
-var place = regexp.MustCompile(`(?m)(?:^\t| at )(\S.*\.go):(\d+)`)
+var stackLocation = regexp.MustCompile(`(?m)(?:^\t| at )(\S.*\.go):(\d+)`)
 
-// places returns the student's lines in a stack trace.
-func places(code *exectrace.Code, stack string, role i18n.Text, server int, time sim.Time) (lines []Line) {
-	for _, m := range place.FindAllStringSubmatch(stack, -1) {
+// stackLines returns the student's lines in a stack trace.
+func stackLines(code *exectrace.Code, stack string, role i18n.Text, server int, time sim.Time) (lines []Line) {
+	for _, m := range stackLocation.FindAllStringSubmatch(stack, -1) {
 		n, _ := strconv.Atoi(m[2])
 		if l := lineOf(code, m[1], n, role); l.Text != "" {
 			l.Server, l.Time = server, time
@@ -46,7 +46,7 @@ func places(code *exectrace.Code, stack string, role i18n.Text, server int, time
 func Stopped(code *exectrace.Code, stack string, server int, time sim.Time) *Cause {
 	for goroutine := range strings.SplitSeq(stack, "\n\n") {
 		callers, _, _ := strings.Cut(goroutine, "\ncreated by ")
-		if lines := places(code, callers, linerole.Caller, server, time); lines != nil {
+		if lines := stackLines(code, callers, linerole.Caller, server, time); lines != nil {
 			lines[0].Role = i18n.New("stops here", "在这里停止")
 			c := newCause(stopped, kindStop, time, server)
 			c.addLines(lines)
@@ -68,7 +68,7 @@ var (
 func SendsWithLock(code *exectrace.Code, dump string, server int, time sim.Time) *Cause {
 	locks, goroutines, _ := strings.Cut(dump, "\n\n")
 	holder := lockHolder.FindStringSubmatch(locks)
-	held := places(code, locks, roleLock, server, time)
+	held := stackLines(code, locks, roleLock, server, time)
 	if holder == nil || len(held) != 1 {
 		return nil
 	}
@@ -76,7 +76,7 @@ func SendsWithLock(code *exectrace.Code, dump string, server int, time sim.Time)
 	for g := range strings.SplitSeq(goroutines, "\n\n") {
 		callers, _, _ := strings.Cut(g, "\ncreated by ")
 		if strings.Contains(callers, " [chan send") && strings.Contains(callers, "\n"+holder[1]+"(") {
-			senders = append(senders, places(code, callers, linerole.Caller, server, time))
+			senders = append(senders, stackLines(code, callers, linerole.Caller, server, time))
 		}
 	}
 	if len(senders) != 1 || senders[0] == nil {
@@ -94,7 +94,7 @@ func SendsWithLock(code *exectrace.Code, dump string, server int, time sim.Time)
 // the server holds.
 func Deadlock(t *exectrace.Trace, dump string, server int) *Cause {
 	locks, _, _ := strings.Cut(dump, "\n\n")
-	held := places(t.Code, locks, i18n.Text{}, server, 0)
+	held := stackLines(t.Code, locks, i18n.Text{}, server, 0)
 	if held == nil || t.Full || !strings.Contains(locks, " held for ") {
 		return nil
 	}
@@ -102,46 +102,46 @@ func Deadlock(t *exectrace.Trace, dump string, server int) *Cause {
 	lock := t.At(held[0].File, held[0].Line)
 	end := len(t.Marks) - 1
 	// Goroutines that have only reached the line wait for the lock.
-	took := -1
+	lockedAt := -1
 	passed := map[int32]bool{}
-	for at := end; at >= 0 && took < 0; at-- {
+	for at := end; at >= 0 && lockedAt < 0; at-- {
 		if m, s := t.Marks[at], t.Statement(at); s != nil && int(m.Server) == server {
 			if s == lock && passed[m.Goroutine] {
-				took = at
+				lockedAt = at
 			}
 			passed[m.Goroutine] = passed[m.Goroutine] || s != lock
 		}
 	}
-	if took < 0 {
+	if lockedAt < 0 {
 		return nil
 	}
-	c := newCause(deadlock, kindStall, t.Time(took), server)
-	takes := r.show(roleLock, took)
-	last := r.latest(took, end)
-	if left := r.returnsWith(took, last); left >= 0 {
+	c := newCause(deadlock, kindStall, t.Time(lockedAt), server)
+	lockLines := r.show(roleLock, lockedAt)
+	last := r.findLatest(lockedAt, end)
+	if returnedAt := r.findReturnWithLock(lockedAt, last); returnedAt >= 0 {
 		c.Rule = lockKept.name
 		c.setKind(kindWrong)
 		c.What = i18n.Sprintf("On server %d, %s returns without releasing its lock.",
 			"在服务器 %d 上，%s 没有释放锁就返回了。", server, lock.Function.Name.Name)
-		c.addLines(append(r.show(roleReturns, left), takes...))
+		c.addLines(append(r.show(roleReturns, returnedAt), lockLines...))
 		return c
 	}
 
 	reached := r.show(roleHolder, last)[0]
 	c.Stack = holderStack(dump, reached)
-	if deferred := r.defersUnlock(took, last); deferred >= 0 {
+	if deferred := r.findDeferredUnlock(lockedAt, last); deferred >= 0 {
 		c.Rule = lockedTwice.name
 		c.setKind(kindWrong)
 		c.What = i18n.Sprintf("On server %d, %s waits for the lock that it holds. Its deferred Unlock runs only when it returns.",
 			"在服务器 %d 上，%s 在等待自己已经持有的锁。它用 defer 推迟的 Unlock 要到函数返回时才会执行。", server, lock.Function.Name.Name)
-		c.addLines(append(r.show(i18n.New("unlocks only when the function returns", "函数返回时才解锁"), deferred), takes...))
+		c.addLines(append(r.show(i18n.New("unlocks only when the function returns", "函数返回时才解锁"), deferred), lockLines...))
 		return c
 	}
 
 	c.addLines(r.show(holderRole(t.Code, c.Stack, reached), last))
-	c.addLines(takes)
+	c.addLines(lockLines)
 	if t.Statement(last).Function != lock.Function {
-		c.addLines(r.showCall(r.caller(last)))
+		c.addLines(r.showCall(r.findCaller(last)))
 	}
 	return c
 }
@@ -177,14 +177,14 @@ func holderStack(dump string, reached Line) string {
 	return found[0]
 }
 
-// defersUnlock returns the deferred Unlock in a loop that has come back to its Lock, or -1. The loop has taken
+// findDeferredUnlock returns the deferred Unlock in a loop that has come back to its Lock, or -1. The loop has taken
 // the lock at one position, and has got no further than another.
-func (r *replay) defersUnlock(took, last int) int {
-	lock := r.Statement(took)
-	deferred := r.own(last, func(s *statement) bool {
+func (r *replay) findDeferredUnlock(lockedAt, last int) int {
+	lock := r.Statement(lockedAt)
+	deferred := r.findInGoroutine(last, func(s *statement) bool {
 		return is[*ast.DeferStmt](s) && s.Call("Unlock") != nil && s.Parent == lock.Parent
 	})
-	if r.Statement(last) != lock || deferred < took || lock.Parent == nil {
+	if r.Statement(last) != lock || deferred < lockedAt || lock.Parent == nil {
 		return -1
 	}
 	if !isLoop(lock.Parent.Node) {
@@ -193,28 +193,28 @@ func (r *replay) defersUnlock(took, last int) int {
 	return deferred
 }
 
-// returnsWith returns the statement at which a goroutine leaves the function in which it has taken a lock.
-func (r *replay) returnsWith(took, last int) int {
-	lock := r.Statement(took)
-	left := -1
-	for at := took + 1; at <= last; at++ {
+// findReturnWithLock returns the statement at which a goroutine leaves the function in which it has taken a lock.
+func (r *replay) findReturnWithLock(lockedAt, last int) int {
+	lock := r.Statement(lockedAt)
+	returnedAt := -1
+	for at := lockedAt + 1; at <= last; at++ {
 		s := r.Statement(at)
-		if s == nil || s.Function != lock.Function || r.Marks[at].Goroutine != r.Marks[took].Goroutine {
+		if s == nil || s.Function != lock.Function || r.Marks[at].Goroutine != r.Marks[lockedAt].Goroutine {
 			continue
 		}
 		switch {
 		case is[*ast.DeferStmt](s):
 			return -1
 		case is[*ast.ReturnStmt](s) && len(s.Calls) == 0:
-			left = at
+			returnedAt = at
 		case s.Node.Pos() > lock.Node.Pos(): // that was the return of a function literal
-			left = -1
+			returnedAt = -1
 		}
 	}
 	if strings.Contains(strings.ToLower(lock.Function.Name.Name), "lock") {
 		return -1 // it is meant to
 	}
-	return left
+	return returnedAt
 }
 
 // lowerCaseField matches labgob's warning about a field that Raft needs.
@@ -234,6 +234,6 @@ func Unexported(code *exectrace.Code, warning string, server int, time sim.Time)
 	c := newCause(unexported, kindWrong, time, server)
 	c.What = i18n.Sprintf("Server %d encodes a %s without its field %s, because that name begins with a lower-case letter.",
 		"服务器 %d 编码 %s 时漏掉了字段 %s，因为它的名字以小写字母开头。", server, m[2], m[1])
-	c.Lines = []Line{declared(code, m[1], fields[i].Pos())}
+	c.Lines = []Line{declarationLine(code, m[1], fields[i].Pos())}
 	return c
 }

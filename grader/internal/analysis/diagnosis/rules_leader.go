@@ -12,46 +12,46 @@ import (
 // wrongRequest compares a request with all that its sender has had in the term, because it may have built the
 // request long before.
 var wrongRequest = &rule{
-	name: "wrong-request", topics: logs, hint: hintRequest, vet: []string{"sharedlog"},
-	campaigned: func(r judge, s *server, c *call) {
+	name: "wrong-request", topics: logs, hint: hintRequest, vetChecks: []string{"sharedlog"},
+	onCampaign: func(r ruleContext, s *server, c *call) {
 		last, term, known := r.lastEntry(s.state)
-		if !known || !c.located() || r.offices[c.term()] != nil {
+		if !known || !c.namesEntry() || r.leaderships[c.term()] != nil {
 			return
 		}
 		if said := c.request.LogTerm; term > 0 && c.logTerm() != term {
-			f := r.note(s, r.now, r.wrongTerm(c, term, !s.log.Has(last)),
+			f := r.report(s, r.now, r.blameLogTerm(c, term, !s.log.Has(last)),
 				"Server %d asks for votes with %s %d, but its last entry, number %d, has term %d.",
 				"服务器 %d 请求投票时 %s 为 %d，但它的最后一个条目 %d 属于任期 %d。", said.Name(), c.logTerm(), last, term)
 			f.topics |= leaderless
-			f.healed = func() bool { // too high a term can win an election, and too low a term can prevent one
+			f.isHarmless = func() bool { // too high a term can win an election, and too low a term can prevent one
 				if c.logTerm() > term {
-					return r.lost(c)()
+					return r.harmlessIfUnelected(c)()
 				}
-				return r.led()
+				return r.endsWithLeader()
 			}
 		}
 	},
-	sent: func(r judge, s *server, c *call) {
-		o := r.officeOf(s, c.term())
+	onLeaderRequest: func(r ruleContext, s *server, c *call) {
+		o := r.leadershipOf(s, c.term())
 		commit := c.request.Commit
 		if o == nil {
 			return
 		}
 		aboveOwn := r.Named.Commit != "" && c.commit() > r.Number(s.id, r.Named.Commit, r.now)
-		if r.SameIndexes && aboveOwn && r.minority(s, o, c.commit()) {
-			r.note(s, r.now, func() []Line { return r.requested(c, commit.Name()) },
+		if r.SameIndexes && aboveOwn && r.lacksMajority(s, o, c.commit()) {
+			r.report(s, r.now, func() []Line { return r.showFieldAndSend(c, commit.Name()) },
 				"Server %d sends %s %d, although no majority has that entry.",
 				"服务器 %d 发出的 %s 为 %d，但该条目还没有复制到多数派。", commit.Name(), c.commit())
 		}
-		if c.located() {
-			r.notePreviousTerm(s, o, c)
-			r.noteSentEntries(s, o, c)
+		if c.namesEntry() {
+			r.checkPreviousTerm(s, o, c)
+			r.checkSentEntries(s, o, c)
 		}
 	},
 }
 
-// notePreviousTerm notes a request that gives the entry at its index another term than the leader has there.
-func (r judge) notePreviousTerm(s *server, o *office, c *call) {
+// checkPreviousTerm notes a request that gives the entry at its index another term than the leader has there.
+func (r ruleContext) checkPreviousTerm(s *server, o *leadership, c *call) {
 	q := c.request
 	peer := r.servers[c.To]
 	i := c.index()
@@ -62,51 +62,51 @@ func (r judge) notePreviousTerm(s *server, o *office, c *call) {
 	if i <= 0 || want <= 0 || want == c.logTerm() {
 		return
 	}
-	r.note(s, r.now, r.wrongTerm(c, want, i == s.log.Base), "Server %d sends %s with %s %d, but its entry %d has term %d.",
+	r.report(s, r.now, r.blameLogTerm(c, want, i == s.log.Base), "Server %d sends %s with %s %d, but its entry %d has term %d.",
 		"服务器 %d 发出的 %s 中 %s 为 %d，但它的条目 %d 属于任期 %d。", c.Method, q.LogTerm.Name(), c.logTerm(), i, want,
-	).healed = func() bool {
+	).isHarmless = func() bool {
 		bareHeartbeat := c.logTerm() <= 0 && len(q.Entries) == 0
 		caughtUp := o.confirmed[c.To] > i || peer.applied > i
 		return c.isAppend() && (caughtUp || (bareHeartbeat && peer.applied == i))
 	}
 }
 
-// noteSentEntries notes the first entry in a request that the leader has with another term.
-func (r judge) noteSentEntries(s *server, o *office, c *call) {
+// checkSentEntries notes the first entry in a request that the leader has with another term.
+func (r ruleContext) checkSentEntries(s *server, o *leadership, c *call) {
 	for k, e := range c.request.Entries {
 		i := c.index() + 1 + int64(k)
 		if want := o.log[i]; e.Term > 0 && want > 0 && want != e.Term {
-			r.note(s, r.now, func() []Line { return r.requested(c, "Entries") },
+			r.report(s, r.now, func() []Line { return r.showFieldAndSend(c, "Entries") },
 				"Server %d sends an entry of term %d for index %d. In its log as the leader of term %d, that entry has term %d.",
 				"服务器 %d 为索引 %[3]d 发出了任期 %[2]d 的条目，但在它领导任期 %[4]d 时的日志里，该条目属于任期 %[5]d。", e.Term, i, c.term(), want,
-			).healed = r.regains(r.servers[c.To], i, want)
+			).isHarmless = r.harmlessIfRegained(r.servers[c.To], i, want)
 			return
 		}
 	}
 }
 
-// minority reports whether it is certain that no majority has or has confirmed an entry of a leader.
-func (r *replay) minority(s *server, o *office, i int64) bool {
-	open := o.log[i] > 0 && r.committed[i] == 0
-	return open && !r.unreadable && !r.majority(s, func(peer *server) bool {
+// lacksMajority reports whether it is certain that no majority has or has confirmed an entry of a leader.
+func (r *replay) lacksMajority(s *server, o *leadership, i int64) bool {
+	isUncommitted := o.log[i] > 0 && r.committed[i] == 0
+	return isUncommitted && !r.unreadable && !r.hasMajority(s, func(peer *server) bool {
 		return o.confirmed[peer.id] >= i || !peer.log.Lacks(i, o.log[i])
 	})
 }
 
 // A miscount is an entry that a leader records for a follower, although that has neither confirmed nor stored it.
 type miscount struct {
-	peer      int
-	index     int64
-	confirmed int64
-	kept      bool  // the leader has had that value since before its election
-	reply     *call // the last one from the peer, or nil
-	stale     bool  // that reply has come after the election, to a request of an earlier term
-	healed    func() bool
+	peer       int
+	index      int64
+	confirmed  int64
+	kept       bool  // the leader has had that value since before its election
+	reply      *call // the last one from the peer, or nil
+	stale      bool  // that reply has come after the election, to a request of an earlier term
+	isHarmless func() bool
 }
 
-// miscounts returns those that a server has just made.
-func (r *replay) miscounts(s *server, old state) (found []miscount) {
-	o := r.officeOf(s, s.term)
+// findMiscounts returns those that a server has just made.
+func (r *replay) findMiscounts(s *server, old state) (found []miscount) {
+	o := r.leadershipOf(s, s.term)
 	if o == nil || !s.leads || r.unreadable {
 		return nil
 	}
@@ -114,20 +114,22 @@ func (r *replay) miscounts(s *server, old state) (found []miscount) {
 	before := r.Version(s.id, r.Match, old.at)
 	for _, peer := range r.servers {
 		i := now.Element(peer.id)
-		c := s.links[peer.id].returned
+		c := s.links[peer.id].lastReturned
 		term := r.termAt(s.log, i)
 		kept := i == before.Element(peer.id)
-		beyond := s.log.Lacks(i, 0) // not even the leader has it
+		beyondLeaderLog := s.log.Lacks(i, 0) // not even the leader has it
 		switch {
 		case peer == s || i <= o.confirmed[peer.id]:
 		case old.leads && kept: // it was judged when it was set
 		case !old.leads && i <= s.commit: // counting a committed entry commits nothing
-		case beyond || peer.log.Lacks(i, term):
+		case beyondLeaderLog || peer.log.Lacks(i, term):
 			ofOldTerm := c != nil && !c.asksForVote() && c.term() < s.term
 			found = append(found, miscount{
 				peer: peer.id, index: i, confirmed: o.confirmed[peer.id], kept: kept, reply: c,
-				stale:  ofOldTerm && c.Returned > o.since,
-				healed: func() bool { return o.confirmed[peer.id] >= i || (!beyond && r.regains(peer, i, term)()) },
+				stale: ofOldTerm && c.Returned > o.since,
+				isHarmless: func() bool {
+					return o.confirmed[peer.id] >= i || (!beyondLeaderLog && r.harmlessIfRegained(peer, i, term)())
+				},
 			})
 		}
 	}
@@ -135,21 +137,21 @@ func (r *replay) miscounts(s *server, old state) (found []miscount) {
 }
 
 var matchTooHigh = &rule{
-	name: "match-too-high", topics: logs, hint: hintMatchIndex, vet: []string{"replyreuse"}, recurs: true,
-	changed: func(r judge, s *server, old state) {
+	name: "match-too-high", topics: logs, hint: hintMatchIndex, vetChecks: []string{"replyreuse"}, canRecur: true,
+	onChange: func(r ruleContext, s *server, old state) {
 		at := s.at
-		for _, m := range r.miscounts(s, old) {
+		for _, m := range r.findMiscounts(s, old) {
 			if m.kept {
-				r.note(s, at, func() []Line { return r.prepared(s, old.at, at) },
+				r.report(s, at, func() []Line { return r.showLeaderSetup(s, old.at, at) },
 					"Server %d begins to lead term %d with %s still at %d for server %d, which has confirmed nothing in this term.",
 					"服务器 %d 开始领导任期 %d 时，服务器 %[5]d 的 %[3]s 仍是 %[4]d，而对方在本任期还没有确认过任何条目。", s.term, nameOf(r.Match), m.index, m.peer,
-				).healed = func() bool { // another goroutine may reset it right away
-					return m.healed() || r.Version(s.id, r.Match, r.afterPause(at)).Element(m.peer) < m.index
+				).isHarmless = func() bool { // another goroutine may reset it right away
+					return m.isHarmless() || r.Version(s.id, r.Match, r.afterPause(at)).Element(m.peer) < m.index
 				}
 			} else if !m.stale {
-				r.note(s, r.Version(s.id, r.Match, at).At, r.counted(s, m.peer, m.reply),
+				r.report(s, r.Version(s.id, r.Match, at).At, r.blameMatchIndex(s, m.peer, m.reply),
 					"Server %d records that server %d has entry %d, but server %[2]d has confirmed %[4]v.",
-					"服务器 %d 记下服务器 %d 已有条目 %d，但服务器 %[2]d %[4]v。", m.peer, m.index, confirmedText(m.confirmed)).healed = m.healed
+					"服务器 %d 记下服务器 %d 已有条目 %d，但服务器 %[2]d %[4]v。", m.peer, m.index, confirmedText(m.confirmed)).isHarmless = m.isHarmless
 			}
 		}
 	},
@@ -163,80 +165,80 @@ func confirmedText(index int64) i18n.Text {
 }
 
 var oldReply = &rule{
-	name: "old-reply", topics: logs, hint: hintOldReply, vet: []string{"staleterm"}, recurs: true,
-	changed: func(r judge, s *server, old state) {
+	name: "old-reply", topics: logs, hint: hintOldReply, vetChecks: []string{"staleterm"}, canRecur: true,
+	onChange: func(r ruleContext, s *server, old state) {
 		at := r.Version(s.id, r.Match, s.at).At
-		for _, m := range r.miscounts(s, old) {
+		for _, m := range r.findMiscounts(s, old) {
 			if m.stale && !m.kept {
-				r.note(s, at, func() []Line { return r.letThrough(m.reply, at) },
+				r.report(s, at, func() []Line { return r.showReplyChecks(m.reply, at) },
 					"Server %d leads term %d. After a reply to a request of term %d, it records that server %d has entry %d.",
 					"服务器 %d 是任期 %d 的领导者。它收到任期 %d 的请求的回复后，就记下服务器 %d 已有条目 %d。",
-					s.term, m.reply.term(), m.peer, m.index).healed = m.healed
+					s.term, m.reply.term(), m.peer, m.index).isHarmless = m.isHarmless
 			}
 		}
 	},
 }
 
-// survives returns the healed of a finding about an early commit: a majority applies the entry, and nobody
+// harmlessIfKept returns the healed of a finding about an early commit: a majority applies the entry, and nobody
 // has a later one in its place.
-func (r *replay) survives(i, term int64) func() bool {
+func (r *replay) harmlessIfKept(i, term int64) func() bool {
 	keeps := func(p *server) bool { return p.applied >= i && !p.log.Lacks(i, term) }
 	replaces := func(p *server) bool { return p.log.Term(i) > term || (p.applied >= i && p.log.Lacks(i, term)) }
-	return func() bool { return r.majority(nil, keeps) && !slices.ContainsFunc(r.servers, replaces) }
+	return func() bool { return r.hasMajority(nil, keeps) && !slices.ContainsFunc(r.servers, replaces) }
 }
 
 var leaderCommit = &rule{
 	name: "leader-commit", topics: logs, hint: hintCommit,
-	changed: func(r judge, s *server, old state) {
-		o := r.officeOf(s, s.term)
+	onChange: func(r ruleContext, s *server, old state) {
+		o := r.leadershipOf(s, s.term)
 		i, ok := r.newCommit(s, old)
-		if !ok || o == nil || !r.isNews(s, i) {
+		if !ok || o == nil || !r.hasUncommitted(s, i) {
 			return
 		}
-		term, at, wrote := s.log.Term(i), r.Version(s.id, r.Commit, s.at).At, r.wrote(s, r.Commit, whole)
+		term, at, wrote := s.log.Term(i), r.Version(s.id, r.Commit, s.at).At, r.blameWrite(s, r.Commit, allElements)
 		// An old entry is safe if all servers have it (§5.4.2).
 		atRisk := term != s.term && slices.ContainsFunc(r.servers, func(p *server) bool { return p.log.Lacks(i, term) })
-		ownConfirmed := r.majority(s, func(peer *server) bool { return o.log[o.confirmed[peer.id]] == s.term })
+		ownConfirmed := r.hasMajority(s, func(peer *server) bool { return o.log[o.confirmed[peer.id]] == s.term })
 		switch {
-		case r.minority(s, o, i):
-			r.note(s, at, wrote, "Server %d commits entry %d, although no majority has it.",
-				"服务器 %d 提交了条目 %d，但该条目还没有复制到多数派。", i).healed = r.survives(i, term)
+		case r.lacksMajority(s, o, i):
+			r.report(s, at, wrote, "Server %d commits entry %d, although no majority has it.",
+				"服务器 %d 提交了条目 %d，但该条目还没有复制到多数派。", i).isHarmless = r.harmlessIfKept(i, term)
 		case atRisk && !ownConfirmed && !r.unreadable:
-			r.note(s, at, wrote, "Server %d commits entry %d of term %d before a majority has confirmed any entry of its own term %d.",
-				"服务器 %d 提交了任期 %[3]d 的条目 %[2]d，但多数派还没有确认它自己任期 %[4]d 的任何条目。", i, term, s.term).healed = r.survives(i, term)
+			r.report(s, at, wrote, "Server %d commits entry %d of term %d before a majority has confirmed any entry of its own term %d.",
+				"服务器 %d 提交了任期 %[3]d 的条目 %[2]d，但多数派还没有确认它自己任期 %[4]d 的任何条目。", i, term, s.term).isHarmless = r.harmlessIfKept(i, term)
 		}
 	},
 }
 
 var followerCommit = &rule{
 	name: "follower-commit", topics: logs, hint: hintFollowerCommit,
-	changed: func(r judge, s *server, old state) {
+	onChange: func(r ruleContext, s *server, old state) {
 		i, ok := r.newCommit(s, old)
 		term := s.log.Term(i)
 		if !ok || !r.commitsAsFollower(s, old, i) || r.mayBeCommitted(i, term) {
 			return
 		}
 		// Such an entry is safe, although its leader doesn't know that yet.
-		if term == s.term && r.majority(s, func(peer *server) bool { return peer.log.Term(i) == term }) {
+		if term == s.term && r.hasMajority(s, func(peer *server) bool { return peer.log.Term(i) == term }) {
 			return
 		}
 		var request i18n.Text
-		lines := r.wrote(s, r.Commit, whole)
-		if c := s.handled; c != nil && c.request.Commit.Known() && c.located() {
+		lines := r.blameWrite(s, r.Commit, allElements)
+		if c := s.lastRequest; c != nil && c.request.Commit.Known() && c.namesEntry() {
 			request = i18n.Sprintf(" Its last request has %s %d, and reaches up to entry %d.",
 				"它最近收到的请求中 %s 为 %d，只涉及到条目 %d。", c.request.Commit.Name(), c.commit(), c.end())
 			if wrote, at := lines, s.at; c.index() < i && i <= committedBy(c) { // it has brought the right entry
 				lines = func() []Line {
-					return append(top(2, wrote()), r.show(roleCondition, r.missed(s.id, c.Arrived, at, r.setting(r.Named.Log)))...)
+					return append(firstLines(2, wrote()), r.show(roleCondition, r.findBlockingTest(s.id, c.Arrived, at, r.setting(r.Named.Log)))...)
 				}
 			}
 		}
-		r.note(s, s.at, lines, "Server %d, a follower, commits its entry %d of term %d, which no leader has committed.%v",
-			"跟随者服务器 %d 提交了自己任期 %[3]d 的条目 %[2]d，但没有领导者提交过它。%[4]v", i, term, request).healed = r.survives(i, term)
+		r.report(s, s.at, lines, "Server %d, a follower, commits its entry %d of term %d, which no leader has committed.%v",
+			"跟随者服务器 %d 提交了自己任期 %[3]d 的条目 %[2]d，但没有领导者提交过它。%[4]v", i, term, request).isHarmless = r.harmlessIfKept(i, term)
 	},
-	restarted: func(r judge, s *server, c crash) {
-		if s.commit > max(c.old.commit, c.saved.commit) && r.isNews(s, s.commit) {
-			r.note(s, s.at, r.wrote(s, r.Commit, whole), "Server %d restarts with %s at %d, but no leader has committed that entry.",
+	onRestart: func(r ruleContext, s *server, c crash) {
+		if s.commit > max(c.old.commit, c.saved.commit) && r.hasUncommitted(s, s.commit) {
+			r.report(s, s.at, r.blameWrite(s, r.Commit, allElements), "Server %d restarts with %s at %d, but no leader has committed that entry.",
 				"服务器 %d 重启后 %s 为 %d，但没有领导者提交过该条目。", nameOf(r.Commit), s.commit)
 		}
 	},
@@ -244,7 +246,7 @@ var followerCommit = &rule{
 
 // mayBeCommitted reports whether some leader has committed an entry, or a snapshot that may contain it.
 func (r *replay) mayBeCommitted(i, term int64) bool {
-	for _, o := range r.offices {
+	for _, o := range r.leaderships {
 		inSnapshot := o.log[i] == 0 && r.committed[i] == 0
 		if o.commit >= i && (o.log[i] == term || inSnapshot) {
 			return true
@@ -255,18 +257,18 @@ func (r *replay) mayBeCommitted(i, term int64) bool {
 
 var appliedEarly = &rule{
 	name: string(observer.AppliedEarly), topics: logs, hint: hintCommit,
-	observed: func(r judge, s *server, w wrongStep) {
+	onWrongStep: func(r ruleContext, s *server, w wrongStep) {
 		if s.log.Known && r.Commit != "" && r.Role != "" {
 			return // leaderCommit and entryLost tell a wrong count from a missing save
 		}
-		o := r.officeOf(s, s.term)
-		lines := r.wrote(s, r.Named.Commit, whole)
+		o := r.leadershipOf(s, s.term)
+		lines := r.blameWrite(s, r.Named.Commit, allElements)
 		for peer := range r.Servers {
 			counted := peer != s.id && w.index <= r.Version(s.id, r.Named.Match, r.now).Element(peer)
 			if o != nil && counted && o.confirmed[peer] < w.index {
-				lines = r.wrote(s, r.Named.Match, peer)
+				lines = r.blameWrite(s, r.Named.Match, peer)
 			}
 		}
-		r.noteText(s, r.now, r.appliedEarly(s, w.index, lines), w.What)
+		r.reportText(s, r.now, r.blameEarlyApply(s, w.index, lines), w.What)
 	},
 }

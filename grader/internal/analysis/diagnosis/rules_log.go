@@ -13,29 +13,29 @@ import (
 
 var entryDropped = &rule{
 	name: string(observer.EntryDropped), topics: logs, hint: hintKeepEntries,
-	changed: func(r judge, s *server, old state) {
-		o, i := r.offices[s.term], firstDifference(old.log, s.log)
+	onChange: func(r ruleContext, s *server, old state) {
+		o, i := r.leaderships[s.term], firstDifference(old.log, s.log)
 		if !r.logsKnown(s, old) || o == nil || !old.log.Has(i) {
 			return
 		}
-		reliedOn := s.leads || i <= old.commit || i <= s.promisedIn(s.term)
+		reliedOn := s.leads || i <= old.commit || i <= s.ackedIndex(s.term)
 		if term := old.log.Term(i); o.log[i] == term && reliedOn {
-			r.note(s, r.firstChange(s, old.at, s.at), r.changedLog(s, old),
+			r.report(s, r.firstLogChange(s, old.at, s.at), r.blameLogChange(s, old),
 				"Server %d removes entry %d from its log, although the entry doesn't conflict with the leader's log.",
-				"服务器 %d 从日志中删除了条目 %d，但该条目与领导者的日志并不冲突。", i).healed = r.regains(s, i, term)
+				"服务器 %d 从日志中删除了条目 %d，但该条目与领导者的日志并不冲突。", i).isHarmless = r.harmlessIfRegained(s, i, term)
 		}
 	},
-	observed: func(r judge, s *server, w wrongStep) {
+	onWrongStep: func(r ruleContext, s *server, w wrongStep) {
 		if at, log := r.now, r.Named.Log; !s.log.Known { // else the variables say more
-			r.noteText(s, at, func() []Line { return r.assigned(log, r.before(at, r.setting(log))) }, w.What).
-				healed = func() bool { return s.applied >= w.index }
+			r.reportText(s, at, func() []Line { return r.showAssignment(log, r.findOnServer(at, r.setting(log))) }, w.What).
+				isHarmless = func() bool { return s.applied >= w.index }
 		}
 	},
 }
 
 var wrongEntry = &rule{
 	name: "wrong-entry", topics: logs, hint: hintStore,
-	changed: func(r judge, s *server, old state) {
+	onChange: func(r ruleContext, s *server, old state) {
 		if !r.logsKnown(s, old) {
 			return
 		}
@@ -44,17 +44,17 @@ var wrongEntry = &rule{
 		want := r.committed[base]
 		conflicts := old.log.Has(base) && want > 0 && old.log.Term(base) != want
 		if keptNext := from > base+1; conflicts && keptNext {
-			r.note(s, s.at, r.changedLog(s, old),
+			r.report(s, s.at, r.blameLogChange(s, old),
 				"Server %d keeps the entries after index %d, although its entry there conflicts with the snapshot.",
 				"服务器 %d 保留了索引 %d 之后的条目，但它在该处的条目与快照冲突。", base)
 		}
 		for i := from; i <= s.log.Last(); i++ {
-			if r.noteNewEntry(s, old, i) {
+			if r.checkNewEntry(s, old, i) {
 				break
 			}
 		}
 	},
-	answered: func(r judge, s *server, c *call) {
+	onReplySent: func(r ruleContext, s *server, c *call) {
 		if !r.confirmsAll(c) || r.acceptsMismatch(c) {
 			return
 		}
@@ -62,35 +62,35 @@ var wrongEntry = &rule{
 		for k, e := range c.request.Entries {
 			i := c.index() + 1 + int64(k)
 			lacks := func(l roles.Log) bool { return l.Lacks(i, e.Term) }
-			if lacks(after) && r.always(c, lacks) {
-				r.note(s, r.now, func() []Line {
-					return append(r.show(roleCondition, r.missed(s.id, c.Arrived, c.Answered, r.setting(r.Named.Log))), r.replied(c)...)
+			if lacks(after) && r.holdsDuringCall(c, lacks) {
+				r.report(s, r.now, func() []Line {
+					return append(r.show(roleCondition, r.findBlockingTest(s.id, c.Arrived, c.Answered, r.setting(r.Named.Log))), r.showReply(c)...)
 				}, "Server %d confirms server %d's entry %d, but it has not put that entry into its log.",
-					"服务器 %d 确认了服务器 %d 的条目 %d，却没有把它放进日志。", c.From, i).healed = r.regains(s, i, e.Term)
+					"服务器 %d 确认了服务器 %d 的条目 %d，却没有把它放进日志。", c.From, i).isHarmless = r.harmlessIfRegained(s, i, e.Term)
 				return
 			}
 		}
 	},
 }
 
-// noteNewEntry notes an entry that the leader of its term doesn't have at that index. It reports whether it is one.
-func (r judge) noteNewEntry(s *server, old state, i int64) bool {
+// checkNewEntry notes an entry that the leader of its term doesn't have at that index. It reports whether it is one.
+func (r ruleContext) checkNewEntry(s *server, old state, i int64) bool {
 	term := s.log.Term(i)
-	o := r.offices[term]
+	o := r.leaderships[term]
 	keepsLeading := s.leads && old.leads && old.term == s.term
 	var f *finding
 	switch {
 	case keepsLeading && term != s.term:
-		f = r.note(s, s.at, r.changedLog(s, old), "Server %d leads term %d, but it gives its new entry %d term %d.",
+		f = r.report(s, s.at, r.blameLogChange(s, old), "Server %d leads term %d, but it gives its new entry %d term %d.",
 			"服务器 %d 是任期 %d 的领导者，却把新条目 %d 的任期设为 %d。", s.term, i, term)
 	case o != nil && r.neverHad(o, i, term):
-		f = r.note(s, s.at, r.changedLog(s, old),
+		f = r.report(s, s.at, r.blameLogChange(s, old),
 			"Server %d puts an entry of term %d at index %d, where the leader of that term has no such entry.",
 			"服务器 %d 把任期 %d 的条目放在了索引 %d，但该任期的领导者在那里没有这样的条目。", term, i)
 	default:
 		return false
 	}
-	f.healed = func() bool {
+	f.isHarmless = func() bool {
 		leaderHasIt := o != nil && o.log[i] == term
 		accepted := !s.leads && leaderHasIt && s.applied > i
 		return s.log.Lacks(i, term) || accepted
@@ -99,7 +99,7 @@ func (r judge) noteNewEntry(s *server, old state, i int64) bool {
 }
 
 // neverHad reports whether a leader is certain to have had an entry neither in its log nor in its snapshot.
-func (r *replay) neverHad(o *office, i, term int64) bool {
+func (r *replay) neverHad(o *leadership, i, term int64) bool {
 	known := len(o.log) > 0 && r.servers[o.leader].log.Known
 	inSnapshot := o.log[i] <= 0 && r.committed[i] == term
 	return known && o.log[i] != term && !inSnapshot
@@ -107,7 +107,7 @@ func (r *replay) neverHad(o *office, i, term int64) bool {
 
 // appendsFromLeader reports whether a call is an AppendEntries of the current leader whose previous entry is known.
 func (r *replay) appendsFromLeader(c *call) bool {
-	return r.fromLeader(c) && c.isAppend() && c.located()
+	return r.isFromLeader(c) && c.isAppend() && c.namesEntry()
 }
 
 // confirmsAll reports whether a follower says that it has all entries of its leader's request.
@@ -120,11 +120,11 @@ func (r *replay) acceptsMismatch(c *call) bool {
 	index := c.index()
 	term := c.logTerm()
 	lacks := func(l roles.Log) bool { return term > 0 && index > 0 && l.Lacks(index, term) }
-	return lacks(r.stateAt(c.To, c.Arrived).log) && (r.alone(c) || r.always(c, lacks))
+	return lacks(r.stateAt(c.To, c.Arrived).log) && (r.isOnlyWriter(c) || r.holdsDuringCall(c, lacks))
 }
 
-// alone reports whether the receiver of a call has changed nothing in another goroutine meanwhile.
-func (r *replay) alone(c *call) bool {
+// isOnlyWriter reports whether the receiver of a call has changed nothing in another goroutine meanwhile.
+func (r *replay) isOnlyWriter(c *call) bool {
 	handler := r.Marks[c.Answered].Goroutine
 	return !slices.ContainsFunc(r.Marks[c.Arrived:c.Answered], func(m exectrace.Mark) bool {
 		return m.Kind == exectrace.Wrote && int(m.Server) == c.To && m.Goroutine != handler
@@ -133,37 +133,37 @@ func (r *replay) alone(c *call) bool {
 
 var noMatch = &rule{
 	name: "no-match", topics: logs, hint: hintMatch,
-	answered: func(r judge, s *server, c *call) {
+	onReplySent: func(r ruleContext, s *server, c *call) {
 		if !r.confirmsAll(c) || !r.acceptsMismatch(c) {
 			return
 		}
 		q := c.request
-		regains := r.regains(s, c.index(), c.logTerm())
-		r.note(s, c.Arrived, func() []Line {
-			tests := func(n schema.Number) []Line { return r.tests(s.id, c.Arrived, c.Answered, n.Name()) }
+		regains := r.harmlessIfRegained(s, c.index(), c.logTerm())
+		r.report(s, c.Arrived, func() []Line {
+			tests := func(n schema.Number) []Line { return r.showTests(s.id, c.Arrived, c.Answered, n.Name()) }
 			// A handler may leave the comparison to a helper.
-			return slices.Concat(top(2, tests(q.LogTerm)), top(1, r.replied(c)), top(1, tests(q.Index)), r.replied(c))
+			return slices.Concat(firstLines(2, tests(q.LogTerm)), firstLines(1, r.showReply(c)), firstLines(1, tests(q.Index)), r.showReply(c))
 		}, "Server %d accepts server %d's %s, although it lacks the previous entry, number %d of term %d.",
 			"服务器 %d 接受了服务器 %d 的 %s，但它没有前一个条目，即任期 %[5]d 的条目 %[4]d。", c.From, c.Method, c.index(), c.logTerm(),
-		).healed = func() bool { return len(q.Entries) == 0 && (regains() || !r.reliedOn(c)) }
+		).isHarmless = func() bool { return len(q.Entries) == 0 && (regains() || !r.wasReliedOn(c)) }
 	},
 }
 
-// reliedOn reports whether a heartbeat has made the follower commit, or the leader count the follower.
-func (r *replay) reliedOn(c *call) bool {
+// wasReliedOn reports whether a heartbeat has made the follower commit, or the leader count the follower.
+func (r *replay) wasReliedOn(c *call) bool {
 	end := c.end()
 	counted := func(v version) bool {
 		laterInTerm := v.At > c.Answered && r.Number(c.From, r.Term, v.At) == c.term()
 		return laterInTerm && v.Element(c.To) >= end && r.stateAt(c.To, v.At).log.Lacks(end, c.logTerm())
 	}
 	after := r.stateAt(c.To, c.Answered)
-	wrong := after.commit > r.Number(c.To, r.Commit, c.Arrived) && after.log.Lacks(after.commit, r.committed[after.commit])
-	return wrong || slices.ContainsFunc(r.Versions(c.From, r.Match, r.now), counted)
+	committedWrongEntry := after.commit > r.Number(c.To, r.Commit, c.Arrived) && after.log.Lacks(after.commit, r.committed[after.commit])
+	return committedWrongEntry || slices.ContainsFunc(r.Versions(c.From, r.Match, r.now), counted)
 }
 
 var leaderRefused = &rule{
-	name: "leader-refused", topics: stuck | unstable, hint: hintMatch, times: 3,
-	answered: func(r judge, s *server, c *call) {
+	name: "leader-refused", topics: stuck | unstable, hint: hintMatch, minCount: 3,
+	onReplySent: func(r ruleContext, s *server, c *call) {
 		if !r.appendsFromLeader(c) || !c.Refused() {
 			return
 		}
@@ -174,17 +174,17 @@ var leaderRefused = &rule{
 			reaches := l.Known && index >= l.Base
 			return reaches && term > 0 && r.termAt(l, index) == term
 		}
-		if !bothEmpty && !r.always(c, matches) {
+		if !bothEmpty && !r.holdsDuringCall(c, matches) {
 			return
 		}
 		atSnapshot := s.log.Base > 0 && s.log.Base == index
-		r.note(s, r.now, func() []Line {
+		r.report(s, r.now, func() []Line {
 			if atSnapshot {
-				kept := r.keptTerm(s.id, c.Arrived, term)
-				return slices.Concat(top(2, kept), r.replied(c), kept)
+				kept := r.showSnapshotTerm(s.id, c.Arrived, term)
+				return slices.Concat(firstLines(2, kept), r.showReply(c), kept)
 			}
-			return r.replied(c)
+			return r.showReply(c)
 		}, "Server %d refuses the %s of its leader, server %d, although their logs agree up to index %d, where the request begins.",
-			"服务器 %d 拒绝了领导者（服务器 %[3]d）的 %[2]s，但直到请求开始处的索引 %[4]d，两者的日志都一致。", c.Method, c.From, index).between(s.id, c.From)
+			"服务器 %d 拒绝了领导者（服务器 %[3]d）的 %[2]s，但直到请求开始处的索引 %[4]d，两者的日志都一致。", c.Method, c.From, index).withLink(s.id, c.From)
 	},
 }

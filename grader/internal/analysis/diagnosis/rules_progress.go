@@ -15,73 +15,73 @@ const (
 	manyStepsBack  = 12 // more than the terms in any test's diverging logs
 )
 
-// getsOn returns the healed of a finding about a leader's calls to one follower.
-func (r *replay) getsOn(s *server, c *call) func() bool {
-	o := r.officeOf(s, c.term())
+// harmlessIfProgress returns the healed of a finding about a leader's calls to one follower.
+func (r *replay) harmlessIfProgress(s *server, c *call) func() bool {
+	o := r.leadershipOf(s, c.term())
 	confirmed := o.confirmed[c.To]
-	return func() bool { return o.confirmed[c.To] > confirmed || (s.term != c.term() && r.longAgo(c.Returned)) }
+	return func() bool { return o.confirmed[c.To] > confirmed || (s.term != c.term() && r.isLongAgo(c.Returned)) }
 }
 
 var notSent = &rule{
 	name: "not-sent", topics: stuck, hint: hintBackUp,
-	returned: func(r judge, s *server, c *call) {
-		if s.links[c.To].reached(sentNothing, manyHeartbeats) {
-			r.note(s, r.now, func() []Line {
-				return append(top(1, r.filledRequest(c, "Entries")), r.requested(c, c.request.Index.Name())...)
+	onReplyReceived: func(r ruleContext, s *server, c *call) {
+		if s.links[c.To].isNthSetback(sentNothing, manyHeartbeats) {
+			r.report(s, r.now, func() []Line {
+				return append(firstLines(1, r.showRequestField(c, "Entries")), r.showFieldAndSend(c, c.request.Index.Name())...)
 			},
 				"Server %d keeps sending %s without entries to server %d, which lacks entry %d.",
-				"服务器 %d 不断向服务器 %[3]d 发送不带条目的 %[2]s，而对方缺少条目 %[4]d。", c.Method, c.To, s.log.Last()).between(s.id, c.To).healed = r.getsOn(s, c)
+				"服务器 %d 不断向服务器 %[3]d 发送不带条目的 %[2]s，而对方缺少条目 %[4]d。", c.Method, c.To, s.log.Last()).withLink(s.id, c.To).isHarmless = r.harmlessIfProgress(s, c)
 		}
 	},
 }
 
 var slowBackUp = &rule{
 	name: "slow-back-up", topics: wasteful, hint: hintSkip,
-	returned: func(r judge, s *server, c *call) {
-		if s.links[c.To].reached(wentBackOne, manyStepsBack) {
-			r.note(s, r.now, r.movedNext(c), "Server %d has gone back by a single entry after each of %d refusals from server %d.",
-				"服务器 %d 被服务器 %[3]d 拒绝了 %[2]d 次，每次只回退一个条目。", manyStepsBack, c.To).between(s.id, c.To).healed = never
+	onReplyReceived: func(r ruleContext, s *server, c *call) {
+		if s.links[c.To].isNthSetback(wentBackOne, manyStepsBack) {
+			r.report(s, r.now, r.blameNextIndex(c), "Server %d has gone back by a single entry after each of %d refusals from server %d.",
+				"服务器 %d 被服务器 %[3]d 拒绝了 %[2]d 次，每次只回退一个条目。", manyStepsBack, c.To).withLink(s.id, c.To).isHarmless = never
 		}
 	},
 }
 
 var sameRequest = &rule{
 	name: "same-request", topics: stuck, hint: hintBackUp,
-	returned: func(r judge, s *server, c *call) {
-		if !s.links[c.To].reached(sentSame, manyRepeats) {
+	onReplyReceived: func(r ruleContext, s *server, c *call) {
+		if !s.links[c.To].isNthSetback(sentSame, manyRepeats) {
 			return
 		}
 		if c.Accepted() {
-			f := r.note(s, r.now, r.movedNext(c),
+			f := r.report(s, r.now, r.blameNextIndex(c),
 				"Server %d sends its snapshot up to index %d again and again, although server %d has answered it.",
-				"服务器 %d 反复发送截至索引 %d 的快照，尽管服务器 %d 已经回复过。", c.index(), c.To).between(s.id, c.To)
-			f.healed = r.getsOn(s, c)
+				"服务器 %d 反复发送截至索引 %d 的快照，尽管服务器 %d 已经回复过。", c.index(), c.To).withLink(s.id, c.To)
+			f.isHarmless = r.harmlessIfProgress(s, c)
 			f.hint = hintSnapshotReply
 			return
 		}
 
-		f := r.note(s, r.now, r.movedNext(c), "Server %d sends %s with %s %d again and again, and server %d refuses it each time.",
-			"服务器 %d 反复发送 %[3]s 为 %[4]d 的 %[2]s，服务器 %[5]d 每次都拒绝。", c.Method, c.request.Index.Name(), c.index(), c.To).between(c.To, s.id)
-		f.healed = r.getsOn(s, c)
+		f := r.report(s, r.now, r.blameNextIndex(c), "Server %d sends %s with %s %d again and again, and server %d refuses it each time.",
+			"服务器 %d 反复发送 %[3]s 为 %[4]d 的 %[2]s，服务器 %[5]d 每次都拒绝。", c.Method, c.request.Index.Name(), c.index(), c.To).withLink(c.To, s.id)
+		f.isHarmless = r.harmlessIfProgress(s, c)
 		if c.index() <= 0 { // the leader can't back up any further
-			f.lines = func() []Line { return r.replied(c) }
+			f.lines = func() []Line { return r.showReply(c) }
 			f.hint = hintMatch
 		}
 	},
 }
 
 var sentAgain = &rule{
-	name: "sent-again", topics: wasteful, hint: hintMatchIndex, times: 10,
-	sent: func(r judge, s *server, c *call) {
-		o := r.officeOf(s, c.term())
+	name: "sent-again", topics: wasteful, hint: hintMatchIndex, minCount: 10,
+	onLeaderRequest: func(r ruleContext, s *server, c *call) {
+		o := r.leadershipOf(s, c.term())
 		q := c.request
 		if o == nil || !q.Index.Known() || len(q.Entries) == 0 {
 			return
 		}
 		if c.index() < o.confirmed[c.To] && r.age(o.confirmedAt[c.To]) > longestPause {
-			r.note(s, r.now, func() []Line {
+			r.report(s, r.now, func() []Line {
 				next := r.Named.Next
-				return append(top(2, r.filledRequest(c, q.Index.Name())), r.assigned(next, r.writer(s.id, next, c.To, c.Sent))...)
+				return append(firstLines(2, r.showRequestField(c, q.Index.Name())), r.showAssignment(next, r.findWrite(s.id, next, c.To, c.Sent))...)
 			}, "Server %d sends server %d the entries from index %d on, although that server has confirmed them up to %d.",
 				"服务器 %d 向服务器 %d 发送从索引 %d 开始的条目，但对方已经确认到了 %d。", c.To, c.index()+1, o.confirmed[c.To])
 		}
@@ -90,13 +90,13 @@ var sentAgain = &rule{
 
 var notCommitted = &rule{
 	name: "not-committed", topics: stuck, hint: hintCommit,
-	called: func(r judge, s *server, _ struct{}) { r.noteUncommitted(s, longWait) },
-	ended:  func(r judge, s *server, _ struct{}) { r.noteUncommitted(s, longestPause) },
+	onTestCall: func(r ruleContext, s *server, _ struct{}) { r.reportUncommitted(s, longWait) },
+	onEnd:      func(r ruleContext, s *server, _ struct{}) { r.reportUncommitted(s, longestPause) },
 }
 
-// noteUncommitted notes a leader that has not committed what a majority has confirmed some milliseconds ago.
-func (r judge) noteUncommitted(s *server, wait int) {
-	o := r.officeOf(s, s.term)
+// reportUncommitted notes a leader that has not committed what a majority has confirmed some milliseconds ago.
+func (r ruleContext) reportUncommitted(s *server, minAge int) {
+	o := r.leadershipOf(s, s.term)
 	v := r.Named.Commit
 	if o == nil || !s.leads || v == "" {
 		return
@@ -106,25 +106,25 @@ func (r judge) noteUncommitted(s *server, wait int) {
 	// A late commit explains a failure only if the run fails soon after it.
 	later := r.Versions(s.id, v, len(r.Marks))[len(r.Versions(s.id, v, now)):]
 	advance := slices.IndexFunc(later, func(version exectrace.Version) bool { return version.Element(0) > commit })
-	if advance >= 0 && r.longAgo(later[advance].At) {
+	if advance >= 0 && r.isLongAgo(later[advance].At) {
 		return
 	}
 
 	for peer, i := range o.confirmed {
 		at := o.confirmedAt[peer]
-		open := i > max(commit, s.applied) && o.log[i] == s.term
+		isCommittable := i > max(commit, s.applied) && o.log[i] == s.term
 		hadConfirmed := func(p *server) bool { return o.confirmed[p.id] >= i && o.confirmedAt[p.id] <= at }
-		if !open || r.age(at) < wait || !r.majority(s, hadConfirmed) {
+		if !isCommittable || r.age(at) < minAge || !r.hasMajority(s, hadConfirmed) {
 			continue
 		}
 		lines := func() []Line {
-			counts := r.decided(r.missed(s.id, at, now, r.setting(v)))
+			counts := r.showDecision(r.findBlockingTest(s.id, at, now, r.setting(v)))
 			match := r.Named.Match
 			for _, p := range []int{peer, s.id} {
-				w := r.writer(s.id, match, p, now)
+				w := r.findWrite(s.id, match, p, now)
 				onlyInitializes := w >= 0 && r.buildsState(r.Statement(w))
 				if r.Version(s.id, match, now).Element(p) < i && !onlyInitializes {
-					return slices.Concat(top(2, counts), r.assigned(match, w))
+					return slices.Concat(firstLines(2, counts), r.showAssignment(match, w))
 				}
 			}
 			return counts
@@ -132,13 +132,13 @@ func (r judge) noteUncommitted(s *server, wait int) {
 
 		var f *finding
 		if advance < 0 {
-			f = r.note(s, at, lines, "Server %d leads term %d and knows that a majority has its entry %d, but %s stays at %d.",
+			f = r.report(s, at, lines, "Server %d leads term %d and knows that a majority has its entry %d, but %s stays at %d.",
 				"服务器 %d 是任期 %d 的领导者，也知道多数派已有它的条目 %d，%s 却停在 %d。", s.term, i, nameOf(v), commit)
 		} else {
-			f = r.note(s, at, lines, "Server %d leads term %d and knows that a majority has its entry %d, but %s stays at %d until %.3f s.",
+			f = r.report(s, at, lines, "Server %d leads term %d and knows that a majority has its entry %d, but %s stays at %d until %.3f s.",
 				"服务器 %d 是任期 %d 的领导者，也知道多数派已有它的条目 %d，%s 却停在 %d，直到 %.3f s。",
 				s.term, i, nameOf(v), commit, r.seconds(later[advance].At))
 		}
-		f.between(s.id, peer).healed = never
+		f.withLink(s.id, peer).isHarmless = never
 	}
 }

@@ -5,10 +5,10 @@ package diagnosis
 import "slices"
 
 var termFalls = &rule{
-	name: "term-falls", topics: terms, hint: hintTerms, recurs: true,
-	changed: func(r judge, s *server, old state) {
+	name: "term-falls", topics: terms, hint: hintTerms, canRecur: true,
+	onChange: func(r ruleContext, s *server, old state) {
 		if s.term < old.term {
-			r.note(s, s.at, r.wrote(s, r.Term, whole),
+			r.report(s, s.at, r.blameWrite(s, r.Term, allElements),
 				"Server %d lowers its term from %d to %d.", "服务器 %d 把任期从 %d 降到了 %d。", old.term, s.term)
 		}
 	},
@@ -16,101 +16,101 @@ var termFalls = &rule{
 
 var stepsDown = &rule{
 	name: "steps-down", topics: unstable, hint: hintTerms,
-	changed: func(r judge, s *server, old state) {
+	onChange: func(r ruleContext, s *server, old state) {
 		if !old.leads || s.leads || s.term != old.term {
 			return
 		}
 		at := s.at
 		term := s.term
-		c := s.handled
+		c := s.lastRequest
 		if c != nil && c.From == s.id && r.age(c.Arrived) == 0 {
-			r.note(s, at, func() []Line {
-				started := r.starter(c.Sent)
-				return slices.Concat(r.showCall(r.caller(started)), r.show(roleStarts, started), r.show(roleSends, r.sender(c)))
+			r.report(s, at, func() []Line {
+				started := r.findGoStatement(c.Sent)
+				return slices.Concat(r.showCall(r.findCaller(started)), r.show(roleStarts, started), r.show(roleSends, r.findSend(c)))
 			}, "Server %d leads term %d, sends %s to itself, and steps down.",
 				"服务器 %d 是任期 %d 的领导者，它向自己发送 %s，随后退位。", term, c.Method)
 			return
 		}
-		r.note(s, at, func() []Line {
-			w := r.writer(s.id, r.Role, whole, at)
-			return append(r.showWrite(r.Role, w), r.decided(r.guard(w))...)
+		r.report(s, at, func() []Line {
+			w := r.findWrite(s.id, r.Role, allElements, at)
+			return append(r.showWrite(r.Role, w), r.showDecision(r.findGuard(w))...)
 		}, "Server %d stops leading term %d, but stays in that term.", "服务器 %d 不再领导任期 %d，却仍处于该任期。", term,
-		).healed = func() bool { return r.Number(s.id, r.Term, r.afterPause(at)) != term || r.longAgo(at) }
+		).isHarmless = func() bool { return r.Number(s.id, r.Term, r.afterPause(at)) != term || r.isLongAgo(at) }
 	},
 }
 
 var oldRequest = &rule{
-	name: "old-request", topics: votes | leaderless, hint: hintTerms, recurs: true,
-	answered: func(r judge, s *server, c *call) {
-		if r.acceptsOld(c) {
-			r.note(s, r.now, r.comparedTerms(c), "Server %d is in term %d, but it accepts server %d's %s of term %d.",
+	name: "old-request", topics: votes | leaderless, hint: hintTerms, canRecur: true,
+	onReplySent: func(r ruleContext, s *server, c *call) {
+		if r.acceptsOldTerm(c) {
+			r.report(s, r.now, r.blameTermComparison(c), "Server %d is in term %d, but it accepts server %d's %s of term %d.",
 				"服务器 %d 处于任期 %d，却接受了服务器 %d 在任期 %[5]d 发出的 %[4]s。",
 				r.Number(s.id, r.Term, c.Arrived), c.From, c.Method, c.term())
 		}
 	},
 }
 
-// isOld reports whether a request is certain to have had a lower term than its receiver when it arrived.
-func (r *replay) isOld(c *call) bool {
+// hasOldTerm reports whether a request is certain to have had a lower term than its receiver when it arrived.
+func (r *replay) hasOldTerm(c *call) bool {
 	return r.Term != "" && c.term() < r.Number(c.To, r.Term, c.Arrived)
 }
 
-func (r *replay) acceptsOld(c *call) bool { return r.isOld(c) && c.isAppend() && c.Accepted() }
+func (r *replay) acceptsOldTerm(c *call) bool { return r.hasOldTerm(c) && c.isAppend() && c.Accepted() }
 
 var termIgnored = &rule{
-	name: "term-ignored", topics: leaderless | unstable | stuck, hint: hintTerms, times: 3, recurs: true,
-	answered: func(r judge, s *server, c *call) {
+	name: "term-ignored", topics: leaderless | unstable | stuck, hint: hintTerms, minCount: 3, canRecur: true,
+	onReplySent: func(r ruleContext, s *server, c *call) {
 		// A server may ignore a candidate's term while it hears from a leader (§6).
-		if r.Term == "" || c.asksForVote() || r.acceptsOld(c) {
+		if r.Term == "" || c.asksForVote() || r.acceptsOldTerm(c) {
 			return
 		}
 		hidesTerm := c.Reply().Term.Below(c.term() + 1)
 		if after := r.Number(s.id, r.Term, c.Answered); c.term() > after {
-			r.note(s, r.now, r.comparedTerms(c), "Server %d handles server %d's %s of term %d, but it stays in term %d.",
+			r.report(s, r.now, r.blameTermComparison(c), "Server %d handles server %d's %s of term %d, but it stays in term %d.",
 				"服务器 %d 处理了服务器 %d 在任期 %[4]d 发出的 %[3]s，却仍停留在任期 %[5]d。", c.From, c.Method, c.term(), after)
-		} else if r.isOld(c) && hidesTerm {
-			r.note(s, r.now, r.comparedTerms(c), "Server %d is in term %d, but its reply to %s says term %d.",
+		} else if r.hasOldTerm(c) && hidesTerm {
+			r.report(s, r.now, r.blameTermComparison(c), "Server %d is in term %d, but its reply to %s says term %d.",
 				"服务器 %d 处于任期 %d，它对 %s 的回复里却写着任期 %d。", r.Number(s.id, r.Term, c.Arrived), c.Method, c.Reply().Term.Or(0))
 		}
 	},
 	// When the next reply comes, the server has had time for the previous one.
-	returned: func(r judge, s *server, next *call) {
-		c := s.links[next.To].returned
+	onReplyReceived: func(r ruleContext, s *server, next *call) {
+		c := s.links[next.To].lastReturned
 		if c == nil || r.Term == "" || r.age(c.Returned) <= longestPause {
 			return
 		}
 		if c.term() == s.term && c.Reply().Term.Above(s.term) {
-			r.note(s, c.Returned, func() []Line {
-				return append(r.tests(s.id, c.Returned, r.handling(c), c.Reply().Term.Name(), c.Reply().AnswerName),
-					r.show(roleSends, r.sender(c))...)
+			r.report(s, c.Returned, func() []Line {
+				return append(r.showTests(s.id, c.Returned, r.replyHandlingEnd(c), c.Reply().Term.Name(), c.Reply().AnswerName),
+					r.show(roleSends, r.findSend(c))...)
 			}, "Server %d gets a reply to %s with term %d, but it stays in term %d.",
 				"服务器 %d 收到的 %s 回复带有任期 %d，它却仍停留在任期 %d。", c.Method, c.Reply().Term.Or(0), s.term)
 		}
 	},
 }
 
-// An usurpation is the way in which a server has come to lead a term without its election.
-type usurpation int
+// An claimKind is the way in which a server has come to lead a term without its election.
+type claimKind int
 
 const (
-	legitimate usurpation = iota
-	byRestart             // it leads before it has heard from anybody
-	byKeeping             // it has kept its role from an earlier term
-	byOldVote             // it has got a vote of an earlier term
+	legitimate claimKind = iota
+	byRestart            // it leads before it has heard from anybody
+	byKeptRole           // it has kept its role from an earlier term
+	byOldVote            // it has got a vote of an earlier term
 	byMinority
 )
 
-func (r *replay) usurped(s *server, c claim) usurpation {
+func (r *replay) classifyClaim(s *server, c claim) claimKind {
 	restarted := len(s.crashes) > 0 && r.age(s.boot) == 0
-	role := r.Version(s.id, r.Role, r.now).At
-	keptRole := role >= 0 && r.Number(s.id, r.Term, role) <= c.before
+	roleSetAt := r.Version(s.id, r.Role, r.now).At
+	keptRole := roleSetAt >= 0 && r.Number(s.id, r.Term, roleSetAt) <= c.previousTerm
 	switch {
-	case restarted && !s.heard && r.Servers > 1:
+	case restarted && !s.gotMessage && r.Servers > 1:
 		return byRestart
-	case !r.unelected(s, c.term):
+	case !r.isUnelected(s, c.term):
 		return legitimate
-	case s.led[c.before] && keptRole && c.before < c.term:
-		return byKeeping
+	case s.claimedTerms[c.previousTerm] && keptRole && c.previousTerm < c.term:
+		return byKeptRole
 	case s.oldVote != nil && r.Number(s.id, r.Term, s.oldVote.Returned) == c.term:
 		return byOldVote
 	}
@@ -118,55 +118,57 @@ func (r *replay) usurped(s *server, c claim) usurpation {
 }
 
 var notElected = &rule{
-	name: "not-elected", topics: votes, hint: hintElected, vet: []string{"replyreuse"},
-	claimed: func(r judge, s *server, c claim) {
+	name: "not-elected", topics: votes, hint: hintElected, vetChecks: []string{"replyreuse"},
+	onLeaderClaim: func(r ruleContext, s *server, c claim) {
 		at, vote := r.now, s.lastVote
-		switch r.usurped(s, c) {
+		switch r.classifyClaim(s, c) {
 		case byRestart:
-			r.note(s, at, r.wrote(s, r.Named.Role, whole), "Server %d restarts, and at once calls itself leader of term %d.",
+			r.report(s, at, r.blameWrite(s, r.Named.Role, allElements), "Server %d restarts, and at once calls itself leader of term %d.",
 				"服务器 %d 重启后，立即自称任期 %d 的领导者。", c.term)
-		case byKeeping:
-			r.note(s, at, r.wrote(s, r.Named.Term, whole), "Server %d goes from term %d to term %d, and still calls itself leader.",
-				"服务器 %d 从任期 %d 进入任期 %d，却仍自称领导者。", c.before, c.term)
+		case byKeptRole:
+			r.report(s, at, r.blameWrite(s, r.Named.Term, allElements), "Server %d goes from term %d to term %d, and still calls itself leader.",
+				"服务器 %d 从任期 %d 进入任期 %d，却仍自称领导者。", c.previousTerm, c.term)
 		case byMinority:
-			r.note(s, at, func() []Line { return r.promoted(s, vote, at) },
+			r.report(s, at, func() []Line { return r.showPromotion(s, vote, at) },
 				"Server %d calls itself leader of term %d with the votes of at most %d of %d servers.",
-				"服务器 %d 自称任期 %d 的领导者，但 %[4]d 台服务器中最多只有 %[3]d 台投票给它。", c.term, count(s.voters[c.term], s), r.Servers)
+				"服务器 %d 自称任期 %d 的领导者，但 %[4]d 台服务器中最多只有 %[3]d 台投票给它。", c.term, countVoters(s.possibleVoters[c.term], s), r.Servers)
 		}
 	},
 }
 
 var oldVote = &rule{
-	name: "old-vote", topics: votes, hint: hintOldReply, vet: []string{"staleterm"},
-	claimed: func(r judge, s *server, c claim) {
-		if r.usurped(s, c) != byOldVote {
+	name: "old-vote", topics: votes, hint: hintOldReply, vetChecks: []string{"staleterm"},
+	onLeaderClaim: func(r ruleContext, s *server, c claim) {
+		if r.classifyClaim(s, c) != byOldVote {
 			return
 		}
 		old, promoted := s.oldVote, r.Version(s.id, r.Role, r.now).At
-		r.note(s, old.Returned, func() []Line { return r.letThrough(old, min(r.handling(old), max(promoted, old.Returned))) },
+		r.report(s, old.Returned, func() []Line {
+			return r.showReplyChecks(old, min(r.replyHandlingEnd(old), max(promoted, old.Returned)))
+		},
 			"Server %d gets server %d's vote for term %d in term %d. It then leads that term without a majority.",
 			"服务器 %d 在任期 %[4]d 收到服务器 %[2]d 在任期 %[3]d 的投票，随后没有多数票就成了领导者。", old.To, old.term(), c.term)
 	},
 }
 
 var notLeader = &rule{
-	name: "not-leader", topics: votes, hint: hintStillLeader, recurs: true,
-	sent: func(r judge, s *server, c *call) {
-		if r.unelected(s, c.term()) {
-			r.note(s, r.now, r.builtRequest(c, s.links[c.To].returned),
+	name: "not-leader", topics: votes, hint: hintStillLeader, canRecur: true,
+	onLeaderRequest: func(r ruleContext, s *server, c *call) {
+		if r.isUnelected(s, c.term()) {
+			r.report(s, r.now, r.blameRequestTerm(c, s.links[c.To].lastReturned),
 				"Server %d sends %s with term %d, although it has not won the election of that term.",
 				"服务器 %d 发出了任期为 %[3]d 的 %[2]s，但它并没有赢得该任期的选举。", c.Method, c.term(),
-			).healed = func() bool { return s.led[c.term()] } // then notElected says why
+			).isHarmless = func() bool { return s.claimedTerms[c.term()] } // then notElected says why
 		}
 	},
-	accepted: func(r judge, s *server, c *start) {
+	onCommand: func(r ruleContext, s *server, c *start) {
 		term, log := c.Term, r.stateAt(s.id, r.now).log
 		if i, ok := log.Find(c.Command); ok && !c.Repeated {
 			term = log.Term(i)
 		}
-		if term >= c.Term && r.unelected(s, term) && !s.led[term] {
-			r.note(s, c.Called, func() []Line {
-				return r.decided(r.before(c.Returned, func(st *statement) bool { return in("Start")(st) && st.Tests }))
+		if term >= c.Term && r.isUnelected(s, term) && !s.claimedTerms[term] {
+			r.report(s, c.Called, func() []Line {
+				return r.showDecision(r.findOnServer(c.Returned, func(st *statement) bool { return inFunction("Start")(st) && st.Tests }))
 			}, "Server %d accepts a command in term %d, although it has not won that election.",
 				"服务器 %d 在任期 %d 接受了命令，但它并没有赢得那次选举。", term)
 		}

@@ -32,21 +32,21 @@ var ruleCases = []struct {
 	{termUnsaved, "Server 1 sends a message in term 1, but it has not saved that term.", func(s *script, wrong bool) {
 		q := s.send(0, 1, appendArgs{Term: 1})
 		s.deliver(q)
-		either(wrong, s.set, s.store)(1, votesFor(-1, 1))
+		either(wrong, s.set, s.setAndSave)(1, votesFor(-1, 1))
 		s.reply(q, answer{1, true})
 	}},
 	{stepsDown, "Server 0 stops leading term 1, but stays in that term.", func(s *script, wrong bool) {
 		s.set(0, func(v *variables) { v.role, v.term = follower, either[int64](wrong, 1, 2) })
 	}},
 	{oldRequest, "Server 1 is in term 2, but it accepts server 0's AppendEntries of term 1.", func(s *script, wrong bool) {
-		s.stand(1, 2)
+		s.becomeCandidate(1, 2)
 		s.call(0, 1, appendArgs{Term: 1}, nil, wrong)
 	}},
 	{termIgnored, "Server 1 handles server 0's AppendEntries of term 1, but it stays in term 0.", func(s *script, wrong bool) {
 		s.call(0, 1, appendArgs{Term: 1}, either(wrong, nil, votesFor(-1, 1)), true)
 	}},
 	{termIgnored, "Server 0 gets a reply to AppendEntries with term 2, but it stays in term 1.", func(s *script, wrong bool) {
-		s.stand(1, 2)
+		s.becomeCandidate(1, 2)
 		late := s.send(0, 1, appendArgs{Term: 1})
 		s.call(0, 1, appendArgs{Term: 1}, nil, false)
 		s.set(0, either(wrong, func(*variables) {}, votesFor(-1, 2)))
@@ -54,30 +54,30 @@ var ruleCases = []struct {
 		s.deliver(s.handle(late, nil, false))
 	}},
 	{notElected, "Server 1 calls itself leader of term 2 with the votes of at most 1 of 3 servers.", func(s *script, wrong bool) {
-		s.call(1, 2, s.stand(1, 2), votesFor(1, 2), !wrong)
-		s.lead(1)
+		s.call(1, 2, s.becomeCandidate(1, 2), votesFor(1, 2), !wrong)
+		s.becomeLeader(1)
 	}},
 	{notElected, "Server 0 goes from term 1 to term 2, and still calls itself leader.", func(s *script, wrong bool) {
 		s.set(0, func(v *variables) { v.term, v.role = 2, either[int64](wrong, leader, follower) })
-		s.status(0)
+		s.reportStatus(0)
 	}},
 	{notElected, "Server 0 restarts, and at once calls itself leader of term 1.", func(s *script, wrong bool) {
 		s.restart(0, func(v *variables) { v.role = either[int64](wrong, leader, follower) })
 	}},
 	{notElected, "Server 1 calls itself leader of term 2 with the votes of at most 1 of 3 servers.", func(s *script, wrong bool) {
-		s.stand(1, 2)
+		s.becomeCandidate(1, 2)
 		if !wrong { // it may be a request for a vote
 			s.send(1, 2, struct{ Round int }{2})
 		}
-		s.lead(1)
+		s.becomeLeader(1)
 	}},
 	{oldVote, "Server 1 gets server 2's vote for term 2 in term 3. It then leads that term without a majority.", func(s *script, wrong bool) {
-		vote := s.handle(s.send(1, 2, s.stand(1, 2)), votesFor(1, 2), true)
+		vote := s.handle(s.send(1, 2, s.becomeCandidate(1, 2)), votesFor(1, 2), true)
 		if wrong {
-			s.stand(1, 3)
+			s.becomeCandidate(1, 3)
 		}
 		s.deliver(vote)
-		s.lead(1)
+		s.becomeLeader(1)
 	}},
 	{notLeader, "Server 1 sends AppendEntries with term 1, although it has not won the election of that term.", func(s *script, wrong bool) {
 		s.send(either(wrong, 1, 0), 2, appendArgs{Term: 1})
@@ -87,7 +87,7 @@ var ruleCases = []struct {
 	}},
 
 	{votesIgnored, "Server 1 has the votes of 2 of 3 servers in term 2, but it doesn't become leader.", func(s *script, wrong bool) {
-		s.call(1, 2, s.stand(1, 2), votesFor(1, 2), true)
+		s.call(1, 2, s.becomeCandidate(1, 2), votesFor(1, 2), true)
 		if !wrong { // GetState may never see it lead
 			s.send(1, 2, appendArgs{Term: 2})
 		}
@@ -101,22 +101,22 @@ var ruleCases = []struct {
 		}},
 	{voteRefused, "Server 2 refuses server 1 its vote in term 2, although it has not voted in that term.", func(s *script, wrong bool) {
 		if !wrong {
-			s.stand(2, 2)
+			s.becomeCandidate(2, 2)
 		}
-		s.call(1, 2, s.stand(1, 2), nil, false)
+		s.call(1, 2, s.becomeCandidate(1, 2), nil, false)
 	}},
 	{secondVote, "Server 2 votes twice in term 1: for server 0 and for server 1.", func(s *script, wrong bool) {
 		s.elect(1, 2, either[int64](wrong, 1, 2))
 	}},
 	{voteForgotten, "Server 2 forgets its vote for server 0 in term 1. It then votes for server 1 in the same term.", func(s *script, wrong bool) {
-		s.store(2, votesFor(-1, either[int64](wrong, 1, 2)))
+		s.setAndSave(2, votesFor(-1, either[int64](wrong, 1, 2)))
 		s.elect(1, 2, either[int64](wrong, 1, 2))
 	}},
 	{voteUnsaved, "Server 2 votes for server 1 in term 2, but it has not saved this vote.", func(s *script, wrong bool) {
-		rival := s.stand(0, 2)
-		q := s.send(1, 2, s.stand(1, 2))
+		rival := s.becomeCandidate(0, 2)
+		q := s.send(1, 2, s.becomeCandidate(1, 2))
 		s.deliver(q)
-		either(wrong, s.set, s.store)(2, votesFor(1, 2))
+		either(wrong, s.set, s.setAndSave)(2, votesFor(1, 2))
 		s.reply(q, answer{2, true})
 		s.restart(2, nil)
 		s.call(0, 2, rival, either(wrong, votesFor(0, 2), nil), wrong)
@@ -125,32 +125,32 @@ var ruleCases = []struct {
 	{earlyElection, "Server 2 starts an election 44 ms after it has answered its leader's AppendEntries.", func(s *script, wrong bool) {
 		s.replicate(0, 2)
 		s.wait(either(wrong, 40, 400))
-		s.send(2, 1, s.stand(2, 2))
+		s.send(2, 1, s.becomeCandidate(2, 2))
 	}},
 	{leaderStands, "Server 0 leads term 1, and a majority answers it. But it starts an election.", func(s *script, wrong bool) {
 		s.replicate(0, 2)
 		s.wait(either(wrong, 40, 200))
-		s.send(0, 1, s.stand(0, 2))
+		s.send(0, 1, s.becomeCandidate(0, 2))
 	}},
 	{leaderStands, "Server 0 leads term 1, and a majority answers it. But it starts an election.", func(s *script, wrong bool) {
 		s.replicate(0, 2)
-		if args := s.stand(0, 2); wrong { // a leader that steps down and keeps its vote has the same variables
+		if args := s.becomeCandidate(0, 2); wrong { // a leader that steps down and keeps its vote has the same variables
 			s.send(0, 1, args)
 		}
 	}},
 	{notAsked, "Server 1 asks server 2 for its vote in term 2, but it doesn't ask server 0 before the term ends.", func(s *script, wrong bool) {
-		args := s.stand(1, 2)
+		args := s.becomeCandidate(1, 2)
 		s.send(1, 2, args)
 		s.send(1, either(wrong, 2, 0), args)
 		s.wait(400)
-		s.send(1, 2, s.stand(1, 3))
+		s.send(1, 2, s.becomeCandidate(1, 3))
 	}},
 	// The first request leaves before the term is written.
 	{notAsked, "Server 1 asks server 2 for its vote in term 2, but it doesn't ask server 0 before the term ends.", func(s *script, wrong bool) {
 		s.send(1, either(wrong, 2, 0), voteArgs{Term: 2})
-		s.send(1, 2, s.stand(1, 2))
+		s.send(1, 2, s.becomeCandidate(1, 2))
 		s.wait(400)
-		s.send(1, 2, s.stand(1, 3))
+		s.send(1, 2, s.becomeCandidate(1, 3))
 	}},
 	{splitVotes, "Servers 2 and 1 have both been candidates in term 2. They start the next election 5 ms apart.", func(s *script, wrong bool) {
 		s.campaignTwice(either(wrong, 1, 100), true)
@@ -164,7 +164,7 @@ var ruleCases = []struct {
 		if !wrong {
 			s.send(0, 1, appendArgs{Term: 1})
 		}
-		s.send(1, 2, s.stand(1, 2))
+		s.send(1, 2, s.becomeCandidate(1, 2))
 	}},
 	{noElection, "Server 1 has not heard from a current leader for 3007 ms, but it asks for no votes in a new term.", func(s *script, wrong bool) {
 		s.wait(either(wrong, 2999, 1000))
@@ -175,7 +175,7 @@ var ruleCases = []struct {
 	}},
 	{voteLost, "Server 2 restarts without its vote for server 0 in term 1, which it had when it last saved its state.", func(s *script, wrong bool) {
 		s.restart(2, either(wrong, votesFor(-1, 1), nil))
-		s.call(1, 2, s.stand(1, 1), either(wrong, votesFor(1, 1), nil), wrong)
+		s.call(1, 2, s.becomeCandidate(1, 1), either(wrong, votesFor(1, 1), nil), wrong)
 	}},
 	{entryLost, "Server 1 restarts without entry 1, which it had when it last saved its state.", func(s *script, wrong bool) {
 		s.agree()
@@ -185,7 +185,7 @@ var ruleCases = []struct {
 		s.start(0, 0)
 		q := s.send(0, 2, appendArgs{Term: 1, Entries: entries(1, 1)})
 		s.deliver(q)
-		either(wrong, s.set, s.store)(2, func(v *variables) { v.log = []int64{1} })
+		either(wrong, s.set, s.setAndSave)(2, func(v *variables) { v.log = []int64{1} })
 		s.reply(q, answer{1, true})
 		s.restart(2, nil)
 	}},
@@ -199,7 +199,7 @@ var ruleCases = []struct {
 		s.agree()
 		s.agree()
 		s.compact(1, either[int64](wrong, 2, 1))
-		s.store(1, func(v *variables) { v.base, v.log = 1, []int64{1} })
+		s.setAndSave(1, func(v *variables) { v.base, v.log = 1, []int64{1} })
 	}},
 	{wrongSnapshot, "Server 0 sends the data for index 2 as the snapshot up to index 1.", func(s *script, wrong bool) {
 		s.agree()
@@ -216,7 +216,7 @@ var ruleCases = []struct {
 		s.call(0, 1, appendArgs{Term: 1}, either(wrong, func(v *variables) { v.log = nil }, nil), true)
 	}},
 	{wrongEntry, "Server 0 leads term 1, but it gives its new entry 1 term 7.", func(s *script, wrong bool) {
-		s.store(0, func(v *variables) { v.log = []int64{either[int64](wrong, 7, 1)} })
+		s.setAndSave(0, func(v *variables) { v.log = []int64{either[int64](wrong, 7, 1)} })
 	}},
 	{wrongEntry, "Server 2 confirms server 0's entry 1, but it has not put that entry into its log.", func(s *script, wrong bool) {
 		s.start(0, 0)
@@ -378,13 +378,13 @@ func afterElection(play func(*script)) *script {
 	return s
 }
 
-// sentences returns what a rule says about a run, or what all rules say if it is nil.
-func sentences(r *replay, of *rule) (said []string) {
+// reportedMessages returns what a rule says about a run, or what all rules say if it is nil.
+func reportedMessages(r *replay, of *rule) (said []string) {
 	r.play()
 	for _, f := range r.findings {
-		if (of == nil || f.rule == of) && !r.harmless(f) {
+		if (of == nil || f.rule == of) && !r.isHarmless(f) {
 			f.lines() // it must cope with a tape without statements
-			said = append(said, f.what.En)
+			said = append(said, f.message.En)
 		}
 	}
 	return said
@@ -396,7 +396,7 @@ func TestRules(t *testing.T) {
 		t.Run(c.rule.name, func(t *testing.T) {
 			for _, wrong := range []bool{true, false} {
 				s := afterElection(func(s *script) { c.play(s, wrong) })
-				said := sentences(newReplay(s.Tape(), known, nil, tapeRules), c.rule)
+				said := reportedMessages(newReplay(s.Tape(), known, nil, replayRules), c.rule)
 				if wrong && !slices.Contains(said, c.says) {
 					t.Errorf("got %q, want %q", said, c.says)
 				}
@@ -414,7 +414,7 @@ func TestEveryRuleHasACase(t *testing.T) {
 	for _, c := range ruleCases {
 		tested = append(tested, c.rule)
 	}
-	for _, r := range tapeRules {
+	for _, r := range replayRules {
 		if !slices.Contains(tested, r) || (r.hint.IsZero() && !r.isStall()) {
 			t.Errorf("the rule %s needs a hint, and a case in ruleCases", r.name)
 		}
@@ -426,7 +426,7 @@ func TestCorrectRunConfirmsAllRolesAndBreaksNoRule(t *testing.T) {
 	if gaps := known.Gaps(); gaps != nil || !known.Complete() {
 		t.Errorf("the roles are incomplete: %v", gaps)
 	}
-	if said := sentences(newReplay(correctRun(), known, nil, tapeRules), nil); said != nil {
+	if said := reportedMessages(newReplay(correctRun(), known, nil, replayRules), nil); said != nil {
 		t.Errorf("got %q", said)
 	}
 }
@@ -439,8 +439,8 @@ func TestWithoutRolesOnlyRecordsCount(t *testing.T) {
 		s.apply(0, 1, commandAt(1, 1))
 	})
 	unknown := new(roles.Roles)
-	r := newReplay(s.Tape(), unknown, nil, tapeRules)
-	if said := sentences(r, nil); len(said) != 1 || r.findings[0].rule != appliedEarly {
+	r := newReplay(s.Tape(), unknown, nil, replayRules)
+	if said := reportedMessages(r, nil); len(said) != 1 || r.findings[0].rule != appliedEarly {
 		t.Errorf("got %q, want only the early apply", said)
 	}
 	if len(unknown.Gaps()) == 0 {
@@ -455,7 +455,7 @@ func TestFastElectionAfterRestartIsNoWrongStep(t *testing.T) {
 		s.frozen = true
 		s.elect(1, 2, 2)
 	})
-	if said := sentences(newReplay(s.Tape(), scriptRoles(), nil, tapeRules), notElected); said != nil {
+	if said := reportedMessages(newReplay(s.Tape(), scriptRoles(), nil, replayRules), notElected); said != nil {
 		t.Errorf("got %q", said)
 	}
 }
@@ -463,8 +463,8 @@ func TestFastElectionAfterRestartIsNoWrongStep(t *testing.T) {
 func TestTitleSaysWhetherAStepIsLinkedToTheFailure(t *testing.T) {
 	fallsOn2 := func(s *script) { s.set(2, func(v *variables) { v.term = 0 }) }
 	votesTwice := func(s *script) {
-		s.call(1, 2, s.stand(1, 2), votesFor(1, 2), true)
-		s.handle(s.send(0, 2, s.stand(0, 2)), votesFor(0, 2), true) // the reply is lost
+		s.call(1, 2, s.becomeCandidate(1, 2), votesFor(1, 2), true)
+		s.handle(s.send(0, 2, s.becomeCandidate(0, 2)), votesFor(0, 2), true) // the reply is lost
 	}
 	for name, c := range map[string]struct {
 		play    func(*script)
@@ -478,7 +478,7 @@ func TestTitleSaysWhetherAStepIsLinkedToTheFailure(t *testing.T) {
 		"a vote that elects nobody":    {votesTwice, Symptom{check.StateMachineSafety, 1}, secondVote, false},
 		"a linked step after an unlinked one": {func(s *script) {
 			votesTwice(s)
-			s.lead(1)
+			s.becomeLeader(1)
 			s.start(1, 0)
 			s.commit(1, 1)
 		}, Symptom{check.StateMachineSafety, 1}, leaderCommit, true},

@@ -111,8 +111,8 @@ func (s *script) set(n int, change func(*variables)) {
 	s.Write(n, changed)
 }
 
-// store is set, followed by a save.
-func (s *script) store(n int, change func(*variables)) {
+// setAndSave is set, followed by a save.
+func (s *script) setAndSave(n int, change func(*variables)) {
 	s.set(n, change)
 	var snapshot []byte
 	if base := s.vars[n].base; base > 0 {
@@ -149,7 +149,7 @@ func (s *script) boot(n int, mistake func(*variables)) {
 			mistake(v)
 		}
 	})
-	s.status(n)
+	s.reportStatus(n)
 }
 
 func (s *script) restart(n int, mistake func(*variables)) {
@@ -157,8 +157,8 @@ func (s *script) restart(n int, mistake func(*variables)) {
 	s.boot(n, mistake)
 }
 
-// status answers GetState, without letting time pass.
-func (s *script) status(n int) {
+// reportStatus answers GetState, without letting time pass.
+func (s *script) reportStatus(n int) {
 	role := sim.Follower
 	if s.vars[n].role == leader {
 		role = sim.Leader
@@ -191,7 +191,7 @@ func (s *script) deliver(m sim.Record) {
 func (s *script) handle(q sim.Record, change func(*variables), yes bool) sim.Record {
 	s.deliver(q)
 	if change != nil {
-		s.store(q.Peer, change)
+		s.setAndSave(q.Peer, change)
 	}
 	return s.reply(q, answer{s.vars[q.Peer].term, yes})
 }
@@ -202,7 +202,7 @@ func (s *script) reply(q sim.Record, a answer) sim.Record {
 		Kind: sim.RecSend, Node: q.Peer, Peer: q.Node, ID: s.ids, Call: q.ID, Term: uint64(sim.MsgReply), Name: q.Name, Data: encode(a),
 	}
 	s.add(rec)
-	s.status(q.Peer)
+	s.reportStatus(q.Peer)
 	return rec
 }
 
@@ -211,10 +211,10 @@ func (s *script) call(from, to int, args any, change func(*variables), yes bool)
 	s.deliver(s.handle(s.send(from, to, args), change, yes))
 }
 
-// stand makes a server a candidate, and returns its request.
-func (s *script) stand(n int, term int64) voteArgs {
-	s.store(n, func(v *variables) { v.term, v.vote, v.role = term, int64(n), candidate })
-	s.status(n)
+// becomeCandidate makes a server a candidate, and returns its request.
+func (s *script) becomeCandidate(n int, term int64) voteArgs {
+	s.setAndSave(n, func(v *variables) { v.term, v.vote, v.role = term, int64(n), candidate })
+	s.reportStatus(n)
 	args := voteArgs{Term: term, LastLogIndex: s.vars[n].base + int64(len(s.vars[n].log))}
 	if log := s.vars[n].log; len(log) > 0 {
 		args.LastLogTerm = log[len(log)-1]
@@ -226,14 +226,14 @@ func votesFor(n int, term int64) func(*variables) {
 	return func(v *variables) { v.term, v.vote, v.role = term, int64(n), follower }
 }
 
-func (s *script) lead(n int) {
+func (s *script) becomeLeader(n int) {
 	s.set(n, func(v *variables) { v.role, v.match = leader, [3]int64{} })
-	s.status(n)
+	s.reportStatus(n)
 }
 
 func (s *script) elect(n, voter int, term int64) {
-	s.call(n, voter, s.stand(n, term), votesFor(n, term), true)
-	s.lead(n)
+	s.call(n, voter, s.becomeCandidate(n, term), votesFor(n, term), true)
+	s.becomeLeader(n)
 }
 
 // campaignTwice lets servers 1 and 2 stand in the terms 2 and 3, some milliseconds apart. Server 0 hears nothing.
@@ -241,7 +241,7 @@ func (s *script) campaignTwice(apart int, connected bool) {
 	for term := int64(2); term <= 3; term++ {
 		var toRival []sim.Record
 		for _, n := range []int{1, 2} {
-			args := s.stand(n, term)
+			args := s.becomeCandidate(n, term)
 			s.send(n, 0, args)
 			toRival = append(toRival, s.send(n, 3-n, args))
 			s.wait(apart)
@@ -266,7 +266,7 @@ func (s *script) callStart(n int) (id uint64, index int64) {
 // start makes a server accept a command. Start returns an index that is off by some amount.
 func (s *script) start(n int, off int64) {
 	id, index := s.callStart(n)
-	s.store(n, func(v *variables) { v.log = append(v.log[:len(v.log):len(v.log)], v.term) })
+	s.setAndSave(n, func(v *variables) { v.log = append(v.log[:len(v.log):len(v.log)], v.term) })
 	s.add(sim.Record{Kind: sim.RecRespond, Node: n, ID: id, Flag: true, Index: uint64(index + off), Term: uint64(s.vars[n].term)})
 }
 
@@ -309,7 +309,7 @@ func (s *script) agree() {
 }
 
 func (s *script) compact(n int, index int64) {
-	s.store(n, func(v *variables) { v.base, v.log = index, v.log[index-v.base:] })
+	s.setAndSave(n, func(v *variables) { v.base, v.log = index, v.log[index-v.base:] })
 }
 
 // violate ends the run right after its last record.
@@ -326,7 +326,7 @@ func correctRun() *exectrace.Trace {
 	}
 	s.agree()
 	s.restart(2, nil)
-	s.store(0, votesFor(-1, 2))
+	s.setAndSave(0, votesFor(-1, 2))
 	s.wait(400)
 	s.elect(1, 2, 2)
 	s.replicate(1, 0)

@@ -35,25 +35,25 @@ var (
 func (r *FailedRun) Evident(x *timeline.Explanation) *Cause {
 	switch {
 	case r.testsRSM():
-		return r.deposedSubmit(x)
-	case !r.wrongAnswer():
+		return r.findDeposedSubmit(x)
+	case !r.hasWrongAnswer():
 		return nil
 	}
-	if c := r.returnedRefusal(x); c != nil {
+	if c := r.findReturnedRefusal(x); c != nil {
 		return c
 	}
-	return r.deniedPut(x)
+	return r.findMissingMaybe(x)
 }
 
-// deniedPut looks for a Put that has taken effect, but returns ErrVersion after a retry.
-func (r *FailedRun) deniedPut(x *timeline.Explanation) *Cause {
+// findMissingMaybe looks for a Put that has taken effect, but returns ErrVersion after a retry.
+func (r *FailedRun) findMissingMaybe(x *timeline.Explanation) *Cause {
 	if !r.hasErrMaybe() {
 		return nil
 	}
 	visible := r.visiblePuts()
-	for _, o := range slices.Backward(r.called("Put")) {
+	for _, o := range slices.Backward(r.operationsNamed("Put")) {
 		tries := r.triesForKey(o)
-		if o.Err != "ErrVersion" || len(tries) < 2 || !r.inFailure(o.Key) {
+		if o.Err != "ErrVersion" || len(tries) < 2 || !r.mayBeFailedKey(o.Key) {
 			continue
 		}
 		earlier := tries[:len(tries)-1]
@@ -73,19 +73,19 @@ func (r *FailedRun) deniedPut(x *timeline.Explanation) *Cause {
 		// A sharded service has two clerks. Only the outer one knows that it has asked elsewhere in between.
 		since := o.Tries[slices.Index(o.Tries, earlier[done]):]
 		if !slices.ContainsFunc(since, func(t *timeline.Try) bool { return t.Group != last.Group }) {
-			c.addLines(r.returnsOf(r.group, o))
+			c.addLines(r.showReturns(r.group, o))
 		}
-		c.addLines(r.returnsOf(r.clerk, o))
+		c.addLines(r.showReturns(r.clerk, o))
 		return c
 	}
 	return nil
 }
 
-// inFailure reports whether a key may be the one with the wrong answer.
-func (r *FailedRun) inFailure(key string) bool {
+// mayBeFailedKey reports whether a key may be the one with the wrong answer.
+func (r *FailedRun) mayBeFailedKey(key string) bool {
 	history := r.Violation.History
 	if len(history) == 0 {
-		o := r.decisive()
+		o := r.failedOperation()
 		return o == nil || o.Key == key
 	}
 	return slices.ContainsFunc(r.Operations, func(o *operation) bool { return o.ID == history[0].ID && o.Key == key })
@@ -103,13 +103,13 @@ func (r *FailedRun) visiblePuts() map[*operation]bool {
 		version    uint64
 	}
 	writers := map[state][]*operation{}
-	for _, o := range r.called("Put") {
+	for _, o := range r.operationsNamed("Put") {
 		after := state{o.Key, o.Value, o.Version + 1}
 		writers[after] = append(writers[after], o)
 	}
 
 	visible := map[*operation]bool{}
-	for _, o := range r.called("Get") {
+	for _, o := range r.operationsNamed("Get") {
 		if puts := writers[state{o.Key, o.Value, o.Version}]; len(puts) == 1 {
 			visible[puts[0]] = true
 		}
@@ -117,8 +117,8 @@ func (r *FailedRun) visiblePuts() map[*operation]bool {
 	return visible
 }
 
-// returnsOf shows the statements with which a package's clerk can have returned an operation's error.
-func (r *FailedRun) returnsOf(pkg decls, o *operation) (lines []Line) {
+// showReturns shows the statements with which a package's clerk can have returned an operation's error.
+func (r *FailedRun) showReturns(pkg decls, o *operation) (lines []Line) {
 	isOtherError := func(e ast.Expr) bool {
 		name := callgraph.Name(e)
 		return name != o.Err && (name == "OK" || (name != "Err" && strings.HasPrefix(name, "Err")))
@@ -126,7 +126,7 @@ func (r *FailedRun) returnsOf(pkg decls, o *operation) (lines []Line) {
 	for _, method := range pkg.Of("Clerk").Named(o.Name) {
 		ast.Inspect(method.Func.Body, func(n ast.Node) bool {
 			if ret, ok := n.(*ast.ReturnStmt); ok && !slices.ContainsFunc(ret.Results, isOtherError) {
-				l := r.line(method, ret, i18n.Sprintf("in the clerk's %s", "在 clerk 的 %s 中", o.Name))
+				l := r.showNode(method, ret, i18n.Sprintf("in the clerk's %s", "在 clerk 的 %s 中", o.Name))
 				l.Server, l.Time = o.Node, o.End
 				lines = append(lines, l)
 			}
@@ -137,9 +137,9 @@ func (r *FailedRun) returnsOf(pkg decls, o *operation) (lines []Line) {
 	return lines
 }
 
-// returnedRefusal looks for a clerk that returns an error after which it should have asked elsewhere.
-func (r *FailedRun) returnedRefusal(x *timeline.Explanation) *Cause {
-	o := r.decisive()
+// findReturnedRefusal looks for a clerk that returns an error after which it should have asked elsewhere.
+func (r *FailedRun) findReturnedRefusal(x *timeline.Explanation) *Cause {
+	o := r.failedOperation()
 	clerk := r.clerk
 	switch {
 	case o == nil:
@@ -155,30 +155,30 @@ func (r *FailedRun) returnedRefusal(x *timeline.Explanation) *Cause {
 	c := newCause(refusalReturned, kindWrong, o.End, o.Node)
 	c.What = i18n.Sprintf("Client %d returns %s from %s, instead of trying again.", "客户端 %[1]d 从 %[3]s 返回了 %[2]s，而没有重试。",
 		o.Node-r.Servers, o.Err, o.Name)
-	c.addLines(r.returnsOf(clerk, o))
+	c.addLines(r.showReturns(clerk, o))
 	return c
 }
 
-// deposedSubmit looks for a Submit that fails the test after its server has stopped being the leader.
-func (r *FailedRun) deposedSubmit(x *timeline.Explanation) *Cause {
+// findDeposedSubmit looks for a Submit that fails the test after its server has stopped being the leader.
+func (r *FailedRun) findDeposedSubmit(x *timeline.Explanation) *Cause {
 	v := r.Violation
-	for _, o := range r.called("Submit") {
+	for _, o := range r.operationsNamed("Submit") {
 		if !o.Deposed || (v.Server >= 0 && o.Node != v.Server) {
 			continue
 		}
 
 		var c *Cause
 		switch {
-		case o.End == v.Time && o.Err == "OK" && r.broke(check.CommitWithoutMajority, check.Linearizability):
+		case o.End == v.Time && o.Err == "OK" && r.violates(check.CommitWithoutMajority, check.Linearizability):
 			c = newCause(foreignResult, kindAnswer, v.Time, o.Node)
 			c.What = i18n.Sprintf("Server %d stops being the leader while Submit waits, and then Submit returns OK.",
 				"Submit 等待期间，服务器 %d 不再是领导者，之后 Submit 却返回了 OK。", o.Node)
-			c.addLines(r.heads(slices.Concat(r.rsm.Named("Submit"), reader(r.rsm)), i18n.Text{}))
-		case !o.Returned() && o.Node == v.Server && r.broke(check.ClientProgress):
+			c.addLines(r.showSignatures(slices.Concat(r.rsm.Named("Submit"), applyReaders(r.rsm)), i18n.Text{}))
+		case !o.Returned() && o.Node == v.Server && r.violates(check.ClientProgress):
 			c = newCause(submitWaits, kindStall, v.Time, o.Node)
 			c.What = i18n.Sprintf("Server %d stops being the leader while Submit waits, and Submit keeps waiting.",
 				"Submit 等待期间，服务器 %d 不再是领导者，而 Submit 仍在等待。", o.Node)
-			c.addLines(r.heads(r.rsm.Named("Submit"), i18n.Text{}))
+			c.addLines(r.showSignatures(r.rsm.Named("Submit"), i18n.Text{}))
 		default:
 			continue
 		}

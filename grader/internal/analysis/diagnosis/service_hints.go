@@ -17,11 +17,11 @@ func (r *FailedRun) FitHints(x *timeline.Explanation) {
 	var hints []i18n.Text
 	switch {
 	case !x.First.IsZero(): // labgob's warning comes first
-	case r.is(check.Fault):
+	case r.hasKind(check.Fault):
 		if x.Advice == nil && !r.stoppedInRaft() {
 			hints = faultHints[r.Violation.Property]
 		}
-	case r.broke(check.LogSize) && !r.Snapshots && r.saw(timeline.Compaction):
+	case r.violates(check.LogSize) && !r.Snapshots && r.sawPart(timeline.Compaction):
 		hints = []i18n.Text{hintNoSnapshots}
 	case r.testsRSM():
 		hints = r.rsmHints()
@@ -29,7 +29,7 @@ func (r *FailedRun) FitHints(x *timeline.Explanation) {
 		hints = r.lockHints()
 	case r.refusesEveryPut():
 		hints = []i18n.Text{hintVersions}
-	case r.broke(check.LogSize) && r.saw(timeline.Compaction) && r.changes() != nil:
+	case r.violates(check.LogSize) && r.sawPart(timeline.Compaction) && r.configChanges() != nil:
 		hints = []i18n.Text{hintDeleteShards}
 	case r.group != nil:
 		hints = r.shardHints()
@@ -55,26 +55,26 @@ func (r *FailedRun) stoppedInRaft() bool {
 }
 
 func (r *FailedRun) restartedFromSnapshot() bool {
-	return r.Restart != nil && r.saw(timeline.Compaction)
+	return r.Restart != nil && r.sawPart(timeline.Compaction)
 }
 
 // refusesEveryPut reports whether the run has stalled although nobody waits, because a client's Puts keep failing.
 func (r *FailedRun) refusesEveryPut() bool {
-	o := r.decisive()
-	return r.broke(check.ClientProgress) && o != nil && o.Name == "Put" && (o.Err == "ErrVersion" || o.Err == "ErrNoKey")
+	o := r.failedOperation()
+	return r.violates(check.ClientProgress) && o != nil && o.Name == "Put" && (o.Err == "ErrVersion" || o.Err == "ErrNoKey")
 }
 
 func (r *FailedRun) rsmHints() []i18n.Text {
 	switch {
-	case r.broke(check.KillStops):
+	case r.violates(check.KillStops):
 		return []i18n.Text{hintClosedChannel}
-	case r.broke(check.ClientProgress):
+	case r.violates(check.ClientProgress):
 		return []i18n.Text{hintSubmitReturns, submitWaits.hint}
-	case !r.wrongAnswer() && !r.broke(check.Agreement, check.CommitWithoutMajority):
+	case !r.hasWrongAnswer() && !r.violates(check.Agreement, check.CommitWithoutMajority):
 		return nil
 	case r.restartedFromSnapshot():
 		return []i18n.Text{hintRestoreTwice, hintEveryServer}
-	case r.broke(check.Agreement):
+	case r.violates(check.Agreement):
 		return []i18n.Text{hintEveryServer}
 	}
 	return []i18n.Text{hintOwnResult, hintEveryServer}
@@ -88,33 +88,33 @@ func (r *FailedRun) lockHints() []i18n.Text {
 		})
 	}
 	stuck := func(o *operation) bool { return !o.Returned() && lostPut(o) }
-	if r.hasErrMaybe() && r.broke(check.ClientProgress) && slices.ContainsFunc(r.Operations, stuck) {
+	if r.hasErrMaybe() && r.violates(check.ClientProgress) && slices.ContainsFunc(r.Operations, stuck) {
 		return []i18n.Text{hintLockMaybe}
 	}
 	return nil
 }
 
 func (r *FailedRun) shardHints() []i18n.Text {
-	o := r.decisive()
-	changes := r.changes()
+	o := r.failedOperation()
+	changes := r.configChanges()
 	refused := o != nil && slices.ContainsFunc(o.Tries, func(t *timeline.Try) bool { return t.Err() == "ErrWrongGroup" })
-	stalled := r.broke(check.ClientProgress)
+	stalled := r.violates(check.ClientProgress)
 	switch {
-	case !stalled && !r.wrongAnswer() && !r.broke(check.ShardAssignment):
+	case !stalled && !r.hasWrongAnswer() && !r.violates(check.ShardAssignment):
 		return nil
 	case o != nil && o.Name == "Leader": // the course's tests of 2026 ask the clerk for a group's leader
 		return []i18n.Text{hintKnownLeader}
 	case r.asksOneServer():
 		return []i18n.Text{hintNextServer}
-	case r.rivalChanges():
+	case r.hasConcurrentChanges():
 		return []i18n.Text{hintOneController, hintFencing, hintFinishChange}
-	case r.interruptedChange() && r.wrongAnswer():
+	case r.hasInterruptedChange() && r.hasWrongAnswer():
 		return []i18n.Text{hintFencing, hintFinishChange}
-	case r.interruptedChange():
+	case r.hasInterruptedChange():
 		return []i18n.Text{hintFinishChange, hintFencing}
-	case r.broke(check.ShardAssignment) && r.gaveUpChange():
+	case r.violates(check.ShardAssignment) && r.gaveUpChange():
 		return []i18n.Text{hintWaitForGroup}
-	case r.broke(check.ShardAssignment) && o != nil:
+	case r.violates(check.ShardAssignment) && o != nil:
 		return []i18n.Text{hintStoreConfiguration}
 	case stalled && (o == nil || o.Returned()): // nothing is stuck, but the test has measured too much time
 		return []i18n.Text{hintQuickOperations}
@@ -134,7 +134,7 @@ func (r *FailedRun) shardHints() []i18n.Text {
 
 // gaveUpChange reports whether the last change has returned, although its last request to a group got no reply.
 func (r *FailedRun) gaveUpChange() bool {
-	changes := r.changes()
+	changes := r.configChanges()
 	if changes == nil {
 		return false
 	}
@@ -147,9 +147,9 @@ func (r *FailedRun) gaveUpChange() bool {
 	return false
 }
 
-// rivalChanges reports whether a controller has begun a change while another one, which can still act, was not done.
-func (r *FailedRun) rivalChanges() bool {
-	changes := r.changes()
+// hasConcurrentChanges reports whether a controller has begun a change while another one, which can still act, was not done.
+func (r *FailedRun) hasConcurrentChanges() bool {
+	changes := r.configChanges()
 	for i, o := range changes {
 		for _, later := range changes[i+1:] {
 			if later.Node != o.Node && later.Begin < o.End && (o.Returned() || !o.Interrupted) {
@@ -162,7 +162,7 @@ func (r *FailedRun) rivalChanges() bool {
 
 // asksOneServer reports whether the run has stalled because a clerk keeps asking a single server that doesn't lead.
 func (r *FailedRun) asksOneServer() bool {
-	o := r.decisive()
+	o := r.failedOperation()
 	if o == nil || o.Returned() || r.Servers == 1 {
 		return false
 	}
@@ -171,11 +171,11 @@ func (r *FailedRun) asksOneServer() bool {
 }
 
 func (r *FailedRun) keyHints() []i18n.Text {
-	o := r.decisive()
+	o := r.failedOperation()
 	switch {
 	case r.asksOneServer():
 		return []i18n.Text{hintNextServer}
-	case !r.wrongAnswer() || !r.hasErrMaybe() || o == nil:
+	case !r.hasWrongAnswer() || !r.hasErrMaybe() || o == nil:
 		return nil
 	case o.Err == "" && o.Tries != nil && o.Tries[len(o.Tries)-1].Heard:
 		return []i18n.Text{hintSetErr}
@@ -185,7 +185,7 @@ func (r *FailedRun) keyHints() []i18n.Text {
 		return []i18n.Text{hintWholeSnapshot, hintRestoreTwice, hintThroughLog}
 	case !r.Faults && !slices.ContainsFunc(r.Operations, func(other *operation) bool { return other.Node != o.Node }):
 		return []i18n.Text{hintVersions}
-	case r.rsm != nil && r.broke(check.ExactlyOnce): // since 2025, versions replace the table of duplicates
+	case r.rsm != nil && r.violates(check.ExactlyOnce): // since 2025, versions replace the table of duplicates
 		return []i18n.Text{hintVersions, missingMaybe.hint}
 	}
 	return nil

@@ -11,29 +11,29 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// serviceSteps never happen in a correct service.
-var serviceSteps = []*rule{noReply, notRestored, wrongRestore, appliedTwice, valuesDiffer}
+// serviceWrongSteps never happen in a correct service.
+var serviceWrongSteps = []*rule{noReply, notRestored, wrongRestore, appliedTwice, valuesDiffer}
 
-// serviceRules are tried in this order. Those after serviceSteps only follow the operations that show the failure,
+// serviceRules are tried in this order. Those after serviceWrongSteps only follow the operations that show the failure,
 // and a correct service may do what they describe.
-var serviceRules = slices.Concat([]*rule{raftSilent}, serviceSteps,
+var serviceRules = slices.Concat([]*rule{raftSilent}, serviceWrongSteps,
 	[]*rule{sameNumbers, notStarted, notAwaited, lockTaken, answerSource, clientWaits})
 
-// A serviceJudge is the run of a service as one rule sees it.
-type serviceJudge struct {
+// A serviceContext is the run of a service as one rule sees it.
+type serviceContext struct {
 	*serviceRun
 	rule *rule
 }
 
-// found returns a finding about a position.
-func (r serviceJudge) found(at int, what i18n.Text, lines ...[]Line) *finding {
+// newFinding returns a finding about a position.
+func (r serviceContext) newFinding(at int, what i18n.Text, lines ...[]Line) *finding {
 	return &finding{
-		rule: r.rule, server: int(r.Marks[at].Server), at: at, what: what, lines: func() []Line { return slices.Concat(lines...) },
+		rule: r.rule, server: int(r.Marks[at].Server), at: at, message: what, lines: func() []Line { return slices.Concat(lines...) },
 	}
 }
 
-// silence is how long Raft must deliver nothing to count as stuck. That is enough for several elections.
-const silence = 3 * sim.Second
+// minRaftSilence is how long Raft must deliver nothing to count as stuck. That is enough for several elections.
+const minRaftSilence = 3 * sim.Second
 
 var raftSilent = &rule{
 	name: "raft-silent",
@@ -41,9 +41,9 @@ var raftSilent = &rule{
 		"A service can answer only after Raft has committed and applied its command. Grade the Raft lab, or run the "+
 			"service on the reference Raft with --raft reference.",
 		"只有 Raft 提交并应用了命令，服务才能回答。请为 Raft 实验评分，或者用 --raft reference 让服务运行在参考 Raft 上。"),
-	served: func(r serviceJudge) *finding {
-		o := r.stuck()
-		from := r.Since(r.End - silence)
+	checkService: func(r serviceContext) *finding {
+		o := r.stuckOperation()
+		from := r.Since(r.End - minRaftSilence)
 		end := len(r.Marks) - 1
 		if stuckThroughout := o != nil && o.begin <= from; !stuckThroughout || r.Full || r.symptom.Groups > 1 || r.symptom.OnReference {
 			return nil
@@ -65,7 +65,7 @@ var raftSilent = &rule{
 			if !reached[server] {
 				continue
 			}
-			start, waits = r.Last(server, from, end, calling("Start")), r.idleApplier(server, from, end)
+			start, waits = r.Last(server, from, end, calling("Start")), r.findIdleApplier(server, from, end)
 			if start < 0 || waits < 0 {
 				return nil
 			}
@@ -73,10 +73,10 @@ var raftSilent = &rule{
 		if len(asked) < r.symptom.Servers || 2*len(reached) <= r.symptom.Servers {
 			return nil
 		}
-		return r.found(start, i18n.Sprintf(
+		return r.newFinding(start, i18n.Sprintf(
 			"Server %d calls Start, but Raft delivers nothing to its service in the last %d s. The same holds for all %d servers that client %d reaches.",
 			"服务器 %d 调用了 Start，但在最后 %d 秒里 Raft 没有向它的服务交付任何内容。客户端 %[4]d 联系到的 %[3]d 台服务器都是如此。",
-			r.Marks[start].Server, int(silence/sim.Second), len(reached), o.client))
+			r.Marks[start].Server, int(minRaftSilence/sim.Second), len(reached), o.client))
 	},
 }
 
@@ -85,13 +85,13 @@ var noReply = &rule{
 	hint: i18n.New(
 		"Without a reply, a clerk can't know whether its operation has happened. It keeps trying until a server answers.",
 		"没有收到回复，客户端就无法知道操作是否已经执行。它必须不断重试，直到有服务器回答。"),
-	served: func(r serviceJudge) *finding {
+	checkService: func(r serviceContext) *finding {
 		for _, o := range r.operations {
-			unanswered := o.tries != nil && !o.heard
+			unanswered := o.tries != nil && !o.gotReply
 			claimsResult := o.end >= 0 && !slices.Contains(o.result, "ErrMaybe")
-			if unanswered && claimsResult && !o.locks() {
-				return r.found(o.end, i18n.Sprintf("Client %d returns from %s before any reply has arrived.",
-					"客户端 %d 还没有收到任何回复，就从 %s 返回了。", o.client, o.name), r.gaveUp(o))
+			if unanswered && claimsResult && !o.isLockOp() {
+				return r.newFinding(o.end, i18n.Sprintf("Client %d returns from %s before any reply has arrived.",
+					"客户端 %d 还没有收到任何回复，就从 %s 返回了。", o.client, o.name), r.showEarlyReturn(o))
 			}
 		}
 		return nil
@@ -109,7 +109,7 @@ var notRestored = &rule{
 		"After a restart, Raft delivers only the entries after its snapshot. When the service starts, it calls the persister's "+
 			"ReadSnapshot, and restores its state from the result unless that is empty.",
 		"重启后，Raft 只交付快照之后的条目。服务启动时要调用 persister 的 ReadSnapshot，结果不为空就用它恢复状态。"),
-	served: func(r serviceJudge) *finding {
+	checkService: func(r serviceContext) *finding {
 		hasSnapshot := map[int]bool{}
 		for at := range r.Marks {
 			switch rec := r.Record(at); {
@@ -117,9 +117,9 @@ var notRestored = &rule{
 			case rec.Kind == sim.RecSave:
 				hasSnapshot[rec.Node] = len(rec.More) > 0
 			case rec.Kind == sim.RecBoot && hasSnapshot[rec.Node] && r.skipsSnapshot(rec.Node, at):
-				return r.found(at, i18n.Sprintf(
+				return r.newFinding(at, i18n.Sprintf(
 					"Server %d restarts with a saved snapshot, but its service goes on without restoring it, and so loses that state.",
-					"服务器 %d 带着已保存的快照重启，但它的服务没有恢复快照就继续运行，因此丢失了其中的状态。", rec.Node), r.starts(rec.Node, at))
+					"服务器 %d 带着已保存的快照重启，但它的服务没有恢复快照就继续运行，因此丢失了其中的状态。", rec.Node), r.showConstructor(rec.Node, at))
 			}
 		}
 		return nil
@@ -129,13 +129,13 @@ var notRestored = &rule{
 var wrongRestore = &rule{
 	name: "wrong-restore",
 	hint: hintServiceSnapshot,
-	served: func(r serviceJudge) *finding {
+	checkService: func(r serviceContext) *finding {
 		held := map[[2]string]bool{}
-		for _, c := range r.stored() {
+		for _, c := range r.valueChanges() {
 			value := [2]string{c.Key, c.New.Text} // a service need not save the other fields of an entry
-			if !held[value] && r.restores(c) >= 0 {
-				return r.found(c.At, i18n.Sprintf("Server %d decodes a value for %s that no server has had for that key.",
-					"服务器 %d 为 %s 解码出一个值，但没有任何服务器的这个键有过该值。", c.Server, c.Field()), r.restored(c, c.Field()))
+			if !held[value] && r.findSnapshotDecode(c) >= 0 {
+				return r.newFinding(c.At, i18n.Sprintf("Server %d decodes a value for %s that no server has had for that key.",
+					"服务器 %d 为 %s 解码出一个值，但没有任何服务器的这个键有过该值。", c.Server, c.Field()), r.showMapRestore(c, c.Field()))
 			}
 			held[value] = true
 		}
@@ -149,11 +149,11 @@ var appliedTwice = &rule{
 		"A retry can put an operation into the log twice. All tries carry the same client ID and number. Check them "+
 			"when you apply the entry. That table goes wherever the data goes.",
 		"重试可能让同一个操作两次进入日志。每次重试都要带相同的客户端 ID 和序号。应用条目时检查它们，数据去哪里，去重表就要跟到哪里。"),
-	served: func(r serviceJudge) *finding {
+	checkService: func(r serviceContext) *finding {
 		appends := map[string][]*clientOp{}
-		for _, c := range r.stored() {
+		for _, c := range r.valueChanges() {
 			if _, ok := appends[c.Key]; !ok {
-				appends[c.Key] = r.appended(c.Key)
+				appends[c.Key] = r.distinctAppends(c.Key)
 			}
 			added, grows := strings.CutPrefix(c.New.Text, c.Old.Text)
 			i := slices.IndexFunc(appends[c.Key], func(o *clientOp) bool { return o.value == added })
@@ -174,8 +174,8 @@ var appliedTwice = &rule{
 				continue
 			}
 
-			return r.found(c.At, i18n.Sprintf("Server %d applies an Append of client %d to %s a second time.",
-				"服务器 %d 把客户端 %d 的一次 Append 再次应用到 %s。", c.Server, o.client, c.Field()), r.repeated(o, c))
+			return r.newFinding(c.At, i18n.Sprintf("Server %d applies an Append of client %d to %s a second time.",
+				"服务器 %d 把客户端 %d 的一次 Append 再次应用到 %s。", c.Server, o.client, c.Field()), r.showDuplicate(o, c))
 		}
 		return nil
 	},
@@ -187,12 +187,12 @@ var valuesDiffer = &rule{
 		"All servers make the same changes in the same order. Change the state only when Raft delivers an entry or a "+
 			"snapshot, and compute the change from nothing but the entry and the state.",
 		"所有服务器都要按相同的顺序做相同的修改。只在 Raft 交付条目或快照时修改状态，而且修改只能由条目和状态决定。"),
-	served: func(r serviceJudge) *finding {
+	checkService: func(r serviceContext) *finding {
 		longest := map[string]exectrace.Change{}
 		appends := map[string][]*clientOp{}
-		for _, c := range r.stored() {
+		for _, c := range r.valueChanges() {
 			if _, ok := appends[c.Key]; !ok {
-				appends[c.Key] = r.appended(c.Key)
+				appends[c.Key] = r.distinctAppends(c.Key)
 			}
 			// The text may be something else than the value, such as the name of its writer.
 			isValue := slices.ContainsFunc(appends[c.Key], func(o *clientOp) bool { return strings.HasSuffix(c.New.Text, o.value) })
@@ -204,10 +204,10 @@ var valuesDiffer = &rule{
 			case strings.HasPrefix(c.New.Text, other.New.Text):
 				longest[c.Key] = c
 			default:
-				return r.found(c.At, i18n.Sprintf(
+				return r.newFinding(c.At, i18n.Sprintf(
 					"Server %d stores a value in %s that conflicts with an earlier one on server %d. Clients only append to this key, but neither value begins with the other.",
 					"服务器 %d 存入 %s 的值与服务器 %d 上更早的值冲突。客户端对这个键只做追加，但两个值都不是对方的前缀。",
-					c.Server, c.Field(), other.Server), r.diverged(c))
+					c.Server, c.Field(), other.Server), r.showDivergence(c))
 			}
 		}
 		return nil
@@ -228,12 +228,12 @@ var sameNumbers = &rule{
 		"A server takes two requests with the same client ID and number for the same operation. Each clerk needs its own "+
 			"ID, and each operation a new number.",
 		"客户端 ID 和序号都相同的两个请求，会被服务器当作同一个操作。每个客户端要有自己的 ID，每个操作要有新的序号。"),
-	served: func(r serviceJudge) *finding {
+	checkService: func(r serviceContext) *finding {
 		if r.symptom.Groups > 1 { // the numbers may be those of a shard and a configuration
 			return nil
 		}
 		for _, o := range r.suspects {
-			if o.tries == nil || o.locks() {
+			if o.tries == nil || o.isLockOp() {
 				continue
 			}
 			c := o.tries[0]
@@ -242,10 +242,10 @@ var sameNumbers = &rule{
 				sentEarlier := other != o && other.begin < o.end && other.tries != nil
 				sameNumbers := sentEarlier && len(numbers) == 2 && slices.Equal(numbers, other.tries[0].numbers())
 				if sameNumbers && other.name+o.name != "GetGet" {
-					return r.found(c.sent, i18n.Sprintf("Client %d sends %s with the same %s and %s as another operation, %s of client %d.",
+					return r.newFinding(c.sent, i18n.Sprintf("Client %d sends %s with the same %s and %s as another operation, %s of client %d.",
 						"客户端 %[1]d 发送的 %[2]s 与另一个操作（客户端 %[6]d 的 %[5]s）有相同的 %[3]s 和 %[4]s。",
 						o.client, o.name, numbers[0].Name, numbers[1].Name, other.name, other.client),
-						top(1, r.origin(c.sent, numbers[0].Name)), top(1, r.origin(c.sent, numbers[1].Name)), r.filled(c.sent, numbers[1].Name))
+						firstLines(1, r.showFieldOrigin(c.sent, numbers[0].Name)), firstLines(1, r.showFieldOrigin(c.sent, numbers[1].Name)), r.showField(c.sent, numbers[1].Name))
 				}
 			}
 		}
@@ -261,15 +261,15 @@ var hintThroughLog = i18n.New(
 var notStarted = &rule{
 	name: "not-started",
 	hint: hintThroughLog,
-	served: func(r serviceJudge) *finding {
+	checkService: func(r serviceContext) *finding {
 		for _, o := range r.suspects {
-			c := o.answer()
-			needsRaft := c != nil && !o.locks() && r.usesRaft()
-			if !needsRaft || r.started(c) >= 0 || r.remembered(o, c) {
+			c := o.answeredTry()
+			needsRaft := c != nil && !o.isLockOp() && r.usesRaft()
+			if !needsRaft || r.findStart(c) >= 0 || r.mayBeCachedReply(o, c) {
 				continue
 			}
-			return r.found(c.answered, i18n.Sprintf("Server %d answers this request of client %d's %s without calling Start.",
-				"服务器 %d 没有调用 Start，就回答了客户端 %d 的 %s 的这个请求。", c.Peer, o.client, o.name), r.replySource(c))
+			return r.newFinding(c.answered, i18n.Sprintf("Server %d answers this request of client %d's %s without calling Start.",
+				"服务器 %d 没有调用 Start，就回答了客户端 %d 的 %s 的这个请求。", c.Peer, o.client, o.name), r.showReplySource(c))
 		}
 		return nil
 	},
@@ -278,12 +278,12 @@ var notStarted = &rule{
 var notAwaited = &rule{
 	name: "not-awaited",
 	hint: hintThroughLog,
-	served: func(r serviceJudge) *finding {
+	checkService: func(r serviceContext) *finding {
 		for _, o := range r.suspects {
-			c := o.answer()
-			if inRaft := c != nil && !o.locks() && r.accepted(c); inRaft && r.idleApplier(c.Peer, c.arrived, c.answered) >= 0 {
-				return r.found(c.answered, i18n.Sprintf("Server %d calls Start, and answers client %d's %s before Raft has delivered anything more.",
-					"服务器 %d 调用 Start 之后，Raft 还没有交付任何新内容，它就回答了客户端 %d 的 %s。", c.Peer, o.client, o.name), r.replySource(c))
+			c := o.answeredTry()
+			if inRaft := c != nil && !o.isLockOp() && r.wasAccepted(c); inRaft && r.findIdleApplier(c.Peer, c.arrived, c.answered) >= 0 {
+				return r.newFinding(c.answered, i18n.Sprintf("Server %d calls Start, and answers client %d's %s before Raft has delivered anything more.",
+					"服务器 %d 调用 Start 之后，Raft 还没有交付任何新内容，它就回答了客户端 %d 的 %s。", c.Peer, o.client, o.name), r.showReplySource(c))
 			}
 		}
 		return nil
@@ -295,36 +295,36 @@ var notAwaited = &rule{
 
 var lockTaken = &rule{
 	name: "lock-taken",
-	served: func(r serviceJudge) *finding {
+	checkService: func(r serviceContext) *finding {
 		if r.suspects == nil || r.suspects[0].name != "Acquire" {
 			return nil
 		}
-		return r.found(r.suspects[0].end, i18n.Text{}, r.acquired(r.suspects[0]))
+		return r.newFinding(r.suspects[0].end, i18n.Text{}, r.showAcquire(r.suspects[0]))
 	},
 }
 
 var answerSource = &rule{
 	name: "answer-source",
-	served: func(r serviceJudge) *finding {
-		if r.suspects == nil || r.suspects[0].answer() == nil || r.symptom.Groups > 1 {
+	checkService: func(r serviceContext) *finding {
+		if r.suspects == nil || r.suspects[0].answeredTry() == nil || r.symptom.Groups > 1 {
 			return nil
 		}
 		o := r.suspects[0]
-		return r.found(o.answer().answered, i18n.Text{}, r.computed(o, o.answer()))
+		return r.newFinding(o.answeredTry().answered, i18n.Text{}, r.showAnswerSource(o, o.answeredTry()))
 	},
 }
 
 var clientWaits = &rule{
 	name: "client-waits",
-	served: func(r serviceJudge) *finding {
-		o := r.stuck()
+	checkService: func(r serviceContext) *finding {
+		o := r.stuckOperation()
 		if o == nil || r.symptom.Groups > 1 {
 			return nil
 		}
-		at := r.lastIn(o, anything)
+		at := r.findInOperation(o, anything)
 		if at < 0 {
 			return nil
 		}
-		return r.found(at, i18n.Text{}, r.waiting(o))
+		return r.newFinding(at, i18n.Text{}, r.showStuckOperation(o))
 	},
 }

@@ -36,14 +36,14 @@ func ExplainsService(broken check.Property) bool {
 func FindInService(t *exectrace.Trace, s ServiceSymptom) *Cause {
 	run := newServiceRun(t, s)
 	for _, rule := range serviceRules {
-		f := rule.served(serviceJudge{run, rule})
+		f := rule.checkService(serviceContext{run, rule})
 		if f == nil {
 			continue
 		}
 		c := newCause(rule, kindAnswer, t.Time(f.at), f.server)
-		c.What = f.what
+		c.What = f.message
 		switch {
-		case !slices.Contains(serviceSteps, rule):
+		case !slices.Contains(serviceWrongSteps, rule):
 			if s.Property == check.ClientProgress {
 				c.setKind(kindStall)
 			}
@@ -81,7 +81,7 @@ type clientOp struct {
 	result       []string
 	begin, end   int
 	tries        []*try
-	heard        bool // a reply has arrived meanwhile, perhaps to an earlier request
+	gotReply     bool // a reply has arrived meanwhile, perhaps to an earlier request
 }
 
 // A try is one RPC of an operation.
@@ -136,14 +136,14 @@ func newServiceRun(t *exectrace.Trace, s ServiceSymptom) *serviceRun {
 		case rec.Kind == sim.RecReceive && c != nil && c.ID == rec.ID && c.arrived < 0:
 			c.arrived = at
 		case rec.Kind == sim.RecReceive && o != nil:
-			o.heard = true
+			o.gotReply = true
 			if c != nil && c.returned < 0 {
 				c.returned = at
 			}
 		}
 	}
 	for _, o := range r.operations {
-		if r.shows(o) {
+		if r.isSuspect(o) {
 			r.suspects = append(r.suspects, o)
 		}
 	}
@@ -151,9 +151,9 @@ func newServiceRun(t *exectrace.Trace, s ServiceSymptom) *serviceRun {
 	return r
 }
 
-// shows reports whether an operation is in the failure's history. A test that rejects an answer itself gives no
+// isSuspect reports whether an operation is in the failure's history. A test that rejects an answer itself gives no
 // history, and ends the run at once.
-func (r *serviceRun) shows(o *clientOp) bool {
+func (r *serviceRun) isSuspect(o *clientOp) bool {
 	if o.end < 0 || r.symptom.Property == check.ClientProgress {
 		return false
 	}
@@ -165,10 +165,10 @@ func (r *serviceRun) shows(o *clientOp) bool {
 	})
 }
 
-func (o *clientOp) locks() bool { return o.name == "Acquire" || o.name == "Release" }
+func (o *clientOp) isLockOp() bool { return o.name == "Acquire" || o.name == "Release" }
 
-// answer returns the try whose reply was the last to arrive before the operation returned, or nil.
-func (o *clientOp) answer() (last *try) {
+// answeredTry returns the try whose reply was the last to arrive before the operation returned, or nil.
+func (o *clientOp) answeredTry() (last *try) {
 	for _, c := range o.tries {
 		if inTime := 0 <= c.returned && c.returned < o.end; inTime && (last == nil || c.returned > last.returned) {
 			last = c
@@ -177,13 +177,13 @@ func (o *clientOp) answer() (last *try) {
 	return last
 }
 
-// carries reports whether a request has the operation's key and value.
-func (o *clientOp) carries(c *try) bool {
+// isCarriedBy reports whether a request has the operation's key and value.
+func (o *clientOp) isCarriedBy(c *try) bool {
 	return bytes.Contains(c.Data, []byte(o.key)) && bytes.Contains(c.Data, []byte(o.value))
 }
 
-// stuck returns the operation that has waited longest when the run ends for lack of progress, or nil.
-func (r *serviceRun) stuck() *clientOp {
+// stuckOperation returns the operation that has waited longest when the run ends for lack of progress, or nil.
+func (r *serviceRun) stuckOperation() *clientOp {
 	i := slices.IndexFunc(r.operations, func(o *clientOp) bool { return o.end < 0 })
 	if i < 0 || r.Full || r.symptom.Property != check.ClientProgress {
 		return nil
@@ -191,9 +191,9 @@ func (r *serviceRun) stuck() *clientOp {
 	return r.operations[i]
 }
 
-// appended returns the operations that append to a key, if they alone write it and their texts can be told apart.
+// distinctAppends returns the operations that append to a key, if they alone write it and their texts can be told apart.
 // A single Put may come before them.
-func (r *serviceRun) appended(key string) (list []*clientOp) {
+func (r *serviceRun) distinctAppends(key string) (list []*clientOp) {
 	var put *clientOp
 	for _, o := range r.operations {
 		switch {
@@ -206,10 +206,10 @@ func (r *serviceRun) appended(key string) (list []*clientOp) {
 			list = append(list, o)
 		}
 	}
-	const shortest = 3 // as in <a>
+	const minLength = 3 // as in <a>
 	texts := map[string]bool{}
 	for _, o := range list {
-		if len(o.value) < shortest || texts[o.value] {
+		if len(o.value) < minLength || texts[o.value] {
 			return nil
 		}
 		texts[o.value] = true
@@ -217,12 +217,12 @@ func (r *serviceRun) appended(key string) (list []*clientOp) {
 	return list
 }
 
-// stored returns the changes of the values of clients' keys. It returns none if several maps have such values,
+// valueChanges returns the changes of the values of clients' keys. It returns none if several maps have such values,
 // because one of them may be a cache.
-func (r *serviceRun) stored() (list []exectrace.Change) {
+func (r *serviceRun) valueChanges() (list []exectrace.Change) {
 	keys := map[string]bool{}
 	for _, o := range r.operations {
-		keys[o.key] = !o.locks()
+		keys[o.key] = !o.isLockOp()
 	}
 	for _, c := range r.changes {
 		if !keys[c.Key] || c.New.Text == "" {
@@ -236,42 +236,42 @@ func (r *serviceRun) stored() (list []exectrace.Change) {
 	return list
 }
 
-// writerOf returns the statement that has made a change, or -1.
-func (r *serviceRun) writerOf(c exectrace.Change) int {
+// findMapWrite returns the statement that has made a change, or -1.
+func (r *serviceRun) findMapWrite(c exectrace.Change) int {
 	sets := func(s *statement) bool { return s.Assigns("."+c.Field()) != nil }
 	if c.Boot {
-		return r.before(c.At, sets)
+		return r.findOnServer(c.At, sets)
 	}
 	// The change shows one or two blocks after its statement.
-	const few = 8
-	if w := r.Last(c.Server, c.At-few, c.At, sets); w >= 0 {
+	const maxDistance = 8
+	if w := r.Last(c.Server, c.At-maxDistance, c.At, sets); w >= 0 {
 		return w
 	}
-	return r.before(c.At, (*statement).Stores)
+	return r.findOnServer(c.At, (*statement).Stores)
 }
 
-// restores returns the statement that has decoded the whole map of a change, or -1. A write to a single key doesn't
+// findSnapshotDecode returns the statement that has decoded the whole map of a change, or -1. A write to a single key doesn't
 // count, because a service may also decode its commands.
-func (r *serviceRun) restores(c exectrace.Change) int {
-	w := r.writerOf(c)
+func (r *serviceRun) findSnapshotDecode(c exectrace.Change) int {
+	w := r.findMapWrite(c)
 	if w < 0 || r.firstSnapshot < 0 || c.At < r.firstSnapshot {
 		return -1
 	}
-	if n, ok := r.Statement(w).Node.(*ast.AssignStmt); ok && slices.ContainsFunc(n.Lhs, indexes) {
+	if n, ok := r.Statement(w).Node.(*ast.AssignStmt); ok && slices.ContainsFunc(n.Lhs, hasIndexExpr) {
 		return -1
 	}
 	if s := r.Statement(w); s.Assigns("."+c.Field()) == nil && s.Call("Decode") == nil {
 		return -1 // it changes one value through a pointer
 	}
-	const near = 1000 // marks: more than a function needs to restore a few fields
-	decode := r.Last(c.Server, max(w-near, r.bootOf(w)), w, calling("Decode"))
-	if decode < 0 || r.Last(c.Server, decode+1, w, r.receives) >= 0 {
+	const maxDistance = 1000 // marks: more than a function needs to restore a few fields
+	decode := r.Last(c.Server, max(w-maxDistance, r.bootOf(w)), w, calling("Decode"))
+	if decode < 0 || r.Last(c.Server, decode+1, w, r.isApplyReceive) >= 0 {
 		return -1
 	}
 	return decode
 }
 
-func indexes(e ast.Expr) (found bool) {
+func hasIndexExpr(e ast.Expr) (found bool) {
 	ast.Inspect(e, func(n ast.Node) bool {
 		_, ok := n.(*ast.IndexExpr)
 		found = found || ok
@@ -280,8 +280,8 @@ func indexes(e ast.Expr) (found bool) {
 	return found
 }
 
-// receives selects the statements that wait for a message from Raft.
-func (r *serviceRun) receives(s *statement) (found bool) {
+// isApplyReceive selects the statements that wait for a message from Raft.
+func (r *serviceRun) isApplyReceive(s *statement) (found bool) {
 	applies := func(e ast.Expr) bool { return r.Channels[strings.TrimPrefix(exectrace.Name(e), ".")] == "ApplyMsg" }
 	if loop, ok := s.Node.(*ast.RangeStmt); ok {
 		return applies(loop.X)
@@ -294,10 +294,10 @@ func (r *serviceRun) receives(s *statement) (found bool) {
 	return found
 }
 
-// idleApplier returns the statement at which a server's service waits for Raft from one position to another, or -1.
-func (r *serviceRun) idleApplier(server, from, to int) int {
-	waits := r.Last(server, 0, to, r.receives)
-	waitsThroughout := 0 <= waits && waits <= from && r.latest(waits, to) == waits
+// findIdleApplier returns the statement at which a server's service waits for Raft from one position to another, or -1.
+func (r *serviceRun) findIdleApplier(server, from, to int) int {
+	waits := r.Last(server, 0, to, r.isApplyReceive)
+	waitsThroughout := 0 <= waits && waits <= from && r.findLatest(waits, to) == waits
 	if !waitsThroughout || slices.ContainsFunc(r.servers[server].crashes, func(at int) bool {
 		return waits < at && at <= to
 	}) {
@@ -306,14 +306,14 @@ func (r *serviceRun) idleApplier(server, from, to int) int {
 	return waits
 }
 
-// started returns the last call of Start on a try's server between its request and its reply, or -1.
-func (r *serviceRun) started(c *try) int {
+// findStart returns the last call of Start on a try's server between its request and its reply, or -1.
+func (r *serviceRun) findStart(c *try) int {
 	return r.Last(c.Peer, c.arrived, c.answered, calling("Start"))
 }
 
-// accepted reports whether a try's server calls Start and then saves, before it replies. A refusal saves nothing.
-func (r *serviceRun) accepted(c *try) bool {
-	for at := r.started(c); 0 <= at && at < c.answered; at++ {
+// wasAccepted reports whether a try's server calls Start and then saves, before it replies. A refusal saves nothing.
+func (r *serviceRun) wasAccepted(c *try) bool {
+	for at := r.findStart(c); 0 <= at && at < c.answered; at++ {
 		if rec := r.Record(at); rec != nil && rec.Kind == sim.RecSave && rec.Node == c.Peer {
 			return true
 		}
@@ -327,11 +327,11 @@ func (r *serviceRun) usesRaft() bool { return slices.ContainsFunc(r.Statements, 
 // skipsSnapshot reports whether a service that has started at a position is done with its first command before it has
 // touched any snapshot. Some Rafts deliver the saved one on applyCh, and up to 2020 even as a command.
 func (r *serviceRun) skipsSnapshot(server, boot int) bool {
-	command := r.next(server, boot, func(s *statement) bool { return s.Uses("Command") })
+	command := r.findNext(server, boot, func(s *statement) bool { return s.Uses("Command") })
 	if command < 0 {
 		return false
 	}
-	done := r.next(server, command+1, func(s *statement) bool { return r.receives(s) || s.Call("DoOp") != nil })
+	done := r.findNext(server, command+1, func(s *statement) bool { return r.isApplyReceive(s) || s.Call("DoOp") != nil })
 	if done < 0 || r.bootOf(done) > boot {
 		return false
 	}

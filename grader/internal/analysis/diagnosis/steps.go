@@ -36,27 +36,27 @@ func (r *replay) addCode(step *timeline.TimelineEvent, at int) {
 	changes := []string(nil)
 	switch rec.Kind {
 	case sim.RecRespond:
-		changes = r.changesBy(at, r.find(sim.RecRequest, rec.ID), at)
+		changes = r.formatChanges(at, r.findRecord(sim.RecRequest, rec.ID), at)
 	case sim.RecSend:
 		if !isReply(rec) {
-			code = r.outside(r.own(at, calling("Call")))
-			if built := r.builder(at); built != code {
+			code = r.skipHelpers(r.findInGoroutine(at, calling("Call")))
+			if built := r.findArgsLiteral(at); built != code {
 				step.Built = r.placeOf(built)
 			}
 			break
 		}
-		began := r.find(sim.RecReceive, rec.Call)
-		code = r.lastWords(began, at)
-		changes = slices.Concat(r.changesBy(at, began, at), r.storedFor(rec, began, at), r.changesAfter(rec))
+		began := r.findRecord(sim.RecReceive, rec.Call)
+		code = r.findHandlerEnd(began, at)
+		changes = slices.Concat(r.formatChanges(at, began, at), r.formatKeyChange(rec, began, at), r.formatReplyChanges(rec))
 	case sim.RecReceive:
-		switch message := r.Record(r.find(sim.RecSend, rec.ID)); {
+		switch message := r.Record(r.findRecord(sim.RecSend, rec.ID)); {
 		case message == nil:
 		case isReply(message):
-			changes = r.changesAfter(message)
-		case r.replyTo(message) >= 0:
-			changes = r.changesBy(r.replyTo(message), at, r.replyTo(message))
+			changes = r.formatReplyChanges(message)
+		case r.findReply(message) >= 0:
+			changes = r.formatChanges(r.findReply(message), at, r.findReply(message))
 		case !r.Full:
-			code = r.latest(r.beginOfHandler(message, at), len(r.Marks)-1)
+			code = r.findLatest(r.findHandlerStart(message, at), len(r.Marks)-1)
 		}
 	}
 	step.Code, step.Changes = r.placeOf(code), strings.Join(changes, ", ")
@@ -64,24 +64,26 @@ func (r *replay) addCode(step *timeline.TimelineEvent, at int) {
 
 func isReply(send *sim.Record) bool { return sim.MsgKind(send.Term) == sim.MsgReply }
 
-// handles selects the statements in the handler of a message's method.
-func handles(send *sim.Record) filter { return in(send.Name[strings.LastIndexByte(send.Name, '.')+1:]) }
+// inHandlerOf selects the statements in the handler of a message's method.
+func inHandlerOf(send *sim.Record) filter {
+	return inFunction(send.Name[strings.LastIndexByte(send.Name, '.')+1:])
+}
 
-func (r *replay) find(kind sim.RecordKind, id uint64) int {
+func (r *replay) findRecord(kind sim.RecordKind, id uint64) int {
 	return r.First(0, func(rec *sim.Record, _ int) bool { return rec.Kind == kind && rec.ID == id })
 }
 
-func (r *replay) replyTo(call *sim.Record) int {
+func (r *replay) findReply(call *sim.Record) int {
 	return r.First(0, func(rec *sim.Record, _ int) bool {
 		return rec.Kind == sim.RecSend && isReply(rec) && rec.Call == call.ID
 	})
 }
 
-// beginOfHandler returns the first statement of the handler of a call that arrives at a position. It returns -1 if
+// findHandlerStart returns the first statement of the handler of a call that arrives at a position. It returns -1 if
 // several such handlers begin in that step.
-func (r *replay) beginOfHandler(call *sim.Record, arrived int) int {
+func (r *replay) findHandlerStart(call *sim.Record, arrived int) int {
 	// The tape can lack a function's very first statements, so take those of its first call in the run.
-	first := r.Statement(r.next(call.Peer, 0, handles(call)))
+	first := r.Statement(r.findNext(call.Peer, 0, inHandlerOf(call)))
 	found := -1
 	for at, end := arrived, r.StepEnd(arrived); at <= end; at++ {
 		switch {
@@ -95,9 +97,9 @@ func (r *replay) beginOfHandler(call *sim.Record, arrived int) int {
 	return found
 }
 
-// builder returns the last literal of a call's arguments in its goroutine or in the one that has started it, or -1.
-func (r *replay) builder(sent int) int {
-	i := slices.IndexFunc(r.Statements, handles(r.Record(sent)))
+// findArgsLiteral returns the last literal of a call's arguments in its goroutine or in the one that has started it, or -1.
+func (r *replay) findArgsLiteral(sent int) int {
+	i := slices.IndexFunc(r.Statements, inHandlerOf(r.Record(sent)))
 	if i < 0 || r.Statements[i].Function.Type.Params.NumFields() != 2 {
 		return -1
 	}
@@ -109,16 +111,16 @@ func (r *replay) builder(sent int) int {
 		})
 		return found
 	}
-	if at := r.own(sent, builds); at >= 0 {
+	if at := r.findInGoroutine(sent, builds); at >= 0 {
 		return at
 	}
-	return r.own(r.starter(sent), builds)
+	return r.findInGoroutine(r.findGoStatement(sent), builds)
 }
 
-// changesAfter describes what the goroutine that gets a reply changes, up to its next call.
-func (r *replay) changesAfter(reply *sim.Record) []string {
-	sent := r.find(sim.RecSend, reply.Call)
-	back := r.find(sim.RecReceive, reply.ID)
+// formatReplyChanges describes what the goroutine that gets a reply changes, up to its next call.
+func (r *replay) formatReplyChanges(reply *sim.Record) []string {
+	sent := r.findRecord(sim.RecSend, reply.Call)
+	back := r.findRecord(sim.RecReceive, reply.ID)
 	if sent < 0 || back < 0 {
 		return nil
 	}
@@ -128,7 +130,7 @@ func (r *replay) changesAfter(reply *sim.Record) []string {
 	}); again >= 0 {
 		end = min(end, again)
 	}
-	return r.changesBy(sent, back, end)
+	return r.formatChanges(sent, back, end)
 }
 
 func (r *replay) placeOf(at int) string {
@@ -138,32 +140,32 @@ func (r *replay) placeOf(at int) string {
 	return ""
 }
 
-// lastWords returns the last statement of a handler that returns or stores something, or -1.
-func (r *replay) lastWords(began, replied int) int {
-	inHandler := handles(r.Record(replied))
-	at := r.own(replied, func(s *statement) bool { return inHandler(s) && (is[*ast.ReturnStmt](s) || s.Stores()) })
+// findHandlerEnd returns the last statement of a handler that returns or stores something, or -1.
+func (r *replay) findHandlerEnd(began, replied int) int {
+	inHandler := inHandlerOf(r.Record(replied))
+	at := r.findInGoroutine(replied, func(s *statement) bool { return inHandler(s) && (is[*ast.ReturnStmt](s) || s.Stores()) })
 	if at < began {
 		return -1
 	}
 	return at
 }
 
-// changesBy describes what the goroutine of a position has changed between two others, such as S1.votedFor -1→2.
-func (r *replay) changesBy(of, from, to int) (texts []string) {
-	const most = 4
-	server := int(r.Marks[of].Server)
+// formatChanges describes what the goroutine of a position has changed between two others, such as S1.votedFor -1→2.
+func (r *replay) formatChanges(member, from, to int) (texts []string) {
+	const maxChanges = 4
+	server := int(r.Marks[member].Server)
 	shown := map[variable]bool{}
 	for _, v := range r.Variables {
 		h := r.Versions(server, v, to)
 		first, last := -1, -1
 		for i := len(h) - 1; i > 0 && h[i].At >= from; i-- {
-			if r.Marks[h[i].At].Goroutine == r.Marks[of].Goroutine {
+			if r.Marks[h[i].At].Goroutine == r.Marks[member].Goroutine {
 				first, last = i, max(last, i)
 			} else if last >= 0 {
 				break // the rest would include the work of others
 			}
 		}
-		if first < 0 || shown[v.List()] || len(texts) == most {
+		if first < 0 || shown[v.List()] || len(texts) == maxChanges {
 			continue
 		}
 		name, before, after := r.Difference(v, h[first-1], h[last])
@@ -171,7 +173,7 @@ func (r *replay) changesBy(of, from, to int) (texts []string) {
 			continue
 		}
 		text := fmt.Sprintf("S%d.%s %s→%s", server, name, before, after)
-		if w := r.writerAt(v, h[last].At); w >= 0 && r.setting(v)(r.Statement(w)) {
+		if w := r.findWriteOfChange(v, h[last].At); w >= 0 && r.setting(v)(r.Statement(w)) {
 			text += " (" + path.Base(r.placeOf(w)) + ")"
 		}
 		texts, shown[v.List()] = append(texts, text), true
@@ -179,30 +181,30 @@ func (r *replay) changesBy(of, from, to int) (texts []string) {
 	return texts
 }
 
-// storedFor describes how a service has changed the value of a key in a request, between its arrival and its reply.
+// formatKeyChange describes how a service has changed the value of a key in a request, between its arrival and its reply.
 // Other requests may have a share in that.
-func (r *replay) storedFor(reply *sim.Record, from, to int) []string {
-	end := func(s string) string {
-		const most = 20
-		if runes := []rune(s); len(runes) > most {
-			s = "…" + string(runes[len(runes)-most:])
+func (r *replay) formatKeyChange(reply *sim.Record, from, to int) []string {
+	quoteTail := func(s string) string {
+		const maxRunes = 20
+		if runes := []rune(s); len(runes) > maxRunes {
+			s = "…" + string(runes[len(runes)-maxRunes:])
 		}
 		return strconv.Quote(s)
 	}
-	call := r.Record(r.find(sim.RecSend, reply.Call))
-	var all *exectrace.Change
+	call := r.Record(r.findRecord(sim.RecSend, reply.Call))
+	var total *exectrace.Change
 	for _, c := range r.Changes() {
 		meanwhile := call != nil && c.Server == reply.Node && from < c.At && c.At < to
 		switch {
 		case !meanwhile || c.Old.Text == c.New.Text:
-		case all != nil && all.Slot == c.Slot:
-			all.New = c.New
-		case all == nil && bytes.Contains(call.Data, append([]byte{byte(len(c.Key))}, c.Key...)): // as gob encodes it
-			all = &c
+		case total != nil && total.Slot == c.Slot:
+			total.New = c.New
+		case total == nil && bytes.Contains(call.Data, append([]byte{byte(len(c.Key))}, c.Key...)): // as gob encodes it
+			total = &c
 		}
 	}
-	if all == nil {
+	if total == nil {
 		return nil
 	}
-	return []string{fmt.Sprintf("S%d.%s[%s] %s→%s", all.Server, all.Field(), end(all.Key), end(all.Old.Text), end(all.New.Text))}
+	return []string{fmt.Sprintf("S%d.%s[%s] %s→%s", total.Server, total.Field(), quoteTail(total.Key), quoteTail(total.Old.Text), quoteTail(total.New.Text))}
 }

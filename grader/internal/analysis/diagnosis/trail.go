@@ -14,15 +14,15 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// whole stands for all elements of a list.
-const whole = -1
+// allElements stands for all elements of a list.
+const allElements = -1
 
-// versionOf returns the position at which a variable, or one of its elements, has got the value that it has at
+// findChange returns the position at which a variable, or one of its elements, has got the value that it has at
 // another position. It is -1 if the tape lacks the variable.
-func (r *replay) versionOf(server int, v variable, element, at int) int {
+func (r *replay) findChange(server int, v variable, element, at int) int {
 	h := r.Versions(server, v, at)
 	for n := len(h); n > 1; n-- {
-		same := element != whole && h[n-1].Element(element) == h[n-2].Element(element)
+		same := element != allElements && h[n-1].Element(element) == h[n-2].Element(element)
 		restored := h[n-2].At < r.bootOf(h[n-1].At) && r.Persistent(v) && slices.Equal(h[n-1].Value, h[n-2].Value)
 		if !same && !restored {
 			return h[n-1].At
@@ -34,69 +34,69 @@ func (r *replay) versionOf(server int, v variable, element, at int) int {
 	return h[0].At
 }
 
-// writer returns the statement that has given a variable its value, or that of one of its elements. A restart that
+// findWrite returns the statement that has given a variable its value, or that of one of its elements. A restart that
 // has only restored the value doesn't count.
-func (r *replay) writer(server int, v variable, element, at int) int {
-	if changed := r.versionOf(server, v, element, at); changed >= 0 {
-		return r.writerAt(v, changed)
+func (r *replay) findWrite(server int, v variable, element, at int) int {
+	if changed := r.findChange(server, v, element, at); changed >= 0 {
+		return r.findWriteOfChange(v, changed)
 	}
 	return r.Last(server, 0, at, r.setting(v))
 }
 
-// writerAt returns the statement that has changed a variable at a position.
-func (r *replay) writerAt(v variable, changed int) int {
+// findWriteOfChange returns the statement that has changed a variable at a position.
+func (r *replay) findWriteOfChange(v variable, changed int) int {
 	before := r.Version(int(r.Marks[changed].Server), v, changed-1).At
-	w := r.own(changed, r.setting(v))
+	w := r.findInGoroutine(changed, r.setting(v))
 	if inMake := before < r.bootOf(changed) || before < 0; inMake {
 		return w
 	}
 	// The statement is among the last few, unless it writes through a pointer, or to a copy of the state.
-	const few = 24
+	const maxDistance = 24
 	toCopy := r.stateStruct != "" && w > before
-	if w >= 0 && (changed-w <= few || toCopy) {
+	if w >= 0 && (changed-w <= maxDistance || toCopy) {
 		return w
 	}
-	if near := r.own(changed, r.inCopyOf(v)); near > before {
+	if near := r.findInGoroutine(changed, r.inCopyOf(v)); near > before {
 		return near // the tape lacks the assignment itself
 	}
-	for next := changed; next < min(changed+few, len(r.Marks)); next++ {
+	for next := changed; next < min(changed+maxDistance, len(r.Marks)); next++ {
 		if s := r.Statement(next); s != nil && r.Marks[next].Goroutine == r.Marks[changed].Goroutine && r.setting(v)(s) {
 			return next // the compiler has moved it forward
 		}
 	}
-	return r.own(changed, anything)
+	return r.findInGoroutine(changed, anything)
 }
 
-// assigned shows an assignment to v: where the value comes from, the statement, and the condition before it.
-func (r *replay) assigned(v variable, w int) []Line {
+// showAssignment shows an assignment to v: where the value comes from, the statement, and the condition before it.
+func (r *replay) showAssignment(v variable, w int) []Line {
 	if w < 0 {
 		return nil
 	}
-	sources := r.sources(w, r.valueFor(r.Statement(w), v))
-	outer := r.outside(w)
-	lines := append(top(1, sources), r.showWrite(v, w)...)
-	return slices.Concat(lines, r.showCall(outer), sources, r.show(roleCondition, r.guard(outer)),
-		r.showCall(r.caller(outer)))
+	sources := r.showSources(w, r.valueFor(r.Statement(w), v))
+	outer := r.skipHelpers(w)
+	lines := append(firstLines(1, sources), r.showWrite(v, w)...)
+	return slices.Concat(lines, r.showCall(outer), sources, r.show(roleCondition, r.findGuard(outer)),
+		r.showCall(r.findCaller(outer)))
 }
 
-// wrote blames the last change of a variable up to now.
-func (r *replay) wrote(s *server, v variable, element int) blame {
+// blameWrite blames the last change of a variable up to now.
+func (r *replay) blameWrite(s *server, v variable, element int) lineFinder {
 	at := s.at
-	return func() []Line { return r.assigned(v, r.writer(s.id, v, element, at)) }
+	return func() []Line { return r.showAssignment(v, r.findWrite(s.id, v, element, at)) }
 }
 
-// changed shows the last change of a variable, and the call that has led to it.
-func (r *replay) changed(server int, v variable, at int) []Line {
-	w := r.writer(server, v, whole, at)
-	return append(r.showWrite(v, w), r.showCall(r.caller(w))...)
+// showChange shows the last change of a variable, and the call that has led to it.
+func (r *replay) showChange(server int, v variable, at int) []Line {
+	w := r.findWrite(server, v, allElements, at)
+	return append(r.showWrite(v, w), r.showCall(r.findCaller(w))...)
 }
 
 // maxSources limits a trail to about two helpers, each with a parameter and a result.
 const maxSources = 5
 
-// sources follows a value back through local variables, parameters, results and replies. The earliest line
+// showSources follows a value back through local variables, parameters, results and replies. The earliest line
 // comes first.
-func (r *replay) sources(at int, value ast.Expr) (lines []Line) {
+func (r *replay) showSources(at int, value ast.Expr) (lines []Line) {
 	copied := true // nothing has been computed from the value
 	for range maxSources {
 		switch v := value.(type) {
@@ -104,10 +104,10 @@ func (r *replay) sources(at int, value ast.Expr) (lines []Line) {
 			copied = false
 		case *ast.SelectorExpr:
 			if copied {
-				return append(r.showAction(r.inReply(at, v.Sel.Name)), lines...)
+				return append(r.showAction(r.findReplyWrite(at, v.Sel.Name)), lines...)
 			}
 		}
-		at, value = r.source(at, value)
+		at, value = r.findSource(at, value)
 		if at < 0 {
 			break
 		}
@@ -116,12 +116,12 @@ func (r *replay) sources(at int, value ast.Expr) (lines []Line) {
 	return lines
 }
 
-// source returns the statement and the expression that have computed the first part of a value.
-func (r *replay) source(at int, value ast.Expr) (int, ast.Expr) {
+// findSource returns the statement and the expression that have computed the first part of a value.
+func (r *replay) findSource(at int, value ast.Expr) (int, ast.Expr) {
 	var parts []ast.Expr
 	switch v := value.(type) {
 	case *ast.Ident:
-		return r.definition(at, v.Name)
+		return r.findDefinition(at, v.Name)
 	case *ast.ParenExpr:
 		parts = []ast.Expr{v.X}
 	case *ast.UnaryExpr:
@@ -129,7 +129,7 @@ func (r *replay) source(at int, value ast.Expr) (int, ast.Expr) {
 	case *ast.BinaryExpr:
 		parts = []ast.Expr{v.X, v.Y}
 	case *ast.CallExpr:
-		if found, result := r.result(at, v); found >= 0 {
+		if found, result := r.findResult(at, v); found >= 0 {
 			return found, result
 		}
 		if _, plain := v.Fun.(*ast.Ident); (plain && exectrace.Callee(v) != "len") || exectrace.Callee(v) == "Add" {
@@ -137,21 +137,21 @@ func (r *replay) source(at int, value ast.Expr) (int, ast.Expr) {
 		}
 	}
 	for _, p := range parts {
-		if found, e := r.source(at, p); found >= 0 {
+		if found, e := r.findSource(at, p); found >= 0 {
 			return found, e
 		}
 	}
 	return -1, nil
 }
 
-// inReply returns where a handler has set a field of the reply that the goroutine at a position has got. It leaves
+// findReplyWrite returns where a handler has set a field of the reply that the goroutine at a position has got. It leaves
 // out the term and the answer, because other rules have judged those when the reply left.
-func (r *replay) inReply(at int, field string) int {
+func (r *replay) findReplyWrite(at int, field string) int {
 	c := r.lastReply(at)
 	if c == nil || !slices.ContainsFunc(c.Reply().Others, func(f schema.Field) bool { return f.Name == field }) {
 		return -1
 	}
-	return r.Last(c.To, c.Arrived, c.Answered, r.filling(field))
+	return r.Last(c.To, c.Arrived, c.Answered, r.settingField(field))
 }
 
 // lastReply returns the last call that has returned to the goroutine at a position, or nil.
@@ -168,11 +168,11 @@ func (r *replay) lastReply(at int) *schema.Call {
 	return nil
 }
 
-// definition returns where a local variable or a parameter has got its value.
-func (r *replay) definition(at int, name string) (int, ast.Expr) {
+// findDefinition returns where a local variable or a parameter has got its value.
+func (r *replay) findDefinition(at int, name string) (int, ast.Expr) {
 	s := r.Statement(at)
-	found := r.leading(at, func(d *statement) bool { return d != s && d.Function == s.Function && d.Assigns(name) != nil })
-	if i, c := slices.Index(parameters(s.Function), name), r.caller(at); i >= 0 && c > found {
+	found := r.findPreceding(at, func(d *statement) bool { return d != s && d.Function == s.Function && d.Assigns(name) != nil })
+	if i, c := slices.Index(parameters(s.Function), name), r.findCaller(at); i >= 0 && c > found {
 		if args := r.Statement(c).Call(s.Function.Name.Name).Args; i < len(args) {
 			return c, args[i]
 		}
@@ -183,12 +183,12 @@ func (r *replay) definition(at int, name string) (int, ast.Expr) {
 	return found, r.Statement(found).Assigns(name)
 }
 
-// result returns the return statement of a method that the statement at a position calls. It leaves out methods
+// findResult returns the return statement of a method that the statement at a position calls. It leaves out methods
 // without a choice, such as lastIndex.
-func (r *replay) result(at int, c *ast.CallExpr) (int, ast.Expr) {
+func (r *replay) findResult(at int, c *ast.CallExpr) (int, ast.Expr) {
 	returns := func(s *statement) bool {
 		n, ok := s.Node.(*ast.ReturnStmt)
-		return ok && len(n.Results) > 0 && in(exectrace.Callee(c))(s) && s.Function.Recv != nil &&
+		return ok && len(n.Results) > 0 && inFunction(exectrace.Callee(c))(s) && s.Function.Recv != nil &&
 			(len(s.Function.Body.List) > 1 || s.Tests)
 	}
 	// The tape has a statement with a call before the callee, after it, or both.
@@ -198,7 +198,7 @@ func (r *replay) result(at int, c *ast.CallExpr) (int, ast.Expr) {
 			break
 		}
 	}
-	from := r.own(at, func(d *statement) bool { return d != s && d.Function == s.Function })
+	from := r.findInGoroutine(at, func(d *statement) bool { return d != s && d.Function == s.Function })
 	if found := r.Last(int(r.Marks[at].Server), from, end-1, returns); found >= 0 {
 		return found, r.Statement(found).Node.(*ast.ReturnStmt).Results[0]
 	}
@@ -214,9 +214,9 @@ func parameters(f *ast.FuncDecl) (names []string) {
 	return names
 }
 
-// tests shows the conditions between two positions that depend on some fields, the last one first. It follows
+// showTests shows the conditions between two positions that depend on some fields, the last one first. It follows
 // the fields through local variables and parameters.
-func (r *replay) tests(server, from, to int, fields ...string) []Line {
+func (r *replay) showTests(server, from, to int, fields ...string) []Line {
 	type local struct {
 		function string
 		name     any // or the number of a parameter
@@ -225,7 +225,7 @@ func (r *replay) tests(server, from, to int, fields ...string) []Line {
 	var found []int
 	for at := from; at <= to; at++ {
 		s := r.Statement(at)
-		if s == nil || int(r.Marks[at].Server) != server || in("GetState")(s) {
+		if s == nil || int(r.Marks[at].Server) != server || inFunction("GetState")(s) {
 			continue
 		}
 		function := s.Function.Name.Name
@@ -248,15 +248,15 @@ func (r *replay) tests(server, from, to int, fields ...string) []Line {
 		}
 	}
 	if found == nil {
-		return r.inlinedTest(server, from, to, fields)
+		return r.showInlinedTest(server, from, to, fields)
 	}
 	slices.Reverse(found)
-	return top(maxLines, r.show(roleCondition, found...))
+	return firstLines(maxLines, r.show(roleCondition, found...))
 }
 
-// inlinedTest shows the first comparison of some fields in a function that a condition between two positions calls
+// showInlinedTest shows the first comparison of some fields in a function that a condition between two positions calls
 // with a whole message. The compiler can merge such a function into the condition, and then the tape lacks it.
-func (r *replay) inlinedTest(server, from, to int, fields []string) []Line {
+func (r *replay) showInlinedTest(server, from, to int, fields []string) []Line {
 	for _, inner := range r.Statements {
 		if !inner.Tests || inner.Parent != nil || !inner.Uses(fields...) {
 			continue
@@ -289,45 +289,45 @@ func (r *replay) fieldValue(s *statement, field string) ast.Expr {
 	return value
 }
 
-func (r *replay) filling(field string) filter {
+func (r *replay) settingField(field string) filter {
 	return func(s *statement) bool { return r.fieldValue(s, field) != nil }
 }
 
-// filled shows where a field of a message has got its value before a position.
-func (r *replay) filled(at int, field string) []Line {
-	w := r.leading(at, r.filling(field))
+// showField shows where a field of a message has got its value before a position.
+func (r *replay) showField(at int, field string) []Line {
+	w := r.findPreceding(at, r.settingField(field))
 	if w < 0 {
 		return nil
 	}
 	value := r.fieldValue(r.Statement(w), field)
-	return append([]Line{r.showPart(roleSets(field), w, value.Pos())}, r.sources(w, value)...)
+	return append([]Line{r.showPart(roleSets(field), w, value.Pos())}, r.showSources(w, value)...)
 }
 
-// filledRequest is filled for a request. If the sending goroutine or its starters have built the request, an assignment
+// showRequestField is filled for a request. If the sending goroutine or its starters have built the request, an assignment
 // in any other goroutine belongs to another request.
-func (r *replay) filledRequest(c *call, field string) []Line {
-	senderSets := func(name string) bool { return r.inherited(c.Sent, r.filling(name)) >= 0 }
+func (r *replay) showRequestField(c *call, field string) []Line {
+	senderSets := func(name string) bool { return r.findInAncestors(c.Sent, r.settingField(name)) >= 0 }
 	if senderSets(c.request.Term.Name()) && !senderSets(field) {
 		return nil
 	}
-	return r.filled(c.Sent, field)
+	return r.showField(c.Sent, field)
 }
 
-// requested is filledRequest, followed by the call.
-func (r *replay) requested(c *call, field string) []Line {
-	lines := r.filledRequest(c, field)
-	if built, omits := r.omits(c, field); omits {
-		lines = append(r.decided(r.missed(c.From, built, r.StepEnd(built), r.filling(field))),
+// showFieldAndSend is showRequestField, followed by the call.
+func (r *replay) showFieldAndSend(c *call, field string) []Line {
+	lines := r.showRequestField(c, field)
+	if built, omits := r.omitsField(c, field); omits {
+		lines = append(r.showDecision(r.findBlockingTest(c.From, built, r.StepEnd(built), r.settingField(field))),
 			r.show(i18n.Sprintf("builds the request without %s", "构造请求时没有设置 %s", field), built)...)
 	}
-	return append(lines, r.show(roleSends, r.sender(c))...)
+	return append(lines, r.show(roleSends, r.findSend(c))...)
 }
 
-// omits returns the statement that has built a request, and reports whether no statement has set a field since the
+// omitsField returns the statement that has built a request, and reports whether no statement has set a field since the
 // request before.
-func (r *replay) omits(c *call, field string) (built int, omits bool) {
-	built = r.leading(c.Sent, func(s *statement) bool { return r.buildsMessage(s, c.request.Term.Name(), field) })
-	set := r.leading(c.Sent, r.filling(field))
+func (r *replay) omitsField(c *call, field string) (built int, omits bool) {
+	built = r.findPreceding(c.Sent, func(s *statement) bool { return r.buildsMessage(s, c.request.Term.Name(), field) })
+	set := r.findPreceding(c.Sent, r.settingField(field))
 	return built, built >= 0 && (set < 0 || r.afterPause(set) <= built)
 }
 
@@ -342,8 +342,8 @@ func (r *replay) buildsMessage(s *statement, key, field string) (builds bool) {
 	return builds
 }
 
-// constants shows the declarations of the package's numbers that some lines use.
-func (r *replay) constants(lines []Line) (found []Line) {
+// showConstants shows the declarations of the package's numbers that some lines use.
+func (r *replay) showConstants(lines []Line) (found []Line) {
 	for _, l := range lines {
 		s := r.At(l.File, l.Line)
 		if s == nil {
@@ -351,14 +351,14 @@ func (r *replay) constants(lines []Line) (found []Line) {
 		}
 		for _, name := range s.Names {
 			if d := r.Globals[name]; d != nil && len(d.Values) > 0 && !slices.Contains(exectrace.Names(d.Values[0]), "iota") {
-				found = append(found, declared(r.Code, name, d.Pos()))
+				found = append(found, declarationLine(r.Code, name, d.Pos()))
 			}
 		}
 	}
 	return found
 }
 
-func declared(code *exectrace.Code, name string, pos token.Pos) Line {
+func declarationLine(code *exectrace.Code, name string, pos token.Pos) Line {
 	file, line := code.Position(pos)
 	return lineOf(code, file, line, i18n.Sprintf("declares %s", "声明 %s", name))
 }

@@ -13,22 +13,22 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/source/callgraph"
 )
 
-// raftGaps are in the order in which students write Raft.
-var raftGaps = []gapFinder{
+// raftFeatureChecks are in the order in which students write Raft.
+var raftFeatureChecks = []featureCheck{
 	lacksElections, lacksVoting, lacksGetState, lacksCounting, lacksHeartbeats, lacksHeartbeatHandler,
 	lacksStart, lacksReplication, lacksCommit, lacksApplier,
 	lacksPersist, lacksReadPersist, lacksCompaction, lacksSnapshotTransfer,
 }
 
-func (r *FailedRun) saw(part timeline.Parts) bool { return r.Seen&part != 0 }
+func (r *FailedRun) sawPart(part timeline.Parts) bool { return r.Seen&part != 0 }
 
 func (r *FailedRun) raftMethod(names ...string) decls { return r.raft.Of("Raft").Named(names...) }
 
-// background returns the code that Raft runs by itself, without a request or a call from its service.
-func (r *FailedRun) background() decls { return r.raft.Named("Make").Reach() }
+// backgroundCode returns the code that Raft runs by itself, without a request or a call from its service.
+func (r *FailedRun) backgroundCode() decls { return r.raft.Named("Make").Reach() }
 
-// dead returns Raft's code that can never run.
-func (r *FailedRun) dead() decls { return r.raft.Without(r.raft.Live()) }
+// deadCode returns Raft's code that can never run.
+func (r *FailedRun) deadCode() decls { return r.raft.Without(r.raft.Live()) }
 
 func (r *FailedRun) isVote(method string) bool { return r.Vocabulary.KindOf(method).AsksForVotes() }
 
@@ -49,51 +49,51 @@ func (r *FailedRun) rpcsIn(code decls) (votes, others bool) {
 // awaitsCommand reports whether the run has timed out waiting for the first command, although there was a leader.
 func (r *FailedRun) awaitsCommand() bool {
 	if r.Service {
-		return r.broke(check.ClientProgress) && r.saw(timeline.Voting)
+		return r.violates(check.ClientProgress) && r.sawPart(timeline.Voting)
 	}
-	return r.broke(check.Agreement, check.Recovery) && r.saw(timeline.Commands) && !r.Applied
+	return r.violates(check.Agreement, check.Recovery) && r.sawPart(timeline.Commands) && !r.Applied
 }
 
-func lacksElections(r *FailedRun) *gap {
-	if r.saw(timeline.Elections) || (r.Service && !r.is(check.Liveness)) {
+func lacksElections(r *FailedRun) *missingFeature {
+	if r.sawPart(timeline.Elections) || (r.Service && !r.hasKind(check.Liveness)) {
 		return nil
 	}
 	// Some students write the heartbeats first, while the function that asks for votes is still unused.
-	asks, _ := r.rpcsIn(r.background())
-	unused, _ := r.rpcsIn(r.dead())
-	if r.background().Mentions("Call") && (asks || !unused) {
+	asks, _ := r.rpcsIn(r.backgroundCode())
+	unused, _ := r.rpcsIn(r.deadCode())
+	if r.backgroundCode().Mentions("Call") && (asks || !unused) {
 		return nil
 	}
-	return &gap{
-		part: timeline.Elections, in: firstOf(r.background().Named("ticker"), r.raft.Named("Make")),
-		what: i18n.New("No server asks for votes yet: nothing that Make starts sends RequestVote.",
+	return &missingFeature{
+		part: timeline.Elections, functions: firstOf(r.backgroundCode().Named("ticker"), r.raft.Named("Make")),
+		message: i18n.New("No server asks for votes yet: nothing that Make starts sends RequestVote.",
 			"还没有服务器请求投票：Make 启动的代码都不发送 RequestVote。"),
-		next: i18n.New("Make starts a goroutine that waits for a random election timeout. If the server hears from no "+
+		advice: i18n.New("Make starts a goroutine that waits for a random election timeout. If the server hears from no "+
 			"leader in that time, it starts a new term, votes for itself, and sends RequestVote to all other servers.",
 			"Make 启动一个 goroutine，等待随机的选举超时。如果这段时间里没有领导者的消息，服务器就进入新任期，投票给自己，并向其他所有服务器发送 RequestVote。"),
 	}
 }
 
-func lacksVoting(r *FailedRun) *gap {
-	return &gap{
-		part: timeline.Voting, in: r.handlers(r.raft).Named("RequestVote").Stubs(),
-		what: i18n.New("Servers ask for votes, but the RequestVote handler is not written yet.",
+func lacksVoting(r *FailedRun) *missingFeature {
+	return &missingFeature{
+		part: timeline.Voting, functions: r.calledHandlers(r.raft).Named("RequestVote").Stubs(),
+		message: i18n.New("Servers ask for votes, but the RequestVote handler is not written yet.",
 			"服务器在请求选票，但 RequestVote 处理函数还没有写。"),
-		next: i18n.New("the RequestVote handler says yes to the first candidate of a term, and remembers that vote. The "+
+		advice: i18n.New("the RequestVote handler says yes to the first candidate of a term, and remembers that vote. The "+
 			"candidate becomes leader when more than half of the servers have voted for it.",
 			"RequestVote 处理函数对一个任期里的第一个候选人投赞成票，并记住这一票。超过一半的服务器投给候选人时，它就成为领导者。"),
 	}
 }
 
-func lacksGetState(r *FailedRun) *gap {
-	if !r.saw(timeline.Elections) || r.Service {
+func lacksGetState(r *FailedRun) *missingFeature {
+	if !r.sawPart(timeline.Elections) || r.Service {
 		return nil
 	}
-	return &gap{
-		in: r.raftMethod("GetState").Where(func(d *decl) bool { return d.IsStub() || d.LeavesUnset(0) || d.LeavesUnset(1) }),
-		what: i18n.New("The servers hold elections, but GetState still returns a constant instead of the server's term or role.",
+	return &missingFeature{
+		functions: r.raftMethod("GetState").Where(func(d *decl) bool { return d.IsStub() || d.LeavesUnset(0) || d.LeavesUnset(1) }),
+		message: i18n.New("The servers hold elections, but GetState still returns a constant instead of the server's term or role.",
 			"服务器在进行选举，但 GetState 返回的仍是常量，而不是服务器的任期或角色。"),
-		next: i18n.New("GetState takes the lock, and returns the current term and whether this server is the leader. The "+
+		advice: i18n.New("GetState takes the lock, and returns the current term and whether this server is the leader. The "+
 			"tests use it to find the leader.",
 			"GetState 获得锁，返回当前任期以及本服务器是不是领导者。测试靠它来找到领导者。"),
 	}
@@ -120,27 +120,27 @@ func (r *FailedRun) fieldsOf(handler *decl, parameter int, ok func(ast.Expr) boo
 	return names, true
 }
 
-func lacksCounting(r *FailedRun) *gap {
-	handler := r.handlers(r.raft).Named("RequestVote")
-	if handler == nil || r.saw(timeline.Voting) || !r.is(check.Liveness) {
+func lacksCounting(r *FailedRun) *missingFeature {
+	handler := r.calledHandlers(r.raft).Named("RequestVote")
+	if handler == nil || r.sawPart(timeline.Voting) || !r.hasKind(check.Liveness) {
 		return nil
 	}
 	answers, _ := r.fieldsOf(handler[0], 1, func(t ast.Expr) bool { return callgraph.Name(t) == "bool" })
-	if answers == nil || r.background().Mentions(answers...) {
+	if answers == nil || r.backgroundCode().Mentions(answers...) {
 		return nil
 	}
-	return &gap{
-		part: timeline.Voting, in: r.builders(handler[0]),
-		what: i18n.Sprintf("Candidates ask for votes, but don't count them yet: they never read %s.",
+	return &missingFeature{
+		part: timeline.Voting, functions: r.requestBuilders(handler[0]),
+		message: i18n.Sprintf("Candidates ask for votes, but don't count them yet: they never read %s.",
 			"候选人在请求选票，但还没有计票：它们从不读取 %s。", answers[0]),
-		next: i18n.New("the candidate counts the granted votes, including its own. With more than half of all servers, it "+
+		advice: i18n.New("the candidate counts the granted votes, including its own. With more than half of all servers, it "+
 			"becomes leader, if it is still a candidate in that term.",
 			"候选人统计得到的选票（包括自己的一票）。票数超过服务器总数的一半，而且它仍是该任期的候选人时，就成为领导者。"),
 	}
 }
 
-// builders returns the functions that build the request for one of Raft's handlers.
-func (r *FailedRun) builders(handler *decl) decls {
+// requestBuilders returns the functions that build the request for one of Raft's handlers.
+func (r *FailedRun) requestBuilders(handler *decl) decls {
 	return r.raft.Live().Mentioning(callgraph.Name(handler.Func.Type.Params.List[0].Type))
 }
 
@@ -157,20 +157,20 @@ func setsLeaderRole(a *ast.AssignStmt) bool {
 	return leaderRole.MatchString(callgraph.Name(a.Rhs[0]))
 }
 
-func lacksHeartbeats(r *FailedRun) *gap {
-	sentMore := r.sent(func(to timeline.Route) bool { return to.From != timeline.Clients && !r.isVote(to.Method) })
-	if !r.saw(timeline.Voting) || !r.is(check.Liveness) || sentMore {
+func lacksHeartbeats(r *FailedRun) *missingFeature {
+	sentMore := r.hasRoute(func(to timeline.Route) bool { return to.From != timeline.Clients && !r.isVote(to.Method) })
+	if !r.sawPart(timeline.Voting) || !r.hasKind(check.Liveness) || sentMore {
 		return nil
 	}
 
 	var promotes decls
 	var promotions []Line
-	for _, d := range r.background() {
+	for _, d := range r.backgroundCode() {
 		assignments := callgraph.Nodes[*ast.AssignStmt](decls{d})
 		i := slices.IndexFunc(assignments, setsLeaderRole)
 		if i >= 0 {
 			promotes = append(promotes, d)
-			promotions = append(promotions, r.line(d, assignments[i], i18n.New("becomes the leader", "成为领导者")))
+			promotions = append(promotions, r.showNode(d, assignments[i], i18n.New("becomes the leader", "成为领导者")))
 		}
 	}
 	if _, sends := r.rpcsIn(promotes.Reach()); sends {
@@ -178,8 +178,8 @@ func lacksHeartbeats(r *FailedRun) *gap {
 	}
 
 	// Code that only sends new entries may exist. Then the loop for heartbeats must be one that nothing starts.
-	votes, others := r.rpcsIn(r.background())
-	unstarted := r.dead().Mentioning("Sleep", "After", "NewTicker", "Tick", "C")
+	votes, others := r.rpcsIn(r.backgroundCode())
+	unstarted := r.deadCode().Mentioning("Sleep", "After", "NewTicker", "Tick", "C")
 	if _, sends := r.rpcsIn(unstarted.Reach()); !sends {
 		unstarted = nil
 	}
@@ -187,28 +187,28 @@ func lacksHeartbeats(r *FailedRun) *gap {
 		return nil
 	}
 
-	return &gap{
-		in: firstOf(promotes, r.raft.Named("Make")), at: promotions, uncalled: unstarted,
-		what: i18n.New("A server wins the election, but sends no heartbeats yet. All RPCs in this run ask for votes.",
+	return &missingFeature{
+		functions: firstOf(promotes, r.raft.Named("Make")), lines: promotions, uncalled: unstarted,
+		message: i18n.New("A server wins the election, but sends no heartbeats yet. All RPCs in this run ask for votes.",
 			"有服务器赢得了选举，但它还不发送心跳。这次运行中的所有 RPC 都是在请求投票。"),
-		next: i18n.New("the leader sends heartbeats. It calls AppendEntries on all other servers as soon as it has won, and "+
+		advice: i18n.New("the leader sends heartbeats. It calls AppendEntries on all other servers as soon as it has won, and "+
 			"then about every 100 ms. The handler restarts the follower's election timer.",
 			"领导者发送心跳。它一当选就对其他所有服务器调用 AppendEntries，之后大约每 100 毫秒一次。处理函数要重置跟随者的选举定时器。"),
 	}
 }
 
-func lacksHeartbeatHandler(r *FailedRun) *gap {
-	return &gap{
-		in: r.handlers(r.raft).Named("AppendEntries").Stubs(),
-		what: i18n.New("The leader sends AppendEntries, but its handler is not written yet.",
+func lacksHeartbeatHandler(r *FailedRun) *missingFeature {
+	return &missingFeature{
+		functions: r.calledHandlers(r.raft).Named("AppendEntries").Stubs(),
+		message: i18n.New("The leader sends AppendEntries, but its handler is not written yet.",
 			"领导者在发送 AppendEntries，但它的处理函数还没有写。"),
-		next: i18n.New("the AppendEntries handler refuses an older term. Otherwise the server takes the leader's term, becomes "+
+		advice: i18n.New("the AppendEntries handler refuses an older term. Otherwise the server takes the leader's term, becomes "+
 			"a follower, and restarts its election timer.",
 			"AppendEntries 处理函数拒绝更旧的任期。否则服务器采用领导者的任期，成为跟随者，并重置选举定时器。"),
 	}
 }
 
-func lacksStart(r *FailedRun) *gap {
+func lacksStart(r *FailedRun) *missingFeature {
 	if !r.Started && !r.awaitsCommand() {
 		return nil
 	}
@@ -216,11 +216,11 @@ func lacksStart(r *FailedRun) *gap {
 		params := d.Func.Type.Params.List
 		return len(params) == 1 && (params[0].Names == nil || !decls{d}.Mentions(params[0].Names[0].Name))
 	}
-	return &gap{
-		part: timeline.Commands,
-		in:   r.raftMethod("Start").Where(func(d *decl) bool { return d.IsStub() || ignoresCommand(d) }),
-		what: i18n.New("Start doesn't add its command to the log yet.", "Start 还没有把命令加入日志。"),
-		next: i18n.New("on the leader, Start adds the command to the log and returns its index, the term and true. On any "+
+	return &missingFeature{
+		part:      timeline.Commands,
+		functions: r.raftMethod("Start").Where(func(d *decl) bool { return d.IsStub() || ignoresCommand(d) }),
+		message:   i18n.New("Start doesn't add its command to the log yet.", "Start 还没有把命令加入日志。"),
+		advice: i18n.New("on the leader, Start adds the command to the log and returns its index, the term and true. On any "+
 			"other server, it returns false.",
 			"在领导者上，Start 把命令加入日志，返回它的索引、任期和 true。在其他服务器上，它返回 false。"),
 	}
@@ -228,8 +228,8 @@ func lacksStart(r *FailedRun) *gap {
 
 var scalarType = regexp.MustCompile(`^(u?int\d*|bool)$`)
 
-func lacksReplication(r *FailedRun) *gap {
-	handler := r.handlers(r.raft).Named("AppendEntries")
+func lacksReplication(r *FailedRun) *missingFeature {
+	handler := r.calledHandlers(r.raft).Named("AppendEntries")
 	if handler == nil || !r.awaitsCommand() {
 		return nil
 	}
@@ -239,8 +239,8 @@ func lacksReplication(r *FailedRun) *gap {
 	}
 
 	// AppendEntries may be only the heartbeat, and a further RPC may carry the entries.
-	further := r.raft.Where((*decl).IsHandler).Without(r.raft.Named("AppendEntries", "RequestVote", "InstallSnapshot", "Snapshot"))
-	if entries == nil && further != nil {
+	otherHandlers := r.raft.Where((*decl).IsHandler).Without(r.raft.Named("AppendEntries", "RequestVote", "InstallSnapshot", "Snapshot"))
+	if entries == nil && otherHandlers != nil {
 		return nil
 	}
 
@@ -254,19 +254,19 @@ func lacksReplication(r *FailedRun) *gap {
 	})
 	switch {
 	case entries == nil, !senders.Mentions(entries...) && !fillsAllFields:
-		return &gap{
-			in:   r.builders(handler[0]),
-			what: i18n.New("The leader's AppendEntries carries no log entries yet.", "领导者的 AppendEntries 还没有携带日志条目。"),
-			next: i18n.New("the leader sends each follower the entries from its nextIndex on, with the index and the term of "+
+		return &missingFeature{
+			functions: r.requestBuilders(handler[0]),
+			message:   i18n.New("The leader's AppendEntries carries no log entries yet.", "领导者的 AppendEntries 还没有携带日志条目。"),
+			advice: i18n.New("the leader sends each follower the entries from its nextIndex on, with the index and the term of "+
 				"the entry before them (Figure 2).",
 				"领导者向每个跟随者发送从其 nextIndex 开始的条目，并附上前一个条目的索引和任期（图 2）。"),
 		}
 	default:
-		return &gap{
-			in: lacking(handler, entries...),
-			what: i18n.Sprintf("Followers store no entries yet: the AppendEntries handler never reads %s.",
+		return &missingFeature{
+			functions: notReaching(handler, entries...),
+			message: i18n.Sprintf("Followers store no entries yet: the AppendEntries handler never reads %s.",
 				"跟随者还不存储条目：AppendEntries 处理函数从不读取 %s。", entries[0]),
-			next: i18n.New("the AppendEntries handler checks prevLogIndex and prevLogTerm, removes conflicting entries, and "+
+			advice: i18n.New("the AppendEntries handler checks prevLogIndex and prevLogTerm, removes conflicting entries, and "+
 				"appends the new ones (Figure 2).",
 				"AppendEntries 处理函数检查 prevLogIndex 和 prevLogTerm，删除冲突的条目，再追加新条目（图 2）。"),
 		}
@@ -293,101 +293,101 @@ func changesField(code decls, field string) bool {
 }
 
 // lacksCommit knows the variable only by its name in the paper, because a value that never changes shows no role.
-func lacksCommit(r *FailedRun) *gap {
+func lacksCommit(r *FailedRun) *missingFeature {
 	const field = "commitIndex"
-	handler := r.handlers(r.raft).Named("AppendEntries")
+	handler := r.calledHandlers(r.raft).Named("AppendEntries")
 	isField := callgraph.Has(r.raft, func(s *ast.SelectorExpr) bool { return s.Sel.Name == field })
 	if handler == nil || !isField || !r.awaitsCommand() || changesField(r.raft.Named("Make", "Start").Reach(), field) {
 		return nil
 	}
-	return &gap{
-		in:   r.builders(handler[0]),
-		what: i18n.New("The leader doesn't advance commitIndex yet.", "领导者还不会推进 commitIndex。"),
-		next: i18n.New("after a successful AppendEntries, the leader updates the follower's matchIndex. It raises commitIndex "+
+	return &missingFeature{
+		functions: r.requestBuilders(handler[0]),
+		message:   i18n.New("The leader doesn't advance commitIndex yet.", "领导者还不会推进 commitIndex。"),
+		advice: i18n.New("after a successful AppendEntries, the leader updates the follower's matchIndex. It raises commitIndex "+
 			"to the last entry of its own term that a majority has (Figure 2).",
 			"AppendEntries 成功后，领导者更新该跟随者的 matchIndex，并把 commitIndex 提高到多数派已有的、本任期的最后一个条目（图 2）。"),
 	}
 }
 
-func lacksApplier(r *FailedRun) *gap {
+func lacksApplier(r *FailedRun) *missingFeature {
 	if !r.awaitsCommand() || r.raft.Live().Mentions("ApplyMsg", "CommandValid") {
 		return nil
 	}
-	return &gap{
-		in: r.raft.Named("Make"), uncalled: r.raft.Mentioning("CommandValid"),
-		what: i18n.New("Raft sends nothing on applyCh yet.", "Raft 还没有向 applyCh 发送任何内容。"),
-		next: i18n.New("Make starts a goroutine that sends each committed entry on applyCh, in order, as an ApplyMsg. An "+
+	return &missingFeature{
+		functions: r.raft.Named("Make"), uncalled: r.raft.Mentioning("CommandValid"),
+		message: i18n.New("Raft sends nothing on applyCh yet.", "Raft 还没有向 applyCh 发送任何内容。"),
+		advice: i18n.New("Make starts a goroutine that sends each committed entry on applyCh, in order, as an ApplyMsg. An "+
 			"entry is committed when the leader knows that a majority has it, and followers learn that from leaderCommit.",
 			"Make 启动一个 goroutine，把每个已提交的条目按顺序作为 ApplyMsg 发送到 applyCh。领导者得知多数派已有某个条目时，它就被提交；跟随者通过 leaderCommit 得知这一点。"),
 	}
 }
 
-func lacksPersist(r *FailedRun) *gap {
+func lacksPersist(r *FailedRun) *missingFeature {
 	saving := []string{"Save", "SaveRaftState", "SaveStateAndSnapshot", "Encode"}
-	if r.Restart == nil || r.saw(timeline.Persistence) || r.raft.Live().Mentions(saving...) {
+	if r.Restart == nil || r.sawPart(timeline.Persistence) || r.raft.Live().Mentions(saving...) {
 		return nil
 	}
-	g := &gap{
-		part: timeline.Persistence, in: firstOf(r.raftMethod("persist"), r.raft.Named("Make")), afterRestart: true,
-		what: i18n.New("A server restarts, but Raft saves nothing yet.", "有服务器重启了，但 Raft 还没有保存任何内容。"),
-		next: i18n.New("persist saves the term, the vote and the log. Call it whenever one of them changes. Make reads them "+
+	g := &missingFeature{
+		part: timeline.Persistence, functions: firstOf(r.raftMethod("persist"), r.raft.Named("Make")), showsRestart: true,
+		message: i18n.New("A server restarts, but Raft saves nothing yet.", "有服务器重启了，但 Raft 还没有保存任何内容。"),
+		advice: i18n.New("persist saves the term, the vote and the log. Call it whenever one of them changes. Make reads them "+
 			"back with readPersist.",
 			"persist 保存任期、投票和日志。它们之中任何一个改变时都要调用它。Make 再用 readPersist 把它们读回来。"),
 	}
-	if g.in.Mentions(saving...) {
-		g.what = i18n.New("A server restarts, but nothing calls persist yet.", "有服务器重启了，但还没有代码调用 persist。")
+	if g.functions.Mentions(saving...) {
+		g.message = i18n.New("A server restarts, but nothing calls persist yet.", "有服务器重启了，但还没有代码调用 persist。")
 	}
 	return g
 }
 
-func lacksReadPersist(r *FailedRun) *gap {
-	if r.Restart == nil || !r.saw(timeline.Persistence) {
+func lacksReadPersist(r *FailedRun) *missingFeature {
+	if r.Restart == nil || !r.sawPart(timeline.Persistence) {
 		return nil
 	}
-	g := &gap{
-		part: timeline.Persistence, afterRestart: true,
-		what: i18n.New("A server restarts, but Raft doesn't read its saved state back yet.", "有服务器重启了，但 Raft 还不会读回已保存的状态。"),
-		next: i18n.New("Make passes the result of ReadRaftState to readPersist. That decodes the term, the vote and the log, "+
+	g := &missingFeature{
+		part: timeline.Persistence, showsRestart: true,
+		message: i18n.New("A server restarts, but Raft doesn't read its saved state back yet.", "有服务器重启了，但 Raft 还不会读回已保存的状态。"),
+		advice: i18n.New("Make passes the result of ReadRaftState to readPersist. That decodes the term, the vote and the log, "+
 			"in the order in which persist has encoded them.",
 			"Make 把 ReadRaftState 的结果传给 readPersist。后者按 persist 编码的顺序解码任期、投票和日志。"),
 	}
 	switch live := r.raft.Live(); {
 	case !live.Mentions("ReadRaftState"):
-		g.in = firstOf(live.Named("readPersist").Stubs(), r.raft.Named("Make"))
+		g.functions = firstOf(live.Named("readPersist").Stubs(), r.raft.Named("Make"))
 	case !live.Mentions("Decode", "Unmarshal"):
-		g.in = live.Named("readPersist").Stubs()
+		g.functions = live.Named("readPersist").Stubs()
 	}
 	return g
 }
 
-func lacksCompaction(r *FailedRun) *gap {
-	if !r.broke(check.LogSize) || r.saw(timeline.Compaction) {
+func lacksCompaction(r *FailedRun) *missingFeature {
+	if !r.violates(check.LogSize) || r.sawPart(timeline.Compaction) {
 		return nil
 	}
-	return &gap{
-		part: timeline.Compaction, in: r.raftMethod("Snapshot").Stubs(),
-		what: i18n.New("Raft's Snapshot is not written yet, so the log only grows.", "Raft 的 Snapshot 还没有写，所以日志只增不减。"),
-		next: i18n.New("Snapshot removes the entries up to its index from the log, and saves the snapshot together with the state.",
+	return &missingFeature{
+		part: timeline.Compaction, functions: r.raftMethod("Snapshot").Stubs(),
+		message: i18n.New("Raft's Snapshot is not written yet, so the log only grows.", "Raft 的 Snapshot 还没有写，所以日志只增不减。"),
+		advice: i18n.New("Snapshot removes the entries up to its index from the log, and saves the snapshot together with the state.",
 			"Snapshot 从日志里删掉截至该索引的条目，并把快照和状态一起保存。"),
 	}
 }
 
-func lacksSnapshotTransfer(r *FailedRun) *gap {
-	if stubs := r.handlers(r.raft).Named("InstallSnapshot").Stubs(); stubs != nil {
-		return &gap{
-			in: stubs,
-			what: i18n.New("The leader sends InstallSnapshot, but its handler is not written yet.",
+func lacksSnapshotTransfer(r *FailedRun) *missingFeature {
+	if stubs := r.calledHandlers(r.raft).Named("InstallSnapshot").Stubs(); stubs != nil {
+		return &missingFeature{
+			functions: stubs,
+			message: i18n.New("The leader sends InstallSnapshot, but its handler is not written yet.",
 				"领导者在发送 InstallSnapshot，但它的处理函数还没有写。"),
-			next: i18n.New("the InstallSnapshot handler replaces the entries that the snapshot covers, saves the snapshot, and "+
+			advice: i18n.New("the InstallSnapshot handler replaces the entries that the snapshot covers, saves the snapshot, and "+
 				"has it sent on applyCh (Figure 13).",
 				"InstallSnapshot 处理函数用快照替换它所覆盖的条目，保存快照，并让它被发送到 applyCh（图 13）。"),
 		}
 	}
 
 	// Without the transfer, the leader either gives up on the follower, or looks for an entry that it has removed.
-	badIndex := r.broke(check.NoPanic) && timeline.IsBadIndex(r.Violation.Found.En)
-	appends := r.handlers(r.raft).Named("AppendEntries")
-	if !r.Compacted || !r.LeftBehind || appends == nil || !(badIndex || r.is(check.Liveness)) {
+	badIndex := r.violates(check.NoPanic) && timeline.IsBadIndex(r.Violation.Found.En)
+	appends := r.calledHandlers(r.raft).Named("AppendEntries")
+	if !r.Compacted || !r.LeftBehind || appends == nil || !(badIndex || r.hasKind(check.Liveness)) {
 		return nil
 	}
 	live := r.raft.Live()
@@ -398,11 +398,11 @@ func lacksSnapshotTransfer(r *FailedRun) *gap {
 	if sendsMore || mayUseAppendEntries {
 		return nil
 	}
-	return &gap{
-		in: r.builders(appends[0]), stops: true,
-		what: i18n.New("A follower has missed entries that the leader's snapshot covers, but the leader sends no snapshots yet.",
+	return &missingFeature{
+		functions: r.requestBuilders(appends[0]), explainsFault: true,
+		message: i18n.New("A follower has missed entries that the leader's snapshot covers, but the leader sends no snapshots yet.",
 			"有跟随者缺少已被领导者快照覆盖的条目，但领导者还不会发送快照。"),
-		next: i18n.New("if a follower's nextIndex is no longer in the log, the leader sends InstallSnapshot instead of "+
+		advice: i18n.New("if a follower's nextIndex is no longer in the log, the leader sends InstallSnapshot instead of "+
 			"AppendEntries. The follower saves the snapshot, and sends it on applyCh (Figure 13).",
 			"如果跟随者的 nextIndex 已不在日志里，领导者就发送 InstallSnapshot，而不是 AppendEntries。跟随者保存快照，并把它发送到 applyCh（图 13）。"),
 	}

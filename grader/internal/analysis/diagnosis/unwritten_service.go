@@ -12,19 +12,19 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/source/callgraph"
 )
 
-// serviceGaps follow an operation from the client to the state machine. Moving shards and snapshots come after that.
-var serviceGaps = []gapFinder{
+// serviceFeatureChecks follow an operation from the client to the state machine. Moving shards and snapshots come after that.
+var serviceFeatureChecks = []featureCheck{
 	lacksLock, lacksConfiguration, lacksClerk, lacksHandler, lacksRetries, lacksProposal, lacksReader, lacksWaiting, lacksDoOp,
-	lacksPolling, lacksChange, lacksMoveStep, lacksMigration, lacksOwnership, lacksRecovery,
+	lacksPolling, lacksChange, lacksMovePhase, lacksMigration, lacksOwnership, lacksRecovery,
 	lacksSnapshotTrigger, lacksSnapshotCode, lacksSnapshotMessage,
 }
 
-func lacksLock(r *FailedRun) *gap {
+func lacksLock(r *FailedRun) *missingFeature {
 	neverWrites := func(method string) decls {
-		if r.called(method) == nil {
+		if r.operationsNamed(method) == nil {
 			return nil
 		}
-		return lacking(r.lock.Named(method), "Put", "TestAndSet", "Append")
+		return notReaching(r.lock.Named(method), "Put", "TestAndSet", "Append")
 	}
 	write := "TestAndSet"
 	if r.hasErrMaybe() {
@@ -32,21 +32,21 @@ func lacksLock(r *FailedRun) *gap {
 	}
 
 	if acquire := neverWrites("Acquire"); acquire != nil {
-		return &gap{
-			in:   acquire,
-			what: i18n.New("Acquire doesn't write to the key/value service yet.", "Acquire 还不会向键值服务写入。"),
-			next: i18n.Sprintf("Acquire reads the lock's key with Get. If the lock is free, it writes this client's unique ID "+
+		return &missingFeature{
+			functions: acquire,
+			message:   i18n.New("Acquire doesn't write to the key/value service yet.", "Acquire 还不会向键值服务写入。"),
+			advice: i18n.Sprintf("Acquire reads the lock's key with Get. If the lock is free, it writes this client's unique ID "+
 				"with %s, on the condition that the key hasn't changed. It repeats both until that succeeds.",
 				"Acquire 用 Get 读取锁的键。如果锁空闲，就用 %s 写入本客户端唯一的 ID，条件是这个键没有变过。重复这两步，直到成功。", write),
 		}
 	}
-	if !r.broke(check.ClientProgress, check.Work) {
+	if !r.violates(check.ClientProgress, check.Work) {
 		return nil
 	}
-	return &gap{
-		in:   neverWrites("Release"),
-		what: i18n.New("Release doesn't write to the key/value service yet.", "Release 还不会向键值服务写入。"),
-		next: i18n.Sprintf("if this client holds the lock, Release uses %s to write the value that Acquire takes for a free lock.",
+	return &missingFeature{
+		functions: neverWrites("Release"),
+		message:   i18n.New("Release doesn't write to the key/value service yet.", "Release 还不会向键值服务写入。"),
+		advice: i18n.Sprintf("if this client holds the lock, Release uses %s to write the value that Acquire takes for a free lock.",
 			"如果本客户端持有锁，Release 就用 %s 写入 Acquire 认作空闲的那个值。", write),
 	}
 }
@@ -55,30 +55,30 @@ var (
 	keyOperations        = []string{"Get", "Put", "Append", "TestAndSet"}
 	controllerOperations = []string{"Join", "Leave", "Move", "Query"}
 
-	nextPlainClerk = i18n.New("each method of the clerk fills in the arguments, sends them to the server with Call, and returns "+
+	advicePlainClerk = i18n.New("each method of the clerk fills in the arguments, sends them to the server with Call, and returns "+
 		"the results from the reply.",
 		"clerk 的每个方法填好参数，用 Call 发给服务器，再返回回复里的结果。")
-	nextReplicatedClerk = i18n.New("each method of the clerk sends its request to a server with Call. If no reply comes, or that "+
+	adviceReplicatedClerk = i18n.New("each method of the clerk sends its request to a server with Call. If no reply comes, or that "+
 		"server isn't the leader, it tries the next one. Then it returns the results from the reply.",
 		"clerk 的每个方法用 Call 把请求发给一台服务器。如果没有回复，或者那台服务器不是领导者，就换下一台。最后返回回复里的结果。")
 )
 
-// silentClerk returns the gap of a clerk if one of the needed methods can't send an RPC.
-func silentClerk(pkg decls, needed, all []string) *gap {
-	silent := lacking(pkg.Of("Clerk").Named(all...), "Call")
+// lacksClerkRPC returns the gap of a clerk if one of the needed methods can't send an RPC.
+func lacksClerkRPC(pkg decls, needed, all []string) *missingFeature {
+	silent := notReaching(pkg.Of("Clerk").Named(all...), "Call")
 	if silent.Named(needed...) == nil {
 		return nil
 	}
-	g := &gap{
-		in: silent, next: nextReplicatedClerk,
-		what: i18n.Sprintf("The clerk of package %s sends no RPC yet in %s.", "%s 包的 clerk 在 %s 中还不发送 RPC。",
+	g := &missingFeature{
+		functions: silent, advice: adviceReplicatedClerk,
+		message: i18n.Sprintf("The clerk of package %s sends no RPC yet in %s.", "%s 包的 clerk 在 %s 中还不发送 RPC。",
 			pkg[0].Package, namesOf(silent)),
 	}
 	if helper := silent.Reach().Of("Clerk").Named("PutAppend"); helper != nil { // up to 2024, Put and Append only call it
-		g.in = slices.Concat(silent.Named("Get"), helper)
+		g.functions = slices.Concat(silent.Named("Get"), helper)
 	}
 	if pkg[0].Package == "kvsrv" {
-		g.next = nextPlainClerk
+		g.advice = advicePlainClerk
 	}
 	return g
 }
@@ -98,55 +98,55 @@ func namesOf(functions decls) (list i18n.Text) {
 	return list
 }
 
-// unsent returns the names of the operations that were called without any request to a group from first on.
-func (r *FailedRun) unsent(names []string, first int) []string {
+// unsentOperations returns the names of the operations that were called without any request to a group from first on.
+func (r *FailedRun) unsentOperations(names []string, minGroup int) []string {
 	sends := func(o *operation) bool {
-		return slices.ContainsFunc(o.Tries, func(t *timeline.Try) bool { return t.Group >= first })
+		return slices.ContainsFunc(o.Tries, func(t *timeline.Try) bool { return t.Group >= minGroup })
 	}
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool {
-		return r.called(name) == nil || slices.ContainsFunc(r.called(name), sends)
+		return r.operationsNamed(name) == nil || slices.ContainsFunc(r.operationsNamed(name), sends)
 	})
 }
 
-func lacksClerk(r *FailedRun) *gap {
+func lacksClerk(r *FailedRun) *missingFeature {
 	switch {
-	case r.called("Acquire") != nil:
+	case r.operationsNamed("Acquire") != nil:
 		used := slices.DeleteFunc(slices.Clone(keyOperations), func(name string) bool { return !r.lock.Live().Mentions(name) })
-		return silentClerk(r.clerk, used, keyOperations)
+		return lacksClerkRPC(r.clerk, used, keyOperations)
 	case r.group != nil:
 		return lacksShardedClerk(r)
 	}
 	return cmp.Or(
-		silentClerk(r.controller, r.unsent(controllerOperations, 0), controllerOperations),
-		silentClerk(r.clerk, r.unsent(keyOperations, 0), keyOperations))
+		lacksClerkRPC(r.controller, r.unsentOperations(controllerOperations, 0), controllerOperations),
+		lacksClerkRPC(r.clerk, r.unsentOperations(keyOperations, 0), keyOperations))
 }
 
 // prescribedHandler matches the handlers that the labs ask for. One of the student's own, such as Ping, may be empty.
 var prescribedHandler = regexp.MustCompile(`^(Get|Put|Append|PutAppend|Do|Join|Leave|Move|Query|(Freeze|Install|Delete)(Shard)?)$`)
 
-func lacksHandler(r *FailedRun) *gap {
-	for _, pkg := range r.services() {
-		stubs := r.handlers(pkg).Stubs().Where(func(d *decl) bool {
-			harmless := deleteStep.MatchString(d.Name) && r.wrongAnswer() // a shard that stays only takes space
+func lacksHandler(r *FailedRun) *missingFeature {
+	for _, pkg := range r.calledServices() {
+		stubs := r.calledHandlers(pkg).Stubs().Where(func(d *decl) bool {
+			harmless := deleteRPC.MatchString(d.Name) && r.hasWrongAnswer() // a shard that stays only takes space
 			return prescribedHandler.MatchString(d.Name) && !harmless
 		})
 		if stubs == nil {
 			continue
 		}
 
-		g := &gap{
-			in: stubs,
-			what: i18n.Sprintf("The clerk sends %s, but its handler is not written yet, so the reply has no result.",
+		g := &missingFeature{
+			functions: stubs,
+			message: i18n.Sprintf("The clerk sends %s, but its handler is not written yet, so the reply has no result.",
 				"clerk 发送了 %s，但它的处理函数还没有写，所以回复里没有结果。", stubs[0].Name),
-			next: r.nextHandler(pkg),
+			advice: r.handlerAdvice(pkg),
 		}
-		g.stops = r.Violation.Server >= r.Servers // a client may panic at the empty reply
+		g.explainsFault = r.Violation.Server >= r.Servers // a client may panic at the empty reply
 		return g
 	}
 	return nil
 }
 
-func (r *FailedRun) nextHandler(pkg decls) i18n.Text {
+func (r *FailedRun) handlerAdvice(pkg decls) i18n.Text {
 	switch {
 	case pkg[0].Package == "kvsrv":
 		return i18n.New("the server keeps a value and a version for each key. Get replies with both, or with ErrNoKey. Put "+
@@ -163,7 +163,7 @@ func (r *FailedRun) nextHandler(pkg decls) i18n.Text {
 }
 
 // lacksRetries is about kvsrv, whose first part needs none. Students write the lock before they add them.
-func lacksRetries(r *FailedRun) *gap {
+func lacksRetries(r *FailedRun) *missingFeature {
 	lost := map[string]bool{}
 	for _, o := range r.Operations {
 		for i, t := range o.Tries {
@@ -174,38 +174,38 @@ func lacksRetries(r *FailedRun) *gap {
 		}
 	}
 
-	once := r.serversOf(0).Of("Clerk").Named("Get", "Put").Where(func(d *decl) bool {
+	withoutRetry := r.serversOf(0).Of("Clerk").Named("Get", "Put").Where(func(d *decl) bool {
 		reached := decls{d}.Reach()
 		return d.Package == "kvsrv" && !reached.Loops() && !reached.Wakes()
 	})
-	if !slices.ContainsFunc(once, func(d *decl) bool { return lost["KVServer."+d.Name] }) {
+	if !slices.ContainsFunc(withoutRetry, func(d *decl) bool { return lost["KVServer."+d.Name] }) {
 		return nil
 	}
-	return &gap{
-		in: once,
-		what: i18n.Sprintf("A request gets no reply, but the clerk doesn't keep trying yet in %v.",
-			"有请求没有得到回复，但 clerk 在 %v 中还不会持续重试。", namesOf(once)),
-		next: i18n.New("while Call returns false, the clerk sleeps for a moment and sends the request again. If a repeated Put "+
+	return &missingFeature{
+		functions: withoutRetry,
+		message: i18n.Sprintf("A request gets no reply, but the clerk doesn't keep trying yet in %v.",
+			"有请求没有得到回复，但 clerk 在 %v 中还不会持续重试。", namesOf(withoutRetry)),
+		advice: i18n.New("while Call returns false, the clerk sleeps for a moment and sends the request again. If a repeated Put "+
 			"gets ErrVersion, the first one may have worked, so the clerk returns ErrMaybe.",
 			"只要 Call 返回 false，clerk 就稍等片刻再重发请求。如果重发的 Put 得到 ErrVersion，第一次可能已经成功，所以 clerk 要返回 ErrMaybe。"),
 	}
 }
 
-// replicated returns the packages whose servers the clients have called, and that must use Raft.
-func (r *FailedRun) replicated() []decls {
+// replicatedServices returns the packages whose servers the clients have called, and that must use Raft.
+func (r *FailedRun) replicatedServices() []decls {
 	if r.Servers == 1 {
 		return nil
 	}
-	return slices.DeleteFunc(r.services(), func(pkg decls) bool { return pkg[0].Package == "kvsrv" })
+	return slices.DeleteFunc(r.calledServices(), func(pkg decls) bool { return pkg[0].Package == "kvsrv" })
 }
 
-// aboveRaft returns the packages that must talk to Raft in this run.
-func (r *FailedRun) aboveRaft() []decls {
+// raftCallers returns the packages that must talk to Raft in this run.
+func (r *FailedRun) raftCallers() []decls {
 	if r.rsm == nil {
-		return r.replicated()
+		return r.replicatedServices()
 	}
 	submits := func(pkg decls) bool { return pkg.Live().Mentions("Submit") }
-	if r.testsRSM() || slices.ContainsFunc(r.replicated(), submits) {
+	if r.testsRSM() || slices.ContainsFunc(r.replicatedServices(), submits) {
 		return []decls{r.rsm}
 	}
 	return nil
@@ -216,64 +216,64 @@ func constructor(pkg decls) decls {
 	return pkg.Named("MakeRSM", "StartKVServer", "StartServer", "StartServerShardGrp")
 }
 
-// reader returns the functions that take Raft's commands, or else the constructor, which has to start them.
-func reader(pkg decls) decls {
+// applyReaders returns the functions that take Raft's commands, or else the constructor, which has to start them.
+func applyReaders(pkg decls) decls {
 	return firstOf(pkg.Live().Mentioning("CommandValid"), pkg.Live().Mentioning("CommandIndex"), constructor(pkg))
 }
 
-func lacksProposal(r *FailedRun) *gap {
-	for _, pkg := range r.replicated() {
+func lacksProposal(r *FailedRun) *missingFeature {
+	for _, pkg := range r.replicatedServices() {
 		if !pkg.Live().Mentions("Start", "Submit") {
-			return &gap{
-				in: r.handlers(pkg), next: r.nextHandler(pkg),
-				what: i18n.New("The handlers don't pass any operation to Raft yet.", "处理函数还没有把任何操作交给 Raft。"),
+			return &missingFeature{
+				functions: r.calledHandlers(pkg), advice: r.handlerAdvice(pkg),
+				message: i18n.New("The handlers don't pass any operation to Raft yet.", "处理函数还没有把任何操作交给 Raft。"),
 			}
 		}
 	}
-	if r.aboveRaft() == nil || r.rsm.Live().Mentions("Start") {
+	if r.raftCallers() == nil || r.rsm.Live().Mentions("Start") {
 		return nil
 	}
-	return &gap{
-		in: r.rsm.Named("Submit"), stops: true,
-		what: i18n.New("Submit never calls Start.", "Submit 从不调用 Start。"),
-		next: i18n.New("Submit wraps the request in an Op with a unique ID, and passes that to Raft's Start. On the leader, it "+
+	return &missingFeature{
+		functions: r.rsm.Named("Submit"), explainsFault: true,
+		message: i18n.New("Submit never calls Start.", "Submit 从不调用 Start。"),
+		advice: i18n.New("Submit wraps the request in an Op with a unique ID, and passes that to Raft's Start. On the leader, it "+
 			"waits until the Op has come out of applyCh, and returns OK and the result of DoOp.",
 			"Submit 把请求包装成带唯一 ID 的 Op，交给 Raft 的 Start。在领导者上，它等到这个 Op 从 applyCh 出来，再返回 OK 和 DoOp 的结果。"),
 	}
 }
 
-func lacksReader(r *FailedRun) *gap {
-	for _, pkg := range r.aboveRaft() {
-		g := &gap{
-			stops: r.saw(timeline.Voting),
-			next: i18n.New("a goroutine that starts with the server receives each message from applyCh. It executes the command, "+
+func lacksReader(r *FailedRun) *missingFeature {
+	for _, pkg := range r.raftCallers() {
+		g := &missingFeature{
+			explainsFault: r.sawPart(timeline.Voting),
+			advice: i18n.New("a goroutine that starts with the server receives each message from applyCh. It executes the command, "+
 				"and hands the result to the handler that waits for this index, if there is one.",
 				"随服务器启动的一个 goroutine 从 applyCh 接收每条消息，执行其中的命令；如果有处理函数在等待这个索引，就把结果交给它。"),
 		}
 		if r.rsm != nil {
-			g.next = i18n.New("MakeRSM starts a goroutine that receives each message from applyCh. It passes the request to DoOp, "+
+			g.advice = i18n.New("MakeRSM starts a goroutine that receives each message from applyCh. It passes the request to DoOp, "+
 				"on every server, and hands the result to the Submit that waits for this index, if there is one.",
 				"MakeRSM 启动一个 goroutine，从 applyCh 接收每条消息。它在每台服务器上都把请求交给 DoOp；如果有 Submit 在等待这个索引，就把结果交给它。")
 		}
 
 		switch live := pkg.Live(); {
 		case !live.Mentions("Command"):
-			g.in = firstOf(live.Mentioning("applyCh"), constructor(pkg))
+			g.functions = firstOf(live.Mentioning("applyCh"), constructor(pkg))
 			g.uncalled = pkg.Mentioning("Command")
-			g.what = i18n.New("Nothing reads the commands that Raft delivers on applyCh yet.", "还没有代码读取 Raft 通过 applyCh 交付的命令。")
+			g.message = i18n.New("Nothing reads the commands that Raft delivers on applyCh yet.", "还没有代码读取 Raft 通过 applyCh 交付的命令。")
 			return g
 		case r.rsm != nil && !live.Mentions("DoOp"):
-			g.in = live.Mentioning("Command")
-			g.what = i18n.New("Package rsm never calls DoOp.", "rsm 包从不调用 DoOp。")
+			g.functions = live.Mentioning("Command")
+			g.message = i18n.New("Package rsm never calls DoOp.", "rsm 包从不调用 DoOp。")
 			return g
 		}
 	}
 	return nil
 }
 
-func lacksWaiting(r *FailedRun) *gap {
-	for _, pkg := range r.aboveRaft() {
-		callers := firstOf(r.rsm.Named("Submit"), r.handlers(pkg))
+func lacksWaiting(r *FailedRun) *missingFeature {
+	for _, pkg := range r.raftCallers() {
+		callers := firstOf(r.rsm.Named("Submit"), r.calledHandlers(pkg))
 		reached := callers.Reach()
 		if !reached.Mentions("Start") {
 			continue
@@ -284,41 +284,41 @@ func lacksWaiting(r *FailedRun) *gap {
 			"%s 等待 Start 返回的那个索引，例如在一个 channel 上等待。读取 applyCh 的 goroutine 执行完命令后，把结果发送过去。", callers[0].Name)
 		switch {
 		case !reached.Waits():
-			return &gap{
-				in: callers, next: next, stops: r.saw(timeline.Voting),
-				what: i18n.Sprintf("%s doesn't wait yet until Raft has committed the operation.", "%s 还不会等待 Raft 提交该操作。", callers[0].Name),
+			return &missingFeature{
+				functions: callers, advice: next, explainsFault: r.sawPart(timeline.Voting),
+				message: i18n.Sprintf("%s doesn't wait yet until Raft has committed the operation.", "%s 还不会等待 Raft 提交该操作。", callers[0].Name),
 			}
-		case r.broke(check.ClientProgress) && !reached.Loops() && !reached.Mentions("Sleep", "Command") && !pkg.Live().Wakes():
-			return &gap{
-				in: reader(pkg), next: next,
-				what: i18n.Sprintf("%s waits for its result, but nothing sends it yet.", "%s 在等待结果，但还没有代码把结果发给它。", callers[0].Name),
+		case r.violates(check.ClientProgress) && !reached.Loops() && !reached.Mentions("Sleep", "Command") && !pkg.Live().Wakes():
+			return &missingFeature{
+				functions: applyReaders(pkg), advice: next,
+				message: i18n.Sprintf("%s waits for its result, but nothing sends it yet.", "%s 在等待结果，但还没有代码把结果发给它。", callers[0].Name),
 			}
 		}
 	}
 	return nil
 }
 
-func lacksDoOp(r *FailedRun) *gap {
+func lacksDoOp(r *FailedRun) *missingFeature {
 	next := i18n.New("DoOp has a case for each type of request that a handler submits. It executes the request on the server's "+
 		"data, and returns the reply, which Submit passes to the handler.",
 		"处理函数提交的每种请求，在 DoOp 里都有一个分支。它在服务器的数据上执行请求并返回回复，Submit 再把回复交给处理函数。")
 
-	for _, pkg := range r.replicated() {
+	for _, pkg := range r.replicatedServices() {
 		doOp := pkg.Named("DoOp")
-		if r.rsm == nil || !r.handlers(pkg).Reach().Mentions("Submit") {
+		if r.rsm == nil || !r.calledHandlers(pkg).Reach().Mentions("Submit") {
 			continue
 		}
 		if stubs := doOp.Stubs(); stubs != nil {
 			what := i18n.New("The handlers submit their requests, but DoOp is not written yet.", "处理函数提交了请求，但 DoOp 还没有写。")
-			return &gap{in: stubs, what: what, next: next, stops: true}
+			return &missingFeature{functions: stubs, message: what, advice: next, explainsFault: true}
 		}
 
-		for _, handler := range r.handlers(pkg) {
+		for _, handler := range r.calledHandlers(pkg) {
 			request := submittedType(handler)
 			if request != "" && doOp.Reach().Matches(requestType) && !doOp.Reach().Mentions(request) {
 				what := i18n.Sprintf("%s submits a %s, but DoOp has no case for that type yet.",
 					"%s 提交了 %s，但 DoOp 还没有处理这个类型的分支。", handler.Name, request)
-				return &gap{in: doOp, what: what, next: next, stops: true}
+				return &missingFeature{functions: doOp, message: what, advice: next, explainsFault: true}
 			}
 		}
 	}
@@ -354,48 +354,48 @@ var (
 
 // sentSnapshot reports whether a leader has sent a snapshot to a follower.
 func (r *FailedRun) sentSnapshot() bool {
-	return r.sent(func(to timeline.Route) bool { return to.From == to.To && aboutSnapshots.MatchString(to.Method) })
+	return r.hasRoute(func(to timeline.Route) bool { return to.From == to.To && aboutSnapshots.MatchString(to.Method) })
 }
 
-func lacksSnapshotTrigger(r *FailedRun) *gap {
+func lacksSnapshotTrigger(r *FailedRun) *missingFeature {
 	pkg := r.snapshotter()
 	// Up to 2020, students chose the name of Raft's method.
-	takesOne := callgraph.Has(pkg.Live(), func(c *ast.CallExpr) bool {
+	takesSnapshot := callgraph.Has(pkg.Live(), func(c *ast.CallExpr) bool {
 		return len(c.Args) > 1 && aboutSnapshots.MatchString(callgraph.Name(c.Fun))
 	})
 	// Saving a log that only grows can use up the limit for work before the test looks at its size.
-	if !r.broke(check.LogSize, check.Work) || r.saw(timeline.Compaction) || takesOne || pkg.Live().Matches(logSize) {
+	if !r.violates(check.LogSize, check.Work) || r.sawPart(timeline.Compaction) || takesSnapshot || pkg.Live().Matches(logSize) {
 		return nil
 	}
-	return &gap{
-		in:   reader(pkg),
-		what: i18n.New("The service takes no snapshots yet, so Raft's log only grows.", "服务还不会生成快照，所以 Raft 的日志只增不减。"),
-		next: i18n.New("after each applied command, compare the size of Raft's saved state with maxraftstate, unless that is -1. "+
+	return &missingFeature{
+		functions: applyReaders(pkg),
+		message:   i18n.New("The service takes no snapshots yet, so Raft's log only grows.", "服务还不会生成快照，所以 Raft 的日志只增不减。"),
+		advice: i18n.New("after each applied command, compare the size of Raft's saved state with maxraftstate, unless that is -1. "+
 			"When it gets close, pass the command's index and a snapshot of the service to Raft's Snapshot.",
 			"每应用一条命令，就把 Raft 已保存状态的大小与 maxraftstate 比较（为 -1 时除外）。快达到时，把这条命令的索引和服务的快照传给 Raft 的 Snapshot。"),
 	}
 }
 
-func lacksSnapshotCode(r *FailedRun) *gap {
+func lacksSnapshotCode(r *FailedRun) *missingFeature {
 	if r.rsm == nil || r.testsRSM() || !r.Snapshots {
 		return nil
 	}
 	machine := r.serversOf(1)
 	needed := r.Compacted && (r.Restart != nil || r.sentSnapshot())
-	g := &gap{
-		in: machine.Named("Snapshot", "Restore").Stubs(), afterRestart: true, stops: needed,
-		next: i18n.New("the service's Snapshot encodes all that DoOp changes with labgob, and returns the bytes. Restore decodes "+
+	g := &missingFeature{
+		functions: machine.Named("Snapshot", "Restore").Stubs(), showsRestart: true, explainsFault: needed,
+		advice: i18n.New("the service's Snapshot encodes all that DoOp changes with labgob, and returns the bytes. Restore decodes "+
 			"them, and replaces the server's data.",
 			"服务的 Snapshot 用 labgob 编码 DoOp 会修改的全部数据，并返回这些字节。Restore 把它们解码，替换服务器的数据。"),
 	}
 
 	switch {
-	case g.in.Named("Snapshot") != nil && (needed || r.broke(check.LogSize)):
-		g.what = i18n.New("The service's Snapshot is not written yet. Its snapshot is empty, so a server that restarts or falls "+
+	case g.functions.Named("Snapshot") != nil && (needed || r.violates(check.LogSize)):
+		g.message = i18n.New("The service's Snapshot is not written yet. Its snapshot is empty, so a server that restarts or falls "+
 			"behind can't get its data from it.",
 			"服务的 Snapshot 还没有写。快照是空的，所以重启或落后的服务器无法从中取回数据。")
 	case needed:
-		g.what = i18n.New("The service's Restore is not written yet, so a server that restarts or falls behind loses the data "+
+		g.message = i18n.New("The service's Restore is not written yet, so a server that restarts or falls behind loses the data "+
 			"in the snapshot.",
 			"服务的 Restore 还没有写，所以重启或落后的服务器会丢失快照里的数据。")
 	default:
@@ -404,10 +404,10 @@ func lacksSnapshotCode(r *FailedRun) *gap {
 	return g
 }
 
-func lacksSnapshotMessage(r *FailedRun) *gap {
+func lacksSnapshotMessage(r *FailedRun) *missingFeature {
 	pkg := r.snapshotter()
 	hasField := r.raft == nil || r.raft.Mentions("SnapshotValid") // up to 2020, students designed the message
-	if !r.sentSnapshot() || !hasField || r.is(check.Budget) {
+	if !r.sentSnapshot() || !hasField || r.hasKind(check.Budget) {
 		return nil
 	}
 
@@ -421,11 +421,11 @@ func lacksSnapshotMessage(r *FailedRun) *gap {
 	if len(uses) != len(calls) || pkg.Live().Mentions("SnapshotValid") {
 		return nil
 	}
-	return &gap{
-		in: reader(pkg), stops: true,
-		what: i18n.New("A leader sends a snapshot to a follower, but the service doesn't handle snapshots from applyCh yet.",
+	return &missingFeature{
+		functions: applyReaders(pkg), explainsFault: true,
+		message: i18n.New("A leader sends a snapshot to a follower, but the service doesn't handle snapshots from applyCh yet.",
 			"领导者向跟随者发送了快照，但服务还不会处理来自 applyCh 的快照。"),
-		next: i18n.New("if a message from applyCh has SnapshotValid, restore the service's state from its Snapshot. Such a "+
+		advice: i18n.New("if a message from applyCh has SnapshotValid, restore the service's state from its Snapshot. Such a "+
 			"message has no command.",
 			"如果来自 applyCh 的消息设置了 SnapshotValid，就用其中的 Snapshot 恢复服务的状态。这种消息里没有命令。"),
 	}

@@ -12,149 +12,149 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/timeline"
 )
 
-func lacksConfiguration(r *FailedRun) *gap {
+func lacksConfiguration(r *FailedRun) *missingFeature {
 	if r.group == nil || r.Operations == nil {
 		return nil
 	}
 	silent := slices.Concat(
-		lacking(r.controller.Named("InitConfig"), "Put", "Call"),
-		lacking(r.controller.Named("Query"), "Get", "Call"))
+		notReaching(r.controller.Named("InitConfig"), "Put", "Call"),
+		notReaching(r.controller.Named("Query"), "Get", "Call"))
 	if silent == nil {
-		g := silentClerk(r.serversOf(0), keyOperations, keyOperations)
+		g := lacksClerkRPC(r.serversOf(0), keyOperations, keyOperations)
 		if g != nil {
-			g.stops = true // FromString refuses an empty value
+			g.explainsFault = true // FromString refuses an empty value
 		}
 		return g
 	}
-	return &gap{
-		in: silent, stops: true,
-		what: i18n.Sprintf("The controller doesn't use the key/value server yet in %v.", "控制器在 %v 中还没有使用键值服务器。", namesOf(silent)),
-		next: i18n.New("InitConfig stores the configuration's String under a fixed key, with Put. Query reads that key with Get, "+
+	return &missingFeature{
+		functions: silent, explainsFault: true,
+		message: i18n.Sprintf("The controller doesn't use the key/value server yet in %v.", "控制器在 %v 中还没有使用键值服务器。", namesOf(silent)),
+		advice: i18n.New("InitConfig stores the configuration's String under a fixed key, with Put. Query reads that key with Get, "+
 			"and returns the result of shardcfg.FromString.",
 			"InitConfig 用 Put 把配置的 String 保存在一个固定的键下。Query 用 Get 读取这个键，并返回 shardcfg.FromString 的结果。"),
 	}
 }
 
-func lacksShardedClerk(r *FailedRun) *gap {
-	needed := r.unsent(keyOperations, 1)
-	silent := lacking(r.clerk.Of("Clerk").Named(keyOperations...), "Get", "Put", "Call", "shardgrp")
+func lacksShardedClerk(r *FailedRun) *missingFeature {
+	needed := r.unsentOperations(keyOperations, 1)
+	silent := notReaching(r.clerk.Of("Clerk").Named(keyOperations...), "Get", "Put", "Call", "shardgrp")
 	if silent.Named(needed...) == nil {
-		return silentClerk(r.group, needed, keyOperations)
+		return lacksClerkRPC(r.group, needed, keyOperations)
 	}
-	return &gap{
-		in:   silent,
-		what: i18n.Sprintf("The clerk of package shardkv asks no group yet in %v.", "shardkv 包的 clerk 在 %v 中还不会询问任何组。", namesOf(silent)),
-		next: i18n.New("the clerk gets the configuration with Query, finds the group of the key's shard, and calls a clerk of "+
+	return &missingFeature{
+		functions: silent,
+		message:   i18n.Sprintf("The clerk of package shardkv asks no group yet in %v.", "shardkv 包的 clerk 在 %v 中还不会询问任何组。", namesOf(silent)),
+		advice: i18n.New("the clerk gets the configuration with Query, finds the group of the key's shard, and calls a clerk of "+
 			"package shardgrp for that group. After ErrWrongGroup, it starts again.",
 			"clerk 用 Query 获取配置，找到键所在分片的组，再调用该组的 shardgrp clerk。遇到 ErrWrongGroup 就从头再来。"),
 	}
 }
 
-var nextChange = i18n.New("for each shard whose group changes, ChangeConfigTo freezes it at the old group, installs its data at the "+
+var adviceChange = i18n.New("for each shard whose group changes, ChangeConfigTo freezes it at the old group, installs its data at the "+
 	"new group, and deletes it at the old one. Then it stores the new configuration, so that Query returns it.",
 	"对每个要换组的分片，ChangeConfigTo 先在旧组冻结它，把数据安装到新组，再从旧组删除。最后保存新配置，让 Query 能返回它。")
 
 // askedGroups reports whether a controller has sent a matching request to a group.
 func (r *FailedRun) askedGroups(method *regexp.Regexp) bool {
-	return slices.ContainsFunc(r.changes(), func(o *operation) bool {
+	return slices.ContainsFunc(r.configChanges(), func(o *operation) bool {
 		return slices.ContainsFunc(o.Tries, func(t *timeline.Try) bool { return t.Group > 0 && method.MatchString(t.Method) })
 	})
 }
 
 var (
-	anyStep     = regexp.MustCompile(``)
-	freezeStep  = regexp.MustCompile(`Freeze`)
-	installStep = regexp.MustCompile(`Install`)
-	deleteStep  = regexp.MustCompile(`Delete`)
+	anyRPC     = regexp.MustCompile(``)
+	freezeRPC  = regexp.MustCompile(`Freeze`)
+	installRPC = regexp.MustCompile(`Install`)
+	deleteRPC  = regexp.MustCompile(`Delete`)
 )
 
-func lacksChange(r *FailedRun) *gap {
-	if r.group == nil || r.changes() == nil {
+func lacksChange(r *FailedRun) *missingFeature {
+	if r.group == nil || r.configChanges() == nil {
 		return nil
 	}
-	g := &gap{in: r.controller.Named("ChangeConfigTo"), next: nextChange}
+	g := &missingFeature{functions: r.controller.Named("ChangeConfigTo"), advice: adviceChange}
 	switch {
-	case g.in.Stubs() != nil:
-		g.what = i18n.New("The test changes the configuration, but ChangeConfigTo does nothing yet.", "测试要变更配置，但 ChangeConfigTo 还什么都不做。")
-	case !r.askedGroups(anyStep) && !r.controller.Live().Mentions("shardgrp", "Call"):
-		g.what = i18n.New("ChangeConfigTo moves no shards yet: it sends nothing to the groups.", "ChangeConfigTo 还不会移动分片：它不向各组发送任何请求。")
-	case lacking(g.in, "Put", "Call") != nil:
-		g.what = i18n.New("ChangeConfigTo doesn't store the new configuration yet.", "ChangeConfigTo 还不会保存新配置。")
+	case g.functions.Stubs() != nil:
+		g.message = i18n.New("The test changes the configuration, but ChangeConfigTo does nothing yet.", "测试要变更配置，但 ChangeConfigTo 还什么都不做。")
+	case !r.askedGroups(anyRPC) && !r.controller.Live().Mentions("shardgrp", "Call"):
+		g.message = i18n.New("ChangeConfigTo moves no shards yet: it sends nothing to the groups.", "ChangeConfigTo 还不会移动分片：它不向各组发送任何请求。")
+	case notReaching(g.functions, "Put", "Call") != nil:
+		g.message = i18n.New("ChangeConfigTo doesn't store the new configuration yet.", "ChangeConfigTo 还不会保存新配置。")
 	default:
 		return nil
 	}
 	return g
 }
 
-// lacksMoveStep looks at the three steps of a move, if the groups' clerk has a method for each.
-func lacksMoveStep(r *FailedRun) *gap {
-	if r.changes() == nil {
+// lacksMovePhase looks at the three steps of a move, if the groups' clerk has a method for each.
+func lacksMovePhase(r *FailedRun) *missingFeature {
+	if r.configChanges() == nil {
 		return nil
 	}
 	var used []string
 	for _, d := range r.group.Of("Clerk").Stubs() {
-		isStep := prescribedHandler.MatchString(d.Name) && !slices.Contains(keyOperations, d.Name)
-		harmless := deleteStep.MatchString(d.Name) && r.wrongAnswer()
-		if isStep && !harmless && r.controller.Live().Mentions(d.Name) {
+		isPhase := prescribedHandler.MatchString(d.Name) && !slices.Contains(keyOperations, d.Name)
+		harmless := deleteRPC.MatchString(d.Name) && r.hasWrongAnswer()
+		if isPhase && !harmless && r.controller.Live().Mentions(d.Name) {
 			used = append(used, d.Name)
 		}
 	}
 	if used != nil {
-		g := silentClerk(r.group, used, used)
+		g := lacksClerkRPC(r.group, used, used)
 		if g != nil {
-			g.stops = true // the new group can't decode a shard without data
+			g.explainsFault = true // the new group can't decode a shard without data
 		}
 		return g
 	}
 
-	step := installStep
-	if r.broke(check.LogSize) && r.saw(timeline.Compaction) {
-		step = deleteStep
+	phase := installRPC
+	if r.violates(check.LogSize) && r.sawPart(timeline.Compaction) {
+		phase = deleteRPC
 	}
-	method := r.group.Of("Clerk").Where(func(d *decl) bool { return step.MatchString(d.Name) })
-	if method == nil || !r.askedGroups(freezeStep) || r.askedGroups(step) {
+	method := r.group.Of("Clerk").Where(func(d *decl) bool { return phase.MatchString(d.Name) })
+	if method == nil || !r.askedGroups(freezeRPC) || r.askedGroups(phase) {
 		return nil
 	}
-	if r.controller.Live().Matches(step) || r.group.Mentions(method[0].Name) {
+	if r.controller.Live().Matches(phase) || r.group.Mentions(method[0].Name) {
 		return nil
 	}
-	return &gap{
-		in: r.controller.Named("ChangeConfigTo"), next: nextChange,
-		what: i18n.Sprintf("The controller freezes shards, but never calls %s.", "控制器冻结了分片，但从不调用 %s。", method[0].Name),
+	return &missingFeature{
+		functions: r.controller.Named("ChangeConfigTo"), advice: adviceChange,
+		message: i18n.Sprintf("The controller freezes shards, but never calls %s.", "控制器冻结了分片，但从不调用 %s。", method[0].Name),
 	}
 }
 
 // groupServer returns the code of a group's server, without that of the clerk in the same package.
 func (r *FailedRun) groupServer() decls {
-	if r.controller == nil || r.called(keyOperations...) == nil {
+	if r.controller == nil || r.operationsNamed(keyOperations...) == nil {
 		return nil
 	}
 	return r.serversOf(1).Live().Where(func(d *decl) bool { return d.Receiver != "Clerk" && d.Func != nil })
 }
 
-func lacksPolling(r *FailedRun) *gap {
-	asks := r.sent(func(to timeline.Route) bool { return to.From > 0 && to.To == 0 })
-	if r.group != nil || asks || r.groupServer().Mentions("Query", "Call") || r.is(check.Budget) {
+func lacksPolling(r *FailedRun) *missingFeature {
+	asks := r.hasRoute(func(to timeline.Route) bool { return to.From > 0 && to.To == 0 })
+	if r.group != nil || asks || r.groupServer().Mentions("Query", "Call") || r.hasKind(check.Budget) {
 		return nil
 	}
-	return &gap{
-		in:   constructor(r.groupServer()),
-		what: i18n.New("The groups don't ask the controller for configurations yet.", "各组还不会向控制器查询配置。"),
-		next: i18n.New("a goroutine asks the controller for the next configuration about every 100 ms, with Query, and puts it "+
+	return &missingFeature{
+		functions: constructor(r.groupServer()),
+		message:   i18n.New("The groups don't ask the controller for configurations yet.", "各组还不会向控制器查询配置。"),
+		advice: i18n.New("a goroutine asks the controller for the next configuration about every 100 ms, with Query, and puts it "+
 			"into Raft's log. A group answers ErrWrongGroup for the shards that it doesn't have.",
 			"一个 goroutine 大约每 100 毫秒用 Query 向控制器查询下一个配置，并把它写入 Raft 日志。对不属于自己的分片，组要回答 ErrWrongGroup。"),
 	}
 }
 
-func lacksMigration(r *FailedRun) *gap {
-	moves := r.sent(func(to timeline.Route) bool { return to.From > 0 && to.To > 0 && to.From != to.To })
-	if r.group != nil || !r.movesData() || moves || r.groupServer().Mentions("Call") || r.is(check.Budget) {
+func lacksMigration(r *FailedRun) *missingFeature {
+	moves := r.hasRoute(func(to timeline.Route) bool { return to.From > 0 && to.To > 0 && to.From != to.To })
+	if r.group != nil || !r.movesData() || moves || r.groupServer().Mentions("Call") || r.hasKind(check.Budget) {
 		return nil
 	}
-	return &gap{
-		in:   r.groupServer().Mentioning("Query"),
-		what: i18n.New("The configuration changes, but the groups send each other no shards yet.", "配置变了，但各组之间还不会传送分片。"),
-		next: i18n.New("an RPC between groups that transfers a shard's keys and its table of duplicates. The new group puts them "+
+	return &missingFeature{
+		functions: r.groupServer().Mentioning("Query"),
+		message:   i18n.New("The configuration changes, but the groups send each other no shards yet.", "配置变了，但各组之间还不会传送分片。"),
+		advice: i18n.New("an RPC between groups that transfers a shard's keys and its table of duplicates. The new group puts them "+
 			"into its log, and serves the shard only after that.",
 			"组与组之间的一个 RPC，用来传送分片的键和去重表。新组把它们写入日志，之后才为该分片提供服务。"),
 	}
@@ -162,41 +162,41 @@ func lacksMigration(r *FailedRun) *gap {
 
 var wrongGroup = regexp.MustCompile(`WrongGroup`)
 
-func lacksOwnership(r *FailedRun) *gap {
+func lacksOwnership(r *FailedRun) *missingFeature {
 	server := r.groupServer()
 	clerkExpectsIt := r.clerk.Of("Clerk").Mentions("ErrWrongGroup")
-	if r.changes() == nil || !r.wrongAnswer() || !clerkExpectsIt || server.Matches(wrongGroup) {
+	if r.configChanges() == nil || !r.hasWrongAnswer() || !clerkExpectsIt || server.Matches(wrongGroup) {
 		return nil
 	}
-	return &gap{
-		in:   firstOf(server.Named("DoOp"), reader(server)),
-		what: i18n.New("The configuration changes, but no group answers ErrWrongGroup yet.", "配置变了，但还没有任何组会回答 ErrWrongGroup。"),
-		next: i18n.New("each group records which shards it serves. When it executes an operation, it answers ErrWrongGroup if "+
+	return &missingFeature{
+		functions: firstOf(server.Named("DoOp"), applyReaders(server)),
+		message:   i18n.New("The configuration changes, but no group answers ErrWrongGroup yet.", "配置变了，但还没有任何组会回答 ErrWrongGroup。"),
+		advice: i18n.New("each group records which shards it serves. When it executes an operation, it answers ErrWrongGroup if "+
 			"the key's shard is not among them, or is being moved away.",
 			"每个组记录自己负责哪些分片。执行操作时，如果键所在的分片不在其中，或者正在迁出，就回答 ErrWrongGroup。"),
 	}
 }
 
-// interruptedChange reports whether a controller has crashed or was cut off during a change, or another one has
+// hasInterruptedChange reports whether a controller has crashed or was cut off during a change, or another one has
 // started meanwhile.
-func (r *FailedRun) interruptedChange() bool {
-	successors := r.called("Recover", "InitController")
-	return slices.ContainsFunc(r.changes(), func(o *operation) bool {
+func (r *FailedRun) hasInterruptedChange() bool {
+	successors := r.operationsNamed("Recover", "InitController")
+	return slices.ContainsFunc(r.configChanges(), func(o *operation) bool {
 		return slices.ContainsFunc(successors, func(next *operation) bool {
 			return o.Begin < next.Begin && (o.Interrupted || next.Begin < o.End)
 		})
 	})
 }
 
-func lacksRecovery(r *FailedRun) *gap {
-	if !r.interruptedChange() {
+func lacksRecovery(r *FailedRun) *missingFeature {
+	if !r.hasInterruptedChange() {
 		return nil
 	}
-	return &gap{
-		in: r.controller.Named("InitController").Stubs(),
-		what: i18n.New("A new controller takes over during a change, but InitController does nothing yet.",
+	return &missingFeature{
+		functions: r.controller.Named("InitController").Stubs(),
+		message: i18n.New("A new controller takes over during a change, but InitController does nothing yet.",
 			"变更进行到一半时有新的控制器接手，但 InitController 还什么都不做。"),
-		next: i18n.New("ChangeConfigTo stores the next configuration under a second key, before it moves any shard. If "+
+		advice: i18n.New("ChangeConfigTo stores the next configuration under a second key, before it moves any shard. If "+
 			"InitController finds one there that is newer than the current one, it finishes that change.",
 			"ChangeConfigTo 在移动任何分片之前，先把下一个配置保存在另一个键下。InitController 如果发现那里的配置比当前的新，就完成这次变更。"),
 	}

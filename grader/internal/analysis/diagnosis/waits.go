@@ -11,8 +11,8 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
 )
 
-// leadingTo returns the functions from which a statement that target accepts can be reached, by their names.
-func (r *replay) leadingTo(target filter) map[string]bool {
+// functionsReaching returns the functions from which a statement that target accepts can be reached, by their names.
+func (r *replay) functionsReaching(target filter) map[string]bool {
 	callers := map[string][]string{}
 	var todo []string
 	for _, s := range r.Statements {
@@ -33,11 +33,11 @@ func (r *replay) leadingTo(target filter) map[string]bool {
 	return leads
 }
 
-// waiter returns the statement at which a goroutine waits that should get to one which target accepts. Only the stacks
+// findWait returns the statement at which a goroutine waits that should get to one which target accepts. Only the stacks
 // at the end of the run prove a wait. Of their places, it takes that of the newest goroutine which has got there
 // between two positions, and longer ago than a pause. It returns -1 if there is none.
-func (r *replay) waiter(server, from, to int, target filter) int {
-	functions := r.leadingTo(target)
+func (r *replay) findWait(server, from, to int, target filter) int {
+	functions := r.functionsReaching(target)
 	found := -1
 	for _, w := range activity.Waits(r.Code, r.Stacks[server]) {
 		waits := r.At(w.At.File, w.At.Line)
@@ -52,8 +52,8 @@ func (r *replay) waiter(server, from, to int, target filter) int {
 	return found
 }
 
-// waiting shows a statement at which a goroutine waits, and the last other one that has used what it waits for.
-func (r *replay) waiting(at int) []Line {
+// showWait shows a statement at which a goroutine waits, and the last other one that has used what it waits for.
+func (r *replay) showWait(at int) []Line {
 	s := r.Statement(at)
 	if s == nil {
 		return nil
@@ -61,7 +61,7 @@ func (r *replay) waiting(at int) []Line {
 	lines := r.show(roleWaits, at)
 	i := slices.IndexFunc(s.Names, func(name string) bool { return name[0] == '.' && isServerField(s, name) })
 	if i < 0 || s.Call("Sleep") != nil {
-		return append(lines, r.constants(lines)...)
+		return append(lines, r.showConstants(lines)...)
 	}
 	field := s.Names[i][1:]
 	last := r.Last(int(r.Marks[at].Server), r.bootOf(at), r.now, func(other *statement) bool { return other != s && other.Uses(field) })
