@@ -1,6 +1,7 @@
 package diagnosis
 
-// This file finds the lines for advice, in a run that has passed.
+// This file finds the source lines for advice. Advice is a remark that costs no points, about a forbidden or wasteful
+// step in a run that passed.
 
 import (
 	"slices"
@@ -12,13 +13,15 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// Locate returns one of the observer's steps with its lines, or nil if the tape has none for it.
+// Locate returns a cause with the source lines for a wrong step that package observer reported. It returns nil if the
+// execution trace yields no lines.
 func Locate(t *exectrace.Trace, known *roles.Roles, v *schema.Schema, step observer.WrongStep) *Cause {
 	r := newReplay(t, known, v, replayRules)
 	lines := r.blameStep(step)
 	if lines == nil {
 		return nil
 	}
+
 	c := &Cause{Rule: string(step.Rule), Time: step.Time, Server: step.Server, What: step.What}
 	c.setKind(kindHarmless)
 	c.addLines(lines())
@@ -28,7 +31,7 @@ func Locate(t *exectrace.Trace, known *roles.Roles, v *schema.Schema, step obser
 	return c
 }
 
-// blameStep plays the tape, and returns the blame for one of the observer's steps, or nil.
+// blameStep replays the trace until its end, and returns the lineFinder for the given wrong step, or nil.
 func (r *replay) blameStep(step observer.WrongStep) (lines lineFinder) {
 	r.observer.OnWrongStep = func(seen observer.WrongStep, index int64) {
 		n := len(r.findings)
@@ -38,18 +41,24 @@ func (r *replay) blameStep(step observer.WrongStep) (lines lineFinder) {
 		}
 	}
 	r.play()
-	if step.Rule == observer.TimerKept { // only a whole run shows it, but the tape ends with the vote
+
+	// TimerKept means that a server granted a vote without resetting its election timer. The observer needs the whole
+	// run to detect that, but this trace ends at the vote.
+	if step.Rule == observer.TimerKept {
 		return r.blameGrant(step.Server, step.Time)
 	}
 	return lines
 }
 
-// blameFor returns the lines of the finding that a step has added. If the variables say more than the observer, it
-// has added none, and the server's last finding about the same matter has the lines.
+// blameFor returns the lineFinder for a wrong step, or nil. added lists the findings that the rules reported for the
+// step, and earlier lists all findings before them.
 func (r *replay) blameFor(step observer.WrongStep, earlier, added []*finding) lineFinder {
 	if len(added) > 0 {
 		return added[0].lines
 	}
+
+	// A rule ignores the observer's step if the server's variables give a more precise finding. Use the server's most
+	// recent finding about the same mistake.
 	for _, f := range slices.Backward(earlier) {
 		commitsEarly := step.Rule == observer.AppliedEarly && (f.rule == leaderCommit || f.rule == followerCommit)
 		if f.server == step.Server && r.age(f.at) <= longestPause && (commitsEarly || f.rule.name == string(step.Rule)) {
@@ -59,8 +68,8 @@ func (r *replay) blameFor(step observer.WrongStep, earlier, added []*finding) li
 	return nil
 }
 
-// blameGrant blames the reply with which a server grants a vote at a time. It returns nil without such a reply, and
-// if the handler has set a timer.
+// blameGrant returns a lineFinder for the vote that a server granted at the given time. It returns nil if there is no
+// such vote, or if the handler did reset a timer.
 func (r *replay) blameGrant(server int, time sim.Time) lineFinder {
 	for at := r.Since(time); at < len(r.Marks) && r.Time(at) == time; at++ {
 		if rec := r.Record(at); rec != nil && rec.Kind == sim.RecSend && rec.Node == server {
@@ -72,7 +81,8 @@ func (r *replay) blameGrant(server int, time sim.Time) lineFinder {
 	return nil
 }
 
-// FindWaste returns a step with lines that wastes messages again and again, or nil.
+// FindWaste returns the cause of repeatedly wasted messages, such as a leader that resends acknowledged entries. It
+// returns nil if there is no such cause, or if its source lines cannot be found.
 func FindWaste(t *exectrace.Trace, known *roles.Roles, v *schema.Schema) *Cause {
 	r := newReplay(t, known, v, replayRules)
 	r.play()
@@ -80,6 +90,7 @@ func FindWaste(t *exectrace.Trace, known *roles.Roles, v *schema.Schema) *Cause 
 	if f == nil {
 		return nil
 	}
+
 	if c := r.causeOf(f, kindWaste, f.lines()); c.Lines != nil {
 		return c
 	}

@@ -1,7 +1,11 @@
 package diagnosis
 
-// This file follows a value back to the line that has computed it. The rules start it at a variable, with wrote
-// or assigned, or at a field of a message, with filled.
+// This file computes a short backward slice: it follows a value back through the execution trace to the lines that
+// computed it. For example, "rf.commitIndex = n" leads to the statement that set n. A slice starts at a server
+// variable (blameWrite, showAssignment) or at a field of a message (showField).
+//
+// A position is an index into the trace. Methods named findX return a position, or -1 if they find nothing. Methods
+// named showX return source lines for the report.
 
 import (
 	"go/ast"
@@ -14,11 +18,11 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// allElements stands for all elements of a list.
+// allElements is passed instead of an element index to select the whole variable.
 const allElements = -1
 
-// findChange returns the position at which a variable, or one of its elements, has got the value that it has at
-// another position. It is -1 if the tape lacks the variable.
+// findChange returns the position of the last change of v, or of one element of v, up to the given position. A restart
+// that restores the same value is not a change. The result is -1 if the trace has no value for v.
 func (r *replay) findChange(server int, v variable, element, at int) int {
 	h := r.Versions(server, v, at)
 	for n := len(h); n > 1; n-- {
@@ -28,14 +32,15 @@ func (r *replay) findChange(server int, v variable, element, at int) int {
 			return h[n-1].At
 		}
 	}
+
 	if len(h) == 0 {
 		return -1
 	}
 	return h[0].At
 }
 
-// findWrite returns the statement that has given a variable its value, or that of one of its elements. A restart that
-// has only restored the value doesn't count.
+// findWrite returns the position of the statement that last changed v, or one element of v, up to the given position.
+// A restart that restores the same value is not a change.
 func (r *replay) findWrite(server int, v variable, element, at int) int {
 	if changed := r.findChange(server, v, element, at); changed >= 0 {
 		return r.findWriteOfChange(v, changed)
@@ -43,61 +48,71 @@ func (r *replay) findWrite(server int, v variable, element, at int) int {
 	return r.Last(server, 0, at, r.setting(v))
 }
 
-// findWriteOfChange returns the statement that has changed a variable at a position.
+// findWriteOfChange returns the position of the statement that caused a recorded change of v. The trace records
+// changes and statements separately, so they have to be matched.
 func (r *replay) findWriteOfChange(v variable, changed int) int {
 	before := r.Version(int(r.Marks[changed].Server), v, changed-1).At
 	w := r.findInGoroutine(changed, r.setting(v))
 	if inMake := before < r.bootOf(changed) || before < 0; inMake {
 		return w
 	}
-	// The statement is among the last few, unless it writes through a pointer, or to a copy of the state.
+
+	// The assignment is usually just before the change, unless it writes through a pointer or to a copy of the state.
 	const maxDistance = 24
 	toCopy := r.stateStruct != "" && w > before
 	if w >= 0 && (changed-w <= maxDistance || toCopy) {
 		return w
 	}
+
+	// The trace may lack the assignment itself. Use another statement of a function that sets v in a copy of the
+	// state.
 	if near := r.findInGoroutine(changed, r.inCopyOf(v)); near > before {
-		return near // the tape lacks the assignment itself
+		return near
 	}
+
+	// The compiler may have reordered the code, so that the change appears before its statement.
 	for next := changed; next < min(changed+maxDistance, len(r.Marks)); next++ {
 		if s := r.Statement(next); s != nil && r.Marks[next].Goroutine == r.Marks[changed].Goroutine && r.setting(v)(s) {
-			return next // the compiler has moved it forward
+			return next
 		}
 	}
 	return r.findInGoroutine(changed, anything)
 }
 
-// showAssignment shows an assignment to v: where the value comes from, the statement, and the condition before it.
+// showAssignment returns the lines for the assignment to v at position w: the source of the value, the assignment
+// itself, its callers, and the condition that guards it.
 func (r *replay) showAssignment(v variable, w int) []Line {
 	if w < 0 {
 		return nil
 	}
 	sources := r.showSources(w, r.valueFor(r.Statement(w), v))
+
 	outer := r.skipHelpers(w)
 	lines := append(firstLines(1, sources), r.showWrite(v, w)...)
 	return slices.Concat(lines, r.showCall(outer), sources, r.show(roleCondition, r.findGuard(outer)),
 		r.showCall(r.findCaller(outer)))
 }
 
-// blameWrite blames the last change of a variable up to now.
+// blameWrite returns a lineFinder for the assignment that gave v, or one element of v, its current value on s.
 func (r *replay) blameWrite(s *server, v variable, element int) lineFinder {
 	at := s.at
 	return func() []Line { return r.showAssignment(v, r.findWrite(s.id, v, element, at)) }
 }
 
-// showChange shows the last change of a variable, and the call that has led to it.
+// showChange returns the line that last changed v, and the line that called the enclosing function.
 func (r *replay) showChange(server int, v variable, at int) []Line {
 	w := r.findWrite(server, v, allElements, at)
 	return append(r.showWrite(v, w), r.showCall(r.findCaller(w))...)
 }
 
-// maxSources limits a trail to about two helpers, each with a parameter and a result.
+// maxSources limits the length of a backward slice. It is enough for about two helper functions, each with a parameter
+// and a result.
 const maxSources = 5
 
-// showSources follows a value back through local variables, parameters, results and replies. The earliest line
-// comes first.
+// showSources follows a value back through local variables, parameters, function results and RPC replies. It returns
+// the lines on the way, the earliest first.
 func (r *replay) showSources(at int, value ast.Expr) (lines []Line) {
-	copied := true // nothing has been computed from the value
+	copied := true // true as long as the value was only copied, without arithmetic
 	for range maxSources {
 		switch v := value.(type) {
 		case *ast.BinaryExpr:
@@ -107,6 +122,7 @@ func (r *replay) showSources(at int, value ast.Expr) (lines []Line) {
 				return append(r.showAction(r.findReplyWrite(at, v.Sel.Name)), lines...)
 			}
 		}
+
 		at, value = r.findSource(at, value)
 		if at < 0 {
 			break
@@ -116,7 +132,8 @@ func (r *replay) showSources(at int, value ast.Expr) (lines []Line) {
 	return lines
 }
 
-// findSource returns the statement and the expression that have computed the first part of a value.
+// findSource follows a value back by one statement. It takes the first operand of value that can be traced, and
+// returns the position and the expression that computed that operand.
 func (r *replay) findSource(at int, value ast.Expr) (int, ast.Expr) {
 	var parts []ast.Expr
 	switch v := value.(type) {
@@ -136,6 +153,7 @@ func (r *replay) findSource(at int, value ast.Expr) (int, ast.Expr) {
 			parts = v.Args
 		}
 	}
+
 	for _, p := range parts {
 		if found, e := r.findSource(at, p); found >= 0 {
 			return found, e
@@ -144,8 +162,8 @@ func (r *replay) findSource(at int, value ast.Expr) (int, ast.Expr) {
 	return -1, nil
 }
 
-// findReplyWrite returns where a handler has set a field of the reply that the goroutine at a position has got. It leaves
-// out the term and the answer, because other rules have judged those when the reply left.
+// findReplyWrite follows a field of a received reply, such as ConflictIndex, to the statement in the peer's handler
+// that set it. It skips the reply's term and success flag, because other rules check them when the reply is sent.
 func (r *replay) findReplyWrite(at int, field string) int {
 	c := r.lastReply(at)
 	if c == nil || !slices.ContainsFunc(c.Reply().Others, func(f schema.Field) bool { return f.Name == field }) {
@@ -154,7 +172,7 @@ func (r *replay) findReplyWrite(at int, field string) int {
 	return r.Last(c.To, c.Arrived, c.Answered, r.settingField(field))
 }
 
-// lastReply returns the last call that has returned to the goroutine at a position, or nil.
+// lastReply returns the RPC whose reply the goroutine at the given position received last, or nil.
 func (r *replay) lastReply(at int) *schema.Call {
 	for i := at; i > r.bootOf(at); i-- {
 		rec := r.Record(i)
@@ -168,7 +186,8 @@ func (r *replay) lastReply(at int) *schema.Call {
 	return nil
 }
 
-// findDefinition returns where a local variable or a parameter has got its value.
+// findDefinition returns the position and the expression that gave a local variable its value. For a parameter, that
+// is the argument in the caller.
 func (r *replay) findDefinition(at int, name string) (int, ast.Expr) {
 	s := r.Statement(at)
 	found := r.findPreceding(at, func(d *statement) bool { return d != s && d.Function == s.Function && d.Assigns(name) != nil })
@@ -177,27 +196,31 @@ func (r *replay) findDefinition(at int, name string) (int, ast.Expr) {
 			return c, args[i]
 		}
 	}
+
 	if found < 0 || is[*ast.RangeStmt](r.Statement(found)) {
 		return -1, nil
 	}
 	return found, r.Statement(found).Assigns(name)
 }
 
-// findResult returns the return statement of a method that the statement at a position calls. It leaves out methods
-// without a choice, such as lastIndex.
+// findResult returns the position and the first result of the return statement that ended method call c. It skips
+// trivial methods such as lastIndex, which consist of a single return without a comparison.
 func (r *replay) findResult(at int, c *ast.CallExpr) (int, ast.Expr) {
 	returns := func(s *statement) bool {
 		n, ok := s.Node.(*ast.ReturnStmt)
 		return ok && len(n.Results) > 0 && inFunction(exectrace.Callee(c))(s) && s.Function.Recv != nil &&
 			(len(s.Function.Body.List) > 1 || s.Tests)
 	}
-	// The tape has a statement with a call before the callee, after it, or both.
+
+	// The calling statement can appear in the trace before the callee's statements, after them, or both. So search
+	// from the caller's previous statement to its next statement.
 	s, end := r.Statement(at), at+1
 	for ; end < len(r.Marks) && r.Marks[end].Goroutine == r.Marks[at].Goroutine; end++ {
 		if next := r.Statement(end); next != nil && next != s && next.Function == s.Function {
 			break
 		}
 	}
+
 	from := r.findInGoroutine(at, func(d *statement) bool { return d != s && d.Function == s.Function })
 	if found := r.Last(int(r.Marks[at].Server), from, end-1, returns); found >= 0 {
 		return found, r.Statement(found).Node.(*ast.ReturnStmt).Results[0]
@@ -214,12 +237,12 @@ func parameters(f *ast.FuncDecl) (names []string) {
 	return names
 }
 
-// showTests shows the conditions between two positions that depend on some fields, the last one first. It follows
-// the fields through local variables and parameters.
+// showTests returns the conditions that a server evaluated between two positions and that depend on one of the given
+// fields, the latest first. It follows the fields through local variables and parameters.
 func (r *replay) showTests(server, from, to int, fields ...string) []Line {
 	type local struct {
 		function string
-		name     any // or the number of a parameter
+		name     any // the variable's name, or the index of a parameter
 	}
 	depend := map[local]bool{}
 	var found []int
@@ -228,14 +251,18 @@ func (r *replay) showTests(server, from, to int, fields ...string) []Line {
 		if s == nil || int(r.Marks[at].Server) != server || inFunction("GetState")(s) {
 			continue
 		}
+
 		function := s.Function.Name.Name
 		depends := func(name string) bool {
 			return (name[0] == '.' && slices.Contains(fields, name[1:])) ||
 				depend[local{function, name}] || depend[local{function, slices.Index(parameters(s.Function), name)}]
 		}
+
 		if s.Tests && slices.ContainsFunc(s.Names, depends) {
 			found = append(found, at)
 		}
+
+		// Propagate the dependency to the assigned local variables, and to the parameters of the called functions.
 		for _, name := range s.Names {
 			if value := s.Assigns(name); value != nil && name[0] != '.' && slices.ContainsFunc(exectrace.Names(value), depends) {
 				depend[local{function, name}] = true
@@ -247,6 +274,7 @@ func (r *replay) showTests(server, from, to int, fields ...string) []Line {
 			}
 		}
 	}
+
 	if found == nil {
 		return r.showInlinedTest(server, from, to, fields)
 	}
@@ -254,8 +282,9 @@ func (r *replay) showTests(server, from, to int, fields ...string) []Line {
 	return firstLines(maxLines, r.show(roleCondition, found...))
 }
 
-// showInlinedTest shows the first comparison of some fields in a function that a condition between two positions calls
-// with a whole message. The compiler can merge such a function into the condition, and then the tape lacks it.
+// showInlinedTest handles a condition that passes a whole message to a helper, as in "if rf.isUpToDate(args)". The
+// compiler can merge the helper into the condition, and then the trace lacks the helper's statements. showInlinedTest
+// looks in the source instead, and returns the helper's first comparison of the fields.
 func (r *replay) showInlinedTest(server, from, to int, fields []string) []Line {
 	for _, inner := range r.Statements {
 		if !inner.Tests || inner.Parent != nil || !inner.Uses(fields...) {
@@ -289,11 +318,13 @@ func (r *replay) fieldValue(s *statement, field string) ast.Expr {
 	return value
 }
 
+// settingField returns a filter for the statements that set a field, in an assignment or in a struct literal.
 func (r *replay) settingField(field string) filter {
 	return func(s *statement) bool { return r.fieldValue(s, field) != nil }
 }
 
-// showField shows where a field of a message has got its value before a position.
+// showField returns the line that last set a field of a message before the given position, and the lines that computed
+// the value.
 func (r *replay) showField(at int, field string) []Line {
 	w := r.findPreceding(at, r.settingField(field))
 	if w < 0 {
@@ -303,17 +334,19 @@ func (r *replay) showField(at int, field string) []Line {
 	return append([]Line{r.showPart(roleSets(field), w, value.Pos())}, r.showSources(w, value)...)
 }
 
-// showRequestField is filled for a request. If the sending goroutine or its starters have built the request, an assignment
-// in any other goroutine belongs to another request.
+// showRequestField is like showField for a field of request c.
 func (r *replay) showRequestField(c *call, field string) []Line {
 	senderSets := func(name string) bool { return r.findInAncestors(c.Sent, r.settingField(name)) >= 0 }
+	// The sending goroutine or one of its ancestors built the request, but did not set the field. An assignment in any
+	// other goroutine belongs to a different request.
 	if senderSets(c.request.Term.Name()) && !senderSets(field) {
 		return nil
 	}
 	return r.showField(c.Sent, field)
 }
 
-// showFieldAndSend is showRequestField, followed by the call.
+// showFieldAndSend returns the lines that set a field of request c, followed by the line that sent the request. If the
+// field was never set, it shows where the request was built without it.
 func (r *replay) showFieldAndSend(c *call, field string) []Line {
 	lines := r.showRequestField(c, field)
 	if built, omits := r.omitsField(c, field); omits {
@@ -323,15 +356,16 @@ func (r *replay) showFieldAndSend(c *call, field string) []Line {
 	return append(lines, r.show(roleSends, r.findSend(c))...)
 }
 
-// omitsField returns the statement that has built a request, and reports whether no statement has set a field since the
-// request before.
+// omitsField returns the position of the statement that built request c, and reports whether field was left unset. An
+// assignment long before that statement doesn't count, because it belongs to an earlier request.
 func (r *replay) omitsField(c *call, field string) (built int, omits bool) {
 	built = r.findPreceding(c.Sent, func(s *statement) bool { return r.buildsMessage(s, c.request.Term.Name(), field) })
 	set := r.findPreceding(c.Sent, r.settingField(field))
 	return built, built >= 0 && (set < 0 || r.afterPause(set) <= built)
 }
 
-// buildsMessage reports whether a statement has a literal of a struct with a field, and names a key in it.
+// buildsMessage reports whether s sets the field named key, and contains a literal of a struct type that declares the
+// given field.
 func (r *replay) buildsMessage(s *statement, key, field string) (builds bool) {
 	s.Inspect(func(n ast.Node) {
 		if literal, ok := n.(*ast.CompositeLit); ok {
@@ -342,7 +376,8 @@ func (r *replay) buildsMessage(s *statement, key, field string) (builds bool) {
 	return builds
 }
 
-// showConstants shows the declarations of the package's numbers that some lines use.
+// showConstants returns the declarations of the package-level constants and variables that lines use, such as a
+// timeout. It skips enumerations.
 func (r *replay) showConstants(lines []Line) (found []Line) {
 	for _, l := range lines {
 		s := r.At(l.File, l.Line)

@@ -2,7 +2,8 @@ package diagnosis
 
 import "github.com/raftlab/raftlab/grader/internal/protocol/schema"
 
-// A call is one delivery of a request, with its reply. The rules see only those whose kind and term are established.
+// A call is one delivery of a Raft RPC, together with its reply. The rules see only calls whose kind and term package
+// schema could determine.
 type call struct {
 	*schema.Call
 	request *schema.Request
@@ -15,12 +16,18 @@ func newCall(c *schema.Call) *call {
 	return &call{c, c.Request()}
 }
 
+// asksForVote is true for both votes and pre-votes, while isVote is true only for real votes.
 func (c *call) asksForVote() bool { return c.request.Kind.AsksForVotes() }
 func (c *call) isVote() bool      { return c.request.Kind == schema.Vote }
 func (c *call) isAppend() bool    { return c.request.Kind == schema.Append }
-func (c *call) namesEntry() bool  { return c.request.Located() }
 
-// These numbers are 0 if they are unknown. A rule that depends on an index or its term must ask located first.
+// namesEntry reports whether the request's index and logTerm are both known.
+func (c *call) namesEntry() bool { return c.request.Located() }
+
+// These methods return a field of the request, or 0 if the field is unknown. index and logTerm identify the
+// candidate's last entry in RequestVote, the previous entry in AppendEntries, and the last included entry in
+// InstallSnapshot. end is the last index that the request covers. A rule must check namesEntry before it relies on
+// index or logTerm.
 func (c *call) term() int64    { return c.request.Term.Or(0) }
 func (c *call) index() int64   { return c.request.Index.Or(0) }
 func (c *call) logTerm() int64 { return c.request.LogTerm.Or(0) }

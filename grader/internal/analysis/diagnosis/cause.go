@@ -14,31 +14,46 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// A Cause is the step at which a run went wrong.
+// A Cause describes the point at which a run went wrong, and the source lines that are responsible.
 type Cause struct {
+	// Rule is the name of the diagnosis rule that found the cause, such as "vote-unsaved".
 	Rule string `json:"rule"`
-	// Kind is "wrong" for a step that Raft forbids, "unrelated" if nothing links such a step to the failure, "stall" if
-	// the run gets stuck there, "stop" if the program stops, and "answer" for the source of a service's wrong answer.
-	// It is "unwritten" for code that the run needs and the program lacks.
-	// In a run that has passed, it is "harmless" or "waste". Results of earlier releases have only the Title.
+
+	// Kind classifies the cause:
+	//
+	//   - "wrong": a step that Raft forbids
+	//   - "unrelated": a forbidden step that nothing links to the failure
+	//   - "stall": the place where the run stops making progress
+	//   - "stop": the place where the program stops, for example with a panic
+	//   - "answer": the source of a service's wrong result
+	//   - "unwritten": code that the run needs and the program lacks
+	//   - "harmless": a forbidden step in a run that passed
+	//   - "waste": a step that wastes messages in a run that passed
+	//
+	// Kind is empty in the results of early releases, which have only a Title.
 	Kind string `json:"kind,omitempty"`
+
 	// Title is the heading for the Kind.
 	Title  i18n.Text `json:"title"`
 	Time   sim.Time  `json:"time"`
 	Server int       `json:"server"`
-	What   i18n.Text `json:"what,omitzero"`   // empty if the failure's message says it all
-	Lines  []Line    `json:"lines,omitempty"` // up to three, the most telling one first, and one where a restart has changed a value
-	// Stack is that of the goroutine that holds the lock in a deadlock, if it is known.
+
+	// What describes the mistake. It is empty if the failure's own message is sufficient.
+	What i18n.Text `json:"what,omitzero"`
+	// Lines lists up to three source lines, the most relevant first. One more line may follow if a restart restored a
+	// wrong value.
+	Lines []Line `json:"lines,omitempty"`
+	// Stack is the stack trace of the goroutine that holds the lock in a deadlock, if it is known.
 	Stack string `json:"stack,omitempty"`
 	// Prints are the last lines that the server had printed at the end of the step.
 	Prints []string `json:"prints,omitempty"`
-	// Others are steps of the same kind in the same run that come from other functions.
+	// Others lists occurrences of the same mistake in other functions during the same run.
 	Others []Cause `json:"others,omitempty"`
-	// Variable is the first field of Server that Lines set or read, such as matchIndex. It may be empty.
+	// Variable is the first of the server's fields that Lines set or read, such as matchIndex. It may be empty.
 	Variable string `json:"variable,omitempty"`
 
-	hint i18n.Text  // see finding
-	link *stuckLink // likewise
+	hint i18n.Text  // if not empty, replaces the rule's hint
+	link *stuckLink // the two servers involved in a stall, or nil
 }
 
 // VetChecks returns the checks of grade vet that look for this kind of mistake.
@@ -96,25 +111,27 @@ func Stuck(c *Cause) (server, peer int) {
 	return c.link.server, c.link.peer
 }
 
-// A Line is a line of the student's code, with its part in a Cause.
+// A Line is a line of the student's code that contributes to a Cause.
 type Line struct {
 	File     string    `json:"file"`
 	Line     int       `json:"line"`
 	Function string    `json:"function,omitempty"`
 	Text     string    `json:"text"`
-	Role     i18n.Text `json:"role"` // what the line does; may be empty
-	// Server ran the line at Time. A debugger can stop for it in line Breakpoint, unless that is 0.
-	Server     int      `json:"server"`
-	Time       sim.Time `json:"time"`
-	Breakpoint int      `json:"breakpoint,omitempty"`
+	Role     i18n.Text `json:"role"` // a label such as "sets votedFor"; may be empty
+	// Server is the server that executed the line, and Time is the virtual time at which it did.
+	Server int      `json:"server"`
+	Time   sim.Time `json:"time"`
+	// Breakpoint is the line number at which a debugger can stop for this line, or 0 if there is none.
+	Breakpoint int `json:"breakpoint,omitempty"`
 }
 
 // Place returns the file and the line, such as raft/raft.go:42.
 func (l Line) Place() string { return fmt.Sprintf("%s:%d", l.File, l.Line) }
 
-// maxLines is how many lines and prints of a cause fit on a screen with the rest of a report.
+// maxLines limits both the source lines and the output lines of a cause, so that a report fits on one screen.
 const maxLines = 3
 
+// addLines appends lines to c.Lines, skipping duplicates, until the cause has maxLines lines.
 func (c *Cause) addLines(lines []Line) {
 	for _, l := range lines {
 		if len(c.Lines) < maxLines && !c.hasLine(l) {
@@ -127,6 +144,7 @@ func (c *Cause) hasLine(l Line) bool {
 	return slices.ContainsFunc(c.Lines, func(k Line) bool { return k.Place() == l.Place() })
 }
 
+// addPrints adds the last lines that the cause's server printed up to the time of the cause.
 func (c *Cause) addPrints(all []sim.Record) {
 	const maxBytes = 1000
 	var text []byte
@@ -135,20 +153,23 @@ func (c *Cause) addPrints(all []sim.Record) {
 			text = append(text[max(0, len(text)-maxBytes):], p.Data...)
 		}
 	}
+
 	lines := strings.FieldsFunc(string(text[max(0, len(text)-maxBytes):]), func(r rune) bool { return r == '\n' })
 	c.Prints = append(c.Prints, lines[max(0, len(lines)-maxLines):]...)
 }
 
-// A Symptom is how a run has failed.
+// A Symptom identifies the property that a run violated.
 type Symptom struct {
 	Property check.Property
-	Server   int // or -1
+	Server   int // the server that violated the property, or -1 if there is no particular one
 }
 
-// Find returns the cause of a failure that a tape shows, or nil.
+// Find returns the cause of failure s in the execution trace of a Raft cluster, or nil if no rule explains it. known
+// identifies the program's variables, and v describes its messages.
 func Find(t *exectrace.Trace, known *roles.Roles, v *schema.Schema, s Symptom) *Cause {
 	r := newReplay(t, known, v, replayRules)
 	r.play()
+
 	f, sure := r.choose(s)
 	kind := kindUnrelated
 	switch {
@@ -159,19 +180,21 @@ func Find(t *exectrace.Trace, known *roles.Roles, v *schema.Schema, s Symptom) *
 	case sure:
 		kind = kindWrong
 	}
+
 	c := r.causeOf(f, kind, f.lines())
 	for _, l := range r.showWrongRestore(r.servers[f.server], f.at) {
 		if sure && c.Lines != nil && !c.hasLine(l) {
 			c.Lines = append(c.Lines, l)
 		}
 	}
+
 	c.Others = r.findOthers(c, f)
 	c.Variable = r.variableIn(c)
 	return c
 }
 
-// variableIn returns the first variable that the lines of a cause set on its server, or else the first that they read.
-// Variables that never change, such as me, don't count.
+// variableIn returns the name of the first server variable that the lines of c assign. If they assign none, it returns
+// the first variable that they read, skipping variables that never change, such as rf.me.
 func (r *replay) variableIn(c *Cause) (read string) {
 	for _, l := range c.Lines {
 		s := r.At(l.File, l.Line)
@@ -214,21 +237,24 @@ func (r *replay) causeOf(f *finding, kind string, lines []Line) *Cause {
 	return c
 }
 
-// Explains reports whether Find has rules for a property. Below a service, it can't see commands, and knows only
-// about terms and votes.
+// Explains reports whether Find has rules for a violated property. service is true if Raft runs under a service. Find
+// cannot see the commands in that case, so it explains only failures that concern terms and votes.
 func Explains(broken check.Property, service bool) bool {
 	topics := topicsOf(broken, true)
 	needsCommands := slices.ContainsFunc(topics, func(t topic) bool { return t&^(terms|votes) != 0 })
 	return topics != nil && !(service && needsCommands)
 }
 
-// Observed returns the first of the observer's steps that can explain a broken safety property, or nil. It needs
-// no tape, so it has no lines, and can't tell whether the step has done the harm.
+// Observed returns the first wrong step from package observer that can explain a violated safety property, or nil.
+// restarted is true if any server restarted in the run.
+//
+// Observed needs no execution trace. As a result, the cause has no source lines and is marked as possibly unrelated.
 func Observed(steps []observer.WrongStep, broken check.Property, restarted bool) *Cause {
 	topics := topicsOf(broken, true)
 	if topics == nil || check.KindOf(broken) != check.Safety {
 		return nil
 	}
+
 	for _, s := range steps {
 		rule := ruleNamed(string(s.Rule))
 		if topics[0]&rule.topics != 0 && (restarted || !rule.needsRestart) {

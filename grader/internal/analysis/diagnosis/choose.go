@@ -1,5 +1,8 @@
 package diagnosis
 
+// This file chooses the cause of a failure among the findings that the rules reported for a run. A finding is either a
+// wrong step, which Raft forbids, or a stall, which is a mistake only if it persists.
+
 import (
 	"cmp"
 	"slices"
@@ -8,26 +11,27 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// A topic is a set of things that can go wrong.
+// A topic is a category of mistakes, or a bit set of such categories. Topics connect rules to failures: a rule can
+// explain a violated property only if they have a topic in common.
 type topic int
 
 const (
-	terms topic = 1 << iota
-	votes
-	logs
-	snapshots
-	applying
-	starting
-	committing
-	leaderless
-	unstable
-	stuck
-	wasteful
-	blocked
+	terms      topic = 1 << iota // a term decreases or is lost
+	votes                        // a vote is wrong, or a server leads without being elected
+	logs                         // entries are stored, counted or committed wrongly
+	snapshots                    // a snapshot is wrong, outdated or lost
+	applying                     // a message on applyCh is wrong or out of order
+	starting                     // Start returns a wrong result
+	committing                   // an entry is applied before it is committed
+	leaderless                   // no leader is elected
+	unstable                     // a working leader is replaced
+	stuck                        // entries are not replicated, committed or applied
+	wasteful                     // replication takes too many RPCs or bytes
+	blocked                      // Make or Start doesn't return
 )
 
-// topicsOf returns what can explain a broken property, the most telling topic first. led says that the run
-// ends with a leader.
+// topicsOf returns the topics that can explain the violation of a property, in order of preference. hasLeader is true
+// if the run ends with a leader.
 func topicsOf(broken check.Property, hasLeader bool) []topic {
 	const forbidden = terms | votes | logs | snapshots
 	switch broken {
@@ -60,18 +64,20 @@ func topicsOf(broken check.Property, hasLeader bool) []topic {
 	return nil
 }
 
-// stallWindow is the time before the end of a run in which a stall must show. The lab waits that long for a leader.
+// stallWindow is the period before the end of a run in which a stall must occur to explain the failure. It equals the
+// time that the lab's tests wait for a leader.
 const stallWindow = 5 * sim.Second
 
 // isLongAgo reports whether a position is too far from the end of the run to explain a lack of progress.
 func (r *replay) isLongAgo(at int) bool { return r.End-r.Time(at) > stallWindow }
 
-// choose returns the finding that explains a failure best, or nil. sure is false if the run shows a wrong step,
-// but nothing that links it to the failure.
+// choose returns the finding that best explains a failure, or nil. sure is false if the finding is a wrong step that
+// nothing in the run links to the failure.
 func (r *replay) choose(s Symptom) (f *finding, sure bool) {
 	slices.SortStableFunc(r.findings, func(a, b *finding) int { return cmp.Compare(a.at, b.at) })
 	found := slices.DeleteFunc(slices.Clone(r.findings), r.isHarmless)
 	linked := slices.DeleteFunc(slices.Clone(found), func(f *finding) bool { return !r.isLinked(f, s, found) })
+
 	topics := topicsOf(s.Property, r.endsWithLeader())
 	if f := bestFinding(linked, topics); f != nil {
 		return f, true
@@ -79,7 +85,7 @@ func (r *replay) choose(s Symptom) (f *finding, sure bool) {
 	return bestFinding(found, topics), false
 }
 
-// isHarmless reports whether the cluster has recovered from a finding.
+// isHarmless reports whether the cluster recovered from the mistake in finding f.
 func (r *replay) isHarmless(f *finding) bool {
 	if f.isHarmless != nil {
 		return f.isHarmless()
@@ -87,7 +93,8 @@ func (r *replay) isHarmless(f *finding) bool {
 	return f.rule.isStall() && r.isLongAgo(f.at)
 }
 
-// isLinked reports whether the run connects a finding with its failure. all has the findings in their order.
+// isLinked reports whether the run connects finding f with the failure s. all lists the findings in chronological
+// order.
 func (r *replay) isLinked(f *finding, s Symptom, all []*finding) bool {
 	switch {
 	case f.rule.isStall():
@@ -99,7 +106,8 @@ func (r *replay) isLinked(f *finding, s Symptom, all []*finding) bool {
 	case check.KindOf(s.Property) == check.Safety, f.isHarmless != nil:
 		return true
 	}
-	// A step can hold up the cluster only while it goes on.
+
+	// A wrong step can block progress only if it keeps happening, so the rule's last finding must be recent.
 	for _, last := range slices.Backward(all) {
 		if last.rule == f.rule {
 			return !r.isLongAgo(last.at)
@@ -108,7 +116,7 @@ func (r *replay) isLinked(f *finding, s Symptom, all []*finding) bool {
 	return false
 }
 
-// hasTwoLeaders reports whether two servers have led a term, or have won its election.
+// hasTwoLeaders reports whether more than one server claimed to lead term or won its election.
 func (r *replay) hasTwoLeaders(term int64) bool {
 	leaders := 0
 	for _, s := range r.servers {
@@ -119,8 +127,8 @@ func (r *replay) hasTwoLeaders(term int64) bool {
 	return leaders > 1
 }
 
-// bestFinding returns a finding of the first topic that has any: its earliest wrong step, or else the stall that can
-// lead to the others.
+// bestFinding tries the topics in order, and returns a finding for the first topic that has any, or nil. Within a
+// topic, the earliest wrong step wins. Among stalls, the order of the stalls list in rule.go decides.
 func bestFinding(found []*finding, topics []topic) *finding {
 	for _, t := range topics {
 		var best *finding

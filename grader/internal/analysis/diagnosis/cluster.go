@@ -1,6 +1,8 @@
 package diagnosis
 
-// This file keeps the replay's picture of the cluster up to date. The rules only read it.
+// This file maintains a model of the Raft cluster while an execution trace is replayed: each server's state, its votes
+// and acknowledgments, and the leader of each term. The rules read the model but never change it. A position is an
+// index into the execution trace.
 
 import (
 	"math/bits"
@@ -10,16 +12,17 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// An leadership is what is known about the leader of a term.
+// A leadership describes the leader of one term.
 type leadership struct {
 	leader, since int
-	log           map[int64]int64 // terms by index
-	confirmed     []int64         // by each follower, as far as the leader has heard
-	confirmedAt   []int
-	commit        int64
+	log           map[int64]int64 // the leader's log, as a map from index to term
+	confirmed     []int64         // by follower ID: the highest index whose acknowledgment reached the leader
+	confirmedAt   []int           // by follower ID: the position at which that acknowledgment arrived
+	commit        int64           // the leader's highest commit index
 }
 
-// A state is what a server holds at a position. Values without a confirmed role are 0.
+// A state holds the values of a server's Raft variables at one trace position. A field is zero if package roles could
+// not identify the corresponding variable in the student's code.
 type state struct {
 	at                 int
 	term, vote, commit int64
@@ -27,94 +30,112 @@ type state struct {
 	log                roles.Log
 }
 
+// A server is the replay's model of one Raft server.
 type server struct {
-	id    int
-	state // between two critical sections; while it is down, before the crash
+	id int
+	// state is the server's state after its last completed critical section. While the server is down, it is the state
+	// at the time of the crash.
+	state
 	incarnation
 
-	votes          map[int64][]*call // that it has given, by term; to itself with a request
-	possibleVoters map[int64]uint64  // that have said yes to it, by term, as a bit mask
-	certainVoters  map[int64]uint64  // those of them that are certain not to have answered a poll
-	decidedVoters  map[int64]uint64  // servers that have answered it after voting, for it or for a rival, likewise
-	claimedTerms   map[int64]bool    // the terms for which GetState has said so
-	actedTerms     map[int64]bool    // the terms in which it has sent a leader's request
-	highestAck     *call             // its highest confirmation in its latest term
-	saves          []int
-	crashes        []int
-	snapshotIndex  int64 // the index of the saved one
-	sentTerm       int64 // the highest term that it has been in when it sent a message with it
-	reportedTerm   int64 // its term, from GetState
+	// votes maps a term to the vote requests that the server granted. Its vote for itself is represented by its own
+	// first request of the term.
+	votes map[int64][]*call
+
+	// These three maps describe the server's own candidacies. Each maps a term to a bit mask of server IDs.
+	possibleVoters map[int64]uint64 // peers that granted a vote or a pre-vote
+	certainVoters  map[int64]uint64 // peers that certainly granted a real vote
+	decidedVoters  map[int64]uint64 // peers that had voted, for any candidate, by the time they replied
+
+	claimedTerms  map[int64]bool // the terms in which GetState reported the server as leader
+	actedTerms    map[int64]bool // the terms in which the server sent AppendEntries or InstallSnapshot
+	highestAck    *call          // the accepted request with the highest last index in the latest term, or nil
+	saves         []int          // the positions of all saves, in ascending order
+	crashes       []int          // the positions of all crashes, in ascending order
+	snapshotIndex int64          // the last index that the saved snapshot covers
+	sentTerm      int64          // the highest term that the server both reached and revealed in a message
+	reportedTerm  int64          // the term that GetState last returned
 }
 
-// incarnation is what a crash erases.
+// An incarnation is the part of a server's model that is reset when the server crashes.
 type incarnation struct {
-	pausedGoroutines []int32 // goroutines that have sent nothing since a long hold
+	// pausedGoroutines lists the goroutines that the simulator paused for a long time, and that sent nothing since.
+	pausedGoroutines []int32
 
-	running      bool
-	initialized  bool // Make has returned
-	gotMessage   bool // a message has arrived
-	boot         int
-	timeoutStart int // when it last had a reason not to start an election
+	running     bool
+	initialized bool // whether Make has returned
+	gotMessage  bool // whether any message has arrived
+	boot        int  // the position at which the server started
+	// timeoutStart is the position at which the server last had a reason to reset its election timer, such as a
+	// heartbeat or a granted vote.
+	timeoutStart int
 
-	writer      int32 // the goroutine that has changed variables since state; 0 if none has
-	midChange   bool  // the writer is in the middle of a critical section, or has ended with a save
+	// writer is the goroutine whose writes are not yet included in server.state, or 0 if there is none.
+	writer int32
+	// midChange is set if the writer's last statement took a lock or saved the state, so more writes may follow.
+	midChange bool
+	// writerRanAt is the position of the writer's last statement.
 	writerRanAt int
 
-	links       []link
-	lastRequest *call // the last request that it has got
-	heartbeat   *call // the last one from its leader
-	lastRefused *call // the last one that gave it no reason to wait
-	oldVote     *call // the last vote that came for an earlier term
-	lastVote    *call // the last reply to a request for a vote
-	winningVote *call // the last vote that has completed a majority
+	links       []link // by peer ID
+	lastRequest *call  // the last request that arrived
+	heartbeat   *call  // the last answered request from the current leader
+	lastRefused *call  // the last refused request that was no reason to reset the election timer
+	oldVote     *call  // the last vote that arrived after the server had moved on to a later term
+	lastVote    *call  // the last vote request that got a reply
+	winningVote *call  // the last vote that completed a majority
 
-	servicePaused bool // its service has stopped reading
-	applied       int64
-	command       int64 // at that index
-	appliedAt     int
-	commitNotices []*call // from which it knows that more is committed, with growing indexes
+	servicePaused bool  // whether the test has stopped reading applyCh
+	applied       int64 // the last index sent on applyCh; initially the index of the saved snapshot
+	command       int64 // the command in the last message on applyCh
+	appliedAt     int   // the position of the last message on applyCh, or -1
+	// commitNotices lists the sent or accepted requests that prove that the server knew of a new commit index. It is
+	// sorted by that index.
+	commitNotices []*call
 }
 
-// A link is a server's view of its calls to one peer.
+// A link tracks the RPCs from a server to one of its peers.
 type link struct {
 	lastSent, lastReturned *call
-	lowestIndex            int64 // the oldest index that was tried since the last progress
-	// lastSetback says why the latest reply has brought no progress. count has the number of such replies of each kind.
-	lastSetback setback
-	count       [numSetbacks]int
+	lowestIndex            int64 // the lowest prevLogIndex or snapshot index tried since the last progress
+
+	lastSetback setback          // the reason why the latest reply brought no progress
+	count       [numSetbacks]int // the number of setbacks of each kind since the last progress
 }
 
-// A setback is a reply that confirms nothing new.
+// A setback is a reason why a leader's request did not get a follower to acknowledge any new entry.
 type setback int
 
 const (
 	noSetback   setback = iota
 	sentNothing         // the request had no entries, although the follower lacks some
-	wentBackOne         // it began one entry before the oldest one that was tried
-	sentSame            // it began where an earlier one did
+	wentBackOne         // the leader backed up by exactly one entry
+	sentSame            // the request started at the same index as an earlier request
 	numSetbacks
 )
 
-// isNthSetback reports whether the latest reply is the nth setback of a kind.
+// isNthSetback reports whether the latest reply is exactly the nth setback of the given kind.
 func (l *link) isNthSetback(kind setback, n int) bool {
 	return l.lastSetback == kind && l.count[kind] == n
 }
 
-// countVoters returns the number of some voters, with the candidate itself.
+// countVoters returns the number of servers in the bit mask voters, always including the candidate itself.
 func countVoters(voters uint64, candidate *server) int {
 	return bits.OnesCount64(voters | 1<<candidate.id)
 }
 
-// isElected reports whether a server is certain to have won a term.
+// isElected reports whether s certainly received a majority of the votes in term.
 func (r *replay) isElected(s *server, term int64) bool {
 	return 2*countVoters(s.certainVoters[term], s) > r.Servers
 }
 
-// isUnelected reports whether a server is certain not to have won a term.
+// isUnelected reports whether s certainly lacks a majority of the votes in term. If the votes are unclear, both
+// isElected and isUnelected return false.
 func (r *replay) isUnelected(s *server, term int64) bool {
 	return 2*countVoters(s.possibleVoters[term], s) <= r.Servers && !r.unreadableVotes
 }
 
+// votedTwice reports whether s voted for two different candidates in term.
 func (s *server) votedTwice(term int64) bool {
 	return slices.ContainsFunc(s.votes[term], func(c *call) bool { return c.From != s.votes[term][0].From })
 }
@@ -127,7 +148,7 @@ func (s *server) firstVoteRequest(term int64) *call {
 	return nil
 }
 
-// countVote notes a reply to a candidate.
+// countVote records the reply to vote request c of candidate s.
 func (r *replay) countVote(s *server, c *call) {
 	s.lastVote = c
 	if !c.Accepted() {
@@ -136,6 +157,7 @@ func (r *replay) countVote(s *server, c *call) {
 	if c.isVote() && c.term() < s.term {
 		s.oldVote = c
 	}
+
 	hadWon := r.isElected(s, c.term())
 	s.possibleVoters[c.term()] |= 1 << c.To
 	if c.isVote() {
@@ -146,7 +168,7 @@ func (r *replay) countVote(s *server, c *call) {
 	}
 }
 
-// leadershipOf returns the office of a term if s holds it, or nil.
+// leadershipOf returns the leadership of term if s is that term's leader, and nil otherwise.
 func (r *replay) leadershipOf(s *server, term int64) *leadership {
 	if o := r.leaderships[term]; o != nil && o.leader == s.id {
 		return o
@@ -154,17 +176,20 @@ func (r *replay) leadershipOf(s *server, term int64) *leadership {
 	return nil
 }
 
-// updateLeadership notes the log and the commit index of a leader.
+// updateLeadership records the log and the commit index of s, if s is a leader in the given state. A server that
+// certainly lacks the votes doesn't count as a leader.
 func (r *replay) updateLeadership(s *server, now state) {
 	if !now.leads || r.Term == "" || r.isUnelected(s, now.term) {
 		return
 	}
+
 	if r.leaderships[now.term] == nil {
 		r.leaderships[now.term] = &leadership{
 			leader: s.id, since: now.at, log: map[int64]int64{},
 			confirmed: make([]int64, r.Servers), confirmedAt: make([]int, r.Servers),
 		}
 	}
+
 	if o := r.leadershipOf(s, now.term); o != nil {
 		for i := now.log.Last(); now.log.Has(i) && o.log[i] == 0; i-- {
 			o.log[i] = now.log.Term(i)
@@ -173,12 +198,14 @@ func (r *replay) updateLeadership(s *server, now state) {
 	}
 }
 
-// recordFinalEntries notes the entries that a leader has added in the critical section in which it has stepped down.
+// recordFinalEntries handles a leader that appends entries and steps down in the same critical section.
+// updateLeadership misses such entries, because the new state is not a leader's.
 func (r *replay) recordFinalEntries(s *server, old state) {
 	o := r.leadershipOf(s, old.term)
 	if o == nil || !old.leads || !r.logsKnown(s, old) {
 		return
 	}
+
 	for i := firstDifference(old.log, s.log); i <= s.log.Last(); i++ {
 		if s.log.Term(i) == old.term && o.log[i] == 0 {
 			o.log[i] = old.term
@@ -186,12 +213,14 @@ func (r *replay) recordFinalEntries(s *server, old state) {
 	}
 }
 
-// logsKnown reports whether a change of a server's log can be judged.
+// logsKnown reports whether the old log, the current log and the role of s are all known. The rules need all three to
+// check a change of the log.
 func (r *replay) logsKnown(s *server, old state) bool {
 	return old.log.Known && s.log.Known && r.Role != ""
 }
 
-// firstDifference returns the first index after both snapshots at which two logs differ.
+// firstDifference returns the first index at which two logs differ or one of them has no entry. It skips the indexes
+// that either snapshot covers.
 func firstDifference(a, b roles.Log) int64 {
 	i := max(a.Base, b.Base) + 1
 	for a.Has(i) && b.Has(i) && a.Term(i) == b.Term(i) {
@@ -200,25 +229,28 @@ func firstDifference(a, b roles.Log) int64 {
 	return i
 }
 
-// newCommit returns the index up to which a server has just committed its log. ok is false if it has not.
+// newCommit returns the commit index of s, capped at the end of its log. ok reports whether that index is known to be
+// higher than in the old state.
 func (r *replay) newCommit(s *server, old state) (i int64, ok bool) {
 	i = min(s.commit, s.log.Last())
 	return i, s.log.Known && r.Role != "" && i > min(old.commit, old.log.Last())
 }
 
-// commitsAsFollower reports whether a server has just committed an entry that it can only know about from a leader.
+// commitsAsFollower reports whether s, which just committed entry i, did so as a follower and before any leader is
+// known to have committed the entry.
 func (r *replay) commitsAsFollower(s *server, old state, i int64) bool {
 	follows := !s.leads && r.leadershipOf(s, s.term) == nil
+	// A leader may commit an entry and step down in the same critical section.
 	steppedDownSince := old.leads && r.committed[i] == 0
 	return follows && !steppedDownSince && r.hasUncommitted(s, i)
 }
 
-// hasUncommitted reports whether a server has an entry that isn't known to be committed.
+// hasUncommitted reports whether s has an entry at index i that no leader is known to have committed.
 func (r *replay) hasUncommitted(s *server, i int64) bool {
 	return s.log.Has(i) && r.committed[i] != s.log.Term(i)
 }
 
-// recordCommit notes the entries that a leader has just committed.
+// recordCommit adds the entries that s just committed as a leader to r.committed.
 func (r *replay) recordCommit(s *server, old state) {
 	i, ok := r.newCommit(s, old)
 	if !ok || r.commitsAsFollower(s, old, i) {
@@ -237,7 +269,8 @@ func (r *replay) termAt(l roles.Log, i int64) int64 {
 	return l.Term(i)
 }
 
-// harmlessIfRegained returns the healed of a finding about an entry that a server lacks.
+// harmlessIfRegained returns an isHarmless function for a finding about a missing entry. The finding is harmless if,
+// at the end of the run, s has entry i with the given term in its log or snapshot.
 func (r *replay) harmlessIfRegained(s *server, i, term int64) func() bool {
 	return func() bool {
 		if i <= s.log.Base {
@@ -247,7 +280,7 @@ func (r *replay) harmlessIfRegained(s *server, i, term int64) func() bool {
 	}
 }
 
-// recordAck notes that a server has accepted a request of its leader.
+// recordAck records that s accepted request c from its leader.
 func (s *server) recordAck(c *call) {
 	p := s.highestAck
 	higher := p == nil || p.term() < c.term() || p.end() < c.end()
@@ -259,7 +292,7 @@ func (s *server) recordAck(c *call) {
 	}
 }
 
-// ackedIndex returns the highest index that a server has confirmed in a term, or 0.
+// ackedIndex returns the highest index that s acknowledged to the leader of term, or 0.
 func (s *server) ackedIndex(term int64) int64 {
 	if p := s.highestAck; p != nil && p.term() == term {
 		return p.end()
@@ -267,36 +300,42 @@ func (s *server) ackedIndex(term int64) int64 {
 	return 0
 }
 
-// committedBy returns the index up to which both ends of an accepted call know the log to be committed.
+// committedBy returns the commit index that a follower learns by accepting c: the minimum of leaderCommit and the
+// request's last index.
 func committedBy(c *call) int64 { return min(c.commit(), c.end()) }
 
-// recordCommitNotice notes a request that a server has sent or accepted.
+// recordCommitNotice remembers request c, which s sent or accepted, if it carries a new highest commit index.
 func (s *server) recordCommitNotice(c *call) {
 	if n := len(s.commitNotices); n == 0 || committedBy(c) > committedBy(s.commitNotices[n-1]) {
 		s.commitNotices = append(s.commitNotices, c)
 	}
 }
 
-// trackProgress notes a follower's reply to its leader, and whether that has got the leader anywhere.
+// trackProgress handles a follower's reply to request c of leader s. It records either the newly acknowledged index or
+// the reason why the request brought no progress.
 func (r *replay) trackProgress(s *server, o *leadership, c *call) {
 	l := &s.links[c.To]
 	q := c.request
 	previous, index := l.lastReturned, c.index()
+
 	confirms := c.Accepted() && c.end() > o.confirmed[c.To]
 	if confirms {
 		o.confirmed[c.To] = c.end()
 		o.confirmedAt[c.To] = r.now
 	}
+
 	isFirst := previous == nil || previous.term() != c.term() || previous.asksForVote()
 	if confirms || isFirst {
 		*l = link{lastSent: l.lastSent, lastReturned: l.lastReturned, lowestIndex: index}
 		return
 	}
+
 	unclear := !q.Index.Known() || q.Chunk
 	deposed := c.Reply().Term.Above(c.term())
 	overtaken := c.Sent < previous.Returned && r.age(c.Sent) > longestPause
 	switch {
 	case unclear || deposed || overtaken:
+		// Such a reply reveals nothing about how the leader chooses the entries to send.
 	case c.Accepted() && c.isAppend():
 		if len(q.Entries) == 0 && r.servers[c.To].log.Lacks(s.log.Last(), 0) {
 			l.lastSetback = sentNothing
@@ -315,14 +354,15 @@ func (r *replay) trackProgress(s *server, o *leadership, c *call) {
 	l.count[l.lastSetback]++
 }
 
-// crashesBeforeSave reports whether the server crashes after a position, before it saves again.
+// crashesBeforeSave reports whether, after the given trace position, s crashes before it saves again.
 func (s *server) crashesBeforeSave(at int) bool {
 	crash, _ := slices.BinarySearch(s.crashes, at)
 	save, _ := slices.BinarySearch(s.saves, at+1)
 	return crash < len(s.crashes) && (save == len(s.saves) || s.crashes[crash] < s.saves[save])
 }
 
-// hasMajority reports whether a server and the peers that ok accepts are more than half of all servers. s may be nil.
+// hasMajority reports whether s and the servers that satisfy ok together form a majority. If s is nil, only ok decides
+// which servers count.
 func (r *replay) hasMajority(s *server, ok func(peer *server) bool) bool {
 	n := 0
 	for _, peer := range r.servers {
@@ -333,9 +373,9 @@ func (r *replay) hasMajority(s *server, ok func(peer *server) bool) bool {
 	return 2*n > r.Servers
 }
 
-// endsWithLeader reports whether the run ends with a leader that a majority answers.
+// endsWithLeader reports whether the run ends with a leader that recently got replies from a majority.
 func (r *replay) endsWithLeader() bool {
-	const maxReplyAge = 2 * sim.Second // several of the slowest heartbeats
+	const maxReplyAge = 2 * sim.Second // covers several heartbeats, even at the slowest rate
 	return slices.ContainsFunc(r.servers, func(s *server) bool {
 		return s.running && s.claimedTerms[s.reportedTerm] && r.hasMajority(s, func(peer *server) bool {
 			c := s.links[peer.id].lastReturned

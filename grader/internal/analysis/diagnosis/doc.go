@@ -1,16 +1,89 @@
-// Package diagnosis says why a run has failed. No verdict may depend on it.
+// Package diagnosis finds the cause of a failed test run, and the lines of the student's code behind it.
 //
-// Package timeline says what has happened, which takes no second run.
+// The symptom of a bug often appears seconds after the mistake. For example, a server doesn't save its vote, restarts,
+// votes again, and only then does a term get two leaders. A [Cause] therefore names the first wrong step, that is, the
+// first action that Raft forbids. Here it is the reply that granted the unsaved vote. A diagnosis only explains a
+// failure: no verdict may depend on it.
 //
-// A [FailedRun] needs none either. It looks for unwritten code first, in the files unwritten*.go. In a service, it
-// also finds evident mistakes, and chooses hints that fit the run.
+// A wrong explanation misleads students, so the package prefers to give none. A message states only confirmed facts:
+// package schema confirms the meaning of the fields in RPCs, and package roles confirms the meaning of variables. The
+// choice of source lines is a heuristic, so a line's label only describes what the line does. We don't rank lines by
+// coverage or list possible causes, because that rarely points at the bug. Neither does the last write to a variable
+// in a condition, because that variable is usually the term.
 //
-// [Find] needs a second run with probes. It replays that tape, and shows each moment to the rules. A rule is one
-// value in a file rules_*.go, with its name, conditions, sentences and hint. Of all their findings, choose.go
-// takes the one that explains the failure, and the files lines_*.go find its lines.
+// # Unwritten code
 //
-// [FindInService] does the same for a service and its clients, in the files service_*.go.
+// Most graded programs are unfinished, so in every lab [FailedRun.Unwritten] looks for a missing feature before any
+// other cause is considered. It needs no second run. A feature counts as missing only if two conditions hold:
 //
-// A sentence states only what is established: package facts reads the messages, and package roles names the
-// variables. The choice of lines is a heuristic.
+//   - The run needed the feature, according to its [timeline.Summary]. For example, a server restarted, and no server
+//     saved anything. This condition keeps students from being sent to a later part of the lab.
+//   - The source contains nothing that could do the job, according to package callgraph. For example, no reachable
+//     function calls Save or Encode. This condition distinguishes missing code from code that a bug keeps from
+//     running.
+//
+// Neither condition uses the name of a test or the text of the skeleton. raftFeatureChecks and serviceFeatureChecks
+// list the features in the order in which students should write them. The first missing feature becomes the cause,
+// together with the functions to edit and a single hint, "Write this next".
+//
+// The tests in package acceptance check that no finished program gets such a cause. Their removedFeatures lists the
+// exceptions, which are planted bugs that delete a whole feature.
+//
+// # Failures of Raft
+//
+// [Find] needs an execution trace, which the grader records by repeating the failed run with probes. The trace lists
+// the executed statements, the changes of variables, and the simulator's records. A position is an index into that
+// list, and -1 means "none". Variables named at, from and to hold positions. Find works in three phases:
+//
+//  1. A replay walks through the trace (replay.go), maintains a model of the cluster (cluster.go), and passes each
+//     event to the rules (rules_*.go). A rule that detects its mistake reports a finding.
+//  2. choose.go drops the findings from which the cluster recovered, and picks the remaining finding that best
+//     explains the violated property.
+//  3. The files lines*.go and backward_slice.go search the trace for the source lines of that finding. There, methods
+//     named findX return a position, methods named showX return lines for the report, and methods named blameX return
+//     a function that finds the lines later.
+//
+// Panics and deadlocks are explained mainly from stack traces (rules_faults.go).
+//
+// # Failures of a service
+//
+// A service, such as a key/value store, runs on top of Raft. Its client library is called a clerk.
+//
+// The first run already reveals some mistakes, which [FailedRun.Evident] reports: a Put that took effect but returned
+// ErrVersion, a clerk that returned ErrWrongLeader, or a Submit that missed a change of leader. [FailedRun.FitHints]
+// replaces the default hints where they don't fit the run, as in a test of package rsm, which has no clerk.
+//
+// Other failures need an execution trace. They appear in the results that clients get, so the probes are in the
+// service, the clerks and the locks, but not in Raft. Instead of variables, the trace records each change in the
+// service's maps. [FindInService] returns the first of the following causes that it finds:
+//
+//  1. Raft is stuck: every server that a waiting client reaches calls Start, and receives nothing from Raft for 3
+//     seconds. The reference Raft never counts as stuck.
+//  2. The service takes a wrong step: a clerk returns without a reply, a restart skips the snapshot, a snapshot
+//     restores a value that no server had, an Append is applied twice, or two values of a key conflict.
+//  3. A wrong result has a suspicious source: two operations carry the same IDs, or a server replies without waiting
+//     for Raft. A correct service may do that too, so only the operations in the failure are examined.
+//  4. Otherwise, the cause consists only of the lines that produced the wrong result, or at which the client waits.
+//
+// Wrong shard assignments and exceeded budgets get no lines, and other failures of a sharded service rarely do. If the
+// first failure of a grading needs a trace of Raft, as a deadlock does, the grader records no trace of the service.
+//
+// # Adding a rule
+//
+// First grade a server that has the mistake, to see whether an existing rule already reports it. If none does:
+//
+//  1. Declare the rule as a variable in one of the files rules_*.go. termFalls is the shortest example. The fields of
+//     type rule determine when its condition is checked, and its topics (choose.go) determine which failures it can
+//     explain. cluster.go describes the known state of each server, and hints.go contains the hints. The condition may
+//     use only confirmed facts. An unidentified variable reads as 0, so check r.Vote != "" before you compare s.vote
+//     with a server ID.
+//  2. Add the rule to a list in rule.go: to wrongSteps if Raft or the lab forbids the behavior, or to stalls if a
+//     correct server may show it for a while. If several stalls fit the same topic, the earliest in the list wins.
+//  3. Add a case to ruleCases in rules_test.go, with and without the mistake. script_test.go defines the actions that
+//     a case can use. Run this package's tests.
+//  4. Add the rule's message, with a check against the simulator's trace, to a list such as electionSentences in
+//     grader/internal/acceptance/sentences_*_test.go. sentences_test.go explains the placeholders.
+//     TestEveryRuleHasPatterns in that package detects a missing message, and "make verdicts" runs your check.
+//  5. Plant a bug for the rule in grader/testdata/bugs, and run "make verdicts BUGS=NAME" with the bug's name. Check
+//     that the bug's new row in grader/testdata/verdicts.txt names your rule and the right line.
 package diagnosis

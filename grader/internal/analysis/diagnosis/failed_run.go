@@ -1,5 +1,9 @@
 package diagnosis
 
+// This file defines FailedRun, the basis for the diagnoses that need no execution trace. It answers questions about
+// the summary of a run, and about the packages in the student's source code. A clerk is the client library of a
+// service. Years such as 2025 refer to versions of MIT's course.
+
 import (
 	"go/ast"
 	"slices"
@@ -27,19 +31,20 @@ type Setting struct {
 	Files      []callgraph.File
 
 	Servers, Clients int
-	Service          bool // the lab is about a service, and not about Raft
-	Snapshots        bool // the test gives the service a maxraftstate
+	Service          bool // whether the lab tests a service instead of Raft itself
+	Snapshots        bool // whether the test sets maxraftstate, so that the service must take snapshots
 }
 
-// A FailedRun has what is known about a failure without a second run: its summary, and the student's code.
+// A FailedRun combines the summary of a failed run with the call graph of the student's code.
 type FailedRun struct {
 	Setting
 	*timeline.Summary
 	code *callgraph.Graph
 
-	// The packages by their jobs. Those that the program lacks are nil, and so is the reference Raft.
+	// The declarations in each of the student's packages. A field is nil if the program has no such package. raft is
+	// also nil if the service runs on the reference Raft.
 	raft, rsm, lock, controller decls
-	clerk                       decls // has the clerk that the test or the lock calls
+	clerk                       decls // the package with the clerk that the test or the lock calls
 	group                       decls // package shardgrp, which exists since 2025
 }
 
@@ -48,7 +53,7 @@ var layers = []string{
 	"raft", "rsm", "kv", "kvsrv", "kvraft", "raftkv", "lock", "shardkv", "shardgrp", "shardctrler", "shardmaster",
 }
 
-// NewFailedRun summarizes a run, and reads the code.
+// NewFailedRun summarizes a run, and parses the student's code.
 func NewFailedRun(s Setting) *FailedRun {
 	code := callgraph.Parse(s.Files, layers)
 	r := &FailedRun{
@@ -67,6 +72,7 @@ func (r *FailedRun) violates(properties ...check.Property) bool {
 	return slices.Contains(properties, r.Violation.Property)
 }
 
+// hasKind reports whether the violated property is of one of the given kinds, such as liveness.
 func (r *FailedRun) hasKind(kinds ...check.Kind) bool {
 	return slices.Contains(kinds, check.KindOf(r.Violation.Property))
 }
@@ -92,8 +98,8 @@ func (r *FailedRun) operationsNamed(names ...string) (list []*operation) {
 	return list
 }
 
-// failedOperation returns the operation at which the run has failed, or nil: the one that the violation names, or the last
-// one that has returned at that moment.
+// failedOperation returns the client operation at which the run failed, or nil. If the violation names no operation,
+// it is the last operation that returned at the time of the violation.
 func (r *FailedRun) failedOperation() *operation {
 	v := r.Violation
 	for _, o := range slices.Backward(r.Operations) {
@@ -104,7 +110,8 @@ func (r *FailedRun) failedOperation() *operation {
 	return nil
 }
 
-// configChanges returns the operations that change the configuration of a sharded service, after the one that creates it.
+// configChanges returns the operations that change the configuration of a sharded service. It leaves out the first
+// such operation, which creates the configuration.
 func (r *FailedRun) configChanges() []*operation {
 	all := r.operationsNamed("InitConfig", "ChangeConfigTo", "Join", "Leave", "Move")
 	if len(all) < 2 {
@@ -119,11 +126,12 @@ func (r *FailedRun) movesData() bool {
 	return writes != nil && slices.ContainsFunc(r.configChanges(), func(o *operation) bool { return o.Begin > writes[0].Begin })
 }
 
+// hasRoute reports whether the run sent a request whose method, source and destination satisfy ok.
 func (r *FailedRun) hasRoute(ok func(timeline.Route) bool) bool {
 	return slices.ContainsFunc(r.Routes, ok)
 }
 
-// serversOf returns the package that runs on the servers of a group. In a sharded service, group 0 has the
+// serversOf returns the package that runs on the servers of a group. In a sharded service, group 0 stores the
 // configurations.
 func (r *FailedRun) serversOf(group int) decls {
 	switch {
@@ -139,7 +147,7 @@ func (r *FailedRun) serversOf(group int) decls {
 
 // calledServices returns the packages whose servers the clients have called.
 func (r *FailedRun) calledServices() (list []decls) {
-	for group := range 2 { // all further groups run the same code as group 1
+	for group := range 2 { // all higher groups run the same code as group 1
 		isCalled := r.hasRoute(func(to timeline.Route) bool { return to.From == timeline.Clients && min(to.To, 1) == group })
 		if servers := r.serversOf(group); isCalled && servers != nil {
 			list = append(list, servers)
@@ -148,7 +156,7 @@ func (r *FailedRun) calledServices() (list []decls) {
 	return list
 }
 
-// calledHandlers returns the handlers in a package to which the run has sent requests.
+// calledHandlers returns the RPC handlers in pkg to which the run sent requests.
 func (r *FailedRun) calledHandlers(pkg decls) decls {
 	requested := map[string]bool{}
 	for _, route := range r.Routes {
@@ -163,7 +171,7 @@ func (r *FailedRun) calledHandlers(pkg decls) decls {
 	return pkg.Where(func(d *decl) bool { return d.IsHandler() && requested[d.Receiver+"."+d.Name] })
 }
 
-// showNode shows a node of a function.
+// showNode returns the source line of syntax node n in function d, labeled with role.
 func (r *FailedRun) showNode(d *decl, n ast.Node, role i18n.Text) Line {
 	file, line, text := r.code.Line(n)
 	return Line{
@@ -172,7 +180,7 @@ func (r *FailedRun) showNode(d *decl, n ast.Node, role i18n.Text) Line {
 	}
 }
 
-// showSignatures shows the first lines of some functions.
+// showSignatures returns the first line of each function, up to maxLines lines.
 func (r *FailedRun) showSignatures(functions decls, role i18n.Text) (lines []Line) {
 	for _, d := range functions {
 		if d.Func != nil && len(lines) < maxLines {

@@ -8,7 +8,8 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/timeline"
 )
 
-// Hints returns the hints for a failure, the most specific one first. general has those of its property. c may be nil.
+// Hints returns the hints for a failure, the most specific first. general lists the default hints for the violated
+// property. c may be nil.
 func Hints(general []i18n.Text, x *timeline.Explanation, c *Cause) []i18n.Text {
 	switch {
 	case c != nil && HasHint(c):
@@ -23,7 +24,8 @@ func Hints(general []i18n.Text, x *timeline.Explanation, c *Cause) []i18n.Text {
 	return slices.Clone(general)
 }
 
-// HasHint reports whether a cause gets the hint of its rule. A step that may be unrelated gets none.
+// HasHint reports whether the report should show the hint of the cause's rule. It never does for a wrong step that may
+// be unrelated to the failure.
 func HasHint(c *Cause) bool { return c.Kind != kindUnrelated && !ruleNamed(c.Rule).hint.IsZero() }
 
 // A hint states a rule of Raft or of the lab, and never a fact about the run.

@@ -1,5 +1,5 @@
 package diagnosis
 
-// isWrongStepWithoutKind is IsWrongStep for the results that are older than Cause.Kind. The text is that of the
-// releases at that time, so it must not change when the title is reworded.
+// isWrongStepWithoutKind implements IsWrongStep for results that were stored before Cause.Kind existed. The string is
+// the title that those releases wrote, so it must not change when the current title is reworded.
 func isWrongStepWithoutKind(c *Cause) bool { return c.Kind == "" && c.Title.En == "First wrong step" }

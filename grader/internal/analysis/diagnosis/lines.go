@@ -1,5 +1,12 @@
 package diagnosis
 
+// This file contains the building blocks for finding the source lines of a cause: filters for statements, searches
+// through the execution trace, and the conversion of the results to lines.
+//
+// A position is an index into the trace. Methods named findX return a position, or -1 if they find nothing. Methods
+// named showX return source lines for the report. Most methods accept -1 and then return nothing, so calls can be
+// chained without checks.
+
 import (
 	"go/ast"
 	"go/token"
@@ -11,18 +18,22 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// Labels for the lines of a cause. The choice of lines is a guess, so a label only says what its line does.
+// Labels for the lines of a cause (Line.Role). The choice of lines is a heuristic, so a label only describes what the
+// line does, and never claims that the line is wrong.
 var (
-	roleCondition = i18n.Text{} // the line shows that itself, and the tape can't tell whether it has mattered
-	roleReturns   = i18n.New("returns here", "在这里返回")
-	roleSends     = i18n.New("sends the request", "发出请求")
-	roleSaves     = i18n.New("saves the state", "保存状态")
-	roleReads     = i18n.New("reads the saved state", "读取保存的状态")
-	roleApplies   = i18n.New("sends to the service", "发送给服务")
-	roleStarts    = i18n.New("starts the goroutine", "启动 goroutine")
-	roleLast      = i18n.New("a goroutine's last recorded line", "某个 goroutine 最后被记录的一行")
-	roleWaits     = i18n.New("waits here at the end", "最后在这里等待") // only for a place in a stack
-	roleTimer     = i18n.New("sets a timer", "设置定时器")
+	// A condition gets no label. The code is self-explanatory, and the trace doesn't show whether the condition
+	// mattered.
+	roleCondition = i18n.Text{}
+
+	roleReturns = i18n.New("returns here", "在这里返回")
+	roleSends   = i18n.New("sends the request", "发出请求")
+	roleSaves   = i18n.New("saves the state", "保存状态")
+	roleReads   = i18n.New("reads the saved state", "读取保存的状态")
+	roleApplies = i18n.New("sends to the service", "发送给服务")
+	roleStarts  = i18n.New("starts the goroutine", "启动 goroutine")
+	roleLast    = i18n.New("a goroutine's last recorded line", "某个 goroutine 最后被记录的一行")
+	roleWaits   = i18n.New("waits here at the end", "最后在这里等待") // only if a stack trace proves the wait
+	roleTimer   = i18n.New("sets a timer", "设置定时器")
 )
 
 func roleSets(name string) i18n.Text { return i18n.Sprintf("sets %s", "设置 %s", name) }
@@ -35,12 +46,14 @@ func anything(*statement) bool { return true }
 
 func isSave(s *statement) bool { return s.Call("Save", "SaveRaftState", "SaveStateAndSnapshot") != nil }
 
+// is reports whether s is a statement of type T, such as *ast.IfStmt.
 func is[T ast.Stmt](s *statement) bool {
 	_, ok := s.Node.(T)
 	return ok
 }
 
-// isWait reports whether a goroutine is done with a change when it gets to s.
+// isWait reports whether s is a select without a default case, or a call of Wait or Sleep. A goroutine that reaches
+// such a statement has finished changing the server's state.
 func isWait(s *statement) bool {
 	if n, ok := s.Node.(*ast.SelectStmt); ok {
 		return !slices.ContainsFunc(n.Body.List, func(c ast.Stmt) bool { return c.(*ast.CommClause).Comm == nil })
@@ -48,7 +61,8 @@ func isWait(s *statement) bool {
 	return s.Call("Wait", "Sleep") != nil
 }
 
-// isIncrement reports whether a statement computes a new value of a variable from its old one. name is a result of exectrace.Name.
+// isIncrement reports whether s computes a variable's new value from its old value, as in x++, x += 1 or x = x + 1.
+// name has the format of exectrace.Name.
 func isIncrement(s *statement, name string) bool {
 	value := s.Assigns(name)
 	if value == nil {
@@ -67,18 +81,19 @@ func calling(names ...string) filter {
 	return func(s *statement) bool { return s.Call(names...) != nil }
 }
 
-// setting selects the statements that give v a value.
+// setting returns a filter for the statements that assign to v.
 func (r *replay) setting(v variable) filter {
 	return func(s *statement) bool { return r.valueFor(s, v) != nil }
 }
 
-// valueFor returns the value that a statement gives to v, or nil. The fields of a log's entries have common names,
-// so only its slice counts. Copying the server's whole state sets no variable, and neither does copying a field into
-// another struct.
+// valueFor returns the expression that s assigns to v, or nil. Copying the server's whole state struct doesn't count
+// as an assignment to v, and neither does copying v into another struct.
 func (r *replay) valueFor(s *statement, v variable) ast.Expr {
+	// The fields of log entries have common names such as Term, so match only the slice that contains them.
 	if ast.IsExported(v.Field()) {
 		v = v.List()
 	}
+
 	if field, ok := strings.CutPrefix(string(v), r.stateStruct); ok && r.stateStruct != "" {
 		if value := s.Sets(variable(field)); value != nil || !r.buildsState(s) {
 			return value
@@ -88,7 +103,7 @@ func (r *replay) valueFor(s *statement, v variable) ast.Expr {
 	return s.Sets(v)
 }
 
-// nameOf returns what the code calls a variable.
+// nameOf returns the short name of v in the student's code, such as "log" for "log[].Term".
 func nameOf(v variable) string {
 	if ast.IsExported(v.Field()) {
 		v = v.List()
@@ -96,7 +111,8 @@ func nameOf(v variable) string {
 	return v.Field()
 }
 
-// show returns the lines of the statements at some positions.
+// show returns the source lines of the statements at the given positions, labeled with role. It skips positions
+// without a statement, including -1.
 func (r *replay) show(role i18n.Text, positions ...int) (lines []Line) {
 	for _, at := range positions {
 		if s := r.Statement(at); s != nil {
@@ -106,9 +122,11 @@ func (r *replay) show(role i18n.Text, positions ...int) (lines []Line) {
 	return lines
 }
 
-// showLast shows the last statements of some goroutines. The tape lists the continue after a wait before it has run.
+// showLast returns the lines at the given positions, each labeled as the last recorded line of a goroutine.
 func (r *replay) showLast(positions ...int) (lines []Line) {
 	for _, at := range positions {
+		// If a blocking statement is followed by continue or break, the trace lists both before the goroutine blocks.
+		// Show the blocking statement.
 		if s := r.Statement(at); s != nil && is[*ast.BranchStmt](s) && r.Marks[at].InBlock {
 			at--
 		}
@@ -117,7 +135,8 @@ func (r *replay) showLast(positions ...int) (lines []Line) {
 	return lines
 }
 
-// showAction shows a statement with what it does, as far as its syntax says.
+// showAction returns the line of a statement, with a label derived from its syntax: "sets x", "returns here" or "calls
+// f".
 func (r *replay) showAction(at int) []Line {
 	if s := r.Statement(at); s != nil {
 		if i := slices.IndexFunc(s.Names, func(name string) bool { return name != "_" && s.Assigns(name) != nil }); i >= 0 {
@@ -130,7 +149,7 @@ func (r *replay) showAction(at int) []Line {
 	return r.showCall(at)
 }
 
-// showCall shows a statement with the first of the student's functions that it calls.
+// showCall returns the line of a statement, labeled with the first of the student's functions that it calls.
 func (r *replay) showCall(at int) []Line {
 	if s := r.Statement(at); s != nil {
 		for _, c := range s.Calls {
@@ -142,7 +161,8 @@ func (r *replay) showCall(at int) []Line {
 	return r.show(i18n.Text{}, at)
 }
 
-// showWrite is show for statements that change v, or that may lead to one.
+// showWrite returns the lines at the given positions. Assignments to v are labeled as such, and other statements are
+// labeled as in showAction.
 func (r *replay) showWrite(v variable, positions ...int) (lines []Line) {
 	for _, at := range positions {
 		if at >= 0 && r.setting(v)(r.Statement(at)) {
@@ -154,7 +174,8 @@ func (r *replay) showWrite(v variable, positions ...int) (lines []Line) {
 	return lines
 }
 
-// showPart returns one of the lines of the statement at a position.
+// showPart is like show for a single position, but returns the source line that contains part. That matters for a
+// statement that spans several lines.
 func (r *replay) showPart(role i18n.Text, at int, part token.Pos) Line {
 	file, line := r.Position(part)
 	l := lineOf(r.Code, file, line, role)
@@ -178,14 +199,15 @@ func shortLine(line string) string {
 	return string(text[:min(len(text), maxText)])
 }
 
-// firstLines returns the first n lines that differ.
+// firstLines returns the first n distinct lines, but no more than maxLines.
 func firstLines(n int, lines []Line) []Line {
 	var c Cause
 	c.addLines(lines)
 	return slices.Clip(c.Lines[:min(n, len(c.Lines))])
 }
 
-// bootOf returns the position at which the server of a position last started.
+// bootOf returns the start of the server incarnation that contains the given position: the position of that server's
+// previous crash, or 0 if it has not crashed.
 func (r *replay) bootOf(at int) (boot int) {
 	for _, crash := range r.servers[r.Marks[at].Server].crashes {
 		if crash < at {
@@ -195,7 +217,8 @@ func (r *replay) bootOf(at int) (boot int) {
 	return boot
 }
 
-// findOnServer returns the last statement before a position that the same server ran and that ok accepts.
+// findOnServer searches backward from the given position for a statement that satisfies ok. It considers only the same
+// server, and stops at that server's previous crash.
 func (r *replay) findOnServer(at int, ok filter) int {
 	if at < 0 {
 		return -1
@@ -203,7 +226,7 @@ func (r *replay) findOnServer(at int, ok filter) int {
 	return r.Last(int(r.Marks[at].Server), r.bootOf(at), at-1, ok)
 }
 
-// findInGoroutine is like before, but only for the same goroutine.
+// findInGoroutine is like findOnServer, but considers only the goroutine that runs at the given position.
 func (r *replay) findInGoroutine(at int, ok filter) int {
 	found := r.findOnServer(at, ok)
 	for found >= 0 && r.Marks[found].Goroutine != r.Marks[at].Goroutine {
@@ -212,7 +235,7 @@ func (r *replay) findInGoroutine(at int, ok filter) int {
 	return found
 }
 
-// findPreceding is like inherited, but searches all goroutines if that finds nothing.
+// findPreceding is like findInAncestors, but falls back to all goroutines of the server.
 func (r *replay) findPreceding(at int, ok filter) int {
 	if found := r.findInAncestors(at, ok); found >= 0 {
 		return found
@@ -220,7 +243,8 @@ func (r *replay) findPreceding(at int, ok filter) int {
 	return r.findOnServer(at, ok)
 }
 
-// findInAncestors is like own, but also searches the goroutine's ancestors.
+// findInAncestors is like findInGoroutine, but continues in the goroutine's parent and grandparent, starting at their
+// go statements.
 func (r *replay) findInAncestors(at int, ok filter) int {
 	for from, depth := at, 0; from >= 0 && depth < 3; from, depth = r.findGoStatement(from), depth+1 {
 		if depth > 0 && ok(r.Statement(from)) {
@@ -233,7 +257,7 @@ func (r *replay) findInAncestors(at int, ok filter) int {
 	return -1
 }
 
-// findGoStatement returns the go statement that has started the goroutine of a position.
+// findGoStatement returns the position of the go statement that started the goroutine at the given position.
 func (r *replay) findGoStatement(at int) int {
 	if at < 0 {
 		return -1
@@ -241,19 +265,23 @@ func (r *replay) findGoStatement(at int) int {
 	first := slices.IndexFunc(r.Marks, func(m exectrace.Mark) bool {
 		return m.Kind == exectrace.Ran && m.Goroutine == r.Marks[at].Goroutine
 	})
+
 	s := r.Statement(first)
 	for found := first; found >= 0; {
 		found = r.findOnServer(found, func(g *statement) bool {
 			return is[*ast.GoStmt](g) && (g == s || g == s.Parent || g.Call(s.Function.Name.Name) != nil)
 		})
-		if r.findInGoroutine(found, anything) >= 0 { // else it is the first statement of a sibling
+		// A go statement can also appear as the first statement of a sibling goroutine that it started. Only in the
+		// real parent is it preceded by other statements.
+		if r.findInGoroutine(found, anything) >= 0 {
 			return found
 		}
 	}
 	return -1
 }
 
-// findLatest returns the last statement up to a position in the goroutine of another one.
+// findLatest returns the position of a goroutine's last statement, up to and including the position until. The
+// goroutine is identified by member, which is any of its positions.
 func (r *replay) findLatest(member, until int) int {
 	for at := until; member >= 0 && at >= 0; at-- {
 		if m := r.Marks[at]; m.Kind == exectrace.Ran && m.Goroutine == r.Marks[member].Goroutine {
@@ -263,7 +291,7 @@ func (r *replay) findLatest(member, until int) int {
 	return -1
 }
 
-// findCaller returns the statement that has called the function of a statement.
+// findCaller returns the position of the call to the function that runs at the given position.
 func (r *replay) findCaller(at int) int {
 	s := r.Statement(at)
 	if s == nil {
@@ -272,7 +300,8 @@ func (r *replay) findCaller(at int) int {
 	return r.findPreceding(at, func(c *statement) bool { return c.Function != s.Function && c.Call(s.Function.Name.Name) != nil })
 }
 
-// skipHelpers leaves small helpers that decide nothing themselves.
+// skipHelpers moves a position from a small helper, such as becomeFollower, to the helper's caller, because the caller
+// made the decision. It goes up at most two levels.
 func (r *replay) skipHelpers(at int) int {
 	for range 2 {
 		if s := r.Statement(at); s == nil || !inSmallHelper(s) || r.findCaller(at) < 0 {
@@ -285,12 +314,12 @@ func (r *replay) skipHelpers(at int) int {
 
 // inSmallHelper reports whether a statement runs without a condition in a short function without loops.
 func inSmallHelper(s *statement) bool {
-	const maxStatements = 5 // statements, as in a becomeFollower
+	const maxStatements = 5 // the size of a typical becomeFollower
 	body := s.Function.Body.List
 	return s.Parent == nil && len(body) <= maxStatements && !slices.ContainsFunc(body, isLoop)
 }
 
-// inLoop reports whether a statement is within a loop, also through function literals.
+// inLoop reports whether s is inside a loop, even if there is a function literal in between.
 func inLoop(s *statement) bool {
 	for p := s.Parent; p != nil; p = p.Parent {
 		if isLoop(p.Node) {
@@ -308,19 +337,22 @@ func isLoop(s ast.Stmt) bool {
 	return false
 }
 
-// findGuard returns the innermost condition around a statement, or else the last one before it in its function
-// or in the caller.
+// findGuard returns the position of the innermost condition that encloses a statement. If there is none, it returns
+// the last earlier condition in the same function, such as that of an early return. Failing that, it tries the
+// callers.
 func (r *replay) findGuard(at int) int {
 	for range 3 {
 		s := r.Statement(at)
 		if s == nil {
 			break
 		}
+
 		for p := s.Parent; p != nil; p = p.Parent {
 			if p.Tests && !is[*ast.ForStmt](p) {
 				return r.findPreceding(at, func(c *statement) bool { return c == p })
 			}
 		}
+
 		earlier := func(c *statement) bool { return c.Function == s.Function && c.Tests && c.Node.Pos() < s.Node.Pos() }
 		if found := r.findInGoroutine(at, earlier); found >= 0 {
 			return found
@@ -330,8 +362,9 @@ func (r *replay) findGuard(at int) int {
 	return -1
 }
 
-// findBlockingTest returns the last condition between two positions that stands before a statement which target accepts,
-// or before a call that leads to one.
+// findBlockingTest looks for the condition that kept a server from reaching a target statement. It returns the last
+// condition, executed between from and to, that precedes a target statement in the same function. If there is none, it
+// repeats the search with the calls of those functions as the targets.
 func (r *replay) findBlockingTest(server, from, to int, target filter) int {
 	for range 3 {
 		end := map[*ast.FuncDecl]token.Pos{}
@@ -342,6 +375,7 @@ func (r *replay) findBlockingTest(server, from, to int, target filter) int {
 				functions = append(functions, s.Function.Name.Name)
 			}
 		}
+
 		found := r.Last(server, from, to, func(s *statement) bool {
 			return s.Tests && s.Node.Pos() < end[s.Function] && s.Call("killed") == nil
 		})
@@ -353,8 +387,9 @@ func (r *replay) findBlockingTest(server, from, to int, target filter) int {
 	return -1
 }
 
-// showSkippedIf shows the condition around a statement that target accepts, if the handler of a call has gone past that
-// statement without running it. The tape can lack a condition of which only the first part has run.
+// showSkippedIf returns the if statement around a target statement, if the handler of c went past the if without
+// entering it. It relies on the statements after the if, because the trace can lack a condition that was
+// short-circuited.
 func (r *replay) showSkippedIf(c *call, target filter) []Line {
 	ran := func(ok filter) bool { return r.Last(c.To, c.Arrived, c.Answered, ok) >= 0 }
 	for _, t := range r.Statements {
@@ -362,6 +397,7 @@ func (r *replay) showSkippedIf(c *call, target filter) []Line {
 		if !target(t) || outer == nil || !is[*ast.IfStmt](outer) {
 			continue
 		}
+
 		past := r.Last(c.To, c.Arrived, c.Answered, func(s *statement) bool {
 			return s.Function == t.Function && s.Parent == outer.Parent && s.Node.Pos() > outer.Node.End()
 		})
@@ -372,8 +408,8 @@ func (r *replay) showSkippedIf(c *call, target filter) []Line {
 	return nil
 }
 
-// showDecision shows a condition, and where its values come from. If a loop has ended without a match, that is the last
-// condition in its body.
+// showDecision returns the line of a condition, and the lines that computed its operands. If the condition ended a
+// search loop without a match, the last if statement in the loop's body comes first.
 func (r *replay) showDecision(at int) []Line {
 	if s := r.Statement(at); s != nil {
 		last := r.findInGoroutine(at, func(c *statement) bool { return c != s && c.Function == s.Function })
@@ -387,7 +423,7 @@ func (r *replay) showDecision(at int) []Line {
 	return r.show(roleCondition, at)
 }
 
-// showReply shows what has decided a reply.
+// showReply returns the lines that decided whether the handler accepted or refused request c.
 func (r *replay) showReply(c *call) []Line {
 	yes := c.Reply().AnswerName
 	sets := r.Last(c.To, c.Arrived, c.Answered, r.settingField(yes))
@@ -397,19 +433,19 @@ func (r *replay) showReply(c *call) []Line {
 	return r.showDecision(r.findBlockingTest(c.To, c.Arrived, c.Answered, r.settingField(yes)))
 }
 
-// findSend returns the statement that makes a call, outside of helpers such as sendRequestVote.
+// findSend returns the position of the statement that sent request c, skipping helpers such as sendRequestVote.
 func (r *replay) findSend(c *call) int {
 	return r.skipHelpers(r.findInGoroutine(c.Sent, calling("Call")))
 }
 
-// replyHandlingEnd returns the position up to which a server has dealt with a reply. The simulation can pause it for a
-// few milliseconds.
+// replyHandlingEnd returns the position at which the sender of c finished handling the reply. It allows for a few
+// milliseconds in which the simulator may pause the goroutine.
 func (r *replay) replyHandlingEnd(c *call) int {
 	const pauses = 10 * sim.Millisecond
 	return max(r.StepEnd(c.Returned), r.findLatest(c.Sent, r.Since(r.Time(c.Returned)+pauses)-1))
 }
 
-// firstLineUses reports whether the first of some lines mentions a field.
+// firstLineUses reports whether lines[0] exists and mentions field.
 func (r *replay) firstLineUses(lines []Line, field string) bool {
 	if len(lines) == 0 {
 		return false
@@ -418,7 +454,7 @@ func (r *replay) firstLineUses(lines []Line, field string) bool {
 	return s != nil && s.Uses(field)
 }
 
-// findNext returns the first statement from a position on that a node ran and that ok accepts.
+// findNext searches forward from a position for the first statement on node that satisfies ok.
 func (r *replay) findNext(node, from int, ok filter) int {
 	for at := from; at < len(r.Marks); at++ {
 		if s := r.Statement(at); s != nil && int(r.Marks[at].Server) == node && ok(s) {

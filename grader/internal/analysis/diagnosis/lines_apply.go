@@ -1,6 +1,7 @@
 package diagnosis
 
-// The lines for findings about Make, Start and applyCh.
+// This file finds the source lines for mistakes that involve Make, Start and applyCh, by searching the execution
+// trace. A position is an index into that trace, and -1 means "none". lines.go defines the basic searches.
 
 import (
 	"go/ast"
@@ -25,7 +26,8 @@ func (r *replay) isApply(s *statement) bool {
 	return (is[*ast.SendStmt](s) || is[*ast.SelectStmt](s)) && r.sendToService(s) != nil
 }
 
-// showApply shows statements that send to the service, outside of helpers.
+// showApply returns the lines of the sends on applyCh at the given positions. For a send in a small helper, it returns
+// the helper's caller.
 func (r *replay) showApply(positions ...int) (lines []Line) {
 	for _, at := range positions {
 		if outer := r.skipHelpers(at); outer != at {
@@ -37,18 +39,22 @@ func (r *replay) showApply(positions ...int) (lines []Line) {
 	return lines
 }
 
-// showApplyOrder shows what has decided the order of two messages to the service.
+// showApplyOrder returns the lines that explain why a message on applyCh is out of order. at is the position of that
+// message, and previousAt is the position of the previous message, or -1.
 func (r *replay) showApplyOrder(s *server, previousAt, at int) []Line {
 	sends := r.findOnServer(at, r.isApply)
 	v := r.Named.Applied
-	// A second goroutine that was sending since the message before can overtake the first.
+
+	// Two goroutines that send on applyCh can overtake each other. Look for a second sender that was active since the
+	// previous message, or that is still blocked in its send.
 	for other, n := sends, 0; other >= 0 && n < 100; other, n = r.findOnServer(other, r.isApply), n+1 {
 		if r.Marks[other].Goroutine != r.Marks[sends].Goroutine &&
 			(other >= r.findOnServer(previousAt, r.isApply) || r.findLatest(other, at) == other) {
 			return append(r.showApply(sends, other), r.show(roleStarts, max(r.findGoStatement(sends), r.findGoStatement(other)))...)
 		}
 	}
-	// Otherwise, look for the last jump of the counter.
+
+	// Otherwise, look for the last change of lastApplied that was not an increment by one.
 	h := r.Versions(s.id, v, at)
 	for n := len(h); n > 1 && h[n-2].At > s.boot && h[n-1].Element(0) == h[n-2].Element(0)+1; n-- {
 		h = h[:n-1]
@@ -59,16 +65,21 @@ func (r *replay) showApplyOrder(s *server, previousAt, at int) []Line {
 			lines = append(lines, r.showWrite(v, r.findWrite(s.id, v, allElements, jump.At))...)
 		}
 	}
+
+	// If this is the first message after a restart, also show how the snapshot's index was restored.
 	if previousAt < 0 && len(s.crashes) > 0 {
 		lines = append(lines, firstLines(1, r.showRestore(s, r.Layout.Base, at))...)
 	}
 	return slices.Concat(lines, r.showApply(sends), r.showField(at, "CommandIndex"))
 }
 
-// showStuckCall shows how far a function has got that was called at a position and has not returned.
+// showStuckCall returns the lines that show how far a blocked call of Make or Start got. called is the position of the
+// call.
 func (r *replay) showStuckCall(s *server, function string, called int) []Line {
 	last := r.Last(s.id, called, r.now, inFunction(function))
-	// Another goroutine may be stuck with the lock, or be the loop that this one waits for.
+
+	// Also show a goroutine that is blocked in a channel send or an RPC. It may hold the lock, or it may be the event
+	// loop that the call waits for.
 	holder := r.Last(s.id, s.boot, r.now, func(st *statement) bool { return is[*ast.SendStmt](st) || st.Call("Call") != nil })
 	for holder >= 0 && r.findLatest(holder, r.now) != holder {
 		holder = r.findOnServer(holder, is[*ast.SendStmt])
@@ -77,7 +88,7 @@ func (r *replay) showStuckCall(s *server, function string, called int) []Line {
 		r.showLast(holder, r.findLatest(last, r.now))...)
 }
 
-// blameStartResult blames the index that a call of Start has returned.
+// blameStartResult returns a lineFinder for the lines that computed and returned the index in a call of Start.
 func (r *replay) blameStartResult(c *start) lineFinder {
 	return func() []Line {
 		w := r.findInGoroutine(c.Returned, func(st *statement) bool { return inFunction("Start")(st) && is[*ast.ReturnStmt](st) })
@@ -88,8 +99,9 @@ func (r *replay) blameStartResult(c *start) lineFinder {
 	}
 }
 
-// blameEarlyApply blames the code that has committed an entry. If the server hasn't even committed it, it blames the
-// message to the service.
+// blameEarlyApply returns a lineFinder for an entry that s applied too early. Normally it shows the lines from
+// committed, which explain the commit. If the server had not even committed the entry, it shows the send on applyCh
+// and the condition that guards it.
 func (r *replay) blameEarlyApply(s *server, index int64, committed lineFinder) lineFinder {
 	at, v := r.now, r.Named.Commit
 	return func() []Line {
@@ -101,7 +113,8 @@ func (r *replay) blameEarlyApply(s *server, index int64, committed lineFinder) l
 	}
 }
 
-// showMissedCommit shows why a follower has not raised its commit index while it handled a call.
+// showMissedCommit returns the lines that explain why a follower did not advance its commit index while handling
+// request c.
 func (r *replay) showMissedCommit(c *call) []Line {
 	sets := r.setting(r.Named.Commit)
 	w := r.Last(c.To, c.Arrived, c.Answered, sets)
@@ -112,17 +125,19 @@ func (r *replay) showMissedCommit(c *call) []Line {
 	return append(r.showAssignment(r.Named.Commit, w), decides...)
 }
 
-// showMissedApply shows why a server has not applied what it has learned from a call.
+// showMissedApply returns the lines that explain why s did not apply the entries that request c marks as committed.
 func (r *replay) showMissedApply(s *server, c *call) []Line {
 	index := committedBy(c)
 	commit := r.Named.Commit
 	applied := r.Named.Applied
+
 	if c.To == s.id && commit != "" && r.Number(s.id, commit, r.now) < index {
 		return r.showMissedCommit(c)
 	}
 	if r.Number(s.id, applied, r.now) >= index {
 		return r.blameWrite(s, applied, allElements)()
 	}
+
 	reads := func(st *statement) bool { return st.Uses(nameOf(applied)) }
 	applier := r.Last(s.id, s.boot, r.now, func(st *statement) bool { return (st.Tests && reads(st)) || r.isApply(st) })
 	last := r.findLatest(applier, r.now)

@@ -1,5 +1,8 @@
 package diagnosis
 
+// This file finds the source lines for mistakes in saving and restoring state and snapshots, by searching the
+// execution trace. A position is an index into that trace, and -1 means "none". lines.go defines the basic searches.
+
 import (
 	"slices"
 	"strings"
@@ -7,21 +10,26 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// showUnsaved shows a change of v that isn't on the disk at a position.
+// showUnsaved returns the lines that explain why the last change of v is not on disk at the given position.
 func (r *replay) showUnsaved(s *server, v variable, at int) []Line {
 	w := r.findWrite(s.id, v, allElements, at)
 	lines := slices.Concat(r.showWrite(v, r.skipHelpers(w), w), r.showCall(r.findCaller(r.skipHelpers(w))))
+
+	// If the server did save after the change, the mistake is in the encoding.
 	n, _ := slices.BinarySearch(s.saves, at)
 	if n > 0 && s.saves[n-1] > w {
 		return append(r.showEncode(v, s.saves[n-1]), lines...)
 	}
+
+	// The server may save later in the same step, which is too late.
 	if late := r.Last(s.id, w, r.StepEnd(at), isSave); w >= 0 && late >= 0 {
 		return slices.Concat(firstLines(1, lines), r.show(roleSaves, r.findCaller(late)), lines)
 	}
 	return lines
 }
 
-// showEncode shows how the save at a position has dealt with v.
+// showEncode returns the line that encoded v for the save at the given position. If no call of Encode mentions v, it
+// returns the last call of Encode.
 func (r *replay) showEncode(v variable, at int) []Line {
 	w := r.findInGoroutine(at, func(s *statement) bool { return s.Call("Encode") != nil && s.Uses(nameOf(v)) })
 	if w < 0 {
@@ -30,12 +38,14 @@ func (r *replay) showEncode(v variable, at int) []Line {
 	return r.show(roleSaves, w)
 }
 
-// showRestore shows how a server has read v when it last started before a position.
+// showRestore returns the lines that restored v, or should have restored it, in the last restart before the given
+// position.
 func (r *replay) showRestore(s *server, v variable, at int) []Line {
 	reads := r.Last(s.id, r.bootOf(at), at, calling("Decode"))
 	if reads < 0 {
 		return r.show(roleReads, r.Last(s.id, r.bootOf(at), at, calling("ReadRaftState")))
 	}
+
 	end := r.findLatest(reads, at)
 	if without := r.showOmittedField(s.id, reads, end, v); without != nil {
 		return append(without, r.show(roleReads, reads)...)
@@ -43,17 +53,20 @@ func (r *replay) showRestore(s *server, v variable, at int) []Line {
 	if w := r.Last(s.id, reads, end, r.setting(v)); w >= 0 {
 		return append(r.showWrite(v, w), r.show(roleReads, reads)...)
 	}
+
 	last := r.Last(s.id, reads, end, inFunction(r.Statement(reads).Function.Name.Name))
 	return append(r.show(roleReads, reads), r.show(i18n.New("restoring ends here", "恢复到这里结束"), last)...)
 }
 
-// showSnapshotSave shows why the save at a position has another snapshot than its log needs.
+// showSnapshotSave returns the lines that explain why the save at the given position has a snapshot that doesn't fit
+// its log.
 func (r *replay) showSnapshotSave(s *server, at int) []Line {
 	w := r.findInGoroutine(at, isSave)
 	return slices.Concat(r.show(roleSaves, w), firstLines(1, r.showSnapshotUpdate(s, at)), r.showCall(r.findCaller(w)))
 }
 
-// showSnapshotUpdate shows where a server has last moved the start of its log, and so has had to keep a snapshot.
+// showSnapshotUpdate returns the line at which s last stored a snapshot or moved the start of its log. That is where
+// the server had to keep the snapshot's data.
 func (r *replay) showSnapshotUpdate(s *server, at int) []Line {
 	w := r.Last(s.id, r.bootOf(at), at, func(st *statement) bool {
 		persister := strings.HasPrefix(st.Function.Name.Name, "Save")
@@ -63,16 +76,20 @@ func (r *replay) showSnapshotUpdate(s *server, at int) []Line {
 	if moved := r.findWrite(s.id, r.Named.Base, allElements, at); moved > w && !isSave(r.Statement(moved)) {
 		w = moved
 	}
+
+	// If the last update was part of a restart, show the code that restores the state.
 	if read := r.Last(s.id, r.bootOf(at), at, calling("Decode")); read >= 0 &&
 		(w < read || r.Marks[w].Goroutine == r.Marks[read].Goroutine) {
 		restored := r.showRestore(s, r.Named.Snapshot, at)
 		return restored[len(restored)-1:]
 	}
+
 	return append(r.showIgnoredCopy(s.id, r.Since(r.Time(w)), r.StepEnd(w), r.setting(r.Named.Snapshot)),
 		r.showAction(r.skipHelpers(w))...)
 }
 
-// showSnapshotTerm shows where a server has noted the term of the last entry in its snapshot, which should be want.
+// showSnapshotTerm returns the lines at which a server recorded the term of its snapshot's last entry. want is the
+// correct term. Programs keep that term in a separate variable, in the log's first element, or in both.
 func (r *replay) showSnapshotTerm(server, at int, want int64) []Line {
 	v := r.Named.SnapshotTerm
 	log := r.Named.Log
@@ -80,12 +97,13 @@ func (r *replay) showSnapshotTerm(server, at int, want int64) []Line {
 	if wrongInLog := rightThere && r.Version(server, log, at).Element(0) != want; v != "" && !wrongInLog {
 		return r.showAssignment(v, r.findLastAssignment(server, v, at))
 	}
+
 	moved := r.findChange(server, r.Layout.Base, allElements, at)
 	return r.showAssignment(log, r.findWrite(server, log, allElements, moved+len(r.Variables)))
 }
 
-// findLastAssignment returns the last assignment to v, even if that has changed nothing. If v has only been restored since, it
-// is the last one before the restart.
+// findLastAssignment returns the position of the last assignment to v, even if it did not change the value. If that
+// assignment only restored v after a restart, it returns the last assignment before the restart.
 func (r *replay) findLastAssignment(server int, v variable, at int) int {
 	w := r.Last(server, 0, at, r.setting(v))
 	made := r.Version(server, v, at).At
@@ -95,8 +113,8 @@ func (r *replay) findLastAssignment(server int, v variable, at int) int {
 	return w
 }
 
-// showWrongRestore shows how a server has restored another value than it had at its last save, if it still has that
-// value at a position.
+// showWrongRestore looks for a persistent variable that s restored with a different value than it had at its last
+// save. If the variable still has the wrong value at the given position, it returns the line that restored it.
 func (r *replay) showWrongRestore(s *server, at int) []Line {
 	for _, crash := range slices.Backward(s.crashes) {
 		n, _ := slices.BinarySearch(s.saves, crash)
@@ -106,10 +124,11 @@ func (r *replay) showWrongRestore(s *server, at int) []Line {
 		for _, v := range r.Variables {
 			since := r.Versions(s.id, v, at)[len(r.Versions(s.id, v, crash)):]
 			saved := r.Version(s.id, v, s.saves[n-1])
-			// The tape has no values for a save within Make.
+			// The trace records no values until Make returns, so a save inside Make cannot be compared.
 			if !r.Persistent(v) || len(since) == 0 || saved.At <= r.bootOf(s.saves[n-1]) {
 				continue
 			}
+
 			restored := since[0]
 			now := since[len(since)-1]
 			name, before, after := r.Difference(v, saved, restored)

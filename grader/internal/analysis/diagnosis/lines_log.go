@@ -1,13 +1,15 @@
 package diagnosis
 
-// The lines for findings about logs.
+// This file finds the source lines for mistakes in log replication, by searching the execution trace. A position is an
+// index into that trace, and -1 means "none". lines.go defines the basic searches.
 
 import (
 	"go/ast"
 	"slices"
 )
 
-// firstLogChange returns the position of the first change of a server's log after one position, or else the other one.
+// firstLogChange returns the position of the first change to the log of s in the range (from, to]. If the log did not
+// change, it returns the end of the range.
 func (r *replay) firstLogChange(s *server, from, to int) int {
 	if h := r.Versions(s.id, r.Named.Log, to)[len(r.Versions(s.id, r.Named.Log, from)):]; len(h) > 0 {
 		return h[0].At
@@ -15,13 +17,15 @@ func (r *replay) firstLogChange(s *server, from, to int) int {
 	return to
 }
 
-// blameLogChange blames the change of a server's log since an earlier state.
+// blameLogChange returns a lineFinder for the first change to the log of s since the old state.
 func (r *replay) blameLogChange(s *server, old state) lineFinder {
 	at, c := s.at, s.lastRequest
 	return func() []Line {
 		w := r.findWrite(s.id, r.Named.Log, allElements, r.firstLogChange(s, old.at, at))
 		outer := r.skipHelpers(w)
 		lines := slices.Concat(r.showWrite(r.Named.Log, outer), r.show(roleCondition, r.findGuard(outer)))
+
+		// If the log changed while AppendEntries was being handled, also show the last use of prevLogIndex.
 		handling := c != nil && (c.Answered == 0 || c.Answered > w)
 		if handling && c.isAppend() {
 			index := c.request.Index.Name()
@@ -33,7 +37,8 @@ func (r *replay) blameLogChange(s *server, old state) lineFinder {
 	}
 }
 
-// blameLogTerm blames the term that a request gives an entry. That may be the last one in the snapshot.
+// blameLogTerm returns a lineFinder for a wrong entry term, such as prevLogTerm, in request c. want is the correct
+// term, and inSnapshot is true if the entry is the last one in the sender's snapshot.
 func (r *replay) blameLogTerm(c *call, want int64, inSnapshot bool) lineFinder {
 	return func() []Line {
 		lines := r.showFieldAndSend(c, c.request.LogTerm.Name())
@@ -44,7 +49,8 @@ func (r *replay) blameLogTerm(c *call, want int64, inSnapshot bool) lineFinder {
 	}
 }
 
-// blameMatchIndex blames what a leader has recorded about a peer. c is the last reply from there, or nil.
+// blameMatchIndex returns a lineFinder for the last write to matchIndex[peer] on leader s. c is the last RPC that the
+// peer answered, or nil.
 func (r *replay) blameMatchIndex(s *server, peer int, c *call) lineFinder {
 	wrote := r.blameWrite(s, r.Match, peer)
 	if c == nil || c.asksForVote() || c.Accepted() {
@@ -53,7 +59,7 @@ func (r *replay) blameMatchIndex(s *server, peer int, c *call) lineFinder {
 	return func() []Line { return append(firstLines(2, wrote()), r.show(roleSends, r.findSend(c))...) }
 }
 
-// showLeaderSetup shows how a server has set up its leadership between two positions.
+// showLeaderSetup returns the lines at which s became leader and initialized nextIndex, between two positions.
 func (r *replay) showLeaderSetup(s *server, from, to int) []Line {
 	w := r.findWrite(s.id, r.Role, allElements, to)
 	next := r.Last(s.id, from, r.StepEnd(to), func(st *statement) bool {
@@ -62,23 +68,28 @@ func (r *replay) showLeaderSetup(s *server, from, to int) []Line {
 	return append(r.showWrite(r.Named.Next, next), r.showChange(s.id, r.Role, to)...)
 }
 
-// blameNextIndex blames how a leader has chosen the next entry to send after a reply.
+// blameNextIndex returns a lineFinder for the code that updated nextIndex after the reply to c, or failed to update
+// it.
 func (r *replay) blameNextIndex(c *call) lineFinder {
 	return func() []Line {
 		next, end := r.Named.Next, r.replyHandlingEnd(c)
 		if again := r.Last(c.From, c.Returned, end, r.settingField(c.request.Index.Name())); again >= 0 {
 			end = again
 		}
-		// If the caller examines the reply itself, other goroutines are busy with other followers.
+		// If the sending goroutine handles the reply itself, stop at its last statement. Later statements belong to
+		// goroutines that serve other followers.
 		if last := r.findLatest(c.Sent, end); r.handlesOwnReply(c, last) {
 			end = last
 		}
+
 		lines := r.showAssignment(next, r.Last(c.From, c.Returned, end, r.setting(next)))
 		if lines == nil {
 			lines = append(r.showDecision(r.findBlockingTest(c.From, c.Returned, end, r.setting(next))), r.show(roleSends, r.findSend(c))...)
 		}
 		lines = append(r.showIgnoredCopy(c.From, c.Returned, end, r.setting(next)), lines...)
-		var hints []Line // where the follower has said how to go on
+
+		// Also show where the follower set a field for fast backup, such as ConflictIndex.
+		var hints []Line
 		for _, hint := range c.Reply().Others {
 			w := r.Last(c.To, c.Arrived, c.Answered, r.settingField(hint.Name))
 			if w >= 0 && (hints == nil || r.firstLineUses(lines, hint.Name)) {
@@ -89,8 +100,8 @@ func (r *replay) blameNextIndex(c *call) lineFinder {
 	}
 }
 
-// handlesOwnReply reports whether a caller, up to its statement at a position, tests something after the reply and passes
-// nothing to another goroutine.
+// handlesOwnReply reports whether the goroutine that sent c also processes the reply: it evaluates a condition and
+// hands nothing to another goroutine. last is the position of the goroutine's last statement to consider.
 func (r *replay) handlesOwnReply(c *call, last int) bool {
 	ran := func(ok filter) bool { return ok(r.Statement(last)) || r.findInGoroutine(last, ok) > c.Returned }
 	return last > c.Returned && ran(isBranch) && !ran(is[*ast.SendStmt]) && !ran(is[*ast.SelectStmt]) && !ran(is[*ast.GoStmt])

@@ -1,12 +1,14 @@
 package diagnosis
 
-// The lines for findings about terms and votes.
+// This file finds the source lines for mistakes with terms and votes, by searching the execution trace. A position is
+// an index into that trace, and -1 means "none". lines.go defines the basic searches.
 
 import (
 	"slices"
 )
 
-// showPromotion shows why a server calls itself leader. vote is the last reply to its requests for votes, or nil.
+// showPromotion returns the lines that explain why s calls itself leader. vote is its last vote request that got a
+// reply, or nil.
 func (r *replay) showPromotion(s *server, vote *call, at int) []Line {
 	w := r.findWrite(s.id, r.Named.Role, allElements, at)
 	sets := r.showWrite(r.Named.Role, w)
@@ -17,14 +19,16 @@ func (r *replay) showPromotion(s *server, vote *call, at int) []Line {
 	return slices.Concat(r.show(roleCondition, r.findGuard(w)), sets, r.show(roleSends, r.findSend(vote)))
 }
 
-// showReplyChecks shows the conditions that a reply has passed up to a position.
+// showReplyChecks returns the checks of the role, the success flag and the term that the sender of c ran on the reply,
+// up to the given position. They are the checks that failed to reject a stale reply.
 func (r *replay) showReplyChecks(c *call, to int) []Line {
 	tests := func(field string) []Line { return firstLines(1, r.showTests(c.From, c.Returned, to, field)) }
 	return slices.Concat(tests(nameOf(r.Named.Role)), tests(c.Reply().AnswerName), tests(c.request.Term.Name()),
 		r.show(roleSends, r.findSend(c)))
 }
 
-// blameLogComparison blames the comparison of a candidate's log with the voter's.
+// blameLogComparison returns a lineFinder for the code that compared the candidate's log with the voter's log in vote
+// request c.
 func (r *replay) blameLogComparison(c *call) lineFinder {
 	return func() []Line {
 		q := c.request
@@ -32,13 +36,14 @@ func (r *replay) blameLogComparison(c *call) lineFinder {
 		if l := r.stateAt(c.From, c.Sent).log; l.Known && c.namesEntry() && c.index() != l.Last() {
 			lines = append(lines, r.showField(c.Sent, q.Index.Name())...)
 		}
+
 		replied := r.showReply(c)
 		slices.Reverse(replied)
 		return append(lines, replied...)
 	}
 }
 
-// blameTermComparison blames the comparison of a request's term with its receiver's.
+// blameTermComparison returns a lineFinder for the code that compared the term of request c with the receiver's term.
 func (r *replay) blameTermComparison(c *call) lineFinder {
 	return func() []Line {
 		tests := r.showTests(c.To, c.Arrived, c.Answered, c.request.Term.Name())
@@ -47,27 +52,30 @@ func (r *replay) blameTermComparison(c *call) lineFinder {
 	}
 }
 
-// findTermUse returns the last statement in the handler of a call that uses the server's term.
+// findTermUse returns the position of the last statement in the handler of c that uses the server's current term.
 func (r *replay) findTermUse(c *call) int {
 	return r.Last(c.To, c.Arrived, c.Answered, func(st *statement) bool { return inFunction(c.Method)(st) && st.Uses(nameOf(r.Term)) })
 }
 
-// blameRequestTerm blames the code that has given a request its term. reply is the last one from the same peer, or nil.
+// blameRequestTerm returns a lineFinder for the code that set the term of request c. reply is the last RPC that the
+// same peer answered, or nil.
 func (r *replay) blameRequestTerm(c, reply *call) lineFinder {
 	return func() []Line {
 		term := c.request.Term.Name()
 		lines := firstLines(1, r.showFieldAndSend(c, term))
 		built := r.findPreceding(c.Sent, r.settingField(term))
 		if reply != nil && reply.Returned < built && built <= r.replyHandlingEnd(reply) {
+			// The request was built while that reply was being handled, as in an immediate retry.
 			return slices.Concat(lines, r.showCall(r.findCaller(built)),
 				firstLines(1, r.showTests(c.From, reply.Returned, built, nameOf(r.Named.Term))))
 		}
+
 		checked := r.findPreceding(c.Sent, func(st *statement) bool { return st.Tests && st.Uses(nameOf(r.Named.Role)) })
 		return slices.Concat(lines, r.show(roleCondition, checked), r.show(roleSends, r.findSend(c)))
 	}
 }
 
-// blameVoteCount blames what a candidate has done with a vote.
+// blameVoteCount returns a lineFinder for the code with which a candidate counted the vote in the reply to c.
 func (r *replay) blameVoteCount(c *call) lineFinder {
 	return func() []Line {
 		counts := r.Last(c.From, c.Returned, r.replyHandlingEnd(c), func(st *statement) bool { return st.Tests && !inFunction("GetState")(st) })
@@ -76,10 +84,12 @@ func (r *replay) blameVoteCount(c *call) lineFinder {
 	}
 }
 
+// showVoteRefusal returns the lines that explain why a server refused vote request c.
 func (r *replay) showVoteRefusal(c *call) []Line {
 	lines := r.showReply(c)
 	vote := r.Named.Vote
 	if r.firstLineUses(lines, nameOf(vote)) && r.Number(c.To, vote, c.Answered) >= 0 {
+		// votedFor was still set, so start with the change of term that should have cleared it.
 		return append(firstLines(1, r.showChange(c.To, r.Term, c.Answered)), lines...)
 	}
 	return append(firstLines(2, lines), r.blameLogComparison(c)()...)

@@ -1,22 +1,24 @@
 package diagnosis
 
-// This file finds the other places at which a run shows the mistake of its cause.
+// This file finds other places in the student's code that make the same mistake as the cause of a failure. For
+// example, two RPC handlers may both forget to save the term.
 
 import "slices"
 
-// Limits for the other places of a cause. Finding the lines of a step takes a search through the tape.
 const (
-	maxOthers   = 2
-	maxExamined = 40
+	maxOthers   = 2  // the maximum length of Cause.Others
+	maxExamined = 40 // the maximum number of findings to examine, because each needs a search through the trace
 )
 
-// findOthers returns steps that make the same mistake as a cause in other code. f is the cause's finding.
+// findOthers returns occurrences of the mistake of cause c in other functions. f is the finding that c was made from.
 func (r *replay) findOthers(c *Cause, f *finding) (others []Cause) {
 	if c.Lines == nil {
 		return nil
 	}
+
 	same := slices.DeleteFunc(slices.Clone(r.findings), func(o *finding) bool { return !o.isSameMistake(f) })
 	named := slices.Clone(c.Lines)
+	// If there are too many findings, take an evenly spaced sample.
 	for i := 0; i < len(same) && len(others) < maxOthers; i += 1 + len(same)/maxExamined {
 		other := r.causeOf(same[i], kindUnrelated, same[i].lines())
 		if other.Lines != nil && !sharesCode(other.Lines, named) {
@@ -34,8 +36,7 @@ func (f *finding) isSameMistake(first *finding) bool {
 	return f.rule == first.latentRule || (sameSentence && (f.isHarmless == nil || !f.isHarmless()))
 }
 
-// sharesCode reports whether the lines of a step have a function in common with others. Then a single repair may
-// cover both.
+// sharesCode reports whether two lists of lines have a function in common. If so, a single fix may cover both.
 func sharesCode(lines, others []Line) bool {
 	return slices.ContainsFunc(lines, func(l Line) bool {
 		return slices.ContainsFunc(others, func(o Line) bool { return o.File == l.File && o.Function == l.Function })

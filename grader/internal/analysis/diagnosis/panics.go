@@ -10,14 +10,17 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/protocol/schema"
 )
 
-// BadIndex explains a panic with an index that is out of range. stop is the result of Stopped. If the server has
-// damaged its log before and panics while it reads that, the step is the cause. Otherwise, the result is stop with a line that has led to the index.
+// BadIndex explains an "index out of range" panic. stop is the cause that Stopped derived from the stack trace.
+//
+// If the server damaged its log earlier and panics while reading the log, BadIndex returns the damaging step.
+// Otherwise it returns a copy of stop with an extra line, which set the variable behind the bad index.
 func BadIndex(t *exectrace.Trace, known *roles.Roles, v *schema.Schema, stop *Cause) *Cause {
 	r := newReplay(t, known, v, wrongSteps)
 	r.play()
 	if t.Full {
-		return nil // the tape ends before the panic
+		return nil // the trace was cut off before the panic
 	}
+
 	damage := slices.DeleteFunc(r.findings, func(f *finding) bool {
 		damagesLog := slices.Contains([]*rule{entryDropped, oldSnapshot, logGap, entryLost}, f.rule)
 		return f.server != stop.Server || !damagesLog || r.isHarmless(f)
@@ -28,13 +31,15 @@ func BadIndex(t *exectrace.Trace, known *roles.Roles, v *schema.Schema, stop *Ca
 		panics.Role = i18n.New("later panics here", "之后在这里 panic")
 		return r.causeOf(f, kindWrong, append(firstLines(2, f.lines()), panics))
 	}
+
 	c := *stop
 	c.Lines = nil
 	c.addLines(slices.Concat(firstLines(2, stop.Lines), r.showLastJump(stop), stop.Lines))
 	return &c
 }
 
-// showLastJump shows the latest change of a number that the lines of a panic read. Counting up doesn't count.
+// showLastJump returns the latest assignment to a numeric variable that the panicking line or its caller uses. It
+// skips increments by one.
 func (r *replay) showLastJump(stop *Cause) []Line {
 	var v variable
 	latest := version{At: -1}
@@ -43,6 +48,7 @@ func (r *replay) showLastJump(stop *Cause) []Line {
 		if !read || candidate.IsList() {
 			continue
 		}
+
 		h := r.Versions(stop.Server, candidate, r.now)
 		for n := len(h); n > 1 && h[n-1].Element(0) == h[n-2].Element(0)+1; n-- {
 			h = h[:n-1]
@@ -51,6 +57,7 @@ func (r *replay) showLastJump(stop *Cause) []Line {
 			v, latest = candidate, h[n-1]
 		}
 	}
+
 	if latest.At < 0 {
 		return nil
 	}

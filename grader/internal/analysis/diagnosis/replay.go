@@ -1,5 +1,8 @@
 package diagnosis
 
+// This file walks through an execution trace, updates the model of the cluster (cluster.go), and calls the rules at
+// each event. A position is an index into the trace's list of marks.
+
 import (
 	"slices"
 
@@ -19,58 +22,66 @@ type (
 	start     = roles.Start
 )
 
-// A replay goes through a tape, and shows each moment to the rules.
+// A replay is one pass over an execution trace, in which the rules examine each event.
 type replay struct {
 	*exectrace.Trace
+	// Roles identifies the Raft variables in the student's code. For example, r.Term is the name of the variable that
+	// holds the current term, or "" if it is unknown. r.Named also includes guesses that are based on names alone.
 	*roles.Roles
-	rules     []*rule
-	schema    *schema.Schema
-	now       int // position
-	observer  *observer.Observer
-	calls     *schema.Calls
-	starts    *roles.Starts
-	findings  []*finding
-	skipRules bool // the current record may stand for a state of seconds ago, so no rule judges it
+
+	rules    []*rule
+	schema   *schema.Schema
+	now      int // the current position in the trace
+	observer *observer.Observer
+	calls    *schema.Calls
+	starts   *roles.Starts
+	findings []*finding
+	// skipRules is set while the current record comes from a goroutine that was paused for a long time. Such a record
+	// may reflect a state that is seconds old, so the rules must not compare it with the current state.
+	skipRules bool
 
 	servers      []*server
 	leaderships  map[int64]*leadership // by term
-	committed    map[int64]int64       // terms by index, as the leaders see it
-	hasSnapshots bool                  // the run has some
-	stateStruct  string                // see roles.Roles.StateStruct
-	stateType    string                // the name of its type, or ""
-	renumbers    bool                  // the service gets other indexes than the log has
-	// unreadable means that some messages can't be read. They may hold confirmations or, unless their method
-	// is known to be a leader's, votes.
+	committed    map[int64]int64       // the entries that leaders committed, as a map from index to term
+	hasSnapshots bool                  // whether any server takes a snapshot in this run
+	stateStruct  string                // the path of a nested struct with the Raft state, such as "state.", or ""
+	stateType    string                // the type name of that nested struct, or ""
+	renumbers    bool                  // whether the indexes on applyCh differ from the indexes in the log
+
+	// unreadable is set once a message could not be interpreted. Such a message may have acknowledged entries.
 	unreadable, unreadableVotes bool
 }
 
-// A crash is what a server held before it restarted. saved.at is -1 if it has never saved.
+// A crash holds a server's state at the time of a crash (old) and at its last save before the crash (saved). saved.at
+// is -1 if the server never saved.
 type crash struct{ old, saved state }
 
-// A save is what a server holds when it saves, with the snapshot that it passes.
+// A save holds a server's state at the time of a save, and the snapshot that it passed to the persister.
 type save struct {
 	state
 	snapshot []byte
 }
 
-// A claim is an answer of GetState from a leader. before is the term in the previous answer.
+// A claim is a result of GetState in which a server calls itself leader of term. previousTerm is the term that
+// GetState returned the time before.
 type claim struct{ term, previousTerm int64 }
 
-// An applyMsg is a message to the service.
+// An applyMsg is a message that Raft sent to its service on applyCh.
 type applyMsg struct {
 	*sim.Record
 	index, command int64
-	differs        bool // the server's log has another command at the index
+	differs        bool // whether the server's log has a different command at this index
 }
 
-// A wrongStep is one that the observer has found, with the index of its entry or 0.
+// A wrongStep is a forbidden action that package observer detected from messages and saves alone.
 type wrongStep struct {
 	observer.WrongStep
-	index int64
-	call  *call // that the step belongs to, or nil
+	index int64 // the index of the affected log entry, or 0
+	call  *call // the RPC in which the step happened, or nil
 }
 
-// longestPause is longer than the simulation holds up a goroutine, in ms, except in a long hold.
+// longestPause is an upper bound, in milliseconds, on the simulator's ordinary pauses of a goroutine. Some tests also
+// inject pauses of seconds, which trackLongPause handles.
 const longestPause = 50
 
 func newReplay(t *exectrace.Trace, known *roles.Roles, v *schema.Schema, rules []*rule) *replay {
@@ -81,6 +92,7 @@ func newReplay(t *exectrace.Trace, known *roles.Roles, v *schema.Schema, rules [
 		stateStruct: known.StateStruct(), stateType: stateTypeOf(t, known.StateStruct()),
 	}
 	r.observer.OnWrongStep = r.handleWrongStep
+
 	for id := range t.Servers {
 		r.servers = append(r.servers, &server{
 			id: id, votes: map[int64][]*call{}, possibleVoters: map[int64]uint64{}, certainVoters: map[int64]uint64{}, claimedTerms: map[int64]bool{},
@@ -90,6 +102,7 @@ func newReplay(t *exectrace.Trace, known *roles.Roles, v *schema.Schema, rules [
 	return r
 }
 
+// play replays the whole trace, and collects the rules' findings in r.findings.
 func (r *replay) play() {
 	for at, m := range r.Marks {
 		s := r.servers[m.Server]
@@ -111,15 +124,17 @@ func (r *replay) play() {
 			r.skipRules = false
 		}
 	}
+
 	for _, s := range r.servers {
 		r.finishChange(s, r.now)
+		// If r.Full is set, the trace was cut off before the end of the run.
 		if s.running && !r.Full {
 			checkRules(r, s, struct{}{}, func(x *rule) condition[struct{}] { return x.onEnd })
 		}
 	}
 }
 
-// handleStatement follows the critical section of the goroutine that is changing a server's variables.
+// handleStatement tracks the goroutine that is changing the variables of s, to detect the end of its critical section.
 func (r *replay) handleStatement(s *server, st *statement, goroutine int32) {
 	if goroutine != s.writer {
 		return
@@ -131,18 +146,21 @@ func (r *replay) handleStatement(s *server, st *statement, goroutine int32) {
 	}
 }
 
-// finishChange judges what a server has changed, unless it is in the middle of that.
+// finishChange updates s.state with the pending writes up to the given position, and passes the change to the rules.
+// It does nothing if the writing goroutine may still be in the middle of its critical section.
 func (r *replay) finishChange(s *server, at int) {
 	midway := s.midChange && r.age(s.writerRanAt) < longestPause
 	if s.writer == 0 || midway {
 		return
 	}
+
 	old, wasMade := s.state, s.initialized
 	s.state = r.stateAt(s.id, at)
 	s.writer = 0
 	s.initialized = true
+
 	switch {
-	case r.Term == "":
+	case r.Term == "": // changes of state cannot be checked unless the term variable is known
 	case wasMade:
 		if old.leads && !s.leads {
 			s.timeoutStart = s.at
@@ -152,6 +170,7 @@ func (r *replay) finishChange(s *server, at int) {
 		checkRules(r, s, old, func(x *rule) condition[state] { return x.onChange })
 		r.recordCommit(s, old)
 	case len(s.crashes) > 0:
+		// This is the first state after a restart.
 		c := crash{old, state{at: -1}}
 		if n, _ := slices.BinarySearch(s.saves, s.boot); n > 0 {
 			c.saved = r.stateAt(s.id, s.saves[n-1])
@@ -161,15 +180,20 @@ func (r *replay) finishChange(s *server, at int) {
 	}
 }
 
+// handleRecord processes one of the simulator's records for server s.
 func (r *replay) handleRecord(s *server, rec *sim.Record) {
+	// Saves and notes can occur in the middle of a change. Any other record from the writing goroutine ends the
+	// change.
 	if rec.Kind != sim.RecSave && rec.Kind != sim.RecNote {
 		s.midChange = s.midChange && r.Marks[r.now].Goroutine != s.writer
 		r.finishChange(s, r.now)
 	}
+
 	r.skipRules = s.trackLongPause(rec, r.Marks[r.now].Goroutine)
 	if c := r.starts.Watch(rec, r.now); c != nil {
 		checkRules(r, s, c, func(x *rule) condition[*start] { return x.onCommand })
 	}
+
 	switch rec.Kind {
 	case sim.RecBoot:
 		s.incarnation = incarnation{running: true, boot: r.now, timeoutStart: r.now, links: make([]link, r.Servers), applied: s.snapshotIndex, appliedAt: -1}
@@ -197,7 +221,8 @@ func (r *replay) handleRecord(s *server, rec *sim.Record) {
 	}
 }
 
-// trackLongPause reports whether a record is the first message or result of a goroutine after a long hold.
+// trackLongPause keeps s.pausedGoroutines up to date. It reports whether rec is the first message or result that the
+// goroutine produces after a long pause.
 func (s *server) trackLongPause(rec *sim.Record, goroutine int32) bool {
 	i := slices.Index(s.pausedGoroutines, goroutine)
 	switch {
@@ -210,7 +235,7 @@ func (s *server) trackLongPause(rec *sim.Record, goroutine int32) bool {
 	return false
 }
 
-// handleStatus notes an answer of GetState.
+// handleStatus processes a result of GetState.
 func (r *replay) handleStatus(s *server, status *sim.Status) {
 	c := claim{term: int64(status.Term), previousTerm: s.reportedTerm}
 	s.reportedTerm = c.term
@@ -220,7 +245,7 @@ func (r *replay) handleStatus(s *server, status *sim.Status) {
 	}
 }
 
-// handleSave notes a save. A leader may crash right after it, with an entry that it has just added.
+// handleSave processes a save of the persistent state.
 func (r *replay) handleSave(s *server, snapshot []byte) {
 	digest, _ := wire.ParseDigest(snapshot)
 	s.saves = append(s.saves, r.now)
@@ -228,6 +253,9 @@ func (r *replay) handleSave(s *server, snapshot []byte) {
 	if !s.initialized {
 		return
 	}
+
+	// Record a leader's log right away. The leader may have just appended an entry, and may crash before the critical
+	// section ends.
 	now := r.stateAt(s.id, r.now)
 	if now.term == s.term {
 		r.updateLeadership(s, now)
@@ -235,25 +263,29 @@ func (r *replay) handleSave(s *server, snapshot []byte) {
 	checkRules(r, s, save{now, snapshot}, func(x *rule) condition[save] { return x.onSave })
 }
 
-// handleApply notes a message to the service. The checker ends a run at a wrong one, so only the last can be wrong.
+// handleApply processes a message on applyCh. Package check ends the run at the first wrong message, so only the last
+// message of a run can be wrong.
 func (r *replay) handleApply(s *server, rec *sim.Record) {
 	m := applyMsg{Record: rec, index: int64(rec.Index), command: roles.CommandNumber(rec.Data)}
 	m.differs = rec.Kind == sim.RecApply && s.log.Has(m.index) && s.log.Command(m.index) != m.command
 	if r.Broke(r.now) {
 		checkRules(r, s, m, func(x *rule) condition[applyMsg] { return x.onFailedApply })
 	} else if m.differs {
+		// The message was valid, so the program must number the commands differently on applyCh and in its log.
 		r.renumbers = true
 	}
+
 	s.applied = m.index
 	s.appliedAt = r.now
 	s.command = m.command
 }
 
-// handleMessage notes one of the four moments of a call. c may be nil.
+// handleMessage processes one of the four events of an RPC: the request is sent or arrives, or the reply is sent or
+// arrives. c may be nil.
 func (r *replay) handleMessage(s *server, c *call) {
 	switch {
 	case c == nil || c.To >= r.Servers:
-	case !s.running: // only in a damaged trace
+	case !s.running: // a crashed server sends or receives only in a damaged trace
 	case r.now == c.Sent:
 		r.handleRequestSent(s, c)
 	case r.now == c.Arrived:
@@ -267,7 +299,8 @@ func (r *replay) handleMessage(s *server, c *call) {
 	}
 }
 
-// handleUnreadable notes a call that can't be read.
+// handleUnreadable processes an RPC whose meaning is unknown. To avoid false positives, it assumes that the RPC may
+// have acknowledged entries, reset the election timer or granted a vote.
 func (r *replay) handleUnreadable(s *server, c *call) {
 	r.unreadable = true
 	s.timeoutStart = r.now
@@ -287,23 +320,25 @@ func (r *replay) handleRequestSent(s *server, c *call) {
 		}
 		r.checkCall(s, c, func(x *rule) condition[*call] { return x.onLeaderRequest })
 	case !c.isVote() || late:
+		// A pre-vote or a request for another term shows that the timer fired, but it doesn't start a candidacy.
 		s.timeoutStart = r.now
 	case s.firstVoteRequest(c.term()) == nil:
 		s.votes[c.term()], s.timeoutStart = append(s.votes[c.term()], c), r.now
 		checkRules(r, s, c, func(x *rule) condition[*call] { return x.onCampaign })
 	}
+
 	s.links[c.To].lastSent = c
 	r.recordSentTerm(s, c.term())
 }
 
-// checkCall shows a moment of a call to the rules. Raft says nothing about a server's calls to itself.
+// checkCall passes an event of RPC c to the rules. It skips a server's RPCs to itself, which Raft doesn't specify.
 func (r *replay) checkCall(s *server, c *call, hook func(*rule) condition[*call]) {
 	if c.From != c.To {
 		checkRules(r, s, c, hook)
 	}
 }
 
-// recordSentTerm notes that a server's message stands for a term.
+// recordSentTerm records that s revealed a term in a message. The term is capped at the server's current term.
 func (r *replay) recordSentTerm(s *server, term int64) {
 	term = min(term, s.term)
 	if term > s.sentTerm {
@@ -314,9 +349,11 @@ func (r *replay) recordSentTerm(s *server, term int64) {
 
 func (r *replay) handleReplySent(s *server, c *call) {
 	r.recordSentTerm(s, c.Reply().Term.Or(0))
-	if c.Confirmed() || c.Granted() { // whatever term the reply names
+	// Accepting a request implies accepting its term, regardless of the term in the reply.
+	if c.Confirmed() || c.Granted() {
 		r.recordSentTerm(s, c.term())
 	}
+
 	switch {
 	case c.isVote() && c.Accepted():
 		s.votes[c.term()], s.timeoutStart = append(s.votes[c.term()], c), r.now
@@ -325,18 +362,20 @@ func (r *replay) handleReplySent(s *server, c *call) {
 		if c.Accepted() {
 			s.recordAck(c)
 		}
-	case c.asksForVote() && c.Accepted(), !c.asksForVote() && r.Term == "": // it may be a vote, or from its leader
+	case c.asksForVote() && c.Accepted(), !c.asksForVote() && r.Term == "":
+		// The reply may be a real vote, or the request may come from the current leader. Both justify a timer reset.
 		s.timeoutStart = r.now
 	case c.Refused():
 		s.lastRefused = c
 	}
+
 	if c.isVote() && len(s.votes[c.term()]) > 0 {
 		r.servers[c.From].decidedVoters[c.term()] |= 1 << s.id
 	}
 	r.checkCall(s, c, func(x *rule) condition[*call] { return x.onReplySent })
 }
 
-// isFromLeader reports whether an answered call is certain to come from the leader of its receiver's term.
+// isFromLeader reports whether the answered request c certainly came from the leader of the receiver's current term.
 func (r *replay) isFromLeader(c *call) bool {
 	return !c.asksForVote() && r.Term != "" && c.term() == r.Number(c.To, r.Term, c.Answered)
 }
@@ -352,6 +391,7 @@ func (r *replay) handleReplyReceived(s *server, c *call) {
 	s.links[c.To].lastReturned = c
 }
 
+// handleWrongStep passes a wrong step that package observer detected to the rule of the same name.
 func (r *replay) handleWrongStep(step observer.WrongStep, index int64) {
 	w := wrongStep{step, index, newCall(r.calls.Of(r.Record(r.now).ID))}
 	checkRules(r, r.servers[step.Server], w, func(x *rule) condition[wrongStep] {
@@ -362,6 +402,7 @@ func (r *replay) handleWrongStep(step observer.WrongStep, index int64) {
 	})
 }
 
+// stateAt reads a server's Raft variables at a trace position.
 func (r *replay) stateAt(server, at int) state {
 	number := func(v variable) int64 { return r.Number(server, v, at) }
 	return state{
@@ -370,10 +411,12 @@ func (r *replay) stateAt(server, at int) state {
 	}
 }
 
-// holdsDuringCall reports whether ok accepts each log that the receiver of a call has had while it handled that call.
+// holdsDuringCall reports whether the receiver's log satisfied ok the whole time from the arrival of request c to the
+// reply.
 func (r *replay) holdsDuringCall(c *call, ok func(roles.Log) bool) bool {
 	wrote := func(at int) bool { return at <= c.Answered && r.Marks[at].Kind == exectrace.Wrote }
 	for at := c.Arrived; at <= c.Answered; at++ {
+		// One statement can change several variables, so read the log only after the last of consecutive writes.
 		lastWrite := wrote(at) && !wrote(at+1) && int(r.Marks[at].Server) == c.To
 		if (at == c.Arrived || lastWrite) && !ok(r.stateAt(c.To, at).log) {
 			return false
@@ -382,7 +425,7 @@ func (r *replay) holdsDuringCall(c *call, ok func(roles.Log) bool) bool {
 	return true
 }
 
-// age returns the whole milliseconds since a position.
+// age returns the virtual time from the given trace position to the replay's current position, in whole milliseconds.
 func (r *replay) age(at int) int {
 	now := r.Time(r.now)
 	if r.now == len(r.Marks)-1 {
@@ -391,5 +434,6 @@ func (r *replay) age(at int) int {
 	return int((now - r.Time(at)) / sim.Millisecond)
 }
 
-// afterPause returns the position by which a server has finished what it began at another one.
+// afterPause returns the first trace position that is at least longestPause later than the given one, or len(r.Marks)
+// if the trace ends earlier. By then, a server has finished any work that an ordinary pause delayed.
 func (r *replay) afterPause(at int) int { return r.Since(r.Time(at) + longestPause*sim.Millisecond) }

@@ -1,5 +1,8 @@
 package diagnosis
 
+// This file defines rules and findings. A replay passes each event of an execution trace to the rules, and a rule that
+// detects its mistake reports a finding. A position is an index into the execution trace.
+
 import (
 	"slices"
 
@@ -7,47 +10,47 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// A rule describes one thing that can go wrong: when it happens, what to say about it, and what helps.
+// A rule detects one kind of mistake, and provides the message and the hint for it.
 type rule struct {
 	name      string
-	topics    topic // of the failures that it can explain
+	topics    topic // the kinds of failures that the rule can explain
 	hint      i18n.Text
-	vetChecks []string // the checks of vet that look for the mistake in the code
+	vetChecks []string // the checks of grade vet that look for the same mistake in the source
 
-	// minCount is how often it must happen to count. A correct server can do some things once, for example
-	// because two messages cross.
+	// minCount is the number of findings that the rule needs before it can be chosen as the cause. A correct server
+	// can trigger some rules once, for example because two messages cross.
 	minCount int
-	// needsRestart means that it does harm only if a server restarts, and needsSecondLeader that it does harm only
-	// if its term gets a second leader.
+	// needsRestart is set if the mistake can violate a property only after a server restarts.
 	needsRestart, needsSecondLeader bool
-	// canRecur means that each handler or caller must avoid the mistake by itself, so a program can have it in
-	// several places.
+	// canRecur is set if a program can contain the mistake in several places, because every RPC handler or caller must
+	// avoid it separately.
 	canRecur bool
 
-	// The replay calls these conditions at their moments. A condition changes nothing. If it holds, it
-	// calls note with its sentence.
-	onRestart       condition[crash]     // Make has returned after a crash
-	onChange        condition[state]     // a critical section has changed this earlier state
-	onSave          condition[save]      // the server has saved its state
-	onLeaderClaim   condition[claim]     // GetState says that it leads
-	onCampaign      condition[*call]     // it asks for the first vote of a term
-	onLeaderRequest condition[*call]     // it sends entries or a snapshot
-	onTermSent      condition[int64]     // it first sends a message in this term
-	onReplySent     condition[*call]     // it replies
-	onReplyReceived condition[*call]     // it gets a reply
-	onCommand       condition[*start]    // Start has accepted a command
-	onFailedApply   condition[applyMsg]  // its message to the service has ended the run
-	onTestCall      condition[struct{}]  // the test calls it
-	onEnd           condition[struct{}]  // the run ends while it is up
-	onWrongStep     condition[wrongStep] // the observer has found a step with the rule's name
+	// The replay calls each non-nil condition below when the corresponding event happens on a server.
+	onRestart       condition[crash]     // Make returned after a crash
+	onChange        condition[state]     // a critical section changed variables; the argument is the old state
+	onSave          condition[save]      // the server saved its persistent state
+	onLeaderClaim   condition[claim]     // GetState reported the server as leader
+	onCampaign      condition[*call]     // the server sent its first vote request of a term
+	onLeaderRequest condition[*call]     // the server sent AppendEntries or InstallSnapshot
+	onTermSent      condition[int64]     // the server sent its first message in the given term
+	onReplySent     condition[*call]     // the server replied to a request
+	onReplyReceived condition[*call]     // the server received a reply
+	onCommand       condition[*start]    // Start accepted a command
+	onFailedApply   condition[applyMsg]  // a message on applyCh violated a property and ended the run
+	onTestCall      condition[struct{}]  // the test called the server, for example its Start method
+	onEnd           condition[struct{}]  // the run ended while the server was up
+	onWrongStep     condition[wrongStep] // package observer found a wrong step with this rule's name
 
-	// checkService is the condition of a rule about a service. It looks at the whole run.
+	// checkService is set only in rules about a service. It examines the whole run, and returns a finding or nil.
 	checkService func(r serviceContext) *finding
 }
 
+// A condition examines one event on server s, and calls r.report if it detects the rule's mistake. It must not modify
+// the replay's model of the cluster.
 type condition[T any] func(r ruleContext, s *server, moment T)
 
-// checkRules calls one condition of each rule.
+// checkRules passes an event on server s to all rules. hook selects a rule's condition for that kind of event.
 func checkRules[T any](r *replay, s *server, event T, hook func(*rule) condition[T]) {
 	for _, rule := range r.rules {
 		if evaluate := hook(rule); evaluate != nil && !r.skipRules {
@@ -56,7 +59,8 @@ func checkRules[T any](r *replay, s *server, event T, hook func(*rule) condition
 	}
 }
 
-// wrongSteps are forbidden by Raft or by the lab. If two happen at the same position, the earlier rule wins.
+// wrongSteps lists the rules for behavior that Raft or the lab forbids. If two of them report the same position, the
+// earlier rule in the list wins.
 var wrongSteps = []*rule{
 	termFalls, termLost, voteLost, oldRequest, notElected, oldVote, notLeader, oldSnapshot, entryDropped, noMatch,
 	wrongEntry, logGap, uncommitted, wrongSnapshot, entryLost, wrongRequest, matchTooHigh, oldReply, leaderCommit,
@@ -64,18 +68,18 @@ var wrongSteps = []*rule{
 	wrongCommand, startResult, termUnsaved,
 }
 
-// stalls explain only a lack of progress, because a correct server may do each of them for a while. Each one can
-// lead to those after it.
+// stalls lists the rules for behavior that a correct server may show for a while, so they can explain only a lack of
+// progress. The order matters: each mistake can cause the mistakes that follow it in the list.
 var stalls = []*rule{
 	noReturn, termIgnored, votesIgnored, voteRefused, notAsked, leaderRefused, noElection, timerRestarted, splitVotes,
 	commitIgnored, notApplied, notCommitted, sameRequest, notSent, leaderStands, silentLeader, earlyElection, stepsDown,
 	slowBackUp, sentAgain,
 }
 
-// replayRules are those that the replay of a tape checks.
+// replayRules lists all rules that are checked during the replay of an execution trace.
 var replayRules = slices.Concat(wrongSteps, stalls)
 
-// ruleNamed returns a rule. An unknown one explains nothing.
+// ruleNamed returns the rule with the given name. For an unknown name, it returns a rule without topics or a hint.
 func ruleNamed(name string) *rule {
 	for _, r := range slices.Concat(replayRules, faultRules, serviceRules, evidentRules) {
 		if r.name == name {
@@ -87,50 +91,55 @@ func ruleNamed(name string) *rule {
 
 func (r *rule) isStall() bool { return slices.Contains(stalls, r) }
 
-// A finding is a moment at which a rule's condition holds.
+// A finding is one occurrence of a rule's mistake in a run.
 type finding struct {
 	rule       *rule
-	topics     topic // those of the rule, and any that fit only this sentence
+	topics     topic // the rule's topics, plus any that apply only to this finding
 	server, at int
-	term       int64 // of the server, or 0 if it is unknown
+	term       int64 // the server's term, or 0 if it is unknown
 	message    i18n.Text
-	format     string // the English format of what, or "" if the observer has written it
+	format     string // the English format string of message, or "" if package observer wrote the message
 	lines      lineFinder
-	// isHarmless, unless it is nil, reports at the end of the run whether the step has done no harm.
+
+	// isHarmless is called after the replay, and reports whether the mistake had no lasting effect. If it is nil, a
+	// wrong step always counts, and a stall counts only near the end of the run.
 	isHarmless func() bool
-	// latentRule, unless it is nil, is the rule that finds the same mistake where it has done no harm.
+	// latentRule, if not nil, detects the same mistake in places where it caused no damage. For example, the latent
+	// rule for a term that was lost in a crash is termUnsaved.
 	latentRule *rule
-	// hint, unless it is empty, fits this sentence better than the rule's hint.
+	// hint, if not empty, replaces the rule's hint.
 	hint i18n.Text
-	// link names the two servers of a stall between them. It is nil for all other findings.
+	// link is set only for a stall that involves two servers.
 	link *stuckLink
 }
 
 // A stuckLink is a pair of servers that exchange messages but make no progress.
 type stuckLink struct{ server, peer int }
 
-// withLink sets the link of a finding, and returns the finding.
+// withLink records that server makes no progress with peer, and returns f.
 func (f *finding) withLink(server, peer int) *finding {
 	f.link = &stuckLink{server, peer}
 	return f
 }
 
-// never is the healed of a finding that counts however old it is.
+// never is the isHarmless function for a finding that always counts, even if it occurred long before the failure.
 func never() bool { return false }
 
-// A lineFinder finds the lines of a finding. It runs after the replay, so it must not read a server's fields.
+// A lineFinder returns the source lines that are responsible for a finding. It runs after the replay, when the fields
+// of a server hold their final values. Earlier values must be copied when the lineFinder is created.
 type lineFinder func() []Line
 
-// A ruleContext is a replay as one rule sees it.
+// A ruleContext gives a rule access to the replay, and attributes the reported findings to that rule.
 type ruleContext struct {
 	*replay
 	rule *rule
 }
 
-// maxFindings limits the memory for a run.
+// maxFindings limits the number of findings per run, to bound memory use.
 const maxFindings = 20_000
 
-// report adds a finding about a position. The server is the first argument of its sentence.
+// report adds a finding about server s at position at, and returns the finding. en and zh are the English and Chinese
+// format strings of its message. They are formatted with the server's ID, followed by args.
 func (r ruleContext) report(s *server, at int, lines lineFinder, en, zh string, args ...any) *finding {
 	if len(r.findings) >= maxFindings {
 		return new(finding)
@@ -140,7 +149,7 @@ func (r ruleContext) report(s *server, at int, lines lineFinder, en, zh string, 
 	return f
 }
 
-// reportText is note for a finished sentence.
+// reportText is like report, but takes a message that is already formatted.
 func (r ruleContext) reportText(s *server, at int, lines lineFinder, what i18n.Text) *finding {
 	f := &finding{rule: r.rule, topics: r.rule.topics, server: s.id, at: at, term: max(s.term, s.reportedTerm), message: what, lines: lines}
 	if len(r.findings) < maxFindings {
@@ -149,5 +158,5 @@ func (r ruleContext) reportText(s *server, at int, lines lineFinder, what i18n.T
 	return f
 }
 
-// seconds returns the time of a position, for a sentence.
+// seconds returns the virtual time of a trace position in seconds.
 func (r *replay) seconds(at int) float64 { return float64(r.Time(at)) / float64(sim.Second) }

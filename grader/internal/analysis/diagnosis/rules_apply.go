@@ -1,6 +1,7 @@
 package diagnosis
 
-// Rules about Make, Start and applyCh.
+// This file contains the diagnosis rules about Raft's interface to its service: Make, Start and applyCh. rule.go
+// explains the fields of a rule.
 
 import (
 	"slices"
@@ -8,6 +9,7 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
+// noReturn detects a call of Make or Start that is still blocked at the end of the run.
 var noReturn = &rule{
 	name: "no-return", topics: blocked | leaderless, hint: hintReturn, vetChecks: []string{"missingunlock", "lockacross"},
 	onEnd: func(r ruleContext, s *server, _ struct{}) {
@@ -16,10 +18,12 @@ var noReturn = &rule{
 				"On server %d, %s has not returned after %d ms.",
 				"在服务器 %d 上，%s 过了 %d ms 仍未返回。", function, r.age(called)).isHarmless = never
 		}
-		// Only a tape with statements shows when Make returns.
+
+		// A trace without statements doesn't show when Make returns.
 		if !s.initialized && len(r.Statements) > 0 && r.age(s.boot) > longWait {
 			note("Make", s.boot)
 		}
+
 		for _, c := range r.starts.All {
 			pending := c.Server == s.id && c.Returned == 0 && c.Called > s.boot
 			if pending && r.age(c.Called) > longestPause {
@@ -30,14 +34,16 @@ var noReturn = &rule{
 	},
 }
 
+// startResult detects a call of Start that returns a wrong index or term.
 var startResult = &rule{
 	name: "start-result", topics: starting, hint: hintCommand,
 	onCommand: func(r ruleContext, s *server, c *start) {
 		log := r.stateAt(s.id, r.now).log
 		index, found := log.Find(c.Command)
-		_, hasNoOps := log.Find(0) // the service doesn't count them
+		_, hasNoOps := log.Find(0) // no-op entries may be left out of the indexes that the service sees
 		located := found && !c.Repeated
 		comparable := !hasNoOps && log.Base >= 0
+
 		switch {
 		case located && comparable && index != c.Index:
 			r.report(s, r.now, r.blameStartResult(c), "Server %d puts a command at index %d of its log, but Start returns index %d.",
@@ -50,7 +56,8 @@ var startResult = &rule{
 	},
 }
 
-// uncommitted has no condition, because only a failure of Commit Without Majority has its topic.
+// uncommitted supplies the source lines for an entry that is applied too early. It reports every failed apply without
+// checking anything. That is safe, because its topic is used only for violations of check.CommitWithoutMajority.
 var uncommitted = &rule{
 	name: "uncommitted", topics: committing, hint: hintCommit,
 	onFailedApply: func(r ruleContext, s *server, m applyMsg) {
@@ -59,18 +66,19 @@ var uncommitted = &rule{
 	},
 }
 
-// isOutOfOrder reports whether a command is certain not to be the one that the service needs next.
+// isOutOfOrder reports whether m carries a command whose index certainly isn't the next one that the service expects.
 func (r *replay) isOutOfOrder(s *server, m applyMsg) bool {
 	return m.Kind == sim.RecApply && m.index != s.applied+1 && !r.renumbers
 }
 
+// applyOrder detects an entry or a snapshot that is sent on applyCh out of order.
 var applyOrder = &rule{
 	name: "apply-order", topics: applying, hint: hintApply,
 	onFailedApply: func(r ruleContext, s *server, m applyMsg) {
 		at, before := r.now, s.appliedAt
 		order := func() []Line { return r.showApplyOrder(s, before, at) }
 		switch {
-		case m.isWrongSnapshot():
+		case m.isWrongSnapshot(): // the rule wrongSnapshot reports this case
 		case m.Kind == sim.RecApplySnapshot && m.index < s.applied:
 			r.report(s, at, order, "Server %d hands its service a snapshot up to index %d, but the service is already at index %d.",
 				"服务器 %d 把截至索引 %d 的快照交给服务，但服务已经到了索引 %d。", m.index, s.applied)
@@ -81,6 +89,7 @@ var applyOrder = &rule{
 	},
 }
 
+// wrongCommand detects a message on applyCh that has the expected index but the wrong command.
 var wrongCommand = &rule{
 	name: "wrong-command", topics: applying, hint: hintCommand,
 	onFailedApply: func(r ruleContext, s *server, m applyMsg) {
@@ -108,13 +117,15 @@ var wrongCommand = &rule{
 	},
 }
 
-// findUnapplied returns the first call from which a server has long known that more is committed than it has applied.
-// at is the position at which it has learned that. c is nil if there is no such call.
+// findUnapplied looks for a committed entry that s has known about for at least longWait, but has not applied. It
+// returns the first request that carried the commit index, and the trace position at which s sent or accepted that
+// request. c is nil if there is no such entry.
 func (r *replay) findUnapplied(s *server) (c *call, at int) {
 	i := slices.IndexFunc(s.commitNotices, func(c *call) bool { return committedBy(c) > s.applied })
 	if i < 0 || !r.SameIndexes || s.servicePaused {
 		return nil, 0
 	}
+
 	c = s.commitNotices[i]
 	at = max(c.Sent, c.Answered)
 	if r.age(at) < longWait {
@@ -128,6 +139,7 @@ func (r *replay) ignoresCommit(s *server, c *call) bool {
 	return c.To == s.id && r.Commit != "" && s.commit < committedBy(c)
 }
 
+// commitIgnored detects a follower that doesn't advance its commit index to leaderCommit.
 var commitIgnored = &rule{
 	name: "commit-ignored", topics: stuck, hint: hintFollowerCommit,
 	onEnd: func(r ruleContext, s *server, _ struct{}) {
@@ -139,6 +151,7 @@ var commitIgnored = &rule{
 	},
 }
 
+// notApplied detects a server that doesn't send a committed entry on applyCh.
 var notApplied = &rule{
 	name: "not-applied", topics: stuck, hint: hintApplier,
 	onEnd: func(r ruleContext, s *server, _ struct{}) {

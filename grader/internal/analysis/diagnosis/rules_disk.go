@@ -1,6 +1,7 @@
 package diagnosis
 
-// Rules about saves, restarts and snapshots.
+// This file contains the diagnosis rules about persistence, restarts and snapshots. rule.go explains the fields of a
+// rule.
 
 import (
 	"slices"
@@ -12,8 +13,10 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// reportLoss notes that a server has restarted without what it had in v. wasSaved says whether it had that at its
-// last save. If not, confirmed is a reply that has promised it, or nil.
+// reportLoss reports that s lost the value of variable v in a crash. what describes the value, such as "term 3".
+//
+// wasSaved is true if the server already had the value at its last save, so the mistake is in encoding or decoding it.
+// Otherwise a save is missing, and confirmed, if not nil, is the RPC in which the server acknowledged the value.
 func (r ruleContext) reportLoss(s *server, c crash, v variable, what i18n.Text, wasSaved bool, confirmed *call) *finding {
 	at := s.at
 	if wasSaved {
@@ -21,6 +24,7 @@ func (r ruleContext) reportLoss(s *server, c crash, v variable, what i18n.Text, 
 			"Server %d restarts without %v, which it had when it last saved its state.",
 			"服务器 %d 重启后丢失了%v，而它最后一次保存状态时还有。", what)
 	}
+
 	return r.report(s, max(0, r.Version(s.id, v, c.old.at).At), func() []Line {
 		if confirmed != nil {
 			return append(firstLines(2, r.showUnsaved(s, v, c.old.at)), r.showReply(confirmed)...)
@@ -30,6 +34,7 @@ func (r ruleContext) reportLoss(s *server, c crash, v variable, what i18n.Text, 
 		"服务器 %d 没有保存%v，在 %.3f s 崩溃时把它丢失了。", what, r.seconds(r.bootOf(at)))
 }
 
+// termLost detects a server that restarts with a lower term than it used in a message before the crash.
 var termLost = &rule{
 	name: "term-lost", topics: terms, hint: hintSave,
 	onRestart: func(r ruleContext, s *server, c crash) {
@@ -42,7 +47,9 @@ var termLost = &rule{
 	},
 }
 
-// termUnsaved has no topics, because only a crash makes it do harm. It finds the other places of a termLost.
+// termUnsaved detects a server that sends a message before saving its term. That matters only if a crash follows, so
+// the rule has no topics and is never chosen as a cause. It finds the other places with a missing save when termLost
+// is the cause.
 var termUnsaved = &rule{
 	name: "term-unsaved", hint: hintSave,
 	onTermSent: func(r ruleContext, s *server, term int64) {
@@ -58,6 +65,7 @@ var termUnsaved = &rule{
 	},
 }
 
+// voteLost detects a server that restarts in the same term, but without the vote that it granted.
 var voteLost = &rule{
 	name: "vote-lost", topics: votes, hint: hintSave, needsSecondLeader: true,
 	onRestart: func(r ruleContext, s *server, c crash) {
@@ -65,6 +73,7 @@ var voteLost = &rule{
 		if r.Vote == "" || term < s.sentTerm || term != c.old.term {
 			return
 		}
+
 		if given := s.votes[term]; len(given) > 0 && vote == int64(given[0].From) && s.vote != vote {
 			what := i18n.Sprintf("its vote for server %d in term %d", "任期 %[2]d 投给服务器 %[1]d 的一票", vote, term)
 			wasSaved := c.saved.term == term && c.saved.vote == vote
@@ -73,13 +82,13 @@ var voteLost = &rule{
 	},
 }
 
-// A loss is the last entry that others rely on, and that a server lacks after a restart.
+// A loss identifies the highest committed or acknowledged entry of a server, which is missing after a restart.
 type loss struct {
 	index, term int64
-	snapshot    bool // the server has lost it together with the index of its snapshot
+	snapshot    bool // whether the server also lost the index of its snapshot
 }
 
-// findLoss returns what a server has lost in a crash, or nil.
+// findLoss returns the entry that s lost in crash c, or nil if it lost none that the cluster relies on.
 func (r *replay) findLoss(s *server, c crash) *loss {
 	old := c.old
 	saved := c.saved
@@ -88,8 +97,10 @@ func (r *replay) findLoss(s *server, c crash) *loss {
 	if !old.log.Known || !savedKnown {
 		return nil
 	}
+
 	i := old.commit
-	// After a save with a later term, that term's leader may have replaced the entries.
+	// Acknowledged entries must survive too, unless the server saved a later term, whose leader may have replaced
+	// them.
 	if p != nil && saved.term <= old.term && !p.Reply().Qualified {
 		i = max(i, s.ackedIndex(old.term))
 	}
@@ -102,10 +113,12 @@ func (r *replay) findLoss(s *server, c crash) *loss {
 	if !s.log.Lacks(i, term) || (keptElsewhere && !confirmed) {
 		return nil
 	}
+
 	movedBack := s.log.Base < old.log.Base
 	return &loss{i, term, movedBack && (saved.log.Base > s.log.Base || i == old.log.Base)}
 }
 
+// entryLost detects a server that restarts without an entry that it committed or acknowledged.
 var entryLost = &rule{
 	name: "entry-lost", topics: logs, hint: hintSave,
 	onRestart: func(r ruleContext, s *server, c crash) {
@@ -113,6 +126,7 @@ var entryLost = &rule{
 		if l == nil || l.snapshot {
 			return
 		}
+
 		var confirmed *call
 		if p := s.highestAck; p != nil && p.term() == c.old.term {
 			confirmed = p
@@ -126,6 +140,7 @@ var entryLost = &rule{
 	},
 }
 
+// entryUnsaved detects a follower that acknowledges an entry before saving it.
 var entryUnsaved = &rule{
 	name: string(observer.EntryUnsaved), topics: logs, hint: hintSave, needsRestart: true,
 	onWrongStep: func(r ruleContext, s *server, w wrongStep) {
@@ -135,12 +150,14 @@ var entryUnsaved = &rule{
 	},
 }
 
+// logGap detects a save in which entries are missing between the snapshot and the start of the log.
 var logGap = &rule{
 	name: string(observer.LogGap), topics: snapshots, hint: hintSaveSnapshot, needsRestart: true,
 	onSave: func(r ruleContext, s *server, now save) {
 		_, err := wire.ParseDigest(now.snapshot)
 		readable := err == nil || len(now.snapshot) == 0
-		// After a snapshot, the first element of a log may only stand for it.
+		// If there is a snapshot, allow a difference of one: the log's first element may be a placeholder for the
+		// snapshot.
 		gap := now.log.Base > s.snapshotIndex+min(1, s.snapshotIndex)
 		if at := r.now; r.SameIndexes && readable && gap {
 			r.report(s, at, func() []Line { return r.showSnapshotSave(s, at) },
@@ -156,6 +173,7 @@ var logGap = &rule{
 	},
 }
 
+// oldSnapshot detects a server that replaces its snapshot with an older one.
 var oldSnapshot = &rule{
 	name: "old-snapshot", topics: snapshots, hint: hintOldSnapshot,
 	onChange: func(r ruleContext, s *server, old state) {
@@ -167,6 +185,7 @@ var oldSnapshot = &rule{
 	},
 }
 
+// wrongSnapshot detects a snapshot whose index is lost in a restart, or whose data doesn't belong to its index.
 var wrongSnapshot = &rule{
 	name: "wrong-snapshot", topics: snapshots, hint: hintSaveSnapshot,
 	onRestart: func(r ruleContext, s *server, c crash) {
@@ -182,12 +201,14 @@ var wrongSnapshot = &rule{
 		if !complete || !r.SameIndexes || r.leadershipOf(s, c.term()) == nil {
 			return
 		}
+
 		data := slices.Concat(q.Blobs...)
 		digest, err := wire.ParseDigest(data)
-		// Data that we can't read may be compressed.
+		// Don't report data that cannot be parsed, because the program may have compressed it.
 		if len(data) > 0 && (err != nil || int64(digest.Index) == c.index()) {
 			return
 		}
+
 		var restarted i18n.Text
 		if len(s.crashes) > 0 {
 			restarted = i18n.Sprintf(" It has restarted at %.3f s.", "它在 %.3f s 重启过。", r.seconds(s.boot))
@@ -207,7 +228,7 @@ var wrongSnapshot = &rule{
 	},
 }
 
-// isWrongSnapshot reports whether the message has a snapshot that no service has made for its index.
+// isWrongSnapshot reports whether m carries a snapshot whose data is invalid or belongs to a different index.
 func (m applyMsg) isWrongSnapshot() bool {
 	digest, err := wire.ParseDigest(m.Data)
 	return m.Kind == sim.RecApplySnapshot && (err != nil || int64(digest.Index) != m.index)

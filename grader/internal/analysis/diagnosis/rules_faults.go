@@ -1,6 +1,10 @@
 package diagnosis
 
-// Rules about programs that panic or hang. Their conditions are the exported functions, which read stack traces.
+// This file explains panics, deadlocks, and fields that labgob cannot encode. Its rules have no conditions for a
+// replay. Instead, the grader calls the exported functions with a stack trace, a warning or a dump.
+//
+// A dump starts with the held locks, such as "Mutex held for 5 us by raft.f at raft.go:3". The stack traces of the
+// goroutines follow, separated by blank lines. A position is an index into the execution trace.
 
 import (
 	"go/ast"
@@ -27,6 +31,7 @@ var (
 	faultRules = []*rule{stopped, deadlock, lockKept, lockedTwice, unexported}
 )
 
+// stackLocation matches a file name and a line number in a stack trace or in the list of held locks.
 var stackLocation = regexp.MustCompile(`(?m)(?:^\t| at )(\S.*\.go):(\d+)`)
 
 // stackLines returns the student's lines in a stack trace.
@@ -41,8 +46,8 @@ func stackLines(code *exectrace.Code, stack string, role i18n.Text, server int, 
 	return lines
 }
 
-// Stopped returns the line at which a program has stopped, and its callers. It returns nil if the stack has none
-// of the student's lines.
+// Stopped returns a cause with the line at which a program stopped, for example with a panic, and that line's callers.
+// It returns nil if the stack trace contains none of the student's lines.
 func Stopped(code *exectrace.Code, stack string, server int, time sim.Time) *Cause {
 	for goroutine := range strings.SplitSeq(stack, "\n\n") {
 		callers, _, _ := strings.Cut(goroutine, "\ncreated by ")
@@ -56,6 +61,7 @@ func Stopped(code *exectrace.Code, stack string, server int, time sim.Time) *Cau
 	return nil
 }
 
+// lockHolder matches the name of the function that took a lock, in the first part of a dump.
 var lockHolder = regexp.MustCompile(` held for \d+ us by (\S+) at `)
 
 var (
@@ -63,8 +69,8 @@ var (
 	roleHolder = i18n.New("runs while the lock is held", "在持锁期间执行")
 )
 
-// SendsWithLock is like Deadlock, but needs no tape. It returns nil unless the function that has taken the lock
-// waits to send on a channel, in exactly one goroutine.
+// SendsWithLock explains a deadlock in which a function sends on a channel while it holds a lock. Unlike Deadlock, it
+// needs no execution trace. It returns nil unless exactly one goroutine is blocked in such a send.
 func SendsWithLock(code *exectrace.Code, dump string, server int, time sim.Time) *Cause {
 	locks, goroutines, _ := strings.Cut(dump, "\n\n")
 	holder := lockHolder.FindStringSubmatch(locks)
@@ -72,6 +78,7 @@ func SendsWithLock(code *exectrace.Code, dump string, server int, time sim.Time)
 	if holder == nil || len(held) != 1 {
 		return nil
 	}
+
 	var senders [][]Line
 	for g := range strings.SplitSeq(goroutines, "\n\n") {
 		callers, _, _ := strings.Cut(g, "\ncreated by ")
@@ -82,6 +89,7 @@ func SendsWithLock(code *exectrace.Code, dump string, server int, time sim.Time)
 	if len(senders) != 1 || senders[0] == nil {
 		return nil
 	}
+
 	lines := senders[0]
 	c := newCause(deadlock, kindStall, time, server)
 	c.Stack = holderStack(dump, lines[0])
@@ -90,18 +98,21 @@ func SendsWithLock(code *exectrace.Code, dump string, server int, time sim.Time)
 	return c
 }
 
-// Deadlock returns what the goroutine that holds a lock has done last, or nil. dump begins with the locks that
-// the server holds.
+// Deadlock explains a deadlock by the last actions of the goroutine that holds the first lock in dump. It returns nil
+// if that goroutine cannot be found in the execution trace.
 func Deadlock(t *exectrace.Trace, dump string, server int) *Cause {
 	locks, _, _ := strings.Cut(dump, "\n\n")
 	held := stackLines(t.Code, locks, i18n.Text{}, server, 0)
 	if held == nil || t.Full || !strings.Contains(locks, " held for ") {
 		return nil
 	}
+
 	r := newReplay(t, new(roles.Roles), nil, nil)
 	lock := t.At(held[0].File, held[0].Line)
 	end := len(t.Marks) - 1
-	// Goroutines that have only reached the line wait for the lock.
+
+	// Search backward for the last goroutine that got past the Lock statement. Goroutines that only reached the
+	// statement are still waiting for the lock.
 	lockedAt := -1
 	passed := map[int32]bool{}
 	for at := end; at >= 0 && lockedAt < 0; at-- {
@@ -115,6 +126,7 @@ func Deadlock(t *exectrace.Trace, dump string, server int) *Cause {
 	if lockedAt < 0 {
 		return nil
 	}
+
 	c := newCause(deadlock, kindStall, t.Time(lockedAt), server)
 	lockLines := r.show(roleLock, lockedAt)
 	last := r.findLatest(lockedAt, end)
@@ -146,8 +158,8 @@ func Deadlock(t *exectrace.Trace, dump string, server int) *Cause {
 	return c
 }
 
-// holderRole labels the last line that a lock's holder has reached. Only the holder's stack, which may be empty, can
-// prove that it waits there.
+// holderRole returns the label for the last line that a lock's holder reached. The label claims that the holder waits
+// there only if the holder's stack trace proves it. stack may be empty.
 func holderRole(code *exectrace.Code, stack string, reached Line) i18n.Text {
 	waits := activity.Waits(code, stack)
 	if len(waits) == 1 && waits[0].At.Place() == reached.Place() {
@@ -156,8 +168,8 @@ func holderRole(code *exectrace.Code, stack string, reached Line) i18n.Text {
 	return roleHolder
 }
 
-// holderStack returns the stack of the goroutine that holds the first lock in a dump, and has reached a line. It
-// returns "" unless exactly one goroutine fits.
+// holderStack returns the stack trace of the goroutine that holds the first lock in dump, which it recognizes by the
+// line that the holder reached. It returns "" unless exactly one goroutine matches.
 func holderStack(dump string, reached Line) string {
 	locks, goroutines, _ := strings.Cut(dump, "\n\n")
 	lacks := func(text string) func(string) bool {
@@ -166,9 +178,12 @@ func holderStack(dump string, reached Line) string {
 			return !strings.Contains(callers+"\n", text)
 		}
 	}
+
 	holder := lockHolder.FindStringSubmatch(locks)
 	found := slices.DeleteFunc(strings.Split(goroutines, "\n\n"), lacks("\t"+reached.Place()+"\n"))
-	if len(found) > 1 && holder != nil { // the others may wait for the lock in the same helper
+	if len(found) > 1 && holder != nil {
+		// Other goroutines may wait for the lock at the same line of a shared helper. Keep only the stacks with the
+		// function that took the lock.
 		found = slices.DeleteFunc(found, lacks("\n"+holder[1]+"("))
 	}
 	if len(found) != 1 {
@@ -177,8 +192,9 @@ func holderStack(dump string, reached Line) string {
 	return found[0]
 }
 
-// findDeferredUnlock returns the deferred Unlock in a loop that has come back to its Lock, or -1. The loop has taken
-// the lock at one position, and has got no further than another.
+// findDeferredUnlock detects a loop body that calls Lock and defers Unlock, and so blocks in its second iteration.
+// lockedAt is the position of the successful Lock, and last is the position of the goroutine's last statement. It
+// returns the position of the defer statement, or -1.
 func (r *replay) findDeferredUnlock(lockedAt, last int) int {
 	lock := r.Statement(lockedAt)
 	deferred := r.findInGoroutine(last, func(s *statement) bool {
@@ -193,7 +209,8 @@ func (r *replay) findDeferredUnlock(lockedAt, last int) int {
 	return deferred
 }
 
-// findReturnWithLock returns the statement at which a goroutine leaves the function in which it has taken a lock.
+// findReturnWithLock returns the position at which the function that took a lock returned without releasing it, or -1.
+// lockedAt is the position of the Lock, and last is the position of the goroutine's last statement.
 func (r *replay) findReturnWithLock(lockedAt, last int) int {
 	lock := r.Statement(lockedAt)
 	returnedAt := -1
@@ -207,12 +224,15 @@ func (r *replay) findReturnWithLock(lockedAt, last int) int {
 			return -1
 		case is[*ast.ReturnStmt](s) && len(s.Calls) == 0:
 			returnedAt = at
-		case s.Node.Pos() > lock.Node.Pos(): // that was the return of a function literal
+		case s.Node.Pos() > lock.Node.Pos():
+			// The function is still running, so any earlier return belonged to a function literal.
 			returnedAt = -1
 		}
 	}
+
 	if strings.Contains(strings.ToLower(lock.Function.Name.Name), "lock") {
-		return -1 // it is meant to
+		// A wrapper such as rf.lock() is meant to return with the lock held.
+		return -1
 	}
 	return returnedAt
 }
@@ -220,17 +240,20 @@ func (r *replay) findReturnWithLock(lockedAt, last int) int {
 // lowerCaseField matches labgob's warning about a field that Raft needs.
 var lowerCaseField = regexp.MustCompile(`lower-case field (\w*(?i:term|vote|grant|log|entr|comm|cmd|index|succ|candidate)\w*) of (\w+)`)
 
-// Unexported returns the field that labgob has warned about, or nil.
+// Unexported turns labgob's warning about a lower-case field into a cause that points at the field's declaration. It
+// returns nil for other warnings, and for fields that Raft doesn't seem to need.
 func Unexported(code *exectrace.Code, warning string, server int, time sim.Time) *Cause {
 	m := lowerCaseField.FindStringSubmatch(warning)
 	if m == nil {
 		return nil
 	}
+
 	fields := code.Structs[m[2]]
 	i := slices.IndexFunc(fields, func(name *ast.Ident) bool { return name.Name == m[1] })
 	if i < 0 {
 		return nil
 	}
+
 	c := newCause(unexported, kindWrong, time, server)
 	c.What = i18n.Sprintf("Server %d encodes a %s without its field %s, because that name begins with a lower-case letter.",
 		"服务器 %d 编码 %s 时漏掉了字段 %s，因为它的名字以小写字母开头。", server, m[2], m[1])

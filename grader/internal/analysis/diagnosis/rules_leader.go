@@ -1,6 +1,7 @@
 package diagnosis
 
-// Rules about what a leader sends and counts, and about commits.
+// This file contains the diagnosis rules about a leader's requests, its matchIndex, and commits. rule.go explains the
+// fields of a rule.
 
 import (
 	"slices"
@@ -9,8 +10,8 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/protocol/observer"
 )
 
-// wrongRequest compares a request with all that its sender has had in the term, because it may have built the
-// request long before.
+// wrongRequest detects a request that misstates the sender's log or commit index. A leader may build a request long
+// before sending it, so the request is compared with all entries that the leader had during its term.
 var wrongRequest = &rule{
 	name: "wrong-request", topics: logs, hint: hintRequest, vetChecks: []string{"sharedlog"},
 	onCampaign: func(r ruleContext, s *server, c *call) {
@@ -18,12 +19,15 @@ var wrongRequest = &rule{
 		if !known || !c.namesEntry() || r.leaderships[c.term()] != nil {
 			return
 		}
+
 		if said := c.request.LogTerm; term > 0 && c.logTerm() != term {
 			f := r.report(s, r.now, r.blameLogTerm(c, term, !s.log.Has(last)),
 				"Server %d asks for votes with %s %d, but its last entry, number %d, has term %d.",
 				"服务器 %d 请求投票时 %s 为 %d，但它的最后一个条目 %d 属于任期 %d。", said.Name(), c.logTerm(), last, term)
 			f.topics |= leaderless
-			f.isHarmless = func() bool { // too high a term can win an election, and too low a term can prevent one
+			f.isHarmless = func() bool {
+				// A lastLogTerm that is too high matters only if it wins the election. One that is too low matters
+				// only if the run ends without a leader.
 				if c.logTerm() > term {
 					return r.harmlessIfUnelected(c)()
 				}
@@ -37,12 +41,14 @@ var wrongRequest = &rule{
 		if o == nil {
 			return
 		}
+
 		aboveOwn := r.Named.Commit != "" && c.commit() > r.Number(s.id, r.Named.Commit, r.now)
 		if r.SameIndexes && aboveOwn && r.lacksMajority(s, o, c.commit()) {
 			r.report(s, r.now, func() []Line { return r.showFieldAndSend(c, commit.Name()) },
 				"Server %d sends %s %d, although no majority has that entry.",
 				"服务器 %d 发出的 %s 为 %d，但该条目还没有复制到多数派。", commit.Name(), c.commit())
 		}
+
 		if c.namesEntry() {
 			r.checkPreviousTerm(s, o, c)
 			r.checkSentEntries(s, o, c)
@@ -50,7 +56,8 @@ var wrongRequest = &rule{
 	},
 }
 
-// checkPreviousTerm notes a request that gives the entry at its index another term than the leader has there.
+// checkPreviousTerm reports a finding if the request's prevLogTerm or lastIncludedTerm differs from the term of the
+// leader's entry at that index.
 func (r ruleContext) checkPreviousTerm(s *server, o *leadership, c *call) {
 	q := c.request
 	peer := r.servers[c.To]
@@ -62,6 +69,7 @@ func (r ruleContext) checkPreviousTerm(s *server, o *leadership, c *call) {
 	if i <= 0 || want <= 0 || want == c.logTerm() {
 		return
 	}
+
 	r.report(s, r.now, r.blameLogTerm(c, want, i == s.log.Base), "Server %d sends %s with %s %d, but its entry %d has term %d.",
 		"服务器 %d 发出的 %s 中 %s 为 %d，但它的条目 %d 属于任期 %d。", c.Method, q.LogTerm.Name(), c.logTerm(), i, want,
 	).isHarmless = func() bool {
@@ -71,7 +79,7 @@ func (r ruleContext) checkPreviousTerm(s *server, o *leadership, c *call) {
 	}
 }
 
-// checkSentEntries notes the first entry in a request that the leader has with another term.
+// checkSentEntries reports a finding for the first entry in the request whose term differs from the leader's log.
 func (r ruleContext) checkSentEntries(s *server, o *leadership, c *call) {
 	for k, e := range c.request.Entries {
 		i := c.index() + 1 + int64(k)
@@ -85,7 +93,8 @@ func (r ruleContext) checkSentEntries(s *server, o *leadership, c *call) {
 	}
 }
 
-// lacksMajority reports whether it is certain that no majority has or has confirmed an entry of a leader.
+// lacksMajority reports whether entry i of leader s is certainly not replicated on a majority. A peer counts if it
+// stores the entry or acknowledged it earlier.
 func (r *replay) lacksMajority(s *server, o *leadership, i int64) bool {
 	isUncommitted := o.log[i] > 0 && r.committed[i] == 0
 	return isUncommitted && !r.unreadable && !r.hasMajority(s, func(peer *server) bool {
@@ -93,23 +102,24 @@ func (r *replay) lacksMajority(s *server, o *leadership, i int64) bool {
 	})
 }
 
-// A miscount is an entry that a leader records for a follower, although that has neither confirmed nor stored it.
+// A miscount is a value of matchIndex that is too high: the follower neither acknowledged nor stores that entry.
 type miscount struct {
 	peer       int
-	index      int64
-	confirmed  int64
-	kept       bool  // the leader has had that value since before its election
-	reply      *call // the last one from the peer, or nil
-	stale      bool  // that reply has come after the election, to a request of an earlier term
+	index      int64 // the value of matchIndex[peer]
+	confirmed  int64 // the highest index that the peer really acknowledged in this term
+	kept       bool  // whether the value is left over from before the election
+	reply      *call // the last reply from the peer, or nil
+	stale      bool  // whether that reply is for an earlier term, but arrived after the election
 	isHarmless func() bool
 }
 
-// findMiscounts returns those that a server has just made.
+// findMiscounts returns the miscounts that leader s introduced since the old state.
 func (r *replay) findMiscounts(s *server, old state) (found []miscount) {
 	o := r.leadershipOf(s, s.term)
 	if o == nil || !s.leads || r.unreadable {
 		return nil
 	}
+
 	now := r.Version(s.id, r.Match, s.at)
 	before := r.Version(s.id, r.Match, old.at)
 	for _, peer := range r.servers {
@@ -117,11 +127,12 @@ func (r *replay) findMiscounts(s *server, old state) (found []miscount) {
 		c := s.links[peer.id].lastReturned
 		term := r.termAt(s.log, i)
 		kept := i == before.Element(peer.id)
-		beyondLeaderLog := s.log.Lacks(i, 0) // not even the leader has it
+		beyondLeaderLog := s.log.Lacks(i, 0)
+
 		switch {
 		case peer == s || i <= o.confirmed[peer.id]:
-		case old.leads && kept: // it was judged when it was set
-		case !old.leads && i <= s.commit: // counting a committed entry commits nothing
+		case old.leads && kept: // the value was already checked when it was set
+		case !old.leads && i <= s.commit: // harmless, because the entry is already committed
 		case beyondLeaderLog || peer.log.Lacks(i, term):
 			ofOldTerm := c != nil && !c.asksForVote() && c.term() < s.term
 			found = append(found, miscount{
@@ -136,6 +147,7 @@ func (r *replay) findMiscounts(s *server, old state) (found []miscount) {
 	return found
 }
 
+// matchTooHigh detects a matchIndex that exceeds what the follower acknowledged, unless a stale reply caused it.
 var matchTooHigh = &rule{
 	name: "match-too-high", topics: logs, hint: hintMatchIndex, vetChecks: []string{"replyreuse"}, canRecur: true,
 	onChange: func(r ruleContext, s *server, old state) {
@@ -145,7 +157,8 @@ var matchTooHigh = &rule{
 				r.report(s, at, func() []Line { return r.showLeaderSetup(s, old.at, at) },
 					"Server %d begins to lead term %d with %s still at %d for server %d, which has confirmed nothing in this term.",
 					"服务器 %d 开始领导任期 %d 时，服务器 %[5]d 的 %[3]s 仍是 %[4]d，而对方在本任期还没有确认过任何条目。", s.term, nameOf(r.Match), m.index, m.peer,
-				).isHarmless = func() bool { // another goroutine may reset it right away
+				).isHarmless = func() bool {
+					// Another goroutine may reset matchIndex right after the election.
 					return m.isHarmless() || r.Version(s.id, r.Match, r.afterPause(at)).Element(m.peer) < m.index
 				}
 			} else if !m.stale {
@@ -164,6 +177,7 @@ func confirmedText(index int64) i18n.Text {
 	return i18n.Sprintf("only the entries up to %d", "只确认到条目 %d", index)
 }
 
+// oldReply detects a leader that raises matchIndex because of a reply to a request from an earlier term.
 var oldReply = &rule{
 	name: "old-reply", topics: logs, hint: hintOldReply, vetChecks: []string{"staleterm"}, canRecur: true,
 	onChange: func(r ruleContext, s *server, old state) {
@@ -179,14 +193,16 @@ var oldReply = &rule{
 	},
 }
 
-// harmlessIfKept returns the healed of a finding about an early commit: a majority applies the entry, and nobody
-// has a later one in its place.
+// harmlessIfKept returns an isHarmless function for a finding about a premature commit of entry i. The finding is
+// harmless if a majority applies the entry, and no server replaces it or applies a different entry.
 func (r *replay) harmlessIfKept(i, term int64) func() bool {
 	keeps := func(p *server) bool { return p.applied >= i && !p.log.Lacks(i, term) }
 	replaces := func(p *server) bool { return p.log.Term(i) > term || (p.applied >= i && p.log.Lacks(i, term)) }
 	return func() bool { return r.hasMajority(nil, keeps) && !slices.ContainsFunc(r.servers, replaces) }
 }
 
+// leaderCommit detects a leader that commits an entry without a majority, or commits an entry from an earlier term by
+// counting replicas (§5.4.2).
 var leaderCommit = &rule{
 	name: "leader-commit", topics: logs, hint: hintCommit,
 	onChange: func(r ruleContext, s *server, old state) {
@@ -195,10 +211,12 @@ var leaderCommit = &rule{
 		if !ok || o == nil || !r.hasUncommitted(s, i) {
 			return
 		}
+
 		term, at, wrote := s.log.Term(i), r.Version(s.id, r.Commit, s.at).At, r.blameWrite(s, r.Commit, allElements)
 		// An old entry is safe if all servers have it (§5.4.2).
 		atRisk := term != s.term && slices.ContainsFunc(r.servers, func(p *server) bool { return p.log.Lacks(i, term) })
 		ownConfirmed := r.hasMajority(s, func(peer *server) bool { return o.log[o.confirmed[peer.id]] == s.term })
+
 		switch {
 		case r.lacksMajority(s, o, i):
 			r.report(s, at, wrote, "Server %d commits entry %d, although no majority has it.",
@@ -210,6 +228,7 @@ var leaderCommit = &rule{
 	},
 }
 
+// followerCommit detects a follower that commits an entry that no leader committed.
 var followerCommit = &rule{
 	name: "follower-commit", topics: logs, hint: hintFollowerCommit,
 	onChange: func(r ruleContext, s *server, old state) {
@@ -218,10 +237,12 @@ var followerCommit = &rule{
 		if !ok || !r.commitsAsFollower(s, old, i) || r.mayBeCommitted(i, term) {
 			return
 		}
-		// Such an entry is safe, although its leader doesn't know that yet.
+
+		// An entry of the current term is safe once a majority stores it, even if the leader doesn't know that yet.
 		if term == s.term && r.hasMajority(s, func(peer *server) bool { return peer.log.Term(i) == term }) {
 			return
 		}
+
 		var request i18n.Text
 		lines := r.blameWrite(s, r.Commit, allElements)
 		if c := s.lastRequest; c != nil && c.request.Commit.Known() && c.namesEntry() {
@@ -255,12 +276,16 @@ func (r *replay) mayBeCommitted(i, term int64) bool {
 	return false
 }
 
+// appliedEarly detects a server that applies an entry before a majority has saved it.
 var appliedEarly = &rule{
 	name: string(observer.AppliedEarly), topics: logs, hint: hintCommit,
 	onWrongStep: func(r ruleContext, s *server, w wrongStep) {
 		if s.log.Known && r.Commit != "" && r.Role != "" {
-			return // leaderCommit and entryLost tell a wrong count from a missing save
+			// The variables are known, so leaderCommit or entryLost gives a more precise finding. Those rules can
+			// distinguish a counting error from a missing save.
+			return
 		}
+
 		o := r.leadershipOf(s, s.term)
 		lines := r.blameWrite(s, r.Named.Commit, allElements)
 		for peer := range r.Servers {

@@ -1,6 +1,7 @@
 package diagnosis
 
-// Rules about what a server keeps in its log, and about a follower's replies.
+// This file contains the diagnosis rules about changes to a server's log, and about a follower's replies to
+// AppendEntries. rule.go explains the fields of a rule.
 
 import (
 	"slices"
@@ -11,6 +12,7 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/protocol/schema"
 )
 
+// entryDropped detects a server that removes an entry that matches the leader's log and that the cluster relies on.
 var entryDropped = &rule{
 	name: string(observer.EntryDropped), topics: logs, hint: hintKeepEntries,
 	onChange: func(r ruleContext, s *server, old state) {
@@ -18,6 +20,7 @@ var entryDropped = &rule{
 		if !r.logsKnown(s, old) || o == nil || !old.log.Has(i) {
 			return
 		}
+
 		reliedOn := s.leads || i <= old.commit || i <= s.ackedIndex(s.term)
 		if term := old.log.Term(i); o.log[i] == term && reliedOn {
 			r.report(s, r.firstLogChange(s, old.at, s.at), r.blameLogChange(s, old),
@@ -26,6 +29,7 @@ var entryDropped = &rule{
 		}
 	},
 	onWrongStep: func(r ruleContext, s *server, w wrongStep) {
+		// If the log variable is known, onChange reports the same mistake more precisely.
 		if at, log := r.now, r.Named.Log; !s.log.Known { // else the variables say more
 			r.reportText(s, at, func() []Line { return r.showAssignment(log, r.findOnServer(at, r.setting(log))) }, w.What).
 				isHarmless = func() bool { return s.applied >= w.index }
@@ -33,12 +37,14 @@ var entryDropped = &rule{
 	},
 }
 
+// wrongEntry detects a log that contains an entry that it shouldn't, or lacks an entry that the server acknowledges.
 var wrongEntry = &rule{
 	name: "wrong-entry", topics: logs, hint: hintStore,
 	onChange: func(r ruleContext, s *server, old state) {
 		if !r.logsKnown(s, old) {
 			return
 		}
+
 		from := firstDifference(old.log, s.log)
 		base := s.log.Base
 		want := r.committed[base]
@@ -48,6 +54,7 @@ var wrongEntry = &rule{
 				"Server %d keeps the entries after index %d, although its entry there conflicts with the snapshot.",
 				"服务器 %d 保留了索引 %d 之后的条目，但它在该处的条目与快照冲突。", base)
 		}
+
 		for i := from; i <= s.log.Last(); i++ {
 			if r.checkNewEntry(s, old, i) {
 				break
@@ -58,6 +65,7 @@ var wrongEntry = &rule{
 		if !r.confirmsAll(c) || r.acceptsMismatch(c) {
 			return
 		}
+
 		after := r.stateAt(s.id, c.Answered).log
 		for k, e := range c.request.Entries {
 			i := c.index() + 1 + int64(k)
@@ -73,11 +81,13 @@ var wrongEntry = &rule{
 	},
 }
 
-// checkNewEntry notes an entry that the leader of its term doesn't have at that index. It reports whether it is one.
+// checkNewEntry examines the new entry at index i in the log of s. It adds a finding and returns true if a leader gave
+// the entry a wrong term, or if the leader of the entry's term never had it at that index.
 func (r ruleContext) checkNewEntry(s *server, old state, i int64) bool {
 	term := s.log.Term(i)
 	o := r.leaderships[term]
 	keepsLeading := s.leads && old.leads && old.term == s.term
+
 	var f *finding
 	switch {
 	case keepsLeading && term != s.term:
@@ -90,6 +100,7 @@ func (r ruleContext) checkNewEntry(s *server, old state, i int64) bool {
 	default:
 		return false
 	}
+
 	f.isHarmless = func() bool {
 		leaderHasIt := o != nil && o.log[i] == term
 		accepted := !s.leads && leaderHasIt && s.applied > i
@@ -98,24 +109,26 @@ func (r ruleContext) checkNewEntry(s *server, old state, i int64) bool {
 	return true
 }
 
-// neverHad reports whether a leader is certain to have had an entry neither in its log nor in its snapshot.
+// neverHad reports whether leader o certainly never had an entry with this index and term, in its log or its snapshot.
 func (r *replay) neverHad(o *leadership, i, term int64) bool {
 	known := len(o.log) > 0 && r.servers[o.leader].log.Known
 	inSnapshot := o.log[i] <= 0 && r.committed[i] == term
 	return known && o.log[i] != term && !inSnapshot
 }
 
-// appendsFromLeader reports whether a call is an AppendEntries of the current leader whose previous entry is known.
+// appendsFromLeader reports whether c is an AppendEntries from the current leader, with known prevLogIndex and
+// prevLogTerm.
 func (r *replay) appendsFromLeader(c *call) bool {
 	return r.isFromLeader(c) && c.isAppend() && c.namesEntry()
 }
 
-// confirmsAll reports whether a follower says that it has all entries of its leader's request.
+// confirmsAll reports whether a follower acknowledged all entries in request c from its leader.
 func (r *replay) confirmsAll(c *call) bool {
 	return r.appendsFromLeader(c) && c.Accepted() && !c.Reply().Qualified
 }
 
-// acceptsMismatch reports whether a follower has lacked the previous entry whenever it can have looked for it.
+// acceptsMismatch reports whether the accepted request c should have failed the consistency check. That is certain
+// only if the follower lacked the previous entry at every point at which the handler could have checked it.
 func (r *replay) acceptsMismatch(c *call) bool {
 	index := c.index()
 	term := c.logTerm()
@@ -123,7 +136,8 @@ func (r *replay) acceptsMismatch(c *call) bool {
 	return lacks(r.stateAt(c.To, c.Arrived).log) && (r.isOnlyWriter(c) || r.holdsDuringCall(c, lacks))
 }
 
-// isOnlyWriter reports whether the receiver of a call has changed nothing in another goroutine meanwhile.
+// isOnlyWriter reports whether the handler of c was the only goroutine on its server that changed variables between
+// the request and the reply.
 func (r *replay) isOnlyWriter(c *call) bool {
 	handler := r.Marks[c.Answered].Goroutine
 	return !slices.ContainsFunc(r.Marks[c.Arrived:c.Answered], func(m exectrace.Mark) bool {
@@ -131,12 +145,14 @@ func (r *replay) isOnlyWriter(c *call) bool {
 	})
 }
 
+// noMatch detects a follower that accepts AppendEntries although its log doesn't match at prevLogIndex.
 var noMatch = &rule{
 	name: "no-match", topics: logs, hint: hintMatch,
 	onReplySent: func(r ruleContext, s *server, c *call) {
 		if !r.confirmsAll(c) || !r.acceptsMismatch(c) {
 			return
 		}
+
 		q := c.request
 		regains := r.harmlessIfRegained(s, c.index(), c.logTerm())
 		r.report(s, c.Arrived, func() []Line {
@@ -149,24 +165,28 @@ var noMatch = &rule{
 	},
 }
 
-// wasReliedOn reports whether a heartbeat has made the follower commit, or the leader count the follower.
+// wasReliedOn reports whether the wrongly accepted heartbeat c had consequences: the follower committed a wrong entry,
+// or the leader raised matchIndex to an entry that the follower lacks.
 func (r *replay) wasReliedOn(c *call) bool {
 	end := c.end()
 	counted := func(v version) bool {
 		laterInTerm := v.At > c.Answered && r.Number(c.From, r.Term, v.At) == c.term()
 		return laterInTerm && v.Element(c.To) >= end && r.stateAt(c.To, v.At).log.Lacks(end, c.logTerm())
 	}
+
 	after := r.stateAt(c.To, c.Answered)
 	committedWrongEntry := after.commit > r.Number(c.To, r.Commit, c.Arrived) && after.log.Lacks(after.commit, r.committed[after.commit])
 	return committedWrongEntry || slices.ContainsFunc(r.Versions(c.From, r.Match, r.now), counted)
 }
 
+// leaderRefused detects a follower that refuses AppendEntries although its log matches at prevLogIndex.
 var leaderRefused = &rule{
 	name: "leader-refused", topics: stuck | unstable, hint: hintMatch, minCount: 3,
 	onReplySent: func(r ruleContext, s *server, c *call) {
 		if !r.appendsFromLeader(c) || !c.Refused() {
 			return
 		}
+
 		index := c.index()
 		term := c.logTerm()
 		bothEmpty := !r.starts.AnyAccepted() && index <= 0
@@ -177,6 +197,7 @@ var leaderRefused = &rule{
 		if !bothEmpty && !r.holdsDuringCall(c, matches) {
 			return
 		}
+
 		atSnapshot := s.log.Base > 0 && s.log.Base == index
 		r.report(s, r.now, func() []Line {
 			if atSnapshot {

@@ -1,6 +1,7 @@
 package diagnosis
 
-// Rules about a leader that gets nowhere.
+// This file contains the diagnosis rules about a leader that makes no progress in replicating or committing entries.
+// rule.go explains the fields of a rule.
 
 import (
 	"slices"
@@ -8,20 +9,23 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
 )
 
-// How many setbacks in a row make a stall. Lost and overtaken replies can cause a few.
+// The numbers of replies without progress after which a leader counts as stalled. Lost and reordered messages can
+// cause a few such replies even in a correct program.
 const (
 	manyRepeats    = 6
 	manyHeartbeats = 12 // more than a second, at the lab's limit of ten per second
-	manyStepsBack  = 12 // more than the terms in any test's diverging logs
+	manyStepsBack  = 12 // more than the number of terms in the diverging logs of any test
 )
 
-// harmlessIfProgress returns the healed of a finding about a leader's calls to one follower.
+// harmlessIfProgress returns an isHarmless function for a stall between leader s and the receiver of c. The stall is
+// harmless if the follower acknowledges more entries later, or if it happened long ago in a term that has ended.
 func (r *replay) harmlessIfProgress(s *server, c *call) func() bool {
 	o := r.leadershipOf(s, c.term())
 	confirmed := o.confirmed[c.To]
 	return func() bool { return o.confirmed[c.To] > confirmed || (s.term != c.term() && r.isLongAgo(c.Returned)) }
 }
 
+// notSent detects a leader that keeps sending empty heartbeats to a follower that lacks entries.
 var notSent = &rule{
 	name: "not-sent", topics: stuck, hint: hintBackUp,
 	onReplyReceived: func(r ruleContext, s *server, c *call) {
@@ -35,6 +39,7 @@ var notSent = &rule{
 	},
 }
 
+// slowBackUp detects a leader that lowers nextIndex by only one entry per refusal.
 var slowBackUp = &rule{
 	name: "slow-back-up", topics: wasteful, hint: hintSkip,
 	onReplyReceived: func(r ruleContext, s *server, c *call) {
@@ -45,12 +50,14 @@ var slowBackUp = &rule{
 	},
 }
 
+// sameRequest detects a leader that keeps sending a follower requests for the same index.
 var sameRequest = &rule{
 	name: "same-request", topics: stuck, hint: hintBackUp,
 	onReplyReceived: func(r ruleContext, s *server, c *call) {
 		if !s.links[c.To].isNthSetback(sentSame, manyRepeats) {
 			return
 		}
+
 		if c.Accepted() {
 			f := r.report(s, r.now, r.blameNextIndex(c),
 				"Server %d sends its snapshot up to index %d again and again, although server %d has answered it.",
@@ -70,6 +77,7 @@ var sameRequest = &rule{
 	},
 }
 
+// sentAgain detects a leader that resends entries that the follower already acknowledged.
 var sentAgain = &rule{
 	name: "sent-again", topics: wasteful, hint: hintMatchIndex, minCount: 10,
 	onLeaderRequest: func(r ruleContext, s *server, c *call) {
@@ -78,6 +86,7 @@ var sentAgain = &rule{
 		if o == nil || !q.Index.Known() || len(q.Entries) == 0 {
 			return
 		}
+
 		if c.index() < o.confirmed[c.To] && r.age(o.confirmedAt[c.To]) > longestPause {
 			r.report(s, r.now, func() []Line {
 				next := r.Named.Next
@@ -88,13 +97,15 @@ var sentAgain = &rule{
 	},
 }
 
+// notCommitted detects a leader that doesn't commit an entry of its own term that a majority acknowledged.
 var notCommitted = &rule{
 	name: "not-committed", topics: stuck, hint: hintCommit,
 	onTestCall: func(r ruleContext, s *server, _ struct{}) { r.reportUncommitted(s, longWait) },
 	onEnd:      func(r ruleContext, s *server, _ struct{}) { r.reportUncommitted(s, longestPause) },
 }
 
-// reportUncommitted notes a leader that has not committed what a majority has confirmed some milliseconds ago.
+// reportUncommitted reports a finding if s is a leader that has not committed an entry that a majority acknowledged at
+// least minAge milliseconds ago.
 func (r ruleContext) reportUncommitted(s *server, minAge int) {
 	o := r.leadershipOf(s, s.term)
 	v := r.Named.Commit
@@ -117,9 +128,11 @@ func (r ruleContext) reportUncommitted(s *server, minAge int) {
 		if !isCommittable || r.age(at) < minAge || !r.hasMajority(s, hadConfirmed) {
 			continue
 		}
+
 		lines := func() []Line {
 			counts := r.showDecision(r.findBlockingTest(s.id, at, now, r.setting(v)))
 			match := r.Named.Match
+			// If matchIndex is too low for the follower or for the leader itself, also show where it was set.
 			for _, p := range []int{peer, s.id} {
 				w := r.findWrite(s.id, match, p, now)
 				onlyInitializes := w >= 0 && r.buildsState(r.Statement(w))

@@ -1,9 +1,11 @@
 package diagnosis
 
-// Rules about terms, and about who may act as leader.
+// This file contains the diagnosis rules about terms, and about servers that act as leader without being elected.
+// rule.go explains the fields of a rule.
 
 import "slices"
 
+// termFalls detects a server whose current term decreases.
 var termFalls = &rule{
 	name: "term-falls", topics: terms, hint: hintTerms, canRecur: true,
 	onChange: func(r ruleContext, s *server, old state) {
@@ -14,12 +16,14 @@ var termFalls = &rule{
 	},
 }
 
+// stepsDown detects a leader that steps down without moving to a higher term.
 var stepsDown = &rule{
 	name: "steps-down", topics: unstable, hint: hintTerms,
 	onChange: func(r ruleContext, s *server, old state) {
 		if !old.leads || s.leads || s.term != old.term {
 			return
 		}
+
 		at := s.at
 		term := s.term
 		c := s.lastRequest
@@ -31,6 +35,7 @@ var stepsDown = &rule{
 				"服务器 %d 是任期 %d 的领导者，它向自己发送 %s，随后退位。", term, c.Method)
 			return
 		}
+
 		r.report(s, at, func() []Line {
 			w := r.findWrite(s.id, r.Role, allElements, at)
 			return append(r.showWrite(r.Role, w), r.showDecision(r.findGuard(w))...)
@@ -39,6 +44,7 @@ var stepsDown = &rule{
 	},
 }
 
+// oldRequest detects a server that accepts AppendEntries from an earlier term.
 var oldRequest = &rule{
 	name: "old-request", topics: votes | leaderless, hint: hintTerms, canRecur: true,
 	onReplySent: func(r ruleContext, s *server, c *call) {
@@ -50,13 +56,15 @@ var oldRequest = &rule{
 	},
 }
 
-// hasOldTerm reports whether a request is certain to have had a lower term than its receiver when it arrived.
+// hasOldTerm reports whether request c certainly had a lower term than its receiver when it arrived.
 func (r *replay) hasOldTerm(c *call) bool {
 	return r.Term != "" && c.term() < r.Number(c.To, r.Term, c.Arrived)
 }
 
 func (r *replay) acceptsOldTerm(c *call) bool { return r.hasOldTerm(c) && c.isAppend() && c.Accepted() }
 
+// termIgnored detects a server that doesn't adopt a higher term, or that doesn't send its own term to an outdated
+// leader.
 var termIgnored = &rule{
 	name: "term-ignored", topics: leaderless | unstable | stuck, hint: hintTerms, minCount: 3, canRecur: true,
 	onReplySent: func(r ruleContext, s *server, c *call) {
@@ -64,6 +72,7 @@ var termIgnored = &rule{
 		if r.Term == "" || c.asksForVote() || r.acceptsOldTerm(c) {
 			return
 		}
+
 		hidesTerm := c.Reply().Term.Below(c.term() + 1)
 		if after := r.Number(s.id, r.Term, c.Answered); c.term() > after {
 			r.report(s, r.now, r.blameTermComparison(c), "Server %d handles server %d's %s of term %d, but it stays in term %d.",
@@ -73,7 +82,7 @@ var termIgnored = &rule{
 				"服务器 %d 处于任期 %d，它对 %s 的回复里却写着任期 %d。", r.Number(s.id, r.Term, c.Arrived), c.Method, c.Reply().Term.Or(0))
 		}
 	},
-	// When the next reply comes, the server has had time for the previous one.
+	// Check the peer's previous reply instead of the new one, because the server has had time to process it.
 	onReplyReceived: func(r ruleContext, s *server, next *call) {
 		c := s.links[next.To].lastReturned
 		if c == nil || r.Term == "" || r.age(c.Returned) <= longestPause {
@@ -89,21 +98,22 @@ var termIgnored = &rule{
 	},
 }
 
-// An claimKind is the way in which a server has come to lead a term without its election.
+// A claimKind classifies how a server came to call itself leader. All kinds except legitimate are mistakes.
 type claimKind int
 
 const (
-	legitimate claimKind = iota
-	byRestart            // it leads before it has heard from anybody
-	byKeptRole           // it has kept its role from an earlier term
-	byOldVote            // it has got a vote of an earlier term
-	byMinority
+	legitimate claimKind = iota // the server may have won the election
+	byRestart                   // the server leads right after a restart, before it received any message
+	byKeptRole                  // the server kept its leader role from an earlier term
+	byOldVote                   // the server received a vote for an earlier term
+	byMinority                  // the server has too few votes, and none of the above applies
 )
 
 func (r *replay) classifyClaim(s *server, c claim) claimKind {
 	restarted := len(s.crashes) > 0 && r.age(s.boot) == 0
 	roleSetAt := r.Version(s.id, r.Role, r.now).At
 	keptRole := roleSetAt >= 0 && r.Number(s.id, r.Term, roleSetAt) <= c.previousTerm
+
 	switch {
 	case restarted && !s.gotMessage && r.Servers > 1:
 		return byRestart
@@ -117,6 +127,7 @@ func (r *replay) classifyClaim(s *server, c claim) claimKind {
 	return byMinority
 }
 
+// notElected detects a server that calls itself leader without having won the election.
 var notElected = &rule{
 	name: "not-elected", topics: votes, hint: hintElected, vetChecks: []string{"replyreuse"},
 	onLeaderClaim: func(r ruleContext, s *server, c claim) {
@@ -136,12 +147,14 @@ var notElected = &rule{
 	},
 }
 
+// oldVote detects a candidate that becomes leader by counting a vote from an earlier term.
 var oldVote = &rule{
 	name: "old-vote", topics: votes, hint: hintOldReply, vetChecks: []string{"staleterm"},
 	onLeaderClaim: func(r ruleContext, s *server, c claim) {
 		if r.classifyClaim(s, c) != byOldVote {
 			return
 		}
+
 		old, promoted := s.oldVote, r.Version(s.id, r.Role, r.now).At
 		r.report(s, old.Returned, func() []Line {
 			return r.showReplyChecks(old, min(r.replyHandlingEnd(old), max(promoted, old.Returned)))
@@ -151,14 +164,17 @@ var oldVote = &rule{
 	},
 }
 
+// notLeader detects a server that sends a leader's RPCs or accepts a command in a term that it did not win.
 var notLeader = &rule{
 	name: "not-leader", topics: votes, hint: hintStillLeader, canRecur: true,
 	onLeaderRequest: func(r ruleContext, s *server, c *call) {
 		if r.isUnelected(s, c.term()) {
+			// If GetState also calls the server leader, this finding is dropped, because notElected explains it
+			// better.
 			r.report(s, r.now, r.blameRequestTerm(c, s.links[c.To].lastReturned),
 				"Server %d sends %s with term %d, although it has not won the election of that term.",
 				"服务器 %d 发出了任期为 %[3]d 的 %[2]s，但它并没有赢得该任期的选举。", c.Method, c.term(),
-			).isHarmless = func() bool { return s.claimedTerms[c.term()] } // then notElected says why
+			).isHarmless = func() bool { return s.claimedTerms[c.term()] }
 		}
 	},
 	onCommand: func(r ruleContext, s *server, c *start) {

@@ -11,7 +11,7 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// either returns wrong or right.
+// either returns wrong if isWrong is set, and right otherwise.
 func either[T any](isWrong bool, wrong, right T) T {
 	if isWrong {
 		return wrong
@@ -19,8 +19,9 @@ func either[T any](isWrong bool, wrong, right T) T {
 	return right
 }
 
-// Each case begins after server 2 has elected server 0 in term 1. With wrong set, its rule must say the sentence.
-// Without, the rule must say nothing.
+// ruleCases lists a scenario for each rule, built from the actions in script_test.go. Every scenario starts after
+// server 0 has won term 1 with the vote of server 2, and is played twice. With wrong set, the rule must report the
+// given message. Without it, the rule must report nothing.
 var ruleCases = []struct {
 	rule *rule
 	says string
@@ -66,7 +67,7 @@ var ruleCases = []struct {
 	}},
 	{notElected, "Server 1 calls itself leader of term 2 with the votes of at most 1 of 3 servers.", func(s *script, wrong bool) {
 		s.becomeCandidate(1, 2)
-		if !wrong { // it may be a request for a vote
+		if !wrong { // an unknown RPC might be a vote request, so the election might be valid
 			s.send(1, 2, struct{ Round int }{2})
 		}
 		s.becomeLeader(1)
@@ -88,7 +89,7 @@ var ruleCases = []struct {
 
 	{votesIgnored, "Server 1 has the votes of 2 of 3 servers in term 2, but it doesn't become leader.", func(s *script, wrong bool) {
 		s.call(1, 2, s.becomeCandidate(1, 2), votesFor(1, 2), true)
-		if !wrong { // GetState may never see it lead
+		if !wrong { // AppendEntries proves that the server leads, even if GetState never shows it
 			s.send(1, 2, appendArgs{Term: 2})
 		}
 		s.wait(100)
@@ -134,6 +135,7 @@ var ruleCases = []struct {
 	}},
 	{leaderStands, "Server 0 leads term 1, and a majority answers it. But it starts an election.", func(s *script, wrong bool) {
 		s.replicate(0, 2)
+		// Only the request proves an election. A leader that steps down and keeps its vote has the same variables.
 		if args := s.becomeCandidate(0, 2); wrong { // a leader that steps down and keeps its vote has the same variables
 			s.send(0, 1, args)
 		}
@@ -378,12 +380,13 @@ func afterElection(play func(*script)) *script {
 	return s
 }
 
-// reportedMessages returns what a rule says about a run, or what all rules say if it is nil.
+// reportedMessages replays a run, and returns the messages of the findings that are not harmless. It considers only
+// the given rule, or all rules if that is nil.
 func reportedMessages(r *replay, of *rule) (said []string) {
 	r.play()
 	for _, f := range r.findings {
 		if (of == nil || f.rule == of) && !r.isHarmless(f) {
-			f.lines() // it must cope with a tape without statements
+			f.lines() // must not panic on a trace without executed statements
 			said = append(said, f.message.En)
 		}
 	}
@@ -409,7 +412,8 @@ func TestRules(t *testing.T) {
 }
 
 func TestEveryRuleHasACase(t *testing.T) {
-	// The first one reads statements, which only compiled programs have. The second has its own test.
+	// timerRestarted examines executed statements, which a script doesn't produce. appliedEarly is covered by
+	// TestWithoutRolesOnlyRecordsCount.
 	tested := []*rule{timerRestarted, appliedEarly}
 	for _, c := range ruleCases {
 		tested = append(tested, c.rule)
@@ -496,7 +500,7 @@ func TestTitleSaysWhetherAStepIsLinkedToTheFailure(t *testing.T) {
 	}
 }
 
-// A trace comes from anybody, so its records may be in an order that no run has.
+// Users can load any trace file, so its records may be in an order that no real run produces.
 func TestDamagedRunsCauseNoPanic(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
 	for _, c := range ruleCases {

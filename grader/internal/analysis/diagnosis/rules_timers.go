@@ -1,18 +1,20 @@
 package diagnosis
 
-// Rules about timeouts and heartbeats.
+// This file contains the diagnosis rules about election timeouts and heartbeats. rule.go explains the fields of a
+// rule.
 
 import "slices"
 
-// Times in ms.
+// Durations in milliseconds.
 const (
 	messageDelay    = 30   // about as long as a message takes
-	shortestTimeout = 150  // for an election, in the paper
+	shortestTimeout = 150  // the shortest election timeout in the Raft paper
 	longSilence     = 300  // three heartbeats
-	longWait        = 1000 // more than a server needs to act on what it knows
+	longWait        = 1000 // longer than a server needs to react to a message
 	longestTimeout  = 2500 // half of the time that the lab allows for an election
 )
 
+// timerRestarted detects a server that resets its election timer when it refuses a candidate with an older log.
 var timerRestarted = &rule{
 	name: "timer-restarted", topics: leaderless, minCount: 10,
 	onReplySent: func(r ruleContext, s *server, c *call) {
@@ -20,6 +22,7 @@ var timerRestarted = &rule{
 		if b == nil || !b.older || !c.Refused() {
 			return
 		}
+
 		// A leader that steps down needs a new timer.
 		if reset := r.findTimerReset(s.id, c.Arrived, c.Answered); reset >= 0 && !b.before.leads {
 			r.report(s, r.now, r.blameTimerReset(reset), "Server %d refuses server %d, whose log is older, but it restarts its own timer.",
@@ -28,6 +31,7 @@ var timerRestarted = &rule{
 	},
 }
 
+// earlyElection detects a follower that starts an election shortly after a heartbeat.
 var earlyElection = &rule{
 	name: "early-election", topics: unstable,
 	onCampaign: func(r ruleContext, s *server, c *call) {
@@ -35,7 +39,8 @@ var earlyElection = &rule{
 		if h == nil || h.term() != c.term()-1 {
 			return
 		}
-		// At the same moment, the timer may have fired first.
+
+		// An age of 0 proves nothing: the timer may have fired just before the heartbeat arrived.
 		if age := r.age(h.Answered); 0 < age && age < shortestTimeout {
 			r.report(s, r.now, r.blameEarlyTimeout(h, c), "Server %d starts an election %d ms after it has answered its leader's %s.",
 				"服务器 %d 回复领导者的 %[3]s 之后仅 %[2]d ms 就发起了选举。", age, h.Method)
@@ -43,6 +48,7 @@ var earlyElection = &rule{
 	},
 }
 
+// leaderStands detects a leader that starts an election although a majority still replies to it.
 var leaderStands = &rule{
 	name: "leader-stands", topics: unstable, hint: hintLeaderTimer,
 	onChange: func(r ruleContext, s *server, old state) {
@@ -57,7 +63,7 @@ var leaderStands = &rule{
 	},
 }
 
-// hasRecentQuorum reports whether a leader has heard from a majority in its term, within the shortest election timeout.
+// hasRecentQuorum reports whether leader s got replies in term from a majority within the shortest election timeout.
 func (r *replay) hasRecentQuorum(s *server, term int64) bool {
 	return r.hasMajority(s, func(peer *server) bool {
 		c := s.links[peer.id].lastReturned
@@ -65,8 +71,8 @@ func (r *replay) hasRecentQuorum(s *server, term int64) bool {
 	})
 }
 
-// failedCampaign returns a server's first request for votes in a term that has got no leader. It returns nil if
-// the server has made none since it started.
+// failedCampaign returns the first vote request that s sent in term, if that term has no leader. It returns nil if the
+// term has a leader, or if s sent no such request since its last restart.
 func (r *replay) failedCampaign(s *server, term int64) *call {
 	firstRequest := s.firstVoteRequest(term)
 	if firstRequest == nil || firstRequest.Sent < s.boot || r.leaderships[term] != nil {
@@ -75,10 +81,12 @@ func (r *replay) failedCampaign(s *server, term int64) *call {
 	return firstRequest
 }
 
-// findUnaskedPeer returns a peer that a candidate has not called since its first request long ago, or -1.
+// findUnaskedPeer returns the ID of a peer that candidate s has not called since firstRequest, although more than an
+// election timeout has passed. It returns -1 if there is none.
 func (r *replay) findUnaskedPeer(s *server, firstRequest *call) int {
 	for peer, l := range s.links {
-		// A request may have left before the tape showed the new term, and so before own.
+		// Compare the terms too. A request can be sent before the trace shows the new term, and then it precedes
+		// firstRequest.
 		called := l.lastSent != nil && (l.lastSent.Sent >= firstRequest.Sent || l.lastSent.term() >= firstRequest.term())
 		if peer != s.id && !called && r.age(firstRequest.Sent) > shortestTimeout {
 			return peer
@@ -87,6 +95,7 @@ func (r *replay) findUnaskedPeer(s *server, firstRequest *call) int {
 	return -1
 }
 
+// notAsked detects a candidate whose election times out before it has asked all peers.
 var notAsked = &rule{
 	name: "not-asked", topics: leaderless, hint: hintParallel, minCount: 2,
 	onCampaign: func(r ruleContext, s *server, c *call) {
@@ -102,7 +111,7 @@ var notAsked = &rule{
 	},
 }
 
-// anyReply reports whether some server has got a reply.
+// anyReply reports whether any running server has received a reply.
 func (r *replay) anyReply() bool {
 	for _, s := range r.servers {
 		for _, l := range s.links {
@@ -114,6 +123,7 @@ func (r *replay) anyReply() bool {
 	return false
 }
 
+// splitVotes detects two candidates that split the vote, and then time out at almost the same time again.
 var splitVotes = &rule{
 	name: "split-votes", topics: leaderless, minCount: 3,
 	onCampaign: func(r ruleContext, s *server, c *call) {
@@ -121,12 +131,15 @@ var splitVotes = &rule{
 		if own == nil || r.findUnaskedPeer(s, own) >= 0 {
 			return
 		}
-		// A candidate that is cut off, or that is refused for another reason, would also lose without a rival.
-		// But a run that loses every message can only be about the timers.
+
+		// Blame the timeouts only if a majority had already voted. A candidate that is partitioned, or refused for
+		// another reason, would lose even without a rival. The exception is a run that loses all messages, which can
+		// only be testing the timers.
 		spent, onlyTimers := s.decidedVoters[own.term()], !r.anyReply()
 		if !onlyTimers && 2*countVoters(spent, s) <= r.Servers {
 			return
 		}
+
 		i := slices.IndexFunc(r.servers, func(rival *server) bool {
 			next := rival.firstVoteRequest(c.term())
 			ranBoth := next != nil && rival.firstVoteRequest(own.term()) != nil
@@ -142,6 +155,7 @@ var splitVotes = &rule{
 	},
 }
 
+// silentLeader detects a leader that stops sending heartbeats to a follower.
 var silentLeader = &rule{
 	name: "silent-leader", topics: unstable, hint: hintHeartbeats,
 	onCampaign: func(r ruleContext, s *server, c *call) {
@@ -156,13 +170,14 @@ var silentLeader = &rule{
 	},
 }
 
-// reportSilence notes a leader that has sent nothing to a peer for some milliseconds.
+// reportSilence reports a finding if s is a leader that has sent nothing to peer for at least limit milliseconds.
 func (r ruleContext) reportSilence(s *server, peer, limit int) {
 	o := r.leadershipOf(s, s.term)
 	leads := o != nil && s.running && s.leads
 	if !leads || peer == s.id {
 		return
 	}
+
 	since := o.since
 	c := s.links[peer].lastSent
 	if c != nil {
@@ -174,6 +189,7 @@ func (r ruleContext) reportSilence(s *server, peer, limit int) {
 	}
 }
 
+// noElection detects a server that starts no election although it has not heard from a leader for a long time.
 var noElection = &rule{
 	name: "no-election", topics: leaderless,
 	onEnd: func(r ruleContext, s *server, _ struct{}) {
@@ -181,6 +197,7 @@ var noElection = &rule{
 		if leads || r.age(s.timeoutStart) < longestTimeout {
 			return
 		}
+
 		if c := s.lastRefused; c != nil && c.Arrived > s.timeoutStart {
 			if reset := r.findTimerReset(s.id, c.Arrived, c.Answered); reset >= 0 {
 				r.report(s, c.Answered, r.blameTimerReset(reset),
@@ -189,6 +206,7 @@ var noElection = &rule{
 				return
 			}
 		}
+
 		r.report(s, r.now, func() []Line { return r.showMissedElection(s) },
 			"Server %d has not heard from a current leader for %d ms, but it asks for no votes in a new term.",
 			"服务器 %d 已有 %d ms 没有收到现任领导者的消息，却没有在新任期请求投票。", r.age(s.timeoutStart))

@@ -1,6 +1,7 @@
 package diagnosis
 
-// Rules about votes.
+// This file contains the diagnosis rules about granting, saving and counting votes. rule.go explains the fields of a
+// rule. The onWrongStep conditions take a mistake that package observer already detected, and add its source lines.
 
 import (
 	"slices"
@@ -10,6 +11,7 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
+// votesIgnored detects a candidate that receives a majority of the votes but doesn't become leader.
 var votesIgnored = &rule{
 	name: "votes-ignored", topics: leaderless, hint: hintElected,
 	onReplyReceived: func(r ruleContext, s *server, c *call) {
@@ -27,24 +29,27 @@ var votesIgnored = &rule{
 	},
 }
 
-// A logComparison compares a candidate with a server that has answered its request.
+// A logComparison compares the log of a candidate with the log of a server that answered its vote request.
 type logComparison struct {
-	before, after state     // of the voter
-	understated   bool      // the request gives its last entry too low a term
-	older         bool      // the candidate's log is certain to be older
-	description   i18n.Text // a sentence about both logs, if they are known and not empty
+	before, after state     // the voter's state when the request arrived, and when it replied
+	understated   bool      // whether lastLogTerm is lower than the real term of the candidate's last entry
+	older         bool      // whether the candidate's log is certainly less up-to-date
+	description   i18n.Text // a sentence about the last entries of both logs; empty if there are none
 }
 
-// compareLogs returns nil unless a call is for a vote in an open election, and both logs are known.
+// compareLogs compares the logs of the sender and the receiver of vote request c. It returns nil if the election is
+// already over, or if the logs cannot be compared reliably.
 func (r *replay) compareLogs(c *call) *logComparison {
 	if !c.isVote() || r.Term == "" {
 		return nil
 	}
+
 	candidateState := r.stateAt(c.From, c.Sent)
 	b := &logComparison{before: r.stateAt(c.To, c.Arrived), after: r.stateAt(c.To, c.Answered)}
 	if candidateState.term != c.term() || b.after.term > c.term() || r.leaderships[c.term()] != nil {
 		return nil
 	}
+
 	index, term, candidateKnown := r.lastEntry(candidateState)
 	ownIndex, ownTerm, ownKnown := r.lastEntry(b.before)
 	switch {
@@ -53,9 +58,11 @@ func (r *replay) compareLogs(c *call) *logComparison {
 	case candidateKnown && ownKnown:
 	case r.starts.AnyAccepted():
 		return nil
-	default: // without commands, no log is ahead
+	default:
+		// The logs are unknown, but no command was accepted yet, so neither log can be ahead.
 		return b
 	}
+
 	b.older = term < ownTerm || (term == ownTerm && index < ownIndex)
 	b.understated = c.request.LogTerm.Below(term)
 	if term != 0 || ownTerm != 0 {
@@ -71,11 +78,13 @@ func (r *replay) lastEntry(x state) (index, term int64, known bool) {
 	return index, term, x.log.Known && (term > 0 || index <= 0)
 }
 
-// harmlessIfUnelected returns the healed of a finding about a request for a vote.
+// harmlessIfUnelected returns an isHarmless function for a finding about vote request c. The finding is harmless if
+// the candidate did not win the election.
 func (r *replay) harmlessIfUnelected(c *call) func() bool {
 	return func() bool { return r.isUnelected(r.servers[c.From], c.term()) }
 }
 
+// voteForOldLog detects a vote for a candidate whose log is less up-to-date than the voter's (§5.4.1).
 var voteForOldLog = &rule{
 	name: string(observer.VoteForOldLog), topics: logs, hint: hintUpToDate,
 	onReplySent: func(r ruleContext, s *server, c *call) {
@@ -89,6 +98,7 @@ var voteForOldLog = &rule{
 	},
 }
 
+// voteRefused detects a server that refuses a vote that it should grant.
 var voteRefused = &rule{
 	name: "vote-refused", topics: leaderless, hint: hintGrant, minCount: 2,
 	onReplySent: func(r ruleContext, s *server, c *call) {
@@ -96,6 +106,7 @@ var voteRefused = &rule{
 		if b == nil || b.older || !c.Refused() {
 			return
 		}
+
 		if hasVote := b.before.term < c.term() && len(s.votes[c.term()]) == 0; hasVote && !b.understated {
 			r.report(s, r.now, func() []Line { return r.showVoteRefusal(c) },
 				"Server %d refuses server %d its vote in term %d, although it has not voted in that term.%v",
@@ -108,6 +119,7 @@ var voteRefused = &rule{
 	},
 }
 
+// voteUnsaved detects a server that grants a vote before saving it.
 var voteUnsaved = &rule{
 	name: string(observer.VoteUnsaved), topics: votes, hint: hintSave, needsRestart: true, needsSecondLeader: true,
 	onWrongStep: func(r ruleContext, s *server, w wrongStep) {
@@ -117,6 +129,7 @@ var voteUnsaved = &rule{
 	},
 }
 
+// voteForgotten detects a server that clears its vote without moving to a new term.
 var voteForgotten = &rule{
 	name: string(observer.VoteForgotten), topics: votes, hint: hintOneVote, needsSecondLeader: true,
 	onWrongStep: func(r ruleContext, s *server, w wrongStep) {
@@ -126,30 +139,38 @@ var voteForgotten = &rule{
 	},
 }
 
-// secondVote also finds out what has become of the first vote.
+// secondVote detects a server that votes for two candidates in one term.
 var secondVote = &rule{
 	name: string(observer.SecondVote), topics: votes, hint: hintOneVote, needsSecondLeader: true,
 	onWrongStep: func(r ruleContext, s *server, w wrongStep) {
 		v := r.Named.Vote
 		term := int64(0)
-		if won := r.Record(r.now); won.Kind == sim.RecObserve { // only its victory shows its own vote
+		if won := r.Record(r.now); won.Kind == sim.RecObserve {
+			// The second vote is the server's vote for itself, which became visible only when it won the election.
 			term = int64(won.Status.Term)
 		} else {
 			term = w.call.term()
 		}
+
 		f := r.reportText(s, r.now, r.blameWrite(s, v, allElements), w.What)
 		f.term = term
 		if !s.votedTwice(term) {
 			return
 		}
+
+		// To choose the lines, find out what happened to the first vote: it was cleared, lost in a restart, or never
+		// recorded.
 		first := s.votes[term][0]
 		second := s.votes[term][len(s.votes[term])-1]
 		from := max(first.Sent, first.Answered)
 		to := max(second.Sent, second.Answered)
 		noted, cleared := r.trackVote(s, first, from, to)
 		f.at = to
+
 		switch {
-		case cleared >= 0 && r.Vote == "": // only its name says that v is the vote, which isn't enough for a sentence
+		case cleared >= 0 && r.Vote == "":
+			// v was identified only by its name. That is enough to choose lines, but not to claim in the message that
+			// the vote was cleared.
 			f.lines = func() []Line { return append(r.showChange(s.id, v, cleared), r.showChange(s.id, v, to)...) }
 		case cleared >= 0:
 			f.rule = voteForgotten
@@ -168,8 +189,9 @@ var secondVote = &rule{
 	},
 }
 
-// trackVote reports whether a server has noted the vote that it gave at position from. cleared is the position
-// up to to at which it has set that variable to a negative value without a restart, or -1.
+// trackVote follows the votedFor variable of s between two trace positions, starting at a granted vote. recorded
+// reports whether the server stored that vote in the variable. cleared is the position at which the server then reset
+// the variable to a negative value without restarting, or -1.
 func (r *replay) trackVote(s *server, vote *call, from, to int) (recorded bool, cleared int) {
 	isVote := func(h version) bool { return h.Element(0) == int64(vote.From) }
 	history := r.Versions(s.id, r.Named.Vote, to)
@@ -179,6 +201,7 @@ func (r *replay) trackVote(s *server, vote *call, from, to int) (recorded bool, 
 			return isVote(h) && r.Number(s.id, r.Term, r.StepEnd(h.At)) == vote.term()
 		})
 	}
+
 	if i < 0 || i+1 == len(history) {
 		return i >= 0, -1
 	}

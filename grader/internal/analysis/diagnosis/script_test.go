@@ -1,5 +1,8 @@
 package diagnosis
 
+// This file defines the actions, such as elect, replicate and restart, from which tests build execution traces. The
+// parameter n is always a server ID.
+
 import (
 	"maps"
 	"slices"
@@ -11,20 +14,21 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// A script writes the tape of three servers by hand. Each record takes a millisecond. An entry is written as
-// its term, and its command is 1000 times that term plus its index.
+// A script builds the execution trace of three Raft servers without running any program. Each record takes a
+// millisecond. Tests specify a log entry by its term alone, and commandAt derives the entry's command.
 type script struct {
 	*exectrace.Recorder
 	now  sim.Time
-	ids  uint64
+	ids  uint64 // the last ID given to a message or a call of Start
 	vars [3]variables
 	disk [3]variables
 
-	written [3]map[exectrace.Variable][]int64
-	frozen  bool // records take no time
+	written [3]map[exectrace.Variable][]int64 // each server's values as last written to the trace
+	frozen  bool                              // if set, records take no time
 }
 
-// variables are those of Figure 2. The log has the terms of the entries after base.
+// variables holds a server's state from Figure 2 of the Raft paper. log lists the terms of the entries after index
+// base.
 type variables struct {
 	term, vote, role, commit, base int64
 	log                            []int64
@@ -55,7 +59,7 @@ type (
 
 func commandAt(index, term int64) int { return int(1000*term + index) }
 
-// entries returns those with some terms, beginning at an index.
+// entries returns consecutive log entries with the given terms, starting at index.
 func entries(index int64, terms ...int64) (list []entry) {
 	for i, term := range terms {
 		list = append(list, entry{term, commandAt(index+int64(i), term)})
@@ -65,7 +69,7 @@ func entries(index int64, terms ...int64) (list []entry) {
 
 func snapshotOf(index int64) []byte { return wire.Digest{Index: uint64(index)}.Append(nil) }
 
-// newScript starts the servers. Its code has one statement, which never runs.
+// newScript returns a script with three running servers. Its source code is a placeholder that never runs.
 func newScript() *script {
 	code := exectrace.Parse([]exectrace.File{{Path: "raft.go", Data: []byte("package raft\nfunc Make() {}")}})
 	s := &script{Recorder: exectrace.NewRecorder(code, 3, sim.Never, 1_000_000)}
@@ -94,6 +98,7 @@ func (s *script) wait(ms int) {
 func (s *script) set(n int, change func(*variables)) {
 	v := &s.vars[n]
 	change(v)
+
 	terms := []int64{0}
 	commands := []int64{0}
 	for _, e := range entries(v.base+1, v.log...) {
@@ -105,13 +110,14 @@ func (s *script) set(n int, change func(*variables)) {
 		"currentTerm": {v.term}, "votedFor": {v.vote}, "role": {v.role}, "commitIndex": {v.commit}, "baseIndex": {v.base},
 		"log[].Term": terms, "log[].Command": commands, "matchIndex[]": match[:],
 	}
+
 	changed := maps.Clone(values)
 	maps.DeleteFunc(changed, func(name exectrace.Variable, value []int64) bool { return slices.Equal(value, s.written[n][name]) })
 	s.written[n] = values
 	s.Write(n, changed)
 }
 
-// setAndSave is set, followed by a save.
+// setAndSave changes a server's variables, and then saves them.
 func (s *script) setAndSave(n int, change func(*variables)) {
 	s.set(n, change)
 	var snapshot []byte
@@ -139,7 +145,7 @@ func encode(v any) []byte {
 	return data
 }
 
-// boot starts a server with what it has saved. mistake may be nil.
+// boot starts a server from its saved state. mistake, if not nil, modifies the restored variables.
 func (s *script) boot(n int, mistake func(*variables)) {
 	s.add(sim.Record{Kind: sim.RecBoot, Node: n})
 	s.written[n] = nil
@@ -157,7 +163,7 @@ func (s *script) restart(n int, mistake func(*variables)) {
 	s.boot(n, mistake)
 }
 
-// reportStatus answers GetState, without letting time pass.
+// reportStatus records a result of GetState, without letting time pass.
 func (s *script) reportStatus(n int) {
 	role := sim.Follower
 	if s.vars[n].role == leader {
@@ -166,7 +172,7 @@ func (s *script) reportStatus(n int) {
 	s.Watch(&sim.Record{T: s.now, Kind: sim.RecObserve, Node: n, Status: &sim.Status{Term: uint64(s.vars[n].term), Role: role}})
 }
 
-// send sends a request, and returns it. Its method follows from its type.
+// send sends a request, and returns its record. The type of args determines the RPC method.
 func (s *script) send(from, to int, args any) sim.Record {
 	method := "Raft.Unknown"
 	switch args.(type) {
@@ -177,6 +183,7 @@ func (s *script) send(from, to int, args any) sim.Record {
 	case snapshotArgs:
 		method = "Raft.InstallSnapshot"
 	}
+
 	s.ids++
 	rec := sim.Record{Kind: sim.RecSend, Node: from, Peer: to, ID: s.ids, Term: uint64(sim.MsgCall), Name: method, Data: encode(args)}
 	s.add(rec)
@@ -187,7 +194,8 @@ func (s *script) deliver(m sim.Record) {
 	s.add(sim.Record{Kind: sim.RecReceive, Node: m.Peer, Peer: m.Node, ID: m.ID})
 }
 
-// handle delivers a request. The receiver stores a change, unless that is nil, and sends the reply.
+// handle delivers request q, and returns the reply, which is sent but not yet delivered. Before replying, the receiver
+// applies and saves change, unless it is nil.
 func (s *script) handle(q sim.Record, change func(*variables), yes bool) sim.Record {
 	s.deliver(q)
 	if change != nil {
@@ -206,7 +214,7 @@ func (s *script) reply(q sim.Record, a answer) sim.Record {
 	return rec
 }
 
-// call is a whole round trip.
+// call sends a request, lets the receiver handle it, and delivers the reply.
 func (s *script) call(from, to int, args any, change func(*variables), yes bool) {
 	s.deliver(s.handle(s.send(from, to, args), change, yes))
 }
@@ -222,6 +230,7 @@ func (s *script) becomeCandidate(n int, term int64) voteArgs {
 	return args
 }
 
+// votesFor returns a change that makes a server a follower in term, with a vote for server n (-1 for no vote).
 func votesFor(n int, term int64) func(*variables) {
 	return func(v *variables) { v.term, v.vote, v.role = term, int64(n), follower }
 }
@@ -236,7 +245,8 @@ func (s *script) elect(n, voter int, term int64) {
 	s.becomeLeader(n)
 }
 
-// campaignTwice lets servers 1 and 2 stand in the terms 2 and 3, some milliseconds apart. Server 0 hears nothing.
+// campaignTwice makes servers 1 and 2 candidates in term 2, and again in term 3. apart is the delay between the two
+// servers in milliseconds. If connected is set, they refuse each other's requests. Server 0 receives nothing.
 func (s *script) campaignTwice(apart int, connected bool) {
 	for term := int64(2); term <= 3; term++ {
 		var toRival []sim.Record
@@ -263,7 +273,7 @@ func (s *script) callStart(n int) (id uint64, index int64) {
 	return s.ids, index
 }
 
-// start makes a server accept a command. Start returns an index that is off by some amount.
+// start makes a server accept a command. Start returns the correct index plus off.
 func (s *script) start(n int, off int64) {
 	id, index := s.callStart(n)
 	s.setAndSave(n, func(v *variables) { v.log = append(v.log[:len(v.log):len(v.log)], v.term) })
@@ -312,10 +322,10 @@ func (s *script) compact(n int, index int64) {
 	s.setAndSave(n, func(v *variables) { v.base, v.log = index, v.log[index-v.base:] })
 }
 
-// violate ends the run right after its last record.
+// violate ends the run with a violation right after its last record.
 func (s *script) violate() { s.Watch(&sim.Record{T: s.now, Kind: sim.RecViolation}) }
 
-// correctRun has an election, commands, snapshots and a restart.
+// correctRun returns the trace of a correct run with elections, commands, snapshots and a restart.
 func correctRun() *exectrace.Trace {
 	s := newScript()
 	s.elect(0, 2, 1)
@@ -333,6 +343,7 @@ func correctRun() *exectrace.Trace {
 	return s.Tape()
 }
 
+// scriptRoles returns the roles of a script's variables, as inferred from correct runs.
 func scriptRoles() *roles.Roles {
 	return roles.Infer([]*exectrace.Trace{correctRun(), correctRun()}, nil)
 }

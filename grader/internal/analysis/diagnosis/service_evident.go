@@ -1,6 +1,8 @@
 package diagnosis
 
-// Mistakes of a clerk or of Submit that the first run shows, without a tape.
+// This file detects mistakes that are evident from a service's operations and RPCs alone, without an execution trace.
+// They are in the clerk (the service's client library), or in Submit (the method of package rsm that passes an
+// operation to Raft and waits for the result). A try is one RPC of an operation.
 
 import (
 	"go/ast"
@@ -31,7 +33,8 @@ var (
 	evidentRules = []*rule{missingMaybe, refusalReturned, foreignResult, submitWaits}
 )
 
-// Evident returns a mistake of a service that needs no tape, or nil. It may change the explanation to show it.
+// Evident returns the cause of a service's failure if it can be found without an execution trace, or nil. It may
+// replace the timeline events or the advice in x to match the cause.
 func (r *FailedRun) Evident(x *timeline.Explanation) *Cause {
 	switch {
 	case r.testsRSM():
@@ -50,16 +53,20 @@ func (r *FailedRun) findMissingMaybe(x *timeline.Explanation) *Cause {
 	if !r.hasErrMaybe() {
 		return nil
 	}
+
 	visible := r.visiblePuts()
 	for _, o := range slices.Backward(r.operationsNamed("Put")) {
 		tries := r.triesForKey(o)
 		if o.Err != "ErrVersion" || len(tries) < 2 || !r.mayBeFailedKey(o.Key) {
 			continue
 		}
+
 		earlier := tries[:len(tries)-1]
 		last := tries[len(tries)-1]
 		done := slices.IndexFunc(earlier, func(t *timeline.Try) bool { return t.Method == last.Method && t.Err() == "OK" })
-		if done < 0 && visible[o] { // a leader that loses its office can't say OK
+		if done < 0 && visible[o] {
+			// The Put took effect, but no server replied OK. That happens if the leader was deposed before it could
+			// reply.
 			done = slices.IndexFunc(earlier, func(t *timeline.Try) bool { return t.AtLeader && t.Err() != "ErrVersion" })
 		}
 		if done < 0 {
@@ -70,7 +77,9 @@ func (r *FailedRun) findMissingMaybe(x *timeline.Explanation) *Cause {
 		c := newCause(missingMaybe, kindWrong, o.End, o.Node)
 		c.What = i18n.Sprintf("Client %d sends a Put more than once. It takes effect, but the clerk returns ErrVersion instead of ErrMaybe.",
 			"客户端 %d 把一个 Put 发送了不止一次。它已经生效，clerk 却返回 ErrVersion 而不是 ErrMaybe。", o.Node-r.Servers)
-		// A sharded service has two clerks. Only the outer one knows that it has asked elsewhere in between.
+
+		// In a sharded service, an outer clerk calls one inner clerk per group. The inner clerk can be at fault only
+		// if all retries went to its group, because it doesn't know about the others.
 		since := o.Tries[slices.Index(o.Tries, earlier[done]):]
 		if !slices.ContainsFunc(since, func(t *timeline.Try) bool { return t.Group != last.Group }) {
 			c.addLines(r.showReturns(r.group, o))
@@ -81,7 +90,7 @@ func (r *FailedRun) findMissingMaybe(x *timeline.Explanation) *Cause {
 	return nil
 }
 
-// mayBeFailedKey reports whether a key may be the one with the wrong answer.
+// mayBeFailedKey reports whether the wrong result may concern the given key.
 func (r *FailedRun) mayBeFailedKey(key string) bool {
 	history := r.Violation.History
 	if len(history) == 0 {
@@ -91,12 +100,13 @@ func (r *FailedRun) mayBeFailedKey(key string) bool {
 	return slices.ContainsFunc(r.Operations, func(o *operation) bool { return o.ID == history[0].ID && o.Key == key })
 }
 
-// triesForKey returns the requests of an operation, without those for the configuration.
+// triesForKey returns the RPCs of an operation, except those that fetch the configuration of a sharded service.
 func (r *FailedRun) triesForKey(o *operation) []*timeline.Try {
 	return slices.DeleteFunc(slices.Clone(o.Tries), func(t *timeline.Try) bool { return r.controller != nil && t.Group == 0 })
 }
 
-// visiblePuts returns the Puts whose value and version a Get has returned, and no other Put can have written.
+// visiblePuts returns the Puts that certainly took effect: a Get returned their value and version, and no other Put
+// could have written that pair.
 func (r *FailedRun) visiblePuts() map[*operation]bool {
 	type state struct {
 		key, value string
@@ -117,12 +127,13 @@ func (r *FailedRun) visiblePuts() map[*operation]bool {
 	return visible
 }
 
-// showReturns shows the statements with which a package's clerk can have returned an operation's error.
+// showReturns returns the return statements in the clerk of pkg that could have produced the error of operation o.
 func (r *FailedRun) showReturns(pkg decls, o *operation) (lines []Line) {
 	isOtherError := func(e ast.Expr) bool {
 		name := callgraph.Name(e)
 		return name != o.Err && (name == "OK" || (name != "Err" && strings.HasPrefix(name, "Err")))
 	}
+
 	for _, method := range pkg.Of("Clerk").Named(o.Name) {
 		ast.Inspect(method.Func.Body, func(n ast.Node) bool {
 			if ret, ok := n.(*ast.ReturnStmt); ok && !slices.ContainsFunc(ret.Results, isOtherError) {
@@ -137,7 +148,7 @@ func (r *FailedRun) showReturns(pkg decls, o *operation) (lines []Line) {
 	return lines
 }
 
-// findReturnedRefusal looks for a clerk that returns an error after which it should have asked elsewhere.
+// findReturnedRefusal looks for a clerk that returns ErrWrongLeader or ErrWrongGroup instead of retrying elsewhere.
 func (r *FailedRun) findReturnedRefusal(x *timeline.Explanation) *Cause {
 	o := r.failedOperation()
 	clerk := r.clerk
@@ -152,6 +163,7 @@ func (r *FailedRun) findReturnedRefusal(x *timeline.Explanation) *Cause {
 	default:
 		return nil
 	}
+
 	c := newCause(refusalReturned, kindWrong, o.End, o.Node)
 	c.What = i18n.Sprintf("Client %d returns %s from %s, instead of trying again.", "客户端 %[1]d 从 %[3]s 返回了 %[2]s，而没有重试。",
 		o.Node-r.Servers, o.Err, o.Name)

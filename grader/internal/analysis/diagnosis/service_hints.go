@@ -1,7 +1,8 @@
 package diagnosis
 
-// A lab's hints.json has one list for each property. But a lab has several years, and tests with and without clerks
-// or faults. This file chooses hints for the runs that such a list doesn't fit.
+// This file chooses the hints for a service's failure when the default hints don't fit. A lab's hints.json has only
+// one list per property. But the lab's design differs between course years, and some tests have no faults or no clerk
+// (the service's client library).
 
 import (
 	"regexp"
@@ -12,11 +13,11 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/timeline"
 )
 
-// FitHints replaces the hints for a service's failure, if the run calls for other ones than those of its property.
+// FitHints sets x.Advice if the run needs other hints than the defaults for the violated property.
 func (r *FailedRun) FitHints(x *timeline.Explanation) {
 	var hints []i18n.Text
 	switch {
-	case !x.First.IsZero(): // labgob's warning comes first
+	case !x.First.IsZero(): // keep the hint about labgob's warning, which takes priority
 	case r.hasKind(check.Fault):
 		if x.Advice == nil && !r.stoppedInRaft() {
 			hints = faultHints[r.Violation.Property]
@@ -49,7 +50,7 @@ func (r *FailedRun) FitHints(x *timeline.Explanation) {
 // raftFrame matches a function of package raft in a stack.
 var raftFrame = regexp.MustCompile(`\braft1?\.`)
 
-// stoppedInRaft reports whether the student's Raft may have a part in a panic or a deadlock.
+// stoppedInRaft reports whether the stack trace of a panic or a deadlock involves the student's Raft.
 func (r *FailedRun) stoppedInRaft() bool {
 	return r.raft != nil && raftFrame.MatchString(r.Violation.Stack)
 }
@@ -58,12 +59,14 @@ func (r *FailedRun) restartedFromSnapshot() bool {
 	return r.Restart != nil && r.sawPart(timeline.Compaction)
 }
 
-// refusesEveryPut reports whether the run has stalled although nobody waits, because a client's Puts keep failing.
+// refusesEveryPut reports whether the run made no progress because a client's Puts kept failing, and not because a
+// client was blocked.
 func (r *FailedRun) refusesEveryPut() bool {
 	o := r.failedOperation()
 	return r.violates(check.ClientProgress) && o != nil && o.Name == "Put" && (o.Err == "ErrVersion" || o.Err == "ErrNoKey")
 }
 
+// rsmHints returns the hints for a test that calls Submit in package rsm directly, or nil.
 func (r *FailedRun) rsmHints() []i18n.Text {
 	switch {
 	case r.violates(check.KillStops):
@@ -80,6 +83,7 @@ func (r *FailedRun) rsmHints() []i18n.Text {
 	return []i18n.Text{hintOwnResult, hintEveryServer}
 }
 
+// lockHints returns the hint for a lock client that is stuck after the reply to its successful Put was lost, or nil.
 func (r *FailedRun) lockHints() []i18n.Text {
 	lostPut := func(o *operation) bool {
 		// The last request may still be in flight.
@@ -94,11 +98,13 @@ func (r *FailedRun) lockHints() []i18n.Text {
 	return nil
 }
 
+// shardHints returns the hints for the sharded service of 2025 and later, or nil.
 func (r *FailedRun) shardHints() []i18n.Text {
 	o := r.failedOperation()
 	changes := r.configChanges()
 	refused := o != nil && slices.ContainsFunc(o.Tries, func(t *timeline.Try) bool { return t.Err() == "ErrWrongGroup" })
 	stalled := r.violates(check.ClientProgress)
+
 	switch {
 	case !stalled && !r.hasWrongAnswer() && !r.violates(check.ShardAssignment):
 		return nil
@@ -116,7 +122,7 @@ func (r *FailedRun) shardHints() []i18n.Text {
 		return []i18n.Text{hintWaitForGroup}
 	case r.violates(check.ShardAssignment) && o != nil:
 		return []i18n.Text{hintStoreConfiguration}
-	case stalled && (o == nil || o.Returned()): // nothing is stuck, but the test has measured too much time
+	case stalled && (o == nil || o.Returned()): // no operation is stuck, but the operations took too long
 		return []i18n.Text{hintQuickOperations}
 	case stalled && slices.Contains(changes, o):
 		return []i18n.Text{hintMoveSteps, hintFencing}
@@ -132,12 +138,14 @@ func (r *FailedRun) shardHints() []i18n.Text {
 	return r.keyHints()
 }
 
-// gaveUpChange reports whether the last change has returned, although its last request to a group got no reply.
+// gaveUpChange reports whether the last configuration change returned although its last request to a group got no
+// reply.
 func (r *FailedRun) gaveUpChange() bool {
 	changes := r.configChanges()
 	if changes == nil {
 		return false
 	}
+
 	last := changes[len(changes)-1]
 	for _, try := range slices.Backward(last.Tries) {
 		if try.Group > 0 {
@@ -147,7 +155,8 @@ func (r *FailedRun) gaveUpChange() bool {
 	return false
 }
 
-// hasConcurrentChanges reports whether a controller has begun a change while another one, which can still act, was not done.
+// hasConcurrentChanges reports whether a controller began a configuration change while another controller's change was
+// still running. A change that a crash or a partition ended for good doesn't count.
 func (r *FailedRun) hasConcurrentChanges() bool {
 	changes := r.configChanges()
 	for i, o := range changes {
@@ -170,6 +179,7 @@ func (r *FailedRun) asksOneServer() bool {
 	return len(tries) > 2 && !slices.ContainsFunc(tries, func(t *timeline.Try) bool { return t.AtLeader || t.Server != tries[0].Server })
 }
 
+// keyHints returns the hints for a failed Get or Put, or nil.
 func (r *FailedRun) keyHints() []i18n.Text {
 	o := r.failedOperation()
 	switch {
@@ -191,7 +201,8 @@ func (r *FailedRun) keyHints() []i18n.Text {
 	return nil
 }
 
-// faultHints replace those that a service's lab inherits from the Raft lab.
+// faultHints maps failures such as panics and deadlocks to hints for a service. They replace the hints that a
+// service's lab inherits from the Raft lab.
 var faultHints = map[check.Property][]i18n.Text{
 	check.NoPanic: {i18n.New(
 		"Start with the line where the program stops. If it is in a helper, check what its caller passes to it.",

@@ -1,5 +1,9 @@
 package diagnosis
 
+// This file finds the source lines for mistakes in a service or its clerk (client library), by searching the execution
+// trace. A position is an index into that trace, and -1 means "none". A try is one RPC of a client operation, and an
+// exectrace.Change is a write to one of the service's maps.
+
 import (
 	"go/ast"
 	"slices"
@@ -9,7 +13,7 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
 )
 
-// The parts that a line of a service can have in a cause.
+// Labels for the lines of a service's cause (Line.Role).
 var (
 	roleEncodes     = i18n.New("writes the snapshot", "写入快照")
 	roleDecodes     = i18n.New("reads the snapshot", "读取快照")
@@ -21,7 +25,8 @@ var (
 	roleHandler     = i18n.New("the last recorded line of a handler that hasn't replied", "尚未回复的处理函数最后被记录的一行")
 )
 
-// findInOperation returns the last statement of an operation that ok accepts. For a lock, it leaves out the clerk below it.
+// findInOperation returns the position of the client's last statement during operation o that satisfies ok. For
+// Acquire and Release, it considers only that method itself, and not the clerk that it calls.
 func (r *serviceRun) findInOperation(o *clientOp, ok filter) int {
 	end := o.end
 	if end < 0 {
@@ -30,12 +35,12 @@ func (r *serviceRun) findInOperation(o *clientOp, ok filter) int {
 	return r.Last(o.node, o.begin, end, func(s *statement) bool { return ok(s) && (!o.isLockOp() || inFunction(o.name)(s)) })
 }
 
-// showMapWrite shows the statement that has made a change.
+// showMapWrite returns the line that made change c.
 func (r *serviceRun) showMapWrite(c exectrace.Change) []Line {
 	return r.showWrite(variable(c.Field()), r.findMapWrite(c))
 }
 
-// showEarlyReturn shows what a clerk has done after its last request.
+// showEarlyReturn returns the lines with which a clerk sent its last request and then returned without a reply.
 func (r *serviceRun) showEarlyReturn(o *clientOp) []Line {
 	sent := o.tries[len(o.tries)-1].sent
 	last := r.Last(o.node, sent, o.end, isBranch)
@@ -43,12 +48,14 @@ func (r *serviceRun) showEarlyReturn(o *clientOp) []Line {
 	return slices.Concat(r.show(roleCondition, last), r.show(roleReturns, first), r.show(roleSends, r.findInGoroutine(sent, calling("Call"))))
 }
 
-// showFieldOrigin shows where a field of a request comes from: first the last write to the clerk's own field.
+// showFieldOrigin returns the lines that set a field of the request that was sent at the given position. If the value
+// comes from a field of the clerk, such as ck.seq, the last write to that field comes first.
 func (r *serviceRun) showFieldOrigin(sent int, field string) []Line {
 	w := r.findPreceding(sent, r.settingField(field))
 	if w < 0 {
 		return nil
 	}
+
 	name := exectrace.Name(r.fieldValue(r.Statement(w), field))
 	if own, ok := strings.CutPrefix(name, "."); ok {
 		return append(r.show(roleSets(own), r.findOnServer(w, r.settingField(own))), r.showField(sent, field)...)
@@ -56,7 +63,8 @@ func (r *serviceRun) showFieldOrigin(sent int, field string) []Line {
 	return r.showField(sent, field)
 }
 
-// showMapRestore shows how a map has got into a snapshot and out of it. c is a change that the snapshot has made.
+// showMapRestore returns the lines that encoded the map named field into a snapshot, and that restored the snapshot. c
+// is a change that the restore made.
 func (r *serviceRun) showMapRestore(c exectrace.Change, field string) []Line {
 	encoded := -1
 	encodesField := func(s *statement) bool {
@@ -67,12 +75,15 @@ func (r *serviceRun) showMapRestore(c exectrace.Change, field string) []Line {
 			encoded = r.Last(server, 0, c.At, ok)
 		}
 	}
+
 	return slices.Concat(r.show(i18n.Sprintf("restores %s", "恢复 %s", c.Field()), r.findMapWrite(c)), r.show(roleEncodes, encoded),
 		r.show(roleDecodes, r.findSnapshotDecode(c)))
 }
 
-// showDuplicate shows why a server has not recognized an operation that it applies again with a change.
+// showDuplicate returns the lines that explain why a server did not recognize operation o as a duplicate. again is the
+// change that applied the operation for the second time.
 func (r *serviceRun) showDuplicate(o *clientOp, again exectrace.Change) []Line {
+	// The clerk may have used a different ID or sequence number in a retry.
 	var renumbered []Line
 	tries := slices.DeleteFunc(slices.Clone(o.tries), func(c *try) bool { return !o.isCarriedBy(c) || c.sent > again.At })
 	for _, c := range tries {
@@ -82,13 +93,15 @@ func (r *serviceRun) showDuplicate(o *clientOp, again exectrace.Change) []Line {
 			}
 		}
 	}
+
 	w := r.findMapWrite(again)
 	check := r.findGuard(r.findCaller(w))
 	return slices.Concat(firstLines(2, renumbered), firstLines(2, r.showLostTableEntry(o, again)), r.showMapWrite(again), r.showCall(r.findCaller(w)),
 		r.show(roleCondition, check))
 }
 
-// showLostTableEntry shows how a server has lost what the first application of an operation has noted in other maps.
+// showLostTableEntry returns the lines at which a server lost the entry for operation o in its duplicate table, by
+// deleting it or by restoring a snapshot. again is the change that applied o for the second time.
 func (r *serviceRun) showLostTableEntry(o *clientOp, again exectrace.Change) []Line {
 	adds := func(c exectrace.Change) bool {
 		return c.Field() == again.Field() && c.Key == again.Key && strings.Contains(c.New.Text, o.value) && !strings.Contains(c.Old.Text, o.value)
@@ -97,6 +110,8 @@ func (r *serviceRun) showLostTableEntry(o *clientOp, again exectrace.Change) []L
 	if i < 0 {
 		return nil
 	}
+
+	// Any other map that changed when the operation was first applied may be the duplicate table.
 	first := r.changes[i]
 	applying := r.findInGoroutine(first.At, r.isApplyReceive)
 	for _, tableChange := range r.changes {
@@ -105,6 +120,7 @@ func (r *serviceRun) showLostTableEntry(o *clientOp, again exectrace.Change) []L
 		if !near || !inOtherMap || r.findInGoroutine(tableChange.At, r.isApplyReceive) != applying {
 			continue
 		}
+
 		for _, c := range slices.Backward(r.changes) {
 			switch {
 			case c.Server != again.Server || c.At >= again.At || c.At < r.bootOf(again.At):
@@ -118,7 +134,8 @@ func (r *serviceRun) showLostTableEntry(o *clientOp, again exectrace.Change) []L
 	return nil
 }
 
-// showDivergence shows a change that conflicts with another server's, and the snapshot before it.
+// showDivergence returns the lines of change c, which conflicts with another server's value, and the lines that last
+// handled a snapshot before it.
 func (r *serviceRun) showDivergence(c exectrace.Change) []Line {
 	w := r.findMapWrite(c)
 	snapshot := r.findOnServer(w, func(s *statement) bool { return s.Uses("SnapshotIndex", "Snapshot") && s.Call("Snapshot") == nil })
@@ -130,12 +147,14 @@ func (r *serviceRun) showDivergence(c exectrace.Change) []Line {
 		r.show(roleCondition, r.findGuard(w)))
 }
 
-// mayBeCachedReply reports whether a try is a repetition whose answer may be the stored result of an earlier one.
+// mayBeCachedReply reports whether c is a retry that the server may have answered with a stored result. The sign of
+// that is a handler whose last write only copies a value, without a call or a composite literal.
 func (r *serviceRun) mayBeCachedReply(o *clientOp, c *try) bool {
 	w := r.Statement(r.findInGoroutine(c.answered, (*statement).Stores))
 	if w == nil || c == o.tries[0] {
 		return false
 	}
+
 	literal := false
 	w.Inspect(func(n ast.Node) {
 		_, ok := n.(*ast.CompositeLit)
@@ -144,12 +163,13 @@ func (r *serviceRun) mayBeCachedReply(o *clientOp, c *try) bool {
 	return !literal && w.Calls == nil
 }
 
-// showReplySource shows the last write of a handler, and the condition before it.
+// showReplySource returns the last write in the handler of c, and the condition that guards it.
 func (r *serviceRun) showReplySource(c *try) []Line {
 	last := r.findInGoroutine(c.answered, anything)
 	if last < c.arrived {
 		return nil
 	}
+
 	w := r.findInGoroutine(c.answered, func(s *statement) bool { return s.Stores() && s.Function == r.Statement(last).Function })
 	if w < c.arrived {
 		return r.showLast(last)
@@ -157,8 +177,8 @@ func (r *serviceRun) showReplySource(c *try) []Line {
 	return append(r.show(roleReply, w), r.show(roleCondition, r.findGuard(w))...)
 }
 
-// showAnswerSource shows what a server has done for an answer: its last decision about the data, the last write to the
-// key, and how the result has reached the handler.
+// showAnswerSource returns the lines with which a server computed its reply to c: the last condition in the code that
+// applies operations, the last write to the key, and the send that passed the result to the handler.
 func (r *serviceRun) showAnswerSource(o *clientOp, c *try) []Line {
 	var read, write []Line
 	stored := r.valueChanges()
@@ -180,6 +200,8 @@ func (r *serviceRun) showAnswerSource(o *clientOp, c *try) []Line {
 			break
 		}
 	}
+
+	// Recognize the functions that apply operations: they write to the data map, or set Err if that map is unknown.
 	applyFunctions := map[*ast.FuncDecl]bool{}
 	for _, s := range r.Statements {
 		setsResult := s.Uses("Err")
@@ -190,16 +212,18 @@ func (r *serviceRun) showAnswerSource(o *clientOp, c *try) []Line {
 			applyFunctions[s.Function] = true
 		}
 	}
+
 	decision := r.Last(c.Peer, c.arrived, until, func(s *statement) bool { return applyFunctions[s.Function] && isBranch(s) })
 	sendAt := r.Last(c.Peer, c.arrived, until, is[*ast.SendStmt])
 	decided := r.show(roleCondition, decision)
+	// For a Get, the last write is more relevant than the condition, so it comes first.
 	if o.name == "Get" {
 		decided, write = write, decided
 	}
 	return slices.Concat(read, decided, r.show(roleChannelSend, sendAt), write, r.showReplySource(c))
 }
 
-// showRelease shows the last Release of any client before an operation has ended.
+// showRelease returns a line of the last Release, by any client, that began before operation o ended.
 func (r *serviceRun) showRelease(o *clientOp) []Line {
 	for _, other := range slices.Backward(r.operations) {
 		if other.name == "Release" && (o.end < 0 || other.begin < o.end) {
@@ -214,12 +238,14 @@ func (r *serviceRun) showRelease(o *clientOp) []Line {
 	return nil
 }
 
-// showAcquire shows how an Acquire has ended, the Release before it, and the conditions that have let it in.
+// showAcquire returns the lines that let an Acquire succeed, followed by the previous Release and the creation of the
+// lock.
 func (r *serviceRun) showAcquire(o *clientOp) []Line {
 	end := r.findInOperation(o, anything)
 	if end < 0 {
 		return nil
 	}
+
 	var lines []Line
 	last := r.Statement(end)
 	if n, ok := last.Node.(*ast.ReturnStmt); ok && n.Results != nil {
@@ -230,24 +256,27 @@ func (r *serviceRun) showAcquire(o *clientOp) []Line {
 			lines = append(lines, r.show(roleCondition, r.findInOperation(o, func(c *statement) bool { return c == s }))...)
 		}
 	}
-	if len(lines) > 2 { // the one in between stands next to the first
+	if len(lines) > 2 {
+		// Keep only the innermost and the outermost line. The lines in between are next to the first one anyway.
 		lines = []Line{lines[0], lines[len(lines)-1]}
 	}
 	return slices.Concat(lines, r.showRelease(o), r.showMakeLock(o))
 }
 
-// showMakeLock shows where a client's lock has got its key and its identity.
+// showMakeLock returns the return statement of MakeLock, where a client's lock gets its key and its ID.
 func (r *serviceRun) showMakeLock(o *clientOp) []Line {
 	return r.show(roleMakes, r.Last(o.node, 0, len(r.Marks), func(s *statement) bool { return inFunction("MakeLock")(s) && is[*ast.ReturnStmt](s) }))
 }
 
-// showStuckOperation shows where an operation is when the run ends, and what keeps it there.
+// showStuckOperation returns the lines at which the client and the server of operation o are stuck at the end of the
+// run.
 func (r *serviceRun) showStuckOperation(o *clientOp) []Line {
 	decision := r.show(roleCondition, r.findInOperation(o, isBranch))
 	if o.isLockOp() {
 		reads := r.show(i18n.New("reads the lock", "读取锁"), r.findInOperation(o, calling("Get")))
 		return slices.Concat(decision, r.showRelease(o), reads, r.showMakeLock(o))
 	}
+
 	var server []Line
 	for _, c := range o.tries {
 		if c.answered >= 0 {
@@ -259,7 +288,8 @@ func (r *serviceRun) showStuckOperation(o *clientOp) []Line {
 	return slices.Concat(r.show(roleClient, r.findLatest(r.findOperationStart(o), len(r.Marks)-1)), server, decision)
 }
 
-// showNextDelivery shows where a service is done with the first message from Raft after a handler has called Start.
+// showNextDelivery looks at the first message on applyCh after the handler of c called Start. It returns the last line
+// that the service executed for that message.
 func (r *serviceRun) showNextDelivery(c *try) []Line {
 	start := r.findInGoroutine(r.findLatest(r.findHandler(c), len(r.Marks)-1), calling("Start"))
 	waits := r.findOnServer(start, r.isApplyReceive)
@@ -267,7 +297,8 @@ func (r *serviceRun) showNextDelivery(c *try) []Line {
 	for at := start; waits >= 0 && at < len(r.Marks); at++ {
 		switch s := r.Statement(at); {
 		case s == nil || r.Marks[at].Goroutine != r.Marks[waits].Goroutine:
-		case s.Function == r.Statement(waits).Function && s.Node.Pos() < r.Statement(waits).Node.Pos(): // the next round
+		case s.Function == r.Statement(waits).Function && s.Node.Pos() < r.Statement(waits).Node.Pos():
+			// A statement above the receive already belongs to the next iteration of the loop.
 		case !r.isApplyReceive(s):
 			last = at
 		case last >= 0:
@@ -277,22 +308,23 @@ func (r *serviceRun) showNextDelivery(c *try) []Line {
 	return nil
 }
 
-// findOperationStart returns the first statement of an operation, or -1.
+// findOperationStart returns the position of the first statement of operation o, or -1.
 func (r *serviceRun) findOperationStart(o *clientOp) int {
 	return r.findNext(o.node, o.begin, inFunction(o.name))
 }
 
-// findHandler returns the first statement of a request's handler, or -1.
+// findHandler returns the position of the first statement in the handler of c, or -1.
 func (r *serviceRun) findHandler(c *try) int {
 	return r.findNext(c.Peer, c.arrived, inHandlerOf(c.Record))
 }
 
-// showConstructor shows the function that creates a server's Raft after a restart.
+// showConstructor returns the signature of the function that calls raft.Make after the restart at position boot.
 func (r *serviceRun) showConstructor(server, boot int) []Line {
 	at := r.findNext(server, boot, calling("Make"))
 	if at < 0 {
 		return nil
 	}
+
 	function := r.Statement(at).Function
 	l := r.showPart(i18n.New("starts the service", "启动服务"), at, function.Pos())
 	l.Function = function.Name.Name

@@ -1,5 +1,9 @@
 package diagnosis
 
+// This file contains the diagnosis rules for a service, such as a key/value store, and its clerk (client library).
+// Each rule examines the whole run (service_run.go), and returns its first finding or nil. A position is an index into
+// the execution trace, and r.suspects lists the client operations that are involved in the failure.
+
 import (
 	"slices"
 	"strings"
@@ -11,21 +15,21 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// serviceWrongSteps never happen in a correct service.
+// serviceWrongSteps lists the rules for behavior that never occurs in a correct service.
 var serviceWrongSteps = []*rule{noReply, notRestored, wrongRestore, appliedTwice, valuesDiffer}
 
-// serviceRules are tried in this order. Those after serviceWrongSteps only follow the operations that show the failure,
-// and a correct service may do what they describe.
+// serviceRules lists all rules for services, in the order in which they are tried. A correct service may trigger the
+// rules after serviceWrongSteps, so they examine only the operations that are involved in the failure.
 var serviceRules = slices.Concat([]*rule{raftSilent}, serviceWrongSteps,
 	[]*rule{sameNumbers, notStarted, notAwaited, lockTaken, answerSource, clientWaits})
 
-// A serviceContext is the run of a service as one rule sees it.
+// A serviceContext gives a rule access to the run of a service, and attributes the findings to that rule.
 type serviceContext struct {
 	*serviceRun
 	rule *rule
 }
 
-// newFinding returns a finding about a position.
+// newFinding returns a finding at the given position, with a message and the concatenation of lines.
 func (r serviceContext) newFinding(at int, what i18n.Text, lines ...[]Line) *finding {
 	return &finding{
 		rule: r.rule, server: int(r.Marks[at].Server), at: at, message: what, lines: func() []Line { return slices.Concat(lines...) },
@@ -35,6 +39,8 @@ func (r serviceContext) newFinding(at int, what i18n.Text, lines ...[]Line) *fin
 // minRaftSilence is how long Raft must deliver nothing to count as stuck. That is enough for several elections.
 const minRaftSilence = 3 * sim.Second
 
+// raftSilent detects a client that is stuck because Raft applies nothing, although the client asked all servers and
+// reached a majority.
 var raftSilent = &rule{
 	name: "raft-silent",
 	hint: i18n.New(
@@ -48,6 +54,7 @@ var raftSilent = &rule{
 		if stuckThroughout := o != nil && o.begin <= from; !stuckThroughout || r.Full || r.symptom.Groups > 1 || r.symptom.OnReference {
 			return nil
 		}
+
 		start := -1
 		waits := -1
 		asked := map[int]bool{}
@@ -61,6 +68,7 @@ var raftSilent = &rule{
 				reached[c.Peer] = true
 			}
 		}
+
 		for server := range r.symptom.Servers {
 			if !reached[server] {
 				continue
@@ -73,6 +81,7 @@ var raftSilent = &rule{
 		if len(asked) < r.symptom.Servers || 2*len(reached) <= r.symptom.Servers {
 			return nil
 		}
+
 		return r.newFinding(start, i18n.Sprintf(
 			"Server %d calls Start, but Raft delivers nothing to its service in the last %d s. The same holds for all %d servers that client %d reaches.",
 			"服务器 %d 调用了 Start，但在最后 %d 秒里 Raft 没有向它的服务交付任何内容。客户端 %[4]d 联系到的 %[3]d 台服务器都是如此。",
@@ -80,6 +89,7 @@ var raftSilent = &rule{
 	},
 }
 
+// noReply detects a clerk that returns a result without having received any reply.
 var noReply = &rule{
 	name: "no-reply",
 	hint: i18n.New(
@@ -103,6 +113,7 @@ var hintServiceSnapshot = i18n.New(
 		"all of it, at the start and whenever Raft delivers a snapshot.",
 	"快照要包含其索引之前的条目所改变的一切，包括去重表（如果有）。启动时以及每次 Raft 交付快照时，都要把它们全部恢复。")
 
+// notRestored detects a service that restarts without reading its saved snapshot.
 var notRestored = &rule{
 	name: "not-restored",
 	hint: i18n.New(
@@ -126,13 +137,15 @@ var notRestored = &rule{
 	},
 }
 
+// wrongRestore detects a snapshot that restores a value that no server ever had.
 var wrongRestore = &rule{
 	name: "wrong-restore",
 	hint: hintServiceSnapshot,
 	checkService: func(r serviceContext) *finding {
 		held := map[[2]string]bool{}
 		for _, c := range r.valueChanges() {
-			value := [2]string{c.Key, c.New.Text} // a service need not save the other fields of an entry
+			// Compare only the text of the value, because a snapshot need not include the other fields of a map entry.
+			value := [2]string{c.Key, c.New.Text}
 			if !held[value] && r.findSnapshotDecode(c) >= 0 {
 				return r.newFinding(c.At, i18n.Sprintf("Server %d decodes a value for %s that no server has had for that key.",
 					"服务器 %d 为 %s 解码出一个值，但没有任何服务器的这个键有过该值。", c.Server, c.Field()), r.showMapRestore(c, c.Field()))
@@ -143,6 +156,7 @@ var wrongRestore = &rule{
 	},
 }
 
+// appliedTwice detects an Append that a server applies a second time.
 var appliedTwice = &rule{
 	name: "applied-twice",
 	hint: i18n.New(
@@ -155,6 +169,7 @@ var appliedTwice = &rule{
 			if _, ok := appends[c.Key]; !ok {
 				appends[c.Key] = r.distinctAppends(c.Key)
 			}
+
 			added, grows := strings.CutPrefix(c.New.Text, c.Old.Text)
 			i := slices.IndexFunc(appends[c.Key], func(o *clientOp) bool { return o.value == added })
 			again := grows && i >= 0 && strings.Contains(c.Old.Text, added)
@@ -164,8 +179,8 @@ var appliedTwice = &rule{
 				continue
 			}
 
-			// Several Appends may be doubled. A failure of Exactly Once is about one that a client has read.
-			// If the recording hit its size limit, it may lack that read, so accept any doubled Append.
+			// Several Appends may be duplicated. For a violation of check.ExactlyOnce, choose a duplicate that a
+			// client read. If the trace hit its size limit, it may lack that read, so accept any duplicate.
 			o := appends[c.Key][i]
 			readTwice := slices.ContainsFunc(r.operations, func(read *clientOp) bool {
 				return read.key == c.Key && strings.Count(strings.Join(read.result, " "), added) > 1
@@ -181,6 +196,8 @@ var appliedTwice = &rule{
 	},
 }
 
+// valuesDiffer detects replicas that diverge. If clients only append to a key, then of any two values of that key, one
+// must be a prefix of the other.
 var valuesDiffer = &rule{
 	name: "values-differ",
 	hint: i18n.New(
@@ -194,11 +211,14 @@ var valuesDiffer = &rule{
 			if _, ok := appends[c.Key]; !ok {
 				appends[c.Key] = r.distinctAppends(c.Key)
 			}
-			// The text may be something else than the value, such as the name of its writer.
+
+			// c.New.Text is the longest string in the map entry. That may not be the value, but for example the name
+			// of the writer.
 			isValue := slices.ContainsFunc(appends[c.Key], func(o *clientOp) bool { return strings.HasSuffix(c.New.Text, o.value) })
 			inPieces := slices.ContainsFunc(appends[c.Key], func(o *clientOp) bool {
 				return strings.Contains(c.New.All, o.value) && !strings.Contains(c.New.Text, o.value)
 			})
+
 			switch other := longest[c.Key]; {
 			case !isValue, inPieces, strings.HasPrefix(other.New.Text, c.New.Text):
 			case strings.HasPrefix(c.New.Text, other.New.Text):
@@ -214,7 +234,8 @@ var valuesDiffer = &rule{
 	},
 }
 
-// numbers returns the integers in a request.
+// numbers returns the named integer fields of a request, except Version. Typically they are the client ID and the
+// sequence number.
 func (c *try) numbers() (list []payload.Number) {
 	if flat := payload.Scan(c.Data); flat != nil {
 		list = slices.DeleteFunc(flat.Numbers, func(n payload.Number) bool { return n.Bool || n.Name == "" || n.Name == "Version" })
@@ -222,6 +243,7 @@ func (c *try) numbers() (list []payload.Number) {
 	return list
 }
 
+// sameNumbers detects two different operations that carry the same client ID and sequence number.
 var sameNumbers = &rule{
 	name: "same-numbers",
 	hint: i18n.New(
@@ -229,13 +251,16 @@ var sameNumbers = &rule{
 			"ID, and each operation a new number.",
 		"客户端 ID 和序号都相同的两个请求，会被服务器当作同一个操作。每个客户端要有自己的 ID，每个操作要有新的序号。"),
 	checkService: func(r serviceContext) *finding {
-		if r.symptom.Groups > 1 { // the numbers may be those of a shard and a configuration
+		// In a sharded service, the two integers may be a shard number and a configuration number instead.
+		if r.symptom.Groups > 1 {
 			return nil
 		}
+
 		for _, o := range r.suspects {
 			if o.tries == nil || o.isLockOp() {
 				continue
 			}
+
 			c := o.tries[0]
 			numbers := c.numbers()
 			for _, other := range r.operations {
@@ -258,6 +283,7 @@ var hintThroughLog = i18n.New(
 		"result that it had then.",
 	"每个操作都要经过日志，Get 也不例外。等 Raft 交付了这个操作本身再回答，并使用它当时的结果。")
 
+// notStarted detects a server that answers a request without passing it to Raft.
 var notStarted = &rule{
 	name: "not-started",
 	hint: hintThroughLog,
@@ -275,6 +301,7 @@ var notStarted = &rule{
 	},
 }
 
+// notAwaited detects a server that passes a request to Raft, but answers before Raft applies it.
 var notAwaited = &rule{
 	name: "not-awaited",
 	hint: hintThroughLog,
@@ -290,8 +317,9 @@ var notAwaited = &rule{
 	},
 }
 
-// The remaining rules only name lines, because the failure's message says the rest. With several groups, they say
-// nothing: an answer then mostly goes wrong when a shard moves, far from the lines that handle the request.
+// The remaining rules supply only source lines, because the failure's own message already describes the problem. They
+// skip sharded services. There, a result usually goes wrong when a shard moves, far from the lines that handle the
+// request.
 
 var lockTaken = &rule{
 	name: "lock-taken",

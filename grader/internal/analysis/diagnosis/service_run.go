@@ -1,5 +1,9 @@
 package diagnosis
 
+// This file reconstructs the client operations and their RPCs from the execution trace of a service, such as a
+// key/value store. The rules in service_rules.go examine the result. A position is an index into the trace, and -1
+// means "none". A clerk is the service's client library.
+
 import (
 	"bytes"
 	"go/ast"
@@ -15,7 +19,7 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// A ServiceSymptom is how the run of a service has failed. The nodes from Servers on are clients.
+// A ServiceSymptom describes the failure of a service's run. Node IDs from Servers up are clients.
 type ServiceSymptom struct {
 	Property        check.Property
 	History         []check.Operation
@@ -31,8 +35,8 @@ func ExplainsService(broken check.Property) bool {
 	}, broken)
 }
 
-// FindInService returns the cause of a service's failure, or nil. The tape must have the clients and the maps, and
-// none of Raft's statements.
+// FindInService returns the cause of a service's failure, or nil. The execution trace must cover the clients and the
+// changes to the service's maps, and must not contain Raft's statements.
 func FindInService(t *exectrace.Trace, s ServiceSymptom) *Cause {
 	run := newServiceRun(t, s)
 	for _, rule := range serviceRules {
@@ -40,6 +44,7 @@ func FindInService(t *exectrace.Trace, s ServiceSymptom) *Cause {
 		if f == nil {
 			continue
 		}
+
 		c := newCause(rule, kindAnswer, t.Time(f.at), f.server)
 		c.What = f.message
 		switch {
@@ -52,6 +57,7 @@ func FindInService(t *exectrace.Trace, s ServiceSymptom) *Cause {
 		default:
 			c.setKind(kindWrong)
 		}
+
 		c.addLines(f.lines())
 		c.addPrints(t.Prints)
 		if c.Lines != nil || !c.What.IsZero() {
@@ -61,49 +67,53 @@ func FindInService(t *exectrace.Trace, s ServiceSymptom) *Cause {
 	return nil
 }
 
-// A serviceRun is a tape, sorted by the operations of its clients.
+// A serviceRun is the execution trace of a service, indexed by client operation.
 type serviceRun struct {
 	*replay
 	symptom    ServiceSymptom
 	operations []*clientOp
-	// suspects are the operations that show the failure, the one that has returned last first.
+	// suspects lists the operations that are involved in the failure, the most recently returned first.
 	suspects []*clientOp
-	changes  []exectrace.Change
-	// firstSnapshot is the first position at which a server saves one, or -1.
+	changes  []exectrace.Change // all writes to the service's maps, in chronological order
+	// firstSnapshot is the first position at which any server saves a snapshot, or -1.
 	firstSnapshot int
 }
 
-// A clientOp is a call of a clerk or a lock. Positions that the run hasn't reached are -1.
+// A clientOp is one call of a method of a clerk or a lock.
 type clientOp struct {
-	node, client int
-	name         string // as in Go
+	node, client int    // the client's node ID, and its number among the clients
+	name         string // the name of the method, such as "Put"
 	key, value   string
 	result       []string
-	begin, end   int
+	begin, end   int // trace positions; end is -1 if the operation never returned
 	tries        []*try
-	gotReply     bool // a reply has arrived meanwhile, perhaps to an earlier request
+	gotReply     bool // whether any reply arrived during the operation, even for an earlier operation
 }
 
 // A try is one RPC of an operation.
 type try struct {
-	*sim.Record                       // the request
+	*sim.Record // the request
+	// The positions at which the request was sent and arrived, and at which the reply was sent and arrived. Each is -1
+	// if the event never happened.
 	sent, arrived, answered, returned int
 }
 
+// operationNames maps the name of an operation in the simulator's records to the name of its Go method.
 var operationNames = map[string]string{
 	"get": "Get", "put": "Put", "append": "Append", "testandset": "TestAndSet", "acquire": "Acquire", "release": "Release",
 }
 
 func newServiceRun(t *exectrace.Trace, s ServiceSymptom) *serviceRun {
 	r := &serviceRun{replay: newReplay(t, new(roles.Roles), nil, nil), symptom: s, changes: t.Changes(), firstSnapshot: -1}
-	current := map[int]*clientOp{}
-	requests := map[uint64]*clientOp{}
-	tries := map[uint64]*try{}
+	current := map[int]*clientOp{}     // the running operation, by node ID
+	requests := map[uint64]*clientOp{} // by the ID of the record that started the operation
+	tries := map[uint64]*try{}         // by the message ID of the request or the reply
 	for at := range t.Marks {
 		rec := t.Record(at)
 		if rec == nil {
 			continue
 		}
+
 		o := current[rec.Node]
 		c := tries[rec.ID]
 		switch reply := sim.MsgKind(rec.Term) == sim.MsgReply; {
@@ -142,6 +152,7 @@ func newServiceRun(t *exectrace.Trace, s ServiceSymptom) *serviceRun {
 			}
 		}
 	}
+
 	for _, o := range r.operations {
 		if r.isSuspect(o) {
 			r.suspects = append(r.suspects, o)
@@ -151,13 +162,14 @@ func newServiceRun(t *exectrace.Trace, s ServiceSymptom) *serviceRun {
 	return r
 }
 
-// isSuspect reports whether an operation is in the failure's history. A test that rejects an answer itself gives no
-// history, and ends the run at once.
+// isSuspect reports whether operation o is involved in the failure.
 func (r *serviceRun) isSuspect(o *clientOp) bool {
 	if o.end < 0 || r.symptom.Property == check.ClientProgress {
 		return false
 	}
 	if r.symptom.History == nil {
+		// The test itself rejected a result. Such a failure has no history, and ends the run as soon as the operation
+		// returns.
 		return !r.Full && r.Time(o.end) == r.End
 	}
 	return slices.ContainsFunc(r.symptom.History, func(h check.Operation) bool {
@@ -177,7 +189,7 @@ func (o *clientOp) answeredTry() (last *try) {
 	return last
 }
 
-// isCarriedBy reports whether a request has the operation's key and value.
+// isCarriedBy reports whether request c contains the operation's key and value.
 func (o *clientOp) isCarriedBy(c *try) bool {
 	return bytes.Contains(c.Data, []byte(o.key)) && bytes.Contains(c.Data, []byte(o.value))
 }
@@ -191,8 +203,9 @@ func (r *serviceRun) stuckOperation() *clientOp {
 	return r.operations[i]
 }
 
-// distinctAppends returns the operations that append to a key, if they alone write it and their texts can be told apart.
-// A single Put may come before them.
+// distinctAppends returns the Appends to key, provided that each can be recognized in the stored value. It returns nil
+// if their texts are too short or not unique, or if another operation writes the key. A single Put before all Appends
+// is allowed.
 func (r *serviceRun) distinctAppends(key string) (list []*clientOp) {
 	var put *clientOp
 	for _, o := range r.operations {
@@ -206,7 +219,8 @@ func (r *serviceRun) distinctAppends(key string) (list []*clientOp) {
 			list = append(list, o)
 		}
 	}
-	const minLength = 3 // as in <a>
+
+	const minLength = 3 // the length of a text such as "<a>"
 	texts := map[string]bool{}
 	for _, o := range list {
 		if len(o.value) < minLength || texts[o.value] {
@@ -217,13 +231,14 @@ func (r *serviceRun) distinctAppends(key string) (list []*clientOp) {
 	return list
 }
 
-// valueChanges returns the changes of the values of clients' keys. It returns none if several maps have such values,
-// because one of them may be a cache.
+// valueChanges returns the map writes that store values under the clients' keys. It returns nil if more than one map
+// holds such values, because one of the maps may be a cache.
 func (r *serviceRun) valueChanges() (list []exectrace.Change) {
 	keys := map[string]bool{}
 	for _, o := range r.operations {
 		keys[o.key] = !o.isLockOp()
 	}
+
 	for _, c := range r.changes {
 		if !keys[c.Key] || c.New.Text == "" {
 			continue
@@ -236,13 +251,14 @@ func (r *serviceRun) valueChanges() (list []exectrace.Change) {
 	return list
 }
 
-// findMapWrite returns the statement that has made a change, or -1.
+// findMapWrite returns the position of the statement that made change c, or -1.
 func (r *serviceRun) findMapWrite(c exectrace.Change) int {
 	sets := func(s *statement) bool { return s.Assigns("."+c.Field()) != nil }
 	if c.Boot {
 		return r.findOnServer(c.At, sets)
 	}
-	// The change shows one or two blocks after its statement.
+
+	// The trace records a change one or two basic blocks after the statement that made it.
 	const maxDistance = 8
 	if w := r.Last(c.Server, c.At-maxDistance, c.At, sets); w >= 0 {
 		return w
@@ -250,8 +266,8 @@ func (r *serviceRun) findMapWrite(c exectrace.Change) int {
 	return r.findOnServer(c.At, (*statement).Stores)
 }
 
-// findSnapshotDecode returns the statement that has decoded the whole map of a change, or -1. A write to a single key doesn't
-// count, because a service may also decode its commands.
+// findSnapshotDecode checks whether change c comes from restoring a snapshot. It returns the position of the Decode
+// call, or -1. A write to a single key doesn't count, because a service may also use Decode for its commands.
 func (r *serviceRun) findSnapshotDecode(c exectrace.Change) int {
 	w := r.findMapWrite(c)
 	if w < 0 || r.firstSnapshot < 0 || c.At < r.firstSnapshot {
@@ -261,9 +277,10 @@ func (r *serviceRun) findSnapshotDecode(c exectrace.Change) int {
 		return -1
 	}
 	if s := r.Statement(w); s.Assigns("."+c.Field()) == nil && s.Call("Decode") == nil {
-		return -1 // it changes one value through a pointer
+		return -1 // the statement changes a single value through a pointer
 	}
-	const maxDistance = 1000 // marks: more than a function needs to restore a few fields
+
+	const maxDistance = 1000 // in trace positions; more than a function needs to restore a few fields
 	decode := r.Last(c.Server, max(w-maxDistance, r.bootOf(w)), w, calling("Decode"))
 	if decode < 0 || r.Last(c.Server, decode+1, w, r.isApplyReceive) >= 0 {
 		return -1
@@ -280,7 +297,7 @@ func hasIndexExpr(e ast.Expr) (found bool) {
 	return found
 }
 
-// isApplyReceive selects the statements that wait for a message from Raft.
+// isApplyReceive reports whether s receives from a channel of ApplyMsg.
 func (r *serviceRun) isApplyReceive(s *statement) (found bool) {
 	applies := func(e ast.Expr) bool { return r.Channels[strings.TrimPrefix(exectrace.Name(e), ".")] == "ApplyMsg" }
 	if loop, ok := s.Node.(*ast.RangeStmt); ok {
@@ -294,7 +311,8 @@ func (r *serviceRun) isApplyReceive(s *statement) (found bool) {
 	return found
 }
 
-// findIdleApplier returns the statement at which a server's service waits for Raft from one position to another, or -1.
+// findIdleApplier checks whether a server's service was blocked on applyCh during the whole range of positions. It
+// returns the position of the blocked receive, or -1.
 func (r *serviceRun) findIdleApplier(server, from, to int) int {
 	waits := r.Last(server, 0, to, r.isApplyReceive)
 	waitsThroughout := 0 <= waits && waits <= from && r.findLatest(waits, to) == waits
@@ -306,12 +324,13 @@ func (r *serviceRun) findIdleApplier(server, from, to int) int {
 	return waits
 }
 
-// findStart returns the last call of Start on a try's server between its request and its reply, or -1.
+// findStart returns the position of the server's last call of Start between the arrival of c and its reply, or -1.
 func (r *serviceRun) findStart(c *try) int {
 	return r.Last(c.Peer, c.arrived, c.answered, calling("Start"))
 }
 
-// wasAccepted reports whether a try's server calls Start and then saves, before it replies. A refusal saves nothing.
+// wasAccepted reports whether Raft accepted a command while c was being handled. It looks for a save after the call of
+// Start, because Start saves nothing if it refuses the command.
 func (r *serviceRun) wasAccepted(c *try) bool {
 	for at := r.findStart(c); 0 <= at && at < c.answered; at++ {
 		if rec := r.Record(at); rec != nil && rec.Kind == sim.RecSave && rec.Node == c.Peer {
@@ -324,17 +343,20 @@ func (r *serviceRun) wasAccepted(c *try) bool {
 // usesRaft reports whether the service calls Start anywhere.
 func (r *serviceRun) usesRaft() bool { return slices.ContainsFunc(r.Statements, calling("Start")) }
 
-// skipsSnapshot reports whether a service that has started at a position is done with its first command before it has
-// touched any snapshot. Some Rafts deliver the saved one on applyCh, and up to 2020 even as a command.
+// skipsSnapshot reports whether a service that restarted at position boot processes its first command without having
+// read a snapshot. The service need not read the snapshot at startup: some Raft implementations deliver it on applyCh,
+// and in the labs up to 2020 even as a command.
 func (r *serviceRun) skipsSnapshot(server, boot int) bool {
 	command := r.findNext(server, boot, func(s *statement) bool { return s.Uses("Command") })
 	if command < 0 {
 		return false
 	}
+
 	done := r.findNext(server, command+1, func(s *statement) bool { return r.isApplyReceive(s) || s.Call("DoOp") != nil })
 	if done < 0 || r.bootOf(done) > boot {
 		return false
 	}
+
 	return r.Last(server, boot, done, func(s *statement) bool {
 		return s.Call("ReadSnapshot", "Restore", "Decode", "Unmarshal") != nil || (s.Uses("Snapshot") && s.Call("Snapshot") == nil)
 	}) < 0

@@ -1,6 +1,8 @@
 package diagnosis
 
-// This file follows a state that functions pass by value and return, instead of changing the server in place.
+// This file finds source lines in programs that pass their state by value, as in "rf.state = rf.state.withTerm(t)",
+// instead of changing it in place. Such programs have two typical mistakes: they ignore the returned copy, or they
+// build a new state without one of its fields.
 
 import (
 	"go/ast"
@@ -17,6 +19,7 @@ func (r *replay) returnsCopy(f *ast.FuncDecl) bool {
 	if f.Type.Results == nil {
 		return false
 	}
+
 	inputs := f.Type.Params.List
 	if f.Recv != nil {
 		inputs = slices.Concat(f.Recv.List, inputs)
@@ -29,8 +32,9 @@ func (r *replay) returnsCopy(f *ast.FuncDecl) bool {
 	})
 }
 
-// showIgnoredCopy shows the last call between two positions that ignores a copy of the state, although the function leads to a
-// statement that target accepts. The compiler may have removed that statement, so it need not be on the tape.
+// showIgnoredCopy returns the last call between two trace positions that discards a returned copy of the state. Only
+// functions that can reach a target statement count. The compiler may have removed the target as dead code, so the
+// target need not appear in the trace.
 func (r *replay) showIgnoredCopy(server, from, to int, target filter) []Line {
 	leads := r.functionsReaching(target)
 	copies := map[string]bool{}
@@ -38,6 +42,7 @@ func (r *replay) showIgnoredCopy(server, from, to int, target filter) []Line {
 		name := s.Function.Name.Name
 		copies[name] = copies[name] || (leads[name] && r.returnsCopy(s.Function))
 	}
+
 	at := r.Last(server, from, to, func(s *statement) bool { return copies[ignoredCall(s)] })
 	if at < 0 {
 		return nil
@@ -45,7 +50,7 @@ func (r *replay) showIgnoredCopy(server, from, to int, target filter) []Line {
 	return r.show(i18n.Sprintf("ignores the copy that %s returns", "丢弃了 %s 返回的副本", ignoredCall(r.Statement(at))), at)
 }
 
-// inCopyOf selects the statements of the functions that set v in a copy of the state.
+// inCopyOf returns a filter for all statements of the functions that set v in a copy of the state.
 func (r *replay) inCopyOf(v variable) filter {
 	functions := map[*ast.FuncDecl]bool{}
 	for _, s := range r.Statements {
@@ -56,7 +61,8 @@ func (r *replay) inCopyOf(v variable) filter {
 	return func(s *statement) bool { return functions[s.Function] }
 }
 
-// ignoredCall returns the function whose result a statement doesn't use, or "".
+// ignoredCall returns the name of the called function if s is a bare call, which discards any result. Otherwise it
+// returns "".
 func ignoredCall(s *statement) string {
 	if n, ok := s.Node.(*ast.ExprStmt); ok {
 		if c, ok := n.X.(*ast.CallExpr); ok {
@@ -66,8 +72,8 @@ func ignoredCall(s *statement) string {
 	return ""
 }
 
-// stateTypeOf returns the type of the struct at a path in the server: the one with the fewest fields that has all of
-// its variables. Without such a struct, it returns "".
+// stateTypeOf returns the type name of the server's nested struct at path, such as "state.". It picks the smallest
+// struct type that declares all variables below that path, and returns "" if there is none.
 func stateTypeOf(t *exectrace.Trace, path string) (found string) {
 	for _, name := range slices.Sorted(maps.Keys(t.Structs)) {
 		lacks := func(v variable) bool {
@@ -83,7 +89,7 @@ func stateTypeOf(t *exectrace.Trace, path string) (found string) {
 	return found
 }
 
-// buildsState reports whether a statement has a literal of the struct that holds the server's state.
+// buildsState reports whether s contains a literal of the struct type that holds the server's state.
 func (r *replay) buildsState(s *statement) (builds bool) {
 	s.Inspect(func(n ast.Node) {
 		if literal, ok := n.(*ast.CompositeLit); ok && r.stateType != "" {
@@ -93,8 +99,8 @@ func (r *replay) buildsState(s *statement) (builds bool) {
 	return builds
 }
 
-// showOmittedField shows the last literal between two positions that builds the server's state without v. It shows nothing if
-// a later statement sets v.
+// showOmittedField returns the last struct literal between two trace positions that builds the server's state without
+// v. It returns nil if a later statement sets v.
 func (r *replay) showOmittedField(server, from, to int, v variable) []Line {
 	sets := r.setting(v)
 	at := r.Last(server, from, to, func(s *statement) bool { return sets(s) || r.buildsState(s) })

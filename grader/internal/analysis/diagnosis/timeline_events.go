@@ -1,5 +1,9 @@
 package diagnosis
 
+// This file annotates the timeline of a failure report from an execution trace. An event such as "S1 replies to S2"
+// gets the source line behind it, and the variables that it changed, such as "S1.votedFor -1→2". A position is an
+// index into the trace.
+
 import (
 	"bytes"
 	"fmt"
@@ -17,8 +21,8 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// AddCode returns the steps of a timeline with their lines, and with what they have changed. Steps after the end of
-// the tape stay as they are.
+// AddCode returns a copy of a timeline's events, annotated with their source lines and the variables that they
+// changed. Events after the end of the execution trace are left unchanged.
 func AddCode(t *exectrace.Trace, steps []timeline.TimelineEvent) []timeline.TimelineEvent {
 	r := newReplay(t, new(roles.Roles), nil, nil)
 	steps = slices.Clone(steps)
@@ -30,10 +34,12 @@ func AddCode(t *exectrace.Trace, steps []timeline.TimelineEvent) []timeline.Time
 	return steps
 }
 
+// addCode annotates one event, whose record is at the given position.
 func (r *replay) addCode(step *timeline.TimelineEvent, at int) {
 	rec := r.Record(at)
 	code := -1
 	changes := []string(nil)
+
 	switch rec.Kind {
 	case sim.RecRespond:
 		changes = r.formatChanges(at, r.findRecord(sim.RecRequest, rec.ID), at)
@@ -45,6 +51,7 @@ func (r *replay) addCode(step *timeline.TimelineEvent, at int) {
 			}
 			break
 		}
+
 		began := r.findRecord(sim.RecReceive, rec.Call)
 		code = r.findHandlerEnd(began, at)
 		changes = slices.Concat(r.formatChanges(at, began, at), r.formatKeyChange(rec, began, at), r.formatReplyChanges(rec))
@@ -56,15 +63,18 @@ func (r *replay) addCode(step *timeline.TimelineEvent, at int) {
 		case r.findReply(message) >= 0:
 			changes = r.formatChanges(r.findReply(message), at, r.findReply(message))
 		case !r.Full:
+			// The handler never replied, so show how far it got.
 			code = r.findLatest(r.findHandlerStart(message, at), len(r.Marks)-1)
 		}
 	}
+
 	step.Code, step.Changes = r.placeOf(code), strings.Join(changes, ", ")
 }
 
+// isReply reports whether a sent message is a reply. In a RecSend record, the Term field holds the kind of message.
 func isReply(send *sim.Record) bool { return sim.MsgKind(send.Term) == sim.MsgReply }
 
-// inHandlerOf selects the statements in the handler of a message's method.
+// inHandlerOf returns a filter for the statements in the RPC handler that a message belongs to.
 func inHandlerOf(send *sim.Record) filter {
 	return inFunction(send.Name[strings.LastIndexByte(send.Name, '.')+1:])
 }
@@ -79,10 +89,11 @@ func (r *replay) findReply(call *sim.Record) int {
 	})
 }
 
-// findHandlerStart returns the first statement of the handler of a call that arrives at a position. It returns -1 if
-// several such handlers begin in that step.
+// findHandlerStart returns the position of the first statement of the handler for a request. It returns -1 if several
+// handlers of the same method start in that step, because they cannot be told apart.
 func (r *replay) findHandlerStart(call *sim.Record, arrived int) int {
-	// The tape can lack a function's very first statements, so take those of its first call in the run.
+	// The trace can lack a function's very first statements. So identify the start of the handler by the first
+	// statement that the trace shows for its first call in the run.
 	first := r.Statement(r.findNext(call.Peer, 0, inHandlerOf(call)))
 	found := -1
 	for at, end := arrived, r.StepEnd(arrived); at <= end; at++ {
@@ -97,12 +108,14 @@ func (r *replay) findHandlerStart(call *sim.Record, arrived int) int {
 	return found
 }
 
-// findArgsLiteral returns the last literal of a call's arguments in its goroutine or in the one that has started it, or -1.
+// findArgsLiteral returns the position of the struct literal that built the arguments of a sent request, or -1. It
+// searches the sending goroutine and then its parent.
 func (r *replay) findArgsLiteral(sent int) int {
 	i := slices.IndexFunc(r.Statements, inHandlerOf(r.Record(sent)))
 	if i < 0 || r.Statements[i].Function.Type.Params.NumFields() != 2 {
 		return -1
 	}
+
 	arguments := strings.TrimPrefix(types.ExprString(r.Statements[i].Function.Type.Params.List[0].Type), "*")
 	builds := func(s *statement) (found bool) {
 		s.Inspect(func(n ast.Node) {
@@ -111,19 +124,22 @@ func (r *replay) findArgsLiteral(sent int) int {
 		})
 		return found
 	}
+
 	if at := r.findInGoroutine(sent, builds); at >= 0 {
 		return at
 	}
 	return r.findInGoroutine(r.findGoStatement(sent), builds)
 }
 
-// formatReplyChanges describes what the goroutine that gets a reply changes, up to its next call.
+// formatReplyChanges describes the variables that the calling goroutine changed after it received a reply, and before
+// it sent its next request.
 func (r *replay) formatReplyChanges(reply *sim.Record) []string {
 	sent := r.findRecord(sim.RecSend, reply.Call)
 	back := r.findRecord(sim.RecReceive, reply.ID)
 	if sent < 0 || back < 0 {
 		return nil
 	}
+
 	end := r.afterPause(back)
 	if again := r.First(back, func(rec *sim.Record, at int) bool {
 		return rec.Kind == sim.RecSend && r.Marks[at].Goroutine == r.Marks[sent].Goroutine
@@ -140,7 +156,8 @@ func (r *replay) placeOf(at int) string {
 	return ""
 }
 
-// findHandlerEnd returns the last statement of a handler that returns or stores something, or -1.
+// findHandlerEnd returns the position of the handler's last statement that returns or writes to a non-local variable,
+// or -1.
 func (r *replay) findHandlerEnd(began, replied int) int {
 	inHandler := inHandlerOf(r.Record(replied))
 	at := r.findInGoroutine(replied, func(s *statement) bool { return inHandler(s) && (is[*ast.ReturnStmt](s) || s.Stores()) })
@@ -150,11 +167,13 @@ func (r *replay) findHandlerEnd(began, replied int) int {
 	return at
 }
 
-// formatChanges describes what the goroutine of a position has changed between two others, such as S1.votedFor -1→2.
+// formatChanges describes the variables that one goroutine changed between the positions from and to, as in
+// "S1.votedFor -1→2". The goroutine is identified by member, which is any of its positions.
 func (r *replay) formatChanges(member, from, to int) (texts []string) {
 	const maxChanges = 4
 	server := int(r.Marks[member].Server)
 	shown := map[variable]bool{}
+
 	for _, v := range r.Variables {
 		h := r.Versions(server, v, to)
 		first, last := -1, -1
@@ -162,12 +181,13 @@ func (r *replay) formatChanges(member, from, to int) (texts []string) {
 			if r.Marks[h[i].At].Goroutine == r.Marks[member].Goroutine {
 				first, last = i, max(last, i)
 			} else if last >= 0 {
-				break // the rest would include the work of others
+				break // going further back would include another goroutine's change
 			}
 		}
 		if first < 0 || shown[v.List()] || len(texts) == maxChanges {
 			continue
 		}
+
 		name, before, after := r.Difference(v, h[first-1], h[last])
 		if name == "" {
 			continue
@@ -181,8 +201,8 @@ func (r *replay) formatChanges(member, from, to int) (texts []string) {
 	return texts
 }
 
-// formatKeyChange describes how a service has changed the value of a key in a request, between its arrival and its reply.
-// Other requests may have a share in that.
+// formatKeyChange describes how a service changed the value of a request's key between the arrival of the request and
+// its reply. Concurrent requests may have contributed to the change.
 func (r *replay) formatKeyChange(reply *sim.Record, from, to int) []string {
 	quoteTail := func(s string) string {
 		const maxRunes = 20
@@ -191,6 +211,7 @@ func (r *replay) formatKeyChange(reply *sim.Record, from, to int) []string {
 		}
 		return strconv.Quote(s)
 	}
+
 	call := r.Record(r.findRecord(sim.RecSend, reply.Call))
 	var total *exectrace.Change
 	for _, c := range r.Changes() {
@@ -199,10 +220,12 @@ func (r *replay) formatKeyChange(reply *sim.Record, from, to int) []string {
 		case !meanwhile || c.Old.Text == c.New.Text:
 		case total != nil && total.Slot == c.Slot:
 			total.New = c.New
-		case total == nil && bytes.Contains(call.Data, append([]byte{byte(len(c.Key))}, c.Key...)): // as gob encodes it
+		case total == nil && bytes.Contains(call.Data, append([]byte{byte(len(c.Key))}, c.Key...)):
+			// The request contains this key. gob encodes a string as its length, followed by its bytes.
 			total = &c
 		}
 	}
+
 	if total == nil {
 		return nil
 	}

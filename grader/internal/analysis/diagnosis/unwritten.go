@@ -10,31 +10,33 @@ import (
 
 // A missingFeature is code that a run needs, and that the student has not written yet.
 //
-// Each gap has two conditions. The run must have needed the code, so that nobody is sent to a later part of the lab.
-// And the source must have nothing that could do the job, because a run alone can't tell missing code from code that a
-// bug keeps from running.
+// A feature counts as missing only if two conditions hold. First, the run needed it, so that students are not sent to
+// a later part of the lab. Second, the source contains nothing that could do the job, because a run alone can't
+// distinguish missing code from code that a bug keeps from running.
 type missingFeature struct {
-	message   i18n.Text // what is missing
-	advice    i18n.Text // what to write
-	functions decls     // the functions in which to write it
-	lines     []Line    // the places in them, if the first lines are not the best ones to show
+	message   i18n.Text // describes the missing feature
+	advice    i18n.Text // describes the code to write next
+	functions decls     // the functions that the student has to edit
+	lines     []Line    // the lines to show; if nil, the signatures of the functions are shown
 	// uncalled are functions that would do the job if they were called.
 	uncalled decls
 
-	part timeline.Parts // of Raft, or 0
-	// explainsFault means that the gap can also explain a panic or a deadlock. Otherwise their stacks say more.
+	part timeline.Parts // the part of Raft that the feature belongs to, or 0
+	// explainsFault is set if the missing feature can also explain a panic or a deadlock. Otherwise, the stack trace
+	// is the better explanation for such a failure.
 	explainsFault bool
-	// showsRestart means that a restart belongs to the story, if the run has one.
+	// showsRestart is set if the report's timeline should include the run's last restart.
 	showsRestart bool
 }
 
-// A featureCheck returns a gap, or nil. A gap without functions counts as nil.
+// A featureCheck looks for one missing feature. It returns nil, or a missingFeature without functions, if the feature
+// is present or the run did not need it.
 type featureCheck func(*FailedRun) *missingFeature
 
 var unwritten = &rule{name: "unwritten"}
 
-// Unwritten returns the first piece of code that the run needs and the program lacks, or nil. If there is one, it
-// replaces the explanation's conclusion and advice, which are about a consequence.
+// Unwritten returns a cause for the first feature that the run needs and the program lacks, or nil. If it finds one,
+// it also replaces the advice in x, which addresses only a consequence of the missing code.
 func (r *FailedRun) Unwritten(x *timeline.Explanation) *Cause {
 	g := r.firstMissingFeature()
 	if g == nil {
@@ -69,6 +71,7 @@ func (r *FailedRun) firstMissingFeature() *missingFeature {
 	if r.Service {
 		finders = serviceFeatureChecks
 	}
+
 	// A test may wait for a leader before any client has called the service.
 	awaitsLeader := r.Violation.Property == check.LeaderElected
 	needsRaft := !r.Service || awaitsLeader || r.testsRSM() || len(r.replicatedServices()) > 0
@@ -84,11 +87,12 @@ func (r *FailedRun) firstMissingFeature() *missingFeature {
 	return nil
 }
 
-// showRestart adds the run's last restart to the steps of an explanation.
+// showRestart inserts the run's last restart into the timeline events of x.
 func (r *FailedRun) showRestart(x *timeline.Explanation) {
 	if r.Restart == nil || slices.Contains(x.Steps, *r.Restart) {
 		return
 	}
+
 	at := 0
 	for at < len(x.Steps) && x.Steps[at].Time < r.Restart.Time {
 		at++
@@ -96,7 +100,8 @@ func (r *FailedRun) showRestart(x *timeline.Explanation) {
 	x.Steps = slices.Insert(x.Steps, at, *r.Restart)
 }
 
-// notReaching returns the functions that reach none of these names, and can't leave the work to another goroutine.
+// notReaching returns the functions that use none of the given identifiers, directly or through their callees. It
+// leaves out functions that can wake another goroutine, because that goroutine might do the work.
 func notReaching(functions decls, names ...string) decls {
 	return functions.Where(func(d *decl) bool {
 		reached := decls{d}.Reach()
@@ -114,7 +119,8 @@ func firstOf(lists ...decls) decls {
 	return nil
 }
 
-// Work says which parts of Raft a failed run has seen at work, and which one is not written yet.
+// Work records the parts of Raft, such as elections or persistence, that were active in a failed run (Seen), and the
+// part that is not written yet (Missing).
 type Work struct {
 	Seen    timeline.Parts `json:"seen"`
 	Missing timeline.Parts `json:"missing,omitempty"`

@@ -1,5 +1,9 @@
 package diagnosis
 
+// This file detects the features of Raft that a student has not written yet. Each lacksX function checks that the
+// failed run needed a feature, and that the source contains no code for it. A result without functions to edit means
+// that nothing is missing. A stub is a function that does no work, as in the lab's skeleton.
+
 import (
 	"go/ast"
 	"go/token"
@@ -13,13 +17,14 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/source/callgraph"
 )
 
-// raftFeatureChecks are in the order in which students write Raft.
+// raftFeatureChecks lists the checks in the order in which students write Raft.
 var raftFeatureChecks = []featureCheck{
 	lacksElections, lacksVoting, lacksGetState, lacksCounting, lacksHeartbeats, lacksHeartbeatHandler,
 	lacksStart, lacksReplication, lacksCommit, lacksApplier,
 	lacksPersist, lacksReadPersist, lacksCompaction, lacksSnapshotTransfer,
 }
 
+// sawPart reports whether a part of Raft, such as elections, was active in the run.
 func (r *FailedRun) sawPart(part timeline.Parts) bool { return r.Seen&part != 0 }
 
 func (r *FailedRun) raftMethod(names ...string) decls { return r.raft.Of("Raft").Named(names...) }
@@ -32,7 +37,8 @@ func (r *FailedRun) deadCode() decls { return r.raft.Without(r.raft.Live()) }
 
 func (r *FailedRun) isVote(method string) bool { return r.Vocabulary.KindOf(method).AsksForVotes() }
 
-// rpcsIn reports whether some code names an RPC of Raft that asks for votes, and whether it names any other.
+// rpcsIn looks for RPC names such as "Raft.RequestVote" in code. It reports whether it found an RPC that asks for
+// votes, and whether it found any other Raft RPC.
 func (r *FailedRun) rpcsIn(code decls) (votes, others bool) {
 	for _, l := range callgraph.Nodes[*ast.BasicLit](code) {
 		switch {
@@ -58,12 +64,14 @@ func lacksElections(r *FailedRun) *missingFeature {
 	if r.sawPart(timeline.Elections) || (r.Service && !r.hasKind(check.Liveness)) {
 		return nil
 	}
+
 	// Some students write the heartbeats first, while the function that asks for votes is still unused.
 	asks, _ := r.rpcsIn(r.backgroundCode())
 	unused, _ := r.rpcsIn(r.deadCode())
 	if r.backgroundCode().Mentions("Call") && (asks || !unused) {
 		return nil
 	}
+
 	return &missingFeature{
 		part: timeline.Elections, functions: firstOf(r.backgroundCode().Named("ticker"), r.raft.Named("Make")),
 		message: i18n.New("No server asks for votes yet: nothing that Make starts sends RequestVote.",
@@ -99,16 +107,18 @@ func lacksGetState(r *FailedRun) *missingFeature {
 	}
 }
 
-// fieldsOf returns the fields of a handler's request (0) or reply (1) whose types ok accepts. known is false if the
-// message is not a struct of the handler's package.
+// fieldsOf returns the names of the fields in a handler's request (parameter 0) or reply (parameter 1) whose types
+// satisfy ok. known is false if the fields cannot be listed, for example because the type is declared in another
+// package.
 func (r *FailedRun) fieldsOf(handler *decl, parameter int, ok func(ast.Expr) bool) (names []string, known bool) {
 	params := handler.Func.Type.Params.List
 	message := r.code.Struct(handler.Package, callgraph.Name(params[min(parameter, len(params)-1)].Type))
 	if message == nil {
 		return nil, false
 	}
+
 	for _, field := range message.Fields.List {
-		if field.Names == nil { // an embedded struct has further fields
+		if field.Names == nil { // an embedded struct may contain more fields
 			return nil, false
 		}
 		for _, name := range field.Names {
@@ -125,10 +135,12 @@ func lacksCounting(r *FailedRun) *missingFeature {
 	if handler == nil || r.sawPart(timeline.Voting) || !r.hasKind(check.Liveness) {
 		return nil
 	}
+
 	answers, _ := r.fieldsOf(handler[0], 1, func(t ast.Expr) bool { return callgraph.Name(t) == "bool" })
 	if answers == nil || r.backgroundCode().Mentions(answers...) {
 		return nil
 	}
+
 	return &missingFeature{
 		part: timeline.Voting, functions: r.requestBuilders(handler[0]),
 		message: i18n.Sprintf("Candidates ask for votes, but don't count them yet: they never read %s.",
@@ -177,7 +189,8 @@ func lacksHeartbeats(r *FailedRun) *missingFeature {
 		return nil
 	}
 
-	// Code that only sends new entries may exist. Then the loop for heartbeats must be one that nothing starts.
+	// The program may already send AppendEntries, but only for new entries. In that case, report missing heartbeats
+	// only if there is a timed loop that sends RPCs and is never started.
 	votes, others := r.rpcsIn(r.backgroundCode())
 	unstarted := r.deadCode().Mentioning("Sleep", "After", "NewTicker", "Tick", "C")
 	if _, sends := r.rpcsIn(unstarted.Reach()); !sends {
@@ -212,6 +225,7 @@ func lacksStart(r *FailedRun) *missingFeature {
 	if !r.Started && !r.awaitsCommand() {
 		return nil
 	}
+
 	ignoresCommand := func(d *decl) bool {
 		params := d.Func.Type.Params.List
 		return len(params) == 1 && (params[0].Names == nil || !decls{d}.Mentions(params[0].Names[0].Name))
@@ -238,13 +252,14 @@ func lacksReplication(r *FailedRun) *missingFeature {
 		return nil
 	}
 
-	// AppendEntries may be only the heartbeat, and a further RPC may carry the entries.
+	// The program may use AppendEntries only for heartbeats, and send the entries in a separate RPC.
 	otherHandlers := r.raft.Where((*decl).IsHandler).Without(r.raft.Named("AppendEntries", "RequestVote", "InstallSnapshot", "Snapshot"))
 	if entries == nil && otherHandlers != nil {
 		return nil
 	}
 
 	senders := r.raft.Named("Make", "Start").Reach()
+	// A struct literal without keys sets the entries without naming their field.
 	fillsAllFields := callgraph.Has(senders, func(l *ast.CompositeLit) bool {
 		if l.Elts == nil || callgraph.Name(l.Type) != callgraph.Name(handler[0].Func.Type.Params.List[0].Type) {
 			return false
@@ -252,6 +267,7 @@ func lacksReplication(r *FailedRun) *missingFeature {
 		_, keyed := l.Elts[0].(*ast.KeyValueExpr)
 		return !keyed
 	})
+
 	switch {
 	case entries == nil, !senders.Mentions(entries...) && !fillsAllFields:
 		return &missingFeature{
@@ -273,7 +289,7 @@ func lacksReplication(r *FailedRun) *missingFeature {
 	}
 }
 
-// changesField reports whether some code can give a field another value than a literal.
+// changesField reports whether code can change a field, other than by assigning a literal such as 0.
 func changesField(code decls, field string) bool {
 	isField := func(e ast.Expr) bool { return callgraph.Name(e) == field }
 	return callgraph.Has(code, func(n ast.Node) bool {
@@ -292,7 +308,8 @@ func changesField(code decls, field string) bool {
 	})
 }
 
-// lacksCommit knows the variable only by its name in the paper, because a value that never changes shows no role.
+// lacksCommit detects a leader that never advances commitIndex. It recognizes the variable only by its name in the
+// Raft paper, because a variable that never changes cannot be identified from its values.
 func lacksCommit(r *FailedRun) *missingFeature {
 	const field = "commitIndex"
 	handler := r.calledHandlers(r.raft).Named("AppendEntries")
@@ -300,6 +317,7 @@ func lacksCommit(r *FailedRun) *missingFeature {
 	if handler == nil || !isField || !r.awaitsCommand() || changesField(r.raft.Named("Make", "Start").Reach(), field) {
 		return nil
 	}
+
 	return &missingFeature{
 		functions: r.requestBuilders(handler[0]),
 		message:   i18n.New("The leader doesn't advance commitIndex yet.", "领导者还不会推进 commitIndex。"),
@@ -327,6 +345,7 @@ func lacksPersist(r *FailedRun) *missingFeature {
 	if r.Restart == nil || r.sawPart(timeline.Persistence) || r.raft.Live().Mentions(saving...) {
 		return nil
 	}
+
 	g := &missingFeature{
 		part: timeline.Persistence, functions: firstOf(r.raftMethod("persist"), r.raft.Named("Make")), showsRestart: true,
 		message: i18n.New("A server restarts, but Raft saves nothing yet.", "有服务器重启了，但 Raft 还没有保存任何内容。"),
@@ -344,6 +363,7 @@ func lacksReadPersist(r *FailedRun) *missingFeature {
 	if r.Restart == nil || !r.sawPart(timeline.Persistence) {
 		return nil
 	}
+
 	g := &missingFeature{
 		part: timeline.Persistence, showsRestart: true,
 		message: i18n.New("A server restarts, but Raft doesn't read its saved state back yet.", "有服务器重启了，但 Raft 还不会读回已保存的状态。"),
@@ -351,6 +371,7 @@ func lacksReadPersist(r *FailedRun) *missingFeature {
 			"in the order in which persist has encoded them.",
 			"Make 把 ReadRaftState 的结果传给 readPersist。后者按 persist 编码的顺序解码任期、投票和日志。"),
 	}
+
 	switch live := r.raft.Live(); {
 	case !live.Mentions("ReadRaftState"):
 		g.functions = firstOf(live.Named("readPersist").Stubs(), r.raft.Named("Make"))
@@ -384,12 +405,14 @@ func lacksSnapshotTransfer(r *FailedRun) *missingFeature {
 		}
 	}
 
-	// Without the transfer, the leader either gives up on the follower, or looks for an entry that it has removed.
+	// Without InstallSnapshot, the leader either gives up on the follower, or panics on an entry that it has
+	// discarded.
 	badIndex := r.violates(check.NoPanic) && timeline.IsBadIndex(r.Violation.Found.En)
 	appends := r.calledHandlers(r.raft).Named("AppendEntries")
 	if !r.Compacted || !r.LeftBehind || appends == nil || !(badIndex || r.hasKind(check.Liveness)) {
 		return nil
 	}
+
 	live := r.raft.Live()
 	sendsMore := callgraph.Has(live, func(l *ast.BasicLit) bool {
 		return raftRPC.MatchString(l.Value) && l.Value != `"Raft.RequestVote"` && l.Value != `"Raft.AppendEntries"`
@@ -398,6 +421,7 @@ func lacksSnapshotTransfer(r *FailedRun) *missingFeature {
 	if sendsMore || mayUseAppendEntries {
 		return nil
 	}
+
 	return &missingFeature{
 		functions: r.requestBuilders(appends[0]), explainsFault: true,
 		message: i18n.New("A follower has missed entries that the leader's snapshot covers, but the leader sends no snapshots yet.",

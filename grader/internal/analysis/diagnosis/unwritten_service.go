@@ -1,5 +1,12 @@
 package diagnosis
 
+// This file detects the features of a service, such as a key/value store, that a student has not written yet. Each
+// lacksX function checks that the failed run needed a feature, and that the source contains no code for it. A result
+// without functions to edit means that nothing is missing.
+//
+// The terms come from MIT's labs, and years refer to versions of that course. A clerk is a service's client library,
+// kvsrv is the key/value server without Raft, and rsm is the layer between a service and Raft.
+
 import (
 	"cmp"
 	"go/ast"
@@ -12,7 +19,8 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/source/callgraph"
 )
 
-// serviceFeatureChecks follow an operation from the client to the state machine. Moving shards and snapshots come after that.
+// serviceFeatureChecks lists the checks in the order in which an operation travels from the client to the state
+// machine. The checks for moving shards and for snapshots come last.
 var serviceFeatureChecks = []featureCheck{
 	lacksLock, lacksConfiguration, lacksClerk, lacksHandler, lacksRetries, lacksProposal, lacksReader, lacksWaiting, lacksDoOp,
 	lacksPolling, lacksChange, lacksMovePhase, lacksMigration, lacksOwnership, lacksRecovery,
@@ -40,6 +48,7 @@ func lacksLock(r *FailedRun) *missingFeature {
 				"Acquire 用 Get 读取锁的键。如果锁空闲，就用 %s 写入本客户端唯一的 ID，条件是这个键没有变过。重复这两步，直到成功。", write),
 		}
 	}
+
 	if !r.violates(check.ClientProgress, check.Work) {
 		return nil
 	}
@@ -63,18 +72,21 @@ var (
 		"clerk 的每个方法用 Call 把请求发给一台服务器。如果没有回复，或者那台服务器不是领导者，就换下一台。最后返回回复里的结果。")
 )
 
-// lacksClerkRPC returns the gap of a clerk if one of the needed methods can't send an RPC.
+// lacksClerkRPC detects a clerk in pkg that cannot send an RPC in one of the needed methods. So that the student can
+// write them together, the result lists every method in all that sends no RPC.
 func lacksClerkRPC(pkg decls, needed, all []string) *missingFeature {
 	silent := notReaching(pkg.Of("Clerk").Named(all...), "Call")
 	if silent.Named(needed...) == nil {
 		return nil
 	}
+
 	g := &missingFeature{
 		functions: silent, advice: adviceReplicatedClerk,
 		message: i18n.Sprintf("The clerk of package %s sends no RPC yet in %s.", "%s 包的 clerk 在 %s 中还不发送 RPC。",
 			pkg[0].Package, namesOf(silent)),
 	}
-	if helper := silent.Reach().Of("Clerk").Named("PutAppend"); helper != nil { // up to 2024, Put and Append only call it
+	// In the labs up to 2024, Put and Append only call PutAppend, so the code belongs there.
+	if helper := silent.Reach().Of("Clerk").Named("PutAppend"); helper != nil {
 		g.functions = slices.Concat(silent.Named("Get"), helper)
 	}
 	if pkg[0].Package == "kvsrv" {
@@ -83,7 +95,7 @@ func lacksClerkRPC(pkg decls, needed, all []string) *missingFeature {
 	return g
 }
 
-// namesOf lists the names of some functions for a sentence.
+// namesOf formats the names of functions as a list, such as "Get, Put and Append".
 func namesOf(functions decls) (list i18n.Text) {
 	for i, d := range functions {
 		switch i {
@@ -98,7 +110,8 @@ func namesOf(functions decls) (list i18n.Text) {
 	return list
 }
 
-// unsentOperations returns the names of the operations that were called without any request to a group from first on.
+// unsentOperations returns the subset of names whose operations were called, but never sent a request to a group
+// numbered minGroup or higher.
 func (r *FailedRun) unsentOperations(names []string, minGroup int) []string {
 	sends := func(o *operation) bool {
 		return slices.ContainsFunc(o.Tries, func(t *timeline.Try) bool { return t.Group >= minGroup })
@@ -121,13 +134,15 @@ func lacksClerk(r *FailedRun) *missingFeature {
 		lacksClerkRPC(r.clerk, r.unsentOperations(keyOperations, 0), keyOperations))
 }
 
-// prescribedHandler matches the handlers that the labs ask for. One of the student's own, such as Ping, may be empty.
+// prescribedHandler matches the names of the RPC handlers that the labs require. A handler that the student added,
+// such as Ping, may legitimately be empty.
 var prescribedHandler = regexp.MustCompile(`^(Get|Put|Append|PutAppend|Do|Join|Leave|Move|Query|(Freeze|Install|Delete)(Shard)?)$`)
 
 func lacksHandler(r *FailedRun) *missingFeature {
 	for _, pkg := range r.calledServices() {
 		stubs := r.calledHandlers(pkg).Stubs().Where(func(d *decl) bool {
-			harmless := deleteRPC.MatchString(d.Name) && r.hasWrongAnswer() // a shard that stays only takes space
+			// A shard that is not deleted only wastes space, so it cannot explain a wrong result.
+			harmless := deleteRPC.MatchString(d.Name) && r.hasWrongAnswer()
 			return prescribedHandler.MatchString(d.Name) && !harmless
 		})
 		if stubs == nil {
@@ -146,6 +161,7 @@ func lacksHandler(r *FailedRun) *missingFeature {
 	return nil
 }
 
+// handlerAdvice describes how to write the RPC handlers of pkg.
 func (r *FailedRun) handlerAdvice(pkg decls) i18n.Text {
 	switch {
 	case pkg[0].Package == "kvsrv":
@@ -162,7 +178,8 @@ func (r *FailedRun) handlerAdvice(pkg decls) i18n.Text {
 		"处理函数把操作交给 Raft 的 Start；如果本服务器不是领导者，就拒绝。它等到该操作从 applyCh 出来，再回复其结果。")
 }
 
-// lacksRetries is about kvsrv, whose first part needs none. Students write the lock before they add them.
+// lacksRetries detects a clerk of kvsrv that doesn't resend lost requests. The first part of that lab needs no
+// retries, and students write the lock before they add them.
 func lacksRetries(r *FailedRun) *missingFeature {
 	lost := map[string]bool{}
 	for _, o := range r.Operations {
@@ -181,6 +198,7 @@ func lacksRetries(r *FailedRun) *missingFeature {
 	if !slices.ContainsFunc(withoutRetry, func(d *decl) bool { return lost["KVServer."+d.Name] }) {
 		return nil
 	}
+
 	return &missingFeature{
 		functions: withoutRetry,
 		message: i18n.Sprintf("A request gets no reply, but the clerk doesn't keep trying yet in %v.",
@@ -216,7 +234,8 @@ func constructor(pkg decls) decls {
 	return pkg.Named("MakeRSM", "StartKVServer", "StartServer", "StartServerShardGrp")
 }
 
-// applyReaders returns the functions that take Raft's commands, or else the constructor, which has to start them.
+// applyReaders returns the functions in pkg that read commands from applyCh. If there are none, it returns the
+// server's constructor, which has to start such a reader.
 func applyReaders(pkg decls) decls {
 	return firstOf(pkg.Live().Mentioning("CommandValid"), pkg.Live().Mentioning("CommandIndex"), constructor(pkg))
 }
@@ -230,6 +249,7 @@ func lacksProposal(r *FailedRun) *missingFeature {
 			}
 		}
 	}
+
 	if r.raftCallers() == nil || r.rsm.Live().Mentions("Start") {
 		return nil
 	}
@@ -359,14 +379,15 @@ func (r *FailedRun) sentSnapshot() bool {
 
 func lacksSnapshotTrigger(r *FailedRun) *missingFeature {
 	pkg := r.snapshotter()
-	// Up to 2020, students chose the name of Raft's method.
+	// In the labs up to 2020, students chose the name of Raft's Snapshot method, so accept any similar name.
 	takesSnapshot := callgraph.Has(pkg.Live(), func(c *ast.CallExpr) bool {
 		return len(c.Args) > 1 && aboutSnapshots.MatchString(callgraph.Name(c.Fun))
 	})
-	// Saving a log that only grows can use up the limit for work before the test looks at its size.
+	// Saving an ever-growing log can exceed the computation limit (check.Work) before the test checks the log's size.
 	if !r.violates(check.LogSize, check.Work) || r.sawPart(timeline.Compaction) || takesSnapshot || pkg.Live().Matches(logSize) {
 		return nil
 	}
+
 	return &missingFeature{
 		functions: applyReaders(pkg),
 		message:   i18n.New("The service takes no snapshots yet, so Raft's log only grows.", "服务还不会生成快照，所以 Raft 的日志只增不减。"),
@@ -380,6 +401,7 @@ func lacksSnapshotCode(r *FailedRun) *missingFeature {
 	if r.rsm == nil || r.testsRSM() || !r.Snapshots {
 		return nil
 	}
+
 	machine := r.serversOf(1)
 	needed := r.Compacted && (r.Restart != nil || r.sentSnapshot())
 	g := &missingFeature{
@@ -406,12 +428,14 @@ func lacksSnapshotCode(r *FailedRun) *missingFeature {
 
 func lacksSnapshotMessage(r *FailedRun) *missingFeature {
 	pkg := r.snapshotter()
-	hasField := r.raft == nil || r.raft.Mentions("SnapshotValid") // up to 2020, students designed the message
+	// In the labs up to 2020, students designed the snapshot message themselves, so SnapshotValid may not exist.
+	hasField := r.raft == nil || r.raft.Mentions("SnapshotValid")
 	if !r.sentSnapshot() || !hasField || r.hasKind(check.Budget) {
 		return nil
 	}
 
-	// Snapshot is the name of the message's field, and also of two methods.
+	// Snapshot is the name of a field of ApplyMsg, and also of two methods. The service reads the field only if it
+	// uses the name more often than it calls it.
 	uses := slices.DeleteFunc(callgraph.Nodes[*ast.SelectorExpr](pkg.Live()), func(s *ast.SelectorExpr) bool {
 		return s.Sel.Name != "Snapshot"
 	})
@@ -421,6 +445,7 @@ func lacksSnapshotMessage(r *FailedRun) *missingFeature {
 	if len(uses) != len(calls) || pkg.Live().Mentions("SnapshotValid") {
 		return nil
 	}
+
 	return &missingFeature{
 		functions: applyReaders(pkg), explainsFault: true,
 		message: i18n.New("A leader sends a snapshot to a follower, but the service doesn't handle snapshots from applyCh yet.",

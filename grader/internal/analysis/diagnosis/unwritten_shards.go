@@ -1,7 +1,11 @@
 package diagnosis
 
-// The gaps of a sharded service. Since 2025, the controller is a client that moves the shards itself. Up to 2024, it
-// is a replicated service, and the groups move the shards.
+// This file detects the features of a sharded service that a student has not written yet. Each lacksX function checks
+// that the failed run needed a feature, and that the source contains no code for it. A result without functions to
+// edit means that nothing is missing.
+//
+// MIT's lab has two designs. Since 2025 (r.group != nil), the controller is a client that moves the shards itself. Up
+// to 2024, the controller is a replicated service, and the replica groups move the shards.
 
 import (
 	"regexp"
@@ -16,16 +20,18 @@ func lacksConfiguration(r *FailedRun) *missingFeature {
 	if r.group == nil || r.Operations == nil {
 		return nil
 	}
+
 	silent := slices.Concat(
 		notReaching(r.controller.Named("InitConfig"), "Put", "Call"),
 		notReaching(r.controller.Named("Query"), "Get", "Call"))
 	if silent == nil {
 		g := lacksClerkRPC(r.serversOf(0), keyOperations, keyOperations)
 		if g != nil {
-			g.explainsFault = true // FromString refuses an empty value
+			g.explainsFault = true // shardcfg.FromString fails on an empty value
 		}
 		return g
 	}
+
 	return &missingFeature{
 		functions: silent, explainsFault: true,
 		message: i18n.Sprintf("The controller doesn't use the key/value server yet in %v.", "控制器在 %v 中还没有使用键值服务器。", namesOf(silent)),
@@ -41,6 +47,7 @@ func lacksShardedClerk(r *FailedRun) *missingFeature {
 	if silent.Named(needed...) == nil {
 		return lacksClerkRPC(r.group, needed, keyOperations)
 	}
+
 	return &missingFeature{
 		functions: silent,
 		message:   i18n.Sprintf("The clerk of package shardkv asks no group yet in %v.", "shardkv 包的 clerk 在 %v 中还不会询问任何组。", namesOf(silent)),
@@ -72,6 +79,7 @@ func lacksChange(r *FailedRun) *missingFeature {
 	if r.group == nil || r.configChanges() == nil {
 		return nil
 	}
+
 	g := &missingFeature{functions: r.controller.Named("ChangeConfigTo"), advice: adviceChange}
 	switch {
 	case g.functions.Stubs() != nil:
@@ -86,11 +94,13 @@ func lacksChange(r *FailedRun) *missingFeature {
 	return g
 }
 
-// lacksMovePhase looks at the three steps of a move, if the groups' clerk has a method for each.
+// lacksMovePhase detects a missing phase of a shard's move: freeze, install or delete. It applies only if the clerk of
+// package shardgrp has a method for that phase.
 func lacksMovePhase(r *FailedRun) *missingFeature {
 	if r.configChanges() == nil {
 		return nil
 	}
+
 	var used []string
 	for _, d := range r.group.Of("Clerk").Stubs() {
 		isPhase := prescribedHandler.MatchString(d.Name) && !slices.Contains(keyOperations, d.Name)
@@ -107,6 +117,7 @@ func lacksMovePhase(r *FailedRun) *missingFeature {
 		return g
 	}
 
+	// The clerk's methods are written, but the controller may never call one of them.
 	phase := installRPC
 	if r.violates(check.LogSize) && r.sawPart(timeline.Compaction) {
 		phase = deleteRPC
@@ -118,13 +129,15 @@ func lacksMovePhase(r *FailedRun) *missingFeature {
 	if r.controller.Live().Matches(phase) || r.group.Mentions(method[0].Name) {
 		return nil
 	}
+
 	return &missingFeature{
 		functions: r.controller.Named("ChangeConfigTo"), advice: adviceChange,
 		message: i18n.Sprintf("The controller freezes shards, but never calls %s.", "控制器冻结了分片，但从不调用 %s。", method[0].Name),
 	}
 }
 
-// groupServer returns the code of a group's server, without that of the clerk in the same package.
+// groupServer returns the reachable functions of a replica group's server, excluding the clerk in the same package. It
+// returns nil unless clients used keys of a sharded service.
 func (r *FailedRun) groupServer() decls {
 	if r.controller == nil || r.operationsNamed(keyOperations...) == nil {
 		return nil
@@ -177,8 +190,8 @@ func lacksOwnership(r *FailedRun) *missingFeature {
 	}
 }
 
-// hasInterruptedChange reports whether a controller has crashed or was cut off during a change, or another one has
-// started meanwhile.
+// hasInterruptedChange reports whether a new controller took over an unfinished configuration change. The old
+// controller had crashed, was partitioned, or was still working on the change.
 func (r *FailedRun) hasInterruptedChange() bool {
 	successors := r.operationsNamed("Recover", "InitController")
 	return slices.ContainsFunc(r.configChanges(), func(o *operation) bool {

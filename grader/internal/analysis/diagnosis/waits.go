@@ -1,6 +1,7 @@
 package diagnosis
 
-// This file finds out who waits where, when nothing happens.
+// This file finds the goroutine that should have acted but is blocked, for example an election loop that waits on a
+// channel forever. A position is an index into the execution trace.
 
 import (
 	"go/ast"
@@ -11,7 +12,8 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
 )
 
-// functionsReaching returns the functions from which a statement that target accepts can be reached, by their names.
+// functionsReaching returns the names of the functions that contain a target statement, and of their direct and
+// indirect callers.
 func (r *replay) functionsReaching(target filter) map[string]bool {
 	callers := map[string][]string{}
 	var todo []string
@@ -24,6 +26,7 @@ func (r *replay) functionsReaching(target filter) map[string]bool {
 			todo = append(todo, name)
 		}
 	}
+
 	leads := map[string]bool{}
 	for i := 0; i < len(todo); i++ {
 		if name := todo[i]; !leads[name] {
@@ -33,9 +36,10 @@ func (r *replay) functionsReaching(target filter) map[string]bool {
 	return leads
 }
 
-// findWait returns the statement at which a goroutine waits that should get to one which target accepts. Only the stacks
-// at the end of the run prove a wait. Of their places, it takes that of the newest goroutine which has got there
-// between two positions, and longer ago than a pause. It returns -1 if there is none.
+// findWait returns the position at which a goroutine is blocked in a function that could reach a target statement, or
+// -1. Only the stack traces at the end of the run prove that a goroutine is blocked. The goroutine must have blocked
+// between from and to, for longer than the simulator's pauses, and not in an RPC. If several goroutines qualify, the
+// newest wins.
 func (r *replay) findWait(server, from, to int, target filter) int {
 	functions := r.functionsReaching(target)
 	found := -1
@@ -52,17 +56,21 @@ func (r *replay) findWait(server, from, to int, target filter) int {
 	return found
 }
 
-// showWait shows a statement at which a goroutine waits, and the last other one that has used what it waits for.
+// showWait returns the line at which a goroutine is blocked. If it waits on a field of the server, such as a channel,
+// the last other use of that field follows. Otherwise, the constants in the line follow, such as the duration of a
+// sleep.
 func (r *replay) showWait(at int) []Line {
 	s := r.Statement(at)
 	if s == nil {
 		return nil
 	}
+
 	lines := r.show(roleWaits, at)
 	i := slices.IndexFunc(s.Names, func(name string) bool { return name[0] == '.' && isServerField(s, name) })
 	if i < 0 || s.Call("Sleep") != nil {
 		return append(lines, r.showConstants(lines)...)
 	}
+
 	field := s.Names[i][1:]
 	last := r.Last(int(r.Marks[at].Server), r.bootOf(at), r.now, func(other *statement) bool { return other != s && other.Uses(field) })
 	return append(lines, r.show(i18n.Sprintf("the last other use of %s", "%s 在别处的最后一次使用", field), last)...)
