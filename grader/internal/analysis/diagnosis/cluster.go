@@ -14,11 +14,12 @@ import (
 
 // A leadership describes the leader of one term.
 type leadership struct {
-	leader, since int
-	log           map[int64]int64 // the leader's log, as a map from index to term
-	confirmed     []int64         // by follower ID: the highest index whose acknowledgment reached the leader
-	confirmedAt   []int           // by follower ID: the position at which that acknowledgment arrived
-	commit        int64           // the leader's highest commit index
+	leader      int
+	since       int             // the position at which the server was first seen as leader
+	log         map[int64]int64 // the leader's log, as a map from index to term
+	confirmed   []int64         // by follower ID: the highest index whose acknowledgment reached the leader
+	confirmedAt []int           // by follower ID: the position at which that acknowledgment arrived
+	commit      int64           // the leader's highest commit index
 }
 
 // A state holds the values of a server's Raft variables at one trace position. A field is zero if package roles could
@@ -316,7 +317,8 @@ func (s *server) recordCommitNotice(c *call) {
 func (r *replay) trackProgress(s *server, o *leadership, c *call) {
 	l := &s.links[c.To]
 	q := c.request
-	previous, index := l.lastReturned, c.index()
+	previous := l.lastReturned
+	index := c.index()
 
 	confirms := c.Accepted() && c.end() > o.confirmed[c.To]
 	if confirms {

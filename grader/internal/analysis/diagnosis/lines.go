@@ -179,7 +179,8 @@ func (r *replay) showWrite(v variable, positions ...int) (lines []Line) {
 func (r *replay) showPart(role i18n.Text, at int, part token.Pos) Line {
 	file, line := r.Position(part)
 	l := lineOf(r.Code, file, line, role)
-	l.Server, l.Time = int(r.Marks[at].Server), r.Time(at)
+	l.Server = int(r.Marks[at].Server)
+	l.Time = r.Time(at)
 	return l
 }
 

@@ -103,7 +103,8 @@ func (r *replay) blameStartResult(c *start) lineFinder {
 // committed, which explain the commit. If the server had not even committed the entry, it shows the send on applyCh
 // and the condition that guards it.
 func (r *replay) blameEarlyApply(s *server, index int64, committed lineFinder) lineFinder {
-	at, v := r.now, r.Named.Commit
+	at := r.now
+	v := r.Named.Commit
 	return func() []Line {
 		sends := r.findOnServer(at, r.isApply)
 		if v != "" && r.Number(s.id, v, at) < index {

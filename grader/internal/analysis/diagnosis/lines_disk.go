@@ -78,8 +78,8 @@ func (r *replay) showSnapshotUpdate(s *server, at int) []Line {
 	}
 
 	// If the last update was part of a restart, show the code that restores the state.
-	if read := r.Last(s.id, r.bootOf(at), at, calling("Decode")); read >= 0 &&
-		(w < read || r.Marks[w].Goroutine == r.Marks[read].Goroutine) {
+	read := r.Last(s.id, r.bootOf(at), at, calling("Decode"))
+	if read >= 0 && (w < read || r.Marks[w].Goroutine == r.Marks[read].Goroutine) {
 		restored := r.showRestore(s, r.Named.Snapshot, at)
 		return restored[len(restored)-1:]
 	}
@@ -93,8 +93,9 @@ func (r *replay) showSnapshotUpdate(s *server, at int) []Line {
 func (r *replay) showSnapshotTerm(server, at int, want int64) []Line {
 	v := r.Named.SnapshotTerm
 	log := r.Named.Log
-	rightThere := r.Number(server, v, at) == want
-	if wrongInLog := rightThere && r.Version(server, log, at).Element(0) != want; v != "" && !wrongInLog {
+	correctInVariable := r.Number(server, v, at) == want
+	wrongOnlyInLog := correctInVariable && r.Version(server, log, at).Element(0) != want
+	if v != "" && !wrongOnlyInLog {
 		return r.showAssignment(v, r.findLastAssignment(server, v, at))
 	}
 

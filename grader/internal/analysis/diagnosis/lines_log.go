@@ -19,7 +19,8 @@ func (r *replay) firstLogChange(s *server, from, to int) int {
 
 // blameLogChange returns a lineFinder for the first change to the log of s since the old state.
 func (r *replay) blameLogChange(s *server, old state) lineFinder {
-	at, c := s.at, s.lastRequest
+	at := s.at
+	c := s.lastRequest
 	return func() []Line {
 		w := r.findWrite(s.id, r.Named.Log, allElements, r.firstLogChange(s, old.at, at))
 		outer := r.skipHelpers(w)
@@ -72,7 +73,8 @@ func (r *replay) showLeaderSetup(s *server, from, to int) []Line {
 // it.
 func (r *replay) blameNextIndex(c *call) lineFinder {
 	return func() []Line {
-		next, end := r.Named.Next, r.replyHandlingEnd(c)
+		next := r.Named.Next
+		end := r.replyHandlingEnd(c)
 		if again := r.Last(c.From, c.Returned, end, r.settingField(c.request.Index.Name())); again >= 0 {
 			end = again
 		}

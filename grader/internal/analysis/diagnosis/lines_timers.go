@@ -39,9 +39,8 @@ func (r *replay) showTimeout(server, at int) []Line {
 	lines := r.show(i18n.New("draws a random number", "抽取随机数"), r.Last(server, 0, at, draws))
 
 	// If the server draws no random numbers, show the duration that it passed to its timer.
-	if w := r.Last(server, 0, at, func(s *statement) bool {
-		return setsTimer(s) && len(s.Calls[0].Args) > 0
-	}); lines == nil && w >= 0 {
+	w := r.Last(server, 0, at, func(s *statement) bool { return setsTimer(s) && len(s.Calls[0].Args) > 0 })
+	if lines == nil && w >= 0 {
 		lines = append(r.showSources(w, r.Statement(w).Calls[0].Args[0]), r.show(roleTimer, w)...)
 	}
 
@@ -80,7 +79,8 @@ func (r *replay) blameEarlyTimeout(heartbeat, c *call) lineFinder {
 // blameSilence returns a lineFinder for the place where leader s is stuck instead of sending heartbeats. c is its last
 // request to the neglected peer, or nil. since is the position at which the silence began.
 func (r *replay) blameSilence(s *server, c *call, since int) lineFinder {
-	at, hasSent := r.now, c != nil && !c.asksForVote() && c.term() == s.term
+	at := r.now
+	hasSent := c != nil && !c.asksForVote() && c.term() == s.term
 	return func() []Line {
 		if !hasSent {
 			w := r.findWrite(s.id, r.Role, allElements, since)

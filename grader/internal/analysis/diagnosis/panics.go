@@ -54,7 +54,8 @@ func (r *replay) showLastJump(stop *Cause) []Line {
 			h = h[:n-1]
 		}
 		if n := len(h); n > 0 && h[n-1].Element(0) != 0 && h[n-1].At > latest.At {
-			v, latest = candidate, h[n-1]
+			v = candidate
+			latest = h[n-1]
 		}
 	}
 

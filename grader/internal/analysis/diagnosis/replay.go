@@ -49,7 +49,10 @@ type replay struct {
 	renumbers    bool                  // whether the indexes on applyCh differ from the indexes in the log
 
 	// unreadable is set once a message could not be interpreted. Such a message may have acknowledged entries.
-	unreadable, unreadableVotes bool
+	unreadable bool
+	// unreadableVotes is set if an unreadable message may also have carried a vote, because its RPC is not known to
+	// be AppendEntries or InstallSnapshot.
+	unreadableVotes bool
 }
 
 // A crash holds a server's state at the time of a crash (old) and at its last save before the crash (saved). saved.at
@@ -95,8 +98,13 @@ func newReplay(t *exectrace.Trace, known *roles.Roles, v *schema.Schema, rules [
 
 	for id := range t.Servers {
 		r.servers = append(r.servers, &server{
-			id: id, votes: map[int64][]*call{}, possibleVoters: map[int64]uint64{}, certainVoters: map[int64]uint64{}, claimedTerms: map[int64]bool{},
-			actedTerms: map[int64]bool{}, decidedVoters: map[int64]uint64{},
+			id:             id,
+			votes:          map[int64][]*call{},
+			possibleVoters: map[int64]uint64{},
+			certainVoters:  map[int64]uint64{},
+			decidedVoters:  map[int64]uint64{},
+			claimedTerms:   map[int64]bool{},
+			actedTerms:     map[int64]bool{},
 		})
 	}
 	return r
@@ -154,7 +162,8 @@ func (r *replay) finishChange(s *server, at int) {
 		return
 	}
 
-	old, wasMade := s.state, s.initialized
+	old := s.state
+	wasMade := s.initialized
 	s.state = r.stateAt(s.id, at)
 	s.writer = 0
 	s.initialized = true
@@ -171,7 +180,7 @@ func (r *replay) finishChange(s *server, at int) {
 		r.recordCommit(s, old)
 	case len(s.crashes) > 0:
 		// This is the first state after a restart.
-		c := crash{old, state{at: -1}}
+		c := crash{old: old, saved: state{at: -1}}
 		if n, _ := slices.BinarySearch(s.saves, s.boot); n > 0 {
 			c.saved = r.stateAt(s.id, s.saves[n-1])
 		}
@@ -196,7 +205,10 @@ func (r *replay) handleRecord(s *server, rec *sim.Record) {
 
 	switch rec.Kind {
 	case sim.RecBoot:
-		s.incarnation = incarnation{running: true, boot: r.now, timeoutStart: r.now, links: make([]link, r.Servers), applied: s.snapshotIndex, appliedAt: -1}
+		s.incarnation = incarnation{
+			running: true, boot: r.now, timeoutStart: r.now, links: make([]link, r.Servers),
+			applied: s.snapshotIndex, appliedAt: -1,
+		}
 	case sim.RecCrash, sim.RecFault:
 		if s.initialized {
 			s.state = r.stateAt(s.id, r.now)
@@ -323,7 +335,8 @@ func (r *replay) handleRequestSent(s *server, c *call) {
 		// A pre-vote or a request for another term shows that the timer fired, but it doesn't start a candidacy.
 		s.timeoutStart = r.now
 	case s.firstVoteRequest(c.term()) == nil:
-		s.votes[c.term()], s.timeoutStart = append(s.votes[c.term()], c), r.now
+		s.votes[c.term()] = append(s.votes[c.term()], c)
+		s.timeoutStart = r.now
 		checkRules(r, s, c, func(x *rule) condition[*call] { return x.onCampaign })
 	}
 
@@ -356,9 +369,11 @@ func (r *replay) handleReplySent(s *server, c *call) {
 
 	switch {
 	case c.isVote() && c.Accepted():
-		s.votes[c.term()], s.timeoutStart = append(s.votes[c.term()], c), r.now
+		s.votes[c.term()] = append(s.votes[c.term()], c)
+		s.timeoutStart = r.now
 	case r.isFromLeader(c):
-		s.heartbeat, s.timeoutStart = c, r.now
+		s.heartbeat = c
+		s.timeoutStart = r.now
 		if c.Accepted() {
 			s.recordAck(c)
 		}

@@ -21,7 +21,9 @@ type rule struct {
 	// can trigger some rules once, for example because two messages cross.
 	minCount int
 	// needsRestart is set if the mistake can violate a property only after a server restarts.
-	needsRestart, needsSecondLeader bool
+	needsRestart bool
+	// needsSecondLeader is set if the mistake matters only when two servers become leader in its term.
+	needsSecondLeader bool
 	// canRecur is set if a program can contain the mistake in several places, because every RPC handler or caller must
 	// avoid it separately.
 	canRecur bool
@@ -48,7 +50,7 @@ type rule struct {
 
 // A condition examines one event on server s, and calls r.report if it detects the rule's mistake. It must not modify
 // the replay's model of the cluster.
-type condition[T any] func(r ruleContext, s *server, moment T)
+type condition[T any] func(r ruleContext, s *server, event T)
 
 // checkRules passes an event on server s to all rules. hook selects a rule's condition for that kind of event.
 func checkRules[T any](r *replay, s *server, event T, hook func(*rule) condition[T]) {
@@ -93,13 +95,14 @@ func (r *rule) isStall() bool { return slices.Contains(stalls, r) }
 
 // A finding is one occurrence of a rule's mistake in a run.
 type finding struct {
-	rule       *rule
-	topics     topic // the rule's topics, plus any that apply only to this finding
-	server, at int
-	term       int64 // the server's term, or 0 if it is unknown
-	message    i18n.Text
-	format     string // the English format string of message, or "" if package observer wrote the message
-	lines      lineFinder
+	rule    *rule
+	topics  topic // the rule's topics, plus any that apply only to this finding
+	server  int
+	at      int   // the position of the mistake in the execution trace
+	term    int64 // the server's term, or 0 if it is unknown
+	message i18n.Text
+	format  string // the English format string of message, or "" if package observer wrote the message
+	lines   lineFinder
 
 	// isHarmless is called after the replay, and reports whether the mistake had no lasting effect. If it is nil, a
 	// wrong step always counts, and a stall counts only near the end of the run.
@@ -151,7 +154,10 @@ func (r ruleContext) report(s *server, at int, lines lineFinder, en, zh string, 
 
 // reportText is like report, but takes a message that is already formatted.
 func (r ruleContext) reportText(s *server, at int, lines lineFinder, what i18n.Text) *finding {
-	f := &finding{rule: r.rule, topics: r.rule.topics, server: s.id, at: at, term: max(s.term, s.reportedTerm), message: what, lines: lines}
+	f := &finding{
+		rule: r.rule, topics: r.rule.topics, server: s.id, at: at, term: max(s.term, s.reportedTerm),
+		message: what, lines: lines,
+	}
 	if len(r.findings) < maxFindings {
 		r.findings = append(r.findings, f)
 	}

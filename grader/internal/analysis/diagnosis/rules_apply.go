@@ -75,7 +75,8 @@ func (r *replay) isOutOfOrder(s *server, m applyMsg) bool {
 var applyOrder = &rule{
 	name: "apply-order", topics: applying, hint: hintApply,
 	onFailedApply: func(r ruleContext, s *server, m applyMsg) {
-		at, before := r.now, s.appliedAt
+		at := r.now
+		before := s.appliedAt
 		order := func() []Line { return r.showApplyOrder(s, before, at) }
 		switch {
 		case m.isWrongSnapshot(): // the rule wrongSnapshot reports this case

@@ -40,7 +40,8 @@ var termLost = &rule{
 	onRestart: func(r ruleContext, s *server, c crash) {
 		if s.term < s.sentTerm {
 			wasSaved := c.saved.term >= s.sentTerm
-			if f := r.reportLoss(s, c, r.Term, i18n.Sprintf("term %d", "任期 %d", s.sentTerm), wasSaved, nil); !wasSaved {
+			f := r.reportLoss(s, c, r.Term, i18n.Sprintf("term %d", "任期 %d", s.sentTerm), wasSaved, nil)
+			if !wasSaved {
 				f.latentRule = termUnsaved
 			}
 		}
@@ -53,7 +54,8 @@ var termLost = &rule{
 var termUnsaved = &rule{
 	name: "term-unsaved", hint: hintSave,
 	onTermSent: func(r ruleContext, s *server, term int64) {
-		at, saved := r.now, int64(0)
+		at := r.now
+		saved := int64(0)
 		if n := len(s.saves); n > 0 {
 			saved = r.Number(s.id, r.Term, s.saves[n-1])
 		}
@@ -69,7 +71,8 @@ var termUnsaved = &rule{
 var voteLost = &rule{
 	name: "vote-lost", topics: votes, hint: hintSave, needsSecondLeader: true,
 	onRestart: func(r ruleContext, s *server, c crash) {
-		term, vote := s.term, c.old.vote
+		term := s.term
+		vote := c.old.vote
 		if r.Vote == "" || term < s.sentTerm || term != c.old.term {
 			return
 		}
@@ -115,7 +118,7 @@ func (r *replay) findLoss(s *server, c crash) *loss {
 	}
 
 	movedBack := s.log.Base < old.log.Base
-	return &loss{i, term, movedBack && (saved.log.Base > s.log.Base || i == old.log.Base)}
+	return &loss{index: i, term: term, snapshot: movedBack && (saved.log.Base > s.log.Base || i == old.log.Base)}
 }
 
 // entryLost detects a server that restarts without an entry that it committed or acknowledged.
@@ -159,7 +162,8 @@ var logGap = &rule{
 		// If there is a snapshot, allow a difference of one: the log's first element may be a placeholder for the
 		// snapshot.
 		gap := now.log.Base > s.snapshotIndex+min(1, s.snapshotIndex)
-		if at := r.now; r.SameIndexes && readable && gap {
+		if r.SameIndexes && readable && gap {
+			at := r.now
 			r.report(s, at, func() []Line { return r.showSnapshotSave(s, at) },
 				"Server %d saves a log that begins after index %d, with %v as its snapshot.",
 				"服务器 %d 保存的日志从索引 %d 之后开始，一起保存的快照却是%v。", now.log.Base, snapshotText(now.snapshot),
@@ -218,7 +222,8 @@ var wrongSnapshot = &rule{
 			"服务器 %d 把%v当作截至索引 %d 的快照发了出去。%v", snapshotText(data), c.index(), restarted)
 	},
 	onFailedApply: func(r ruleContext, s *server, m applyMsg) {
-		if at := r.now; m.isWrongSnapshot() {
+		if m.isWrongSnapshot() {
+			at := r.now
 			r.report(s, at, func() []Line {
 				return append(firstLines(1, r.showField(at, "Snapshot")), r.showSnapshotUpdate(s, at)...)
 			},

@@ -212,7 +212,9 @@ var leaderCommit = &rule{
 			return
 		}
 
-		term, at, wrote := s.log.Term(i), r.Version(s.id, r.Commit, s.at).At, r.blameWrite(s, r.Commit, allElements)
+		term := s.log.Term(i)
+		at := r.Version(s.id, r.Commit, s.at).At
+		wrote := r.blameWrite(s, r.Commit, allElements)
 		// An old entry is safe if all servers have it (§5.4.2).
 		atRisk := term != s.term && slices.ContainsFunc(r.servers, func(p *server) bool { return p.log.Lacks(i, term) })
 		ownConfirmed := r.hasMajority(s, func(peer *server) bool { return o.log[o.confirmed[peer.id]] == s.term })
@@ -248,7 +250,10 @@ var followerCommit = &rule{
 		if c := s.lastRequest; c != nil && c.request.Commit.Known() && c.namesEntry() {
 			request = i18n.Sprintf(" Its last request has %s %d, and reaches up to entry %d.",
 				"它最近收到的请求中 %s 为 %d，只涉及到条目 %d。", c.request.Commit.Name(), c.commit(), c.end())
-			if wrote, at := lines, s.at; c.index() < i && i <= committedBy(c) { // it has brought the right entry
+			if c.index() < i && i <= committedBy(c) {
+				// The request carried the correct entry for index i. Also show why the follower did not store it.
+				wrote := lines
+				at := s.at
 				lines = func() []Line {
 					return append(firstLines(2, wrote()), r.show(roleCondition, r.findBlockingTest(s.id, c.Arrived, at, r.setting(r.Named.Log)))...)
 				}

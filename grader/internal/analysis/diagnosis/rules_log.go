@@ -16,7 +16,8 @@ import (
 var entryDropped = &rule{
 	name: string(observer.EntryDropped), topics: logs, hint: hintKeepEntries,
 	onChange: func(r ruleContext, s *server, old state) {
-		o, i := r.leaderships[s.term], firstDifference(old.log, s.log)
+		o := r.leaderships[s.term]
+		i := firstDifference(old.log, s.log)
 		if !r.logsKnown(s, old) || o == nil || !old.log.Has(i) {
 			return
 		}
@@ -30,7 +31,9 @@ var entryDropped = &rule{
 	},
 	onWrongStep: func(r ruleContext, s *server, w wrongStep) {
 		// If the log variable is known, onChange reports the same mistake more precisely.
-		if at, log := r.now, r.Named.Log; !s.log.Known { // else the variables say more
+		if !s.log.Known {
+			at := r.now
+			log := r.Named.Log
 			r.reportText(s, at, func() []Line { return r.showAssignment(log, r.findOnServer(at, r.setting(log))) }, w.What).
 				isHarmless = func() bool { return s.applied >= w.index }
 		}
@@ -49,7 +52,8 @@ var wrongEntry = &rule{
 		base := s.log.Base
 		want := r.committed[base]
 		conflicts := old.log.Has(base) && want > 0 && old.log.Term(base) != want
-		if keptNext := from > base+1; conflicts && keptNext {
+		keptNext := from > base+1
+		if conflicts && keptNext {
 			r.report(s, s.at, r.blameLogChange(s, old),
 				"Server %d keeps the entries after index %d, although its entry there conflicts with the snapshot.",
 				"服务器 %d 保留了索引 %d 之后的条目，但它在该处的条目与快照冲突。", base)

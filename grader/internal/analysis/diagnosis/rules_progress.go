@@ -112,7 +112,8 @@ func (r ruleContext) reportUncommitted(s *server, minAge int) {
 	if o == nil || !s.leads || v == "" {
 		return
 	}
-	now, commit := r.now, r.Number(s.id, v, r.now)
+	now := r.now
+	commit := r.Number(s.id, v, r.now)
 
 	// A late commit explains a failure only if the run fails soon after it.
 	later := r.Versions(s.id, v, len(r.Marks))[len(r.Versions(s.id, v, now)):]

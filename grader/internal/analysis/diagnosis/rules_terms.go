@@ -131,7 +131,8 @@ func (r *replay) classifyClaim(s *server, c claim) claimKind {
 var notElected = &rule{
 	name: "not-elected", topics: votes, hint: hintElected, vetChecks: []string{"replyreuse"},
 	onLeaderClaim: func(r ruleContext, s *server, c claim) {
-		at, vote := r.now, s.lastVote
+		at := r.now
+		vote := s.lastVote
 		switch r.classifyClaim(s, c) {
 		case byRestart:
 			r.report(s, at, r.blameWrite(s, r.Named.Role, allElements), "Server %d restarts, and at once calls itself leader of term %d.",
@@ -155,7 +156,8 @@ var oldVote = &rule{
 			return
 		}
 
-		old, promoted := s.oldVote, r.Version(s.id, r.Role, r.now).At
+		old := s.oldVote
+		promoted := r.Version(s.id, r.Role, r.now).At
 		r.report(s, old.Returned, func() []Line {
 			return r.showReplyChecks(old, min(r.replyHandlingEnd(old), max(promoted, old.Returned)))
 		},
@@ -178,7 +180,8 @@ var notLeader = &rule{
 		}
 	},
 	onCommand: func(r ruleContext, s *server, c *start) {
-		term, log := c.Term, r.stateAt(s.id, r.now).log
+		term := c.Term
+		log := r.stateAt(s.id, r.now).log
 		if i, ok := log.Find(c.Command); ok && !c.Repeated {
 			term = log.Term(i)
 		}

@@ -136,7 +136,8 @@ var ruleCases = []struct {
 	{leaderStands, "Server 0 leads term 1, and a majority answers it. But it starts an election.", func(s *script, wrong bool) {
 		s.replicate(0, 2)
 		// Only the request proves an election. A leader that steps down and keeps its vote has the same variables.
-		if args := s.becomeCandidate(0, 2); wrong { // a leader that steps down and keeps its vote has the same variables
+		args := s.becomeCandidate(0, 2)
+		if wrong {
 			s.send(0, 1, args)
 		}
 	}},

@@ -52,13 +52,16 @@ var earlyElection = &rule{
 var leaderStands = &rule{
 	name: "leader-stands", topics: unstable, hint: hintLeaderTimer,
 	onChange: func(r ruleContext, s *server, old state) {
-		stands := r.Vote != "" && s.vote == int64(s.id) && s.term == old.term+1
-		// A leader that has lost its majority may give up in this way.
-		if old.leads && !s.leads && stands && r.hasRecentQuorum(s, old.term) {
+		isCandidate := r.Vote != "" && s.vote == int64(s.id) && s.term == old.term+1
+		// A leader that lost contact with its majority may legitimately start an election.
+		if old.leads && !s.leads && isCandidate && r.hasRecentQuorum(s, old.term) {
 			at := s.at
 			r.report(s, at, r.blameWrite(s, r.Term, allElements), "Server %d leads term %d, and a majority answers it. But it starts an election.",
 				"服务器 %d 是任期 %d 的领导者，多数派也在回复它，它却发起了选举。", old.term,
-			).isHarmless = func() bool { return s.firstVoteRequest(old.term+1) == nil || r.isLongAgo(at) } // it may only have kept its old vote
+			).isHarmless = func() bool {
+				// If the server never asks for votes, it may only have stepped down and kept its old votedFor.
+				return s.firstVoteRequest(old.term+1) == nil || r.isLongAgo(at)
+			}
 		}
 	},
 }
@@ -135,7 +138,8 @@ var splitVotes = &rule{
 		// Blame the timeouts only if a majority had already voted. A candidate that is partitioned, or refused for
 		// another reason, would lose even without a rival. The exception is a run that loses all messages, which can
 		// only be testing the timers.
-		spent, onlyTimers := s.decidedVoters[own.term()], !r.anyReply()
+		spent := s.decidedVoters[own.term()]
+		onlyTimers := !r.anyReply()
 		if !onlyTimers && 2*countVoters(spent, s) <= r.Servers {
 			return
 		}

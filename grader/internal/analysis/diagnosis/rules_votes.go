@@ -107,7 +107,8 @@ var voteRefused = &rule{
 			return
 		}
 
-		if hasVote := b.before.term < c.term() && len(s.votes[c.term()]) == 0; hasVote && !b.understated {
+		canVote := b.before.term < c.term() && len(s.votes[c.term()]) == 0
+		if canVote && !b.understated {
 			r.report(s, r.now, func() []Line { return r.showVoteRefusal(c) },
 				"Server %d refuses server %d its vote in term %d, although it has not voted in that term.%v",
 				"服务器 %d 在任期 %[3]d 拒绝投票给服务器 %[2]d，尽管它在该任期还没有投过票。%[4]v", c.From, c.term(), b.description,
@@ -133,7 +134,8 @@ var voteUnsaved = &rule{
 var voteForgotten = &rule{
 	name: string(observer.VoteForgotten), topics: votes, hint: hintOneVote, needsSecondLeader: true,
 	onWrongStep: func(r ruleContext, s *server, w wrongStep) {
-		at, term := r.now, s.term
+		at := r.now
+		term := s.term
 		r.reportText(s, at, func() []Line { return r.showChange(s.id, r.Named.Vote, at) }, w.What).
 			isHarmless = func() bool { return !s.votedTwice(term) }
 	},

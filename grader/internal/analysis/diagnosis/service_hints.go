@@ -41,7 +41,8 @@ func (r *FailedRun) FitHints(x *timeline.Explanation) {
 		return
 	}
 
-	x.Advice, x.Method = hints, ""
+	x.Advice = hints
+	x.Method = ""
 	if hints[0] == hintWholeSnapshot {
 		r.showRestart(x)
 	}

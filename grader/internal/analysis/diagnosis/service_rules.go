@@ -51,7 +51,8 @@ var raftSilent = &rule{
 		o := r.stuckOperation()
 		from := r.Since(r.End - minRaftSilence)
 		end := len(r.Marks) - 1
-		if stuckThroughout := o != nil && o.begin <= from; !stuckThroughout || r.Full || r.symptom.Groups > 1 || r.symptom.OnReference {
+		stuckThroughout := o != nil && o.begin <= from
+		if !stuckThroughout || r.Full || r.symptom.Groups > 1 || r.symptom.OnReference {
 			return nil
 		}
 
@@ -73,7 +74,8 @@ var raftSilent = &rule{
 			if !reached[server] {
 				continue
 			}
-			start, waits = r.Last(server, from, end, calling("Start")), r.findIdleApplier(server, from, end)
+			start = r.Last(server, from, end, calling("Start"))
+			waits = r.findIdleApplier(server, from, end)
 			if start < 0 || waits < 0 {
 				return nil
 			}
@@ -173,9 +175,10 @@ var appliedTwice = &rule{
 			added, grows := strings.CutPrefix(c.New.Text, c.Old.Text)
 			i := slices.IndexFunc(appends[c.Key], func(o *clientOp) bool { return o.value == added })
 			again := grows && i >= 0 && strings.Contains(c.Old.Text, added)
-			if !again || slices.ContainsFunc(r.operations, func(o *clientOp) bool {
+			alsoWritesText := func(o *clientOp) bool {
 				return o != appends[c.Key][i] && o.key == c.Key && strings.Contains(o.value, added)
-			}) {
+			}
+			if !again || slices.ContainsFunc(r.operations, alsoWritesText) {
 				continue
 			}
 
@@ -308,7 +311,8 @@ var notAwaited = &rule{
 	checkService: func(r serviceContext) *finding {
 		for _, o := range r.suspects {
 			c := o.answeredTry()
-			if inRaft := c != nil && !o.isLockOp() && r.wasAccepted(c); inRaft && r.findIdleApplier(c.Peer, c.arrived, c.answered) >= 0 {
+			inRaft := c != nil && !o.isLockOp() && r.wasAccepted(c)
+			if inRaft && r.findIdleApplier(c.Peer, c.arrived, c.answered) >= 0 {
 				return r.newFinding(c.answered, i18n.Sprintf("Server %d calls Start, and answers client %d's %s before Raft has delivered anything more.",
 					"服务器 %d 调用 Start 之后，Raft 还没有交付任何新内容，它就回答了客户端 %d 的 %s。", c.Peer, o.client, o.name), r.showReplySource(c))
 			}

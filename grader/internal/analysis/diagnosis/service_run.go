@@ -136,12 +136,13 @@ func newServiceRun(t *exectrace.Trace, s ServiceSymptom) *serviceRun {
 			o.end = at
 			delete(current, rec.Node)
 		case rec.Kind == sim.RecSend && !reply && o != nil:
-			tries[rec.ID] = &try{rec, at, -1, -1, -1}
+			tries[rec.ID] = &try{Record: rec, sent: at, arrived: -1, answered: -1, returned: -1}
 			o.tries = append(o.tries, tries[rec.ID])
 		case rec.Kind == sim.RecSend && reply && tries[rec.Call] != nil:
 			c = tries[rec.Call]
 			if c.answered < 0 {
-				c.answered, tries[rec.ID] = at, c
+				c.answered = at
+				tries[rec.ID] = c
 			}
 		case rec.Kind == sim.RecReceive && c != nil && c.ID == rec.ID && c.arrived < 0:
 			c.arrived = at
@@ -182,7 +183,8 @@ func (o *clientOp) isLockOp() bool { return o.name == "Acquire" || o.name == "Re
 // answeredTry returns the try whose reply was the last to arrive before the operation returned, or nil.
 func (o *clientOp) answeredTry() (last *try) {
 	for _, c := range o.tries {
-		if inTime := 0 <= c.returned && c.returned < o.end; inTime && (last == nil || c.returned > last.returned) {
+		inTime := 0 <= c.returned && c.returned < o.end
+		if inTime && (last == nil || c.returned > last.returned) {
 			last = c
 		}
 	}
@@ -316,9 +318,8 @@ func (r *serviceRun) isApplyReceive(s *statement) (found bool) {
 func (r *serviceRun) findIdleApplier(server, from, to int) int {
 	waits := r.Last(server, 0, to, r.isApplyReceive)
 	waitsThroughout := 0 <= waits && waits <= from && r.findLatest(waits, to) == waits
-	if !waitsThroughout || slices.ContainsFunc(r.servers[server].crashes, func(at int) bool {
-		return waits < at && at <= to
-	}) {
+	duringWait := func(at int) bool { return waits < at && at <= to }
+	if !waitsThroughout || slices.ContainsFunc(r.servers[server].crashes, duringWait) {
 		return -1
 	}
 	return waits

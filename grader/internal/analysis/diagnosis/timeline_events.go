@@ -68,7 +68,8 @@ func (r *replay) addCode(step *timeline.TimelineEvent, at int) {
 		}
 	}
 
-	step.Code, step.Changes = r.placeOf(code), strings.Join(changes, ", ")
+	step.Code = r.placeOf(code)
+	step.Changes = strings.Join(changes, ", ")
 }
 
 // isReply reports whether a sent message is a reply. In a RecSend record, the Term field holds the kind of message.
@@ -141,9 +142,10 @@ func (r *replay) formatReplyChanges(reply *sim.Record) []string {
 	}
 
 	end := r.afterPause(back)
-	if again := r.First(back, func(rec *sim.Record, at int) bool {
+	again := r.First(back, func(rec *sim.Record, at int) bool {
 		return rec.Kind == sim.RecSend && r.Marks[at].Goroutine == r.Marks[sent].Goroutine
-	}); again >= 0 {
+	})
+	if again >= 0 {
 		end = min(end, again)
 	}
 	return r.formatChanges(sent, back, end)
@@ -179,7 +181,8 @@ func (r *replay) formatChanges(member, from, to int) (texts []string) {
 		first, last := -1, -1
 		for i := len(h) - 1; i > 0 && h[i].At >= from; i-- {
 			if r.Marks[h[i].At].Goroutine == r.Marks[member].Goroutine {
-				first, last = i, max(last, i)
+				first = i
+				last = max(last, i)
 			} else if last >= 0 {
 				break // going further back would include another goroutine's change
 			}
@@ -196,7 +199,8 @@ func (r *replay) formatChanges(member, from, to int) (texts []string) {
 		if w := r.findWriteOfChange(v, h[last].At); w >= 0 && r.setting(v)(r.Statement(w)) {
 			text += " (" + path.Base(r.placeOf(w)) + ")"
 		}
-		texts, shown[v.List()] = append(texts, text), true
+		texts = append(texts, text)
+		shown[v.List()] = true
 	}
 	return texts
 }

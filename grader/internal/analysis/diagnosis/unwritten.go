@@ -43,7 +43,8 @@ func (r *FailedRun) Unwritten(x *timeline.Explanation) *Cause {
 		return nil
 	}
 
-	x.Missing, x.Method = g.part, ""
+	x.Missing = g.part
+	x.Method = ""
 	x.Advice = []i18n.Text{i18n.Sprintf("Write this next: %v", "下一步请写：%v", g.advice)}
 	if r.Service && g.functions[0].Package == "raft" {
 		x.Advice[0] = i18n.Sprintf("%v To work on the service before your Raft is done, add --raft reference.",

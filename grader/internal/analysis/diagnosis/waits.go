@@ -30,7 +30,8 @@ func (r *replay) functionsReaching(target filter) map[string]bool {
 	leads := map[string]bool{}
 	for i := 0; i < len(todo); i++ {
 		if name := todo[i]; !leads[name] {
-			leads[name], todo = true, append(todo, callers[name]...)
+			leads[name] = true
+			todo = append(todo, callers[name]...)
 		}
 	}
 	return leads
