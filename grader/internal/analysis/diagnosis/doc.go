@@ -5,7 +5,7 @@
 // first action that Raft forbids. Here it is the reply that granted the unsaved vote. A diagnosis only explains a
 // failure: no verdict may depend on it.
 //
-// A wrong explanation misleads students, so the package prefers to give none. A message states only confirmed facts:
+// A wrong explanation misleads students, so in doubt the package gives none. A message states only confirmed facts:
 // package schema confirms the meaning of the fields in RPCs, and package roles confirms the meaning of variables. The
 // choice of source lines is a heuristic, so a line's label only describes what the line does. We don't rank lines by
 // coverage or list possible causes, because that rarely points at the bug. Neither does the last write to a variable

@@ -77,7 +77,7 @@ func (r *FailedRun) hasKind(kinds ...check.Kind) bool {
 	return slices.Contains(kinds, check.KindOf(r.Violation.Property))
 }
 
-// hasWrongAnswer reports whether a service has returned a wrong value, version or error.
+// hasWrongAnswer reports whether a service returned a wrong value, version or error.
 func (r *FailedRun) hasWrongAnswer() bool {
 	return r.violates(check.Linearizability, check.ExactlyOnce, check.LostUpdate, check.StaleRead)
 }
@@ -120,7 +120,7 @@ func (r *FailedRun) configChanges() []*operation {
 	return all[1:]
 }
 
-// movesData reports whether the configuration has changed after the first write.
+// movesData reports whether the configuration changed after the first write.
 func (r *FailedRun) movesData() bool {
 	writes := r.operationsNamed("Put", "Append")
 	return writes != nil && slices.ContainsFunc(r.configChanges(), func(o *operation) bool { return o.Begin > writes[0].Begin })

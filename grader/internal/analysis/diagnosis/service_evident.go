@@ -171,7 +171,7 @@ func (r *FailedRun) findReturnedRefusal(x *timeline.Explanation) *Cause {
 	return c
 }
 
-// findDeposedSubmit looks for a Submit that fails the test after its server has stopped being the leader.
+// findDeposedSubmit looks for a Submit that fails the test after its server stopped being the leader.
 func (r *FailedRun) findDeposedSubmit(x *timeline.Explanation) *Cause {
 	v := r.Violation
 	for _, o := range r.operationsNamed("Submit") {

@@ -170,7 +170,7 @@ func (r *FailedRun) hasConcurrentChanges() bool {
 	return false
 }
 
-// asksOneServer reports whether the run has stalled because a clerk keeps asking a single server that doesn't lead.
+// asksOneServer reports whether the run stalled because a clerk keeps asking a single server that doesn't lead.
 func (r *FailedRun) asksOneServer() bool {
 	o := r.failedOperation()
 	if o == nil || o.Returned() || r.Servers == 1 {

@@ -52,7 +52,7 @@ func (r *FailedRun) rpcsIn(code decls) (votes, others bool) {
 	return votes, others
 }
 
-// awaitsCommand reports whether the run has timed out waiting for the first command, although there was a leader.
+// awaitsCommand reports whether the run timed out waiting for the first command, although there was a leader.
 func (r *FailedRun) awaitsCommand() bool {
 	if r.Service {
 		return r.violates(check.ClientProgress) && r.sawPart(timeline.Voting)
