@@ -74,7 +74,9 @@ func (r *replay) blameGrant(server int, time sim.Time) lineFinder {
 	for at := r.Since(time); at < len(r.Marks) && r.Time(at) == time; at++ {
 		if rec := r.Record(at); rec != nil && rec.Kind == sim.RecSend && rec.Node == server {
 			if c := newCall(r.calls.Of(rec.ID)); c != nil && c.Granted() && r.findTimerReset(server, c.Arrived, at) < 0 {
-				return func() []Line { return append(firstLines(1, r.showReply(c)), r.showChange(server, r.Named.Vote, at)...) }
+				return func() []Line {
+					return append(firstLines(1, r.showReply(c)), r.showChange(server, r.Named.Vote, at)...)
+				}
 			}
 		}
 	}

@@ -190,7 +190,9 @@ func (r *replay) lastReply(at int) *schema.Call {
 // is the argument in the caller.
 func (r *replay) findDefinition(at int, name string) (int, ast.Expr) {
 	s := r.Statement(at)
-	found := r.findPreceding(at, func(d *statement) bool { return d != s && d.Function == s.Function && d.Assigns(name) != nil })
+	found := r.findPreceding(at, func(d *statement) bool {
+		return d != s && d.Function == s.Function && d.Assigns(name) != nil
+	})
 	if i, c := slices.Index(parameters(s.Function), name), r.findCaller(at); i >= 0 && c > found {
 		if args := r.Statement(c).Call(s.Function.Name.Name).Args; i < len(args) {
 			return c, args[i]
@@ -264,7 +266,8 @@ func (r *replay) showTests(server, from, to int, fields ...string) []Line {
 
 		// Propagate the dependency to the assigned local variables, and to the parameters of the called functions.
 		for _, name := range s.Names {
-			if value := s.Assigns(name); value != nil && name[0] != '.' && slices.ContainsFunc(exectrace.Names(value), depends) {
+			value := s.Assigns(name)
+			if value != nil && name[0] != '.' && slices.ContainsFunc(exectrace.Names(value), depends) {
 				depend[local{function, name}] = true
 			}
 		}
@@ -290,7 +293,9 @@ func (r *replay) showInlinedTest(server, from, to int, fields []string) []Line {
 		if !inner.Tests || inner.Parent != nil || !inner.Uses(fields...) {
 			continue
 		}
-		at := r.Last(server, from, to, func(s *statement) bool { return s.Tests && s.Call(inner.Function.Name.Name) != nil })
+		at := r.Last(server, from, to, func(s *statement) bool {
+			return s.Tests && s.Call(inner.Function.Name.Name) != nil
+		})
 		if at >= 0 {
 			return []Line{r.showPart(roleCondition, at, inner.Node.Pos())}
 		}
@@ -369,7 +374,9 @@ func (r *replay) omitsField(c *call, field string) (built int, omits bool) {
 func (r *replay) buildsMessage(s *statement, key, field string) (builds bool) {
 	s.Inspect(func(n ast.Node) {
 		if literal, ok := n.(*ast.CompositeLit); ok {
-			hasField := slices.ContainsFunc(r.Structs[exectrace.Name(literal.Type)], func(name *ast.Ident) bool { return name.Name == field })
+			hasField := slices.ContainsFunc(r.Structs[exectrace.Name(literal.Type)], func(name *ast.Ident) bool {
+				return name.Name == field
+			})
 			builds = builds || (hasField && r.fieldValue(s, key) != nil)
 		}
 	})
@@ -385,7 +392,8 @@ func (r *replay) showConstants(lines []Line) (found []Line) {
 			continue
 		}
 		for _, name := range s.Names {
-			if d := r.Globals[name]; d != nil && len(d.Values) > 0 && !slices.Contains(exectrace.Names(d.Values[0]), "iota") {
+			d := r.Globals[name]
+			if d != nil && len(d.Values) > 0 && !slices.Contains(exectrace.Names(d.Values[0]), "iota") {
 				found = append(found, declarationLine(r.Code, name, d.Pos()))
 			}
 		}

@@ -210,7 +210,9 @@ func (r *replay) variableIn(c *Cause) (read string) {
 			if s.Assigns("."+name.Field()) != nil {
 				return string(name)
 			}
-			changes := slices.ContainsFunc(versions, func(x exectrace.Version) bool { return !slices.Equal(x.Value, versions[0].Value) })
+			changes := slices.ContainsFunc(versions, func(x exectrace.Version) bool {
+				return !slices.Equal(x.Value, versions[0].Value)
+			})
 			if changes && read == "" {
 				read = string(name)
 			}

@@ -123,7 +123,9 @@ func (r *FailedRun) configChanges() []*operation {
 // movesData reports whether the configuration changed after the first write.
 func (r *FailedRun) movesData() bool {
 	writes := r.operationsNamed("Put", "Append")
-	return writes != nil && slices.ContainsFunc(r.configChanges(), func(o *operation) bool { return o.Begin > writes[0].Begin })
+	return writes != nil && slices.ContainsFunc(r.configChanges(), func(o *operation) bool {
+		return o.Begin > writes[0].Begin
+	})
 }
 
 // hasRoute reports whether the run sent a request whose method, source and destination satisfy ok.
@@ -148,7 +150,9 @@ func (r *FailedRun) serversOf(group int) decls {
 // calledServices returns the packages whose servers the clients have called.
 func (r *FailedRun) calledServices() (list []decls) {
 	for group := range 2 { // all higher groups run the same code as group 1
-		isCalled := r.hasRoute(func(to timeline.Route) bool { return to.From == timeline.Clients && min(to.To, 1) == group })
+		isCalled := r.hasRoute(func(to timeline.Route) bool {
+			return to.From == timeline.Clients && min(to.To, 1) == group
+		})
 		if servers := r.serversOf(group); isCalled && servers != nil {
 			list = append(list, servers)
 		}

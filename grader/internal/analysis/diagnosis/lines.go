@@ -139,7 +139,8 @@ func (r *replay) showLast(positions ...int) (lines []Line) {
 // f".
 func (r *replay) showAction(at int) []Line {
 	if s := r.Statement(at); s != nil {
-		if i := slices.IndexFunc(s.Names, func(name string) bool { return name != "_" && s.Assigns(name) != nil }); i >= 0 {
+		i := slices.IndexFunc(s.Names, func(name string) bool { return name != "_" && s.Assigns(name) != nil })
+		if i >= 0 {
 			return r.show(roleSets(strings.TrimPrefix(s.Names[i], ".")), at)
 		}
 		if is[*ast.ReturnStmt](s) {
@@ -298,7 +299,9 @@ func (r *replay) findCaller(at int) int {
 	if s == nil {
 		return -1
 	}
-	return r.findPreceding(at, func(c *statement) bool { return c.Function != s.Function && c.Call(s.Function.Name.Name) != nil })
+	return r.findPreceding(at, func(c *statement) bool {
+		return c.Function != s.Function && c.Call(s.Function.Name.Name) != nil
+	})
 }
 
 // skipHelpers moves a position from a small helper, such as becomeFollower, to the helper's caller, because the caller

@@ -50,7 +50,8 @@ func (r *replay) showApplyOrder(s *server, previousAt, at int) []Line {
 	for other, n := sends, 0; other >= 0 && n < 100; other, n = r.findOnServer(other, r.isApply), n+1 {
 		if r.Marks[other].Goroutine != r.Marks[sends].Goroutine &&
 			(other >= r.findOnServer(previousAt, r.isApply) || r.findLatest(other, at) == other) {
-			return append(r.showApply(sends, other), r.show(roleStarts, max(r.findGoStatement(sends), r.findGoStatement(other)))...)
+			return append(r.showApply(sends, other),
+				r.show(roleStarts, max(r.findGoStatement(sends), r.findGoStatement(other)))...)
 		}
 	}
 
@@ -80,7 +81,9 @@ func (r *replay) showStuckCall(s *server, function string, called int) []Line {
 
 	// Also show a goroutine that is blocked in a channel send or an RPC. It may hold the lock, or it may be the event
 	// loop that the call waits for.
-	holder := r.Last(s.id, s.boot, r.now, func(st *statement) bool { return is[*ast.SendStmt](st) || st.Call("Call") != nil })
+	holder := r.Last(s.id, s.boot, r.now, func(st *statement) bool {
+		return is[*ast.SendStmt](st) || st.Call("Call") != nil
+	})
 	for holder >= 0 && r.findLatest(holder, r.now) != holder {
 		holder = r.findOnServer(holder, is[*ast.SendStmt])
 	}
@@ -91,7 +94,9 @@ func (r *replay) showStuckCall(s *server, function string, called int) []Line {
 // blameStartResult returns a lineFinder for the lines that computed and returned the index in a call of Start.
 func (r *replay) blameStartResult(c *start) lineFinder {
 	return func() []Line {
-		w := r.findInGoroutine(c.Returned, func(st *statement) bool { return inFunction("Start")(st) && is[*ast.ReturnStmt](st) })
+		w := r.findInGoroutine(c.Returned, func(st *statement) bool {
+			return inFunction("Start")(st) && is[*ast.ReturnStmt](st)
+		})
 		if w < 0 || len(r.Statement(w).Node.(*ast.ReturnStmt).Results) == 0 {
 			return r.show(roleReturns, w)
 		}
@@ -142,5 +147,6 @@ func (r *replay) showMissedApply(s *server, c *call) []Line {
 	reads := func(st *statement) bool { return st.Uses(nameOf(applied)) }
 	applier := r.Last(s.id, s.boot, r.now, func(st *statement) bool { return (st.Tests && reads(st)) || r.isApply(st) })
 	last := r.findLatest(applier, r.now)
-	return slices.Concat(firstLines(1, r.showChange(s.id, commit, r.now)), r.showLast(last), r.show(roleUses(applied), r.findOnServer(last, reads)))
+	return slices.Concat(firstLines(1, r.showChange(s.id, commit, r.now)), r.showLast(last),
+		r.show(roleUses(applied), r.findOnServer(last, reads)))
 }

@@ -134,8 +134,8 @@ func (r *replay) showWrongRestore(s *server, at int) []Line {
 			now := since[len(since)-1]
 			name, before, after := r.Difference(v, saved, restored)
 			if name != "" && saved.Element(0) != restored.Element(0) && now.Element(0) == restored.Element(0) {
-				return r.show(i18n.Sprintf("after a restart, %s is %s; it was %s at the last save", "重启后 %s 为 %s，而最后一次保存时是 %s",
-					name, after, before), r.Last(s.id, crash, restored.At, r.setting(v)))
+				return r.show(i18n.Sprintf("after a restart, %s is %s; it was %s at the last save",
+					"重启后 %s 为 %s，而最后一次保存时是 %s", name, after, before), r.Last(s.id, crash, restored.At, r.setting(v)))
 			}
 		}
 	}

@@ -86,7 +86,8 @@ func (r *replay) blameNextIndex(c *call) lineFinder {
 
 		lines := r.showAssignment(next, r.Last(c.From, c.Returned, end, r.setting(next)))
 		if lines == nil {
-			lines = append(r.showDecision(r.findBlockingTest(c.From, c.Returned, end, r.setting(next))), r.show(roleSends, r.findSend(c))...)
+			lines = append(r.showDecision(r.findBlockingTest(c.From, c.Returned, end, r.setting(next))),
+				r.show(roleSends, r.findSend(c))...)
 		}
 		lines = append(r.showIgnoredCopy(c.From, c.Returned, end, r.setting(next)), lines...)
 
@@ -106,5 +107,6 @@ func (r *replay) blameNextIndex(c *call) lineFinder {
 // hands nothing to another goroutine. last is the position of the goroutine's last statement to consider.
 func (r *replay) handlesOwnReply(c *call, last int) bool {
 	ran := func(ok filter) bool { return ok(r.Statement(last)) || r.findInGoroutine(last, ok) > c.Returned }
-	return last > c.Returned && ran(isBranch) && !ran(is[*ast.SendStmt]) && !ran(is[*ast.SelectStmt]) && !ran(is[*ast.GoStmt])
+	return last > c.Returned && ran(isBranch) && !ran(is[*ast.SendStmt]) && !ran(is[*ast.SelectStmt]) &&
+		!ran(is[*ast.GoStmt])
 }

@@ -64,7 +64,8 @@ func (r *replay) blameEarlyTimeout(heartbeat, c *call) lineFinder {
 	return func() []Line {
 		if reset := r.findTimerReset(heartbeat.To, heartbeat.Arrived, heartbeat.Answered); reset >= 0 {
 			inHelper := func(s *statement) bool { return timerFunction.MatchString(s.Function.Name.Name) }
-			if dropped := r.showIgnoredCopy(heartbeat.To, heartbeat.Arrived, heartbeat.Answered, inHelper); dropped != nil {
+			dropped := r.showIgnoredCopy(heartbeat.To, heartbeat.Arrived, heartbeat.Answered, inHelper)
+			if dropped != nil {
 				return dropped
 			}
 			return append(firstLines(2, r.showTimeout(heartbeat.To, c.Sent)), r.show(roleTimer, reset)...)
@@ -72,7 +73,8 @@ func (r *replay) blameEarlyTimeout(heartbeat, c *call) lineFinder {
 
 		// The handler of the heartbeat did not reset the timer at all.
 		return slices.Concat(r.show(i18n.Sprintf("handles %s", "处理 %s", heartbeat.Method), r.findTermUse(heartbeat)),
-			r.show(roleTimer, r.findTimerReset(heartbeat.To, 0, heartbeat.Arrived)), r.show(roleCondition, r.findGuard(r.findWrite(heartbeat.To, r.Term, allElements, c.Sent))))
+			r.show(roleTimer, r.findTimerReset(heartbeat.To, 0, heartbeat.Arrived)),
+			r.show(roleCondition, r.findGuard(r.findWrite(heartbeat.To, r.Term, allElements, c.Sent))))
 	}
 }
 
@@ -84,7 +86,8 @@ func (r *replay) blameSilence(s *server, c *call, since int) lineFinder {
 	return func() []Line {
 		if !hasSent {
 			w := r.findWrite(s.id, r.Role, allElements, since)
-			return slices.Concat(r.showWait(r.findWait(s.id, w, at, calling("Call"))), r.showWrite(r.Role, w), r.showLast(r.findLatest(w, at)))
+			return slices.Concat(r.showWait(r.findWait(s.id, w, at, calling("Call"))), r.showWrite(r.Role, w),
+				r.showLast(r.findLatest(w, at)))
 		}
 
 		// Find the last statement of the heartbeat loop. If the sending goroutine has no loop, its parent does.

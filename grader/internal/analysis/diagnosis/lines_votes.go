@@ -54,7 +54,9 @@ func (r *replay) blameTermComparison(c *call) lineFinder {
 
 // findTermUse returns the position of the last statement in the handler of c that uses the server's current term.
 func (r *replay) findTermUse(c *call) int {
-	return r.Last(c.To, c.Arrived, c.Answered, func(st *statement) bool { return inFunction(c.Method)(st) && st.Uses(nameOf(r.Term)) })
+	return r.Last(c.To, c.Arrived, c.Answered, func(st *statement) bool {
+		return inFunction(c.Method)(st) && st.Uses(nameOf(r.Term))
+	})
 }
 
 // blameRequestTerm returns a lineFinder for the code that set the term of request c. reply is the last RPC that the
@@ -78,7 +80,9 @@ func (r *replay) blameRequestTerm(c, reply *call) lineFinder {
 // blameVoteCount returns a lineFinder for the code with which a candidate counted the vote in the reply to c.
 func (r *replay) blameVoteCount(c *call) lineFinder {
 	return func() []Line {
-		counts := r.Last(c.From, c.Returned, r.replyHandlingEnd(c), func(st *statement) bool { return st.Tests && !inFunction("GetState")(st) })
+		counts := r.Last(c.From, c.Returned, r.replyHandlingEnd(c), func(st *statement) bool {
+			return st.Tests && !inFunction("GetState")(st)
+		})
 		waits := r.Last(c.From, r.Version(c.From, r.Term, c.Sent).At, r.replyHandlingEnd(c), calling("Wait"))
 		return slices.Concat(r.show(roleCondition, counts), r.showCall(waits), r.show(roleSends, r.findSend(c)))
 	}

@@ -44,7 +44,9 @@ func (r *replay) showLastJump(stop *Cause) []Line {
 	var v variable
 	latest := version{At: -1}
 	for _, candidate := range r.Variables {
-		read := slices.ContainsFunc(firstLines(2, stop.Lines), func(l Line) bool { return r.firstLineUses([]Line{l}, nameOf(candidate)) })
+		read := slices.ContainsFunc(firstLines(2, stop.Lines), func(l Line) bool {
+			return r.firstLineUses([]Line{l}, nameOf(candidate))
+		})
 		if !read || candidate.IsList() {
 			continue
 		}

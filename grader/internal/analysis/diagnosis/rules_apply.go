@@ -13,7 +13,7 @@ import (
 var noReturn = &rule{
 	name: "no-return", topics: blocked | leaderless, hint: hintReturn, vetChecks: []string{"missingunlock", "lockacross"},
 	onEnd: func(r ruleContext, s *server, _ struct{}) {
-		note := func(function string, called int) {
+		reportBlocked := func(function string, called int) {
 			r.report(s, called, func() []Line { return r.showStuckCall(s, function, called) },
 				"On server %d, %s has not returned after %d ms.",
 				"在服务器 %d 上，%s 过了 %d ms 仍未返回。", function, r.age(called)).isHarmless = never
@@ -21,13 +21,13 @@ var noReturn = &rule{
 
 		// A trace without statements doesn't show when Make returns.
 		if !s.initialized && len(r.Statements) > 0 && r.age(s.boot) > longWait {
-			note("Make", s.boot)
+			reportBlocked("Make", s.boot)
 		}
 
 		for _, c := range r.starts.All {
 			pending := c.Server == s.id && c.Returned == 0 && c.Called > s.boot
 			if pending && r.age(c.Called) > longestPause {
-				note("Start", c.Called)
+				reportBlocked("Start", c.Called)
 				break
 			}
 		}
@@ -46,11 +46,13 @@ var startResult = &rule{
 
 		switch {
 		case located && comparable && index != c.Index:
-			r.report(s, r.now, r.blameStartResult(c), "Server %d puts a command at index %d of its log, but Start returns index %d.",
+			r.report(s, r.now, r.blameStartResult(c),
+				"Server %d puts a command at index %d of its log, but Start returns index %d.",
 				"服务器 %d 把命令放在日志的索引 %d，Start 却返回索引 %d。", index, c.Index,
 			).isHarmless = func() bool { return r.renumbers }
 		case r.Broke(r.now):
-			r.report(s, r.now, r.blameStartResult(c), "Server %d accepts a command, and Start returns index %d and term %d.",
+			r.report(s, r.now, r.blameStartResult(c),
+				"Server %d accepts a command, and Start returns index %d and term %d.",
 				"服务器 %d 接受了命令，Start 返回索引 %d 和任期 %d。", c.Index, c.Term)
 		}
 	},
@@ -81,7 +83,8 @@ var applyOrder = &rule{
 		switch {
 		case m.isWrongSnapshot(): // the rule wrongSnapshot reports this case
 		case m.Kind == sim.RecApplySnapshot && m.index < s.applied:
-			r.report(s, at, order, "Server %d hands its service a snapshot up to index %d, but the service is already at index %d.",
+			r.report(s, at, order,
+				"Server %d hands its service a snapshot up to index %d, but the service is already at index %d.",
 				"服务器 %d 把截至索引 %d 的快照交给服务，但服务已经到了索引 %d。", m.index, s.applied)
 		case r.isOutOfOrder(s, m):
 			r.report(s, at, order, "Server %d hands its service entry %d, but the service is at index %d.",
@@ -100,12 +103,14 @@ var wrongCommand = &rule{
 		case m.Kind != sim.RecApply || r.isOutOfOrder(s, m):
 		case m.differs && comparable && !r.renumbers:
 			r.report(s, at, func() []Line {
-				return slices.Concat(r.showField(at, "Command"), r.showField(at, "CommandIndex"), r.showApply(r.findOnServer(at, r.isApply)))
+				return slices.Concat(r.showField(at, "Command"), r.showField(at, "CommandIndex"),
+					r.showApply(r.findOnServer(at, r.isApply)))
 			}, "Server %d hands its service another command for index %d than its log has there.",
 				"服务器 %d 为索引 %d 交给服务的命令，与它日志中该处的命令不同。", m.index)
 		case m.command != 0 && m.command == s.command:
 			r.report(s, at, func() []Line {
-				return slices.Concat(firstLines(1, r.showChange(s.id, r.Named.Log, at)), firstLines(1, r.showField(at, "CommandIndex")), r.showField(at, "Command"))
+				return slices.Concat(firstLines(1, r.showChange(s.id, r.Named.Log, at)),
+					firstLines(1, r.showField(at, "CommandIndex")), r.showField(at, "Command"))
 			}, "Server %d hands its service the same command for the indexes %d and %d.",
 				"服务器 %d 为索引 %d 和 %d 交给服务的是同一条命令。", s.applied, m.index)
 		case len(r.starts.All) == 0:

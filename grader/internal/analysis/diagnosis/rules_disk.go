@@ -20,7 +20,8 @@ import (
 func (r ruleContext) reportLoss(s *server, c crash, v variable, what i18n.Text, wasSaved bool, confirmed *call) *finding {
 	at := s.at
 	if wasSaved {
-		return r.report(s, at, func() []Line { return append(firstLines(2, r.showRestore(s, v, at)), r.showEncode(v, c.saved.at)...) },
+		return r.report(s, at,
+			func() []Line { return append(firstLines(2, r.showRestore(s, v, at)), r.showEncode(v, c.saved.at)...) },
 			"Server %d restarts without %v, which it had when it last saved its state.",
 			"服务器 %d 重启后丢失了%v，而它最后一次保存状态时还有。", what)
 	}
@@ -148,8 +149,8 @@ var entryUnsaved = &rule{
 	name: string(observer.EntryUnsaved), topics: logs, hint: hintSave, needsRestart: true,
 	onWrongStep: func(r ruleContext, s *server, w wrongStep) {
 		at := r.now
-		r.reportText(s, at, func() []Line { return append(firstLines(2, r.showUnsaved(s, r.Named.Log, at)), r.showReply(w.call)...) }, w.What).
-			isHarmless = func() bool { return !s.crashesBeforeSave(at) }
+		lines := func() []Line { return append(firstLines(2, r.showUnsaved(s, r.Named.Log, at)), r.showReply(w.call)...) }
+		r.reportText(s, at, lines, w.What).isHarmless = func() bool { return !s.crashesBeforeSave(at) }
 	},
 }
 
@@ -172,8 +173,8 @@ var logGap = &rule{
 	},
 	onWrongStep: func(r ruleContext, s *server, w wrongStep) {
 		at := r.now
-		r.reportText(s, at, func() []Line { return r.showSnapshotSave(s, at) }, w.What).
-			isHarmless = func() bool { return !s.crashesBeforeSave(at) }
+		lines := func() []Line { return r.showSnapshotSave(s, at) }
+		r.reportText(s, at, lines, w.What).isHarmless = func() bool { return !s.crashesBeforeSave(at) }
 	},
 }
 
@@ -182,7 +183,8 @@ var oldSnapshot = &rule{
 	name: "old-snapshot", topics: snapshots, hint: hintOldSnapshot,
 	onChange: func(r ruleContext, s *server, old state) {
 		if was := old.log.Base; r.logsKnown(s, old) && s.log.Base < was && was > 0 {
-			r.report(s, s.at, r.blameWrite(s, r.Layout.Base, allElements), "Server %d moves the start of its log back from index %d to %d.",
+			r.report(s, s.at, r.blameWrite(s, r.Layout.Base, allElements),
+				"Server %d moves the start of its log back from index %d to %d.",
 				"服务器 %d 把日志的起点从索引 %d 退回到了 %d。", was+1, s.log.Base+1,
 			).isHarmless = func() bool { return s.log.Base > was }
 		}
@@ -195,7 +197,8 @@ var wrongSnapshot = &rule{
 	onRestart: func(r ruleContext, s *server, c crash) {
 		if l := r.findLoss(s, c); l != nil && l.snapshot {
 			what := i18n.Sprintf("its snapshot's index %d", "快照的索引 %d", c.old.log.Base)
-			r.reportLoss(s, c, r.Layout.Base, what, c.saved.log.Base > s.log.Base, nil).isHarmless = r.harmlessIfRegained(s, l.index, l.term)
+			f := r.reportLoss(s, c, r.Layout.Base, what, c.saved.log.Base > s.log.Base, nil)
+			f.isHarmless = r.harmlessIfRegained(s, l.index, l.term)
 		}
 	},
 	onLeaderRequest: func(r ruleContext, s *server, c *call) {
@@ -217,7 +220,8 @@ var wrongSnapshot = &rule{
 		if len(s.crashes) > 0 {
 			restarted = i18n.Sprintf(" It has restarted at %.3f s.", "它在 %.3f s 重启过。", r.seconds(s.boot))
 		}
-		r.report(s, r.now, func() []Line { return append(r.showSnapshotUpdate(s, c.Sent), r.showFieldAndSend(c, "Data")...) },
+		r.report(s, r.now,
+			func() []Line { return append(r.showSnapshotUpdate(s, c.Sent), r.showFieldAndSend(c, "Data")...) },
 			"Server %d sends %v as the snapshot up to index %d.%v",
 			"服务器 %d 把%v当作截至索引 %d 的快照发了出去。%v", snapshotText(data), c.index(), restarted)
 	},

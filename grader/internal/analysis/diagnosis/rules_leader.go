@@ -20,10 +20,10 @@ var wrongRequest = &rule{
 			return
 		}
 
-		if said := c.request.LogTerm; term > 0 && c.logTerm() != term {
+		if field := c.request.LogTerm; term > 0 && c.logTerm() != term {
 			f := r.report(s, r.now, r.blameLogTerm(c, term, !s.log.Has(last)),
 				"Server %d asks for votes with %s %d, but its last entry, number %d, has term %d.",
-				"服务器 %d 请求投票时 %s 为 %d，但它的最后一个条目 %d 属于任期 %d。", said.Name(), c.logTerm(), last, term)
+				"服务器 %d 请求投票时 %s 为 %d，但它的最后一个条目 %d 属于任期 %d。", field.Name(), c.logTerm(), last, term)
 			f.topics |= leaderless
 			f.isHarmless = func() bool {
 				// A lastLogTerm that is too high matters only if it wins the election. One that is too low matters
@@ -70,7 +70,8 @@ func (r ruleContext) checkPreviousTerm(s *server, o *leadership, c *call) {
 		return
 	}
 
-	r.report(s, r.now, r.blameLogTerm(c, want, i == s.log.Base), "Server %d sends %s with %s %d, but its entry %d has term %d.",
+	r.report(s, r.now, r.blameLogTerm(c, want, i == s.log.Base),
+		"Server %d sends %s with %s %d, but its entry %d has term %d.",
 		"服务器 %d 发出的 %s 中 %s 为 %d，但它的条目 %d 属于任期 %d。", c.Method, q.LogTerm.Name(), c.logTerm(), i, want,
 	).isHarmless = func() bool {
 		bareHeartbeat := c.logTerm() <= 0 && len(q.Entries) == 0
@@ -156,7 +157,8 @@ var matchTooHigh = &rule{
 			if m.kept {
 				r.report(s, at, func() []Line { return r.showLeaderSetup(s, old.at, at) },
 					"Server %d begins to lead term %d with %s still at %d for server %d, which has confirmed nothing in this term.",
-					"服务器 %d 开始领导任期 %d 时，服务器 %[5]d 的 %[3]s 仍是 %[4]d，而对方在本任期还没有确认过任何条目。", s.term, nameOf(r.Match), m.index, m.peer,
+					"服务器 %d 开始领导任期 %d 时，服务器 %[5]d 的 %[3]s 仍是 %[4]d，而对方在本任期还没有确认过任何条目。",
+					s.term, nameOf(r.Match), m.index, m.peer,
 				).isHarmless = func() bool {
 					// Another goroutine may reset matchIndex right after the election.
 					return m.isHarmless() || r.Version(s.id, r.Match, r.afterPause(at)).Element(m.peer) < m.index
@@ -164,7 +166,8 @@ var matchTooHigh = &rule{
 			} else if !m.stale {
 				r.report(s, r.Version(s.id, r.Match, at).At, r.blameMatchIndex(s, m.peer, m.reply),
 					"Server %d records that server %d has entry %d, but server %[2]d has confirmed %[4]v.",
-					"服务器 %d 记下服务器 %d 已有条目 %d，但服务器 %[2]d %[4]v。", m.peer, m.index, confirmedText(m.confirmed)).isHarmless = m.isHarmless
+					"服务器 %d 记下服务器 %d 已有条目 %d，但服务器 %[2]d %[4]v。", m.peer, m.index, confirmedText(m.confirmed),
+				).isHarmless = m.isHarmless
 			}
 		}
 	},
@@ -224,8 +227,10 @@ var leaderCommit = &rule{
 			r.report(s, at, wrote, "Server %d commits entry %d, although no majority has it.",
 				"服务器 %d 提交了条目 %d，但该条目还没有复制到多数派。", i).isHarmless = r.harmlessIfKept(i, term)
 		case atRisk && !ownConfirmed && !r.unreadable:
-			r.report(s, at, wrote, "Server %d commits entry %d of term %d before a majority has confirmed any entry of its own term %d.",
-				"服务器 %d 提交了任期 %[3]d 的条目 %[2]d，但多数派还没有确认它自己任期 %[4]d 的任何条目。", i, term, s.term).isHarmless = r.harmlessIfKept(i, term)
+			r.report(s, at, wrote,
+				"Server %d commits entry %d of term %d before a majority has confirmed any entry of its own term %d.",
+				"服务器 %d 提交了任期 %[3]d 的条目 %[2]d，但多数派还没有确认它自己任期 %[4]d 的任何条目。", i, term, s.term,
+			).isHarmless = r.harmlessIfKept(i, term)
 		}
 	},
 }
@@ -255,16 +260,19 @@ var followerCommit = &rule{
 				wrote := lines
 				at := s.at
 				lines = func() []Line {
-					return append(firstLines(2, wrote()), r.show(roleCondition, r.findBlockingTest(s.id, c.Arrived, at, r.setting(r.Named.Log)))...)
+					return append(firstLines(2, wrote()),
+						r.show(roleCondition, r.findBlockingTest(s.id, c.Arrived, at, r.setting(r.Named.Log)))...)
 				}
 			}
 		}
-		r.report(s, s.at, lines, "Server %d, a follower, commits its entry %d of term %d, which no leader has committed.%v",
+		r.report(s, s.at, lines,
+			"Server %d, a follower, commits its entry %d of term %d, which no leader has committed.%v",
 			"跟随者服务器 %d 提交了自己任期 %[3]d 的条目 %[2]d，但没有领导者提交过它。%[4]v", i, term, request).isHarmless = r.harmlessIfKept(i, term)
 	},
 	onRestart: func(r ruleContext, s *server, c crash) {
 		if s.commit > max(c.old.commit, c.saved.commit) && r.hasUncommitted(s, s.commit) {
-			r.report(s, s.at, r.blameWrite(s, r.Commit, allElements), "Server %d restarts with %s at %d, but no leader has committed that entry.",
+			r.report(s, s.at, r.blameWrite(s, r.Commit, allElements),
+				"Server %d restarts with %s at %d, but no leader has committed that entry.",
 				"服务器 %d 重启后 %s 为 %d，但没有领导者提交过该条目。", nameOf(r.Commit), s.commit)
 		}
 	},

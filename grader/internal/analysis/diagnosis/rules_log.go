@@ -34,8 +34,8 @@ var entryDropped = &rule{
 		if !s.log.Known {
 			at := r.now
 			log := r.Named.Log
-			r.reportText(s, at, func() []Line { return r.showAssignment(log, r.findOnServer(at, r.setting(log))) }, w.What).
-				isHarmless = func() bool { return s.applied >= w.index }
+			lines := func() []Line { return r.showAssignment(log, r.findOnServer(at, r.setting(log))) }
+			r.reportText(s, at, lines, w.What).isHarmless = func() bool { return s.applied >= w.index }
 		}
 	},
 }
@@ -76,7 +76,8 @@ var wrongEntry = &rule{
 			lacks := func(l roles.Log) bool { return l.Lacks(i, e.Term) }
 			if lacks(after) && r.holdsDuringCall(c, lacks) {
 				r.report(s, r.now, func() []Line {
-					return append(r.show(roleCondition, r.findBlockingTest(s.id, c.Arrived, c.Answered, r.setting(r.Named.Log))), r.showReply(c)...)
+					test := r.findBlockingTest(s.id, c.Arrived, c.Answered, r.setting(r.Named.Log))
+					return append(r.show(roleCondition, test), r.showReply(c)...)
 				}, "Server %d confirms server %d's entry %d, but it has not put that entry into its log.",
 					"服务器 %d 确认了服务器 %d 的条目 %d，却没有把它放进日志。", c.From, i).isHarmless = r.harmlessIfRegained(s, i, e.Term)
 				return
@@ -162,7 +163,8 @@ var noMatch = &rule{
 		r.report(s, c.Arrived, func() []Line {
 			tests := func(n schema.Number) []Line { return r.showTests(s.id, c.Arrived, c.Answered, n.Name()) }
 			// A handler may leave the comparison to a helper.
-			return slices.Concat(firstLines(2, tests(q.LogTerm)), firstLines(1, r.showReply(c)), firstLines(1, tests(q.Index)), r.showReply(c))
+			return slices.Concat(firstLines(2, tests(q.LogTerm)), firstLines(1, r.showReply(c)),
+				firstLines(1, tests(q.Index)), r.showReply(c))
 		}, "Server %d accepts server %d's %s, although it lacks the previous entry, number %d of term %d.",
 			"服务器 %d 接受了服务器 %d 的 %s，但它没有前一个条目，即任期 %[5]d 的条目 %[4]d。", c.From, c.Method, c.index(), c.logTerm(),
 		).isHarmless = func() bool { return len(q.Entries) == 0 && (regains() || !r.wasReliedOn(c)) }
@@ -179,7 +181,8 @@ func (r *replay) wasReliedOn(c *call) bool {
 	}
 
 	after := r.stateAt(c.To, c.Answered)
-	committedWrongEntry := after.commit > r.Number(c.To, r.Commit, c.Arrived) && after.log.Lacks(after.commit, r.committed[after.commit])
+	committedWrongEntry := after.commit > r.Number(c.To, r.Commit, c.Arrived) &&
+		after.log.Lacks(after.commit, r.committed[after.commit])
 	return committedWrongEntry || slices.ContainsFunc(r.Versions(c.From, r.Match, r.now), counted)
 }
 

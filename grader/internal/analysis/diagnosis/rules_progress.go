@@ -31,10 +31,12 @@ var notSent = &rule{
 	onReplyReceived: func(r ruleContext, s *server, c *call) {
 		if s.links[c.To].isNthSetback(sentNothing, manyHeartbeats) {
 			r.report(s, r.now, func() []Line {
-				return append(firstLines(1, r.showRequestField(c, "Entries")), r.showFieldAndSend(c, c.request.Index.Name())...)
+				return append(firstLines(1, r.showRequestField(c, "Entries")),
+					r.showFieldAndSend(c, c.request.Index.Name())...)
 			},
 				"Server %d keeps sending %s without entries to server %d, which lacks entry %d.",
-				"服务器 %d 不断向服务器 %[3]d 发送不带条目的 %[2]s，而对方缺少条目 %[4]d。", c.Method, c.To, s.log.Last()).withLink(s.id, c.To).isHarmless = r.harmlessIfProgress(s, c)
+				"服务器 %d 不断向服务器 %[3]d 发送不带条目的 %[2]s，而对方缺少条目 %[4]d。", c.Method, c.To, s.log.Last(),
+			).withLink(s.id, c.To).isHarmless = r.harmlessIfProgress(s, c)
 		}
 	},
 }
@@ -44,7 +46,8 @@ var slowBackUp = &rule{
 	name: "slow-back-up", topics: wasteful, hint: hintSkip,
 	onReplyReceived: func(r ruleContext, s *server, c *call) {
 		if s.links[c.To].isNthSetback(wentBackOne, manyStepsBack) {
-			r.report(s, r.now, r.blameNextIndex(c), "Server %d has gone back by a single entry after each of %d refusals from server %d.",
+			r.report(s, r.now, r.blameNextIndex(c),
+				"Server %d has gone back by a single entry after each of %d refusals from server %d.",
 				"服务器 %d 被服务器 %[3]d 拒绝了 %[2]d 次，每次只回退一个条目。", manyStepsBack, c.To).withLink(s.id, c.To).isHarmless = never
 		}
 	},
@@ -67,8 +70,10 @@ var sameRequest = &rule{
 			return
 		}
 
-		f := r.report(s, r.now, r.blameNextIndex(c), "Server %d sends %s with %s %d again and again, and server %d refuses it each time.",
-			"服务器 %d 反复发送 %[3]s 为 %[4]d 的 %[2]s，服务器 %[5]d 每次都拒绝。", c.Method, c.request.Index.Name(), c.index(), c.To).withLink(c.To, s.id)
+		f := r.report(s, r.now, r.blameNextIndex(c),
+			"Server %d sends %s with %s %d again and again, and server %d refuses it each time.",
+			"服务器 %d 反复发送 %[3]s 为 %[4]d 的 %[2]s，服务器 %[5]d 每次都拒绝。",
+			c.Method, c.request.Index.Name(), c.index(), c.To).withLink(c.To, s.id)
 		f.isHarmless = r.harmlessIfProgress(s, c)
 		if c.index() <= 0 { // the leader can't back up any further
 			f.lines = func() []Line { return r.showReply(c) }
@@ -90,7 +95,8 @@ var sentAgain = &rule{
 		if c.index() < o.confirmed[c.To] && r.age(o.confirmedAt[c.To]) > longestPause {
 			r.report(s, r.now, func() []Line {
 				next := r.Named.Next
-				return append(firstLines(2, r.showRequestField(c, q.Index.Name())), r.showAssignment(next, r.findWrite(s.id, next, c.To, c.Sent))...)
+				return append(firstLines(2, r.showRequestField(c, q.Index.Name())),
+					r.showAssignment(next, r.findWrite(s.id, next, c.To, c.Sent))...)
 			}, "Server %d sends server %d the entries from index %d on, although that server has confirmed them up to %d.",
 				"服务器 %d 向服务器 %d 发送从索引 %d 开始的条目，但对方已经确认到了 %d。", c.To, c.index()+1, o.confirmed[c.To])
 		}
@@ -146,10 +152,12 @@ func (r ruleContext) reportUncommitted(s *server, minAge int) {
 
 		var f *finding
 		if advance < 0 {
-			f = r.report(s, at, lines, "Server %d leads term %d and knows that a majority has its entry %d, but %s stays at %d.",
+			f = r.report(s, at, lines,
+				"Server %d leads term %d and knows that a majority has its entry %d, but %s stays at %d.",
 				"服务器 %d 是任期 %d 的领导者，也知道多数派已有它的条目 %d，%s 却停在 %d。", s.term, i, nameOf(v), commit)
 		} else {
-			f = r.report(s, at, lines, "Server %d leads term %d and knows that a majority has its entry %d, but %s stays at %d until %.3f s.",
+			f = r.report(s, at, lines,
+				"Server %d leads term %d and knows that a majority has its entry %d, but %s stays at %d until %.3f s.",
 				"服务器 %d 是任期 %d 的领导者，也知道多数派已有它的条目 %d，%s 却停在 %d，直到 %.3f s。",
 				s.term, i, nameOf(v), commit, r.seconds(later[advance].At))
 		}

@@ -30,7 +30,8 @@ var stepsDown = &rule{
 		if c != nil && c.From == s.id && r.age(c.Arrived) == 0 {
 			r.report(s, at, func() []Line {
 				started := r.findGoStatement(c.Sent)
-				return slices.Concat(r.showCall(r.findCaller(started)), r.show(roleStarts, started), r.show(roleSends, r.findSend(c)))
+				return slices.Concat(r.showCall(r.findCaller(started)), r.show(roleStarts, started),
+					r.show(roleSends, r.findSend(c)))
 			}, "Server %d leads term %d, sends %s to itself, and steps down.",
 				"服务器 %d 是任期 %d 的领导者，它向自己发送 %s，随后退位。", term, c.Method)
 			return
@@ -49,7 +50,8 @@ var oldRequest = &rule{
 	name: "old-request", topics: votes | leaderless, hint: hintTerms, canRecur: true,
 	onReplySent: func(r ruleContext, s *server, c *call) {
 		if r.acceptsOldTerm(c) {
-			r.report(s, r.now, r.blameTermComparison(c), "Server %d is in term %d, but it accepts server %d's %s of term %d.",
+			r.report(s, r.now, r.blameTermComparison(c),
+				"Server %d is in term %d, but it accepts server %d's %s of term %d.",
 				"服务器 %d 处于任期 %d，却接受了服务器 %d 在任期 %[5]d 发出的 %[4]s。",
 				r.Number(s.id, r.Term, c.Arrived), c.From, c.Method, c.term())
 		}
@@ -75,7 +77,8 @@ var termIgnored = &rule{
 
 		hidesTerm := c.Reply().Term.Below(c.term() + 1)
 		if after := r.Number(s.id, r.Term, c.Answered); c.term() > after {
-			r.report(s, r.now, r.blameTermComparison(c), "Server %d handles server %d's %s of term %d, but it stays in term %d.",
+			r.report(s, r.now, r.blameTermComparison(c),
+				"Server %d handles server %d's %s of term %d, but it stays in term %d.",
 				"服务器 %d 处理了服务器 %d 在任期 %[4]d 发出的 %[3]s，却仍停留在任期 %[5]d。", c.From, c.Method, c.term(), after)
 		} else if r.hasOldTerm(c) && hidesTerm {
 			r.report(s, r.now, r.blameTermComparison(c), "Server %d is in term %d, but its reply to %s says term %d.",
@@ -90,8 +93,8 @@ var termIgnored = &rule{
 		}
 		if c.term() == s.term && c.Reply().Term.Above(s.term) {
 			r.report(s, c.Returned, func() []Line {
-				return append(r.showTests(s.id, c.Returned, r.replyHandlingEnd(c), c.Reply().Term.Name(), c.Reply().AnswerName),
-					r.show(roleSends, r.findSend(c))...)
+				tests := r.showTests(s.id, c.Returned, r.replyHandlingEnd(c), c.Reply().Term.Name(), c.Reply().AnswerName)
+				return append(tests, r.show(roleSends, r.findSend(c))...)
 			}, "Server %d gets a reply to %s with term %d, but it stays in term %d.",
 				"服务器 %d 收到的 %s 回复带有任期 %d，它却仍停留在任期 %d。", c.Method, c.Reply().Term.Or(0), s.term)
 		}
@@ -135,15 +138,18 @@ var notElected = &rule{
 		vote := s.lastVote
 		switch r.classifyClaim(s, c) {
 		case byRestart:
-			r.report(s, at, r.blameWrite(s, r.Named.Role, allElements), "Server %d restarts, and at once calls itself leader of term %d.",
+			r.report(s, at, r.blameWrite(s, r.Named.Role, allElements),
+				"Server %d restarts, and at once calls itself leader of term %d.",
 				"服务器 %d 重启后，立即自称任期 %d 的领导者。", c.term)
 		case byKeptRole:
-			r.report(s, at, r.blameWrite(s, r.Named.Term, allElements), "Server %d goes from term %d to term %d, and still calls itself leader.",
+			r.report(s, at, r.blameWrite(s, r.Named.Term, allElements),
+				"Server %d goes from term %d to term %d, and still calls itself leader.",
 				"服务器 %d 从任期 %d 进入任期 %d，却仍自称领导者。", c.previousTerm, c.term)
 		case byMinority:
 			r.report(s, at, func() []Line { return r.showPromotion(s, vote, at) },
 				"Server %d calls itself leader of term %d with the votes of at most %d of %d servers.",
-				"服务器 %d 自称任期 %d 的领导者，但 %[4]d 台服务器中最多只有 %[3]d 台投票给它。", c.term, countVoters(s.possibleVoters[c.term], s), r.Servers)
+				"服务器 %d 自称任期 %d 的领导者，但 %[4]d 台服务器中最多只有 %[3]d 台投票给它。",
+				c.term, countVoters(s.possibleVoters[c.term], s), r.Servers)
 		}
 	},
 }
@@ -187,7 +193,9 @@ var notLeader = &rule{
 		}
 		if term >= c.Term && r.isUnelected(s, term) && !s.claimedTerms[term] {
 			r.report(s, c.Called, func() []Line {
-				return r.showDecision(r.findOnServer(c.Returned, func(st *statement) bool { return inFunction("Start")(st) && st.Tests }))
+				return r.showDecision(r.findOnServer(c.Returned, func(st *statement) bool {
+					return inFunction("Start")(st) && st.Tests
+				}))
 			}, "Server %d accepts a command in term %d, although it has not won that election.",
 				"服务器 %d 在任期 %d 接受了命令，但它并没有赢得那次选举。", term)
 		}

@@ -25,7 +25,8 @@ var timerRestarted = &rule{
 
 		// A leader that steps down needs a new timer.
 		if reset := r.findTimerReset(s.id, c.Arrived, c.Answered); reset >= 0 && !b.before.leads {
-			r.report(s, r.now, r.blameTimerReset(reset), "Server %d refuses server %d, whose log is older, but it restarts its own timer.",
+			r.report(s, r.now, r.blameTimerReset(reset),
+				"Server %d refuses server %d, whose log is older, but it restarts its own timer.",
 				"服务器 %d 拒绝了日志更旧的服务器 %d，却重置了自己的定时器。", c.From).isHarmless = never
 		}
 	},
@@ -42,7 +43,8 @@ var earlyElection = &rule{
 
 		// An age of 0 proves nothing: the timer may have fired just before the heartbeat arrived.
 		if age := r.age(h.Answered); 0 < age && age < shortestTimeout {
-			r.report(s, r.now, r.blameEarlyTimeout(h, c), "Server %d starts an election %d ms after it has answered its leader's %s.",
+			r.report(s, r.now, r.blameEarlyTimeout(h, c),
+				"Server %d starts an election %d ms after it has answered its leader's %s.",
 				"服务器 %d 回复领导者的 %[3]s 之后仅 %[2]d ms 就发起了选举。", age, h.Method)
 		}
 	},
@@ -56,7 +58,8 @@ var leaderStands = &rule{
 		// A leader that lost contact with its majority may legitimately start an election.
 		if old.leads && !s.leads && isCandidate && r.hasRecentQuorum(s, old.term) {
 			at := s.at
-			r.report(s, at, r.blameWrite(s, r.Term, allElements), "Server %d leads term %d, and a majority answers it. But it starts an election.",
+			r.report(s, at, r.blameWrite(s, r.Term, allElements),
+				"Server %d leads term %d, and a majority answers it. But it starts an election.",
 				"服务器 %d 是任期 %d 的领导者，多数派也在回复它，它却发起了选举。", old.term,
 			).isHarmless = func() bool {
 				// If the server never asks for votes, it may only have stepped down and kept its old votedFor.
@@ -188,7 +191,8 @@ func (r ruleContext) reportSilence(s *server, peer, limit int) {
 		since = max(since, c.Sent)
 	}
 	if r.age(since) >= limit {
-		r.report(s, r.now, r.blameSilence(s, c, since), "Server %d leads term %d, but it has sent nothing to server %d for %d ms.",
+		r.report(s, r.now, r.blameSilence(s, c, since),
+			"Server %d leads term %d, but it has sent nothing to server %d for %d ms.",
 			"服务器 %d 是任期 %d 的领导者，却已有 %[4]d ms 没有向服务器 %[3]d 发送任何消息。", s.term, peer, r.age(since))
 	}
 }

@@ -18,8 +18,10 @@ var votesIgnored = &rule{
 		if s.winningVote != c || c.term() != s.term {
 			return
 		}
-		r.report(s, r.now, r.blameVoteCount(c), "Server %d has the votes of %d of %d servers in term %d, but it doesn't become leader.",
-			"服务器 %d 在任期 %[4]d 得到了 %[3]d 台服务器中 %[2]d 台的选票，却没有成为领导者。", countVoters(s.certainVoters[c.term()], s), r.Servers, c.term(),
+		r.report(s, r.now, r.blameVoteCount(c),
+			"Server %d has the votes of %d of %d servers in term %d, but it doesn't become leader.",
+			"服务器 %d 在任期 %[4]d 得到了 %[3]d 台服务器中 %[2]d 台的选票，却没有成为领导者。",
+			countVoters(s.certainVoters[c.term()], s), r.Servers, c.term(),
 		).isHarmless = func() bool {
 			later := r.afterPause(c.Returned)
 			hadNoTime := later == len(r.Marks) || r.Number(s.id, r.Term, later) != c.term()
@@ -125,8 +127,8 @@ var voteUnsaved = &rule{
 	name: string(observer.VoteUnsaved), topics: votes, hint: hintSave, needsRestart: true, needsSecondLeader: true,
 	onWrongStep: func(r ruleContext, s *server, w wrongStep) {
 		at := r.now
-		r.reportText(s, at, func() []Line { return append(r.showUnsaved(s, r.Named.Vote, at), r.showReply(w.call)...) }, w.What).
-			isHarmless = func() bool { return !s.crashesBeforeSave(at) || !s.votedTwice(w.call.term()) }
+		lines := func() []Line { return append(r.showUnsaved(s, r.Named.Vote, at), r.showReply(w.call)...) }
+		r.reportText(s, at, lines, w.What).isHarmless = func() bool { return !s.crashesBeforeSave(at) || !s.votedTwice(w.call.term()) }
 	},
 }
 
@@ -136,8 +138,8 @@ var voteForgotten = &rule{
 	onWrongStep: func(r ruleContext, s *server, w wrongStep) {
 		at := r.now
 		term := s.term
-		r.reportText(s, at, func() []Line { return r.showChange(s.id, r.Named.Vote, at) }, w.What).
-			isHarmless = func() bool { return !s.votedTwice(term) }
+		lines := func() []Line { return r.showChange(s.id, r.Named.Vote, at) }
+		r.reportText(s, at, lines, w.What).isHarmless = func() bool { return !s.votedTwice(term) }
 	},
 }
 
@@ -166,7 +168,7 @@ var secondVote = &rule{
 		second := s.votes[term][len(s.votes[term])-1]
 		from := max(first.Sent, first.Answered)
 		to := max(second.Sent, second.Answered)
-		noted, cleared := r.trackVote(s, first, from, to)
+		recorded, cleared := r.trackVote(s, first, from, to)
 		f.at = to
 
 		switch {
@@ -183,9 +185,9 @@ var secondVote = &rule{
 		case r.bootOf(to) > from:
 			f.message = f.message.Add(i18n.New(" It has restarted in between.", "两次投票之间它重启过。"))
 			f.lines = func() []Line { return r.showUnsaved(s, v, from) }
-		case !noted && first.From == s.id:
+		case !recorded && first.From == s.id:
 			f.lines = func() []Line { return r.showChange(s.id, r.Named.Term, from) }
-		case !noted:
+		case !recorded:
 			f.lines = func() []Line { return r.showReply(first) }
 		}
 	},

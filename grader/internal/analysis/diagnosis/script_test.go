@@ -112,7 +112,9 @@ func (s *script) set(n int, change func(*variables)) {
 	}
 
 	changed := maps.Clone(values)
-	maps.DeleteFunc(changed, func(name exectrace.Variable, value []int64) bool { return slices.Equal(value, s.written[n][name]) })
+	maps.DeleteFunc(changed, func(name exectrace.Variable, value []int64) bool {
+		return slices.Equal(value, s.written[n][name])
+	})
 	s.written[n] = values
 	s.Write(n, changed)
 }
@@ -169,7 +171,10 @@ func (s *script) reportStatus(n int) {
 	if s.vars[n].role == leader {
 		role = sim.Leader
 	}
-	s.Watch(&sim.Record{T: s.now, Kind: sim.RecObserve, Node: n, Status: &sim.Status{Term: uint64(s.vars[n].term), Role: role}})
+	s.Watch(&sim.Record{
+		T: s.now, Kind: sim.RecObserve, Node: n,
+		Status: &sim.Status{Term: uint64(s.vars[n].term), Role: role},
+	})
 }
 
 // send sends a request, and returns its record. The type of args determines the RPC method.
@@ -185,7 +190,10 @@ func (s *script) send(from, to int, args any) sim.Record {
 	}
 
 	s.ids++
-	rec := sim.Record{Kind: sim.RecSend, Node: from, Peer: to, ID: s.ids, Term: uint64(sim.MsgCall), Name: method, Data: encode(args)}
+	rec := sim.Record{
+		Kind: sim.RecSend, Node: from, Peer: to, ID: s.ids, Term: uint64(sim.MsgCall), Name: method,
+		Data: encode(args),
+	}
 	s.add(rec)
 	return rec
 }
@@ -207,7 +215,8 @@ func (s *script) handle(q sim.Record, change func(*variables), yes bool) sim.Rec
 func (s *script) reply(q sim.Record, a answer) sim.Record {
 	s.ids++
 	rec := sim.Record{
-		Kind: sim.RecSend, Node: q.Peer, Peer: q.Node, ID: s.ids, Call: q.ID, Term: uint64(sim.MsgReply), Name: q.Name, Data: encode(a),
+		Kind: sim.RecSend, Node: q.Peer, Peer: q.Node, ID: s.ids, Call: q.ID, Term: uint64(sim.MsgReply), Name: q.Name,
+		Data: encode(a),
 	}
 	s.add(rec)
 	s.reportStatus(q.Peer)
@@ -269,7 +278,10 @@ func (s *script) callStart(n int) (id uint64, index int64) {
 	v := s.vars[n]
 	index = v.base + int64(len(v.log)) + 1
 	s.ids++
-	s.add(sim.Record{Kind: sim.RecRequest, Node: n, ID: s.ids, Name: "start", Data: wire.AppendCommand(nil, commandAt(index, v.term))})
+	s.add(sim.Record{
+		Kind: sim.RecRequest, Node: n, ID: s.ids, Name: "start",
+		Data: wire.AppendCommand(nil, commandAt(index, v.term)),
+	})
 	return s.ids, index
 }
 
@@ -277,7 +289,10 @@ func (s *script) callStart(n int) (id uint64, index int64) {
 func (s *script) start(n int, off int64) {
 	id, index := s.callStart(n)
 	s.setAndSave(n, func(v *variables) { v.log = append(v.log[:len(v.log):len(v.log)], v.term) })
-	s.add(sim.Record{Kind: sim.RecRespond, Node: n, ID: id, Flag: true, Index: uint64(index + off), Term: uint64(s.vars[n].term)})
+	s.add(sim.Record{
+		Kind: sim.RecRespond, Node: n, ID: id, Flag: true, Index: uint64(index + off),
+		Term: uint64(s.vars[n].term),
+	})
 }
 
 // replicate sends a follower the leader's whole log, and counts its confirmation.

@@ -63,7 +63,9 @@ func (r *FailedRun) findMissingMaybe(x *timeline.Explanation) *Cause {
 
 		earlier := tries[:len(tries)-1]
 		last := tries[len(tries)-1]
-		done := slices.IndexFunc(earlier, func(t *timeline.Try) bool { return t.Method == last.Method && t.Err() == "OK" })
+		done := slices.IndexFunc(earlier, func(t *timeline.Try) bool {
+			return t.Method == last.Method && t.Err() == "OK"
+		})
 		if done < 0 && visible[o] {
 			// The Put took effect, but no server replied OK. That happens if the leader was deposed before it could
 			// reply.
@@ -102,7 +104,9 @@ func (r *FailedRun) mayBeFailedKey(key string) bool {
 
 // triesForKey returns the RPCs of an operation, except those that fetch the configuration of a sharded service.
 func (r *FailedRun) triesForKey(o *operation) []*timeline.Try {
-	return slices.DeleteFunc(slices.Clone(o.Tries), func(t *timeline.Try) bool { return r.controller != nil && t.Group == 0 })
+	return slices.DeleteFunc(slices.Clone(o.Tries), func(t *timeline.Try) bool {
+		return r.controller != nil && t.Group == 0
+	})
 }
 
 // visiblePuts returns the Puts that certainly took effect: a Get returned their value and version, and no other Put

@@ -64,7 +64,8 @@ func (r *FailedRun) restartedFromSnapshot() bool {
 // client was blocked.
 func (r *FailedRun) refusesEveryPut() bool {
 	o := r.failedOperation()
-	return r.violates(check.ClientProgress) && o != nil && o.Name == "Put" && (o.Err == "ErrVersion" || o.Err == "ErrNoKey")
+	return r.violates(check.ClientProgress) && o != nil && o.Name == "Put" &&
+		(o.Err == "ErrVersion" || o.Err == "ErrNoKey")
 }
 
 // rsmHints returns the hints for a test that calls Submit in package rsm directly, or nil.
@@ -177,7 +178,9 @@ func (r *FailedRun) asksOneServer() bool {
 		return false
 	}
 	tries := r.triesForKey(o)
-	return len(tries) > 2 && !slices.ContainsFunc(tries, func(t *timeline.Try) bool { return t.AtLeader || t.Server != tries[0].Server })
+	return len(tries) > 2 && !slices.ContainsFunc(tries, func(t *timeline.Try) bool {
+		return t.AtLeader || t.Server != tries[0].Server
+	})
 }
 
 // keyHints returns the hints for a failed Get or Put, or nil.

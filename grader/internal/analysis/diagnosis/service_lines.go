@@ -32,7 +32,9 @@ func (r *serviceRun) findInOperation(o *clientOp, ok filter) int {
 	if end < 0 {
 		end = len(r.Marks) - 1
 	}
-	return r.Last(o.node, o.begin, end, func(s *statement) bool { return ok(s) && (!o.isLockOp() || inFunction(o.name)(s)) })
+	return r.Last(o.node, o.begin, end, func(s *statement) bool {
+		return ok(s) && (!o.isLockOp() || inFunction(o.name)(s))
+	})
 }
 
 // showMapWrite returns the line that made change c.
@@ -45,7 +47,8 @@ func (r *serviceRun) showEarlyReturn(o *clientOp) []Line {
 	sent := o.tries[len(o.tries)-1].sent
 	last := r.Last(o.node, sent, o.end, isBranch)
 	first := r.Last(o.node, sent, max(last, sent), is[*ast.ReturnStmt])
-	return slices.Concat(r.show(roleCondition, last), r.show(roleReturns, first), r.show(roleSends, r.findInGoroutine(sent, calling("Call"))))
+	return slices.Concat(r.show(roleCondition, last), r.show(roleReturns, first),
+		r.show(roleSends, r.findInGoroutine(sent, calling("Call"))))
 }
 
 // showFieldOrigin returns the lines that set a field of the request that was sent at the given position. If the value
@@ -76,8 +79,8 @@ func (r *serviceRun) showMapRestore(c exectrace.Change, field string) []Line {
 		}
 	}
 
-	return slices.Concat(r.show(i18n.Sprintf("restores %s", "恢复 %s", c.Field()), r.findMapWrite(c)), r.show(roleEncodes, encoded),
-		r.show(roleDecodes, r.findSnapshotDecode(c)))
+	return slices.Concat(r.show(i18n.Sprintf("restores %s", "恢复 %s", c.Field()), r.findMapWrite(c)),
+		r.show(roleEncodes, encoded), r.show(roleDecodes, r.findSnapshotDecode(c)))
 }
 
 // showDuplicate returns the lines that explain why a server did not recognize operation o as a duplicate. again is the
@@ -96,15 +99,16 @@ func (r *serviceRun) showDuplicate(o *clientOp, again exectrace.Change) []Line {
 
 	w := r.findMapWrite(again)
 	check := r.findGuard(r.findCaller(w))
-	return slices.Concat(firstLines(2, renumbered), firstLines(2, r.showLostTableEntry(o, again)), r.showMapWrite(again), r.showCall(r.findCaller(w)),
-		r.show(roleCondition, check))
+	return slices.Concat(firstLines(2, renumbered), firstLines(2, r.showLostTableEntry(o, again)),
+		r.showMapWrite(again), r.showCall(r.findCaller(w)), r.show(roleCondition, check))
 }
 
 // showLostTableEntry returns the lines at which a server lost the entry for operation o in its duplicate table, by
 // deleting it or by restoring a snapshot. again is the change that applied o for the second time.
 func (r *serviceRun) showLostTableEntry(o *clientOp, again exectrace.Change) []Line {
 	adds := func(c exectrace.Change) bool {
-		return c.Field() == again.Field() && c.Key == again.Key && strings.Contains(c.New.Text, o.value) && !strings.Contains(c.Old.Text, o.value)
+		return c.Field() == again.Field() && c.Key == again.Key && strings.Contains(c.New.Text, o.value) &&
+			!strings.Contains(c.Old.Text, o.value)
 	}
 	i := slices.IndexFunc(r.changes, adds)
 	if i < 0 {
@@ -138,7 +142,9 @@ func (r *serviceRun) showLostTableEntry(o *clientOp, again exectrace.Change) []L
 // handled a snapshot before it.
 func (r *serviceRun) showDivergence(c exectrace.Change) []Line {
 	w := r.findMapWrite(c)
-	snapshot := r.findOnServer(w, func(s *statement) bool { return s.Uses("SnapshotIndex", "Snapshot") && s.Call("Snapshot") == nil })
+	snapshot := r.findOnServer(w, func(s *statement) bool {
+		return s.Uses("SnapshotIndex", "Snapshot") && s.Call("Snapshot") == nil
+	})
 	atStart := r.findOnServer(w, calling("ReadSnapshot"))
 	if snapshot < 0 && !slices.ContainsFunc(r.servers[c.Server].crashes, func(at int) bool { return at < c.At }) {
 		atStart = -1
@@ -170,7 +176,9 @@ func (r *serviceRun) showReplySource(c *try) []Line {
 		return nil
 	}
 
-	w := r.findInGoroutine(c.answered, func(s *statement) bool { return s.Stores() && s.Function == r.Statement(last).Function })
+	w := r.findInGoroutine(c.answered, func(s *statement) bool {
+		return s.Stores() && s.Function == r.Statement(last).Function
+	})
 	if w < c.arrived {
 		return r.showLast(last)
 	}
@@ -187,7 +195,9 @@ func (r *serviceRun) showAnswerSource(o *clientOp, c *try) []Line {
 	until := c.answered
 	if o.name == "Get" && stored != nil {
 		field := stored[0].Field()
-		at := r.findInGoroutine(c.answered, func(s *statement) bool { return s.Uses(field) && s.Assigns("."+field) == nil })
+		at := r.findInGoroutine(c.answered, func(s *statement) bool {
+			return s.Uses(field) && s.Assigns("."+field) == nil
+		})
 		if at > c.arrived {
 			until = at
 			read = r.show(roleUses(variable(field)), at)
@@ -213,7 +223,9 @@ func (r *serviceRun) showAnswerSource(o *clientOp, c *try) []Line {
 		}
 	}
 
-	decision := r.Last(c.Peer, c.arrived, until, func(s *statement) bool { return applyFunctions[s.Function] && isBranch(s) })
+	decision := r.Last(c.Peer, c.arrived, until, func(s *statement) bool {
+		return applyFunctions[s.Function] && isBranch(s)
+	})
 	sendAt := r.Last(c.Peer, c.arrived, until, is[*ast.SendStmt])
 	decided := r.show(roleCondition, decision)
 	// For a Get, the last write is more relevant than the condition, so it comes first.
@@ -253,7 +265,8 @@ func (r *serviceRun) showAcquire(o *clientOp) []Line {
 	}
 	for s := last; s != nil; s = s.Parent {
 		if s.Tests {
-			lines = append(lines, r.show(roleCondition, r.findInOperation(o, func(c *statement) bool { return c == s }))...)
+			lines = append(lines,
+				r.show(roleCondition, r.findInOperation(o, func(c *statement) bool { return c == s }))...)
 		}
 	}
 	if len(lines) > 2 {
@@ -265,7 +278,9 @@ func (r *serviceRun) showAcquire(o *clientOp) []Line {
 
 // showMakeLock returns the return statement of MakeLock, where a client's lock gets its key and its ID.
 func (r *serviceRun) showMakeLock(o *clientOp) []Line {
-	return r.show(roleMakes, r.Last(o.node, 0, len(r.Marks), func(s *statement) bool { return inFunction("MakeLock")(s) && is[*ast.ReturnStmt](s) }))
+	return r.show(roleMakes, r.Last(o.node, 0, len(r.Marks), func(s *statement) bool {
+		return inFunction("MakeLock")(s) && is[*ast.ReturnStmt](s)
+	}))
 }
 
 // showStuckOperation returns the lines at which the client and the server of operation o are stuck at the end of the

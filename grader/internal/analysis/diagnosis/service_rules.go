@@ -32,7 +32,8 @@ type serviceContext struct {
 // newFinding returns a finding at the given position, with a message and the concatenation of lines.
 func (r serviceContext) newFinding(at int, what i18n.Text, lines ...[]Line) *finding {
 	return &finding{
-		rule: r.rule, server: int(r.Marks[at].Server), at: at, message: what, lines: func() []Line { return slices.Concat(lines...) },
+		rule: r.rule, server: int(r.Marks[at].Server), at: at, message: what,
+		lines: func() []Line { return slices.Concat(lines...) },
 	}
 }
 
@@ -149,8 +150,9 @@ var wrongRestore = &rule{
 			// Compare only the text of the value, because a snapshot need not include the other fields of a map entry.
 			value := [2]string{c.Key, c.New.Text}
 			if !held[value] && r.findSnapshotDecode(c) >= 0 {
-				return r.newFinding(c.At, i18n.Sprintf("Server %d decodes a value for %s that no server has had for that key.",
-					"服务器 %d 为 %s 解码出一个值，但没有任何服务器的这个键有过该值。", c.Server, c.Field()), r.showMapRestore(c, c.Field()))
+				return r.newFinding(c.At,
+					i18n.Sprintf("Server %d decodes a value for %s that no server has had for that key.",
+						"服务器 %d 为 %s 解码出一个值，但没有任何服务器的这个键有过该值。", c.Server, c.Field()), r.showMapRestore(c, c.Field()))
 			}
 			held[value] = true
 		}
@@ -217,7 +219,9 @@ var valuesDiffer = &rule{
 
 			// c.New.Text is the longest string in the map entry. That may not be the value, but for example the name
 			// of the writer.
-			isValue := slices.ContainsFunc(appends[c.Key], func(o *clientOp) bool { return strings.HasSuffix(c.New.Text, o.value) })
+			isValue := slices.ContainsFunc(appends[c.Key], func(o *clientOp) bool {
+				return strings.HasSuffix(c.New.Text, o.value)
+			})
 			inPieces := slices.ContainsFunc(appends[c.Key], func(o *clientOp) bool {
 				return strings.Contains(c.New.All, o.value) && !strings.Contains(c.New.Text, o.value)
 			})
@@ -241,7 +245,9 @@ var valuesDiffer = &rule{
 // sequence number.
 func (c *try) numbers() (list []payload.Number) {
 	if flat := payload.Scan(c.Data); flat != nil {
-		list = slices.DeleteFunc(flat.Numbers, func(n payload.Number) bool { return n.Bool || n.Name == "" || n.Name == "Version" })
+		list = slices.DeleteFunc(flat.Numbers, func(n payload.Number) bool {
+			return n.Bool || n.Name == "" || n.Name == "Version"
+		})
 	}
 	return list
 }
@@ -270,10 +276,12 @@ var sameNumbers = &rule{
 				sentEarlier := other != o && other.begin < o.end && other.tries != nil
 				sameNumbers := sentEarlier && len(numbers) == 2 && slices.Equal(numbers, other.tries[0].numbers())
 				if sameNumbers && other.name+o.name != "GetGet" {
-					return r.newFinding(c.sent, i18n.Sprintf("Client %d sends %s with the same %s and %s as another operation, %s of client %d.",
-						"客户端 %[1]d 发送的 %[2]s 与另一个操作（客户端 %[6]d 的 %[5]s）有相同的 %[3]s 和 %[4]s。",
-						o.client, o.name, numbers[0].Name, numbers[1].Name, other.name, other.client),
-						firstLines(1, r.showFieldOrigin(c.sent, numbers[0].Name)), firstLines(1, r.showFieldOrigin(c.sent, numbers[1].Name)), r.showField(c.sent, numbers[1].Name))
+					return r.newFinding(c.sent,
+						i18n.Sprintf("Client %d sends %s with the same %s and %s as another operation, %s of client %d.",
+							"客户端 %[1]d 发送的 %[2]s 与另一个操作（客户端 %[6]d 的 %[5]s）有相同的 %[3]s 和 %[4]s。",
+							o.client, o.name, numbers[0].Name, numbers[1].Name, other.name, other.client),
+						firstLines(1, r.showFieldOrigin(c.sent, numbers[0].Name)),
+						firstLines(1, r.showFieldOrigin(c.sent, numbers[1].Name)), r.showField(c.sent, numbers[1].Name))
 				}
 			}
 		}
@@ -297,8 +305,9 @@ var notStarted = &rule{
 			if !needsRaft || r.findStart(c) >= 0 || r.mayBeCachedReply(o, c) {
 				continue
 			}
-			return r.newFinding(c.answered, i18n.Sprintf("Server %d answers this request of client %d's %s without calling Start.",
-				"服务器 %d 没有调用 Start，就回答了客户端 %d 的 %s 的这个请求。", c.Peer, o.client, o.name), r.showReplySource(c))
+			return r.newFinding(c.answered,
+				i18n.Sprintf("Server %d answers this request of client %d's %s without calling Start.",
+					"服务器 %d 没有调用 Start，就回答了客户端 %d 的 %s 的这个请求。", c.Peer, o.client, o.name), r.showReplySource(c))
 		}
 		return nil
 	},
@@ -313,8 +322,10 @@ var notAwaited = &rule{
 			c := o.answeredTry()
 			inRaft := c != nil && !o.isLockOp() && r.wasAccepted(c)
 			if inRaft && r.findIdleApplier(c.Peer, c.arrived, c.answered) >= 0 {
-				return r.newFinding(c.answered, i18n.Sprintf("Server %d calls Start, and answers client %d's %s before Raft has delivered anything more.",
-					"服务器 %d 调用 Start 之后，Raft 还没有交付任何新内容，它就回答了客户端 %d 的 %s。", c.Peer, o.client, o.name), r.showReplySource(c))
+				return r.newFinding(c.answered,
+					i18n.Sprintf("Server %d calls Start, and answers client %d's %s before Raft has delivered anything more.",
+						"服务器 %d 调用 Start 之后，Raft 还没有交付任何新内容，它就回答了客户端 %d 的 %s。", c.Peer, o.client, o.name),
+					r.showReplySource(c))
 			}
 		}
 		return nil

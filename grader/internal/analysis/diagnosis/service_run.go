@@ -100,11 +100,15 @@ type try struct {
 
 // operationNames maps the name of an operation in the simulator's records to the name of its Go method.
 var operationNames = map[string]string{
-	"get": "Get", "put": "Put", "append": "Append", "testandset": "TestAndSet", "acquire": "Acquire", "release": "Release",
+	"get": "Get", "put": "Put", "append": "Append", "testandset": "TestAndSet",
+	"acquire": "Acquire", "release": "Release",
 }
 
 func newServiceRun(t *exectrace.Trace, s ServiceSymptom) *serviceRun {
-	r := &serviceRun{replay: newReplay(t, new(roles.Roles), nil, nil), symptom: s, changes: t.Changes(), firstSnapshot: -1}
+	r := &serviceRun{
+		replay: newReplay(t, new(roles.Roles), nil, nil), symptom: s, changes: t.Changes(),
+		firstSnapshot: -1,
+	}
 	current := map[int]*clientOp{}     // the running operation, by node ID
 	requests := map[uint64]*clientOp{} // by the ID of the record that started the operation
 	tries := map[uint64]*try{}         // by the message ID of the request or the reply
@@ -126,7 +130,8 @@ func newServiceRun(t *exectrace.Trace, s ServiceSymptom) *serviceRun {
 			texts, _ := wire.ParseTexts(rec.Data)
 			texts = append(texts, "", "")
 			o = &clientOp{
-				node: rec.Node, client: rec.Node - s.Servers, name: operationNames[rec.Name], key: texts[0], value: texts[1], begin: at, end: -1,
+				node: rec.Node, client: rec.Node - s.Servers, name: operationNames[rec.Name], key: texts[0],
+				value: texts[1], begin: at, end: -1,
 			}
 			r.operations = append(r.operations, o)
 			current[rec.Node] = o
@@ -359,6 +364,7 @@ func (r *serviceRun) skipsSnapshot(server, boot int) bool {
 	}
 
 	return r.Last(server, boot, done, func(s *statement) bool {
-		return s.Call("ReadSnapshot", "Restore", "Decode", "Unmarshal") != nil || (s.Uses("Snapshot") && s.Call("Snapshot") == nil)
+		return s.Call("ReadSnapshot", "Restore", "Decode", "Unmarshal") != nil ||
+			(s.Uses("Snapshot") && s.Call("Snapshot") == nil)
 	}) < 0
 }

@@ -54,7 +54,8 @@ func (r *replay) addCode(step *timeline.TimelineEvent, at int) {
 
 		began := r.findRecord(sim.RecReceive, rec.Call)
 		code = r.findHandlerEnd(began, at)
-		changes = slices.Concat(r.formatChanges(at, began, at), r.formatKeyChange(rec, began, at), r.formatReplyChanges(rec))
+		changes = slices.Concat(r.formatChanges(at, began, at), r.formatKeyChange(rec, began, at),
+			r.formatReplyChanges(rec))
 	case sim.RecReceive:
 		switch message := r.Record(r.findRecord(sim.RecSend, rec.ID)); {
 		case message == nil:
@@ -162,7 +163,9 @@ func (r *replay) placeOf(at int) string {
 // or -1.
 func (r *replay) findHandlerEnd(began, replied int) int {
 	inHandler := inHandlerOf(r.Record(replied))
-	at := r.findInGoroutine(replied, func(s *statement) bool { return inHandler(s) && (is[*ast.ReturnStmt](s) || s.Stores()) })
+	at := r.findInGoroutine(replied, func(s *statement) bool {
+		return inHandler(s) && (is[*ast.ReturnStmt](s) || s.Stores())
+	})
 	if at < began {
 		return -1
 	}
@@ -233,5 +236,6 @@ func (r *replay) formatKeyChange(reply *sim.Record, from, to int) []string {
 	if total == nil {
 		return nil
 	}
-	return []string{fmt.Sprintf("S%d.%s[%s] %s→%s", total.Server, total.Field(), quoteTail(total.Key), quoteTail(total.Old.Text), quoteTail(total.New.Text))}
+	return []string{fmt.Sprintf("S%d.%s[%s] %s→%s",
+		total.Server, total.Field(), quoteTail(total.Key), quoteTail(total.Old.Text), quoteTail(total.New.Text))}
 }

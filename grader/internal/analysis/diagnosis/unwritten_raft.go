@@ -98,7 +98,9 @@ func lacksGetState(r *FailedRun) *missingFeature {
 		return nil
 	}
 	return &missingFeature{
-		functions: r.raftMethod("GetState").Where(func(d *decl) bool { return d.IsStub() || d.LeavesUnset(0) || d.LeavesUnset(1) }),
+		functions: r.raftMethod("GetState").Where(func(d *decl) bool {
+			return d.IsStub() || d.LeavesUnset(0) || d.LeavesUnset(1)
+		}),
 		message: i18n.New("The servers hold elections, but GetState still returns a constant instead of the server's term or role.",
 			"服务器在进行选举，但 GetState 返回的仍是常量，而不是服务器的任期或角色。"),
 		advice: i18n.New("GetState takes the lock, and returns the current term and whether this server is the leader. The "+
@@ -247,13 +249,16 @@ func lacksReplication(r *FailedRun) *missingFeature {
 	if handler == nil || !r.awaitsCommand() {
 		return nil
 	}
-	entries, known := r.fieldsOf(handler[0], 0, func(t ast.Expr) bool { return !scalarType.MatchString(callgraph.Name(t)) })
+	entries, known := r.fieldsOf(handler[0], 0, func(t ast.Expr) bool {
+		return !scalarType.MatchString(callgraph.Name(t))
+	})
 	if !known {
 		return nil
 	}
 
 	// The program may use AppendEntries only for heartbeats, and send the entries in a separate RPC.
-	otherHandlers := r.raft.Where((*decl).IsHandler).Without(r.raft.Named("AppendEntries", "RequestVote", "InstallSnapshot", "Snapshot"))
+	otherHandlers := r.raft.Where((*decl).IsHandler).
+		Without(r.raft.Named("AppendEntries", "RequestVote", "InstallSnapshot", "Snapshot"))
 	if entries == nil && otherHandlers != nil {
 		return nil
 	}
@@ -272,7 +277,8 @@ func lacksReplication(r *FailedRun) *missingFeature {
 	case entries == nil, !senders.Mentions(entries...) && !fillsAllFields:
 		return &missingFeature{
 			functions: r.requestBuilders(handler[0]),
-			message:   i18n.New("The leader's AppendEntries carries no log entries yet.", "领导者的 AppendEntries 还没有携带日志条目。"),
+			message: i18n.New("The leader's AppendEntries carries no log entries yet.",
+				"领导者的 AppendEntries 还没有携带日志条目。"),
 			advice: i18n.New("the leader sends each follower the entries from its nextIndex on, with the index and the term of "+
 				"the entry before them (Figure 2).",
 				"领导者向每个跟随者发送从其 nextIndex 开始的条目，并附上前一个条目的索引和任期（图 2）。"),
@@ -366,7 +372,8 @@ func lacksReadPersist(r *FailedRun) *missingFeature {
 
 	g := &missingFeature{
 		part: timeline.Persistence, showsRestart: true,
-		message: i18n.New("A server restarts, but Raft doesn't read its saved state back yet.", "有服务器重启了，但 Raft 还不会读回已保存的状态。"),
+		message: i18n.New("A server restarts, but Raft doesn't read its saved state back yet.",
+			"有服务器重启了，但 Raft 还不会读回已保存的状态。"),
 		advice: i18n.New("Make passes the result of ReadRaftState to readPersist. That decodes the term, the vote and the log, "+
 			"in the order in which persist has encoded them.",
 			"Make 把 ReadRaftState 的结果传给 readPersist。后者按 persist 编码的顺序解码任期、投票和日志。"),

@@ -22,7 +22,8 @@ import (
 // serviceFeatureChecks lists the checks in the order in which an operation travels from the client to the state
 // machine. The checks for moving shards and for snapshots come last.
 var serviceFeatureChecks = []featureCheck{
-	lacksLock, lacksConfiguration, lacksClerk, lacksHandler, lacksRetries, lacksProposal, lacksReader, lacksWaiting, lacksDoOp,
+	lacksLock, lacksConfiguration, lacksClerk, lacksHandler, lacksRetries,
+	lacksProposal, lacksReader, lacksWaiting, lacksDoOp,
 	lacksPolling, lacksChange, lacksMovePhase, lacksMigration, lacksOwnership, lacksRecovery,
 	lacksSnapshotTrigger, lacksSnapshotCode, lacksSnapshotMessage,
 }
@@ -124,7 +125,9 @@ func (r *FailedRun) unsentOperations(names []string, minGroup int) []string {
 func lacksClerk(r *FailedRun) *missingFeature {
 	switch {
 	case r.operationsNamed("Acquire") != nil:
-		used := slices.DeleteFunc(slices.Clone(keyOperations), func(name string) bool { return !r.lock.Live().Mentions(name) })
+		used := slices.DeleteFunc(slices.Clone(keyOperations), func(name string) bool {
+			return !r.lock.Live().Mentions(name)
+		})
 		return lacksClerkRPC(r.clerk, used, keyOperations)
 	case r.group != nil:
 		return lacksShardedClerk(r)
@@ -280,7 +283,8 @@ func lacksReader(r *FailedRun) *missingFeature {
 		case !live.Mentions("Command"):
 			g.functions = firstOf(live.Mentioning("applyCh"), constructor(pkg))
 			g.uncalled = pkg.Mentioning("Command")
-			g.message = i18n.New("Nothing reads the commands that Raft delivers on applyCh yet.", "还没有代码读取 Raft 通过 applyCh 交付的命令。")
+			g.message = i18n.New("Nothing reads the commands that Raft delivers on applyCh yet.",
+				"还没有代码读取 Raft 通过 applyCh 交付的命令。")
 			return g
 		case r.rsm != nil && !live.Mentions("DoOp"):
 			g.functions = live.Mentioning("Command")
@@ -306,12 +310,15 @@ func lacksWaiting(r *FailedRun) *missingFeature {
 		case !reached.Waits():
 			return &missingFeature{
 				functions: callers, advice: next, explainsFault: r.sawPart(timeline.Voting),
-				message: i18n.Sprintf("%s doesn't wait yet until Raft has committed the operation.", "%s 还不会等待 Raft 提交该操作。", callers[0].Name),
+				message: i18n.Sprintf("%s doesn't wait yet until Raft has committed the operation.",
+					"%s 还不会等待 Raft 提交该操作。", callers[0].Name),
 			}
-		case r.violates(check.ClientProgress) && !reached.Loops() && !reached.Mentions("Sleep", "Command") && !pkg.Live().Wakes():
+		case r.violates(check.ClientProgress) && !reached.Loops() && !reached.Mentions("Sleep", "Command") &&
+			!pkg.Live().Wakes():
 			return &missingFeature{
 				functions: applyReaders(pkg), advice: next,
-				message: i18n.Sprintf("%s waits for its result, but nothing sends it yet.", "%s 在等待结果，但还没有代码把结果发给它。", callers[0].Name),
+				message: i18n.Sprintf("%s waits for its result, but nothing sends it yet.",
+					"%s 在等待结果，但还没有代码把结果发给它。", callers[0].Name),
 			}
 		}
 	}
@@ -384,13 +391,15 @@ func lacksSnapshotTrigger(r *FailedRun) *missingFeature {
 		return len(c.Args) > 1 && aboutSnapshots.MatchString(callgraph.Name(c.Fun))
 	})
 	// Saving an ever-growing log can exceed the computation limit (check.Work) before the test checks the log's size.
-	if !r.violates(check.LogSize, check.Work) || r.sawPart(timeline.Compaction) || takesSnapshot || pkg.Live().Matches(logSize) {
+	if !r.violates(check.LogSize, check.Work) || r.sawPart(timeline.Compaction) || takesSnapshot ||
+		pkg.Live().Matches(logSize) {
 		return nil
 	}
 
 	return &missingFeature{
 		functions: applyReaders(pkg),
-		message:   i18n.New("The service takes no snapshots yet, so Raft's log only grows.", "服务还不会生成快照，所以 Raft 的日志只增不减。"),
+		message: i18n.New("The service takes no snapshots yet, so Raft's log only grows.",
+			"服务还不会生成快照，所以 Raft 的日志只增不减。"),
 		advice: i18n.New("after each applied command, compare the size of Raft's saved state with maxraftstate, unless that is -1. "+
 			"When it gets close, pass the command's index and a snapshot of the service to Raft's Snapshot.",
 			"每应用一条命令，就把 Raft 已保存状态的大小与 maxraftstate 比较（为 -1 时除外）。快达到时，把这条命令的索引和服务的快照传给 Raft 的 Snapshot。"),

@@ -34,7 +34,8 @@ func lacksConfiguration(r *FailedRun) *missingFeature {
 
 	return &missingFeature{
 		functions: silent, explainsFault: true,
-		message: i18n.Sprintf("The controller doesn't use the key/value server yet in %v.", "控制器在 %v 中还没有使用键值服务器。", namesOf(silent)),
+		message: i18n.Sprintf("The controller doesn't use the key/value server yet in %v.",
+			"控制器在 %v 中还没有使用键值服务器。", namesOf(silent)),
 		advice: i18n.New("InitConfig stores the configuration's String under a fixed key, with Put. Query reads that key with Get, "+
 			"and returns the result of shardcfg.FromString.",
 			"InitConfig 用 Put 把配置的 String 保存在一个固定的键下。Query 用 Get 读取这个键，并返回 shardcfg.FromString 的结果。"),
@@ -50,7 +51,8 @@ func lacksShardedClerk(r *FailedRun) *missingFeature {
 
 	return &missingFeature{
 		functions: silent,
-		message:   i18n.Sprintf("The clerk of package shardkv asks no group yet in %v.", "shardkv 包的 clerk 在 %v 中还不会询问任何组。", namesOf(silent)),
+		message: i18n.Sprintf("The clerk of package shardkv asks no group yet in %v.",
+			"shardkv 包的 clerk 在 %v 中还不会询问任何组。", namesOf(silent)),
 		advice: i18n.New("the clerk gets the configuration with Query, finds the group of the key's shard, and calls a clerk of "+
 			"package shardgrp for that group. After ErrWrongGroup, it starts again.",
 			"clerk 用 Query 获取配置，找到键所在分片的组，再调用该组的 shardgrp clerk。遇到 ErrWrongGroup 就从头再来。"),
@@ -64,7 +66,9 @@ var adviceChange = i18n.New("for each shard whose group changes, ChangeConfigTo 
 // askedGroups reports whether a controller has sent a matching request to a group.
 func (r *FailedRun) askedGroups(method *regexp.Regexp) bool {
 	return slices.ContainsFunc(r.configChanges(), func(o *operation) bool {
-		return slices.ContainsFunc(o.Tries, func(t *timeline.Try) bool { return t.Group > 0 && method.MatchString(t.Method) })
+		return slices.ContainsFunc(o.Tries, func(t *timeline.Try) bool {
+			return t.Group > 0 && method.MatchString(t.Method)
+		})
 	})
 }
 
@@ -83,9 +87,11 @@ func lacksChange(r *FailedRun) *missingFeature {
 	g := &missingFeature{functions: r.controller.Named("ChangeConfigTo"), advice: adviceChange}
 	switch {
 	case g.functions.Stubs() != nil:
-		g.message = i18n.New("The test changes the configuration, but ChangeConfigTo does nothing yet.", "测试要变更配置，但 ChangeConfigTo 还什么都不做。")
+		g.message = i18n.New("The test changes the configuration, but ChangeConfigTo does nothing yet.",
+			"测试要变更配置，但 ChangeConfigTo 还什么都不做。")
 	case !r.askedGroups(anyRPC) && !r.controller.Live().Mentions("shardgrp", "Call"):
-		g.message = i18n.New("ChangeConfigTo moves no shards yet: it sends nothing to the groups.", "ChangeConfigTo 还不会移动分片：它不向各组发送任何请求。")
+		g.message = i18n.New("ChangeConfigTo moves no shards yet: it sends nothing to the groups.",
+			"ChangeConfigTo 还不会移动分片：它不向各组发送任何请求。")
 	case notReaching(g.functions, "Put", "Call") != nil:
 		g.message = i18n.New("ChangeConfigTo doesn't store the new configuration yet.", "ChangeConfigTo 还不会保存新配置。")
 	default:
@@ -166,7 +172,8 @@ func lacksMigration(r *FailedRun) *missingFeature {
 	}
 	return &missingFeature{
 		functions: r.groupServer().Mentioning("Query"),
-		message:   i18n.New("The configuration changes, but the groups send each other no shards yet.", "配置变了，但各组之间还不会传送分片。"),
+		message: i18n.New("The configuration changes, but the groups send each other no shards yet.",
+			"配置变了，但各组之间还不会传送分片。"),
 		advice: i18n.New("an RPC between groups that transfers a shard's keys and its table of duplicates. The new group puts them "+
 			"into its log, and serves the shard only after that.",
 			"组与组之间的一个 RPC，用来传送分片的键和去重表。新组把它们写入日志，之后才为该分片提供服务。"),
@@ -183,7 +190,8 @@ func lacksOwnership(r *FailedRun) *missingFeature {
 	}
 	return &missingFeature{
 		functions: firstOf(server.Named("DoOp"), applyReaders(server)),
-		message:   i18n.New("The configuration changes, but no group answers ErrWrongGroup yet.", "配置变了，但还没有任何组会回答 ErrWrongGroup。"),
+		message: i18n.New("The configuration changes, but no group answers ErrWrongGroup yet.",
+			"配置变了，但还没有任何组会回答 ErrWrongGroup。"),
 		advice: i18n.New("each group records which shards it serves. When it executes an operation, it answers ErrWrongGroup if "+
 			"the key's shard is not among them, or is being moved away.",
 			"每个组记录自己负责哪些分片。执行操作时，如果键所在的分片不在其中，或者正在迁出，就回答 ErrWrongGroup。"),

@@ -73,7 +73,9 @@ func (r *replay) showWait(at int) []Line {
 	}
 
 	field := s.Names[i][1:]
-	last := r.Last(int(r.Marks[at].Server), r.bootOf(at), r.now, func(other *statement) bool { return other != s && other.Uses(field) })
+	last := r.Last(int(r.Marks[at].Server), r.bootOf(at), r.now, func(other *statement) bool {
+		return other != s && other.Uses(field)
+	})
 	return append(lines, r.show(i18n.Sprintf("the last other use of %s", "%s 在别处的最后一次使用", field), last)...)
 }
 
