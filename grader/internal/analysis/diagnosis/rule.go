@@ -1,5 +1,8 @@
 package diagnosis
 
+// This file defines rules and findings. A replay passes each event of an execution trace to the rules, and a rule that
+// detects its mistake reports a finding. A position is an index into the execution trace.
+
 import (
 	"slices"
 
@@ -7,56 +10,59 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// A rule describes one thing that can go wrong: when it happens, what to say about it, and what helps.
+// A rule detects one kind of mistake, and provides the message and the hint for it.
 type rule struct {
-	name   string
-	topics topic // of the failures that it can explain
-	hint   i18n.Text
-	vet    []string // the checks of vet that look for the mistake in the code
+	name      string
+	topics    topic // the kinds of failures that the rule can explain
+	hint      i18n.Text
+	vetChecks []string // the checks of grade vet that look for the same mistake in the source
 
-	// times is how often it must happen to count. A correct server can do some things once, for example
-	// because two messages cross.
-	times int
-	// needsRestart means that it does harm only if a server restarts, and needsRival that it does harm only
-	// if its term gets a second leader.
-	needsRestart, needsRival bool
-	// recurs means that each handler or caller must avoid the mistake by itself, so a program can have it in
-	// several places.
-	recurs bool
+	// minCount is the number of findings that the rule needs before it can be chosen as the cause. A correct server
+	// can trigger some rules once, for example because two messages cross.
+	minCount int
+	// needsRestart is set if the mistake can violate a property only after a server restarts.
+	needsRestart bool
+	// needsSecondLeader is set if the mistake matters only when two servers become leader in its term.
+	needsSecondLeader bool
+	// canRecur is set if a program can contain the mistake in several places, because every RPC handler or caller must
+	// avoid it separately.
+	canRecur bool
 
-	// The replay calls these conditions at their moments. A condition changes nothing. If it holds, it
-	// calls note with its sentence.
-	restarted  condition[crash]     // Make has returned after a crash
-	changed    condition[state]     // a critical section has changed this earlier state
-	saved      condition[save]      // the server has saved its state
-	claimed    condition[claim]     // GetState says that it leads
-	campaigned condition[*call]     // it asks for the first vote of a term
-	sent       condition[*call]     // it sends entries or a snapshot
-	told       condition[int64]     // it first sends a message in this term
-	answered   condition[*call]     // it replies
-	returned   condition[*call]     // it gets a reply
-	accepted   condition[*start]    // Start has accepted a command
-	applied    condition[applyMsg]  // its message to the service has ended the run
-	called     condition[struct{}]  // the test calls it
-	ended      condition[struct{}]  // the run ends while it is up
-	observed   condition[wrongStep] // the observer has found a step with the rule's name
+	// The replay calls each non-nil condition below when the corresponding event happens on a server.
+	onRestart       condition[crash]     // Make returned after a crash
+	onChange        condition[state]     // a critical section changed variables; the argument is the old state
+	onSave          condition[save]      // the server saved its persistent state
+	onLeaderClaim   condition[claim]     // GetState reported the server as leader
+	onCampaign      condition[*call]     // the server sent its first vote request of a term
+	onLeaderRequest condition[*call]     // the server sent AppendEntries or InstallSnapshot
+	onTermSent      condition[int64]     // the server sent its first message in the given term
+	onReplySent     condition[*call]     // the server replied to a request
+	onReplyReceived condition[*call]     // the server received a reply
+	onCommand       condition[*start]    // Start accepted a command
+	onFailedApply   condition[applyMsg]  // a message on applyCh violated a property and ended the run
+	onTestCall      condition[struct{}]  // the test called the server, for example its Start method
+	onEnd           condition[struct{}]  // the run ended while the server was up
+	onWrongStep     condition[wrongStep] // package observer found a wrong step with this rule's name
 
-	// served is the condition of a rule about a service. It looks at the whole run.
-	served func(r serviceJudge) *finding
+	// checkService is set only in rules about a service. It examines the whole run, and returns a finding or nil.
+	checkService func(r serviceContext) *finding
 }
 
-type condition[T any] func(r judge, s *server, moment T)
+// A condition examines one event on server s, and calls r.report if it detects the rule's mistake. It must not modify
+// the replay's model of the cluster.
+type condition[T any] func(r ruleContext, s *server, event T)
 
-// judgeAll calls one condition of each rule.
-func judgeAll[T any](r *replay, s *server, moment T, which func(*rule) condition[T]) {
+// checkRules passes an event on server s to all rules. hook selects a rule's condition for that kind of event.
+func checkRules[T any](r *replay, s *server, event T, hook func(*rule) condition[T]) {
 	for _, rule := range r.rules {
-		if holds := which(rule); holds != nil && !r.outdated {
-			holds(judge{r, rule}, s, moment)
+		if evaluate := hook(rule); evaluate != nil && !r.skipRules {
+			evaluate(ruleContext{r, rule}, s, event)
 		}
 	}
 }
 
-// wrongSteps are forbidden by Raft or by the lab. If two happen at the same position, the earlier rule wins.
+// wrongSteps lists the rules for behavior that Raft or the lab forbids. If two of them report the same position, the
+// earlier rule in the list wins.
 var wrongSteps = []*rule{
 	termFalls, termLost, voteLost, oldRequest, notElected, oldVote, notLeader, oldSnapshot, entryDropped, noMatch,
 	wrongEntry, logGap, uncommitted, wrongSnapshot, entryLost, wrongRequest, matchTooHigh, oldReply, leaderCommit,
@@ -64,20 +70,20 @@ var wrongSteps = []*rule{
 	wrongCommand, startResult, termUnsaved,
 }
 
-// stalls explain only a lack of progress, because a correct server may do each of them for a while. Each one can
-// lead to those after it.
+// stalls lists the rules for behavior that a correct server may show for a while, so they can explain only a lack of
+// progress. The order matters: each mistake can cause the mistakes that follow it in the list.
 var stalls = []*rule{
 	noReturn, termIgnored, votesIgnored, voteRefused, notAsked, leaderRefused, noElection, timerRestarted, splitVotes,
 	commitIgnored, notApplied, notCommitted, sameRequest, notSent, leaderStands, silentLeader, earlyElection, stepsDown,
 	slowBackUp, sentAgain,
 }
 
-// tapeRules are those that the replay of a tape checks.
-var tapeRules = slices.Concat(wrongSteps, stalls)
+// replayRules lists all rules that are checked during the replay of an execution trace.
+var replayRules = slices.Concat(wrongSteps, stalls)
 
-// ruleNamed returns a rule. An unknown one explains nothing.
+// ruleNamed returns the rule with the given name. For an unknown name, it returns a rule without topics or a hint.
 func ruleNamed(name string) *rule {
-	for _, r := range slices.Concat(tapeRules, faults, serviceRules, evidentRules) {
+	for _, r := range slices.Concat(replayRules, faultRules, serviceRules, evidentRules) {
 		if r.name == name {
 			return r
 		}
@@ -87,67 +93,76 @@ func ruleNamed(name string) *rule {
 
 func (r *rule) isStall() bool { return slices.Contains(stalls, r) }
 
-// A finding is a moment at which a rule's condition holds.
+// A finding is one occurrence of a rule's mistake in a run.
 type finding struct {
-	rule       *rule
-	topics     topic // those of the rule, and any that fit only this sentence
-	server, at int
-	term       int64 // of the server, or 0 if it is unknown
-	what       i18n.Text
-	sentence   string // the English format of what, or "" if the observer has written it
-	lines      blame
-	// healed, unless it is nil, reports at the end of the run whether the step has done no harm.
-	healed func() bool
-	// latent, unless it is nil, is the rule that finds the same mistake where it has done no harm.
-	latent *rule
-	// hint, unless it is empty, fits this sentence better than the rule's hint.
+	rule    *rule
+	topics  topic // the rule's topics, plus any that apply only to this finding
+	server  int
+	at      int   // the position of the mistake in the execution trace
+	term    int64 // the server's term, or 0 if it is unknown
+	message i18n.Text
+	format  string // the English format string of message, or "" if package observer wrote the message
+	lines   lineFinder
+
+	// isHarmless is called after the replay, and reports whether the mistake had no lasting effect. If it is nil, a
+	// wrong step always counts, and a stall counts only near the end of the run.
+	isHarmless func() bool
+	// latentRule, if not nil, detects the same mistake in places where it caused no damage. For example, the latent
+	// rule for a term that was lost in a crash is termUnsaved.
+	latentRule *rule
+	// hint, if not empty, replaces the rule's hint.
 	hint i18n.Text
-	// link names the two servers of a stall between them. It is nil for all other findings.
+	// link is set only for a stall that involves two servers.
 	link *stuckLink
 }
 
 // A stuckLink is a pair of servers that exchange messages but make no progress.
 type stuckLink struct{ server, peer int }
 
-// between sets the link of a finding, and returns the finding.
-func (f *finding) between(server, peer int) *finding {
+// withLink records that server makes no progress with peer, and returns f.
+func (f *finding) withLink(server, peer int) *finding {
 	f.link = &stuckLink{server, peer}
 	return f
 }
 
-// never is the healed of a finding that counts however old it is.
+// never is the isHarmless function for a finding that always counts, even if it occurred long before the failure.
 func never() bool { return false }
 
-// A blame finds the lines of a finding. It runs after the replay, so it must not read a server's fields.
-type blame func() []Line
+// A lineFinder returns the source lines that are responsible for a finding. It runs after the replay, when the fields
+// of a server hold their final values. Earlier values must be copied when the lineFinder is created.
+type lineFinder func() []Line
 
-// A judge is a replay as one rule sees it.
-type judge struct {
+// A ruleContext gives a rule access to the replay, and attributes the reported findings to that rule.
+type ruleContext struct {
 	*replay
 	rule *rule
 }
 
-// maxFindings limits the memory for a run.
+// maxFindings limits the number of findings per run, to bound memory use.
 const maxFindings = 20_000
 
-// note adds a finding about a position. The server is the first argument of its sentence.
-func (r judge) note(s *server, at int, lines blame, en, zh string, args ...any) *finding {
+// report adds a finding about server s at position at, and returns the finding. en and zh are the English and Chinese
+// format strings of its message. They are formatted with the server's ID, followed by args.
+func (r ruleContext) report(s *server, at int, lines lineFinder, en, zh string, args ...any) *finding {
 	if len(r.findings) >= maxFindings {
 		return new(finding)
 	}
-	f := r.noteText(s, at, lines, i18n.Sprintf(en, zh, append([]any{s.id}, args...)...))
-	f.sentence = en
+	f := r.reportText(s, at, lines, i18n.Sprintf(en, zh, append([]any{s.id}, args...)...))
+	f.format = en
 	return f
 }
 
-// noteText is note for a finished sentence.
-func (r judge) noteText(s *server, at int, lines blame, what i18n.Text) *finding {
-	f := &finding{rule: r.rule, topics: r.rule.topics, server: s.id, at: at, term: max(s.term, s.observed), what: what, lines: lines}
+// reportText is like report, but takes a message that is already formatted.
+func (r ruleContext) reportText(s *server, at int, lines lineFinder, what i18n.Text) *finding {
+	f := &finding{
+		rule: r.rule, topics: r.rule.topics, server: s.id, at: at, term: max(s.term, s.reportedTerm),
+		message: what, lines: lines,
+	}
 	if len(r.findings) < maxFindings {
 		r.findings = append(r.findings, f)
 	}
 	return f
 }
 
-// seconds returns the time of a position, for a sentence.
+// seconds returns the virtual time of a trace position in seconds.
 func (r *replay) seconds(at int) float64 { return float64(r.Time(at)) / float64(sim.Second) }

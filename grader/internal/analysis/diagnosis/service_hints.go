@@ -1,7 +1,8 @@
 package diagnosis
 
-// A lab's hints.json has one list for each property. But a lab has several years, and tests with and without clerks
-// or faults. This file chooses hints for the runs that such a list doesn't fit.
+// This file chooses the hints for a service's failure when the default hints don't fit. A lab's hints.json has only
+// one list per property. But the lab's design differs between course years, and some tests have no faults or no clerk
+// (the service's client library).
 
 import (
 	"regexp"
@@ -12,16 +13,16 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/timeline"
 )
 
-// FitHints replaces the hints for a service's failure, if the run calls for other ones than those of its property.
+// FitHints sets x.Advice if the run needs other hints than the defaults for the violated property.
 func (r *FailedRun) FitHints(x *timeline.Explanation) {
 	var hints []i18n.Text
 	switch {
-	case !x.First.IsZero(): // labgob's warning comes first
-	case r.is(check.Fault):
+	case !x.First.IsZero(): // keep the hint about labgob's warning, which takes priority
+	case r.hasKind(check.Fault):
 		if x.Advice == nil && !r.stoppedInRaft() {
 			hints = faultHints[r.Violation.Property]
 		}
-	case r.broke(check.LogSize) && !r.Snapshots && r.saw(timeline.Compaction):
+	case r.violates(check.LogSize) && !r.Snapshots && r.sawPart(timeline.Compaction):
 		hints = []i18n.Text{hintNoSnapshots}
 	case r.testsRSM():
 		hints = r.rsmHints()
@@ -29,7 +30,7 @@ func (r *FailedRun) FitHints(x *timeline.Explanation) {
 		hints = r.lockHints()
 	case r.refusesEveryPut():
 		hints = []i18n.Text{hintVersions}
-	case r.broke(check.LogSize) && r.saw(timeline.Compaction) && r.changes() != nil:
+	case r.violates(check.LogSize) && r.sawPart(timeline.Compaction) && r.configChanges() != nil:
 		hints = []i18n.Text{hintDeleteShards}
 	case r.group != nil:
 		hints = r.shardHints()
@@ -40,7 +41,8 @@ func (r *FailedRun) FitHints(x *timeline.Explanation) {
 		return
 	}
 
-	x.Advice, x.Method = hints, ""
+	x.Advice = hints
+	x.Method = ""
 	if hints[0] == hintWholeSnapshot {
 		r.showRestart(x)
 	}
@@ -49,37 +51,41 @@ func (r *FailedRun) FitHints(x *timeline.Explanation) {
 // raftFrame matches a function of package raft in a stack.
 var raftFrame = regexp.MustCompile(`\braft1?\.`)
 
-// stoppedInRaft reports whether the student's Raft may have a part in a panic or a deadlock.
+// stoppedInRaft reports whether the stack trace of a panic or a deadlock involves the student's Raft.
 func (r *FailedRun) stoppedInRaft() bool {
 	return r.raft != nil && raftFrame.MatchString(r.Violation.Stack)
 }
 
 func (r *FailedRun) restartedFromSnapshot() bool {
-	return r.Restart != nil && r.saw(timeline.Compaction)
+	return r.Restart != nil && r.sawPart(timeline.Compaction)
 }
 
-// refusesEveryPut reports whether the run has stalled although nobody waits, because a client's Puts keep failing.
+// refusesEveryPut reports whether the run made no progress because a client's Puts kept failing, and not because a
+// client was blocked.
 func (r *FailedRun) refusesEveryPut() bool {
-	o := r.decisive()
-	return r.broke(check.ClientProgress) && o != nil && o.Name == "Put" && (o.Err == "ErrVersion" || o.Err == "ErrNoKey")
+	o := r.failedOperation()
+	return r.violates(check.ClientProgress) && o != nil && o.Name == "Put" &&
+		(o.Err == "ErrVersion" || o.Err == "ErrNoKey")
 }
 
+// rsmHints returns the hints for a test that calls Submit in package rsm directly, or nil.
 func (r *FailedRun) rsmHints() []i18n.Text {
 	switch {
-	case r.broke(check.KillStops):
+	case r.violates(check.KillStops):
 		return []i18n.Text{hintClosedChannel}
-	case r.broke(check.ClientProgress):
+	case r.violates(check.ClientProgress):
 		return []i18n.Text{hintSubmitReturns, submitWaits.hint}
-	case !r.wrongAnswer() && !r.broke(check.Agreement, check.CommitWithoutMajority):
+	case !r.hasWrongAnswer() && !r.violates(check.Agreement, check.CommitWithoutMajority):
 		return nil
 	case r.restartedFromSnapshot():
 		return []i18n.Text{hintRestoreTwice, hintEveryServer}
-	case r.broke(check.Agreement):
+	case r.violates(check.Agreement):
 		return []i18n.Text{hintEveryServer}
 	}
 	return []i18n.Text{hintOwnResult, hintEveryServer}
 }
 
+// lockHints returns the hint for a lock client that is stuck after the reply to its successful Put was lost, or nil.
 func (r *FailedRun) lockHints() []i18n.Text {
 	lostPut := func(o *operation) bool {
 		// The last request may still be in flight.
@@ -88,35 +94,37 @@ func (r *FailedRun) lockHints() []i18n.Text {
 		})
 	}
 	stuck := func(o *operation) bool { return !o.Returned() && lostPut(o) }
-	if r.hasErrMaybe() && r.broke(check.ClientProgress) && slices.ContainsFunc(r.Operations, stuck) {
+	if r.hasErrMaybe() && r.violates(check.ClientProgress) && slices.ContainsFunc(r.Operations, stuck) {
 		return []i18n.Text{hintLockMaybe}
 	}
 	return nil
 }
 
+// shardHints returns the hints for the sharded service of 2025 and later, or nil.
 func (r *FailedRun) shardHints() []i18n.Text {
-	o := r.decisive()
-	changes := r.changes()
+	o := r.failedOperation()
+	changes := r.configChanges()
 	refused := o != nil && slices.ContainsFunc(o.Tries, func(t *timeline.Try) bool { return t.Err() == "ErrWrongGroup" })
-	stalled := r.broke(check.ClientProgress)
+	stalled := r.violates(check.ClientProgress)
+
 	switch {
-	case !stalled && !r.wrongAnswer() && !r.broke(check.ShardAssignment):
+	case !stalled && !r.hasWrongAnswer() && !r.violates(check.ShardAssignment):
 		return nil
 	case o != nil && o.Name == "Leader": // the course's tests of 2026 ask the clerk for a group's leader
 		return []i18n.Text{hintKnownLeader}
 	case r.asksOneServer():
 		return []i18n.Text{hintNextServer}
-	case r.rivalChanges():
+	case r.hasConcurrentChanges():
 		return []i18n.Text{hintOneController, hintFencing, hintFinishChange}
-	case r.interruptedChange() && r.wrongAnswer():
+	case r.hasInterruptedChange() && r.hasWrongAnswer():
 		return []i18n.Text{hintFencing, hintFinishChange}
-	case r.interruptedChange():
+	case r.hasInterruptedChange():
 		return []i18n.Text{hintFinishChange, hintFencing}
-	case r.broke(check.ShardAssignment) && r.gaveUpChange():
+	case r.violates(check.ShardAssignment) && r.gaveUpChange():
 		return []i18n.Text{hintWaitForGroup}
-	case r.broke(check.ShardAssignment) && o != nil:
+	case r.violates(check.ShardAssignment) && o != nil:
 		return []i18n.Text{hintStoreConfiguration}
-	case stalled && (o == nil || o.Returned()): // nothing is stuck, but the test has measured too much time
+	case stalled && (o == nil || o.Returned()): // no operation is stuck, but the operations took too long
 		return []i18n.Text{hintQuickOperations}
 	case stalled && slices.Contains(changes, o):
 		return []i18n.Text{hintMoveSteps, hintFencing}
@@ -132,12 +140,14 @@ func (r *FailedRun) shardHints() []i18n.Text {
 	return r.keyHints()
 }
 
-// gaveUpChange reports whether the last change has returned, although its last request to a group got no reply.
+// gaveUpChange reports whether the last configuration change returned although its last request to a group got no
+// reply.
 func (r *FailedRun) gaveUpChange() bool {
-	changes := r.changes()
+	changes := r.configChanges()
 	if changes == nil {
 		return false
 	}
+
 	last := changes[len(changes)-1]
 	for _, try := range slices.Backward(last.Tries) {
 		if try.Group > 0 {
@@ -147,9 +157,10 @@ func (r *FailedRun) gaveUpChange() bool {
 	return false
 }
 
-// rivalChanges reports whether a controller has begun a change while another one, which can still act, was not done.
-func (r *FailedRun) rivalChanges() bool {
-	changes := r.changes()
+// hasConcurrentChanges reports whether a controller began a configuration change while another controller's change was
+// still running. A change that a crash or a partition ended for good doesn't count.
+func (r *FailedRun) hasConcurrentChanges() bool {
+	changes := r.configChanges()
 	for i, o := range changes {
 		for _, later := range changes[i+1:] {
 			if later.Node != o.Node && later.Begin < o.End && (o.Returned() || !o.Interrupted) {
@@ -160,22 +171,25 @@ func (r *FailedRun) rivalChanges() bool {
 	return false
 }
 
-// asksOneServer reports whether the run has stalled because a clerk keeps asking a single server that doesn't lead.
+// asksOneServer reports whether the run stalled because a clerk keeps asking a single server that doesn't lead.
 func (r *FailedRun) asksOneServer() bool {
-	o := r.decisive()
+	o := r.failedOperation()
 	if o == nil || o.Returned() || r.Servers == 1 {
 		return false
 	}
 	tries := r.triesForKey(o)
-	return len(tries) > 2 && !slices.ContainsFunc(tries, func(t *timeline.Try) bool { return t.AtLeader || t.Server != tries[0].Server })
+	return len(tries) > 2 && !slices.ContainsFunc(tries, func(t *timeline.Try) bool {
+		return t.AtLeader || t.Server != tries[0].Server
+	})
 }
 
+// keyHints returns the hints for a failed Get or Put, or nil.
 func (r *FailedRun) keyHints() []i18n.Text {
-	o := r.decisive()
+	o := r.failedOperation()
 	switch {
 	case r.asksOneServer():
 		return []i18n.Text{hintNextServer}
-	case !r.wrongAnswer() || !r.hasErrMaybe() || o == nil:
+	case !r.hasWrongAnswer() || !r.hasErrMaybe() || o == nil:
 		return nil
 	case o.Err == "" && o.Tries != nil && o.Tries[len(o.Tries)-1].Heard:
 		return []i18n.Text{hintSetErr}
@@ -185,13 +199,14 @@ func (r *FailedRun) keyHints() []i18n.Text {
 		return []i18n.Text{hintWholeSnapshot, hintRestoreTwice, hintThroughLog}
 	case !r.Faults && !slices.ContainsFunc(r.Operations, func(other *operation) bool { return other.Node != o.Node }):
 		return []i18n.Text{hintVersions}
-	case r.rsm != nil && r.broke(check.ExactlyOnce): // since 2025, versions replace the table of duplicates
+	case r.rsm != nil && r.violates(check.ExactlyOnce): // since 2025, versions replace the table of duplicates
 		return []i18n.Text{hintVersions, missingMaybe.hint}
 	}
 	return nil
 }
 
-// faultHints replace those that a service's lab inherits from the Raft lab.
+// faultHints maps failures such as panics and deadlocks to hints for a service. They replace the hints that a
+// service's lab inherits from the Raft lab.
 var faultHints = map[check.Property][]i18n.Text{
 	check.NoPanic: {i18n.New(
 		"Start with the line where the program stops. If it is in a helper, check what its caller passes to it.",

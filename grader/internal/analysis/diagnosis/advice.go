@@ -1,0 +1,100 @@
+package diagnosis
+
+// This file finds the source lines for advice. Advice is a remark that costs no points, about a forbidden or wasteful
+// step in a run that passed.
+
+import (
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
+	"github.com/raftlab/raftlab/grader/internal/analysis/roles"
+	"github.com/raftlab/raftlab/grader/internal/protocol/observer"
+	"github.com/raftlab/raftlab/grader/internal/protocol/schema"
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// Locate returns a cause with the source lines for a wrong step that package observer reported. It returns nil if the
+// execution trace yields no lines.
+func Locate(t *exectrace.Trace, known *roles.Roles, v *schema.Schema, step observer.WrongStep) *Cause {
+	r := newReplay(t, known, v, replayRules)
+	lines := r.blameStep(step)
+	if lines == nil {
+		return nil
+	}
+
+	c := &Cause{Rule: string(step.Rule), Time: step.Time, Server: step.Server, What: step.What}
+	c.setKind(kindHarmless)
+	c.addLines(lines())
+	if c.Lines == nil {
+		return nil
+	}
+	return c
+}
+
+// blameStep replays the trace until its end, and returns the lineFinder for the given wrong step, or nil.
+func (r *replay) blameStep(step observer.WrongStep) (lines lineFinder) {
+	r.observer.OnWrongStep = func(seen observer.WrongStep, index int64) {
+		n := len(r.findings)
+		r.handleWrongStep(seen, index)
+		if seen == step && lines == nil {
+			lines = r.blameFor(step, r.findings[:n], r.findings[n:])
+		}
+	}
+	r.play()
+
+	// TimerKept means that a server granted a vote without resetting its election timer. The observer needs the whole
+	// run to detect that, but this trace ends at the vote.
+	if step.Rule == observer.TimerKept {
+		return r.blameGrant(step.Server, step.Time)
+	}
+	return lines
+}
+
+// blameFor returns the lineFinder for a wrong step, or nil. added lists the findings that the rules reported for the
+// step, and earlier lists all findings before them.
+func (r *replay) blameFor(step observer.WrongStep, earlier, added []*finding) lineFinder {
+	if len(added) > 0 {
+		return added[0].lines
+	}
+
+	// A rule ignores the observer's step if the server's variables give a more precise finding. Use the server's most
+	// recent finding about the same mistake.
+	for _, f := range slices.Backward(earlier) {
+		commitsEarly := step.Rule == observer.AppliedEarly && (f.rule == leaderCommit || f.rule == followerCommit)
+		if f.server == step.Server && r.age(f.at) <= longestPause && (commitsEarly || f.rule.name == string(step.Rule)) {
+			return f.lines
+		}
+	}
+	return nil
+}
+
+// blameGrant returns a lineFinder for the vote that a server granted at the given time. It returns nil if there is no
+// such vote, or if the handler did reset a timer.
+func (r *replay) blameGrant(server int, time sim.Time) lineFinder {
+	for at := r.Since(time); at < len(r.Marks) && r.Time(at) == time; at++ {
+		if rec := r.Record(at); rec != nil && rec.Kind == sim.RecSend && rec.Node == server {
+			if c := newCall(r.calls.Of(rec.ID)); c != nil && c.Granted() && r.findTimerReset(server, c.Arrived, at) < 0 {
+				return func() []Line {
+					return append(firstLines(1, r.showReply(c)), r.showChange(server, r.Named.Vote, at)...)
+				}
+			}
+		}
+	}
+	return nil
+}
+
+// FindWaste returns the cause of repeatedly wasted messages, such as a leader that resends acknowledged entries. It
+// returns nil if there is no such cause, or if its source lines cannot be found.
+func FindWaste(t *exectrace.Trace, known *roles.Roles, v *schema.Schema) *Cause {
+	r := newReplay(t, known, v, replayRules)
+	r.play()
+	f := bestFinding(r.findings, []topic{wasteful})
+	if f == nil {
+		return nil
+	}
+
+	if c := r.causeOf(f, kindWaste, f.lines()); c.Lines != nil {
+		return c
+	}
+	return nil
+}

@@ -1,0 +1,241 @@
+package diagnosis
+
+// This file annotates the timeline of a failure report from an execution trace. An event such as "S1 replies to S2"
+// gets the source line behind it, and the variables that it changed, such as "S1.votedFor -1→2". A position is an
+// index into the trace.
+
+import (
+	"bytes"
+	"fmt"
+	"go/ast"
+	"go/types"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
+	"github.com/raftlab/raftlab/grader/internal/analysis/roles"
+	"github.com/raftlab/raftlab/grader/internal/analysis/timeline"
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// AddCode returns a copy of a timeline's events, annotated with their source lines and the variables that they
+// changed. Events after the end of the execution trace are left unchanged.
+func AddCode(t *exectrace.Trace, steps []timeline.TimelineEvent) []timeline.TimelineEvent {
+	r := newReplay(t, new(roles.Roles), nil, nil)
+	steps = slices.Clone(steps)
+	for i, step := range steps {
+		if at := t.Numbered(step.Record); step.Record > 0 && at >= 0 && t.Time(at) == step.Time {
+			r.addCode(&steps[i], at)
+		}
+	}
+	return steps
+}
+
+// addCode annotates one event, whose record is at the given position.
+func (r *replay) addCode(step *timeline.TimelineEvent, at int) {
+	rec := r.Record(at)
+	code := -1
+	changes := []string(nil)
+
+	switch rec.Kind {
+	case sim.RecRespond:
+		changes = r.formatChanges(at, r.findRecord(sim.RecRequest, rec.ID), at)
+	case sim.RecSend:
+		if !isReply(rec) {
+			code = r.skipHelpers(r.findInGoroutine(at, calling("Call")))
+			if built := r.findArgsLiteral(at); built != code {
+				step.Built = r.placeOf(built)
+			}
+			break
+		}
+
+		began := r.findRecord(sim.RecReceive, rec.Call)
+		code = r.findHandlerEnd(began, at)
+		changes = slices.Concat(r.formatChanges(at, began, at), r.formatKeyChange(rec, began, at),
+			r.formatReplyChanges(rec))
+	case sim.RecReceive:
+		switch message := r.Record(r.findRecord(sim.RecSend, rec.ID)); {
+		case message == nil:
+		case isReply(message):
+			changes = r.formatReplyChanges(message)
+		case r.findReply(message) >= 0:
+			changes = r.formatChanges(r.findReply(message), at, r.findReply(message))
+		case !r.Full:
+			// The handler never replied, so show how far it got.
+			code = r.findLatest(r.findHandlerStart(message, at), len(r.Marks)-1)
+		}
+	}
+
+	step.Code = r.placeOf(code)
+	step.Changes = strings.Join(changes, ", ")
+}
+
+// isReply reports whether a sent message is a reply. In a RecSend record, the Term field holds the kind of message.
+func isReply(send *sim.Record) bool { return sim.MsgKind(send.Term) == sim.MsgReply }
+
+// inHandlerOf returns a filter for the statements in the RPC handler that a message belongs to.
+func inHandlerOf(send *sim.Record) filter {
+	return inFunction(send.Name[strings.LastIndexByte(send.Name, '.')+1:])
+}
+
+func (r *replay) findRecord(kind sim.RecordKind, id uint64) int {
+	return r.First(0, func(rec *sim.Record, _ int) bool { return rec.Kind == kind && rec.ID == id })
+}
+
+func (r *replay) findReply(call *sim.Record) int {
+	return r.First(0, func(rec *sim.Record, _ int) bool {
+		return rec.Kind == sim.RecSend && isReply(rec) && rec.Call == call.ID
+	})
+}
+
+// findHandlerStart returns the position of the first statement of the handler for a request. It returns -1 if several
+// handlers of the same method start in that step, because they cannot be told apart.
+func (r *replay) findHandlerStart(call *sim.Record, arrived int) int {
+	// The trace can lack a function's very first statements. So identify the start of the handler by the first
+	// statement that the trace shows for its first call in the run.
+	first := r.Statement(r.findNext(call.Peer, 0, inHandlerOf(call)))
+	found := -1
+	for at, end := arrived, r.StepEnd(arrived); at <= end; at++ {
+		switch {
+		case first == nil || r.Statement(at) != first:
+		case found >= 0 && r.Marks[found].Goroutine != r.Marks[at].Goroutine:
+			return -1
+		default:
+			found = at
+		}
+	}
+	return found
+}
+
+// findArgsLiteral returns the position of the struct literal that built the arguments of a sent request, or -1. It
+// searches the sending goroutine and then its parent.
+func (r *replay) findArgsLiteral(sent int) int {
+	i := slices.IndexFunc(r.Statements, inHandlerOf(r.Record(sent)))
+	if i < 0 || r.Statements[i].Function.Type.Params.NumFields() != 2 {
+		return -1
+	}
+
+	arguments := strings.TrimPrefix(types.ExprString(r.Statements[i].Function.Type.Params.List[0].Type), "*")
+	builds := func(s *statement) (found bool) {
+		s.Inspect(func(n ast.Node) {
+			literal, ok := n.(*ast.CompositeLit)
+			found = found || (ok && literal.Type != nil && types.ExprString(literal.Type) == arguments)
+		})
+		return found
+	}
+
+	if at := r.findInGoroutine(sent, builds); at >= 0 {
+		return at
+	}
+	return r.findInGoroutine(r.findGoStatement(sent), builds)
+}
+
+// formatReplyChanges describes the variables that the calling goroutine changed after it received a reply, and before
+// it sent its next request.
+func (r *replay) formatReplyChanges(reply *sim.Record) []string {
+	sent := r.findRecord(sim.RecSend, reply.Call)
+	back := r.findRecord(sim.RecReceive, reply.ID)
+	if sent < 0 || back < 0 {
+		return nil
+	}
+
+	end := r.afterPause(back)
+	again := r.First(back, func(rec *sim.Record, at int) bool {
+		return rec.Kind == sim.RecSend && r.Marks[at].Goroutine == r.Marks[sent].Goroutine
+	})
+	if again >= 0 {
+		end = min(end, again)
+	}
+	return r.formatChanges(sent, back, end)
+}
+
+func (r *replay) placeOf(at int) string {
+	if lines := r.show(i18n.Text{}, at); lines != nil {
+		return lines[0].Place()
+	}
+	return ""
+}
+
+// findHandlerEnd returns the position of the handler's last statement that returns or writes to a non-local variable,
+// or -1.
+func (r *replay) findHandlerEnd(began, replied int) int {
+	inHandler := inHandlerOf(r.Record(replied))
+	at := r.findInGoroutine(replied, func(s *statement) bool {
+		return inHandler(s) && (is[*ast.ReturnStmt](s) || s.Stores())
+	})
+	if at < began {
+		return -1
+	}
+	return at
+}
+
+// formatChanges describes the variables that one goroutine changed between the positions from and to, as in
+// "S1.votedFor -1→2". The goroutine is identified by member, which is any of its positions.
+func (r *replay) formatChanges(member, from, to int) (texts []string) {
+	const maxChanges = 4
+	server := int(r.Marks[member].Server)
+	shown := map[variable]bool{}
+
+	for _, v := range r.Variables {
+		h := r.Versions(server, v, to)
+		first, last := -1, -1
+		for i := len(h) - 1; i > 0 && h[i].At >= from; i-- {
+			if r.Marks[h[i].At].Goroutine == r.Marks[member].Goroutine {
+				first = i
+				last = max(last, i)
+			} else if last >= 0 {
+				break // going further back would include another goroutine's change
+			}
+		}
+		if first < 0 || shown[v.List()] || len(texts) == maxChanges {
+			continue
+		}
+
+		name, before, after := r.Difference(v, h[first-1], h[last])
+		if name == "" {
+			continue
+		}
+		text := fmt.Sprintf("S%d.%s %s→%s", server, name, before, after)
+		if w := r.findWriteOfChange(v, h[last].At); w >= 0 && r.setting(v)(r.Statement(w)) {
+			text += " (" + path.Base(r.placeOf(w)) + ")"
+		}
+		texts = append(texts, text)
+		shown[v.List()] = true
+	}
+	return texts
+}
+
+// formatKeyChange describes how a service changed the value of a request's key between the arrival of the request and
+// its reply. Concurrent requests may have contributed to the change.
+func (r *replay) formatKeyChange(reply *sim.Record, from, to int) []string {
+	quoteTail := func(s string) string {
+		const maxRunes = 20
+		if runes := []rune(s); len(runes) > maxRunes {
+			s = "…" + string(runes[len(runes)-maxRunes:])
+		}
+		return strconv.Quote(s)
+	}
+
+	call := r.Record(r.findRecord(sim.RecSend, reply.Call))
+	var total *exectrace.Change
+	for _, c := range r.Changes() {
+		meanwhile := call != nil && c.Server == reply.Node && from < c.At && c.At < to
+		switch {
+		case !meanwhile || c.Old.Text == c.New.Text:
+		case total != nil && total.Slot == c.Slot:
+			total.New = c.New
+		case total == nil && bytes.Contains(call.Data, append([]byte{byte(len(c.Key))}, c.Key...)):
+			// The request contains this key. gob encodes a string as its length, followed by its bytes.
+			total = &c
+		}
+	}
+
+	if total == nil {
+		return nil
+	}
+	return []string{fmt.Sprintf("S%d.%s[%s] %s→%s",
+		total.Server, total.Field(), quoteTail(total.Key), quoteTail(total.Old.Text), quoteTail(total.New.Text))}
+}
