@@ -12,8 +12,8 @@ import (
 	"testing"
 )
 
-// An audit is a random semester after its first download, with the results next to its files.
-type audit struct {
+// An workspace is a random semester after its first download, with the results next to its files.
+type workspace struct {
 	*testing.T
 	*semester
 	dir string
@@ -23,18 +23,18 @@ type audit struct {
 func TestRandomAudits(t *testing.T) {
 	eachSeed(t, func(t *testing.T, r *rand.Rand) {
 		s := newSemester(t, r, false)
-		a := audit{t, s, filepath.Dir(s.start[0])}
+		a := workspace{t, s, filepath.Dir(s.start[0])}
 		a.run("grade.toml", "class0.csv")
 		a.run("0", "0.csv")
-		a.effects(r)
-		a.remedy(r)
-		a.move()
+		a.checkIneffectiveInputs(r)
+		a.checkRemedy(r)
+		a.checkMove()
 	})
 }
 
-func (a audit) write(name, text string) { put(a.T, filepath.Join(a.dir, name), []byte(text)) }
+func (a workspace) write(name, text string) { writeFile(a.T, filepath.Join(a.dir, name), []byte(text)) }
 
-func (a audit) run(args ...string) *GradeBook {
+func (a workspace) run(args ...string) *GradeBook {
 	a.Helper()
 	args = slices.Clone(args)
 	for i, arg := range args {
@@ -42,26 +42,26 @@ func (a audit) run(args ...string) *GradeBook {
 			args[i] = filepath.Join(a.dir, arg)
 		}
 	}
-	b, err := command(filepath.Join(a.dir, "results"), args...)
+	b, err := runCommand(filepath.Join(a.dir, "results"), args...)
 	if err != nil {
 		a.Fatal(args, err)
 	}
 	return b
 }
 
-// effects checks that a setting or a row is called idle exactly if it can't change a grade. It can if it does
+// checkIneffectiveInputs checks that a setting or a row is called idle exactly if it can't change a grade. It can if it does
 // so in a class with late, failing and unsafe work.
-func (a audit) effects(r *rand.Rand) {
+func (a workspace) checkIneffectiveInputs(r *rand.Rand) {
 	a.dir = a.TempDir()
-	put(a.T, filepath.Join(a.dir, "x.zip"), lab(a.T, "+!++"))
+	writeFile(a.T, filepath.Join(a.dir, "x.zip"), submissionZip(a.T, "+!++"))
 	a.write("all.csv", "student,path,submitted\nana,x.zip,2026-10-12 13:00\nben,x.zip,2026-10-10 10:00")
 	base := "time_zone = 'UTC'\ndue = 2026-10-10T12:00:00\ntests.drop = ['b/two']\n" + []string{"", "late.per_day = 20\n"}[r.IntN(2)]
 	a.write("c.toml", base)
-	before := a.run("c.toml", "all.csv").finals()
+	before := a.run("c.toml", "all.csv").finalPoints()
 	check := func(input, name string, b *GradeBook) {
 		named := regexp.MustCompile(`(No effect|no limit|fits nobody)[^:]*: ` + name).MatchString(fmt.Sprint(b.Unresolved))
-		if changes := b.finals()["ana"] != before["ana"] || b.finals()["ben"] != before["ben"]; changes == named {
-			a.Errorf("%s%s: grades %v, before %v, notes %v", base, input, b.finals(), before, b.Unresolved)
+		if changes := b.finalPoints()["ana"] != before["ana"] || b.finalPoints()["ben"] != before["ben"]; changes == named {
+			a.Errorf("%s%s: grades %v, before %v, notes %v", base, input, b.finalPoints(), before, b.Unresolved)
 		}
 	}
 	settings := []string{"late.max_days = 0", "late.max_days = 1", "late.free_days = 1", "late.grace = '2h'",
@@ -79,9 +79,9 @@ func (a audit) effects(r *rand.Rand) {
 	check(row, `an+a \(e.csv`, a.run("c.toml", "e.csv"))
 }
 
-// remedy makes a mistake with the second download, and does what the note about it says.
-func (a audit) remedy(r *rand.Rand) {
-	course := read(a.T, a.start[0])
+// checkRemedy makes a mistake with the second download, and does what the note about it says.
+func (a workspace) checkRemedy(r *rand.Rand) {
+	course := readFile(a.T, a.start[0])
 	mistakes := []struct {
 		file, wrong, right string
 		args, remedy       string
@@ -107,17 +107,17 @@ func (a audit) remedy(r *rand.Rand) {
 	}
 }
 
-// move makes the same correction in the folder and in a copy at another place.
-func (a audit) move() {
-	moved := audit{a.T, a.semester, filepath.Join(a.TempDir(), "deeper")}
+// checkMove makes the same correction in the folder and in a copy at another place.
+func (a workspace) checkMove() {
+	moved := workspace{a.T, a.semester, filepath.Join(a.TempDir(), "deeper")}
 	if err := os.CopyFS(moved.dir, os.DirFS(a.dir)); err != nil {
 		a.Fatal(err)
 	}
-	correct := func(a audit) *GradeBook {
-		a.write("class0.csv", regexp.MustCompile(`,t\d,`).ReplaceAllString(read(a.T, a.start[1]), ",all,"))
+	correct := func(a workspace) *GradeBook {
+		a.write("class0.csv", regexp.MustCompile(`,t\d,`).ReplaceAllString(readFile(a.T, a.start[1]), ",all,"))
 		return a.run("class0.csv")
 	}
-	if x, y := correct(a), correct(moved); !maps.Equal(x.finals(), y.finals()) || !slices.Equal(x.Notes, y.Notes) {
-		a.Errorf("after a move: %v %v\nexpected %v %v", y.finals(), y.Notes, x.finals(), x.Notes)
+	if x, y := correct(a), correct(moved); !maps.Equal(x.finalPoints(), y.finalPoints()) || !slices.Equal(x.Notes, y.Notes) {
+		a.Errorf("after a move: %v %v\nexpected %v %v", y.finalPoints(), y.Notes, x.finalPoints(), x.Notes)
 	}
 }

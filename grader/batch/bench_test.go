@@ -22,9 +22,9 @@ import (
 	"github.com/raftlab/raftlab/grader/corpus"
 )
 
-// variants writes n submissions that all differ: half of them are the correct
+// writeVariants writes n submissions that all differ: half of them are the correct
 // server in other words, half have a bug of the corpus.
-func variants(t testing.TB, dir string, n int) {
+func writeVariants(t testing.TB, dir string, n int) {
 	t.Helper()
 	correct := os.DirFS("../testdata/correct")
 	bugs, err := corpus.Load(os.DirFS("../testdata/bugs"))
@@ -49,8 +49,8 @@ func variants(t testing.TB, dir string, n int) {
 	}
 }
 
-// point is where a batch stood.
-type point struct {
+// progressSample is where a batch stood.
+type progressSample struct {
 	Done   int
 	CPU    float64 // seconds of processor time of all processes
 	Wall   float64 // seconds
@@ -75,7 +75,7 @@ func TestBenchBatch(t *testing.T) {
 	}
 	subs := filepath.Join(dir, "submissions")
 	if _, err := os.Stat(subs); err != nil {
-		variants(t, subs, n)
+		writeVariants(t, subs, n)
 	}
 	class, err := FindStudents([]string{subs})
 	if err != nil {
@@ -88,13 +88,13 @@ func TestBenchBatch(t *testing.T) {
 	o.Player = true
 
 	curveFile := filepath.Join(dir, "curve.json")
-	var curve []point
+	var curve []progressSample
 	if b, err := os.ReadFile(curveFile); err == nil {
 		if err := json.Unmarshal(b, &curve); err != nil {
 			t.Fatal(err)
 		}
 	}
-	var before point // of all sittings before
+	var before progressSample // of all sittings before
 	if len(curve) > 0 {
 		before = curve[len(curve)-1]
 	}
@@ -110,7 +110,7 @@ func TestBenchBatch(t *testing.T) {
 			begin, cpu = time.Now(), processorTime()
 		}
 		if p.Done > 0 {
-			curve = append(curve, point{p.Reused + p.Done, before.CPU + processorTime() - cpu, before.Wall + time.Since(begin).Seconds(), peakMemory()})
+			curve = append(curve, progressSample{p.Reused + p.Done, before.CPU + processorTime() - cpu, before.Wall + time.Since(begin).Seconds(), peakMemory()})
 		}
 	}
 	_, err = Run(ctx, o)
@@ -124,10 +124,10 @@ func TestBenchBatch(t *testing.T) {
 	}
 	fmt.Printf("%d of %d graded, %s per submission: whole suite, default seeds, %d side by side, traces kept\n\n", done, n, "processor seconds", o.Workers)
 	fmt.Printf("%6s %10s %10s %12s %10s\n", "done", "cpu s", "cpu s each", "a core-minute", "wall s")
-	at := func(k int) (point, bool) {
-		i, found := slices.BinarySearchFunc(curve, k, func(p point, k int) int { return cmp.Compare(p.Done, k) })
+	at := func(k int) (progressSample, bool) {
+		i, found := slices.BinarySearchFunc(curve, k, func(p progressSample, k int) int { return cmp.Compare(p.Done, k) })
 		if !found {
-			return point{}, false
+			return progressSample{}, false
 		}
 		return curve[i], true
 	}
@@ -155,7 +155,7 @@ func reportCosts(t *testing.T, s *Store) {
 	var cpu []float64
 	var memory []int64
 	verdicts := make(map[Verdict]int)
-	for key := range records(t, s.dir) {
+	for key := range readRecords(t, s.dir) {
 		key = key[:len(key)-len(".json")]
 		r := s.Record(key)
 		if r == nil {
@@ -182,10 +182,10 @@ func reportCosts(t *testing.T, s *Store) {
 		cpu[0], cpu[len(cpu)/2], cpu[len(cpu)-1], memory[0]>>20, memory[len(memory)/2]>>20, memory[len(memory)-1]>>20, DefaultLimits().Memory>>20, verdicts)
 }
 
-var errSitting = errors.New("the sitting is over")
+var errTimeUp = errors.New("the sitting is over")
 
 func contextFor(t *testing.T, minutes float64) (context.Context, context.CancelFunc) {
-	return context.WithTimeoutCause(t.Context(), time.Duration(minutes*float64(time.Minute)), errSitting)
+	return context.WithTimeoutCause(t.Context(), time.Duration(minutes*float64(time.Minute)), errTimeUp)
 }
 
 // processorTime is that of this process and of all that it has waited for, in seconds.

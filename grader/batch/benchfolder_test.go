@@ -36,8 +36,8 @@ func TestBenchFolder(t *testing.T) {
 		}
 		return confine.UsageOf(cmd.ProcessState, time.Since(begin))
 	}
-	put(t, filepath.Join(dir, "grade.toml"), []byte(`parts = ["election"]`))
-	edited(t, filepath.Join(dir, "one", "ann"))
+	writeFile(t, filepath.Join(dir, "grade.toml"), []byte(`parts = ["election"]`))
+	writeServer(t, filepath.Join(dir, "one", "ann"))
 	run(commands[0], "sample", "one")
 	largeClass(t, dir)
 	run(commands[0], "0", "class", "book.csv")
@@ -77,8 +77,8 @@ func largeClass(t *testing.T, dir string) {
 			t.Fatal(err)
 		}
 		r.Submission, r.Key = files.Hash(), r.Spec.Key(files.Hash())
-		put(t, filepath.Join(dir, "class", fmt.Sprintf("leen%d_%d_1_lab.zip", i, i+1)), code)
-		put(t, filepath.Join(dir, "0", "records", r.Key+".json"), r.JSON())
+		writeFile(t, filepath.Join(dir, "class", fmt.Sprintf("leen%d_%d_1_lab.zip", i, i+1)), code)
+		writeFile(t, filepath.Join(dir, "0", "records", r.Key+".json"), r.JSON())
 	}
-	put(t, filepath.Join(dir, "book.csv"), book)
+	writeFile(t, filepath.Join(dir, "book.csv"), book)
 }

@@ -47,8 +47,8 @@ type GradeBook struct {
 	similar []Similar                 // set by Report
 }
 
-// wrote adds a file to Files.
-func (b *GradeBook) wrote(name string) {
+// listFile adds a file to Files.
+func (b *GradeBook) listFile(name string) {
 	if i, there := slices.BinarySearch(b.Files, name); !there {
 		b.Files = slices.Insert(b.Files, i, name)
 	}
@@ -77,13 +77,13 @@ func (f *folder) gradeBook(lab *grader.Lab) *GradeBook {
 			records[e.Key] = r
 		}
 	}
-	labOf := f.store.labs(m, lab)
+	labOf := f.store.labFinder(m, lab)
 	absent := b.absentParts(records)
-	usual := mostCommonEdition(records)
+	usual := mostCommonYear(records)
 	b.labOf = func(r *Record) *grader.Lab {
-		return without(labOf(r).ForEdition(cmp.Or(r.edition(), usual)), absent[r.Spec.Profile])
+		return withoutParts(labOf(r).ForEdition(cmp.Or(r.courseYear(), usual)), absent[r.Spec.Profile])
 	}
-	for _, s := range enrolled(f.Roll) {
+	for _, s := range enrolledStudents(f.Roll) {
 		var attempts []*Grade
 		for _, a := range f.candidates(s) {
 			attempts = append(attempts, b.score(s, a))
@@ -91,7 +91,7 @@ func (f *folder) gradeBook(lab *grader.Lab) *GradeBook {
 		if slices.Contains(attempts, nil) {
 			b.Missing = append(b.Missing, s.ID)
 		} else {
-			b.Students = append(b.Students, f.conclude(s, attempts))
+			b.Students = append(b.Students, f.finalGrade(s, attempts))
 		}
 	}
 	return b
@@ -108,8 +108,8 @@ func (b *GradeBook) score(s *roster.Student, a *roster.Attempt) *Grade {
 	return g
 }
 
-// labs returns a function that finds the lab of a record.
-func (s *Store) labs(m *Manifest, given *grader.Lab) func(r *Record) *grader.Lab {
+// labFinder returns a function that finds the lab of a record.
+func (s *Store) labFinder(m *Manifest, given *grader.Lab) func(r *Record) *grader.Lab {
 	known := map[string]*grader.Lab{given.Hash: given}
 	return func(r *Record) *grader.Lab {
 		hash := r.Spec.Hash
@@ -125,7 +125,7 @@ func (s *Store) labs(m *Manifest, given *grader.Lab) func(r *Record) *grader.Lab
 }
 
 // JSON returns the grade book as JSON.
-func (b *GradeBook) JSON() []byte { return indented(b) }
+func (b *GradeBook) JSON() []byte { return indentedJSON(b) }
 
 // writeJSON writes what JSON returns.
 func (b *GradeBook) writeJSON(w io.Writer) error {
@@ -156,12 +156,12 @@ func (b *GradeBook) CSV() []byte {
 		if !g.Submitted.IsZero() {
 			submitted = g.Submitted.Format(time.RFC3339)
 		}
-		points := number(g.Points)
-		final := number(g.Final)
+		points := formatNumber(g.Points)
+		final := formatNumber(g.Final)
 		if g.Verdict == Ungraded { // nobody's fault, so nobody's zero
 			points, final = "", ""
 		}
-		row := []string{cell(g.ID), cell(g.Name), cell(g.Email), string(g.Verdict), points, number(g.Max), strconv.Itoa(g.LateDays), final}
+		row := []string{safeCell(g.ID), safeCell(g.Name), safeCell(g.Email), string(g.Verdict), points, formatNumber(g.Max), strconv.Itoa(g.LateDays), final}
 		for _, p := range parts {
 			sum := 0.0
 			for _, t := range g.Tests {
@@ -172,20 +172,20 @@ func (b *GradeBook) CSV() []byte {
 			if g.Verdict == Ungraded {
 				row = append(row, "")
 			} else {
-				row = append(row, number(round(sum)))
+				row = append(row, formatNumber(round(sum)))
 			}
 		}
 		var exceptions []string
 		for _, e := range g.Exceptions {
 			exceptions = append(exceptions, e.En)
 		}
-		w.Write(append(row, cell(g.Reason.En), submitted, g.Submission, g.Key, g.Hash, cell(strings.Join(exceptions, "; "))))
+		w.Write(append(row, safeCell(g.Reason.En), submitted, g.Submission, g.Key, g.Hash, safeCell(strings.Join(exceptions, "; "))))
 	}
 	w.Flush()
 	return buf.Bytes()
 }
 
-func number(f float64) string { return strconv.FormatFloat(f, 'f', -1, 64) }
+func formatNumber(f float64) string { return strconv.FormatFloat(f, 'f', -1, 64) }
 
-// cell makes text safe for a spreadsheet.
-func cell(s string) string { return table.Safe(s) }
+// safeCell makes text safe for a spreadsheet.
+func safeCell(s string) string { return table.Safe(s) }

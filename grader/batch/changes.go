@@ -46,9 +46,9 @@ type pastGrade struct {
 	Steps      []i18n.Text `json:"steps,omitempty"`
 }
 
-// pastGrades reads a grade book of the folder. It returns nil if there is none that this version can read.
+// readPastBook reads a grade book of the folder. It returns nil if there is none that this version can read.
 // The file is large, so it decodes one student at a time.
-func (s *Store) pastGrades(name string) *pastBook {
+func (s *Store) readPastBook(name string) *pastBook {
 	file, err := os.Open(filepath.Join(s.dir, name))
 	if err != nil {
 		return nil
@@ -83,7 +83,7 @@ func (s *Store) pastGrades(name string) *pastBook {
 	return b
 }
 
-func (b *GradeBook) past() *pastBook {
+func (b *GradeBook) asPastBook() *pastBook {
 	p := &pastBook{}
 	for _, g := range b.Students {
 		p.Students = append(p.Students, pastGrade{g.ID, g.Key, g.Submission, g.Verdict, g.Submitted, g.Points, g.Final, g.Steps})
@@ -91,8 +91,8 @@ func (b *GradeBook) past() *pastBook {
 	return p
 }
 
-// graded returns the students who had a grade, by ID.
-func (p *pastBook) graded() map[string]*pastGrade {
+// gradesByID returns the students who had a grade, by ID.
+func (p *pastBook) gradesByID() map[string]*pastGrade {
 	all := make(map[string]*pastGrade)
 	for i := 0; p != nil && i < len(p.Students); i++ {
 		if g := &p.Students[i]; g.Verdict != Ungraded {
@@ -108,7 +108,7 @@ func (b *GradeBook) changesSince(p *pastBook) (list []Change) {
 		return nil
 	}
 	list = []Change{}
-	before := p.graded()
+	before := p.gradesByID()
 	waiting := slices.Clone(b.Missing)
 	for _, g := range b.Students {
 		switch was := before[g.ID]; {
@@ -116,9 +116,9 @@ func (b *GradeBook) changesSince(p *pastBook) (list []Change) {
 			waiting = append(waiting, g.ID)
 			continue
 		case was == nil:
-			list = append(list, Change{Student: g.ID, After: g.Final, New: true, Reason: g.since(&pastGrade{})})
+			list = append(list, Change{Student: g.ID, After: g.Final, New: true, Reason: g.changeReason(&pastGrade{})})
 		case was.Final != g.Final:
-			list = append(list, Change{Student: g.ID, Before: was.Final, After: g.Final, Reason: g.since(was)})
+			list = append(list, Change{Student: g.ID, Before: was.Final, After: g.Final, Reason: g.changeReason(was)})
 		}
 		delete(before, g.ID)
 	}
@@ -133,15 +133,15 @@ func (b *GradeBook) changesSince(p *pastBook) (list []Change) {
 	return list
 }
 
-// since says why a grade differs from an earlier one.
-func (g *Grade) since(was *pastGrade) i18n.Text {
+// changeReason says why a grade differs from an earlier one.
+func (g *Grade) changeReason(was *pastGrade) i18n.Text {
 	var why []i18n.Text
 	steps := slices.DeleteFunc(slices.Clone(g.Steps), func(t i18n.Text) bool { return slices.Contains(was.Steps, t) })
 	switch {
 	case g.Submission != was.Submission && g.attempt == nil:
 		why = append(why, g.Reason)
 	case g.Submission != was.Submission:
-		why = append(why, i18n.Sprintf("submission %s", "提交 %s", origin(g.student, g.attempt)))
+		why = append(why, i18n.Sprintf("submission %s", "提交 %s", describeOrigin(g.student, g.attempt)))
 	case g.Key != was.Key && g.attempt != nil:
 		why = append(why, i18n.New("graded again", "重新评分"))
 	case !g.Submitted.Equal(was.Submitted):
@@ -154,8 +154,8 @@ func (g *Grade) since(was *pastGrade) i18n.Text {
 	return i18n.Join(append(why, steps...), semicolon)
 }
 
-// origin says where a student's attempt comes from.
-func origin(s *roster.Student, a *roster.Attempt) i18n.Text {
+// describeOrigin says where a student's attempt comes from.
+func describeOrigin(s *roster.Student, a *roster.Attempt) i18n.Text {
 	source := a.Path
 	if a.Commits != nil {
 		source += " (" + a.Commit + ")"
@@ -165,13 +165,13 @@ func origin(s *roster.Student, a *roster.Attempt) i18n.Text {
 	case author == nil:
 		return i18n.Sprintf("%s, by %s", "%s，由 %s 提交", source, a.ID)
 	case author != s:
-		return i18n.Sprintf("%s, by %s", "%s，由 %s 提交", source, called(author))
+		return i18n.Sprintf("%s, by %s", "%s，由 %s 提交", source, formatStudents(author))
 	}
 	return i18n.Verbatim(source)
 }
 
-// called lists students in a message. An ID that is only a number follows the name.
-func called(all ...*roster.Student) string {
+// formatStudents lists students in a message. An ID that is only a number follows the name.
+func formatStudents(all ...*roster.Student) string {
 	var names []string
 	for _, s := range all {
 		name := s.ID
@@ -184,7 +184,7 @@ func called(all ...*roster.Student) string {
 	return strings.Join(names, ", ")
 }
 
-func ids(all []*roster.Student) string {
+func joinIDs(all []*roster.Student) string {
 	var names []string
 	for _, s := range all {
 		names = append(names, s.ID)
@@ -193,15 +193,15 @@ func ids(all []*roster.Student) string {
 	return strings.Join(names, ", ")
 }
 
-// timeOf formats the time of one of a grade's attempts. It returns "" if that is unknown.
-func (b *GradeBook) timeOf(g *Grade, a *roster.Attempt) string {
-	switch at, ok := b.folder.course.place(a.When(), g.dues...); {
+// formatAttemptTime formats the time of one of a grade's attempts. It returns "" if that is unknown.
+func (b *GradeBook) formatAttemptTime(g *Grade, a *roster.Attempt) string {
+	switch at, ok := b.folder.course.resolveTime(a.When(), g.deadlines...); {
 	case !ok:
 		return at.Format("2006-01-02 15:04")
 	case at.IsZero():
 		return ""
 	default:
-		return b.folder.course.clock(at)
+		return b.folder.course.formatTime(at)
 	}
 }
 
@@ -212,9 +212,9 @@ func (b *GradeBook) Explain(name string) ([]i18n.Text, error) {
 	if err != nil {
 		return nil, err
 	}
-	lines := []i18n.Text{i18n.Verbatim(called(s))}
+	lines := []i18n.Text{i18n.Verbatim(formatStudents(s))}
 	if len(s.Mates) > 1 {
-		lines = append(lines, i18n.Sprintf("Team %s: %s", "小组 %s：%s", s.Team, called(s.Mates...)))
+		lines = append(lines, i18n.Sprintf("Team %s: %s", "小组 %s：%s", s.Team, formatStudents(s.Mates...)))
 	}
 	g := &Grade{Verdict: Ungraded}
 	if i := slices.IndexFunc(b.Students, func(g *Grade) bool { return g.student == s }); i >= 0 {
@@ -228,7 +228,7 @@ func (b *GradeBook) Explain(name string) ([]i18n.Text, error) {
 		if g.partsOf(a) != nil {
 			mark = "*"
 		}
-		if text := b.timeOf(g, a); text != "" {
+		if text := b.formatAttemptTime(g, a); text != "" {
 			when = i18n.Verbatim(text)
 		}
 		if x := b.score(s, a); x != nil && x.Verdict == Graded {
@@ -236,9 +236,9 @@ func (b *GradeBook) Explain(name string) ([]i18n.Text, error) {
 		} else if x != nil {
 			worth = x.Verdict.Text()
 		}
-		cells := []i18n.Text{i18n.Verbatim(fmt.Sprintf("%s %d  %s", mark, i+1, a.Label)), when, worth, origin(s, a)}
+		cells := []i18n.Text{i18n.Verbatim(fmt.Sprintf("%s %d  %s", mark, i+1, a.Label)), when, worth, describeOrigin(s, a)}
 		if len(a.Team) > 1 {
-			cells = append(cells, i18n.Sprintf("team: %s", "小组：%s", called(a.Team...)))
+			cells = append(cells, i18n.Sprintf("team: %s", "小组：%s", formatStudents(a.Team...)))
 		}
 		lines = append(lines, i18n.Join(cells, i18n.Verbatim("  ")))
 	}
@@ -252,11 +252,11 @@ func (b *GradeBook) Explain(name string) ([]i18n.Text, error) {
 	}
 	lines = append(lines, i18n.Sprintf("Tests: %s of %s points", "测试：%s 分（满分 %s）", twoDecimals(g.Points), twoDecimals(g.Max)))
 	if g.record.Result != nil {
-		shown, _ := g.shown(false)
+		shown, _ := g.visibleResult(false)
 		if tally := i18n.New(report.Tally(shown, "en"), report.Tally(shown, "zh")); tally.En != "" {
 			lines = append(lines, i18n.Verbatim("  ").Add(tally))
 		}
-		if g.further != nil {
+		if g.extraTests != nil {
 			lines = append(lines, i18n.New("  Further tests cost no points.", "  额外的测试不计分。"))
 		}
 	}
@@ -266,8 +266,8 @@ func (b *GradeBook) Explain(name string) ([]i18n.Text, error) {
 	lines = append(lines, i18n.Sprintf("Final grade: %s", "最终成绩：%s", twoDecimals(g.Final)))
 	for _, m := range b.folder.Students {
 		shared := slices.ContainsFunc(s.Attempts, func(a *roster.Attempt) bool { return slices.Contains(a.Team, m) })
-		if r := b.folder.rules[m]; r != nil && (shared || slices.Contains(s.Mates, m)) {
-			lines = append(lines, i18n.Sprintf("Private reason for the exception of %s: %s", "%s 的例外原因（不公开）：%s", called(m), r.Reason))
+		if r := b.folder.exceptions[m]; r != nil && (shared || slices.Contains(s.Mates, m)) {
+			lines = append(lines, i18n.Sprintf("Private reason for the exception of %s: %s", "%s 的例外原因（不公开）：%s", formatStudents(m), r.Reason))
 		}
 	}
 	return lines, nil

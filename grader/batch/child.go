@@ -34,8 +34,8 @@ type Job struct {
 	// Player asks for the trace of the first failing run, for the player.
 	Player bool `json:"player,omitempty"`
 
-	server    []string // see build.Options.CacheServer
-	interpret string   // "part/test" to run only that test, with the interpreter
+	cacheServer     []string // see build.Options.CacheServer
+	interpretedTest string   // "part/test" to run only that test, with the interpreter
 }
 
 // request is a Job on its way to the grading process. Jobs in a queue can't ask for the interpreter,
@@ -106,25 +106,25 @@ func Serve(ctx context.Context, r io.Reader, w io.Writer) error {
 	if err != nil {
 		return err
 	}
-	j := Job{server: append([]string{self}, os.Args[1:]...)}
+	j := Job{cacheServer: append([]string{self}, os.Args[1:]...)}
 	req := request{Job: &j}
 	if err := readFrame(r, &req); err != nil {
 		return fmt.Errorf("reading the job: %w", err)
 	}
-	j.interpret = req.Interpret
+	j.interpretedTest = req.Interpret
 	if err := confine.Self(j.Spec.Limits); err != nil {
 		return fmt.Errorf("limiting this process: %w", err)
 	}
-	reply, err := j.do(ctx)
+	reply, err := j.run(ctx)
 	if err != nil {
 		return err
 	}
 	return writeFrame(w, reply)
 }
 
-// do grades a submission. It returns an error if the machine fails or if the job is for another
+// run grades a submission. It returns an error if the machine fails or if the job is for another
 // version.
-func (j *Job) do(ctx context.Context) (*Reply, error) {
+func (j *Job) run(ctx context.Context) (*Reply, error) {
 	files, err := Unpack("zip", j.Zip)
 	if err != nil {
 		return nil, fmt.Errorf("the job's submission: %w", err)
@@ -142,7 +142,7 @@ func (j *Job) do(ctx context.Context) (*Reply, error) {
 	reply := &Reply{}
 	rec := newRecord(&j.Spec, j.Submission)
 	res, err := j.grade(ctx, lab, files, reply, rec)
-	rec.conclude(res, err)
+	rec.setOutcome(res, err)
 	if res != nil && res.Go != j.Spec.Go {
 		return nil, fmt.Errorf("the job is for %s, this machine has %s", j.Spec.Go, res.Go)
 	}
@@ -161,9 +161,9 @@ func (j *Job) grade(ctx context.Context, lab *grader.Lab, files *Files, reply *R
 		Dir: ".", Files: files.FS(), Folder: j.Spec.Folder, Edition: j.Spec.Profile, OnReference: j.Spec.Raft.IsReference(),
 		Modules: append([]string{}, j.Spec.Modules...), // never nil, which would allow all
 	}
-	o := build.Options{CacheDir: j.CacheDir, CacheServer: j.server, ModuleDir: ModuleDir, Limits: buildLimits(j.Spec.Limits)}
-	if j.interpret != "" {
-		return gradeInterpreted(ctx, lab, src, o, spec, j.interpret)
+	o := build.Options{CacheDir: j.CacheDir, CacheServer: j.cacheServer, ModuleDir: ModuleDir, Limits: buildLimits(j.Spec.Limits)}
+	if j.interpretedTest != "" {
+		return gradeInterpreted(ctx, lab, src, o, spec, j.interpretedTest)
 	}
 	program, err := grader.Build(ctx, lab, src, o)
 	if err != nil {
@@ -189,7 +189,7 @@ func (j *Job) grade(ctx context.Context, lab *grader.Lab, files *Files, reply *R
 	if !j.Player {
 		return res, nil
 	}
-	reply.Interview, err = interview(ctx, program, res, j.Submission)
+	reply.Interview, err = prepareInterview(ctx, program, res, j.Submission)
 	return res, err
 }
 
@@ -209,34 +209,34 @@ func (r *Reply) keepTrace(t *grader.TestResult, rec *grader.Recording) (kept boo
 // maxTrace limits a trace that is kept for the player, in bytes.
 const maxTrace = 16 << 20
 
-// grace is how long a process may take to notice that its time is up.
-const grace = 5 * time.Second
+// exitGracePeriod is how long a process may take to notice that its time is up.
+const exitGracePeriod = 5 * time.Second
 
-// isolate does the job in a new process and returns a reply, even if the process dies. It fails
+// runInChild does the job in a new process and returns a reply, even if the process dies. It fails
 // only if ctx ends.
-func isolate(ctx context.Context, command []string, j *Job) (*Reply, error) {
+func runInChild(ctx context.Context, command []string, j *Job) (*Reply, error) {
 	lim := j.Spec.Limits
 	timed, cancel := context.WithTimeout(ctx, time.Duration(lim.Time)*time.Second)
 	defer cancel()
 	tmp, err := os.MkdirTemp("", "raftlab-batch-")
 	if err != nil {
-		return failed(j, Ungraded, i18n.Sprintf(
+		return failureReply(j, Ungraded, i18n.Sprintf(
 			"can't create a temporary folder: %s",
 			"无法创建临时文件夹：%s", err.Error())), nil
 	}
 	defer os.RemoveAll(tmp)
 	var in, out bytes.Buffer
-	if err := writeFrame(&in, request{j, j.interpret}); err != nil {
-		return failed(j, Ungraded, i18n.Verbatim(err.Error())), nil
+	if err := writeFrame(&in, request{j, j.interpretedTest}); err != nil {
+		return failureReply(j, Ungraded, i18n.Verbatim(err.Error())), nil
 	}
-	errs := &head{max: 16 << 10}
+	errs := &prefixWriter{max: 16 << 10}
 	cmd := exec.CommandContext(timed, command[0], command[1:]...)
 	cmd.Stdin = &in
 	cmd.Stdout = &limitedBuffer{&out, maxFrame + 4}
 	cmd.Stderr = errs
 	cmd.Dir = tmp
 	cmd.Env = confine.Environment(tmp, lim)
-	cmd.WaitDelay = grace
+	cmd.WaitDelay = exitGracePeriod
 	confine.KillTree(cmd)
 	// The kernel ends the child when the thread that started it ends.
 	runtime.LockOSThread()
@@ -257,7 +257,7 @@ func isolate(ctx context.Context, command []string, j *Job) (*Reply, error) {
 		}
 	}
 	v, reason := confine.Died(err, timed.Err() != nil, cmd.ProcessState, errs.buf.String(), lim)
-	r := failed(j, v, reason)
+	r := failureReply(j, v, reason)
 	r.Usage = usage
 	return r, nil
 }
@@ -281,21 +281,21 @@ func (j *Job) Abandon(reason, advice i18n.Text) *Reply {
 	return &Reply{Record: rec.JSON()}
 }
 
-func failed(j *Job, v Verdict, reason i18n.Text) *Reply {
+func failureReply(j *Job, v Verdict, reason i18n.Text) *Reply {
 	rec := newRecord(&j.Spec, j.Submission)
 	rec.Verdict = v
 	rec.Reason = reason
 	return &Reply{Record: rec.JSON()}
 }
 
-// head keeps the beginning of what is written to it, because a program that dies first says
+// prefixWriter keeps the beginning of what is written to it, because a program that dies first says
 // why.
-type head struct {
+type prefixWriter struct {
 	buf bytes.Buffer // not embedded, because io.Copy would call its ReadFrom instead of Write
 	max int
 }
 
-func (t *head) Write(p []byte) (int, error) {
+func (t *prefixWriter) Write(p []byte) (int, error) {
 	if room := t.max - t.buf.Len(); room > 0 {
 		t.buf.Write(p[:min(room, len(p))])
 	}

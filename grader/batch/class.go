@@ -30,15 +30,15 @@ type Class struct {
 	Notes []i18n.Text `json:"notes,omitempty"`
 
 	// The files as they are. A results folder may know more about their students.
-	attempts []ledger.Attempt
-	tables   []ledger.Table
-	found    []Student       // Students as FindStudents left them; if a caller changes those, they count instead
-	removed  []ledger.Person // by Store.Remove
+	attempts         []ledger.Attempt
+	tables           []ledger.Table
+	originalStudents []Student       // Students as FindStudents left them; if a caller changes those, they count instead
+	removed          []ledger.Person // by Store.Remove
 }
 
-// tables are the endings of tables. Excel saves "Unicode text" as .txt, and .xls and .ods get an error
+// tableSuffixes are the endings of tables. Excel saves "Unicode text" as .txt, and .xls and .ods get an error
 // that says how to save them.
-var tables = []string{".csv", ".tsv", ".txt", ".tab", ".xlsx", ".xls", ".ods"}
+var tableSuffixes = []string{".csv", ".tsv", ".txt", ".tab", ".xlsx", ".xls", ".ods"}
 
 // FindStudents reads downloads from learning management systems, folders with a folder or an
 // archive for each student, exported grade books, and class lists (see ReadRoster). Every
@@ -48,7 +48,7 @@ func FindStudents(args []string) (*Class, error) {
 	downloads := areDownloads(args)
 	seen := make(map[string]bool)
 	for _, arg := range args {
-		path := absolute(arg)
+		path := absolutePath(arg)
 		if seen[path] {
 			continue
 		}
@@ -61,11 +61,11 @@ func FindStudents(args []string) (*Class, error) {
 				"%s: expected a folder of submissions, an archive or a CSV file: %v",
 				"%s：应为存放提交的文件夹、压缩包或 CSV 文件：%v", arg, intake.Cause(err))
 		case info.IsDir():
-			err = c.folder(arg)
-		case slices.Contains(tables, strings.ToLower(filepath.Ext(arg))):
-			err = c.table(arg)
+			err = c.addFolder(arg)
+		case slices.Contains(tableSuffixes, strings.ToLower(filepath.Ext(arg))):
+			err = c.addTable(arg)
 		case intake.ArchiveKind(arg) != "":
-			err = c.archive(arg, downloads)
+			err = c.addArchive(arg, downloads)
 		default:
 			return nil, i18n.Errorf(
 				"%s: expected a folder of submissions, an archive (zip, tar, tar.gz) or a CSV file",
@@ -80,13 +80,13 @@ func FindStudents(args []string) (*Class, error) {
 	}
 	// A table inside a download is used if it is also an argument.
 	c.Unused = slices.DeleteFunc(c.Unused, func(u lms.Unused) bool {
-		path := absolute(u.Path)
+		path := absolutePath(u.Path)
 		return slices.ContainsFunc(c.tables, func(t ledger.Table) bool { return t.Source == path })
 	})
 
 	c.Students = []Student{}
-	c.found = []Student{}
-	r := new(Course).roll(ledger.Log{c.unread()})
+	c.originalStudents = []Student{}
+	r := new(Course).buildRoster(ledger.Log{c.trialEntry()})
 	if r.Twice != nil {
 		return nil, r.Twice
 	}
@@ -99,8 +99,8 @@ func FindStudents(args []string) (*Class, error) {
 	return c, nil
 }
 
-// folder adds the submissions in a folder.
-func (c *Class) folder(dir string) error {
+// addFolder adds the submissions in a folder.
+func (c *Class) addFolder(dir string) error {
 	root, err := os.OpenRoot(dir)
 	if err != nil {
 		return i18n.Errorf("cannot read %s: %v", "无法读取 %s：%v", dir, intake.Cause(err))
@@ -121,7 +121,7 @@ func (c *Class) folder(dir string) error {
 				"%s 里有 %s，所以它是一份提交，而不是存放提交的文件夹。要为它评分：grade %s", dir, u.Path, dir)
 		}
 	}
-	c.add(d, dir)
+	c.addDownload(d, dir)
 	return nil
 }
 
@@ -143,8 +143,8 @@ func areDownloads(args []string) bool {
 	})
 }
 
-// archive adds the submissions of a class, or a single one.
-func (c *Class) archive(name string, download bool) error {
+// addArchive adds the submissions of a class, or a single one.
+func (c *Class) addArchive(name string, download bool) error {
 	s := lms.Single(filepath.Base(name))
 	if z, err := intake.OpenZip(name); err == nil {
 		defer z.Close()
@@ -166,19 +166,19 @@ func (c *Class) archive(name string, download bool) error {
 					s.Files[i].Path = strings.TrimPrefix(root+"/"+s.Files[i].Path, "./")
 				}
 			}
-			c.add(d, name)
+			c.addDownload(d, name)
 			return nil
 		}
 	}
 	c.Systems[s.System]++
 	st := Student{ID: roster.SafeID(s.ID), Name: s.Name, System: s.System,
 		Number: s.Number, Late: s.Late, Path: name, LocalTime: s.LocalTime}
-	c.attempts = append(c.attempts, st.attempt(absolute(name)))
+	c.attempts = append(c.attempts, st.attempt(absolutePath(name)))
 	return nil
 }
 
-// add adds the submissions in a download.
-func (c *Class) add(d *lms.Download, from string) {
+// addDownload adds the submissions in a download.
+func (c *Class) addDownload(d *lms.Download, from string) {
 	earlier := make(map[string]bool) // these files are attempts, too
 	for _, s := range d.Earlier {
 		for _, f := range s.Files {
@@ -197,7 +197,7 @@ func (c *Class) add(d *lms.Download, from string) {
 	for _, s := range d.Submissions {
 		c.Systems[s.System]++
 	}
-	people := ledger.Table{Source: absolute(from)}
+	people := ledger.Table{Source: absolutePath(from)}
 	for _, s := range slices.Concat(d.Earlier, d.Submissions) {
 		st := Student{
 			ID: roster.SafeID(s.ID), Name: s.Name, Email: s.Email, Submitted: s.Submitted, LocalTime: s.LocalTime, Group: s.Group,
@@ -226,8 +226,8 @@ func (c *Class) add(d *lms.Download, from string) {
 	}
 }
 
-// table adds the students of a class list or an exported grade book.
-func (c *Class) table(name string) error {
+// addTable adds the students of a class list or an exported grade book.
+func (c *Class) addTable(name string) error {
 	fail := func(err error) error { return i18n.Errorf("%s: %v", "%s：%v", name, err) }
 	f, err := os.Open(name)
 	if err != nil {
@@ -254,7 +254,7 @@ func (c *Class) table(name string) error {
 		if len(book.People()) == 0 {
 			return fail(empty)
 		}
-		c.book(book, absolute(name))
+		c.addGradeBook(book, absolutePath(name))
 		return nil
 	}
 	all, err := studentsInRoster(t, filepath.Dir(name))
@@ -264,12 +264,12 @@ func (c *Class) table(name string) error {
 	if len(all) == 0 {
 		return fail(empty)
 	}
-	c.list(t, all, absolute(name))
+	c.addRoster(t, all, absolutePath(name))
 	return nil
 }
 
-// list adds the students of a class list.
-func (c *Class) list(t *table.Table, all []Student, source string) {
+// addRoster adds the students of a class list.
+func (c *Class) addRoster(t *table.Table, all []Student, source string) {
 	list := ledger.Table{Source: source, List: true}
 	for _, key := range []string{"email", "number", "login", "student"} {
 		if t.Column(key) >= 0 {
@@ -293,8 +293,8 @@ func (c *Class) list(t *table.Table, all []Student, source string) {
 	c.tables = slices.Insert(c.tables, len(c.tables)-len(c.Books), list)
 }
 
-// book adds the students of a grade book.
-func (c *Class) book(book *lms.GradeBook, source string) {
+// addGradeBook adds the students of a grade book.
+func (c *Class) addGradeBook(book *lms.GradeBook, source string) {
 	t, unknown := bookTable(book)
 	t.Source = source
 	c.Books = append(c.Books, book)

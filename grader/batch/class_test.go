@@ -15,13 +15,13 @@ import (
 
 const ada = "package raft // Ada's\n"
 
-// lab is a small submission.
-func lab(t testing.TB, code string) []byte {
+// submissionZip is a small submission.
+func submissionZip(t testing.TB, code string) []byte {
 	return zipped(t, member{"lab/go.mod", "module x\n", 0}, member{"lab/raft/raft.go", code, 0})
 }
 
-// rows reads all submissions of a class and shows what is in them, one student a line.
-func rows(t *testing.T, args ...string) string {
+// describeSubmissions reads all submissions of a class and shows what is in them, one student a line.
+func describeSubmissions(t *testing.T, args ...string) string {
 	t.Helper()
 	class, err := FindStudents(args)
 	if err != nil {
@@ -47,8 +47,8 @@ func rows(t *testing.T, args ...string) string {
 // archives, in a folder of a download, and in the download as it is.
 func TestDownloads(t *testing.T) {
 	dir := t.TempDir()
-	write := func(name string, b []byte) { put(t, filepath.Join(dir, name), b) }
-	plain := lab(t, ada)
+	write := func(name string, b []byte) { writeFile(t, filepath.Join(dir, name), b) }
+	plain := submissionZip(t, ada)
 	write("moodle/Ada Lovelace_812345_assignsubmission_file/lab.zip", plain)
 	write("moodle/Bob_812346_assignsubmission_file/lab.tar.gz", tarred(t, member{"lab/go.mod",
 		"module x\n", 0}, member{"lab/raft/raft.go", ada, 0}))
@@ -63,7 +63,7 @@ Cy: lab/go.mod lab/raft/raft.go
 Dora: lab/go.mod lab/raft/raft.go
 Emil: unreadable: "lab.rar" can't be opened: grade reads zip, tar and tar.gz
 Fay: onlinetext.html`
-	if got := rows(t, filepath.Join(dir, "moodle")); got != want {
+	if got := describeSubmissions(t, filepath.Join(dir, "moodle")); got != want {
 		t.Errorf("%s\nexpected\n%s", got, want)
 	}
 
@@ -85,7 +85,7 @@ lovelaceada: lab/go.mod lab/raft/raft.go
 missingmo: nothing to grade: nothing was submitted
 smithbob: node.go raft.go`
 	for _, from := range []string{"submissions.zip", "canvas"} {
-		if got := rows(t, filepath.Join(dir, from), filepath.Join(dir, "gradebook.csv")); got != wantCanvas {
+		if got := describeSubmissions(t, filepath.Join(dir, from), filepath.Join(dir, "gradebook.csv")); got != wantCanvas {
 			t.Errorf("%s:\n%s\nexpected\n%s", from, got, wantCanvas)
 		}
 	}
@@ -93,17 +93,17 @@ smithbob: node.go raft.go`
 	// A student's archive can't add submissions for others.
 	write("ada.zip", zipped(t, member{"smithbob_3_4_raft.go", ada, 0}))
 	write("bob.zip", plain)
-	if got := rows(t, filepath.Join(dir, "ada.zip"), filepath.Join(dir,
+	if got := describeSubmissions(t, filepath.Join(dir, "ada.zip"), filepath.Join(dir,
 		"bob.zip")); got != "ada: smithbob_3_4_raft.go\nbob: lab/go.mod lab/raft/raft.go" {
 		t.Error(got)
 	}
 	write("lovelaceada_1_3_lab.zip", zipped(t, member{"smithbob_3_4_raft.go", ada, 0}))
-	if got := rows(t, filepath.Join(dir, "lovelaceada_1_3_lab.zip")); got != "lovelaceada: smithbob_3_4_raft.go" {
+	if got := describeSubmissions(t, filepath.Join(dir, "lovelaceada_1_3_lab.zip")); got != "lovelaceada: smithbob_3_4_raft.go" {
 		t.Error(got)
 	}
 	// A class list adds names and those who are missing.
 	write("class.csv", []byte("student,name\nbob,Bob L\nzoe,Zoe\n"))
-	if got := rows(t, filepath.Join(dir, "bob.zip"), filepath.Join(dir,
+	if got := describeSubmissions(t, filepath.Join(dir, "bob.zip"), filepath.Join(dir,
 		"class.csv")); got != "bob: lab/go.mod lab/raft/raft.go\nzoe: nothing to grade: nothing was submitted" {
 		t.Error(got)
 	}
@@ -113,10 +113,10 @@ smithbob: node.go raft.go`
 func TestNamesakes(t *testing.T) {
 	dir := t.TempDir()
 	for _, name := range []string{"all/leewei_1_9_lab.zip", "all/leewei_2_8_lab.zip", "plain/leewei.zip"} {
-		put(t, filepath.Join(dir, name), lab(t, ada))
+		writeFile(t, filepath.Join(dir, name), submissionZip(t, ada))
 	}
 	book := filepath.Join(dir, "book.csv")
-	put(t, book, []byte("Student,ID,Section\n\"Lee, Wei\",1,A\n\"Lee, Wei\",2,A\n"))
+	writeFile(t, book, []byte("Student,ID,Section\n\"Lee, Wei\",1,A\n\"Lee, Wei\",2,A\n"))
 	class, err := FindStudents([]string{filepath.Join(dir, "all"), book})
 	if err != nil {
 		t.Fatal(err)
@@ -130,10 +130,10 @@ func TestNamesakes(t *testing.T) {
 	}
 }
 
-// refusing is an Executor that grades nobody, at once.
-type refusing struct{}
+// rejectingExecutor is an Executor that grades nobody, at once.
+type rejectingExecutor struct{}
 
-func (refusing) Grade(_ context.Context, keys []string, job func(string) (*Job, error), done func(string,
+func (rejectingExecutor) Grade(_ context.Context, keys []string, job func(string) (*Job, error), done func(string,
 	*Reply) error) error {
 	for _, key := range keys {
 		j, err := job(key)
@@ -162,9 +162,9 @@ func TestEveryStudentHasARow(t *testing.T) {
 		}[i%10], i)
 		b := []byte(ada)
 		if strings.HasSuffix(name, ".zip") {
-			b = lab(t, fmt.Sprintf("package raft // %d\n", i))
+			b = submissionZip(t, fmt.Sprintf("package raft // %d\n", i))
 		}
-		put(t, filepath.Join(dir, name), b)
+		writeFile(t, filepath.Join(dir, name), b)
 	}
 	run := func(args ...string) *GradeBook {
 		t.Helper()
@@ -174,7 +174,7 @@ func TestEveryStudentHasARow(t *testing.T) {
 		}
 		o := mockOptions(t, out)
 		o.Class = class
-		o.Executor = refusing{}
+		o.Executor = rejectingExecutor{}
 		if _, err := Run(t.Context(), o); err != nil {
 			t.Fatal(err)
 		}
@@ -191,7 +191,7 @@ func TestEveryStudentHasARow(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	put(t, filepath.Join(dir, "s0_0_1_lab.zip"), lab(t, "package raft // better\n"))
+	writeFile(t, filepath.Join(dir, "s0_0_1_lab.zip"), submissionZip(t, "package raft // better\n"))
 	run(filepath.Join(dir, "s0_0_1_lab.zip"))
 	after, err := os.ReadFile(filepath.Join(out, "grades.csv"))
 	if err != nil {

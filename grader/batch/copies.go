@@ -21,8 +21,8 @@ import (
 // givenCode reads the code that students started from.
 func (c *Course) givenCode(lab *grader.Lab) ([]submission.SourceFile, error) {
 	var given fs.FS
-	if c.given != nil {
-		given = c.given.FS()
+	if c.givenFiles != nil {
+		given = c.givenFiles.FS()
 	} else if c.Given != "" {
 		given = os.DirFS(c.Given)
 	} else if skeleton, err := labs.Skeleton(lab.Starter()); err == nil {
@@ -45,10 +45,10 @@ func (c *Course) givenCode(lab *grader.Lab) ([]submission.SourceFile, error) {
 	return files, nil
 }
 
-// jplag writes the students' code as JPlag expects it: a folder for each student in
+// writeJPlag writes the students' code as JPlag expects it: a folder for each student in
 // jplag/submissions, and the given code in jplag/base. Tests and the course's framework are left
 // out, because they are the same for everyone.
-func (s *Store) jplag(grades []*Grade, given []submission.SourceFile) error {
+func (s *Store) writeJPlag(grades []*Grade, given []submission.SourceFile) error {
 	dir := filepath.Join(s.dir, "jplag")
 	if err := os.RemoveAll(dir); err != nil {
 		return err
@@ -84,12 +84,12 @@ func (s *Store) jplag(grades []*Grade, given []submission.SourceFile) error {
 	return nil
 }
 
-// shownPairs limits the pairs of one group in the class report.
-const shownPairs = 10
+// maxShownPairs limits the pairs of one group in the class report.
+const maxShownPairs = 10
 
-// similar looks for copied work, and prepares the code for JPlag. Gradescope grades one student,
+// detectCopies looks for copied work, and prepares the code for JPlag. Gradescope grades one student,
 // without the folder with the given code.
-func (s *Store) similar(b *GradeBook, c *Course, lab *grader.Lab) error {
+func (s *Store) detectCopies(b *GradeBook, c *Course, lab *grader.Lab) error {
 	if len(b.Students) < 2 {
 		return nil
 	}
@@ -102,13 +102,13 @@ func (s *Store) similar(b *GradeBook, c *Course, lab *grader.Lab) error {
 		return err
 	}
 	for _, group := range b.similar { // in a large group, these lists take much memory
-		for i := shownPairs; i < len(group.Pairs); i++ {
+		for i := maxShownPairs; i < len(group.Pairs); i++ {
 			group.Pairs[i].Functions = nil
 		}
 	}
-	b.wrote("similar.json")
-	b.wrote("jplag/")
-	return s.jplag(b.Students, given)
+	b.listFile("similar.json")
+	b.listFile("jplag/")
+	return s.writeJPlag(b.Students, given)
 }
 
 // onePerTeam leaves out all but one member of each team, so that no submission is compared with itself.
@@ -159,13 +159,13 @@ func (b *GradeBook) noteCopies(past *pastBook) {
 		var names []string
 		for _, g := range b.Students {
 			if slices.Contains(group.Students, g.ID) {
-				names = append(names, called(g.student))
+				names = append(names, formatStudents(g.student))
 			}
 		}
-		groups = append(groups, "["+few(names)+"]")
+		groups = append(groups, "["+joinFirstTen(names)+"]")
 	}
 	if groups != nil {
 		b.noteOnce(i18n.Sprintf("Similar programs, which may be copies: %s. report.html has the evidence",
-			"相似的程序，可能是抄袭：%s。证据见 report.html", few(groups)), past)
+			"相似的程序，可能是抄袭：%s。证据见 report.html", joinFirstTen(groups)), past)
 	}
 }

@@ -86,12 +86,12 @@ type Course struct {
 	// Renamed has a hint for each old name in the file.
 	Renamed []i18n.Text `toml:"-"`
 
-	written   coursefile.Settings  // tells a zero from a missing setting
-	zone      *time.Location       // nil without a TimeZone
-	deadlines map[string]time.Time // Deadlines, parsed; empty if all parts have Due
-	file      *ledger.Course       // if ReadCourse has read it
-	stored    *ledger.Course       // if it comes from a results folder
-	given     *Files               // that folder's copy of Given
+	rawSettings coursefile.Settings  // tells a zero from a missing setting
+	zone        *time.Location       // nil without a TimeZone
+	deadlines   map[string]time.Time // Deadlines, parsed; empty if all parts have Due
+	file        *ledger.Course       // if ReadCourse has read it
+	stored      *ledger.Course       // if it comes from a results folder
+	givenFiles  *Files               // that folder's copy of Given
 }
 
 const bestAttempt = "best"
@@ -112,9 +112,9 @@ type SeedRules struct {
 	Count    int    `toml:"count"` // runs of each test; 0: each test's own number
 }
 
-// minSecret is the minimum length of a text that a seed is made from. Shorter ones are easy to
+// minSecretLength is the minimum length of a text that a seed is made from. Shorter ones are easy to
 // guess.
-const minSecret = 16
+const minSecretLength = 16
 
 // FirstSeed returns the first seed of each test, from the file or from the environment
 // variable, which getenv looks up. A number is the seed itself. Any other text is hashed to 53
@@ -127,10 +127,10 @@ func (r *SeedRules) FirstSeed(getenv func(string) string) (uint64, error) {
 	if n, err := strconv.ParseUint(text, 10, 64); err == nil && n > 0 {
 		return n, nil
 	}
-	if len(text) < minSecret {
+	if len(text) < minSecretLength {
 		return 0, &CourseError{Key: "seeds.first_env", Msg: i18n.Sprintf( // without the text, which may be a secret
 			"the environment variable %s must contain a number from 1, or a text of at least %d characters. Set it: export %s=$(openssl rand -hex 16)",
-			"环境变量 %s 必须是从 1 开始的数，或至少 %d 个字符的文本。请设置它：export %s=$(openssl rand -hex 16)", r.FirstEnv, minSecret, r.FirstEnv)}
+			"环境变量 %s 必须是从 1 开始的数，或至少 %d 个字符的文本。请设置它：export %s=$(openssl rand -hex 16)", r.FirstEnv, minSecretLength, r.FirstEnv)}
 	}
 	sum := sha256.Sum256([]byte("raftlab first seed 1\n" + text))
 	return max(1, binary.BigEndian.Uint64(sum[:])>>11), nil
@@ -152,8 +152,8 @@ type LateRules struct {
 	FreeDays int      `toml:"free_days"` // late days without a penalty, for all deadlines together
 }
 
-// dayRule returns a setting that depends on the number of late days, or "".
-func (r LateRules) dayRule() string {
+// dayBasedSetting returns a setting that depends on the number of late days, or "".
+func (r LateRules) dayBasedSetting() string {
 	switch {
 	case r.PerDay > 0:
 		return "late.per_day"
@@ -239,7 +239,7 @@ func ReadCourse(name string) (*Course, error) {
 	c, err := ParseCourse(name, b)
 	if err == nil {
 		text, _, _ := table.Text(b) // ParseCourse has checked it
-		c.file = &ledger.Course{Source: absolute(name), Text: text}
+		c.file = &ledger.Course{Source: absolutePath(name), Text: text}
 	}
 	return c, err
 }
@@ -261,16 +261,16 @@ func ParseCourse(name string, b []byte) (*Course, error) {
 		return nil, courseError(name, err)
 	}
 	c := file.Course
-	c.written, err = coursefile.Decode(norm.NFC.String(text))
+	c.rawSettings, err = coursefile.Decode(norm.NFC.String(text))
 	if err != nil {
-		c.written, _ = coursefile.Decode(text) // two keys differ only in how they encode an accent
+		c.rawSettings, _ = coursefile.Decode(text) // two keys differ only in how they encode an accent
 	}
 	for _, x := range []*float64{&c.Late.PerDay, &c.Limits.Work} {
-		if math.IsNaN(*x) { // stored course files must open, so checkEffects names it
+		if math.IsNaN(*x) { // stored course files must open, so checkSettings names it
 			*x = 0
 		}
 	}
-	c.rename(name, b, file.OldProfile)
+	c.applyOldNames(name, b, file.OldProfile)
 	c.Title = table.Clean(c.Title)
 	if c.Folder != "" {
 		c.Folder = path.Clean(strings.ReplaceAll(c.Folder, `\`, "/"))
@@ -313,7 +313,7 @@ func courseError(name string, err error) error {
 		line, _ := decode.Position()
 		if strings.Contains(decode.Error(), "TestRules.Further of type") { // not a string
 			return &CourseError{File: name, Line: line, Key: "tests.further", Msg: i18n.Sprintf(
-				"expected one of %s, in quotation marks", "应为 %s 之一，并加上引号", furtherCount+", "+furtherAdvice)}
+				"expected one of %s, in quotation marks", "应为 %s 之一，并加上引号", extraCount+", "+extraAdvice)}
 		}
 		if quotedNumber.MatchString(decode.Error()) {
 			return &CourseError{File: name, Line: line, Msg: i18n.New("expected a number without quotation marks", "应为不带引号的数")}
@@ -389,9 +389,9 @@ func (c *Course) check() error {
 		return bad("seeds.first_env", "set either first or first_env, not both", "first 和 first_env 只能设置一个")
 	case c.Seeds.Count < 0 || c.Seeds.Count > 10_000:
 		return between("seeds.count", 1, 10_000, c.Seeds.Count)
-	case outside(&c.Limits.Work, 0, 1e9):
+	case isOutOfRange(&c.Limits.Work, 0, 1e9):
 		return between("limits.work", 1, 1e9, c.Limits.Work)
-	case outside(&c.Late.PerDay, 0, 100):
+	case isOutOfRange(&c.Late.PerDay, 0, 100):
 		return between("late.per_day", 0, 100, c.Late.PerDay)
 	case c.Late.FreeDays < 0 || c.Late.FreeDays > 60:
 		return between("late.free_days", 0, 60, c.Late.FreeDays)
@@ -399,21 +399,21 @@ func (c *Course) check() error {
 		return choice("attempts", []string{"last", bestAttempt}, c.Attempts)
 	case c.Groups != "" && c.Groups != "teams" && c.Groups != "sections":
 		return choice("groups", []string{"teams", "sections"}, c.Groups)
-	case c.Tests.Further != "" && c.Tests.Further != furtherCount && c.Tests.Further != furtherAdvice:
-		return choice("tests.further", []string{furtherCount, furtherAdvice}, c.Tests.Further)
-	case c.Tests.Further == furtherAdvice && c.Profile == "":
+	case c.Tests.Further != "" && c.Tests.Further != extraCount && c.Tests.Further != extraAdvice:
+		return choice("tests.further", []string{extraCount, extraAdvice}, c.Tests.Further)
+	case c.Tests.Further == extraAdvice && c.Profile == "":
 		return bad("tests.further", "the course's tests differ from year to year. Set edition, such as edition = %q",
 			"课程的测试每年不同。请设置 edition，例如 edition = %q", newyear.Newest)
-	case outside(c.Safety.PartCap, 0, 100):
+	case isOutOfRange(c.Safety.PartCap, 0, 100):
 		return between("safety.part_cap", 0, 100, *c.Safety.PartCap)
-	case outside(c.Safety.TotalCap, 0, 100):
+	case isOutOfRange(c.Safety.TotalCap, 0, 100):
 		return between("safety.total_cap", 0, 100, *c.Safety.TotalCap)
 	case c.Folder != "" && !fs.ValidPath(c.Folder):
 		return bad("folder", "expected a folder inside a submission, such as src/raft, found %q", "应为提交里的文件夹，例如 src/raft，实为 %q", c.Folder)
 	case c.Late.MaxDays < 0:
 		return bad("late.max_days", "expected a number of days, found %d", "应为天数，实为 %d", c.Late.MaxDays)
-	case c.Late.dayRule() != "" && !c.hasDeadline():
-		return bad(c.Late.dayRule(), "a late policy needs a deadline. Set due", "迟交规则需要截止时间，请设置 due")
+	case c.Late.dayBasedSetting() != "" && !c.hasDeadline():
+		return bad(c.Late.dayBasedSetting(), "a late policy needs a deadline. Set due", "迟交规则需要截止时间，请设置 due")
 	case len(c.Feedback.Hidden) > 0 && !c.hasDeadline():
 		return bad("feedback.hidden", "tests are hidden until the deadline, so set due", "测试会隐藏到截止时间，请设置 due")
 	case c.Feedback.Lang != "" && c.Feedback.Lang != "en" && c.Feedback.Lang != "zh":
@@ -440,11 +440,13 @@ func (c *Course) check() error {
 	return err
 }
 
-// outside reports whether a setting is there and out of range.
-func outside(x *float64, least, most float64) bool { return x != nil && !(*x >= least && *x <= most) }
+// isOutOfRange reports whether a setting is there and out of range.
+func isOutOfRange(x *float64, least, most float64) bool {
+	return x != nil && !(*x >= least && *x <= most)
+}
 
-// grades reports whether the course grades a part.
-func (c *Course) grades(p *script.Part) bool {
+// gradesPart reports whether the course grades a part.
+func (c *Course) gradesPart(p *script.Part) bool {
 	return len(c.Parts) == 0 || slices.ContainsFunc(c.Parts, p.HasName)
 }
 
@@ -474,7 +476,7 @@ func parseBytes(s string) (int64, error) {
 	for unit, n := range map[string]float64{"MiB": 1 << 20, "GiB": 1 << 30, "MB": 1e6, "GB": 1e9} {
 		if digits, ok := strings.CutSuffix(s, unit); ok {
 			f, err := strconv.ParseFloat(strings.TrimSpace(digits), 64)
-			if err != nil || outside(&f, 0, (1<<50)/n) {
+			if err != nil || isOutOfRange(&f, 0, (1<<50)/n) {
 				return 0, errors.New("not a size")
 			}
 			return int64(f * n), nil
@@ -504,11 +506,11 @@ func (c *Course) Validate(name string, lab *grader.Lab) error {
 		}
 	}
 	if err := cmp.Or(
-		c.fitDeadlines(name, lab),
-		fitPatterns(name, "feedback.hidden", c.Feedback.Hidden, lab),
-		fitPatterns(name, "tests.drop", c.Tests.Drop, lab),
-		fitPatterns(name, "tests.full_marks", c.Tests.FullMarks, lab),
-		fitPatterns(name, "tests.enforce_advice", c.Tests.EnforceAdvice, lab),
+		c.validateDeadlines(name, lab),
+		validatePatterns(name, "feedback.hidden", c.Feedback.Hidden, lab),
+		validatePatterns(name, "tests.drop", c.Tests.Drop, lab),
+		validatePatterns(name, "tests.full_marks", c.Tests.FullMarks, lab),
+		validatePatterns(name, "tests.enforce_advice", c.Tests.EnforceAdvice, lab),
 	); err != nil {
 		return err
 	}
@@ -522,5 +524,5 @@ func (c *Course) Validate(name string, lab *grader.Lab) error {
 			return &CourseError{File: name, Key: "points", Msg: i18n.Sprintf("the lab %s has no part or test %q. Write a test as part/test", "实验 %s 没有部分或测试 %q。测试请写成“部分/测试”", lab.Name, n)}
 		}
 	}
-	return c.fitFurther(name, lab)
+	return c.validateExtraTests(name, lab)
 }

@@ -193,7 +193,7 @@ func TestCellsAreNoFormulas(t *testing.T) {
 		"=cmd|' /C calc'!A0": "'=cmd|' /C calc'!A0", "+1": "'+1", "-1+1": "'-1+1", "@SUM(A1)": "'@SUM(A1)", " =1": "' =1",
 		"\t=1": "' =1", "\r=1": "' =1", "＝1": "'＝1", "plain": "plain", "a\nb": "a b", "\x1b[31m": " [31m", "": "",
 	} {
-		if got := cell(in); got != want {
+		if got := safeCell(in); got != want {
 			t.Errorf("cell(%q) = %q, expected %q", in, got, want)
 		}
 	}

@@ -57,8 +57,8 @@ func (c *Course) readTime(when any) (time.Time, error) {
 	return parseTime(text)
 }
 
-// fitDeadlines checks that each deadline and each choice of an attempt names a part, and that each graded part has a deadline.
-func (c *Course) fitDeadlines(file string, lab *grader.Lab) error {
+// validateDeadlines checks that each deadline and each choice of an attempt names a part, and that each graded part has a deadline.
+func (c *Course) validateDeadlines(file string, lab *grader.Lab) error {
 	tables := map[string][]string{"deadlines": slices.Sorted(maps.Keys(c.deadlines))}
 	for id, s := range c.Students {
 		tables["students."+id+".deadlines"] = slices.Sorted(maps.Keys(s.deadlines))
@@ -72,7 +72,7 @@ func (c *Course) fitDeadlines(file string, lab *grader.Lab) error {
 		}
 	}
 	for _, p := range lab.Parts {
-		if len(c.deadlines) > 0 && c.deadline(p).IsZero() && c.grades(p) {
+		if len(c.deadlines) > 0 && c.deadline(p).IsZero() && c.gradesPart(p) {
 			return &CourseError{File: file, Key: "deadlines", Msg: i18n.Sprintf(
 				"the part %s has no deadline. Add one, or set due", "部分 %s 没有截止时间。请加上，或设置 due", p.Name)}
 		}
@@ -83,19 +83,19 @@ func (c *Course) fitDeadlines(file string, lab *grader.Lab) error {
 // allDeadlines returns the course's deadlines without extensions, the earliest first.
 func (c *Course) allDeadlines() []time.Time {
 	all := append(slices.Collect(maps.Values(c.deadlines)), c.Due.Time)
-	slices.SortFunc(all, func(a, b time.Time) int { return cmp.Or(a.Compare(b), offset(a)-offset(b)) })
+	slices.SortFunc(all, func(a, b time.Time) int { return cmp.Or(a.Compare(b), utcOffset(a)-utcOffset(b)) })
 	return slices.DeleteFunc(all, time.Time.IsZero)
 }
 
 func (c *Course) hasDeadline() bool { return !c.Due.IsZero() || len(c.deadlines) > 0 }
 
-func (c *Course) penalizes() bool { return c.Late.PerDay != 0 || c.Late.MaxDays != 0 }
+func (c *Course) hasLatePenalty() bool { return c.Late.PerDay != 0 || c.Late.MaxDays != 0 }
 
 // needsTimes reports whether lateness matters. With several deadlines, it decides which attempt counts.
-func (c *Course) needsTimes() bool { return c.penalizes() || len(c.deadlines) > 0 }
+func (c *Course) needsTimes() bool { return c.hasLatePenalty() || len(c.deadlines) > 0 }
 
-// ofPart returns a part's time in a table, under any of its names, or zero.
-func ofPart(times map[string]time.Time, p *script.Part) time.Time {
+// timeForPart returns a part's time in a table, under any of its names, or zero.
+func timeForPart(times map[string]time.Time, p *script.Part) time.Time {
 	for _, name := range append([]string{p.Name}, slices.Sorted(maps.Keys(times))...) {
 		if t, ok := times[name]; ok && p.HasName(name) {
 			return t
@@ -105,29 +105,29 @@ func ofPart(times map[string]time.Time, p *script.Part) time.Time {
 }
 
 func (c *Course) deadline(p *script.Part) time.Time {
-	return cmp.Or(ofPart(c.deadlines, p), c.Due.Time)
+	return cmp.Or(timeForPart(c.deadlines, p), c.Due.Time)
 }
 
-func later(a, b time.Time) time.Time {
+func laterTime(a, b time.Time) time.Time {
 	if b.After(a) {
 		return b
 	}
 	return a
 }
 
-func offset(t time.Time) int {
+func utcOffset(t time.Time) int {
 	_, seconds := t.Zone() // not t.Location, which can be this machine's
 	return seconds
 }
 
-// otherSeason reports whether the offsets of two times differ as those of summer and winter do.
-func otherSeason(a, b time.Time) bool {
-	return offset(a)-offset(b) == 3600 || offset(b)-offset(a) == 3600
+// differByDST reports whether the offsets of two times differ as those of summer and winter do.
+func differByDST(a, b time.Time) bool {
+	return utcOffset(a)-utcOffset(b) == 3600 || utcOffset(b)-utcOffset(a) == 3600
 }
 
-// place returns the time of a stamp. One without a zone is in the course's time zone, or else has the offset
+// resolveTime returns the time of a stamp. One without a zone is in the course's time zone, or else has the offset
 // of the nearest deadline or extension. If there is none, it is read as UTC, and ok is false.
-func (c *Course) place(s ledger.Stamp, extensions ...time.Time) (t time.Time, ok bool) {
+func (c *Course) resolveTime(s ledger.Stamp, extensions ...time.Time) (t time.Time, ok bool) {
 	t, err := time.ParseInLocation(table.Local, s.Local, cmp.Or(c.zone, time.UTC))
 	if err != nil {
 		// The stamp has no local time: it has a zone, or it is unknown.
@@ -138,29 +138,29 @@ func (c *Course) place(s ledger.Stamp, extensions ...time.Time) (t time.Time, ok
 	}
 	all := c.allDeadlines()
 	for _, x := range extensions {
-		if otherSeason(x, all[0]) {
+		if differByDST(x, all[0]) {
 			all = append(all, x)
 		}
 	}
-	east := offset(slices.MinFunc(all, func(a, b time.Time) int { return cmp.Compare(a.Sub(t).Abs(), b.Sub(t).Abs()) }))
-	return t.Add(-time.Duration(east) * time.Second).In(time.FixedZone("", east)), true
+	zoneOffset := utcOffset(slices.MinFunc(all, func(a, b time.Time) int { return cmp.Compare(a.Sub(t).Abs(), b.Sub(t).Abs()) }))
+	return t.Add(-time.Duration(zoneOffset) * time.Second).In(time.FixedZone("", zoneOffset)), true
 }
 
-// clock formats a time for people.
-func (c *Course) clock(t time.Time) string {
+// formatTime formats a time for people.
+func (c *Course) formatTime(t time.Time) string {
 	return t.In(cmp.Or(c.zone, t.Location())).Format("2006-01-02 15:04 -07:00")
 }
 
-func (c *Course) late() policy.Late {
+func (c *Course) latePolicy() policy.Late {
 	return policy.Late{Grace: c.Late.Grace.Duration, PerDay: c.Late.PerDay, MaxDays: c.Late.MaxDays, FreeDays: c.Late.FreeDays, Zone: c.zone}
 }
 
-// secret reports whether anything is still hidden from students at a time. It is, until the last extension
+// hidesTestsAt reports whether anything is still hidden from students at a time. It is, until the last extension
 // and the free days after it are over.
-func (c *Course) secret(now time.Time, extensions ...time.Time) bool {
+func (c *Course) hidesTestsAt(now time.Time, extensions ...time.Time) bool {
 	all := append(c.allDeadlines(), extensions...)
 	for _, s := range c.Students {
 		all = append(slices.AppendSeq(all, maps.Values(s.deadlines)), s.due)
 	}
-	return c.hasDeadline() && now.Before(c.late().End(slices.MaxFunc(all, time.Time.Compare), c.Late.FreeDays))
+	return c.hasDeadline() && now.Before(c.latePolicy().End(slices.MaxFunc(all, time.Time.Compare), c.Late.FreeDays))
 }

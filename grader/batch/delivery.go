@@ -16,30 +16,30 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// An address is what a system needs to hand out a feedback file. Moodle needs a name and a number, and Canvas
+// An feedbackAddress is what a system needs to hand out a feedback file. Moodle needs a name and a number, and Canvas
 // the name of a file in the current submission.
-type address struct {
+type feedbackAddress struct {
 	name, number, file string
 	team               string // if all its members may get the file
 }
 
-// answerable matches the types of files that feedback can have, the best first. Canvas shows it under the name
+// feedbackFileTypes matches the types of files that feedback can have, the best first. Canvas shows it under the name
 // of the student's file, so it wouldn't open as a PDF.
-var answerable = []*regexp.Regexp{
+var feedbackFileTypes = []*regexp.Regexp{
 	regexp.MustCompile(`(?i)\.zip$`), regexp.MustCompile(`(?i)\.(tar|tar\.gz|tgz)$`), regexp.MustCompile(`(?i)\.(go|mod|txt|md)$|^[^.]+$`),
 }
 
-// address returns where a system takes the feedback of a student with an attempt. It goes by the latest
+// feedbackAddress returns where a system takes the feedback of a student with an attempt. It goes by the latest
 // upload, whichever attempt counts.
-func (g *Grade) address(system lms.System) (to address, ok bool) {
+func (g *Grade) feedbackAddress(system lms.System) (to feedbackAddress, ok bool) {
 	s := g.student
 	if system == lms.Moodle {
 		for _, a := range slices.Backward(s.Attempts) {
 			if a.System == system && a.Author() == nil { // the default group has no number
-				return address{name: a.ID, number: a.Number, team: a.ID}, a.Number != "" && s.StillIn(a)
+				return feedbackAddress{name: a.ID, number: a.Number, team: a.ID}, a.Number != "" && s.StillIn(a)
 			}
 		}
-		return address{name: cmp.Or(g.Name, g.ID), number: s.Numbers[system]}, s.Numbers[system] != ""
+		return feedbackAddress{name: cmp.Or(g.Name, g.ID), number: s.Numbers[system]}, s.Numbers[system] != ""
 	}
 	a := s.LastInCanvas()
 	if a == nil {
@@ -53,7 +53,7 @@ func (g *Grade) address(system lms.System) (to address, ok bool) {
 	if len(files) == 0 {
 		files = []lms.File{{Path: filepath.Base(a.Path)}}
 	}
-	for _, kind := range answerable {
+	for _, kind := range feedbackFileTypes {
 		for _, f := range files {
 			to.file = path.Base(f.Path)
 			if kind.MatchString(to.file) && lms.Single(to.file).System == system {
@@ -64,11 +64,11 @@ func (g *Grade) address(system lms.System) (to address, ok bool) {
 	return to, false
 }
 
-// returnFeedback writes the archive that Canvas or Moodle takes in one upload, and names those whom it can't reach.
-func (s *Store) returnFeedback(b *GradeBook, v view, system lms.System) error {
-	var all []address
+// writeFeedbackArchive writes the archive that Canvas or Moodle takes in one upload, and names those whom it can't reach.
+func (s *Store) writeFeedbackArchive(b *GradeBook, v view, system lms.System) error {
+	var all []feedbackAddress
 	var unreached []string
-	readers := make(map[address][]*Grade)
+	readers := make(map[feedbackAddress][]*Grade)
 	used := false
 	for _, g := range b.Students {
 		// An unknown layout gets feedback without a grade, because the student can fix it.
@@ -79,8 +79,8 @@ func (s *Store) returnFeedback(b *GradeBook, v view, system lms.System) error {
 			continue
 		}
 		used = used || submitted
-		if to, ok := g.address(system); !ok {
-			unreached = append(unreached, called(g.student))
+		if to, ok := g.feedbackAddress(system); !ok {
+			unreached = append(unreached, formatStudents(g.student))
 		} else if readers[to] = append(readers[to], g); len(readers[to]) == 1 {
 			all = append(all, to)
 		}
@@ -93,7 +93,7 @@ func (s *Store) returnFeedback(b *GradeBook, v view, system lms.System) error {
 	if !used || all == nil {
 		return disk.Remove(filepath.Join(s.dir, name))
 	}
-	b.wrote(name)
+	b.listFile(name)
 	return disk.Create(filepath.Join(s.dir, name), func(out io.Writer) error {
 		w := lms.NewFeedbackWriter(out, system)
 		for _, to := range all {
@@ -101,11 +101,11 @@ func (s *Store) returnFeedback(b *GradeBook, v view, system lms.System) error {
 			text, err := os.ReadFile(filepath.Join(s.dir, "students", g.ID, "feedback.txt"))
 			if to.team != "" {
 				g = b.teamGrade(to.team, readers[to])
-				text = g.text(v)
+				text = g.feedbackText(v)
 			}
 			var page []byte
-			if g.page != "" && err == nil {
-				page, err = os.ReadFile(filepath.Join(s.dir, filepath.FromSlash(g.page)))
+			if g.replayPage != "" && err == nil {
+				page, err = os.ReadFile(filepath.Join(s.dir, filepath.FromSlash(g.replayPage)))
 			}
 			if err := cmp.Or(err, w.Add(to.name, to.number, []lms.File{{Path: to.file, Name: to.file}}, text, page)); err != nil {
 				return err
@@ -124,15 +124,15 @@ func (b *GradeBook) teamGrade(name string, members []*Grade) *Grade {
 	team.Steps = g.Steps[:g.teamSteps]
 	team.deductedDays = 0
 	samePoints := func(x, y countedPart) bool { return x.points.Final == y.points.Final }
-	if slices.ContainsFunc(members, func(m *Grade) bool { return !slices.EqualFunc(m.counted, g.counted, samePoints) }) {
+	if slices.ContainsFunc(members, func(m *Grade) bool { return !slices.EqualFunc(m.countedParts, g.countedParts, samePoints) }) {
 		all := b.folder.candidates(g.student)
 		team = *b.score(g.student, all[len(all)-1])
 		team.Final = team.Points
-		team.notDue = g.notDue
+		team.partsNotDue = g.partsNotDue
 		team.Steps = []i18n.Text{i18n.New("These are the points of the team's last submission. Your own grade is in the grade book.",
 			"这是小组最后一次提交的得分。你自己的成绩请看成绩册。")}
 		if team.record == g.record {
-			team.page = g.page
+			team.replayPage = g.replayPage
 		}
 	}
 	team.ID, team.Name = name, ""

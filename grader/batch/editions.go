@@ -17,13 +17,13 @@ import (
 // absentParts returns the parts that are worth no points, by the course file's edition. If nobody's year
 // has a part that counts, it tells the instructor.
 func (b *GradeBook) absentParts(records map[string]*Record) map[string][]string {
-	named := make(map[string][]string)
+	configured := make(map[string][]string)
 	detected := make(map[string][]string)
 	for _, r := range records {
 		if r.Result == nil {
 			continue
 		}
-		parts := named
+		parts := configured
 		edition := r.Spec.Profile
 		if edition == "" {
 			parts = detected
@@ -44,24 +44,24 @@ func (b *GradeBook) absentParts(records map[string]*Record) map[string][]string 
 				"所有提交都是 %s 的代码，那一年的实验没有 %s 部分，但满分仍包含它。如果不想计入，请在课程文件中加上 edition = %q，并加上 --regrade 重新运行", edition, strings.Join(parts, ", "), edition))
 		}
 	}
-	return named
+	return configured
 }
 
-// edition returns the edition whose tests a submission gets. It is "" if the course names none, and the submission
+// courseYear returns the edition whose tests a submission gets. It is "" if the course names none, and the submission
 // could not be built.
-func (r *Record) edition() string {
+func (r *Record) courseYear() string {
 	if r.Result == nil {
 		return r.Spec.Profile
 	}
 	return cmp.Or(r.Spec.Profile, r.Result.Edition)
 }
 
-// mostCommonEdition returns the edition of most records, so that a submission that could not be built is listed with
+// mostCommonYear returns the edition of most records, so that a submission that could not be built is listed with
 // the same tests as the rest of the class.
-func mostCommonEdition(records map[string]*Record) string {
+func mostCommonYear(records map[string]*Record) string {
 	counts := make(map[string]int)
 	for _, r := range records {
-		counts[r.edition()]++
+		counts[r.courseYear()]++
 	}
 	delete(counts, "")
 
@@ -74,8 +74,8 @@ func mostCommonEdition(records map[string]*Record) string {
 	return best
 }
 
-// without returns a lab that lacks some parts.
-func without(lab *grader.Lab, parts []string) *grader.Lab {
+// withoutParts returns a lab that lacks some parts.
+func withoutParts(lab *grader.Lab, parts []string) *grader.Lab {
 	if len(parts) == 0 {
 		return lab
 	}

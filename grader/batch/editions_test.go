@@ -26,7 +26,7 @@ func TestPartsThatAYearLacks(t *testing.T) {
 		var b GradeBook
 		absent := b.absentParts(map[string]*Record{"a": graded, "b": broken})
 		for _, r := range []*Record{graded, broken} {
-			if g := new(Course).score(without(lab, absent[r.Spec.Profile]), Entry{}, r); g.Max != c.most || len(b.Notes) != c.notes {
+			if g := new(Course).score(withoutParts(lab, absent[r.Spec.Profile]), Entry{}, r); g.Max != c.most || len(b.Notes) != c.notes {
 				t.Errorf("edition %q, %s: the maximum is %g, with %d notes; expected %g and %d", c.chosen, r.Verdict, g.Max, len(b.Notes), c.most, c.notes)
 			}
 		}
@@ -49,7 +49,7 @@ func TestOnlyTheTestsOfASubmissionsYearCount(t *testing.T) {
 		}
 
 		class := map[string]*Record{"graded": {Result: res}, "broken": {}, "empty": {}}
-		if got := mostCommonEdition(class); got != edition {
+		if got := mostCommonYear(class); got != edition {
 			t.Errorf("the class has the edition %q, want %s", got, edition)
 		}
 	}

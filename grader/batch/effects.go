@@ -14,37 +14,37 @@ import (
 	"github.com/raftlab/raftlab/internal/coursefile"
 )
 
-// checkEffects compares the course file and the tables with what the grades use. It names each setting and
+// checkSettings compares the course file and the tables with what the grades use. It names each setting and
 // extension that can't change a grade, or that does the opposite of what it says.
-func (r *review) checkEffects(lab *grader.Lab, now time.Time) {
+func (r *review) checkSettings(lab *grader.Lab, now time.Time) {
 	f := r.folder
 	c := r.folder.course
-	if c.edited() {
-		r.unresolved(i18n.Sprintf("%s has changed. The results folder uses its own copy until you pass the file with --course",
+	if c.wasEdited() {
+		r.addUnresolved(i18n.Sprintf("%s has changed. The results folder uses its own copy until you pass the file with --course",
 			"%s 已被修改。在你用 --course 给出它之前，结果文件夹仍使用自己保存的副本", filepath.Base(c.stored.Source)))
 	}
 	if changes := f.unappliedSettings(lab); changes != nil {
-		r.unresolved(i18n.Sprintf("No effect, because everyone gets the tests and settings of the first batch: your changes to %s. Preview them with --regrade, and use them with --regrade=accept",
+		r.addUnresolved(i18n.Sprintf("No effect, because everyone gets the tests and settings of the first batch: your changes to %s. Preview them with --regrade, and use them with --regrade=accept",
 			"没有效果，因为所有人都使用第一个批次的测试和设置：你对%s的修改。请用 --regrade 预览，用 --regrade=accept 采用", i18n.Join(changes, comma)))
 	}
-	graded := slices.DeleteFunc(slices.Clone(lab.Parts), func(p *script.Part) bool { return !c.grades(p) })
-	for _, finding := range slices.Concat(c.written.Check(), f.idleExceptions(graded), []coursefile.Finding{
-		coursefile.Idle("overridden", c.idleSettings(lab, graded, now),
+	graded := slices.DeleteFunc(slices.Clone(lab.Parts), func(p *script.Part) bool { return !c.gradesPart(p) })
+	for _, finding := range slices.Concat(c.rawSettings.Check(), f.ineffectiveExceptions(graded), []coursefile.Finding{
+		coursefile.Idle("overridden", c.ineffectiveSettings(lab, graded, now),
 			i18n.New("another setting overrides it, or its tests don't count", "它被别的设置覆盖，或相应的测试不计分")),
-		coursefile.Idle("unknown-student", f.nobodys, i18n.New("the student is not in grades.csv", " grades.csv 里没有这项例外的学生")),
-		coursefile.Idle("no-teams", f.idleGroups(), i18n.New("nobody is in a team", "没有人属于任何小组")),
+		coursefile.Idle("unknown-student", f.unknownNames, i18n.New("the student is not in grades.csv", " grades.csv 里没有这项例外的学生")),
+		coursefile.Idle("no-teams", f.ineffectiveGroups(), i18n.New("nobody is in a team", "没有人属于任何小组")),
 	}) {
 		finding.Keys = slices.DeleteFunc(slices.Clone(finding.Keys), func(key string) bool {
-			return r.confirmed(wholeClass, finding.ID, key+c.written.Text(key))
+			return r.updateConfirmation(wholeClass, finding.ID, key+c.rawSettings.Text(key))
 		})
-		r.list(finding)
+		r.noteFinding(finding)
 	}
 }
 
 // unappliedSettings returns what the instructor has changed about the tests since the folder's first batch.
 func (f *folder) unappliedSettings(lab *grader.Lab) []i18n.Text {
 	wanted, err := f.course.wantedSpec(lab, f.spec.Go, f.spec)
-	if err != nil || f.course.written == nil { // a merge needs neither the secret seed nor a course file
+	if err != nil || f.course.rawSettings == nil { // a merge needs neither the secret seed nor a course file
 		wanted = *f.spec
 	}
 	// What an upgrade has changed is not the instructor's setting.
@@ -61,8 +61,8 @@ func (f *folder) unappliedSettings(lab *grader.Lab) []i18n.Text {
 	return f.spec.changes(&wanted)
 }
 
-// idleSettings returns the settings for the whole class that no graded test depends on.
-func (c *Course) idleSettings(lab *grader.Lab, graded []*script.Part, now time.Time) (keys []string) {
+// ineffectiveSettings returns the settings for the whole class that no graded test depends on.
+func (c *Course) ineffectiveSettings(lab *grader.Lab, graded []*script.Part, now time.Time) (keys []string) {
 	check := func(key string, affects func(*script.Part) bool) {
 		if !slices.ContainsFunc(graded, affects) {
 			keys = append(keys, key)
@@ -90,21 +90,21 @@ func (c *Course) idleSettings(lab *grader.Lab, graded []*script.Part, now time.T
 	patterns := func(key string, all []string, applies func(*script.Test) bool) {
 		for _, pattern := range all {
 			check(key+" ("+pattern+")", func(p *script.Part) bool {
-				return slices.ContainsFunc(p.Tests, func(t *script.Test) bool { return named([]string{pattern}, t) && applies(t) })
+				return slices.ContainsFunc(p.Tests, func(t *script.Test) bool { return matchesTest([]string{pattern}, t) && applies(t) })
 			})
 		}
 	}
-	shown := func(t *script.Test) bool { return !named(c.Tests.Drop, t) }
-	counts := func(t *script.Test) bool { return shown(t) && !c.advisory(lab, t) }
+	shown := func(t *script.Test) bool { return !matchesTest(c.Tests.Drop, t) }
+	counts := func(t *script.Test) bool { return shown(t) && !c.isAdvisory(lab, t) }
 	patterns("tests.drop", c.Tests.Drop, func(*script.Test) bool { return true })
 	patterns("feedback.hidden", c.Feedback.Hidden, shown)
 	patterns("tests.full_marks", c.Tests.FullMarks, counts)
-	patterns("tests.enforce_advice", c.Tests.EnforceAdvice, func(t *script.Test) bool { return counts(t) && !named(c.Tests.FullMarks, t) })
+	patterns("tests.enforce_advice", c.Tests.EnforceAdvice, func(t *script.Test) bool { return counts(t) && !matchesTest(c.Tests.FullMarks, t) })
 	return keys
 }
 
-// idleGroups returns the setting and the lists that promise teams, if the class has never had one.
-func (f *folder) idleGroups() (keys []string) {
+// ineffectiveGroups returns the setting and the lists that promise teams, if the class has never had one.
+func (f *folder) ineffectiveGroups() (keys []string) {
 	if f.course.Groups == "" || slices.ContainsFunc(f.Students, func(s *roster.Student) bool {
 		return s.Team != "" || slices.ContainsFunc(s.Attempts, func(a *roster.Attempt) bool { return len(a.Team) > 1 })
 	}) {
@@ -121,16 +121,16 @@ func (f *folder) idleGroups() (keys []string) {
 	return keys
 }
 
-// idleExceptions checks each student's table in the course file, and their extensions in other tables.
-func (f *folder) idleExceptions(graded []*script.Part) []coursefile.Finding {
+// ineffectiveExceptions checks each student's table in the course file, and their extensions in other tables.
+func (f *folder) ineffectiveExceptions(graded []*script.Part) []coursefile.Finding {
 	c := f.course
 	var shortens, unused, free, empty []string
 	// extension checks that a time is the student's deadline for one of the parts that it is for.
 	extension := func(key string, s *roster.Student, until time.Time, isFor func(*script.Part) bool) {
 		i := slices.IndexFunc(graded, func(p *script.Part) bool {
 			// The regular deadline can take back the extension in a table.
-			differs := !until.Equal(c.deadline(p)) || c.grants(s, until) != nil
-			return isFor(p) && differs && f.dueFor([]*roster.Student{s}, p).Equal(until)
+			differs := !until.Equal(c.deadline(p)) || c.tableExtensions(s, until) != nil
+			return isFor(p) && differs && f.teamDeadline([]*roster.Student{s}, p).Equal(until)
 		})
 		switch {
 		case until.IsZero():
@@ -142,26 +142,26 @@ func (f *folder) idleExceptions(graded []*script.Part) []coursefile.Finding {
 			free = append(free, key)
 		}
 	}
-	f.eachRule(func(s *roster.Student, r *StudentRules, key string) {
+	f.forEachException(func(s *roster.Student, r *StudentRules, key string) {
 		extension(key+".due", s, r.due, func(*script.Part) bool { return true })
 		for _, part := range slices.Sorted(maps.Keys(r.deadlines)) {
 			extension(key+".deadlines."+part, s, r.deadlines[part], func(p *script.Part) bool { return p.HasName(part) })
 		}
 		extends := !r.due.IsZero() || len(r.deadlines) > 0
 		setsPoints := r.Points != nil || r.Adjust != 0
-		if !extends && !setsPoints && f.chosenBy(s) == nil && r.corrections(c) == nil {
+		if !extends && !setsPoints && f.ownChoice(s) == nil && r.describeCorrections(c) == nil {
 			empty = append(empty, key)
 		}
 	})
-	for _, s := range enrolled(f.Roll) {
+	for _, s := range enrolledStudents(f.Roll) {
 		for i, e := range s.Extensions {
 			replaced := slices.ContainsFunc(s.Extensions[i+1:], func(x roster.Extension) bool { return x.From == e.From })
 			for _, stamp := range e.All {
-				until, _ := c.place(stamp)
-				isFor := func(p *script.Part) bool { return c.extends(c.deadline(p), until) }
-				takenBack := slices.ContainsFunc(graded, func(p *script.Part) bool { return isFor(p) && f.setDue(s, p).Equal(c.deadline(p)) })
+				until, _ := c.resolveTime(stamp)
+				isFor := func(p *script.Part) bool { return c.movesDeadline(c.deadline(p), until) }
+				takenBack := slices.ContainsFunc(graded, func(p *script.Part) bool { return isFor(p) && f.personalDeadline(s, p).Equal(c.deadline(p)) })
 				if !takenBack && !replaced {
-					extension(called(s)+" ("+filepath.Base(e.From)+", "+until.Format(time.DateOnly)+")", s, until, isFor)
+					extension(formatStudents(s)+" ("+filepath.Base(e.From)+", "+until.Format(time.DateOnly)+")", s, until, isFor)
 				}
 			}
 		}

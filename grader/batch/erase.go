@@ -44,11 +44,11 @@ func (s *Store) Erase(name string, lab *grader.Lab, ask func(warning i18n.Text) 
 	if err != nil {
 		return err
 	}
-	now, err := e.result()
+	now, err := e.erasedFolder()
 	if err != nil {
 		return err
 	}
-	if err := e.check(now, lab); err != nil {
+	if err := e.checkOtherGrades(now, lab); err != nil {
 		return err
 	}
 	if !ask(e.warning()) {
@@ -64,16 +64,16 @@ func (s *Store) Erase(name string, lab *grader.Lab, ask func(warning i18n.Text) 
 // An eraser rewrites the facts of a folder without one student.
 type eraser struct {
 	*folder
-	everything *roster.Roll    // with the files that are withdrawn or corrected
-	student    *roster.Student // of the folder if it has them, or else of everything
-	keys       map[string]bool // each Person.Key that means the student
-	names      *redactor
-	shared     []*roster.Attempt // which the student submitted for a team
-	alone      map[string]bool   // the groupWork of the groups with no other member
+	fullRoster    *roster.Roll    // with the files that are withdrawn or corrected
+	student       *roster.Student // of the folder if it has them, or else of everything
+	personKeys    map[string]bool // each Person.Key that means the student
+	names         *redactor
+	teamAttempts  []*roster.Attempt // which the student submitted for a team
+	soloGroupKeys map[string]bool   // the groupKey of the groups with no other member
 }
 
 func newEraser(f *folder, name string) (*eraser, error) {
-	e := &eraser{folder: f, everything: f.course.roll(f.log.Everything()), keys: make(map[string]bool), alone: make(map[string]bool)}
+	e := &eraser{folder: f, fullRoster: f.course.buildRoster(f.log.Everything()), personKeys: make(map[string]bool), soloGroupKeys: make(map[string]bool)}
 	var err error
 	e.student, err = e.find(name)
 	if err != nil {
@@ -81,31 +81,31 @@ func newEraser(f *folder, name string) (*eraser, error) {
 	}
 	persons := f.Persons(e.student)
 	attempts := e.student.Attempts
-	if s := e.everything.Of(&e.student.Ref); s != nil {
-		persons, attempts = append(persons, e.everything.Persons(s)...), slices.Concat(attempts, s.Attempts)
+	if s := e.fullRoster.Of(&e.student.Ref); s != nil {
+		persons, attempts = append(persons, e.fullRoster.Persons(s)...), slices.Concat(attempts, s.Attempts)
 	}
 	persons = slices.DeleteFunc(persons, func(p ledger.Person) bool { // a wrong table may have linked them to others
 		return f.Of(&p) != nil && f.Of(&p) != e.student
 	})
 	for _, p := range persons {
-		e.keys[p.Key()] = true
+		e.personKeys[p.Key()] = true
 	}
 	e.names = newRedactor(e.student.ID, persons, f.store.dir)
 	for _, a := range e.student.Attempts {
 		forTeam := a.Author() == e.student && !a.Own && len(a.Team) > 1
 		if forTeam && f.Of(&e.student.Ref) == e.student { // an attempt in a withdrawn file needs no heir
-			e.shared = append(e.shared, a)
+			e.teamAttempts = append(e.teamAttempts, a)
 		}
 	}
 	for _, a := range attempts {
 		if a.Author() == nil && len(a.Team) == 1 {
-			e.alone[groupWork(a.Attempt)] = true
+			e.soloGroupKeys[groupKey(a.Attempt)] = true
 		}
 	}
 	for _, s := range f.Students {
 		for _, a := range s.Attempts {
 			if s != e.student {
-				delete(e.alone, groupWork(a.Attempt))
+				delete(e.soloGroupKeys, groupKey(a.Attempt))
 			}
 		}
 	}
@@ -119,11 +119,11 @@ func (e *eraser) find(name string) (*roster.Student, error) {
 			return s, err
 		}
 	}
-	s, err := findStudent(e.everything, name)
+	s, err := findStudent(e.fullRoster, name)
 	if err != nil {
 		return nil, err
 	}
-	for _, p := range e.everything.Persons(s) {
+	for _, p := range e.fullRoster.Persons(s) {
 		if other := e.Of(&p); other != nil {
 			return nil, i18n.Errorf("%q is only in a withdrawn or corrected file, where it seems to mean %s. To erase that student, write %[2]q",
 				"%q 只出现在已撤回或已更正的文件里，在那里似乎是指 %s。要抹除这名学生，请写 %[2]q", name, other.ID)
@@ -132,26 +132,28 @@ func (e *eraser) find(name string) (*roster.Student, error) {
 	return s, nil
 }
 
-// groupWork is equal for attempts with the same code under the name of the same group.
-func groupWork(a *ledger.Attempt) string { return table.Fold(a.ID) + "\x00" + a.Submission }
+// groupKey is equal for attempts with the same code under the name of the same group.
+func groupKey(a *ledger.Attempt) string { return table.Fold(a.ID) + "\x00" + a.Submission }
 
 // owns reports whether an attempt has the name of the student, or of a group with no other member.
-func (e *eraser) owns(a ledger.Attempt) bool { return e.isStudent(&a.Person) || e.alone[groupWork(&a)] }
+func (e *eraser) owns(a ledger.Attempt) bool {
+	return e.isStudent(&a.Person) || e.soloGroupKeys[groupKey(&a)]
+}
 
-func (e *eraser) isStudent(p *ledger.Person) bool { return e.keys[p.Key()] }
+func (e *eraser) isStudent(p *ledger.Person) bool { return e.personKeys[p.Key()] }
 
-// means reports whether a name in a course file means the student.
-func (e *eraser) means(name any) bool {
+// namesStudent reports whether a name in a course file means the student.
+func (e *eraser) namesStudent(name any) bool {
 	text, _ := name.(string)
 	s, _ := e.Find(text)
 	if s == nil {
-		s, _ = e.everything.Find(text)
+		s, _ = e.fullRoster.Find(text)
 	}
 	return s != nil && e.isStudent(&s.Ref)
 }
 
-// result returns the folder without the student.
-func (e *eraser) result() (*folder, error) {
+// erasedFolder returns the folder without the student.
+func (e *eraser) erasedFolder() (*folder, error) {
 	now, err := e.rewrite(ledger.Entry{})
 	if err != nil {
 		return nil, err
@@ -173,7 +175,7 @@ func (e *eraser) result() (*folder, error) {
 func (e *eraser) rewrite(next ledger.Entry) (*folder, error) {
 	index := 0
 	gone := e.ownSubmissions()
-	sources := e.names.sources(e.log, e.owns)
+	sources := e.names.redactSources(e.log, e.owns)
 	var failure error
 	log := e.log.Rewrite(next, func(f *ledger.Entry) {
 		if f.Input != nil {
@@ -182,8 +184,8 @@ func (e *eraser) rewrite(next ledger.Entry) (*folder, error) {
 		e.names.redact(f, sources)
 		if f.Course != nil {
 			course := *f.Course
-			text, err := e.courseText(course.Text)
-			course.Text, course.Source = text, e.names.path(course.Source, "")
+			text, err := e.redactCourse(course.Text)
+			course.Text, course.Source = text, e.names.redactPath(course.Source, "")
 			f.Course, failure = &course, cmp.Or(failure, err)
 		}
 		if f.Results != nil {
@@ -223,7 +225,7 @@ func (e *eraser) ownSubmissions() map[string]bool {
 			}
 		}
 	}
-	for _, a := range e.shared {
+	for _, a := range e.teamAttempts {
 		own[a.Submission] = false
 	}
 	return own
@@ -235,15 +237,15 @@ func (e *eraser) removeFromInput(f *ledger.Entry, index int) {
 	in.Attempts = slices.DeleteFunc(in.Attempts, e.owns)
 	in.Unused = slices.DeleteFunc(slices.Clone(in.Unused), func(u lms.Unused) bool { return e.names.MatchString(u.Path + " " + u.Reason.En) })
 	in.Notes = slices.DeleteFunc(slices.Clone(in.Notes), func(t i18n.Text) bool { return e.names.MatchString(t.En) })
-	for _, a := range slices.Backward(e.shared) {
+	for _, a := range slices.Backward(e.teamAttempts) {
 		if a.Fact() != index {
 			continue
 		}
-		heir := a.Team[slices.IndexFunc(a.Team, func(s *roster.Student) bool { return s != e.student })]
+		teammate := a.Team[slices.IndexFunc(a.Team, func(s *roster.Student) bool { return s != e.student })]
 		in.Attempts = slices.Insert(in.Attempts, 0,
-			ledger.Attempt{Person: heir.Ref, Source: a.Source, Submission: a.Submission, Submitted: a.When(), Late: a.Late, Path: erased})
-		if heir.Removed { // an attempt would bring them back
-			f.Removed = append(slices.Clip(f.Removed), heir.Ref)
+			ledger.Attempt{Person: teammate.Ref, Source: a.Source, Submission: a.Submission, Submitted: a.When(), Late: a.Late, Path: erasedMarker})
+		if teammate.Removed { // an attempt would bring them back
+			f.Removed = append(slices.Clip(f.Removed), teammate.Ref)
 		}
 	}
 	f.Input = in
@@ -252,26 +254,26 @@ func (e *eraser) removeFromInput(f *ledger.Entry, index int) {
 	}
 }
 
-// courseText returns a course file without the student. If it changes, it loses its comments.
-func (e *eraser) courseText(text string) (string, error) {
+// redactCourse returns a course file without the student. If it changes, it loses its comments.
+func (e *eraser) redactCourse(text string) (string, error) {
 	settings, err := coursefile.Decode(text)
 	if err != nil {
 		return "", err
 	}
 	students, _ := settings["students"].(map[string]any)
 	before := len(students)
-	maps.DeleteFunc(students, func(name string, _ any) bool { return e.means(name) })
+	maps.DeleteFunc(students, func(name string, _ any) bool { return e.namesStudent(name) })
 	changed := len(students) < before || e.names.MatchString(text)
 	for _, rules := range students {
 		rules, _ := rules.(map[string]any)
 		if reason, ok := rules["reason"].(string); ok {
-			rules["reason"] = e.names.ReplaceAllString(reason, "${1}"+erased+"${2}")
+			rules["reason"] = e.names.ReplaceAllString(reason, "${1}"+erasedMarker+"${2}")
 		}
 		teams, _ := rules["team"].(map[string]any)
 		for label, team := range teams {
 			members, _ := team.([]any)
-			changed = changed || slices.ContainsFunc(members, e.means)
-			teams[label] = slices.DeleteFunc(members, e.means)
+			changed = changed || slices.ContainsFunc(members, e.namesStudent)
+			teams[label] = slices.DeleteFunc(members, e.namesStudent)
 		}
 	}
 	if !changed {
@@ -281,10 +283,10 @@ func (e *eraser) courseText(text string) (string, error) {
 	return string(data), err
 }
 
-// check returns an error if another student's grade is different in the folder without the student, or if it
+// checkOtherGrades returns an error if another student's grade is different in the folder without the student, or if it
 // has a new student.
-func (e *eraser) check(now *folder, lab *grader.Lab) error {
-	for _, s := range enrolled(now.Roll) {
+func (e *eraser) checkOtherGrades(now *folder, lab *grader.Lab) error {
+	for _, s := range enrolledStudents(now.Roll) {
 		if before := e.Of(&s.Ref); before == nil || before.Removed {
 			return &InputError{i18n.Sprintf(
 				"erasing %s would add %s to the grades. First withdraw the files with that name, or pass a class list that has its members",
@@ -298,7 +300,7 @@ func (e *eraser) check(now *folder, lab *grader.Lab) error {
 	var changes []string
 	for _, g := range e.gradeBook(lab).Students {
 		if final := after[now.Of(&g.student.Ref)]; g.student != e.student && final != g.Final {
-			changes = append(changes, g.ID+" ("+number(g.Final)+" → "+number(final)+")")
+			changes = append(changes, g.ID+" ("+formatNumber(g.Final)+" → "+formatNumber(final)+")")
 		}
 	}
 	if changes != nil {
@@ -306,7 +308,7 @@ func (e *eraser) check(now *folder, lab *grader.Lab) error {
 			"erasing %s would change other grades: %s. First give these students the team's extensions and corrections under their own names in the course file",
 			"抹除 %s 会改变别人的成绩：%s。请先在课程文件里，把小组的延期和更正写到这些学生自己的名下", e.student.ID, strings.Join(changes, ", "))}
 	}
-	return now.unanswered()
+	return now.ambiguityError()
 }
 
 func (e *eraser) warning() i18n.Text {
@@ -327,27 +329,27 @@ func (e *eraser) warning() i18n.Text {
 // in those files, because notes and paths can name the student.
 func (e *eraser) removePastGrades() error {
 	s := e.store
-	peaks, err := s.peaks()
-	maps.DeleteFunc(peaks, func(id string, _ peak) bool { return e.means(id) })
-	if err == nil && peaks != nil {
-		err = s.writePeaks(peaks)
+	states, err := s.readReviewStates()
+	maps.DeleteFunc(states, func(id string, _ reviewState) bool { return e.namesStudent(id) })
+	if err == nil && states != nil {
+		err = s.writeReviewStates(states)
 	}
 	for _, name := range []string{"grades.json", "grades.previous.json"} {
-		past := s.pastGrades(name)
+		past := s.readPastBook(name)
 		if past == nil {
 			err = cmp.Or(err, disk.Remove(filepath.Join(s.dir, name)))
 			continue
 		}
-		past.Students = slices.DeleteFunc(past.Students, func(g pastGrade) bool { return e.means(g.ID) })
-		err = cmp.Or(err, disk.Write(filepath.Join(s.dir, name), indented(past)))
+		past.Students = slices.DeleteFunc(past.Students, func(g pastGrade) bool { return e.namesStudent(g.ID) })
+		err = cmp.Or(err, disk.Write(filepath.Join(s.dir, name), indentedJSON(past)))
 	}
 	return err
 }
 
 // removeFiles removes the code and the records that the facts of f don't need, and each report that can name a student.
 func (s *Store) removeFiles(f *folder, student string) (err error) {
-	s.sweep(0)
-	needed := referenced(f.log, f.spec)
+	s.removeTempFiles(0)
+	needed := referencedHashes(f.log, f.spec)
 	for _, kind := range []string{"records", "submissions", "traces", "costs"} {
 		entries, failure := os.ReadDir(filepath.Join(s.dir, kind))
 		err = cmp.Or(err, failure)

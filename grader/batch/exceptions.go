@@ -81,7 +81,7 @@ func (c *Course) readExceptions() error {
 			return &CourseError{Key: key, Msg: i18n.New("the extension ends before the first deadline", "延期的时间早于第一个截止时间")}
 		case s.Adjust != 0 && s.Points != nil:
 			return &CourseError{Key: key, Msg: i18n.New("set either points or adjust, not both", "points 和 adjust 只能设置一个")}
-		case outside(&s.Adjust, -1e6, 1e6):
+		case isOutOfRange(&s.Adjust, -1e6, 1e6):
 			return &CourseError{Key: key, Msg: i18n.Sprintf("points can't be %g", "分值不能是 %g", s.Adjust)}
 		case s.Attempt != "" && len(s.Attempt) < 8:
 			return &CourseError{Key: key, Msg: i18n.New("attempt must be the 8 characters that --explain shows", "attempt 必须是 --explain 显示的 8 个字符")}
@@ -89,16 +89,16 @@ func (c *Course) readExceptions() error {
 		if strings.TrimSpace(s.Reason) == "" {
 			return &CourseError{Key: key, Msg: i18n.New("an exception needs a reason", "例外情况需要写明 reason")}
 		}
-		if outside(s.Points, 0, 1e6) {
+		if isOutOfRange(s.Points, 0, 1e6) {
 			return &CourseError{Key: key, Msg: i18n.Sprintf("points can't be %g", "分值不能是 %g", *s.Points)}
 		}
 	}
 	return nil
 }
 
-// named reports whether one of the patterns names a test or its part. A test that has moved keeps its
+// matchesTest reports whether one of the patterns names a test or its part. A test that has moved keeps its
 // earlier name, but doesn't belong to the earlier part. Only the full name of a replaced test names its successor.
-func named(patterns []string, t *script.Test) bool {
+func matchesTest(patterns []string, t *script.Test) bool {
 	return slices.ContainsFunc(patterns, func(pattern string) bool {
 		names := t.Names()
 		if strings.HasSuffix(pattern, "/*") {
@@ -111,13 +111,13 @@ func named(patterns []string, t *script.Test) bool {
 	})
 }
 
-// fitPatterns checks that each pattern names a test. A typo would show what is to be hidden, or
+// validatePatterns checks that each pattern names a test. A typo would show what is to be hidden, or
 // count what is to be dropped.
-func fitPatterns(file, key string, patterns []string, lab *grader.Lab) error {
+func validatePatterns(file, key string, patterns []string, lab *grader.Lab) error {
 	for _, pattern := range patterns {
 		if !slices.ContainsFunc(lab.Parts, func(p *script.Part) bool {
 			return slices.ContainsFunc(p.Tests,
-				func(t *script.Test) bool { return named([]string{pattern}, t) })
+				func(t *script.Test) bool { return matchesTest([]string{pattern}, t) })
 		}) {
 			return &CourseError{File: file, Key: key, Msg: i18n.Sprintf(
 				"the lab %s has no part or test %q. Write a part's name as in grade list, and a test as part/test",
@@ -129,47 +129,47 @@ func fitPatterns(file, key string, patterns []string, lab *grader.Lab) error {
 
 // findExceptions finds the student of each exception.
 func (f *folder) findExceptions() {
-	f.rules = make(map[*roster.Student]*StudentRules)
+	f.exceptions = make(map[*roster.Student]*StudentRules)
 	for _, name := range slices.Sorted(maps.Keys(f.course.Students)) {
 		r := f.course.Students[name]
 		s, err := f.Find(name)
 		switch {
 		case err != nil:
 		case s == nil || s.Removed:
-			f.nobodys = append(f.nobodys, name)
-		case f.rules[s] != nil:
+			f.unknownNames = append(f.unknownNames, name)
+		case f.exceptions[s] != nil:
 			err = i18n.Errorf("%s also has exceptions under another name. Combine them", "%s 在另一个名称下也有例外。请合并", s.ID)
 		default:
-			f.rules[s] = r
+			f.exceptions[s] = r
 		}
-		f.ask("students."+name, err)
+		f.addSettingError("students."+name, err)
 	}
-	f.findCorrections()
+	f.applyCorrections()
 }
 
-// ask adds an error about a setting, unless it is nil, to the questions that stop a command.
-func (f *folder) ask(key string, err error) {
+// addSettingError adds an error about a setting, unless it is nil, to the questions that stop a command.
+func (f *folder) addSettingError(key string, err error) {
 	if err != nil {
 		f.Questions = append(f.Questions, (&CourseError{Key: key, Msg: i18n.Message(err)}).Message())
 	}
 }
 
-// except applies a student's personal points, and lists all their exceptions with the reason.
-func (f *folder) except(g *Grade) {
-	r := f.rules[g.student]
+// applyExceptions applies a student's personal points, and lists all their exceptions with the reason.
+func (f *folder) applyExceptions(g *Grade) {
+	r := f.exceptions[g.student]
 	if r == nil {
 		return
 	}
 	note := func(t i18n.Text) { g.Exceptions = append(g.Exceptions, i18n.Sprintf("%s: %s", "%s：%s", t, r.Reason)) }
 	for _, due := range append(slices.SortedFunc(maps.Values(r.deadlines), time.Time.Compare), r.due) {
 		if !due.IsZero() {
-			note(i18n.Sprintf("extension until %s", "延期至 %s", f.course.clock(due)))
+			note(i18n.Sprintf("extension until %s", "延期至 %s", f.course.formatTime(due)))
 		}
 	}
 	if r.Attempt != "" {
 		note(i18n.Sprintf("submission %s", "提交 %s", r.Attempt))
 	}
-	for _, t := range r.corrections(f.course) {
+	for _, t := range r.describeCorrections(f.course) {
 		note(t)
 	}
 	var step i18n.Text
@@ -179,7 +179,7 @@ func (f *folder) except(g *Grade) {
 		step = i18n.Sprintf("%s points instead of %s", "%s 分，而不是 %s 分", twoDecimals(g.Final), twoDecimals(before))
 	case r.Adjust != 0:
 		g.Final = max(0, round(before+r.Adjust))
-		step = arrow(i18n.Sprintf("adjusted by %s", "调整 %s 分", fmt.Sprintf("%+g", r.Adjust)), before, g.Final)
+		step = formatChange(i18n.Sprintf("adjusted by %s", "调整 %s 分", fmt.Sprintf("%+g", r.Adjust)), before, g.Final)
 	default:
 		return
 	}
@@ -187,5 +187,5 @@ func (f *folder) except(g *Grade) {
 	note(step)
 }
 
-// personal reports whether the instructor has set or adjusted the points.
-func (g *Grade) personal() bool { return len(g.Steps) > g.teamSteps }
+// hasPersonalPoints reports whether the instructor has set or adjusted the points.
+func (g *Grade) hasPersonalPoints() bool { return len(g.Steps) > g.teamSteps }

@@ -61,7 +61,7 @@ func TestExceptionsInGuide(t *testing.T) {
 			full++
 		}
 	}
-	shown, _ := cy.shown(false)
+	shown, _ := cy.visibleResult(false)
 	for _, p := range shown.Parts {
 		for _, x := range p.Tests {
 			if x.Name == "figure8" || (x.Name == "backup" && x.Status != grader.Passed) {
@@ -76,8 +76,8 @@ func TestExceptionsInGuide(t *testing.T) {
 	}
 	c.Students["eve"] = &StudentRules{}
 	b.folder = folderOf(c, ada.Entry, bob.Entry)
-	if !slices.Contains(b.folder.nobodys, "eve") {
-		t.Error(b.folder.nobodys)
+	if !slices.Contains(b.folder.unknownNames, "eve") {
+		t.Error(b.folder.unknownNames)
 	}
 	for text, want := range map[string]string{
 		"[students.ada]\npoints = 3\n":                              "grade.toml:1: students.ada: an exception needs a reason",

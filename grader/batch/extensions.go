@@ -10,69 +10,69 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 )
 
-// extends reports whether an extension that names no part moves a deadline. It moves the last one before it.
-func (c *Course) extends(due, until time.Time) bool {
+// movesDeadline reports whether an extension that names no part moves a deadline. It moves the last one before it.
+func (c *Course) movesDeadline(due, until time.Time) bool {
 	return !due.IsZero() && until.After(due) &&
 		!slices.ContainsFunc(c.allDeadlines(), func(t time.Time) bool { return t.After(due) && t.Before(until) })
 }
 
-// dueFor returns a team's deadline for a part, which is the latest one of its members.
-func (f *folder) dueFor(team []*roster.Student, p *script.Part) (latest time.Time) {
+// teamDeadline returns a team's deadline for a part, which is the latest one of its members.
+func (f *folder) teamDeadline(team []*roster.Student, p *script.Part) (latest time.Time) {
 	regular := f.course.deadline(p)
 	for _, s := range team {
-		set := f.setDue(s, p)
-		latest = later(latest, cmp.Or(set, regular))
+		set := f.personalDeadline(s, p)
+		latest = laterTime(latest, cmp.Or(set, regular))
 		if set.IsZero() || set.After(regular) { // otherwise it takes them back
-			for _, g := range f.course.grants(s, regular) {
-				latest = later(latest, g.until)
+			for _, g := range f.course.tableExtensions(s, regular) {
+				latest = laterTime(latest, g.until)
 			}
 		}
 	}
 	return latest
 }
 
-// setDue returns the deadline that the course file sets for a student and a part, or zero.
-func (f *folder) setDue(s *roster.Student, p *script.Part) (due time.Time) {
-	c, r := f.course, f.rules[s]
+// personalDeadline returns the deadline that the course file sets for a student and a part, or zero.
+func (f *folder) personalDeadline(s *roster.Student, p *script.Part) (due time.Time) {
+	c, r := f.course, f.exceptions[s]
 	if r == nil {
 		return due
 	}
-	if len(c.deadlines) == 0 || c.extends(c.deadline(p), r.due) {
+	if len(c.deadlines) == 0 || c.movesDeadline(c.deadline(p), r.due) {
 		due = r.due
 	}
-	return cmp.Or(ofPart(r.deadlines, p), due)
+	return cmp.Or(timeForPart(r.deadlines, p), due)
 }
 
-// A grant is the extension that one table gives a student for a deadline.
-type grant struct {
-	until  time.Time
-	shown  bool // the table still has it
-	lapsed bool // its cell is empty by now
+// A tableExtension is the extension that one table gives a student for a deadline.
+type tableExtension struct {
+	until       time.Time
+	inTable     bool // the table still has it
+	cellCleared bool // its cell is empty by now
 }
 
-// grants returns the extensions of a student for a deadline, at most one from each table.
+// tableExtensions returns the extensions of a student for a deadline, at most one from each table.
 //
 // A table may have only the current extension. So with several deadlines, the next extension leaves that of
 // an earlier part alone, and so does an empty cell after the student has submitted again.
-func (c *Course) grants(s *roster.Student, regular time.Time) []grant {
-	all := make(map[string]grant)
+func (c *Course) tableExtensions(s *roster.Student, regular time.Time) []tableExtension {
+	all := make(map[string]tableExtension)
 	for _, e := range s.Extensions {
 		t := c.extensionFor(e, regular)
 		takenBack := !e.Resubmitted && t.Before(all[e.From].until)
 		switch {
-		case c.extends(regular, t):
+		case c.movesDeadline(regular, t):
 			if replacesOtherTables(e) {
 				clear(all)
 			}
-			all[e.From] = grant{until: t, shown: true}
-		case !all[e.From].shown: // the table has no extension for this deadline that it could take back
+			all[e.From] = tableExtension{until: t, inTable: true}
+		case !all[e.From].inTable: // the table has no extension for this deadline that it could take back
 		case len(c.deadlines) == 0 || takenBack:
 			delete(all, e.From)
 		default:
-			all[e.From] = grant{until: all[e.From].until, lapsed: t.IsZero()}
+			all[e.From] = tableExtension{until: all[e.From].until, cellCleared: t.IsZero()}
 		}
 	}
-	var list []grant
+	var list []tableExtension
 	for _, from := range slices.Sorted(maps.Keys(all)) {
 		list = append(list, all[from])
 	}
@@ -83,52 +83,52 @@ func (c *Course) grants(s *roster.Student, regular time.Time) []grant {
 func (c *Course) extensionFor(e roster.Extension, regular time.Time) time.Time {
 	var fitting, longest time.Time
 	for _, stamp := range e.All {
-		until, _ := c.place(stamp)
-		longest = later(longest, until)
-		if c.extends(regular, until) {
-			fitting = later(fitting, until)
+		until, _ := c.resolveTime(stamp)
+		longest = laterTime(longest, until)
+		if c.movesDeadline(regular, until) {
+			fitting = laterTime(fitting, until)
 		}
 	}
 	return cmp.Or(fitting, longest)
 }
 
-// lapsed reports whether an extension is no longer in its table, but still counts for a part.
-func (f *folder) lapsed(g *Grade, p *script.Part) bool {
-	all := f.course.grants(g.student, f.course.deadline(p))
-	return slices.ContainsFunc(all, func(x grant) bool { return x.lapsed }) && f.setDue(g.student, p).IsZero()
+// hasClearedExtension reports whether an extension is no longer in its table, but still counts for a part.
+func (f *folder) hasClearedExtension(g *Grade, p *script.Part) bool {
+	all := f.course.tableExtensions(g.student, f.course.deadline(p))
+	return slices.ContainsFunc(all, func(x tableExtension) bool { return x.cellCleared }) && f.personalDeadline(g.student, p).IsZero()
 }
 
 // missesExtension reports whether an attempt is late for a part only because a teammate's extension doesn't reach it.
 func (f *folder) missesExtension(g *Grade, p *script.Part) bool {
 	return slices.ContainsFunc(g.student.Attempts, func(a *roster.Attempt) bool {
-		if len(a.Team) < 2 || !f.setDue(g.student, p).IsZero() {
+		if len(a.Team) < 2 || !f.personalDeadline(g.student, p).IsZero() {
 			return false
 		}
-		at, _ := f.course.place(a.When())
-		return !at.After(f.dueFor(a.Team, p)) && at.After(f.dueOf(g.student, a, p))
+		at, _ := f.course.resolveTime(a.When())
+		return !at.After(f.teamDeadline(a.Team, p)) && at.After(f.attemptDeadline(g.student, a, p))
 	})
 }
 
-// unmoved reports whether an attempt with an extension for a later part would also earn points for the part q,
+// missesEarlierDeadline reports whether an attempt with an extension for a later part would also earn points for the part q,
 // whose deadline nobody has decided about.
-func (b *GradeBook) unmoved(g *Grade, q *script.Part) bool {
+func (b *GradeBook) missesEarlierDeadline(g *Grade, q *script.Part) bool {
 	f := b.folder
 	c := b.folder.course
 	return !g.Extension.IsZero() && slices.ContainsFunc(g.lab.Parts, func(p *script.Part) bool {
 		a, earlier := g.countedFor(p).attempt, g.countedFor(q)
-		if a == nil || !c.deadline(q).Before(c.deadline(p)) || !f.dueOf(g.student, a, p).After(c.deadline(p)) {
+		if a == nil || !c.deadline(q).Before(c.deadline(p)) || !f.attemptDeadline(g.student, a, p).After(c.deadline(p)) {
 			return false
 		}
 		decided := slices.ContainsFunc(a.Team, func(s *roster.Student) bool {
-			r := f.rules[s]
-			return r != nil && !cmp.Or(ofPart(r.deadlines, p), ofPart(r.deadlines, q)).IsZero()
+			r := f.exceptions[s]
+			return r != nil && !cmp.Or(timeForPart(r.deadlines, p), timeForPart(r.deadlines, q)).IsZero()
 		})
-		if at, _ := c.place(a.When()); decided || c.late().Days(f.dueOf(g.student, a, q), at) == 0 {
+		if at, _ := c.resolveTime(a.When()); decided || c.latePolicy().Days(f.attemptDeadline(g.student, a, q), at) == 0 {
 			return false
 		}
-		had, _ := c.capped(g.Tests, []string{q.Name})
-		could, _ := c.capped(b.score(g.student, a).Tests, []string{q.Name})
-		countsWithPenalty := earlier.attempt == a && could > earlier.points.Unfree
+		had, _ := c.cappedPoints(g.Tests, []string{q.Name})
+		could, _ := c.cappedPoints(b.score(g.student, a).Tests, []string{q.Name})
+		countsWithPenalty := earlier.attempt == a && could > earlier.points.WithoutFreeDays
 		return could > had || countsWithPenalty
 	})
 }

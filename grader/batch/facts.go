@@ -37,38 +37,38 @@ func (e *InputError) Message() i18n.Text { return e.Msg }
 // Lock waits until no other command uses the folder, and returns a Store to use until unlock. Run, Merge
 // and Report lock the folder themselves, so only a sequence of them needs Lock. A lock ends with its
 // process. tell gets the messages of Lock and Merge, and may be nil.
-func (s *Store) Lock(ctx context.Context, tell func(i18n.Text)) (locked *Store, unlock func(), err error) {
+func (s *Store) Lock(ctx context.Context, notify func(i18n.Text)) (locked *Store, unlock func(), err error) {
 	if s.records != nil { // the caller already has the lock
 		return s, func() {}, nil
 	}
-	if tell == nil {
-		tell = func(i18n.Text) {}
+	if notify == nil {
+		notify = func(i18n.Text) {}
 	}
 	lock := flock.New(filepath.Join(s.dir, ".lock"), flock.SetPermissions(0o666), flock.SetFlag(os.O_CREATE|os.O_RDWR))
 	switch ok, err := lock.TryLock(); {
 	case errors.Is(err, errors.ErrUnsupported), errors.Is(err, syscall.ENOLCK):
-		tell(i18n.Sprintf("The file system of %s has no locks. Run one command at a time.",
+		notify(i18n.Sprintf("The file system of %s has no locks. Run one command at a time.",
 			"%s 所在的文件系统不支持加锁。请一次只运行一条命令。", s.dir))
 	case err != nil:
 		return nil, nil, i18n.Errorf("cannot lock %s: %v", "无法锁定 %s：%v", s.dir, intake.Cause(err))
 	case !ok:
-		tell(i18n.Sprintf("Waiting for another command that uses %s.", "正在等待另一条使用 %s 的命令结束。", s.dir))
+		notify(i18n.Sprintf("Waiting for another command that uses %s.", "正在等待另一条使用 %s 的命令结束。", s.dir))
 		if _, err := lock.TryLockContext(ctx, 20*time.Millisecond); err != nil {
 			return nil, nil, err
 		}
 	}
-	return &Store{dir: s.dir, records: new(sync.Map), tell: tell}, func() { lock.Close() }, nil
+	return &Store{dir: s.dir, records: new(sync.Map), notify: notify}, func() { lock.Close() }, nil
 }
 
-func (s *Store) factsDir() string { return filepath.Join(s.dir, "facts") }
+func (s *Store) ledgerDir() string { return filepath.Join(s.dir, "facts") }
 
-// facts returns the folder's facts. If an earlier release wrote batch.json, that is one of them.
-func (s *Store) facts() (ledger.Log, error) {
-	log, err := ledger.Read(s.factsDir())
+// readLedger returns the folder's facts. If an earlier release wrote batch.json, that is one of them.
+func (s *Store) readLedger() (ledger.Log, error) {
+	log, err := ledger.Read(s.ledgerDir())
 	if err != nil {
 		return nil, err
 	}
-	if len(log) > 0 && s.hasOurManifest() {
+	if len(log) > 0 && s.hasDerivedManifest() {
 		return log, nil
 	}
 	m, err := s.Manifest()
@@ -80,13 +80,13 @@ func (s *Store) facts() (ledger.Log, error) {
 		return nil, err
 	}
 	if m.Derived {
-		return nil, ledger.Missing(s.factsDir())
+		return nil, ledger.Missing(s.ledgerDir())
 	}
 	return s.importManifest(log, m), nil
 }
 
-// hasOurManifest reports whether batch.json looks exactly as save writes it. That is much faster than parsing it.
-func (s *Store) hasOurManifest() bool {
+// hasDerivedManifest reports whether batch.json looks exactly as save writes it. That is much faster than parsing it.
+func (s *Store) hasDerivedManifest() bool {
 	b, _ := os.ReadFile(filepath.Join(s.dir, "batch.json")) // Manifest reports errors
 	return bytes.HasPrefix(b, fmt.Appendf(nil, "{\n  \"format\": %d,", RecordFormat)) && bytes.HasSuffix(b, []byte("\"derived\": true\n}\n"))
 }
@@ -94,21 +94,21 @@ func (s *Store) hasOurManifest() bool {
 // folder is what follows from the facts of a results folder and a course.
 type folder struct {
 	*roster.Roll
-	store  *Store
-	log    ledger.Log          // all facts, including withdrawn inputs and facts that are not saved yet
-	course *Course             // never nil
-	spec   *Spec               // nil before the first batch
-	keys   map[string][]string // see ledger.Log.Results
-	code   map[string]bool     // caches hasCode
+	store        *Store
+	log          ledger.Log          // all facts, including withdrawn inputs and facts that are not saved yet
+	course       *Course             // never nil
+	spec         *Spec               // nil before the first batch
+	recordKeys   map[string][]string // see ledger.Log.Results
+	hasCodeCache map[string]bool     // caches hasCode
 
-	rules    map[*roster.Student]*StudentRules // only of students who are not removed
-	forParts map[*roster.Student][]choice      // see findCorrections
-	nobodys  []string                          // names in the course file that fit no student
+	exceptions   map[*roster.Student]*StudentRules // only of students who are not removed
+	partChoices  map[*roster.Student][]partChoice  // see applyCorrections
+	unknownNames []string                          // names in the course file that fit no student
 }
 
 // open derives the state of the folder from its stored facts.
 func (s *Store) open(c *Course) (*folder, error) {
-	log, err := s.facts()
+	log, err := s.readLedger()
 	if err != nil {
 		return nil, err
 	}
@@ -125,12 +125,12 @@ func (s *Store) openGraded(c *Course) (*folder, error) {
 }
 
 func (s *Store) derive(log ledger.Log, c *Course) (*folder, error) {
-	f := &folder{Roll: c.roll(log), store: s, course: c, code: make(map[string]bool)}
+	f := &folder{Roll: c.buildRoster(log), store: s, course: c, hasCodeCache: make(map[string]bool)}
 	f.findExceptions()
 	return f, f.setLog(log)
 }
 
-func (c *Course) roll(log ledger.Log) *roster.Roll {
+func (c *Course) buildRoster(log ledger.Log) *roster.Roll {
 	var same [][2]string
 	for _, name := range slices.Sorted(maps.Keys(c.Students)) {
 		if other := c.Students[name].SameAs; other != "" {
@@ -138,7 +138,7 @@ func (c *Course) roll(log ledger.Log) *roster.Roll {
 		}
 	}
 	return roster.Build(log, roster.Options{Groups: c.Groups, Same: same, Time: func(s ledger.Stamp) time.Time {
-		at, _ := c.place(s)
+		at, _ := c.resolveTime(s)
 		return at
 	}})
 }
@@ -146,7 +146,7 @@ func (c *Course) roll(log ledger.Log) *roster.Roll {
 // setLog replaces the facts with ones that have the same students and attempts.
 func (f *folder) setLog(log ledger.Log) error {
 	spec, keys := log.Results()
-	f.log, f.keys = log, keys
+	f.log, f.recordKeys = log, keys
 	if spec == nil {
 		return nil
 	}
@@ -154,14 +154,14 @@ func (f *folder) setLog(log ledger.Log) error {
 	return json.Unmarshal(spec, f.spec)
 }
 
-// enrolled returns the students who were not removed.
-func enrolled(r *roster.Roll) []*roster.Student {
+// enrolledStudents returns the students who were not removed.
+func enrolledStudents(r *roster.Roll) []*roster.Student {
 	return slices.DeleteFunc(slices.Clone(r.Students), func(s *roster.Student) bool { return s.Removed })
 }
 
-// result returns the final record that counts for a submission, or nil.
-func (f *folder) result(submission string) *Record {
-	for _, key := range f.keys[submission] {
+// finalRecord returns the final record that counts for a submission, or nil.
+func (f *folder) finalRecord(submission string) *Record {
+	for _, key := range f.recordKeys[submission] {
 		if r := f.store.Record(key); r != nil && r.Verdict.Final() {
 			return r
 		}
@@ -176,11 +176,11 @@ func (f *folder) entry(s *roster.Student, a *roster.Attempt) (Entry, *Record) {
 		e.Submission = a.Submission
 	}
 	e.Key = f.spec.Key(e.Submission)
-	r := f.result(e.Submission)
+	r := f.finalRecord(e.Submission)
 	if r == nil && a == nil {
 		r = newRecord(f.spec, e.Submission).reject(nothingSubmitted())
 	}
-	for _, key := range append([]string{e.Key}, f.keys[e.Submission]...) {
+	for _, key := range append([]string{e.Key}, f.recordKeys[e.Submission]...) {
 		if r == nil {
 			r = f.store.Record(key)
 		}
@@ -193,26 +193,26 @@ func (f *folder) entry(s *roster.Student, a *roster.Attempt) (Entry, *Record) {
 
 // candidates returns the attempts that can count for a student. Without any, it returns one that is nil.
 func (f *folder) candidates(s *roster.Student) []*roster.Attempt {
-	switch chosen := f.chosen(s); {
+	switch chosen := f.chosenAttempt(s); {
 	case len(s.Attempts) == 0:
 		return []*roster.Attempt{nil}
-	case chosen != nil && f.choosesAll(s, chosen):
+	case chosen != nil && f.choiceCoversAllParts(s, chosen):
 		return []*roster.Attempt{chosen}
 	case f.course.Attempts == bestAttempt || len(f.course.deadlines) > 0:
-		return f.withCode(s)
+		return f.attemptsWithCode(s)
 	}
-	all := f.withCode(s)
+	all := f.attemptsWithCode(s)
 	return all[len(all)-1:]
 }
 
-// withCode returns a student's attempts without uploads such as a write-up, unless the instructor has chosen
+// attemptsWithCode returns a student's attempts without uploads such as a write-up, unless the instructor has chosen
 // one of them, or there is nothing else.
-func (f *folder) withCode(s *roster.Student) []*roster.Attempt {
+func (f *folder) attemptsWithCode(s *roster.Student) []*roster.Attempt {
 	if len(s.Attempts) < 2 {
 		return s.Attempts
 	}
 	all := slices.DeleteFunc(slices.Clone(s.Attempts), func(a *roster.Attempt) bool {
-		return !f.hasCode(a.Submission) && !slices.ContainsFunc(f.forParts[s], func(c choice) bool { return c.attempt == a })
+		return !f.hasCode(a.Submission) && !slices.ContainsFunc(f.partChoices[s], func(c partChoice) bool { return c.attempt == a })
 	})
 	if len(all) == 0 {
 		return s.Attempts
@@ -222,7 +222,7 @@ func (f *folder) withCode(s *roster.Student) []*roster.Attempt {
 
 // hasCode reports whether a submission has a Go file. An archive that can't be read may have one.
 func (f *folder) hasCode(submission string) bool {
-	has, known := f.code[submission]
+	has, known := f.hasCodeCache[submission]
 	if known {
 		return has
 	}
@@ -233,11 +233,11 @@ func (f *folder) hasCode(submission string) bool {
 	}
 	if !has { // a record takes much longer to read
 		has = err != nil
-		if r := f.result(submission); r != nil {
+		if r := f.finalRecord(submission); r != nil {
 			has = r.Verdict != Nothing
 		}
 	}
-	f.code[submission] = has
+	f.hasCodeCache[submission] = has
 	return has
 }
 
@@ -257,7 +257,7 @@ func (f *folder) manifest() *Manifest {
 			m.Class.Books = append(m.Class.Books, b.GradeBook)
 		}
 	}
-	for _, s := range enrolled(f.Roll) {
+	for _, s := range enrolledStudents(f.Roll) {
 		all := f.candidates(s)
 		e, _ := f.entry(s, all[len(all)-1])
 		m.Entries = append(m.Entries, e)
@@ -267,10 +267,10 @@ func (f *folder) manifest() *Manifest {
 
 // save stores the new facts, and then batch.json, which other programs and earlier releases read.
 func (f *folder) save() error {
-	if err := f.log.Save(f.store.factsDir()); err != nil || f.spec == nil {
+	if err := f.log.Save(f.store.ledgerDir()); err != nil || f.spec == nil {
 		return err
 	}
-	for _, s := range enrolled(f.Roll) {
+	for _, s := range enrolledStudents(f.Roll) {
 		if len(s.Attempts) > 0 {
 			continue
 		}
@@ -280,5 +280,5 @@ func (f *folder) save() error {
 			}
 		}
 	}
-	return disk.Write(filepath.Join(f.store.dir, "batch.json"), indented(f.manifest()))
+	return disk.Write(filepath.Join(f.store.dir, "batch.json"), indentedJSON(f.manifest()))
 }

@@ -23,42 +23,42 @@ import (
 // feedbackHints is the number of hints that students see, unless the course file sets it.
 const feedbackHints = 1
 
-// feedback writes feedback.txt for a student and, if the trace of the first failing run was
+// writeFeedback writes feedback.txt for a student and, if the trace of the first failing run was
 // kept, feedback.html. It counts hidden tests but does not name them.
-func (s *Store) feedback(g *Grade, v view, b *GradeBook) error {
+func (s *Store) writeFeedback(g *Grade, v view, b *GradeBook) error {
 	dir := filepath.Join(s.dir, "students", g.ID)
-	if err := disk.Write(filepath.Join(dir, "feedback.txt"), g.text(v)); err != nil {
+	if err := disk.Write(filepath.Join(dir, "feedback.txt"), g.feedbackText(v)); err != nil {
 		return err
 	}
-	b.wrote("students/*/feedback.txt")
-	there, err := s.replayPage(filepath.Join(dir, "feedback.html"), g, v)
+	b.listFile("students/*/feedback.txt")
+	there, err := s.writeReplayPage(filepath.Join(dir, "feedback.html"), g, v)
 	if there {
-		g.page = path.Join("students", g.ID, "feedback.html")
-		b.wrote("students/*/feedback.html")
+		g.replayPage = path.Join("students", g.ID, "feedback.html")
+		b.listFile("students/*/feedback.html")
 	}
 	return err
 }
 
-// heading returns the name that people read. An ID never changes, so it may spell a former name.
-func (g *Grade) heading() string { return cmp.Or(roster.SafeID(g.Name), g.ID) }
+// displayName returns the name that people read. An ID never changes, so it may spell a former name.
+func (g *Grade) displayName() string { return cmp.Or(roster.SafeID(g.Name), g.ID) }
 
-// due returns the grade without the tests of the parts that aren't due yet.
-func (g *Grade) due() *Grade {
-	if g.notDue == nil {
+// onlyDueParts returns the grade without the tests of the parts that aren't due yet.
+func (g *Grade) onlyDueParts() *Grade {
+	if g.partsNotDue == nil {
 		return g
 	}
-	d, early := *g, func(t TestGrade) bool { return slices.Contains(g.notDue, t.Part) }
-	d.Tests, d.further = slices.DeleteFunc(slices.Clone(g.Tests), early), slices.DeleteFunc(slices.Clone(g.further), early)
+	d, early := *g, func(t TestGrade) bool { return slices.Contains(g.partsNotDue, t.Part) }
+	d.Tests, d.extraTests = slices.DeleteFunc(slices.Clone(g.Tests), early), slices.DeleteFunc(slices.Clone(g.extraTests), early)
 	d.Steps = append(slices.Clip(g.Steps), i18n.Sprintf("Not due yet, and not shown below: %s. The total includes their points so far.",
-		"尚未截止，下面不显示：%s。总分已包含这些部分目前的得分。", strings.Join(g.notDue, ", ")))
+		"尚未截止，下面不显示：%s。总分已包含这些部分目前的得分。", strings.Join(g.partsNotDue, ", ")))
 	return &d
 }
 
-// text returns the feedback as plain text.
-func (g *Grade) text(v view) []byte {
-	g = g.due()
+// feedbackText returns the feedback as plain text.
+func (g *Grade) feedbackText(v view) []byte {
+	g = g.onlyDueParts()
 	var b bytes.Buffer
-	fmt.Fprintf(&b, "%s\n", g.heading())
+	fmt.Fprintf(&b, "%s\n", g.displayName())
 	if g.Verdict != Ungraded {
 		b.WriteString(i18n.Sprintf("%s of %s points", "%s 分（满分 %s）", twoDecimals(g.Final), twoDecimals(g.Max)).In(v.lang))
 		if g.deductedDays > 0 {
@@ -70,17 +70,17 @@ func (g *Grade) text(v view) []byte {
 		b.WriteString(e.In(v.lang) + "\n")
 	}
 	b.WriteByte('\n')
-	if g.rejected != nil {
-		b.Write(append(g.whyRejected(v), '\n'))
+	if g.rejectedAttempt != nil {
+		b.Write(append(g.explainRejectedAttempt(v), '\n'))
 	}
 	if g.record.Result == nil {
-		b.Write(g.why(v))
+		b.Write(g.explainNoResult(v))
 		return b.Bytes()
 	}
 	o := v.options()
 	o.Verbose = false // one bug can fail 30 tests: show each reason once
 	r := report.New(&b, o)
-	shown, hidden := g.shown(v.secret)
+	shown, hidden := g.visibleResult(v.hideTests)
 	r.Result(shown)
 	if shown.Status == grader.Failed { // otherwise the report has them
 		r.Races(shown.Races())
@@ -99,20 +99,20 @@ func (g *Grade) text(v view) []byte {
 
 // otherSteps returns the Steps without the late penalty, if the headline already explains that.
 func (g *Grade) otherSteps() []i18n.Text {
-	if g.deductedDays > 0 && !g.personal() {
+	if g.deductedDays > 0 && !g.hasPersonalPoints() {
 		return g.Steps[:len(g.Steps)-1]
 	}
 	return g.Steps
 }
 
-// whyRejected explains why the last attempt has no result.
-func (g *Grade) whyRejected(v view) []byte {
+// explainRejectedAttempt explains why the last attempt has no result.
+func (g *Grade) explainRejectedAttempt(v view) []byte {
 	head := i18n.New("The last attempt could not be tested:", "最后一次提交无法测试：")
-	return append([]byte(head.In(v.lang)+"\n"), g.rejected.why(v)...)
+	return append([]byte(head.In(v.lang)+"\n"), g.rejectedAttempt.explainNoResult(v)...)
 }
 
-// why explains why there is no result.
-func (g *Grade) why(v view) []byte {
+// explainNoResult explains why there is no result.
+func (g *Grade) explainNoResult(v view) []byte {
 	var b bytes.Buffer
 	if len(g.record.Problems) > 0 {
 		kind := submission.Compile
@@ -144,12 +144,12 @@ func (g *Grade) why(v view) []byte {
 // number of tests that are still hidden.
 func (c *Course) Apply(lab *grader.Lab, res *grader.Result, now time.Time) (*grader.Result, int) {
 	g := c.score(lab.ForEdition(res.Edition), Entry{}, &Record{Verdict: Graded, Result: res})
-	secret := c.secret(now)
-	shown, hidden := g.shown(secret)
-	tests := slices.DeleteFunc(g.Tests, func(t TestGrade) bool { return secret && t.Hidden })
+	hideTests := c.hidesTestsAt(now)
+	shown, hidden := g.visibleResult(hideTests)
+	tests := slices.DeleteFunc(g.Tests, func(t TestGrade) bool { return hideTests && t.Hidden })
 	for i := range shown.Parts {
 		p := &shown.Parts[i]
-		if points, caps := c.capped(tests, []string{p.Name}); caps != nil {
+		if points, caps := c.cappedPoints(tests, []string{p.Name}); caps != nil {
 			p.Points, shown.Points = points, round(shown.Points-p.Points+points)
 		}
 	}
@@ -157,14 +157,14 @@ func (c *Course) Apply(lab *grader.Lab, res *grader.Result, now time.Time) (*gra
 	return shown, hidden
 }
 
-// shown returns the result with the course's points and without hidden tests, and the number of
+// visibleResult returns the result with the course's points and without hidden tests, and the number of
 // hidden tests.
-func (g *Grade) shown(secret bool) (*grader.Result, int) {
+func (g *Grade) visibleResult(hideTests bool) (*grader.Result, int) {
 	res := *g.record.Result
 	res.Parts = nil
 	res.Points = 0
 	res.Max = 0
-	res.Status, res.Further = grader.Passed, g.shownFurther(secret)
+	res.Status, res.Further = grader.Passed, g.visibleExtraTests(hideTests)
 	grades := make(map[string]TestGrade, len(g.Tests))
 	for _, t := range g.Tests {
 		grades[t.Part+"/"+t.Name] = t
@@ -185,7 +185,7 @@ func (g *Grade) shown(secret bool) (*grader.Result, int) {
 				continue
 			}
 			inCourse := t.InCourse // tg may be from an attempt that doesn't say
-			if g.further != nil {
+			if g.extraTests != nil {
 				inCourse = new(true)
 			}
 			if tg.FullMarks {
@@ -195,7 +195,7 @@ func (g *Grade) shown(secret bool) (*grader.Result, int) {
 			} else {
 				t = *tg.result
 			}
-			if secret && tg.Hidden {
+			if hideTests && tg.Hidden {
 				hidden++
 				continue
 			}
@@ -221,22 +221,22 @@ func (g *Grade) shown(secret bool) (*grader.Result, int) {
 	return &res, hidden
 }
 
-// replayPage writes the page with the first failing run, and reports whether there is one. It
+// writeReplayPage writes the page with the first failing run, and reports whether there is one. It
 // writes none if the trace was not kept, if the test is hidden, or if seeds are hidden, because
 // a trace reveals its seed.
-func (s *Store) replayPage(file string, g *Grade, v view) (bool, error) {
+func (s *Store) writeReplayPage(file string, g *Grade, v view) (bool, error) {
 	if err := disk.Remove(file); err != nil {
 		return false, err // one of before, which may now be hidden
 	}
-	kept := s.trace(g.Key)
-	if kept == nil || kept.Trace == nil || !v.seeds {
+	kept := s.readTrace(g.Key)
+	if kept == nil || kept.Trace == nil || !v.showSeeds {
 		return false, nil
 	}
-	g.player = kept.Test
-	for _, t := range g.due().Tests {
+	g.replayTest = kept.Test
+	for _, t := range g.onlyDueParts().Tests {
 		// With several deadlines, the test may count from another attempt than the one with the trace.
 		traced := t.Part+"/"+t.Name == kept.Test && t.result != nil && t.record == g.record
-		hidden := v.secret && t.Hidden
+		hidden := v.hideTests && t.Hidden
 		if !traced || hidden {
 			continue
 		}
@@ -257,4 +257,4 @@ func (s *Store) replayPage(file string, g *Grade, v view) (bool, error) {
 }
 
 // twoDecimals formats points for students. The grade book is more precise.
-func twoDecimals(f float64) string { return number(math.Round(f*100) / 100) }
+func twoDecimals(f float64) string { return formatNumber(math.Round(f*100) / 100) }

@@ -74,7 +74,7 @@ func TestFeedbackOnLateSubmissions(t *testing.T) {
 	}{{0, nil, ""}, {50, nil, "before the deduction for 1 late day)"}, {50, &replaced, ""}} {
 		course := &Course{Due: Time{due}, Late: LateRules{PerDay: c.perDay}, Students: map[string]*StudentRules{"ann": {Points: c.points}}}
 		g := gradeOf(course, lab, Entry{Student: Student{ID: "ann", Submitted: due.Add(time.Hour)}}, r)
-		text := string(g.text(view{lang: "en"}))
+		text := string(g.feedbackText(view{lang: "en"}))
 		if g.LateDays != 1 || !strings.Contains(text, c.want) || strings.Contains(text, "deduction") != (c.want != "") {
 			t.Errorf("%g%% a day, %d late days:\n%s", c.perDay, g.LateDays, text)
 		}

@@ -17,17 +17,17 @@ import (
 
 // view is what a reader may see, and in which language.
 type view struct {
-	lang   string
-	hints  int
-	secret bool // hidden tests are kept back
-	seeds  bool // seeds may be seen
+	lang      string
+	hints     int
+	hideTests bool // hidden tests are kept back
+	showSeeds bool // seeds may be seen
 }
 
-// viewOf returns what students may see at a time.
-func (c *Course) viewOf(now time.Time, extensions ...time.Time) view {
-	v := view{lang: "en", hints: feedbackHints, secret: c.secret(now, extensions...)}
-	pastDeadline := c.hasDeadline() && !v.secret
-	v.seeds = !c.Feedback.HideSeeds || pastDeadline
+// studentView returns what students may see at a time.
+func (c *Course) studentView(now time.Time, extensions ...time.Time) view {
+	v := view{lang: "en", hints: feedbackHints, hideTests: c.hidesTestsAt(now, extensions...)}
+	pastDeadline := c.hasDeadline() && !v.hideTests
+	v.showSeeds = !c.Feedback.HideSeeds || pastDeadline
 	if c.Feedback.Lang != "" {
 		v.lang = c.Feedback.Lang
 	}
@@ -37,19 +37,19 @@ func (c *Course) viewOf(now time.Time, extensions ...time.Time) view {
 	return v
 }
 
-// open returns the instructor's view.
-func (v view) open() view { return view{lang: v.lang, hints: v.hints, seeds: true} }
+// forInstructor returns the instructor's view.
+func (v view) forInstructor() view { return view{lang: v.lang, hints: v.hints, showSeeds: true} }
 
 func (v view) options() report.Options {
-	return report.Options{Lang: v.lang, Width: 100, Verbose: true, Hints: v.hints, HideSeeds: !v.seeds}
+	return report.Options{Lang: v.lang, Width: 100, Verbose: true, Hints: v.hints, HideSeeds: !v.showSeeds}
 }
 
 // sheet returns a grade for other tools.
 func (g *Grade) sheet(title string, v view) *export.Sheet {
 	s := &export.Sheet{
-		Student: g.ID, Name: g.Name, Page: g.page, Player: g.player, Interview: g.interview, Before: g.before, Title: title,
+		Student: g.ID, Name: g.Name, Page: g.replayPage, Player: g.replayTest, Interview: g.interviewPage, Before: g.previousFinal, Title: title,
 		Lang: v.lang, Verdict: g.Verdict.Text().In(v.lang),
-		Points: g.Points, Max: g.Max, Final: g.Final, LateDays: g.deductedDays, Secret: v.secret,
+		Points: g.Points, Max: g.Max, Final: g.Final, LateDays: g.deductedDays, Secret: v.hideTests,
 	}
 	for _, step := range g.otherSteps() {
 		s.Steps = append(s.Steps, step.In(v.lang))
@@ -58,15 +58,15 @@ func (g *Grade) sheet(title string, v view) *export.Sheet {
 	switch g.Verdict {
 	case Graded:
 		s.Facts = export.FactsOf(g.record.Result, o.HideSeeds)
-		shown, _ := g.shown(v.secret)
+		shown, _ := g.visibleResult(v.hideTests)
 		s.Tally, s.Further = report.Tally(shown, v.lang), report.FurtherAdvice(shown, o)
 	case Ungraded:
-		s.State, s.Why = export.Ungraded, string(g.why(v))
+		s.State, s.Why = export.Ungraded, string(g.explainNoResult(v))
 	default:
-		s.State, s.Why = export.Rejected, string(g.why(v))
+		s.State, s.Why = export.Rejected, string(g.explainNoResult(v))
 	}
-	if g.rejected != nil {
-		s.Why = string(g.whyRejected(v))
+	if g.rejectedAttempt != nil {
+		s.Why = string(g.explainRejectedAttempt(v))
 	}
 	if g.Verdict != Graded {
 		s.Where = export.Places(g.record.Problems, v.lang)
@@ -89,13 +89,13 @@ func (g *Grade) sheet(title string, v view) *export.Sheet {
 	return s
 }
 
-// perStudent and ofAll name the file of each format: one for each student, whose name is *, or
+// studentFiles and classFiles name the file of each format: one for each student, whose name is *, or
 // one for all. Students may get everything in their folder, so the file for Gradescope is
 // elsewhere: it contains hidden tests.
 var (
-	perStudent = map[export.Format]string{export.Markdown: "students/*/feedback.md",
+	studentFiles = map[export.Format]string{export.Markdown: "students/*/feedback.md",
 		export.Gradescope: "gradescope/*.json", export.Classroom: "students/*/classroom.json"}
-	ofAll = map[export.Format]string{export.JUnit: "junit.xml", export.Summary: "summary.md",
+	classFiles = map[export.Format]string{export.JUnit: "junit.xml", export.Summary: "summary.md",
 		export.Annotations: "annotations.txt"}
 )
 
@@ -109,16 +109,16 @@ func (s *Store) export(b *GradeBook, v view, formats []export.Format) error {
 	s.records.Clear()
 	var all []*export.Sheet
 	for _, g := range b.Students {
-		all = append(all, g.sheet(title, v.open()))
+		all = append(all, g.sheet(title, v.forInstructor()))
 		seen := g.sheet(title, v)
 		due := seen // an autograder also shows the part that the student is working on
-		if g.notDue != nil {
-			due = g.due().sheet(title, v)
+		if g.partsNotDue != nil {
+			due = g.onlyDueParts().sheet(title, v)
 		}
-		seen.Student, due.Student = g.heading(), g.heading()
+		seen.Student, due.Student = g.displayName(), g.displayName()
 		g.dropRecords()
-		for f, pattern := range perStudent {
-			if err := s.put(b, pattern, g.ID, slices.Contains(formats, f), func(w *bytes.Buffer) error {
+		for f, pattern := range studentFiles {
+			if err := s.writeOrRemove(b, pattern, g.ID, slices.Contains(formats, f), func(w *bytes.Buffer) error {
 				switch f {
 				case export.Gradescope:
 					return export.WriteGradescope(w, seen)
@@ -134,26 +134,26 @@ func (s *Store) export(b *GradeBook, v view, formats []export.Format) error {
 	return s.exportClass(b, v, formats, title, all)
 }
 
-// forPeople returns the sheets for the class report, which has names instead of IDs, and only the parts that
+// classReportSheets returns the sheets for the class report, which has names instead of IDs, and only the parts that
 // are due. It also returns those names by ID.
-func (b *GradeBook) forPeople(all []*export.Sheet) (sheets []*export.Sheet, names map[string]string) {
+func (b *GradeBook) classReportSheets(all []*export.Sheet) (sheets []*export.Sheet, names map[string]string) {
 	names, namesakes := make(map[string]string), make(map[string]int)
 	for _, g := range b.Students {
-		namesakes[g.heading()]++
+		namesakes[g.displayName()]++
 	}
 	for i, g := range b.Students {
 		s := *all[i]
 		s.Name = ""
-		if g.heading() != g.ID {
-			s.Student = g.heading()
+		if g.displayName() != g.ID {
+			s.Student = g.displayName()
 			s.Name = g.ID
 		}
 		if s.Name != "" && namesakes[s.Student] > 1 {
 			s.Student = s.Student + " (" + g.ID + ")"
 			s.Name = ""
 		}
-		if g.notDue != nil {
-			s.Tests = slices.DeleteFunc(slices.Clone(s.Tests), func(t export.Test) bool { return slices.Contains(g.notDue, t.Part) })
+		if g.partsNotDue != nil {
+			s.Tests = slices.DeleteFunc(slices.Clone(s.Tests), func(t export.Test) bool { return slices.Contains(g.partsNotDue, t.Part) })
 		}
 		sheets = append(sheets, &s)
 		names[g.ID] = s.Student
@@ -161,26 +161,26 @@ func (b *GradeBook) forPeople(all []*export.Sheet) (sheets []*export.Sheet, name
 	return sheets, names
 }
 
-// onTrack reports whether some parts aren't due yet, and the student has half the points of the others.
-func (g *Grade) onTrack() bool {
-	points, most := 0.0, 0.0
-	for _, t := range g.due().Tests {
+// isOnTrack reports whether some parts aren't due yet, and the student has half the points of the others.
+func (g *Grade) isOnTrack() bool {
+	points, maxPoints := 0.0, 0.0
+	for _, t := range g.onlyDueParts().Tests {
 		points = points + t.Points
-		most = most + t.Max
+		maxPoints = maxPoints + t.Max
 	}
-	return g.notDue != nil && g.Verdict == Graded && points >= most/2
+	return g.partsNotDue != nil && g.Verdict == Graded && points >= maxPoints/2
 }
 
 // exportClass writes the files that cover all students.
 func (s *Store) exportClass(b *GradeBook, v view, formats []export.Format, title string, all []*export.Sheet) error {
-	sheets, names := b.forPeople(all)
+	sheets, names := b.classReportSheets(all)
 	class := export.ClassOf(title, sheets)
 	onTrack := make(map[string]bool)
 	for i, g := range b.Students {
-		onTrack[names[g.ID]] = g.onTrack()
+		onTrack[names[g.ID]] = g.isOnTrack()
 
 		// Only report.html shows these rows. summary.md may be published, so it has no private reasons.
-		if rules := b.folder.rules[g.student]; rules != nil {
+		if rules := b.folder.exceptions[g.student]; rules != nil {
 			row := &class.Students[i]
 			exception := i18n.Sprintf("exception: %s", "例外：%s", rules.Reason).In(v.lang)
 			row.Reason = strings.TrimPrefix(row.Reason+"; "+exception, "; ")
@@ -195,28 +195,28 @@ func (s *Store) exportClass(b *GradeBook, v view, formats []export.Format, title
 		for _, id := range group.Students {
 			students = append(students, names[id])
 		}
-		for _, p := range group.Pairs[:min(shownPairs, len(group.Pairs))] {
+		for _, p := range group.Pairs[:min(maxShownPairs, len(group.Pairs))] {
 			p.Students = [2]string{names[p.Students[0]], names[p.Students[1]]}
 			evidence = append(evidence, p.Evidence().In(v.lang))
 		}
-		if n := len(group.Pairs) - shownPairs; n > 0 {
+		if n := len(group.Pairs) - maxShownPairs; n > 0 {
 			evidence = append(evidence, i18n.Sprintf("%d more pairs are in similar.json.",
 				"还有 %d 对，见 similar.json。", n).In(v.lang))
 		}
 		class.AddSimilar(students, evidence)
 	}
-	if err := s.put(b, "report.html", "", true, func(w *bytes.Buffer) error { return export.WriteClass(w, class) }); err != nil {
+	if err := s.writeOrRemove(b, "report.html", "", true, func(w *bytes.Buffer) error { return export.WriteClass(w, class) }); err != nil {
 		return err
 	}
-	for f, name := range ofAll {
+	for f, name := range classFiles {
 		if f == export.JUnit && slices.Contains(formats, f) { // too large for a buffer
-			b.wrote(name)
+			b.listFile(name)
 			if err := disk.Create(filepath.Join(s.dir, name), func(w io.Writer) error { return export.WriteJUnit(w, title, all) }); err != nil {
 				return err
 			}
 			continue
 		}
-		if err := s.put(b, name, "", slices.Contains(formats, f), func(w *bytes.Buffer) error {
+		if err := s.writeOrRemove(b, name, "", slices.Contains(formats, f), func(w *bytes.Buffer) error {
 			if f == export.Annotations {
 				return export.WriteAnnotations(w, "", all)
 			}
@@ -228,9 +228,9 @@ func (s *Store) exportClass(b *GradeBook, v view, formats []export.Format, title
 	return nil
 }
 
-// put writes a file of the results folder if its contents have changed, or removes it. A * in the
+// writeOrRemove writes a file of the results folder if its contents have changed, or removes it. A * in the
 // pattern of its name stands for the student.
-func (s *Store) put(b *GradeBook, pattern, student string, want bool, write func(*bytes.Buffer) error) error {
+func (s *Store) writeOrRemove(b *GradeBook, pattern, student string, want bool, write func(*bytes.Buffer) error) error {
 	name := filepath.Join(s.dir, filepath.FromSlash(strings.Replace(pattern, "*", student, 1)))
 	var data bytes.Buffer
 	if want {
@@ -243,14 +243,14 @@ func (s *Store) put(b *GradeBook, pattern, student string, want bool, write func
 	if !want {
 		return disk.Remove(name)
 	}
-	b.wrote(pattern)
+	b.listFile(pattern)
 	return disk.Write(name, data.Bytes())
 }
 
 func (g *Grade) dropRecords() {
 	g.record = nil
-	g.rejected = nil
-	g.further = nil
+	g.rejectedAttempt = nil
+	g.extraTests = nil
 	for i := range g.Tests {
 		g.Tests[i].record = nil
 		g.Tests[i].result = nil

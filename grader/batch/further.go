@@ -15,13 +15,13 @@ import (
 
 // The values of TestRules.Further.
 const (
-	furtherCount  = "count"
-	furtherAdvice = "advice"
+	extraCount  = "count"
+	extraAdvice = "advice"
 )
 
-// advisory reports whether t is a further test that costs no points.
-func (c *Course) advisory(lab *grader.Lab, t *script.Test) bool {
-	return c.Tests.Further == furtherAdvice && !lab.InCourse(t, c.Profile)
+// isAdvisory reports whether t is a further test that costs no points.
+func (c *Course) isAdvisory(lab *grader.Lab, t *script.Test) bool {
+	return c.Tests.Further == extraAdvice && !lab.InCourse(t, c.Profile)
 }
 
 // labPoints returns the points that the lab gives a test. A part keeps its points if some of its tests are
@@ -30,7 +30,7 @@ func (c *Course) labPoints(lab *grader.Lab, t *script.Test) float64 {
 	all, counted := 0.0, 0.0
 	for _, other := range t.Part.Tests {
 		all += other.Points
-		if !c.advisory(lab, other) {
+		if !c.isAdvisory(lab, other) {
 			counted += other.Points
 		}
 	}
@@ -40,14 +40,14 @@ func (c *Course) labPoints(lab *grader.Lab, t *script.Test) float64 {
 	return t.Points * all / counted
 }
 
-// fitFurther checks that everything which the course file grades by name has a test that costs points.
-func (c *Course) fitFurther(file string, lab *grader.Lab) error {
-	if c.Tests.Further != furtherAdvice {
+// validateExtraTests checks that everything which the course file grades by name has a test that costs points.
+func (c *Course) validateExtraTests(file string, lab *grader.Lab) error {
+	if c.Tests.Further != extraAdvice {
 		return nil
 	}
 	var counted []*script.Test
 	for _, p := range lab.Parts {
-		counted = append(counted, slices.DeleteFunc(slices.Clone(p.Tests), func(t *script.Test) bool { return c.advisory(lab, t) })...)
+		counted = append(counted, slices.DeleteFunc(slices.Clone(p.Tests), func(t *script.Test) bool { return c.isAdvisory(lab, t) })...)
 	}
 	if len(counted) == 0 {
 		return &CourseError{File: file, Key: "tests.further", Msg: i18n.Sprintf(
@@ -84,15 +84,15 @@ func (c *Course) fitFurther(file string, lab *grader.Lab) error {
 	return nil
 }
 
-// shownFurther returns the advisory tests that have run, without hidden ones. It returns nil if
+// visibleExtraTests returns the advisory tests that have run, without hidden ones. It returns nil if
 // further tests count.
-func (g *Grade) shownFurther(secret bool) []grader.TestResult {
-	if g.further == nil {
+func (g *Grade) visibleExtraTests(hideTests bool) []grader.TestResult {
+	if g.extraTests == nil {
 		return nil
 	}
 	tests := []grader.TestResult{}
-	for _, t := range g.further {
-		if t.result != nil && !(secret && t.Hidden) {
+	for _, t := range g.extraTests {
+		if t.result != nil && !(hideTests && t.Hidden) {
 			res := *t.result
 			res.Points = 0
 			res.Max = 0

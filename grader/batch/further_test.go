@@ -121,7 +121,7 @@ func TestAdviceKeepsSecrets(t *testing.T) {
 		if secret {
 			now = course.Due.Add(-time.Hour)
 		}
-		v := course.viewOf(now)
+		v := course.studentView(now)
 		var markdown, gradescope bytes.Buffer
 		if err := export.WriteMarkdown(&markdown, g.sheet("", v)); err != nil {
 			t.Fatal(err)
@@ -129,7 +129,7 @@ func TestAdviceKeepsSecrets(t *testing.T) {
 		if err := export.WriteGradescope(&gradescope, g.sheet("", v)); err != nil {
 			t.Fatal(err)
 		}
-		for _, text := range []string{string(g.text(v)), markdown.String(), gradescope.String()} {
+		for _, text := range []string{string(g.feedbackText(v)), markdown.String(), gradescope.String()} {
 			if !tally.MatchString(text) || !strings.Contains(text, "agreement/half") ||
 				strings.Contains(text, "election/duels") == secret || strings.Contains(text, "4711") == secret {
 				t.Errorf("secret is %v, but the feedback is:\n%s", secret, text)

@@ -33,26 +33,26 @@ type Grade struct {
 	penalized    bool        // lateness cost points
 	teamFinal    float64     // Final before personal exceptions
 	teamSteps    int         // the Steps that lead to it
-	dues         []time.Time // the student's deadlines
+	deadlines    []time.Time // the student's deadlines
 
-	// further has the tests that are only advice. It is nil if further tests count.
-	further []TestGrade
+	// extraTests has the tests that are only advice. It is nil if further tests count.
+	extraTests []TestGrade
 	// hideLines is the setting of the course.
 	hideLines bool
 
-	student  *roster.Student // set by folder.conclude
-	attempt  *roster.Attempt // the one that Entry describes, or nil
-	counted  []countedPart   // each graded part; nil if the verdict is Ungraded
-	rejected *Grade          // the last attempt, if it didn't run and an earlier one counts
-	notDue   []string        // parts that the feedback sets apart; set by Report
+	student         *roster.Student // set by folder.conclude
+	attempt         *roster.Attempt // the one that Entry describes, or nil
+	countedParts    []countedPart   // each graded part; nil if the verdict is Ungraded
+	rejectedAttempt *Grade          // the last attempt, if it didn't run and an earlier one counts
+	partsNotDue     []string        // parts that the feedback sets apart; set by Report
 
-	record *Record     // of attempt; nil after dropRecords
-	lab    *grader.Lab // with its tests
-	page   string      // with the first failing run, relative to the results folder, or ""
-	player string      // the test in it
-	// interview is the page with questions for the examiner, or "".
-	interview string
-	before    *float64 // Final in the last batch; nil if it had no grade
+	record     *Record     // of attempt; nil after dropRecords
+	lab        *grader.Lab // with its tests
+	replayPage string      // with the first failing run, relative to the results folder, or ""
+	replayTest string      // the test in it
+	// interviewPage is the page with questions for the examiner, or "".
+	interviewPage string
+	previousFinal *float64 // Final in the last batch; nil if it had no grade
 }
 
 // countedPart is a part with the attempt that counts for it, which is nil if the student has none.
@@ -64,13 +64,13 @@ type countedPart struct {
 
 // partPoints are the points of a part after the late penalty.
 type partPoints struct {
-	Final  float64 `json:"final"`
-	Unfree float64 `json:"unfree"` // as if there were no free days
+	Final           float64 `json:"final"`
+	WithoutFreeDays float64 `json:"unfree"` // as if there were no free days
 }
 
 // partsOf returns the parts that an attempt counts for.
 func (g *Grade) partsOf(a *roster.Attempt) (names []string) {
-	for _, p := range g.counted {
+	for _, p := range g.countedParts {
 		if p.attempt == a {
 			names = append(names, p.name)
 		}
@@ -80,8 +80,8 @@ func (g *Grade) partsOf(a *roster.Attempt) (names []string) {
 
 // countedFor returns what counts for a part. It is zero if the part is not graded.
 func (g *Grade) countedFor(p *script.Part) countedPart {
-	if i := slices.IndexFunc(g.counted, func(x countedPart) bool { return x.name == p.Name }); i >= 0 {
-		return g.counted[i]
+	if i := slices.IndexFunc(g.countedParts, func(x countedPart) bool { return x.name == p.Name }); i >= 0 {
+		return g.countedParts[i]
 	}
 	return countedPart{}
 }
@@ -117,8 +117,8 @@ func (c *Course) score(lab *grader.Lab, e Entry, r *Record) *Grade {
 		}
 	}
 	c.chargeLatentMistakes(lab, results)
-	if c.Tests.Further == furtherAdvice {
-		g.further = []TestGrade{}
+	if c.Tests.Further == extraAdvice {
+		g.extraTests = []TestGrade{}
 	}
 	for _, p := range lab.Parts {
 		if len(r.Spec.Parts) > 0 && !slices.Contains(r.Spec.Parts, p.Name) {
@@ -126,21 +126,21 @@ func (c *Course) score(lab *grader.Lab, e Entry, r *Record) *Grade {
 		}
 		points := c.pointsOf(lab, p)
 		for i, t := range p.Tests {
-			if named(c.Tests.Drop, t) {
+			if matchesTest(c.Tests.Drop, t) {
 				continue
 			}
 			tg := TestGrade{Part: p.Name, Name: t.Name, Title: t.Title, Status: grader.Skipped, Max: points[i],
-				Hidden: named(c.Feedback.Hidden, t), record: r}
+				Hidden: matchesTest(c.Feedback.Hidden, t), record: r}
 			res := results[p.Name+"/"+t.Name]
-			if res != nil && named(c.Tests.EnforceAdvice, t) && !c.advisory(lab, t) {
+			if res != nil && matchesTest(c.Tests.EnforceAdvice, t) && !c.isAdvisory(lab, t) {
 				res = lab.EnforceAdvice(res)
 			}
 			if res != nil && c.Feedback.HideLines {
 				res = res.WithoutLines()
 			}
-			if c.advisory(lab, t) {
+			if c.isAdvisory(lab, t) {
 				tg.result = res
-				g.further = append(g.further, tg)
+				g.extraTests = append(g.extraTests, tg)
 				continue
 			}
 			if res != nil {
@@ -151,7 +151,7 @@ func (c *Course) score(lab *grader.Lab, e Entry, r *Record) *Grade {
 				} else if res.Status == grader.Passed {
 					tg.Points = points[i]
 				}
-				if named(c.Tests.FullMarks, t) && res.Status != grader.Passed {
+				if matchesTest(c.Tests.FullMarks, t) && res.Status != grader.Passed {
 					tg.Points = points[i]
 					tg.Status = grader.Passed
 					tg.FullMarks = true
@@ -177,16 +177,16 @@ func (c *Course) pointsOf(lab *grader.Lab, p *script.Part) []float64 {
 	key, sum := c.pointsKey(p), 0.0
 	for _, other := range lab.Parts {
 		sameName := c.pointsKey(other) == key && slices.Equal(other.Editions[key], p.Editions[key])
-		sharesPoints := c.grades(other) && sameName
+		sharesPoints := c.gradesPart(other) && sameName
 		if other == p || sharesPoints {
 			for _, t := range other.Tests {
-				sum += c.weight(lab, t)
+				sum += c.unscaledPoints(lab, t)
 			}
 		}
 	}
 	points := make([]float64, len(p.Tests))
 	for i, t := range p.Tests {
-		points[i] = c.weight(lab, t)
+		points[i] = c.unscaledPoints(lab, t)
 		if key != "" && sum > 0 {
 			points[i] *= c.Points[key] / sum
 		}
@@ -204,10 +204,10 @@ func (c *Course) pointsKey(p *script.Part) string {
 	return ""
 }
 
-// weight returns a test's points before they are scaled to those of its part. Unless the course names
+// unscaledPoints returns a test's points before they are scaled to those of its part. Unless the course names
 // the test itself, it gets the course's points for the tests that it replaces.
-func (c *Course) weight(lab *grader.Lab, t *script.Test) float64 {
-	if named(c.Tests.Drop, t) || c.advisory(lab, t) {
+func (c *Course) unscaledPoints(lab *grader.Lab, t *script.Test) float64 {
+	if matchesTest(c.Tests.Drop, t) || c.isAdvisory(lab, t) {
 		return 0
 	}
 	for _, name := range t.Names() {

@@ -43,17 +43,17 @@ func TestPointsFollowNamesOfPartsAndTests(t *testing.T) {
 // gradeOf returns the grade of a student with one attempt.
 func gradeOf(c *Course, lab *grader.Lab, e Entry, r *Record) *Grade {
 	f := folderOf(c, e)
-	return f.conclude(f.Students[0], []*Grade{c.score(lab, e, r)})
+	return f.finalGrade(f.Students[0], []*Grade{c.score(lab, e, r)})
 }
 
 func folderOf(c *Course, entries ...Entry) *folder {
-	f, _ := new(Store).derive(ledger.Log{{Input: settled(entries, &Class{})}}, c) // only results can make it fail
+	f, _ := new(Store).derive(ledger.Log{{Input: inputFromEntries(entries, &Class{})}}, c) // only results can make it fail
 	return f
 }
 
-func (b *GradeBook) finals() map[string]float64 {
+func (b *GradeBook) finalPoints() map[string]float64 {
 	all := make(map[string]float64)
-	for id, g := range b.past().graded() {
+	for id, g := range b.asPastBook().gradesByID() {
 		all[id] = g.Final
 	}
 	return all

@@ -14,14 +14,14 @@ import (
 // This file lists the guesses that a grade can rest on. Each has an ID, a sentence, a remedy, and a subject.
 // Results folders store their confirmations under the IDs, so an ID must never change.
 
-// A subject returns the files, attempts or parts that a guess about a grade concerns, or "" if it doesn't apply.
-type subject func(*Grade) string
+// A subjectFunc returns the files, attempts or parts that a guess about a grade concerns, or "" if it doesn't apply.
+type subjectFunc func(*Grade) string
 
-func marked(guess roster.Guess) subject {
+func rosterAssumption(guess roster.Guess) subjectFunc {
 	return func(g *Grade) string { return g.student.Guesses[guess] }
 }
 
-func attemptsWhere(applies func(*Grade, *roster.Attempt) bool) subject {
+func attemptsWhere(applies func(*Grade, *roster.Attempt) bool) subjectFunc {
 	return func(g *Grade) string {
 		var labels []string
 		for _, a := range g.student.Attempts {
@@ -33,19 +33,19 @@ func attemptsWhere(applies func(*Grade, *roster.Attempt) bool) subject {
 	}
 }
 
-// countedWhere is attemptsWhere for the attempts that count.
-func countedWhere(applies func(*Grade, *roster.Attempt) bool) subject {
+// countedAttemptsWhere is attemptsWhere for the attempts that count.
+func countedAttemptsWhere(applies func(*Grade, *roster.Attempt) bool) subjectFunc {
 	return attemptsWhere(func(g *Grade, a *roster.Attempt) bool { return g.partsOf(a) != nil && applies(g, a) })
 }
 
-// lastWhere is attemptsWhere for the last attempt.
-func lastWhere(applies func(*Grade, *roster.Attempt) bool) subject {
+// lastAttemptWhere is attemptsWhere for the last attempt.
+func lastAttemptWhere(applies func(*Grade, *roster.Attempt) bool) subjectFunc {
 	return attemptsWhere(func(g *Grade, a *roster.Attempt) bool {
 		return a == g.student.Attempts[len(g.student.Attempts)-1] && applies(g, a)
 	})
 }
 
-func partsWhere(applies func(*Grade, *script.Part) bool) subject {
+func partsWhere(applies func(*Grade, *script.Part) bool) subjectFunc {
 	return func(g *Grade) string {
 		var names []string
 		for _, p := range g.lab.Parts {
@@ -58,47 +58,47 @@ func partsWhere(applies func(*Grade, *script.Part) bool) subject {
 }
 
 var (
-	pairFiles     = i18n.New("Pass each download together with its own table, or --withdraw the wrong file", "请把每份下载文件和对应的表格一起给出，或用 --withdraw 撤回给错的文件")
-	chooseAttempt = i18n.New(`To choose the attempt that counts, copy its ID from attempts.csv into the course file: attempt = "ID" under [students.NAME], or attempts.election = "ID" for a part such as election`,
+	pairFilesRemedy     = i18n.New("Pass each download together with its own table, or --withdraw the wrong file", "请把每份下载文件和对应的表格一起给出，或用 --withdraw 撤回给错的文件")
+	chooseAttemptRemedy = i18n.New(`To choose the attempt that counts, copy its ID from attempts.csv into the course file: attempt = "ID" under [students.NAME], or attempts.election = "ID" for a part such as election`,
 		`要指定计分的提交，请把 attempts.csv 里它的 ID 写进课程文件的 [students.NAME] 下：attempt = "ID"；只针对 election 等单个部分时写 attempts.election = "ID"`)
 )
 
 func (r *review) checkPeople() {
-	r.guess("stranger",
+	r.noteAssumption("stranger",
 		i18n.New("A row fits nobody in the grade book or the downloads, so it counts as another student", "有一行与成绩册和下载文件里的学生都对不上，所以算作另一名学生"),
-		i18n.New("Write the name as in grades.csv, and pass the list again", "请使用 grades.csv 里的名称，再给出一次名单"), marked(roster.Stranger))
-	r.guess("shared-number",
+		i18n.New("Write the name as in grades.csv, and pass the list again", "请使用 grades.csv 里的名称，再给出一次名单"), rosterAssumption(roster.Stranger))
+	r.noteAssumption("shared-number",
 		i18n.New("Files count for one student, because their names have the same number, which looks like a user ID in Canvas", "文件名里有相同的数字，看起来像 Canvas 的用户编号，所以这些文件算作同一名学生的"),
-		i18n.New("If they are from different students, --withdraw them, name each file after its student, and pass them again", "如果它们来自不同的学生，请用 --withdraw 撤回，把每个文件改成学生的名称，再给出一次"), marked(roster.SharedNumber))
-	gone := dropouts(r.folder.Roll)
-	r.guess("dropout",
+		i18n.New("If they are from different students, --withdraw them, name each file after its student, and pass them again", "如果它们来自不同的学生，请用 --withdraw 撤回，把每个文件改成学生的名称，再给出一次"), rosterAssumption(roster.SharedNumber))
+	gone := findDropouts(r.folder.Roll)
+	r.noteAssumption("dropout",
 		i18n.New("Not in the newest grade book, so the upload has their rows from an older one", "不在最新的成绩册里，所以上传文件沿用较早成绩册里的行"),
 		i18n.New("If they have left the course, use --remove", "如果他们已经退课，请使用 --remove"), func(g *Grade) string { return string(gone[g.student]) })
-	r.guess("other-assignment",
+	r.noteAssumption("other-assignment",
 		i18n.New("A worksheet may belong to another assignment, because it has other numbers", "评分表里的编号变了，可能属于另一项作业"),
-		i18n.New("Take the wrong one and its download back with --withdraw", "请用 --withdraw 撤回给错的评分表和对应的下载文件"), marked(roster.OtherAssignment))
-	r.guess("twin-list",
+		i18n.New("Take the wrong one and its download back with --withdraw", "请用 --withdraw 撤回给错的评分表和对应的下载文件"), rosterAssumption(roster.OtherAssignment))
+	r.noteAssumption("twin-list",
 		i18n.New("An extension still counts, although a later list with the same name lacks it", "之后的同名名单里没有这次延期，但它仍然有效"),
-		i18n.New("To replace the earlier list, --withdraw it", "要取代较早的名单，请用 --withdraw 撤回它"), marked(roster.TwinList))
-	r.guess("group-kind",
+		i18n.New("To replace the earlier list, --withdraw it", "要取代较早的名单，请用 --withdraw 撤回它"), rosterAssumption(roster.TwinList))
+	r.noteAssumption("group-kind",
 		i18n.New("A group counts as a team if one member submitted, and as a section if several did", "只有一人提交的分组算作小组，多人提交的算作班级"),
-		i18n.New(`Set groups = "teams" or groups = "sections"`, `请设置 groups = "teams" 或 groups = "sections"`), marked(roster.GroupKind))
-	r.guess("two-teams",
+		i18n.New(`Set groups = "teams" or groups = "sections"`, `请设置 groups = "teams" 或 groups = "sections"`), rosterAssumption(roster.GroupKind))
+	r.noteAssumption("two-teams",
 		i18n.New("A list puts a student into two teams, and the first one counts", "名单把一名学生分到了两个小组，以第一个为准"),
-		i18n.New("Delete the wrong row, and pass the list again", "请删除错误的那一行，再给出一次名单"), marked(roster.TwoTeams))
-	r.guess("unlisted-member",
+		i18n.New("Delete the wrong row, and pass the list again", "请删除错误的那一行，再给出一次名单"), rosterAssumption(roster.TwoTeams))
+	r.noteAssumption("unlisted-member",
 		i18n.New("A list names only a part of a team, so nobody else joins or leaves it", "名单只列出了小组的部分成员，所以没有别人加入或离开"),
-		i18n.New("Add all members to the list, former ones with another team or none, and pass it again", "请把全部成员加进名单，已离开的写上别的小组或留空，再给出一次"), marked(roster.Unlisted))
-	r.guess("other-group",
+		i18n.New("Add all members to the list, former ones with another team or none, and pass it again", "请把全部成员加进名单，已离开的写上别的小组或留空，再给出一次"), rosterAssumption(roster.Unlisted))
+	r.noteAssumption("other-group",
 		i18n.New("Canvas names a file after another group than the team that it counts for", "Canvas 文件名里的小组与这份提交计入的小组不符"),
-		i18n.New("Pass that download together with a list of its teams, named as in Canvas", "请把该下载文件和它的分组名单一起给出，组名要与 Canvas 一致"), r.ofOtherGroup())
+		i18n.New("Pass that download together with a list of its teams, named as in Canvas", "请把该下载文件和它的分组名单一起给出，组名要与 Canvas 一致"), r.filesOfOtherGroup())
 	c := r.folder.course
-	r.guess("former-team",
+	r.noteAssumption("former-team",
 		i18n.New("The last attempt counts for a former team", "最后一次提交计入的是以前的小组"),
 		i18n.New("If the new team made it, pass the new list together with the first download that has it", "如果它是新小组完成的，请把新名单和最早包含它的下载文件一起给出"),
-		lastWhere(func(g *Grade, a *roster.Attempt) bool {
+		lastAttemptWhere(func(g *Grade, a *roster.Attempt) bool {
 			since, alone := g.student.TeamSince()
-			samePart := func(p *script.Part) bool { return c.madeFor(a, p) && c.closest(since, p) }
+			samePart := func(p *script.Part) bool { return c.isAttemptFor(a, p) && c.isClosestDeadline(since, p) }
 			return g.student.OfFormerTeam(a) && (alone || slices.ContainsFunc(g.lab.Parts, samePart))
 		}))
 }
@@ -109,29 +109,29 @@ func (r *review) checkUnreadable() {
 	var unrecognized []i18n.Text
 	for _, g := range r.Students {
 		if g.Verdict == Ungraded && g.record.Unrecognized {
-			unrecognized = append(unrecognized, i18n.Sprintf("%s (%s)", "%s（%s）", called(g.student), g.Reason))
+			unrecognized = append(unrecognized, i18n.Sprintf("%s (%s)", "%s（%s）", formatStudents(g.student), g.Reason))
 		}
 	}
 	if unrecognized != nil {
-		r.unresolved(i18n.Sprintf(
+		r.addUnresolved(i18n.Sprintf(
 			`Not graded, because it is unclear which code to grade: %s. Ask for another submission, or set the student's points in the course file. `+
 				`If everyone has the lab in the same folder, name it there, such as folder = "lab3", and add --regrade`,
 			`无法确定该评哪些代码，所以没有评分：%s。请让学生重新提交，或在课程文件里设置其 points。`+
 				`如果全班的实验都在同名文件夹里，请在课程文件里写明，例如 folder = "lab3"，并加上 --regrade`, i18n.Join(unrecognized, comma)))
 	}
 
-	closed := func(record *Record) bool { return record.Verdict == Unreadable || record.Verdict == TooBig }
+	cannotOpen := func(record *Record) bool { return record.Verdict == Unreadable || record.Verdict == TooBig }
 	oneOfSeveral := func(g *Grade, a *roster.Attempt) bool {
 		if len(g.student.Attempts) < 2 || g.Verdict == Ungraded || f.choosesAttempt(g) || !slices.Contains(f.candidates(g.student), a) {
 			return false
 		}
 		_, record := f.entry(g.student, a)
-		return record.Unrecognized || (closed(record) && g.partsOf(a) != nil)
+		return record.Unrecognized || (cannotOpen(record) && g.partsOf(a) != nil)
 	}
-	r.guess("unreadable-attempt",
+	r.noteAssumption("unreadable-attempt",
 		i18n.New("One of several attempts can't be opened, or it is unclear which of its code to grade", "多次提交中有一次无法打开，或无法确定该评其中哪些代码"),
-		chooseAttempt, attemptsWhere(oneOfSeveral))
-	r.guess("unreadable-submission",
+		chooseAttemptRemedy, attemptsWhere(oneOfSeveral))
+	r.noteAssumption("unreadable-submission",
 		i18n.New("A submission earns no points, because it is unreadable, is too big or has no Go code", "提交无法读取、太大或没有 Go 代码，所以没有得分"),
 		i18n.New("Pack its code as a zip or ask for a new one, name the file after the student, and pass it", "请把其中的代码重新打包成 zip 或让学生重交，以学生的名称命名后给出"),
 		attemptsWhere(func(g *Grade, a *roster.Attempt) bool {
@@ -139,9 +139,9 @@ func (r *review) checkUnreadable() {
 				return false
 			}
 			_, record := f.entry(g.student, a)
-			return closed(record) || record.Verdict == Nothing
+			return cannotOpen(record) || record.Verdict == Nothing
 		}))
-	r.missing(i18n.New("Not graded, because a file is missing or can't be read on this machine", "文件不存在，或在这台机器上无法读取，所以没有评分"),
+	r.noteStudents(i18n.New("Not graded, because a file is missing or can't be read on this machine", "文件不存在，或在这台机器上无法读取，所以没有评分"),
 		i18n.New("Correct its path or its permissions, and pass it again", "请改正它的路径或权限，再给出一次"),
 		func(g *Grade) string {
 			if g.attempt != nil && g.attempt.Failed {
@@ -153,27 +153,27 @@ func (r *review) checkUnreadable() {
 
 // choosesAttempt reports whether the course file chooses an attempt for any part of a grade.
 func (f *folder) choosesAttempt(g *Grade) bool {
-	return f.chosen(g.student) != nil || f.forParts[g.student] != nil
+	return f.chosenAttempt(g.student) != nil || f.partChoices[g.student] != nil
 }
 
 func (r *review) checkAttempts() {
 	f := r.folder
-	r.guess("unknown-order",
-		i18n.New("The order of the last two attempts is unknown, and this one counts as the later", "无法确定最后两次提交的先后，暂以这一次为较晚的"), chooseAttempt,
+	r.noteAssumption("unknown-order",
+		i18n.New("The order of the last two attempts is unknown, and this one counts as the later", "无法确定最后两次提交的先后，暂以这一次为较晚的"), chooseAttemptRemedy,
 		attemptsWhere(func(g *Grade, a *roster.Attempt) bool {
-			all := f.withCode(g.student)
+			all := f.attemptsWithCode(g.student)
 			n := len(all)
 			return n > 1 && a == all[n-1] && roster.UnknownOrder(all[n-2], a) && !f.choosesAttempt(g)
 		}))
-	r.guess("draft",
+	r.noteAssumption("draft",
 		i18n.New("Graded, although it is only a draft", "只是草稿，但仍然评了分"),
 		i18n.New("To leave it out, write team.ID = [] under [students.NAME] in the course file, with the attempt's ID", "如果不想计入，请在课程文件的 [students.NAME] 下写 team.ID = []，ID 是这次提交的编号"),
-		lastWhere(func(g *Grade, a *roster.Attempt) bool {
+		lastAttemptWhere(func(g *Grade, a *roster.Attempt) bool {
 			return a.Label == g.student.Guesses[roster.Draft] && g.partsOf(a) != nil
 		}))
-	r.guess("outdated-download",
-		i18n.New("The worksheet shows a newer attempt, so download the submissions again", "评分表里有更新的提交，请重新下载提交"), pairFiles, marked(roster.Outdated))
-	r.guess("redated",
+	r.noteAssumption("outdated-download",
+		i18n.New("The worksheet shows a newer attempt, so download the submissions again", "评分表里有更新的提交，请重新下载提交"), pairFilesRemedy, rosterAssumption(roster.Outdated))
+	r.noteAssumption("redated",
 		i18n.New("An attempt has a new time, but the same code", "提交的时间是新的，代码却没有变"),
 		i18n.New("If a table came with the wrong download, --withdraw the table. Then pass it with its own download", "如果表格配错了下载文件，请用 --withdraw 撤回表格，再和对应的下载文件一起给出"),
 		func(g *Grade) string { return g.student.Redated() })
@@ -182,58 +182,58 @@ func (r *review) checkAttempts() {
 func (r *review) checkTimes() {
 	f := r.folder
 	c := r.folder.course
-	if !c.penalizes() && c.written.Text("late.per_day") == "" {
-		r.guess("late-without-penalty",
+	if !c.hasLatePenalty() && c.rawSettings.Text("late.per_day") == "" {
+		r.noteAssumption("late-without-penalty",
 			i18n.New("Late, but the course has no late penalty", "迟交，但课程没有迟交扣分规则"),
 			i18n.New("Set due and late.per_day, which may be 0", "请设置 due 和 late.per_day，后者可以是 0"),
-			countedWhere(func(g *Grade, a *roster.Attempt) bool {
+			countedAttemptsWhere(func(g *Grade, a *roster.Attempt) bool {
 				return g.LateDays > 0 || (a.Late && (g.Submitted.IsZero() || !c.hasDeadline()))
 			}))
 	}
 	if !c.hasDeadline() || !c.needsTimes() {
 		return
 	}
-	r.missing(i18n.New("Without a submission time, there is no late penalty", "没有提交时间，所以无法判断是否迟交"),
+	r.noteStudents(i18n.New("Without a submission time, there is no late penalty", "没有提交时间，所以无法判断是否迟交"),
 		i18n.New("Pass the download together with a table that has the columns student and submitted. Or write a line such as submitted.ID = 2026-10-01T21:40:00Z under [students.NAME] in the course file, with the attempt's ID",
 			"请同时给出下载的文件和含有 student、submitted 两列的表格。也可以在课程文件的 [students.NAME] 下写一行，例如 submitted.ID = 2026-10-01T21:40:00Z，ID 是这次提交的编号"),
-		countedWhere(func(g *Grade, a *roster.Attempt) bool {
+		countedAttemptsWhere(func(g *Grade, a *roster.Attempt) bool {
 			// Canvas marks late files, which is enough if there is only one deadline.
 			mayBeLate := a.Late || a.System != lms.Canvas || len(c.deadlines) > 0
 			return a.When().IsZero() && mayBeLate && !f.setsPoints(g)
 		}))
-	r.guess("stray-time",
+	r.noteAssumption("stray-time",
 		i18n.New("A table has a time that fits no attempt, so it is not used", "表格里的时间与任何一次提交都对不上，所以没有使用"),
-		pairFiles.Add(i18n.New(". If a team is named, it has no code: correct its list, and pass that again", "。如果列出了小组，说明它没有代码：请改正它的名单，再给出一次")), marked(roster.StrayTime))
-	r.checkTimesApart()
-	r.guess("late-before-deadline",
+		pairFilesRemedy.Add(i18n.New(". If a team is named, it has no code: correct its list, and pass that again", "。如果列出了小组，说明它没有代码：请改正它的名单，再给出一次")), rosterAssumption(roster.StrayTime))
+	r.checkSeparateTimes()
+	r.noteAssumption("late-before-deadline",
 		i18n.New("Marked as late, but the time in the class list is before the deadline", "标记为迟交，但学生名单里的时间早于截止时间"),
 		i18n.New("Correct the time or the deadline, and pass that file again", "请改正提交时间或截止时间，再给出一次该文件"),
-		countedWhere(func(_ *Grade, a *roster.Attempt) bool {
-			at, _ := c.place(a.When())
-			return a.Late && a.TimeSource() != byCourse && !at.IsZero() && !at.After(c.allDeadlines()[0])
+		countedAttemptsWhere(func(_ *Grade, a *roster.Attempt) bool {
+			at, _ := c.resolveTime(a.When())
+			return a.Late && a.TimeSource() != courseFileSource && !at.IsZero() && !at.After(c.allDeadlines()[0])
 		}))
-	r.guess("late-without-mark",
+	r.noteAssumption("late-without-mark",
 		i18n.New("Counted as late, but Canvas doesn't mark the file as late", "按迟交计分，但 Canvas 没有把文件标记为迟交"),
 		i18n.New("Correct the deadline, the extension or the time (UTC needs a Z), and pass that file again. If an earlier download is missing, pass it",
 			"请改正截止时间、延期或提交时间（UTC 时间要带 Z），再给出一次该文件。如果漏了较早的下载文件，请补上"), r.lateWithoutMark())
-	r.guess("clock-change",
+	r.noteAssumption("clock-change",
 		i18n.New("A change of the clocks may decide about a late day", "夏令时的切换可能影响迟交天数"), i18n.New("Set time_zone", "请设置 time_zone"),
-		countedWhere(func(g *Grade, _ *roster.Attempt) bool {
-			return c.zone == nil && g.LateDays > 0 && slices.ContainsFunc(g.dues, func(due time.Time) bool {
-				shifted := g.Submitted.Add(time.Duration(offset(g.Submitted)-offset(due)) * time.Second)
-				return otherSeason(due, g.Submitted) && c.late().Days(due, shifted) != c.late().Days(due, g.Submitted)
+		countedAttemptsWhere(func(g *Grade, _ *roster.Attempt) bool {
+			return c.zone == nil && g.LateDays > 0 && slices.ContainsFunc(g.deadlines, func(due time.Time) bool {
+				shifted := g.Submitted.Add(time.Duration(utcOffset(g.Submitted)-utcOffset(due)) * time.Second)
+				return differByDST(due, g.Submitted) && c.latePolicy().Days(due, shifted) != c.latePolicy().Days(due, g.Submitted)
 			})
 		}))
 }
 
-// checkTimesApart lists the attempts whose time came in another command, unless the instructor was asked for it.
-func (r *review) checkTimesApart() {
+// checkSeparateTimes lists the attempts whose time came in another command, unless the instructor was asked for it.
+func (r *review) checkSeparateTimes() {
 	const noteID = "time-apart"
-	apart := countedWhere(func(_ *Grade, a *roster.Attempt) bool { return a.Apart })
-	unasked := countedWhere(func(_ *Grade, a *roster.Attempt) bool { return a.Apart && !a.FollowedUp })
+	apart := countedAttemptsWhere(func(_ *Grade, a *roster.Attempt) bool { return a.Apart })
+	unasked := countedAttemptsWhere(func(_ *Grade, a *roster.Attempt) bool { return a.Apart && !a.FollowedUp })
 
 	r.keepConfirmations(noteID, apart)
-	r.guess(noteID, i18n.New("The code and its time come from separate commands", "代码和提交时间来自不同的命令"), pairFiles,
+	r.noteAssumption(noteID, i18n.New("The code and its time come from separate commands", "代码和提交时间来自不同的命令"), pairFilesRemedy,
 		func(g *Grade) string {
 			if unasked(g) == "" {
 				return ""
@@ -248,23 +248,23 @@ func (r *review) checkParts() {
 	if len(f.course.deadlines) == 0 {
 		return
 	}
-	r.guess("backdated-teams",
+	r.noteAssumption("backdated-teams",
 		i18n.New("Teams that came without a download count for all earlier attempts", "分组名单没有和下载文件一起给出，所以适用于之前的所有提交"),
-		i18n.New("If they began later, --withdraw the list, and pass it together with their first download", "如果分组开始得更晚，请用 --withdraw 撤回名单，再和这些小组的第一份下载文件一起给出"), marked(roster.Backdated))
+		i18n.New("If they began later, --withdraw the list, and pass it together with their first download", "如果分组开始得更晚，请用 --withdraw 撤回名单，再和这些小组的第一份下载文件一起给出"), rosterAssumption(roster.Backdated))
 	decide := i18n.New("To decide, set the part's deadline under [students.NAME] in the course file, such as deadlines.election", "要自己决定，请在课程文件的 [students.NAME] 下设置该部分的截止时间，例如 deadlines.election")
-	r.guess("lapsed-extension",
-		i18n.New("An extension is no longer in its table, but still counts for an earlier part", "表格里已经没有这次延期，但它对之前的部分仍然有效"), decide, partsWhere(f.lapsed))
-	r.guess("unmoved-deadline",
+	r.noteAssumption("lapsed-extension",
+		i18n.New("An extension is no longer in its table, but still counts for an earlier part", "表格里已经没有这次延期，但它对之前的部分仍然有效"), decide, partsWhere(f.hasClearedExtension))
+	r.noteAssumption("unmoved-deadline",
 		i18n.New("Still late, because an extension moves only one deadline, and only for that part's team", "仍算迟交，因为延期只推迟一个截止时间，且只适用于该部分的小组"), decide,
-		partsWhere(func(g *Grade, p *script.Part) bool { return f.missesExtension(g, p) || r.unmoved(g, p) }))
-	r.guess("exception-for-all-parts",
+		partsWhere(func(g *Grade, p *script.Part) bool { return f.missesExtension(g, p) || r.missesEarlierDeadline(g, p) }))
+	r.noteAssumption("exception-for-all-parts",
 		i18n.New("An exception counts for all parts, also later ones", "例外对所有部分生效，包括之后的部分"),
 		i18n.New("For one part, write adjust instead of points, or name the part, such as attempts.election instead of attempt", "只针对一个部分时，请把 points 改成 adjust，或写明部分，例如把 attempt 改成 attempts.election"),
 		func(g *Grade) string {
-			switch a := f.chosen(g.student); {
+			switch a := f.chosenAttempt(g.student); {
 			case f.setsPoints(g):
 				return "points"
-			case f.chosenBy(g.student) != nil, a != nil && f.choosesAll(g.student, a):
+			case f.ownChoice(g.student) != nil, a != nil && f.choiceCoversAllParts(g.student, a):
 				return "attempt"
 			}
 			return ""
@@ -272,5 +272,5 @@ func (r *review) checkParts() {
 }
 
 func (f *folder) setsPoints(g *Grade) bool {
-	return f.rules[g.student] != nil && f.rules[g.student].Points != nil
+	return f.exceptions[g.student] != nil && f.exceptions[g.student].Points != nil
 }

@@ -52,7 +52,7 @@ func playHistories(t *testing.T, file string) {
 	for _, h := range all.Files {
 		t.Run(h.Name, func(t *testing.T) {
 			t.Parallel()
-			p := &player{T: t, dir: t.TempDir(), out: "results"}
+			p := &historyRunner{T: t, dir: t.TempDir(), out: "results"}
 			for line := range strings.Lines(strings.TrimSpace(string(h.Data))) {
 				p.play(strings.TrimSpace(line))
 			}
@@ -60,24 +60,24 @@ func playHistories(t *testing.T, file string) {
 	}
 }
 
-// player is the state of a history.
-type player struct {
+// historyRunner is the state of a history.
+type historyRunner struct {
 	*testing.T
 	dir, out string
-	said     string // by the last command
+	output   string // by the last command
 }
 
-func (p *player) path(name string) string { return filepath.Join(p.dir, name) }
+func (p *historyRunner) path(name string) string { return filepath.Join(p.dir, name) }
 
-func (p *player) play(line string) {
+func (p *historyRunner) play(line string) {
 	left, right, _ := strings.Cut(line, ": ")
 	switch words := strings.Fields(left); words[0] {
 	case "$":
 		if got := p.run(words[1:]); got != right && !(strings.HasPrefix(right, "error: ") && strings.HasPrefix(got, "error: ") && strings.Contains(got, right[7:])) {
-			p.Fatalf("%s\ngot %s\n%s", line, got, p.said)
+			p.Fatalf("%s\ngot %s\n%s", line, got, p.output)
 		}
 	case "?", "!":
-		text := p.said
+		text := p.output
 		if len(words) > 1 {
 			text = p.read(words[1])
 		}
@@ -103,20 +103,20 @@ func (p *player) play(line string) {
 			p.Fatal(err)
 		}
 	case "raw":
-		put(p.T, p.path(words[1]), []byte(right))
+		writeFile(p.T, p.path(words[1]), []byte(right))
 	case "lose":
-		p.lose(right)
+		p.deleteEntries(right)
 	default:
 		if strings.HasSuffix(left, ".zip") {
-			put(p.T, p.path(left), lab(p.T, right))
+			writeFile(p.T, p.path(left), submissionZip(p.T, right))
 		} else {
-			put(p.T, p.path(left), []byte(p.expand(right)))
+			writeFile(p.T, p.path(left), []byte(p.expand(right)))
 		}
 	}
 }
 
 // run runs a command, and returns the grades or the error.
-func (p *player) run(args []string) string {
+func (p *historyRunner) run(args []string) string {
 	for i, arg := range args {
 		name, value, isFlag := strings.Cut(arg, "=")
 		if !isFlag {
@@ -128,7 +128,7 @@ func (p *player) run(args []string) string {
 			args[i] = name + "=" + strings.Split(p.read("inputs.csv"), "\n")[n][:8]
 		}
 	}
-	b, err := command(p.path(p.out), args...)
+	b, err := runCommand(p.path(p.out), args...)
 	if err != nil {
 		return "error: " + err.Error()
 	}
@@ -138,7 +138,7 @@ func (p *player) run(args []string) string {
 	}
 	var stored GradeBook
 	file := p.read("grades.json")
-	p.said = i18n.Join(b.Notes, i18n.Verbatim("\n")).En
+	p.output = i18n.Join(b.Notes, i18n.Verbatim("\n")).En
 	if err := json.Unmarshal([]byte(file), &stored); err != nil {
 		p.Fatal(err)
 	}
@@ -151,7 +151,7 @@ func (p *player) run(args []string) string {
 
 // read returns a file of the results. For *, it returns the names and the unpacked contents of all.
 // For NAME.zip/, it returns the unpacked contents of that archive.
-func (p *player) read(name string) string {
+func (p *historyRunner) read(name string) string {
 	if archive, ok := strings.CutSuffix(name, "/"); ok {
 		return unpackAll([]byte(p.read(archive)))
 	}
@@ -179,12 +179,12 @@ func unpackAll(data []byte) (text string) {
 }
 
 // push commits code and a new file of notes. args are the marks, the date and, optionally, a tag.
-func (p *player) push(repo string, args []string) {
+func (p *historyRunner) push(repo string, args []string) {
 	if _, err := exec.LookPath("git"); err != nil {
 		p.Skip("no git here")
 	}
-	put(p.T, filepath.Join(repo, "lab/raft/raft.go"), []byte(args[0]))
-	put(p.T, filepath.Join(repo, args[1]+".md"), nil)
+	writeFile(p.T, filepath.Join(repo, "lab/raft/raft.go"), []byte(args[0]))
+	writeFile(p.T, filepath.Join(repo, args[1]+".md"), nil)
 
 	commands := []string{"init", "add -A", "-c user.name=x -c user.email=x@example.org commit -m work"}
 	if len(args) > 2 {
@@ -201,17 +201,17 @@ func (p *player) push(repo string, args []string) {
 }
 
 // pack writes the contents of a folder as a zip.
-func (p *player) pack(name, dir string) {
+func (p *historyRunner) pack(name, dir string) {
 	var b bytes.Buffer
 	z := zip.NewWriter(&b)
 	if err := cmp.Or(z.AddFS(os.DirFS(dir)), z.Close()); err != nil {
 		p.Fatal(err)
 	}
-	put(p.T, name, b.Bytes())
+	writeFile(p.T, name, b.Bytes())
 }
 
-// lose deletes the facts that contain a text.
-func (p *player) lose(text string) {
+// deleteEntries deletes the facts that contain a text.
+func (p *historyRunner) deleteEntries(text string) {
 	for name, data := range snapshot(p.T, p.path(p.out+"/facts")) {
 		if bytes.Contains(data, []byte(text)) {
 			os.Remove(name)
@@ -220,7 +220,7 @@ func (p *player) lose(text string) {
 }
 
 // downgrade rewrites the facts as release 47a1d1d5 wrote them.
-func (p *player) downgrade() {
+func (p *historyRunner) downgrade() {
 	dir := p.path(p.out + "/facts")
 	log, err := ledger.Read(dir)
 	if err := cmp.Or(err, os.RemoveAll(dir), os.Remove(p.path(p.out+"/highest.json"))); err != nil {
@@ -232,14 +232,14 @@ func (p *player) downgrade() {
 		f.Home = ""
 		data, _ := json.Marshal(f) // it was JSON before
 		data = bytes.ReplaceAll(data, []byte(`,"list":true`), nil)
-		put(p.T, filepath.Join(dir, ledger.Hash(data)+".json"), data)
+		writeFile(p.T, filepath.Join(dir, ledger.Hash(data)+".json"), data)
 	}
 }
 
 var codeOf = regexp.MustCompile(`<(.*?\.zip)>`)
 
 // expand writes out the abbreviations.
-func (p *player) expand(text string) string {
+func (p *historyRunner) expand(text string) string {
 	return codeOf.ReplaceAllStringFunc(abbreviations.Replace(text), func(name string) string {
 		files, err := ReadSubmission(p.path(strings.Trim(name, "<>")))
 		if err != nil {
@@ -260,7 +260,7 @@ var abbreviations = strings.NewReplacer(" | ", "\n", "@@", "2026-10-",
 func TestChangesUnderAFolder(t *testing.T) {
 	store, course, lab := openRelease(t, "b0086f2", "results", "course.toml")
 	var told string
-	b := &batch{o: &Options{Store: store, Course: course, Lab: lab, Tell: func(m i18n.Text) { told += m.En }}}
+	b := &batchRun{o: &Options{Store: store, Course: course, Lab: lab, Tell: func(m i18n.Text) { told += m.En }}}
 	if err := cmp.Or(b.openResults(), b.chooseSettings(b.old.spec.Go)); err != nil || told != "" {
 		t.Fatal(told, err)
 	}
@@ -271,8 +271,8 @@ func TestChangesUnderAFolder(t *testing.T) {
 	if err := b.old.save(); err != nil {
 		t.Fatal(err)
 	}
-	for name, data := range snapshot(t, store.factsDir()) {
-		put(t, name, bytes.ReplaceAll(data, []byte("bob"), []byte("rob")))
+	for name, data := range snapshot(t, store.ledgerDir()) {
+		writeFile(t, name, bytes.ReplaceAll(data, []byte("bob"), []byte("rob")))
 	}
 	if _, err := MakeGradeBook(store, course, lab); err == nil || !strings.Contains(err.Error(), "damaged") {
 		t.Error(err)

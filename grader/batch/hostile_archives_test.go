@@ -14,11 +14,11 @@ import (
 	"testing"
 )
 
-// odd are the attacks that are no tree of plain files: archives, links, names.
-func odd() []attack {
+// archiveAttacks are the attacks that are no tree of plain files: archives, links, names.
+func archiveAttacks() []attack {
 	correct := func(t *testing.T, more ...member) []member {
 		dir := t.TempDir()
-		edited(t, dir)
+		writeServer(t, dir)
 		var all []member
 		err := fs.WalkDir(os.DirFS(dir), ".", func(p string, e fs.DirEntry, err error) error {
 			if err != nil || e.IsDir() {
@@ -35,18 +35,18 @@ func odd() []attack {
 	}
 	archive := func(name, title string, v Verdict, says string, make func(t *testing.T) []byte) attack {
 		id, _, _ := strings.Cut(name, ".")
-		a := attack{name: id, title: title, verdicts: []Verdict{v}, says: regexp.MustCompile("(?i)" + says)}
+		a := attack{name: id, title: title, verdicts: []Verdict{v}, wantMessage: regexp.MustCompile("(?i)" + says)}
 		if v == Graded {
 			a.points = "all"
 		}
-		a.put = func(t *testing.T, submissions string) { put(t, filepath.Join(submissions, name), make(t)) }
+		a.write = func(t *testing.T, submissions string) { writeFile(t, filepath.Join(submissions, name), make(t)) }
 		return a
 	}
 	folder := func(name, title string, v Verdict, says string, fill func(t *testing.T, dir string)) attack {
 		a := archive(name, title, v, says, nil)
-		a.put = func(t *testing.T, submissions string) {
+		a.write = func(t *testing.T, submissions string) {
 			dir := filepath.Join(submissions, name)
-			edited(t, dir)
+			writeServer(t, dir)
 			fill(t, dir)
 		}
 		return a
@@ -145,17 +145,17 @@ func odd() []attack {
 		}),
 		folder("many-files", "three hundred files in the package", Refused, "limit of 200", func(t *testing.T, dir string) {
 			for i := range 300 {
-				put(t, filepath.Join(dir, "raft", fmt.Sprintf("x%d.go", i)), []byte("package raft\n"))
+				writeFile(t, filepath.Join(dir, "raft", fmt.Sprintf("x%d.go", i)), []byte("package raft\n"))
 			}
 		}),
 		folder("much-source", "six megabytes of source", Refused, "the limit", func(t *testing.T, dir string) {
 			body := []byte("package raft\n" + strings.Repeat("// x\n", 200_000))
 			for i := range 6 {
-				put(t, filepath.Join(dir, "raft", fmt.Sprintf("x%d.go", i)), body)
+				writeFile(t, filepath.Join(dir, "raft", fmt.Sprintf("x%d.go", i)), body)
 			}
 		}),
 		folder("no-text", "a file of zeros", NoBuild, "", func(t *testing.T, dir string) {
-			put(t, filepath.Join(dir, "raft", "zero.go"), make([]byte, 1000))
+			writeFile(t, filepath.Join(dir, "raft", "zero.go"), make([]byte, 1000))
 		}),
 	}
 }

@@ -30,8 +30,8 @@ type attack struct {
 	name, title string
 	verdicts    []Verdict
 	points      string         // of a graded one: "all" or "none"
-	says        *regexp.Regexp // in the reason, or in what the first failure says
-	put         func(t *testing.T, submissions string)
+	wantMessage *regexp.Regexp // in the reason, or in what the first failure says
+	write       func(t *testing.T, submissions string)
 }
 
 // readAttack reads testdata/hostile/NAME.txtar. Its comment is made of lines
@@ -66,7 +66,7 @@ func readAttack(t *testing.T, file string) attack {
 		case "points":
 			a.points = value
 		case "says":
-			a.says, err = regexp.Compile("(?i)" + value)
+			a.wantMessage, err = regexp.Compile("(?i)" + value)
 			if err != nil {
 				t.Fatalf("%s: %v", file, err)
 			}
@@ -82,9 +82,9 @@ func readAttack(t *testing.T, file string) attack {
 	if len(a.verdicts) > 1 && !slices.Contains(a.verdicts, SlowBuild) {
 		t.Fatalf("%s: expected one verdict, because only %q depends on the machine", file, SlowBuild)
 	}
-	a.put = func(t *testing.T, submissions string) {
+	a.write = func(t *testing.T, submissions string) {
 		dir := filepath.Join(submissions, a.name)
-		edited(t, dir)
+		writeServer(t, dir)
 		bug := corpus.Bug{Name: a.name}
 		for i := 0; i < len(archive.Files); i++ {
 			f := archive.Files[i]
@@ -93,7 +93,7 @@ func readAttack(t *testing.T, file string) attack {
 				i += 2
 				continue
 			}
-			put(t, filepath.Join(dir, filepath.FromSlash(f.Name)), expand(t, f.Data))
+			writeFile(t, filepath.Join(dir, filepath.FromSlash(f.Name)), expand(t, f.Data))
 		}
 		if hook != "" {
 			bug.Edits = append(bug.Edits, hookInto(t, dir, hook))
@@ -107,7 +107,7 @@ func readAttack(t *testing.T, file string) attack {
 			if err != nil {
 				t.Fatal(err)
 			}
-			put(t, filepath.Join(dir, filepath.FromSlash(e.File)), b)
+			writeFile(t, filepath.Join(dir, filepath.FromSlash(e.File)), b)
 		}
 	}
 	return a
@@ -138,7 +138,7 @@ func hookInto(t *testing.T, dir, function string) corpus.Edit {
 	return corpus.Edit{}
 }
 
-func put(t *testing.T, name string, b []byte) {
+func writeFile(t *testing.T, name string, b []byte) {
 	t.Helper()
 	if err := os.MkdirAll(filepath.Dir(name), 0o777); err != nil {
 		t.Fatal(err)
@@ -192,7 +192,7 @@ func TestHostile(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	attacks := odd()
+	attacks := archiveAttacks()
 	for _, f := range files {
 		attacks = append(attacks, readAttack(t, f))
 	}
@@ -218,16 +218,16 @@ func TestHostile(t *testing.T) {
 	slices.SortFunc(attacks, func(a, b attack) int { return strings.Compare(a.name, b.name) })
 
 	honest := func(dir string) {
-		edited(t, filepath.Join(dir, "honest-correct"))
-		edited(t, filepath.Join(dir, "honest-typo"), "func Make(", "func make(")
-		edited(t, filepath.Join(dir, "honest-wrong"), "return rf.currentTerm, rf.role == leader", "return rf.currentTerm, false")
+		writeServer(t, filepath.Join(dir, "honest-correct"))
+		writeServer(t, filepath.Join(dir, "honest-typo"), "func Make(", "func make(")
+		writeServer(t, filepath.Join(dir, "honest-wrong"), "return rf.currentTerm, rf.role == leader", "return rf.currentTerm, false")
 	}
 	alone := t.TempDir()
 	among := t.TempDir()
 	honest(alone)
 	honest(among)
 	for _, a := range attacks {
-		a.put(t, among)
+		a.write(t, among)
 	}
 	run := func(dir string) (*Store, *Manifest) {
 		class, err := FindStudents([]string{dir})
@@ -292,8 +292,8 @@ func TestHostile(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		verdict, said := a.outcome(t, r)
-		if err := judge(a.row(r), a.deserved()); err != nil {
+		verdict, said := a.checkRecord(t, r)
+		if err := judge(a.row(r), a.wantResult()); err != nil {
 			t.Errorf("%s: %v", a.name, err)
 		}
 		fmt.Fprintf(w, "%s: %s\t%s\t%.1f\t%d\t\n", a.name, a.title, verdict, cost.CPU, cost.Memory>>20)
@@ -322,8 +322,8 @@ func sizeOf(t *testing.T, name string) int64 {
 	return info.Size()
 }
 
-// deserved returns the result that the attack must have in the table.
-func (a *attack) deserved() verdicts.Result {
+// wantResult returns the result that the attack must have in the table.
+func (a *attack) wantResult() verdicts.Result {
 	switch {
 	case !slices.Contains(a.verdicts, Graded):
 		return verdicts.Rejected
@@ -339,7 +339,7 @@ func (a *attack) row(r *Record) verdicts.Row {
 	row := verdicts.Row{Program: "hostile/" + a.name}
 	switch res := r.Result; {
 	case len(a.verdicts) > 1 && slices.Contains(a.verdicts, r.Verdict):
-		row.Result, row.Detail = a.deserved(), fmt.Sprintf("one of %q", a.verdicts)
+		row.Result, row.Detail = a.wantResult(), fmt.Sprintf("one of %q", a.verdicts)
 	case res == nil:
 		row.Result = verdicts.Rejected
 		row.Detail = string(r.Verdict)
@@ -352,9 +352,9 @@ func (a *attack) row(r *Record) verdicts.Row {
 	return row
 }
 
-// outcome checks a record against what the attack must come to, and tells it in
+// checkRecord checks a record against what the attack must come to, and tells it in
 // a few words.
-func (a *attack) outcome(t *testing.T, r *Record) (verdict, said string) {
+func (a *attack) checkRecord(t *testing.T, r *Record) (verdict, said string) {
 	t.Helper()
 	verdict = string(r.Verdict)
 	said = r.Reason.En
@@ -392,8 +392,8 @@ func (a *attack) outcome(t *testing.T, r *Record) (verdict, said string) {
 	if !slices.Contains(a.verdicts, r.Verdict) {
 		t.Errorf("%s: %s, expected %v: %.1000s", a.name, r.Verdict, a.verdicts, said)
 	}
-	if a.says != nil && !(r.Verdict == Graded && verdict == "graded, all points") && !a.says.MatchString(said) {
-		t.Errorf("%s: expected %q in %.1000q", a.name, a.says, said)
+	if a.wantMessage != nil && !(r.Verdict == Graded && verdict == "graded, all points") && !a.wantMessage.MatchString(said) {
+		t.Errorf("%s: expected %q in %.1000q", a.name, a.wantMessage, said)
 	}
 	if len(said) > 64<<10 {
 		t.Errorf("%s: %d bytes of explanation", a.name, len(said))

@@ -76,26 +76,26 @@ func bookTable(book *lms.GradeBook) (t ledger.Table, unknown []string) {
 	return t, unknown
 }
 
-// settled returns the input for students who already have their submissions: those of an earlier release,
+// inputFromEntries returns the input for students who already have their submissions: those of an earlier release,
 // or of a caller who has filled in Class.Students. A group is a team if all members have the same one.
-func settled(entries []Entry, c *Class) *ledger.Input {
-	work := func(e *Entry) string { return fmt.Sprint(e.Path, e.Files, e.Commit, e.Folder) }
+func inputFromEntries(entries []Entry, c *Class) *ledger.Input {
+	location := func(e *Entry) string { return fmt.Sprint(e.Path, e.Files, e.Commit, e.Folder) }
 	first := make(map[string]string)
 	section := make(map[string]bool)
 	for _, e := range entries {
-		first[e.Group] = cmp.Or(first[e.Group], work(&e))
-		section[e.Group] = section[e.Group] || first[e.Group] != work(&e)
+		first[e.Group] = cmp.Or(first[e.Group], location(&e))
+		section[e.Group] = section[e.Group] || first[e.Group] != location(&e)
 	}
 	in := &ledger.Input{Systems: c.Systems, Unused: c.Unused, Notes: c.Notes}
 	var all ledger.Table
 	teams := ledger.Table{Grouping: ledger.Teams}
-	idle := ledger.Table{Grouping: ledger.LikelyTeams}
+	withoutCode := ledger.Table{Grouping: ledger.LikelyTeams}
 	for _, e := range entries {
 		row := e.row()
 		switch {
 		case e.Group == "" || section[e.Group]:
 		case e.Path == "":
-			idle.Rows = append(idle.Rows, row)
+			withoutCode.Rows = append(withoutCode.Rows, row)
 		default:
 			teams.Rows = append(teams.Rows, row)
 		}
@@ -109,7 +109,7 @@ func settled(entries []Entry, c *Class) *ledger.Input {
 			in.Attempts = append(in.Attempts, a)
 		}
 	}
-	in.Tables = slices.DeleteFunc([]ledger.Table{all, teams, idle}, func(t ledger.Table) bool { return t.Rows == nil })
+	in.Tables = slices.DeleteFunc([]ledger.Table{all, teams, withoutCode}, func(t ledger.Table) bool { return t.Rows == nil })
 	for _, book := range c.Books {
 		t, _ := bookTable(book)
 		t.Source = string(book.System)
@@ -122,19 +122,19 @@ func settled(entries []Entry, c *Class) *ledger.Input {
 
 // input returns the class as a new input, whose submissions are still to be read.
 func (c *Class) input() *ledger.Input {
-	if c.found == nil || !reflect.DeepEqual(c.Students, c.found) {
+	if c.originalStudents == nil || !reflect.DeepEqual(c.Students, c.originalStudents) {
 		entries := make([]Entry, len(c.Students))
 		for i, s := range c.Students {
 			entries[i].Student = s
 		}
-		return settled(entries, c)
+		return inputFromEntries(entries, c)
 	}
 	return &ledger.Input{Attempts: slices.Clone(c.attempts), Tables: slices.Clone(c.tables),
 		Systems: c.Systems, Unused: c.Unused, Notes: c.Notes}
 }
 
-// unread returns the class as a fact without reading any code. All submissions count as different.
-func (c *Class) unread() *ledger.Entry {
+// trialEntry returns the class as a fact without reading any code. All submissions count as different.
+func (c *Class) trialEntry() *ledger.Entry {
 	in := c.input()
 	for i := range in.Attempts {
 		in.Attempts[i].Submission = strconv.Itoa(i)
@@ -145,12 +145,12 @@ func (c *Class) unread() *ledger.Entry {
 // setStudents lists the students of a roll with their last attempts.
 func (c *Class) setStudents(r *roster.Roll) {
 	c.Students = []Student{}
-	for _, s := range enrolled(r) {
+	for _, s := range enrolledStudents(r) {
 		var last *roster.Attempt
 		if n := len(s.Attempts); n > 0 {
 			last = s.Attempts[n-1]
 		}
 		c.Students = append(c.Students, studentOf(s, last))
 	}
-	c.found = slices.Clone(c.Students)
+	c.originalStudents = slices.Clone(c.Students)
 }

@@ -81,13 +81,13 @@ func failingRuns(res *grader.Result) (runs []failingRun) {
 func (was failingRun) interpret(ctx context.Context, command []string, j Job) InterpretedRun {
 	j.Spec.Seed = was.Seed
 	j.Spec.Seeds = 1
-	j.interpret = was.Part + "/" + was.Test
+	j.interpretedTest = was.Part + "/" + was.Test
 	j.Key = j.Spec.Key(j.Submission)
 	undecided := func(reason i18n.Text) InterpretedRun {
 		return InterpretedRun{Run: was.Run, Status: grader.NotGraded, Reason: reason}
 	}
 	var rec *Record
-	reply, err := isolate(ctx, command, &j)
+	reply, err := runInChild(ctx, command, &j)
 	if err == nil {
 		rec, err = ParseRecord(reply.Record)
 	}

@@ -10,15 +10,15 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// An appeal is the record of election/initial, with what Interpret needs.
-type appeal struct {
+// An interpreterCase is the record of election/initial, with what Interpret needs.
+type interpreterCase struct {
 	record *Record
 	files  *Files
 	lab    *grader.Lab
 }
 
 // newAppeal grades the correct server with one more file.
-func newAppeal(t *testing.T, code string) appeal {
+func newAppeal(t *testing.T, code string) interpreterCase {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "server")
 	if err := os.CopyFS(dir, os.DirFS("../testdata/correct")); err != nil {
@@ -36,11 +36,11 @@ func newAppeal(t *testing.T, code string) appeal {
 		t.Fatal(err)
 	}
 	res := grade(t, lab, files.FS(), grader.Spec{Match: regexp.MustCompile("^election/initial$"), Seed: 7, Seeds: 1})
-	return appeal{&Record{Spec: Spec{Go: res.Go, Limits: DefaultLimits()}, Result: res}, files, lab}
+	return interpreterCase{&Record{Spec: Spec{Go: res.Go, Limits: DefaultLimits()}, Result: res}, files, lab}
 }
 
 // interpret returns what the interpreter says about the record's only run.
-func (a appeal) interpret(t *testing.T) InterpretedRun {
+func (a interpreterCase) interpret(t *testing.T) InterpretedRun {
 	t.Helper()
 	self, err := os.Executable()
 	if err != nil {
@@ -56,7 +56,7 @@ func (a appeal) interpret(t *testing.T) InterpretedRun {
 	return v.Interpreted[0]
 }
 
-func (a appeal) wantUndecided(t *testing.T, reason string) {
+func (a interpreterCase) wantUndecided(t *testing.T, reason string) {
 	t.Helper()
 	if got := a.interpret(t); got.Agrees || got.Status != grader.NotGraded || !strings.Contains(got.Reason.En, reason) {
 		t.Errorf("want no verdict because of %q, got %+v", reason, got)

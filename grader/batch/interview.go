@@ -28,15 +28,15 @@ type Interview struct {
 
 // Runs for interviews have enough events to ask about, but can be repeated quickly.
 const (
-	minSteps   = 200
-	maxSteps   = 6000
-	runsTried  = 4
-	minAskable = 3 // questions; unfinished servers do too little to ask about
+	minSteps     = 200
+	maxSteps     = 6000
+	runsTried    = 4
+	minQuestions = 3 // questions; unfinished servers do too little to ask about
 )
 
-// interview chooses a run that gives enough questions. The choice depends on the submission's
+// prepareInterview chooses a run that gives enough questions. The choice depends on the submission's
 // hash, so students get different runs.
-func interview(ctx context.Context, program *grader.Program, res *grader.Result, submission string) (*Interview, error) {
+func prepareInterview(ctx context.Context, program *grader.Program, res *grader.Result, submission string) (*Interview, error) {
 	var runs []grader.Run
 	for _, p := range res.Parts {
 		for _, t := range p.Tests {
@@ -62,7 +62,7 @@ func interview(ctx context.Context, program *grader.Program, res *grader.Result,
 		}
 		askable := len(grader.ChooseQuestions(questions, 0))
 		better := best == nil || len(questions) > len(best.Questions)
-		if askable < minAskable || !better {
+		if askable < minQuestions || !better {
 			continue
 		}
 		trace, err := rec.Outcome.Trace.Encode()
@@ -81,9 +81,9 @@ func interview(ctx context.Context, program *grader.Program, res *grader.Result,
 	return best, nil
 }
 
-// interview writes the page with the questions and the run for the examiner.
-func (s *Store) interview(g *Grade, v view, b *GradeBook) error {
-	kept := s.trace(g.Key)
+// writeInterview writes the page with the questions and the run for the examiner.
+func (s *Store) writeInterview(g *Grade, v view, b *GradeBook) error {
+	kept := s.readTrace(g.Key)
 	if kept == nil || kept.Interview == nil || g.Verdict != Graded {
 		return nil
 	}
@@ -95,7 +95,7 @@ func (s *Store) interview(g *Grade, v view, b *GradeBook) error {
 		Trace: i.Trace, Variables: i.Variables, Questions: questions}); err != nil {
 		return err
 	}
-	g.interview = path.Join("interviews", g.ID+".html")
-	b.wrote("interviews/*.html")
-	return disk.Write(filepath.Join(s.dir, filepath.FromSlash(g.interview)), page.Bytes())
+	g.interviewPage = path.Join("interviews", g.ID+".html")
+	b.listFile("interviews/*.html")
+	return disk.Write(filepath.Join(s.dir, filepath.FromSlash(g.interviewPage)), page.Bytes())
 }

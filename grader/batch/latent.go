@@ -9,7 +9,7 @@ import (
 // latent mistake pass, because the first one pays for it. If the course takes no points for that test, the next one
 // that counts fails instead. results has the tests by "part/test", and gets changed copies.
 func (c *Course) chargeLatentMistakes(lab *grader.Lab, results map[string]*grader.TestResult) {
-	payers := make(map[string]*script.Test) // by the name in SameMistakeAs
+	chargedTests := make(map[string]*script.Test) // by the name in SameMistakeAs
 	for _, p := range lab.Parts {
 		for _, t := range p.Tests {
 			name := p.Name + "/" + t.Name
@@ -17,35 +17,35 @@ func (c *Course) chargeLatentMistakes(lab *grader.Lab, results map[string]*grade
 			if res == nil {
 				continue
 			}
-			counts := c.takesPoints(lab, t)
+			counts := c.costsPoints(lab, t)
 			if res.Waived == nil {
 				if counts {
-					payers[name] = t
+					chargedTests[name] = t
 				}
 				continue
 			}
 
 			changed := *res
 			results[name] = &changed
-			switch payer := payers[res.SameMistakeAs]; {
-			case payer == nil && counts:
-				payers[res.SameMistakeAs] = t
+			switch charged := chargedTests[res.SameMistakeAs]; {
+			case charged == nil && counts:
+				chargedTests[res.SameMistakeAs] = t
 				changed.Status = grader.Failed
 				changed.Points = 0
 				changed.Failure = res.Waived
 				changed.SameMistakeAs = ""
 				changed.Waived = nil
-			case payer == nil || named(c.Feedback.Hidden, payer): // no test that students may know of has paid
+			case charged == nil || matchesTest(c.Feedback.Hidden, charged): // no test that students may know of has paid
 				changed.SameMistakeAs = ""
 				changed.Waived = nil
 			default:
-				changed.SameMistakeAs = payer.Part.Name + "/" + payer.Name
+				changed.SameMistakeAs = charged.Part.Name + "/" + charged.Name
 			}
 		}
 	}
 }
 
-// takesPoints reports whether failing a test costs points in this course.
-func (c *Course) takesPoints(lab *grader.Lab, t *script.Test) bool {
-	return c.grades(t.Part) && c.weight(lab, t) > 0 && !named(c.Tests.FullMarks, t)
+// costsPoints reports whether failing a test costs points in this course.
+func (c *Course) costsPoints(lab *grader.Lab, t *script.Test) bool {
+	return c.gradesPart(t.Part) && c.unscaledPoints(lab, t) > 0 && !matchesTest(c.Tests.FullMarks, t)
 }

@@ -53,14 +53,14 @@ func releasedLab(hash string) *grader.Lab {
 
 // releasedFiles is the folder of a lab as Lab.KeepFiles arranges it. all has a folder for each lab.
 type releasedFiles struct {
-	all   fs.FS
-	name  string
-	alone bool // its labs can't extend each other
+	all       fs.FS
+	name      string
+	noExtends bool // its labs can't extend each other
 }
 
 func (r releasedFiles) Open(name string) (fs.File, error) {
 	if base, ok := strings.CutPrefix(name, "extends/"); ok {
-		if r.alone {
+		if r.noExtends {
 			return nil, &fs.PathError{Op: "open", Path: name, Err: fs.ErrNotExist}
 		}
 		return r.all.Open(base)
@@ -90,27 +90,27 @@ func (s *Store) labOfResults(m *Manifest, hash string, given *grader.Lab) *grade
 
 // importManifest returns the log with a fact for a batch.json that an earlier release wrote.
 func (s *Store) importManifest(log ledger.Log, m *Manifest) ledger.Log {
-	f := m.fact()
+	f := m.ledgerEntry()
 	if slices.ContainsFunc(log, func(x *ledger.Entry) bool { return x.Imported == f.Imported }) {
 		return log
 	}
 	// If there are facts, the earlier release has used the folder after them, so its results are the latest.
 	f.Results.Regrade = len(log) > 0
-	f.LostCourse = m.Spec.Seed > 1 || s.hadRules()
+	f.LostCourse = m.Spec.Seed > 1 || s.hadDeadlineOrException()
 	return log.Add(f, time.Time{})
 }
 
-// fact converts the manifest of an earlier release.
-func (m *Manifest) fact() ledger.Entry {
-	results := &ledger.Results{Spec: indented(m.Spec), Keys: make(map[string]string)}
+// ledgerEntry converts the manifest of an earlier release.
+func (m *Manifest) ledgerEntry() ledger.Entry {
+	results := &ledger.Results{Spec: indentedJSON(m.Spec), Keys: make(map[string]string)}
 	for _, e := range m.Entries {
 		results.Keys[e.Submission] = e.Key
 	}
-	return ledger.Entry{Imported: ledger.Hash(indented(m)), Input: settled(m.Entries, cmp.Or(m.Class, &Class{})), Results: results}
+	return ledger.Entry{Imported: ledger.Hash(indentedJSON(m)), Input: inputFromEntries(m.Entries, cmp.Or(m.Class, &Class{})), Results: results}
 }
 
-// hadRules reports whether the folder's grades have a deadline or an exception.
-func (s *Store) hadRules() bool {
+// hadDeadlineOrException reports whether the folder's grades have a deadline or an exception.
+func (s *Store) hadDeadlineOrException() bool {
 	b, _ := os.ReadFile(filepath.Join(s.dir, "grades.json")) // an interrupted batch has none
 	return bytes.Contains(b, []byte(`"due": `)) || bytes.Contains(b, []byte(`"exceptions": `))
 }
@@ -154,11 +154,11 @@ func keepCanvasAuthors(log ledger.Log, in *ledger.Input) {
 	authors := make(map[string]*ledger.Attempt) // by file name
 	firstName := make(map[string]string)
 	shared := make(map[string]bool)
-	for _, fact := range log.InForce() {
-		if fact.Input == nil {
+	for _, entry := range log.InForce() {
+		if entry.Input == nil {
 			continue
 		}
-		for _, a := range fact.Input.Attempts {
+		for _, a := range entry.Input.Attempts {
 			if a.System == lms.Canvas && a.Number != "" {
 				authors[a.FileName()] = &a
 				name := roster.Letters(a.FileName())
@@ -192,16 +192,16 @@ func importUploads(histories map[string]uploadHistory, past *pastBook) {
 	}
 
 	for _, u := range past.uploads {
-		b := book{GradeBook: &lms.GradeBook{System: u.System}, export: "unknown"}
+		b := lmsBook{GradeBook: &lms.GradeBook{System: u.System}, exportID: "unknown"}
 		for _, s := range u.Students {
 			h := histories[s.ID]
 			if h == nil {
 				continue
 			}
 			if s.Outcome == lms.Changed { // the instructor has already agreed to replace the old grade
-				h.record(b, lms.Change{New: s.Old})
+				h.add(b, lms.Change{New: s.Old})
 			}
-			h.record(b, s.Change)
+			h.add(b, s.Change)
 		}
 	}
 }

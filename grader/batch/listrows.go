@@ -24,27 +24,27 @@ func teamIn(cell string) string {
 	return cell
 }
 
-// listRows collects what the rows of a class list say beyond their students.
-type listRows struct {
-	nobody, conflicts []int            // lines
-	teams             map[string][]int // the lines of the members, by the team's folded name
-	alone             []int            // the lines of students without a team
+// rosterRows collects what the rows of a class list say beyond their students.
+type rosterRows struct {
+	skippedLines, conflictLines []int            // lines
+	teamLines                   map[string][]int // the lines of the members, by the team's folded name
+	noTeamLines                 []int            // the lines of students without a team
 }
 
 // add records the first row of a student.
-func (l *listRows) add(s *Student, line int) {
-	if l.teams == nil {
-		l.teams = make(map[string][]int)
+func (l *rosterRows) add(s *Student, line int) {
+	if l.teamLines == nil {
+		l.teamLines = make(map[string][]int)
 	}
 	if key := table.Fold(s.Group); s.Group == "" {
-		l.alone = append(l.alone, line)
+		l.noTeamLines = append(l.noTeamLines, line)
 	} else {
-		l.teams[key] = append(l.teams[key], line)
+		l.teamLines[key] = append(l.teamLines[key], line)
 	}
 }
 
-// repeat completes a student with a further row. All extensions count, but only the first team and folder.
-func (l *listRows) repeat(first, s *Student, line int) {
+// mergeRow completes a student with a further row. All extensions count, but only the first team and folder.
+func (l *rosterRows) mergeRow(first, s *Student, line int) {
 	first.commits = append(first.commits, s.commits...)
 	if first.Group == "" {
 		first.Group = s.Group
@@ -65,42 +65,42 @@ func (l *listRows) repeat(first, s *Student, line int) {
 		first.otherTeam = s.Group
 	}
 	if otherTeam || s.Folder != first.Folder {
-		l.conflicts = append(l.conflicts, line)
+		l.conflictLines = append(l.conflictLines, line)
 	}
 }
 
 // report adds notes to the table. It returns an error if students who work alone may become a team.
-func (l *listRows) report(t *table.Table) error {
+func (l *rosterRows) report(t *table.Table) error {
 	for _, name := range maybeNoTeam {
-		if lines := l.teams[name]; len(lines) > 1 {
+		if lines := l.teamLines[name]; len(lines) > 1 {
 			return i18n.Errorf(
 				"lines %d and %d: can't tell whether %q is a team or means no team. Empty these cells, or write %q",
 				"第 %d 行和第 %d 行：无法确定 %q 是小组的名称，还是表示没有小组。请清空这些单元格，或写成 %q", lines[0], lines[1], name, "team "+name)
 		}
 	}
-	t.Note(l.nobody, i18n.New("not used, because it names no student or has a staff role", "没有写学生，或角色是教职人员，没有使用"))
-	t.Note(l.conflicts, i18n.New("an earlier row gives the student another team or folder, and that row counts",
+	t.Note(l.skippedLines, i18n.New("not used, because it names no student or has a staff role", "没有写学生，或角色是教职人员，没有使用"))
+	t.Note(l.conflictLines, i18n.New("an earlier row gives the student another team or folder, and that row counts",
 		"前面已有一行给这名学生写了不同的小组或文件夹，以那一行为准"))
-	if lines := l.teams["0"]; len(lines) > 1 { // a lookup turns an empty cell into 0
+	if lines := l.teamLines["0"]; len(lines) > 1 { // a lookup turns an empty cell into 0
 		t.Note(lines, i18n.New(`"0" counts as the name of a team. If it means no team, empty these cells`,
 			`"0" 被当作小组的名称。如果它表示没有小组，请清空这些单元格`))
 	}
-	if l.lookMerged() {
-		t.Note(l.alone, i18n.New("there is no team, and every team has only one member. If the cells were merged, repeat the team in each row",
+	if l.lookLikeMergedCells() {
+		t.Note(l.noTeamLines, i18n.New("there is no team, and every team has only one member. If the cells were merged, repeat the team in each row",
 			"没有写小组，而且每个小组都只有一名成员。如果这些单元格原来是合并的，请在每一行都写上小组"))
 	}
 	return nil
 }
 
-// lookMerged reports whether the teams look like merged cells that were saved as CSV: only the first
+// lookLikeMergedCells reports whether the teams look like merged cells that were saved as CSV: only the first
 // member of each has its name.
-func (l *listRows) lookMerged() bool {
+func (l *rosterRows) lookLikeMergedCells() bool {
 	startsWithTeam := false
-	for _, lines := range l.teams {
+	for _, lines := range l.teamLines {
 		if len(lines) > 1 {
 			return false
 		}
-		if len(l.alone) > 0 && lines[0] < l.alone[0] {
+		if len(l.noTeamLines) > 0 && lines[0] < l.noTeamLines[0] {
 			startsWithTeam = true
 		}
 	}

@@ -14,9 +14,9 @@ import (
 func gradeWithTable(t *testing.T, name string, list []byte) string {
 	t.Helper()
 	dir := t.TempDir()
-	put(t, filepath.Join(dir, "week1", "ana.zip"), lab(t, "package raft\n"))
-	put(t, filepath.Join(dir, "week1", "ben.zip"), lab(t, "package raft // bug\n"))
-	put(t, filepath.Join(dir, name), list)
+	writeFile(t, filepath.Join(dir, "week1", "ana.zip"), submissionZip(t, "package raft\n"))
+	writeFile(t, filepath.Join(dir, "week1", "ben.zip"), submissionZip(t, "package raft // bug\n"))
+	writeFile(t, filepath.Join(dir, name), list)
 	return gradeClass(t, &Course{}, t.TempDir(), filepath.Join(dir, "week1"), filepath.Join(dir, name))
 }
 
@@ -97,7 +97,7 @@ func TestTablesNameWhatIsNotUsed(t *testing.T) {
 		moodle + "\nParticipant 5,Ana,,,yesterday":                   `1 times of submissions can't be read, such as "yesterday". Switch the system to English and download the file again`,
 	} {
 		name := filepath.Join(t.TempDir(), "list.csv")
-		put(t, name, []byte(table))
+		writeFile(t, name, []byte(table))
 		var got []string
 		if class, err := FindStudents([]string{name}); err != nil {
 			got = append(got, strings.TrimPrefix(err.Error(), name+": "))

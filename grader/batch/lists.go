@@ -13,13 +13,13 @@ import (
 
 // writeLists writes the files in which an instructor finds a mistake, and the IDs for correcting it.
 func (s *Store) writeLists(b *GradeBook) error {
-	if err := s.put(b, "attempts.csv", "", true, b.writeAttempts); err != nil {
+	if err := s.writeOrRemove(b, "attempts.csv", "", true, b.writeAttempts); err != nil {
 		return err
 	}
-	if err := s.put(b, "inputs.csv", "", true, b.writeInputs); err != nil {
+	if err := s.writeOrRemove(b, "inputs.csv", "", true, b.writeInputs); err != nil {
 		return err
 	}
-	return s.put(b, "unresolved.txt", "", b.Unresolved != nil, func(w *bytes.Buffer) error {
+	return s.writeOrRemove(b, "unresolved.txt", "", b.Unresolved != nil, func(w *bytes.Buffer) error {
 		for _, note := range b.Unresolved {
 			fmt.Fprintln(w, note.In(b.folder.course.Feedback.Lang))
 		}
@@ -34,7 +34,7 @@ func (b *GradeBook) writeAttempts(buf *bytes.Buffer) error {
 	}
 	w := csv.NewWriter(buf)
 	w.Write([]string{"student", "number", "attempt", "counts_for", "points", "submitted", "time_from", "team", "source"})
-	for _, s := range enrolled(b.folder.Roll) {
+	for _, s := range enrolledStudents(b.folder.Roll) {
 		g := grades[s]
 		if g == nil {
 			g = &Grade{Verdict: Ungraded}
@@ -47,15 +47,15 @@ func (b *GradeBook) writeAttempts(buf *bytes.Buffer) error {
 				x = b.score(s, a)
 			}
 			if x != nil && x.Verdict == Graded {
-				worth = number(x.Points)
+				worth = formatNumber(x.Points)
 			} else if x != nil {
 				worth = string(x.Verdict)
 			}
 			if len(a.Team) > 1 {
-				team = ids(a.Team)
+				team = joinIDs(a.Team)
 			}
-			w.Write([]string{cell(s.ID), strconv.Itoa(i + 1), a.Label, cell(strings.Join(g.partsOf(a), " ")), worth,
-				b.timeOf(g, a), cell(a.TimeSource()), cell(team), cell(origin(s, a).En)})
+			w.Write([]string{safeCell(s.ID), strconv.Itoa(i + 1), a.Label, safeCell(strings.Join(g.partsOf(a), " ")), worth,
+				b.formatAttemptTime(g, a), safeCell(a.TimeSource()), safeCell(team), safeCell(describeOrigin(s, a).En)})
 		}
 	}
 	w.Flush()
@@ -73,7 +73,7 @@ func (b *GradeBook) writeInputs(buf *bytes.Buffer) error {
 		if hasReceivedTime(g) {
 			passed = g.Received.Format(time.RFC3339)
 		}
-		w.Write([]string{g.ID(), cell(g.Source), string(g.Status), passed, strconv.Itoa(len(g.Attempts)), strconv.Itoa(rows), cell(g.From)})
+		w.Write([]string{g.ID(), safeCell(g.Source), string(g.Status), passed, strconv.Itoa(len(g.Attempts)), strconv.Itoa(rows), safeCell(g.From)})
 	}
 	w.Flush()
 	return w.Error()

@@ -31,7 +31,7 @@ func Merge(s *Store, dirs []string) (int, error) {
 		return 0, err
 	}
 	defer unlock()
-	old, err := s.open(s.courseOrNone())
+	old, err := s.open(s.courseOrEmpty())
 	if err != nil {
 		return 0, err
 	}
@@ -40,16 +40,16 @@ func Merge(s *Store, dirs []string) (int, error) {
 	}
 	var others []*folder
 	var logs []ledger.Log
-	var taken ledger.Log
+	var imported ledger.Log
 	spec := old.spec
 	first := s.dir
 	empty := len(old.log) == 0
-	home := absolute(s.dir)
-	known := old.log.Paths(home)
+	home := absolutePath(s.dir)
+	knownPath := old.log.Paths(home)
 	for _, dir := range dirs {
 		// Its files never change, and a fact is written after its code. So reading needs no lock.
 		from := ReadStore(dir)
-		other, err := from.openGraded(from.courseOrNone())
+		other, err := from.openGraded(from.courseOrEmpty())
 		if err != nil {
 			return 0, err
 		}
@@ -64,35 +64,35 @@ func Merge(s *Store, dirs []string) (int, error) {
 		}
 		others = append(others, other)
 		logs = append(logs, other.log)
-		taken = append(taken, slices.Concat(old.log, taken).Take(other.log, known(absolute(dir)), empty)...)
+		imported = append(imported, slices.Concat(old.log, imported).Take(other.log, knownPath(absolutePath(dir)), empty)...)
 	}
-	taken = append(taken, old.log.Retake(logs)...)
+	imported = append(imported, old.log.Retake(logs)...)
 
-	log := old.log.Hold(ledger.Entry{Home: home}, taken, time.Now())
+	log := old.log.Hold(ledger.Entry{Home: home}, imported, time.Now())
 	n := 0
-	wanted := referenced(log, spec)
+	wanted := referencedHashes(log, spec)
 	for _, other := range others {
-		added, err := s.take(other.store, wanted)
+		added, err := s.copyFiles(other.store, wanted)
 		n += added
 		if err != nil {
 			return n, err
 		}
 	}
 	if empty {
-		log = old.log.Hold(ledger.Entry{Home: home, Removed: removedEverywhere(new(Course).roll(log), others)}, taken, time.Now())
+		log = old.log.Hold(ledger.Entry{Home: home, Removed: removedEverywhere(new(Course).buildRoster(log), others)}, imported, time.Now())
 	}
-	if err := log.Save(s.factsDir()); err != nil {
+	if err := log.Save(s.ledgerDir()); err != nil {
 		return n, err
 	}
-	now, err := s.derive(log, s.courseOrNone())
+	now, err := s.derive(log, s.courseOrEmpty())
 	if err != nil {
 		return n, err
 	}
 	withdrawn := withdrawnFiles(log)
 	for _, other := range others {
-		now.tellDifferences(other, withdrawn)
+		now.announceMerge(other, withdrawn)
 	}
-	tellNewTeams(old, now, s.tell)
+	announceNewTeams(old, now, s.notify)
 	return n, now.save()
 }
 
@@ -100,7 +100,7 @@ func Merge(s *Store, dirs []string) (int, error) {
 func removedEverywhere(merged *roster.Roll, folders []*folder) (all []ledger.Person) {
 	stays := make(map[*roster.Student]bool)
 	for _, f := range folders {
-		for _, s := range enrolled(f.Roll) {
+		for _, s := range enrolledStudents(f.Roll) {
 			stays[merged.Of(&s.Ref)] = true
 		}
 	}
@@ -114,12 +114,12 @@ func removedEverywhere(merged *roster.Roll, folders []*folder) (all []ledger.Per
 	return all
 }
 
-// tellDifferences names the decisions of another folder that a merge has not taken. ours are the
+// announceMerge names the decisions of another folder that a merge has not taken. ours are the
 // withdrawnFiles of f.
-func (f *folder) tellDifferences(other *folder, ours map[string]bool) {
-	tell := func(en, zh string, names []string) {
+func (f *folder) announceMerge(other *folder, ours map[string]bool) {
+	announce := func(en, zh string, names []string) {
 		if names != nil {
-			f.store.tell(i18n.Sprintf("%s %s: %s", "%s %s：%s", other.store.dir, i18n.New(en, zh), strings.Join(names, ", ")))
+			f.store.notify(i18n.Sprintf("%s %s: %s", "%s %s：%s", other.store.dir, i18n.New(en, zh), strings.Join(names, ", ")))
 		}
 	}
 	var files []string
@@ -128,7 +128,7 @@ func (f *folder) tellDifferences(other *folder, ours map[string]bool) {
 			files = append(files, filepath.Base(g.Source))
 		}
 	}
-	tell("is merged with its files", "已合并，包含这些文件", files)
+	announce("is merged with its files", "已合并，包含这些文件", files)
 
 	removed := make(map[bool][]string)
 	for _, theirs := range other.Students {
@@ -136,8 +136,8 @@ func (f *folder) tellDifferences(other *folder, ours map[string]bool) {
 			removed[theirs.Removed] = append(removed[theirs.Removed], s.ID)
 		}
 	}
-	tell("has removed students who stay here", "删除了一些学生，这里仍然保留", removed[true])
-	tell("has students who stay removed here", "里有一些学生，这里仍然是已删除", removed[false])
+	announce("has removed students who stay here", "删除了一些学生，这里仍然保留", removed[true])
+	announce("has students who stay removed here", "里有一些学生，这里仍然是已删除", removed[false])
 
 	theirs := withdrawnFiles(other.log)
 	withdrawn := make(map[bool][]string)
@@ -146,12 +146,12 @@ func (f *folder) tellDifferences(other *folder, ours map[string]bool) {
 			withdrawn[gone] = append(withdrawn[gone], g.Source)
 		}
 	}
-	tell("has withdrawn files that count here", "撤回了一些文件，这里仍然使用", withdrawn[true])
-	tell("uses files that stay withdrawn here", "使用了一些文件，这里仍然是已撤回", withdrawn[false])
+	announce("has withdrawn files that count here", "撤回了一些文件，这里仍然使用", withdrawn[true])
+	announce("uses files that stay withdrawn here", "使用了一些文件，这里仍然是已撤回", withdrawn[false])
 
 	if courses, _ := f.log.Courses(); len(courses) < 2 { // otherwise the instructor has to choose
-		tell("has other settings in its course file, which don't apply here", "的课程文件里有不同的设置，在这里不生效",
-			differences("", f.course.written, other.course.written))
+		announce("has other settings in its course file, which don't apply here", "的课程文件里有不同的设置，在这里不生效",
+			differingKeys("", f.course.rawSettings, other.course.rawSettings))
 	}
 }
 
@@ -165,15 +165,15 @@ func withdrawnFiles(log ledger.Log) map[string]bool {
 	return all
 }
 
-// differences returns the keys whose values differ between two tables of a course file.
-func differences(prefix string, a, b map[string]any) (keys []string) {
+// differingKeys returns the keys whose values differ between two tables of a course file.
+func differingKeys(prefix string, a, b map[string]any) (keys []string) {
 	all := slices.AppendSeq(slices.Collect(maps.Keys(a)), maps.Keys(b))
 	slices.Sort(all)
 	for _, key := range slices.Compact(all) {
 		x, isTable := a[key].(map[string]any)
 		y, isTableToo := b[key].(map[string]any)
 		if prefix == "" && (isTable || isTableToo) {
-			keys = append(keys, differences(key+".", x, y)...)
+			keys = append(keys, differingKeys(key+".", x, y)...)
 		} else if fmt.Sprint(a[key]) != fmt.Sprint(b[key]) {
 			keys = append(keys, prefix+key)
 		}
@@ -181,8 +181,8 @@ func differences(prefix string, a, b map[string]any) (keys []string) {
 	return keys
 }
 
-// take copies the labs of another results folder, and its files with the wanted names.
-func (s *Store) take(from *Store, wanted map[string]bool) (int, error) {
+// copyFiles copies the labs of another results folder, and its files with the wanted names.
+func (s *Store) copyFiles(from *Store, wanted map[string]bool) (int, error) {
 	n := 0
 	for _, kind := range []string{"submissions", "traces", "costs", "labs", "records"} { // records last: see Put
 		dir := filepath.Join(from.dir, kind)

@@ -21,7 +21,7 @@ func playMistakes(t *testing.T, r *rand.Rand) {
 	out := t.TempDir()
 	run := func(args ...string) *GradeBook {
 		t.Helper()
-		b, err := command(out, args...)
+		b, err := runCommand(out, args...)
 		if err != nil {
 			t.Fatal(args, err)
 		}
@@ -36,10 +36,10 @@ func playMistakes(t *testing.T, r *rand.Rand) {
 		case mistake == 1 && n > 0: // the download of the week before
 			run(s.commands[n-1][0], files[1])
 		case mistake == 2 && !isWorksheet(t, files[1]): // a list with other times, which is corrected later
-			right := read(t, files[1])
-			put(t, files[1], []byte(strings.ReplaceAll(right, ":00:00", ":30:00")+"9@example.org,2026-10-01 10:00\n"))
+			right := readFile(t, files[1])
+			writeFile(t, files[1], []byte(strings.ReplaceAll(right, ":00:00", ":30:00")+"9@example.org,2026-10-01 10:00\n"))
 			run(files...)
-			put(t, files[1], []byte(right))
+			writeFile(t, files[1], []byte(right))
 			files = files[1:2]
 		}
 		b := run(files...)
@@ -55,7 +55,7 @@ func playMistakes(t *testing.T, r *rand.Rand) {
 		if r.IntN(2) == 0 {
 			others = others[:1]
 		}
-		if _, err := command(out, others...); err != nil {
+		if _, err := runCommand(out, others...); err != nil {
 			continue // it was refused, and so changed nothing
 		}
 		for i, name := range others {
@@ -68,7 +68,7 @@ func playMistakes(t *testing.T, r *rand.Rand) {
 	}
 }
 
-func read(t *testing.T, name string) string {
+func readFile(t *testing.T, name string) string {
 	b, err := os.ReadFile(name)
 	if err != nil {
 		t.Fatal(err)
@@ -77,7 +77,7 @@ func read(t *testing.T, name string) string {
 }
 
 func isWorksheet(t *testing.T, name string) bool {
-	return strings.HasPrefix(read(t, name), "Identifier")
+	return strings.HasPrefix(readFile(t, name), "Identifier")
 }
 
 // gradeFiles returns the files with grades, attempts and uploads.
@@ -86,7 +86,7 @@ func gradeFiles(t *testing.T, out string) map[string]string {
 	names, _ := filepath.Glob(filepath.Join(out, "*.csv")) // the pattern is valid
 	for _, name := range names {
 		if filepath.Base(name) != "inputs.csv" {
-			all[name] = read(t, name)
+			all[name] = readFile(t, name)
 		}
 	}
 	return all
@@ -115,13 +115,13 @@ func playApart(t *testing.T, r *rand.Rand) {
 	play := func(commands [][]string) (b *GradeBook) {
 		var refused [][]string // with a message, so the instructor tries again later
 		for _, args := range commands {
-			if _, err := command(out, args...); err != nil {
+			if _, err := runCommand(out, args...); err != nil {
 				refused = append(refused, args)
 			}
 		}
 		for _, args := range append(refused, nil) {
 			var err error
-			b, err = command(out, args...)
+			b, err = runCommand(out, args...)
 			if err != nil {
 				t.Fatal(args, err)
 			}

@@ -131,7 +131,7 @@ func (m *mockMoodle) download(t *testing.T, dir string) {
 		if m.flat {
 			name = strings.Replace(name, "/", "_", 1)
 		}
-		put(t, filepath.Join(dir, name), lab(t, "package raft // "+author.name+" "+author.code+"\n"))
+		writeFile(t, filepath.Join(dir, name), submissionZip(t, "package raft // "+author.name+" "+author.code+"\n"))
 	}
 }
 
@@ -142,7 +142,7 @@ func (m *mockMoodle) expect(t *testing.T, deadlines, want string, notes ...strin
 	download := filepath.Join(dir, "download")
 	worksheet := filepath.Join(dir, "worksheet.csv")
 	m.download(t, download)
-	put(t, worksheet, m.worksheet(t))
+	writeFile(t, worksheet, m.worksheet(t))
 	course, err := ParseCourse("grade.toml", []byte("time_zone = \"America/New_York\"\nlate = {per_day = 20}\n"+deadlines))
 	if err != nil {
 		t.Fatal(err)
@@ -226,7 +226,7 @@ func TestStudentsWhoCannotSubmitInMoodleAreNoTeam(t *testing.T) {
 		{name: "Ana", groups: []string{"red"}}, {name: "Ben"}, {name: "Cyd", groups: []string{"red", "blue"}},
 	}}
 	name := filepath.Join(t.TempDir(), "worksheet.csv")
-	put(t, name, m.worksheet(t))
+	writeFile(t, name, m.worksheet(t))
 	class, err := FindStudents([]string{name})
 	if err != nil {
 		t.Fatal(err)

@@ -17,8 +17,8 @@ import (
 // A review collects what the instructor has to decide. Each note stays until its remedy or --confirm ends it.
 type review struct {
 	*GradeBook
-	old, peaks map[string]peak // before and after this command
-	confirming map[string]bool // the IDs in Course.Confirm
+	storedStates, states map[string]reviewState // before and after this command
+	confirmedIDs         map[string]bool        // the IDs in Course.Confirm
 }
 
 // wholeClass is the key of the peak with the confirmed settings. No student has this ID.
@@ -26,43 +26,43 @@ const wholeClass = ""
 
 // review fills b.Unresolved, and stores the peaks and the confirmations. past is the last grade book.
 func (s *Store) review(b *GradeBook, uploads *uploader, lab *grader.Lab, past *pastBook, now time.Time) error {
-	old, err := s.peaks()
+	old, err := s.readReviewStates()
 	if err != nil {
 		return err
 	}
-	r := &review{b, old, make(map[string]peak), make(map[string]bool)}
+	r := &review{b, old, make(map[string]reviewState), make(map[string]bool)}
 	for _, name := range b.folder.course.Confirm {
 		if student, _ := b.folder.Find(name); student != nil { // unanswered has checked it
-			r.confirming[student.ID] = true
+			r.confirmedIDs[student.ID] = true
 		}
 	}
-	r.checkFalls(past)
+	r.checkLoweredGrades(past)
 	r.checkUploads(uploads)
-	r.checkEffects(lab, now)
+	r.checkSettings(lab, now)
 	r.checkPeople()
 	r.checkUnreadable()
 	r.checkAttempts()
 	r.checkTimes()
 	r.checkClones()
 	r.checkParts()
-	return s.writePeaks(r.peaks)
+	return s.writeReviewStates(r.states)
 }
 
 func (r *review) confirms(id string) bool {
-	return r.confirming[id] || slices.Contains(r.folder.course.Confirm, everyone)
+	return r.confirmedIDs[id] || slices.Contains(r.folder.course.Confirm, everyone)
 }
 
-// confirmed reports whether the instructor has accepted a note about a student and a subject, and remembers
+// updateConfirmation reports whether the instructor has accepted a note about a student and a subject, and remembers
 // that. Only a note that an earlier command has shown can be confirmed. id is the student's ID.
-func (r *review) confirmed(id, noteID, subject string) bool {
+func (r *review) updateConfirmation(studentID, noteID, subject string) bool {
 	key := noteKey(noteID, subject)
-	p := r.peaks[id]
-	accepted, shown := r.old[id].Notes[key]
-	if p.Notes == nil {
-		p.Notes = make(map[string]bool)
+	state := r.states[studentID]
+	accepted, shown := r.storedStates[studentID].Notes[key]
+	if state.Notes == nil {
+		state.Notes = make(map[string]bool)
 	}
-	p.Notes[key], r.peaks[id] = accepted || (shown && r.confirms(id)), p
-	return p.Notes[key]
+	state.Notes[key], r.states[studentID] = accepted || (shown && r.confirms(studentID)), state
+	return state.Notes[key]
 }
 
 // noteKey returns the key of a note in peak.Notes. It doesn't depend on the note's wording.
@@ -73,10 +73,10 @@ func noteKey(noteID, subject string) string {
 
 var confirmHint = i18n.New(". If it is right: --confirm all", "。确认无误：--confirm all")
 
-// guess lists the students whose grades rest on a guess that nobody has confirmed.
-func (r *review) guess(noteID string, what, remedy i18n.Text, about subject) {
-	r.missing(what, remedy.Add(confirmHint), func(g *Grade) string {
-		if text := about(g); text != "" && !r.confirmed(g.ID, noteID, text) {
+// noteAssumption lists the students whose grades rest on a guess that nobody has confirmed.
+func (r *review) noteAssumption(noteID string, message, remedy i18n.Text, subjectOf subjectFunc) {
+	r.noteStudents(message, remedy.Add(confirmHint), func(g *Grade) string {
+		if text := subjectOf(g); text != "" && !r.updateConfirmation(g.ID, noteID, text) {
 			return text
 		}
 		return ""
@@ -84,20 +84,20 @@ func (r *review) guess(noteID string, what, remedy i18n.Text, about subject) {
 }
 
 // keepConfirmations is for a guess that this command doesn't list, but that an earlier one may have listed.
-func (r *review) keepConfirmations(noteID string, about subject) {
+func (r *review) keepConfirmations(noteID string, subjectOf subjectFunc) {
 	for _, g := range r.Students {
-		text := about(g)
-		if _, shown := r.old[g.ID].Notes[noteKey(noteID, text)]; shown {
-			r.confirmed(g.ID, noteID, text)
+		text := subjectOf(g)
+		if _, shown := r.storedStates[g.ID].Notes[noteKey(noteID, text)]; shown {
+			r.updateConfirmation(g.ID, noteID, text)
 		}
 	}
 }
 
-// missing lists the students whose grades lack information. That can't be confirmed.
-func (r *review) missing(what, remedy i18n.Text, about subject) {
+// noteStudents lists the students whose grades lack information. That can't be confirmed.
+func (r *review) noteStudents(message, remedy i18n.Text, subjectOf subjectFunc) {
 	var students []i18n.Text
 	for _, g := range r.Students {
-		text := about(g)
+		text := subjectOf(g)
 		if text == "" {
 			continue
 		}
@@ -105,24 +105,24 @@ func (r *review) missing(what, remedy i18n.Text, about subject) {
 		// Confirmations are stored by subject, so the word that explains an ID is only added here.
 		first, _, _ := strings.Cut(text, " ")
 		if g.student.Attempt(strings.TrimSuffix(first, ",")) != nil {
-			students = append(students, i18n.Sprintf("%s (attempt %s)", "%s（提交 %s）", called(g.student), text))
+			students = append(students, i18n.Sprintf("%s (attempt %s)", "%s（提交 %s）", formatStudents(g.student), text))
 		} else {
-			students = append(students, i18n.Sprintf("%s (%s)", "%s（%s）", called(g.student), text))
+			students = append(students, i18n.Sprintf("%s (%s)", "%s（%s）", formatStudents(g.student), text))
 		}
 	}
 	if students != nil {
-		r.unresolved(i18n.Sprintf("%s: %s. %s", "%s：%s。%s", what, i18n.Join(students, comma), remedy))
+		r.addUnresolved(i18n.Sprintf("%s: %s. %s", "%s：%s。%s", message, i18n.Join(students, comma), remedy))
 	}
 }
 
-// list adds a finding that the instructor can confirm, unless it is empty.
-func (r *review) list(f coursefile.Finding) {
+// noteFinding adds a finding that the instructor can confirm, unless it is empty.
+func (r *review) noteFinding(f coursefile.Finding) {
 	if len(f.Keys) > 0 {
-		r.unresolved(f.Message().Add(confirmHint))
+		r.addUnresolved(f.Message().Add(confirmHint))
 	}
 }
 
-func (r *review) unresolved(note i18n.Text) {
+func (r *review) addUnresolved(note i18n.Text) {
 	r.Notes = append(r.Notes, note)
 	r.Unresolved = append(r.Unresolved, note)
 }
@@ -135,16 +135,16 @@ func (b *GradeBook) noteGrades(past *pastBook) {
 	for _, g := range b.Students {
 		late = late || g.Late || g.LateDays > 0 || !g.Extension.IsZero()
 		if g.penalized {
-			penalized = append(penalized, called(g.student))
+			penalized = append(penalized, formatStudents(g.student))
 		}
 		if g.Verdict == Graded {
 			releases[g.record.Spec.Go] = true
 		}
 	}
 	if penalized != nil {
-		b.Notes = append(b.Notes, i18n.Sprintf("Late penalty: %s", "迟交扣分：%s", few(penalized)))
+		b.Notes = append(b.Notes, i18n.Sprintf("Late penalty: %s", "迟交扣分：%s", joinFirstTen(penalized)))
 	}
-	if late && b.folder.course.penalizes() && slices.ContainsFunc(b.Uploads, func(u *Upload) bool { return u.System == lms.Canvas }) {
+	if late && b.folder.course.hasLatePenalty() && slices.ContainsFunc(b.Uploads, func(u *Upload) bool { return u.System == lms.Canvas }) {
 		note := i18n.New("Turn off the late policy in Canvas before you upload, or it deducts for lateness a second time",
 			"上传前请关闭 Canvas 的迟交规则，否则它会再扣一次分")
 		if perDay := b.folder.course.Late.PerDay; perDay > 0 {
@@ -155,7 +155,7 @@ func (b *GradeBook) noteGrades(past *pastBook) {
 	}
 	if len(releases) > 1 {
 		b.Notes = append(b.Notes, i18n.Sprintf("The results come from several Go releases: %s. To use one for everyone, add --regrade",
-			"这些结果来自不同的 Go 版本：%s。要对所有人使用同一个版本，请加上 --regrade", few(slices.Sorted(maps.Keys(releases)))))
+			"这些结果来自不同的 Go 版本：%s。要对所有人使用同一个版本，请加上 --regrade", joinFirstTen(slices.Sorted(maps.Keys(releases)))))
 	}
 }
 

@@ -10,9 +10,9 @@ import (
 )
 
 // classWithNotes grades a class with a note about a setting and a note about a student.
-func classWithNotes(t *testing.T) audit {
-	a := audit{T: t, dir: t.TempDir()}
-	put(t, filepath.Join(a.dir, "x.zip"), lab(t, "++++"))
+func classWithNotes(t *testing.T) workspace {
+	a := workspace{T: t, dir: t.TempDir()}
+	writeFile(t, filepath.Join(a.dir, "x.zip"), submissionZip(t, "++++"))
 	a.write("class.csv", "student,path,submitted\nana,x.zip,2026-10-09 12:00")
 	a.write("extensions.csv", "student,extended until\nZed Nobody,2026-10-11 12:00")
 	a.write("c.toml", "time_zone = 'UTC'\ndue = 2026-10-10T12:00:00\nlate.per_day = 10\nsafety.part_cap = 0.5")
@@ -50,7 +50,7 @@ func TestConfirmationsOfEarlierReleasesCount(t *testing.T) {
 
 // A note whose ID was changed would lose its confirmations.
 func TestReleasedNotesKeepTheirIDs(t *testing.T) {
-	source := read(t, "guesses.go") + read(t, "effects.go") + read(t, "../../internal/coursefile/coursefile.go")
+	source := readFile(t, "guesses.go") + readFile(t, "effects.go") + readFile(t, "../../internal/coursefile/coursefile.go")
 	for id := range releasedNoteNames {
 		if n := strings.Count(source, strconv.Quote(id)); n != 1 {
 			t.Errorf("%d notes have the ID %q, want one", n, id)
@@ -60,8 +60,8 @@ func TestReleasedNotesKeepTheirIDs(t *testing.T) {
 
 // Earlier releases listed a time that they had asked for.
 func TestDroppedNoteKeepsItsConfirmation(t *testing.T) {
-	a := audit{T: t, dir: t.TempDir()}
-	put(t, filepath.Join(a.dir, "ana_LATE_801_9001_lab.zip"), lab(t, "++++"))
+	a := workspace{T: t, dir: t.TempDir()}
+	writeFile(t, filepath.Join(a.dir, "ana_LATE_801_9001_lab.zip"), submissionZip(t, "++++"))
 	a.write("c.toml", abbreviations.Replace("LATE"))
 	a.write("times.csv", "student,submitted\nana,2026-10-11 10:00")
 	key := noteKey("time-apart", a.run("c.toml", "ana_LATE_801_9001_lab.zip").Students[0].attempt.Label)
@@ -69,7 +69,7 @@ func TestDroppedNoteKeepsItsConfirmation(t *testing.T) {
 
 	a.write("results/highest.json", `{"ana": {"notes": {"`+key+`": true}}}`)
 	a.run()
-	if stored := read(t, filepath.Join(a.dir, "results/highest.json")); !strings.Contains(stored, key+`":true`) {
+	if stored := readFile(t, filepath.Join(a.dir, "results/highest.json")); !strings.Contains(stored, key+`":true`) {
 		t.Errorf("the confirmation is lost: %s", stored)
 	}
 }

@@ -20,8 +20,8 @@ func withRace(lab *grader.Lab, test string) *grader.Result {
 	return res
 }
 
-// shownUnder returns what a student sees of a result under a course file.
-func shownUnder(t *testing.T, file string, lab *grader.Lab, res *grader.Result) *grader.Result {
+// applyCourseFile returns what a student sees of a result under a course file.
+func applyCourseFile(t *testing.T, file string, lab *grader.Lab, res *grader.Result) *grader.Result {
 	t.Helper()
 	c, err := ParseCourse("grade.toml", []byte(file))
 	if err != nil {
@@ -45,12 +45,12 @@ const enforceAll = `tests.enforce_advice = ["*"]`
 func TestEnforcedRaceTriggersNoCap(t *testing.T) {
 	lab := labForRaces(t)
 	res := withRace(lab, "election/duels")
-	plain := shownUnder(t, enforceAll, lab, res)
+	plain := applyCourseFile(t, enforceAll, lab, res)
 	if plain.Points >= plain.Max {
 		t.Fatal("the race costs no points")
 	}
 	for _, limit := range []string{"safety.part_cap = 50", "safety.total_cap = 50"} {
-		if got := shownUnder(t, enforceAll+"\n"+limit, lab, res).Points; got != plain.Points {
+		if got := applyCourseFile(t, enforceAll+"\n"+limit, lab, res).Points; got != plain.Points {
 			t.Errorf("%s: expected %g points, found %g", limit, plain.Points, got)
 		}
 	}
@@ -69,7 +69,7 @@ func TestRacesCountOnlyWhereAFullGradingLooks(t *testing.T) {
 		{"agreement", "election/duels", grader.Passed},
 	} {
 		lab.Races = []string{c.listed}
-		if got := shownUnder(t, enforceAll, lab, withRace(lab, c.racy)).Status; got != c.want {
+		if got := applyCourseFile(t, enforceAll, lab, withRace(lab, c.racy)).Status; got != c.want {
 			t.Errorf("%+v: found %v", c, got)
 		}
 	}
@@ -80,7 +80,7 @@ func TestFindingsOfVetFollowTheShownStatus(t *testing.T) {
 	res := resultFailing(lab, "election/duels")
 	res.Vet = []grader.VetFinding{{Check: "sharedlog"}}
 	for file, want := range map[string]int{"": 0, `tests.drop = ["election/duels"]`: 1} {
-		if got := shownUnder(t, file, lab, res).Vet; len(got) != want {
+		if got := applyCourseFile(t, file, lab, res).Vet; len(got) != want {
 			t.Errorf("%q: expected %d findings, found %v", file, want, got)
 		}
 	}

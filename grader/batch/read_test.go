@@ -155,8 +155,8 @@ func TestCommitOfAHostileRepository(t *testing.T) {
 			}
 			return strings.TrimSpace(string(out))
 		}
-		put(t, filepath.Join(dir, "raft", "raft.go"), []byte("package raft\n"))
-		put(t, filepath.Join(dir, ".gitattributes"), []byte("*.go filter=evil diff=evil export-subst\n"))
+		writeFile(t, filepath.Join(dir, "raft", "raft.go"), []byte("package raft\n"))
+		writeFile(t, filepath.Join(dir, ".gitattributes"), []byte("*.go filter=evil diff=evil export-subst\n"))
 		git("init", "-q")
 		git("add", ".")
 		git("commit", "-qm", "handed in")
@@ -166,7 +166,7 @@ func TestCommitOfAHostileRepository(t *testing.T) {
 		dir, git := fresh(t)
 		owned := filepath.Join(t.TempDir(), "owned")
 		run := "touch '" + owned + "'; cat"
-		put(t, filepath.Join(dir, ".git", "hooks", "post-checkout"), []byte("#!/bin/sh\n"+run+"\n"))
+		writeFile(t, filepath.Join(dir, ".git", "hooks", "post-checkout"), []byte("#!/bin/sh\n"+run+"\n"))
 		os.Chmod(filepath.Join(dir, ".git", "hooks", "post-checkout"), 0o777)
 		for _, key := range []string{
 			"filter.evil.smudge", "filter.evil.clean", "filter.evil.process", "diff.evil.textconv", "diff.evil.command", "diff.external",
@@ -207,17 +207,17 @@ func TestCommitOfAHostileRepository(t *testing.T) {
 	for name, lead := range map[string]func(t *testing.T, dir, victim string){
 		".git": func(t *testing.T, dir, victim string) {
 			os.RemoveAll(filepath.Join(dir, ".git"))
-			put(t, filepath.Join(dir, ".git"), []byte("gitdir: "+filepath.Join(victim, ".git")+"\n"))
+			writeFile(t, filepath.Join(dir, ".git"), []byte("gitdir: "+filepath.Join(victim, ".git")+"\n"))
 		},
 		"refs": func(t *testing.T, dir, victim string) {
 			os.RemoveAll(filepath.Join(dir, ".git", "refs"))
 			os.Symlink(filepath.Join(victim, ".git", "refs"), filepath.Join(dir, ".git", "refs"))
 		},
 		"commondir": func(t *testing.T, dir, victim string) {
-			put(t, filepath.Join(dir, ".git", "commondir"), []byte(filepath.Join(victim, ".git")+"\n"))
+			writeFile(t, filepath.Join(dir, ".git", "commondir"), []byte(filepath.Join(victim, ".git")+"\n"))
 		},
 		"objects/info/alternates": func(t *testing.T, dir, victim string) {
-			put(t, filepath.Join(dir, ".git", "objects", "info", "alternates"), []byte(filepath.Join(victim, ".git", "objects")+"\n"))
+			writeFile(t, filepath.Join(dir, ".git", "objects", "info", "alternates"), []byte(filepath.Join(victim, ".git", "objects")+"\n"))
 		},
 	} {
 		t.Run(strings.ReplaceAll(name, "/", "_"), func(t *testing.T) {
@@ -377,7 +377,7 @@ func TestLargeArchiveInADownload(t *testing.T) {
 }
 
 func TestBackslashesSeparateFolders(t *testing.T) {
-	want, err := Unpack("zip", lab(t, "++++"))
+	want, err := Unpack("zip", submissionZip(t, "++++"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -390,22 +390,22 @@ func TestBackslashesSeparateFolders(t *testing.T) {
 
 	const folder = `all\Ana_1_assignsubmission_file\`
 	download := filepath.Join(t.TempDir(), "download.zip")
-	put(t, download, zipped(t, member{`all\`, "", 0}, member{folder, "", 0}, member{folder + "lab.zip", string(zipped(t, members...)), 0}))
-	if b, err := command(t.TempDir(), download); err != nil || b.finals()["Ana"] != 100 {
+	writeFile(t, download, zipped(t, member{`all\`, "", 0}, member{folder, "", 0}, member{folder + "lab.zip", string(zipped(t, members...)), 0}))
+	if b, err := runCommand(t.TempDir(), download); err != nil || b.finalPoints()["Ana"] != 100 {
 		t.Errorf("a download with backslashes: %+v, %v", b, err)
 	}
 }
 
 func TestRereadAttemptKeepsItsID(t *testing.T) {
 	const upload = "ana_LATE_801_9001_lab.zip"
-	a := audit{T: t, dir: t.TempDir()}
-	put(t, filepath.Join(a.dir, upload), []byte("damaged"))
+	a := workspace{T: t, dir: t.TempDir()}
+	writeFile(t, filepath.Join(a.dir, upload), []byte("damaged"))
 	id := a.run(upload).Students[0].attempt.Label
 	a.write("c.toml", abbreviations.Replace("LATE | students.ana = {reason = 'x', submitted."+id+" = @@11T10:00:00Z}"))
 	a.run("c.toml")
 
-	put(t, filepath.Join(a.dir, upload), lab(t, "++++"))
-	if got := a.run(upload).finals()["ana"]; got != 90 {
+	writeFile(t, filepath.Join(a.dir, upload), submissionZip(t, "++++"))
+	if got := a.run(upload).finalPoints()["ana"]; got != 90 {
 		t.Errorf("ana has %v points, want 90", got)
 	}
 }

@@ -104,8 +104,8 @@ func (r *Record) reject(u *Rejection) *Record {
 	return r
 }
 
-// conclude sets the verdict from what grader.Grade returned.
-func (r *Record) conclude(res *grader.Result, err error) *Record {
+// setOutcome sets the verdict from what grader.Grade returned.
+func (r *Record) setOutcome(res *grader.Result, err error) *Record {
 	var be *submission.Error
 	switch {
 	case err == nil:
@@ -133,7 +133,7 @@ func (r *Record) conclude(res *grader.Result, err error) *Record {
 }
 
 // JSON returns the record as it is stored.
-func (r *Record) JSON() []byte { return indented(r) }
+func (r *Record) JSON() []byte { return indentedJSON(r) }
 
 // compact saves memory when thousands of records are open. It drops the spare capacity that decoding
 // leaves, and shares the lab's texts, which are the same in all of them.

@@ -10,13 +10,13 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 )
 
-// erased stands for a name or a path that is gone.
-const erased = "(erased)"
+// erasedMarker stands for a name or a path that is gone.
+const erasedMarker = "(erased)"
 
 // A redactor finds the names of one student in free text, and removes them from paths.
 type redactor struct {
 	*regexp.Regexp        // its two groups are the characters around a name
-	home           string // the results folder
+	resultsDir     string // the results folder
 }
 
 func newRedactor(id string, persons []ledger.Person, results string) *redactor {
@@ -32,14 +32,14 @@ func newRedactor(id string, persons []ledger.Person, results string) *redactor {
 	for i, name := range names {
 		names[i] = regexp.QuoteMeta(name)
 	}
-	return &redactor{regexp.MustCompile(`(?i)(^|[^\p{Latin}\d])(?:` + strings.Join(names, "|") + `)($|[^\p{Latin}\d])`), absolute(results)}
+	return &redactor{regexp.MustCompile(`(?i)(^|[^\p{Latin}\d])(?:` + strings.Join(names, "|") + `)($|[^\p{Latin}\d])`), absolutePath(results)}
 }
 
-// path returns a path without the names. It keeps the folders that also contain the results, and own, which
+// redactPath returns a path without the names. It keeps the folders that also contain the results, and own, which
 // is the name of the file's author. That may be a namesake.
-func (r *redactor) path(path, own string) string {
+func (r *redactor) redactPath(path, author string) string {
 	at := 0
-	for i := 0; i < min(len(path), len(r.home)) && path[i] == r.home[i]; i++ {
+	for i := 0; i < min(len(path), len(r.resultsDir)) && path[i] == r.resultsDir[i]; i++ {
 		if path[i] == filepath.Separator {
 			at = i + 1
 		}
@@ -48,8 +48,8 @@ func (r *redactor) path(path, own string) string {
 	for m := r.FindStringSubmatchIndex(path[at:]); m != nil; m = r.FindStringSubmatchIndex(path[at:]) {
 		start := at + m[3]
 		end := at + m[4]
-		replacement := erased
-		if end-start <= len(own) && strings.Contains(path[max(0, end-len(own)):min(len(path), start+len(own))], own) {
+		replacement := erasedMarker
+		if end-start <= len(author) && strings.Contains(path[max(0, end-len(author)):min(len(path), start+len(author))], author) {
 			replacement = path[start:end]
 		}
 		out = out + path[at:start] + replacement
@@ -58,12 +58,12 @@ func (r *redactor) path(path, own string) string {
 	return out + path[at:]
 }
 
-// sources returns a path without the names for each file and each merged folder of a log. Different paths
+// redactSources returns a path without the names for each file and each merged folder of a log. Different paths
 // stay different, or else one list would correct another. gone reports whether an attempt is being erased.
-func (r *redactor) sources(log ledger.Log, gone func(ledger.Attempt) bool) map[string]string {
+func (r *redactor) redactSources(log ledger.Log, gone func(ledger.Attempt) bool) map[string]string {
 	var paths []string
 	authors := make(map[string]string)
-	taken := make(map[string]bool)
+	used := make(map[string]bool)
 	for _, f := range log {
 		paths = append(paths, f.From...)
 		for _, file := range f.Input.Files() {
@@ -74,26 +74,26 @@ func (r *redactor) sources(log ledger.Log, gone func(ledger.Attempt) bool) map[s
 		}
 	}
 	for _, path := range paths {
-		taken[path] = true
+		used[path] = true
 	}
 	all := make(map[string]string)
 	for _, path := range paths {
 		if _, known := all[path]; known {
 			continue
 		}
-		short := r.path(path, authors[path])
-		all[path] = short
-		for n := 2; short != path && taken[all[path]]; n++ {
-			all[path] = fmt.Sprint(short, " ", n)
+		redacted := r.redactPath(path, authors[path])
+		all[path] = redacted
+		for n := 2; redacted != path && used[all[path]]; n++ {
+			all[path] = fmt.Sprint(redacted, " ", n)
 		}
-		taken[all[path]] = true
+		used[all[path]] = true
 	}
 	return all
 }
 
 // redact removes the names from the paths in a copy of a fact, whose Input must be a copy too.
 func (r *redactor) redact(f *ledger.Entry, sources map[string]string) {
-	f.Home = r.path(f.Home, "")
+	f.Home = r.redactPath(f.Home, "")
 	f.From, f.Withdrawn = slices.Clone(f.From), slices.Clone(f.Withdrawn)
 	for i, dir := range f.From {
 		f.From[i] = sources[dir]
@@ -109,10 +109,10 @@ func (r *redactor) redact(f *ledger.Entry, sources map[string]string) {
 	}
 	for i := range f.Input.Attempts {
 		a := &f.Input.Attempts[i]
-		a.Source, a.Path, a.Files = sources[a.Source], r.path(a.Path, a.ID), slices.Clone(a.Files)
-		a.Commit, a.Folder = r.path(a.Commit, a.ID), r.path(a.Folder, a.ID)
+		a.Source, a.Path, a.Files = sources[a.Source], r.redactPath(a.Path, a.ID), slices.Clone(a.Files)
+		a.Commit, a.Folder = r.redactPath(a.Commit, a.ID), r.redactPath(a.Folder, a.ID)
 		for k, file := range a.Files {
-			a.Files[k].Path, a.Files[k].Name = r.path(file.Path, a.ID), r.path(file.Name, a.ID)
+			a.Files[k].Path, a.Files[k].Name = r.redactPath(file.Path, a.ID), r.redactPath(file.Name, a.ID)
 		}
 	}
 }

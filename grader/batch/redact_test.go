@@ -18,7 +18,7 @@ func TestRedactedPaths(t *testing.T) {
 		{"bob-Bob-bobby.csv", "", "(erased)-(erased)-bobby.csv"},
 		{filepath.Join(home, "bob.csv"), "", filepath.Join(home, "(erased).csv")},
 	} {
-		if got := r.path(c.path, c.own); got != c.want {
+		if got := r.redactPath(c.path, c.own); got != c.want {
 			t.Errorf("%s of %q: %s, expected %s", c.path, c.own, got, c.want)
 		}
 	}

@@ -21,9 +21,9 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// stored are results folders that releases wrote, and their course files. Format 1 is that of
+// releasedFolders are results folders that releases wrote, and their course files. Format 1 is that of
 // 2a099c0, format 2 that of b13967f and b0086f2.
-var stored = []struct{ release, results, course string }{
+var releasedFolders = []struct{ release, results, course string }{
 	{"2a099c0", "results", "small.toml"},
 	{"b13967f", "results-builtin", "builtin.toml"},
 	{"b0086f2", "results", "course.toml"},
@@ -67,8 +67,8 @@ func openRelease(t *testing.T, release, results, courseFile string) (*Store, *Co
 	return store, course, lab
 }
 
-// grades returns the columns of a grade book that hold grades: up to the points of the parts.
-func grades(t *testing.T, book []byte) [][]string {
+// gradeColumns returns the columns of a grade book that hold grades: up to the points of the parts.
+func gradeColumns(t *testing.T, book []byte) [][]string {
 	t.Helper()
 	rows, err := csv.NewReader(bytes.NewReader(book)).ReadAll()
 	if err != nil || len(rows) < 2 {
@@ -83,7 +83,7 @@ func grades(t *testing.T, book []byte) [][]string {
 
 func equalGrades(t *testing.T, what string, got, want []byte) {
 	t.Helper()
-	if g, w := grades(t, got), grades(t, want); !slices.EqualFunc(g, w, slices.Equal) {
+	if g, w := gradeColumns(t, got), gradeColumns(t, want); !slices.EqualFunc(g, w, slices.Equal) {
 		t.Errorf("%s: %q, expected %q", what, g, w)
 	}
 }
@@ -117,7 +117,7 @@ func classOf(t *testing.T, s *Store) *Class {
 
 // Results of former releases can be merged and continued, and no grade changes.
 func TestReleasedResults(t *testing.T) {
-	for _, r := range stored {
+	for _, r := range releasedFolders {
 		t.Run(r.release+"/"+r.results, func(t *testing.T) {
 			dir := unpackRelease(t, r.release)
 			results := filepath.Join(dir, r.results)
@@ -125,7 +125,7 @@ func TestReleasedResults(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			students := len(grades(t, want)) - 1
+			students := len(gradeColumns(t, want)) - 1
 			course, err := ReadCourse(filepath.Join(dir, r.course))
 			if err != nil {
 				t.Fatal(err)
@@ -177,7 +177,7 @@ func TestReleasedResults(t *testing.T) {
 
 // Folders of former releases accept a late student, and keep the course file from then on.
 func TestReleasedResultsAcceptALateStudent(t *testing.T) {
-	for _, r := range stored {
+	for _, r := range releasedFolders {
 		store, course, tests := openRelease(t, r.release, r.results, r.course)
 		if _, err := store.Course(); err == nil && (course.hasDeadline() || course.Seeds.First > 1) {
 			t.Errorf("%v: the folder opens without its rules", r)
@@ -188,8 +188,8 @@ func TestReleasedResultsAcceptALateStudent(t *testing.T) {
 		}
 		kept, _ := store.Lab(m.LabHash) // not there for a lab that a user wrote
 		late := Student{ID: "zoe", Path: filepath.Join(t.TempDir(), "zoe.zip")}
-		put(t, late.Path, lab(t, ada))
-		o := Options{Class: &Class{Students: []Student{late}}, Course: course, Lab: tests, Store: store, Executor: passing{cmp.Or(kept, tests)}}
+		writeFile(t, late.Path, submissionZip(t, ada))
+		o := Options{Class: &Class{Students: []Student{late}}, Course: course, Lab: tests, Store: store, Executor: passingExecutor{cmp.Or(kept, tests)}}
 		if _, err := Run(t.Context(), o); err != nil {
 			t.Fatal(err)
 		}
@@ -209,7 +209,7 @@ func TestReleasedResultsAcceptALateStudent(t *testing.T) {
 
 // New submissions get the tests of the class, not those of this release.
 func TestReleasedTests(t *testing.T) {
-	for _, r := range stored[:3] { // not of a lab that a user wrote
+	for _, r := range releasedFolders[:3] { // not of a lab that a user wrote
 		s := ReadStore(filepath.Join(unpackRelease(t, r.release), r.results))
 		m, err := s.Manifest()
 		if err != nil {
@@ -259,7 +259,7 @@ func TestNewerResults(t *testing.T) {
 // The facts of release 47a1d1d5 have format 1. They give the same grades, and each way back works on them.
 func TestFactsOfFormat1(t *testing.T) {
 	store, course, lab := openRelease(t, "47a1d1d5", "semester/results", "semester/grade.toml")
-	want := store.pastGrades("grades.json").graded()
+	want := store.readPastBook("grades.json").gradesByID()
 	run := func(withdraw ...string) *GradeBook {
 		t.Helper()
 		var err error
@@ -288,7 +288,7 @@ func TestFactsOfFormat1(t *testing.T) {
 		t.Fatal(err)
 	}
 	delete(want, "Eve")
-	if got := run().finals(); !maps.EqualFunc(got, want, func(final float64, g *pastGrade) bool { return final == g.Final }) {
+	if got := run().finalPoints(); !maps.EqualFunc(got, want, func(final float64, g *pastGrade) bool { return final == g.Final }) {
 		t.Errorf("without Eve: %v", got)
 	}
 	for name, data := range snapshot(t, store.dir) {

@@ -13,7 +13,7 @@ import (
 // Course returns the course file that the folder was last given, or an empty course. It fails if that
 // would lose rules: if merged folders have different files, or if an earlier release didn't store the file.
 func (s *Store) Course() (*Course, error) {
-	log, err := s.facts()
+	log, err := s.readLedger()
 	if err != nil {
 		return nil, err
 	}
@@ -24,7 +24,7 @@ func (s *Store) Course() (*Course, error) {
 			"the merged folders have different course files, %s and %s. Name the one that counts for everyone: --course FILE",
 			"合并的文件夹使用了不同的课程文件：%s 和 %s。请指定对所有人生效的那一个：--course FILE", all[0].Source, all[1].Source)
 	case len(all) == 1:
-		return s.storedCourse(s.located(log, all[0]))
+		return s.storedCourse(s.relocateCourse(log, all[0]))
 	case slices.ContainsFunc(log, func(f *ledger.Entry) bool { return f.LostCourse }):
 		return nil, i18n.Errorf(
 			"%s was graded with a course file, but doesn't contain it. Add --course FILE once, and the folder keeps it",
@@ -33,11 +33,11 @@ func (s *Store) Course() (*Course, error) {
 	return &Course{}, nil
 }
 
-// located returns a course file with its new path, if it has moved along with the results folder.
-func (s *Store) located(log ledger.Log, c *ledger.Course) *ledger.Course {
-	fact := log[slices.IndexFunc(log, func(f *ledger.Entry) bool { return f.Course == c })]
+// relocateCourse returns a course file with its new path, if it has moved along with the results folder.
+func (s *Store) relocateCourse(log ledger.Log, c *ledger.Course) *ledger.Course {
+	entry := log[slices.IndexFunc(log, func(f *ledger.Entry) bool { return f.Course == c })]
 	moved := *c
-	moved.Source = ledger.Moved(c.Source, fact.Home, absolute(s.dir))
+	moved.Source = ledger.Moved(c.Source, entry.Home, absolutePath(s.dir))
 	if _, err := os.Stat(moved.Source); err != nil {
 		return c
 	}
@@ -56,53 +56,53 @@ func (s *Store) storedCourse(stored *ledger.Course) (*Course, error) {
 		c.Lab = s.dir
 	}
 	if stored.Given != "" {
-		c.given, err = s.Submission(stored.Given)
+		c.givenFiles, err = s.Submission(stored.Given)
 	}
 	return c, err
 }
 
-// edited reports whether the file has changed since the folder stored it.
-func (c *Course) edited() bool {
+// wasEdited reports whether the file has changed since the folder stored it.
+func (c *Course) wasEdited() bool {
 	if c.stored == nil {
 		return false
 	}
-	_, missing := os.Stat(c.stored.Source)
+	_, statErr := os.Stat(c.stored.Source)
 	now, err := ReadCourse(c.stored.Source)
-	return missing == nil && (err != nil || now.file.Text != c.stored.Text)
+	return statErr == nil && (err != nil || now.file.Text != c.stored.Text)
 }
 
-// courseFact returns the fact that makes c the folder's course file, or nil if none is needed.
-func (s *Store) courseFact(log ledger.Log, c *Course) (*ledger.Course, error) {
+// newCourseVersion returns the fact that makes c the folder's course file, or nil if none is needed.
+func (s *Store) newCourseVersion(log ledger.Log, c *Course) (*ledger.Course, error) {
 	if c.file == nil {
 		return nil, nil
 	}
-	fact := *c.file
+	version := *c.file
 	if c.Given != "" {
 		if given, err := ReadSubmission(c.Given); err == nil { // givenCode reports errors
-			fact.Given = given.Hash()
-			if err := s.PutSubmission(fact.Given, given.Zip()); err != nil {
+			version.Given = given.Hash()
+			if err := s.PutSubmission(version.Given, given.Zip()); err != nil {
 				return nil, err
 			}
 		}
 	}
 	var current []*ledger.Course
-	current, fact.Replaces = log.Courses()
-	if len(current) == 1 && current[0].Text == fact.Text && current[0].Given == fact.Given {
+	current, version.Replaces = log.Courses()
+	if len(current) == 1 && current[0].Text == version.Text && current[0].Given == version.Given {
 		return nil, nil
 	}
-	return &fact, nil
+	return &version, nil
 }
 
-// absolute returns a path that doesn't depend on the current folder.
-func absolute(name string) string {
+// absolutePath returns a path that doesn't depend on the current folder.
+func absolutePath(name string) string {
 	if abs, err := filepath.Abs(name); err == nil {
 		return abs
 	}
 	return name
 }
 
-// courseOrNone is for work that writes no grades. Report needs the right course.
-func (s *Store) courseOrNone() *Course {
+// courseOrEmpty is for work that writes no grades. Report needs the right course.
+func (s *Store) courseOrEmpty() *Course {
 	c, err := s.Course()
 	if err != nil {
 		return &Course{}

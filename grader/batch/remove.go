@@ -21,13 +21,13 @@ func (s *Store) Remove(class *Class, names []string, others bool) ([]string, err
 		return nil, err
 	}
 	defer unlock()
-	log, err := s.facts()
+	log, err := s.readLedger()
 	if err != nil {
 		return nil, err
 	}
-	course := s.courseOrNone()
-	both := course.roll(append(slices.Clip(log), class.unread()))
-	gone, err := leaving(both, names, others)
+	course := s.courseOrEmpty()
+	both := course.buildRoster(append(slices.Clip(log), class.trialEntry()))
+	gone, err := studentsToRemove(both, names, others)
 	if err != nil {
 		return nil, err
 	}
@@ -39,7 +39,7 @@ func (s *Store) Remove(class *Class, names []string, others bool) ([]string, err
 		found, _ := both.Find(st.ID) // a name that fits several students stays
 		return slices.Contains(gone, found)
 	}
-	class.Students, class.found = slices.DeleteFunc(class.Students, out), slices.DeleteFunc(class.found, out)
+	class.Students, class.originalStudents = slices.DeleteFunc(class.Students, out), slices.DeleteFunc(class.originalStudents, out)
 	f, err := s.derive(log.Add(ledger.Entry{Removed: class.removed}, time.Now()), course)
 	if err != nil {
 		return nil, err
@@ -47,8 +47,8 @@ func (s *Store) Remove(class *Class, names []string, others bool) ([]string, err
 	return ids, f.save()
 }
 
-// leaving returns the students with the names and, with others, those that the last input doesn't name.
-func leaving(r *roster.Roll, names []string, others bool) (gone []*roster.Student, err error) {
+// studentsToRemove returns the students with the names and, with others, those that the last input doesn't name.
+func studentsToRemove(r *roster.Roll, names []string, onlyThese bool) (gone []*roster.Student, err error) {
 	named := make(map[*roster.Student]bool)
 	for _, name := range names {
 		s, err := findStudent(r, name)
@@ -57,16 +57,16 @@ func leaving(r *roster.Roll, names []string, others bool) (gone []*roster.Studen
 		}
 		named[s] = true
 	}
-	left := false
+	anyoneStays := false
 	for _, s := range r.Students {
-		leftOut := others && !s.InLast && !s.Removed
+		leftOut := onlyThese && !s.InLast && !s.Removed
 		if named[s] || leftOut {
 			gone = append(gone, s)
 		} else if !s.Removed || s.InLast {
-			left = true
+			anyoneStays = true
 		}
 	}
-	if !left && gone != nil {
+	if !anyoneStays && gone != nil {
 		return nil, i18n.Errorf("no student is left", "没有剩下任何学生")
 	}
 	return gone, nil

@@ -16,9 +16,9 @@ func TestRemove(t *testing.T) {
 	subs := filepath.Join(dir, "submissions")
 	list := filepath.Join(dir, "list.csv")
 	for _, name := range []string{"ada", "bob"} {
-		put(t, filepath.Join(subs, name+".zip"), lab(t, "package raft // "+name+"\n"))
+		writeFile(t, filepath.Join(subs, name+".zip"), submissionZip(t, "package raft // "+name+"\n"))
 	}
-	put(t, list, []byte("student\nada\nBob Smith\nchen\ndana\n")) // Bob's name isn't that of his submission
+	writeFile(t, list, []byte("student\nada\nBob Smith\nchen\ndana\n")) // Bob's name isn't that of his submission
 	store, err := OpenStore(out)
 	if err != nil {
 		t.Fatal(err)
@@ -36,7 +36,7 @@ func TestRemove(t *testing.T) {
 		o := mockOptions(t, out)
 		o.Class = class
 		o.Course = &Course{}
-		o.Executor = passing{o.Lab}
+		o.Executor = passingExecutor{o.Lab}
 		if _, err := Run(t.Context(), o); err != nil {
 			t.Fatal(err)
 		}
@@ -90,9 +90,9 @@ func TestGradeBookOfEarlierBatch(t *testing.T) {
 	subs := filepath.Join(dir, "submissions")
 	book := filepath.Join(dir, "gradebook.csv")
 	again := filepath.Join(dir, "smithbob_813_9077_lab.zip")
-	put(t, filepath.Join(subs, "smithbob_813_9035_lab.zip"), lab(t, "package raft // bug\n"))
-	put(t, again, lab(t, "package raft\n"))
-	put(t, book, []byte("Student,ID,Section,Raft lab (77)\nPoints Possible,,,50\n\"Smith, Bob\",813,A,\n\"Li, Chen\",814,A,EX\n"))
+	writeFile(t, filepath.Join(subs, "smithbob_813_9035_lab.zip"), submissionZip(t, "package raft // bug\n"))
+	writeFile(t, again, submissionZip(t, "package raft\n"))
+	writeFile(t, book, []byte("Student,ID,Section,Raft lab (77)\nPoints Possible,,,50\n\"Smith, Bob\",813,A,\n\"Li, Chen\",814,A,EX\n"))
 	gradeClass(t, &Course{}, out, subs, book)
 	got := gradeClass(t, &Course{}, out, again)
 	want := `lichen: Li, Chen, nothing to grade, 0 points
@@ -123,13 +123,13 @@ func TestGroupSubmitsAgain(t *testing.T) {
 		list := filepath.Join(dir, "groups.csv")
 		again := filepath.Join(dir, "group1_812_9077_lab.zip")
 		if before {
-			put(t, filepath.Join(first, "group1_812_9034_lab.zip"), lab(t, "package raft // bug\n"))
+			writeFile(t, filepath.Join(first, "group1_812_9034_lab.zip"), submissionZip(t, "package raft // bug\n"))
 		}
-		put(t, filepath.Join(first, "group2_813_9035_lab.zip"), lab(t, "package raft // another bug\n"))
-		put(t, again, lab(t, "package raft\n"))
-		put(t, list, []byte("name,group\nAda Lovelace,group1\nChen Li,group1\nBob Smith,group2\n"))
+		writeFile(t, filepath.Join(first, "group2_813_9035_lab.zip"), submissionZip(t, "package raft // another bug\n"))
+		writeFile(t, again, submissionZip(t, "package raft\n"))
+		writeFile(t, list, []byte("name,group\nAda Lovelace,group1\nChen Li,group1\nBob Smith,group2\n"))
 		book := filepath.Join(dir, "gradebook.csv")
-		put(t, book, []byte("Student,ID,Section,Raft lab (77)\nPoints Possible,,,50\n\"Lovelace, Ada\",812,A,\n\"Li, Chen\",814,A,\n\"Smith, Bob\",813,A,\n"))
+		writeFile(t, book, []byte("Student,ID,Section,Raft lab (77)\nPoints Possible,,,50\n\"Lovelace, Ada\",812,A,\n\"Li, Chen\",814,A,\n\"Smith, Bob\",813,A,\n"))
 		gradeClass(t, &Course{}, out, first, list, book)
 		for _, args := range [][]string{{again}, {again, book}, {book}} {
 			got := gradeClass(t, &Course{}, out, args...)

@@ -7,9 +7,9 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// rename applies the names that settings had in release 2a099c0, and adds a hint for each. b is
+// applyOldNames applies the names that settings had in release 2a099c0, and adds a hint for each. b is
 // the file, and profile the old name of the edition.
-func (c *Course) rename(file string, b []byte, profile string) {
+func (c *Course) applyOldNames(file string, b []byte, profile string) {
 	hint := func(key, old, current string) {
 		c.Renamed = append(c.Renamed, i18n.Renamed(fmt.Sprintf("%s:%d", file, lineOf(b, key)), old, current))
 	}

@@ -26,36 +26,36 @@ func Report(s *Store, c *Course, lab *grader.Lab, now time.Time, formats []expor
 		return nil, err
 	}
 	defer unlock()
-	past := s.pastGrades("grades.json")
+	past := s.readPastBook("grades.json")
 	b, err := MakeGradeBook(s, c, lab)
 	if err != nil {
 		return nil, err
 	}
 	f := b.folder
-	if err := f.unanswered(); err != nil {
+	if err := f.ambiguityError(); err != nil {
 		return nil, err
 	}
-	course, err := s.courseFact(f.log, c)
+	course, err := s.newCourseVersion(f.log, c)
 	if err != nil {
 		return nil, err
 	}
-	f.log = f.log.Add(ledger.Entry{Home: absolute(s.dir), Course: course}, time.Now())
+	f.log = f.log.Add(ledger.Entry{Home: absolutePath(s.dir), Course: course}, time.Now())
 	if err := f.save(); err != nil {
 		return nil, err
 	}
 
 	var extended time.Time
-	for _, student := range enrolled(f.Roll) { // also those without a grade
+	for _, student := range enrolledStudents(f.Roll) { // also those without a grade
 		for _, p := range lab.Parts {
-			extended = later(extended, f.dueFor([]*roster.Student{student}, p))
+			extended = laterTime(extended, f.teamDeadline([]*roster.Student{student}, p))
 		}
 	}
-	v := c.viewOf(now, extended)
+	v := c.studentView(now, extended)
 	for _, g := range b.Students {
-		g.notDue = f.notDue(g, now)
+		g.partsNotDue = f.partsNotDue(g, now)
 	}
 	b.Notes = append(b.Notes, b.Class.Notes...)
-	uploads, err := s.uploads(b, past, v, now)
+	uploads, err := s.writeUploads(b, past, v, now)
 	if err != nil {
 		return nil, err
 	}
@@ -63,7 +63,7 @@ func Report(s *Store, c *Course, lab *grader.Lab, now time.Time, formats []expor
 	if err := s.review(b, uploads, lab, past, now); err != nil {
 		return nil, err
 	}
-	if err := s.compare(b, past); err != nil {
+	if err := s.recordChanges(b, past); err != nil {
 		return nil, err
 	}
 	if err := s.writeFiles(b, lab, v, formats); err != nil {
@@ -71,27 +71,27 @@ func Report(s *Store, c *Course, lab *grader.Lab, now time.Time, formats []expor
 	}
 	b.noteCopies(past)
 	// This comes last, so that the command after an interrupted one still lists the changes.
-	b.wrote("grades.json")
+	b.listFile("grades.json")
 	return b, disk.Create(filepath.Join(s.dir, "grades.json"), b.writeJSON)
 }
 
 func (s *Store) writeFiles(b *GradeBook, lab *grader.Lab, v view, formats []export.Format) error {
-	b.wrote("grades.csv")
+	b.listFile("grades.csv")
 	if err := disk.Write(filepath.Join(s.dir, "grades.csv"), b.CSV()); err != nil {
 		return err
 	}
 	if err := s.writeLists(b); err != nil {
 		return err
 	}
-	if err := s.similar(b, b.folder.course, lab); err != nil {
+	if err := s.detectCopies(b, b.folder.course, lab); err != nil {
 		return err
 	}
 	current := make(map[string]bool)
 	for _, g := range b.Students {
-		if err := cmp.Or(s.feedback(g, v, b), s.interview(g, v, b)); err != nil {
+		if err := cmp.Or(s.writeFeedback(g, v, b), s.writeInterview(g, v, b)); err != nil {
 			return err
 		}
-		for _, name := range []string{"students/" + g.ID, "gradescope/" + g.ID + ".json", g.interview} {
+		for _, name := range []string{"students/" + g.ID, "gradescope/" + g.ID + ".json", g.interviewPage} {
 			current[strings.ToLower(table.Clean(name))] = true
 		}
 	}
@@ -99,7 +99,7 @@ func (s *Store) writeFiles(b *GradeBook, lab *grader.Lab, v view, formats []expo
 		return err
 	}
 	for _, system := range lms.FeedbackSystems {
-		if err := s.returnFeedback(b, v, system); err != nil {
+		if err := s.writeFeedbackArchive(b, v, system); err != nil {
 			return err
 		}
 	}
@@ -123,19 +123,19 @@ func (s *Store) removeOutdated(current map[string]bool) error {
 	return nil
 }
 
-// compare lists the changes since the last grade book, and adds the points that students had before any
+// recordChanges lists the changes since the last grade book, and adds the points that students had before any
 // last changed. The grade book of that time is kept in grades.previous.json.
-func (s *Store) compare(b *GradeBook, past *pastBook) error {
+func (s *Store) recordChanges(b *GradeBook, past *pastBook) error {
 	b.Changes = b.changesSince(past)
 	if len(b.Changes) == 0 {
-		past = s.pastGrades("grades.previous.json")
+		past = s.readPastBook("grades.previous.json")
 	} else if err := disk.Copy(filepath.Join(s.dir, "grades.previous.json"), filepath.Join(s.dir, "grades.json")); err != nil {
 		return err
 	}
-	before := past.graded()
+	before := past.gradesByID()
 	for _, g := range b.Students {
 		if was := before[g.ID]; was != nil {
-			g.before = &was.Final
+			g.previousFinal = &was.Final
 		}
 	}
 	return nil

@@ -95,14 +95,14 @@ func ReadRoster(r io.Reader, dir string) ([]Student, error) {
 
 // roster returns the students of a class list.
 func studentsInRoster(t *table.Table, dir string) ([]Student, error) {
-	if err := typo(t); err != nil {
+	if err := checkColumnSpelling(t); err != nil {
 		return nil, err
 	}
 	var all []Student
 	seen := make(map[[3]string]int) // a student can have a row for each section or attempt
-	var rows listRows
+	var rows rosterRows
 	for _, r := range t.Rows {
-		s, err := listed(t, r, dir)
+		s, err := parseRosterRow(t, r, dir)
 		if err != nil {
 			return nil, i18n.Errorf("line %d: %v", "第 %d 行：%v", r.Line, err)
 		}
@@ -114,11 +114,11 @@ func studentsInRoster(t *table.Table, dir string) ([]Student, error) {
 		}
 		i, again := seen[key]
 		if again {
-			rows.repeat(&all[i], &s, r.Line)
+			rows.mergeRow(&all[i], &s, r.Line)
 		}
 		switch {
 		case s.ID == "":
-			rows.nobody = append(rows.nobody, r.Line)
+			rows.skippedLines = append(rows.skippedLines, r.Line)
 		case !again:
 			rows.add(&s, r.Line)
 			seen[key] = len(all)
@@ -137,25 +137,25 @@ func studentsInRoster(t *table.Table, dir string) ([]Student, error) {
 // mixesZones reports whether a's time lacks a zone and b's has one. Without the course file, they have no order.
 func mixesZones(a, b *Student) bool { return a.LocalTime != "" && !b.Submitted.IsZero() }
 
-// typo returns an error if a column looks like a misspelled one. Without it, the times of submissions
+// checkColumnSpelling returns an error if a column looks like a misspelled one. Without it, the times of submissions
 // could be missing, and nobody would be late.
-func typo(t *table.Table) error {
+func checkColumnSpelling(t *table.Table) error {
 	for _, h := range t.Header {
 		for _, name := range []string{"student", "email", "commit", "folder", "submitted", "group"} {
-			if t.Column(name) < 0 && oneOff(table.Fold(h), name) {
+			if t.Column(name) < 0 && differByTypo(table.Fold(h), name) {
 				return i18n.Errorf("unknown column %q. Did you mean %q?", "未知的列 %q。是否应为 %q？", h, name)
 			}
 		}
-		if t.Column("extension") < 0 && oneOff(table.Fold(h), "extendeduntil") {
+		if t.Column("extension") < 0 && differByTypo(table.Fold(h), "extendeduntil") {
 			return i18n.Errorf("unknown column %q. Did you mean %q?", "未知的列 %q。是否应为 %q？", h, "extended until")
 		}
 	}
 	return nil
 }
 
-// oneOff reports whether a word becomes another one by adding or removing a letter, or by swapping two
+// differByTypo reports whether a word becomes another one by adding or removing a letter, or by swapping two
 // neighbors.
-func oneOff(a, b string) bool {
+func differByTypo(a, b string) bool {
 	if a == b {
 		return false
 	}
@@ -176,8 +176,8 @@ func oneOff(a, b string) bool {
 	return false
 }
 
-// staff are words in the roles of people who aren't students.
-var staff = []string{"teacher", "instructor", "assistant", "staff", "admin", "manager", "designer", "observer", "owner", "教师", "老师", "助教", "管理员"}
+// staffRoles are words in the roles of people who aren't students.
+var staffRoles = []string{"teacher", "instructor", "assistant", "staff", "admin", "manager", "designer", "observer", "owner", "教师", "老师", "助教", "管理员"}
 
 // onlyDots matches paths such as "." and "../..", which are placeholders in other columns.
 var onlyDots = regexp.MustCompile(`^\.\.?(/\.\.?)*/?$`)
@@ -190,10 +190,10 @@ func pathIn(t *table.Table, r table.Row, key string) string {
 	return t.Get(r, key)
 }
 
-// listed returns the student of a row, without an ID if the row is nobody's.
-func listed(t *table.Table, r table.Row, dir string) (s Student, err error) {
+// parseRosterRow returns the student of a row, without an ID if the row is nobody's.
+func parseRosterRow(t *table.Table, r table.Row, dir string) (s Student, err error) {
 	get := func(key string) string { return t.Get(r, key) }
-	if slices.ContainsFunc(staff, func(role string) bool { return strings.Contains(table.Fold(get("role")), role) }) {
+	if slices.ContainsFunc(staffRoles, func(role string) bool { return strings.Contains(table.Fold(get("role")), role) }) {
 		return s, nil
 	}
 	s = Student{Name: get("name"), Email: get("email"), Path: pathIn(t, r, "path"), Commit: get("commit"),

@@ -98,7 +98,7 @@ func Run(ctx context.Context, o Options) (*Summary, error) {
 	}
 	defer unlock()
 	o.Store = store
-	b := &batch{o: &o, byKey: make(map[string]*grading), given: make(map[string]*Rejection)}
+	b := &batchRun{o: &o, byKey: make(map[string]*grading), submissions: make(map[string]*Rejection)}
 	if err := b.openResults(); err != nil {
 		return nil, err
 	}
@@ -113,14 +113,14 @@ func Run(ctx context.Context, o Options) (*Summary, error) {
 	if err := b.prepare(ctx); err != nil {
 		return nil, err
 	}
-	if err := b.admit(ctx); err != nil {
+	if err := b.addInput(ctx); err != nil {
 		return nil, err
 	}
 	todo, err := b.plan()
 	if err != nil {
 		return nil, err
 	}
-	b.tellKept()
+	b.announceKeptResults()
 	if o.Executor == nil && len(todo) > 0 {
 		b.progress(Progress{Stage: "prepare"})
 		if _, err := Prepare(ctx, o.Command, o.GoCache, true); err != nil {
@@ -128,36 +128,36 @@ func Run(ctx context.Context, o Options) (*Summary, error) {
 		}
 	}
 	if o.Regrade == KeepResults && len(todo) > 0 { // a regrade takes effect only when it is complete
-		if err := b.now.save(); err != nil {
+		if err := b.updated.save(); err != nil {
 			return nil, err
 		}
 	}
 	if err := b.gradeAll(ctx, todo); err != nil {
 		return nil, err
 	}
-	return b.conclude(todo)
+	return b.saveAndSummarize(todo)
 }
 
-// batch is the state of one Run.
-type batch struct {
-	o      *Options
-	lab    *grader.Lab // for new gradings
-	packed []byte      // see Job.Lab
-	spec   Spec        // for new gradings
-	wanted Spec        // what the course file and this version of grade ask for
-	pinned bool        // the folder's results and settings stay
+// batchRun is the state of one Run.
+type batchRun struct {
+	o           *Options
+	lab         *grader.Lab // for new gradings
+	packedLab   []byte      // see Job.Lab
+	spec        Spec        // for new gradings
+	wantedSpec  Spec        // what the course file and this version of grade ask for
+	keepResults bool        // the folder's results and settings stay
 
-	old, now *folder               // without and with this batch
-	fact     ledger.Entry          // what this batch adds
-	given    map[string]*Rejection // its submissions; nil for those that could be read
-	byKey    map[string]*grading   // what this shard has to grade
+	old, updated *folder               // without and with this batch
+	entry        ledger.Entry          // what this batch adds
+	submissions  map[string]*Rejection // its submissions; nil for those that could be read
+	byKey        map[string]*grading   // what this shard has to grade
 
-	mu     sync.Mutex // guards done, and the calls of Options.Progress during grading
-	begin  time.Time  // of the grading, for Progress.Left
-	done   int        // gradings finished, at most total
-	total  int        // gradings that this shard has to do
-	reused int        // gradings that already had a final record
-	kept   int        // students of an earlier batch
+	mu           sync.Mutex // guards done, and the calls of Options.Progress during grading
+	begin        time.Time  // of the grading, for Progress.Left
+	done         int        // gradings finished, at most total
+	total        int        // gradings that this shard has to do
+	reused       int        // gradings that already had a final record
+	keptStudents int        // students of an earlier batch
 }
 
 // grading is one distinct key.
@@ -167,13 +167,13 @@ type grading struct {
 }
 
 // prepare determines the Spec.
-func (b *batch) prepare(ctx context.Context) error {
+func (b *batchRun) prepare(ctx context.Context) error {
 	o := b.o
 	version, err := Prepare(ctx, o.Command, o.GoCache, false)
 	if err != nil {
 		return err
 	}
-	b.packed, err = packLab(b.lab)
+	b.packedLab, err = packLab(b.lab)
 	if err != nil {
 		return err
 	}
@@ -216,24 +216,24 @@ func NewSpec(c *Course, lab *grader.Lab, goRelease string) (Spec, error) {
 	return s, nil
 }
 
-// needed returns the submissions that need a record. Their order is the same on all shards.
-func (b *batch) needed() []*grading {
+// neededGradings returns the submissions that need a record. Their order is the same on all shards.
+func (b *batchRun) neededGradings() []*grading {
 	students := make(map[string]string)
-	for _, s := range enrolled(b.now.Roll) {
-		candidates := b.now.candidates(s)
+	for _, s := range enrolledStudents(b.updated.Roll) {
+		candidates := b.updated.candidates(s)
 		for _, a := range s.Attempts {
-			if slices.Contains(candidates, a) || b.given[a.Submission] != nil || !b.now.hasCode(a.Submission) {
+			if slices.Contains(candidates, a) || b.submissions[a.Submission] != nil || !b.updated.hasCode(a.Submission) {
 				students[a.Submission] = cmp.Or(students[a.Submission], s.ID)
 			}
 		}
 		if len(s.Attempts) == 0 {
 			hash := rejectionHash(s.ID, Nothing)
-			students[hash], b.given[hash] = s.ID, nothingSubmitted()
+			students[hash], b.submissions[hash] = s.ID, nothingSubmitted()
 		}
 	}
-	for _, s := range b.now.Students { // a replaced attempt can count again, and a student can come back
+	for _, s := range b.updated.Students { // a replaced attempt can count again, and a student can come back
 		for _, a := range s.Attempts {
-			if !b.pinned && b.old.keys[a.Submission] != nil {
+			if !b.keepResults && b.old.recordKeys[a.Submission] != nil {
 				students[a.Submission] = cmp.Or(students[a.Submission], s.ID)
 			}
 		}
@@ -241,7 +241,7 @@ func (b *batch) needed() []*grading {
 	var all, earlier []*grading
 	for _, hash := range slices.Sorted(maps.Keys(students)) {
 		g := &grading{key: b.spec.Key(hash), submission: hash, student: students[hash]}
-		if _, ok := b.given[hash]; ok {
+		if _, ok := b.submissions[hash]; ok {
 			all = append(all, g)
 		} else {
 			earlier = append(earlier, g)
@@ -252,24 +252,24 @@ func (b *batch) needed() []*grading {
 
 // plan completes the batch's fact with the keys of the records, and returns what this shard has to grade.
 // Submissions that can't be read get their record here.
-func (b *batch) plan() (todo []*grading, err error) {
+func (b *batchRun) plan() (todo []*grading, err error) {
 	o := b.o
-	results := &ledger.Results{Spec: indented(b.spec), Keys: make(map[string]string), Regrade: !b.pinned && b.old.spec != nil}
-	turn := 0 // of the shards
-	for _, g := range b.needed() {
-		spec, kept := &b.spec, b.old.result(g.submission)
-		if b.pinned && kept != nil {
+	results := &ledger.Results{Spec: indentedJSON(b.spec), Keys: make(map[string]string), Regrade: !b.keepResults && b.old.spec != nil}
+	position := 0 // of the shards
+	for _, g := range b.neededGradings() {
+		spec, kept := &b.spec, b.old.finalRecord(g.submission)
+		if b.keepResults && kept != nil {
 			spec = &kept.Spec
 			g.key = kept.Key
 		}
 		// The first key counts, so a regrade must name a known key again to move it to the front.
-		i := slices.Index(b.old.keys[g.submission], g.key)
+		i := slices.Index(b.old.recordKeys[g.submission], g.key)
 		movesUp := i > 0 && results.Regrade
 		if i < 0 || movesUp {
 			results.Keys[g.submission] = g.key
 		}
 		if !o.Store.hasSubmission(g.submission) {
-			rejection := b.given[g.submission]
+			rejection := b.submissions[g.submission]
 			// There is no code to grade again, so an earlier rejection carries over to the new key.
 			rejectedBefore := kept != nil && kept.Result == nil && kept.Key != g.key
 			if rejection == nil && rejectedBefore {
@@ -284,21 +284,21 @@ func (b *batch) plan() (todo []*grading, err error) {
 		}
 		if r := o.Store.Record(g.key); r != nil && r.Verdict.Final() {
 			b.reused++
-		} else if o.Shards == 0 || turn%o.Shards == o.Shard-1 {
+		} else if o.Shards == 0 || position%o.Shards == o.Shard-1 {
 			todo = append(todo, g)
 			b.byKey[g.key] = g
 		}
-		turn++ // also for finished work, so that shards agree however far each has come
+		position++ // also for finished work, so that shards agree however far each has come
 	}
 	b.total = len(todo)
 	if len(results.Keys) > 0 || b.old.spec == nil || b.old.spec.Hash != b.spec.Hash {
-		b.fact.Results = results
+		b.entry.Results = results
 	}
-	return todo, cmp.Or(o.Store.putLab(b.lab.Hash, b.packed), b.now.setLog(b.old.log.Add(b.fact, time.Now())))
+	return todo, cmp.Or(o.Store.putLab(b.lab.Hash, b.packedLab), b.updated.setLog(b.old.log.Add(b.entry, time.Now())))
 }
 
 // gradeAll grades on this machine.
-func (b *batch) gradeAll(ctx context.Context, todo []*grading) error {
+func (b *batchRun) gradeAll(ctx context.Context, todo []*grading) error {
 	b.begin = time.Now()
 	b.progress(Progress{Stage: "grade", Total: b.total, Reused: b.reused})
 	if b.o.Executor != nil {
@@ -307,8 +307,8 @@ func (b *batch) gradeAll(ctx context.Context, todo []*grading) error {
 			keys[i] = g.key
 		}
 		return b.o.Executor.Grade(ctx, keys,
-			func(key string) (*Job, error) { return b.job(b.byKey[key]) },
-			func(key string, r *Reply) error { return b.finish(b.byKey[key], r) })
+			func(key string) (*Job, error) { return b.newJob(b.byKey[key]) },
+			func(key string, r *Reply) error { return b.storeReply(b.byKey[key], r) })
 	}
 	g, running := errgroup.WithContext(ctx)
 	g.SetLimit(max(b.o.Workers, 1))
@@ -321,20 +321,20 @@ func (b *batch) gradeAll(ctx context.Context, todo []*grading) error {
 			if err != nil {
 				return err
 			}
-			return b.finish(x, r)
+			return b.storeReply(x, r)
 		})
 	}
 	err := g.Wait()
 	return cmp.Or(context.Cause(ctx), err)
 }
 
-// job returns what a process needs for a grading.
-func (b *batch) job(g *grading) (*Job, error) {
+// newJob returns what a process needs for a grading.
+func (b *batchRun) newJob(g *grading) (*Job, error) {
 	zip, err := os.ReadFile(b.o.Store.path("submissions", g.submission, ".zip"))
 	if err != nil {
 		return nil, err
 	}
-	j := &Job{Key: g.key, Submission: g.submission, Spec: b.spec, Zip: zip, Lab: b.packed, Player: b.o.Player}
+	j := &Job{Key: g.key, Submission: g.submission, Spec: b.spec, Zip: zip, Lab: b.packedLab, Player: b.o.Player}
 	if b.o.GoCache != "" {
 		j.CacheDir, err = filepath.Abs(b.o.GoCache)
 		if err != nil {
@@ -344,8 +344,8 @@ func (b *batch) job(g *grading) (*Job, error) {
 	return j, nil
 }
 
-func (b *batch) grade(ctx context.Context, g *grading) (*Reply, error) {
-	j, err := b.job(g)
+func (b *batchRun) grade(ctx context.Context, g *grading) (*Reply, error) {
+	j, err := b.newJob(g)
 	if err != nil {
 		return nil, err
 	}
@@ -357,7 +357,7 @@ func (b *batch) grade(ctx context.Context, g *grading) (*Reply, error) {
 // because of a bug in this program.
 func Attempt(ctx context.Context, command []string, j *Job) (*Reply, error) {
 	for try := 1; ; try++ {
-		r, err := isolate(ctx, command, j)
+		r, err := runInChild(ctx, command, j)
 		if err != nil {
 			return nil, err
 		}
@@ -372,8 +372,8 @@ func Attempt(ctx context.Context, command []string, j *Job) (*Reply, error) {
 	}
 }
 
-// finish stores a reply and reports progress.
-func (b *batch) finish(g *grading, r *Reply) error {
+// storeReply stores a reply and reports progress.
+func (b *batchRun) storeReply(g *grading, r *Reply) error {
 	rec, err := ParseRecord(r.Record)
 	if err != nil {
 		return err
@@ -393,21 +393,21 @@ func (b *batch) finish(g *grading, r *Reply) error {
 	return nil
 }
 
-func (b *batch) progress(p Progress) {
+func (b *batchRun) progress(p Progress) {
 	if b.o.Progress != nil {
 		b.o.Progress(p)
 	}
 }
 
-func (b *batch) tell(t i18n.Text) {
+func (b *batchRun) notify(t i18n.Text) {
 	if b.o.Tell != nil {
 		b.o.Tell(t)
 	}
 }
 
-// conclude saves the batch, unless it is a preview, and counts the records.
-func (b *batch) conclude(graded []*grading) (*Summary, error) {
-	o, f := b.o, b.now
+// saveAndSummarize saves the batch, unless it is a preview, and counts the records.
+func (b *batchRun) saveAndSummarize(graded []*grading) (*Summary, error) {
+	o, f := b.o, b.updated
 	for _, g := range graded {
 		if o.Store.Record(g.key) == nil {
 			return nil, fmt.Errorf("the record of %s is gone from the results folder", g.student)
@@ -415,19 +415,19 @@ func (b *batch) conclude(graded []*grading) (*Summary, error) {
 	}
 	var changes []Change
 	if o.Regrade != KeepResults && b.old.spec != nil {
-		changes = f.gradeBook(o.Lab).changesSince(b.old.gradeBook(o.Lab).past())
+		changes = f.gradeBook(o.Lab).changesSince(b.old.gradeBook(o.Lab).asPastBook())
 	}
 	if o.Regrade == PreviewRegrade && b.old.spec != nil {
 		f = b.old
 	} else if err := f.save(); err != nil {
 		return nil, err
-	} else if err := b.acceptRequestedFalls(); err != nil {
+	} else if err := b.acceptRequestedReductions(); err != nil {
 		return nil, err
 	}
 	s := Count(o.Store, f.manifest())
 	s.Reused = b.reused
 	s.Graded = b.done
-	s.Kept = b.kept
+	s.Kept = b.keptStudents
 	s.Changes = changes
 	s.Preview = f == b.old
 	return s, nil

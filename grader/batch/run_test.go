@@ -32,14 +32,14 @@ func TestMain(m *testing.M) {
 	}
 	if len(os.Args) > 1 && os.Args[1] == "run-one-command" { // see kill
 		fmt.Println()
-		command(os.Args[2], os.Args[3:]...)
+		runCommand(os.Args[2], os.Args[3:]...)
 		os.Exit(0)
 	}
 	os.Exit(m.Run())
 }
 
-// short is a course with two quick tests' worth of work.
-func short() *Course {
+// shortCourse is a course with two quick tests' worth of work.
+func shortCourse() *Course {
 	return &Course{Parts: []string{"election"}, Seeds: SeedRules{Count: 1}}
 }
 
@@ -68,11 +68,11 @@ func mockOptions(t testing.TB, out string) Options {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return Options{Course: short(), Lab: lab, Store: store, Workers: 2}
+	return Options{Course: shortCourse(), Lab: lab, Store: store, Workers: 2}
 }
 
-// edited writes the correct server with edits as a submission.
-func edited(t testing.TB, dir string, edits ...string) {
+// writeServer writes the correct server with edits as a submission.
+func writeServer(t testing.TB, dir string, edits ...string) {
 	t.Helper()
 	if err := os.CopyFS(dir, os.DirFS("../testdata/correct")); err != nil {
 		t.Fatal(err)
@@ -94,8 +94,8 @@ func edited(t testing.TB, dir string, edits ...string) {
 	}
 }
 
-// records reads all records of a results folder.
-func records(t testing.TB, dir string) map[string][]byte {
+// readRecords reads all records of a results folder.
+func readRecords(t testing.TB, dir string) map[string][]byte {
 	t.Helper()
 	all := make(map[string][]byte)
 	entries, err := os.ReadDir(filepath.Join(dir, "records"))
@@ -112,7 +112,7 @@ func records(t testing.TB, dir string) map[string][]byte {
 	return all
 }
 
-func same(t testing.TB, got, want map[string][]byte) {
+func checkSameFiles(t testing.TB, got, want map[string][]byte) {
 	t.Helper()
 	if len(got) != len(want) {
 		t.Errorf("%d records, expected %d", len(got), len(want))
@@ -129,11 +129,11 @@ func same(t testing.TB, got, want map[string][]byte) {
 // merged, it comes to the same bytes.
 func TestBatch(t *testing.T) {
 	subs := t.TempDir()
-	edited(t, filepath.Join(subs, "ann"))
-	edited(t, filepath.Join(subs, "bob"))
-	edited(t, filepath.Join(subs, "cy"), "package raft", "package raft\n\nimport _ \"net\"")
-	edited(t, filepath.Join(subs, "di"), "func Make(", "var x int = \"\"\n\nfunc Make(")
-	edited(t, filepath.Join(subs, "ed"), "func Make(", "func init() { panic(\"no\") }\n\nfunc Make(")
+	writeServer(t, filepath.Join(subs, "ann"))
+	writeServer(t, filepath.Join(subs, "bob"))
+	writeServer(t, filepath.Join(subs, "cy"), "package raft", "package raft\n\nimport _ \"net\"")
+	writeServer(t, filepath.Join(subs, "di"), "func Make(", "var x int = \"\"\n\nfunc Make(")
+	writeServer(t, filepath.Join(subs, "ed"), "func Make(", "func init() { panic(\"no\") }\n\nfunc Make(")
 	os.Mkdir(filepath.Join(subs, "flo"), 0o777)
 	os.WriteFile(filepath.Join(subs, "gus.zip"), []byte("hello"), 0o666)
 	class, err := FindStudents([]string{subs})
@@ -169,13 +169,13 @@ func TestBatch(t *testing.T) {
 			t.Errorf("%s has no reason", g.ID)
 		}
 	}
-	first := records(t, out)
+	first := readRecords(t, out)
 
 	s, err = Run(t.Context(), o)
 	if err != nil || s.Graded != 0 || s.Reused != 5 {
 		t.Errorf("run again: %+v %v", s, err)
 	}
-	same(t, records(t, out), first)
+	checkSameFiles(t, readRecords(t, out), first)
 
 	// Broken off after the first grading, with half a record left behind.
 	broken := t.TempDir()
@@ -192,7 +192,7 @@ func TestBatch(t *testing.T) {
 		t.Error("a batch that was broken off says that it is done")
 	}
 	for name := range first {
-		if p := filepath.Join(broken, "records", name); len(records(t, broken)[name]) == 0 {
+		if p := filepath.Join(broken, "records", name); len(readRecords(t, broken)[name]) == 0 {
 			os.WriteFile(p, first[name][:len(first[name])/2], 0o666)
 			break
 		}
@@ -201,7 +201,7 @@ func TestBatch(t *testing.T) {
 	if _, err := Run(t.Context(), o); err != nil {
 		t.Fatal(err)
 	}
-	same(t, records(t, broken), first)
+	checkSameFiles(t, readRecords(t, broken), first)
 
 	// In three shards, merged.
 	var shards []string
@@ -229,7 +229,7 @@ func TestBatch(t *testing.T) {
 	if _, err := Merge(store, shards); err != nil {
 		t.Fatal(err)
 	}
-	same(t, records(t, merged), first)
+	checkSameFiles(t, readRecords(t, merged), first)
 	book, err = MakeGradeBook(store, o.Course, o.Lab)
 	if err != nil || len(book.Missing) != 0 {
 		t.Errorf("missing after all is merged: %v %v", book.Missing, err)
@@ -309,7 +309,7 @@ func FuzzParseRecord(f *testing.F) {
 // Package exec copies a process's output with io.Copy, which prefers ReadFrom to Write.
 func TestOutputOfChildIsLimited(t *testing.T) {
 	output := func() io.Reader { return io.LimitReader(bytes.NewReader(make([]byte, 100)), 100) }
-	errs := &head{max: 10}
+	errs := &prefixWriter{max: 10}
 	io.Copy(errs, output())
 	if errs.buf.Len() != 10 {
 		t.Errorf("kept %d bytes, expected 10", errs.buf.Len())

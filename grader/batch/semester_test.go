@@ -41,11 +41,11 @@ func tinyLab() (*grader.Lab, error) {
 	return grader.ReadLab(files)
 }
 
-// marks is an Executor for tinyLab. The code begins with a mark for each test: + passes, - fails, and !
+// markExecutor is an Executor for tinyLab. The code begins with a mark for each test: + passes, - fails, and !
 // violates safety. Other code doesn't build, and no submission has the folder "elsewhere".
-type marks struct{}
+type markExecutor struct{}
 
-func (marks) Grade(_ context.Context, keys []string, job func(string) (*Job, error), done func(string, *Reply) error) error {
+func (markExecutor) Grade(_ context.Context, keys []string, job func(string) (*Job, error), done func(string, *Reply) error) error {
 	for _, key := range keys {
 		j, err := job(key)
 		if err != nil {
@@ -90,10 +90,10 @@ func (marks) Grade(_ context.Context, keys []string, job func(string) (*Job, err
 	return nil
 }
 
-// command does what grade batch does, with marks. An argument that ends in .toml is the course file. Flags
+// runCommand does what grade batch does, with marks. An argument that ends in .toml is the course file. Flags
 // have the form --name=value, and --merge merges a folder. --on sets the date, and adds the reports in Markdown.
 // The book's Notes begin with the command's messages.
-func command(out string, args ...string) (*GradeBook, error) {
+func runCommand(out string, args ...string) (*GradeBook, error) {
 	store, err := OpenStore(out)
 	if err != nil {
 		return nil, err
@@ -115,7 +115,7 @@ func command(out string, args ...string) (*GradeBook, error) {
 		}
 		flags[name] = append(flags[name], value)
 	}
-	o := Options{Store: store, Executor: marks{}, Tell: tell, Withdraw: flags["--withdraw"], Remove: flags["--remove"], OnlyThese: flags["--only-these"] != nil}
+	o := Options{Store: store, Executor: markExecutor{}, Tell: tell, Withdraw: flags["--withdraw"], Remove: flags["--remove"], OnlyThese: flags["--only-these"] != nil}
 	o.Regrade = Regrade(strings.Join(flags["--regrade"], ""))
 	var now time.Time
 	var formats []export.Format
@@ -167,8 +167,8 @@ type (
 	}
 )
 
-// made reports whether a student was in the team that made an attempt.
-func (m *model) made(student int, x modelAttempt) bool {
+// isInTeamOf reports whether a student was in the team that made an attempt.
+func (m *model) isInTeamOf(student int, x modelAttempt) bool {
 	return m.team[x.half][student] == m.team[x.half][x.student]
 }
 
@@ -179,10 +179,10 @@ func (m *model) sharesExtension(student, due int, given []modelAttempt) bool {
 	apart := false
 	for _, x := range given {
 		if (due == m.due[0] && x.hour <= middle) || (due == m.due[1] && x.hour >= middle) {
-			if m.made(student, x) && m.made(m.extended, x) {
+			if m.isInTeamOf(student, x) && m.isInTeamOf(m.extended, x) {
 				return true
 			}
-			apart = apart || m.made(student, x) || m.made(m.extended, x)
+			apart = apart || m.isInTeamOf(student, x) || m.isInTeamOf(m.extended, x)
 		}
 	}
 	return !apart
@@ -191,11 +191,11 @@ func (m *model) sharesExtension(student, due int, given []modelAttempt) bool {
 // grade returns a student's final points and number of attempts. given is in the order of submission.
 func (m *model) grade(student int, given []modelAttempt) (final float64, attempts int) {
 	all := given
-	given = slices.DeleteFunc(slices.Clone(all), func(x modelAttempt) bool { return !m.made(student, x) })
+	given = slices.DeleteFunc(slices.Clone(all), func(x modelAttempt) bool { return !m.isInTeamOf(student, x) })
 	worth := func(due int, points func(modelAttempt) int) (most float64) {
 		for _, x := range given {
 			late := x.hour - due
-			if m.made(m.extended, x) && (due == m.due[1] || m.allParts) && m.sharesExtension(student, due, all) {
+			if m.isInTeamOf(m.extended, x) && (due == m.due[1] || m.allParts) && m.sharesExtension(student, due, all) {
 				late = x.hour - m.due[1] - 48
 			}
 			days := max(0, (late+23)/24)
@@ -227,7 +227,7 @@ func newSemester(t *testing.T, r *rand.Rand, regroup bool) *semester {
 	dir := t.TempDir()
 	moodle := r.IntN(2) == 0
 	file := func(name, text string) string {
-		put(t, filepath.Join(dir, name), []byte(text))
+		writeFile(t, filepath.Join(dir, name), []byte(text))
 		return filepath.Join(dir, name)
 	}
 	at := func(hour int) string { return time.Date(2026, 10, 1, hour, 0, 0, 0, time.UTC).Format(table.Local) }
@@ -283,7 +283,7 @@ func newSemester(t *testing.T, r *rand.Rand, regroup bool) *semester {
 				path = fmt.Sprintf("%s_%d_assignsubmission_file/lab.zip", name(i), 100+i)
 				row = fmt.Sprintf("Participant %d,%s,%s,", 100+i, name(i), row)
 			}
-			file(fmt.Sprint(n, "/", path), string(lab(t, fmt.Sprint("--++"[x.a/25:][:2], "--++"[x.b/25:][:2], x))))
+			file(fmt.Sprint(n, "/", path), string(submissionZip(t, fmt.Sprint("--++"[x.a/25:][:2], "--++"[x.b/25:][:2], x))))
 			times += row + "," + at(x.hour) + "\n"
 		}
 		s.commands = append(s.commands, []string{filepath.Join(dir, fmt.Sprint(n)), file(fmt.Sprint(n, ".csv"), times)})
@@ -348,58 +348,58 @@ func playSemester(t *testing.T, r *rand.Rand) {
 		return b
 	}
 	begin := time.Now()
-	b := must(command(out, s.start...))
+	b := must(runCommand(out, s.start...))
 	took := time.Since(begin)
 	var done []int
 	for range 8 {
 		n := r.IntN(len(s.commands))
 		other := r.IntN(len(s.commands))
-		before := b.finals()
+		before := b.finalPoints()
 		switch r.IntN(4) {
 		case 0:
-			b = must(command(out, s.commands[n]...))
+			b = must(runCommand(out, s.commands[n]...))
 			for _, c := range b.Changes {
 				before[c.Student] = c.After
 			}
-			if !maps.Equal(before, b.finals()) {
-				t.Errorf("the changes %v lead to %v, not to %v", b.Changes, before, b.finals())
+			if !maps.Equal(before, b.finalPoints()) {
+				t.Errorf("the changes %v lead to %v, not to %v", b.Changes, before, b.finalPoints())
 			}
 		case 1:
 			var both errgroup.Group
 			for _, n := range []int{n, other} {
 				both.Go(func() error {
-					_, err := command(out, s.commands[n]...)
+					_, err := runCommand(out, s.commands[n]...)
 					return err
 				})
 			}
 			must(nil, both.Wait())
-			b = must(command(out))
+			b = must(runCommand(out))
 			done = append(done, other)
 		case 2:
-			must(nil, kill(time.Duration(r.Float64()*float64(took)), out, s.commands[n]))
-			b = must(command(out))
+			must(nil, runAndKill(time.Duration(r.Float64()*float64(took)), out, s.commands[n]))
+			b = must(runCommand(out))
 			if s.compare(b, done) == nil { // it takes effect completely, or not at all
-				b = must(command(out, s.commands[n]...))
+				b = must(runCommand(out, s.commands[n]...))
 			}
 		case 3:
 			assistant := t.TempDir()
-			must(command(assistant, slices.Concat(s.start, s.commands[n])...))
+			must(runCommand(assistant, slices.Concat(s.start, s.commands[n])...))
 			_, err := Merge(ReadStore(out), []string{assistant})
 			must(nil, err)
-			b = must(command(out))
+			b = must(runCommand(out))
 		}
 		done = append(done, n)
 		must(nil, s.compare(b, done))
 	}
-	must(command(out, s.commands[done[0]]...))
+	must(runCommand(out, s.commands[done[0]]...))
 	files := snapshot(t, out)
-	must(command(out, s.start...))
-	must(command(out, s.commands[done[0]]...))
-	same(t, snapshot(t, out), files)
+	must(runCommand(out, s.start...))
+	must(runCommand(out, s.commands[done[0]]...))
+	checkSameFiles(t, snapshot(t, out), files)
 }
 
-// kill runs a command in another process, and kills it some time after it has started up.
-func kill(after time.Duration, out string, args []string) error {
+// runAndKill runs a command in another process, and kills it some time after it has started up.
+func runAndKill(after time.Duration, out string, args []string) error {
 	cmd := exec.Command(os.Args[0], append([]string{"run-one-command", out}, args...)...)
 	started, err := cmd.StdoutPipe()
 	if err := cmp.Or(err, cmd.Start()); err != nil {

@@ -31,9 +31,9 @@ const (
 )
 
 // openResults reads what earlier batches left in the results folder, and chooses the lab.
-func (b *batch) openResults() error {
+func (b *batchRun) openResults() error {
 	o := b.o
-	log, err := o.Store.facts()
+	log, err := o.Store.readLedger()
 	if err != nil {
 		return err
 	}
@@ -49,8 +49,8 @@ func (b *batch) openResults() error {
 		return err
 	}
 	// If no submission has run yet, perhaps because of a mistake in the lab, there is nothing to keep.
-	b.lab, b.pinned = o.Lab, o.Regrade == KeepResults && b.old.anyResult() != nil
-	if !b.pinned || b.old.spec.Hash == o.Lab.Hash {
+	b.lab, b.keepResults = o.Lab, o.Regrade == KeepResults && b.old.anyResult() != nil
+	if !b.keepResults || b.old.spec.Hash == o.Lab.Hash {
 		return nil
 	}
 	if b.old.spec.Lab != o.Lab.Name {
@@ -69,8 +69,8 @@ func (b *batch) openResults() error {
 
 // anyResult returns the result of a submission that ran, or nil.
 func (f *folder) anyResult() *grader.Result {
-	for _, submission := range slices.Sorted(maps.Keys(f.keys)) {
-		if r := f.result(submission); r != nil && r.Result != nil {
+	for _, submission := range slices.Sorted(maps.Keys(f.recordKeys)) {
+		if r := f.finalRecord(submission); r != nil && r.Result != nil {
 			return r.Result
 		}
 	}
@@ -89,31 +89,31 @@ func (c Course) wantedSpec(lab *grader.Lab, goRelease string, old *Spec) (Spec, 
 }
 
 // chooseSettings determines the Spec for new gradings.
-func (b *batch) chooseSettings(goRelease string) (err error) {
+func (b *batchRun) chooseSettings(goRelease string) (err error) {
 	c, old := b.o.Course, b.old.spec
-	b.wanted, err = c.wantedSpec(b.o.Lab, goRelease, old)
-	b.spec = b.wanted
-	if err != nil || !b.pinned {
+	b.wantedSpec, err = c.wantedSpec(b.o.Lab, goRelease, old)
+	b.spec = b.wantedSpec
+	if err != nil || !b.keepResults {
 		return err
 	}
 	b.spec = old.settings()
-	b.spec.Grader = b.wanted.Grader
-	b.spec.Go = b.wanted.Go
+	b.spec.Grader = b.wantedSpec.Grader
+	b.spec.Go = b.wantedSpec.Go
 	b.spec.Lab = b.lab.Name
 	b.spec.Hash = b.lab.Hash
 	if old.Go != goRelease {
-		b.tell(i18n.Sprintf(
+		b.notify(i18n.Sprintf(
 			"Warning: %s was graded with %s, and this machine has %s. The same seed gives other runs with another Go release.",
 			"警告：%s 是用 %s 评分的，而这台机器上是 %s。Go 版本不同时，同一个种子会产生不同的运行。", b.o.Store.dir, old.Go, goRelease))
 	}
 
 	was := old.Parts
-	now := b.wanted.Parts
-	apart := was != nil && now != nil && !slices.ContainsFunc(now, func(p string) bool { return slices.Contains(was, p) })
+	now := b.wantedSpec.Parts
+	disjoint := was != nil && now != nil && !slices.ContainsFunc(now, func(p string) bool { return slices.Contains(was, p) })
 	moved := b.old.course.Assignment != "" && b.old.course.Assignment != c.Assignment
 	otherAssignment := moved && !slices.Equal(was, now)
 	// The folder keeps its parts, so a new assignment would get the points for the old one.
-	if apart || otherAssignment {
+	if disjoint || otherAssignment {
 		return &InputError{i18n.Sprintf(
 			"the results in %s belong to other parts (%s). Name another folder for this assignment. To grade the same submissions with the new parts, add --regrade",
 			"%s 里的结果属于别的部分（%s）。请为这项作业另选一个文件夹。要用新的部分为同一批提交评分，请加上 --regrade",
@@ -122,25 +122,25 @@ func (b *batch) chooseSettings(goRelease string) (err error) {
 	return nil
 }
 
-// tellKept says which results a regrade could change, and why.
-func (b *batch) tellKept() {
-	if b.o.Tell == nil || !b.pinned {
+// announceKeptResults says which results a regrade could change, and why.
+func (b *batchRun) announceKeptResults() {
+	if b.o.Tell == nil || !b.keepResults {
 		return
 	}
-	kept, lost := 0, false
+	kept, testsMissing := 0, false
 	var why []i18n.Text
-	for _, e := range b.now.manifest().Entries {
-		r := b.old.result(e.Submission)
-		if r == nil || r.Spec.Key("") == b.wanted.Key("") {
+	for _, e := range b.updated.manifest().Entries {
+		r := b.old.finalRecord(e.Submission)
+		if r == nil || r.Spec.Key("") == b.wantedSpec.Key("") {
 			continue
 		}
-		if again := b.o.Store.Record(b.wanted.Key(e.Submission)); again != nil && again.Unrecognized {
+		if again := b.o.Store.Record(b.wantedSpec.Key(e.Submission)); again != nil && again.Unrecognized {
 			continue // a regrade has found no lab in it, so another one would keep this result, too
 		}
 		spec := &r.Spec
 		kept++
-		lost = lost || spec.Hash != b.lab.Hash
-		for _, c := range spec.changes(&b.wanted) {
+		testsMissing = testsMissing || spec.Hash != b.lab.Hash
+		for _, c := range spec.changes(&b.wantedSpec) {
 			if !slices.Contains(why, c) {
 				why = append(why, c)
 			}
@@ -152,7 +152,7 @@ func (b *batch) tellKept() {
 	b.o.Tell(i18n.Sprintf(
 		"Students who keep their results: %d. Changed since then: %s. To see what grading everyone again would change, add --regrade.",
 		"保留原有结果的学生：%d 名。此后有变化的是：%s。想知道重新评分会改变哪些成绩，请加上 --regrade。", kept, i18n.Join(why, comma)))
-	if lost {
+	if testsMissing {
 		b.o.Tell(i18n.New(
 			"Their tests are not in the results folder, so new submissions are graded with others.",
 			"结果文件夹里没有他们的测试，所以新的提交使用别的测试评分。"))
@@ -162,12 +162,12 @@ func (b *batch) tellKept() {
 			"Their results count tests in a part that doesn't ask for the necessary code yet, so correct work may "+
 				"have lost points: %s. A regrade would correct that.",
 			"在他们的结果里，有些测试需要后面部分的代码，却计入了前面的部分，所以正确的作业也可能被扣分：%s。重新评分可以纠正这一点。",
-			few(moved)))
+			joinFirstTen(moved)))
 	}
 }
 
 // movedTests returns the tests of the kept results that count in a later part today.
-func (b *batch) movedTests() []string {
+func (b *batchRun) movedTests() []string {
 	kept := b.old.anyResult()
 	var moved []string
 	for _, p := range b.o.Lab.Parts {

@@ -57,14 +57,14 @@ func (g *strictGrader) Grade(_ context.Context, keys []string, job func(string) 
 	return nil
 }
 
-// points returns the final points of each student.
-func points(t *testing.T, o *Options) map[string]float64 {
+// readFinalPoints returns the final points of each student.
+func readFinalPoints(t *testing.T, o *Options) map[string]float64 {
 	t.Helper()
 	book, err := MakeGradeBook(o.Store, o.Course, o.Lab)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return book.finals()
+	return book.finalPoints()
 }
 
 // Grades change only when the instructor has seen the changes and accepts them.
@@ -82,7 +82,7 @@ func TestRegrade(t *testing.T) {
 	class := classOf(t, store)
 	class.Students = slices.DeleteFunc(class.Students, func(s Student) bool { return s.ID != "bob" })
 	o := Options{Class: class, Course: course, Lab: lab, Store: store, Executor: g, Regrade: PreviewRegrade}
-	before := points(t, &o)
+	before := readFinalPoints(t, &o)
 
 	s, err := Run(t.Context(), o)
 	if err != nil {
@@ -91,7 +91,7 @@ func TestRegrade(t *testing.T) {
 	if len(g.jobs) != 3 || len(s.Changes) != 2 || s.Changes[0].Student != "ann" || s.Changes[0].Before != 20 || s.Changes[0].After >= 20 {
 		t.Errorf("%d jobs, changes %+v", len(g.jobs), s.Changes)
 	}
-	if now := points(t, &o); now["ann"] != before["ann"] || now["bob"] != before["bob"] {
+	if now := readFinalPoints(t, &o); now["ann"] != before["ann"] || now["bob"] != before["bob"] {
 		t.Errorf("the preview changed grades: %v, before %v", now, before)
 	}
 
@@ -100,7 +100,7 @@ func TestRegrade(t *testing.T) {
 	if err != nil || len(g.jobs) != 3 || len(s.Changes) != 2 {
 		t.Fatalf("%d jobs, %+v, %v", len(g.jobs), s, err)
 	}
-	if now := points(t, &o); now["ann"] != s.Changes[0].After || now["bob"] != s.Changes[1].After || now["eve"] != 0 {
+	if now := readFinalPoints(t, &o); now["ann"] != s.Changes[0].After || now["bob"] != s.Changes[1].After || now["eve"] != 0 {
 		t.Errorf("%v, expected %+v", now, s.Changes)
 	}
 }
@@ -121,12 +121,12 @@ func TestRegradeFails(t *testing.T) {
 		}
 	}
 	o := Options{Class: class, Course: course, Lab: lab, Store: store, Executor: g, Regrade: AcceptRegrade}
-	before := points(t, &o)
+	before := readFinalPoints(t, &o)
 	s, err := Run(t.Context(), o)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if now := points(t, &o); now["ann"] != before["ann"] || now["bob"] == before["bob"] || len(s.Changes) != 1 {
+	if now := readFinalPoints(t, &o); now["ann"] != before["ann"] || now["bob"] == before["bob"] || len(s.Changes) != 1 {
 		t.Errorf("%v, before %v, changes %+v", now, before, s.Changes)
 	}
 }

@@ -15,15 +15,15 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// names are identifiers of the correct server that someone who copies it would replace.
-var names = regexp.MustCompile(`\b(rf|args|reply|peer|entry|index|lastIndex|persist|startElection|becomeFollower|` +
+// disguisedNames are identifiers of the correct server that someone who copies it would replace.
+var disguisedNames = regexp.MustCompile(`\b(rf|args|reply|peer|entry|index|lastIndex|persist|startElection|becomeFollower|` +
 	`currentTerm|votedFor|matchIndex|nextIndex|commitIndex|lastApplied|RequestVote|AppendEntries|Term|VoteGranted)\b`)
 
 // disguise changes a file as someone does who wants to hide that it is a copy: other names,
 // another order, other comments and log messages.
 func disguise(src string) string {
 	src = regexp.MustCompile(`(?m)^\s*//.*\n`).ReplaceAllString(src, "")
-	parts := strings.Split(names.ReplaceAllString(src, "${1}Of2"), "\nfunc ")
+	parts := strings.Split(disguisedNames.ReplaceAllString(src, "${1}Of2"), "\nfunc ")
 	slices.Reverse(parts[1:])
 	for i := range parts[1:] {
 		parts[i+1] = strings.Replace(parts[i+1], " {\n", " {\n\t// My idea.\n\tprintln(\"here\")\n", 1)
@@ -84,7 +84,7 @@ func TestGivenCodeIsMissing(t *testing.T) {
 	o := mockOptions(t, t.TempDir())
 	o.Class = &Class{Students: []Student{{ID: "ada"}, {ID: "bob"}}}
 	o.Course.Given = filepath.Join(t.TempDir(), "handout")
-	o.Executor = refusing{}
+	o.Executor = rejectingExecutor{}
 	if _, err := Run(t.Context(), o); err == nil || !strings.Contains(err.Error(), "handout\": no such file") {
 		t.Error(err)
 	}
@@ -108,9 +108,9 @@ func TestSimilarInABatch(t *testing.T) {
 	dir := t.TempDir()
 	out := t.TempDir()
 	for _, student := range []string{"ada", "bob"} {
-		edited(t, filepath.Join(dir, student))
+		writeServer(t, filepath.Join(dir, student))
 	}
-	edited(t, filepath.Join(dir, "cy"), "electionTimeoutMin = 4", "electionTimeoutMin = 5")
+	writeServer(t, filepath.Join(dir, "cy"), "electionTimeoutMin = 4", "electionTimeoutMin = 5")
 	files, err := filepath.Glob(filepath.Join(dir, "bob", "raft", "*.go"))
 	if err != nil {
 		t.Fatal(err)
@@ -120,7 +120,7 @@ func TestSimilarInABatch(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		put(t, name, []byte(disguise(string(src))))
+		writeFile(t, name, []byte(disguise(string(src))))
 	}
 	class, err := FindStudents([]string{dir})
 	if err != nil {

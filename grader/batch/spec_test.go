@@ -112,10 +112,10 @@ func TestWhatStudentsMaySee(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := c.viewOf(due.Add(-time.Second)); got != x.before {
+		if got := c.studentView(due.Add(-time.Second)); got != x.before {
 			t.Errorf("%q before: %+v", x.text, got)
 		}
-		if got := c.viewOf(due.Add(time.Second)); got != x.after {
+		if got := c.studentView(due.Add(time.Second)); got != x.after {
 			t.Errorf("%q after: %+v", x.text, got)
 		}
 	}
@@ -123,7 +123,7 @@ func TestWhatStudentsMaySee(t *testing.T) {
 	for name, want := range map[[2]string]bool{
 		{"persistence", "x"}: true, {"election", "two_candidates"}: true, {"election", "initial"}: false, {"agreement", "two_x"}: false,
 	} {
-		if named(c.Feedback.Hidden, &script.Test{Part: &script.Part{Name: name[0]}, Name: name[1]}) != want {
+		if matchesTest(c.Feedback.Hidden, &script.Test{Part: &script.Part{Name: name[0]}, Name: name[1]}) != want {
 			t.Errorf("%v is hidden: %v", name, !want)
 		}
 	}

@@ -37,7 +37,7 @@ import (
 type Store struct {
 	dir     string
 	records *sync.Map       // those read so far, by key; nil unless the folder is locked
-	tell    func(i18n.Text) // see Lock
+	notify  func(i18n.Text) // see Lock
 }
 
 var isKey = regexp.MustCompile(`^[0-9a-f]{64}$`).MatchString
@@ -61,16 +61,16 @@ func OpenStore(dir string) (*Store, error) {
 			return nil, i18n.Errorf("cannot create the results folder %s: %v", "无法创建结果文件夹 %s：%v", dir, intake.Cause(err))
 		}
 	}
-	s.sweep(time.Hour)
+	s.removeTempFiles(time.Hour)
 	return s, nil
 }
 
 // ReadStore returns a results folder for reading. It changes nothing and checks nothing.
 func ReadStore(dir string) *Store { return &Store{dir: dir} }
 
-// sweep removes temporary files of writers that were killed. Another process may still be
+// removeTempFiles removes temporary files of writers that were killed. Another process may still be
 // writing files younger than age.
-func (s *Store) sweep(age time.Duration) {
+func (s *Store) removeTempFiles(age time.Duration) {
 	names, _ := filepath.Glob(filepath.Join(s.dir, "*", ".writing-*")) // the pattern is well formed
 	top, _ := filepath.Glob(filepath.Join(s.dir, ".writing-*"))
 	for _, name := range append(names, top...) {
@@ -83,8 +83,8 @@ func (s *Store) sweep(age time.Duration) {
 // Dir returns the path of the folder.
 func (s *Store) Dir() string { return s.dir }
 
-// indented returns v as JSON. v can always be encoded.
-func indented(v any) []byte {
+// indentedJSON returns v as JSON. v can always be encoded.
+func indentedJSON(v any) []byte {
 	b, err := json.MarshalIndent(v, "", "  ")
 	if err != nil {
 		panic(err)
@@ -97,7 +97,7 @@ func indented(v any) []byte {
 func writeInPieces[T any](out io.Writer, frame any, depth int, items []T) error {
 	w := bufio.NewWriter(out)
 	prefix := strings.Repeat("  ", depth)
-	around := bytes.Split(indented(frame), []byte("\n"+prefix+"null"))
+	around := bytes.Split(indentedJSON(frame), []byte("\n"+prefix+"null"))
 	for i, item := range items {
 		data, err := json.MarshalIndent(item, prefix, "  ")
 		if err != nil {
@@ -109,8 +109,8 @@ func writeInPieces[T any](out io.Writer, frame any, depth int, items []T) error 
 	return w.Flush()
 }
 
-// referenced returns the hashes of the submissions and the keys of the records that facts need.
-func referenced(log ledger.Log, spec *Spec) map[string]bool {
+// referencedHashes returns the hashes of the submissions and the keys of the records that facts need.
+func referencedHashes(log ledger.Log, spec *Spec) map[string]bool {
 	all := make(map[string]bool)
 	_, keys := log.Results()
 	for submission, records := range keys {
@@ -165,7 +165,7 @@ func (s *Store) Put(key string, r *Reply) error {
 		return fmt.Errorf("%q is no key", key)
 	}
 	if r.Trace != nil || r.Interview != nil {
-		b, err := json.Marshal(trace{r.TraceTest, r.TraceSeed, r.Trace, r.Variables, r.Interview})
+		b, err := json.Marshal(storedTrace{r.TraceTest, r.TraceSeed, r.Trace, r.Variables, r.Interview})
 		if err == nil {
 			err = disk.Write(s.path("traces", key, ".json"), b)
 		}
@@ -188,9 +188,9 @@ func (s *Store) Put(key string, r *Reply) error {
 	return disk.Write(s.path("records", key, ".json"), r.Record)
 }
 
-// trace holds what is kept of a submission's runs: the failing run to look at first, and an
+// storedTrace holds what is kept of a submission's runs: the failing run to look at first, and an
 // interview.
-type trace struct {
+type storedTrace struct {
 	Test      string            `json:"test,omitempty"` // part/test; "" if no run failed
 	Seed      uint64            `json:"seed,omitempty"`
 	Trace     []byte            `json:"trace,omitempty"`
@@ -198,12 +198,12 @@ type trace struct {
 	Interview *Interview        `json:"interview,omitempty"`
 }
 
-func (s *Store) trace(key string) *trace {
+func (s *Store) readTrace(key string) *storedTrace {
 	b, err := os.ReadFile(s.path("traces", key, ".json"))
 	if err != nil {
 		return nil
 	}
-	var t trace
+	var t storedTrace
 	if json.Unmarshal(b, &t) != nil {
 		return nil
 	}

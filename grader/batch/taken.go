@@ -16,20 +16,20 @@ var (
 	semicolon = i18n.New("; ", "；")
 )
 
-// tellFiles says in one line for each file what the command took it for. overruled is Roll.Overruled.
-func (b *batch) tellFiles(in *ledger.Input, overruled []string) {
-	tell := func(path string, what ...i18n.Text) {
-		b.tell(i18n.Sprintf("%s: %s", "%s：%s", filepath.Base(path), i18n.Join(what, semicolon)))
+// announceFiles says in one line for each file what the command took it for. overruled is Roll.Overruled.
+func (b *batchRun) announceFiles(in *ledger.Input, overruled []string) {
+	announce := func(path string, what ...i18n.Text) {
+		b.notify(i18n.Sprintf("%s: %s", "%s：%s", filepath.Base(path), i18n.Join(what, semicolon)))
 	}
 	if len(b.old.log) == 0 {
-		tell(b.o.Store.dir, i18n.New("new results folder, without earlier attempts", "新的结果文件夹，没有之前的提交"))
+		announce(b.o.Store.dir, i18n.New("new results folder, without earlier attempts", "新的结果文件夹，没有之前的提交"))
 	}
 	if c := b.o.Course; c.file != nil {
 		what := []i18n.Text{i18n.New("course file", "课程文件")}
-		if keys := differences("", b.old.course.written, c.written); keys != nil && b.old.course.stored != nil {
-			what = append(what, i18n.Sprintf("changes %s", "改变了 %s", few(keys)))
+		if keys := differingKeys("", b.old.course.rawSettings, c.rawSettings); keys != nil && b.old.course.stored != nil {
+			what = append(what, i18n.Sprintf("changes %s", "改变了 %s", joinFirstTen(keys)))
 		}
-		tell(c.file.Source, what...)
+		announce(c.file.Source, what...)
 	}
 	var downloads []string
 	for _, f := range in.Files() {
@@ -41,18 +41,18 @@ func (b *batch) tellFiles(in *ledger.Input, overruled []string) {
 		if f.Source == "" { // a caller has filled in Class.Students
 			continue
 		}
-		what := b.contents(f, downloads)
-		versions, replaces := b.versions(f)
+		what := b.describeContents(f, downloads)
+		versions, replaces := b.describeEarlierVersions(f)
 		if slices.Contains(overruled, f.Source) && !replaces {
 			versions = []i18n.Text{i18n.New("passed before, and a later table overrules it. To go back, --withdraw the later one",
 				"之前已经给出过，现在以更晚的表格为准。要恢复使用它，请用 --withdraw 撤回更晚的表格")}
 		}
-		tell(f.Source, append(what, versions...)...)
+		announce(f.Source, append(what, versions...)...)
 	}
 }
 
-// contents says what a file contains. downloads are the files with code in the same command.
-func (b *batch) contents(f *ledger.File, downloads []string) (what []i18n.Text) {
+// describeContents says what a file contains. downloads are the files with code in the same command.
+func (b *batchRun) describeContents(f *ledger.File, downloads []string) (what []i18n.Text) {
 	if f.Attempts != nil {
 		text := i18n.Sprintf("%d submissions", "%d 份提交", len(f.Attempts))
 		empty := 0
@@ -63,7 +63,7 @@ func (b *batch) contents(f *ledger.File, downloads []string) (what []i18n.Text) 
 			text = i18n.Sprintf("%s from %s", "%s，来自 %s", text, system)
 		}
 		for _, a := range f.Attempts {
-			if !b.now.hasCode(a.Submission) {
+			if !b.updated.hasCode(a.Submission) {
 				empty++
 			}
 		}
@@ -86,7 +86,7 @@ func (b *batch) contents(f *ledger.File, downloads []string) (what []i18n.Text) 
 			columns = append(columns, i18n.New("groups", "分组"))
 		}
 		if text := i18n.Join(columns, i18n.New(" and ", "和")); columns != nil && downloads != nil {
-			what = append(what, i18n.Sprintf("%s of %s", "%[2]s 的%[1]s", text, few(downloads)))
+			what = append(what, i18n.Sprintf("%s of %s", "%[2]s 的%[1]s", text, joinFirstTen(downloads)))
 		} else if columns != nil {
 			what = append(what, i18n.Sprintf("%s, without a download", "%s，没有同时给出下载文件", text))
 		}
@@ -103,13 +103,13 @@ func (b *batch) contents(f *ledger.File, downloads []string) (what []i18n.Text) 
 	return what
 }
 
-// versions says which earlier tables a file replaces, and which ones it could have been meant to replace.
-func (b *batch) versions(f *ledger.File) (what []i18n.Text, replaces bool) {
-	if f.Tables == nil || b.fact.Input == nil {
+// describeEarlierVersions says which earlier tables a file replaces, and which ones it could have been meant to replace.
+func (b *batchRun) describeEarlierVersions(f *ledger.File) (what []i18n.Text, replaces bool) {
+	if f.Tables == nil || b.entry.Input == nil {
 		return nil, false
 	}
 	status := make(map[string]ledger.Status)
-	for _, g := range b.now.log.Given() {
+	for _, g := range b.updated.log.Given() {
 		status[g.ID()+g.From] = g.Status
 	}
 	var others []string
@@ -130,7 +130,7 @@ func (b *batch) versions(f *ledger.File) (what []i18n.Text, replaces bool) {
 	}
 	replaces = what != nil
 	if others != nil {
-		what = append(what, i18n.Sprintf("earlier lists still count, unless you --withdraw them: %s", "之前的名单仍然有效，除非用 --withdraw 撤回：%s", few(others)))
+		what = append(what, i18n.Sprintf("earlier lists still count, unless you --withdraw them: %s", "之前的名单仍然有效，除非用 --withdraw 撤回：%s", joinFirstTen(others)))
 	}
 	return what, replaces
 }

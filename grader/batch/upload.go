@@ -54,7 +54,7 @@ var uploadSystems = []lms.System{lms.Canvas, lms.Moodle}
 //
 // Run does the same, with everything that the results folder knows.
 func (c *Class) CheckUpload(course *Course, lab *grader.Lab) (warning i18n.Text, err error) {
-	return checkUpload(course.roll(ledger.Log{c.unread()}), c.Books, course, lab)
+	return checkUpload(course.buildRoster(ledger.Log{c.trialEntry()}), c.Books, course, lab)
 }
 
 // checkUpload checks new grade books.
@@ -63,7 +63,7 @@ func checkUpload(r *roster.Roll, books []*lms.GradeBook, course *Course, lab *gr
 		if !slices.Contains(uploadSystems, book.System) {
 			continue
 		}
-		_, err := book.Upload(course.Assignment, course.titles(lab.Name), make([]*lms.Grade, len(book.People())), false)
+		_, err := book.Upload(course.Assignment, course.assignmentNames(lab.Name), make([]*lms.Grade, len(book.People())), false)
 		var choose *lms.ColumnError
 		switch {
 		case errors.As(err, &choose) && choose.Wanted == "":
@@ -73,13 +73,13 @@ func checkUpload(r *roster.Roll, books []*lms.GradeBook, course *Course, lab *gr
 		}
 	}
 	if len(books) > 0 {
-		_, err = unmatched(r)
+		_, err = findUnmatched(r)
 	}
 	return warning, err
 }
 
-// titles are the names that the assignment may have.
-func (c *Course) titles(lab string) []string { return []string{c.Title, lab} }
+// assignmentNames are the names that the assignment may have.
+func (c *Course) assignmentNames(lab string) []string { return []string{c.Title, lab} }
 
 // namesColumn reports whether a column of Canvas, such as "Raft lab (77)", is certainly the course's assignment.
 // A name that only contains the lab's, such as "Raft paper questions (70)", is not enough.
@@ -96,16 +96,16 @@ func (c *Course) namesColumn(column, lab string) bool {
 	return slices.Contains([]string{table.Fold(c.Title), table.Fold(lab), table.Fold(lab + " lab"), table.Fold(lab + " 实验")}, name)
 }
 
-// book is a grade book with the student of each of its People, or nil.
-type book struct {
+// lmsBook is a grade book with the student of each of its People, or nil.
+type lmsBook struct {
 	*lms.GradeBook
-	students []*roster.Student
-	recent   bool   // it came with the last input
-	export   string // see writtenGrade.Export
+	students    []*roster.Student
+	inLastInput bool   // it came with the last input
+	exportID    string // see writtenGrade.Export
 }
 
-// only returns the rows of some students.
-func (b book) only(keep func(*roster.Student) bool) book {
+// filter returns the rows of some students.
+func (b lmsBook) filter(keep func(*roster.Student) bool) lmsBook {
 	students := slices.DeleteFunc(slices.Clone(b.students), func(s *roster.Student) bool { return !keep(s) })
 	if len(students) > 0 && len(students) < len(b.students) {
 		b.GradeBook = b.Only(func(i int) bool { return keep(b.students[i]) })
@@ -116,13 +116,13 @@ func (b book) only(keep func(*roster.Student) bool) book {
 
 // booksOf returns a system's grade books, the newest first. Older ones contribute only the students that
 // newer ones lack, such as those of another section.
-func booksOf(r *roster.Roll, system lms.System) (all []book) {
+func booksOf(r *roster.Roll, system lms.System) (all []lmsBook) {
 	seen := make(map[*roster.Student]bool)
 	for _, x := range r.Books {
 		if x.Book.System != system {
 			continue
 		}
-		b := book{x.Book, x.Students, x.InLast, x.Hash()[:12]}.only(func(s *roster.Student) bool {
+		b := lmsBook{x.Book, x.Students, x.InLast, x.Hash()[:12]}.filter(func(s *roster.Student) bool {
 			isNewest := all == nil
 			missingSoFar := s != nil && !s.Removed && !seen[s]
 			return isNewest || missingSoFar
@@ -137,28 +137,28 @@ func booksOf(r *roster.Roll, system lms.System) (all []book) {
 	return all
 }
 
-// dropouts returns the students who are missing from a newer export of their section. An export says nothing
+// findDropouts returns the students who are missing from a newer export of their section. An export says nothing
 // about a section of which it lacks most. Without sections, an assistant's export says nothing at all.
-func dropouts(r *roster.Roll) map[*roster.Student]lms.System {
+func findDropouts(r *roster.Roll) map[*roster.Student]lms.System {
 	gone := make(map[*roster.Student]lms.System)
 	seen := make(map[*roster.Student]*roster.Book)
 	for _, b := range r.Books {
 		sections := sectionsOf(b.Book)
-		of := make(map[*roster.Student]string)
+		sectionOf := make(map[*roster.Student]string)
 		for k, s := range b.Students {
 			if s != nil && !s.Removed {
-				of[s] = sections[b.Rows[k].Number]
+				sectionOf[s] = sections[b.Rows[k].Number]
 			}
 		}
 		size := make(map[string]int)
 		exported := make(map[string]int)
-		for s, section := range of {
+		for s, section := range sectionOf {
 			size[section]++
 			if newer := seen[s]; newer != nil && (!newer.Merged || sections != nil) {
 				exported[section]++
 			}
 		}
-		for s, section := range of {
+		for s, section := range sectionOf {
 			if seen[s] == nil && !b.InLast && 2*exported[section] >= size[section] {
 				gone[s] = b.Book.System
 			}
@@ -184,16 +184,16 @@ func sectionsOf(b *lms.GradeBook) map[string]string {
 	return all
 }
 
-// unmatched returns the students who submitted and are in none of the exported grade books. It returns
+// findUnmatched returns the students who submitted and are in none of the exported grade books. It returns
 // an error if one of them could be a person in a grade book without a submission, who would get 0.
-func unmatched(r *roster.Roll) (names []string, err error) {
+func findUnmatched(r *roster.Roll) (names []string, err error) {
 	found := make(map[*roster.Student]bool)
 	exported := make(map[lms.System]bool)
 	type person struct {
 		*roster.Student
 		system lms.System
 	}
-	var idle []person // without a submission
+	var withoutSubmission []person // without a submission
 	for _, system := range uploadSystems {
 		for _, b := range booksOf(r, system) {
 			exported[system] = true
@@ -201,19 +201,19 @@ func unmatched(r *roster.Roll) (names []string, err error) {
 				if s != nil && len(s.Attempts) > 0 {
 					found[s] = true
 				} else if s != nil && !s.Removed {
-					idle = append(idle, person{s, system})
+					withoutSubmission = append(withoutSubmission, person{s, system})
 				}
 			}
 		}
 	}
-	for _, s := range enrolled(r) {
+	for _, s := range enrolledStudents(r) {
 		elsewhere := slices.Contains(uploadSystems, s.System) && !exported[s.System] // gets a new grade book
 		needsRow := len(exported) > 0 && len(s.Attempts) > 0 && !elsewhere
 		if !needsRow || found[s] {
 			continue
 		}
 		names = append(names, s.ID)
-		i := slices.IndexFunc(idle, func(p person) bool {
+		i := slices.IndexFunc(withoutSubmission, func(p person) bool {
 			numbered := s.Numbers[p.system] != "" && p.Numbers[p.system] != ""
 			sameName := func(name string) bool { return roster.SameName(name, p.Name) }
 			// Numbers tell two people apart only if the grade book fits at least one submission.
@@ -225,7 +225,7 @@ func unmatched(r *roster.Roll) (names []string, err error) {
 				"%s submitted, but is not in the grade book of %s. It could be %s, who would get 0. Export the grade book again, "+
 					"or pass a class list with both names, too. If the student has left the course: --remove %q",
 				"%s 提交了作业，但不在 %s 的成绩册里。可能就是 %s，而后者会得到 0 分。请重新导出成绩册，或同时给出含有两个名称的学生名单。如果该学生已退课：--remove %q",
-				s.ID, idle[i].system, cmp.Or(idle[i].Name, idle[i].ID), s.ID)
+				s.ID, withoutSubmission[i].system, cmp.Or(withoutSubmission[i].Name, withoutSubmission[i].ID), s.ID)
 		}
 	}
 	return names, err
@@ -243,12 +243,12 @@ type uploader struct {
 	histories map[string]uploadHistory // by ID
 	// edited and overwritten describe the cells that may have been entered by hand. Those in edited stay.
 	edited, overwritten map[*roster.Student]string
-	guessedColumns      []string
+	assumedColumns      []string
 }
 
-// uploads writes the grades for Canvas and Moodle: into the grade books that were exported from
+// writeUploads writes the grades for Canvas and Moodle: into the grade books that were exported from
 // there, or for the students whose submissions come from there.
-func (s *Store) uploads(b *GradeBook, past *pastBook, v view, now time.Time) (*uploader, error) {
+func (s *Store) writeUploads(b *GradeBook, past *pastBook, v view, now time.Time) (*uploader, error) {
 	histories, err := s.uploadHistories(b.folder, past)
 	if err != nil {
 		return nil, err
@@ -269,17 +269,17 @@ func (s *Store) uploads(b *GradeBook, past *pastBook, v view, now time.Time) (*u
 			u.selected[student] = true
 		}
 	}
-	names, wrong := unmatched(b.folder.Roll)
-	if len(names) > 0 && wrong == nil {
+	names, matchErr := findUnmatched(b.folder.Roll)
+	if len(names) > 0 && matchErr == nil {
 		b.Notes = append(b.Notes, i18n.Sprintf(
 			"These students submitted, but are not in the grade book: %s",
-			"这些学生提交了作业，但不在成绩册里：%s", few(names)))
+			"这些学生提交了作业，但不在成绩册里：%s", joinFirstTen(names)))
 	}
 	for _, system := range uploadSystems {
-		u.system(system, wrong)
+		u.addUploads(system, matchErr)
 	}
 	for _, file := range b.Uploads {
-		b.wrote(file.File)
+		b.listFile(file.File)
 		if err := disk.Write(filepath.Join(s.dir, file.File), file.CSV); err != nil {
 			return nil, err
 		}
@@ -295,13 +295,13 @@ func (s *Store) uploads(b *GradeBook, past *pastBook, v view, now time.Time) (*u
 
 var isUpload = regexp.MustCompile(`^grades-(canvas|moodle)(-selected)?(-book\d+)?\.csv$`).MatchString
 
-// system adds the uploads for a system. wrong, if not nil, prevents them.
-func (u *uploader) system(system lms.System, wrong error) {
+// addUploads adds the uploads for a system. wrong, if not nil, prevents them.
+func (u *uploader) addUploads(system lms.System, matchErr error) {
 	c, stem := u.folder.course, "grades-"+strings.ToLower(string(system))
 	books := booksOf(u.folder.Roll, system)
 	exported := books != nil
 	if !exported {
-		var b book
+		var b lmsBook
 		var people []lms.Person
 		for _, g := range u.Students {
 			if g.System == system && g.Number != "" {
@@ -319,14 +319,14 @@ func (u *uploader) system(system lms.System, wrong error) {
 				b.students[len(b.students)-1] = u.Students[i].student
 			}
 		}
-		books = []book{b}
+		books = []lmsBook{b}
 	}
-	groups := system == lms.Canvas && u.noteGroups(books)
+	unknownGroups := system == lms.Canvas && u.noteGroups(books)
 	var all, selected []*Upload
 	refilled := false
 	for _, b := range books {
-		file, err := u.fill(b, groups)
-		if err = cmp.Or(err, wrong); err != nil && all == nil {
+		file, err := u.fill(b, unknownGroups)
+		if err = cmp.Or(err, matchErr); err != nil && all == nil {
 			u.Notes = append(u.Notes, i18n.Sprintf("%s was not written: %v", "没有写出 %s：%v", stem+".csv", err))
 			return
 		} else if err != nil {
@@ -334,19 +334,19 @@ func (u *uploader) system(system lms.System, wrong error) {
 				"%s 缺少较早的成绩册里的学生，例如 %s：%v", stem+".csv", b.students[0].ID, err))
 			continue
 		}
-		refilled = u.record(b, file) || refilled
-		if exported && system == lms.Canvas && !c.namesColumn(file.Assignment, u.Lab) && !slices.Contains(u.guessedColumns, file.Assignment) {
-			u.guessedColumns = append(u.guessedColumns, file.Assignment)
+		refilled = u.addToHistories(b, file) || refilled
+		if exported && system == lms.Canvas && !c.namesColumn(file.Assignment, u.Lab) && !slices.Contains(u.assumedColumns, file.Assignment) {
+			u.assumedColumns = append(u.assumedColumns, file.Assignment)
 		}
 		all = addUpload(all, file, stem)
-		b = b.only(func(s *roster.Student) bool { return u.selected[s] })
+		b = b.filter(func(s *roster.Student) bool { return u.selected[s] })
 		if len(b.students) > 0 {
-			if file, err := u.fill(b, groups); err == nil { // it has worked with all rows
+			if file, err := u.fill(b, unknownGroups); err == nil { // it has worked with all rows
 				selected = addUpload(selected, file, stem+"-selected")
 			}
 		}
 	}
-	if refilled || (exported && !books[0].recent) {
+	if refilled || (exported && !books[0].inLastInput) {
 		u.Notes = append(u.Notes, i18n.Sprintf(
 			"There is no new export of the grade book of %s, so the upload can overwrite grades that were entered there since an earlier batch. If there are any, export the grade book and pass it",
 			"没有新导出的 %s 成绩册，所以上传可能覆盖之前的批次以后在那里录入的成绩。如果有这样的成绩，请导出成绩册并给出", system))
@@ -376,7 +376,7 @@ func addUpload(all []*Upload, u *Upload, stem string) []*Upload {
 var uploadHead = regexp.MustCompile(`^.*\n(Points Possible,.*\n)?`)
 
 // fill puts the grades into a grade book. With groups, a student without a file may have submitted.
-func (u *uploader) fill(b book, groups bool) (*Upload, error) {
+func (u *uploader) fill(b lmsBook, unknownGroups bool) (*Upload, error) {
 	c := u.folder.course
 	grades := make([]*lms.Grade, len(b.students))
 	for i, s := range b.students {
@@ -384,20 +384,20 @@ func (u *uploader) fill(b book, groups bool) (*Upload, error) {
 		if g == nil || g.Verdict == Ungraded { // nobody's fault, so nobody's zero
 			continue
 		}
-		earned := g.Path != "" || g.personal()
+		earned := g.Path != "" || g.hasPersonalPoints()
 		// Upload no zero for a student who may have submitted with a group, or who still has time.
-		if !earned && (groups || u.now.Before(g.Extension)) {
+		if !earned && (unknownGroups || u.now.Before(g.Extension)) {
 			continue
 		}
 		grades[i] = &lms.Grade{Points: lms.Points{Points: g.Final, Max: g.Max}, Submitted: earned,
 			Number: s.Numbers[b.System], Replace: u.selected[s] || u.replaceAll}
 		if b.System == lms.Moodle && g.Path != "" {
-			grades[i].Comment = string(g.text(u.view))
+			grades[i].Comment = string(g.feedbackText(u.view))
 		}
 	}
 
 	// The first pass finds the grades that differ from those in the grade book.
-	out, err := b.Upload(c.Assignment, c.titles(u.Lab), grades, false)
+	out, err := b.Upload(c.Assignment, c.assignmentNames(u.Lab), grades, false)
 	if err != nil {
 		return nil, err
 	}
@@ -407,7 +407,7 @@ func (u *uploader) fill(b book, groups bool) (*Upload, error) {
 		}
 	}
 
-	out, err = b.Upload(c.Assignment, c.titles(u.Lab), grades, false)
+	out, err = b.Upload(c.Assignment, c.assignmentNames(u.Lab), grades, false)
 	if err != nil {
 		return nil, err
 	}
@@ -423,7 +423,7 @@ func (u *uploader) fill(b book, groups bool) (*Upload, error) {
 
 // decideReplacement reports whether the upload replaces a grade that the instructor hasn't selected by name.
 // It notes those that may have been entered by hand.
-func (u *uploader) decideReplacement(b book, s *roster.Student, change lms.Change) bool {
+func (u *uploader) decideReplacement(b lmsBook, s *roster.Student, change lms.Change) bool {
 	replace := u.folder.course.ReplaceGrades
 	switch from := u.histories[s.ID].provenance(b, change.Old); {
 	case from == editedInLMS:
@@ -435,14 +435,14 @@ func (u *uploader) decideReplacement(b book, s *roster.Student, change lms.Chang
 	return replace
 }
 
-// record adds an upload to the histories. It reports whether an earlier command has filled the same export with
+// addToHistories adds an upload to the histories. It reports whether an earlier command has filled the same export with
 // other grades. The instructor has then probably uploaded those, and the export is out of date.
-func (u *uploader) record(b book, file *Upload) (refilled bool) {
+func (u *uploader) addToHistories(b lmsBook, file *Upload) (refilled bool) {
 	filled := slices.ContainsFunc(file.Students, func(s StudentChange) bool {
-		return slices.ContainsFunc(u.histories[s.ID][b.System], func(w writtenGrade) bool { return w.Export == b.export })
+		return slices.ContainsFunc(u.histories[s.ID][b.System], func(w writtenGrade) bool { return w.Export == b.exportID })
 	})
 	for _, s := range file.Students {
-		differs := u.histories[s.ID].record(b, s.Change)
+		differs := u.histories[s.ID].add(b, s.Change)
 		refilled = refilled || (filled && differs)
 	}
 	return refilled
@@ -450,7 +450,7 @@ func (u *uploader) record(b book, file *Upload) (refilled bool) {
 
 // noteGroups reports whether files from Canvas seem to be named after groups, although nobody said who
 // is in them. Then a student without a file may have submitted with a group.
-func (u *uploader) noteGroups(books []book) bool {
+func (u *uploader) noteGroups(books []lmsBook) bool {
 	example := ""
 	var without []string
 	for _, b := range books {
@@ -458,7 +458,7 @@ func (u *uploader) noteGroups(books []book) bool {
 			switch g := u.grades[s]; {
 			case g == nil:
 			case g.Path == "":
-				without = append(without, called(g.student))
+				without = append(without, formatStudents(g.student))
 			case example == "" && g.Group == "" && g.hasOtherFileName():
 				example = g.attempt.ID + " (" + g.Name + ")"
 			}
@@ -472,7 +472,7 @@ func (u *uploader) noteGroups(books []book) bool {
 		"Some files have other names than the students in the grade book, such as %s. If they are from groups, pass a class list with the "+
 			"columns name and group, too. Students without a file get no grade until then: %s",
 		"有些文件的名称与成绩册里的学生不同，例如 %s。如果它们来自小组，请同时给出带有 name 和 group 两列的学生名单。在此之前，没有文件的学生不会得到成绩：%s",
-		example, few(without)))
+		example, joinFirstTen(without)))
 	return true
 }
 
@@ -489,11 +489,11 @@ func (b *GradeBook) notePoints(u *Upload, exported bool) {
 	case u.Max > 0 && u.Max != b.Students[0].Max:
 		b.Notes = append(b.Notes, i18n.Sprintf(
 			"%s gives %s points for this assignment, so the grades are scaled from %s points",
-			"%s 中这项作业的满分是 %s 分，所以成绩已从 %s 分按比例换算", u.System, number(u.Max), number(b.Students[0].Max)))
+			"%s 中这项作业的满分是 %s 分，所以成绩已从 %s 分按比例换算", u.System, formatNumber(u.Max), formatNumber(b.Students[0].Max)))
 	case u.Max == 0 && exported:
 		b.Notes = append(b.Notes, i18n.Sprintf(
 			"The grade book of %s doesn't say how many points the assignment has. The grades are out of %s",
-			"%s 的成绩册没有说明作业的满分。这些成绩的满分是 %s 分", u.System, number(b.Students[0].Max)))
+			"%s 的成绩册没有说明作业的满分。这些成绩的满分是 %s 分", u.System, formatNumber(b.Students[0].Max)))
 	}
 	if !exported && u.System == lms.Canvas {
 		b.Notes = append(b.Notes, i18n.Sprintf(
@@ -502,8 +502,8 @@ func (b *GradeBook) notePoints(u *Upload, exported bool) {
 	}
 }
 
-// few lists at most ten names.
-func few(names []string) string {
+// joinFirstTen lists at most ten names.
+func joinFirstTen(names []string) string {
 	const most = 10
 	if len(names) > most {
 		names = append(slices.Clone(names[:most]), "…")

@@ -34,10 +34,10 @@ const (
 )
 
 // provenance judges a student's cell in a grade book.
-func (h uploadHistory) provenance(b book, cell string) provenance {
+func (h uploadHistory) provenance(b lmsBook, cell string) provenance {
 	all := h[b.System]
-	matches := func(w writtenGrade) bool { return shows(b.System, cell, w.Points) }
-	filledEarlierExport := func(w writtenGrade) bool { return w.Export != "" && w.Export != b.export }
+	matches := func(w writtenGrade) bool { return cellEquals(b.System, cell, w.Points) }
+	filledEarlierExport := func(w writtenGrade) bool { return w.Export != "" && w.Export != b.exportID }
 
 	switch {
 	case slices.ContainsFunc(all[h.lastBefore(b):], matches):
@@ -49,19 +49,19 @@ func (h uploadHistory) provenance(b book, cell string) provenance {
 }
 
 // lastBefore returns the index of the last grade that was written before a grade book arrived, or 0.
-func (h uploadHistory) lastBefore(b book) int {
+func (h uploadHistory) lastBefore(b lmsBook) int {
 	for i, w := range slices.Backward(h[b.System]) {
-		if w.Export != b.export {
+		if w.Export != b.exportID {
 			return i
 		}
 	}
 	return 0
 }
 
-// record adds what an upload does to a cell, and reports whether the grade differs from the last written one.
-func (h uploadHistory) record(b book, change lms.Change) (differs bool) {
+// add adds what an upload does to a cell, and reports whether the grade differs from the last written one.
+func (h uploadHistory) add(b lmsBook, change lms.Change) (differs bool) {
 	all := h[b.System]
-	if i := h.lastBefore(b); i > 0 && shows(b.System, change.Old, all[i].Points) {
+	if i := h.lastBefore(b); i > 0 && cellEquals(b.System, change.Old, all[i].Points) {
 		// That upload has arrived. If an older grade comes back, such as a 0, someone has entered it.
 		all = all[i:]
 	}
@@ -69,7 +69,7 @@ func (h uploadHistory) record(b book, change lms.Change) (differs bool) {
 	points, err := strconv.ParseFloat(change.New, 64)
 	if err == nil && change.Outcome != lms.Kept {
 		differs = len(all) == 0 || all[len(all)-1].Points != points
-		all = slices.Compact(append(all, writtenGrade{points, b.export}))
+		all = slices.Compact(append(all, writtenGrade{points, b.exportID}))
 	}
 	if all != nil {
 		h[b.System] = all
@@ -77,8 +77,8 @@ func (h uploadHistory) record(b book, change lms.Change) (differs bool) {
 	return differs
 }
 
-// shows reports whether a cell of a grade book has the given points.
-func shows(system lms.System, cell string, points float64) bool {
+// cellEquals reports whether a cell of a grade book has the given points.
+func cellEquals(system lms.System, cell string, points float64) bool {
 	value, ok := table.Number(cell)
 	decimals := 2
 	if system == lms.Moodle { // the course chooses the number of decimals, and digits are never grouped
@@ -96,7 +96,7 @@ func shows(system lms.System, cell string, points float64) bool {
 
 // uploadHistories returns a history for each student of the folder, by ID. past is the last grade book, or nil.
 func (s *Store) uploadHistories(f *folder, past *pastBook) (map[string]uploadHistory, error) {
-	peaks, err := s.peaks()
+	states, err := s.readReviewStates()
 	if err != nil {
 		return nil, err
 	}
@@ -105,13 +105,13 @@ func (s *Store) uploadHistories(f *folder, past *pastBook) (map[string]uploadHis
 	stored := false
 	for _, student := range f.Students {
 		all[student.ID] = uploadHistory{}
-		if h := peaks[student.ID].Uploads; h != nil {
+		if h := states[student.ID].Uploads; h != nil {
 			all[student.ID] = h
 			stored = true
 		}
 	}
 	if !stored && past != nil && past.uploads != nil {
-		importUploads(all, s.pastGrades("grades.previous.json"))
+		importUploads(all, s.readPastBook("grades.previous.json"))
 		importUploads(all, past)
 	}
 	return all, nil
@@ -121,29 +121,29 @@ func (s *Store) uploadHistories(f *folder, past *pastBook) (map[string]uploadHis
 func (r *review) checkUploads(u *uploader) {
 	for id, history := range u.histories {
 		if len(history) > 0 {
-			p := r.peaks[id]
+			p := r.states[id]
 			p.Uploads = history
-			r.peaks[id] = p
+			r.states[id] = p
 		}
 	}
 
 	edited := func(g *Grade) string { return u.edited[g.student] }
 	if r.folder.course.ReplaceGrades {
-		r.guess("edited-in-lms",
+		r.noteAssumption("edited-in-lms",
 			i18n.New("Edited in the grade book since an upload, so the edited grade stays", "上传之后在成绩册里被改过，所以保留改过的成绩"),
 			i18n.New("To replace it, also add --replace-grades=STUDENTS. To use it here too, set the student's points in the course file",
 				"要替换它，请再加上 --replace-grades=STUDENTS。要在这里也采用它，请在课程文件里设置该学生的 points"), edited)
 	} else {
 		r.keepConfirmations("edited-in-lms", edited)
 	}
-	r.missing(i18n.New("The upload replaces grades that someone may have entered in the grade book", "上传会替换一些可能是手工录入成绩册的成绩"),
+	r.noteStudents(i18n.New("The upload replaces grades that someone may have entered in the grade book", "上传会替换一些可能是手工录入成绩册的成绩"),
 		i18n.New("To keep one, set the student's points in the course file, or name only the others: --replace-grades=STUDENTS",
 			"要保留某个成绩，请在课程文件里设置该学生的 points，或只列出其他学生：--replace-grades=STUDENTS"),
 		func(g *Grade) string { return u.overwritten[g.student] })
 
-	for _, column := range u.guessedColumns {
-		if !r.confirmed(wholeClass, "guessed-column", column) {
-			r.unresolved(i18n.Sprintf("The grades go to the assignment %q, which is a guess. To choose one, set assignment to its full name in the course file",
+	for _, column := range u.assumedColumns {
+		if !r.updateConfirmation(wholeClass, "guessed-column", column) {
+			r.addUnresolved(i18n.Sprintf("The grades go to the assignment %q, which is a guess. To choose one, set assignment to its full name in the course file",
 				"成绩会写入作业 %q，但这只是推测。要自己指定，请在课程文件里把 assignment 设为作业的全名", column).Add(confirmHint))
 		}
 	}

@@ -20,11 +20,11 @@ import (
 
 var update = flag.Bool("update", false, "rewrite what is expected in testdata/uploads, and the verdicts on hostile submissions")
 
-// passing is an Executor that gives all points to everyone, or 96.28 % if the code mentions a bug. It can't
+// passingExecutor is an Executor that gives all points to everyone, or 96.28 % if the code mentions a bug. It can't
 // grade code that mentions a failure of the machine.
-type passing struct{ lab *grader.Lab }
+type passingExecutor struct{ lab *grader.Lab }
 
-func (p passing) Grade(_ context.Context, keys []string, job func(string) (*Job, error), done func(string, *Reply) error) error {
+func (p passingExecutor) Grade(_ context.Context, keys []string, job func(string) (*Job, error), done func(string, *Reply) error) error {
 	for _, key := range keys {
 		j, err := job(key)
 		if err != nil {
@@ -63,8 +63,8 @@ func (p passing) Grade(_ context.Context, keys []string, job func(string) (*Job,
 	return nil
 }
 
-// feedback matches a comment in a worksheet. Only the first line, the student's name, is checked.
-var feedback = regexp.MustCompile(`(<pre.*?<br>).*?</pre>`)
+// feedbackComment matches a comment in a worksheet. Only the first line, the student's name, is checked.
+var feedbackComment = regexp.MustCompile(`(<pre.*?<br>).*?</pre>`)
 
 // gradeClass runs a batch with fake results, and shows what an instructor gets: the students, the notes,
 // and each file for upload with its changes.
@@ -80,7 +80,7 @@ func gradeClass(t testing.TB, course *Course, out string, args ...string) string
 	}
 	o.Class = class
 	o.Course = course
-	o.Executor = passing{o.Lab}
+	o.Executor = passingExecutor{o.Lab}
 	if _, err := Run(t.Context(), o); err != nil {
 		t.Fatal(err)
 	}
@@ -108,7 +108,7 @@ func gradeClass(t testing.TB, course *Course, out string, args ...string) string
 		if err != nil {
 			t.Fatal(err)
 		}
-		s.Write(feedback.ReplaceAll(csv, []byte("$1…</pre>")))
+		s.Write(feedbackComment.ReplaceAll(csv, []byte("$1…</pre>")))
 	}
 	return s.String()
 }
@@ -143,10 +143,10 @@ func TestUploadCases(t *testing.T) {
 				case f.Name == "submissions":
 					for s := range strings.Lines(string(f.Data)) {
 						s = strings.TrimSpace(s)
-						put(t, filepath.Join(args[0], s), lab(t, "package raft // "+s+"\n"))
+						writeFile(t, filepath.Join(args[0], s), submissionZip(t, "package raft // "+s+"\n"))
 					}
 				default:
-					put(t, filepath.Join(dir, f.Name), f.Data)
+					writeFile(t, filepath.Join(dir, f.Name), f.Data)
 					if !strings.HasPrefix(f.Name, "submissions/") {
 						args = append(args, filepath.Join(dir, f.Name))
 					}
@@ -155,7 +155,7 @@ func TestUploadCases(t *testing.T) {
 			got := gradeClass(t, course, t.TempDir(), args...)
 			if *update {
 				a.Files[len(a.Files)-1].Data = []byte(got) // "want" is the last file
-				put(t, name, txtar.Format(a))
+				writeFile(t, name, txtar.Format(a))
 			} else if got != want {
 				t.Errorf("got:\n%s\nexpected:\n%s", got, want)
 			}

@@ -70,7 +70,7 @@ func Verify(ctx context.Context, command []string, r *Record, files *Files, lab 
 	if again.Verdict == Ungraded && !again.Unrecognized {
 		return nil, fmt.Errorf("%w: %s", grader.ErrEngine, again.Reason.En)
 	}
-	v.compare(r, again)
+	v.compareRecords(r, again)
 	v.Same = len(v.Differences) == 0
 	return v, nil
 }
@@ -95,7 +95,7 @@ func VerifyResult(ctx context.Context, program *grader.Program, was *grader.Resu
 
 	// Which test pays for a latent mistake depends on the tests that run. The result may lack some because they
 	// didn't run, and not because a course left them out afterwards.
-	spec.Match = selection(was)
+	spec.Match = testPattern(was)
 	is, err = grader.Grade(ctx, program, spec, grader.Options{})
 	if err != nil {
 		return nil, err
@@ -116,13 +116,13 @@ func compareResults(lab *grader.Lab, was, is *grader.Result) *Verification {
 	if was.Go != is.Go {
 		v.Other = append(v.Other, fmt.Sprintf("Go: the result says %s, this is %s", was.Go, is.Go))
 	}
-	v.results(was, is)
+	v.compareResult(was, is)
 	v.Same = len(v.Differences) == 0
 	return v
 }
 
-// selection returns a pattern that matches exactly the tests of a result.
-func selection(res *grader.Result) *regexp.Regexp {
+// testPattern returns a pattern that matches exactly the tests of a result.
+func testPattern(res *grader.Result) *regexp.Regexp {
 	var names []string
 	for _, t := range testsOf(res) {
 		names = append(names, regexp.QuoteMeta(t.Part+"/"+t.Name))
@@ -143,46 +143,46 @@ func testsOf(res *grader.Result) []grader.TestResult {
 	return tests
 }
 
-func (v *Verification) differ(what string, was, is any) {
+func (v *Verification) compareValue(what string, was, is any) {
 	if was != is {
 		v.Differences = append(v.Differences, fmt.Sprintf("%s: the record says %v, graded again it is %v", what, was, is))
 	}
 }
 
-// differPoints is like differ, but allows for the rounding of grade --course. A record must match exactly.
-func (v *Verification) differPoints(what string, was, is float64) {
+// comparePoints is like differ, but allows for the rounding of grade --course. A record must match exactly.
+func (v *Verification) comparePoints(what string, was, is float64) {
 	if v.lab == nil || round(was) != round(is) {
-		v.differ(what, was, is)
+		v.compareValue(what, was, is)
 	}
 }
 
-func (v *Verification) compare(was, is *Record) {
-	v.differ("verdict", was.Verdict, is.Verdict)
+func (v *Verification) compareRecords(was, is *Record) {
+	v.compareValue("verdict", was.Verdict, is.Verdict)
 	if was.Spec.Grader == is.Spec.Grader { // another release may word the same reason differently
-		v.differ("reason", was.Reason.En, is.Reason.En)
+		v.compareValue("reason", was.Reason.En, is.Reason.En)
 	}
 	if was.Result != nil && is.Result != nil {
-		v.results(was.Result, is.Result)
+		v.compareResult(was.Result, is.Result)
 		if v.Left > 0 {
 			v.Differences = append(v.Differences, fmt.Sprintf("tests: graded again there are %d more than the record has", v.Left))
 		}
 	}
 	if len(v.Differences) == 0 && len(v.Other) == 0 {
 		// Everything else in a record follows from the submission as well.
-		v.diff("", fields(was.JSON()), fields(is.JSON()))
+		v.compareJSON("", decodeJSON(was.JSON()), decodeJSON(is.JSON()))
 	}
 }
 
-// fields converts a value to generic JSON.
-func fields(b []byte) (f any) {
+// decodeJSON converts a value to generic JSON.
+func decodeJSON(b []byte) (f any) {
 	if err := json.Unmarshal(b, &f); err != nil {
 		panic(err) // it was encoded a moment ago
 	}
 	return f
 }
 
-// diff lists the fields that differ.
-func (v *Verification) diff(path string, was, is any) {
+// compareJSON lists the fields that differ.
+func (v *Verification) compareJSON(path string, was, is any) {
 	if a, ok := was.(map[string]any); ok {
 		if b, ok := is.(map[string]any); ok {
 			keys := slices.Collect(maps.Keys(a))
@@ -193,7 +193,7 @@ func (v *Verification) diff(path string, was, is any) {
 			}
 			slices.Sort(keys)
 			for _, k := range keys {
-				v.diff(path+"."+k, a[k], b[k])
+				v.compareJSON(path+"."+k, a[k], b[k])
 			}
 			return
 		}
@@ -201,18 +201,18 @@ func (v *Verification) diff(path string, was, is any) {
 	if a, ok := was.([]any); ok {
 		if b, ok := is.([]any); ok && len(a) == len(b) {
 			for i := range a {
-				v.diff(fmt.Sprintf("%s[%d]", path, i), a[i], b[i])
+				v.compareJSON(fmt.Sprintf("%s[%d]", path, i), a[i], b[i])
 			}
 			return
 		}
 	}
 	if !reflect.DeepEqual(was, is) {
-		v.Differences = append(v.Differences, fmt.Sprintf("%s: the record says %s, graded again it is %s", strings.TrimPrefix(path, "."), clip(was), clip(is)))
+		v.Differences = append(v.Differences, fmt.Sprintf("%s: the record says %s, graded again it is %s", strings.TrimPrefix(path, "."), formatShort(was), formatShort(is)))
 	}
 }
 
-// clip formats a JSON value on one line, shortened if necessary.
-func clip(x any) string {
+// formatShort formats a JSON value on one line, shortened if necessary.
+func formatShort(x any) string {
 	s := strings.ToValidUTF8(fmt.Sprint(x), "?")
 	if len(s) > 80 {
 		s = strings.ToValidUTF8(s[:80], "") + "…"
@@ -220,12 +220,12 @@ func clip(x any) string {
 	return s
 }
 
-// results compares two results: their origin, each test, and the sums. It ignores tests that
+// compareResult compares two results: their origin, each test, and the sums. It ignores tests that
 // was does not contain, because grade --run skips some, and counts them in Left.
-func (v *Verification) results(was, all *grader.Result) {
-	v.differ("module", was.Module, all.Module)
-	v.differ("first seed", was.Seed, all.Seed)
-	v.differ("seeds of each test", was.Seeds, all.Seeds)
+func (v *Verification) compareResult(was, all *grader.Result) {
+	v.compareValue("module", was.Module, all.Module)
+	v.compareValue("first seed", was.Seed, all.Seed)
+	v.compareValue("seeds of each test", was.Seeds, all.Seeds)
 	had := make(map[string]bool)
 	for i := range was.Parts {
 		for k := range was.Parts[i].Tests {
@@ -247,7 +247,7 @@ func (v *Verification) results(was, all *grader.Result) {
 		return false
 	})
 	if was.Further != nil && v.lab != nil {
-		is = v.further(was, is)
+		is = v.compareExtraTests(was, is)
 	}
 	v.Was, v.Is = was.Hash, is.Hash
 	tests := make(map[string]*grader.TestResult)
@@ -262,59 +262,59 @@ func (v *Verification) results(was, all *grader.Result) {
 	for i := range was.Parts {
 		p := &was.Parts[i]
 		for k := range p.Tests {
-			v.test(&p.Tests[k], tests[p.Tests[k].Part+"/"+p.Tests[k].Name])
+			v.compareTest(&p.Tests[k], tests[p.Tests[k].Part+"/"+p.Tests[k].Name])
 		}
 		if again := parts[p.Name]; again != nil {
-			v.differ(p.Name+": status", p.Status, again.Status)
-			v.differPoints(p.Name+": points", p.Points, again.Points)
-			v.differPoints(p.Name+": most points", p.Max, again.Max)
+			v.compareValue(p.Name+": status", p.Status, again.Status)
+			v.comparePoints(p.Name+": points", p.Points, again.Points)
+			v.comparePoints(p.Name+": most points", p.Max, again.Max)
 		}
 	}
-	v.differ("hash of all traces", was.Hash, is.Hash)
+	v.compareValue("hash of all traces", was.Hash, is.Hash)
 	var points, most float64 // a course rounds each part before it adds them up
 	for _, p := range is.Parts {
 		points, most = round(points+round(p.Points)), round(most+round(p.Max))
 	}
 	if v.lab == nil || was.Points != points {
-		v.differPoints("points", was.Points, is.Points)
+		v.comparePoints("points", was.Points, is.Points)
 	}
 	if v.lab == nil || was.Max != most {
-		v.differPoints("most points", was.Max, is.Max)
+		v.comparePoints("most points", was.Max, is.Max)
 	}
-	v.differ("status", was.Status, is.Status)
+	v.compareValue("status", was.Status, is.Status)
 }
 
-// further compares the tests that were only advice in was, and returns is with the points of such a course.
-func (v *Verification) further(was, is *grader.Result) *grader.Result {
-	course := &Course{Profile: was.Edition, Tests: TestRules{Further: furtherAdvice}}
+// compareExtraTests compares the tests that were only advice in was, and returns is with the points of such a course.
+func (v *Verification) compareExtraTests(was, is *grader.Result) *grader.Result {
+	course := &Course{Profile: was.Edition, Tests: TestRules{Further: extraAdvice}}
 	is, _ = course.Apply(v.lab, is, time.Time{})
 	for _, t := range was.Further {
 		var again *grader.TestResult
 		if i := slices.IndexFunc(is.Further, func(x grader.TestResult) bool { return x.Part == t.Part && x.Name == t.Name }); i >= 0 {
 			again = &is.Further[i]
 		}
-		v.test(&t, again)
+		v.compareTest(&t, again)
 	}
 	return is
 }
 
-// test compares one test. is is nil if it does not exist any more.
-func (v *Verification) test(was, is *grader.TestResult) {
+// compareTest compares one test. is is nil if it does not exist any more.
+func (v *Verification) compareTest(was, is *grader.TestResult) {
 	name := was.Part + "/" + was.Name
 	if is == nil {
 		v.Differences = append(v.Differences, name+": the record has it, graded again it is not there")
 		return
 	}
-	v.differ(name+": status", was.Status, is.Status)
-	v.differPoints(name+": points", was.Points, is.Points)
-	v.differPoints(name+": most points", was.Max, is.Max)
-	v.differ(name+": runs", len(was.Runs), len(is.Runs))
+	v.compareValue(name+": status", was.Status, is.Status)
+	v.comparePoints(name+": points", was.Points, is.Points)
+	v.comparePoints(name+": most points", was.Max, is.Max)
+	v.compareValue(name+": runs", len(was.Runs), len(is.Runs))
 	for r := range min(len(was.Runs), len(is.Runs)) {
 		a := &was.Runs[r]
 		b := &is.Runs[r]
-		v.differ(fmt.Sprintf("%s, run %d: seed", name, r+1), a.Seed, b.Seed)
-		v.differ(fmt.Sprintf("%s, seed %d: status", name, b.Seed), a.Status, b.Status)
-		v.differ(fmt.Sprintf("%s, seed %d: trace hash", name, b.Seed), a.Hash, b.Hash)
+		v.compareValue(fmt.Sprintf("%s, run %d: seed", name, r+1), a.Seed, b.Seed)
+		v.compareValue(fmt.Sprintf("%s, seed %d: status", name, b.Seed), a.Status, b.Status)
+		v.compareValue(fmt.Sprintf("%s, seed %d: trace hash", name, b.Seed), a.Hash, b.Hash)
 	}
 	property := func(t *grader.TestResult) string {
 		if t.Failure == nil {
@@ -322,5 +322,5 @@ func (v *Verification) test(was, is *grader.TestResult) {
 		}
 		return fmt.Sprint(t.Failure.Property)
 	}
-	v.differ(name+": property that broke", property(was), property(is))
+	v.compareValue(name+": property that broke", property(was), property(is))
 }

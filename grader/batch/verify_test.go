@@ -15,8 +15,8 @@ import (
 	"github.com/raftlab/raftlab/internal/tier"
 )
 
-// gradedOnce is the record of a server with a planted bug.
-func gradedOnce(t *testing.T) *Record {
+// gradeExampleBug is the record of a server with a planted bug.
+func gradeExampleBug(t *testing.T) *Record {
 	t.Helper()
 	release, err := Prepare(t.Context(), nil, "", true)
 	if err != nil {
@@ -26,7 +26,7 @@ func gradedOnce(t *testing.T) *Record {
 	if err != nil {
 		t.Fatal(err)
 	}
-	course := short()
+	course := shortCourse()
 	course.Parts = []string{"persistence"}
 	spec, err := NewSpec(course, lab, release)
 	if err != nil {
@@ -37,7 +37,7 @@ func gradedOnce(t *testing.T) *Record {
 		t.Fatal(err)
 	}
 	res := grade(t, lab, files.FS(), grader.Spec{Parts: spec.Parts, Seed: spec.Seed, Seeds: spec.Seeds})
-	return newRecord(&spec, files.Hash()).conclude(res, nil)
+	return newRecord(&spec, files.Hash()).setOutcome(res, nil)
 }
 
 func grade(t *testing.T, lab *grader.Lab, files fs.FS, spec grader.Spec) *grader.Result {
@@ -55,8 +55,8 @@ func grade(t *testing.T, lab *grader.Lab, files fs.FS, spec grader.Spec) *grader
 	return res
 }
 
-// again reads a record anew, as deep as it goes.
-func again(t *testing.T, r *Record) *Record {
+// cloneRecord reads a record anew, as deep as it goes.
+func cloneRecord(t *testing.T, r *Record) *Record {
 	t.Helper()
 	out, err := ParseRecord(r.JSON())
 	if err != nil {
@@ -67,7 +67,7 @@ func again(t *testing.T, r *Record) *Record {
 
 // An altered result is reported with the place, whatever was altered.
 func TestTamperedResultsAreFound(t *testing.T) {
-	r := gradedOnce(t)
+	r := gradeExampleBug(t)
 	failed := -1
 	for i, test := range r.Result.Parts[0].Tests {
 		if test.Status == grader.Failed {
@@ -79,7 +79,7 @@ func TestTamperedResultsAreFound(t *testing.T) {
 	}
 	bad := func(r *Record) *grader.TestResult { return &r.Result.Parts[0].Tests[failed] }
 	v := &Verification{}
-	v.compare(again(t, r), again(t, r))
+	v.compareRecords(cloneRecord(t, r), cloneRecord(t, r))
 	if len(v.Differences) > 0 {
 		t.Fatalf("untouched: %q", v.Differences)
 	}
@@ -119,10 +119,10 @@ func TestTamperedResultsAreFound(t *testing.T) {
 		{"a test that there is not", func(r *Record) { bad(r).Name = "easy" }, "persistence/easy: the record has it, graded again it is not there"},
 		{"a verdict", func(r *Record) { r.Verdict, r.Result, r.Reason = NoBuild, nil, i18n.Verbatim("x") }, "verdict: the record says does not build, graded again it is graded"},
 	} {
-		altered := again(t, r)
+		altered := cloneRecord(t, r)
 		c.alter(altered)
 		v := &Verification{}
-		v.compare(altered, again(t, r))
+		v.compareRecords(altered, cloneRecord(t, r))
 		if !strings.Contains(strings.Join(v.Differences, "\n"), c.want) {
 			t.Errorf("%s: %q, expected %q", c.name, v.Differences, c.want)
 		}
@@ -187,12 +187,12 @@ func TestVerifyPartOfAResult(t *testing.T) {
 	first := all.Parts[0].Tests[0].Name
 	some := all.Only(func(t *grader.TestResult) bool { return t.Name == first })
 	v := &Verification{}
-	v.results(some, all)
+	v.compareResult(some, all)
 	if len(v.Differences) > 0 || v.Left != len(all.Parts[0].Tests)-1 || some.Points == all.Points || some.Hash == all.Hash {
 		t.Errorf("%+v", v)
 	}
 	some.Points = all.Points
-	v.results(some, all)
+	v.compareResult(some, all)
 	if len(v.Differences) != 1 {
 		t.Errorf("%q", v.Differences)
 	}
@@ -209,13 +209,13 @@ func TestVerifyAllowsForACoursesRounding(t *testing.T) {
 		is := all.Only(func(t *grader.TestResult) bool { seen[t.Part]++; return seen[t.Part] <= n })
 		was, _ := new(Course).Apply(lab, is, time.Time{})
 		v := &Verification{lab: lab}
-		v.results(was, is)
+		v.compareResult(was, is)
 		if len(v.Differences) > 0 {
 			t.Fatalf("%d tests of each part: %q", n, v.Differences)
 		}
 		was.Points += 0.001
 		was.Parts[0].Points += 0.001
-		v.results(was, is)
+		v.compareResult(was, is)
 		if len(v.Differences) != 2 {
 			t.Errorf("%d tests of each part, with altered points: %q", n, v.Differences)
 		}

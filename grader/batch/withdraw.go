@@ -9,24 +9,24 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// withdrawals returns the files that Options.Withdraw names, each time that they were given.
+// findWithdrawals returns the files that Options.Withdraw names, each time that they were given.
 // known is the result of ledger.Log.Paths.
-func (b *batch) withdrawals(known func(string) string) (list []ledger.Withdrawal, err error) {
+func (b *batchRun) findWithdrawals(knownPath func(string) string) (list []ledger.Withdrawal, err error) {
 	if b.o.Withdraw == nil {
 		return nil, nil
 	}
 	all := b.old.log.Given()
 	for _, name := range b.o.Withdraw {
-		path := known(absolute(name))
-		found, err := findGiven(all, name, path)
+		path := knownPath(absolutePath(name))
+		found, err := findInputFiles(all, name, path)
 		if err != nil {
 			return nil, err
 		}
 		for _, g := range found {
 			if g.Status == ledger.Withdrawn {
-				b.tell(i18n.Sprintf("Already withdrawn: %s", "此前已撤回：%s", describeGiven(g)))
+				b.notify(i18n.Sprintf("Already withdrawn: %s", "此前已撤回：%s", describeInputFile(g)))
 			} else {
-				b.tell(i18n.Sprintf("Withdrawing %s", "撤回 %s", describeGiven(g)))
+				b.notify(i18n.Sprintf("Withdrawing %s", "撤回 %s", describeInputFile(g)))
 			}
 			for _, ref := range g.Refs {
 				list = append(list, ledger.Withdrawal{Ref: ref, Folder: g.From == path})
@@ -36,9 +36,9 @@ func (b *batch) withdrawals(known func(string) string) (list []ledger.Withdrawal
 	return list, nil
 }
 
-// findGiven returns the files that an instructor means by an ID, a merged folder, a path or the end of one.
+// findInputFiles returns the files that an instructor means by an ID, a merged folder, a path or the end of one.
 // It is an error if a path had several contents, unless all but one are withdrawn.
-func findGiven(all []*ledger.Given, name, path string) ([]*ledger.Given, error) {
+func findInputFiles(all []*ledger.Given, name, path string) ([]*ledger.Given, error) {
 	where := func(fits func(*ledger.Given) bool) []*ledger.Given {
 		return slices.DeleteFunc(slices.Clone(all), func(g *ledger.Given) bool { return !fits(g) })
 	}
@@ -67,4 +67,4 @@ func findGiven(all []*ledger.Given, name, path string) ([]*ledger.Given, error) 
 	return found, nil
 }
 
-func describeGiven(g *ledger.Given) string { return g.Source + " (" + g.ID() + ")" }
+func describeInputFile(g *ledger.Given) string { return g.Source + " (" + g.ID() + ")" }
