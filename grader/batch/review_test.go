@@ -50,7 +50,7 @@ func TestConfirmationsOfEarlierReleasesCount(t *testing.T) {
 
 // A note whose ID was changed would lose its confirmations.
 func TestReleasedNotesKeepTheirIDs(t *testing.T) {
-	source := readFile(t, "guesses.go") + readFile(t, "effects.go") + readFile(t, "../../internal/coursefile/coursefile.go")
+	source := readFile(t, "review_assumptions.go") + readFile(t, "review_settings.go") + readFile(t, "../../internal/coursefile/coursefile.go")
 	for id := range releasedNoteNames {
 		if n := strings.Count(source, strconv.Quote(id)); n != 1 {
 			t.Errorf("%d notes have the ID %q, want one", n, id)
