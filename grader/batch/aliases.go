@@ -9,7 +9,7 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/internal/verdict"
 )
 
-// These types are defined in the packages that work with them.
+// These aliases export types of the internal packages.
 type (
 	// Verdict is the outcome of grading a submission. Every submission has one.
 	Verdict = verdict.Verdict
@@ -17,15 +17,15 @@ type (
 	Rejection = verdict.Rejection
 	// Files is a submission in memory.
 	Files = intake.Files
-	// Limits are the limits for one submission.
+	// Limits are the resource limits for grading one submission.
 	Limits = confine.Limits
-	// ResourceUsage is what a grading took on the machine that did it.
+	// ResourceUsage is the time and memory that one grading used.
 	ResourceUsage = confine.ResourceUsage
-	// Function is a function of a student's code.
+	// Function describes a function in a student's code, for copy detection.
 	Function = similar.Function
 	// Similar is a group of students whose programs are too similar to be independent.
 	Similar = similar.Similar
-	// SimilarPair says what the programs of two students have in common.
+	// SimilarPair lists the similarities between the programs of two students.
 	SimilarPair = similar.SimilarPair
 )
 
@@ -47,15 +47,15 @@ const (
 // Limits on a submission. A larger one is not graded.
 const (
 	MaxEntries  = intake.MaxEntries  // files and folders
-	MaxUnpacked = intake.MaxUnpacked // bytes that an archive unpacks to
-	MaxArchive  = intake.MaxArchive  // bytes of an archive
+	MaxUnpacked = intake.MaxUnpacked // bytes in an archive after unpacking
+	MaxArchive  = intake.MaxArchive  // bytes in an archive before unpacking
 )
 
-// ReadSubmission reads a submission from a folder, a zip, a tar or a tar.gz. Errors of type *Rejection are
-// about the submission, all others about the machine.
+// ReadSubmission reads a submission from a folder, a zip, a tar or a tar.gz. An error of type *Rejection means that
+// the submission is at fault. Any other error is a failure of the machine.
 func ReadSubmission(name string) (*Files, error) { return intake.ReadSubmission(name) }
 
-// ReadCommit reads a commit of an untrusted git repository, or the folder sub in it.
+// ReadCommit reads a commit of an untrusted Git repository. If sub is not "", it reads only that folder.
 func ReadCommit(ctx context.Context, repo, commit, sub string) (*Files, error) {
 	return intake.ReadCommit(ctx, repo, commit, sub)
 }

@@ -19,8 +19,9 @@ import (
 
 var benchCommands = flag.String("commands", "", "compare these grade commands on a large folder: OLD,NEW")
 
-// TestBenchFolder repeats a batch of 3,000 rows with 2,000 stored results, with each command in turn. The
-// first command has written the folders. Their records are copies of one grading of the part election.
+// TestBenchFolder compares two grade executables on a class of 3,000 students with 2,000 stored results. The first
+// executable creates the results folder, and each then repeats the batch on a separate copy. The stored results are
+// copies of one real grading of the part election.
 func TestBenchFolder(t *testing.T) {
 	if *benchCommands == "" {
 		t.Skip("needs -commands")
@@ -36,6 +37,7 @@ func TestBenchFolder(t *testing.T) {
 		}
 		return confine.UsageOf(cmd.ProcessState, time.Since(begin))
 	}
+
 	writeFile(t, filepath.Join(dir, "grade.toml"), []byte(`parts = ["election"]`))
 	writeServer(t, filepath.Join(dir, "one", "ann"))
 	run(commands[0], "sample", "one")
@@ -44,12 +46,14 @@ func TestBenchFolder(t *testing.T) {
 	if err := os.CopyFS(filepath.Join(dir, "1"), os.DirFS(filepath.Join(dir, "0"))); err != nil {
 		t.Fatal(err)
 	}
+
 	for round := range 3 {
 		for i, command := range commands {
 			u := run(command, fmt.Sprint(i), "class", "book.csv")
 			t.Logf("round %d, %s: %.1f s, %.1f s of CPU, %d MiB", round+1, command, u.Wall, u.CPU, u.Memory>>20)
 		}
 	}
+
 	was, err1 := os.ReadFile(filepath.Join(dir, "0", "grades.csv"))
 	is, err2 := os.ReadFile(filepath.Join(dir, "1", "grades.csv"))
 	if err := cmp.Or(err1, err2); err != nil || !slices.Equal(was, is) {

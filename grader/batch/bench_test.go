@@ -22,8 +22,8 @@ import (
 	"github.com/raftlab/raftlab/grader/corpus"
 )
 
-// writeVariants writes n submissions that all differ: half of them are the correct
-// server in other words, half have a bug of the corpus.
+// writeVariants writes n distinct submissions. Half of them are variants of the correct server, and half contain a
+// planted bug.
 func writeVariants(t testing.TB, dir string, n int) {
 	t.Helper()
 	correct := os.DirFS("../testdata/correct")
@@ -49,12 +49,12 @@ func writeVariants(t testing.TB, dir string, n int) {
 	}
 }
 
-// progressSample is where a batch stood.
+// A progressSample records the resources that a batch had used after Done gradings.
 type progressSample struct {
 	Done   int
 	CPU    float64 // seconds of processor time of all processes
 	Wall   float64 // seconds
-	Memory int64   // bytes that this process had at its peak
+	Memory int64   // the peak memory of this process, in bytes
 }
 
 var (
@@ -62,13 +62,13 @@ var (
 	benchMinutes = flag.Float64("minutes", 600, "stop the measurement after `N` minutes")
 )
 
-// TestBenchBatch is make bench-batch: the whole suite with default seeds on 200
-// variants.
+// TestBenchBatch implements make bench-batch. It runs all tests with the default seeds on 200 submissions.
 func TestBenchBatch(t *testing.T) {
 	dir := *benchDir
 	if dir == "" {
 		t.Skip("a measurement: make bench-batch")
 	}
+
 	const n, cores = 200, 2
 	if err := os.MkdirAll(dir, 0o777); err != nil {
 		t.Fatal(err)
@@ -94,10 +94,11 @@ func TestBenchBatch(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	var before progressSample // of all sittings before
+	var before progressSample // the totals of earlier, interrupted measurements
 	if len(curve) > 0 {
 		before = curve[len(curve)-1]
 	}
+
 	ctx, cancel := contextFor(t, *benchMinutes)
 	defer cancel()
 	var cpu float64
@@ -118,6 +119,7 @@ func TestBenchBatch(t *testing.T) {
 	if e := disk.Write(curveFile, b); e != nil {
 		t.Fatal(e)
 	}
+
 	done := 0
 	if len(curve) > 0 {
 		done = curve[len(curve)-1].Done
@@ -141,6 +143,7 @@ func TestBenchBatch(t *testing.T) {
 		fmt.Printf("\nnot done (%v): run it again to go on\n", err)
 		return
 	}
+
 	all, _ := at(n)
 	half, _ := at(n / 2)
 	fmt.Printf("\n%.1f submissions a minute on %d cores\n", cores*60*n/all.CPU, cores)
@@ -150,7 +153,7 @@ func TestBenchBatch(t *testing.T) {
 	fmt.Printf("this process: %d MiB at its peak\n", peakMemory()>>20)
 }
 
-// reportCosts prints what the gradings cost, from the results folder.
+// reportCosts prints the CPU time and memory of the gradings in a results folder.
 func reportCosts(t *testing.T, s *Store) {
 	var cpu []float64
 	var memory []int64
@@ -188,7 +191,7 @@ func contextFor(t *testing.T, minutes float64) (context.Context, context.CancelF
 	return context.WithTimeoutCause(t.Context(), time.Duration(minutes*float64(time.Minute)), errTimeUp)
 }
 
-// processorTime is that of this process and of all that it has waited for, in seconds.
+// processorTime returns the CPU time of this process and its finished children, in seconds.
 func processorTime() float64 {
 	sum := 0.0
 	for _, who := range []int{syscall.RUSAGE_SELF, syscall.RUSAGE_CHILDREN} {
@@ -200,7 +203,7 @@ func processorTime() float64 {
 	return sum
 }
 
-// peakMemory is the most that this process had, in bytes.
+// peakMemory returns the maximum resident set size of this process, in bytes.
 func peakMemory() int64 {
 	var u syscall.Rusage
 	if syscall.Getrusage(syscall.RUSAGE_SELF, &u) != nil {

@@ -41,26 +41,26 @@ type Course struct {
 	// Assignment names the column in a grade book with several assignments.
 	Assignment string   `toml:"assignment"`
 	Lab        string   `toml:"lab"`   // a built-in lab, or a lab's folder relative to the course file
-	Parts      []string `toml:"parts"` // those graded; none: all
+	Parts      []string `toml:"parts"` // the parts to grade; empty means all
 	// Profile is the course year of all submissions. If it is "", it is detected.
 	Profile string      `toml:"edition"`
-	Raft    grader.Raft `toml:"raft"` // what a service stands on; none: the folder's
+	Raft    grader.Raft `toml:"raft"` // the Raft under a service; "" means the student's
 	// Modules are the modules that students may import, as path@version. They must be in
 	// the module cache of each machine that grades.
 	Modules []string `toml:"modules"`
 	// Given is a folder with code that students started from, relative to the course file. By
 	// default, it is the lab's skeleton.
 	Given string `toml:"given"`
-	Due   Time   `toml:"-"` // the deadline
+	Due   Time   `toml:"-"` // the deadline; zero if there is none
 	// When is Due as written in the file: a TOML date-time with a time zone, or a string.
 	When any `toml:"due"`
-	// Deadlines are those of single parts, written like When. Other parts have Due.
+	// Deadlines maps part names to their deadlines, in the same format as When. Due applies to all other parts.
 	Deadlines map[string]any `toml:"deadlines"`
 	// TimeZone, such as "America/New_York", applies to all times without an offset.
 	TimeZone string `toml:"time_zone"`
-	Attempts string `toml:"attempts"` // which one counts: "last", the default, or "best"
-	Groups   string `toml:"groups"`   // what those in class lists are: "teams" or "sections"; "" to detect it
-	Folder   string `toml:"folder"`   // of the lab inside each submission; "" to detect it
+	Attempts string `toml:"attempts"` // the attempt that counts: "last" (the default) or "best"
+	Groups   string `toml:"groups"`   // whether groups in rosters are "teams" or "sections"; "" to detect it
+	Folder   string `toml:"folder"`   // the lab's folder inside each submission; "" to detect it
 
 	Seeds    SeedRules          `toml:"seeds"`
 	Points   map[string]float64 `toml:"points"` // by "part" or "part/test"
@@ -69,51 +69,52 @@ type Course struct {
 	Feedback FeedbackRules      `toml:"feedback"`
 	Tests    TestRules          `toml:"tests"`
 	Safety   SafetyRules        `toml:"safety"`
-	// Students are exceptions, by Student.ID or anything else that names one student.
+	// Students contains the exceptions for single students. A key is a Student.ID, or another identifier such as an
+	// email address.
 	Students map[string]*StudentRules `toml:"students"`
 
-	// ReplaceGrades lets an upload replace grades that are already in a grade book. It is no
-	// setting of the file, because the file outlives the decision.
+	// ReplaceGrades lets an upload replace grades that are already in the LMS's grade book. The course file can't set
+	// it, because the file would carry a one-time decision into all later commands.
 	ReplaceGrades bool `toml:"-"`
-	// ReplaceOnly does the same for some students, who also get a separate file for upload, or for "all". Only it
-	// replaces grades that were edited in the grade book since an upload.
+	// ReplaceOnly allows replacing the grades of the named students, who also get a separate upload file. "all" means
+	// everyone. Unlike ReplaceGrades, it also replaces grades that were edited in the LMS after an upload.
 	ReplaceOnly []string `toml:"-"`
 
-	// Confirm names the students whose lower grades are right, so that Report no longer lists them.
-	// "all" means everyone.
+	// Confirm names the students whose lowered grades and listed assumptions the instructor accepts, so that Report no
+	// longer lists them. "all" means everyone.
 	Confirm []string `toml:"-"`
 
-	// Renamed has a hint for each old name in the file.
+	// Renamed contains a hint for each outdated setting name or value in the file.
 	Renamed []i18n.Text `toml:"-"`
 
-	rawSettings coursefile.Settings  // tells a zero from a missing setting
+	rawSettings coursefile.Settings  // the settings as written, to distinguish 0 from a missing setting
 	zone        *time.Location       // nil without a TimeZone
 	deadlines   map[string]time.Time // Deadlines, parsed; empty if all parts have Due
-	file        *ledger.Course       // if ReadCourse has read it
-	stored      *ledger.Course       // if it comes from a results folder
-	givenFiles  *Files               // that folder's copy of Given
+	file        *ledger.Course       // the file's path and text; nil unless ReadCourse read it
+	stored      *ledger.Course       // the results folder's copy of the file; nil unless the course was read from it
+	givenFiles  *Files               // the results folder's copy of the code in Given, or nil
 }
 
+// bestAttempt is the value of Course.Attempts that lets the best attempt count instead of the last.
 const bestAttempt = "best"
 
-// SafetyRules limit the points of a server that violates a safety property, in percent. nil is no limit.
+// SafetyRules cap the points of a submission that violates a safety property. Each cap is a percentage of the maximum
+// points, and nil means no cap.
 type SafetyRules struct {
-	PartCap  *float64 `toml:"part_cap"`  // of each part in which it happens
-	TotalCap *float64 `toml:"total_cap"` // of all points
+	PartCap  *float64 `toml:"part_cap"`  // caps each part that has a violation
+	TotalCap *float64 `toml:"total_cap"` // caps the sum of all parts
 }
 
-// SeedRules choose the seeds.
+// SeedRules choose the random seeds that the tests run with.
 type SeedRules struct {
-	First uint64 `toml:"first"` // the first seed of each test; 0 is 1
-	// FirstEnv names an environment variable with the first seed, or with a text that the
-	// seed is made from. So the course file can be in a repository, and the seed stays
-	// secret.
+	First uint64 `toml:"first"` // the first seed of each test; 0 means 1
+	// FirstEnv names an environment variable that contains the first seed, or a text from which the seed is derived.
+	// This keeps the seed secret even if the course file is published.
 	FirstEnv string `toml:"first_env"`
-	Count    int    `toml:"count"` // runs of each test; 0: each test's own number
+	Count    int    `toml:"count"` // runs per test; 0 means each test's default
 }
 
-// minSecretLength is the minimum length of a text that a seed is made from. Shorter ones are easy to
-// guess.
+// minSecretLength is the minimum length of a text from which a seed is derived. A shorter text is easy to guess.
 const minSecretLength = 16
 
 // FirstSeed returns the first seed of each test, from the file or from the environment
@@ -123,36 +124,39 @@ func (r *SeedRules) FirstSeed(getenv func(string) string) (uint64, error) {
 	if r.FirstEnv == "" {
 		return max(1, r.First), nil
 	}
+
 	text := strings.TrimSpace(getenv(r.FirstEnv))
 	if n, err := strconv.ParseUint(text, 10, 64); err == nil && n > 0 {
 		return n, nil
 	}
 	if len(text) < minSecretLength {
-		return 0, &CourseError{Key: "seeds.first_env", Msg: i18n.Sprintf( // without the text, which may be a secret
+		// Don't quote the text in the error, because it may be a secret.
+		return 0, &CourseError{Key: "seeds.first_env", Msg: i18n.Sprintf(
 			"the environment variable %s must contain a number from 1, or a text of at least %d characters. Set it: export %s=$(openssl rand -hex 16)",
 			"环境变量 %s 必须是从 1 开始的数，或至少 %d 个字符的文本。请设置它：export %s=$(openssl rand -hex 16)", r.FirstEnv, minSecretLength, r.FirstEnv)}
 	}
+
 	sum := sha256.Sum256([]byte("raftlab first seed 1\n" + text))
 	return max(1, binary.BigEndian.Uint64(sum[:])>>11), nil
 }
 
-// LimitRules limit one submission. Zero means the default.
+// LimitRules limit the resources for grading one submission. A zero field means the default.
 type LimitRules struct {
-	Work   float64  `toml:"work"`   // million loops in 10 runs; none may use more than a tenth
+	Work   float64  `toml:"work"`   // millions of loop iterations for 10 runs; one run may use a tenth
 	CPU    Duration `toml:"cpu"`    // CPU time of the grading
 	Time   Duration `toml:"time"`   // wall time
-	Memory string   `toml:"memory"` // "2GiB", of each process
+	Memory string   `toml:"memory"` // memory per process, such as "2GiB"
 }
 
 // LateRules are the penalties for late submissions.
 type LateRules struct {
 	Grace    Duration `toml:"grace"`     // no penalty within this time after the deadline
-	PerDay   float64  `toml:"per_day"`   // percent of the earned points for each day that has begun
-	MaxDays  int      `toml:"max_days"`  // after them nothing is left; 0: no such day
+	PerDay   float64  `toml:"per_day"`   // percent of the earned points lost for each started day
+	MaxDays  int      `toml:"max_days"`  // work that is more days late earns nothing; 0 means no limit
 	FreeDays int      `toml:"free_days"` // late days without a penalty, for all deadlines together
 }
 
-// dayBasedSetting returns a setting that depends on the number of late days, or "".
+// dayBasedSetting returns the name of the first nonzero setting that needs a count of late days, or "".
 func (r LateRules) dayBasedSetting() string {
 	switch {
 	case r.PerDay > 0:
@@ -168,7 +172,7 @@ func (r LateRules) dayBasedSetting() string {
 // FeedbackRules control what students see.
 type FeedbackRules struct {
 	Lang  string `toml:"lang"`  // "en" or "zh"
-	Hints *int   `toml:"hints"` // steps of hints given away; default 1
+	Hints *int   `toml:"hints"` // the number of hint levels that students see; nil means 1
 	// Hidden lists parts and tests that students see only after the deadline. * matches
 	// any text. Their points count immediately.
 	Hidden []string `toml:"hidden"`
@@ -215,7 +219,7 @@ type CourseError struct {
 
 func (e *CourseError) Error() string { return e.Message().En }
 
-// Message returns the error with its place, in both languages.
+// Message returns the error in both languages, prefixed with the file, line and key.
 func (e *CourseError) Message() i18n.Text {
 	at := ""
 	if e.File != "" {
@@ -252,6 +256,7 @@ func ParseCourse(name string, b []byte) (*Course, error) {
 		return nil, &CourseError{File: name, Msg: i18n.Message(err)}
 	}
 	b = coursefile.Plain(text)
+
 	var file struct {
 		Course
 		OldProfile string `toml:"profile"`
@@ -260,21 +265,26 @@ func ParseCourse(name string, b []byte) (*Course, error) {
 	if err := d.Decode(&file); err != nil {
 		return nil, courseError(name, err)
 	}
+
 	c := file.Course
 	c.rawSettings, err = coursefile.Decode(norm.NFC.String(text))
 	if err != nil {
 		c.rawSettings, _ = coursefile.Decode(text) // two keys differ only in how they encode an accent
 	}
 	for _, x := range []*float64{&c.Late.PerDay, &c.Limits.Work} {
-		if math.IsNaN(*x) { // stored course files must open, so checkSettings names it
+		// Treat NaN as unset instead of rejecting it, because stored course files must still open. checkSettings warns
+		// about it.
+		if math.IsNaN(*x) {
 			*x = 0
 		}
 	}
+
 	c.applyOldNames(name, b, file.OldProfile)
 	c.Title = table.Clean(c.Title)
 	if c.Folder != "" {
 		c.Folder = path.Clean(strings.ReplaceAll(c.Folder, `\`, "/"))
 	}
+
 	err = c.readDeadlines()
 	if err == nil {
 		err = c.readExceptions()
@@ -289,6 +299,8 @@ func ParseCourse(name string, b []byte) (*Course, error) {
 	if err != nil {
 		return nil, err
 	}
+
+	// Paths are relative to the course file.
 	if _, ours := labs.Named(c.Lab); c.Lab != "" && !ours && !filepath.IsAbs(c.Lab) {
 		c.Lab = filepath.Join(filepath.Dir(name), filepath.FromSlash(c.Lab))
 	}
@@ -298,9 +310,10 @@ func ParseCourse(name string, b []byte) (*Course, error) {
 	return &c, nil
 }
 
-// quotedNumber matches the decoder's error for a text where a number belongs.
+// quotedNumber matches the TOML decoder's error for a string where a number is expected.
 var quotedNumber = regexp.MustCompile(`TOML string into .*\b(u?int|float)\d*$`)
 
+// courseError converts an error of the TOML decoder to a *CourseError for the named file.
 func courseError(name string, err error) error {
 	var missing *toml.StrictMissingError
 	var decode *toml.DecodeError
@@ -311,7 +324,7 @@ func courseError(name string, err error) error {
 		return &CourseError{File: name, Line: line, Msg: i18n.Sprintf("unknown setting %s; expected one of %s", "没有设置项 %s；应为 %s 之一", strings.Join(e.Key(), "."), siblingKeys(e.Key()))}
 	case errors.As(err, &decode):
 		line, _ := decode.Position()
-		if strings.Contains(decode.Error(), "TestRules.Further of type") { // not a string
+		if strings.Contains(decode.Error(), "TestRules.Further of type") { // the value is not a string
 			return &CourseError{File: name, Line: line, Key: "tests.further", Msg: i18n.Sprintf(
 				"expected one of %s, in quotation marks", "应为 %s 之一，并加上引号", extraCount+", "+extraAdvice)}
 		}
@@ -340,13 +353,14 @@ func siblingKeys(key []string) string {
 	return tables[""]
 }
 
-// lineOf returns the line of a setting in the file, or 0.
+// lineOf returns the line number of a setting such as "late.per_day" in the course file b, or 0 if it is not found.
 func lineOf(b []byte, key string) int {
 	table, name, ok := strings.Cut(key, ".")
 	if !ok {
 		table, name = "", key
 	}
-	at := ""
+
+	at := "" // the TOML table that the current line is in
 	n := 0
 	for line := range strings.Lines(string(b)) {
 		n++
@@ -358,6 +372,7 @@ func lineOf(b []byte, key string) int {
 			}
 			continue
 		}
+
 		k, _, _ := strings.Cut(line, "=")
 		k = strings.Trim(strings.TrimSpace(k), `"'`)
 		inTable := at == table && k == name
@@ -369,7 +384,7 @@ func lineOf(b []byte, key string) int {
 	return 0
 }
 
-// check rejects values that make no sense.
+// check rejects values that are out of range or contradict each other.
 func (c *Course) check() error {
 	bad := func(key, en, zh string, args ...any) error {
 		return &CourseError{Key: key, Msg: i18n.Sprintf(en, zh, args...)}
@@ -380,6 +395,7 @@ func (c *Course) check() error {
 	between := func(key string, least, most, found any) error {
 		return bad(key, "expected a number from %v to %v, found %v", "应为 %v 到 %v 之间的数，实为 %v", least, most, found)
 	}
+
 	switch {
 	case c.Profile != "" && !slices.Contains(submission.Editions(), c.Profile):
 		return choice("edition", submission.Editions(), c.Profile)
@@ -421,6 +437,7 @@ func (c *Course) check() error {
 	case c.Feedback.Hints != nil && (*c.Feedback.Hints < 0 || *c.Feedback.Hints > 9):
 		return between("feedback.hints", 0, 9, *c.Feedback.Hints)
 	}
+
 	for _, m := range c.Modules {
 		if p, version, _ := strings.Cut(m, "@"); module.Check(p, version) != nil {
 			return bad("modules", "expected a module with its version, such as go.uber.org/zap@v1.27.0, found %q", "应为模块及其版本，例如 go.uber.org/zap@v1.27.0，实为 %q", m)
@@ -436,11 +453,12 @@ func (c *Course) check() error {
 			return bad("feedback.hidden", "%q is not a valid pattern", "%q 不是有效的模式", p)
 		}
 	}
+
 	_, err := c.limits()
 	return err
 }
 
-// isOutOfRange reports whether a setting is there and out of range.
+// isOutOfRange reports whether x is set and lies outside [least, most]. NaN is out of range.
 func isOutOfRange(x *float64, least, most float64) bool {
 	return x != nil && !(*x >= least && *x <= most)
 }
@@ -485,7 +503,8 @@ func parseBytes(s string) (int64, error) {
 	return 0, errors.New("not a size")
 }
 
-// Validate checks the names in the course file against the lab.
+// Validate checks that the parts and tests that the course file names exist in the lab. name is the course file's
+// name, for error messages.
 func (c *Course) Validate(name string, lab *grader.Lab) error {
 	known := func(n string) bool {
 		for _, p := range lab.Parts {
@@ -500,6 +519,7 @@ func (c *Course) Validate(name string, lab *grader.Lab) error {
 		}
 		return false
 	}
+
 	for _, n := range c.Parts {
 		if !slices.ContainsFunc(lab.Parts, func(p *script.Part) bool { return p.HasName(n) }) {
 			return &CourseError{File: name, Key: "parts", Msg: i18n.Sprintf("the lab %s has no part %q", "实验 %s 没有部分 %q", lab.Name, n)}
@@ -514,6 +534,7 @@ func (c *Course) Validate(name string, lab *grader.Lab) error {
 	); err != nil {
 		return err
 	}
+
 	if c.Raft.IsReference() && lab.Service.Model == "" {
 		return &CourseError{File: name, Key: "raft", Msg: i18n.Sprintf(
 			"the lab %s grades the Raft itself. Only labs that build on Raft, such as kv, can use the reference Raft",

@@ -25,6 +25,7 @@ func (c *Course) readDeadlines() (err error) {
 				"expected a time zone such as America/New_York, found %q", "应为时区，例如 Asia/Shanghai，实为 %q", c.TimeZone)}
 		}
 	}
+
 	c.Due.Time, err = c.readTime(c.When)
 	if err != nil {
 		return &CourseError{Key: "due", Msg: i18n.Message(err)}
@@ -45,7 +46,8 @@ func (c *Course) readTimes(key string, all map[string]any) (map[string]time.Time
 	return times, nil
 }
 
-// readTime converts a TOML date-time or a string. It needs an offset, unless the course names its zone.
+// readTime parses a TOML date-time or a string. The value needs a UTC offset unless the course sets time_zone. nil
+// yields the zero time.
 func (c *Course) readTime(when any) (time.Time, error) {
 	if t, ok := when.(time.Time); ok || when == nil {
 		return t, nil
@@ -57,7 +59,8 @@ func (c *Course) readTime(when any) (time.Time, error) {
 	return parseTime(text)
 }
 
-// validateDeadlines checks that each deadline and each choice of an attempt names a part, and that each graded part has a deadline.
+// validateDeadlines checks that the keys of all "deadlines" and "attempts" tables are parts of the lab. If any part
+// has a separate deadline, it also checks that every graded part has a deadline.
 func (c *Course) validateDeadlines(file string, lab *grader.Lab) error {
 	tables := map[string][]string{"deadlines": slices.Sorted(maps.Keys(c.deadlines))}
 	for id, s := range c.Students {
@@ -71,6 +74,7 @@ func (c *Course) validateDeadlines(file string, lab *grader.Lab) error {
 			}
 		}
 	}
+
 	for _, p := range lab.Parts {
 		if len(c.deadlines) > 0 && c.deadline(p).IsZero() && c.gradesPart(p) {
 			return &CourseError{File: file, Key: "deadlines", Msg: i18n.Sprintf(
@@ -91,10 +95,11 @@ func (c *Course) hasDeadline() bool { return !c.Due.IsZero() || len(c.deadlines)
 
 func (c *Course) hasLatePenalty() bool { return c.Late.PerDay != 0 || c.Late.MaxDays != 0 }
 
-// needsTimes reports whether lateness matters. With several deadlines, it decides which attempt counts.
+// needsTimes reports whether submission times can affect grades. With per-part deadlines they can even without a late
+// penalty, because they decide which attempt counts for a part.
 func (c *Course) needsTimes() bool { return c.hasLatePenalty() || len(c.deadlines) > 0 }
 
-// timeForPart returns a part's time in a table, under any of its names, or zero.
+// timeForPart looks up a part in times, by its name and then by its aliases. It returns zero if the part is missing.
 func timeForPart(times map[string]time.Time, p *script.Part) time.Time {
 	for _, name := range append([]string{p.Name}, slices.Sorted(maps.Keys(times))...) {
 		if t, ok := times[name]; ok && p.HasName(name) {
@@ -104,6 +109,7 @@ func timeForPart(times map[string]time.Time, p *script.Part) time.Time {
 	return time.Time{}
 }
 
+// deadline returns a part's deadline without extensions, or zero if it has none.
 func (c *Course) deadline(p *script.Part) time.Time {
 	return cmp.Or(timeForPart(c.deadlines, p), c.Due.Time)
 }
@@ -115,27 +121,31 @@ func laterTime(a, b time.Time) time.Time {
 	return a
 }
 
+// utcOffset returns the offset of t in seconds east of UTC.
 func utcOffset(t time.Time) int {
-	_, seconds := t.Zone() // not t.Location, which can be this machine's
+	_, seconds := t.Zone() // t.Location would not do, because it can be this machine's time zone
 	return seconds
 }
 
-// differByDST reports whether the offsets of two times differ as those of summer and winter do.
+// differByDST reports whether the UTC offsets of a and b differ by one hour, as daylight saving time would cause.
 func differByDST(a, b time.Time) bool {
 	return utcOffset(a)-utcOffset(b) == 3600 || utcOffset(b)-utcOffset(a) == 3600
 }
 
-// resolveTime returns the time of a stamp. One without a zone is in the course's time zone, or else has the offset
-// of the nearest deadline or extension. If there is none, it is read as UTC, and ok is false.
+// resolveTime converts a timestamp from an input file to a time. A timestamp without a zone is read in the course's
+// time zone. If the course sets none, it gets the UTC offset of the nearest deadline or extension. If there is no
+// deadline either, it is read as UTC, and ok is false.
 func (c *Course) resolveTime(s ledger.Stamp, extensions ...time.Time) (t time.Time, ok bool) {
 	t, err := time.ParseInLocation(table.Local, s.Local, cmp.Or(c.zone, time.UTC))
 	if err != nil {
-		// The stamp has no local time: it has a zone, or it is unknown.
+		// The timestamp already has a zone, or it is empty.
 		return s.Time, true
 	}
 	if c.zone != nil || !c.hasDeadline() {
 		return t, c.zone != nil
 	}
+
+	// An extension's offset is used only if it suggests that the clocks changed after the first deadline.
 	all := c.allDeadlines()
 	for _, x := range extensions {
 		if differByDST(x, all[0]) {
@@ -146,7 +156,7 @@ func (c *Course) resolveTime(s ledger.Stamp, extensions ...time.Time) (t time.Ti
 	return t.Add(-time.Duration(zoneOffset) * time.Second).In(time.FixedZone("", zoneOffset)), true
 }
 
-// formatTime formats a time for people.
+// formatTime formats a time for messages, in the course's time zone if there is one.
 func (c *Course) formatTime(t time.Time) string {
 	return t.In(cmp.Or(c.zone, t.Location())).Format("2006-01-02 15:04 -07:00")
 }
@@ -155,8 +165,8 @@ func (c *Course) latePolicy() policy.Late {
 	return policy.Late{Grace: c.Late.Grace.Duration, PerDay: c.Late.PerDay, MaxDays: c.Late.MaxDays, FreeDays: c.Late.FreeDays, Zone: c.zone}
 }
 
-// hidesTestsAt reports whether anything is still hidden from students at a time. It is, until the last extension
-// and the free days after it are over.
+// hidesTestsAt reports whether hidden tests are still withheld from students at the time now. They are withheld until
+// the last deadline or extension in the class has passed, plus the free late days.
 func (c *Course) hidesTestsAt(now time.Time, extensions ...time.Time) bool {
 	all := append(c.allDeadlines(), extensions...)
 	for _, s := range c.Students {

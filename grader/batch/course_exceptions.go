@@ -15,32 +15,32 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 )
 
-// TestRules change what tests count, for everyone. Parts and tests are named as in
-// FeedbackRules.Hidden.
+// TestRules change how tests count for the whole class. The lists contain patterns for parts and tests, such as
+// "election" or "election/two_*".
 type TestRules struct {
-	Drop      []string `toml:"drop"`       // don't count them and don't show them
-	FullMarks []string `toml:"full_marks"` // give all points to everyone whose submission was graded
-	// EnforceAdvice lets tests fail that would pass with advice.
+	Drop      []string `toml:"drop"`       // tests that neither count nor appear in feedback
+	FullMarks []string `toml:"full_marks"` // tests whose points every graded submission gets
+	// EnforceAdvice lists tests that fail if they produce advice, which is a remark that normally costs no points.
 	EnforceAdvice []string `toml:"enforce_advice"`
-	// Further is "advice" if only the tests that the course's edition has too cost points. The
-	// default is "count".
+	// Further controls the extra tests, which have no counterpart in MIT's lab of the course year. With "advice", they
+	// cost no points. The default is "count".
 	Further string `toml:"further"`
 }
 
 // StudentRules are the exceptions for one student.
 type StudentRules struct {
-	When      any            `toml:"due"`    // an extension, written like Course.When
-	Points    *float64       `toml:"points"` // replaces the final points
-	Reason    string         `toml:"reason"`
+	When      any            `toml:"due"`       // an extension, in the format of Course.When
+	Points    *float64       `toml:"points"`    // replaces the final points
+	Reason    string         `toml:"reason"`    // required; students never see it
 	Adjust    float64        `toml:"adjust"`    // is added to the final points
 	Deadlines map[string]any `toml:"deadlines"` // extensions for single parts
-	Attempt   string         `toml:"attempt"`   // the beginning of the hash of the submission that counts
+	Attempt   string         `toml:"attempt"`   // the ID of the attempt that counts for all parts
 
-	// These correct single attempts, which they name as attempts.csv does.
-	Attempts  map[string]string   `toml:"attempts"`  // the one that counts, by part
-	Submitted map[string]any      `toml:"submitted"` // times, written like When
-	Team      map[string][]string `toml:"team"`      // everyone whom an attempt counts for
-	// SameAs names another account of the student.
+	// The next three fields correct single attempts. attempts.csv lists the attempt IDs.
+	Attempts  map[string]string   `toml:"attempts"`  // the ID of the attempt that counts, by part
+	Submitted map[string]any      `toml:"submitted"` // submission times by attempt ID, in the format of When
+	Team      map[string][]string `toml:"team"`      // all team members, by attempt ID
+	// SameAs names another account of the student, whose attempts are joined with this account's.
 	SameAs string `toml:"same_as"`
 
 	submitted map[string]time.Time // Submitted, parsed
@@ -55,6 +55,7 @@ func (c *Course) readExceptions() error {
 		delete(c.Students, id)
 		c.Students[table.Clean(id)] = s // macOS writes accents as separate characters
 	}
+
 	for _, id := range slices.Sorted(maps.Keys(c.Students)) {
 		s := c.Students[id]
 		key := "students." + id
@@ -71,6 +72,7 @@ func (c *Course) readExceptions() error {
 		if err != nil {
 			return err
 		}
+
 		switch {
 		case len(s.Attempts) > 0 && len(c.deadlines) == 0:
 			return &CourseError{Key: key, Msg: i18n.New("the course has no [deadlines], so choose one attempt for all parts with attempt",
@@ -96,8 +98,11 @@ func (c *Course) readExceptions() error {
 	return nil
 }
 
-// matchesTest reports whether one of the patterns names a test or its part. A test that has moved keeps its
-// earlier name, but doesn't belong to the earlier part. Only the full name of a replaced test names its successor.
+// matchesTest reports whether one of the patterns matches a test or its part.
+//
+// Patterns that were written for earlier releases keep working. A test that moved from part a to part b still matches
+// "a/name", but not "a" or "a/*". A test that replaced another one matches the old test's full name, without
+// wildcards.
 func matchesTest(patterns []string, t *script.Test) bool {
 	return slices.ContainsFunc(patterns, func(pattern string) bool {
 		names := t.Names()
@@ -111,8 +116,8 @@ func matchesTest(patterns []string, t *script.Test) bool {
 	})
 }
 
-// validatePatterns checks that each pattern names a test. A typo would show what is to be hidden, or
-// count what is to be dropped.
+// validatePatterns checks that each pattern matches a test. Otherwise a typo would reveal a test that should be
+// hidden, or count a test that should be dropped.
 func validatePatterns(file, key string, patterns []string, lab *grader.Lab) error {
 	for _, pattern := range patterns {
 		if !slices.ContainsFunc(lab.Parts, func(p *script.Part) bool {
@@ -127,7 +132,8 @@ func validatePatterns(file, key string, patterns []string, lab *grader.Lab) erro
 	return nil
 }
 
-// findExceptions finds the student of each exception.
+// findExceptions matches each [students.NAME] table of the course file to a student, fills f.exceptions, and applies
+// the corrections to attempts.
 func (f *folder) findExceptions() {
 	f.exceptions = make(map[*roster.Student]*StudentRules)
 	for _, name := range slices.Sorted(maps.Keys(f.course.Students)) {
@@ -147,19 +153,22 @@ func (f *folder) findExceptions() {
 	f.applyCorrections()
 }
 
-// addSettingError adds an error about a setting, unless it is nil, to the questions that stop a command.
+// addSettingError adds an error about the setting key to f.Questions, which makes the command fail. It does nothing if
+// err is nil.
 func (f *folder) addSettingError(key string, err error) {
 	if err != nil {
 		f.Questions = append(f.Questions, (&CourseError{Key: key, Msg: i18n.Message(err)}).Message())
 	}
 }
 
-// applyExceptions applies a student's personal points, and lists all their exceptions with the reason.
+// applyExceptions applies the student's settings "points" and "adjust" to g.Final, and describes all of the student's
+// exceptions in g.Exceptions.
 func (f *folder) applyExceptions(g *Grade) {
 	r := f.exceptions[g.student]
 	if r == nil {
 		return
 	}
+
 	note := func(t i18n.Text) { g.Exceptions = append(g.Exceptions, i18n.Sprintf("%s: %s", "%s：%s", t, r.Reason)) }
 	for _, due := range append(slices.SortedFunc(maps.Values(r.deadlines), time.Time.Compare), r.due) {
 		if !due.IsZero() {
@@ -172,6 +181,7 @@ func (f *folder) applyExceptions(g *Grade) {
 	for _, t := range r.describeCorrections(f.course) {
 		note(t)
 	}
+
 	var step i18n.Text
 	switch before := g.Final; {
 	case r.Points != nil:
@@ -187,5 +197,5 @@ func (f *folder) applyExceptions(g *Grade) {
 	note(step)
 }
 
-// hasPersonalPoints reports whether the instructor has set or adjusted the points.
+// hasPersonalPoints reports whether the instructor set or adjusted this student's points.
 func (g *Grade) hasPersonalPoints() bool { return len(g.Steps) > g.teamSteps }

@@ -11,7 +11,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// The exceptions in the guide work, and they show up wherever the grade does.
+// The example exceptions in the instructors' guide work, and they appear in the grade, the feedback and grades.csv.
 func TestExceptionsInGuide(t *testing.T) {
 	guide, err := os.ReadFile("../../docs/instructors/course-file.md")
 	if err != nil {
@@ -30,6 +30,7 @@ func TestExceptionsInGuide(t *testing.T) {
 	if err := c.Validate("grade.toml", lab); err != nil {
 		t.Fatal(err)
 	}
+
 	res := &grader.Result{} // every test fails
 	for _, p := range lab.Parts {
 		pr := grader.PartResult{Name: p.Name, Status: grader.Failed}
@@ -43,6 +44,7 @@ func TestExceptionsInGuide(t *testing.T) {
 		late := time.Date(2026, 10, 3, 0, 0, 0, 0, time.UTC)
 		return gradeOf(c, lab, Entry{Student: Student{ID: id, Submitted: late}}, &Record{Verdict: Graded, Result: res})
 	}
+
 	ada := grade("ada")
 	bob := grade("Bob Smith")
 	cy := grade("cy")
@@ -52,6 +54,7 @@ func TestExceptionsInGuide(t *testing.T) {
 	if bob.Final != 80 || !strings.Contains(fmt.Sprint(bob.Exceptions), "appeal of 12 October") {
 		t.Errorf("%g, %v", bob.Final, bob.Exceptions)
 	}
+
 	full := 0
 	for _, x := range cy.Tests {
 		if x.Name == "figure8" {
@@ -61,6 +64,7 @@ func TestExceptionsInGuide(t *testing.T) {
 			full++
 		}
 	}
+
 	shown, _ := cy.visibleResult(false)
 	for _, p := range shown.Parts {
 		for _, x := range p.Tests {
@@ -69,16 +73,19 @@ func TestExceptionsInGuide(t *testing.T) {
 			}
 		}
 	}
+
 	b := &GradeBook{Students: []*Grade{ada, bob}}
 	if csv := string(b.CSV()); full != 1 || !strings.Contains(csv,
 		"80 points instead of") || !strings.Contains(csv, "extension until 2026-10-08 23:59 -04:00: was ill") {
 		t.Errorf("%d\n%s", full, csv)
 	}
+
 	c.Students["eve"] = &StudentRules{}
 	b.folder = folderOf(c, ada.Entry, bob.Entry)
 	if !slices.Contains(b.folder.unknownNames, "eve") {
 		t.Error(b.folder.unknownNames)
 	}
+
 	for text, want := range map[string]string{
 		"[students.ada]\npoints = 3\n":                              "grade.toml:1: students.ada: an exception needs a reason",
 		"[students.ada]\ndue = 2026-10-08T23:59:00\nreason = \"x\"": "time zone",

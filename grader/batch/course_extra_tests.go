@@ -10,8 +10,9 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 )
 
-// Further tests are those that the student's course doesn't have. A course file can turn them into advice.
-// Then its edition says which tests they are, because a submission must not choose what costs points.
+// This file handles extra tests, which have no counterpart in MIT's lab. With tests.further = "advice" in the course
+// file, they are advisory: students see their failures but lose no points. The course file must then set the course
+// year, which determines the extra tests. Detecting the year would let a submission choose which tests cost points.
 
 // The values of TestRules.Further.
 const (
@@ -19,13 +20,13 @@ const (
 	extraAdvice = "advice"
 )
 
-// isAdvisory reports whether t is a further test that costs no points.
+// isAdvisory reports whether t is an extra test that costs no points in this course.
 func (c *Course) isAdvisory(lab *grader.Lab, t *script.Test) bool {
 	return c.Tests.Further == extraAdvice && !lab.InCourse(t, c.Profile)
 }
 
-// labPoints returns the points that the lab gives a test. A part keeps its points if some of its tests are
-// advisory, so the others share theirs.
+// labPoints returns the points that the lab gives a test. The points of a part's advisory tests are distributed
+// proportionally among its other tests, so that the part keeps its total.
 func (c *Course) labPoints(lab *grader.Lab, t *script.Test) float64 {
 	all, counted := 0.0, 0.0
 	for _, other := range t.Part.Tests {
@@ -40,11 +41,13 @@ func (c *Course) labPoints(lab *grader.Lab, t *script.Test) float64 {
 	return t.Points * all / counted
 }
 
-// validateExtraTests checks that everything which the course file grades by name has a test that costs points.
+// validateExtraTests returns an error if all tests of the lab are advisory, or if the setting "parts" or "points"
+// names a part or test that is entirely advisory.
 func (c *Course) validateExtraTests(file string, lab *grader.Lab) error {
 	if c.Tests.Further != extraAdvice {
 		return nil
 	}
+
 	var counted []*script.Test
 	for _, p := range lab.Parts {
 		counted = append(counted, slices.DeleteFunc(slices.Clone(p.Tests), func(t *script.Test) bool { return c.isAdvisory(lab, t) })...)
@@ -54,6 +57,7 @@ func (c *Course) validateExtraTests(file string, lab *grader.Lab) error {
 			"%s has none of the tests of the lab %s, so nothing would count. Choose another lab or edition, or remove the setting",
 			"%s 没有实验 %s 的任何一项测试，所以没有测试可以计分。请换一个实验或 edition，或删除这项设置", c.Profile, lab.Name)}
 	}
+
 	for _, list := range []struct {
 		key   string
 		names []string
@@ -61,7 +65,7 @@ func (c *Course) validateExtraTests(file string, lab *grader.Lab) error {
 		for _, name := range list.names {
 			worthNothing := list.key == "points" && c.Points[name] == 0
 			if worthNothing || slices.ContainsFunc(counted, func(t *script.Test) bool {
-				// A part may still be listed after its only test from the course has moved elsewhere.
+				// Accept a part whose only MIT test was replaced by a test in another part.
 				inPart := func(old string) bool { return strings.HasPrefix(old, name+"/") }
 				if list.key == "parts" && slices.ContainsFunc(t.Replaces, inPart) {
 					return true
@@ -70,6 +74,7 @@ func (c *Course) validateExtraTests(file string, lab *grader.Lab) error {
 			}) {
 				continue
 			}
+
 			en := "%s has none of the tests of the part %s"
 			zh := "%s 没有 %s 部分的任何一项测试"
 			if strings.Contains(name, "/") {
@@ -84,12 +89,13 @@ func (c *Course) validateExtraTests(file string, lab *grader.Lab) error {
 	return nil
 }
 
-// visibleExtraTests returns the advisory tests that have run, without hidden ones. It returns nil if
-// further tests count.
+// visibleExtraTests returns the results of the advisory tests that ran. If hideTests is set, it omits the hidden
+// tests. It returns nil only if extra tests cost points in this course.
 func (g *Grade) visibleExtraTests(hideTests bool) []grader.TestResult {
 	if g.extraTests == nil {
 		return nil
 	}
+
 	tests := []grader.TestResult{}
 	for _, t := range g.extraTests {
 		if t.result != nil && !(hideTests && t.Hidden) {

@@ -20,7 +20,8 @@ import (
 	"github.com/raftlab/raftlab/internal/tier"
 )
 
-// adviceCourse returns a course whose further tests are advice. top and rest go before and after the setting.
+// adviceCourse returns a course whose extra tests cost no points. top and rest are the TOML before and after that
+// setting.
 func adviceCourse(t *testing.T, top, rest string) (*Course, *grader.Lab, error) {
 	t.Helper()
 	c, err := ParseCourse("grade.toml", []byte(top+"\n[tests]\nfurther = \"advice\"\n"+rest))
@@ -34,8 +35,8 @@ func adviceCourse(t *testing.T, top, rest string) (*Course, *grader.Lab, error) 
 	return c, lab, c.Validate("grade.toml", lab)
 }
 
-// resultFailing returns a result in which some tests violate safety. Like those of earlier releases, it
-// doesn't say which tests the course has.
+// resultFailing returns a result in which the named tests violate safety and all others pass. Like the results of
+// earlier releases, it leaves InCourse unset.
 func resultFailing(lab *grader.Lab, failing ...string) *grader.Result {
 	res := &grader.Result{}
 	for _, p := range lab.Parts {
@@ -176,7 +177,7 @@ func TestKeptTraceIsOfTheCoursesTest(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// The run of another seed stands for a second failing test.
+	// A run with another seed serves as a second failing test.
 	more, err := grader.Grade(t.Context(), program, grader.Spec{Match: regexp.MustCompile("^persistence/two_candidates$"), Seed: 2, Seeds: 1}, grader.Options{})
 	if err != nil {
 		t.Fatal(err)

@@ -7,16 +7,18 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// applyOldNames applies the names that settings had in release 2a099c0, and adds a hint for each. b is
-// the file, and profile the old name of the edition.
+// applyOldNames converts the setting names and values of release 2a099c0, and adds a hint for each to c.Renamed. b is
+// the text of the course file. profile is the value of its setting "profile", which is now called "edition".
 func (c *Course) applyOldNames(file string, b []byte, profile string) {
 	hint := func(key, old, current string) {
 		c.Renamed = append(c.Renamed, i18n.Renamed(fmt.Sprintf("%s:%d", file, lineOf(b, key)), old, current))
 	}
+
 	if profile != "" {
 		c.Profile = cmp.Or(c.Profile, profile)
 		hint("profile", "profile", "edition")
 	}
+
 	raft := string(c.Raft)
 	c.Raft = c.Raft.Current()
 	if string(c.Raft) != raft {

@@ -9,8 +9,8 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 )
 
-// Each key of the course file that changes what is run changes the key of the
-// grading; what only changes its worth, or what students see, does not.
+// A setting that affects how the tests run changes the key of the record. A setting that affects only points or
+// feedback does not.
 func TestWhatTheCourseFileChanges(t *testing.T) {
 	lab, err := OpenLab("")
 	if err != nil {
@@ -55,13 +55,13 @@ func TestWhatTheCourseFileChanges(t *testing.T) {
 	}
 }
 
-// A secret text makes a wide seed, always the same; a number is one already.
+// A secret text is hashed to a large seed, and a number is used as it is.
 func TestFirstSeed(t *testing.T) {
 	seen := make(map[uint64]string)
 	for _, c := range []struct {
 		rules SeedRules
 		env   string
-		want  uint64 // 0: some wide one
+		want  uint64 // 0 means any large seed
 		err   string
 	}{
 		{SeedRules{}, "", 1, ""},
@@ -94,7 +94,7 @@ func TestFirstSeed(t *testing.T) {
 	}
 }
 
-// What students may see follows from the course file and the time.
+// The students' view of hidden tests and seeds depends on the course file and the time.
 func TestWhatStudentsMaySee(t *testing.T) {
 	due := time.Date(2026, 10, 1, 0, 0, 0, 0, time.UTC)
 	head := fmt.Sprintf("due = %s\n", due.Format(time.RFC3339))

@@ -1,5 +1,8 @@
 package batch
 
+// This file keeps a copy of the course file in the results folder's ledger (its log of inputs), so that later commands
+// work without --course.
+
 import (
 	"os"
 	"path/filepath"
@@ -10,13 +13,14 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// Course returns the course file that the folder was last given, or an empty course. It fails if that
-// would lose rules: if merged folders have different files, or if an earlier release didn't store the file.
+// Course returns the course file that was last passed for this folder, or an empty course if there was none. It fails
+// if merged folders have different course files, or if an earlier release used a course file without storing it.
 func (s *Store) Course() (*Course, error) {
 	log, err := s.readLedger()
 	if err != nil {
 		return nil, err
 	}
+
 	all, _ := log.Courses()
 	switch {
 	case len(all) > 1:
@@ -33,7 +37,8 @@ func (s *Store) Course() (*Course, error) {
 	return &Course{}, nil
 }
 
-// relocateCourse returns a course file with its new path, if it has moved along with the results folder.
+// relocateCourse returns c with an updated Source if the course file moved along with the results folder. Otherwise it
+// returns c unchanged.
 func (s *Store) relocateCourse(log ledger.Log, c *ledger.Course) *ledger.Course {
 	entry := log[slices.IndexFunc(log, func(f *ledger.Entry) bool { return f.Course == c })]
 	moved := *c
@@ -44,7 +49,8 @@ func (s *Store) relocateCourse(log ledger.Log, c *ledger.Course) *ledger.Course 
 	return &moved
 }
 
-// storedCourse parses a stored course file. It works without the folders that the file names.
+// storedCourse parses a stored course file. The folders that its settings "lab" and "given" name need not exist any
+// more, because the results folder contains copies of them.
 func (s *Store) storedCourse(stored *ledger.Course) (*Course, error) {
 	c, err := ParseCourse(stored.Source, []byte(stored.Text))
 	if err != nil {
@@ -52,6 +58,7 @@ func (s *Store) storedCourse(stored *ledger.Course) (*Course, error) {
 	}
 	c.stored = stored
 	c.Renamed = nil
+
 	if _, err := os.Stat(c.Lab); err != nil && !slices.Contains(labs.Names, c.Lab) && c.Lab != "" {
 		c.Lab = s.dir
 	}
@@ -61,7 +68,7 @@ func (s *Store) storedCourse(stored *ledger.Course) (*Course, error) {
 	return c, err
 }
 
-// wasEdited reports whether the file has changed since the folder stored it.
+// wasEdited reports whether c is a stored copy whose original file still exists and has changed.
 func (c *Course) wasEdited() bool {
 	if c.stored == nil {
 		return false
@@ -71,11 +78,13 @@ func (c *Course) wasEdited() bool {
 	return statErr == nil && (err != nil || now.file.Text != c.stored.Text)
 }
 
-// newCourseVersion returns the fact that makes c the folder's course file, or nil if none is needed.
+// newCourseVersion returns the value for a ledger entry that makes c the folder's course file, and stores the code in
+// c.Given. It returns nil if c does not come from ReadCourse, or if the folder already uses the same contents.
 func (s *Store) newCourseVersion(log ledger.Log, c *Course) (*ledger.Course, error) {
 	if c.file == nil {
 		return nil, nil
 	}
+
 	version := *c.file
 	if c.Given != "" {
 		if given, err := ReadSubmission(c.Given); err == nil { // givenCode reports errors
@@ -85,6 +94,7 @@ func (s *Store) newCourseVersion(log ledger.Log, c *Course) (*ledger.Course, err
 			}
 		}
 	}
+
 	var current []*ledger.Course
 	current, version.Replaces = log.Courses()
 	if len(current) == 1 && current[0].Text == version.Text && current[0].Given == version.Given {
@@ -93,7 +103,7 @@ func (s *Store) newCourseVersion(log ledger.Log, c *Course) (*ledger.Course, err
 	return &version, nil
 }
 
-// absolutePath returns a path that doesn't depend on the current folder.
+// absolutePath is like filepath.Abs, but returns name unchanged on failure.
 func absolutePath(name string) string {
 	if abs, err := filepath.Abs(name); err == nil {
 		return abs
@@ -101,7 +111,7 @@ func absolutePath(name string) string {
 	return name
 }
 
-// courseOrEmpty is for work that writes no grades. Report needs the right course.
+// courseOrEmpty is like Course, but returns an empty course instead of an error. It must not be used to write grades.
 func (s *Store) courseOrEmpty() *Course {
 	c, err := s.Course()
 	if err != nil {

@@ -141,7 +141,7 @@ func TestSafeID(t *testing.T) {
 	}
 }
 
-// Points and lateness change what a record is worth, not the record.
+// The course's points and late policy are applied to an existing record.
 func TestPointsAndLateness(t *testing.T) {
 	lab, err := OpenLab("")
 	if err != nil {
@@ -187,7 +187,7 @@ func TestPointsAndLateness(t *testing.T) {
 	}
 }
 
-// What a student chose cannot become a formula in the instructor's spreadsheet.
+// Text from a student cannot become a formula in the instructor's spreadsheet.
 func TestCellsAreNoFormulas(t *testing.T) {
 	for in, want := range map[string]string{
 		"=cmd|' /C calc'!A0": "'=cmd|' /C calc'!A0", "+1": "'+1", "-1+1": "'-1+1", "@SUM(A1)": "'@SUM(A1)", " =1": "' =1",
@@ -216,7 +216,7 @@ func TestCourseErrorsNameTheFirstWrongSetting(t *testing.T) {
 		"points = {c = -1, a = -1, b = -1}":       "points.a:",
 		"students = {b.adjust = 1, a.adjust = 1}": "students.a:",
 	} {
-		for range 20 { // the order of a map must not decide
+		for range 20 { // the error must not depend on map iteration order
 			if _, err := ParseCourse("c.toml", []byte(text)); err == nil || !strings.Contains(err.Error(), want) {
 				t.Fatalf("%s: %v, expected %q", text, err, want)
 			}

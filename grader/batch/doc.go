@@ -1,21 +1,125 @@
-// Package batch grades many untrusted submissions, over a whole semester. A results folder stores what
-// each command was given, and one record for each distinct submission. Grades and all other files are
-// derived from these, so commands can be repeated, interrupted and run at the same time.
+// Package batch grades the untrusted submissions of a whole class, over a whole semester. It implements the
+// command "grade batch".
 //
-//	class.go, roster.go      find the submissions and tables in a command's arguments
-//	admit.go, run.go         add them to the folder, and grade what has no record
-//	clones.go                reads the submitted commits of Git repositories
-//	withdraw.go, erase.go    take back a file, and erase a student
-//	facts.go                 derives the state of the folder
-//	grades.go, final.go      apply the course file, with corrections.go and extensions.go
-//	report.go                writes the files
-//	upload.go                fills in grade books; uploadhistory.go finds the grades that were edited there
-//	taken.go                 says what each file was taken for
-//	notes.go                 lists what needs a decision, from effects.go, guesses.go and falls.go
+// [FindStudents] turns a command's arguments into a [Class]. [Run] adds the class to a results folder (a [Store])
+// and grades each new submission in a child process, which calls [Serve] and returns a [Record]. [Report] applies the
+// instructor's course file (a [Course]) to the records, and writes the [GradeBook], the feedback and the uploads.
 //
-// Its internal packages read untrusted archives (intake), limit processes (confine), store facts (ledger),
-// decide who is who (roll), count late days (policy) and find copies (similar). None of them builds or runs
-// a submission.
+// # Terms
 //
-// Start with [Run] and [Report]. [Serve] runs in the process that grades.
+//   - An LMS is a learning management system, such as Canvas or Moodle.
+//   - A download is an archive or a folder with the submissions of a class.
+//   - A table is a spreadsheet with a row for each student: a roster, or a grade book that was exported from an LMS.
+//     Tables supply names, teams, submission times and extensions.
+//   - A submission is a set of files, identified by its hash.
+//   - An attempt is a submission that a student or a team handed in at a certain time.
+//   - A grading builds and tests one submission. A record is its stored result.
+//   - A part is a group of a lab's tests, such as "election". Each part can have a separate deadline.
+//   - An exception is a [students.NAME] table in the course file, such as an extension for one student.
+//
+// # Design
+//
+// A results folder contains an append-only log, the ledger. If each command merged its input into the previous output,
+// grades would depend on the order of the commands. Instead, a command adds its input as one immutable ledger entry.
+// Students and attempts are derived from the whole ledger, and grades from the attempts, the records and the course
+// file. Commands can therefore be repeated, interrupted and started at the same time. A later entry can withdraw an
+// earlier input, so undoing a mistake needs no code that reverses its effects.
+//
+// The file highest.json is not derived, because it remembers earlier grades, uploads and confirmations. It changes no
+// points, but it decides which warnings appear and which grades in the LMS an upload may replace.
+//
+// A record depends on the submission and on the settings that affect how the tests run (a [Spec]). Identical
+// submissions are therefore graded once. Points, deadlines and feedback settings such as hide_lines are applied to
+// the stored records, so changing them needs no regrade.
+//
+// Input files often leave something open, such as which attempt a time belongs to. Report lists every assumption that
+// a grade rests on, because a wrong assumption would otherwise change the grade silently. The instructor can confirm
+// an assumption only after a command has shown it. A suspicious setting such as max_days = 0 causes a warning instead
+// of an error, because course files that are already stored must still open.
+//
+// # Files
+//
+// Reading the course file:
+//
+//	course.go                 defines, parses and validates the settings
+//	course_deadlines.go       handles deadlines and time zones
+//	course_exceptions.go      handles exceptions for single tests and students
+//	course_extra_tests.go     turns the tests that MIT's course lacks into advice
+//	course_renamed.go         accepts the former names of settings
+//	course_stored.go          keeps a copy of the course file in the results folder
+//
+// Reading a command's arguments:
+//
+//	input_find.go             finds the submissions and tables
+//	input_roster.go           parses rosters
+//	input_roster_rows.go      merges repeated roster rows and reports suspicious cells
+//	input_git.go              reads the submitted commits of Git repositories
+//	input_convert.go          converts between Class and the types of the ledger
+//
+// Running the tests:
+//
+//	run.go                    plans and performs the gradings
+//	run_settings.go           decides between the folder's tests and settings and new ones
+//	run_add_input.go          stores the submissions and builds the command's ledger entry
+//	run_announce.go           tells the instructor how each file was interpreted
+//	run_process.go            grades one submission in a child process
+//	run_lab.go                opens and packs labs
+//
+// Storing the results:
+//
+//	store.go                  reads and writes the files of a results folder
+//	store_ledger.go           locks the folder and derives its state from the ledger
+//	store_record.go           defines the stored result of a grading
+//	store_legacy.go           reads the folders of earlier releases
+//
+// Changing a results folder afterwards:
+//
+//	edit_merge.go             merges other results folders into it
+//	edit_withdraw.go          withdraws input files
+//	edit_remove.go            leaves students out of the grades
+//	edit_erase.go             deletes a student's data for good
+//	edit_redact.go            removes an erased student's names from paths
+//
+// Computing the grades:
+//
+//	grade_book.go             collects the grades of the class
+//	grade_points.go           gives one attempt's tests the course's points
+//	grade_course_years.go     leaves out the parts that a course year lacks
+//	grade_latent.go           charges only once for a mistake that shows up in many tests
+//	grade_corrections.go      applies the instructor's corrections to single attempts
+//	grade_extensions.go       applies extensions to deadlines
+//	grade_team_deadlines.go   decides whose extensions apply when teams change between parts
+//	grade_final.go            chooses the attempts that count, and applies caps and late penalties
+//
+// Listing the grades that may be wrong:
+//
+//	review.go                 collects the notes and remembers confirmations
+//	review_assumptions.go     lists the assumptions that grades rest on
+//	review_canvas.go          compares Canvas's file names with the deadlines and teams
+//	review_lowered.go         lists lowered grades
+//	review_settings.go        lists settings that have no effect
+//
+// Writing the output:
+//
+//	report.go                 drives the writing of all files
+//	report_changes.go         explains grades and their changes
+//	report_copies.go          reports programs that look copied
+//	report_feedback.go        writes each student's feedback
+//	report_formats.go         writes the class report, JUnit, Gradescope and other formats
+//	report_interview.go       prepares questions for oral exams
+//	report_lists.go           writes attempts.csv, inputs.csv and unresolved.txt
+//	upload_grades.go          fills in the grade books of Canvas and Moodle
+//	upload_history.go         recognizes grades that were edited in the LMS
+//	upload_feedback.go        packs the feedback for Canvas and Moodle
+//
+// Other files:
+//
+//	verify.go                 checks a stored result by grading again
+//	verify_interpreter.go     repeats failing runs in the WebAssembly interpreter
+//	aliases.go                exports names of the internal packages
+//	version.go                identifies this build of the grader
+//
+// The internal packages read untrusted archives (intake), limit processes (confine), store the ledger (ledger),
+// derive students and attempts (roster), count late days (policy), detect copies (similar), name the outcomes of a
+// grading (verdict) and write files atomically (disk). None of them builds or runs a submission.
 package batch

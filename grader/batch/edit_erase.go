@@ -1,5 +1,8 @@
 package batch
 
+// This file implements --erase, which deletes one student's data from a results folder for good. The folder's ledger
+// (its log of inputs) is normally append-only, so erasing has to rewrite every entry.
+
 import (
 	"cmp"
 	"context"
@@ -23,15 +26,16 @@ import (
 	"github.com/raftlab/raftlab/internal/coursefile"
 )
 
-// Erase removes a student's names, rows, exceptions, code and results from every file of the folder, if ask
-// agrees to a warning. Code that counts for teammates stays theirs. Erase fails if another grade would
-// change. It also removes the reports on the class, so call Report next.
+// Erase removes a student's names, table rows, exceptions, code and results from every file of the folder. It first
+// calls ask with a warning, and continues only if ask returns true. Code that also counts for teammates is kept. Erase
+// fails if another student's grade would change. It also deletes the class-wide reports, so call Report next.
 func (s *Store) Erase(name string, lab *grader.Lab, ask func(warning i18n.Text) bool) error {
 	s, unlock, err := s.Lock(context.Background(), nil)
 	if err != nil {
 		return err
 	}
 	defer unlock()
+
 	course, err := s.Course()
 	if err != nil {
 		return err
@@ -40,6 +44,7 @@ func (s *Store) Erase(name string, lab *grader.Lab, ask func(warning i18n.Text) 
 	if err != nil {
 		return err
 	}
+
 	e, err := newEraser(old, name)
 	if err != nil {
 		return err
@@ -51,25 +56,27 @@ func (s *Store) Erase(name string, lab *grader.Lab, ask func(warning i18n.Text) 
 	if err := e.checkOtherGrades(now, lab); err != nil {
 		return err
 	}
+
 	if !ask(e.warning()) {
 		return &InputError{i18n.New("nothing was erased, because the answer was not yes", "回答不是 yes，所以没有抹除任何内容")}
 	}
-	// The facts come last. Until then, the same command finds the student again.
+
+	// Save the ledger last. If the command is interrupted before that, a retry still finds the student.
 	if err := cmp.Or(e.removePastGrades(), s.removeFiles(now, e.student.ID)); err != nil {
 		return err
 	}
 	return now.save()
 }
 
-// An eraser rewrites the facts of a folder without one student.
+// An eraser rewrites the ledger of a folder without one student.
 type eraser struct {
 	*folder
-	fullRoster    *roster.Roll    // with the files that are withdrawn or corrected
-	student       *roster.Student // of the folder if it has them, or else of everything
-	personKeys    map[string]bool // each Person.Key that means the student
+	fullRoster    *roster.Roll    // also covers the input files that were withdrawn or corrected
+	student       *roster.Student // from the folder's roster if possible, otherwise from fullRoster
+	personKeys    map[string]bool // the Person.Key of every mention of the student
 	names         *redactor
-	teamAttempts  []*roster.Attempt // which the student submitted for a team
-	soloGroupKeys map[string]bool   // the groupKey of the groups with no other member
+	teamAttempts  []*roster.Attempt // the attempts that the student submitted for a team
+	soloGroupKeys map[string]bool   // the groupKey of each attempt by a group with no other member
 }
 
 func newEraser(f *folder, name string) (*eraser, error) {
@@ -79,24 +86,30 @@ func newEraser(f *folder, name string) (*eraser, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	persons := f.Persons(e.student)
 	attempts := e.student.Attempts
 	if s := e.fullRoster.Of(&e.student.Ref); s != nil {
 		persons, attempts = append(persons, e.fullRoster.Persons(s)...), slices.Concat(attempts, s.Attempts)
 	}
-	persons = slices.DeleteFunc(persons, func(p ledger.Person) bool { // a wrong table may have linked them to others
+	// A table that was withdrawn as wrong may have linked the student to other people, who must not be erased.
+	persons = slices.DeleteFunc(persons, func(p ledger.Person) bool {
 		return f.Of(&p) != nil && f.Of(&p) != e.student
 	})
 	for _, p := range persons {
 		e.personKeys[p.Key()] = true
 	}
 	e.names = newRedactor(e.student.ID, persons, f.store.dir)
+
 	for _, a := range e.student.Attempts {
 		forTeam := a.Author() == e.student && !a.Own && len(a.Team) > 1
-		if forTeam && f.Of(&e.student.Ref) == e.student { // an attempt in a withdrawn file needs no heir
+		// If the student appears only in withdrawn files, the attempt doesn't count, and no teammate has to take it
+		// over.
+		if forTeam && f.Of(&e.student.Ref) == e.student {
 			e.teamAttempts = append(e.teamAttempts, a)
 		}
 	}
+
 	for _, a := range attempts {
 		if a.Author() == nil && len(a.Team) == 1 {
 			e.soloGroupKeys[groupKey(a.Attempt)] = true
@@ -112,13 +125,15 @@ func newEraser(f *folder, name string) (*eraser, error) {
 	return e, nil
 }
 
-// find returns the student with a name, who may be removed, or be only in files that no longer count.
+// find looks up a student by name. It also finds removed students, and students who appear only in withdrawn or
+// corrected files.
 func (e *eraser) find(name string) (*roster.Student, error) {
 	for _, find := range []func(string) (*roster.Student, error){e.Find, e.FindRemoved} {
 		if s, err := find(name); s != nil || err != nil {
 			return s, err
 		}
 	}
+
 	s, err := findStudent(e.fullRoster, name)
 	if err != nil {
 		return nil, err
@@ -132,17 +147,17 @@ func (e *eraser) find(name string) (*roster.Student, error) {
 	return s, nil
 }
 
-// groupKey is equal for attempts with the same code under the name of the same group.
+// groupKey returns a key that is equal for attempts with the same code and the same group name.
 func groupKey(a *ledger.Attempt) string { return table.Fold(a.ID) + "\x00" + a.Submission }
 
-// owns reports whether an attempt has the name of the student, or of a group with no other member.
+// owns reports whether an attempt was submitted under the student's name, or by a group with no other member.
 func (e *eraser) owns(a ledger.Attempt) bool {
 	return e.isStudent(&a.Person) || e.soloGroupKeys[groupKey(&a)]
 }
 
 func (e *eraser) isStudent(p *ledger.Person) bool { return e.personKeys[p.Key()] }
 
-// namesStudent reports whether a name in a course file means the student.
+// namesStudent reports whether name, a string such as an ID or an email address, refers to the student.
 func (e *eraser) namesStudent(name any) bool {
 	text, _ := name.(string)
 	s, _ := e.Find(text)
@@ -152,13 +167,15 @@ func (e *eraser) namesStudent(name any) bool {
 	return s != nil && e.isStudent(&s.Ref)
 }
 
-// erasedFolder returns the folder without the student.
+// erasedFolder returns the state of the folder without the student. It writes nothing.
 func (e *eraser) erasedFolder() (*folder, error) {
 	now, err := e.rewrite(ledger.Entry{})
 	if err != nil {
 		return nil, err
 	}
-	// Exceptions and files go by IDs, so no namesake may take over that of the student.
+
+	// Erasing "Bob" could turn another student's ID "Bob 517" into "Bob". Exceptions and file names refer to IDs, so
+	// pin every ID that would change.
 	namesakes := make(map[string]ledger.Person)
 	for _, s := range e.Students {
 		if after := now.Of(&s.Ref); s != e.student && after != nil && after.ID != s.ID {
@@ -171,11 +188,12 @@ func (e *eraser) erasedFolder() (*folder, error) {
 	return e.rewrite(ledger.Entry{Namesakes: namesakes})
 }
 
-// rewrite returns the folder without the student, and with one more fact.
+// rewrite removes the student from a copy of each ledger entry, appends next, and returns the resulting folder.
 func (e *eraser) rewrite(next ledger.Entry) (*folder, error) {
 	index := 0
 	gone := e.ownSubmissions()
 	sources := e.names.redactSources(e.log, e.owns)
+
 	var failure error
 	log := e.log.Rewrite(next, func(f *ledger.Entry) {
 		if f.Input != nil {
@@ -203,6 +221,7 @@ func (e *eraser) rewrite(next ledger.Entry) (*folder, error) {
 	if failure != nil {
 		return nil, failure
 	}
+
 	course := &Course{}
 	if all, _ := log.Courses(); len(all) > 0 {
 		course, failure = e.store.storedCourse(all[0])
@@ -213,7 +232,7 @@ func (e *eraser) rewrite(next ledger.Entry) (*folder, error) {
 	return e.store.derive(log, course)
 }
 
-// ownSubmissions returns the hashes of the code that belongs to nobody else.
+// ownSubmissions maps the hash of each submission to whether it belongs only to the student.
 func (e *eraser) ownSubmissions() map[string]bool {
 	own := map[string]bool{rejectionHash(e.student.ID, Nothing): true}
 	for _, f := range e.log {
@@ -231,12 +250,14 @@ func (e *eraser) ownSubmissions() map[string]bool {
 	return own
 }
 
-// removeFromInput removes the student from the input of a fact. A teammate becomes the author of a shared attempt.
+// removeFromInput removes the student from the input of f, which is the ledger entry at index. A teammate becomes the
+// author of each attempt that the student submitted for a team.
 func (e *eraser) removeFromInput(f *ledger.Entry, index int) {
 	in := f.Input.Without(e.isStudent)
 	in.Attempts = slices.DeleteFunc(in.Attempts, e.owns)
 	in.Unused = slices.DeleteFunc(slices.Clone(in.Unused), func(u lms.Unused) bool { return e.names.MatchString(u.Path + " " + u.Reason.En) })
 	in.Notes = slices.DeleteFunc(slices.Clone(in.Notes), func(t i18n.Text) bool { return e.names.MatchString(t.En) })
+
 	for _, a := range slices.Backward(e.teamAttempts) {
 		if a.Fact() != index {
 			continue
@@ -244,22 +265,26 @@ func (e *eraser) removeFromInput(f *ledger.Entry, index int) {
 		teammate := a.Team[slices.IndexFunc(a.Team, func(s *roster.Student) bool { return s != e.student })]
 		in.Attempts = slices.Insert(in.Attempts, 0,
 			ledger.Attempt{Person: teammate.Ref, Source: a.Source, Submission: a.Submission, Submitted: a.When(), Late: a.Late, Path: erasedMarker})
-		if teammate.Removed { // an attempt would bring them back
+		// An attempt under a removed teammate's name would enroll the teammate again, so repeat the removal.
+		if teammate.Removed {
 			f.Removed = append(slices.Clip(f.Removed), teammate.Ref)
 		}
 	}
+
 	f.Input = in
 	if len(in.Attempts)+len(in.Tables) == 0 {
 		f.Input = nil
 	}
 }
 
-// redactCourse returns a course file without the student. If it changes, it loses its comments.
+// redactCourse returns the text of a course file without the student. A file that mentions the student is encoded
+// again, and loses its comments.
 func (e *eraser) redactCourse(text string) (string, error) {
 	settings, err := coursefile.Decode(text)
 	if err != nil {
 		return "", err
 	}
+
 	students, _ := settings["students"].(map[string]any)
 	before := len(students)
 	maps.DeleteFunc(students, func(name string, _ any) bool { return e.namesStudent(name) })
@@ -276,6 +301,7 @@ func (e *eraser) redactCourse(text string) (string, error) {
 			teams[label] = slices.DeleteFunc(members, e.namesStudent)
 		}
 	}
+
 	if !changed {
 		return text, nil
 	}
@@ -283,8 +309,8 @@ func (e *eraser) redactCourse(text string) (string, error) {
 	return string(data), err
 }
 
-// checkOtherGrades returns an error if another student's grade is different in the folder without the student, or if it
-// has a new student.
+// checkOtherGrades returns an error if erasing the student would change another grade or add a student. now is the
+// folder after the erasure.
 func (e *eraser) checkOtherGrades(now *folder, lab *grader.Lab) error {
 	for _, s := range enrolledStudents(now.Roll) {
 		if before := e.Of(&s.Ref); before == nil || before.Removed {
@@ -293,6 +319,7 @@ func (e *eraser) checkOtherGrades(now *folder, lab *grader.Lab) error {
 				"抹除 %s 会让 %s 出现在成绩里。请先撤回含有这个名称的文件，或给出列有其成员的学生名单", e.student.ID, s.ID)}
 		}
 	}
+
 	after := make(map[*roster.Student]float64)
 	for _, g := range now.gradeBook(lab).Students {
 		after[g.student] = g.Final
@@ -318,6 +345,7 @@ func (e *eraser) warning() i18n.Text {
 	}
 	text := i18n.Sprintf("This erases %s from every file in %s, and can't be undone. It doesn't change your downloads, tables, course file or backups.",
 		"即将从 %[2]s 的所有文件里抹除 %[1]s，无法撤销。你的下载文件、表格、课程文件和备份不会改变。", who, e.store.dir)
+
 	own := e.ownSubmissions()
 	if slices.ContainsFunc(e.student.Attempts, func(a *roster.Attempt) bool { return !own[a.Submission] }) {
 		text = text.Add(i18n.New(" Code that also counts for others stays, even if it contains the name.", "别人也在使用的代码会保留，即使其中写有该学生的名字。"))
@@ -325,8 +353,8 @@ func (e *eraser) warning() i18n.Text {
 	return text
 }
 
-// removePastGrades removes the student from the grades that the next Report compares with. It drops all else
-// in those files, because notes and paths can name the student.
+// removePastGrades removes the student from highest.json and from the grade books that the next Report compares with.
+// The grade books keep only the fields of pastGrade, because their notes and paths can mention the student.
 func (e *eraser) removePastGrades() error {
 	s := e.store
 	states, err := s.readReviewStates()
@@ -334,6 +362,7 @@ func (e *eraser) removePastGrades() error {
 	if err == nil && states != nil {
 		err = s.writeReviewStates(states)
 	}
+
 	for _, name := range []string{"grades.json", "grades.previous.json"} {
 		past := s.readPastBook(name)
 		if past == nil {
@@ -346,7 +375,8 @@ func (e *eraser) removePastGrades() error {
 	return err
 }
 
-// removeFiles removes the code and the records that the facts of f don't need, and each report that can name a student.
+// removeFiles deletes the submissions and records that the ledger of f no longer refers to, the student's feedback,
+// and all class-wide reports.
 func (s *Store) removeFiles(f *folder, student string) (err error) {
 	s.removeTempFiles(0)
 	needed := referencedHashes(f.log, f.spec)
@@ -360,9 +390,11 @@ func (s *Store) removeFiles(f *folder, student string) (err error) {
 			}
 		}
 	}
+
 	for _, name := range []string{"students/" + student, "gradescope/" + student + ".json", "interviews/" + student + ".html"} {
 		err = cmp.Or(err, os.RemoveAll(filepath.Join(s.dir, filepath.FromSlash(name))))
 	}
+
 	entries, failure := os.ReadDir(s.dir)
 	for _, e := range entries {
 		if isReport(e.Name()) || isUpload(e.Name()) {
@@ -372,7 +404,7 @@ func (s *Store) removeFiles(f *folder, student string) (err error) {
 	return cmp.Or(err, failure)
 }
 
-// isReport matches the files and folders that Report writes about the whole class, except uploads and
-// those of removePastGrades.
+// isReport matches the names of the class-wide files and folders that Report writes, except for the uploads and the
+// files that removePastGrades rewrites.
 var isReport = regexp.MustCompile(`^(jplag|(grades|attempts|inputs)\.csv|similar\.json|` +
 	`feedback-(canvas|moodle)\.zip|report\.html|junit\.xml|summary\.md|(annotations|unresolved)\.txt)$`).MatchString

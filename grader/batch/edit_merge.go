@@ -1,5 +1,8 @@
 package batch
 
+// This file merges results folders, such as the folders of several teaching assistants or shards. It copies their
+// ledger entries (the logged inputs of their commands) and the files that these entries refer to.
+
 import (
 	"bytes"
 	"context"
@@ -19,18 +22,19 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// Merge adds the attempts, tables and records of other results folders, and returns how many records were
-// new. The folders can come from different versions of grade, but must have the same tests and settings.
-// Final records with the same key must be equal, because the same input always has the same verdict.
+// Merge adds the attempts, tables and records of other results folders to s, and returns the number of new records.
+// The folders can come from different versions of grade, but must have the same tests and settings. Grading is
+// deterministic, so it is an error if two final records with the same key differ.
 //
-// s keeps its own course file and removals. Only an empty folder takes those that the others agree on. The
-// function that was passed to Lock hears what differs.
+// s keeps its course file and its list of removed students. Only an empty folder adopts them from the other folders,
+// as far as these agree. Differences are reported to the function that was passed to Lock.
 func Merge(s *Store, dirs []string) (int, error) {
 	s, unlock, err := s.Lock(context.Background(), nil)
 	if err != nil {
 		return 0, err
 	}
 	defer unlock()
+
 	old, err := s.open(s.courseOrEmpty())
 	if err != nil {
 		return 0, err
@@ -38,6 +42,7 @@ func Merge(s *Store, dirs []string) (int, error) {
 	if len(dirs) == 0 && old.spec == nil {
 		return 0, i18n.Errorf("name at least one results folder to merge", "请至少给出一个要合并的结果文件夹")
 	}
+
 	var others []*folder
 	var logs []ledger.Log
 	var imported ledger.Log
@@ -47,12 +52,14 @@ func Merge(s *Store, dirs []string) (int, error) {
 	home := absolutePath(s.dir)
 	knownPath := old.log.Paths(home)
 	for _, dir := range dirs {
-		// Its files never change, and a fact is written after its code. So reading needs no lock.
+		// Reading the other folder needs no lock. Its stored files never change, and a ledger entry is written after
+		// the code that it refers to.
 		from := ReadStore(dir)
 		other, err := from.openGraded(from.courseOrEmpty())
 		if err != nil {
 			return 0, err
 		}
+
 		if spec == nil {
 			spec, first = other.spec, dir
 		}
@@ -62,6 +69,7 @@ func Merge(s *Store, dirs []string) (int, error) {
 				"%s 的评分方式与其他文件夹不同。不同之处：%s。请使用其他文件夹的测试重新评分：grade batch SUBMISSIONS --out %s --lab %s --regrade=accept",
 				dir, i18n.Join(a.changes(&b), comma), dir, first)
 		}
+
 		others = append(others, other)
 		logs = append(logs, other.log)
 		imported = append(imported, slices.Concat(old.log, imported).Take(other.log, knownPath(absolutePath(dir)), empty)...)
@@ -78,12 +86,14 @@ func Merge(s *Store, dirs []string) (int, error) {
 			return n, err
 		}
 	}
+
 	if empty {
 		log = old.log.Hold(ledger.Entry{Home: home, Removed: removedEverywhere(new(Course).buildRoster(log), others)}, imported, time.Now())
 	}
 	if err := log.Save(s.ledgerDir()); err != nil {
 		return n, err
 	}
+
 	now, err := s.derive(log, s.courseOrEmpty())
 	if err != nil {
 		return n, err
@@ -114,14 +124,15 @@ func removedEverywhere(merged *roster.Roll, folders []*folder) (all []ledger.Per
 	return all
 }
 
-// announceMerge names the decisions of another folder that a merge has not taken. ours are the
-// withdrawnFiles of f.
+// announceMerge lists the files that were merged from other, and the removals, withdrawals and settings in which the
+// two folders still differ. ours is the result of withdrawnFiles for f.
 func (f *folder) announceMerge(other *folder, ours map[string]bool) {
 	announce := func(en, zh string, names []string) {
 		if names != nil {
 			f.store.notify(i18n.Sprintf("%s %s: %s", "%s %s：%s", other.store.dir, i18n.New(en, zh), strings.Join(names, ", ")))
 		}
 	}
+
 	var files []string
 	for _, g := range other.log.Given() {
 		if g.Status == ledger.InUse && !ours[g.ID()] && g.Source != "" {
@@ -130,7 +141,7 @@ func (f *folder) announceMerge(other *folder, ours map[string]bool) {
 	}
 	announce("is merged with its files", "已合并，包含这些文件", files)
 
-	removed := make(map[bool][]string)
+	removed := make(map[bool][]string) // keyed by whether the other folder removed the student
 	for _, theirs := range other.Students {
 		if s := f.Of(&theirs.Ref); s != nil && s.Removed != theirs.Removed {
 			removed[theirs.Removed] = append(removed[theirs.Removed], s.ID)
@@ -140,7 +151,7 @@ func (f *folder) announceMerge(other *folder, ours map[string]bool) {
 	announce("has students who stay removed here", "里有一些学生，这里仍然是已删除", removed[false])
 
 	theirs := withdrawnFiles(other.log)
-	withdrawn := make(map[bool][]string)
+	withdrawn := make(map[bool][]string) // keyed by whether the other folder withdrew the file
 	for _, g := range other.log.Given() {
 		if gone := theirs[g.ID()]; gone != ours[g.ID()] {
 			withdrawn[gone] = append(withdrawn[gone], g.Source)
@@ -149,13 +160,15 @@ func (f *folder) announceMerge(other *folder, ours map[string]bool) {
 	announce("has withdrawn files that count here", "撤回了一些文件，这里仍然使用", withdrawn[true])
 	announce("uses files that stay withdrawn here", "使用了一些文件，这里仍然是已撤回", withdrawn[false])
 
-	if courses, _ := f.log.Courses(); len(courses) < 2 { // otherwise the instructor has to choose
+	// If the merge left several course files, Store.Course asks the instructor to choose one instead.
+	if courses, _ := f.log.Courses(); len(courses) < 2 {
 		announce("has other settings in its course file, which don't apply here", "的课程文件里有不同的设置，在这里不生效",
 			differingKeys("", f.course.rawSettings, other.course.rawSettings))
 	}
 }
 
-// withdrawnFiles reports for the ID of each file whether it is withdrawn wherever it came from.
+// withdrawnFiles maps the ID of each input file to whether it is withdrawn. A file that came from several folders
+// counts as withdrawn only if all its copies are.
 func withdrawnFiles(log ledger.Log) map[string]bool {
 	all := make(map[string]bool)
 	for _, g := range log.Given() {
@@ -165,7 +178,8 @@ func withdrawnFiles(log ledger.Log) map[string]bool {
 	return all
 }
 
-// differingKeys returns the keys whose values differ between two tables of a course file.
+// differingKeys returns the settings, such as "late.per_day", that differ between two decoded course files. It
+// descends one level into TOML tables, and prefix is "" at the top level.
 func differingKeys(prefix string, a, b map[string]any) (keys []string) {
 	all := slices.AppendSeq(slices.Collect(maps.Keys(a)), maps.Keys(b))
 	slices.Sort(all)
@@ -181,10 +195,12 @@ func differingKeys(prefix string, a, b map[string]any) (keys []string) {
 	return keys
 }
 
-// copyFiles copies the labs of another results folder, and its files with the wanted names.
+// copyFiles copies the labs of another results folder, and the files whose hashes or keys are in wanted. It returns
+// the number of records that it copied.
 func (s *Store) copyFiles(from *Store, wanted map[string]bool) (int, error) {
 	n := 0
-	for _, kind := range []string{"submissions", "traces", "costs", "labs", "records"} { // records last: see Put
+	// Copy the records last, so that a record exists only if the files that belong to it do.
+	for _, kind := range []string{"submissions", "traces", "costs", "labs", "records"} {
 		dir := filepath.Join(from.dir, kind)
 		entries, err := os.ReadDir(dir)
 		if errors.Is(err, fs.ErrNotExist) {
@@ -193,6 +209,7 @@ func (s *Store) copyFiles(from *Store, wanted map[string]bool) (int, error) {
 		if err != nil {
 			return n, err
 		}
+
 		for _, e := range entries {
 			key, ext, _ := strings.Cut(e.Name(), ".")
 			needed := kind == "labs" || wanted[key]
@@ -203,14 +220,15 @@ func (s *Store) copyFiles(from *Store, wanted map[string]bool) (int, error) {
 			if err != nil {
 				return n, err
 			}
+
 			to := s.path(kind, key, "."+ext)
 			if kind == "records" {
 				theirs, err := ParseRecord(b)
 				if err != nil || theirs.Key != key {
-					continue // half written: it counts as none
+					continue // a damaged record counts as missing
 				}
 				if ours := s.Record(key); ours != nil && ours.Verdict.Final() {
-					// Attempts that can't be read share a key, although their reasons may differ.
+					// A student's unreadable attempts share one key, although the reasons may differ.
 					mayDiffer := ours.Verdict == Unreadable || ours.Verdict == TooBig
 					if theirs.Verdict.Final() && !mayDiffer && !bytes.Equal(ours.JSON(), theirs.JSON()) {
 						return n, i18n.Errorf(
@@ -223,6 +241,7 @@ func (s *Store) copyFiles(from *Store, wanted map[string]bool) (int, error) {
 			} else if _, err := os.Stat(to); err == nil {
 				continue
 			}
+
 			if err := disk.Write(to, b); err != nil {
 				return n, err
 			}

@@ -1,5 +1,8 @@
 package batch
 
+// This file helps Store.Erase to remove a student's names from the paths in the ledger, the results folder's log of
+// inputs. For example, "mail/bob.zip" becomes "mail/(erased).zip".
+
 import (
 	"fmt"
 	"path/filepath"
@@ -10,24 +13,25 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 )
 
-// erasedMarker stands for a name or a path that is gone.
+// erasedMarker replaces an erased name or path.
 const erasedMarker = "(erased)"
 
 // A redactor finds the names of one student in free text, and removes them from paths.
 type redactor struct {
-	*regexp.Regexp        // its two groups are the characters around a name
-	resultsDir     string // the results folder
+	*regexp.Regexp        // matches any of the names; groups 1 and 2 are the characters before and after it
+	resultsDir     string // the absolute path of the results folder
 }
 
 func newRedactor(id string, persons []ledger.Person, results string) *redactor {
 	var names []string
 	for _, p := range persons {
 		names = append(append(names, p.ID, p.Name, p.Email), p.Names...)
-		if p.Number != "" { // as in the downloads of Canvas and Moodle
+		if p.Number != "" { // Canvas and Moodle name files like this
 			names = append(names, p.ID+"_"+p.Number, p.ID+"_late_"+p.Number)
 		}
 	}
 	names = slices.DeleteFunc(append(names, id), func(name string) bool { return name == "" })
+
 	slices.SortFunc(names, func(a, b string) int { return len(b) - len(a) })
 	for i, name := range names {
 		names[i] = regexp.QuoteMeta(name)
@@ -35,8 +39,9 @@ func newRedactor(id string, persons []ledger.Person, results string) *redactor {
 	return &redactor{regexp.MustCompile(`(?i)(^|[^\p{Latin}\d])(?:` + strings.Join(names, "|") + `)($|[^\p{Latin}\d])`), absolutePath(results)}
 }
 
-// redactPath returns a path without the names. It keeps the folders that also contain the results, and own, which
-// is the name of the file's author. That may be a namesake.
+// redactPath replaces the student's names in path with erasedMarker, with two exceptions. It keeps the leading
+// directories that path shares with the results folder. It also keeps author, the ID of the file's author, who may
+// have a similar name: erasing "Bob" must not change "Bob Lee".
 func (r *redactor) redactPath(path, author string) string {
 	at := 0
 	for i := 0; i < min(len(path), len(r.resultsDir)) && path[i] == r.resultsDir[i]; i++ {
@@ -44,6 +49,7 @@ func (r *redactor) redactPath(path, author string) string {
 			at = i + 1
 		}
 	}
+
 	out := path[:at]
 	for m := r.FindStringSubmatchIndex(path[at:]); m != nil; m = r.FindStringSubmatchIndex(path[at:]) {
 		start := at + m[3]
@@ -58,8 +64,9 @@ func (r *redactor) redactPath(path, author string) string {
 	return out + path[at:]
 }
 
-// redactSources returns a path without the names for each file and each merged folder of a log. Different paths
-// stay different, or else one list would correct another. gone reports whether an attempt is being erased.
+// redactSources maps the path of each input file and merged folder in log to its redacted form. Distinct paths stay
+// distinct, because the ledger treats a roster with the same path as a correction of the earlier roster. gone reports
+// whether an attempt is being erased.
 func (r *redactor) redactSources(log ledger.Log, gone func(ledger.Attempt) bool) map[string]string {
 	var paths []string
 	authors := make(map[string]string)
@@ -76,6 +83,7 @@ func (r *redactor) redactSources(log ledger.Log, gone func(ledger.Attempt) bool)
 	for _, path := range paths {
 		used[path] = true
 	}
+
 	all := make(map[string]string)
 	for _, path := range paths {
 		if _, known := all[path]; known {
@@ -91,7 +99,8 @@ func (r *redactor) redactSources(log ledger.Log, gone func(ledger.Attempt) bool)
 	return all
 }
 
-// redact removes the names from the paths in a copy of a fact, whose Input must be a copy too.
+// redact removes the names from the paths in a ledger entry. It modifies f and f.Input, so both must be copies.
+// sources is the result of redactSources.
 func (r *redactor) redact(f *ledger.Entry, sources map[string]string) {
 	f.Home = r.redactPath(f.Home, "")
 	f.From, f.Withdrawn = slices.Clone(f.From), slices.Clone(f.Withdrawn)
@@ -101,6 +110,7 @@ func (r *redactor) redact(f *ledger.Entry, sources map[string]string) {
 	for i, w := range f.Withdrawn {
 		f.Withdrawn[i].Source = sources[w.Source]
 	}
+
 	if f.Input == nil {
 		return
 	}

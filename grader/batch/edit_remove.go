@@ -10,17 +10,18 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// Remove leaves students out of a class and removes them from the results of earlier batches. names are
-// those in grades.csv. With others, it also removes everyone who isn't in the class. Their attempts stay,
-// and they come back when a later batch names them. It returns the names of those it removed.
+// Remove removes the named students from class and from the results of earlier batches, and returns their IDs. The
+// names are written as in grades.csv. If others is set, it also removes everyone who isn't in class. The students'
+// attempts stay in the folder, and a student returns when a later batch names them.
 //
-// Options.Remove does the same as a part of a batch.
+// Options.Remove does the same as part of a batch.
 func (s *Store) Remove(class *Class, names []string, others bool) ([]string, error) {
 	s, unlock, err := s.Lock(context.Background(), nil)
 	if err != nil {
 		return nil, err
 	}
 	defer unlock()
+
 	log, err := s.readLedger()
 	if err != nil {
 		return nil, err
@@ -31,15 +32,17 @@ func (s *Store) Remove(class *Class, names []string, others bool) ([]string, err
 	if err != nil {
 		return nil, err
 	}
+
 	var ids []string
 	for _, st := range gone {
 		ids, class.removed = append(ids, st.ID), append(class.removed, st.Refs()...)
 	}
 	out := func(st Student) bool {
-		found, _ := both.Find(st.ID) // a name that fits several students stays
+		found, _ := both.Find(st.ID) // nil for an ambiguous name, so that student stays
 		return slices.Contains(gone, found)
 	}
 	class.Students, class.originalStudents = slices.DeleteFunc(class.Students, out), slices.DeleteFunc(class.originalStudents, out)
+
 	f, err := s.derive(log.Add(ledger.Entry{Removed: class.removed}, time.Now()), course)
 	if err != nil {
 		return nil, err
@@ -47,7 +50,8 @@ func (s *Store) Remove(class *Class, names []string, others bool) ([]string, err
 	return ids, f.save()
 }
 
-// studentsToRemove returns the students with the names and, with others, those that the last input doesn't name.
+// studentsToRemove returns the named students. If onlyThese is set, it adds the students who are missing from the last
+// input. It fails if a name is unknown or if no student would remain.
 func studentsToRemove(r *roster.Roll, names []string, onlyThese bool) (gone []*roster.Student, err error) {
 	named := make(map[*roster.Student]bool)
 	for _, name := range names {
@@ -57,6 +61,7 @@ func studentsToRemove(r *roster.Roll, names []string, onlyThese bool) (gone []*r
 		}
 		named[s] = true
 	}
+
 	anyoneStays := false
 	for _, s := range r.Students {
 		leftOut := onlyThese && !s.InLast && !s.Removed
@@ -72,6 +77,7 @@ func studentsToRemove(r *roster.Roll, names []string, onlyThese bool) (gone []*r
 	return gone, nil
 }
 
+// findStudent is like r.Find, but returns an error for an unknown name.
 func findStudent(r *roster.Roll, name string) (*roster.Student, error) {
 	s, err := r.Find(name)
 	if s == nil && err == nil {

@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// Students who left, and those who never existed, stay in the results until they are removed.
+// Students who left the course or came from a wrong roster row stay in the results until they are removed.
 func TestRemove(t *testing.T) {
 	dir := t.TempDir()
 	out := t.TempDir()
@@ -18,12 +18,12 @@ func TestRemove(t *testing.T) {
 	for _, name := range []string{"ada", "bob"} {
 		writeFile(t, filepath.Join(subs, name+".zip"), submissionZip(t, "package raft // "+name+"\n"))
 	}
-	writeFile(t, list, []byte("student\nada\nBob Smith\nchen\ndana\n")) // Bob's name isn't that of his submission
+	writeFile(t, list, []byte("student\nada\nBob Smith\nchen\ndana\n")) // "Bob Smith" does not match bob.zip
 	store, err := OpenStore(out)
 	if err != nil {
 		t.Fatal(err)
 	}
-	// grade returns the students in the results.
+	// grade removes students, runs a batch, and returns the IDs in the results.
 	grade := func(names []string, others bool, args ...string) []string {
 		t.Helper()
 		class, err := FindStudents(args)
@@ -113,8 +113,8 @@ Points Possible,,,50
 	}
 }
 
-// When a group submits again, or at last, all members get the new grade, although only the first batch had
-// the class list.
+// When a group submits in a later batch, all members get the new grade, although only the first batch had the roster.
+// This holds whether or not the group submitted before.
 func TestGroupSubmitsAgain(t *testing.T) {
 	for _, before := range []bool{true, false} {
 		dir := t.TempDir()

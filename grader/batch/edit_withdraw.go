@@ -1,5 +1,8 @@
 package batch
 
+// This file implements --withdraw, which takes back an input file of an earlier command. Nothing is deleted: a new
+// entry in the folder's ledger marks the file, and grades are derived as if it had never been passed.
+
 import (
 	"path/filepath"
 	"slices"
@@ -9,12 +12,13 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// findWithdrawals returns the files that Options.Withdraw names, each time that they were given.
-// known is the result of ledger.Log.Paths.
+// findWithdrawals returns a withdrawal for each ledger entry that contains a file named in Options.Withdraw. knownPath
+// converts a path to the form in the ledger, which differs if the results folder has moved.
 func (b *batchRun) findWithdrawals(knownPath func(string) string) (list []ledger.Withdrawal, err error) {
 	if b.o.Withdraw == nil {
 		return nil, nil
 	}
+
 	all := b.old.log.Given()
 	for _, name := range b.o.Withdraw {
 		path := knownPath(absolutePath(name))
@@ -36,8 +40,9 @@ func (b *batchRun) findWithdrawals(knownPath func(string) string) (list []ledger
 	return list, nil
 }
 
-// findInputFiles returns the files that an instructor means by an ID, a merged folder, a path or the end of one.
-// It is an error if a path had several contents, unless all but one are withdrawn.
+// findInputFiles returns the files that one argument of --withdraw refers to. name is an ID from inputs.csv, a merged
+// folder, a path, or the end of a path. path is name as an absolute path. It is an error if a path matches several
+// versions of a file that are not withdrawn yet.
 func findInputFiles(all []*ledger.Given, name, path string) ([]*ledger.Given, error) {
 	where := func(fits func(*ledger.Given) bool) []*ledger.Given {
 		return slices.DeleteFunc(slices.Clone(all), func(g *ledger.Given) bool { return !fits(g) })
@@ -45,8 +50,10 @@ func findInputFiles(all []*ledger.Given, name, path string) ([]*ledger.Given, er
 	if found := where(func(g *ledger.Given) bool { return g.ID() == name || g.From == path }); len(found) > 0 {
 		return found, nil
 	}
+
 	found := where(func(g *ledger.Given) bool { return g.Source == path })
-	if len(found) == 0 { // the files may have moved, or come from another machine
+	// The file may have moved or come from another machine, so try the end of the path.
+	if len(found) == 0 {
 		end := "/" + filepath.ToSlash(filepath.Clean(name))
 		found = where(func(g *ledger.Given) bool { return strings.HasSuffix(filepath.ToSlash(g.Source), end) })
 	}
@@ -54,6 +61,7 @@ func findInputFiles(all []*ledger.Given, name, path string) ([]*ledger.Given, er
 		return nil, i18n.Errorf("--withdraw: the results folder has no input %q. inputs.csv lists them all. To replace a course file, pass another one with --course",
 			"--withdraw：结果文件夹里没有输入 %q。完整列表在 inputs.csv 中。要更换课程文件，请用 --course 给出另一个", name)
 	}
+
 	var versions []string
 	for _, g := range found {
 		if g.Status != ledger.Withdrawn && !slices.ContainsFunc(versions, func(v string) bool { return strings.HasPrefix(v, g.ID()) }) {

@@ -17,7 +17,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// GradeBook is the grade book of a batch.
+// GradeBook contains the grades of all students in a results folder. Report stores it as grades.json.
 type GradeBook struct {
 	Format   int       `json:"format"`
 	Course   string    `json:"course,omitempty"`
@@ -25,29 +25,31 @@ type GradeBook struct {
 	Spec     Spec      `json:"spec"`
 	Due      time.Time `json:"due,omitzero"`
 	Students []*Grade  `json:"students"`
-	// Missing are the students without a record, because their shard is missing or the
-	// batch is not finished.
+	// Missing lists the IDs of the students whose code has no stored result yet, because the batch is unfinished or a
+	// shard was not merged. They do not appear in Students.
 	Missing []string `json:"missing,omitempty"`
-	Class   *Class   `json:"-"` // where the submissions come from; nil if unknown
-	// Notes say what the instructor should check.
+	Class   *Class   `json:"-"` // describes the input files; nil if unknown
+	// Notes are messages about things that the instructor should check.
 	Notes []i18n.Text `json:"notes,omitempty"`
-	// Unresolved are those Notes that name grades which may be wrong. They stay until someone acts.
+	// Unresolved is the subset of Notes about grades that may be wrong. Every Report repeats them until the instructor
+	// fixes the cause or confirms the grade.
 	Unresolved []i18n.Text `json:"unresolved,omitempty"`
 	// Repeated lists the one-time notes in Notes that the previous Report already included.
 	Repeated []i18n.Text `json:"-"`
 	// Uploads are the files with grades for learning management systems.
 	Uploads []*Upload `json:"uploads,omitempty"`
-	// Files are the files that Report has written. students/*/ stands for each student's folder.
+	// Files lists the files that Report wrote, sorted and relative to the results folder. A * stands for each
+	// student's ID, as in "students/*/feedback.txt".
 	Files []string `json:"-"`
-	// Changes are the grades that differ from those of the Report before. It is nil for the first one.
+	// Changes lists the grades that changed since the previous Report. It is nil for a folder's first Report.
 	Changes []Change `json:"-"`
 
 	folder  *folder                   // nil in a grade book that was read from JSON
-	labOf   func(*Record) *grader.Lab // the tests that a record was graded with, without absent parts
-	similar []Similar                 // set by Report
+	labOf   func(*Record) *grader.Lab // returns a record's lab, without the parts that its course year lacks
+	similar []Similar                 // groups of suspected copies; set by Report
 }
 
-// listFile adds a file to Files.
+// listFile adds a name to b.Files, unless it is already there.
 func (b *GradeBook) listFile(name string) {
 	if i, there := slices.BinarySearch(b.Files, name); !there {
 		b.Files = slices.Insert(b.Files, i, name)
@@ -68,21 +70,25 @@ func MakeGradeBook(s *Store, c *Course, lab *grader.Lab) (*GradeBook, error) {
 	return f.gradeBook(lab), nil
 }
 
+// gradeBook computes the grades of all enrolled students. It writes no files.
 func (f *folder) gradeBook(lab *grader.Lab) *GradeBook {
 	m, c := f.manifest(), f.course
 	b := &GradeBook{Format: RecordFormat, Course: c.Title, Lab: m.Lab, Spec: m.Spec, Due: c.Due.Time, Class: m.Class, folder: f}
+
 	records := make(map[string]*Record)
 	for _, e := range m.Entries {
 		if r := f.store.Record(e.Key); r != nil {
 			records[e.Key] = r
 		}
 	}
+
 	labOf := f.store.labFinder(m, lab)
 	absent := b.absentParts(records)
 	usual := mostCommonYear(records)
 	b.labOf = func(r *Record) *grader.Lab {
 		return withoutParts(labOf(r).ForEdition(cmp.Or(r.courseYear(), usual)), absent[r.Spec.Profile])
 	}
+
 	for _, s := range enrolledStudents(f.Roll) {
 		var attempts []*Grade
 		for _, a := range f.candidates(s) {
@@ -97,7 +103,8 @@ func (f *folder) gradeBook(lab *grader.Lab) *GradeBook {
 	return b
 }
 
-// score returns the points of an attempt's tests, or nil if it has no record yet.
+// score returns the points that one attempt earns in the tests, before caps and penalties. It returns nil if the
+// attempt is not graded yet. a is nil for a student who submitted nothing.
 func (b *GradeBook) score(s *roster.Student, a *roster.Attempt) *Grade {
 	e, r := b.folder.entry(s, a)
 	if r == nil {
@@ -108,7 +115,8 @@ func (b *GradeBook) score(s *roster.Student, a *roster.Attempt) *Grade {
 	return g
 }
 
-// labFinder returns a function that finds the lab of a record.
+// labFinder returns a function that looks up the version of the lab that a record was graded with. That version may be
+// older than given, the current lab.
 func (s *Store) labFinder(m *Manifest, given *grader.Lab) func(r *Record) *grader.Lab {
 	known := map[string]*grader.Lab{given.Hash: given}
 	return func(r *Record) *grader.Lab {
@@ -127,7 +135,7 @@ func (s *Store) labFinder(m *Manifest, given *grader.Lab) func(r *Record) *grade
 // JSON returns the grade book as JSON.
 func (b *GradeBook) JSON() []byte { return indentedJSON(b) }
 
-// writeJSON writes what JSON returns.
+// writeJSON writes the same bytes as JSON, but encodes one student at a time to save memory.
 func (b *GradeBook) writeJSON(w io.Writer) error {
 	frame := *b
 	frame.Students = slices.Clone(b.Students)
@@ -146,11 +154,13 @@ func (b *GradeBook) CSV() []byte {
 			}
 		}
 	}
+
 	var buf bytes.Buffer
 	w := csv.NewWriter(&buf)
 	head := []string{"student", "name", "email", "verdict", "points", "max", "late_days", "final"}
 	head = append(append(head, parts...), "reason", "submitted", "submission", "key", "hash", "exceptions")
 	w.Write(head)
+
 	for _, g := range b.Students {
 		submitted := ""
 		if !g.Submitted.IsZero() {
@@ -158,10 +168,12 @@ func (b *GradeBook) CSV() []byte {
 		}
 		points := formatNumber(g.Points)
 		final := formatNumber(g.Final)
-		if g.Verdict == Ungraded { // nobody's fault, so nobody's zero
+		// A failed grading is not the student's fault, so leave the cells empty instead of writing 0.
+		if g.Verdict == Ungraded {
 			points, final = "", ""
 		}
 		row := []string{safeCell(g.ID), safeCell(g.Name), safeCell(g.Email), string(g.Verdict), points, formatNumber(g.Max), strconv.Itoa(g.LateDays), final}
+
 		for _, p := range parts {
 			sum := 0.0
 			for _, t := range g.Tests {
@@ -175,17 +187,19 @@ func (b *GradeBook) CSV() []byte {
 				row = append(row, formatNumber(round(sum)))
 			}
 		}
+
 		var exceptions []string
 		for _, e := range g.Exceptions {
 			exceptions = append(exceptions, e.En)
 		}
 		w.Write(append(row, safeCell(g.Reason.En), submitted, g.Submission, g.Key, g.Hash, safeCell(strings.Join(exceptions, "; "))))
 	}
+
 	w.Flush()
 	return buf.Bytes()
 }
 
 func formatNumber(f float64) string { return strconv.FormatFloat(f, 'f', -1, 64) }
 
-// safeCell makes text safe for a spreadsheet.
+// safeCell escapes untrusted text so that a spreadsheet does not evaluate it as a formula.
 func safeCell(s string) string { return table.Safe(s) }

@@ -1,5 +1,14 @@
 package batch
 
+// This file applies the instructor's corrections to single attempts. The course file names an attempt by its label,
+// which is the ID in attempts.csv:
+//
+//	[students.bob]
+//	submitted.999a3b1e = 2026-10-01T23:00:00  # corrects the attempt's time
+//	team.999a3b1e = ["bob", "ada"]            # corrects its team
+//	attempts.agreement = "34128557"           # chooses the attempt that counts for one part
+//	attempt = "34128557"                      # or for all parts
+
 import (
 	"cmp"
 	"maps"
@@ -12,28 +21,30 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 )
 
-// courseFileSource is the source of a time that the course file sets.
+// courseFileSource is the TimeSource of an attempt whose submission time is set in the course file.
 const courseFileSource = "course file"
 
-// A partChoice is an attempt that the instructor has chosen for a part.
+// A partChoice is an attempt that the instructor chose to count for one part.
 type partChoice struct {
 	part    string
 	attempt *roster.Attempt
 }
 
-// applyCorrections applies what the course file says about single attempts. An attempt is one record, so a
-// correction for one member of a team applies to all.
+// applyCorrections sets the corrected times and teams of attempts, and fills f.partChoices. Teammates share an
+// attempt, so a correction under one member's name applies to all of them.
 func (f *folder) applyCorrections() {
 	times := make(map[*roster.Attempt]time.Time)
 	teams := make(map[*roster.Attempt][]*roster.Student)
 	var corrected []*roster.Attempt
 	f.forEachException(func(s *roster.Student, r *StudentRules, key string) {
 		if r.SameAs != "" {
-			if other, err := f.Find(r.SameAs); other != s { // the other account may not have arrived yet
+			// An unknown name in same_as causes only a note, because the other account may appear in a later download.
+			if other, err := f.Find(r.SameAs); other != s {
 				f.addSettingError(key+".same_as", err)
 				f.unknownNames = append(f.unknownNames, r.SameAs)
 			}
 		}
+
 		for _, label := range slices.Sorted(maps.Keys(r.Submitted)) {
 			if a := f.findAttempt(s, label, key+".submitted"); a != nil {
 				if other, ok := times[a]; ok && !other.Equal(r.submitted[label]) {
@@ -43,6 +54,7 @@ func (f *folder) applyCorrections() {
 				corrected = append(corrected, a)
 			}
 		}
+
 		for _, label := range slices.Sorted(maps.Keys(r.Team)) {
 			if a := f.findAttempt(s, label, key+".team"); a != nil {
 				team := f.findTeam(r.Team[label], key+".team")
@@ -54,7 +66,8 @@ func (f *folder) applyCorrections() {
 			}
 		}
 	})
-	// Apply them only now, because SetTeam changes which attempts findAttempt finds for a student.
+
+	// Apply the corrections only after all lookups, because SetTeam changes which attempts a student has.
 	for _, a := range corrected {
 		if t, ok := times[a]; ok {
 			a.SetTime(t, courseFileSource)
@@ -82,7 +95,8 @@ func conflictError(label string) error {
 		"队友的例外对提交 %s 有不同的设置。请只保留一个", label)
 }
 
-// forEachException calls visit for each student with exceptions. key is their table in the course file.
+// forEachException calls visit for each student who has exceptions in the course file. key is the name of the
+// student's TOML table, such as "students.ada".
 func (f *folder) forEachException(visit func(s *roster.Student, r *StudentRules, key string)) {
 	for _, name := range slices.Sorted(maps.Keys(f.course.Students)) {
 		if s, _ := f.Find(name); s != nil && f.exceptions[s] == f.course.Students[name] { // findExceptions reports errors
@@ -91,7 +105,8 @@ func (f *folder) forEachException(visit func(s *roster.Student, r *StudentRules,
 	}
 }
 
-// findAttempt returns the attempt that a setting names. For an unknown attempt, it adds a question.
+// findAttempt returns the student's attempt with the given label. If there is none, it records an error about the
+// setting key and returns nil.
 func (f *folder) findAttempt(s *roster.Student, label, key string) *roster.Attempt {
 	a := s.Attempt(label)
 	if a == nil {
@@ -111,11 +126,12 @@ func (f *folder) findTeam(names []string, key string) (team []*roster.Student) {
 	return team
 }
 
-// chooseAttemptForPart lets an attempt count for a part, for all members of its team.
+// chooseAttemptForPart makes a the attempt that counts for a part, for all members of its team.
 func (f *folder) chooseAttemptForPart(part string, a *roster.Attempt, key string) {
 	for _, m := range a.Team {
 		theirs := a
-		if !slices.Contains(m.Attempts, a) { // some systems give each member a copy
+		// Some learning management systems give each member a separate copy of the team's attempt.
+		if !slices.Contains(m.Attempts, a) {
 			theirs = m.Attempt(a.Label)
 		}
 		if slices.ContainsFunc(f.partChoices[m], func(c partChoice) bool { return c.part == part && c.attempt != theirs }) {
@@ -126,13 +142,13 @@ func (f *folder) chooseAttemptForPart(part string, a *roster.Attempt, key string
 	}
 }
 
-// chosenAttempt returns the attempt that the instructor has chosen for all parts of a student or of another member of
-// that attempt's team, or nil.
+// chosenAttempt returns the attempt that the setting "attempt" chooses for s, or nil. The student's own setting takes
+// precedence over a teammate's.
 func (f *folder) chosenAttempt(s *roster.Student) *roster.Attempt {
 	return cmp.Or(f.ownChoice(s), f.teammateChoice(s, func(*roster.Student) bool { return true }))
 }
 
-// ownChoice returns the attempt that a student's own exceptions choose for all parts, or nil.
+// ownChoice returns the attempt that the student's own setting "attempt" names, or nil.
 func (f *folder) ownChoice(s *roster.Student) *roster.Attempt {
 	if r := f.exceptions[s]; r != nil && r.Attempt != "" {
 		return s.Attempt(r.Attempt)
@@ -140,7 +156,8 @@ func (f *folder) ownChoice(s *roster.Student) *roster.Attempt {
 	return nil
 }
 
-// teammateChoice returns an attempt of s that is chosen for a member of its team whom counts accepts, or nil.
+// teammateChoice returns an attempt of s that the setting "attempt" of one of its team members names, or nil. It
+// ignores the members for whom counts returns false.
 func (f *folder) teammateChoice(s *roster.Student, counts func(*roster.Student) bool) *roster.Attempt {
 	for _, a := range s.Attempts {
 		for _, m := range a.Team {
@@ -154,8 +171,8 @@ func (f *folder) teammateChoice(s *roster.Student, counts func(*roster.Student) 
 	return nil
 }
 
-// choiceCoversAllParts reports whether the attempt that chosen returns counts for every part. A teammate's choice may
-// not, if the student has had other teams.
+// choiceCoversAllParts reports whether chosen, the result of chosenAttempt, counts for every part. It does not if a
+// single part has a separate choice. A teammate's choice may also miss parts that s did in another team.
 func (f *folder) choiceCoversAllParts(s *roster.Student, chosen *roster.Attempt) bool {
 	otherTeam := func(a *roster.Attempt) bool { return joinIDs(a.Team) != joinIDs(chosen.Team) }
 	if f.partChoices[s] != nil {
@@ -164,7 +181,7 @@ func (f *folder) choiceCoversAllParts(s *roster.Student, chosen *roster.Attempt)
 	return len(f.course.deadlines) == 0 || f.ownChoice(s) != nil || !slices.ContainsFunc(s.Attempts, otherTeam)
 }
 
-// chosenAttemptForPart is like chosen, for one part.
+// chosenAttemptForPart returns the attempt that the instructor chose for one part of a student's grade, or nil.
 func (f *folder) chosenAttemptForPart(s *roster.Student, p *script.Part) *roster.Attempt {
 	if i := slices.IndexFunc(f.partChoices[s], func(c partChoice) bool { return p.HasName(c.part) }); i >= 0 {
 		return f.partChoices[s][i].attempt

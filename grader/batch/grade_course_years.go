@@ -11,11 +11,13 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 )
 
-// The MIT labs of some years lack a part. If the course file names the year, the part is worth no points. If
-// the year is only detected, the part counts, so that nobody can skip it with a checkout of another year.
+// This file handles the differences between the years of MIT's course, which the setting "edition" names. The lab of
+// some years lacks a part: for example, 2020 has no snapshots. If the course file sets the year, such a part is worth
+// no points. If the year is only detected from a submission, the part still counts, so that nobody can skip it by
+// submitting a checkout of another year.
 
-// absentParts returns the parts that are worth no points, by the course file's edition. If nobody's year
-// has a part that counts, it tells the instructor.
+// absentParts returns the names of the parts that are worth no points, keyed by the course year that the course file
+// set. If all detected years are the same and that year lacks a part, it adds a note that suggests setting the year.
 func (b *GradeBook) absentParts(records map[string]*Record) map[string][]string {
 	configured := make(map[string][]string)
 	detected := make(map[string][]string)
@@ -23,12 +25,14 @@ func (b *GradeBook) absentParts(records map[string]*Record) map[string][]string 
 		if r.Result == nil {
 			continue
 		}
+
 		parts := configured
 		edition := r.Spec.Profile
 		if edition == "" {
 			parts = detected
 			edition = r.Result.Edition
 		}
+
 		var absent []string
 		for _, p := range r.Result.Parts {
 			if p.Status == grader.Absent {
@@ -37,6 +41,7 @@ func (b *GradeBook) absentParts(records map[string]*Record) map[string][]string 
 		}
 		parts[edition] = absent
 	}
+
 	for edition, parts := range detected {
 		if len(detected) == 1 && len(parts) > 0 {
 			b.Notes = append(b.Notes, i18n.Sprintf(
@@ -47,8 +52,8 @@ func (b *GradeBook) absentParts(records map[string]*Record) map[string][]string 
 	return configured
 }
 
-// courseYear returns the edition whose tests a submission gets. It is "" if the course names none, and the submission
-// could not be built.
+// courseYear returns the course year whose tests apply to the record. It returns "" if the course file sets no year
+// and the submission could not be built.
 func (r *Record) courseYear() string {
 	if r.Result == nil {
 		return r.Spec.Profile
@@ -56,8 +61,8 @@ func (r *Record) courseYear() string {
 	return cmp.Or(r.Spec.Profile, r.Result.Edition)
 }
 
-// mostCommonYear returns the edition of most records, so that a submission that could not be built is listed with
-// the same tests as the rest of the class.
+// mostCommonYear returns the most frequent course year in records. A submission that could not be built gets this
+// year, so that it is listed with the same tests as the rest of the class.
 func mostCommonYear(records map[string]*Record) string {
 	counts := make(map[string]int)
 	for _, r := range records {
@@ -74,7 +79,7 @@ func mostCommonYear(records map[string]*Record) string {
 	return best
 }
 
-// withoutParts returns a lab that lacks some parts.
+// withoutParts returns the lab without the named parts. It does not modify lab.
 func withoutParts(lab *grader.Lab, parts []string) *grader.Lab {
 	if len(parts) == 0 {
 		return lab

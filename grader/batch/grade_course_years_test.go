@@ -33,7 +33,7 @@ func TestPartsThatAYearLacks(t *testing.T) {
 	}
 }
 
-// The sharded service has different tests in different years. Those of other years must cost no points.
+// The sharded service has different tests in different course years. Tests of other years must cost no points.
 func TestOnlyTheTestsOfASubmissionsYearCount(t *testing.T) {
 	lab, err := OpenLab("shardkv")
 	if err != nil {

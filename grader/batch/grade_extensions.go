@@ -1,5 +1,8 @@
 package batch
 
+// This file computes deadlines with extensions. An extension comes from the course file or from a table (a roster or
+// an exported grade book), and the longest one wins. The regular deadline is the deadline without extensions.
+
 import (
 	"cmp"
 	"maps"
@@ -10,19 +13,22 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 )
 
-// movesDeadline reports whether an extension that names no part moves a deadline. It moves the last one before it.
+// movesDeadline reports whether an extension that names no part applies to the deadline due. Such an extension moves
+// the last deadline before until. With deadlines on 1 and 15 October, an extension until the 18th moves only the
+// second.
 func (c *Course) movesDeadline(due, until time.Time) bool {
 	return !due.IsZero() && until.After(due) &&
 		!slices.ContainsFunc(c.allDeadlines(), func(t time.Time) bool { return t.After(due) && t.Before(until) })
 }
 
-// teamDeadline returns a team's deadline for a part, which is the latest one of its members.
+// teamDeadline returns a team's deadline for a part, which is the latest deadline of any member.
 func (f *folder) teamDeadline(team []*roster.Student, p *script.Part) (latest time.Time) {
 	regular := f.course.deadline(p)
 	for _, s := range team {
 		set := f.personalDeadline(s, p)
 		latest = laterTime(latest, cmp.Or(set, regular))
-		if set.IsZero() || set.After(regular) { // otherwise it takes them back
+		// A personal deadline at or before the regular deadline cancels the student's extensions from tables.
+		if set.IsZero() || set.After(regular) {
 			for _, g := range f.course.tableExtensions(s, regular) {
 				latest = laterTime(latest, g.until)
 			}
@@ -43,19 +49,20 @@ func (f *folder) personalDeadline(s *roster.Student, p *script.Part) (due time.T
 	return cmp.Or(timeForPart(r.deadlines, p), due)
 }
 
-// A tableExtension is the extension that one table gives a student for a deadline.
+// A tableExtension is the extension that one table gives a student for one deadline.
 type tableExtension struct {
 	until       time.Time
-	inTable     bool // the table still has it
-	cellCleared bool // its cell is empty by now
+	inTable     bool // the latest version of the table still contains the extension
+	cellCleared bool // a later version of the table has an empty cell instead
 }
 
-// tableExtensions returns the extensions of a student for a deadline, at most one from each table.
+// tableExtensions returns a student's extensions for a regular deadline, at most one from each table.
 //
-// A table may have only the current extension. So with several deadlines, the next extension leaves that of
-// an earlier part alone, and so does an empty cell after the student has submitted again.
+// A table such as Moodle's grading worksheet shows only the student's current extension. With per-part deadlines, an
+// extension therefore stays valid when a later version of the table replaces it with an extension for a later part. It
+// also stays valid if its cell becomes empty after the student submitted again.
 func (c *Course) tableExtensions(s *roster.Student, regular time.Time) []tableExtension {
-	all := make(map[string]tableExtension)
+	all := make(map[string]tableExtension) // by table
 	for _, e := range s.Extensions {
 		t := c.extensionFor(e, regular)
 		takenBack := !e.Resubmitted && t.Before(all[e.From].until)
@@ -65,13 +72,14 @@ func (c *Course) tableExtensions(s *roster.Student, regular time.Time) []tableEx
 				clear(all)
 			}
 			all[e.From] = tableExtension{until: t, inTable: true}
-		case !all[e.From].inTable: // the table has no extension for this deadline that it could take back
+		case !all[e.From].inTable: // the table has no extension for this deadline to cancel
 		case len(c.deadlines) == 0 || takenBack:
 			delete(all, e.From)
 		default:
 			all[e.From] = tableExtension{until: all[e.From].until, cellCleared: t.IsZero()}
 		}
 	}
+
 	var list []tableExtension
 	for _, from := range slices.Sorted(maps.Keys(all)) {
 		list = append(list, all[from])
@@ -79,7 +87,8 @@ func (c *Course) tableExtensions(s *roster.Student, regular time.Time) []tableEx
 	return list
 }
 
-// extensionFor returns the longest extension in a table that moves a deadline, or else the longest of all.
+// extensionFor returns the latest time in e that moves the regular deadline. If no time does, it returns the latest
+// time in e, or zero if e is empty.
 func (c *Course) extensionFor(e roster.Extension, regular time.Time) time.Time {
 	var fitting, longest time.Time
 	for _, stamp := range e.All {
@@ -98,7 +107,8 @@ func (f *folder) hasClearedExtension(g *Grade, p *script.Part) bool {
 	return slices.ContainsFunc(all, func(x tableExtension) bool { return x.cellCleared }) && f.personalDeadline(g.student, p).IsZero()
 }
 
-// missesExtension reports whether an attempt is late for a part only because a teammate's extension doesn't reach it.
+// missesExtension reports whether one of the student's attempts is late for p, but would be on time with a teammate's
+// extension. That extension does not apply because the two did p in different teams.
 func (f *folder) missesExtension(g *Grade, p *script.Part) bool {
 	return slices.ContainsFunc(g.student.Attempts, func(a *roster.Attempt) bool {
 		if len(a.Team) < 2 || !f.personalDeadline(g.student, p).IsZero() {
@@ -109,8 +119,9 @@ func (f *folder) missesExtension(g *Grade, p *script.Part) bool {
 	})
 }
 
-// missesEarlierDeadline reports whether an attempt with an extension for a later part would also earn points for the part q,
-// whose deadline nobody has decided about.
+// missesEarlierDeadline reports whether the student has an extension for a later part, and would gain points if it
+// also covered the part q. It returns false if the course file sets a team member's deadline for either part by name,
+// because the instructor's intent is then clear.
 func (b *GradeBook) missesEarlierDeadline(g *Grade, q *script.Part) bool {
 	f := b.folder
 	c := b.folder.course
@@ -119,6 +130,7 @@ func (b *GradeBook) missesEarlierDeadline(g *Grade, q *script.Part) bool {
 		if a == nil || !c.deadline(q).Before(c.deadline(p)) || !f.attemptDeadline(g.student, a, p).After(c.deadline(p)) {
 			return false
 		}
+
 		decided := slices.ContainsFunc(a.Team, func(s *roster.Student) bool {
 			r := f.exceptions[s]
 			return r != nil && !cmp.Or(timeForPart(r.deadlines, p), timeForPart(r.deadlines, q)).IsZero()
@@ -126,6 +138,7 @@ func (b *GradeBook) missesEarlierDeadline(g *Grade, q *script.Part) bool {
 		if at, _ := c.resolveTime(a.When()); decided || c.latePolicy().Days(f.attemptDeadline(g.student, a, q), at) == 0 {
 			return false
 		}
+
 		had, _ := c.cappedPoints(g.Tests, []string{q.Name})
 		could, _ := c.cappedPoints(b.score(g.student, a).Tests, []string{q.Name})
 		countsWithPenalty := earlier.attempt == a && could > earlier.points.WithoutFreeDays

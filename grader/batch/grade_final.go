@@ -1,5 +1,9 @@
 package batch
 
+// This file turns the test points of a student's attempts into the final grade. It caps the points after safety
+// violations, applies the late penalty, and chooses the attempt that counts for each deadline. Each adjustment adds a
+// line of explanation to Grade.Steps.
+
 import (
 	"slices"
 	"strings"
@@ -11,12 +15,13 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// An deadlineGroup is the parts that a student has to submit by one deadline.
+// A deadlineGroup is a set of parts that a student must submit by the same deadline. One attempt counts for the whole
+// group. A course with a single deadline has a single group.
 type deadlineGroup struct {
-	parts           []string        // in the lab's order; at least one
+	parts           []string        // part names in the lab's order; never empty
 	regularDeadline time.Time       // the deadline without extensions; zero without a deadline
-	deadlines       []time.Time     // for each attempt, with the extensions of its team
-	chosenAttempt   *roster.Attempt // by the instructor, or nil
+	deadlines       []time.Time     // the deadline for each attempt, with the extensions of its team
+	chosenAttempt   *roster.Attempt // the instructor's choice, or nil
 }
 
 // deadlineGroups groups the graded parts that have the same deadlines and the same chosen attempt.
@@ -30,6 +35,7 @@ func (f *folder) deadlineGroups(s *roster.Student, attempts []*Grade) (all []dea
 		for _, a := range attempts {
 			next.deadlines = append(next.deadlines, f.attemptDeadline(s, a.attempt, p))
 		}
+
 		i := slices.IndexFunc(all, func(x deadlineGroup) bool {
 			return x.regularDeadline.Equal(next.regularDeadline) && slices.EqualFunc(x.deadlines, next.deadlines, time.Time.Equal) && x.chosenAttempt == next.chosenAttempt
 		})
@@ -42,16 +48,20 @@ func (f *folder) deadlineGroups(s *roster.Student, attempts []*Grade) (all []dea
 	return all
 }
 
-// finalGrade returns a student's grade. attempts are those that can count, with the points of their tests.
-// The steps are: caps for safety, the late penalty, the choice of attempts, and personal exceptions.
+// finalGrade returns a student's grade. attempts contains the test points of each attempt that can count, from oldest
+// to newest. finalGrade applies the safety caps and the late penalty, chooses among the attempts, and then applies the
+// student's personal exceptions.
 func (f *folder) finalGrade(s *roster.Student, attempts []*Grade) *Grade {
 	c := f.course
 	last := attempts[len(attempts)-1]
-	// An unknown layout stays unknown, so it must not hold back a later attempt or the instructor's points.
+
+	// If the grader could not tell which code to grade, a retry won't help. Such an attempt must not leave the student
+	// ungraded when there is a later attempt, or when the instructor set the points.
 	attempts = slices.DeleteFunc(attempts, func(a *Grade) bool { return a.record.Unrecognized && a != last })
 	if r := f.exceptions[s]; last.record.Unrecognized && r != nil && r.Points != nil {
 		last.Verdict = Nothing
 	}
+
 	groups := f.deadlineGroups(s, attempts)
 	for k, a := range attempts {
 		for _, group := range groups {
@@ -61,10 +71,12 @@ func (f *folder) finalGrade(s *roster.Student, attempts []*Grade) *Grade {
 			a.Submitted = at
 		}
 		a.student = s
-		if a.Verdict == Ungraded { // it could be the one that counts
+		// An ungraded attempt could turn out to be the one that counts, so the student has no grade yet.
+		if a.Verdict == Ungraded {
 			return a
 		}
 	}
+
 	choices := c.chooseAttempts(groups, attempts)
 	g := combineAttempts(attempts, groups, choices)
 	withCode := f.attemptsWithCode(s)
@@ -73,10 +85,11 @@ func (f *folder) finalGrade(s *roster.Student, attempts []*Grade) *Grade {
 			g.Steps = append(g.Steps, i18n.Sprintf("upload %d has no Go code, so it doesn't count", "第 %d 次上传没有 Go 代码，不计入", i+1))
 		}
 	}
+
 	for i, choice := range choices {
 		c.addGroupPoints(g, groups[i], choice, attempts[choice.Attempt], len(groups) > 1)
 	}
-	// With one installment, options has already capped the total, before the late penalty.
+	// With a single group, attemptOptions already capped the total, before the late penalty.
 	if final, step := c.cappedTotal(g.Tests, g.Final, g.Max); len(groups) > 1 {
 		g.Final = final
 		g.Steps = append(g.Steps, step...)
@@ -84,6 +97,7 @@ func (f *folder) finalGrade(s *roster.Student, attempts []*Grade) *Grade {
 	if last.Verdict != Graded && last.Key != g.Key {
 		g.rejectedAttempt = last
 	}
+
 	g.teamFinal = g.Final
 	g.teamSteps = len(g.Steps)
 	f.applyExceptions(g)
@@ -93,7 +107,8 @@ func (f *folder) finalGrade(s *roster.Student, attempts []*Grade) *Grade {
 	return g
 }
 
-// attemptOptions returns the attempts that can count for an installment, with their points after the caps.
+// attemptOptions returns the attempts that can count for a group, with their capped points and their late days. If
+// isOnlyGroup is set, the cap on the total applies too.
 func (c *Course) attemptOptions(group deadlineGroup, attempts []*Grade, isOnlyGroup bool) (all []policy.Option) {
 	for k, a := range attempts {
 		points, _ := c.cappedPoints(a.Tests, group.parts)
@@ -104,7 +119,8 @@ func (c *Course) attemptOptions(group deadlineGroup, attempts []*Grade, isOnlyGr
 		if group.chosenAttempt != nil && group.chosenAttempt == a.attempt {
 			return []policy.Option{o}
 		}
-		if o.Days == 0 && c.Attempts != bestAttempt { // it replaces the earlier ones
+		// Unless the best attempt counts, an attempt that is on time replaces all earlier attempts.
+		if o.Days == 0 && c.Attempts != bestAttempt {
 			all = nil
 		}
 		all = append(all, o)
@@ -112,8 +128,10 @@ func (c *Course) attemptOptions(group deadlineGroup, attempts []*Grade, isOnlyGr
 	return all
 }
 
-// chooseAttempts returns the attempt that counts for each installment. One unsafe attempt can cap the total, so the best
-// choice is either the best of all attempts, or the best of the safe ones.
+// chooseAttempts returns the attempt that counts for each group, so that the total is as high as possible.
+//
+// A safety violation in one group can cap the total of all groups. The function therefore compares two selections: the
+// best among all attempts, and the best among the attempts without a violation.
 func (c *Course) chooseAttempts(groups []deadlineGroup, attempts []*Grade) []policy.Choice {
 	var all, safe [][]policy.Option
 	for _, group := range groups {
@@ -123,10 +141,12 @@ func (c *Course) chooseAttempts(groups []deadlineGroup, attempts []*Grade) []pol
 			return slices.ContainsFunc(attempts[o.Attempt].Tests, func(t TestGrade) bool { return t.violatesSafety() && slices.Contains(group.parts, t.Part) })
 		}))
 	}
+
 	best := c.latePolicy().Choose(all)
 	if c.Safety.TotalCap == nil || len(groups) == 1 || slices.ContainsFunc(safe, func(o []policy.Option) bool { return len(o) == 0 }) {
 		return best
 	}
+
 	total := func(choices []policy.Choice) (sum float64) {
 		for _, choice := range choices {
 			sum += choice.Final
@@ -141,16 +161,18 @@ func (c *Course) chooseAttempts(groups []deadlineGroup, attempts []*Grade) []pol
 	return best
 }
 
-// combineAttempts returns the latest attempt that counts, with each installment's tests from the attempt chosen for it.
+// combineAttempts returns a copy of the latest chosen attempt, in which each group's tests come from the attempt
+// chosen for that group. Final is 0 in the result, and addGroupPoints adds to it.
 func combineAttempts(attempts []*Grade, groups []deadlineGroup, choices []policy.Choice) *Grade {
 	var g Grade
 	for k, a := range attempts {
 		counts := len(choices) == 0 || slices.ContainsFunc(choices, func(c policy.Choice) bool { return c.Attempt == k })
-		// An attempt that didn't run must not hide the results of one that did.
+		// An attempt without test results, such as one that doesn't compile, must not hide the results of another.
 		if counts && (a.Verdict == Graded || g.Verdict != Graded) {
 			g = *a
 		}
 	}
+
 	if len(groups) > 1 {
 		g.Tests, g.Points = nil, 0
 		for _, p := range g.lab.Parts {
@@ -164,12 +186,14 @@ func combineAttempts(attempts []*Grade, groups []deadlineGroup, choices []policy
 			}
 		}
 	}
+
 	g.Points = round(g.Points)
 	g.Final = 0
 	return &g
 }
 
-// addGroupPoints adds the points of an installment to a grade, and explains them. a is the attempt that was chosen.
+// addGroupPoints adds the points of one group to g.Final and explains them in g.Steps. a is the chosen attempt.
+// several is set if there are other groups, in which case the explanations name the group's parts.
 func (c *Course) addGroupPoints(g *Grade, group deadlineGroup, choice policy.Choice, a *Grade, several bool) {
 	g.Final = round(g.Final + choice.Final)
 	g.LateDays = g.LateDays + choice.Days
@@ -178,6 +202,7 @@ func (c *Course) addGroupPoints(g *Grade, group deadlineGroup, choice policy.Cho
 		kept := partPoints{round(points * c.latePolicy().Kept(choice.Days-choice.Free)), round(points * c.latePolicy().Kept(choice.Days))}
 		g.countedParts = append(g.countedParts, countedPart{part, a.attempt, kept})
 	}
+
 	step := func(t i18n.Text) {
 		if several {
 			t = i18n.Sprintf("%s: %s", "%s：%s", strings.Join(group.parts, ", "), t)
@@ -188,18 +213,20 @@ func (c *Course) addGroupPoints(g *Grade, group deadlineGroup, choice policy.Cho
 		points, _ := new(Course).cappedPoints(a.Tests, group.parts) // an empty course has no caps
 		text := i18n.Sprintf("attempt %d counts, with %s points", "第 %d 次提交计分，得 %s 分",
 			slices.Index(all, a.attempt)+1, twoDecimals(points))
-		// The folder may lack some uploads, so the student may count them differently.
+		// The folder may lack some of the student's uploads, so the number alone may not identify the attempt.
 		if !several && !a.Submitted.IsZero() {
 			text = text.Add(i18n.Sprintf(" (submitted %s)", "（提交于 %s）", c.formatTime(a.Submitted)))
 		}
 		step(text)
 	}
+
 	points, caps := c.cappedPoints(a.Tests, group.parts)
 	g.Steps = append(g.Steps, caps...)
 	_, caps = c.cappedTotal(a.Tests, points, a.Max)
 	if !several {
 		g.Steps = append(g.Steps, caps...)
 	}
+
 	if due := group.deadlines[choice.Attempt]; !due.Equal(group.regularDeadline) {
 		g.Extension = laterTime(g.Extension, due)
 		step(i18n.Sprintf("extension until %s", "延期至 %s", c.formatTime(due)))
@@ -217,6 +244,7 @@ func (c *Course) addGroupPoints(g *Grade, group deadlineGroup, choice policy.Cho
 	}
 }
 
+// formatChange returns a text such as "2 days late: 80 → 64".
 func formatChange(why i18n.Text, before, after float64) i18n.Text {
 	return i18n.Sprintf("%s: %s → %s", "%s：%s → %s", why, twoDecimals(before), twoDecimals(after))
 }
@@ -226,7 +254,8 @@ func (t TestGrade) violatesSafety() bool {
 	return t.result != nil && t.result.Failure != nil && t.result.Failure.Kind == check.Safety
 }
 
-// cappedPoints returns the points of some parts after the cap for each, and a step for each cap that costs points.
+// cappedPoints returns the sum of the points of the given parts after applying safety.part_cap. It also returns a line
+// of explanation for each part that the cap lowers.
 func (c *Course) cappedPoints(tests []TestGrade, parts []string) (sum float64, steps []i18n.Text) {
 	for _, part := range parts {
 		points := 0.0
@@ -237,6 +266,7 @@ func (c *Course) cappedPoints(tests []TestGrade, parts []string) (sum float64, s
 				points, maxPoints, unsafe = points+t.Points, maxPoints+t.Max, unsafe || t.violatesSafety()
 			}
 		}
+
 		if limit := c.Safety.PartCap; unsafe && limit != nil && round(points) > round(maxPoints**limit/100) {
 			why := i18n.Sprintf("a safety violation caps %s at %g%%", "违反安全性，%s 最多得 %g%%", part, *limit)
 			points, steps = maxPoints**limit/100, append(steps, formatChange(why, points, maxPoints**limit/100))
@@ -246,12 +276,13 @@ func (c *Course) cappedPoints(tests []TestGrade, parts []string) (sum float64, s
 	return round(sum), steps
 }
 
-// cappedTotal is like capped, for the cap on all points.
+// cappedTotal applies safety.total_cap to points. If the cap lowers them, it also returns a line of explanation.
 func (c *Course) cappedTotal(tests []TestGrade, points, maxPoints float64) (float64, []i18n.Text) {
 	limit := c.Safety.TotalCap
 	if limit == nil || points <= round(maxPoints**limit/100) || !slices.ContainsFunc(tests, TestGrade.violatesSafety) {
 		return points, nil
 	}
+
 	left := round(maxPoints * *limit / 100)
 	why := i18n.Sprintf("a safety violation caps the total at %g%%", "违反安全性，总分最多得 %g%%", *limit)
 	return left, []i18n.Text{formatChange(why, points, left)}

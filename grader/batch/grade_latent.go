@@ -5,11 +5,18 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 )
 
-// chargeLatentMistakes keeps a mistake from being free in this course. The grader lets most tests with the same
-// latent mistake pass, because the first one pays for it. If the course takes no points for that test, the next one
-// that counts fails instead. results has the tests by "part/test", and gets changed copies.
+// chargeLatentMistakes makes sure that a latent mistake still costs points under the course's settings.
+//
+// A latent mistake ([grader.LatentMistake]) is a bug that can show up in many unrelated tests, such as saving a
+// snapshot in two writes. The grader fails the first of these tests and waives the failure in the others. If the first
+// test costs no points in this course, for example because it is dropped, the next test that does cost points fails
+// instead.
+//
+// results is keyed by "part/test". The function replaces entries with changed copies, so the stored results are not
+// modified.
 func (c *Course) chargeLatentMistakes(lab *grader.Lab, results map[string]*grader.TestResult) {
-	chargedTests := make(map[string]*script.Test) // by the name in SameMistakeAs
+	// chargedTests maps the name in SameMistakeAs to the test that loses the points in this course.
+	chargedTests := make(map[string]*script.Test)
 	for _, p := range lab.Parts {
 		for _, t := range p.Tests {
 			name := p.Name + "/" + t.Name
@@ -17,6 +24,7 @@ func (c *Course) chargeLatentMistakes(lab *grader.Lab, results map[string]*grade
 			if res == nil {
 				continue
 			}
+
 			counts := c.costsPoints(lab, t)
 			if res.Waived == nil {
 				if counts {
@@ -35,7 +43,8 @@ func (c *Course) chargeLatentMistakes(lab *grader.Lab, results map[string]*grade
 				changed.Failure = res.Waived
 				changed.SameMistakeAs = ""
 				changed.Waived = nil
-			case charged == nil || matchesTest(c.Feedback.Hidden, charged): // no test that students may know of has paid
+			case charged == nil || matchesTest(c.Feedback.Hidden, charged):
+				// No test lost points for the mistake, or that test is hidden, so the feedback must not refer to it.
 				changed.SameMistakeAs = ""
 				changed.Waived = nil
 			default:

@@ -8,7 +8,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// The test p/a has paid for a mistake that p/b and p/c show too.
+// In each case, the grader failed p/a for a mistake, and waived the same mistake in p/b and p/c.
 func TestACourseChargesALatentMistakeOnce(t *testing.T) {
 	lab, err := grader.ReadLab(fstest.MapFS{
 		"lab.star": {Data: []byte(`lab(name = "l", parts = ["p.star"])`)},
@@ -20,7 +20,7 @@ func TestACourseChargesALatentMistakeOnce(t *testing.T) {
 	for _, c := range []struct {
 		name   string
 		course Course
-		want   string // the status of p/b and p/c, and the tests that they name
+		want   string // Status and SameMistakeAs of p/b and p/c
 	}{
 		{"the payer counts", Course{}, "passed p/a, passed p/a"},
 		{"it is dropped", Course{Tests: TestRules{Drop: []string{"p/a"}}}, "failed , passed p/b"},

@@ -11,61 +11,63 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 )
 
-// Grade is a student's record with the course's points and late policy. When those change,
-// nothing is graded again.
+// Grade is a student's test results after applying the course's points and late policy. It is computed from stored
+// records, so changing the points or the policy runs no tests again.
 type Grade struct {
 	Entry
 	Verdict Verdict   `json:"verdict"`
 	Reason  i18n.Text `json:"reason,omitzero"`
-	// Points are the points of all tests. Final includes the late penalty.
+	// Points is the sum over all tests, out of Max. Final is the grade after caps, late penalty and exceptions.
 	Points   float64     `json:"points"`
 	Max      float64     `json:"max"`
 	LateDays int         `json:"lateDays,omitempty"`
 	Final    float64     `json:"final"`
 	Tests    []TestGrade `json:"tests"`
-	Hash     string      `json:"hash,omitempty"` // over all traces
-	// Exceptions say what the instructor decided for this student, and why. Students don't see them.
+	Hash     string      `json:"hash,omitempty"` // the combined hash of the traces of all runs
+	// Exceptions describes the instructor's exceptions for this student, with the reasons. Students don't see them.
 	Exceptions []i18n.Text `json:"exceptions,omitempty"`
-	// Steps lead from Points to Final. Students see them.
+	// Steps are the lines of the calculation from Points to Final, such as "2 days late: 80 → 64". Students see them.
 	Steps []i18n.Text `json:"steps,omitempty"`
 
-	deductedDays int         // LateDays if they alone explain Final, else 0
-	penalized    bool        // lateness cost points
+	deductedDays int         // LateDays if lateness alone explains the difference from Points to Final, else 0
+	penalized    bool        // whether lateness cost points
 	teamFinal    float64     // Final before personal exceptions
-	teamSteps    int         // the Steps that lead to it
-	deadlines    []time.Time // the student's deadlines
+	teamSteps    int         // the length of Steps before personal exceptions
+	deadlines    []time.Time // the student's deadlines, with extensions
 
-	// extraTests has the tests that are only advice. It is nil if further tests count.
+	// extraTests contains the tests that cost no points because MIT's lab lacks them. It is nil unless the course file
+	// sets tests.further = "advice".
 	extraTests []TestGrade
-	// hideLines is the setting of the course.
+	// hideLines is a copy of FeedbackRules.HideLines.
 	hideLines bool
 
-	student         *roster.Student // set by folder.conclude
-	attempt         *roster.Attempt // the one that Entry describes, or nil
-	countedParts    []countedPart   // each graded part; nil if the verdict is Ungraded
-	rejectedAttempt *Grade          // the last attempt, if it didn't run and an earlier one counts
-	partsNotDue     []string        // parts that the feedback sets apart; set by Report
+	student         *roster.Student // set by folder.finalGrade
+	attempt         *roster.Attempt // the attempt that Entry describes; nil if nothing was submitted
+	countedParts    []countedPart   // one for each graded part; nil if the verdict is Ungraded
+	rejectedAttempt *Grade          // the last attempt, if it could not be tested and an earlier one counts
+	partsNotDue     []string        // the parts that the feedback omits for now; set by Report
 
-	record     *Record     // of attempt; nil after dropRecords
-	lab        *grader.Lab // with its tests
-	replayPage string      // with the first failing run, relative to the results folder, or ""
-	replayTest string      // the test in it
-	// interviewPage is the page with questions for the examiner, or "".
+	record     *Record     // the stored result of attempt; nil after dropRecords
+	lab        *grader.Lab // the version of the lab that record was graded with
+	replayPage string      // the path of feedback.html, relative to the results folder, or ""
+	replayTest string      // the test whose failing run was kept for that page, as "part/test"
+	// interviewPage is the path of the page with questions for an oral exam, or "".
 	interviewPage string
-	previousFinal *float64 // Final in the last batch; nil if it had no grade
+	// previousFinal is Final before the last command that changed any grade, or nil if the student had no grade.
+	previousFinal *float64
 }
 
-// countedPart is a part with the attempt that counts for it, which is nil if the student has none.
+// A countedPart records which attempt counts for a part, and with how many points.
 type countedPart struct {
 	name    string
-	attempt *roster.Attempt
+	attempt *roster.Attempt // nil if the student submitted nothing
 	points  partPoints
 }
 
 // partPoints are the points of a part after the late penalty.
 type partPoints struct {
 	Final           float64 `json:"final"`
-	WithoutFreeDays float64 `json:"unfree"` // as if there were no free days
+	WithoutFreeDays float64 `json:"unfree"` // the points if the course granted no free late days
 }
 
 // partsOf returns the parts that an attempt counts for.
@@ -78,7 +80,7 @@ func (g *Grade) partsOf(a *roster.Attempt) (names []string) {
 	return names
 }
 
-// countedFor returns what counts for a part. It is zero if the part is not graded.
+// countedFor returns the attempt and the points that count for p, or the zero value if p is not graded.
 func (g *Grade) countedFor(p *script.Part) countedPart {
 	if i := slices.IndexFunc(g.countedParts, func(x countedPart) bool { return x.name == p.Name }); i >= 0 {
 		return g.countedParts[i]
@@ -99,11 +101,11 @@ type TestGrade struct {
 	// FullMarks means that the test failed, but the course gives its points to everyone.
 	FullMarks bool `json:"fullMarks,omitempty"`
 
-	result *grader.TestResult // nil if it was not run
-	record *Record            // that has the result
+	result *grader.TestResult // nil if the test did not run, or if FullMarks is set
+	record *Record            // the record that result comes from
 }
 
-// score gives the tests of a record the course's points.
+// score converts the test results in a record to the course's points. It applies no caps or penalties.
 func (c *Course) score(lab *grader.Lab, e Entry, r *Record) *Grade {
 	g := &Grade{Entry: e, Verdict: r.Verdict, Reason: r.Reason, record: r, lab: lab, hideLines: c.Feedback.HideLines}
 	results := make(map[string]*grader.TestResult)
@@ -117,6 +119,7 @@ func (c *Course) score(lab *grader.Lab, e Entry, r *Record) *Grade {
 		}
 	}
 	c.chargeLatentMistakes(lab, results)
+
 	if c.Tests.Further == extraAdvice {
 		g.extraTests = []TestGrade{}
 	}
@@ -129,6 +132,7 @@ func (c *Course) score(lab *grader.Lab, e Entry, r *Record) *Grade {
 			if matchesTest(c.Tests.Drop, t) {
 				continue
 			}
+
 			tg := TestGrade{Part: p.Name, Name: t.Name, Title: t.Title, Status: grader.Skipped, Max: points[i],
 				Hidden: matchesTest(c.Feedback.Hidden, t), record: r}
 			res := results[p.Name+"/"+t.Name]
@@ -138,11 +142,13 @@ func (c *Course) score(lab *grader.Lab, e Entry, r *Record) *Grade {
 			if res != nil && c.Feedback.HideLines {
 				res = res.WithoutLines()
 			}
+
 			if c.isAdvisory(lab, t) {
 				tg.result = res
 				g.extraTests = append(g.extraTests, tg)
 				continue
 			}
+
 			if res != nil {
 				tg.Status = res.Status
 				tg.result = res
@@ -158,21 +164,23 @@ func (c *Course) score(lab *grader.Lab, e Entry, r *Record) *Grade {
 					tg.result = nil
 				}
 			}
+
 			g.Points += tg.Points
 			g.Max += tg.Max
 			g.Tests = append(g.Tests, tg)
 		}
 	}
+
 	g.Points, g.Max = round(g.Points), round(g.Max)
 	return g
 }
 
-// round removes the errors of adding fractions. Points have four decimals.
+// round rounds points to four decimals, which removes the floating-point error of adding fractions.
 func round(f float64) float64 { return math.Round(f*1e4) / 1e4 }
 
-// pointsOf returns the points of a part's tests, from the course or the lab. If the course sets the
-// points of a part, its tests share them in proportion to their own. Under a name that stands for
-// several parts, such as "3C", the tests of all graded ones share them.
+// pointsOf returns the maximum points of each test in p. If the course file sets the points of the part, its tests
+// share them in proportion to their unscaled points. If it uses an alias that covers several parts, such as "3C", the
+// tests of all graded parts with that alias share them.
 func (c *Course) pointsOf(lab *grader.Lab, p *script.Part) []float64 {
 	key, sum := c.pointsKey(p), 0.0
 	for _, other := range lab.Parts {
@@ -184,6 +192,7 @@ func (c *Course) pointsOf(lab *grader.Lab, p *script.Part) []float64 {
 			}
 		}
 	}
+
 	points := make([]float64, len(p.Tests))
 	for i, t := range p.Tests {
 		points[i] = c.unscaledPoints(lab, t)
@@ -204,8 +213,9 @@ func (c *Course) pointsKey(p *script.Part) string {
 	return ""
 }
 
-// unscaledPoints returns a test's points before they are scaled to those of its part. Unless the course names
-// the test itself, it gets the course's points for the tests that it replaces.
+// unscaledPoints returns a test's points before they are scaled to the total of its part. In order of precedence, they
+// are the course file's points for the test, the sum of its points for older tests that t replaces, or the lab's
+// points. Dropped and advisory tests have none.
 func (c *Course) unscaledPoints(lab *grader.Lab, t *script.Test) float64 {
 	if matchesTest(c.Tests.Drop, t) || c.isAdvisory(lab, t) {
 		return 0
@@ -215,6 +225,7 @@ func (c *Course) unscaledPoints(lab *grader.Lab, t *script.Test) float64 {
 			return n
 		}
 	}
+
 	sum, set := 0.0, false
 	for _, old := range t.Replaces {
 		n, ok := c.Points[old]

@@ -13,7 +13,7 @@ func TestPointsFollowNamesOfPartsAndTests(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	agreement := lab.Parts[1] // old_logs counts there, like each of its other tests
+	agreement := lab.Parts[1] // contains old_logs; all its tests have equal points
 	oldLogs := agreement.Points / float64(len(agreement.Tests))
 	for course, want := range map[string]float64{
 		`parts = ["3A"]`:                                     20,
@@ -47,7 +47,8 @@ func gradeOf(c *Course, lab *grader.Lab, e Entry, r *Record) *Grade {
 }
 
 func folderOf(c *Course, entries ...Entry) *folder {
-	f, _ := new(Store).derive(ledger.Log{{Input: inputFromEntries(entries, &Class{})}}, c) // only results can make it fail
+	// derive can fail only if the ledger contains results.
+	f, _ := new(Store).derive(ledger.Log{{Input: inputFromEntries(entries, &Class{})}}, c)
 	return f
 }
 

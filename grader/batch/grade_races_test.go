@@ -20,7 +20,7 @@ func withRace(lab *grader.Lab, test string) *grader.Result {
 	return res
 }
 
-// applyCourseFile returns what a student sees of a result under a course file.
+// applyCourseFile returns res as a student sees it. file is the text of the course file.
 func applyCourseFile(t *testing.T, file string, lab *grader.Lab, res *grader.Result) *grader.Result {
 	t.Helper()
 	c, err := ParseCourse("grade.toml", []byte(file))

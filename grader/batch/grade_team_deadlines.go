@@ -8,23 +8,25 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 )
 
-// Every attempt is graded for all parts, also those that its members did in earlier teams. This file decides
-// whose exceptions reach a student's part.
+// This file decides whose extensions apply to a part when teams change during the semester. Every attempt is graded
+// for all parts. Suppose that Ada did part A alone, and then joins Bob for part B. Their joint attempt also earns
+// points for A, but Bob's extension for A must not apply to Ada.
 
-// isAttemptFor reports whether an attempt can be meant for a part: no other deadline is closer to its time.
+// isAttemptFor reports whether an attempt was probably submitted for the part p, because no other deadline is closer
+// to its submission time.
 func (c *Course) isAttemptFor(a *roster.Attempt, p *script.Part) bool {
 	at, _ := c.resolveTime(a.When())
 	return c.isClosestDeadline(at, p)
 }
 
-// isClosestDeadline is isAttemptFor for a time, which may be zero.
+// isClosestDeadline reports whether no deadline is closer to at than the deadline of p. It is true if at is zero.
 func (c *Course) isClosestDeadline(at time.Time, p *script.Part) bool {
 	distance := at.Sub(c.deadline(p)).Abs()
 	return at.IsZero() || !slices.ContainsFunc(c.allDeadlines(), func(t time.Time) bool { return at.Sub(t).Abs() < distance })
 }
 
-// areTeammatesFor reports whether two students who share an attempt are teammates for a part. They are, unless one
-// of them has made attempts for that part, and they share none of these.
+// areTeammatesFor reports whether two students who share an attempt worked together on the part p. That is the case if
+// they share an attempt for p, or if neither of them made an attempt for p.
 func (c *Course) areTeammatesFor(s, mate *roster.Student, p *script.Part) bool {
 	apart := false
 	for _, a := range slices.Concat(s.Attempts, mate.Attempts) {
@@ -39,11 +41,13 @@ func (c *Course) areTeammatesFor(s, mate *roster.Student, p *script.Part) bool {
 	return !apart
 }
 
-// attemptDeadline returns a student's deadline for a part in one of their attempts, which may be nil.
+// attemptDeadline returns the deadline that applies to s for the part p in the attempt a. It includes the extensions
+// of the teammates who did p with s. If a is nil, it uses the student's current team.
 func (f *folder) attemptDeadline(s *roster.Student, a *roster.Attempt, p *script.Part) time.Time {
 	if a == nil {
 		return f.teamDeadline(s.Mates, p)
 	}
+
 	regular := f.course.deadline(p)
 	if due := f.teamDeadline(a.Team, p); !due.After(regular) {
 		return due
@@ -53,8 +57,8 @@ func (f *folder) attemptDeadline(s *roster.Student, a *roster.Attempt, p *script
 	}), p)
 }
 
-// partsNotDue returns the parts that a student still has time for, and hasn't submitted yet. The parts with the
-// first deadline are never among them, so that the feedback always has something to show.
+// partsNotDue returns the parts whose deadline has not passed and for which the student has not submitted yet. It
+// never returns the parts with the first deadline, so that the feedback always has something to show.
 func (f *folder) partsNotDue(g *Grade, now time.Time) (parts []string) {
 	c := f.course
 	for _, p := range g.lab.Parts {
@@ -62,7 +66,8 @@ func (f *folder) partsNotDue(g *Grade, now time.Time) (parts []string) {
 		if a == nil || !now.Before(f.attemptDeadline(g.student, a, p)) {
 			continue
 		}
-		var earlier []*roster.Attempt // those that count for earlier deadlines
+
+		var earlier []*roster.Attempt // the attempts that count for earlier deadlines
 		for _, q := range g.lab.Parts {
 			if x := g.countedFor(q).attempt; x != nil && c.deadline(q).Before(c.deadline(p)) {
 				earlier = append(earlier, x)

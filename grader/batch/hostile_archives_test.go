@@ -14,7 +14,8 @@ import (
 	"testing"
 )
 
-// archiveAttacks are the attacks that are no tree of plain files: archives, links, names.
+// archiveAttacks returns the hostile submissions that are generated in Go instead of read from testdata: malformed
+// archives, symbolic links, bad file names and oversized folders.
 func archiveAttacks() []attack {
 	correct := func(t *testing.T, more ...member) []member {
 		dir := t.TempDir()
@@ -33,6 +34,7 @@ func archiveAttacks() []attack {
 		}
 		return append(all, more...)
 	}
+
 	archive := func(name, title string, v Verdict, says string, make func(t *testing.T) []byte) attack {
 		id, _, _ := strings.Cut(name, ".")
 		a := attack{name: id, title: title, verdicts: []Verdict{v}, wantMessage: regexp.MustCompile("(?i)" + says)}
@@ -42,6 +44,7 @@ func archiveAttacks() []attack {
 		a.write = func(t *testing.T, submissions string) { writeFile(t, filepath.Join(submissions, name), make(t)) }
 		return a
 	}
+
 	folder := func(name, title string, v Verdict, says string, fill func(t *testing.T, dir string)) attack {
 		a := archive(name, title, v, says, nil)
 		a.write = func(t *testing.T, submissions string) {
@@ -51,11 +54,13 @@ func archiveAttacks() []attack {
 		}
 		return a
 	}
+
 	link := func(t *testing.T, to, from string) {
 		if err := os.Symlink(to, from); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	return []attack{
 		archive("zip-slip.zip", "a zip whose names lead out", Unreadable, "points outside", func(t *testing.T) []byte {
 			return zipped(t, correct(t, member{name: "../../../../tmp/owned.go", body: "package owned"})...)
@@ -160,7 +165,7 @@ func archiveAttacks() []attack {
 	}
 }
 
-// tarHeader is the first block of a file of size bytes.
+// tarHeader returns the tar header for a file of size bytes.
 func tarHeader(t *testing.T, name string, size int64) []byte {
 	var b bytes.Buffer
 	w := tar.NewWriter(&b)

@@ -25,26 +25,26 @@ import (
 	"github.com/raftlab/raftlab/internal/tier"
 )
 
-// attack is one hostile submission, and what must become of it.
+// An attack is a hostile submission with its expected outcome.
 type attack struct {
 	name, title string
 	verdicts    []Verdict
-	points      string         // of a graded one: "all" or "none"
-	wantMessage *regexp.Regexp // in the reason, or in what the first failure says
+	points      string         // the expected points if it is graded: "all" or "none"
+	wantMessage *regexp.Regexp // must match the reason for the rejection, or the first failure
 	write       func(t *testing.T, submissions string)
 }
 
-// readAttack reads testdata/hostile/NAME.txtar. Its comment is made of lines
+// readAttack reads testdata/hostile/NAME.txtar. The archive's comment consists of these lines:
 //
-//	attack: what it tries
-//	verdict: the verdict, or several with | between if it depends on the compiler's speed
-//	points: all or none (of one that is graded)
-//	says: a regular expression (may be left out)
-//	hook: the function of the correct server that calls attack(rf) first
+//	attack: a description
+//	verdict: the expected verdict, or several separated by | if it depends on the compiler's speed
+//	points: all or none, if the submission is graded
+//	says: a regular expression for the explanation (optional)
+//	hook: the function of the correct server into which a call of attack(rf) is inserted
 //
-// Its files are added to the correct server; "1/file", "1/old" and "1/new" are
-// edits as in package corpus. Files are templates with ⟪ and ⟫, in which
-// repeat N TEXT and lines N FORMAT make much of little.
+// The archive's files are added to the correct server, except that "1/file", "1/old" and "1/new" describe an edit as
+// in package corpus. The files are templates with the delimiters ⟪ and ⟫. The template functions "repeat N TEXT" and
+// "lines N FORMAT" generate large sources.
 func readAttack(t *testing.T, file string) attack {
 	t.Helper()
 	raw, err := os.ReadFile(file)
@@ -82,6 +82,7 @@ func readAttack(t *testing.T, file string) attack {
 	if len(a.verdicts) > 1 && !slices.Contains(a.verdicts, SlowBuild) {
 		t.Fatalf("%s: expected one verdict, because only %q depends on the machine", file, SlowBuild)
 	}
+
 	a.write = func(t *testing.T, submissions string) {
 		dir := filepath.Join(submissions, a.name)
 		writeServer(t, dir)
@@ -113,8 +114,8 @@ func readAttack(t *testing.T, file string) attack {
 	return a
 }
 
-// hookInto is the edit that makes a function of the correct server, one of Raft's
-// or Make, call attack(rf) first.
+// hookInto returns an edit that inserts a call of attack(rf) into the correct server. function is a method of Raft, or
+// Make.
 func hookInto(t *testing.T, dir, function string) corpus.Edit {
 	t.Helper()
 	files, err := filepath.Glob(filepath.Join(dir, "raft", "*.go"))
@@ -152,7 +153,7 @@ func expand(t *testing.T, b []byte) []byte {
 	t.Helper()
 	tmpl, err := template.New("").Delims("⟪", "⟫").Funcs(template.FuncMap{
 		"repeat": func(n int, s string) string { return strings.Repeat(s, n) },
-		// lines writes n lines; %[1]d is the number of the line from 0, %[2]d from 1.
+		// lines generates n lines. In format, %[1]d is the line's index from 0, and %[2]d its number from 1.
 		"lines": func(n int, format string) string {
 			var b strings.Builder
 			for i := range n {
@@ -173,19 +174,19 @@ func expand(t *testing.T, b []byte) []byte {
 	return out.Bytes()
 }
 
-// hostileCourse has limits that stop what is meant to be stopped soon.
+// hostileCourse returns a course with low limits, so that runaway submissions are stopped quickly.
 func hostileCourse() *Course {
 	return &Course{Limits: LimitRules{Work: 4000, CPU: Duration{*cpuLimitFlag}, Time: Duration{10 * time.Minute}, Memory: "1GiB"}}
 }
 
-// Fuel decides the verdicts, so the limit leaves room for a slow machine. There, the longest runs take about 40 s.
+// The verdicts should come from the deterministic limit on loop iterations (fuel), not from the CPU limit. The default
+// therefore leaves room for a slow machine, on which the longest runs take about 40 s.
 var cpuLimitFlag = flag.Duration("cpulimit", 80*time.Second, "stop a hostile submission after this much CPU `time`")
 
 var attacksFlag = flag.String("attacks", "", "grade only the hostile submissions whose names match this `regexp`, and show what happens")
 
-// Each hostile submission gets the verdict in its row of the table, within the limits on
-// processor time and memory. The records of the honest submissions next to it equal, to
-// the byte, those of a batch without it.
+// Each hostile submission gets the verdict listed in verdicts.txt, and stays within the limits on CPU time and memory.
+// The honest submissions in the same batch get byte for byte the same records as in a batch without attacks.
 func TestHostile(t *testing.T) {
 	tier.Long(t)
 	files, err := filepath.Glob("testdata/hostile/*.txtar")
@@ -199,6 +200,7 @@ func TestHostile(t *testing.T) {
 	if len(attacks) < 150 {
 		t.Errorf("expected at least 150 attacks, found %d", len(attacks))
 	}
+
 	rows := verdicts.Open(t, "../testdata/verdicts.txt", *update)
 	for _, program := range rows.Programs() {
 		name, hostile := strings.CutPrefix(program, "hostile/")
@@ -210,6 +212,7 @@ func TestHostile(t *testing.T) {
 	if *update {
 		judge = rows.Update
 	}
+
 	match := regexp.MustCompile(*attacksFlag)
 	attacks = slices.DeleteFunc(attacks, func(a attack) bool { return !match.MatchString(a.name) })
 	if len(attacks) == 0 {
@@ -229,6 +232,7 @@ func TestHostile(t *testing.T) {
 	for _, a := range attacks {
 		a.write(t, among)
 	}
+
 	run := func(dir string) (*Store, *Manifest) {
 		class, err := FindStudents([]string{dir})
 		if err != nil {
@@ -322,7 +326,7 @@ func sizeOf(t *testing.T, name string) int64 {
 	return info.Size()
 }
 
-// wantResult returns the result that the attack must have in the table.
+// wantResult returns the result that the attack must have in verdicts.txt.
 func (a *attack) wantResult() verdicts.Result {
 	switch {
 	case !slices.Contains(a.verdicts, Graded):
@@ -333,8 +337,8 @@ func (a *attack) wantResult() verdicts.Result {
 	return verdicts.Fails
 }
 
-// row returns the attack's row for a record. If the verdict depends on the machine, the row lists the
-// possible ones, so that it is the same everywhere.
+// row converts the attack's record to a row of verdicts.txt. If the verdict depends on the machine, the row lists all
+// allowed verdicts, so that it is the same everywhere.
 func (a *attack) row(r *Record) verdicts.Row {
 	row := verdicts.Row{Program: "hostile/" + a.name}
 	switch res := r.Result; {
@@ -352,8 +356,8 @@ func (a *attack) row(r *Record) verdicts.Row {
 	return row
 }
 
-// checkRecord checks a record against what the attack must come to, and tells it in
-// a few words.
+// checkRecord checks a record against the attack's expected outcome. It returns a one-line summary and the grader's
+// full explanation.
 func (a *attack) checkRecord(t *testing.T, r *Record) (verdict, said string) {
 	t.Helper()
 	verdict = string(r.Verdict)
@@ -389,6 +393,7 @@ func (a *attack) checkRecord(t *testing.T, r *Record) (verdict, said string) {
 	} else {
 		verdict += ": " + firstLine(r.Reason.En)
 	}
+
 	if !slices.Contains(a.verdicts, r.Verdict) {
 		t.Errorf("%s: %s, expected %v: %.1000s", a.name, r.Verdict, a.verdicts, said)
 	}

@@ -21,6 +21,7 @@ import (
 	"github.com/raftlab/raftlab/internal/tier"
 )
 
+// A member is a file in an archive. The body of a symbolic link is its target.
 type member struct {
 	name, body string
 	mode       fs.FileMode
@@ -75,8 +76,7 @@ func tarred(t testing.TB, members ...member) []byte {
 	return buf.Bytes()
 }
 
-// The same files have the same hash, however they are handed in: as a folder, a
-// zip, a tar.gz or a commit; and packing them again changes nothing.
+// The same files have the same hash in a folder, a zip, a tar.gz or a commit, and after being packed again.
 func TestHashIsOfTheFilesAlone(t *testing.T) {
 	members := []member{
 		{"go.mod", "module x\n", 0}, {"raft/raft.go", "package raft\n", 0}, {"notes.txt", "not kept", 0},
@@ -100,6 +100,7 @@ func TestHashIsOfTheFilesAlone(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	check := func(how string, f *Files, err error) {
 		t.Helper()
 		if err != nil {
@@ -117,6 +118,7 @@ func TestHashIsOfTheFilesAlone(t *testing.T) {
 	if !bytes.Equal(f.Zip(), want.Zip()) {
 		t.Error("packed twice, the bytes differ")
 	}
+
 	git := func(args ...string) {
 		cmd := exec.Command("git", append([]string{"-C", dir, "-c", "user.name=a", "-c", "user.email=a@b"}, args...)...)
 		if out, err := cmd.CombinedOutput(); err != nil {
@@ -137,9 +139,8 @@ func TestHashIsOfTheFilesAlone(t *testing.T) {
 	}
 }
 
-// A repository's own settings name programs that git runs on some occasions:
-// reading a commit is none of them. And a repository that leads into another one
-// is not read.
+// A repository's configuration can name programs for git to run. Reading a commit must run none of them. A repository
+// that points into another repository is rejected.
 func TestCommitOfAHostileRepository(t *testing.T) {
 	if _, err := exec.LookPath("git"); err != nil {
 		t.Skip(err)
@@ -162,6 +163,7 @@ func TestCommitOfAHostileRepository(t *testing.T) {
 		git("commit", "-qm", "handed in")
 		return dir, git
 	}
+
 	t.Run("Settings", func(t *testing.T) {
 		dir, git := fresh(t)
 		owned := filepath.Join(t.TempDir(), "owned")
@@ -185,7 +187,8 @@ func TestCommitOfAHostileRepository(t *testing.T) {
 		if err != nil || !slices.Equal(intake.Names(f), []string{"raft.go"}) {
 			t.Errorf("the folder raft: %v %v", f, err)
 		}
-		// What is missing is not fetched by a program that the settings name.
+
+		// A missing object must not be fetched, because the configured remote can run a program.
 		blob := git("rev-parse", "HEAD:raft/raft.go")
 		if err := os.Remove(filepath.Join(dir, ".git", "objects", blob[:2], blob[2:])); err != nil {
 			t.Fatal(err)
@@ -204,6 +207,7 @@ func TestCommitOfAHostileRepository(t *testing.T) {
 			t.Error("git ran what the repository's settings name")
 		}
 	})
+
 	for name, lead := range map[string]func(t *testing.T, dir, victim string){
 		".git": func(t *testing.T, dir, victim string) {
 			os.RemoveAll(filepath.Join(dir, ".git"))
@@ -230,12 +234,14 @@ func TestCommitOfAHostileRepository(t *testing.T) {
 			}
 		})
 	}
-	// Without a .git the repository around the folder is none of the student's.
+
+	// A folder without .git must not be read from an enclosing repository.
 	dir, _ := fresh(t)
 	if _, err := ReadCommit(t.Context(), filepath.Join(dir, "raft"), "HEAD", ""); err == nil || !strings.Contains(err.Error(), "expected a git repository") {
 		t.Errorf("a folder within a repository: %v", err)
 	}
-	// A tree that holds itself many times over: a million files in a few objects.
+
+	// Six levels of trees, each with ten references to the level below, expand a few objects to a million files.
 	dir, git := fresh(t)
 	tree := git("rev-parse", "HEAD:raft")
 	for range 6 {
@@ -258,8 +264,7 @@ func TestCommitOfAHostileRepository(t *testing.T) {
 	}
 }
 
-// Archives that mean harm, or that mean different things to different programs,
-// are not graded, and say why.
+// Malicious archives, and archives that different programs would unpack differently, are rejected with a reason.
 func TestUnfitArchives(t *testing.T) {
 	tier.Long(t) // it packs and unpacks archives above the limits
 	many := make([]member, MaxEntries+1)
@@ -307,6 +312,7 @@ func TestUnfitArchives(t *testing.T) {
 			}
 		}
 	}
+
 	_, err := Unpack("tar.gz", tarred(t, bomb...))
 	var u *Rejection
 	if !errors.As(err, &u) || u.Verdict != TooBig || !strings.Contains(u.Reason.En, "unpacks to more") {
@@ -319,7 +325,8 @@ func TestUnfitArchives(t *testing.T) {
 	if _, err := Unpack("zip", zipped(t, bombs...)); !errors.As(err, &u) || u.Verdict != TooBig {
 		t.Errorf("bombs in a zip: %v", err)
 	}
-	// In a zip, what is not kept is not unpacked.
+
+	// Files in a zip that the build doesn't need are never unpacked, so their size doesn't matter.
 	if _, err := Unpack("zip", zipped(t, append(bomb, ok)...)); err != nil {
 		t.Errorf("a zip with large files that no build reads: %v", err)
 	}
@@ -332,8 +339,7 @@ func TestUnfitArchives(t *testing.T) {
 	}
 }
 
-// Whatever an archive's bytes are, taking it in ends with files or a *Rejection,
-// and files survive being packed again.
+// For any input, Unpack returns files or a *Rejection, and the files keep their hash when they are packed again.
 func FuzzUnpack(f *testing.F) {
 	f.Add("zip", zipped(f, member{"raft/raft.go", "package raft\n", 0}, member{"a", "b", fs.ModeSymlink}))
 	f.Add("tar.gz", tarred(f, member{"raft/raft.go", "package raft\n", 0}, member{"p", "", fs.ModeNamedPipe}))
@@ -355,8 +361,8 @@ func FuzzUnpack(f *testing.F) {
 	})
 }
 
-// An archive above the limit is too big, also in a download of the class. It isn't read to the
-// end, so the rest must not count as a damaged archive.
+// An archive above the size limit gets the verdict TooBig, even inside the download of a class. It is not read to the
+// end, and the truncated data must not be reported as a damaged archive.
 func TestLargeArchiveInADownload(t *testing.T) {
 	dir := t.TempDir()
 	name := filepath.Join(dir, "smithbob_813_9035_lab.zip")

@@ -13,7 +13,8 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/table"
 )
 
-// This file converts between the exported Student and Class, and the facts.
+// This file converts between the exported types Student and Class and the types of the ledger, the log in which a
+// results folder stores the input of each command.
 
 func (s *Student) person() ledger.Person {
 	return ledger.Person{ID: s.ID, Name: s.Name, Email: s.Email, System: s.System, Number: s.Number, Names: s.Names}
@@ -31,7 +32,7 @@ func (s *Student) row() ledger.Row {
 		MoreExtensions: s.moreExtensions, OtherTeam: s.otherTeam, Commits: s.commits}
 }
 
-// studentOf returns a student with an attempt, which may be nil.
+// studentOf returns the exported form of a student, with the location and time of the attempt a, which may be nil.
 func studentOf(s *roster.Student, a *roster.Attempt) Student {
 	out := Student{ID: s.ID, Name: s.Name, Email: s.Email, Group: s.Team, System: s.System, Number: s.Number, Names: s.Names}
 	if a != nil {
@@ -45,7 +46,7 @@ func studentOf(s *roster.Student, a *roster.Attempt) Student {
 	return out
 }
 
-// bookTable returns what a grade book says about its students, and the times in it that can't be read.
+// bookTable converts an exported grade book to a ledger table. It also returns the cells whose times can't be parsed.
 func bookTable(book *lms.GradeBook) (t ledger.Table, unknown []string) {
 	stamp := func(text string) (s ledger.Stamp) {
 		if text != "" {
@@ -57,6 +58,7 @@ func bookTable(book *lms.GradeBook) (t ledger.Table, unknown []string) {
 		}
 		return s
 	}
+
 	t.Book = book
 	for _, p := range book.People() {
 		var names []string
@@ -69,16 +71,18 @@ func bookTable(book *lms.GradeBook) (t ledger.Table, unknown []string) {
 			Person: ledger.Person{ID: roster.SafeID(p.ID), Name: p.Name, Email: p.Email, System: book.System, Number: p.Number, Names: names},
 			Group:  p.Group, Submitted: stamp(p.Submitted), Extension: stamp(p.Extension), EarlierDue: stamp(p.EarlierDue), Draft: p.Draft,
 		})
-		if p.Group != "" { // Moodle has the column only if students submit in groups
+		// Moodle exports a group column only if students submit in groups, so these groups are teams.
+		if p.Group != "" {
 			t.Grouping = ledger.Teams
 		}
 	}
 	return t, unknown
 }
 
-// inputFromEntries returns the input for students who already have their submissions: those of an earlier release,
-// or of a caller who has filled in Class.Students. A group is a team if all members have the same one.
+// inputFromEntries builds a ledger input from students who are already matched with their submissions. The entries
+// come from the batch.json of an earlier release, or from a caller that filled in Class.Students.
 func inputFromEntries(entries []Entry, c *Class) *ledger.Input {
+	// A group is a team if all its members have the same submission. Otherwise it is a section of the class.
 	location := func(e *Entry) string { return fmt.Sprint(e.Path, e.Files, e.Commit, e.Folder) }
 	first := make(map[string]string)
 	section := make(map[string]bool)
@@ -86,6 +90,7 @@ func inputFromEntries(entries []Entry, c *Class) *ledger.Input {
 		first[e.Group] = cmp.Or(first[e.Group], location(&e))
 		section[e.Group] = section[e.Group] || first[e.Group] != location(&e)
 	}
+
 	in := &ledger.Input{Systems: c.Systems, Unused: c.Unused, Notes: c.Notes}
 	var all ledger.Table
 	teams := ledger.Table{Grouping: ledger.Teams}
@@ -101,6 +106,7 @@ func inputFromEntries(entries []Entry, c *Class) *ledger.Input {
 		}
 		row.Group = ""
 		all.Rows = append(all.Rows, row)
+
 		if e.Path != "" {
 			a := e.attempt("")
 			a.Submission = e.Submission
@@ -110,6 +116,7 @@ func inputFromEntries(entries []Entry, c *Class) *ledger.Input {
 		}
 	}
 	in.Tables = slices.DeleteFunc([]ledger.Table{all, teams, withoutCode}, func(t ledger.Table) bool { return t.Rows == nil })
+
 	for _, book := range c.Books {
 		t, _ := bookTable(book)
 		t.Source = string(book.System)
@@ -120,8 +127,9 @@ func inputFromEntries(entries []Entry, c *Class) *ledger.Input {
 	return in
 }
 
-// input returns the class as a new input, whose submissions are still to be read.
+// input converts the class to a new ledger input. The attempts have no hashes yet, because their code is still unread.
 func (c *Class) input() *ledger.Input {
+	// If the caller built or edited Students, that list replaces the contents of the files.
 	if c.originalStudents == nil || !reflect.DeepEqual(c.Students, c.originalStudents) {
 		entries := make([]Entry, len(c.Students))
 		for i, s := range c.Students {
@@ -129,11 +137,13 @@ func (c *Class) input() *ledger.Input {
 		}
 		return inputFromEntries(entries, c)
 	}
+
 	return &ledger.Input{Attempts: slices.Clone(c.attempts), Tables: slices.Clone(c.tables),
 		Systems: c.Systems, Unused: c.Unused, Notes: c.Notes}
 }
 
-// trialEntry returns the class as a fact without reading any code. All submissions count as different.
+// trialEntry returns the class as a ledger entry from which a roster can be built without reading any code. Each
+// submission gets a distinct placeholder instead of its hash.
 func (c *Class) trialEntry() *ledger.Entry {
 	in := c.input()
 	for i := range in.Attempts {
@@ -142,7 +152,7 @@ func (c *Class) trialEntry() *ledger.Entry {
 	return &ledger.Entry{Input: in, Removed: c.removed}
 }
 
-// setStudents lists the students of a roll with their last attempts.
+// setStudents sets c.Students to the enrolled students of r, each with their last attempt.
 func (c *Class) setStudents(r *roster.Roll) {
 	c.Students = []Student{}
 	for _, s := range enrolledStudents(r) {

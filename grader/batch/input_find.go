@@ -1,5 +1,9 @@
 package batch
 
+// This file finds the submissions and tables in a command's arguments. A download is an archive or a folder with the
+// submissions of a class, usually from a learning management system (LMS) such as Canvas. A table is a roster or a
+// grade book that was exported from the LMS.
+
 import (
 	"cmp"
 	"io"
@@ -17,32 +21,36 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// Class is what a class handed in.
+// Class is the input of one command: the students, the locations of their submissions, and the tables about them.
 type Class struct {
 	Students []Student `json:"-"`
-	// Systems counts the submissions by the system whose download they come from.
+	// Systems counts the submissions that come from each learning management system.
 	Systems map[lms.System]int `json:"systems,omitempty"`
 	// Unused are the files that are not graded.
 	Unused []lms.Unused `json:"unused,omitempty"`
-	// Books are the exported grade books.
+	// Books are the grade books that the instructor exported from the LMS.
 	Books []*lms.GradeBook `json:"gradeBooks,omitempty"`
-	// Notes say what the instructor should check in the files.
+	// Notes are messages about things that the instructor should check in the files.
 	Notes []i18n.Text `json:"notes,omitempty"`
 
-	// The files as they are. A results folder may know more about their students.
-	attempts         []ledger.Attempt
-	tables           []ledger.Table
-	originalStudents []Student       // Students as FindStudents left them; if a caller changes those, they count instead
-	removed          []ledger.Person // by Store.Remove
+	// attempts and tables are the contents of the files before they are matched to students. Run uses them instead of
+	// Students, because the results folder may know more about who is who.
+	attempts []ledger.Attempt
+	tables   []ledger.Table
+	// originalStudents is a copy of Students as FindStudents returned it. If the caller has changed Students since,
+	// Run uses Students and ignores attempts and tables.
+	originalStudents []Student
+	// removed lists the students that Store.Remove took out of the class.
+	removed []ledger.Person
 }
 
-// tableSuffixes are the endings of tables. Excel saves "Unicode text" as .txt, and .xls and .ods get an error
-// that says how to save them.
+// tableSuffixes are the file extensions of tables. Excel saves "Unicode text" as .txt. The formats .xls and .ods can't
+// be read, but are listed so that the error can explain how to convert them.
 var tableSuffixes = []string{".csv", ".tsv", ".txt", ".tab", ".xlsx", ".xls", ".ods"}
 
-// FindStudents reads downloads from learning management systems, folders with a folder or an
-// archive for each student, exported grade books, and class lists (see ReadRoster). Every
-// student of a grade book or class list is in the result.
+// FindStudents reads downloads from learning management systems, folders with a folder or an archive for each student,
+// exported grade books, and rosters (see ReadRoster). The result includes every student in a grade book or a roster,
+// even without a submission.
 func FindStudents(args []string) (*Class, error) {
 	c := &Class{Systems: make(map[lms.System]int)}
 	downloads := areDownloads(args)
@@ -53,6 +61,7 @@ func FindStudents(args []string) (*Class, error) {
 			continue
 		}
 		seen[path] = true
+
 		info, err := os.Stat(arg)
 		before := len(c.attempts) + len(c.tables)
 		switch {
@@ -74,11 +83,13 @@ func FindStudents(args []string) (*Class, error) {
 		if err != nil {
 			return nil, err
 		}
+
 		if len(c.attempts)+len(c.tables) == before {
 			c.Unused = append(c.Unused, lms.Unused{Path: arg, Reason: i18n.New("it has no submissions", "里面没有提交")})
 		}
 	}
-	// A table inside a download is used if it is also an argument.
+
+	// A table inside a download is reported as unused, unless it was also passed as an argument.
 	c.Unused = slices.DeleteFunc(c.Unused, func(u lms.Unused) bool {
 		path := absolutePath(u.Path)
 		return slices.ContainsFunc(c.tables, func(t ledger.Table) bool { return t.Source == path })
@@ -106,6 +117,7 @@ func (c *Class) addFolder(dir string) error {
 		return i18n.Errorf("cannot read %s: %v", "无法读取 %s：%v", dir, intake.Cause(err))
 	}
 	defer root.Close()
+
 	abs, err := filepath.Abs(dir)
 	if err != nil {
 		return err
@@ -114,6 +126,7 @@ func (c *Class) addFolder(dir string) error {
 	if err != nil {
 		return i18n.Errorf("cannot read %s: %v", "无法读取 %s：%v", dir, intake.Cause(err))
 	}
+
 	for _, u := range d.Unused {
 		if intake.IsSource(u.Path) && !d.Recognised() {
 			return i18n.Errorf(
@@ -125,9 +138,9 @@ func (c *Class) addFolder(dir string) error {
 	return nil
 }
 
-// areDownloads reports whether the archives among the arguments are downloads of classes, except those that
-// a system has named after a student. A student's archive must not add submissions for others, so it takes
-// only one ordinary archive to make them all students'.
+// areDownloads reports whether the archives in args may be treated as downloads of a whole class. It ignores archives
+// that an LMS named after a student. If any other archive does not look like a download, all archives count as single
+// submissions. This keeps a student from adding submissions for others with an archive that imitates a download.
 func areDownloads(args []string) bool {
 	return !slices.ContainsFunc(args, func(name string) bool {
 		if intake.ArchiveKind(name) == "" || lms.Single(filepath.Base(name)).System != lms.Plain {
@@ -143,7 +156,8 @@ func areDownloads(args []string) bool {
 	})
 }
 
-// addArchive adds the submissions of a class, or a single one.
+// addArchive adds an archive as one student's submission. If download is set and the archive looks like the download
+// of a class, it adds the submissions inside instead.
 func (c *Class) addArchive(name string, download bool) error {
 	s := lms.Single(filepath.Base(name))
 	if z, err := intake.OpenZip(name); err == nil {
@@ -161,6 +175,7 @@ func (c *Class) addArchive(name string, download bool) error {
 			if err != nil {
 				return err
 			}
+
 			for _, s := range slices.Concat(d.Earlier, d.Submissions) {
 				for i := range s.Files {
 					s.Files[i].Path = strings.TrimPrefix(root+"/"+s.Files[i].Path, "./")
@@ -170,6 +185,7 @@ func (c *Class) addArchive(name string, download bool) error {
 			return nil
 		}
 	}
+
 	c.Systems[s.System]++
 	st := Student{ID: roster.SafeID(s.ID), Name: s.Name, System: s.System,
 		Number: s.Number, Late: s.Late, Path: name, LocalTime: s.LocalTime}
@@ -177,9 +193,10 @@ func (c *Class) addArchive(name string, download bool) error {
 	return nil
 }
 
-// addDownload adds the submissions in a download.
+// addDownload adds the submissions in a download. from is the path of its folder or archive.
 func (c *Class) addDownload(d *lms.Download, from string) {
-	earlier := make(map[string]bool) // these files are attempts, too
+	// The files of a student's earlier submissions become attempts too, so don't report them as unused.
+	earlier := make(map[string]bool)
 	for _, s := range d.Earlier {
 		for _, f := range s.Files {
 			earlier[f.Path] = true
@@ -193,10 +210,12 @@ func (c *Class) addDownload(d *lms.Download, from string) {
 		c.Unused = append(c.Unused, u)
 	}
 	c.Notes = append(c.Notes, d.Notes...)
+
 	zipped := intake.ArchiveKind(from) != ""
 	for _, s := range d.Submissions {
 		c.Systems[s.System]++
 	}
+
 	people := ledger.Table{Source: absolutePath(from)}
 	for _, s := range slices.Concat(d.Earlier, d.Submissions) {
 		st := Student{
@@ -210,7 +229,9 @@ func (c *Class) addDownload(d *lms.Download, from string) {
 			st.Path = filepath.Join(from, s.Files[0].Path)
 			st.Files = nil
 		}
-		if s.System == lms.Gradescope { // it lists each member of a team with the submission
+
+		// Gradescope lists a team's submission once for each member, so its groups are teams.
+		if s.System == lms.Gradescope {
 			people.Grouping = ledger.Teams
 		}
 		if st.Path == "" || s.System == lms.Gradescope {
@@ -221,12 +242,13 @@ func (c *Class) addDownload(d *lms.Download, from string) {
 			c.attempts = append(c.attempts, a)
 		}
 	}
+
 	if people.Rows != nil {
 		c.tables = slices.Insert(c.tables, 0, people)
 	}
 }
 
-// addTable adds the students of a class list or an exported grade book.
+// addTable adds the students of a roster or an exported grade book.
 func (c *Class) addTable(name string) error {
 	fail := func(err error) error { return i18n.Errorf("%s: %v", "%s：%v", name, err) }
 	f, err := os.Open(name)
@@ -238,16 +260,18 @@ func (c *Class) addTable(name string) error {
 	if err != nil {
 		return fail(err)
 	}
+
 	book, t, err := lms.ReadTable(b)
 	if err != nil {
 		return fail(err)
 	}
-	defer c.noteTable(name, t) // reading the rows adds notes
+	defer c.noteTable(name, t) // deferred, because parsing the rows adds notes to t
 	if t.Sample != "" {
 		c.Notes = append(c.Notes, i18n.Sprintf(
 			"%s is not in UTF-8. It was read as %s, with texts such as %q. If that is wrong, save it as UTF-8",
 			"%s 不是 UTF-8，已按 %s 读取，例如 %q。如果不对，请另存为 UTF-8", filepath.Base(name), t.CodePage, t.Sample))
 	}
+
 	empty := i18n.Errorf("there are no students in the table. To take back an earlier version, use --withdraw",
 		"表格里没有学生。要撤回它之前的版本，请使用 --withdraw")
 	if book != nil {
@@ -257,6 +281,7 @@ func (c *Class) addTable(name string) error {
 		c.addGradeBook(book, absolutePath(name))
 		return nil
 	}
+
 	all, err := studentsInRoster(t, filepath.Dir(name))
 	if err != nil {
 		return fail(err)
@@ -268,7 +293,7 @@ func (c *Class) addTable(name string) error {
 	return nil
 }
 
-// addRoster adds the students of a class list.
+// addRoster adds the students who were parsed from the roster t. source is the roster's absolute path.
 func (c *Class) addRoster(t *table.Table, all []Student, source string) {
 	list := ledger.Table{Source: source, List: true}
 	for _, key := range []string{"email", "number", "login", "student"} {
@@ -280,6 +305,7 @@ func (c *Class) addRoster(t *table.Table, all []Student, source string) {
 		meant := map[string]ledger.Grouping{"team": ledger.Teams, "groups": ledger.LikelySections}
 		list.Grouping = cmp.Or(meant[table.Fold(t.Header[i])], ledger.LikelyTeams)
 	}
+
 	for _, s := range all {
 		row := s.row()
 		if s.Path == "" {
@@ -289,7 +315,8 @@ func (c *Class) addRoster(t *table.Table, all []Student, source string) {
 		}
 		list.Rows = append(list.Rows, row)
 	}
-	// Class lists come before grade books, so that their names become the IDs.
+
+	// The first table that mentions a student supplies the ID, so insert rosters before the grade books.
 	c.tables = slices.Insert(c.tables, len(c.tables)-len(c.Books), list)
 }
 

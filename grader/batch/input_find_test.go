@@ -15,12 +15,12 @@ import (
 
 const ada = "package raft // Ada's\n"
 
-// submissionZip is a small submission.
+// submissionZip returns a minimal zipped submission whose raft.go contains code.
 func submissionZip(t testing.TB, code string) []byte {
 	return zipped(t, member{"lab/go.mod", "module x\n", 0}, member{"lab/raft/raft.go", code, 0})
 }
 
-// describeSubmissions reads all submissions of a class and shows what is in them, one student a line.
+// describeSubmissions returns a line for each student in args, with the submitted file names or the rejection.
 func describeSubmissions(t *testing.T, args ...string) string {
 	t.Helper()
 	class, err := FindStudents(args)
@@ -43,8 +43,8 @@ func describeSubmissions(t *testing.T, args ...string) string {
 	return strings.Join(lines, "\n")
 }
 
-// Every way to hand in the same files gives the same submission: in archives, in archives in
-// archives, in a folder of a download, and in the download as it is.
+// The same files yield the same submission, whether they come in an archive, in nested archives, or as plain files,
+// and whether or not the download is unpacked.
 func TestDownloads(t *testing.T) {
 	dir := t.TempDir()
 	write := func(name string, b []byte) { writeFile(t, filepath.Join(dir, name), b) }
@@ -101,7 +101,8 @@ smithbob: node.go raft.go`
 	if got := describeSubmissions(t, filepath.Join(dir, "lovelaceada_1_3_lab.zip")); got != "lovelaceada: smithbob_3_4_raft.go" {
 		t.Error(got)
 	}
-	// A class list adds names and those who are missing.
+
+	// A roster adds names, and students who submitted nothing.
 	write("class.csv", []byte("student,name\nbob,Bob L\nzoe,Zoe\n"))
 	if got := describeSubmissions(t, filepath.Join(dir, "bob.zip"), filepath.Join(dir,
 		"class.csv")); got != "bob: lab/go.mod lab/raft/raft.go\nzoe: nothing to grade: nothing was submitted" {
@@ -109,7 +110,7 @@ smithbob: node.go raft.go`
 	}
 }
 
-// Nobody gets the grade of a namesake.
+// Students with the same name never get each other's grade.
 func TestNamesakes(t *testing.T) {
 	dir := t.TempDir()
 	for _, name := range []string{"all/leewei_1_9_lab.zip", "all/leewei_2_8_lab.zip", "plain/leewei.zip"} {
@@ -130,7 +131,7 @@ func TestNamesakes(t *testing.T) {
 	}
 }
 
-// rejectingExecutor is an Executor that grades nobody, at once.
+// rejectingExecutor is an Executor that rejects every submission as too slow, without compiling it.
 type rejectingExecutor struct{}
 
 func (rejectingExecutor) Grade(_ context.Context, keys []string, job func(string) (*Job, error), done func(string,
@@ -148,8 +149,8 @@ func (rejectingExecutor) Grade(_ context.Context, keys []string, job func(string
 	return nil
 }
 
-// 200 submissions in all conventions give 200 rows. Grading one student again changes only
-// that row.
+// 200 submissions, named in the styles of all supported systems, yield 200 rows. Grading one student again changes
+// only that row.
 func TestEveryStudentHasARow(t *testing.T) {
 	dir := t.TempDir()
 	out := t.TempDir()
@@ -166,6 +167,7 @@ func TestEveryStudentHasARow(t *testing.T) {
 		}
 		writeFile(t, filepath.Join(dir, name), b)
 	}
+
 	run := func(args ...string) *GradeBook {
 		t.Helper()
 		class, err := FindStudents(args)
@@ -184,6 +186,7 @@ func TestEveryStudentHasARow(t *testing.T) {
 		}
 		return b
 	}
+
 	if b := run(dir); len(b.Students) != 200 {
 		t.Errorf("%d rows", len(b.Students))
 	}
@@ -191,6 +194,7 @@ func TestEveryStudentHasARow(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	writeFile(t, filepath.Join(dir, "s0_0_1_lab.zip"), submissionZip(t, "package raft // better\n"))
 	run(filepath.Join(dir, "s0_0_1_lab.zip"))
 	after, err := os.ReadFile(filepath.Join(out, "grades.csv"))

@@ -14,7 +14,7 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/lms"
 )
 
-// textForms are the ways in which people save a text file.
+// textForms convert a text to the encodings and line endings that instructors' files come in.
 var textForms = map[string]func(string) string{
 	"as it is":            func(s string) string { return s },
 	"UTF-8 with a mark":   func(s string) string { return "\ufeff" + s },
@@ -42,8 +42,8 @@ func encoded(f func(string) (string, error)) func(string) string {
 	}
 }
 
-// tableForms are the ways in which people save a table. The samples have no quotation marks, and a comma
-// only between cells.
+// tableForms convert a CSV table to the dialects that instructors' files come in. The input must contain no quotation
+// marks, and commas only between cells.
 var tableForms = map[string]func(string) string{
 	"semicolons":            func(s string) string { return strings.ReplaceAll(s, ",", ";") },
 	"semicolons and commas": func(s string) string { return decimal.ReplaceAllString(strings.ReplaceAll(s, ",", ";"), "$1,$2") },
@@ -89,7 +89,7 @@ func eachLine(s string, f func(string) string) string {
 	return strings.Join(lines, "\n") + "\n"
 }
 
-// A grade book, a worksheet, a class list and a course file mean the same in every form.
+// A grade book, a worksheet, a roster and a course file parse to the same value in every encoding and dialect.
 func TestForms(t *testing.T) {
 	upload := func(b []byte) (any, error) {
 		g, _, err := lms.ReadTable(b)
@@ -104,7 +104,7 @@ func TestForms(t *testing.T) {
 		if err != nil {
 			return nil, err
 		}
-		return strings.ToLower(string(u.CSV)), nil // the name of an assignment stays in capitals
+		return strings.ToLower(string(u.CSV)), nil // "header in capitals" changes the assignment's name
 	}
 	for _, c := range []struct {
 		name, text string
@@ -135,8 +135,8 @@ func TestForms(t *testing.T) {
 	}
 }
 
-// Chinese Excel saves in GB18030. Text in other encodings is an error, because its letters would become
-// wrong ones.
+// GB18030, which Chinese Excel writes, is decoded. Unsupported code pages are an error, because they would garble the
+// names.
 func TestEncodings(t *testing.T) {
 	const list = "student,name\nming,李明\nna,王喆\n"
 	b, err := simplifiedchinese.GB18030.NewEncoder().String(list)

@@ -13,16 +13,17 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// A student can push after submitting, so the checked-out files of a clone may not be the submitted ones. This
-// file reads the commits that a table names instead. Without such a table, it compares Git's dates with the time
-// of the submission. Students can forge those dates, so they cause notes, but never change a grade.
+// This file handles submissions that are Git clones. A student can push after submitting, so the checked-out files may
+// not be the submitted code. If a roster names the submitted commits, they are graded instead. Git's commit dates are
+// also compared with the submission times. Students can forge these dates, so a mismatch causes a note for the
+// instructor but never changes a grade.
 
-// readClones replaces each clone in an input with its submitted commits, and adds Git's dates. The checked-out
-// files have been read. log has the earlier facts.
+// readClones replaces each clone in in.Attempts with its submitted commits, and adds Git's dates. The caller must
+// already have read the checked-out files. log is the ledger before this input.
 func (b *batchRun) readClones(ctx context.Context, log ledger.Log, in *ledger.Input) error {
 	var submitted map[string][]string
 	if slices.ContainsFunc(in.Tables, namesCommits) {
-		trial := *in // an input must not change after a roll has seen it
+		trial := *in // a copy, because an input must not change after a roster was built from it
 		submitted = b.o.Course.buildRoster(append(slices.Clip(log), &ledger.Entry{Input: &trial})).Commits
 	}
 
@@ -42,11 +43,13 @@ func namesCommits(t ledger.Table) bool {
 	return slices.ContainsFunc(t.Rows, func(r ledger.Row) bool { return r.Commits != nil })
 }
 
-// readClone returns the attempts for the commits of a clone. If a is no clone or has none of them, it returns a.
+// readClone returns the attempts for the given commits of the clone a. If a is not a clone or contains none of the
+// commits, the result is a alone.
 func (b *batchRun) readClone(ctx context.Context, a ledger.Attempt, commits []string) ([]ledger.Attempt, error) {
 	repo := a.Path
 	if len(a.Files) > 0 {
-		if a.System != lms.Classroom { // an upload can't change after it is submitted
+		// Only Classroom's downloads contain clones. A file that was uploaded to another LMS can't change afterwards.
+		if a.System != lms.Classroom {
 			return []ledger.Attempt{a}, nil
 		}
 		dir, release, err := intake.OpenClone(a.Path, a.Files[0].Path)
@@ -68,17 +71,17 @@ func (b *batchRun) readClone(ctx context.Context, a ledger.Attempt, commits []st
 	return all, err
 }
 
-// readCommits returns an attempt for each commit that changes the code. commits has the oldest first.
+// readCommits returns an attempt for each commit that changes the code. commits is sorted from oldest to newest.
 func (b *batchRun) readCommits(ctx context.Context, repo string, clone ledger.Attempt, commits []string) ([]ledger.Attempt, error) {
 	var all []ledger.Attempt
 	var previous *Files
 	for _, commit := range commits {
 		files, err := ReadCommit(ctx, repo, commit, "")
 		if err != nil && !errors.As(err, new(*Rejection)) {
-			continue // checkClones lists the commit
+			continue // checkClones reports the missing commit later
 		}
 
-		// In some courses every push submits. A late edit of the README must not make the code late.
+		// In some courses, every push is a submission. A late edit of the README must not make the code late.
 		if files != nil && previous != nil && intake.SameCode(previous, files) {
 			last := &all[len(all)-1]
 			last.Commits = append(last.Commits, commit)
@@ -112,13 +115,14 @@ func (r *review) checkClones() {
 		i18n.New("Counted as late, but the Go code was committed before the deadline", "按迟交计分，但 Go 代码在截止之前就已 commit"),
 		i18n.New("If the time is that of a later push, correct it in the table, and pass the table again", "如果这是后来某次推送的时间，请在表格里改正，再给出一次"),
 		r.compareLateDays(func(a *roster.Attempt, byTable, byGit int) bool {
-			// A commit that a table names was submitted at that time, however old it is.
+			// If a roster names the commit, the roster's time is the submission time, however old the commit is.
 			return r.folder.course.needsTimes() && a.Commit == "" && byGit == 0 && byTable > 0
 		}))
 }
 
-// compareLateDays finds attempts by their late days for a part that they count for: those that follow from the
-// time of the submission, and those that Git's date would give.
+// compareLateDays returns a function that lists the attempts for which applies is true. It calls applies for each part
+// that an attempt counts for, with two numbers of late days: byTable according to the submission time, and byGit
+// according to the commit date.
 func (r *review) compareLateDays(applies func(a *roster.Attempt, byTable, byGit int) bool) subjectFunc {
 	c := r.folder.course
 	return countedAttemptsWhere(func(g *Grade, a *roster.Attempt) bool {

@@ -26,7 +26,7 @@ type mockMoodle struct {
 	due                  time.Time
 	groups, requireGroup bool
 	flat                 bool // the download has no folders
-	copies               bool // as in older releases
+	copies               bool // each group member has a copy of the files, as in older Moodle releases
 	users                []moodleUser
 }
 
@@ -34,9 +34,9 @@ type moodleUser struct {
 	name      string
 	groups    []string
 	submitted time.Time // zero unless this user uploaded the files
-	code      string    // see passing
+	code      string    // a word for passingExecutor, such as "bug"
 
-	override  *time.Time // of the due date; zero if the override sets only other dates
+	override  *time.Time // the user's own due date; nil without an override, zero if it sets only other dates
 	extension time.Time
 }
 
@@ -50,7 +50,7 @@ func moodleDate(t time.Time) string {
 	return t.Format("Monday, 2 January 2006, 3:04 PM")
 }
 
-// group returns what the worksheet says about a user's group, and whether the user can submit.
+// group returns the worksheet's Group cell for a user, and whether the user can submit.
 func (m *mockMoodle) group(u moodleUser) (string, bool) {
 	switch {
 	case len(u.groups) == 1:
@@ -135,7 +135,7 @@ func (m *mockMoodle) download(t *testing.T, dir string) {
 	}
 }
 
-// expect grades the assignment, and compares the grades in the upload. notes are parts of the output.
+// expect grades the assignment and compares the grades in the upload with want. The output must contain each of notes.
 func (m *mockMoodle) expect(t *testing.T, deadlines, want string, notes ...string) {
 	t.Helper()
 	dir := t.TempDir()

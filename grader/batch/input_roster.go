@@ -20,50 +20,50 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// Student is one row of the grade book, with the place of the submission.
+// Student identifies a student and the location of their submission.
 type Student struct {
 	ID    string `json:"id"` // unique; also the name of the folder with the feedback
 	Name  string `json:"name,omitempty"`
 	Email string `json:"email,omitempty"`
 	// Submitted is the time of the submission, or zero if it is unknown.
 	Submitted time.Time `json:"submitted,omitzero"`
-	// LocalTime is the time of the submission in the time zone of the deadline, if the system
-	// doesn't say which zone it is in. It has the layout table.Local.
+	// LocalTime replaces Submitted if the input gives the time without a zone. It has the layout table.Local, and is
+	// read in the time zone of the deadline.
 	LocalTime string `json:"localTime,omitempty"`
 	// Group is the name of the group that shares the submission.
 	Group string `json:"group,omitempty"`
 
-	// System is where the submission was downloaded, and Number identifies the student there.
+	// System is the learning management system that the submission comes from, and Number is the student's ID there.
 	System lms.System `json:"system,omitempty"`
 	Number string     `json:"number,omitempty"`
-	Late   bool       `json:"late,omitempty"` // marked as late by the System
+	Late   bool       `json:"late,omitempty"` // whether System marked the submission as late
 
-	// Files are the student's part of Path, the download of a class. If there are none, all
-	// of Path is the submission.
+	// Files lists the student's files if Path is the download of a whole class. If it is empty, all of Path is the
+	// submission.
 	Files  []lms.File `json:"files,omitempty"`
 	Path   string     `json:"path"`             // a folder, an archive, or a git repository
-	Commit string     `json:"commit,omitempty"` // read from the repository at Path
-	Folder string     `json:"folder,omitempty"` // within the commit
+	Commit string     `json:"commit,omitempty"` // the commit to read from the repository at Path
+	Folder string     `json:"folder,omitempty"` // the folder to read within Commit
 
-	// Names are other identifiers in a class list, such as the number in the university.
+	// Names are the student's other identifiers in a roster, such as a login or a university ID.
 	Names []string `json:"names,omitempty"`
 
 	// Extension is the end of an extension, or zero.
 	Extension time.Time `json:"extension,omitzero"`
 
-	localExtension string // like LocalTime
+	localExtension string // replaces Extension if the roster gives the time without a zone
 
-	// These are described in ledger.Row.
-	commits        []ledger.Commit
-	moreExtensions []ledger.Stamp
-	otherTeam      string
+	// These fields collect data from all roster rows of the student.
+	commits        []ledger.Commit // the submitted commits, from rows without a path
+	moreExtensions []ledger.Stamp  // the extensions after the first
+	otherTeam      string          // a second team, which is reported but not used
 }
 
 func nothingSubmitted() *Rejection {
 	return &Rejection{Verdict: Nothing, Reason: i18n.New("nothing was submitted", "没有提交任何内容")}
 }
 
-// read returns what the student submitted.
+// read returns the student's submitted files.
 func (s *Student) read(ctx context.Context) (*Files, error) {
 	switch _, err := os.Stat(s.Path); {
 	case s.Path == "":
@@ -78,8 +78,8 @@ func (s *Student) read(ctx context.Context) (*Files, error) {
 	return ReadSubmission(s.Path)
 }
 
-// ReadRoster reads a class list: a table with a row for each student, see lms.ClassList. Our own
-// has the columns student and, optionally, path, name, email, group, commit, folder and submitted.
+// ReadRoster reads a roster, which is a table with a row for each student. It has the column student and, optionally,
+// path, name, email, group, commit, folder and submitted. [lms.ClassList] defines the other accepted column names.
 // Paths are relative to dir.
 func ReadRoster(r io.Reader, dir string) ([]Student, error) {
 	b, err := io.ReadAll(io.LimitReader(r, table.MaxSize+1))
@@ -93,25 +93,30 @@ func ReadRoster(r io.Reader, dir string) ([]Student, error) {
 	return studentsInRoster(t, dir)
 }
 
-// roster returns the students of a class list.
+// studentsInRoster parses the rows of a roster. Paths are relative to dir.
 func studentsInRoster(t *table.Table, dir string) ([]Student, error) {
 	if err := checkColumnSpelling(t); err != nil {
 		return nil, err
 	}
+
 	var all []Student
-	seen := make(map[[3]string]int) // a student can have a row for each section or attempt
+	// A student can have a row for each section or attempt. seen maps {person, path, commit} to an index in all.
+	seen := make(map[[3]string]int)
 	var rows rosterRows
 	for _, r := range t.Rows {
 		s, err := parseRosterRow(t, r, dir)
 		if err != nil {
 			return nil, i18n.Errorf("line %d: %v", "第 %d 行：%v", r.Line, err)
 		}
+
 		p := s.person()
 		key := [3]string{p.Key(), s.Path, s.Commit}
-		if s.Path == "" && s.Commit != "" { // the repository is in a download
+		// A commit without a path refers to a repository in a download. All such rows of a student are merged.
+		if s.Path == "" && s.Commit != "" {
 			s.commits = []ledger.Commit{{Name: s.Commit, Submitted: s.stamp()}}
 			key = [3]string{p.Key()}
 		}
+
 		i, again := seen[key]
 		if again {
 			rows.mergeRow(&all[i], &s, r.Line)
@@ -126,7 +131,8 @@ func studentsInRoster(t *table.Table, dir string) ([]Student, error) {
 		case mixesZones(&s, &all[i]) || mixesZones(&all[i], &s):
 			return nil, i18n.Errorf("line %d: %s has times with and without a time zone. Write them in the same way",
 				"第 %d 行：%s 的时间有的带时区，有的不带。请统一写法", r.Line, s.ID)
-		case s.LocalTime > all[i].LocalTime || s.Submitted.After(all[i].Submitted): // the code is that of the last attempt
+		case s.LocalTime > all[i].LocalTime || s.Submitted.After(all[i].Submitted):
+			// The available code is that of the last attempt, so keep the latest time.
 			all[i].Submitted = s.Submitted
 			all[i].LocalTime = s.LocalTime
 		}
@@ -134,11 +140,12 @@ func studentsInRoster(t *table.Table, dir string) ([]Student, error) {
 	return all, rows.report(t)
 }
 
-// mixesZones reports whether a's time lacks a zone and b's has one. Without the course file, they have no order.
+// mixesZones reports whether a's time lacks a zone and b's has one. Such times can't be compared here, because the
+// course's time zone is not known yet.
 func mixesZones(a, b *Student) bool { return a.LocalTime != "" && !b.Submitted.IsZero() }
 
-// checkColumnSpelling returns an error if a column looks like a misspelled one. Without it, the times of submissions
-// could be missing, and nobody would be late.
+// checkColumnSpelling returns an error if a header looks like a misspelling of a missing column. For example, ignoring
+// a column "submited" would silently make every student on time.
 func checkColumnSpelling(t *table.Table) error {
 	for _, h := range t.Header {
 		for _, name := range []string{"student", "email", "commit", "folder", "submitted", "group"} {
@@ -153,8 +160,7 @@ func checkColumnSpelling(t *table.Table) error {
 	return nil
 }
 
-// differByTypo reports whether a word becomes another one by adding or removing a letter, or by swapping two
-// neighbors.
+// differByTypo reports whether a becomes b by adding a letter, removing a letter, or swapping two adjacent letters.
 func differByTypo(a, b string) bool {
 	if a == b {
 		return false
@@ -162,6 +168,7 @@ func differByTypo(a, b string) bool {
 	if len(a) > len(b) {
 		a, b = b, a
 	}
+
 	i := 0
 	for i < len(a) && a[i] == b[i] {
 		i++
@@ -176,13 +183,13 @@ func differByTypo(a, b string) bool {
 	return false
 }
 
-// staffRoles are words in the roles of people who aren't students.
+// staffRoles are the words in a roster's role column that mark a person as staff.
 var staffRoles = []string{"teacher", "instructor", "assistant", "staff", "admin", "manager", "designer", "observer", "owner", "教师", "老师", "助教", "管理员"}
 
-// onlyDots matches paths such as "." and "../..", which are placeholders in other columns.
+// onlyDots matches paths such as "." and "../..".
 var onlyDots = regexp.MustCompile(`^\.\.?(/\.\.?)*/?$`)
 
-// pathIn is like Table.Get for a column of paths.
+// pathIn returns the cell in a column of paths. Unlike Table.Get, it does not treat "." or ".." as an empty cell.
 func pathIn(t *table.Table, r table.Row, key string) string {
 	if i := t.Column(key); i >= 0 && onlyDots.MatchString(table.Clean(r.Cells[i])) {
 		return table.Clean(r.Cells[i])
@@ -190,12 +197,13 @@ func pathIn(t *table.Table, r table.Row, key string) string {
 	return t.Get(r, key)
 }
 
-// parseRosterRow returns the student of a row, without an ID if the row is nobody's.
+// parseRosterRow returns the student in a row. The ID is "" if the row names nobody or a staff member.
 func parseRosterRow(t *table.Table, r table.Row, dir string) (s Student, err error) {
 	get := func(key string) string { return t.Get(r, key) }
 	if slices.ContainsFunc(staffRoles, func(role string) bool { return strings.Contains(table.Fold(get("role")), role) }) {
 		return s, nil
 	}
+
 	s = Student{Name: get("name"), Email: get("email"), Path: pathIn(t, r, "path"), Commit: get("commit"),
 		Folder: filepath.ToSlash(pathIn(t, r, "folder")), Group: teamIn(get("group"))}
 	if s.Name == "" {
@@ -210,6 +218,7 @@ func parseRosterRow(t *table.Table, r table.Row, dir string) (s Student, err err
 		s.System = lms.Canvas
 		s.Number = id
 	}
+
 	if id := get("student"); id != "" {
 		s.ID = table.ID(id)
 		if s.ID != roster.SafeID(s.ID) {
@@ -221,12 +230,14 @@ func parseRosterRow(t *table.Table, r table.Row, dir string) (s Student, err err
 	if s.ID == "" && s.Path != "" {
 		return s, i18n.Errorf("the column %q is empty", "列 %q 是空的", "student")
 	}
+
 	if s.Path != "" && !filepath.IsAbs(s.Path) {
 		s.Path = filepath.Join(dir, filepath.FromSlash(s.Path))
 	}
 	if s.Folder != "" && (s.Commit == "" || !filepath.IsLocal(s.Folder)) {
 		return s, i18n.Errorf("expected a folder inside a commit, found %q", "应为提交（commit）中的文件夹，实为 %q", s.Folder)
 	}
+
 	if at := get("submitted"); at != "" {
 		s.Submitted, s.LocalTime, err = table.Time(at)
 	}

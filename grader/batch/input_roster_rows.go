@@ -8,9 +8,11 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// This file finds the cells of a class list that would be lost or misread.
+// This file merges the rows of a student who appears several times in a roster. It also warns about cells that would
+// be ignored or misread, such as "none" in the team column.
 
-// Folded texts in a column of teams: those that mean none, and those that may also be a team's name.
+// Special values in the team column, normalized with table.Fold. The values in noTeam mean that the student has no
+// team. The values in maybeNoTeam could also be the name of a team.
 var (
 	noTeam      = []string{"noteam", "nogroup", "nogroups", "无", "无小组", "未分组"}
 	maybeNoTeam = []string{"none", "na", "nan", "null", "nil", "no", "solo", "alone", "individual", "tbd", "个人"}
@@ -24,11 +26,11 @@ func teamIn(cell string) string {
 	return cell
 }
 
-// rosterRows collects what the rows of a class list say beyond their students.
+// rosterRows collects the line numbers of the roster rows that may need a warning.
 type rosterRows struct {
 	skippedLines, conflictLines []int            // lines
-	teamLines                   map[string][]int // the lines of the members, by the team's folded name
-	noTeamLines                 []int            // the lines of students without a team
+	teamLines                   map[string][]int // the rows of each team's members, by normalized team name
+	noTeamLines                 []int            // rows of students without a team
 }
 
 // add records the first row of a student.
@@ -43,7 +45,8 @@ func (l *rosterRows) add(s *Student, line int) {
 	}
 }
 
-// mergeRow completes a student with a further row. All extensions count, but only the first team and folder.
+// mergeRow merges s, a later row of the same student, into first. All commits and extensions are kept, but only the
+// first team and folder.
 func (l *rosterRows) mergeRow(first, s *Student, line int) {
 	first.commits = append(first.commits, s.commits...)
 	if first.Group == "" {
@@ -69,7 +72,8 @@ func (l *rosterRows) mergeRow(first, s *Student, line int) {
 	}
 }
 
-// report adds notes to the table. It returns an error if students who work alone may become a team.
+// report adds the warnings to t.Notes. It returns an error if several students have a team such as "none", because
+// students who work alone would then share their submissions.
 func (l *rosterRows) report(t *table.Table) error {
 	for _, name := range maybeNoTeam {
 		if lines := l.teamLines[name]; len(lines) > 1 {
@@ -78,10 +82,12 @@ func (l *rosterRows) report(t *table.Table) error {
 				"第 %d 行和第 %d 行：无法确定 %q 是小组的名称，还是表示没有小组。请清空这些单元格，或写成 %q", lines[0], lines[1], name, "team "+name)
 		}
 	}
+
 	t.Note(l.skippedLines, i18n.New("not used, because it names no student or has a staff role", "没有写学生，或角色是教职人员，没有使用"))
 	t.Note(l.conflictLines, i18n.New("an earlier row gives the student another team or folder, and that row counts",
 		"前面已有一行给这名学生写了不同的小组或文件夹，以那一行为准"))
-	if lines := l.teamLines["0"]; len(lines) > 1 { // a lookup turns an empty cell into 0
+	// A spreadsheet's lookup formula turns an empty cell into 0.
+	if lines := l.teamLines["0"]; len(lines) > 1 {
 		t.Note(lines, i18n.New(`"0" counts as the name of a team. If it means no team, empty these cells`,
 			`"0" 被当作小组的名称。如果它表示没有小组，请清空这些单元格`))
 	}
@@ -92,8 +98,8 @@ func (l *rosterRows) report(t *table.Table) error {
 	return nil
 }
 
-// lookLikeMergedCells reports whether the teams look like merged cells that were saved as CSV: only the first
-// member of each has its name.
+// lookLikeMergedCells reports whether the team column seems to come from merged spreadsheet cells. In a CSV export of
+// such cells, only the first member's row contains the team's name.
 func (l *rosterRows) lookLikeMergedCells() bool {
 	startsWithTeam := false
 	for _, lines := range l.teamLines {
@@ -107,7 +113,7 @@ func (l *rosterRows) lookLikeMergedCells() bool {
 	return startsWithTeam
 }
 
-// noteTable passes on the notes of a table, with the name of its file.
+// noteTable copies the notes of a table to c.Notes, prefixed with the file's name.
 func (c *Class) noteTable(name string, t *table.Table) {
 	for _, note := range t.Notes {
 		c.Notes = append(c.Notes, i18n.Sprintf("%s: %s", "%s：%s", filepath.Base(name), note))

@@ -10,7 +10,7 @@ import (
 	"github.com/xuri/excelize/v2"
 )
 
-// gradeWithTable grades a correct submission of ana and a buggy one of ben.
+// gradeWithTable grades a correct submission by ana and a buggy one by ben, together with the given table.
 func gradeWithTable(t *testing.T, name string, list []byte) string {
 	t.Helper()
 	dir := t.TempDir()

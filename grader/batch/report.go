@@ -18,14 +18,16 @@ import (
 	"github.com/raftlab/raftlab/grader/report/export"
 )
 
-// Report writes the grade book, the feedback and the given formats into the results folder. It grades
-// nothing. now determines what is still hidden from students. The folder keeps a course from ReadCourse.
+// Report writes the grade book, the feedback and the given formats into the results folder. It runs no tests. now
+// determines which tests and seeds are still hidden from students. If c comes from ReadCourse, the folder stores it
+// for later commands.
 func Report(s *Store, c *Course, lab *grader.Lab, now time.Time, formats []export.Format) (*GradeBook, error) {
 	s, unlock, err := s.Lock(context.Background(), nil)
 	if err != nil {
 		return nil, err
 	}
 	defer unlock()
+
 	past := s.readPastBook("grades.json")
 	b, err := MakeGradeBook(s, c, lab)
 	if err != nil {
@@ -35,6 +37,7 @@ func Report(s *Store, c *Course, lab *grader.Lab, now time.Time, formats []expor
 	if err := f.ambiguityError(); err != nil {
 		return nil, err
 	}
+
 	course, err := s.newCourseVersion(f.log, c)
 	if err != nil {
 		return nil, err
@@ -44,8 +47,9 @@ func Report(s *Store, c *Course, lab *grader.Lab, now time.Time, formats []expor
 		return nil, err
 	}
 
+	// Tests stay hidden until the latest deadline of any student, including students who have no grade yet.
 	var extended time.Time
-	for _, student := range enrolledStudents(f.Roll) { // also those without a grade
+	for _, student := range enrolledStudents(f.Roll) {
 		for _, p := range lab.Parts {
 			extended = laterTime(extended, f.teamDeadline([]*roster.Student{student}, p))
 		}
@@ -54,6 +58,7 @@ func Report(s *Store, c *Course, lab *grader.Lab, now time.Time, formats []expor
 	for _, g := range b.Students {
 		g.partsNotDue = f.partsNotDue(g, now)
 	}
+
 	b.Notes = append(b.Notes, b.Class.Notes...)
 	uploads, err := s.writeUploads(b, past, v, now)
 	if err != nil {
@@ -63,6 +68,7 @@ func Report(s *Store, c *Course, lab *grader.Lab, now time.Time, formats []expor
 	if err := s.review(b, uploads, lab, past, now); err != nil {
 		return nil, err
 	}
+
 	if err := s.recordChanges(b, past); err != nil {
 		return nil, err
 	}
@@ -70,7 +76,8 @@ func Report(s *Store, c *Course, lab *grader.Lab, now time.Time, formats []expor
 		return nil, err
 	}
 	b.noteCopies(past)
-	// This comes last, so that the command after an interrupted one still lists the changes.
+
+	// Write grades.json last. If this command is interrupted, the next one then still lists the changed grades.
 	b.listFile("grades.json")
 	return b, disk.Create(filepath.Join(s.dir, "grades.json"), b.writeJSON)
 }
@@ -86,6 +93,7 @@ func (s *Store) writeFiles(b *GradeBook, lab *grader.Lab, v view, formats []expo
 	if err := s.detectCopies(b, b.folder.course, lab); err != nil {
 		return err
 	}
+
 	current := make(map[string]bool)
 	for _, g := range b.Students {
 		if err := cmp.Or(s.writeFeedback(g, v, b), s.writeInterview(g, v, b)); err != nil {
@@ -98,6 +106,7 @@ func (s *Store) writeFiles(b *GradeBook, lab *grader.Lab, v view, formats []expo
 	if err := s.removeOutdated(current); err != nil {
 		return err
 	}
+
 	for _, system := range lms.FeedbackSystems {
 		if err := s.writeFeedbackArchive(b, v, system); err != nil {
 			return err
@@ -106,7 +115,8 @@ func (s *Store) writeFiles(b *GradeBook, lab *grader.Lab, v view, formats []expo
 	return s.export(b, v, formats)
 }
 
-// removeOutdated removes the files of former students and submissions. current has the others, in lowercase.
+// removeOutdated deletes the per-student files that this Report did not produce, such as the feedback of removed
+// students. current contains the paths to keep, in lowercase.
 func (s *Store) removeOutdated(current map[string]bool) error {
 	for _, pattern := range []string{"students/*/feedback.txt", "gradescope/*.json", "interviews/*.html"} {
 		names, _ := fs.Glob(os.DirFS(s.dir), pattern) // the pattern is valid
@@ -123,8 +133,9 @@ func (s *Store) removeOutdated(current map[string]bool) error {
 	return nil
 }
 
-// recordChanges lists the changes since the last grade book, and adds the points that students had before any
-// last changed. The grade book of that time is kept in grades.previous.json.
+// recordChanges sets b.Changes and each grade's previousFinal. If any grade changed, it first saves the old
+// grades.json as grades.previous.json. Otherwise it reads previousFinal from that file, so that repeating a command
+// doesn't erase the comparison.
 func (s *Store) recordChanges(b *GradeBook, past *pastBook) error {
 	b.Changes = b.changesSince(past)
 	if len(b.Changes) == 0 {
@@ -132,6 +143,7 @@ func (s *Store) recordChanges(b *GradeBook, past *pastBook) error {
 	} else if err := disk.Copy(filepath.Join(s.dir, "grades.previous.json"), filepath.Join(s.dir, "grades.json")); err != nil {
 		return err
 	}
+
 	before := past.gradesByID()
 	for _, g := range b.Students {
 		if was := before[g.ID]; was != nil {

@@ -1,5 +1,8 @@
 package batch
 
+// This file explains grades to the instructor: why a grade changed since the previous command, and how one student's
+// grade was calculated (--explain).
+
 import (
 	"cmp"
 	"encoding/json"
@@ -15,7 +18,7 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
-// Change is a grade that a command changes.
+// Change describes how a command changed a student's final points.
 type Change struct {
 	Student string  `json:"student"`
 	Before  float64 `json:"before"`
@@ -26,15 +29,17 @@ type Change struct {
 	Reason i18n.Text `json:"reason,omitzero"`
 }
 
-// pastBook is as much of an earlier grade book as explains a change.
+// A pastBook is the subset of an earlier grades.json that is needed for a comparison with the current grades.
 type pastBook struct {
 	Students []pastGrade `json:"students"`
 
-	// These can name any student, so an erasure must not write them back.
+	// notes and uploads are read from the file but never encoded. They can mention any student, so Store.Erase must
+	// not write them back.
 	notes   []i18n.Text
 	uploads []Upload
 }
 
+// A pastGrade is a student's Grade in a pastBook.
 type pastGrade struct {
 	ID         string      `json:"id"`
 	Key        string      `json:"key"`
@@ -46,14 +51,16 @@ type pastGrade struct {
 	Steps      []i18n.Text `json:"steps,omitempty"`
 }
 
-// readPastBook reads a grade book of the folder. It returns nil if there is none that this version can read.
-// The file is large, so it decodes one student at a time.
+// readPastBook reads grades.json or grades.previous.json. It returns nil if the file is missing or can't be parsed.
+// The file is large, so it is decoded one student at a time.
 func (s *Store) readPastBook(name string) *pastBook {
 	file, err := os.Open(filepath.Join(s.dir, name))
 	if err != nil {
 		return nil
 	}
 	defer file.Close()
+
+	// Skip to the key "students".
 	d := json.NewDecoder(file)
 	if open, _ := d.Token(); open != json.Delim('{') {
 		return nil
@@ -63,8 +70,10 @@ func (s *Store) readPastBook(name string) *pastBook {
 			return nil
 		}
 	}
+
 	b := &pastBook{}
-	for open, _ := d.Token(); open == json.Delim('[') && d.More(); { // null has no students
+	// In a grade book without students, the value is null instead of an array.
+	for open, _ := d.Token(); open == json.Delim('[') && d.More(); {
 		var g pastGrade
 		if d.Decode(&g) != nil {
 			return nil
@@ -76,7 +85,8 @@ func (s *Store) readPastBook(name string) *pastBook {
 	}
 
 	fields := map[json.Token]any{"notes": &b.notes, "uploads": &b.uploads}
-	for _, err := d.Token(); err == nil && d.More(); { // the first token ends the students
+	// Consume the bracket that closes the students, and then decode the remaining fields.
+	for _, err := d.Token(); err == nil && d.More(); {
 		key, _ := d.Token() // after an error, Decode fails too
 		err = d.Decode(cmp.Or(fields[key], any(new(json.RawMessage))))
 	}
@@ -91,7 +101,7 @@ func (b *GradeBook) asPastBook() *pastBook {
 	return p
 }
 
-// gradesByID returns the students who had a grade, by ID.
+// gradesByID returns the grades by student ID, without the students who were Ungraded. p may be nil.
 func (p *pastBook) gradesByID() map[string]*pastGrade {
 	all := make(map[string]*pastGrade)
 	for i := 0; p != nil && i < len(p.Students); i++ {
@@ -102,11 +112,12 @@ func (p *pastBook) gradesByID() map[string]*pastGrade {
 	return all
 }
 
-// changesSince lists the final points that differ from those of an earlier grade book, if there is one.
+// changesSince lists the students whose final points differ from their points in p. It returns nil only if p is nil.
 func (b *GradeBook) changesSince(p *pastBook) (list []Change) {
 	if p == nil {
 		return nil
 	}
+
 	list = []Change{}
 	before := p.gradesByID()
 	waiting := slices.Clone(b.Missing)
@@ -122,6 +133,8 @@ func (b *GradeBook) changesSince(p *pastBook) (list []Change) {
 		}
 		delete(before, g.ID)
 	}
+
+	// The students who remain in before had a grade and have none now.
 	for id, was := range before {
 		why := i18n.New("no longer in the results", "已不在结果中")
 		if slices.Contains(waiting, id) {
@@ -129,11 +142,12 @@ func (b *GradeBook) changesSince(p *pastBook) (list []Change) {
 		}
 		list = append(list, Change{Student: id, Before: was.Final, Gone: true, Reason: why})
 	}
+
 	slices.SortFunc(list, func(x, y Change) int { return strings.Compare(x.Student, y.Student) })
 	return list
 }
 
-// changeReason says why a grade differs from an earlier one.
+// changeReason explains why g differs from the student's earlier grade.
 func (g *Grade) changeReason(was *pastGrade) i18n.Text {
 	var why []i18n.Text
 	steps := slices.DeleteFunc(slices.Clone(g.Steps), func(t i18n.Text) bool { return slices.Contains(was.Steps, t) })
@@ -154,7 +168,7 @@ func (g *Grade) changeReason(was *pastGrade) i18n.Text {
 	return i18n.Join(append(why, steps...), semicolon)
 }
 
-// describeOrigin says where a student's attempt comes from.
+// describeOrigin returns the path of an attempt, and its author if that is not s.
 func describeOrigin(s *roster.Student, a *roster.Attempt) i18n.Text {
 	source := a.Path
 	if a.Commits != nil {
@@ -170,7 +184,8 @@ func describeOrigin(s *roster.Student, a *roster.Attempt) i18n.Text {
 	return i18n.Verbatim(source)
 }
 
-// formatStudents lists students in a message. An ID that is only a number follows the name.
+// formatStudents returns a sorted list of student IDs for a message. A numeric ID is shown with the student's name, as
+// in "Ada Lovelace [812]".
 func formatStudents(all ...*roster.Student) string {
 	var names []string
 	for _, s := range all {
@@ -184,6 +199,7 @@ func formatStudents(all ...*roster.Student) string {
 	return strings.Join(names, ", ")
 }
 
+// joinIDs returns the students' IDs, sorted and separated by commas. Equal teams yield equal strings.
 func joinIDs(all []*roster.Student) string {
 	var names []string
 	for _, s := range all {
@@ -193,7 +209,7 @@ func joinIDs(all []*roster.Student) string {
 	return strings.Join(names, ", ")
 }
 
-// formatAttemptTime formats the time of one of a grade's attempts. It returns "" if that is unknown.
+// formatAttemptTime formats the submission time of one of g's attempts. It returns "" if the time is unknown.
 func (b *GradeBook) formatAttemptTime(g *Grade, a *roster.Attempt) string {
 	switch at, ok := b.folder.course.resolveTime(a.When(), g.deadlines...); {
 	case !ok:
@@ -205,21 +221,24 @@ func (b *GradeBook) formatAttemptTime(g *Grade, a *roster.Attempt) string {
 	}
 }
 
-// Explain returns lines for the instructor with all attempts of a student, and each step from the points
-// of the tests to the final grade. b must come from MakeGradeBook or Report.
+// Explain returns lines of text for the instructor that list a student's attempts and show the calculation from the
+// test points to the final grade. b must come from MakeGradeBook or Report.
 func (b *GradeBook) Explain(name string) ([]i18n.Text, error) {
 	s, err := findStudent(b.folder.Roll, name)
 	if err != nil {
 		return nil, err
 	}
+
 	lines := []i18n.Text{i18n.Verbatim(formatStudents(s))}
 	if len(s.Mates) > 1 {
 		lines = append(lines, i18n.Sprintf("Team %s: %s", "小组 %s：%s", s.Team, formatStudents(s.Mates...)))
 	}
+
 	g := &Grade{Verdict: Ungraded}
 	if i := slices.IndexFunc(b.Students, func(g *Grade) bool { return g.student == s }); i >= 0 {
 		g = b.Students[i]
 	}
+
 	lines = append(lines, i18n.Sprintf("Attempts: %d (* counts)", "提交次数：%d（* 表示计分）", len(s.Attempts)))
 	for i, a := range s.Attempts {
 		mark := " "
@@ -236,12 +255,14 @@ func (b *GradeBook) Explain(name string) ([]i18n.Text, error) {
 		} else if x != nil {
 			worth = x.Verdict.Text()
 		}
+
 		cells := []i18n.Text{i18n.Verbatim(fmt.Sprintf("%s %d  %s", mark, i+1, a.Label)), when, worth, describeOrigin(s, a)}
 		if len(a.Team) > 1 {
 			cells = append(cells, i18n.Sprintf("team: %s", "小组：%s", formatStudents(a.Team...)))
 		}
 		lines = append(lines, i18n.Join(cells, i18n.Verbatim("  ")))
 	}
+
 	switch {
 	case s.Removed:
 		return append(lines, i18n.New("Removed from the results.", "已从结果中删除。")), nil
@@ -250,6 +271,7 @@ func (b *GradeBook) Explain(name string) ([]i18n.Text, error) {
 	case g.Verdict == Ungraded:
 		return append(lines, i18n.New("There is no grade yet. Run the batch again.", "还没有成绩。请重新运行批次。")), nil
 	}
+
 	lines = append(lines, i18n.Sprintf("Tests: %s of %s points", "测试：%s 分（满分 %s）", twoDecimals(g.Points), twoDecimals(g.Max)))
 	if g.record.Result != nil {
 		shown, _ := g.visibleResult(false)
@@ -264,6 +286,8 @@ func (b *GradeBook) Explain(name string) ([]i18n.Text, error) {
 		lines = append(lines, i18n.Verbatim("  ").Add(step))
 	}
 	lines = append(lines, i18n.Sprintf("Final grade: %s", "最终成绩：%s", twoDecimals(g.Final)))
+
+	// A teammate's exception can affect this grade, so show the reasons of current and former teammates too.
 	for _, m := range b.folder.Students {
 		shared := slices.ContainsFunc(s.Attempts, func(a *roster.Attempt) bool { return slices.Contains(a.Team, m) })
 		if r := b.folder.exceptions[m]; r != nil && (shared || slices.Contains(s.Mates, m)) {

@@ -1,5 +1,8 @@
 package batch
 
+// This file reports programs that look copied. It runs the comparison of package similar, and also exports the code
+// for JPlag, an external plagiarism detector.
+
 import (
 	"io"
 	"io/fs"
@@ -18,7 +21,7 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// givenCode reads the code that students started from.
+// givenCode returns the Go files that students started from, which do not count as copied.
 func (c *Course) givenCode(lab *grader.Lab) ([]submission.SourceFile, error) {
 	var given fs.FS
 	if c.givenFiles != nil {
@@ -28,8 +31,9 @@ func (c *Course) givenCode(lab *grader.Lab) ([]submission.SourceFile, error) {
 	} else if skeleton, err := labs.Skeleton(lab.Starter()); err == nil {
 		given = skeleton
 	} else {
-		return nil, nil // the lab has none
+		return nil, nil // the lab has no skeleton
 	}
+
 	var files []submission.SourceFile
 	err := fs.WalkDir(given, ".", func(name string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() || path.Ext(name) != ".go" {
@@ -53,6 +57,7 @@ func (s *Store) writeJPlag(grades []*Grade, given []submission.SourceFile) error
 	if err := os.RemoveAll(dir); err != nil {
 		return err
 	}
+
 	write := func(name string, data []byte) error {
 		name = filepath.Join(dir, filepath.FromSlash(name))
 		if err := os.MkdirAll(filepath.Dir(name), 0o777); err != nil {
@@ -65,6 +70,7 @@ func (s *Store) writeJPlag(grades []*Grade, given []submission.SourceFile) error
 			return err
 		}
 	}
+
 	for _, g := range onePerTeam(grades) {
 		if len(g.record.Functions) == 0 {
 			continue // it did not compile, or there is nothing to compare
@@ -84,15 +90,16 @@ func (s *Store) writeJPlag(grades []*Grade, given []submission.SourceFile) error
 	return nil
 }
 
-// maxShownPairs limits the pairs of one group in the class report.
+// maxShownPairs is the number of pairs that the class report shows for one group of similar programs.
 const maxShownPairs = 10
 
-// detectCopies looks for copied work, and prepares the code for JPlag. Gradescope grades one student,
-// without the folder with the given code.
+// detectCopies sets b.similar, and writes similar.json and the code for JPlag.
 func (s *Store) detectCopies(b *GradeBook, c *Course, lab *grader.Lab) error {
+	// There is nothing to compare. This happens on Gradescope, which also lacks the folder with the given code.
 	if len(b.Students) < 2 {
 		return nil
 	}
+
 	given, err := c.givenCode(lab)
 	if err != nil {
 		return err
@@ -101,11 +108,14 @@ func (s *Store) detectCopies(b *GradeBook, c *Course, lab *grader.Lab) error {
 	if err := disk.Create(filepath.Join(s.dir, "similar.json"), b.writeSimilar); err != nil {
 		return err
 	}
-	for _, group := range b.similar { // in a large group, these lists take much memory
+
+	// Free the function lists that the class report doesn't show. They use a lot of memory in a large group.
+	for _, group := range b.similar {
 		for i := maxShownPairs; i < len(group.Pairs); i++ {
 			group.Pairs[i].Functions = nil
 		}
 	}
+
 	b.listFile("similar.json")
 	b.listFile("jplag/")
 	return s.writeJPlag(b.Students, given)
@@ -114,9 +124,10 @@ func (s *Store) detectCopies(b *GradeBook, c *Course, lab *grader.Lab) error {
 // onePerTeam leaves out all but one member of each team, so that no submission is compared with itself.
 func onePerTeam(grades []*Grade) (all []*Grade) {
 	type work struct {
-		team       *roster.Student // its first member
+		team       *roster.Student // the first member, who stands for the team
 		submission string
 	}
+
 	seen := make(map[work]bool)
 	for _, g := range grades {
 		if g.attempt == nil || len(g.attempt.Team) < 2 {
@@ -137,7 +148,7 @@ func findCopies(grades []*Grade, given []Function) []Similar {
 	return similar.Find(all, given)
 }
 
-// writeSimilar writes the file that lists the groups.
+// writeSimilar writes the groups of similar programs in the format of similar.json.
 func (b *GradeBook) writeSimilar(w io.Writer) error {
 	type group struct {
 		Students []string `json:"students"`
@@ -152,7 +163,8 @@ func (b *GradeBook) writeSimilar(w io.Writer) error {
 	return writeInPieces(w, map[string]any{"format": RecordFormat, "groups": groups}, 4, pairs)
 }
 
-// noteCopies names the students with similar programs. The class report has a section for them instead.
+// noteCopies adds a note that names the students with similar programs. Report calls it after writing the class
+// report, which has a whole section about them instead.
 func (b *GradeBook) noteCopies(past *pastBook) {
 	var groups []string
 	for _, group := range b.similar {
@@ -164,6 +176,7 @@ func (b *GradeBook) noteCopies(past *pastBook) {
 		}
 		groups = append(groups, "["+joinFirstTen(names)+"]")
 	}
+
 	if groups != nil {
 		b.noteOnce(i18n.Sprintf("Similar programs, which may be copies: %s. report.html has the evidence",
 			"相似的程序，可能是抄袭：%s。证据见 report.html", joinFirstTen(groups)), past)

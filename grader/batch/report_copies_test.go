@@ -15,12 +15,12 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// disguisedNames are identifiers of the correct server that someone who copies it would replace.
+// disguisedNames matches the identifiers of the correct server that a plagiarist would rename.
 var disguisedNames = regexp.MustCompile(`\b(rf|args|reply|peer|entry|index|lastIndex|persist|startElection|becomeFollower|` +
 	`currentTerm|votedFor|matchIndex|nextIndex|commitIndex|lastApplied|RequestVote|AppendEntries|Term|VoteGranted)\b`)
 
-// disguise changes a file as someone does who wants to hide that it is a copy: other names,
-// another order, other comments and log messages.
+// disguise changes a file as a plagiarist would. It renames identifiers, reorders functions, replaces comments and
+// adds log messages.
 func disguise(src string) string {
 	src = regexp.MustCompile(`(?m)^\s*//.*\n`).ReplaceAllString(src, "")
 	parts := strings.Split(disguisedNames.ReplaceAllString(src, "${1}Of2"), "\nfunc ")
@@ -47,8 +47,8 @@ func sources(t testing.TB, dir string) (files []submission.SourceFile) {
 	return files
 }
 
-// A disguised copy has the same functions as the original. Another server has not, and neither
-// has code that everyone got.
+// A disguised copy is detected. An independent server is not reported, and neither is code that all students were
+// given.
 func TestSimilarFindsCopies(t *testing.T) {
 	original := sources(t, "../testdata/correct/raft")
 	copied := slices.Clone(original)
@@ -79,7 +79,7 @@ func TestSimilarFindsCopies(t *testing.T) {
 	}
 }
 
-// A wrong folder of given code ends a batch before it grades anything.
+// If the folder in the setting "given" is missing, the batch fails before it grades anything.
 func TestGivenCodeIsMissing(t *testing.T) {
 	o := mockOptions(t, t.TempDir())
 	o.Class = &Class{Students: []Student{{ID: "ada"}, {ID: "bob"}}}
@@ -103,7 +103,7 @@ func TestSimilarInALargeClass(t *testing.T) {
 	}
 }
 
-// Copies also behave the same, even if RPCs, their fields and the log messages have other names.
+// A copy also produces the same runs as the original, even with renamed RPCs and fields and other log messages.
 func TestSimilarInABatch(t *testing.T) {
 	dir := t.TempDir()
 	out := t.TempDir()

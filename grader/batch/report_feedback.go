@@ -1,5 +1,8 @@
 package batch
 
+// This file writes the feedback that a student receives: a text report and an HTML replay of a failing run. The
+// feedback uses the course's points, and omits the tests and seeds that the course file hides.
+
 import (
 	"bytes"
 	"cmp"
@@ -23,14 +26,15 @@ import (
 // feedbackHints is the number of hints that students see, unless the course file sets it.
 const feedbackHints = 1
 
-// writeFeedback writes feedback.txt for a student and, if the trace of the first failing run was
-// kept, feedback.html. It counts hidden tests but does not name them.
+// writeFeedback writes a student's feedback.txt and, if a failing run can be shown, feedback.html. The text gives the
+// number of hidden tests, but not their names.
 func (s *Store) writeFeedback(g *Grade, v view, b *GradeBook) error {
 	dir := filepath.Join(s.dir, "students", g.ID)
 	if err := disk.Write(filepath.Join(dir, "feedback.txt"), g.feedbackText(v)); err != nil {
 		return err
 	}
 	b.listFile("students/*/feedback.txt")
+
 	there, err := s.writeReplayPage(filepath.Join(dir, "feedback.html"), g, v)
 	if there {
 		g.replayPage = path.Join("students", g.ID, "feedback.html")
@@ -39,7 +43,8 @@ func (s *Store) writeFeedback(g *Grade, v view, b *GradeBook) error {
 	return err
 }
 
-// displayName returns the name that people read. An ID never changes, so it may spell a former name.
+// displayName returns the student's name, or the ID if the name is unknown. The name is preferred because an ID never
+// changes, so it may contain a former name.
 func (g *Grade) displayName() string { return cmp.Or(roster.SafeID(g.Name), g.ID) }
 
 // onlyDueParts returns the grade without the tests of the parts that aren't due yet.
@@ -70,6 +75,7 @@ func (g *Grade) feedbackText(v view) []byte {
 		b.WriteString(e.In(v.lang) + "\n")
 	}
 	b.WriteByte('\n')
+
 	if g.rejectedAttempt != nil {
 		b.Write(append(g.explainRejectedAttempt(v), '\n'))
 	}
@@ -77,27 +83,32 @@ func (g *Grade) feedbackText(v view) []byte {
 		b.Write(g.explainNoResult(v))
 		return b.Bytes()
 	}
+
 	o := v.options()
-	o.Verbose = false // one bug can fail 30 tests: show each reason once
+	o.Verbose = false // one bug can fail 30 tests, so show each reason only once
 	r := report.New(&b, o)
 	shown, hidden := g.visibleResult(v.hideTests)
 	r.Result(shown)
-	if shown.Status == grader.Failed { // otherwise the report has them
+	// The report of a passing result already lists the data races.
+	if shown.Status == grader.Failed {
 		r.Races(shown.Races())
 	}
+
 	if hidden > 0 {
 		b.WriteString("\n" + i18n.Sprintf(
 			"%d tests are hidden until the deadline. Their points are already included.",
 			"有 %d 项测试在截止时间之后才显示，分数已计入。", hidden).In(v.lang) + "\n")
 	}
-	if shown.Status != grader.Failed || o.HideSeeds { // otherwise the report has said it
+	// The report of a failure already names the Go release, unless seeds are hidden.
+	if shown.Status != grader.Failed || o.HideSeeds {
 		b.WriteString("\n" + i18n.Sprintf("Graded with %s. Use the same Go release to reproduce a run.",
 			"评分使用的是 %s。要重现某次运行，请使用相同的 Go 版本。", g.record.Spec.Go).In(v.lang) + "\n")
 	}
 	return b.Bytes()
 }
 
-// otherSteps returns the Steps without the late penalty, if the headline already explains that.
+// otherSteps returns the lines of g.Steps to print below the total. It omits the late penalty if the line with the
+// total already explains it.
 func (g *Grade) otherSteps() []i18n.Text {
 	if g.deductedDays > 0 && !g.hasPersonalPoints() {
 		return g.Steps[:len(g.Steps)-1]
@@ -111,7 +122,7 @@ func (g *Grade) explainRejectedAttempt(v view) []byte {
 	return append([]byte(head.In(v.lang)+"\n"), g.rejectedAttempt.explainNoResult(v)...)
 }
 
-// explainNoResult explains why there is no result.
+// explainNoResult explains why the tests did not run, for example with the compiler's errors.
 func (g *Grade) explainNoResult(v view) []byte {
 	var b bytes.Buffer
 	if len(g.record.Problems) > 0 {
@@ -124,7 +135,8 @@ func (g *Grade) explainNoResult(v view) []byte {
 			kind = submission.TooSlow
 		case g.Verdict == Nothing, g.record.Unrecognized:
 			kind, problems = submission.Usage, slices.Clone(problems)
-			for i := range problems { // the record's advice is for someone who runs grade
+			// The stored advice addresses someone who runs grade. Replace it with advice on how to submit.
+			for i := range problems {
 				problems[i].Advice = i18n.New(
 					"Submit only the folder with your lab's code, as a folder, a zip or a tar.gz.",
 					"请只提交装有实验代码的文件夹，可以直接提交，也可以打包成 zip 或 tar.gz。")
@@ -140,12 +152,13 @@ func (g *Grade) explainNoResult(v view) []byte {
 	return b.Bytes()
 }
 
-// Apply returns a result with the course's points, as the student may see it at a time, and the
+// Apply returns a copy of res with the course's points, as the student may see it at the time now. It also returns the
 // number of tests that are still hidden.
 func (c *Course) Apply(lab *grader.Lab, res *grader.Result, now time.Time) (*grader.Result, int) {
 	g := c.score(lab.ForEdition(res.Edition), Entry{}, &Record{Verdict: Graded, Result: res})
 	hideTests := c.hidesTestsAt(now)
 	shown, hidden := g.visibleResult(hideTests)
+
 	tests := slices.DeleteFunc(g.Tests, func(t TestGrade) bool { return hideTests && t.Hidden })
 	for i := range shown.Parts {
 		p := &shown.Parts[i]
@@ -157,18 +170,20 @@ func (c *Course) Apply(lab *grader.Lab, res *grader.Result, now time.Time) (*gra
 	return shown, hidden
 }
 
-// visibleResult returns the result with the course's points and without hidden tests, and the number of
-// hidden tests.
+// visibleResult returns the test results with the course's points and without dropped tests. If hideTests is set, it
+// also omits the hidden tests and returns their number. g.record must have a result.
 func (g *Grade) visibleResult(hideTests bool) (*grader.Result, int) {
 	res := *g.record.Result
 	res.Parts = nil
 	res.Points = 0
 	res.Max = 0
 	res.Status, res.Further = grader.Passed, g.visibleExtraTests(hideTests)
+
 	grades := make(map[string]TestGrade, len(g.Tests))
 	for _, t := range g.Tests {
 		grades[t.Part+"/"+t.Name] = t
 	}
+
 	hidden := 0
 	for _, p := range g.record.Result.Parts {
 		part := p
@@ -178,15 +193,18 @@ func (g *Grade) visibleResult(hideTests bool) (*grader.Result, int) {
 		if part.Status != grader.Absent {
 			part.Status = grader.Passed
 		}
+
 		for _, t := range p.Tests {
 			tg, counts := grades[t.Part+"/"+t.Name]
-			ran := tg.result != nil || tg.FullMarks // in the attempt that counts for this part
+			// tg comes from the attempt that counts for this part, which may not be the attempt of g.record.
+			ran := tg.result != nil || tg.FullMarks
 			if !counts || !ran {
 				continue
 			}
-			inCourse := t.InCourse // tg may be from an attempt that doesn't say
+
+			inCourse := t.InCourse // the result in tg may lack this field
 			if g.extraTests != nil {
-				inCourse = new(true)
+				inCourse = new(true) // the extra tests are in res.Further, so this is not one of them
 			}
 			if tg.FullMarks {
 				t.Status = grader.Passed
@@ -199,6 +217,7 @@ func (g *Grade) visibleResult(hideTests bool) (*grader.Result, int) {
 				hidden++
 				continue
 			}
+
 			t.Points = tg.Points
 			t.Max = tg.Max
 			t.InCourse = inCourse
@@ -209,12 +228,14 @@ func (g *Grade) visibleResult(hideTests bool) (*grader.Result, int) {
 			}
 			part.Tests = append(part.Tests, t)
 		}
+
 		part.Points, part.Max = round(part.Points), round(part.Max)
 		if len(part.Tests) > 0 || part.Status == grader.Absent {
 			res.Parts = append(res.Parts, part)
 		}
 		res.Points, res.Max = round(res.Points+part.Points), round(res.Max+part.Max)
 	}
+
 	if g.hideLines || res.Status != grader.Passed {
 		res.Vet = nil
 	}
@@ -225,21 +246,25 @@ func (g *Grade) visibleResult(hideTests bool) (*grader.Result, int) {
 // writes none if the trace was not kept, if the test is hidden, or if seeds are hidden, because
 // a trace reveals its seed.
 func (s *Store) writeReplayPage(file string, g *Grade, v view) (bool, error) {
+	// Remove the previous page first, because its test may be hidden now.
 	if err := disk.Remove(file); err != nil {
-		return false, err // one of before, which may now be hidden
+		return false, err
 	}
+
 	kept := s.readTrace(g.Key)
 	if kept == nil || kept.Trace == nil || !v.showSeeds {
 		return false, nil
 	}
 	g.replayTest = kept.Test
+
 	for _, t := range g.onlyDueParts().Tests {
-		// With several deadlines, the test may count from another attempt than the one with the trace.
+		// With per-part deadlines, the test's points may come from another attempt than the trace.
 		traced := t.Part+"/"+t.Name == kept.Test && t.result != nil && t.record == g.record
 		hidden := v.hideTests && t.Hidden
 		if !traced || hidden {
 			continue
 		}
+
 		for i := range t.result.Runs {
 			if run := &t.result.Runs[i]; run.Seed == kept.Seed {
 				page := &report.ReplayPage{

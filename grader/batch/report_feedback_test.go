@@ -11,7 +11,7 @@ import (
 	"github.com/raftlab/raftlab/grader/report/export"
 )
 
-// Until the deadline students do not see what is hidden; they see it afterwards.
+// Students see hidden tests only after the deadline.
 func TestFeedbackHidesUntilTheDeadline(t *testing.T) {
 	subs := t.TempDir()
 	out := t.TempDir()

@@ -1,5 +1,8 @@
 package batch
 
+// This file writes the class report (report.html) and the formats for other tools, such as JUnit and Gradescope. Each
+// grade is first converted to an export.Sheet, from which package export renders all formats.
+
 import (
 	"bytes"
 	"errors"
@@ -15,15 +18,16 @@ import (
 	"github.com/raftlab/raftlab/grader/report/export"
 )
 
-// view is what a reader may see, and in which language.
+// A view determines how much of a result a reader may see, and in which language.
 type view struct {
 	lang      string
-	hints     int
-	hideTests bool // hidden tests are kept back
-	showSeeds bool // seeds may be seen
+	hints     int  // the number of hint levels to show
+	hideTests bool // whether the tests in feedback.hidden are withheld
+	showSeeds bool
 }
 
-// studentView returns what students may see at a time.
+// studentView returns the view of students at the time now. extensions are deadlines from outside the course file,
+// which also delay the release of hidden tests.
 func (c *Course) studentView(now time.Time, extensions ...time.Time) view {
 	v := view{lang: "en", hints: feedbackHints, hideTests: c.hidesTestsAt(now, extensions...)}
 	pastDeadline := c.hasDeadline() && !v.hideTests
@@ -37,14 +41,14 @@ func (c *Course) studentView(now time.Time, extensions ...time.Time) view {
 	return v
 }
 
-// forInstructor returns the instructor's view.
+// forInstructor returns a copy of v that shows all tests and seeds.
 func (v view) forInstructor() view { return view{lang: v.lang, hints: v.hints, showSeeds: true} }
 
 func (v view) options() report.Options {
 	return report.Options{Lang: v.lang, Width: 100, Verbose: true, Hints: v.hints, HideSeeds: !v.showSeeds}
 }
 
-// sheet returns a grade for other tools.
+// sheet converts a grade to the input of package export.
 func (g *Grade) sheet(title string, v view) *export.Sheet {
 	s := &export.Sheet{
 		Student: g.ID, Name: g.Name, Page: g.replayPage, Player: g.replayTest, Interview: g.interviewPage, Before: g.previousFinal, Title: title,
@@ -54,6 +58,7 @@ func (g *Grade) sheet(title string, v view) *export.Sheet {
 	for _, step := range g.otherSteps() {
 		s.Steps = append(s.Steps, step.In(v.lang))
 	}
+
 	o := v.options()
 	switch g.Verdict {
 	case Graded:
@@ -68,6 +73,7 @@ func (g *Grade) sheet(title string, v view) *export.Sheet {
 	if g.rejectedAttempt != nil {
 		s.Why = string(g.explainRejectedAttempt(v))
 	}
+
 	if g.Verdict != Graded {
 		s.Where = export.Places(g.record.Problems, v.lang)
 		if len(s.Where) == 0 {
@@ -78,6 +84,7 @@ func (g *Grade) sheet(title string, v view) *export.Sheet {
 	}
 	s.Facts = append(s.Facts, export.Fact{Name: "submission", Value: g.Submission},
 		export.Fact{Name: "record", Value: g.Key})
+
 	for _, t := range g.Tests {
 		x := export.Test{Part: t.Part, Name: t.Name, Title: t.Title.In(v.lang)}
 		if t.result != nil {
@@ -89,9 +96,8 @@ func (g *Grade) sheet(title string, v view) *export.Sheet {
 	return s
 }
 
-// studentFiles and classFiles name the file of each format: one for each student, whose name is *, or
-// one for all. Students may get everything in their folder, so the file for Gradescope is
-// elsewhere: it contains hidden tests.
+// studentFiles and classFiles give the path of each format in the results folder. A * stands for the student's ID.
+// Students may receive everything in students/ID, so the Gradescope file, which contains hidden tests, is elsewhere.
 var (
 	studentFiles = map[export.Format]string{export.Markdown: "students/*/feedback.md",
 		export.Gradescope: "gradescope/*.json", export.Classroom: "students/*/classroom.json"}
@@ -99,24 +105,28 @@ var (
 		export.Annotations: "annotations.txt"}
 )
 
-// export writes the grade book in the given formats. It removes the files of all other formats,
-// because they may be out of date. It comes last, and frees the records as it goes.
+// export writes the grade book in the given formats. It removes the files of all other formats, because they may be
+// out of date. It releases the records to save memory, so it must run after all other code that reads them.
 func (s *Store) export(b *GradeBook, v view, formats []export.Format) error {
 	title := b.Course
 	if title == "" {
 		title = b.Lab
 	}
+
 	s.records.Clear()
 	var all []*export.Sheet
 	for _, g := range b.Students {
 		all = append(all, g.sheet(title, v.forInstructor()))
 		seen := g.sheet(title, v)
-		due := seen // an autograder also shows the part that the student is working on
+		// The Markdown feedback omits the parts that aren't due yet. The autograder formats keep them, because the
+		// student is working on them.
+		due := seen
 		if g.partsNotDue != nil {
 			due = g.onlyDueParts().sheet(title, v)
 		}
 		seen.Student, due.Student = g.displayName(), g.displayName()
 		g.dropRecords()
+
 		for f, pattern := range studentFiles {
 			if err := s.writeOrRemove(b, pattern, g.ID, slices.Contains(formats, f), func(w *bytes.Buffer) error {
 				switch f {
@@ -134,13 +144,14 @@ func (s *Store) export(b *GradeBook, v view, formats []export.Format) error {
 	return s.exportClass(b, v, formats, title, all)
 }
 
-// classReportSheets returns the sheets for the class report, which has names instead of IDs, and only the parts that
-// are due. It also returns those names by ID.
+// classReportSheets returns copies of the sheets for the class report, which shows names instead of IDs and omits the
+// parts that aren't due yet. It also returns the displayed names by student ID.
 func (b *GradeBook) classReportSheets(all []*export.Sheet) (sheets []*export.Sheet, names map[string]string) {
 	names, namesakes := make(map[string]string), make(map[string]int)
 	for _, g := range b.Students {
 		namesakes[g.displayName()]++
 	}
+
 	for i, g := range b.Students {
 		s := *all[i]
 		s.Name = ""
@@ -161,7 +172,8 @@ func (b *GradeBook) classReportSheets(all []*export.Sheet) (sheets []*export.She
 	return sheets, names
 }
 
-// isOnTrack reports whether some parts aren't due yet, and the student has half the points of the others.
+// isOnTrack reports whether some parts aren't due yet and the student has at least half the points of the parts that
+// are due. The class report does not list such a student as needing help, despite a low total.
 func (g *Grade) isOnTrack() bool {
 	points, maxPoints := 0.0, 0.0
 	for _, t := range g.onlyDueParts().Tests {
@@ -187,6 +199,7 @@ func (s *Store) exportClass(b *GradeBook, v view, formats []export.Format, title
 		}
 	}
 	class.Help = slices.DeleteFunc(class.Help, func(r export.Row) bool { return onTrack[r.Student] })
+
 	for _, n := range b.Notes {
 		class.Notes = append(class.Notes, n.In(v.lang))
 	}
@@ -205,11 +218,13 @@ func (s *Store) exportClass(b *GradeBook, v view, formats []export.Format, title
 		}
 		class.AddSimilar(students, evidence)
 	}
+
 	if err := s.writeOrRemove(b, "report.html", "", true, func(w *bytes.Buffer) error { return export.WriteClass(w, class) }); err != nil {
 		return err
 	}
 	for f, name := range classFiles {
-		if f == export.JUnit && slices.Contains(formats, f) { // too large for a buffer
+		// The JUnit file is too large for a buffer, so stream it to disk.
+		if f == export.JUnit && slices.Contains(formats, f) {
 			b.listFile(name)
 			if err := disk.Create(filepath.Join(s.dir, name), func(w io.Writer) error { return export.WriteJUnit(w, title, all) }); err != nil {
 				return err
@@ -228,8 +243,8 @@ func (s *Store) exportClass(b *GradeBook, v view, formats []export.Format, title
 	return nil
 }
 
-// writeOrRemove writes a file of the results folder if its contents have changed, or removes it. A * in the
-// pattern of its name stands for the student.
+// writeOrRemove writes a file of the results folder if want is set, and removes it otherwise. It also removes the file
+// if write returns export.ErrUngraded. The path is pattern, with student substituted for the *.
 func (s *Store) writeOrRemove(b *GradeBook, pattern, student string, want bool, write func(*bytes.Buffer) error) error {
 	name := filepath.Join(s.dir, filepath.FromSlash(strings.Replace(pattern, "*", student, 1)))
 	var data bytes.Buffer
@@ -240,6 +255,7 @@ func (s *Store) writeOrRemove(b *GradeBook, pattern, student string, want bool, 
 		}
 		want = err == nil
 	}
+
 	if !want {
 		return disk.Remove(name)
 	}
@@ -247,6 +263,7 @@ func (s *Store) writeOrRemove(b *GradeBook, pattern, student string, want bool, 
 	return disk.Write(name, data.Bytes())
 }
 
+// dropRecords clears g's references to test results, so that they can be garbage collected.
 func (g *Grade) dropRecords() {
 	g.record = nil
 	g.rejectedAttempt = nil

@@ -38,7 +38,7 @@ func TestCourseWithholdsLines(t *testing.T) {
 func TestEvidenceWithLinesIsWithheldInAnyWording(t *testing.T) {
 	marked := i18n.Verbatim("a goroutine was paused at raft.go:7")
 	other := i18n.Verbatim("server 1 printed: x")
-	stored := []i18n.Text{ // as releases without the mark wrote them
+	stored := []i18n.Text{ // as written by releases without EvidenceWithLines
 		i18n.Verbatim("grade vet, raft.go:7: the lock is never released"),
 		i18n.Verbatim("grade held a goroutine of server 1 at raft.go:7, from 0.958 s to 1.473 s."),
 	}

@@ -1,5 +1,8 @@
 package batch
 
+// This file prepares interviews: oral exams in which an examiner asks a student about a run of the student's own
+// program. The grading process picks the run and generates the questions, and Report writes them as an HTML page.
+
 import (
 	"bytes"
 	"context"
@@ -16,8 +19,8 @@ import (
 	"github.com/raftlab/raftlab/internal/explain"
 )
 
-// Interview holds questions about one of a submission's runs, with the run. Each student gets
-// some of them, also if others submitted the same code.
+// Interview contains one run of a submission and questions about it. Each student gets a selection of the questions
+// that depends on their ID, even if several students submitted the same code.
 type Interview struct {
 	Test      string             `json:"test"` // part/test
 	Result    *grader.TestResult `json:"result"`
@@ -26,16 +29,16 @@ type Interview struct {
 	Variables *grader.Variables  `json:"variables,omitempty"`
 }
 
-// Runs for interviews have enough events to ask about, but can be repeated quickly.
+// A run for an interview must have enough events to ask about, and be short enough to repeat quickly.
 const (
 	minSteps     = 200
 	maxSteps     = 6000
-	runsTried    = 4
-	minQuestions = 3 // questions; unfinished servers do too little to ask about
+	runsTried    = 4 // the maximum number of candidate runs to repeat
+	minQuestions = 3 // an unfinished server does too little to reach this
 )
 
-// prepareInterview chooses a run that gives enough questions. The choice depends on the submission's
-// hash, so students get different runs.
+// prepareInterview chooses a run that yields enough questions, or returns nil if it finds none. The choice depends on
+// the submission's hash, so different submissions get different runs.
 func prepareInterview(ctx context.Context, program *grader.Program, res *grader.Result, submission string) (*Interview, error) {
 	var runs []grader.Run
 	for _, p := range res.Parts {
@@ -47,6 +50,7 @@ func prepareInterview(ctx context.Context, program *grader.Program, res *grader.
 			}
 		}
 	}
+
 	hash, err := hex.DecodeString(submission)
 	if err != nil {
 		return nil, err
@@ -65,6 +69,7 @@ func prepareInterview(ctx context.Context, program *grader.Program, res *grader.
 		if askable < minQuestions || !better {
 			continue
 		}
+
 		trace, err := rec.Outcome.Trace.Encode()
 		if err != nil || len(trace) > maxTrace {
 			continue
@@ -87,14 +92,17 @@ func (s *Store) writeInterview(g *Grade, v view, b *GradeBook) error {
 	if kept == nil || kept.Interview == nil || g.Verdict != Graded {
 		return nil
 	}
+
 	i := kept.Interview
 	student := sha256.Sum256([]byte(g.ID))
 	questions := grader.ChooseQuestions(i.Questions, binary.BigEndian.Uint64(student[:]))
+
 	var page bytes.Buffer
 	if err := report.WriteReplayPage(&page, &report.ReplayPage{Lang: v.lang, Lab: g.lab, Test: i.Result, Run: &i.Result.Runs[0],
 		Trace: i.Trace, Variables: i.Variables, Questions: questions}); err != nil {
 		return err
 	}
+
 	g.interviewPage = path.Join("interviews", g.ID+".html")
 	b.listFile("interviews/*.html")
 	return disk.Write(filepath.Join(s.dir, filepath.FromSlash(g.interviewPage)), page.Bytes())

@@ -11,7 +11,8 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 )
 
-// writeLists writes the files in which an instructor finds a mistake, and the IDs for correcting it.
+// writeLists writes attempts.csv, inputs.csv and unresolved.txt. The instructor uses these files to find mistakes in
+// the input, and to look up the IDs of attempts and files that need a correction.
 func (s *Store) writeLists(b *GradeBook) error {
 	if err := s.writeOrRemove(b, "attempts.csv", "", true, b.writeAttempts); err != nil {
 		return err
@@ -27,11 +28,13 @@ func (s *Store) writeLists(b *GradeBook) error {
 	})
 }
 
+// writeAttempts writes attempts.csv, which has a row for each attempt of each student.
 func (b *GradeBook) writeAttempts(buf *bytes.Buffer) error {
 	grades := make(map[*roster.Student]*Grade)
 	for _, g := range b.Students {
 		grades[g.student] = g
 	}
+
 	w := csv.NewWriter(buf)
 	w.Write([]string{"student", "number", "attempt", "counts_for", "points", "submitted", "time_from", "team", "source"})
 	for _, s := range enrolledStudents(b.folder.Roll) {
@@ -54,14 +57,17 @@ func (b *GradeBook) writeAttempts(buf *bytes.Buffer) error {
 			if len(a.Team) > 1 {
 				team = joinIDs(a.Team)
 			}
+
 			w.Write([]string{safeCell(s.ID), strconv.Itoa(i + 1), a.Label, safeCell(strings.Join(g.partsOf(a), " ")), worth,
 				b.formatAttemptTime(g, a), safeCell(a.TimeSource()), safeCell(team), safeCell(describeOrigin(s, a).En)})
 		}
 	}
+
 	w.Flush()
 	return w.Error()
 }
 
+// writeInputs writes inputs.csv, which has a row for each version of each input file.
 func (b *GradeBook) writeInputs(buf *bytes.Buffer) error {
 	w := csv.NewWriter(buf)
 	w.Write([]string{"id", "file", "status", "passed", "submissions", "rows", "merged_from"})

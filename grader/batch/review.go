@@ -1,5 +1,8 @@
 package batch
 
+// This file collects the notes that ask the instructor to check a grade before uploading it, and remembers which notes
+// the instructor confirmed. The checks themselves are mostly in the other review_*.go files.
+
 import (
 	"cmp"
 	"maps"
@@ -14,28 +17,31 @@ import (
 	"github.com/raftlab/raftlab/internal/coursefile"
 )
 
-// A review collects what the instructor has to decide. Each note stays until its remedy or --confirm ends it.
+// A review collects the unresolved notes of one Report. Each note appears after every command until the instructor
+// fixes its cause or accepts it with --confirm.
 type review struct {
 	*GradeBook
-	storedStates, states map[string]reviewState // before and after this command
-	confirmedIDs         map[string]bool        // the IDs in Course.Confirm
+	storedStates, states map[string]reviewState // highest.json before and after this command, by student ID
+	confirmedIDs         map[string]bool        // the IDs of the students that Course.Confirm names
 }
 
-// wholeClass is the key of the peak with the confirmed settings. No student has this ID.
+// wholeClass is the key in highest.json for notes that concern no single student, such as notes about settings.
 const wholeClass = ""
 
-// review fills b.Unresolved, and stores the peaks and the confirmations. past is the last grade book.
+// review runs all checks, fills b.Unresolved, and updates highest.json. past is the previous grade book, or nil.
 func (s *Store) review(b *GradeBook, uploads *uploader, lab *grader.Lab, past *pastBook, now time.Time) error {
 	old, err := s.readReviewStates()
 	if err != nil {
 		return err
 	}
+
 	r := &review{b, old, make(map[string]reviewState), make(map[string]bool)}
 	for _, name := range b.folder.course.Confirm {
-		if student, _ := b.folder.Find(name); student != nil { // unanswered has checked it
+		if student, _ := b.folder.Find(name); student != nil { // ambiguityError reported bad names
 			r.confirmedIDs[student.ID] = true
 		}
 	}
+
 	r.checkLoweredGrades(past)
 	r.checkUploads(uploads)
 	r.checkSettings(lab, now)
@@ -45,15 +51,17 @@ func (s *Store) review(b *GradeBook, uploads *uploader, lab *grader.Lab, past *p
 	r.checkTimes()
 	r.checkClones()
 	r.checkParts()
+
 	return s.writeReviewStates(r.states)
 }
 
+// confirms reports whether this command's --confirm covers the student with the given ID.
 func (r *review) confirms(id string) bool {
 	return r.confirmedIDs[id] || slices.Contains(r.folder.course.Confirm, everyone)
 }
 
-// updateConfirmation reports whether the instructor has accepted a note about a student and a subject, and remembers
-// that. Only a note that an earlier command has shown can be confirmed. id is the student's ID.
+// updateConfirmation records that a note applies to a student, and reports whether the instructor confirmed it, now or
+// earlier. --confirm affects only notes that an earlier command showed, so nothing is confirmed unseen.
 func (r *review) updateConfirmation(studentID, noteID, subject string) bool {
 	key := noteKey(noteID, subject)
 	state := r.states[studentID]
@@ -65,7 +73,7 @@ func (r *review) updateConfirmation(studentID, noteID, subject string) bool {
 	return state.Notes[key]
 }
 
-// noteKey returns the key of a note in peak.Notes. It doesn't depend on the note's wording.
+// noteKey returns the key of a note in reviewState.Notes. It doesn't depend on the note's wording.
 func noteKey(noteID, subject string) string {
 	name := cmp.Or(releasedNoteNames[noteID], noteID)
 	return ledger.Hash([]byte(name + subject))[:12]
@@ -73,7 +81,7 @@ func noteKey(noteID, subject string) string {
 
 var confirmHint = i18n.New(". If it is right: --confirm all", "。确认无误：--confirm all")
 
-// noteAssumption lists the students whose grades rest on a guess that nobody has confirmed.
+// noteAssumption adds a note that lists the students whose grades rest on an unconfirmed assumption.
 func (r *review) noteAssumption(noteID string, message, remedy i18n.Text, subjectOf subjectFunc) {
 	r.noteStudents(message, remedy.Add(confirmHint), func(g *Grade) string {
 		if text := subjectOf(g); text != "" && !r.updateConfirmation(g.ID, noteID, text) {
@@ -83,7 +91,8 @@ func (r *review) noteAssumption(noteID string, message, remedy i18n.Text, subjec
 	})
 }
 
-// keepConfirmations is for a guess that this command doesn't list, but that an earlier one may have listed.
+// keepConfirmations carries over the stored state of a note that this command doesn't show. Otherwise the note's
+// confirmations would be dropped from highest.json.
 func (r *review) keepConfirmations(noteID string, subjectOf subjectFunc) {
 	for _, g := range r.Students {
 		text := subjectOf(g)
@@ -93,7 +102,8 @@ func (r *review) keepConfirmations(noteID string, subjectOf subjectFunc) {
 	}
 }
 
-// noteStudents lists the students whose grades lack information. That can't be confirmed.
+// noteStudents adds an unresolved note that lists the students for whom subjectOf is not "". Unlike noteAssumption, it
+// ignores confirmations, so it suits problems that must be fixed, such as a missing submission time.
 func (r *review) noteStudents(message, remedy i18n.Text, subjectOf subjectFunc) {
 	var students []i18n.Text
 	for _, g := range r.Students {
@@ -102,7 +112,8 @@ func (r *review) noteStudents(message, remedy i18n.Text, subjectOf subjectFunc) 
 			continue
 		}
 
-		// Confirmations are stored by subject, so the word that explains an ID is only added here.
+		// If the subject is a list of attempt IDs, label it with "attempt". The label can't be part of the subject,
+		// because confirmations are stored under a hash of the subject.
 		first, _, _ := strings.Cut(text, " ")
 		if g.student.Attempt(strings.TrimSuffix(first, ",")) != nil {
 			students = append(students, i18n.Sprintf("%s (attempt %s)", "%s（提交 %s）", formatStudents(g.student), text))
@@ -110,12 +121,13 @@ func (r *review) noteStudents(message, remedy i18n.Text, subjectOf subjectFunc) 
 			students = append(students, i18n.Sprintf("%s (%s)", "%s（%s）", formatStudents(g.student), text))
 		}
 	}
+
 	if students != nil {
 		r.addUnresolved(i18n.Sprintf("%s: %s. %s", "%s：%s。%s", message, i18n.Join(students, comma), remedy))
 	}
 }
 
-// noteFinding adds a finding that the instructor can confirm, unless it is empty.
+// noteFinding adds a note about the settings in f, if there are any.
 func (r *review) noteFinding(f coursefile.Finding) {
 	if len(f.Keys) > 0 {
 		r.addUnresolved(f.Message().Add(confirmHint))
@@ -127,7 +139,7 @@ func (r *review) addUnresolved(note i18n.Text) {
 	r.Unresolved = append(r.Unresolved, note)
 }
 
-// noteGrades adds the notes about the grades that need no decision.
+// noteGrades adds informational notes, which need no confirmation.
 func (b *GradeBook) noteGrades(past *pastBook) {
 	var penalized []string
 	releases := make(map[string]bool)
@@ -141,9 +153,11 @@ func (b *GradeBook) noteGrades(past *pastBook) {
 			releases[g.record.Spec.Go] = true
 		}
 	}
+
 	if penalized != nil {
 		b.Notes = append(b.Notes, i18n.Sprintf("Late penalty: %s", "迟交扣分：%s", joinFirstTen(penalized)))
 	}
+
 	if late && b.folder.course.hasLatePenalty() && slices.ContainsFunc(b.Uploads, func(u *Upload) bool { return u.System == lms.Canvas }) {
 		note := i18n.New("Turn off the late policy in Canvas before you upload, or it deducts for lateness a second time",
 			"上传前请关闭 Canvas 的迟交规则，否则它会再扣一次分")
@@ -153,13 +167,15 @@ func (b *GradeBook) noteGrades(past *pastBook) {
 		}
 		b.noteOnce(note, past)
 	}
+
 	if len(releases) > 1 {
 		b.Notes = append(b.Notes, i18n.Sprintf("The results come from several Go releases: %s. To use one for everyone, add --regrade",
 			"这些结果来自不同的 Go 版本：%s。要对所有人使用同一个版本，请加上 --regrade", joinFirstTen(slices.Sorted(maps.Keys(releases)))))
 	}
 }
 
-// noteOnce adds a note that needs to be read only once. past is the last grade book, or nil.
+// noteOnce adds a note that the instructor needs to read only once. If the previous grade book, which may be nil, had
+// the same note, it is also listed in b.Repeated.
 func (b *GradeBook) noteOnce(note i18n.Text, past *pastBook) {
 	b.Notes = append(b.Notes, note)
 	if past != nil && slices.Contains(past.notes, note) {

@@ -11,16 +11,20 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 )
 
-// This file lists the guesses that a grade can rest on. Each has an ID, a sentence, a remedy, and a subject.
-// Results folders store their confirmations under the IDs, so an ID must never change.
+// This file lists the assumptions that a grade can rest on when the input is unclear, for example that a roster row
+// with an unknown name is another student. Each note about an assumption has an ID, a message, a remedy, and a
+// function that finds the affected students. Results folders store confirmations by ID, so an ID must never change.
 
-// A subjectFunc returns the files, attempts or parts that a guess about a grade concerns, or "" if it doesn't apply.
+// A subjectFunc returns the subject of a note for one student: the names of the affected files, attempts or parts,
+// such as "teams.csv". It returns "" if the note does not apply to the student.
 type subjectFunc func(*Grade) string
 
+// rosterAssumption returns the subjectFunc for an assumption that package roster made while matching the input.
 func rosterAssumption(guess roster.Guess) subjectFunc {
 	return func(g *Grade) string { return g.student.Guesses[guess] }
 }
 
+// attemptsWhere returns a subjectFunc that lists the student's attempts for which applies is true.
 func attemptsWhere(applies func(*Grade, *roster.Attempt) bool) subjectFunc {
 	return func(g *Grade) string {
 		var labels []string
@@ -33,18 +37,19 @@ func attemptsWhere(applies func(*Grade, *roster.Attempt) bool) subjectFunc {
 	}
 }
 
-// countedAttemptsWhere is attemptsWhere for the attempts that count.
+// countedAttemptsWhere is like attemptsWhere, but considers only the attempts that count for at least one part.
 func countedAttemptsWhere(applies func(*Grade, *roster.Attempt) bool) subjectFunc {
 	return attemptsWhere(func(g *Grade, a *roster.Attempt) bool { return g.partsOf(a) != nil && applies(g, a) })
 }
 
-// lastAttemptWhere is attemptsWhere for the last attempt.
+// lastAttemptWhere is like attemptsWhere, but considers only the student's last attempt.
 func lastAttemptWhere(applies func(*Grade, *roster.Attempt) bool) subjectFunc {
 	return attemptsWhere(func(g *Grade, a *roster.Attempt) bool {
 		return a == g.student.Attempts[len(g.student.Attempts)-1] && applies(g, a)
 	})
 }
 
+// partsWhere returns a subjectFunc that lists the parts for which applies is true.
 func partsWhere(applies func(*Grade, *script.Part) bool) subjectFunc {
 	return func(g *Grade) string {
 		var names []string
@@ -63,35 +68,45 @@ var (
 		`要指定计分的提交，请把 attempts.csv 里它的 ID 写进课程文件的 [students.NAME] 下：attempt = "ID"；只针对 election 等单个部分时写 attempts.election = "ID"`)
 )
 
+// checkPeople lists the assumptions about the students' identities and teams.
 func (r *review) checkPeople() {
 	r.noteAssumption("stranger",
 		i18n.New("A row fits nobody in the grade book or the downloads, so it counts as another student", "有一行与成绩册和下载文件里的学生都对不上，所以算作另一名学生"),
 		i18n.New("Write the name as in grades.csv, and pass the list again", "请使用 grades.csv 里的名称，再给出一次名单"), rosterAssumption(roster.Stranger))
+
 	r.noteAssumption("shared-number",
 		i18n.New("Files count for one student, because their names have the same number, which looks like a user ID in Canvas", "文件名里有相同的数字，看起来像 Canvas 的用户编号，所以这些文件算作同一名学生的"),
 		i18n.New("If they are from different students, --withdraw them, name each file after its student, and pass them again", "如果它们来自不同的学生，请用 --withdraw 撤回，把每个文件改成学生的名称，再给出一次"), rosterAssumption(roster.SharedNumber))
+
 	gone := findDropouts(r.folder.Roll)
 	r.noteAssumption("dropout",
 		i18n.New("Not in the newest grade book, so the upload has their rows from an older one", "不在最新的成绩册里，所以上传文件沿用较早成绩册里的行"),
 		i18n.New("If they have left the course, use --remove", "如果他们已经退课，请使用 --remove"), func(g *Grade) string { return string(gone[g.student]) })
+
 	r.noteAssumption("other-assignment",
 		i18n.New("A worksheet may belong to another assignment, because it has other numbers", "评分表里的编号变了，可能属于另一项作业"),
 		i18n.New("Take the wrong one and its download back with --withdraw", "请用 --withdraw 撤回给错的评分表和对应的下载文件"), rosterAssumption(roster.OtherAssignment))
+
 	r.noteAssumption("twin-list",
 		i18n.New("An extension still counts, although a later list with the same name lacks it", "之后的同名名单里没有这次延期，但它仍然有效"),
 		i18n.New("To replace the earlier list, --withdraw it", "要取代较早的名单，请用 --withdraw 撤回它"), rosterAssumption(roster.TwinList))
+
 	r.noteAssumption("group-kind",
 		i18n.New("A group counts as a team if one member submitted, and as a section if several did", "只有一人提交的分组算作小组，多人提交的算作班级"),
 		i18n.New(`Set groups = "teams" or groups = "sections"`, `请设置 groups = "teams" 或 groups = "sections"`), rosterAssumption(roster.GroupKind))
+
 	r.noteAssumption("two-teams",
 		i18n.New("A list puts a student into two teams, and the first one counts", "名单把一名学生分到了两个小组，以第一个为准"),
 		i18n.New("Delete the wrong row, and pass the list again", "请删除错误的那一行，再给出一次名单"), rosterAssumption(roster.TwoTeams))
+
 	r.noteAssumption("unlisted-member",
 		i18n.New("A list names only a part of a team, so nobody else joins or leaves it", "名单只列出了小组的部分成员，所以没有别人加入或离开"),
 		i18n.New("Add all members to the list, former ones with another team or none, and pass it again", "请把全部成员加进名单，已离开的写上别的小组或留空，再给出一次"), rosterAssumption(roster.Unlisted))
+
 	r.noteAssumption("other-group",
 		i18n.New("Canvas names a file after another group than the team that it counts for", "Canvas 文件名里的小组与这份提交计入的小组不符"),
 		i18n.New("Pass that download together with a list of its teams, named as in Canvas", "请把该下载文件和它的分组名单一起给出，组名要与 Canvas 一致"), r.filesOfOtherGroup())
+
 	c := r.folder.course
 	r.noteAssumption("former-team",
 		i18n.New("The last attempt counts for a former team", "最后一次提交计入的是以前的小组"),
@@ -131,6 +146,7 @@ func (r *review) checkUnreadable() {
 	r.noteAssumption("unreadable-attempt",
 		i18n.New("One of several attempts can't be opened, or it is unclear which of its code to grade", "多次提交中有一次无法打开，或无法确定该评其中哪些代码"),
 		chooseAttemptRemedy, attemptsWhere(oneOfSeveral))
+
 	r.noteAssumption("unreadable-submission",
 		i18n.New("A submission earns no points, because it is unreadable, is too big or has no Go code", "提交无法读取、太大或没有 Go 代码，所以没有得分"),
 		i18n.New("Pack its code as a zip or ask for a new one, name the file after the student, and pass it", "请把其中的代码重新打包成 zip 或让学生重交，以学生的名称命名后给出"),
@@ -141,6 +157,7 @@ func (r *review) checkUnreadable() {
 			_, record := f.entry(g.student, a)
 			return cannotOpen(record) || record.Verdict == Nothing
 		}))
+
 	r.noteStudents(i18n.New("Not graded, because a file is missing or can't be read on this machine", "文件不存在，或在这台机器上无法读取，所以没有评分"),
 		i18n.New("Correct its path or its permissions, and pass it again", "请改正它的路径或权限，再给出一次"),
 		func(g *Grade) string {
@@ -156,6 +173,7 @@ func (f *folder) choosesAttempt(g *Grade) bool {
 	return f.chosenAttempt(g.student) != nil || f.partChoices[g.student] != nil
 }
 
+// checkAttempts lists the assumptions about which upload is a student's latest attempt.
 func (r *review) checkAttempts() {
 	f := r.folder
 	r.noteAssumption("unknown-order",
@@ -165,20 +183,24 @@ func (r *review) checkAttempts() {
 			n := len(all)
 			return n > 1 && a == all[n-1] && roster.UnknownOrder(all[n-2], a) && !f.choosesAttempt(g)
 		}))
+
 	r.noteAssumption("draft",
 		i18n.New("Graded, although it is only a draft", "只是草稿，但仍然评了分"),
 		i18n.New("To leave it out, write team.ID = [] under [students.NAME] in the course file, with the attempt's ID", "如果不想计入，请在课程文件的 [students.NAME] 下写 team.ID = []，ID 是这次提交的编号"),
 		lastAttemptWhere(func(g *Grade, a *roster.Attempt) bool {
 			return a.Label == g.student.Guesses[roster.Draft] && g.partsOf(a) != nil
 		}))
+
 	r.noteAssumption("outdated-download",
 		i18n.New("The worksheet shows a newer attempt, so download the submissions again", "评分表里有更新的提交，请重新下载提交"), pairFilesRemedy, rosterAssumption(roster.Outdated))
+
 	r.noteAssumption("redated",
 		i18n.New("An attempt has a new time, but the same code", "提交的时间是新的，代码却没有变"),
 		i18n.New("If a table came with the wrong download, --withdraw the table. Then pass it with its own download", "如果表格配错了下载文件，请用 --withdraw 撤回表格，再和对应的下载文件一起给出"),
 		func(g *Grade) string { return g.student.Redated() })
 }
 
+// checkTimes lists the submission times that are missing or doubtful.
 func (r *review) checkTimes() {
 	f := r.folder
 	c := r.folder.course
@@ -193,6 +215,7 @@ func (r *review) checkTimes() {
 	if !c.hasDeadline() || !c.needsTimes() {
 		return
 	}
+
 	r.noteStudents(i18n.New("Without a submission time, there is no late penalty", "没有提交时间，所以无法判断是否迟交"),
 		i18n.New("Pass the download together with a table that has the columns student and submitted. Or write a line such as submitted.ID = 2026-10-01T21:40:00Z under [students.NAME] in the course file, with the attempt's ID",
 			"请同时给出下载的文件和含有 student、submitted 两列的表格。也可以在课程文件的 [students.NAME] 下写一行，例如 submitted.ID = 2026-10-01T21:40:00Z，ID 是这次提交的编号"),
@@ -201,10 +224,12 @@ func (r *review) checkTimes() {
 			mayBeLate := a.Late || a.System != lms.Canvas || len(c.deadlines) > 0
 			return a.When().IsZero() && mayBeLate && !f.setsPoints(g)
 		}))
+
 	r.noteAssumption("stray-time",
 		i18n.New("A table has a time that fits no attempt, so it is not used", "表格里的时间与任何一次提交都对不上，所以没有使用"),
 		pairFilesRemedy.Add(i18n.New(". If a team is named, it has no code: correct its list, and pass that again", "。如果列出了小组，说明它没有代码：请改正它的名单，再给出一次")), rosterAssumption(roster.StrayTime))
 	r.checkSeparateTimes()
+
 	r.noteAssumption("late-before-deadline",
 		i18n.New("Marked as late, but the time in the class list is before the deadline", "标记为迟交，但学生名单里的时间早于截止时间"),
 		i18n.New("Correct the time or the deadline, and pass that file again", "请改正提交时间或截止时间，再给出一次该文件"),
@@ -212,10 +237,12 @@ func (r *review) checkTimes() {
 			at, _ := c.resolveTime(a.When())
 			return a.Late && a.TimeSource() != courseFileSource && !at.IsZero() && !at.After(c.allDeadlines()[0])
 		}))
+
 	r.noteAssumption("late-without-mark",
 		i18n.New("Counted as late, but Canvas doesn't mark the file as late", "按迟交计分，但 Canvas 没有把文件标记为迟交"),
 		i18n.New("Correct the deadline, the extension or the time (UTC needs a Z), and pass that file again. If an earlier download is missing, pass it",
 			"请改正截止时间、延期或提交时间（UTC 时间要带 Z），再给出一次该文件。如果漏了较早的下载文件，请补上"), r.lateWithoutMark())
+
 	r.noteAssumption("clock-change",
 		i18n.New("A change of the clocks may decide about a late day", "夏令时的切换可能影响迟交天数"), i18n.New("Set time_zone", "请设置 time_zone"),
 		countedAttemptsWhere(func(g *Grade, _ *roster.Attempt) bool {
@@ -226,7 +253,8 @@ func (r *review) checkTimes() {
 		}))
 }
 
-// checkSeparateTimes lists the attempts whose time came in another command, unless the instructor was asked for it.
+// checkSeparateTimes lists the attempts whose code and submission time came from different commands. It skips an
+// attempt if its download had no times and the next command supplied them, as the instructor was asked to do.
 func (r *review) checkSeparateTimes() {
 	const noteID = "time-apart"
 	apart := countedAttemptsWhere(func(_ *Grade, a *roster.Attempt) bool { return a.Apart })
@@ -242,21 +270,25 @@ func (r *review) checkSeparateTimes() {
 		})
 }
 
-// checkParts lists the guesses about which of several deadlines a team or an exception is for.
+// checkParts lists the assumptions about which parts a team, an extension or an exception applies to. They arise only
+// if parts have separate deadlines.
 func (r *review) checkParts() {
 	f := r.folder
 	if len(f.course.deadlines) == 0 {
 		return
 	}
+
 	r.noteAssumption("backdated-teams",
 		i18n.New("Teams that came without a download count for all earlier attempts", "分组名单没有和下载文件一起给出，所以适用于之前的所有提交"),
 		i18n.New("If they began later, --withdraw the list, and pass it together with their first download", "如果分组开始得更晚，请用 --withdraw 撤回名单，再和这些小组的第一份下载文件一起给出"), rosterAssumption(roster.Backdated))
 	decide := i18n.New("To decide, set the part's deadline under [students.NAME] in the course file, such as deadlines.election", "要自己决定，请在课程文件的 [students.NAME] 下设置该部分的截止时间，例如 deadlines.election")
 	r.noteAssumption("lapsed-extension",
 		i18n.New("An extension is no longer in its table, but still counts for an earlier part", "表格里已经没有这次延期，但它对之前的部分仍然有效"), decide, partsWhere(f.hasClearedExtension))
+
 	r.noteAssumption("unmoved-deadline",
 		i18n.New("Still late, because an extension moves only one deadline, and only for that part's team", "仍算迟交，因为延期只推迟一个截止时间，且只适用于该部分的小组"), decide,
 		partsWhere(func(g *Grade, p *script.Part) bool { return f.missesExtension(g, p) || r.missesEarlierDeadline(g, p) }))
+
 	r.noteAssumption("exception-for-all-parts",
 		i18n.New("An exception counts for all parts, also later ones", "例外对所有部分生效，包括之后的部分"),
 		i18n.New("For one part, write adjust instead of points, or name the part, such as attempts.election instead of attempt", "只针对一个部分时，请把 points 改成 adjust，或写明部分，例如把 attempt 改成 attempts.election"),
@@ -271,6 +303,7 @@ func (r *review) checkParts() {
 		})
 }
 
+// setsPoints reports whether the course file replaces the student's final points.
 func (f *folder) setsPoints(g *Grade) bool {
 	return f.exceptions[g.student] != nil && f.exceptions[g.student].Points != nil
 }

@@ -10,23 +10,29 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 )
 
-// The name of a file from Canvas has the group, a member's number, and a mark if it is late. This file finds
-// the grades for which a table or the course file says something else.
+// This file finds grades that contradict the file names in a Canvas download. In a name such as
+// team7_LATE_812_9034_lab.zip, Canvas encodes the student or group (team7), a mark if the upload was late, and a user
+// ID (812). Grades follow the instructor's deadlines and rosters instead, so a mismatch suggests a mistake in them.
 
-// isNamedByCanvas is false for a path in a class list, even if its row has a number from Canvas.
+// isNamedByCanvas reports whether Canvas chose the name of the attempt's file. It is false for an ordinary path in a
+// roster, even if that row has a Canvas user ID.
 func isNamedByCanvas(a *roster.Attempt) bool {
 	return a.System == lms.Canvas && (len(a.Files) > 0 || lms.Single(filepath.Base(a.Path)).System == lms.Canvas)
 }
 
-// lateWithoutMark finds the parts in which lateness costs points or free days, although Canvas saw none.
+// lateWithoutMark returns a function that lists the parts in which a student loses points or free late days, although
+// Canvas did not mark the file as late.
 func (r *review) lateWithoutMark() subjectFunc {
 	f := r.folder
 	c := r.folder.course
 	unmarked := func(a *roster.Attempt) bool {
 		return a != nil && !a.Late && a.TimeSource() != courseFileSource && isNamedByCanvas(a)
 	}
-	latest := make(map[int]time.Time)  // of each command's unmarked files; Canvas's deadline was no earlier
-	attempted := make(map[string]bool) // the parts that anyone has made an attempt for
+
+	// latest maps the index of a ledger entry (one command) to the submission time of its latest unmarked file. The
+	// deadline in Canvas cannot have been earlier than that.
+	latest := make(map[int]time.Time)
+	attempted := make(map[string]bool) // the names of the parts that anyone made an attempt for
 	for _, g := range r.Students {
 		for _, a := range g.student.Attempts {
 			if at, _ := c.resolveTime(a.When()); unmarked(a) {
@@ -37,44 +43,53 @@ func (r *review) lateWithoutMark() subjectFunc {
 			}
 		}
 	}
+
 	return partsWhere(func(g *Grade, p *script.Part) bool {
-		// The penalty may be the reason why another attempt counts.
 		return g.Verdict != Ungraded && !f.setsPoints(g) && slices.ContainsFunc(f.candidates(g.student), func(a *roster.Attempt) bool {
 			if !unmarked(a) {
 				return false
 			}
-			// A later download is rightly late for this part, unless the whole class has missed its deadline.
+			// A download for a later deadline is late for this part and correctly has no mark. But if nobody made an
+			// attempt for this part at all, its deadline is suspect, and the file is listed anyway.
 			forOtherPart := attempted[p.Name] && !c.isClosestDeadline(latest[a.Fact()], p)
 			if at, _ := c.resolveTime(a.When(), g.deadlines...); forOtherPart || c.latePolicy().Days(f.attemptDeadline(g.student, a, p), at) == 0 {
 				return false
 			}
+
 			points, _ := c.cappedPoints(r.score(g.student, a).Tests, []string{p.Name})
 			return points > g.countedFor(p).points.WithoutFreeDays
 		})
 	})
 }
 
-// filesOfOtherGroup finds the files whose group is not the team that they count for.
+// filesOfOtherGroup returns a function that lists a student's files whose name indicates another group than the team
+// that gets the points.
 func (r *review) filesOfOtherGroup() subjectFunc {
-	byNumber := make(map[string]*roster.Student)
-	sameNames := false // the lists call the teams as Canvas does
+	byNumber := make(map[string]*roster.Student) // by Canvas user ID
+	sameNames := false                           // whether the rosters use the same team names as Canvas
 	for _, s := range r.folder.Students {
 		if n := s.Numbers[lms.Canvas]; n != "" {
 			byNumber[n] = s
 		}
 		sameNames = sameNames || slices.ContainsFunc(s.Attempts, func(a *roster.Attempt) bool { return a.Author() == nil })
 	}
+
 	contradicts := func(a *roster.Attempt) bool {
 		author := a.Author()
 		if author == nil {
+			// The file is named after a team, so the user ID in the name should belong to a member.
 			return byNumber[a.Number] != nil && !slices.Contains(a.Team, byNumber[a.Number])
 		}
+
+		// The file's name matches no team. That is suspicious if the name changed while the team stayed the same, or
+		// if other teams' files do match.
 		renamed := slices.ContainsFunc(author.Attempts, func(x *roster.Attempt) bool {
 			return x.Number == a.Number && x.ID != a.ID && x.Fact() < a.Fact() && joinIDs(x.Team) == joinIDs(a.Team)
 		})
 		unlisted := sameNames && a.TeamName != ""
 		return (renamed || unlisted) && author.Name != "" && !roster.Resembles(a.ID, author.Name)
 	}
+
 	return func(g *Grade) string {
 		var files []string
 		for _, a := range g.student.Attempts {

@@ -1,5 +1,9 @@
 package batch
 
+// This file warns the instructor when a command lowers a grade. That is often a mistake in the input, such as a roster
+// that has lost its extensions, so the warning repeats until the grade recovers or the instructor confirms it. Nothing
+// here changes any points.
+
 import (
 	"encoding/json"
 	"errors"
@@ -11,23 +15,28 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// everyone stands for all students in Course.Confirm.
+// everyone stands for all students in Course.Confirm and Course.ReplaceOnly.
 const everyone = "all"
 
-// A reviewState is the most points that a student has had since the instructor last confirmed a fall. With several
-// deadlines it also has each part, so that a new part can't hide the loss of an earlier one.
+// A reviewState is the data about one student that highest.json carries from one command to the next.
 type reviewState struct {
-	Final float64               `json:"final"`
+	// Final is the student's best grade since the instructor last confirmed a lower one.
+	Final float64 `json:"final"`
+
+	// Parts contains the best points of each part, and is set only if the parts have separate deadlines. The total is
+	// not enough there: if part A drops from 20 to 0 in the week in which part B adds 25, the total still rises.
 	Parts map[string]partPoints `json:"parts,omitempty"`
-	// Notes has the noteKey of each current guess about the student, and whether it is confirmed.
+
+	// Notes maps the noteKey of each current assumption about the student to whether it is confirmed.
 	Notes map[string]bool `json:"notes,omitempty"`
-	// Uploads has the grades that the folder has written for the student.
+
+	// Uploads contains the student's grades in the upload files that were written so far.
 	Uploads uploadHistory `json:"uploads,omitempty"`
 }
 
 func (s *Store) reviewStatesFile() string { return filepath.Join(s.dir, "highest.json") }
 
-// readReviewStates reads the peaks by student.
+// readReviewStates returns the contents of highest.json by student ID, or nil if the file does not exist.
 func (s *Store) readReviewStates() (all map[string]reviewState, err error) {
 	data, err := os.ReadFile(s.reviewStatesFile())
 	if errors.Is(err, fs.ErrNotExist) {
@@ -48,19 +57,22 @@ func (s *Store) writeReviewStates(all map[string]reviewState) error {
 	return disk.Write(s.reviewStatesFile(), append(data, '\n'))
 }
 
-// checkLoweredGrades lists the grades that are below their peaks, and sets the new peaks. past is the last grade
-// book, which is all that an earlier release has left.
+// checkLoweredGrades reports each grade that is below the student's best, and updates the best grades. past is the
+// previous grade book, or nil.
 func (r *review) checkLoweredGrades(past *pastBook) {
 	c, peaks, before := r.folder.course, r.states, past.gradesByID()
 	for _, s := range r.folder.Students {
 		switch p, ok := r.storedStates[s.ID]; {
 		case r.confirms(s.ID):
+			// The new grade becomes the best one, even if it is lower.
 		case ok:
 			peaks[s.ID] = reviewState{Final: p.Final, Parts: p.Parts}
 		case before[s.ID] != nil:
+			// Folders of early releases have no highest.json, only their last grade book.
 			peaks[s.ID] = reviewState{Final: before[s.ID].Final}
 		}
 	}
+
 	var lowered []i18n.Text
 	for _, g := range r.Students {
 		if g.Verdict == Ungraded {
@@ -72,14 +84,16 @@ func (r *review) checkLoweredGrades(past *pastBook) {
 			lowered = append(lowered, i18n.Sprintf("%s (%s)", "%s（%s）", formatStudents(g.student), i18n.Join(drops, semicolon)))
 		}
 	}
+
 	if lowered != nil {
 		r.addUnresolved(i18n.Sprintf("Grades that have fallen: %s. To see why: --explain STUDENT. If they are right: --confirm STUDENTS, or --confirm all",
 			"下降的成绩：%s。查看原因：--explain STUDENT。确认无误：--confirm STUDENTS 或 --confirm all", i18n.Join(lowered, comma)))
 	}
 }
 
-// acceptRequestedReductions lowers the peaks by what the instructor has just asked for: with a student's points or
-// adjust, or by accepting a regrade. A fall with another cause is still listed.
+// acceptRequestedReductions lowers the stored best grades by the points that the instructor took away on purpose in
+// this command: with a student's setting "points" or "adjust", or by accepting a regrade. These reductions then need
+// no confirmation. A grade that is lower for another reason is still reported.
 func (b *batchRun) acceptRequestedReductions() error {
 	regraded := b.o.Regrade == AcceptRegrade
 	if b.old.spec == nil || (!regraded && b.entry.Course == nil) {
@@ -109,7 +123,9 @@ func (b *batchRun) acceptRequestedReductions() error {
 					delete(p.Parts, part.name)
 				}
 			}
-		case g.hasPersonalPoints(): // a deleted exception may be a wrong course file, so that fall is listed
+		case g.hasPersonalPoints():
+			// This case does not cover an exception that was deleted. The instructor may have passed the wrong course
+			// file, so that reduction is still reported.
 			deducted := (was.Final - was.teamFinal) - (g.Final - g.teamFinal)
 			p.Final = round(p.Final - max(0, deducted))
 		}
@@ -118,7 +134,8 @@ func (b *batchRun) acceptRequestedReductions() error {
 	return b.o.Store.writeReviewStates(states)
 }
 
-// updateBest returns the peak with a new grade, and where that grade is below it.
+// updateBest returns the best grade after g, and a text such as "80 → 60" for each place where g is lower. If byPart
+// is set, it compares each part in addition to the total.
 func (p reviewState) updateBest(g *Grade, byPart bool) (next reviewState, drops []i18n.Text) {
 	next.Final = max(p.Final, g.Final)
 	if g.Final < p.Final {
@@ -127,11 +144,14 @@ func (p reviewState) updateBest(g *Grade, byPart bool) (next reviewState, drops 
 	if !byPart {
 		return next, drops
 	}
+
 	next.Parts = make(map[string]partPoints)
 	for _, part := range g.countedParts {
 		was := p.Parts[part.name]
 		now := part.points
-		if now.Final < was.Final && now.WithoutFreeDays < was.WithoutFreeDays { // free days may move to another part
+		// Free late days can move from one part to another. A part only counts as lowered if it is also lower without
+		// them.
+		if now.Final < was.Final && now.WithoutFreeDays < was.WithoutFreeDays {
 			drops = append(drops, formatChange(i18n.Verbatim(part.name), was.Final, now.Final))
 			now = was
 		}

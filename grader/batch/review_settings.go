@@ -1,5 +1,8 @@
 package batch
 
+// This file warns the instructor about settings and extensions that have no effect, such as points for a dropped test
+// or an exception for a misspelled name. Nothing here changes any points.
+
 import (
 	"maps"
 	"path/filepath"
@@ -14,8 +17,8 @@ import (
 	"github.com/raftlab/raftlab/internal/coursefile"
 )
 
-// checkSettings compares the course file and the tables with what the grades use. It names each setting and
-// extension that can't change a grade, or that does the opposite of what it says.
+// checkSettings adds a note for each setting or extension that can't change a grade, or that has a surprising effect,
+// such as an extension that makes a deadline earlier.
 func (r *review) checkSettings(lab *grader.Lab, now time.Time) {
 	f := r.folder
 	c := r.folder.course
@@ -27,6 +30,7 @@ func (r *review) checkSettings(lab *grader.Lab, now time.Time) {
 		r.addUnresolved(i18n.Sprintf("No effect, because everyone gets the tests and settings of the first batch: your changes to %s. Preview them with --regrade, and use them with --regrade=accept",
 			"没有效果，因为所有人都使用第一个批次的测试和设置：你对%s的修改。请用 --regrade 预览，用 --regrade=accept 采用", i18n.Join(changes, comma)))
 	}
+
 	graded := slices.DeleteFunc(slices.Clone(lab.Parts), func(p *script.Part) bool { return !c.gradesPart(p) })
 	for _, finding := range slices.Concat(c.rawSettings.Check(), f.ineffectiveExceptions(graded), []coursefile.Finding{
 		coursefile.Idle("overridden", c.ineffectiveSettings(lab, graded, now),
@@ -41,13 +45,17 @@ func (r *review) checkSettings(lab *grader.Lab, now time.Time) {
 	}
 }
 
-// unappliedSettings returns what the instructor has changed about the tests since the folder's first batch.
+// unappliedSettings lists the instructor's changes to the tests, seeds, limits and other fields of the Spec. The
+// folder keeps the Spec of its first batch, so these changes take effect only in a regrade.
 func (f *folder) unappliedSettings(lab *grader.Lab) []i18n.Text {
 	wanted, err := f.course.wantedSpec(lab, f.spec.Go, f.spec)
-	if err != nil || f.course.rawSettings == nil { // a merge needs neither the secret seed nor a course file
+	// A merge can run without the secret seed and without a course file. There are no settings to compare then.
+	if err != nil || f.course.rawSettings == nil {
 		wanted = *f.spec
 	}
-	// What an upgrade has changed is not the instructor's setting.
+
+	// Ignore the differences that an upgrade of the grader causes: its version, its default limits and its built-in
+	// labs.
 	wanted.Grader = f.spec.Grader
 	wanted.Hash = lab.Hash
 	if f.course.Limits == (LimitRules{}) {
@@ -61,21 +69,25 @@ func (f *folder) unappliedSettings(lab *grader.Lab) []i18n.Text {
 	return f.spec.changes(&wanted)
 }
 
-// ineffectiveSettings returns the settings for the whole class that no graded test depends on.
+// ineffectiveSettings returns the keys of the class-wide settings that affect no graded test.
 func (c *Course) ineffectiveSettings(lab *grader.Lab, graded []*script.Part, now time.Time) (keys []string) {
 	check := func(key string, affects func(*script.Part) bool) {
 		if !slices.ContainsFunc(graded, affects) {
 			keys = append(keys, key)
 		}
 	}
+
+	// A points setting is effective if raising it by one changes the points of a test.
 	for _, name := range slices.Sorted(maps.Keys(c.Points)) {
 		other := *c
 		other.Points = maps.Clone(c.Points)
 		other.Points[name]++
 		check("points."+name, func(p *script.Part) bool { return !slices.Equal(c.pointsOf(lab, p), other.pointsOf(lab, p)) })
 	}
+
 	for _, name := range slices.Sorted(maps.Keys(c.deadlines)) {
 		due := c.deadlines[name]
+		// A future deadline for an ungraded part is fine, because the instructor may still add that part.
 		mayBeAdded := now.Before(due) && !slices.ContainsFunc(graded, func(p *script.Part) bool { return p.HasName(name) })
 		if !mayBeAdded {
 			check("deadlines."+name, func(p *script.Part) bool { return p.HasName(name) && c.deadline(p).Equal(due) })
@@ -84,9 +96,12 @@ func (c *Course) ineffectiveSettings(lab *grader.Lab, graded []*script.Part, now
 	if !c.Due.IsZero() && !slices.ContainsFunc(lab.Parts, func(p *script.Part) bool { return c.deadline(p).Equal(c.Due.Time) }) {
 		keys = append(keys, "due")
 	}
-	if float64(c.Late.MaxDays-1)*c.Late.PerDay >= 100 { // nothing is left before the last day begins
+
+	// max_days has no effect if per_day takes all points before the last allowed day begins.
+	if float64(c.Late.MaxDays-1)*c.Late.PerDay >= 100 {
 		keys = append(keys, "late.max_days")
 	}
+
 	patterns := func(key string, all []string, applies func(*script.Test) bool) {
 		for _, pattern := range all {
 			check(key+" ("+pattern+")", func(p *script.Part) bool {
@@ -103,13 +118,15 @@ func (c *Course) ineffectiveSettings(lab *grader.Lab, graded []*script.Part, now
 	return keys
 }
 
-// ineffectiveGroups returns the setting and the lists that promise teams, if the class has never had one.
+// ineffectiveGroups returns the inputs that declare teams although no student was ever in a team. These are the
+// setting groups = "teams", or the rosters of teams that groups = "sections" overrides.
 func (f *folder) ineffectiveGroups() (keys []string) {
 	if f.course.Groups == "" || slices.ContainsFunc(f.Students, func(s *roster.Student) bool {
 		return s.Team != "" || slices.ContainsFunc(s.Attempts, func(a *roster.Attempt) bool { return len(a.Team) > 1 })
 	}) {
 		return nil
 	}
+
 	if f.course.Groups == "teams" {
 		return []string{"groups"}
 	}
@@ -121,14 +138,18 @@ func (f *folder) ineffectiveGroups() (keys []string) {
 	return keys
 }
 
-// ineffectiveExceptions checks each student's table in the course file, and their extensions in other tables.
+// ineffectiveExceptions finds the exceptions in the course file that change nothing. It also finds the extensions,
+// from any source, that have no effect or make a deadline earlier.
 func (f *folder) ineffectiveExceptions(graded []*script.Part) []coursefile.Finding {
 	c := f.course
 	var shortens, unused, free, empty []string
-	// extension checks that a time is the student's deadline for one of the parts that it is for.
+
+	// extension adds key to one of the lists above, unless the extension really postpones a deadline of s. isFor
+	// selects the parts that the extension is meant for.
 	extension := func(key string, s *roster.Student, until time.Time, isFor func(*script.Part) bool) {
 		i := slices.IndexFunc(graded, func(p *script.Part) bool {
-			// The regular deadline can take back the extension in a table.
+			// An extension that equals the regular deadline is useful if it cancels an extension from a roster or the
+			// LMS.
 			differs := !until.Equal(c.deadline(p)) || c.tableExtensions(s, until) != nil
 			return isFor(p) && differs && f.teamDeadline([]*roster.Student{s}, p).Equal(until)
 		})
@@ -142,6 +163,7 @@ func (f *folder) ineffectiveExceptions(graded []*script.Part) []coursefile.Findi
 			free = append(free, key)
 		}
 	}
+
 	f.forEachException(func(s *roster.Student, r *StudentRules, key string) {
 		extension(key+".due", s, r.due, func(*script.Part) bool { return true })
 		for _, part := range slices.Sorted(maps.Keys(r.deadlines)) {
@@ -153,6 +175,8 @@ func (f *folder) ineffectiveExceptions(graded []*script.Part) []coursefile.Findi
 			empty = append(empty, key)
 		}
 	})
+
+	// Check the extensions from rosters and grade books, except those that were replaced or canceled on purpose.
 	for _, s := range enrolledStudents(f.Roll) {
 		for i, e := range s.Extensions {
 			replaced := slices.ContainsFunc(s.Extensions[i+1:], func(x roster.Extension) bool { return x.From == e.From })
@@ -166,6 +190,7 @@ func (f *folder) ineffectiveExceptions(graded []*script.Part) []coursefile.Findi
 			}
 		}
 	}
+
 	return []coursefile.Finding{
 		{
 			ID: "earlier-deadline", Keys: shortens,

@@ -58,7 +58,8 @@ func TestReleasedNotesKeepTheirIDs(t *testing.T) {
 	}
 }
 
-// Earlier releases listed a time that they had asked for.
+// Earlier releases showed the note "time-apart" even if the instructor supplied the time on request. The note is no
+// longer shown in that case, but its stored confirmation must survive.
 func TestDroppedNoteKeepsItsConfirmation(t *testing.T) {
 	a := workspace{T: t, dir: t.TempDir()}
 	writeFile(t, filepath.Join(a.dir, "ana_LATE_801_9001_lab.zip"), submissionZip(t, "++++"))

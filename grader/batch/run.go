@@ -1,5 +1,8 @@
 package batch
 
+// This file runs a batch: it adds the input to the results folder, determines which submissions have no stored result
+// (Record) yet, and grades them in parallel. A grading builds and tests one distinct submission.
+
 import (
 	"cmp"
 	"context"
@@ -20,32 +23,33 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// Options says what to grade and how.
+// Options configures Run.
 type Options struct {
 	Class      *Class
-	Course     *Course // nil: the built-in lab with its own points
-	CourseFile string  // for messages
+	Course     *Course // nil means the default settings and the lab's points
+	CourseFile string  // the name of the course file, for error messages
 	Lab        *grader.Lab
 	Store      *Store
 
 	// Command is the program that calls Serve, with its arguments.
 	Command []string
-	Workers int // gradings side by side; 0 is one per core
-	// Shard and Shards select a share of the work, such as 2 of 8. 0 means all.
+	Workers int // the number of parallel gradings; 0 means one per core
+	// Shard and Shards select a share of the work, such as 2 of 8. Shard counts from 1. If Shards is 0, Run grades
+	// everything.
 	Shard, Shards int
-	GoCache       string // the compiled standard library; "" uses Go's own build cache
-	Player        bool   // keep a failing run of each submission for the player
+	GoCache       string // the build cache with the compiled standard library; "" means Go's default
+	Player        bool   // whether to keep runs of each submission for the HTML replays
 	// Executor, if not nil, grades on other machines.
 	Executor Executor
 	// Progress, if not nil, is called during the work, never concurrently.
 	Progress func(Progress)
-	// Regrade says what happens to existing results. By default, they stay.
+	// Regrade determines whether existing results are replaced. By default, they are kept.
 	Regrade Regrade
-	// Remove names students to remove from the results. OnlyThese removes those who are not in Class.
+	// Remove names students to remove from the results. OnlyThese removes all students who are not in Class.
 	Remove    []string
 	OnlyThese bool
-	// Withdraw names files of earlier batches that no longer count: by their path, by their ID in inputs.csv,
-	// or by the folder that they were merged from.
+	// Withdraw names input files of earlier batches that should no longer count. Each element is a path, an ID from
+	// inputs.csv, or a merged folder, which stands for all files from that folder.
 	Withdraw []string
 	// Tell, if not nil, is called with messages for the instructor.
 	Tell func(i18n.Text)
@@ -53,51 +57,52 @@ type Options struct {
 
 // An Executor grades submissions in processes that are not children of this one.
 type Executor interface {
-	// Grade grades the submission of each key and passes the reply to done, never
-	// concurrently. It returns when all are done, or if something other than a submission
-	// fails. job creates the job for a key.
+	// Grade grades the submission of each key. It calls job to create the Job for a key, and passes each reply to
+	// done, never concurrently. It returns when all keys are done, or after an error that no submission caused.
 	Grade(ctx context.Context, keys []string, job func(key string) (*Job, error), done func(key string,
 		r *Reply) error) error
 }
 
-// Progress is how far a batch is.
+// Progress describes how far a batch has advanced.
 type Progress struct {
 	Stage   string        // "read", "prepare", "grade"
 	Done    int           // submissions read, or distinct gradings done
-	Total   int           // of them in all
+	Total   int           // the value of Done at the end of this phase
 	Reused  int           // gradings that were already done
-	Left    time.Duration // an estimate; 0 while there is none
-	Student string        // the student that is being read, or was graded last
-	Verdict Verdict       // of that one
+	Left    time.Duration // the estimated remaining time; 0 if unknown
+	Student string        // the student whose submission is being read, or was just graded
+	Verdict Verdict       // the verdict of the grading that just finished
 }
 
 // Summary is the outcome of a batch.
 type Summary struct {
 	Students    int             `json:"students"`
-	Distinct    int             `json:"distinct"`            // gradings; equal submissions are graded once
+	Distinct    int             `json:"distinct"`            // distinct submissions; identical ones are graded once
 	Reused      int             `json:"reused"`              // gradings that were already done
 	Graded      int             `json:"graded"`              // gradings done now
-	Kept        int             `json:"kept,omitempty"`      // students of earlier batches in the same folder
-	OtherShards int             `json:"elsewhere,omitempty"` // those of other shards that are not there
+	Kept        int             `json:"kept,omitempty"`      // students who are only in earlier batches
+	OtherShards int             `json:"elsewhere,omitempty"` // students without a record, left to other shards
 	Verdicts    map[Verdict]int `json:"verdicts"`            // students by verdict
 	Changes     []Change        `json:"changes,omitempty"`   // grades that a regrade changes
-	Preview     bool            `json:"preview,omitempty"`   // the changes were not made
+	Preview     bool            `json:"preview,omitempty"`   // whether Changes were only previewed, not applied
 }
 
-// Run adds the class to the facts of the results folder, and grades the attempts that need a record. When
-// it returns without an error, every submission of its shard has one. A submission can't make it fail.
-// If the input is ambiguous, the error is an *InputError.
+// Run adds the class to the results folder and grades the attempts that have no record yet. If it returns no error,
+// every submission of its shard has a record. A bad submission gets a verdict and never makes Run fail. If the input
+// is ambiguous, the error is an *InputError.
 func Run(ctx context.Context, o Options) (*Summary, error) {
 	if o.Workers < 1 {
 		o.Workers = runtime.GOMAXPROCS(0)
 	}
 	o.Course, o.Class = cmp.Or(o.Course, &Course{}), cmp.Or(o.Class, &Class{})
+
 	store, unlock, err := o.Store.Lock(ctx, o.Tell)
 	if err != nil {
 		return nil, err
 	}
 	defer unlock()
 	o.Store = store
+
 	b := &batchRun{o: &o, byKey: make(map[string]*grading), submissions: make(map[string]*Rejection)}
 	if err := b.openResults(); err != nil {
 		return nil, err
@@ -105,11 +110,13 @@ func Run(ctx context.Context, o Options) (*Summary, error) {
 	if err := o.Course.Validate(o.CourseFile, b.lab); err != nil {
 		return nil, err
 	}
-	if len(o.Class.Students) > 1 { // the report needs it, and nobody wants to hear that after hours
+	// Report needs the given code for copy detection. Fail now instead of after hours of grading.
+	if len(o.Class.Students) > 1 {
 		if _, err := o.Course.givenCode(b.lab); err != nil {
 			return nil, err
 		}
 	}
+
 	if err := b.prepare(ctx); err != nil {
 		return nil, err
 	}
@@ -121,17 +128,20 @@ func Run(ctx context.Context, o Options) (*Summary, error) {
 		return nil, err
 	}
 	b.announceKeptResults()
+
 	if o.Executor == nil && len(todo) > 0 {
 		b.progress(Progress{Stage: "prepare"})
 		if _, err := Prepare(ctx, o.Command, o.GoCache, true); err != nil {
 			return nil, err
 		}
 	}
-	if o.Regrade == KeepResults && len(todo) > 0 { // a regrade takes effect only when it is complete
+	// Save the input before the grading starts, except in a regrade, which must take effect only when it is complete.
+	if o.Regrade == KeepResults && len(todo) > 0 {
 		if err := b.updated.save(); err != nil {
 			return nil, err
 		}
 	}
+
 	if err := b.gradeAll(ctx, todo); err != nil {
 		return nil, err
 	}
@@ -141,32 +151,32 @@ func Run(ctx context.Context, o Options) (*Summary, error) {
 // batchRun is the state of one Run.
 type batchRun struct {
 	o           *Options
-	lab         *grader.Lab // for new gradings
-	packedLab   []byte      // see Job.Lab
-	spec        Spec        // for new gradings
-	wantedSpec  Spec        // what the course file and this version of grade ask for
-	keepResults bool        // the folder's results and settings stay
+	lab         *grader.Lab // the lab for new gradings, which may be the folder's stored version
+	packedLab   []byte      // lab as a zip archive, for Job.Lab
+	spec        Spec        // the Spec for new gradings
+	wantedSpec  Spec        // the Spec that a regrade would use
+	keepResults bool        // whether the folder keeps its existing results and settings
 
-	old, updated *folder               // without and with this batch
-	entry        ledger.Entry          // what this batch adds
-	submissions  map[string]*Rejection // its submissions; nil for those that could be read
-	byKey        map[string]*grading   // what this shard has to grade
+	old, updated *folder               // the folder before and after this batch
+	entry        ledger.Entry          // the ledger entry that this batch adds
+	submissions  map[string]*Rejection // this batch's submissions by hash; nil for readable ones
+	byKey        map[string]*grading   // the gradings that this shard must do, by record key
 
 	mu           sync.Mutex // guards done, and the calls of Options.Progress during grading
-	begin        time.Time  // of the grading, for Progress.Left
+	begin        time.Time  // when grading started, for Progress.Left
 	done         int        // gradings finished, at most total
 	total        int        // gradings that this shard has to do
 	reused       int        // gradings that already had a final record
-	keptStudents int        // students of an earlier batch
+	keptStudents int        // students who are only in earlier batches
 }
 
-// grading is one distinct key.
+// A grading is the task of grading one distinct submission.
 type grading struct {
-	key, submission string
-	student         string // one of those who handed this in
+	key, submission string // the record's key and the submission's hash
+	student         string // the ID of one student with this submission, for messages
 }
 
-// prepare determines the Spec.
+// prepare packs the lab and determines the Spec.
 func (b *batchRun) prepare(ctx context.Context) error {
 	o := b.o
 	version, err := Prepare(ctx, o.Command, o.GoCache, false)
@@ -180,8 +190,8 @@ func (b *batchRun) prepare(ctx context.Context) error {
 	return b.chooseSettings(version)
 }
 
-// Prepare returns the Go release on this machine. If this machine grades, it also compiles what
-// all gradings need. command starts the process that grades.
+// Prepare returns the Go release on this machine. If grade is set, it also precompiles the packages that all gradings
+// share. command is the program that calls Serve, with its arguments.
 func Prepare(ctx context.Context, command []string, goCache string, grade bool) (goRelease string, err error) {
 	opt := build.Options{CacheDir: goCache, CacheServer: command}
 	version, err := build.Release(ctx, opt)
@@ -191,12 +201,13 @@ func Prepare(ctx context.Context, command []string, goCache string, grade bool) 
 	return version, err
 }
 
-// NewSpec returns everything except the submissions that determines their verdicts.
+// NewSpec returns the Spec for grading a lab with a course's settings and this version of the grader.
 func NewSpec(c *Course, lab *grader.Lab, goRelease string) (Spec, error) {
 	lim, err := c.limits()
 	if err != nil {
 		return Spec{}, err
 	}
+
 	s := Spec{
 		Grader: Version(), Go: goRelease, Lab: lab.Name, Hash: lab.Hash, Profile: c.Profile,
 		Modules: c.Modules, Seeds: c.Seeds.Count, Limits: lim, Folder: c.Folder,
@@ -208,7 +219,9 @@ func NewSpec(c *Course, lab *grader.Lab, goRelease string) (Spec, error) {
 	if err != nil {
 		return Spec{}, err
 	}
-	for _, p := range lab.Parts { // in the lab's order, under their own names
+
+	// Resolve aliases such as "3A" and use the lab's order, so that equivalent course files yield the same key.
+	for _, p := range lab.Parts {
 		if slices.ContainsFunc(c.Parts, p.HasName) {
 			s.Parts = append(s.Parts, p.Name)
 		}
@@ -216,9 +229,10 @@ func NewSpec(c *Course, lab *grader.Lab, goRelease string) (Spec, error) {
 	return s, nil
 }
 
-// neededGradings returns the submissions that need a record. Their order is the same on all shards.
+// neededGradings returns a grading for each submission that needs a record, even if the record already exists. This
+// batch's submissions come first. The order is the same on all shards.
 func (b *batchRun) neededGradings() []*grading {
-	students := make(map[string]string)
+	students := make(map[string]string) // a student ID for each submission hash
 	for _, s := range enrolledStudents(b.updated.Roll) {
 		candidates := b.updated.candidates(s)
 		for _, a := range s.Attempts {
@@ -231,13 +245,17 @@ func (b *batchRun) neededGradings() []*grading {
 			students[hash], b.submissions[hash] = s.ID, nothingSubmitted()
 		}
 	}
-	for _, s := range b.updated.Students { // a replaced attempt can count again, and a student can come back
+
+	// A regrade covers everything that was graded before, because a superseded attempt can count again, and a removed
+	// student can return.
+	for _, s := range b.updated.Students {
 		for _, a := range s.Attempts {
 			if !b.keepResults && b.old.recordKeys[a.Submission] != nil {
 				students[a.Submission] = cmp.Or(students[a.Submission], s.ID)
 			}
 		}
 	}
+
 	var all, earlier []*grading
 	for _, hash := range slices.Sorted(maps.Keys(students)) {
 		g := &grading{key: b.spec.Key(hash), submission: hash, student: students[hash]}
@@ -250,24 +268,27 @@ func (b *batchRun) neededGradings() []*grading {
 	return append(all, earlier...)
 }
 
-// plan completes the batch's fact with the keys of the records, and returns what this shard has to grade.
-// Submissions that can't be read get their record here.
+// plan adds the keys of the needed records to b.entry, and returns the gradings that this shard must do. It also
+// writes the records of unreadable submissions, which need no grading.
 func (b *batchRun) plan() (todo []*grading, err error) {
 	o := b.o
 	results := &ledger.Results{Spec: indentedJSON(b.spec), Keys: make(map[string]string), Regrade: !b.keepResults && b.old.spec != nil}
-	position := 0 // of the shards
+	position := 0 // assigns the gradings to shards in round-robin order
 	for _, g := range b.neededGradings() {
 		spec, kept := &b.spec, b.old.finalRecord(g.submission)
 		if b.keepResults && kept != nil {
 			spec = &kept.Spec
 			g.key = kept.Key
 		}
-		// The first key counts, so a regrade must name a known key again to move it to the front.
+
+		// The first of a submission's keys takes precedence. A regrade lists a known key again to move it to the
+		// front.
 		i := slices.Index(b.old.recordKeys[g.submission], g.key)
 		movesUp := i > 0 && results.Regrade
 		if i < 0 || movesUp {
 			results.Keys[g.submission] = g.key
 		}
+
 		if !o.Store.hasSubmission(g.submission) {
 			rejection := b.submissions[g.submission]
 			// There is no code to grade again, so an earlier rejection carries over to the new key.
@@ -282,22 +303,25 @@ func (b *batchRun) plan() (todo []*grading, err error) {
 			}
 			continue
 		}
+
 		if r := o.Store.Record(g.key); r != nil && r.Verdict.Final() {
 			b.reused++
 		} else if o.Shards == 0 || position%o.Shards == o.Shard-1 {
 			todo = append(todo, g)
 			b.byKey[g.key] = g
 		}
-		position++ // also for finished work, so that shards agree however far each has come
+		// Count finished gradings too, so that all shards agree on the assignment regardless of their progress.
+		position++
 	}
 	b.total = len(todo)
+
 	if len(results.Keys) > 0 || b.old.spec == nil || b.old.spec.Hash != b.spec.Hash {
 		b.entry.Results = results
 	}
 	return todo, cmp.Or(o.Store.putLab(b.lab.Hash, b.packedLab), b.updated.setLog(b.old.log.Add(b.entry, time.Now())))
 }
 
-// gradeAll grades on this machine.
+// gradeAll performs the gradings with Options.Executor if it is set, and otherwise in child processes.
 func (b *batchRun) gradeAll(ctx context.Context, todo []*grading) error {
 	b.begin = time.Now()
 	b.progress(Progress{Stage: "grade", Total: b.total, Reused: b.reused})
@@ -310,6 +334,7 @@ func (b *batchRun) gradeAll(ctx context.Context, todo []*grading) error {
 			func(key string) (*Job, error) { return b.newJob(b.byKey[key]) },
 			func(key string, r *Reply) error { return b.storeReply(b.byKey[key], r) })
 	}
+
 	g, running := errgroup.WithContext(ctx)
 	g.SetLimit(max(b.o.Workers, 1))
 	for _, x := range todo {
@@ -328,7 +353,7 @@ func (b *batchRun) gradeAll(ctx context.Context, todo []*grading) error {
 	return cmp.Or(context.Cause(ctx), err)
 }
 
-// newJob returns what a process needs for a grading.
+// newJob returns the Job for a grading.
 func (b *batchRun) newJob(g *grading) (*Job, error) {
 	zip, err := os.ReadFile(b.o.Store.path("submissions", g.submission, ".zip"))
 	if err != nil {
@@ -352,9 +377,9 @@ func (b *batchRun) grade(ctx context.Context, g *grading) (*Reply, error) {
 	return Attempt(ctx, b.o.Command, j)
 }
 
-// Attempt does a job in a new process, which command starts and which calls Serve. If the
-// process dies and another try might help, it tries again. It fails only if ctx ends, or
-// because of a bug in this program.
+// Attempt grades a job in a new process. command must start a program that calls Serve. If the failure of a grading
+// may be the machine's fault, Attempt retries once. It returns an error only if ctx ends, or because of a bug in this
+// program.
 func Attempt(ctx context.Context, command []string, j *Job) (*Reply, error) {
 	for try := 1; ; try++ {
 		r, err := runInChild(ctx, command, j)
@@ -381,6 +406,7 @@ func (b *batchRun) storeReply(g *grading, r *Reply) error {
 	if err := b.o.Store.Put(g.key, r); err != nil {
 		return fmt.Errorf("cannot write into the results folder: %w", err)
 	}
+
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.done++
@@ -405,7 +431,7 @@ func (b *batchRun) notify(t i18n.Text) {
 	}
 }
 
-// saveAndSummarize saves the batch, unless it is a preview, and counts the records.
+// saveAndSummarize saves the batch, unless it is a preview of a regrade, and returns its summary.
 func (b *batchRun) saveAndSummarize(graded []*grading) (*Summary, error) {
 	o, f := b.o, b.updated
 	for _, g := range graded {
@@ -413,10 +439,12 @@ func (b *batchRun) saveAndSummarize(graded []*grading) (*Summary, error) {
 			return nil, fmt.Errorf("the record of %s is gone from the results folder", g.student)
 		}
 	}
+
 	var changes []Change
 	if o.Regrade != KeepResults && b.old.spec != nil {
 		changes = f.gradeBook(o.Lab).changesSince(b.old.gradeBook(o.Lab).asPastBook())
 	}
+
 	if o.Regrade == PreviewRegrade && b.old.spec != nil {
 		f = b.old
 	} else if err := f.save(); err != nil {
@@ -424,6 +452,7 @@ func (b *batchRun) saveAndSummarize(graded []*grading) (*Summary, error) {
 	} else if err := b.acceptRequestedReductions(); err != nil {
 		return nil, err
 	}
+
 	s := Count(o.Store, f.manifest())
 	s.Reused = b.reused
 	s.Graded = b.done

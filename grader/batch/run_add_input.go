@@ -1,5 +1,8 @@
 package batch
 
+// This file adds a command's input (submissions, tables and the course file) to the results folder. It builds the
+// command's entry for the ledger, the folder's log of inputs, and rejects ambiguous input before grading starts.
+
 import (
 	"cmp"
 	"context"
@@ -13,12 +16,14 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// addInput reads the submissions, and derives the class with them. It stores no fact yet.
+// addInput reads and stores the submissions, fills in b.entry, and derives b.updated from the ledger with that entry.
+// It does not save the entry.
 func (b *batchRun) addInput(ctx context.Context) error {
 	o := b.o
 	in := o.Class.input()
 	b.entry.Home = absolutePath(o.Store.dir)
 	knownPath := b.old.log.Paths(b.entry.Home)
+
 	var err error
 	b.entry.Withdrawn, err = b.findWithdrawals(knownPath)
 	if err != nil {
@@ -37,6 +42,7 @@ func (b *batchRun) addInput(ctx context.Context) error {
 			return err
 		}
 	}
+
 	b.entry.Course, err = o.Store.newCourseVersion(b.old.log, o.Course)
 	if err != nil {
 		return err
@@ -46,14 +52,16 @@ func (b *batchRun) addInput(ctx context.Context) error {
 		return err
 	}
 
-	// Try the input first. Names in Remove may come from it, and it is stored only if it changes something.
+	// Build a trial roster with the input before deciding whether to store it. Options.Remove may name students who
+	// appear only in this input, and an input that changes nothing is not stored.
 	trial := o.Course.buildRoster(append(log, &ledger.Entry{Input: in}))
 	gone, err := studentsToRemove(trial, o.Remove, o.OnlyThese)
 	if err = cmp.Or(trial.Twice, err); err != nil {
 		return &InputError{i18n.Message(err)}
 	}
-	byName, _ := studentsToRemove(trial, o.Remove, false) // it fails only if the call above does
-	passed := make(map[string][]string)
+	byName, _ := studentsToRemove(trial, o.Remove, false) // cannot fail, because the call above accepted the names
+
+	passed := make(map[string][]string) // the hashes of this command's submissions, by student ID
 	changesFolder := trial.Revives || !log.Repeats(in)
 	for _, s := range trial.Students {
 		passed[s.ID] = s.Passed
@@ -66,12 +74,16 @@ func (b *batchRun) addInput(ctx context.Context) error {
 			b.keptStudents++
 		}
 	}
+
 	if changesFolder {
 		b.entry.Input = in
 		b.entry.OnlyThese = o.OnlyThese
-	} else if n := len(b.old.log); n > 0 { // a repeated command adds no fact
+	} else if n := len(b.old.log); n > 0 {
+		// The command repeats an earlier input. Drop the removals that the last entry already made, so that an exact
+		// repetition adds no entry.
 		b.entry.Removed = slices.DeleteFunc(b.entry.Removed, func(p ledger.Person) bool { return hasPerson(b.old.log[n-1].Removed, p) })
 	}
+
 	b.updated, err = o.Store.derive(b.old.log.Add(b.entry, time.Now()), o.Course)
 	if err != nil {
 		return err
@@ -80,6 +92,7 @@ func (b *batchRun) addInput(ctx context.Context) error {
 	if err := b.checkInput(); err != nil {
 		return &InputError{i18n.Message(err)}
 	}
+
 	b.announceFiles(in, trial.Overruled)
 	b.announceSupersededAttempts(passed)
 	if b.entry.Input != nil && b.old.Last != nil {
@@ -92,20 +105,24 @@ func hasPerson(all []ledger.Person, p ledger.Person) bool {
 	return slices.ContainsFunc(all, func(x ledger.Person) bool { return x.Key() == p.Key() })
 }
 
-// checkInput returns an error if the input is ambiguous, so that nobody hears it after hours of grading.
+// checkInput returns an error if the input is ambiguous or the grades could not be uploaded. It runs before the
+// grading, which can take hours.
 func (b *batchRun) checkInput() error {
 	if err := b.updated.ambiguityError(); err != nil {
 		return err
 	}
-	_, err := checkUpload(b.updated.Roll, b.o.Class.Books, b.o.Course, b.lab) // Report has the warning
+	// Ignore the warning, because Report describes the same problem in a note.
+	_, err := checkUpload(b.updated.Roll, b.o.Class.Books, b.o.Course, b.lab)
 	return err
 }
 
-// ambiguityError returns an error if a name, a group or an exception is ambiguous.
+// ambiguityError returns an *InputError if a name, a group or an exception is ambiguous, or if --confirm or
+// --replace-grades names an unknown student. Otherwise it returns nil.
 func (f *folder) ambiguityError() error {
 	if len(f.Questions) > 0 {
 		return &InputError{i18n.Join(f.Questions[:min(5, len(f.Questions))], i18n.Verbatim("\n"))}
 	}
+
 	for _, name := range slices.Concat(f.course.ReplaceOnly, f.course.Confirm) {
 		if _, err := findStudent(f.Roll, name); err != nil && name != everyone {
 			return &InputError{i18n.Message(err)}
@@ -114,7 +131,8 @@ func (f *folder) ambiguityError() error {
 	return nil
 }
 
-// readAttempt stores the code of an attempt, or notes why it can't be graded, and sets its hash.
+// readAttempt reads and stores the code of an attempt, and sets a.Submission to its hash. Unreadable code is recorded
+// as a rejection and is not an error.
 func (b *batchRun) readAttempt(ctx context.Context, a *ledger.Attempt) error {
 	if err := ctx.Err(); err != nil {
 		return err
@@ -126,9 +144,12 @@ func (b *batchRun) readAttempt(ctx context.Context, a *ledger.Attempt) error {
 	return b.storeAttempt(a, files, err)
 }
 
-// storeAttempt stores the result of reading an attempt: its files, or the error.
+// storeAttempt records the outcome of reading an attempt and sets a.Submission. If err is nil, it stores the files in
+// the results folder. Otherwise it adds a rejection to b.submissions.
 func (b *batchRun) storeAttempt(a *ledger.Attempt, files *Files, err error) error {
 	if err == nil {
+		// An earlier upload of this student could not be opened. Remember its hash, because this may be a readable
+		// copy of the same upload.
 		if hash := rejectionHash(a.ID, Unreadable); b.old.recordKeys[hash] != nil {
 			a.Unreadable = hash
 		}
@@ -139,9 +160,11 @@ func (b *batchRun) storeAttempt(a *ledger.Attempt, files *Files, err error) erro
 		}
 		return b.o.Store.PutSubmission(a.Submission, files.Zip())
 	}
+
 	var rejection *Rejection
 	if !errors.As(err, &rejection) {
-		// The machine has failed, or the roster is wrong. That concerns only this student.
+		// The student is not at fault: the machine failed, or the roster has a wrong path. Leave this student ungraded
+		// and continue with the others.
 		b.notify(i18n.Sprintf("The submission of %s can't be read: %v", "无法读取 %s 的提交：%v", a.ID, err))
 		a.Failed = true
 		rejection = &Rejection{Verdict: Ungraded, Reason: i18n.Message(err), Advice: i18n.New(
@@ -153,7 +176,8 @@ func (b *batchRun) storeAttempt(a *ledger.Attempt, files *Files, err error) erro
 	return nil
 }
 
-// announceSupersededAttempts names the students whose submissions in this batch can't count.
+// announceSupersededAttempts lists the students whose code in this command can't count, because another attempt takes
+// precedence. passed maps student IDs to the hashes of this command's submissions.
 func (b *batchRun) announceSupersededAttempts(passed map[string][]string) {
 	var names []string
 	for _, s := range enrolledStudents(b.updated.Roll) {
@@ -164,13 +188,15 @@ func (b *batchRun) announceSupersededAttempts(passed map[string][]string) {
 			names = append(names, formatStudents(s))
 		}
 	}
+
 	if len(names) > 0 {
 		b.notify(i18n.Sprintf("For these students, another attempt counts instead of the one that you have just passed: %s. To see all attempts: --explain STUDENT",
 			"这些学生计分的不是本次文件里的提交：%s。查看所有提交：--explain STUDENT", joinFirstTen(names)))
 	}
 }
 
-// announceNewTeams names the students who gain or lose a teammate in an attempt that the folder already had.
+// announceNewTeams lists the students who gain or lose a teammate in an attempt that the folder already had. old and
+// now are the folder before and after the command.
 func announceNewTeams(old, now *folder, notify func(i18n.Text)) {
 	before := make(map[string]string)
 	for _, s := range old.Students {
@@ -178,6 +204,7 @@ func announceNewTeams(old, now *folder, notify func(i18n.Text)) {
 			before[a.Work()+a.Label] = joinIDs(a.Team)
 		}
 	}
+
 	var names []string
 	for _, s := range enrolledStudents(now.Roll) {
 		if slices.ContainsFunc(s.Attempts, func(a *roster.Attempt) bool {
@@ -190,6 +217,7 @@ func announceNewTeams(old, now *folder, notify func(i18n.Text)) {
 	if names == nil {
 		return
 	}
+
 	notify(i18n.Sprintf(
 		"Earlier attempts now have other teams: %s. If these teams began later, take the list back with --withdraw, and pass it together with their first download",
 		"之前的提交换了小组：%s。如果新的分组开始得更晚，请用 --withdraw 撤回名单，再和这些小组的第一份下载文件一起给出", joinFirstTen(names)))

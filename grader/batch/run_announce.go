@@ -1,5 +1,11 @@
 package batch
 
+// This file tells the instructor how each input file was interpreted, so that a mix-up is visible at once:
+//
+//	week3.zip: 118 submissions from Canvas; 2 without Go code
+//	teams.csv: teams of week3.zip
+//	extensions.csv: extensions; replaces the version of 3 October
+
 import (
 	"cmp"
 	"path/filepath"
@@ -16,11 +22,13 @@ var (
 	semicolon = i18n.New("; ", "；")
 )
 
-// announceFiles says in one line for each file what the command took it for. overruled is Roll.Overruled.
+// announceFiles sends one message for each input file. overruled lists the paths of the tables that were passed before
+// and that a later table overrules.
 func (b *batchRun) announceFiles(in *ledger.Input, overruled []string) {
 	announce := func(path string, what ...i18n.Text) {
 		b.notify(i18n.Sprintf("%s: %s", "%s：%s", filepath.Base(path), i18n.Join(what, semicolon)))
 	}
+
 	if len(b.old.log) == 0 {
 		announce(b.o.Store.dir, i18n.New("new results folder, without earlier attempts", "新的结果文件夹，没有之前的提交"))
 	}
@@ -31,6 +39,7 @@ func (b *batchRun) announceFiles(in *ledger.Input, overruled []string) {
 		}
 		announce(c.file.Source, what...)
 	}
+
 	var downloads []string
 	for _, f := range in.Files() {
 		if f.Attempts != nil {
@@ -38,7 +47,8 @@ func (b *batchRun) announceFiles(in *ledger.Input, overruled []string) {
 		}
 	}
 	for _, f := range in.Files() {
-		if f.Source == "" { // a caller has filled in Class.Students
+		// There is no file to describe if the caller filled in Class.Students directly.
+		if f.Source == "" {
 			continue
 		}
 		what := b.describeContents(f, downloads)
@@ -51,7 +61,7 @@ func (b *batchRun) announceFiles(in *ledger.Input, overruled []string) {
 	}
 }
 
-// describeContents says what a file contains. downloads are the files with code in the same command.
+// describeContents returns phrases that summarize a file. downloads names the files with code in the same command.
 func (b *batchRun) describeContents(f *ledger.File, downloads []string) (what []i18n.Text) {
 	if f.Attempts != nil {
 		text := i18n.Sprintf("%d submissions", "%d 份提交", len(f.Attempts))
@@ -72,6 +82,7 @@ func (b *batchRun) describeContents(f *ledger.File, downloads []string) (what []
 			what = append(what, i18n.Sprintf("%d without Go code", "%d 份没有 Go 代码", empty))
 		}
 	}
+
 	for _, t := range f.Tables {
 		if t.Book != nil {
 			what = append(what, i18n.Sprintf("grade book of %s", "%s 的成绩册", t.Book.System))
@@ -97,21 +108,25 @@ func (b *batchRun) describeContents(f *ledger.File, downloads []string) (what []
 			what = append(what, i18n.New("extensions", "延期"))
 		}
 	}
+
 	if what == nil {
 		what = append(what, i18n.New("names only, without times, teams or extensions", "只有名单，没有提交时间、小组或延期"))
 	}
 	return what
 }
 
-// describeEarlierVersions says which earlier tables a file replaces, and which ones it could have been meant to replace.
+// describeEarlierVersions returns phrases about the earlier tables that f replaces, and reports whether there are any.
+// It also mentions earlier rosters that still count, in case the instructor meant to replace them.
 func (b *batchRun) describeEarlierVersions(f *ledger.File) (what []i18n.Text, replaces bool) {
 	if f.Tables == nil || b.entry.Input == nil {
 		return nil, false
 	}
+
 	status := make(map[string]ledger.Status)
 	for _, g := range b.updated.log.Given() {
 		status[g.ID()+g.From] = g.Status
 	}
+
 	var others []string
 	for _, g := range b.old.log.Given() {
 		if g.Status != ledger.InUse || g.ID() == f.ID() {
@@ -128,6 +143,7 @@ func (b *batchRun) describeEarlierVersions(f *ledger.File) (what []i18n.Text, re
 			}
 		}
 	}
+
 	replaces = what != nil
 	if others != nil {
 		what = append(what, i18n.Sprintf("earlier lists still count, unless you --withdraw them: %s", "之前的名单仍然有效，除非用 --withdraw 撤回：%s", joinFirstTen(others)))

@@ -18,8 +18,8 @@ import (
 // maxLab limits the size of a lab that is sent with a job, in bytes.
 const maxLab = 16 << 20
 
-// OpenLab reads a built-in lab by its name, the lab in a folder, or the lab with which the results
-// in a folder were graded. "" is the Raft lab.
+// OpenLab opens a lab. name is the name of a built-in lab, the folder of a lab, or a results folder, which stands for
+// the lab that it was graded with. "" means the Raft lab.
 func OpenLab(name string) (*grader.Lab, error) {
 	if _, ok := labs.Named(cmp.Or(name, labs.Names[0])); ok {
 		return grader.OpenLab(cmp.Or(name, labs.Names[0]))
@@ -33,12 +33,13 @@ func OpenLab(name string) (*grader.Lab, error) {
 	return grader.ReadLab(os.DirFS(name))
 }
 
-// packLab returns a zip archive of what grading needs of a lab, also with a later release.
+// packLab returns a zip archive with the files that this or a later release needs to run the lab's tests.
 func packLab(lab *grader.Lab) ([]byte, error) {
 	files, err := lab.KeepFiles()
 	if err != nil {
 		return nil, err
 	}
+
 	var buf bytes.Buffer
 	z := zip.NewWriter(&buf)
 	for _, name := range slices.Sorted(maps.Keys(files)) {
@@ -53,6 +54,7 @@ func packLab(lab *grader.Lab) ([]byte, error) {
 			return nil, fmt.Errorf("the files of the lab %s have more than %d MiB", lab.Name, maxLab>>20)
 		}
 	}
+
 	if err := z.Close(); err != nil {
 		return nil, err
 	}

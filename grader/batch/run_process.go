@@ -1,5 +1,9 @@
 package batch
 
+// This file grades one submission in a child process, so that a submission that exhausts memory or CPU time cannot
+// take down the batch. The parent (runInChild) writes a Job to the child's standard input, and the child (Serve)
+// writes a Reply to its standard output.
+
 import (
 	"bytes"
 	"context"
@@ -22,30 +26,30 @@ import (
 	"github.com/raftlab/raftlab/internal/explain"
 )
 
-// Job is one grading for a separate process, on this machine or another.
+// Job asks a separate process, on this machine or another, to grade one submission.
 type Job struct {
-	Key        string `json:"key"`
-	Submission string `json:"submission"`
+	Key        string `json:"key"`        // Spec.Key(Submission)
+	Submission string `json:"submission"` // the hash of the submitted files
 	Spec       Spec   `json:"spec"`
-	Zip        []byte `json:"zip"` // of the submission
-	Lab        []byte `json:"lab"` // a zip archive of the lab; none: the Raft lab
-	// CacheDir contains the compiled standard library. If it is "", Go chooses.
+	Zip        []byte `json:"zip"` // the submitted files
+	Lab        []byte `json:"lab"` // a zip archive of the lab; empty for the built-in Raft lab
+	// CacheDir is the build cache with the compiled standard library. "" means Go's default cache.
 	CacheDir string `json:"cacheDir,omitempty"`
-	// Player asks for the trace of the first failing run, for the player.
+	// Player requests the data for the HTML replays: the trace of the first failing run, and an Interview.
 	Player bool `json:"player,omitempty"`
 
-	cacheServer     []string // see build.Options.CacheServer
-	interpretedTest string   // "part/test" to run only that test, with the interpreter
+	cacheServer     []string // the command that serves the build cache to the go command
+	interpretedTest string   // if set, only this "part/test" runs, in the WebAssembly interpreter
 }
 
-// request is a Job on its way to the grading process. Jobs in a queue can't ask for the interpreter,
-// because the record of one test would pass for that of a whole grading.
+// A request is the message that carries a Job to the child process. Interpret is not part of the Job's JSON, so that a
+// job from a work queue can't set it: the result of that single test would be mistaken for a complete grading.
 type request struct {
 	*Job
 	Interpret string `json:"interpret,omitempty"`
 }
 
-// Reply is what the grading process returns: the record's bytes, and what the grading took.
+// Reply is the answer of the grading process: the Record as JSON, the resources used, and the data for replays.
 type Reply struct {
 	Record []byte        `json:"record"`
 	Usage  ResourceUsage `json:"cost"`
@@ -61,6 +65,7 @@ type Reply struct {
 // maxFrame limits the messages between the two processes, in bytes.
 const maxFrame = 256 << 20
 
+// writeFrame writes v as JSON, preceded by its length as a big-endian uint32.
 func writeFrame(w io.Writer, v any) error {
 	b, err := json.Marshal(v)
 	if err != nil {
@@ -69,6 +74,7 @@ func writeFrame(w io.Writer, v any) error {
 	if len(b) > maxFrame {
 		return fmt.Errorf("a message of %d bytes; the limit is %d", len(b), maxFrame)
 	}
+
 	if err := binary.Write(w, binary.BigEndian, uint32(len(b))); err != nil {
 		return err
 	}
@@ -84,6 +90,7 @@ func readFrame(r io.Reader, v any) error {
 	if n > maxFrame {
 		return fmt.Errorf("a message of %d bytes; the limit is %d", n, maxFrame)
 	}
+
 	b := make([]byte, n)
 	if _, err := io.ReadFull(r, b); err != nil {
 		return err
@@ -91,17 +98,20 @@ func readFrame(r io.Reader, v any) error {
 	return json.Unmarshal(b, v)
 }
 
-// ModuleDir keeps compiled modules if a test sets it. Otherwise nothing is kept, because
-// submissions could damage it.
+// ModuleDir is a cache directory for compiled WebAssembly modules. Only tests set it. A real batch caches no modules,
+// because a submission could damage the cache.
 var ModuleDir string
 
-// Serve reads one Job from r, does it, and writes the Reply to w. Its process does nothing
-// else, because Serve sets limits on the process that can't be removed. The go command that it
-// runs starts the same program for its cache.
+// Serve reads one Job from r, grades it, and writes the Reply to w. The calling process must do nothing else, because
+// Serve puts permanent resource limits on it.
+//
+// During the build, the go command starts the same program again as its cache server. Serve detects that case and
+// serves the cache instead.
 func Serve(ctx context.Context, r io.Reader, w io.Writer) error {
 	if build.CacheAsked() {
 		return build.ServeCache(r, w)
 	}
+
 	self, err := os.Executable()
 	if err != nil {
 		return err
@@ -112,6 +122,7 @@ func Serve(ctx context.Context, r io.Reader, w io.Writer) error {
 		return fmt.Errorf("reading the job: %w", err)
 	}
 	j.interpretedTest = req.Interpret
+
 	if err := confine.Self(j.Spec.Limits); err != nil {
 		return fmt.Errorf("limiting this process: %w", err)
 	}
@@ -122,8 +133,8 @@ func Serve(ctx context.Context, r io.Reader, w io.Writer) error {
 	return writeFrame(w, reply)
 }
 
-// run grades a submission. It returns an error if the machine fails or if the job is for another
-// version.
+// run grades the job in this process. It returns an error if the job is damaged or was made for another version of the
+// grader or of Go. Failures of the build or the tests become the record's verdict.
 func (j *Job) run(ctx context.Context) (*Reply, error) {
 	files, err := Unpack("zip", j.Zip)
 	if err != nil {
@@ -139,6 +150,7 @@ func (j *Job) run(ctx context.Context) (*Reply, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	reply := &Reply{}
 	rec := newRecord(&j.Spec, j.Submission)
 	res, err := j.grade(ctx, lab, files, reply, rec)
@@ -150,6 +162,8 @@ func (j *Job) run(ctx context.Context) (*Reply, error) {
 	return reply, nil
 }
 
+// grade builds and tests the submission and explains its failures. It also stores the data for replays in reply, and
+// the functions for copy detection in rec.
 func (j *Job) grade(ctx context.Context, lab *grader.Lab, files *Files, reply *Reply, rec *Record) (*grader.Result, error) {
 	spec := grader.Spec{
 		Parts: j.Spec.Parts, Seed: j.Spec.Seed, Seeds: j.Spec.Seeds, Fuel: j.Spec.Limits.Work, FailFast: true,
@@ -157,24 +171,28 @@ func (j *Job) grade(ctx context.Context, lab *grader.Lab, files *Files, reply *R
 	if err := spec.Check(lab); err != nil {
 		return nil, err
 	}
+
 	src := submission.Source{
 		Dir: ".", Files: files.FS(), Folder: j.Spec.Folder, Edition: j.Spec.Profile, OnReference: j.Spec.Raft.IsReference(),
-		Modules: append([]string{}, j.Spec.Modules...), // never nil, which would allow all
+		Modules: append([]string{}, j.Spec.Modules...), // never nil, which would allow all modules
 	}
 	o := build.Options{CacheDir: j.CacheDir, CacheServer: j.cacheServer, ModuleDir: ModuleDir, Limits: buildLimits(j.Spec.Limits)}
 	if j.interpretedTest != "" {
 		return gradeInterpreted(ctx, lab, src, o, spec, j.interpretedTest)
 	}
+
 	program, err := grader.Build(ctx, lab, src, o)
 	if err != nil {
 		return nil, err
 	}
 	defer program.Close()
 	rec.Functions = similar.FunctionsOf(program.Sources())
+
 	res, err := grader.Grade(ctx, program, spec, grader.Options{Workers: 1})
 	if err != nil {
 		return nil, err
 	}
+
 	e := explain.Options{Causes: true, Vet: explain.FindingsIn(ctx, lab, src), Variables: true, Batch: new(explain.Batch)}
 	if j.Player {
 		e.Batch.Keep = reply.keepTrace
@@ -185,7 +203,10 @@ func (j *Job) grade(ctx context.Context, lab *grader.Lab, files *Files, reply *R
 	if err := grader.FindRaces(ctx, program, res, grader.Options{Workers: 1}); err != nil {
 		return nil, err
 	}
-	explain.AddFindings(lab, res, e.Vet) // also after a failure, because the course may hide or drop that test
+	// Students see the findings of grade vet only if all tests pass. Store them after a failure too, because the
+	// course file may hide or drop the failing test.
+	explain.AddFindings(lab, res, e.Vet)
+
 	if !j.Player {
 		return res, nil
 	}
@@ -193,12 +214,13 @@ func (j *Job) grade(ctx context.Context, lab *grader.Lab, files *Files, reply *R
 	return res, err
 }
 
-// keepTrace keeps a failing run for the player, unless it is too large.
+// keepTrace stores a failing run in the reply for the HTML replay, unless its trace is too large.
 func (r *Reply) keepTrace(t *grader.TestResult, rec *grader.Recording) (kept bool, _ error) {
 	trace, err := rec.Outcome.Trace.Encode()
 	if err != nil || len(trace) > maxTrace {
 		return false, nil
 	}
+
 	r.Trace = trace
 	r.TraceTest = t.Part + "/" + t.Name
 	r.TraceSeed = t.Failure.Seed
@@ -206,18 +228,19 @@ func (r *Reply) keepTrace(t *grader.TestResult, rec *grader.Recording) (kept boo
 	return true, err
 }
 
-// maxTrace limits a trace that is kept for the player, in bytes.
+// maxTrace is the maximum size of a trace for an HTML replay, in bytes.
 const maxTrace = 16 << 20
 
-// exitGracePeriod is how long a process may take to notice that its time is up.
+// exitGracePeriod is how long the parent waits for the child to exit after its time is up.
 const exitGracePeriod = 5 * time.Second
 
-// runInChild does the job in a new process and returns a reply, even if the process dies. It fails
-// only if ctx ends.
+// runInChild grades the job in a new process. If the process dies, the verdict in the reply gives the cause.
+// runInChild returns an error only if ctx ends.
 func runInChild(ctx context.Context, command []string, j *Job) (*Reply, error) {
 	lim := j.Spec.Limits
 	timed, cancel := context.WithTimeout(ctx, time.Duration(lim.Time)*time.Second)
 	defer cancel()
+
 	tmp, err := os.MkdirTemp("", "raftlab-batch-")
 	if err != nil {
 		return failureReply(j, Ungraded, i18n.Sprintf(
@@ -225,10 +248,12 @@ func runInChild(ctx context.Context, command []string, j *Job) (*Reply, error) {
 			"无法创建临时文件夹：%s", err.Error())), nil
 	}
 	defer os.RemoveAll(tmp)
+
 	var in, out bytes.Buffer
 	if err := writeFrame(&in, request{j, j.interpretedTest}); err != nil {
 		return failureReply(j, Ungraded, i18n.Verbatim(err.Error())), nil
 	}
+
 	errs := &prefixWriter{max: 16 << 10}
 	cmd := exec.CommandContext(timed, command[0], command[1:]...)
 	cmd.Stdin = &in
@@ -238,7 +263,8 @@ func runInChild(ctx context.Context, command []string, j *Job) (*Reply, error) {
 	cmd.Env = confine.Environment(tmp, lim)
 	cmd.WaitDelay = exitGracePeriod
 	confine.KillTree(cmd)
-	// The kernel ends the child when the thread that started it ends.
+
+	// The kernel kills the child when the thread that started it exits, so keep that thread until the child is done.
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
 	begin := time.Now()
@@ -247,6 +273,7 @@ func runInChild(ctx context.Context, command []string, j *Job) (*Reply, error) {
 	if ctx.Err() != nil {
 		return nil, ctx.Err()
 	}
+
 	if err == nil {
 		var r Reply
 		if err = readFrame(&out, &r); err == nil {
@@ -256,6 +283,8 @@ func runInChild(ctx context.Context, command []string, j *Job) (*Reply, error) {
 			}
 		}
 	}
+
+	// The child died or sent an invalid reply.
 	v, reason := confine.Died(err, timed.Err() != nil, cmd.ProcessState, errs.buf.String(), lim)
 	r := failureReply(j, v, reason)
 	r.Usage = usage
@@ -271,8 +300,8 @@ func (r *Reply) Check(key string) (*Record, error) {
 	return rec, err
 }
 
-// Abandon returns the reply for a job that can't be done. Its verdict is not final, so the next
-// batch tries again, and it is not a zero.
+// Abandon returns the reply for a job that can't be completed. Its verdict is Ungraded, so the student does not get 0
+// points, and the next batch tries again.
 func (j *Job) Abandon(reason, advice i18n.Text) *Reply {
 	rec := newRecord(&j.Spec, j.Submission)
 	rec.Verdict = Ungraded
@@ -288,8 +317,8 @@ func failureReply(j *Job, v Verdict, reason i18n.Text) *Reply {
 	return &Reply{Record: rec.JSON()}
 }
 
-// prefixWriter keeps the beginning of what is written to it, because a program that dies first says
-// why.
+// A prefixWriter keeps the first max bytes that are written to it and discards the rest. That is enough for the
+// child's standard error, because a crashing program prints the reason first.
 type prefixWriter struct {
 	buf bytes.Buffer // not embedded, because io.Copy would call its ReadFrom instead of Write
 	max int
@@ -302,10 +331,10 @@ func (t *prefixWriter) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// limitedBuffer rejects more than left bytes.
+// A limitedBuffer writes to buf, and fails when the output exceeds a limit.
 type limitedBuffer struct {
 	buf  *bytes.Buffer
-	left int
+	left int // the number of bytes that may still be written
 }
 
 func (l *limitedBuffer) Write(p []byte) (int, error) {
@@ -316,7 +345,7 @@ func (l *limitedBuffer) Write(p []byte) (int, error) {
 	return l.buf.Write(p)
 }
 
-// lab reads the lab that came with the job. Without one, it is the Raft lab.
+// lab returns the lab that came with the job, or the built-in Raft lab if there is none.
 func (j *Job) lab() (*grader.Lab, error) {
 	if len(j.Lab) == 0 {
 		return OpenLab("")

@@ -14,15 +14,15 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// A results folder keeps the tests and settings of its first batch, so that all students of a
-// class are judged in the same way. A result stays until the student submits other code, or until
-// the instructor asks for Regrade.
+// This file chooses the tests and settings for new gradings. A results folder keeps the tests and settings of its
+// first batch, so that all students of a class are graded in the same way. A result stays until the student submits
+// other code, or until the instructor asks for a regrade.
 
-// Regrade says whether to grade again what has a result.
+// Regrade determines whether submissions that already have a result are graded again.
 type Regrade string
 
 const (
-	KeepResults Regrade = "" // grade only what has no result
+	KeepResults Regrade = "" // grades only the submissions without a result
 	// PreviewRegrade grades everyone with the current tests and settings and lists the grades
 	// that would change. The old results stay in use.
 	PreviewRegrade Regrade = "preview"
@@ -30,7 +30,7 @@ const (
 	AcceptRegrade Regrade = "accept"
 )
 
-// openResults reads what earlier batches left in the results folder, and chooses the lab.
+// openResults loads the state of the results folder into b.old, and chooses the lab for new gradings.
 func (b *batchRun) openResults() error {
 	o := b.o
 	log, err := o.Store.readLedger()
@@ -48,11 +48,14 @@ func (b *batchRun) openResults() error {
 	if err != nil {
 		return err
 	}
+
 	// If no submission has run yet, perhaps because of a mistake in the lab, there is nothing to keep.
 	b.lab, b.keepResults = o.Lab, o.Regrade == KeepResults && b.old.anyResult() != nil
 	if !b.keepResults || b.old.spec.Hash == o.Lab.Hash {
 		return nil
 	}
+
+	// The lab changed since the first batch. Use the folder's stored version if it has one.
 	if b.old.spec.Lab != o.Lab.Name {
 		return i18n.Errorf(
 			"%s has results of the lab %s, and this is the lab %s. Name another folder for the results",
@@ -77,7 +80,7 @@ func (f *folder) anyResult() *grader.Result {
 	return nil
 }
 
-// wantedSpec is NewSpec for a folder with the settings old, which may be nil.
+// wantedSpec is like NewSpec, but can reuse the secret seed from old, the folder's current Spec. old may be nil.
 func (c Course) wantedSpec(lab *grader.Lab, goRelease string, old *Spec) (Spec, error) {
 	// The folder knows its seed, so a command that uses the stored course file doesn't need the secret again.
 	secretUnset := c.Seeds.FirstEnv != "" && os.Getenv(c.Seeds.FirstEnv) == ""
@@ -96,6 +99,7 @@ func (b *batchRun) chooseSettings(goRelease string) (err error) {
 	if err != nil || !b.keepResults {
 		return err
 	}
+
 	b.spec = old.settings()
 	b.spec.Grader = b.wantedSpec.Grader
 	b.spec.Go = b.wantedSpec.Go
@@ -112,7 +116,8 @@ func (b *batchRun) chooseSettings(goRelease string) (err error) {
 	disjoint := was != nil && now != nil && !slices.ContainsFunc(now, func(p string) bool { return slices.Contains(was, p) })
 	moved := b.old.course.Assignment != "" && b.old.course.Assignment != c.Assignment
 	otherAssignment := moved && !slices.Equal(was, now)
-	// The folder keeps its parts, so a new assignment would get the points for the old one.
+	// The instructor seems to be reusing the folder for another assignment. The folder keeps grading its original
+	// parts, so the new assignment would get the points of the old one.
 	if disjoint || otherAssignment {
 		return &InputError{i18n.Sprintf(
 			"the results in %s belong to other parts (%s). Name another folder for this assignment. To grade the same submissions with the new parts, add --regrade",
@@ -122,11 +127,13 @@ func (b *batchRun) chooseSettings(goRelease string) (err error) {
 	return nil
 }
 
-// announceKeptResults says which results a regrade could change, and why.
+// announceKeptResults tells the instructor how many students keep a result from other settings or versions, and lists
+// the differences that a regrade would apply.
 func (b *batchRun) announceKeptResults() {
 	if b.o.Tell == nil || !b.keepResults {
 		return
 	}
+
 	kept, testsMissing := 0, false
 	var why []i18n.Text
 	for _, e := range b.updated.manifest().Entries {
@@ -135,8 +142,11 @@ func (b *batchRun) announceKeptResults() {
 			continue
 		}
 		if again := b.o.Store.Record(b.wantedSpec.Key(e.Submission)); again != nil && again.Unrecognized {
-			continue // a regrade has found no lab in it, so another one would keep this result, too
+			// An earlier regrade could not find the lab in this submission, so another regrade would keep the result
+			// too.
+			continue
 		}
+
 		spec := &r.Spec
 		kept++
 		testsMissing = testsMissing || spec.Hash != b.lab.Hash
@@ -149,6 +159,7 @@ func (b *batchRun) announceKeptResults() {
 	if kept == 0 {
 		return
 	}
+
 	b.o.Tell(i18n.Sprintf(
 		"Students who keep their results: %d. Changed since then: %s. To see what grading everyone again would change, add --regrade.",
 		"保留原有结果的学生：%d 名。此后有变化的是：%s。想知道重新评分会改变哪些成绩，请加上 --regrade。", kept, i18n.Join(why, comma)))
@@ -166,7 +177,7 @@ func (b *batchRun) announceKeptResults() {
 	}
 }
 
-// movedTests returns the tests of the kept results that count in a later part today.
+// movedTests returns the tests that the folder's results count in an earlier part than the current lab does.
 func (b *batchRun) movedTests() []string {
 	kept := b.old.anyResult()
 	var moved []string
@@ -184,15 +195,15 @@ func (b *batchRun) movedTests() []string {
 	return moved
 }
 
-// settings returns the part of a Spec that the instructor chooses: all but the versions of the
-// grader and of Go.
+// settings returns s without the versions of the grader and of Go, which leaves the fields that the instructor
+// chooses.
 func (s Spec) settings() Spec {
 	s.Grader, s.Go = "", ""
 	s.Raft = currentRaft(s.Raft)
 	return s
 }
 
-// changes lists what differs between two Specs, without the values of seeds, which may be secret.
+// changes describes the differences between two Specs. It omits the values of seeds, which may be secret.
 func (s *Spec) changes(now *Spec) []i18n.Text {
 	a := s.settings()
 	b := now.settings()
@@ -214,6 +225,7 @@ func (s *Spec) changes(now *Spec) []i18n.Text {
 			list = append(list, i18n.New(c.en, c.zh))
 		}
 	}
+
 	if s.Grader != now.Grader {
 		list = append(list, i18n.Sprintf("grade (%s, now %s)", "grade（原为 %s，现为 %s）", s.Grader, now.Grader))
 	}

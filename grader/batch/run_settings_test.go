@@ -13,11 +13,11 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// strictGrader is an executor that finds fault with every server that builds: the last test fails.
-// It can't grade the submission in ungraded.
+// strictGrader is a fake Executor that returns each submission's earlier result, but with the last test failed. The
+// submission whose hash is ungraded gets the verdict Ungraded.
 type strictGrader struct {
 	t        *testing.T
-	results  map[string]*Record // by submission
+	results  map[string]*Record // the earlier results, by submission hash
 	ungraded string
 	jobs     []*Job
 }
@@ -105,7 +105,7 @@ func TestRegrade(t *testing.T) {
 	}
 }
 
-// A student whose new grading fails for reasons of the machine keeps the old result.
+// A student keeps the old result if the regrade fails because of the machine.
 func TestRegradeFails(t *testing.T) {
 	store, course, lab := openRelease(t, "b13967f", "results-builtin", "builtin.toml")
 	class := classOf(t, store)
@@ -131,8 +131,8 @@ func TestRegradeFails(t *testing.T) {
 	}
 }
 
-// An instructor edits the lab and the seeds after half of the class was graded. The others still
-// get the tests of the first half, and the instructor hears of it.
+// An instructor edits the lab and the seeds after half of the class was graded. The other students still get the
+// original tests, and the instructor is told so.
 func TestAllOfAClassGetTheSameTests(t *testing.T) {
 	store, course, _ := openRelease(t, "b13967f", "half", "course2.toml")
 	dir := filepath.Dir(store.Dir())

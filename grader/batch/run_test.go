@@ -18,7 +18,7 @@ import (
 	"github.com/raftlab/raftlab/internal/tier"
 )
 
-// TestMain makes the test's own program the one that grades.
+// TestMain lets the test binary also act as the child processes that the tests start.
 func TestMain(m *testing.M) {
 	if len(os.Args) > 1 && os.Args[1] == "serve-one-grading" {
 		if dir, err := os.UserCacheDir(); err == nil && !slices.Contains(os.Args, "without-cache") {
@@ -30,15 +30,15 @@ func TestMain(m *testing.M) {
 		}
 		os.Exit(0)
 	}
-	if len(os.Args) > 1 && os.Args[1] == "run-one-command" { // see kill
-		fmt.Println()
+	if len(os.Args) > 1 && os.Args[1] == "run-one-command" { // started by runAndKill
+		fmt.Println() // signals to the parent that the process is up
 		runCommand(os.Args[2], os.Args[3:]...)
 		os.Exit(0)
 	}
 	os.Exit(m.Run())
 }
 
-// shortCourse is a course with two quick tests' worth of work.
+// shortCourse returns a course that grades quickly: only the part election, with one seed.
 func shortCourse() *Course {
 	return &Course{Parts: []string{"election"}, Seeds: SeedRules{Count: 1}}
 }
@@ -57,7 +57,7 @@ func options(t testing.TB, students []Student, out string) Options {
 	return o
 }
 
-// mockOptions returns the options of a batch whose test supplies the class, and an Executor that compiles nothing.
+// mockOptions returns the options of a batch that compiles nothing. The caller must set Class and a fake Executor.
 func mockOptions(t testing.TB, out string) Options {
 	t.Helper()
 	lab, err := OpenLab("")
@@ -71,7 +71,7 @@ func mockOptions(t testing.TB, out string) Options {
 	return Options{Course: shortCourse(), Lab: lab, Store: store, Workers: 2}
 }
 
-// writeServer writes the correct server with edits as a submission.
+// writeServer copies the correct server to dir. edits are pairs of old and new text to replace in raft.go.
 func writeServer(t testing.TB, dir string, edits ...string) {
 	t.Helper()
 	if err := os.CopyFS(dir, os.DirFS("../testdata/correct")); err != nil {
@@ -124,9 +124,8 @@ func checkSameFiles(t testing.TB, got, want map[string][]byte) {
 	}
 }
 
-// A batch gives each student one verdict, grades equal submissions once, and
-// when run again does nothing; broken off and begun again, or in shards that are
-// merged, it comes to the same bytes.
+// A batch gives each student one verdict, grades identical submissions once, and grades nothing when it is repeated.
+// An interrupted and resumed batch produces identical records, and so do merged shards.
 func TestBatch(t *testing.T) {
 	subs := t.TempDir()
 	writeServer(t, filepath.Join(subs, "ann"))
@@ -177,7 +176,7 @@ func TestBatch(t *testing.T) {
 	}
 	checkSameFiles(t, readRecords(t, out), first)
 
-	// Broken off after the first grading, with half a record left behind.
+	// Interrupt a batch after the first grading, leave a truncated record behind, and resume.
 	broken := t.TempDir()
 	o = options(t, students, broken)
 	o.Workers = 1
@@ -203,7 +202,7 @@ func TestBatch(t *testing.T) {
 	}
 	checkSameFiles(t, readRecords(t, broken), first)
 
-	// In three shards, merged.
+	// Grade in three shards and merge them.
 	var shards []string
 	for i := 1; i <= 3; i++ {
 		dir := t.TempDir()
@@ -235,7 +234,7 @@ func TestBatch(t *testing.T) {
 		t.Errorf("missing after all is merged: %v %v", book.Missing, err)
 	}
 
-	// Verification: as it is, and after somebody raised a grade.
+	// Verify a record, first unchanged and then after tampering with it.
 	for name := range first {
 		r := o.Store.Record(strings.TrimSuffix(name, ".json"))
 		if r.Verdict != Graded || r.Result.Status != "passed" {
@@ -258,7 +257,7 @@ func TestBatch(t *testing.T) {
 	}
 }
 
-// A results folder is never made of somebody's other files.
+// OpenStore rejects a folder that contains unrelated files.
 func TestStoreRefusesOtherFolders(t *testing.T) {
 	dir := t.TempDir()
 	os.WriteFile(filepath.Join(dir, "thesis.tex"), nil, 0o666)
@@ -267,7 +266,7 @@ func TestStoreRefusesOtherFolders(t *testing.T) {
 	}
 }
 
-// What a writer that was killed has left is removed, what may be being written is not.
+// OpenStore removes old temporary files, but keeps recent ones, which another process may still be writing.
 func TestStoreSweepsOldLeftovers(t *testing.T) {
 	dir := t.TempDir()
 	if _, err := OpenStore(dir); err != nil {

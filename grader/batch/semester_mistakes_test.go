@@ -1,5 +1,8 @@
 package batch
 
+// This file adds an instructor's mistakes to the random semesters of semester_test.go, and compares the grades with
+// the reference model in that file.
+
 import (
 	"maps"
 	"math/rand/v2"
@@ -11,8 +14,8 @@ import (
 	"testing"
 )
 
-// A semester with new teams and random mistakes has the grades of the model as soon as each mistake is taken
-// back. In the model, an attempt and its extension belong to the team that made it.
+// In a semester with changing teams, the grades match the model again as soon as each mistake is undone. In the model,
+// an attempt and its extension belong to the team that made the attempt.
 func TestRandomMistakes(t *testing.T) { eachSeed(t, playMistakes) }
 
 func playMistakes(t *testing.T, r *rand.Rand) {
@@ -27,15 +30,16 @@ func playMistakes(t *testing.T, r *rand.Rand) {
 		}
 		return b
 	}
+
 	run(s.start...)
 	var done []int
 	for n, files := range s.commands {
 		switch mistake := r.IntN(4); {
-		case mistake == 0 && n > 0: // the table of the week before
+		case mistake == 0 && n > 0: // pass last week's table with this week's download
 			run(append([]string{files[0], s.commands[n-1][1]}, files[2:]...)...)
-		case mistake == 1 && n > 0: // the download of the week before
+		case mistake == 1 && n > 0: // pass last week's download with this week's table
 			run(s.commands[n-1][0], files[1])
-		case mistake == 2 && !isWorksheet(t, files[1]): // a list with other times, which is corrected later
+		case mistake == 2 && !isWorksheet(t, files[1]): // pass a roster with wrong times, then correct it
 			right := readFile(t, files[1])
 			writeFile(t, files[1], []byte(strings.ReplaceAll(right, ":00:00", ":30:00")+"9@example.org,2026-10-01 10:00\n"))
 			run(files...)
@@ -48,7 +52,7 @@ func playMistakes(t *testing.T, r *rand.Rand) {
 			t.Fatal(s.compare(b, done), b.Notes)
 		}
 
-		// Some files of another course come in, and are withdrawn.
+		// Pass some files of another course, and withdraw them.
 		before := gradeFiles(t, out)
 		others := slices.Clone(wrong.commands[r.IntN(len(wrong.commands))])
 		others = others[r.IntN(2):]
@@ -56,7 +60,7 @@ func playMistakes(t *testing.T, r *rand.Rand) {
 			others = others[:1]
 		}
 		if _, err := runCommand(out, others...); err != nil {
-			continue // it was refused, and so changed nothing
+			continue // the command was rejected and changed nothing
 		}
 		for i, name := range others {
 			others[i] = "--withdraw=" + name
@@ -92,8 +96,9 @@ func gradeFiles(t *testing.T, out string) map[string]string {
 	return all
 }
 
-// Downloads and tables that come apart and in any order give each student the grade of the model, or a note
-// about the times that names the student or a teammate. Passing the files together then repairs all grades.
+// Downloads and their tables are passed in separate commands, in any order. Each student must get the model's grade,
+// unless a note about submission times names the student or a teammate. Passing the files together then repairs all
+// grades.
 func TestFilesApart(t *testing.T) { eachSeed(t, playApart) }
 
 var aboutTimes = regexp.MustCompile(`Without a submission time|separate commands|fits no attempt|shows a newer attempt`)
@@ -112,8 +117,9 @@ func playApart(t *testing.T, r *rand.Rand) {
 	if rest := commands[1:]; r.IntN(2) == 0 {
 		r.Shuffle(len(rest), func(i, j int) { rest[i], rest[j] = rest[j], rest[i] })
 	}
+
 	play := func(commands [][]string) (b *GradeBook) {
-		var refused [][]string // with a message, so the instructor tries again later
+		var refused [][]string // commands that failed, which the instructor retries at the end
 		for _, args := range commands {
 			if _, err := runCommand(out, args...); err != nil {
 				refused = append(refused, args)
@@ -128,6 +134,7 @@ func playApart(t *testing.T, r *rand.Rand) {
 		}
 		return b
 	}
+
 	b := play(commands)
 	all := []int{0, 1, 2, 3, 4, 5}
 	unnamed := func(g *Grade) bool {

@@ -1,5 +1,7 @@
 package batch
 
+// This file checks the notes for the instructor in random semesters, which semester_test.go generates.
+
 import (
 	"fmt"
 	"maps"
@@ -12,14 +14,15 @@ import (
 	"testing"
 )
 
-// An workspace is a random semester after its first download, with the results next to its files.
+// A workspace is an instructor's directory, with input files and the results folder "results". The semester is nil in
+// tests that write all files themselves.
 type workspace struct {
 	*testing.T
 	*semester
 	dir string
 }
 
-// In a random semester, no input is ignored silently, each remedy works, and the folder can move.
+// No input is ignored silently, following the remedy in a note resolves it, and the results folder can be moved.
 func TestRandomAudits(t *testing.T) {
 	eachSeed(t, func(t *testing.T, r *rand.Rand) {
 		s := newSemester(t, r, false)
@@ -49,8 +52,9 @@ func (a workspace) run(args ...string) *GradeBook {
 	return b
 }
 
-// checkIneffectiveInputs checks that a setting or a row is called idle exactly if it can't change a grade. It can if it does
-// so in a class with late, failing and unsafe work.
+// checkIneffectiveInputs checks that a setting or a roster row either changes a grade or is reported as having no
+// effect, but never both. The class has a late submission and a safety violation, so every effective input changes a
+// grade.
 func (a workspace) checkIneffectiveInputs(r *rand.Rand) {
 	a.dir = a.TempDir()
 	writeFile(a.T, filepath.Join(a.dir, "x.zip"), submissionZip(a.T, "+!++"))
@@ -58,12 +62,14 @@ func (a workspace) checkIneffectiveInputs(r *rand.Rand) {
 	base := "time_zone = 'UTC'\ndue = 2026-10-10T12:00:00\ntests.drop = ['b/two']\n" + []string{"", "late.per_day = 20\n"}[r.IntN(2)]
 	a.write("c.toml", base)
 	before := a.run("c.toml", "all.csv").finalPoints()
+
 	check := func(input, name string, b *GradeBook) {
 		named := regexp.MustCompile(`(No effect|no limit|fits nobody)[^:]*: ` + name).MatchString(fmt.Sprint(b.Unresolved))
 		if changes := b.finalPoints()["ana"] != before["ana"] || b.finalPoints()["ben"] != before["ben"]; changes == named {
 			a.Errorf("%s%s: grades %v, before %v, notes %v", base, input, b.finalPoints(), before, b.Unresolved)
 		}
 	}
+
 	settings := []string{"late.max_days = 0", "late.max_days = 1", "late.free_days = 1", "late.grace = '2h'",
 		"safety.part_cap = 100", "safety.total_cap = 10", "points.a = 10", "points.'b/two' = 5", "seeds.count = 2",
 		"tests.full_marks = ['b/two']", "tests.full_marks = ['a/two']", "groups = 'teams'",
@@ -73,13 +79,15 @@ func (a workspace) checkIneffectiveInputs(r *rand.Rand) {
 		a.write("c.toml", base+settings[i])
 		check(settings[i], `(anna|your changes|`+settings[i][:5]+`)`, a.run("c.toml"))
 	}
+
 	row := []string{"ana,2026-10-11 12:00", "ana,2025-10-11 12:00", "anna,2026-10-11 12:00"}[r.IntN(3)]
 	a.write("c.toml", base)
 	a.write("e.csv", "student,extended until\n"+row)
 	check(row, `an+a \(e.csv`, a.run("c.toml", "e.csv"))
 }
 
-// checkRemedy makes a mistake with the second download, and does what the note about it says.
+// checkRemedy makes a random mistake with the second download, follows the remedy in the resulting note, and checks
+// that the note disappears and the grades are right.
 func (a workspace) checkRemedy(r *rand.Rand) {
 	course := readFile(a.T, a.start[0])
 	mistakes := []struct {
@@ -94,12 +102,14 @@ func (a workspace) checkRemedy(r *rand.Rand) {
 		{"x.toml", "late.max_days = 0\n" + course, course, "1 1.csv x.toml", "x.toml", "max_days. Delete it"},
 		{"x.toml", "safety.part_cap = 0.5\n" + course, "safety.part_cap = 0.5\n" + course, "1 1.csv x.toml", "--confirm=all", "part_cap.*--confirm all"},
 	}
+
 	m := mistakes[r.IntN(len(mistakes))]
 	listed := func(b *GradeBook) bool { return regexp.MustCompile(m.note).MatchString(fmt.Sprint(b.Unresolved)) }
 	a.write(m.file, m.wrong)
 	if b := a.run(strings.Fields(m.args)...); !listed(b) {
 		a.Errorf("%q is not in %v", m.note, b.Unresolved)
 	}
+
 	a.write(m.file, m.right)
 	b := a.run(strings.Fields(m.remedy)...)
 	if err := a.compare(b, []int{0, 1}); err != nil || listed(b) {
@@ -107,7 +117,7 @@ func (a workspace) checkRemedy(r *rand.Rand) {
 	}
 }
 
-// checkMove makes the same correction in the folder and in a copy at another place.
+// checkMove checks that correcting a roster has the same effect in the workspace and in a copy at another path.
 func (a workspace) checkMove() {
 	moved := workspace{a.T, a.semester, filepath.Join(a.TempDir(), "deeper")}
 	if err := os.CopyFS(moved.dir, os.DirFS(a.dir)); err != nil {

@@ -1,5 +1,8 @@
 package batch
 
+// This file runs histories: scripts that create input files, run a sequence of batch commands, and check the grades
+// and messages. The top of testdata/histories.txtar describes the script language.
+
 import (
 	"archive/zip"
 	"bytes"
@@ -22,22 +25,22 @@ import (
 	"github.com/raftlab/raftlab/internal/tier"
 )
 
-// TestHistories plays the short semesters in testdata/histories.txtar, which explains their form.
+// TestHistories runs the scripts for ordinary semesters.
 func TestHistories(t *testing.T) { playHistories(t, "testdata/histories.txtar") }
 
-// TestMistakes plays semesters in which the instructor makes a mistake, and finds the way back.
+// TestMistakes runs scripts in which the instructor makes a mistake and undoes it.
 func TestMistakes(t *testing.T) {
 	tier.Long(t)
 	playHistories(t, "testdata/mistakes.txtar")
 }
 
-// TestGuesses plays semesters in which an input is unclear or has no effect, and checks the feedback.
+// TestGuesses runs scripts in which an input is unclear or has no effect, and checks the resulting messages.
 func TestGuesses(t *testing.T) {
 	tier.Long(t)
 	playHistories(t, "testdata/guesses.txtar")
 }
 
-// TestSources plays semesters with clones, mailed files, and grades that were edited in the LMS.
+// TestSources runs scripts with Git clones, emailed files, and grades that were edited in the LMS.
 func TestSources(t *testing.T) {
 	tier.Long(t)
 	playHistories(t, "testdata/sources.txtar")
@@ -60,15 +63,16 @@ func playHistories(t *testing.T, file string) {
 	}
 }
 
-// historyRunner is the state of a history.
+// A historyRunner executes one script.
 type historyRunner struct {
 	*testing.T
 	dir, out string
-	output   string // by the last command
+	output   string // the messages of the last command
 }
 
 func (p *historyRunner) path(name string) string { return filepath.Join(p.dir, name) }
 
+// play executes one line of a script.
 func (p *historyRunner) play(line string) {
 	left, right, _ := strings.Cut(line, ": ")
 	switch words := strings.Fields(left); words[0] {
@@ -149,14 +153,14 @@ func (p *historyRunner) run(args []string) string {
 	return strings.Join(all, " ")
 }
 
-// read returns a file of the results. For *, it returns the names and the unpacked contents of all.
-// For NAME.zip/, it returns the unpacked contents of that archive.
+// read returns the contents of a file in the results folder. For "*", it returns the names and unpacked contents of
+// all files. For "NAME.zip/", it returns the unpacked contents of that archive.
 func (p *historyRunner) read(name string) string {
 	if archive, ok := strings.CutSuffix(name, "/"); ok {
 		return unpackAll([]byte(p.read(archive)))
 	}
 	if name != "*" {
-		b, _ := os.ReadFile(p.path(filepath.Join(p.out, name))) // a missing file has no text
+		b, _ := os.ReadFile(p.path(filepath.Join(p.out, name))) // a missing file reads as empty
 		return string(b)
 	}
 	var all strings.Builder
@@ -170,7 +174,7 @@ func (p *historyRunner) read(name string) string {
 func unpackAll(data []byte) (text string) {
 	if files, err := zipFS(data); err == nil {
 		fs.WalkDir(files, ".", func(name string, _ fs.DirEntry, _ error) error {
-			data, _ := fs.ReadFile(files, name) // folders have none
+			data, _ := fs.ReadFile(files, name) // a folder reads as empty
 			text += string(data) + unpackAll(data)
 			return nil
 		})
@@ -178,7 +182,8 @@ func unpackAll(data []byte) (text string) {
 	return text
 }
 
-// push commits code and a new file of notes. args are the marks, the date and, optionally, a tag.
+// push commits raft.go and a new Markdown file to a repository. args are the code for markExecutor (such as "++-+"),
+// the commit date and, optionally, a tag.
 func (p *historyRunner) push(repo string, args []string) {
 	if _, err := exec.LookPath("git"); err != nil {
 		p.Skip("no git here")
@@ -210,7 +215,7 @@ func (p *historyRunner) pack(name, dir string) {
 	writeFile(p.T, name, b.Bytes())
 }
 
-// deleteEntries deletes the facts that contain a text.
+// deleteEntries deletes the ledger files that contain text.
 func (p *historyRunner) deleteEntries(text string) {
 	for name, data := range snapshot(p.T, p.path(p.out+"/facts")) {
 		if bytes.Contains(data, []byte(text)) {
@@ -219,7 +224,7 @@ func (p *historyRunner) deleteEntries(text string) {
 	}
 }
 
-// downgrade rewrites the facts as release 47a1d1d5 wrote them.
+// downgrade rewrites the ledger in the format of release 47a1d1d5.
 func (p *historyRunner) downgrade() {
 	dir := p.path(p.out + "/facts")
 	log, err := ledger.Read(dir)
@@ -230,7 +235,7 @@ func (p *historyRunner) downgrade() {
 		f.Format = 1
 		f.After = nil
 		f.Home = ""
-		data, _ := json.Marshal(f) // it was JSON before
+		data, _ := json.Marshal(f) // cannot fail, because f was decoded from JSON
 		data = bytes.ReplaceAll(data, []byte(`,"list":true`), nil)
 		writeFile(p.T, filepath.Join(dir, ledger.Hash(data)+".json"), data)
 	}
@@ -238,7 +243,7 @@ func (p *historyRunner) downgrade() {
 
 var codeOf = regexp.MustCompile(`<(.*?\.zip)>`)
 
-// expand writes out the abbreviations.
+// expand replaces the abbreviations in text, and each <NAME.zip> with the attempt ID of that archive.
 func (p *historyRunner) expand(text string) string {
 	return codeOf.ReplaceAllStringFunc(abbreviations.Replace(text), func(name string) string {
 		files, err := ReadSubmission(p.path(strings.Trim(name, "<>")))
@@ -256,7 +261,7 @@ var abbreviations = strings.NewReplacer(" | ", "\n", "@@", "2026-10-",
 	"SCORES", "username,datetime,submission_tag,score",
 	"WORKSHEET", "Identifier,Full name,Email address,Grade,Last modified (submission),Status")
 
-// A folder warns when the Go release changes, and refuses to go on without one of its facts.
+// A batch warns when the Go release changes, and fails if a ledger entry was modified.
 func TestChangesUnderAFolder(t *testing.T) {
 	store, course, lab := openRelease(t, "b0086f2", "results", "course.toml")
 	var told string

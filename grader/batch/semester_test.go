@@ -1,5 +1,8 @@
 package batch
 
+// This file generates random semesters, runs their batch commands, and compares the grades with a simple reference
+// model. It also contains the fake lab and grader that many other tests use, so that nothing has to be compiled.
+
 import (
 	"cmp"
 	"context"
@@ -28,7 +31,7 @@ import (
 
 var semesters = flag.Int("semesters", 6, "play this many random semesters; with -short, only one")
 
-// tinyLab has the parts a and b, each with two tests of 25 points.
+// tinyLab returns a lab with the parts a and b, each with two tests of 25 points.
 func tinyLab() (*grader.Lab, error) {
 	files := fstest.MapFS{"lab.star": {Data: []byte(`lab(name = "raft", title = "Tiny", parts = ["a.star", "b.star"])`)}}
 	for _, part := range []string{"a", "b"} {
@@ -41,8 +44,9 @@ func tinyLab() (*grader.Lab, error) {
 	return grader.ReadLab(files)
 }
 
-// markExecutor is an Executor for tinyLab. The code begins with a mark for each test: + passes, - fails, and !
-// violates safety. Other code doesn't build, and no submission has the folder "elsewhere".
+// markExecutor is a fake Executor for tinyLab. The first four characters of raft.go, such as "++-!", give the outcomes
+// of the four tests: + passes, - fails, and ! violates safety. Any other character is a build error. With the setting
+// folder = "elsewhere", the lab is not found in any submission.
 type markExecutor struct{}
 
 func (markExecutor) Grade(_ context.Context, keys []string, job func(string) (*Job, error), done func(string, *Reply) error) error {
@@ -69,6 +73,7 @@ func (markExecutor) Grade(_ context.Context, keys []string, job func(string) (*J
 			r.Unrecognized = true
 			code = nil
 		}
+
 		for i, mark := range code[:min(4, len(code))] {
 			p := &r.Result.Parts[i/2]
 			t := grader.TestResult{Part: p.Name, Name: []string{"one", "two"}[i%2], Status: grader.Passed, Points: 25, Max: 25}
@@ -90,9 +95,9 @@ func (markExecutor) Grade(_ context.Context, keys []string, job func(string) (*J
 	return nil
 }
 
-// runCommand does what grade batch does, with marks. An argument that ends in .toml is the course file. Flags
-// have the form --name=value, and --merge merges a folder. --on sets the date, and adds the reports in Markdown.
-// The book's Notes begin with the command's messages.
+// runCommand imitates "grade batch --out out", using markExecutor. An argument that ends in .toml is the course file.
+// Flags have the form --name=value. --merge merges a folder, and --on sets the date and enables the Markdown reports.
+// The command's messages are prepended to the Notes of the result.
 func runCommand(out string, args ...string) (*GradeBook, error) {
 	store, err := OpenStore(out)
 	if err != nil {
@@ -105,6 +110,7 @@ func runCommand(out string, args ...string) (*GradeBook, error) {
 		return nil, err
 	}
 	defer unlock()
+
 	flags := make(map[string][]string)
 	for _, arg := range args {
 		name, value, _ := strings.Cut(arg, "=")
@@ -115,6 +121,7 @@ func runCommand(out string, args ...string) (*GradeBook, error) {
 		}
 		flags[name] = append(flags[name], value)
 	}
+
 	o := Options{Store: store, Executor: markExecutor{}, Tell: tell, Withdraw: flags["--withdraw"], Remove: flags["--remove"], OnlyThese: flags["--only-these"] != nil}
 	o.Regrade = Regrade(strings.Join(flags["--regrade"], ""))
 	var now time.Time
@@ -123,6 +130,7 @@ func runCommand(out string, args ...string) (*GradeBook, error) {
 		now, _ = time.Parse(time.DateOnly, day[0])
 		formats = []export.Format{export.Summary, export.Markdown}
 	}
+
 	o.Lab, err = tinyLab()
 	if err == nil && flags["--merge"] != nil {
 		_, err = Merge(store, flags["--merge"])
@@ -147,6 +155,7 @@ func runCommand(out string, args ...string) (*GradeBook, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	b, err := Report(store, o.Course, o.Lab, now, formats)
 	if err == nil {
 		b.Notes = append(told, b.Notes...)
@@ -154,16 +163,17 @@ func runCommand(out string, args ...string) (*GradeBook, error) {
 	return b, err
 }
 
-// The model. Students are numbers, and a team is named by its first member.
+// The reference model identifies a student by an index, and a team by the index of its first member.
 type (
-	// hour counts from the first deadline, a and b are points, and half is that of the semester.
+	// A modelAttempt was submitted hour hours after the first deadline, and earns the points a and b in the two parts.
+	// half is 0 in the first half of the semester and 1 in the second.
 	modelAttempt struct{ student, hour, a, b, half int }
 	model        struct {
-		team     [2][]int // in each half
-		extended int      // this student has until two days after the last deadline
-		allParts bool     // the extension is also for the first part
-		best     bool
-		due      [2]int // of the parts, in hours
+		team     [2][]int // each student's team, in each half of the semester
+		extended int      // the student with an extension until two days after the last deadline
+		allParts bool     // whether the extension also covers the first part
+		best     bool     // whether the best attempt counts instead of the last
+		due      [2]int   // the deadlines of the two parts, in hours
 	}
 )
 
@@ -172,8 +182,8 @@ func (m *model) isInTeamOf(student int, x modelAttempt) bool {
 	return m.team[x.half][student] == m.team[x.half][x.student]
 }
 
-// sharesExtension reports whether a student did the part with a deadline together with the extended student.
-// An attempt is for the part whose deadline is closest.
+// sharesExtension reports whether student worked with m.extended on the part whose deadline is due. An attempt belongs
+// to the part whose deadline is closest.
 func (m *model) sharesExtension(student, due int, given []modelAttempt) bool {
 	middle := (m.due[0] + m.due[1]) / 2
 	apart := false
@@ -212,15 +222,15 @@ func (m *model) grade(student int, given []modelAttempt) (final float64, attempt
 	return worth(m.due[0], func(x modelAttempt) int { return x.a }) + worth(m.due[1], func(x modelAttempt) int { return x.b }), len(given)
 }
 
-// semester is a random class, with the files that its system would export.
+// A semester is a random class, with the files that its LMS would export.
 type semester struct {
 	model
-	start    []string   // the course file and the class list
-	commands [][]string // a download, its times, and perhaps a list of new teams
-	attempts [][]modelAttempt
+	start    []string         // the paths of the course file and the roster
+	commands [][]string       // each command's files: a download, its times, and perhaps new teams
+	attempts [][]modelAttempt // the attempts in each command's download
 }
 
-// newSemester returns a semester. With regroup, its second half has other teams.
+// newSemester generates a random semester. If regroup is set, the teams change in its second half.
 func newSemester(t *testing.T, r *rand.Rand, regroup bool) *semester {
 	const students = 6
 	s := &semester{model: model{extended: r.IntN(students), best: r.IntN(2) == 0, due: [2]int{0, 72 * r.IntN(2)}}}
@@ -231,7 +241,9 @@ func newSemester(t *testing.T, r *rand.Rand, regroup bool) *semester {
 		return filepath.Join(dir, name)
 	}
 	at := func(hour int) string { return time.Date(2026, 10, 1, hour, 0, 0, 0, time.UTC).Format(table.Local) }
-	name := func(i int) string { return []string{"Wei Zhang", "Ana Arden", "Ben Brook", "Cy Cole"}[i%4] } // with namesakes
+	// Six students share four names, so that some names are ambiguous.
+	name := func(i int) string { return []string{"Wei Zhang", "Ana Arden", "Ben Brook", "Cy Cole"}[i%4] }
+
 	extension := "due = " + at(s.due[1]+48)
 	s.allParts = s.due[0] != s.due[1] && s.extended%3 > 0
 	if s.allParts {
@@ -245,6 +257,7 @@ func newSemester(t *testing.T, r *rand.Rand, regroup bool) *semester {
 	if s.due[0] != s.due[1] {
 		course += "deadlines.a = " + at(0)
 	}
+
 	list := func(half int) string {
 		text := "student,name,email,team,section\n"
 		var team []int
@@ -274,6 +287,7 @@ func newSemester(t *testing.T, r *rand.Rand, regroup bool) *semester {
 				all = append(all, x)
 			}
 		}
+
 		times := map[bool]string{false: "email,submitted\n", true: "Identifier,Full name,Email address,Grade,Last modified (submission)\n"}[moodle]
 		for _, x := range all {
 			i := x.student
@@ -295,7 +309,7 @@ func newSemester(t *testing.T, r *rand.Rand, regroup bool) *semester {
 	return s
 }
 
-// compare compares a grade book with the model after some of the commands.
+// compare compares a grade book with the model. done lists the indexes of the commands that have run.
 func (s *semester) compare(b *GradeBook, done []int) error {
 	return s.compareSome(b, done, func(*Grade) bool { return true })
 }
@@ -319,8 +333,8 @@ func (s *semester) compareSome(b *GradeBook, done []int, matters func(*Grade) bo
 	return nil
 }
 
-// Commands in any order, repeated, at the same time, killed, or in another folder give the grades of the
-// model. There, a grade depends only on the set of the team's attempts.
+// The grades match the model even if commands are reordered, repeated, concurrent, killed, or run in another folder
+// that is merged later. In the model, a grade depends only on the set of the team's attempts.
 func TestRandomSemesters(t *testing.T) { eachSeed(t, playSemester) }
 
 func eachSeed(t *testing.T, play func(*testing.T, *rand.Rand)) {
@@ -347,6 +361,7 @@ func playSemester(t *testing.T, r *rand.Rand) {
 		}
 		return b
 	}
+
 	begin := time.Now()
 	b := must(runCommand(out, s.start...))
 	took := time.Since(begin)
@@ -378,7 +393,8 @@ func playSemester(t *testing.T, r *rand.Rand) {
 		case 2:
 			must(nil, runAndKill(time.Duration(r.Float64()*float64(took)), out, s.commands[n]))
 			b = must(runCommand(out))
-			if s.compare(b, done) == nil { // it takes effect completely, or not at all
+			// A killed command takes effect completely or not at all. If it had no effect, repeat it.
+			if s.compare(b, done) == nil {
 				b = must(runCommand(out, s.commands[n]...))
 			}
 		case 3:
@@ -391,6 +407,8 @@ func playSemester(t *testing.T, r *rand.Rand) {
 		done = append(done, n)
 		must(nil, s.compare(b, done))
 	}
+
+	// Repeating commands must not change any file.
 	must(runCommand(out, s.commands[done[0]]...))
 	files := snapshot(t, out)
 	must(runCommand(out, s.start...))

@@ -22,22 +22,23 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// Store is a results folder. Whatever is in it is done. Files are written under another name
-// and then renamed, so a file is always complete, even if the writer was killed.
+// Store is a results folder. Files are written under a temporary name and then renamed, so every file is complete,
+// even if its writer was killed.
 //
-//	facts/HASH.json        what each command was given
-//	records/KEY.json       the record of each grading
-//	submissions/HASH.zip   each submission
-//	traces/KEY.json        the first failing run and the interview, for the player
-//	costs/KEY.json         what the grading took
-//	labs/HASH.zip          the tests of these results
-//	batch.json             the students and their submissions, derived from the facts
-//	highest.json           the best grade that each student has had, confirmations, and the grades in uploads
-//	the rest               written by Report from these files
+//	facts/HASH.json        the ledger, with one entry for the input of each command
+//	records/KEY.json       the result of each grading
+//	submissions/HASH.zip   the code of each submission
+//	traces/KEY.json        the first failing run and the interview, for the HTML replays
+//	costs/KEY.json         the time and memory that each grading used
+//	labs/HASH.zip          the tests that the results were graded with
+//	batch.json             the students and their submissions, derived from the ledger
+//	highest.json           each student's best grade, confirmed notes, and the grades written for upload
+//
+// Report derives all other files from these.
 type Store struct {
 	dir     string
-	records *sync.Map       // those read so far, by key; nil unless the folder is locked
-	notify  func(i18n.Text) // see Lock
+	records *sync.Map       // a cache of final records by key; nil in a Store that was opened but not locked
+	notify  func(i18n.Text) // receives messages for the instructor; set by Lock
 }
 
 var isKey = regexp.MustCompile(`^[0-9a-f]{64}$`).MatchString
@@ -55,6 +56,7 @@ func OpenStore(dir string) (*Store, error) {
 				"%s 不是结果文件夹，里面有 %s。请给出一个新文件夹", dir, entries[0].Name())
 		}
 	}
+
 	s := &Store{dir: dir}
 	for _, sub := range []string{"records", "submissions", "traces", "costs", "labs"} {
 		if err := os.MkdirAll(filepath.Join(dir, sub), 0o777); err != nil {
@@ -68,14 +70,14 @@ func OpenStore(dir string) (*Store, error) {
 // ReadStore returns a results folder for reading. It changes nothing and checks nothing.
 func ReadStore(dir string) *Store { return &Store{dir: dir} }
 
-// removeTempFiles removes temporary files of writers that were killed. Another process may still be
-// writing files younger than age.
+// removeTempFiles removes the temporary files that killed writers left behind. It keeps files younger than age,
+// because another process may still be writing them.
 func (s *Store) removeTempFiles(age time.Duration) {
 	names, _ := filepath.Glob(filepath.Join(s.dir, "*", ".writing-*")) // the pattern is well formed
 	top, _ := filepath.Glob(filepath.Join(s.dir, ".writing-*"))
 	for _, name := range append(names, top...) {
 		if info, err := os.Lstat(name); err == nil && time.Since(info.ModTime()) > age {
-			os.Remove(name) // it is only in the way
+			os.Remove(name) // best effort: a leftover file is harmless
 		}
 	}
 }
@@ -83,7 +85,7 @@ func (s *Store) removeTempFiles(age time.Duration) {
 // Dir returns the path of the folder.
 func (s *Store) Dir() string { return s.dir }
 
-// indentedJSON returns v as JSON. v can always be encoded.
+// indentedJSON returns v as indented JSON with a final newline. It panics if v can't be encoded.
 func indentedJSON(v any) []byte {
 	b, err := json.MarshalIndent(v, "", "  ")
 	if err != nil {
@@ -92,8 +94,9 @@ func indentedJSON(v any) []byte {
 	return append(b, '\n')
 }
 
-// writeInPieces writes a large value as indented does, without holding all its JSON in memory. frame is the
-// value with nil for each item. The items are elements of arrays, at a depth of nesting.
+// writeInPieces writes a large value in the format of indentedJSON, without holding all of its JSON in memory. frame
+// is the value with nil placeholders for the large array elements, which must all be at the given nesting depth. The
+// items replace the placeholders in order.
 func writeInPieces[T any](out io.Writer, frame any, depth int, items []T) error {
 	w := bufio.NewWriter(out)
 	prefix := strings.Repeat("  ", depth)
@@ -109,7 +112,7 @@ func writeInPieces[T any](out io.Writer, frame any, depth int, items []T) error 
 	return w.Flush()
 }
 
-// referencedHashes returns the hashes of the submissions and the keys of the records that facts need.
+// referencedHashes returns the submission hashes and record keys that the ledger refers to.
 func referencedHashes(log ledger.Log, spec *Spec) map[string]bool {
 	all := make(map[string]bool)
 	_, keys := log.Results()
@@ -118,6 +121,7 @@ func referencedHashes(log ledger.Log, spec *Spec) map[string]bool {
 			all[name] = true
 		}
 	}
+
 	for _, f := range log {
 		if f.Course != nil {
 			all[f.Course.Given] = true
@@ -140,6 +144,7 @@ func (s *Store) Record(key string) *Record {
 			return r.(*Record)
 		}
 	}
+
 	if !isKey(key) {
 		return nil
 	}
@@ -151,19 +156,22 @@ func (s *Store) Record(key string) *Record {
 	if err != nil || r.Key != key {
 		return nil
 	}
-	if s.records != nil && r.Verdict.Final() { // only others are replaced
+
+	// Cache only final records, because a retry replaces the others.
+	if s.records != nil && r.Verdict.Final() {
 		r.compact()
 		s.records.Store(key, r)
 	}
 	return r
 }
 
-// Put stores a reply. It writes the record last, so if the record exists, everything else does
-// too.
+// Put stores a reply under a record's key. It writes the record last, so if the record exists, the trace and the
+// resource usage do too.
 func (s *Store) Put(key string, r *Reply) error {
 	if !isKey(key) {
 		return fmt.Errorf("%q is no key", key)
 	}
+
 	if r.Trace != nil || r.Interview != nil {
 		b, err := json.Marshal(storedTrace{r.TraceTest, r.TraceSeed, r.Trace, r.Variables, r.Interview})
 		if err == nil {
@@ -173,6 +181,7 @@ func (s *Store) Put(key string, r *Reply) error {
 			return err
 		}
 	}
+
 	if r.Usage != (ResourceUsage{}) {
 		b, err := json.Marshal(r.Usage)
 		if err == nil {
@@ -182,13 +191,14 @@ func (s *Store) Put(key string, r *Reply) error {
 			return err
 		}
 	}
+
 	if s.records != nil {
 		defer s.records.Delete(key)
 	}
 	return disk.Write(s.path("records", key, ".json"), r.Record)
 }
 
-// storedTrace holds what is kept of a submission's runs: the failing run to look at first, and an
+// A storedTrace is the content of traces/KEY.json: the failing run that the student should look at first, and the
 // interview.
 type storedTrace struct {
 	Test      string            `json:"test,omitempty"` // part/test; "" if no run failed
@@ -198,6 +208,7 @@ type storedTrace struct {
 	Interview *Interview        `json:"interview,omitempty"`
 }
 
+// readTrace returns the stored runs for a record's key, or nil if the file is missing or damaged.
 func (s *Store) readTrace(key string) *storedTrace {
 	b, err := os.ReadFile(s.path("traces", key, ".json"))
 	if err != nil {
@@ -229,6 +240,7 @@ func (s *Store) Submission(hash string) (*Files, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	f, err := Unpack("zip", b)
 	if err != nil {
 		return nil, err
@@ -239,18 +251,18 @@ func (s *Store) Submission(hash string) (*Files, error) {
 	return f, nil
 }
 
-// putLab stores what packLab returns for a lab.
+// putLab stores a lab's archive, as returned by packLab.
 func (s *Store) putLab(hash string, packed []byte) error {
 	return disk.WriteOnce(s.path("labs", hash, ".zip"), packed)
 }
 
-// Lab returns a lab with which results of the folder were graded. hash is its Hash. Folders of the
-// first releases don't contain labs, and only the built-in ones are known. For others, the error is
-// fs.ErrNotExist.
+// Lab returns the lab with the given Hash, which results in this folder were graded with. The first releases did not
+// store labs. For their folders, Lab finds only built-in labs, and returns fs.ErrNotExist for a custom lab.
 func (s *Store) Lab(hash string) (*grader.Lab, error) {
 	if !isKey(hash) {
 		return nil, fmt.Errorf("%q is no hash of a lab", hash)
 	}
+
 	name := s.path("labs", hash, ".zip")
 	b, err := os.ReadFile(name)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -261,6 +273,7 @@ func (s *Store) Lab(hash string) (*grader.Lab, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	files, err := zipFS(b)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
@@ -275,27 +288,29 @@ func (s *Store) Lab(hash string) (*grader.Lab, error) {
 	return lab, nil
 }
 
-// Manifest lists the students and their submissions.
+// Manifest is the content of batch.json. It lists the students and their submissions.
 type Manifest struct {
 	Format  int     `json:"format"`
-	Course  string  `json:"course,omitempty"` // title
+	Course  string  `json:"course,omitempty"` // the course's title
 	Lab     string  `json:"lab"`
 	LabHash string  `json:"labHash"`
 	Spec    Spec    `json:"spec"`
 	Class   *Class  `json:"class,omitempty"`
 	Entries []Entry `json:"students"`
-	// Derived means that the folder has facts, from which the manifest follows. Earlier releases have none.
+	// Derived means that the manifest was generated from the ledger in facts/. It is false in the folders of earlier
+	// releases, which have no ledger.
 	Derived bool `json:"derived,omitempty"`
 }
 
-// Entry is a student with the key of their grading.
+// Entry is a student with the hash of their submission and the key of its record.
 type Entry struct {
 	Student
 	Key        string `json:"key"`
 	Submission string `json:"submission"`
 }
 
-// Manifest reads batch.json, also of earlier formats. The error is fs.ErrNotExist if the file doesn't exist.
+// Manifest reads batch.json in the current or an earlier format. The error is fs.ErrNotExist if the file doesn't
+// exist.
 func (s *Store) Manifest() (*Manifest, error) {
 	b, err := os.ReadFile(filepath.Join(s.dir, "batch.json"))
 	if err != nil {
@@ -305,6 +320,7 @@ func (s *Store) Manifest() (*Manifest, error) {
 	if err := json.Unmarshal(b, &m); err != nil {
 		return nil, i18n.Errorf("%s: batch.json cannot be read: %v", "%s：无法读取 batch.json：%v", s.dir, err)
 	}
+
 	if m.Format > RecordFormat {
 		return nil, i18n.Errorf(
 			"%s: a newer version of grade wrote these results (format %d, this version knows %d). Use that version",

@@ -1,5 +1,8 @@
 package batch
 
+// This file derives the state of a results folder from its ledger. The ledger is the append-only log in facts/, with
+// one entry for the input of each command. Every command rebuilds the students, teams and attempts from it.
+
 import (
 	"archive/zip"
 	"bytes"
@@ -26,7 +29,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// InputError means that the instructor must change or add something. The grades are as they were.
+// InputError reports input that the instructor must correct or complete. The command changed no grades.
 type InputError struct{ Msg i18n.Text }
 
 func (e *InputError) Error() string { return e.Msg.En }
@@ -34,9 +37,9 @@ func (e *InputError) Error() string { return e.Msg.En }
 // Message returns the error in both languages.
 func (e *InputError) Message() i18n.Text { return e.Msg }
 
-// Lock waits until no other command uses the folder, and returns a Store to use until unlock. Run, Merge
-// and Report lock the folder themselves, so only a sequence of them needs Lock. A lock ends with its
-// process. tell gets the messages of Lock and Merge, and may be nil.
+// Lock waits until no other command uses the folder, and returns a Store that is valid until unlock is called. Run,
+// Merge and Report lock the folder themselves, so Lock is only needed to make a sequence of them atomic. The lock is
+// released when the process exits. notify receives the messages of Lock and Merge, and may be nil.
 func (s *Store) Lock(ctx context.Context, notify func(i18n.Text)) (locked *Store, unlock func(), err error) {
 	if s.records != nil { // the caller already has the lock
 		return s, func() {}, nil
@@ -44,6 +47,7 @@ func (s *Store) Lock(ctx context.Context, notify func(i18n.Text)) (locked *Store
 	if notify == nil {
 		notify = func(i18n.Text) {}
 	}
+
 	lock := flock.New(filepath.Join(s.dir, ".lock"), flock.SetPermissions(0o666), flock.SetFlag(os.O_CREATE|os.O_RDWR))
 	switch ok, err := lock.TryLock(); {
 	case errors.Is(err, errors.ErrUnsupported), errors.Is(err, syscall.ENOLCK):
@@ -57,12 +61,14 @@ func (s *Store) Lock(ctx context.Context, notify func(i18n.Text)) (locked *Store
 			return nil, nil, err
 		}
 	}
+
 	return &Store{dir: s.dir, records: new(sync.Map), notify: notify}, func() { lock.Close() }, nil
 }
 
 func (s *Store) ledgerDir() string { return filepath.Join(s.dir, "facts") }
 
-// readLedger returns the folder's facts. If an earlier release wrote batch.json, that is one of them.
+// readLedger returns the folder's ledger. Early releases wrote only batch.json, so such a file is imported as an
+// additional entry.
 func (s *Store) readLedger() (ledger.Log, error) {
 	log, err := ledger.Read(s.ledgerDir())
 	if err != nil {
@@ -71,6 +77,7 @@ func (s *Store) readLedger() (ledger.Log, error) {
 	if len(log) > 0 && s.hasDerivedManifest() {
 		return log, nil
 	}
+
 	m, err := s.Manifest()
 	restatesFacts := err == nil && m.Derived && len(log) > 0
 	if errors.Is(err, fs.ErrNotExist) || restatesFacts {
@@ -85,28 +92,29 @@ func (s *Store) readLedger() (ledger.Log, error) {
 	return s.importManifest(log, m), nil
 }
 
-// hasDerivedManifest reports whether batch.json looks exactly as save writes it. That is much faster than parsing it.
+// hasDerivedManifest reports whether batch.json begins and ends as folder.save writes it, which means that it adds
+// nothing to the ledger. This check is much faster than parsing the file.
 func (s *Store) hasDerivedManifest() bool {
 	b, _ := os.ReadFile(filepath.Join(s.dir, "batch.json")) // Manifest reports errors
 	return bytes.HasPrefix(b, fmt.Appendf(nil, "{\n  \"format\": %d,", RecordFormat)) && bytes.HasSuffix(b, []byte("\"derived\": true\n}\n"))
 }
 
-// folder is what follows from the facts of a results folder and a course.
+// A folder is the in-memory state of a results folder, derived from its ledger and a course file.
 type folder struct {
 	*roster.Roll
 	store        *Store
-	log          ledger.Log          // all facts, including withdrawn inputs and facts that are not saved yet
+	log          ledger.Log          // all entries, including withdrawn inputs and unsaved entries
 	course       *Course             // never nil
-	spec         *Spec               // nil before the first batch
-	recordKeys   map[string][]string // see ledger.Log.Results
-	hasCodeCache map[string]bool     // caches hasCode
+	spec         *Spec               // the current tests and settings; nil before the first batch
+	recordKeys   map[string][]string // record keys by submission hash, in order of precedence
+	hasCodeCache map[string]bool     // by submission hash
 
-	exceptions   map[*roster.Student]*StudentRules // only of students who are not removed
-	partChoices  map[*roster.Student][]partChoice  // see applyCorrections
-	unknownNames []string                          // names in the course file that fit no student
+	exceptions   map[*roster.Student]*StudentRules // from the course file, without removed students
+	partChoices  map[*roster.Student][]partChoice  // the attempts that the instructor chose for single parts
+	unknownNames []string                          // names in the course file that match no student
 }
 
-// open derives the state of the folder from its stored facts.
+// open derives the state of the folder from its stored ledger.
 func (s *Store) open(c *Course) (*folder, error) {
 	log, err := s.readLedger()
 	if err != nil {
@@ -115,7 +123,7 @@ func (s *Store) open(c *Course) (*folder, error) {
 	return s.derive(log, c)
 }
 
-// openGraded is like open, but fails for a folder that has had no batch.
+// openGraded is like open, but fails if no batch has run in the folder.
 func (s *Store) openGraded(c *Course) (*folder, error) {
 	f, err := s.open(c)
 	if err == nil && f.spec == nil {
@@ -124,12 +132,14 @@ func (s *Store) openGraded(c *Course) (*folder, error) {
 	return f, err
 }
 
+// derive computes the state of the folder for a ledger, which may contain unsaved entries.
 func (s *Store) derive(log ledger.Log, c *Course) (*folder, error) {
 	f := &folder{Roll: c.buildRoster(log), store: s, course: c, hasCodeCache: make(map[string]bool)}
 	f.findExceptions()
 	return f, f.setLog(log)
 }
 
+// buildRoster derives the students, teams and attempts from a ledger, using the course's settings.
 func (c *Course) buildRoster(log ledger.Log) *roster.Roll {
 	var same [][2]string
 	for _, name := range slices.Sorted(maps.Keys(c.Students)) {
@@ -137,13 +147,15 @@ func (c *Course) buildRoster(log ledger.Log) *roster.Roll {
 			same = append(same, [2]string{name, other})
 		}
 	}
+
 	return roster.Build(log, roster.Options{Groups: c.Groups, Same: same, Time: func(s ledger.Stamp) time.Time {
 		at, _ := c.resolveTime(s)
 		return at
 	}})
 }
 
-// setLog replaces the facts with ones that have the same students and attempts.
+// setLog replaces the ledger and updates f.recordKeys and f.spec. It does not rebuild the roster, so log must yield
+// the same students and attempts.
 func (f *folder) setLog(log ledger.Log) error {
 	spec, keys := log.Results()
 	f.log, f.recordKeys = log, keys
@@ -159,7 +171,8 @@ func enrolledStudents(r *roster.Roll) []*roster.Student {
 	return slices.DeleteFunc(slices.Clone(r.Students), func(s *roster.Student) bool { return s.Removed })
 }
 
-// finalRecord returns the final record that counts for a submission, or nil.
+// finalRecord returns the record that counts for a submission. It skips Ungraded records, and returns nil if there is
+// no other.
 func (f *folder) finalRecord(submission string) *Record {
 	for _, key := range f.recordKeys[submission] {
 		if r := f.store.Record(key); r != nil && r.Verdict.Final() {
@@ -169,17 +182,20 @@ func (f *folder) finalRecord(submission string) *Record {
 	return nil
 }
 
-// entry returns a student with one of their attempts, or with none, and its record if that exists.
+// entry returns the manifest entry for a student's attempt, and its record, which is nil if the attempt is not graded
+// yet. a is nil for a student who submitted nothing.
 func (f *folder) entry(s *roster.Student, a *roster.Attempt) (Entry, *Record) {
 	e := Entry{Student: studentOf(s, a), Submission: rejectionHash(s.ID, Nothing)}
 	if a != nil {
 		e.Submission = a.Submission
 	}
 	e.Key = f.spec.Key(e.Submission)
+
 	r := f.finalRecord(e.Submission)
 	if r == nil && a == nil {
 		r = newRecord(f.spec, e.Submission).reject(nothingSubmitted())
 	}
+	// Without a final record, fall back to any stored record, such as that of a failed grading.
 	for _, key := range append([]string{e.Key}, f.recordKeys[e.Submission]...) {
 		if r == nil {
 			r = f.store.Record(key)
@@ -191,7 +207,8 @@ func (f *folder) entry(s *roster.Student, a *roster.Attempt) (Entry, *Record) {
 	return e, r
 }
 
-// candidates returns the attempts that can count for a student. Without any, it returns one that is nil.
+// candidates returns the attempts that can count for a student's grade, from oldest to newest. For a student without
+// attempts, it returns a single nil element.
 func (f *folder) candidates(s *roster.Student) []*roster.Attempt {
 	switch chosen := f.chosenAttempt(s); {
 	case len(s.Attempts) == 0:
@@ -205,8 +222,8 @@ func (f *folder) candidates(s *roster.Student) []*roster.Attempt {
 	return all[len(all)-1:]
 }
 
-// attemptsWithCode returns a student's attempts without uploads such as a write-up, unless the instructor has chosen
-// one of them, or there is nothing else.
+// attemptsWithCode returns a student's attempts, without uploads that contain no Go code, such as a write-up. It keeps
+// such an upload if the instructor chose it for a part, or if no other attempt would remain.
 func (f *folder) attemptsWithCode(s *roster.Student) []*roster.Attempt {
 	if len(s.Attempts) < 2 {
 		return s.Attempts
@@ -220,23 +237,26 @@ func (f *folder) attemptsWithCode(s *roster.Student) []*roster.Attempt {
 	return all
 }
 
-// hasCode reports whether a submission has a Go file. An archive that can't be read may have one.
+// hasCode reports whether a submission contains a Go file. An unreadable archive is assumed to contain one.
 func (f *folder) hasCode(submission string) bool {
 	has, known := f.hasCodeCache[submission]
 	if known {
 		return has
 	}
+
 	z, err := zip.OpenReader(f.store.path("submissions", submission, ".zip"))
 	if err == nil {
 		defer z.Close()
 		has = slices.ContainsFunc(z.File, func(file *zip.File) bool { return isGoFile(file.Name) })
 	}
-	if !has { // a record takes much longer to read
+	// Consult the record only if the archive shows no Go file, because a record takes much longer to read.
+	if !has {
 		has = err != nil
 		if r := f.finalRecord(submission); r != nil {
 			has = r.Verdict != Nothing
 		}
 	}
+
 	f.hasCodeCache[submission] = has
 	return has
 }
@@ -245,7 +265,7 @@ func isGoFile(name string) bool {
 	return filepath.Ext(name) == ".go" && !strings.HasSuffix(name, "_test.go")
 }
 
-// manifest lists the students with their latest attempts that can count.
+// manifest returns the contents of batch.json: each enrolled student with the latest attempt that can count.
 func (f *folder) manifest() *Manifest {
 	m := &Manifest{Format: RecordFormat, Derived: true, Course: f.course.Title, Lab: f.spec.Lab, LabHash: f.spec.Hash,
 		Spec: *f.spec, Class: &Class{}}
@@ -257,6 +277,7 @@ func (f *folder) manifest() *Manifest {
 			m.Class.Books = append(m.Class.Books, b.GradeBook)
 		}
 	}
+
 	for _, s := range enrolledStudents(f.Roll) {
 		all := f.candidates(s)
 		e, _ := f.entry(s, all[len(all)-1])
@@ -265,11 +286,13 @@ func (f *folder) manifest() *Manifest {
 	return m
 }
 
-// save stores the new facts, and then batch.json, which other programs and earlier releases read.
+// save writes the new ledger entries, and then batch.json, which other programs and earlier releases read.
 func (f *folder) save() error {
 	if err := f.log.Save(f.store.ledgerDir()); err != nil || f.spec == nil {
 		return err
 	}
+
+	// batch.json refers to a record for every student, so store one for each student who submitted nothing.
 	for _, s := range enrolledStudents(f.Roll) {
 		if len(s.Attempts) > 0 {
 			continue
@@ -280,5 +303,6 @@ func (f *folder) save() error {
 			}
 		}
 	}
+
 	return disk.Write(filepath.Join(f.store.dir, "batch.json"), indentedJSON(f.manifest()))
 }

@@ -19,11 +19,12 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// This file has the rules for the results folders of earlier releases, which must keep their grades. Such a
-// folder may lack its labs, its facts and its course file. Packages ledger and roll have a legacy.go too.
+// This file keeps the results folders of earlier releases working, with unchanged grades. Such a folder may lack its
+// labs, its ledger (the log of inputs in facts/) and its course file. Releases are named by their commit hashes. The
+// packages ledger and roster contain more compatibility code.
 
-// released contains the tests of the built-in labs in the releases whose results folders don't
-// contain them: labs/*/*.star of each commit.
+// released contains the built-in labs of the releases that did not yet copy the lab into the results folder. Each
+// archive holds the files labs/*/*.star of one release.
 //
 //go:embed released/*.zip
 var released embed.FS
@@ -40,7 +41,9 @@ func releasedLab(hash string) *grader.Lab {
 		if err != nil {
 			panic(err) // a test opens them all
 		}
-		alone := path.Base(name) == "2a099c0.zip" // what they extend had no name then, and is today's lab
+
+		// In this release, a lab did not name the lab that it extends. Today's lab serves as the base instead.
+		alone := path.Base(name) == "2a099c0.zip"
 		for _, name := range labs.Names {
 			lab, err := grader.ReadLab(releasedFiles{all, name, alone})
 			if err == nil && lab.Hash == hash {
@@ -51,11 +54,11 @@ func releasedLab(hash string) *grader.Lab {
 	return nil
 }
 
-// releasedFiles is the folder of a lab as Lab.KeepFiles arranges it. all has a folder for each lab.
+// releasedFiles presents one lab of a release archive as a file system, in the layout of Lab.KeepFiles.
 type releasedFiles struct {
-	all       fs.FS
-	name      string
-	noExtends bool // its labs can't extend each other
+	all       fs.FS  // the archive, with a folder for each lab
+	name      string // the lab's folder in the archive
+	noExtends bool   // hides "extends/", under which the archive's other labs appear
 }
 
 func (r releasedFiles) Open(name string) (fs.File, error) {
@@ -68,7 +71,8 @@ func (r releasedFiles) Open(name string) (fs.File, error) {
 	return r.all.Open(path.Join(r.name, name))
 }
 
-// labOfResults returns a lab that the folder doesn't contain, as the result with the most tests shows it.
+// labOfResults reconstructs the list of tests of a lab that the folder did not store. It uses the result with the most
+// tests among the records with that lab hash, and returns given if there is none.
 func (s *Store) labOfResults(m *Manifest, hash string, given *grader.Lab) *grader.Lab {
 	lab, most := given, -1
 	for _, e := range m.Entries {
@@ -88,19 +92,21 @@ func (s *Store) labOfResults(m *Manifest, hash string, given *grader.Lab) *grade
 	return lab
 }
 
-// importManifest returns the log with a fact for a batch.json that an earlier release wrote.
+// importManifest returns log with an entry for a batch.json that an earlier release wrote, unless the file was already
+// imported.
 func (s *Store) importManifest(log ledger.Log, m *Manifest) ledger.Log {
 	f := m.ledgerEntry()
 	if slices.ContainsFunc(log, func(x *ledger.Entry) bool { return x.Imported == f.Imported }) {
 		return log
 	}
-	// If there are facts, the earlier release has used the folder after them, so its results are the latest.
+
+	// If a ledger exists, the earlier release overwrote batch.json afterwards, so its results take precedence.
 	f.Results.Regrade = len(log) > 0
 	f.LostCourse = m.Spec.Seed > 1 || s.hadDeadlineOrException()
 	return log.Add(f, time.Time{})
 }
 
-// ledgerEntry converts the manifest of an earlier release.
+// ledgerEntry converts the manifest of an earlier release to a ledger entry.
 func (m *Manifest) ledgerEntry() ledger.Entry {
 	results := &ledger.Results{Spec: indentedJSON(m.Spec), Keys: make(map[string]string)}
 	for _, e := range m.Entries {
@@ -109,26 +115,28 @@ func (m *Manifest) ledgerEntry() ledger.Entry {
 	return ledger.Entry{Imported: ledger.Hash(indentedJSON(m)), Input: inputFromEntries(m.Entries, cmp.Or(m.Class, &Class{})), Results: results}
 }
 
-// hadDeadlineOrException reports whether the folder's grades have a deadline or an exception.
+// hadDeadlineOrException reports whether grades.json contains a deadline or an exception, which shows that the folder
+// was graded with a course file.
 func (s *Store) hadDeadlineOrException() bool {
-	b, _ := os.ReadFile(filepath.Join(s.dir, "grades.json")) // an interrupted batch has none
+	b, _ := os.ReadFile(filepath.Join(s.dir, "grades.json")) // the file is missing after an interrupted batch
 	return bytes.Contains(b, []byte(`"due": `)) || bytes.Contains(b, []byte(`"exceptions": `))
 }
 
-// hasReceivedTime reports whether the folder knows when it was given a file. batch.json didn't say.
+// hasReceivedTime reports whether the ledger knows when an input file was passed. An imported batch.json has no time.
 func hasReceivedTime(g *ledger.Given) bool { return g.Received.Year() > 1 }
 
-// wasNotRead reports whether the code at an entry's path couldn't be read, through no fault of the student.
-// Earlier releases took a wrong path for an empty submission.
+// wasNotRead reports whether the code at an entry's path couldn't be read, through no fault of the student. Earlier
+// releases recorded a wrong path as an empty submission.
 func (e *Entry) wasNotRead() bool {
 	return e.Submission == rejectionHash(e.ID, Ungraded) || e.Submission == rejectionHash(e.ID, Nothing)
 }
 
-// replacesOtherTables reports whether an extension ends those of other tables. In release 47a1d1d5, the last
-// table decided.
+// replacesOtherTables reports whether an extension cancels the student's extensions from other tables. That is true
+// for input that release 47a1d1d5 stored, because that release used only the last table.
 func replacesOtherTables(e roster.Extension) bool { return e.Legacy }
 
-// upgrade converts a record of format 1. It leaves the Spec alone, because the key is made from it.
+// upgrade converts a record of format 1 to the current format. It leaves the Spec unchanged, because the record's key
+// is a hash of it.
 func (r *Record) upgrade() {
 	if r.Format != 1 {
 		return
@@ -147,9 +155,12 @@ func currentRaft(r grader.Raft) grader.Raft {
 	return r
 }
 
-// keepCanvasAuthors leaves a file that is passed again with the student who has it. Releases up to d35a2f3d took
-// more names for Canvas's, so ben_2026_10_01.zip belongs to "ben" there, and must not become a second student.
-// If several names share the number, the old reading may have joined different students, and is not kept.
+// keepCanvasAuthors assigns each file of in to the student that an earlier release assigned it to.
+//
+// Releases up to d35a2f3d mistook more file names for Canvas's: they read ben_2026_10_01.zip as student "ben" with
+// user ID 2026. Passing that file again must not create a second student "ben_2026_10_01". However, if files with
+// different names share the supposed user ID, the old release may have merged several students, so its assignment is
+// dropped.
 func keepCanvasAuthors(log ledger.Log, in *ledger.Input) {
 	authors := make(map[string]*ledger.Attempt) // by file name
 	firstName := make(map[string]string)
@@ -175,7 +186,7 @@ func keepCanvasAuthors(log ledger.Log, in *ledger.Input) {
 			continue
 		}
 
-		// A class list may give the file to someone else.
+		// Change only an author that was derived from the file name. A roster may assign the file to someone else.
 		now := lms.Single(a.FileName())
 		if now.System == lms.Plain && a.ID == roster.SafeID(now.ID) {
 			a.Person = old.Person
@@ -184,8 +195,8 @@ func keepCanvasAuthors(log ledger.Log, in *ledger.Input) {
 	}
 }
 
-// importUploads adds the uploads in a past grade book, which may be nil, to the students' histories. Releases up to
-// d35a2f3d kept no histories, so only their last two grade books tell what they wrote.
+// importUploads adds the uploads in a past grade book, which may be nil, to the students' upload histories. Releases
+// up to d35a2f3d kept no histories, so their last two grade books are the only evidence of the grades that they wrote.
 func importUploads(histories map[string]uploadHistory, past *pastBook) {
 	if past == nil {
 		return
@@ -198,7 +209,8 @@ func importUploads(histories map[string]uploadHistory, past *pastBook) {
 			if h == nil {
 				continue
 			}
-			if s.Outcome == lms.Changed { // the instructor has already agreed to replace the old grade
+			// The instructor already agreed to replace the old grade, so don't treat it as a manual edit.
+			if s.Outcome == lms.Changed {
 				h.add(b, lms.Change{New: s.Old})
 			}
 			h.add(b, s.Change)
@@ -206,9 +218,9 @@ func importUploads(histories map[string]uploadHistory, past *pastBook) {
 	}
 }
 
-// releasedNoteNames has the names under which highest.json stores the notes that are older than their IDs. Each name
-// was the note's English text at that time. The names are never shown, and must not change when a note is reworded.
-// A new note needs no entry.
+// releasedNoteNames maps note IDs to the names from which their keys in highest.json are computed. Earlier releases
+// had no note IDs and hashed the English text instead. The names are never shown, and must not change when a note is
+// reworded. A new note needs no entry.
 var releasedNoteNames = map[string]string{
 	"stranger":                "A row fits nobody in the grade book or the downloads, so it counts as another student",
 	"dropout":                 "Not in the newest grade book, so the upload has their rows from an older one",

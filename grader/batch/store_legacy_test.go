@@ -21,8 +21,8 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// releasedFolders are results folders that releases wrote, and their course files. Format 1 is that of
-// 2a099c0, format 2 that of b13967f and b0086f2.
+// releasedFolders lists results folders that earlier releases wrote, with their course files. Release 2a099c0 wrote
+// format 1, and b13967f and b0086f2 wrote format 2.
 var releasedFolders = []struct{ release, results, course string }{
 	{"2a099c0", "results", "small.toml"},
 	{"b13967f", "results-builtin", "builtin.toml"},
@@ -67,7 +67,7 @@ func openRelease(t *testing.T, release, results, courseFile string) (*Store, *Co
 	return store, course, lab
 }
 
-// gradeColumns returns the columns of a grade book that hold grades: up to the points of the parts.
+// gradeColumns parses a grades.csv and returns the columns before "reason", which contain all points.
 func gradeColumns(t *testing.T, book []byte) [][]string {
 	t.Helper()
 	rows, err := csv.NewReader(bytes.NewReader(book)).ReadAll()
@@ -88,7 +88,7 @@ func equalGrades(t *testing.T, what string, got, want []byte) {
 	}
 }
 
-// nothingToGrade fails if a batch wants to grade something.
+// nothingToGrade is an Executor that fails the test if it is asked to grade anything.
 type nothingToGrade struct{ t *testing.T }
 
 func (n nothingToGrade) Grade(_ context.Context, keys []string, _ func(string) (*Job, error), _ func(string, *Reply) error) error {
@@ -186,7 +186,7 @@ func TestReleasedResultsAcceptALateStudent(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		kept, _ := store.Lab(m.LabHash) // not there for a lab that a user wrote
+		kept, _ := store.Lab(m.LabHash) // nil for a custom lab, which these releases did not store
 		late := Student{ID: "zoe", Path: filepath.Join(t.TempDir(), "zoe.zip")}
 		writeFile(t, late.Path, submissionZip(t, ada))
 		o := Options{Class: &Class{Students: []Student{late}}, Course: course, Lab: tests, Store: store, Executor: passingExecutor{cmp.Or(kept, tests)}}
@@ -207,9 +207,10 @@ func TestReleasedResultsAcceptALateStudent(t *testing.T) {
 	}
 }
 
-// New submissions get the tests of the class, not those of this release.
+// The built-in labs of earlier releases can be found, so that new submissions get the same tests as the rest of the
+// class.
 func TestReleasedTests(t *testing.T) {
-	for _, r := range releasedFolders[:3] { // not of a lab that a user wrote
+	for _, r := range releasedFolders[:3] { // the last folder has a custom lab
 		s := ReadStore(filepath.Join(unpackRelease(t, r.release), r.results))
 		m, err := s.Manifest()
 		if err != nil {
@@ -256,7 +257,8 @@ func TestNewerResults(t *testing.T) {
 	}
 }
 
-// The facts of release 47a1d1d5 have format 1. They give the same grades, and each way back works on them.
+// The ledger of release 47a1d1d5 has format 1. It yields the same grades as then, and supports erasing and
+// withdrawing.
 func TestFactsOfFormat1(t *testing.T) {
 	store, course, lab := openRelease(t, "47a1d1d5", "semester/results", "semester/grade.toml")
 	want := store.readPastBook("grades.json").gradesByID()
@@ -276,7 +278,9 @@ func TestFactsOfFormat1(t *testing.T) {
 		}
 		return b
 	}
-	// Its course file has exceptions for all parts, its last worksheet lacks two students, and Ivy's late file has no mark.
+
+	// Three notes are expected: the course file has exceptions for all parts, the last worksheet lacks two students,
+	// and Canvas did not mark Ivy's late file.
 	unexpected := func(note i18n.Text) bool {
 		return !strings.HasPrefix(note.En, "An exception counts for all parts") && !strings.Contains(note.En, "older one: Ben (Moodle), Dev (Moodle).") &&
 			!strings.Contains(note.En, "mark the file as late: innesivy (one).")
@@ -284,6 +288,7 @@ func TestFactsOfFormat1(t *testing.T) {
 	if b := run(); len(b.Students) != len(want) || len(b.Changes) > 0 || slices.ContainsFunc(b.Unresolved, unexpected) {
 		t.Errorf("%v, %v", b.Changes, b.Unresolved)
 	}
+
 	if err := store.Erase("Eve", lab, func(i18n.Text) bool { return true }); err != nil {
 		t.Fatal(err)
 	}
@@ -296,6 +301,7 @@ func TestFactsOfFormat1(t *testing.T) {
 			t.Errorf("%s still names Eve", name)
 		}
 	}
+
 	// Without his worksheet, Gil's second attempt has no time.
 	if b := run("w2.csv"); !strings.Contains(fmt.Sprint(b.Unresolved), "Gil") {
 		t.Error(b.Unresolved)

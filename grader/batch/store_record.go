@@ -20,53 +20,53 @@ import (
 // RecordFormat is the version of the Record's JSON form.
 const RecordFormat = 2
 
-// Record is the result of one grading. It depends only on the submission and the Spec, not on
-// the machine, unless a limit on time or memory ended the grading.
+// Record is the stored result of grading one submission. It depends only on the submission and the Spec, not on the
+// machine, unless a limit on time or memory ended the grading.
 type Record struct {
 	Format     int                  `json:"format"`
-	Key        string               `json:"key"`
-	Submission string               `json:"submission"` // its Hash
+	Key        string               `json:"key"`        // Spec.Key(Submission)
+	Submission string               `json:"submission"` // the hash of the submitted files
 	Spec       Spec                 `json:"spec"`
 	Verdict    Verdict              `json:"verdict"`
 	Reason     i18n.Text            `json:"reason,omitzero"`
 	Advice     i18n.Text            `json:"advice,omitzero"`
 	Problems   []submission.Problem `json:"problems,omitempty"`
-	More       int                  `json:"more,omitempty"` // problems beyond those
-	Result     *grader.Result       `json:"result,omitempty"`
-	// Unrecognized says that the verdict is Ungraded because of the submission's layout. Another try
-	// with the same grader and Spec can't help.
+	More       int                  `json:"more,omitempty"`   // the number of problems omitted from Problems
+	Result     *grader.Result       `json:"result,omitempty"` // nil unless the verdict is Graded
+	// Unrecognized reports that the verdict is Ungraded because the grader could not tell which of the submitted code
+	// to grade. Retrying with the same grader and Spec won't help.
 	Unrecognized bool `json:"unrecognized,omitempty"`
-	// Functions are those of the student's code, to find copies.
+	// Functions describes the functions in the student's code, for copy detection.
 	Functions []Function `json:"functions,omitempty"`
 }
 
-// Spec is everything except the submission that determines a verdict.
+// Spec contains all inputs of a grading other than the submission.
 type Spec struct {
-	Grader string   `json:"grader"`  // its version
-	Go     string   `json:"go"`      // the Go release that compiles
-	Lab    string   `json:"lab"`     // its name
-	Hash   string   `json:"labHash"` // SHA-256 of its tests
-	Parts  []string `json:"parts,omitempty"`
+	Grader string   `json:"grader"`          // the grader's version
+	Go     string   `json:"go"`              // the Go release that compiles the submission
+	Lab    string   `json:"lab"`             // the lab's name
+	Hash   string   `json:"labHash"`         // the SHA-256 of the lab's tests
+	Parts  []string `json:"parts,omitempty"` // the parts to grade; empty means all
 	// Profile is the course year. If it is "", it is detected.
 	Profile string `json:"profile,omitempty"`
-	// Raft is CoreRaft if services stand on it; "": on the folder's.
+	// Raft is grader.ReferenceRaft if services run on the reference Raft, or "" if they run on the student's.
 	Raft grader.Raft `json:"raft,omitempty"`
 	// Modules are the modules that students may import, as path@version.
 	Modules []string `json:"modules,omitempty"`
 	// Folder is the lab's folder inside a submission. If it is "", it is detected.
 	Folder string `json:"folder,omitempty"`
-	Seed   uint64 `json:"seed"`
-	Seeds  int    `json:"seeds"` // runs of each test; 0: each test's own number
+	Seed   uint64 `json:"seed"`  // the first seed of each test
+	Seeds  int    `json:"seeds"` // runs per test; 0 means each test's default
 	Limits Limits `json:"limits"`
 }
 
-// DefaultLimits returns limits that no honest server has reached.
+// DefaultLimits returns generous limits, which no legitimate submission is known to reach.
 func DefaultLimits() Limits {
 	return Limits{Work: grader.DefaultFuel, CPU: 300, Time: 1800, Memory: 2 << 30}
 }
 
-// buildLimits returns the limits for compiling: a tenth of the CPU time for each compiler, but the
-// whole wall time, because the machine may be busy.
+// buildLimits returns the limits for compiling. Each compiler process gets a tenth of the grading's CPU time. The
+// limit on wall time is much higher, because the machine may be busy.
 func buildLimits(l Limits) build.Limits {
 	cpu := max(time.Duration(l.CPU)*time.Second/10, time.Second)
 	return build.Limits{CPU: cpu, Time: max(20*cpu, time.Minute), Memory: l.Memory}
@@ -90,8 +90,8 @@ func newRecord(spec *Spec, submission string) *Record {
 	return &Record{Format: RecordFormat, Key: spec.Key(submission), Submission: submission, Spec: *spec}
 }
 
-// rejectionHash returns a hash for a submission that can't be read. Each batch writes its record
-// again, so the hash doesn't depend on the reason.
+// rejectionHash returns a substitute for the hash of a submission that is missing or can't be read. It does not cover
+// the reason for the rejection, because a batch that sees the submission again overwrites its record.
 func rejectionHash(student string, v Verdict) string {
 	sum := sha256.Sum256(fmt.Appendf(nil, "raftlab unfit 1\n%s\n%s", v, student))
 	return hex.EncodeToString(sum[:])
@@ -104,12 +104,12 @@ func (r *Record) reject(u *Rejection) *Record {
 	return r
 }
 
-// setOutcome sets the verdict from what grader.Grade returned.
+// setOutcome sets the verdict and its details from the result or error of building and testing. It returns r.
 func (r *Record) setOutcome(res *grader.Result, err error) *Record {
 	var be *submission.Error
 	switch {
 	case err == nil:
-		res.Timing = grader.Timing{} // wall time is no part of a record
+		res.Timing = grader.Timing{} // a record must not depend on wall time
 		r.Verdict = Graded
 		r.Result = res
 	case errors.As(err, &be):
@@ -135,13 +135,14 @@ func (r *Record) setOutcome(res *grader.Result, err error) *Record {
 // JSON returns the record as it is stored.
 func (r *Record) JSON() []byte { return indentedJSON(r) }
 
-// compact saves memory when thousands of records are open. It drops the spare capacity that decoding
-// leaves, and shares the lab's texts, which are the same in all of them.
+// compact saves memory when thousands of records are loaded. It drops the spare capacity that decoding leaves in
+// slices, and interns texts such as test titles, which are the same in all records.
 func (r *Record) compact() {
 	r.Functions = slices.Clone(r.Functions)
 	if r.Result == nil {
 		return
 	}
+
 	for i := range r.Result.Parts {
 		p := &r.Result.Parts[i]
 		p.Tests = slices.Clone(p.Tests)
@@ -172,6 +173,7 @@ func ParseRecord(b []byte) (*Record, error) {
 		return nil, fmt.Errorf("expected the JSON of a record: %w", err)
 	}
 	r.upgrade()
+
 	switch {
 	case r.Format != RecordFormat:
 		return nil, fmt.Errorf("expected a record of format %d, found %d", RecordFormat, r.Format)

@@ -1,5 +1,8 @@
 package batch
 
+// This file packs all students' feedback into one archive that the instructor uploads to a learning management system
+// (LMS). Canvas and Moodle decide by the name of each file in the archive which student receives it.
+
 import (
 	"cmp"
 	"io"
@@ -16,31 +19,34 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// An feedbackAddress is what a system needs to hand out a feedback file. Moodle needs a name and a number, and Canvas
-// the name of a file in the current submission.
+// A feedbackAddress identifies the recipient of a feedback file in an LMS. Moodle needs a name and a participant
+// number. Canvas needs the name of a file in the student's current submission.
 type feedbackAddress struct {
 	name, number, file string
-	team               string // if all its members may get the file
+	team               string // the team's name if all its members may receive the file, else ""
 }
 
-// feedbackFileTypes matches the types of files that feedback can have, the best first. Canvas shows it under the name
-// of the student's file, so it wouldn't open as a PDF.
+// feedbackFileTypes match the submitted files whose names can be reused for feedback, in order of preference. Canvas
+// shows the feedback under the name of the student's file, so feedback named report.pdf would not open.
 var feedbackFileTypes = []*regexp.Regexp{
 	regexp.MustCompile(`(?i)\.zip$`), regexp.MustCompile(`(?i)\.(tar|tar\.gz|tgz)$`), regexp.MustCompile(`(?i)\.(go|mod|txt|md)$|^[^.]+$`),
 }
 
-// feedbackAddress returns where a system takes the feedback of a student with an attempt. It goes by the latest
-// upload, whichever attempt counts.
+// feedbackAddress returns the student's address in an LMS, and whether the student can be reached there. The address
+// comes from the latest upload, even if an earlier attempt counts.
 func (g *Grade) feedbackAddress(system lms.System) (to feedbackAddress, ok bool) {
 	s := g.student
 	if system == lms.Moodle {
 		for _, a := range slices.Backward(s.Attempts) {
-			if a.System == system && a.Author() == nil { // the default group has no number
+			// An attempt without an author belongs to a group. Moodle's default group has no number and can't be
+			// reached.
+			if a.System == system && a.Author() == nil {
 				return feedbackAddress{name: a.ID, number: a.Number, team: a.ID}, a.Number != "" && s.StillIn(a)
 			}
 		}
 		return feedbackAddress{name: cmp.Or(g.Name, g.ID), number: s.Numbers[system]}, s.Numbers[system] != ""
 	}
+
 	a := s.LastInCanvas()
 	if a == nil {
 		return to, false
@@ -49,6 +55,7 @@ func (g *Grade) feedbackAddress(system lms.System) (to feedbackAddress, ok bool)
 	if len(s.Mates) > 1 || slices.ContainsFunc(s.Attempts, shared) {
 		to.team = cmp.Or(s.Team, roster.SafeID(a.ID))
 	}
+
 	files := a.Files
 	if len(files) == 0 {
 		files = []lms.File{{Path: filepath.Base(a.Path)}}
@@ -64,20 +71,23 @@ func (g *Grade) feedbackAddress(system lms.System) (to feedbackAddress, ok bool)
 	return to, false
 }
 
-// writeFeedbackArchive writes the archive that Canvas or Moodle takes in one upload, and names those whom it can't reach.
+// writeFeedbackArchive writes feedback-canvas.zip or feedback-moodle.zip. It adds a note that lists the students whom
+// the archive can't reach.
 func (s *Store) writeFeedbackArchive(b *GradeBook, v view, system lms.System) error {
 	var all []feedbackAddress
 	var unreached []string
 	readers := make(map[feedbackAddress][]*Grade)
-	used := false
+	used := false // whether anyone submitted through this LMS
 	for _, g := range b.Students {
-		// An unknown layout gets feedback without a grade, because the student can fix it.
+		// Ungraded students get no feedback yet, unless the grader could not tell which of their code to grade. The
+		// student can fix that problem.
 		pending := g.Verdict == Ungraded && !g.record.Unrecognized
 		submitted := slices.ContainsFunc(g.student.Attempts, func(a *roster.Attempt) bool { return a.System == system })
 		elsewhere := !submitted && g.student.Numbers[system] == ""
 		if g.Path == "" || pending || elsewhere {
 			continue
 		}
+
 		used = used || submitted
 		if to, ok := g.feedbackAddress(system); !ok {
 			unreached = append(unreached, formatStudents(g.student))
@@ -85,14 +95,17 @@ func (s *Store) writeFeedbackArchive(b *GradeBook, v view, system lms.System) er
 			all = append(all, to)
 		}
 	}
+
 	if used && unreached != nil {
 		b.Notes = append(b.Notes, i18n.Sprintf("%s takes no feedback file for these students, so send them their folders in students/: %s",
 			"%s 无法接收这些学生的反馈文件，请把 students/ 里各自的文件夹发给他们：%s", system, strings.Join(unreached, ", ")))
 	}
+
 	name := "feedback-" + strings.ToLower(string(system)) + ".zip"
 	if !used || all == nil {
 		return disk.Remove(filepath.Join(s.dir, name))
 	}
+
 	b.listFile(name)
 	return disk.Create(filepath.Join(s.dir, name), func(out io.Writer) error {
 		w := lms.NewFeedbackWriter(out, system)
@@ -115,14 +128,15 @@ func (s *Store) writeFeedbackArchive(b *GradeBook, v view, system lms.System) er
 	})
 }
 
-// teamGrade returns what all members of a team may read. That excludes personal points, and the results of
-// parts that they did apart.
+// teamGrade returns a grade that all members of a team may read. It omits personal adjustments. If the members have
+// different points for a part, for example from earlier teams, it shows only the team's last submission.
 func (b *GradeBook) teamGrade(name string, members []*Grade) *Grade {
 	g := members[0]
 	team := *g
 	team.Final = g.teamFinal
 	team.Steps = g.Steps[:g.teamSteps]
 	team.deductedDays = 0
+
 	samePoints := func(x, y countedPart) bool { return x.points.Final == y.points.Final }
 	if slices.ContainsFunc(members, func(m *Grade) bool { return !slices.EqualFunc(m.countedParts, g.countedParts, samePoints) }) {
 		all := b.folder.candidates(g.student)
@@ -135,6 +149,7 @@ func (b *GradeBook) teamGrade(name string, members []*Grade) *Grade {
 			team.replayPage = g.replayPage
 		}
 	}
+
 	team.ID, team.Name = name, ""
 	return &team
 }

@@ -1,5 +1,9 @@
 package batch
 
+// This file writes the CSV files with which the instructor uploads the grades to a learning management system (LMS),
+// either Canvas or Moodle. It fills in the grade books that the instructor exported from the LMS, or creates a new
+// grade book if there is no export. Existing grades in the LMS are replaced only on request.
+
 import (
 	"bytes"
 	"cmp"
@@ -21,7 +25,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// Upload is a file with grades for a system, and what its upload changes.
+// Upload is a file with grades for an LMS, together with the changes that uploading it will make.
 type Upload struct {
 	File   string     `json:"file"`
 	System lms.System `json:"system"`
@@ -29,14 +33,14 @@ type Upload struct {
 	Students []StudentChange `json:"students"`
 }
 
-// StudentChange is what an upload does to the grade of a student.
+// StudentChange describes the effect of an upload on one student's grade.
 type StudentChange struct {
 	ID string `json:"id"`
 	lms.Change
-	Nothing bool `json:"nothing,omitempty"` // was submitted, so the new grade is 0
+	Nothing bool `json:"nothing,omitempty"` // the student submitted nothing, so the new grade is 0
 }
 
-// Count returns how many grades have an outcome.
+// Count returns the number of students with the outcome o.
 func (u *Upload) Count(o lms.Outcome) (n int) {
 	for _, s := range u.Students {
 		if s.Outcome == o {
@@ -46,18 +50,19 @@ func (u *Upload) Count(o lms.Outcome) (n int) {
 	return n
 }
 
-// Systems that take grades from a file.
+// uploadSystems are the systems that can import grades from a file.
 var uploadSystems = []lms.System{lms.Canvas, lms.Moodle}
 
-// CheckUpload returns an error if the grades can't be uploaded, such as when someone who submitted would get
-// nothing. So nobody hears that after hours. If only the assignment has to be chosen, that is the warning.
+// CheckUpload returns an error if the grades could not be uploaded, for example because a student who submitted would
+// get no points. Call it before grading, which can take hours. If the only problem is that the course file must choose
+// the assignment's column, it returns a warning instead.
 //
-// Run does the same, with everything that the results folder knows.
+// Run performs the same check, and also considers the earlier input of the results folder.
 func (c *Class) CheckUpload(course *Course, lab *grader.Lab) (warning i18n.Text, err error) {
 	return checkUpload(course.buildRoster(ledger.Log{c.trialEntry()}), c.Books, course, lab)
 }
 
-// checkUpload checks new grade books.
+// checkUpload implements CheckUpload. books are the grade books that this command adds.
 func checkUpload(r *roster.Roll, books []*lms.GradeBook, course *Course, lab *grader.Lab) (warning i18n.Text, err error) {
 	for _, book := range books {
 		if !slices.Contains(uploadSystems, book.System) {
@@ -72,13 +77,14 @@ func checkUpload(r *roster.Roll, books []*lms.GradeBook, course *Course, lab *gr
 			return warning, i18n.Errorf("%s: %v", "%s：%v", book.System, err)
 		}
 	}
+
 	if len(books) > 0 {
 		_, err = findUnmatched(r)
 	}
 	return warning, err
 }
 
-// assignmentNames are the names that the assignment may have.
+// assignmentNames returns the names to look for in a grade book if the course file doesn't set "assignment".
 func (c *Course) assignmentNames(lab string) []string { return []string{c.Title, lab} }
 
 // namesColumn reports whether a column of Canvas, such as "Raft lab (77)", is certainly the course's assignment.
@@ -88,6 +94,7 @@ func (c *Course) namesColumn(column, lab string) bool {
 	if i < 0 {
 		return false
 	}
+
 	name := table.Fold(column[:i])
 	number := table.Fold(column[i:])
 	if c.Assignment != "" {
@@ -96,15 +103,15 @@ func (c *Course) namesColumn(column, lab string) bool {
 	return slices.Contains([]string{table.Fold(c.Title), table.Fold(lab), table.Fold(lab + " lab"), table.Fold(lab + " 实验")}, name)
 }
 
-// lmsBook is a grade book with the student of each of its People, or nil.
+// An lmsBook is a grade book of an LMS whose rows are matched to students.
 type lmsBook struct {
 	*lms.GradeBook
-	students    []*roster.Student
-	inLastInput bool   // it came with the last input
-	exportID    string // see writtenGrade.Export
+	students    []*roster.Student // parallel to People(); nil for a row that matches no student
+	inLastInput bool              // whether the most recent input contained this export
+	exportID    string            // a hash of the export; "" for a newly created grade book
 }
 
-// filter returns the rows of some students.
+// filter returns a copy of b with only the students for whom keep is true.
 func (b lmsBook) filter(keep func(*roster.Student) bool) lmsBook {
 	students := slices.DeleteFunc(slices.Clone(b.students), func(s *roster.Student) bool { return !keep(s) })
 	if len(students) > 0 && len(students) < len(b.students) {
@@ -114,8 +121,8 @@ func (b lmsBook) filter(keep func(*roster.Student) bool) lmsBook {
 	return b
 }
 
-// booksOf returns a system's grade books, the newest first. Older ones contribute only the students that
-// newer ones lack, such as those of another section.
+// booksOf returns the exported grade books of an LMS, from newest to oldest. An older book keeps only the students who
+// are missing from the newer books, such as the students of another section.
 func booksOf(r *roster.Roll, system lms.System) (all []lmsBook) {
 	seen := make(map[*roster.Student]bool)
 	for _, x := range r.Books {
@@ -137,11 +144,15 @@ func booksOf(r *roster.Roll, system lms.System) (all []lmsBook) {
 	return all
 }
 
-// findDropouts returns the students who are missing from a newer export of their section. An export says nothing
-// about a section of which it lacks most. Without sections, an assistant's export says nothing at all.
+// findDropouts returns the students who are in an older export of the grade book but not in a newer one, with the LMS
+// of that export.
+//
+// An export may cover only some sections of the class. A student therefore counts only if newer exports contain at
+// least half of the student's section. If the grade book has no sections, newer exports from merged folders are
+// ignored, because they may cover only one assistant's students.
 func findDropouts(r *roster.Roll) map[*roster.Student]lms.System {
 	gone := make(map[*roster.Student]lms.System)
-	seen := make(map[*roster.Student]*roster.Book)
+	seen := make(map[*roster.Student]*roster.Book) // the newest export that contains each student
 	for _, b := range r.Books {
 		sections := sectionsOf(b.Book)
 		sectionOf := make(map[*roster.Student]string)
@@ -150,6 +161,7 @@ func findDropouts(r *roster.Roll) map[*roster.Student]lms.System {
 				sectionOf[s] = sections[b.Rows[k].Number]
 			}
 		}
+
 		size := make(map[string]int)
 		exported := make(map[string]int)
 		for s, section := range sectionOf {
@@ -158,6 +170,7 @@ func findDropouts(r *roster.Roll) map[*roster.Student]lms.System {
 				exported[section]++
 			}
 		}
+
 		for s, section := range sectionOf {
 			if seen[s] == nil && !b.InLast && 2*exported[section] >= size[section] {
 				gone[s] = b.Book.System
@@ -168,13 +181,14 @@ func findDropouts(r *roster.Roll) map[*roster.Student]lms.System {
 	return gone
 }
 
-// sectionsOf returns the sections in a grade book by the students' numbers, or nil if it has none.
+// sectionsOf maps the LMS IDs in a grade book to the students' sections. It returns nil if there is no such column.
 func sectionsOf(b *lms.GradeBook) map[string]string {
 	id := slices.Index(b.Rows[0], "ID")
 	section := slices.Index(b.Rows[0], "Section")
 	if id < 0 || section < 0 {
 		return nil
 	}
+
 	all := make(map[string]string)
 	for _, row := range b.Rows[1:] {
 		if len(row) > max(id, section) {
@@ -184,8 +198,8 @@ func sectionsOf(b *lms.GradeBook) map[string]string {
 	return all
 }
 
-// findUnmatched returns the students who submitted and are in none of the exported grade books. It returns
-// an error if one of them could be a person in a grade book without a submission, who would get 0.
+// findUnmatched returns the IDs of the students who submitted but are in no exported grade book. It also returns an
+// error if such a student may be in a grade book under another name, because that row would get 0 points.
 func findUnmatched(r *roster.Roll) (names []string, err error) {
 	found := make(map[*roster.Student]bool)
 	exported := make(map[lms.System]bool)
@@ -193,7 +207,7 @@ func findUnmatched(r *roster.Roll) (names []string, err error) {
 		*roster.Student
 		system lms.System
 	}
-	var withoutSubmission []person // without a submission
+	var withoutSubmission []person
 	for _, system := range uploadSystems {
 		for _, b := range booksOf(r, system) {
 			exported[system] = true
@@ -206,17 +220,21 @@ func findUnmatched(r *roster.Roll) (names []string, err error) {
 			}
 		}
 	}
+
 	for _, s := range enrolledStudents(r) {
-		elsewhere := slices.Contains(uploadSystems, s.System) && !exported[s.System] // gets a new grade book
+		// A student whose LMS has no export needs no row, because a new grade book is created for that LMS.
+		elsewhere := slices.Contains(uploadSystems, s.System) && !exported[s.System]
 		needsRow := len(exported) > 0 && len(s.Attempts) > 0 && !elsewhere
 		if !needsRow || found[s] {
 			continue
 		}
 		names = append(names, s.ID)
+
 		i := slices.IndexFunc(withoutSubmission, func(p person) bool {
 			numbered := s.Numbers[p.system] != "" && p.Numbers[p.system] != ""
 			sameName := func(name string) bool { return roster.SameName(name, p.Name) }
-			// Numbers tell two people apart only if the grade book fits at least one submission.
+			// Different LMS IDs prove that these are two people only if the grade book matches at least one
+			// submission.
 			toldApart := numbered && len(found) > 0
 			return !toldApart || sameName(s.Name) || sameName(s.ID)
 		})
@@ -231,28 +249,31 @@ func findUnmatched(r *roster.Roll) (names []string, err error) {
 	return names, err
 }
 
-// uploader makes the files with grades.
+// An uploader builds the upload files during one Report.
 type uploader struct {
 	*GradeBook
 	view       view
 	now        time.Time
 	grades     map[*roster.Student]*Grade
-	selected   map[*roster.Student]bool // by Course.ReplaceOnly
-	replaceAll bool                     // Course.ReplaceOnly names everyone
+	selected   map[*roster.Student]bool // the students that Course.ReplaceOnly names
+	replaceAll bool                     // whether Course.ReplaceOnly contains "all"
 
-	histories map[string]uploadHistory // by ID
-	// edited and overwritten describe the cells that may have been entered by hand. Those in edited stay.
+	histories map[string]uploadHistory // by student ID
+	// edited and overwritten describe the grades that someone may have entered in the LMS by hand. The upload keeps
+	// the grades in edited ("85 ≠ 80"), and replaces the grades in overwritten ("85 → 80").
 	edited, overwritten map[*roster.Student]string
-	assumedColumns      []string
+	// assumedColumns lists the Canvas assignments that receive grades although their names are no exact match.
+	assumedColumns []string
 }
 
-// writeUploads writes the grades for Canvas and Moodle: into the grade books that were exported from
-// there, or for the students whose submissions come from there.
+// writeUploads writes the upload files for Canvas and Moodle, sets b.Uploads, and deletes outdated upload files. It
+// returns the uploader, whose findings review.checkUploads reports.
 func (s *Store) writeUploads(b *GradeBook, past *pastBook, v view, now time.Time) (*uploader, error) {
 	histories, err := s.uploadHistories(b.folder, past)
 	if err != nil {
 		return nil, err
 	}
+
 	u := &uploader{
 		GradeBook: b, view: v, now: now, histories: histories,
 		grades: make(map[*roster.Student]*Grade), selected: make(map[*roster.Student]bool),
@@ -262,13 +283,14 @@ func (s *Store) writeUploads(b *GradeBook, past *pastBook, v view, now time.Time
 		u.grades[g.student] = g
 	}
 	for _, name := range b.folder.course.ReplaceOnly {
-		student, _ := b.folder.Find(name) // unanswered accepts only a student or "all"
+		student, _ := b.folder.Find(name) // ambiguityError allowed only students and "all"
 		if student == nil {
 			u.replaceAll = true
 		} else {
 			u.selected[student] = true
 		}
 	}
+
 	names, matchErr := findUnmatched(b.folder.Roll)
 	if len(names) > 0 && matchErr == nil {
 		b.Notes = append(b.Notes, i18n.Sprintf(
@@ -278,12 +300,14 @@ func (s *Store) writeUploads(b *GradeBook, past *pastBook, v view, now time.Time
 	for _, system := range uploadSystems {
 		u.addUploads(system, matchErr)
 	}
+
 	for _, file := range b.Uploads {
 		b.listFile(file.File)
 		if err := disk.Write(filepath.Join(s.dir, file.File), file.CSV); err != nil {
 			return nil, err
 		}
 	}
+
 	entries, err := os.ReadDir(s.dir)
 	for _, e := range entries {
 		if isUpload(e.Name()) && !slices.Contains(b.Files, e.Name()) {
@@ -295,12 +319,14 @@ func (s *Store) writeUploads(b *GradeBook, past *pastBook, v view, now time.Time
 
 var isUpload = regexp.MustCompile(`^grades-(canvas|moodle)(-selected)?(-book\d+)?\.csv$`).MatchString
 
-// addUploads adds the uploads for a system. wrong, if not nil, prevents them.
+// addUploads adds the files for one LMS to u.Uploads. If matchErr, the error of findUnmatched, is not nil, it adds a
+// note instead.
 func (u *uploader) addUploads(system lms.System, matchErr error) {
 	c, stem := u.folder.course, "grades-"+strings.ToLower(string(system))
 	books := booksOf(u.folder.Roll, system)
 	exported := books != nil
 	if !exported {
+		// Create a grade book for the students who submitted through this LMS.
 		var b lmsBook
 		var people []lms.Person
 		for _, g := range u.Students {
@@ -311,6 +337,7 @@ func (u *uploader) addUploads(system lms.System, matchErr error) {
 		if len(people) == 0 {
 			return
 		}
+
 		b.GradeBook = lms.NewGradeBook(system, cmp.Or(c.Assignment, c.Title, u.Lab), people)
 		for _, p := range b.People() {
 			i := slices.IndexFunc(u.Students, func(g *Grade) bool { return g.Number == p.Number && g.System == system })
@@ -321,6 +348,7 @@ func (u *uploader) addUploads(system lms.System, matchErr error) {
 		}
 		books = []lmsBook{b}
 	}
+
 	unknownGroups := system == lms.Canvas && u.noteGroups(books)
 	var all, selected []*Upload
 	refilled := false
@@ -334,18 +362,23 @@ func (u *uploader) addUploads(system lms.System, matchErr error) {
 				"%s 缺少较早的成绩册里的学生，例如 %s：%v", stem+".csv", b.students[0].ID, err))
 			continue
 		}
+
 		refilled = u.addToHistories(b, file) || refilled
 		if exported && system == lms.Canvas && !c.namesColumn(file.Assignment, u.Lab) && !slices.Contains(u.assumedColumns, file.Assignment) {
 			u.assumedColumns = append(u.assumedColumns, file.Assignment)
 		}
 		all = addUpload(all, file, stem)
+
+		// The students in Course.ReplaceOnly also get a separate file. fill is not expected to fail for them, because
+		// it just succeeded for all rows.
 		b = b.filter(func(s *roster.Student) bool { return u.selected[s] })
 		if len(b.students) > 0 {
-			if file, err := u.fill(b, unknownGroups); err == nil { // it has worked with all rows
+			if file, err := u.fill(b, unknownGroups); err == nil {
 				selected = addUpload(selected, file, stem+"-selected")
 			}
 		}
 	}
+
 	if refilled || (exported && !books[0].inLastInput) {
 		u.Notes = append(u.Notes, i18n.Sprintf(
 			"There is no new export of the grade book of %s, so the upload can overwrite grades that were entered there since an earlier batch. If there are any, export the grade book and pass it",
@@ -355,7 +388,8 @@ func (u *uploader) addUploads(system lms.System, matchErr error) {
 	u.Uploads = slices.Concat(u.Uploads, all, selected)
 }
 
-// addUpload adds the rows of u to the file with the same columns, or else adds a file.
+// addUpload merges the rows of u into a file in all that has the same header, or else appends u as a new file. stem is
+// the file's name without the extension.
 func addUpload(all []*Upload, u *Upload, stem string) []*Upload {
 	for _, x := range all {
 		head := uploadHead.Find(x.CSV)
@@ -365,6 +399,7 @@ func addUpload(all []*Upload, u *Upload, stem string) []*Upload {
 			return all
 		}
 	}
+
 	u.File = stem + ".csv"
 	if all != nil {
 		u.File = fmt.Sprintf("%s-book%d.csv", stem, len(all)+1)
@@ -372,16 +407,18 @@ func addUpload(all []*Upload, u *Upload, stem string) []*Upload {
 	return append(all, u)
 }
 
-// uploadHead matches the rows above the students.
+// uploadHead matches the header rows of an upload file.
 var uploadHead = regexp.MustCompile(`^.*\n(Points Possible,.*\n)?`)
 
-// fill puts the grades into a grade book. With groups, a student without a file may have submitted.
+// fill returns the grade book b with the new grades. If unknownGroups is set, students without a file get no grade,
+// because they may have submitted with a group.
 func (u *uploader) fill(b lmsBook, unknownGroups bool) (*Upload, error) {
 	c := u.folder.course
 	grades := make([]*lms.Grade, len(b.students))
 	for i, s := range b.students {
 		g := u.grades[s]
-		if g == nil || g.Verdict == Ungraded { // nobody's fault, so nobody's zero
+		// A failed grading is not the student's fault, so upload no grade instead of 0.
+		if g == nil || g.Verdict == Ungraded {
 			continue
 		}
 		earned := g.Path != "" || g.hasPersonalPoints()
@@ -411,6 +448,7 @@ func (u *uploader) fill(b lmsBook, unknownGroups bool) (*Upload, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	file := &Upload{System: b.System, Upload: *out}
 	for i, change := range out.Changes {
 		if change.Outcome != "" {
@@ -421,8 +459,8 @@ func (u *uploader) fill(b lmsBook, unknownGroups bool) (*Upload, error) {
 	return file, nil
 }
 
-// decideReplacement reports whether the upload replaces a grade that the instructor hasn't selected by name.
-// It notes those that may have been entered by hand.
+// decideReplacement reports whether the upload replaces the existing grade of a student whom Course.ReplaceOnly
+// doesn't name. If the grade may have been entered by hand, it adds the student to u.edited or u.overwritten.
 func (u *uploader) decideReplacement(b lmsBook, s *roster.Student, change lms.Change) bool {
 	replace := u.folder.course.ReplaceGrades
 	switch from := u.histories[s.ID].provenance(b, change.Old); {
@@ -435,8 +473,8 @@ func (u *uploader) decideReplacement(b lmsBook, s *roster.Student, change lms.Ch
 	return replace
 }
 
-// addToHistories adds an upload to the histories. It reports whether an earlier command has filled the same export with
-// other grades. The instructor has then probably uploaded those, and the export is out of date.
+// addToHistories records the grades in file in the students' upload histories. It reports whether an earlier command
+// filled the same export with different grades. The instructor probably uploaded them, so the export is out of date.
 func (u *uploader) addToHistories(b lmsBook, file *Upload) (refilled bool) {
 	filled := slices.ContainsFunc(file.Students, func(s StudentChange) bool {
 		return slices.ContainsFunc(u.histories[s.ID][b.System], func(w writtenGrade) bool { return w.Export == b.exportID })
@@ -448,8 +486,8 @@ func (u *uploader) addToHistories(b lmsBook, file *Upload) (refilled bool) {
 	return refilled
 }
 
-// noteGroups reports whether files from Canvas seem to be named after groups, although nobody said who
-// is in them. Then a student without a file may have submitted with a group.
+// noteGroups adds a note and returns true if files from Canvas seem to be named after groups whose members no roster
+// lists, and some students have no file. These students may have submitted with a group.
 func (u *uploader) noteGroups(books []lmsBook) bool {
 	example := ""
 	var without []string
@@ -467,6 +505,7 @@ func (u *uploader) noteGroups(books []lmsBook) bool {
 	if example == "" || len(without) == 0 {
 		return false
 	}
+
 	slices.Sort(without)
 	u.Notes = append(u.Notes, i18n.Sprintf(
 		"Some files have other names than the students in the grade book, such as %s. If they are from groups, pass a class list with the "+
@@ -476,13 +515,15 @@ func (u *uploader) noteGroups(books []lmsBook) bool {
 	return true
 }
 
-// hasOtherFileName reports whether Canvas has named the student's file after someone else. g must have an attempt.
+// hasOtherFileName reports whether the name of the student's Canvas file does not resemble the student's name. g must
+// have an attempt.
 func (g *Grade) hasOtherFileName() bool {
 	identified := g.System == lms.Canvas && g.attempt.Number != "" && g.Name != ""
 	return identified && !roster.Resembles(g.attempt.ID, g.Name)
 }
 
-// notePoints says how the grades fit the assignment.
+// notePoints adds a note if the assignment's maximum in the LMS is unknown or differs from the lab's, and another if
+// the upload will create a new assignment.
 func (b *GradeBook) notePoints(u *Upload, exported bool) {
 	switch {
 	case len(b.Students) == 0:
@@ -502,7 +543,7 @@ func (b *GradeBook) notePoints(u *Upload, exported bool) {
 	}
 }
 
-// joinFirstTen lists at most ten names.
+// joinFirstTen joins names with commas, and replaces all names after the tenth with an ellipsis.
 func joinFirstTen(names []string) string {
 	const most = 10
 	if len(names) > most {

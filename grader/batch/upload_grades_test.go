@@ -20,8 +20,8 @@ import (
 
 var update = flag.Bool("update", false, "rewrite what is expected in testdata/uploads, and the verdicts on hostile submissions")
 
-// passingExecutor is an Executor that gives all points to everyone, or 96.28 % if the code mentions a bug. It can't
-// grade code that mentions a failure of the machine.
+// passingExecutor is a fake Executor that awards all points, or 96.28% if the code contains the word "bug". Code that
+// contains the word "machine" gets the verdict Ungraded.
 type passingExecutor struct{ lab *grader.Lab }
 
 func (p passingExecutor) Grade(_ context.Context, keys []string, job func(string) (*Job, error), done func(string, *Reply) error) error {
@@ -42,6 +42,7 @@ func (p passingExecutor) Grade(_ context.Context, keys []string, job func(string
 			}
 			continue
 		}
+
 		share := 1.0
 		if bytes.Contains(code, []byte("bug")) {
 			share = 0.9628
@@ -66,8 +67,8 @@ func (p passingExecutor) Grade(_ context.Context, keys []string, job func(string
 // feedbackComment matches a comment in a worksheet. Only the first line, the student's name, is checked.
 var feedbackComment = regexp.MustCompile(`(<pre.*?<br>).*?</pre>`)
 
-// gradeClass runs a batch with fake results, and shows what an instructor gets: the students, the notes,
-// and each file for upload with its changes.
+// gradeClass runs a batch with passingExecutor. It returns a text with the grades, the notes, and each upload file
+// with its changes.
 func gradeClass(t testing.TB, course *Course, out string, args ...string) string {
 	t.Helper()
 	o := mockOptions(t, out)
@@ -78,6 +79,7 @@ func gradeClass(t testing.TB, course *Course, out string, args ...string) string
 	if err != nil {
 		return "error: " + strings.ReplaceAll(err.Error(), filepath.Dir(args[0])+string(filepath.Separator), "") + "\n"
 	}
+
 	o.Class = class
 	o.Course = course
 	o.Executor = passingExecutor{o.Lab}
@@ -88,6 +90,7 @@ func gradeClass(t testing.TB, course *Course, out string, args ...string) string
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var s strings.Builder
 	for _, g := range b.Students {
 		fmt.Fprintf(&s, "%s: %s, %s, %g points", g.ID, g.Name, g.Verdict, g.Final)
@@ -113,8 +116,8 @@ func gradeClass(t testing.TB, course *Course, out string, args ...string) string
 	return s.String()
 }
 
-// TestUploadCases grades the classes in testdata/uploads. Each file lists the submissions, and has the
-// tables, the course file, and what the instructor gets.
+// TestUploadCases grades the classes in testdata/uploads. Each archive contains a list of submissions, the tables, the
+// course file, and the expected output of gradeClass.
 func TestUploadCases(t *testing.T) {
 	cases, err := filepath.Glob("testdata/uploads/*.txtar")
 	if err != nil || len(cases) == 0 {
@@ -152,6 +155,7 @@ func TestUploadCases(t *testing.T) {
 					}
 				}
 			}
+
 			got := gradeClass(t, course, t.TempDir(), args...)
 			if *update {
 				a.Files[len(a.Files)-1].Data = []byte(got) // "want" is the last file

@@ -11,29 +11,30 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// The folder remembers the grades that it has written into uploads, so that it can tell them from grades that the
-// instructor has entered in the LMS. It can't know which of its files were really uploaded.
+// This file protects grades that the instructor entered by hand in the learning management system (LMS). The results
+// folder remembers the grades that it wrote into upload files. If a later export of the LMS's grade book shows another
+// value, someone probably edited it. The folder can't know which of its files were really uploaded.
 
 // A writtenGrade is a grade in a file for upload.
 type writtenGrade struct {
-	Points float64 `json:"points"` // scaled to the assignment
+	Points float64 `json:"points"` // scaled to the assignment's maximum in the LMS
 	// Export identifies the exported grade book that was filled in. It is "" if there was none.
 	Export string `json:"export,omitempty"`
 }
 
-// An uploadHistory has a student's written grades for each system, the oldest first.
+// An uploadHistory lists the grades that were written for one student, for each LMS, from oldest to newest.
 type uploadHistory map[lms.System][]writtenGrade
 
-// provenance says where a grade in an exported grade book comes from.
+// A provenance is the likely origin of a grade in an exported grade book.
 type provenance int
 
 const (
-	fromUpload  provenance = iota // the folder's last upload before the export
-	editedInLMS                   // none of the folder's uploads for this student
-	uncertain                     // it predates those uploads, or equals an outdated one
+	fromUpload  provenance = iota // it equals the last grade written before the export, or a later one
+	editedInLMS                   // an earlier export was filled in, but this grade was never written
+	uncertain                     // it may predate all uploads, or it equals an outdated upload
 )
 
-// provenance judges a student's cell in a grade book.
+// provenance determines the origin of cell, which is the student's grade in the export b.
 func (h uploadHistory) provenance(b lmsBook, cell string) provenance {
 	all := h[b.System]
 	matches := func(w writtenGrade) bool { return cellEquals(b.System, cell, w.Points) }
@@ -48,7 +49,7 @@ func (h uploadHistory) provenance(b lmsBook, cell string) provenance {
 	return uncertain
 }
 
-// lastBefore returns the index of the last grade that was written before a grade book arrived, or 0.
+// lastBefore returns the index of the last grade that was written into another export than b, or 0 if there is none.
 func (h uploadHistory) lastBefore(b lmsBook) int {
 	for i, w := range slices.Backward(h[b.System]) {
 		if w.Export != b.exportID {
@@ -58,11 +59,12 @@ func (h uploadHistory) lastBefore(b lmsBook) int {
 	return 0
 }
 
-// add adds what an upload does to a cell, and reports whether the grade differs from the last written one.
+// add records the grade that an upload writes into b, and reports whether it differs from the last written grade.
 func (h uploadHistory) add(b lmsBook, change lms.Change) (differs bool) {
 	all := h[b.System]
 	if i := h.lastBefore(b); i > 0 && cellEquals(b.System, change.Old, all[i].Points) {
-		// That upload has arrived. If an older grade comes back, such as a 0, someone has entered it.
+		// The export shows that this grade was uploaded, so forget the older grades. If one of them reappears later,
+		// such as a 0, someone entered it by hand.
 		all = all[i:]
 	}
 
@@ -77,11 +79,12 @@ func (h uploadHistory) add(b lmsBook, change lms.Change) (differs bool) {
 	return differs
 }
 
-// cellEquals reports whether a cell of a grade book has the given points.
+// cellEquals reports whether a cell of a grade book equals points, after the rounding that the LMS applies.
 func cellEquals(system lms.System, cell string, points float64) bool {
 	value, ok := table.Number(cell)
 	decimals := 2
-	if system == lms.Moodle { // the course chooses the number of decimals, and digits are never grouped
+	// In Moodle, each course chooses the number of decimals. Digits are never grouped, so a comma is a decimal point.
+	if system == lms.Moodle {
 		cell = strings.Replace(cell, ",", ".", 1)
 		_, fraction, _ := strings.Cut(cell, ".")
 		parsed, err := strconv.ParseFloat(cell, 64)
@@ -94,7 +97,8 @@ func cellEquals(system lms.System, cell string, points float64) bool {
 	return ok && math.Round(value*scale) == math.Round(points*scale)
 }
 
-// uploadHistories returns a history for each student of the folder, by ID. past is the last grade book, or nil.
+// uploadHistories returns a non-nil history for each student of the folder, by ID. past is the previous grade book, or
+// nil.
 func (s *Store) uploadHistories(f *folder, past *pastBook) (map[string]uploadHistory, error) {
 	states, err := s.readReviewStates()
 	if err != nil {
@@ -117,7 +121,7 @@ func (s *Store) uploadHistories(f *folder, past *pastBook) (map[string]uploadHis
 	return all, nil
 }
 
-// checkUploads lists the guesses that the uploads rest on, and keeps the histories for the next command.
+// checkUploads lists the assumptions that the uploads rest on, and keeps the histories for the next command.
 func (r *review) checkUploads(u *uploader) {
 	for id, history := range u.histories {
 		if len(history) > 0 {

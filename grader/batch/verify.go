@@ -1,5 +1,8 @@
 package batch
 
+// This file implements "grade batch verify". Grading is deterministic, so a stored result can be checked by grading
+// the submission again and comparing the two. Throughout the file, "was" is the stored value and "is" the new value.
+
 import (
 	"context"
 	"encoding/json"
@@ -14,22 +17,24 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// Verification is the result of grading again.
+// Verification is the comparison of a stored result with a new grading of the same submission.
 type Verification struct {
 	Same        bool     `json:"same"`
 	Differences []string `json:"differences,omitempty"`
-	// Was and Is are the hashes of all traces, before and now.
+	// Was and Is are the combined hashes of all traces in the stored result and in the new result.
 	Was string `json:"was,omitempty"`
 	Is  string `json:"is,omitempty"`
 	// Other lists changes of the grader, the Go release or the lab. If there are any, a
 	// difference may be harmless.
 	Other []string `json:"other,omitempty"`
-	// Left is the number of tests that the result does not contain.
+	// Left is the number of tests that ran now but are missing from the stored result.
 	Left int `json:"left,omitempty"`
-	// Interpreted has the result's failing runs after a call of Interpret. Same doesn't depend on them.
+	// Interpreted contains the outcome of each failing run after a call of Interpret. It does not affect Same.
 	Interpreted []InterpretedRun `json:"interpreted,omitzero"`
 
-	lab *grader.Lab // of a single grading; nil for a record, which has no course's points
+	// lab is set when verifying the output of grade --json, to which a course file may have been applied. It is nil
+	// when verifying a Record, which always has the lab's exact points.
+	lab *grader.Lab
 }
 
 // Verify grades a record's submission again with the same seeds and limits, and compares
@@ -48,12 +53,14 @@ func Verify(ctx context.Context, command []string, r *Record, files *Files, lab 
 		note("Go", spec.Go, goRelease)
 		spec.Go = goRelease
 	}
+
 	spec.Grader = Version()
 	spec.Hash = lab.Hash
 	spec.Lab = lab.Name
 	if files.Hash() != r.Submission {
 		v.Differences = append(v.Differences, fmt.Sprintf("the submission is another: the record says %s, this is %s", r.Submission, files.Hash()))
 	}
+
 	packed, err := packLab(lab)
 	if err != nil {
 		return nil, err
@@ -70,12 +77,13 @@ func Verify(ctx context.Context, command []string, r *Record, files *Files, lab 
 	if again.Verdict == Ungraded && !again.Unrecognized {
 		return nil, fmt.Errorf("%w: %s", grader.ErrEngine, again.Reason.En)
 	}
+
 	v.compareRecords(r, again)
 	v.Same = len(v.Differences) == 0
 	return v, nil
 }
 
-// VerifyResult does the same for the JSON of a single grading (grade --json).
+// VerifyResult is like Verify, but checks the output of grade --json.
 func VerifyResult(ctx context.Context, program *grader.Program, was *grader.Result) (*Verification, error) {
 	spec := grader.Spec{Seed: was.Seed, Seeds: was.Seeds}
 	for _, p := range was.Parts {
@@ -88,13 +96,15 @@ func VerifyResult(ctx context.Context, program *grader.Program, was *grader.Resu
 	if err != nil {
 		return nil, err
 	}
+
 	v := compareResults(program.Lab(), was, is)
 	if v.Same || v.Left == 0 || !sharesMistakes(is) {
 		return v, nil
 	}
 
-	// Which test pays for a latent mistake depends on the tests that run. The result may lack some because they
-	// didn't run, and not because a course left them out afterwards.
+	// A mistake that shows up in several tests costs points only in the first of them, so the points depend on which
+	// tests run. The tests that the stored result lacks may never have run, for example because of --run. Try again
+	// with exactly the stored result's tests.
 	spec.Match = testPattern(was)
 	is, err = grader.Grade(ctx, program, spec, grader.Options{})
 	if err != nil {
@@ -130,7 +140,7 @@ func testPattern(res *grader.Result) *regexp.Regexp {
 	return regexp.MustCompile("^(" + strings.Join(names, "|") + ")$")
 }
 
-// sharesMistakes reports whether a test has kept its points because another has paid for its mistake.
+// sharesMistakes reports whether a test kept its points because another test already failed for the same mistake.
 func sharesMistakes(res *grader.Result) bool {
 	return slices.ContainsFunc(testsOf(res), func(t grader.TestResult) bool { return t.SameMistakeAs != "" })
 }
@@ -143,13 +153,14 @@ func testsOf(res *grader.Result) []grader.TestResult {
 	return tests
 }
 
+// compareValue records a difference under the label what if the two values are not equal.
 func (v *Verification) compareValue(what string, was, is any) {
 	if was != is {
 		v.Differences = append(v.Differences, fmt.Sprintf("%s: the record says %v, graded again it is %v", what, was, is))
 	}
 }
 
-// comparePoints is like differ, but allows for the rounding of grade --course. A record must match exactly.
+// comparePoints is like compareValue, but tolerates the rounding of grade --course. A Record must match exactly.
 func (v *Verification) comparePoints(what string, was, is float64) {
 	if v.lab == nil || round(was) != round(is) {
 		v.compareValue(what, was, is)
@@ -168,12 +179,12 @@ func (v *Verification) compareRecords(was, is *Record) {
 		}
 	}
 	if len(v.Differences) == 0 && len(v.Other) == 0 {
-		// Everything else in a record follows from the submission as well.
+		// With the same grader, lab and Go release, all other fields must be equal too.
 		v.compareJSON("", decodeJSON(was.JSON()), decodeJSON(is.JSON()))
 	}
 }
 
-// decodeJSON converts a value to generic JSON.
+// decodeJSON decodes valid JSON into maps, slices and scalars.
 func decodeJSON(b []byte) (f any) {
 	if err := json.Unmarshal(b, &f); err != nil {
 		panic(err) // it was encoded a moment ago
@@ -181,7 +192,8 @@ func decodeJSON(b []byte) (f any) {
 	return f
 }
 
-// compareJSON lists the fields that differ.
+// compareJSON records a difference for each field in which two decoded JSON values differ. path is the position of the
+// values, such as ".result.parts[0]".
 func (v *Verification) compareJSON(path string, was, is any) {
 	if a, ok := was.(map[string]any); ok {
 		if b, ok := is.(map[string]any); ok {
@@ -198,6 +210,7 @@ func (v *Verification) compareJSON(path string, was, is any) {
 			return
 		}
 	}
+
 	if a, ok := was.([]any); ok {
 		if b, ok := is.([]any); ok && len(a) == len(b) {
 			for i := range a {
@@ -206,6 +219,7 @@ func (v *Verification) compareJSON(path string, was, is any) {
 			return
 		}
 	}
+
 	if !reflect.DeepEqual(was, is) {
 		v.Differences = append(v.Differences, fmt.Sprintf("%s: the record says %s, graded again it is %s", strings.TrimPrefix(path, "."), formatShort(was), formatShort(is)))
 	}
@@ -220,12 +234,13 @@ func formatShort(x any) string {
 	return s
 }
 
-// compareResult compares two results: their origin, each test, and the sums. It ignores tests that
-// was does not contain, because grade --run skips some, and counts them in Left.
+// compareResult compares the module, the seeds, each test and the totals of the stored result was with the new result
+// all. Tests that the stored result lacks are only counted in v.Left, because grade --run skips tests.
 func (v *Verification) compareResult(was, all *grader.Result) {
 	v.compareValue("module", was.Module, all.Module)
 	v.compareValue("first seed", was.Seed, all.Seed)
 	v.compareValue("seeds of each test", was.Seeds, all.Seeds)
+
 	had := make(map[string]bool)
 	for i := range was.Parts {
 		for k := range was.Parts[i].Tests {
@@ -239,6 +254,7 @@ func (v *Verification) compareResult(was, all *grader.Result) {
 	for _, t := range was.Further {
 		had[t.Part+"/"+t.Name] = true
 	}
+
 	is := all.Only(func(t *grader.TestResult) bool {
 		if had[t.Part+"/"+t.Name] {
 			return true
@@ -250,6 +266,7 @@ func (v *Verification) compareResult(was, all *grader.Result) {
 		is = v.compareExtraTests(was, is)
 	}
 	v.Was, v.Is = was.Hash, is.Hash
+
 	tests := make(map[string]*grader.TestResult)
 	parts := make(map[string]*grader.PartResult)
 	for i := range is.Parts {
@@ -259,6 +276,7 @@ func (v *Verification) compareResult(was, all *grader.Result) {
 			tests[t.Part+"/"+t.Name] = t
 		}
 	}
+
 	for i := range was.Parts {
 		p := &was.Parts[i]
 		for k := range p.Tests {
@@ -271,7 +289,9 @@ func (v *Verification) compareResult(was, all *grader.Result) {
 		}
 	}
 	v.compareValue("hash of all traces", was.Hash, is.Hash)
-	var points, most float64 // a course rounds each part before it adds them up
+
+	// grade --course rounds each part before adding them up, so accept that total too.
+	var points, most float64
 	for _, p := range is.Parts {
 		points, most = round(points+round(p.Points)), round(most+round(p.Max))
 	}
@@ -284,7 +304,8 @@ func (v *Verification) compareResult(was, all *grader.Result) {
 	v.compareValue("status", was.Status, is.Status)
 }
 
-// compareExtraTests compares the tests that were only advice in was, and returns is with the points of such a course.
+// compareExtraTests compares the extra tests of a result that was graded with tests.further = "advice". It returns the
+// new result with that setting applied, so that the remaining points are comparable.
 func (v *Verification) compareExtraTests(was, is *grader.Result) *grader.Result {
 	course := &Course{Profile: was.Edition, Tests: TestRules{Further: extraAdvice}}
 	is, _ = course.Apply(v.lab, is, time.Time{})
@@ -298,13 +319,14 @@ func (v *Verification) compareExtraTests(was, is *grader.Result) *grader.Result 
 	return is
 }
 
-// compareTest compares one test. is is nil if it does not exist any more.
+// compareTest compares the stored and the new result of one test. The new result is nil if the test no longer exists.
 func (v *Verification) compareTest(was, is *grader.TestResult) {
 	name := was.Part + "/" + was.Name
 	if is == nil {
 		v.Differences = append(v.Differences, name+": the record has it, graded again it is not there")
 		return
 	}
+
 	v.compareValue(name+": status", was.Status, is.Status)
 	v.comparePoints(name+": points", was.Points, is.Points)
 	v.comparePoints(name+": most points", was.Max, is.Max)
@@ -316,6 +338,7 @@ func (v *Verification) compareTest(was, is *grader.TestResult) {
 		v.compareValue(fmt.Sprintf("%s, seed %d: status", name, b.Seed), a.Status, b.Status)
 		v.compareValue(fmt.Sprintf("%s, seed %d: trace hash", name, b.Seed), a.Hash, b.Hash)
 	}
+
 	property := func(t *grader.TestResult) string {
 		if t.Failure == nil {
 			return "none"

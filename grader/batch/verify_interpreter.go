@@ -1,5 +1,10 @@
 package batch
 
+// This file implements "grade batch verify --interpreter". Submissions are WebAssembly modules, which the runtime
+// wazero compiles to machine code. A bug in wazero's compiler could fail a correct program, and would do so again in
+// every regrade. Repeating the failing runs in wazero's interpreter rules that out. The interpreter runs the same
+// instrumented module, so it can't reveal a bug in the instrumentation or in Go's compiler.
+
 import (
 	"cmp"
 	"context"
@@ -18,10 +23,10 @@ import (
 // An InterpretedRun is a failing run that was repeated with wazero's interpreter.
 type InterpretedRun struct {
 	grader.Run
-	// Status is the interpreter's verdict. If it is NotGraded, Reason says why.
+	// Status is the outcome in the interpreter. If it is NotGraded, Reason explains why.
 	Status grader.Status `json:"status"`
 	Reason i18n.Text     `json:"reason,omitzero"`
-	// Agrees says that the run has failed again, with the same trace.
+	// Agrees reports whether the run failed again with the same trace.
 	Agrees bool `json:"agrees"`
 }
 
@@ -55,7 +60,7 @@ func (v *Verification) Interpret(ctx context.Context, command []string, r *Recor
 
 type failingRun struct {
 	grader.Run
-	trace, module string // hashes
+	trace, module string // the hashes of the run's trace and of the WebAssembly module
 }
 
 // failingRuns lists the failing runs of a result, which may be nil.
@@ -77,12 +82,13 @@ func failingRuns(res *grader.Result) (runs []failingRun) {
 	return runs
 }
 
-// interpret repeats the run in a new process. j is the job without the run.
+// interpret repeats the run in a new process. j is a template, to which interpret adds the run's test and seed.
 func (was failingRun) interpret(ctx context.Context, command []string, j Job) InterpretedRun {
 	j.Spec.Seed = was.Seed
 	j.Spec.Seeds = 1
 	j.interpretedTest = was.Part + "/" + was.Test
 	j.Key = j.Spec.Key(j.Submission)
+
 	undecided := func(reason i18n.Text) InterpretedRun {
 		return InterpretedRun{Run: was.Run, Status: grader.NotGraded, Reason: reason}
 	}
@@ -103,7 +109,7 @@ func (was failingRun) interpret(ctx context.Context, command []string, j Job) In
 	case is == nil:
 		return undecided(i18n.New("the lab no longer has this test", "实验里已经没有这项测试"))
 	case is.Hash != was.trace && rec.Result.Module != was.module:
-		// The difference says nothing about the engine.
+		// A different module can explain the different trace, so it is no evidence of a bug in wazero.
 		return undecided(i18n.New(
 			"the code now compiles to a different module; grade it again first",
 			"这份代码现在编译出的模块与当时不同；请先重新评分"))
@@ -121,10 +127,11 @@ func findRun(res *grader.Result, r grader.Run) *grader.RunResult {
 	return nil
 }
 
-// gradeInterpreted is the grading process's side of Interpret. test is "part/test".
+// gradeInterpreted runs one test, named as "part/test", in the interpreter. The child process calls it.
 func gradeInterpreted(ctx context.Context, lab *grader.Lab, src submission.Source, o build.Options, spec grader.Spec,
 	test string) (*grader.Result, error) {
-	// grader.Build would also interpret the test of the Go release, which recurses too deeply.
+	// Avoid grader.Build here. It would also run its check of the Go release in the interpreter, and that check
+	// recurses too deeply.
 	src.Lab = lab.Submission()
 	module, err := build.Build(ctx, src, o)
 	if err != nil {
@@ -135,6 +142,7 @@ func gradeInterpreted(ctx context.Context, lab *grader.Lab, src submission.Sourc
 		return nil, err
 	}
 	defer program.Close()
+
 	spec.Match, err = regexp.Compile("^" + regexp.QuoteMeta(test) + "$")
 	if err != nil {
 		return nil, err

@@ -10,14 +10,14 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// An interpreterCase is the record of election/initial, with what Interpret needs.
+// An interpreterCase is a record with one run of election/initial, and the other arguments of Interpret.
 type interpreterCase struct {
 	record *Record
 	files  *Files
 	lab    *grader.Lab
 }
 
-// newAppeal grades the correct server with one more file.
+// newAppeal grades the correct server with an additional file that contains code.
 func newAppeal(t *testing.T, code string) interpreterCase {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "server")
@@ -39,7 +39,7 @@ func newAppeal(t *testing.T, code string) interpreterCase {
 	return interpreterCase{&Record{Spec: Spec{Go: res.Go, Limits: DefaultLimits()}, Result: res}, files, lab}
 }
 
-// interpret returns what the interpreter says about the record's only run.
+// interpret repeats the record's only run in the interpreter.
 func (a interpreterCase) interpret(t *testing.T) InterpretedRun {
 	t.Helper()
 	self, err := os.Executable()
@@ -82,7 +82,7 @@ func TestInterpreterComparesTraces(t *testing.T) {
 }
 
 func TestInterpreterHasTheLimitsOfTheBatch(t *testing.T) {
-	// The servers spend all the fuel of a run, which takes the interpreter minutes.
+	// The servers loop until they reach the run's work limit, which takes the interpreter minutes.
 	a := newAppeal(t, `import "time"
 var sum int
 func init() {

@@ -15,7 +15,7 @@ import (
 	"github.com/raftlab/raftlab/internal/tier"
 )
 
-// gradeExampleBug is the record of a server with a planted bug.
+// gradeExampleBug grades a server with a planted bug and returns its record.
 func gradeExampleBug(t *testing.T) *Record {
 	t.Helper()
 	release, err := Prepare(t.Context(), nil, "", true)
@@ -55,7 +55,7 @@ func grade(t *testing.T, lab *grader.Lab, files fs.FS, spec grader.Spec) *grader
 	return res
 }
 
-// cloneRecord reads a record anew, as deep as it goes.
+// cloneRecord returns a deep copy of a record.
 func cloneRecord(t *testing.T, r *Record) *Record {
 	t.Helper()
 	out, err := ParseRecord(r.JSON())
@@ -65,7 +65,7 @@ func cloneRecord(t *testing.T, r *Record) *Record {
 	return out
 }
 
-// An altered result is reported with the place, whatever was altered.
+// Verification detects every alteration of a result and names the altered field.
 func TestTamperedResultsAreFound(t *testing.T) {
 	r := gradeExampleBug(t)
 	failed := -1
@@ -129,7 +129,7 @@ func TestTamperedResultsAreFound(t *testing.T) {
 	}
 }
 
-// What decides a verdict is in a record's key: altered, it is no record at all.
+// A record's key covers the submission and the Spec, so ParseRecord rejects a record in which either was altered.
 func TestARecordsKeyCoversWhatDecides(t *testing.T) {
 	spec := Spec{Grader: "v1", Go: "go1.26.1", Lab: "raft", Hash: "h", Seed: 1, Limits: DefaultLimits()}
 	r := newRecord(&spec, "s")
@@ -176,7 +176,7 @@ func TestARecordsKeyCoversWhatDecides(t *testing.T) {
 	}
 }
 
-// grade --json may hold some of the tests only: these are compared, and their sums.
+// The output of grade --json may contain only some of the tests. Verification compares these tests and their totals.
 func TestVerifyPartOfAResult(t *testing.T) {
 	files := os.DirFS("../testdata/correct")
 	lab, err := OpenLab("")

@@ -11,13 +11,14 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// Version is grader.Version. For a build without a release name, it includes a hash of the
-// program, because two such builds may grade differently.
+// Version returns grader.Version. For a development build, it appends a hash of the executable, because two such
+// builds may grade differently.
 var Version = sync.OnceValue(func() string {
 	v := grader.Version()
 	if !strings.HasPrefix(v, "devel") && !strings.Contains(v, "dirty") {
 		return v
 	}
+
 	name, err := os.Executable()
 	if err != nil {
 		return v
@@ -27,6 +28,7 @@ var Version = sync.OnceValue(func() string {
 		return v
 	}
 	defer f.Close()
+
 	h := sha256.New()
 	if _, err := io.Copy(h, f); err != nil {
 		return v
