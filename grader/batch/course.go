@@ -133,7 +133,8 @@ func (r *SeedRules) FirstSeed(getenv func(string) string) (uint64, error) {
 		// Don't quote the text in the error, because it may be a secret.
 		return 0, &CourseError{Key: "seeds.first_env", Msg: i18n.Sprintf(
 			"the environment variable %s must contain a number from 1, or a text of at least %d characters. Set it: export %s=$(openssl rand -hex 16)",
-			"环境变量 %s 必须是从 1 开始的数，或至少 %d 个字符的文本。请设置它：export %s=$(openssl rand -hex 16)", r.FirstEnv, minSecretLength, r.FirstEnv)}
+			"环境变量 %s 必须是从 1 开始的数，或至少 %d 个字符的文本。请设置它：export %s=$(openssl rand -hex 16)",
+			r.FirstEnv, minSecretLength, r.FirstEnv)}
 	}
 
 	sum := sha256.Sum256([]byte("raftlab first seed 1\n" + text))
@@ -238,7 +239,9 @@ func (e *CourseError) Message() i18n.Text {
 func ReadCourse(name string) (*Course, error) {
 	b, err := os.ReadFile(name)
 	if err != nil {
-		return nil, &CourseError{File: name, Msg: i18n.Sprintf("cannot read the course file: %v", "无法读取课程文件：%v", intake.Cause(err))}
+		return nil, &CourseError{File: name, Msg: i18n.Sprintf(
+			"cannot read the course file: %v",
+			"无法读取课程文件：%v", intake.Cause(err))}
 	}
 	c, err := ParseCourse(name, b)
 	if err == nil {
@@ -294,7 +297,8 @@ func ParseCourse(name string, b []byte) (*Course, error) {
 	}
 	var ce *CourseError
 	if errors.As(err, &ce) {
-		ce.File, ce.Line = name, lineOf(b, ce.Key)
+		ce.File = name
+		ce.Line = lineOf(b, ce.Key)
 	}
 	if err != nil {
 		return nil, err
@@ -321,7 +325,9 @@ func courseError(name string, err error) error {
 	case errors.As(err, &missing) && len(missing.Errors) > 0:
 		e := missing.Errors[0]
 		line, _ := e.Position()
-		return &CourseError{File: name, Line: line, Msg: i18n.Sprintf("unknown setting %s; expected one of %s", "没有设置项 %s；应为 %s 之一", strings.Join(e.Key(), "."), siblingKeys(e.Key()))}
+		return &CourseError{File: name, Line: line, Msg: i18n.Sprintf(
+			"unknown setting %s; expected one of %s",
+			"没有设置项 %s；应为 %s 之一", strings.Join(e.Key(), "."), siblingKeys(e.Key()))}
 	case errors.As(err, &decode):
 		line, _ := decode.Position()
 		if strings.Contains(decode.Error(), "TestRules.Further of type") { // the value is not a string
@@ -329,7 +335,9 @@ func courseError(name string, err error) error {
 				"expected one of %s, in quotation marks", "应为 %s 之一，并加上引号", extraCount+", "+extraAdvice)}
 		}
 		if quotedNumber.MatchString(decode.Error()) {
-			return &CourseError{File: name, Line: line, Msg: i18n.New("expected a number without quotation marks", "应为不带引号的数")}
+			return &CourseError{File: name, Line: line, Msg: i18n.New(
+				"expected a number without quotation marks",
+				"应为不带引号的数")}
 		}
 		return &CourseError{File: name, Line: line, Msg: i18n.Verbatim(strings.TrimPrefix(decode.Error(), "toml: "))}
 	}
@@ -341,9 +349,13 @@ func siblingKeys(key []string) string {
 	tables := map[string]string{
 		"": "title, assignment, lab, parts, edition, raft, modules, given, folder, due, time_zone, attempts, groups, " +
 			"[deadlines], [seeds], [points], [limits], [late], [safety], [feedback], [tests], [students.NAME]",
-		"safety": "part_cap, total_cap", "seeds": "first, first_env, count",
-		"limits": "work, cpu, time, memory", "late": "grace, per_day, max_days, free_days", "feedback": "lang, hints, hidden, hide_seeds, hide_lines",
-		"tests": "drop, full_marks, enforce_advice, further", "students": "due, deadlines, attempt, attempts, submitted, team, same_as, points, adjust, reason",
+		"safety":   "part_cap, total_cap",
+		"seeds":    "first, first_env, count",
+		"limits":   "work, cpu, time, memory",
+		"late":     "grace, per_day, max_days, free_days",
+		"feedback": "lang, hints, hidden, hide_seeds, hide_lines",
+		"tests":    "drop, full_marks, enforce_advice, further",
+		"students": "due, deadlines, attempt, attempts, submitted, team, same_as, points, adjust, reason",
 	}
 	if len(key) > 1 {
 		if s := tables[key[0]]; s != "" {
@@ -425,7 +437,9 @@ func (c *Course) check() error {
 	case isOutOfRange(c.Safety.TotalCap, 0, 100):
 		return between("safety.total_cap", 0, 100, *c.Safety.TotalCap)
 	case c.Folder != "" && !fs.ValidPath(c.Folder):
-		return bad("folder", "expected a folder inside a submission, such as src/raft, found %q", "应为提交里的文件夹，例如 src/raft，实为 %q", c.Folder)
+		return bad("folder",
+			"expected a folder inside a submission, such as src/raft, found %q",
+			"应为提交里的文件夹，例如 src/raft，实为 %q", c.Folder)
 	case c.Late.MaxDays < 0:
 		return bad("late.max_days", "expected a number of days, found %d", "应为天数，实为 %d", c.Late.MaxDays)
 	case c.Late.dayBasedSetting() != "" && !c.hasDeadline():
@@ -440,7 +454,9 @@ func (c *Course) check() error {
 
 	for _, m := range c.Modules {
 		if p, version, _ := strings.Cut(m, "@"); module.Check(p, version) != nil {
-			return bad("modules", "expected a module with its version, such as go.uber.org/zap@v1.27.0, found %q", "应为模块及其版本，例如 go.uber.org/zap@v1.27.0，实为 %q", m)
+			return bad("modules",
+				"expected a module with its version, such as go.uber.org/zap@v1.27.0, found %q",
+				"应为模块及其版本，例如 go.uber.org/zap@v1.27.0，实为 %q", m)
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(c.Points)) {
@@ -483,7 +499,9 @@ func (c *Course) limits() (Limits, error) {
 	if s := c.Limits.Memory; s != "" {
 		n, err := parseBytes(s)
 		if err != nil || n < 512<<20 {
-			return l, &CourseError{Key: "limits.memory", Msg: i18n.Sprintf("expected a size of at least 512MiB, such as 2GiB, found %q", "应为至少 512MiB 的大小，例如 2GiB，实为 %q", s)}
+			return l, &CourseError{Key: "limits.memory", Msg: i18n.Sprintf(
+				"expected a size of at least 512MiB, such as 2GiB, found %q",
+				"应为至少 512MiB 的大小，例如 2GiB，实为 %q", s)}
 		}
 		l.Memory = n
 	}
@@ -522,7 +540,9 @@ func (c *Course) Validate(name string, lab *grader.Lab) error {
 
 	for _, n := range c.Parts {
 		if !slices.ContainsFunc(lab.Parts, func(p *script.Part) bool { return p.HasName(n) }) {
-			return &CourseError{File: name, Key: "parts", Msg: i18n.Sprintf("the lab %s has no part %q", "实验 %s 没有部分 %q", lab.Name, n)}
+			return &CourseError{File: name, Key: "parts", Msg: i18n.Sprintf(
+				"the lab %s has no part %q",
+				"实验 %s 没有部分 %q", lab.Name, n)}
 		}
 	}
 	if err := cmp.Or(
@@ -542,7 +562,9 @@ func (c *Course) Validate(name string, lab *grader.Lab) error {
 	}
 	for _, n := range slices.Sorted(maps.Keys(c.Points)) {
 		if !known(n) {
-			return &CourseError{File: name, Key: "points", Msg: i18n.Sprintf("the lab %s has no part or test %q. Write a test as part/test", "实验 %s 没有部分或测试 %q。测试请写成“部分/测试”", lab.Name, n)}
+			return &CourseError{File: name, Key: "points", Msg: i18n.Sprintf(
+				"the lab %s has no part or test %q. Write a test as part/test",
+				"实验 %s 没有部分或测试 %q。测试请写成“部分/测试”", lab.Name, n)}
 		}
 	}
 	return c.validateExtraTests(name, lab)

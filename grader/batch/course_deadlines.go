@@ -70,7 +70,9 @@ func (c *Course) validateDeadlines(file string, lab *grader.Lab) error {
 	for _, key := range slices.Sorted(maps.Keys(tables)) {
 		for _, name := range tables[key] {
 			if !slices.ContainsFunc(lab.Parts, func(p *script.Part) bool { return p.HasName(name) }) {
-				return &CourseError{File: file, Key: key, Msg: i18n.Sprintf("the lab %s has no part %q", "实验 %s 没有部分 %q", lab.Name, name)}
+				return &CourseError{File: file, Key: key, Msg: i18n.Sprintf(
+					"the lab %s has no part %q",
+					"实验 %s 没有部分 %q", lab.Name, name)}
 			}
 		}
 	}
@@ -152,7 +154,8 @@ func (c *Course) resolveTime(s ledger.Stamp, extensions ...time.Time) (t time.Ti
 			all = append(all, x)
 		}
 	}
-	zoneOffset := utcOffset(slices.MinFunc(all, func(a, b time.Time) int { return cmp.Compare(a.Sub(t).Abs(), b.Sub(t).Abs()) }))
+	nearest := slices.MinFunc(all, func(a, b time.Time) int { return cmp.Compare(a.Sub(t).Abs(), b.Sub(t).Abs()) })
+	zoneOffset := utcOffset(nearest)
 	return t.Add(-time.Duration(zoneOffset) * time.Second).In(time.FixedZone("", zoneOffset)), true
 }
 
@@ -162,7 +165,13 @@ func (c *Course) formatTime(t time.Time) string {
 }
 
 func (c *Course) latePolicy() policy.Late {
-	return policy.Late{Grace: c.Late.Grace.Duration, PerDay: c.Late.PerDay, MaxDays: c.Late.MaxDays, FreeDays: c.Late.FreeDays, Zone: c.zone}
+	return policy.Late{
+		Grace:    c.Late.Grace.Duration,
+		PerDay:   c.Late.PerDay,
+		MaxDays:  c.Late.MaxDays,
+		FreeDays: c.Late.FreeDays,
+		Zone:     c.zone,
+	}
 }
 
 // hidesTestsAt reports whether hidden tests are still withheld from students at the time now. They are withheld until

@@ -75,10 +75,13 @@ func (c *Course) readExceptions() error {
 
 		switch {
 		case len(s.Attempts) > 0 && len(c.deadlines) == 0:
-			return &CourseError{Key: key, Msg: i18n.New("the course has no [deadlines], so choose one attempt for all parts with attempt",
+			return &CourseError{Key: key, Msg: i18n.New(
+				"the course has no [deadlines], so choose one attempt for all parts with attempt",
 				"课程没有 [deadlines]，请用 attempt 为所有部分选择同一次提交")}
 		case len(s.deadlines) > 0 && len(c.deadlines) == 0:
-			return &CourseError{Key: key, Msg: i18n.New("the course has no [deadlines], so write the extension as due", "课程没有 [deadlines]，请用 due 写延期")}
+			return &CourseError{Key: key, Msg: i18n.New(
+				"the course has no [deadlines], so write the extension as due",
+				"课程没有 [deadlines]，请用 due 写延期")}
 		case !s.due.IsZero() && len(c.deadlines) > 0 && !s.due.After(c.allDeadlines()[0]):
 			return &CourseError{Key: key, Msg: i18n.New("the extension ends before the first deadline", "延期的时间早于第一个截止时间")}
 		case s.Adjust != 0 && s.Points != nil:
@@ -86,7 +89,9 @@ func (c *Course) readExceptions() error {
 		case isOutOfRange(&s.Adjust, -1e6, 1e6):
 			return &CourseError{Key: key, Msg: i18n.Sprintf("points can't be %g", "分值不能是 %g", s.Adjust)}
 		case s.Attempt != "" && len(s.Attempt) < 8:
-			return &CourseError{Key: key, Msg: i18n.New("attempt must be the 8 characters that --explain shows", "attempt 必须是 --explain 显示的 8 个字符")}
+			return &CourseError{Key: key, Msg: i18n.New(
+				"attempt must be the 8 characters that --explain shows",
+				"attempt 必须是 --explain 显示的 8 个字符")}
 		}
 		if strings.TrimSpace(s.Reason) == "" {
 			return &CourseError{Key: key, Msg: i18n.New("an exception needs a reason", "例外情况需要写明 reason")}
@@ -109,7 +114,10 @@ func matchesTest(patterns []string, t *script.Test) bool {
 		if strings.HasSuffix(pattern, "/*") {
 			names = names[:1]
 		}
-		return slices.Contains(t.Replaces, pattern) || slices.ContainsFunc(append(names, t.Part.Name), func(name string) bool {
+		if slices.Contains(t.Replaces, pattern) {
+			return true
+		}
+		return slices.ContainsFunc(append(names, t.Part.Name), func(name string) bool {
 			ok, _ := path.Match(pattern, name)
 			return ok
 		})

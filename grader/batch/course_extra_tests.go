@@ -50,7 +50,8 @@ func (c *Course) validateExtraTests(file string, lab *grader.Lab) error {
 
 	var counted []*script.Test
 	for _, p := range lab.Parts {
-		counted = append(counted, slices.DeleteFunc(slices.Clone(p.Tests), func(t *script.Test) bool { return c.isAdvisory(lab, t) })...)
+		tests := slices.DeleteFunc(slices.Clone(p.Tests), func(t *script.Test) bool { return c.isAdvisory(lab, t) })
+		counted = append(counted, tests...)
 	}
 	if len(counted) == 0 {
 		return &CourseError{File: file, Key: "tests.further", Msg: i18n.Sprintf(

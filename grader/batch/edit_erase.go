@@ -80,7 +80,12 @@ type eraser struct {
 }
 
 func newEraser(f *folder, name string) (*eraser, error) {
-	e := &eraser{folder: f, fullRoster: f.course.buildRoster(f.log.Everything()), personKeys: make(map[string]bool), soloGroupKeys: make(map[string]bool)}
+	e := &eraser{
+		folder:        f,
+		fullRoster:    f.course.buildRoster(f.log.Everything()),
+		personKeys:    make(map[string]bool),
+		soloGroupKeys: make(map[string]bool),
+	}
 	var err error
 	e.student, err = e.find(name)
 	if err != nil {
@@ -90,7 +95,8 @@ func newEraser(f *folder, name string) (*eraser, error) {
 	persons := f.Persons(e.student)
 	attempts := e.student.Attempts
 	if s := e.fullRoster.Of(&e.student.Ref); s != nil {
-		persons, attempts = append(persons, e.fullRoster.Persons(s)...), slices.Concat(attempts, s.Attempts)
+		persons = append(persons, e.fullRoster.Persons(s)...)
+		attempts = slices.Concat(attempts, s.Attempts)
 	}
 	// A table that was withdrawn as wrong may have linked the student to other people, who must not be erased.
 	persons = slices.DeleteFunc(persons, func(p ledger.Person) bool {
@@ -140,7 +146,8 @@ func (e *eraser) find(name string) (*roster.Student, error) {
 	}
 	for _, p := range e.fullRoster.Persons(s) {
 		if other := e.Of(&p); other != nil {
-			return nil, i18n.Errorf("%q is only in a withdrawn or corrected file, where it seems to mean %s. To erase that student, write %[2]q",
+			return nil, i18n.Errorf(
+				"%q is only in a withdrawn or corrected file, where it seems to mean %s. To erase that student, write %[2]q",
 				"%q 只出现在已撤回或已更正的文件里，在那里似乎是指 %s。要抹除这名学生，请写 %[2]q", name, other.ID)
 		}
 	}
@@ -203,12 +210,15 @@ func (e *eraser) rewrite(next ledger.Entry) (*folder, error) {
 		if f.Course != nil {
 			course := *f.Course
 			text, err := e.redactCourse(course.Text)
-			course.Text, course.Source = text, e.names.redactPath(course.Source, "")
-			f.Course, failure = &course, cmp.Or(failure, err)
+			course.Text = text
+			course.Source = e.names.redactPath(course.Source, "")
+			f.Course = &course
+			failure = cmp.Or(failure, err)
 		}
 		if f.Results != nil {
 			results := *f.Results
-			results.Keys, f.Results = maps.Clone(results.Keys), &results
+			results.Keys = maps.Clone(results.Keys)
+			f.Results = &results
 			maps.DeleteFunc(results.Keys, func(submission, _ string) bool { return gone[submission] })
 		}
 		for _, list := range []*[]ledger.Person{&f.Removed, &f.Restored} {
@@ -255,7 +265,9 @@ func (e *eraser) ownSubmissions() map[string]bool {
 func (e *eraser) removeFromInput(f *ledger.Entry, index int) {
 	in := f.Input.Without(e.isStudent)
 	in.Attempts = slices.DeleteFunc(in.Attempts, e.owns)
-	in.Unused = slices.DeleteFunc(slices.Clone(in.Unused), func(u lms.Unused) bool { return e.names.MatchString(u.Path + " " + u.Reason.En) })
+	in.Unused = slices.DeleteFunc(slices.Clone(in.Unused), func(u lms.Unused) bool {
+		return e.names.MatchString(u.Path + " " + u.Reason.En)
+	})
 	in.Notes = slices.DeleteFunc(slices.Clone(in.Notes), func(t i18n.Text) bool { return e.names.MatchString(t.En) })
 
 	for _, a := range slices.Backward(e.teamAttempts) {
@@ -263,8 +275,10 @@ func (e *eraser) removeFromInput(f *ledger.Entry, index int) {
 			continue
 		}
 		teammate := a.Team[slices.IndexFunc(a.Team, func(s *roster.Student) bool { return s != e.student })]
-		in.Attempts = slices.Insert(in.Attempts, 0,
-			ledger.Attempt{Person: teammate.Ref, Source: a.Source, Submission: a.Submission, Submitted: a.When(), Late: a.Late, Path: erasedMarker})
+		in.Attempts = slices.Insert(in.Attempts, 0, ledger.Attempt{
+			Person: teammate.Ref, Source: a.Source, Submission: a.Submission,
+			Submitted: a.When(), Late: a.Late, Path: erasedMarker,
+		})
 		// An attempt under a removed teammate's name would enroll the teammate again, so repeat the removal.
 		if teammate.Removed {
 			f.Removed = append(slices.Clip(f.Removed), teammate.Ref)
@@ -343,12 +357,15 @@ func (e *eraser) warning() i18n.Text {
 	if detail := cmp.Or(e.student.Email, e.student.Number); detail != "" {
 		who += " (" + detail + ")"
 	}
-	text := i18n.Sprintf("This erases %s from every file in %s, and can't be undone. It doesn't change your downloads, tables, course file or backups.",
+	text := i18n.Sprintf(
+		"This erases %s from every file in %s, and can't be undone. It doesn't change your downloads, tables, course file or backups.",
 		"即将从 %[2]s 的所有文件里抹除 %[1]s，无法撤销。你的下载文件、表格、课程文件和备份不会改变。", who, e.store.dir)
 
 	own := e.ownSubmissions()
 	if slices.ContainsFunc(e.student.Attempts, func(a *roster.Attempt) bool { return !own[a.Submission] }) {
-		text = text.Add(i18n.New(" Code that also counts for others stays, even if it contains the name.", "别人也在使用的代码会保留，即使其中写有该学生的名字。"))
+		text = text.Add(i18n.New(
+			" Code that also counts for others stays, even if it contains the name.",
+			"别人也在使用的代码会保留，即使其中写有该学生的名字。"))
 	}
 	return text
 }
@@ -391,7 +408,8 @@ func (s *Store) removeFiles(f *folder, student string) (err error) {
 		}
 	}
 
-	for _, name := range []string{"students/" + student, "gradescope/" + student + ".json", "interviews/" + student + ".html"} {
+	ownFiles := []string{"students/" + student, "gradescope/" + student + ".json", "interviews/" + student + ".html"}
+	for _, name := range ownFiles {
 		err = cmp.Or(err, os.RemoveAll(filepath.Join(s.dir, filepath.FromSlash(name))))
 	}
 

@@ -61,7 +61,8 @@ func Merge(s *Store, dirs []string) (int, error) {
 		}
 
 		if spec == nil {
-			spec, first = other.spec, dir
+			spec = other.spec
+			first = dir
 		}
 		if a, b := spec.settings(), other.spec.settings(); a.Key("") != b.Key("") {
 			return 0, i18n.Errorf(
@@ -72,7 +73,8 @@ func Merge(s *Store, dirs []string) (int, error) {
 
 		others = append(others, other)
 		logs = append(logs, other.log)
-		imported = append(imported, slices.Concat(old.log, imported).Take(other.log, knownPath(absolutePath(dir)), empty)...)
+		newEntries := slices.Concat(old.log, imported).Take(other.log, knownPath(absolutePath(dir)), empty)
+		imported = append(imported, newEntries...)
 	}
 	imported = append(imported, old.log.Retake(logs)...)
 
@@ -88,7 +90,8 @@ func Merge(s *Store, dirs []string) (int, error) {
 	}
 
 	if empty {
-		log = old.log.Hold(ledger.Entry{Home: home, Removed: removedEverywhere(new(Course).buildRoster(log), others)}, imported, time.Now())
+		removed := removedEverywhere(new(Course).buildRoster(log), others)
+		log = old.log.Hold(ledger.Entry{Home: home, Removed: removed}, imported, time.Now())
 	}
 	if err := log.Save(s.ledgerDir()); err != nil {
 		return n, err
@@ -129,7 +132,9 @@ func removedEverywhere(merged *roster.Roll, folders []*folder) (all []ledger.Per
 func (f *folder) announceMerge(other *folder, ours map[string]bool) {
 	announce := func(en, zh string, names []string) {
 		if names != nil {
-			f.store.notify(i18n.Sprintf("%s %s: %s", "%s %s：%s", other.store.dir, i18n.New(en, zh), strings.Join(names, ", ")))
+			f.store.notify(i18n.Sprintf(
+				"%s %s: %s",
+				"%s %s：%s", other.store.dir, i18n.New(en, zh), strings.Join(names, ", ")))
 		}
 	}
 

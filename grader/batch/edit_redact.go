@@ -36,7 +36,8 @@ func newRedactor(id string, persons []ledger.Person, results string) *redactor {
 	for i, name := range names {
 		names[i] = regexp.QuoteMeta(name)
 	}
-	return &redactor{regexp.MustCompile(`(?i)(^|[^\p{Latin}\d])(?:` + strings.Join(names, "|") + `)($|[^\p{Latin}\d])`), absolutePath(results)}
+	pattern := `(?i)(^|[^\p{Latin}\d])(?:` + strings.Join(names, "|") + `)($|[^\p{Latin}\d])`
+	return &redactor{Regexp: regexp.MustCompile(pattern), resultsDir: absolutePath(results)}
 }
 
 // redactPath replaces the student's names in path with erasedMarker, with two exceptions. It keeps the leading
@@ -55,7 +56,9 @@ func (r *redactor) redactPath(path, author string) string {
 		start := at + m[3]
 		end := at + m[4]
 		replacement := erasedMarker
-		if end-start <= len(author) && strings.Contains(path[max(0, end-len(author)):min(len(path), start+len(author))], author) {
+		insideAuthor := end-start <= len(author) &&
+			strings.Contains(path[max(0, end-len(author)):min(len(path), start+len(author))], author)
+		if insideAuthor {
 			replacement = path[start:end]
 		}
 		out = out + path[at:start] + replacement
@@ -103,7 +106,8 @@ func (r *redactor) redactSources(log ledger.Log, gone func(ledger.Attempt) bool)
 // sources is the result of redactSources.
 func (r *redactor) redact(f *ledger.Entry, sources map[string]string) {
 	f.Home = r.redactPath(f.Home, "")
-	f.From, f.Withdrawn = slices.Clone(f.From), slices.Clone(f.Withdrawn)
+	f.From = slices.Clone(f.From)
+	f.Withdrawn = slices.Clone(f.Withdrawn)
 	for i, dir := range f.From {
 		f.From[i] = sources[dir]
 	}
@@ -119,10 +123,14 @@ func (r *redactor) redact(f *ledger.Entry, sources map[string]string) {
 	}
 	for i := range f.Input.Attempts {
 		a := &f.Input.Attempts[i]
-		a.Source, a.Path, a.Files = sources[a.Source], r.redactPath(a.Path, a.ID), slices.Clone(a.Files)
-		a.Commit, a.Folder = r.redactPath(a.Commit, a.ID), r.redactPath(a.Folder, a.ID)
+		a.Source = sources[a.Source]
+		a.Path = r.redactPath(a.Path, a.ID)
+		a.Files = slices.Clone(a.Files)
+		a.Commit = r.redactPath(a.Commit, a.ID)
+		a.Folder = r.redactPath(a.Folder, a.ID)
 		for k, file := range a.Files {
-			a.Files[k].Path, a.Files[k].Name = r.redactPath(file.Path, a.ID), r.redactPath(file.Name, a.ID)
+			a.Files[k].Path = r.redactPath(file.Path, a.ID)
+			a.Files[k].Name = r.redactPath(file.Name, a.ID)
 		}
 	}
 }

@@ -35,13 +35,15 @@ func (s *Store) Remove(class *Class, names []string, others bool) ([]string, err
 
 	var ids []string
 	for _, st := range gone {
-		ids, class.removed = append(ids, st.ID), append(class.removed, st.Refs()...)
+		ids = append(ids, st.ID)
+		class.removed = append(class.removed, st.Refs()...)
 	}
 	out := func(st Student) bool {
 		found, _ := both.Find(st.ID) // nil for an ambiguous name, so that student stays
 		return slices.Contains(gone, found)
 	}
-	class.Students, class.originalStudents = slices.DeleteFunc(class.Students, out), slices.DeleteFunc(class.originalStudents, out)
+	class.Students = slices.DeleteFunc(class.Students, out)
+	class.originalStudents = slices.DeleteFunc(class.originalStudents, out)
 
 	f, err := s.derive(log.Add(ledger.Entry{Removed: class.removed}, time.Now()), course)
 	if err != nil {

@@ -58,18 +58,21 @@ func findInputFiles(all []*ledger.Given, name, path string) ([]*ledger.Given, er
 		found = where(func(g *ledger.Given) bool { return strings.HasSuffix(filepath.ToSlash(g.Source), end) })
 	}
 	if len(found) == 0 {
-		return nil, i18n.Errorf("--withdraw: the results folder has no input %q. inputs.csv lists them all. To replace a course file, pass another one with --course",
+		return nil, i18n.Errorf(
+			"--withdraw: the results folder has no input %q. inputs.csv lists them all. To replace a course file, pass another one with --course",
 			"--withdraw：结果文件夹里没有输入 %q。完整列表在 inputs.csv 中。要更换课程文件，请用 --course 给出另一个", name)
 	}
 
 	var versions []string
 	for _, g := range found {
-		if g.Status != ledger.Withdrawn && !slices.ContainsFunc(versions, func(v string) bool { return strings.HasPrefix(v, g.ID()) }) {
+		sameVersion := func(v string) bool { return strings.HasPrefix(v, g.ID()) }
+		if g.Status != ledger.Withdrawn && !slices.ContainsFunc(versions, sameVersion) {
 			versions = append(versions, g.ID()+" ("+g.Received.Format("2006-01-02 15:04 UTC")+")")
 		}
 	}
 	if len(versions) > 1 {
-		return nil, i18n.Errorf("--withdraw: %s was passed with different contents. Name one version by its ID. The oldest comes first: %s",
+		return nil, i18n.Errorf(
+			"--withdraw: %s was passed with different contents. Name one version by its ID. The oldest comes first: %s",
 			"--withdraw：%s 先后有过不同的内容。请用 ID 指定一个版本，从早到晚依次是：%s", name, strings.Join(versions, ", "))
 	}
 	return found, nil

@@ -72,8 +72,17 @@ func MakeGradeBook(s *Store, c *Course, lab *grader.Lab) (*GradeBook, error) {
 
 // gradeBook computes the grades of all enrolled students. It writes no files.
 func (f *folder) gradeBook(lab *grader.Lab) *GradeBook {
-	m, c := f.manifest(), f.course
-	b := &GradeBook{Format: RecordFormat, Course: c.Title, Lab: m.Lab, Spec: m.Spec, Due: c.Due.Time, Class: m.Class, folder: f}
+	m := f.manifest()
+	c := f.course
+	b := &GradeBook{
+		Format: RecordFormat,
+		Course: c.Title,
+		Lab:    m.Lab,
+		Spec:   m.Spec,
+		Due:    c.Due.Time,
+		Class:  m.Class,
+		folder: f,
+	}
 
 	records := make(map[string]*Record)
 	for _, e := range m.Entries {
@@ -172,7 +181,8 @@ func (b *GradeBook) CSV() []byte {
 		if g.Verdict == Ungraded {
 			points, final = "", ""
 		}
-		row := []string{safeCell(g.ID), safeCell(g.Name), safeCell(g.Email), string(g.Verdict), points, formatNumber(g.Max), strconv.Itoa(g.LateDays), final}
+		row := []string{safeCell(g.ID), safeCell(g.Name), safeCell(g.Email), string(g.Verdict),
+			points, formatNumber(g.Max), strconv.Itoa(g.LateDays), final}
 
 		for _, p := range parts {
 			sum := 0.0
@@ -192,7 +202,8 @@ func (b *GradeBook) CSV() []byte {
 		for _, e := range g.Exceptions {
 			exceptions = append(exceptions, e.En)
 		}
-		w.Write(append(row, safeCell(g.Reason.En), submitted, g.Submission, g.Key, g.Hash, safeCell(strings.Join(exceptions, "; "))))
+		w.Write(append(row, safeCell(g.Reason.En), submitted, g.Submission, g.Key, g.Hash,
+			safeCell(strings.Join(exceptions, "; "))))
 	}
 
 	w.Flush()

@@ -110,7 +110,9 @@ func (f *folder) forEachException(visit func(s *roster.Student, r *StudentRules,
 func (f *folder) findAttempt(s *roster.Student, label, key string) *roster.Attempt {
 	a := s.Attempt(label)
 	if a == nil {
-		f.addSettingError(key, i18n.Errorf("%s has no attempt %s. --explain lists the attempts", "%s 没有提交 %s。--explain 会列出所有提交", s.ID, label))
+		f.addSettingError(key, i18n.Errorf(
+			"%s has no attempt %s. --explain lists the attempts",
+			"%s 没有提交 %s。--explain 会列出所有提交", s.ID, label))
 	}
 	return a
 }
@@ -186,7 +188,8 @@ func (f *folder) chosenAttemptForPart(s *roster.Student, p *script.Part) *roster
 	if i := slices.IndexFunc(f.partChoices[s], func(c partChoice) bool { return p.HasName(c.part) }); i >= 0 {
 		return f.partChoices[s][i].attempt
 	}
-	return cmp.Or(f.ownChoice(s), f.teammateChoice(s, func(m *roster.Student) bool { return f.course.areTeammatesFor(s, m, p) }))
+	isTeammate := func(m *roster.Student) bool { return f.course.areTeammatesFor(s, m, p) }
+	return cmp.Or(f.ownChoice(s), f.teammateChoice(s, isTeammate))
 }
 
 // describeCorrections describes the corrections for the grade book.

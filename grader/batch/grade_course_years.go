@@ -46,7 +46,8 @@ func (b *GradeBook) absentParts(records map[string]*Record) map[string][]string 
 		if len(detected) == 1 && len(parts) > 0 {
 			b.Notes = append(b.Notes, i18n.Sprintf(
 				"All submissions are checkouts of %s, whose lab has no part %s. The maximum includes it. To leave it out, add edition = %q to the course file, and run the command with --regrade",
-				"所有提交都是 %s 的代码，那一年的实验没有 %s 部分，但满分仍包含它。如果不想计入，请在课程文件中加上 edition = %q，并加上 --regrade 重新运行", edition, strings.Join(parts, ", "), edition))
+				"所有提交都是 %s 的代码，那一年的实验没有 %s 部分，但满分仍包含它。如果不想计入，请在课程文件中加上 edition = %q，并加上 --regrade 重新运行",
+				edition, strings.Join(parts, ", "), edition))
 		}
 	}
 	return configured
@@ -84,7 +85,8 @@ func withoutParts(lab *grader.Lab, parts []string) *grader.Lab {
 	if len(parts) == 0 {
 		return lab
 	}
-	l, s := *lab, *lab.Lab
+	l := *lab
+	s := *lab.Lab
 	s.Parts = slices.DeleteFunc(slices.Clone(s.Parts), func(p *script.Part) bool { return slices.Contains(parts, p.Name) })
 	l.Lab = &s
 	return &l

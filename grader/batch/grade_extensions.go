@@ -39,7 +39,8 @@ func (f *folder) teamDeadline(team []*roster.Student, p *script.Part) (latest ti
 
 // personalDeadline returns the deadline that the course file sets for a student and a part, or zero.
 func (f *folder) personalDeadline(s *roster.Student, p *script.Part) (due time.Time) {
-	c, r := f.course, f.exceptions[s]
+	c := f.course
+	r := f.exceptions[s]
 	if r == nil {
 		return due
 	}
@@ -104,7 +105,8 @@ func (c *Course) extensionFor(e roster.Extension, regular time.Time) time.Time {
 // hasClearedExtension reports whether an extension is no longer in its table, but still counts for a part.
 func (f *folder) hasClearedExtension(g *Grade, p *script.Part) bool {
 	all := f.course.tableExtensions(g.student, f.course.deadline(p))
-	return slices.ContainsFunc(all, func(x tableExtension) bool { return x.cellCleared }) && f.personalDeadline(g.student, p).IsZero()
+	return slices.ContainsFunc(all, func(x tableExtension) bool { return x.cellCleared }) &&
+		f.personalDeadline(g.student, p).IsZero()
 }
 
 // missesExtension reports whether one of the student's attempts is late for p, but would be on time with a teammate's
@@ -126,7 +128,8 @@ func (b *GradeBook) missesEarlierDeadline(g *Grade, q *script.Part) bool {
 	f := b.folder
 	c := b.folder.course
 	return !g.Extension.IsZero() && slices.ContainsFunc(g.lab.Parts, func(p *script.Part) bool {
-		a, earlier := g.countedFor(p).attempt, g.countedFor(q)
+		a := g.countedFor(p).attempt
+		earlier := g.countedFor(q)
 		if a == nil || !c.deadline(q).Before(c.deadline(p)) || !f.attemptDeadline(g.student, a, p).After(c.deadline(p)) {
 			return false
 		}

@@ -37,7 +37,9 @@ func (f *folder) deadlineGroups(s *roster.Student, attempts []*Grade) (all []dea
 		}
 
 		i := slices.IndexFunc(all, func(x deadlineGroup) bool {
-			return x.regularDeadline.Equal(next.regularDeadline) && slices.EqualFunc(x.deadlines, next.deadlines, time.Time.Equal) && x.chosenAttempt == next.chosenAttempt
+			return x.regularDeadline.Equal(next.regularDeadline) &&
+				slices.EqualFunc(x.deadlines, next.deadlines, time.Time.Equal) &&
+				x.chosenAttempt == next.chosenAttempt
 		})
 		if i < 0 {
 			i = len(all)
@@ -82,7 +84,9 @@ func (f *folder) finalGrade(s *roster.Student, attempts []*Grade) *Grade {
 	withCode := f.attemptsWithCode(s)
 	for i, a := range s.Attempts {
 		if !slices.Contains(withCode, a) && a != g.attempt {
-			g.Steps = append(g.Steps, i18n.Sprintf("upload %d has no Go code, so it doesn't count", "第 %d 次上传没有 Go 代码，不计入", i+1))
+			g.Steps = append(g.Steps, i18n.Sprintf(
+				"upload %d has no Go code, so it doesn't count",
+				"第 %d 次上传没有 Go 代码，不计入", i+1))
 		}
 	}
 
@@ -138,12 +142,15 @@ func (c *Course) chooseAttempts(groups []deadlineGroup, attempts []*Grade) []pol
 		options := c.attemptOptions(group, attempts, len(groups) == 1)
 		all = append(all, options)
 		safe = append(safe, slices.DeleteFunc(slices.Clone(options), func(o policy.Option) bool {
-			return slices.ContainsFunc(attempts[o.Attempt].Tests, func(t TestGrade) bool { return t.violatesSafety() && slices.Contains(group.parts, t.Part) })
+			return slices.ContainsFunc(attempts[o.Attempt].Tests, func(t TestGrade) bool {
+				return t.violatesSafety() && slices.Contains(group.parts, t.Part)
+			})
 		}))
 	}
 
 	best := c.latePolicy().Choose(all)
-	if c.Safety.TotalCap == nil || len(groups) == 1 || slices.ContainsFunc(safe, func(o []policy.Option) bool { return len(o) == 0 }) {
+	isEmpty := func(o []policy.Option) bool { return len(o) == 0 }
+	if c.Safety.TotalCap == nil || len(groups) == 1 || slices.ContainsFunc(safe, isEmpty) {
 		return best
 	}
 
@@ -174,7 +181,8 @@ func combineAttempts(attempts []*Grade, groups []deadlineGroup, choices []policy
 	}
 
 	if len(groups) > 1 {
-		g.Tests, g.Points = nil, 0
+		g.Tests = nil
+		g.Points = 0
 		for _, p := range g.lab.Parts {
 			for i, group := range groups {
 				for _, t := range attempts[choices[i].Attempt].Tests {
@@ -199,8 +207,11 @@ func (c *Course) addGroupPoints(g *Grade, group deadlineGroup, choice policy.Cho
 	g.LateDays = g.LateDays + choice.Days
 	for _, part := range group.parts {
 		points, _ := c.cappedPoints(a.Tests, []string{part})
-		kept := partPoints{round(points * c.latePolicy().Kept(choice.Days-choice.Free)), round(points * c.latePolicy().Kept(choice.Days))}
-		g.countedParts = append(g.countedParts, countedPart{part, a.attempt, kept})
+		kept := partPoints{
+			Final:           round(points * c.latePolicy().Kept(choice.Days-choice.Free)),
+			WithoutFreeDays: round(points * c.latePolicy().Kept(choice.Days)),
+		}
+		g.countedParts = append(g.countedParts, countedPart{name: part, attempt: a.attempt, points: kept})
 	}
 
 	step := func(t i18n.Text) {
@@ -263,13 +274,17 @@ func (c *Course) cappedPoints(tests []TestGrade, parts []string) (sum float64, s
 		unsafe := false
 		for _, t := range tests {
 			if t.Part == part {
-				points, maxPoints, unsafe = points+t.Points, maxPoints+t.Max, unsafe || t.violatesSafety()
+				points += t.Points
+				maxPoints += t.Max
+				unsafe = unsafe || t.violatesSafety()
 			}
 		}
 
 		if limit := c.Safety.PartCap; unsafe && limit != nil && round(points) > round(maxPoints**limit/100) {
 			why := i18n.Sprintf("a safety violation caps %s at %g%%", "违反安全性，%s 最多得 %g%%", part, *limit)
-			points, steps = maxPoints**limit/100, append(steps, formatChange(why, points, maxPoints**limit/100))
+			capped := maxPoints * *limit / 100
+			steps = append(steps, formatChange(why, points, capped))
+			points = capped
 		}
 		sum += points
 	}

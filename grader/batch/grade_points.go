@@ -171,7 +171,8 @@ func (c *Course) score(lab *grader.Lab, e Entry, r *Record) *Grade {
 		}
 	}
 
-	g.Points, g.Max = round(g.Points), round(g.Max)
+	g.Points = round(g.Points)
+	g.Max = round(g.Max)
 	return g
 }
 
@@ -182,7 +183,8 @@ func round(f float64) float64 { return math.Round(f*1e4) / 1e4 }
 // share them in proportion to their unscaled points. If it uses an alias that covers several parts, such as "3C", the
 // tests of all graded parts with that alias share them.
 func (c *Course) pointsOf(lab *grader.Lab, p *script.Part) []float64 {
-	key, sum := c.pointsKey(p), 0.0
+	key := c.pointsKey(p)
+	sum := 0.0
 	for _, other := range lab.Parts {
 		sameName := c.pointsKey(other) == key && slices.Equal(other.Editions[key], p.Editions[key])
 		sharesPoints := c.gradesPart(other) && sameName
@@ -226,10 +228,12 @@ func (c *Course) unscaledPoints(lab *grader.Lab, t *script.Test) float64 {
 		}
 	}
 
-	sum, set := 0.0, false
+	sum := 0.0
+	set := false
 	for _, old := range t.Replaces {
 		n, ok := c.Points[old]
-		sum, set = sum+n, set || ok
+		sum += n
+		set = set || ok
 	}
 	if set {
 		return sum

@@ -22,7 +22,8 @@ func (c *Course) isAttemptFor(a *roster.Attempt, p *script.Part) bool {
 // isClosestDeadline reports whether no deadline is closer to at than the deadline of p. It is true if at is zero.
 func (c *Course) isClosestDeadline(at time.Time, p *script.Part) bool {
 	distance := at.Sub(c.deadline(p)).Abs()
-	return at.IsZero() || !slices.ContainsFunc(c.allDeadlines(), func(t time.Time) bool { return at.Sub(t).Abs() < distance })
+	isCloser := func(t time.Time) bool { return at.Sub(t).Abs() < distance }
+	return at.IsZero() || !slices.ContainsFunc(c.allDeadlines(), isCloser)
 }
 
 // areTeammatesFor reports whether two students who share an attempt worked together on the part p. That is the case if

@@ -28,20 +28,25 @@ func (s *Student) attempt(source string) ledger.Attempt {
 }
 
 func (s *Student) row() ledger.Row {
-	return ledger.Row{Person: s.person(), Group: s.Group, Extension: ledger.Stamp{Time: s.Extension, Local: s.localExtension},
+	return ledger.Row{Person: s.person(), Group: s.Group,
+		Extension:      ledger.Stamp{Time: s.Extension, Local: s.localExtension},
 		MoreExtensions: s.moreExtensions, OtherTeam: s.otherTeam, Commits: s.commits}
 }
 
 // studentOf returns the exported form of a student, with the location and time of the attempt a, which may be nil.
 func studentOf(s *roster.Student, a *roster.Attempt) Student {
-	out := Student{ID: s.ID, Name: s.Name, Email: s.Email, Group: s.Team, System: s.System, Number: s.Number, Names: s.Names}
+	out := Student{ID: s.ID, Name: s.Name, Email: s.Email, Group: s.Team,
+		System: s.System, Number: s.Number, Names: s.Names}
 	if a != nil {
-		out.System, out.Number, out.Late = a.System, s.Numbers[a.System], a.Late
+		out.System = a.System
+		out.Number = s.Numbers[a.System]
+		out.Late = a.Late
 		out.Path = a.Path
 		out.Files = a.Files
 		out.Commit = a.Commit
 		out.Folder = a.Folder
-		out.Submitted, out.LocalTime = a.When().Time, a.When().Local
+		out.Submitted = a.When().Time
+		out.LocalTime = a.When().Local
 	}
 	return out
 }
@@ -68,8 +73,13 @@ func bookTable(book *lms.GradeBook) (t ledger.Table, unknown []string) {
 			}
 		}
 		t.Rows = append(t.Rows, ledger.Row{
-			Person: ledger.Person{ID: roster.SafeID(p.ID), Name: p.Name, Email: p.Email, System: book.System, Number: p.Number, Names: names},
-			Group:  p.Group, Submitted: stamp(p.Submitted), Extension: stamp(p.Extension), EarlierDue: stamp(p.EarlierDue), Draft: p.Draft,
+			Person: ledger.Person{ID: roster.SafeID(p.ID), Name: p.Name, Email: p.Email,
+				System: book.System, Number: p.Number, Names: names},
+			Group:      p.Group,
+			Submitted:  stamp(p.Submitted),
+			Extension:  stamp(p.Extension),
+			EarlierDue: stamp(p.EarlierDue),
+			Draft:      p.Draft,
 		})
 		// Moodle exports a group column only if students submit in groups, so these groups are teams.
 		if p.Group != "" {
@@ -115,7 +125,9 @@ func inputFromEntries(entries []Entry, c *Class) *ledger.Input {
 			in.Attempts = append(in.Attempts, a)
 		}
 	}
-	in.Tables = slices.DeleteFunc([]ledger.Table{all, teams, withoutCode}, func(t ledger.Table) bool { return t.Rows == nil })
+	in.Tables = slices.DeleteFunc([]ledger.Table{all, teams, withoutCode}, func(t ledger.Table) bool {
+		return t.Rows == nil
+	})
 
 	for _, book := range c.Books {
 		t, _ := bookTable(book)

@@ -72,7 +72,8 @@ func (b *batchRun) readClone(ctx context.Context, a ledger.Attempt, commits []st
 }
 
 // readCommits returns an attempt for each commit that changes the code. commits is sorted from oldest to newest.
-func (b *batchRun) readCommits(ctx context.Context, repo string, clone ledger.Attempt, commits []string) ([]ledger.Attempt, error) {
+func (b *batchRun) readCommits(ctx context.Context, repo string, clone ledger.Attempt,
+	commits []string) ([]ledger.Attempt, error) {
 	var all []ledger.Attempt
 	var previous *Files
 	for _, commit := range commits {
@@ -104,16 +105,22 @@ func (b *batchRun) readCommits(ctx context.Context, repo string, clone ledger.At
 // checkClones lists the students whose graded code may not be the code that they submitted.
 func (r *review) checkClones() {
 	r.noteAssumption("unread-commit",
-		i18n.New("A table names a submitted commit that was not found, so other code is graded", "没有找到表格里写的提交（commit），所以评的是别的代码"),
-		i18n.New("Pass the table together with clones that have this commit or tag", "请把表格和含有这个 commit 或标签的克隆一起给出"), rosterAssumption(roster.UnreadCommit))
+		i18n.New("A table names a submitted commit that was not found, so other code is graded",
+			"没有找到表格里写的提交（commit），所以评的是别的代码"),
+		i18n.New("Pass the table together with clones that have this commit or tag",
+			"请把表格和含有这个 commit 或标签的克隆一起给出"),
+		rosterAssumption(roster.UnreadCommit))
 
 	r.noteAssumption("newer-than-time",
-		i18n.New("The graded code was committed after the deadline, and later than its submission time", "评分用的代码是截止之后才 commit 的，而且晚于它的提交时间"),
-		i18n.New("Correct the time in the table, or name the submitted commit in a column commit. Then pass the table together with the clones", "请改正表格里的时间，或在 commit 一列写上学生提交的 commit，再把表格和克隆一起给出"),
+		i18n.New("The graded code was committed after the deadline, and later than its submission time",
+			"评分用的代码是截止之后才 commit 的，而且晚于它的提交时间"),
+		i18n.New("Correct the time in the table, or name the submitted commit in a column commit. Then pass the table together with the clones",
+			"请改正表格里的时间，或在 commit 一列写上学生提交的 commit，再把表格和克隆一起给出"),
 		r.compareLateDays(func(_ *roster.Attempt, byTable, byGit int) bool { return byGit > byTable }))
 	r.noteAssumption("older-than-time",
 		i18n.New("Counted as late, but the Go code was committed before the deadline", "按迟交计分，但 Go 代码在截止之前就已 commit"),
-		i18n.New("If the time is that of a later push, correct it in the table, and pass the table again", "如果这是后来某次推送的时间，请在表格里改正，再给出一次"),
+		i18n.New("If the time is that of a later push, correct it in the table, and pass the table again",
+			"如果这是后来某次推送的时间，请在表格里改正，再给出一次"),
 		r.compareLateDays(func(a *roster.Attempt, byTable, byGit int) bool {
 			// If a roster names the commit, the roster's time is the submission time, however old the commit is.
 			return r.folder.course.needsTimes() && a.Commit == "" && byGit == 0 && byTable > 0
@@ -133,7 +140,8 @@ func (r *review) compareLateDays(applies func(a *roster.Attempt, byTable, byGit 
 
 		for _, p := range g.lab.Parts {
 			due := r.folder.attemptDeadline(g.student, a, p)
-			if g.countedFor(p).attempt == a && applies(a, c.latePolicy().Days(due, submitted), c.latePolicy().Days(due, a.LastChange())) {
+			if g.countedFor(p).attempt == a &&
+				applies(a, c.latePolicy().Days(due, submitted), c.latePolicy().Days(due, a.LastChange())) {
 				return true
 			}
 		}

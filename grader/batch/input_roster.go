@@ -184,7 +184,10 @@ func differByTypo(a, b string) bool {
 }
 
 // staffRoles are the words in a roster's role column that mark a person as staff.
-var staffRoles = []string{"teacher", "instructor", "assistant", "staff", "admin", "manager", "designer", "observer", "owner", "教师", "老师", "助教", "管理员"}
+var staffRoles = []string{
+	"teacher", "instructor", "assistant", "staff", "admin", "manager", "designer", "observer", "owner",
+	"教师", "老师", "助教", "管理员",
+}
 
 // onlyDots matches paths such as "." and "../..".
 var onlyDots = regexp.MustCompile(`^\.\.?(/\.\.?)*/?$`)

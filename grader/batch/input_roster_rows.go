@@ -28,9 +28,10 @@ func teamIn(cell string) string {
 
 // rosterRows collects the line numbers of the roster rows that may need a warning.
 type rosterRows struct {
-	skippedLines, conflictLines []int            // lines
-	teamLines                   map[string][]int // the rows of each team's members, by normalized team name
-	noTeamLines                 []int            // rows of students without a team
+	skippedLines  []int            // rows that name nobody, or name a staff member
+	conflictLines []int            // rows that contradict the student's team or folder in an earlier row
+	teamLines     map[string][]int // the rows of each team's members, by normalized team name
+	noTeamLines   []int            // rows of students without a team
 }
 
 // add records the first row of a student.
@@ -92,7 +93,8 @@ func (l *rosterRows) report(t *table.Table) error {
 			`"0" 被当作小组的名称。如果它表示没有小组，请清空这些单元格`))
 	}
 	if l.lookLikeMergedCells() {
-		t.Note(l.noTeamLines, i18n.New("there is no team, and every team has only one member. If the cells were merged, repeat the team in each row",
+		t.Note(l.noTeamLines, i18n.New(
+			"there is no team, and every team has only one member. If the cells were merged, repeat the team in each row",
 			"没有写小组，而且每个小组都只有一名成员。如果这些单元格原来是合并的，请在每一行都写上小组"))
 	}
 	return nil

@@ -140,8 +140,11 @@ func (s *Store) recordChanges(b *GradeBook, past *pastBook) error {
 	b.Changes = b.changesSince(past)
 	if len(b.Changes) == 0 {
 		past = s.readPastBook("grades.previous.json")
-	} else if err := disk.Copy(filepath.Join(s.dir, "grades.previous.json"), filepath.Join(s.dir, "grades.json")); err != nil {
-		return err
+	} else {
+		err := disk.Copy(filepath.Join(s.dir, "grades.previous.json"), filepath.Join(s.dir, "grades.json"))
+		if err != nil {
+			return err
+		}
 	}
 
 	before := past.gradesByID()

@@ -96,7 +96,10 @@ func (s *Store) readPastBook(name string) *pastBook {
 func (b *GradeBook) asPastBook() *pastBook {
 	p := &pastBook{}
 	for _, g := range b.Students {
-		p.Students = append(p.Students, pastGrade{g.ID, g.Key, g.Submission, g.Verdict, g.Submitted, g.Points, g.Final, g.Steps})
+		p.Students = append(p.Students, pastGrade{
+			ID: g.ID, Key: g.Key, Submission: g.Submission, Verdict: g.Verdict,
+			Submitted: g.Submitted, Points: g.Points, Final: g.Final, Steps: g.Steps,
+		})
 	}
 	return p
 }
@@ -267,12 +270,16 @@ func (b *GradeBook) Explain(name string) ([]i18n.Text, error) {
 	case s.Removed:
 		return append(lines, i18n.New("Removed from the results.", "已从结果中删除。")), nil
 	case g.Verdict == Ungraded && g.record != nil && g.record.Unrecognized:
-		return append(lines, i18n.Sprintf("There is no grade, because it is unclear which code to grade: %v", "无法确定该评哪些代码，所以没有成绩：%v", g.Reason)), nil
+		return append(lines, i18n.Sprintf(
+			"There is no grade, because it is unclear which code to grade: %v",
+			"无法确定该评哪些代码，所以没有成绩：%v", g.Reason)), nil
 	case g.Verdict == Ungraded:
 		return append(lines, i18n.New("There is no grade yet. Run the batch again.", "还没有成绩。请重新运行批次。")), nil
 	}
 
-	lines = append(lines, i18n.Sprintf("Tests: %s of %s points", "测试：%s 分（满分 %s）", twoDecimals(g.Points), twoDecimals(g.Max)))
+	lines = append(lines, i18n.Sprintf(
+		"Tests: %s of %s points",
+		"测试：%s 分（满分 %s）", twoDecimals(g.Points), twoDecimals(g.Max)))
 	if g.record.Result != nil {
 		shown, _ := g.visibleResult(false)
 		if tally := i18n.New(report.Tally(shown, "en"), report.Tally(shown, "zh")); tally.En != "" {
@@ -291,7 +298,9 @@ func (b *GradeBook) Explain(name string) ([]i18n.Text, error) {
 	for _, m := range b.folder.Students {
 		shared := slices.ContainsFunc(s.Attempts, func(a *roster.Attempt) bool { return slices.Contains(a.Team, m) })
 		if r := b.folder.exceptions[m]; r != nil && (shared || slices.Contains(s.Mates, m)) {
-			lines = append(lines, i18n.Sprintf("Private reason for the exception of %s: %s", "%s 的例外原因（不公开）：%s", formatStudents(m), r.Reason))
+			lines = append(lines, i18n.Sprintf(
+				"Private reason for the exception of %s: %s",
+				"%s 的例外原因（不公开）：%s", formatStudents(m), r.Reason))
 		}
 	}
 	return lines, nil

@@ -80,7 +80,8 @@ func (s *Store) writeJPlag(grades []*Grade, given []submission.SourceFile) error
 			return err
 		}
 		for _, name := range intake.Names(code) {
-			if filepath.IsLocal(name) && slices.ContainsFunc(g.record.Functions, func(f Function) bool { return f.File == name }) {
+			inFile := func(f Function) bool { return f.File == name }
+			if filepath.IsLocal(name) && slices.ContainsFunc(g.record.Functions, inFile) {
 				if err := write("submissions/"+g.ID+"/"+name, intake.Contents(code, name)); err != nil {
 					return err
 				}

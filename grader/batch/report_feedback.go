@@ -52,9 +52,12 @@ func (g *Grade) onlyDueParts() *Grade {
 	if g.partsNotDue == nil {
 		return g
 	}
-	d, early := *g, func(t TestGrade) bool { return slices.Contains(g.partsNotDue, t.Part) }
-	d.Tests, d.extraTests = slices.DeleteFunc(slices.Clone(g.Tests), early), slices.DeleteFunc(slices.Clone(g.extraTests), early)
-	d.Steps = append(slices.Clip(g.Steps), i18n.Sprintf("Not due yet, and not shown below: %s. The total includes their points so far.",
+	d := *g
+	early := func(t TestGrade) bool { return slices.Contains(g.partsNotDue, t.Part) }
+	d.Tests = slices.DeleteFunc(slices.Clone(g.Tests), early)
+	d.extraTests = slices.DeleteFunc(slices.Clone(g.extraTests), early)
+	d.Steps = append(slices.Clip(g.Steps), i18n.Sprintf(
+		"Not due yet, and not shown below: %s. The total includes their points so far.",
 		"尚未截止，下面不显示：%s。总分已包含这些部分目前的得分。", strings.Join(g.partsNotDue, ", ")))
 	return &d
 }
@@ -134,7 +137,8 @@ func (g *Grade) explainNoResult(v view) []byte {
 		case g.Verdict == SlowBuild:
 			kind = submission.TooSlow
 		case g.Verdict == Nothing, g.record.Unrecognized:
-			kind, problems = submission.Usage, slices.Clone(problems)
+			kind = submission.Usage
+			problems = slices.Clone(problems)
 			// The stored advice addresses someone who runs grade. Replace it with advice on how to submit.
 			for i := range problems {
 				problems[i].Advice = i18n.New(
@@ -163,7 +167,8 @@ func (c *Course) Apply(lab *grader.Lab, res *grader.Result, now time.Time) (*gra
 	for i := range shown.Parts {
 		p := &shown.Parts[i]
 		if points, caps := c.cappedPoints(tests, []string{p.Name}); caps != nil {
-			p.Points, shown.Points = points, round(shown.Points-p.Points+points)
+			shown.Points = round(shown.Points - p.Points + points)
+			p.Points = points
 		}
 	}
 	shown.Points, _ = c.cappedTotal(tests, shown.Points, g.Max)
@@ -177,7 +182,8 @@ func (g *Grade) visibleResult(hideTests bool) (*grader.Result, int) {
 	res.Parts = nil
 	res.Points = 0
 	res.Max = 0
-	res.Status, res.Further = grader.Passed, g.visibleExtraTests(hideTests)
+	res.Status = grader.Passed
+	res.Further = g.visibleExtraTests(hideTests)
 
 	grades := make(map[string]TestGrade, len(g.Tests))
 	for _, t := range g.Tests {
@@ -224,16 +230,19 @@ func (g *Grade) visibleResult(hideTests bool) (*grader.Result, int) {
 			part.Points = part.Points + t.Points
 			part.Max = part.Max + t.Max
 			if t.Status != grader.Passed {
-				part.Status, res.Status = t.Status, grader.Failed
+				part.Status = t.Status
+				res.Status = grader.Failed
 			}
 			part.Tests = append(part.Tests, t)
 		}
 
-		part.Points, part.Max = round(part.Points), round(part.Max)
+		part.Points = round(part.Points)
+		part.Max = round(part.Max)
 		if len(part.Tests) > 0 || part.Status == grader.Absent {
 			res.Parts = append(res.Parts, part)
 		}
-		res.Points, res.Max = round(res.Points+part.Points), round(res.Max+part.Max)
+		res.Points = round(res.Points + part.Points)
+		res.Max = round(res.Max + part.Max)
 	}
 
 	if g.hideLines || res.Status != grader.Passed {
@@ -268,7 +277,8 @@ func (s *Store) writeReplayPage(file string, g *Grade, v view) (bool, error) {
 		for i := range t.result.Runs {
 			if run := &t.result.Runs[i]; run.Seed == kept.Seed {
 				page := &report.ReplayPage{
-					Lang: v.lang, Lab: g.lab, Test: t.result, Run: run, Trace: kept.Trace, Variables: kept.Variables, Hints: v.hints,
+					Lang: v.lang, Lab: g.lab, Test: t.result, Run: run,
+					Trace: kept.Trace, Variables: kept.Variables, Hints: v.hints,
 				}
 				var b bytes.Buffer
 				if err := report.WriteReplayPage(&b, page); err != nil {

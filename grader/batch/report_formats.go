@@ -51,7 +51,8 @@ func (v view) options() report.Options {
 // sheet converts a grade to the input of package export.
 func (g *Grade) sheet(title string, v view) *export.Sheet {
 	s := &export.Sheet{
-		Student: g.ID, Name: g.Name, Page: g.replayPage, Player: g.replayTest, Interview: g.interviewPage, Before: g.previousFinal, Title: title,
+		Student: g.ID, Name: g.Name, Page: g.replayPage, Player: g.replayTest, Interview: g.interviewPage,
+		Before: g.previousFinal, Title: title,
 		Lang: v.lang, Verdict: g.Verdict.Text().In(v.lang),
 		Points: g.Points, Max: g.Max, Final: g.Final, LateDays: g.deductedDays, Secret: v.hideTests,
 	}
@@ -64,11 +65,14 @@ func (g *Grade) sheet(title string, v view) *export.Sheet {
 	case Graded:
 		s.Facts = export.FactsOf(g.record.Result, o.HideSeeds)
 		shown, _ := g.visibleResult(v.hideTests)
-		s.Tally, s.Further = report.Tally(shown, v.lang), report.FurtherAdvice(shown, o)
+		s.Tally = report.Tally(shown, v.lang)
+		s.Further = report.FurtherAdvice(shown, o)
 	case Ungraded:
-		s.State, s.Why = export.Ungraded, string(g.explainNoResult(v))
+		s.State = export.Ungraded
+		s.Why = string(g.explainNoResult(v))
 	default:
-		s.State, s.Why = export.Rejected, string(g.explainNoResult(v))
+		s.State = export.Rejected
+		s.Why = string(g.explainNoResult(v))
 	}
 	if g.rejectedAttempt != nil {
 		s.Why = string(g.explainRejectedAttempt(v))
@@ -90,7 +94,10 @@ func (g *Grade) sheet(title string, v view) *export.Sheet {
 		if t.result != nil {
 			x = export.TestOf(t.result, o)
 		}
-		x.Status, x.Points, x.Max, x.Hidden = t.Status, round(t.Points), round(t.Max), t.Hidden
+		x.Status = t.Status
+		x.Points = round(t.Points)
+		x.Max = round(t.Max)
+		x.Hidden = t.Hidden
 		s.Tests = append(s.Tests, x)
 	}
 	return s
@@ -124,7 +131,8 @@ func (s *Store) export(b *GradeBook, v view, formats []export.Format) error {
 		if g.partsNotDue != nil {
 			due = g.onlyDueParts().sheet(title, v)
 		}
-		seen.Student, due.Student = g.displayName(), g.displayName()
+		seen.Student = g.displayName()
+		due.Student = g.displayName()
 		g.dropRecords()
 
 		for f, pattern := range studentFiles {
@@ -147,7 +155,8 @@ func (s *Store) export(b *GradeBook, v view, formats []export.Format) error {
 // classReportSheets returns copies of the sheets for the class report, which shows names instead of IDs and omits the
 // parts that aren't due yet. It also returns the displayed names by student ID.
 func (b *GradeBook) classReportSheets(all []*export.Sheet) (sheets []*export.Sheet, names map[string]string) {
-	names, namesakes := make(map[string]string), make(map[string]int)
+	names = make(map[string]string)
+	namesakes := make(map[string]int) // the number of students with each display name
 	for _, g := range b.Students {
 		namesakes[g.displayName()]++
 	}
@@ -164,7 +173,9 @@ func (b *GradeBook) classReportSheets(all []*export.Sheet) (sheets []*export.She
 			s.Name = ""
 		}
 		if g.partsNotDue != nil {
-			s.Tests = slices.DeleteFunc(slices.Clone(s.Tests), func(t export.Test) bool { return slices.Contains(g.partsNotDue, t.Part) })
+			s.Tests = slices.DeleteFunc(slices.Clone(s.Tests), func(t export.Test) bool {
+				return slices.Contains(g.partsNotDue, t.Part)
+			})
 		}
 		sheets = append(sheets, &s)
 		names[g.ID] = s.Student
@@ -219,14 +230,16 @@ func (s *Store) exportClass(b *GradeBook, v view, formats []export.Format, title
 		class.AddSimilar(students, evidence)
 	}
 
-	if err := s.writeOrRemove(b, "report.html", "", true, func(w *bytes.Buffer) error { return export.WriteClass(w, class) }); err != nil {
+	writeClass := func(w *bytes.Buffer) error { return export.WriteClass(w, class) }
+	if err := s.writeOrRemove(b, "report.html", "", true, writeClass); err != nil {
 		return err
 	}
 	for f, name := range classFiles {
 		// The JUnit file is too large for a buffer, so stream it to disk.
 		if f == export.JUnit && slices.Contains(formats, f) {
 			b.listFile(name)
-			if err := disk.Create(filepath.Join(s.dir, name), func(w io.Writer) error { return export.WriteJUnit(w, title, all) }); err != nil {
+			writeJUnit := func(w io.Writer) error { return export.WriteJUnit(w, title, all) }
+			if err := disk.Create(filepath.Join(s.dir, name), writeJUnit); err != nil {
 				return err
 			}
 			continue

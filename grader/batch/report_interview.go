@@ -39,7 +39,8 @@ const (
 
 // prepareInterview chooses a run that yields enough questions, or returns nil if it finds none. The choice depends on
 // the submission's hash, so different submissions get different runs.
-func prepareInterview(ctx context.Context, program *grader.Program, res *grader.Result, submission string) (*Interview, error) {
+func prepareInterview(ctx context.Context, program *grader.Program, res *grader.Result,
+	submission string) (*Interview, error) {
 	var runs []grader.Run
 	for _, p := range res.Parts {
 		for _, t := range p.Tests {
@@ -98,8 +99,11 @@ func (s *Store) writeInterview(g *Grade, v view, b *GradeBook) error {
 	questions := grader.ChooseQuestions(i.Questions, binary.BigEndian.Uint64(student[:]))
 
 	var page bytes.Buffer
-	if err := report.WriteReplayPage(&page, &report.ReplayPage{Lang: v.lang, Lab: g.lab, Test: i.Result, Run: &i.Result.Runs[0],
-		Trace: i.Trace, Variables: i.Variables, Questions: questions}); err != nil {
+	replay := &report.ReplayPage{
+		Lang: v.lang, Lab: g.lab, Test: i.Result, Run: &i.Result.Runs[0],
+		Trace: i.Trace, Variables: i.Variables, Questions: questions,
+	}
+	if err := report.WriteReplayPage(&page, replay); err != nil {
 		return err
 	}
 

@@ -72,14 +72,16 @@ func (b *GradeBook) writeInputs(buf *bytes.Buffer) error {
 	w := csv.NewWriter(buf)
 	w.Write([]string{"id", "file", "status", "passed", "submissions", "rows", "merged_from"})
 	for _, g := range b.folder.log.Given() {
-		rows, passed := 0, ""
+		rows := 0
+		passed := ""
 		for _, t := range g.Tables {
 			rows = max(rows, len(t.Rows))
 		}
 		if hasReceivedTime(g) {
 			passed = g.Received.Format(time.RFC3339)
 		}
-		w.Write([]string{g.ID(), safeCell(g.Source), string(g.Status), passed, strconv.Itoa(len(g.Attempts)), strconv.Itoa(rows), safeCell(g.From)})
+		w.Write([]string{g.ID(), safeCell(g.Source), string(g.Status), passed,
+			strconv.Itoa(len(g.Attempts)), strconv.Itoa(rows), safeCell(g.From)})
 	}
 	w.Flush()
 	return w.Error()

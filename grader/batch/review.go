@@ -35,7 +35,12 @@ func (s *Store) review(b *GradeBook, uploads *uploader, lab *grader.Lab, past *p
 		return err
 	}
 
-	r := &review{b, old, make(map[string]reviewState), make(map[string]bool)}
+	r := &review{
+		GradeBook:    b,
+		storedStates: old,
+		states:       make(map[string]reviewState),
+		confirmedIDs: make(map[string]bool),
+	}
 	for _, name := range b.folder.course.Confirm {
 		if student, _ := b.folder.Find(name); student != nil { // ambiguityError reported bad names
 			r.confirmedIDs[student.ID] = true
@@ -69,7 +74,8 @@ func (r *review) updateConfirmation(studentID, noteID, subject string) bool {
 	if state.Notes == nil {
 		state.Notes = make(map[string]bool)
 	}
-	state.Notes[key], r.states[studentID] = accepted || (shown && r.confirms(studentID)), state
+	state.Notes[key] = accepted || (shown && r.confirms(studentID))
+	r.states[studentID] = state
 	return state.Notes[key]
 }
 
@@ -158,18 +164,21 @@ func (b *GradeBook) noteGrades(past *pastBook) {
 		b.Notes = append(b.Notes, i18n.Sprintf("Late penalty: %s", "迟交扣分：%s", joinFirstTen(penalized)))
 	}
 
-	if late && b.folder.course.hasLatePenalty() && slices.ContainsFunc(b.Uploads, func(u *Upload) bool { return u.System == lms.Canvas }) {
+	isCanvas := func(u *Upload) bool { return u.System == lms.Canvas }
+	if late && b.folder.course.hasLatePenalty() && slices.ContainsFunc(b.Uploads, isCanvas) {
 		note := i18n.New("Turn off the late policy in Canvas before you upload, or it deducts for lateness a second time",
 			"上传前请关闭 Canvas 的迟交规则，否则它会再扣一次分")
 		if perDay := b.folder.course.Late.PerDay; perDay > 0 {
-			note = note.Add(i18n.Sprintf(". The penalties differ: per_day takes %g%% of the points that a student has earned, while Canvas takes its percentage of the possible points",
+			note = note.Add(i18n.Sprintf(
+				". The penalties differ: per_day takes %g%% of the points that a student has earned, while Canvas takes its percentage of the possible points",
 				"。两者的算法不同：per_day 每天扣学生所得分数的 %g%%，而 Canvas 按满分的百分比扣分", perDay))
 		}
 		b.noteOnce(note, past)
 	}
 
 	if len(releases) > 1 {
-		b.Notes = append(b.Notes, i18n.Sprintf("The results come from several Go releases: %s. To use one for everyone, add --regrade",
+		b.Notes = append(b.Notes, i18n.Sprintf(
+			"The results come from several Go releases: %s. To use one for everyone, add --regrade",
 			"这些结果来自不同的 Go 版本：%s。要对所有人使用同一个版本，请加上 --regrade", joinFirstTen(slices.Sorted(maps.Keys(releases)))))
 	}
 }

@@ -63,37 +63,56 @@ func partsWhere(applies func(*Grade, *script.Part) bool) subjectFunc {
 }
 
 var (
-	pairFilesRemedy     = i18n.New("Pass each download together with its own table, or --withdraw the wrong file", "请把每份下载文件和对应的表格一起给出，或用 --withdraw 撤回给错的文件")
-	chooseAttemptRemedy = i18n.New(`To choose the attempt that counts, copy its ID from attempts.csv into the course file: attempt = "ID" under [students.NAME], or attempts.election = "ID" for a part such as election`,
+	pairFilesRemedy = i18n.New(
+		"Pass each download together with its own table, or --withdraw the wrong file",
+		"请把每份下载文件和对应的表格一起给出，或用 --withdraw 撤回给错的文件")
+	chooseAttemptRemedy = i18n.New(
+		`To choose the attempt that counts, copy its ID from attempts.csv into the course file: attempt = "ID" under [students.NAME], or attempts.election = "ID" for a part such as election`,
 		`要指定计分的提交，请把 attempts.csv 里它的 ID 写进课程文件的 [students.NAME] 下：attempt = "ID"；只针对 election 等单个部分时写 attempts.election = "ID"`)
 )
 
 // checkPeople lists the assumptions about the students' identities and teams.
 func (r *review) checkPeople() {
 	r.noteAssumption("stranger",
-		i18n.New("A row fits nobody in the grade book or the downloads, so it counts as another student", "有一行与成绩册和下载文件里的学生都对不上，所以算作另一名学生"),
-		i18n.New("Write the name as in grades.csv, and pass the list again", "请使用 grades.csv 里的名称，再给出一次名单"), rosterAssumption(roster.Stranger))
+		i18n.New("A row fits nobody in the grade book or the downloads, so it counts as another student",
+			"有一行与成绩册和下载文件里的学生都对不上，所以算作另一名学生"),
+		i18n.New("Write the name as in grades.csv, and pass the list again",
+			"请使用 grades.csv 里的名称，再给出一次名单"),
+		rosterAssumption(roster.Stranger))
 
 	r.noteAssumption("shared-number",
-		i18n.New("Files count for one student, because their names have the same number, which looks like a user ID in Canvas", "文件名里有相同的数字，看起来像 Canvas 的用户编号，所以这些文件算作同一名学生的"),
-		i18n.New("If they are from different students, --withdraw them, name each file after its student, and pass them again", "如果它们来自不同的学生，请用 --withdraw 撤回，把每个文件改成学生的名称，再给出一次"), rosterAssumption(roster.SharedNumber))
+		i18n.New("Files count for one student, because their names have the same number, which looks like a user ID in Canvas",
+			"文件名里有相同的数字，看起来像 Canvas 的用户编号，所以这些文件算作同一名学生的"),
+		i18n.New("If they are from different students, --withdraw them, name each file after its student, and pass them again",
+			"如果它们来自不同的学生，请用 --withdraw 撤回，把每个文件改成学生的名称，再给出一次"),
+		rosterAssumption(roster.SharedNumber))
 
 	gone := findDropouts(r.folder.Roll)
 	r.noteAssumption("dropout",
-		i18n.New("Not in the newest grade book, so the upload has their rows from an older one", "不在最新的成绩册里，所以上传文件沿用较早成绩册里的行"),
-		i18n.New("If they have left the course, use --remove", "如果他们已经退课，请使用 --remove"), func(g *Grade) string { return string(gone[g.student]) })
+		i18n.New("Not in the newest grade book, so the upload has their rows from an older one",
+			"不在最新的成绩册里，所以上传文件沿用较早成绩册里的行"),
+		i18n.New("If they have left the course, use --remove",
+			"如果他们已经退课，请使用 --remove"),
+		func(g *Grade) string { return string(gone[g.student]) })
 
 	r.noteAssumption("other-assignment",
 		i18n.New("A worksheet may belong to another assignment, because it has other numbers", "评分表里的编号变了，可能属于另一项作业"),
-		i18n.New("Take the wrong one and its download back with --withdraw", "请用 --withdraw 撤回给错的评分表和对应的下载文件"), rosterAssumption(roster.OtherAssignment))
+		i18n.New("Take the wrong one and its download back with --withdraw",
+			"请用 --withdraw 撤回给错的评分表和对应的下载文件"),
+		rosterAssumption(roster.OtherAssignment))
 
 	r.noteAssumption("twin-list",
 		i18n.New("An extension still counts, although a later list with the same name lacks it", "之后的同名名单里没有这次延期，但它仍然有效"),
-		i18n.New("To replace the earlier list, --withdraw it", "要取代较早的名单，请用 --withdraw 撤回它"), rosterAssumption(roster.TwinList))
+		i18n.New("To replace the earlier list, --withdraw it",
+			"要取代较早的名单，请用 --withdraw 撤回它"),
+		rosterAssumption(roster.TwinList))
 
 	r.noteAssumption("group-kind",
-		i18n.New("A group counts as a team if one member submitted, and as a section if several did", "只有一人提交的分组算作小组，多人提交的算作班级"),
-		i18n.New(`Set groups = "teams" or groups = "sections"`, `请设置 groups = "teams" 或 groups = "sections"`), rosterAssumption(roster.GroupKind))
+		i18n.New("A group counts as a team if one member submitted, and as a section if several did",
+			"只有一人提交的分组算作小组，多人提交的算作班级"),
+		i18n.New(`Set groups = "teams" or groups = "sections"`,
+			`请设置 groups = "teams" 或 groups = "sections"`),
+		rosterAssumption(roster.GroupKind))
 
 	r.noteAssumption("two-teams",
 		i18n.New("A list puts a student into two teams, and the first one counts", "名单把一名学生分到了两个小组，以第一个为准"),
@@ -101,16 +120,21 @@ func (r *review) checkPeople() {
 
 	r.noteAssumption("unlisted-member",
 		i18n.New("A list names only a part of a team, so nobody else joins or leaves it", "名单只列出了小组的部分成员，所以没有别人加入或离开"),
-		i18n.New("Add all members to the list, former ones with another team or none, and pass it again", "请把全部成员加进名单，已离开的写上别的小组或留空，再给出一次"), rosterAssumption(roster.Unlisted))
+		i18n.New("Add all members to the list, former ones with another team or none, and pass it again",
+			"请把全部成员加进名单，已离开的写上别的小组或留空，再给出一次"),
+		rosterAssumption(roster.Unlisted))
 
 	r.noteAssumption("other-group",
 		i18n.New("Canvas names a file after another group than the team that it counts for", "Canvas 文件名里的小组与这份提交计入的小组不符"),
-		i18n.New("Pass that download together with a list of its teams, named as in Canvas", "请把该下载文件和它的分组名单一起给出，组名要与 Canvas 一致"), r.filesOfOtherGroup())
+		i18n.New("Pass that download together with a list of its teams, named as in Canvas",
+			"请把该下载文件和它的分组名单一起给出，组名要与 Canvas 一致"),
+		r.filesOfOtherGroup())
 
 	c := r.folder.course
 	r.noteAssumption("former-team",
 		i18n.New("The last attempt counts for a former team", "最后一次提交计入的是以前的小组"),
-		i18n.New("If the new team made it, pass the new list together with the first download that has it", "如果它是新小组完成的，请把新名单和最早包含它的下载文件一起给出"),
+		i18n.New("If the new team made it, pass the new list together with the first download that has it",
+			"如果它是新小组完成的，请把新名单和最早包含它的下载文件一起给出"),
 		lastAttemptWhere(func(g *Grade, a *roster.Attempt) bool {
 			since, alone := g.student.TeamSince()
 			samePart := func(p *script.Part) bool { return c.isAttemptFor(a, p) && c.isClosestDeadline(since, p) }
@@ -137,19 +161,23 @@ func (r *review) checkUnreadable() {
 
 	cannotOpen := func(record *Record) bool { return record.Verdict == Unreadable || record.Verdict == TooBig }
 	oneOfSeveral := func(g *Grade, a *roster.Attempt) bool {
-		if len(g.student.Attempts) < 2 || g.Verdict == Ungraded || f.choosesAttempt(g) || !slices.Contains(f.candidates(g.student), a) {
+		if len(g.student.Attempts) < 2 || g.Verdict == Ungraded || f.choosesAttempt(g) ||
+			!slices.Contains(f.candidates(g.student), a) {
 			return false
 		}
 		_, record := f.entry(g.student, a)
 		return record.Unrecognized || (cannotOpen(record) && g.partsOf(a) != nil)
 	}
 	r.noteAssumption("unreadable-attempt",
-		i18n.New("One of several attempts can't be opened, or it is unclear which of its code to grade", "多次提交中有一次无法打开，或无法确定该评其中哪些代码"),
+		i18n.New("One of several attempts can't be opened, or it is unclear which of its code to grade",
+			"多次提交中有一次无法打开，或无法确定该评其中哪些代码"),
 		chooseAttemptRemedy, attemptsWhere(oneOfSeveral))
 
 	r.noteAssumption("unreadable-submission",
-		i18n.New("A submission earns no points, because it is unreadable, is too big or has no Go code", "提交无法读取、太大或没有 Go 代码，所以没有得分"),
-		i18n.New("Pack its code as a zip or ask for a new one, name the file after the student, and pass it", "请把其中的代码重新打包成 zip 或让学生重交，以学生的名称命名后给出"),
+		i18n.New("A submission earns no points, because it is unreadable, is too big or has no Go code",
+			"提交无法读取、太大或没有 Go 代码，所以没有得分"),
+		i18n.New("Pack its code as a zip or ask for a new one, name the file after the student, and pass it",
+			"请把其中的代码重新打包成 zip 或让学生重交，以学生的名称命名后给出"),
 		attemptsWhere(func(g *Grade, a *roster.Attempt) bool {
 			if f.setsPoints(g) || !slices.Contains(f.candidates(g.student), a) || oneOfSeveral(g, a) {
 				return false
@@ -158,7 +186,9 @@ func (r *review) checkUnreadable() {
 			return cannotOpen(record) || record.Verdict == Nothing
 		}))
 
-	r.noteStudents(i18n.New("Not graded, because a file is missing or can't be read on this machine", "文件不存在，或在这台机器上无法读取，所以没有评分"),
+	r.noteStudents(i18n.New(
+		"Not graded, because a file is missing or can't be read on this machine",
+		"文件不存在，或在这台机器上无法读取，所以没有评分"),
 		i18n.New("Correct its path or its permissions, and pass it again", "请改正它的路径或权限，再给出一次"),
 		func(g *Grade) string {
 			if g.attempt != nil && g.attempt.Failed {
@@ -177,7 +207,9 @@ func (f *folder) choosesAttempt(g *Grade) bool {
 func (r *review) checkAttempts() {
 	f := r.folder
 	r.noteAssumption("unknown-order",
-		i18n.New("The order of the last two attempts is unknown, and this one counts as the later", "无法确定最后两次提交的先后，暂以这一次为较晚的"), chooseAttemptRemedy,
+		i18n.New("The order of the last two attempts is unknown, and this one counts as the later",
+			"无法确定最后两次提交的先后，暂以这一次为较晚的"),
+		chooseAttemptRemedy,
 		attemptsWhere(func(g *Grade, a *roster.Attempt) bool {
 			all := f.attemptsWithCode(g.student)
 			n := len(all)
@@ -186,17 +218,21 @@ func (r *review) checkAttempts() {
 
 	r.noteAssumption("draft",
 		i18n.New("Graded, although it is only a draft", "只是草稿，但仍然评了分"),
-		i18n.New("To leave it out, write team.ID = [] under [students.NAME] in the course file, with the attempt's ID", "如果不想计入，请在课程文件的 [students.NAME] 下写 team.ID = []，ID 是这次提交的编号"),
+		i18n.New("To leave it out, write team.ID = [] under [students.NAME] in the course file, with the attempt's ID",
+			"如果不想计入，请在课程文件的 [students.NAME] 下写 team.ID = []，ID 是这次提交的编号"),
 		lastAttemptWhere(func(g *Grade, a *roster.Attempt) bool {
 			return a.Label == g.student.Guesses[roster.Draft] && g.partsOf(a) != nil
 		}))
 
 	r.noteAssumption("outdated-download",
-		i18n.New("The worksheet shows a newer attempt, so download the submissions again", "评分表里有更新的提交，请重新下载提交"), pairFilesRemedy, rosterAssumption(roster.Outdated))
+		i18n.New("The worksheet shows a newer attempt, so download the submissions again",
+			"评分表里有更新的提交，请重新下载提交"),
+		pairFilesRemedy, rosterAssumption(roster.Outdated))
 
 	r.noteAssumption("redated",
 		i18n.New("An attempt has a new time, but the same code", "提交的时间是新的，代码却没有变"),
-		i18n.New("If a table came with the wrong download, --withdraw the table. Then pass it with its own download", "如果表格配错了下载文件，请用 --withdraw 撤回表格，再和对应的下载文件一起给出"),
+		i18n.New("If a table came with the wrong download, --withdraw the table. Then pass it with its own download",
+			"如果表格配错了下载文件，请用 --withdraw 撤回表格，再和对应的下载文件一起给出"),
 		func(g *Grade) string { return g.student.Redated() })
 }
 
@@ -227,7 +263,9 @@ func (r *review) checkTimes() {
 
 	r.noteAssumption("stray-time",
 		i18n.New("A table has a time that fits no attempt, so it is not used", "表格里的时间与任何一次提交都对不上，所以没有使用"),
-		pairFilesRemedy.Add(i18n.New(". If a team is named, it has no code: correct its list, and pass that again", "。如果列出了小组，说明它没有代码：请改正它的名单，再给出一次")), rosterAssumption(roster.StrayTime))
+		pairFilesRemedy.Add(i18n.New(
+			". If a team is named, it has no code: correct its list, and pass that again",
+			"。如果列出了小组，说明它没有代码：请改正它的名单，再给出一次")), rosterAssumption(roster.StrayTime))
 	r.checkSeparateTimes()
 
 	r.noteAssumption("late-before-deadline",
@@ -244,11 +282,14 @@ func (r *review) checkTimes() {
 			"请改正截止时间、延期或提交时间（UTC 时间要带 Z），再给出一次该文件。如果漏了较早的下载文件，请补上"), r.lateWithoutMark())
 
 	r.noteAssumption("clock-change",
-		i18n.New("A change of the clocks may decide about a late day", "夏令时的切换可能影响迟交天数"), i18n.New("Set time_zone", "请设置 time_zone"),
+		i18n.New("A change of the clocks may decide about a late day", "夏令时的切换可能影响迟交天数"), i18n.New(
+			"Set time_zone",
+			"请设置 time_zone"),
 		countedAttemptsWhere(func(g *Grade, _ *roster.Attempt) bool {
 			return c.zone == nil && g.LateDays > 0 && slices.ContainsFunc(g.deadlines, func(due time.Time) bool {
 				shifted := g.Submitted.Add(time.Duration(utcOffset(g.Submitted)-utcOffset(due)) * time.Second)
-				return differByDST(due, g.Submitted) && c.latePolicy().Days(due, shifted) != c.latePolicy().Days(due, g.Submitted)
+				return differByDST(due, g.Submitted) &&
+					c.latePolicy().Days(due, shifted) != c.latePolicy().Days(due, g.Submitted)
 			})
 		}))
 }
@@ -261,7 +302,9 @@ func (r *review) checkSeparateTimes() {
 	unasked := countedAttemptsWhere(func(_ *Grade, a *roster.Attempt) bool { return a.Apart && !a.FollowedUp })
 
 	r.keepConfirmations(noteID, apart)
-	r.noteAssumption(noteID, i18n.New("The code and its time come from separate commands", "代码和提交时间来自不同的命令"), pairFilesRemedy,
+	r.noteAssumption(noteID, i18n.New(
+		"The code and its time come from separate commands",
+		"代码和提交时间来自不同的命令"), pairFilesRemedy,
 		func(g *Grade) string {
 			if unasked(g) == "" {
 				return ""
@@ -280,18 +323,28 @@ func (r *review) checkParts() {
 
 	r.noteAssumption("backdated-teams",
 		i18n.New("Teams that came without a download count for all earlier attempts", "分组名单没有和下载文件一起给出，所以适用于之前的所有提交"),
-		i18n.New("If they began later, --withdraw the list, and pass it together with their first download", "如果分组开始得更晚，请用 --withdraw 撤回名单，再和这些小组的第一份下载文件一起给出"), rosterAssumption(roster.Backdated))
-	decide := i18n.New("To decide, set the part's deadline under [students.NAME] in the course file, such as deadlines.election", "要自己决定，请在课程文件的 [students.NAME] 下设置该部分的截止时间，例如 deadlines.election")
+		i18n.New("If they began later, --withdraw the list, and pass it together with their first download",
+			"如果分组开始得更晚，请用 --withdraw 撤回名单，再和这些小组的第一份下载文件一起给出"),
+		rosterAssumption(roster.Backdated))
+
+	decide := i18n.New(
+		"To decide, set the part's deadline under [students.NAME] in the course file, such as deadlines.election",
+		"要自己决定，请在课程文件的 [students.NAME] 下设置该部分的截止时间，例如 deadlines.election")
 	r.noteAssumption("lapsed-extension",
-		i18n.New("An extension is no longer in its table, but still counts for an earlier part", "表格里已经没有这次延期，但它对之前的部分仍然有效"), decide, partsWhere(f.hasClearedExtension))
+		i18n.New("An extension is no longer in its table, but still counts for an earlier part",
+			"表格里已经没有这次延期，但它对之前的部分仍然有效"),
+		decide, partsWhere(f.hasClearedExtension))
 
 	r.noteAssumption("unmoved-deadline",
-		i18n.New("Still late, because an extension moves only one deadline, and only for that part's team", "仍算迟交，因为延期只推迟一个截止时间，且只适用于该部分的小组"), decide,
+		i18n.New("Still late, because an extension moves only one deadline, and only for that part's team",
+			"仍算迟交，因为延期只推迟一个截止时间，且只适用于该部分的小组"),
+		decide,
 		partsWhere(func(g *Grade, p *script.Part) bool { return f.missesExtension(g, p) || r.missesEarlierDeadline(g, p) }))
 
 	r.noteAssumption("exception-for-all-parts",
 		i18n.New("An exception counts for all parts, also later ones", "例外对所有部分生效，包括之后的部分"),
-		i18n.New("For one part, write adjust instead of points, or name the part, such as attempts.election instead of attempt", "只针对一个部分时，请把 points 改成 adjust，或写明部分，例如把 attempt 改成 attempts.election"),
+		i18n.New("For one part, write adjust instead of points, or name the part, such as attempts.election instead of attempt",
+			"只针对一个部分时，请把 points 改成 adjust，或写明部分，例如把 attempt 改成 attempts.election"),
 		func(g *Grade) string {
 			switch a := f.chosenAttempt(g.student); {
 			case f.setsPoints(g):

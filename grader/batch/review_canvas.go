@@ -45,14 +45,20 @@ func (r *review) lateWithoutMark() subjectFunc {
 	}
 
 	return partsWhere(func(g *Grade, p *script.Part) bool {
-		return g.Verdict != Ungraded && !f.setsPoints(g) && slices.ContainsFunc(f.candidates(g.student), func(a *roster.Attempt) bool {
+		if g.Verdict == Ungraded || f.setsPoints(g) {
+			return false
+		}
+
+		// Look at all candidates, because the late penalty may be the reason why another attempt counts.
+		return slices.ContainsFunc(f.candidates(g.student), func(a *roster.Attempt) bool {
 			if !unmarked(a) {
 				return false
 			}
 			// A download for a later deadline is late for this part and correctly has no mark. But if nobody made an
 			// attempt for this part at all, its deadline is suspect, and the file is listed anyway.
 			forOtherPart := attempted[p.Name] && !c.isClosestDeadline(latest[a.Fact()], p)
-			if at, _ := c.resolveTime(a.When(), g.deadlines...); forOtherPart || c.latePolicy().Days(f.attemptDeadline(g.student, a, p), at) == 0 {
+			at, _ := c.resolveTime(a.When(), g.deadlines...)
+			if forOtherPart || c.latePolicy().Days(f.attemptDeadline(g.student, a, p), at) == 0 {
 				return false
 			}
 

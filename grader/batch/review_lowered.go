@@ -60,16 +60,17 @@ func (s *Store) writeReviewStates(all map[string]reviewState) error {
 // checkLoweredGrades reports each grade that is below the student's best, and updates the best grades. past is the
 // previous grade book, or nil.
 func (r *review) checkLoweredGrades(past *pastBook) {
-	c, peaks, before := r.folder.course, r.states, past.gradesByID()
+	c := r.folder.course
+	before := past.gradesByID()
 	for _, s := range r.folder.Students {
 		switch p, ok := r.storedStates[s.ID]; {
 		case r.confirms(s.ID):
 			// The new grade becomes the best one, even if it is lower.
 		case ok:
-			peaks[s.ID] = reviewState{Final: p.Final, Parts: p.Parts}
+			r.states[s.ID] = reviewState{Final: p.Final, Parts: p.Parts}
 		case before[s.ID] != nil:
 			// Folders of early releases have no highest.json, only their last grade book.
-			peaks[s.ID] = reviewState{Final: before[s.ID].Final}
+			r.states[s.ID] = reviewState{Final: before[s.ID].Final}
 		}
 	}
 
@@ -79,14 +80,17 @@ func (r *review) checkLoweredGrades(past *pastBook) {
 			continue
 		}
 		var drops []i18n.Text
-		peaks[g.ID], drops = peaks[g.ID].updateBest(g, len(c.deadlines) > 0)
+		r.states[g.ID], drops = r.states[g.ID].updateBest(g, len(c.deadlines) > 0)
 		if drops != nil {
-			lowered = append(lowered, i18n.Sprintf("%s (%s)", "%s（%s）", formatStudents(g.student), i18n.Join(drops, semicolon)))
+			lowered = append(lowered, i18n.Sprintf(
+				"%s (%s)",
+				"%s（%s）", formatStudents(g.student), i18n.Join(drops, semicolon)))
 		}
 	}
 
 	if lowered != nil {
-		r.addUnresolved(i18n.Sprintf("Grades that have fallen: %s. To see why: --explain STUDENT. If they are right: --confirm STUDENTS, or --confirm all",
+		r.addUnresolved(i18n.Sprintf(
+			"Grades that have fallen: %s. To see why: --explain STUDENT. If they are right: --confirm STUDENTS, or --confirm all",
 			"下降的成绩：%s。查看原因：--explain STUDENT。确认无误：--confirm STUDENTS 或 --confirm all", i18n.Join(lowered, comma)))
 	}
 }

@@ -23,11 +23,13 @@ func (r *review) checkSettings(lab *grader.Lab, now time.Time) {
 	f := r.folder
 	c := r.folder.course
 	if c.wasEdited() {
-		r.addUnresolved(i18n.Sprintf("%s has changed. The results folder uses its own copy until you pass the file with --course",
+		r.addUnresolved(i18n.Sprintf(
+			"%s has changed. The results folder uses its own copy until you pass the file with --course",
 			"%s 已被修改。在你用 --course 给出它之前，结果文件夹仍使用自己保存的副本", filepath.Base(c.stored.Source)))
 	}
 	if changes := f.unappliedSettings(lab); changes != nil {
-		r.addUnresolved(i18n.Sprintf("No effect, because everyone gets the tests and settings of the first batch: your changes to %s. Preview them with --regrade, and use them with --regrade=accept",
+		r.addUnresolved(i18n.Sprintf(
+			"No effect, because everyone gets the tests and settings of the first batch: your changes to %s. Preview them with --regrade, and use them with --regrade=accept",
 			"没有效果，因为所有人都使用第一个批次的测试和设置：你对%s的修改。请用 --regrade 预览，用 --regrade=accept 采用", i18n.Join(changes, comma)))
 	}
 
@@ -35,7 +37,9 @@ func (r *review) checkSettings(lab *grader.Lab, now time.Time) {
 	for _, finding := range slices.Concat(c.rawSettings.Check(), f.ineffectiveExceptions(graded), []coursefile.Finding{
 		coursefile.Idle("overridden", c.ineffectiveSettings(lab, graded, now),
 			i18n.New("another setting overrides it, or its tests don't count", "它被别的设置覆盖，或相应的测试不计分")),
-		coursefile.Idle("unknown-student", f.unknownNames, i18n.New("the student is not in grades.csv", " grades.csv 里没有这项例外的学生")),
+		coursefile.Idle("unknown-student", f.unknownNames, i18n.New(
+			"the student is not in grades.csv",
+			" grades.csv 里没有这项例外的学生")),
 		coursefile.Idle("no-teams", f.ineffectiveGroups(), i18n.New("nobody is in a team", "没有人属于任何小组")),
 	}) {
 		finding.Keys = slices.DeleteFunc(slices.Clone(finding.Keys), func(key string) bool {
@@ -82,7 +86,9 @@ func (c *Course) ineffectiveSettings(lab *grader.Lab, graded []*script.Part, now
 		other := *c
 		other.Points = maps.Clone(c.Points)
 		other.Points[name]++
-		check("points."+name, func(p *script.Part) bool { return !slices.Equal(c.pointsOf(lab, p), other.pointsOf(lab, p)) })
+		check("points."+name, func(p *script.Part) bool {
+			return !slices.Equal(c.pointsOf(lab, p), other.pointsOf(lab, p))
+		})
 	}
 
 	for _, name := range slices.Sorted(maps.Keys(c.deadlines)) {
@@ -93,7 +99,8 @@ func (c *Course) ineffectiveSettings(lab *grader.Lab, graded []*script.Part, now
 			check("deadlines."+name, func(p *script.Part) bool { return p.HasName(name) && c.deadline(p).Equal(due) })
 		}
 	}
-	if !c.Due.IsZero() && !slices.ContainsFunc(lab.Parts, func(p *script.Part) bool { return c.deadline(p).Equal(c.Due.Time) }) {
+	usesDue := func(p *script.Part) bool { return c.deadline(p).Equal(c.Due.Time) }
+	if !c.Due.IsZero() && !slices.ContainsFunc(lab.Parts, usesDue) {
 		keys = append(keys, "due")
 	}
 
@@ -105,7 +112,9 @@ func (c *Course) ineffectiveSettings(lab *grader.Lab, graded []*script.Part, now
 	patterns := func(key string, all []string, applies func(*script.Test) bool) {
 		for _, pattern := range all {
 			check(key+" ("+pattern+")", func(p *script.Part) bool {
-				return slices.ContainsFunc(p.Tests, func(t *script.Test) bool { return matchesTest([]string{pattern}, t) && applies(t) })
+				return slices.ContainsFunc(p.Tests, func(t *script.Test) bool {
+					return matchesTest([]string{pattern}, t) && applies(t)
+				})
 			})
 		}
 	}
@@ -114,7 +123,9 @@ func (c *Course) ineffectiveSettings(lab *grader.Lab, graded []*script.Part, now
 	patterns("tests.drop", c.Tests.Drop, func(*script.Test) bool { return true })
 	patterns("feedback.hidden", c.Feedback.Hidden, shown)
 	patterns("tests.full_marks", c.Tests.FullMarks, counts)
-	patterns("tests.enforce_advice", c.Tests.EnforceAdvice, func(t *script.Test) bool { return counts(t) && !matchesTest(c.Tests.FullMarks, t) })
+	patterns("tests.enforce_advice", c.Tests.EnforceAdvice, func(t *script.Test) bool {
+		return counts(t) && !matchesTest(c.Tests.FullMarks, t)
+	})
 	return keys
 }
 
@@ -183,9 +194,12 @@ func (f *folder) ineffectiveExceptions(graded []*script.Part) []coursefile.Findi
 			for _, stamp := range e.All {
 				until, _ := c.resolveTime(stamp)
 				isFor := func(p *script.Part) bool { return c.movesDeadline(c.deadline(p), until) }
-				takenBack := slices.ContainsFunc(graded, func(p *script.Part) bool { return isFor(p) && f.personalDeadline(s, p).Equal(c.deadline(p)) })
+				takenBack := slices.ContainsFunc(graded, func(p *script.Part) bool {
+					return isFor(p) && f.personalDeadline(s, p).Equal(c.deadline(p))
+				})
 				if !takenBack && !replaced {
-					extension(formatStudents(s)+" ("+filepath.Base(e.From)+", "+until.Format(time.DateOnly)+")", s, until, isFor)
+					key := formatStudents(s) + " (" + filepath.Base(e.From) + ", " + until.Format(time.DateOnly) + ")"
+					extension(key, s, until, isFor)
 				}
 			}
 		}
@@ -197,7 +211,9 @@ func (f *folder) ineffectiveExceptions(graded []*script.Part) []coursefile.Findi
 			What:   i18n.New("An extension makes the deadline earlier", "延期反而提前了截止时间"),
 			Remedy: i18n.New("Correct its date", "请改正日期"),
 		},
-		coursefile.Idle("unused-extension", unused, i18n.New("the extension moves no deadline, or a longer one counts", "延期没有推迟任何截止时间，或另有更长的延期")),
+		coursefile.Idle("unused-extension", unused, i18n.New(
+			"the extension moves no deadline, or a longer one counts",
+			"延期没有推迟任何截止时间，或另有更长的延期")),
 		coursefile.FreeLateness(free),
 		coursefile.Idle("empty-exception", empty, i18n.New("the exception changes nothing", "这项例外没有改变任何内容")),
 	}

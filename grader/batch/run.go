@@ -94,7 +94,8 @@ func Run(ctx context.Context, o Options) (*Summary, error) {
 	if o.Workers < 1 {
 		o.Workers = runtime.GOMAXPROCS(0)
 	}
-	o.Course, o.Class = cmp.Or(o.Course, &Course{}), cmp.Or(o.Class, &Class{})
+	o.Course = cmp.Or(o.Course, &Course{})
+	o.Class = cmp.Or(o.Class, &Class{})
 
 	store, unlock, err := o.Store.Lock(ctx, o.Tell)
 	if err != nil {
@@ -242,7 +243,8 @@ func (b *batchRun) neededGradings() []*grading {
 		}
 		if len(s.Attempts) == 0 {
 			hash := rejectionHash(s.ID, Nothing)
-			students[hash], b.submissions[hash] = s.ID, nothingSubmitted()
+			students[hash] = s.ID
+			b.submissions[hash] = nothingSubmitted()
 		}
 	}
 
@@ -272,10 +274,15 @@ func (b *batchRun) neededGradings() []*grading {
 // writes the records of unreadable submissions, which need no grading.
 func (b *batchRun) plan() (todo []*grading, err error) {
 	o := b.o
-	results := &ledger.Results{Spec: indentedJSON(b.spec), Keys: make(map[string]string), Regrade: !b.keepResults && b.old.spec != nil}
+	results := &ledger.Results{
+		Spec:    indentedJSON(b.spec),
+		Keys:    make(map[string]string),
+		Regrade: !b.keepResults && b.old.spec != nil,
+	}
 	position := 0 // assigns the gradings to shards in round-robin order
 	for _, g := range b.neededGradings() {
-		spec, kept := &b.spec, b.old.finalRecord(g.submission)
+		spec := &b.spec
+		kept := b.old.finalRecord(g.submission)
 		if b.keepResults && kept != nil {
 			spec = &kept.Spec
 			g.key = kept.Key
@@ -297,7 +304,8 @@ func (b *batchRun) plan() (todo []*grading, err error) {
 				rejection = &Rejection{Verdict: kept.Verdict, Reason: kept.Reason, Advice: kept.Advice}
 			}
 			if rejection != nil {
-				if err := o.Store.Put(g.key, &Reply{Record: newRecord(spec, g.submission).reject(rejection).JSON()}); err != nil {
+				record := newRecord(spec, g.submission).reject(rejection)
+				if err := o.Store.Put(g.key, &Reply{Record: record.JSON()}); err != nil {
 					return nil, err
 				}
 			}
@@ -433,7 +441,8 @@ func (b *batchRun) notify(t i18n.Text) {
 
 // saveAndSummarize saves the batch, unless it is a preview of a regrade, and returns its summary.
 func (b *batchRun) saveAndSummarize(graded []*grading) (*Summary, error) {
-	o, f := b.o, b.updated
+	o := b.o
+	f := b.updated
 	for _, g := range graded {
 		if o.Store.Record(g.key) == nil {
 			return nil, fmt.Errorf("the record of %s is gone from the results folder", g.student)

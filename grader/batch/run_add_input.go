@@ -81,7 +81,9 @@ func (b *batchRun) addInput(ctx context.Context) error {
 	} else if n := len(b.old.log); n > 0 {
 		// The command repeats an earlier input. Drop the removals that the last entry already made, so that an exact
 		// repetition adds no entry.
-		b.entry.Removed = slices.DeleteFunc(b.entry.Removed, func(p ledger.Person) bool { return hasPerson(b.old.log[n-1].Removed, p) })
+		b.entry.Removed = slices.DeleteFunc(b.entry.Removed, func(p ledger.Person) bool {
+			return hasPerson(b.old.log[n-1].Removed, p)
+		})
 	}
 
 	b.updated, err = o.Store.derive(b.old.log.Add(b.entry, time.Now()), o.Course)
@@ -154,7 +156,8 @@ func (b *batchRun) storeAttempt(a *ledger.Attempt, files *Files, err error) erro
 			a.Unreadable = hash
 		}
 		a.Submission = files.Hash()
-		b.submissions[a.Submission], b.old.hasCodeCache[a.Submission] = nil, slices.ContainsFunc(intake.Names(files), isGoFile)
+		b.submissions[a.Submission] = nil
+		b.old.hasCodeCache[a.Submission] = slices.ContainsFunc(intake.Names(files), isGoFile)
 		if b.o.Store.hasSubmission(a.Submission) {
 			return nil
 		}
@@ -190,7 +193,8 @@ func (b *batchRun) announceSupersededAttempts(passed map[string][]string) {
 	}
 
 	if len(names) > 0 {
-		b.notify(i18n.Sprintf("For these students, another attempt counts instead of the one that you have just passed: %s. To see all attempts: --explain STUDENT",
+		b.notify(i18n.Sprintf(
+			"For these students, another attempt counts instead of the one that you have just passed: %s. To see all attempts: --explain STUDENT",
 			"这些学生计分的不是本次文件里的提交：%s。查看所有提交：--explain STUDENT", joinFirstTen(names)))
 	}
 }

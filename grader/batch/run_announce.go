@@ -54,7 +54,8 @@ func (b *batchRun) announceFiles(in *ledger.Input, overruled []string) {
 		what := b.describeContents(f, downloads)
 		versions, replaces := b.describeEarlierVersions(f)
 		if slices.Contains(overruled, f.Source) && !replaces {
-			versions = []i18n.Text{i18n.New("passed before, and a later table overrules it. To go back, --withdraw the later one",
+			versions = []i18n.Text{i18n.New(
+				"passed before, and a later table overrules it. To go back, --withdraw the later one",
 				"之前已经给出过，现在以更晚的表格为准。要恢复使用它，请用 --withdraw 撤回更晚的表格")}
 		}
 		announce(f.Source, append(what, versions...)...)
@@ -135,7 +136,9 @@ func (b *batchRun) describeEarlierVersions(f *ledger.File) (what []i18n.Text, re
 		switch now := status[g.ID()+g.From]; {
 		case now == ledger.Corrected && g.Source == f.Source:
 			at := g.Received.In(cmp.Or(b.o.Course.zone, time.UTC))
-			what = append(what, i18n.Sprintf("replaces the version of %s", "取代 %s的版本", i18n.New(at.Format("2 January"), at.Format("1 月 2 日"))))
+			what = append(what, i18n.Sprintf(
+				"replaces the version of %s",
+				"取代 %s的版本", i18n.New(at.Format("2 January"), at.Format("1 月 2 日"))))
 		case now == ledger.InUse && g.IsList() && f.IsList():
 			bothExtend := g.Tables[0].HasExtensions() && f.Tables[0].HasExtensions()
 			if g.Source == f.Source || bothExtend {
@@ -146,7 +149,9 @@ func (b *batchRun) describeEarlierVersions(f *ledger.File) (what []i18n.Text, re
 
 	replaces = what != nil
 	if others != nil {
-		what = append(what, i18n.Sprintf("earlier lists still count, unless you --withdraw them: %s", "之前的名单仍然有效，除非用 --withdraw 撤回：%s", joinFirstTen(others)))
+		what = append(what, i18n.Sprintf(
+			"earlier lists still count, unless you --withdraw them: %s",
+			"之前的名单仍然有效，除非用 --withdraw 撤回：%s", joinFirstTen(others)))
 	}
 	return what, replaces
 }

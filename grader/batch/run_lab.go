@@ -25,7 +25,9 @@ func OpenLab(name string) (*grader.Lab, error) {
 		return grader.OpenLab(cmp.Or(name, labs.Names[0]))
 	}
 	if info, err := os.Stat(name); err != nil || !info.IsDir() {
-		return nil, i18n.Errorf("%s: expected a folder with a lab.star file, found none", "%s：应为含有 lab.star 的文件夹，但没有找到", name)
+		return nil, i18n.Errorf(
+			"%s: expected a folder with a lab.star file, found none",
+			"%s：应为含有 lab.star 的文件夹，但没有找到", name)
 	}
 	if m, err := ReadStore(name).Manifest(); err == nil {
 		return ReadStore(name).Lab(m.LabHash)

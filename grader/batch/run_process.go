@@ -176,7 +176,12 @@ func (j *Job) grade(ctx context.Context, lab *grader.Lab, files *Files, reply *R
 		Dir: ".", Files: files.FS(), Folder: j.Spec.Folder, Edition: j.Spec.Profile, OnReference: j.Spec.Raft.IsReference(),
 		Modules: append([]string{}, j.Spec.Modules...), // never nil, which would allow all modules
 	}
-	o := build.Options{CacheDir: j.CacheDir, CacheServer: j.cacheServer, ModuleDir: ModuleDir, Limits: buildLimits(j.Spec.Limits)}
+	o := build.Options{
+		CacheDir:    j.CacheDir,
+		CacheServer: j.cacheServer,
+		ModuleDir:   ModuleDir,
+		Limits:      buildLimits(j.Spec.Limits),
+	}
 	if j.interpretedTest != "" {
 		return gradeInterpreted(ctx, lab, src, o, spec, j.interpretedTest)
 	}
@@ -257,7 +262,7 @@ func runInChild(ctx context.Context, command []string, j *Job) (*Reply, error) {
 	errs := &prefixWriter{max: 16 << 10}
 	cmd := exec.CommandContext(timed, command[0], command[1:]...)
 	cmd.Stdin = &in
-	cmd.Stdout = &limitedBuffer{&out, maxFrame + 4}
+	cmd.Stdout = &limitedBuffer{buf: &out, left: maxFrame + 4}
 	cmd.Stderr = errs
 	cmd.Dir = tmp
 	cmd.Env = confine.Environment(tmp, lim)

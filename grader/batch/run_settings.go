@@ -50,7 +50,8 @@ func (b *batchRun) openResults() error {
 	}
 
 	// If no submission has run yet, perhaps because of a mistake in the lab, there is nothing to keep.
-	b.lab, b.keepResults = o.Lab, o.Regrade == KeepResults && b.old.anyResult() != nil
+	b.lab = o.Lab
+	b.keepResults = o.Regrade == KeepResults && b.old.anyResult() != nil
 	if !b.keepResults || b.old.spec.Hash == o.Lab.Hash {
 		return nil
 	}
@@ -93,7 +94,8 @@ func (c Course) wantedSpec(lab *grader.Lab, goRelease string, old *Spec) (Spec, 
 
 // chooseSettings determines the Spec for new gradings.
 func (b *batchRun) chooseSettings(goRelease string) (err error) {
-	c, old := b.o.Course, b.old.spec
+	c := b.o.Course
+	old := b.old.spec
 	b.wantedSpec, err = c.wantedSpec(b.o.Lab, goRelease, old)
 	b.spec = b.wantedSpec
 	if err != nil || !b.keepResults {
@@ -113,7 +115,8 @@ func (b *batchRun) chooseSettings(goRelease string) (err error) {
 
 	was := old.Parts
 	now := b.wantedSpec.Parts
-	disjoint := was != nil && now != nil && !slices.ContainsFunc(now, func(p string) bool { return slices.Contains(was, p) })
+	disjoint := was != nil && now != nil &&
+		!slices.ContainsFunc(now, func(p string) bool { return slices.Contains(was, p) })
 	moved := b.old.course.Assignment != "" && b.old.course.Assignment != c.Assignment
 	otherAssignment := moved && !slices.Equal(was, now)
 	// The instructor seems to be reusing the folder for another assignment. The folder keeps grading its original
@@ -134,7 +137,8 @@ func (b *batchRun) announceKeptResults() {
 		return
 	}
 
-	kept, testsMissing := 0, false
+	kept := 0
+	testsMissing := false
 	var why []i18n.Text
 	for _, e := range b.updated.manifest().Entries {
 		r := b.old.finalRecord(e.Submission)

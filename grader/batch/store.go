@@ -128,7 +128,8 @@ func referencedHashes(log ledger.Log, spec *Spec) map[string]bool {
 		}
 		for _, file := range f.Input.Files() {
 			for _, a := range file.Attempts {
-				all[a.Submission], all[spec.Key(a.Submission)] = true, true
+				all[a.Submission] = true
+				all[spec.Key(a.Submission)] = true
 			}
 		}
 	}
@@ -314,7 +315,9 @@ type Entry struct {
 func (s *Store) Manifest() (*Manifest, error) {
 	b, err := os.ReadFile(filepath.Join(s.dir, "batch.json"))
 	if err != nil {
-		return nil, i18n.Errorf("%s is not a results folder of grade batch: %v", "%s 不是 grade batch 的结果文件夹：%v", s.dir, intake.Cause(err))
+		return nil, i18n.Errorf(
+			"%s is not a results folder of grade batch: %v",
+			"%s 不是 grade batch 的结果文件夹：%v", s.dir, intake.Cause(err))
 	}
 	var m Manifest
 	if err := json.Unmarshal(b, &m); err != nil {

@@ -96,7 +96,8 @@ func (s *Store) readLedger() (ledger.Log, error) {
 // nothing to the ledger. This check is much faster than parsing the file.
 func (s *Store) hasDerivedManifest() bool {
 	b, _ := os.ReadFile(filepath.Join(s.dir, "batch.json")) // Manifest reports errors
-	return bytes.HasPrefix(b, fmt.Appendf(nil, "{\n  \"format\": %d,", RecordFormat)) && bytes.HasSuffix(b, []byte("\"derived\": true\n}\n"))
+	return bytes.HasPrefix(b, fmt.Appendf(nil, "{\n  \"format\": %d,", RecordFormat)) &&
+		bytes.HasSuffix(b, []byte("\"derived\": true\n}\n"))
 }
 
 // A folder is the in-memory state of a results folder, derived from its ledger and a course file.
@@ -127,7 +128,9 @@ func (s *Store) open(c *Course) (*folder, error) {
 func (s *Store) openGraded(c *Course) (*folder, error) {
 	f, err := s.open(c)
 	if err == nil && f.spec == nil {
-		return nil, i18n.Errorf("%s is not a results folder of grade batch: %v", "%s 不是 grade batch 的结果文件夹：%v", s.dir, fs.ErrNotExist)
+		return nil, i18n.Errorf(
+			"%s is not a results folder of grade batch: %v",
+			"%s 不是 grade batch 的结果文件夹：%v", s.dir, fs.ErrNotExist)
 	}
 	return f, err
 }
@@ -158,7 +161,8 @@ func (c *Course) buildRoster(log ledger.Log) *roster.Roll {
 // the same students and attempts.
 func (f *folder) setLog(log ledger.Log) error {
 	spec, keys := log.Results()
-	f.log, f.recordKeys = log, keys
+	f.log = log
+	f.recordKeys = keys
 	if spec == nil {
 		return nil
 	}
@@ -229,7 +233,8 @@ func (f *folder) attemptsWithCode(s *roster.Student) []*roster.Attempt {
 		return s.Attempts
 	}
 	all := slices.DeleteFunc(slices.Clone(s.Attempts), func(a *roster.Attempt) bool {
-		return !f.hasCode(a.Submission) && !slices.ContainsFunc(f.partChoices[s], func(c partChoice) bool { return c.attempt == a })
+		return !f.hasCode(a.Submission) &&
+			!slices.ContainsFunc(f.partChoices[s], func(c partChoice) bool { return c.attempt == a })
 	})
 	if len(all) == 0 {
 		return s.Attempts

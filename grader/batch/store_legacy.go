@@ -74,7 +74,8 @@ func (r releasedFiles) Open(name string) (fs.File, error) {
 // labOfResults reconstructs the list of tests of a lab that the folder did not store. It uses the result with the most
 // tests among the records with that lab hash, and returns given if there is none.
 func (s *Store) labOfResults(m *Manifest, hash string, given *grader.Lab) *grader.Lab {
-	lab, most := given, -1
+	lab := given
+	most := -1
 	for _, e := range m.Entries {
 		r := s.Record(e.Key)
 		if r == nil || r.Result == nil || r.Spec.Hash != hash {
@@ -112,7 +113,11 @@ func (m *Manifest) ledgerEntry() ledger.Entry {
 	for _, e := range m.Entries {
 		results.Keys[e.Submission] = e.Key
 	}
-	return ledger.Entry{Imported: ledger.Hash(indentedJSON(m)), Input: inputFromEntries(m.Entries, cmp.Or(m.Class, &Class{})), Results: results}
+	return ledger.Entry{
+		Imported: ledger.Hash(indentedJSON(m)),
+		Input:    inputFromEntries(m.Entries, cmp.Or(m.Class, &Class{})),
+		Results:  results,
+	}
 }
 
 // hadDeadlineOrException reports whether grades.json contains a deadline or an exception, which shows that the folder

@@ -114,7 +114,10 @@ func (r *Record) setOutcome(res *grader.Result, err error) *Record {
 		r.Result = res
 	case errors.As(err, &be):
 		r.Verdict = map[submission.Kind]Verdict{
-			submission.Usage: Nothing, submission.Refused: Refused, submission.Compile: NoBuild, submission.TooSlow: SlowBuild,
+			submission.Usage:   Nothing,
+			submission.Refused: Refused,
+			submission.Compile: NoBuild,
+			submission.TooSlow: SlowBuild,
 		}[be.Kind]
 		if r.Verdict == "" || be.Unrecognized {
 			r.Verdict = Ungraded
@@ -125,9 +128,11 @@ func (r *Record) setOutcome(res *grader.Result, err error) *Record {
 		r.Reason = be.Problems[0].Reason
 		r.Advice = be.Problems[0].Advice
 	case errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded):
-		r.Verdict, r.Reason = Ungraded, i18n.New("the grading was interrupted", "评分被中断")
+		r.Verdict = Ungraded
+		r.Reason = i18n.New("the grading was interrupted", "评分被中断")
 	default:
-		r.Verdict, r.Reason = Ungraded, i18n.Verbatim(err.Error())
+		r.Verdict = Ungraded
+		r.Reason = i18n.Verbatim(err.Error())
 	}
 	return r
 }
@@ -148,11 +153,13 @@ func (r *Record) compact() {
 		p.Tests = slices.Clone(p.Tests)
 		for k := range p.Tests {
 			t := &p.Tests[k]
-			t.Title, t.Runs = unique.Make(t.Title).Value(), slices.Clone(t.Runs)
+			t.Title = unique.Make(t.Title).Value()
+			t.Runs = slices.Clone(t.Runs)
 			for _, run := range t.Runs {
 				for n := range run.Budgets {
 					m := &run.Budgets[n]
-					m.Name, m.Unit = unique.Make(m.Name).Value(), unique.Make(m.Unit).Value()
+					m.Name = unique.Make(m.Name).Value()
+					m.Unit = unique.Make(m.Unit).Value()
 				}
 			}
 		}

@@ -29,7 +29,9 @@ type feedbackAddress struct {
 // feedbackFileTypes match the submitted files whose names can be reused for feedback, in order of preference. Canvas
 // shows the feedback under the name of the student's file, so feedback named report.pdf would not open.
 var feedbackFileTypes = []*regexp.Regexp{
-	regexp.MustCompile(`(?i)\.zip$`), regexp.MustCompile(`(?i)\.(tar|tar\.gz|tgz)$`), regexp.MustCompile(`(?i)\.(go|mod|txt|md)$|^[^.]+$`),
+	regexp.MustCompile(`(?i)\.zip$`),
+	regexp.MustCompile(`(?i)\.(tar|tar\.gz|tgz)$`),
+	regexp.MustCompile(`(?i)\.(go|mod|txt|md)$|^[^.]+$`),
 }
 
 // feedbackAddress returns the student's address in an LMS, and whether the student can be reached there. The address
@@ -89,15 +91,20 @@ func (s *Store) writeFeedbackArchive(b *GradeBook, v view, system lms.System) er
 		}
 
 		used = used || submitted
-		if to, ok := g.feedbackAddress(system); !ok {
+		to, ok := g.feedbackAddress(system)
+		if !ok {
 			unreached = append(unreached, formatStudents(g.student))
-		} else if readers[to] = append(readers[to], g); len(readers[to]) == 1 {
+			continue
+		}
+		readers[to] = append(readers[to], g)
+		if len(readers[to]) == 1 {
 			all = append(all, to)
 		}
 	}
 
 	if used && unreached != nil {
-		b.Notes = append(b.Notes, i18n.Sprintf("%s takes no feedback file for these students, so send them their folders in students/: %s",
+		b.Notes = append(b.Notes, i18n.Sprintf(
+			"%s takes no feedback file for these students, so send them their folders in students/: %s",
 			"%s 无法接收这些学生的反馈文件，请把 students/ 里各自的文件夹发给他们：%s", system, strings.Join(unreached, ", ")))
 	}
 
@@ -120,7 +127,8 @@ func (s *Store) writeFeedbackArchive(b *GradeBook, v view, system lms.System) er
 			if g.replayPage != "" && err == nil {
 				page, err = os.ReadFile(filepath.Join(s.dir, filepath.FromSlash(g.replayPage)))
 			}
-			if err := cmp.Or(err, w.Add(to.name, to.number, []lms.File{{Path: to.file, Name: to.file}}, text, page)); err != nil {
+			files := []lms.File{{Path: to.file, Name: to.file}}
+			if err := cmp.Or(err, w.Add(to.name, to.number, files, text, page)); err != nil {
 				return err
 			}
 		}
@@ -138,18 +146,21 @@ func (b *GradeBook) teamGrade(name string, members []*Grade) *Grade {
 	team.deductedDays = 0
 
 	samePoints := func(x, y countedPart) bool { return x.points.Final == y.points.Final }
-	if slices.ContainsFunc(members, func(m *Grade) bool { return !slices.EqualFunc(m.countedParts, g.countedParts, samePoints) }) {
+	differs := func(m *Grade) bool { return !slices.EqualFunc(m.countedParts, g.countedParts, samePoints) }
+	if slices.ContainsFunc(members, differs) {
 		all := b.folder.candidates(g.student)
 		team = *b.score(g.student, all[len(all)-1])
 		team.Final = team.Points
 		team.partsNotDue = g.partsNotDue
-		team.Steps = []i18n.Text{i18n.New("These are the points of the team's last submission. Your own grade is in the grade book.",
+		team.Steps = []i18n.Text{i18n.New(
+			"These are the points of the team's last submission. Your own grade is in the grade book.",
 			"这是小组最后一次提交的得分。你自己的成绩请看成绩册。")}
 		if team.record == g.record {
 			team.replayPage = g.replayPage
 		}
 	}
 
-	team.ID, team.Name = name, ""
+	team.ID = name
+	team.Name = ""
 	return &team
 }

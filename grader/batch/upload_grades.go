@@ -68,7 +68,8 @@ func checkUpload(r *roster.Roll, books []*lms.GradeBook, course *Course, lab *gr
 		if !slices.Contains(uploadSystems, book.System) {
 			continue
 		}
-		_, err := book.Upload(course.Assignment, course.assignmentNames(lab.Name), make([]*lms.Grade, len(book.People())), false)
+		noGrades := make([]*lms.Grade, len(book.People()))
+		_, err := book.Upload(course.Assignment, course.assignmentNames(lab.Name), noGrades, false)
 		var choose *lms.ColumnError
 		switch {
 		case errors.As(err, &choose) && choose.Wanted == "":
@@ -100,7 +101,8 @@ func (c *Course) namesColumn(column, lab string) bool {
 	if c.Assignment != "" {
 		return slices.Contains([]string{name, number, name + number}, table.Fold(c.Assignment))
 	}
-	return slices.Contains([]string{table.Fold(c.Title), table.Fold(lab), table.Fold(lab + " lab"), table.Fold(lab + " 实验")}, name)
+	defaults := []string{table.Fold(c.Title), table.Fold(lab), table.Fold(lab + " lab"), table.Fold(lab + " 实验")}
+	return slices.Contains(defaults, name)
 }
 
 // An lmsBook is a grade book of an LMS whose rows are matched to students.
@@ -129,7 +131,8 @@ func booksOf(r *roster.Roll, system lms.System) (all []lmsBook) {
 		if x.Book.System != system {
 			continue
 		}
-		b := lmsBook{x.Book, x.Students, x.InLast, x.Hash()[:12]}.filter(func(s *roster.Student) bool {
+		whole := lmsBook{GradeBook: x.Book, students: x.Students, inLastInput: x.InLast, exportID: x.Hash()[:12]}
+		b := whole.filter(func(s *roster.Student) bool {
 			isNewest := all == nil
 			missingSoFar := s != nil && !s.Removed && !seen[s]
 			return isNewest || missingSoFar
@@ -322,7 +325,8 @@ var isUpload = regexp.MustCompile(`^grades-(canvas|moodle)(-selected)?(-book\d+)
 // addUploads adds the files for one LMS to u.Uploads. If matchErr, the error of findUnmatched, is not nil, it adds a
 // note instead.
 func (u *uploader) addUploads(system lms.System, matchErr error) {
-	c, stem := u.folder.course, "grades-"+strings.ToLower(string(system))
+	c := u.folder.course
+	stem := "grades-" + strings.ToLower(string(system))
 	books := booksOf(u.folder.Roll, system)
 	exported := books != nil
 	if !exported {
@@ -354,7 +358,8 @@ func (u *uploader) addUploads(system lms.System, matchErr error) {
 	refilled := false
 	for _, b := range books {
 		file, err := u.fill(b, unknownGroups)
-		if err = cmp.Or(err, matchErr); err != nil && all == nil {
+		err = cmp.Or(err, matchErr)
+		if err != nil && all == nil {
 			u.Notes = append(u.Notes, i18n.Sprintf("%s was not written: %v", "没有写出 %s：%v", stem+".csv", err))
 			return
 		} else if err != nil {
@@ -364,7 +369,8 @@ func (u *uploader) addUploads(system lms.System, matchErr error) {
 		}
 
 		refilled = u.addToHistories(b, file) || refilled
-		if exported && system == lms.Canvas && !c.namesColumn(file.Assignment, u.Lab) && !slices.Contains(u.assumedColumns, file.Assignment) {
+		assumed := exported && system == lms.Canvas && !c.namesColumn(file.Assignment, u.Lab)
+		if assumed && !slices.Contains(u.assumedColumns, file.Assignment) {
 			u.assumedColumns = append(u.assumedColumns, file.Assignment)
 		}
 		all = addUpload(all, file, stem)
@@ -452,7 +458,9 @@ func (u *uploader) fill(b lmsBook, unknownGroups bool) (*Upload, error) {
 	file := &Upload{System: b.System, Upload: *out}
 	for i, change := range out.Changes {
 		if change.Outcome != "" {
-			file.Students = append(file.Students, StudentChange{b.students[i].ID, change, !grades[i].Submitted})
+			file.Students = append(file.Students, StudentChange{
+				ID: b.students[i].ID, Change: change, Nothing: !grades[i].Submitted,
+			})
 		}
 	}
 	slices.SortStableFunc(file.Students, func(x, y StudentChange) int { return strings.Compare(x.ID, y.ID) })

@@ -140,14 +140,17 @@ func (r *review) checkUploads(u *uploader) {
 	} else {
 		r.keepConfirmations("edited-in-lms", edited)
 	}
-	r.noteStudents(i18n.New("The upload replaces grades that someone may have entered in the grade book", "上传会替换一些可能是手工录入成绩册的成绩"),
+	r.noteStudents(i18n.New(
+		"The upload replaces grades that someone may have entered in the grade book",
+		"上传会替换一些可能是手工录入成绩册的成绩"),
 		i18n.New("To keep one, set the student's points in the course file, or name only the others: --replace-grades=STUDENTS",
 			"要保留某个成绩，请在课程文件里设置该学生的 points，或只列出其他学生：--replace-grades=STUDENTS"),
 		func(g *Grade) string { return u.overwritten[g.student] })
 
 	for _, column := range u.assumedColumns {
 		if !r.updateConfirmation(wholeClass, "guessed-column", column) {
-			r.addUnresolved(i18n.Sprintf("The grades go to the assignment %q, which is a guess. To choose one, set assignment to its full name in the course file",
+			r.addUnresolved(i18n.Sprintf(
+				"The grades go to the assignment %q, which is a guess. To choose one, set assignment to its full name in the course file",
 				"成绩会写入作业 %q，但这只是推测。要自己指定，请在课程文件里把 assignment 设为作业的全名", column).Add(confirmHint))
 		}
 	}

@@ -39,7 +39,8 @@ type Verification struct {
 
 // Verify grades a record's submission again with the same seeds and limits, and compares
 // everything in the record.
-func Verify(ctx context.Context, command []string, r *Record, files *Files, lab *grader.Lab, goRelease string) (*Verification, error) {
+func Verify(ctx context.Context, command []string, r *Record, files *Files, lab *grader.Lab,
+	goRelease string) (*Verification, error) {
 	v := &Verification{}
 	spec := r.Spec
 	note := func(what, was, is string) {
@@ -58,7 +59,8 @@ func Verify(ctx context.Context, command []string, r *Record, files *Files, lab 
 	spec.Hash = lab.Hash
 	spec.Lab = lab.Name
 	if files.Hash() != r.Submission {
-		v.Differences = append(v.Differences, fmt.Sprintf("the submission is another: the record says %s, this is %s", r.Submission, files.Hash()))
+		v.Differences = append(v.Differences,
+			fmt.Sprintf("the submission is another: the record says %s, this is %s", r.Submission, files.Hash()))
 	}
 
 	packed, err := packLab(lab)
@@ -121,7 +123,8 @@ func compareResults(lab *grader.Lab, was, is *grader.Result) *Verification {
 		v.Other = append(v.Other, fmt.Sprintf("grader: the result says %s, this is %s", was.Grader, is.Grader))
 	}
 	if was.LabHash != is.LabHash {
-		v.Other = append(v.Other, fmt.Sprintf("tests of the lab: the result says %.12s, these are %.12s", was.LabHash, is.LabHash))
+		v.Other = append(v.Other,
+			fmt.Sprintf("tests of the lab: the result says %.12s, these are %.12s", was.LabHash, is.LabHash))
 	}
 	if was.Go != is.Go {
 		v.Other = append(v.Other, fmt.Sprintf("Go: the result says %s, this is %s", was.Go, is.Go))
@@ -175,7 +178,8 @@ func (v *Verification) compareRecords(was, is *Record) {
 	if was.Result != nil && is.Result != nil {
 		v.compareResult(was.Result, is.Result)
 		if v.Left > 0 {
-			v.Differences = append(v.Differences, fmt.Sprintf("tests: graded again there are %d more than the record has", v.Left))
+			v.Differences = append(v.Differences,
+				fmt.Sprintf("tests: graded again there are %d more than the record has", v.Left))
 		}
 	}
 	if len(v.Differences) == 0 && len(v.Other) == 0 {
@@ -221,7 +225,8 @@ func (v *Verification) compareJSON(path string, was, is any) {
 	}
 
 	if !reflect.DeepEqual(was, is) {
-		v.Differences = append(v.Differences, fmt.Sprintf("%s: the record says %s, graded again it is %s", strings.TrimPrefix(path, "."), formatShort(was), formatShort(is)))
+		v.Differences = append(v.Differences, fmt.Sprintf("%s: the record says %s, graded again it is %s",
+			strings.TrimPrefix(path, "."), formatShort(was), formatShort(is)))
 	}
 }
 
@@ -246,7 +251,8 @@ func (v *Verification) compareResult(was, all *grader.Result) {
 		for k := range was.Parts[i].Tests {
 			t := &was.Parts[i].Tests[k]
 			if t.Part != was.Parts[i].Name {
-				v.Differences = append(v.Differences, fmt.Sprintf("%s/%s: it stands in the part %s", t.Part, t.Name, was.Parts[i].Name))
+				v.Differences = append(v.Differences,
+					fmt.Sprintf("%s/%s: it stands in the part %s", t.Part, t.Name, was.Parts[i].Name))
 			}
 			had[t.Part+"/"+t.Name] = true
 		}
@@ -293,7 +299,8 @@ func (v *Verification) compareResult(was, all *grader.Result) {
 	// grade --course rounds each part before adding them up, so accept that total too.
 	var points, most float64
 	for _, p := range is.Parts {
-		points, most = round(points+round(p.Points)), round(most+round(p.Max))
+		points = round(points + round(p.Points))
+		most = round(most + round(p.Max))
 	}
 	if v.lab == nil || was.Points != points {
 		v.comparePoints("points", was.Points, is.Points)
@@ -311,7 +318,8 @@ func (v *Verification) compareExtraTests(was, is *grader.Result) *grader.Result 
 	is, _ = course.Apply(v.lab, is, time.Time{})
 	for _, t := range was.Further {
 		var again *grader.TestResult
-		if i := slices.IndexFunc(is.Further, func(x grader.TestResult) bool { return x.Part == t.Part && x.Name == t.Name }); i >= 0 {
+		sameTest := func(x grader.TestResult) bool { return x.Part == t.Part && x.Name == t.Name }
+		if i := slices.IndexFunc(is.Further, sameTest); i >= 0 {
 			again = &is.Further[i]
 		}
 		v.compareTest(&t, again)

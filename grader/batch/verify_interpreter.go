@@ -41,7 +41,10 @@ func (v *Verification) Interpret(ctx context.Context, command []string, r *Recor
 		return err
 	}
 	job := Job{Submission: files.Hash(), Spec: r.Spec, Zip: files.Zip(), Lab: packed}
-	job.Spec.Grader, job.Spec.Hash, job.Spec.Lab, job.Spec.Go = Version(), lab.Hash, lab.Name, cmp.Or(goRelease, r.Spec.Go)
+	job.Spec.Grader = Version()
+	job.Spec.Hash = lab.Hash
+	job.Spec.Lab = lab.Name
+	job.Spec.Go = cmp.Or(goRelease, r.Spec.Go)
 
 	failed := failingRuns(r.Result)
 	v.Interpreted = make([]InterpretedRun, len(failed))
