@@ -170,7 +170,7 @@ func (r LateRules) dayBasedSetting() string {
 	return ""
 }
 
-// FeedbackRules control what students see.
+// FeedbackRules control the feedback that students receive.
 type FeedbackRules struct {
 	Lang  string `toml:"lang"`  // "en" or "zh"
 	Hints *int   `toml:"hints"` // the number of hint levels that students see; nil means 1

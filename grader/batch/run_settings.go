@@ -49,8 +49,8 @@ func (b *batchRun) openResults() error {
 		return err
 	}
 
-	// If no submission has run yet, perhaps because of a mistake in the lab, there is nothing to keep.
 	b.lab = o.Lab
+	// If no submission has run yet, perhaps because of a mistake in the lab, there is nothing to keep.
 	b.keepResults = o.Regrade == KeepResults && b.old.anyResult() != nil
 	if !b.keepResults || b.old.spec.Hash == o.Lab.Hash {
 		return nil

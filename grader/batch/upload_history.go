@@ -49,7 +49,7 @@ func (h uploadHistory) provenance(b lmsBook, cell string) provenance {
 	return uncertain
 }
 
-// lastBefore returns the index of the last grade that was written into another export than b, or 0 if there is none.
+// lastBefore returns the index of the last grade that was written into an export other than b, or 0 if there is none.
 func (h uploadHistory) lastBefore(b lmsBook) int {
 	for i, w := range slices.Backward(h[b.System]) {
 		if w.Export != b.exportID {

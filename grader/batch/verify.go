@@ -156,7 +156,7 @@ func testsOf(res *grader.Result) []grader.TestResult {
 	return tests
 }
 
-// compareValue records a difference under the label what if the two values are not equal.
+// compareValue adds a line to v.Differences if the two values differ. The first argument names the field.
 func (v *Verification) compareValue(what string, was, is any) {
 	if was != is {
 		v.Differences = append(v.Differences, fmt.Sprintf("%s: the record says %v, graded again it is %v", what, was, is))
