@@ -22,9 +22,9 @@ import (
 	"github.com/raftlab/raftlab/grader/corpus"
 )
 
-// variants writes n submissions that all differ: half of them are the correct
-// server in other words, half have a bug of the corpus.
-func variants(t testing.TB, dir string, n int) {
+// writeVariants writes n distinct submissions. Half of them are variants of the correct server, and half contain a
+// planted bug.
+func writeVariants(t testing.TB, dir string, n int) {
 	t.Helper()
 	correct := os.DirFS("../testdata/correct")
 	bugs, err := corpus.Load(os.DirFS("../testdata/bugs"))
@@ -49,12 +49,12 @@ func variants(t testing.TB, dir string, n int) {
 	}
 }
 
-// point is where a batch stood.
-type point struct {
+// A progressSample records the resources that a batch had used after Done gradings.
+type progressSample struct {
 	Done   int
 	CPU    float64 // seconds of processor time of all processes
 	Wall   float64 // seconds
-	Memory int64   // bytes that this process had at its peak
+	Memory int64   // the peak memory of this process, in bytes
 }
 
 var (
@@ -62,20 +62,20 @@ var (
 	benchMinutes = flag.Float64("minutes", 600, "stop the measurement after `N` minutes")
 )
 
-// TestBenchBatch is make bench-batch: the whole suite with default seeds on 200
-// variants.
+// TestBenchBatch implements make bench-batch. It runs all tests with the default seeds on 200 submissions.
 func TestBenchBatch(t *testing.T) {
 	dir := *benchDir
 	if dir == "" {
 		t.Skip("a measurement: make bench-batch")
 	}
+
 	const n, cores = 200, 2
 	if err := os.MkdirAll(dir, 0o777); err != nil {
 		t.Fatal(err)
 	}
 	subs := filepath.Join(dir, "submissions")
 	if _, err := os.Stat(subs); err != nil {
-		variants(t, subs, n)
+		writeVariants(t, subs, n)
 	}
 	class, err := FindStudents([]string{subs})
 	if err != nil {
@@ -88,16 +88,17 @@ func TestBenchBatch(t *testing.T) {
 	o.Player = true
 
 	curveFile := filepath.Join(dir, "curve.json")
-	var curve []point
+	var curve []progressSample
 	if b, err := os.ReadFile(curveFile); err == nil {
 		if err := json.Unmarshal(b, &curve); err != nil {
 			t.Fatal(err)
 		}
 	}
-	var before point // of all sittings before
+	var before progressSample // the totals of earlier, interrupted measurements
 	if len(curve) > 0 {
 		before = curve[len(curve)-1]
 	}
+
 	ctx, cancel := contextFor(t, *benchMinutes)
 	defer cancel()
 	var cpu float64
@@ -110,7 +111,7 @@ func TestBenchBatch(t *testing.T) {
 			begin, cpu = time.Now(), processorTime()
 		}
 		if p.Done > 0 {
-			curve = append(curve, point{p.Reused + p.Done, before.CPU + processorTime() - cpu, before.Wall + time.Since(begin).Seconds(), peakMemory()})
+			curve = append(curve, progressSample{p.Reused + p.Done, before.CPU + processorTime() - cpu, before.Wall + time.Since(begin).Seconds(), peakMemory()})
 		}
 	}
 	_, err = Run(ctx, o)
@@ -118,16 +119,17 @@ func TestBenchBatch(t *testing.T) {
 	if e := disk.Write(curveFile, b); e != nil {
 		t.Fatal(e)
 	}
+
 	done := 0
 	if len(curve) > 0 {
 		done = curve[len(curve)-1].Done
 	}
 	fmt.Printf("%d of %d graded, %s per submission: whole suite, default seeds, %d side by side, traces kept\n\n", done, n, "processor seconds", o.Workers)
 	fmt.Printf("%6s %10s %10s %12s %10s\n", "done", "cpu s", "cpu s each", "a core-minute", "wall s")
-	at := func(k int) (point, bool) {
-		i, found := slices.BinarySearchFunc(curve, k, func(p point, k int) int { return cmp.Compare(p.Done, k) })
+	at := func(k int) (progressSample, bool) {
+		i, found := slices.BinarySearchFunc(curve, k, func(p progressSample, k int) int { return cmp.Compare(p.Done, k) })
 		if !found {
-			return point{}, false
+			return progressSample{}, false
 		}
 		return curve[i], true
 	}
@@ -141,6 +143,7 @@ func TestBenchBatch(t *testing.T) {
 		fmt.Printf("\nnot done (%v): run it again to go on\n", err)
 		return
 	}
+
 	all, _ := at(n)
 	half, _ := at(n / 2)
 	fmt.Printf("\n%.1f submissions a minute on %d cores\n", cores*60*n/all.CPU, cores)
@@ -150,12 +153,12 @@ func TestBenchBatch(t *testing.T) {
 	fmt.Printf("this process: %d MiB at its peak\n", peakMemory()>>20)
 }
 
-// reportCosts prints what the gradings cost, from the results folder.
+// reportCosts prints the CPU time and memory of the gradings in a results folder.
 func reportCosts(t *testing.T, s *Store) {
 	var cpu []float64
 	var memory []int64
 	verdicts := make(map[Verdict]int)
-	for key := range records(t, s.dir) {
+	for key := range readRecords(t, s.dir) {
 		key = key[:len(key)-len(".json")]
 		r := s.Record(key)
 		if r == nil {
@@ -182,13 +185,13 @@ func reportCosts(t *testing.T, s *Store) {
 		cpu[0], cpu[len(cpu)/2], cpu[len(cpu)-1], memory[0]>>20, memory[len(memory)/2]>>20, memory[len(memory)-1]>>20, DefaultLimits().Memory>>20, verdicts)
 }
 
-var errSitting = errors.New("the sitting is over")
+var errTimeUp = errors.New("the sitting is over")
 
 func contextFor(t *testing.T, minutes float64) (context.Context, context.CancelFunc) {
-	return context.WithTimeoutCause(t.Context(), time.Duration(minutes*float64(time.Minute)), errSitting)
+	return context.WithTimeoutCause(t.Context(), time.Duration(minutes*float64(time.Minute)), errTimeUp)
 }
 
-// processorTime is that of this process and of all that it has waited for, in seconds.
+// processorTime returns the CPU time of this process and its finished children, in seconds.
 func processorTime() float64 {
 	sum := 0.0
 	for _, who := range []int{syscall.RUSAGE_SELF, syscall.RUSAGE_CHILDREN} {
@@ -200,7 +203,7 @@ func processorTime() float64 {
 	return sum
 }
 
-// peakMemory is the most that this process had, in bytes.
+// peakMemory returns the maximum resident set size of this process, in bytes.
 func peakMemory() int64 {
 	var u syscall.Rusage
 	if syscall.Getrusage(syscall.RUSAGE_SELF, &u) != nil {

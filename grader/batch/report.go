@@ -18,44 +18,49 @@ import (
 	"github.com/raftlab/raftlab/grader/report/export"
 )
 
-// Report writes the grade book, the feedback and the given formats into the results folder. It grades
-// nothing. now determines what is still hidden from students. The folder keeps a course from ReadCourse.
+// Report writes the grade book, the feedback and the given formats into the results folder. It runs no tests. now
+// determines which tests and seeds are still hidden from students. If c comes from ReadCourse, the folder stores it
+// for later commands.
 func Report(s *Store, c *Course, lab *grader.Lab, now time.Time, formats []export.Format) (*GradeBook, error) {
 	s, unlock, err := s.Lock(context.Background(), nil)
 	if err != nil {
 		return nil, err
 	}
 	defer unlock()
-	past := s.pastGrades("grades.json")
+
+	past := s.readPastBook("grades.json")
 	b, err := MakeGradeBook(s, c, lab)
 	if err != nil {
 		return nil, err
 	}
 	f := b.folder
-	if err := f.unanswered(); err != nil {
+	if err := f.ambiguityError(); err != nil {
 		return nil, err
 	}
-	course, err := s.courseFact(f.log, c)
+
+	course, err := s.newCourseVersion(f.log, c)
 	if err != nil {
 		return nil, err
 	}
-	f.log = f.log.Add(ledger.Entry{Home: absolute(s.dir), Course: course}, time.Now())
+	f.log = f.log.Add(ledger.Entry{Home: absolutePath(s.dir), Course: course}, time.Now())
 	if err := f.save(); err != nil {
 		return nil, err
 	}
 
+	// Tests stay hidden until the latest deadline of any student, including students who have no grade yet.
 	var extended time.Time
-	for _, student := range enrolled(f.Roll) { // also those without a grade
+	for _, student := range enrolledStudents(f.Roll) {
 		for _, p := range lab.Parts {
-			extended = later(extended, f.dueFor([]*roster.Student{student}, p))
+			extended = laterTime(extended, f.teamDeadline([]*roster.Student{student}, p))
 		}
 	}
-	v := c.viewOf(now, extended)
+	v := c.studentView(now, extended)
 	for _, g := range b.Students {
-		g.notDue = f.notDue(g, now)
+		g.partsNotDue = f.partsNotDue(g, now)
 	}
+
 	b.Notes = append(b.Notes, b.Class.Notes...)
-	uploads, err := s.uploads(b, past, v, now)
+	uploads, err := s.writeUploads(b, past, v, now)
 	if err != nil {
 		return nil, err
 	}
@@ -63,50 +68,55 @@ func Report(s *Store, c *Course, lab *grader.Lab, now time.Time, formats []expor
 	if err := s.review(b, uploads, lab, past, now); err != nil {
 		return nil, err
 	}
-	if err := s.compare(b, past); err != nil {
+
+	if err := s.recordChanges(b, past); err != nil {
 		return nil, err
 	}
 	if err := s.writeFiles(b, lab, v, formats); err != nil {
 		return nil, err
 	}
 	b.noteCopies(past)
-	// This comes last, so that the command after an interrupted one still lists the changes.
-	b.wrote("grades.json")
+
+	// Write grades.json last. If this command is interrupted, the next one then still lists the changed grades.
+	b.listFile("grades.json")
 	return b, disk.Create(filepath.Join(s.dir, "grades.json"), b.writeJSON)
 }
 
 func (s *Store) writeFiles(b *GradeBook, lab *grader.Lab, v view, formats []export.Format) error {
-	b.wrote("grades.csv")
+	b.listFile("grades.csv")
 	if err := disk.Write(filepath.Join(s.dir, "grades.csv"), b.CSV()); err != nil {
 		return err
 	}
 	if err := s.writeLists(b); err != nil {
 		return err
 	}
-	if err := s.similar(b, b.folder.course, lab); err != nil {
+	if err := s.detectCopies(b, b.folder.course, lab); err != nil {
 		return err
 	}
+
 	current := make(map[string]bool)
 	for _, g := range b.Students {
-		if err := cmp.Or(s.feedback(g, v, b), s.interview(g, v, b)); err != nil {
+		if err := cmp.Or(s.writeFeedback(g, v, b), s.writeInterview(g, v, b)); err != nil {
 			return err
 		}
-		for _, name := range []string{"students/" + g.ID, "gradescope/" + g.ID + ".json", g.interview} {
+		for _, name := range []string{"students/" + g.ID, "gradescope/" + g.ID + ".json", g.interviewPage} {
 			current[strings.ToLower(table.Clean(name))] = true
 		}
 	}
 	if err := s.removeOutdated(current); err != nil {
 		return err
 	}
+
 	for _, system := range lms.FeedbackSystems {
-		if err := s.returnFeedback(b, v, system); err != nil {
+		if err := s.writeFeedbackArchive(b, v, system); err != nil {
 			return err
 		}
 	}
 	return s.export(b, v, formats)
 }
 
-// removeOutdated removes the files of former students and submissions. current has the others, in lowercase.
+// removeOutdated deletes the per-student files that this Report did not produce, such as the feedback of removed
+// students. current contains the paths to keep, in lowercase.
 func (s *Store) removeOutdated(current map[string]bool) error {
 	for _, pattern := range []string{"students/*/feedback.txt", "gradescope/*.json", "interviews/*.html"} {
 		names, _ := fs.Glob(os.DirFS(s.dir), pattern) // the pattern is valid
@@ -123,19 +133,24 @@ func (s *Store) removeOutdated(current map[string]bool) error {
 	return nil
 }
 
-// compare lists the changes since the last grade book, and adds the points that students had before any
-// last changed. The grade book of that time is kept in grades.previous.json.
-func (s *Store) compare(b *GradeBook, past *pastBook) error {
+// recordChanges sets b.Changes and each grade's previousFinal. If any grade changed, it first saves the old
+// grades.json as grades.previous.json. Otherwise it reads previousFinal from that file, so that repeating a command
+// doesn't erase the comparison.
+func (s *Store) recordChanges(b *GradeBook, past *pastBook) error {
 	b.Changes = b.changesSince(past)
 	if len(b.Changes) == 0 {
-		past = s.pastGrades("grades.previous.json")
-	} else if err := disk.Copy(filepath.Join(s.dir, "grades.previous.json"), filepath.Join(s.dir, "grades.json")); err != nil {
-		return err
+		past = s.readPastBook("grades.previous.json")
+	} else {
+		err := disk.Copy(filepath.Join(s.dir, "grades.previous.json"), filepath.Join(s.dir, "grades.json"))
+		if err != nil {
+			return err
+		}
 	}
-	before := past.graded()
+
+	before := past.gradesByID()
 	for _, g := range b.Students {
 		if was := before[g.ID]; was != nil {
-			g.before = &was.Final
+			g.previousFinal = &was.Final
 		}
 	}
 	return nil

@@ -18,7 +18,7 @@ import (
 	"github.com/raftlab/raftlab/internal/tier"
 )
 
-// TestMain makes the test's own program the one that grades.
+// TestMain lets the test binary also act as the child processes that the tests start.
 func TestMain(m *testing.M) {
 	if len(os.Args) > 1 && os.Args[1] == "serve-one-grading" {
 		if dir, err := os.UserCacheDir(); err == nil && !slices.Contains(os.Args, "without-cache") {
@@ -30,16 +30,16 @@ func TestMain(m *testing.M) {
 		}
 		os.Exit(0)
 	}
-	if len(os.Args) > 1 && os.Args[1] == "run-one-command" { // see kill
-		fmt.Println()
-		command(os.Args[2], os.Args[3:]...)
+	if len(os.Args) > 1 && os.Args[1] == "run-one-command" { // started by runAndKill
+		fmt.Println() // signals to the parent that the process is up
+		runCommand(os.Args[2], os.Args[3:]...)
 		os.Exit(0)
 	}
 	os.Exit(m.Run())
 }
 
-// short is a course with two quick tests' worth of work.
-func short() *Course {
+// shortCourse returns a course that grades quickly: only the part election, with one seed.
+func shortCourse() *Course {
 	return &Course{Parts: []string{"election"}, Seeds: SeedRules{Count: 1}}
 }
 
@@ -57,7 +57,7 @@ func options(t testing.TB, students []Student, out string) Options {
 	return o
 }
 
-// mockOptions returns the options of a batch whose test supplies the class, and an Executor that compiles nothing.
+// mockOptions returns the options of a batch that compiles nothing. The caller must set Class and a fake Executor.
 func mockOptions(t testing.TB, out string) Options {
 	t.Helper()
 	lab, err := OpenLab("")
@@ -68,11 +68,11 @@ func mockOptions(t testing.TB, out string) Options {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return Options{Course: short(), Lab: lab, Store: store, Workers: 2}
+	return Options{Course: shortCourse(), Lab: lab, Store: store, Workers: 2}
 }
 
-// edited writes the correct server with edits as a submission.
-func edited(t testing.TB, dir string, edits ...string) {
+// writeServer copies the correct server to dir. edits are pairs of old and new text to replace in raft.go.
+func writeServer(t testing.TB, dir string, edits ...string) {
 	t.Helper()
 	if err := os.CopyFS(dir, os.DirFS("../testdata/correct")); err != nil {
 		t.Fatal(err)
@@ -94,8 +94,8 @@ func edited(t testing.TB, dir string, edits ...string) {
 	}
 }
 
-// records reads all records of a results folder.
-func records(t testing.TB, dir string) map[string][]byte {
+// readRecords reads all records of a results folder.
+func readRecords(t testing.TB, dir string) map[string][]byte {
 	t.Helper()
 	all := make(map[string][]byte)
 	entries, err := os.ReadDir(filepath.Join(dir, "records"))
@@ -112,7 +112,7 @@ func records(t testing.TB, dir string) map[string][]byte {
 	return all
 }
 
-func same(t testing.TB, got, want map[string][]byte) {
+func checkSameFiles(t testing.TB, got, want map[string][]byte) {
 	t.Helper()
 	if len(got) != len(want) {
 		t.Errorf("%d records, expected %d", len(got), len(want))
@@ -124,16 +124,15 @@ func same(t testing.TB, got, want map[string][]byte) {
 	}
 }
 
-// A batch gives each student one verdict, grades equal submissions once, and
-// when run again does nothing; broken off and begun again, or in shards that are
-// merged, it comes to the same bytes.
+// A batch gives each student one verdict, grades identical submissions once, and grades nothing when it is repeated.
+// An interrupted and resumed batch produces identical records, and so do merged shards.
 func TestBatch(t *testing.T) {
 	subs := t.TempDir()
-	edited(t, filepath.Join(subs, "ann"))
-	edited(t, filepath.Join(subs, "bob"))
-	edited(t, filepath.Join(subs, "cy"), "package raft", "package raft\n\nimport _ \"net\"")
-	edited(t, filepath.Join(subs, "di"), "func Make(", "var x int = \"\"\n\nfunc Make(")
-	edited(t, filepath.Join(subs, "ed"), "func Make(", "func init() { panic(\"no\") }\n\nfunc Make(")
+	writeServer(t, filepath.Join(subs, "ann"))
+	writeServer(t, filepath.Join(subs, "bob"))
+	writeServer(t, filepath.Join(subs, "cy"), "package raft", "package raft\n\nimport _ \"net\"")
+	writeServer(t, filepath.Join(subs, "di"), "func Make(", "var x int = \"\"\n\nfunc Make(")
+	writeServer(t, filepath.Join(subs, "ed"), "func Make(", "func init() { panic(\"no\") }\n\nfunc Make(")
 	os.Mkdir(filepath.Join(subs, "flo"), 0o777)
 	os.WriteFile(filepath.Join(subs, "gus.zip"), []byte("hello"), 0o666)
 	class, err := FindStudents([]string{subs})
@@ -169,15 +168,15 @@ func TestBatch(t *testing.T) {
 			t.Errorf("%s has no reason", g.ID)
 		}
 	}
-	first := records(t, out)
+	first := readRecords(t, out)
 
 	s, err = Run(t.Context(), o)
 	if err != nil || s.Graded != 0 || s.Reused != 5 {
 		t.Errorf("run again: %+v %v", s, err)
 	}
-	same(t, records(t, out), first)
+	checkSameFiles(t, readRecords(t, out), first)
 
-	// Broken off after the first grading, with half a record left behind.
+	// Interrupt a batch after the first grading, leave a truncated record behind, and resume.
 	broken := t.TempDir()
 	o = options(t, students, broken)
 	o.Workers = 1
@@ -192,7 +191,7 @@ func TestBatch(t *testing.T) {
 		t.Error("a batch that was broken off says that it is done")
 	}
 	for name := range first {
-		if p := filepath.Join(broken, "records", name); len(records(t, broken)[name]) == 0 {
+		if p := filepath.Join(broken, "records", name); len(readRecords(t, broken)[name]) == 0 {
 			os.WriteFile(p, first[name][:len(first[name])/2], 0o666)
 			break
 		}
@@ -201,9 +200,9 @@ func TestBatch(t *testing.T) {
 	if _, err := Run(t.Context(), o); err != nil {
 		t.Fatal(err)
 	}
-	same(t, records(t, broken), first)
+	checkSameFiles(t, readRecords(t, broken), first)
 
-	// In three shards, merged.
+	// Grade in three shards and merge them.
 	var shards []string
 	for i := 1; i <= 3; i++ {
 		dir := t.TempDir()
@@ -229,13 +228,13 @@ func TestBatch(t *testing.T) {
 	if _, err := Merge(store, shards); err != nil {
 		t.Fatal(err)
 	}
-	same(t, records(t, merged), first)
+	checkSameFiles(t, readRecords(t, merged), first)
 	book, err = MakeGradeBook(store, o.Course, o.Lab)
 	if err != nil || len(book.Missing) != 0 {
 		t.Errorf("missing after all is merged: %v %v", book.Missing, err)
 	}
 
-	// Verification: as it is, and after somebody raised a grade.
+	// Verify a record, first unchanged and then after tampering with it.
 	for name := range first {
 		r := o.Store.Record(strings.TrimSuffix(name, ".json"))
 		if r.Verdict != Graded || r.Result.Status != "passed" {
@@ -258,7 +257,7 @@ func TestBatch(t *testing.T) {
 	}
 }
 
-// A results folder is never made of somebody's other files.
+// OpenStore rejects a folder that contains unrelated files.
 func TestStoreRefusesOtherFolders(t *testing.T) {
 	dir := t.TempDir()
 	os.WriteFile(filepath.Join(dir, "thesis.tex"), nil, 0o666)
@@ -267,7 +266,7 @@ func TestStoreRefusesOtherFolders(t *testing.T) {
 	}
 }
 
-// What a writer that was killed has left is removed, what may be being written is not.
+// OpenStore removes old temporary files, but keeps recent ones, which another process may still be writing.
 func TestStoreSweepsOldLeftovers(t *testing.T) {
 	dir := t.TempDir()
 	if _, err := OpenStore(dir); err != nil {
@@ -309,7 +308,7 @@ func FuzzParseRecord(f *testing.F) {
 // Package exec copies a process's output with io.Copy, which prefers ReadFrom to Write.
 func TestOutputOfChildIsLimited(t *testing.T) {
 	output := func() io.Reader { return io.LimitReader(bytes.NewReader(make([]byte, 100)), 100) }
-	errs := &head{max: 10}
+	errs := &prefixWriter{max: 10}
 	io.Copy(errs, output())
 	if errs.buf.Len() != 10 {
 		t.Errorf("kept %d bytes, expected 10", errs.buf.Len())

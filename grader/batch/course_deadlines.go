@@ -1,0 +1,185 @@
+package batch
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+	_ "time/tzdata" // Windows and small containers have no time zones
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/grader/batch/internal/policy"
+	"github.com/raftlab/raftlab/grader/batch/table"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/script"
+)
+
+// readDeadlines parses the time zone and the deadlines of the course.
+func (c *Course) readDeadlines() (err error) {
+	if c.TimeZone != "" {
+		c.zone, err = time.LoadLocation(c.TimeZone)
+		if err != nil || c.TimeZone == "Local" {
+			return &CourseError{Key: "time_zone", Msg: i18n.Sprintf(
+				"expected a time zone such as America/New_York, found %q", "应为时区，例如 Asia/Shanghai，实为 %q", c.TimeZone)}
+		}
+	}
+
+	c.Due.Time, err = c.readTime(c.When)
+	if err != nil {
+		return &CourseError{Key: "due", Msg: i18n.Message(err)}
+	}
+	c.deadlines, err = c.readTimes("deadlines", c.Deadlines)
+	return err
+}
+
+func (c *Course) readTimes(key string, all map[string]any) (map[string]time.Time, error) {
+	times := make(map[string]time.Time)
+	for _, name := range slices.Sorted(maps.Keys(all)) {
+		var err error
+		times[name], err = c.readTime(all[name])
+		if err != nil {
+			return nil, &CourseError{Key: key + "." + name, Msg: i18n.Message(err)}
+		}
+	}
+	return times, nil
+}
+
+// readTime parses a TOML date-time or a string. The value needs a UTC offset unless the course sets time_zone. nil
+// yields the zero time.
+func (c *Course) readTime(when any) (time.Time, error) {
+	if t, ok := when.(time.Time); ok || when == nil {
+		return t, nil
+	}
+	text := fmt.Sprint(when)
+	if _, local, _ := table.Time(text); local != "" && c.zone != nil {
+		return time.ParseInLocation(table.Local, local, c.zone)
+	}
+	return parseTime(text)
+}
+
+// validateDeadlines checks that the keys of all "deadlines" and "attempts" tables are parts of the lab. If any part
+// has a separate deadline, it also checks that every graded part has a deadline.
+func (c *Course) validateDeadlines(file string, lab *grader.Lab) error {
+	tables := map[string][]string{"deadlines": slices.Sorted(maps.Keys(c.deadlines))}
+	for id, s := range c.Students {
+		tables["students."+id+".deadlines"] = slices.Sorted(maps.Keys(s.deadlines))
+		tables["students."+id+".attempts"] = slices.Sorted(maps.Keys(s.Attempts))
+	}
+	for _, key := range slices.Sorted(maps.Keys(tables)) {
+		for _, name := range tables[key] {
+			if !slices.ContainsFunc(lab.Parts, func(p *script.Part) bool { return p.HasName(name) }) {
+				return &CourseError{File: file, Key: key, Msg: i18n.Sprintf(
+					"the lab %s has no part %q",
+					"实验 %s 没有部分 %q", lab.Name, name)}
+			}
+		}
+	}
+
+	for _, p := range lab.Parts {
+		if len(c.deadlines) > 0 && c.deadline(p).IsZero() && c.gradesPart(p) {
+			return &CourseError{File: file, Key: "deadlines", Msg: i18n.Sprintf(
+				"the part %s has no deadline. Add one, or set due", "部分 %s 没有截止时间。请加上，或设置 due", p.Name)}
+		}
+	}
+	return nil
+}
+
+// allDeadlines returns the course's deadlines without extensions, the earliest first.
+func (c *Course) allDeadlines() []time.Time {
+	all := append(slices.Collect(maps.Values(c.deadlines)), c.Due.Time)
+	slices.SortFunc(all, func(a, b time.Time) int { return cmp.Or(a.Compare(b), utcOffset(a)-utcOffset(b)) })
+	return slices.DeleteFunc(all, time.Time.IsZero)
+}
+
+func (c *Course) hasDeadline() bool { return !c.Due.IsZero() || len(c.deadlines) > 0 }
+
+func (c *Course) hasLatePenalty() bool { return c.Late.PerDay != 0 || c.Late.MaxDays != 0 }
+
+// needsTimes reports whether submission times can affect grades. With per-part deadlines they can even without a late
+// penalty, because they decide which attempt counts for a part.
+func (c *Course) needsTimes() bool { return c.hasLatePenalty() || len(c.deadlines) > 0 }
+
+// timeForPart looks up a part in times, by its name and then by its aliases. It returns zero if the part is missing.
+func timeForPart(times map[string]time.Time, p *script.Part) time.Time {
+	for _, name := range append([]string{p.Name}, slices.Sorted(maps.Keys(times))...) {
+		if t, ok := times[name]; ok && p.HasName(name) {
+			return t
+		}
+	}
+	return time.Time{}
+}
+
+// deadline returns a part's deadline without extensions, or zero if it has none.
+func (c *Course) deadline(p *script.Part) time.Time {
+	return cmp.Or(timeForPart(c.deadlines, p), c.Due.Time)
+}
+
+func laterTime(a, b time.Time) time.Time {
+	if b.After(a) {
+		return b
+	}
+	return a
+}
+
+// utcOffset returns the offset of t in seconds east of UTC.
+func utcOffset(t time.Time) int {
+	_, seconds := t.Zone() // t.Location would not do, because it can be this machine's time zone
+	return seconds
+}
+
+// differByDST reports whether the UTC offsets of a and b differ by one hour, as daylight saving time would cause.
+func differByDST(a, b time.Time) bool {
+	return utcOffset(a)-utcOffset(b) == 3600 || utcOffset(b)-utcOffset(a) == 3600
+}
+
+// resolveTime converts a timestamp from an input file to a time. A timestamp without a zone is read in the course's
+// time zone. If the course sets none, it gets the UTC offset of the nearest deadline or extension. If there is no
+// deadline either, it is read as UTC, and ok is false.
+func (c *Course) resolveTime(s ledger.Stamp, extensions ...time.Time) (t time.Time, ok bool) {
+	t, err := time.ParseInLocation(table.Local, s.Local, cmp.Or(c.zone, time.UTC))
+	if err != nil {
+		// The timestamp already has a zone, or it is empty.
+		return s.Time, true
+	}
+	if c.zone != nil || !c.hasDeadline() {
+		return t, c.zone != nil
+	}
+
+	// An extension's offset is used only if it suggests that the clocks changed after the first deadline.
+	all := c.allDeadlines()
+	for _, x := range extensions {
+		if differByDST(x, all[0]) {
+			all = append(all, x)
+		}
+	}
+	nearest := slices.MinFunc(all, func(a, b time.Time) int { return cmp.Compare(a.Sub(t).Abs(), b.Sub(t).Abs()) })
+	zoneOffset := utcOffset(nearest)
+	return t.Add(-time.Duration(zoneOffset) * time.Second).In(time.FixedZone("", zoneOffset)), true
+}
+
+// formatTime formats a time for messages, in the course's time zone if there is one.
+func (c *Course) formatTime(t time.Time) string {
+	return t.In(cmp.Or(c.zone, t.Location())).Format("2006-01-02 15:04 -07:00")
+}
+
+func (c *Course) latePolicy() policy.Late {
+	return policy.Late{
+		Grace:    c.Late.Grace.Duration,
+		PerDay:   c.Late.PerDay,
+		MaxDays:  c.Late.MaxDays,
+		FreeDays: c.Late.FreeDays,
+		Zone:     c.zone,
+	}
+}
+
+// hidesTestsAt reports whether hidden tests are still withheld from students at the time now. They are withheld until
+// the last deadline or extension in the class has passed, plus the free late days.
+func (c *Course) hidesTestsAt(now time.Time, extensions ...time.Time) bool {
+	all := append(c.allDeadlines(), extensions...)
+	for _, s := range c.Students {
+		all = append(slices.AppendSeq(all, maps.Values(s.deadlines)), s.due)
+	}
+	return c.hasDeadline() && now.Before(c.latePolicy().End(slices.MaxFunc(all, time.Time.Compare), c.Late.FreeDays))
+}

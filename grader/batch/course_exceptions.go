@@ -1,0 +1,209 @@
+package batch
+
+import (
+	"fmt"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/grader/batch/table"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/script"
+)
+
+// TestRules change how tests count for the whole class. The lists contain patterns for parts and tests, such as
+// "election" or "election/two_*".
+type TestRules struct {
+	Drop      []string `toml:"drop"`       // tests that neither count nor appear in feedback
+	FullMarks []string `toml:"full_marks"` // tests whose points every graded submission gets
+	// EnforceAdvice lists tests that fail if they produce advice, which is a remark that normally costs no points.
+	EnforceAdvice []string `toml:"enforce_advice"`
+	// Further controls the extra tests, which have no counterpart in MIT's lab of the course year. With "advice", they
+	// cost no points. The default is "count".
+	Further string `toml:"further"`
+}
+
+// StudentRules are the exceptions for one student.
+type StudentRules struct {
+	When      any            `toml:"due"`       // an extension, in the format of Course.When
+	Points    *float64       `toml:"points"`    // replaces the final points
+	Reason    string         `toml:"reason"`    // required; students never see it
+	Adjust    float64        `toml:"adjust"`    // is added to the final points
+	Deadlines map[string]any `toml:"deadlines"` // extensions for single parts
+	Attempt   string         `toml:"attempt"`   // the ID of the attempt that counts for all parts
+
+	// The next three fields correct single attempts. attempts.csv lists the attempt IDs.
+	Attempts  map[string]string   `toml:"attempts"`  // the ID of the attempt that counts, by part
+	Submitted map[string]any      `toml:"submitted"` // submission times by attempt ID, in the format of When
+	Team      map[string][]string `toml:"team"`      // all team members, by attempt ID
+	// SameAs names another account of the student, whose attempts are joined with this account's.
+	SameAs string `toml:"same_as"`
+
+	submitted map[string]time.Time // Submitted, parsed
+	due       time.Time            // When, parsed; zero without an extension
+	deadlines map[string]time.Time // Deadlines, parsed
+}
+
+// readExceptions parses the extensions, and rejects exceptions without a reason.
+func (c *Course) readExceptions() error {
+	for _, id := range slices.Sorted(maps.Keys(c.Students)) {
+		s := c.Students[id]
+		delete(c.Students, id)
+		c.Students[table.Clean(id)] = s // macOS writes accents as separate characters
+	}
+
+	for _, id := range slices.Sorted(maps.Keys(c.Students)) {
+		s := c.Students[id]
+		key := "students." + id
+		var err error
+		s.due, err = c.readTime(s.When)
+		if err != nil {
+			return &CourseError{Key: key, Msg: i18n.Message(err)}
+		}
+		s.deadlines, err = c.readTimes(key+".deadlines", s.Deadlines)
+		if err != nil {
+			return err
+		}
+		s.submitted, err = c.readTimes(key+".submitted", s.Submitted)
+		if err != nil {
+			return err
+		}
+
+		switch {
+		case len(s.Attempts) > 0 && len(c.deadlines) == 0:
+			return &CourseError{Key: key, Msg: i18n.New(
+				"the course has no [deadlines], so choose one attempt for all parts with attempt",
+				"课程没有 [deadlines]，请用 attempt 为所有部分选择同一次提交")}
+		case len(s.deadlines) > 0 && len(c.deadlines) == 0:
+			return &CourseError{Key: key, Msg: i18n.New(
+				"the course has no [deadlines], so write the extension as due",
+				"课程没有 [deadlines]，请用 due 写延期")}
+		case !s.due.IsZero() && len(c.deadlines) > 0 && !s.due.After(c.allDeadlines()[0]):
+			return &CourseError{Key: key, Msg: i18n.New("the extension ends before the first deadline", "延期的时间早于第一个截止时间")}
+		case s.Adjust != 0 && s.Points != nil:
+			return &CourseError{Key: key, Msg: i18n.New("set either points or adjust, not both", "points 和 adjust 只能设置一个")}
+		case isOutOfRange(&s.Adjust, -1e6, 1e6):
+			return &CourseError{Key: key, Msg: i18n.Sprintf("points can't be %g", "分值不能是 %g", s.Adjust)}
+		case s.Attempt != "" && len(s.Attempt) < 8:
+			return &CourseError{Key: key, Msg: i18n.New(
+				"attempt must be the 8 characters that --explain shows",
+				"attempt 必须是 --explain 显示的 8 个字符")}
+		}
+		if strings.TrimSpace(s.Reason) == "" {
+			return &CourseError{Key: key, Msg: i18n.New("an exception needs a reason", "例外情况需要写明 reason")}
+		}
+		if isOutOfRange(s.Points, 0, 1e6) {
+			return &CourseError{Key: key, Msg: i18n.Sprintf("points can't be %g", "分值不能是 %g", *s.Points)}
+		}
+	}
+	return nil
+}
+
+// matchesTest reports whether one of the patterns matches a test or its part.
+//
+// Patterns that were written for earlier releases keep working. A test that moved from part a to part b still matches
+// "a/name", but not "a" or "a/*". A test that replaced another one matches the old test's full name, without
+// wildcards.
+func matchesTest(patterns []string, t *script.Test) bool {
+	return slices.ContainsFunc(patterns, func(pattern string) bool {
+		names := t.Names()
+		if strings.HasSuffix(pattern, "/*") {
+			names = names[:1]
+		}
+		if slices.Contains(t.Replaces, pattern) {
+			return true
+		}
+		return slices.ContainsFunc(append(names, t.Part.Name), func(name string) bool {
+			ok, _ := path.Match(pattern, name)
+			return ok
+		})
+	})
+}
+
+// validatePatterns checks that each pattern matches a test. Otherwise a typo would reveal a test that should be
+// hidden, or count a test that should be dropped.
+func validatePatterns(file, key string, patterns []string, lab *grader.Lab) error {
+	for _, pattern := range patterns {
+		if !slices.ContainsFunc(lab.Parts, func(p *script.Part) bool {
+			return slices.ContainsFunc(p.Tests,
+				func(t *script.Test) bool { return matchesTest([]string{pattern}, t) })
+		}) {
+			return &CourseError{File: file, Key: key, Msg: i18n.Sprintf(
+				"the lab %s has no part or test %q. Write a part's name as in grade list, and a test as part/test",
+				"实验 %s 没有部分或测试 %q。部分请写 grade list 里的名称，测试请写成“部分/测试”", lab.Name, pattern)}
+		}
+	}
+	return nil
+}
+
+// findExceptions matches each [students.NAME] table of the course file to a student, fills f.exceptions, and applies
+// the corrections to attempts.
+func (f *folder) findExceptions() {
+	f.exceptions = make(map[*roster.Student]*StudentRules)
+	for _, name := range slices.Sorted(maps.Keys(f.course.Students)) {
+		r := f.course.Students[name]
+		s, err := f.Find(name)
+		switch {
+		case err != nil:
+		case s == nil || s.Removed:
+			f.unknownNames = append(f.unknownNames, name)
+		case f.exceptions[s] != nil:
+			err = i18n.Errorf("%s also has exceptions under another name. Combine them", "%s 在另一个名称下也有例外。请合并", s.ID)
+		default:
+			f.exceptions[s] = r
+		}
+		f.addSettingError("students."+name, err)
+	}
+	f.applyCorrections()
+}
+
+// addSettingError adds an error about the setting key to f.Questions, which makes the command fail. It does nothing if
+// err is nil.
+func (f *folder) addSettingError(key string, err error) {
+	if err != nil {
+		f.Questions = append(f.Questions, (&CourseError{Key: key, Msg: i18n.Message(err)}).Message())
+	}
+}
+
+// applyExceptions applies the student's settings "points" and "adjust" to g.Final, and describes all of the student's
+// exceptions in g.Exceptions.
+func (f *folder) applyExceptions(g *Grade) {
+	r := f.exceptions[g.student]
+	if r == nil {
+		return
+	}
+
+	note := func(t i18n.Text) { g.Exceptions = append(g.Exceptions, i18n.Sprintf("%s: %s", "%s：%s", t, r.Reason)) }
+	for _, due := range append(slices.SortedFunc(maps.Values(r.deadlines), time.Time.Compare), r.due) {
+		if !due.IsZero() {
+			note(i18n.Sprintf("extension until %s", "延期至 %s", f.course.formatTime(due)))
+		}
+	}
+	if r.Attempt != "" {
+		note(i18n.Sprintf("submission %s", "提交 %s", r.Attempt))
+	}
+	for _, t := range r.describeCorrections(f.course) {
+		note(t)
+	}
+
+	var step i18n.Text
+	switch before := g.Final; {
+	case r.Points != nil:
+		g.Final = *r.Points
+		step = i18n.Sprintf("%s points instead of %s", "%s 分，而不是 %s 分", twoDecimals(g.Final), twoDecimals(before))
+	case r.Adjust != 0:
+		g.Final = max(0, round(before+r.Adjust))
+		step = formatChange(i18n.Sprintf("adjusted by %s", "调整 %s 分", fmt.Sprintf("%+g", r.Adjust)), before, g.Final)
+	default:
+		return
+	}
+	g.Steps = append(g.Steps, step)
+	note(step)
+}
+
+// hasPersonalPoints reports whether the instructor set or adjusted this student's points.
+func (g *Grade) hasPersonalPoints() bool { return len(g.Steps) > g.teamSteps }

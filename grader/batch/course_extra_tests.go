@@ -1,0 +1,111 @@
+package batch
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/script"
+)
+
+// This file handles extra tests, which have no counterpart in MIT's lab. With tests.further = "advice" in the course
+// file, they are advisory: students see their failures but lose no points. The course file must then set the course
+// year, which determines the extra tests. Detecting the year would let a submission choose which tests cost points.
+
+// The values of TestRules.Further.
+const (
+	extraCount  = "count"
+	extraAdvice = "advice"
+)
+
+// isAdvisory reports whether t is an extra test that costs no points in this course.
+func (c *Course) isAdvisory(lab *grader.Lab, t *script.Test) bool {
+	return c.Tests.Further == extraAdvice && !lab.InCourse(t, c.Profile)
+}
+
+// labPoints returns the points that the lab gives a test. The points of a part's advisory tests are distributed
+// proportionally among its other tests, so that the part keeps its total.
+func (c *Course) labPoints(lab *grader.Lab, t *script.Test) float64 {
+	all, counted := 0.0, 0.0
+	for _, other := range t.Part.Tests {
+		all += other.Points
+		if !c.isAdvisory(lab, other) {
+			counted += other.Points
+		}
+	}
+	if counted == all || counted == 0 {
+		return t.Points
+	}
+	return t.Points * all / counted
+}
+
+// validateExtraTests returns an error if all tests of the lab are advisory, or if the setting "parts" or "points"
+// names a part or test that is entirely advisory.
+func (c *Course) validateExtraTests(file string, lab *grader.Lab) error {
+	if c.Tests.Further != extraAdvice {
+		return nil
+	}
+
+	var counted []*script.Test
+	for _, p := range lab.Parts {
+		tests := slices.DeleteFunc(slices.Clone(p.Tests), func(t *script.Test) bool { return c.isAdvisory(lab, t) })
+		counted = append(counted, tests...)
+	}
+	if len(counted) == 0 {
+		return &CourseError{File: file, Key: "tests.further", Msg: i18n.Sprintf(
+			"%s has none of the tests of the lab %s, so nothing would count. Choose another lab or edition, or remove the setting",
+			"%s 没有实验 %s 的任何一项测试，所以没有测试可以计分。请换一个实验或 edition，或删除这项设置", c.Profile, lab.Name)}
+	}
+
+	for _, list := range []struct {
+		key   string
+		names []string
+	}{{"parts", c.Parts}, {"points", slices.Sorted(maps.Keys(c.Points))}} {
+		for _, name := range list.names {
+			worthNothing := list.key == "points" && c.Points[name] == 0
+			if worthNothing || slices.ContainsFunc(counted, func(t *script.Test) bool {
+				// Accept a part whose only MIT test was replaced by a test in another part.
+				inPart := func(old string) bool { return strings.HasPrefix(old, name+"/") }
+				if list.key == "parts" && slices.ContainsFunc(t.Replaces, inPart) {
+					return true
+				}
+				return t.Part.HasName(name) || slices.Contains(t.Names(), name) || slices.Contains(t.Replaces, name)
+			}) {
+				continue
+			}
+
+			en := "%s has none of the tests of the part %s"
+			zh := "%s 没有 %s 部分的任何一项测试"
+			if strings.Contains(name, "/") {
+				en = "%s has no test like %s"
+				zh = "%s 没有与 %s 对应的测试"
+			}
+			return &CourseError{File: file, Key: list.key, Msg: i18n.Sprintf(en, zh, c.Profile, name).Add(i18n.New(
+				", and further tests cost no points. Remove it here, or remove tests.further",
+				"，而额外的测试不计分。请在这里删除它，或删除 tests.further"))}
+		}
+	}
+	return nil
+}
+
+// visibleExtraTests returns the results of the advisory tests that ran. If hideTests is set, it omits the hidden
+// tests. It returns nil only if extra tests cost points in this course.
+func (g *Grade) visibleExtraTests(hideTests bool) []grader.TestResult {
+	if g.extraTests == nil {
+		return nil
+	}
+
+	tests := []grader.TestResult{}
+	for _, t := range g.extraTests {
+		if t.result != nil && !(hideTests && t.Hidden) {
+			res := *t.result
+			res.Points = 0
+			res.Max = 0
+			res.InCourse = new(false)
+			tests = append(tests, res)
+		}
+	}
+	return tests
+}

@@ -1,0 +1,121 @@
+package batch
+
+// This file keeps a copy of the course file in the results folder's ledger (its log of inputs), so that later commands
+// work without --course.
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/labs"
+)
+
+// Course returns the course file that was last passed for this folder, or an empty course if there was none. It fails
+// if merged folders have different course files, or if an earlier release used a course file without storing it.
+func (s *Store) Course() (*Course, error) {
+	log, err := s.readLedger()
+	if err != nil {
+		return nil, err
+	}
+
+	all, _ := log.Courses()
+	switch {
+	case len(all) > 1:
+		return nil, i18n.Errorf(
+			"the merged folders have different course files, %s and %s. Name the one that counts for everyone: --course FILE",
+			"合并的文件夹使用了不同的课程文件：%s 和 %s。请指定对所有人生效的那一个：--course FILE", all[0].Source, all[1].Source)
+	case len(all) == 1:
+		return s.storedCourse(s.relocateCourse(log, all[0]))
+	case slices.ContainsFunc(log, func(f *ledger.Entry) bool { return f.LostCourse }):
+		return nil, i18n.Errorf(
+			"%s was graded with a course file, but doesn't contain it. Add --course FILE once, and the folder keeps it",
+			"%s 评分时使用了课程文件，但文件夹里没有保存它。请加上一次 --course FILE，之后文件夹会记住", s.dir)
+	}
+	return &Course{}, nil
+}
+
+// relocateCourse returns c with an updated Source if the course file moved along with the results folder. Otherwise it
+// returns c unchanged.
+func (s *Store) relocateCourse(log ledger.Log, c *ledger.Course) *ledger.Course {
+	entry := log[slices.IndexFunc(log, func(f *ledger.Entry) bool { return f.Course == c })]
+	moved := *c
+	moved.Source = ledger.Moved(c.Source, entry.Home, absolutePath(s.dir))
+	if _, err := os.Stat(moved.Source); err != nil {
+		return c
+	}
+	return &moved
+}
+
+// storedCourse parses a stored course file. The folders that its settings "lab" and "given" name need not exist any
+// more, because the results folder contains copies of them.
+func (s *Store) storedCourse(stored *ledger.Course) (*Course, error) {
+	c, err := ParseCourse(stored.Source, []byte(stored.Text))
+	if err != nil {
+		return nil, err
+	}
+	c.stored = stored
+	c.Renamed = nil
+
+	if _, err := os.Stat(c.Lab); err != nil && !slices.Contains(labs.Names, c.Lab) && c.Lab != "" {
+		c.Lab = s.dir
+	}
+	if stored.Given != "" {
+		c.givenFiles, err = s.Submission(stored.Given)
+	}
+	return c, err
+}
+
+// wasEdited reports whether c is a stored copy whose original file still exists and has changed.
+func (c *Course) wasEdited() bool {
+	if c.stored == nil {
+		return false
+	}
+	_, statErr := os.Stat(c.stored.Source)
+	now, err := ReadCourse(c.stored.Source)
+	return statErr == nil && (err != nil || now.file.Text != c.stored.Text)
+}
+
+// newCourseVersion returns the value for a ledger entry that makes c the folder's course file, and stores the code in
+// c.Given. It returns nil if c does not come from ReadCourse, or if the folder already uses the same contents.
+func (s *Store) newCourseVersion(log ledger.Log, c *Course) (*ledger.Course, error) {
+	if c.file == nil {
+		return nil, nil
+	}
+
+	version := *c.file
+	if c.Given != "" {
+		if given, err := ReadSubmission(c.Given); err == nil { // givenCode reports errors
+			version.Given = given.Hash()
+			if err := s.PutSubmission(version.Given, given.Zip()); err != nil {
+				return nil, err
+			}
+		}
+	}
+
+	var current []*ledger.Course
+	current, version.Replaces = log.Courses()
+	if len(current) == 1 && current[0].Text == version.Text && current[0].Given == version.Given {
+		return nil, nil
+	}
+	return &version, nil
+}
+
+// absolutePath is like filepath.Abs, but returns name unchanged on failure.
+func absolutePath(name string) string {
+	if abs, err := filepath.Abs(name); err == nil {
+		return abs
+	}
+	return name
+}
+
+// courseOrEmpty is like Course, but returns an empty course instead of an error. It must not be used to write grades.
+func (s *Store) courseOrEmpty() *Course {
+	c, err := s.Course()
+	if err != nil {
+		return &Course{}
+	}
+	return c
+}

@@ -1,0 +1,428 @@
+package batch
+
+// This file implements --erase, which deletes one student's data from a results folder for good. The folder's ledger
+// (its log of inputs) is normally append-only, so erasing has to rewrite every entry.
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/pelletier/go-toml/v2"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch/internal/disk"
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/grader/batch/lms"
+	"github.com/raftlab/raftlab/grader/batch/table"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/coursefile"
+)
+
+// Erase removes a student's names, table rows, exceptions, code and results from every file of the folder. It first
+// calls ask with a warning, and continues only if ask returns true. Code that also counts for teammates is kept. Erase
+// fails if another student's grade would change. It also deletes the class-wide reports, so call Report next.
+func (s *Store) Erase(name string, lab *grader.Lab, ask func(warning i18n.Text) bool) error {
+	s, unlock, err := s.Lock(context.Background(), nil)
+	if err != nil {
+		return err
+	}
+	defer unlock()
+
+	course, err := s.Course()
+	if err != nil {
+		return err
+	}
+	old, err := s.openGraded(course)
+	if err != nil {
+		return err
+	}
+
+	e, err := newEraser(old, name)
+	if err != nil {
+		return err
+	}
+	now, err := e.erasedFolder()
+	if err != nil {
+		return err
+	}
+	if err := e.checkOtherGrades(now, lab); err != nil {
+		return err
+	}
+
+	if !ask(e.warning()) {
+		return &InputError{i18n.New("nothing was erased, because the answer was not yes", "回答不是 yes，所以没有抹除任何内容")}
+	}
+
+	// Save the ledger last. If the command is interrupted before that, a retry still finds the student.
+	if err := cmp.Or(e.removePastGrades(), s.removeFiles(now, e.student.ID)); err != nil {
+		return err
+	}
+	return now.save()
+}
+
+// An eraser rewrites the ledger of a folder without one student.
+type eraser struct {
+	*folder
+	fullRoster    *roster.Roll    // also covers the input files that were withdrawn or corrected
+	student       *roster.Student // from the folder's roster if possible, otherwise from fullRoster
+	personKeys    map[string]bool // the Person.Key of every mention of the student
+	names         *redactor
+	teamAttempts  []*roster.Attempt // the attempts that the student submitted for a team
+	soloGroupKeys map[string]bool   // the groupKey of each attempt by a group with no other member
+}
+
+func newEraser(f *folder, name string) (*eraser, error) {
+	e := &eraser{
+		folder:        f,
+		fullRoster:    f.course.buildRoster(f.log.Everything()),
+		personKeys:    make(map[string]bool),
+		soloGroupKeys: make(map[string]bool),
+	}
+	var err error
+	e.student, err = e.find(name)
+	if err != nil {
+		return nil, err
+	}
+
+	persons := f.Persons(e.student)
+	attempts := e.student.Attempts
+	if s := e.fullRoster.Of(&e.student.Ref); s != nil {
+		persons = append(persons, e.fullRoster.Persons(s)...)
+		attempts = slices.Concat(attempts, s.Attempts)
+	}
+	// A table that was withdrawn as wrong may have linked the student to other people, who must not be erased.
+	persons = slices.DeleteFunc(persons, func(p ledger.Person) bool {
+		return f.Of(&p) != nil && f.Of(&p) != e.student
+	})
+	for _, p := range persons {
+		e.personKeys[p.Key()] = true
+	}
+	e.names = newRedactor(e.student.ID, persons, f.store.dir)
+
+	for _, a := range e.student.Attempts {
+		forTeam := a.Author() == e.student && !a.Own && len(a.Team) > 1
+		// If the student appears only in withdrawn files, the attempt doesn't count, and no teammate has to take it
+		// over.
+		if forTeam && f.Of(&e.student.Ref) == e.student {
+			e.teamAttempts = append(e.teamAttempts, a)
+		}
+	}
+
+	for _, a := range attempts {
+		if a.Author() == nil && len(a.Team) == 1 {
+			e.soloGroupKeys[groupKey(a.Attempt)] = true
+		}
+	}
+	for _, s := range f.Students {
+		for _, a := range s.Attempts {
+			if s != e.student {
+				delete(e.soloGroupKeys, groupKey(a.Attempt))
+			}
+		}
+	}
+	return e, nil
+}
+
+// find looks up a student by name. It also finds removed students, and students who appear only in withdrawn or
+// corrected files.
+func (e *eraser) find(name string) (*roster.Student, error) {
+	for _, find := range []func(string) (*roster.Student, error){e.Find, e.FindRemoved} {
+		if s, err := find(name); s != nil || err != nil {
+			return s, err
+		}
+	}
+
+	s, err := findStudent(e.fullRoster, name)
+	if err != nil {
+		return nil, err
+	}
+	for _, p := range e.fullRoster.Persons(s) {
+		if other := e.Of(&p); other != nil {
+			return nil, i18n.Errorf(
+				"%q is only in a withdrawn or corrected file, where it seems to mean %s. To erase that student, write %[2]q",
+				"%q 只出现在已撤回或已更正的文件里，在那里似乎是指 %s。要抹除这名学生，请写 %[2]q", name, other.ID)
+		}
+	}
+	return s, nil
+}
+
+// groupKey returns a key that is equal for attempts with the same code and the same group name.
+func groupKey(a *ledger.Attempt) string { return table.Fold(a.ID) + "\x00" + a.Submission }
+
+// owns reports whether an attempt was submitted under the student's name, or by a group with no other member.
+func (e *eraser) owns(a ledger.Attempt) bool {
+	return e.isStudent(&a.Person) || e.soloGroupKeys[groupKey(&a)]
+}
+
+func (e *eraser) isStudent(p *ledger.Person) bool { return e.personKeys[p.Key()] }
+
+// namesStudent reports whether name, a string such as an ID or an email address, refers to the student.
+func (e *eraser) namesStudent(name any) bool {
+	text, _ := name.(string)
+	s, _ := e.Find(text)
+	if s == nil {
+		s, _ = e.fullRoster.Find(text)
+	}
+	return s != nil && e.isStudent(&s.Ref)
+}
+
+// erasedFolder returns the state of the folder without the student. It writes nothing.
+func (e *eraser) erasedFolder() (*folder, error) {
+	now, err := e.rewrite(ledger.Entry{})
+	if err != nil {
+		return nil, err
+	}
+
+	// Erasing "Bob" could turn another student's ID "Bob 517" into "Bob". Exceptions and file names refer to IDs, so
+	// pin every ID that would change.
+	namesakes := make(map[string]ledger.Person)
+	for _, s := range e.Students {
+		if after := now.Of(&s.Ref); s != e.student && after != nil && after.ID != s.ID {
+			namesakes[s.ID] = s.Ref
+		}
+	}
+	if len(namesakes) == 0 {
+		return now, nil
+	}
+	return e.rewrite(ledger.Entry{Namesakes: namesakes})
+}
+
+// rewrite removes the student from a copy of each ledger entry, appends next, and returns the resulting folder.
+func (e *eraser) rewrite(next ledger.Entry) (*folder, error) {
+	index := 0
+	gone := e.ownSubmissions()
+	sources := e.names.redactSources(e.log, e.owns)
+
+	var failure error
+	log := e.log.Rewrite(next, func(f *ledger.Entry) {
+		if f.Input != nil {
+			e.removeFromInput(f, index)
+		}
+		e.names.redact(f, sources)
+		if f.Course != nil {
+			course := *f.Course
+			text, err := e.redactCourse(course.Text)
+			course.Text = text
+			course.Source = e.names.redactPath(course.Source, "")
+			f.Course = &course
+			failure = cmp.Or(failure, err)
+		}
+		if f.Results != nil {
+			results := *f.Results
+			results.Keys = maps.Clone(results.Keys)
+			f.Results = &results
+			maps.DeleteFunc(results.Keys, func(submission, _ string) bool { return gone[submission] })
+		}
+		for _, list := range []*[]ledger.Person{&f.Removed, &f.Restored} {
+			*list = slices.DeleteFunc(slices.Clone(*list), func(p ledger.Person) bool { return e.isStudent(&p) })
+		}
+		f.Namesakes = maps.Clone(f.Namesakes)
+		maps.DeleteFunc(f.Namesakes, func(_ string, p ledger.Person) bool { return e.isStudent(&p) })
+		index++
+	}, time.Now())
+	if failure != nil {
+		return nil, failure
+	}
+
+	course := &Course{}
+	if all, _ := log.Courses(); len(all) > 0 {
+		course, failure = e.store.storedCourse(all[0])
+		if failure != nil {
+			return nil, failure
+		}
+	}
+	return e.store.derive(log, course)
+}
+
+// ownSubmissions maps the hash of each submission to whether it belongs only to the student.
+func (e *eraser) ownSubmissions() map[string]bool {
+	own := map[string]bool{rejectionHash(e.student.ID, Nothing): true}
+	for _, f := range e.log {
+		for _, file := range f.Input.Files() {
+			for _, a := range file.Attempts {
+				if before, known := own[a.Submission]; before || !known {
+					own[a.Submission] = e.owns(*a)
+				}
+			}
+		}
+	}
+	for _, a := range e.teamAttempts {
+		own[a.Submission] = false
+	}
+	return own
+}
+
+// removeFromInput removes the student from the input of f, which is the ledger entry at index. A teammate becomes the
+// author of each attempt that the student submitted for a team.
+func (e *eraser) removeFromInput(f *ledger.Entry, index int) {
+	in := f.Input.Without(e.isStudent)
+	in.Attempts = slices.DeleteFunc(in.Attempts, e.owns)
+	in.Unused = slices.DeleteFunc(slices.Clone(in.Unused), func(u lms.Unused) bool {
+		return e.names.MatchString(u.Path + " " + u.Reason.En)
+	})
+	in.Notes = slices.DeleteFunc(slices.Clone(in.Notes), func(t i18n.Text) bool { return e.names.MatchString(t.En) })
+
+	for _, a := range slices.Backward(e.teamAttempts) {
+		if a.Fact() != index {
+			continue
+		}
+		teammate := a.Team[slices.IndexFunc(a.Team, func(s *roster.Student) bool { return s != e.student })]
+		in.Attempts = slices.Insert(in.Attempts, 0, ledger.Attempt{
+			Person: teammate.Ref, Source: a.Source, Submission: a.Submission,
+			Submitted: a.When(), Late: a.Late, Path: erasedMarker,
+		})
+		// An attempt under a removed teammate's name would enroll the teammate again, so repeat the removal.
+		if teammate.Removed {
+			f.Removed = append(slices.Clip(f.Removed), teammate.Ref)
+		}
+	}
+
+	f.Input = in
+	if len(in.Attempts)+len(in.Tables) == 0 {
+		f.Input = nil
+	}
+}
+
+// redactCourse returns the text of a course file without the student. A file that mentions the student is encoded
+// again, and loses its comments.
+func (e *eraser) redactCourse(text string) (string, error) {
+	settings, err := coursefile.Decode(text)
+	if err != nil {
+		return "", err
+	}
+
+	students, _ := settings["students"].(map[string]any)
+	before := len(students)
+	maps.DeleteFunc(students, func(name string, _ any) bool { return e.namesStudent(name) })
+	changed := len(students) < before || e.names.MatchString(text)
+	for _, rules := range students {
+		rules, _ := rules.(map[string]any)
+		if reason, ok := rules["reason"].(string); ok {
+			rules["reason"] = e.names.ReplaceAllString(reason, "${1}"+erasedMarker+"${2}")
+		}
+		teams, _ := rules["team"].(map[string]any)
+		for label, team := range teams {
+			members, _ := team.([]any)
+			changed = changed || slices.ContainsFunc(members, e.namesStudent)
+			teams[label] = slices.DeleteFunc(members, e.namesStudent)
+		}
+	}
+
+	if !changed {
+		return text, nil
+	}
+	data, err := toml.Marshal(settings)
+	return string(data), err
+}
+
+// checkOtherGrades returns an error if erasing the student would change another grade or add a student. now is the
+// folder after the erasure.
+func (e *eraser) checkOtherGrades(now *folder, lab *grader.Lab) error {
+	for _, s := range enrolledStudents(now.Roll) {
+		if before := e.Of(&s.Ref); before == nil || before.Removed {
+			return &InputError{i18n.Sprintf(
+				"erasing %s would add %s to the grades. First withdraw the files with that name, or pass a class list that has its members",
+				"抹除 %s 会让 %s 出现在成绩里。请先撤回含有这个名称的文件，或给出列有其成员的学生名单", e.student.ID, s.ID)}
+		}
+	}
+
+	after := make(map[*roster.Student]float64)
+	for _, g := range now.gradeBook(lab).Students {
+		after[g.student] = g.Final
+	}
+	var changes []string
+	for _, g := range e.gradeBook(lab).Students {
+		if final := after[now.Of(&g.student.Ref)]; g.student != e.student && final != g.Final {
+			changes = append(changes, g.ID+" ("+formatNumber(g.Final)+" → "+formatNumber(final)+")")
+		}
+	}
+	if changes != nil {
+		return &InputError{i18n.Sprintf(
+			"erasing %s would change other grades: %s. First give these students the team's extensions and corrections under their own names in the course file",
+			"抹除 %s 会改变别人的成绩：%s。请先在课程文件里，把小组的延期和更正写到这些学生自己的名下", e.student.ID, strings.Join(changes, ", "))}
+	}
+	return now.ambiguityError()
+}
+
+func (e *eraser) warning() i18n.Text {
+	who := e.student.ID
+	if detail := cmp.Or(e.student.Email, e.student.Number); detail != "" {
+		who += " (" + detail + ")"
+	}
+	text := i18n.Sprintf(
+		"This erases %s from every file in %s, and can't be undone. It doesn't change your downloads, tables, course file or backups.",
+		"即将从 %[2]s 的所有文件里抹除 %[1]s，无法撤销。你的下载文件、表格、课程文件和备份不会改变。", who, e.store.dir)
+
+	own := e.ownSubmissions()
+	if slices.ContainsFunc(e.student.Attempts, func(a *roster.Attempt) bool { return !own[a.Submission] }) {
+		text = text.Add(i18n.New(
+			" Code that also counts for others stays, even if it contains the name.",
+			"别人也在使用的代码会保留，即使其中写有该学生的名字。"))
+	}
+	return text
+}
+
+// removePastGrades removes the student from highest.json and from the grade books that the next Report compares with.
+// The grade books keep only the fields of pastGrade, because their notes and paths can mention the student.
+func (e *eraser) removePastGrades() error {
+	s := e.store
+	states, err := s.readReviewStates()
+	maps.DeleteFunc(states, func(id string, _ reviewState) bool { return e.namesStudent(id) })
+	if err == nil && states != nil {
+		err = s.writeReviewStates(states)
+	}
+
+	for _, name := range []string{"grades.json", "grades.previous.json"} {
+		past := s.readPastBook(name)
+		if past == nil {
+			err = cmp.Or(err, disk.Remove(filepath.Join(s.dir, name)))
+			continue
+		}
+		past.Students = slices.DeleteFunc(past.Students, func(g pastGrade) bool { return e.namesStudent(g.ID) })
+		err = cmp.Or(err, disk.Write(filepath.Join(s.dir, name), indentedJSON(past)))
+	}
+	return err
+}
+
+// removeFiles deletes the submissions and records that the ledger of f no longer refers to, the student's feedback,
+// and all class-wide reports.
+func (s *Store) removeFiles(f *folder, student string) (err error) {
+	s.removeTempFiles(0)
+	needed := referencedHashes(f.log, f.spec)
+	for _, kind := range []string{"records", "submissions", "traces", "costs"} {
+		entries, failure := os.ReadDir(filepath.Join(s.dir, kind))
+		err = cmp.Or(err, failure)
+		for _, e := range entries {
+			if key, _, _ := strings.Cut(e.Name(), "."); isKey(key) && !needed[key] {
+				err = cmp.Or(err, os.Remove(filepath.Join(s.dir, kind, e.Name())))
+				s.records.Delete(key)
+			}
+		}
+	}
+
+	ownFiles := []string{"students/" + student, "gradescope/" + student + ".json", "interviews/" + student + ".html"}
+	for _, name := range ownFiles {
+		err = cmp.Or(err, os.RemoveAll(filepath.Join(s.dir, filepath.FromSlash(name))))
+	}
+
+	entries, failure := os.ReadDir(s.dir)
+	for _, e := range entries {
+		if isReport(e.Name()) || isUpload(e.Name()) {
+			err = cmp.Or(err, os.RemoveAll(filepath.Join(s.dir, e.Name())))
+		}
+	}
+	return cmp.Or(err, failure)
+}
+
+// isReport matches the names of the class-wide files and folders that Report writes, except for the uploads and the
+// files that removePastGrades rewrites.
+var isReport = regexp.MustCompile(`^(jplag|(grades|attempts|inputs)\.csv|similar\.json|` +
+	`feedback-(canvas|moodle)\.zip|report\.html|junit\.xml|summary\.md|(annotations|unresolved)\.txt)$`).MatchString

@@ -1,0 +1,136 @@
+package batch
+
+// This file helps Store.Erase to remove a student's names from the paths in the ledger, the results folder's log of
+// inputs. For example, "mail/bob.zip" becomes "mail/(erased).zip".
+
+import (
+	"fmt"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+)
+
+// erasedMarker replaces an erased name or path.
+const erasedMarker = "(erased)"
+
+// A redactor finds the names of one student in free text, and removes them from paths.
+type redactor struct {
+	*regexp.Regexp        // matches any of the names; groups 1 and 2 are the characters before and after it
+	resultsDir     string // the absolute path of the results folder
+}
+
+func newRedactor(id string, persons []ledger.Person, results string) *redactor {
+	var names []string
+	for _, p := range persons {
+		names = append(append(names, p.ID, p.Name, p.Email), p.Names...)
+		if p.Number != "" { // Canvas and Moodle name files like this
+			names = append(names, p.ID+"_"+p.Number, p.ID+"_late_"+p.Number)
+		}
+	}
+	names = slices.DeleteFunc(append(names, id), func(name string) bool { return name == "" })
+
+	slices.SortFunc(names, func(a, b string) int { return len(b) - len(a) })
+	for i, name := range names {
+		names[i] = regexp.QuoteMeta(name)
+	}
+	pattern := `(?i)(^|[^\p{Latin}\d])(?:` + strings.Join(names, "|") + `)($|[^\p{Latin}\d])`
+	return &redactor{Regexp: regexp.MustCompile(pattern), resultsDir: absolutePath(results)}
+}
+
+// redactPath replaces the student's names in path with erasedMarker, with two exceptions. It keeps the leading
+// directories that path shares with the results folder. It also keeps author, the ID of the file's author, who may
+// have a similar name: erasing "Bob" must not change "Bob Lee".
+func (r *redactor) redactPath(path, author string) string {
+	at := 0
+	for i := 0; i < min(len(path), len(r.resultsDir)) && path[i] == r.resultsDir[i]; i++ {
+		if path[i] == filepath.Separator {
+			at = i + 1
+		}
+	}
+
+	out := path[:at]
+	for m := r.FindStringSubmatchIndex(path[at:]); m != nil; m = r.FindStringSubmatchIndex(path[at:]) {
+		start := at + m[3]
+		end := at + m[4]
+		replacement := erasedMarker
+		insideAuthor := end-start <= len(author) &&
+			strings.Contains(path[max(0, end-len(author)):min(len(path), start+len(author))], author)
+		if insideAuthor {
+			replacement = path[start:end]
+		}
+		out = out + path[at:start] + replacement
+		at = end
+	}
+	return out + path[at:]
+}
+
+// redactSources maps the path of each input file and merged folder in log to its redacted form. Distinct paths stay
+// distinct, because the ledger treats a roster with the same path as a correction of the earlier roster. gone reports
+// whether an attempt is being erased.
+func (r *redactor) redactSources(log ledger.Log, gone func(ledger.Attempt) bool) map[string]string {
+	var paths []string
+	authors := make(map[string]string)
+	used := make(map[string]bool)
+	for _, f := range log {
+		paths = append(paths, f.From...)
+		for _, file := range f.Input.Files() {
+			paths = append(paths, file.Source)
+			if len(file.Attempts) == 1 && !gone(*file.Attempts[0]) {
+				authors[file.Source] = file.Attempts[0].ID
+			}
+		}
+	}
+	for _, path := range paths {
+		used[path] = true
+	}
+
+	all := make(map[string]string)
+	for _, path := range paths {
+		if _, known := all[path]; known {
+			continue
+		}
+		redacted := r.redactPath(path, authors[path])
+		all[path] = redacted
+		for n := 2; redacted != path && used[all[path]]; n++ {
+			all[path] = fmt.Sprint(redacted, " ", n)
+		}
+		used[all[path]] = true
+	}
+	return all
+}
+
+// redact removes the names from the paths in a ledger entry. It modifies f and f.Input, so both must be copies.
+// sources is the result of redactSources.
+func (r *redactor) redact(f *ledger.Entry, sources map[string]string) {
+	f.Home = r.redactPath(f.Home, "")
+	f.From = slices.Clone(f.From)
+	f.Withdrawn = slices.Clone(f.Withdrawn)
+	for i, dir := range f.From {
+		f.From[i] = sources[dir]
+	}
+	for i, w := range f.Withdrawn {
+		f.Withdrawn[i].Source = sources[w.Source]
+	}
+
+	if f.Input == nil {
+		return
+	}
+	for i, t := range f.Input.Tables {
+		f.Input.Tables[i].Source = sources[t.Source]
+	}
+	for i := range f.Input.Attempts {
+		a := &f.Input.Attempts[i]
+		a.Source = sources[a.Source]
+		a.Path = r.redactPath(a.Path, a.ID)
+		a.Files = slices.Clone(a.Files)
+		a.Commit = r.redactPath(a.Commit, a.ID)
+		a.Folder = r.redactPath(a.Folder, a.ID)
+		for k, file := range a.Files {
+			a.Files[k].Path = r.redactPath(file.Path, a.ID)
+			a.Files[k].Name = r.redactPath(file.Name, a.ID)
+		}
+	}
+}

@@ -1,0 +1,89 @@
+package batch
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// Remove removes the named students from class and from the results of earlier batches, and returns their IDs. The
+// names are written as in grades.csv. If others is set, it also removes everyone who isn't in class. The students'
+// attempts stay in the folder, and a student returns when a later batch names them.
+//
+// Options.Remove does the same as part of a batch.
+func (s *Store) Remove(class *Class, names []string, others bool) ([]string, error) {
+	s, unlock, err := s.Lock(context.Background(), nil)
+	if err != nil {
+		return nil, err
+	}
+	defer unlock()
+
+	log, err := s.readLedger()
+	if err != nil {
+		return nil, err
+	}
+	course := s.courseOrEmpty()
+	both := course.buildRoster(append(slices.Clip(log), class.trialEntry()))
+	gone, err := studentsToRemove(both, names, others)
+	if err != nil {
+		return nil, err
+	}
+
+	var ids []string
+	for _, st := range gone {
+		ids = append(ids, st.ID)
+		class.removed = append(class.removed, st.Refs()...)
+	}
+	out := func(st Student) bool {
+		found, _ := both.Find(st.ID) // nil for an ambiguous name, so that student stays
+		return slices.Contains(gone, found)
+	}
+	class.Students = slices.DeleteFunc(class.Students, out)
+	class.originalStudents = slices.DeleteFunc(class.originalStudents, out)
+
+	f, err := s.derive(log.Add(ledger.Entry{Removed: class.removed}, time.Now()), course)
+	if err != nil {
+		return nil, err
+	}
+	return ids, f.save()
+}
+
+// studentsToRemove returns the named students. If onlyThese is set, it adds the students who are missing from the last
+// input. It fails if a name is unknown or if no student would remain.
+func studentsToRemove(r *roster.Roll, names []string, onlyThese bool) (gone []*roster.Student, err error) {
+	named := make(map[*roster.Student]bool)
+	for _, name := range names {
+		s, err := findStudent(r, name)
+		if err != nil {
+			return nil, err
+		}
+		named[s] = true
+	}
+
+	anyoneStays := false
+	for _, s := range r.Students {
+		leftOut := onlyThese && !s.InLast && !s.Removed
+		if named[s] || leftOut {
+			gone = append(gone, s)
+		} else if !s.Removed || s.InLast {
+			anyoneStays = true
+		}
+	}
+	if !anyoneStays && gone != nil {
+		return nil, i18n.Errorf("no student is left", "没有剩下任何学生")
+	}
+	return gone, nil
+}
+
+// findStudent is like r.Find, but returns an error for an unknown name.
+func findStudent(r *roster.Roll, name string) (*roster.Student, error) {
+	s, err := r.Find(name)
+	if s == nil && err == nil {
+		err = i18n.Errorf("there is no student %q. Write the name as in grades.csv", "没有学生 %q。请使用 grades.csv 里的名称", name)
+	}
+	return s, err
+}

@@ -1,0 +1,216 @@
+package batch
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/csv"
+	"io"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/grader/batch/table"
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// GradeBook contains the grades of all students in a results folder. Report stores it as grades.json.
+type GradeBook struct {
+	Format   int       `json:"format"`
+	Course   string    `json:"course,omitempty"`
+	Lab      string    `json:"lab"`
+	Spec     Spec      `json:"spec"`
+	Due      time.Time `json:"due,omitzero"`
+	Students []*Grade  `json:"students"`
+	// Missing lists the IDs of the students whose code has no stored result yet, because the batch is unfinished or a
+	// shard was not merged. They do not appear in Students.
+	Missing []string `json:"missing,omitempty"`
+	Class   *Class   `json:"-"` // describes the input files; nil if unknown
+	// Notes are messages about things that the instructor should check.
+	Notes []i18n.Text `json:"notes,omitempty"`
+	// Unresolved is the subset of Notes about grades that may be wrong. Every Report repeats them until the instructor
+	// fixes the cause or confirms the grade.
+	Unresolved []i18n.Text `json:"unresolved,omitempty"`
+	// Repeated lists the one-time notes in Notes that the previous Report already included.
+	Repeated []i18n.Text `json:"-"`
+	// Uploads are the files with grades for learning management systems.
+	Uploads []*Upload `json:"uploads,omitempty"`
+	// Files lists the files that Report wrote, sorted and relative to the results folder. A * stands for each
+	// student's ID, as in "students/*/feedback.txt".
+	Files []string `json:"-"`
+	// Changes lists the grades that changed since the previous Report. It is nil for a folder's first Report.
+	Changes []Change `json:"-"`
+
+	folder  *folder                   // nil in a grade book that was read from JSON
+	labOf   func(*Record) *grader.Lab // returns a record's lab, without the parts that its course year lacks
+	similar []Similar                 // groups of suspected copies; set by Report
+}
+
+// listFile adds a name to b.Files, unless it is already there.
+func (b *GradeBook) listFile(name string) {
+	if i, there := slices.BinarySearch(b.Files, name); !there {
+		b.Files = slices.Insert(b.Files, i, name)
+	}
+}
+
+// MakeGradeBook applies the course's rules to the records of a results folder.
+func MakeGradeBook(s *Store, c *Course, lab *grader.Lab) (*GradeBook, error) {
+	f, err := (&Store{dir: s.dir, records: cmp.Or(s.records, new(sync.Map))}).openGraded(c)
+	if err != nil {
+		return nil, err
+	}
+	if f.spec.Lab != lab.Name {
+		return nil, i18n.Errorf(
+			"the results belong to the lab %s, not to %s. Name the lab that they were graded with",
+			"这些结果属于实验 %s，而不是 %s。请给出评分时使用的实验", f.spec.Lab, lab.Name)
+	}
+	return f.gradeBook(lab), nil
+}
+
+// gradeBook computes the grades of all enrolled students. It writes no files.
+func (f *folder) gradeBook(lab *grader.Lab) *GradeBook {
+	m := f.manifest()
+	c := f.course
+	b := &GradeBook{
+		Format: RecordFormat,
+		Course: c.Title,
+		Lab:    m.Lab,
+		Spec:   m.Spec,
+		Due:    c.Due.Time,
+		Class:  m.Class,
+		folder: f,
+	}
+
+	records := make(map[string]*Record)
+	for _, e := range m.Entries {
+		if r := f.store.Record(e.Key); r != nil {
+			records[e.Key] = r
+		}
+	}
+
+	labOf := f.store.labFinder(m, lab)
+	absent := b.absentParts(records)
+	usual := mostCommonYear(records)
+	b.labOf = func(r *Record) *grader.Lab {
+		return withoutParts(labOf(r).ForEdition(cmp.Or(r.courseYear(), usual)), absent[r.Spec.Profile])
+	}
+
+	for _, s := range enrolledStudents(f.Roll) {
+		var attempts []*Grade
+		for _, a := range f.candidates(s) {
+			attempts = append(attempts, b.score(s, a))
+		}
+		if slices.Contains(attempts, nil) {
+			b.Missing = append(b.Missing, s.ID)
+		} else {
+			b.Students = append(b.Students, f.finalGrade(s, attempts))
+		}
+	}
+	return b
+}
+
+// score returns the points that one attempt earns in the tests, before caps and penalties. It returns nil if the
+// attempt is not graded yet. a is nil for a student who submitted nothing.
+func (b *GradeBook) score(s *roster.Student, a *roster.Attempt) *Grade {
+	e, r := b.folder.entry(s, a)
+	if r == nil {
+		return nil
+	}
+	g := b.folder.course.score(b.labOf(r), e, r)
+	g.attempt = a
+	return g
+}
+
+// labFinder returns a function that looks up the version of the lab that a record was graded with. That version may be
+// older than given, the current lab.
+func (s *Store) labFinder(m *Manifest, given *grader.Lab) func(r *Record) *grader.Lab {
+	known := map[string]*grader.Lab{given.Hash: given}
+	return func(r *Record) *grader.Lab {
+		hash := r.Spec.Hash
+		if known[hash] == nil {
+			lab, err := s.Lab(hash)
+			if err != nil {
+				lab = s.labOfResults(m, hash, given)
+			}
+			known[hash] = lab
+		}
+		return known[hash]
+	}
+}
+
+// JSON returns the grade book as JSON.
+func (b *GradeBook) JSON() []byte { return indentedJSON(b) }
+
+// writeJSON writes the same bytes as JSON, but encodes one student at a time to save memory.
+func (b *GradeBook) writeJSON(w io.Writer) error {
+	frame := *b
+	frame.Students = slices.Clone(b.Students)
+	clear(frame.Students)
+	return writeInPieces(w, &frame, 2, b.Students)
+}
+
+// CSV returns the grade book for spreadsheets, with a row for each student and a column for
+// each part. Untrusted text never becomes a formula.
+func (b *GradeBook) CSV() []byte {
+	var parts []string
+	if len(b.Students) > 0 {
+		for _, t := range b.Students[0].Tests {
+			if len(parts) == 0 || parts[len(parts)-1] != t.Part {
+				parts = append(parts, t.Part)
+			}
+		}
+	}
+
+	var buf bytes.Buffer
+	w := csv.NewWriter(&buf)
+	head := []string{"student", "name", "email", "verdict", "points", "max", "late_days", "final"}
+	head = append(append(head, parts...), "reason", "submitted", "submission", "key", "hash", "exceptions")
+	w.Write(head)
+
+	for _, g := range b.Students {
+		submitted := ""
+		if !g.Submitted.IsZero() {
+			submitted = g.Submitted.Format(time.RFC3339)
+		}
+		points := formatNumber(g.Points)
+		final := formatNumber(g.Final)
+		// A failed grading is not the student's fault, so leave the cells empty instead of writing 0.
+		if g.Verdict == Ungraded {
+			points, final = "", ""
+		}
+		row := []string{safeCell(g.ID), safeCell(g.Name), safeCell(g.Email), string(g.Verdict),
+			points, formatNumber(g.Max), strconv.Itoa(g.LateDays), final}
+
+		for _, p := range parts {
+			sum := 0.0
+			for _, t := range g.Tests {
+				if t.Part == p {
+					sum += t.Points
+				}
+			}
+			if g.Verdict == Ungraded {
+				row = append(row, "")
+			} else {
+				row = append(row, formatNumber(round(sum)))
+			}
+		}
+
+		var exceptions []string
+		for _, e := range g.Exceptions {
+			exceptions = append(exceptions, e.En)
+		}
+		w.Write(append(row, safeCell(g.Reason.En), submitted, g.Submission, g.Key, g.Hash,
+			safeCell(strings.Join(exceptions, "; "))))
+	}
+
+	w.Flush()
+	return buf.Bytes()
+}
+
+func formatNumber(f float64) string { return strconv.FormatFloat(f, 'f', -1, 64) }
+
+// safeCell escapes untrusted text so that a spreadsheet does not evaluate it as a formula.
+func safeCell(s string) string { return table.Safe(s) }

@@ -1,0 +1,210 @@
+package batch
+
+// This file applies the instructor's corrections to single attempts. The course file names an attempt by its label,
+// which is the ID in attempts.csv:
+//
+//	[students.bob]
+//	submitted.999a3b1e = 2026-10-01T23:00:00  # corrects the attempt's time
+//	team.999a3b1e = ["bob", "ada"]            # corrects its team
+//	attempts.agreement = "34128557"           # chooses the attempt that counts for one part
+//	attempt = "34128557"                      # or for all parts
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/script"
+)
+
+// courseFileSource is the TimeSource of an attempt whose submission time is set in the course file.
+const courseFileSource = "course file"
+
+// A partChoice is an attempt that the instructor chose to count for one part.
+type partChoice struct {
+	part    string
+	attempt *roster.Attempt
+}
+
+// applyCorrections sets the corrected times and teams of attempts, and fills f.partChoices. Teammates share an
+// attempt, so a correction under one member's name applies to all of them.
+func (f *folder) applyCorrections() {
+	times := make(map[*roster.Attempt]time.Time)
+	teams := make(map[*roster.Attempt][]*roster.Student)
+	var corrected []*roster.Attempt
+	f.forEachException(func(s *roster.Student, r *StudentRules, key string) {
+		if r.SameAs != "" {
+			// An unknown name in same_as causes only a note, because the other account may appear in a later download.
+			if other, err := f.Find(r.SameAs); other != s {
+				f.addSettingError(key+".same_as", err)
+				f.unknownNames = append(f.unknownNames, r.SameAs)
+			}
+		}
+
+		for _, label := range slices.Sorted(maps.Keys(r.Submitted)) {
+			if a := f.findAttempt(s, label, key+".submitted"); a != nil {
+				if other, ok := times[a]; ok && !other.Equal(r.submitted[label]) {
+					f.addSettingError(key+".submitted", conflictError(label))
+				}
+				times[a] = r.submitted[label]
+				corrected = append(corrected, a)
+			}
+		}
+
+		for _, label := range slices.Sorted(maps.Keys(r.Team)) {
+			if a := f.findAttempt(s, label, key+".team"); a != nil {
+				team := f.findTeam(r.Team[label], key+".team")
+				if other, ok := teams[a]; ok && joinIDs(other) != joinIDs(team) {
+					f.addSettingError(key+".team", conflictError(label))
+				}
+				teams[a] = team
+				corrected = append(corrected, a)
+			}
+		}
+	})
+
+	// Apply the corrections only after all lookups, because SetTeam changes which attempts a student has.
+	for _, a := range corrected {
+		if t, ok := times[a]; ok {
+			a.SetTime(t, courseFileSource)
+		}
+		if team, ok := teams[a]; ok {
+			a.SetTeam(team)
+		}
+	}
+
+	f.partChoices = make(map[*roster.Student][]partChoice)
+	f.forEachException(func(s *roster.Student, r *StudentRules, key string) {
+		if r.Attempt != "" && len(s.Attempts) > 0 {
+			f.findAttempt(s, r.Attempt, key)
+		}
+		for _, part := range slices.Sorted(maps.Keys(r.Attempts)) {
+			if a := f.findAttempt(s, r.Attempts[part], key+".attempts"); a != nil {
+				f.chooseAttemptForPart(part, a, key)
+			}
+		}
+	})
+}
+
+func conflictError(label string) error {
+	return i18n.Errorf("a teammate's exception says something else about the attempt %s. Keep one of them",
+		"队友的例外对提交 %s 有不同的设置。请只保留一个", label)
+}
+
+// forEachException calls visit for each student who has exceptions in the course file. key is the name of the
+// student's TOML table, such as "students.ada".
+func (f *folder) forEachException(visit func(s *roster.Student, r *StudentRules, key string)) {
+	for _, name := range slices.Sorted(maps.Keys(f.course.Students)) {
+		if s, _ := f.Find(name); s != nil && f.exceptions[s] == f.course.Students[name] { // findExceptions reports errors
+			visit(s, f.exceptions[s], "students."+name)
+		}
+	}
+}
+
+// findAttempt returns the student's attempt with the given label. If there is none, it records an error about the
+// setting key and returns nil.
+func (f *folder) findAttempt(s *roster.Student, label, key string) *roster.Attempt {
+	a := s.Attempt(label)
+	if a == nil {
+		f.addSettingError(key, i18n.Errorf(
+			"%s has no attempt %s. --explain lists the attempts",
+			"%s 没有提交 %s。--explain 会列出所有提交", s.ID, label))
+	}
+	return a
+}
+
+func (f *folder) findTeam(names []string, key string) (team []*roster.Student) {
+	for _, name := range names {
+		s, err := findStudent(f.Roll, name)
+		f.addSettingError(key, err)
+		if s != nil && !slices.Contains(team, s) {
+			team = append(team, s)
+		}
+	}
+	return team
+}
+
+// chooseAttemptForPart makes a the attempt that counts for a part, for all members of its team.
+func (f *folder) chooseAttemptForPart(part string, a *roster.Attempt, key string) {
+	for _, m := range a.Team {
+		theirs := a
+		// Some learning management systems give each member a separate copy of the team's attempt.
+		if !slices.Contains(m.Attempts, a) {
+			theirs = m.Attempt(a.Label)
+		}
+		if slices.ContainsFunc(f.partChoices[m], func(c partChoice) bool { return c.part == part && c.attempt != theirs }) {
+			f.addSettingError(key+".attempts", conflictError(a.Label))
+		} else if theirs != nil {
+			f.partChoices[m] = append(f.partChoices[m], partChoice{part, theirs})
+		}
+	}
+}
+
+// chosenAttempt returns the attempt that the setting "attempt" chooses for s, or nil. The student's own setting takes
+// precedence over a teammate's.
+func (f *folder) chosenAttempt(s *roster.Student) *roster.Attempt {
+	return cmp.Or(f.ownChoice(s), f.teammateChoice(s, func(*roster.Student) bool { return true }))
+}
+
+// ownChoice returns the attempt that the student's own setting "attempt" names, or nil.
+func (f *folder) ownChoice(s *roster.Student) *roster.Attempt {
+	if r := f.exceptions[s]; r != nil && r.Attempt != "" {
+		return s.Attempt(r.Attempt)
+	}
+	return nil
+}
+
+// teammateChoice returns an attempt of s that the setting "attempt" of one of its team members names, or nil. It
+// ignores the members for whom counts returns false.
+func (f *folder) teammateChoice(s *roster.Student, counts func(*roster.Student) bool) *roster.Attempt {
+	for _, a := range s.Attempts {
+		for _, m := range a.Team {
+			r := f.exceptions[m]
+			choseIt := r != nil && r.Attempt != "" && s.Attempt(r.Attempt) == a
+			if choseIt && counts(m) {
+				return a
+			}
+		}
+	}
+	return nil
+}
+
+// choiceCoversAllParts reports whether chosen, the result of chosenAttempt, counts for every part. It does not if a
+// single part has a separate choice. A teammate's choice may also miss parts that s did in another team.
+func (f *folder) choiceCoversAllParts(s *roster.Student, chosen *roster.Attempt) bool {
+	otherTeam := func(a *roster.Attempt) bool { return joinIDs(a.Team) != joinIDs(chosen.Team) }
+	if f.partChoices[s] != nil {
+		return false
+	}
+	return len(f.course.deadlines) == 0 || f.ownChoice(s) != nil || !slices.ContainsFunc(s.Attempts, otherTeam)
+}
+
+// chosenAttemptForPart returns the attempt that the instructor chose for one part of a student's grade, or nil.
+func (f *folder) chosenAttemptForPart(s *roster.Student, p *script.Part) *roster.Attempt {
+	if i := slices.IndexFunc(f.partChoices[s], func(c partChoice) bool { return p.HasName(c.part) }); i >= 0 {
+		return f.partChoices[s][i].attempt
+	}
+	isTeammate := func(m *roster.Student) bool { return f.course.areTeammatesFor(s, m, p) }
+	return cmp.Or(f.ownChoice(s), f.teammateChoice(s, isTeammate))
+}
+
+// describeCorrections describes the corrections for the grade book.
+func (r *StudentRules) describeCorrections(c *Course) (all []i18n.Text) {
+	for _, part := range slices.Sorted(maps.Keys(r.Attempts)) {
+		all = append(all, i18n.Sprintf("submission %s for %s", "提交 %s 计入 %s", r.Attempts[part], part))
+	}
+	for _, label := range slices.Sorted(maps.Keys(r.Submitted)) {
+		all = append(all, i18n.Sprintf("submission %s dated %s", "提交 %s 的时间为 %s", label, c.formatTime(r.submitted[label])))
+	}
+	for _, label := range slices.Sorted(maps.Keys(r.Team)) {
+		all = append(all, i18n.Sprintf("submission %s by [%s]", "提交 %s 属于 [%s]", label, strings.Join(r.Team[label], ", ")))
+	}
+	if r.SameAs != "" {
+		all = append(all, i18n.Sprintf("same student as %s", "与 %s 是同一名学生", r.SameAs))
+	}
+	return all
+}

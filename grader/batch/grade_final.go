@@ -1,0 +1,304 @@
+package batch
+
+// This file turns the test points of a student's attempts into the final grade. It caps the points after safety
+// violations, applies the late penalty, and chooses the attempt that counts for each deadline. Each adjustment adds a
+// line of explanation to Grade.Steps.
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/raftlab/raftlab/grader/batch/internal/policy"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// A deadlineGroup is a set of parts that a student must submit by the same deadline. One attempt counts for the whole
+// group. A course with a single deadline has a single group.
+type deadlineGroup struct {
+	parts           []string        // part names in the lab's order; never empty
+	regularDeadline time.Time       // the deadline without extensions; zero without a deadline
+	deadlines       []time.Time     // the deadline for each attempt, with the extensions of its team
+	chosenAttempt   *roster.Attempt // the instructor's choice, or nil
+}
+
+// deadlineGroups groups the graded parts that have the same deadlines and the same chosen attempt.
+func (f *folder) deadlineGroups(s *roster.Student, attempts []*Grade) (all []deadlineGroup) {
+	last := attempts[len(attempts)-1]
+	for _, p := range last.lab.Parts {
+		if !slices.ContainsFunc(last.Tests, func(t TestGrade) bool { return t.Part == p.Name }) {
+			continue
+		}
+		next := deadlineGroup{regularDeadline: f.course.deadline(p), chosenAttempt: f.chosenAttemptForPart(s, p)}
+		for _, a := range attempts {
+			next.deadlines = append(next.deadlines, f.attemptDeadline(s, a.attempt, p))
+		}
+
+		i := slices.IndexFunc(all, func(x deadlineGroup) bool {
+			return x.regularDeadline.Equal(next.regularDeadline) &&
+				slices.EqualFunc(x.deadlines, next.deadlines, time.Time.Equal) &&
+				x.chosenAttempt == next.chosenAttempt
+		})
+		if i < 0 {
+			i = len(all)
+			all = append(all, next)
+		}
+		all[i].parts = append(all[i].parts, p.Name)
+	}
+	return all
+}
+
+// finalGrade returns a student's grade. attempts contains the test points of each attempt that can count, from oldest
+// to newest. finalGrade applies the safety caps and the late penalty, chooses among the attempts, and then applies the
+// student's personal exceptions.
+func (f *folder) finalGrade(s *roster.Student, attempts []*Grade) *Grade {
+	c := f.course
+	last := attempts[len(attempts)-1]
+
+	// If the grader could not tell which code to grade, a retry won't help. Such an attempt must not leave the student
+	// ungraded when there is a later attempt, or when the instructor set the points.
+	attempts = slices.DeleteFunc(attempts, func(a *Grade) bool { return a.record.Unrecognized && a != last })
+	if r := f.exceptions[s]; last.record.Unrecognized && r != nil && r.Points != nil {
+		last.Verdict = Nothing
+	}
+
+	groups := f.deadlineGroups(s, attempts)
+	for k, a := range attempts {
+		for _, group := range groups {
+			a.deadlines = append(a.deadlines, group.deadlines[k])
+		}
+		if at, ok := c.resolveTime(a.stamp(), a.deadlines...); ok {
+			a.Submitted = at
+		}
+		a.student = s
+		// An ungraded attempt could turn out to be the one that counts, so the student has no grade yet.
+		if a.Verdict == Ungraded {
+			return a
+		}
+	}
+
+	choices := c.chooseAttempts(groups, attempts)
+	g := combineAttempts(attempts, groups, choices)
+	withCode := f.attemptsWithCode(s)
+	for i, a := range s.Attempts {
+		if !slices.Contains(withCode, a) && a != g.attempt {
+			g.Steps = append(g.Steps, i18n.Sprintf(
+				"upload %d has no Go code, so it doesn't count",
+				"第 %d 次上传没有 Go 代码，不计入", i+1))
+		}
+	}
+
+	for i, choice := range choices {
+		c.addGroupPoints(g, groups[i], choice, attempts[choice.Attempt], len(groups) > 1)
+	}
+	// With a single group, attemptOptions already capped the total, before the late penalty.
+	if final, step := c.cappedTotal(g.Tests, g.Final, g.Max); len(groups) > 1 {
+		g.Final = final
+		g.Steps = append(g.Steps, step...)
+	}
+	if last.Verdict != Graded && last.Key != g.Key {
+		g.rejectedAttempt = last
+	}
+
+	g.teamFinal = g.Final
+	g.teamSteps = len(g.Steps)
+	f.applyExceptions(g)
+	if len(choices) == 1 && g.penalized && g.Final == round(g.Points*c.latePolicy().Kept(g.LateDays)) {
+		g.deductedDays = g.LateDays
+	}
+	return g
+}
+
+// attemptOptions returns the attempts that can count for a group, with their capped points and their late days. If
+// isOnlyGroup is set, the cap on the total applies too.
+func (c *Course) attemptOptions(group deadlineGroup, attempts []*Grade, isOnlyGroup bool) (all []policy.Option) {
+	for k, a := range attempts {
+		points, _ := c.cappedPoints(a.Tests, group.parts)
+		if isOnlyGroup {
+			points, _ = c.cappedTotal(a.Tests, points, a.Max)
+		}
+		o := policy.Option{Attempt: k, Points: points, Days: c.latePolicy().Days(group.deadlines[k], a.Submitted)}
+		if group.chosenAttempt != nil && group.chosenAttempt == a.attempt {
+			return []policy.Option{o}
+		}
+		// Unless the best attempt counts, an attempt that is on time replaces all earlier attempts.
+		if o.Days == 0 && c.Attempts != bestAttempt {
+			all = nil
+		}
+		all = append(all, o)
+	}
+	return all
+}
+
+// chooseAttempts returns the attempt that counts for each group, so that the total is as high as possible.
+//
+// A safety violation in one group can cap the total of all groups. The function therefore compares two selections: the
+// best among all attempts, and the best among the attempts without a violation.
+func (c *Course) chooseAttempts(groups []deadlineGroup, attempts []*Grade) []policy.Choice {
+	var all, safe [][]policy.Option
+	for _, group := range groups {
+		options := c.attemptOptions(group, attempts, len(groups) == 1)
+		all = append(all, options)
+		safe = append(safe, slices.DeleteFunc(slices.Clone(options), func(o policy.Option) bool {
+			return slices.ContainsFunc(attempts[o.Attempt].Tests, func(t TestGrade) bool {
+				return t.violatesSafety() && slices.Contains(group.parts, t.Part)
+			})
+		}))
+	}
+
+	best := c.latePolicy().Choose(all)
+	isEmpty := func(o []policy.Option) bool { return len(o) == 0 }
+	if c.Safety.TotalCap == nil || len(groups) == 1 || slices.ContainsFunc(safe, isEmpty) {
+		return best
+	}
+
+	total := func(choices []policy.Choice) (sum float64) {
+		for _, choice := range choices {
+			sum += choice.Final
+		}
+		g := combineAttempts(attempts, groups, choices)
+		sum, _ = c.cappedTotal(g.Tests, round(sum), g.Max)
+		return sum
+	}
+	if other := c.latePolicy().Choose(safe); total(other) > total(best) {
+		return other
+	}
+	return best
+}
+
+// combineAttempts returns a copy of the latest chosen attempt, in which each group's tests come from the attempt
+// chosen for that group. Final is 0 in the result, and addGroupPoints adds to it.
+func combineAttempts(attempts []*Grade, groups []deadlineGroup, choices []policy.Choice) *Grade {
+	var g Grade
+	for k, a := range attempts {
+		counts := len(choices) == 0 || slices.ContainsFunc(choices, func(c policy.Choice) bool { return c.Attempt == k })
+		// An attempt without test results, such as one that doesn't compile, must not hide the results of another.
+		if counts && (a.Verdict == Graded || g.Verdict != Graded) {
+			g = *a
+		}
+	}
+
+	if len(groups) > 1 {
+		g.Tests = nil
+		g.Points = 0
+		for _, p := range g.lab.Parts {
+			for i, group := range groups {
+				for _, t := range attempts[choices[i].Attempt].Tests {
+					if t.Part == p.Name && slices.Contains(group.parts, p.Name) {
+						g.Tests = append(g.Tests, t)
+						g.Points = g.Points + t.Points
+					}
+				}
+			}
+		}
+	}
+
+	g.Points = round(g.Points)
+	g.Final = 0
+	return &g
+}
+
+// addGroupPoints adds the points of one group to g.Final and explains them in g.Steps. a is the chosen attempt.
+// several is set if there are other groups, in which case the explanations name the group's parts.
+func (c *Course) addGroupPoints(g *Grade, group deadlineGroup, choice policy.Choice, a *Grade, several bool) {
+	g.Final = round(g.Final + choice.Final)
+	g.LateDays = g.LateDays + choice.Days
+	for _, part := range group.parts {
+		points, _ := c.cappedPoints(a.Tests, []string{part})
+		kept := partPoints{
+			Final:           round(points * c.latePolicy().Kept(choice.Days-choice.Free)),
+			WithoutFreeDays: round(points * c.latePolicy().Kept(choice.Days)),
+		}
+		g.countedParts = append(g.countedParts, countedPart{name: part, attempt: a.attempt, points: kept})
+	}
+
+	step := func(t i18n.Text) {
+		if several {
+			t = i18n.Sprintf("%s: %s", "%s：%s", strings.Join(group.parts, ", "), t)
+		}
+		g.Steps = append(g.Steps, t)
+	}
+	if all := g.student.Attempts; len(all) > 1 {
+		points, _ := new(Course).cappedPoints(a.Tests, group.parts) // an empty course has no caps
+		text := i18n.Sprintf("attempt %d counts, with %s points", "第 %d 次提交计分，得 %s 分",
+			slices.Index(all, a.attempt)+1, twoDecimals(points))
+		// The folder may lack some of the student's uploads, so the number alone may not identify the attempt.
+		if !several && !a.Submitted.IsZero() {
+			text = text.Add(i18n.Sprintf(" (submitted %s)", "（提交于 %s）", c.formatTime(a.Submitted)))
+		}
+		step(text)
+	}
+
+	points, caps := c.cappedPoints(a.Tests, group.parts)
+	g.Steps = append(g.Steps, caps...)
+	_, caps = c.cappedTotal(a.Tests, points, a.Max)
+	if !several {
+		g.Steps = append(g.Steps, caps...)
+	}
+
+	if due := group.deadlines[choice.Attempt]; !due.Equal(group.regularDeadline) {
+		g.Extension = laterTime(g.Extension, due)
+		step(i18n.Sprintf("extension until %s", "延期至 %s", c.formatTime(due)))
+	}
+	if choice.Free > 0 {
+		step(i18n.Sprintf("free late days used: %d of %d", "已使用免罚迟交天数：%d 天，共 %d 天", choice.Free, c.Late.FreeDays))
+	}
+	if choice.Final < choice.Points {
+		g.penalized = true
+		days := i18n.Sprintf("%d days late", "迟交 %d 天", choice.Days)
+		if choice.Days == 1 {
+			days = i18n.New("1 day late", "迟交 1 天")
+		}
+		step(formatChange(days, choice.Points, choice.Final))
+	}
+}
+
+// formatChange returns a text such as "2 days late: 80 → 64".
+func formatChange(why i18n.Text, before, after float64) i18n.Text {
+	return i18n.Sprintf("%s: %s → %s", "%s：%s → %s", why, twoDecimals(before), twoDecimals(after))
+}
+
+// violatesSafety reports whether the test failed because a safety property was violated.
+func (t TestGrade) violatesSafety() bool {
+	return t.result != nil && t.result.Failure != nil && t.result.Failure.Kind == check.Safety
+}
+
+// cappedPoints returns the sum of the points of the given parts after applying safety.part_cap. It also returns a line
+// of explanation for each part that the cap lowers.
+func (c *Course) cappedPoints(tests []TestGrade, parts []string) (sum float64, steps []i18n.Text) {
+	for _, part := range parts {
+		points := 0.0
+		maxPoints := 0.0
+		unsafe := false
+		for _, t := range tests {
+			if t.Part == part {
+				points += t.Points
+				maxPoints += t.Max
+				unsafe = unsafe || t.violatesSafety()
+			}
+		}
+
+		if limit := c.Safety.PartCap; unsafe && limit != nil && round(points) > round(maxPoints**limit/100) {
+			why := i18n.Sprintf("a safety violation caps %s at %g%%", "违反安全性，%s 最多得 %g%%", part, *limit)
+			capped := maxPoints * *limit / 100
+			steps = append(steps, formatChange(why, points, capped))
+			points = capped
+		}
+		sum += points
+	}
+	return round(sum), steps
+}
+
+// cappedTotal applies safety.total_cap to points. If the cap lowers them, it also returns a line of explanation.
+func (c *Course) cappedTotal(tests []TestGrade, points, maxPoints float64) (float64, []i18n.Text) {
+	limit := c.Safety.TotalCap
+	if limit == nil || points <= round(maxPoints**limit/100) || !slices.ContainsFunc(tests, TestGrade.violatesSafety) {
+		return points, nil
+	}
+
+	left := round(maxPoints * *limit / 100)
+	why := i18n.Sprintf("a safety violation caps the total at %g%%", "违反安全性，总分最多得 %g%%", *limit)
+	return left, []i18n.Text{formatChange(why, points, left)}
+}

@@ -1,0 +1,242 @@
+package batch
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/script"
+)
+
+// Grade is a student's test results after applying the course's points and late policy. It is computed from stored
+// records, so changing the points or the policy runs no tests again.
+type Grade struct {
+	Entry
+	Verdict Verdict   `json:"verdict"`
+	Reason  i18n.Text `json:"reason,omitzero"`
+	// Points is the sum over all tests, out of Max. Final is the grade after caps, late penalty and exceptions.
+	Points   float64     `json:"points"`
+	Max      float64     `json:"max"`
+	LateDays int         `json:"lateDays,omitempty"`
+	Final    float64     `json:"final"`
+	Tests    []TestGrade `json:"tests"`
+	Hash     string      `json:"hash,omitempty"` // the combined hash of the traces of all runs
+	// Exceptions describes the instructor's exceptions for this student, with the reasons. Students don't see them.
+	Exceptions []i18n.Text `json:"exceptions,omitempty"`
+	// Steps are the lines of the calculation from Points to Final, such as "2 days late: 80 → 64". Students see them.
+	Steps []i18n.Text `json:"steps,omitempty"`
+
+	deductedDays int         // LateDays if lateness alone explains the difference from Points to Final, else 0
+	penalized    bool        // whether lateness cost points
+	teamFinal    float64     // Final before personal exceptions
+	teamSteps    int         // the length of Steps before personal exceptions
+	deadlines    []time.Time // the student's deadlines, with extensions
+
+	// extraTests contains the tests that cost no points because MIT's lab lacks them. It is nil unless the course file
+	// sets tests.further = "advice".
+	extraTests []TestGrade
+	// hideLines is a copy of FeedbackRules.HideLines.
+	hideLines bool
+
+	student         *roster.Student // set by folder.finalGrade
+	attempt         *roster.Attempt // the attempt that Entry describes; nil if nothing was submitted
+	countedParts    []countedPart   // one for each graded part; nil if the verdict is Ungraded
+	rejectedAttempt *Grade          // the last attempt, if it could not be tested and an earlier one counts
+	partsNotDue     []string        // the parts that the feedback omits for now; set by Report
+
+	record     *Record     // the stored result of attempt; nil after dropRecords
+	lab        *grader.Lab // the version of the lab that record was graded with
+	replayPage string      // the path of feedback.html, relative to the results folder, or ""
+	replayTest string      // the test whose failing run was kept for that page, as "part/test"
+	// interviewPage is the path of the page with questions for an oral exam, or "".
+	interviewPage string
+	// previousFinal is Final before the last command that changed any grade, or nil if the student had no grade.
+	previousFinal *float64
+}
+
+// A countedPart records which attempt counts for a part, and with how many points.
+type countedPart struct {
+	name    string
+	attempt *roster.Attempt // nil if the student submitted nothing
+	points  partPoints
+}
+
+// partPoints are the points of a part after the late penalty.
+type partPoints struct {
+	Final           float64 `json:"final"`
+	WithoutFreeDays float64 `json:"unfree"` // the points if the course granted no free late days
+}
+
+// partsOf returns the parts that an attempt counts for.
+func (g *Grade) partsOf(a *roster.Attempt) (names []string) {
+	for _, p := range g.countedParts {
+		if p.attempt == a {
+			names = append(names, p.name)
+		}
+	}
+	return names
+}
+
+// countedFor returns the attempt and the points that count for p, or the zero value if p is not graded.
+func (g *Grade) countedFor(p *script.Part) countedPart {
+	if i := slices.IndexFunc(g.countedParts, func(x countedPart) bool { return x.name == p.Name }); i >= 0 {
+		return g.countedParts[i]
+	}
+	return countedPart{}
+}
+
+// TestGrade is one test of a Grade.
+type TestGrade struct {
+	Part   string        `json:"part"`
+	Name   string        `json:"name"`
+	Title  i18n.Text     `json:"title"`
+	Status grader.Status `json:"status"`
+	Points float64       `json:"points"`
+	Max    float64       `json:"max"`
+	// Hidden means that students see the test only after the deadline.
+	Hidden bool `json:"hidden,omitempty"`
+	// FullMarks means that the test failed, but the course gives its points to everyone.
+	FullMarks bool `json:"fullMarks,omitempty"`
+
+	result *grader.TestResult // nil if the test did not run, or if FullMarks is set
+	record *Record            // the record that result comes from
+}
+
+// score converts the test results in a record to the course's points. It applies no caps or penalties.
+func (c *Course) score(lab *grader.Lab, e Entry, r *Record) *Grade {
+	g := &Grade{Entry: e, Verdict: r.Verdict, Reason: r.Reason, record: r, lab: lab, hideLines: c.Feedback.HideLines}
+	results := make(map[string]*grader.TestResult)
+	if r.Result != nil {
+		g.Hash = r.Result.Hash
+		for i := range r.Result.Parts {
+			for k := range r.Result.Parts[i].Tests {
+				t := &r.Result.Parts[i].Tests[k]
+				results[t.Part+"/"+t.Name] = t
+			}
+		}
+	}
+	c.chargeLatentMistakes(lab, results)
+
+	if c.Tests.Further == extraAdvice {
+		g.extraTests = []TestGrade{}
+	}
+	for _, p := range lab.Parts {
+		if len(r.Spec.Parts) > 0 && !slices.Contains(r.Spec.Parts, p.Name) {
+			continue
+		}
+		points := c.pointsOf(lab, p)
+		for i, t := range p.Tests {
+			if matchesTest(c.Tests.Drop, t) {
+				continue
+			}
+
+			tg := TestGrade{Part: p.Name, Name: t.Name, Title: t.Title, Status: grader.Skipped, Max: points[i],
+				Hidden: matchesTest(c.Feedback.Hidden, t), record: r}
+			res := results[p.Name+"/"+t.Name]
+			if res != nil && matchesTest(c.Tests.EnforceAdvice, t) && !c.isAdvisory(lab, t) {
+				res = lab.EnforceAdvice(res)
+			}
+			if res != nil && c.Feedback.HideLines {
+				res = res.WithoutLines()
+			}
+
+			if c.isAdvisory(lab, t) {
+				tg.result = res
+				g.extraTests = append(g.extraTests, tg)
+				continue
+			}
+
+			if res != nil {
+				tg.Status = res.Status
+				tg.result = res
+				if res.Max > 0 {
+					tg.Points = points[i] * res.Points / res.Max
+				} else if res.Status == grader.Passed {
+					tg.Points = points[i]
+				}
+				if matchesTest(c.Tests.FullMarks, t) && res.Status != grader.Passed {
+					tg.Points = points[i]
+					tg.Status = grader.Passed
+					tg.FullMarks = true
+					tg.result = nil
+				}
+			}
+
+			g.Points += tg.Points
+			g.Max += tg.Max
+			g.Tests = append(g.Tests, tg)
+		}
+	}
+
+	g.Points = round(g.Points)
+	g.Max = round(g.Max)
+	return g
+}
+
+// round rounds points to four decimals, which removes the floating-point error of adding fractions.
+func round(f float64) float64 { return math.Round(f*1e4) / 1e4 }
+
+// pointsOf returns the maximum points of each test in p. If the course file sets the points of the part, its tests
+// share them in proportion to their unscaled points. If it uses an alias that covers several parts, such as "3C", the
+// tests of all graded parts with that alias share them.
+func (c *Course) pointsOf(lab *grader.Lab, p *script.Part) []float64 {
+	key := c.pointsKey(p)
+	sum := 0.0
+	for _, other := range lab.Parts {
+		sameName := c.pointsKey(other) == key && slices.Equal(other.Editions[key], p.Editions[key])
+		sharesPoints := c.gradesPart(other) && sameName
+		if other == p || sharesPoints {
+			for _, t := range other.Tests {
+				sum += c.unscaledPoints(lab, t)
+			}
+		}
+	}
+
+	points := make([]float64, len(p.Tests))
+	for i, t := range p.Tests {
+		points[i] = c.unscaledPoints(lab, t)
+		if key != "" && sum > 0 {
+			points[i] *= c.Points[key] / sum
+		}
+	}
+	return points
+}
+
+// pointsKey returns the name under which the course sets a part's points, or "".
+func (c *Course) pointsKey(p *script.Part) string {
+	for _, name := range append([]string{p.Name}, p.Aliases...) {
+		if _, ok := c.Points[name]; ok {
+			return name
+		}
+	}
+	return ""
+}
+
+// unscaledPoints returns a test's points before they are scaled to the total of its part. In order of precedence, they
+// are the course file's points for the test, the sum of its points for older tests that t replaces, or the lab's
+// points. Dropped and advisory tests have none.
+func (c *Course) unscaledPoints(lab *grader.Lab, t *script.Test) float64 {
+	if matchesTest(c.Tests.Drop, t) || c.isAdvisory(lab, t) {
+		return 0
+	}
+	for _, name := range t.Names() {
+		if n, ok := c.Points[name]; ok {
+			return n
+		}
+	}
+
+	sum := 0.0
+	set := false
+	for _, old := range t.Replaces {
+		n, ok := c.Points[old]
+		sum += n
+		set = set || ok
+	}
+	if set {
+		return sum
+	}
+	return c.labPoints(lab, t)
+}

@@ -1,0 +1,82 @@
+package batch
+
+import (
+	"slices"
+	"time"
+
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/grader/script"
+)
+
+// This file decides whose extensions apply to a part when teams change during the semester. Every attempt is graded
+// for all parts. Suppose that Ada did part A alone, and then joins Bob for part B. Their joint attempt also earns
+// points for A, but Bob's extension for A must not apply to Ada.
+
+// isAttemptFor reports whether an attempt was probably submitted for the part p, because no other deadline is closer
+// to its submission time.
+func (c *Course) isAttemptFor(a *roster.Attempt, p *script.Part) bool {
+	at, _ := c.resolveTime(a.When())
+	return c.isClosestDeadline(at, p)
+}
+
+// isClosestDeadline reports whether no deadline is closer to at than the deadline of p. It is true if at is zero.
+func (c *Course) isClosestDeadline(at time.Time, p *script.Part) bool {
+	distance := at.Sub(c.deadline(p)).Abs()
+	isCloser := func(t time.Time) bool { return at.Sub(t).Abs() < distance }
+	return at.IsZero() || !slices.ContainsFunc(c.allDeadlines(), isCloser)
+}
+
+// areTeammatesFor reports whether two students who share an attempt worked together on the part p. That is the case if
+// they share an attempt for p, or if neither of them made an attempt for p.
+func (c *Course) areTeammatesFor(s, mate *roster.Student, p *script.Part) bool {
+	apart := false
+	for _, a := range slices.Concat(s.Attempts, mate.Attempts) {
+		if !c.isAttemptFor(a, p) {
+			continue
+		}
+		if slices.Contains(a.Team, s) && slices.Contains(a.Team, mate) {
+			return true
+		}
+		apart = true
+	}
+	return !apart
+}
+
+// attemptDeadline returns the deadline that applies to s for the part p in the attempt a. It includes the extensions
+// of the teammates who did p with s. If a is nil, it uses the student's current team.
+func (f *folder) attemptDeadline(s *roster.Student, a *roster.Attempt, p *script.Part) time.Time {
+	if a == nil {
+		return f.teamDeadline(s.Mates, p)
+	}
+
+	regular := f.course.deadline(p)
+	if due := f.teamDeadline(a.Team, p); !due.After(regular) {
+		return due
+	}
+	return f.teamDeadline(slices.DeleteFunc(slices.Clone(a.Team), func(m *roster.Student) bool {
+		return m != s && !f.course.areTeammatesFor(s, m, p)
+	}), p)
+}
+
+// partsNotDue returns the parts whose deadline has not passed and for which the student has not submitted yet. It
+// never returns the parts with the first deadline, so that the feedback always has something to show.
+func (f *folder) partsNotDue(g *Grade, now time.Time) (parts []string) {
+	c := f.course
+	for _, p := range g.lab.Parts {
+		a := g.countedFor(p).attempt
+		if a == nil || !now.Before(f.attemptDeadline(g.student, a, p)) {
+			continue
+		}
+
+		var earlier []*roster.Attempt // the attempts that count for earlier deadlines
+		for _, q := range g.lab.Parts {
+			if x := g.countedFor(q).attempt; x != nil && c.deadline(q).Before(c.deadline(p)) {
+				earlier = append(earlier, x)
+			}
+		}
+		if earlier != nil && (slices.Contains(earlier, a) || !c.isAttemptFor(a, p)) {
+			parts = append(parts, p.Name)
+		}
+	}
+	return parts
+}

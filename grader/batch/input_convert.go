@@ -1,0 +1,178 @@
+package batch
+
+import (
+	"cmp"
+	"fmt"
+	"reflect"
+	"slices"
+	"strconv"
+
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/grader/batch/lms"
+	"github.com/raftlab/raftlab/grader/batch/table"
+)
+
+// This file converts between the exported types Student and Class and the types of the ledger, the log in which a
+// results folder stores the input of each command.
+
+func (s *Student) person() ledger.Person {
+	return ledger.Person{ID: s.ID, Name: s.Name, Email: s.Email, System: s.System, Number: s.Number, Names: s.Names}
+}
+
+func (s *Student) stamp() ledger.Stamp { return ledger.Stamp{Time: s.Submitted, Local: s.LocalTime} }
+
+func (s *Student) attempt(source string) ledger.Attempt {
+	return ledger.Attempt{Person: s.person(), Source: source, Submitted: s.stamp(), Late: s.Late,
+		Path: s.Path, Files: s.Files, Commit: s.Commit, Folder: s.Folder}
+}
+
+func (s *Student) row() ledger.Row {
+	return ledger.Row{Person: s.person(), Group: s.Group,
+		Extension:      ledger.Stamp{Time: s.Extension, Local: s.localExtension},
+		MoreExtensions: s.moreExtensions, OtherTeam: s.otherTeam, Commits: s.commits}
+}
+
+// studentOf returns the exported form of a student, with the location and time of the attempt a, which may be nil.
+func studentOf(s *roster.Student, a *roster.Attempt) Student {
+	out := Student{ID: s.ID, Name: s.Name, Email: s.Email, Group: s.Team,
+		System: s.System, Number: s.Number, Names: s.Names}
+	if a != nil {
+		out.System = a.System
+		out.Number = s.Numbers[a.System]
+		out.Late = a.Late
+		out.Path = a.Path
+		out.Files = a.Files
+		out.Commit = a.Commit
+		out.Folder = a.Folder
+		out.Submitted = a.When().Time
+		out.LocalTime = a.When().Local
+	}
+	return out
+}
+
+// bookTable converts an exported grade book to a ledger table. It also returns the cells whose times can't be parsed.
+func bookTable(book *lms.GradeBook) (t ledger.Table, unknown []string) {
+	stamp := func(text string) (s ledger.Stamp) {
+		if text != "" {
+			var err error
+			s.Time, s.Local, err = table.Time(text)
+			if err != nil {
+				unknown = append(unknown, text)
+			}
+		}
+		return s
+	}
+
+	t.Book = book
+	for _, p := range book.People() {
+		var names []string
+		for _, name := range p.Names {
+			if name != "" && !slices.Contains([]string{p.Name, p.ID, p.Number, p.Email}, name) {
+				names = append(names, name)
+			}
+		}
+		t.Rows = append(t.Rows, ledger.Row{
+			Person: ledger.Person{ID: roster.SafeID(p.ID), Name: p.Name, Email: p.Email,
+				System: book.System, Number: p.Number, Names: names},
+			Group:      p.Group,
+			Submitted:  stamp(p.Submitted),
+			Extension:  stamp(p.Extension),
+			EarlierDue: stamp(p.EarlierDue),
+			Draft:      p.Draft,
+		})
+		// Moodle exports a group column only if students submit in groups, so these groups are teams.
+		if p.Group != "" {
+			t.Grouping = ledger.Teams
+		}
+	}
+	return t, unknown
+}
+
+// inputFromEntries builds a ledger input from students who are already matched with their submissions. The entries
+// come from the batch.json of an earlier release, or from a caller that filled in Class.Students.
+func inputFromEntries(entries []Entry, c *Class) *ledger.Input {
+	// A group is a team if all its members have the same submission. Otherwise it is a section of the class.
+	location := func(e *Entry) string { return fmt.Sprint(e.Path, e.Files, e.Commit, e.Folder) }
+	first := make(map[string]string)
+	section := make(map[string]bool)
+	for _, e := range entries {
+		first[e.Group] = cmp.Or(first[e.Group], location(&e))
+		section[e.Group] = section[e.Group] || first[e.Group] != location(&e)
+	}
+
+	in := &ledger.Input{Systems: c.Systems, Unused: c.Unused, Notes: c.Notes}
+	var all ledger.Table
+	teams := ledger.Table{Grouping: ledger.Teams}
+	withoutCode := ledger.Table{Grouping: ledger.LikelyTeams}
+	for _, e := range entries {
+		row := e.row()
+		switch {
+		case e.Group == "" || section[e.Group]:
+		case e.Path == "":
+			withoutCode.Rows = append(withoutCode.Rows, row)
+		default:
+			teams.Rows = append(teams.Rows, row)
+		}
+		row.Group = ""
+		all.Rows = append(all.Rows, row)
+
+		if e.Path != "" {
+			a := e.attempt("")
+			a.Submission = e.Submission
+			a.Own = true
+			a.Failed = e.wasNotRead()
+			in.Attempts = append(in.Attempts, a)
+		}
+	}
+	in.Tables = slices.DeleteFunc([]ledger.Table{all, teams, withoutCode}, func(t ledger.Table) bool {
+		return t.Rows == nil
+	})
+
+	for _, book := range c.Books {
+		t, _ := bookTable(book)
+		t.Source = string(book.System)
+		t.Grouping = ""
+		t.UploadOnly = true
+		in.Tables = append(in.Tables, t)
+	}
+	return in
+}
+
+// input converts the class to a new ledger input. The attempts have no hashes yet, because their code is still unread.
+func (c *Class) input() *ledger.Input {
+	// If the caller built or edited Students, that list replaces the contents of the files.
+	if c.originalStudents == nil || !reflect.DeepEqual(c.Students, c.originalStudents) {
+		entries := make([]Entry, len(c.Students))
+		for i, s := range c.Students {
+			entries[i].Student = s
+		}
+		return inputFromEntries(entries, c)
+	}
+
+	return &ledger.Input{Attempts: slices.Clone(c.attempts), Tables: slices.Clone(c.tables),
+		Systems: c.Systems, Unused: c.Unused, Notes: c.Notes}
+}
+
+// trialEntry returns the class as a ledger entry from which a roster can be built without reading any code. Each
+// submission gets a distinct placeholder instead of its hash.
+func (c *Class) trialEntry() *ledger.Entry {
+	in := c.input()
+	for i := range in.Attempts {
+		in.Attempts[i].Submission = strconv.Itoa(i)
+	}
+	return &ledger.Entry{Input: in, Removed: c.removed}
+}
+
+// setStudents sets c.Students to the enrolled students of r, each with their last attempt.
+func (c *Class) setStudents(r *roster.Roll) {
+	c.Students = []Student{}
+	for _, s := range enrolledStudents(r) {
+		var last *roster.Attempt
+		if n := len(s.Attempts); n > 0 {
+			last = s.Attempts[n-1]
+		}
+		c.Students = append(c.Students, studentOf(s, last))
+	}
+	c.originalStudents = slices.Clone(c.Students)
+}

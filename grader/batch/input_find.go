@@ -1,0 +1,335 @@
+package batch
+
+// This file finds the submissions and tables in a command's arguments. A download is an archive or a folder with the
+// submissions of a class, usually from a learning management system (LMS) such as Canvas. A table is a roster or a
+// grade book that was exported from the LMS.
+
+import (
+	"cmp"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/batch/internal/intake"
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/grader/batch/lms"
+	"github.com/raftlab/raftlab/grader/batch/table"
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// Class is the input of one command: the students, the locations of their submissions, and the tables about them.
+type Class struct {
+	Students []Student `json:"-"`
+	// Systems counts the submissions that come from each learning management system.
+	Systems map[lms.System]int `json:"systems,omitempty"`
+	// Unused are the files that are not graded.
+	Unused []lms.Unused `json:"unused,omitempty"`
+	// Books are the grade books that the instructor exported from the LMS.
+	Books []*lms.GradeBook `json:"gradeBooks,omitempty"`
+	// Notes are messages about things that the instructor should check in the files.
+	Notes []i18n.Text `json:"notes,omitempty"`
+
+	// attempts and tables are the contents of the files before they are matched to students. Run uses them instead of
+	// Students, because the results folder may know more about who is who.
+	attempts []ledger.Attempt
+	tables   []ledger.Table
+	// originalStudents is a copy of Students as FindStudents returned it. If the caller has changed Students since,
+	// Run uses Students and ignores attempts and tables.
+	originalStudents []Student
+	// removed lists the students that Store.Remove took out of the class.
+	removed []ledger.Person
+}
+
+// tableSuffixes are the file extensions of tables. Excel saves "Unicode text" as .txt. The formats .xls and .ods can't
+// be read, but are listed so that the error can explain how to convert them.
+var tableSuffixes = []string{".csv", ".tsv", ".txt", ".tab", ".xlsx", ".xls", ".ods"}
+
+// FindStudents reads downloads from learning management systems, folders with a folder or an archive for each student,
+// exported grade books, and rosters (see ReadRoster). The result includes every student in a grade book or a roster,
+// even without a submission.
+func FindStudents(args []string) (*Class, error) {
+	c := &Class{Systems: make(map[lms.System]int)}
+	downloads := areDownloads(args)
+	seen := make(map[string]bool)
+	for _, arg := range args {
+		path := absolutePath(arg)
+		if seen[path] {
+			continue
+		}
+		seen[path] = true
+
+		info, err := os.Stat(arg)
+		before := len(c.attempts) + len(c.tables)
+		switch {
+		case err != nil:
+			return nil, i18n.Errorf(
+				"%s: expected a folder of submissions, an archive or a CSV file: %v",
+				"%s：应为存放提交的文件夹、压缩包或 CSV 文件：%v", arg, intake.Cause(err))
+		case info.IsDir():
+			err = c.addFolder(arg)
+		case slices.Contains(tableSuffixes, strings.ToLower(filepath.Ext(arg))):
+			err = c.addTable(arg)
+		case intake.ArchiveKind(arg) != "":
+			err = c.addArchive(arg, downloads)
+		default:
+			return nil, i18n.Errorf(
+				"%s: expected a folder of submissions, an archive (zip, tar, tar.gz) or a CSV file",
+				"%s：应为存放提交的文件夹、压缩包（zip、tar、tar.gz）或 CSV 文件", arg)
+		}
+		if err != nil {
+			return nil, err
+		}
+
+		if len(c.attempts)+len(c.tables) == before {
+			c.Unused = append(c.Unused, lms.Unused{Path: arg, Reason: i18n.New("it has no submissions", "里面没有提交")})
+		}
+	}
+
+	// A table inside a download is reported as unused, unless it was also passed as an argument.
+	c.Unused = slices.DeleteFunc(c.Unused, func(u lms.Unused) bool {
+		path := absolutePath(u.Path)
+		return slices.ContainsFunc(c.tables, func(t ledger.Table) bool { return t.Source == path })
+	})
+
+	c.Students = []Student{}
+	c.originalStudents = []Student{}
+	r := new(Course).buildRoster(ledger.Log{c.trialEntry()})
+	if r.Twice != nil {
+		return nil, r.Twice
+	}
+	c.setStudents(r)
+	if len(c.Students) == 0 {
+		return nil, i18n.Errorf(
+			"no submissions in %s: expected a folder or an archive for each student",
+			"%s 里没有提交：应为每个学生一个文件夹或压缩包", strings.Join(args, ", "))
+	}
+	return c, nil
+}
+
+// addFolder adds the submissions in a folder.
+func (c *Class) addFolder(dir string) error {
+	root, err := os.OpenRoot(dir)
+	if err != nil {
+		return i18n.Errorf("cannot read %s: %v", "无法读取 %s：%v", dir, intake.Cause(err))
+	}
+	defer root.Close()
+
+	abs, err := filepath.Abs(dir)
+	if err != nil {
+		return err
+	}
+	d, err := lms.Read(root.FS(), filepath.Base(abs))
+	if err != nil {
+		return i18n.Errorf("cannot read %s: %v", "无法读取 %s：%v", dir, intake.Cause(err))
+	}
+
+	for _, u := range d.Unused {
+		if intake.IsSource(u.Path) && !d.Recognised() {
+			return i18n.Errorf(
+				"%s contains %s, so it is a submission and not a folder of submissions. To grade it: grade %s",
+				"%s 里有 %s，所以它是一份提交，而不是存放提交的文件夹。要为它评分：grade %s", dir, u.Path, dir)
+		}
+	}
+	c.addDownload(d, dir)
+	return nil
+}
+
+// areDownloads reports whether the archives in args may be treated as downloads of a whole class. It ignores archives
+// that an LMS named after a student. If any other archive does not look like a download, all archives count as single
+// submissions. This keeps a student from adding submissions for others with an archive that imitates a download.
+func areDownloads(args []string) bool {
+	return !slices.ContainsFunc(args, func(name string) bool {
+		if intake.ArchiveKind(name) == "" || lms.Single(filepath.Base(name)).System != lms.Plain {
+			return false
+		}
+		z, err := intake.OpenZip(name)
+		if err != nil {
+			return true
+		}
+		defer z.Close()
+		_, ok := lms.IsClass(z)
+		return !ok
+	})
+}
+
+// addArchive adds an archive as one student's submission. If download is set and the archive looks like the download
+// of a class, it adds the submissions inside instead.
+func (c *Class) addArchive(name string, download bool) error {
+	s := lms.Single(filepath.Base(name))
+	if z, err := intake.OpenZip(name); err == nil {
+		defer z.Close()
+		if root, ok := lms.IsClass(z); ok && s.System == lms.Plain && !download {
+			c.Notes = append(c.Notes, i18n.Sprintf(
+				"%s was graded as one student's archive. If it is the download of a class, pass it in a separate command",
+				"%s 被当作一名学生的压缩包评分。如果它是全班的下载文件，请用单独的命令给出", name))
+		} else if ok && s.System == lms.Plain {
+			sub, err := fs.Sub(z, root)
+			if err != nil {
+				return err
+			}
+			d, err := lms.Read(sub, "")
+			if err != nil {
+				return err
+			}
+
+			for _, s := range slices.Concat(d.Earlier, d.Submissions) {
+				for i := range s.Files {
+					s.Files[i].Path = strings.TrimPrefix(root+"/"+s.Files[i].Path, "./")
+				}
+			}
+			c.addDownload(d, name)
+			return nil
+		}
+	}
+
+	c.Systems[s.System]++
+	st := Student{ID: roster.SafeID(s.ID), Name: s.Name, System: s.System,
+		Number: s.Number, Late: s.Late, Path: name, LocalTime: s.LocalTime}
+	c.attempts = append(c.attempts, st.attempt(absolutePath(name)))
+	return nil
+}
+
+// addDownload adds the submissions in a download. from is the path of its folder or archive.
+func (c *Class) addDownload(d *lms.Download, from string) {
+	// The files of a student's earlier submissions become attempts too, so don't report them as unused.
+	earlier := make(map[string]bool)
+	for _, s := range d.Earlier {
+		for _, f := range s.Files {
+			earlier[f.Path] = true
+		}
+	}
+	for _, u := range d.Unused {
+		if earlier[u.Path] {
+			continue
+		}
+		u.Path = filepath.Join(from, filepath.FromSlash(u.Path))
+		c.Unused = append(c.Unused, u)
+	}
+	c.Notes = append(c.Notes, d.Notes...)
+
+	zipped := intake.ArchiveKind(from) != ""
+	for _, s := range d.Submissions {
+		c.Systems[s.System]++
+	}
+
+	people := ledger.Table{Source: absolutePath(from)}
+	for _, s := range slices.Concat(d.Earlier, d.Submissions) {
+		st := Student{
+			ID: roster.SafeID(s.ID), Name: s.Name, Email: s.Email,
+			Submitted: s.Submitted, LocalTime: s.LocalTime, Group: s.Group,
+			System: s.System, Number: s.Number, Late: s.Late, Path: from, Files: s.Files,
+		}
+		switch {
+		case len(s.Files) == 0:
+			st.Path = ""
+		case s.System == lms.Plain && !zipped:
+			st.Path = filepath.Join(from, s.Files[0].Path)
+			st.Files = nil
+		}
+
+		// Gradescope lists a team's submission once for each member, so its groups are teams.
+		if s.System == lms.Gradescope {
+			people.Grouping = ledger.Teams
+		}
+		if st.Path == "" || s.System == lms.Gradescope {
+			people.Rows = append(people.Rows, st.row())
+		}
+		if a := st.attempt(people.Source); st.Path != "" {
+			a.Own = s.Group != ""
+			c.attempts = append(c.attempts, a)
+		}
+	}
+
+	if people.Rows != nil {
+		c.tables = slices.Insert(c.tables, 0, people)
+	}
+}
+
+// addTable adds the students of a roster or an exported grade book.
+func (c *Class) addTable(name string) error {
+	fail := func(err error) error { return i18n.Errorf("%s: %v", "%s：%v", name, err) }
+	f, err := os.Open(name)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	b, err := io.ReadAll(io.LimitReader(f, table.MaxSize+1))
+	if err != nil {
+		return fail(err)
+	}
+
+	book, t, err := lms.ReadTable(b)
+	if err != nil {
+		return fail(err)
+	}
+	defer c.noteTable(name, t) // deferred, because parsing the rows adds notes to t
+	if t.Sample != "" {
+		c.Notes = append(c.Notes, i18n.Sprintf(
+			"%s is not in UTF-8. It was read as %s, with texts such as %q. If that is wrong, save it as UTF-8",
+			"%s 不是 UTF-8，已按 %s 读取，例如 %q。如果不对，请另存为 UTF-8", filepath.Base(name), t.CodePage, t.Sample))
+	}
+
+	empty := i18n.Errorf("there are no students in the table. To take back an earlier version, use --withdraw",
+		"表格里没有学生。要撤回它之前的版本，请使用 --withdraw")
+	if book != nil {
+		if len(book.People()) == 0 {
+			return fail(empty)
+		}
+		c.addGradeBook(book, absolutePath(name))
+		return nil
+	}
+
+	all, err := studentsInRoster(t, filepath.Dir(name))
+	if err != nil {
+		return fail(err)
+	}
+	if len(all) == 0 {
+		return fail(empty)
+	}
+	c.addRoster(t, all, absolutePath(name))
+	return nil
+}
+
+// addRoster adds the students who were parsed from the roster t. source is the roster's absolute path.
+func (c *Class) addRoster(t *table.Table, all []Student, source string) {
+	list := ledger.Table{Source: source, List: true}
+	for _, key := range []string{"email", "number", "login", "student"} {
+		if t.Column(key) >= 0 {
+			list.KeyColumn = key
+		}
+	}
+	if i := t.Column("group"); i >= 0 {
+		meant := map[string]ledger.Grouping{"team": ledger.Teams, "groups": ledger.LikelySections}
+		list.Grouping = cmp.Or(meant[table.Fold(t.Header[i])], ledger.LikelyTeams)
+	}
+
+	for _, s := range all {
+		row := s.row()
+		if s.Path == "" {
+			row.Submitted = s.stamp()
+		} else {
+			c.attempts = append(c.attempts, s.attempt(source))
+		}
+		list.Rows = append(list.Rows, row)
+	}
+
+	// The first table that mentions a student supplies the ID, so insert rosters before the grade books.
+	c.tables = slices.Insert(c.tables, len(c.tables)-len(c.Books), list)
+}
+
+// addGradeBook adds the students of a grade book.
+func (c *Class) addGradeBook(book *lms.GradeBook, source string) {
+	t, unknown := bookTable(book)
+	t.Source = source
+	c.Books = append(c.Books, book)
+	c.tables = append(c.tables, t)
+	if len(unknown) > 0 {
+		c.Notes = append(c.Notes, i18n.Sprintf(
+			"%d times of submissions can't be read, such as %q. Switch the system to English and download the file again",
+			"有 %d 个提交时间无法读取，例如 %q。请把系统切换成英文，再重新下载文件", len(unknown), unknown[0]))
+	}
+}

@@ -1,0 +1,150 @@
+package batch
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/batch/internal/intake"
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/grader/batch/lms"
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// This file handles submissions that are Git clones. A student can push after submitting, so the checked-out files may
+// not be the submitted code. If a roster names the submitted commits, they are graded instead. Git's commit dates are
+// also compared with the submission times. Students can forge these dates, so a mismatch causes a note for the
+// instructor but never changes a grade.
+
+// readClones replaces each clone in in.Attempts with its submitted commits, and adds Git's dates. The caller must
+// already have read the checked-out files. log is the ledger before this input.
+func (b *batchRun) readClones(ctx context.Context, log ledger.Log, in *ledger.Input) error {
+	var submitted map[string][]string
+	if slices.ContainsFunc(in.Tables, namesCommits) {
+		trial := *in // a copy, because an input must not change after a roster was built from it
+		submitted = b.o.Course.buildRoster(append(slices.Clip(log), &ledger.Entry{Input: &trial})).Commits
+	}
+
+	var all []ledger.Attempt
+	for _, a := range in.Attempts {
+		attempts, err := b.readClone(ctx, a, submitted[a.Work()])
+		if err != nil {
+			return err
+		}
+		all = append(all, attempts...)
+	}
+	in.Attempts = all
+	return ctx.Err()
+}
+
+func namesCommits(t ledger.Table) bool {
+	return slices.ContainsFunc(t.Rows, func(r ledger.Row) bool { return r.Commits != nil })
+}
+
+// readClone returns the attempts for the given commits of the clone a. If a is not a clone or contains none of the
+// commits, the result is a alone.
+func (b *batchRun) readClone(ctx context.Context, a ledger.Attempt, commits []string) ([]ledger.Attempt, error) {
+	repo := a.Path
+	if len(a.Files) > 0 {
+		// Only Classroom's downloads contain clones. A file that was uploaded to another LMS can't change afterwards.
+		if a.System != lms.Classroom {
+			return []ledger.Attempt{a}, nil
+		}
+		dir, release, err := intake.OpenClone(a.Path, a.Files[0].Path)
+		if err != nil {
+			b.notify(i18n.Sprintf("The Git history of %s can't be read: %v", "无法读取 %s 的 Git 历史：%v", a.ID, err))
+			return []ledger.Attempt{a}, nil
+		}
+		defer release()
+		repo = dir
+	}
+
+	all, err := b.readCommits(ctx, repo, a, commits)
+	if all == nil {
+		all = []ledger.Attempt{a}
+	}
+	for i, x := range all {
+		all[i].Committed = intake.LastChange(ctx, repo, cmp.Or(x.Commit, "HEAD"), x.Folder)
+	}
+	return all, err
+}
+
+// readCommits returns an attempt for each commit that changes the code. commits is sorted from oldest to newest.
+func (b *batchRun) readCommits(ctx context.Context, repo string, clone ledger.Attempt,
+	commits []string) ([]ledger.Attempt, error) {
+	var all []ledger.Attempt
+	var previous *Files
+	for _, commit := range commits {
+		files, err := ReadCommit(ctx, repo, commit, "")
+		if err != nil && !errors.As(err, new(*Rejection)) {
+			continue // checkClones reports the missing commit later
+		}
+
+		// In some courses, every push is a submission. A late edit of the README must not make the code late.
+		if files != nil && previous != nil && intake.SameCode(previous, files) {
+			last := &all[len(all)-1]
+			last.Commits = append(last.Commits, commit)
+			continue
+		}
+		previous = files
+
+		a := clone
+		a.Commit = commit
+		a.Commits = []string{commit}
+		a.WorkTree = clone.Submission
+		if err := b.storeAttempt(&a, files, err); err != nil {
+			return nil, err
+		}
+		all = append(all, a)
+	}
+	return all, nil
+}
+
+// checkClones lists the students whose graded code may not be the code that they submitted.
+func (r *review) checkClones() {
+	r.noteAssumption("unread-commit",
+		i18n.New("A table names a submitted commit that was not found, so other code is graded",
+			"没有找到表格里写的提交（commit），所以评的是别的代码"),
+		i18n.New("Pass the table together with clones that have this commit or tag",
+			"请把表格和含有这个 commit 或标签的克隆一起给出"),
+		rosterAssumption(roster.UnreadCommit))
+
+	r.noteAssumption("newer-than-time",
+		i18n.New("The graded code was committed after the deadline, and later than its submission time",
+			"评分用的代码是截止之后才 commit 的，而且晚于它的提交时间"),
+		i18n.New("Correct the time in the table, or name the submitted commit in a column commit. Then pass the table together with the clones",
+			"请改正表格里的时间，或在 commit 一列写上学生提交的 commit，再把表格和克隆一起给出"),
+		r.compareLateDays(func(_ *roster.Attempt, byTable, byGit int) bool { return byGit > byTable }))
+	r.noteAssumption("older-than-time",
+		i18n.New("Counted as late, but the Go code was committed before the deadline", "按迟交计分，但 Go 代码在截止之前就已 commit"),
+		i18n.New("If the time is that of a later push, correct it in the table, and pass the table again",
+			"如果这是后来某次推送的时间，请在表格里改正，再给出一次"),
+		r.compareLateDays(func(a *roster.Attempt, byTable, byGit int) bool {
+			// If a roster names the commit, the roster's time is the submission time, however old the commit is.
+			return r.folder.course.needsTimes() && a.Commit == "" && byGit == 0 && byTable > 0
+		}))
+}
+
+// compareLateDays returns a function that lists the attempts for which applies is true. It calls applies for each part
+// that an attempt counts for, with two numbers of late days: byTable according to the submission time, and byGit
+// according to the commit date.
+func (r *review) compareLateDays(applies func(a *roster.Attempt, byTable, byGit int) bool) subjectFunc {
+	c := r.folder.course
+	return countedAttemptsWhere(func(g *Grade, a *roster.Attempt) bool {
+		submitted, _ := c.resolveTime(a.When(), g.deadlines...)
+		if submitted.IsZero() || a.LastChange().IsZero() || a.TimeSource() == courseFileSource {
+			return false
+		}
+
+		for _, p := range g.lab.Parts {
+			due := r.folder.attemptDeadline(g.student, a, p)
+			if g.countedFor(p).attempt == a &&
+				applies(a, c.latePolicy().Days(due, submitted), c.latePolicy().Days(due, a.LastChange())) {
+				return true
+			}
+		}
+		return false
+	})
+}

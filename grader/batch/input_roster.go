@@ -1,0 +1,251 @@
+package batch
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/raftlab/raftlab/grader/batch/internal/intake"
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/grader/batch/lms"
+	"github.com/raftlab/raftlab/grader/batch/table"
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// Student identifies a student and the location of their submission.
+type Student struct {
+	ID    string `json:"id"` // unique; also the name of the folder with the feedback
+	Name  string `json:"name,omitempty"`
+	Email string `json:"email,omitempty"`
+	// Submitted is the time of the submission, or zero if it is unknown.
+	Submitted time.Time `json:"submitted,omitzero"`
+	// LocalTime replaces Submitted if the input gives the time without a zone. It has the layout table.Local, and is
+	// read in the time zone of the deadline.
+	LocalTime string `json:"localTime,omitempty"`
+	// Group is the name of the group that shares the submission.
+	Group string `json:"group,omitempty"`
+
+	// System is the learning management system that the submission comes from, and Number is the student's ID there.
+	System lms.System `json:"system,omitempty"`
+	Number string     `json:"number,omitempty"`
+	Late   bool       `json:"late,omitempty"` // whether System marked the submission as late
+
+	// Files lists the student's files if Path is the download of a whole class. If it is empty, all of Path is the
+	// submission.
+	Files  []lms.File `json:"files,omitempty"`
+	Path   string     `json:"path"`             // a folder, an archive, or a git repository
+	Commit string     `json:"commit,omitempty"` // the commit to read from the repository at Path
+	Folder string     `json:"folder,omitempty"` // the folder to read within Commit
+
+	// Names are the student's other identifiers in a roster, such as a login or a university ID.
+	Names []string `json:"names,omitempty"`
+
+	// Extension is the end of an extension, or zero.
+	Extension time.Time `json:"extension,omitzero"`
+
+	localExtension string // replaces Extension if the roster gives the time without a zone
+
+	// These fields collect data from all roster rows of the student.
+	commits        []ledger.Commit // the submitted commits, from rows without a path
+	moreExtensions []ledger.Stamp  // the extensions after the first
+	otherTeam      string          // a second team, which is reported but not used
+}
+
+func nothingSubmitted() *Rejection {
+	return &Rejection{Verdict: Nothing, Reason: i18n.New("nothing was submitted", "没有提交任何内容")}
+}
+
+// read returns the student's submitted files.
+func (s *Student) read(ctx context.Context) (*Files, error) {
+	switch _, err := os.Stat(s.Path); {
+	case s.Path == "":
+		return nil, nothingSubmitted()
+	case errors.Is(err, os.ErrNotExist):
+		return nil, i18n.Errorf("%s does not exist", "%s 不存在", s.Path)
+	case s.Commit != "":
+		return ReadCommit(ctx, s.Path, s.Commit, s.Folder)
+	case len(s.Files) > 0:
+		return intake.ReadFiles(s.Path, s.Files)
+	}
+	return ReadSubmission(s.Path)
+}
+
+// ReadRoster reads a roster, which is a table with a row for each student. It has the column student and, optionally,
+// path, name, email, group, commit, folder and submitted. [lms.ClassList] defines the other accepted column names.
+// Paths are relative to dir.
+func ReadRoster(r io.Reader, dir string) ([]Student, error) {
+	b, err := io.ReadAll(io.LimitReader(r, table.MaxSize+1))
+	if err != nil {
+		return nil, err
+	}
+	t, err := table.Read(b, lms.ClassList)
+	if err != nil {
+		return nil, err
+	}
+	return studentsInRoster(t, dir)
+}
+
+// studentsInRoster parses the rows of a roster. Paths are relative to dir.
+func studentsInRoster(t *table.Table, dir string) ([]Student, error) {
+	if err := checkColumnSpelling(t); err != nil {
+		return nil, err
+	}
+
+	var all []Student
+	// A student can have a row for each section or attempt. seen maps {person, path, commit} to an index in all.
+	seen := make(map[[3]string]int)
+	var rows rosterRows
+	for _, r := range t.Rows {
+		s, err := parseRosterRow(t, r, dir)
+		if err != nil {
+			return nil, i18n.Errorf("line %d: %v", "第 %d 行：%v", r.Line, err)
+		}
+
+		p := s.person()
+		key := [3]string{p.Key(), s.Path, s.Commit}
+		// A commit without a path refers to a repository in a download. All such rows of a student are merged.
+		if s.Path == "" && s.Commit != "" {
+			s.commits = []ledger.Commit{{Name: s.Commit, Submitted: s.stamp()}}
+			key = [3]string{p.Key()}
+		}
+
+		i, again := seen[key]
+		if again {
+			rows.mergeRow(&all[i], &s, r.Line)
+		}
+		switch {
+		case s.ID == "":
+			rows.skippedLines = append(rows.skippedLines, r.Line)
+		case !again:
+			rows.add(&s, r.Line)
+			seen[key] = len(all)
+			all = append(all, s)
+		case mixesZones(&s, &all[i]) || mixesZones(&all[i], &s):
+			return nil, i18n.Errorf("line %d: %s has times with and without a time zone. Write them in the same way",
+				"第 %d 行：%s 的时间有的带时区，有的不带。请统一写法", r.Line, s.ID)
+		case s.LocalTime > all[i].LocalTime || s.Submitted.After(all[i].Submitted):
+			// The available code is that of the last attempt, so keep the latest time.
+			all[i].Submitted = s.Submitted
+			all[i].LocalTime = s.LocalTime
+		}
+	}
+	return all, rows.report(t)
+}
+
+// mixesZones reports whether a's time lacks a zone and b's has one. Such times can't be compared here, because the
+// course's time zone is not known yet.
+func mixesZones(a, b *Student) bool { return a.LocalTime != "" && !b.Submitted.IsZero() }
+
+// checkColumnSpelling returns an error if a header looks like a misspelling of a missing column. For example, ignoring
+// a column "submited" would silently make every student on time.
+func checkColumnSpelling(t *table.Table) error {
+	for _, h := range t.Header {
+		for _, name := range []string{"student", "email", "commit", "folder", "submitted", "group"} {
+			if t.Column(name) < 0 && differByTypo(table.Fold(h), name) {
+				return i18n.Errorf("unknown column %q. Did you mean %q?", "未知的列 %q。是否应为 %q？", h, name)
+			}
+		}
+		if t.Column("extension") < 0 && differByTypo(table.Fold(h), "extendeduntil") {
+			return i18n.Errorf("unknown column %q. Did you mean %q?", "未知的列 %q。是否应为 %q？", h, "extended until")
+		}
+	}
+	return nil
+}
+
+// differByTypo reports whether a becomes b by adding a letter, removing a letter, or swapping two adjacent letters.
+func differByTypo(a, b string) bool {
+	if a == b {
+		return false
+	}
+	if len(a) > len(b) {
+		a, b = b, a
+	}
+
+	i := 0
+	for i < len(a) && a[i] == b[i] {
+		i++
+	}
+	switch len(b) - len(a) {
+	case 0:
+		swapped := i+2 <= len(a) && a[i] == b[i+1] && a[i+1] == b[i]
+		return swapped && a[i+2:] == b[i+2:]
+	case 1:
+		return a[i:] == b[i+1:]
+	}
+	return false
+}
+
+// staffRoles are the words in a roster's role column that mark a person as staff.
+var staffRoles = []string{
+	"teacher", "instructor", "assistant", "staff", "admin", "manager", "designer", "observer", "owner",
+	"教师", "老师", "助教", "管理员",
+}
+
+// onlyDots matches paths such as "." and "../..".
+var onlyDots = regexp.MustCompile(`^\.\.?(/\.\.?)*/?$`)
+
+// pathIn returns the cell in a column of paths. Unlike Table.Get, it does not treat "." or ".." as an empty cell.
+func pathIn(t *table.Table, r table.Row, key string) string {
+	if i := t.Column(key); i >= 0 && onlyDots.MatchString(table.Clean(r.Cells[i])) {
+		return table.Clean(r.Cells[i])
+	}
+	return t.Get(r, key)
+}
+
+// parseRosterRow returns the student in a row. The ID is "" if the row names nobody or a staff member.
+func parseRosterRow(t *table.Table, r table.Row, dir string) (s Student, err error) {
+	get := func(key string) string { return t.Get(r, key) }
+	if slices.ContainsFunc(staffRoles, func(role string) bool { return strings.Contains(table.Fold(get("role")), role) }) {
+		return s, nil
+	}
+
+	s = Student{Name: get("name"), Email: get("email"), Path: pathIn(t, r, "path"), Commit: get("commit"),
+		Folder: filepath.ToSlash(pathIn(t, r, "folder")), Group: teamIn(get("group"))}
+	if s.Name == "" {
+		s.Name = table.Clean(get("first") + " " + get("last"))
+	}
+	for _, key := range []string{"student", "login", "number"} {
+		if id := table.ID(get(key)); id != "" {
+			s.Names = append(s.Names, id)
+		}
+	}
+	if id := table.ID(get("canvas")); id != "" {
+		s.System = lms.Canvas
+		s.Number = id
+	}
+
+	if id := get("student"); id != "" {
+		s.ID = table.ID(id)
+		if s.ID != roster.SafeID(s.ID) {
+			return s, i18n.Errorf("the student %q can't be used as a folder's name", "学生 %q 不能用作文件夹的名称", id)
+		}
+	} else {
+		s.ID = roster.SafeID(cmp.Or(table.ID(get("login")), s.Name, s.Email, table.ID(get("number")), s.Number))
+	}
+	if s.ID == "" && s.Path != "" {
+		return s, i18n.Errorf("the column %q is empty", "列 %q 是空的", "student")
+	}
+
+	if s.Path != "" && !filepath.IsAbs(s.Path) {
+		s.Path = filepath.Join(dir, filepath.FromSlash(s.Path))
+	}
+	if s.Folder != "" && (s.Commit == "" || !filepath.IsLocal(s.Folder)) {
+		return s, i18n.Errorf("expected a folder inside a commit, found %q", "应为提交（commit）中的文件夹，实为 %q", s.Folder)
+	}
+
+	if at := get("submitted"); at != "" {
+		s.Submitted, s.LocalTime, err = table.Time(at)
+	}
+	if at := get("extension"); at != "" && err == nil {
+		s.Extension, s.localExtension, err = table.Time(at)
+	}
+	return s, err
+}

@@ -1,0 +1,123 @@
+package batch
+
+import (
+	"path/filepath"
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/batch/table"
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// This file merges the rows of a student who appears several times in a roster. It also warns about cells that would
+// be ignored or misread, such as "none" in the team column.
+
+// Special values in the team column, normalized with table.Fold. The values in noTeam mean that the student has no
+// team. The values in maybeNoTeam could also be the name of a team.
+var (
+	noTeam      = []string{"noteam", "nogroup", "nogroups", "无", "无小组", "未分组"}
+	maybeNoTeam = []string{"none", "na", "nan", "null", "nil", "no", "solo", "alone", "individual", "tbd", "个人"}
+)
+
+// teamIn returns the team that a cell names, or "".
+func teamIn(cell string) string {
+	if slices.Contains(noTeam, table.Fold(cell)) {
+		return ""
+	}
+	return cell
+}
+
+// rosterRows collects the line numbers of the roster rows that may need a warning.
+type rosterRows struct {
+	skippedLines  []int            // rows that name nobody, or name a staff member
+	conflictLines []int            // rows that contradict the student's team or folder in an earlier row
+	teamLines     map[string][]int // the rows of each team's members, by normalized team name
+	noTeamLines   []int            // rows of students without a team
+}
+
+// add records the first row of a student.
+func (l *rosterRows) add(s *Student, line int) {
+	if l.teamLines == nil {
+		l.teamLines = make(map[string][]int)
+	}
+	if key := table.Fold(s.Group); s.Group == "" {
+		l.noTeamLines = append(l.noTeamLines, line)
+	} else {
+		l.teamLines[key] = append(l.teamLines[key], line)
+	}
+}
+
+// mergeRow merges s, a later row of the same student, into first. All commits and extensions are kept, but only the
+// first team and folder.
+func (l *rosterRows) mergeRow(first, s *Student, line int) {
+	first.commits = append(first.commits, s.commits...)
+	if first.Group == "" {
+		first.Group = s.Group
+	}
+
+	known := first.row()
+	extension := s.row().Extension
+	switch {
+	case known.Extension.IsZero():
+		first.Extension = s.Extension
+		first.localExtension = s.localExtension
+	case !extension.IsZero() && !slices.ContainsFunc(known.Extensions(), extension.Equal):
+		first.moreExtensions = append(first.moreExtensions, extension)
+	}
+
+	otherTeam := s.Group != "" && table.Fold(s.Group) != table.Fold(first.Group)
+	if otherTeam {
+		first.otherTeam = s.Group
+	}
+	if otherTeam || s.Folder != first.Folder {
+		l.conflictLines = append(l.conflictLines, line)
+	}
+}
+
+// report adds the warnings to t.Notes. It returns an error if several students have a team such as "none", because
+// students who work alone would then share their submissions.
+func (l *rosterRows) report(t *table.Table) error {
+	for _, name := range maybeNoTeam {
+		if lines := l.teamLines[name]; len(lines) > 1 {
+			return i18n.Errorf(
+				"lines %d and %d: can't tell whether %q is a team or means no team. Empty these cells, or write %q",
+				"第 %d 行和第 %d 行：无法确定 %q 是小组的名称，还是表示没有小组。请清空这些单元格，或写成 %q", lines[0], lines[1], name, "team "+name)
+		}
+	}
+
+	t.Note(l.skippedLines, i18n.New("not used, because it names no student or has a staff role", "没有写学生，或角色是教职人员，没有使用"))
+	t.Note(l.conflictLines, i18n.New("an earlier row gives the student another team or folder, and that row counts",
+		"前面已有一行给这名学生写了不同的小组或文件夹，以那一行为准"))
+	// A spreadsheet's lookup formula turns an empty cell into 0.
+	if lines := l.teamLines["0"]; len(lines) > 1 {
+		t.Note(lines, i18n.New(`"0" counts as the name of a team. If it means no team, empty these cells`,
+			`"0" 被当作小组的名称。如果它表示没有小组，请清空这些单元格`))
+	}
+	if l.lookLikeMergedCells() {
+		t.Note(l.noTeamLines, i18n.New(
+			"there is no team, and every team has only one member. If the cells were merged, repeat the team in each row",
+			"没有写小组，而且每个小组都只有一名成员。如果这些单元格原来是合并的，请在每一行都写上小组"))
+	}
+	return nil
+}
+
+// lookLikeMergedCells reports whether the team column seems to come from merged spreadsheet cells. In a CSV export of
+// such cells, only the first member's row contains the team's name.
+func (l *rosterRows) lookLikeMergedCells() bool {
+	startsWithTeam := false
+	for _, lines := range l.teamLines {
+		if len(lines) > 1 {
+			return false
+		}
+		if len(l.noTeamLines) > 0 && lines[0] < l.noTeamLines[0] {
+			startsWithTeam = true
+		}
+	}
+	return startsWithTeam
+}
+
+// noteTable copies the notes of a table to c.Notes, prefixed with the file's name.
+func (c *Class) noteTable(name string, t *table.Table) {
+	for _, note := range t.Notes {
+		c.Notes = append(c.Notes, i18n.Sprintf("%s: %s", "%s：%s", filepath.Base(name), note))
+	}
+}

@@ -1,0 +1,161 @@
+package batch
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/raftlab/raftlab/grader/batch/internal/similar"
+	"github.com/raftlab/raftlab/grader/submission"
+)
+
+// disguisedNames matches the identifiers of the correct server that a plagiarist would rename.
+var disguisedNames = regexp.MustCompile(`\b(rf|args|reply|peer|entry|index|lastIndex|persist|startElection|becomeFollower|` +
+	`currentTerm|votedFor|matchIndex|nextIndex|commitIndex|lastApplied|RequestVote|AppendEntries|Term|VoteGranted)\b`)
+
+// disguise changes a file as a plagiarist would. It renames identifiers, reorders functions, replaces comments and
+// adds log messages.
+func disguise(src string) string {
+	src = regexp.MustCompile(`(?m)^\s*//.*\n`).ReplaceAllString(src, "")
+	parts := strings.Split(disguisedNames.ReplaceAllString(src, "${1}Of2"), "\nfunc ")
+	slices.Reverse(parts[1:])
+	for i := range parts[1:] {
+		parts[i+1] = strings.Replace(parts[i+1], " {\n", " {\n\t// My idea.\n\tprintln(\"here\")\n", 1)
+	}
+	return strings.Join(parts, "\nfunc ")
+}
+
+func sources(t testing.TB, dir string) (files []submission.SourceFile) {
+	t.Helper()
+	all, err := filepath.Glob(filepath.Join(dir, "*.go"))
+	if err != nil || len(all) == 0 {
+		t.Fatalf("no files in %s: %v", dir, err)
+	}
+	for _, name := range all {
+		data, err := os.ReadFile(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		files = append(files, submission.SourceFile{Path: filepath.Base(name), Data: data})
+	}
+	return files
+}
+
+// A disguised copy is detected. An independent server is not reported, and neither is code that all students were
+// given.
+func TestSimilarFindsCopies(t *testing.T) {
+	original := sources(t, "../testdata/correct/raft")
+	copied := slices.Clone(original)
+	for i, f := range copied {
+		copied[i].Data = []byte(disguise(string(f.Data)))
+	}
+	var grades []*Grade
+	for student, files := range map[string][]submission.SourceFile{
+		"ada": original, "bob": copied, "cy": sources(t, "../../raft"), "dora": nil, "emil": nil,
+	} {
+		grades = append(grades, &Grade{Entry: Entry{Student: Student{ID: student}},
+			record: &Record{Functions: similar.FunctionsOf(files)}})
+	}
+	slices.SortFunc(grades, func(a, b *Grade) int { return strings.Compare(a.ID, b.ID) })
+
+	groups := findCopies(grades, nil)
+	if len(groups) != 1 || !slices.Equal(groups[0].Students, []string{"ada", "bob"}) {
+		t.Fatalf("groups: %+v", groups)
+	}
+	if p := groups[0].Pairs[0]; p.Code != p.CodeOf || !strings.Contains(p.Evidence().En, "(100% of the code)") {
+		t.Errorf("%d of %d nodes: %v", p.Code, p.CodeOf, p.Evidence())
+	}
+	if f := groups[0].Pairs[0].Functions; len(f) < 10 || f[0][0].Name != "AppendEntries" || f[0][1].Name != "AppendEntriesOf2" {
+		t.Errorf("functions: %+v", f)
+	}
+	if groups := findCopies(grades, similar.FunctionsOf(original)); len(groups) != 0 {
+		t.Errorf("given code: %+v", groups)
+	}
+}
+
+// If the folder in the setting "given" is missing, the batch fails before it grades anything.
+func TestGivenCodeIsMissing(t *testing.T) {
+	o := mockOptions(t, t.TempDir())
+	o.Class = &Class{Students: []Student{{ID: "ada"}, {ID: "bob"}}}
+	o.Course.Given = filepath.Join(t.TempDir(), "handout")
+	o.Executor = rejectingExecutor{}
+	if _, err := Run(t.Context(), o); err == nil || !strings.Contains(err.Error(), "handout\": no such file") {
+		t.Error(err)
+	}
+}
+
+// A large class of copies is compared quickly, and is one group.
+func TestSimilarInALargeClass(t *testing.T) {
+	functions := similar.FunctionsOf(sources(t, "../testdata/correct/raft"))
+	var grades []*Grade
+	for i := range 5000 {
+		grades = append(grades, &Grade{Entry: Entry{Student: Student{ID: fmt.Sprintf("s%04d", i)}},
+			record: &Record{Functions: functions}})
+	}
+	if groups := findCopies(grades, nil); len(groups) != 1 || len(groups[0].Students) != 5000 {
+		t.Errorf("%d groups", len(groups))
+	}
+}
+
+// A copy also produces the same runs as the original, even with renamed RPCs and fields and other log messages.
+func TestSimilarInABatch(t *testing.T) {
+	dir := t.TempDir()
+	out := t.TempDir()
+	for _, student := range []string{"ada", "bob"} {
+		writeServer(t, filepath.Join(dir, student))
+	}
+	writeServer(t, filepath.Join(dir, "cy"), "electionTimeoutMin = 4", "electionTimeoutMin = 5")
+	files, err := filepath.Glob(filepath.Join(dir, "bob", "raft", "*.go"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range files {
+		src, err := os.ReadFile(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		writeFile(t, name, []byte(disguise(string(src))))
+	}
+	class, err := FindStudents([]string{dir})
+	if err != nil {
+		t.Fatal(err)
+	}
+	o := options(t, class.Students, out)
+	o.Player = true
+	if _, err := Run(t.Context(), o); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := Report(o.Store, o.Course, o.Lab, time.Now(), nil); err != nil {
+		t.Fatal(err)
+	}
+	var found struct{ Groups []Similar }
+	data, err := os.ReadFile(filepath.Join(out, "similar.json"))
+	if err != nil || json.Unmarshal(data, &found) != nil {
+		t.Fatalf("%v: %s", err, data)
+	}
+	if len(found.Groups) != 1 || len(found.Groups[0].Pairs) != 2 {
+		t.Fatalf("%s", data)
+	}
+	for _, p := range found.Groups[0].Pairs {
+		same := p.Students == [2]string{"ada", "bob"}
+		if p.RunsOf == 0 || same != (p.Runs == p.RunsOf) || p.Code != p.CodeOf {
+			t.Errorf("%v: %d of %d runs, %d of %d nodes", p.Students, p.Runs, p.RunsOf, p.Code, p.CodeOf)
+		}
+	}
+	for _, name := range []string{"jplag/submissions/ada/raft/raft.go", "jplag/submissions/bob/raft/raft.go",
+		"jplag/base/raft/raft.go", "interviews/ada.html"} {
+		if _, err := os.Stat(filepath.Join(out, name)); err != nil {
+			t.Error(err)
+		}
+	}
+	page, err := os.ReadFile(filepath.Join(out, "report.html"))
+	if err != nil || !strings.Contains(string(page), "Similar programs") {
+		t.Errorf("the class report doesn't show the group: %v", fmt.Sprint(err))
+	}
+}

@@ -1,0 +1,295 @@
+package batch
+
+// This file writes the feedback that a student receives: a text report and an HTML replay of a failing run. The
+// feedback uses the course's points, and omits the tests and seeds that the course file hides.
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"math"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch/internal/disk"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/grader/report/export"
+	"github.com/raftlab/raftlab/grader/submission"
+)
+
+// feedbackHints is the number of hints that students see, unless the course file sets it.
+const feedbackHints = 1
+
+// writeFeedback writes a student's feedback.txt and, if a failing run can be shown, feedback.html. The text gives the
+// number of hidden tests, but not their names.
+func (s *Store) writeFeedback(g *Grade, v view, b *GradeBook) error {
+	dir := filepath.Join(s.dir, "students", g.ID)
+	if err := disk.Write(filepath.Join(dir, "feedback.txt"), g.feedbackText(v)); err != nil {
+		return err
+	}
+	b.listFile("students/*/feedback.txt")
+
+	there, err := s.writeReplayPage(filepath.Join(dir, "feedback.html"), g, v)
+	if there {
+		g.replayPage = path.Join("students", g.ID, "feedback.html")
+		b.listFile("students/*/feedback.html")
+	}
+	return err
+}
+
+// displayName returns the student's name, or the ID if the name is unknown. The name is preferred because an ID never
+// changes, so it may contain a former name.
+func (g *Grade) displayName() string { return cmp.Or(roster.SafeID(g.Name), g.ID) }
+
+// onlyDueParts returns the grade without the tests of the parts that aren't due yet.
+func (g *Grade) onlyDueParts() *Grade {
+	if g.partsNotDue == nil {
+		return g
+	}
+	d := *g
+	early := func(t TestGrade) bool { return slices.Contains(g.partsNotDue, t.Part) }
+	d.Tests = slices.DeleteFunc(slices.Clone(g.Tests), early)
+	d.extraTests = slices.DeleteFunc(slices.Clone(g.extraTests), early)
+	d.Steps = append(slices.Clip(g.Steps), i18n.Sprintf(
+		"Not due yet, and not shown below: %s. The total includes their points so far.",
+		"尚未截止，下面不显示：%s。总分已包含这些部分目前的得分。", strings.Join(g.partsNotDue, ", ")))
+	return &d
+}
+
+// feedbackText returns the feedback as plain text.
+func (g *Grade) feedbackText(v view) []byte {
+	g = g.onlyDueParts()
+	var b bytes.Buffer
+	fmt.Fprintf(&b, "%s\n", g.displayName())
+	if g.Verdict != Ungraded {
+		b.WriteString(i18n.Sprintf("%s of %s points", "%s 分（满分 %s）", twoDecimals(g.Final), twoDecimals(g.Max)).In(v.lang))
+		if g.deductedDays > 0 {
+			b.WriteString("  (" + export.LateDeduction(g.Points, g.deductedDays).In(v.lang) + ")")
+		}
+		b.WriteByte('\n')
+	}
+	for _, e := range g.otherSteps() {
+		b.WriteString(e.In(v.lang) + "\n")
+	}
+	b.WriteByte('\n')
+
+	if g.rejectedAttempt != nil {
+		b.Write(append(g.explainRejectedAttempt(v), '\n'))
+	}
+	if g.record.Result == nil {
+		b.Write(g.explainNoResult(v))
+		return b.Bytes()
+	}
+
+	o := v.options()
+	o.Verbose = false // one bug can fail 30 tests, so show each reason only once
+	r := report.New(&b, o)
+	shown, hidden := g.visibleResult(v.hideTests)
+	r.Result(shown)
+	// The report of a passing result already lists the data races.
+	if shown.Status == grader.Failed {
+		r.Races(shown.Races())
+	}
+
+	if hidden > 0 {
+		b.WriteString("\n" + i18n.Sprintf(
+			"%d tests are hidden until the deadline. Their points are already included.",
+			"有 %d 项测试在截止时间之后才显示，分数已计入。", hidden).In(v.lang) + "\n")
+	}
+	// The report of a failure already names the Go release, unless seeds are hidden.
+	if shown.Status != grader.Failed || o.HideSeeds {
+		b.WriteString("\n" + i18n.Sprintf("Graded with %s. Use the same Go release to reproduce a run.",
+			"评分使用的是 %s。要重现某次运行，请使用相同的 Go 版本。", g.record.Spec.Go).In(v.lang) + "\n")
+	}
+	return b.Bytes()
+}
+
+// otherSteps returns the lines of g.Steps to print below the total. It omits the late penalty if the line with the
+// total already explains it.
+func (g *Grade) otherSteps() []i18n.Text {
+	if g.deductedDays > 0 && !g.hasPersonalPoints() {
+		return g.Steps[:len(g.Steps)-1]
+	}
+	return g.Steps
+}
+
+// explainRejectedAttempt explains why the last attempt has no result.
+func (g *Grade) explainRejectedAttempt(v view) []byte {
+	head := i18n.New("The last attempt could not be tested:", "最后一次提交无法测试：")
+	return append([]byte(head.In(v.lang)+"\n"), g.rejectedAttempt.explainNoResult(v)...)
+}
+
+// explainNoResult explains why the tests did not run, for example with the compiler's errors.
+func (g *Grade) explainNoResult(v view) []byte {
+	var b bytes.Buffer
+	if len(g.record.Problems) > 0 {
+		kind := submission.Compile
+		problems := g.record.Problems
+		switch {
+		case g.Verdict == Refused:
+			kind = submission.Refused
+		case g.Verdict == SlowBuild:
+			kind = submission.TooSlow
+		case g.Verdict == Nothing, g.record.Unrecognized:
+			kind = submission.Usage
+			problems = slices.Clone(problems)
+			// The stored advice addresses someone who runs grade. Replace it with advice on how to submit.
+			for i := range problems {
+				problems[i].Advice = i18n.New(
+					"Submit only the folder with your lab's code, as a folder, a zip or a tar.gz.",
+					"请只提交装有实验代码的文件夹，可以直接提交，也可以打包成 zip 或 tar.gz。")
+			}
+		}
+		report.New(&b, v.options()).Error(&submission.Error{Kind: kind, Problems: problems, More: g.record.More})
+		return b.Bytes()
+	}
+	fmt.Fprintf(&b, "%s: %s\n", g.Verdict.Text().In(v.lang), g.record.Reason.In(v.lang))
+	if !g.record.Advice.IsZero() {
+		fmt.Fprintf(&b, "%s\n", g.record.Advice.In(v.lang))
+	}
+	return b.Bytes()
+}
+
+// Apply returns a copy of res with the course's points, as the student may see it at the time now. It also returns the
+// number of tests that are still hidden.
+func (c *Course) Apply(lab *grader.Lab, res *grader.Result, now time.Time) (*grader.Result, int) {
+	g := c.score(lab.ForEdition(res.Edition), Entry{}, &Record{Verdict: Graded, Result: res})
+	hideTests := c.hidesTestsAt(now)
+	shown, hidden := g.visibleResult(hideTests)
+
+	tests := slices.DeleteFunc(g.Tests, func(t TestGrade) bool { return hideTests && t.Hidden })
+	for i := range shown.Parts {
+		p := &shown.Parts[i]
+		if points, caps := c.cappedPoints(tests, []string{p.Name}); caps != nil {
+			shown.Points = round(shown.Points - p.Points + points)
+			p.Points = points
+		}
+	}
+	shown.Points, _ = c.cappedTotal(tests, shown.Points, g.Max)
+	return shown, hidden
+}
+
+// visibleResult returns the test results with the course's points and without dropped tests. If hideTests is set, it
+// also omits the hidden tests and returns their number. g.record must have a result.
+func (g *Grade) visibleResult(hideTests bool) (*grader.Result, int) {
+	res := *g.record.Result
+	res.Parts = nil
+	res.Points = 0
+	res.Max = 0
+	res.Status = grader.Passed
+	res.Further = g.visibleExtraTests(hideTests)
+
+	grades := make(map[string]TestGrade, len(g.Tests))
+	for _, t := range g.Tests {
+		grades[t.Part+"/"+t.Name] = t
+	}
+
+	hidden := 0
+	for _, p := range g.record.Result.Parts {
+		part := p
+		part.Tests = []grader.TestResult{}
+		part.Points = 0
+		part.Max = 0
+		if part.Status != grader.Absent {
+			part.Status = grader.Passed
+		}
+
+		for _, t := range p.Tests {
+			tg, counts := grades[t.Part+"/"+t.Name]
+			// tg comes from the attempt that counts for this part, which may not be the attempt of g.record.
+			ran := tg.result != nil || tg.FullMarks
+			if !counts || !ran {
+				continue
+			}
+
+			inCourse := t.InCourse // the result in tg may lack this field
+			if g.extraTests != nil {
+				inCourse = new(true) // the extra tests are in res.Further, so this is not one of them
+			}
+			if tg.FullMarks {
+				t.Status = grader.Passed
+				t.Failure = nil
+				t.Races = nil
+			} else {
+				t = *tg.result
+			}
+			if hideTests && tg.Hidden {
+				hidden++
+				continue
+			}
+
+			t.Points = tg.Points
+			t.Max = tg.Max
+			t.InCourse = inCourse
+			part.Points = part.Points + t.Points
+			part.Max = part.Max + t.Max
+			if t.Status != grader.Passed {
+				part.Status = t.Status
+				res.Status = grader.Failed
+			}
+			part.Tests = append(part.Tests, t)
+		}
+
+		part.Points = round(part.Points)
+		part.Max = round(part.Max)
+		if len(part.Tests) > 0 || part.Status == grader.Absent {
+			res.Parts = append(res.Parts, part)
+		}
+		res.Points = round(res.Points + part.Points)
+		res.Max = round(res.Max + part.Max)
+	}
+
+	if g.hideLines || res.Status != grader.Passed {
+		res.Vet = nil
+	}
+	return &res, hidden
+}
+
+// writeReplayPage writes the page with the first failing run, and reports whether there is one. It
+// writes none if the trace was not kept, if the test is hidden, or if seeds are hidden, because
+// a trace reveals its seed.
+func (s *Store) writeReplayPage(file string, g *Grade, v view) (bool, error) {
+	// Remove the previous page first, because its test may be hidden now.
+	if err := disk.Remove(file); err != nil {
+		return false, err
+	}
+
+	kept := s.readTrace(g.Key)
+	if kept == nil || kept.Trace == nil || !v.showSeeds {
+		return false, nil
+	}
+	g.replayTest = kept.Test
+
+	for _, t := range g.onlyDueParts().Tests {
+		// With per-part deadlines, the test's points may come from another attempt than the trace.
+		traced := t.Part+"/"+t.Name == kept.Test && t.result != nil && t.record == g.record
+		hidden := v.hideTests && t.Hidden
+		if !traced || hidden {
+			continue
+		}
+
+		for i := range t.result.Runs {
+			if run := &t.result.Runs[i]; run.Seed == kept.Seed {
+				page := &report.ReplayPage{
+					Lang: v.lang, Lab: g.lab, Test: t.result, Run: run,
+					Trace: kept.Trace, Variables: kept.Variables, Hints: v.hints,
+				}
+				var b bytes.Buffer
+				if err := report.WriteReplayPage(&b, page); err != nil {
+					return false, err
+				}
+				return true, disk.Write(file, b.Bytes())
+			}
+		}
+	}
+	return false, nil
+}
+
+// twoDecimals formats points for students. The grade book is more precise.
+func twoDecimals(f float64) string { return formatNumber(math.Round(f*100) / 100) }

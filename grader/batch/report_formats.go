@@ -1,0 +1,288 @@
+package batch
+
+// This file writes the class report (report.html) and the formats for other tools, such as JUnit and Gradescope. Each
+// grade is first converted to an export.Sheet, from which package export renders all formats.
+
+import (
+	"bytes"
+	"errors"
+	"io"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/raftlab/raftlab/grader/batch/internal/disk"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/grader/report/export"
+)
+
+// A view determines how much of a result a reader may see, and in which language.
+type view struct {
+	lang      string
+	hints     int  // the number of hint levels to show
+	hideTests bool // whether the tests in feedback.hidden are withheld
+	showSeeds bool
+}
+
+// studentView returns the view of students at the time now. extensions are deadlines from outside the course file,
+// which also delay the release of hidden tests.
+func (c *Course) studentView(now time.Time, extensions ...time.Time) view {
+	v := view{lang: "en", hints: feedbackHints, hideTests: c.hidesTestsAt(now, extensions...)}
+	pastDeadline := c.hasDeadline() && !v.hideTests
+	v.showSeeds = !c.Feedback.HideSeeds || pastDeadline
+	if c.Feedback.Lang != "" {
+		v.lang = c.Feedback.Lang
+	}
+	if c.Feedback.Hints != nil {
+		v.hints = *c.Feedback.Hints
+	}
+	return v
+}
+
+// forInstructor returns a copy of v that shows all tests and seeds.
+func (v view) forInstructor() view { return view{lang: v.lang, hints: v.hints, showSeeds: true} }
+
+func (v view) options() report.Options {
+	return report.Options{Lang: v.lang, Width: 100, Verbose: true, Hints: v.hints, HideSeeds: !v.showSeeds}
+}
+
+// sheet converts a grade to the input of package export.
+func (g *Grade) sheet(title string, v view) *export.Sheet {
+	s := &export.Sheet{
+		Student: g.ID, Name: g.Name, Page: g.replayPage, Player: g.replayTest, Interview: g.interviewPage,
+		Before: g.previousFinal, Title: title,
+		Lang: v.lang, Verdict: g.Verdict.Text().In(v.lang),
+		Points: g.Points, Max: g.Max, Final: g.Final, LateDays: g.deductedDays, Secret: v.hideTests,
+	}
+	for _, step := range g.otherSteps() {
+		s.Steps = append(s.Steps, step.In(v.lang))
+	}
+
+	o := v.options()
+	switch g.Verdict {
+	case Graded:
+		s.Facts = export.FactsOf(g.record.Result, o.HideSeeds)
+		shown, _ := g.visibleResult(v.hideTests)
+		s.Tally = report.Tally(shown, v.lang)
+		s.Further = report.FurtherAdvice(shown, o)
+	case Ungraded:
+		s.State = export.Ungraded
+		s.Why = string(g.explainNoResult(v))
+	default:
+		s.State = export.Rejected
+		s.Why = string(g.explainNoResult(v))
+	}
+	if g.rejectedAttempt != nil {
+		s.Why = string(g.explainRejectedAttempt(v))
+	}
+
+	if g.Verdict != Graded {
+		s.Where = export.Places(g.record.Problems, v.lang)
+		if len(s.Where) == 0 {
+			s.Where = []export.Place{{Message: g.Reason.In(v.lang)}}
+		}
+		s.Facts = append(s.Facts, export.Fact{Name: "grader", Value: g.record.Spec.Grader},
+			export.Fact{Name: "labHash", Value: g.record.Spec.Hash})
+	}
+	s.Facts = append(s.Facts, export.Fact{Name: "submission", Value: g.Submission},
+		export.Fact{Name: "record", Value: g.Key})
+
+	for _, t := range g.Tests {
+		x := export.Test{Part: t.Part, Name: t.Name, Title: t.Title.In(v.lang)}
+		if t.result != nil {
+			x = export.TestOf(t.result, o)
+		}
+		x.Status = t.Status
+		x.Points = round(t.Points)
+		x.Max = round(t.Max)
+		x.Hidden = t.Hidden
+		s.Tests = append(s.Tests, x)
+	}
+	return s
+}
+
+// studentFiles and classFiles give the path of each format in the results folder. A * stands for the student's ID.
+// Students may receive everything in students/ID, so the Gradescope file, which contains hidden tests, is elsewhere.
+var (
+	studentFiles = map[export.Format]string{export.Markdown: "students/*/feedback.md",
+		export.Gradescope: "gradescope/*.json", export.Classroom: "students/*/classroom.json"}
+	classFiles = map[export.Format]string{export.JUnit: "junit.xml", export.Summary: "summary.md",
+		export.Annotations: "annotations.txt"}
+)
+
+// export writes the grade book in the given formats. It removes the files of all other formats, because they may be
+// out of date. It releases the records to save memory, so it must run after all other code that reads them.
+func (s *Store) export(b *GradeBook, v view, formats []export.Format) error {
+	title := b.Course
+	if title == "" {
+		title = b.Lab
+	}
+
+	s.records.Clear()
+	var all []*export.Sheet
+	for _, g := range b.Students {
+		all = append(all, g.sheet(title, v.forInstructor()))
+		seen := g.sheet(title, v)
+		// The Markdown feedback omits the parts that aren't due yet. The autograder formats keep them, because the
+		// student is working on them.
+		due := seen
+		if g.partsNotDue != nil {
+			due = g.onlyDueParts().sheet(title, v)
+		}
+		seen.Student = g.displayName()
+		due.Student = g.displayName()
+		g.dropRecords()
+
+		for f, pattern := range studentFiles {
+			if err := s.writeOrRemove(b, pattern, g.ID, slices.Contains(formats, f), func(w *bytes.Buffer) error {
+				switch f {
+				case export.Gradescope:
+					return export.WriteGradescope(w, seen)
+				case export.Classroom:
+					return export.WriteClassroom(w, seen)
+				}
+				return export.WriteMarkdown(w, due)
+			}); err != nil {
+				return err
+			}
+		}
+	}
+	return s.exportClass(b, v, formats, title, all)
+}
+
+// classReportSheets returns copies of the sheets for the class report, which shows names instead of IDs and omits the
+// parts that aren't due yet. It also returns the displayed names by student ID.
+func (b *GradeBook) classReportSheets(all []*export.Sheet) (sheets []*export.Sheet, names map[string]string) {
+	names = make(map[string]string)
+	namesakes := make(map[string]int) // the number of students with each display name
+	for _, g := range b.Students {
+		namesakes[g.displayName()]++
+	}
+
+	for i, g := range b.Students {
+		s := *all[i]
+		s.Name = ""
+		if g.displayName() != g.ID {
+			s.Student = g.displayName()
+			s.Name = g.ID
+		}
+		if s.Name != "" && namesakes[s.Student] > 1 {
+			s.Student = s.Student + " (" + g.ID + ")"
+			s.Name = ""
+		}
+		if g.partsNotDue != nil {
+			s.Tests = slices.DeleteFunc(slices.Clone(s.Tests), func(t export.Test) bool {
+				return slices.Contains(g.partsNotDue, t.Part)
+			})
+		}
+		sheets = append(sheets, &s)
+		names[g.ID] = s.Student
+	}
+	return sheets, names
+}
+
+// isOnTrack reports whether some parts aren't due yet and the student has at least half the points of the parts that
+// are due. The class report does not list such a student as needing help, despite a low total.
+func (g *Grade) isOnTrack() bool {
+	points, maxPoints := 0.0, 0.0
+	for _, t := range g.onlyDueParts().Tests {
+		points = points + t.Points
+		maxPoints = maxPoints + t.Max
+	}
+	return g.partsNotDue != nil && g.Verdict == Graded && points >= maxPoints/2
+}
+
+// exportClass writes the files that cover all students.
+func (s *Store) exportClass(b *GradeBook, v view, formats []export.Format, title string, all []*export.Sheet) error {
+	sheets, names := b.classReportSheets(all)
+	class := export.ClassOf(title, sheets)
+	onTrack := make(map[string]bool)
+	for i, g := range b.Students {
+		onTrack[names[g.ID]] = g.isOnTrack()
+
+		// Only report.html shows these rows. summary.md may be published, so it has no private reasons.
+		if rules := b.folder.exceptions[g.student]; rules != nil {
+			row := &class.Students[i]
+			exception := i18n.Sprintf("exception: %s", "例外：%s", rules.Reason).In(v.lang)
+			row.Reason = strings.TrimPrefix(row.Reason+"; "+exception, "; ")
+		}
+	}
+	class.Help = slices.DeleteFunc(class.Help, func(r export.Row) bool { return onTrack[r.Student] })
+
+	for _, n := range b.Notes {
+		class.Notes = append(class.Notes, n.In(v.lang))
+	}
+	for _, group := range b.similar {
+		var students, evidence []string
+		for _, id := range group.Students {
+			students = append(students, names[id])
+		}
+		for _, p := range group.Pairs[:min(maxShownPairs, len(group.Pairs))] {
+			p.Students = [2]string{names[p.Students[0]], names[p.Students[1]]}
+			evidence = append(evidence, p.Evidence().In(v.lang))
+		}
+		if n := len(group.Pairs) - maxShownPairs; n > 0 {
+			evidence = append(evidence, i18n.Sprintf("%d more pairs are in similar.json.",
+				"还有 %d 对，见 similar.json。", n).In(v.lang))
+		}
+		class.AddSimilar(students, evidence)
+	}
+
+	writeClass := func(w *bytes.Buffer) error { return export.WriteClass(w, class) }
+	if err := s.writeOrRemove(b, "report.html", "", true, writeClass); err != nil {
+		return err
+	}
+	for f, name := range classFiles {
+		// The JUnit file is too large for a buffer, so stream it to disk.
+		if f == export.JUnit && slices.Contains(formats, f) {
+			b.listFile(name)
+			writeJUnit := func(w io.Writer) error { return export.WriteJUnit(w, title, all) }
+			if err := disk.Create(filepath.Join(s.dir, name), writeJUnit); err != nil {
+				return err
+			}
+			continue
+		}
+		if err := s.writeOrRemove(b, name, "", slices.Contains(formats, f), func(w *bytes.Buffer) error {
+			if f == export.Annotations {
+				return export.WriteAnnotations(w, "", all)
+			}
+			return export.WriteSummary(w, class, sheets, export.MaxSummary)
+		}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// writeOrRemove writes a file of the results folder if want is set, and removes it otherwise. It also removes the file
+// if write returns export.ErrUngraded. The path is pattern, with student substituted for the *.
+func (s *Store) writeOrRemove(b *GradeBook, pattern, student string, want bool, write func(*bytes.Buffer) error) error {
+	name := filepath.Join(s.dir, filepath.FromSlash(strings.Replace(pattern, "*", student, 1)))
+	var data bytes.Buffer
+	if want {
+		err := write(&data)
+		if err != nil && !errors.Is(err, export.ErrUngraded) {
+			return err
+		}
+		want = err == nil
+	}
+
+	if !want {
+		return disk.Remove(name)
+	}
+	b.listFile(pattern)
+	return disk.Write(name, data.Bytes())
+}
+
+// dropRecords clears g's references to test results, so that they can be garbage collected.
+func (g *Grade) dropRecords() {
+	g.record = nil
+	g.rejectedAttempt = nil
+	g.extraTests = nil
+	for i := range g.Tests {
+		g.Tests[i].record = nil
+		g.Tests[i].result = nil
+	}
+}

@@ -1,0 +1,54 @@
+package batch
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/analysis/diagnosis"
+)
+
+func TestCourseWithholdsLines(t *testing.T) {
+	lab, err := OpenLab("")
+	if err != nil {
+		t.Fatal(err)
+	}
+	part := lab.Parts[0]
+	found := &grader.Cause{What: i18n.Verbatim("votes twice"), Lines: []diagnosis.Line{{File: "raft.go", Line: 7}}}
+	res := &grader.Result{Parts: []grader.PartResult{{Name: part.Name, Tests: []grader.TestResult{
+		{Part: part.Name, Name: part.Tests[0].Name, Status: grader.Failed, Failure: &grader.Failure{Cause: found}},
+	}}}}
+	for file, want := range map[string]int{"": 1, "[feedback]\nhide_lines = true": 0} {
+		c, err := ParseCourse("course.toml", []byte(file))
+		if err != nil {
+			t.Fatal(err)
+		}
+		shown, _ := c.Apply(lab, res, time.Time{})
+		if got := shown.Parts[0].Tests[0].Failure.Cause; len(got.Lines) != want || got.What != found.What {
+			t.Errorf("%q: the cause is %+v, want its step with %d lines", file, got, want)
+		}
+	}
+	if len(found.Lines) != 1 {
+		t.Error("the stored result lost its lines")
+	}
+}
+
+func TestEvidenceWithLinesIsWithheldInAnyWording(t *testing.T) {
+	marked := i18n.Verbatim("a goroutine was paused at raft.go:7")
+	other := i18n.Verbatim("server 1 printed: x")
+	stored := []i18n.Text{ // as written by releases without EvidenceWithLines
+		i18n.Verbatim("grade vet, raft.go:7: the lock is never released"),
+		i18n.Verbatim("grade held a goroutine of server 1 at raft.go:7, from 0.958 s to 1.473 s."),
+	}
+	for _, f := range []*grader.Failure{
+		{Evidence: []i18n.Text{other, marked}, EvidenceWithLines: []i18n.Text{marked}},
+		{Evidence: append(stored, other)},
+	} {
+		got := (&grader.TestResult{Failure: f}).WithoutLines().Failure
+		if !slices.Equal(got.Evidence, []i18n.Text{other}) || got.EvidenceWithLines != nil {
+			t.Errorf("%v became %v and %v", f.Evidence, got.Evidence, got.EvidenceWithLines)
+		}
+	}
+}

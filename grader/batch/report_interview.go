@@ -1,0 +1,113 @@
+package batch
+
+// This file prepares interviews: oral exams in which an examiner asks a student about a run of the student's own
+// program. The grading process picks the run and generates the questions, and Report writes them as an HTML page.
+
+import (
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"encoding/binary"
+	"encoding/hex"
+	"math/rand/v2"
+	"path"
+	"path/filepath"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch/internal/disk"
+	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/explain"
+)
+
+// Interview contains one run of a submission and questions about it. Each student gets a selection of the questions
+// that depends on their ID, even if several students submitted the same code.
+type Interview struct {
+	Test      string             `json:"test"` // part/test
+	Result    *grader.TestResult `json:"result"`
+	Questions []grader.Question  `json:"questions"`
+	Trace     []byte             `json:"trace"`
+	Variables *grader.Variables  `json:"variables,omitempty"`
+}
+
+// A run for an interview must have enough events to ask about, and be short enough to repeat quickly.
+const (
+	minSteps     = 200
+	maxSteps     = 6000
+	runsTried    = 4 // the maximum number of candidate runs to repeat
+	minQuestions = 3 // an unfinished server does too little to reach this
+)
+
+// prepareInterview chooses a run that yields enough questions, or returns nil if it finds none. The choice depends on
+// the submission's hash, so different submissions get different runs.
+func prepareInterview(ctx context.Context, program *grader.Program, res *grader.Result,
+	submission string) (*Interview, error) {
+	var runs []grader.Run
+	for _, p := range res.Parts {
+		for _, t := range p.Tests {
+			for _, r := range t.Runs {
+				if minSteps <= r.Steps && r.Steps <= maxSteps && r.Fuel <= explain.MaxRepeated {
+					runs = append(runs, grader.Run{Part: t.Part, Test: t.Name, Seed: r.Seed})
+				}
+			}
+		}
+	}
+
+	hash, err := hex.DecodeString(submission)
+	if err != nil {
+		return nil, err
+	}
+	pick := binary.BigEndian.Uint64(hash)
+	rand.New(rand.NewPCG(pick, 1)).Shuffle(len(runs), func(i, j int) { runs[i], runs[j] = runs[j], runs[i] })
+
+	var best *Interview
+	for _, r := range runs[:min(runsTried, len(runs))] {
+		rec, questions, err := program.Interview(ctx, r)
+		if err != nil {
+			return nil, err
+		}
+		askable := len(grader.ChooseQuestions(questions, 0))
+		better := best == nil || len(questions) > len(best.Questions)
+		if askable < minQuestions || !better {
+			continue
+		}
+
+		trace, err := rec.Outcome.Trace.Encode()
+		if err != nil || len(trace) > maxTrace {
+			continue
+		}
+		best = &Interview{Test: r.Part + "/" + r.Test, Result: rec.Test, Questions: questions, Trace: trace}
+		best.Variables, err = rec.Variables()
+		if err != nil {
+			return nil, err
+		}
+		if askable == grader.Questions {
+			break
+		}
+	}
+	return best, nil
+}
+
+// writeInterview writes the page with the questions and the run for the examiner.
+func (s *Store) writeInterview(g *Grade, v view, b *GradeBook) error {
+	kept := s.readTrace(g.Key)
+	if kept == nil || kept.Interview == nil || g.Verdict != Graded {
+		return nil
+	}
+
+	i := kept.Interview
+	student := sha256.Sum256([]byte(g.ID))
+	questions := grader.ChooseQuestions(i.Questions, binary.BigEndian.Uint64(student[:]))
+
+	var page bytes.Buffer
+	replay := &report.ReplayPage{
+		Lang: v.lang, Lab: g.lab, Test: i.Result, Run: &i.Result.Runs[0],
+		Trace: i.Trace, Variables: i.Variables, Questions: questions,
+	}
+	if err := report.WriteReplayPage(&page, replay); err != nil {
+		return err
+	}
+
+	g.interviewPage = path.Join("interviews", g.ID+".html")
+	b.listFile("interviews/*.html")
+	return disk.Write(filepath.Join(s.dir, filepath.FromSlash(g.interviewPage)), page.Bytes())
+}

@@ -1,0 +1,88 @@
+package batch
+
+import (
+	"bytes"
+	"encoding/csv"
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+)
+
+// writeLists writes attempts.csv, inputs.csv and unresolved.txt. The instructor uses these files to find mistakes in
+// the input, and to look up the IDs of attempts and files that need a correction.
+func (s *Store) writeLists(b *GradeBook) error {
+	if err := s.writeOrRemove(b, "attempts.csv", "", true, b.writeAttempts); err != nil {
+		return err
+	}
+	if err := s.writeOrRemove(b, "inputs.csv", "", true, b.writeInputs); err != nil {
+		return err
+	}
+	return s.writeOrRemove(b, "unresolved.txt", "", b.Unresolved != nil, func(w *bytes.Buffer) error {
+		for _, note := range b.Unresolved {
+			fmt.Fprintln(w, note.In(b.folder.course.Feedback.Lang))
+		}
+		return nil
+	})
+}
+
+// writeAttempts writes attempts.csv, which has a row for each attempt of each student.
+func (b *GradeBook) writeAttempts(buf *bytes.Buffer) error {
+	grades := make(map[*roster.Student]*Grade)
+	for _, g := range b.Students {
+		grades[g.student] = g
+	}
+
+	w := csv.NewWriter(buf)
+	w.Write([]string{"student", "number", "attempt", "counts_for", "points", "submitted", "time_from", "team", "source"})
+	for _, s := range enrolledStudents(b.folder.Roll) {
+		g := grades[s]
+		if g == nil {
+			g = &Grade{Verdict: Ungraded}
+		}
+		for i, a := range s.Attempts {
+			x := g
+			worth := string(Ungraded)
+			team := ""
+			if len(s.Attempts) > 1 {
+				x = b.score(s, a)
+			}
+			if x != nil && x.Verdict == Graded {
+				worth = formatNumber(x.Points)
+			} else if x != nil {
+				worth = string(x.Verdict)
+			}
+			if len(a.Team) > 1 {
+				team = joinIDs(a.Team)
+			}
+
+			w.Write([]string{safeCell(s.ID), strconv.Itoa(i + 1), a.Label, safeCell(strings.Join(g.partsOf(a), " ")), worth,
+				b.formatAttemptTime(g, a), safeCell(a.TimeSource()), safeCell(team), safeCell(describeOrigin(s, a).En)})
+		}
+	}
+
+	w.Flush()
+	return w.Error()
+}
+
+// writeInputs writes inputs.csv, which has a row for each version of each input file.
+func (b *GradeBook) writeInputs(buf *bytes.Buffer) error {
+	w := csv.NewWriter(buf)
+	w.Write([]string{"id", "file", "status", "passed", "submissions", "rows", "merged_from"})
+	for _, g := range b.folder.log.Given() {
+		rows := 0
+		passed := ""
+		for _, t := range g.Tables {
+			rows = max(rows, len(t.Rows))
+		}
+		if hasReceivedTime(g) {
+			passed = g.Received.Format(time.RFC3339)
+		}
+		w.Write([]string{g.ID(), safeCell(g.Source), string(g.Status), passed,
+			strconv.Itoa(len(g.Attempts)), strconv.Itoa(rows), safeCell(g.From)})
+	}
+	w.Flush()
+	return w.Error()
+}

@@ -1,0 +1,165 @@
+package batch
+
+// This file warns the instructor when a command lowers a grade. That is often a mistake in the input, such as a roster
+// that has lost its extensions, so the warning repeats until the grade recovers or the instructor confirms it. Nothing
+// here changes any points.
+
+import (
+	"encoding/json"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/raftlab/raftlab/grader/batch/internal/disk"
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// everyone stands for all students in Course.Confirm and Course.ReplaceOnly.
+const everyone = "all"
+
+// A reviewState is the data about one student that highest.json carries from one command to the next.
+type reviewState struct {
+	// Final is the student's best grade since the instructor last confirmed a lower one.
+	Final float64 `json:"final"`
+
+	// Parts contains the best points of each part, and is set only if the parts have separate deadlines. The total is
+	// not enough there: if part A drops from 20 to 0 in the week in which part B adds 25, the total still rises.
+	Parts map[string]partPoints `json:"parts,omitempty"`
+
+	// Notes maps the noteKey of each current assumption about the student to whether it is confirmed.
+	Notes map[string]bool `json:"notes,omitempty"`
+
+	// Uploads contains the student's grades in the upload files that were written so far.
+	Uploads uploadHistory `json:"uploads,omitempty"`
+}
+
+func (s *Store) reviewStatesFile() string { return filepath.Join(s.dir, "highest.json") }
+
+// readReviewStates returns the contents of highest.json by student ID, or nil if the file does not exist.
+func (s *Store) readReviewStates() (all map[string]reviewState, err error) {
+	data, err := os.ReadFile(s.reviewStatesFile())
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	if err == nil && json.Unmarshal(data, &all) != nil {
+		err = i18n.Errorf("%s is damaged. Restore it from a backup, or delete it to forget which grades have fallen",
+			"%s 已损坏。请从备份中恢复；删除它也可以，但会丢失哪些成绩下降过的记录", s.reviewStatesFile())
+	}
+	return all, err
+}
+
+func (s *Store) writeReviewStates(all map[string]reviewState) error {
+	data, err := json.Marshal(all)
+	if err != nil {
+		return err
+	}
+	return disk.Write(s.reviewStatesFile(), append(data, '\n'))
+}
+
+// checkLoweredGrades reports each grade that is below the student's best, and updates the best grades. past is the
+// previous grade book, or nil.
+func (r *review) checkLoweredGrades(past *pastBook) {
+	c := r.folder.course
+	before := past.gradesByID()
+	for _, s := range r.folder.Students {
+		switch p, ok := r.storedStates[s.ID]; {
+		case r.confirms(s.ID):
+			// The new grade becomes the best one, even if it is lower.
+		case ok:
+			r.states[s.ID] = reviewState{Final: p.Final, Parts: p.Parts}
+		case before[s.ID] != nil:
+			// Folders of early releases have no highest.json, only their last grade book.
+			r.states[s.ID] = reviewState{Final: before[s.ID].Final}
+		}
+	}
+
+	var lowered []i18n.Text
+	for _, g := range r.Students {
+		if g.Verdict == Ungraded {
+			continue
+		}
+		var drops []i18n.Text
+		r.states[g.ID], drops = r.states[g.ID].updateBest(g, len(c.deadlines) > 0)
+		if drops != nil {
+			lowered = append(lowered, i18n.Sprintf(
+				"%s (%s)",
+				"%s（%s）", formatStudents(g.student), i18n.Join(drops, semicolon)))
+		}
+	}
+
+	if lowered != nil {
+		r.addUnresolved(i18n.Sprintf(
+			"Grades that have fallen: %s. To see why: --explain STUDENT. If they are right: --confirm STUDENTS, or --confirm all",
+			"下降的成绩：%s。查看原因：--explain STUDENT。确认无误：--confirm STUDENTS 或 --confirm all", i18n.Join(lowered, comma)))
+	}
+}
+
+// acceptRequestedReductions lowers the stored best grades by the points that the instructor took away on purpose in
+// this command: with a student's setting "points" or "adjust", or by accepting a regrade. These reductions then need
+// no confirmation. A grade that is lower for another reason is still reported.
+func (b *batchRun) acceptRequestedReductions() error {
+	regraded := b.o.Regrade == AcceptRegrade
+	if b.old.spec == nil || (!regraded && b.entry.Course == nil) {
+		return nil
+	}
+	states, err := b.o.Store.readReviewStates()
+	if err != nil || states == nil {
+		return err
+	}
+
+	before := make(map[string]*Grade)
+	for _, g := range b.old.gradeBook(b.o.Lab).Students {
+		before[g.ID] = g
+	}
+	for _, g := range b.updated.gradeBook(b.o.Lab).Students {
+		was := before[g.ID]
+		p, ok := states[g.ID]
+		if !ok || was == nil || g.Verdict == Ungraded {
+			continue
+		}
+
+		switch {
+		case regraded && g.Submission == was.Submission && g.LateDays == was.LateDays:
+			p.Final = round(p.Final - max(0, was.Final-g.Final))
+			for _, part := range was.countedParts {
+				if p.Parts[part.name] == part.points {
+					delete(p.Parts, part.name)
+				}
+			}
+		case g.hasPersonalPoints():
+			// This case does not cover an exception that was deleted. The instructor may have passed the wrong course
+			// file, so that reduction is still reported.
+			deducted := (was.Final - was.teamFinal) - (g.Final - g.teamFinal)
+			p.Final = round(p.Final - max(0, deducted))
+		}
+		states[g.ID] = p
+	}
+	return b.o.Store.writeReviewStates(states)
+}
+
+// updateBest returns the best grade after g, and a text such as "80 → 60" for each place where g is lower. If byPart
+// is set, it compares each part in addition to the total.
+func (p reviewState) updateBest(g *Grade, byPart bool) (next reviewState, drops []i18n.Text) {
+	next.Final = max(p.Final, g.Final)
+	if g.Final < p.Final {
+		drops = append(drops, i18n.Verbatim(twoDecimals(p.Final)+" → "+twoDecimals(g.Final)))
+	}
+	if !byPart {
+		return next, drops
+	}
+
+	next.Parts = make(map[string]partPoints)
+	for _, part := range g.countedParts {
+		was := p.Parts[part.name]
+		now := part.points
+		// Free late days can move from one part to another. A part only counts as lowered if it is also lower without
+		// them.
+		if now.Final < was.Final && now.WithoutFreeDays < was.WithoutFreeDays {
+			drops = append(drops, formatChange(i18n.Verbatim(part.name), was.Final, now.Final))
+			now = was
+		}
+		next.Parts[part.name] = now
+	}
+	return next, drops
+}

@@ -1,0 +1,220 @@
+package batch
+
+// This file warns the instructor about settings and extensions that have no effect, such as points for a dropped test
+// or an exception for a misspelled name. Nothing here changes any points.
+
+import (
+	"maps"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/script"
+	"github.com/raftlab/raftlab/internal/coursefile"
+)
+
+// checkSettings adds a note for each setting or extension that can't change a grade, or that has a surprising effect,
+// such as an extension that makes a deadline earlier.
+func (r *review) checkSettings(lab *grader.Lab, now time.Time) {
+	f := r.folder
+	c := r.folder.course
+	if c.wasEdited() {
+		r.addUnresolved(i18n.Sprintf(
+			"%s has changed. The results folder uses its own copy until you pass the file with --course",
+			"%s 已被修改。在你用 --course 给出它之前，结果文件夹仍使用自己保存的副本", filepath.Base(c.stored.Source)))
+	}
+	if changes := f.unappliedSettings(lab); changes != nil {
+		r.addUnresolved(i18n.Sprintf(
+			"No effect, because everyone gets the tests and settings of the first batch: your changes to %s. Preview them with --regrade, and use them with --regrade=accept",
+			"没有效果，因为所有人都使用第一个批次的测试和设置：你对%s的修改。请用 --regrade 预览，用 --regrade=accept 采用", i18n.Join(changes, comma)))
+	}
+
+	graded := slices.DeleteFunc(slices.Clone(lab.Parts), func(p *script.Part) bool { return !c.gradesPart(p) })
+	for _, finding := range slices.Concat(c.rawSettings.Check(), f.ineffectiveExceptions(graded), []coursefile.Finding{
+		coursefile.Idle("overridden", c.ineffectiveSettings(lab, graded, now),
+			i18n.New("another setting overrides it, or its tests don't count", "它被别的设置覆盖，或相应的测试不计分")),
+		coursefile.Idle("unknown-student", f.unknownNames, i18n.New(
+			"the student is not in grades.csv",
+			" grades.csv 里没有这项例外的学生")),
+		coursefile.Idle("no-teams", f.ineffectiveGroups(), i18n.New("nobody is in a team", "没有人属于任何小组")),
+	}) {
+		finding.Keys = slices.DeleteFunc(slices.Clone(finding.Keys), func(key string) bool {
+			return r.updateConfirmation(wholeClass, finding.ID, key+c.rawSettings.Text(key))
+		})
+		r.noteFinding(finding)
+	}
+}
+
+// unappliedSettings lists the instructor's changes to the tests, seeds, limits and other fields of the Spec. The
+// folder keeps the Spec of its first batch, so these changes take effect only in a regrade.
+func (f *folder) unappliedSettings(lab *grader.Lab) []i18n.Text {
+	wanted, err := f.course.wantedSpec(lab, f.spec.Go, f.spec)
+	// A merge can run without the secret seed and without a course file. There are no settings to compare then.
+	if err != nil || f.course.rawSettings == nil {
+		wanted = *f.spec
+	}
+
+	// Ignore the differences that an upgrade of the grader causes: its version, its default limits and its built-in
+	// labs.
+	wanted.Grader = f.spec.Grader
+	wanted.Hash = lab.Hash
+	if f.course.Limits == (LimitRules{}) {
+		wanted.Limits = f.spec.Limits
+	}
+	if lab.Hash != f.spec.Hash {
+		if ours, err := grader.OpenLab(lab.Name); err == nil && ours.Hash == lab.Hash {
+			wanted.Hash = f.spec.Hash
+		}
+	}
+	return f.spec.changes(&wanted)
+}
+
+// ineffectiveSettings returns the keys of the class-wide settings that affect no graded test.
+func (c *Course) ineffectiveSettings(lab *grader.Lab, graded []*script.Part, now time.Time) (keys []string) {
+	check := func(key string, affects func(*script.Part) bool) {
+		if !slices.ContainsFunc(graded, affects) {
+			keys = append(keys, key)
+		}
+	}
+
+	// A points setting is effective if raising it by one changes the points of a test.
+	for _, name := range slices.Sorted(maps.Keys(c.Points)) {
+		other := *c
+		other.Points = maps.Clone(c.Points)
+		other.Points[name]++
+		check("points."+name, func(p *script.Part) bool {
+			return !slices.Equal(c.pointsOf(lab, p), other.pointsOf(lab, p))
+		})
+	}
+
+	for _, name := range slices.Sorted(maps.Keys(c.deadlines)) {
+		due := c.deadlines[name]
+		// A future deadline for an ungraded part is fine, because the instructor may still add that part.
+		mayBeAdded := now.Before(due) && !slices.ContainsFunc(graded, func(p *script.Part) bool { return p.HasName(name) })
+		if !mayBeAdded {
+			check("deadlines."+name, func(p *script.Part) bool { return p.HasName(name) && c.deadline(p).Equal(due) })
+		}
+	}
+	usesDue := func(p *script.Part) bool { return c.deadline(p).Equal(c.Due.Time) }
+	if !c.Due.IsZero() && !slices.ContainsFunc(lab.Parts, usesDue) {
+		keys = append(keys, "due")
+	}
+
+	// max_days has no effect if per_day takes all points before the last allowed day begins.
+	if float64(c.Late.MaxDays-1)*c.Late.PerDay >= 100 {
+		keys = append(keys, "late.max_days")
+	}
+
+	patterns := func(key string, all []string, applies func(*script.Test) bool) {
+		for _, pattern := range all {
+			check(key+" ("+pattern+")", func(p *script.Part) bool {
+				return slices.ContainsFunc(p.Tests, func(t *script.Test) bool {
+					return matchesTest([]string{pattern}, t) && applies(t)
+				})
+			})
+		}
+	}
+	shown := func(t *script.Test) bool { return !matchesTest(c.Tests.Drop, t) }
+	counts := func(t *script.Test) bool { return shown(t) && !c.isAdvisory(lab, t) }
+	patterns("tests.drop", c.Tests.Drop, func(*script.Test) bool { return true })
+	patterns("feedback.hidden", c.Feedback.Hidden, shown)
+	patterns("tests.full_marks", c.Tests.FullMarks, counts)
+	patterns("tests.enforce_advice", c.Tests.EnforceAdvice, func(t *script.Test) bool {
+		return counts(t) && !matchesTest(c.Tests.FullMarks, t)
+	})
+	return keys
+}
+
+// ineffectiveGroups returns the inputs that declare teams although no student was ever in a team. These are the
+// setting groups = "teams", or the rosters of teams that groups = "sections" overrides.
+func (f *folder) ineffectiveGroups() (keys []string) {
+	if f.course.Groups == "" || slices.ContainsFunc(f.Students, func(s *roster.Student) bool {
+		return s.Team != "" || slices.ContainsFunc(s.Attempts, func(a *roster.Attempt) bool { return len(a.Team) > 1 })
+	}) {
+		return nil
+	}
+
+	if f.course.Groups == "teams" {
+		return []string{"groups"}
+	}
+	for _, g := range f.log.Given() {
+		if g.Status == ledger.InUse && g.IsList() && g.Tables[0].Grouping == ledger.Teams {
+			keys = append(keys, filepath.Base(g.Source)+` (groups = "sections")`)
+		}
+	}
+	return keys
+}
+
+// ineffectiveExceptions finds the exceptions in the course file that change nothing. It also finds the extensions,
+// from any source, that have no effect or make a deadline earlier.
+func (f *folder) ineffectiveExceptions(graded []*script.Part) []coursefile.Finding {
+	c := f.course
+	var shortens, unused, free, empty []string
+
+	// extension adds key to one of the lists above, unless the extension really postpones a deadline of s. isFor
+	// selects the parts that the extension is meant for.
+	extension := func(key string, s *roster.Student, until time.Time, isFor func(*script.Part) bool) {
+		i := slices.IndexFunc(graded, func(p *script.Part) bool {
+			// An extension that equals the regular deadline is useful if it cancels an extension from a roster or the
+			// LMS.
+			differs := !until.Equal(c.deadline(p)) || c.tableExtensions(s, until) != nil
+			return isFor(p) && differs && f.teamDeadline([]*roster.Student{s}, p).Equal(until)
+		})
+		switch {
+		case until.IsZero():
+		case i < 0:
+			unused = append(unused, key)
+		case until.Before(c.deadline(graded[i])):
+			shortens = append(shortens, key)
+		case !c.needsTimes():
+			free = append(free, key)
+		}
+	}
+
+	f.forEachException(func(s *roster.Student, r *StudentRules, key string) {
+		extension(key+".due", s, r.due, func(*script.Part) bool { return true })
+		for _, part := range slices.Sorted(maps.Keys(r.deadlines)) {
+			extension(key+".deadlines."+part, s, r.deadlines[part], func(p *script.Part) bool { return p.HasName(part) })
+		}
+		extends := !r.due.IsZero() || len(r.deadlines) > 0
+		setsPoints := r.Points != nil || r.Adjust != 0
+		if !extends && !setsPoints && f.ownChoice(s) == nil && r.describeCorrections(c) == nil {
+			empty = append(empty, key)
+		}
+	})
+
+	// Check the extensions from rosters and grade books, except those that were replaced or canceled on purpose.
+	for _, s := range enrolledStudents(f.Roll) {
+		for i, e := range s.Extensions {
+			replaced := slices.ContainsFunc(s.Extensions[i+1:], func(x roster.Extension) bool { return x.From == e.From })
+			for _, stamp := range e.All {
+				until, _ := c.resolveTime(stamp)
+				isFor := func(p *script.Part) bool { return c.movesDeadline(c.deadline(p), until) }
+				takenBack := slices.ContainsFunc(graded, func(p *script.Part) bool {
+					return isFor(p) && f.personalDeadline(s, p).Equal(c.deadline(p))
+				})
+				if !takenBack && !replaced {
+					key := formatStudents(s) + " (" + filepath.Base(e.From) + ", " + until.Format(time.DateOnly) + ")"
+					extension(key, s, until, isFor)
+				}
+			}
+		}
+	}
+
+	return []coursefile.Finding{
+		{
+			ID: "earlier-deadline", Keys: shortens,
+			What:   i18n.New("An extension makes the deadline earlier", "延期反而提前了截止时间"),
+			Remedy: i18n.New("Correct its date", "请改正日期"),
+		},
+		coursefile.Idle("unused-extension", unused, i18n.New(
+			"the extension moves no deadline, or a longer one counts",
+			"延期没有推迟任何截止时间，或另有更长的延期")),
+		coursefile.FreeLateness(free),
+		coursefile.Idle("empty-exception", empty, i18n.New("the exception changes nothing", "这项例外没有改变任何内容")),
+	}
+}

@@ -1,0 +1,228 @@
+package batch
+
+// This file adds a command's input (submissions, tables and the course file) to the results folder. It builds the
+// command's entry for the ledger, the folder's log of inputs, and rejects ambiguous input before grading starts.
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/raftlab/raftlab/grader/batch/internal/intake"
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// addInput reads and stores the submissions, fills in b.entry, and derives b.updated from the ledger with that entry.
+// It does not save the entry.
+func (b *batchRun) addInput(ctx context.Context) error {
+	o := b.o
+	in := o.Class.input()
+	b.entry.Home = absolutePath(o.Store.dir)
+	knownPath := b.old.log.Paths(b.entry.Home)
+
+	var err error
+	b.entry.Withdrawn, err = b.findWithdrawals(knownPath)
+	if err != nil {
+		return &InputError{i18n.Message(err)}
+	}
+	log := append(slices.Clip(b.old.log), &ledger.Entry{Withdrawn: b.entry.Withdrawn})
+	keepCanvasAuthors(log, in)
+
+	for i := range in.Tables {
+		in.Tables[i].Source = knownPath(in.Tables[i].Source)
+	}
+	for i := range in.Attempts {
+		in.Attempts[i].Source = knownPath(in.Attempts[i].Source)
+		b.progress(Progress{Stage: "read", Done: i, Total: len(in.Attempts), Student: in.Attempts[i].ID})
+		if err := b.readAttempt(ctx, &in.Attempts[i]); err != nil {
+			return err
+		}
+	}
+
+	b.entry.Course, err = o.Store.newCourseVersion(b.old.log, o.Course)
+	if err != nil {
+		return err
+	}
+
+	if err := b.readClones(ctx, log, in); err != nil {
+		return err
+	}
+
+	// Build a trial roster with the input before deciding whether to store it. Options.Remove may name students who
+	// appear only in this input, and an input that changes nothing is not stored.
+	trial := o.Course.buildRoster(append(log, &ledger.Entry{Input: in}))
+	gone, err := studentsToRemove(trial, o.Remove, o.OnlyThese)
+	if err = cmp.Or(trial.Twice, err); err != nil {
+		return &InputError{i18n.Message(err)}
+	}
+	byName, _ := studentsToRemove(trial, o.Remove, false) // cannot fail, because the call above accepted the names
+
+	passed := make(map[string][]string) // the hashes of this command's submissions, by student ID
+	changesFolder := trial.Revives || !log.Repeats(in)
+	for _, s := range trial.Students {
+		passed[s.ID] = s.Passed
+		switch {
+		case slices.Contains(byName, s) || hasPerson(o.Class.removed, s.Ref):
+			b.entry.Removed = append(b.entry.Removed, s.Refs()...)
+		case s.Restored || slices.Contains(gone, s):
+			changesFolder = true
+		case !s.Removed && !s.InLast && len(o.Class.Students) > 0:
+			b.keptStudents++
+		}
+	}
+
+	if changesFolder {
+		b.entry.Input = in
+		b.entry.OnlyThese = o.OnlyThese
+	} else if n := len(b.old.log); n > 0 {
+		// The command repeats an earlier input. Drop the removals that the last entry already made, so that an exact
+		// repetition adds no entry.
+		b.entry.Removed = slices.DeleteFunc(b.entry.Removed, func(p ledger.Person) bool {
+			return hasPerson(b.old.log[n-1].Removed, p)
+		})
+	}
+
+	b.updated, err = o.Store.derive(b.old.log.Add(b.entry, time.Now()), o.Course)
+	if err != nil {
+		return err
+	}
+	b.updated.hasCodeCache = b.old.hasCodeCache
+	if err := b.checkInput(); err != nil {
+		return &InputError{i18n.Message(err)}
+	}
+
+	b.announceFiles(in, trial.Overruled)
+	b.announceSupersededAttempts(passed)
+	if b.entry.Input != nil && b.old.Last != nil {
+		announceNewTeams(b.old, b.updated, b.notify)
+	}
+	return nil
+}
+
+func hasPerson(all []ledger.Person, p ledger.Person) bool {
+	return slices.ContainsFunc(all, func(x ledger.Person) bool { return x.Key() == p.Key() })
+}
+
+// checkInput returns an error if the input is ambiguous or the grades could not be uploaded. It runs before the
+// grading, which can take hours.
+func (b *batchRun) checkInput() error {
+	if err := b.updated.ambiguityError(); err != nil {
+		return err
+	}
+	// Ignore the warning, because Report describes the same problem in a note.
+	_, err := checkUpload(b.updated.Roll, b.o.Class.Books, b.o.Course, b.lab)
+	return err
+}
+
+// ambiguityError returns an *InputError if a name, a group or an exception is ambiguous, or if --confirm or
+// --replace-grades names an unknown student. Otherwise it returns nil.
+func (f *folder) ambiguityError() error {
+	if len(f.Questions) > 0 {
+		return &InputError{i18n.Join(f.Questions[:min(5, len(f.Questions))], i18n.Verbatim("\n"))}
+	}
+
+	for _, name := range slices.Concat(f.course.ReplaceOnly, f.course.Confirm) {
+		if _, err := findStudent(f.Roll, name); err != nil && name != everyone {
+			return &InputError{i18n.Message(err)}
+		}
+	}
+	return nil
+}
+
+// readAttempt reads and stores the code of an attempt, and sets a.Submission to its hash. Unreadable code is recorded
+// as a rejection and is not an error.
+func (b *batchRun) readAttempt(ctx context.Context, a *ledger.Attempt) error {
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	files, err := (&Student{Path: a.Path, Files: a.Files, Commit: a.Commit, Folder: a.Folder}).read(ctx)
+	if ctx.Err() != nil {
+		return ctx.Err()
+	}
+	return b.storeAttempt(a, files, err)
+}
+
+// storeAttempt records the outcome of reading an attempt and sets a.Submission. If err is nil, it stores the files in
+// the results folder. Otherwise it adds a rejection to b.submissions.
+func (b *batchRun) storeAttempt(a *ledger.Attempt, files *Files, err error) error {
+	if err == nil {
+		// An earlier upload of this student could not be opened. Remember its hash, because this may be a readable
+		// copy of the same upload.
+		if hash := rejectionHash(a.ID, Unreadable); b.old.recordKeys[hash] != nil {
+			a.Unreadable = hash
+		}
+		a.Submission = files.Hash()
+		b.submissions[a.Submission] = nil
+		b.old.hasCodeCache[a.Submission] = slices.ContainsFunc(intake.Names(files), isGoFile)
+		if b.o.Store.hasSubmission(a.Submission) {
+			return nil
+		}
+		return b.o.Store.PutSubmission(a.Submission, files.Zip())
+	}
+
+	var rejection *Rejection
+	if !errors.As(err, &rejection) {
+		// The student is not at fault: the machine failed, or the roster has a wrong path. Leave this student ungraded
+		// and continue with the others.
+		b.notify(i18n.Sprintf("The submission of %s can't be read: %v", "无法读取 %s 的提交：%v", a.ID, err))
+		a.Failed = true
+		rejection = &Rejection{Verdict: Ungraded, Reason: i18n.Message(err), Advice: i18n.New(
+			"Fix the roster or the folder, and run the batch again.",
+			"请修正名单或文件夹，然后重新运行。")}
+	}
+	a.Submission = rejectionHash(a.ID, rejection.Verdict)
+	b.submissions[a.Submission] = rejection
+	return nil
+}
+
+// announceSupersededAttempts lists the students whose code in this command can't count, because another attempt takes
+// precedence. passed maps student IDs to the hashes of this command's submissions.
+func (b *batchRun) announceSupersededAttempts(passed map[string][]string) {
+	var names []string
+	for _, s := range enrolledStudents(b.updated.Roll) {
+		given := func(a *roster.Attempt) bool {
+			return slices.Contains(passed[s.ID], a.Submission) && b.updated.hasCode(a.Submission)
+		}
+		if slices.ContainsFunc(s.Attempts, given) && !slices.ContainsFunc(b.updated.candidates(s), given) {
+			names = append(names, formatStudents(s))
+		}
+	}
+
+	if len(names) > 0 {
+		b.notify(i18n.Sprintf(
+			"For these students, another attempt counts instead of the one that you have just passed: %s. To see all attempts: --explain STUDENT",
+			"这些学生计分的不是本次文件里的提交：%s。查看所有提交：--explain STUDENT", joinFirstTen(names)))
+	}
+}
+
+// announceNewTeams lists the students who gain or lose a teammate in an attempt that the folder already had. old and
+// now are the folder before and after the command.
+func announceNewTeams(old, now *folder, notify func(i18n.Text)) {
+	before := make(map[string]string)
+	for _, s := range old.Students {
+		for _, a := range s.Attempts {
+			before[a.Work()+a.Label] = joinIDs(a.Team)
+		}
+	}
+
+	var names []string
+	for _, s := range enrolledStudents(now.Roll) {
+		if slices.ContainsFunc(s.Attempts, func(a *roster.Attempt) bool {
+			was, known := before[a.Work()+a.Label]
+			return known && !a.TeamSet && was != joinIDs(a.Team)
+		}) {
+			names = append(names, formatStudents(s))
+		}
+	}
+	if names == nil {
+		return
+	}
+
+	notify(i18n.Sprintf(
+		"Earlier attempts now have other teams: %s. If these teams began later, take the list back with --withdraw, and pass it together with their first download",
+		"之前的提交换了小组：%s。如果新的分组开始得更晚，请用 --withdraw 撤回名单，再和这些小组的第一份下载文件一起给出", joinFirstTen(names)))
+}

@@ -1,0 +1,66 @@
+package batch
+
+import (
+	"archive/zip"
+	"bytes"
+	"cmp"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"slices"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/labs"
+)
+
+// maxLab limits the size of a lab that is sent with a job, in bytes.
+const maxLab = 16 << 20
+
+// OpenLab opens a lab. name is the name of a built-in lab, the folder of a lab, or a results folder, which stands for
+// the lab that it was graded with. "" means the Raft lab.
+func OpenLab(name string) (*grader.Lab, error) {
+	if _, ok := labs.Named(cmp.Or(name, labs.Names[0])); ok {
+		return grader.OpenLab(cmp.Or(name, labs.Names[0]))
+	}
+	if info, err := os.Stat(name); err != nil || !info.IsDir() {
+		return nil, i18n.Errorf(
+			"%s: expected a folder with a lab.star file, found none",
+			"%s：应为含有 lab.star 的文件夹，但没有找到", name)
+	}
+	if m, err := ReadStore(name).Manifest(); err == nil {
+		return ReadStore(name).Lab(m.LabHash)
+	}
+	return grader.ReadLab(os.DirFS(name))
+}
+
+// packLab returns a zip archive with the files that this or a later release needs to run the lab's tests.
+func packLab(lab *grader.Lab) ([]byte, error) {
+	files, err := lab.KeepFiles()
+	if err != nil {
+		return nil, err
+	}
+
+	var buf bytes.Buffer
+	z := zip.NewWriter(&buf)
+	for _, name := range slices.Sorted(maps.Keys(files)) {
+		w, err := z.Create(name)
+		if err == nil {
+			_, err = w.Write(files[name])
+		}
+		if err != nil {
+			return nil, err
+		}
+		if buf.Len() > maxLab {
+			return nil, fmt.Errorf("the files of the lab %s have more than %d MiB", lab.Name, maxLab>>20)
+		}
+	}
+
+	if err := z.Close(); err != nil {
+		return nil, err
+	}
+	return buf.Bytes(), nil
+}
+
+func zipFS(b []byte) (fs.FS, error) { return zip.NewReader(bytes.NewReader(b), int64(len(b))) }

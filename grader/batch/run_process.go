@@ -1,0 +1,363 @@
+package batch
+
+// This file grades one submission in a child process, so that a submission that exhausts memory or CPU time cannot
+// take down the batch. The parent (runInChild) writes a Job to the child's standard input, and the child (Serve)
+// writes a Reply to its standard output.
+
+import (
+	"bytes"
+	"context"
+	"encoding/binary"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"runtime"
+	"time"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch/internal/confine"
+	"github.com/raftlab/raftlab/grader/batch/internal/similar"
+	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/explain"
+)
+
+// Job asks a separate process, on this machine or another, to grade one submission.
+type Job struct {
+	Key        string `json:"key"`        // Spec.Key(Submission)
+	Submission string `json:"submission"` // the hash of the submitted files
+	Spec       Spec   `json:"spec"`
+	Zip        []byte `json:"zip"` // the submitted files
+	Lab        []byte `json:"lab"` // a zip archive of the lab; empty for the built-in Raft lab
+	// CacheDir is the build cache with the compiled standard library. "" means Go's default cache.
+	CacheDir string `json:"cacheDir,omitempty"`
+	// Player requests the data for the HTML replays: the trace of the first failing run, and an Interview.
+	Player bool `json:"player,omitempty"`
+
+	cacheServer     []string // the command that serves the build cache to the go command
+	interpretedTest string   // if set, only this "part/test" runs, in the WebAssembly interpreter
+}
+
+// A request is the message that carries a Job to the child process. Interpret is not part of the Job's JSON, so that a
+// job from a work queue can't set it: the result of that single test would be mistaken for a complete grading.
+type request struct {
+	*Job
+	Interpret string `json:"interpret,omitempty"`
+}
+
+// Reply is the answer of the grading process: the Record as JSON, the resources used, and the data for replays.
+type Reply struct {
+	Record []byte        `json:"record"`
+	Usage  ResourceUsage `json:"cost"`
+	// Trace is the trace of the failing run to look at first. TraceTest and TraceSeed
+	// identify the run.
+	Trace     []byte            `json:"trace,omitempty"`
+	TraceTest string            `json:"traceTest,omitempty"`
+	TraceSeed uint64            `json:"traceSeed,omitempty"`
+	Variables *grader.Variables `json:"variables,omitempty"`
+	Interview *Interview        `json:"interview,omitempty"`
+}
+
+// maxFrame limits the messages between the two processes, in bytes.
+const maxFrame = 256 << 20
+
+// writeFrame writes v as JSON, preceded by its length as a big-endian uint32.
+func writeFrame(w io.Writer, v any) error {
+	b, err := json.Marshal(v)
+	if err != nil {
+		return err
+	}
+	if len(b) > maxFrame {
+		return fmt.Errorf("a message of %d bytes; the limit is %d", len(b), maxFrame)
+	}
+
+	if err := binary.Write(w, binary.BigEndian, uint32(len(b))); err != nil {
+		return err
+	}
+	_, err = w.Write(b)
+	return err
+}
+
+func readFrame(r io.Reader, v any) error {
+	var n uint32
+	if err := binary.Read(r, binary.BigEndian, &n); err != nil {
+		return err
+	}
+	if n > maxFrame {
+		return fmt.Errorf("a message of %d bytes; the limit is %d", n, maxFrame)
+	}
+
+	b := make([]byte, n)
+	if _, err := io.ReadFull(r, b); err != nil {
+		return err
+	}
+	return json.Unmarshal(b, v)
+}
+
+// ModuleDir is a cache directory for compiled WebAssembly modules. Only tests set it. A real batch caches no modules,
+// because a submission could damage the cache.
+var ModuleDir string
+
+// Serve reads one Job from r, grades it, and writes the Reply to w. The calling process must do nothing else, because
+// Serve puts permanent resource limits on it.
+//
+// During the build, the go command starts the same program again as its cache server. Serve detects that case and
+// serves the cache instead.
+func Serve(ctx context.Context, r io.Reader, w io.Writer) error {
+	if build.CacheAsked() {
+		return build.ServeCache(r, w)
+	}
+
+	self, err := os.Executable()
+	if err != nil {
+		return err
+	}
+	j := Job{cacheServer: append([]string{self}, os.Args[1:]...)}
+	req := request{Job: &j}
+	if err := readFrame(r, &req); err != nil {
+		return fmt.Errorf("reading the job: %w", err)
+	}
+	j.interpretedTest = req.Interpret
+
+	if err := confine.Self(j.Spec.Limits); err != nil {
+		return fmt.Errorf("limiting this process: %w", err)
+	}
+	reply, err := j.run(ctx)
+	if err != nil {
+		return err
+	}
+	return writeFrame(w, reply)
+}
+
+// run grades the job in this process. It returns an error if the job is damaged or was made for another version of the
+// grader or of Go. Failures of the build or the tests become the record's verdict.
+func (j *Job) run(ctx context.Context) (*Reply, error) {
+	files, err := Unpack("zip", j.Zip)
+	if err != nil {
+		return nil, fmt.Errorf("the job's submission: %w", err)
+	}
+	if files.Hash() != j.Submission || j.Spec.Key(j.Submission) != j.Key {
+		return nil, errors.New("the job's submission is not the one that its key names")
+	}
+	if v := Version(); j.Spec.Grader != v {
+		return nil, fmt.Errorf("the job is for grader %s, this is %s", j.Spec.Grader, v)
+	}
+	lab, err := j.lab()
+	if err != nil {
+		return nil, err
+	}
+
+	reply := &Reply{}
+	rec := newRecord(&j.Spec, j.Submission)
+	res, err := j.grade(ctx, lab, files, reply, rec)
+	rec.setOutcome(res, err)
+	if res != nil && res.Go != j.Spec.Go {
+		return nil, fmt.Errorf("the job is for %s, this machine has %s", j.Spec.Go, res.Go)
+	}
+	reply.Record = rec.JSON()
+	return reply, nil
+}
+
+// grade builds and tests the submission and explains its failures. It also stores the data for replays in reply, and
+// the functions for copy detection in rec.
+func (j *Job) grade(ctx context.Context, lab *grader.Lab, files *Files, reply *Reply, rec *Record) (*grader.Result, error) {
+	spec := grader.Spec{
+		Parts: j.Spec.Parts, Seed: j.Spec.Seed, Seeds: j.Spec.Seeds, Fuel: j.Spec.Limits.Work, FailFast: true,
+	}
+	if err := spec.Check(lab); err != nil {
+		return nil, err
+	}
+
+	src := submission.Source{
+		Dir: ".", Files: files.FS(), Folder: j.Spec.Folder, Edition: j.Spec.Profile, OnReference: j.Spec.Raft.IsReference(),
+		Modules: append([]string{}, j.Spec.Modules...), // never nil, which would allow all modules
+	}
+	o := build.Options{
+		CacheDir:    j.CacheDir,
+		CacheServer: j.cacheServer,
+		ModuleDir:   ModuleDir,
+		Limits:      buildLimits(j.Spec.Limits),
+	}
+	if j.interpretedTest != "" {
+		return gradeInterpreted(ctx, lab, src, o, spec, j.interpretedTest)
+	}
+
+	program, err := grader.Build(ctx, lab, src, o)
+	if err != nil {
+		return nil, err
+	}
+	defer program.Close()
+	rec.Functions = similar.FunctionsOf(program.Sources())
+
+	res, err := grader.Grade(ctx, program, spec, grader.Options{Workers: 1})
+	if err != nil {
+		return nil, err
+	}
+
+	e := explain.Options{Causes: true, Vet: explain.FindingsIn(ctx, lab, src), Variables: true, Batch: new(explain.Batch)}
+	if j.Player {
+		e.Batch.Keep = reply.keepTrace
+	}
+	if err := explain.Failures(ctx, program, res, e); err != nil {
+		return nil, err
+	}
+	if err := grader.FindRaces(ctx, program, res, grader.Options{Workers: 1}); err != nil {
+		return nil, err
+	}
+	// Students see the findings of grade vet only if all tests pass. Store them after a failure too, because the
+	// course file may hide or drop the failing test.
+	explain.AddFindings(lab, res, e.Vet)
+
+	if !j.Player {
+		return res, nil
+	}
+	reply.Interview, err = prepareInterview(ctx, program, res, j.Submission)
+	return res, err
+}
+
+// keepTrace stores a failing run in the reply for the HTML replay, unless its trace is too large.
+func (r *Reply) keepTrace(t *grader.TestResult, rec *grader.Recording) (kept bool, _ error) {
+	trace, err := rec.Outcome.Trace.Encode()
+	if err != nil || len(trace) > maxTrace {
+		return false, nil
+	}
+
+	r.Trace = trace
+	r.TraceTest = t.Part + "/" + t.Name
+	r.TraceSeed = t.Failure.Seed
+	r.Variables, err = rec.Variables()
+	return true, err
+}
+
+// maxTrace is the maximum size of a trace for an HTML replay, in bytes.
+const maxTrace = 16 << 20
+
+// exitGracePeriod is how long the parent waits for the child to exit after its time is up.
+const exitGracePeriod = 5 * time.Second
+
+// runInChild grades the job in a new process. If the process dies, the verdict in the reply gives the cause.
+// runInChild returns an error only if ctx ends.
+func runInChild(ctx context.Context, command []string, j *Job) (*Reply, error) {
+	lim := j.Spec.Limits
+	timed, cancel := context.WithTimeout(ctx, time.Duration(lim.Time)*time.Second)
+	defer cancel()
+
+	tmp, err := os.MkdirTemp("", "raftlab-batch-")
+	if err != nil {
+		return failureReply(j, Ungraded, i18n.Sprintf(
+			"can't create a temporary folder: %s",
+			"无法创建临时文件夹：%s", err.Error())), nil
+	}
+	defer os.RemoveAll(tmp)
+
+	var in, out bytes.Buffer
+	if err := writeFrame(&in, request{j, j.interpretedTest}); err != nil {
+		return failureReply(j, Ungraded, i18n.Verbatim(err.Error())), nil
+	}
+
+	errs := &prefixWriter{max: 16 << 10}
+	cmd := exec.CommandContext(timed, command[0], command[1:]...)
+	cmd.Stdin = &in
+	cmd.Stdout = &limitedBuffer{buf: &out, left: maxFrame + 4}
+	cmd.Stderr = errs
+	cmd.Dir = tmp
+	cmd.Env = confine.Environment(tmp, lim)
+	cmd.WaitDelay = exitGracePeriod
+	confine.KillTree(cmd)
+
+	// The kernel kills the child when the thread that started it exits, so keep that thread until the child is done.
+	runtime.LockOSThread()
+	defer runtime.UnlockOSThread()
+	begin := time.Now()
+	err = cmd.Run()
+	usage := confine.UsageOf(cmd.ProcessState, time.Since(begin))
+	if ctx.Err() != nil {
+		return nil, ctx.Err()
+	}
+
+	if err == nil {
+		var r Reply
+		if err = readFrame(&out, &r); err == nil {
+			if _, err = r.Check(j.Key); err == nil {
+				r.Usage = usage
+				return &r, nil
+			}
+		}
+	}
+
+	// The child died or sent an invalid reply.
+	v, reason := confine.Died(err, timed.Err() != nil, cmd.ProcessState, errs.buf.String(), lim)
+	r := failureReply(j, v, reason)
+	r.Usage = usage
+	return r, nil
+}
+
+// Check parses the reply's record and checks that it belongs to the key.
+func (r *Reply) Check(key string) (*Record, error) {
+	rec, err := ParseRecord(r.Record)
+	if err == nil && rec.Key != key {
+		return nil, fmt.Errorf("expected the record of %.12s, found that of %.12s", key, rec.Key)
+	}
+	return rec, err
+}
+
+// Abandon returns the reply for a job that can't be completed. Its verdict is Ungraded, so the student does not get 0
+// points, and the next batch tries again.
+func (j *Job) Abandon(reason, advice i18n.Text) *Reply {
+	rec := newRecord(&j.Spec, j.Submission)
+	rec.Verdict = Ungraded
+	rec.Reason = reason
+	rec.Advice = advice
+	return &Reply{Record: rec.JSON()}
+}
+
+func failureReply(j *Job, v Verdict, reason i18n.Text) *Reply {
+	rec := newRecord(&j.Spec, j.Submission)
+	rec.Verdict = v
+	rec.Reason = reason
+	return &Reply{Record: rec.JSON()}
+}
+
+// A prefixWriter keeps the first max bytes that are written to it and discards the rest. That is enough for the
+// child's standard error, because a crashing program prints the reason first.
+type prefixWriter struct {
+	buf bytes.Buffer // not embedded, because io.Copy would call its ReadFrom instead of Write
+	max int
+}
+
+func (t *prefixWriter) Write(p []byte) (int, error) {
+	if room := t.max - t.buf.Len(); room > 0 {
+		t.buf.Write(p[:min(room, len(p))])
+	}
+	return len(p), nil
+}
+
+// A limitedBuffer writes to buf, and fails when the output exceeds a limit.
+type limitedBuffer struct {
+	buf  *bytes.Buffer
+	left int // the number of bytes that may still be written
+}
+
+func (l *limitedBuffer) Write(p []byte) (int, error) {
+	l.left -= len(p)
+	if l.left < 0 {
+		return 0, errors.New("too much output")
+	}
+	return l.buf.Write(p)
+}
+
+// lab returns the lab that came with the job, or the built-in Raft lab if there is none.
+func (j *Job) lab() (*grader.Lab, error) {
+	if len(j.Lab) == 0 {
+		return OpenLab("")
+	}
+	files, err := zipFS(j.Lab)
+	if err != nil {
+		return nil, fmt.Errorf("the job's lab: %w", err)
+	}
+	return grader.ReadLab(files)
+}

@@ -1,0 +1,240 @@
+package batch
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// This file chooses the tests and settings for new gradings. A results folder keeps the tests and settings of its
+// first batch, so that all students of a class are graded in the same way. A result stays until the student submits
+// other code, or until the instructor asks for a regrade.
+
+// Regrade determines whether submissions that already have a result are graded again.
+type Regrade string
+
+const (
+	KeepResults Regrade = "" // grades only the submissions without a result
+	// PreviewRegrade grades everyone with the current tests and settings and lists the grades
+	// that would change. The old results stay in use.
+	PreviewRegrade Regrade = "preview"
+	// AcceptRegrade does the same and then uses the new results.
+	AcceptRegrade Regrade = "accept"
+)
+
+// openResults loads the state of the results folder into b.old, and chooses the lab for new gradings.
+func (b *batchRun) openResults() error {
+	o := b.o
+	log, err := o.Store.readLedger()
+	if err != nil {
+		return err
+	}
+	course := o.Course
+	if all, _ := log.Courses(); len(all) > 0 {
+		course, err = o.Store.storedCourse(all[0])
+		if err != nil {
+			return err
+		}
+	}
+	b.old, err = o.Store.derive(log, course)
+	if err != nil {
+		return err
+	}
+
+	b.lab = o.Lab
+	// If no submission has run yet, perhaps because of a mistake in the lab, there is nothing to keep.
+	b.keepResults = o.Regrade == KeepResults && b.old.anyResult() != nil
+	if !b.keepResults || b.old.spec.Hash == o.Lab.Hash {
+		return nil
+	}
+
+	// The lab changed since the first batch. Use the folder's stored version if it has one.
+	if b.old.spec.Lab != o.Lab.Name {
+		return i18n.Errorf(
+			"%s has results of the lab %s, and this is the lab %s. Name another folder for the results",
+			"%s 里是实验 %s 的结果，而这次是实验 %s。请给出另一个结果文件夹", o.Store.dir, b.old.spec.Lab, o.Lab.Name)
+	}
+	lab, err := o.Store.Lab(b.old.spec.Hash)
+	if err == nil {
+		b.lab = lab
+	} else if !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	return nil
+}
+
+// anyResult returns the result of a submission that ran, or nil.
+func (f *folder) anyResult() *grader.Result {
+	for _, submission := range slices.Sorted(maps.Keys(f.recordKeys)) {
+		if r := f.finalRecord(submission); r != nil && r.Result != nil {
+			return r.Result
+		}
+	}
+	return nil
+}
+
+// wantedSpec is like NewSpec, but can reuse the secret seed from old, the folder's current Spec. old may be nil.
+func (c Course) wantedSpec(lab *grader.Lab, goRelease string, old *Spec) (Spec, error) {
+	// The folder knows its seed, so a command that uses the stored course file doesn't need the secret again.
+	secretUnset := c.Seeds.FirstEnv != "" && os.Getenv(c.Seeds.FirstEnv) == ""
+	if c.stored != nil && old != nil && secretUnset {
+		c.Seeds.FirstEnv = ""
+		c.Seeds.First = old.Seed
+	}
+	return NewSpec(&c, lab, goRelease)
+}
+
+// chooseSettings determines the Spec for new gradings.
+func (b *batchRun) chooseSettings(goRelease string) (err error) {
+	c := b.o.Course
+	old := b.old.spec
+	b.wantedSpec, err = c.wantedSpec(b.o.Lab, goRelease, old)
+	b.spec = b.wantedSpec
+	if err != nil || !b.keepResults {
+		return err
+	}
+
+	b.spec = old.settings()
+	b.spec.Grader = b.wantedSpec.Grader
+	b.spec.Go = b.wantedSpec.Go
+	b.spec.Lab = b.lab.Name
+	b.spec.Hash = b.lab.Hash
+	if old.Go != goRelease {
+		b.notify(i18n.Sprintf(
+			"Warning: %s was graded with %s, and this machine has %s. The same seed gives other runs with another Go release.",
+			"警告：%s 是用 %s 评分的，而这台机器上是 %s。Go 版本不同时，同一个种子会产生不同的运行。", b.o.Store.dir, old.Go, goRelease))
+	}
+
+	was := old.Parts
+	now := b.wantedSpec.Parts
+	disjoint := was != nil && now != nil &&
+		!slices.ContainsFunc(now, func(p string) bool { return slices.Contains(was, p) })
+	moved := b.old.course.Assignment != "" && b.old.course.Assignment != c.Assignment
+	otherAssignment := moved && !slices.Equal(was, now)
+	// The instructor seems to be reusing the folder for another assignment. The folder keeps grading its original
+	// parts, so the new assignment would get the points of the old one.
+	if disjoint || otherAssignment {
+		return &InputError{i18n.Sprintf(
+			"the results in %s belong to other parts (%s). Name another folder for this assignment. To grade the same submissions with the new parts, add --regrade",
+			"%s 里的结果属于别的部分（%s）。请为这项作业另选一个文件夹。要用新的部分为同一批提交评分，请加上 --regrade",
+			b.o.Store.dir, cmp.Or(b.old.course.Assignment, strings.Join(was, ", ")))}
+	}
+	return nil
+}
+
+// announceKeptResults tells the instructor how many students keep a result from other settings or versions, and lists
+// the differences that a regrade would apply.
+func (b *batchRun) announceKeptResults() {
+	if b.o.Tell == nil || !b.keepResults {
+		return
+	}
+
+	kept := 0
+	testsMissing := false
+	var why []i18n.Text
+	for _, e := range b.updated.manifest().Entries {
+		r := b.old.finalRecord(e.Submission)
+		if r == nil || r.Spec.Key("") == b.wantedSpec.Key("") {
+			continue
+		}
+		if again := b.o.Store.Record(b.wantedSpec.Key(e.Submission)); again != nil && again.Unrecognized {
+			// An earlier regrade could not find the lab in this submission, so another regrade would keep the result
+			// too.
+			continue
+		}
+
+		spec := &r.Spec
+		kept++
+		testsMissing = testsMissing || spec.Hash != b.lab.Hash
+		for _, c := range spec.changes(&b.wantedSpec) {
+			if !slices.Contains(why, c) {
+				why = append(why, c)
+			}
+		}
+	}
+	if kept == 0 {
+		return
+	}
+
+	b.o.Tell(i18n.Sprintf(
+		"Students who keep their results: %d. Changed since then: %s. To see what grading everyone again would change, add --regrade.",
+		"保留原有结果的学生：%d 名。此后有变化的是：%s。想知道重新评分会改变哪些成绩，请加上 --regrade。", kept, i18n.Join(why, comma)))
+	if testsMissing {
+		b.o.Tell(i18n.New(
+			"Their tests are not in the results folder, so new submissions are graded with others.",
+			"结果文件夹里没有他们的测试，所以新的提交使用别的测试评分。"))
+	}
+	if moved := b.movedTests(); len(moved) > 0 {
+		b.o.Tell(i18n.Sprintf(
+			"Their results count tests in a part that doesn't ask for the necessary code yet, so correct work may "+
+				"have lost points: %s. A regrade would correct that.",
+			"在他们的结果里，有些测试需要后面部分的代码，却计入了前面的部分，所以正确的作业也可能被扣分：%s。重新评分可以纠正这一点。",
+			joinFirstTen(moved)))
+	}
+}
+
+// movedTests returns the tests that the folder's results count in an earlier part than the current lab does.
+func (b *batchRun) movedTests() []string {
+	kept := b.old.anyResult()
+	var moved []string
+	for _, p := range b.o.Lab.Parts {
+		for _, t := range p.Tests {
+			if t.MovedFrom == nil || kept == nil {
+				continue
+			}
+			counted := kept.Only(func(x *grader.TestResult) bool { return x.Part == t.MovedFrom.Name && x.Name == t.Name })
+			if counted.Max > 0 {
+				moved = append(moved, t.MovedFrom.Name+"/"+t.Name)
+			}
+		}
+	}
+	return moved
+}
+
+// settings returns s without the versions of the grader and of Go, which leaves the fields that the instructor
+// chooses.
+func (s Spec) settings() Spec {
+	s.Grader, s.Go = "", ""
+	s.Raft = currentRaft(s.Raft)
+	return s
+}
+
+// changes describes the differences between two Specs. It omits the values of seeds, which may be secret.
+func (s *Spec) changes(now *Spec) []i18n.Text {
+	a := s.settings()
+	b := now.settings()
+	var list []i18n.Text
+	for _, c := range []struct {
+		en, zh   string
+		was, now any
+	}{
+		{"the tests of the lab", "实验的测试", a.Hash, b.Hash},
+		{"the parts", "评分的部分", fmt.Sprint(a.Parts), fmt.Sprint(b.Parts)},
+		{"the edition", "课程年份", a.Profile, b.Profile},
+		{"the Raft below the service", "服务所用的 Raft", a.Raft, b.Raft},
+		{"the modules", "允许的模块", fmt.Sprint(a.Modules), fmt.Sprint(b.Modules)},
+		{"the folder in the submissions", "提交里的文件夹", a.Folder, b.Folder},
+		{"the seeds", "种子", [2]any{a.Seed, a.Seeds}, [2]any{b.Seed, b.Seeds}},
+		{"the limits", "限额", a.Limits, b.Limits},
+	} {
+		if c.was != c.now {
+			list = append(list, i18n.New(c.en, c.zh))
+		}
+	}
+
+	if s.Grader != now.Grader {
+		list = append(list, i18n.Sprintf("grade (%s, now %s)", "grade（原为 %s，现为 %s）", s.Grader, now.Grader))
+	}
+	if s.Go != now.Go {
+		list = append(list, i18n.Sprintf("Go (%s, now %s)", "Go（原为 %s，现为 %s）", s.Go, now.Go))
+	}
+	return list
+}

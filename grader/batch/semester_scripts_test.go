@@ -1,0 +1,285 @@
+package batch
+
+// This file runs histories: scripts that create input files, run a sequence of batch commands, and check the grades
+// and messages. The top of testdata/histories.txtar describes the script language.
+
+import (
+	"archive/zip"
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+
+	"golang.org/x/tools/txtar"
+
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/tier"
+)
+
+// TestHistories runs the scripts for ordinary semesters.
+func TestHistories(t *testing.T) { playHistories(t, "testdata/histories.txtar") }
+
+// TestMistakes runs scripts in which the instructor makes a mistake and undoes it.
+func TestMistakes(t *testing.T) {
+	tier.Long(t)
+	playHistories(t, "testdata/mistakes.txtar")
+}
+
+// TestGuesses runs scripts in which an input is unclear or has no effect, and checks the resulting messages.
+func TestGuesses(t *testing.T) {
+	tier.Long(t)
+	playHistories(t, "testdata/guesses.txtar")
+}
+
+// TestSources runs scripts with Git clones, emailed files, and grades that were edited in the LMS.
+func TestSources(t *testing.T) {
+	tier.Long(t)
+	playHistories(t, "testdata/sources.txtar")
+}
+
+func playHistories(t *testing.T, file string) {
+	t.Parallel()
+	all, err := txtar.ParseFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, h := range all.Files {
+		t.Run(h.Name, func(t *testing.T) {
+			t.Parallel()
+			p := &historyRunner{T: t, dir: t.TempDir(), out: "results"}
+			for line := range strings.Lines(strings.TrimSpace(string(h.Data))) {
+				p.play(strings.TrimSpace(line))
+			}
+		})
+	}
+}
+
+// A historyRunner executes one script.
+type historyRunner struct {
+	*testing.T
+	dir, out string
+	output   string // the messages of the last command
+}
+
+func (p *historyRunner) path(name string) string { return filepath.Join(p.dir, name) }
+
+// play executes one line of a script.
+func (p *historyRunner) play(line string) {
+	left, right, _ := strings.Cut(line, ": ")
+	switch words := strings.Fields(left); words[0] {
+	case "$":
+		if got := p.run(words[1:]); got != right && !(strings.HasPrefix(right, "error: ") && strings.HasPrefix(got, "error: ") && strings.Contains(got, right[7:])) {
+			p.Fatalf("%s\ngot %s\n%s", line, got, p.output)
+		}
+	case "?", "!":
+		text := p.output
+		if len(words) > 1 {
+			text = p.read(words[1])
+		}
+		if regexp.MustCompile(right).MatchString(text) != (words[0] == "?") {
+			p.Fatalf("%s\ngot %.3000s", line, text)
+		}
+	case "out":
+		p.out = right
+	case "move":
+		to := filepath.Join(p.TempDir(), right)
+		if err := os.Rename(p.dir, to); err != nil {
+			p.Fatal(err)
+		}
+		p.dir = to
+	case "format":
+		p.downgrade()
+	case "push":
+		p.push(p.path(words[1]), strings.Fields(p.expand(right)))
+	case "pack":
+		p.pack(p.path(words[1]), p.path(right))
+	case "delete":
+		if err := os.Remove(p.path(p.expand(right))); err != nil {
+			p.Fatal(err)
+		}
+	case "raw":
+		writeFile(p.T, p.path(words[1]), []byte(right))
+	case "lose":
+		p.deleteEntries(right)
+	default:
+		if strings.HasSuffix(left, ".zip") {
+			writeFile(p.T, p.path(left), submissionZip(p.T, right))
+		} else {
+			writeFile(p.T, p.path(left), []byte(p.expand(right)))
+		}
+	}
+}
+
+// run runs a command, and returns the grades or the error.
+func (p *historyRunner) run(args []string) string {
+	for i, arg := range args {
+		name, value, isFlag := strings.Cut(arg, "=")
+		if !isFlag {
+			args[i] = p.path(arg)
+		} else if name == "--merge" || (name == "--withdraw" && !strings.HasPrefix(value, "#")) {
+			args[i] = name + "=" + p.path(value)
+		} else if name == "--withdraw" {
+			n, _ := strconv.Atoi(value[1:])
+			args[i] = name + "=" + strings.Split(p.read("inputs.csv"), "\n")[n][:8]
+		}
+	}
+	b, err := runCommand(p.path(p.out), args...)
+	if err != nil {
+		return "error: " + err.Error()
+	}
+	var all []string
+	for _, g := range b.Students {
+		all = append(all, fmt.Sprint(g.ID, "=", g.Final))
+	}
+	var stored GradeBook
+	file := p.read("grades.json")
+	p.output = i18n.Join(b.Notes, i18n.Verbatim("\n")).En
+	if err := json.Unmarshal([]byte(file), &stored); err != nil {
+		p.Fatal(err)
+	}
+	b.Notes = stored.Notes
+	if file != string(b.JSON()) {
+		p.Errorf("grades.json differs from GradeBook.JSON:\n%s", file)
+	}
+	return strings.Join(all, " ")
+}
+
+// read returns the contents of a file in the results folder. For "*", it returns the names and unpacked contents of
+// all files. For "NAME.zip/", it returns the unpacked contents of that archive.
+func (p *historyRunner) read(name string) string {
+	if archive, ok := strings.CutSuffix(name, "/"); ok {
+		return unpackAll([]byte(p.read(archive)))
+	}
+	if name != "*" {
+		b, _ := os.ReadFile(p.path(filepath.Join(p.out, name))) // a missing file reads as empty
+		return string(b)
+	}
+	var all strings.Builder
+	for name, data := range snapshot(p.T, p.path(p.out)) {
+		all.WriteString(name + "\n" + string(data) + unpackAll(data))
+	}
+	return strings.ReplaceAll(all.String(), p.dir, "")
+}
+
+// unpackAll returns the contents of a zip file and of the zip files in it, or "" for other data.
+func unpackAll(data []byte) (text string) {
+	if files, err := zipFS(data); err == nil {
+		fs.WalkDir(files, ".", func(name string, _ fs.DirEntry, _ error) error {
+			data, _ := fs.ReadFile(files, name) // a folder reads as empty
+			text += string(data) + unpackAll(data)
+			return nil
+		})
+	}
+	return text
+}
+
+// push commits raft.go and a new Markdown file to a repository. args are the code for markExecutor (such as "++-+"),
+// the commit date and, optionally, a tag.
+func (p *historyRunner) push(repo string, args []string) {
+	if _, err := exec.LookPath("git"); err != nil {
+		p.Skip("no git here")
+	}
+	writeFile(p.T, filepath.Join(repo, "lab/raft/raft.go"), []byte(args[0]))
+	writeFile(p.T, filepath.Join(repo, args[1]+".md"), nil)
+
+	commands := []string{"init", "add -A", "-c user.name=x -c user.email=x@example.org commit -m work"}
+	if len(args) > 2 {
+		commands = append(commands, "tag "+args[2])
+	}
+	for _, command := range commands {
+		cmd := exec.Command("git", strings.Fields(command)...)
+		cmd.Dir = repo
+		cmd.Env = []string{"GIT_CONFIG_NOSYSTEM=1", "GIT_COMMITTER_DATE=" + args[1] + "T10:00:00Z"}
+		if out, err := cmd.CombinedOutput(); err != nil {
+			p.Fatalf("git %s: %v\n%s", command, err, out)
+		}
+	}
+}
+
+// pack writes the contents of a folder as a zip.
+func (p *historyRunner) pack(name, dir string) {
+	var b bytes.Buffer
+	z := zip.NewWriter(&b)
+	if err := cmp.Or(z.AddFS(os.DirFS(dir)), z.Close()); err != nil {
+		p.Fatal(err)
+	}
+	writeFile(p.T, name, b.Bytes())
+}
+
+// deleteEntries deletes the ledger files that contain text.
+func (p *historyRunner) deleteEntries(text string) {
+	for name, data := range snapshot(p.T, p.path(p.out+"/facts")) {
+		if bytes.Contains(data, []byte(text)) {
+			os.Remove(name)
+		}
+	}
+}
+
+// downgrade rewrites the ledger in the format of release 47a1d1d5.
+func (p *historyRunner) downgrade() {
+	dir := p.path(p.out + "/facts")
+	log, err := ledger.Read(dir)
+	if err := cmp.Or(err, os.RemoveAll(dir), os.Remove(p.path(p.out+"/highest.json"))); err != nil {
+		p.Fatal(err)
+	}
+	for _, f := range log {
+		f.Format = 1
+		f.After = nil
+		f.Home = ""
+		data, _ := json.Marshal(f) // cannot fail, because f was decoded from JSON
+		data = bytes.ReplaceAll(data, []byte(`,"list":true`), nil)
+		writeFile(p.T, filepath.Join(dir, ledger.Hash(data)+".json"), data)
+	}
+}
+
+var codeOf = regexp.MustCompile(`<(.*?\.zip)>`)
+
+// expand replaces the abbreviations in text, and each <NAME.zip> with the attempt ID of that archive.
+func (p *historyRunner) expand(text string) string {
+	return codeOf.ReplaceAllStringFunc(abbreviations.Replace(text), func(name string) string {
+		files, err := ReadSubmission(p.path(strings.Trim(name, "<>")))
+		if err != nil {
+			p.Fatal(err)
+		}
+		return files.Hash()[:8]
+	})
+}
+
+var abbreviations = strings.NewReplacer(" | ", "\n", "@@", "2026-10-",
+	"LATE", "time_zone = 'UTC'\ndue = 2026-10-10T12:00:00\nlate.per_day = 10",
+	"PARTS", "time_zone = 'UTC'\ndeadlines = {a = 2026-10-01T12:00:00, b = 2026-10-15T12:00:00}\nlate.per_day = 20",
+	"BOOK", "Student,ID,SIS User ID,SIS Login ID,Section,Raft (7)\nPoints Possible,,,,,100",
+	"SCORES", "username,datetime,submission_tag,score",
+	"WORKSHEET", "Identifier,Full name,Email address,Grade,Last modified (submission),Status")
+
+// A batch warns when the Go release changes, and fails if a ledger entry was modified.
+func TestChangesUnderAFolder(t *testing.T) {
+	store, course, lab := openRelease(t, "b0086f2", "results", "course.toml")
+	var told string
+	b := &batchRun{o: &Options{Store: store, Course: course, Lab: lab, Tell: func(m i18n.Text) { told += m.En }}}
+	if err := cmp.Or(b.openResults(), b.chooseSettings(b.old.spec.Go)); err != nil || told != "" {
+		t.Fatal(told, err)
+	}
+	if err := b.chooseSettings("go1.99.0"); err != nil || !strings.Contains(told, b.old.spec.Go+", and this machine has go1.99.0") {
+		t.Error(told, err)
+	}
+
+	if err := b.old.save(); err != nil {
+		t.Fatal(err)
+	}
+	for name, data := range snapshot(t, store.ledgerDir()) {
+		writeFile(t, name, bytes.ReplaceAll(data, []byte("bob"), []byte("rob")))
+	}
+	if _, err := MakeGradeBook(store, course, lab); err == nil || !strings.Contains(err.Error(), "damaged") {
+		t.Error(err)
+	}
+}

@@ -1,0 +1,313 @@
+package batch
+
+// This file derives the state of a results folder from its ledger. The ledger is the append-only log in facts/, with
+// one entry for the input of each command. Every command rebuilds the students, teams and attempts from it.
+
+import (
+	"archive/zip"
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"syscall"
+	"time"
+
+	"github.com/gofrs/flock"
+
+	"github.com/raftlab/raftlab/grader/batch/internal/disk"
+	"github.com/raftlab/raftlab/grader/batch/internal/intake"
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// InputError reports input that the instructor must correct or complete. The command changed no grades.
+type InputError struct{ Msg i18n.Text }
+
+func (e *InputError) Error() string { return e.Msg.En }
+
+// Message returns the error in both languages.
+func (e *InputError) Message() i18n.Text { return e.Msg }
+
+// Lock waits until no other command uses the folder, and returns a Store that is valid until unlock is called. Run,
+// Merge and Report lock the folder themselves, so Lock is only needed to make a sequence of them atomic. The lock is
+// released when the process exits. notify receives the messages of Lock and Merge, and may be nil.
+func (s *Store) Lock(ctx context.Context, notify func(i18n.Text)) (locked *Store, unlock func(), err error) {
+	if s.records != nil { // the caller already has the lock
+		return s, func() {}, nil
+	}
+	if notify == nil {
+		notify = func(i18n.Text) {}
+	}
+
+	lock := flock.New(filepath.Join(s.dir, ".lock"), flock.SetPermissions(0o666), flock.SetFlag(os.O_CREATE|os.O_RDWR))
+	switch ok, err := lock.TryLock(); {
+	case errors.Is(err, errors.ErrUnsupported), errors.Is(err, syscall.ENOLCK):
+		notify(i18n.Sprintf("The file system of %s has no locks. Run one command at a time.",
+			"%s 所在的文件系统不支持加锁。请一次只运行一条命令。", s.dir))
+	case err != nil:
+		return nil, nil, i18n.Errorf("cannot lock %s: %v", "无法锁定 %s：%v", s.dir, intake.Cause(err))
+	case !ok:
+		notify(i18n.Sprintf("Waiting for another command that uses %s.", "正在等待另一条使用 %s 的命令结束。", s.dir))
+		if _, err := lock.TryLockContext(ctx, 20*time.Millisecond); err != nil {
+			return nil, nil, err
+		}
+	}
+
+	return &Store{dir: s.dir, records: new(sync.Map), notify: notify}, func() { lock.Close() }, nil
+}
+
+func (s *Store) ledgerDir() string { return filepath.Join(s.dir, "facts") }
+
+// readLedger returns the folder's ledger. Early releases wrote only batch.json, so such a file is imported as an
+// additional entry.
+func (s *Store) readLedger() (ledger.Log, error) {
+	log, err := ledger.Read(s.ledgerDir())
+	if err != nil {
+		return nil, err
+	}
+	if len(log) > 0 && s.hasDerivedManifest() {
+		return log, nil
+	}
+
+	m, err := s.Manifest()
+	restatesFacts := err == nil && m.Derived && len(log) > 0
+	if errors.Is(err, fs.ErrNotExist) || restatesFacts {
+		return log, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	if m.Derived {
+		return nil, ledger.Missing(s.ledgerDir())
+	}
+	return s.importManifest(log, m), nil
+}
+
+// hasDerivedManifest reports whether batch.json begins and ends as folder.save writes it, which means that it adds
+// nothing to the ledger. This check is much faster than parsing the file.
+func (s *Store) hasDerivedManifest() bool {
+	b, _ := os.ReadFile(filepath.Join(s.dir, "batch.json")) // Manifest reports errors
+	return bytes.HasPrefix(b, fmt.Appendf(nil, "{\n  \"format\": %d,", RecordFormat)) &&
+		bytes.HasSuffix(b, []byte("\"derived\": true\n}\n"))
+}
+
+// A folder is the in-memory state of a results folder, derived from its ledger and a course file.
+type folder struct {
+	*roster.Roll
+	store        *Store
+	log          ledger.Log          // all entries, including withdrawn inputs and unsaved entries
+	course       *Course             // never nil
+	spec         *Spec               // the current tests and settings; nil before the first batch
+	recordKeys   map[string][]string // record keys by submission hash, in order of precedence
+	hasCodeCache map[string]bool     // by submission hash
+
+	exceptions   map[*roster.Student]*StudentRules // from the course file, without removed students
+	partChoices  map[*roster.Student][]partChoice  // the attempts that the instructor chose for single parts
+	unknownNames []string                          // names in the course file that match no student
+}
+
+// open derives the state of the folder from its stored ledger.
+func (s *Store) open(c *Course) (*folder, error) {
+	log, err := s.readLedger()
+	if err != nil {
+		return nil, err
+	}
+	return s.derive(log, c)
+}
+
+// openGraded is like open, but fails if no batch has run in the folder.
+func (s *Store) openGraded(c *Course) (*folder, error) {
+	f, err := s.open(c)
+	if err == nil && f.spec == nil {
+		return nil, i18n.Errorf(
+			"%s is not a results folder of grade batch: %v",
+			"%s 不是 grade batch 的结果文件夹：%v", s.dir, fs.ErrNotExist)
+	}
+	return f, err
+}
+
+// derive computes the state of the folder for a ledger, which may contain unsaved entries.
+func (s *Store) derive(log ledger.Log, c *Course) (*folder, error) {
+	f := &folder{Roll: c.buildRoster(log), store: s, course: c, hasCodeCache: make(map[string]bool)}
+	f.findExceptions()
+	return f, f.setLog(log)
+}
+
+// buildRoster derives the students, teams and attempts from a ledger, using the course's settings.
+func (c *Course) buildRoster(log ledger.Log) *roster.Roll {
+	var same [][2]string
+	for _, name := range slices.Sorted(maps.Keys(c.Students)) {
+		if other := c.Students[name].SameAs; other != "" {
+			same = append(same, [2]string{name, other})
+		}
+	}
+
+	return roster.Build(log, roster.Options{Groups: c.Groups, Same: same, Time: func(s ledger.Stamp) time.Time {
+		at, _ := c.resolveTime(s)
+		return at
+	}})
+}
+
+// setLog replaces the ledger and updates f.recordKeys and f.spec. It does not rebuild the roster, so log must yield
+// the same students and attempts.
+func (f *folder) setLog(log ledger.Log) error {
+	spec, keys := log.Results()
+	f.log = log
+	f.recordKeys = keys
+	if spec == nil {
+		return nil
+	}
+	f.spec = new(Spec)
+	return json.Unmarshal(spec, f.spec)
+}
+
+// enrolledStudents returns the students who were not removed.
+func enrolledStudents(r *roster.Roll) []*roster.Student {
+	return slices.DeleteFunc(slices.Clone(r.Students), func(s *roster.Student) bool { return s.Removed })
+}
+
+// finalRecord returns the record that counts for a submission. It skips Ungraded records, and returns nil if there is
+// no other.
+func (f *folder) finalRecord(submission string) *Record {
+	for _, key := range f.recordKeys[submission] {
+		if r := f.store.Record(key); r != nil && r.Verdict.Final() {
+			return r
+		}
+	}
+	return nil
+}
+
+// entry returns the manifest entry for a student's attempt, and its record, which is nil if the attempt is not graded
+// yet. a is nil for a student who submitted nothing.
+func (f *folder) entry(s *roster.Student, a *roster.Attempt) (Entry, *Record) {
+	e := Entry{Student: studentOf(s, a), Submission: rejectionHash(s.ID, Nothing)}
+	if a != nil {
+		e.Submission = a.Submission
+	}
+	e.Key = f.spec.Key(e.Submission)
+
+	r := f.finalRecord(e.Submission)
+	if r == nil && a == nil {
+		r = newRecord(f.spec, e.Submission).reject(nothingSubmitted())
+	}
+	// Without a final record, fall back to any stored record, such as that of a failed grading.
+	for _, key := range append([]string{e.Key}, f.recordKeys[e.Submission]...) {
+		if r == nil {
+			r = f.store.Record(key)
+		}
+	}
+	if r != nil {
+		e.Key = r.Key
+	}
+	return e, r
+}
+
+// candidates returns the attempts that can count for a student's grade, from oldest to newest. For a student without
+// attempts, it returns a single nil element.
+func (f *folder) candidates(s *roster.Student) []*roster.Attempt {
+	switch chosen := f.chosenAttempt(s); {
+	case len(s.Attempts) == 0:
+		return []*roster.Attempt{nil}
+	case chosen != nil && f.choiceCoversAllParts(s, chosen):
+		return []*roster.Attempt{chosen}
+	case f.course.Attempts == bestAttempt || len(f.course.deadlines) > 0:
+		return f.attemptsWithCode(s)
+	}
+	all := f.attemptsWithCode(s)
+	return all[len(all)-1:]
+}
+
+// attemptsWithCode returns a student's attempts, without uploads that contain no Go code, such as a write-up. It keeps
+// such an upload if the instructor chose it for a part, or if no other attempt would remain.
+func (f *folder) attemptsWithCode(s *roster.Student) []*roster.Attempt {
+	if len(s.Attempts) < 2 {
+		return s.Attempts
+	}
+	all := slices.DeleteFunc(slices.Clone(s.Attempts), func(a *roster.Attempt) bool {
+		return !f.hasCode(a.Submission) &&
+			!slices.ContainsFunc(f.partChoices[s], func(c partChoice) bool { return c.attempt == a })
+	})
+	if len(all) == 0 {
+		return s.Attempts
+	}
+	return all
+}
+
+// hasCode reports whether a submission contains a Go file. An unreadable archive is assumed to contain one.
+func (f *folder) hasCode(submission string) bool {
+	has, known := f.hasCodeCache[submission]
+	if known {
+		return has
+	}
+
+	z, err := zip.OpenReader(f.store.path("submissions", submission, ".zip"))
+	if err == nil {
+		defer z.Close()
+		has = slices.ContainsFunc(z.File, func(file *zip.File) bool { return isGoFile(file.Name) })
+	}
+	// Consult the record only if the archive shows no Go file, because a record takes much longer to read.
+	if !has {
+		has = err != nil
+		if r := f.finalRecord(submission); r != nil {
+			has = r.Verdict != Nothing
+		}
+	}
+
+	f.hasCodeCache[submission] = has
+	return has
+}
+
+func isGoFile(name string) bool {
+	return filepath.Ext(name) == ".go" && !strings.HasSuffix(name, "_test.go")
+}
+
+// manifest returns the contents of batch.json: each enrolled student with the latest attempt that can count.
+func (f *folder) manifest() *Manifest {
+	m := &Manifest{Format: RecordFormat, Derived: true, Course: f.course.Title, Lab: f.spec.Lab, LabHash: f.spec.Hash,
+		Spec: *f.spec, Class: &Class{}}
+	if in := f.Last; in != nil {
+		m.Class = &Class{Systems: in.Systems, Unused: in.Unused, Notes: in.Notes}
+	}
+	for _, system := range uploadSystems {
+		for _, b := range slices.Backward(booksOf(f.Roll, system)) {
+			m.Class.Books = append(m.Class.Books, b.GradeBook)
+		}
+	}
+
+	for _, s := range enrolledStudents(f.Roll) {
+		all := f.candidates(s)
+		e, _ := f.entry(s, all[len(all)-1])
+		m.Entries = append(m.Entries, e)
+	}
+	return m
+}
+
+// save writes the new ledger entries, and then batch.json, which other programs and earlier releases read.
+func (f *folder) save() error {
+	if err := f.log.Save(f.store.ledgerDir()); err != nil || f.spec == nil {
+		return err
+	}
+
+	// batch.json refers to a record for every student, so store one for each student who submitted nothing.
+	for _, s := range enrolledStudents(f.Roll) {
+		if len(s.Attempts) > 0 {
+			continue
+		}
+		if e, r := f.entry(s, nil); f.store.Record(e.Key) == nil {
+			if err := f.store.Put(e.Key, &Reply{Record: r.JSON()}); err != nil {
+				return err
+			}
+		}
+	}
+
+	return disk.Write(filepath.Join(f.store.dir, "batch.json"), indentedJSON(f.manifest()))
+}

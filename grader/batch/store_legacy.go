@@ -1,0 +1,265 @@
+package batch
+
+import (
+	"bytes"
+	"cmp"
+	"embed"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/grader/batch/lms"
+	"github.com/raftlab/raftlab/labs"
+)
+
+// This file keeps the results folders of earlier releases working, with unchanged grades. Such a folder may lack its
+// labs, its ledger (the log of inputs in facts/) and its course file. Releases are named by their commit hashes. The
+// packages ledger and roster contain more compatibility code.
+
+// released contains the built-in labs of the releases that did not yet copy the lab into the results folder. Each
+// archive holds the files labs/*/*.star of one release.
+//
+//go:embed released/*.zip
+var released embed.FS
+
+// releasedLab returns a built-in lab of a former release by its Hash, or nil.
+func releasedLab(hash string) *grader.Lab {
+	releases, _ := fs.Glob(released, "released/*.zip") // the pattern is valid
+	for _, name := range releases {
+		b, err := released.ReadFile(name)
+		if err != nil {
+			panic(err) // it was listed a moment ago
+		}
+		all, err := zipFS(b)
+		if err != nil {
+			panic(err) // a test opens them all
+		}
+
+		// In this release, a lab did not name the lab that it extends. Today's lab serves as the base instead.
+		alone := path.Base(name) == "2a099c0.zip"
+		for _, name := range labs.Names {
+			lab, err := grader.ReadLab(releasedFiles{all, name, alone})
+			if err == nil && lab.Hash == hash {
+				return lab
+			}
+		}
+	}
+	return nil
+}
+
+// releasedFiles presents one lab of a release archive as a file system, in the layout of Lab.KeepFiles.
+type releasedFiles struct {
+	all       fs.FS  // the archive, with a folder for each lab
+	name      string // the lab's folder in the archive
+	noExtends bool   // hides "extends/", under which the archive's other labs appear
+}
+
+func (r releasedFiles) Open(name string) (fs.File, error) {
+	if base, ok := strings.CutPrefix(name, "extends/"); ok {
+		if r.noExtends {
+			return nil, &fs.PathError{Op: "open", Path: name, Err: fs.ErrNotExist}
+		}
+		return r.all.Open(base)
+	}
+	return r.all.Open(path.Join(r.name, name))
+}
+
+// labOfResults reconstructs the list of tests of a lab that the folder did not store. It uses the result with the most
+// tests among the records with that lab hash, and returns given if there is none.
+func (s *Store) labOfResults(m *Manifest, hash string, given *grader.Lab) *grader.Lab {
+	lab := given
+	most := -1
+	for _, e := range m.Entries {
+		r := s.Record(e.Key)
+		if r == nil || r.Result == nil || r.Spec.Hash != hash {
+			continue
+		}
+		n := 0
+		for _, p := range r.Result.Parts {
+			n += len(p.Tests)
+		}
+		if n > most {
+			lab = given.LabOf(r.Result)
+			most = n
+		}
+	}
+	return lab
+}
+
+// importManifest returns log with an entry for a batch.json that an earlier release wrote, unless the file was already
+// imported.
+func (s *Store) importManifest(log ledger.Log, m *Manifest) ledger.Log {
+	f := m.ledgerEntry()
+	if slices.ContainsFunc(log, func(x *ledger.Entry) bool { return x.Imported == f.Imported }) {
+		return log
+	}
+
+	// If a ledger exists, the earlier release overwrote batch.json afterwards, so its results take precedence.
+	f.Results.Regrade = len(log) > 0
+	f.LostCourse = m.Spec.Seed > 1 || s.hadDeadlineOrException()
+	return log.Add(f, time.Time{})
+}
+
+// ledgerEntry converts the manifest of an earlier release to a ledger entry.
+func (m *Manifest) ledgerEntry() ledger.Entry {
+	results := &ledger.Results{Spec: indentedJSON(m.Spec), Keys: make(map[string]string)}
+	for _, e := range m.Entries {
+		results.Keys[e.Submission] = e.Key
+	}
+	return ledger.Entry{
+		Imported: ledger.Hash(indentedJSON(m)),
+		Input:    inputFromEntries(m.Entries, cmp.Or(m.Class, &Class{})),
+		Results:  results,
+	}
+}
+
+// hadDeadlineOrException reports whether grades.json contains a deadline or an exception, which shows that the folder
+// was graded with a course file.
+func (s *Store) hadDeadlineOrException() bool {
+	b, _ := os.ReadFile(filepath.Join(s.dir, "grades.json")) // the file is missing after an interrupted batch
+	return bytes.Contains(b, []byte(`"due": `)) || bytes.Contains(b, []byte(`"exceptions": `))
+}
+
+// hasReceivedTime reports whether the ledger knows when an input file was passed. An imported batch.json has no time.
+func hasReceivedTime(g *ledger.Given) bool { return g.Received.Year() > 1 }
+
+// wasNotRead reports whether the code at an entry's path couldn't be read, through no fault of the student. Earlier
+// releases recorded a wrong path as an empty submission.
+func (e *Entry) wasNotRead() bool {
+	return e.Submission == rejectionHash(e.ID, Ungraded) || e.Submission == rejectionHash(e.ID, Nothing)
+}
+
+// replacesOtherTables reports whether an extension cancels the student's extensions from other tables. That is true
+// for input that release 47a1d1d5 stored, because that release used only the last table.
+func replacesOtherTables(e roster.Extension) bool { return e.Legacy }
+
+// upgrade converts a record of format 1 to the current format. It leaves the Spec unchanged, because the record's key
+// is a hash of it.
+func (r *Record) upgrade() {
+	if r.Format != 1 {
+		return
+	}
+	r.Format = RecordFormat
+	if r.Verdict == "nothing there" {
+		r.Verdict = Nothing
+	}
+}
+
+// currentRaft returns today's name for the Raft in a Spec. Format 1 called the reference Raft "core".
+func currentRaft(r grader.Raft) grader.Raft {
+	if r == "core" {
+		return grader.ReferenceRaft
+	}
+	return r
+}
+
+// keepCanvasAuthors assigns each file of in to the student that an earlier release assigned it to.
+//
+// Releases up to d35a2f3d mistook more file names for Canvas's: they read ben_2026_10_01.zip as student "ben" with
+// user ID 2026. Passing that file again must not create a second student "ben_2026_10_01". However, if files with
+// different names share the supposed user ID, the old release may have merged several students, so its assignment is
+// dropped.
+func keepCanvasAuthors(log ledger.Log, in *ledger.Input) {
+	authors := make(map[string]*ledger.Attempt) // by file name
+	firstName := make(map[string]string)
+	shared := make(map[string]bool)
+	for _, entry := range log.InForce() {
+		if entry.Input == nil {
+			continue
+		}
+		for _, a := range entry.Input.Attempts {
+			if a.System == lms.Canvas && a.Number != "" {
+				authors[a.FileName()] = &a
+				name := roster.Letters(a.FileName())
+				firstName[a.Number] = cmp.Or(firstName[a.Number], name)
+				shared[a.Number] = shared[a.Number] || firstName[a.Number] != name
+			}
+		}
+	}
+
+	for i := range in.Attempts {
+		a := &in.Attempts[i]
+		old := authors[a.FileName()]
+		if old == nil || shared[old.Number] {
+			continue
+		}
+
+		// Change only an author that was derived from the file name. A roster may assign the file to someone else.
+		now := lms.Single(a.FileName())
+		if now.System == lms.Plain && a.ID == roster.SafeID(now.ID) {
+			a.Person = old.Person
+			a.Late = old.Late
+		}
+	}
+}
+
+// importUploads adds the uploads in a past grade book, which may be nil, to the students' upload histories. Releases
+// up to d35a2f3d kept no histories, so their last two grade books are the only evidence of the grades that they wrote.
+func importUploads(histories map[string]uploadHistory, past *pastBook) {
+	if past == nil {
+		return
+	}
+
+	for _, u := range past.uploads {
+		b := lmsBook{GradeBook: &lms.GradeBook{System: u.System}, exportID: "unknown"}
+		for _, s := range u.Students {
+			h := histories[s.ID]
+			if h == nil {
+				continue
+			}
+			// The instructor already agreed to replace the old grade, so don't treat it as a manual edit.
+			if s.Outcome == lms.Changed {
+				h.add(b, lms.Change{New: s.Old})
+			}
+			h.add(b, s.Change)
+		}
+	}
+}
+
+// releasedNoteNames maps note IDs to the names from which their keys in highest.json are computed. Earlier releases
+// had no note IDs and hashed the English text instead. The names are never shown, and must not change when a note is
+// reworded. A new note needs no entry.
+var releasedNoteNames = map[string]string{
+	"stranger":                "A row fits nobody in the grade book or the downloads, so it counts as another student",
+	"dropout":                 "Not in the newest grade book, so the upload has their rows from an older one",
+	"other-assignment":        "A worksheet may belong to another assignment, because it has other numbers",
+	"twin-list":               "An extension still counts, although a later list with the same name lacks it",
+	"group-kind":              "A group counts as a team if one member submitted, and as a section if several did",
+	"unlisted-member":         "A list names only a part of a team, so nobody else joins or leaves it",
+	"other-group":             "Canvas names a file after another group than the team that it counts for",
+	"former-team":             "The last attempt counts for a former team",
+	"unreadable-attempt":      "One of several attempts can't be opened, or has an unknown layout",
+	"unknown-order":           "The order of the last two attempts is unknown, and this one counts as the later",
+	"draft":                   "Graded, although it is only a draft",
+	"outdated-download":       "The worksheet shows a newer attempt, so download the submissions again",
+	"redated":                 "An attempt has a new time, but the same code",
+	"late-without-penalty":    "Late, but the course has no late penalty",
+	"stray-time":              "A table has a time that fits no attempt, so it is not used",
+	"time-apart":              "The code and its time come from separate commands",
+	"late-before-deadline":    "Marked as late, but the time in the class list is before the deadline",
+	"late-without-mark":       "Counted as late, but Canvas doesn't mark the file as late",
+	"clock-change":            "A change of the clocks may decide about a late day",
+	"backdated-teams":         "Teams that came without a download count for all earlier attempts",
+	"lapsed-extension":        "An extension is no longer in its table, but still counts for an earlier part",
+	"unmoved-deadline":        "Still late, because an extension moves only one deadline, and only for that part's team",
+	"exception-for-all-parts": "An exception counts for all parts, also later ones",
+	"overridden":              "No effect, because another setting overrides it, or its tests don't count",
+	"unknown-student":         "No effect, because the student is not in grades.csv",
+	"no-teams":                "No effect, because nobody is in a team",
+	"earlier-deadline":        "An extension makes the deadline earlier",
+	"unused-extension":        "No effect, because the extension moves no deadline, or a longer one counts",
+	"free-lateness":           "No effect, because lateness costs nothing without late.per_day",
+	"empty-exception":         "No effect, because the exception changes nothing",
+	"no-late-limit":           "0 sets no limit, so late work is accepted forever",
+	"below-one-percent":       "Less than one percent",
+	"means-default":           "No effect, because 0 or an empty list means the default",
+	"not-a-number":            "No effect, because nan is not a number",
+	"cap-of-100":              "No effect, because a cap of 100 leaves all points",
+}

@@ -1,0 +1,309 @@
+package batch
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/csv"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// releasedFolders lists results folders that earlier releases wrote, with their course files. Release 2a099c0 wrote
+// format 1, and b13967f and b0086f2 wrote format 2.
+var releasedFolders = []struct{ release, results, course string }{
+	{"2a099c0", "results", "small.toml"},
+	{"b13967f", "results-builtin", "builtin.toml"},
+	{"b0086f2", "results", "course.toml"},
+	{"b13967f", "results", "course.toml"},
+}
+
+// unpackRelease writes the example files of a release into a new folder.
+func unpackRelease(t *testing.T, release string) string {
+	t.Helper()
+	b, err := os.ReadFile("../testdata/released/" + release + ".zip")
+	if err != nil {
+		t.Fatal(err)
+	}
+	files, err := zipFS(b)
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, files); err != nil {
+		t.Fatal(err)
+	}
+	return dir
+}
+
+// openRelease opens results that a release wrote, with their course file and lab.
+func openRelease(t *testing.T, release, results, courseFile string) (*Store, *Course, *grader.Lab) {
+	t.Helper()
+	dir := unpackRelease(t, release)
+	store, err := OpenStore(filepath.Join(dir, results))
+	if err != nil {
+		t.Fatal(err)
+	}
+	course, err := ReadCourse(filepath.Join(dir, courseFile))
+	if err != nil {
+		t.Fatal(err)
+	}
+	lab, err := OpenLab(course.Lab)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return store, course, lab
+}
+
+// gradeColumns parses a grades.csv and returns the columns before "reason", which contain all points.
+func gradeColumns(t *testing.T, book []byte) [][]string {
+	t.Helper()
+	rows, err := csv.NewReader(bytes.NewReader(book)).ReadAll()
+	if err != nil || len(rows) < 2 {
+		t.Fatalf("%d rows, %v", len(rows), err)
+	}
+	end := slices.Index(rows[0], "reason")
+	for i := range rows {
+		rows[i] = rows[i][:end]
+	}
+	return rows
+}
+
+func equalGrades(t *testing.T, what string, got, want []byte) {
+	t.Helper()
+	if g, w := gradeColumns(t, got), gradeColumns(t, want); !slices.EqualFunc(g, w, slices.Equal) {
+		t.Errorf("%s: %q, expected %q", what, g, w)
+	}
+}
+
+// nothingToGrade is an Executor that fails the test if it is asked to grade anything.
+type nothingToGrade struct{ t *testing.T }
+
+func (n nothingToGrade) Grade(_ context.Context, keys []string, _ func(string) (*Job, error), _ func(string, *Reply) error) error {
+	if len(keys) > 0 {
+		n.t.Errorf("%d submissions are graded again", len(keys))
+	}
+	return nil
+}
+
+// classOf returns the students of a results folder with their stored submissions.
+func classOf(t *testing.T, s *Store) *Class {
+	t.Helper()
+	m, err := s.Manifest()
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := &Class{}
+	for _, e := range m.Entries {
+		if e.Path != "" {
+			e.Path = s.path("submissions", e.Submission, ".zip")
+		}
+		c.Students = append(c.Students, e.Student)
+	}
+	return c
+}
+
+// Results of former releases can be merged and continued, and no grade changes.
+func TestReleasedResults(t *testing.T) {
+	for _, r := range releasedFolders {
+		t.Run(r.release+"/"+r.results, func(t *testing.T) {
+			dir := unpackRelease(t, r.release)
+			results := filepath.Join(dir, r.results)
+			want, err := os.ReadFile(filepath.Join(results, "grades.csv"))
+			if err != nil {
+				t.Fatal(err)
+			}
+			students := len(gradeColumns(t, want)) - 1
+			course, err := ReadCourse(filepath.Join(dir, r.course))
+			if err != nil {
+				t.Fatal(err)
+			}
+			lab, err := OpenLab(course.Lab)
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			merged, err := OpenStore(filepath.Join(dir, "merged"))
+			if err != nil {
+				t.Fatal(err)
+			}
+			if n, err := Merge(merged, []string{results}); err != nil || n != students {
+				t.Fatalf("%d records merged, %v", n, err)
+			}
+			book, err := MakeGradeBook(merged, course, lab)
+			if err != nil {
+				t.Fatal(err)
+			}
+			equalGrades(t, "merged", book.CSV(), want)
+
+			store, err := OpenStore(results)
+			if err != nil {
+				t.Fatal(err)
+			}
+			var told []string
+			o := Options{Class: classOf(t, store), Course: course, Lab: lab, Store: store, Executor: nothingToGrade{t},
+				Tell: func(m i18n.Text) { told = append(told, m.En) }}
+			if _, err := Run(t.Context(), o); err != nil {
+				t.Fatal(err)
+			}
+			book, err = Report(store, course, lab, time.Now(), nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			equalGrades(t, "run again", book.CSV(), want)
+			if s := strings.Join(told, "\n"); !strings.Contains(s, fmt.Sprint("keep their results: ", students)) || !strings.Contains(s, "--regrade") {
+				t.Errorf("told %q", s)
+			}
+			if m, err := store.Manifest(); err != nil || m.Format != RecordFormat {
+				t.Errorf("%+v, %v", m, err)
+			} else if _, err := store.Lab(m.LabHash); err != nil {
+				t.Errorf("the tests are not kept: %v", err)
+			}
+		})
+	}
+}
+
+// Folders of former releases accept a late student, and keep the course file from then on.
+func TestReleasedResultsAcceptALateStudent(t *testing.T) {
+	for _, r := range releasedFolders {
+		store, course, tests := openRelease(t, r.release, r.results, r.course)
+		if _, err := store.Course(); err == nil && (course.hasDeadline() || course.Seeds.First > 1) {
+			t.Errorf("%v: the folder opens without its rules", r)
+		}
+		m, err := store.Manifest()
+		if err != nil {
+			t.Fatal(err)
+		}
+		kept, _ := store.Lab(m.LabHash) // nil for a custom lab, which these releases did not store
+		late := Student{ID: "zoe", Path: filepath.Join(t.TempDir(), "zoe.zip")}
+		writeFile(t, late.Path, submissionZip(t, ada))
+		o := Options{Class: &Class{Students: []Student{late}}, Course: course, Lab: tests, Store: store, Executor: passingExecutor{cmp.Or(kept, tests)}}
+		if _, err := Run(t.Context(), o); err != nil {
+			t.Fatal(err)
+		}
+		course, err = store.Course()
+		if err != nil {
+			t.Fatal(err)
+		}
+		b, err := Report(store, course, tests, time.Now(), nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if c := b.Changes; len(c) != 1 || c[0].Student != "zoe" || c[0].After == 0 {
+			t.Errorf("%v: %+v", r, c)
+		}
+	}
+}
+
+// The built-in labs of earlier releases can be found, so that new submissions get the same tests as the rest of the
+// class.
+func TestReleasedTests(t *testing.T) {
+	for _, r := range releasedFolders[:3] { // the last folder has a custom lab
+		s := ReadStore(filepath.Join(unpackRelease(t, r.release), r.results))
+		m, err := s.Manifest()
+		if err != nil {
+			t.Fatal(err)
+		}
+		lab, err := s.Lab(m.LabHash)
+		if err != nil {
+			t.Errorf("%s: %v", r.release, err)
+			continue
+		}
+		if lab.Hash != m.LabHash {
+			t.Errorf("%s: %s, expected %s", r.release, lab.Hash, m.LabHash)
+		}
+	}
+	if _, err := ReadStore(t.TempDir()).Lab(strings.Repeat("0", 64)); !errors.Is(err, fs.ErrNotExist) {
+		t.Error(err)
+	}
+}
+
+// A folder of a later format is refused, and stays as it is.
+func TestNewerResults(t *testing.T) {
+	dir := t.TempDir()
+	s, err := OpenStore(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	newer := []byte(`{"format": 3, "students": []}`)
+	if err := os.WriteFile(filepath.Join(dir, "batch.json"), newer, 0o666); err != nil {
+		t.Fatal(err)
+	}
+	lab, err := grader.OpenLab("raft")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, ran := Run(t.Context(), Options{Class: &Class{Students: []Student{{ID: "ann"}}}, Lab: lab, Store: s, Executor: nothingToGrade{t}})
+	_, merged := Merge(s, []string{dir})
+	for _, err := range []error{ran, merged} {
+		if err == nil || !strings.Contains(err.Error(), "newer version of grade") {
+			t.Error(err)
+		}
+	}
+	if b, err := os.ReadFile(filepath.Join(dir, "batch.json")); err != nil || !bytes.Equal(b, newer) {
+		t.Errorf("%s, %v", b, err)
+	}
+}
+
+// The ledger of release 47a1d1d5 has format 1. It yields the same grades as then, and supports erasing and
+// withdrawing.
+func TestFactsOfFormat1(t *testing.T) {
+	store, course, lab := openRelease(t, "47a1d1d5", "semester/results", "semester/grade.toml")
+	want := store.readPastBook("grades.json").gradesByID()
+	run := func(withdraw ...string) *GradeBook {
+		t.Helper()
+		var err error
+		course, err = store.Course()
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, err := Run(t.Context(), Options{Course: course, Lab: lab, Store: store, Executor: nothingToGrade{t}, Withdraw: withdraw}); err != nil {
+			t.Fatal(err)
+		}
+		b, err := Report(store, course, lab, time.Now(), nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return b
+	}
+
+	// Three notes are expected: the course file has exceptions for all parts, the last worksheet lacks two students,
+	// and Canvas did not mark Ivy's late file.
+	unexpected := func(note i18n.Text) bool {
+		return !strings.HasPrefix(note.En, "An exception counts for all parts") && !strings.Contains(note.En, "older one: Ben (Moodle), Dev (Moodle).") &&
+			!strings.Contains(note.En, "mark the file as late: innesivy (one).")
+	}
+	if b := run(); len(b.Students) != len(want) || len(b.Changes) > 0 || slices.ContainsFunc(b.Unresolved, unexpected) {
+		t.Errorf("%v, %v", b.Changes, b.Unresolved)
+	}
+
+	if err := store.Erase("Eve", lab, func(i18n.Text) bool { return true }); err != nil {
+		t.Fatal(err)
+	}
+	delete(want, "Eve")
+	if got := run().finalPoints(); !maps.EqualFunc(got, want, func(final float64, g *pastGrade) bool { return final == g.Final }) {
+		t.Errorf("without Eve: %v", got)
+	}
+	for name, data := range snapshot(t, store.dir) {
+		if regexp.MustCompile(`(?i)\beve\b`).Match(data) && !strings.HasSuffix(name, ".zip") {
+			t.Errorf("%s still names Eve", name)
+		}
+	}
+
+	// Without his worksheet, Gil's second attempt has no time.
+	if b := run("w2.csv"); !strings.Contains(fmt.Sprint(b.Unresolved), "Gil") {
+		t.Error(b.Unresolved)
+	}
+}

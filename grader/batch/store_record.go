@@ -1,0 +1,193 @@
+package batch
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+	"unique"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/submission"
+)
+
+// RecordFormat is the version of the Record's JSON form.
+const RecordFormat = 2
+
+// Record is the stored result of grading one submission. It depends only on the submission and the Spec, not on the
+// machine, unless a limit on time or memory ended the grading.
+type Record struct {
+	Format     int                  `json:"format"`
+	Key        string               `json:"key"`        // Spec.Key(Submission)
+	Submission string               `json:"submission"` // the hash of the submitted files
+	Spec       Spec                 `json:"spec"`
+	Verdict    Verdict              `json:"verdict"`
+	Reason     i18n.Text            `json:"reason,omitzero"`
+	Advice     i18n.Text            `json:"advice,omitzero"`
+	Problems   []submission.Problem `json:"problems,omitempty"`
+	More       int                  `json:"more,omitempty"`   // the number of problems omitted from Problems
+	Result     *grader.Result       `json:"result,omitempty"` // nil unless the verdict is Graded
+	// Unrecognized reports that the verdict is Ungraded because the grader could not tell which of the submitted code
+	// to grade. Retrying with the same grader and Spec won't help.
+	Unrecognized bool `json:"unrecognized,omitempty"`
+	// Functions describes the functions in the student's code, for copy detection.
+	Functions []Function `json:"functions,omitempty"`
+}
+
+// Spec contains all inputs of a grading other than the submission.
+type Spec struct {
+	Grader string   `json:"grader"`          // the grader's version
+	Go     string   `json:"go"`              // the Go release that compiles the submission
+	Lab    string   `json:"lab"`             // the lab's name
+	Hash   string   `json:"labHash"`         // the SHA-256 of the lab's tests
+	Parts  []string `json:"parts,omitempty"` // the parts to grade; empty means all
+	// Profile is the course year. If it is "", it is detected.
+	Profile string `json:"profile,omitempty"`
+	// Raft is grader.ReferenceRaft if services run on the reference Raft, or "" if they run on the student's.
+	Raft grader.Raft `json:"raft,omitempty"`
+	// Modules are the modules that students may import, as path@version.
+	Modules []string `json:"modules,omitempty"`
+	// Folder is the lab's folder inside a submission. If it is "", it is detected.
+	Folder string `json:"folder,omitempty"`
+	Seed   uint64 `json:"seed"`  // the first seed of each test
+	Seeds  int    `json:"seeds"` // runs per test; 0 means each test's default
+	Limits Limits `json:"limits"`
+}
+
+// DefaultLimits returns generous limits, which no legitimate submission is known to reach.
+func DefaultLimits() Limits {
+	return Limits{Work: grader.DefaultFuel, CPU: 300, Time: 1800, Memory: 2 << 30}
+}
+
+// buildLimits returns the limits for compiling. Each compiler process gets a tenth of the grading's CPU time. The
+// limit on wall time is much higher, because the machine may be busy.
+func buildLimits(l Limits) build.Limits {
+	cpu := max(time.Duration(l.CPU)*time.Second/10, time.Second)
+	return build.Limits{CPU: cpu, Time: max(20*cpu, time.Minute), Memory: l.Memory}
+}
+
+// Key identifies a grading. It is the SHA-256 of the submission and the Spec, in hex.
+func (s *Spec) Key(submission string) string {
+	b, err := json.Marshal(struct {
+		Submission string
+		Spec       *Spec
+	}{submission, s})
+	if err != nil {
+		panic(err) // a Spec can always be encoded
+	}
+	sum := sha256.Sum256(b)
+	return hex.EncodeToString(sum[:])
+}
+
+// newRecord returns an empty record for a submission.
+func newRecord(spec *Spec, submission string) *Record {
+	return &Record{Format: RecordFormat, Key: spec.Key(submission), Submission: submission, Spec: *spec}
+}
+
+// rejectionHash returns a substitute for the hash of a submission that is missing or can't be read. It does not cover
+// the reason for the rejection, because a batch that sees the submission again overwrites its record.
+func rejectionHash(student string, v Verdict) string {
+	sum := sha256.Sum256(fmt.Appendf(nil, "raftlab unfit 1\n%s\n%s", v, student))
+	return hex.EncodeToString(sum[:])
+}
+
+func (r *Record) reject(u *Rejection) *Record {
+	r.Verdict = u.Verdict
+	r.Reason = u.Reason
+	r.Advice = u.Advice
+	return r
+}
+
+// setOutcome sets the verdict and its details from the result or error of building and testing. It returns r.
+func (r *Record) setOutcome(res *grader.Result, err error) *Record {
+	var be *submission.Error
+	switch {
+	case err == nil:
+		res.Timing = grader.Timing{} // a record must not depend on wall time
+		r.Verdict = Graded
+		r.Result = res
+	case errors.As(err, &be):
+		r.Verdict = map[submission.Kind]Verdict{
+			submission.Usage:   Nothing,
+			submission.Refused: Refused,
+			submission.Compile: NoBuild,
+			submission.TooSlow: SlowBuild,
+		}[be.Kind]
+		if r.Verdict == "" || be.Unrecognized {
+			r.Verdict = Ungraded
+			r.Unrecognized = be.Unrecognized
+		}
+		r.Problems = be.Problems
+		r.More = be.More
+		r.Reason = be.Problems[0].Reason
+		r.Advice = be.Problems[0].Advice
+	case errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded):
+		r.Verdict = Ungraded
+		r.Reason = i18n.New("the grading was interrupted", "评分被中断")
+	default:
+		r.Verdict = Ungraded
+		r.Reason = i18n.Verbatim(err.Error())
+	}
+	return r
+}
+
+// JSON returns the record as it is stored.
+func (r *Record) JSON() []byte { return indentedJSON(r) }
+
+// compact saves memory when thousands of records are loaded. It drops the spare capacity that decoding leaves in
+// slices, and interns texts such as test titles, which are the same in all records.
+func (r *Record) compact() {
+	r.Functions = slices.Clone(r.Functions)
+	if r.Result == nil {
+		return
+	}
+
+	for i := range r.Result.Parts {
+		p := &r.Result.Parts[i]
+		p.Tests = slices.Clone(p.Tests)
+		for k := range p.Tests {
+			t := &p.Tests[k]
+			t.Title = unique.Make(t.Title).Value()
+			t.Runs = slices.Clone(t.Runs)
+			for _, run := range t.Runs {
+				for n := range run.Budgets {
+					m := &run.Budgets[n]
+					m.Name = unique.Make(m.Name).Value()
+					m.Unit = unique.Make(m.Unit).Value()
+				}
+			}
+		}
+	}
+}
+
+// maxRecord limits the size of a record, in bytes.
+const maxRecord = 64 << 20
+
+// ParseRecord parses a record and checks that its key matches its submission and Spec. It
+// converts a record of format 1.
+func ParseRecord(b []byte) (*Record, error) {
+	if len(b) > maxRecord {
+		return nil, fmt.Errorf("expected a record of at most %d bytes, found %d", maxRecord, len(b))
+	}
+	var r Record
+	if err := json.Unmarshal(grader.FromFormat1(b), &r); err != nil {
+		return nil, fmt.Errorf("expected the JSON of a record: %w", err)
+	}
+	r.upgrade()
+
+	switch {
+	case r.Format != RecordFormat:
+		return nil, fmt.Errorf("expected a record of format %d, found %d", RecordFormat, r.Format)
+	case r.Key != r.Spec.Key(r.Submission):
+		return nil, errors.New("the record's key is not that of its submission and spec: it was altered, or is another grader's")
+	case r.Verdict == "" || (r.Verdict == Graded) != (r.Result != nil):
+		return nil, fmt.Errorf("a record with the verdict %q must have a result just if it is graded", r.Verdict)
+	}
+	return &r, nil
+}

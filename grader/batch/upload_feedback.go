@@ -1,0 +1,166 @@
+package batch
+
+// This file packs all students' feedback into one archive that the instructor uploads to a learning management system
+// (LMS). Canvas and Moodle decide by the name of each file in the archive which student receives it.
+
+import (
+	"cmp"
+	"io"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/batch/internal/disk"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/grader/batch/lms"
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// A feedbackAddress identifies the recipient of a feedback file in an LMS. Moodle needs a name and a participant
+// number. Canvas needs the name of a file in the student's current submission.
+type feedbackAddress struct {
+	name, number, file string
+	team               string // the team's name if all its members may receive the file, else ""
+}
+
+// feedbackFileTypes match the submitted files whose names can be reused for feedback, in order of preference. Canvas
+// shows the feedback under the name of the student's file, so feedback named report.pdf would not open.
+var feedbackFileTypes = []*regexp.Regexp{
+	regexp.MustCompile(`(?i)\.zip$`),
+	regexp.MustCompile(`(?i)\.(tar|tar\.gz|tgz)$`),
+	regexp.MustCompile(`(?i)\.(go|mod|txt|md)$|^[^.]+$`),
+}
+
+// feedbackAddress returns the student's address in an LMS, and whether the student can be reached there. The address
+// comes from the latest upload, even if an earlier attempt counts.
+func (g *Grade) feedbackAddress(system lms.System) (to feedbackAddress, ok bool) {
+	s := g.student
+	if system == lms.Moodle {
+		for _, a := range slices.Backward(s.Attempts) {
+			// An attempt without an author belongs to a group. Moodle's default group has no number and can't be
+			// reached.
+			if a.System == system && a.Author() == nil {
+				return feedbackAddress{name: a.ID, number: a.Number, team: a.ID}, a.Number != "" && s.StillIn(a)
+			}
+		}
+		return feedbackAddress{name: cmp.Or(g.Name, g.ID), number: s.Numbers[system]}, s.Numbers[system] != ""
+	}
+
+	a := s.LastInCanvas()
+	if a == nil {
+		return to, false
+	}
+	shared := func(x *roster.Attempt) bool { return x.Submission == a.Submission && len(x.Team) > 1 }
+	if len(s.Mates) > 1 || slices.ContainsFunc(s.Attempts, shared) {
+		to.team = cmp.Or(s.Team, roster.SafeID(a.ID))
+	}
+
+	files := a.Files
+	if len(files) == 0 {
+		files = []lms.File{{Path: filepath.Base(a.Path)}}
+	}
+	for _, kind := range feedbackFileTypes {
+		for _, f := range files {
+			to.file = path.Base(f.Path)
+			if kind.MatchString(to.file) && lms.Single(to.file).System == system {
+				return to, true
+			}
+		}
+	}
+	return to, false
+}
+
+// writeFeedbackArchive writes feedback-canvas.zip or feedback-moodle.zip. It adds a note that lists the students whom
+// the archive can't reach.
+func (s *Store) writeFeedbackArchive(b *GradeBook, v view, system lms.System) error {
+	var all []feedbackAddress
+	var unreached []string
+	readers := make(map[feedbackAddress][]*Grade)
+	used := false // whether anyone submitted through this LMS
+	for _, g := range b.Students {
+		// Ungraded students get no feedback yet, unless the grader could not tell which of their code to grade. The
+		// student can fix that problem.
+		pending := g.Verdict == Ungraded && !g.record.Unrecognized
+		submitted := slices.ContainsFunc(g.student.Attempts, func(a *roster.Attempt) bool { return a.System == system })
+		elsewhere := !submitted && g.student.Numbers[system] == ""
+		if g.Path == "" || pending || elsewhere {
+			continue
+		}
+
+		used = used || submitted
+		to, ok := g.feedbackAddress(system)
+		if !ok {
+			unreached = append(unreached, formatStudents(g.student))
+			continue
+		}
+		readers[to] = append(readers[to], g)
+		if len(readers[to]) == 1 {
+			all = append(all, to)
+		}
+	}
+
+	if used && unreached != nil {
+		b.Notes = append(b.Notes, i18n.Sprintf(
+			"%s takes no feedback file for these students, so send them their folders in students/: %s",
+			"%s 无法接收这些学生的反馈文件，请把 students/ 里各自的文件夹发给他们：%s", system, strings.Join(unreached, ", ")))
+	}
+
+	name := "feedback-" + strings.ToLower(string(system)) + ".zip"
+	if !used || all == nil {
+		return disk.Remove(filepath.Join(s.dir, name))
+	}
+
+	b.listFile(name)
+	return disk.Create(filepath.Join(s.dir, name), func(out io.Writer) error {
+		w := lms.NewFeedbackWriter(out, system)
+		for _, to := range all {
+			g := readers[to][0]
+			text, err := os.ReadFile(filepath.Join(s.dir, "students", g.ID, "feedback.txt"))
+			if to.team != "" {
+				g = b.teamGrade(to.team, readers[to])
+				text = g.feedbackText(v)
+			}
+			var page []byte
+			if g.replayPage != "" && err == nil {
+				page, err = os.ReadFile(filepath.Join(s.dir, filepath.FromSlash(g.replayPage)))
+			}
+			files := []lms.File{{Path: to.file, Name: to.file}}
+			if err := cmp.Or(err, w.Add(to.name, to.number, files, text, page)); err != nil {
+				return err
+			}
+		}
+		return w.Close()
+	})
+}
+
+// teamGrade returns a grade that all members of a team may read. It omits personal adjustments. If the members have
+// different points for a part, for example from earlier teams, it shows only the team's last submission.
+func (b *GradeBook) teamGrade(name string, members []*Grade) *Grade {
+	g := members[0]
+	team := *g
+	team.Final = g.teamFinal
+	team.Steps = g.Steps[:g.teamSteps]
+	team.deductedDays = 0
+
+	samePoints := func(x, y countedPart) bool { return x.points.Final == y.points.Final }
+	differs := func(m *Grade) bool { return !slices.EqualFunc(m.countedParts, g.countedParts, samePoints) }
+	if slices.ContainsFunc(members, differs) {
+		all := b.folder.candidates(g.student)
+		team = *b.score(g.student, all[len(all)-1])
+		team.Final = team.Points
+		team.partsNotDue = g.partsNotDue
+		team.Steps = []i18n.Text{i18n.New(
+			"These are the points of the team's last submission. Your own grade is in the grade book.",
+			"这是小组最后一次提交的得分。你自己的成绩请看成绩册。")}
+		if team.record == g.record {
+			team.replayPage = g.replayPage
+		}
+	}
+
+	team.ID = name
+	team.Name = ""
+	return &team
+}

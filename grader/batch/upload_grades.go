@@ -1,0 +1,561 @@
+package batch
+
+// This file writes the CSV files with which the instructor uploads the grades to a learning management system (LMS),
+// either Canvas or Moodle. It fills in the grade books that the instructor exported from the LMS, or creates a new
+// grade book if there is no export. Existing grades in the LMS are replaced only on request.
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch/internal/disk"
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/grader/batch/lms"
+	"github.com/raftlab/raftlab/grader/batch/table"
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// Upload is a file with grades for an LMS, together with the changes that uploading it will make.
+type Upload struct {
+	File   string     `json:"file"`
+	System lms.System `json:"system"`
+	lms.Upload
+	Students []StudentChange `json:"students"`
+}
+
+// StudentChange describes the effect of an upload on one student's grade.
+type StudentChange struct {
+	ID string `json:"id"`
+	lms.Change
+	Nothing bool `json:"nothing,omitempty"` // the student submitted nothing, so the new grade is 0
+}
+
+// Count returns the number of students with the outcome o.
+func (u *Upload) Count(o lms.Outcome) (n int) {
+	for _, s := range u.Students {
+		if s.Outcome == o {
+			n++
+		}
+	}
+	return n
+}
+
+// uploadSystems are the systems that can import grades from a file.
+var uploadSystems = []lms.System{lms.Canvas, lms.Moodle}
+
+// CheckUpload returns an error if the grades could not be uploaded, for example because a student who submitted would
+// get no points. Call it before grading, which can take hours. If the only problem is that the course file must choose
+// the assignment's column, it returns a warning instead.
+//
+// Run performs the same check, and also considers the earlier input of the results folder.
+func (c *Class) CheckUpload(course *Course, lab *grader.Lab) (warning i18n.Text, err error) {
+	return checkUpload(course.buildRoster(ledger.Log{c.trialEntry()}), c.Books, course, lab)
+}
+
+// checkUpload implements CheckUpload. books are the grade books that this command adds.
+func checkUpload(r *roster.Roll, books []*lms.GradeBook, course *Course, lab *grader.Lab) (warning i18n.Text, err error) {
+	for _, book := range books {
+		if !slices.Contains(uploadSystems, book.System) {
+			continue
+		}
+		noGrades := make([]*lms.Grade, len(book.People()))
+		_, err := book.Upload(course.Assignment, course.assignmentNames(lab.Name), noGrades, false)
+		var choose *lms.ColumnError
+		switch {
+		case errors.As(err, &choose) && choose.Wanted == "":
+			warning = i18n.Sprintf("There will be no file for upload: %v", "不会有可以上传的文件：%v", choose)
+		case err != nil:
+			return warning, i18n.Errorf("%s: %v", "%s：%v", book.System, err)
+		}
+	}
+
+	if len(books) > 0 {
+		_, err = findUnmatched(r)
+	}
+	return warning, err
+}
+
+// assignmentNames returns the names to look for in a grade book if the course file doesn't set "assignment".
+func (c *Course) assignmentNames(lab string) []string { return []string{c.Title, lab} }
+
+// namesColumn reports whether a column of Canvas, such as "Raft lab (77)", is certainly the course's assignment.
+// A name that only contains the lab's, such as "Raft paper questions (70)", is not enough.
+func (c *Course) namesColumn(column, lab string) bool {
+	i := strings.LastIndexAny(column, "(（")
+	if i < 0 {
+		return false
+	}
+
+	name := table.Fold(column[:i])
+	number := table.Fold(column[i:])
+	if c.Assignment != "" {
+		return slices.Contains([]string{name, number, name + number}, table.Fold(c.Assignment))
+	}
+	defaults := []string{table.Fold(c.Title), table.Fold(lab), table.Fold(lab + " lab"), table.Fold(lab + " 实验")}
+	return slices.Contains(defaults, name)
+}
+
+// An lmsBook is a grade book of an LMS whose rows are matched to students.
+type lmsBook struct {
+	*lms.GradeBook
+	students    []*roster.Student // parallel to People(); nil for a row that matches no student
+	inLastInput bool              // whether the most recent input contained this export
+	exportID    string            // a hash of the export; "" for a newly created grade book
+}
+
+// filter returns a copy of b with only the students for whom keep is true.
+func (b lmsBook) filter(keep func(*roster.Student) bool) lmsBook {
+	students := slices.DeleteFunc(slices.Clone(b.students), func(s *roster.Student) bool { return !keep(s) })
+	if len(students) > 0 && len(students) < len(b.students) {
+		b.GradeBook = b.Only(func(i int) bool { return keep(b.students[i]) })
+	}
+	b.students = students
+	return b
+}
+
+// booksOf returns the exported grade books of an LMS, from newest to oldest. An older book keeps only the students who
+// are missing from the newer books, such as the students of another section.
+func booksOf(r *roster.Roll, system lms.System) (all []lmsBook) {
+	seen := make(map[*roster.Student]bool)
+	for _, x := range r.Books {
+		if x.Book.System != system {
+			continue
+		}
+		whole := lmsBook{GradeBook: x.Book, students: x.Students, inLastInput: x.InLast, exportID: x.Hash()[:12]}
+		b := whole.filter(func(s *roster.Student) bool {
+			isNewest := all == nil
+			missingSoFar := s != nil && !s.Removed && !seen[s]
+			return isNewest || missingSoFar
+		})
+		for _, s := range b.students {
+			seen[s] = true
+		}
+		if len(b.students) > 0 {
+			all = append(all, b)
+		}
+	}
+	return all
+}
+
+// findDropouts returns the students who are in an older export of the grade book but not in a newer one, with the LMS
+// of that export.
+//
+// An export may cover only some sections of the class. A student therefore counts only if newer exports contain at
+// least half of the student's section. If the grade book has no sections, newer exports from merged folders are
+// ignored, because they may cover only one assistant's students.
+func findDropouts(r *roster.Roll) map[*roster.Student]lms.System {
+	gone := make(map[*roster.Student]lms.System)
+	seen := make(map[*roster.Student]*roster.Book) // the newest export that contains each student
+	for _, b := range r.Books {
+		sections := sectionsOf(b.Book)
+		sectionOf := make(map[*roster.Student]string)
+		for k, s := range b.Students {
+			if s != nil && !s.Removed {
+				sectionOf[s] = sections[b.Rows[k].Number]
+			}
+		}
+
+		size := make(map[string]int)
+		exported := make(map[string]int)
+		for s, section := range sectionOf {
+			size[section]++
+			if newer := seen[s]; newer != nil && (!newer.Merged || sections != nil) {
+				exported[section]++
+			}
+		}
+
+		for s, section := range sectionOf {
+			if seen[s] == nil && !b.InLast && 2*exported[section] >= size[section] {
+				gone[s] = b.Book.System
+			}
+			seen[s] = cmp.Or(seen[s], b)
+		}
+	}
+	return gone
+}
+
+// sectionsOf maps the LMS IDs in a grade book to the students' sections. It returns nil if there is no such column.
+func sectionsOf(b *lms.GradeBook) map[string]string {
+	id := slices.Index(b.Rows[0], "ID")
+	section := slices.Index(b.Rows[0], "Section")
+	if id < 0 || section < 0 {
+		return nil
+	}
+
+	all := make(map[string]string)
+	for _, row := range b.Rows[1:] {
+		if len(row) > max(id, section) {
+			all[table.ID(row[id])] = row[section]
+		}
+	}
+	return all
+}
+
+// findUnmatched returns the IDs of the students who submitted but are in no exported grade book. It also returns an
+// error if such a student may be in a grade book under another name, because that row would get 0 points.
+func findUnmatched(r *roster.Roll) (names []string, err error) {
+	found := make(map[*roster.Student]bool)
+	exported := make(map[lms.System]bool)
+	type person struct {
+		*roster.Student
+		system lms.System
+	}
+	var withoutSubmission []person
+	for _, system := range uploadSystems {
+		for _, b := range booksOf(r, system) {
+			exported[system] = true
+			for _, s := range b.students {
+				if s != nil && len(s.Attempts) > 0 {
+					found[s] = true
+				} else if s != nil && !s.Removed {
+					withoutSubmission = append(withoutSubmission, person{s, system})
+				}
+			}
+		}
+	}
+
+	for _, s := range enrolledStudents(r) {
+		// A student whose LMS has no export needs no row, because a new grade book is created for that LMS.
+		elsewhere := slices.Contains(uploadSystems, s.System) && !exported[s.System]
+		needsRow := len(exported) > 0 && len(s.Attempts) > 0 && !elsewhere
+		if !needsRow || found[s] {
+			continue
+		}
+		names = append(names, s.ID)
+
+		i := slices.IndexFunc(withoutSubmission, func(p person) bool {
+			numbered := s.Numbers[p.system] != "" && p.Numbers[p.system] != ""
+			sameName := func(name string) bool { return roster.SameName(name, p.Name) }
+			// Different LMS IDs prove that these are two people only if the grade book matches at least one
+			// submission.
+			toldApart := numbered && len(found) > 0
+			return !toldApart || sameName(s.Name) || sameName(s.ID)
+		})
+		if i >= 0 && err == nil {
+			err = i18n.Errorf(
+				"%s submitted, but is not in the grade book of %s. It could be %s, who would get 0. Export the grade book again, "+
+					"or pass a class list with both names, too. If the student has left the course: --remove %q",
+				"%s 提交了作业，但不在 %s 的成绩册里。可能就是 %s，而后者会得到 0 分。请重新导出成绩册，或同时给出含有两个名称的学生名单。如果该学生已退课：--remove %q",
+				s.ID, withoutSubmission[i].system, cmp.Or(withoutSubmission[i].Name, withoutSubmission[i].ID), s.ID)
+		}
+	}
+	return names, err
+}
+
+// An uploader builds the upload files during one Report.
+type uploader struct {
+	*GradeBook
+	view       view
+	now        time.Time
+	grades     map[*roster.Student]*Grade
+	selected   map[*roster.Student]bool // the students that Course.ReplaceOnly names
+	replaceAll bool                     // whether Course.ReplaceOnly contains "all"
+
+	histories map[string]uploadHistory // by student ID
+	// edited and overwritten describe the grades that someone may have entered in the LMS by hand. The upload keeps
+	// the grades in edited ("85 ≠ 80"), and replaces the grades in overwritten ("85 → 80").
+	edited, overwritten map[*roster.Student]string
+	// assumedColumns lists the Canvas assignments that receive grades although their names are no exact match.
+	assumedColumns []string
+}
+
+// writeUploads writes the upload files for Canvas and Moodle, sets b.Uploads, and deletes outdated upload files. It
+// returns the uploader, whose findings review.checkUploads reports.
+func (s *Store) writeUploads(b *GradeBook, past *pastBook, v view, now time.Time) (*uploader, error) {
+	histories, err := s.uploadHistories(b.folder, past)
+	if err != nil {
+		return nil, err
+	}
+
+	u := &uploader{
+		GradeBook: b, view: v, now: now, histories: histories,
+		grades: make(map[*roster.Student]*Grade), selected: make(map[*roster.Student]bool),
+		edited: make(map[*roster.Student]string), overwritten: make(map[*roster.Student]string),
+	}
+	for _, g := range b.Students {
+		u.grades[g.student] = g
+	}
+	for _, name := range b.folder.course.ReplaceOnly {
+		student, _ := b.folder.Find(name) // ambiguityError allowed only students and "all"
+		if student == nil {
+			u.replaceAll = true
+		} else {
+			u.selected[student] = true
+		}
+	}
+
+	names, matchErr := findUnmatched(b.folder.Roll)
+	if len(names) > 0 && matchErr == nil {
+		b.Notes = append(b.Notes, i18n.Sprintf(
+			"These students submitted, but are not in the grade book: %s",
+			"这些学生提交了作业，但不在成绩册里：%s", joinFirstTen(names)))
+	}
+	for _, system := range uploadSystems {
+		u.addUploads(system, matchErr)
+	}
+
+	for _, file := range b.Uploads {
+		b.listFile(file.File)
+		if err := disk.Write(filepath.Join(s.dir, file.File), file.CSV); err != nil {
+			return nil, err
+		}
+	}
+
+	entries, err := os.ReadDir(s.dir)
+	for _, e := range entries {
+		if isUpload(e.Name()) && !slices.Contains(b.Files, e.Name()) {
+			err = cmp.Or(err, disk.Remove(filepath.Join(s.dir, e.Name())))
+		}
+	}
+	return u, err
+}
+
+var isUpload = regexp.MustCompile(`^grades-(canvas|moodle)(-selected)?(-book\d+)?\.csv$`).MatchString
+
+// addUploads adds the files for one LMS to u.Uploads. If matchErr, the error of findUnmatched, is not nil, it adds a
+// note instead.
+func (u *uploader) addUploads(system lms.System, matchErr error) {
+	c := u.folder.course
+	stem := "grades-" + strings.ToLower(string(system))
+	books := booksOf(u.folder.Roll, system)
+	exported := books != nil
+	if !exported {
+		// Create a grade book for the students who submitted through this LMS.
+		var b lmsBook
+		var people []lms.Person
+		for _, g := range u.Students {
+			if g.System == system && g.Number != "" {
+				people = append(people, lms.Person{ID: g.ID, Name: g.Name, Email: g.Email, Number: g.Number})
+			}
+		}
+		if len(people) == 0 {
+			return
+		}
+
+		b.GradeBook = lms.NewGradeBook(system, cmp.Or(c.Assignment, c.Title, u.Lab), people)
+		for _, p := range b.People() {
+			i := slices.IndexFunc(u.Students, func(g *Grade) bool { return g.Number == p.Number && g.System == system })
+			b.students = append(b.students, nil)
+			if i >= 0 {
+				b.students[len(b.students)-1] = u.Students[i].student
+			}
+		}
+		books = []lmsBook{b}
+	}
+
+	unknownGroups := system == lms.Canvas && u.noteGroups(books)
+	var all, selected []*Upload
+	refilled := false
+	for _, b := range books {
+		file, err := u.fill(b, unknownGroups)
+		err = cmp.Or(err, matchErr)
+		if err != nil && all == nil {
+			u.Notes = append(u.Notes, i18n.Sprintf("%s was not written: %v", "没有写出 %s：%v", stem+".csv", err))
+			return
+		} else if err != nil {
+			u.Notes = append(u.Notes, i18n.Sprintf("%s lacks the students of an older grade book, such as %s: %v",
+				"%s 缺少较早的成绩册里的学生，例如 %s：%v", stem+".csv", b.students[0].ID, err))
+			continue
+		}
+
+		refilled = u.addToHistories(b, file) || refilled
+		assumed := exported && system == lms.Canvas && !c.namesColumn(file.Assignment, u.Lab)
+		if assumed && !slices.Contains(u.assumedColumns, file.Assignment) {
+			u.assumedColumns = append(u.assumedColumns, file.Assignment)
+		}
+		all = addUpload(all, file, stem)
+
+		// The students in Course.ReplaceOnly also get a separate file. fill is not expected to fail for them, because
+		// it just succeeded for all rows.
+		b = b.filter(func(s *roster.Student) bool { return u.selected[s] })
+		if len(b.students) > 0 {
+			if file, err := u.fill(b, unknownGroups); err == nil {
+				selected = addUpload(selected, file, stem+"-selected")
+			}
+		}
+	}
+
+	if refilled || (exported && !books[0].inLastInput) {
+		u.Notes = append(u.Notes, i18n.Sprintf(
+			"There is no new export of the grade book of %s, so the upload can overwrite grades that were entered there since an earlier batch. If there are any, export the grade book and pass it",
+			"没有新导出的 %s 成绩册，所以上传可能覆盖之前的批次以后在那里录入的成绩。如果有这样的成绩，请导出成绩册并给出", system))
+	}
+	u.notePoints(all[0], exported)
+	u.Uploads = slices.Concat(u.Uploads, all, selected)
+}
+
+// addUpload merges the rows of u into a file in all that has the same header, or else appends u as a new file. stem is
+// the file's name without the extension.
+func addUpload(all []*Upload, u *Upload, stem string) []*Upload {
+	for _, x := range all {
+		head := uploadHead.Find(x.CSV)
+		if x.Max == u.Max && bytes.HasPrefix(u.CSV, head) {
+			x.CSV = append(u.CSV, x.CSV[len(head):]...)
+			x.Students = append(u.Students, x.Students...)
+			return all
+		}
+	}
+
+	u.File = stem + ".csv"
+	if all != nil {
+		u.File = fmt.Sprintf("%s-book%d.csv", stem, len(all)+1)
+	}
+	return append(all, u)
+}
+
+// uploadHead matches the header rows of an upload file.
+var uploadHead = regexp.MustCompile(`^.*\n(Points Possible,.*\n)?`)
+
+// fill returns the grade book b with the new grades. If unknownGroups is set, students without a file get no grade,
+// because they may have submitted with a group.
+func (u *uploader) fill(b lmsBook, unknownGroups bool) (*Upload, error) {
+	c := u.folder.course
+	grades := make([]*lms.Grade, len(b.students))
+	for i, s := range b.students {
+		g := u.grades[s]
+		// A failed grading is not the student's fault, so upload no grade instead of 0.
+		if g == nil || g.Verdict == Ungraded {
+			continue
+		}
+		earned := g.Path != "" || g.hasPersonalPoints()
+		// Upload no zero for a student who may have submitted with a group, or who still has time.
+		if !earned && (unknownGroups || u.now.Before(g.Extension)) {
+			continue
+		}
+		grades[i] = &lms.Grade{Points: lms.Points{Points: g.Final, Max: g.Max}, Submitted: earned,
+			Number: s.Numbers[b.System], Replace: u.selected[s] || u.replaceAll}
+		if b.System == lms.Moodle && g.Path != "" {
+			grades[i].Comment = string(g.feedbackText(u.view))
+		}
+	}
+
+	// The first pass finds the grades that differ from those in the grade book.
+	out, err := b.Upload(c.Assignment, c.assignmentNames(u.Lab), grades, false)
+	if err != nil {
+		return nil, err
+	}
+	for i, change := range out.Changes {
+		if change.Outcome == lms.Kept && !change.Final {
+			grades[i].Replace = u.decideReplacement(b, b.students[i], change)
+		}
+	}
+
+	out, err = b.Upload(c.Assignment, c.assignmentNames(u.Lab), grades, false)
+	if err != nil {
+		return nil, err
+	}
+
+	file := &Upload{System: b.System, Upload: *out}
+	for i, change := range out.Changes {
+		if change.Outcome != "" {
+			file.Students = append(file.Students, StudentChange{
+				ID: b.students[i].ID, Change: change, Nothing: !grades[i].Submitted,
+			})
+		}
+	}
+	slices.SortStableFunc(file.Students, func(x, y StudentChange) int { return strings.Compare(x.ID, y.ID) })
+	return file, nil
+}
+
+// decideReplacement reports whether the upload replaces the existing grade of a student whom Course.ReplaceOnly
+// doesn't name. If the grade may have been entered by hand, it adds the student to u.edited or u.overwritten.
+func (u *uploader) decideReplacement(b lmsBook, s *roster.Student, change lms.Change) bool {
+	replace := u.folder.course.ReplaceGrades
+	switch from := u.histories[s.ID].provenance(b, change.Old); {
+	case from == editedInLMS:
+		u.edited[s] = change.Old + " ≠ " + change.New
+		return false
+	case from == uncertain && replace:
+		u.overwritten[s] = change.Old + " → " + change.New
+	}
+	return replace
+}
+
+// addToHistories records the grades in file in the students' upload histories. It reports whether an earlier command
+// filled the same export with different grades. The instructor probably uploaded them, so the export is out of date.
+func (u *uploader) addToHistories(b lmsBook, file *Upload) (refilled bool) {
+	filled := slices.ContainsFunc(file.Students, func(s StudentChange) bool {
+		return slices.ContainsFunc(u.histories[s.ID][b.System], func(w writtenGrade) bool { return w.Export == b.exportID })
+	})
+	for _, s := range file.Students {
+		differs := u.histories[s.ID].add(b, s.Change)
+		refilled = refilled || (filled && differs)
+	}
+	return refilled
+}
+
+// noteGroups adds a note and returns true if files from Canvas seem to be named after groups whose members no roster
+// lists, and some students have no file. These students may have submitted with a group.
+func (u *uploader) noteGroups(books []lmsBook) bool {
+	example := ""
+	var without []string
+	for _, b := range books {
+		for _, s := range b.students {
+			switch g := u.grades[s]; {
+			case g == nil:
+			case g.Path == "":
+				without = append(without, formatStudents(g.student))
+			case example == "" && g.Group == "" && g.hasOtherFileName():
+				example = g.attempt.ID + " (" + g.Name + ")"
+			}
+		}
+	}
+	if example == "" || len(without) == 0 {
+		return false
+	}
+
+	slices.Sort(without)
+	u.Notes = append(u.Notes, i18n.Sprintf(
+		"Some files have other names than the students in the grade book, such as %s. If they are from groups, pass a class list with the "+
+			"columns name and group, too. Students without a file get no grade until then: %s",
+		"有些文件的名称与成绩册里的学生不同，例如 %s。如果它们来自小组，请同时给出带有 name 和 group 两列的学生名单。在此之前，没有文件的学生不会得到成绩：%s",
+		example, joinFirstTen(without)))
+	return true
+}
+
+// hasOtherFileName reports whether the name of the student's Canvas file does not resemble the student's name. g must
+// have an attempt.
+func (g *Grade) hasOtherFileName() bool {
+	identified := g.System == lms.Canvas && g.attempt.Number != "" && g.Name != ""
+	return identified && !roster.Resembles(g.attempt.ID, g.Name)
+}
+
+// notePoints adds a note if the assignment's maximum in the LMS is unknown or differs from the lab's, and another if
+// the upload will create a new assignment.
+func (b *GradeBook) notePoints(u *Upload, exported bool) {
+	switch {
+	case len(b.Students) == 0:
+	case u.Max > 0 && u.Max != b.Students[0].Max:
+		b.Notes = append(b.Notes, i18n.Sprintf(
+			"%s gives %s points for this assignment, so the grades are scaled from %s points",
+			"%s 中这项作业的满分是 %s 分，所以成绩已从 %s 分按比例换算", u.System, formatNumber(u.Max), formatNumber(b.Students[0].Max)))
+	case u.Max == 0 && exported:
+		b.Notes = append(b.Notes, i18n.Sprintf(
+			"The grade book of %s doesn't say how many points the assignment has. The grades are out of %s",
+			"%s 的成绩册没有说明作业的满分。这些成绩的满分是 %s 分", u.System, formatNumber(b.Students[0].Max)))
+	}
+	if !exported && u.System == lms.Canvas {
+		b.Notes = append(b.Notes, i18n.Sprintf(
+			"Canvas will create a new assignment %q from %s. To fill an existing one, pass the exported grade book, too",
+			"Canvas 会用 %[2]s 新建一项作业 %[1]q。要写入已有的作业，请同时给出导出的成绩册", u.Assignment, "grades-canvas.csv"))
+	}
+}
+
+// joinFirstTen joins names with commas, and replaces all names after the tenth with an ellipsis.
+func joinFirstTen(names []string) string {
+	const most = 10
+	if len(names) > most {
+		names = append(slices.Clone(names[:most]), "…")
+	}
+	return strings.Join(names, ", ")
+}

@@ -1,0 +1,157 @@
+package batch
+
+import (
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/batch/lms"
+	"github.com/raftlab/raftlab/grader/batch/table"
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// This file protects grades that the instructor entered by hand in the learning management system (LMS). The results
+// folder remembers the grades that it wrote into upload files. If a later export of the LMS's grade book shows another
+// value, someone probably edited it. The folder can't know which of its files were really uploaded.
+
+// A writtenGrade is a grade in a file for upload.
+type writtenGrade struct {
+	Points float64 `json:"points"` // scaled to the assignment's maximum in the LMS
+	// Export identifies the exported grade book that was filled in. It is "" if there was none.
+	Export string `json:"export,omitempty"`
+}
+
+// An uploadHistory lists the grades that were written for one student, for each LMS, from oldest to newest.
+type uploadHistory map[lms.System][]writtenGrade
+
+// A provenance is the likely origin of a grade in an exported grade book.
+type provenance int
+
+const (
+	fromUpload  provenance = iota // it equals the last grade written before the export, or a later one
+	editedInLMS                   // an earlier export was filled in, but this grade was never written
+	uncertain                     // it may predate all uploads, or it equals an outdated upload
+)
+
+// provenance determines the origin of cell, which is the student's grade in the export b.
+func (h uploadHistory) provenance(b lmsBook, cell string) provenance {
+	all := h[b.System]
+	matches := func(w writtenGrade) bool { return cellEquals(b.System, cell, w.Points) }
+	filledEarlierExport := func(w writtenGrade) bool { return w.Export != "" && w.Export != b.exportID }
+
+	switch {
+	case slices.ContainsFunc(all[h.lastBefore(b):], matches):
+		return fromUpload
+	case slices.ContainsFunc(all, filledEarlierExport) && !slices.ContainsFunc(all, matches):
+		return editedInLMS
+	}
+	return uncertain
+}
+
+// lastBefore returns the index of the last grade that was written into an export other than b, or 0 if there is none.
+func (h uploadHistory) lastBefore(b lmsBook) int {
+	for i, w := range slices.Backward(h[b.System]) {
+		if w.Export != b.exportID {
+			return i
+		}
+	}
+	return 0
+}
+
+// add records the grade that an upload writes into b, and reports whether it differs from the last written grade.
+func (h uploadHistory) add(b lmsBook, change lms.Change) (differs bool) {
+	all := h[b.System]
+	if i := h.lastBefore(b); i > 0 && cellEquals(b.System, change.Old, all[i].Points) {
+		// The export shows that this grade was uploaded, so forget the older grades. If one of them reappears later,
+		// such as a 0, someone entered it by hand.
+		all = all[i:]
+	}
+
+	points, err := strconv.ParseFloat(change.New, 64)
+	if err == nil && change.Outcome != lms.Kept {
+		differs = len(all) == 0 || all[len(all)-1].Points != points
+		all = slices.Compact(append(all, writtenGrade{points, b.exportID}))
+	}
+	if all != nil {
+		h[b.System] = all
+	}
+	return differs
+}
+
+// cellEquals reports whether a cell of a grade book equals points, after the rounding that the LMS applies.
+func cellEquals(system lms.System, cell string, points float64) bool {
+	value, ok := table.Number(cell)
+	decimals := 2
+	// In Moodle, each course chooses the number of decimals. Digits are never grouped, so a comma is a decimal point.
+	if system == lms.Moodle {
+		cell = strings.Replace(cell, ",", ".", 1)
+		_, fraction, _ := strings.Cut(cell, ".")
+		parsed, err := strconv.ParseFloat(cell, 64)
+		value = parsed
+		ok = err == nil
+		decimals = min(2, len(fraction))
+	}
+
+	scale := math.Pow10(decimals)
+	return ok && math.Round(value*scale) == math.Round(points*scale)
+}
+
+// uploadHistories returns a non-nil history for each student of the folder, by ID. past is the previous grade book, or
+// nil.
+func (s *Store) uploadHistories(f *folder, past *pastBook) (map[string]uploadHistory, error) {
+	states, err := s.readReviewStates()
+	if err != nil {
+		return nil, err
+	}
+
+	all := make(map[string]uploadHistory)
+	stored := false
+	for _, student := range f.Students {
+		all[student.ID] = uploadHistory{}
+		if h := states[student.ID].Uploads; h != nil {
+			all[student.ID] = h
+			stored = true
+		}
+	}
+	if !stored && past != nil && past.uploads != nil {
+		importUploads(all, s.readPastBook("grades.previous.json"))
+		importUploads(all, past)
+	}
+	return all, nil
+}
+
+// checkUploads lists the assumptions that the uploads rest on, and keeps the histories for the next command.
+func (r *review) checkUploads(u *uploader) {
+	for id, history := range u.histories {
+		if len(history) > 0 {
+			p := r.states[id]
+			p.Uploads = history
+			r.states[id] = p
+		}
+	}
+
+	edited := func(g *Grade) string { return u.edited[g.student] }
+	if r.folder.course.ReplaceGrades {
+		r.noteAssumption("edited-in-lms",
+			i18n.New("Edited in the grade book since an upload, so the edited grade stays", "上传之后在成绩册里被改过，所以保留改过的成绩"),
+			i18n.New("To replace it, also add --replace-grades=STUDENTS. To use it here too, set the student's points in the course file",
+				"要替换它，请再加上 --replace-grades=STUDENTS。要在这里也采用它，请在课程文件里设置该学生的 points"), edited)
+	} else {
+		r.keepConfirmations("edited-in-lms", edited)
+	}
+	r.noteStudents(i18n.New(
+		"The upload replaces grades that someone may have entered in the grade book",
+		"上传会替换一些可能是手工录入成绩册的成绩"),
+		i18n.New("To keep one, set the student's points in the course file, or name only the others: --replace-grades=STUDENTS",
+			"要保留某个成绩，请在课程文件里设置该学生的 points，或只列出其他学生：--replace-grades=STUDENTS"),
+		func(g *Grade) string { return u.overwritten[g.student] })
+
+	for _, column := range u.assumedColumns {
+		if !r.updateConfirmation(wholeClass, "guessed-column", column) {
+			r.addUnresolved(i18n.Sprintf(
+				"The grades go to the assignment %q, which is a guess. To choose one, set assignment to its full name in the course file",
+				"成绩会写入作业 %q，但这只是推测。要自己指定，请在课程文件里把 assignment 设为作业的全名", column).Add(confirmHint))
+		}
+	}
+}

@@ -1,0 +1,154 @@
+package batch
+
+// This file implements "grade batch verify --interpreter". Submissions are WebAssembly modules, which the runtime
+// wazero compiles to machine code. A bug in wazero's compiler could fail a correct program, and would do so again in
+// every regrade. Repeating the failing runs in wazero's interpreter rules that out. The interpreter runs the same
+// instrumented module, so it can't reveal a bug in the instrumentation or in Go's compiler.
+
+import (
+	"cmp"
+	"context"
+	"regexp"
+	"runtime"
+	"slices"
+	"sync"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/sandbox/host"
+	"github.com/raftlab/raftlab/grader/submission"
+)
+
+// An InterpretedRun is a failing run that was repeated with wazero's interpreter.
+type InterpretedRun struct {
+	grader.Run
+	// Status is the outcome in the interpreter. If it is NotGraded, Reason explains why.
+	Status grader.Status `json:"status"`
+	Reason i18n.Text     `json:"reason,omitzero"`
+	// Agrees reports whether the run failed again with the same trace.
+	Agrees bool `json:"agrees"`
+}
+
+// Interpret repeats the failing runs of a record with wazero's interpreter, and sets v.Interpreted. That
+// shows whether wazero's compiler has caused a failure. The arguments are the same as for Verify.
+//
+// The interpreter is slow, so each run gets a separate process with the limits of a whole grading.
+func (v *Verification) Interpret(ctx context.Context, command []string, r *Record, files *Files, lab *grader.Lab,
+	goRelease string) error {
+	packed, err := packLab(lab)
+	if err != nil {
+		return err
+	}
+	job := Job{Submission: files.Hash(), Spec: r.Spec, Zip: files.Zip(), Lab: packed}
+	job.Spec.Grader = Version()
+	job.Spec.Hash = lab.Hash
+	job.Spec.Lab = lab.Name
+	job.Spec.Go = cmp.Or(goRelease, r.Spec.Go)
+
+	failed := failingRuns(r.Result)
+	v.Interpreted = make([]InterpretedRun, len(failed))
+	free := make(chan struct{}, runtime.GOMAXPROCS(0))
+	var wg sync.WaitGroup
+	for i, was := range failed {
+		free <- struct{}{}
+		wg.Go(func() {
+			v.Interpreted[i] = was.interpret(ctx, command, job)
+			<-free
+		})
+	}
+	wg.Wait()
+	return ctx.Err()
+}
+
+type failingRun struct {
+	grader.Run
+	trace, module string // the hashes of the run's trace and of the WebAssembly module
+}
+
+// failingRuns lists the failing runs of a result, which may be nil.
+func failingRuns(res *grader.Result) (runs []failingRun) {
+	if res == nil {
+		return nil
+	}
+	var tests []grader.TestResult
+	for _, p := range res.Parts {
+		tests = append(tests, p.Tests...)
+	}
+	for _, t := range append(tests, res.Further...) {
+		for _, r := range t.Runs {
+			if r.Status == grader.Failed {
+				runs = append(runs, failingRun{grader.Run{Part: t.Part, Test: t.Name, Seed: r.Seed}, r.Hash, res.Module})
+			}
+		}
+	}
+	return runs
+}
+
+// interpret repeats the run in a new process. j is a template, to which interpret adds the run's test and seed.
+func (was failingRun) interpret(ctx context.Context, command []string, j Job) InterpretedRun {
+	j.Spec.Seed = was.Seed
+	j.Spec.Seeds = 1
+	j.interpretedTest = was.Part + "/" + was.Test
+	j.Key = j.Spec.Key(j.Submission)
+
+	undecided := func(reason i18n.Text) InterpretedRun {
+		return InterpretedRun{Run: was.Run, Status: grader.NotGraded, Reason: reason}
+	}
+	var rec *Record
+	reply, err := runInChild(ctx, command, &j)
+	if err == nil {
+		rec, err = ParseRecord(reply.Record)
+	}
+	if err != nil {
+		return undecided(i18n.Verbatim(err.Error()))
+	}
+	if rec.Result == nil {
+		return undecided(rec.Reason)
+	}
+
+	is := findRun(rec.Result, was.Run)
+	switch {
+	case is == nil:
+		return undecided(i18n.New("the lab no longer has this test", "实验里已经没有这项测试"))
+	case is.Hash != was.trace && rec.Result.Module != was.module:
+		// A different module can explain the different trace, so it is no evidence of a bug in wazero.
+		return undecided(i18n.New(
+			"the code now compiles to a different module; grade it again first",
+			"这份代码现在编译出的模块与当时不同；请先重新评分"))
+	}
+	return InterpretedRun{Run: was.Run, Status: is.Status, Agrees: is.Status == grader.Failed && is.Hash == was.trace}
+}
+
+func findRun(res *grader.Result, r grader.Run) *grader.RunResult {
+	for _, p := range res.Parts {
+		i := slices.IndexFunc(p.Tests, func(t grader.TestResult) bool { return t.Part == r.Part && t.Name == r.Test })
+		if i >= 0 && len(p.Tests[i].Runs) > 0 {
+			return &p.Tests[i].Runs[0]
+		}
+	}
+	return nil
+}
+
+// gradeInterpreted runs one test, named as "part/test", in the interpreter. The child process calls it.
+func gradeInterpreted(ctx context.Context, lab *grader.Lab, src submission.Source, o build.Options, spec grader.Spec,
+	test string) (*grader.Result, error) {
+	// Avoid grader.Build here. It would also run its check of the Go release in the interpreter, and that check
+	// recurses too deeply.
+	src.Lab = lab.Submission()
+	module, err := build.Build(ctx, src, o)
+	if err != nil {
+		return nil, err
+	}
+	program, err := grader.Load(host.WithInterpreter(ctx), lab, module, "")
+	if err != nil {
+		return nil, err
+	}
+	defer program.Close()
+
+	spec.Match, err = regexp.Compile("^" + regexp.QuoteMeta(test) + "$")
+	if err != nil {
+		return nil, err
+	}
+	return grader.Grade(ctx, program, spec, grader.Options{Workers: 1})
+}
