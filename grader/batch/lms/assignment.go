@@ -42,11 +42,11 @@ func (e *ColumnError) Message() i18n.Text {
 // assignmentColumn matches the names of Canvas: Raft lab (77).
 var assignmentColumn = regexp.MustCompile(`^(.*?)\s*\((\d+)\)$`)
 
-// column returns the column for the grades. assignment is the name or number of an assignment. If it is "",
+// findGradeColumn returns the column for the grades. assignment is the name or number of an assignment. If it is "",
 // a column counts if it is the only one with one of the titles in its name, or the only one at all and still
 // empty. The error is a *ColumnError.
-func (g *GradeBook) column(t *table.Table, assignment string, titles []string) (int, error) {
-	if g.fresh && g.System == Canvas {
+func (g *GradeBook) findGradeColumn(t *table.Table, assignment string, titles []string) (int, error) {
+	if g.generated && g.System == Canvas {
 		return len(t.Header) - 1, nil
 	}
 	if g.System != Canvas {
@@ -59,7 +59,7 @@ func (g *GradeBook) column(t *table.Table, assignment string, titles []string) (
 	names := make(map[int]string)
 	var list []string
 	for i, h := range t.Header {
-		if assignmentColumn.MatchString(norm.NFKC.String(h)) && !readOnly(t, i) {
+		if assignmentColumn.MatchString(norm.NFKC.String(h)) && !isReadOnly(t, i) {
 			all = append(all, i)
 			list = append(list, h)
 			names[i] = norm.NFKC.String(h)
@@ -96,7 +96,7 @@ func (g *GradeBook) column(t *table.Table, assignment string, titles []string) (
 		}
 	}
 	if len(all) == 1 && !slices.ContainsFunc(t.Rows, func(r table.Row) bool {
-		return person(g.System, t, r) != nil && table.Clean(r.Cells[all[0]]) != ""
+		return readPerson(g.System, t, r) != nil && table.Clean(r.Cells[all[0]]) != ""
 	}) {
 		return all[0], nil
 	}
@@ -105,8 +105,8 @@ func (g *GradeBook) column(t *table.Table, assignment string, titles []string) (
 
 func fold(s string) string { return strings.ToLower(table.Clean(norm.NFKC.String(s))) }
 
-// readOnly reports whether Canvas computes a column.
-func readOnly(t *table.Table, col int) bool {
+// isReadOnly reports whether Canvas computes a column.
+func isReadOnly(t *table.Table, col int) bool {
 	return slices.ContainsFunc(t.Rows, func(r table.Row) bool { return strings.Contains(r.Cells[col], "read only") })
 }
 

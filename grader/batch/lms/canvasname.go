@@ -55,7 +55,7 @@ func sharedNumbers(entries []fs.DirEntry) map[string]bool {
 	seen := make(map[string]canvasName)
 	for _, e := range entries {
 		n, ok := parseCanvasName(e.Name())
-		if !ok || skipped(e.Name()) || !(e.IsDir() || isArchive(e.Name())) {
+		if !ok || isSystemFile(e.Name()) || !(e.IsDir() || isArchive(e.Name())) {
 			continue
 		}
 

@@ -78,20 +78,20 @@ var (
 	moodleEntry = regexp.MustCompile(`^(.+?)(?:_(\d+))?_assignsubmission_[a-z]+_?(.*)$`)
 	// Raft lab_ada_attempt_2026-10-01-21-40-00_lab.zip; the receipt ends after the time.
 	blackboardFile = regexp.MustCompile(`^(.+?)_attempt_(\d{4}(?:-\d\d){5})(?:_(.+)|\.txt)$`)
-	// clones matches the folder in which GitHub Classroom and Classroom 50 put the students' repositories:
+	// clonesFolder matches the folder in which GitHub Classroom and Classroom 50 put the students' repositories:
 	// ASSIGNMENT-submissions and CLASSROOM-ASSIGNMENT_submissions_2026_10_01_T_21_40_00. The name of each
 	// repository begins like that of the folder, and ends with the user.
-	clones = regexp.MustCompile(`^(.+?)(?:-submissions|_submissions_[\d_T]+)$`)
+	clonesFolder = regexp.MustCompile(`^(.+?)(?:-submissions|_submissions_[\d_T]+)$`)
 	// Canvas adds a number to the name of a file that was submitted again.
-	numbered = regexp.MustCompile(`^(.*?)(?:-(\d+))?(\.[^.]+|\.tar\.gz)$`)
+	numberedName = regexp.MustCompile(`^(.*?)(?:-(\d+))?(\.[^.]+|\.tar\.gz)$`)
 )
 
 // Reasons why a file is not used.
 var (
-	noStudent = i18n.New("it doesn't belong to any student", "不属于任何学生")
-	noCode    = i18n.New("neither Go code nor an archive", "既不是 Go 代码，也不是压缩包")
-	notOpened = i18n.New("there are Go files next to it, so it was not opened", "旁边已有 Go 文件，所以没有打开")
-	older     = i18n.New("the student submitted again later", "学生之后重新提交过")
+	reasonNoStudent   = i18n.New("it doesn't belong to any student", "不属于任何学生")
+	reasonNoCode      = i18n.New("neither Go code nor an archive", "既不是 Go 代码，也不是压缩包")
+	reasonNotOpened   = i18n.New("there are Go files next to it, so it was not opened", "旁边已有 Go 文件，所以没有打开")
+	reasonResubmitted = i18n.New("the student submitted again later", "学生之后重新提交过")
 )
 
 // Read lists the submissions in a download. name is the folder's name.
@@ -101,7 +101,7 @@ func Read(fsys fs.FS, name string) (*Download, error) {
 		return d, err
 	}
 	// Most systems and archivers put everything into one more folder.
-	if entries := visible(fsys, "."); len(entries) == 1 && entries[0].IsDir() {
+	if entries := visibleEntries(fsys, "."); len(entries) == 1 && entries[0].IsDir() {
 		inner, err := readFolder(fsys, entries[0].Name(), entries[0].Name())
 		if err == nil && inner.Recognised() {
 			return inner, nil
@@ -118,7 +118,7 @@ func IsClass(fsys fs.FS) (root string, ok bool) {
 	}
 	root = "."
 	for range 2 {
-		entries := visible(fsys, root)
+		entries := visibleEntries(fsys, root)
 		n := 0
 		for _, e := range entries {
 			switch {
@@ -169,7 +169,7 @@ func readFolder(fsys fs.FS, dir, name string) (*Download, error) {
 	for _, e := range entries {
 		p := path.Join(dir, e.Name())
 		switch people := meta[e.Name()]; {
-		case skipped(e.Name()):
+		case isSystemFile(e.Name()):
 		case e.Name() == gradescopeFile && meta != nil: // already read
 		case people != nil:
 			for _, s := range people {
@@ -188,9 +188,9 @@ func readFolder(fsys fs.FS, dir, name string) (*Download, error) {
 			"%s doesn't name the students of %d folders, such as %s",
 			"%s 没有写出 %d 个文件夹的学生，例如 %s", gradescopeFile, len(unnamed), unnamed[0]))
 	}
-	d.latest()
+	d.keepLatest()
 	for _, s := range d.Submissions {
-		d.unused(s)
+		d.listUnusedFiles(s)
 	}
 	return d, nil
 }
@@ -210,23 +210,23 @@ func Single(name string) *Submission {
 func (d *Download) add(fsys fs.FS, p string, dir bool, folder string, notCanvas map[string]bool) {
 	name := path.Base(p)
 	if m := moodleEntry.FindStringSubmatch(name); m != nil {
-		s := d.of(Submission{System: Moodle, ID: m[1], Name: m[1], Number: m[2]})
+		s := d.findOrAdd(Submission{System: Moodle, ID: m[1], Name: m[1], Number: m[2]})
 		if !dir {
 			s.Files = append(s.Files, File{p, cmp.Or(m[3], name), false})
 			return
 		}
-		for _, in := range visible(fsys, p) {
+		for _, in := range visibleEntries(fsys, p) {
 			s.Files = append(s.Files, File{path.Join(p, in.Name()), in.Name(), in.IsDir()})
 		}
 		return
 	}
 	if m := blackboardFile.FindStringSubmatch(name); m != nil && !dir {
-		called, user := readReceipt(fsys, path.Join(path.Dir(p), m[1]+"_attempt_"+m[2]+".txt"))
+		fullName, user := readReceipt(fsys, path.Join(path.Dir(p), m[1]+"_attempt_"+m[2]+".txt"))
 		if user == "" || !strings.HasSuffix(m[1], "_"+user) {
 			// Both the assignment and the user can have underscores, so this may be only the end of the user.
-			called, user = "", m[1][strings.LastIndex(m[1], "_")+1:]
+			fullName, user = "", m[1][strings.LastIndex(m[1], "_")+1:]
 		}
-		s := d.of(Submission{System: Blackboard, ID: user, Name: called, Number: user, attempt: m[2]})
+		s := d.findOrAdd(Submission{System: Blackboard, ID: user, Name: fullName, Number: user, attempt: m[2]})
 		if at, err := time.Parse("2006-01-02-15-04-05", m[2]); err == nil {
 			s.LocalTime = at.Format(table.Local)
 		}
@@ -236,32 +236,32 @@ func (d *Download) add(fsys fs.FS, p string, dir bool, folder string, notCanvas 
 		return
 	}
 	if m := canvasAnon.FindStringSubmatch(name); m != nil {
-		s := d.of(Submission{System: Canvas, ID: "anon_" + m[2], Late: m[1] != ""})
+		s := d.findOrAdd(Submission{System: Canvas, ID: "anon_" + m[2], Late: m[1] != ""})
 		s.Files = append(s.Files, File{p, m[4], dir})
 		return
 	}
 	n, fromCanvas := parseCanvasName(name)
 	switch {
-	case fromCanvas && !notCanvas[n.numbers()] && !(dir && clones.MatchString(name)):
-		s := d.of(Submission{System: Canvas, ID: n.student, Number: n.userID, Late: n.late})
+	case fromCanvas && !notCanvas[n.numbers()] && !(dir && clonesFolder.MatchString(name)):
+		s := d.findOrAdd(Submission{System: Canvas, ID: n.student, Number: n.userID, Late: n.late})
 		s.Files = append(s.Files, File{p, n.original, dir})
 	case dir && exists(fsys, path.Join(p, ".git")):
-		if m := clones.FindStringSubmatch(folder); m != nil {
+		if m := clonesFolder.FindStringSubmatch(folder); m != nil {
 			name = strings.TrimPrefix(name, m[1]+"-")
 		}
-		d.of(Submission{System: Classroom, ID: name, Number: name}).Files = []File{{p, ".", true}}
+		d.findOrAdd(Submission{System: Classroom, ID: name, Number: name}).Files = []File{{p, ".", true}}
 	case dir:
 		d.Submissions = append(d.Submissions, &Submission{ID: name, Files: []File{{p, ".", true}}})
 	case isArchive(name):
 		d.Submissions = append(d.Submissions, &Submission{ID: stem(name), Files: []File{{p, name, false}}})
 	default:
-		d.Unused = append(d.Unused, Unused{p, noStudent})
+		d.Unused = append(d.Unused, Unused{p, reasonNoStudent})
 	}
 }
 
 // readReceipt returns the student's name and user name in a receipt of Blackboard, or "" without one. It begins
 // with a line such as "Name: Ada Lovelace (ada)", in any language.
-func readReceipt(fsys fs.FS, name string) (called, user string) {
+func readReceipt(fsys fs.FS, name string) (fullName, user string) {
 	if fsys == nil {
 		return "", ""
 	}
@@ -282,8 +282,8 @@ func readReceipt(fsys fs.FS, name string) (called, user string) {
 	return strings.TrimSpace(line[:i]), line[i+1:]
 }
 
-// of returns the submission of the same student and attempt, and adds it if it is new.
-func (d *Download) of(s Submission) *Submission {
+// findOrAdd returns the submission of the same student and attempt, and adds it if it is new.
+func (d *Download) findOrAdd(s Submission) *Submission {
 	for _, x := range slices.Backward(d.Submissions) {
 		sameStudent := x.System == s.System && x.ID == s.ID && x.Number == s.Number
 		if sameStudent && x.attempt == s.attempt {
@@ -295,8 +295,8 @@ func (d *Download) of(s Submission) *Submission {
 	return &s
 }
 
-// latest keeps the last attempt of each student, and the last version of each file.
-func (d *Download) latest() {
+// keepLatest keeps the last attempt of each student, and the last version of each file.
+func (d *Download) keepLatest() {
 	type student struct {
 		System
 		id, number string
@@ -312,7 +312,7 @@ func (d *Download) latest() {
 		if s.attempt == "" || l == s {
 			return false
 		}
-		d.drop(s.Files)
+		d.markResubmitted(s.Files)
 		d.Earlier = append(d.Earlier, s)
 		return true
 	})
@@ -323,24 +323,24 @@ func (d *Download) latest() {
 		s.Files = slices.DeleteFunc(s.Files, func(f File) bool {
 			again := slices.ContainsFunc(s.Files, func(g File) bool { return replaces(g.Name, f.Name) })
 			if again {
-				d.drop([]File{f})
+				d.markResubmitted([]File{f})
 			}
 			return again
 		})
 	}
 }
 
-func (d *Download) drop(files []File) {
+func (d *Download) markResubmitted(files []File) {
 	for _, f := range files {
-		d.Unused = append(d.Unused, Unused{f.Path, older})
+		d.Unused = append(d.Unused, Unused{f.Path, reasonResubmitted})
 	}
 }
 
 // replaces reports whether Canvas gave a file its name because the student submitted another
 // one again: lab-1.zip replaces lab.zip. A student may well have node-1.go and node-2.go.
 func replaces(name, old string) bool {
-	a := numbered.FindStringSubmatch(name)
-	b := numbered.FindStringSubmatch(old)
+	a := numberedName.FindStringSubmatch(name)
+	b := numberedName.FindStringSubmatch(old)
 	if a == nil || b == nil {
 		return false
 	}
@@ -354,23 +354,23 @@ func replaces(name, old string) bool {
 	return n > m
 }
 
-// unused lists a student's files that don't count.
-func (d *Download) unused(s *Submission) {
+// listUnusedFiles lists a student's files that don't count.
+func (d *Download) listUnusedFiles(s *Submission) {
 	code := slices.ContainsFunc(s.Files, func(f File) bool { return isCode(f.Name) })
 	for _, f := range s.Files {
 		switch {
 		case f.dir || isCode(f.Name):
 		case code && isArchive(f.Name):
-			d.Unused = append(d.Unused, Unused{f.Path, notOpened})
+			d.Unused = append(d.Unused, Unused{f.Path, reasonNotOpened})
 		case !isArchive(f.Name):
-			d.Unused = append(d.Unused, Unused{f.Path, noCode})
+			d.Unused = append(d.Unused, Unused{f.Path, reasonNoCode})
 		}
 	}
 }
 
-func visible(fsys fs.FS, dir string) []fs.DirEntry {
+func visibleEntries(fsys fs.FS, dir string) []fs.DirEntry {
 	entries, _ := fs.ReadDir(fsys, dir) // a folder that can't be read is reported when it is graded
-	return slices.DeleteFunc(entries, func(e fs.DirEntry) bool { return skipped(e.Name()) })
+	return slices.DeleteFunc(entries, func(e fs.DirEntry) bool { return isSystemFile(e.Name()) })
 }
 
 func exists(fsys fs.FS, name string) bool {
@@ -378,23 +378,23 @@ func exists(fsys fs.FS, name string) bool {
 	return err == nil
 }
 
-// skipped reports whether a file belongs to the operating system or an editor.
-func skipped(name string) bool {
+// isSystemFile reports whether a file belongs to the operating system or an editor.
+func isSystemFile(name string) bool {
 	return name[0] == '.' || slices.Contains([]string{"__MACOSX", "Thumbs.db", "desktop.ini"}, name)
 }
 
 func isCode(name string) bool { return path.Ext(name) == ".go" || name == "go.mod" }
 
-// archives are the endings of archives, also of those that can't be opened. Their students
+// archiveExtensions are the endings of archives, also of those that can't be opened. Their students
 // must not disappear.
-var archives = []string{".zip", ".tar.gz", ".tgz", ".tar", ".rar", ".7z", ".tar.xz", ".txz", ".tar.bz2",
+var archiveExtensions = []string{".zip", ".tar.gz", ".tgz", ".tar", ".rar", ".7z", ".tar.xz", ".txz", ".tar.bz2",
 	".tbz2", ".tar.zst", ".gz", ".xz", ".bz2", ".zst"}
 
 func isArchive(name string) bool { return stem(name) != name }
 
 // stem removes the ending of an archive.
 func stem(name string) string {
-	for _, ext := range archives {
+	for _, ext := range archiveExtensions {
 		if n := len(name) - len(ext); n > 0 && strings.EqualFold(name[n:], ext) {
 			return name[:n]
 		}

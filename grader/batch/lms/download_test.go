@@ -8,8 +8,8 @@ import (
 	"testing/fstest"
 )
 
-// show lists the submissions and unused files of a download, one a line.
-func show(d *Download) string {
+// formatDownload lists the submissions and unused files of a download, one a line.
+func formatDownload(d *Download) string {
 	var lines []string
 	for _, s := range d.Submissions {
 		line := fmt.Sprintf("%s|%s|%s|%s|", s.System, s.ID, s.Name, s.Number)
@@ -114,7 +114,7 @@ Moodle|Dora|Dora|3||lab.zip
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := show(d); got != c.want {
+		if got := formatDownload(d); got != c.want {
 			t.Errorf("%s:\n%s\nexpected\n%s", c.name, got, c.want)
 		}
 		if strings.HasPrefix(c.name, "Gradescope") && (d.Submissions[0].Submitted.IsZero() || d.Submissions[2].Submitted.UTC().Hour() != 19) {
@@ -150,8 +150,8 @@ func TestBlackboardUsersWithUnderscores(t *testing.T) {
 		"Lab_2_bob_l_attempt_2026-10-02-09-05-00.txt=Name: Bob (Rob) Li (bob_l)\n", "Lab_2_bob_l_attempt_2026-10-02-09-05-00_lab.zip",
 	), "")
 	const want = "Blackboard|ada_l|Ada Lovelace|ada_l||lab.zip\nBlackboard|bob_l|Bob (Rob) Li|bob_l||lab.zip"
-	if err != nil || show(d) != want {
-		t.Errorf("%v\n%s\nexpected\n%s", err, show(d), want)
+	if err != nil || formatDownload(d) != want {
+		t.Errorf("%v\n%s\nexpected\n%s", err, formatDownload(d), want)
 	}
 }
 

@@ -21,9 +21,9 @@ var FeedbackSystems = []System{Canvas, Moodle}
 
 // FeedbackWriter writes such an archive.
 type FeedbackWriter struct {
-	system System
-	zip    *zip.Writer
-	done   map[string]bool // by name in the archive
+	system  System
+	zip     *zip.Writer
+	written map[string]bool // by name in the archive
 }
 
 // NewFeedbackWriter returns a writer for one of the FeedbackSystems. Close it at the end.
@@ -37,16 +37,16 @@ func (f *FeedbackWriter) Close() error { return f.zip.Close() }
 // Add adds the feedback for a student: a text and, if it isn't nil, a page. submitted are the student's
 // files in the download.
 func (f *FeedbackWriter) Add(name, number string, submitted []File, text, page []byte) error {
-	files := fstest.MapFS{"feedback.txt": {Data: text, ModTime: oldest}}
+	files := fstest.MapFS{"feedback.txt": {Data: text, ModTime: zipEpoch}}
 	if page != nil {
-		files["feedback.html"] = &fstest.MapFile{Data: page, ModTime: oldest}
+		files["feedback.html"] = &fstest.MapFile{Data: page, ModTime: zipEpoch}
 	}
 	if f.system == Moodle { // in a folder such as Ada Lovelace_812345_assignfeedback_file_
-		dir := noSeparator.ReplaceAllString(name, " ") + "_" + number + "_assignfeedback_file_"
-		if f.done[dir] { // a group has one folder
+		dir := nameSeparators.ReplaceAllString(name, " ") + "_" + number + "_assignfeedback_file_"
+		if f.written[dir] { // a group has one folder
 			return nil
 		}
-		f.done[dir] = true
+		f.written[dir] = true
 		all := make(fstest.MapFS)
 		for name, file := range files {
 			all[dir+"/"+name] = file
@@ -58,26 +58,26 @@ func (f *FeedbackWriter) Add(name, number string, submitted []File, text, page [
 	}
 	// Canvas finds the student by the name that a submitted file has in the download, and shows the feedback
 	// under the name that the student gave to the file. So both must have the same type.
-	as := path.Base(slices.MinFunc(submitted, func(a, b File) int { return cmp.Compare(answerable(a.Name), answerable(b.Name)) }).Path)
-	if f.done[as] { // a group has one file
+	fileName := path.Base(slices.MinFunc(submitted, func(a, b File) int { return cmp.Compare(feedbackRank(a.Name), feedbackRank(b.Name)) }).Path)
+	if f.written[fileName] { // a group has one file
 		return nil
 	}
-	f.done[as] = true
-	if data, err := pack(as, files); err != nil {
+	f.written[fileName] = true
+	if data, err := pack(fileName, files); err != nil {
 		return err
 	} else if data != nil {
 		text = data
 	}
-	return f.zip.AddFS(fstest.MapFS{as: {Data: text, ModTime: oldest}})
+	return f.zip.AddFS(fstest.MapFS{fileName: {Data: text, ModTime: zipEpoch}})
 }
 
-// oldest is the first time that a zip can store. The same feedback gives the same archive.
-var oldest = time.Date(1980, 1, 1, 0, 0, 0, 0, time.UTC)
+// zipEpoch is the first time that a zip can store. The same feedback gives the same archive.
+var zipEpoch = time.Date(1980, 1, 1, 0, 0, 0, 0, time.UTC)
 
-var noSeparator = regexp.MustCompile(`[_/\\]+`)
+var nameSeparators = regexp.MustCompile(`[_/\\]+`)
 
-// answerable orders submitted files by how well feedback can have the same type.
-func answerable(name string) int {
+// feedbackRank orders submitted files by how well feedback can have the same type.
+func feedbackRank(name string) int {
 	switch {
 	case zipName.MatchString(name):
 		return 0
@@ -111,8 +111,8 @@ func pack(name string, files fstest.MapFS) ([]byte, error) {
 		plain := bytes.Clone(b.Bytes())
 		b.Reset()
 		z := gzip.NewWriter(&b)
-		_, wrong := z.Write(plain)
-		err = cmp.Or(err, wrong, z.Close())
+		_, writeErr := z.Write(plain)
+		err = cmp.Or(err, writeErr, z.Close())
 	}
 	return b.Bytes(), err
 }

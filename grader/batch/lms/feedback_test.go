@@ -10,8 +10,8 @@ import (
 	"testing"
 )
 
-// files returns the names and contents in a zip, without folders.
-func files(t *testing.T, b []byte) map[string]string {
+// unzip returns the names and contents in a zip, without folders.
+func unzip(t *testing.T, b []byte) map[string]string {
 	t.Helper()
 	z, err := zip.NewReader(bytes.NewReader(b), int64(len(b)))
 	if err != nil {
@@ -49,7 +49,7 @@ func TestFeedbackForMoodle(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	got := files(t, b.Bytes())
+	got := unzip(t, b.Bytes())
 	for name, want := range map[string]string{
 		"Ada Lovelace_9812_assignfeedback_file_/feedback.txt":    "well done",
 		"Bob 7 Smith .._9813_assignfeedback_file_/feedback.txt":  "two leaders",
@@ -87,11 +87,11 @@ func TestFeedbackForCanvas(t *testing.T) {
 	if err := w.Close(); err != nil {
 		t.Fatal(err)
 	}
-	got := files(t, b.Bytes())
+	got := unzip(t, b.Bytes())
 	if len(got) != 4 || got["smithbob_LATE_813_9035_raft.go"] != "text" {
 		t.Errorf("%q", got)
 	}
-	if in := files(t, []byte(got["lovelaceada_812_9034_lab.zip"])); in["feedback.txt"] != "text" || in["feedback.html"] != "page" {
+	if in := unzip(t, []byte(got["lovelaceada_812_9034_lab.zip"])); in["feedback.txt"] != "text" || in["feedback.html"] != "page" {
 		t.Error(in)
 	}
 	z, err := gzip.NewReader(bytes.NewReader([]byte(got["lichen_814_9036_lab.tar.gz"])))
@@ -122,7 +122,7 @@ func TestOurCommentsAreRecognizedInAnyWording(t *testing.T) {
 		"<pre>Well done</pre>": true,
 		"<pre>Ana<br>50 of 100 points<br>from an earlier release</pre>": false,
 	} {
-		if got := byTeacher(cell); got != want {
+		if got := isTeacherComment(cell); got != want {
 			t.Errorf("byTeacher(%q) = %v, want %v", cell, got, want)
 		}
 	}

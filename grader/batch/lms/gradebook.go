@@ -15,7 +15,7 @@ type GradeBook struct {
 	Comma  string     `json:"comma"` // separates the columns
 	Rows   [][]string `json:"rows"`  // the first names the columns
 
-	fresh bool // made by NewGradeBook
+	generated bool // made by NewGradeBook
 }
 
 // Person is a student in a grade book.
@@ -53,7 +53,7 @@ func ReadTable(b []byte) (*GradeBook, *table.Table, error) {
 	for _, r := range t.Rows {
 		g.Rows = append(g.Rows, r.Cells)
 	}
-	all := people(g.System, t)
+	all := readPeople(g.System, t)
 	noteRows(t, all)
 	if g.System == Moodle {
 		noteWorksheet(t, all)
@@ -80,12 +80,12 @@ func (g *GradeBook) table() *table.Table {
 }
 
 // People returns the students in the grade book.
-func (g *GradeBook) People() []Person { return people(g.System, g.table()) }
+func (g *GradeBook) People() []Person { return readPeople(g.System, g.table()) }
 
-func people(system System, t *table.Table) []Person {
+func readPeople(system System, t *table.Table) []Person {
 	var all []Person
 	for _, r := range t.Rows {
-		if p := person(system, t, r); p != nil {
+		if p := readPerson(system, t, r); p != nil {
 			all = append(all, *p)
 		}
 	}
@@ -108,15 +108,15 @@ func (g *GradeBook) Only(keep func(person int) bool) *GradeBook {
 	return &out
 }
 
-// headed returns the index of a column that is not uploaded again, or -1.
-func headed(t *table.Table, name string) int {
+// columnIndex returns the index of a column that is not uploaded again, or -1.
+func columnIndex(t *table.Table, name string) int {
 	return slices.IndexFunc(t.Header, func(h string) bool { return strings.EqualFold(h, name) })
 }
 
-// person returns the student of a row, or nil if it is not a student's. Results folders refer to the students
+// readPerson returns the student of a row, or nil if it is not a student's. Results folders refer to the students
 // of a stored grade book by position, so every release must find them in the same rows. That is why
 // placeholders count as text until the row is accepted.
-func person(system System, t *table.Table, r table.Row) *Person {
+func readPerson(system System, t *table.Table, r table.Row) *Person {
 	get := func(key string) string {
 		if i := t.Column(key); i >= 0 {
 			return table.Clean(r.Cells[i])
@@ -144,7 +144,7 @@ func person(system System, t *table.Table, r table.Row) *Person {
 		p.Name, p.Number = get("name"), lastNumber.FindString(table.ID(get("id")))
 		p.ID = cmp.Or(p.Name, get("id")) // without a name for blind marking
 		p.Names = []string{value("number"), value("login")}
-		if i := headed(t, statusColumn); i >= 0 {
+		if i := columnIndex(t, statusColumn); i >= 0 {
 			status := table.Clean(r.Cells[i])
 			_, p.Extension, _ = strings.Cut(status, "Extension granted until: ")
 			p.Extension, _, _ = strings.Cut(p.Extension, " -")

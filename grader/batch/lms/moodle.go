@@ -38,12 +38,12 @@ type dueDates struct {
 	regular string // as in the worksheet; "" if no row has a date
 
 	later, earlier, unreadable []*Person
-	// without are students whose override either keeps the assignment's date or turns it off.
-	without []*Person
+	// undated are students whose override either keeps the assignment's date or turns it off.
+	undated []*Person
 }
 
 func readDueDates(t *table.Table, people []Person) (d dueDates) {
-	col := headed(t, dueColumn)
+	col := columnIndex(t, dueColumn)
 	if col < 0 {
 		return d
 	}
@@ -56,7 +56,7 @@ func readDueDates(t *table.Table, people []Person) (d dueDates) {
 	for _, text := range slices.Sorted(maps.Keys(byText)) {
 		switch at, local, err := table.Time(text); {
 		case table.Fold(text) == "":
-			d.without = append(d.without, byText[text]...)
+			d.undated = append(d.undated, byText[text]...)
 		case err != nil:
 			d.unreadable = append(d.unreadable, byText[text]...)
 		default:
@@ -68,7 +68,7 @@ func readDueDates(t *table.Table, people []Person) (d dueDates) {
 	}
 	times := slices.Sorted(maps.Keys(byTime))
 	if len(times) == 0 {
-		d.without = nil // the assignment has no due date
+		d.undated = nil // the assignment has no due date
 		return d
 	}
 	regular := slices.MaxFunc(times, func(a, b string) int { return len(byTime[a]) - len(byTime[b]) }) // the earliest of a tie
@@ -85,7 +85,7 @@ func readDueDates(t *table.Table, people []Person) (d dueDates) {
 
 // applyOverrides turns later due dates into extensions. As in Moodle, a granted extension takes precedence.
 func applyOverrides(t *table.Table, people []Person) {
-	col := headed(t, dueColumn)
+	col := columnIndex(t, dueColumn)
 	d := readDueDates(t, people)
 	for _, p := range d.later {
 		if p.Extension == "" {
@@ -105,16 +105,16 @@ func noteWorksheet(t *table.Table, people []Person) {
 			"the most common due date (%s) counts as the assignment's, and gives no extension",
 			"最常见的截止时间（%s）视为作业本身的截止时间，不算延期", d.regular))
 	}
-	t.Note(lines(d.later), i18n.New(
+	t.Note(lineNumbers(d.later), i18n.New(
 		"the later due date counts as an extension, unless the status names another one",
 		"较晚的截止时间算作延期，除非状态里另有延期"))
-	t.Note(lines(d.earlier), i18n.New(
+	t.Note(lineNumbers(d.earlier), i18n.New(
 		"the earlier due date gives no new extension. If it should, or if it is the assignment's date, write the students' extensions in the course file",
 		"较早的截止时间不产生新的延期。如果它应该算作延期，或者它才是作业本身的截止时间，请在课程文件里写上相关学生的延期"))
-	t.Note(lines(d.without), i18n.New(
+	t.Note(lineNumbers(d.undated), i18n.New(
 		"there is no due date, so the course's deadline applies",
 		"没有截止时间，所以使用课程的截止时间"))
-	t.Note(lines(d.unreadable), i18n.New(
+	t.Note(lineNumbers(d.unreadable), i18n.New(
 		"the due date can't be read, and was not used. Switch Moodle to English and download the worksheet again",
 		"截止时间无法读取，没有使用。请把 Moodle 切换成英文，再重新下载评分表"))
 
@@ -131,7 +131,7 @@ func noteWorksheet(t *table.Table, people []Person) {
 	}
 }
 
-func lines(people []*Person) (all []int) {
+func lineNumbers(people []*Person) (all []int) {
 	for _, p := range people {
 		all = append(all, p.row.Line)
 	}

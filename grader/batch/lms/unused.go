@@ -22,7 +22,7 @@ func noteColumns(t *table.Table) {
 	for col, name := range t.Header {
 		filled := slices.ContainsFunc(t.Rows, func(r table.Row) bool { return table.Fold(r.Cells[col]) != "" })
 		switch {
-		case !filled || known(t, col) || isStandard(t, name):
+		case !filled || isKnownColumn(t, col) || isStandard(t, name):
 		case name == "":
 			names = append(names, "#"+strconv.Itoa(col+1))
 		default:
@@ -55,16 +55,16 @@ func isStandard(t *table.Table, column string) bool {
 	})
 }
 
-// known reports whether we read a column. Canvas's assignments and totals count, too, because the upload
+// isKnownColumn reports whether we read a column. Canvas's assignments and totals count, too, because the upload
 // names the only assignment that it fills.
-func known(t *table.Table, col int) bool {
+func isKnownColumn(t *table.Table, col int) bool {
 	switch {
 	case slices.ContainsFunc(t.Kind.Columns, func(c table.Column) bool { return t.Column(c.Key) == col }):
 		return true
 	case t.Kind == moodleTable:
-		return col == headed(t, statusColumn) || col == headed(t, dueColumn)
+		return col == columnIndex(t, statusColumn) || col == columnIndex(t, dueColumn)
 	case t.Kind == canvasTable:
-		return assignmentColumn.MatchString(norm.NFKC.String(t.Header[col])) || readOnly(t, col)
+		return assignmentColumn.MatchString(norm.NFKC.String(t.Header[col])) || isReadOnly(t, col)
 	}
 	return false
 }

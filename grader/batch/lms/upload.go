@@ -59,7 +59,7 @@ type Upload struct {
 // NewGradeBook returns a grade book with the columns that a system needs. It returns nil if the
 // system takes no grades from a file.
 func NewGradeBook(system System, title string, people []Person) *GradeBook {
-	g := &GradeBook{System: system, Comma: ",", fresh: true}
+	g := &GradeBook{System: system, Comma: ",", generated: true}
 	switch system {
 	case Canvas:
 		g.Rows = [][]string{{"Student", "ID", "SIS User ID", "SIS Login ID", "Section", title}}
@@ -101,23 +101,23 @@ func (g *GradeBook) Fill(titles []string, grades []*Points) (out []byte, most fl
 // assignment and titles choose the column. If that fails, the error is a *ColumnError.
 func (g *GradeBook) Upload(assignment string, titles []string, grades []*Grade, replace bool) (*Upload, error) {
 	t := g.table()
-	col, err := g.column(t, assignment, titles)
+	col, err := g.findGradeColumn(t, assignment, titles)
 	if err != nil {
 		return nil, err
 	}
 	u := &Upload{Assignment: t.Header[col], Changes: make([]Change, len(grades))}
-	u.Max, err = g.maximum(t, col)
+	u.Max, err = g.readMaxPoints(t, col)
 	if err != nil {
 		return nil, err
 	}
-	out := [][]string{g.layout(t, col, header(t, col))}
+	out := [][]string{g.uploadRow(t, col, uploadHeader(t, col))}
 	if k := slices.Index(out[0], ""); k >= 0 {
 		out[0][k] = "Section"
 	}
-	if g.System == Canvas && u.Max > 0 && !g.fresh {
+	if g.System == Canvas && u.Max > 0 && !g.generated {
 		row := make([]string, len(t.Header))
-		row[max(t.Column("name"), t.Column("last"))], row[col] = "Points Possible", number(u.Max)
-		out = append(out, g.layout(t, col, row))
+		row[max(t.Column("name"), t.Column("last"))], row[col] = "Points Possible", formatNumber(u.Max)
+		out = append(out, g.uploadRow(t, col, row))
 	}
 	for i, p := range g.People() {
 		cells := slices.Clone(p.row.Cells)
@@ -127,14 +127,14 @@ func (g *GradeBook) Upload(assignment string, titles []string, grades []*Grade, 
 		id := p.Number
 		if grade := grades[i]; grade != nil {
 			id = cmp.Or(id, grade.Number)
-			c := change(t, p.row, col, grade, u.Max, replace || grade.Replace)
+			c := decideChange(t, p.row, col, grade, u.Max, replace || grade.Replace)
 			u.Changes[i] = c
 			if c.Outcome == New || c.Outcome == Changed {
 				cells[col] = c.New
 			}
 			// The comment explains the new grade, so it would contradict one that is kept.
 			hasComment := grade.Comment != "" && c.Outcome != Kept
-			if k := t.Column("comments"); k >= 0 && hasComment && !byTeacher(cells[k]) {
+			if k := t.Column("comments"); k >= 0 && hasComment && !isTeacherComment(cells[k]) {
 				cells[k] = moodleComment(grade.Comment)
 			}
 		}
@@ -145,9 +145,9 @@ func (g *GradeBook) Upload(assignment string, titles []string, grades []*Grade, 
 			}
 		}
 		if k := t.Column("maximum"); k >= 0 && u.Max > 0 {
-			cells[k] = number(u.Max)
+			cells[k] = formatNumber(u.Max)
 		}
-		out = append(out, g.layout(t, col, cells))
+		out = append(out, g.uploadRow(t, col, cells))
 	}
 	var b bytes.Buffer
 	w := csv.NewWriter(&b) // Canvas and Moodle read commas, whatever the file had
@@ -156,16 +156,16 @@ func (g *GradeBook) Upload(assignment string, titles []string, grades []*Grade, 
 	return u, err
 }
 
-// byTeacher reports whether a cell has a comment that we didn't write, and so must not replace.
-func byTeacher(cell string) bool {
+// isTeacherComment reports whether a cell has a comment that we didn't write, and so must not replace.
+func isTeacherComment(cell string) bool {
 	return !isOurComment(cell) && strings.TrimSpace(cell) != ""
 }
 
-// change decides about one grade.
-func change(t *table.Table, row table.Row, col int, grade *Grade, most float64, replace bool) Change {
+// decideChange decides about one grade.
+func decideChange(t *table.Table, row table.Row, col int, grade *Grade, maxPoints float64, replace bool) Change {
 	x := grade.Points.Points
-	if most > 0 && grade.Max > 0 {
-		x *= most / grade.Max
+	if maxPoints > 0 && grade.Max > 0 {
+		x *= maxPoints / grade.Max
 	}
 	x = math.Round(x*100) / 100
 	c := Change{Old: table.Clean(row.Cells[col]), New: strconv.FormatFloat(x, 'f', -1, 64)}
@@ -188,8 +188,8 @@ func change(t *table.Table, row table.Row, col int, grade *Grade, most float64, 
 	return c
 }
 
-// header returns the names of the columns as the system spells them.
-func header(t *table.Table, col int) []string {
+// uploadHeader returns the names of the columns as the system spells them.
+func uploadHeader(t *table.Table, col int) []string {
 	cells := slices.Clone(t.Header)
 	for _, c := range t.Kind.Columns {
 		if i := t.Column(c.Key); i >= 0 {
@@ -201,9 +201,9 @@ func header(t *table.Table, col int) []string {
 	return cells
 }
 
-// layout returns the cells of a row in the order that Canvas wants, and without columns that the system
+// uploadRow returns the cells of a row in the order that Canvas wants, and without columns that the system
 // doesn't need.
-func (g *GradeBook) layout(t *table.Table, col int, cells []string) []string {
+func (g *GradeBook) uploadRow(t *table.Table, col int, cells []string) []string {
 	var out []string
 	grade := table.Clean(cells[col])
 	if _, ok := table.Number(grade); !ok { // -2 is no formula
@@ -229,13 +229,13 @@ func (g *GradeBook) layout(t *table.Table, col int, cells []string) []string {
 	return out
 }
 
-// maximum returns the points that the system gives for the assignment, or 0 if it gives none.
-func (g *GradeBook) maximum(t *table.Table, col int) (float64, error) {
+// readMaxPoints returns the points that the system gives for the assignment, or 0 if it gives none.
+func (g *GradeBook) readMaxPoints(t *table.Table, col int) (float64, error) {
 	var cells []string
 	name := t.Header[col]
 	switch {
-	case g.fresh:
-	case g.System == Moodle && headed(t, "Scale") >= 0:
+	case g.generated:
+	case g.System == Moodle && columnIndex(t, "Scale") >= 0:
 		return 0, i18n.Errorf(
 			"the assignment is graded with a scale, which is not supported. Set its grade type to Point, and download the worksheet again",
 			"这项作业使用等级评分，目前不支持。请把成绩类型改为分数，再重新下载评分表")
@@ -248,7 +248,7 @@ func (g *GradeBook) maximum(t *table.Table, col int) (float64, error) {
 		}
 	default: // Canvas has a row above the students
 		for _, r := range t.Rows {
-			if person(g.System, t, r) != nil {
+			if readPerson(g.System, t, r) != nil {
 				break
 			}
 			if c := table.Clean(r.Cells[col]); strings.ContainsAny(norm.NFKC.String(c), "0123456789") || table.Fold(r.Cells[max(t.Column("name"), t.Column("last"))]) == "pointspossible" {
@@ -277,7 +277,7 @@ func (g *GradeBook) maximum(t *table.Table, col int) (float64, error) {
 	return found, nil
 }
 
-func number(f float64) string { return strconv.FormatFloat(f, 'f', -1, 64) }
+func formatNumber(f float64) string { return strconv.FormatFloat(f, 'f', -1, 64) }
 
 var threeDecimals = regexp.MustCompile(`^\d+[.,]\d{3}$`)
 

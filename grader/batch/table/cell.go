@@ -30,15 +30,15 @@ func Fold(s string) string {
 
 var (
 	decimal = regexp.MustCompile(`^[+-]?(\d+)(?:[.,](\d*))?(?:[eE]([+-]?\d+))?$`)
-	// grouped matches digits in groups of three: the first group, the separator, and the decimals.
-	grouped = regexp.MustCompile(`^[+-]?([1-9]\d{0,2})(?:([.,'’ ])\d{3})+([.,]\d+)?$`)
+	// groupedNumber matches digits in groups of three: the first group, the separator, and the decimals.
+	groupedNumber = regexp.MustCompile(`^[+-]?([1-9]\d{0,2})(?:([.,'’ ])\d{3})+([.,]\d+)?$`)
 )
 
 // Number parses a number with a decimal point or a decimal comma. ok is false for other text, and for
 // a number such as 1,234, which can be two numbers.
 func Number(s string) (f float64, ok bool) {
 	s = strings.TrimPrefix(Clean(norm.NFKC.String(s)), "'")
-	if m := grouped.FindStringSubmatch(s); m != nil {
+	if m := groupedNumber.FindStringSubmatch(s); m != nil {
 		separator := m[2]
 		decimals := m[3]
 		if decimals == "" && strings.Count(s, separator) == 1 && strings.Contains(".,", separator) {
@@ -57,7 +57,7 @@ func Number(s string) (f float64, ok bool) {
 // 812. It returns "" if digits were lost, as in 1.0812E+13.
 func ID(s string) string {
 	s = strings.Trim(strings.TrimPrefix(Clean(norm.NFKC.String(s)), "="), `'"`)
-	if m := grouped.FindStringSubmatch(s); m != nil && m[2] == " " {
+	if m := groupedNumber.FindStringSubmatch(s); m != nil && m[2] == " " {
 		s = strings.ReplaceAll(s, " ", "")
 	}
 	m := decimal.FindStringSubmatch(s)

@@ -11,7 +11,7 @@ import (
 
 // Note adds a text about some lines to the Notes. Without lines, it does nothing.
 func (t *Table) Note(lines []int, text i18n.Text) {
-	const most = 20
+	const maxRanges = 20
 	lines = slices.Compact(slices.Sorted(slices.Values(lines)))
 	var ranges []string
 	for i := 0; i < len(lines); i++ {
@@ -28,31 +28,31 @@ func (t *Table) Note(lines []int, text i18n.Text) {
 	switch {
 	case len(lines) == 1:
 		t.Notes = append(t.Notes, i18n.Sprintf("line %d: %s", "第 %d 行：%s", lines[0], text))
-	case len(ranges) > most:
+	case len(ranges) > maxRanges:
 		t.Notes = append(t.Notes, i18n.Sprintf("lines %s, … (%d in all): %s", "第 %s、… 行（共 %d 行）：%s",
-			strings.Join(ranges[:most], ", "), len(lines), text))
+			strings.Join(ranges[:maxRanges], ", "), len(lines), text))
 	case len(ranges) > 0:
 		t.Notes = append(t.Notes, i18n.Sprintf("lines %s: %s", "第 %s 行：%s", strings.Join(ranges, ", "), text))
 	}
 }
 
-// notFound is what a lookup in a spreadsheet gives without a match, in several languages.
-var notFound = []string{"#N/A", "#NV", "#N/D", "#N/B"}
+// failedLookups is what a lookup in a spreadsheet gives without a match, in several languages.
+var failedLookups = []string{"#N/A", "#NV", "#N/D", "#N/B"}
 
-// placeholder reports whether a clean cell only says that there is no value. "NA", "nan" and "null" don't
+// isPlaceholder reports whether a clean cell only says that there is no value. "NA", "nan" and "null" don't
 // count, because they are also names.
-func placeholder(cell string) bool {
+func isPlaceholder(cell string) bool {
 	onlySigns := strings.Trim(cell, "-‐‑‒–—−－?？./ ") == "" || cell == "'-"
-	return onlySigns || strings.EqualFold(cell, "n/a") || slices.Contains(notFound, cell)
+	return onlySigns || strings.EqualFold(cell, "n/a") || slices.Contains(failedLookups, cell)
 }
 
-// failure matches the other errors of formulas, such as #REF! and #NAME?, and the #### of a narrow column.
-var failure = regexp.MustCompile(`^(?:#[\p{Lu}¡¿][\p{Lu}/0]+[!?]|#{3,}|Err:5\d\d)$`)
+// formulaError matches the other errors of formulas, such as #REF! and #NAME?, and the #### of a narrow column.
+var formulaError = regexp.MustCompile(`^(?:#[\p{Lu}¡¿][\p{Lu}/0]+[!?]|#{3,}|Err:5\d\d)$`)
 
 // load reads the rows of a file, of which the header is on the given line. Unlike From, which also opens
 // stored tables, it rejects cells whose value was lost.
 func (t *Table) load(rows []Row, line int) error {
-	if err := t.read(rows[slices.IndexFunc(rows, func(r Row) bool { return r.Line == line }):]); err != nil {
+	if err := t.readRows(rows[slices.IndexFunc(rows, func(r Row) bool { return r.Line == line }):]); err != nil {
 		return err
 	}
 	var skipped []int
@@ -60,22 +60,22 @@ func (t *Table) load(rows []Row, line int) error {
 	for _, r := range rows {
 		if len(rest) > 0 && rest[0].Line == r.Line {
 			rest = rest[1:]
-		} else if r.Line != line && !r.blank() {
+		} else if r.Line != line && !r.isBlank() {
 			skipped = append(skipped, r.Line)
 		}
 	}
 	t.Note(skipped, i18n.New("not used, because it looks like a title or a total", "看起来是标题或合计，没有使用"))
 
 	for col, name := range t.Header {
-		if !t.uses(col) {
+		if !t.usesColumn(col) {
 			continue
 		}
 		var unmatched []int
 		for _, r := range t.Rows {
 			switch cell := strings.TrimSpace(r.Cells[col]); {
-			case slices.Contains(notFound, cell):
+			case slices.Contains(failedLookups, cell):
 				unmatched = append(unmatched, r.Line)
-			case failure.MatchString(cell):
+			case formulaError.MatchString(cell):
 				return i18n.Errorf("line %d: the column %q has the spreadsheet error %s. Correct or empty the cell",
 					"第 %d 行：列 %q 里是电子表格的错误值 %s。请改正或清空这个单元格", r.Line, name, cell)
 			}
@@ -85,8 +85,8 @@ func (t *Table) load(rows []Row, line int) error {
 	return nil
 }
 
-// uses reports whether a column is one of those that the kind describes.
-func (t *Table) uses(col int) bool {
+// usesColumn reports whether a column is one of those that the kind describes.
+func (t *Table) usesColumn(col int) bool {
 	for _, i := range t.columns {
 		if i == col {
 			return true

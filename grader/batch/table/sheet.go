@@ -17,8 +17,8 @@ type sheet struct {
 	rows []Row // all of them, so line n is rows[n-1]
 }
 
-// table returns the table in the sheet, or nil and an error that says why the sheet has no table.
-func (s *sheet) table(kinds []*Kind) (*Table, error) {
+// findTable returns the table in the sheet, or nil and an error that says why the sheet has no table.
+func (s *sheet) findTable(kinds []*Kind) (*Table, error) {
 	var top []Row
 	for _, r := range s.rows {
 		if len(r.Cells) > 0 && len(top) < headerRows {
@@ -38,13 +38,13 @@ func (s *sheet) table(kinds []*Kind) (*Table, error) {
 		}
 		return t, t.load(s.rows, line)
 	}
-	return nil, missing(top, kinds[len(kinds)-1])
+	return nil, errNoHeader(top, kinds[len(kinds)-1])
 }
 
 // fillMerged gives each row below the header the value that a merged cell shows in it. A file stores that
 // value only in the first cell of the range.
 func (s *sheet) fillMerged(t *Table, header int) error {
-	if !s.mentions("mergeCell") {
+	if !s.xmlContains("mergeCell") {
 		return nil
 	}
 	ranges, err := s.file.GetMergeCells(s.name, true)
@@ -74,7 +74,7 @@ func (s *sheet) fillMerged(t *Table, header int) error {
 		}
 		for y := top; y < min(bottom, len(s.rows)); y++ {
 			r := &s.rows[y]
-			if r.blank() {
+			if r.isBlank() {
 				continue
 			}
 			size += len(value) + left
@@ -92,11 +92,11 @@ func (s *sheet) fillMerged(t *Table, header int) error {
 
 // checkFormulas finds formulas without a stored result, which scripts write. They would look empty.
 func (s *sheet) checkFormulas(t *Table, header int) error {
-	if !s.mentions("</f>") && !s.mentions(":f>") {
+	if !s.xmlContains("</f>") && !s.xmlContains(":f>") {
 		return nil
 	}
 	// excelize can't tell the result "" from a missing one. A program that leaves out one result has computed none.
-	computed := !s.mentions("</f></c>")
+	computed := !s.xmlContains("</f></c>")
 	var unused []int
 	for _, r := range s.rows[header:] {
 		for x, cell := range r.Cells { // they include the last formula of the row
@@ -112,7 +112,7 @@ func (s *sheet) checkFormulas(t *Table, header int) error {
 			stored, _ := s.file.GetCellValue(s.name, name, excelize.Options{RawCellValue: true}) // of a merged range
 			switch emptyText := kind == excelize.CellTypeFormula && computed; {
 			case formula == "" || stored != "" || emptyText:
-			case t.uses(x):
+			case t.usesColumn(x):
 				return i18n.Errorf("cell %s: the formula =%s has no stored result. Open the file in a spreadsheet program, and save it again",
 					"单元格 %s：公式 =%s 没有保存计算结果。请用电子表格软件打开文件，再重新保存", name, strings.TrimPrefix(formula, "="))
 			default:
@@ -124,9 +124,9 @@ func (s *sheet) checkFormulas(t *Table, header int) error {
 	return nil
 }
 
-// mentions reports whether the workbook's XML contains a text. Most workbooks have neither formulas nor
+// xmlContains reports whether the workbook's XML contains a text. Most workbooks have neither formulas nor
 // merged cells, and asking excelize for them loads the whole sheet.
-func (s *sheet) mentions(text string) (found bool) {
+func (s *sheet) xmlContains(text string) (found bool) {
 	for _, part := range s.file.Pkg.Range {
 		b, _ := part.([]byte)
 		found = found || bytes.Contains(b, []byte(text))
@@ -134,7 +134,7 @@ func (s *sheet) mentions(text string) (found bool) {
 	return found
 }
 
-// empty reports whether the sheet has no text.
-func (s *sheet) empty() bool {
-	return !slices.ContainsFunc(s.rows, func(r Row) bool { return !r.blank() })
+// isEmpty reports whether the sheet has no text.
+func (s *sheet) isEmpty() bool {
+	return !slices.ContainsFunc(s.rows, func(r Row) bool { return !r.isBlank() })
 }

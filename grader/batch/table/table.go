@@ -62,7 +62,7 @@ func (t *Table) Column(key string) int {
 // placeholder such as "-" or "#N/A".
 func (t *Table) Get(r Row, key string) string {
 	if i, ok := t.columns[key]; ok {
-		if cell := Clean(r.Cells[i]); !placeholder(cell) {
+		if cell := Clean(r.Cells[i]); !isPlaceholder(cell) {
 			return cell
 		}
 	}
@@ -101,7 +101,7 @@ func readText(text, codePage string, separators []rune, kinds []*Kind) (*Table, 
 		var separator rune
 		line := 0
 		for _, sep := range separators {
-			if t, at := kind.bestHeader(records(text, sep, headerRows)); t.beats(best) {
+			if t, at := kind.bestHeader(firstRows(text, sep, headerRows)); t.hasMoreColumns(best) {
 				best = t
 				separator = sep
 				line = at
@@ -116,14 +116,14 @@ func readText(text, codePage string, separators []rune, kinds []*Kind) (*Table, 
 			return best, best.load(rows, line)
 		}
 	}
-	return nil, missing(records(text, separators[0], headerRows), kinds[len(kinds)-1])
+	return nil, errNoHeader(firstRows(text, separators[0], headerRows), kinds[len(kinds)-1])
 }
 
 // headerRows is the number of rows in which the header is expected.
 const headerRows = 50
 
-// missing explains why no header was found: it names the columns of the row that looks most like one.
-func missing(rows []Row, kind *Kind) error {
+// errNoHeader explains why no header was found: it names the columns of the row that looks most like one.
+func errNoHeader(rows []Row, kind *Kind) error {
 	var found []string
 	for _, r := range rows {
 		var names []string
@@ -149,20 +149,20 @@ func missing(rows []Row, kind *Kind) error {
 // is nil if no row is a header of this kind.
 func (k *Kind) bestHeader(rows []Row) (best *Table, line int) {
 	for _, row := range rows {
-		if t := k.header(row); t.beats(best) {
+		if t := k.parseHeader(row); t.hasMoreColumns(best) {
 			best, line = t, row.Line
 		}
 	}
 	return best, line
 }
 
-// beats reports whether t has more known columns than other. Either may be nil.
-func (t *Table) beats(other *Table) bool {
+// hasMoreColumns reports whether t has more known columns than other. Either may be nil.
+func (t *Table) hasMoreColumns(other *Table) bool {
 	return t != nil && (other == nil || len(t.columns) > len(other.columns))
 }
 
-// header returns a table with the columns of a row, or nil if the row is no header of this kind.
-func (k *Kind) header(row Row) *Table {
+// parseHeader returns a table with the columns of a row, or nil if the row is no header of this kind.
+func (k *Kind) parseHeader(row Row) *Table {
 	t := &Table{Kind: k, columns: make(map[string]int)}
 	folded := make([]string, len(row.Cells))
 	for i, c := range row.Cells {
@@ -195,29 +195,29 @@ func From(kind *Kind, cells [][]string) *Table {
 	if len(rows) == 0 {
 		return nil
 	}
-	t := kind.header(rows[0])
-	if t == nil || t.read(rows) != nil {
+	t := kind.parseHeader(rows[0])
+	if t == nil || t.readRows(rows) != nil {
 		return nil
 	}
 	return t
 }
 
-// read reads the rows below the header, which is the first row.
-func (t *Table) read(rows []Row) error {
+// readRows reads the rows below the header, which is the first row.
+func (t *Table) readRows(rows []Row) error {
 	header := rows[0]
 	for i, name := range t.Header {
 		first := slices.IndexFunc(t.Header, func(h string) bool { return Fold(h) == Fold(name) })
-		if first < i && t.uses(first) {
+		if first < i && t.usesColumn(first) {
 			return i18n.Errorf("line %d: the column %q appears twice", "第 %d 行：列 %q 出现了两次", header.Line, name)
 		}
 	}
 	for _, r := range rows[1:] {
 		repeatsHeader := len(r.Cells) > 1 && slices.Equal(r.Cells, header.Cells) // as in joined files
-		if r.blank() || r.total() || repeatsHeader {
+		if r.isBlank() || r.isTotal() || repeatsHeader {
 			continue
 		}
 		if n := len(t.Header); len(r.Cells) > n {
-			if !(Row{Cells: r.Cells[n:]}).blank() {
+			if !(Row{Cells: r.Cells[n:]}).isBlank() {
 				return i18n.Errorf(
 					"line %d has %d cells, but there are %d columns. Put a text that contains the separator in quotation marks",
 					"第 %d 行有 %d 个单元格，而列只有 %d 个。请给含有分隔符的文本加上引号", r.Line, len(r.Cells), n)
@@ -245,19 +245,19 @@ func (t *Table) read(rows []Row) error {
 	return nil
 }
 
-// blank reports whether a row has neither letters nor digits, apart from lookups that found nothing. It can be
+// isBlank reports whether a row has neither letters nor digits, apart from lookups that found nothing. It can be
 // a line below the header.
-func (r Row) blank() bool {
-	return !slices.ContainsFunc(r.Cells, func(c string) bool { return Fold(c) != "" && !slices.Contains(notFound, c) })
+func (r Row) isBlank() bool {
+	return !slices.ContainsFunc(r.Cells, func(c string) bool { return Fold(c) != "" && !slices.Contains(failedLookups, c) })
 }
 
-var totals = []string{"total", "totals", "grandtotal", "sum", "average", "mean", "count", "summe", "gesamt",
+var totalTitles = []string{"total", "totals", "grandtotal", "sum", "average", "mean", "count", "summe", "gesamt",
 	"合计", "总计", "平均", "平均分"}
 
-// total reports whether a row adds up the rows above: after its title, it has only numbers.
-func (r Row) total() bool {
+// isTotal reports whether a row adds up the rows above: after its title, it has only numbers.
+func (r Row) isTotal() bool {
 	i := slices.IndexFunc(r.Cells, func(c string) bool { return Clean(c) != "" })
-	titled := i >= 0 && len(r.Cells) > 1 && slices.Contains(totals, Fold(r.Cells[i]))
+	titled := i >= 0 && len(r.Cells) > 1 && slices.Contains(totalTitles, Fold(r.Cells[i]))
 	isText := func(c string) bool {
 		_, isNumber := Number(c)
 		formulaOrRemark := strings.HasPrefix(c, "=") || strings.HasPrefix(c, "(")
@@ -266,8 +266,8 @@ func (r Row) total() bool {
 	return titled && !slices.ContainsFunc(r.Cells[i+1:], isText)
 }
 
-// records returns at most the first n rows, without those that can't be parsed.
-func records(text string, separator rune, n int) []Row {
+// firstRows returns at most the first n rows, without those that can't be parsed.
+func firstRows(text string, separator rune, n int) []Row {
 	rows, _ := parse(text, separator, n) // the error appears when the table is read
 	return rows
 }
@@ -276,8 +276,8 @@ func records(text string, separator rune, n int) []Row {
 // closed would hide the students after it, so it is an error.
 func parse(text string, separator rune, n int) ([]Row, error) {
 	rows, err := parseAll(text, separator, n, false)
-	var wrong *csv.ParseError
-	if !errors.As(err, &wrong) {
+	var parseErr *csv.ParseError
+	if !errors.As(err, &parseErr) {
 		return rows, err
 	}
 	rows, err = parseAll(text, separator, n, true)

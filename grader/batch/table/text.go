@@ -57,10 +57,10 @@ func decode(b []byte) ([]byte, string, error) {
 	n := 0
 	for line := range bytes.Lines(bytes.ReplaceAll(b, []byte("\r"), []byte("\n"))) {
 		n++
-		if err := western(line); err != nil {
+		if err := checkWestern(line); err != nil {
 			return nil, "", i18n.Errorf(
 				"line %d: %q is not in UTF-8, and the encoding can't be detected. Save the file as UTF-8; in Excel, as \"CSV UTF-8\"",
-				"第 %d 行：%q 不是 UTF-8，也无法识别编码。请把文件另存为 UTF-8；在 Excel 里选择“CSV UTF-8”", n, sample(line))
+				"第 %d 行：%q 不是 UTF-8，也无法识别编码。请把文件另存为 UTF-8；在 Excel 里选择“CSV UTF-8”", n, firstNonASCIIWord(line))
 		}
 	}
 	out, err := charmap.Windows1252.NewDecoder().Bytes(b)
@@ -95,19 +95,19 @@ func startsGB18030(lead, trail byte) bool {
 	return validLead && validTrail
 }
 
-// western returns an error if a line in Windows-1252 has characters that no Western European text has:
+// checkWestern returns an error if a line in Windows-1252 has characters that no Western European text has:
 // signs inside words, or more than two accented letters in a row. The letters ð, ý and þ are errors, too, because they
 // would be ğ, ı and ş in a Turkish file.
-func western(line []byte) error {
-	row := 0
+func checkWestern(line []byte) error {
+	accented := 0
 	for _, c := range line {
 		r := charmap.Windows1252.DecodeByte(c)
 		switch {
 		case c < 0x80:
-			row = 0
+			accented = 0
 		case unicode.IsLetter(r) && !strings.ContainsRune("ÐÝÞðýþ", r):
-			row++
-			if row > 2 {
+			accented++
+			if accented > 2 {
 				return errEncoding
 			}
 		case !strings.ContainsRune("\u00a0‘’“”–—…€«»¿¡§°·´", r):
@@ -117,8 +117,8 @@ func western(line []byte) error {
 	return nil
 }
 
-// sample returns the first word of a line that is not ASCII.
-func sample(line []byte) []byte {
+// firstNonASCIIWord returns the first word of a line that is not ASCII.
+func firstNonASCIIWord(line []byte) []byte {
 	for _, word := range bytes.FieldsFunc(line, func(r rune) bool { return strings.ContainsRune(" ,;\t\"\n", r) }) {
 		if bytes.ContainsFunc(word, func(r rune) bool { return r >= 0x80 }) {
 			return word

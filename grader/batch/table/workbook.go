@@ -31,7 +31,7 @@ func readWorkbook(b []byte, kinds []*Kind) (*Table, error) {
 
 	var found *Table
 	var foundIn string
-	var first error
+	var firstErr error
 	var others []string
 	for _, name := range f.GetSheetList() {
 		if visible, err := f.GetSheetVisible(name); err != nil || !visible {
@@ -42,10 +42,10 @@ func readWorkbook(b []byte, kinds []*Kind) (*Table, error) {
 		if err != nil {
 			return nil, errWorkbook(err)
 		}
-		switch t, err := s.table(kinds); {
+		switch t, err := s.findTable(kinds); {
 		case t == nil:
-			first = cmp.Or(first, err)
-			if !s.empty() {
+			firstErr = cmp.Or(firstErr, err)
+			if !s.isEmpty() {
 				others = append(others, strconv.Quote(name))
 			}
 		case err != nil:
@@ -58,7 +58,7 @@ func readWorkbook(b []byte, kinds []*Kind) (*Table, error) {
 		}
 	}
 	if found == nil {
-		return nil, cmp.Or(first, errWorkbook(errors.New("no sheets")))
+		return nil, cmp.Or(firstErr, errWorkbook(errors.New("no sheets")))
 	}
 	if others != nil {
 		found.Notes = append(found.Notes, i18n.Sprintf("sheets not used: %s", "没有使用的工作表：%s", strings.Join(others, ", ")))

@@ -28,32 +28,32 @@ type ResourceUsage struct {
 
 // Self limits this process and those that it starts. The limits can't be removed.
 func Self(lim Limits) error {
-	watchdog(lim)
+	startWatchdog(lim)
 	return confine(lim)
 }
 
 // Died finds out why a process ended from what it left behind.
-func Died(err error, timeout bool, state *os.ProcessState, said string, lim Limits) (verdict.Verdict, i18n.Text) {
+func Died(err error, timeout bool, state *os.ProcessState, stderr string, lim Limits) (verdict.Verdict, i18n.Text) {
 	switch {
 	case timeout:
 		return verdict.TooSlow, i18n.Sprintf("grading took more than %d s, the limit", "评分超过 %d 秒的上限", lim.Time)
-	case overCPU(state, lim) || strings.HasPrefix(said, saysNoTime):
+	case overCPU(state, lim) || strings.HasPrefix(stderr, outOfCPUMessage):
 		return verdict.TooSlow, i18n.Sprintf(
 			"grading used more than %d s of CPU time, the limit",
 			"评分占用的 CPU 时间超过 %d 秒的上限", lim.CPU)
-	case strings.Contains(said, "out of memory") || strings.Contains(said, "cannot allocate memory"):
+	case strings.Contains(stderr, "out of memory") || strings.Contains(stderr, "cannot allocate memory"):
 		return verdict.OutOfSpace, i18n.Sprintf(
 			"grading used more than %d MiB of memory, the limit",
 			"评分占用的内存超过 %d MiB 的上限", lim.Memory>>20)
-	case strings.HasPrefix(said, "panic: ") || strings.HasPrefix(said, "fatal error: ") || strings.Contains(said, "\ngoroutine "):
-		first, _, _ := strings.Cut(said, "\n")
+	case strings.HasPrefix(stderr, "panic: ") || strings.HasPrefix(stderr, "fatal error: ") || strings.Contains(stderr, "\ngoroutine "):
+		first, _, _ := strings.Cut(stderr, "\n")
 		return verdict.Crashed, i18n.Sprintf("the grading process crashed: %s", "评分进程崩溃：%s", first)
 	case signalled(state):
 		return verdict.Crashed, i18n.Sprintf("the grading process was killed: %s", "评分进程被终止：%s", state.String())
 	}
-	said = strings.TrimSpace(said)
-	if said != "" {
-		return verdict.Ungraded, i18n.Verbatim(said)
+	stderr = strings.TrimSpace(stderr)
+	if stderr != "" {
+		return verdict.Ungraded, i18n.Verbatim(stderr)
 	}
 	return verdict.Ungraded, i18n.Sprintf("the grading process failed: %v", "评分进程失败：%v", err)
 }

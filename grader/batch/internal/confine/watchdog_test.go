@@ -25,8 +25,8 @@ func TestWatchdog(t *testing.T) {
 		{"both", []int64{0, 0}, []int64{0, 1 << 62}, 2, verdict.TooSlow},
 	} {
 		looks := 0
-		meter := func(says []int64, counts bool) func() int64 {
-			if says == nil {
+		meter := func(readings []int64, counts bool) func() int64 {
+			if readings == nil {
 				return nil
 			}
 			at := -1
@@ -35,26 +35,26 @@ func TestWatchdog(t *testing.T) {
 				if counts {
 					looks++
 				}
-				return says[at]
+				return readings[at]
 			}
 		}
-		said := ""
-		watch(lim, 0, meter(c.memory, true), meter(c.cpu, c.memory == nil), func(word string) { said = word })
-		got, reason := Died(os.ErrProcessDone, false, nil, said, lim)
+		stderr := ""
+		watch(lim, 0, meter(c.memory, true), meter(c.cpu, c.memory == nil), func(message string) { stderr = message })
+		got, reason := Died(os.ErrProcessDone, false, nil, stderr, lim)
 		if got != c.want || looks != c.looks || !strings.Contains(reason.En, "the limit") {
-			t.Errorf("%s: after %d looks %q: %s, %s; expected %s after %d", c.name, looks, said, got, reason, c.want, c.looks)
+			t.Errorf("%s: after %d looks %q: %s, %s; expected %s after %d", c.name, looks, stderr, got, reason, c.want, c.looks)
 		}
 	}
 	// The real meter sees what this process takes.
 	debug.FreeOSMemory() // else it would take what the tests before have left
-	before := held()
+	before := memoryUsed()
 	b := make([]byte, 64<<20)
 	for i := range b {
 		b[i] = 1
 	}
 	ended := make(chan string, 1)
-	watch(Limits{Memory: before + 32<<20}, time.Millisecond, held, nil, func(word string) { ended <- word })
-	if word := <-ended; !strings.HasPrefix(word, saysNoMemory) || b[len(b)-1] != 1 {
-		t.Errorf("it said %q", word)
+	watch(Limits{Memory: before + 32<<20}, time.Millisecond, memoryUsed, nil, func(message string) { ended <- message })
+	if message := <-ended; !strings.HasPrefix(message, outOfMemoryMessage) || b[len(b)-1] != 1 {
+		t.Errorf("it said %q", message)
 	}
 }

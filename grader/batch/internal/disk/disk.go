@@ -13,7 +13,7 @@ import (
 
 // Write writes a file completely or not at all, unless it already has these contents.
 func Write(name string, b []byte) error {
-	if has(name, b) {
+	if hasContents(name, b) {
 		return nil
 	}
 	return Create(name, func(w io.Writer) error {
@@ -64,8 +64,8 @@ func Remove(name string) error {
 	return nil
 }
 
-// has reports whether a file has the contents b.
-func has(name string, b []byte) bool {
+// hasContents reports whether a file has the contents b.
+func hasContents(name string, b []byte) bool {
 	f, err := os.Open(name)
 	if err != nil {
 		return false

@@ -55,7 +55,7 @@ func copyHistory(to string, fsys fs.FS, git string) error {
 		return err
 	}
 
-	limit := &bounded{left: MaxUnpacked}
+	limit := &boundedReader{remaining: MaxUnpacked}
 	entries := 0
 	return fs.WalkDir(fsys, git, func(p string, e fs.DirEntry, err error) error {
 		entries++
@@ -97,7 +97,7 @@ func LastChange(ctx context.Context, repo, commit, sub string) time.Time {
 	if err != nil {
 		return time.Time{}
 	}
-	defer list.end()
+	defer list.stop()
 
 	var seconds uint32 // so that a forged date can't exceed the years that JSON can store
 	if _, err := fmt.Fscan(list.out, &seconds); err != nil {

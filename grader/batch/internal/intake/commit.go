@@ -38,12 +38,12 @@ func ReadCommit(ctx context.Context, repo, commit, sub string) (*Files, error) {
 	if err != nil {
 		return nil, err
 	}
-	defer list.end()
+	defer list.stop()
 	objects, err := startGit(ctx, dir, "cat-file", "--batch")
 	if err != nil {
 		return nil, err
 	}
-	defer objects.end()
+	defer objects.stop()
 	t := newImporter()
 	left := int64(MaxUnpacked)
 	for {
@@ -52,16 +52,16 @@ func ReadCommit(ctx context.Context, repo, commit, sub string) (*Files, error) {
 			break
 		}
 		if err == nil {
-			err = objects.take(t, strings.TrimSuffix(line, "\x00"), &left)
+			err = objects.importFile(t, strings.TrimSuffix(line, "\x00"), &left)
 		}
 		if err != nil {
 			return nil, err
 		}
 	}
 	if err := list.cmd.Wait(); err != nil {
-		return nil, fmt.Errorf("git cannot read commit %s of %s: %s", commit, repo, strings.TrimSpace(list.errs.String()))
+		return nil, fmt.Errorf("git cannot read commit %s of %s: %s", commit, repo, strings.TrimSpace(list.stderr.String()))
 	}
-	return t.done()
+	return t.finish()
 }
 
 // gitDir finds the repository in a folder. The folder can also be the repository itself. It
@@ -73,7 +73,7 @@ func gitDir(repo string) (string, error) {
 	}
 	git := filepath.Join(dir, ".git")
 	if info, err := os.Lstat(git); err == nil && !info.IsDir() {
-		return "", leadsElsewhere(".git")
+		return "", errExternalRepository(".git")
 	} else if err == nil {
 		dir = git
 	}
@@ -84,19 +84,19 @@ func gitDir(repo string) (string, error) {
 	}
 	for _, name := range []string{"HEAD", "objects", "refs", "packed-refs"} {
 		if info, err := os.Lstat(filepath.Join(dir, name)); err == nil && info.Mode()&fs.ModeSymlink != 0 {
-			return "", leadsElsewhere(name)
+			return "", errExternalRepository(name)
 		}
 	}
 	for _, name := range []string{"commondir", "objects/info/alternates"} {
 		if _, err := os.Lstat(filepath.Join(dir, filepath.FromSlash(name))); err == nil {
-			return "", leadsElsewhere(name)
+			return "", errExternalRepository(name)
 		}
 	}
 	return dir, nil
 }
 
-func leadsElsewhere(name string) *verdict.Rejection {
-	return unreadable(i18n.New(
+func errExternalRepository(name string) *verdict.Rejection {
+	return errUnreadable(i18n.New(
 		"Submit a complete clone (git clone --no-hardlinks), not a worktree or a shared clone.",
 		"请提交完整的克隆（git clone --no-hardlinks），不要用 worktree 或 --shared。"), i18n.Sprintf(
 		"its git repository depends on another one: %s",
@@ -105,10 +105,10 @@ func leadsElsewhere(name string) *verdict.Rejection {
 
 // gitCommand is a running git command.
 type gitCommand struct {
-	cmd  *exec.Cmd
-	in   io.WriteCloser
-	out  *bufio.Reader
-	errs bytes.Buffer
+	cmd    *exec.Cmd
+	in     io.WriteCloser
+	out    *bufio.Reader
+	stderr bytes.Buffer
 }
 
 func startGit(ctx context.Context, dir string, args ...string) (*gitCommand, error) {
@@ -124,7 +124,7 @@ func startGit(ctx context.Context, dir string, args ...string) (*gitCommand, err
 			g.cmd.Env = append(g.cmd.Env, name+"="+v)
 		}
 	}
-	g.cmd.Stderr = &g.errs
+	g.cmd.Stderr = &g.stderr
 	out, err := g.cmd.StdoutPipe()
 	if err == nil {
 		g.in, err = g.cmd.StdinPipe()
@@ -139,21 +139,21 @@ func startGit(ctx context.Context, dir string, args ...string) (*gitCommand, err
 	return g, nil
 }
 
-// end stops the command if it is still running.
-func (g *gitCommand) end() {
+// stop stops the command if it is still running.
+func (g *gitCommand) stop() {
 	g.cmd.Process.Kill() // it may have ended by itself
 	g.cmd.Wait()
 }
 
-// take reads the file in a line of ls-tree, "MODE TYPE OBJECT\tNAME". g prints the object, and
+// importFile reads the file in a line of ls-tree, "MODE TYPE OBJECT\tNAME". g prints the object, and
 // left is how many bytes it may still print.
-func (g *gitCommand) take(t *importer, line string, left *int64) error {
+func (g *gitCommand) importFile(t *importer, line string, left *int64) error {
 	what, name, _ := strings.Cut(line, "\t")
 	words := strings.Fields(what)
 	if len(words) != 3 {
 		return fmt.Errorf("expected \"MODE TYPE OBJECT\" of git ls-tree, found %q", what)
 	}
-	name, wanted, err := t.name(name)
+	name, wanted, err := t.checkName(name)
 	if err != nil || !wanted {
 		return err
 	}
@@ -171,14 +171,14 @@ func (g *gitCommand) take(t *importer, line string, left *int64) error {
 	var size int64
 	head, err := g.out.ReadString('\n')
 	if err != nil {
-		return fmt.Errorf("git cat-file: %w: %s", err, strings.TrimSpace(g.errs.String()))
+		return fmt.Errorf("git cat-file: %w: %s", err, strings.TrimSpace(g.stderr.String()))
 	}
 	if _, err := fmt.Sscan(head, &object, &kind, &size); err != nil || kind != "blob" || size < 0 {
-		return unreadable(handIn, i18n.Sprintf("%s is not in its git repository", "它的 git 仓库里没有 %s", shown(name)))
+		return errUnreadable(adviceResubmit, i18n.Sprintf("%s is not in its git repository", "它的 git 仓库里没有 %s", quoteName(name)))
 	}
 	*left -= size
 	if *left < 0 {
-		return tooBig(onlyServer, i18n.Sprintf(
+		return errTooBig(adviceOnlyServer, i18n.Sprintf(
 			"it unpacks to more than %d bytes, the limit",
 			"解压后超过上限 %d 字节", int64(MaxUnpacked)))
 	}
@@ -192,7 +192,7 @@ func (g *gitCommand) take(t *importer, line string, left *int64) error {
 		if err != nil {
 			return err
 		}
-	} else if err := t.regular(name, data); err != nil {
+	} else if err := t.addRegular(name, data); err != nil {
 		return err
 	}
 	_, err = io.Copy(io.Discard, io.MultiReader(data, io.LimitReader(g.out, 1))) // and the line's end

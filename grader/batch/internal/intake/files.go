@@ -46,52 +46,52 @@ const (
 	maxArchives = 3         // archives in archives
 )
 
-func unreadable(advice, reason i18n.Text) *verdict.Rejection {
+func errUnreadable(advice, reason i18n.Text) *verdict.Rejection {
 	return &verdict.Rejection{Verdict: verdict.Unreadable, Reason: reason, Advice: advice}
 }
 
-func tooBig(advice, reason i18n.Text) *verdict.Rejection {
+func errTooBig(advice, reason i18n.Text) *verdict.Rejection {
 	return &verdict.Rejection{Verdict: verdict.TooBig, Reason: reason, Advice: advice}
 }
 
-func archiveTooBig(size int64) *verdict.Rejection {
-	return tooBig(onlyServer, i18n.Sprintf(
+func errArchiveTooBig(size int64) *verdict.Rejection {
+	return errTooBig(adviceOnlyServer, i18n.Sprintf(
 		"the archive has %d bytes; the limit is %d",
 		"压缩包有 %d 字节；上限为 %d", size, int64(MaxArchive)))
 }
 
 var (
-	handIn = i18n.New(
+	adviceResubmit = i18n.New(
 		"Submit the folder with your Go files again, as a plain zip or tar.gz.",
 		"请把装有 Go 文件的文件夹重新打包成普通的 zip 或 tar.gz，再提交一次。")
-	onlyServer = i18n.New(
+	adviceOnlyServer = i18n.New(
 		"Submit only your server, without generated files.",
 		"请只提交你的服务器，去掉生成的文件。")
 )
 
 // importer collects the files of one submission.
 type importer struct {
-	files Files
-	seen  int // names so far, including unwanted ones; see MaxEntries
-	// inner are archives in the submission. They matter only if there are no Go files.
-	inner  map[string][]byte
-	large  int64  // bytes of inner archives if they exceed the limit
-	packed int64  // bytes of inner archives so far
-	left   int64  // bytes that tar archives may still unpack to
-	depth  int    // archives around the one that is being unpacked
-	prefix string // the folder for the files of that archive
+	files     Files
+	nameCount int // names so far, including unwanted ones; see MaxEntries
+	// innerArchives are archives in the submission. They matter only if there are no Go files.
+	innerArchives map[string][]byte
+	oversizeBytes int64  // bytes of inner archives if they exceed the limit
+	innerBytes    int64  // bytes of inner archives so far
+	tarBudget     int64  // bytes that tar archives may still unpack to
+	depth         int    // archives around the one that is being unpacked
+	prefix        string // the folder for the files of that archive
 }
 
 func newImporter() *importer {
-	return &importer{files: Files{entries: make(map[string]entry)}, inner: make(map[string][]byte), left: MaxUnpacked}
+	return &importer{files: Files{entries: make(map[string]entry)}, innerArchives: make(map[string][]byte), tarBudget: MaxUnpacked}
 }
 
-// name checks the name of an archive's entry and reports whether the entry matters. Files that
+// checkName checks the name of an archive's entry and reports whether the entry matters. Files that
 // start with a dot and other people's packages don't, because a build never reads them.
-func (t *importer) name(name string) (clean string, wanted bool, err error) {
-	t.seen++
-	if t.seen > MaxEntries {
-		return "", false, tooBig(onlyServer, i18n.Sprintf(
+func (t *importer) checkName(name string) (clean string, wanted bool, err error) {
+	t.nameCount++
+	if t.nameCount > MaxEntries {
+		return "", false, errTooBig(adviceOnlyServer, i18n.Sprintf(
 			"it contains more than %d files and folders, the limit",
 			"文件和文件夹超过 %d 个的上限", MaxEntries))
 	}
@@ -104,19 +104,19 @@ func (t *importer) name(name string) (clean string, wanted bool, err error) {
 	case clean == "" || clean == ".":
 		return "", false, nil
 	case len(full) > maxName || strings.Count(full, "/") >= maxDepth:
-		return "", false, unreadable(handIn, i18n.Sprintf(
+		return "", false, errUnreadable(adviceResubmit, i18n.Sprintf(
 			"the name %s is longer than %d bytes or deeper than %d folders",
-			"名字 %s 长于 %d 字节，或深于 %d 层文件夹", shown(clean), maxName, maxDepth))
+			"名字 %s 长于 %d 字节，或深于 %d 层文件夹", quoteName(clean), maxName, maxDepth))
 	case !utf8.ValidString(clean) || strings.ContainsFunc(clean, func(r rune) bool { return r < ' ' || r == 0x7f }):
-		return "", false, unreadable(handIn, i18n.Sprintf(
+		return "", false, errUnreadable(adviceResubmit, i18n.Sprintf(
 			"the name %s contains control characters or is not valid UTF-8",
-			"名字 %s 含有控制字符，或不是有效的 UTF-8", shown(clean)))
+			"名字 %s 含有控制字符，或不是有效的 UTF-8", quoteName(clean)))
 	case hasDrive(clean):
-		return "", false, unreadable(handIn, i18n.Sprintf("the name %s has a drive letter", "名字 %s 含有盘符", shown(clean)))
+		return "", false, errUnreadable(adviceResubmit, i18n.Sprintf("the name %s has a drive letter", "名字 %s 含有盘符", quoteName(clean)))
 	case !fs.ValidPath(clean):
-		return "", false, unreadable(handIn, i18n.Sprintf(
+		return "", false, errUnreadable(adviceResubmit, i18n.Sprintf(
 			"the name %s points outside of the submission",
-			"名字 %s 指向提交内容之外", shown(name)))
+			"名字 %s 指向提交内容之外", quoteName(name)))
 	}
 	if strings.HasSuffix(name, `\`) { // a folder, even if the archive doesn't mark it as one
 		return clean, false, nil
@@ -135,8 +135,8 @@ func withSlashes(name string) string { return strings.ReplaceAll(name, `\`, "/")
 
 func hasDrive(name string) bool { return len(name) > 1 && name[1] == ':' }
 
-// shown returns an untrusted name on one line, shortened if necessary.
-func shown(name string) string {
+// quoteName returns an untrusted name on one line, shortened if necessary.
+func quoteName(name string) string {
 	if len(name) > 100 {
 		name = name[:100] + "…"
 	}
@@ -146,8 +146,8 @@ func shown(name string) string {
 // IsSource reports whether a build may read the contents of a file.
 func IsSource(name string) bool { return path.Ext(name) == ".go" || path.Base(name) == "go.mod" }
 
-// read reports whether the contents of a file are needed.
-func (t *importer) read(name string) bool {
+// needsContents reports whether the contents of a file are needed.
+func (t *importer) needsContents(name string) bool {
 	mayUnpack := ArchiveKind(name) != "" && t.depth < maxArchives
 	return IsSource(name) || mayUnpack
 }
@@ -156,11 +156,11 @@ func (t *importer) read(name string) bool {
 // means.
 func (t *importer) add(name string, e entry) error {
 	if _, twice := t.files.entries[name]; twice {
-		return unreadable(handIn, i18n.Sprintf("it contains two files named %s", "其中有两个名为 %s 的文件", shown(name)))
+		return errUnreadable(adviceResubmit, i18n.Sprintf("it contains two files named %s", "其中有两个名为 %s 的文件", quoteName(name)))
 	}
 	t.files.size += int64(len(e.data))
 	if t.files.size > maxKept {
-		return tooBig(i18n.New(
+		return errTooBig(i18n.New(
 			"Remove generated code.",
 			"请去掉生成的代码。"), i18n.Sprintf(
 			"its Go files have more than %d bytes, the limit",
@@ -170,16 +170,16 @@ func (t *importer) add(name string, e entry) error {
 	return nil
 }
 
-// regular adds a regular file. It may read more from r than it keeps.
-func (t *importer) regular(name string, r io.Reader) error {
+// addRegular adds a regular file. It may read more from r than it keeps.
+func (t *importer) addRegular(name string, r io.Reader) error {
 	switch {
-	case !t.read(name):
+	case !t.needsContents(name):
 		return t.add(name, entry{})
 	case !IsSource(name):
-		limit := MaxArchive - t.packed
+		limit := MaxArchive - t.innerBytes
 		b, err := io.ReadAll(io.LimitReader(r, limit+1))
 		if err != nil {
-			return unreadable(handIn, i18n.Sprintf("%s can't be read: %v", "%s 无法读取：%v", shown(name), err))
+			return errUnreadable(adviceResubmit, i18n.Sprintf("%s can't be read: %v", "%s 无法读取：%v", quoteName(name), err))
 		}
 		if size := int64(len(b)); size > limit {
 			if f, ok := r.(fs.File); ok {
@@ -187,16 +187,16 @@ func (t *importer) regular(name string, r io.Reader) error {
 					size = info.Size()
 				}
 			}
-			t.large = max(t.large, t.packed+size)
+			t.oversizeBytes = max(t.oversizeBytes, t.innerBytes+size)
 		} else if len(b) > 0 { // Zip keeps the names of archives, but not their contents
-			t.inner[name] = b
-			t.packed += int64(len(b))
+			t.innerArchives[name] = b
+			t.innerBytes += int64(len(b))
 		}
 		return t.add(name, entry{})
 	}
 	b, err := io.ReadAll(io.LimitReader(r, maxFile))
 	if err != nil {
-		return unreadable(handIn, i18n.Sprintf("%s can't be read: %v", "%s 无法读取：%v", shown(name), err))
+		return errUnreadable(adviceResubmit, i18n.Sprintf("%s can't be read: %v", "%s 无法读取：%v", quoteName(name), err))
 	}
 	return t.add(name, entry{data: b})
 }
@@ -209,11 +209,11 @@ func (t *importer) unpackInner() error {
 				return nil
 			}
 		}
-		if t.large > 0 {
-			return archiveTooBig(t.large)
+		if t.oversizeBytes > 0 {
+			return errArchiveTooBig(t.oversizeBytes)
 		}
-		inner := t.inner
-		t.inner = make(map[string][]byte)
+		inner := t.innerArchives
+		t.innerArchives = make(map[string][]byte)
 		for _, name := range slices.Sorted(maps.Keys(inner)) {
 			delete(t.files.entries, name)
 			t.prefix = name
@@ -227,17 +227,17 @@ func (t *importer) unpackInner() error {
 	}
 	for _, name := range t.files.names() {
 		if slices.Contains([]string{".rar", ".7z", ".xz", ".txz", ".bz2", ".zst"}, strings.ToLower(path.Ext(name))) {
-			return unreadable(handIn, i18n.Sprintf(
+			return errUnreadable(adviceResubmit, i18n.Sprintf(
 				"%s can't be opened: grade reads zip, tar and tar.gz",
-				"无法打开 %s：grade 只能读取 zip、tar 和 tar.gz", shown(name)))
+				"无法打开 %s：grade 只能读取 zip、tar 和 tar.gz", quoteName(name)))
 		}
 	}
 	return nil
 }
 
-// done opens archives in the submission, checks that no name is both a file and a folder, and
+// finish opens archives in the submission, checks that no name is both a file and a folder, and
 // computes the hash.
-func (t *importer) done() (*Files, error) {
+func (t *importer) finish() (*Files, error) {
 	if err := t.unpackInner(); err != nil {
 		return nil, err
 	}
@@ -245,9 +245,9 @@ func (t *importer) done() (*Files, error) {
 	for _, name := range f.names() {
 		for dir := path.Dir(name); dir != "."; dir = path.Dir(dir) {
 			if _, file := f.entries[dir]; file {
-				return nil, unreadable(handIn, i18n.Sprintf(
+				return nil, errUnreadable(adviceResubmit, i18n.Sprintf(
 					"%s is both a file and a folder",
-					"%s 既是文件又是文件夹", shown(dir)))
+					"%s 既是文件又是文件夹", quoteName(dir)))
 			}
 		}
 	}

@@ -40,18 +40,18 @@ func ReadSubmission(name string) (*Files, error) {
 		return nil, err
 	}
 	if info.IsDir() {
-		return takeFolder(name)
+		return readFolder(name)
 	}
 	kind := ArchiveKind(name)
 	switch {
 	case !info.Mode().IsRegular():
-		return nil, unreadable(handIn, i18n.New("it is neither a folder nor a file", "它既不是文件夹也不是文件"))
+		return nil, errUnreadable(adviceResubmit, i18n.New("it is neither a folder nor a file", "它既不是文件夹也不是文件"))
 	case kind == "":
-		return nil, unreadable(handIn, i18n.New(
+		return nil, errUnreadable(adviceResubmit, i18n.New(
 			"it is neither a folder nor a zip, tar or tar.gz",
 			"它既不是文件夹，也不是 zip、tar 或 tar.gz"))
 	case info.Size() > MaxArchive:
-		return nil, archiveTooBig(info.Size())
+		return nil, errArchiveTooBig(info.Size())
 	}
 	f, err := os.Open(name)
 	if err != nil {
@@ -71,7 +71,7 @@ func Unpack(kind string, b []byte) (*Files, error) {
 	if err := t.unpack(kind, b); err != nil {
 		return nil, err
 	}
-	return t.done()
+	return t.finish()
 }
 
 // unpack adds the files in an archive.
@@ -80,38 +80,38 @@ func (t *importer) unpack(kind string, b []byte) (err error) {
 	// continue.
 	defer func() {
 		if r := recover(); r != nil {
-			err = unreadable(handIn, i18n.Sprintf("it can't be unpacked: %v", "无法解压：%v", r))
+			err = errUnreadable(adviceResubmit, i18n.Sprintf("it can't be unpacked: %v", "无法解压：%v", r))
 		}
 	}()
 	if kind == "zip" {
-		return t.zip(b)
+		return t.addZip(b)
 	}
 	var r io.Reader = bytes.NewReader(b)
 	if kind == "tar.gz" {
 		z, err := gzip.NewReader(r)
 		if err != nil {
-			return unreadable(handIn, i18n.Sprintf("it is not a tar.gz: %v", "它不是 tar.gz：%v", err))
+			return errUnreadable(adviceResubmit, i18n.Sprintf("it is not a tar.gz: %v", "它不是 tar.gz：%v", err))
 		}
 		r = z
 	}
-	return t.tar(r)
+	return t.addTar(r)
 }
 
-func takeFolder(name string) (*Files, error) {
+func readFolder(name string) (*Files, error) {
 	root, err := os.OpenRoot(name)
 	if err != nil {
 		return nil, err
 	}
 	defer root.Close()
 	t := newImporter()
-	if err := t.folder(root.FS(), "."); err != nil {
+	if err := t.addFolder(root.FS(), "."); err != nil {
 		return nil, err
 	}
-	return t.done()
+	return t.finish()
 }
 
-// folder adds the files in a folder.
-func (t *importer) folder(fsys fs.FS, dir string) error {
+// addFolder adds the files in a folder.
+func (t *importer) addFolder(fsys fs.FS, dir string) error {
 	return fs.WalkDir(fsys, dir, func(p string, e fs.DirEntry, err error) error {
 		rel := "."
 		if p != dir {
@@ -123,7 +123,7 @@ func (t *importer) folder(fsys fs.FS, dir string) error {
 			}
 			return cannotRead(rel, err)
 		}
-		clean, wanted, err := t.name(rel)
+		clean, wanted, err := t.checkName(rel)
 		switch {
 		case err != nil:
 			return err
@@ -136,7 +136,7 @@ func (t *importer) folder(fsys fs.FS, dir string) error {
 			return t.add(clean, entry{mode: fs.ModeSymlink, data: []byte(target)})
 		case !e.Type().IsRegular():
 			return t.add(clean, entry{mode: fs.ModeNamedPipe})
-		case !t.read(clean):
+		case !t.needsContents(clean):
 			return t.add(clean, entry{})
 		}
 		f, err := fsys.Open(p)
@@ -144,7 +144,7 @@ func (t *importer) folder(fsys fs.FS, dir string) error {
 			return cannotRead(rel, err)
 		}
 		defer f.Close()
-		return t.regular(clean, f)
+		return t.addRegular(clean, f)
 	})
 }
 
@@ -154,7 +154,7 @@ func cannotRead(name string, err error) error {
 	if errors.Is(err, fs.ErrPermission) {
 		return err
 	}
-	return unreadable(handIn, i18n.Sprintf("%s can't be read: %v", "%s 无法读取：%v", shown(name), Cause(err)))
+	return errUnreadable(adviceResubmit, i18n.Sprintf("%s can't be read: %v", "%s 无法读取：%v", quoteName(name), Cause(err)))
 }
 
 // ReadFiles reads a student's files in a download of the class, which is a folder or a zip.
@@ -175,22 +175,22 @@ func ReadFiles(name string, files []lms.File) (*Files, error) {
 		case err != nil:
 			return nil, cannotRead(f.Path, err)
 		case info.IsDir():
-			err = t.folder(fsys, f.Path)
+			err = t.addFolder(fsys, f.Path)
 		default:
 			t.prefix = ""
-			err = t.single(fsys, f)
+			err = t.addFile(fsys, f)
 		}
 		if err != nil {
 			return nil, err
 		}
 	}
 	t.prefix = ""
-	return t.done()
+	return t.finish()
 }
 
-// single adds one file.
-func (t *importer) single(fsys fs.FS, f lms.File) error {
-	name, wanted, err := t.name(path.Base(f.Name))
+// addFile adds one file.
+func (t *importer) addFile(fsys fs.FS, f lms.File) error {
+	name, wanted, err := t.checkName(path.Base(f.Name))
 	if err != nil || !wanted {
 		return err
 	}
@@ -199,7 +199,7 @@ func (t *importer) single(fsys fs.FS, f lms.File) error {
 		return cannotRead(f.Name, err)
 	}
 	defer r.Close()
-	return t.regular(name, r)
+	return t.addRegular(name, r)
 }
 
 // openDownload opens a folder or a zip.
@@ -242,20 +242,20 @@ func Cause(err error) error {
 	return err
 }
 
-// zip adds the files in a zip archive.
-func (t *importer) zip(b []byte) error {
+// addZip adds the files in a zip archive.
+func (t *importer) addZip(b []byte) error {
 	// The reader builds a list of all entries before we can reject any.
 	if bytes.Count(b, []byte("PK\x01\x02")) > 4*MaxEntries {
-		return tooBig(onlyServer, i18n.Sprintf(
+		return errTooBig(adviceOnlyServer, i18n.Sprintf(
 			"it contains more than %d files and folders, the limit",
 			"文件和文件夹超过 %d 个的上限", MaxEntries))
 	}
 	z, err := zip.NewReader(bytes.NewReader(b), int64(len(b)))
 	if err != nil {
-		return unreadable(handIn, i18n.Sprintf("it is not a zip: %v", "它不是 zip：%v", err))
+		return errUnreadable(adviceResubmit, i18n.Sprintf("it is not a zip: %v", "它不是 zip：%v", err))
 	}
 	for _, f := range z.File {
-		name, wanted, err := t.name(f.Name)
+		name, wanted, err := t.checkName(f.Name)
 		if err != nil {
 			return err
 		}
@@ -266,16 +266,16 @@ func (t *importer) zip(b []byte) error {
 		switch {
 		case mode&fs.ModeSymlink == 0 && !mode.IsRegular():
 			err = t.add(name, entry{mode: fs.ModeNamedPipe})
-		case mode.IsRegular() && !t.read(name):
+		case mode.IsRegular() && !t.needsContents(name):
 			err = t.add(name, entry{}) // not unpacked at all
 		default:
 			var r io.ReadCloser
 			r, err = f.Open()
 			if err != nil {
-				return unreadable(handIn, i18n.Sprintf("%s can't be unpacked: %v", "%s 无法解压：%v", shown(name), err))
+				return errUnreadable(adviceResubmit, i18n.Sprintf("%s can't be unpacked: %v", "%s 无法解压：%v", quoteName(name), err))
 			}
 			if mode.IsRegular() {
-				err = t.regular(name, r)
+				err = t.addRegular(name, r)
 			} else {
 				var target []byte
 				target, _ = io.ReadAll(io.LimitReader(r, maxName))
@@ -290,28 +290,28 @@ func (t *importer) zip(b []byte) error {
 	return nil
 }
 
-// bounded fails when more than the limit is read, because a small archive can unpack to any
+// boundedReader fails when more than the limit is read, because a small archive can unpack to any
 // size.
-type bounded struct {
-	r    io.Reader
-	left int64
+type boundedReader struct {
+	r         io.Reader
+	remaining int64
 }
 
 var errUnpacked = errors.New("unpacks to too much")
 
-func (b *bounded) Read(p []byte) (int, error) {
-	if b.left <= 0 {
+func (b *boundedReader) Read(p []byte) (int, error) {
+	if b.remaining <= 0 {
 		return 0, errUnpacked
 	}
-	n, err := b.r.Read(p[:min(int64(len(p)), b.left)])
-	b.left -= int64(n)
+	n, err := b.r.Read(p[:min(int64(len(p)), b.remaining)])
+	b.remaining -= int64(n)
 	return n, err
 }
 
-// tar adds the files in a tar archive.
-func (t *importer) tar(r io.Reader) error {
-	limit := &bounded{r, t.left}
-	defer func() { t.left = limit.left }()
+// addTar adds the files in a tar archive.
+func (t *importer) addTar(r io.Reader) error {
+	limit := &boundedReader{r, t.tarBudget}
+	defer func() { t.tarBudget = limit.remaining }()
 	in := tar.NewReader(limit)
 	for {
 		h, err := in.Next()
@@ -319,17 +319,17 @@ func (t *importer) tar(r io.Reader) error {
 		case err == io.EOF:
 			return nil
 		case errors.Is(err, errUnpacked):
-			return tooBig(onlyServer, i18n.Sprintf(
+			return errTooBig(adviceOnlyServer, i18n.Sprintf(
 				"the archive unpacks to more than %d bytes, the limit",
 				"压缩包解压后超过 %d 字节的上限", int64(MaxUnpacked)))
 		case err != nil:
-			return unreadable(handIn, i18n.Sprintf(
+			return errUnreadable(adviceResubmit, i18n.Sprintf(
 				"it is not a tar archive, or it is incomplete: %v",
 				"它不是 tar 归档，或不完整：%v", err))
 		case h.Typeflag == tar.TypeXGlobalHeader: // git archive writes one
 			continue
 		}
-		name, wanted, err := t.name(h.Name)
+		name, wanted, err := t.checkName(h.Name)
 		if err != nil {
 			return err
 		}
@@ -338,7 +338,7 @@ func (t *importer) tar(r io.Reader) error {
 		}
 		switch h.Typeflag {
 		case tar.TypeReg:
-			err = t.regular(name, in)
+			err = t.addRegular(name, in)
 		case tar.TypeSymlink, tar.TypeLink:
 			err = t.add(name, entry{mode: fs.ModeSymlink, data: []byte(h.Linkname[:min(len(h.Linkname), maxName)])})
 		default:
@@ -347,7 +347,7 @@ func (t *importer) tar(r io.Reader) error {
 		if err != nil {
 			var u *verdict.Rejection
 			if !errors.As(err, &u) {
-				err = unreadable(handIn, i18n.Sprintf("%s can't be unpacked: %v", "%s 无法解压：%v", shown(name), err))
+				err = errUnreadable(adviceResubmit, i18n.Sprintf("%s can't be unpacked: %v", "%s 无法解压：%v", quoteName(name), err))
 			}
 			return err
 		}

@@ -9,16 +9,16 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/lms"
 )
 
-// denied is a folder whose files may not be read.
-type denied struct{}
+// deniedFS is a folder whose files may not be read.
+type deniedFS struct{}
 
-func (denied) Open(name string) (fs.File, error) {
+func (deniedFS) Open(name string) (fs.File, error) {
 	return nil, &fs.PathError{Op: "open", Path: name, Err: fs.ErrPermission}
 }
 
 // Files that the instructor's account may not read cost the student nothing.
 func TestPermissionIsNoRejection(t *testing.T) {
-	err := newImporter().single(denied{}, lms.File{Name: "raft.go", Path: "ada/raft.go"})
+	err := newImporter().addFile(deniedFS{}, lms.File{Name: "raft.go", Path: "ada/raft.go"})
 	if rejection := (*verdict.Rejection)(nil); !errors.Is(err, fs.ErrPermission) || errors.As(err, &rejection) {
 		t.Error(err)
 	}

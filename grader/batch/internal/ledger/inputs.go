@@ -83,15 +83,15 @@ func (f *File) describesCode() bool {
 	return f.Attempts != nil || f.hasTimes() || slices.ContainsFunc(f.Tables, func(t *Table) bool { return t.Grouping != "" })
 }
 
-func (in *Input) file(source string) *File {
+func (in *Input) findFile(source string) *File {
 	if i := slices.IndexFunc(in.Files(), func(f *File) bool { return f.Source == source }); i >= 0 {
 		return in.files[i]
 	}
 	return nil
 }
 
-// downloads returns the contents of the files with code, except class lists.
-func (in *Input) downloads() (all []string) {
+// downloadHashes returns the contents of the files with code, except class lists.
+func (in *Input) downloadHashes() (all []string) {
 	for _, f := range in.Files() {
 		if f.Attempts != nil && !f.IsList() {
 			all = append(all, f.Contents)
@@ -100,8 +100,8 @@ func (in *Input) downloads() (all []string) {
 	return all
 }
 
-// with returns the input with other contents for one of its files, or nil if nothing is left.
-func (in *Input) with(f *File) *Input {
+// replaceFile returns the input with other contents for one of its files, or nil if nothing is left.
+func (in *Input) replaceFile(f *File) *Input {
 	out := *in
 	out.Attempts = replace(in.Attempts, func(a Attempt) bool { return a.Source == f.Source }, f.Attempts)
 	out.Tables = replace(in.Tables, func(t Table) bool { return t.Source == f.Source }, f.Tables)
@@ -169,9 +169,9 @@ func (l Log) Everything() (all Log) {
 
 // resolution is the state of InForce.
 type resolution struct {
-	log       Log            // copies of the facts so far, at their original indexes
-	status    map[Ref]Status // of the files that are not in use
-	corrected bool           // by the last input
+	log               Log            // copies of the facts so far, at their original indexes
+	status            map[Ref]Status // of the files that are not in use
+	lastInputCorrects bool           // by the last input
 }
 
 func (l Log) resolve() *resolution {
@@ -189,8 +189,8 @@ func (l Log) resolve() *resolution {
 			if r.status[Ref{f.id, file.Source}] != Withdrawn {
 				continue
 			}
-			f.LostCode = f.LostCode || file.Attempts != nil
-			f.Input = f.Input.with(&File{Source: file.Source})
+			f.DownloadWithdrawn = f.DownloadWithdrawn || file.Attempts != nil
+			f.Input = f.Input.replaceFile(&File{Source: file.Source})
 			if f.Input == nil {
 				f.dropRestored()
 			}
@@ -203,13 +203,13 @@ func (l Log) resolve() *resolution {
 					newCode = true
 				}
 			}
-			r.corrected = false
+			r.lastInputCorrects = false
 			dated := false
 			for _, file := range f.Input.Files() {
 				// A grade book with known contents is an old export, and not an edited one.
 				newBook := file.isBook() && f.correctsBooks() && !known[file.Contents]
 				correctable := file.IsList() || newBook
-				corrects := correctable && r.correct(&f, file, newCode || f.LostCode, undated)
+				corrects := correctable && r.applyCorrection(&f, file, newCode || f.DownloadWithdrawn, undated)
 				known[file.Contents] = true
 				if !corrects && file.hasTimes() { // the times in a correction belong to earlier code
 					dated = true
@@ -222,22 +222,22 @@ func (l Log) resolve() *resolution {
 	return r
 }
 
-// correct puts a table of the next fact in the place of its earlier version, unless it is about other code
+// applyCorrection puts a table of the next fact in the place of its earlier version, unless it is about other code
 // than that version. Instructors overwrite the same file each week. A new export of a grade book corrects
 // nothing, but one that was edited does. correct reports whether the table was a correction.
-func (r *resolution) correct(next *Entry, list *File, newCode, undated bool) bool {
-	var old *File       // the latest version that the table can replace
-	var places []*Entry // each fact that has this version
-	downloads := next.Input.downloads()
-	found := false // a version that came with one of the downloads
+func (r *resolution) applyCorrection(next *Entry, list *File, newCode, undated bool) bool {
+	var old *File        // the latest version that the table can replace
+	var entries []*Entry // each fact that has this version
+	downloads := next.Input.downloadHashes()
+	sameDownload := false // a version that came with one of the downloads
 	for _, f := range slices.Backward(r.log) {
-		file := f.Input.file(list.Source)
+		file := f.Input.findFile(list.Source)
 		// A merged folder may have used the same path for another list, so its facts correct only each other.
 		sameFolder := len(f.From) >= len(next.From) && slices.Equal(f.From[:len(next.From)], next.From)
 		if file == nil || !sameFolder {
 			continue
 		}
-		theirs := f.Input.downloads()
+		theirs := f.Input.downloadHashes()
 		together := slices.ContainsFunc(theirs, func(d string) bool { return slices.Contains(downloads, d) })
 		otherDownloads := downloads != nil && theirs != nil && !together
 		if otherDownloads && (list.describesCode() || file.describesCode()) {
@@ -245,46 +245,46 @@ func (r *resolution) correct(next *Entry, list *File, newCode, undated bool) boo
 		}
 		old = cmp.Or(old, file)
 		if file.Contents == old.Contents {
-			places = append(places, f)
-			found = found || together
+			entries = append(entries, f)
+			sameDownload = sameDownload || together
 		}
 	}
 	switch {
 	case old == nil || old.Contents == list.Contents:
 		return false
-	case list.isBook() && !backdates(old, list): // a new export
+	case list.isBook() && !hasEarlierTime(old, list): // a new export
 		return false
 	case list.describesCode() || old.describesCode():
-		withOtherDownload := downloads != nil && !found
+		withOtherDownload := downloads != nil && !sameDownload
 		if newCode || withOtherDownload {
 			return false
 		}
-		if undated && postdates(old, list) { // it may be about the code that has no times yet
+		if undated && hasLaterTime(old, list) { // it may be about the code that has no times yet
 			return false
 		}
 	case newCode && isOtherSection(old, list):
 		return false
 	}
-	for _, f := range places {
-		f.Input = f.Input.with(corrected(f.Input.file(list.Source), list, len(r.log)))
+	for _, f := range entries {
+		f.Input = f.Input.replaceFile(markCorrectedRows(f.Input.findFile(list.Source), list, len(r.log)))
 		r.status[Ref{f.id, list.Source}] = Corrected
-		r.corrected = true
+		r.lastInputCorrects = true
 	}
 	return true
 }
 
-// postdates reports whether a table has a time for someone that its old version lacks, or a later one.
-func postdates(old, table *File) bool {
-	before := old.rows()
+// hasLaterTime reports whether a table has a time for someone that its old version lacks, or a later one.
+func hasLaterTime(old, table *File) bool {
+	before := old.rowsByPerson()
 	return slices.ContainsFunc(table.Tables[0].Rows, func(r Row) bool {
 		now, was := r.Submitted, before[r.Key()].Submitted
 		return now.Local > was.Local || now.Time.After(was.Time)
 	})
 }
 
-// backdates reports whether a table has an earlier time for someone than its old version. No export does.
-func backdates(old, table *File) bool {
-	before := old.rows()
+// hasEarlierTime reports whether a table has an earlier time for someone than its old version. No export does.
+func hasEarlierTime(old, table *File) bool {
+	before := old.rowsByPerson()
 	return slices.ContainsFunc(table.Tables[0].Rows, func(r Row) bool {
 		now, was := r.Submitted, before[r.Key()].Submitted
 		earlierLocal := now.Local != "" && now.Local < was.Local // the layout sorts by time
@@ -293,8 +293,8 @@ func backdates(old, table *File) bool {
 	})
 }
 
-// rows returns the rows of a file by Person.Key.
-func (f *File) rows() map[string]Row {
+// rowsByPerson returns the rows of a file by Person.Key.
+func (f *File) rowsByPerson() map[string]Row {
 	all := make(map[string]Row)
 	for _, t := range f.Tables {
 		for _, row := range t.Rows {
@@ -315,15 +315,15 @@ func isOtherSection(old, list *File) bool {
 	})
 }
 
-// corrected returns a copy of a list, in which each time that differs from the old one names the fact.
-func corrected(old, list *File, fact int) *File {
-	before := old.rows()
+// markCorrectedRows returns a copy of a list, in which each time that differs from the old one names the fact.
+func markCorrectedRows(old, list *File, entry int) *File {
+	before := old.rowsByPerson()
 	t := *list.Tables[0]
 	t.Rows = slices.Clone(t.Rows)
 	for i, row := range t.Rows {
-		t.Rows[i].Corrected = fact
+		t.Rows[i].CorrectedBy = entry
 		if was := before[row.Key()]; was.Submitted.Equal(row.Submitted) {
-			t.Rows[i].Corrected = was.Corrected
+			t.Rows[i].CorrectedBy = was.CorrectedBy
 		}
 	}
 	return &File{Source: list.Source, Attempts: list.Attempts, Tables: []*Table{&t}}
@@ -335,7 +335,7 @@ func (l Log) Repeats(in *Input) bool {
 	if in.Files() == nil {
 		return true
 	}
-	return !r.corrected && slices.ContainsFunc(r.log[:len(l)], func(f *Entry) bool {
+	return !r.lastInputCorrects && slices.ContainsFunc(r.log[:len(l)], func(f *Entry) bool {
 		sameFile := func(a, b *File) bool { return a.Source == b.Source && a.Contents == b.Contents }
 		sameHistory := func(a, b Attempt) bool { return a.Committed.Equal(b.Committed) && a.WorkTree == b.WorkTree }
 		return slices.EqualFunc(f.Input.Files(), in.Files(), sameFile) &&

@@ -64,9 +64,9 @@ func Read(dir string) (Log, error) {
 		byID[f.id] = f
 	}
 	for _, f := range files {
-		for id, held := range f.Holds {
+		for id, embedded := range f.Embedded {
 			// A held fact wins over its old file, which an interrupted Save may have left.
-			held.id, byID[id] = id, held
+			embedded.id, byID[id] = id, embedded
 		}
 		needed = append(needed, f.After...)
 	}
@@ -75,7 +75,7 @@ func Read(dir string) (Log, error) {
 			return nil, Missing(filepath.Join(dir, id+".json"))
 		}
 	}
-	return slices.SortedFunc(maps.Values(byID), compare), nil
+	return slices.SortedFunc(maps.Values(byID), compareEntries), nil
 }
 
 // Missing returns the error for a file or folder of facts that is gone.
@@ -92,7 +92,7 @@ func readFiles(dir string) (files Log, err error) {
 	}
 	for _, e := range entries {
 		id, ok := strings.CutSuffix(e.Name(), ".json")
-		if !ok || !isName(id) {
+		if !ok || !isEntryID(id) {
 			continue
 		}
 		name := filepath.Join(dir, e.Name())
@@ -102,7 +102,7 @@ func readFiles(dir string) (files Log, err error) {
 		}
 		f := &Entry{id: id}
 		readable := json.Unmarshal(b, f) == nil && f.Format >= 1 && f.Format <= Format
-		if Hash(b) != id || !holdsFacts(f) {
+		if Hash(b) != id || !hasValidEmbedded(f) {
 			return nil, i18n.Errorf("%s is damaged or was edited. Restore it from a backup", "%s 已损坏或被改动过。请从备份中恢复", name)
 		}
 		if !readable {
@@ -110,30 +110,32 @@ func readFiles(dir string) (files Log, err error) {
 		}
 		files = append(files, f)
 	}
-	slices.SortFunc(files, compare)
+	slices.SortFunc(files, compareEntries)
 	return files, nil
 }
 
-var isName = regexp.MustCompile(`^[0-9a-f]{64}$`).MatchString
+var isEntryID = regexp.MustCompile(`^[0-9a-f]{64}$`).MatchString
 
-func holdsFacts(f *Entry) bool {
-	for id, held := range f.Holds {
-		if held == nil || !isName(id) {
+func hasValidEmbedded(f *Entry) bool {
+	for id, embedded := range f.Embedded {
+		if embedded == nil || !isEntryID(id) {
 			return false
 		}
 	}
 	return true
 }
 
-func compare(a, b *Entry) int { return cmp.Or(a.Received.Compare(b.Received), cmp.Compare(a.id, b.id)) }
+func compareEntries(a, b *Entry) int {
+	return cmp.Or(a.Received.Compare(b.Received), cmp.Compare(a.id, b.id))
+}
 
 // Add returns the log with one more fact, unless that is empty. The fact is the last one even if a clock
 // was wrong.
 func (l Log) Add(f Entry, now time.Time) Log {
-	if f.empty() {
+	if f.isEmpty() {
 		return l
 	}
-	f.Format, f.Received, f.After = Format, now.UTC(), l.latest()
+	f.Format, f.Received, f.After = Format, now.UTC(), l.headIDs()
 	if n := len(l); n > 0 && !f.Received.After(l[n-1].Received) {
 		f.Received = l[n-1].Received.Add(1)
 	}
@@ -142,34 +144,34 @@ func (l Log) Add(f Entry, now time.Time) Log {
 	return append(slices.Clip(l), &f)
 }
 
-// empty reports whether storing the fact would change nothing.
-func (f *Entry) empty() bool {
+// isEmpty reports whether storing the fact would change nothing.
+func (f *Entry) isEmpty() bool {
 	adds := f.Input != nil || f.Course != nil || f.Results != nil
-	return !adds && len(f.Removed)+len(f.Restored)+len(f.Withdrawn)+len(f.Holds) == 0
+	return !adds && len(f.Removed)+len(f.Restored)+len(f.Withdrawn)+len(f.Embedded) == 0
 }
 
-// latest returns the names of the facts that no later one has in After.
-func (l Log) latest() (ids []string) {
-	named := make(map[string]bool)
+// headIDs returns the names of the facts that no later one has in After.
+func (l Log) headIDs() (ids []string) {
+	referenced := make(map[string]bool)
 	for _, f := range slices.Backward(l) {
-		if !named[f.id] {
+		if !referenced[f.id] {
 			ids = append(ids, f.id)
 		}
 		for _, id := range f.After {
-			named[id] = true
+			referenced[id] = true
 		}
 	}
 	return ids
 }
 
 // Hold is like Add for a fact that holds others. They replace the facts with the same names.
-func (l Log) Hold(f Entry, facts Log, now time.Time) Log {
-	f.Holds = make(map[string]*Entry)
-	for _, held := range facts {
-		held.Holds, held.data, f.Holds[held.id] = nil, nil, held
+func (l Log) Hold(f Entry, entries Log, now time.Time) Log {
+	f.Embedded = make(map[string]*Entry)
+	for _, embedded := range entries {
+		embedded.Embedded, embedded.data, f.Embedded[embedded.id] = nil, nil, embedded
 	}
-	all := append(slices.DeleteFunc(slices.Clone(l), func(x *Entry) bool { return f.Holds[x.id] != nil }), facts...)
-	slices.SortFunc(all, compare)
+	all := append(slices.DeleteFunc(slices.Clone(l), func(x *Entry) bool { return f.Embedded[x.id] != nil }), entries...)
+	slices.SortFunc(all, compareEntries)
 	return all.Add(f, now)
 }
 
@@ -212,7 +214,7 @@ func (l Log) Take(other Log, from string, courses bool) (taken Log) {
 			continue
 		}
 		g := &Entry{Format: f.Format, Received: f.Received, From: append([]string{from}, f.From...), Imported: f.Imported, Input: f.Input, Results: f.Results, id: f.id,
-			Withdrawn: slices.DeleteFunc(slices.Clone(f.Withdrawn), func(w Withdrawal) bool { return own[w.Fact] })}
+			Withdrawn: slices.DeleteFunc(slices.Clone(f.Withdrawn), func(w Withdrawal) bool { return own[w.EntryID] })}
 		if courses {
 			g.Course = f.Course
 			g.LostCourse = f.LostCourse
@@ -245,7 +247,7 @@ func (l Log) Retake(others []Log) (changed Log) {
 
 // Save writes the facts that are new, and removes the files that they replace.
 func (l Log) Save(dir string) error {
-	held := make(map[string]bool)
+	embedded := make(map[string]bool)
 	for _, f := range l {
 		if f.data != nil {
 			if err := disk.Write(filepath.Join(dir, f.id+".json"), f.data); err != nil {
@@ -253,12 +255,12 @@ func (l Log) Save(dir string) error {
 			}
 			f.data = nil
 		}
-		for id := range f.Holds {
-			held[id] = true
+		for id := range f.Embedded {
+			embedded[id] = true
 		}
 	}
 	// Remove files only now, so that an interruption loses no fact.
-	for id := range held {
+	for id := range embedded {
 		if err := disk.Remove(filepath.Join(dir, id+".json")); err != nil {
 			return err
 		}
@@ -266,7 +268,7 @@ func (l Log) Save(dir string) error {
 	if len(l) == 0 {
 		return nil
 	}
-	return disk.Write(filepath.Join(dir, latestFile), []byte(strings.Join(l.latest(), "\n")+"\n"))
+	return disk.Write(filepath.Join(dir, latestFile), []byte(strings.Join(l.headIDs(), "\n")+"\n"))
 }
 
 // Courses returns the course files in use, and the names of their facts for Course.Replaces. There are

@@ -14,22 +14,22 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/lms"
 )
 
-// An offer is code in one fact. Downloads repeat earlier attempts, so several offers can be one attempt.
-type offer struct {
+// An occurrence is code in one fact. Downloads repeat earlier attempts, so several offers can be one attempt.
+type occurrence struct {
 	*ledger.Attempt
-	fact     int       // an index in builder.log, like every fact in this package
-	download string    // the hash of its file, see ledger.File.Contents
-	serial   uint64    // Canvas numbers files in the order of their upload; 0 elsewhere
-	reverted bool      // its file has changed back to code that the folder already knows
-	by       *mention  // nil if it is named after a team
-	author   *Student  // the student that by means; nil if by is
-	group    *group    // at the time of the fact; nil without a group, or if its name is ambiguous
-	claim    statement // the time that its command gives it
-	misread  []string  // the hashes of the offers that it replaces, see dropMisread
+	entry         int        // an index in builder.log, like every fact in this package
+	download      string     // the hash of its file, see ledger.File.Contents
+	canvasFileID  uint64     // Canvas numbers files in the order of their upload; 0 elsewhere
+	reverted      bool       // its file has changed back to code that the folder already knows
+	authorMention *mention   // nil if it is named after a team
+	author        *Student   // the student that by means; nil if by is
+	group         *group     // at the time of the fact; nil without a group, or if its name is ambiguous
+	reported      timeReport // the time that its command gives it
+	misreadHashes []string   // the hashes of the offers that it replaces, see dropMisread
 }
 
-// serial returns the highest number that Canvas gave to a file of an attempt, or 0.
-func serial(a *ledger.Attempt) (n uint64) {
+// findCanvasFileID returns the highest number that Canvas gave to a file of an attempt, or 0.
+func findCanvasFileID(a *ledger.Attempt) (n uint64) {
 	if a.System != lms.Canvas {
 		return 0
 	}
@@ -48,13 +48,13 @@ func serial(a *ledger.Attempt) (n uint64) {
 	return n
 }
 
-// A work is the offers with the same code from the same author. It is one attempt, unless the author
+// A codeVersion is the offers with the same code from the same author. It is one attempt, unless the author
 // submitted it again.
-type work struct{ offers []*offer }
+type codeVersion struct{ occurrences []*occurrence }
 
 // Attempt is code that a student or a team submitted at one time. Teammates share it.
 type Attempt struct {
-	*offer // see builder.home
+	*occurrence // see builder.home
 	// Label names it in the course file: the beginning of the code's hash, and a number if that isn't unique.
 	Label    string
 	Team     []*Student // who made it; only the author without a team
@@ -66,42 +66,42 @@ type Attempt struct {
 	// code came without a table, as a download from Canvas or a single file does.
 	FollowedUp bool
 
-	offers  []*offer  // in the order of their facts
-	arrived int       // the fact that brought it
-	when    statement // zero if the time is unknown
+	occurrences []*occurrence // in the order of their facts
+	firstEntry  int           // the fact that brought it
+	submitTime  timeReport    // zero if the time is unknown
 }
 
 // When returns the time of the submission, which is zero if it is unknown.
-func (a *Attempt) When() ledger.Stamp { return a.when.stamp }
+func (a *Attempt) When() ledger.Stamp { return a.submitTime.stamp }
 
 // TimeSource returns the file that has the time.
-func (a *Attempt) TimeSource() string { return a.when.source }
+func (a *Attempt) TimeSource() string { return a.submitTime.source }
 
 // Fact returns the index of the fact that decides the attempt's team.
-func (a *Attempt) Fact() int { return a.fact }
+func (a *Attempt) Fact() int { return a.entry }
 
 // Author returns who submitted the attempt, or nil if it carries the name of a team.
 func (a *Attempt) Author() *Student { return a.author }
 
-// order compares when two attempts were submitted. It returns 0 if that is unknown.
-func order(a, b *Attempt) int {
+// compareAttempts compares when two attempts were submitted. It returns 0 if that is unknown.
+func compareAttempts(a, b *Attempt) int {
 	// Canvas's numbers come with the code, so they outrank the times in tables. Only the course file overrules them.
-	numbered := a.serial != 0 && b.serial != 0
-	corrected := a.when.final || b.when.final
+	numbered := a.canvasFileID != 0 && b.canvasFileID != 0
+	corrected := a.submitTime.fromCourse || b.submitTime.fromCourse
 	switch {
 	case numbered && !corrected:
-		return cmp.Compare(a.serial, b.serial)
-	case a.when.known() && b.when.known():
-		return a.when.at.Compare(b.when.at)
+		return cmp.Compare(a.canvasFileID, b.canvasFileID)
+	case a.submitTime.isKnown() && b.submitTime.isKnown():
+		return a.submitTime.at.Compare(b.submitTime.at)
 	}
 	return 0
 }
 
-// sorted returns attempts in the order of their submission or, if that is unknown, of their arrival.
+// sortBySubmission returns attempts in the order of their submission or, if that is unknown, of their arrival.
 // It can't use an ordinary sort, because an unknown order is not transitive.
-func sorted(arrived []*Attempt) (all []*Attempt) {
+func sortBySubmission(arrived []*Attempt) (all []*Attempt) {
 	for _, a := range arrived {
-		i := slices.IndexFunc(all, func(x *Attempt) bool { return order(a, x) < 0 })
+		i := slices.IndexFunc(all, func(x *Attempt) bool { return compareAttempts(a, x) < 0 })
 		if i < 0 {
 			i = len(all)
 		}
@@ -110,49 +110,49 @@ func sorted(arrived []*Attempt) (all []*Attempt) {
 	return all
 }
 
-// joinAttempts gives the students their attempts.
-func (b *builder) joinAttempts() {
-	groups := b.groups()
-	for _, o := range b.offers {
-		if o.by == nil {
-			o.group = named(o, groups[groupKey(o.ID)])
+// buildAttempts gives the students their attempts.
+func (b *builder) buildAttempts() {
+	groups := b.readGroups()
+	for _, o := range b.occurrences {
+		if o.authorMention == nil {
+			o.group = findNamedGroup(o, groups[groupKey(o.ID)])
 			continue
 		}
-		o.author = o.by.root().student
-		o.group, o.author.offers = o.author.groupAt(o.fact), append(o.author.offers, o)
-		o.author.InLast = o.author.InLast || o.fact == b.last
+		o.author = o.authorMention.root().student
+		o.group, o.author.occurrences = o.author.groupAt(o.entry), append(o.author.occurrences, o)
+		o.author.InLast = o.author.InLast || o.entry == b.lastInput
 	}
 	b.listCommits()
 	b.dropMisread()
-	works := b.findWorks()
-	all := b.findTeams(groups, works)
-	b.claimTimes()
-	settle(works)
+	versions := b.groupByCode()
+	all := b.findTeams(groups, versions)
+	b.assignTimes()
+	resolveTimeConflicts(versions)
 
 	var attempts []*Attempt
-	for _, w := range works {
-		attempts = append(attempts, w.attempts()...)
+	for _, w := range versions {
+		attempts = append(attempts, w.splitIntoAttempts()...)
 	}
-	slices.SortStableFunc(attempts, func(x, y *Attempt) int { return x.arrived - y.arrived })
+	slices.SortStableFunc(attempts, func(x, y *Attempt) int { return x.firstEntry - y.firstEntry })
 	for _, a := range attempts {
-		b.share(a)
+		b.assignToTeam(a)
 	}
-	for _, o := range slices.Backward(b.offers) { // a wrong path replaces no result, and is no zero
+	for _, o := range slices.Backward(b.occurrences) { // a wrong path replaces no result, and is no zero
 		if o.Failed && !slices.ContainsFunc(o.team(), func(s *Student) bool { return s.Attempts != nil }) {
-			b.share(&Attempt{offers: []*offer{o}, arrived: o.fact, when: b.statement(o.Submitted, o.Source, o.fact)})
+			b.assignToTeam(&Attempt{occurrences: []*occurrence{o}, firstEntry: o.entry, submitTime: b.newTimeReport(o.Submitted, o.Source, o.entry)})
 		}
 	}
 	b.setMates(all)
 	for _, s := range b.Students {
-		b.matchLooseTimes(s)
+		b.matchRemainingTimes(s)
 	}
 	for _, s := range b.Students {
 		s.sortAttempts()
-		b.markStrayTimes(s)
+		b.markUnmatchedTimes(s)
 		s.markUnreadCommits()
 		b.markTeam(s, groups)
 		if n := len(s.Attempts); s.draft && n > 0 {
-			s.mark(Draft, s.Attempts[n-1].Label)
+			s.assume(Draft, s.Attempts[n-1].Label)
 		}
 	}
 }
@@ -165,18 +165,18 @@ func (s *Student) sortAttempts() {
 		}
 		return 0
 	}
-	slices.SortStableFunc(s.Attempts, func(x, y *Attempt) int { return cmp.Or(x.arrived-y.arrived, own(x)-own(y)) })
-	s.Attempts = sorted(s.Attempts)
+	slices.SortStableFunc(s.Attempts, func(x, y *Attempt) int { return cmp.Or(x.firstEntry-y.firstEntry, own(x)-own(y)) })
+	s.Attempts = sortBySubmission(s.Attempts)
 }
 
-// findWorks groups the offers that could be read.
-func (b *builder) findWorks() (all []*work) {
+// groupByCode groups the offers that could be read.
+func (b *builder) groupByCode() (all []*codeVersion) {
 	type key struct {
 		author           *Student
 		team, submission string
 	}
-	similar := make(map[key][]*work)
-	for _, o := range b.offers {
+	byKey := make(map[key][]*codeVersion)
+	for _, o := range b.occurrences {
 		if o.Failed {
 			continue
 		}
@@ -184,22 +184,22 @@ func (b *builder) findWorks() (all []*work) {
 		if o.author == nil {
 			k.team = groupKey(o.ID)
 		}
-		i := slices.IndexFunc(similar[k], func(w *work) bool { return o.repeats(w.offers[0]) })
+		i := slices.IndexFunc(byKey[k], func(w *codeVersion) bool { return o.mayRepeat(w.occurrences[0]) })
 		if i < 0 {
-			w := &work{}
-			i = len(similar[k])
+			w := &codeVersion{}
+			i = len(byKey[k])
 			all = append(all, w)
-			similar[k] = append(similar[k], w)
+			byKey[k] = append(byKey[k], w)
 		}
-		similar[k][i].offers = append(similar[k][i].offers, o)
+		byKey[k][i].occurrences = append(byKey[k][i].occurrences, o)
 	}
 	return all
 }
 
-// repeats reports whether two offers with the same name and code can be the same submission.
-func (o *offer) repeats(old *offer) bool {
-	if o.serial != 0 && old.serial != 0 {
-		return o.serial == old.serial
+// mayRepeat reports whether two offers with the same name and code can be the same submission.
+func (o *occurrence) mayRepeat(old *occurrence) bool {
+	if o.canvasFileID != 0 && old.canvasFileID != 0 {
+		return o.canvasFileID == old.canvasFileID
 	}
 	// Each section may have its own "team 1", but a system's number stays with a team whose members change.
 	bothOfGroups := o.author == nil && o.group != nil && old.group != nil
@@ -208,51 +208,51 @@ func (o *offer) repeats(old *offer) bool {
 	return !otherMembers || o.Source == old.Source || sameNumber
 }
 
-// attempts splits a work by the times of its offers.
-func (w *work) attempts() (all []*Attempt) {
-	for _, o := range w.offers {
-		i := slices.IndexFunc(all, func(a *Attempt) bool { return o.claim.known() && a.when.at.Equal(o.claim.at) })
+// splitIntoAttempts splits a work by the times of its offers.
+func (w *codeVersion) splitIntoAttempts() (all []*Attempt) {
+	for _, o := range w.occurrences {
+		i := slices.IndexFunc(all, func(a *Attempt) bool { return o.reported.isKnown() && a.submitTime.at.Equal(o.reported.at) })
 		if i < 0 {
 			i = len(all) - 1
-			if i < 0 || o.resubmits(all[i]) {
+			if i < 0 || o.isResubmission(all[i]) {
 				i = i + 1
-				all = append(all, &Attempt{arrived: o.fact})
+				all = append(all, &Attempt{firstEntry: o.entry})
 			}
-			if o.claim.corrects(all[i].when) {
-				old := all[i].when
-				all[i].when = o.claim
-				if o.serial != 0 && old.known() && o.claim.at.After(old.at) {
-					all[i].when.delays = old.source
+			if o.reported.corrects(all[i].submitTime) {
+				old := all[i].submitTime
+				all[i].submitTime = o.reported
+				if o.canvasFileID != 0 && old.isKnown() && o.reported.at.After(old.at) {
+					all[i].submitTime.earlierSource = old.source
 				}
 			}
 		}
-		all[i].offers = append(all[i].offers, o)
+		all[i].occurrences = append(all[i].occurrences, o)
 	}
 	return all
 }
 
-// resubmits reports whether an offer is another attempt than a, although the code is the same.
-func (o *offer) resubmits(a *Attempt) bool {
-	switch first := a.offers[0]; {
-	case o.serial != 0: // a new upload has a new number, so findWorks has already told them apart
+// isResubmission reports whether an offer is another attempt than a, although the code is the same.
+func (o *occurrence) isResubmission(a *Attempt) bool {
+	switch first := a.occurrences[0]; {
+	case o.canvasFileID != 0: // a new upload has a new number, so groupByCode has already told them apart
 		return false
-	case o.pinned() && first.pinned():
+	case o.isPinned() && first.isPinned():
 		return o.Commit != first.Commit
-	case !o.claim.known() || !a.when.known(): // without times, only other code in between shows it
+	case !o.reported.isKnown() || !a.submitTime.isKnown(): // without times, only other code in between shows it
 		return o.reverted
-	case !o.claim.listed: // a system goes on reporting the time that a class list has corrected
-		return !a.when.listed
-	case o.claim.source == a.when.source && o.Source == first.Source && o.fact != first.fact: // the list was edited
+	case !o.reported.fromRoster: // a system goes on reporting the time that a class list has corrected
+		return !a.submitTime.fromRoster
+	case o.reported.source == a.submitTime.source && o.Source == first.Source && o.entry != first.entry: // the list was edited
 		return o.reverted
 	}
-	return !o.claim.stale && o.claim.at.After(a.when.at)
+	return !o.reported.stale && o.reported.at.After(a.submitTime.at)
 }
 
-// share gives an attempt its team, and adds it to the attempts of the members.
-func (b *builder) share(a *Attempt) {
-	a.offer = b.home(a.offers)
+// assignToTeam gives an attempt its team, and adds it to the attempts of the members.
+func (b *builder) assignToTeam(a *Attempt) {
+	a.occurrence = b.primaryOccurrence(a.occurrences)
 	a.Team = a.team()
-	if a.group != nil && a.group.team {
+	if a.group != nil && a.group.isTeam {
 		a.TeamName = a.group.name
 	}
 	owners := a.Team
@@ -261,10 +261,10 @@ func (b *builder) share(a *Attempt) {
 	}
 	n := 0
 	for _, s := range owners {
-		if i := slices.IndexFunc(s.Attempts, a.isTwin); i < 0 {
+		if i := slices.IndexFunc(s.Attempts, a.isTeammateCopy); i < 0 {
 			s.Attempts = append(s.Attempts, a)
-		} else if twin := s.Attempts[i]; a.outranks(twin) {
-			s.Attempts[i], a.when = a, cmp.Or(a.when, twin.when)
+		} else if duplicate := s.Attempts[i]; a.supersedes(duplicate) {
+			s.Attempts[i], a.submitTime = a, cmp.Or(a.submitTime, duplicate.submitTime)
 		}
 		same := 0
 		for _, x := range s.Attempts {
@@ -273,7 +273,7 @@ func (b *builder) share(a *Attempt) {
 			}
 		}
 		n = max(n, same)
-		if !s.Removed && a.offers[len(a.offers)-1].fact == b.last {
+		if !s.Removed && a.occurrences[len(a.occurrences)-1].entry == b.lastInput {
 			s.InLast = true
 			s.Passed = append(s.Passed, a.Submission)
 		}
@@ -284,21 +284,21 @@ func (b *builder) share(a *Attempt) {
 	}
 }
 
-// isTwin reports whether x is the same submission as a, under the name of a teammate.
-func (a *Attempt) isTwin(x *Attempt) bool {
-	otherTime := a.when.known() && x.when.known() && !a.when.at.Equal(x.when.at)
+// isTeammateCopy reports whether x is the same submission as a, under the name of a teammate.
+func (a *Attempt) isTeammateCopy(x *Attempt) bool {
+	otherTime := a.submitTime.isKnown() && x.submitTime.isKnown() && !a.submitTime.at.Equal(x.submitTime.at)
 	copied := a.Submission == x.Submission && a.author != x.author
-	return copied && (!otherTime || a.widens(x.offer))
+	return copied && (!otherTime || a.coversWholeTeam(x.occurrence))
 }
 
-// outranks reports whether an attempt knows more than its twin about the team or the time, and so replaces it.
-func (a *Attempt) outranks(twin *Attempt) bool {
-	addsTime := !twin.when.known() && a.when.known()
-	return a.widens(twin.offer) || addsTime
+// supersedes reports whether an attempt knows more than its twin about the team or the time, and so replaces it.
+func (a *Attempt) supersedes(duplicate *Attempt) bool {
+	addsTime := !duplicate.submitTime.isKnown() && a.submitTime.isKnown()
+	return a.coversWholeTeam(duplicate.occurrence) || addsTime
 }
 
-// widens reports whether o counts for a whole team, while x, which has the same code, is one member's copy.
-func (o *offer) widens(x *offer) bool { return x.Own && !o.Own }
+// coversWholeTeam reports whether o counts for a whole team, while x, which has the same code, is one member's copy.
+func (o *occurrence) coversWholeTeam(x *occurrence) bool { return x.Own && !o.Own }
 
 // Attempt returns the student's attempt with a label, or with a hash that begins with it, or nil.
 func (s *Student) Attempt(label string) *Attempt {
@@ -315,9 +315,9 @@ func (s *Student) Attempt(label string) *Attempt {
 	return nil
 }
 
-// copies calls visit for each member of the team, with the index of the attempt. Some systems give each
+// forEachCopy calls visit for each member of the team, with the index of the attempt. Some systems give each
 // member a copy.
-func (a *Attempt) copies(visit func(s *Student, i int)) {
+func (a *Attempt) forEachCopy(visit func(s *Student, i int)) {
 	for _, s := range a.Team {
 		if i := slices.IndexFunc(s.Attempts, func(x *Attempt) bool { return x == a || x.Label == a.Label }); i >= 0 {
 			visit(s, i)
@@ -327,50 +327,50 @@ func (a *Attempt) copies(visit func(s *Student, i int)) {
 
 // SetTime corrects the time of an attempt, for all members of its team. source is the file that says so.
 func (a *Attempt) SetTime(t time.Time, source string) {
-	a.copies(func(s *Student, i int) {
+	a.forEachCopy(func(s *Student, i int) {
 		x := s.Attempts[i]
-		x.when = statement{stamp: ledger.Stamp{Time: t}, at: t, source: source, final: true}
+		x.submitTime = timeReport{stamp: ledger.Stamp{Time: t}, at: t, source: source, fromCourse: true}
 		x.Apart = false
-		s.Attempts = sorted(s.Attempts)
+		s.Attempts = sortBySubmission(s.Attempts)
 		delete(s.Guesses, StrayTime)
 	})
 }
 
 // SetTeam corrects whom an attempt counts for.
 func (a *Attempt) SetTeam(team []*Student) {
-	a.copies(func(s *Student, i int) { s.Attempts = slices.Delete(s.Attempts, i, i+1) })
+	a.forEachCopy(func(s *Student, i int) { s.Attempts = slices.Delete(s.Attempts, i, i+1) })
 	a.Team = team
 	a.TeamName = ""
 	a.TeamSet = true
 	for _, s := range team {
-		i := slices.IndexFunc(s.Attempts, func(x *Attempt) bool { return x.arrived > a.arrived })
+		i := slices.IndexFunc(s.Attempts, func(x *Attempt) bool { return x.firstEntry > a.firstEntry })
 		if i < 0 {
 			i = len(s.Attempts)
 		}
-		s.Attempts = sorted(slices.Insert(s.Attempts, i, a))
+		s.Attempts = sortBySubmission(slices.Insert(s.Attempts, i, a))
 	}
 }
 
 // UnknownOrder reports whether nothing says which of two attempts is the later one.
 func UnknownOrder(x, y *Attempt) bool {
-	return order(x, y) == 0 && x.arrived == y.arrived && x.Submission != y.Submission
+	return compareAttempts(x, y) == 0 && x.firstEntry == y.firstEntry && x.Submission != y.Submission
 }
 
 // LastInCanvas returns the upload that Canvas shows as the student's submission, or nil. A teammate's upload
 // is that only in a group assignment, whose files don't have the names of their authors.
 func (s *Student) LastInCanvas() *ledger.Attempt {
-	all := slices.Clone(s.offers)
+	all := slices.Clone(s.occurrences)
 	for _, a := range s.Attempts {
 		ofGroup := a.author == nil || !Resembles(a.ID, cmp.Or(a.author.Name, a.ID))
 		if ofGroup && s.StillIn(a) {
-			all = append(all, a.offer)
+			all = append(all, a.occurrence)
 		}
 	}
-	last := &offer{}
+	last := &occurrence{}
 	for _, o := range all {
-		later := o.serial > last.serial
-		if o.serial == 0 || last.serial == 0 { // a link has no number
-			later = o.fact >= last.fact
+		later := o.canvasFileID > last.canvasFileID
+		if o.canvasFileID == 0 || last.canvasFileID == 0 { // a link has no number
+			later = o.entry >= last.entry
 		}
 		if o.System == lms.Canvas && later {
 			last = o

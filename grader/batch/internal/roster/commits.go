@@ -10,10 +10,10 @@ import (
 // A table such as the scores.csv of Classroom 50 names each submitted commit with its time. An offer that was read
 // from such a commit is pinned: its time is known, so the rules in times.go don't have to find it.
 
-func (o *offer) pinned() bool { return o.Commits != nil }
+func (o *occurrence) isPinned() bool { return o.Commits != nil }
 
 // submitters returns the author of an offer, or the members of the group that it is named after.
-func (o *offer) submitters() []*Student {
+func (o *occurrence) submitters() []*Student {
 	if o.author != nil {
 		return []*Student{o.author}
 	}
@@ -21,28 +21,28 @@ func (o *offer) submitters() []*Student {
 }
 
 // namedCommits returns the commits that the tables of an offer's command name for it, the oldest first.
-func (o *offer) namedCommits() (all []statement) {
+func (o *occurrence) namedCommits() (all []timeReport) {
 	for _, s := range o.submitters() {
 		for _, st := range s.commits {
-			if st.fact == o.fact {
+			if st.entry == o.entry {
 				all = append(all, st)
 			}
 		}
 	}
-	slices.SortStableFunc(all, func(x, y statement) int { return x.at.Compare(y.at) })
+	slices.SortStableFunc(all, func(x, y timeReport) int { return x.at.Compare(y.at) })
 	return all
 }
 
 // ownCommits returns the commits from namedCommits that contain this submission's code.
-func (o *offer) ownCommits() []statement {
-	return slices.DeleteFunc(o.namedCommits(), func(st statement) bool { return !slices.Contains(o.Commits, st.commit) })
+func (o *occurrence) ownCommits() []timeReport {
+	return slices.DeleteFunc(o.namedCommits(), func(st timeReport) bool { return !slices.Contains(o.Commits, st.commit) })
 }
 
 // listCommits sets Roll.Commits.
 func (b *builder) listCommits() {
 	b.Commits = make(map[string][]string)
-	for _, o := range b.offers {
-		if o.fact != b.last || o.Failed || o.Commit != "" {
+	for _, o := range b.occurrences {
+		if o.entry != b.lastInput || o.Failed || o.Commit != "" {
 			continue
 		}
 		for _, st := range o.namedCommits() {
@@ -53,21 +53,21 @@ func (b *builder) listCommits() {
 	}
 }
 
-// claimCommitTime gives a pinned offer the time at which its code was first submitted.
-func (o *offer) claimCommitTime() {
+// assignCommitTime gives a pinned offer the time at which its code was first submitted.
+func (o *occurrence) assignCommitTime() {
 	for _, st := range o.ownCommits() {
-		if !o.claim.known() && st.known() {
-			o.claim = st
+		if !o.reported.isKnown() && st.isKnown() {
+			o.reported = st
 		}
 		for _, s := range o.team() {
-			s.explained = append(s.explained, st.at)
+			s.usedTimes = append(s.usedTimes, st.at)
 		}
 	}
 }
 
 // LastChange returns the date of the attempt's Go code according to Git, or zero.
 func (a *Attempt) LastChange() (t time.Time) {
-	for _, o := range a.offers {
+	for _, o := range a.occurrences {
 		t = cmp.Or(t, o.Committed)
 	}
 	return t
@@ -81,7 +81,7 @@ func (s *Student) markUnreadCommits() {
 
 	seen := make(map[string]bool)
 	for _, a := range s.Attempts {
-		for _, o := range a.offers {
+		for _, o := range a.occurrences {
 			seen[o.Commit] = true
 			for _, name := range o.Commits {
 				seen[name] = true
@@ -91,14 +91,14 @@ func (s *Student) markUnreadCommits() {
 
 	var unread []string
 	for _, st := range s.commits {
-		corrected := slices.ContainsFunc(s.commits, func(x statement) bool {
-			return x.fact > st.fact && x.at.Equal(st.at) && seen[x.commit]
+		corrected := slices.ContainsFunc(s.commits, func(x timeReport) bool {
+			return x.entry > st.entry && x.at.Equal(st.at) && seen[x.commit]
 		})
 		if !seen[st.commit] && !corrected && !slices.Contains(unread, st.commit) {
 			unread = append(unread, st.commit)
 		}
 	}
 	if unread != nil {
-		s.mark(UnreadCommit, strings.Join(unread, " "))
+		s.assume(UnreadCommit, strings.Join(unread, " "))
 	}
 }

@@ -15,17 +15,17 @@ import (
 // A mention is a person in one file. Mentions of the same student form a tree, whose root is the oldest.
 type mention struct {
 	ledger.Person
-	index, fact int      // in registry.all and in builder.log
-	rank        int      // whose spelling of a name wins: a download's (0), a class list's (1), a grade book's (2)
-	enrolls     bool     // it makes the student a member of the class
-	parent      *mention // an older mention; nil for a root
+	index, entry int      // in registry.all and in builder.log
+	rank         int      // whose spelling of a name wins: a download's (0), a class list's (1), a grade book's (2)
+	enrolls      bool     // it makes the student a member of the class
+	parent       *mention // an older mention; nil for a root
 
 	// Only a root's fields below are valid.
-	files   []int             // that mention the student; a file mentions nobody twice
-	handles map[string]string // such as the number in Moodle; a student has one of each kind
-	account string            // the SIS ID and login in Canvas, which stay if it merges two accounts
-	removed bool              // according to the facts that were read so far
-	student *Student          // nil before enroll, and if no mention in the tree enrolls
+	files     []int             // that mention the student; a file mentions nobody twice
+	uniqueIDs map[string]string // such as the number in Moodle; a student has one of each kind
+	account   string            // the SIS ID and login in Canvas, which stay if it merges two accounts
+	removed   bool              // according to the facts that were read so far
+	student   *Student          // nil before enroll, and if no mention in the tree enrolls
 }
 
 func (m *mention) root() *mention {
@@ -35,20 +35,20 @@ func (m *mention) root() *mention {
 	return m
 }
 
-// A level is a kind of evidence that two mentions are the same student, from strong to weak.
-type level int
+// A matchLevel is a kind of evidence that two mentions are the same student, from strong to weak.
+type matchLevel int
 
 const (
-	byNumber     level = iota // in the same system
-	byIdentifier              // an email address, a login, a student number
-	byBareNumber              // a folder or a row that is named by the number in a system
+	byNumber     matchLevel = iota // in the same system
+	byIdentifier                   // an email address, a login, a student number
+	byBareNumber                   // a folder or a row that is named by the number in a system
 	byName
 	bySpelling // the name in another order, or without accents
-	levels
+	numMatchLevels
 )
 
 // keys returns the texts by which a person is compared on a level.
-func (l level) keys(p *ledger.Person) []string {
+func (l matchLevel) keys(p *ledger.Person) []string {
 	opaque := p.System == lms.Canvas || p.System == lms.Moodle // their numbers mean nothing elsewhere
 	var keys []string
 	switch l {
@@ -65,7 +65,7 @@ func (l level) keys(p *ledger.Person) []string {
 		if !opaque && p.ID != SafeID(p.Name) {
 			keys = append(keys, p.ID)
 		}
-		keys = identifiers(keys)
+		keys = normalizeIDs(keys)
 	case byBareNumber:
 		if opaque && p.Number != "" {
 			keys = []string{string(p.System) + p.Number}
@@ -81,15 +81,15 @@ func (l level) keys(p *ledger.Person) []string {
 	return slices.DeleteFunc(slices.Compact(keys), func(k string) bool { return k == "" })
 }
 
-// distinct reports whether two students must be different people, although they share a key.
-func (l level) distinct(a, b *mention) bool {
+// areDistinct reports whether two students must be different people, although they share a key.
+func (l matchLevel) areDistinct(a, b *mention) bool {
 	if l == byNumber {
 		return false
 	}
-	for kind, x := range a.handles {
+	for kind, x := range a.uniqueIDs {
 		// Moodle numbers people anew in each assignment, so an identifier overrules it. Canvas doesn't.
 		final := kind == string(lms.Canvas) && (a.account == "" || a.account != b.account)
-		y, ok := b.handles[kind]
+		y, ok := b.uniqueIDs[kind]
 		differs := ok && x != y
 		if differs && (l > byIdentifier || final) {
 			return true
@@ -99,14 +99,14 @@ func (l level) distinct(a, b *mention) bool {
 	return slices.ContainsFunc(a.files, func(f int) bool { return slices.Contains(b.files, f) })
 }
 
-// candidates returns those of the students with a key who could be m. If two of them can't both be m, it
+// findCandidates returns those of the students with a key who could be m. If two of them can't both be m, it
 // returns just these, and false.
-func (l level) candidates(m *mention, all []*mention) (found []*mention, clear bool) {
+func (l matchLevel) findCandidates(m *mention, all []*mention) (found []*mention, clear bool) {
 	for _, x := range all {
-		if x == m || l.distinct(m, x) {
+		if x == m || l.areDistinct(m, x) {
 			continue
 		}
-		if i := slices.IndexFunc(found, func(y *mention) bool { return l.distinct(x, y) }); i >= 0 {
+		if i := slices.IndexFunc(found, func(y *mention) bool { return l.areDistinct(x, y) }); i >= 0 {
 			return []*mention{found[i], x}, false
 		}
 		found = append(found, x)
@@ -117,16 +117,16 @@ func (l level) candidates(m *mention, all []*mention) (found []*mention, clear b
 // registry answers the question "is this the same student?". An answer is final, so a namesake who arrives
 // later changes nothing.
 type registry struct {
-	all     []*mention                    // the oldest first
-	linked  int                           // mentions that link has seen
-	index   [levels]map[string][]*mention // all[:linked], by each of their keys
-	unclear [levels][]string              // keys that fitted several students
+	all           []*mention                            // the oldest first
+	linkedCount   int                                   // mentions that link has seen
+	index         [numMatchLevels]map[string][]*mention // all[:linked], by each of their keys
+	ambiguousKeys [numMatchLevels][]string              // keys that fitted several students
 }
 
-func (r *registry) add(p ledger.Person, fact int) *mention {
-	m := &mention{Person: p, index: len(r.all), fact: fact, handles: make(map[string]string)}
+func (r *registry) add(p ledger.Person, entry int) *mention {
+	m := &mention{Person: p, index: len(r.all), entry: entry, uniqueIDs: make(map[string]string)}
 	if p.Number != "" {
-		m.handles[string(p.System)] = p.Number
+		m.uniqueIDs[string(p.System)] = p.Number
 	}
 	r.all = append(r.all, m)
 	return m
@@ -134,37 +134,37 @@ func (r *registry) add(p ledger.Person, fact int) *mention {
 
 // link connects the new mentions with each other and with the earlier ones. given are all mentions in the
 // same command, among which a name is looked up first.
-func (r *registry) link(given []*mention) {
-	for l := range levels {
+func (r *registry) link(mentions []*mention) {
+	for l := range numMatchLevels {
 		if r.index[l] == nil {
 			r.index[l] = make(map[string][]*mention)
 		}
 		touched := make(map[string]bool)
-		for _, m := range r.all[r.linked:] {
+		for _, m := range r.all[r.linkedCount:] {
 			for _, key := range l.keys(&m.Person) {
 				r.index[l][key] = append(r.index[l][key], m)
 				touched[key] = true
 			}
 		}
 		here := make(map[*mention]bool)
-		for _, m := range given {
+		for _, m := range mentions {
 			here[m.root()] = true
 		}
 		for _, key := range slices.Sorted(maps.Keys(touched)) {
 			if l >= byName {
-				l.join(slices.DeleteFunc(r.with(l, key), func(m *mention) bool { return !here[m] }))
+				l.mergeMatches(slices.DeleteFunc(r.rootsWithKey(l, key), func(m *mention) bool { return !here[m] }))
 			}
 			// A removed namesake must not keep a key ambiguous.
-			if !l.join(r.with(l, key)) && !l.join(present(r.with(l, key))) {
-				r.unclear[l] = append(r.unclear[l], key)
+			if !l.mergeMatches(r.rootsWithKey(l, key)) && !l.mergeMatches(dropRemoved(r.rootsWithKey(l, key))) {
+				r.ambiguousKeys[l] = append(r.ambiguousKeys[l], key)
 			}
 		}
 	}
-	r.linked = len(r.all)
+	r.linkedCount = len(r.all)
 }
 
-// with returns the students who have a key, as roots.
-func (r *registry) with(l level, key string) []*mention {
+// rootsWithKey returns the students who have a key, as roots.
+func (r *registry) rootsWithKey(l matchLevel, key string) []*mention {
 	var all []*mention
 	for _, m := range r.index[l][key] {
 		all = append(all, m.root())
@@ -173,19 +173,19 @@ func (r *registry) with(l level, key string) []*mention {
 	return slices.Compact(all)
 }
 
-func present(all []*mention) []*mention {
+func dropRemoved(all []*mention) []*mention {
 	return slices.DeleteFunc(all, func(m *mention) bool { return m.removed })
 }
 
-// join merges students with the same key if there is only one way to do so. It reports whether that
+// mergeMatches merges students with the same key if there is only one way to do so. It reports whether that
 // settles all of them.
-func (l level) join(all []*mention) (settled bool) {
+func (l matchLevel) mergeMatches(all []*mention) (settled bool) {
 	if len(all) < 2 {
 		return true
 	}
 	same := make(map[*mention][]*mention)
 	for _, m := range all {
-		if found, clear := l.candidates(m, all); clear {
+		if found, clear := l.findCandidates(m, all); clear {
 			same[m] = found
 		}
 	}
@@ -193,27 +193,27 @@ func (l level) join(all []*mention) (settled bool) {
 		for _, x := range same[m] {
 			// The match must be clear from both sides, and this loop may already have merged either one.
 			if same[x] != nil && m.parent == nil && x.parent == nil {
-				m.adopt(x)
+				m.merge(x)
 			}
 		}
 	}
 	return len(same) == len(all)
 }
 
-// adopt makes two students one. Both are roots, and m is the older one.
-func (m *mention) adopt(x *mention) {
+// merge makes two students one. Both are roots, and m is the older one.
+func (m *mention) merge(x *mention) {
 	x.parent, m.removed, m.account = m, m.removed || x.removed, cmp.Or(x.account, m.account)
 	m.files = append(m.files, x.files...)
-	maps.Copy(m.handles, x.handles)
-	x.files, x.handles = nil, nil
+	maps.Copy(m.uniqueIDs, x.uniqueIDs)
+	x.files, x.uniqueIDs = nil, nil
 }
 
 // lookUp returns the students who fit a person on the strongest level, beginning with from, that has any.
 // It considers only those whom among accepts.
-func (r *registry) lookUp(p *ledger.Person, from level, among func(*mention) bool) (found []*mention) {
-	for l := from; l < levels && found == nil; l++ {
+func (r *registry) lookUp(p *ledger.Person, from matchLevel, among func(*mention) bool) (found []*mention) {
+	for l := from; l < numMatchLevels && found == nil; l++ {
 		for _, key := range l.keys(p) {
-			for _, m := range r.with(l, key) {
+			for _, m := range r.rootsWithKey(l, key) {
 				if !slices.Contains(found, m) && among(m) {
 					found = append(found, m)
 				}
@@ -248,7 +248,7 @@ func (b *builder) joinAccounts() {
 		}
 		// adopt removes the student if either account is removed. Here, one account that is left is enough.
 		if removed := x.removed && y.removed; x != y {
-			x.adopt(y)
+			x.merge(y)
 			x.removed = removed
 		}
 	}
@@ -268,11 +268,11 @@ func (b *builder) joinAccounts() {
 // questions asks about each name that still fits several students.
 func (r *registry) questions() (list []i18n.Text) {
 	asked := make(map[*mention]bool)
-	for l := byName; l < levels; l++ {
-		for _, key := range r.unclear[l] {
-			all := present(r.with(l, key))
+	for l := byName; l < numMatchLevels; l++ {
+		for _, key := range r.ambiguousKeys[l] {
+			all := dropRemoved(r.rootsWithKey(l, key))
 			for _, m := range all {
-				if two, clear := l.candidates(m, all); !clear && !asked[m] {
+				if two, clear := l.findCandidates(m, all); !clear && !asked[m] {
 					asked[m] = true
 					list = append(list, i18n.Sprintf(
 						"%s could be %s or %s. In a class list, add the column student with each one's number or login",
@@ -315,7 +315,7 @@ func (r *Roll) find(name string, among func(*mention) bool) (*Student, error) {
 		return nil, nil
 	case 1:
 		s := found[0].student
-		if s.erasedNamesake && (SameName(name, s.Ref.ID) || SameName(name, s.Name)) {
+		if s.sharesErasedName && (SameName(name, s.Ref.ID) || SameName(name, s.Name)) {
 			return nil, i18n.Errorf("%q could be %q or a student who was erased. Delete it, or write the name as in grades.csv",
 				"%q 可能是 %q，也可能是一名已被抹除的学生。请删除它，或使用 grades.csv 里的名称", name, s.ID)
 		}
@@ -328,7 +328,7 @@ func (r *Roll) find(name string, among func(*mention) bool) (*Student, error) {
 
 // Of returns the student whom a file names in exactly this way, or nil.
 func (r *Roll) Of(p *ledger.Person) *Student {
-	if m := r.first[p.Key()]; m != nil {
+	if m := r.firstMentions[p.Key()]; m != nil {
 		return m.root().student
 	}
 	return nil

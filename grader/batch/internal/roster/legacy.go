@@ -11,8 +11,8 @@ import (
 // their release gave them, or an upgrade would change grades. Release 47a1d1d5 wrote facts of format 1, and the
 // releases before it wrote only batch.json.
 
-// imported reports whether a fact was made from a batch.json. Its tables are not the instructor's files.
-func imported(f *ledger.Entry) bool { return f.Imported != "" }
+// isImported reports whether a fact was made from a batch.json. Its tables are not the instructor's files.
+func isImported(f *ledger.Entry) bool { return f.Imported != "" }
 
 // storesRestored reports whether a fact lists the students whom it brings back, so that its input doesn't decide.
 func storesRestored(f *ledger.Entry) bool { return f.Legacy() }
@@ -29,9 +29,9 @@ func repeatCorrectsTeams(f *ledger.Entry) bool { return f.Legacy() }
 
 // correctsLastAttempt reports whether a time in a fact's class list corrects the last of several sorted attempts.
 // In release 47a1d1d5 it did. That stays if it leaves the order alone.
-func correctsLastAttempt(f *ledger.Entry, st statement, all []*Attempt) bool {
+func correctsLastAttempt(f *ledger.Entry, st timeReport, all []*Attempt) bool {
 	n := len(all)
-	return n > 1 && f.Legacy() && st.at.After(all[n-2].when.at)
+	return n > 1 && f.Legacy() && st.at.After(all[n-2].submitTime.at)
 }
 
 // teamKey is the groupKey of a cell. Release 47a1d1d5 stored placeholders as the names of groups.

@@ -9,8 +9,8 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/table"
 )
 
-// identifiers returns names as they are compared: in lowercase, and numbers without leading zeros.
-func identifiers(names []string) []string {
+// normalizeIDs returns names as they are compared: in lowercase, and numbers without leading zeros.
+func normalizeIDs(names []string) []string {
 	var all []string
 	for _, n := range names {
 		n = strings.ToLower(table.ID(n))
@@ -38,8 +38,8 @@ func spellings(name string) []string {
 	return all
 }
 
-// reserved are file names that Windows uses for devices.
-var reserved = []string{"con", "prn", "aux", "nul", "com1", "com2", "com3", "com4", "lpt1", "lpt2", "lpt3"}
+// reservedNames are file names that Windows uses for devices.
+var reservedNames = []string{"con", "prn", "aux", "nul", "com1", "com2", "com3", "com4", "lpt1", "lpt2", "lpt3"}
 
 // SafeID returns a name that works as a folder on every system. It can't move the cursor or
 // point to another folder.
@@ -56,7 +56,7 @@ func SafeID(s string) string {
 	}
 	out := strings.TrimRight(b.String(), ". ")
 	stem, _, _ := strings.Cut(out, ".")
-	if strings.HasPrefix(out, ".") || strings.HasPrefix(out, "-") || slices.Contains(reserved, strings.ToLower(stem)) {
+	if strings.HasPrefix(out, ".") || strings.HasPrefix(out, "-") || slices.Contains(reservedNames, strings.ToLower(stem)) {
 		out = "_" + out
 	}
 	return out

@@ -18,14 +18,14 @@ func (s *Student) Refs() []ledger.Person {
 	return []ledger.Person{s.Ref}
 }
 
-// rootOf returns the student whom a Ref means, or nil.
-func (b *builder) rootOf(p *ledger.Person) *mention {
-	if m := b.first[p.Key()]; m != nil {
+// findRoot returns the student whom a Ref means, or nil.
+func (b *builder) findRoot(p *ledger.Person) *mention {
+	if m := b.firstMentions[p.Key()]; m != nil {
 		return m.root()
 	}
 	// The file that named the student in this way is withdrawn or corrected. A namesake has another number.
 	found := b.people.lookUp(p, byNumber, func(*mention) bool { return true })
-	if len(found) == 1 && (p.Number == "" || cmp.Or(found[0].handles[string(p.System)], p.Number) == p.Number) {
+	if len(found) == 1 && (p.Number == "" || cmp.Or(found[0].uniqueIDs[string(p.System)], p.Number) == p.Number) {
 		return found[0]
 	}
 	return nil
@@ -33,7 +33,7 @@ func (b *builder) rootOf(p *ledger.Person) *mention {
 
 func (b *builder) setRemoved(all []ledger.Person, removed bool) {
 	for _, p := range all {
-		if m := b.rootOf(&p); m != nil {
+		if m := b.findRoot(&p); m != nil {
 			m.removed = removed
 		}
 	}
@@ -42,7 +42,7 @@ func (b *builder) setRemoved(all []ledger.Person, removed bool) {
 // restore brings back the removed students whom a command's files name. A merge brings back nobody.
 func (b *builder) restore(f *ledger.Entry, named []*mention) {
 	b.restored = nil
-	if storesRestored(f) || f.From != nil || imported(f) {
+	if storesRestored(f) || f.From != nil || isImported(f) {
 		return
 	}
 	for _, m := range named {
@@ -52,8 +52,8 @@ func (b *builder) restore(f *ledger.Entry, named []*mention) {
 	}
 }
 
-// leaveOut turns the OnlyThese of the last fact into removals.
-func (b *builder) leaveOut(f *ledger.Entry, named []*mention) {
+// removeUnnamed turns the OnlyThese of the last fact into removals.
+func (b *builder) removeUnnamed(f *ledger.Entry, named []*mention) {
 	if !f.OnlyThese {
 		return
 	}
@@ -66,7 +66,7 @@ func (b *builder) leaveOut(f *ledger.Entry, named []*mention) {
 		return
 	}
 	// Those who share a teammate's attempt stay too, so this takes the whole class of that time.
-	for _, s := range build(b.log[:b.last+1], b.Options).Students {
+	for _, s := range build(b.log[:b.lastInput+1], b.Options).Students {
 		if !s.InLast && !s.Removed {
 			f.Removed = append(slices.Clip(f.Removed), s.Refs()...)
 		}

@@ -28,33 +28,33 @@ type Extension struct {
 	submitted time.Time // the time in the same row, or zero; it tells an older export from a newer one
 }
 
-// sheet is a table in one fact.
-type sheet struct {
+// inputTable is a table in one fact.
+type inputTable struct {
 	*ledger.Table
-	fact  int
-	rows  []*mention // one for each of Rows
-	fresh bool       // false if it only repeats an earlier one
-	since int        // the fact in which it was last fresh
-	gone  []*Student // whom the class list had in its version before
+	entry           int
+	rows            []*mention // one for each of Rows
+	fresh           bool       // false if it only repeats an earlier one
+	freshEntry      int        // the fact in which it was last fresh
+	droppedStudents []*Student // whom the class list had in its version before
 }
 
-// displaced reports whether the newest grade book of a sheet's system belongs to another assignment. Only
+// isDisplaced reports whether the newest grade book of a sheet's system belongs to another assignment. Only
 // then may an old export count again, because it lacks the grades that were entered since.
-func (b *builder) displaced(t *sheet) bool {
+func (b *builder) isDisplaced(t *inputTable) bool {
 	if t.Book == nil {
 		return false
 	}
-	for _, newest := range slices.Backward(b.sheets) {
+	for _, newest := range slices.Backward(b.inputTables) {
 		if newest.fresh && newest.Book != nil && newest.Book.System == t.Book.System {
-			return newest != t && newest.fact != b.last && otherAssignment(t, newest)
+			return newest != t && newest.entry != b.lastInput && isOtherAssignment(t, newest)
 		}
 	}
 	return false
 }
 
-// otherAssignment reports whether a later grade book has other numbers for the same students, as Moodle does in each
+// isOtherAssignment reports whether a later grade book has other numbers for the same students, as Moodle does in each
 // assignment, or lacks a column, as that of another course in Canvas does.
-func otherAssignment(old, later *sheet) bool {
+func isOtherAssignment(old, later *inputTable) bool {
 	if old.Book.System == lms.Canvas {
 		return slices.ContainsFunc(old.Book.Rows[0], func(h string) bool { return !slices.Contains(later.Book.Rows[0], h) })
 	}
@@ -70,23 +70,23 @@ func otherAssignment(old, later *sheet) bool {
 
 // applyTables gives the students what the tables say about them.
 func (b *builder) applyTables() {
-	versions := make(map[string]*sheet) // the last one of each class list
-	for i, t := range b.sheets {
-		if place := placeOf(b.log[t.fact], t.Source); t.fresh && t.Book == nil && t.KeyColumn != "" {
-			t.gone, versions[place] = t.lacks(versions[place]), t
+	versions := make(map[string]*inputTable) // the last one of each class list
+	for i, t := range b.inputTables {
+		if pathID := pathKey(b.log[t.entry], t.Source); t.fresh && t.Book == nil && t.KeyColumn != "" {
+			t.droppedStudents, versions[pathID] = t.findDropped(versions[pathID]), t
 		}
-		b.apply(t)
-		overruled := !t.fresh && slices.ContainsFunc(b.sheets[:i], func(x *sheet) bool { return x.fresh && x.fact > t.since && x.overrules(t) })
-		if overruled && t.fact == b.last {
+		b.applyTable(t)
+		overruled := !t.fresh && slices.ContainsFunc(b.inputTables[:i], func(x *inputTable) bool { return x.fresh && x.entry > t.freshEntry && x.overrules(t) })
+		if overruled && t.entry == b.lastInput {
 			b.Overruled = append(b.Overruled, t.Source)
 		}
 		if t.Grouping != "" && !overruled {
-			b.commands[t.fact].hasTeams = true
+			b.commands[t.entry].hasTeams = true
 		}
 	}
 }
 
-func (t *sheet) students() map[*Student]bool {
+func (t *inputTable) students() map[*Student]bool {
 	all := make(map[*Student]bool)
 	for _, m := range t.rows {
 		if s := m.root().student; s != nil {
@@ -96,9 +96,9 @@ func (t *sheet) students() map[*Student]bool {
 	return all
 }
 
-// lacks returns the students of an old version, which may be nil, who are not in t. Without a common
+// findDropped returns the students of an old version, which may be nil, who are not in t. Without a common
 // student, the old one is a list of another section.
-func (t *sheet) lacks(old *sheet) (gone []*Student) {
+func (t *inputTable) findDropped(old *inputTable) (gone []*Student) {
 	if old == nil {
 		return nil
 	}
@@ -115,14 +115,14 @@ func (t *sheet) lacks(old *sheet) (gone []*Student) {
 }
 
 // overrules reports whether t is the same kind of table as an older one, and about some of the same students.
-func (t *sheet) overrules(old *sheet) bool {
+func (t *inputTable) overrules(old *inputTable) bool {
 	sameSystem := t.Book != nil && old.Book != nil && t.Book.System == old.Book.System
 	bothHaveGroups := t.Grouping != "" && old.Grouping != ""
-	return (sameSystem || bothHaveGroups) && t.inBoth(old) != nil
+	return (sameSystem || bothHaveGroups) && t.findCommonStudent(old) != nil
 }
 
-// inBoth returns a student who is in t and in another table, or nil.
-func (t *sheet) inBoth(other *sheet) *Student {
+// findCommonStudent returns a student who is in t and in another table, or nil.
+func (t *inputTable) findCommonStudent(other *inputTable) *Student {
 	here := t.students()
 	for _, m := range other.rows {
 		if s := m.root().student; here[s] {
@@ -132,8 +132,8 @@ func (t *sheet) inBoth(other *sheet) *Student {
 	return nil
 }
 
-func (b *builder) apply(t *sheet) {
-	book := &Book{Table: t.Table, Students: make([]*Student, len(t.Rows)), Merged: b.log[t.fact].From != nil}
+func (b *builder) applyTable(t *inputTable) {
+	book := &Book{Table: t.Table, Students: make([]*Student, len(t.Rows)), Merged: b.log[t.entry].From != nil}
 	from := t.Source
 	if t.Book != nil {
 		from = string(t.Book.System)
@@ -145,62 +145,62 @@ func (b *builder) apply(t *sheet) {
 		if s == nil || t.UploadOnly {
 			continue
 		}
-		s.InLast = s.InLast || t.fact == b.last
-		st := b.statement(row.Submitted, t.Source, t.fact)
+		s.InLast = s.InLast || t.entry == b.lastInput
+		st := b.newTimeReport(row.Submitted, t.Source, t.entry)
 		for _, commit := range row.Commits {
-			named := b.statement(commit.Submitted, t.Source, t.fact)
+			named := b.newTimeReport(commit.Submitted, t.Source, t.entry)
 			named.commit = commit.Name
-			named.fact = t.fact
-			named.listed = true
+			named.entry = t.entry
+			named.fromRoster = true
 			named.stale = !t.fresh
-			named.since = max(t.since, row.Corrected)
+			named.originEntry = max(t.freshEntry, row.CorrectedBy)
 			s.commits = append(s.commits, named)
-			if st.known() && st.at.Equal(named.at) {
+			if st.isKnown() && st.at.Equal(named.at) {
 				st.commit = commit.Name
 			}
 		}
-		if st.known() {
+		if st.isKnown() {
 			st.number = row.Number
-			st.listed = t.Book == nil
+			st.fromRoster = t.Book == nil
 			st.stale = !t.fresh
-			st.since = max(t.since, row.Corrected)
+			st.originEntry = max(t.freshEntry, row.CorrectedBy)
 			s.times = append(s.times, st)
 		}
-		if c := &b.commands[t.fact]; st.at.After(c.latest) {
-			c.latest = st.at
+		if c := &b.commands[t.entry]; st.at.After(c.latestTime) {
+			c.latestTime = st.at
 		}
 		if t.fresh && t.Book != nil {
 			s.draft = row.Draft
 		}
 		if t.fresh {
-			e := Extension{From: from, Legacy: b.log[t.fact].Legacy(), All: listed[s], submitted: st.at}
+			e := Extension{From: from, Legacy: b.log[t.entry].Legacy(), All: listed[s], submitted: st.at}
 			if e.All == nil || e.Legacy {
 				e.All = []ledger.Stamp{s.extensionIn(&row, from)}
 			}
 			e.Until = e.All[0]
-			s.extend(e)
+			s.recordExtension(e)
 		}
 		if row.OtherTeam != "" && t.Grouping == ledger.Teams {
-			s.mark(TwoTeams, row.Group+", "+row.OtherTeam)
+			s.assume(TwoTeams, row.Group+", "+row.OtherTeam)
 		}
 	}
-	if t.gone != nil && !t.HasTimes() { // a list of times may have only those who submitted this week
-		for _, s := range t.gone {
-			s.extend(Extension{From: from, Resubmitted: keepsUnlisted(b.log[t.fact])})
+	if t.droppedStudents != nil && !t.HasTimes() { // a list of times may have only those who submitted this week
+		for _, s := range t.droppedStudents {
+			s.recordExtension(Extension{From: from, Resubmitted: keepsUnlisted(b.log[t.entry])})
 		}
 	}
 	if t.Book != nil && t.fresh {
 		b.Books = slices.Insert(b.Books, 0, book)
 	}
 	for _, x := range b.Books {
-		if !x.InLast && t.fact == b.last { // a repeated export adds no Book, but it was passed again
+		if !x.InLast && t.entry == b.lastInput { // a repeated export adds no Book, but it was passed again
 			x.InLast = x.Hash() == t.Hash()
 		}
 	}
 }
 
 // listedExtensions returns the extensions in all rows of each student, or nil for a grade book.
-func (t *sheet) listedExtensions() map[*Student][]ledger.Stamp {
+func (t *inputTable) listedExtensions() map[*Student][]ledger.Stamp {
 	if t.Book != nil {
 		return nil
 	}
@@ -236,8 +236,8 @@ func (s *Student) extensionIn(row *ledger.Row, from string) ledger.Stamp {
 	return row.Extension
 }
 
-// extend records an extension, or that the table which granted one no longer has it.
-func (s *Student) extend(e Extension) {
+// recordExtension records an extension, or that the table which granted one no longer has it.
+func (s *Student) recordExtension(e Extension) {
 	before := s.lastExtension(e.From)
 	olderExport := !e.submitted.IsZero() && e.submitted.Before(before.submitted)
 	// An older export may predate the extension, so its empty cell takes nothing back.

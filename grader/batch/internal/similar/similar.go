@@ -63,40 +63,40 @@ type Work struct {
 func Find(all []Work, given []Function) []Similar {
 	programs := make([]*program, len(all))
 	for i, w := range all {
-		programs[i] = programOf(w, given)
+		programs[i] = newProgram(w, given)
 	}
 	var pairs []SimilarPair
-	for _, c := range candidates(programs) {
-		if p := programs[c[0]].compare(programs[c[1]]); p.suspicious() {
+	for _, c := range findCandidates(programs) {
+		if p := programs[c[0]].compare(programs[c[1]]); p.isSuspicious() {
 			pairs = append(pairs, p)
 		}
 	}
-	slices.SortStableFunc(pairs, func(a, b SimilarPair) int { return cmp.Compare(b.share(), a.share()) })
+	slices.SortStableFunc(pairs, func(a, b SimilarPair) int { return cmp.Compare(b.similarity(), a.similarity()) })
 
 	// A pair joins two groups, or it says nothing new.
-	joined := make(map[string]string)
-	first := func(student string) string {
-		for joined[student] != "" {
-			student = joined[student]
+	parent := make(map[string]string)
+	root := func(student string) string {
+		for parent[student] != "" {
+			student = parent[student]
 		}
 		return student
 	}
 	pairs = slices.DeleteFunc(pairs, func(p SimilarPair) bool {
-		a := first(p.Students[0])
-		b := first(p.Students[1])
+		a := root(p.Students[0])
+		b := root(p.Students[1])
 		if a != b {
-			joined[b] = a
+			parent[b] = a
 		}
 		return a == b
 	})
 	groups := []Similar{}
 	for _, p := range pairs {
-		i := slices.IndexFunc(groups, func(g Similar) bool { return first(g.Students[0]) == first(p.Students[0]) })
+		i := slices.IndexFunc(groups, func(g Similar) bool { return root(g.Students[0]) == root(p.Students[0]) })
 		if i < 0 {
 			i = len(groups)
 			groups = append(groups, Similar{})
 		}
-		p.Functions = common(programs, p.Students)
+		p.Functions = commonFunctions(programs, p.Students)
 		g := &groups[i]
 		g.Pairs = append(g.Pairs, p)
 		g.Students = append(g.Students, p.Students[:]...)
@@ -108,7 +108,7 @@ func Find(all []Work, given []Function) []Similar {
 	return groups
 }
 
-func programOf(w Work, given []Function) *program {
+func newProgram(w Work, given []Function) *program {
 	p := &program{student: w.Student, runs: make(map[string]string)}
 	var shapes []string
 	for i, f := range w.Functions {
@@ -134,39 +134,39 @@ func programOf(w Work, given []Function) *program {
 	return p
 }
 
-// candidates returns the pairs of programs that have anything in common. If several programs have
+// findCandidates returns the pairs of programs that have anything in common. If several programs have
 // the same functions, one of them stands for all, so that a class of copies gives few pairs.
-func candidates(programs []*program) [][2]int {
-	with := make(map[string][]int)
+func findCandidates(programs []*program) [][2]int {
+	byFeature := make(map[string][]int)
 	for i, p := range programs {
-		has := map[string]bool{p.shape: true}
+		features := map[string]bool{p.shape: true}
 		for _, f := range p.functions {
-			has[f.Shape] = true
+			features[f.Shape] = true
 		}
 		for run, behavior := range p.runs {
-			has[run+" "+behavior] = true
+			features[run+" "+behavior] = true
 		}
-		for x := range has {
-			with[x] = append(with[x], i)
+		for feature := range features {
+			byFeature[feature] = append(byFeature[feature], i)
 		}
 	}
 	seen := make(map[[2]int]bool)
-	for x, list := range with {
-		if x == "" {
+	for feature, list := range byFeature {
+		if feature == "" {
 			continue // no functions
 		}
-		stands := make(map[string]bool)
-		var some []int
+		represented := make(map[string]bool)
+		var representatives []int
 		for _, i := range list {
-			if shape := programs[i].shape; x == shape {
+			if shape := programs[i].shape; feature == shape {
 				seen[[2]int{list[0], i}] = true
-			} else if shape == "" || !stands[shape] {
-				stands[shape] = true
-				some = append(some, i)
+			} else if shape == "" || !represented[shape] {
+				represented[shape] = true
+				representatives = append(representatives, i)
 			}
 		}
-		for i, a := range some {
-			for _, b := range some[i+1:] {
+		for i, a := range representatives {
+			for _, b := range representatives[i+1:] {
 				seen[[2]int{a, b}] = true
 			}
 		}
@@ -205,8 +205,8 @@ func (p *program) compare(q *program) SimilarPair {
 	return pair
 }
 
-// common lists the functions that two students' programs have in common, the largest first.
-func common(programs []*program, students [2]string) [][2]Function {
+// commonFunctions lists the functions that two students' programs have in common, the largest first.
+func commonFunctions(programs []*program, students [2]string) [][2]Function {
 	var two [2][]*Function
 	for _, p := range programs {
 		if i := slices.Index(students[:], p.student); i >= 0 {
@@ -224,13 +224,13 @@ func common(programs []*program, students [2]string) [][2]Function {
 	return list
 }
 
-func (p *SimilarPair) suspicious() bool {
+func (p *SimilarPair) isSuspicious() bool {
 	sameCode := p.Code >= minCode && float64(p.Code) >= minShare*float64(p.CodeOf)
 	return sameCode || p.Runs >= minRuns
 }
 
-// share returns how similar the programs are, to sort pairs.
-func (p *SimilarPair) share() float64 {
+// similarity returns how similar the programs are, to sort pairs.
+func (p *SimilarPair) similarity() float64 {
 	return max(float64(p.Code)/float64(max(p.CodeOf, 1)), float64(p.Runs)/float64(max(p.RunsOf, 1)))
 }
 

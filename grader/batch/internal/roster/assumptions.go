@@ -29,51 +29,51 @@ const (
 	UnreadCommit                 // other code counts instead of a commit that a table names
 )
 
-func (s *Student) mark(g Guess, about string) {
+func (s *Student) assume(g Guess, about string) {
 	if s.Guesses == nil {
 		s.Guesses = make(map[Guess]string)
 	}
 	s.Guesses[g] = about
 }
 
-// markStrangers marks the students whom only class lists know, if their row may mean someone else.
-func (b *builder) markStrangers() {
-	if !slices.ContainsFunc(b.sheets, func(t *sheet) bool { return t.List }) {
+// markUnmatchedRows marks the students whom only class lists know, if their row may mean someone else.
+func (b *builder) markUnmatchedRows() {
+	if !slices.ContainsFunc(b.inputTables, func(t *inputTable) bool { return t.List }) {
 		return
 	}
 	// A grade book or a plain list of names says who is in the class.
-	isRoster := func(t *sheet) bool { return t.List && t.Grouping == "" && !t.HasTimes() && !t.HasExtensions() }
+	isNameList := func(t *inputTable) bool { return t.List && t.Grouping == "" && !t.HasTimes() && !t.HasExtensions() }
 	lists := make(map[*Student][]string)
 	enrolled := make(map[*Student]bool)
 	grouped := make(map[*Student]bool)
-	hasRoster := len(b.Books) > 0
-	for _, t := range b.sheets {
-		roster := isRoster(t)
-		hasRoster = hasRoster || roster
+	knowsClass := len(b.Books) > 0
+	for _, t := range b.inputTables {
+		nameList := isNameList(t)
+		knowsClass = knowsClass || nameList
 		for s := range t.students() {
-			enrolled[s], grouped[s] = enrolled[s] || roster || !t.List, grouped[s] || t.Grouping != ""
+			enrolled[s], grouped[s] = enrolled[s] || nameList || !t.List, grouped[s] || t.Grouping != ""
 			if !slices.Contains(lists[s], t.Source) {
 				lists[s] = append(lists[s], t.Source)
 			}
 		}
 	}
-	for _, t := range b.sheets {
+	for _, t := range b.inputTables {
 		if !t.List {
 			continue
 		}
-		meant := func(s *Student) bool { // a list of teams lacks them, and they have had no attempt since
-			return !grouped[s] && !s.Removed && !slices.ContainsFunc(s.Attempts, func(a *Attempt) bool { return a.fact >= t.fact })
+		mayBeMeant := func(s *Student) bool { // a list of teams lacks them, and they have had no attempt since
+			return !grouped[s] && !s.Removed && !slices.ContainsFunc(s.Attempts, func(a *Attempt) bool { return a.entry >= t.entry })
 		}
-		lacksSomeone := t.Grouping == ledger.Teams && slices.ContainsFunc(b.Students, meant)
+		lacksSomeone := t.Grouping == ledger.Teams && slices.ContainsFunc(b.Students, mayBeMeant)
 		otherNames := slices.ContainsFunc(b.Students, func(s *Student) bool { return lists[s] == nil && !s.Removed }) &&
 			!slices.ContainsFunc(t.rows, func(m *mention) bool { return m.root().student.Attempts != nil })
 		for i, m := range t.rows {
 			s := m.root().student
 			idleExtension := !t.Rows[i].Extension.IsZero() && s.Attempts == nil
-			outside := hasRoster && !enrolled[s]
+			outside := knowsClass && !enrolled[s]
 			suspect := len(lists[s]) == 1 && (idleExtension || lacksSomeone || otherNames)
-			if s.offers == nil && (outside || suspect) {
-				s.mark(Stranger, filepath.Base(t.Source))
+			if s.occurrences == nil && (outside || suspect) {
+				s.assume(Stranger, filepath.Base(t.Source))
 			}
 		}
 	}
@@ -82,34 +82,34 @@ func (b *builder) markStrangers() {
 // markOtherAssignments marks the students who have another number in a worksheet than in the one before. The
 // attempts of another assignment can raise a grade, which nothing else would question.
 func (b *builder) markOtherAssignments() {
-	var earlier []*sheet
-	for _, t := range b.sheets {
+	var earlier []*inputTable
+	for _, t := range b.inputTables {
 		if !t.fresh || t.Book == nil || t.Book.System != lms.Moodle {
 			continue
 		}
-		i := slices.IndexFunc(earlier, func(old *sheet) bool { return t.inBoth(old) != nil })
-		if i >= 0 && otherAssignment(earlier[i], t) {
+		i := slices.IndexFunc(earlier, func(old *inputTable) bool { return t.findCommonStudent(old) != nil })
+		if i >= 0 && isOtherAssignment(earlier[i], t) {
 			for s := range t.students() {
-				s.mark(OtherAssignment, filepath.Base(earlier[i].Source)+", "+filepath.Base(t.Source))
+				s.assume(OtherAssignment, filepath.Base(earlier[i].Source)+", "+filepath.Base(t.Source))
 			}
 		}
 		earlier = slices.Insert(earlier, 0, t)
 	}
 }
 
-// markTwinLists marks the extensions that a later list with the same name, but another path, doesn't have.
-func (b *builder) markTwinLists() {
-	for i, old := range b.sheets {
-		for _, t := range b.sheets[i+1:] {
+// markSameNameRosters marks the extensions that a later list with the same name, but another path, doesn't have.
+func (b *builder) markSameNameRosters() {
+	for i, old := range b.inputTables {
+		for _, t := range b.inputTables[i+1:] {
 			sameName := t.Source != old.Source && filepath.Base(t.Source) == filepath.Base(old.Source)
-			if !old.List || !sameName || t.fact == old.fact {
+			if !old.List || !sameName || t.entry == old.entry {
 				continue
 			}
 			for k, row := range old.Rows {
 				s := old.rows[k].root().student
 				for _, until := range row.Extensions() {
 					if !slices.ContainsFunc(s.lastExtension(t.Source).All, until.Equal) {
-						s.mark(TwinList, old.Source)
+						s.assume(TwinList, old.Source)
 					}
 				}
 			}
@@ -124,23 +124,23 @@ func (b *builder) markTeam(s *Student, groups map[string][]*group) {
 	}
 	first := s.memberships[0]
 	last := s.memberships[len(s.memberships)-1]
-	backdated := func(a *Attempt) bool { return a.fact < first.fact && a.author != nil && len(a.Team) > 1 }
-	if first.alone && slices.ContainsFunc(s.Attempts, backdated) {
-		s.mark(Backdated, filepath.Base(first.source))
+	backdated := func(a *Attempt) bool { return a.entry < first.entry && a.author != nil && len(a.Team) > 1 }
+	if first.withoutDownload && slices.ContainsFunc(s.Attempts, backdated) {
+		s.assume(Backdated, filepath.Base(first.source))
 	}
 	g := last.group
 	if g == nil {
 		return
 	}
-	if g.guessed {
-		s.mark(GroupKind, g.name)
+	if g.kindAssumed {
+		s.assume(GroupKind, g.name)
 	}
-	if g.team && g.list != nil {
-		leftOut := last.fact < g.list.fact
+	if g.isTeam && g.rosterFile != nil {
+		leftOut := last.entry < g.rosterFile.entry
 		// Without a common member, a team with the same name is another one.
-		addedAlone := len(g.members) == 1 && len(inUse(groups[groupKey(g.name)], len(b.log))) > 1
+		addedAlone := len(g.members) == 1 && len(groupsInUse(groups[groupKey(g.name)], len(b.log))) > 1
 		if leftOut || addedAlone {
-			s.mark(Unlisted, filepath.Base(g.list.Source))
+			s.assume(Unlisted, filepath.Base(g.rosterFile.Source))
 		}
 	}
 }
@@ -149,7 +149,7 @@ func (b *builder) markTeam(s *Student, groups map[string][]*group) {
 // names connects them, and no table says that it is a user in Canvas.
 func (b *builder) markSharedNumbers() {
 	users := make(map[string]bool)
-	for _, t := range b.sheets {
+	for _, t := range b.inputTables {
 		for _, row := range t.Rows {
 			if row.System == lms.Canvas {
 				users[row.Number] = true
@@ -158,17 +158,17 @@ func (b *builder) markSharedNumbers() {
 	}
 
 	for _, s := range b.Students {
-		for i, o := range s.offers {
-			if o.serial == 0 || users[o.Number] {
+		for i, o := range s.occurrences {
+			if o.canvasFileID == 0 || users[o.Number] {
 				continue
 			}
-			for _, old := range s.offers[:i] {
+			for _, old := range s.occurrences[:i] {
 				// Files that were passed one by one, such as lab_3_1041_ana.zip, may not be from Canvas at all.
 				mailed := len(old.Files) == 0 && len(o.Files) == 0 && Letters(old.FileName()) != Letters(o.FileName())
-				sameFileID := old.serial == o.serial && old.FileName() != o.FileName()
+				sameFileID := old.canvasFileID == o.canvasFileID && old.FileName() != o.FileName()
 				otherFile := (mailed || sameFileID) && old.Submission != o.Submission
 				if old.Number == o.Number && (old.ID != o.ID || otherFile) {
-					s.mark(SharedNumber, old.FileName()+", "+o.FileName())
+					s.assume(SharedNumber, old.FileName()+", "+o.FileName())
 				}
 			}
 		}

@@ -45,10 +45,10 @@ type Roll struct {
 	// oldest comes first.
 	Commits map[string][]string
 
-	people  registry
-	first   map[string]*mention // the oldest mention, by Person.Key
-	byID    map[string]*Student // all Students, by the idKey of their ID
-	aliases map[string]*Student // by the IDs of joined accounts
+	people        registry
+	firstMentions map[string]*mention // the oldest mention, by Person.Key
+	byID          map[string]*Student // all Students, by the idKey of their ID
+	aliases       map[string]*Student // by the IDs of joined accounts
 }
 
 // Student is one person, with everything that the files say about them.
@@ -69,42 +69,42 @@ type Student struct {
 	// Guesses has the file, group or attempt that each guess about the student concerns.
 	Guesses map[Guess]string
 
-	erasedNamesake bool // so the name alone may mean someone else
-	draft          bool // according to the newest grade book
+	sharesErasedName bool // so the name alone may mean someone else
+	draft            bool // according to the newest grade book
 
-	memberships []membership // in the order of the facts
-	times       []statement  // in the order of the facts
-	commits     []statement  // one for each commit that a table names; its time may be unknown
-	explained   []time.Time  // those of times that belong to code, or that a class list overrules
-	offers      []*offer     // that the student is the author of
+	memberships []membership  // in the order of the facts
+	times       []timeReport  // in the order of the facts
+	commits     []timeReport  // one for each commit that a table names; its time may be unknown
+	usedTimes   []time.Time   // those of times that belong to code, or that a class list overrules
+	occurrences []*occurrence // that the student is the author of
 }
 
 // builder is the state of Build.
 type builder struct {
 	*Roll
 	Options
-	log      ledger.Log // in force
-	last     int        // the last fact with an input that was read so far
-	commands []command  // by fact
-	sheets   []*sheet   // in the order of the facts
-	offers   []*offer   // in the order of the facts
-	restored []*mention // by the last input
+	log         ledger.Log    // in force
+	lastInput   int           // the last fact with an input that was read so far
+	commands    []command     // by fact
+	inputTables []*inputTable // in the order of the facts
+	occurrences []*occurrence // in the order of the facts
+	restored    []*mention    // by the last input
 
-	files     int                 // counts tables and downloads
-	tables    map[string]*sheet   // the latest fresh one, by hash
-	authors   map[string]*mention // by Person.Key
-	works     map[string]bool     // the readable code so far, by Attempt.Work
-	atPlace   map[string][]string // the latest contents, by path
-	origins   map[string]int      // the first fact with each download, by its contents
-	teamNames map[string]bool     // see the function teamNames
+	fileCount      int                    // counts tables and downloads
+	freshTables    map[string]*inputTable // the latest fresh one, by hash
+	authors        map[string]*mention    // by Person.Key
+	knownCode      map[string]bool        // the readable code so far, by Attempt.Work
+	contentsByPath map[string][]string    // the latest contents, by path
+	origins        map[string]int         // the first fact with each download, by its contents
+	teamNames      map[string]bool        // see the function findTeamNames
 }
 
 // command is what matters about a fact as a whole.
 type command struct {
-	newCode  bool      // it has a readable attempt whose Work no earlier fact has
-	hasTeams bool      // it has a table of groups that no later one overrules
-	origin   int       // the first fact with one of its downloads; its own index if it repeats none
-	latest   time.Time // of the submissions in its tables
+	newCode    bool      // it has a readable attempt whose Work no earlier fact has
+	hasTeams   bool      // it has a table of groups that no later one overrules
+	origin     int       // the first fact with one of its downloads; its own index if it repeats none
+	latestTime time.Time // of the submissions in its tables
 }
 
 // Build derives the class from the facts that are in force.
@@ -113,18 +113,18 @@ func Build(log ledger.Log, o Options) *Roll { return build(log.InForce(), o) }
 // build is Build for a result of InForce, which it changes.
 func build(log ledger.Log, o Options) *Roll {
 	b := &builder{
-		Roll: &Roll{first: make(map[string]*mention)}, Options: o, log: log, commands: make([]command, len(log)),
-		tables: make(map[string]*sheet), authors: make(map[string]*mention), origins: make(map[string]int),
-		works: make(map[string]bool), atPlace: make(map[string][]string), teamNames: teamNames(log),
+		Roll: &Roll{firstMentions: make(map[string]*mention)}, Options: o, log: log, commands: make([]command, len(log)),
+		freshTables: make(map[string]*inputTable), authors: make(map[string]*mention), origins: make(map[string]int),
+		knownCode: make(map[string]bool), contentsByPath: make(map[string][]string), teamNames: findTeamNames(log),
 	}
 	for i, f := range log {
 		if f.Input != nil {
-			b.last = i
+			b.lastInput = i
 			b.Last = f.Input
 			b.Revives = false
-			named := b.read(f)
+			named := b.readInput(f)
 			b.restore(f, named)
-			b.leaveOut(f, named)
+			b.removeUnnamed(f, named)
 		}
 		b.setRemoved(f.Restored, false)
 		b.setRemoved(f.Removed, true)
@@ -138,119 +138,119 @@ func build(log ledger.Log, o Options) *Roll {
 	}
 	b.Questions = b.people.questions()
 	b.applyTables()
-	b.joinAttempts()
-	b.markStrangers()
+	b.buildAttempts()
+	b.markUnmatchedRows()
 	b.markOtherAssignments()
-	b.markTwinLists()
+	b.markSameNameRosters()
 	b.markSharedNumbers()
 	return b.Roll
 }
 
-func (b *builder) mention(p ledger.Person) *mention {
-	m := b.people.add(p, b.last)
+func (b *builder) addMention(p ledger.Person) *mention {
+	m := b.people.add(p, b.lastInput)
 	key := p.Key()
-	b.first[key] = cmp.Or(b.first[key], m)
+	b.firstMentions[key] = cmp.Or(b.firstMentions[key], m)
 	return m
 }
 
-// read registers the people in an input, and returns those whom it enrolls. Attempts come first, because the
+// readInput registers the people in an input, and returns those whom it enrolls. Attempts come first, because the
 // first mention provides the ID.
-func (b *builder) read(f *ledger.Entry) (named []*mention) {
-	var given []*mention
+func (b *builder) readInput(f *ledger.Entry) (named []*mention) {
+	var mentions []*mention
 	in := f.Input
 	downloads := make(map[string]string)
-	places := make(map[string][]string)
-	b.commands[b.last].origin = b.last
+	contents := make(map[string][]string)
+	b.commands[b.lastInput].origin = b.lastInput
 	for _, file := range in.Files() {
 		downloads[file.Source] = file.Contents
 		if first, ok := b.origins[file.Contents]; ok {
-			b.commands[b.last].origin = min(b.commands[b.last].origin, first)
+			b.commands[b.lastInput].origin = min(b.commands[b.lastInput].origin, first)
 		} else if file.Attempts != nil {
-			b.origins[file.Contents] = b.last
+			b.origins[file.Contents] = b.lastInput
 		}
 	}
-	files := make(map[string]int)
+	fileNumbers := make(map[string]int)
 	authors := make(map[string]*mention) // by source and person
 	for i := range in.Attempts {
 		a := &in.Attempts[i]
-		o := &offer{Attempt: a, fact: b.last, download: downloads[a.Source], serial: serial(a)}
-		b.offers = append(b.offers, o)
-		if work, place := a.Work(), placeOf(f, a.Source)+"\x00"+a.ID+"\x00"+a.Number; !a.Failed {
-			o.reverted = b.works[work] && b.changed(place, a.Submission)
-			b.commands[b.last].newCode = b.commands[b.last].newCode || !b.works[work]
-			b.works[work], places[place], b.Revives = true, append(places[place], a.Submission), b.Revives || o.reverted
+		o := &occurrence{Attempt: a, entry: b.lastInput, download: downloads[a.Source], canvasFileID: findCanvasFileID(a)}
+		b.occurrences = append(b.occurrences, o)
+		if work, pathID := a.Work(), pathKey(f, a.Source)+"\x00"+a.ID+"\x00"+a.Number; !a.Failed {
+			o.reverted = b.knownCode[work] && b.hasChanged(pathID, a.Submission)
+			b.commands[b.lastInput].newCode = b.commands[b.lastInput].newCode || !b.knownCode[work]
+			b.knownCode[work], contents[pathID], b.Revives = true, append(contents[pathID], a.Submission), b.Revives || o.reverted
 		}
-		// A team is not a student. joinAttempts finds its members.
+		// A team is not a student. buildAttempts finds its members.
 		if !a.Own && b.teamNames[table.Fold(a.ID)] {
 			continue
 		}
 		key := a.Key()
 		if b.authors[key] == nil {
-			b.authors[key] = b.mention(a.Person)
+			b.authors[key] = b.addMention(a.Person)
 		}
-		if files[a.Source] == 0 {
-			b.files++
-			files[a.Source] = b.files
+		if fileNumbers[a.Source] == 0 {
+			b.fileCount++
+			fileNumbers[a.Source] = b.fileCount
 		}
-		o.by = b.authors[key]
+		o.authorMention = b.authors[key]
 		authors[a.Source+key] = b.authors[key]
-		o.by.enrolls = true
-		root := o.by.root()
-		root.files = append(root.files, files[a.Source])
+		o.authorMention.enrolls = true
+		root := o.authorMention.root()
+		root.files = append(root.files, fileNumbers[a.Source])
 		// Similar names alone must not make one student of two folders.
 		if a.System == lms.Plain {
-			root.handles["folder"] = idKey(a.ID)
+			root.uniqueIDs["folder"] = idKey(a.ID)
 		}
-		given = append(given, o.by)
-		named = append(named, o.by)
+		mentions = append(mentions, o.authorMention)
+		named = append(named, o.authorMention)
 	}
 	for i := range in.Tables {
 		t := &in.Tables[i]
-		place := placeOf(f, t.Source)
-		known := b.tables[t.Hash()]
-		s := &sheet{Table: t, fact: b.last, since: b.last, fresh: true}
+		pathID := pathKey(f, t.Source)
+		known := b.freshTables[t.Hash()]
+		s := &inputTable{Table: t, entry: b.lastInput, freshEntry: b.lastInput, fresh: true}
 		switch {
 		case known == nil:
 			s.rows = b.readTable(t, authors)
-		case b.changed(place, t.Hash()) && (t.Book != nil || b.commands[b.last].newCode), b.displaced(known):
+		case b.hasChanged(pathID, t.Hash()) && (t.Book != nil || b.commands[b.lastInput].newCode), b.isDisplaced(known):
 			// The instructor has gone back to an earlier table, so it counts as new.
 			s.rows = known.rows
 			b.Revives = true
 		default:
 			// Repeating an old command must not undo what later tables have said.
 			s.rows = known.rows
-			s.since = known.fact
+			s.freshEntry = known.entry
 			s.fresh = false
 		}
 		if s.fresh {
-			b.tables[t.Hash()] = s
+			b.freshTables[t.Hash()] = s
 		}
 		if !t.UploadOnly {
 			named = append(named, s.rows...)
 		}
-		b.sheets, given, places[place] = append(b.sheets, s), append(given, s.rows...), append(places[place], t.Hash())
+		b.inputTables, mentions, contents[pathID] = append(b.inputTables, s), append(mentions, s.rows...), append(contents[pathID], t.Hash())
 	}
-	maps.Copy(b.atPlace, places)
-	b.people.link(given)
+	maps.Copy(b.contentsByPath, contents)
+	b.people.link(mentions)
 	return named
 }
 
-// placeOf returns a path together with its folder, because merged folders may have used the same paths.
-func placeOf(f *ledger.Entry, source string) string {
+// pathKey returns a path together with its folder, because merged folders may have used the same paths.
+func pathKey(f *ledger.Entry, source string) string {
 	return strings.Join(append([]string{source}, f.From...), "\x00")
 }
 
-// changed reports whether a file had other contents when it was last passed.
-func (b *builder) changed(place, contents string) bool {
-	return b.atPlace[place] != nil && !slices.Contains(b.atPlace[place], contents)
+// hasChanged reports whether a file had other contents when it was last passed.
+func (b *builder) hasChanged(pathID, contents string) bool {
+	return b.contentsByPath[pathID] != nil && !slices.Contains(b.contentsByPath[pathID], contents)
 }
 
 func (b *builder) readTable(t *ledger.Table, authors map[string]*mention) (rows []*mention) {
-	b.files++
+	b.fileCount++
 	for _, row := range t.Rows {
 		m := authors[t.Source+row.Key()] // the same file also has their attempt, or another row
 		if m == nil {
-			m = b.mention(row.Person)
+			m = b.addMention(row.Person)
 			authors[t.Source+row.Key()] = m
 		}
 		m.rank = 1
@@ -259,13 +259,13 @@ func (b *builder) readTable(t *ledger.Table, authors map[string]*mention) (rows 
 			m.rank = 2
 		}
 		root := m.root()
-		root.files = append(root.files, b.files)
+		root.files = append(root.files, b.fileCount)
 		if t.Book != nil && row.System == lms.Canvas {
 			root.account = strings.Join(row.Names, "\x00")
 		}
 		if t.KeyColumn != "" && row.Name != "" {
-			if ids := identifiers(append(slices.Clip(row.Names), row.Email)); len(ids) > 0 {
-				root.handles[t.KeyColumn] = ids[0]
+			if ids := normalizeIDs(append(slices.Clip(row.Names), row.Email)); len(ids) > 0 {
+				root.uniqueIDs[t.KeyColumn] = ids[0]
 			}
 		}
 		rows = append(rows, m)
@@ -289,30 +289,30 @@ func (b *builder) enroll() {
 			s.Mates, root.student = []*Student{s}, s
 			b.Students = append(b.Students, s)
 			firsts = append(firsts, m)
-			arrivals[arrival{idKey(m.ID), m.fact}]++
+			arrivals[arrival{idKey(m.ID), m.entry}]++
 		}
 	}
 	for _, m := range slices.SortedStableFunc(slices.Values(b.people.all), func(x, y *mention) int { return x.rank - y.rank }) {
 		if s := m.root().student; s != nil {
-			s.describe(&m.Person)
+			s.addDetails(&m.Person)
 		}
 	}
 	// Namesakes get their number as a suffix, except for one who was there before the others.
-	taken := make(map[string]bool)
+	usedIDs := make(map[string]bool)
 	kept := b.keptIDs()
 	for i, m := range firsts {
 		s := b.Students[i]
 		s.ID = cmp.Or(SafeID(m.ID), "_")
 		if id := kept[m.root()]; strings.HasPrefix(id, s.ID) {
-			taken[idKey(s.ID)], s.ID, s.erasedNamesake = true, id, true
-		} else if taken[idKey(s.ID)] || arrivals[arrival{idKey(m.ID), m.fact}] > 1 {
-			taken[idKey(s.ID)] = true
+			usedIDs[idKey(s.ID)], s.ID, s.sharesErasedName = true, id, true
+		} else if usedIDs[idKey(s.ID)] || arrivals[arrival{idKey(m.ID), m.entry}] > 1 {
+			usedIDs[idKey(s.ID)] = true
 			s.ID = SafeID(s.ID + " " + cmp.Or(m.Number, m.Email))
 		}
 		for n, id := 2, s.ID; b.byID[idKey(s.ID)] != nil; n++ {
 			s.ID = id + " " + strconv.Itoa(n)
 		}
-		taken[idKey(s.ID)], b.byID[idKey(s.ID)] = true, s
+		usedIDs[idKey(s.ID)], b.byID[idKey(s.ID)] = true, s
 	}
 	slices.SortFunc(b.Students, func(x, y *Student) int { return strings.Compare(x.ID, y.ID) })
 }
@@ -323,7 +323,7 @@ func (b *builder) keptIDs() map[*mention]string {
 	for _, f := range b.log {
 		for _, id := range slices.Sorted(maps.Keys(f.Namesakes)) {
 			p := f.Namesakes[id]
-			kept[b.rootOf(&p)] = id
+			kept[b.findRoot(&p)] = id
 		}
 	}
 	return kept
@@ -332,7 +332,7 @@ func (b *builder) keptIDs() map[*mention]string {
 // idKey is equal for IDs that name the same folder on some file system.
 func idKey(id string) string { return strings.ToLower(table.Clean(id)) }
 
-func (s *Student) describe(p *ledger.Person) {
+func (s *Student) addDetails(p *ledger.Person) {
 	s.Name, s.Email = cmp.Or(p.Name, s.Name), cmp.Or(p.Email, s.Email)
 	if p.Number != "" {
 		s.System, s.Number, s.Numbers[p.System] = p.System, p.Number, p.Number

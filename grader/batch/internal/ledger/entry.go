@@ -40,13 +40,13 @@ type Entry struct {
 	Withdrawn []Withdrawal `json:"withdrawn,omitempty"`
 	// Namesakes are students, by their IDs, who keep that ID although the others with their name are erased.
 	Namesakes map[string]Person `json:"namesakes,omitempty"`
-	// Holds has other facts by their names, and replaces the files with those names. So a merge or an
+	// Embedded has other facts by their names, and replaces the files with those names. So a merge or an
 	// erasure changes many facts by writing one file.
-	Holds map[string]*Entry `json:"holds,omitempty"`
+	Embedded map[string]*Entry `json:"holds,omitempty"`
 
-	// LostCode means that a download of the command is withdrawn. Its tables are still about that download,
+	// DownloadWithdrawn means that a download of the command is withdrawn. Its tables are still about that download,
 	// and not about earlier ones. Log.InForce sets it.
-	LostCode bool `json:"-"`
+	DownloadWithdrawn bool `json:"-"`
 
 	id   string // its name: the hash of the file that it had first
 	data []byte // its file, until it is saved
@@ -54,8 +54,8 @@ type Entry struct {
 
 // Ref names a File in a fact.
 type Ref struct {
-	Fact   string `json:"fact"` // its name, which survives merges and erasures
-	Source string `json:"source"`
+	EntryID string `json:"fact"` // its name, which survives merges and erasures
+	Source  string `json:"source"`
 }
 
 // A Withdrawal takes a file back.
@@ -216,8 +216,8 @@ type Row struct {
 	// EarlierDue is described in lms.Person.
 	EarlierDue Stamp `json:"earlierDue,omitzero"`
 
-	// Corrected is the index of a later fact that has set Submitted, or 0. See Log.InForce.
-	Corrected int `json:"-"`
+	// CorrectedBy is the index of a later fact that has set Submitted, or 0. See Log.InForce.
+	CorrectedBy int `json:"-"`
 }
 
 // A Commit is a submitted commit or tag of a student's repository.
