@@ -11,11 +11,14 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// ColumnError says why there is no column for the grades.
+// This file chooses the column of a grade book that receives the grades. Canvas exports one column for each assignment
+// of the course.
+
+// A ColumnError reports that the column for the grades is missing or ambiguous.
 type ColumnError struct {
-	// Wanted is the assignment that was named; "" if none was.
+	// Wanted is the requested assignment, or "" if the caller named none.
 	Wanted string
-	// Assignments are those in the grade book.
+	// Assignments lists the assignments in the grade book.
 	Assignments []string
 }
 
@@ -39,12 +42,15 @@ func (e *ColumnError) Message() i18n.Text {
 		list, e.Assignments[0])
 }
 
-// assignmentColumn matches the names of Canvas: Raft lab (77).
+// assignmentColumn matches the header of an assignment in Canvas, such as "Raft lab (77)". It captures the name and
+// the number.
 var assignmentColumn = regexp.MustCompile(`^(.*?)\s*\((\d+)\)$`)
 
-// findGradeColumn returns the column for the grades. assignment is the name or number of an assignment. If it is "",
-// a column counts if it is the only one with one of the titles in its name, or the only one at all and still
-// empty. The error is a *ColumnError.
+// findGradeColumn returns the index of the column for the grades, or a *ColumnError.
+//
+// assignment is the name or number of a Canvas assignment. If it is "", the function looks for the only column whose
+// name contains one of the titles. Failing that, it accepts the grade book's only assignment, provided that it has no
+// grades yet.
 func (g *GradeBook) findGradeColumn(t *table.Table, assignment string, titles []string) (int, error) {
 	if g.generated && g.System == Canvas {
 		return len(t.Header) - 1, nil
@@ -55,6 +61,7 @@ func (g *GradeBook) findGradeColumn(t *table.Table, assignment string, titles []
 		}
 		return 0, &ColumnError{Wanted: assignment}
 	}
+
 	var all []int
 	names := make(map[int]string)
 	var list []string
@@ -65,6 +72,7 @@ func (g *GradeBook) findGradeColumn(t *table.Table, assignment string, titles []
 			names[i] = norm.NFKC.String(h)
 		}
 	}
+
 	// only returns the column whose name fits, if there is just one.
 	only := func(fits func(name string) bool) (int, bool) {
 		found := slices.DeleteFunc(slices.Clone(all), func(i int) bool { return !fits(names[i]) })
@@ -76,7 +84,9 @@ func (g *GradeBook) findGradeColumn(t *table.Table, assignment string, titles []
 	contains := func(title string) func(string) bool {
 		return func(name string) bool { return hasWords(fold(name), fold(title)) }
 	}
+
 	if assignment != "" {
+		// Try the whole header, then the name or the number alone, and then a part of the name.
 		for _, fits := range []func(string) bool{
 			func(name string) bool { return fold(name) == fold(assignment) },
 			func(name string) bool {
@@ -90,11 +100,13 @@ func (g *GradeBook) findGradeColumn(t *table.Table, assignment string, titles []
 		}
 		return 0, &ColumnError{assignment, list}
 	}
+
 	for _, title := range titles {
 		if i, ok := only(contains(title)); ok {
 			return i, nil
 		}
 	}
+
 	if len(all) == 1 && !slices.ContainsFunc(t.Rows, func(r table.Row) bool {
 		return readPerson(g.System, t, r) != nil && table.Clean(r.Cells[all[0]]) != ""
 	}) {
@@ -103,9 +115,10 @@ func (g *GradeBook) findGradeColumn(t *table.Table, assignment string, titles []
 	return 0, &ColumnError{Assignments: list}
 }
 
+// fold normalizes case, spaces and full-width characters. Unlike table.Fold, it keeps punctuation.
 func fold(s string) string { return strings.ToLower(table.Clean(norm.NFKC.String(s))) }
 
-// isReadOnly reports whether Canvas computes a column.
+// isReadOnly reports whether Canvas computes the column itself, as it does for totals.
 func isReadOnly(t *table.Table, col int) bool {
 	return slices.ContainsFunc(t.Rows, func(r table.Row) bool { return strings.Contains(r.Cells[col], "read only") })
 }

@@ -6,14 +6,20 @@ import (
 	"strings"
 )
 
+// This file recognizes the names that Canvas gives to the files in a download, and tells them apart from similar names
+// that people typed.
+
 var (
-	// lovelaceada_LATE_812_9034_lab.zip: the user's number, then the file's. Names are
-	// lowercase there, but may have underscores.
+	// canvasFile matches a name such as lovelaceada_LATE_812_9034_lab.zip, where 812 is the user ID and 9034 the file
+	// ID. The student's name is lowercase, and may contain underscores.
 	canvasFile = regexp.MustCompile(`^([^A-Z ]+?)(_LATE)?_(\d+)_(\d+)_(.+)$`)
+	// canvasText matches a submitted text or link. Its group for the file ID is always empty.
 	canvasText = regexp.MustCompile(`^(.+?)(_LATE)?_(\d+)()_((?:text|link)\.html)$`)
+	// canvasAnon matches a file of an anonymously graded assignment.
 	canvasAnon = regexp.MustCompile(`^(?:(LATE)_)?anon_([^_]+)_(\d+)_(.+)$`)
 
-	// typedNumbers matches numbers that people put into a file's name, from the first number on.
+	// typedNumbers matches numbers that a person typed, such as dates, and that could be mistaken for Canvas's IDs. It
+	// is applied to the part of the name that starts at the supposed user ID.
 	typedNumbers = regexp.MustCompile(`^(` + strings.Join([]string{
 		`(\d+_)?0\d`,                       // Canvas writes no leading zeros
 		`20\d\d_\d\d?_`,                    // 2026_10_12
@@ -24,15 +30,16 @@ var (
 	}, "|") + `)`)
 )
 
-// canvasName is the name of a file in a download from Canvas.
+// A canvasName is the parsed name of a file in a download from Canvas.
 type canvasName struct {
 	student        string
 	userID, fileID string // a text or a link has no fileID
-	original       string // the student's name for the file
+	original       string // the file name that the student uploaded
 	late           bool
 }
 
-// parseCanvasName reports false for a name that doesn't have Canvas's form, such as ben_2026_10_01.zip.
+// parseCanvasName splits a file name into its parts. It returns false if the name is not from Canvas, such as
+// ben_2026_10_01.zip.
 func parseCanvasName(name string) (canvasName, bool) {
 	m := canvasFile.FindStringSubmatch(name)
 	if m == nil {
@@ -48,8 +55,8 @@ func parseCanvasName(name string) (canvasName, bool) {
 
 func (n canvasName) numbers() string { return n.userID + "_" + n.fileID }
 
-// sharedNumbers returns the numbers that different submissions in a folder have in common, such as 451_3 for
-// cs_451_3_ana.zip and cs_451_3_ben.zip. They are not from Canvas, which gives each file another number.
+// sharedNumbers returns the pairs of numbers that appear in several different submissions of a folder, such as 451_3
+// for cs_451_3_ana.zip and cs_451_3_ben.zip. Such files are not from Canvas, whose file IDs are unique.
 func sharedNumbers(entries []fs.DirEntry) map[string]bool {
 	shared := make(map[string]bool)
 	seen := make(map[string]canvasName)
@@ -59,7 +66,8 @@ func sharedNumbers(entries []fs.DirEntry) map[string]bool {
 			continue
 		}
 
-		// The instructor may have unpacked an archive, or downloaded it twice.
+		// Copies of one submission don't count as different. The instructor may have unpacked an archive, or
+		// downloaded it twice.
 		n.original = copySuffix.ReplaceAllString(stem(n.original), "")
 		n.late = false
 		if other, ok := seen[n.numbers()]; ok && other != n {

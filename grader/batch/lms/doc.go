@@ -1,8 +1,12 @@
-// Package lms reads class downloads from learning management systems, and grade books that go
-// back to them.
+// Package lms reads and writes the files of learning management systems (LMS): Canvas, Moodle, Gradescope, Blackboard
+// and GitHub Classroom. It serves raftlab itself, and is not meant for use by other modules.
 //
-// It knows how Canvas, Moodle, Gradescope, Blackboard and GitHub Classroom name files and
-// columns. It must not know how submissions are graded.
+// [Read] splits a download, the folder or archive with a whole class's work, into one [Submission] per student or
+// group. [ReadTable] parses an exported [GradeBook] or a roster. After grading, [GradeBook.Upload] fills in the grades
+// and a [FeedbackWriter] packs the feedback, in the formats that the LMS imports. The package knows nothing about how
+// submissions are graded.
 //
-// Start with Read and ParseGradeBook.
+// The LMS is recognized from the names of files and columns. For example, a file is from Canvas if its name has the
+// form lovelaceada_812_9034_lab.zip, the two numbers don't look like a date, and no other archive in the folder has
+// the same two numbers.
 package lms

@@ -15,7 +15,10 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// System is where a submission comes from.
+// This file splits a download, the folder or archive with a whole class's work, into submissions. It recognizes the
+// system and the student from each file's name.
+
+// A System is the learning management system that a file comes from.
 type System string
 
 const (
@@ -27,27 +30,26 @@ const (
 	Plain      System = "" // one folder or archive for each student
 )
 
-// Submission is what one student or group handed in.
+// A Submission is the files that one student or group handed in.
 type Submission struct {
 	System System
 	ID     string // the student's or group's name in the file names
 	Name   string
 	Email  string
 	Number string // identifies the student in the system; "" if unknown
-	// Late means that the system marked the submission as late. Submitted is zero if the
-	// download doesn't say when it was submitted.
+	// Late means that the system marked the submission as late.
 	Late      bool
-	Submitted time.Time
-	LocalTime string // when it was submitted, in an unknown time zone; see table.Local
-	Group     string // of the students who share the submission
+	Submitted time.Time // zero unless the download gives the time with a time zone
+	LocalTime string    // the submission time in the layout table.Local, if its zone is unknown
+	Group     string    // identifies the group that shares the submission, or ""
 	Files     []File
 
-	attempt string // orders the attempts of a student
+	attempt string // the timestamp in Blackboard's file names, which orders attempts; otherwise ""
 }
 
 // File is a file or folder of a submission.
 type File struct {
-	Path string `json:"path"` // in the download
+	Path string `json:"path"` // relative to the root of the download
 	Name string `json:"name"` // as the student named it; "." is the whole submission
 	dir  bool
 }
@@ -58,31 +60,33 @@ type Unused struct {
 	Reason i18n.Text `json:"reason"`
 }
 
-// Download is what a class handed in.
+// A Download holds the submissions of a class.
 type Download struct {
 	Submissions []*Submission
 	// Earlier are attempts that a later one in Submissions replaces. Their files are also in Unused.
 	Earlier []*Submission
 	Unused  []Unused
-	Notes   []i18n.Text // what the instructor should check
+	Notes   []i18n.Text // warnings for the instructor
 }
 
-// Recognised reports whether any file follows the convention of a system.
+// Recognised reports whether any submission follows the naming convention of a known system.
 func (d *Download) Recognised() bool {
 	return slices.ContainsFunc(d.Submissions, func(s *Submission) bool { return s.System != Plain })
 }
 
 var (
-	// Ada Lovelace_812345_assignsubmission_file: a folder, or the start of a file's name. The default
-	// group has no number.
+	// moodleEntry matches "Ada Lovelace_812345_assignsubmission_file", either as a folder or as the start of a file
+	// name. For Moodle's default group, the number is missing.
 	moodleEntry = regexp.MustCompile(`^(.+?)(?:_(\d+))?_assignsubmission_[a-z]+_?(.*)$`)
-	// Raft lab_ada_attempt_2026-10-01-21-40-00_lab.zip; the receipt ends after the time.
+	// blackboardFile matches "Raft lab_ada_attempt_2026-10-01-21-40-00_lab.zip". It also matches the attempt's
+	// receipt, whose name ends with ".txt" right after the time.
 	blackboardFile = regexp.MustCompile(`^(.+?)_attempt_(\d{4}(?:-\d\d){5})(?:_(.+)|\.txt)$`)
 	// clonesFolder matches the folder in which GitHub Classroom and Classroom 50 put the students' repositories:
-	// ASSIGNMENT-submissions and CLASSROOM-ASSIGNMENT_submissions_2026_10_01_T_21_40_00. The name of each
-	// repository begins like that of the folder, and ends with the user.
+	// ASSIGNMENT-submissions and CLASSROOM-ASSIGNMENT_submissions_2026_10_01_T_21_40_00. Each repository is named
+	// after the captured prefix and the user, such as ASSIGNMENT-ada.
 	clonesFolder = regexp.MustCompile(`^(.+?)(?:-submissions|_submissions_[\d_T]+)$`)
-	// Canvas adds a number to the name of a file that was submitted again.
+	// numberedName splits a name such as lab-1.zip into stem, optional number and extension. Canvas adds the number
+	// when a file is submitted again.
 	numberedName = regexp.MustCompile(`^(.*?)(?:-(\d+))?(\.[^.]+|\.tar\.gz)$`)
 )
 
@@ -100,7 +104,8 @@ func Read(fsys fs.FS, name string) (*Download, error) {
 	if err != nil || d.Recognised() {
 		return d, err
 	}
-	// Most systems and archivers put everything into one more folder.
+
+	// Most systems and archivers wrap everything in a single top-level folder, so look inside it.
 	if entries := visibleEntries(fsys, "."); len(entries) == 1 && entries[0].IsDir() {
 		inner, err := readFolder(fsys, entries[0].Name(), entries[0].Name())
 		if err == nil && inner.Recognised() {
@@ -110,12 +115,14 @@ func Read(fsys fs.FS, name string) (*Download, error) {
 	return d, nil
 }
 
-// IsClass reports whether an archive contains the submissions of a class, not just one: it
-// follows the convention of a system, or contains several archives or several Rafts.
+// IsClass reports whether an archive contains the submissions of a whole class, and returns their folder. That is the
+// case if it follows a system's naming convention, or contains several archives or folders with a raft.go.
 func IsClass(fsys fs.FS) (root string, ok bool) {
 	if d, err := Read(fsys, ""); err == nil && d.Recognised() {
 		return ".", true
 	}
+
+	// Count the submissions at the top level and, if that is a single folder, one level below.
 	root = "."
 	for range 2 {
 		entries := visibleEntries(fsys, root)
@@ -135,6 +142,7 @@ func IsClass(fsys fs.FS) (root string, ok bool) {
 		if n > 1 {
 			return root, true
 		}
+
 		if len(entries) != 1 || !entries[0].IsDir() {
 			return "", false
 		}
@@ -154,16 +162,19 @@ func hasRaft(fsys fs.FS, dir string) (found bool) {
 	return found
 }
 
+// readFolder lists the submissions directly inside dir. name is the folder's own name, since dir may be ".".
 func readFolder(fsys fs.FS, dir, name string) (*Download, error) {
 	entries, err := fs.ReadDir(fsys, dir)
 	if err != nil {
 		return nil, err
 	}
+
 	d := &Download{}
 	meta, err := gradescopeMetadata(fsys, path.Join(dir, gradescopeFile))
 	if err != nil {
 		d.Notes = append(d.Notes, i18n.Sprintf("%s can't be read to the end: %v", "%s 无法完整读取：%v", gradescopeFile, err))
 	}
+
 	var unnamed []string
 	notCanvas := sharedNumbers(entries)
 	for _, e := range entries {
@@ -183,11 +194,13 @@ func readFolder(fsys fs.FS, dir, name string) (*Download, error) {
 			d.add(fsys, p, e.IsDir(), name, notCanvas)
 		}
 	}
+
 	if len(unnamed) > 0 {
 		d.Notes = append(d.Notes, i18n.Sprintf(
 			"%s doesn't name the students of %d folders, such as %s",
 			"%s 没有写出 %d 个文件夹的学生，例如 %s", gradescopeFile, len(unnamed), unnamed[0]))
 	}
+
 	d.keepLatest()
 	for _, s := range d.Submissions {
 		d.listUnusedFiles(s)
@@ -195,18 +208,19 @@ func readFolder(fsys fs.FS, dir, name string) (*Download, error) {
 	return d, nil
 }
 
-// Single returns the submission in an archive with a name.
+// Single describes one student's archive, using only its file name.
 func Single(name string) *Submission {
 	d := &Download{}
 	d.add(nil, name, false, "", nil)
-	// Blackboard's download of a class may look like a file from Canvas.
+	// Blackboard names the download of a class gradebook_..., which may look like a file name from Canvas.
 	if len(d.Submissions) == 0 || strings.HasPrefix(name, "gradebook_") {
 		return &Submission{ID: stem(name)}
 	}
 	return d.Submissions[0]
 }
 
-// add finds out whose file it is. notCanvas has the sharedNumbers of its folder.
+// add adds the file or folder at path p to its student's submission, or to d.Unused. folder is the name of the
+// enclosing folder, and notCanvas is the result of sharedNumbers for that folder.
 func (d *Download) add(fsys fs.FS, p string, dir bool, folder string, notCanvas map[string]bool) {
 	name := path.Base(p)
 	if m := moodleEntry.FindStringSubmatch(name); m != nil {
@@ -220,10 +234,12 @@ func (d *Download) add(fsys fs.FS, p string, dir bool, folder string, notCanvas 
 		}
 		return
 	}
+
 	if m := blackboardFile.FindStringSubmatch(name); m != nil && !dir {
 		fullName, user := readReceipt(fsys, path.Join(path.Dir(p), m[1]+"_attempt_"+m[2]+".txt"))
 		if user == "" || !strings.HasSuffix(m[1], "_"+user) {
-			// Both the assignment and the user can have underscores, so this may be only the end of the user.
+			// Without a matching receipt, take the user name from after the last underscore. This truncates a user
+			// name that contains underscores, but the assignment's name may contain them too.
 			fullName, user = "", m[1][strings.LastIndex(m[1], "_")+1:]
 		}
 		s := d.findOrAdd(Submission{System: Blackboard, ID: user, Name: fullName, Number: user, attempt: m[2]})
@@ -235,11 +251,13 @@ func (d *Download) add(fsys fs.FS, p string, dir bool, folder string, notCanvas 
 		}
 		return
 	}
+
 	if m := canvasAnon.FindStringSubmatch(name); m != nil {
 		s := d.findOrAdd(Submission{System: Canvas, ID: "anon_" + m[2], Late: m[1] != ""})
 		s.Files = append(s.Files, File{p, m[4], dir})
 		return
 	}
+
 	n, fromCanvas := parseCanvasName(name)
 	switch {
 	case fromCanvas && !notCanvas[n.numbers()] && !(dir && clonesFolder.MatchString(name)):
@@ -259,8 +277,9 @@ func (d *Download) add(fsys fs.FS, p string, dir bool, folder string, notCanvas 
 	}
 }
 
-// readReceipt returns the student's name and user name in a receipt of Blackboard, or "" without one. It begins
-// with a line such as "Name: Ada Lovelace (ada)", in any language.
+// readReceipt returns the student's full name and user name from the text file that Blackboard adds to each attempt.
+// The file begins with a line such as "Name: Ada Lovelace (ada)", in any language. Both results are "" if the file is
+// missing or malformed.
 func readReceipt(fsys fs.FS, name string) (fullName, user string) {
 	if fsys == nil {
 		return "", ""
@@ -270,7 +289,8 @@ func readReceipt(fsys fs.FS, name string) (fullName, user string) {
 		return "", ""
 	}
 	defer f.Close()
-	b, _ := io.ReadAll(io.LimitReader(f, 4096)) // without a name, the user name is enough
+
+	b, _ := io.ReadAll(io.LimitReader(f, 4096)) // on an error, the caller falls back on the file name
 	text, _, _ := table.Text(b)
 	line, _, _ := strings.Cut(strings.TrimSpace(text), "\n")
 	_, line, _ = strings.Cut(strings.Replace(line, "：", ":", 1), ":")
@@ -282,7 +302,7 @@ func readReceipt(fsys fs.FS, name string) (fullName, user string) {
 	return strings.TrimSpace(line[:i]), line[i+1:]
 }
 
-// findOrAdd returns the submission of the same student and attempt, and adds it if it is new.
+// findOrAdd returns the submission with the same student and attempt as s. If there is none, it adds s.
 func (d *Download) findOrAdd(s Submission) *Submission {
 	for _, x := range slices.Backward(d.Submissions) {
 		sameStudent := x.System == s.System && x.ID == s.ID && x.Number == s.Number
@@ -307,6 +327,7 @@ func (d *Download) keepLatest() {
 			last[k] = s
 		}
 	}
+
 	d.Submissions = slices.DeleteFunc(d.Submissions, func(s *Submission) bool {
 		l := last[student{s.System, s.ID, s.Number}]
 		if s.attempt == "" || l == s {
@@ -316,6 +337,7 @@ func (d *Download) keepLatest() {
 		d.Earlier = append(d.Earlier, s)
 		return true
 	})
+
 	for _, s := range d.Submissions {
 		if s.System != Canvas {
 			continue
@@ -336,25 +358,27 @@ func (d *Download) markResubmitted(files []File) {
 	}
 }
 
-// replaces reports whether Canvas gave a file its name because the student submitted another
-// one again: lab-1.zip replaces lab.zip. A student may well have node-1.go and node-2.go.
+// replaces reports whether name is Canvas's name for a resubmission of the file old. For example, lab-1.zip replaces
+// lab.zip. But node-2.go doesn't replace node-1.go, because students may number their source files themselves.
 func replaces(name, old string) bool {
 	a := numberedName.FindStringSubmatch(name)
 	b := numberedName.FindStringSubmatch(old)
 	if a == nil || b == nil {
 		return false
 	}
+
 	sameName := a[1] == b[1] && a[3] == b[3] // apart from the number
 	numberedByStudent := b[2] != "" && !isArchive(old)
 	if !sameName || numberedByStudent {
 		return false
 	}
+
 	n, _ := strconv.Atoi(a[2])
 	m, _ := strconv.Atoi(b[2])
 	return n > m
 }
 
-// listUnusedFiles lists a student's files that don't count.
+// listUnusedFiles adds the files of s that won't be graded to d.Unused.
 func (d *Download) listUnusedFiles(s *Submission) {
 	code := slices.ContainsFunc(s.Files, func(f File) bool { return isCode(f.Name) })
 	for _, f := range s.Files {
@@ -385,14 +409,14 @@ func isSystemFile(name string) bool {
 
 func isCode(name string) bool { return path.Ext(name) == ".go" || name == "go.mod" }
 
-// archiveExtensions are the endings of archives, also of those that can't be opened. Their students
-// must not disappear.
+// archiveExtensions also includes formats that the grader can't open, so that students who submit them still appear in
+// the results.
 var archiveExtensions = []string{".zip", ".tar.gz", ".tgz", ".tar", ".rar", ".7z", ".tar.xz", ".txz", ".tar.bz2",
 	".tbz2", ".tar.zst", ".gz", ".xz", ".bz2", ".zst"}
 
 func isArchive(name string) bool { return stem(name) != name }
 
-// stem removes the ending of an archive.
+// stem returns name without its archive extension, if it has one.
 func stem(name string) string {
 	for _, ext := range archiveExtensions {
 		if n := len(name) - len(ext); n > 0 && strings.EqualFold(name[n:], ext) {

@@ -8,7 +8,7 @@ import (
 	"testing/fstest"
 )
 
-// formatDownload lists the submissions and unused files of a download, one a line.
+// formatDownload lists the submissions and unused files of a download, one per line.
 func formatDownload(d *Download) string {
 	var lines []string
 	for _, s := range d.Submissions {
@@ -28,6 +28,7 @@ func formatDownload(d *Download) string {
 	return strings.Join(lines, "\n")
 }
 
+// folder returns a file system with the given files. Each argument is "path" or "path=contents".
 func folder(names ...string) fstest.MapFS {
 	fsys := make(fstest.MapFS)
 	for _, n := range names {

@@ -16,14 +16,14 @@ import (
 	"time"
 )
 
-// FeedbackSystems take feedback files for the whole class in one archive.
+// FeedbackSystems lists the systems that can import the feedback for a whole class from one zip archive.
 var FeedbackSystems = []System{Canvas, Moodle}
 
-// FeedbackWriter writes such an archive.
+// A FeedbackWriter writes a zip archive with each student's feedback, for upload to Canvas or Moodle.
 type FeedbackWriter struct {
 	system  System
 	zip     *zip.Writer
-	written map[string]bool // by name in the archive
+	written map[string]bool // the files and folders that are already in the archive
 }
 
 // NewFeedbackWriter returns a writer for one of the FeedbackSystems. Close it at the end.
@@ -34,35 +34,40 @@ func NewFeedbackWriter(w io.Writer, system System) *FeedbackWriter {
 // Close writes the end of the archive.
 func (f *FeedbackWriter) Close() error { return f.zip.Close() }
 
-// Add adds the feedback for a student: a text and, if it isn't nil, a page. submitted are the student's
-// files in the download.
+// Add adds a student's feedback as plain text and, if page isn't nil, as HTML. Moodle identifies the student by name
+// and number. Canvas uses submitted, the student's files in the download.
 func (f *FeedbackWriter) Add(name, number string, submitted []File, text, page []byte) error {
 	files := fstest.MapFS{"feedback.txt": {Data: text, ModTime: zipEpoch}}
 	if page != nil {
 		files["feedback.html"] = &fstest.MapFile{Data: page, ModTime: zipEpoch}
 	}
-	if f.system == Moodle { // in a folder such as Ada Lovelace_812345_assignfeedback_file_
+
+	// Moodle expects a folder such as "Ada Lovelace_812345_assignfeedback_file_".
+	if f.system == Moodle {
 		dir := nameSeparators.ReplaceAllString(name, " ") + "_" + number + "_assignfeedback_file_"
-		if f.written[dir] { // a group has one folder
+		if f.written[dir] { // the members of a group share one folder
 			return nil
 		}
 		f.written[dir] = true
+
 		all := make(fstest.MapFS)
 		for name, file := range files {
 			all[dir+"/"+name] = file
 		}
 		return f.zip.AddFS(all)
 	}
+
 	if len(submitted) == 0 {
 		return nil
 	}
-	// Canvas finds the student by the name that a submitted file has in the download, and shows the feedback
-	// under the name that the student gave to the file. So both must have the same type.
+	// For Canvas, the feedback must have the same name as one of the student's files in the download. The student then
+	// sees it under the original file name, so the feedback for lab.zip must be a zip too.
 	fileName := path.Base(slices.MinFunc(submitted, func(a, b File) int { return cmp.Compare(feedbackRank(a.Name), feedbackRank(b.Name)) }).Path)
-	if f.written[fileName] { // a group has one file
+	if f.written[fileName] { // the members of a group share one file
 		return nil
 	}
 	f.written[fileName] = true
+
 	if data, err := pack(fileName, files); err != nil {
 		return err
 	} else if data != nil {
@@ -71,12 +76,12 @@ func (f *FeedbackWriter) Add(name, number string, submitted []File, text, page [
 	return f.zip.AddFS(fstest.MapFS{fileName: {Data: text, ModTime: zipEpoch}})
 }
 
-// zipEpoch is the first time that a zip can store. The same feedback gives the same archive.
+// zipEpoch is the earliest time that a zip can store. All files get this time, so that archives are reproducible.
 var zipEpoch = time.Date(1980, 1, 1, 0, 0, 0, 0, time.UTC)
 
 var nameSeparators = regexp.MustCompile(`[_/\\]+`)
 
-// feedbackRank orders submitted files by how well feedback can have the same type.
+// feedbackRank rates how well a submitted file's type can carry the feedback. Lower is better.
 func feedbackRank(name string) int {
 	switch {
 	case zipName.MatchString(name):
@@ -94,7 +99,7 @@ var (
 	tarName = regexp.MustCompile(`(?i)\.(tar|tar\.gz|tgz)$`)
 )
 
-// pack returns files as an archive of the type that a name has, or nil if it is no archive's.
+// pack returns files as a zip, tar or tar.gz, depending on the extension of name. For other extensions it returns nil.
 func pack(name string, files fstest.MapFS) ([]byte, error) {
 	var b bytes.Buffer
 	var err error
@@ -117,15 +122,17 @@ func pack(name string, files fstest.MapFS) ([]byte, error) {
 	return b.Bytes(), err
 }
 
-// moodleComment returns plain text as Moodle shows it unchanged. It is one line, and never a formula.
+// moodleComment converts plain text to HTML that Moodle displays verbatim. The result is a single line, which a
+// spreadsheet can't mistake for a formula.
 func moodleComment(text string) string {
 	return commentStart + strings.ReplaceAll(html.EscapeString(strings.TrimSpace(text)), "\n", "<br>") + "</pre>"
 }
 
-// commentStart marks our comments in a worksheet.
+// commentStart begins each comment that the grader writes into a Moodle worksheet, to distinguish it from a teacher's
+// comment.
 const commentStart = `<pre class="raftlab">`
 
-// isOurComment reports whether moodleComment has written a cell, and no teacher has added text around it.
+// isOurComment reports whether cell is a result of moodleComment, without a teacher's text around it.
 func isOurComment(cell string) bool {
 	marked := strings.HasPrefix(cell, commentStart) && strings.HasSuffix(cell, "</pre>") && !strings.Contains(cell, "\n")
 	return marked || unmarkedComment.MatchString(cell)

@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-// unzip returns the names and contents in a zip, without folders.
+// unzip returns the contents of the files in a zip, by name.
 func unzip(t *testing.T, b []byte) map[string]string {
 	t.Helper()
 	z, err := zip.NewReader(bytes.NewReader(b), int64(len(b)))
@@ -35,8 +35,8 @@ func unzip(t *testing.T, b []byte) map[string]string {
 	return all
 }
 
-// Moodle finds a student by the number between the first two underscores of a folder, and the kind of file
-// by the two words after it.
+// Moodle parses the name of each feedback folder. The number between the first two underscores identifies the student,
+// and the next two words give the kind of file.
 func TestFeedbackForMoodle(t *testing.T) {
 	var b bytes.Buffer
 	w := NewFeedbackWriter(&b, Moodle)
@@ -64,8 +64,8 @@ func TestFeedbackForMoodle(t *testing.T) {
 	}
 }
 
-// Canvas finds a student by the name that a submitted file has in its download. Students see the feedback as
-// a file with the name of their submission, so it must open.
+// For Canvas, the feedback must have the name of a submitted file. It must also have that file's format, or the
+// student couldn't open it.
 func TestFeedbackForCanvas(t *testing.T) {
 	var b bytes.Buffer
 	w := NewFeedbackWriter(&b, Canvas)
@@ -83,7 +83,7 @@ func TestFeedbackForCanvas(t *testing.T) {
 	add("smithbob_LATE_813_9035_raft.go")
 	add("lichen_814_9036_lab.tar.gz")
 	add("group1_815_9037_lab.zip")
-	add("group1_815_9037_lab.zip") // for the other member
+	add("group1_815_9037_lab.zip") // the same file again, for the group's second member
 	if err := w.Close(); err != nil {
 		t.Fatal(err)
 	}

@@ -13,18 +13,18 @@ import (
 type GradeBook struct {
 	System System     `json:"system"`
 	Comma  string     `json:"comma"` // separates the columns
-	Rows   [][]string `json:"rows"`  // the first names the columns
+	Rows   [][]string `json:"rows"`  // the first row is the header
 
-	generated bool // made by NewGradeBook
+	generated bool // created by NewGradeBook instead of being exported
 }
 
 // Person is a student in a grade book.
 type Person struct {
-	ID     string // as in the file names of a download
+	ID     string // the student's name as it appears in the file names of a download
 	Name   string
 	Email  string
-	Number string   // in the system; "" if a spreadsheet has changed it
-	Names  []string // everything that identifies the student elsewhere
+	Number string   // the user ID in the system; "" if a spreadsheet program rounded it
+	Names  []string // all identifiers that other files may use for the student
 	Group  string
 	// Submitted is the time of the submission as the system shows it; "" if it is unknown.
 	Submitted string
@@ -38,8 +38,8 @@ type Person struct {
 	row table.Row
 }
 
-// ReadTable reads a grade book or a class list. For a class list, the grade book is nil. The table's Notes
-// name what was not used.
+// ReadTable reads a grade book or a roster. For a roster, the returned grade book is nil. The table's Notes list the
+// rows and columns that were ignored.
 func ReadTable(b []byte) (*GradeBook, *table.Table, error) {
 	t, err := table.Read(b, canvasTable, moodleTable, classroomTable, ClassList)
 	if err != nil {
@@ -49,10 +49,12 @@ func ReadTable(b []byte) (*GradeBook, *table.Table, error) {
 	if t.Kind == ClassList {
 		return nil, t, nil
 	}
+
 	g := &GradeBook{System: System(t.Kind.Name), Comma: ",", Rows: [][]string{t.Header}}
 	for _, r := range t.Rows {
 		g.Rows = append(g.Rows, r.Cells)
 	}
+
 	all := readPeople(g.System, t)
 	noteRows(t, all)
 	if g.System == Moodle {
@@ -61,13 +63,13 @@ func ReadTable(b []byte) (*GradeBook, *table.Table, error) {
 	return g, t, nil
 }
 
-// ParseGradeBook returns nil if a CSV file is not a grade book.
+// ParseGradeBook parses a CSV or .xlsx file. It returns nil if the file is not a grade book.
 func ParseGradeBook(b []byte) *GradeBook {
 	g, _, _ := ReadTable(b)
 	return g
 }
 
-// table returns the grade book with its columns.
+// table parses g.Rows into a table whose columns can be looked up by key.
 func (g *GradeBook) table() *table.Table {
 	for _, kind := range []*table.Kind{canvasTable, moodleTable, classroomTable} {
 		if System(kind.Name) == g.System {
@@ -76,7 +78,7 @@ func (g *GradeBook) table() *table.Table {
 			}
 		}
 	}
-	return &table.Table{} // a stored one that was altered
+	return &table.Table{} // the stored grade book was altered, and is no longer valid
 }
 
 // People returns the students in the grade book.
@@ -95,7 +97,8 @@ func readPeople(system System, t *table.Table) []Person {
 	return all
 }
 
-// Only returns the grade book with some of its People, which keep chooses by their index.
+// Only returns a copy of the grade book with only the students for whom keep returns true. keep receives an index into
+// People.
 func (g *GradeBook) Only(keep func(person int) bool) *GradeBook {
 	out := *g
 	out.Rows = slices.Clone(g.Rows)
@@ -108,15 +111,18 @@ func (g *GradeBook) Only(keep func(person int) bool) *GradeBook {
 	return &out
 }
 
-// columnIndex returns the index of a column that is not uploaded again, or -1.
+// columnIndex returns the index of the column with the given header, or -1. It finds the columns that the table's Kind
+// omits because they are not uploaded again.
 func columnIndex(t *table.Table, name string) int {
 	return slices.IndexFunc(t.Header, func(h string) bool { return strings.EqualFold(h, name) })
 }
 
-// readPerson returns the student of a row, or nil if it is not a student's. Results folders refer to the students
-// of a stored grade book by position, so every release must find them in the same rows. That is why
-// placeholders count as text until the row is accepted.
+// readPerson returns the student in a row, or nil if the row is not a student's.
+//
+// Results folders refer to the students of a stored grade book by position, so every release must accept exactly the
+// same rows. For that decision, a placeholder such as "-" therefore counts as ordinary text.
 func readPerson(system System, t *table.Table, r table.Row) *Person {
+	// get keeps placeholders, whereas value returns "" for them.
 	get := func(key string) string {
 		if i := t.Column(key); i >= 0 {
 			return table.Clean(r.Cells[i])
@@ -124,6 +130,7 @@ func readPerson(system System, t *table.Table, r table.Row) *Person {
 		return ""
 	}
 	value := func(key string) string { return t.Get(r, key) }
+
 	p := &Person{row: r, Email: value("email"), Group: moodleGroup(value("group")), Submitted: value("submitted")}
 	switch system {
 	case Canvas:
@@ -133,23 +140,23 @@ func readPerson(system System, t *table.Table, r table.Row) *Person {
 		}
 		p.Names = []string{value("sis"), value("login"), value("integration")}
 		p.ID = cmp.Or(canvasID(p.Name), get("login"), p.Number)
-		if p.Name == "Student, Test" || notNumber.MatchString(p.Number) { // the teacher's preview, or no student
+		if p.Name == "Student, Test" || notNumber.MatchString(p.Number) { // Canvas's test student, or an invalid ID
 			return nil
 		}
-		if get("id")+get("sis")+get("login")+get("integration") == "" { // "Points Possible"
+		if get("id")+get("sis")+get("login")+get("integration") == "" { // a row such as "Points Possible"
 			return nil
 		}
 	case Moodle:
-		// "Participant 812345", in any language
 		p.Name, p.Number = get("name"), lastNumber.FindString(table.ID(get("id")))
-		p.ID = cmp.Or(p.Name, get("id")) // without a name for blind marking
+		p.ID = cmp.Or(p.Name, get("id")) // anonymous grading hides the name
 		p.Names = []string{value("number"), value("login")}
 		if i := columnIndex(t, statusColumn); i >= 0 {
 			status := table.Clean(r.Cells[i])
 			_, p.Extension, _ = strings.Cut(status, "Extension granted until: ")
 			p.Extension, _, _ = strings.Cut(p.Extension, " -")
 			p.Draft = strings.HasPrefix(status, "Draft")
-			if strings.HasPrefix(status, "Reopened") { // an empty attempt, with the time of the reopening
+			// A reopened attempt is empty. Its time is that of the reopening, not of a submission.
+			if strings.HasPrefix(status, "Reopened") {
 				p.Submitted = ""
 			}
 		}
@@ -158,9 +165,11 @@ func readPerson(system System, t *table.Table, r table.Row) *Person {
 		}
 	case Classroom:
 		p.Name, p.Number = cmp.Or(value("name"), get("id")), value("login")
-		p.ID = cmp.Or(p.Number, get("id"), get("login")) // without a number before accepting the assignment
+		// The login is empty until the student accepts the assignment.
+		p.ID = cmp.Or(p.Number, get("id"), get("login"))
 		p.Names = []string{get("id")}
 	}
+
 	if p.ID == "" {
 		return nil
 	}

@@ -10,16 +10,17 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/table"
 )
 
-// gradescopeFile names the students of an export from Gradescope.
+// gradescopeFile is the file in a Gradescope export that lists the students of each submission folder.
 const gradescopeFile = "submission_metadata.yml"
 
-// gradescopeMetadata returns the submission of each student by folder. A group has several. The file can
-// consist of several YAML documents. The map is nil if there is no such file.
+// gradescopeMetadata parses the named gradescopeFile, which may consist of several YAML documents. It maps each folder
+// name to one Submission per submitter. The map is nil if the file can't be read.
 func gradescopeMetadata(fsys fs.FS, name string) (map[string][]*Submission, error) {
 	b, err := fs.ReadFile(fsys, name)
 	if err != nil {
 		return nil, nil
 	}
+
 	all := make(map[string][]*Submission)
 	// The parser wants "---" between documents, but the file may have only "...".
 	b = bytes.ReplaceAll(b, []byte("\n...\n"), []byte("\n---\n"))
@@ -37,8 +38,9 @@ func gradescopeMetadata(fsys fs.FS, name string) (map[string][]*Submission, erro
 		} else if err != nil {
 			return all, err
 		}
+
 		for folder, m := range meta {
-			at, _, _ := table.Time(m.Created) // unknown if it can't be read
+			at, _, _ := table.Time(m.Created) // an invalid time counts as unknown
 			group := ""
 			if len(m.Submitters) > 1 {
 				group = folder

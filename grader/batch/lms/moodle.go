@@ -9,16 +9,20 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
+// This file interprets the groups and due dates in a Moodle grading worksheet. An override is Moodle's term for a due
+// date that applies only to certain students.
+
 // Columns of Moodle's worksheet that we read, but don't upload again.
 const (
 	statusColumn = "Status"
-	dueColumn    = "Due date" // only if the assignment has overrides
+	dueColumn    = "Due date" // present only if the assignment has overrides
 )
 
-// defaultGroup has everyone who is in no group or in several. They all share one submission.
+// defaultGroup is Moodle's group for the students who are in no group or in several. They all share one submission.
 const defaultGroup = "Default group"
 
-// cannotSubmit is how the column "Group" begins for those students if the assignment requires a group.
+// cannotSubmit lists the messages that Moodle puts into the column "Group" instead of defaultGroup if the assignment
+// requires a group.
 var cannotSubmit = []string{"Not a member of any group", "Member of more than one group"}
 
 // moodleGroup returns the group with which a student submits, or "".
@@ -29,16 +33,16 @@ func moodleGroup(cell string) string {
 	return cell
 }
 
-// dueDates sorts the students of a worksheet by their due dates.
+// dueDates classifies the students of a worksheet by how their due date compares with the assignment's.
 //
-// The worksheet doesn't say which date is the assignment's and which are overrides, so the most common one
-// counts as the assignment's. It must never become an extension: with a deadline for each part, it would move
-// the deadline of the part before it for the whole class.
+// The worksheet doesn't mark overrides, so the most common date counts as the assignment's. That date must never
+// become an extension. If each part of the lab has a deadline, it would extend the previous part's deadline for the
+// whole class.
 type dueDates struct {
-	regular string // as in the worksheet; "" if no row has a date
+	regular string // the assignment's due date as written in the worksheet; "" if no row has a date
 
 	later, earlier, unreadable []*Person
-	// undated are students whose override either keeps the assignment's date or turns it off.
+	// undated lists the students with an empty cell. Their override either keeps the assignment's date or disables it.
 	undated []*Person
 }
 
@@ -47,12 +51,14 @@ func readDueDates(t *table.Table, people []Person) (d dueDates) {
 	if col < 0 {
 		return d
 	}
+
 	byText := make(map[string][]*Person)
 	for i := range people {
 		text := table.Clean(people[i].row.Cells[col])
 		byText[text] = append(byText[text], &people[i])
 	}
-	byTime := make(map[string][]*Person) // in the layout table.Local, which sorts by time
+
+	byTime := make(map[string][]*Person) // the keys have the layout table.Local, so they sort chronologically
 	for _, text := range slices.Sorted(maps.Keys(byText)) {
 		switch at, local, err := table.Time(text); {
 		case table.Fold(text) == "":
@@ -66,12 +72,15 @@ func readDueDates(t *table.Table, people []Person) (d dueDates) {
 			byTime[local] = append(byTime[local], byText[text]...)
 		}
 	}
+
 	times := slices.Sorted(maps.Keys(byTime))
 	if len(times) == 0 {
 		d.undated = nil // the assignment has no due date
 		return d
 	}
-	regular := slices.MaxFunc(times, func(a, b string) int { return len(byTime[a]) - len(byTime[b]) }) // the earliest of a tie
+
+	// If several dates are equally common, MaxFunc picks the earliest.
+	regular := slices.MaxFunc(times, func(a, b string) int { return len(byTime[a]) - len(byTime[b]) })
 	d.regular = table.Clean(byTime[regular][0].row.Cells[col])
 	for _, at := range times {
 		if at > regular {
@@ -97,7 +106,7 @@ func applyOverrides(t *table.Table, people []Person) {
 	}
 }
 
-// noteWorksheet says how the due dates and the default group were read.
+// noteWorksheet adds notes that tell the instructor how the due dates and the default group were interpreted.
 func noteWorksheet(t *table.Table, people []Person) {
 	d := readDueDates(t, people)
 	if d.regular != "" {

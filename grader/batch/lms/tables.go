@@ -2,8 +2,8 @@ package lms
 
 import "github.com/raftlab/raftlab/grader/batch/table"
 
-// The tables that we read. Moodle translates the names of its columns, so they are here in the languages
-// that we know.
+// These kinds describe the columns of each system's grade book. Moodle translates its column names, so the
+// translations that we know are listed too.
 var (
 	canvasTable = &table.Kind{
 		Name:  string(Canvas),
@@ -49,9 +49,9 @@ var (
 	}
 )
 
-// ClassList is every other table with a row for each student: our own, and those of Canvas (groups),
-// Moodle (participants), Gradescope (grades), Blackboard (grade center), GitHub Classroom (grades) and
-// Classroom 50.
+// ClassList describes a roster, which is any table of students that is not a grade book. It covers raftlab's own
+// format and the exports of Canvas (groups), Moodle (participants), Gradescope (grades), Blackboard (grade center),
+// GitHub Classroom (grades) and Classroom 50.
 var ClassList = &table.Kind{
 	Name:  "class list",
 	Needs: [][]string{{"student", "login", "number", "canvas", "name", "last", "email"}},

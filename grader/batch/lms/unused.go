@@ -12,10 +12,12 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// likeExtension matches the folded names that people give to a column of extensions.
+// This file tells the instructor which columns and rows of a table were ignored, by adding to Table.Notes.
+
+// likeExtension matches headers, normalized by table.Fold, that suggest a column of deadline extensions.
 var likeExtension = regexp.MustCompile(`exten|due|deadline|延期|截止`)
 
-// noteColumns names the columns that have contents, but no meaning for us.
+// noteColumns adds a note that lists the nonempty columns that the grader doesn't read.
 func noteColumns(t *table.Table) {
 	var names []string
 	extensions := false
@@ -33,6 +35,7 @@ func noteColumns(t *table.Table) {
 	if names == nil {
 		return
 	}
+
 	note := i18n.Sprintf("columns not used: %s", "没有使用的列：%s", strings.Join(names, ", "))
 	if extensions && t.Column("extension") < 0 {
 		note = i18n.Sprintf("%s. Extensions need a class list with the column %q", "%s。延期要写在学生名单的 %q 列里", note, "extended until")
@@ -40,7 +43,8 @@ func noteColumns(t *table.Table) {
 	t.Notes = append(t.Notes, note)
 }
 
-// standardColumns are the columns of unedited exports that can't affect a grade. The first one identifies the export.
+// standardColumns lists, for each known export format, the columns that need no note. The first column of each list
+// identifies the format.
 var standardColumns = [][]string{
 	{"submission_tag", "section", "score", "max_score", "submitted_by", "review_url", "late", "override"}, // Classroom 50
 	{"github_id", "section"}, // the rosters of Classroom 50 and GitHub Classroom
@@ -55,8 +59,8 @@ func isStandard(t *table.Table, column string) bool {
 	})
 }
 
-// isKnownColumn reports whether we read a column. Canvas's assignments and totals count, too, because the upload
-// names the only assignment that it fills.
+// isKnownColumn reports whether the grader reads a column. All of Canvas's assignments and totals count as known,
+// because the upload already reports which assignment it fills.
 func isKnownColumn(t *table.Table, col int) bool {
 	switch {
 	case slices.ContainsFunc(t.Kind.Columns, func(c table.Column) bool { return t.Column(c.Key) == col }):
@@ -69,7 +73,8 @@ func isKnownColumn(t *table.Table, col int) bool {
 	return false
 }
 
-// noteRows names the rows of a grade book that belong to no student, except those that Canvas adds.
+// noteRows adds a note that lists the rows of a grade book that belong to no student, except for Canvas's own extra
+// rows. people must be in row order.
 func noteRows(t *table.Table, people []Person) {
 	var unused []int
 	for _, r := range t.Rows {
@@ -84,7 +89,8 @@ func noteRows(t *table.Table, people []Person) {
 	t.Note(unused, i18n.New("not used, because the student's ID is missing or invalid", "学生的编号缺失或无效，没有使用"))
 }
 
-// addedByCanvas reports whether a row is the teacher's preview, or describes the assignments.
+// addedByCanvas reports whether a row is Canvas's test student, or a row about the assignments, such as "Points
+// Possible".
 func addedByCanvas(t *table.Table, r table.Row) bool {
 	name := table.Fold(t.Get(r, "name") + t.Get(r, "last") + t.Get(r, "first"))
 	namesNobody := name == "" && t.Get(r, "id") == ""

@@ -16,29 +16,31 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
+// This file fills grades into a grade book, and produces the CSV file that the instructor uploads to Canvas or Moodle.
+
 // Points is a grade, out of a maximum.
 type Points struct{ Points, Max float64 }
 
-// Grade is what a student gets.
+// A Grade is the new grade of one student.
 type Grade struct {
 	Points
-	Submitted bool   // if not, these are the zero points for nothing
-	Number    string // identifies the student, if a spreadsheet has changed the number
+	Submitted bool   // false if the student gets zero points for submitting nothing
+	Number    string // the student's user ID, used if the ID in the grade book is damaged
 	Comment   string // plain text for the student, if the grade book has a column for it
-	Replace   bool   // an old grade, even if those of others stay
+	Replace   bool   // overwrite this student's old grade, even if Upload's replace is false
 }
 
-// Outcome says what an upload does to a student's grade.
+// An Outcome classifies the effect of an upload on a student's grade.
 type Outcome string
 
 const (
 	New       Outcome = "new"       // there was no grade
-	Unchanged Outcome = "unchanged" // it is the same
-	Changed   Outcome = "changed"
-	Kept      Outcome = "kept" // the old grade stays, although the new one is different
+	Unchanged Outcome = "unchanged" // the new grade equals the old one
+	Changed   Outcome = "changed"   // the new grade replaces the old one
+	Kept      Outcome = "kept"      // the old grade stays, although the new one is different
 )
 
-// Change is what an upload does to a student's grade.
+// A Change describes a student's old and new grade in an upload.
 type Change struct {
 	Outcome Outcome `json:"outcome"` // "" if the student has no new grade
 	Old     string  `json:"old,omitempty"`
@@ -51,13 +53,13 @@ type Change struct {
 // Upload is a grade book that is ready for upload.
 type Upload struct {
 	CSV        []byte   `json:"-"`
-	Assignment string   `json:"assignment"` // the column with the grades
-	Max        float64  `json:"max"`        // the points that the system gives; 0 if unknown
-	Changes    []Change `json:"-"`          // in the order of People
+	Assignment string   `json:"assignment"` // the header of the column with the grades
+	Max        float64  `json:"max"`        // the assignment's maximum points in the system; 0 if unknown
+	Changes    []Change `json:"-"`          // in the order of GradeBook.People
 }
 
-// NewGradeBook returns a grade book with the columns that a system needs. It returns nil if the
-// system takes no grades from a file.
+// NewGradeBook creates a minimal grade book for people, without grades. title names the assignment in Canvas. It
+// returns nil for systems other than Canvas and Moodle.
 func NewGradeBook(system System, title string, people []Person) *GradeBook {
 	g := &GradeBook{System: system, Comma: ",", generated: true}
 	switch system {
@@ -77,8 +79,8 @@ func NewGradeBook(system System, title string, people []Person) *GradeBook {
 	return g
 }
 
-// Fill returns the grade book with grades, ready for upload, and the maximum that it gives. It
-// replaces the old grades. grades are in the order of People; nil leaves a cell as it is.
+// Fill is a simpler form of Upload that replaces old grades. It returns the CSV file and the assignment's maximum
+// points. grades is in the order of People, and a nil element leaves the cell unchanged.
 func (g *GradeBook) Fill(titles []string, grades []*Points) (out []byte, most float64, err error) {
 	all := make([]*Grade, len(grades))
 	for i, p := range grades {
@@ -86,6 +88,7 @@ func (g *GradeBook) Fill(titles []string, grades []*Points) (out []byte, most fl
 			all[i] = &Grade{Points: *p, Submitted: true}
 		}
 	}
+
 	u, err := g.Upload("", titles, all, true)
 	if err != nil {
 		return nil, 0, err
@@ -93,12 +96,13 @@ func (g *GradeBook) Fill(titles []string, grades []*Points) (out []byte, most fl
 	return u.CSV, u.Max, nil
 }
 
-// Upload returns the grade book with grades and says what they change. grades are in the order of
-// People; nil leaves a cell as it is. If the system gives fewer or more points for the assignment, the
-// grades are scaled. Old grades stay unless replace is set. In Canvas, columns of other assignments are
-// left out, so that an upload can't reset them.
+// Upload returns the grade book with the grades filled in, and the change for each student. grades is in the order of
+// People, and a nil element leaves the cell unchanged. Grades are scaled to the assignment's maximum points in the
+// system. Old grades stay unless replace is set.
 //
-// assignment and titles choose the column. If that fails, the error is a *ColumnError.
+// For Canvas, assignment is the name or number of the assignment. If it is "", Upload looks for one of the titles in
+// the headers. If no single column fits, the error is a *ColumnError. The columns of other assignments are left out,
+// so that the upload can't reset them.
 func (g *GradeBook) Upload(assignment string, titles []string, grades []*Grade, replace bool) (*Upload, error) {
 	t := g.table()
 	col, err := g.findGradeColumn(t, assignment, titles)
@@ -110,7 +114,9 @@ func (g *GradeBook) Upload(assignment string, titles []string, grades []*Grade, 
 	if err != nil {
 		return nil, err
 	}
+
 	out := [][]string{g.uploadRow(t, col, uploadHeader(t, col))}
+	// If Canvas's required section column was missing, uploadRow added an empty cell for it.
 	if k := slices.Index(out[0], ""); k >= 0 {
 		out[0][k] = "Section"
 	}
@@ -119,11 +125,13 @@ func (g *GradeBook) Upload(assignment string, titles []string, grades []*Grade, 
 		row[max(t.Column("name"), t.Column("last"))], row[col] = "Points Possible", formatNumber(u.Max)
 		out = append(out, g.uploadRow(t, col, row))
 	}
+
 	for i, p := range g.People() {
 		cells := slices.Clone(p.row.Cells)
 		if _, ok := parsePoints(t, cells[col]); ok && strings.Count(cells[col], ",") == 1 && !strings.Contains(cells[col], ".") {
 			cells[col] = strings.Replace(cells[col], ",", ".", 1) // Moodle reads a decimal comma only in some languages
 		}
+
 		id := p.Number
 		if grade := grades[i]; grade != nil {
 			id = cmp.Or(id, grade.Number)
@@ -132,13 +140,15 @@ func (g *GradeBook) Upload(assignment string, titles []string, grades []*Grade, 
 			if c.Outcome == New || c.Outcome == Changed {
 				cells[col] = c.New
 			}
-			// The comment explains the new grade, so it would contradict one that is kept.
+			// The comment explains the new grade, so omit it if the old grade is kept.
 			hasComment := grade.Comment != "" && c.Outcome != Kept
 			if k := t.Column("comments"); k >= 0 && hasComment && !isTeacherComment(cells[k]) {
 				cells[k] = moodleComment(grade.Comment)
 			}
 		}
-		if g.System == Canvas { // it takes a number that a spreadsheet has changed for another student's
+
+		// Repair IDs that a spreadsheet program reformatted, because Canvas could match them to another student.
+		if g.System == Canvas {
 			cells[t.Column("id")] = id
 			if k := t.Column("sis"); k >= 0 {
 				cells[k] = table.ID(cells[k])
@@ -149,8 +159,9 @@ func (g *GradeBook) Upload(assignment string, titles []string, grades []*Grade, 
 		}
 		out = append(out, g.uploadRow(t, col, cells))
 	}
+
 	var b bytes.Buffer
-	w := csv.NewWriter(&b) // Canvas and Moodle read commas, whatever the file had
+	w := csv.NewWriter(&b) // Canvas and Moodle read commas, whichever separator the input used
 	err = w.WriteAll(out)
 	u.CSV = b.Bytes()
 	return u, err
@@ -161,13 +172,14 @@ func isTeacherComment(cell string) bool {
 	return !isOurComment(cell) && strings.TrimSpace(cell) != ""
 }
 
-// decideChange decides about one grade.
+// decideChange scales grade to maxPoints, and decides whether it replaces the old grade in column col of row.
 func decideChange(t *table.Table, row table.Row, col int, grade *Grade, maxPoints float64, replace bool) Change {
 	x := grade.Points.Points
 	if maxPoints > 0 && grade.Max > 0 {
 		x *= maxPoints / grade.Max
 	}
 	x = math.Round(x*100) / 100
+
 	c := Change{Old: table.Clean(row.Cells[col]), New: strconv.FormatFloat(x, 'f', -1, 64)}
 	old, isNumber := parsePoints(t, c.Old)
 	locked := slices.Contains([]string{"No", "否"}, t.Get(row, "open"))
@@ -178,7 +190,7 @@ func decideChange(t *table.Table, row table.Row, col int, grade *Grade, maxPoint
 		c.Outcome, c.Final = Kept, true
 	case slices.Contains([]string{"", "-", "nan", "#n/a"}, strings.ToLower(c.Old)):
 		c.Outcome = New
-	case !isNumber || !grade.Submitted: // "EX", or graded by hand
+	case !isNumber || !grade.Submitted: // excused ("EX"), or graded by hand without a submission
 		c.Outcome, c.Final = Kept, true
 	case replace:
 		c.Outcome = Changed
@@ -201,12 +213,12 @@ func uploadHeader(t *table.Table, col int) []string {
 	return cells
 }
 
-// uploadRow returns the cells of a row in the order that Canvas wants, and without columns that the system
-// doesn't need.
+// uploadRow returns the cells of a row in the order that Canvas expects, without the columns that the system doesn't
+// need. It escapes text that looks like a formula. col is the index of the grade.
 func (g *GradeBook) uploadRow(t *table.Table, col int, cells []string) []string {
 	var out []string
 	grade := table.Clean(cells[col])
-	if _, ok := table.Number(grade); !ok { // -2 is no formula
+	if _, ok := table.Number(grade); !ok { // a negative number must not be escaped as a formula
 		grade = table.Safe(grade)
 	}
 	for _, c := range t.Kind.Columns {
@@ -214,22 +226,23 @@ func (g *GradeBook) uploadRow(t *table.Table, col int, cells []string) []string 
 		case i == col:
 			out = append(out, grade)
 		case slices.Contains([]string{"sis", "integration", "root"}, c.Key) && (t.Column("sis") < 0 || t.Column("login") < 0):
-			// Canvas reads these columns only with both
+			// Canvas reads these columns only if both "SIS User ID" and "SIS Login ID" are present.
 		case i >= 0 && c.Key == "comments":
 			out = append(out, cells[i])
 		case i >= 0:
 			out = append(out, table.Safe(table.Clean(cells[i])))
-		case c.Key == "section": // Canvas refuses a grade book without it
+		case c.Key == "section": // Canvas rejects a grade book without this column
 			out = append(out, "")
 		}
 	}
+
 	if g.System == Canvas {
 		out = append(out, grade)
 	}
 	return out
 }
 
-// readMaxPoints returns the points that the system gives for the assignment, or 0 if it gives none.
+// readMaxPoints returns the assignment's maximum points according to the grade book, or 0 if it contains none.
 func (g *GradeBook) readMaxPoints(t *table.Table, col int) (float64, error) {
 	var cells []string
 	name := t.Header[col]
@@ -246,7 +259,7 @@ func (g *GradeBook) readMaxPoints(t *table.Table, col int) (float64, error) {
 				cells = append(cells, table.Clean(p.row.Cells[k]))
 			}
 		}
-	default: // Canvas has a row above the students
+	default: // Canvas puts the maximum into the row "Points Possible", above the students
 		for _, r := range t.Rows {
 			if readPerson(g.System, t, r) != nil {
 				break
@@ -261,6 +274,8 @@ func (g *GradeBook) readMaxPoints(t *table.Table, col int) (float64, error) {
 				"缺少 \"Points Possible\" 这一行，无法换算成绩。请重新导出成绩册")
 		}
 	}
+
+	// All nonempty cells must contain the same number.
 	cells = slices.DeleteFunc(cells, func(c string) bool { return c == "" })
 	slices.Sort(cells)
 	found := 0.0
@@ -284,7 +299,7 @@ var threeDecimals = regexp.MustCompile(`^\d+[.,]\d{3}$`)
 // parsePoints parses a grade or a maximum. Moodle never groups digits, so 100.000 is 100 there.
 func parsePoints(t *table.Table, cell string) (float64, bool) {
 	if t.Kind == moodleTable && threeDecimals.MatchString(cell) {
-		cell += "0"
+		cell += "0" // a fourth decimal makes the number unambiguous for table.Number
 	}
 	return table.Number(cell)
 }

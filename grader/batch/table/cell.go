@@ -13,13 +13,14 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// Clean returns the text of a cell on one line, with composed accents and without spaces around it.
+// Clean trims s, collapses each run of white space to one space, and normalizes the result to Unicode NFC.
 func Clean(s string) string { return norm.NFC.String(strings.Join(strings.Fields(s), " ")) }
 
-// Fold returns text for comparison: only letters and digits, in lowercase, without accents.
+// Fold normalizes s for comparison. It keeps only letters and digits, in lowercase and without accents. For example,
+// "José O'Neil" becomes "joseoneil".
 func Fold(s string) string {
 	return strings.Map(func(r rune) rune {
-		accent := r >= 0x300 && r < 0x370 // marks of other scripts are vowels
+		accent := r >= 0x300 && r < 0x370 // other combining marks stay, because some scripts use them as vowels
 		inWord := unicode.IsLetter(r) || unicode.IsDigit(r) || unicode.IsMark(r)
 		if accent || !inWord {
 			return -1
@@ -29,13 +30,15 @@ func Fold(s string) string {
 }
 
 var (
+	// decimal captures the integer part, the fraction and the exponent of a number.
 	decimal = regexp.MustCompile(`^[+-]?(\d+)(?:[.,](\d*))?(?:[eE]([+-]?\d+))?$`)
-	// groupedNumber matches digits in groups of three: the first group, the separator, and the decimals.
+	// groupedNumber matches a number with thousands separators, such as 1,234.5. It captures the first group of
+	// digits, the separator, and the decimals.
 	groupedNumber = regexp.MustCompile(`^[+-]?([1-9]\d{0,2})(?:([.,'’ ])\d{3})+([.,]\d+)?$`)
 )
 
-// Number parses a number with a decimal point or a decimal comma. ok is false for other text, and for
-// a number such as 1,234, which can be two numbers.
+// Number parses a number with a decimal point or a decimal comma. ok is false for other text, and for an ambiguous
+// number such as 1,234, which can mean 1234 or 1.234.
 func Number(s string) (f float64, ok bool) {
 	s = strings.TrimPrefix(Clean(norm.NFKC.String(s)), "'")
 	if m := groupedNumber.FindStringSubmatch(s); m != nil {
@@ -46,6 +49,7 @@ func Number(s string) (f float64, ok bool) {
 		}
 		s = strings.ReplaceAll(strings.TrimSuffix(s, decimals), separator, "") + decimals
 	}
+
 	if !decimal.MatchString(s) {
 		return 0, false
 	}
@@ -53,8 +57,8 @@ func Number(s string) (f float64, ok bool) {
 	return f, err == nil && !math.IsInf(f, 0)
 }
 
-// ID returns an identifier as it was before a spreadsheet or pandas took it for a number: 812.0 is
-// 812. It returns "" if digits were lost, as in 1.0812E+13.
+// ID restores an identifier that a spreadsheet or pandas formatted as a number. For example, "812.0" becomes "812". It
+// returns "" if digits were lost, as in "1.0812E+13".
 func ID(s string) string {
 	s = strings.Trim(strings.TrimPrefix(Clean(norm.NFKC.String(s)), "="), `'"`)
 	if m := groupedNumber.FindStringSubmatch(s); m != nil && m[2] == " " {
@@ -64,6 +68,7 @@ func ID(s string) string {
 	if m == nil {
 		return s
 	}
+
 	whole := m[1]
 	fraction := m[2]
 	exponent := 0
@@ -74,24 +79,27 @@ func ID(s string) string {
 			return ""
 		}
 	}
-	if strings.Trim(fraction[exponent:], "0") != "" { // 100,812 is grouped
+
+	// An ID has no fraction, so the comma in "100,812" must be a thousands separator.
+	if strings.Trim(fraction[exponent:], "0") != "" {
 		return strings.NewReplacer(".", "", ",", "").Replace(s)
 	}
-	if len(fraction)-exponent > 2 { // 812,000
+	// "812,000" is ambiguous: it can mean 812 or 812000.
+	if len(fraction)-exponent > 2 {
 		return ""
 	}
 	return whole + fraction[:exponent]
 }
 
-// Local is a time without a time zone, such as 2026-10-01T21:40:00.
+// Local is the layout for a time without a time zone, such as 2026-10-01T21:40:00.
 const Local = "2006-01-02T15:04:05"
 
 var weekday = regexp.MustCompile(`(?i)\b(?:mon|tues?|wed(?:nes)?|thu(?:rs)?|fri|sat(?:ur)?|sun)(?:day)?\b|星期.|周[一二三四五六日]`)
 
 var dateT = regexp.MustCompile(`(\d)T(\d)`)
 
-// Time parses a date with a time. Without a time zone, it returns the time as a text in the layout
-// Local, because only the caller knows where the clock was.
+// Time parses a date with a time of day. If s includes a time zone, the result is t. Otherwise the result is local, a
+// string in the layout Local, because only the caller knows the zone. An ambiguous date such as 1/2/2026 is an error.
 func Time(s string) (t time.Time, local string, err error) {
 	text := Clean(norm.NFKC.String(s))
 	for _, layout := range []string{time.RFC3339, "2006-01-02T15:04Z07:00", "2006-01-02 15:04:05Z07:00", "2006-01-02 15:04:05 -0700",
@@ -100,8 +108,11 @@ func Time(s string) (t time.Time, local string, err error) {
 			return t, "", nil
 		}
 	}
+
+	// The time has no zone. Remove weekdays and convert Chinese notation, and then try all local layouts.
 	text = strings.NewReplacer("上午", "AM ", "下午", "PM ", "年", "-", "月", "-", "日", " ", ",", " ").Replace(weekday.ReplaceAllString(text, ""))
 	text = strings.ToUpper(Clean(dateT.ReplaceAllString(text, "$1 $2")))
+
 	var found []time.Time
 	for _, date := range []string{"2 January 2006", "January 2 2006", "2 Jan 2006", "Jan 2 2006", "2006-1-2", "2006/1/2", "2.1.2006", "2/1/2006", "1/2/2006"} {
 		for _, clock := range []string{"15:04", "15:04:05", "3:04 PM", "3:04:05 PM", "3:04PM", "PM 3:04"} {
@@ -110,6 +121,7 @@ func Time(s string) (t time.Time, local string, err error) {
 			}
 		}
 	}
+
 	switch len(found) {
 	case 0:
 		return time.Time{}, "", i18n.Errorf(

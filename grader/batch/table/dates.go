@@ -7,8 +7,9 @@ import (
 
 var slashDate = regexp.MustCompile(`^(\d\d?)/(\d\d?)/(?:20)?(\d\d)(,? .*)$`)
 
-// orderDates puts the year first in the dates of a column, such as 10/1/2026 21:40, if one of them shows
-// the order of day and month. If none does, or if they disagree, Time rejects the ambiguous ones.
+// orderDates rewrites a column's dates, such as "10/1/2026 21:40", as year-month-day. It infers the order of day and
+// month from unambiguous dates in the column, such as 10/25/2026. If there are none, or if they disagree, the column
+// stays unchanged, and Time later rejects its ambiguous dates.
 func (t *Table) orderDates(col int) {
 	dayFirst := false
 	monthFirst := false
@@ -23,6 +24,7 @@ func (t *Table) orderDates(col int) {
 	if dayFirst == monthFirst {
 		return
 	}
+
 	layout := "20$3-$1-$2$4"
 	if dayFirst {
 		layout = "20$3-$2-$1$4"

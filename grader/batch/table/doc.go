@@ -1,8 +1,11 @@
-// Package table reads text files and tables as people save them: from Excel, from pandas, from a
-// learning management system, or typed by hand.
+// Package table reads tables as people save them: from Excel, from pandas, from a learning management system, or typed
+// by hand. It serves raftlab itself, and is not meant for use by other modules.
 //
-// It knows .xlsx, encodings, separators, and the rows that people add around a table. It must not know what
-// a table is about: callers describe the columns with a Kind.
+// The package doesn't know the meaning of a table. The caller describes the expected columns with a [Kind], and [Read]
+// returns a [Table]. Read accepts .xlsx and CSV, detects the encoding and the separator, and skips titles and totals.
+// [Number], [ID] and [Time] parse cells. [Text] decodes a file that is not a table.
 //
-// Start with Read. Text decodes a file that is not a table.
+// Placeholders such as "-", "n/a" and "#N/A" count as empty, and a merged cell counts for each of its rows. Skipped
+// sheets and rows are listed in Table.Notes. If an expected column contains a spreadsheet error such as #REF!, or a
+// formula without a stored result, Read fails.
 package table

@@ -9,10 +9,13 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// Note adds a text about some lines to the Notes. Without lines, it does nothing.
+// This file reports the rows and cells of a table that can't be used, as notes for the user or as errors.
+
+// Note adds a note such as "lines 3-5, 9: text" to t.Notes. It does nothing if lines is empty.
 func (t *Table) Note(lines []int, text i18n.Text) {
 	const maxRanges = 20
 	lines = slices.Compact(slices.Sorted(slices.Values(lines)))
+
 	var ranges []string
 	for i := 0; i < len(lines); i++ {
 		first := lines[i]
@@ -25,6 +28,7 @@ func (t *Table) Note(lines []int, text i18n.Text) {
 		}
 		ranges = append(ranges, span)
 	}
+
 	switch {
 	case len(lines) == 1:
 		t.Notes = append(t.Notes, i18n.Sprintf("line %d: %s", "第 %d 行：%s", lines[0], text))
@@ -36,25 +40,28 @@ func (t *Table) Note(lines []int, text i18n.Text) {
 	}
 }
 
-// failedLookups is what a lookup in a spreadsheet gives without a match, in several languages.
+// failedLookups lists the values that a formula such as VLOOKUP returns when it finds no match, in several languages.
 var failedLookups = []string{"#N/A", "#NV", "#N/D", "#N/B"}
 
-// isPlaceholder reports whether a clean cell only says that there is no value. "NA", "nan" and "null" don't
-// count, because they are also names.
+// isPlaceholder reports whether a cleaned cell stands for a missing value, as "-" and "n/a" do. "NA", "nan" and "null"
+// are not placeholders, because they are also people's names.
 func isPlaceholder(cell string) bool {
 	onlySigns := strings.Trim(cell, "-‐‑‒–—−－?？./ ") == "" || cell == "'-"
 	return onlySigns || strings.EqualFold(cell, "n/a") || slices.Contains(failedLookups, cell)
 }
 
-// formulaError matches the other errors of formulas, such as #REF! and #NAME?, and the #### of a narrow column.
+// formulaError matches spreadsheet errors other than failed lookups, such as #REF! and #NAME?, and the #### that a too
+// narrow column shows.
 var formulaError = regexp.MustCompile(`^(?:#[\p{Lu}¡¿][\p{Lu}/0]+[!?]|#{3,}|Err:5\d\d)$`)
 
-// load reads the rows of a file, of which the header is on the given line. Unlike From, which also opens
-// stored tables, it rejects cells whose value was lost.
+// load fills t from the rows of a file whose header is on the given line, and adds a note about skipped rows. It
+// rejects spreadsheet errors such as #REF!. From doesn't check for them, because it must also open tables that are
+// already stored.
 func (t *Table) load(rows []Row, line int) error {
 	if err := t.readRows(rows[slices.IndexFunc(rows, func(r Row) bool { return r.Line == line }):]); err != nil {
 		return err
 	}
+
 	var skipped []int
 	rest := t.Rows
 	for _, r := range rows {
@@ -85,7 +92,7 @@ func (t *Table) load(rows []Row, line int) error {
 	return nil
 }
 
-// usesColumn reports whether a column is one of those that the kind describes.
+// usesColumn reports whether t.Kind describes the column with index col.
 func (t *Table) usesColumn(col int) bool {
 	for _, i := range t.columns {
 		if i == col {

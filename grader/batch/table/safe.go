@@ -6,8 +6,8 @@ import (
 	"unicode/utf8"
 )
 
-// Safe returns text for a cell of a spreadsheet. It puts an apostrophe before a possible formula,
-// replaces control characters with spaces, and cuts text at the length that spreadsheets accept.
+// Safe escapes untrusted text for a spreadsheet cell. It puts an apostrophe before a possible formula, replaces
+// control characters with spaces, and truncates the text to 2000 bytes.
 func Safe(s string) string {
 	s = strings.Map(func(r rune) rune {
 		if unicode.IsControl(r) {
@@ -18,8 +18,9 @@ func Safe(s string) string {
 	if len(s) > 2000 {
 		s = strings.ToValidUTF8(s[:2000], "") + "…"
 	}
+
 	t := strings.TrimLeft(s, " ")
-	if t == "" || t == "-" { // Moodle's "never"
+	if t == "" || t == "-" { // Moodle writes "-" for "never", which must stay unescaped
 		return s
 	}
 	const formulaSigns = "=+-@|%＝＋－＠"

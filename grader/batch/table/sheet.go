@@ -10,14 +10,15 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// A sheet is one page of a workbook.
+// A sheet is one worksheet of an .xlsx workbook.
 type sheet struct {
 	file *excelize.File
 	name string
-	rows []Row // all of them, so line n is rows[n-1]
+	rows []Row // includes empty rows, so line n is rows[n-1]
 }
 
-// findTable returns the table in the sheet, or nil and an error that says why the sheet has no table.
+// findTable returns the table in the sheet. If the sheet has no matching header, it returns nil and an error. If it
+// has a header but invalid contents, it returns both a table and an error.
 func (s *sheet) findTable(kinds []*Kind) (*Table, error) {
 	var top []Row
 	for _, r := range s.rows {
@@ -25,6 +26,7 @@ func (s *sheet) findTable(kinds []*Kind) (*Table, error) {
 			top = append(top, r)
 		}
 	}
+
 	for _, kind := range kinds {
 		t, line := kind.bestHeader(top)
 		if t == nil {
@@ -41,8 +43,8 @@ func (s *sheet) findTable(kinds []*Kind) (*Table, error) {
 	return nil, errNoHeader(top, kinds[len(kinds)-1])
 }
 
-// fillMerged gives each row below the header the value that a merged cell shows in it. A file stores that
-// value only in the first cell of the range.
+// fillMerged copies the value of each merged cell into all rows that the cell spans, because the file stores it only
+// in the first. header is the line number of the header, and only cells below it are filled.
 func (s *sheet) fillMerged(t *Table, header int) error {
 	if !s.xmlContains("mergeCell") {
 		return nil
@@ -51,7 +53,8 @@ func (s *sheet) fillMerged(t *Table, header int) error {
 	if err != nil {
 		return errWorkbook(err)
 	}
-	var wide []int
+
+	var wide []int // the lines with a merged cell that spans several columns
 	size := 0
 	for _, m := range ranges {
 		left, top, err := excelize.CellNameToCoordinates(m.GetStartAxis())
@@ -65,6 +68,7 @@ func (s *sheet) fillMerged(t *Table, header int) error {
 		if top <= header || top > len(s.rows) {
 			continue
 		}
+
 		value := ""
 		if cells := s.rows[top-1].Cells; left <= len(cells) {
 			value = cells[left-1]
@@ -72,6 +76,7 @@ func (s *sheet) fillMerged(t *Table, header int) error {
 		if right > left && value != "" {
 			wide = append(wide, top)
 		}
+
 		for y := top; y < min(bottom, len(s.rows)); y++ {
 			r := &s.rows[y]
 			if r.isBlank() {
@@ -85,31 +90,37 @@ func (s *sheet) fillMerged(t *Table, header int) error {
 			r.Cells[left-1] = value
 		}
 	}
+
 	t.Note(wide, i18n.New("a merged cell spans several columns, and counts only for the first",
 		"合并的单元格跨了多列，只算作第一列的内容"))
 	return nil
 }
 
-// checkFormulas finds formulas without a stored result, which scripts write. They would look empty.
+// checkFormulas looks for formulas without a stored result, which occur in files written by scripts and would be read
+// as empty cells. Such a formula is an error in a column that t uses, and causes a note elsewhere.
 func (s *sheet) checkFormulas(t *Table, header int) error {
 	if !s.xmlContains("</f>") && !s.xmlContains(":f>") {
 		return nil
 	}
-	// excelize can't tell the result "" from a missing one. A program that leaves out one result has computed none.
+
+	// excelize can't distinguish the result "" from a missing result. So search the XML for a formula without a value.
+	// If there is one, assume that the program that wrote the file computed no results at all.
 	computed := !s.xmlContains("</f></c>")
 	var unused []int
 	for _, r := range s.rows[header:] {
-		for x, cell := range r.Cells { // they include the last formula of the row
+		for x, cell := range r.Cells { // Cells extends to the row's last formula, even if that looks empty
 			if cell != "" {
 				continue
 			}
+
 			name, err := excelize.CoordinatesToCellName(x+1, r.Line)
 			if err != nil {
 				return errWorkbook(err)
 			}
-			formula, _ := s.file.GetCellFormula(s.name, name) // an unreadable sheet has failed before
+			formula, _ := s.file.GetCellFormula(s.name, name) // readSheet already rejected an unreadable sheet
 			kind, _ := s.file.GetCellType(s.name, name)
-			stored, _ := s.file.GetCellValue(s.name, name, excelize.Options{RawCellValue: true}) // of a merged range
+			// Inside a merged range, the cell looks empty, but GetCellValue returns the value of the range.
+			stored, _ := s.file.GetCellValue(s.name, name, excelize.Options{RawCellValue: true})
 			switch emptyText := kind == excelize.CellTypeFormula && computed; {
 			case formula == "" || stored != "" || emptyText:
 			case t.usesColumn(x):
@@ -120,12 +131,13 @@ func (s *sheet) checkFormulas(t *Table, header int) error {
 			}
 		}
 	}
+
 	t.Note(unused, i18n.New("a formula has no stored result, and counts as empty", "公式没有保存计算结果，按空白处理"))
 	return nil
 }
 
-// xmlContains reports whether the workbook's XML contains a text. Most workbooks have neither formulas nor
-// merged cells, and asking excelize for them loads the whole sheet.
+// xmlContains reports whether any XML file of the workbook contains text. It is a cheap check before asking excelize
+// for formulas or merged cells, which loads the whole sheet. Most workbooks have neither.
 func (s *sheet) xmlContains(text string) (found bool) {
 	for _, part := range s.file.Pkg.Range {
 		b, _ := part.([]byte)

@@ -41,7 +41,7 @@ func workbook(t *testing.T, rows, after string) []byte {
 	return out.Bytes()
 }
 
-// rowXML returns a row. A cell that begins with "<" is XML, and an empty one is left out.
+// rowXML returns the XML of a row. A cell that begins with "<" is taken as XML, and an empty cell is left out.
 func rowXML(line int, cells ...string) string {
 	xml := fmt.Sprintf(`<row r="%d">`, line)
 	for x, c := range cells {
@@ -108,7 +108,7 @@ func TestMergedCells(t *testing.T) {
 	}
 }
 
-// Merging equal neighbors in a column doesn't change what a table says.
+// Merging adjacent equal cells of a column must not change the rows that Read returns.
 func TestMergingKeepsTheRows(t *testing.T) {
 	for seed := range uint64(20) {
 		random := rand.New(rand.NewPCG(seed, 0))

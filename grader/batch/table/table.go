@@ -14,31 +14,32 @@ import (
 // MaxSize is the largest file that Read accepts, in bytes.
 const MaxSize = 16 << 20
 
-// A Kind is a kind of table, which its columns identify.
+// A Kind describes a type of table, such as a Canvas grade book, by its columns.
 type Kind struct {
 	Name string
-	// Needs lists the columns that every table of this kind has. Of each group, one is enough.
+	// Needs lists the keys of the required columns. A table must have at least one column from each inner slice. For
+	// example, {{"name", "last"}, {"id"}} requires "id" and either "name" or "last".
 	Needs   [][]string
 	Columns []Column
 }
 
-// Column is a column that a kind of table may have. Letter case, spaces and punctuation in its names
-// don't count. If a table has several of the names, the first one counts.
+// A Column describes a column that a kind of table may have.
 type Column struct {
-	Key   string
+	Key string // identifies the column in Table.Column and Table.Get
+	// Names lists the accepted headers, in order of preference. Case, spaces and punctuation are ignored.
 	Names []string
-	Times bool // its cells are times, which all have the same order of day and month
+	Times bool // the cells are times, which all write day and month in the same order
 }
 
 // Table is a table without the blank rows, titles and totals around it.
 type Table struct {
 	Kind   *Kind
-	Header []string // as in the file, but clean
+	Header []string // the cells of the header row, after Clean
 	Rows   []Row
-	// CodePage is the encoding that was guessed, and Sample a cell that depends on it. They are ""
-	// for Unicode.
+	// CodePage is the encoding that was guessed. Sample is a non-ASCII cell, with which the user can check the guess.
+	// Both are "" for a Unicode file.
 	CodePage, Sample string
-	// Notes name the parts of the file that were not used, or whose meaning was guessed.
+	// Notes tells the user which parts of the file were ignored, or needed an assumption.
 	Notes []i18n.Text
 
 	columns map[string]int // indexes in Header, by Column.Key
@@ -46,7 +47,7 @@ type Table struct {
 
 // Row is a row of a table. It has as many cells as the header.
 type Row struct {
-	Line  int // in the file, from 1
+	Line  int // the line number in the file, starting at 1
 	Cells []string
 }
 
@@ -58,8 +59,8 @@ func (t *Table) Column(key string) int {
 	return -1
 }
 
-// Get returns the clean text of a cell. It returns "" if the table has no such column, or if the cell has a
-// placeholder such as "-" or "#N/A".
+// Get returns the cell of r in the column with the given key, after Clean. It returns "" if the table has no such
+// column, or if the cell contains a placeholder such as "-" or "#N/A".
 func (t *Table) Get(r Row, key string) string {
 	if i, ok := t.columns[key]; ok {
 		if cell := Clean(r.Cells[i]); !isPlaceholder(cell) {
@@ -69,7 +70,8 @@ func (t *Table) Get(r Row, key string) string {
 	return ""
 }
 
-// Read finds the table of one of the kinds in a text file or an .xlsx workbook. The first kind that fits decides.
+// Read parses a CSV file or an .xlsx workbook. It tries the kinds in order, and uses the first one whose header it
+// finds.
 func Read(b []byte, kinds ...*Kind) (*Table, error) {
 	if len(b) > MaxSize {
 		return nil, i18n.Errorf("the table has %d bytes; the limit is %d", "表格有 %d 字节；上限为 %d", len(b), MaxSize)
@@ -77,6 +79,7 @@ func Read(b []byte, kinds ...*Kind) (*Table, error) {
 	if bytes.HasPrefix(b, []byte("PK\x03\x04")) {
 		return readWorkbook(b, kinds)
 	}
+
 	text, codePage, err := Text(b)
 	if err != nil {
 		return nil, err
@@ -84,10 +87,12 @@ func Read(b []byte, kinds ...*Kind) (*Table, error) {
 	if strings.TrimSpace(text) == "" {
 		return nil, i18n.Errorf("the file is empty", "文件是空的")
 	}
+
 	separators := []rune(",;\t|")
 	first, rest, _ := strings.Cut(text, "\n")
-	if sep, ok := strings.CutPrefix(strings.ToLower(strings.Trim(first, "\" ,;")), "sep="); ok { // a line for Excel
-		text = "\n" + rest
+	// By Excel's convention, a first line such as "sep=;" declares the separator.
+	if sep, ok := strings.CutPrefix(strings.ToLower(strings.Trim(first, "\" ,;")), "sep="); ok {
+		text = "\n" + rest // keeps the line numbers
 		if sep != "" {
 			separators = []rune(sep)[:1]
 		}
@@ -95,6 +100,7 @@ func Read(b []byte, kinds ...*Kind) (*Table, error) {
 	return readText(text, codePage, separators, kinds)
 }
 
+// readText parses CSV text. It uses the separator that yields the header with the most known columns.
 func readText(text, codePage string, separators []rune, kinds []*Kind) (*Table, error) {
 	for _, kind := range kinds {
 		var best *Table
@@ -107,6 +113,7 @@ func readText(text, codePage string, separators []rune, kinds []*Kind) (*Table, 
 				line = at
 			}
 		}
+
 		if best != nil {
 			rows, err := parse(text, separator, -1)
 			if err != nil {
@@ -119,10 +126,11 @@ func readText(text, codePage string, separators []rune, kinds []*Kind) (*Table, 
 	return nil, errNoHeader(firstRows(text, separators[0], headerRows), kinds[len(kinds)-1])
 }
 
-// headerRows is the number of rows in which the header is expected.
+// headerRows is the number of rows at the top of a file that are searched for the header.
 const headerRows = 50
 
-// errNoHeader explains why no header was found: it names the columns of the row that looks most like one.
+// errNoHeader returns the error for a file without a recognizable header. The message quotes the row with the most
+// nonempty cells.
 func errNoHeader(rows []Row, kind *Kind) error {
 	var found []string
 	for _, r := range rows {
@@ -137,6 +145,7 @@ func errNoHeader(rows []Row, kind *Kind) error {
 			found = names
 		}
 	}
+
 	if len(found) > 10 {
 		found = append(found[:10], "…")
 	}
@@ -145,8 +154,8 @@ func errNoHeader(rows []Row, kind *Kind) error {
 		"没有一行是学生名单或成绩册的列名：缺少列 %q，前几列是 %s", kind.Columns[0].Names[0], strings.Join(found, ", "))
 }
 
-// bestHeader returns a table with the columns of the row that names the most, and the row's line. The table
-// is nil if no row is a header of this kind.
+// bestHeader finds the row that contains the most column names of k. It returns an empty table with that header, and
+// the row's line number. The table is nil if no row contains the required columns.
 func (k *Kind) bestHeader(rows []Row) (best *Table, line int) {
 	for _, row := range rows {
 		if t := k.parseHeader(row); t.hasMoreColumns(best) {
@@ -161,7 +170,7 @@ func (t *Table) hasMoreColumns(other *Table) bool {
 	return t != nil && (other == nil || len(t.columns) > len(other.columns))
 }
 
-// parseHeader returns a table with the columns of a row, or nil if the row is no header of this kind.
+// parseHeader returns an empty table with row as its header, or nil if the row lacks a required column.
 func (k *Kind) parseHeader(row Row) *Table {
 	t := &Table{Kind: k, columns: make(map[string]int)}
 	folded := make([]string, len(row.Cells))
@@ -169,6 +178,7 @@ func (k *Kind) parseHeader(row Row) *Table {
 		t.Header = append(t.Header, Clean(c))
 		folded[i] = Fold(c)
 	}
+
 	for _, c := range k.Columns {
 		for _, name := range c.Names {
 			if i := slices.Index(folded, Fold(name)); i >= 0 {
@@ -177,6 +187,7 @@ func (k *Kind) parseHeader(row Row) *Table {
 			}
 		}
 	}
+
 	for _, group := range k.Needs {
 		if !slices.ContainsFunc(group, func(key string) bool { return t.Column(key) >= 0 }) {
 			return nil
@@ -185,8 +196,8 @@ func (k *Kind) parseHeader(row Row) *Table {
 	return t
 }
 
-// From returns the table in rows, the first of which names the columns. It returns nil if they are not
-// those of a kind.
+// From builds a table from rows of cells, starting with the header. It returns nil if they are not a valid table of
+// the given kind.
 func From(kind *Kind, cells [][]string) *Table {
 	rows := make([]Row, len(cells))
 	for i, c := range cells {
@@ -195,6 +206,7 @@ func From(kind *Kind, cells [][]string) *Table {
 	if len(rows) == 0 {
 		return nil
 	}
+
 	t := kind.parseHeader(rows[0])
 	if t == nil || t.readRows(rows) != nil {
 		return nil
@@ -211,11 +223,13 @@ func (t *Table) readRows(rows []Row) error {
 			return i18n.Errorf("line %d: the column %q appears twice", "第 %d 行：列 %q 出现了两次", header.Line, name)
 		}
 	}
+
 	for _, r := range rows[1:] {
-		repeatsHeader := len(r.Cells) > 1 && slices.Equal(r.Cells, header.Cells) // as in joined files
+		repeatsHeader := len(r.Cells) > 1 && slices.Equal(r.Cells, header.Cells) // happens in concatenated files
 		if r.isBlank() || r.isTotal() || repeatsHeader {
 			continue
 		}
+
 		if n := len(t.Header); len(r.Cells) > n {
 			if !(Row{Cells: r.Cells[n:]}).isBlank() {
 				return i18n.Errorf(
@@ -227,6 +241,7 @@ func (t *Table) readRows(rows []Row) error {
 		for len(r.Cells) < len(t.Header) {
 			r.Cells = append(r.Cells, "")
 		}
+
 		if t.CodePage != "" && t.Sample == "" {
 			for _, c := range r.Cells {
 				if strings.ContainsFunc(c, func(r rune) bool { return r >= 0x80 }) {
@@ -237,6 +252,7 @@ func (t *Table) readRows(rows []Row) error {
 		}
 		t.Rows = append(t.Rows, r)
 	}
+
 	for _, c := range t.Kind.Columns {
 		if i := t.Column(c.Key); c.Times && i >= 0 {
 			t.orderDates(i)
@@ -245,8 +261,8 @@ func (t *Table) readRows(rows []Row) error {
 	return nil
 }
 
-// isBlank reports whether a row has neither letters nor digits, apart from lookups that found nothing. It can be
-// a line below the header.
+// isBlank reports whether a row contains no letters or digits, ignoring failed lookups such as #N/A. A row of dashes
+// below the header is blank, for example.
 func (r Row) isBlank() bool {
 	return !slices.ContainsFunc(r.Cells, func(c string) bool { return Fold(c) != "" && !slices.Contains(failedLookups, c) })
 }
@@ -254,7 +270,8 @@ func (r Row) isBlank() bool {
 var totalTitles = []string{"total", "totals", "grandtotal", "sum", "average", "mean", "count", "summe", "gesamt",
 	"合计", "总计", "平均", "平均分"}
 
-// isTotal reports whether a row adds up the rows above: after its title, it has only numbers.
+// isTotal reports whether a row is a summary: a title such as "Total", followed only by numbers, formulas or remarks
+// in parentheses.
 func (r Row) isTotal() bool {
 	i := slices.IndexFunc(r.Cells, func(c string) bool { return Clean(c) != "" })
 	titled := i >= 0 && len(r.Cells) > 1 && slices.Contains(totalTitles, Fold(r.Cells[i]))
@@ -266,20 +283,22 @@ func (r Row) isTotal() bool {
 	return titled && !slices.ContainsFunc(r.Cells[i+1:], isText)
 }
 
-// firstRows returns at most the first n rows, without those that can't be parsed.
+// firstRows returns up to n rows from the start of text, and ignores syntax errors.
 func firstRows(text string, separator rune, n int) []Row {
-	rows, _ := parse(text, separator, n) // the error appears when the table is read
+	rows, _ := parse(text, separator, n) // readText reports the error when it parses the whole file
 	return rows
 }
 
-// parse reads all rows, or the first n. A quotation mark inside a text is fine. One that is never
-// closed would hide the students after it, so it is an error.
+// parse returns the first n rows of CSV text, or all rows if n is negative. It tolerates a stray quotation mark inside
+// a cell. An unclosed quotation mark is an error, because it would swallow the following rows.
 func parse(text string, separator rune, n int) ([]Row, error) {
 	rows, err := parseAll(text, separator, n, false)
 	var parseErr *csv.ParseError
 	if !errors.As(err, &parseErr) {
 		return rows, err
 	}
+
+	// Retry with lenient quoting. A cell that now spans several lines indicates an unclosed quotation mark.
 	rows, err = parseAll(text, separator, n, true)
 	for _, r := range rows {
 		if slices.ContainsFunc(r.Cells, func(c string) bool { return strings.Contains(c, "\n") }) {
@@ -297,6 +316,7 @@ func parseAll(text string, separator rune, n int, lazy bool) (rows []Row, err er
 	r.FieldsPerRecord = -1
 	r.LazyQuotes = lazy
 	r.TrimLeadingSpace = separator != '\t'
+
 	for len(rows) != n {
 		cells, err := r.Read()
 		if err == io.EOF {

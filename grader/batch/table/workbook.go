@@ -17,10 +17,10 @@ import (
 // Limits on a workbook, because a small archive can unpack to any size.
 const (
 	maxUnpacked = 64 << 20 // bytes
-	maxCells    = 2 << 20  // of a sheet, including empty ones before the last of a row
+	maxCells    = 2 << 20  // per sheet, counting each row up to its last nonempty cell
 )
 
-// readWorkbook finds the table in an .xlsx file. Only one visible sheet may have one.
+// readWorkbook returns the table in an .xlsx file. Exactly one visible sheet must contain a table.
 func readWorkbook(b []byte, kinds []*Kind) (*Table, error) {
 	f, err := excelize.OpenReader(bytes.NewReader(b),
 		excelize.Options{UnzipSizeLimit: maxUnpacked, UnzipXMLSizeLimit: maxUnpacked})
@@ -38,6 +38,7 @@ func readWorkbook(b []byte, kinds []*Kind) (*Table, error) {
 			others = append(others, strconv.Quote(name))
 			continue
 		}
+
 		s, err := readSheet(f, name)
 		if err != nil {
 			return nil, errWorkbook(err)
@@ -57,6 +58,7 @@ func readWorkbook(b []byte, kinds []*Kind) (*Table, error) {
 			found, foundIn = t, name
 		}
 	}
+
 	if found == nil {
 		return nil, cmp.Or(firstErr, errWorkbook(errors.New("no sheets")))
 	}
@@ -75,7 +77,8 @@ func errWorkbook(err error) error {
 		"无法按 .xlsx 读取这个电子表格（%v）。请另存为“CSV UTF-8”", err)
 }
 
-// readSheet returns a sheet with its stored values, because formats hide digits and seconds.
+// readSheet reads the raw values of a sheet, because the displayed values may hide digits and seconds. Excel stores a
+// date as a number of days, which readSheet converts to text.
 func readSheet(f *excelize.File, name string) (*sheet, error) {
 	all, err := sheetCells(f, name)
 	if err != nil {
@@ -85,20 +88,22 @@ func readSheet(f *excelize.File, name string) (*sheet, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	s := &sheet{file: f, name: name, rows: make([]Row, len(all))}
 	for y, cells := range all {
 		s.rows[y] = Row{y + 1, cells}
 		for x, cell := range cells {
 			days, err := strconv.ParseFloat(cell, 64)
-			if err != nil || !(days > 30_000 && days < 100_000) { // from 1982 to 2173
+			if err != nil || !(days > 30_000 && days < 100_000) { // consider only the years 1982 to 2173
 				continue
 			}
+
 			at, err := excelize.ExcelDateToTime(days, props.Date1904 != nil && *props.Date1904)
 			switch date, clock := dateFormat(f, name, x, y); {
 			case err != nil || !date:
 			case clock || strings.Contains(cell, "."):
 				cells[x] = at.Round(time.Second).Format(time.DateTime)
-			default: // a day is not the same as its midnight
+			default: // the cell has no time of day, so don't invent 00:00
 				cells[x] = at.Format(time.DateOnly)
 			}
 		}
@@ -106,19 +111,21 @@ func readSheet(f *excelize.File, name string) (*sheet, error) {
 	return s, nil
 }
 
+// sheetCells returns the raw cells of a sheet by row. It fails if they exceed maxCells or MaxSize.
 func sheetCells(f *excelize.File, sheet string) (all [][]string, err error) {
 	rows, err := f.Rows(sheet)
 	if err != nil {
 		return nil, err
 	}
 	defer rows.Close()
+
 	for count, size := 0, 0; rows.Next(); {
 		cells, err := rows.Columns(excelize.Options{RawCellValue: true})
 		if err != nil {
 			return nil, err
 		}
 		for _, c := range cells {
-			size += len(c) // many cells can share one long text
+			size += len(c) // cells can share one stored string, so the file's size doesn't bound this sum
 		}
 		count += 1 + len(cells)
 		if count > maxCells || size > MaxSize {
@@ -129,10 +136,11 @@ func sheetCells(f *excelize.File, sheet string) (all [][]string, err error) {
 	return all, rows.Error()
 }
 
-// literal matches the texts, colors and locales in a number format.
+// literal matches the quoted text, colors and locales in an Excel number format.
 var literal = regexp.MustCompile(`"[^"]*"|\[[^]]*\]|\\.`)
 
-// dateFormat reports whether a cell shows its number as a date, and whether with the time of day.
+// dateFormat reports whether the cell in column x and row y (both from 0) is formatted as a date, and whether the
+// format includes the time of day.
 func dateFormat(f *excelize.File, sheet string, x, y int) (date, clock bool) {
 	name, err := excelize.CoordinatesToCellName(x+1, y+1)
 	if err != nil {
@@ -143,11 +151,14 @@ func dateFormat(f *excelize.File, sheet string, x, y int) (date, clock bool) {
 	if err != nil {
 		return false, false
 	}
+
 	if style.CustomNumFmt != nil {
 		code := strings.ToLower(literal.ReplaceAllString(*style.CustomNumFmt, ""))
 		return strings.ContainsAny(code, "ydh"), strings.Contains(code, "h")
 	}
-	n := style.NumFmt // the built-in formats, including the East Asian ones
+
+	// These ranges are the IDs of Excel's built-in date and time formats, including the East Asian ones.
+	n := style.NumFmt
 	between := func(first, last int) bool { return first <= n && n <= last }
 	return between(14, 22) || between(27, 36) || between(50, 58), between(18, 22)
 }

@@ -1,5 +1,8 @@
-// Package confine limits the time and memory of a grading process, and tells why one died. It knows the
-// operating systems. It must not know what the process does.
+// Package confine limits the CPU time and memory of the child process that grades one submission, and determines why
+// such a process died. It hides the differences between operating systems, and knows nothing about the grading itself.
+//
+// The parent prepares the process with [Environment] and [KillTree], and calls [Died] if it fails. The child calls
+// [Self]. The kernel enforces the limits where it can. Elsewhere, a watchdog goroutine in the child polls its usage.
 package confine
 
 import (
@@ -13,26 +16,31 @@ import (
 
 // Limits are the limits for one submission.
 type Limits struct {
-	Work   int64 `json:"work"`   // loops in 10 runs; deterministic, so this limit should be reached first
+	// Work limits the loop iterations of the student's code, as grader.Spec.Fuel does: a run with three servers may
+	// use a tenth of it. This limit is deterministic, so it should be reached before the others.
+	Work   int64 `json:"work"`
 	CPU    int   `json:"cpu"`    // seconds of CPU time, as a safety net
 	Time   int   `json:"time"`   // seconds of wall time, as a safety net
-	Memory int64 `json:"memory"` // bytes of each process
+	Memory int64 `json:"memory"` // bytes per process
 }
 
-// ResourceUsage is what a grading took on the machine that did it. It is not part of the record.
+// ResourceUsage is the time and memory that grading one submission took. It depends on the machine, so it is not part
+// of the stored result.
 type ResourceUsage struct {
 	CPU    float64 `json:"cpu"`    // seconds of CPU time, including compilers
 	Wall   float64 `json:"wall"`   // seconds
-	Memory int64   `json:"memory"` // bytes that the largest of its processes had at its peak
+	Memory int64   `json:"memory"` // the peak memory of the largest process, in bytes
 }
 
-// Self limits this process and those that it starts. The limits can't be removed.
+// Self applies the limits to this process and, where the kernel enforces them, to its children. The limits can't be
+// removed.
 func Self(lim Limits) error {
 	startWatchdog(lim)
 	return confine(lim)
 }
 
-// Died finds out why a process ended from what it left behind.
+// Died returns the verdict and the reason for a grading process that failed. err is the error from running it, and
+// timeout reports whether it exceeded lim.Time. state may be nil.
 func Died(err error, timeout bool, state *os.ProcessState, stderr string, lim Limits) (verdict.Verdict, i18n.Text) {
 	switch {
 	case timeout:
@@ -51,6 +59,7 @@ func Died(err error, timeout bool, state *os.ProcessState, stderr string, lim Li
 	case signalled(state):
 		return verdict.Crashed, i18n.Sprintf("the grading process was killed: %s", "评分进程被终止：%s", state.String())
 	}
+
 	stderr = strings.TrimSpace(stderr)
 	if stderr != "" {
 		return verdict.Ungraded, i18n.Verbatim(stderr)

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// A grading fails if its process finds another Go release than the batch.
+// The child process must inherit GOTOOLCHAIN, because grading fails if it uses a different Go release than its parent.
 func TestChildUsesTheSameGo(t *testing.T) {
 	t.Setenv("GOTOOLCHAIN", "go1.27.3")
 	if env := Environment("", Limits{}); !slices.Contains(env, "GOTOOLCHAIN=go1.27.3") {

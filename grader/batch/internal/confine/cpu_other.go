@@ -2,5 +2,5 @@
 
 package confine
 
-// cpuUsed is not needed where the kernel limits CPU time.
+// cpuUsed is a stub. On Unix the kernel limits CPU time, so the watchdog doesn't measure it.
 func cpuUsed() int64 { return 0 }

@@ -12,7 +12,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// confine sets limits on this process and on those that it starts.
+// confine sets resource limits on this process. Its children inherit them.
 func confine(lim Limits) error {
 	set := func(resource int, n uint64) error {
 		var r unix.Rlimit
@@ -23,6 +23,7 @@ func confine(lim Limits) error {
 		r.Max = min(n, r.Max)
 		return unix.Setrlimit(resource, &r)
 	}
+
 	if err := set(unix.RLIMIT_CORE, 0); err != nil {
 		return err
 	}
@@ -32,22 +33,25 @@ func confine(lim Limits) error {
 	if err := set(unix.RLIMIT_FSIZE, 1<<30); err != nil {
 		return err
 	}
+
 	if runtime.GOOS != "linux" {
-		return nil // elsewhere the limit counts what is reserved too, or nothing
+		// On other systems, RLIMIT_DATA also counts memory that is only reserved, or has no effect.
+		return nil
 	}
 	// Limit data, not address space, because Go and wazero reserve more than they use.
 	return set(unix.RLIMIT_DATA, uint64(lim.Memory))
 }
 
-// KillTree kills all processes that c has started when c's context ends.
+// KillTree configures c to run in a new process group, which is killed when c's context ends. Call it before starting
+// c.
 func KillTree(c *exec.Cmd) {
 	c.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	dieWithParent(c.SysProcAttr)
 	c.Cancel = func() error { return syscall.Kill(-c.Process.Pid, syscall.SIGKILL) }
 }
 
-// overCPU reports whether the limit on CPU time has ended a process. The kernel counts ticks for that
-// limit, so on a busy machine it may count more than was used.
+// overCPU reports whether a process was killed for exceeding its CPU time. The kernel counts clock ticks for that
+// limit, and may overcount on a busy machine. So a SIGKILL after three quarters of the limit also counts.
 func overCPU(state *os.ProcessState, lim Limits) bool {
 	if state == nil {
 		return false
@@ -56,6 +60,7 @@ func overCPU(state *os.ProcessState, lim Limits) bool {
 	if !ok || !ws.Signaled() {
 		return false
 	}
+
 	nearLimit := state.UserTime()+state.SystemTime() >= time.Duration(lim.CPU)*time.Second*3/4
 	killedAtLimit := ws.Signal() == syscall.SIGKILL && nearLimit
 	return ws.Signal() == syscall.SIGXCPU || killedAtLimit
@@ -69,16 +74,17 @@ func signalled(state *os.ProcessState) bool {
 	return ok && ws.Signaled()
 }
 
-// UsageOf returns what a process has used.
+// UsageOf returns the resource usage of a finished process. state may be nil.
 func UsageOf(state *os.ProcessState, wall time.Duration) ResourceUsage {
 	c := ResourceUsage{Wall: wall.Seconds()}
 	if state == nil {
 		return c
 	}
+
 	c.CPU = (state.UserTime() + state.SystemTime()).Seconds()
 	if u, ok := state.SysUsage().(*syscall.Rusage); ok {
 		c.Memory = int64(u.Maxrss)
-		if runtime.GOOS != "darwin" { // which counts bytes
+		if runtime.GOOS != "darwin" { // Maxrss is in bytes on macOS, and in KiB elsewhere
 			c.Memory <<= 10
 		}
 	}

@@ -7,21 +7,20 @@ import (
 	"time"
 )
 
-// Unlimited reports which resources the kernel can't limit on this system. There, the grading
-// process watches itself, but its compilers have no limit.
+// Unlimited reports which resources the kernel can't limit on this system. The grading process monitors its own use of
+// these resources, but the compilers that it starts have no limit.
 func Unlimited() (memory, cpu bool) { return lacksMemory, lacksCPU }
 
 const watchInterval = 250 * time.Millisecond
 
-// The messages of a process that ended itself. Died looks for them.
+// The watchdog prints one of these messages before it exits the process. Died recognizes them in stderr.
 const (
 	outOfMemoryMessage = "fatal error: out of memory"
 	outOfCPUMessage    = "fatal error: out of processor time"
 )
 
-// startWatchdog ends this process when it exceeds a limit that the kernel doesn't enforce. It checks
-// only now and then, and doesn't see other processes. So it suits limits far above what a
-// correct grading needs.
+// startWatchdog starts a goroutine that exits this process when it exceeds a limit that the kernel doesn't enforce.
+// The goroutine only polls, and doesn't see child processes, so it suits limits far above normal usage.
 func startWatchdog(lim Limits) {
 	var memory, cpu func() int64
 	if lacksMemory {
@@ -33,13 +32,15 @@ func startWatchdog(lim Limits) {
 	if memory == nil && cpu == nil {
 		return
 	}
+
 	go watch(lim, watchInterval, memory, cpu, func(message string) {
 		os.Stderr.WriteString(message + "\n")
 		os.Exit(2)
 	})
 }
 
-// watch checks the meters, in bytes and ns, until one exceeds lim. A nil meter is ignored.
+// watch polls memory (in bytes) and cpu (in nanoseconds) until one of them exceeds its limit, and then calls end. A
+// nil function is not polled.
 func watch(lim Limits, every time.Duration, memory, cpu func() int64, end func(message string)) {
 	for ; ; time.Sleep(every) {
 		if memory != nil {
@@ -57,8 +58,8 @@ func watch(lim Limits, every time.Duration, memory, cpu func() int64, end func(m
 	}
 }
 
-// memoryUsed returns the memory that this process has from the system, in bytes. It includes the
-// servers' memories.
+// memoryUsed returns the number of bytes that the Go runtime obtained from the system and has not released.
+// This includes the WebAssembly memories of the student's servers.
 func memoryUsed() int64 {
 	s := []metrics.Sample{{Name: "/memory/classes/total:bytes"}, {Name: "/memory/classes/heap/released:bytes"}}
 	metrics.Read(s)

@@ -10,14 +10,13 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/internal/verdict"
 )
 
-// Where the kernel does not limit a grading's process, its own watch ends it, with
-// words from which the batch makes the verdict.
+// The watchdog stops at the first reading above a limit, and Died turns its message into the right verdict.
 func TestWatchdog(t *testing.T) {
 	lim := Limits{CPU: 300, Memory: 2 << 30}
 	for _, c := range []struct {
 		name        string
-		memory, cpu []int64 // what the meters say, one look after the other
-		looks       int
+		memory, cpu []int64 // successive readings
+		looks       int     // the expected number of polls
 		want        verdict.Verdict
 	}{
 		{"memory at last", []int64{0, lim.Memory, lim.Memory + 1}, nil, 3, verdict.OutOfSpace},
@@ -38,6 +37,7 @@ func TestWatchdog(t *testing.T) {
 				return readings[at]
 			}
 		}
+
 		stderr := ""
 		watch(lim, 0, meter(c.memory, true), meter(c.cpu, c.memory == nil), func(message string) { stderr = message })
 		got, reason := Died(os.ErrProcessDone, false, nil, stderr, lim)
@@ -45,8 +45,9 @@ func TestWatchdog(t *testing.T) {
 			t.Errorf("%s: after %d looks %q: %s, %s; expected %s after %d", c.name, looks, stderr, got, reason, c.want, c.looks)
 		}
 	}
-	// The real meter sees what this process takes.
-	debug.FreeOSMemory() // else it would take what the tests before have left
+
+	// memoryUsed must notice a real allocation.
+	debug.FreeOSMemory() // otherwise the allocation could reuse memory from earlier tests
 	before := memoryUsed()
 	b := make([]byte, 64<<20)
 	for i := range b {

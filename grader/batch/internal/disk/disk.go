@@ -1,4 +1,5 @@
-// Package disk writes files so that killing the writer never leaves half a file.
+// Package disk writes files atomically, so that a killed process never leaves a partial file. It writes to a temporary
+// file in the same folder, and then renames that file.
 package disk
 
 import (
@@ -11,7 +12,7 @@ import (
 	"slices"
 )
 
-// Write writes a file completely or not at all, unless it already has these contents.
+// Write writes b to the named file atomically. It does nothing if the file already contains b.
 func Write(name string, b []byte) error {
 	if hasContents(name, b) {
 		return nil
@@ -22,7 +23,8 @@ func Write(name string, b []byte) error {
 	})
 }
 
-// Create is Write for contents that needn't fit into memory.
+// Create atomically replaces the named file with the output of write, and creates missing folders. Unlike with Write,
+// the contents needn't fit into memory.
 func Create(name string, write func(io.Writer) error) error {
 	if err := os.MkdirAll(filepath.Dir(name), 0o777); err != nil {
 		return err
@@ -31,13 +33,14 @@ func Create(name string, write func(io.Writer) error) error {
 	if err != nil {
 		return err
 	}
+
 	tmp := f.Name()
 	err = write(f)
 	if err == nil {
 		err = f.Chmod(0o644)
 	}
 	if err == nil {
-		err = f.Sync() // a rename must not outlive the contents
+		err = f.Sync() // the contents must reach the disk before the rename does
 	}
 	if err = errors.Join(err, f.Close()); err == nil {
 		err = os.Rename(tmp, name)
@@ -48,7 +51,8 @@ func Create(name string, write func(io.Writer) error) error {
 	return err
 }
 
-// WriteOnce writes a file whose name is the hash of its contents, unless it exists.
+// WriteOnce is like Write, but leaves an existing file alone. It is meant for files that are named after the hash of
+// their contents.
 func WriteOnce(name string, b []byte) error {
 	if _, err := os.Stat(name); err == nil {
 		return nil
@@ -74,6 +78,7 @@ func hasContents(name string, b []byte) bool {
 	if info, err := f.Stat(); err != nil || info.Size() != int64(len(b)) {
 		return false
 	}
+
 	const size = 64 << 10
 	buf := make([]byte, min(size, len(b)))
 	for want := range slices.Chunk(b, size) {
@@ -84,7 +89,7 @@ func hasContents(name string, b []byte) bool {
 	return true
 }
 
-// Copy copies a file completely or not at all.
+// Copy copies a file atomically.
 func Copy(to, from string) error {
 	f, err := os.Open(from)
 	if err != nil {

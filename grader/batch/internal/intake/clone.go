@@ -15,8 +15,10 @@ import (
 	"time"
 )
 
-// OpenClone returns a folder in which git can read the repository at dir in a download. If the download is a zip,
-// the folder is a temporary copy. Unless there is an error, the caller must call release.
+// This file handles students' Git clones inside the download of a class, as GitHub Classroom creates it.
+
+// OpenClone returns a path at which git can read the clone in the folder dir of a download. If the download is a zip,
+// the path is a temporary copy. Unless there is an error, the caller must call release.
 func OpenClone(download, dir string) (repo string, release func(), err error) {
 	fsys, closer, err := openDownload(download)
 	if err != nil {
@@ -62,6 +64,7 @@ func copyHistory(to string, fsys fs.FS, git string) error {
 		if err != nil || entries > MaxEntries {
 			return cmp.Or(err, errUnpacked)
 		}
+
 		name := strings.TrimPrefix(p, git+"/")
 		top, _, _ := strings.Cut(name, "/")
 		if !e.Type().IsRegular() || !slices.Contains([]string{"HEAD", "objects", "refs", "packed-refs", "shallow"}, top) {
@@ -86,27 +89,31 @@ func copyHistory(to string, fsys fs.FS, git string) error {
 	})
 }
 
-// LastChange returns the date of the last commit, up to the given one, that changed Go code in the folder sub.
-// It returns zero if git can't tell. It avoids git log, which can run programs that the repository's settings name.
+// LastChange returns the date of the last commit, up to the given one, that changed Go code in the folder sub. It
+// returns zero if git fails. It uses git rev-list, because git log can run programs named in the repository's
+// untrusted configuration.
 func LastChange(ctx context.Context, repo, commit, sub string) time.Time {
 	dir, err := gitDir(repo)
 	if err != nil || strings.HasPrefix(commit, "-") {
 		return time.Time{}
 	}
+
 	list, err := startGit(ctx, dir, "rev-list", "-1", "--first-parent", "--timestamp", commit, "--", ":(top)"+path.Join(sub, "*.go"))
 	if err != nil {
 		return time.Time{}
 	}
 	defer list.stop()
 
-	var seconds uint32 // so that a forged date can't exceed the years that JSON can store
+	// A uint32 keeps a forged date within the range of years that time.Time can encode as JSON.
+	var seconds uint32
 	if _, err := fmt.Fscan(list.out, &seconds); err != nil {
 		return time.Time{}
 	}
 	return time.Unix(int64(seconds), 0).UTC()
 }
 
-// SameCode reports whether a later submission b differs only in files that no build reads, such as a README.
+// SameCode reports whether the later submission b differs from a only in files that can't affect the build, such as a
+// README.
 func SameCode(a, b *Files) bool {
 	for _, name := range slices.Concat(a.names(), b.names()) {
 		_, inA := a.entries[name]
@@ -120,5 +127,6 @@ func SameCode(a, b *Files) bool {
 	return true
 }
 
-// documentExtensions are those of reports, logs and scripts, which never cause a submission to be refused.
+// documentExtensions lists the extensions of reports, logs and scripts. Such files never cause a submission to be
+// refused.
 var documentExtensions = []string{"", ".md", ".txt", ".pdf", ".docx", ".html", ".png", ".jpg", ".log", ".out", ".json", ".sh", ".py"}

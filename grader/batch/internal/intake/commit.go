@@ -30,6 +30,7 @@ func ReadCommit(ctx context.Context, repo, commit, sub string) (*Files, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	tree := commit + "^{commit}"
 	if sub != "" {
 		tree = commit + ":" + path.Clean(sub)
@@ -39,11 +40,13 @@ func ReadCommit(ctx context.Context, repo, commit, sub string) (*Files, error) {
 		return nil, err
 	}
 	defer list.stop()
+
 	objects, err := startGit(ctx, dir, "cat-file", "--batch")
 	if err != nil {
 		return nil, err
 	}
 	defer objects.stop()
+
 	t := newImporter()
 	left := int64(MaxUnpacked)
 	for {
@@ -58,30 +61,34 @@ func ReadCommit(ctx context.Context, repo, commit, sub string) (*Files, error) {
 			return nil, err
 		}
 	}
+
 	if err := list.cmd.Wait(); err != nil {
 		return nil, fmt.Errorf("git cannot read commit %s of %s: %s", commit, repo, strings.TrimSpace(list.stderr.String()))
 	}
 	return t.finish()
 }
 
-// gitDir finds the repository in a folder. The folder can also be the repository itself. It
-// follows no .git that points elsewhere, because that could hand in someone else's work.
+// gitDir returns the absolute path of repo's .git folder, or of repo itself if it is a bare repository. It rejects a
+// repository that links to another one, because a student could submit someone else's work that way.
 func gitDir(repo string) (string, error) {
 	dir, err := filepath.Abs(repo)
 	if err != nil {
 		return "", err
 	}
+
 	git := filepath.Join(dir, ".git")
 	if info, err := os.Lstat(git); err == nil && !info.IsDir() {
 		return "", errExternalRepository(".git")
 	} else if err == nil {
 		dir = git
 	}
+
 	objects, err := os.Lstat(filepath.Join(dir, "objects"))
 	isFile := err == nil && objects.Mode().IsRegular()
 	if errors.Is(err, fs.ErrNotExist) || isFile {
 		return "", fmt.Errorf("expected a git repository, found no .git folder in %s", repo)
 	}
+
 	for _, name := range []string{"HEAD", "objects", "refs", "packed-refs"} {
 		if info, err := os.Lstat(filepath.Join(dir, name)); err == nil && info.Mode()&fs.ModeSymlink != 0 {
 			return "", errExternalRepository(name)
@@ -111,12 +118,15 @@ type gitCommand struct {
 	stderr bytes.Buffer
 }
 
+// startGit starts a git command on the untrusted repository dir, without the user's or the system's Git configuration.
+// The caller must call stop.
 func startGit(ctx context.Context, dir string, args ...string) (*gitCommand, error) {
 	g := &gitCommand{cmd: exec.CommandContext(ctx, "git", append([]string{"-c", "core.fsmonitor=false", "-c", "safe.directory=" + dir, "--git-dir=" + dir}, args...)...)}
+
 	g.cmd.Env = []string{
 		"GIT_CONFIG_NOSYSTEM=1", "GIT_CONFIG_GLOBAL=" + os.DevNull, "GIT_TERMINAL_PROMPT=0", "GIT_OPTIONAL_LOCKS=0",
-		// In a partial clone, git would fetch missing objects with programs that the
-		// repository's settings name.
+		// In a partial clone, git would otherwise fetch missing objects, and run programs named in the repository's
+		// configuration to do so.
 		"GIT_NO_LAZY_FETCH=1", "GIT_ALLOW_PROTOCOL=none", "GIT_NO_REPLACE_OBJECTS=1",
 	}
 	for _, name := range []string{"PATH", "SystemRoot", "TMPDIR", "TEMP"} {
@@ -124,6 +134,7 @@ func startGit(ctx context.Context, dir string, args ...string) (*gitCommand, err
 			g.cmd.Env = append(g.cmd.Env, name+"="+v)
 		}
 	}
+
 	g.cmd.Stderr = &g.stderr
 	out, err := g.cmd.StdoutPipe()
 	if err == nil {
@@ -139,31 +150,35 @@ func startGit(ctx context.Context, dir string, args ...string) (*gitCommand, err
 	return g, nil
 }
 
-// stop stops the command if it is still running.
+// stop kills the command if it is still running, and waits for it to exit.
 func (g *gitCommand) stop() {
-	g.cmd.Process.Kill() // it may have ended by itself
+	g.cmd.Process.Kill() // fails harmlessly if the process already exited
 	g.cmd.Wait()
 }
 
-// importFile reads the file in a line of ls-tree, "MODE TYPE OBJECT\tNAME". g prints the object, and
-// left is how many bytes it may still print.
+// importFile adds one file to t. line is the file's line from git ls-tree, "MODE TYPE OBJECT\tNAME". g must be running
+// "git cat-file --batch", which supplies the contents. The file's size is subtracted from the byte budget *left.
 func (g *gitCommand) importFile(t *importer, line string, left *int64) error {
 	what, name, _ := strings.Cut(line, "\t")
 	words := strings.Fields(what)
 	if len(words) != 3 {
 		return fmt.Errorf("expected \"MODE TYPE OBJECT\" of git ls-tree, found %q", what)
 	}
+
 	name, wanted, err := t.checkName(name)
 	if err != nil || !wanted {
 		return err
 	}
-	const link, submodule = "120000", "160000"
+
+	const link, submodule = "120000", "160000" // Git's file modes
 	switch {
 	case words[0] == submodule:
 		return nil
 	case words[0] != link && !IsSource(name):
 		return t.add(name, entry{})
 	}
+
+	// Request the object. git replies with the line "OBJECT TYPE SIZE", the contents, and a newline.
 	if _, err := fmt.Fprintln(g.in, words[2]); err != nil {
 		return fmt.Errorf("git cat-file: %w", err)
 	}
@@ -176,12 +191,14 @@ func (g *gitCommand) importFile(t *importer, line string, left *int64) error {
 	if _, err := fmt.Sscan(head, &object, &kind, &size); err != nil || kind != "blob" || size < 0 {
 		return errUnreadable(adviceResubmit, i18n.Sprintf("%s is not in its git repository", "它的 git 仓库里没有 %s", quoteName(name)))
 	}
+
 	*left -= size
 	if *left < 0 {
 		return errTooBig(adviceOnlyServer, i18n.Sprintf(
 			"it unpacks to more than %d bytes, the limit",
 			"解压后超过上限 %d 字节", int64(MaxUnpacked)))
 	}
+
 	data := io.LimitReader(g.out, size)
 	if words[0] == link {
 		target, err := io.ReadAll(io.LimitReader(data, maxName))
@@ -195,6 +212,8 @@ func (g *gitCommand) importFile(t *importer, line string, left *int64) error {
 	} else if err := t.addRegular(name, data); err != nil {
 		return err
 	}
-	_, err = io.Copy(io.Discard, io.MultiReader(data, io.LimitReader(g.out, 1))) // and the line's end
+
+	// Skip the unread rest of the object, and the newline after it.
+	_, err = io.Copy(io.Discard, io.MultiReader(data, io.LimitReader(g.out, 1)))
 	return err
 }

@@ -23,14 +23,14 @@ import (
 // Files is a submission in memory: the names of all files, and the contents of those that a
 // build may read. It never changes.
 type Files struct {
-	entries map[string]entry // by path, with slashes; no folders
-	size    int64            // bytes of contents kept
-	hash    string           // set by importer.done
+	entries map[string]entry // by slash-separated path; folders have no entry
+	size    int64            // the total bytes of data in entries
+	hash    string           // set by importer.finish
 }
 
 // entry is one file of a submission.
 type entry struct {
-	mode fs.FileMode // type bits only: 0, ModeSymlink, or ModeNamedPipe for all that is neither file nor link
+	mode fs.FileMode // 0 for a regular file, ModeSymlink for a link, ModeNamedPipe for any other type
 	data []byte      // contents, or the target of a link
 }
 
@@ -43,7 +43,7 @@ const (
 	maxFile     = 2 << 20   // bytes kept of one file; the build refuses more than 1 MiB
 	maxName     = 512       // bytes of a path
 	maxDepth    = 32        // folders in a path
-	maxArchives = 3         // archives in archives
+	maxArchives = 3         // nesting depth of archives
 )
 
 func errUnreadable(advice, reason i18n.Text) *verdict.Rejection {
@@ -72,22 +72,23 @@ var (
 // importer collects the files of one submission.
 type importer struct {
 	files     Files
-	nameCount int // names so far, including unwanted ones; see MaxEntries
-	// innerArchives are archives in the submission. They matter only if there are no Go files.
+	nameCount int // the names seen so far, including ignored ones; limited by MaxEntries
+	// innerArchives holds the archives found inside the submission, by path. They are unpacked only if the submission
+	// contains no Go files.
 	innerArchives map[string][]byte
-	oversizeBytes int64  // bytes of inner archives if they exceed the limit
-	innerBytes    int64  // bytes of inner archives so far
+	oversizeBytes int64  // the size of the inner archives if it exceeds MaxArchive, otherwise 0
+	innerBytes    int64  // the total size of the inner archives kept so far
 	tarBudget     int64  // bytes that tar archives may still unpack to
-	depth         int    // archives around the one that is being unpacked
-	prefix        string // the folder for the files of that archive
+	depth         int    // the nesting depth of the archive being unpacked; 0 for the submission itself
+	prefix        string // the folder that is prepended to the names being added, or ""
 }
 
 func newImporter() *importer {
 	return &importer{files: Files{entries: make(map[string]entry)}, innerArchives: make(map[string][]byte), tarBudget: MaxUnpacked}
 }
 
-// checkName checks the name of an archive's entry and reports whether the entry matters. Files that
-// start with a dot and other people's packages don't, because a build never reads them.
+// checkName validates the name of a file or folder, and returns its path within the submission. wanted is false for
+// names that a build never reads, such as dot files and vendored packages.
 func (t *importer) checkName(name string) (clean string, wanted bool, err error) {
 	t.nameCount++
 	if t.nameCount > MaxEntries {
@@ -95,11 +96,13 @@ func (t *importer) checkName(name string) (clean string, wanted bool, err error)
 			"it contains more than %d files and folders, the limit",
 			"文件和文件夹超过 %d 个的上限", MaxEntries))
 	}
+
 	clean = strings.TrimSuffix(strings.TrimPrefix(withSlashes(name), "./"), "/")
 	full := clean
 	if t.prefix != "" {
 		full = t.prefix + "/" + clean
 	}
+
 	switch {
 	case clean == "" || clean == ".":
 		return "", false, nil
@@ -118,6 +121,7 @@ func (t *importer) checkName(name string) (clean string, wanted bool, err error)
 			"the name %s points outside of the submission",
 			"名字 %s 指向提交内容之外", quoteName(name)))
 	}
+
 	if strings.HasSuffix(name, `\`) { // a folder, even if the archive doesn't mark it as one
 		return clean, false, nil
 	}
@@ -130,12 +134,12 @@ func (t *importer) checkName(name string) (clean string, wanted bool, err error)
 	return full, true, nil
 }
 
-// withSlashes converts a path as Windows PowerShell writes it into archives, such as raft\raft.go.
+// withSlashes replaces backslashes with slashes. Windows PowerShell writes paths such as raft\raft.go into archives.
 func withSlashes(name string) string { return strings.ReplaceAll(name, `\`, "/") }
 
 func hasDrive(name string) bool { return len(name) > 1 && name[1] == ':' }
 
-// quoteName returns an untrusted name on one line, shortened if necessary.
+// quoteName quotes an untrusted name for an error message, and shortens it if necessary.
 func quoteName(name string) string {
 	if len(name) > 100 {
 		name = name[:100] + "…"
@@ -146,18 +150,18 @@ func quoteName(name string) string {
 // IsSource reports whether a build may read the contents of a file.
 func IsSource(name string) bool { return path.Ext(name) == ".go" || path.Base(name) == "go.mod" }
 
-// needsContents reports whether the contents of a file are needed.
+// needsContents reports whether the named file is source code, or an archive that may have to be unpacked.
 func (t *importer) needsContents(name string) bool {
 	mayUnpack := ArchiveKind(name) != "" && t.depth < maxArchives
 	return IsSource(name) || mayUnpack
 }
 
-// add adds a file. It rejects a name that appears twice, because programs disagree on what that
-// means.
+// add adds a file. It rejects a duplicate name, because archive tools disagree on which of the two files counts.
 func (t *importer) add(name string, e entry) error {
 	if _, twice := t.files.entries[name]; twice {
 		return errUnreadable(adviceResubmit, i18n.Sprintf("it contains two files named %s", "其中有两个名为 %s 的文件", quoteName(name)))
 	}
+
 	t.files.size += int64(len(e.data))
 	if t.files.size > maxKept {
 		return errTooBig(i18n.New(
@@ -176,11 +180,13 @@ func (t *importer) addRegular(name string, r io.Reader) error {
 	case !t.needsContents(name):
 		return t.add(name, entry{})
 	case !IsSource(name):
+		// The file is an inner archive. Its size becomes an error only if unpackInner needs to open it.
 		limit := MaxArchive - t.innerBytes
 		b, err := io.ReadAll(io.LimitReader(r, limit+1))
 		if err != nil {
 			return errUnreadable(adviceResubmit, i18n.Sprintf("%s can't be read: %v", "%s 无法读取：%v", quoteName(name), err))
 		}
+
 		if size := int64(len(b)); size > limit {
 			if f, ok := r.(fs.File); ok {
 				if info, err := f.Stat(); err == nil {
@@ -188,12 +194,14 @@ func (t *importer) addRegular(name string, r io.Reader) error {
 				}
 			}
 			t.oversizeBytes = max(t.oversizeBytes, t.innerBytes+size)
-		} else if len(b) > 0 { // Zip keeps the names of archives, but not their contents
+		} else if len(b) > 0 {
+			// Empty archives are skipped, because Files.Zip stores an unopened archive as an empty file.
 			t.innerArchives[name] = b
 			t.innerBytes += int64(len(b))
 		}
 		return t.add(name, entry{})
 	}
+
 	b, err := io.ReadAll(io.LimitReader(r, maxFile))
 	if err != nil {
 		return errUnreadable(adviceResubmit, i18n.Sprintf("%s can't be read: %v", "%s 无法读取：%v", quoteName(name), err))
@@ -201,7 +209,8 @@ func (t *importer) addRegular(name string, r io.Reader) error {
 	return t.add(name, entry{data: b})
 }
 
-// unpackInner replaces the archives in a submission without Go files with their contents.
+// unpackInner replaces the inner archives with their contents, level by level, until the submission contains a Go
+// file.
 func (t *importer) unpackInner() error {
 	for t.depth = 1; t.depth <= maxArchives; t.depth++ {
 		for name := range t.files.entries {
@@ -212,10 +221,12 @@ func (t *importer) unpackInner() error {
 		if t.oversizeBytes > 0 {
 			return errArchiveTooBig(t.oversizeBytes)
 		}
+
 		inner := t.innerArchives
 		t.innerArchives = make(map[string][]byte)
 		for _, name := range slices.Sorted(maps.Keys(inner)) {
 			delete(t.files.entries, name)
+			// A single archive is unpacked in place. Several archives each get a folder with the archive's name.
 			t.prefix = name
 			if len(inner) == 1 {
 				t.prefix = strings.TrimPrefix(path.Dir(name), ".")
@@ -225,6 +236,7 @@ func (t *importer) unpackInner() error {
 			}
 		}
 	}
+
 	for _, name := range t.files.names() {
 		if slices.Contains([]string{".rar", ".7z", ".xz", ".txz", ".bz2", ".zst"}, strings.ToLower(path.Ext(name))) {
 			return errUnreadable(adviceResubmit, i18n.Sprintf(
@@ -241,6 +253,7 @@ func (t *importer) finish() (*Files, error) {
 	if err := t.unpackInner(); err != nil {
 		return nil, err
 	}
+
 	f := &t.files
 	for _, name := range f.names() {
 		for dir := path.Dir(name); dir != "."; dir = path.Dir(dir) {
@@ -251,6 +264,7 @@ func (t *importer) finish() (*Files, error) {
 			}
 		}
 	}
+
 	h := sha256.New()
 	io.WriteString(h, "raftlab submission 1\n")
 	for _, name := range f.names() {
@@ -296,9 +310,10 @@ func (f *Files) Zip() []byte {
 			_, err = w.Write(e.data)
 		}
 		if err != nil {
-			panic(err) // a buffer takes everything
+			panic(err) // writing to a bytes.Buffer can't fail
 		}
 	}
+
 	if err := z.Close(); err != nil {
 		panic(err)
 	}
@@ -308,5 +323,5 @@ func (f *Files) Zip() []byte {
 // Names returns the names of a submission's files, sorted.
 func Names(f *Files) []string { return f.names() }
 
-// Contents returns what was kept of a file. It follows no links.
+// Contents returns the stored contents of a source file, or the target of a link. It returns nil for other files.
 func Contents(f *Files, name string) []byte { return f.entries[name].data }

@@ -31,9 +31,9 @@ func ArchiveKind(name string) string {
 	return ""
 }
 
-// ReadSubmission reads a submission from a folder, a zip, a tar or a tar.gz. It follows no links, writes
-// nothing, and respects the limits. Errors of type *verdict.Rejection are about the submission, all others
-// about the machine.
+// ReadSubmission reads a submission from a folder, a zip, a tar or a tar.gz. It follows no links inside the
+// submission, writes nothing, and enforces the size limits. A *verdict.Rejection means that the submission is at
+// fault. Any other error is a problem of this machine.
 func ReadSubmission(name string) (*Files, error) {
 	info, err := os.Stat(name)
 	if err != nil {
@@ -42,6 +42,7 @@ func ReadSubmission(name string) (*Files, error) {
 	if info.IsDir() {
 		return readFolder(name)
 	}
+
 	kind := ArchiveKind(name)
 	switch {
 	case !info.Mode().IsRegular():
@@ -53,6 +54,7 @@ func ReadSubmission(name string) (*Files, error) {
 	case info.Size() > MaxArchive:
 		return nil, errArchiveTooBig(info.Size())
 	}
+
 	f, err := os.Open(name)
 	if err != nil {
 		return nil, err
@@ -76,13 +78,13 @@ func Unpack(kind string, b []byte) (*Files, error) {
 
 // unpack adds the files in an archive.
 func (t *importer) unpack(kind string, b []byte) (err error) {
-	// If untrusted bytes make an archive library panic, the other submissions must
-	// continue.
+	// Untrusted bytes may make an archive library panic. That must not stop the grading of the other submissions.
 	defer func() {
 		if r := recover(); r != nil {
 			err = errUnreadable(adviceResubmit, i18n.Sprintf("it can't be unpacked: %v", "无法解压：%v", r))
 		}
 	}()
+
 	if kind == "zip" {
 		return t.addZip(b)
 	}
@@ -103,6 +105,7 @@ func readFolder(name string) (*Files, error) {
 		return nil, err
 	}
 	defer root.Close()
+
 	t := newImporter()
 	if err := t.addFolder(root.FS(), "."); err != nil {
 		return nil, err
@@ -123,6 +126,7 @@ func (t *importer) addFolder(fsys fs.FS, dir string) error {
 			}
 			return cannotRead(rel, err)
 		}
+
 		clean, wanted, err := t.checkName(rel)
 		switch {
 		case err != nil:
@@ -139,6 +143,7 @@ func (t *importer) addFolder(fsys fs.FS, dir string) error {
 		case !t.needsContents(clean):
 			return t.add(clean, entry{})
 		}
+
 		f, err := fsys.Open(p)
 		if err != nil {
 			return cannotRead(rel, err)
@@ -164,12 +169,14 @@ func ReadFiles(name string, files []lms.File) (*Files, error) {
 		return nil, err
 	}
 	defer closer.Close()
+
 	t := newImporter()
 	for _, f := range files {
 		t.prefix = f.Name
 		if f.Name == "." {
 			t.prefix = ""
 		}
+
 		info, err := fs.Stat(fsys, f.Path)
 		switch {
 		case err != nil:
@@ -184,16 +191,18 @@ func ReadFiles(name string, files []lms.File) (*Files, error) {
 			return nil, err
 		}
 	}
+
 	t.prefix = ""
 	return t.finish()
 }
 
-// addFile adds one file.
+// addFile adds one file of a download, under the name that the student gave it.
 func (t *importer) addFile(fsys fs.FS, f lms.File) error {
 	name, wanted, err := t.checkName(path.Base(f.Name))
 	if err != nil || !wanted {
 		return err
 	}
+
 	r, err := fsys.Open(f.Path)
 	if err != nil {
 		return cannotRead(f.Name, err)
@@ -219,8 +228,8 @@ func openDownload(name string) (fs.FS, io.Closer, error) {
 	return root.FS(), root, nil
 }
 
-// OpenZip opens a download as a file system. Package zip would take a folder whose name ends with a backslash
-// for a file, and hide its contents.
+// OpenZip opens a zip file, and converts the backslashes in its names to slashes. Otherwise package zip would treat a
+// folder whose name ends with a backslash as a file, and hide its contents.
 func OpenZip(name string) (*zip.ReadCloser, error) {
 	z, err := zip.OpenReader(name)
 	if err != nil {
@@ -244,16 +253,19 @@ func Cause(err error) error {
 
 // addZip adds the files in a zip archive.
 func (t *importer) addZip(b []byte) error {
-	// The reader builds a list of all entries before we can reject any.
+	// zip.NewReader loads all entries before we can count them. So first estimate their number from the signature that
+	// starts each entry of the central directory.
 	if bytes.Count(b, []byte("PK\x01\x02")) > 4*MaxEntries {
 		return errTooBig(adviceOnlyServer, i18n.Sprintf(
 			"it contains more than %d files and folders, the limit",
 			"文件和文件夹超过 %d 个的上限", MaxEntries))
 	}
+
 	z, err := zip.NewReader(bytes.NewReader(b), int64(len(b)))
 	if err != nil {
 		return errUnreadable(adviceResubmit, i18n.Sprintf("it is not a zip: %v", "它不是 zip：%v", err))
 	}
+
 	for _, f := range z.File {
 		name, wanted, err := t.checkName(f.Name)
 		if err != nil {
@@ -263,11 +275,12 @@ func (t *importer) addZip(b []byte) error {
 		if !wanted || mode.IsDir() || strings.HasSuffix(f.Name, "/") {
 			continue
 		}
+
 		switch {
 		case mode&fs.ModeSymlink == 0 && !mode.IsRegular():
 			err = t.add(name, entry{mode: fs.ModeNamedPipe})
 		case mode.IsRegular() && !t.needsContents(name):
-			err = t.add(name, entry{}) // not unpacked at all
+			err = t.add(name, entry{}) // keep only the name
 		default:
 			var r io.ReadCloser
 			r, err = f.Open()
@@ -290,8 +303,8 @@ func (t *importer) addZip(b []byte) error {
 	return nil
 }
 
-// boundedReader fails when more than the limit is read, because a small archive can unpack to any
-// size.
+// A boundedReader returns errUnpacked once its remaining bytes are used up. It guards against a small archive that
+// unpacks to a huge size.
 type boundedReader struct {
 	r         io.Reader
 	remaining int64
@@ -312,6 +325,7 @@ func (b *boundedReader) Read(p []byte) (int, error) {
 func (t *importer) addTar(r io.Reader) error {
 	limit := &boundedReader{r, t.tarBudget}
 	defer func() { t.tarBudget = limit.remaining }()
+
 	in := tar.NewReader(limit)
 	for {
 		h, err := in.Next()
@@ -326,9 +340,10 @@ func (t *importer) addTar(r io.Reader) error {
 			return errUnreadable(adviceResubmit, i18n.Sprintf(
 				"it is not a tar archive, or it is incomplete: %v",
 				"它不是 tar 归档，或不完整：%v", err))
-		case h.Typeflag == tar.TypeXGlobalHeader: // git archive writes one
+		case h.Typeflag == tar.TypeXGlobalHeader: // metadata written by git archive, not a file
 			continue
 		}
+
 		name, wanted, err := t.checkName(h.Name)
 		if err != nil {
 			return err
@@ -336,6 +351,7 @@ func (t *importer) addTar(r io.Reader) error {
 		if !wanted || h.Typeflag == tar.TypeDir {
 			continue
 		}
+
 		switch h.Typeflag {
 		case tar.TypeReg:
 			err = t.addRegular(name, in)

@@ -9,14 +9,14 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/lms"
 )
 
-// deniedFS is a folder whose files may not be read.
+// deniedFS is a file system in which every Open fails with a permission error.
 type deniedFS struct{}
 
 func (deniedFS) Open(name string) (fs.File, error) {
 	return nil, &fs.PathError{Op: "open", Path: name, Err: fs.ErrPermission}
 }
 
-// Files that the instructor's account may not read cost the student nothing.
+// A permission error is not the student's fault, so it must not be reported as a Rejection.
 func TestPermissionIsNoRejection(t *testing.T) {
 	err := newImporter().addFile(deniedFS{}, lms.File{Name: "raft.go", Path: "ada/raft.go"})
 	if rejection := (*verdict.Rejection)(nil); !errors.Is(err, fs.ErrPermission) || errors.As(err, &rejection) {

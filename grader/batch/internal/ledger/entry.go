@@ -11,61 +11,70 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// Format is the version of a Fact's JSON form. Format 1 has fewer fields, and is read as it is.
+// This file defines the stored form of a ledger entry. Existing results folders contain these JSON keys, so the keys
+// must not change. "LMS" stands for a learning management system such as Canvas.
+
+// Format is the version of an Entry's JSON form. Format 1 has fewer fields, and needs no conversion.
 const Format = 2
 
-// A Entry is what one command added to a results folder.
+// An Entry records the changes that one command made to a results folder.
 type Entry struct {
 	Format   int       `json:"format"`
-	Received time.Time `json:"received,omitzero"` // orders the facts
-	// After names the latest facts before this one, so that Read notices a missing file.
+	Received time.Time `json:"received,omitzero"` // the sort key of the log
+	// After lists the IDs of the entry's direct predecessors, so that Read can detect a missing file.
 	After []string `json:"after,omitempty"`
-	// Home is where the results folder was, so that paths keep their meaning after a move. Older facts lack it.
+	// Home is the absolute path of the results folder when the command ran. It lets Log.Paths recognize files after
+	// the folder is moved. It is "" in older entries.
 	Home string `json:"home,omitempty"`
-	// From has the folders through which merges have brought the fact, the last one first.
+	// From is nil unless the entry was merged in from another results folder. It then lists the folders that the entry
+	// passed through, the most recent first.
 	From []string `json:"from,omitempty"`
-	// Imported is the hash of the batch.json of an earlier release that the fact was made from.
+	// Imported is set if the entry was converted from batch.json, which early releases wrote instead of a ledger. It
+	// is the hash of that file.
 	Imported string `json:"imported,omitempty"`
-	// LostCourse means that its grades followed a course file, which that release did not store.
+	// LostCourse means that the imported grades depended on a course file that the early release didn't store.
 	LostCourse bool `json:"lostCourse,omitempty"`
 
 	Input   *Input   `json:"input,omitempty"`
 	Course  *Course  `json:"course,omitempty"`
 	Results *Results `json:"results,omitempty"`
-	Removed []Person `json:"removed,omitempty"`
-	// Restored are the removed students whom a command of format 1 named again. Now that follows from Input.
+	Removed []Person `json:"removed,omitempty"` // students removed from the class
+	// Restored lists the removed students who returned because the command named them again. Only format 1 stores this
+	// list. For later formats it is derived from Input.
 	Restored []Person `json:"restored,omitempty"`
 	// OnlyThese removes the students whom Input doesn't name.
 	OnlyThese bool         `json:"onlyThese,omitempty"`
 	Withdrawn []Withdrawal `json:"withdrawn,omitempty"`
-	// Namesakes are students, by their IDs, who keep that ID although the others with their name are erased.
+	// Namesakes is set when a student is erased. It maps student IDs to the remaining students of the same name. They
+	// keep an ID such as "Wei Li 812", although the name alone would now be unique.
 	Namesakes map[string]Person `json:"namesakes,omitempty"`
-	// Embedded has other facts by their names, and replaces the files with those names. So a merge or an
-	// erasure changes many facts by writing one file.
+	// Embedded contains other entries by ID. They replace the stored files with those IDs, so a merge or an erasure
+	// can change many entries atomically, by writing one file.
 	Embedded map[string]*Entry `json:"holds,omitempty"`
 
-	// DownloadWithdrawn means that a download of the command is withdrawn. Its tables are still about that download,
-	// and not about earlier ones. Log.InForce sets it.
+	// DownloadWithdrawn means that a download of this command was withdrawn later. The command's tables still describe
+	// that download, and not earlier ones. Log.Effective sets the field.
 	DownloadWithdrawn bool `json:"-"`
 
-	id   string // its name: the hash of the file that it had first
-	data []byte // its file, until it is saved
+	id   string // the hash of the file in which the entry was first stored
+	data []byte // the encoded entry if Log.Save still has to write it, otherwise nil
 }
 
-// Ref names a File in a fact.
+// A Ref identifies a File within an entry.
 type Ref struct {
-	EntryID string `json:"fact"` // its name, which survives merges and erasures
+	EntryID string `json:"fact"` // stays valid after merges and erasures
 	Source  string `json:"source"`
 }
 
-// A Withdrawal takes a file back.
+// A Withdrawal cancels a file of an earlier command, as if the file had never been passed.
 type Withdrawal struct {
 	Ref
-	// Folder means that the instructor withdrew the whole merge. Another merge undoes that.
+	// Folder means that the instructor withdrew the whole merged results folder that the file came from. Merging that
+	// folder again cancels the withdrawal.
 	Folder bool `json:"folder,omitempty"`
 }
 
-// Input is what the arguments of a command contained.
+// An Input holds the submissions and tables that were found in the arguments of one command.
 type Input struct {
 	Attempts []Attempt          `json:"attempts,omitempty"`
 	Tables   []Table            `json:"tables,omitempty"`
@@ -73,25 +82,26 @@ type Input struct {
 	Unused   []lms.Unused       `json:"unused,omitempty"`
 	Notes    []i18n.Text        `json:"notes,omitempty"`
 
-	files []*File // see Files
+	files []*File // caches the result of Files
 }
 
-// Person is a student or a team as one file names them.
+// A Person identifies a student or a team in one input file. Other files may identify the same student differently.
 type Person struct {
 	ID     string     `json:"id"`
 	Name   string     `json:"name,omitempty"`
 	Email  string     `json:"email,omitempty"`
 	System lms.System `json:"system,omitempty"`
-	Number string     `json:"number,omitempty"` // in System
-	Names  []string   `json:"names,omitempty"`  // other identifiers
+	Number string     `json:"number,omitempty"` // the user ID in System
+	Names  []string   `json:"names,omitempty"`  // other identifiers, such as a login
 }
 
-// Key is equal for persons whose fields are all equal.
+// Key returns a map key that combines all fields of p.
 func (p *Person) Key() string {
 	return strings.Join(append([]string{p.ID, p.Name, p.Email, string(p.System), p.Number}, p.Names...), "\x00")
 }
 
-// Stamp is a time as a file gives it: with a time zone, or as a text in the layout table.Local.
+// A Stamp is a timestamp from an input file. Time is set if the file gave a time zone. Otherwise Local holds the time
+// as text, in the layout table.Local.
 type Stamp struct {
 	Time  time.Time `json:"time,omitzero"`
 	Local string    `json:"local,omitempty"`
@@ -100,7 +110,7 @@ type Stamp struct {
 // IsZero reports whether the time is unknown.
 func (s Stamp) IsZero() bool { return s.Time.IsZero() && s.Local == "" }
 
-// Equal reports whether two files give the same time in the same way.
+// Equal reports whether two stamps are the same. A stamp with a time zone never equals a stamp without one.
 func (s Stamp) Equal(other Stamp) bool { return s.Local == other.Local && s.Time.Equal(other.Time) }
 
 // An Attempt is code that someone submitted.
@@ -109,24 +119,28 @@ type Attempt struct {
 	Source     string `json:"source,omitempty"` // the absolute path of the argument
 	Submission string `json:"submission"`       // the hash of the code
 	Submitted  Stamp  `json:"submitted,omitzero"`
-	Late       bool   `json:"late,omitempty"` // marked by the system
+	Late       bool   `json:"late,omitempty"` // the LMS marked the submission as late
 
+	// Path is the folder, archive or Git repository that contains the code. If it is the download of a class, Files
+	// lists the student's files in it. Commit and Folder select a part of a repository.
 	Path   string     `json:"path"`
 	Files  []lms.File `json:"files,omitempty"`
 	Commit string     `json:"commit,omitempty"`
 	Folder string     `json:"folder,omitempty"`
 
-	// Commits is set if a table has chosen Commit from a clone in a download. It has Commit, and then the
-	// following submitted commits with the same Go code.
+	// Commits is set if the download contains a Git clone, and a table named Commit as submitted. It lists Commit,
+	// followed by the next submitted commits that didn't change the Go code.
 	Commits []string `json:"commits,omitempty"`
-	// WorkTree is the hash of the checked-out files of that clone.
+	// WorkTree is the hash of the clone's checked-out files. It is set together with Commits.
 	WorkTree string `json:"workTree,omitempty"`
 	// Committed is when the Go code last changed according to Git, or zero. Students can forge it.
 	Committed time.Time `json:"committed,omitzero"`
-	// Unreadable is the Submission of the student's earlier uploads that couldn't be opened, or "".
+	// Unreadable is "" unless an earlier upload of the student couldn't be opened. It is then the placeholder hash
+	// that such uploads have as their Submission.
 	Unreadable string `json:"unreadable,omitempty"`
 
-	// Own means that the source lists the attempt for each member of a team, so it needs no sharing.
+	// MemberCopy means that the source contains a separate copy of the attempt for each member of the team, as
+	// Gradescope's export does. Each copy counts only for its own student.
 	Own bool `json:"own,omitempty"`
 	// Failed means that the code couldn't be read, through no fault of the student.
 	Failed bool `json:"failed,omitempty"`
@@ -140,36 +154,39 @@ func (a *Attempt) FileName() string {
 	return filepath.Base(a.Path)
 }
 
-// Work is equal for attempts with the same code under the same name.
+// CodeKey returns a map key that combines the submitter's ID and number with the hash of the code.
 func (a *Attempt) Work() string { return a.ID + "\x00" + a.Number + "\x00" + a.Submission }
 
-// Grouping says what a table means by a group.
+// Grouping is the meaning of a table's group column. The members of a team share their submissions, and the members of
+// a course section don't.
 type Grouping string
 
 const (
 	Teams          Grouping = "teams"
-	LikelyTeams    Grouping = "likely teams"    // a column "group"
+	LikelyTeams    Grouping = "likely teams"    // the column is named "group"
 	LikelySections Grouping = "likely sections" // the column "Groups" of Moodle's participants
 )
 
-// A Table is a class list or a grade book.
+// A Table lists students. It is a roster file, a grade book of the LMS, or the metadata of a download.
 type Table struct {
 	Source string `json:"source,omitempty"`
-	// Rows are the students. In a grade book, they are in the order of its People.
+	// Rows lists the students. For a grade book, the order is that of Book.People.
 	Rows     []Row          `json:"rows"`
-	Book     *lms.GradeBook `json:"book,omitempty"`
+	Book     *lms.GradeBook `json:"book,omitempty"`     // nil unless the table is a grade book
 	Grouping Grouping       `json:"grouping,omitempty"` // "" without a column of groups
-	// KeyColumn names the column of a class list with each row's first identifier.
+	// KeyColumn is the column of a roster file that provides each row's first identifier: "student", "login", "number"
+	// or "email". It is "" if there is no such column.
 	KeyColumn string `json:"keyColumn,omitempty"`
-	// UploadOnly means that the grade book adds nobody to the class.
+	// UploadOnly means that the grade book only serves as a template for uploading grades, and enrolls no students.
 	UploadOnly bool `json:"uploadOnly,omitempty"`
-	// List means that Source is a class list, which the instructor can correct.
+	// List means that Source is a roster file, which the instructor can correct by passing an edited version.
 	List bool `json:"list,omitempty"`
 
 	hash string // caches Hash; "" before the first call
 }
 
-// Hash identifies the contents of a table, which must not change afterwards.
+// Hash returns a hash of the table's contents, ignoring Source and List. The result is cached, so the table must not
+// change afterwards.
 func (t *Table) Hash() string {
 	if t.hash == "" {
 		contents := *t
@@ -180,7 +197,7 @@ func (t *Table) Hash() string {
 	return t.hash
 }
 
-// HasTimes reports whether the table says when anyone submitted.
+// HasTimes reports whether any row contains a submission time.
 func (t *Table) HasTimes() bool {
 	return slices.ContainsFunc(t.Rows, func(r Row) bool { return !r.Submitted.IsZero() })
 }
@@ -190,7 +207,7 @@ func (t *Table) HasExtensions() bool {
 	return slices.ContainsFunc(t.Rows, func(r Row) bool { return !r.Extension.IsZero() })
 }
 
-// without returns a copy of the table that lacks some rows.
+// without returns a copy of the table without the rows for which gone returns true.
 func (t Table) without(gone func(*Person) bool) Table {
 	rows := t.Rows
 	if t.Book != nil {
@@ -201,22 +218,24 @@ func (t Table) without(gone func(*Person) bool) Table {
 	return t
 }
 
-// Row is what a table says about a student.
+// A Row holds a table's data about one student.
 type Row struct {
 	Person
 	Group     string `json:"group,omitempty"`
 	Submitted Stamp  `json:"submitted,omitzero"`
-	Extension Stamp  `json:"extension,omitzero"`
+	Extension Stamp  `json:"extension,omitzero"` // the extended deadline
 	Draft     bool   `json:"draft,omitempty"`
-	// MoreExtensions and OtherTeam come from the student's further rows in a class list. OtherTeam doesn't count.
+	// If a roster file has several rows for the student, they are combined into one Row. MoreExtensions holds the
+	// extensions after the first. OtherTeam is a second, conflicting team, which only causes a warning.
 	MoreExtensions []Stamp `json:"moreExtensions,omitempty"`
 	OtherTeam      string  `json:"otherTeam,omitempty"`
-	// Commits are those that the student's rows name without a path.
+	// Commits lists the submitted commits from rows without a path. Their repository is in a separate download.
 	Commits []Commit `json:"commits,omitempty"`
-	// EarlierDue is described in lms.Person.
+	// EarlierDue is the student's individual due date in Moodle, if it is before the assignment's due date.
 	EarlierDue Stamp `json:"earlierDue,omitzero"`
 
-	// CorrectedBy is the index of a later fact that has set Submitted, or 0. See Log.InForce.
+	// CorrectedBy is the log index of the later entry that corrected Submitted, or 0 if none did. Log.Effective sets
+	// it.
 	CorrectedBy int `json:"-"`
 }
 
@@ -234,19 +253,19 @@ func (r *Row) Extensions() []Stamp {
 	return append([]Stamp{r.Extension}, r.MoreExtensions...)
 }
 
-// Course is a version of the course file.
+// A Course is one version of the course file, which holds the instructor's settings, such as deadlines.
 type Course struct {
 	Source string `json:"source"`
 	Text   string `json:"text"`
 	Given  string `json:"given,omitempty"` // the hash of the code that students started from
-	// Replaces names the facts whose course files were in use before.
+	// Replaces lists the IDs of the entries whose course files this version replaces.
 	Replaces []string `json:"replaces,omitempty"`
 }
 
-// Results says which records belong to submissions. The records may not exist yet.
+// Results maps submissions to their stored grading results (batch.Record). A result may not exist yet.
 type Results struct {
-	Spec json.RawMessage   `json:"spec"`           // the tests and settings from now on
-	Keys map[string]string `json:"keys,omitempty"` // of the records, by submission
-	// Regrade means that these records take precedence over earlier ones.
+	Spec json.RawMessage   `json:"spec"`           // the tests and settings that apply from this entry on
+	Keys map[string]string `json:"keys,omitempty"` // the key of each stored result, by submission hash
+	// Regrade means that these results take precedence over earlier results for the same submissions.
 	Regrade bool `json:"regrade,omitempty"`
 }

@@ -10,15 +10,19 @@ import (
 	"time"
 )
 
-// A File is what one argument of a command contained: a download, a student's archive or a table.
+// This file decides which input files still count after later commands withdrew or corrected some of them. A download
+// is a file with students' code, a book is a grade book exported from a system such as Canvas, and a list is a roster
+// file, which the instructor can edit. The package comment states the rules.
+
+// A File is the part of an Input that came from one argument: a download, a student's archive or a table.
 type File struct {
-	Source   string     // its path, if that is known; unique within an input
-	Contents string     // a hash, which doesn't depend on Source
-	Attempts []*Attempt // these and Tables point into the Input
-	Tables   []*Table
+	Source   string     // the path, or "" if it is unknown; unique within an input
+	Contents string     // a hash of the contents, independent of Source
+	Attempts []*Attempt // pointers into Input.Attempts
+	Tables   []*Table   // pointers into Input.Tables
 }
 
-// ID identifies the path and the contents of a file for the instructor.
+// ID returns a short hash of the file's path and contents. The instructor sees it in inputs.csv.
 func (f *File) ID() string { return Hash([]byte(f.Source + "\x00" + f.Contents))[:8] }
 
 // Files splits an input, which may be nil, into its files. The input must not change afterwards.
@@ -29,6 +33,7 @@ func (in *Input) Files() []*File {
 	if in.files != nil {
 		return in.files
 	}
+
 	bySource := make(map[string]*File)
 	file := func(source string) *File {
 		if bySource[source] == nil {
@@ -37,6 +42,7 @@ func (in *Input) Files() []*File {
 		}
 		return bySource[source]
 	}
+
 	for i := range in.Attempts {
 		f := file(in.Attempts[i].Source)
 		f.Attempts = append(f.Attempts, &in.Attempts[i])
@@ -45,6 +51,7 @@ func (in *Input) Files() []*File {
 		f := file(in.Tables[i].Source)
 		f.Tables = append(f.Tables, &in.Tables[i])
 	}
+
 	for _, f := range in.files {
 		f.Contents = f.hash()
 	}
@@ -68,7 +75,7 @@ func (f *File) hash() string {
 	return hex.EncodeToString(h.Sum(nil))
 }
 
-// IsList reports whether the file is a class list.
+// IsList reports whether the file is a roster file.
 func (f *File) IsList() bool { return len(f.Tables) == 1 && f.Tables[0].List }
 
 func (f *File) isBook() bool { return len(f.Tables) == 1 && f.Tables[0].Book != nil }
@@ -78,7 +85,7 @@ func (f *File) hasTimes() bool {
 		slices.ContainsFunc(f.Attempts, func(a *Attempt) bool { return !a.Submitted.IsZero() })
 }
 
-// describesCode reports whether a file has attempts, or their times or teams.
+// describesCode reports whether the file contains submissions, submission times or groups.
 func (f *File) describesCode() bool {
 	return f.Attempts != nil || f.hasTimes() || slices.ContainsFunc(f.Tables, func(t *Table) bool { return t.Grouping != "" })
 }
@@ -90,7 +97,7 @@ func (in *Input) findFile(source string) *File {
 	return nil
 }
 
-// downloadHashes returns the contents of the files with code, except class lists.
+// downloadHashes returns File.Contents for each file that contains code and is not a roster file.
 func (in *Input) downloadHashes() (all []string) {
 	for _, f := range in.Files() {
 		if f.Attempts != nil && !f.IsList() {
@@ -100,19 +107,21 @@ func (in *Input) downloadHashes() (all []string) {
 	return all
 }
 
-// replaceFile returns the input with other contents for one of its files, or nil if nothing is left.
+// replaceFile returns a copy of the input in which f replaces the file with the same Source. An empty f deletes that
+// file. The result is nil if no attempts or tables are left.
 func (in *Input) replaceFile(f *File) *Input {
 	out := *in
 	out.Attempts = replace(in.Attempts, func(a Attempt) bool { return a.Source == f.Source }, f.Attempts)
 	out.Tables = replace(in.Tables, func(t Table) bool { return t.Source == f.Source }, f.Tables)
 	out.files = nil
+
 	if len(out.Attempts)+len(out.Tables) == 0 {
 		return nil
 	}
 	return &out
 }
 
-// Without returns a copy of the input that lacks the attempts and rows of some persons.
+// Without returns a copy of the input without the attempts and rows for which gone returns true.
 func (in *Input) Without(gone func(*Person) bool) *Input {
 	out := *in
 	out.Attempts = slices.DeleteFunc(slices.Clone(in.Attempts), func(a Attempt) bool { return gone(&a.Person) })
@@ -126,7 +135,8 @@ func (in *Input) Without(gone func(*Person) bool) *Input {
 	return &out
 }
 
-// replace returns a copy of all, in which others take the place of the old elements.
+// replace returns a copy of all without the elements for which old returns true. It inserts others at the position of
+// the first removed element, or at the end if none is removed.
 func replace[T any](all []T, old func(T) bool, others []*T) []T {
 	i := slices.IndexFunc(all, old)
 	if i < 0 {
@@ -139,7 +149,7 @@ func replace[T any](all []T, old func(T) bool, others []*T) []T {
 	return append(out, slices.DeleteFunc(slices.Clone(all[i:]), old)...)
 }
 
-// Status says whether a file counts.
+// Status tells whether an input file still counts for the grades.
 type Status string
 
 const (
@@ -148,11 +158,12 @@ const (
 	Withdrawn Status = "withdrawn"
 )
 
-// InForce returns the log as if the withdrawn files had never been given, and as if each corrected class
-// list had been right in the first place. The result is for reading only.
+// Effective returns the log as if the withdrawn files had never been passed, and as if each corrected table had been
+// right from the start. The entries are shallow copies at their original indexes, and must not be saved.
 func (l Log) InForce() Log { return l.resolve().log }
 
-// Everything returns a log for reading, in which no file is withdrawn or corrected.
+// Everything returns a log of all inputs that were ever passed, ignoring withdrawals and corrections of roster files.
+// Erasing a student uses it to find all of the student's data. The result must not be saved.
 func (l Log) Everything() (all Log) {
 	for _, f := range l {
 		if f.Input == nil {
@@ -167,13 +178,14 @@ func (l Log) Everything() (all Log) {
 	return all
 }
 
-// resolution is the state of InForce.
+// A resolution is the result of applying the withdrawals and corrections in a log.
 type resolution struct {
-	log               Log            // copies of the facts so far, at their original indexes
-	status            map[Ref]Status // of the files that are not in use
-	lastInputCorrects bool           // by the last input
+	log               Log            // copies of the entries processed so far, at their original indexes
+	status            map[Ref]Status // contains only the withdrawn and corrected files
+	lastInputCorrects bool           // the last input corrected an earlier table
 }
 
+// resolve replays the log from the start, and applies all withdrawals and corrections.
 func (l Log) resolve() *resolution {
 	r := &resolution{status: make(map[Ref]Status)}
 	for _, f := range l {
@@ -181,8 +193,9 @@ func (l Log) resolve() *resolution {
 			r.status[w.Ref] = Withdrawn
 		}
 	}
-	known := make(map[string]bool) // by Attempt.Work and File.Contents
-	undated := false               // the latest new code came without times
+
+	known := make(map[string]bool) // every Attempt.CodeKey and File.Contents seen so far
+	undated := false               // the newest code has no submission times yet
 	for _, stored := range l {
 		f := *stored
 		for _, file := range stored.Input.Files() {
@@ -195,6 +208,7 @@ func (l Log) resolve() *resolution {
 				f.dropRestored()
 			}
 		}
+
 		if f.Input != nil {
 			newCode := false
 			for _, a := range f.Input.Attempts {
@@ -203,10 +217,11 @@ func (l Log) resolve() *resolution {
 					newCode = true
 				}
 			}
+
 			r.lastInputCorrects = false
 			dated := false
 			for _, file := range f.Input.Files() {
-				// A grade book with known contents is an old export, and not an edited one.
+				// A grade book whose contents were seen before is an old export, so it can't be a correction.
 				newBook := file.isBook() && f.correctsBooks() && !known[file.Contents]
 				correctable := file.IsList() || newBook
 				corrects := correctable && r.applyCorrection(&f, file, newCode || f.DownloadWithdrawn, undated)
@@ -222,49 +237,60 @@ func (l Log) resolve() *resolution {
 	return r
 }
 
-// applyCorrection puts a table of the next fact in the place of its earlier version, unless it is about other code
-// than that version. Instructors overwrite the same file each week. A new export of a grade book corrects
-// nothing, but one that was edited does. correct reports whether the table was a correction.
+// applyCorrection checks whether list, a table of the entry next, corrects an earlier table with the same path. If so,
+// it replaces the earlier version in r.log and returns true. A changed table is not always a correction, because
+// instructors overwrite the same file with each week's data.
+//
+// newCode means that next came with new code. undated means that the newest code before next has no submission times
+// yet.
 func (r *resolution) applyCorrection(next *Entry, list *File, newCode, undated bool) bool {
 	var old *File        // the latest version that the table can replace
-	var entries []*Entry // each fact that has this version
+	var entries []*Entry // the entries that contain old
+
 	downloads := next.Input.downloadHashes()
-	sameDownload := false // a version that came with one of the downloads
+	sameDownload := false // old was passed with one of next's downloads
 	for _, f := range slices.Backward(r.log) {
 		file := f.Input.findFile(list.Source)
-		// A merged folder may have used the same path for another list, so its facts correct only each other.
+		// Another results folder may have used the same path for an unrelated table, so entries that were merged in
+		// from it can only correct each other.
 		sameFolder := len(f.From) >= len(next.From) && slices.Equal(f.From[:len(next.From)], next.From)
 		if file == nil || !sameFolder {
 			continue
 		}
+
 		theirs := f.Input.downloadHashes()
 		together := slices.ContainsFunc(theirs, func(d string) bool { return slices.Contains(downloads, d) })
 		otherDownloads := downloads != nil && theirs != nil && !together
+		// Times and teams that came with different downloads describe different submissions.
 		if otherDownloads && (list.describesCode() || file.describesCode()) {
 			continue
 		}
+
 		old = cmp.Or(old, file)
 		if file.Contents == old.Contents {
 			entries = append(entries, f)
 			sameDownload = sameDownload || together
 		}
 	}
+
 	switch {
 	case old == nil || old.Contents == list.Contents:
 		return false
-	case list.isBook() && !hasEarlierTime(old, list): // a new export
+	case list.isBook() && !hasEarlierTime(old, list): // a new export, not an edit by hand
 		return false
 	case list.describesCode() || old.describesCode():
 		withOtherDownload := downloads != nil && !sameDownload
 		if newCode || withOtherDownload {
 			return false
 		}
-		if undated && hasLaterTime(old, list) { // it may be about the code that has no times yet
+		// The new times may belong to the code that has no times yet.
+		if undated && hasLaterTime(old, list) {
 			return false
 		}
 	case newCode && isOtherSection(old, list):
 		return false
 	}
+
 	for _, f := range entries {
 		f.Input = f.Input.replaceFile(markCorrectedRows(f.Input.findFile(list.Source), list, len(r.log)))
 		r.status[Ref{f.id, list.Source}] = Corrected
@@ -273,7 +299,7 @@ func (r *resolution) applyCorrection(next *Entry, list *File, newCode, undated b
 	return true
 }
 
-// hasLaterTime reports whether a table has a time for someone that its old version lacks, or a later one.
+// hasLaterTime reports whether table adds a submission time to its old version, or makes a time later.
 func hasLaterTime(old, table *File) bool {
 	before := old.rowsByPerson()
 	return slices.ContainsFunc(table.Tables[0].Rows, func(r Row) bool {
@@ -282,12 +308,13 @@ func hasLaterTime(old, table *File) bool {
 	})
 }
 
-// hasEarlierTime reports whether a table has an earlier time for someone than its old version. No export does.
+// hasEarlierTime reports whether table gives any student an earlier submission time than its old version. In a newer
+// export, times never become earlier, so this reveals an edit by hand.
 func hasEarlierTime(old, table *File) bool {
 	before := old.rowsByPerson()
 	return slices.ContainsFunc(table.Tables[0].Rows, func(r Row) bool {
 		now, was := r.Submitted, before[r.Key()].Submitted
-		earlierLocal := now.Local != "" && now.Local < was.Local // the layout sorts by time
+		earlierLocal := now.Local != "" && now.Local < was.Local // text in the layout table.Local sorts chronologically
 		earlierZoned := !now.Time.IsZero() && now.Time.Before(was.Time)
 		return earlierLocal || earlierZoned
 	})
@@ -304,22 +331,26 @@ func (f *File) rowsByPerson() map[string]Row {
 	return all
 }
 
-// isOtherSection reports whether two versions of a plain list of names have nobody in common.
+// isOtherSection reports whether old and list look like the rosters of two course sections: they share no student, and
+// old grants no extensions.
 func isOtherSection(old, list *File) bool {
 	ids := make(map[string]bool)
 	for _, row := range list.Tables[0].Rows {
 		ids[row.ID] = true
 	}
+
 	return !slices.ContainsFunc(old.Tables, func(t *Table) bool {
 		return slices.ContainsFunc(t.Rows, func(r Row) bool { return ids[r.ID] || !r.Extension.IsZero() })
 	})
 }
 
-// markCorrectedRows returns a copy of a list, in which each time that differs from the old one names the fact.
+// markCorrectedRows returns a copy of list in which Row.CorrectedBy is set to entry for each row whose submission time
+// differs from that in old.
 func markCorrectedRows(old, list *File, entry int) *File {
 	before := old.rowsByPerson()
 	t := *list.Tables[0]
 	t.Rows = slices.Clone(t.Rows)
+
 	for i, row := range t.Rows {
 		t.Rows[i].CorrectedBy = entry
 		if was := before[row.Key()]; was.Submitted.Equal(row.Submitted) {
@@ -329,12 +360,14 @@ func markCorrectedRows(old, list *File, entry int) *File {
 	return &File{Source: list.Source, Attempts: list.Attempts, Tables: []*Table{&t}}
 }
 
-// Repeats reports whether an earlier command had the same input, and passing it again corrects nothing.
+// Repeats reports whether an input is redundant: it is empty, or an earlier command had the same input and passing it
+// again corrects nothing.
 func (l Log) Repeats(in *Input) bool {
 	r := append(slices.Clip(l), &Entry{Input: in}).resolve()
 	if in.Files() == nil {
 		return true
 	}
+
 	return !r.lastInputCorrects && slices.ContainsFunc(r.log[:len(l)], func(f *Entry) bool {
 		sameFile := func(a, b *File) bool { return a.Source == b.Source && a.Contents == b.Contents }
 		sameHistory := func(a, b Attempt) bool { return a.Committed.Equal(b.Committed) && a.WorkTree == b.WorkTree }
@@ -344,16 +377,16 @@ func (l Log) Repeats(in *Input) bool {
 	})
 }
 
-// Given is a version of a file that the folder was given.
+// Given describes one version of an input file, which several commands may have passed.
 type Given struct {
 	*File
-	Received time.Time // the first time
-	From     string    // the folder that it was merged from, or ""
+	Received time.Time // when the file was first passed
+	From     string    // the results folder that the file was merged from, or ""
 	Status   Status
-	Refs     []Ref // the times that it was given, except withdrawn ones
+	Refs     []Ref // one for each command that passed the file, unless withdrawn
 }
 
-// Given lists the files of all facts, the oldest first.
+// Given lists the files of all entries, the oldest first.
 func (l Log) Given() (all []*Given) {
 	status := l.resolve().status
 	byID := make(map[string]*Given)
@@ -362,6 +395,7 @@ func (l Log) Given() (all []*Given) {
 		if f.From != nil {
 			from = f.From[0]
 		}
+
 		for _, file := range f.Input.Files() {
 			ref, key := Ref{f.id, file.Source}, file.ID()+from
 			g := byID[key]
@@ -370,6 +404,7 @@ func (l Log) Given() (all []*Given) {
 				all = append(all, g)
 				byID[key] = g
 			}
+
 			if status[ref] == Withdrawn {
 				continue
 			}

@@ -1,10 +1,3 @@
-// Package ledger stores what a results folder was given. Each command adds at most one file, which never
-// changes and is named by its hash. So a command takes effect completely or not at all.
-//
-// A later fact can withdraw or correct an input. [Log.InForce] returns what is left, and grades depend only
-// on that and on the course file.
-//
-// It must not know who is who, or what anything is worth.
 package ledger
 
 import (
@@ -26,7 +19,10 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// Log is a list of facts, the oldest first.
+// This file reads, extends and saves the log of a results folder. Each entry is a JSON file named after its hash, and
+// that hash is the entry's ID.
+
+// A Log is a list of entries, the oldest first.
 type Log []*Entry
 
 // Hash returns the SHA-256 of b in hex.
@@ -38,18 +34,20 @@ func Hash(b []byte) string {
 func encode(v any) []byte {
 	b, err := json.Marshal(v)
 	if err != nil {
-		panic(err) // facts can always be encoded
+		panic(err) // entries can always be encoded
 	}
 	return b
 }
 
-// latestFile names the facts that no other one names in After.
+// latestFile lists the IDs of the newest entries. No other entry refers to them, so their loss would otherwise go
+// unnoticed.
 const latestFile = "latest.txt"
 
-// Read reads the facts in a folder, which needn't exist. A damaged or missing fact is an error, because
-// skipping it would change grades.
+// Read reads the entries in dir, which needn't exist. A damaged or missing entry is an error, because skipping it
+// would change grades.
 func Read(dir string) (Log, error) {
-	// This comes first, because another command may add facts in the meantime.
+	// Read latestFile before the entries. In the other order, an entry that a concurrent command adds in between would
+	// seem to be missing.
 	latest, err := os.ReadFile(filepath.Join(dir, latestFile))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
@@ -58,6 +56,7 @@ func Read(dir string) (Log, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	byID := make(map[string]*Entry)
 	needed := strings.Fields(string(latest))
 	for _, f := range files {
@@ -65,11 +64,12 @@ func Read(dir string) (Log, error) {
 	}
 	for _, f := range files {
 		for id, embedded := range f.Embedded {
-			// A held fact wins over its old file, which an interrupted Save may have left.
+			// An embedded entry overrides its old file, which an interrupted Save may have left behind.
 			embedded.id, byID[id] = id, embedded
 		}
 		needed = append(needed, f.After...)
 	}
+
 	for _, id := range needed {
 		if byID[id] == nil {
 			return nil, Missing(filepath.Join(dir, id+".json"))
@@ -78,18 +78,20 @@ func Read(dir string) (Log, error) {
 	return slices.SortedFunc(maps.Values(byID), compareEntries), nil
 }
 
-// Missing returns the error for a file or folder of facts that is gone.
+// MissingError returns the error for an entry's file, or the whole folder of entries, that no longer exists.
 func Missing(name string) error {
 	return i18n.Errorf(
 		"%s is missing, and grades depend on it. Restore it from a backup, or pass all files again with a new folder for the results",
 		"缺少 %s，而成绩依赖于它。请从备份中恢复，或换一个结果文件夹，重新给出所有文件", name)
 }
 
+// readFiles reads and verifies the entry files in dir. It doesn't expand embedded entries.
 func readFiles(dir string) (files Log, err error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
+
 	for _, e := range entries {
 		id, ok := strings.CutSuffix(e.Name(), ".json")
 		if !ok || !isEntryID(id) {
@@ -100,6 +102,7 @@ func readFiles(dir string) (files Log, err error) {
 		if err != nil {
 			return nil, err
 		}
+
 		f := &Entry{id: id}
 		readable := json.Unmarshal(b, f) == nil && f.Format >= 1 && f.Format <= Format
 		if Hash(b) != id || !hasValidEmbedded(f) {
@@ -110,6 +113,7 @@ func readFiles(dir string) (files Log, err error) {
 		}
 		files = append(files, f)
 	}
+
 	slices.SortFunc(files, compareEntries)
 	return files, nil
 }
@@ -129,28 +133,30 @@ func compareEntries(a, b *Entry) int {
 	return cmp.Or(a.Received.Compare(b.Received), cmp.Compare(a.id, b.id))
 }
 
-// Add returns the log with one more fact, unless that is empty. The fact is the last one even if a clock
-// was wrong.
+// Add returns the log with a new entry at the end, or the unchanged log if the entry is empty. If now is not after the
+// previous entry because a clock was wrong, Add adjusts the time so that the new entry still sorts last.
 func (l Log) Add(f Entry, now time.Time) Log {
 	if f.isEmpty() {
 		return l
 	}
+
 	f.Format, f.Received, f.After = Format, now.UTC(), l.headIDs()
 	if n := len(l); n > 0 && !f.Received.After(l[n-1].Received) {
 		f.Received = l[n-1].Received.Add(1)
 	}
+
 	f.data = encode(f)
 	f.id = Hash(f.data)
 	return append(slices.Clip(l), &f)
 }
 
-// isEmpty reports whether storing the fact would change nothing.
+// isEmpty reports whether storing the entry would change nothing.
 func (f *Entry) isEmpty() bool {
 	adds := f.Input != nil || f.Course != nil || f.Results != nil
 	return !adds && len(f.Removed)+len(f.Restored)+len(f.Withdrawn)+len(f.Embedded) == 0
 }
 
-// headIDs returns the names of the facts that no later one has in After.
+// headIDs returns the IDs of the entries that no later entry lists in After.
 func (l Log) headIDs() (ids []string) {
 	referenced := make(map[string]bool)
 	for _, f := range slices.Backward(l) {
@@ -164,19 +170,23 @@ func (l Log) headIDs() (ids []string) {
 	return ids
 }
 
-// Hold is like Add for a fact that holds others. They replace the facts with the same names.
+// Embed is like Add, but also embeds entries in the new entry, so that all of them are saved in one file. They replace
+// the entries of l with the same IDs.
 func (l Log) Hold(f Entry, entries Log, now time.Time) Log {
 	f.Embedded = make(map[string]*Entry)
 	for _, embedded := range entries {
 		embedded.Embedded, embedded.data, f.Embedded[embedded.id] = nil, nil, embedded
 	}
+
 	all := append(slices.DeleteFunc(slices.Clone(l), func(x *Entry) bool { return f.Embedded[x.id] != nil }), entries...)
 	slices.SortFunc(all, compareEntries)
 	return all.Add(f, now)
 }
 
-// Rewrite returns the log after edit has changed a copy of each fact, and with next added. edit must replace
-// what the copy points to, and not change it. Save then removes all earlier files.
+// Rewrite calls edit on a copy of each entry, and returns a log in which the new entry next embeds the edited copies.
+// Save then deletes all earlier files, which is how a student's data is erased.
+//
+// The copies are shallow, so edit must assign new values to their fields instead of changing shared data.
 func (l Log) Rewrite(next Entry, edit func(*Entry), now time.Time) Log {
 	var all Log
 	for _, f := range l {
@@ -184,20 +194,26 @@ func (l Log) Rewrite(next Entry, edit func(*Entry), now time.Time) Log {
 		edit(&g)
 		all = append(all, &g)
 	}
+
+	// Drop the withdrawals of files that edit deleted, because their paths may contain an erased student's name.
 	stored := make(map[Ref]bool)
 	for _, f := range all {
 		for _, file := range f.Input.Files() {
 			stored[Ref{f.id, file.Source}] = true
 		}
 	}
-	for _, f := range all { // a path can contain a name
+	for _, f := range all {
 		f.Withdrawn = slices.DeleteFunc(slices.Clone(f.Withdrawn), func(w Withdrawal) bool { return !stored[w.Ref] })
 	}
+
 	return l.Hold(next, all, now)
 }
 
-// Take returns the facts of another folder that l lacks, for Hold. They keep their inputs and results, and
-// their course files if courses is set. They lose their removals, and withdrawals of l's own inputs.
+// EntriesToMerge returns copies of the entries of other that l lacks, to be passed to Embed. from is the path of the
+// other results folder.
+//
+// The copies keep their inputs and results, and also their course files if courses is true. They don't remove
+// students, and don't withdraw files that were passed directly to l.
 func (l Log) Take(other Log, from string, courses bool) (taken Log) {
 	known := make(map[string]bool)
 	own := make(map[string]bool)
@@ -209,10 +225,12 @@ func (l Log) Take(other Log, from string, courses bool) (taken Log) {
 			known[f.Imported] = true
 		}
 	}
+
 	for _, f := range other {
 		if known[f.id] || known[f.Imported] {
 			continue
 		}
+
 		g := &Entry{Format: f.Format, Received: f.Received, From: append([]string{from}, f.From...), Imported: f.Imported, Input: f.Input, Results: f.Results, id: f.id,
 			Withdrawn: slices.DeleteFunc(slices.Clone(f.Withdrawn), func(w Withdrawal) bool { return own[w.EntryID] })}
 		if courses {
@@ -224,8 +242,9 @@ func (l Log) Take(other Log, from string, courses bool) (taken Log) {
 	return taken
 }
 
-// Retake returns, for Hold, the facts of l that have withdrawn a whole merge. They no longer withdraw the
-// files that one of the other folders uses.
+// UndoMergeWithdrawals handles a results folder that was merged, withdrawn as a whole, and is now merged again. It
+// returns copies of the withdrawing entries, to be passed to Embed. The copies no longer withdraw the files that one
+// of the logs in others uses.
 func (l Log) Retake(others []Log) (changed Log) {
 	used := make(map[Ref]bool)
 	for _, other := range others {
@@ -235,6 +254,7 @@ func (l Log) Retake(others []Log) (changed Log) {
 			}
 		}
 	}
+
 	for _, f := range l {
 		g := *f
 		g.Withdrawn = slices.DeleteFunc(slices.Clone(f.Withdrawn), func(w Withdrawal) bool { return w.Folder && used[w.Ref] })
@@ -245,7 +265,7 @@ func (l Log) Retake(others []Log) (changed Log) {
 	return changed
 }
 
-// Save writes the facts that are new, and removes the files that they replace.
+// Save writes the new entries to dir, and removes the files of entries that are now embedded in others.
 func (l Log) Save(dir string) error {
 	embedded := make(map[string]bool)
 	for _, f := range l {
@@ -259,23 +279,25 @@ func (l Log) Save(dir string) error {
 			embedded[id] = true
 		}
 	}
-	// Remove files only now, so that an interruption loses no fact.
+
+	// Remove files only after all writes, so that an interruption loses no entry.
 	for id := range embedded {
 		if err := disk.Remove(filepath.Join(dir, id+".json")); err != nil {
 			return err
 		}
 	}
+
 	if len(l) == 0 {
 		return nil
 	}
 	return disk.Write(filepath.Join(dir, latestFile), []byte(strings.Join(l.headIDs(), "\n")+"\n"))
 }
 
-// Courses returns the course files in use, and the names of their facts for Course.Replaces. There are
-// several if merged folders disagree.
+// Courses returns the course files in use, and the IDs of their entries for Course.Replaces. There are several course
+// files if merged results folders used different ones.
 func (l Log) Courses() (current []*Course, ids []string) {
-	replaced := make(map[string]bool)
-	outdated := make(map[string]bool)
+	replaced := make(map[string]bool) // by entry ID
+	outdated := make(map[string]bool) // by the text of the course file
 	for _, f := range slices.Backward(l) {
 		switch {
 		case f.Course == nil:
@@ -290,19 +312,22 @@ func (l Log) Courses() (current []*Course, ids []string) {
 			replaced[id] = true
 		}
 	}
-	// A folder that was started with an older version doesn't disagree.
+
+	// A merged folder may have only ever used a version that another folder later replaced. That is no conflict, so
+	// drop the outdated version.
 	current = slices.DeleteFunc(current, func(c *Course) bool { return c.Replaces == nil && outdated[c.Text] })
 	return slices.CompactFunc(current, func(a, b *Course) bool { return a.Text == b.Text }), ids
 }
 
-// Results returns the current settings, or nil, and the keys of each submission's records in the order of
-// their precedence.
+// Results returns the current test settings, or nil if there are none yet. keys maps each submission hash to the keys
+// of its stored results, the highest precedence first.
 func (l Log) Results() (spec json.RawMessage, keys map[string][]string) {
 	keys = make(map[string][]string)
 	for _, f := range l {
 		if f.Results == nil {
 			continue
 		}
+
 		spec = f.Results.Spec
 		for submission, key := range f.Results.Keys {
 			if f.Results.Regrade {

@@ -5,7 +5,11 @@ import (
 	"slices"
 )
 
-// Moved returns where a path is after it has moved along with the results folder.
+// The ledger identifies input files by their absolute paths. This file recognizes them after the instructor moves them
+// together with the results folder. "Home" is the path of the results folder.
+
+// MovePath returns the new path of a file that moved along with the results folder. For example, if the folder moves
+// from /a/results to /b/results, then /a/teams.csv becomes /b/teams.csv.
 func Moved(path, oldHome, home string) string {
 	rel, err := filepath.Rel(oldHome, path)
 	if err != nil || oldHome == "" {
@@ -14,8 +18,9 @@ func Moved(path, oldHome, home string) string {
 	return filepath.Join(home, rel)
 }
 
-// Paths returns a function that finds the path under which the log knows a file or a merged folder. That is
-// the path itself, or the same place relative to an earlier home. home is where the results folder is now.
+// Paths returns a function that maps the current path of an input file or a merged folder to the path recorded in the
+// log. The function tries the path itself, and then the same position relative to each earlier home. It returns an
+// unknown path unchanged. home is the current path of the results folder.
 func (l Log) Paths(home string) func(path string) string {
 	known := make(map[string]bool)
 	homes := []string{home}
@@ -30,6 +35,7 @@ func (l Log) Paths(home string) func(path string) string {
 			known[file.Source] = true
 		}
 	}
+
 	return func(path string) string {
 		for _, old := range homes {
 			if was := Moved(path, home, old); known[was] {

@@ -1,5 +1,5 @@
-// Package policy counts late days, and chooses the attempts that are worth most under a late policy. It
-// knows only numbers and times.
+// Package policy applies a course's late policy. It counts late days, and chooses the attempts that earn a student the
+// most points after penalties. It works only with numbers and times, and knows nothing about students or files.
 package policy
 
 import (
@@ -9,15 +9,16 @@ import (
 
 // Late is a late policy.
 type Late struct {
-	Grace    time.Duration
-	PerDay   float64 // percent
-	MaxDays  int     // 0: no limit
-	FreeDays int     // for all deadlines together
-	// Zone, if not nil, lets each day end at the deadline's time of day, even if the clocks change.
+	Grace    time.Duration // subtracted from each submission time
+	PerDay   float64       // the penalty for each late day, in percent of the points
+	MaxDays  int           // work that is more days late earns nothing; 0 means no limit
+	FreeDays int           // late days without a penalty, shared by all deadlines
+	// If Zone is not nil, each late day ends at the deadline's local time of day, even across a change of daylight
+	// saving time. Otherwise each day lasts 24 hours.
 	Zone *time.Location
 }
 
-// End returns the time at which a number of days after a deadline are over.
+// End returns the time that is the given number of days after due.
 func (l Late) End(due time.Time, days int) time.Time {
 	if l.Zone == nil || days == 0 {
 		return due.UTC().AddDate(0, 0, days)
@@ -25,11 +26,12 @@ func (l Late) End(due time.Time, days int) time.Time {
 	return due.In(l.Zone).AddDate(0, 0, days)
 }
 
-// Days returns how many days have begun after a deadline and the grace period.
+// Days returns the number of late days after the grace period, rounded up. It returns 0 if either time is zero.
 func (l Late) Days(due, submitted time.Time) int {
 	if due.IsZero() || submitted.IsZero() {
 		return 0
 	}
+
 	submitted = submitted.Add(-l.Grace)
 	// Start one day short and count up, because a day on which the clocks change doesn't have 24 hours.
 	days := max(0, int(submitted.Sub(due).Hours()/24)-1)
@@ -39,7 +41,7 @@ func (l Late) Days(due, submitted time.Time) int {
 	return days
 }
 
-// Kept returns the share of the points that is left after a number of late days.
+// Kept returns the fraction of the points, from 0 to 1, that remains after the given number of late days.
 func (l Late) Kept(days int) float64 {
 	if l.MaxDays > 0 && days > l.MaxDays {
 		return 0
@@ -49,20 +51,21 @@ func (l Late) Kept(days int) float64 {
 
 // An Option is an attempt that could count for a deadline.
 type Option struct {
-	Attempt int
-	Points  float64
-	Days    int // late
+	Attempt int     // identifies the attempt for the caller
+	Points  float64 // before the penalty
+	Days    int     // the number of late days
 }
 
-// A Choice is the option that counts.
+// A Choice is the option that Choose selected for one deadline.
 type Choice struct {
 	Option
-	Free  int     // late days that cost nothing
+	Free  int     // the free late days spent on this deadline
 	Final float64 // Points after the penalty
 }
 
-// Choose returns a choice for each deadline, so that the sum is as high as possible. If that leaves a
-// tie, it prefers fewer free days, then fewer late days, then the later attempt. Each deadline needs an option.
+// Choose selects one option for each deadline, and distributes the free late days so that the total is as high as
+// possible. In a tie, it prefers fewer free days, then fewer late days, then the later attempt. Each deadline must
+// have at least one option.
 func (l Late) Choose(deadlines [][]Option) []Choice {
 	type plan struct {
 		choices    []Choice
@@ -78,7 +81,9 @@ func (l Late) Choose(deadlines [][]Option) []Choice {
 		}
 		return a.days > b.days
 	}
-	best := make([]plan, l.FreeDays+1) // for the deadlines so far, by the free days that it may use
+
+	// This is dynamic programming: best[n] is the best plan for the deadlines so far that spends at most n free days.
+	best := make([]plan, l.FreeDays+1)
 	for i, options := range deadlines {
 		next := make([]plan, len(best))
 		for budget := range next {

@@ -10,25 +10,42 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/lms"
 )
 
-// A Guess is a conclusion that the files don't prove. docs/instructors/tables.md lists them, and also the
-// conclusions that are certain.
+// An Assumption is a conclusion about a student that the input files don't prove. Package batch shows each one to the
+// instructor, who can confirm it or correct the input.
 type Guess int
 
 const (
-	Stranger        Guess = iota // a row that fits nobody is another student
-	StrayTime                    // a time that fits no attempt is not used
-	Outdated                     // the last attempt counts, although a grade book knows of a later one
-	Draft                        // a draft is a submission
-	OtherAssignment              // a worksheet with other numbers is about the same assignment
-	TwinList                     // lists of extensions with the same name in two places both count
-	GroupKind                    // the number of authors tells a team from a section
-	Backdated                    // a first list of teams without a download applies to all earlier attempts
-	Unlisted                     // a list that names only some members of a team leaves the others as they are
-	SharedNumber                 // files with the same number in their names are from one user in Canvas
-	TwoTeams                     // the first of a student's teams in one list counts
-	UnreadCommit                 // other code counts instead of a commit that a table names
+	// UnmatchedRow assumes that a row that matches no known student is an additional student, and not a typo.
+	Stranger Guess = iota
+	// UnmatchedTime assumes that a submission time that fits no attempt can be ignored. In particular, a team without
+	// code submitted nothing, even if a member has a time.
+	StrayTime
+	// Outdated assumes that the last downloaded attempt counts, although a grade book shows a later submission.
+	Outdated
+	// Draft assumes that a draft in Moodle counts as a submission.
+	Draft
+	// OtherAssignment assumes that a Moodle worksheet belongs to the same assignment as the previous one, although its
+	// participant numbers differ.
+	OtherAssignment
+	// SameNameRoster assumes that the extensions of two roster files both count if the files have the same name but
+	// are in different folders.
+	TwinList
+	// GroupKind assumes that a group is a team if one member submitted, and a course section if several did.
+	GroupKind
+	// Backdated assumes that the first table of teams applies to all earlier attempts if it came without a download.
+	Backdated
+	// Unlisted assumes that a roster file that lists only part of a team doesn't affect the other members.
+	Unlisted
+	// SharedNumber assumes that files with the same Canvas user ID in their names belong to one student, although the
+	// names differ and no table contains that ID.
+	SharedNumber
+	// TwoTeams assumes that the first team counts if a roster file puts a student into two teams.
+	TwoTeams
+	// UnreadCommit assumes that the student's other code counts if a commit named in a table wasn't found.
+	UnreadCommit
 )
 
+// assume records an assumption about the student. about names the file, group or attempt concerned.
 func (s *Student) assume(g Guess, about string) {
 	if s.Guesses == nil {
 		s.Guesses = make(map[Guess]string)
@@ -36,16 +53,18 @@ func (s *Student) assume(g Guess, about string) {
 	s.Guesses[g] = about
 }
 
-// markUnmatchedRows marks the students whom only class lists know, if their row may mean someone else.
+// markUnmatchedRows records UnmatchedRow for the students without code whose row in a roster file may be a misspelling
+// of another student.
 func (b *builder) markUnmatchedRows() {
 	if !slices.ContainsFunc(b.inputTables, func(t *inputTable) bool { return t.List }) {
 		return
 	}
-	// A grade book or a plain list of names says who is in the class.
+
+	// Only a grade book or a plain list of names is expected to contain the whole class.
 	isNameList := func(t *inputTable) bool { return t.List && t.Grouping == "" && !t.HasTimes() && !t.HasExtensions() }
-	lists := make(map[*Student][]string)
-	enrolled := make(map[*Student]bool)
-	grouped := make(map[*Student]bool)
+	lists := make(map[*Student][]string) // the paths of the tables that name each student
+	enrolled := make(map[*Student]bool)  // named by more than roster files with teams, times or extensions
+	grouped := make(map[*Student]bool)   // named by a table with a group column
 	knowsClass := len(b.Books) > 0
 	for _, t := range b.inputTables {
 		nameList := isNameList(t)
@@ -57,16 +76,23 @@ func (b *builder) markUnmatchedRows() {
 			}
 		}
 	}
+
 	for _, t := range b.inputTables {
 		if !t.List {
 			continue
 		}
-		mayBeMeant := func(s *Student) bool { // a list of teams lacks them, and they have had no attempt since
+
+		// A misspelled row in a table of teams leaves the real student without a group and without new attempts.
+		mayBeMeant := func(s *Student) bool {
 			return !grouped[s] && !s.Removed && !slices.ContainsFunc(s.Attempts, func(a *Attempt) bool { return a.entry >= t.entry })
 		}
 		lacksSomeone := t.Grouping == ledger.Teams && slices.ContainsFunc(b.Students, mayBeMeant)
+
+		// If a student is in no table and nobody in this table has an attempt, the table may name students differently
+		// than the downloads do.
 		otherNames := slices.ContainsFunc(b.Students, func(s *Student) bool { return lists[s] == nil && !s.Removed }) &&
 			!slices.ContainsFunc(t.rows, func(m *mention) bool { return m.root().student.Attempts != nil })
+
 		for i, m := range t.rows {
 			s := m.root().student
 			idleExtension := !t.Rows[i].Extension.IsZero() && s.Attempts == nil
@@ -79,14 +105,16 @@ func (b *builder) markUnmatchedRows() {
 	}
 }
 
-// markOtherAssignments marks the students who have another number in a worksheet than in the one before. The
-// attempts of another assignment can raise a grade, which nothing else would question.
+// markOtherAssignments records OtherAssignment for the students of each Moodle worksheet whose participant numbers
+// differ from the previous worksheet's. Attempts from the wrong assignment can raise a grade, and no other check would
+// notice that.
 func (b *builder) markOtherAssignments() {
 	var earlier []*inputTable
 	for _, t := range b.inputTables {
 		if !t.fresh || t.Book == nil || t.Book.System != lms.Moodle {
 			continue
 		}
+
 		i := slices.IndexFunc(earlier, func(old *inputTable) bool { return t.findCommonStudent(old) != nil })
 		if i >= 0 && isOtherAssignment(earlier[i], t) {
 			for s := range t.students() {
@@ -97,7 +125,8 @@ func (b *builder) markOtherAssignments() {
 	}
 }
 
-// markSameNameRosters marks the extensions that a later list with the same name, but another path, doesn't have.
+// markSameNameRosters records SameNameRoster for each student whose extension is missing from a later file with the
+// same name in another folder. For example, week2/extensions.csv doesn't replace week1/extensions.csv.
 func (b *builder) markSameNameRosters() {
 	for i, old := range b.inputTables {
 		for _, t := range b.inputTables[i+1:] {
@@ -105,6 +134,7 @@ func (b *builder) markSameNameRosters() {
 			if !old.List || !sameName || t.entry == old.entry {
 				continue
 			}
+
 			for k, row := range old.Rows {
 				s := old.rows[k].root().student
 				for _, until := range row.Extensions() {
@@ -117,17 +147,19 @@ func (b *builder) markSameNameRosters() {
 	}
 }
 
-// markTeam marks the guesses about a student's teams. groups has all groups by their groupKey.
+// markTeam records the assumptions about a student's teams. groups contains all groups by groupKey.
 func (b *builder) markTeam(s *Student, groups map[string][]*group) {
 	if len(s.memberships) == 0 {
 		return
 	}
+
 	first := s.memberships[0]
 	last := s.memberships[len(s.memberships)-1]
 	backdated := func(a *Attempt) bool { return a.entry < first.entry && a.author != nil && len(a.Team) > 1 }
 	if first.withoutDownload && slices.ContainsFunc(s.Attempts, backdated) {
 		s.assume(Backdated, filepath.Base(first.source))
 	}
+
 	g := last.group
 	if g == nil {
 		return
@@ -135,9 +167,11 @@ func (b *builder) markTeam(s *Student, groups map[string][]*group) {
 	if g.kindAssumed {
 		s.assume(GroupKind, g.name)
 	}
+
 	if g.isTeam && g.rosterFile != nil {
 		leftOut := last.entry < g.rosterFile.entry
-		// Without a common member, a team with the same name is another one.
+		// A roster file that lists only a new member of an existing team creates a second team of that name, because
+		// the two have no member in common.
 		addedAlone := len(g.members) == 1 && len(groupsInUse(groups[groupKey(g.name)], len(b.log))) > 1
 		if leftOut || addedAlone {
 			s.assume(Unlisted, filepath.Base(g.rosterFile.Source))
@@ -145,8 +179,8 @@ func (b *builder) markTeam(s *Student, groups map[string][]*group) {
 	}
 }
 
-// markSharedNumbers marks the students whose files may be from several people, because only a number in their
-// names connects them, and no table says that it is a user in Canvas.
+// markSharedNumbers records SharedNumber for the students whose files may come from several people. Only a number in
+// the file names connects these files, and no table confirms that it is a Canvas user ID.
 func (b *builder) markSharedNumbers() {
 	users := make(map[string]bool)
 	for _, t := range b.inputTables {
@@ -175,7 +209,8 @@ func (b *builder) markSharedNumbers() {
 	}
 }
 
-// Letters returns a file's name without the numbers and the mark that Canvas adds to each new upload.
+// Letters returns only the letters of a file name, without Canvas's LATE mark. The result stays the same when a
+// student uploads the same file to Canvas again.
 func Letters(name string) string {
 	name = strings.Replace(name, "_LATE_", "_", 1)
 	return strings.Join(strings.FieldsFunc(name, func(r rune) bool { return !unicode.IsLetter(r) }), "")

@@ -14,31 +14,40 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/lms"
 )
 
-// An occurrence is code in one fact. Downloads repeat earlier attempts, so several offers can be one attempt.
+// This file turns the code in all downloads into each student's list of attempts. Instructors download the whole class
+// repeatedly, so one submission can occur in many ledger entries. The occurrences are first grouped by author and
+// code. Each group is then split by submission time, and each resulting attempt is given to all members of its team.
+
+// An occurrence is one appearance of submitted code in a ledger entry. Later downloads repeat earlier submissions, so
+// one attempt can have several occurrences.
 type occurrence struct {
 	*ledger.Attempt
-	entry         int        // an index in builder.log, like every fact in this package
-	download      string     // the hash of its file, see ledger.File.Contents
-	canvasFileID  uint64     // Canvas numbers files in the order of their upload; 0 elsewhere
-	reverted      bool       // its file has changed back to code that the folder already knows
-	authorMention *mention   // nil if it is named after a team
-	author        *Student   // the student that by means; nil if by is
-	group         *group     // at the time of the fact; nil without a group, or if its name is ambiguous
-	reported      timeReport // the time that its command gives it
-	misreadHashes []string   // the hashes of the offers that it replaces, see dropMisread
+	entry         int        // the index in builder.log
+	download      string     // the ledger.File.Contents of the file that contains the code
+	canvasFileID  uint64     // increases with each upload to Canvas; 0 for other systems
+	reverted      bool       // the file changed back to code that was seen before
+	authorMention *mention   // nil if the submission is named after a team
+	author        *Student   // nil if the submission is named after a team
+	group         *group     // the submitter's group as of entry; nil if there is none or its name is ambiguous
+	reported      timeReport // the submission time according to the files of the same entry
+	misreadHashes []string   // the code hashes of the occurrences that dropMisread replaced with this one
 }
 
-// findCanvasFileID returns the highest number that Canvas gave to a file of an attempt, or 0.
+// findCanvasFileID returns the highest Canvas file ID among the files of an attempt, or 0 if there is none. In
+// lovelaceada_812_9034_lab.zip, the user ID is 812 and the file ID is 9034.
 func findCanvasFileID(a *ledger.Attempt) (n uint64) {
 	if a.System != lms.Canvas {
 		return 0
 	}
+
 	names := []string{filepath.Base(a.Path)}
 	for _, f := range a.Files {
 		names = append(names, path.Base(f.Path))
 	}
+
 	for _, name := range names {
-		// Earlier releases took more names for Canvas's, and those attempts keep their order.
+		// Earlier releases accepted more file names as Canvas's than lms.Single does. Fall back on the stored user ID,
+		// so that such attempts keep their order.
 		user := cmp.Or(lms.Single(name).Number, a.Number)
 		_, rest, _ := strings.Cut(name, "_"+user+"_")
 		digits, _, _ := strings.Cut(rest, "_")
@@ -48,44 +57,47 @@ func findCanvasFileID(a *ledger.Attempt) (n uint64) {
 	return n
 }
 
-// A codeVersion is the offers with the same code from the same author. It is one attempt, unless the author
-// submitted it again.
+// A codeVersion is a group of occurrences with the same code and author. It becomes one attempt, or several if the
+// author submitted the same code again.
 type codeVersion struct{ occurrences []*occurrence }
 
 // Attempt is code that a student or a team submitted at one time. Teammates share it.
 type Attempt struct {
-	*occurrence // see builder.home
-	// Label names it in the course file: the beginning of the code's hash, and a number if that isn't unique.
+	*occurrence // the occurrence that determines the team, chosen by primaryOccurrence
+	// Label identifies the attempt in the course file. It is the first 8 digits of the code's hash, with a suffix such
+	// as "-2" if the same code was submitted before.
 	Label    string
-	Team     []*Student // who made it; only the author without a team
-	TeamName string     // "" without a team, and after SetTeam
-	TeamSet  bool       // by SetTeam
-	// Apart means that the time comes from another command than the code.
+	Team     []*Student // the members of the submitting team, or only the author
+	TeamName string     // "" if there is no team, or if SetTeam was called
+	TeamSet  bool       // SetTeam was called
+	// TimeApart means that the submission time and the code came from different commands.
 	Apart bool
-	// FollowedUp means that a class list brought the missing time in the next input after the code, and that the
-	// code came without a table, as a download from Canvas or a single file does.
+	// FollowedUp marks the expected case of TimeApart. The code came from a source without times (Canvas, or a single
+	// student's file), and a roster file in the very next input supplied the time.
 	FollowedUp bool
 
-	occurrences []*occurrence // in the order of their facts
-	firstEntry  int           // the fact that brought it
+	occurrences []*occurrence // in log order
+	firstEntry  int           // the index of the first entry that contains the attempt
 	submitTime  timeReport    // zero if the time is unknown
 }
 
 // When returns the time of the submission, which is zero if it is unknown.
 func (a *Attempt) When() ledger.Stamp { return a.submitTime.stamp }
 
-// TimeSource returns the file that has the time.
+// TimeSource returns the file that provided the submission time.
 func (a *Attempt) TimeSource() string { return a.submitTime.source }
 
-// Fact returns the index of the fact that decides the attempt's team.
+// EntryIndex returns the index of the ledger entry that determines the attempt's team.
 func (a *Attempt) Fact() int { return a.entry }
 
-// Author returns who submitted the attempt, or nil if it carries the name of a team.
+// Author returns the student who submitted the attempt, or nil if the submission is named after a team.
 func (a *Attempt) Author() *Student { return a.author }
 
-// compareAttempts compares when two attempts were submitted. It returns 0 if that is unknown.
+// compareAttempts returns -1 if a was submitted before b, +1 if it was submitted after b, and 0 for a tie or an
+// unknown order.
 func compareAttempts(a, b *Attempt) int {
-	// Canvas's numbers come with the code, so they outrank the times in tables. Only the course file overrules them.
+	// Canvas's file IDs come with the code, so they take precedence over the times in tables. Only a time from the
+	// course file overrides them.
 	numbered := a.canvasFileID != 0 && b.canvasFileID != 0
 	corrected := a.submitTime.fromCourse || b.submitTime.fromCourse
 	switch {
@@ -97,8 +109,8 @@ func compareAttempts(a, b *Attempt) int {
 	return 0
 }
 
-// sortBySubmission returns attempts in the order of their submission or, if that is unknown, of their arrival.
-// It can't use an ordinary sort, because an unknown order is not transitive.
+// sortBySubmission returns the attempts in the order of submission. Where that is unknown, it keeps the given order.
+// It can't use a library sort, because compareAttempts is not transitive for unknown orders.
 func sortBySubmission(arrived []*Attempt) (all []*Attempt) {
 	for _, a := range arrived {
 		i := slices.IndexFunc(all, func(x *Attempt) bool { return compareAttempts(a, x) < 0 })
@@ -110,7 +122,7 @@ func sortBySubmission(arrived []*Attempt) (all []*Attempt) {
 	return all
 }
 
-// buildAttempts gives the students their attempts.
+// buildAttempts sets the attempts and the team of each student, and records the assumptions behind them.
 func (b *builder) buildAttempts() {
 	groups := b.readGroups()
 	for _, o := range b.occurrences {
@@ -122,6 +134,7 @@ func (b *builder) buildAttempts() {
 		o.group, o.author.occurrences = o.author.groupAt(o.entry), append(o.author.occurrences, o)
 		o.author.InLast = o.author.InLast || o.entry == b.lastInput
 	}
+
 	b.listCommits()
 	b.dropMisread()
 	versions := b.groupByCode()
@@ -137,15 +150,21 @@ func (b *builder) buildAttempts() {
 	for _, a := range attempts {
 		b.assignToTeam(a)
 	}
-	for _, o := range slices.Backward(b.occurrences) { // a wrong path replaces no result, and is no zero
+
+	// Code may be unreadable through no fault of the student, for example because a path is wrong. It must not replace
+	// a real attempt. But if the team has no other attempt, add it, so that the team shows as not graded instead of
+	// getting zero points.
+	for _, o := range slices.Backward(b.occurrences) {
 		if o.Failed && !slices.ContainsFunc(o.team(), func(s *Student) bool { return s.Attempts != nil }) {
 			b.assignToTeam(&Attempt{occurrences: []*occurrence{o}, firstEntry: o.entry, submitTime: b.newTimeReport(o.Submitted, o.Source, o.entry)})
 		}
 	}
+
 	b.setMates(all)
 	for _, s := range b.Students {
 		b.matchRemainingTimes(s)
 	}
+
 	for _, s := range b.Students {
 		s.sortAttempts()
 		b.markUnmatchedTimes(s)
@@ -157,7 +176,8 @@ func (b *builder) buildAttempts() {
 	}
 }
 
-// sortAttempts orders the attempts. If nothing else decides, the student's own comes after a teammate's.
+// sortAttempts sorts s.Attempts, the oldest first. As the last tiebreaker, the student's own attempt comes after a
+// teammate's.
 func (s *Student) sortAttempts() {
 	own := func(a *Attempt) int {
 		if a.author == s {
@@ -169,21 +189,24 @@ func (s *Student) sortAttempts() {
 	s.Attempts = sortBySubmission(s.Attempts)
 }
 
-// groupByCode groups the offers that could be read.
+// groupByCode groups the readable occurrences by author and code.
 func (b *builder) groupByCode() (all []*codeVersion) {
 	type key struct {
 		author           *Student
 		team, submission string
 	}
+
 	byKey := make(map[key][]*codeVersion)
 	for _, o := range b.occurrences {
 		if o.Failed {
 			continue
 		}
+
 		k := key{author: o.author, submission: o.Submission}
 		if o.author == nil {
 			k.team = groupKey(o.ID)
 		}
+
 		i := slices.IndexFunc(byKey[k], func(w *codeVersion) bool { return o.mayRepeat(w.occurrences[0]) })
 		if i < 0 {
 			w := &codeVersion{}
@@ -196,23 +219,27 @@ func (b *builder) groupByCode() (all []*codeVersion) {
 	return all
 }
 
-// mayRepeat reports whether two offers with the same name and code can be the same submission.
+// mayRepeat reports whether o and old, which have the same submitter name and code, can be the same submission.
 func (o *occurrence) mayRepeat(old *occurrence) bool {
 	if o.canvasFileID != 0 && old.canvasFileID != 0 {
 		return o.canvasFileID == old.canvasFileID
 	}
-	// Each section may have its own "team 1", but a system's number stays with a team whose members change.
+
+	// Each course section may have its own "team 1", so different groups normally mean different submissions. But the
+	// same path or the same group number shows that it is one team whose members changed.
 	bothOfGroups := o.author == nil && o.group != nil && old.group != nil
 	otherMembers := bothOfGroups && o.group != old.group
 	sameNumber := o.Number != "" && o.Number == old.Number
 	return !otherMembers || o.Source == old.Source || sameNumber
 }
 
-// splitIntoAttempts splits a work by the times of its offers.
+// splitIntoAttempts returns one attempt for each time that the code was submitted.
 func (w *codeVersion) splitIntoAttempts() (all []*Attempt) {
 	for _, o := range w.occurrences {
 		i := slices.IndexFunc(all, func(a *Attempt) bool { return o.reported.isKnown() && a.submitTime.at.Equal(o.reported.at) })
 		if i < 0 {
+			// No attempt has this time. The occurrence either starts a new attempt, or repeats the last one and may
+			// correct its time.
 			i = len(all) - 1
 			if i < 0 || o.isResubmission(all[i]) {
 				i = i + 1
@@ -226,46 +253,55 @@ func (w *codeVersion) splitIntoAttempts() (all []*Attempt) {
 				}
 			}
 		}
+
 		all[i].occurrences = append(all[i].occurrences, o)
 	}
 	return all
 }
 
-// isResubmission reports whether an offer is another attempt than a, although the code is the same.
+// isResubmission reports whether o is a new attempt, although it has the same code as a.
 func (o *occurrence) isResubmission(a *Attempt) bool {
 	switch first := a.occurrences[0]; {
-	case o.canvasFileID != 0: // a new upload has a new number, so groupByCode has already told them apart
+	case o.canvasFileID != 0:
+		// Each upload to Canvas has a new file ID, so groupByCode already separated resubmissions.
 		return false
 	case o.isPinned() && first.isPinned():
 		return o.Commit != first.Commit
-	case !o.reported.isKnown() || !a.submitTime.isKnown(): // without times, only other code in between shows it
+	case !o.reported.isKnown() || !a.submitTime.isKnown():
+		// Without times, a resubmission is only visible if the file contained other code in between.
 		return o.reverted
-	case !o.reported.fromRoster: // a system goes on reporting the time that a class list has corrected
+	case !o.reported.fromRoster:
+		// A different time from a grade book or download means a resubmission, unless a roster file set a's time. In
+		// that case the export merely still shows the uncorrected time.
 		return !a.submitTime.fromRoster
-	case o.reported.source == a.submitTime.source && o.Source == first.Source && o.entry != first.entry: // the list was edited
+	case o.reported.source == a.submitTime.source && o.Source == first.Source && o.entry != first.entry:
+		// The same roster file and download were passed again with another time, so the instructor edited the time.
 		return o.reverted
 	}
 	return !o.reported.stale && o.reported.at.After(a.submitTime.at)
 }
 
-// assignToTeam gives an attempt its team, and adds it to the attempts of the members.
+// assignToTeam sets the team and the label of an attempt, and adds it to the attempts of the members.
 func (b *builder) assignToTeam(a *Attempt) {
 	a.occurrence = b.primaryOccurrence(a.occurrences)
 	a.Team = a.team()
 	if a.group != nil && a.group.isTeam {
 		a.TeamName = a.group.name
 	}
+
 	owners := a.Team
 	if a.Own {
 		owners = []*Student{a.author}
 	}
-	n := 0
+
+	n := 0 // the most attempts with this code that any owner has
 	for _, s := range owners {
 		if i := slices.IndexFunc(s.Attempts, a.isTeammateCopy); i < 0 {
 			s.Attempts = append(s.Attempts, a)
 		} else if duplicate := s.Attempts[i]; a.supersedes(duplicate) {
 			s.Attempts[i], a.submitTime = a, cmp.Or(a.submitTime, duplicate.submitTime)
 		}
+
 		same := 0
 		for _, x := range s.Attempts {
 			if x.Submission == a.Submission {
@@ -273,11 +309,13 @@ func (b *builder) assignToTeam(a *Attempt) {
 			}
 		}
 		n = max(n, same)
+
 		if !s.Removed && a.occurrences[len(a.occurrences)-1].entry == b.lastInput {
 			s.InLast = true
 			s.Passed = append(s.Passed, a.Submission)
 		}
 	}
+
 	a.Label = fmt.Sprintf("%.8s", a.Submission)
 	if n > 1 {
 		a.Label += "-" + strconv.Itoa(n)
@@ -291,7 +329,8 @@ func (a *Attempt) isTeammateCopy(x *Attempt) bool {
 	return copied && (!otherTime || a.coversWholeTeam(x.occurrence))
 }
 
-// supersedes reports whether an attempt knows more than its twin about the team or the time, and so replaces it.
+// supersedes reports whether a should replace a duplicate of the same submission, because only a covers the whole team
+// or only a has a time.
 func (a *Attempt) supersedes(duplicate *Attempt) bool {
 	addsTime := !duplicate.submitTime.isKnown() && a.submitTime.isKnown()
 	return a.coversWholeTeam(duplicate.occurrence) || addsTime
@@ -300,7 +339,8 @@ func (a *Attempt) supersedes(duplicate *Attempt) bool {
 // coversWholeTeam reports whether o counts for a whole team, while x, which has the same code, is one member's copy.
 func (o *occurrence) coversWholeTeam(x *occurrence) bool { return x.Own && !o.Own }
 
-// Attempt returns the student's attempt with a label, or with a hash that begins with it, or nil.
+// Attempt returns the student's attempt with the given label, or nil. It also accepts a prefix of the code's hash with
+// at least 8 digits.
 func (s *Student) Attempt(label string) *Attempt {
 	label = strings.ToLower(label)
 	for _, fits := range []func(*Attempt) bool{
@@ -315,8 +355,8 @@ func (s *Student) Attempt(label string) *Attempt {
 	return nil
 }
 
-// forEachCopy calls visit for each member of the team, with the index of the attempt. Some systems give each
-// member a copy.
+// forEachCopy calls visit for each team member s who has the attempt, with its index in s.Attempts. It also matches by
+// label, because some downloads contain a separate copy for each member.
 func (a *Attempt) forEachCopy(visit func(s *Student, i int)) {
 	for _, s := range a.Team {
 		if i := slices.IndexFunc(s.Attempts, func(x *Attempt) bool { return x == a || x.Label == a.Label }); i >= 0 {
@@ -325,7 +365,7 @@ func (a *Attempt) forEachCopy(visit func(s *Student, i int)) {
 	}
 }
 
-// SetTime corrects the time of an attempt, for all members of its team. source is the file that says so.
+// SetTime overrides the submission time for all members of the team. source names the file that provides t.
 func (a *Attempt) SetTime(t time.Time, source string) {
 	a.forEachCopy(func(s *Student, i int) {
 		x := s.Attempts[i]
@@ -336,12 +376,14 @@ func (a *Attempt) SetTime(t time.Time, source string) {
 	})
 }
 
-// SetTeam corrects whom an attempt counts for.
+// SetTeam moves the attempt from its current team to the given students.
 func (a *Attempt) SetTeam(team []*Student) {
 	a.forEachCopy(func(s *Student, i int) { s.Attempts = slices.Delete(s.Attempts, i, i+1) })
+
 	a.Team = team
 	a.TeamName = ""
 	a.TeamSet = true
+
 	for _, s := range team {
 		i := slices.IndexFunc(s.Attempts, func(x *Attempt) bool { return x.firstEntry > a.firstEntry })
 		if i < 0 {
@@ -351,13 +393,14 @@ func (a *Attempt) SetTeam(team []*Student) {
 	}
 }
 
-// UnknownOrder reports whether nothing says which of two attempts is the later one.
+// UnknownOrder reports whether x and y have different code, and neither file IDs, times nor the order of the commands
+// show which is later.
 func UnknownOrder(x, y *Attempt) bool {
 	return compareAttempts(x, y) == 0 && x.firstEntry == y.firstEntry && x.Submission != y.Submission
 }
 
-// LastInCanvas returns the upload that Canvas shows as the student's submission, or nil. A teammate's upload
-// is that only in a group assignment, whose files don't have the names of their authors.
+// LastInCanvas returns the upload that Canvas shows as the student's submission, or nil. Canvas shows a teammate's
+// upload only in a group assignment. Such an upload is recognized by a file name that is not its author's name.
 func (s *Student) LastInCanvas() *ledger.Attempt {
 	all := slices.Clone(s.occurrences)
 	for _, a := range s.Attempts {
@@ -366,10 +409,11 @@ func (s *Student) LastInCanvas() *ledger.Attempt {
 			all = append(all, a.occurrence)
 		}
 	}
+
 	last := &occurrence{}
 	for _, o := range all {
 		later := o.canvasFileID > last.canvasFileID
-		if o.canvasFileID == 0 || last.canvasFileID == 0 { // a link has no number
+		if o.canvasFileID == 0 || last.canvasFileID == 0 { // a submitted link has no file ID
 			later = o.entry >= last.entry
 		}
 		if o.System == lms.Canvas && later {

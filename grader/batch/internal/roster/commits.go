@@ -7,12 +7,13 @@ import (
 	"time"
 )
 
-// A table such as the scores.csv of Classroom 50 names each submitted commit with its time. An offer that was read
-// from such a commit is pinned: its time is known, so the rules in times.go don't have to find it.
+// This file handles submissions that are Git commits. Some tables, such as the scores.csv of Classroom 50, list
+// each submitted commit with its time. Code that was read from such a commit is called pinned. Its time comes
+// straight from the table, so the matching in times.go doesn't have to find it.
 
 func (o *occurrence) isPinned() bool { return o.Commits != nil }
 
-// submitters returns the author of an offer, or the members of the group that it is named after.
+// submitters returns the author of o or, if the submission is named after a group, the group's members.
 func (o *occurrence) submitters() []*Student {
 	if o.author != nil {
 		return []*Student{o.author}
@@ -20,7 +21,7 @@ func (o *occurrence) submitters() []*Student {
 	return o.team()
 }
 
-// namedCommits returns the commits that the tables of an offer's command name for it, the oldest first.
+// namedCommits returns the commits that the tables of o's command list for o's submitters, the oldest first.
 func (o *occurrence) namedCommits() (all []timeReport) {
 	for _, s := range o.submitters() {
 		for _, st := range s.commits {
@@ -38,7 +39,7 @@ func (o *occurrence) ownCommits() []timeReport {
 	return slices.DeleteFunc(o.namedCommits(), func(st timeReport) bool { return !slices.Contains(o.Commits, st.commit) })
 }
 
-// listCommits sets Roll.Commits.
+// listCommits sets Roster.Commits, which tells package batch which commits to read from each clone.
 func (b *builder) listCommits() {
 	b.Commits = make(map[string][]string)
 	for _, o := range b.occurrences {
@@ -53,7 +54,8 @@ func (b *builder) listCommits() {
 	}
 }
 
-// assignCommitTime gives a pinned offer the time at which its code was first submitted.
+// assignCommitTime gives a pinned occurrence the time at which its code was first submitted. It marks the times of all
+// commits with this code as used.
 func (o *occurrence) assignCommitTime() {
 	for _, st := range o.ownCommits() {
 		if !o.reported.isKnown() && st.isKnown() {
@@ -65,7 +67,7 @@ func (o *occurrence) assignCommitTime() {
 	}
 }
 
-// LastChange returns the date of the attempt's Go code according to Git, or zero.
+// LastChange returns when the attempt's Go code last changed according to Git, or zero if that is unknown.
 func (a *Attempt) LastChange() (t time.Time) {
 	for _, o := range a.occurrences {
 		t = cmp.Or(t, o.Committed)
@@ -73,7 +75,8 @@ func (a *Attempt) LastChange() (t time.Time) {
 	return t
 }
 
-// markUnreadCommits marks a student who has code, but not that of each commit in the tables.
+// markUnreadCommits records UnreadCommit if the student has attempts, but a commit listed in a table is not among
+// them.
 func (s *Student) markUnreadCommits() {
 	if s.commits == nil || s.Attempts == nil {
 		return
@@ -91,6 +94,7 @@ func (s *Student) markUnreadCommits() {
 
 	var unread []string
 	for _, st := range s.commits {
+		// A later table may have corrected a wrong commit by naming another one for the same time.
 		corrected := slices.ContainsFunc(s.commits, func(x timeReport) bool {
 			return x.entry > st.entry && x.at.Equal(st.at) && seen[x.commit]
 		})

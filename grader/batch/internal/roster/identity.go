@@ -12,19 +12,25 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// A mention is a person in one file. Mentions of the same student form a tree, whose root is the oldest.
+// This file decides which names in the input files refer to the same student. For example, "Lovelace, Ada" in a grade
+// book, lovelaceada in a file name and ada@example.org in a roster file may be one person. Each of them is a mention.
+// Mentions that share a key, such as an email address, are merged in a union-find structure, starting with the most
+// reliable kind of key.
+
+// A mention is one input file's reference to a person. The mentions of one student form a tree. Its root is the oldest
+// mention, and represents the student.
 type mention struct {
 	ledger.Person
-	index, entry int      // in registry.all and in builder.log
-	rank         int      // whose spelling of a name wins: a download's (0), a class list's (1), a grade book's (2)
-	enrolls      bool     // it makes the student a member of the class
+	index, entry int      // the indexes in registry.all and in builder.log
+	rank         int      // the highest rank provides the student's name: download 0, roster file 1, grade book 2
+	enrolls      bool     // the mention makes the student a member of the class
 	parent       *mention // an older mention; nil for a root
 
-	// Only a root's fields below are valid.
-	files     []int             // that mention the student; a file mentions nobody twice
-	uniqueIDs map[string]string // such as the number in Moodle; a student has one of each kind
-	account   string            // the SIS ID and login in Canvas, which stay if it merges two accounts
-	removed   bool              // according to the facts that were read so far
+	// The remaining fields are valid only in a root.
+	files     []int             // the numbers of the files that mention the student
+	uniqueIDs map[string]string // identifiers of which a student has only one, by kind, such as "Moodle" or "login"
+	account   string            // the SIS ID and login in Canvas, which survive when Canvas merges two accounts
+	removed   bool              // the student is removed, according to the entries read so far
 	student   *Student          // nil before enroll, and if no mention in the tree enrolls
 }
 
@@ -35,25 +41,26 @@ func (m *mention) root() *mention {
 	return m
 }
 
-// A matchLevel is a kind of evidence that two mentions are the same student, from strong to weak.
+// A matchLevel is a kind of evidence that two mentions refer to the same student. Lower values are stronger.
 type matchLevel int
 
 const (
-	byNumber     matchLevel = iota // in the same system
+	byNumber     matchLevel = iota // the same user number in the same system, such as Canvas
 	byIdentifier                   // an email address, a login, a student number
-	byBareNumber                   // a folder or a row that is named by the number in a system
+	byBareNumber                   // a folder or a row whose name is a user number in Canvas or Moodle
 	byName
 	bySpelling // the name in another order, or without accents
 	numMatchLevels
 )
 
-// keys returns the texts by which a person is compared on a level.
+// keys returns the strings that identify p at this level. Two persons match if they share a key.
 func (l matchLevel) keys(p *ledger.Person) []string {
-	opaque := p.System == lms.Canvas || p.System == lms.Moodle // their numbers mean nothing elsewhere
+	opaque := p.System == lms.Canvas || p.System == lms.Moodle // their user numbers mean nothing in other files
+
 	var keys []string
 	switch l {
 	case byNumber:
-		if p.Number != "" && p.System != lms.Gradescope { // students type that one themselves
+		if p.Number != "" && p.System != lms.Gradescope { // in Gradescope, students type the number themselves
 			keys = []string{string(p.System) + p.Number}
 		}
 	case byIdentifier:
@@ -77,17 +84,21 @@ func (l matchLevel) keys(p *ledger.Person) []string {
 	case bySpelling:
 		keys = append(spellings(cmp.Or(p.Name, p.ID)), table.Fold(p.ID))
 	}
+
 	slices.Sort(keys)
 	return slices.DeleteFunc(slices.Compact(keys), func(k string) bool { return k == "" })
 }
 
-// areDistinct reports whether two students must be different people, although they share a key.
+// areDistinct reports whether the roots a and b must be different people, although they share a key at this level.
 func (l matchLevel) areDistinct(a, b *mention) bool {
 	if l == byNumber {
 		return false
 	}
+
 	for kind, x := range a.uniqueIDs {
-		// Moodle numbers people anew in each assignment, so an identifier overrules it. Canvas doesn't.
+		// Moodle assigns new numbers in each assignment, so a matching email address or login outweighs different
+		// numbers. Canvas's numbers are permanent, so different numbers mean different people unless the account is
+		// the same.
 		final := kind == string(lms.Canvas) && (a.account == "" || a.account != b.account)
 		y, ok := b.uniqueIDs[kind]
 		differs := ok && x != y
@@ -95,12 +106,13 @@ func (l matchLevel) areDistinct(a, b *mention) bool {
 			return true
 		}
 	}
-	// A file mentions nobody twice, so two people in the same file are namesakes.
+
+	// A file mentions each student only once, so two mentions in the same file are different people.
 	return slices.ContainsFunc(a.files, func(f int) bool { return slices.Contains(b.files, f) })
 }
 
-// findCandidates returns those of the students with a key who could be m. If two of them can't both be m, it
-// returns just these, and false.
+// findCandidates returns the roots in all that could be the same student as m. If two candidates are known to be
+// different people, the match is ambiguous, and it returns only those two and false.
 func (l matchLevel) findCandidates(m *mention, all []*mention) (found []*mention, clear bool) {
 	for _, x := range all {
 		if x == m || l.areDistinct(m, x) {
@@ -114,13 +126,13 @@ func (l matchLevel) findCandidates(m *mention, all []*mention) (found []*mention
 	return found, true
 }
 
-// registry answers the question "is this the same student?". An answer is final, so a namesake who arrives
-// later changes nothing.
+// A registry holds all mentions, and links those of the same student. A link is never undone, even if another student
+// with the same name appears later.
 type registry struct {
 	all           []*mention                            // the oldest first
-	linkedCount   int                                   // mentions that link has seen
-	index         [numMatchLevels]map[string][]*mention // all[:linked], by each of their keys
-	ambiguousKeys [numMatchLevels][]string              // keys that fitted several students
+	linkedCount   int                                   // the number of mentions that link has processed
+	index         [numMatchLevels]map[string][]*mention // the mentions in all[:linkedCount], by level and key
+	ambiguousKeys [numMatchLevels][]string              // the keys that matched several students, by level
 }
 
 func (r *registry) add(p ledger.Person, entry int) *mention {
@@ -132,13 +144,14 @@ func (r *registry) add(p ledger.Person, entry int) *mention {
 	return m
 }
 
-// link connects the new mentions with each other and with the earlier ones. given are all mentions in the
-// same command, among which a name is looked up first.
+// link merges the newly added mentions with each other and with earlier ones. mentions lists all mentions of the
+// current command. Names are matched within the command first, and then in the whole class.
 func (r *registry) link(mentions []*mention) {
 	for l := range numMatchLevels {
 		if r.index[l] == nil {
 			r.index[l] = make(map[string][]*mention)
 		}
+
 		touched := make(map[string]bool)
 		for _, m := range r.all[r.linkedCount:] {
 			for _, key := range l.keys(&m.Person) {
@@ -146,6 +159,7 @@ func (r *registry) link(mentions []*mention) {
 				touched[key] = true
 			}
 		}
+
 		here := make(map[*mention]bool)
 		for _, m := range mentions {
 			here[m.root()] = true
@@ -154,7 +168,7 @@ func (r *registry) link(mentions []*mention) {
 			if l >= byName {
 				l.mergeMatches(slices.DeleteFunc(r.rootsWithKey(l, key), func(m *mention) bool { return !here[m] }))
 			}
-			// A removed namesake must not keep a key ambiguous.
+			// If the key is ambiguous, retry without the removed students.
 			if !l.mergeMatches(r.rootsWithKey(l, key)) && !l.mergeMatches(dropRemoved(r.rootsWithKey(l, key))) {
 				r.ambiguousKeys[l] = append(r.ambiguousKeys[l], key)
 			}
@@ -163,7 +177,7 @@ func (r *registry) link(mentions []*mention) {
 	r.linkedCount = len(r.all)
 }
 
-// rootsWithKey returns the students who have a key, as roots.
+// rootsWithKey returns the root mentions of the students who have key at level l, the oldest first.
 func (r *registry) rootsWithKey(l matchLevel, key string) []*mention {
 	var all []*mention
 	for _, m := range r.index[l][key] {
@@ -177,21 +191,24 @@ func dropRemoved(all []*mention) []*mention {
 	return slices.DeleteFunc(all, func(m *mention) bool { return m.removed })
 }
 
-// mergeMatches merges students with the same key if there is only one way to do so. It reports whether that
-// settles all of them.
+// mergeMatches takes roots that share a key, and merges the ones that match unambiguously. It returns false if any
+// match is ambiguous.
 func (l matchLevel) mergeMatches(all []*mention) (settled bool) {
 	if len(all) < 2 {
 		return true
 	}
+
 	same := make(map[*mention][]*mention)
 	for _, m := range all {
 		if found, clear := l.findCandidates(m, all); clear {
 			same[m] = found
 		}
 	}
+
 	for _, m := range all {
 		for _, x := range same[m] {
-			// The match must be clear from both sides, and this loop may already have merged either one.
+			// The match must be unambiguous in both directions. Skip mentions that this loop already merged into
+			// another root.
 			if same[x] != nil && m.parent == nil && x.parent == nil {
 				m.merge(x)
 			}
@@ -200,7 +217,7 @@ func (l matchLevel) mergeMatches(all []*mention) (settled bool) {
 	return len(same) == len(all)
 }
 
-// merge makes two students one. Both are roots, and m is the older one.
+// merge makes x a child of m, so that both refer to one student. Both must be roots, and m must be the older one.
 func (m *mention) merge(x *mention) {
 	x.parent, m.removed, m.account = m, m.removed || x.removed, cmp.Or(x.account, m.account)
 	m.files = append(m.files, x.files...)
@@ -208,8 +225,8 @@ func (m *mention) merge(x *mention) {
 	x.files, x.uniqueIDs = nil, nil
 }
 
-// lookUp returns the students who fit a person on the strongest level, beginning with from, that has any.
-// It considers only those whom among accepts.
+// lookUp returns the roots that match p and satisfy among. It starts at level from, and tries weaker levels until it
+// finds a match.
 func (r *registry) lookUp(p *ledger.Person, from matchLevel, among func(*mention) bool) (found []*mention) {
 	for l := from; l < numMatchLevels && found == nil; l++ {
 		for _, key := range l.keys(p) {
@@ -223,13 +240,14 @@ func (r *registry) lookUp(p *ledger.Person, from matchLevel, among func(*mention
 	return found
 }
 
-// joinAccounts makes one student of each pair in Options.Same. The names are those of the class without any
-// joining, and stay valid.
+// joinAccounts merges each pair of students in Options.Same, and then creates the students again. The names are looked
+// up before any pair is merged, and the former IDs remain valid as aliases.
 func (b *builder) joinAccounts() {
 	roots := make(map[*Student]*mention)
 	for _, m := range b.people.all {
 		roots[m.root().student] = m.root()
 	}
+
 	var pairs [][2]*mention
 	former := make(map[string]*mention)
 	for _, names := range b.Same {
@@ -240,23 +258,26 @@ func (b *builder) joinAccounts() {
 			former[idKey(one.ID)], former[idKey(other.ID)] = roots[one], roots[other]
 		}
 	}
+
 	for _, pair := range pairs {
 		x := pair[0].root()
 		y := pair[1].root()
 		if x.index > y.index {
 			x, y = y, x
 		}
-		// adopt removes the student if either account is removed. Here, one account that is left is enough.
+		// merge marks the student as removed if either account is removed. Here, the student stays unless both are.
 		if removed := x.removed && y.removed; x != y {
 			x.merge(y)
 			x.removed = removed
 		}
 	}
+
 	accounts := b.byID
 	for _, m := range b.people.all {
 		m.student = nil
 	}
 	b.enroll()
+
 	b.aliases = make(map[string]*Student)
 	for _, id := range slices.Sorted(maps.Keys(former)) {
 		s := former[id].root().student
@@ -265,7 +286,7 @@ func (b *builder) joinAccounts() {
 	}
 }
 
-// questions asks about each name that still fits several students.
+// questions returns a message to the instructor for each name that still matches several students.
 func (r *registry) questions() (list []i18n.Text) {
 	asked := make(map[*mention]bool)
 	for l := byName; l < numMatchLevels; l++ {
@@ -292,8 +313,8 @@ func (m *mention) label() string {
 	return m.ID
 }
 
-// Find returns the student that an instructor means by an ID, an email address, a login or a name. It
-// returns nil if there is none, and an error if there are several.
+// Find returns the student with the given ID, email address, login or name. It returns nil if no student matches, and
+// an error if several do.
 func (r *Roll) Find(name string) (*Student, error) {
 	if s := r.byID[idKey(name)]; s != nil {
 		return s, nil
@@ -304,7 +325,7 @@ func (r *Roll) Find(name string) (*Student, error) {
 	return r.find(name, func(m *mention) bool { return m.student != nil && !m.removed })
 }
 
-// FindRemoved is like Find for the removed students, whom Find knows only by their IDs.
+// FindRemoved is like Find, but searches only the removed students. Find matches a removed student only by ID.
 func (r *Roll) FindRemoved(name string) (*Student, error) {
 	return r.find(name, func(m *mention) bool { return m.student != nil && m.removed })
 }
@@ -326,7 +347,7 @@ func (r *Roll) find(name string, among func(*mention) bool) (*Student, error) {
 	}
 }
 
-// Of returns the student whom a file names in exactly this way, or nil.
+// StudentOf returns the student for a Person from an input file, or nil. All fields of p must match.
 func (r *Roll) Of(p *ledger.Person) *Student {
 	if m := r.firstMentions[p.Key()]; m != nil {
 		return m.root().student
@@ -334,7 +355,7 @@ func (r *Roll) Of(p *ledger.Person) *Student {
 	return nil
 }
 
-// Persons returns a student as each file names them.
+// Persons returns all the ways in which the input files identify s.
 func (r *Roll) Persons(s *Student) (all []ledger.Person) {
 	for _, m := range r.people.all {
 		if m.root().student == s {
@@ -350,5 +371,6 @@ func Resembles(text, name string) bool {
 	return slices.ContainsFunc(spellings(name), func(s string) bool { return strings.HasPrefix(text, s) })
 }
 
-// SameName reports whether a text spells a person's name.
+// SameName reports whether text equals name, ignoring case, accents, punctuation, and whether the family name comes
+// first.
 func SameName(text, name string) bool { return slices.Contains(spellings(name), table.Fold(text)) }

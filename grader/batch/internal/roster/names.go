@@ -9,7 +9,8 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/table"
 )
 
-// normalizeIDs returns names as they are compared: in lowercase, and numbers without leading zeros.
+// normalizeIDs prepares identifiers such as logins for comparison. It converts them to lowercase, strips leading zeros
+// from numbers, and drops empty and duplicate values.
 func normalizeIDs(names []string) []string {
 	var all []string
 	for _, n := range names {
@@ -24,8 +25,8 @@ func normalizeIDs(names []string) []string {
 	return all
 }
 
-// spellings returns a name in every order of its words that keeps neighbors together. Canvas writes
-// Ada Lovelace as "Lovelace, Ada" and lovelaceada.
+// spellings returns every rotation of a name's words, normalized by table.Fold. "Ada Lovelace" gives "adalovelace" and
+// "lovelaceada", so it matches Canvas's "Lovelace, Ada".
 func spellings(name string) []string {
 	words := strings.FieldsFunc(name, func(r rune) bool { return r == ' ' || r == ',' })
 	var all []string
@@ -41,8 +42,8 @@ func spellings(name string) []string {
 // reservedNames are file names that Windows uses for devices.
 var reservedNames = []string{"con", "prn", "aux", "nul", "com1", "com2", "com3", "com4", "lpt1", "lpt2", "lpt3"}
 
-// SafeID returns a name that works as a folder on every system. It can't move the cursor or
-// point to another folder.
+// SafeID converts s to a name that is valid for a folder on every operating system. The result contains no control
+// characters, and can't point to another folder.
 func SafeID(s string) string {
 	var b strings.Builder
 	for _, r := range s {
@@ -54,6 +55,7 @@ func SafeID(s string) string {
 			break
 		}
 	}
+
 	out := strings.TrimRight(b.String(), ". ")
 	stem, _, _ := strings.Cut(out, ".")
 	if strings.HasPrefix(out, ".") || strings.HasPrefix(out, "-") || slices.Contains(reservedNames, strings.ToLower(stem)) {

@@ -7,10 +7,12 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 )
 
-// A fact stores only what the instructor asked for. Whom an input brings back or leaves out is derived here,
-// so that a withdrawn file leaves no trace.
+// This file decides which students are removed from the class. A ledger entry stores only the instructor's
+// explicit requests. The students whom an input restores or leaves out are derived here, so that withdrawing
+// the input also undoes those effects.
 
-// Refs returns the persons that a fact must remove to remove the student.
+// Refs returns the values for ledger.Entry.Removed that remove the student. There is one for each of the student's
+// accounts.
 func (s *Student) Refs() []ledger.Person {
 	if s.Joined != nil {
 		return s.Joined
@@ -18,12 +20,14 @@ func (s *Student) Refs() []ledger.Person {
 	return []ledger.Person{s.Ref}
 }
 
-// findRoot returns the student whom a Ref means, or nil.
+// findRoot returns the root mention of the student whom p, a stored Student.Ref, identifies, or nil.
 func (b *builder) findRoot(p *ledger.Person) *mention {
 	if m := b.firstMentions[p.Key()]; m != nil {
 		return m.root()
 	}
-	// The file that named the student in this way is withdrawn or corrected. A namesake has another number.
+
+	// The file that named the student in exactly this way was withdrawn or corrected, so search the other files. A
+	// match with a different user number is another student of the same name.
 	found := b.people.lookUp(p, byNumber, func(*mention) bool { return true })
 	if len(found) == 1 && (p.Number == "" || cmp.Or(found[0].uniqueIDs[string(p.System)], p.Number) == p.Number) {
 		return found[0]
@@ -39,12 +43,14 @@ func (b *builder) setRemoved(all []ledger.Person, removed bool) {
 	}
 }
 
-// restore brings back the removed students whom a command's files name. A merge brings back nobody.
+// restore enrolls the removed students in named again, because the entry's files mention them. An entry that was
+// merged in from another results folder restores nobody.
 func (b *builder) restore(f *ledger.Entry, named []*mention) {
 	b.restored = nil
 	if storesRestored(f) || f.From != nil || isImported(f) {
 		return
 	}
+
 	for _, m := range named {
 		if m.root().removed {
 			m.root().removed, b.restored = false, append(b.restored, m)
@@ -52,12 +58,14 @@ func (b *builder) restore(f *ledger.Entry, named []*mention) {
 	}
 }
 
-// removeUnnamed turns the OnlyThese of the last fact into removals.
+// removeUnnamed implements Entry.OnlyThese for the entry that was just read. It adds the students who don't appear in
+// the entry's input to Entry.Removed.
 func (b *builder) removeUnnamed(f *ledger.Entry, named []*mention) {
 	if !f.OnlyThese {
 		return
 	}
-	f.OnlyThese = false // or the call of build below would come here again
+	f.OnlyThese = false // keeps the call of build below from recursing forever
+
 	stays := make(map[*mention]bool)
 	for _, m := range named {
 		stays[m.root()] = true
@@ -65,7 +73,9 @@ func (b *builder) removeUnnamed(f *ledger.Entry, named []*mention) {
 	if !slices.ContainsFunc(b.people.all, func(m *mention) bool { return m.enrolls && !m.root().removed && !stays[m.root()] }) {
 		return
 	}
-	// Those who share a teammate's attempt stay too, so this takes the whole class of that time.
+
+	// Students also stay if the input contains a teammate's attempt. Finding them requires the complete roster as of
+	// this entry.
 	for _, s := range build(b.log[:b.lastInput+1], b.Options).Students {
 		if !s.InLast && !s.Removed {
 			f.Removed = append(slices.Clip(f.Removed), s.Refs()...)

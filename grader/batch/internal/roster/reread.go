@@ -6,10 +6,14 @@ import (
 	"time"
 )
 
-// dropMisread removes the offers whose submission another command has read correctly. Otherwise both would be
-// attempts, and the misread one would keep the time.
+// This file handles a submission that one command read incorrectly and another command read correctly. Either an
+// archive couldn't be opened at first, or a Git clone was read at another commit than the submitted one. Each reading
+// of a submission is an occurrence.
+
+// dropMisread removes each occurrence whose submission another command read correctly. Otherwise both readings would
+// become attempts, and the wrong one would keep the submission time.
 func (b *builder) dropMisread() {
-	byID := make(map[string][]*occurrence)
+	byID := make(map[string][]*occurrence) // the occurrences that may replace others, by submitter ID
 	for _, o := range b.occurrences {
 		if o.isPinned() || o.Unreadable != "" {
 			byID[o.ID] = append(byID[o.ID], o)
@@ -31,7 +35,9 @@ func (b *builder) dropMisread() {
 			case b.replacesUnreadable(x, o, at), x.replacesCheckout(o, at) && !at.IsZero():
 				misread[o] = true
 				x.misreadHashes = append(x.misreadHashes, o.Submission)
-			case x.replacesCheckout(o, at): // without a time, the clone stood for no particular commit
+			case x.replacesCheckout(o, at):
+				// Without a time, the checked-out files correspond to no particular commit, so x doesn't inherit their
+				// label.
 				misread[o] = true
 			}
 		}
@@ -44,14 +50,15 @@ func (b *builder) dropMisread() {
 	}
 }
 
-// hadLabel reports whether the attempt had a label while it was misread. The course file may still use that label.
+// hadLabel reports whether label identifies a misread version of the attempt. The course file may still use that
+// label.
 func (a *Attempt) hadLabel(label string) bool {
 	return slices.ContainsFunc(a.occurrences, func(o *occurrence) bool {
 		return slices.ContainsFunc(o.misreadHashes, func(hash string) bool { return strings.HasPrefix(hash, label) })
 	})
 }
 
-// statedTime returns the time that the files of an offer's own command give it, or zero.
+// statedTime returns o's submission time according to the files of the same command, or zero.
 func (b *builder) statedTime(o *occurrence) time.Time {
 	if commits := o.ownCommits(); len(commits) > 0 {
 		return commits[0].at
@@ -67,8 +74,8 @@ func (b *builder) statedTime(o *occurrence) time.Time {
 	return time.Time{}
 }
 
-// replacesUnreadable reports whether o has the code of an upload that couldn't be opened before. The instructor may have
-// packed it again, or upgraded grade. at is the statedTime of old.
+// replacesUnreadable reports whether o contains the code of old, an upload that couldn't be opened. The instructor may
+// have repacked the archive, or upgraded the grader. at is the statedTime of old.
 func (b *builder) replacesUnreadable(o, old *occurrence, at time.Time) bool {
 	if o.Unreadable != old.Submission || o.canvasFileID != old.canvasFileID {
 		return false
@@ -76,11 +83,11 @@ func (b *builder) replacesUnreadable(o, old *occurrence, at time.Time) bool {
 	return o.canvasFileID != 0 || (o.entry > old.entry && o.FileName() == old.FileName() && b.statedTime(o).Equal(at))
 }
 
-// replacesCheckout reports whether o is the commit that was submitted, while other is only the checked-out files of the
-// clone, or a commit that a table has named by mistake. at is the statedTime of other.
+// replacesCheckout reports whether o is the submitted commit, and other is a wrong reading of the same clone: either
+// its checked-out files, or a commit that a table named by mistake. at is the statedTime of other.
 func (o *occurrence) replacesCheckout(other *occurrence, at time.Time) bool {
 	switch {
-	case len(o.ownCommits()) == 0: // o is not pinned, or its table is withdrawn
+	case len(o.ownCommits()) == 0: // no table named o's commit, or that table is withdrawn
 		return false
 	case other.isPinned():
 		corrects := o.entry > other.entry && o.WorkTree == other.WorkTree && !slices.Contains(o.Commits, other.Commit)

@@ -1,9 +1,3 @@
-// Package roster derives a class from the facts of a results folder: who the students are (identity.go), what
-// the tables say about them (tables.go), and who works in a team (teams.go). It joins code, times (times.go)
-// and teams into attempts (attempts.go). removals.go decides who has left, and guesses.go marks
-// the conclusions that the files don't prove.
-//
-// [Build] is a pure function. The package must not know results, points or deadlines.
 package roster
 
 import (
@@ -20,103 +14,112 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// Options are the course's settings that matter here.
+// This file defines the Roster, reads the ledger entries into a builder, and creates the students. A mention is one
+// file's way of naming a student, and an occurrence is one appearance of submitted code in a command. Entries are
+// identified by their index in the log. The "last input" is the files of the newest command that passed any.
+
+// Options holds the settings of the course file that affect the roster.
 type Options struct {
-	Groups string                       // "teams" or "sections"; "" lets the files decide
-	Time   func(ledger.Stamp) time.Time // places a time without a zone
-	// Same has pairs of names that mean one student. Pairs with an unknown name are ignored.
+	Groups string                       // whether groups are "teams" or "sections"; "" infers it from the files
+	Time   func(ledger.Stamp) time.Time // converts a stamp, which may lack a time zone, to an absolute time
+	// Same lists pairs of names that refer to one student. Pairs with an unknown name are ignored.
 	Same [][2]string
 }
 
-// Roll is a class.
+// A Roster is the students of a class, with their teams and attempts.
 type Roll struct {
-	Students []*Student    // by ID, including removed ones
-	Books    []*Book       // the newest first
-	Last     *ledger.Input // the last one in force, or nil
-	// Questions are ambiguities that the instructor must resolve. Until then, nothing is shared or matched.
+	Students []*Student    // sorted by ID, including removed students
+	Books    []*Book       // the grade books, the newest first
+	Last     *ledger.Input // the last input that is not withdrawn, or nil
+	// Questions describes the ambiguous names and groups that the instructor must resolve. Until then, such a name is
+	// not matched to anyone, and such a group shares no submissions.
 	Questions []i18n.Text
-	// Twice is an error if the last input has two submissions of a student in no known order.
+	// DuplicateErr is not nil if the last input contains two submissions of one student whose order is unknown.
 	Twice error
-	// Revives means that the last input brings back a file that a later one had replaced.
+	// RevertsFile means that the last input goes back to an earlier version of a file. The input then has an effect
+	// even if it repeats an earlier command.
 	Revives bool
-	// Overruled are the tables of the last input that were passed before, and that a later one overrules.
+	// Overruled lists the paths of the tables in the last input that were passed before, and that a newer table has
+	// overridden since.
 	Overruled []string
-	// Commits has the commits that the tables of the last input name for its attempts, by Attempt.Work. The
-	// oldest comes first.
+	// Commits lists the submitted Git commits that the tables of the last input name for each of its attempts, the
+	// oldest first. The key is ledger.Attempt.CodeKey.
 	Commits map[string][]string
 
 	people        registry
 	firstMentions map[string]*mention // the oldest mention, by Person.Key
 	byID          map[string]*Student // all Students, by the idKey of their ID
-	aliases       map[string]*Student // by the IDs of joined accounts
+	aliases       map[string]*Student // the students joined by Options.Same, by the idKey of their former IDs
 }
 
-// Student is one person, with everything that the files say about them.
+// A Student combines the data about one person from all input files.
 type Student struct {
-	ledger.Person                       // with an ID that is unique in the class
-	Numbers       map[lms.System]string // the latest in each system
-	Ref           ledger.Person         // names the student in a fact
+	ledger.Person                       // its ID is unique in the class
+	Numbers       map[lms.System]string // the student's latest user number in each system
+	Ref           ledger.Person         // identifies the student in a ledger entry, such as a removal
 	Joined        []ledger.Person       // the Ref of each account that Options.Same joins
 	Removed       bool
-	Restored      bool     // was removed until the last input
-	InLast        bool     // the last input names the student, or has an attempt for them
-	Passed        []string // the submissions for them in the last input
+	Restored      bool     // the student was removed, and the last input enrolled them again
+	InLast        bool     // the last input names the student, or contains an attempt for them
+	Passed        []string // the code hashes of the student's attempts in the last input
 
-	Team       string      // the current one; "" without one
-	Mates      []*Student  // the team including the student, or only the student
+	Team       string      // the name of the current team, or ""
+	Mates      []*Student  // the members of the current team, always including the student
 	Attempts   []*Attempt  // the oldest first
 	Extensions []Extension // in the order of the tables
-	// Guesses has the file, group or attempt that each guess about the student concerns.
+	// Assumptions maps each assumption about the student to its subject, such as a file name, a group name or an
+	// attempt's label.
 	Guesses map[Guess]string
 
-	sharesErasedName bool // so the name alone may mean someone else
-	draft            bool // according to the newest grade book
+	sharesErasedName bool // an erased student had the same name, so the name alone is ambiguous
+	draft            bool // the newest grade book shows the submission as a draft
 
-	memberships []membership  // in the order of the facts
-	times       []timeReport  // in the order of the facts
+	memberships []membership  // the history of the student's groups, in log order
+	times       []timeReport  // the submission times from all tables, in log order
 	commits     []timeReport  // one for each commit that a table names; its time may be unknown
-	usedTimes   []time.Time   // those of times that belong to code, or that a class list overrules
-	occurrences []*occurrence // that the student is the author of
+	usedTimes   []time.Time   // the times that were matched to code or overridden by another file
+	occurrences []*occurrence // the code submitted under the student's own name
 }
 
 // builder is the state of Build.
 type builder struct {
 	*Roll
 	Options
-	log         ledger.Log    // in force
-	lastInput   int           // the last fact with an input that was read so far
-	commands    []command     // by fact
-	inputTables []*inputTable // in the order of the facts
-	occurrences []*occurrence // in the order of the facts
-	restored    []*mention    // by the last input
+	log         ledger.Log    // the result of Log.Effective
+	lastInput   int           // the index of the latest entry read so far that has an input
+	commands    []command     // parallel to log
+	inputTables []*inputTable // in log order
+	occurrences []*occurrence // in log order
+	restored    []*mention    // the removed students whom the last input enrolled again
 
-	fileCount      int                    // counts tables and downloads
-	freshTables    map[string]*inputTable // the latest fresh one, by hash
-	authors        map[string]*mention    // by Person.Key
-	knownCode      map[string]bool        // the readable code so far, by Attempt.Work
-	contentsByPath map[string][]string    // the latest contents, by path
-	origins        map[string]int         // the first fact with each download, by its contents
-	teamNames      map[string]bool        // see the function findTeamNames
+	fileCount      int                    // the number of tables and downloads so far, used to number them
+	freshTables    map[string]*inputTable // the latest fresh table with each Table.Hash
+	authors        map[string]*mention    // the submitters of code, by Person.Key
+	knownCode      map[string]bool        // the readable code seen so far, by Attempt.CodeKey
+	contentsByPath map[string][]string    // the hashes last seen at each pathKey; for code, per submitter
+	origins        map[string]int         // the first entry that contains each download, by File.Contents
+	teamNames      map[string]bool        // the result of findTeamNames
 }
 
-// command is what matters about a fact as a whole.
+// A command summarizes the input of one ledger entry.
 type command struct {
-	newCode    bool      // it has a readable attempt whose Work no earlier fact has
-	hasTeams   bool      // it has a table of groups that no later one overrules
-	origin     int       // the first fact with one of its downloads; its own index if it repeats none
-	latestTime time.Time // of the submissions in its tables
+	newCode    bool      // the input contains readable code that no earlier entry has from that submitter
+	hasTeams   bool      // the input contains a table of groups that no newer table overrides
+	origin     int       // the first entry that contained one of the same downloads, or this entry
+	latestTime time.Time // the latest submission time in the input's tables, or zero
 }
 
-// Build derives the class from the facts that are in force.
+// Build derives the class from the log, after applying its withdrawals and corrections.
 func Build(log ledger.Log, o Options) *Roll { return build(log.InForce(), o) }
 
-// build is Build for a result of InForce, which it changes.
+// build is like Build, but takes the result of Log.Effective. It may modify the entries.
 func build(log ledger.Log, o Options) *Roll {
 	b := &builder{
 		Roll: &Roll{firstMentions: make(map[string]*mention)}, Options: o, log: log, commands: make([]command, len(log)),
 		freshTables: make(map[string]*inputTable), authors: make(map[string]*mention), origins: make(map[string]int),
 		knownCode: make(map[string]bool), contentsByPath: make(map[string][]string), teamNames: findTeamNames(log),
 	}
+
 	for i, f := range log {
 		if f.Input != nil {
 			b.lastInput = i
@@ -129,6 +132,7 @@ func build(log ledger.Log, o Options) *Roll {
 		b.setRemoved(f.Restored, false)
 		b.setRemoved(f.Removed, true)
 	}
+
 	b.enroll()
 	if o.Same != nil {
 		b.joinAccounts()
@@ -137,8 +141,10 @@ func build(log ledger.Log, o Options) *Roll {
 		m.root().student.Restored = true
 	}
 	b.Questions = b.people.questions()
+
 	b.applyTables()
 	b.buildAttempts()
+
 	b.markUnmatchedRows()
 	b.markOtherAssignments()
 	b.markSameNameRosters()
@@ -153,13 +159,14 @@ func (b *builder) addMention(p ledger.Person) *mention {
 	return m
 }
 
-// readInput registers the people in an input, and returns those whom it enrolls. Attempts come first, because the
-// first mention provides the ID.
+// readInput registers the people, code and tables in an entry's input, and returns the mentions that enroll a student.
+// It reads attempts before tables, because a student's first mention provides their ID.
 func (b *builder) readInput(f *ledger.Entry) (named []*mention) {
 	var mentions []*mention
 	in := f.Input
-	downloads := make(map[string]string)
-	contents := make(map[string][]string)
+	downloads := make(map[string]string)  // File.Contents by source
+	contents := make(map[string][]string) // this input's updates to b.contentsByPath
+
 	b.commands[b.lastInput].origin = b.lastInput
 	for _, file := range in.Files() {
 		downloads[file.Source] = file.Contents
@@ -169,6 +176,7 @@ func (b *builder) readInput(f *ledger.Entry) (named []*mention) {
 			b.origins[file.Contents] = b.lastInput
 		}
 	}
+
 	fileNumbers := make(map[string]int)
 	authors := make(map[string]*mention) // by source and person
 	for i := range in.Attempts {
@@ -180,10 +188,12 @@ func (b *builder) readInput(f *ledger.Entry) (named []*mention) {
 			b.commands[b.lastInput].newCode = b.commands[b.lastInput].newCode || !b.knownCode[work]
 			b.knownCode[work], contents[pathID], b.Revives = true, append(contents[pathID], a.Submission), b.Revives || o.reverted
 		}
-		// A team is not a student. buildAttempts finds its members.
+
+		// A submission that is named after a team must not create a student. buildAttempts finds the members later.
 		if !a.Own && b.teamNames[table.Fold(a.ID)] {
 			continue
 		}
+
 		key := a.Key()
 		if b.authors[key] == nil {
 			b.authors[key] = b.addMention(a.Person)
@@ -194,16 +204,18 @@ func (b *builder) readInput(f *ledger.Entry) (named []*mention) {
 		}
 		o.authorMention = b.authors[key]
 		authors[a.Source+key] = b.authors[key]
+
 		o.authorMention.enrolls = true
 		root := o.authorMention.root()
 		root.files = append(root.files, fileNumbers[a.Source])
-		// Similar names alone must not make one student of two folders.
+		// Two plain folders with merely similar names belong to different students.
 		if a.System == lms.Plain {
 			root.uniqueIDs["folder"] = idKey(a.ID)
 		}
 		mentions = append(mentions, o.authorMention)
 		named = append(named, o.authorMention)
 	}
+
 	for i := range in.Tables {
 		t := &in.Tables[i]
 		pathID := pathKey(f, t.Source)
@@ -213,15 +225,16 @@ func (b *builder) readInput(f *ledger.Entry) (named []*mention) {
 		case known == nil:
 			s.rows = b.readTable(t, authors)
 		case b.hasChanged(pathID, t.Hash()) && (t.Book != nil || b.commands[b.lastInput].newCode), b.isDisplaced(known):
-			// The instructor has gone back to an earlier table, so it counts as new.
+			// The instructor went back to an earlier table, so it counts as new.
 			s.rows = known.rows
 			b.Revives = true
 		default:
-			// Repeating an old command must not undo what later tables have said.
+			// The table is only repeated. Running an old command again must not undo the effect of later tables.
 			s.rows = known.rows
 			s.freshEntry = known.entry
 			s.fresh = false
 		}
+
 		if s.fresh {
 			b.freshTables[t.Hash()] = s
 		}
@@ -230,34 +243,41 @@ func (b *builder) readInput(f *ledger.Entry) (named []*mention) {
 		}
 		b.inputTables, mentions, contents[pathID] = append(b.inputTables, s), append(mentions, s.rows...), append(contents[pathID], t.Hash())
 	}
+
 	maps.Copy(b.contentsByPath, contents)
 	b.people.link(mentions)
 	return named
 }
 
-// pathKey returns a path together with its folder, because merged folders may have used the same paths.
+// pathKey returns a map key for the path source. The key includes the results folders that the entry was merged from,
+// because they may have used the same path for other files.
 func pathKey(f *ledger.Entry, source string) string {
 	return strings.Join(append([]string{source}, f.From...), "\x00")
 }
 
-// hasChanged reports whether a file had other contents when it was last passed.
+// hasChanged reports whether the file was passed before, and had different contents the last time.
 func (b *builder) hasChanged(pathID, contents string) bool {
 	return b.contentsByPath[pathID] != nil && !slices.Contains(b.contentsByPath[pathID], contents)
 }
 
+// readTable returns a mention for each row of t. authors holds the current input's mentions by source and Person.Key,
+// and readTable adds the new ones to it.
 func (b *builder) readTable(t *ledger.Table, authors map[string]*mention) (rows []*mention) {
 	b.fileCount++
 	for _, row := range t.Rows {
-		m := authors[t.Source+row.Key()] // the same file also has their attempt, or another row
+		// Reuse the mention if the same file already contains an attempt or another row of this person.
+		m := authors[t.Source+row.Key()]
 		if m == nil {
 			m = b.addMention(row.Person)
 			authors[t.Source+row.Key()] = m
 		}
+
 		m.rank = 1
 		m.enrolls = m.enrolls || !t.UploadOnly
 		if t.Book != nil {
 			m.rank = 2
 		}
+
 		root := m.root()
 		root.files = append(root.files, b.fileCount)
 		if t.Book != nil && row.System == lms.Canvas {
@@ -273,15 +293,17 @@ func (b *builder) readTable(t *ledger.Table, authors map[string]*mention) (rows 
 	return rows
 }
 
-// enroll makes a student of each tree of mentions.
+// enroll creates a Student with a unique ID for each tree of linked mentions.
 func (b *builder) enroll() {
 	type arrival struct {
 		id   string
 		fact int
 	}
-	var firsts []*mention
+	var firsts []*mention // the first enrolling mention of each student
 	b.Students = nil
 	b.byID = make(map[string]*Student)
+
+	// Create the students, and count how many of them first appear with the same ID in the same entry.
 	arrivals := make(map[arrival]int)
 	for _, m := range b.people.all {
 		if root := m.root(); m.enrolls && root.student == nil {
@@ -292,12 +314,16 @@ func (b *builder) enroll() {
 			arrivals[arrival{idKey(m.ID), m.entry}]++
 		}
 	}
+
+	// Copy names and numbers from the mentions. Higher ranks come last, so their values win.
 	for _, m := range slices.SortedStableFunc(slices.Values(b.people.all), func(x, y *mention) int { return x.rank - y.rank }) {
 		if s := m.root().student; s != nil {
 			s.addDetails(&m.Person)
 		}
 	}
-	// Namesakes get their number as a suffix, except for one who was there before the others.
+
+	// Make the IDs unique. Students with the same name get their number or email address as a suffix. A student who
+	// appeared in an earlier entry than the others keeps the plain name.
 	usedIDs := make(map[string]bool)
 	kept := b.keptIDs()
 	for i, m := range firsts {
@@ -309,15 +335,18 @@ func (b *builder) enroll() {
 			usedIDs[idKey(s.ID)] = true
 			s.ID = SafeID(s.ID + " " + cmp.Or(m.Number, m.Email))
 		}
+
 		for n, id := 2, s.ID; b.byID[idKey(s.ID)] != nil; n++ {
 			s.ID = id + " " + strconv.Itoa(n)
 		}
 		usedIDs[idKey(s.ID)], b.byID[idKey(s.ID)] = true, s
 	}
+
 	slices.SortFunc(b.Students, func(x, y *Student) int { return strings.Compare(x.ID, y.ID) })
 }
 
-// keptIDs returns the IDs in Fact.Namesakes.
+// keptIDs returns the IDs that students must keep after another student of the same name was erased. The key is the
+// student's root mention.
 func (b *builder) keptIDs() map[*mention]string {
 	kept := make(map[*mention]string)
 	for _, f := range b.log {
@@ -329,9 +358,12 @@ func (b *builder) keptIDs() map[*mention]string {
 	return kept
 }
 
-// idKey is equal for IDs that name the same folder on some file system.
+// idKey normalizes the case, spaces and Unicode form of a student ID. IDs become folder names, and some file systems
+// ignore such differences.
 func idKey(id string) string { return strings.ToLower(table.Clean(id)) }
 
+// addDetails copies the name, email address and number of p to s, unless they are empty, and adds p's other
+// identifiers.
 func (s *Student) addDetails(p *ledger.Person) {
 	s.Name, s.Email = cmp.Or(p.Name, s.Name), cmp.Or(p.Email, s.Email)
 	if p.Number != "" {

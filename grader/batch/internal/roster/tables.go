@@ -8,42 +8,48 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/lms"
 )
 
-// Book is a grade book with the student of each of its People, or nil.
+// This file copies submission times, commits and deadline extensions from the input tables to the students. A table is
+// usually a grade book, which was exported from a system such as Moodle, or a roster file, which the instructor can
+// edit.
+
+// A Book is a grade book whose rows are matched to students.
 type Book struct {
 	*ledger.Table
-	Students []*Student
-	InLast   bool // it is part of the last input
-	Merged   bool // it comes from another results folder
+	Students []*Student // parallel to Rows; nil for a person who is not enrolled
+	InLast   bool       // the grade book is part of the last input
+	Merged   bool       // the grade book comes from another results folder
 }
 
-// An Extension is what a version of a table says about a student's extension.
+// An Extension is a student's extended deadline according to one version of a table.
 type Extension struct {
-	Until ledger.Stamp   // zero if it no longer has one
-	All   []ledger.Stamp // Until, and the further extensions that a class list gives the student
-	From  string         // the table's path, or its system
-	// Resubmitted means that the table may be about a later submission than its version before.
+	Until ledger.Stamp   // the new deadline; zero if this version drops an earlier extension
+	All   []ledger.Stamp // Until, followed by the student's other extensions in the same roster file
+	From  string         // the table's path or, for a grade book, its system, such as "Moodle"
+	// Resubmitted means that the student may have submitted again since the previous version of the table.
 	Resubmitted bool
-	Legacy      bool // see ledger.Fact.Legacy
+	Legacy      bool // the table comes from a ledger entry of format 1
 
-	submitted time.Time // the time in the same row, or zero; it tells an older export from a newer one
+	submitted time.Time // the submission time in the same row, or zero; used to recognize an older export
 }
 
-// inputTable is a table in one fact.
+// An inputTable is a table as passed in one ledger entry.
 type inputTable struct {
 	*ledger.Table
-	entry           int
-	rows            []*mention // one for each of Rows
-	fresh           bool       // false if it only repeats an earlier one
-	freshEntry      int        // the fact in which it was last fresh
-	droppedStudents []*Student // whom the class list had in its version before
+	entry           int        // the index in builder.log
+	rows            []*mention // parallel to Rows
+	fresh           bool       // the table counts as new, and doesn't merely repeat an earlier table
+	freshEntry      int        // the latest entry in which these contents were fresh
+	droppedStudents []*Student // the students whom only the previous version of this roster file listed
 }
 
-// isDisplaced reports whether the newest grade book of a sheet's system belongs to another assignment. Only
-// then may an old export count again, because it lacks the grades that were entered since.
+// isDisplaced reports whether t is a grade book, and the newest grade book of the same system belongs to another
+// assignment. Passing t again then makes it current again. Normally an old export must not become current, because it
+// lacks the grades that were entered since.
 func (b *builder) isDisplaced(t *inputTable) bool {
 	if t.Book == nil {
 		return false
 	}
+
 	for _, newest := range slices.Backward(b.inputTables) {
 		if newest.fresh && newest.Book != nil && newest.Book.System == t.Book.System {
 			return newest != t && newest.entry != b.lastInput && isOtherAssignment(t, newest)
@@ -52,30 +58,34 @@ func (b *builder) isDisplaced(t *inputTable) bool {
 	return false
 }
 
-// isOtherAssignment reports whether a later grade book has other numbers for the same students, as Moodle does in each
-// assignment, or lacks a column, as that of another course in Canvas does.
+// isOtherAssignment reports whether two grade books belong to different assignments. In Canvas, the sign is that later
+// lacks a column of old, as the export of another course does. In Moodle, the same students have new numbers in each
+// assignment.
 func isOtherAssignment(old, later *inputTable) bool {
 	if old.Book.System == lms.Canvas {
 		return slices.ContainsFunc(old.Book.Rows[0], func(h string) bool { return !slices.Contains(later.Book.Rows[0], h) })
 	}
+
 	names := make(map[string]bool)
 	numbers := make(map[string]bool)
 	for _, row := range old.Rows {
 		names[row.Name] = true
 		numbers[row.Number] = true
 	}
+
 	return !slices.ContainsFunc(later.Rows, func(r ledger.Row) bool { return numbers[r.Number] }) &&
 		slices.ContainsFunc(later.Rows, func(r ledger.Row) bool { return names[r.Name] })
 }
 
-// applyTables gives the students what the tables say about them.
+// applyTables applies all tables in log order, and finds the repeated tables that newer ones override.
 func (b *builder) applyTables() {
-	versions := make(map[string]*inputTable) // the last one of each class list
+	versions := make(map[string]*inputTable) // the latest version of each roster file, by pathKey
 	for i, t := range b.inputTables {
 		if pathID := pathKey(b.log[t.entry], t.Source); t.fresh && t.Book == nil && t.KeyColumn != "" {
 			t.droppedStudents, versions[pathID] = t.findDropped(versions[pathID]), t
 		}
 		b.applyTable(t)
+
 		overruled := !t.fresh && slices.ContainsFunc(b.inputTables[:i], func(x *inputTable) bool { return x.fresh && x.entry > t.freshEntry && x.overrules(t) })
 		if overruled && t.entry == b.lastInput {
 			b.Overruled = append(b.Overruled, t.Source)
@@ -96,12 +106,13 @@ func (t *inputTable) students() map[*Student]bool {
 	return all
 }
 
-// findDropped returns the students of an old version, which may be nil, who are not in t. Without a common
-// student, the old one is a list of another section.
+// findDropped returns the students who are in old, the previous version of t, but not in t. old may be nil. If the
+// versions share no student, they are the rosters of different course sections, and the result is nil.
 func (t *inputTable) findDropped(old *inputTable) (gone []*Student) {
 	if old == nil {
 		return nil
 	}
+
 	here := t.students()
 	for _, m := range old.rows {
 		if s := m.root().student; !here[s] {
@@ -114,7 +125,8 @@ func (t *inputTable) findDropped(old *inputTable) (gone []*Student) {
 	return gone
 }
 
-// overrules reports whether t is the same kind of table as an older one, and about some of the same students.
+// overrules reports whether t takes precedence over the older table old. They must share a student, and must either
+// both contain groups or be grade books of the same system.
 func (t *inputTable) overrules(old *inputTable) bool {
 	sameSystem := t.Book != nil && old.Book != nil && t.Book.System == old.Book.System
 	bothHaveGroups := t.Grouping != "" && old.Grouping != ""
@@ -132,12 +144,14 @@ func (t *inputTable) findCommonStudent(other *inputTable) *Student {
 	return nil
 }
 
+// applyTable adds the times, commits and extensions in t to its students. It adds a new grade book to b.Books.
 func (b *builder) applyTable(t *inputTable) {
 	book := &Book{Table: t.Table, Students: make([]*Student, len(t.Rows)), Merged: b.log[t.entry].From != nil}
 	from := t.Source
 	if t.Book != nil {
 		from = string(t.Book.System)
 	}
+
 	listed := t.listedExtensions()
 	for i, row := range withoutReopenings(t.Table) {
 		s := t.rows[i].root().student
@@ -146,6 +160,7 @@ func (b *builder) applyTable(t *inputTable) {
 			continue
 		}
 		s.InLast = s.InLast || t.entry == b.lastInput
+
 		st := b.newTimeReport(row.Submitted, t.Source, t.entry)
 		for _, commit := range row.Commits {
 			named := b.newTimeReport(commit.Submitted, t.Source, t.entry)
@@ -159,6 +174,7 @@ func (b *builder) applyTable(t *inputTable) {
 				st.commit = commit.Name
 			}
 		}
+
 		if st.isKnown() {
 			st.number = row.Number
 			st.fromRoster = t.Book == nil
@@ -169,6 +185,7 @@ func (b *builder) applyTable(t *inputTable) {
 		if c := &b.commands[t.entry]; st.at.After(c.latestTime) {
 			c.latestTime = st.at
 		}
+
 		if t.fresh && t.Book != nil {
 			s.draft = row.Draft
 		}
@@ -180,20 +197,26 @@ func (b *builder) applyTable(t *inputTable) {
 			e.Until = e.All[0]
 			s.recordExtension(e)
 		}
+
 		if row.OtherTeam != "" && t.Grouping == ledger.Teams {
 			s.assume(TwoTeams, row.Group+", "+row.OtherTeam)
 		}
 	}
-	if t.droppedStudents != nil && !t.HasTimes() { // a list of times may have only those who submitted this week
+
+	// Deleting a student's row ends their extension. A table with submission times is an exception, because it may
+	// list only the students who submitted this week.
+	if t.droppedStudents != nil && !t.HasTimes() {
 		for _, s := range t.droppedStudents {
 			s.recordExtension(Extension{From: from, Resubmitted: keepsUnlisted(b.log[t.entry])})
 		}
 	}
+
 	if t.Book != nil && t.fresh {
 		b.Books = slices.Insert(b.Books, 0, book)
 	}
 	for _, x := range b.Books {
-		if !x.InLast && t.entry == b.lastInput { // a repeated export adds no Book, but it was passed again
+		// Compare hashes, because a repeated export adds no Book but still counts as part of the last input.
+		if !x.InLast && t.entry == b.lastInput {
 			x.InLast = x.Hash() == t.Hash()
 		}
 	}
@@ -217,7 +240,7 @@ func (t *inputTable) listedExtensions() map[*Student][]ledger.Stamp {
 	return all
 }
 
-// lastExtension returns what a table has last said about the student's extension.
+// lastExtension returns the student's latest Extension with the given From, or the zero value.
 func (s *Student) lastExtension(from string) (last Extension) {
 	for _, x := range s.Extensions {
 		if x.From == from {
@@ -227,8 +250,11 @@ func (s *Student) lastExtension(from string) (last Extension) {
 	return last
 }
 
-// extensionIn returns the extension in a student's row. An override in Moodle stays an extension when the
-// instructor moves the assignment's due date past it, to the deadline of the next part.
+// extensionIn returns the extension in a student's row, or zero.
+//
+// In Moodle, an individual due date counts as an extension if it is after the assignment's due date. The instructor
+// may later move the assignment's date past it, for the next part of the lab. The individual date then appears as
+// EarlierDue, but remains an extension.
 func (s *Student) extensionIn(row *ledger.Row, from string) ledger.Stamp {
 	if row.Extension.IsZero() && row.EarlierDue.Equal(s.lastExtension(from).Until) {
 		return row.EarlierDue
@@ -236,11 +262,11 @@ func (s *Student) extensionIn(row *ledger.Row, from string) ledger.Stamp {
 	return row.Extension
 }
 
-// recordExtension records an extension, or that the table which granted one no longer has it.
+// recordExtension adds e to s.Extensions if it grants an extension, or ends one that the same table granted.
 func (s *Student) recordExtension(e Extension) {
 	before := s.lastExtension(e.From)
 	olderExport := !e.submitted.IsZero() && e.submitted.Before(before.submitted)
-	// An older export may predate the extension, so its empty cell takes nothing back.
+	// An older export may predate the extension, so its empty cell doesn't end the extension.
 	takesBack := !before.Until.IsZero() && !olderExport
 	if !e.Until.IsZero() || takesBack {
 		otherTime := !e.submitted.IsZero() && !e.submitted.Equal(before.submitted)

@@ -11,31 +11,35 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
+// This file tracks each student's group over the semester, and decides which groups are teams. The members of a team
+// share their attempts. A table's group column may also name course sections, whose members work alone. Points in the
+// semester are given as "entries", which are indexes into the ledger's log of commands.
+
 // A group is a team, a section or a tutorial. Groups of two tables are the same if they have the same name
 // and a common member, because each section may have its own "group 1".
 type group struct {
-	name        string           // as its first table spells it
-	grouping    ledger.Grouping  // the strongest claim in its tables that it is a team
-	entries     []int            // with tables that name it, the oldest first; at least one
-	members     []*Student       // at any time
-	authors     map[*Student]int // members who submitted, with the fact in which they first did
-	isTeam      bool             // its members share their attempts; findTeams decides that
-	kindAssumed bool             // only the number of authors has decided that
-	rosterFile  *inputTable      // the latest class list that names it, or nil
+	name        string           // the spelling in the first table that names the group
+	grouping    ledger.Grouping  // the strongest evidence in any table that the group is a team
+	entries     []int            // the entries whose tables name the group, the oldest first; never empty
+	members     []*Student       // everyone who was ever a member
+	authors     map[*Student]int // maps each member who submitted to the entry of their first submission
+	isTeam      bool             // the members share their attempts; set by findTeams
+	kindAssumed bool             // isTeam was inferred from the number of authors alone
+	rosterFile  *inputTable      // the latest roster file that names the group, or nil
 }
 
-// membership says that a student is in a group, or in none, from a fact on.
+// A membership records that a table put a student into a group, or took the student out of one.
 type membership struct {
-	entry           int
-	group           *group    // nil for none
-	likelySection   bool      // startEntry a list that probably names sections
-	startEntry      int       // the first fact that it applies to; see builder.findStartEntry
-	source          string    // the table
-	withoutDownload bool      // the table came without a download that says where it begins
-	latestTime      time.Time // see command
+	entry           int       // the entry that contains the table
+	group           *group    // nil if the student is no longer in a group
+	likelySection   bool      // the table's groups are probably course sections
+	startEntry      int       // the first entry that the membership applies to
+	source          string    // the table's path
+	withoutDownload bool      // the table came without a download that would mark the start
+	latestTime      time.Time // the latest submission time in the tables of entry, or zero
 }
 
-// groupAt returns the student's group at the time of a fact.
+// groupAt returns the student's group as of an entry, or nil.
 func (s *Student) groupAt(entry int) (g *group) {
 	for _, m := range s.memberships {
 		if m.startEntry <= entry {
@@ -49,8 +53,8 @@ func (g *group) membersAt(entry int) []*Student {
 	return slices.DeleteFunc(slices.Clone(g.members), func(s *Student) bool { return s.groupAt(entry) != g })
 }
 
-// findTeamNames returns the folded names under which a submission is a group's, and not a person's. Its number
-// is then the group's, too.
+// findTeamNames returns the set of group names in all tables, normalized by table.Fold. A submission with such a name
+// belongs to the group, and its number identifies the group instead of a user.
 func findTeamNames(log ledger.Log) map[string]bool {
 	names := make(map[string]bool)
 	people := make(map[string]bool)
@@ -66,7 +70,8 @@ func findTeamNames(log ledger.Log) map[string]bool {
 			}
 		}
 	}
-	// A group may be named after a student, whose submissions stay that student's.
+
+	// If a group is named after a student, a submission with that name still belongs to the student.
 	maps.DeleteFunc(names, func(name string, _ bool) bool { return people[name] || name == "" })
 	return names
 }
@@ -80,6 +85,8 @@ func (b *builder) readGroups() map[string][]*group {
 		if t.Grouping == "" {
 			continue
 		}
+
+		// Find the known groups that this table refers to: they have the same name and share a member.
 		here := make(map[string]*group)
 		for i, row := range t.Rows {
 			key := teamKey(row.Group)
@@ -89,6 +96,8 @@ func (b *builder) readGroups() map[string][]*group {
 				}
 			}
 		}
+
+		// Create the other groups, and record the memberships.
 		for i, row := range t.Rows {
 			key := teamKey(row.Group)
 			if here[key] == nil && key != "" {
@@ -99,12 +108,14 @@ func (b *builder) readGroups() map[string][]*group {
 				b.addMembership(t.rows[i].root().student, here[key], t)
 			}
 		}
+
 		for _, s := range t.droppedStudents {
-			// A student whose row was deleted leaves the group only if the list still describes it.
+			// A student whose row was deleted leaves the group only if the table still lists other members of it.
 			if g := s.groupAt(t.entry); g != nil && here[groupKey(g.name)] == g && !keepsUnlisted(b.log[t.entry]) {
 				b.addMembership(s, nil, t)
 			}
 		}
+
 		for _, g := range here {
 			g.entries = append(g.entries, t.entry)
 			if t.fresh && t.Book == nil {
@@ -118,14 +129,17 @@ func (b *builder) readGroups() map[string][]*group {
 	return all
 }
 
-// addMembership adds a membership. A section never replaces a team.
+// addMembership records that table t puts s into g, or into no group if g is nil. A team replaces the student's
+// sections, but a section never replaces a team.
 func (b *builder) addMembership(s *Student, g *group, t *inputTable) {
 	c := b.commands[t.entry]
 	m := membership{entry: t.entry, group: g, likelySection: t.Grouping == ledger.LikelySections, source: t.Source, latestTime: c.latestTime}
 	m.withoutDownload = !c.newCode && c.origin == t.entry && !b.log[t.entry].DownloadWithdrawn
+
 	if m.group != nil && !m.likelySection {
 		s.memberships = slices.DeleteFunc(s.memberships, func(x membership) bool { return x.likelySection })
 	}
+
 	n := len(s.memberships)
 	sectionAfterTeam := n > 0 && m.likelySection && !s.memberships[0].likelySection
 	// An empty cell only ends a membership from an earlier command. Within one command, a table that names a
@@ -134,6 +148,7 @@ func (b *builder) addMembership(s *Student, g *group, t *inputTable) {
 	if sectionAfterTeam || endsNothing {
 		return
 	}
+
 	m.startEntry = b.findStartEntry(m, s.memberships)
 	s.memberships = append(s.memberships, m)
 	if m.group != nil && !slices.Contains(m.group.members, s) {
@@ -141,8 +156,9 @@ func (b *builder) addMembership(s *Student, g *group, t *inputTable) {
 	}
 }
 
-// findStartEntry returns the first fact that a membership applies to. A table begins with the download that it
-// comes with, even if that was passed before. Without a download, a student's first group has always applied.
+// findStartEntry returns the first entry that m applies to, given the student's earlier memberships. A table applies
+// from the download in the same command on. If that download is repeated, the table applies from its first appearance.
+// A student's first group applies from the very beginning if it came without a download.
 func (b *builder) findStartEntry(m membership, earlier []membership) int {
 	c, legacy, n := b.commands[m.entry], backdatesTeams(b.log[m.entry]), len(earlier)
 	changedSince := n > 0 && earlier[n-1].startEntry > c.origin
@@ -155,31 +171,39 @@ func (b *builder) findStartEntry(m membership, earlier []membership) int {
 	return c.origin
 }
 
-// primaryOccurrence returns the offer whose team made an attempt: the first one, because later downloads only repeat it.
-// Another one counts if it comes with a table of teams, and its download is the same or an older one.
+// primaryOccurrence returns the occurrence that determines an attempt's team. This is normally the first one, because
+// later downloads only repeat the attempt. A later command wins if it passes a table of teams together with the same
+// download or with an older download.
 func (b *builder) primaryOccurrence(occurrences []*occurrence) *occurrence {
 	h := occurrences[0]
 	for _, o := range occurrences[1:] {
 		was := b.commands[h.entry]
 		c := b.commands[o.entry]
+
 		passedAgain := o.download == h.download && !c.newCode
 		corrects := passedAgain && (c.hasTeams || repeatCorrectsTeams(b.log[o.entry]))
+
 		earlierTimes := !c.latestTime.IsZero() && c.latestTime.Before(was.latestTime)
 		older := c.hasTeams && earlierTimes && o.download != h.download
-		if corrects || older || o.coversWholeTeam(h) { // an earlier release didn't keep the name of the team
+
+		// Also prefer the whole team's submission to one member's copy, because an earlier release stored such copies
+		// without the team's name.
+		if corrects || older || o.coversWholeTeam(h) {
 			h = o
 		}
 	}
 	return h
 }
 
-// team returns the members of the team that made an offer, or only its author.
+// team returns the members of the team that submitted o, or only the author if there is no team. It returns nil if o
+// is named after an ambiguous group.
 func (o *occurrence) team() []*Student {
 	switch {
 	case o.author == nil && o.group == nil:
 		return nil
 	case o.author == nil:
-		return o.group.membersAt(max(o.entry, o.group.entries[0])) // the list may have come after the download
+		// The first table that lists the members may have come after the download.
+		return o.group.membersAt(max(o.entry, o.group.entries[0]))
 	case o.group != nil && o.group.isTeam:
 		return o.group.membersAt(o.entry)
 	}
@@ -202,6 +226,7 @@ func (b *builder) findTeams(groups map[string][]*group, versions []*codeVersion)
 			}
 		}
 	}
+
 	for _, key := range slices.Sorted(maps.Keys(groups)) {
 		all = append(all, groups[key]...)
 	}
@@ -209,8 +234,8 @@ func (b *builder) findTeams(groups map[string][]*group, versions []*codeVersion)
 	return all
 }
 
-// setMates gives the students their current teams. A group whose members have each submitted the same code
-// is a team, too.
+// setMates sets Team and Mates of the students in teams. If the course file doesn't decide, a group also counts as a
+// team when all members submitted the same code.
 func (b *builder) setMates(all []*group) {
 	for _, g := range all {
 		members := g.membersAt(len(b.log))
@@ -218,6 +243,7 @@ func (b *builder) setMates(all []*group) {
 		if !g.isTeam && !actsAsTeam {
 			continue
 		}
+
 		for _, s := range members {
 			s.Team = g.name
 			s.Mates = members
@@ -231,7 +257,7 @@ func (b *builder) setMates(all []*group) {
 	}
 }
 
-// haveSameCode reports whether everyone has last submitted the same code.
+// haveSameCode reports whether all the students submitted, and their latest submissions are identical.
 func haveSameCode(all []*Student) bool {
 	code := make(map[string]bool)
 	for _, s := range all {
@@ -243,12 +269,14 @@ func haveSameCode(all []*Student) bool {
 	return len(code) == 1
 }
 
-// groupsInUse returns the groups that have members at the time of a fact, or get their first ones later.
+// groupsInUse returns the groups that have members as of entry. A group that first appears after entry is checked as
+// of its first appearance.
 func groupsInUse(all []*group, entry int) []*group {
 	return slices.DeleteFunc(slices.Clone(all), func(g *group) bool { return len(g.membersAt(max(entry, g.entries[0]))) == 0 })
 }
 
-// findNamedGroup returns the one of some groups that a submission is named after, or nil if that is unclear.
+// findNamedGroup returns the group that submitted o, or nil if that is ambiguous. all lists the groups with o's name.
+// It prefers a group from the same command, and then a group from an earlier command.
 func findNamedGroup(o *occurrence, all []*group) *group {
 	for _, fits := range []func(*group) bool{
 		func(g *group) bool { return slices.Contains(g.entries, o.entry) },
@@ -262,35 +290,40 @@ func findNamedGroup(o *occurrence, all []*group) *group {
 	return nil
 }
 
-// classify decides which groups are teams. If nobody says so, a group is a section if several members
-// submitted at once, and a team if only one did.
+// classify sets group.isTeam. If neither the course file nor a table decides, a group is a section if several members
+// submitted at once, and a team if only one did. Unclear cases are added to b.Questions.
 func (b *builder) classify(all []*group) {
 	var single, unclear []*group
 	sections := 0
 	for _, g := range all {
-		entries := slices.Sorted(maps.Values(g.authors))
+		entries := slices.Sorted(maps.Values(g.authors)) // when each author first submitted
 		switch {
 		case g.isTeam || b.Groups == "sections":
 		case b.Groups == "teams" || g.grouping == ledger.Teams:
 			g.isTeam = true
-		case len(entries) == 0 || len(g.members) == 1: // there is nothing to share, so a wrong guess is harmless
+		case len(entries) == 0 || len(g.members) == 1:
+			// There is nothing to share, so a wrong assumption is harmless.
 			g.isTeam = g.grouping == ledger.LikelyTeams
 		case len(entries) == 1:
 			single, g.kindAssumed = append(single, g), g.grouping == ledger.LikelyTeams && !haveSameCode(g.members)
-		case g.grouping == ledger.LikelyTeams && entries[1] > max(entries[0], g.entries[0]): // it was a team until then
+		case g.grouping == ledger.LikelyTeams && entries[1] > max(entries[0], g.entries[0]):
+			// The group looked like a team until a second member submitted in a later command.
 			unclear = append(unclear, g)
 		default:
 			sections++
 			g.kindAssumed = g.grouping == ledger.LikelyTeams && !haveSameCode(g.members)
 		}
 	}
-	// One submission may also be the first of a section, so the other groups decide.
+
+	// A group with one author may also be a section in which only one student has submitted so far. Treat such groups
+	// as teams only if the sections don't outnumber them.
 	for _, g := range single {
 		g.isTeam = g.grouping == ledger.LikelyTeams && sections <= len(single)
 		if !g.isTeam && (g.grouping == ledger.LikelyTeams || sections == 0) {
 			unclear = append(unclear, g)
 		}
 	}
+
 	for _, g := range unclear {
 		b.Questions = append(b.Questions, i18n.Sprintf(
 			`can't tell whether the members of the group %q share their submissions. Add groups = "teams" or groups = "sections" to the course file`,
@@ -298,13 +331,13 @@ func (b *builder) classify(all []*group) {
 	}
 }
 
-// OfFormerTeam reports whether the student now has other teammates than for an attempt.
+// OfFormerTeam reports whether a's team differs from the student's current team. It is false after SetTeam.
 func (s *Student) OfFormerTeam(a *Attempt) bool {
 	return !a.TeamSet && (len(a.Team) != len(s.Mates) || slices.ContainsFunc(a.Team, func(m *Student) bool { return !slices.Contains(s.Mates, m) }))
 }
 
-// TeamSince returns the time of the latest submission that came with the student's current team, or zero.
-// alone means that the list came without any.
+// TeamSince describes the command that last set the student's team. t is the latest submission time in that command's
+// tables, or zero. alone reports whether the command passed no download.
 func (s *Student) TeamSince() (t time.Time, alone bool) {
 	if n := len(s.memberships); n > 0 {
 		return s.memberships[n-1].latestTime, s.memberships[n-1].withoutDownload

@@ -11,28 +11,30 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// Most tables say when a student submitted, but not what. This file finds the code of each time:
+// This file matches submission times to code. Most tables record when a student submitted, but not which code.
+// The code in one command is called an occurrence, and the matching has three phases:
 //
-//  1. assignTimes gives code the time that its download or a table of the same command has.
-//  2. settle leaves a time with only one program, if several claim it.
-//  3. matchRemainingTimes pairs a time without code and code without a time, if there is only one way to do so.
+//  1. assignTimes gives each occurrence the time from its download, or from a table of the same command.
+//  2. resolveTimeConflicts picks one version of the code if several versions received the same time.
+//  3. matchRemainingTimes pairs leftover times with attempts that lack a time, if the pairing is unambiguous.
 //
-// All other times stay unknown.
+// Any other attempt has an unknown time. A learning management system (LMS) such as Moodle only reports times,
+// whereas a roster file, which the instructor can edit, can also correct them.
 
-// A timeReport says when something was submitted.
+// A timeReport is a submission time together with its origin. The zero value means that the time is unknown.
 type timeReport struct {
-	stamp         ledger.Stamp // as the file has it
-	at            time.Time    // zero if nobody said
-	source        string       // the file that says so
-	earlierSource string       // the file that gave the same upload to Canvas an earlier time, or ""
-	number        string       // of the account that it is about, or ""
-	commit        string       // that it is about, or ""
-	entry         int          // in which it was made
-	originEntry   int          // the fact in which it was first made
-	fromRoster    bool         // by a class list, which can correct a time; a system only reports one
-	stale         bool         // by a table that was passed before
-	fromDownload  bool         // by the download itself
-	fromCourse    bool         // by the course file
+	stamp         ledger.Stamp // the time as written in the file
+	at            time.Time    // stamp as an absolute time; zero if unknown
+	source        string       // the file that contains the time
+	earlierSource string       // a file that gave the same Canvas upload an earlier time, or ""
+	number        string       // the LMS user number in the same row, or ""
+	commit        string       // the Git commit that was submitted at this time, or ""
+	entry         int          // the index of the ledger entry that contains source
+	originEntry   int          // the index of the entry that introduced or corrected this time
+	fromRoster    bool         // source is a roster file
+	stale         bool         // source repeats a table that was passed before
+	fromDownload  bool         // source is the download that contains the code
+	fromCourse    bool         // source is the course file
 }
 
 func (b *builder) newTimeReport(stamp ledger.Stamp, source string, entry int) timeReport {
@@ -44,7 +46,8 @@ func (b *builder) newTimeReport(stamp ledger.Stamp, source string, entry int) ti
 
 func (s timeReport) isKnown() bool { return !s.at.IsZero() }
 
-// takesPrecedence reports whether s counts rather than another statement of the same command.
+// takesPrecedence reports whether s overrides another report from the same command. A roster file overrides the LMS.
+// Otherwise the later time wins.
 func (s timeReport) takesPrecedence(other timeReport) bool {
 	if s.isKnown() && other.isKnown() && s.fromRoster != other.fromRoster {
 		return s.fromRoster
@@ -52,35 +55,37 @@ func (s timeReport) takesPrecedence(other timeReport) bool {
 	return s.at.After(other.at)
 }
 
-// isForOtherAssignment reports whether a statement about the author of an offer comes from a worksheet that gives
-// them another number. Moodle numbers people anew in each assignment.
+// isForOtherAssignment reports whether s, a report about o's author, comes from the worksheet of another Moodle
+// assignment. Moodle gives a student a different number in each assignment.
 func (s timeReport) isForOtherAssignment(o *occurrence) bool {
 	otherNumber := s.number != "" && o.Number != "" && s.number != o.Number
 	return !s.fromRoster && o.System == lms.Moodle && otherNumber
 }
 
-// mayApplyTo reports false for the time of one commit and the code of another.
+// mayApplyTo reports whether s can be the time of o. It can't if the two refer to different Git commits.
 func (s timeReport) mayApplyTo(o *occurrence) bool {
 	return s.commit == "" || !o.isPinned() || s.commit == o.Commit
 }
 
-// corrects reports whether s counts rather than the time that an attempt has.
+// corrects reports whether s should replace old, the current time of an attempt.
 func (s timeReport) corrects(old timeReport) bool {
 	if !s.isKnown() || !old.isKnown() {
 		return s.isKnown()
 	}
-	// Only a new class list changes a known time, and it can't undo a later list.
+
+	// Only a new roster file can change a known time, and it can't override a more recent roster file.
 	overruled := old.fromRoster && s.originEntry < old.originEntry
 	return s.fromRoster && !s.stale && !overruled
 }
 
-// isTimeUsed reports whether a time is accounted for, so that it can't date another attempt.
+// isTimeUsed reports whether t was already matched to code or overridden, so that no other attempt can get it.
 func (s *Student) isTimeUsed(t time.Time) bool {
 	return slices.ContainsFunc(s.usedTimes, t.Equal) ||
 		slices.ContainsFunc(s.Attempts, func(a *Attempt) bool { return a.submitTime.at.Equal(t) })
 }
 
-// reportedTime returns the statement about a student that counts in a fact. number, if not "", chooses among accounts.
+// reportedTime returns the student's submission time according to the tables of one entry, or the zero value. If the
+// student has several LMS accounts, a nonempty number selects one of them.
 func (s *Student) reportedTime(entry int, number string) (best timeReport) {
 	var all []timeReport
 	for _, st := range s.times {
@@ -88,12 +93,15 @@ func (s *Student) reportedTime(entry int, number string) (best timeReport) {
 			all = append(all, st)
 		}
 	}
+
 	if number != "" && slices.ContainsFunc(all, func(st timeReport) bool { return st.number == number }) {
 		all = slices.DeleteFunc(all, func(st timeReport) bool { return st.number != number && st.number != "" })
 	}
+
 	anyFresh := slices.ContainsFunc(all, func(st timeReport) bool { return !st.stale })
 	for _, st := range all {
-		// Last week's table may be passed again next to this week's. Its time must not date the new code.
+		// Last week's table may be passed again together with this week's. Its time must not be applied to the new
+		// code.
 		aboutEarlierCode := st.stale && s.occurrences != nil && s.occurrences[0].entry <= st.originEntry
 		if !(anyFresh && aboutEarlierCode) && st.takesPrecedence(best) {
 			best = st
@@ -102,13 +110,16 @@ func (s *Student) reportedTime(entry int, number string) (best timeReport) {
 	return best
 }
 
-// assignTimes sets the claims of the offers. Tables have the time of an author's last submission.
+// assignTimes sets occurrence.reported from the files of each occurrence's own command. A table shows only the time of
+// an author's last submission, so only the author's last occurrence in a command gets that time.
 func (b *builder) assignTimes() {
 	type key struct {
 		fact   int
 		author *Student
 		group  *group
 	}
+
+	// Group the occurrences by command and submitter. Wrap them in temporary attempts, so that they can be sorted.
 	var keys []key
 	together := make(map[key][]*Attempt)
 	for _, o := range b.occurrences {
@@ -119,6 +130,7 @@ func (b *builder) assignTimes() {
 		if o.Failed || o.team() == nil {
 			continue
 		}
+
 		o.reported = b.timeInSource(o)
 		o.assignCommitTime()
 		if together[k] == nil {
@@ -126,9 +138,11 @@ func (b *builder) assignTimes() {
 		}
 		together[k] = append(together[k], &Attempt{occurrence: o, submitTime: o.reported})
 	}
+
 	for _, k := range keys {
 		all := sortBySubmission(together[k])
 		for i, a := range all {
+			// Look for a later submission from the same LMS account.
 			next := slices.IndexFunc(all[i+1:], func(x *Attempt) bool { return x.Number == a.Number || x.Number == "" || a.Number == "" })
 			if next < 0 {
 				a.assignTableTime()
@@ -137,6 +151,7 @@ func (b *builder) assignTimes() {
 					"%q has two submissions, %s and %s. Remove one, or use a CSV file that names the right one",
 					"%q 有两份提交：%s 和 %s。请删除一份，或用 CSV 文件指定其中一份", a.ID, a.Path, x.Path)
 			}
+
 			for _, s := range a.team() {
 				s.usedTimes = append(s.usedTimes, a.reported.at)
 			}
@@ -144,15 +159,17 @@ func (b *builder) assignTimes() {
 	}
 }
 
-// timeInSource returns the time that the file of an offer gives it.
+// timeInSource returns the submission time recorded in the file that o came from, or the zero value.
 func (b *builder) timeInSource(o *occurrence) timeReport {
 	st := b.newTimeReport(o.Submitted, o.Source, o.entry)
 	if !st.isKnown() {
 		return st
 	}
+
 	for _, t := range b.inputTables {
-		// A file with code and a table counts as a class list with paths. Downloads from Gradescope and
-		// Blackboard, and an imported batch.json, can have both too, but they only report times.
+		// A file that provides both code and a table is normally a roster file with a path column. Downloads from
+		// Gradescope and Blackboard, and an imported batch.json, can also provide both, but their times are not
+		// corrections.
 		sameFile := t.entry == o.entry && t.Source == o.Source
 		reports := o.System == lms.Gradescope || o.System == lms.Blackboard || isImported(b.log[o.entry])
 		if sameFile && !reports {
@@ -164,8 +181,8 @@ func (b *builder) timeInSource(o *occurrence) timeReport {
 	return st
 }
 
-// assignTableTime gives an offer the time of its author in the tables of its fact. A team has one time, so
-// the row of a member who submitted nothing will do.
+// assignTableTime gives o the time that the tables of the same command report for its author. If the author has no
+// time, it uses the time of a teammate who submitted no code in this command.
 func (o *occurrence) assignTableTime() {
 	var st timeReport
 	var members []*Student
@@ -177,6 +194,7 @@ func (o *occurrence) assignTableTime() {
 			}
 		}
 	}
+
 	if o.author != nil {
 		own := o.author.reportedTime(o.entry, o.Number)
 		st = cmp.Or(own, st)
@@ -187,6 +205,9 @@ func (o *occurrence) assignTableTime() {
 	if st.mayApplyTo(o) && (st.fromRoster || !o.reported.isKnown()) {
 		o.reported = st
 	}
+
+	// The teammates' times and any overridden LMS times describe this same submission. Mark them as used, so that they
+	// aren't matched to another attempt.
 	for _, s := range members {
 		for _, x := range s.times {
 			if overruled := !x.fromRoster && (o.reported.fromRoster || o.reported.fromDownload); x.entry == o.entry && (overruled || s != o.author) {
@@ -196,18 +217,21 @@ func (o *occurrence) assignTableTime() {
 	}
 }
 
-// resolveTimeConflicts takes a time away from code if other code of the same team has a better claim to it. That happens
-// if a download is passed with the table of another week.
+// resolveTimeConflicts handles different versions of a team's code that received the same submission time. That
+// happens if a download is passed with the table of another week. It clears the time of the versions that are less
+// likely to own it, but never a time from the download itself.
 func resolveTimeConflicts(versions []*codeVersion) {
 	type studentTime struct {
 		student *Student
 		unix    int64
 	}
+	// A claim is an occurrence that received a time, together with the version of the code that it belongs to.
 	type claim struct {
 		*codeVersion
 		*occurrence
 	}
-	var contested [][]claim
+
+	var contested [][]claim // each element lists the claims on one time by different code
 	claims := make(map[studentTime][]claim)
 	var keys []studentTime
 	for _, w := range versions {
@@ -224,12 +248,14 @@ func resolveTimeConflicts(versions []*codeVersion) {
 			}
 		}
 	}
+
 	for _, m := range keys {
 		if all := claims[m]; slices.ContainsFunc(all, func(c claim) bool { return c.Submission != all[0].Submission }) {
 			contested = append(contested, all)
 		}
 	}
-	// drop removes the claims that lose against a rival, and reports whether there were any.
+
+	// drop clears the time of each claim that loses against a rival, and reports whether it cleared any.
 	drop := func(loses func(c, rival claim) bool) (changed bool) {
 		for _, all := range contested {
 			for _, c := range all {
@@ -242,20 +268,23 @@ func resolveTimeConflicts(versions []*codeVersion) {
 		}
 		return changed
 	}
+
 	hasOtherTime := func(c claim) bool {
 		return slices.ContainsFunc(c.occurrences, func(o *occurrence) bool { return o.reported.isKnown() && !o.reported.at.Equal(c.reported.at) })
 	}
-	// Code that has another time loses to code that has only this one. Each loss can decide another contest.
+	// Code that also has another time loses to code that has only the contested time. Repeat until nothing changes,
+	// because clearing one time can decide another conflict.
 	for drop(func(c, rival claim) bool { return hasOtherTime(c) && !hasOtherTime(rival) }) {
 	}
+
 	drop(func(c, rival claim) bool {
-		// Among the rest of an author's code, the first claim wins.
+		// In the remaining conflicts between one author's versions, the version that received the time first keeps it.
 		first := slices.IndexFunc(c.occurrences, func(o *occurrence) bool { return o.reported.at.Equal(c.reported.at) })
 		return c.author == rival.author && first >= 0 && rival.entry < c.occurrences[first].entry
 	})
 }
 
-// unmatchedTimes returns the statements about a student that belong to no code so far, each time once.
+// unmatchedTimes returns the student's reported times that belong to no code so far, without duplicates.
 func (s *Student) unmatchedTimes() (all []timeReport) {
 	for _, st := range s.times {
 		overruled := !st.fromRoster && s.reportedTime(st.entry, st.number).fromRoster
@@ -266,19 +295,22 @@ func (s *Student) unmatchedTimes() (all []timeReport) {
 	return all
 }
 
-// matchRemainingTimes dates a student's attempts with the times that came in other commands.
+// matchRemainingTimes applies the student's unmatched times to attempts whose code came in other commands.
 func (b *builder) matchRemainingTimes(s *Student) {
 	unmatched := s.unmatchedTimes()
 	if unmatched == nil {
 		return
 	}
-	// candidates returns the attempts up to a fact that the student's row can be about.
+
+	// candidates returns the attempts up to an entry that the student's times can refer to. It excludes the attempts
+	// of teammates who have their own times.
 	candidates := func(entry int) []*Attempt {
 		return slices.DeleteFunc(slices.Clone(s.Attempts), func(a *Attempt) bool {
 			datedByMate := a.author != nil && a.author != s && a.author.times != nil
 			return a.firstEntry > entry || datedByMate
 		})
 	}
+
 	use := func(a *Attempt, st timeReport) {
 		for _, m := range a.Team {
 			m.usedTimes = append(m.usedTimes, st.at, a.submitTime.at)
@@ -288,7 +320,9 @@ func (b *builder) matchRemainingTimes(s *Student) {
 			a.submitTime, a.Apart = st, true
 		}
 	}
-	// Go through the facts in order, so that later files can't make an earlier match ambiguous.
+
+	// Match a time and an undated attempt if each fits only the other. Go through the entries in order, so that later
+	// files can't make an earlier match ambiguous.
 	for entry := range b.log {
 		undated := slices.DeleteFunc(candidates(entry), func(a *Attempt) bool { return a.submitTime.isKnown() })
 		for _, a := range undated {
@@ -298,7 +332,9 @@ func (b *builder) matchRemainingTimes(s *Student) {
 			}
 		}
 	}
-	for _, st := range unmatched { // a class list corrects the time of the only attempt
+
+	// If the student has only one attempt, a leftover time from a roster file is a correction of its time.
+	for _, st := range unmatched {
 		all := sortBySubmission(candidates(st.entry))
 		n := len(all)
 		hasTarget := n == 1 || correctsLastAttempt(b.log[st.entry], st, all)
@@ -308,7 +344,8 @@ func (b *builder) matchRemainingTimes(s *Student) {
 	}
 }
 
-// isFollowUp reports whether a time makes an attempt FollowedUp.
+// isFollowUp reports whether a's code came from a source without times, and st comes from a roster file in the very
+// next input.
 func (b *builder) isFollowUp(st timeReport, a *Attempt) bool {
 	if !st.fromRoster || st.stale || st.entry <= a.firstEntry || b.commands[st.entry].newCode || b.log[st.entry].DownloadWithdrawn {
 		return false
@@ -319,18 +356,19 @@ func (b *builder) isFollowUp(st timeReport, a *Attempt) bool {
 	return hasNoTable && !inputBetween
 }
 
-// isAboutMissingCode reports whether a time is later than that of an attempt, and came with a download that lacks
-// the code for it. Then it belongs to another submission, and corrects nothing.
+// isAboutMissingCode reports whether the unmatched time st is later than a's time, and came with a new or withdrawn
+// download. It then describes a newer submission whose code is missing, and must not correct a.
 func (b *builder) isAboutMissingCode(st timeReport, a *Attempt) bool {
 	withDownload := b.commands[st.entry].newCode || b.log[st.entry].DownloadWithdrawn
 	return withDownload && a.submitTime.isKnown() && st.at.After(a.submitTime.at)
 }
 
-// timeFits reports whether a time keeps an attempt in its place among the others of its author.
+// timeFits reports whether st can be the time of a. The time must agree with the known order of the author's attempts.
 func (s *Student) timeFits(a *Attempt, st timeReport) bool {
 	if !st.mayApplyTo(a.occurrence) || (a.author == s && st.isForOtherAssignment(a.occurrence)) {
 		return false
 	}
+
 	return !slices.ContainsFunc(s.Attempts, func(x *Attempt) bool {
 		place := cmp.Or(compareAttempts(a, x), cmp.Compare(a.firstEntry, x.firstEntry))
 		ordered := x.author == a.author && x.submitTime.isKnown() && place != 0
@@ -338,22 +376,23 @@ func (s *Student) timeFits(a *Attempt, st timeReport) bool {
 	})
 }
 
-// markUnmatchedTimes marks the times that are left over. The attempts are in order.
+// markUnmatchedTimes records an assumption for the times that fit no attempt. s.Attempts must be sorted.
 func (b *builder) markUnmatchedTimes(s *Student) {
 	for _, st := range s.unmatchedTimes() {
-		// The next export may have the same name, and a confirmation must not cover its time.
 		n, about := len(s.Attempts), filepath.Base(st.source)+", "+st.at.Format("2006-01-02 15:04")
 		switch {
-		case n > 0 && s.Attempts[n-1].Failed:
+		case n > 0 && s.Attempts[n-1].Failed: // the unreadable file is reported instead
 		case !st.fromRoster && s.allAttemptsBefore(st.at):
 			s.assume(Outdated, about)
-		case st.fromRoster || st.entry == b.lastInput: // a worksheet may know of an attempt that was never downloaded
+		case st.fromRoster || st.entry == b.lastInput:
+			// Earlier grade books are exempt, because they may show an attempt that was never downloaded.
 			s.assume(StrayTime, about+s.formatTeamWithoutCode(st.entry))
 		}
 	}
 }
 
-// formatTeamWithoutCode names the student's team at the time of a fact and its list, if it has no attempt.
+// formatTeamWithoutCode returns a suffix such as "; teams.csv: Team 3" if the student's team as of entry comes from a
+// roster file and has no attempt. Otherwise it returns "".
 func (s *Student) formatTeamWithoutCode(entry int) string {
 	g := s.groupAt(entry)
 	if g == nil || !g.isTeam || g.rosterFile == nil || slices.ContainsFunc(s.Attempts, func(a *Attempt) bool { return a.group == g }) {
@@ -371,18 +410,20 @@ func (s *Student) allAttemptsBefore(t time.Time) bool {
 	return last.isKnown() && t.After(last.at)
 }
 
-// Redated names an attempt whose code had an earlier time, or returns "". Either two tables disagree about
-// one upload to Canvas, or only a table says that the last attempt was submitted again.
+// Redated describes an attempt that got a later time although its code didn't change, or returns "". Either two tables
+// disagree about one upload to Canvas, or a table is the only evidence that the last attempt was submitted again.
 func (s *Student) Redated() string {
 	for _, a := range slices.Backward(s.Attempts) {
 		if a.submitTime.earlierSource != "" {
 			return a.Label + ", " + filepath.Base(a.submitTime.earlierSource) + " → " + filepath.Base(a.submitTime.source)
 		}
 	}
+
 	n := len(s.Attempts)
 	if n < 2 {
 		return ""
 	}
+
 	last := s.Attempts[n-1]
 	before := s.Attempts[n-2]
 	datedByTable := last.submitTime.isKnown() && !last.submitTime.fromDownload && !last.submitTime.fromCourse

@@ -34,6 +34,7 @@ func FunctionsOf(files []submission.SourceFile) []Function {
 		if err != nil {
 			continue
 		}
+
 		for _, d := range file.Decls {
 			fn, ok := d.(*ast.FuncDecl)
 			if !ok || fn.Body == nil {
@@ -49,7 +50,8 @@ func FunctionsOf(files []submission.SourceFile) []Function {
 	return list
 }
 
-// writeShape writes the syntax below a node and returns the number of nodes.
+// writeShape writes the node types and operators of a syntax tree to w, and returns the number of nodes. It skips
+// logging statements.
 func writeShape(w io.Writer, root ast.Node) (nodes int) {
 	ast.Inspect(root, func(n ast.Node) bool {
 		if s, ok := n.(*ast.ExprStmt); ok && isLog(s) {
@@ -59,6 +61,7 @@ func writeShape(w io.Writer, root ast.Node) (nodes int) {
 			io.WriteString(w, ")")
 			return true
 		}
+
 		nodes++
 		fmt.Fprintf(w, "(%T", n)
 		switch n := n.(type) {
@@ -76,7 +79,7 @@ func writeShape(w io.Writer, root ast.Node) (nodes int) {
 	return nodes
 }
 
-// isLog reports whether a statement calls a function with a literal text, as logging does.
+// isLog reports whether a statement looks like logging: a call with a string literal as an argument.
 func isLog(s *ast.ExprStmt) bool {
 	call, ok := s.X.(*ast.CallExpr)
 	if !ok {

@@ -1,5 +1,14 @@
-// Package similar finds programs with a common origin, by their structure and their behavior. It must not
-// know who was allowed to work together.
+// Package similar finds submissions that were probably copied from a common origin. It doesn't know about teams, so
+// the caller passes only one submission per team to [Find].
+//
+// Programs are compared in two ways:
+//
+//   - By structure. Each function is reduced to its shape, a hash of its syntax tree. Names, comments and the order of
+//     functions are ignored, because people who copy change these first. Functions below 40 syntax nodes are skipped,
+//     because everyone writes them alike.
+//   - By behavior. The simulation is deterministic, so copies send their messages at the same times when given the
+//     same test and seed. Each run has a hash of this behavior. Its times are rounded to milliseconds, because an
+//     added print statement takes some virtual nanoseconds.
 package similar
 
 import (
@@ -15,18 +24,18 @@ import (
 // Similar is a group of students whose programs are too similar to be independent.
 type Similar struct {
 	Students []string `json:"students"`
-	// Pairs are enough pairs to connect all students, the most similar ones first.
+	// Pairs lists just enough pairs to connect all students of the group, the most similar first.
 	Pairs []SimilarPair `json:"pairs"`
 }
 
-// SimilarPair says what the programs of two students have in common.
+// SimilarPair describes the similarities between the programs of two students.
 type SimilarPair struct {
 	Students [2]string `json:"students"`
-	// Code is the size of the functions with the same shape, and CodeOf that of the smaller
-	// program.
+	// Code is the total size of the functions that have the same shape in both programs. CodeOf is the size of the
+	// smaller program. Both count syntax nodes.
 	Code   int `json:"code"`
 	CodeOf int `json:"codeOf"`
-	// Functions are those with the same shape.
+	// Functions lists the pairs of functions with the same shape, the largest first.
 	Functions [][2]Function `json:"functions"`
 	// Runs is the number of runs in which both programs behaved the same, and RunsOf the number
 	// of runs that were compared.
@@ -34,37 +43,40 @@ type SimilarPair struct {
 	RunsOf int `json:"runsOf"`
 }
 
-// These limits were chosen with public solutions, see docs/measurements.md.
+// A pair is reported if it reaches both minCode and minShare, or if it reaches minRuns. The thresholds were calibrated
+// on public solutions (see docs/measurements.md).
 const (
-	minFunction = 40   // smaller functions look the same in everyone's code
-	minCode     = 400  // size of the functions with the same shape
-	minShare    = 0.25 // their share of the smaller program
+	minFunction = 40   // syntax nodes; smaller functions look the same in everyone's code
+	minCode     = 400  // syntax nodes in the matching functions
+	minShare    = 0.25 // the matching functions as a fraction of the smaller program
 	minRuns     = 5    // runs with the same behavior
-	minMessages = 100  // in a run; a shorter one says little
+	minMessages = 100  // runs with fewer RPCs are too short to compare
 )
 
-// program is what is compared of a student's program.
+// A program holds the features of a submission that are compared.
 type program struct {
 	student   string
-	functions []*Function       // without the given ones
-	size      int               // the sum of their sizes
-	shape     string            // of all functions, in any order
-	runs      map[string]string // behavior by test and seed
+	functions []*Function       // excludes the code that all students were given
+	size      int               // the total number of syntax nodes in functions
+	shape     string            // the shapes of all functions, sorted and joined
+	runs      map[string]string // the behavior hash of each run, by test and seed
 }
 
-// Work is what a student submitted.
+// Work is one student's submission, as input to Find.
 type Work struct {
 	Student   string
 	Functions []Function
 	Result    *grader.Result // nil if the code didn't run
 }
 
-// Find finds the groups. Functions in given, the code that everyone got, don't count.
+// Find returns the groups of students with similar programs. It ignores the functions in given, which all students
+// received with the assignment.
 func Find(all []Work, given []Function) []Similar {
 	programs := make([]*program, len(all))
 	for i, w := range all {
 		programs[i] = newProgram(w, given)
 	}
+
 	var pairs []SimilarPair
 	for _, c := range findCandidates(programs) {
 		if p := programs[c[0]].compare(programs[c[1]]); p.isSuspicious() {
@@ -73,7 +85,7 @@ func Find(all []Work, given []Function) []Similar {
 	}
 	slices.SortStableFunc(pairs, func(a, b SimilarPair) int { return cmp.Compare(b.similarity(), a.similarity()) })
 
-	// A pair joins two groups, or it says nothing new.
+	// Keep only the pairs that connect two separate groups, as in Kruskal's spanning tree algorithm.
 	parent := make(map[string]string)
 	root := func(student string) string {
 		for parent[student] != "" {
@@ -89,6 +101,7 @@ func Find(all []Work, given []Function) []Similar {
 		}
 		return a == b
 	})
+
 	groups := []Similar{}
 	for _, p := range pairs {
 		i := slices.IndexFunc(groups, func(g Similar) bool { return root(g.Students[0]) == root(p.Students[0]) })
@@ -101,6 +114,7 @@ func Find(all []Work, given []Function) []Similar {
 		g.Pairs = append(g.Pairs, p)
 		g.Students = append(g.Students, p.Students[:]...)
 	}
+
 	for i := range groups {
 		slices.Sort(groups[i].Students)
 		groups[i].Students = slices.Compact(groups[i].Students)
@@ -120,6 +134,7 @@ func newProgram(w Work, given []Function) *program {
 	}
 	slices.Sort(shapes)
 	p.shape = strings.Join(shapes, " ")
+
 	if w.Result != nil {
 		for _, part := range w.Result.Parts {
 			for _, t := range part.Tests {
@@ -134,9 +149,11 @@ func newProgram(w Work, given []Function) *program {
 	return p
 }
 
-// findCandidates returns the pairs of programs that have anything in common. If several programs have
-// the same functions, one of them stands for all, so that a class of copies gives few pairs.
+// findCandidates returns the index pairs of the programs that share a function shape or the behavior of a run.
+// Programs with identical functions are represented by the first of them, so that many copies don't produce a
+// quadratic number of pairs.
 func findCandidates(programs []*program) [][2]int {
+	// A feature is the shape of a whole program, the shape of a function, or the behavior of a run.
 	byFeature := make(map[string][]int)
 	for i, p := range programs {
 		features := map[string]bool{p.shape: true}
@@ -150,11 +167,13 @@ func findCandidates(programs []*program) [][2]int {
 			byFeature[feature] = append(byFeature[feature], i)
 		}
 	}
+
 	seen := make(map[[2]int]bool)
 	for feature, list := range byFeature {
 		if feature == "" {
-			continue // no functions
+			continue // the shape of a program without functions
 		}
+
 		represented := make(map[string]bool)
 		var representatives []int
 		for _, i := range list {
@@ -171,6 +190,7 @@ func findCandidates(programs []*program) [][2]int {
 			}
 		}
 	}
+
 	pairs := make([][2]int, 0, len(seen))
 	for p := range seen {
 		if p[0] != p[1] {
@@ -181,10 +201,11 @@ func findCandidates(programs []*program) [][2]int {
 	return pairs
 }
 
-// compare compares two programs, except for the list of functions.
+// compare returns the similarities of p and q. It leaves SimilarPair.Functions empty.
 func (p *program) compare(q *program) SimilarPair {
 	pair := SimilarPair{Students: [2]string{p.student, q.student}, CodeOf: min(p.size, q.size)}
-	left := make(map[string]int)
+
+	left := make(map[string]int) // the number of p's unmatched functions, by shape
 	for _, f := range p.functions {
 		left[f.Shape]++
 	}
@@ -194,6 +215,7 @@ func (p *program) compare(q *program) SimilarPair {
 			pair.Code += f.Size
 		}
 	}
+
 	for run, behavior := range p.runs {
 		if other, ok := q.runs[run]; ok {
 			pair.RunsOf++
@@ -213,6 +235,7 @@ func commonFunctions(programs []*program, students [2]string) [][2]Function {
 			two[i] = slices.Clone(p.functions)
 		}
 	}
+
 	list := make([][2]Function, 0, min(len(two[0]), len(two[1])))
 	for _, f := range two[0] {
 		if i := slices.IndexFunc(two[1], func(g *Function) bool { return f.Shape == g.Shape }); i >= 0 {
@@ -229,18 +252,19 @@ func (p *SimilarPair) isSuspicious() bool {
 	return sameCode || p.Runs >= minRuns
 }
 
-// similarity returns how similar the programs are, to sort pairs.
+// similarity returns a score from 0 to 1 for sorting pairs.
 func (p *SimilarPair) similarity() float64 {
 	return max(float64(p.Code)/float64(max(p.CodeOf, 1)), float64(p.Runs)/float64(max(p.RunsOf, 1)))
 }
 
-// Evidence says what the two programs have in common.
+// Evidence returns a one-line summary of the similarities, for the instructor.
 func (p *SimilarPair) Evidence() i18n.Text {
 	separator := ", "
 	if strings.Contains(p.Students[0]+p.Students[1], ",") {
 		separator = "; "
 	}
 	text := i18n.Verbatim(p.Students[0] + separator + p.Students[1] + ": ")
+
 	if p.Code > 0 {
 		text = text.Add(i18n.Sprintf("%d functions with the same structure (%d%% of the code)",
 			"%d 个函数结构相同（占代码的 %d%%）", len(p.Functions), p.Code*100/max(p.CodeOf, 1)))
@@ -248,6 +272,7 @@ func (p *SimilarPair) Evidence() i18n.Text {
 		text = text.Add(i18n.Sprintf(", such as %s in %s:%d and %s in %s:%d", "，例如 %s（%s:%d）和 %s（%s:%d）",
 			f[0].Name, f[0].File, f[0].Line, f[1].Name, f[1].File, f[1].Line))
 	}
+
 	if p.Runs > 0 {
 		if p.Code > 0 {
 			text = text.Add(i18n.New("; ", "；"))

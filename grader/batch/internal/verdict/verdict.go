@@ -1,4 +1,5 @@
-// Package verdict names the outcomes of grading a submission. It knows nothing else.
+// Package verdict defines the possible outcomes of grading a submission, for package batch and the packages that it
+// imports.
 package verdict
 
 import "github.com/raftlab/raftlab/grader/i18n"
@@ -7,7 +8,7 @@ import "github.com/raftlab/raftlab/grader/i18n"
 type Verdict string
 
 const (
-	Graded     Verdict = "graded"           // the record has a Result
+	Graded     Verdict = "graded"           // the tests ran, whether or not they passed
 	Nothing    Verdict = "nothing to grade" // no folder or archive, or no Go code in it
 	Unreadable Verdict = "unreadable"       // a damaged archive, or one with forbidden names
 	TooBig     Verdict = "too big"          // more files or bytes than a submission may have
@@ -17,8 +18,8 @@ const (
 	TooSlow    Verdict = "too slow"         // the grading took too long
 	OutOfSpace Verdict = "out of memory"    // the grading needed too much memory
 	Crashed    Verdict = "crashed"          // the grading process died more than once
-	// Ungraded means that the grader or the machine failed, or that the layout is unknown. The
-	// next batch tries again, and no points are lost.
+	// Ungraded means that the grader or the machine failed, or that it is unclear which code in the submission to
+	// grade. The next batch tries again, and the student loses no points.
 	Ungraded Verdict = "not graded"
 )
 
