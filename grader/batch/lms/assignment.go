@@ -98,7 +98,7 @@ func (g *GradeBook) findGradeColumn(t *table.Table, assignment string, titles []
 				return i, nil
 			}
 		}
-		return 0, &ColumnError{assignment, list}
+		return 0, &ColumnError{Wanted: assignment, Assignments: list}
 	}
 
 	for _, title := range titles {

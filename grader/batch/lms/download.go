@@ -184,7 +184,7 @@ func readFolder(fsys fs.FS, dir, name string) (*Download, error) {
 		case e.Name() == gradescopeFile && meta != nil: // already read
 		case people != nil:
 			for _, s := range people {
-				s.Files = []File{{p, ".", true}}
+				s.Files = []File{{Path: p, Name: ".", dir: true}}
 				d.Submissions = append(d.Submissions, s)
 			}
 		default:
@@ -226,11 +226,11 @@ func (d *Download) add(fsys fs.FS, p string, dir bool, folder string, notCanvas 
 	if m := moodleEntry.FindStringSubmatch(name); m != nil {
 		s := d.findOrAdd(Submission{System: Moodle, ID: m[1], Name: m[1], Number: m[2]})
 		if !dir {
-			s.Files = append(s.Files, File{p, cmp.Or(m[3], name), false})
+			s.Files = append(s.Files, File{Path: p, Name: cmp.Or(m[3], name)})
 			return
 		}
 		for _, in := range visibleEntries(fsys, p) {
-			s.Files = append(s.Files, File{path.Join(p, in.Name()), in.Name(), in.IsDir()})
+			s.Files = append(s.Files, File{Path: path.Join(p, in.Name()), Name: in.Name(), dir: in.IsDir()})
 		}
 		return
 	}
@@ -240,21 +240,22 @@ func (d *Download) add(fsys fs.FS, p string, dir bool, folder string, notCanvas 
 		if user == "" || !strings.HasSuffix(m[1], "_"+user) {
 			// Without a matching receipt, take the user name from after the last underscore. This truncates a user
 			// name that contains underscores, but the assignment's name may contain them too.
-			fullName, user = "", m[1][strings.LastIndex(m[1], "_")+1:]
+			fullName = ""
+			user = m[1][strings.LastIndex(m[1], "_")+1:]
 		}
 		s := d.findOrAdd(Submission{System: Blackboard, ID: user, Name: fullName, Number: user, attempt: m[2]})
 		if at, err := time.Parse("2006-01-02-15-04-05", m[2]); err == nil {
 			s.LocalTime = at.Format(table.Local)
 		}
 		if m[3] != "" {
-			s.Files = append(s.Files, File{p, m[3], false})
+			s.Files = append(s.Files, File{Path: p, Name: m[3]})
 		}
 		return
 	}
 
 	if m := canvasAnon.FindStringSubmatch(name); m != nil {
 		s := d.findOrAdd(Submission{System: Canvas, ID: "anon_" + m[2], Late: m[1] != ""})
-		s.Files = append(s.Files, File{p, m[4], dir})
+		s.Files = append(s.Files, File{Path: p, Name: m[4], dir: dir})
 		return
 	}
 
@@ -262,16 +263,17 @@ func (d *Download) add(fsys fs.FS, p string, dir bool, folder string, notCanvas 
 	switch {
 	case fromCanvas && !notCanvas[n.numbers()] && !(dir && clonesFolder.MatchString(name)):
 		s := d.findOrAdd(Submission{System: Canvas, ID: n.student, Number: n.userID, Late: n.late})
-		s.Files = append(s.Files, File{p, n.original, dir})
+		s.Files = append(s.Files, File{Path: p, Name: n.original, dir: dir})
 	case dir && exists(fsys, path.Join(p, ".git")):
 		if m := clonesFolder.FindStringSubmatch(folder); m != nil {
 			name = strings.TrimPrefix(name, m[1]+"-")
 		}
-		d.findOrAdd(Submission{System: Classroom, ID: name, Number: name}).Files = []File{{p, ".", true}}
+		s := d.findOrAdd(Submission{System: Classroom, ID: name, Number: name})
+		s.Files = []File{{Path: p, Name: ".", dir: true}}
 	case dir:
-		d.Submissions = append(d.Submissions, &Submission{ID: name, Files: []File{{p, ".", true}}})
+		d.Submissions = append(d.Submissions, &Submission{ID: name, Files: []File{{Path: p, Name: ".", dir: true}}})
 	case isArchive(name):
-		d.Submissions = append(d.Submissions, &Submission{ID: stem(name), Files: []File{{p, name, false}}})
+		d.Submissions = append(d.Submissions, &Submission{ID: stem(name), Files: []File{{Path: p, Name: name}}})
 	default:
 		d.Unused = append(d.Unused, Unused{p, reasonNoStudent})
 	}

@@ -62,7 +62,10 @@ func (f *FeedbackWriter) Add(name, number string, submitted []File, text, page [
 	}
 	// For Canvas, the feedback must have the same name as one of the student's files in the download. The student then
 	// sees it under the original file name, so the feedback for lab.zip must be a zip too.
-	fileName := path.Base(slices.MinFunc(submitted, func(a, b File) int { return cmp.Compare(feedbackRank(a.Name), feedbackRank(b.Name)) }).Path)
+	best := slices.MinFunc(submitted, func(a, b File) int {
+		return cmp.Compare(feedbackRank(a.Name), feedbackRank(b.Name))
+	})
+	fileName := path.Base(best.Path)
 	if f.written[fileName] { // the members of a group share one file
 		return nil
 	}

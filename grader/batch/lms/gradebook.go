@@ -134,7 +134,8 @@ func readPerson(system System, t *table.Table, r table.Row) *Person {
 	p := &Person{row: r, Email: value("email"), Group: moodleGroup(value("group")), Submitted: value("submitted")}
 	switch system {
 	case Canvas:
-		p.Name, p.Number = get("name"), table.ID(get("id"))
+		p.Name = get("name")
+		p.Number = table.ID(get("id"))
 		if p.Name == "" && get("last")+get("first") != "" {
 			p.Name = strings.TrimPrefix(get("last")+", "+get("first"), ", ")
 		}
@@ -147,7 +148,9 @@ func readPerson(system System, t *table.Table, r table.Row) *Person {
 			return nil
 		}
 	case Moodle:
-		p.Name, p.Number = get("name"), lastNumber.FindString(table.ID(get("id")))
+		p.Name = get("name")
+		// The identifier has the form "Participant 812345", in any language.
+		p.Number = lastNumber.FindString(table.ID(get("id")))
 		p.ID = cmp.Or(p.Name, get("id")) // anonymous grading hides the name
 		p.Names = []string{value("number"), value("login")}
 		if i := columnIndex(t, statusColumn); i >= 0 {
@@ -164,7 +167,8 @@ func readPerson(system System, t *table.Table, r table.Row) *Person {
 			return nil
 		}
 	case Classroom:
-		p.Name, p.Number = cmp.Or(value("name"), get("id")), value("login")
+		p.Name = cmp.Or(value("name"), get("id"))
+		p.Number = value("login")
 		// The login is empty until the student accepts the assignment.
 		p.ID = cmp.Or(p.Number, get("id"), get("login"))
 		p.Names = []string{get("id")}

@@ -70,8 +70,8 @@ var ClassList = &table.Kind{
 		{Key: "path", Names: []string{"path"}},
 		{Key: "commit", Names: []string{"commit", "submission_tag"}},
 		{Key: "folder", Names: []string{"folder"}},
-		{Key: "submitted", Names: []string{"submitted", "submission time", "submission_timestamp", "datetime", "submitted_at", "提交时间"},
-			Times: true},
+		{Key: "submitted", Names: []string{"submitted", "submission time", "submission_timestamp", "datetime",
+			"submitted_at", "提交时间"}, Times: true},
 		{Key: "extension", Names: []string{"extended until", "延期至"}, Times: true},
 	},
 }

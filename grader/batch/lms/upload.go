@@ -122,13 +122,15 @@ func (g *GradeBook) Upload(assignment string, titles []string, grades []*Grade, 
 	}
 	if g.System == Canvas && u.Max > 0 && !g.generated {
 		row := make([]string, len(t.Header))
-		row[max(t.Column("name"), t.Column("last"))], row[col] = "Points Possible", formatNumber(u.Max)
+		row[max(t.Column("name"), t.Column("last"))] = "Points Possible"
+		row[col] = formatNumber(u.Max)
 		out = append(out, g.uploadRow(t, col, row))
 	}
 
 	for i, p := range g.People() {
 		cells := slices.Clone(p.row.Cells)
-		if _, ok := parsePoints(t, cells[col]); ok && strings.Count(cells[col], ",") == 1 && !strings.Contains(cells[col], ".") {
+		_, isNumber := parsePoints(t, cells[col])
+		if isNumber && strings.Count(cells[col], ",") == 1 && !strings.Contains(cells[col], ".") {
 			cells[col] = strings.Replace(cells[col], ",", ".", 1) // Moodle reads a decimal comma only in some languages
 		}
 
@@ -221,11 +223,13 @@ func (g *GradeBook) uploadRow(t *table.Table, col int, cells []string) []string 
 	if _, ok := table.Number(grade); !ok { // a negative number must not be escaped as a formula
 		grade = table.Safe(grade)
 	}
+
+	lacksSISColumn := t.Column("sis") < 0 || t.Column("login") < 0
 	for _, c := range t.Kind.Columns {
 		switch i := t.Column(c.Key); {
 		case i == col:
 			out = append(out, grade)
-		case slices.Contains([]string{"sis", "integration", "root"}, c.Key) && (t.Column("sis") < 0 || t.Column("login") < 0):
+		case slices.Contains([]string{"sis", "integration", "root"}, c.Key) && lacksSISColumn:
 			// Canvas reads these columns only if both "SIS User ID" and "SIS Login ID" are present.
 		case i >= 0 && c.Key == "comments":
 			out = append(out, cells[i])
@@ -264,7 +268,9 @@ func (g *GradeBook) readMaxPoints(t *table.Table, col int) (float64, error) {
 			if readPerson(g.System, t, r) != nil {
 				break
 			}
-			if c := table.Clean(r.Cells[col]); strings.ContainsAny(norm.NFKC.String(c), "0123456789") || table.Fold(r.Cells[max(t.Column("name"), t.Column("last"))]) == "pointspossible" {
+			c := table.Clean(r.Cells[col])
+			hasDigit := strings.ContainsAny(norm.NFKC.String(c), "0123456789")
+			if hasDigit || table.Fold(r.Cells[max(t.Column("name"), t.Column("last"))]) == "pointspossible" {
 				cells = append(cells, c)
 			}
 		}

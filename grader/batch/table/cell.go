@@ -102,19 +102,26 @@ var dateT = regexp.MustCompile(`(\d)T(\d)`)
 // string in the layout Local, because only the caller knows the zone. An ambiguous date such as 1/2/2026 is an error.
 func Time(s string) (t time.Time, local string, err error) {
 	text := Clean(norm.NFKC.String(s))
-	for _, layout := range []string{time.RFC3339, "2006-01-02T15:04Z07:00", "2006-01-02 15:04:05Z07:00", "2006-01-02 15:04:05 -0700",
-		"2006-01-02 15:04:05 Z07:00", "2006-01-02 15:04:05 UTC", "2006-01-02T15:04:05-0700", "2006-01-02T15:04-0700", "2006-01-02 15:04 -0700", "2006-01-02 15:04Z07:00"} {
+	for _, layout := range []string{
+		time.RFC3339, "2006-01-02T15:04Z07:00", "2006-01-02 15:04:05Z07:00", "2006-01-02 15:04:05 -0700",
+		"2006-01-02 15:04:05 Z07:00", "2006-01-02 15:04:05 UTC", "2006-01-02T15:04:05-0700",
+		"2006-01-02T15:04-0700", "2006-01-02 15:04 -0700", "2006-01-02 15:04Z07:00",
+	} {
 		if t, err := time.Parse(layout, text); err == nil {
 			return t, "", nil
 		}
 	}
 
 	// The time has no zone. Remove weekdays and convert Chinese notation, and then try all local layouts.
-	text = strings.NewReplacer("上午", "AM ", "下午", "PM ", "年", "-", "月", "-", "日", " ", ",", " ").Replace(weekday.ReplaceAllString(text, ""))
+	text = weekday.ReplaceAllString(text, "")
+	text = strings.NewReplacer("上午", "AM ", "下午", "PM ", "年", "-", "月", "-", "日", " ", ",", " ").Replace(text)
 	text = strings.ToUpper(Clean(dateT.ReplaceAllString(text, "$1 $2")))
 
 	var found []time.Time
-	for _, date := range []string{"2 January 2006", "January 2 2006", "2 Jan 2006", "Jan 2 2006", "2006-1-2", "2006/1/2", "2.1.2006", "2/1/2006", "1/2/2006"} {
+	for _, date := range []string{
+		"2 January 2006", "January 2 2006", "2 Jan 2006", "Jan 2 2006",
+		"2006-1-2", "2006/1/2", "2.1.2006", "2/1/2006", "1/2/2006",
+	} {
 		for _, clock := range []string{"15:04", "15:04:05", "3:04 PM", "3:04:05 PM", "3:04PM", "PM 3:04"} {
 			if t, err := time.Parse(date+" "+clock, text); err == nil && (len(found) == 0 || !found[0].Equal(t)) {
 				found = append(found, t)

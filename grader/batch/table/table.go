@@ -264,7 +264,8 @@ func (t *Table) readRows(rows []Row) error {
 // isBlank reports whether a row contains no letters or digits, ignoring failed lookups such as #N/A. A row of dashes
 // below the header is blank, for example.
 func (r Row) isBlank() bool {
-	return !slices.ContainsFunc(r.Cells, func(c string) bool { return Fold(c) != "" && !slices.Contains(failedLookups, c) })
+	hasText := func(c string) bool { return Fold(c) != "" && !slices.Contains(failedLookups, c) }
+	return !slices.ContainsFunc(r.Cells, hasText)
 }
 
 var totalTitles = []string{"total", "totals", "grandtotal", "sum", "average", "mean", "count", "summe", "gesamt",

@@ -26,7 +26,8 @@ func Text(b []byte) (text, codePage string, err error) {
 		return "", "", i18n.Errorf(
 			"this is a spreadsheet, not a text file. Save it as \"CSV UTF-8\"",
 			"这是电子表格，不是文本文件。请另存为“CSV UTF-8”")
-	case bytes.HasPrefix(b, []byte("\xff\xfe")), bytes.HasPrefix(b, []byte("\xfe\xff")), bytes.Count(b[:min(len(b), 200)], []byte{0}) > min(len(b), 200)/4:
+	case bytes.HasPrefix(b, []byte("\xff\xfe")), bytes.HasPrefix(b, []byte("\xfe\xff")),
+		bytes.Count(b[:min(len(b), 200)], []byte{0}) > min(len(b), 200)/4:
 		// A byte order mark or many zero bytes indicate UTF-16.
 		order := utf.LittleEndian
 		if len(b) > 1 && b[0] == 0 { // without a byte order mark, this is the high byte of an ASCII character

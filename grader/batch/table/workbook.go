@@ -55,7 +55,8 @@ func readWorkbook(b []byte, kinds []*Kind) (*Table, error) {
 			return nil, i18n.Errorf("the sheets %q and %q both list students. Hide one, or save each as a file",
 				"工作表 %q 和 %q 都列有学生。请隐藏其中一个，或分别另存为文件", foundIn, name)
 		default:
-			found, foundIn = t, name
+			found = t
+			foundIn = name
 		}
 	}
 

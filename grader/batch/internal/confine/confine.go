@@ -53,7 +53,8 @@ func Died(err error, timeout bool, state *os.ProcessState, stderr string, lim Li
 		return verdict.OutOfSpace, i18n.Sprintf(
 			"grading used more than %d MiB of memory, the limit",
 			"评分占用的内存超过 %d MiB 的上限", lim.Memory>>20)
-	case strings.HasPrefix(stderr, "panic: ") || strings.HasPrefix(stderr, "fatal error: ") || strings.Contains(stderr, "\ngoroutine "):
+	case strings.HasPrefix(stderr, "panic: ") || strings.HasPrefix(stderr, "fatal error: ") ||
+		strings.Contains(stderr, "\ngoroutine "):
 		first, _, _ := strings.Cut(stderr, "\n")
 		return verdict.Crashed, i18n.Sprintf("the grading process crashed: %s", "评分进程崩溃：%s", first)
 	case signalled(state):
@@ -72,8 +73,10 @@ func Died(err error, timeout bool, state *os.ProcessState, stderr string, lim Li
 func Environment(tmp string, lim Limits) []string {
 	env := []string{"TMPDIR=" + tmp, "TMP=" + tmp, "TEMP=" + tmp, "GOMAXPROCS=1", "GOTRACEBACK=single",
 		fmt.Sprintf("GOMEMLIMIT=%d", lim.Memory*3/4)}
-	for _, name := range []string{"PATH", "HOME", "GOROOT", "GOTOOLCHAIN", "GOCACHE", "GOPATH", "GOMODCACHE", "XDG_CACHE_HOME",
-		"LocalAppData", "USERPROFILE", "SystemRoot", "windir", "ComSpec", "PATHEXT"} {
+	for _, name := range []string{
+		"PATH", "HOME", "GOROOT", "GOTOOLCHAIN", "GOCACHE", "GOPATH", "GOMODCACHE", "XDG_CACHE_HOME",
+		"LocalAppData", "USERPROFILE", "SystemRoot", "windir", "ComSpec", "PATHEXT",
+	} {
 		if v, ok := os.LookupEnv(name); ok {
 			env = append(env, name+"="+v)
 		}

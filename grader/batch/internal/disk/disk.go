@@ -42,7 +42,9 @@ func Create(name string, write func(io.Writer) error) error {
 	if err == nil {
 		err = f.Sync() // the contents must reach the disk before the rename does
 	}
-	if err = errors.Join(err, f.Close()); err == nil {
+	err = errors.Join(err, f.Close())
+
+	if err == nil {
 		err = os.Rename(tmp, name)
 	}
 	if err != nil {

@@ -98,7 +98,8 @@ func LastChange(ctx context.Context, repo, commit, sub string) time.Time {
 		return time.Time{}
 	}
 
-	list, err := startGit(ctx, dir, "rev-list", "-1", "--first-parent", "--timestamp", commit, "--", ":(top)"+path.Join(sub, "*.go"))
+	goFiles := ":(top)" + path.Join(sub, "*.go")
+	list, err := startGit(ctx, dir, "rev-list", "-1", "--first-parent", "--timestamp", commit, "--", goFiles)
 	if err != nil {
 		return time.Time{}
 	}
@@ -129,4 +130,6 @@ func SameCode(a, b *Files) bool {
 
 // documentExtensions lists the extensions of reports, logs and scripts. Such files never cause a submission to be
 // refused.
-var documentExtensions = []string{"", ".md", ".txt", ".pdf", ".docx", ".html", ".png", ".jpg", ".log", ".out", ".json", ".sh", ".py"}
+var documentExtensions = []string{
+	"", ".md", ".txt", ".pdf", ".docx", ".html", ".png", ".jpg", ".log", ".out", ".json", ".sh", ".py",
+}

@@ -121,7 +121,8 @@ type gitCommand struct {
 // startGit starts a git command on the untrusted repository dir, without the user's or the system's Git configuration.
 // The caller must call stop.
 func startGit(ctx context.Context, dir string, args ...string) (*gitCommand, error) {
-	g := &gitCommand{cmd: exec.CommandContext(ctx, "git", append([]string{"-c", "core.fsmonitor=false", "-c", "safe.directory=" + dir, "--git-dir=" + dir}, args...)...)}
+	options := []string{"-c", "core.fsmonitor=false", "-c", "safe.directory=" + dir, "--git-dir=" + dir}
+	g := &gitCommand{cmd: exec.CommandContext(ctx, "git", append(options, args...)...)}
 
 	g.cmd.Env = []string{
 		"GIT_CONFIG_NOSYSTEM=1", "GIT_CONFIG_GLOBAL=" + os.DevNull, "GIT_TERMINAL_PROMPT=0", "GIT_OPTIONAL_LOCKS=0",

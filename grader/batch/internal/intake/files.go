@@ -84,7 +84,11 @@ type importer struct {
 }
 
 func newImporter() *importer {
-	return &importer{files: Files{entries: make(map[string]entry)}, innerArchives: make(map[string][]byte), tarBudget: MaxUnpacked}
+	return &importer{
+		files:         Files{entries: make(map[string]entry)},
+		innerArchives: make(map[string][]byte),
+		tarBudget:     MaxUnpacked,
+	}
 }
 
 // checkName validates the name of a file or folder, and returns its path within the submission. wanted is false for

@@ -323,7 +323,7 @@ func (b *boundedReader) Read(p []byte) (int, error) {
 
 // addTar adds the files in a tar archive.
 func (t *importer) addTar(r io.Reader) error {
-	limit := &boundedReader{r, t.tarBudget}
+	limit := &boundedReader{r: r, remaining: t.tarBudget}
 	defer func() { t.tarBudget = limit.remaining }()
 
 	in := tar.NewReader(limit)

@@ -87,7 +87,8 @@ func (f *File) hasTimes() bool {
 
 // describesCode reports whether the file contains submissions, submission times or groups.
 func (f *File) describesCode() bool {
-	return f.Attempts != nil || f.hasTimes() || slices.ContainsFunc(f.Tables, func(t *Table) bool { return t.Grouping != "" })
+	hasGroups := func(t *Table) bool { return t.Grouping != "" }
+	return f.Attempts != nil || f.hasTimes() || slices.ContainsFunc(f.Tables, hasGroups)
 }
 
 func (in *Input) findFile(source string) *File {
@@ -303,7 +304,8 @@ func (r *resolution) applyCorrection(next *Entry, list *File, newCode, undated b
 func hasLaterTime(old, table *File) bool {
 	before := old.rowsByPerson()
 	return slices.ContainsFunc(table.Tables[0].Rows, func(r Row) bool {
-		now, was := r.Submitted, before[r.Key()].Submitted
+		now := r.Submitted
+		was := before[r.Key()].Submitted
 		return now.Local > was.Local || now.Time.After(was.Time)
 	})
 }
@@ -313,7 +315,8 @@ func hasLaterTime(old, table *File) bool {
 func hasEarlierTime(old, table *File) bool {
 	before := old.rowsByPerson()
 	return slices.ContainsFunc(table.Tables[0].Rows, func(r Row) bool {
-		now, was := r.Submitted, before[r.Key()].Submitted
+		now := r.Submitted
+		was := before[r.Key()].Submitted
 		earlierLocal := now.Local != "" && now.Local < was.Local // text in the layout table.Local sorts chronologically
 		earlierZoned := !now.Time.IsZero() && now.Time.Before(was.Time)
 		return earlierLocal || earlierZoned
@@ -397,7 +400,8 @@ func (l Log) Given() (all []*Given) {
 		}
 
 		for _, file := range f.Input.Files() {
-			ref, key := Ref{f.id, file.Source}, file.ID()+from
+			ref := Ref{f.id, file.Source}
+			key := file.ID() + from
 			g := byID[key]
 			if g == nil {
 				g = &Given{File: file, Received: f.Received, From: from, Status: Withdrawn}

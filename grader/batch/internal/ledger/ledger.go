@@ -65,7 +65,8 @@ func Read(dir string) (Log, error) {
 	for _, f := range files {
 		for id, embedded := range f.Embedded {
 			// An embedded entry overrides its old file, which an interrupted Save may have left behind.
-			embedded.id, byID[id] = id, embedded
+			embedded.id = id
+			byID[id] = embedded
 		}
 		needed = append(needed, f.After...)
 	}
@@ -140,7 +141,9 @@ func (l Log) Add(f Entry, now time.Time) Log {
 		return l
 	}
 
-	f.Format, f.Received, f.After = Format, now.UTC(), l.headIDs()
+	f.Format = Format
+	f.Received = now.UTC()
+	f.After = l.headIDs()
 	if n := len(l); n > 0 && !f.Received.After(l[n-1].Received) {
 		f.Received = l[n-1].Received.Add(1)
 	}
@@ -175,7 +178,9 @@ func (l Log) headIDs() (ids []string) {
 func (l Log) Hold(f Entry, entries Log, now time.Time) Log {
 	f.Embedded = make(map[string]*Entry)
 	for _, embedded := range entries {
-		embedded.Embedded, embedded.data, f.Embedded[embedded.id] = nil, nil, embedded
+		embedded.Embedded = nil
+		embedded.data = nil
+		f.Embedded[embedded.id] = embedded
 	}
 
 	all := append(slices.DeleteFunc(slices.Clone(l), func(x *Entry) bool { return f.Embedded[x.id] != nil }), entries...)
@@ -231,8 +236,17 @@ func (l Log) Take(other Log, from string, courses bool) (taken Log) {
 			continue
 		}
 
-		g := &Entry{Format: f.Format, Received: f.Received, From: append([]string{from}, f.From...), Imported: f.Imported, Input: f.Input, Results: f.Results, id: f.id,
-			Withdrawn: slices.DeleteFunc(slices.Clone(f.Withdrawn), func(w Withdrawal) bool { return own[w.EntryID] })}
+		withdrawsOwnFile := func(w Withdrawal) bool { return own[w.EntryID] }
+		g := &Entry{
+			Format:    f.Format,
+			Received:  f.Received,
+			From:      append([]string{from}, f.From...),
+			Imported:  f.Imported,
+			Input:     f.Input,
+			Results:   f.Results,
+			id:        f.id,
+			Withdrawn: slices.DeleteFunc(slices.Clone(f.Withdrawn), withdrawsOwnFile),
+		}
 		if courses {
 			g.Course = f.Course
 			g.LostCourse = f.LostCourse
@@ -257,7 +271,9 @@ func (l Log) Retake(others []Log) (changed Log) {
 
 	for _, f := range l {
 		g := *f
-		g.Withdrawn = slices.DeleteFunc(slices.Clone(f.Withdrawn), func(w Withdrawal) bool { return w.Folder && used[w.Ref] })
+		g.Withdrawn = slices.DeleteFunc(slices.Clone(f.Withdrawn), func(w Withdrawal) bool {
+			return w.Folder && used[w.Ref]
+		})
 		if len(g.Withdrawn) < len(f.Withdrawn) {
 			changed = append(changed, &g)
 		}

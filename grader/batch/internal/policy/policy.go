@@ -89,9 +89,14 @@ func (l Late) Choose(deadlines [][]Option) []Choice {
 		for budget := range next {
 			for _, o := range options {
 				for free := min(budget, o.Days); free >= 0; free-- {
-					c := Choice{o, free, o.Points * l.Kept(o.Days-free)}
+					c := Choice{Option: o, Free: free, Final: o.Points * l.Kept(o.Days-free)}
 					p := best[budget-free]
-					p = plan{append(p.choices[:i:i], c), p.sum + c.Final, p.free + free, p.days + o.Days}
+					p = plan{
+						choices: append(p.choices[:i:i], c),
+						sum:     p.sum + c.Final,
+						free:    p.free + free,
+						days:    p.days + o.Days,
+					}
 					if next[budget].choices == nil || !worse(p, next[budget]) {
 						next[budget] = p
 					}

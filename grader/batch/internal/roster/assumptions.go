@@ -70,7 +70,8 @@ func (b *builder) markUnmatchedRows() {
 		nameList := isNameList(t)
 		knowsClass = knowsClass || nameList
 		for s := range t.students() {
-			enrolled[s], grouped[s] = enrolled[s] || nameList || !t.List, grouped[s] || t.Grouping != ""
+			enrolled[s] = enrolled[s] || nameList || !t.List
+			grouped[s] = grouped[s] || t.Grouping != ""
 			if !slices.Contains(lists[s], t.Source) {
 				lists[s] = append(lists[s], t.Source)
 			}
@@ -84,7 +85,8 @@ func (b *builder) markUnmatchedRows() {
 
 		// A misspelled row in a table of teams leaves the real student without a group and without new attempts.
 		mayBeMeant := func(s *Student) bool {
-			return !grouped[s] && !s.Removed && !slices.ContainsFunc(s.Attempts, func(a *Attempt) bool { return a.entry >= t.entry })
+			return !grouped[s] && !s.Removed &&
+				!slices.ContainsFunc(s.Attempts, func(a *Attempt) bool { return a.entry >= t.entry })
 		}
 		lacksSomeone := t.Grouping == ledger.Teams && slices.ContainsFunc(b.Students, mayBeMeant)
 

@@ -131,7 +131,8 @@ func (b *builder) buildAttempts() {
 			continue
 		}
 		o.author = o.authorMention.root().student
-		o.group, o.author.occurrences = o.author.groupAt(o.entry), append(o.author.occurrences, o)
+		o.group = o.author.groupAt(o.entry)
+		o.author.occurrences = append(o.author.occurrences, o)
 		o.author.InLast = o.author.InLast || o.entry == b.lastInput
 	}
 
@@ -156,7 +157,11 @@ func (b *builder) buildAttempts() {
 	// getting zero points.
 	for _, o := range slices.Backward(b.occurrences) {
 		if o.Failed && !slices.ContainsFunc(o.team(), func(s *Student) bool { return s.Attempts != nil }) {
-			b.assignToTeam(&Attempt{occurrences: []*occurrence{o}, firstEntry: o.entry, submitTime: b.newTimeReport(o.Submitted, o.Source, o.entry)})
+			b.assignToTeam(&Attempt{
+				occurrences: []*occurrence{o},
+				firstEntry:  o.entry,
+				submitTime:  b.newTimeReport(o.Submitted, o.Source, o.entry),
+			})
 		}
 	}
 
@@ -236,7 +241,9 @@ func (o *occurrence) mayRepeat(old *occurrence) bool {
 // splitIntoAttempts returns one attempt for each time that the code was submitted.
 func (w *codeVersion) splitIntoAttempts() (all []*Attempt) {
 	for _, o := range w.occurrences {
-		i := slices.IndexFunc(all, func(a *Attempt) bool { return o.reported.isKnown() && a.submitTime.at.Equal(o.reported.at) })
+		i := slices.IndexFunc(all, func(a *Attempt) bool {
+			return o.reported.isKnown() && a.submitTime.at.Equal(o.reported.at)
+		})
 		if i < 0 {
 			// No attempt has this time. The occurrence either starts a new attempt, or repeats the last one and may
 			// correct its time.
@@ -299,7 +306,8 @@ func (b *builder) assignToTeam(a *Attempt) {
 		if i := slices.IndexFunc(s.Attempts, a.isTeammateCopy); i < 0 {
 			s.Attempts = append(s.Attempts, a)
 		} else if duplicate := s.Attempts[i]; a.supersedes(duplicate) {
-			s.Attempts[i], a.submitTime = a, cmp.Or(a.submitTime, duplicate.submitTime)
+			s.Attempts[i] = a
+			a.submitTime = cmp.Or(a.submitTime, duplicate.submitTime)
 		}
 
 		same := 0

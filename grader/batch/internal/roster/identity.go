@@ -169,7 +169,11 @@ func (r *registry) link(mentions []*mention) {
 				l.mergeMatches(slices.DeleteFunc(r.rootsWithKey(l, key), func(m *mention) bool { return !here[m] }))
 			}
 			// If the key is ambiguous, retry without the removed students.
-			if !l.mergeMatches(r.rootsWithKey(l, key)) && !l.mergeMatches(dropRemoved(r.rootsWithKey(l, key))) {
+			resolved := l.mergeMatches(r.rootsWithKey(l, key))
+			if !resolved {
+				resolved = l.mergeMatches(dropRemoved(r.rootsWithKey(l, key)))
+			}
+			if !resolved {
 				r.ambiguousKeys[l] = append(r.ambiguousKeys[l], key)
 			}
 		}
@@ -219,7 +223,9 @@ func (l matchLevel) mergeMatches(all []*mention) (settled bool) {
 
 // merge makes x a child of m, so that both refer to one student. Both must be roots, and m must be the older one.
 func (m *mention) merge(x *mention) {
-	x.parent, m.removed, m.account = m, m.removed || x.removed, cmp.Or(x.account, m.account)
+	x.parent = m
+	m.removed = m.removed || x.removed
+	m.account = cmp.Or(x.account, m.account)
 	m.files = append(m.files, x.files...)
 	maps.Copy(m.uniqueIDs, x.uniqueIDs)
 	x.files, x.uniqueIDs = nil, nil
@@ -255,7 +261,8 @@ func (b *builder) joinAccounts() {
 		other, _ := b.Find(names[1])
 		if one != nil && other != nil {
 			pairs = append(pairs, [2]*mention{roots[one], roots[other]})
-			former[idKey(one.ID)], former[idKey(other.ID)] = roots[one], roots[other]
+			former[idKey(one.ID)] = roots[one]
+			former[idKey(other.ID)] = roots[other]
 		}
 	}
 
@@ -266,7 +273,8 @@ func (b *builder) joinAccounts() {
 			x, y = y, x
 		}
 		// merge marks the student as removed if either account is removed. Here, the student stays unless both are.
-		if removed := x.removed && y.removed; x != y {
+		if x != y {
+			removed := x.removed && y.removed
 			x.merge(y)
 			x.removed = removed
 		}

@@ -58,7 +58,8 @@ func SafeID(s string) string {
 
 	out := strings.TrimRight(b.String(), ". ")
 	stem, _, _ := strings.Cut(out, ".")
-	if strings.HasPrefix(out, ".") || strings.HasPrefix(out, "-") || slices.Contains(reservedNames, strings.ToLower(stem)) {
+	reserved := slices.Contains(reservedNames, strings.ToLower(stem))
+	if strings.HasPrefix(out, ".") || strings.HasPrefix(out, "-") || reserved {
 		out = "_" + out
 	}
 	return out

@@ -53,7 +53,8 @@ func (b *builder) restore(f *ledger.Entry, named []*mention) {
 
 	for _, m := range named {
 		if m.root().removed {
-			m.root().removed, b.restored = false, append(b.restored, m)
+			m.root().removed = false
+			b.restored = append(b.restored, m)
 		}
 	}
 }
@@ -70,7 +71,8 @@ func (b *builder) removeUnnamed(f *ledger.Entry, named []*mention) {
 	for _, m := range named {
 		stays[m.root()] = true
 	}
-	if !slices.ContainsFunc(b.people.all, func(m *mention) bool { return m.enrolls && !m.root().removed && !stays[m.root()] }) {
+	mayLeave := func(m *mention) bool { return m.enrolls && !m.root().removed && !stays[m.root()] }
+	if !slices.ContainsFunc(b.people.all, mayLeave) {
 		return
 	}
 

@@ -115,9 +115,16 @@ func Build(log ledger.Log, o Options) *Roll { return build(log.InForce(), o) }
 // build is like Build, but takes the result of Log.Effective. It may modify the entries.
 func build(log ledger.Log, o Options) *Roll {
 	b := &builder{
-		Roll: &Roll{firstMentions: make(map[string]*mention)}, Options: o, log: log, commands: make([]command, len(log)),
-		freshTables: make(map[string]*inputTable), authors: make(map[string]*mention), origins: make(map[string]int),
-		knownCode: make(map[string]bool), contentsByPath: make(map[string][]string), teamNames: findTeamNames(log),
+		Roll:           &Roll{firstMentions: make(map[string]*mention)},
+		Options:        o,
+		log:            log,
+		commands:       make([]command, len(log)),
+		freshTables:    make(map[string]*inputTable),
+		authors:        make(map[string]*mention),
+		origins:        make(map[string]int),
+		knownCode:      make(map[string]bool),
+		contentsByPath: make(map[string][]string),
+		teamNames:      findTeamNames(log),
 	}
 
 	for i, f := range log {
@@ -183,10 +190,14 @@ func (b *builder) readInput(f *ledger.Entry) (named []*mention) {
 		a := &in.Attempts[i]
 		o := &occurrence{Attempt: a, entry: b.lastInput, download: downloads[a.Source], canvasFileID: findCanvasFileID(a)}
 		b.occurrences = append(b.occurrences, o)
-		if work, pathID := a.Work(), pathKey(f, a.Source)+"\x00"+a.ID+"\x00"+a.Number; !a.Failed {
-			o.reverted = b.knownCode[work] && b.hasChanged(pathID, a.Submission)
-			b.commands[b.lastInput].newCode = b.commands[b.lastInput].newCode || !b.knownCode[work]
-			b.knownCode[work], contents[pathID], b.Revives = true, append(contents[pathID], a.Submission), b.Revives || o.reverted
+		if !a.Failed {
+			codeKey := a.Work()
+			pathID := pathKey(f, a.Source) + "\x00" + a.ID + "\x00" + a.Number
+			o.reverted = b.knownCode[codeKey] && b.hasChanged(pathID, a.Submission)
+			b.commands[b.lastInput].newCode = b.commands[b.lastInput].newCode || !b.knownCode[codeKey]
+			b.knownCode[codeKey] = true
+			contents[pathID] = append(contents[pathID], a.Submission)
+			b.Revives = b.Revives || o.reverted
 		}
 
 		// A submission that is named after a team must not create a student. buildAttempts finds the members later.
@@ -241,7 +252,9 @@ func (b *builder) readInput(f *ledger.Entry) (named []*mention) {
 		if !t.UploadOnly {
 			named = append(named, s.rows...)
 		}
-		b.inputTables, mentions, contents[pathID] = append(b.inputTables, s), append(mentions, s.rows...), append(contents[pathID], t.Hash())
+		b.inputTables = append(b.inputTables, s)
+		mentions = append(mentions, s.rows...)
+		contents[pathID] = append(contents[pathID], t.Hash())
 	}
 
 	maps.Copy(b.contentsByPath, contents)
@@ -296,8 +309,8 @@ func (b *builder) readTable(t *ledger.Table, authors map[string]*mention) (rows 
 // enroll creates a Student with a unique ID for each tree of linked mentions.
 func (b *builder) enroll() {
 	type arrival struct {
-		id   string
-		fact int
+		id    string
+		entry int
 	}
 	var firsts []*mention // the first enrolling mention of each student
 	b.Students = nil
@@ -308,7 +321,8 @@ func (b *builder) enroll() {
 	for _, m := range b.people.all {
 		if root := m.root(); m.enrolls && root.student == nil {
 			s := &Student{Ref: m.Person, Removed: root.removed, Numbers: make(map[lms.System]string)}
-			s.Mates, root.student = []*Student{s}, s
+			s.Mates = []*Student{s}
+			root.student = s
 			b.Students = append(b.Students, s)
 			firsts = append(firsts, m)
 			arrivals[arrival{idKey(m.ID), m.entry}]++
@@ -316,7 +330,8 @@ func (b *builder) enroll() {
 	}
 
 	// Copy names and numbers from the mentions. Higher ranks come last, so their values win.
-	for _, m := range slices.SortedStableFunc(slices.Values(b.people.all), func(x, y *mention) int { return x.rank - y.rank }) {
+	byRank := func(x, y *mention) int { return x.rank - y.rank }
+	for _, m := range slices.SortedStableFunc(slices.Values(b.people.all), byRank) {
 		if s := m.root().student; s != nil {
 			s.addDetails(&m.Person)
 		}
@@ -330,7 +345,9 @@ func (b *builder) enroll() {
 		s := b.Students[i]
 		s.ID = cmp.Or(SafeID(m.ID), "_")
 		if id := kept[m.root()]; strings.HasPrefix(id, s.ID) {
-			usedIDs[idKey(s.ID)], s.ID, s.sharesErasedName = true, id, true
+			usedIDs[idKey(s.ID)] = true
+			s.ID = id
+			s.sharesErasedName = true
 		} else if usedIDs[idKey(s.ID)] || arrivals[arrival{idKey(m.ID), m.entry}] > 1 {
 			usedIDs[idKey(s.ID)] = true
 			s.ID = SafeID(s.ID + " " + cmp.Or(m.Number, m.Email))
@@ -339,7 +356,8 @@ func (b *builder) enroll() {
 		for n, id := 2, s.ID; b.byID[idKey(s.ID)] != nil; n++ {
 			s.ID = id + " " + strconv.Itoa(n)
 		}
-		usedIDs[idKey(s.ID)], b.byID[idKey(s.ID)] = true, s
+		usedIDs[idKey(s.ID)] = true
+		b.byID[idKey(s.ID)] = s
 	}
 
 	slices.SortFunc(b.Students, func(x, y *Student) int { return strings.Compare(x.ID, y.ID) })
@@ -365,9 +383,12 @@ func idKey(id string) string { return strings.ToLower(table.Clean(id)) }
 // addDetails copies the name, email address and number of p to s, unless they are empty, and adds p's other
 // identifiers.
 func (s *Student) addDetails(p *ledger.Person) {
-	s.Name, s.Email = cmp.Or(p.Name, s.Name), cmp.Or(p.Email, s.Email)
+	s.Name = cmp.Or(p.Name, s.Name)
+	s.Email = cmp.Or(p.Email, s.Email)
 	if p.Number != "" {
-		s.System, s.Number, s.Numbers[p.System] = p.System, p.Number, p.Number
+		s.System = p.System
+		s.Number = p.Number
+		s.Numbers[p.System] = p.Number
 	}
 	for _, name := range p.Names {
 		if !slices.Contains(s.Names, name) {

@@ -63,7 +63,8 @@ func (b *builder) isDisplaced(t *inputTable) bool {
 // assignment.
 func isOtherAssignment(old, later *inputTable) bool {
 	if old.Book.System == lms.Canvas {
-		return slices.ContainsFunc(old.Book.Rows[0], func(h string) bool { return !slices.Contains(later.Book.Rows[0], h) })
+		isMissing := func(header string) bool { return !slices.Contains(later.Book.Rows[0], header) }
+		return slices.ContainsFunc(old.Book.Rows[0], isMissing)
 	}
 
 	names := make(map[string]bool)
@@ -82,11 +83,14 @@ func (b *builder) applyTables() {
 	versions := make(map[string]*inputTable) // the latest version of each roster file, by pathKey
 	for i, t := range b.inputTables {
 		if pathID := pathKey(b.log[t.entry], t.Source); t.fresh && t.Book == nil && t.KeyColumn != "" {
-			t.droppedStudents, versions[pathID] = t.findDropped(versions[pathID]), t
+			t.droppedStudents = t.findDropped(versions[pathID])
+			versions[pathID] = t
 		}
 		b.applyTable(t)
 
-		overruled := !t.fresh && slices.ContainsFunc(b.inputTables[:i], func(x *inputTable) bool { return x.fresh && x.entry > t.freshEntry && x.overrules(t) })
+		overruled := !t.fresh && slices.ContainsFunc(b.inputTables[:i], func(x *inputTable) bool {
+			return x.fresh && x.entry > t.freshEntry && x.overrules(t)
+		})
 		if overruled && t.entry == b.lastInput {
 			b.Overruled = append(b.Overruled, t.Source)
 		}

@@ -65,7 +65,8 @@ func findTeamNames(log ledger.Log) map[string]bool {
 		for _, t := range f.Input.Tables {
 			for _, row := range t.Rows {
 				if row.Group != "" {
-					names[table.Fold(row.Group)], people[table.Fold(row.ID)] = true, true
+					names[table.Fold(row.Group)] = true
+					people[table.Fold(row.ID)] = true
 				}
 			}
 		}
@@ -133,7 +134,13 @@ func (b *builder) readGroups() map[string][]*group {
 // sections, but a section never replaces a team.
 func (b *builder) addMembership(s *Student, g *group, t *inputTable) {
 	c := b.commands[t.entry]
-	m := membership{entry: t.entry, group: g, likelySection: t.Grouping == ledger.LikelySections, source: t.Source, latestTime: c.latestTime}
+	m := membership{
+		entry:         t.entry,
+		group:         g,
+		likelySection: t.Grouping == ledger.LikelySections,
+		source:        t.Source,
+		latestTime:    c.latestTime,
+	}
 	m.withoutDownload = !c.newCode && c.origin == t.entry && !b.log[t.entry].DownloadWithdrawn
 
 	if m.group != nil && !m.likelySection {
@@ -160,7 +167,9 @@ func (b *builder) addMembership(s *Student, g *group, t *inputTable) {
 // from the download in the same command on. If that download is repeated, the table applies from its first appearance.
 // A student's first group applies from the very beginning if it came without a download.
 func (b *builder) findStartEntry(m membership, earlier []membership) int {
-	c, legacy, n := b.commands[m.entry], backdatesTeams(b.log[m.entry]), len(earlier)
+	c := b.commands[m.entry]
+	legacy := backdatesTeams(b.log[m.entry])
+	n := len(earlier)
 	changedSince := n > 0 && earlier[n-1].startEntry > c.origin
 	switch {
 	case n == 0 && (m.withoutDownload || legacy):
@@ -272,7 +281,9 @@ func haveSameCode(all []*Student) bool {
 // groupsInUse returns the groups that have members as of entry. A group that first appears after entry is checked as
 // of its first appearance.
 func groupsInUse(all []*group, entry int) []*group {
-	return slices.DeleteFunc(slices.Clone(all), func(g *group) bool { return len(g.membersAt(max(entry, g.entries[0]))) == 0 })
+	return slices.DeleteFunc(slices.Clone(all), func(g *group) bool {
+		return len(g.membersAt(max(entry, g.entries[0]))) == 0
+	})
 }
 
 // findNamedGroup returns the group that submitted o, or nil if that is ambiguous. all lists the groups with o's name.
@@ -283,7 +294,8 @@ func findNamedGroup(o *occurrence, all []*group) *group {
 		func(g *group) bool { return g.entries[0] <= o.entry },
 		func(*group) bool { return true },
 	} {
-		if found := slices.DeleteFunc(groupsInUse(all, o.entry), func(g *group) bool { return !fits(g) }); len(found) == 1 {
+		found := slices.DeleteFunc(groupsInUse(all, o.entry), func(g *group) bool { return !fits(g) })
+		if len(found) == 1 {
 			return found[0]
 		}
 	}
@@ -305,7 +317,8 @@ func (b *builder) classify(all []*group) {
 			// There is nothing to share, so a wrong assumption is harmless.
 			g.isTeam = g.grouping == ledger.LikelyTeams
 		case len(entries) == 1:
-			single, g.kindAssumed = append(single, g), g.grouping == ledger.LikelyTeams && !haveSameCode(g.members)
+			single = append(single, g)
+			g.kindAssumed = g.grouping == ledger.LikelyTeams && !haveSameCode(g.members)
 		case g.grouping == ledger.LikelyTeams && entries[1] > max(entries[0], g.entries[0]):
 			// The group looked like a team until a second member submitted in a later command.
 			unclear = append(unclear, g)
@@ -333,7 +346,8 @@ func (b *builder) classify(all []*group) {
 
 // OfFormerTeam reports whether a's team differs from the student's current team. It is false after SetTeam.
 func (s *Student) OfFormerTeam(a *Attempt) bool {
-	return !a.TeamSet && (len(a.Team) != len(s.Mates) || slices.ContainsFunc(a.Team, func(m *Student) bool { return !slices.Contains(s.Mates, m) }))
+	isFormerMate := func(m *Student) bool { return !slices.Contains(s.Mates, m) }
+	return !a.TeamSet && (len(a.Team) != len(s.Mates) || slices.ContainsFunc(a.Team, isFormerMate))
 }
 
 // TeamSince describes the command that last set the student's team. t is the latest submission time in that command's

@@ -114,7 +114,7 @@ func (s *Student) reportedTime(entry int, number string) (best timeReport) {
 // an author's last submission, so only the author's last occurrence in a command gets that time.
 func (b *builder) assignTimes() {
 	type key struct {
-		fact   int
+		entry  int
 		author *Student
 		group  *group
 	}
@@ -123,7 +123,7 @@ func (b *builder) assignTimes() {
 	var keys []key
 	together := make(map[key][]*Attempt)
 	for _, o := range b.occurrences {
-		k := key{fact: o.entry, author: o.author}
+		k := key{entry: o.entry, author: o.author}
 		if o.author == nil {
 			k.group = o.group
 		}
@@ -143,13 +143,20 @@ func (b *builder) assignTimes() {
 		all := sortBySubmission(together[k])
 		for i, a := range all {
 			// Look for a later submission from the same LMS account.
-			next := slices.IndexFunc(all[i+1:], func(x *Attempt) bool { return x.Number == a.Number || x.Number == "" || a.Number == "" })
+			next := slices.IndexFunc(all[i+1:], func(x *Attempt) bool {
+				return x.Number == a.Number || x.Number == "" || a.Number == ""
+			})
 			if next < 0 {
 				a.assignTableTime()
-			} else if x := all[i+1+next]; compareAttempts(a, x) == 0 && a.Submission != x.Submission && k.fact == b.lastInput && !(a.isPinned() && x.isPinned()) {
-				b.Twice = i18n.Errorf(
-					"%q has two submissions, %s and %s. Remove one, or use a CSV file that names the right one",
-					"%q 有两份提交：%s 和 %s。请删除一份，或用 CSV 文件指定其中一份", a.ID, a.Path, x.Path)
+			} else {
+				x := all[i+1+next]
+				unordered := compareAttempts(a, x) == 0 && a.Submission != x.Submission
+				bothPinned := a.isPinned() && x.isPinned()
+				if unordered && k.entry == b.lastInput && !bothPinned {
+					b.Twice = i18n.Errorf(
+						"%q has two submissions, %s and %s. Remove one, or use a CSV file that names the right one",
+						"%q 有两份提交：%s 和 %s。请删除一份，或用 CSV 文件指定其中一份", a.ID, a.Path, x.Path)
+				}
 			}
 
 			for _, s := range a.team() {
@@ -187,7 +194,10 @@ func (o *occurrence) assignTableTime() {
 	var st timeReport
 	var members []*Student
 	for _, s := range o.team() {
-		if s == o.author || !slices.ContainsFunc(s.occurrences, func(x *occurrence) bool { return x.entry == o.entry && !x.Failed }) {
+		submitted := slices.ContainsFunc(s.occurrences, func(x *occurrence) bool {
+			return x.entry == o.entry && !x.Failed
+		})
+		if s == o.author || !submitted {
 			members = append(members, s)
 			if s.reportedTime(o.entry, "").takesPrecedence(st) {
 				st = s.reportedTime(o.entry, "")
@@ -210,7 +220,8 @@ func (o *occurrence) assignTableTime() {
 	// aren't matched to another attempt.
 	for _, s := range members {
 		for _, x := range s.times {
-			if overruled := !x.fromRoster && (o.reported.fromRoster || o.reported.fromDownload); x.entry == o.entry && (overruled || s != o.author) {
+			overruled := !x.fromRoster && (o.reported.fromRoster || o.reported.fromDownload)
+			if x.entry == o.entry && (overruled || s != o.author) {
 				s.usedTimes = append(s.usedTimes, x.at)
 			}
 		}
@@ -259,7 +270,9 @@ func resolveTimeConflicts(versions []*codeVersion) {
 	drop := func(loses func(c, rival claim) bool) (changed bool) {
 		for _, all := range contested {
 			for _, c := range all {
-				beaten := slices.ContainsFunc(all, func(r claim) bool { return r.Submission != c.Submission && r.reported.isKnown() && loses(c, r) })
+				beaten := slices.ContainsFunc(all, func(r claim) bool {
+					return r.Submission != c.Submission && r.reported.isKnown() && loses(c, r)
+				})
 				if c.reported.isKnown() && !c.reported.fromDownload && beaten {
 					c.occurrence.reported = timeReport{}
 					changed = true
@@ -270,7 +283,9 @@ func resolveTimeConflicts(versions []*codeVersion) {
 	}
 
 	hasOtherTime := func(c claim) bool {
-		return slices.ContainsFunc(c.occurrences, func(o *occurrence) bool { return o.reported.isKnown() && !o.reported.at.Equal(c.reported.at) })
+		return slices.ContainsFunc(c.occurrences, func(o *occurrence) bool {
+			return o.reported.isKnown() && !o.reported.at.Equal(c.reported.at)
+		})
 	}
 	// Code that also has another time loses to code that has only the contested time. Repeat until nothing changes,
 	// because clearing one time can decide another conflict.
@@ -288,7 +303,8 @@ func resolveTimeConflicts(versions []*codeVersion) {
 func (s *Student) unmatchedTimes() (all []timeReport) {
 	for _, st := range s.times {
 		overruled := !st.fromRoster && s.reportedTime(st.entry, st.number).fromRoster
-		if !overruled && !s.isTimeUsed(st.at) && !slices.ContainsFunc(all, func(x timeReport) bool { return x.at.Equal(st.at) }) {
+		sameTime := func(x timeReport) bool { return x.at.Equal(st.at) }
+		if !overruled && !s.isTimeUsed(st.at) && !slices.ContainsFunc(all, sameTime) {
 			all = append(all, st)
 		}
 	}
@@ -317,7 +333,8 @@ func (b *builder) matchRemainingTimes(s *Student) {
 		}
 		if st.corrects(a.submitTime) {
 			a.FollowedUp = !a.submitTime.isKnown() && b.isFollowUp(st, a)
-			a.submitTime, a.Apart = st, true
+			a.submitTime = st
+			a.Apart = true
 		}
 	}
 
@@ -326,8 +343,11 @@ func (b *builder) matchRemainingTimes(s *Student) {
 	for entry := range b.log {
 		undated := slices.DeleteFunc(candidates(entry), func(a *Attempt) bool { return a.submitTime.isKnown() })
 		for _, a := range undated {
-			times := slices.DeleteFunc(slices.Clone(unmatched), func(st timeReport) bool { return st.entry > entry || s.isTimeUsed(st.at) || !s.timeFits(a, st) })
-			if len(times) == 1 && !slices.ContainsFunc(undated, func(x *Attempt) bool { return x != a && s.timeFits(x, times[0]) }) {
+			times := slices.DeleteFunc(slices.Clone(unmatched), func(st timeReport) bool {
+				return st.entry > entry || s.isTimeUsed(st.at) || !s.timeFits(a, st)
+			})
+			alsoFits := func(x *Attempt) bool { return x != a && s.timeFits(x, times[0]) }
+			if len(times) == 1 && !slices.ContainsFunc(undated, alsoFits) {
 				use(a, times[0])
 			}
 		}
@@ -338,7 +358,8 @@ func (b *builder) matchRemainingTimes(s *Student) {
 		all := sortBySubmission(candidates(st.entry))
 		n := len(all)
 		hasTarget := n == 1 || correctsLastAttempt(b.log[st.entry], st, all)
-		if st.fromRoster && !s.isTimeUsed(st.at) && hasTarget && st.mayApplyTo(all[n-1].occurrence) && !b.isAboutMissingCode(st, all[n-1]) {
+		mayCorrect := st.fromRoster && !s.isTimeUsed(st.at) && hasTarget
+		if mayCorrect && st.mayApplyTo(all[n-1].occurrence) && !b.isAboutMissingCode(st, all[n-1]) {
 			use(all[n-1], st)
 		}
 	}
@@ -347,12 +368,14 @@ func (b *builder) matchRemainingTimes(s *Student) {
 // isFollowUp reports whether a's code came from a source without times, and st comes from a roster file in the very
 // next input.
 func (b *builder) isFollowUp(st timeReport, a *Attempt) bool {
-	if !st.fromRoster || st.stale || st.entry <= a.firstEntry || b.commands[st.entry].newCode || b.log[st.entry].DownloadWithdrawn {
+	fromLaterRoster := st.fromRoster && !st.stale && st.entry > a.firstEntry
+	if !fromLaterRoster || b.commands[st.entry].newCode || b.log[st.entry].DownloadWithdrawn {
 		return false
 	}
 
 	hasNoTable := a.System == lms.Canvas || filepath.Base(a.Source) == a.FileName()
-	inputBetween := slices.ContainsFunc(b.log[a.firstEntry+1:st.entry], func(f *ledger.Entry) bool { return f.Input != nil })
+	hasInput := func(e *ledger.Entry) bool { return e.Input != nil }
+	inputBetween := slices.ContainsFunc(b.log[a.firstEntry+1:st.entry], hasInput)
 	return hasNoTable && !inputBetween
 }
 
@@ -379,7 +402,10 @@ func (s *Student) timeFits(a *Attempt, st timeReport) bool {
 // markUnmatchedTimes records an assumption for the times that fit no attempt. s.Attempts must be sorted.
 func (b *builder) markUnmatchedTimes(s *Student) {
 	for _, st := range s.unmatchedTimes() {
-		n, about := len(s.Attempts), filepath.Base(st.source)+", "+st.at.Format("2006-01-02 15:04")
+		n := len(s.Attempts)
+		// Include the time in the subject. The next export may have the same file name, and confirming this
+		// assumption must not also confirm that export's time.
+		about := filepath.Base(st.source) + ", " + st.at.Format("2006-01-02 15:04")
 		switch {
 		case n > 0 && s.Attempts[n-1].Failed: // the unreadable file is reported instead
 		case !st.fromRoster && s.allAttemptsBefore(st.at):
@@ -395,7 +421,8 @@ func (b *builder) markUnmatchedTimes(s *Student) {
 // roster file and has no attempt. Otherwise it returns "".
 func (s *Student) formatTeamWithoutCode(entry int) string {
 	g := s.groupAt(entry)
-	if g == nil || !g.isTeam || g.rosterFile == nil || slices.ContainsFunc(s.Attempts, func(a *Attempt) bool { return a.group == g }) {
+	ofGroup := func(a *Attempt) bool { return a.group == g }
+	if g == nil || !g.isTeam || g.rosterFile == nil || slices.ContainsFunc(s.Attempts, ofGroup) {
 		return ""
 	}
 	return "; " + filepath.Base(g.rosterFile.Source) + ": " + g.name
