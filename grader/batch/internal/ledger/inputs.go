@@ -166,11 +166,11 @@ func (l Log) InForce() Log { return l.resolve().log }
 // Everything returns a log of all inputs that were ever passed, ignoring withdrawals and corrections of roster files.
 // Erasing a student uses it to find all of the student's data. The result must not be saved.
 func (l Log) Everything() (all Log) {
-	for _, f := range l {
-		if f.Input == nil {
+	for _, e := range l {
+		if e.Input == nil {
 			continue
 		}
-		in := f.Input.Without(func(*Person) bool { return false })
+		in := e.Input.Without(func(*Person) bool { return false })
 		for i := range in.Tables {
 			in.Tables[i].List = false
 		}
@@ -189,8 +189,8 @@ type resolution struct {
 // resolve replays the log from the start, and applies all withdrawals and corrections.
 func (l Log) resolve() *resolution {
 	r := &resolution{status: make(map[Ref]Status)}
-	for _, f := range l {
-		for _, w := range f.Withdrawn {
+	for _, e := range l {
+		for _, w := range e.Withdrawn {
 			r.status[w.Ref] = Withdrawn
 		}
 	}
@@ -198,21 +198,21 @@ func (l Log) resolve() *resolution {
 	known := make(map[string]bool) // every Attempt.CodeKey and File.Contents seen so far
 	undated := false               // the newest code has no submission times yet
 	for _, stored := range l {
-		f := *stored
+		e := *stored
 		for _, file := range stored.Input.Files() {
-			if r.status[Ref{f.id, file.Source}] != Withdrawn {
+			if r.status[Ref{e.id, file.Source}] != Withdrawn {
 				continue
 			}
-			f.DownloadWithdrawn = f.DownloadWithdrawn || file.Attempts != nil
-			f.Input = f.Input.replaceFile(&File{Source: file.Source})
-			if f.Input == nil {
-				f.dropRestored()
+			e.DownloadWithdrawn = e.DownloadWithdrawn || file.Attempts != nil
+			e.Input = e.Input.replaceFile(&File{Source: file.Source})
+			if e.Input == nil {
+				e.dropRestored()
 			}
 		}
 
-		if f.Input != nil {
+		if e.Input != nil {
 			newCode := false
-			for _, a := range f.Input.Attempts {
+			for _, a := range e.Input.Attempts {
 				if work := a.Work(); !a.Failed && !known[work] {
 					known[work] = true
 					newCode = true
@@ -221,11 +221,11 @@ func (l Log) resolve() *resolution {
 
 			r.lastInputCorrects = false
 			dated := false
-			for _, file := range f.Input.Files() {
+			for _, file := range e.Input.Files() {
 				// A grade book whose contents were seen before is an old export, so it can't be a correction.
-				newBook := file.isBook() && f.correctsBooks() && !known[file.Contents]
+				newBook := file.isBook() && e.correctsBooks() && !known[file.Contents]
 				correctable := file.IsList() || newBook
-				corrects := correctable && r.applyCorrection(&f, file, newCode || f.DownloadWithdrawn, undated)
+				corrects := correctable && r.applyCorrection(&e, file, newCode || e.DownloadWithdrawn, undated)
 				known[file.Contents] = true
 				if !corrects && file.hasTimes() { // the times in a correction belong to earlier code
 					dated = true
@@ -233,7 +233,7 @@ func (l Log) resolve() *resolution {
 			}
 			undated = (undated || newCode) && !dated
 		}
-		r.log = append(r.log, &f)
+		r.log = append(r.log, &e)
 	}
 	return r
 }
@@ -250,16 +250,16 @@ func (r *resolution) applyCorrection(next *Entry, list *File, newCode, undated b
 
 	downloads := next.Input.downloadHashes()
 	sameDownload := false // old was passed with one of next's downloads
-	for _, f := range slices.Backward(r.log) {
-		file := f.Input.findFile(list.Source)
+	for _, e := range slices.Backward(r.log) {
+		file := e.Input.findFile(list.Source)
 		// Another results folder may have used the same path for an unrelated table, so entries that were merged in
 		// from it can only correct each other.
-		sameFolder := len(f.From) >= len(next.From) && slices.Equal(f.From[:len(next.From)], next.From)
+		sameFolder := len(e.From) >= len(next.From) && slices.Equal(e.From[:len(next.From)], next.From)
 		if file == nil || !sameFolder {
 			continue
 		}
 
-		theirs := f.Input.downloadHashes()
+		theirs := e.Input.downloadHashes()
 		together := slices.ContainsFunc(theirs, func(d string) bool { return slices.Contains(downloads, d) })
 		otherDownloads := downloads != nil && theirs != nil && !together
 		// Times and teams that came with different downloads describe different submissions.
@@ -269,7 +269,7 @@ func (r *resolution) applyCorrection(next *Entry, list *File, newCode, undated b
 
 		old = cmp.Or(old, file)
 		if file.Contents == old.Contents {
-			entries = append(entries, f)
+			entries = append(entries, e)
 			sameDownload = sameDownload || together
 		}
 	}
@@ -292,9 +292,9 @@ func (r *resolution) applyCorrection(next *Entry, list *File, newCode, undated b
 		return false
 	}
 
-	for _, f := range entries {
-		f.Input = f.Input.replaceFile(markCorrectedRows(f.Input.findFile(list.Source), list, len(r.log)))
-		r.status[Ref{f.id, list.Source}] = Corrected
+	for _, e := range entries {
+		e.Input = e.Input.replaceFile(markCorrectedRows(e.Input.findFile(list.Source), list, len(r.log)))
+		r.status[Ref{e.id, list.Source}] = Corrected
 		r.lastInputCorrects = true
 	}
 	return true
@@ -371,12 +371,12 @@ func (l Log) Repeats(in *Input) bool {
 		return true
 	}
 
-	return !r.lastInputCorrects && slices.ContainsFunc(r.log[:len(l)], func(f *Entry) bool {
+	return !r.lastInputCorrects && slices.ContainsFunc(r.log[:len(l)], func(e *Entry) bool {
 		sameFile := func(a, b *File) bool { return a.Source == b.Source && a.Contents == b.Contents }
 		sameHistory := func(a, b Attempt) bool { return a.Committed.Equal(b.Committed) && a.WorkTree == b.WorkTree }
-		return slices.EqualFunc(f.Input.Files(), in.Files(), sameFile) &&
-			slices.EqualFunc(f.Input.Attempts, in.Attempts, sameHistory) &&
-			slices.Equal(f.Input.Unused, in.Unused) && slices.Equal(f.Input.Notes, in.Notes)
+		return slices.EqualFunc(e.Input.Files(), in.Files(), sameFile) &&
+			slices.EqualFunc(e.Input.Attempts, in.Attempts, sameHistory) &&
+			slices.Equal(e.Input.Unused, in.Unused) && slices.Equal(e.Input.Notes, in.Notes)
 	})
 }
 
@@ -393,18 +393,18 @@ type Given struct {
 func (l Log) Given() (all []*Given) {
 	status := l.resolve().status
 	byID := make(map[string]*Given)
-	for _, f := range l {
+	for _, e := range l {
 		from := ""
-		if f.From != nil {
-			from = f.From[0]
+		if e.From != nil {
+			from = e.From[0]
 		}
 
-		for _, file := range f.Input.Files() {
-			ref := Ref{f.id, file.Source}
+		for _, file := range e.Input.Files() {
+			ref := Ref{e.id, file.Source}
 			key := file.ID() + from
 			g := byID[key]
 			if g == nil {
-				g = &Given{File: file, Received: f.Received, From: from, Status: Withdrawn}
+				g = &Given{File: file, Received: e.Received, From: from, Status: Withdrawn}
 				all = append(all, g)
 				byID[key] = g
 			}

@@ -59,16 +59,16 @@ func Read(dir string) (Log, error) {
 
 	byID := make(map[string]*Entry)
 	needed := strings.Fields(string(latest))
-	for _, f := range files {
-		byID[f.id] = f
+	for _, e := range files {
+		byID[e.id] = e
 	}
-	for _, f := range files {
-		for id, embedded := range f.Embedded {
+	for _, e := range files {
+		for id, embedded := range e.Embedded {
 			// An embedded entry overrides its old file, which an interrupted Save may have left behind.
 			embedded.id = id
 			byID[id] = embedded
 		}
-		needed = append(needed, f.After...)
+		needed = append(needed, e.After...)
 	}
 
 	for _, id := range needed {
@@ -121,8 +121,8 @@ func readFiles(dir string) (files Log, err error) {
 
 var isEntryID = regexp.MustCompile(`^[0-9a-f]{64}$`).MatchString
 
-func hasValidEmbedded(f *Entry) bool {
-	for id, embedded := range f.Embedded {
+func hasValidEmbedded(e *Entry) bool {
+	for id, embedded := range e.Embedded {
 		if embedded == nil || !isEntryID(id) {
 			return false
 		}
@@ -136,37 +136,37 @@ func compareEntries(a, b *Entry) int {
 
 // Add returns the log with a new entry at the end, or the unchanged log if the entry is empty. If now is not after the
 // previous entry because a clock was wrong, Add adjusts the time so that the new entry still sorts last.
-func (l Log) Add(f Entry, now time.Time) Log {
-	if f.isEmpty() {
+func (l Log) Add(e Entry, now time.Time) Log {
+	if e.isEmpty() {
 		return l
 	}
 
-	f.Format = Format
-	f.Received = now.UTC()
-	f.After = l.headIDs()
-	if n := len(l); n > 0 && !f.Received.After(l[n-1].Received) {
-		f.Received = l[n-1].Received.Add(1)
+	e.Format = Format
+	e.Received = now.UTC()
+	e.After = l.headIDs()
+	if n := len(l); n > 0 && !e.Received.After(l[n-1].Received) {
+		e.Received = l[n-1].Received.Add(1)
 	}
 
-	f.data = encode(f)
-	f.id = Hash(f.data)
-	return append(slices.Clip(l), &f)
+	e.data = encode(e)
+	e.id = Hash(e.data)
+	return append(slices.Clip(l), &e)
 }
 
 // isEmpty reports whether storing the entry would change nothing.
-func (f *Entry) isEmpty() bool {
-	adds := f.Input != nil || f.Course != nil || f.Results != nil
-	return !adds && len(f.Removed)+len(f.Restored)+len(f.Withdrawn)+len(f.Embedded) == 0
+func (e *Entry) isEmpty() bool {
+	adds := e.Input != nil || e.Course != nil || e.Results != nil
+	return !adds && len(e.Removed)+len(e.Restored)+len(e.Withdrawn)+len(e.Embedded) == 0
 }
 
 // headIDs returns the IDs of the entries that no later entry lists in After.
 func (l Log) headIDs() (ids []string) {
 	referenced := make(map[string]bool)
-	for _, f := range slices.Backward(l) {
-		if !referenced[f.id] {
-			ids = append(ids, f.id)
+	for _, e := range slices.Backward(l) {
+		if !referenced[e.id] {
+			ids = append(ids, e.id)
 		}
-		for _, id := range f.After {
+		for _, id := range e.After {
 			referenced[id] = true
 		}
 	}
@@ -175,17 +175,17 @@ func (l Log) headIDs() (ids []string) {
 
 // Embed is like Add, but also embeds entries in the new entry, so that all of them are saved in one file. They replace
 // the entries of l with the same IDs.
-func (l Log) Hold(f Entry, entries Log, now time.Time) Log {
-	f.Embedded = make(map[string]*Entry)
+func (l Log) Hold(e Entry, entries Log, now time.Time) Log {
+	e.Embedded = make(map[string]*Entry)
 	for _, embedded := range entries {
 		embedded.Embedded = nil
 		embedded.data = nil
-		f.Embedded[embedded.id] = embedded
+		e.Embedded[embedded.id] = embedded
 	}
 
-	all := append(slices.DeleteFunc(slices.Clone(l), func(x *Entry) bool { return f.Embedded[x.id] != nil }), entries...)
+	all := append(slices.DeleteFunc(slices.Clone(l), func(x *Entry) bool { return e.Embedded[x.id] != nil }), entries...)
 	slices.SortFunc(all, compareEntries)
-	return all.Add(f, now)
+	return all.Add(e, now)
 }
 
 // Rewrite calls edit on a copy of each entry, and returns a log in which the new entry next embeds the edited copies.
@@ -194,21 +194,21 @@ func (l Log) Hold(f Entry, entries Log, now time.Time) Log {
 // The copies are shallow, so edit must assign new values to their fields instead of changing shared data.
 func (l Log) Rewrite(next Entry, edit func(*Entry), now time.Time) Log {
 	var all Log
-	for _, f := range l {
-		g := *f
+	for _, e := range l {
+		g := *e
 		edit(&g)
 		all = append(all, &g)
 	}
 
 	// Drop the withdrawals of files that edit deleted, because their paths may contain an erased student's name.
 	stored := make(map[Ref]bool)
-	for _, f := range all {
-		for _, file := range f.Input.Files() {
-			stored[Ref{f.id, file.Source}] = true
+	for _, e := range all {
+		for _, file := range e.Input.Files() {
+			stored[Ref{e.id, file.Source}] = true
 		}
 	}
-	for _, f := range all {
-		f.Withdrawn = slices.DeleteFunc(slices.Clone(f.Withdrawn), func(w Withdrawal) bool { return !stored[w.Ref] })
+	for _, e := range all {
+		e.Withdrawn = slices.DeleteFunc(slices.Clone(e.Withdrawn), func(w Withdrawal) bool { return !stored[w.Ref] })
 	}
 
 	return l.Hold(next, all, now)
@@ -222,34 +222,34 @@ func (l Log) Rewrite(next Entry, edit func(*Entry), now time.Time) Log {
 func (l Log) Take(other Log, from string, courses bool) (taken Log) {
 	known := make(map[string]bool)
 	own := make(map[string]bool)
-	for _, f := range l {
-		known[f.id] = true
-		own[f.id] = f.From == nil
+	for _, e := range l {
+		known[e.id] = true
+		own[e.id] = e.From == nil
 		// Two copies of an older folder may each have imported the same batch.json.
-		if f.Imported != "" {
-			known[f.Imported] = true
+		if e.Imported != "" {
+			known[e.Imported] = true
 		}
 	}
 
-	for _, f := range other {
-		if known[f.id] || known[f.Imported] {
+	for _, e := range other {
+		if known[e.id] || known[e.Imported] {
 			continue
 		}
 
 		withdrawsOwnFile := func(w Withdrawal) bool { return own[w.EntryID] }
 		g := &Entry{
-			Format:    f.Format,
-			Received:  f.Received,
-			From:      append([]string{from}, f.From...),
-			Imported:  f.Imported,
-			Input:     f.Input,
-			Results:   f.Results,
-			id:        f.id,
-			Withdrawn: slices.DeleteFunc(slices.Clone(f.Withdrawn), withdrawsOwnFile),
+			Format:    e.Format,
+			Received:  e.Received,
+			From:      append([]string{from}, e.From...),
+			Imported:  e.Imported,
+			Input:     e.Input,
+			Results:   e.Results,
+			id:        e.id,
+			Withdrawn: slices.DeleteFunc(slices.Clone(e.Withdrawn), withdrawsOwnFile),
 		}
 		if courses {
-			g.Course = f.Course
-			g.LostCourse = f.LostCourse
+			g.Course = e.Course
+			g.LostCourse = e.LostCourse
 		}
 		taken = append(taken, g)
 	}
@@ -269,12 +269,12 @@ func (l Log) Retake(others []Log) (changed Log) {
 		}
 	}
 
-	for _, f := range l {
-		g := *f
-		g.Withdrawn = slices.DeleteFunc(slices.Clone(f.Withdrawn), func(w Withdrawal) bool {
+	for _, e := range l {
+		g := *e
+		g.Withdrawn = slices.DeleteFunc(slices.Clone(e.Withdrawn), func(w Withdrawal) bool {
 			return w.Folder && used[w.Ref]
 		})
-		if len(g.Withdrawn) < len(f.Withdrawn) {
+		if len(g.Withdrawn) < len(e.Withdrawn) {
 			changed = append(changed, &g)
 		}
 	}
@@ -284,14 +284,14 @@ func (l Log) Retake(others []Log) (changed Log) {
 // Save writes the new entries to dir, and removes the files of entries that are now embedded in others.
 func (l Log) Save(dir string) error {
 	embedded := make(map[string]bool)
-	for _, f := range l {
-		if f.data != nil {
-			if err := disk.Write(filepath.Join(dir, f.id+".json"), f.data); err != nil {
+	for _, e := range l {
+		if e.data != nil {
+			if err := disk.Write(filepath.Join(dir, e.id+".json"), e.data); err != nil {
 				return err
 			}
-			f.data = nil
+			e.data = nil
 		}
-		for id := range f.Embedded {
+		for id := range e.Embedded {
 			embedded[id] = true
 		}
 	}
@@ -314,17 +314,17 @@ func (l Log) Save(dir string) error {
 func (l Log) Courses() (current []*Course, ids []string) {
 	replaced := make(map[string]bool) // by entry ID
 	outdated := make(map[string]bool) // by the text of the course file
-	for _, f := range slices.Backward(l) {
+	for _, e := range slices.Backward(l) {
 		switch {
-		case f.Course == nil:
+		case e.Course == nil:
 			continue
-		case replaced[f.id]:
-			outdated[f.Course.Text] = true
+		case replaced[e.id]:
+			outdated[e.Course.Text] = true
 		default:
-			current = append(current, f.Course)
-			ids = append(ids, f.id)
+			current = append(current, e.Course)
+			ids = append(ids, e.id)
 		}
-		for _, id := range f.Course.Replaces {
+		for _, id := range e.Course.Replaces {
 			replaced[id] = true
 		}
 	}
@@ -339,14 +339,14 @@ func (l Log) Courses() (current []*Course, ids []string) {
 // of its stored results, the highest precedence first.
 func (l Log) Results() (spec json.RawMessage, keys map[string][]string) {
 	keys = make(map[string][]string)
-	for _, f := range l {
-		if f.Results == nil {
+	for _, e := range l {
+		if e.Results == nil {
 			continue
 		}
 
-		spec = f.Results.Spec
-		for submission, key := range f.Results.Keys {
-			if f.Results.Regrade {
+		spec = e.Results.Spec
+		for submission, key := range e.Results.Keys {
+			if e.Results.Regrade {
 				keys[submission] = slices.Insert(keys[submission], 0, key)
 			} else if !slices.Contains(keys[submission], key) {
 				keys[submission] = append(keys[submission], key)

@@ -24,14 +24,14 @@ func Moved(path, oldHome, home string) string {
 func (l Log) Paths(home string) func(path string) string {
 	known := make(map[string]bool)
 	homes := []string{home}
-	for _, f := range slices.Backward(l) {
-		if f.Home != "" && !slices.Contains(homes, f.Home) {
-			homes = append(homes, f.Home)
+	for _, e := range slices.Backward(l) {
+		if e.Home != "" && !slices.Contains(homes, e.Home) {
+			homes = append(homes, e.Home)
 		}
-		for _, dir := range f.From {
+		for _, dir := range e.From {
 			known[dir] = true
 		}
-		for _, file := range f.Input.Files() {
+		for _, file := range e.Input.Files() {
 			known[file.Source] = true
 		}
 	}

@@ -144,8 +144,8 @@ func (b *builder) buildAttempts() {
 	resolveTimeConflicts(versions)
 
 	var attempts []*Attempt
-	for _, w := range versions {
-		attempts = append(attempts, w.splitIntoAttempts()...)
+	for _, v := range versions {
+		attempts = append(attempts, v.splitIntoAttempts()...)
 	}
 	slices.SortStableFunc(attempts, func(x, y *Attempt) int { return x.firstEntry - y.firstEntry })
 	for _, a := range attempts {
@@ -212,12 +212,12 @@ func (b *builder) groupByCode() (all []*codeVersion) {
 			k.team = groupKey(o.ID)
 		}
 
-		i := slices.IndexFunc(byKey[k], func(w *codeVersion) bool { return o.mayRepeat(w.occurrences[0]) })
+		i := slices.IndexFunc(byKey[k], func(v *codeVersion) bool { return o.mayRepeat(v.occurrences[0]) })
 		if i < 0 {
-			w := &codeVersion{}
+			v := &codeVersion{}
 			i = len(byKey[k])
-			all = append(all, w)
-			byKey[k] = append(byKey[k], w)
+			all = append(all, v)
+			byKey[k] = append(byKey[k], v)
 		}
 		byKey[k][i].occurrences = append(byKey[k][i].occurrences, o)
 	}
@@ -239,8 +239,8 @@ func (o *occurrence) mayRepeat(old *occurrence) bool {
 }
 
 // splitIntoAttempts returns one attempt for each time that the code was submitted.
-func (w *codeVersion) splitIntoAttempts() (all []*Attempt) {
-	for _, o := range w.occurrences {
+func (v *codeVersion) splitIntoAttempts() (all []*Attempt) {
+	for _, o := range v.occurrences {
 		i := slices.IndexFunc(all, func(a *Attempt) bool {
 			return o.reported.isKnown() && a.submitTime.at.Equal(o.reported.at)
 		})

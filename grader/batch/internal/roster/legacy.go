@@ -13,27 +13,27 @@ import (
 
 // isImported reports whether an entry was converted from a batch.json. The tables of such an entry are generated, and
 // are not the instructor's files.
-func isImported(f *ledger.Entry) bool { return f.Imported != "" }
+func isImported(e *ledger.Entry) bool { return e.Imported != "" }
 
 // storesRestored reports whether an entry explicitly lists the removed students whom it enrolls again. For other
 // entries, they are derived from the input.
-func storesRestored(f *ledger.Entry) bool { return f.Legacy() }
+func storesRestored(e *ledger.Entry) bool { return e.Legacy() }
 
 // keepsUnlisted reports whether students who were deleted from the entry's roster file keep their group, and their
 // extension for an earlier part of the lab.
-func keepsUnlisted(f *ledger.Entry) bool { return f.Legacy() }
+func keepsUnlisted(e *ledger.Entry) bool { return e.Legacy() }
 
 // backdatesTeams reports whether a student's first group applies to earlier attempts, even if it came with new code.
-func backdatesTeams(f *ledger.Entry) bool { return f.Legacy() }
+func backdatesTeams(e *ledger.Entry) bool { return e.Legacy() }
 
 // repeatCorrectsTeams reports whether a repeated download gets the current teams, even without a table of teams.
-func repeatCorrectsTeams(f *ledger.Entry) bool { return f.Legacy() }
+func repeatCorrectsTeams(e *ledger.Entry) bool { return e.Legacy() }
 
 // correctsLastAttempt reports whether st, a time from the entry's roster file, corrects the last of several attempts.
 // all is sorted, the oldest first. Only format 1 allows this, and only if the attempt remains the last one.
-func correctsLastAttempt(f *ledger.Entry, st timeReport, all []*Attempt) bool {
+func correctsLastAttempt(e *ledger.Entry, st timeReport, all []*Attempt) bool {
 	n := len(all)
-	return n > 1 && f.Legacy() && st.at.After(all[n-2].submitTime.at)
+	return n > 1 && e.Legacy() && st.at.After(all[n-2].submitTime.at)
 }
 
 // teamKey returns the groupKey of a cell, or "" for a placeholder such as "n/a". Release 47a1d1d5 stored such

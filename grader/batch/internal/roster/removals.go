@@ -45,9 +45,9 @@ func (b *builder) setRemoved(all []ledger.Person, removed bool) {
 
 // restore enrolls the removed students in named again, because the entry's files mention them. An entry that was
 // merged in from another results folder restores nobody.
-func (b *builder) restore(f *ledger.Entry, named []*mention) {
+func (b *builder) restore(e *ledger.Entry, named []*mention) {
 	b.restored = nil
-	if storesRestored(f) || f.From != nil || isImported(f) {
+	if storesRestored(e) || e.From != nil || isImported(e) {
 		return
 	}
 
@@ -61,11 +61,11 @@ func (b *builder) restore(f *ledger.Entry, named []*mention) {
 
 // removeUnnamed implements Entry.OnlyThese for the entry that was just read. It adds the students who don't appear in
 // the entry's input to Entry.Removed.
-func (b *builder) removeUnnamed(f *ledger.Entry, named []*mention) {
-	if !f.OnlyThese {
+func (b *builder) removeUnnamed(e *ledger.Entry, named []*mention) {
+	if !e.OnlyThese {
 		return
 	}
-	f.OnlyThese = false // keeps the call of build below from recursing forever
+	e.OnlyThese = false // keeps the call of build below from recursing forever
 
 	stays := make(map[*mention]bool)
 	for _, m := range named {
@@ -80,7 +80,7 @@ func (b *builder) removeUnnamed(f *ledger.Entry, named []*mention) {
 	// this entry.
 	for _, s := range build(b.log[:b.lastInput+1], b.Options).Students {
 		if !s.InLast && !s.Removed {
-			f.Removed = append(slices.Clip(f.Removed), s.Refs()...)
+			e.Removed = append(slices.Clip(e.Removed), s.Refs()...)
 		}
 	}
 }

@@ -127,17 +127,17 @@ func build(log ledger.Log, o Options) *Roll {
 		teamNames:      findTeamNames(log),
 	}
 
-	for i, f := range log {
-		if f.Input != nil {
+	for i, e := range log {
+		if e.Input != nil {
 			b.lastInput = i
-			b.Last = f.Input
+			b.Last = e.Input
 			b.Revives = false
-			named := b.readInput(f)
-			b.restore(f, named)
-			b.removeUnnamed(f, named)
+			named := b.readInput(e)
+			b.restore(e, named)
+			b.removeUnnamed(e, named)
 		}
-		b.setRemoved(f.Restored, false)
-		b.setRemoved(f.Removed, true)
+		b.setRemoved(e.Restored, false)
+		b.setRemoved(e.Removed, true)
 	}
 
 	b.enroll()
@@ -168,9 +168,9 @@ func (b *builder) addMention(p ledger.Person) *mention {
 
 // readInput registers the people, code and tables in an entry's input, and returns the mentions that enroll a student.
 // It reads attempts before tables, because a student's first mention provides their ID.
-func (b *builder) readInput(f *ledger.Entry) (named []*mention) {
+func (b *builder) readInput(e *ledger.Entry) (named []*mention) {
 	var mentions []*mention
-	in := f.Input
+	in := e.Input
 	downloads := make(map[string]string)  // File.Contents by source
 	contents := make(map[string][]string) // this input's updates to b.contentsByPath
 
@@ -192,7 +192,7 @@ func (b *builder) readInput(f *ledger.Entry) (named []*mention) {
 		b.occurrences = append(b.occurrences, o)
 		if !a.Failed {
 			codeKey := a.Work()
-			pathID := pathKey(f, a.Source) + "\x00" + a.ID + "\x00" + a.Number
+			pathID := pathKey(e, a.Source) + "\x00" + a.ID + "\x00" + a.Number
 			o.reverted = b.knownCode[codeKey] && b.hasChanged(pathID, a.Submission)
 			b.commands[b.lastInput].newCode = b.commands[b.lastInput].newCode || !b.knownCode[codeKey]
 			b.knownCode[codeKey] = true
@@ -229,7 +229,7 @@ func (b *builder) readInput(f *ledger.Entry) (named []*mention) {
 
 	for i := range in.Tables {
 		t := &in.Tables[i]
-		pathID := pathKey(f, t.Source)
+		pathID := pathKey(e, t.Source)
 		known := b.freshTables[t.Hash()]
 		s := &inputTable{Table: t, entry: b.lastInput, freshEntry: b.lastInput, fresh: true}
 		switch {
@@ -264,8 +264,8 @@ func (b *builder) readInput(f *ledger.Entry) (named []*mention) {
 
 // pathKey returns a map key for the path source. The key includes the results folders that the entry was merged from,
 // because they may have used the same path for other files.
-func pathKey(f *ledger.Entry, source string) string {
-	return strings.Join(append([]string{source}, f.From...), "\x00")
+func pathKey(e *ledger.Entry, source string) string {
+	return strings.Join(append([]string{source}, e.From...), "\x00")
 }
 
 // hasChanged reports whether the file was passed before, and had different contents the last time.
@@ -367,9 +367,9 @@ func (b *builder) enroll() {
 // student's root mention.
 func (b *builder) keptIDs() map[*mention]string {
 	kept := make(map[*mention]string)
-	for _, f := range b.log {
-		for _, id := range slices.Sorted(maps.Keys(f.Namesakes)) {
-			p := f.Namesakes[id]
+	for _, e := range b.log {
+		for _, id := range slices.Sorted(maps.Keys(e.Namesakes)) {
+			p := e.Namesakes[id]
 			kept[b.findRoot(&p)] = id
 		}
 	}

@@ -58,11 +58,11 @@ func (g *group) membersAt(entry int) []*Student {
 func findTeamNames(log ledger.Log) map[string]bool {
 	names := make(map[string]bool)
 	people := make(map[string]bool)
-	for _, f := range log {
-		if f.Input == nil {
+	for _, e := range log {
+		if e.Input == nil {
 			continue
 		}
-		for _, t := range f.Input.Tables {
+		for _, t := range e.Input.Tables {
 			for _, row := range t.Rows {
 				if row.Group != "" {
 					names[table.Fold(row.Group)] = true
@@ -184,24 +184,24 @@ func (b *builder) findStartEntry(m membership, earlier []membership) int {
 // later downloads only repeat the attempt. A later command wins if it passes a table of teams together with the same
 // download or with an older download.
 func (b *builder) primaryOccurrence(occurrences []*occurrence) *occurrence {
-	h := occurrences[0]
+	primary := occurrences[0]
 	for _, o := range occurrences[1:] {
-		was := b.commands[h.entry]
+		was := b.commands[primary.entry]
 		c := b.commands[o.entry]
 
-		passedAgain := o.download == h.download && !c.newCode
+		passedAgain := o.download == primary.download && !c.newCode
 		corrects := passedAgain && (c.hasTeams || repeatCorrectsTeams(b.log[o.entry]))
 
 		earlierTimes := !c.latestTime.IsZero() && c.latestTime.Before(was.latestTime)
-		older := c.hasTeams && earlierTimes && o.download != h.download
+		older := c.hasTeams && earlierTimes && o.download != primary.download
 
 		// Also prefer the whole team's submission to one member's copy, because an earlier release stored such copies
 		// without the team's name.
-		if corrects || older || o.coversWholeTeam(h) {
-			h = o
+		if corrects || older || o.coversWholeTeam(primary) {
+			primary = o
 		}
 	}
-	return h
+	return primary
 }
 
 // team returns the members of the team that submitted o, or only the author if there is no team. It returns nil if o
@@ -221,17 +221,17 @@ func (o *occurrence) team() []*Student {
 
 // findTeams decides which groups are teams, and returns all groups.
 func (b *builder) findTeams(groups map[string][]*group, versions []*codeVersion) (all []*group) {
-	for _, w := range versions {
-		switch h := b.primaryOccurrence(w.occurrences); {
-		case h.author == nil && h.group == nil:
+	for _, v := range versions {
+		switch o := b.primaryOccurrence(v.occurrences); {
+		case o.author == nil && o.group == nil:
 			b.Questions = append(b.Questions, i18n.Sprintf(
 				"%s is named after a group, but %d groups have that name. Pass it with one class list that names all its members",
-				"%s 以小组命名，但叫这个名字的小组有 %d 个。请同时给出一份列有该小组全部成员的学生名单", h.ID, len(groupsInUse(groups[groupKey(h.ID)], h.entry))))
-		case h.author == nil:
-			h.group.isTeam = true
-		case h.group != nil:
-			if _, ok := h.group.authors[h.author]; !ok {
-				h.group.authors[h.author] = w.occurrences[0].entry
+				"%s 以小组命名，但叫这个名字的小组有 %d 个。请同时给出一份列有该小组全部成员的学生名单", o.ID, len(groupsInUse(groups[groupKey(o.ID)], o.entry))))
+		case o.author == nil:
+			o.group.isTeam = true
+		case o.group != nil:
+			if _, ok := o.group.authors[o.author]; !ok {
+				o.group.authors[o.author] = v.occurrences[0].entry
 			}
 		}
 	}

@@ -245,8 +245,8 @@ func resolveTimeConflicts(versions []*codeVersion) {
 	var contested [][]claim // each element lists the claims on one time by different code
 	claims := make(map[studentTime][]claim)
 	var keys []studentTime
-	for _, w := range versions {
-		for _, o := range w.occurrences {
+	for _, v := range versions {
+		for _, o := range v.occurrences {
 			if !o.reported.isKnown() {
 				continue
 			}
@@ -255,7 +255,7 @@ func resolveTimeConflicts(versions []*codeVersion) {
 				if claims[m] == nil {
 					keys = append(keys, m)
 				}
-				claims[m] = append(claims[m], claim{w, o})
+				claims[m] = append(claims[m], claim{v, o})
 			}
 		}
 	}
