@@ -10,8 +10,8 @@ import (
 	"testing"
 )
 
-// files returns the names and contents in a zip, without folders.
-func files(t *testing.T, b []byte) map[string]string {
+// unzip returns the contents of the files in a zip, by name.
+func unzip(t *testing.T, b []byte) map[string]string {
 	t.Helper()
 	z, err := zip.NewReader(bytes.NewReader(b), int64(len(b)))
 	if err != nil {
@@ -35,8 +35,8 @@ func files(t *testing.T, b []byte) map[string]string {
 	return all
 }
 
-// Moodle finds a student by the number between the first two underscores of a folder, and the kind of file
-// by the two words after it.
+// Moodle parses the name of each feedback folder. The number between the first two underscores identifies the student,
+// and the next two words give the kind of file.
 func TestFeedbackForMoodle(t *testing.T) {
 	var b bytes.Buffer
 	w := NewFeedbackWriter(&b, Moodle)
@@ -49,7 +49,7 @@ func TestFeedbackForMoodle(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	got := files(t, b.Bytes())
+	got := unzip(t, b.Bytes())
 	for name, want := range map[string]string{
 		"Ada Lovelace_9812_assignfeedback_file_/feedback.txt":    "well done",
 		"Bob 7 Smith .._9813_assignfeedback_file_/feedback.txt":  "two leaders",
@@ -64,8 +64,8 @@ func TestFeedbackForMoodle(t *testing.T) {
 	}
 }
 
-// Canvas finds a student by the name that a submitted file has in its download. Students see the feedback as
-// a file with the name of their submission, so it must open.
+// For Canvas, the feedback must have the name of a submitted file. It must also have that file's format, or the
+// student couldn't open it.
 func TestFeedbackForCanvas(t *testing.T) {
 	var b bytes.Buffer
 	w := NewFeedbackWriter(&b, Canvas)
@@ -83,15 +83,15 @@ func TestFeedbackForCanvas(t *testing.T) {
 	add("smithbob_LATE_813_9035_raft.go")
 	add("lichen_814_9036_lab.tar.gz")
 	add("group1_815_9037_lab.zip")
-	add("group1_815_9037_lab.zip") // for the other member
+	add("group1_815_9037_lab.zip") // the same file again, for the group's second member
 	if err := w.Close(); err != nil {
 		t.Fatal(err)
 	}
-	got := files(t, b.Bytes())
+	got := unzip(t, b.Bytes())
 	if len(got) != 4 || got["smithbob_LATE_813_9035_raft.go"] != "text" {
 		t.Errorf("%q", got)
 	}
-	if in := files(t, []byte(got["lovelaceada_812_9034_lab.zip"])); in["feedback.txt"] != "text" || in["feedback.html"] != "page" {
+	if in := unzip(t, []byte(got["lovelaceada_812_9034_lab.zip"])); in["feedback.txt"] != "text" || in["feedback.html"] != "page" {
 		t.Error(in)
 	}
 	z, err := gzip.NewReader(bytes.NewReader([]byte(got["lichen_814_9036_lab.tar.gz"])))
@@ -122,7 +122,7 @@ func TestOurCommentsAreRecognizedInAnyWording(t *testing.T) {
 		"<pre>Well done</pre>": true,
 		"<pre>Ana<br>50 of 100 points<br>from an earlier release</pre>": false,
 	} {
-		if got := byTeacher(cell); got != want {
+		if got := isTeacherComment(cell); got != want {
 			t.Errorf("byTeacher(%q) = %v, want %v", cell, got, want)
 		}
 	}

@@ -9,16 +9,20 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
+// This file interprets the groups and due dates in a Moodle grading worksheet. An override is Moodle's term for a due
+// date that applies only to certain students.
+
 // Columns of Moodle's worksheet that we read, but don't upload again.
 const (
 	statusColumn = "Status"
-	dueColumn    = "Due date" // only if the assignment has overrides
+	dueColumn    = "Due date" // present only if the assignment has overrides
 )
 
-// defaultGroup has everyone who is in no group or in several. They all share one submission.
+// defaultGroup is Moodle's group for the students who are in no group or in several. They all share one submission.
 const defaultGroup = "Default group"
 
-// cannotSubmit is how the column "Group" begins for those students if the assignment requires a group.
+// cannotSubmit lists the messages that Moodle puts into the column "Group" instead of defaultGroup if the assignment
+// requires a group.
 var cannotSubmit = []string{"Not a member of any group", "Member of more than one group"}
 
 // moodleGroup returns the group with which a student submits, or "".
@@ -29,34 +33,36 @@ func moodleGroup(cell string) string {
 	return cell
 }
 
-// dueDates sorts the students of a worksheet by their due dates.
+// dueDates classifies the students of a worksheet by how their due date compares with the assignment's.
 //
-// The worksheet doesn't say which date is the assignment's and which are overrides, so the most common one
-// counts as the assignment's. It must never become an extension: with a deadline for each part, it would move
-// the deadline of the part before it for the whole class.
+// The worksheet doesn't mark overrides, so the most common date counts as the assignment's. That date must never
+// become an extension. If each part of the lab has a deadline, it would extend the previous part's deadline for the
+// whole class.
 type dueDates struct {
-	regular string // as in the worksheet; "" if no row has a date
+	regular string // the assignment's due date as written in the worksheet; "" if no row has a date
 
 	later, earlier, unreadable []*Person
-	// without are students whose override either keeps the assignment's date or turns it off.
-	without []*Person
+	// undated lists the students with an empty cell. Their override either keeps the assignment's date or disables it.
+	undated []*Person
 }
 
 func readDueDates(t *table.Table, people []Person) (d dueDates) {
-	col := headed(t, dueColumn)
+	col := columnIndex(t, dueColumn)
 	if col < 0 {
 		return d
 	}
+
 	byText := make(map[string][]*Person)
 	for i := range people {
 		text := table.Clean(people[i].row.Cells[col])
 		byText[text] = append(byText[text], &people[i])
 	}
-	byTime := make(map[string][]*Person) // in the layout table.Local, which sorts by time
+
+	byTime := make(map[string][]*Person) // the keys have the layout table.Local, so they sort chronologically
 	for _, text := range slices.Sorted(maps.Keys(byText)) {
 		switch at, local, err := table.Time(text); {
 		case table.Fold(text) == "":
-			d.without = append(d.without, byText[text]...)
+			d.undated = append(d.undated, byText[text]...)
 		case err != nil:
 			d.unreadable = append(d.unreadable, byText[text]...)
 		default:
@@ -66,12 +72,15 @@ func readDueDates(t *table.Table, people []Person) (d dueDates) {
 			byTime[local] = append(byTime[local], byText[text]...)
 		}
 	}
+
 	times := slices.Sorted(maps.Keys(byTime))
 	if len(times) == 0 {
-		d.without = nil // the assignment has no due date
+		d.undated = nil // the assignment has no due date
 		return d
 	}
-	regular := slices.MaxFunc(times, func(a, b string) int { return len(byTime[a]) - len(byTime[b]) }) // the earliest of a tie
+
+	// If several dates are equally common, MaxFunc picks the earliest.
+	regular := slices.MaxFunc(times, func(a, b string) int { return len(byTime[a]) - len(byTime[b]) })
 	d.regular = table.Clean(byTime[regular][0].row.Cells[col])
 	for _, at := range times {
 		if at > regular {
@@ -85,7 +94,7 @@ func readDueDates(t *table.Table, people []Person) (d dueDates) {
 
 // applyOverrides turns later due dates into extensions. As in Moodle, a granted extension takes precedence.
 func applyOverrides(t *table.Table, people []Person) {
-	col := headed(t, dueColumn)
+	col := columnIndex(t, dueColumn)
 	d := readDueDates(t, people)
 	for _, p := range d.later {
 		if p.Extension == "" {
@@ -97,7 +106,7 @@ func applyOverrides(t *table.Table, people []Person) {
 	}
 }
 
-// noteWorksheet says how the due dates and the default group were read.
+// noteWorksheet adds notes that tell the instructor how the due dates and the default group were interpreted.
 func noteWorksheet(t *table.Table, people []Person) {
 	d := readDueDates(t, people)
 	if d.regular != "" {
@@ -105,16 +114,16 @@ func noteWorksheet(t *table.Table, people []Person) {
 			"the most common due date (%s) counts as the assignment's, and gives no extension",
 			"最常见的截止时间（%s）视为作业本身的截止时间，不算延期", d.regular))
 	}
-	t.Note(lines(d.later), i18n.New(
+	t.Note(lineNumbers(d.later), i18n.New(
 		"the later due date counts as an extension, unless the status names another one",
 		"较晚的截止时间算作延期，除非状态里另有延期"))
-	t.Note(lines(d.earlier), i18n.New(
+	t.Note(lineNumbers(d.earlier), i18n.New(
 		"the earlier due date gives no new extension. If it should, or if it is the assignment's date, write the students' extensions in the course file",
 		"较早的截止时间不产生新的延期。如果它应该算作延期，或者它才是作业本身的截止时间，请在课程文件里写上相关学生的延期"))
-	t.Note(lines(d.without), i18n.New(
+	t.Note(lineNumbers(d.undated), i18n.New(
 		"there is no due date, so the course's deadline applies",
 		"没有截止时间，所以使用课程的截止时间"))
-	t.Note(lines(d.unreadable), i18n.New(
+	t.Note(lineNumbers(d.unreadable), i18n.New(
 		"the due date can't be read, and was not used. Switch Moodle to English and download the worksheet again",
 		"截止时间无法读取，没有使用。请把 Moodle 切换成英文，再重新下载评分表"))
 
@@ -131,7 +140,7 @@ func noteWorksheet(t *table.Table, people []Person) {
 	}
 }
 
-func lines(people []*Person) (all []int) {
+func lineNumbers(people []*Person) (all []int) {
 	for _, p := range people {
 		all = append(all, p.row.Line)
 	}

@@ -16,29 +16,31 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
+// This file fills grades into a grade book, and produces the CSV file that the instructor uploads to Canvas or Moodle.
+
 // Points is a grade, out of a maximum.
 type Points struct{ Points, Max float64 }
 
-// Grade is what a student gets.
+// A Grade is the new grade of one student.
 type Grade struct {
 	Points
-	Submitted bool   // if not, these are the zero points for nothing
-	Number    string // identifies the student, if a spreadsheet has changed the number
+	Submitted bool   // false if the student gets zero points for submitting nothing
+	Number    string // the student's user ID, used if the ID in the grade book is damaged
 	Comment   string // plain text for the student, if the grade book has a column for it
-	Replace   bool   // an old grade, even if those of others stay
+	Replace   bool   // overwrite this student's old grade, even if Upload's replace is false
 }
 
-// Outcome says what an upload does to a student's grade.
+// An Outcome classifies the effect of an upload on a student's grade.
 type Outcome string
 
 const (
 	New       Outcome = "new"       // there was no grade
-	Unchanged Outcome = "unchanged" // it is the same
-	Changed   Outcome = "changed"
-	Kept      Outcome = "kept" // the old grade stays, although the new one is different
+	Unchanged Outcome = "unchanged" // the new grade equals the old one
+	Changed   Outcome = "changed"   // the new grade replaces the old one
+	Kept      Outcome = "kept"      // the old grade stays, although the new one is different
 )
 
-// Change is what an upload does to a student's grade.
+// A Change describes a student's old and new grade in an upload.
 type Change struct {
 	Outcome Outcome `json:"outcome"` // "" if the student has no new grade
 	Old     string  `json:"old,omitempty"`
@@ -51,15 +53,15 @@ type Change struct {
 // Upload is a grade book that is ready for upload.
 type Upload struct {
 	CSV        []byte   `json:"-"`
-	Assignment string   `json:"assignment"` // the column with the grades
-	Max        float64  `json:"max"`        // the points that the system gives; 0 if unknown
-	Changes    []Change `json:"-"`          // in the order of People
+	Assignment string   `json:"assignment"` // the header of the column with the grades
+	Max        float64  `json:"max"`        // the assignment's maximum points in the system; 0 if unknown
+	Changes    []Change `json:"-"`          // in the order of GradeBook.People
 }
 
-// NewGradeBook returns a grade book with the columns that a system needs. It returns nil if the
-// system takes no grades from a file.
+// NewGradeBook creates a minimal grade book for people, without grades. title names the assignment in Canvas. It
+// returns nil for systems other than Canvas and Moodle.
 func NewGradeBook(system System, title string, people []Person) *GradeBook {
-	g := &GradeBook{System: system, Comma: ",", fresh: true}
+	g := &GradeBook{System: system, Comma: ",", generated: true}
 	switch system {
 	case Canvas:
 		g.Rows = [][]string{{"Student", "ID", "SIS User ID", "SIS Login ID", "Section", title}}
@@ -77,8 +79,8 @@ func NewGradeBook(system System, title string, people []Person) *GradeBook {
 	return g
 }
 
-// Fill returns the grade book with grades, ready for upload, and the maximum that it gives. It
-// replaces the old grades. grades are in the order of People; nil leaves a cell as it is.
+// Fill is a simpler form of Upload that replaces old grades. It returns the CSV file and the assignment's maximum
+// points. grades is in the order of People, and a nil element leaves the cell unchanged.
 func (g *GradeBook) Fill(titles []string, grades []*Points) (out []byte, most float64, err error) {
 	all := make([]*Grade, len(grades))
 	for i, p := range grades {
@@ -86,6 +88,7 @@ func (g *GradeBook) Fill(titles []string, grades []*Points) (out []byte, most fl
 			all[i] = &Grade{Points: *p, Submitted: true}
 		}
 	}
+
 	u, err := g.Upload("", titles, all, true)
 	if err != nil {
 		return nil, 0, err
@@ -93,81 +96,92 @@ func (g *GradeBook) Fill(titles []string, grades []*Points) (out []byte, most fl
 	return u.CSV, u.Max, nil
 }
 
-// Upload returns the grade book with grades and says what they change. grades are in the order of
-// People; nil leaves a cell as it is. If the system gives fewer or more points for the assignment, the
-// grades are scaled. Old grades stay unless replace is set. In Canvas, columns of other assignments are
-// left out, so that an upload can't reset them.
+// Upload returns the grade book with the grades filled in, and the change for each student. grades is in the order of
+// People, and a nil element leaves the cell unchanged. Grades are scaled to the assignment's maximum points in the
+// system. Old grades stay unless replace is set.
 //
-// assignment and titles choose the column. If that fails, the error is a *ColumnError.
+// For Canvas, assignment is the name or number of the assignment. If it is "", Upload looks for one of the titles in
+// the headers. If no single column fits, the error is a *ColumnError. The columns of other assignments are left out,
+// so that the upload can't reset them.
 func (g *GradeBook) Upload(assignment string, titles []string, grades []*Grade, replace bool) (*Upload, error) {
 	t := g.table()
-	col, err := g.column(t, assignment, titles)
+	col, err := g.findGradeColumn(t, assignment, titles)
 	if err != nil {
 		return nil, err
 	}
 	u := &Upload{Assignment: t.Header[col], Changes: make([]Change, len(grades))}
-	u.Max, err = g.maximum(t, col)
+	u.Max, err = g.readMaxPoints(t, col)
 	if err != nil {
 		return nil, err
 	}
-	out := [][]string{g.layout(t, col, header(t, col))}
+
+	out := [][]string{g.uploadRow(t, col, uploadHeader(t, col))}
+	// If Canvas's required section column was missing, uploadRow added an empty cell for it.
 	if k := slices.Index(out[0], ""); k >= 0 {
 		out[0][k] = "Section"
 	}
-	if g.System == Canvas && u.Max > 0 && !g.fresh {
+	if g.System == Canvas && u.Max > 0 && !g.generated {
 		row := make([]string, len(t.Header))
-		row[max(t.Column("name"), t.Column("last"))], row[col] = "Points Possible", number(u.Max)
-		out = append(out, g.layout(t, col, row))
+		row[max(t.Column("name"), t.Column("last"))] = "Points Possible"
+		row[col] = formatNumber(u.Max)
+		out = append(out, g.uploadRow(t, col, row))
 	}
+
 	for i, p := range g.People() {
 		cells := slices.Clone(p.row.Cells)
-		if _, ok := parsePoints(t, cells[col]); ok && strings.Count(cells[col], ",") == 1 && !strings.Contains(cells[col], ".") {
+		_, isNumber := parsePoints(t, cells[col])
+		if isNumber && strings.Count(cells[col], ",") == 1 && !strings.Contains(cells[col], ".") {
 			cells[col] = strings.Replace(cells[col], ",", ".", 1) // Moodle reads a decimal comma only in some languages
 		}
+
 		id := p.Number
 		if grade := grades[i]; grade != nil {
 			id = cmp.Or(id, grade.Number)
-			c := change(t, p.row, col, grade, u.Max, replace || grade.Replace)
+			c := decideChange(t, p.row, col, grade, u.Max, replace || grade.Replace)
 			u.Changes[i] = c
 			if c.Outcome == New || c.Outcome == Changed {
 				cells[col] = c.New
 			}
-			// The comment explains the new grade, so it would contradict one that is kept.
+			// The comment explains the new grade, so omit it if the old grade is kept.
 			hasComment := grade.Comment != "" && c.Outcome != Kept
-			if k := t.Column("comments"); k >= 0 && hasComment && !byTeacher(cells[k]) {
+			if k := t.Column("comments"); k >= 0 && hasComment && !isTeacherComment(cells[k]) {
 				cells[k] = moodleComment(grade.Comment)
 			}
 		}
-		if g.System == Canvas { // it takes a number that a spreadsheet has changed for another student's
+
+		// Repair IDs that a spreadsheet program reformatted, because Canvas could match them to another student.
+		if g.System == Canvas {
 			cells[t.Column("id")] = id
 			if k := t.Column("sis"); k >= 0 {
 				cells[k] = table.ID(cells[k])
 			}
 		}
 		if k := t.Column("maximum"); k >= 0 && u.Max > 0 {
-			cells[k] = number(u.Max)
+			cells[k] = formatNumber(u.Max)
 		}
-		out = append(out, g.layout(t, col, cells))
+		out = append(out, g.uploadRow(t, col, cells))
 	}
+
 	var b bytes.Buffer
-	w := csv.NewWriter(&b) // Canvas and Moodle read commas, whatever the file had
+	w := csv.NewWriter(&b) // Canvas and Moodle read commas, whichever separator the input used
 	err = w.WriteAll(out)
 	u.CSV = b.Bytes()
 	return u, err
 }
 
-// byTeacher reports whether a cell has a comment that we didn't write, and so must not replace.
-func byTeacher(cell string) bool {
+// isTeacherComment reports whether a cell has a comment that we didn't write, and so must not replace.
+func isTeacherComment(cell string) bool {
 	return !isOurComment(cell) && strings.TrimSpace(cell) != ""
 }
 
-// change decides about one grade.
-func change(t *table.Table, row table.Row, col int, grade *Grade, most float64, replace bool) Change {
+// decideChange scales grade to maxPoints, and decides whether it replaces the old grade in column col of row.
+func decideChange(t *table.Table, row table.Row, col int, grade *Grade, maxPoints float64, replace bool) Change {
 	x := grade.Points.Points
-	if most > 0 && grade.Max > 0 {
-		x *= most / grade.Max
+	if maxPoints > 0 && grade.Max > 0 {
+		x *= maxPoints / grade.Max
 	}
 	x = math.Round(x*100) / 100
+
 	c := Change{Old: table.Clean(row.Cells[col]), New: strconv.FormatFloat(x, 'f', -1, 64)}
 	old, isNumber := parsePoints(t, c.Old)
 	locked := slices.Contains([]string{"No", "否"}, t.Get(row, "open"))
@@ -178,7 +192,7 @@ func change(t *table.Table, row table.Row, col int, grade *Grade, most float64, 
 		c.Outcome, c.Final = Kept, true
 	case slices.Contains([]string{"", "-", "nan", "#n/a"}, strings.ToLower(c.Old)):
 		c.Outcome = New
-	case !isNumber || !grade.Submitted: // "EX", or graded by hand
+	case !isNumber || !grade.Submitted: // excused ("EX"), or graded by hand without a submission
 		c.Outcome, c.Final = Kept, true
 	case replace:
 		c.Outcome = Changed
@@ -188,8 +202,8 @@ func change(t *table.Table, row table.Row, col int, grade *Grade, most float64, 
 	return c
 }
 
-// header returns the names of the columns as the system spells them.
-func header(t *table.Table, col int) []string {
+// uploadHeader returns the names of the columns as the system spells them.
+func uploadHeader(t *table.Table, col int) []string {
 	cells := slices.Clone(t.Header)
 	for _, c := range t.Kind.Columns {
 		if i := t.Column(c.Key); i >= 0 {
@@ -201,41 +215,44 @@ func header(t *table.Table, col int) []string {
 	return cells
 }
 
-// layout returns the cells of a row in the order that Canvas wants, and without columns that the system
-// doesn't need.
-func (g *GradeBook) layout(t *table.Table, col int, cells []string) []string {
+// uploadRow returns the cells of a row in the order that Canvas expects, without the columns that the system doesn't
+// need. It escapes text that looks like a formula. col is the index of the grade.
+func (g *GradeBook) uploadRow(t *table.Table, col int, cells []string) []string {
 	var out []string
 	grade := table.Clean(cells[col])
-	if _, ok := table.Number(grade); !ok { // -2 is no formula
+	if _, ok := table.Number(grade); !ok { // a negative number must not be escaped as a formula
 		grade = table.Safe(grade)
 	}
+
+	lacksSISColumn := t.Column("sis") < 0 || t.Column("login") < 0
 	for _, c := range t.Kind.Columns {
 		switch i := t.Column(c.Key); {
 		case i == col:
 			out = append(out, grade)
-		case slices.Contains([]string{"sis", "integration", "root"}, c.Key) && (t.Column("sis") < 0 || t.Column("login") < 0):
-			// Canvas reads these columns only with both
+		case slices.Contains([]string{"sis", "integration", "root"}, c.Key) && lacksSISColumn:
+			// Canvas reads these columns only if both "SIS User ID" and "SIS Login ID" are present.
 		case i >= 0 && c.Key == "comments":
 			out = append(out, cells[i])
 		case i >= 0:
 			out = append(out, table.Safe(table.Clean(cells[i])))
-		case c.Key == "section": // Canvas refuses a grade book without it
+		case c.Key == "section": // Canvas rejects a grade book without this column
 			out = append(out, "")
 		}
 	}
+
 	if g.System == Canvas {
 		out = append(out, grade)
 	}
 	return out
 }
 
-// maximum returns the points that the system gives for the assignment, or 0 if it gives none.
-func (g *GradeBook) maximum(t *table.Table, col int) (float64, error) {
+// readMaxPoints returns the assignment's maximum points according to the grade book, or 0 if it contains none.
+func (g *GradeBook) readMaxPoints(t *table.Table, col int) (float64, error) {
 	var cells []string
 	name := t.Header[col]
 	switch {
-	case g.fresh:
-	case g.System == Moodle && headed(t, "Scale") >= 0:
+	case g.generated:
+	case g.System == Moodle && columnIndex(t, "Scale") >= 0:
 		return 0, i18n.Errorf(
 			"the assignment is graded with a scale, which is not supported. Set its grade type to Point, and download the worksheet again",
 			"这项作业使用等级评分，目前不支持。请把成绩类型改为分数，再重新下载评分表")
@@ -246,12 +263,14 @@ func (g *GradeBook) maximum(t *table.Table, col int) (float64, error) {
 				cells = append(cells, table.Clean(p.row.Cells[k]))
 			}
 		}
-	default: // Canvas has a row above the students
+	default: // Canvas puts the maximum into the row "Points Possible", above the students
 		for _, r := range t.Rows {
-			if person(g.System, t, r) != nil {
+			if readPerson(g.System, t, r) != nil {
 				break
 			}
-			if c := table.Clean(r.Cells[col]); strings.ContainsAny(norm.NFKC.String(c), "0123456789") || table.Fold(r.Cells[max(t.Column("name"), t.Column("last"))]) == "pointspossible" {
+			c := table.Clean(r.Cells[col])
+			hasDigit := strings.ContainsAny(norm.NFKC.String(c), "0123456789")
+			if hasDigit || table.Fold(r.Cells[max(t.Column("name"), t.Column("last"))]) == "pointspossible" {
 				cells = append(cells, c)
 			}
 		}
@@ -261,6 +280,8 @@ func (g *GradeBook) maximum(t *table.Table, col int) (float64, error) {
 				"缺少 \"Points Possible\" 这一行，无法换算成绩。请重新导出成绩册")
 		}
 	}
+
+	// All nonempty cells must contain the same number.
 	cells = slices.DeleteFunc(cells, func(c string) bool { return c == "" })
 	slices.Sort(cells)
 	found := 0.0
@@ -277,14 +298,14 @@ func (g *GradeBook) maximum(t *table.Table, col int) (float64, error) {
 	return found, nil
 }
 
-func number(f float64) string { return strconv.FormatFloat(f, 'f', -1, 64) }
+func formatNumber(f float64) string { return strconv.FormatFloat(f, 'f', -1, 64) }
 
 var threeDecimals = regexp.MustCompile(`^\d+[.,]\d{3}$`)
 
 // parsePoints parses a grade or a maximum. Moodle never groups digits, so 100.000 is 100 there.
 func parsePoints(t *table.Table, cell string) (float64, bool) {
 	if t.Kind == moodleTable && threeDecimals.MatchString(cell) {
-		cell += "0"
+		cell += "0" // a fourth decimal makes the number unambiguous for table.Number
 	}
 	return table.Number(cell)
 }

@@ -30,6 +30,7 @@ func ReadCommit(ctx context.Context, repo, commit, sub string) (*Files, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	tree := commit + "^{commit}"
 	if sub != "" {
 		tree = commit + ":" + path.Clean(sub)
@@ -38,12 +39,14 @@ func ReadCommit(ctx context.Context, repo, commit, sub string) (*Files, error) {
 	if err != nil {
 		return nil, err
 	}
-	defer list.end()
+	defer list.stop()
+
 	objects, err := startGit(ctx, dir, "cat-file", "--batch")
 	if err != nil {
 		return nil, err
 	}
-	defer objects.end()
+	defer objects.stop()
+
 	t := newImporter()
 	left := int64(MaxUnpacked)
 	for {
@@ -52,51 +55,55 @@ func ReadCommit(ctx context.Context, repo, commit, sub string) (*Files, error) {
 			break
 		}
 		if err == nil {
-			err = objects.take(t, strings.TrimSuffix(line, "\x00"), &left)
+			err = objects.importFile(t, strings.TrimSuffix(line, "\x00"), &left)
 		}
 		if err != nil {
 			return nil, err
 		}
 	}
+
 	if err := list.cmd.Wait(); err != nil {
-		return nil, fmt.Errorf("git cannot read commit %s of %s: %s", commit, repo, strings.TrimSpace(list.errs.String()))
+		return nil, fmt.Errorf("git cannot read commit %s of %s: %s", commit, repo, strings.TrimSpace(list.stderr.String()))
 	}
-	return t.done()
+	return t.finish()
 }
 
-// gitDir finds the repository in a folder. The folder can also be the repository itself. It
-// follows no .git that points elsewhere, because that could hand in someone else's work.
+// gitDir returns the absolute path of repo's .git folder, or of repo itself if it is a bare repository. It rejects a
+// repository that links to another one, because a student could submit someone else's work that way.
 func gitDir(repo string) (string, error) {
 	dir, err := filepath.Abs(repo)
 	if err != nil {
 		return "", err
 	}
+
 	git := filepath.Join(dir, ".git")
 	if info, err := os.Lstat(git); err == nil && !info.IsDir() {
-		return "", leadsElsewhere(".git")
+		return "", errExternalRepository(".git")
 	} else if err == nil {
 		dir = git
 	}
+
 	objects, err := os.Lstat(filepath.Join(dir, "objects"))
 	isFile := err == nil && objects.Mode().IsRegular()
 	if errors.Is(err, fs.ErrNotExist) || isFile {
 		return "", fmt.Errorf("expected a git repository, found no .git folder in %s", repo)
 	}
+
 	for _, name := range []string{"HEAD", "objects", "refs", "packed-refs"} {
 		if info, err := os.Lstat(filepath.Join(dir, name)); err == nil && info.Mode()&fs.ModeSymlink != 0 {
-			return "", leadsElsewhere(name)
+			return "", errExternalRepository(name)
 		}
 	}
 	for _, name := range []string{"commondir", "objects/info/alternates"} {
 		if _, err := os.Lstat(filepath.Join(dir, filepath.FromSlash(name))); err == nil {
-			return "", leadsElsewhere(name)
+			return "", errExternalRepository(name)
 		}
 	}
 	return dir, nil
 }
 
-func leadsElsewhere(name string) *verdict.Rejection {
-	return unreadable(i18n.New(
+func errExternalRepository(name string) *verdict.Rejection {
+	return errUnreadable(i18n.New(
 		"Submit a complete clone (git clone --no-hardlinks), not a worktree or a shared clone.",
 		"请提交完整的克隆（git clone --no-hardlinks），不要用 worktree 或 --shared。"), i18n.Sprintf(
 		"its git repository depends on another one: %s",
@@ -105,18 +112,22 @@ func leadsElsewhere(name string) *verdict.Rejection {
 
 // gitCommand is a running git command.
 type gitCommand struct {
-	cmd  *exec.Cmd
-	in   io.WriteCloser
-	out  *bufio.Reader
-	errs bytes.Buffer
+	cmd    *exec.Cmd
+	in     io.WriteCloser
+	out    *bufio.Reader
+	stderr bytes.Buffer
 }
 
+// startGit starts a git command on the untrusted repository dir, without the user's or the system's Git configuration.
+// The caller must call stop.
 func startGit(ctx context.Context, dir string, args ...string) (*gitCommand, error) {
-	g := &gitCommand{cmd: exec.CommandContext(ctx, "git", append([]string{"-c", "core.fsmonitor=false", "-c", "safe.directory=" + dir, "--git-dir=" + dir}, args...)...)}
+	options := []string{"-c", "core.fsmonitor=false", "-c", "safe.directory=" + dir, "--git-dir=" + dir}
+	g := &gitCommand{cmd: exec.CommandContext(ctx, "git", append(options, args...)...)}
+
 	g.cmd.Env = []string{
 		"GIT_CONFIG_NOSYSTEM=1", "GIT_CONFIG_GLOBAL=" + os.DevNull, "GIT_TERMINAL_PROMPT=0", "GIT_OPTIONAL_LOCKS=0",
-		// In a partial clone, git would fetch missing objects with programs that the
-		// repository's settings name.
+		// In a partial clone, git would otherwise fetch missing objects, and run programs named in the repository's
+		// configuration to do so.
 		"GIT_NO_LAZY_FETCH=1", "GIT_ALLOW_PROTOCOL=none", "GIT_NO_REPLACE_OBJECTS=1",
 	}
 	for _, name := range []string{"PATH", "SystemRoot", "TMPDIR", "TEMP"} {
@@ -124,7 +135,8 @@ func startGit(ctx context.Context, dir string, args ...string) (*gitCommand, err
 			g.cmd.Env = append(g.cmd.Env, name+"="+v)
 		}
 	}
-	g.cmd.Stderr = &g.errs
+
+	g.cmd.Stderr = &g.stderr
 	out, err := g.cmd.StdoutPipe()
 	if err == nil {
 		g.in, err = g.cmd.StdinPipe()
@@ -139,31 +151,35 @@ func startGit(ctx context.Context, dir string, args ...string) (*gitCommand, err
 	return g, nil
 }
 
-// end stops the command if it is still running.
-func (g *gitCommand) end() {
-	g.cmd.Process.Kill() // it may have ended by itself
+// stop kills the command if it is still running, and waits for it to exit.
+func (g *gitCommand) stop() {
+	g.cmd.Process.Kill() // fails harmlessly if the process already exited
 	g.cmd.Wait()
 }
 
-// take reads the file in a line of ls-tree, "MODE TYPE OBJECT\tNAME". g prints the object, and
-// left is how many bytes it may still print.
-func (g *gitCommand) take(t *importer, line string, left *int64) error {
+// importFile adds one file to t. line is the file's line from git ls-tree, "MODE TYPE OBJECT\tNAME". g must be running
+// "git cat-file --batch", which supplies the contents. The file's size is subtracted from the byte budget *left.
+func (g *gitCommand) importFile(t *importer, line string, left *int64) error {
 	what, name, _ := strings.Cut(line, "\t")
 	words := strings.Fields(what)
 	if len(words) != 3 {
 		return fmt.Errorf("expected \"MODE TYPE OBJECT\" of git ls-tree, found %q", what)
 	}
-	name, wanted, err := t.name(name)
+
+	name, wanted, err := t.checkName(name)
 	if err != nil || !wanted {
 		return err
 	}
-	const link, submodule = "120000", "160000"
+
+	const link, submodule = "120000", "160000" // Git's file modes
 	switch {
 	case words[0] == submodule:
 		return nil
 	case words[0] != link && !IsSource(name):
 		return t.add(name, entry{})
 	}
+
+	// Request the object. git replies with the line "OBJECT TYPE SIZE", the contents, and a newline.
 	if _, err := fmt.Fprintln(g.in, words[2]); err != nil {
 		return fmt.Errorf("git cat-file: %w", err)
 	}
@@ -171,17 +187,19 @@ func (g *gitCommand) take(t *importer, line string, left *int64) error {
 	var size int64
 	head, err := g.out.ReadString('\n')
 	if err != nil {
-		return fmt.Errorf("git cat-file: %w: %s", err, strings.TrimSpace(g.errs.String()))
+		return fmt.Errorf("git cat-file: %w: %s", err, strings.TrimSpace(g.stderr.String()))
 	}
 	if _, err := fmt.Sscan(head, &object, &kind, &size); err != nil || kind != "blob" || size < 0 {
-		return unreadable(handIn, i18n.Sprintf("%s is not in its git repository", "它的 git 仓库里没有 %s", shown(name)))
+		return errUnreadable(adviceResubmit, i18n.Sprintf("%s is not in its git repository", "它的 git 仓库里没有 %s", quoteName(name)))
 	}
+
 	*left -= size
 	if *left < 0 {
-		return tooBig(onlyServer, i18n.Sprintf(
+		return errTooBig(adviceOnlyServer, i18n.Sprintf(
 			"it unpacks to more than %d bytes, the limit",
 			"解压后超过上限 %d 字节", int64(MaxUnpacked)))
 	}
+
 	data := io.LimitReader(g.out, size)
 	if words[0] == link {
 		target, err := io.ReadAll(io.LimitReader(data, maxName))
@@ -192,9 +210,11 @@ func (g *gitCommand) take(t *importer, line string, left *int64) error {
 		if err != nil {
 			return err
 		}
-	} else if err := t.regular(name, data); err != nil {
+	} else if err := t.addRegular(name, data); err != nil {
 		return err
 	}
-	_, err = io.Copy(io.Discard, io.MultiReader(data, io.LimitReader(g.out, 1))) // and the line's end
+
+	// Skip the unread rest of the object, and the newline after it.
+	_, err = io.Copy(io.Discard, io.MultiReader(data, io.LimitReader(g.out, 1)))
 	return err
 }

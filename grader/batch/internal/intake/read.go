@@ -31,28 +31,30 @@ func ArchiveKind(name string) string {
 	return ""
 }
 
-// ReadSubmission reads a submission from a folder, a zip, a tar or a tar.gz. It follows no links, writes
-// nothing, and respects the limits. Errors of type *verdict.Rejection are about the submission, all others
-// about the machine.
+// ReadSubmission reads a submission from a folder, a zip, a tar or a tar.gz. It follows no links inside the
+// submission, writes nothing, and enforces the size limits. A *verdict.Rejection means that the submission is at
+// fault. Any other error is a problem of this machine.
 func ReadSubmission(name string) (*Files, error) {
 	info, err := os.Stat(name)
 	if err != nil {
 		return nil, err
 	}
 	if info.IsDir() {
-		return takeFolder(name)
+		return readFolder(name)
 	}
+
 	kind := ArchiveKind(name)
 	switch {
 	case !info.Mode().IsRegular():
-		return nil, unreadable(handIn, i18n.New("it is neither a folder nor a file", "它既不是文件夹也不是文件"))
+		return nil, errUnreadable(adviceResubmit, i18n.New("it is neither a folder nor a file", "它既不是文件夹也不是文件"))
 	case kind == "":
-		return nil, unreadable(handIn, i18n.New(
+		return nil, errUnreadable(adviceResubmit, i18n.New(
 			"it is neither a folder nor a zip, tar or tar.gz",
 			"它既不是文件夹，也不是 zip、tar 或 tar.gz"))
 	case info.Size() > MaxArchive:
-		return nil, archiveTooBig(info.Size())
+		return nil, errArchiveTooBig(info.Size())
 	}
+
 	f, err := os.Open(name)
 	if err != nil {
 		return nil, err
@@ -71,47 +73,48 @@ func Unpack(kind string, b []byte) (*Files, error) {
 	if err := t.unpack(kind, b); err != nil {
 		return nil, err
 	}
-	return t.done()
+	return t.finish()
 }
 
 // unpack adds the files in an archive.
 func (t *importer) unpack(kind string, b []byte) (err error) {
-	// If untrusted bytes make an archive library panic, the other submissions must
-	// continue.
+	// Untrusted bytes may make an archive library panic. That must not stop the grading of the other submissions.
 	defer func() {
 		if r := recover(); r != nil {
-			err = unreadable(handIn, i18n.Sprintf("it can't be unpacked: %v", "无法解压：%v", r))
+			err = errUnreadable(adviceResubmit, i18n.Sprintf("it can't be unpacked: %v", "无法解压：%v", r))
 		}
 	}()
+
 	if kind == "zip" {
-		return t.zip(b)
+		return t.addZip(b)
 	}
 	var r io.Reader = bytes.NewReader(b)
 	if kind == "tar.gz" {
 		z, err := gzip.NewReader(r)
 		if err != nil {
-			return unreadable(handIn, i18n.Sprintf("it is not a tar.gz: %v", "它不是 tar.gz：%v", err))
+			return errUnreadable(adviceResubmit, i18n.Sprintf("it is not a tar.gz: %v", "它不是 tar.gz：%v", err))
 		}
 		r = z
 	}
-	return t.tar(r)
+	return t.addTar(r)
 }
 
-func takeFolder(name string) (*Files, error) {
+func readFolder(name string) (*Files, error) {
 	root, err := os.OpenRoot(name)
 	if err != nil {
 		return nil, err
 	}
 	defer root.Close()
+
 	t := newImporter()
-	if err := t.folder(root.FS(), "."); err != nil {
+	if err := t.addFolder(root.FS(), "."); err != nil {
 		return nil, err
 	}
-	return t.done()
+	return t.finish()
 }
 
-// folder adds the files in a folder.
-func (t *importer) folder(fsys fs.FS, dir string) error {
+// addFolder adds the files in a folder.
+func (t *importer) addFolder(fsys fs.FS, dir string) error {
 	return fs.WalkDir(fsys, dir, func(p string, e fs.DirEntry, err error) error {
 		rel := "."
 		if p != dir {
@@ -123,7 +126,8 @@ func (t *importer) folder(fsys fs.FS, dir string) error {
 			}
 			return cannotRead(rel, err)
 		}
-		clean, wanted, err := t.name(rel)
+
+		clean, wanted, err := t.checkName(rel)
 		switch {
 		case err != nil:
 			return err
@@ -136,15 +140,16 @@ func (t *importer) folder(fsys fs.FS, dir string) error {
 			return t.add(clean, entry{mode: fs.ModeSymlink, data: []byte(target)})
 		case !e.Type().IsRegular():
 			return t.add(clean, entry{mode: fs.ModeNamedPipe})
-		case !t.read(clean):
+		case !t.needsContents(clean):
 			return t.add(clean, entry{})
 		}
+
 		f, err := fsys.Open(p)
 		if err != nil {
 			return cannotRead(rel, err)
 		}
 		defer f.Close()
-		return t.regular(clean, f)
+		return t.addRegular(clean, f)
 	})
 }
 
@@ -154,7 +159,7 @@ func cannotRead(name string, err error) error {
 	if errors.Is(err, fs.ErrPermission) {
 		return err
 	}
-	return unreadable(handIn, i18n.Sprintf("%s can't be read: %v", "%s 无法读取：%v", shown(name), Cause(err)))
+	return errUnreadable(adviceResubmit, i18n.Sprintf("%s can't be read: %v", "%s 无法读取：%v", quoteName(name), Cause(err)))
 }
 
 // ReadFiles reads a student's files in a download of the class, which is a folder or a zip.
@@ -164,42 +169,46 @@ func ReadFiles(name string, files []lms.File) (*Files, error) {
 		return nil, err
 	}
 	defer closer.Close()
+
 	t := newImporter()
 	for _, f := range files {
 		t.prefix = f.Name
 		if f.Name == "." {
 			t.prefix = ""
 		}
+
 		info, err := fs.Stat(fsys, f.Path)
 		switch {
 		case err != nil:
 			return nil, cannotRead(f.Path, err)
 		case info.IsDir():
-			err = t.folder(fsys, f.Path)
+			err = t.addFolder(fsys, f.Path)
 		default:
 			t.prefix = ""
-			err = t.single(fsys, f)
+			err = t.addFile(fsys, f)
 		}
 		if err != nil {
 			return nil, err
 		}
 	}
+
 	t.prefix = ""
-	return t.done()
+	return t.finish()
 }
 
-// single adds one file.
-func (t *importer) single(fsys fs.FS, f lms.File) error {
-	name, wanted, err := t.name(path.Base(f.Name))
+// addFile adds one file of a download, under the name that the student gave it.
+func (t *importer) addFile(fsys fs.FS, f lms.File) error {
+	name, wanted, err := t.checkName(path.Base(f.Name))
 	if err != nil || !wanted {
 		return err
 	}
+
 	r, err := fsys.Open(f.Path)
 	if err != nil {
 		return cannotRead(f.Name, err)
 	}
 	defer r.Close()
-	return t.regular(name, r)
+	return t.addRegular(name, r)
 }
 
 // openDownload opens a folder or a zip.
@@ -219,8 +228,8 @@ func openDownload(name string) (fs.FS, io.Closer, error) {
 	return root.FS(), root, nil
 }
 
-// OpenZip opens a download as a file system. Package zip would take a folder whose name ends with a backslash
-// for a file, and hide its contents.
+// OpenZip opens a zip file, and converts the backslashes in its names to slashes. Otherwise package zip would treat a
+// folder whose name ends with a backslash as a file, and hide its contents.
 func OpenZip(name string) (*zip.ReadCloser, error) {
 	z, err := zip.OpenReader(name)
 	if err != nil {
@@ -242,20 +251,23 @@ func Cause(err error) error {
 	return err
 }
 
-// zip adds the files in a zip archive.
-func (t *importer) zip(b []byte) error {
-	// The reader builds a list of all entries before we can reject any.
+// addZip adds the files in a zip archive.
+func (t *importer) addZip(b []byte) error {
+	// zip.NewReader loads all entries before we can count them. So first estimate their number from the signature that
+	// starts each entry of the central directory.
 	if bytes.Count(b, []byte("PK\x01\x02")) > 4*MaxEntries {
-		return tooBig(onlyServer, i18n.Sprintf(
+		return errTooBig(adviceOnlyServer, i18n.Sprintf(
 			"it contains more than %d files and folders, the limit",
 			"文件和文件夹超过 %d 个的上限", MaxEntries))
 	}
+
 	z, err := zip.NewReader(bytes.NewReader(b), int64(len(b)))
 	if err != nil {
-		return unreadable(handIn, i18n.Sprintf("it is not a zip: %v", "它不是 zip：%v", err))
+		return errUnreadable(adviceResubmit, i18n.Sprintf("it is not a zip: %v", "它不是 zip：%v", err))
 	}
+
 	for _, f := range z.File {
-		name, wanted, err := t.name(f.Name)
+		name, wanted, err := t.checkName(f.Name)
 		if err != nil {
 			return err
 		}
@@ -263,19 +275,20 @@ func (t *importer) zip(b []byte) error {
 		if !wanted || mode.IsDir() || strings.HasSuffix(f.Name, "/") {
 			continue
 		}
+
 		switch {
 		case mode&fs.ModeSymlink == 0 && !mode.IsRegular():
 			err = t.add(name, entry{mode: fs.ModeNamedPipe})
-		case mode.IsRegular() && !t.read(name):
-			err = t.add(name, entry{}) // not unpacked at all
+		case mode.IsRegular() && !t.needsContents(name):
+			err = t.add(name, entry{}) // keep only the name
 		default:
 			var r io.ReadCloser
 			r, err = f.Open()
 			if err != nil {
-				return unreadable(handIn, i18n.Sprintf("%s can't be unpacked: %v", "%s 无法解压：%v", shown(name), err))
+				return errUnreadable(adviceResubmit, i18n.Sprintf("%s can't be unpacked: %v", "%s 无法解压：%v", quoteName(name), err))
 			}
 			if mode.IsRegular() {
-				err = t.regular(name, r)
+				err = t.addRegular(name, r)
 			} else {
 				var target []byte
 				target, _ = io.ReadAll(io.LimitReader(r, maxName))
@@ -290,28 +303,29 @@ func (t *importer) zip(b []byte) error {
 	return nil
 }
 
-// bounded fails when more than the limit is read, because a small archive can unpack to any
-// size.
-type bounded struct {
-	r    io.Reader
-	left int64
+// A boundedReader returns errUnpacked once its remaining bytes are used up. It guards against a small archive that
+// unpacks to a huge size.
+type boundedReader struct {
+	r         io.Reader
+	remaining int64
 }
 
 var errUnpacked = errors.New("unpacks to too much")
 
-func (b *bounded) Read(p []byte) (int, error) {
-	if b.left <= 0 {
+func (b *boundedReader) Read(p []byte) (int, error) {
+	if b.remaining <= 0 {
 		return 0, errUnpacked
 	}
-	n, err := b.r.Read(p[:min(int64(len(p)), b.left)])
-	b.left -= int64(n)
+	n, err := b.r.Read(p[:min(int64(len(p)), b.remaining)])
+	b.remaining -= int64(n)
 	return n, err
 }
 
-// tar adds the files in a tar archive.
-func (t *importer) tar(r io.Reader) error {
-	limit := &bounded{r, t.left}
-	defer func() { t.left = limit.left }()
+// addTar adds the files in a tar archive.
+func (t *importer) addTar(r io.Reader) error {
+	limit := &boundedReader{r: r, remaining: t.tarBudget}
+	defer func() { t.tarBudget = limit.remaining }()
+
 	in := tar.NewReader(limit)
 	for {
 		h, err := in.Next()
@@ -319,26 +333,28 @@ func (t *importer) tar(r io.Reader) error {
 		case err == io.EOF:
 			return nil
 		case errors.Is(err, errUnpacked):
-			return tooBig(onlyServer, i18n.Sprintf(
+			return errTooBig(adviceOnlyServer, i18n.Sprintf(
 				"the archive unpacks to more than %d bytes, the limit",
 				"压缩包解压后超过 %d 字节的上限", int64(MaxUnpacked)))
 		case err != nil:
-			return unreadable(handIn, i18n.Sprintf(
+			return errUnreadable(adviceResubmit, i18n.Sprintf(
 				"it is not a tar archive, or it is incomplete: %v",
 				"它不是 tar 归档，或不完整：%v", err))
-		case h.Typeflag == tar.TypeXGlobalHeader: // git archive writes one
+		case h.Typeflag == tar.TypeXGlobalHeader: // metadata written by git archive, not a file
 			continue
 		}
-		name, wanted, err := t.name(h.Name)
+
+		name, wanted, err := t.checkName(h.Name)
 		if err != nil {
 			return err
 		}
 		if !wanted || h.Typeflag == tar.TypeDir {
 			continue
 		}
+
 		switch h.Typeflag {
 		case tar.TypeReg:
-			err = t.regular(name, in)
+			err = t.addRegular(name, in)
 		case tar.TypeSymlink, tar.TypeLink:
 			err = t.add(name, entry{mode: fs.ModeSymlink, data: []byte(h.Linkname[:min(len(h.Linkname), maxName)])})
 		default:
@@ -347,7 +363,7 @@ func (t *importer) tar(r io.Reader) error {
 		if err != nil {
 			var u *verdict.Rejection
 			if !errors.As(err, &u) {
-				err = unreadable(handIn, i18n.Sprintf("%s can't be unpacked: %v", "%s 无法解压：%v", shown(name), err))
+				err = errUnreadable(adviceResubmit, i18n.Sprintf("%s can't be unpacked: %v", "%s 无法解压：%v", quoteName(name), err))
 			}
 			return err
 		}

@@ -14,31 +14,40 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/lms"
 )
 
-// An offer is code in one fact. Downloads repeat earlier attempts, so several offers can be one attempt.
-type offer struct {
+// This file turns the code in all downloads into each student's list of attempts. Instructors download the whole class
+// repeatedly, so one submission can occur in many ledger entries. The occurrences are first grouped by author and
+// code. Each group is then split by submission time, and each resulting attempt is given to all members of its team.
+
+// An occurrence is one appearance of submitted code in a ledger entry. Later downloads repeat earlier submissions, so
+// one attempt can have several occurrences.
+type occurrence struct {
 	*ledger.Attempt
-	fact     int       // an index in builder.log, like every fact in this package
-	download string    // the hash of its file, see ledger.File.Contents
-	serial   uint64    // Canvas numbers files in the order of their upload; 0 elsewhere
-	reverted bool      // its file has changed back to code that the folder already knows
-	by       *mention  // nil if it is named after a team
-	author   *Student  // the student that by means; nil if by is
-	group    *group    // at the time of the fact; nil without a group, or if its name is ambiguous
-	claim    statement // the time that its command gives it
-	misread  []string  // the hashes of the offers that it replaces, see dropMisread
+	entry         int        // the index in builder.log
+	download      string     // the ledger.File.Contents of the file that contains the code
+	canvasFileID  uint64     // increases with each upload to Canvas; 0 for other systems
+	reverted      bool       // the file changed back to code that was seen before
+	authorMention *mention   // nil if the submission is named after a team
+	author        *Student   // nil if the submission is named after a team
+	group         *group     // the submitter's group as of entry; nil if there is none or its name is ambiguous
+	reported      timeReport // the submission time according to the files of the same entry
+	misreadHashes []string   // the code hashes of the occurrences that dropMisread replaced with this one
 }
 
-// serial returns the highest number that Canvas gave to a file of an attempt, or 0.
-func serial(a *ledger.Attempt) (n uint64) {
+// findCanvasFileID returns the highest Canvas file ID among the files of an attempt, or 0 if there is none. In
+// lovelaceada_812_9034_lab.zip, the user ID is 812 and the file ID is 9034.
+func findCanvasFileID(a *ledger.Attempt) (n uint64) {
 	if a.System != lms.Canvas {
 		return 0
 	}
+
 	names := []string{filepath.Base(a.Path)}
 	for _, f := range a.Files {
 		names = append(names, path.Base(f.Path))
 	}
+
 	for _, name := range names {
-		// Earlier releases took more names for Canvas's, and those attempts keep their order.
+		// Earlier releases accepted more file names as Canvas's than lms.Single does. Fall back on the stored user ID,
+		// so that such attempts keep their order.
 		user := cmp.Or(lms.Single(name).Number, a.Number)
 		_, rest, _ := strings.Cut(name, "_"+user+"_")
 		digits, _, _ := strings.Cut(rest, "_")
@@ -48,60 +57,63 @@ func serial(a *ledger.Attempt) (n uint64) {
 	return n
 }
 
-// A work is the offers with the same code from the same author. It is one attempt, unless the author
-// submitted it again.
-type work struct{ offers []*offer }
+// A codeVersion is a group of occurrences with the same code and author. It becomes one attempt, or several if the
+// author submitted the same code again.
+type codeVersion struct{ occurrences []*occurrence }
 
 // Attempt is code that a student or a team submitted at one time. Teammates share it.
 type Attempt struct {
-	*offer // see builder.home
-	// Label names it in the course file: the beginning of the code's hash, and a number if that isn't unique.
+	*occurrence // the occurrence that determines the team, chosen by primaryOccurrence
+	// Label identifies the attempt in the course file. It is the first 8 digits of the code's hash, with a suffix such
+	// as "-2" if the same code was submitted before.
 	Label    string
-	Team     []*Student // who made it; only the author without a team
-	TeamName string     // "" without a team, and after SetTeam
-	TeamSet  bool       // by SetTeam
-	// Apart means that the time comes from another command than the code.
+	Team     []*Student // the members of the submitting team, or only the author
+	TeamName string     // "" if there is no team, or if SetTeam was called
+	TeamSet  bool       // SetTeam was called
+	// TimeApart means that the submission time and the code came from different commands.
 	Apart bool
-	// FollowedUp means that a class list brought the missing time in the next input after the code, and that the
-	// code came without a table, as a download from Canvas or a single file does.
+	// FollowedUp marks the expected case of TimeApart. The code came from a source without times (Canvas, or a single
+	// student's file), and a roster file in the very next input supplied the time.
 	FollowedUp bool
 
-	offers  []*offer  // in the order of their facts
-	arrived int       // the fact that brought it
-	when    statement // zero if the time is unknown
+	occurrences []*occurrence // in log order
+	firstEntry  int           // the index of the first entry that contains the attempt
+	submitTime  timeReport    // zero if the time is unknown
 }
 
 // When returns the time of the submission, which is zero if it is unknown.
-func (a *Attempt) When() ledger.Stamp { return a.when.stamp }
+func (a *Attempt) When() ledger.Stamp { return a.submitTime.stamp }
 
-// TimeSource returns the file that has the time.
-func (a *Attempt) TimeSource() string { return a.when.source }
+// TimeSource returns the file that provided the submission time.
+func (a *Attempt) TimeSource() string { return a.submitTime.source }
 
-// Fact returns the index of the fact that decides the attempt's team.
-func (a *Attempt) Fact() int { return a.fact }
+// EntryIndex returns the index of the ledger entry that determines the attempt's team.
+func (a *Attempt) Fact() int { return a.entry }
 
-// Author returns who submitted the attempt, or nil if it carries the name of a team.
+// Author returns the student who submitted the attempt, or nil if the submission is named after a team.
 func (a *Attempt) Author() *Student { return a.author }
 
-// order compares when two attempts were submitted. It returns 0 if that is unknown.
-func order(a, b *Attempt) int {
-	// Canvas's numbers come with the code, so they outrank the times in tables. Only the course file overrules them.
-	numbered := a.serial != 0 && b.serial != 0
-	corrected := a.when.final || b.when.final
+// compareAttempts returns -1 if a was submitted before b, +1 if it was submitted after b, and 0 for a tie or an
+// unknown order.
+func compareAttempts(a, b *Attempt) int {
+	// Canvas's file IDs come with the code, so they take precedence over the times in tables. Only a time from the
+	// course file overrides them.
+	numbered := a.canvasFileID != 0 && b.canvasFileID != 0
+	corrected := a.submitTime.fromCourse || b.submitTime.fromCourse
 	switch {
 	case numbered && !corrected:
-		return cmp.Compare(a.serial, b.serial)
-	case a.when.known() && b.when.known():
-		return a.when.at.Compare(b.when.at)
+		return cmp.Compare(a.canvasFileID, b.canvasFileID)
+	case a.submitTime.isKnown() && b.submitTime.isKnown():
+		return a.submitTime.at.Compare(b.submitTime.at)
 	}
 	return 0
 }
 
-// sorted returns attempts in the order of their submission or, if that is unknown, of their arrival.
-// It can't use an ordinary sort, because an unknown order is not transitive.
-func sorted(arrived []*Attempt) (all []*Attempt) {
+// sortBySubmission returns the attempts in the order of submission. Where that is unknown, it keeps the given order.
+// It can't use a library sort, because compareAttempts is not transitive for unknown orders.
+func sortBySubmission(arrived []*Attempt) (all []*Attempt) {
 	for _, a := range arrived {
-		i := slices.IndexFunc(all, func(x *Attempt) bool { return order(a, x) < 0 })
+		i := slices.IndexFunc(all, func(x *Attempt) bool { return compareAttempts(a, x) < 0 })
 		if i < 0 {
 			i = len(all)
 		}
@@ -110,54 +122,67 @@ func sorted(arrived []*Attempt) (all []*Attempt) {
 	return all
 }
 
-// joinAttempts gives the students their attempts.
-func (b *builder) joinAttempts() {
-	groups := b.groups()
-	for _, o := range b.offers {
-		if o.by == nil {
-			o.group = named(o, groups[groupKey(o.ID)])
+// buildAttempts sets the attempts and the team of each student, and records the assumptions behind them.
+func (b *builder) buildAttempts() {
+	groups := b.readGroups()
+	for _, o := range b.occurrences {
+		if o.authorMention == nil {
+			o.group = findNamedGroup(o, groups[groupKey(o.ID)])
 			continue
 		}
-		o.author = o.by.root().student
-		o.group, o.author.offers = o.author.groupAt(o.fact), append(o.author.offers, o)
-		o.author.InLast = o.author.InLast || o.fact == b.last
+		o.author = o.authorMention.root().student
+		o.group = o.author.groupAt(o.entry)
+		o.author.occurrences = append(o.author.occurrences, o)
+		o.author.InLast = o.author.InLast || o.entry == b.lastInput
 	}
+
 	b.listCommits()
 	b.dropMisread()
-	works := b.findWorks()
-	all := b.findTeams(groups, works)
-	b.claimTimes()
-	settle(works)
+	versions := b.groupByCode()
+	all := b.findTeams(groups, versions)
+	b.assignTimes()
+	resolveTimeConflicts(versions)
 
 	var attempts []*Attempt
-	for _, w := range works {
-		attempts = append(attempts, w.attempts()...)
+	for _, v := range versions {
+		attempts = append(attempts, v.splitIntoAttempts()...)
 	}
-	slices.SortStableFunc(attempts, func(x, y *Attempt) int { return x.arrived - y.arrived })
+	slices.SortStableFunc(attempts, func(x, y *Attempt) int { return x.firstEntry - y.firstEntry })
 	for _, a := range attempts {
-		b.share(a)
+		b.assignToTeam(a)
 	}
-	for _, o := range slices.Backward(b.offers) { // a wrong path replaces no result, and is no zero
+
+	// Code may be unreadable through no fault of the student, for example because a path is wrong. It must not replace
+	// a real attempt. But if the team has no other attempt, add it, so that the team shows as not graded instead of
+	// getting zero points.
+	for _, o := range slices.Backward(b.occurrences) {
 		if o.Failed && !slices.ContainsFunc(o.team(), func(s *Student) bool { return s.Attempts != nil }) {
-			b.share(&Attempt{offers: []*offer{o}, arrived: o.fact, when: b.statement(o.Submitted, o.Source, o.fact)})
+			b.assignToTeam(&Attempt{
+				occurrences: []*occurrence{o},
+				firstEntry:  o.entry,
+				submitTime:  b.newTimeReport(o.Submitted, o.Source, o.entry),
+			})
 		}
 	}
+
 	b.setMates(all)
 	for _, s := range b.Students {
-		b.matchLooseTimes(s)
+		b.matchRemainingTimes(s)
 	}
+
 	for _, s := range b.Students {
 		s.sortAttempts()
-		b.markStrayTimes(s)
+		b.markUnmatchedTimes(s)
 		s.markUnreadCommits()
 		b.markTeam(s, groups)
 		if n := len(s.Attempts); s.draft && n > 0 {
-			s.mark(Draft, s.Attempts[n-1].Label)
+			s.assume(Draft, s.Attempts[n-1].Label)
 		}
 	}
 }
 
-// sortAttempts orders the attempts. If nothing else decides, the student's own comes after a teammate's.
+// sortAttempts sorts s.Attempts, the oldest first. As the last tiebreaker, the student's own attempt comes after a
+// teammate's.
 func (s *Student) sortAttempts() {
 	own := func(a *Attempt) int {
 		if a.author == s {
@@ -165,107 +190,126 @@ func (s *Student) sortAttempts() {
 		}
 		return 0
 	}
-	slices.SortStableFunc(s.Attempts, func(x, y *Attempt) int { return cmp.Or(x.arrived-y.arrived, own(x)-own(y)) })
-	s.Attempts = sorted(s.Attempts)
+	slices.SortStableFunc(s.Attempts, func(x, y *Attempt) int { return cmp.Or(x.firstEntry-y.firstEntry, own(x)-own(y)) })
+	s.Attempts = sortBySubmission(s.Attempts)
 }
 
-// findWorks groups the offers that could be read.
-func (b *builder) findWorks() (all []*work) {
+// groupByCode groups the readable occurrences by author and code.
+func (b *builder) groupByCode() (all []*codeVersion) {
 	type key struct {
 		author           *Student
 		team, submission string
 	}
-	similar := make(map[key][]*work)
-	for _, o := range b.offers {
+
+	byKey := make(map[key][]*codeVersion)
+	for _, o := range b.occurrences {
 		if o.Failed {
 			continue
 		}
+
 		k := key{author: o.author, submission: o.Submission}
 		if o.author == nil {
 			k.team = groupKey(o.ID)
 		}
-		i := slices.IndexFunc(similar[k], func(w *work) bool { return o.repeats(w.offers[0]) })
+
+		i := slices.IndexFunc(byKey[k], func(v *codeVersion) bool { return o.mayRepeat(v.occurrences[0]) })
 		if i < 0 {
-			w := &work{}
-			i = len(similar[k])
-			all = append(all, w)
-			similar[k] = append(similar[k], w)
+			v := &codeVersion{}
+			i = len(byKey[k])
+			all = append(all, v)
+			byKey[k] = append(byKey[k], v)
 		}
-		similar[k][i].offers = append(similar[k][i].offers, o)
+		byKey[k][i].occurrences = append(byKey[k][i].occurrences, o)
 	}
 	return all
 }
 
-// repeats reports whether two offers with the same name and code can be the same submission.
-func (o *offer) repeats(old *offer) bool {
-	if o.serial != 0 && old.serial != 0 {
-		return o.serial == old.serial
+// mayRepeat reports whether o and old, which have the same submitter name and code, can be the same submission.
+func (o *occurrence) mayRepeat(old *occurrence) bool {
+	if o.canvasFileID != 0 && old.canvasFileID != 0 {
+		return o.canvasFileID == old.canvasFileID
 	}
-	// Each section may have its own "team 1", but a system's number stays with a team whose members change.
+
+	// Each course section may have its own "team 1", so different groups normally mean different submissions. But the
+	// same path or the same group number shows that it is one team whose members changed.
 	bothOfGroups := o.author == nil && o.group != nil && old.group != nil
 	otherMembers := bothOfGroups && o.group != old.group
 	sameNumber := o.Number != "" && o.Number == old.Number
 	return !otherMembers || o.Source == old.Source || sameNumber
 }
 
-// attempts splits a work by the times of its offers.
-func (w *work) attempts() (all []*Attempt) {
-	for _, o := range w.offers {
-		i := slices.IndexFunc(all, func(a *Attempt) bool { return o.claim.known() && a.when.at.Equal(o.claim.at) })
+// splitIntoAttempts returns one attempt for each time that the code was submitted.
+func (v *codeVersion) splitIntoAttempts() (all []*Attempt) {
+	for _, o := range v.occurrences {
+		i := slices.IndexFunc(all, func(a *Attempt) bool {
+			return o.reported.isKnown() && a.submitTime.at.Equal(o.reported.at)
+		})
 		if i < 0 {
+			// No attempt has this time. The occurrence either starts a new attempt, or repeats the last one and may
+			// correct its time.
 			i = len(all) - 1
-			if i < 0 || o.resubmits(all[i]) {
+			if i < 0 || o.isResubmission(all[i]) {
 				i = i + 1
-				all = append(all, &Attempt{arrived: o.fact})
+				all = append(all, &Attempt{firstEntry: o.entry})
 			}
-			if o.claim.corrects(all[i].when) {
-				old := all[i].when
-				all[i].when = o.claim
-				if o.serial != 0 && old.known() && o.claim.at.After(old.at) {
-					all[i].when.delays = old.source
+			if o.reported.corrects(all[i].submitTime) {
+				old := all[i].submitTime
+				all[i].submitTime = o.reported
+				if o.canvasFileID != 0 && old.isKnown() && o.reported.at.After(old.at) {
+					all[i].submitTime.earlierSource = old.source
 				}
 			}
 		}
-		all[i].offers = append(all[i].offers, o)
+
+		all[i].occurrences = append(all[i].occurrences, o)
 	}
 	return all
 }
 
-// resubmits reports whether an offer is another attempt than a, although the code is the same.
-func (o *offer) resubmits(a *Attempt) bool {
-	switch first := a.offers[0]; {
-	case o.serial != 0: // a new upload has a new number, so findWorks has already told them apart
+// isResubmission reports whether o is a new attempt, although it has the same code as a.
+func (o *occurrence) isResubmission(a *Attempt) bool {
+	switch first := a.occurrences[0]; {
+	case o.canvasFileID != 0:
+		// Each upload to Canvas has a new file ID, so groupByCode already separated resubmissions.
 		return false
-	case o.pinned() && first.pinned():
+	case o.isPinned() && first.isPinned():
 		return o.Commit != first.Commit
-	case !o.claim.known() || !a.when.known(): // without times, only other code in between shows it
+	case !o.reported.isKnown() || !a.submitTime.isKnown():
+		// Without times, a resubmission is only visible if the file contained other code in between.
 		return o.reverted
-	case !o.claim.listed: // a system goes on reporting the time that a class list has corrected
-		return !a.when.listed
-	case o.claim.source == a.when.source && o.Source == first.Source && o.fact != first.fact: // the list was edited
+	case !o.reported.fromRoster:
+		// A different time from a grade book or download means a resubmission, unless a roster file set a's time. In
+		// that case the export merely still shows the uncorrected time.
+		return !a.submitTime.fromRoster
+	case o.reported.source == a.submitTime.source && o.Source == first.Source && o.entry != first.entry:
+		// The same roster file and download were passed again with another time, so the instructor edited the time.
 		return o.reverted
 	}
-	return !o.claim.stale && o.claim.at.After(a.when.at)
+	return !o.reported.stale && o.reported.at.After(a.submitTime.at)
 }
 
-// share gives an attempt its team, and adds it to the attempts of the members.
-func (b *builder) share(a *Attempt) {
-	a.offer = b.home(a.offers)
+// assignToTeam sets the team and the label of an attempt, and adds it to the attempts of the members.
+func (b *builder) assignToTeam(a *Attempt) {
+	a.occurrence = b.primaryOccurrence(a.occurrences)
 	a.Team = a.team()
-	if a.group != nil && a.group.team {
+	if a.group != nil && a.group.isTeam {
 		a.TeamName = a.group.name
 	}
+
 	owners := a.Team
 	if a.Own {
 		owners = []*Student{a.author}
 	}
-	n := 0
+
+	n := 0 // the most attempts with this code that any owner has
 	for _, s := range owners {
-		if i := slices.IndexFunc(s.Attempts, a.isTwin); i < 0 {
+		if i := slices.IndexFunc(s.Attempts, a.isTeammateCopy); i < 0 {
 			s.Attempts = append(s.Attempts, a)
-		} else if twin := s.Attempts[i]; a.outranks(twin) {
-			s.Attempts[i], a.when = a, cmp.Or(a.when, twin.when)
+		} else if duplicate := s.Attempts[i]; a.supersedes(duplicate) {
+			s.Attempts[i] = a
+			a.submitTime = cmp.Or(a.submitTime, duplicate.submitTime)
 		}
+
 		same := 0
 		for _, x := range s.Attempts {
 			if x.Submission == a.Submission {
@@ -273,34 +317,38 @@ func (b *builder) share(a *Attempt) {
 			}
 		}
 		n = max(n, same)
-		if !s.Removed && a.offers[len(a.offers)-1].fact == b.last {
+
+		if !s.Removed && a.occurrences[len(a.occurrences)-1].entry == b.lastInput {
 			s.InLast = true
 			s.Passed = append(s.Passed, a.Submission)
 		}
 	}
+
 	a.Label = fmt.Sprintf("%.8s", a.Submission)
 	if n > 1 {
 		a.Label += "-" + strconv.Itoa(n)
 	}
 }
 
-// isTwin reports whether x is the same submission as a, under the name of a teammate.
-func (a *Attempt) isTwin(x *Attempt) bool {
-	otherTime := a.when.known() && x.when.known() && !a.when.at.Equal(x.when.at)
+// isTeammateCopy reports whether x is the same submission as a, under the name of a teammate.
+func (a *Attempt) isTeammateCopy(x *Attempt) bool {
+	otherTime := a.submitTime.isKnown() && x.submitTime.isKnown() && !a.submitTime.at.Equal(x.submitTime.at)
 	copied := a.Submission == x.Submission && a.author != x.author
-	return copied && (!otherTime || a.widens(x.offer))
+	return copied && (!otherTime || a.coversWholeTeam(x.occurrence))
 }
 
-// outranks reports whether an attempt knows more than its twin about the team or the time, and so replaces it.
-func (a *Attempt) outranks(twin *Attempt) bool {
-	addsTime := !twin.when.known() && a.when.known()
-	return a.widens(twin.offer) || addsTime
+// supersedes reports whether a should replace a duplicate of the same submission, because only a covers the whole team
+// or only a has a time.
+func (a *Attempt) supersedes(duplicate *Attempt) bool {
+	addsTime := !duplicate.submitTime.isKnown() && a.submitTime.isKnown()
+	return a.coversWholeTeam(duplicate.occurrence) || addsTime
 }
 
-// widens reports whether o counts for a whole team, while x, which has the same code, is one member's copy.
-func (o *offer) widens(x *offer) bool { return x.Own && !o.Own }
+// coversWholeTeam reports whether o counts for a whole team, while x, which has the same code, is one member's copy.
+func (o *occurrence) coversWholeTeam(x *occurrence) bool { return x.Own && !o.Own }
 
-// Attempt returns the student's attempt with a label, or with a hash that begins with it, or nil.
+// Attempt returns the student's attempt with the given label, or nil. It also accepts a prefix of the code's hash with
+// at least 8 digits.
 func (s *Student) Attempt(label string) *Attempt {
 	label = strings.ToLower(label)
 	for _, fits := range []func(*Attempt) bool{
@@ -315,9 +363,9 @@ func (s *Student) Attempt(label string) *Attempt {
 	return nil
 }
 
-// copies calls visit for each member of the team, with the index of the attempt. Some systems give each
-// member a copy.
-func (a *Attempt) copies(visit func(s *Student, i int)) {
+// forEachCopy calls visit for each team member s who has the attempt, with its index in s.Attempts. It also matches by
+// label, because some downloads contain a separate copy for each member.
+func (a *Attempt) forEachCopy(visit func(s *Student, i int)) {
 	for _, s := range a.Team {
 		if i := slices.IndexFunc(s.Attempts, func(x *Attempt) bool { return x == a || x.Label == a.Label }); i >= 0 {
 			visit(s, i)
@@ -325,52 +373,56 @@ func (a *Attempt) copies(visit func(s *Student, i int)) {
 	}
 }
 
-// SetTime corrects the time of an attempt, for all members of its team. source is the file that says so.
+// SetTime overrides the submission time for all members of the team. source names the file that provides t.
 func (a *Attempt) SetTime(t time.Time, source string) {
-	a.copies(func(s *Student, i int) {
+	a.forEachCopy(func(s *Student, i int) {
 		x := s.Attempts[i]
-		x.when = statement{stamp: ledger.Stamp{Time: t}, at: t, source: source, final: true}
+		x.submitTime = timeReport{stamp: ledger.Stamp{Time: t}, at: t, source: source, fromCourse: true}
 		x.Apart = false
-		s.Attempts = sorted(s.Attempts)
+		s.Attempts = sortBySubmission(s.Attempts)
 		delete(s.Guesses, StrayTime)
 	})
 }
 
-// SetTeam corrects whom an attempt counts for.
+// SetTeam moves the attempt from its current team to the given students.
 func (a *Attempt) SetTeam(team []*Student) {
-	a.copies(func(s *Student, i int) { s.Attempts = slices.Delete(s.Attempts, i, i+1) })
+	a.forEachCopy(func(s *Student, i int) { s.Attempts = slices.Delete(s.Attempts, i, i+1) })
+
 	a.Team = team
 	a.TeamName = ""
 	a.TeamSet = true
+
 	for _, s := range team {
-		i := slices.IndexFunc(s.Attempts, func(x *Attempt) bool { return x.arrived > a.arrived })
+		i := slices.IndexFunc(s.Attempts, func(x *Attempt) bool { return x.firstEntry > a.firstEntry })
 		if i < 0 {
 			i = len(s.Attempts)
 		}
-		s.Attempts = sorted(slices.Insert(s.Attempts, i, a))
+		s.Attempts = sortBySubmission(slices.Insert(s.Attempts, i, a))
 	}
 }
 
-// UnknownOrder reports whether nothing says which of two attempts is the later one.
+// UnknownOrder reports whether x and y have different code, and neither file IDs, times nor the order of the commands
+// show which is later.
 func UnknownOrder(x, y *Attempt) bool {
-	return order(x, y) == 0 && x.arrived == y.arrived && x.Submission != y.Submission
+	return compareAttempts(x, y) == 0 && x.firstEntry == y.firstEntry && x.Submission != y.Submission
 }
 
-// LastInCanvas returns the upload that Canvas shows as the student's submission, or nil. A teammate's upload
-// is that only in a group assignment, whose files don't have the names of their authors.
+// LastInCanvas returns the upload that Canvas shows as the student's submission, or nil. Canvas shows a teammate's
+// upload only in a group assignment. Such an upload is recognized by a file name that is not its author's name.
 func (s *Student) LastInCanvas() *ledger.Attempt {
-	all := slices.Clone(s.offers)
+	all := slices.Clone(s.occurrences)
 	for _, a := range s.Attempts {
 		ofGroup := a.author == nil || !Resembles(a.ID, cmp.Or(a.author.Name, a.ID))
 		if ofGroup && s.StillIn(a) {
-			all = append(all, a.offer)
+			all = append(all, a.occurrence)
 		}
 	}
-	last := &offer{}
+
+	last := &occurrence{}
 	for _, o := range all {
-		later := o.serial > last.serial
-		if o.serial == 0 || last.serial == 0 { // a link has no number
-			later = o.fact >= last.fact
+		later := o.canvasFileID > last.canvasFileID
+		if o.canvasFileID == 0 || last.canvasFileID == 0 { // a submitted link has no file ID
+			later = o.entry >= last.entry
 		}
 		if o.System == lms.Canvas && later {
 			last = o

@@ -12,20 +12,26 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// A mention is a person in one file. Mentions of the same student form a tree, whose root is the oldest.
+// This file decides which names in the input files refer to the same student. For example, "Lovelace, Ada" in a grade
+// book, lovelaceada in a file name and ada@example.org in a roster file may be one person. Each of them is a mention.
+// Mentions that share a key, such as an email address, are merged in a union-find structure, starting with the most
+// reliable kind of key.
+
+// A mention is one input file's reference to a person. The mentions of one student form a tree. Its root is the oldest
+// mention, and represents the student.
 type mention struct {
 	ledger.Person
-	index, fact int      // in registry.all and in builder.log
-	rank        int      // whose spelling of a name wins: a download's (0), a class list's (1), a grade book's (2)
-	enrolls     bool     // it makes the student a member of the class
-	parent      *mention // an older mention; nil for a root
+	index, entry int      // the indexes in registry.all and in builder.log
+	rank         int      // the highest rank provides the student's name: download 0, roster file 1, grade book 2
+	enrolls      bool     // the mention makes the student a member of the class
+	parent       *mention // an older mention; nil for a root
 
-	// Only a root's fields below are valid.
-	files   []int             // that mention the student; a file mentions nobody twice
-	handles map[string]string // such as the number in Moodle; a student has one of each kind
-	account string            // the SIS ID and login in Canvas, which stay if it merges two accounts
-	removed bool              // according to the facts that were read so far
-	student *Student          // nil before enroll, and if no mention in the tree enrolls
+	// The remaining fields are valid only in a root.
+	files     []int             // the numbers of the files that mention the student
+	uniqueIDs map[string]string // identifiers of which a student has only one, by kind, such as "Moodle" or "login"
+	account   string            // the SIS ID and login in Canvas, which survive when Canvas merges two accounts
+	removed   bool              // the student is removed, according to the entries read so far
+	student   *Student          // nil before enroll, and if no mention in the tree enrolls
 }
 
 func (m *mention) root() *mention {
@@ -35,25 +41,26 @@ func (m *mention) root() *mention {
 	return m
 }
 
-// A level is a kind of evidence that two mentions are the same student, from strong to weak.
-type level int
+// A matchLevel is a kind of evidence that two mentions refer to the same student. Lower values are stronger.
+type matchLevel int
 
 const (
-	byNumber     level = iota // in the same system
-	byIdentifier              // an email address, a login, a student number
-	byBareNumber              // a folder or a row that is named by the number in a system
+	byNumber     matchLevel = iota // the same user number in the same system, such as Canvas
+	byIdentifier                   // an email address, a login, a student number
+	byBareNumber                   // a folder or a row whose name is a user number in Canvas or Moodle
 	byName
 	bySpelling // the name in another order, or without accents
-	levels
+	numMatchLevels
 )
 
-// keys returns the texts by which a person is compared on a level.
-func (l level) keys(p *ledger.Person) []string {
-	opaque := p.System == lms.Canvas || p.System == lms.Moodle // their numbers mean nothing elsewhere
+// keys returns the strings that identify p at this level. Two persons match if they share a key.
+func (l matchLevel) keys(p *ledger.Person) []string {
+	opaque := p.System == lms.Canvas || p.System == lms.Moodle // their user numbers mean nothing in other files
+
 	var keys []string
 	switch l {
 	case byNumber:
-		if p.Number != "" && p.System != lms.Gradescope { // students type that one themselves
+		if p.Number != "" && p.System != lms.Gradescope { // in Gradescope, students type the number themselves
 			keys = []string{string(p.System) + p.Number}
 		}
 	case byIdentifier:
@@ -65,7 +72,7 @@ func (l level) keys(p *ledger.Person) []string {
 		if !opaque && p.ID != SafeID(p.Name) {
 			keys = append(keys, p.ID)
 		}
-		keys = identifiers(keys)
+		keys = normalizeIDs(keys)
 	case byBareNumber:
 		if opaque && p.Number != "" {
 			keys = []string{string(p.System) + p.Number}
@@ -77,36 +84,41 @@ func (l level) keys(p *ledger.Person) []string {
 	case bySpelling:
 		keys = append(spellings(cmp.Or(p.Name, p.ID)), table.Fold(p.ID))
 	}
+
 	slices.Sort(keys)
 	return slices.DeleteFunc(slices.Compact(keys), func(k string) bool { return k == "" })
 }
 
-// distinct reports whether two students must be different people, although they share a key.
-func (l level) distinct(a, b *mention) bool {
+// areDistinct reports whether the roots a and b must be different people, although they share a key at this level.
+func (l matchLevel) areDistinct(a, b *mention) bool {
 	if l == byNumber {
 		return false
 	}
-	for kind, x := range a.handles {
-		// Moodle numbers people anew in each assignment, so an identifier overrules it. Canvas doesn't.
+
+	for kind, x := range a.uniqueIDs {
+		// Moodle assigns new numbers in each assignment, so a matching email address or login outweighs different
+		// numbers. Canvas's numbers are permanent, so different numbers mean different people unless the account is
+		// the same.
 		final := kind == string(lms.Canvas) && (a.account == "" || a.account != b.account)
-		y, ok := b.handles[kind]
+		y, ok := b.uniqueIDs[kind]
 		differs := ok && x != y
 		if differs && (l > byIdentifier || final) {
 			return true
 		}
 	}
-	// A file mentions nobody twice, so two people in the same file are namesakes.
+
+	// A file mentions each student only once, so two mentions in the same file are different people.
 	return slices.ContainsFunc(a.files, func(f int) bool { return slices.Contains(b.files, f) })
 }
 
-// candidates returns those of the students with a key who could be m. If two of them can't both be m, it
-// returns just these, and false.
-func (l level) candidates(m *mention, all []*mention) (found []*mention, clear bool) {
+// findCandidates returns the roots in all that could be the same student as m. If two candidates are known to be
+// different people, the match is ambiguous, and it returns only those two and false.
+func (l matchLevel) findCandidates(m *mention, all []*mention) (found []*mention, clear bool) {
 	for _, x := range all {
-		if x == m || l.distinct(m, x) {
+		if x == m || l.areDistinct(m, x) {
 			continue
 		}
-		if i := slices.IndexFunc(found, func(y *mention) bool { return l.distinct(x, y) }); i >= 0 {
+		if i := slices.IndexFunc(found, func(y *mention) bool { return l.areDistinct(x, y) }); i >= 0 {
 			return []*mention{found[i], x}, false
 		}
 		found = append(found, x)
@@ -114,57 +126,63 @@ func (l level) candidates(m *mention, all []*mention) (found []*mention, clear b
 	return found, true
 }
 
-// registry answers the question "is this the same student?". An answer is final, so a namesake who arrives
-// later changes nothing.
+// A registry holds all mentions, and links those of the same student. A link is never undone, even if another student
+// with the same name appears later.
 type registry struct {
-	all     []*mention                    // the oldest first
-	linked  int                           // mentions that link has seen
-	index   [levels]map[string][]*mention // all[:linked], by each of their keys
-	unclear [levels][]string              // keys that fitted several students
+	all           []*mention                            // the oldest first
+	linkedCount   int                                   // the number of mentions that link has processed
+	index         [numMatchLevels]map[string][]*mention // the mentions in all[:linkedCount], by level and key
+	ambiguousKeys [numMatchLevels][]string              // the keys that matched several students, by level
 }
 
-func (r *registry) add(p ledger.Person, fact int) *mention {
-	m := &mention{Person: p, index: len(r.all), fact: fact, handles: make(map[string]string)}
+func (r *registry) add(p ledger.Person, entry int) *mention {
+	m := &mention{Person: p, index: len(r.all), entry: entry, uniqueIDs: make(map[string]string)}
 	if p.Number != "" {
-		m.handles[string(p.System)] = p.Number
+		m.uniqueIDs[string(p.System)] = p.Number
 	}
 	r.all = append(r.all, m)
 	return m
 }
 
-// link connects the new mentions with each other and with the earlier ones. given are all mentions in the
-// same command, among which a name is looked up first.
-func (r *registry) link(given []*mention) {
-	for l := range levels {
+// link merges the newly added mentions with each other and with earlier ones. mentions lists all mentions of the
+// current command. Names are matched within the command first, and then in the whole class.
+func (r *registry) link(mentions []*mention) {
+	for l := range numMatchLevels {
 		if r.index[l] == nil {
 			r.index[l] = make(map[string][]*mention)
 		}
+
 		touched := make(map[string]bool)
-		for _, m := range r.all[r.linked:] {
+		for _, m := range r.all[r.linkedCount:] {
 			for _, key := range l.keys(&m.Person) {
 				r.index[l][key] = append(r.index[l][key], m)
 				touched[key] = true
 			}
 		}
+
 		here := make(map[*mention]bool)
-		for _, m := range given {
+		for _, m := range mentions {
 			here[m.root()] = true
 		}
 		for _, key := range slices.Sorted(maps.Keys(touched)) {
 			if l >= byName {
-				l.join(slices.DeleteFunc(r.with(l, key), func(m *mention) bool { return !here[m] }))
+				l.mergeMatches(slices.DeleteFunc(r.rootsWithKey(l, key), func(m *mention) bool { return !here[m] }))
 			}
-			// A removed namesake must not keep a key ambiguous.
-			if !l.join(r.with(l, key)) && !l.join(present(r.with(l, key))) {
-				r.unclear[l] = append(r.unclear[l], key)
+			// If the key is ambiguous, retry without the removed students.
+			resolved := l.mergeMatches(r.rootsWithKey(l, key))
+			if !resolved {
+				resolved = l.mergeMatches(dropRemoved(r.rootsWithKey(l, key)))
+			}
+			if !resolved {
+				r.ambiguousKeys[l] = append(r.ambiguousKeys[l], key)
 			}
 		}
 	}
-	r.linked = len(r.all)
+	r.linkedCount = len(r.all)
 }
 
-// with returns the students who have a key, as roots.
-func (r *registry) with(l level, key string) []*mention {
+// rootsWithKey returns the root mentions of the students who have key at level l, the oldest first.
+func (r *registry) rootsWithKey(l matchLevel, key string) []*mention {
 	var all []*mention
 	for _, m := range r.index[l][key] {
 		all = append(all, m.root())
@@ -173,47 +191,52 @@ func (r *registry) with(l level, key string) []*mention {
 	return slices.Compact(all)
 }
 
-func present(all []*mention) []*mention {
+func dropRemoved(all []*mention) []*mention {
 	return slices.DeleteFunc(all, func(m *mention) bool { return m.removed })
 }
 
-// join merges students with the same key if there is only one way to do so. It reports whether that
-// settles all of them.
-func (l level) join(all []*mention) (settled bool) {
+// mergeMatches takes roots that share a key, and merges the ones that match unambiguously. It returns false if any
+// match is ambiguous.
+func (l matchLevel) mergeMatches(all []*mention) (settled bool) {
 	if len(all) < 2 {
 		return true
 	}
+
 	same := make(map[*mention][]*mention)
 	for _, m := range all {
-		if found, clear := l.candidates(m, all); clear {
+		if found, clear := l.findCandidates(m, all); clear {
 			same[m] = found
 		}
 	}
+
 	for _, m := range all {
 		for _, x := range same[m] {
-			// The match must be clear from both sides, and this loop may already have merged either one.
+			// The match must be unambiguous in both directions. Skip mentions that this loop already merged into
+			// another root.
 			if same[x] != nil && m.parent == nil && x.parent == nil {
-				m.adopt(x)
+				m.merge(x)
 			}
 		}
 	}
 	return len(same) == len(all)
 }
 
-// adopt makes two students one. Both are roots, and m is the older one.
-func (m *mention) adopt(x *mention) {
-	x.parent, m.removed, m.account = m, m.removed || x.removed, cmp.Or(x.account, m.account)
+// merge makes x a child of m, so that both refer to one student. Both must be roots, and m must be the older one.
+func (m *mention) merge(x *mention) {
+	x.parent = m
+	m.removed = m.removed || x.removed
+	m.account = cmp.Or(x.account, m.account)
 	m.files = append(m.files, x.files...)
-	maps.Copy(m.handles, x.handles)
-	x.files, x.handles = nil, nil
+	maps.Copy(m.uniqueIDs, x.uniqueIDs)
+	x.files, x.uniqueIDs = nil, nil
 }
 
-// lookUp returns the students who fit a person on the strongest level, beginning with from, that has any.
-// It considers only those whom among accepts.
-func (r *registry) lookUp(p *ledger.Person, from level, among func(*mention) bool) (found []*mention) {
-	for l := from; l < levels && found == nil; l++ {
+// lookUp returns the roots that match p and satisfy among. It starts at level from, and tries weaker levels until it
+// finds a match.
+func (r *registry) lookUp(p *ledger.Person, from matchLevel, among func(*mention) bool) (found []*mention) {
+	for l := from; l < numMatchLevels && found == nil; l++ {
 		for _, key := range l.keys(p) {
-			for _, m := range r.with(l, key) {
+			for _, m := range r.rootsWithKey(l, key) {
 				if !slices.Contains(found, m) && among(m) {
 					found = append(found, m)
 				}
@@ -223,13 +246,14 @@ func (r *registry) lookUp(p *ledger.Person, from level, among func(*mention) boo
 	return found
 }
 
-// joinAccounts makes one student of each pair in Options.Same. The names are those of the class without any
-// joining, and stay valid.
+// joinAccounts merges each pair of students in Options.Same, and then creates the students again. The names are looked
+// up before any pair is merged, and the former IDs remain valid as aliases.
 func (b *builder) joinAccounts() {
 	roots := make(map[*Student]*mention)
 	for _, m := range b.people.all {
 		roots[m.root().student] = m.root()
 	}
+
 	var pairs [][2]*mention
 	former := make(map[string]*mention)
 	for _, names := range b.Same {
@@ -237,26 +261,31 @@ func (b *builder) joinAccounts() {
 		other, _ := b.Find(names[1])
 		if one != nil && other != nil {
 			pairs = append(pairs, [2]*mention{roots[one], roots[other]})
-			former[idKey(one.ID)], former[idKey(other.ID)] = roots[one], roots[other]
+			former[idKey(one.ID)] = roots[one]
+			former[idKey(other.ID)] = roots[other]
 		}
 	}
+
 	for _, pair := range pairs {
 		x := pair[0].root()
 		y := pair[1].root()
 		if x.index > y.index {
 			x, y = y, x
 		}
-		// adopt removes the student if either account is removed. Here, one account that is left is enough.
-		if removed := x.removed && y.removed; x != y {
-			x.adopt(y)
+		// merge marks the student as removed if either account is removed. Here, the student stays unless both are.
+		if x != y {
+			removed := x.removed && y.removed
+			x.merge(y)
 			x.removed = removed
 		}
 	}
+
 	accounts := b.byID
 	for _, m := range b.people.all {
 		m.student = nil
 	}
 	b.enroll()
+
 	b.aliases = make(map[string]*Student)
 	for _, id := range slices.Sorted(maps.Keys(former)) {
 		s := former[id].root().student
@@ -265,14 +294,14 @@ func (b *builder) joinAccounts() {
 	}
 }
 
-// questions asks about each name that still fits several students.
+// questions returns a message to the instructor for each name that still matches several students.
 func (r *registry) questions() (list []i18n.Text) {
 	asked := make(map[*mention]bool)
-	for l := byName; l < levels; l++ {
-		for _, key := range r.unclear[l] {
-			all := present(r.with(l, key))
+	for l := byName; l < numMatchLevels; l++ {
+		for _, key := range r.ambiguousKeys[l] {
+			all := dropRemoved(r.rootsWithKey(l, key))
 			for _, m := range all {
-				if two, clear := l.candidates(m, all); !clear && !asked[m] {
+				if two, clear := l.findCandidates(m, all); !clear && !asked[m] {
 					asked[m] = true
 					list = append(list, i18n.Sprintf(
 						"%s could be %s or %s. In a class list, add the column student with each one's number or login",
@@ -292,8 +321,8 @@ func (m *mention) label() string {
 	return m.ID
 }
 
-// Find returns the student that an instructor means by an ID, an email address, a login or a name. It
-// returns nil if there is none, and an error if there are several.
+// Find returns the student with the given ID, email address, login or name. It returns nil if no student matches, and
+// an error if several do.
 func (r *Roll) Find(name string) (*Student, error) {
 	if s := r.byID[idKey(name)]; s != nil {
 		return s, nil
@@ -304,7 +333,7 @@ func (r *Roll) Find(name string) (*Student, error) {
 	return r.find(name, func(m *mention) bool { return m.student != nil && !m.removed })
 }
 
-// FindRemoved is like Find for the removed students, whom Find knows only by their IDs.
+// FindRemoved is like Find, but searches only the removed students. Find matches a removed student only by ID.
 func (r *Roll) FindRemoved(name string) (*Student, error) {
 	return r.find(name, func(m *mention) bool { return m.student != nil && m.removed })
 }
@@ -315,7 +344,7 @@ func (r *Roll) find(name string, among func(*mention) bool) (*Student, error) {
 		return nil, nil
 	case 1:
 		s := found[0].student
-		if s.erasedNamesake && (SameName(name, s.Ref.ID) || SameName(name, s.Name)) {
+		if s.sharesErasedName && (SameName(name, s.Ref.ID) || SameName(name, s.Name)) {
 			return nil, i18n.Errorf("%q could be %q or a student who was erased. Delete it, or write the name as in grades.csv",
 				"%q 可能是 %q，也可能是一名已被抹除的学生。请删除它，或使用 grades.csv 里的名称", name, s.ID)
 		}
@@ -326,15 +355,15 @@ func (r *Roll) find(name string, among func(*mention) bool) (*Student, error) {
 	}
 }
 
-// Of returns the student whom a file names in exactly this way, or nil.
+// StudentOf returns the student for a Person from an input file, or nil. All fields of p must match.
 func (r *Roll) Of(p *ledger.Person) *Student {
-	if m := r.first[p.Key()]; m != nil {
+	if m := r.firstMentions[p.Key()]; m != nil {
 		return m.root().student
 	}
 	return nil
 }
 
-// Persons returns a student as each file names them.
+// Persons returns all the ways in which the input files identify s.
 func (r *Roll) Persons(s *Student) (all []ledger.Person) {
 	for _, m := range r.people.all {
 		if m.root().student == s {
@@ -350,5 +379,6 @@ func Resembles(text, name string) bool {
 	return slices.ContainsFunc(spellings(name), func(s string) bool { return strings.HasPrefix(text, s) })
 }
 
-// SameName reports whether a text spells a person's name.
+// SameName reports whether text equals name, ignoring case, accents, punctuation, and whether the family name comes
+// first.
 func SameName(text, name string) bool { return slices.Contains(spellings(name), table.Fold(text)) }

@@ -9,8 +9,9 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/table"
 )
 
-// identifiers returns names as they are compared: in lowercase, and numbers without leading zeros.
-func identifiers(names []string) []string {
+// normalizeIDs prepares identifiers such as logins for comparison. It converts them to lowercase, strips leading zeros
+// from numbers, and drops empty and duplicate values.
+func normalizeIDs(names []string) []string {
 	var all []string
 	for _, n := range names {
 		n = strings.ToLower(table.ID(n))
@@ -24,8 +25,8 @@ func identifiers(names []string) []string {
 	return all
 }
 
-// spellings returns a name in every order of its words that keeps neighbors together. Canvas writes
-// Ada Lovelace as "Lovelace, Ada" and lovelaceada.
+// spellings returns every rotation of a name's words, normalized by table.Fold. "Ada Lovelace" gives "adalovelace" and
+// "lovelaceada", so it matches Canvas's "Lovelace, Ada".
 func spellings(name string) []string {
 	words := strings.FieldsFunc(name, func(r rune) bool { return r == ' ' || r == ',' })
 	var all []string
@@ -38,11 +39,11 @@ func spellings(name string) []string {
 	return all
 }
 
-// reserved are file names that Windows uses for devices.
-var reserved = []string{"con", "prn", "aux", "nul", "com1", "com2", "com3", "com4", "lpt1", "lpt2", "lpt3"}
+// reservedNames are file names that Windows uses for devices.
+var reservedNames = []string{"con", "prn", "aux", "nul", "com1", "com2", "com3", "com4", "lpt1", "lpt2", "lpt3"}
 
-// SafeID returns a name that works as a folder on every system. It can't move the cursor or
-// point to another folder.
+// SafeID converts s to a name that is valid for a folder on every operating system. The result contains no control
+// characters, and can't point to another folder.
 func SafeID(s string) string {
 	var b strings.Builder
 	for _, r := range s {
@@ -54,9 +55,11 @@ func SafeID(s string) string {
 			break
 		}
 	}
+
 	out := strings.TrimRight(b.String(), ". ")
 	stem, _, _ := strings.Cut(out, ".")
-	if strings.HasPrefix(out, ".") || strings.HasPrefix(out, "-") || slices.Contains(reserved, strings.ToLower(stem)) {
+	reserved := slices.Contains(reservedNames, strings.ToLower(stem))
+	if strings.HasPrefix(out, ".") || strings.HasPrefix(out, "-") || reserved {
 		out = "_" + out
 	}
 	return out

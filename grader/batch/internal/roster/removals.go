@@ -7,10 +7,12 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 )
 
-// A fact stores only what the instructor asked for. Whom an input brings back or leaves out is derived here,
-// so that a withdrawn file leaves no trace.
+// This file decides which students are removed from the class. A ledger entry stores only the instructor's
+// explicit requests. The students whom an input restores or leaves out are derived here, so that withdrawing
+// the input also undoes those effects.
 
-// Refs returns the persons that a fact must remove to remove the student.
+// Refs returns the values for ledger.Entry.Removed that remove the student. There is one for each of the student's
+// accounts.
 func (s *Student) Refs() []ledger.Person {
 	if s.Joined != nil {
 		return s.Joined
@@ -18,14 +20,16 @@ func (s *Student) Refs() []ledger.Person {
 	return []ledger.Person{s.Ref}
 }
 
-// rootOf returns the student whom a Ref means, or nil.
-func (b *builder) rootOf(p *ledger.Person) *mention {
-	if m := b.first[p.Key()]; m != nil {
+// findRoot returns the root mention of the student whom p, a stored Student.Ref, identifies, or nil.
+func (b *builder) findRoot(p *ledger.Person) *mention {
+	if m := b.firstMentions[p.Key()]; m != nil {
 		return m.root()
 	}
-	// The file that named the student in this way is withdrawn or corrected. A namesake has another number.
+
+	// The file that named the student in exactly this way was withdrawn or corrected, so search the other files. A
+	// match with a different user number is another student of the same name.
 	found := b.people.lookUp(p, byNumber, func(*mention) bool { return true })
-	if len(found) == 1 && (p.Number == "" || cmp.Or(found[0].handles[string(p.System)], p.Number) == p.Number) {
+	if len(found) == 1 && (p.Number == "" || cmp.Or(found[0].uniqueIDs[string(p.System)], p.Number) == p.Number) {
 		return found[0]
 	}
 	return nil
@@ -33,42 +37,50 @@ func (b *builder) rootOf(p *ledger.Person) *mention {
 
 func (b *builder) setRemoved(all []ledger.Person, removed bool) {
 	for _, p := range all {
-		if m := b.rootOf(&p); m != nil {
+		if m := b.findRoot(&p); m != nil {
 			m.removed = removed
 		}
 	}
 }
 
-// restore brings back the removed students whom a command's files name. A merge brings back nobody.
-func (b *builder) restore(f *ledger.Entry, named []*mention) {
+// restore enrolls the removed students in named again, because the entry's files mention them. An entry that was
+// merged in from another results folder restores nobody.
+func (b *builder) restore(e *ledger.Entry, named []*mention) {
 	b.restored = nil
-	if storesRestored(f) || f.From != nil || imported(f) {
+	if storesRestored(e) || e.From != nil || isImported(e) {
 		return
 	}
+
 	for _, m := range named {
 		if m.root().removed {
-			m.root().removed, b.restored = false, append(b.restored, m)
+			m.root().removed = false
+			b.restored = append(b.restored, m)
 		}
 	}
 }
 
-// leaveOut turns the OnlyThese of the last fact into removals.
-func (b *builder) leaveOut(f *ledger.Entry, named []*mention) {
-	if !f.OnlyThese {
+// removeUnnamed implements Entry.OnlyThese for the entry that was just read. It adds the students who don't appear in
+// the entry's input to Entry.Removed.
+func (b *builder) removeUnnamed(e *ledger.Entry, named []*mention) {
+	if !e.OnlyThese {
 		return
 	}
-	f.OnlyThese = false // or the call of build below would come here again
+	e.OnlyThese = false // keeps the call of build below from recursing forever
+
 	stays := make(map[*mention]bool)
 	for _, m := range named {
 		stays[m.root()] = true
 	}
-	if !slices.ContainsFunc(b.people.all, func(m *mention) bool { return m.enrolls && !m.root().removed && !stays[m.root()] }) {
+	mayLeave := func(m *mention) bool { return m.enrolls && !m.root().removed && !stays[m.root()] }
+	if !slices.ContainsFunc(b.people.all, mayLeave) {
 		return
 	}
-	// Those who share a teammate's attempt stay too, so this takes the whole class of that time.
-	for _, s := range build(b.log[:b.last+1], b.Options).Students {
+
+	// Students also stay if the input contains a teammate's attempt. Finding them requires the complete roster as of
+	// this entry.
+	for _, s := range build(b.log[:b.lastInput+1], b.Options).Students {
 		if !s.InLast && !s.Removed {
-			f.Removed = append(slices.Clip(f.Removed), s.Refs()...)
+			e.Removed = append(slices.Clip(e.Removed), s.Refs()...)
 		}
 	}
 }

@@ -1,0 +1,271 @@
+package ledger
+
+import (
+	"encoding/json"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/raftlab/raftlab/grader/batch/lms"
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// This file defines the stored form of a ledger entry. Existing results folders contain these JSON keys, so the keys
+// must not change. "LMS" stands for a learning management system such as Canvas.
+
+// Format is the version of an Entry's JSON form. Format 1 has fewer fields, and needs no conversion.
+const Format = 2
+
+// An Entry records the changes that one command made to a results folder.
+type Entry struct {
+	Format   int       `json:"format"`
+	Received time.Time `json:"received,omitzero"` // the sort key of the log
+	// After lists the IDs of the entry's direct predecessors, so that Read can detect a missing file.
+	After []string `json:"after,omitempty"`
+	// Home is the absolute path of the results folder when the command ran. It lets Log.Paths recognize files after
+	// the folder is moved. It is "" in older entries.
+	Home string `json:"home,omitempty"`
+	// From is nil unless the entry was merged in from another results folder. It then lists the folders that the entry
+	// passed through, the most recent first.
+	From []string `json:"from,omitempty"`
+	// Imported is set if the entry was converted from batch.json, which early releases wrote instead of a ledger. It
+	// is the hash of that file.
+	Imported string `json:"imported,omitempty"`
+	// LostCourse means that the imported grades depended on a course file that the early release didn't store.
+	LostCourse bool `json:"lostCourse,omitempty"`
+
+	Input   *Input   `json:"input,omitempty"`
+	Course  *Course  `json:"course,omitempty"`
+	Results *Results `json:"results,omitempty"`
+	Removed []Person `json:"removed,omitempty"` // students removed from the class
+	// Restored lists the removed students who returned because the command named them again. Only format 1 stores this
+	// list. For later formats it is derived from Input.
+	Restored []Person `json:"restored,omitempty"`
+	// OnlyThese removes the students whom Input doesn't name.
+	OnlyThese bool         `json:"onlyThese,omitempty"`
+	Withdrawn []Withdrawal `json:"withdrawn,omitempty"`
+	// Namesakes is set when a student is erased. It maps student IDs to the remaining students of the same name. They
+	// keep an ID such as "Wei Li 812", although the name alone would now be unique.
+	Namesakes map[string]Person `json:"namesakes,omitempty"`
+	// Embedded contains other entries by ID. They replace the stored files with those IDs, so a merge or an erasure
+	// can change many entries atomically, by writing one file.
+	Embedded map[string]*Entry `json:"holds,omitempty"`
+
+	// DownloadWithdrawn means that a download of this command was withdrawn later. The command's tables still describe
+	// that download, and not earlier ones. Log.Effective sets the field.
+	DownloadWithdrawn bool `json:"-"`
+
+	id   string // the hash of the file in which the entry was first stored
+	data []byte // the encoded entry if Log.Save still has to write it, otherwise nil
+}
+
+// A Ref identifies a File within an entry.
+type Ref struct {
+	EntryID string `json:"fact"` // stays valid after merges and erasures
+	Source  string `json:"source"`
+}
+
+// A Withdrawal cancels a file of an earlier command, as if the file had never been passed.
+type Withdrawal struct {
+	Ref
+	// Folder means that the instructor withdrew the whole merged results folder that the file came from. Merging that
+	// folder again cancels the withdrawal.
+	Folder bool `json:"folder,omitempty"`
+}
+
+// An Input holds the submissions and tables that were found in the arguments of one command.
+type Input struct {
+	Attempts []Attempt          `json:"attempts,omitempty"`
+	Tables   []Table            `json:"tables,omitempty"`
+	Systems  map[lms.System]int `json:"systems,omitempty"`
+	Unused   []lms.Unused       `json:"unused,omitempty"`
+	Notes    []i18n.Text        `json:"notes,omitempty"`
+
+	files []*File // caches the result of Files
+}
+
+// A Person identifies a student or a team in one input file. Other files may identify the same student differently.
+type Person struct {
+	ID     string     `json:"id"`
+	Name   string     `json:"name,omitempty"`
+	Email  string     `json:"email,omitempty"`
+	System lms.System `json:"system,omitempty"`
+	Number string     `json:"number,omitempty"` // the user ID in System
+	Names  []string   `json:"names,omitempty"`  // other identifiers, such as a login
+}
+
+// Key returns a map key that combines all fields of p.
+func (p *Person) Key() string {
+	return strings.Join(append([]string{p.ID, p.Name, p.Email, string(p.System), p.Number}, p.Names...), "\x00")
+}
+
+// A Stamp is a timestamp from an input file. Time is set if the file gave a time zone. Otherwise Local holds the time
+// as text, in the layout table.Local.
+type Stamp struct {
+	Time  time.Time `json:"time,omitzero"`
+	Local string    `json:"local,omitempty"`
+}
+
+// IsZero reports whether the time is unknown.
+func (s Stamp) IsZero() bool { return s.Time.IsZero() && s.Local == "" }
+
+// Equal reports whether two stamps are the same. A stamp with a time zone never equals a stamp without one.
+func (s Stamp) Equal(other Stamp) bool { return s.Local == other.Local && s.Time.Equal(other.Time) }
+
+// An Attempt is code that someone submitted.
+type Attempt struct {
+	Person
+	Source     string `json:"source,omitempty"` // the absolute path of the argument
+	Submission string `json:"submission"`       // the hash of the code
+	Submitted  Stamp  `json:"submitted,omitzero"`
+	Late       bool   `json:"late,omitempty"` // the LMS marked the submission as late
+
+	// Path is the folder, archive or Git repository that contains the code. If it is the download of a class, Files
+	// lists the student's files in it. Commit and Folder select a part of a repository.
+	Path   string     `json:"path"`
+	Files  []lms.File `json:"files,omitempty"`
+	Commit string     `json:"commit,omitempty"`
+	Folder string     `json:"folder,omitempty"`
+
+	// Commits is set if the download contains a Git clone, and a table named Commit as submitted. It lists Commit,
+	// followed by the next submitted commits that didn't change the Go code.
+	Commits []string `json:"commits,omitempty"`
+	// WorkTree is the hash of the clone's checked-out files. It is set together with Commits.
+	WorkTree string `json:"workTree,omitempty"`
+	// Committed is when the Go code last changed according to Git, or zero. Students can forge it.
+	Committed time.Time `json:"committed,omitzero"`
+	// Unreadable is "" unless an earlier upload of the student couldn't be opened. It is then the placeholder hash
+	// that such uploads have as their Submission.
+	Unreadable string `json:"unreadable,omitempty"`
+
+	// MemberCopy means that the source contains a separate copy of the attempt for each member of the team, as
+	// Gradescope's export does. Each copy counts only for its own student.
+	Own bool `json:"own,omitempty"`
+	// Failed means that the code couldn't be read, through no fault of the student.
+	Failed bool `json:"failed,omitempty"`
+}
+
+// FileName returns the name of the attempt's first file or folder.
+func (a *Attempt) FileName() string {
+	if len(a.Files) > 0 {
+		return filepath.Base(a.Files[0].Path)
+	}
+	return filepath.Base(a.Path)
+}
+
+// CodeKey returns a map key that combines the submitter's ID and number with the hash of the code.
+func (a *Attempt) Work() string { return a.ID + "\x00" + a.Number + "\x00" + a.Submission }
+
+// Grouping is the meaning of a table's group column. The members of a team share their submissions, and the members of
+// a course section don't.
+type Grouping string
+
+const (
+	Teams          Grouping = "teams"
+	LikelyTeams    Grouping = "likely teams"    // the column is named "group"
+	LikelySections Grouping = "likely sections" // the column "Groups" of Moodle's participants
+)
+
+// A Table lists students. It is a roster file, a grade book of the LMS, or the metadata of a download.
+type Table struct {
+	Source string `json:"source,omitempty"`
+	// Rows lists the students. For a grade book, the order is that of Book.People.
+	Rows     []Row          `json:"rows"`
+	Book     *lms.GradeBook `json:"book,omitempty"`     // nil unless the table is a grade book
+	Grouping Grouping       `json:"grouping,omitempty"` // "" without a column of groups
+	// KeyColumn is the column of a roster file that provides each row's first identifier: "student", "login", "number"
+	// or "email". It is "" if there is no such column.
+	KeyColumn string `json:"keyColumn,omitempty"`
+	// UploadOnly means that the grade book only serves as a template for uploading grades, and enrolls no students.
+	UploadOnly bool `json:"uploadOnly,omitempty"`
+	// List means that Source is a roster file, which the instructor can correct by passing an edited version.
+	List bool `json:"list,omitempty"`
+
+	hash string // caches Hash; "" before the first call
+}
+
+// Hash returns a hash of the table's contents, ignoring Source and List. The result is cached, so the table must not
+// change afterwards.
+func (t *Table) Hash() string {
+	if t.hash == "" {
+		contents := *t
+		contents.Source = ""
+		contents.List = false
+		t.hash = Hash(encode(contents))
+	}
+	return t.hash
+}
+
+// HasTimes reports whether any row contains a submission time.
+func (t *Table) HasTimes() bool {
+	return slices.ContainsFunc(t.Rows, func(r Row) bool { return !r.Submitted.IsZero() })
+}
+
+// HasExtensions reports whether the table gives anyone an extension.
+func (t *Table) HasExtensions() bool {
+	return slices.ContainsFunc(t.Rows, func(r Row) bool { return !r.Extension.IsZero() })
+}
+
+// without returns a copy of the table without the rows for which gone returns true.
+func (t Table) without(gone func(*Person) bool) Table {
+	rows := t.Rows
+	if t.Book != nil {
+		t.Book = t.Book.Only(func(i int) bool { return i >= len(rows) || !gone(&rows[i].Person) })
+	}
+	t.Rows = slices.DeleteFunc(slices.Clone(rows), func(r Row) bool { return gone(&r.Person) })
+	t.hash = ""
+	return t
+}
+
+// A Row holds a table's data about one student.
+type Row struct {
+	Person
+	Group     string `json:"group,omitempty"`
+	Submitted Stamp  `json:"submitted,omitzero"`
+	Extension Stamp  `json:"extension,omitzero"` // the extended deadline
+	Draft     bool   `json:"draft,omitempty"`
+	// If a roster file has several rows for the student, they are combined into one Row. MoreExtensions holds the
+	// extensions after the first. OtherTeam is a second, conflicting team, which only causes a warning.
+	MoreExtensions []Stamp `json:"moreExtensions,omitempty"`
+	OtherTeam      string  `json:"otherTeam,omitempty"`
+	// Commits lists the submitted commits from rows without a path. Their repository is in a separate download.
+	Commits []Commit `json:"commits,omitempty"`
+	// EarlierDue is the student's individual due date in Moodle, if it is before the assignment's due date.
+	EarlierDue Stamp `json:"earlierDue,omitzero"`
+
+	// CorrectedBy is the log index of the later entry that corrected Submitted, or 0 if none did. Log.Effective sets
+	// it.
+	CorrectedBy int `json:"-"`
+}
+
+// A Commit is a submitted commit or tag of a student's repository.
+type Commit struct {
+	Name      string `json:"name"`
+	Submitted Stamp  `json:"submitted,omitzero"`
+}
+
+// Extensions returns all extensions in the row.
+func (r *Row) Extensions() []Stamp {
+	if r.Extension.IsZero() {
+		return nil
+	}
+	return append([]Stamp{r.Extension}, r.MoreExtensions...)
+}
+
+// A Course is one version of the course file, which holds the instructor's settings, such as deadlines.
+type Course struct {
+	Source string `json:"source"`
+	Text   string `json:"text"`
+	Given  string `json:"given,omitempty"` // the hash of the code that students started from
+	// Replaces lists the IDs of the entries whose course files this version replaces.
+	Replaces []string `json:"replaces,omitempty"`
+}
+
+// Results maps submissions to their stored grading results (batch.Record). A result may not exist yet.
+type Results struct {
+	Spec json.RawMessage   `json:"spec"`           // the tests and settings that apply from this entry on
+	Keys map[string]string `json:"keys,omitempty"` // the key of each stored result, by submission hash
+	// Regrade means that these results take precedence over earlier results for the same submissions.
+	Regrade bool `json:"regrade,omitempty"`
+}
