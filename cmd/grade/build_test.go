@@ -11,8 +11,8 @@ import (
 	"github.com/raftlab/raftlab/internal/tier"
 )
 
-// withServices is a folder with the correct Raft, and the service and the lock on it.
-func withServices(t *testing.T) string {
+// writeCorrectServices is a folder with the correct Raft, and the service and the lock on it.
+func writeCorrectServices(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
 	for _, from := range []string{"correct", "correct-kv"} {
@@ -26,7 +26,7 @@ func withServices(t *testing.T) string {
 // The module that grade build writes is the one that is graded, in each lab.
 func TestBuildWritesTheModuleThatIsGraded(t *testing.T) {
 	tier.Long(t)
-	dir := withServices(t)
+	dir := writeCorrectServices(t)
 	module := func(args ...string) string {
 		t.Helper()
 		var out, errs bytes.Buffer

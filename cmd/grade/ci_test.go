@@ -24,8 +24,8 @@ const repository = "../.."
 // ciPaths has the file that each service reads.
 var ciPaths = map[string]string{"github": ".github/workflows/grade.yml", "gitlab": ".gitlab-ci.yml"}
 
-// ciFile reads the documents of a YAML file. A key that stands twice is an error.
-func ciFile(t *testing.T, name string) []map[string]any {
+// readYAML reads the documents of a YAML file. A key that stands twice is an error.
+func readYAML(t *testing.T, name string) []map[string]any {
 	t.Helper()
 	b, err := os.ReadFile(filepath.Join(repository, name))
 	if err != nil {
@@ -45,8 +45,8 @@ func ciFile(t *testing.T, name string) []map[string]any {
 	}
 }
 
-// at follows keys into a document.
-func at(v any, keys ...string) any {
+// lookup follows keys into a document.
+func lookup(v any, keys ...string) any {
 	for _, k := range keys {
 		m, _ := v.(map[string]any)
 		v = m[k]
@@ -54,18 +54,18 @@ func at(v any, keys ...string) any {
 	return v
 }
 
-// each calls f for every text in a document, with the keys that lead there.
-func each(v any, path string, f func(path, text string)) {
+// walkStrings calls f for every text in a document, with the keys that lead there.
+func walkStrings(v any, path string, f func(path, text string)) {
 	switch v := v.(type) {
 	case string:
 		f(path, v)
 	case map[string]any:
 		for k, x := range v {
-			each(x, path+"."+k, f)
+			walkStrings(x, path+"."+k, f)
 		}
 	case []any:
 		for i, x := range v {
-			each(x, fmt.Sprintf("%s[%d]", path, i), f)
+			walkStrings(x, fmt.Sprintf("%s[%d]", path, i), f)
 		}
 	}
 }
@@ -78,11 +78,11 @@ func checkExpressions(t *testing.T, name string, doc map[string]any, inputs any,
 	t.Helper()
 	ids := make(map[string]bool)
 	for _, s := range steps {
-		if id, ok := at(s, "id").(string); ok {
+		if id, ok := lookup(s, "id").(string); ok {
 			ids[id] = true
 		}
-		run := at(s, "run")
-		uses := at(s, "uses")
+		run := lookup(s, "run")
+		uses := lookup(s, "uses")
 		if (run == nil) == (uses == nil) {
 			t.Errorf("%s: a step runs a script or uses an action: %v", name, s)
 		}
@@ -90,15 +90,15 @@ func checkExpressions(t *testing.T, name string, doc map[string]any, inputs any,
 			if strings.Contains(script, "${{") {
 				t.Errorf("%s: an expression in a script: %s", name, script)
 			}
-			parses(t, name, script)
+			checkShellSyntax(t, name, script)
 		}
 	}
-	each(doc, name, func(path, text string) {
+	walkStrings(doc, name, func(path, text string) {
 		for _, m := range expression.FindAllStringSubmatch(text, -1) {
 			word := strings.Split(m[1], ".")
 			switch word[0] {
 			case "inputs":
-				if at(inputs, word[1]) == nil {
+				if lookup(inputs, word[1]) == nil {
 					t.Errorf("%s: there is no input %s", path, word[1])
 				}
 			case "steps":
@@ -106,7 +106,7 @@ func checkExpressions(t *testing.T, name string, doc map[string]any, inputs any,
 					t.Errorf("%s: there is no step %s", path, word[1])
 				}
 			case "jobs":
-				if at(doc, "jobs", word[1]) == nil {
+				if lookup(doc, "jobs", word[1]) == nil {
 					t.Errorf("%s: there is no job %s", path, word[1])
 				}
 			case "github", "runner", "matrix":
@@ -117,8 +117,8 @@ func checkExpressions(t *testing.T, name string, doc map[string]any, inputs any,
 	})
 }
 
-// parses has a shell read a script, without running it.
-func parses(t *testing.T, name, script string) {
+// checkShellSyntax has a shell read a script, without running it.
+func checkShellSyntax(t *testing.T, name, script string) {
 	t.Helper()
 	sh, err := exec.LookPath("bash")
 	if err != nil {
@@ -170,19 +170,19 @@ func TestWorkflowsInstallTheNewestPatchRelease(t *testing.T) {
 
 func TestActionIsWhole(t *testing.T) {
 	const name = ".github/actions/grade/action.yml"
-	doc := ciFile(t, name)[0]
+	doc := readYAML(t, name)[0]
 	for _, k := range []string{"name", "description", "inputs", "outputs", "runs"} {
 		if doc[k] == nil {
 			t.Errorf("%s: no %s", name, k)
 		}
 	}
-	if at(doc, "runs", "using") != "composite" {
-		t.Errorf("%s: runs.using is %v", name, at(doc, "runs", "using"))
+	if lookup(doc, "runs", "using") != "composite" {
+		t.Errorf("%s: runs.using is %v", name, lookup(doc, "runs", "using"))
 	}
-	steps := at(doc, "runs", "steps").([]any)
+	steps := lookup(doc, "runs", "steps").([]any)
 	checkExpressions(t, name, doc, doc["inputs"], steps)
 	for k, in := range doc["inputs"].(map[string]any) {
-		if _, ok := at(in, "default").(string); !ok || at(in, "description") == nil {
+		if _, ok := lookup(in, "default").(string); !ok || lookup(in, "description") == nil {
 			t.Errorf("%s: the input %s needs a description, and a default that is text", name, k)
 		}
 	}
@@ -191,8 +191,8 @@ func TestActionIsWhole(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	parses(t, "grade.sh", string(script))
-	env := at(steps[len(steps)-1], "env").(map[string]any)
+	checkShellSyntax(t, "grade.sh", string(script))
+	env := lookup(steps[len(steps)-1], "env").(map[string]any)
 	for _, m := range regexp.MustCompile(`\$\{?([A-Z_]+)`).FindAllStringSubmatch(string(script), -1) {
 		if v := m[1]; env[v] == nil && !slices.Contains([]string{"RUNNER_TEMP", "GITHUB_OUTPUT"}, v) {
 			t.Errorf("grade.sh reads %s, which nothing sets", v)
@@ -210,8 +210,8 @@ func TestWrittenWorkflowsFit(t *testing.T) {
 	dir := t.TempDir()
 	write(t, filepath.Join(dir, "grade.toml"), "")
 	for service, inputs := range map[string]any{
-		"github": ciFile(t, ".github/actions/grade/action.yml")[0]["inputs"],
-		"gitlab": at(ciFile(t, ".ci/gitlab.yml")[0], "spec", "inputs"),
+		"github": readYAML(t, ".github/actions/grade/action.yml")[0]["inputs"],
+		"gitlab": lookup(readYAML(t, ".ci/gitlab.yml")[0], "spec", "inputs"),
 	} {
 		if code := run([]string{"init", "--ci", service, dir}, io.Discard, t.Output()); code != cli.ExitPassed {
 			t.Fatalf("exit code %d", code)
@@ -224,19 +224,19 @@ func TestWrittenWorkflowsFit(t *testing.T) {
 		if err := yaml.Unmarshal(b, &doc); err != nil {
 			t.Fatal(err)
 		}
-		given, _ := at(doc, "jobs", "grade").(map[string]any)
+		given, _ := lookup(doc, "jobs", "grade").(map[string]any)
 		var settings any
 		if service == "github" {
 			steps := given["steps"].([]any)
-			settings = at(steps[len(steps)-1], "with")
+			settings = lookup(steps[len(steps)-1], "with")
 		} else {
-			settings = at(doc["include"].([]any)[0], "inputs")
+			settings = lookup(doc["include"].([]any)[0], "inputs")
 		}
-		if at(settings, "course") != "grade.toml" {
+		if lookup(settings, "course") != "grade.toml" {
 			t.Errorf("%s: no course file:\n%s", service, b)
 		}
 		for name := range settings.(map[string]any) {
-			if at(inputs, name) == nil {
+			if lookup(inputs, name) == nil {
 				t.Errorf("%s: there is no input %s", service, name)
 			}
 		}
@@ -267,7 +267,7 @@ func TestWorkflowOfASubfolder(t *testing.T) {
 			t.Fatalf("%v\n%s", err, b)
 		}
 		found := make(map[string]string)
-		each(doc, "", func(path, text string) { found[path[strings.LastIndex(path, ".")+1:]] = text })
+		walkStrings(doc, "", func(path, text string) { found[path[strings.LastIndex(path, ".")+1:]] = text })
 		if found["directory"] != "src/my raft" || found["course"] != "src/my raft/grade.toml" {
 			t.Errorf("%s: %q\n%s", service, found, b)
 		}
@@ -440,14 +440,14 @@ func mustAbs(t *testing.T, name string) string {
 func TestGitLabIncludeGrades(t *testing.T) {
 	tier.Long(t)
 	const name = ".ci/gitlab.yml"
-	docs := ciFile(t, name)
+	docs := readYAML(t, name)
 	if len(docs) != 2 {
 		t.Fatalf("%s: expected a header and the configuration, found %d documents", name, len(docs))
 	}
-	inputs := at(docs[0], "spec", "inputs").(map[string]any)
+	inputs := lookup(docs[0], "spec", "inputs").(map[string]any)
 	interpolation := regexp.MustCompile(`\$\[\[ inputs\.([a-z-]+) \]\]`)
 	used := make(map[string]bool)
-	each(docs[1], name, func(path, text string) {
+	walkStrings(docs[1], name, func(path, text string) {
 		for _, m := range interpolation.FindAllStringSubmatch(text, -1) {
 			used[m[1]] = true
 			if inputs[m[1]] == nil {
@@ -463,9 +463,9 @@ func TestGitLabIncludeGrades(t *testing.T) {
 			t.Errorf("%s: the input %s is not used", name, k)
 		}
 	}
-	job := at(docs[1], "grade")
-	if at(job, "artifacts", "reports", "junit") != "junit.xml" || at(job, "artifacts", "when") != "always" {
-		t.Errorf("%s: artifacts %v", name, at(job, "artifacts"))
+	job := lookup(docs[1], "grade")
+	if lookup(job, "artifacts", "reports", "junit") != "junit.xml" || lookup(job, "artifacts", "when") != "always" {
+		t.Errorf("%s: artifacts %v", name, lookup(job, "artifacts"))
 	}
 
 	sh, err := exec.LookPath("sh")
@@ -487,7 +487,7 @@ func TestGitLabIncludeGrades(t *testing.T) {
 		t.Fatal(err)
 	}
 	var script []string
-	for _, l := range at(job, "script").([]any) {
+	for _, l := range lookup(job, "script").([]any) {
 		script = append(script, l.(string))
 	}
 	cmd := exec.Command(sh, "-e", "-c", strings.Join(script, "\n"))
@@ -507,11 +507,11 @@ func TestGitLabIncludeGrades(t *testing.T) {
 
 // The job gets a shell in any image, and doesn't take cached modules for the student's code.
 func TestGitLabJobWithoutCode(t *testing.T) {
-	job := at(ciFile(t, ".ci/gitlab.yml")[1], "grade")
-	if entry, _ := at(job, "image", "entrypoint").([]any); len(entry) != 1 || entry[0] != "" {
+	job := lookup(readYAML(t, ".ci/gitlab.yml")[1], "grade")
+	if entry, _ := lookup(job, "image", "entrypoint").([]any); len(entry) != 1 || entry[0] != "" {
 		t.Errorf("entrypoint %q, expected an empty one", entry)
 	}
-	cmd := exec.Command("sh", "-e", "-c", at(job, "script").([]any)[0].(string))
+	cmd := exec.Command("sh", "-e", "-c", lookup(job, "script").([]any)[0].(string))
 	if cmd.Err != nil {
 		t.Skip("no sh here")
 	}
@@ -552,7 +552,7 @@ func TestJobsFindACourseFileThatWasAddedLater(t *testing.T) {
 		t.Skip("no bash here")
 	}
 	scripts := map[string]string{"github": repositoryFile(t, ".github/actions/grade/grade.sh")}
-	for _, line := range at(ciFile(t, ".ci/gitlab.yml")[1], "grade", "script").([]any) {
+	for _, line := range lookup(readYAML(t, ".ci/gitlab.yml")[1], "grade", "script").([]any) {
 		scripts["gitlab"] += line.(string) + "\n"
 	}
 	const fakeGrade = `grade() { echo "$@"; }; `

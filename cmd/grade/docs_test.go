@@ -126,8 +126,10 @@ func (g *guide) command(command string, shown []string) []string {
 	if len(shown) == 0 {
 		return nil
 	}
-	now, ok := alike(shown, strings.Split(strings.TrimRight(said, "\n"), "\n"))
-	if slices.EqualFunc(now, shown, func(a, b string) bool { return passing.ReplaceAllString(a, "") == passing.ReplaceAllString(b, "") }) {
+	now, ok := updateExcerpt(shown, strings.Split(strings.TrimRight(said, "\n"), "\n"))
+	if slices.EqualFunc(now, shown, func(a, b string) bool {
+		return volatileText.ReplaceAllString(a, "") == volatileText.ReplaceAllString(b, "")
+	}) {
 		return shown
 	}
 	if !ok || (!slices.Equal(now, shown) && !*update) {
@@ -137,8 +139,8 @@ func (g *guide) command(command string, shown []string) []string {
 	return now
 }
 
-// passing is what can differ from the guide: how long a grading took, and on which line of the lab a test stands.
-var passing = regexp.MustCompile(`  \d+\.\d s$|\.star:\d+$|^ +\d+ │`)
+// volatileText is what can differ from the guide: how long a grading took, and on which line of the lab a test stands.
+var volatileText = regexp.MustCompile(`  \d+\.\d s$|\.star:\d+$|^ +\d+ │`)
 
 // shell runs a command in the guide's folder. Its output is what it prints or, if that is
 // nothing, its error.
@@ -148,7 +150,7 @@ func (g *guide) shell(command string) (string, error) {
 		return "", nil
 	}
 	if words := strings.Fields(command); words[0] == "plant" {
-		return "", plant(filepath.Join(g.dir, words[2]), words[1])
+		return "", writePlantedBug(filepath.Join(g.dir, words[2]), words[1])
 	}
 	cmd := exec.Command("bash", "-c", command)
 	var stdout, stderr bytes.Buffer
@@ -163,9 +165,9 @@ func (g *guide) shell(command string) (string, error) {
 	return stdout.String(), err
 }
 
-// alike returns what to show of the lines now, when shown was shown before. Each run of lines
+// updateExcerpt returns what to show of the lines now, when shown was shown before. Each run of lines
 // between "..." is found again by its first and its last line.
-func alike(shown, now []string) ([]string, bool) {
+func updateExcerpt(shown, now []string) ([]string, bool) {
 	if !slices.Contains(shown, "...") {
 		return now, true
 	}
@@ -198,9 +200,9 @@ func alike(shown, now []string) ([]string, bool) {
 }
 
 var (
-	codeSpan  = regexp.MustCompile("`(grade [^`]+)`")
-	gradeLine = regexp.MustCompile(`(?m)^(?:    |\$ )?(grade .+)$`)
-	target    = regexp.MustCompile("(?m)(?:`|^ *|&& )make ([a-z][\\w-]*)")
+	codeSpan   = regexp.MustCompile("`(grade [^`]+)`")
+	gradeLine  = regexp.MustCompile(`(?m)^(?:    |\$ )?(grade .+)$`)
+	makeTarget = regexp.MustCompile("(?m)(?:`|^ *|&& )make ([a-z][\\w-]*)")
 )
 
 // TestDocsNameRealCommands checks that each command, flag and make target in the documents
@@ -217,11 +219,11 @@ func TestDocsNameRealCommands(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, m := range append(codeSpan.FindAllStringSubmatch(string(text), -1), gradeLine.FindAllStringSubmatch(string(text), -1)...) {
-			if err := namesRealCommand(m[1]); err != nil {
+			if err := checkCommandLine(m[1]); err != nil {
 				t.Errorf("%s: %s: %v", strings.TrimPrefix(file, repository), m[1], err)
 			}
 		}
-		for _, m := range target.FindAllStringSubmatch(string(text), -1) {
+		for _, m := range makeTarget.FindAllStringSubmatch(string(text), -1) {
 			if !strings.Contains(makefile, "\n"+m[1]+": ") {
 				t.Errorf("%s: the Makefile has no target %s", strings.TrimPrefix(file, repository), m[1])
 			}
@@ -229,8 +231,8 @@ func TestDocsNameRealCommands(t *testing.T) {
 	}
 }
 
-// namesRealCommand checks that a command line names a command and flags that exist. It runs nothing.
-func namesRealCommand(line string) error {
+// checkCommandLine checks that a command line names a command and flags that exist. It runs nothing.
+func checkCommandLine(line string) error {
 	var args []string
 	for _, word := range strings.Fields(line)[1:] {
 		if strings.ContainsAny(word[:1], "#|>&") || word == "..." {
@@ -335,8 +337,8 @@ func TestGuidesAreComplete(t *testing.T) {
 	}
 }
 
-// plant writes a correct server with a planted bug: grade's guides show what it says.
-func plant(dir, name string) error {
+// writePlantedBug writes a correct server with a planted bug: grade's guides show what it says.
+func writePlantedBug(dir, name string) error {
 	if name == "none" {
 		return os.CopyFS(dir, os.DirFS(filepath.Join(repository, "grader/testdata/correct")))
 	}

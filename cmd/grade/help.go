@@ -40,9 +40,9 @@ func addGroup(root *cobra.Command, title string, commands ...*cobra.Command) {
 	root.AddCommand(commands...)
 }
 
-// overview is the help of grade itself: one screen. What it leaves out is in grade help flags.
+// rootHelp is the help of grade itself: one screen. What it leaves out is in grade help flags.
 // grade lab has only subcommands, except in a folder that contains a folder lab.
-const overview = `{{.UseLine}}
+const rootHelp = `{{.UseLine}}
 
 {{.Example}}
 {{range $group := .Groups}}
@@ -76,15 +76,15 @@ func (c *commands) setHelp(root *cobra.Command) {
 		case "completion":
 			cmd.Short = c.Tr("Print a completion script for your shell", "输出 shell 的补全脚本")
 		}
-		cmd.SetUsageTemplate(usage + strings.ReplaceAll(commandHelp, "FLAGS-OF-ALL", c.flagsOfAll()))
+		cmd.SetUsageTemplate(usage + strings.ReplaceAll(commandHelp, "FLAGS-OF-ALL", c.commonFlagsTitle()))
 	}
-	var common cobra.Command
-	common.Flags().SortFlags = false
+	var mainFlags cobra.Command
+	mainFlags.Flags().SortFlags = false
 	for _, name := range []string{"run", "seeds", "hints", "verbose"} {
-		common.Flags().AddFlag(root.Flags().Lookup(name))
+		mainFlags.Flags().AddFlag(root.Flags().Lookup(name))
 	}
-	common.Flags().Bool("version", false, c.Tr("print the version", "显示版本"))
-	root.SetUsageTemplate(usage + overview + c.Tr("Flags:", "选项：") + "\n" + flagUsages(common.Flags()) + "\n" + c.Tr("More help: grade help COMMAND, grade help flags, grade help exit-codes",
+	mainFlags.Flags().Bool("version", false, c.Tr("print the version", "显示版本"))
+	root.SetUsageTemplate(usage + rootHelp + c.Tr("Flags:", "选项：") + "\n" + flagUsages(mainFlags.Flags()) + "\n" + c.Tr("More help: grade help COMMAND, grade help flags, grade help exit-codes",
 		"更多帮助：grade help 命令、grade help flags、grade help exit-codes") + "\n")
 }
 
@@ -111,7 +111,7 @@ func (c *commands) exitCodesTopic() *cobra.Command {
 
 // flagsTopic lists every flag of grade itself.
 func (c *commands) flagsTopic(root *cobra.Command) *cobra.Command {
-	flags := flagUsages(root.Flags()) + "\n" + c.flagsOfAll() + "\n" + flagUsages(root.PersistentFlags())
+	flags := flagUsages(root.Flags()) + "\n" + c.commonFlagsTitle() + "\n" + flagUsages(root.PersistentFlags())
 	return &cobra.Command{Use: "flags", Short: c.Tr("List all flags", "列出所有选项"),
 		Long: c.Tr(`grade [PART...] [DIR] [flags]
 
@@ -131,6 +131,6 @@ grade init 生成的文件夹，或 2016 年以来 MIT 6.824 / 6.5840 的代码�
 选项：`) + "\n" + flags}
 }
 
-func (c *commands) flagsOfAll() string {
+func (c *commands) commonFlagsTitle() string {
 	return c.Tr("Flags of all commands:", "所有命令通用的选项：")
 }

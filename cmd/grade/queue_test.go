@@ -76,15 +76,15 @@ func newClassroom(t *testing.T, n int) *classroom {
 		t.Fatalf("%v\n%s", err, b)
 	}
 	c.took = time.Since(began)
-	c.records, c.csv = read(t, out)
+	c.records, c.csv = readResults(t, out)
 	if len(c.records) != n+2 {
 		t.Fatalf("%d records, expected %d", len(c.records), n+2)
 	}
 	return c
 }
 
-// read returns what a results folder says.
-func read(t *testing.T, out string) (records map[string]string, csv string) {
+// readResults returns what a results folder says.
+func readResults(t *testing.T, out string) (records map[string]string, csv string) {
 	t.Helper()
 	files, err := filepath.Glob(filepath.Join(out, "records", "[0-9a-f]*.json"))
 	if err != nil {
@@ -108,7 +108,7 @@ func read(t *testing.T, out string) (records map[string]string, csv string) {
 // check compares a results folder, byte by byte, with what was graded here.
 func (c *classroom) check(t *testing.T, out string) {
 	t.Helper()
-	records, csv := read(t, out)
+	records, csv := readResults(t, out)
 	for name, want := range c.records {
 		if records[name] != want {
 			t.Errorf("record %s:\n%s\nexpected\n%s", name, records[name], want)
@@ -137,14 +137,14 @@ func (p *process) Write(b []byte) (int, error) {
 	return p.out.Write(b)
 }
 
-func (p *process) said() string {
+func (p *process) output() string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.out.String()
 }
 
-// begin starts the command; it ends with the test.
-func begin(t *testing.T, args ...string) *process {
+// startProcess starts the command; it ends with the test.
+func startProcess(t *testing.T, args ...string) *process {
 	t.Helper()
 	p := &process{ended: make(chan struct{})}
 	p.cmd = exec.Command("grade", args...)
@@ -164,10 +164,10 @@ func begin(t *testing.T, args ...string) *process {
 // waitFor waits until the process has printed a text.
 func (p *process) waitFor(t *testing.T, text string) {
 	t.Helper()
-	for !strings.Contains(p.said(), text) {
+	for !strings.Contains(p.output(), text) {
 		select {
 		case <-p.ended:
-			t.Fatalf("ended without printing %q: %v\n%s", text, p.status, p.said())
+			t.Fatalf("ended without printing %q: %v\n%s", text, p.status, p.output())
 		case <-time.After(10 * time.Millisecond):
 		}
 	}
@@ -184,8 +184,8 @@ func (p *process) kill() {
 func TestBatchWithAndWithoutQueue(t *testing.T) {
 	c := newClassroom(t, 4)
 	t.Run("TwoWorkersShareIt", func(t *testing.T) { twoWorkersShareABatch(t, c) })
-	t.Run("WhoeverIsKilled", func(t *testing.T) { whoeverIsKilled(t, c) })
-	t.Run("ABatchThatIsKilledGoesOn", func(t *testing.T) { killedBatchGoesOn(t, c) })
+	t.Run("WhoeverIsKilled", func(t *testing.T) { batchSurvivesKills(t, c) })
+	t.Run("ABatchThatIsKilledGoesOn", func(t *testing.T) { killedBatchResumes(t, c) })
 }
 
 // Two workers share a batch over a NATS server that runs as its own process;
@@ -194,44 +194,44 @@ func TestBatchWithAndWithoutQueue(t *testing.T) {
 func twoWorkersShareABatch(t *testing.T, c *classroom) {
 	server := natstest.Start(t)
 	worker := []string{"batch", "worker", "--queue", server.URL(), "--workers", "1"}
-	a := begin(t, worker...)
-	b := begin(t, worker...)
+	a := startProcess(t, worker...)
+	b := startProcess(t, worker...)
 	a.waitFor(t, "connected to ")
 	b.waitFor(t, "connected to ")
 	out := filepath.Join(t.TempDir(), "shared")
-	grading := begin(t, "batch", c.subs, "--course", c.course, "--out", out, "--queue", server.URL())
+	grading := startProcess(t, "batch", c.subs, "--course", c.course, "--out", out, "--queue", server.URL())
 	<-grading.ended
 	if grading.status != nil {
-		t.Fatalf("%v\n%s", grading.status, grading.said())
+		t.Fatalf("%v\n%s", grading.status, grading.output())
 	}
 	c.check(t, out)
 	total := 0
 	for _, w := range []*process{a, b} {
 		w.cmd.Process.Signal(syscall.SIGTERM)
 		<-w.ended
-		n := strings.Count(w.said(), ": started\n")
+		n := strings.Count(w.output(), ": started\n")
 		total += n
-		if n == 0 || w.cmd.ProcessState.ExitCode() != cli.ExitInterrupted || !strings.Contains(w.said(), "stopped. Another worker takes over") {
-			t.Errorf("%v\n%s", w.status, w.said())
+		if n == 0 || w.cmd.ProcessState.ExitCode() != cli.ExitInterrupted || !strings.Contains(w.output(), "stopped. Another worker takes over") {
+			t.Errorf("%v\n%s", w.status, w.output())
 		}
 	}
 	if total != len(c.records) {
-		t.Errorf("the workers began %d gradings of %d:\n%s\n%s", total, len(c.records), a.said(), b.said())
+		t.Errorf("the workers began %d gradings of %d:\n%s\n%s", total, len(c.records), a.output(), b.output())
 	}
 
 	// What is in the queue is not graded again.
 	again := filepath.Join(t.TempDir(), "again")
-	grading = begin(t, "batch", c.subs, "--course", c.course, "--out", again, "--queue", server.URL())
+	grading = startProcess(t, "batch", c.subs, "--course", c.course, "--out", again, "--queue", server.URL())
 	<-grading.ended
 	if grading.status != nil {
-		t.Fatalf("%v\n%s", grading.status, grading.said())
+		t.Fatalf("%v\n%s", grading.status, grading.output())
 	}
 	c.check(t, again)
 
-	idle := begin(t, append(worker, "--idle", "1s")...)
+	idle := startProcess(t, append(worker, "--idle", "1s")...)
 	<-idle.ended
-	if idle.status != nil || !strings.Contains(idle.said(), "no work for 1s") {
-		t.Errorf("%v\n%s", idle.status, idle.said())
+	if idle.status != nil || !strings.Contains(idle.output(), "no work for 1s") {
+		t.Errorf("%v\n%s", idle.status, idle.output())
 	}
 }
 
@@ -247,9 +247,9 @@ func killRandom(t *testing.T) *rand.Rand {
 	return rand.New(rand.NewPCG(*killSeedFlag, 0))
 }
 
-// moment is when the next of so many kills comes: they fall all over the time
+// nextKill is when the next of so many kills comes: they fall all over the time
 // that the batch takes undisturbed, and a quarter more.
-func (c *classroom) moment(r *rand.Rand, kills int) <-chan time.Time {
+func (c *classroom) nextKill(r *rand.Rand, kills int) <-chan time.Time {
 	return time.After(100*time.Millisecond + time.Duration(r.Int64N(int64(c.took)*5/2/int64(kills))))
 }
 
@@ -257,7 +257,7 @@ func (c *classroom) moment(r *rand.Rand, kills int) <-chan time.Time {
 // one result, and these are those of a batch that nobody disturbed: byte by
 // byte, for a record holds no times. The batch, the workers and the server are
 // started again as an operator would, on the files that they left.
-func whoeverIsKilled(t *testing.T, c *classroom) {
+func batchSurvivesKills(t *testing.T, c *classroom) {
 	kills := *killsFlag
 	r := killRandom(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Minute)
@@ -271,19 +271,19 @@ func whoeverIsKilled(t *testing.T, c *classroom) {
 		out := filepath.Join(t.TempDir(), "out")
 		batchArgs := []string{"batch", c.subs, "--course", c.course, "--out", out, "--queue", server.URL(), "--patience", "5m"}
 		workerArgs := []string{"batch", "worker", "--queue", server.URL(), "--workers", "1", "--ack-wait", "5s", "--patience", "5m"}
-		workers := []*process{begin(t, workerArgs...), begin(t, workerArgs...)}
-		grading := begin(t, batchArgs...)
+		workers := []*process{startProcess(t, workerArgs...), startProcess(t, workerArgs...)}
+		grading := startProcess(t, batchArgs...)
 		for done := false; !done; {
 			var moment <-chan time.Time
 			if kills > 0 {
-				moment = c.moment(r, *killsFlag)
+				moment = c.nextKill(r, *killsFlag)
 			}
 			select {
 			case <-ctx.Done():
-				t.Fatalf("no end:\n%s\n%s\n%s", grading.said(), workers[0].said(), workers[1].said())
+				t.Fatalf("no end:\n%s\n%s\n%s", grading.output(), workers[0].output(), workers[1].output())
 			case <-grading.ended:
 				if grading.status != nil {
-					t.Fatalf("the batch: %v\n%s", grading.status, grading.said())
+					t.Fatalf("the batch: %v\n%s", grading.status, grading.output())
 				}
 				done = true
 			case <-moment:
@@ -296,7 +296,7 @@ func whoeverIsKilled(t *testing.T, c *classroom) {
 				switch deck[0] {
 				case "batch":
 					grading.kill()
-					grading = begin(t, batchArgs...)
+					grading = startProcess(t, batchArgs...)
 				case "nats-server":
 					server.Kill()
 					select {
@@ -309,7 +309,7 @@ func whoeverIsKilled(t *testing.T, c *classroom) {
 				case "worker":
 					i := r.IntN(len(workers))
 					workers[i].kill()
-					workers[i] = begin(t, workerArgs...)
+					workers[i] = startProcess(t, workerArgs...)
 				}
 				deck = deck[1:]
 				disturbed++
@@ -319,7 +319,7 @@ func whoeverIsKilled(t *testing.T, c *classroom) {
 		for _, w := range workers {
 			select {
 			case <-w.ended:
-				t.Errorf("a worker ended by itself: %v\n%s", w.status, w.said())
+				t.Errorf("a worker ended by itself: %v\n%s", w.status, w.output())
 			default:
 			}
 			w.kill()
@@ -330,7 +330,7 @@ func whoeverIsKilled(t *testing.T, c *classroom) {
 }
 
 // The same without a queue: a batch that is killed goes on where it was.
-func killedBatchGoesOn(t *testing.T, c *classroom) {
+func killedBatchResumes(t *testing.T, c *classroom) {
 	kills := *killsFlag
 	r := killRandom(t)
 	disturbed, rounds := 0, 0
@@ -338,10 +338,10 @@ func killedBatchGoesOn(t *testing.T, c *classroom) {
 		rounds++
 		out := filepath.Join(t.TempDir(), "out")
 		for {
-			p := begin(t, "batch", c.subs, "--course", c.course, "--out", out)
+			p := startProcess(t, "batch", c.subs, "--course", c.course, "--out", out)
 			var moment <-chan time.Time
 			if disturbed < kills {
-				moment = c.moment(r, *killsFlag)
+				moment = c.nextKill(r, *killsFlag)
 			}
 			select {
 			case <-p.ended:
@@ -351,7 +351,7 @@ func killedBatchGoesOn(t *testing.T, c *classroom) {
 				continue
 			}
 			if p.status != nil {
-				t.Fatalf("%v\n%s", p.status, p.said())
+				t.Fatalf("%v\n%s", p.status, p.output())
 			}
 			break
 		}

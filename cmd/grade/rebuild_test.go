@@ -19,8 +19,8 @@ type rebuild struct {
 	name  string
 	env   []string
 	flags []string
-	// fits, if not nil, says whether this machine can run it.
-	fits func() bool
+	// canRun, if not nil, says whether this machine can run it.
+	canRun func() bool
 }
 
 // Each build changes several things, because compiling the command takes long.
@@ -30,9 +30,9 @@ var rebuilds = []rebuild{
 		flags: []string{"-trimpath", "-ldflags=-s -w", "-gcflags=github.com/raftlab/raftlab/grader/...=-N -l"},
 	},
 	// The compiler may fuse a product and a sum of floats, as it does on arm64.
-	{name: "for a processor that fuses floats", env: []string{"GOAMD64=v3", "CGO_ENABLED=0"}, fits: func() bool { return runtime.GOARCH == "amd64" && hasFMA() }},
+	{name: "for a processor that fuses floats", env: []string{"GOAMD64=v3", "CGO_ENABLED=0"}, canRun: func() bool { return runtime.GOARCH == "amd64" && hasFMA() }},
 	// 32 bits, and wazero interprets there: another engine runs the module.
-	{name: "for 32 bits, with an interpreter", env: []string{"GOARCH=386", "CGO_ENABLED=0"}, fits: func() bool { return runtime.GOOS == "linux" && runtime.GOARCH == "amd64" }},
+	{name: "for 32 bits, with an interpreter", env: []string{"GOARCH=386", "CGO_ENABLED=0"}, canRun: func() bool { return runtime.GOOS == "linux" && runtime.GOARCH == "amd64" }},
 }
 
 // hasFMA says whether Linux names the instruction among the processor's.
@@ -117,7 +117,7 @@ func TestASavedFailureIsTheSameRunAfterARebuild(t *testing.T) {
 		t.Fatalf("%d of %d bugs are in the corpus", len(first), len(tests))
 	}
 	for _, r := range rebuilds {
-		if r.fits != nil && !r.fits() {
+		if r.canRun != nil && !r.canRun() {
 			continue
 		}
 		command, env := build(r)

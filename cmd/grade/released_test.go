@@ -151,13 +151,13 @@ func TestReleasedInputs(t *testing.T) {
 		".github/workflows/grade.yml":      "directory parts seeds lang hints fail-on-error grader-repository grader-ref",
 		".github/actions/grade/action.yml": "directory parts lab course seeds lang hints junit fail-on-error",
 	} {
-		doc := ciFile(t, name)[0]
-		declared := at(doc, "inputs")
+		doc := readYAML(t, name)[0]
+		declared := lookup(doc, "inputs")
 		if declared == nil {
-			declared = at(doc, "on", "workflow_call", "inputs")
+			declared = lookup(doc, "on", "workflow_call", "inputs")
 		}
 		for input := range strings.FieldsSeq(inputs) {
-			if at(declared, input) == nil {
+			if lookup(declared, input) == nil {
 				t.Errorf("%s: no input %s", name, input)
 			}
 		}

@@ -29,16 +29,16 @@ func (c *commands) renamedCommands() []*cobra.Command {
 	for _, r := range list {
 		r.cmd.Use = r.old + strings.TrimPrefix(r.cmd.Use, r.cmd.Name())
 		r.cmd.Hidden = true
-		r.cmd.PreRun = func(*cobra.Command, []string) { c.Renamed("grade "+r.old, "grade "+r.new) }
+		r.cmd.PreRun = func(*cobra.Command, []string) { c.NoteRenamed("grade "+r.old, "grade "+r.new) }
 		commands = append(commands, r.cmd)
 	}
 	return commands
 }
 
-// flagName returns the current name of a flag, and gives a hint if that is not what the user wrote.
-func (c *commands) flagName(_ *pflag.FlagSet, name string) pflag.NormalizedName {
+// normalizeFlagName returns the current name of a flag, and gives a hint if that is not what the user wrote.
+func (c *commands) normalizeFlagName(_ *pflag.FlagSet, name string) pflag.NormalizedName {
 	if current, ok := renamedFlags[name]; ok {
-		c.Renamed("--"+name, "--"+current)
+		c.NoteRenamed("--"+name, "--"+current)
 		name = current
 	}
 	return pflag.NormalizedName(name)

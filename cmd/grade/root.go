@@ -52,10 +52,10 @@ func (c *commands) root() *cobra.Command {
 			return nil
 		},
 	}
-	c.student.GradesFolder(root)
+	c.student.SetUpGrading(root)
 	root.PersistentFlags().AddFlagSet(c.CommonFlags())
-	c.Choice(root, "lang", "en", "zh")
-	c.Choice(root, "color", "auto", "always", "never")
+	c.RestrictFlag(root, "lang", "en", "zh")
+	c.RestrictFlag(root, "color", "auto", "always", "never")
 	root.PersistentFlags().SortFlags = false
 	root.SetFlagErrorFunc(c.FlagError)
 	addGroup(root, c.Tr("Every day:", "日常使用："),
@@ -71,7 +71,7 @@ func (c *commands) root() *cobra.Command {
 	root.AddCommand(c.versionCommand(), c.exitCodesTopic(), c.flagsTopic(root))
 	root.AddCommand(c.instructor.GradingCommand(), c.instructor.GradescopeRunCommand()) // other programs start these
 	root.AddCommand(c.renamedCommands()...)
-	root.SetGlobalNormalizationFunc(c.flagName)
+	root.SetGlobalNormalizationFunc(c.normalizeFlagName)
 	c.setHelp(root)
 	for _, cmd := range root.Commands() {
 		if !cmd.Hidden && (cmd.Runnable() || cmd.HasSubCommands()) {

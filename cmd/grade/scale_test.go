@@ -21,16 +21,16 @@ import (
 	"github.com/raftlab/raftlab/internal/tier"
 )
 
-// cluster is a folder as the files in docs/instructors/scale expect it, and what a batch
+// scaleFolder is a folder as the files in docs/instructors/scale expect it, and what a batch
 // without them comes to.
-type cluster struct {
+type scaleFolder struct {
 	dir, scratch, csv string
 }
 
-// newCluster writes submissions that need no time: there is nothing in them.
-func newCluster(t *testing.T) *cluster {
+// newScaleFolder writes submissions that need no time: there is nothing in them.
+func newScaleFolder(t *testing.T) *scaleFolder {
 	t.Helper()
-	c := &cluster{dir: t.TempDir(), scratch: t.TempDir()}
+	c := &scaleFolder{dir: t.TempDir(), scratch: t.TempDir()}
 	for i := range 9 {
 		dir := filepath.Join(c.dir, "submissions", fmt.Sprintf("student%d", i))
 		if err := os.MkdirAll(dir, 0o777); err != nil {
@@ -49,7 +49,7 @@ func newCluster(t *testing.T) *cluster {
 		t.Fatal(err)
 	}
 	c.run(t, nil, "grade", "batch", "submissions/", "--course", "grade.toml", "--out", "alone")
-	c.csv = c.take(t, "alone")
+	c.csv = c.takeGrades(t, "alone")
 	if n := strings.Count(c.csv, "nothing to grade"); n != 9 {
 		t.Fatalf("%d results, expected 9:\n%s", n, c.csv)
 	}
@@ -57,7 +57,7 @@ func newCluster(t *testing.T) *cluster {
 }
 
 // run runs a command in the folder.
-func (c *cluster) run(t *testing.T, env []string, name string, args ...string) {
+func (c *scaleFolder) run(t *testing.T, env []string, name string, args ...string) {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), name, args...)
 	cmd.Dir = c.dir
@@ -67,8 +67,8 @@ func (c *cluster) run(t *testing.T, env []string, name string, args ...string) {
 	}
 }
 
-// take reads a grade book and removes its folder.
-func (c *cluster) take(t *testing.T, out string) string {
+// takeGrades reads a grade book and removes its folder.
+func (c *scaleFolder) takeGrades(t *testing.T, out string) string {
 	t.Helper()
 	b, err := os.ReadFile(filepath.Join(c.dir, out, "grades.csv"))
 	if err != nil {
@@ -81,9 +81,9 @@ func (c *cluster) take(t *testing.T, out string) string {
 }
 
 // check compares what the files' commands came to, and clears it away.
-func (c *cluster) check(t *testing.T) {
+func (c *scaleFolder) check(t *testing.T) {
 	t.Helper()
-	if csv := c.take(t, "results"); csv != c.csv {
+	if csv := c.takeGrades(t, "results"); csv != c.csv {
 		t.Errorf("grades.csv:\n%s\nexpected\n%s", csv, c.csv)
 	}
 	shards, err := filepath.Glob(filepath.Join(c.dir, "shard*"))
@@ -97,8 +97,8 @@ func (c *cluster) check(t *testing.T) {
 	}
 }
 
-// documents reads a YAML file of docs/instructors/scale.
-func documents(t *testing.T, name string) (all []node) {
+// readScaleFile reads a YAML file of docs/instructors/scale.
+func readScaleFile(t *testing.T, name string) (all []node) {
 	t.Helper()
 	b, err := os.ReadFile(filepath.Join("..", "..", "docs", "instructors", "scale", name))
 	if err != nil {
@@ -211,10 +211,10 @@ func (n node) step(name string) string {
 // a batch on one machine.
 func TestScaleFilesWork(t *testing.T) {
 	tier.Long(t)
-	c := newCluster(t)
+	c := newScaleFolder(t)
 
 	t.Run("github", func(t *testing.T) {
-		jobs := documents(t, "github-matrix.yml")[0].at("jobs")
+		jobs := readScaleFile(t, "github-matrix.yml")[0].at("jobs")
 		share := jobs.at("share")
 		shards := share.at("strategy", "matrix", "shard").list()
 		for _, s := range shards {
@@ -225,7 +225,7 @@ func TestScaleFilesWork(t *testing.T) {
 	})
 
 	t.Run("gitlab", func(t *testing.T) {
-		f := documents(t, "gitlab-matrix.yml")[0]
+		f := readScaleFile(t, "gitlab-matrix.yml")[0]
 		n := f.at("share", "parallel").number()
 		for i := 1; i <= n; i++ {
 			c.run(t, []string{fmt.Sprintf("CI_NODE_INDEX=%d", i), fmt.Sprintf("CI_NODE_TOTAL=%d", n)}, "sh", "-ec", strings.Join(f.at("share", "script").words(), "\n"))
@@ -267,7 +267,7 @@ echo '42;cluster'
 	})
 
 	t.Run("kubernetes shards", func(t *testing.T) {
-		f := documents(t, "kubernetes-shards.yaml")
+		f := readScaleFile(t, "kubernetes-shards.yaml")
 		container := func(job node) []string {
 			box := job.at("spec", "template", "spec", "containers", 0)
 			return append(box.at("command").words(), box.at("args").words()...)
@@ -293,7 +293,7 @@ echo '42;cluster'
 			return all
 		}
 		var nats *natstest.Server
-		for _, d := range documents(t, "kubernetes-queue.yaml") {
+		for _, d := range readScaleFile(t, "kubernetes-queue.yaml") {
 			switch d.at("kind").text() {
 			case "StatefulSet":
 				args := words(d.at("spec", "template", "spec", "containers", 0, "args"))
@@ -304,12 +304,12 @@ echo '42;cluster'
 			case "Deployment":
 				t.Setenv("QUEUE", strings.Replace(nats.URL(), "//", "//grade:s3cret@", 1))
 				box := d.at("spec", "template", "spec", "containers", 0)
-				w := begin(t, words(box.at("args"))...)
+				w := startProcess(t, words(box.at("args"))...)
 				c.run(t, nil, "grade", "batch", "submissions/", "--course", "grade.toml", "--out", "results/", "--queue", "env:QUEUE")
 				w.cmd.Process.Signal(syscall.SIGTERM)
 				<-w.ended
-				if w.cmd.ProcessState.ExitCode() != cli.ExitInterrupted || strings.Contains(w.said(), "s3cret") {
-					t.Errorf("%v\n%s", w.status, w.said())
+				if w.cmd.ProcessState.ExitCode() != cli.ExitInterrupted || strings.Contains(w.output(), "s3cret") {
+					t.Errorf("%v\n%s", w.status, w.output())
 				}
 			}
 		}

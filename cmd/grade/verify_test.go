@@ -65,7 +65,7 @@ func TestVerifyTakesThePagesFile(t *testing.T) {
 // A result says which lab it is of, and is held against that one.
 func TestVerifyTakesTheLabOfTheResult(t *testing.T) {
 	tier.Long(t)
-	dir := withServices(t)
+	dir := writeCorrectServices(t)
 	var out, errs bytes.Buffer
 	if code := run([]string{"--json", "--lab", "kv", "--run", "^service/basic$", "--seeds", "1", dir}, &out, &errs); code != cli.ExitPassed {
 		t.Fatalf("exit code %d\n%s%s", code, &out, &errs)

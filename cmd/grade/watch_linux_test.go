@@ -22,8 +22,8 @@ type terminal struct {
 	unread string
 }
 
-// inTerminal starts grade in a terminal with 80 columns and 24 rows.
-func inTerminal(t *testing.T, args ...string) *terminal {
+// startInTerminal starts grade in a terminal with 80 columns and 24 rows.
+func startInTerminal(t *testing.T, args ...string) *terminal {
 	tier.Long(t)
 	check := func(err error) {
 		t.Helper()
@@ -74,9 +74,9 @@ func (term *terminal) press(keys, want string) {
 	term.await(want)
 }
 
-// graded waits for the end of a grading, which must have shown these texts in order. Waiting for the texts
+// awaitGrading waits for the end of a grading, which must have shown these texts in order. Waiting for the texts
 // instead would turn a wrong result into a hang.
-func (term *terminal) graded(want ...string) {
+func (term *terminal) awaitGrading(want ...string) {
 	term.t.Helper()
 	shown := term.await("Waiting for changes")
 	for _, text := range want {
@@ -95,13 +95,13 @@ func TestWatchKeysForFailure(t *testing.T) {
 	if err := errors.Join(os.CopyFS(dir, os.DirFS("../../grader/testdata/example-bug")), os.Symlink(dir, link)); err != nil {
 		t.Fatal(err)
 	}
-	term := inTerminal(t, "watch", "--hints", "0", "election/initial", "persistence/one_vote", link)
-	term.graded("FAILED  tests: 1/2", "rf.votedFor = args.CandidateID")
+	term := startInTerminal(t, "watch", "--hints", "0", "election/initial", "persistence/one_vote", link)
+	term.awaitGrading("FAILED  tests: 1/2", "rf.votedFor = args.CandidateID")
 	term.press(strings.Repeat("j", 60), "--verbose")
 	term.press("h", "Hint 1")
 	term.press("b", "in your browser")
 	write(t, filepath.Join(dir, "raft", "new_test.go"), "package raft\n")
-	term.graded("Tests that still fail: 1 of 1", "FAILED  tests: 1/2")
+	term.awaitGrading("Tests that still fail: 1 of 1", "FAILED  tests: 1/2")
 	term.press("d", "election/initial")
 	term.press("q", "\x1b[?1049l")
 	term.await("Event log")
@@ -114,30 +114,30 @@ func TestWatchShowsProgress(t *testing.T) {
 	if err := errors.Join(err, os.CopyFS(dir, os.DirFS("../../grader/testdata/example-bug"))); err != nil {
 		t.Fatal(err)
 	}
-	term := inTerminal(t, "watch", "persistence/one_vote", dir)
-	term.graded("FAILED  tests: 0/1")
+	term := startInTerminal(t, "watch", "persistence/one_vote", dir)
+	term.awaitGrading("FAILED  tests: 0/1")
 	write(t, filepath.Join(dir, "raft", "election.go"), string(correct))
-	term.graded("Since your last change: from 0 to ", "no longer seen  RequestVote: Server ")
+	term.awaitGrading("Since your last change: from 0 to ", "no longer seen  RequestVote: Server ")
 	term.press("q", "\x1b[?1049l")
 }
 
 func TestWatchGoesOnToNextPart(t *testing.T) {
 	t.Parallel()
-	term := inTerminal(t, "watch", "--seeds", "1", "election", "../../grader/testdata/correct")
-	term.graded("n next part: agreement")
+	term := startInTerminal(t, "watch", "--seeds", "1", "election", "../../grader/testdata/correct")
+	term.awaitGrading("n next part: agreement")
 	term.press("n", "Changed at")
-	term.graded("n next part: persistence")
+	term.awaitGrading("n next part: persistence")
 	term.press("\x03", "Next part: grade watch persistence")
 }
 
 func TestWatchLeadsThroughSteps(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	inTerminal(t, "init", "--step", "27", dir).await("from 1 to 26")
-	inTerminal(t, "init", "--step", "1", dir).await("grade watch")
-	inTerminal(t, "init", "--step", "2", dir).await("is not empty")
-	term := inTerminal(t, "watch", dir)
-	term.graded("Three servers wait")
+	startInTerminal(t, "init", "--step", "27", dir).await("from 1 to 26")
+	startInTerminal(t, "init", "--step", "1", dir).await("grade watch")
+	startInTerminal(t, "init", "--step", "2", dir).await("is not empty")
+	term := startInTerminal(t, "watch", dir)
+	term.awaitGrading("Three servers wait")
 	term.press("nh", "Hint: Four of the listed fields change")
 	term.press("h", "Hint: Add 1")
 	term.press("h", "raise the term")
@@ -145,9 +145,9 @@ func TestWatchLeadsThroughSteps(t *testing.T) {
 	file := filepath.Join(dir, "raft", "election.go")
 	code, _ := os.ReadFile(file)
 	write(t, file, strings.Replace(string(code), "// END 1", "rf.currentTerm++\nrf.role = leader\n// END 1", 1))
-	term.graded("The mistake is in step 1: Become a candidate (raft/election.go:10)")
+	term.awaitGrading("The mistake is in step 1: Become a candidate (raft/election.go:10)")
 	write(t, file, strings.Replace(string(code), "// END 1\n", "rf.currentTerm += 1; rf.role, rf.votedFor, rf.votes = candidate, rf.me, 1\n", 1))
-	term.graded("n next step")
+	term.awaitGrading("n next step")
 	term.press("n", "Write your code at raft/election.go:19")
 	if n, err := os.ReadFile(filepath.Join(dir, "raft-step.txt")); string(n) != "2\n" {
 		t.Errorf("the folder is at step %d: %v", n, err)

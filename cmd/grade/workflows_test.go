@@ -30,7 +30,7 @@ func TestWorkflowPermissions(t *testing.T) {
 		{"nightly.yml", "test-all", map[string]any{"contents": "read"}, false},
 		{"pages.yml", "publish", map[string]any{"contents": "read", "pages": "write", "id-token": "write"}, true},
 	} {
-		doc := ciFile(t, ".github/workflows/"+c.file)[0]
+		doc := readYAML(t, ".github/workflows/"+c.file)[0]
 		if got, _ := doc["permissions"].(map[string]any); !maps.Equal(got, c.permissions) {
 			t.Errorf("%s has the permissions %v, expected %v", c.file, got, c.permissions)
 		}
@@ -39,10 +39,10 @@ func TestWorkflowPermissions(t *testing.T) {
 			t.Errorf("%s starts on %v, expected only workflow_dispatch", c.file, events)
 		}
 
-		steps := at(doc, "jobs", c.job, "steps").([]any)
+		steps := lookup(doc, "jobs", c.job, "steps").([]any)
 		checkExpressions(t, c.file, doc, nil, steps)
 		for _, step := range steps {
-			if uses, ok := at(step, "uses").(string); ok && !pinned.MatchString(uses) {
+			if uses, ok := lookup(step, "uses").(string); ok && !pinned.MatchString(uses) {
 				t.Errorf("%s uses %s, expected actions/NAME@COMMIT", c.file, uses)
 			}
 		}

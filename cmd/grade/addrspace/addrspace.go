@@ -5,6 +5,6 @@
 // of address space.
 package addrspace
 
-// needed is the address space that a process needs: 4 GiB for Starlark, the 2 GiB that a submission may use, and
+// requiredBytes is the address space that a process needs: 4 GiB for Starlark, the 2 GiB that a submission may use, and
 // 1 GiB for what Go and wazero reserve.
-const needed = 7 << 30
+const requiredBytes = 7 << 30

@@ -45,8 +45,8 @@ func (c *Session) Args(least, most int) cobra.PositionalArgs {
 	}
 }
 
-// FromGoStyle returns the command line with our own names for these flags, and for --version.
-func FromGoStyle(args []string) []string {
+// TranslateGoFlags returns the command line with our own names for these flags, and for --version.
+func TranslateGoFlags(args []string) []string {
 	args = slices.Clone(args)
 	for i, arg := range args {
 		name, _, _ := strings.Cut(arg, "=")
@@ -55,8 +55,8 @@ func FromGoStyle(args []string) []string {
 			return args
 		case i == 0 && (arg == "--version" || arg == "-version"):
 			args[i] = "version"
-		case goStyle[name] != "" && (i == 0 || args[i-1] != "--run"):
-			args[i] = goStyle[name] + arg[len(name):]
+		case goTestFlags[name] != "" && (i == 0 || args[i-1] != "--run"):
+			args[i] = goTestFlags[name] + arg[len(name):]
 		}
 	}
 	return args
@@ -74,5 +74,5 @@ func (c *Session) DidYouMean(words string) string {
 	return c.Tr("; did you mean: grade %s", "；是不是想写：grade %s", words)
 }
 
-// goStyle translates flags that people know from go test.
-var goStyle = map[string]string{"-run": "--run", "-count": "--seeds", "-json": "--json", "-help": "--help"}
+// goTestFlags translates flags that people know from go test.
+var goTestFlags = map[string]string{"-run": "--run", "-count": "--seeds", "-json": "--json", "-help": "--help"}

@@ -63,11 +63,11 @@ func (c *Session) ExitCode(err error, args []string) int {
 		return ExitInternal
 	}
 	c.readCommonFlags(args) // cobra stops at the first mistake
-	said := i18n.Message(err).In(c.Lang)
+	message := i18n.Message(err).In(c.Lang)
 	if c.JSON {
-		c.Stdout.Write(report.UsageJSON(errors.New(said)))
+		c.Stdout.Write(report.UsageJSON(errors.New(message)))
 	} else {
-		fmt.Fprintf(c.Stderr, "grade: %v\n\n%s\n", said, c.Tr("See: grade --help", "参见：grade --help"))
+		fmt.Fprintf(c.Stderr, "grade: %v\n\n%s\n", message, c.Tr("See: grade --help", "参见：grade --help"))
 	}
 	return ExitUsage
 }

@@ -27,10 +27,10 @@ func (c *Session) CommonFlags() *pflag.FlagSet {
 	return f
 }
 
-// Number adds a flag for a number from least to most, or the default value, which the usage names.
-func (c *Session) Number(cmd *cobra.Command, p *int, name string, value, least, most int, usage string) {
+// IntFlag adds a flag for a number from least to most, or the default value, which the usage names.
+func (c *Session) IntFlag(cmd *cobra.Command, p *int, name string, value, least, most int, usage string) {
 	cmd.Flags().IntVar(p, name, value, usage)
-	OwnDefaults(cmd, name)
+	HideDefaults(cmd, name)
 	c.Checks = append(c.Checks, func() error {
 		if *p != value && (*p < least || *p > most) {
 			return ErrBadNumber("--"+name, least, most, *p)
@@ -39,12 +39,12 @@ func (c *Session) Number(cmd *cobra.Command, p *int, name string, value, least, 
 	})
 }
 
-// Choice limits a flag to its default and some other values.
-func (c *Session) Choice(cmd *cobra.Command, name string, choices ...string) {
-	Complete(cmd, name, Fixed(choices...))
+// RestrictFlag limits a flag to its default and some other values.
+func (c *Session) RestrictFlag(cmd *cobra.Command, name string, choices ...string) {
+	CompleteFlag(cmd, name, FixedWords(choices...))
 	f := cmd.Flag(name)
 	value := f.Value.String()
-	OwnDefaults(cmd, name)
+	HideDefaults(cmd, name)
 	c.Checks = append(c.Checks, func() error {
 		if found := f.Value.String(); found != value && !slices.Contains(choices, found) {
 			return ErrBadChoice("--"+name, strings.Join(choices, ", "), found)
@@ -53,9 +53,9 @@ func (c *Session) Choice(cmd *cobra.Command, name string, choices ...string) {
 	})
 }
 
-// OwnDefaults keeps cobra from adding the default of these flags, in English. Their texts
+// HideDefaults keeps cobra from adding the default of these flags, in English. Their texts
 // name it.
-func OwnDefaults(cmd *cobra.Command, flags ...string) {
+func HideDefaults(cmd *cobra.Command, flags ...string) {
 	for _, name := range flags {
 		f := cmd.Flag(name)
 		f.DefValue = map[string]string{"int": "0", "duration": "0s"}[f.Value.Type()]
@@ -72,13 +72,13 @@ func ErrBadNumber(flag string, least, most, found int) error {
 
 type completer = func(cmd *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective)
 
-func Complete(cmd *cobra.Command, flag string, f completer) {
+func CompleteFlag(cmd *cobra.Command, flag string, f completer) {
 	if err := cmd.RegisterFlagCompletionFunc(flag, f); err != nil {
 		panic(err) // the flag was made just before
 	}
 }
 
-func Fixed(words ...string) completer {
+func FixedWords(words ...string) completer {
 	return func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 		return words, cobra.ShellCompDirectiveNoFileComp
 	}

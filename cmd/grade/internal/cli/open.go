@@ -33,7 +33,7 @@ func (c *Session) OpenLab(name string) (lab *grader.Lab, err error) {
 	if err != nil {
 		return nil, NoVerdict(err)
 	}
-	c.Hint(lab.Renamed()...)
+	c.NoteOnce(lab.Renamed()...)
 	return lab, nil
 }
 
@@ -41,9 +41,9 @@ func ErrNoLab(dir string) error {
 	return i18n.Errorf("%s: expected a folder with a lab.star file, found none", "%s：应为含有 lab.star 的文件夹，但没有找到", dir)
 }
 
-// Course reads the course file, if there is one, and opens the lab that the flag or the course
+// OpenCourse reads the course file, if there is one, and opens the lab that the flag or the course
 // names.
-func (c *Session) Course(file string) (*batch.Course, *grader.Lab, error) {
+func (c *Session) OpenCourse(file string) (*batch.Course, *grader.Lab, error) {
 	course := &batch.Course{}
 	if file != "" {
 		var err error
@@ -56,16 +56,16 @@ func (c *Session) Course(file string) (*batch.Course, *grader.Lab, error) {
 	if err != nil {
 		return nil, nil, NoVerdict(err)
 	}
-	c.Hint(slices.Concat(course.Renamed, lab.Renamed())...)
+	c.NoteOnce(slices.Concat(course.Renamed, lab.Renamed())...)
 	return course, lab, nil
 }
 
 // ReadLimited reads a regular file of at most limit bytes. absent is the message for a missing
 // file.
-func (c *Session) ReadLimited(file string, limit int64, absent string) ([]byte, error) {
+func (c *Session) ReadLimited(file string, limit int64, errFormat string) ([]byte, error) {
 	switch info, err := os.Stat(file); {
 	case err != nil:
-		return nil, fmt.Errorf(absent, file, err)
+		return nil, fmt.Errorf(errFormat, file, err)
 	case !info.Mode().IsRegular():
 		return nil, ErrNotSaved(file)
 	case info.Size() > limit:
@@ -73,7 +73,7 @@ func (c *Session) ReadLimited(file string, limit int64, absent string) ([]byte, 
 	}
 	b, err := os.ReadFile(file)
 	if err != nil {
-		return nil, fmt.Errorf(absent, file, err)
+		return nil, fmt.Errorf(errFormat, file, err)
 	}
 	return b, nil
 }

@@ -25,12 +25,12 @@ func (c *Session) Note(en, zh string, args ...any) { fmt.Fprint(c.Stderr, c.Tr(e
 
 // Report returns a Report that writes to w. o says how much it shows.
 func (c *Session) Report(w io.Writer, o report.Options) *report.Report {
-	return report.New(w, c.Styled(w, o))
+	return report.New(w, c.WithStyle(w, o))
 }
 
-// Styled returns o with the language, the student's code, and the width and colors of w.
-func (c *Session) Styled(w io.Writer, o report.Options) report.Options {
-	o.Lang, o.Width, o.Color, o.ASCII = c.Lang, TerminalWidth(w), c.colored(w), !unicodeTerminal()
+// WithStyle returns o with the language, the student's code, and the width and colors of w.
+func (c *Session) WithStyle(w io.Writer, o report.Options) report.Options {
+	o.Lang, o.Width, o.Color, o.ASCII = c.Lang, TerminalWidth(w), c.usesColor(w), !supportsUnicode()
 	if c.Code != nil {
 		o.Code = c.Code.FS()
 	}

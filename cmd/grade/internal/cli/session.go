@@ -19,7 +19,7 @@ type Session struct {
 
 	Checks       []func() error // of all flags, before the command runs
 	CommandNames []string       // the names of all commands
-	hinted       []string       // the old names that the user has been told about
+	printedNotes []string       // the old names that the user has been told about
 	Code         *os.Root       // the student's folder, to quote from, or nil
 }
 
@@ -47,13 +47,13 @@ func (c *Session) Close() {
 	}
 }
 
-func (c *Session) Renamed(old, current string) { c.Hint(i18n.Renamed("", old, current)) }
+func (c *Session) NoteRenamed(old, current string) { c.NoteOnce(i18n.Renamed("", old, current)) }
 
-// Hint tells the user about old names on standard error, each once.
-func (c *Session) Hint(texts ...i18n.Text) {
+// NoteOnce tells the user about old names on standard error, each once.
+func (c *Session) NoteOnce(texts ...i18n.Text) {
 	for _, t := range texts {
-		if text := t.In(c.Lang); !slices.Contains(c.hinted, text) {
-			c.hinted = append(c.hinted, text)
+		if text := t.In(c.Lang); !slices.Contains(c.printedNotes, text) {
+			c.printedNotes = append(c.printedNotes, text)
 			fmt.Fprintln(c.Stderr, text)
 		}
 	}

@@ -20,8 +20,8 @@ func IsTerminal(w io.Writer) bool {
 	return isatty.IsTerminal(f.Fd()) || isatty.IsCygwinTerminal(f.Fd())
 }
 
-// colored reports whether to write colors to w. See https://no-color.org.
-func (c *Session) colored(w io.Writer) bool {
+// usesColor reports whether to write colors to w. See https://no-color.org.
+func (c *Session) usesColor(w io.Writer) bool {
 	switch c.color {
 	case "always":
 		return true
@@ -48,9 +48,9 @@ func locale(category string) string {
 	return cmp.Or(os.Getenv("LC_ALL"), os.Getenv(category), os.Getenv("LANG"), systemLocale())
 }
 
-// unicodeTerminal reports whether line-drawing characters work. They don't on old Windows
+// supportsUnicode reports whether line-drawing characters work. They don't on old Windows
 // consoles and in locales with another character set.
-func unicodeTerminal() bool {
+func supportsUnicode() bool {
 	if runtime.GOOS == "windows" {
 		return os.Getenv("WT_SESSION") != "" || os.Getenv("TERM_PROGRAM") != "" || os.Getenv("MSYSTEM") != ""
 	}

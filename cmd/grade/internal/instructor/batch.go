@@ -30,7 +30,7 @@ type batchFlags struct {
 	shard, cache, regrade string
 	explain, erase        string
 	workers               int
-	player, only          bool
+	player, onlyThese     bool
 	remove, withdraw      []string
 	queue                 queueFlags
 }
@@ -103,7 +103,7 @@ shows which grades would change. To use the new grades, run it with --regrade=ac
 				return i18n.Errorf("--erase takes no files, --course, --regrade or --explain. Use a separate command for those",
 					"--erase 不能与文件、--course、--regrade 或 --explain 一起使用。请分成两条命令")
 			}
-			if _, err := os.Stat(filepath.Join(f.out, "batch.json")); f.explain != "" || f.erase != "" || (f.withdraw != nil && !f.only) || (err == nil && !f.only) {
+			if _, err := os.Stat(filepath.Join(f.out, "batch.json")); f.explain != "" || f.erase != "" || (f.withdraw != nil && !f.onlyThese) || (err == nil && !f.onlyThese) {
 				return nil
 			}
 			return c.Args(1, -1)(cmd, args)
@@ -111,10 +111,10 @@ shows which grades would change. To use the new grades, run it with --regrade=ac
 		RunE: func(cmd *cobra.Command, args []string) error { return c.batch(cmd.Context(), &f, args) },
 	}
 	fl := cmd.Flags()
-	c.bookFlags(cmd, &f.bookFlags)
+	c.addBookFlags(cmd, &f.bookFlags)
 	fl.StringVar(&f.explain, "explain", "", c.Tr("show the attempts of `STUDENT`, and each step to the final grade",
 		"显示学生 `STUDENT` 的所有提交，以及得出最终成绩的每一步"))
-	c.batchWorkersFlag(cmd, &f.workers)
+	c.addWorkersFlag(cmd, &f.workers)
 	fl.StringVar(&f.shard, "shard", "", c.Tr("grade only share `I/N` of the submissions, such as 2/8",
 		"只评第 `I/N` 份额的提交，例如 2/8"))
 	fl.BoolVar(&f.player, "player", true, c.Tr("write each student's first failing run to feedback.html",
@@ -122,17 +122,17 @@ shows which grades would change. To use the new grades, run it with --regrade=ac
 	fl.StringVar(&f.regrade, "regrade", "", c.Tr("grade everyone again and show which grades would change\ngrade everyone again and `accept` the new grades",
 		"重新为所有人评分，并列出会改变的成绩\n重新为所有人评分，并采用（`accept`）新成绩"))
 	fl.Lookup("regrade").NoOptDefVal = string(batch.PreviewRegrade)
-	c.Choice(cmd, "regrade", string(batch.PreviewRegrade), string(batch.AcceptRegrade))
-	c.cacheFlag(cmd, &f.cache)
+	c.RestrictFlag(cmd, "regrade", string(batch.PreviewRegrade), string(batch.AcceptRegrade))
+	c.addCacheFlag(cmd, &f.cache)
 	fl.StringSliceVar(&f.remove, "remove", nil, c.Tr("leave out these `STUDENTS`, also from earlier results (names as in grades.csv, separated by commas)",
 		"排除这些学生 `STUDENTS`，也从之前的结果里删除（使用 grades.csv 里的名称，用逗号分隔）"))
-	fl.BoolVar(&f.only, "only-these", false, c.Tr("remove students of earlier batches who aren't in these files",
+	fl.BoolVar(&f.onlyThese, "only-these", false, c.Tr("remove students of earlier batches who aren't in these files",
 		"删除之前批次中不在这些文件里的学生"))
 	fl.StringArrayVar(&f.withdraw, "withdraw", nil, c.Tr("take back a `FILE` or a merged folder of an earlier command (its path, or its ID in inputs.csv); can be repeated",
 		"撤回之前的命令给出的文件 `FILE` 或合并的文件夹（路径，或 inputs.csv 里的 ID）；可以重复使用"))
 	fl.StringVar(&f.erase, "erase", "", c.Tr("erase `STUDENT` from every file of the results folder, after asking",
 		"确认后，从结果文件夹的所有文件里抹除学生 `STUDENT`"))
-	c.queueFlags(cmd, &f.queue)
+	c.addQueueFlags(cmd, &f.queue)
 	fl.SortFlags = false
 	return cmd
 }
@@ -140,7 +140,7 @@ shows which grades would change. To use the new grades, run it with --regrade=ac
 // GradingCommand returns the command that a batch starts for each grading.
 func (c *Commands) GradingCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: gradingName,
+		Use: gradingCommandName,
 		Short: c.Tr("Grade one submission (started by grade batch)",
 			"评一份提交（由 grade batch 启动）"), Hidden: true,
 		Args: c.Args(0, 0),
@@ -150,7 +150,7 @@ func (c *Commands) GradingCommand() *cobra.Command {
 	}
 }
 
-const gradingName = "batch-grading"
+const gradingCommandName = "batch-grading"
 
 // labOfResults returns the lab of a results folder if neither a flag nor the course names one.
 func (c *Commands) labOfResults(store *batch.Store, course *batch.Course, lab *grader.Lab) (*grader.Lab, error) {
@@ -166,7 +166,7 @@ func (c *Commands) labOfResults(store *batch.Store, course *batch.Course, lab *g
 }
 
 func (c *Commands) batch(ctx context.Context, f *batchFlags, args []string) error {
-	shard, shards, err := c.shard(f.shard)
+	shard, shards, err := c.parseShard(f.shard)
 	if err != nil {
 		return err
 	}
@@ -189,14 +189,14 @@ func (c *Commands) batch(ctx context.Context, f *batchFlags, args []string) erro
 		return err
 	}
 	defer r.unlock()
-	if err := c.recall(r, &f.bookFlags); err != nil {
+	if err := c.loadStoredSettings(r, &f.bookFlags); err != nil {
 		return err
 	}
 	if f.erase != "" {
 		if err := r.store.Erase(f.erase, r.lab, c.askYes); err != nil {
 			return err
 		}
-		if err := c.recall(r, &f.bookFlags); err != nil { // the course file has changed, too
+		if err := c.loadStoredSettings(r, &f.bookFlags); err != nil { // the course file has changed, too
 			return err
 		}
 	}
@@ -205,30 +205,30 @@ func (c *Commands) batch(ctx context.Context, f *batchFlags, args []string) erro
 		return cli.NoVerdict(err)
 	}
 	regrade := batch.Regrade(f.regrade)
-	show := newBatchProgress(c, c.Stderr)
+	progress := newBatchProgress(c, c.Stderr)
 	o := batch.Options{
-		Class: class, Course: r.course, CourseFile: f.course, Lab: r.lab, Store: r.store, Remove: f.remove, OnlyThese: f.only,
+		Class: class, Course: r.course, CourseFile: f.course, Lab: r.lab, Store: r.store, Remove: f.remove, OnlyThese: f.onlyThese,
 		Withdraw: f.withdraw,
-		Command:  []string{self, gradingName}, Workers: f.workers, Shard: shard, Shards: shards,
-		GoCache: f.cache, Player: f.player, Progress: show.progress, Regrade: regrade,
-		Tell: func(m i18n.Text) { show.say(cli.Printable(m.In(c.Lang))) },
+		Command:  []string{self, gradingCommandName}, Workers: f.workers, Shard: shard, Shards: shards,
+		GoCache: f.cache, Player: f.player, Progress: progress.update, Regrade: regrade,
+		Tell: func(m i18n.Text) { progress.printLine(cli.Printable(m.In(c.Lang))) },
 	}
 	if f.queue.url != "" {
 		if f.workers != 0 {
 			return i18n.Errorf("%s can't be combined with --queue, because the workers grade",
 				"%s 不能与 --queue 一起使用，因为由 worker 评分", "--workers")
 		}
-		where, err := c.queueOptions(&f.queue, func(e queue.Event) { show.say(c.queueEvent(e, f.queue.patience)) })
+		options, err := c.queueOptions(&f.queue, func(e queue.Event) { progress.printLine(c.formatQueueEvent(e, f.queue.patience)) })
 		if err != nil {
 			return err
 		}
-		o.Executor = &queue.Sender{Options: where}
+		o.Executor = &queue.Sender{Options: options}
 	}
 	if memory, _ := batch.Unlimited(); memory && o.Executor == nil {
-		show.say(c.unlimited())
+		progress.printLine(c.noMemoryLimitWarning())
 	}
 	summary, err := batch.Run(ctx, o)
-	show.stop()
+	progress.clearLine()
 	if q := (*queue.Error)(nil); errors.As(err, &q) {
 		err = c.queueError(err)
 		if !c.JSON && (q.Kind == queue.NoWorkers || q.Kind == queue.OnlyOthers || q.Kind == queue.Unreachable) {
@@ -240,7 +240,7 @@ func (c *Commands) batch(ctx context.Context, f *batchFlags, args []string) erro
 	if err != nil {
 		return c.batchError(err)
 	}
-	return c.batchReport(r, summary)
+	return c.finishBatch(r, summary)
 }
 
 // askYes shows a warning, and reports whether the user types yes.
@@ -253,8 +253,8 @@ func (c *Commands) askYes(warning i18n.Text) bool {
 }
 
 // explainGrade shows how a student's grade follows from their attempts. It writes nothing.
-func (c *Commands) explainGrade(r *results, f *batchFlags) error {
-	if err := c.recall(r, &f.bookFlags); err != nil {
+func (c *Commands) explainGrade(r *resultsFolder, f *batchFlags) error {
+	if err := c.loadStoredSettings(r, &f.bookFlags); err != nil {
 		return err
 	}
 	book, err := batch.MakeGradeBook(r.store, r.course, r.lab)
@@ -274,8 +274,8 @@ func (c *Commands) explainGrade(r *results, f *batchFlags) error {
 	return nil
 }
 
-// most limits the lists at the end of a command.
-const most = 10
+// maxListed limits the lists at the end of a command.
+const maxListed = 10
 
 func twoDecimals(points float64) string { return fmt.Sprint(math.Round(points*100) / 100) }
 
@@ -285,7 +285,7 @@ func (c *Commands) printGrades(book *batch.GradeBook) {
 	var points []float64
 	for _, g := range book.Students {
 		if g.Verdict != batch.Ungraded {
-			all = append(all, fmt.Sprint(called(book, g.ID), " ", twoDecimals(g.Final)))
+			all = append(all, fmt.Sprint(displayName(book, g.ID), " ", twoDecimals(g.Final)))
 			points = append(points, g.Final)
 		}
 	}
@@ -294,7 +294,7 @@ func (c *Commands) printGrades(book *batch.GradeBook) {
 		return
 	}
 	slices.Sort(points)
-	if n > most {
+	if n > maxListed {
 		text = c.Tr("lowest %s, median %s, highest %s", "最低 %s，中位数 %s，最高 %s",
 			twoDecimals(points[0]), twoDecimals((points[(n-1)/2]+points[n/2])/2), twoDecimals(points[n-1]))
 	}
@@ -314,14 +314,14 @@ func (c *Commands) printChanges(book *batch.GradeBook, s *batch.Summary, brief b
 	for _, g := range s.Changes {
 		if brief && !g.Gone && g.After >= g.Before {
 			rises++
-			if rises > most {
+			if rises > maxListed {
 				continue
 			}
 		}
-		fmt.Fprintf(c.Stdout, "  %s: %s → %s  (%s)\n", called(book, g.Student), points(g.Before, g.New), points(g.After, g.Gone),
+		fmt.Fprintf(c.Stdout, "  %s: %s → %s  (%s)\n", displayName(book, g.Student), points(g.Before, g.New), points(g.After, g.Gone),
 			cli.Printable(g.Reason.In(c.Lang)))
 	}
-	c.printRest(rises, "report.html")
+	c.printOmitted(rises, "report.html")
 	if s.Preview && len(s.Changes) > 0 {
 		c.Print("The results folder still has the old grades. To use the new ones, run the same command with --regrade=accept.\n",
 			"结果文件夹里仍是原来的成绩。要采用新成绩，请用 --regrade=accept 再运行同一条命令。\n")
@@ -329,10 +329,10 @@ func (c *Commands) printChanges(book *batch.GradeBook, s *batch.Summary, brief b
 	fmt.Fprintln(c.Stdout)
 }
 
-// printRest ends a list of n items, of which only the first were shown.
-func (c *Commands) printRest(n int, file string) {
-	if n > most {
-		c.Print("  and %d more. %s lists them all.\n", "  还有 %d 项。完整列表在 %s 中。\n", n-most, file)
+// printOmitted ends a list of n items, of which only the first were shown.
+func (c *Commands) printOmitted(n int, file string) {
+	if n > maxListed {
+		c.Print("  and %d more. %s lists them all.\n", "  还有 %d 项。完整列表在 %s 中。\n", n-maxListed, file)
 	}
 }
 
@@ -342,10 +342,10 @@ func (c *Commands) printUnused(class *batch.Class) {
 		return
 	}
 	c.Print("Files not used: %d\n", "没有使用的文件：%d 个\n", len(class.Unused))
-	for _, u := range class.Unused[:min(most, len(class.Unused))] {
+	for _, u := range class.Unused[:min(maxListed, len(class.Unused))] {
 		fmt.Fprintf(c.Stdout, "  %s: %s\n", cli.Printable(u.Path), u.Reason.In(c.Lang))
 	}
-	c.printRest(len(class.Unused), "batch.json")
+	c.printOmitted(len(class.Unused), "batch.json")
 	fmt.Fprintln(c.Stdout)
 }
 
@@ -363,8 +363,8 @@ func (c *Commands) batchError(err error) error {
 	return cli.NoVerdict(err)
 }
 
-// report writes the grade book, except in a preview, and updates the summary.
-func (r *results) report(s *batch.Summary) (*batch.GradeBook, error) {
+// writeGradeBook writes the grade book, except in a preview, and updates the summary.
+func (r *resultsFolder) writeGradeBook(s *batch.Summary) (*batch.GradeBook, error) {
 	if s.Preview {
 		return &batch.GradeBook{Files: []string{}}, nil
 	}
@@ -380,10 +380,10 @@ func (r *results) report(s *batch.Summary) (*batch.GradeBook, error) {
 	return book, nil
 }
 
-// batchReport writes the grade book and prints a summary.
-func (c *Commands) batchReport(r *results, s *batch.Summary) error {
+// finishBatch writes the grade book and prints a summary.
+func (c *Commands) finishBatch(r *resultsFolder, s *batch.Summary) error {
 	store := r.store
-	book, err := r.report(s)
+	book, err := r.writeGradeBook(s)
 	if err != nil {
 		return c.batchError(err)
 	}
@@ -418,7 +418,7 @@ func (c *Commands) batchReport(r *results, s *batch.Summary) error {
 		if n := s.Verdicts[v]; n > 0 {
 			line := fmt.Sprintf("  %5d  %s", n, v.Text().In(c.Lang))
 			if v != batch.Graded {
-				line += c.Tr(": ", "：") + names(book, v)
+				line += c.Tr(": ", "：") + namesWithVerdict(book, v)
 			}
 			fmt.Fprintln(c.Stdout, line)
 		}
@@ -445,8 +445,8 @@ func (c *Commands) batchReport(r *results, s *batch.Summary) error {
 	return nil
 }
 
-// called names a student as the notes of a grade book do: an ID that is only a number follows the name.
-func called(book *batch.GradeBook, id string) string {
+// displayName names a student as the notes of a grade book do: an ID that is only a number follows the name.
+func displayName(book *batch.GradeBook, id string) string {
 	i, found := slices.BinarySearchFunc(book.Students, id, func(g *batch.Grade, id string) int { return strings.Compare(g.ID, id) })
 	if found && book.Students[i].Name != "" && strings.Trim(id, "0123456789") == "" {
 		id = book.Students[i].Name + " [" + id + "]"
@@ -454,21 +454,21 @@ func called(book *batch.GradeBook, id string) string {
 	return cli.Printable(id)
 }
 
-// names lists the students with a verdict, because someone has to look at them.
-func names(book *batch.GradeBook, v batch.Verdict) string {
+// namesWithVerdict lists the students with a verdict, because someone has to look at them.
+func namesWithVerdict(book *batch.GradeBook, v batch.Verdict) string {
 	var list []string
 	for _, g := range book.Students {
 		if g.Verdict == v {
-			list = append(list, called(book, g.ID))
+			list = append(list, displayName(book, g.ID))
 		}
 	}
-	if len(list) > most {
-		list = append(list[:most], "…")
+	if len(list) > maxListed {
+		list = append(list[:maxListed], "…")
 	}
 	return strings.Join(list, ", ")
 }
 
-func (c *Commands) shard(s string) (i, n int, err error) {
+func (c *Commands) parseShard(s string) (i, n int, err error) {
 	if s == "" {
 		return 0, 0, nil
 	}
@@ -482,42 +482,42 @@ func (c *Commands) shard(s string) (i, n int, err error) {
 	return i, n, nil
 }
 
-// batchWorkersFlag adds --workers to a command that grades many submissions.
-func (c *Commands) batchWorkersFlag(cmd *cobra.Command, p *int) {
-	c.Number(cmd, p, "workers", 0, 1, cli.MaxWorkers, c.Tr("grade `N` submissions in parallel (default: one per core)",
+// addWorkersFlag adds --workers to a command that grades many submissions.
+func (c *Commands) addWorkersFlag(cmd *cobra.Command, p *int) {
+	c.IntFlag(cmd, p, "workers", 0, 1, cli.MaxWorkers, c.Tr("grade `N` submissions in parallel (default: one per core)",
 		"同时评 `N` 份提交（默认每个核一份）"))
 }
 
-// cacheFlag is for the commands that grade many submissions.
-func (c *Commands) cacheFlag(cmd *cobra.Command, p *string) {
+// addCacheFlag is for the commands that grade many submissions.
+func (c *Commands) addCacheFlag(cmd *cobra.Command, p *string) {
 	cmd.Flags().StringVar(p, "cache", "", c.Tr("keep the compiled standard library in `DIR` (default: Go's cache)",
 		"把编译好的标准库存放在 `DIR`（默认为 Go 的缓存）"))
 }
 
-func (c *Commands) prepare() string {
+func (c *Commands) preparingMessage() string {
 	return c.Tr("preparing Go's standard library", "准备 Go 的标准库")
 }
 
-func (c *Commands) unlimited() string {
+func (c *Commands) noMemoryLimitWarning() string {
 	return c.Tr("This system can't limit the memory of a process. Each grading checks its own memory 4 times a second, but compilers have no limit. Grade untrusted code on Linux.",
 		"这个系统无法限制进程的内存。每次评分每秒检查 4 次自己的内存，但编译器没有限制。请在 Linux 上评不受信任的代码。")
 }
 
-// ofBatch returns the formats that grade batch can write.
-func ofBatch() []export.Format {
+// supportedFormats returns the formats that grade batch can write.
+func supportedFormats() []export.Format {
 	return slices.DeleteFunc(export.Formats(), func(f export.Format) bool { return f == export.Classroom50 })
 }
 
-// batchFormats parses --format of grade batch. By default, it returns all formats.
-func (c *Commands) batchFormats(s string) ([]export.Format, error) {
+// parseFormats parses --format of grade batch. By default, it returns all formats.
+func (c *Commands) parseFormats(s string) ([]export.Format, error) {
 	if s == "" {
-		return ofBatch(), nil
+		return supportedFormats(), nil
 	}
 	var list []export.Format
 	for _, name := range strings.Split(s, ",") {
 		f := export.Format(strings.TrimSpace(name))
-		if !slices.Contains(ofBatch(), f) {
-			return nil, cli.ErrBadChoice("--format", export.Names(ofBatch()), name)
+		if !slices.Contains(supportedFormats(), f) {
+			return nil, cli.ErrBadChoice("--format", export.Names(supportedFormats()), name)
 		}
 		list = append(list, f)
 	}

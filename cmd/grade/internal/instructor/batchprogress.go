@@ -13,33 +13,33 @@ import (
 // batchProgress shows the progress of a batch: one line on a terminal, or a line for each
 // grading otherwise.
 type batchProgress struct {
-	c     *Commands
-	w     io.Writer
-	live  bool
-	mu    sync.Mutex
-	shown bool
-	last  batch.Progress
+	c           *Commands
+	w           io.Writer
+	isTerminal  bool
+	mu          sync.Mutex
+	lineVisible bool
+	last        batch.Progress
 }
 
 func newBatchProgress(c *Commands, w io.Writer) *batchProgress {
-	return &batchProgress{c: c, w: w, live: cli.IsTerminal(w)}
+	return &batchProgress{c: c, w: w, isTerminal: cli.IsTerminal(w)}
 }
 
-func (b *batchProgress) progress(p batch.Progress) {
+func (b *batchProgress) update(p batch.Progress) {
 	if p.Stage == "grade" && p.Total == 0 {
 		return
 	}
 
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	begins := p.Stage != b.last.Stage
+	isNewPhase := p.Stage != b.last.Stage
 	b.last = p
 	var line string
 	switch p.Stage {
 	case "read":
 		line = b.c.Tr("reading submissions  %d/%d  %s", "读取提交  %d/%d  %s", p.Done, p.Total, p.Student)
 	case "prepare":
-		line = b.c.prepare()
+		line = b.c.preparingMessage()
 	default:
 		if p.Student == "" {
 			line = fmt.Sprintf("%d/%d", p.Done, p.Total)
@@ -54,7 +54,7 @@ func (b *batchProgress) progress(p batch.Progress) {
 		}
 	}
 	switch {
-	case b.live:
+	case b.isTerminal:
 		const bar = 20
 		if p.Stage == "grade" {
 			full := bar * p.Done / p.Total
@@ -68,28 +68,28 @@ func (b *batchProgress) progress(p batch.Progress) {
 			line = string(r[:width-1])
 		}
 		fmt.Fprintf(b.w, "\r\x1b[K%s", line)
-		b.shown = true
-	case p.Stage == "grade" && p.Student != "", begins && p.Stage != "read":
+		b.lineVisible = true
+	case p.Stage == "grade" && p.Student != "", isNewPhase && p.Stage != "read":
 		fmt.Fprintln(b.w, line)
 	}
 }
 
-// say writes a message without disturbing the progress line.
-func (b *batchProgress) say(line string) {
+// printLine writes a message without disturbing the progress line.
+func (b *batchProgress) printLine(line string) {
 	if line == "" {
 		return
 	}
-	b.stop()
+	b.clearLine()
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	fmt.Fprintln(b.w, line)
 }
 
-func (b *batchProgress) stop() {
+func (b *batchProgress) clearLine() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.shown {
+	if b.lineVisible {
 		fmt.Fprint(b.w, "\r\x1b[K")
-		b.shown = false
+		b.lineVisible = false
 	}
 }

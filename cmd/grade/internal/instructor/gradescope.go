@@ -45,7 +45,7 @@ extensions apply. If the assignment has no deadline, the course file's applies.`
 	f := cmd.Flags()
 	f.StringVarP(&out, "out", "o", "autograder.zip", c.Tr("write the zip to `FILE` (default autograder.zip)",
 		"把 zip 写入 `FILE`（默认 autograder.zip）"))
-	cli.OwnDefaults(cmd, "out")
+	cli.HideDefaults(cmd, "out")
 	f.StringVar(&content.Course, "course", "", c.Tr("use the course file `FILE`", "使用课程文件 `FILE`"))
 	f.StringVar(&content.Command, "command", "", c.Tr("pack the linux/amd64 grade command `FILE` (default: this command)",
 		"打包 linux/amd64 的 grade 命令 `FILE`（默认为当前命令）"))
@@ -58,7 +58,7 @@ extensions apply. If the assignment has no deadline, the course file's applies.`
 }
 
 func (c *Commands) gradescopeZip(content *gradescope.Contents, out string) error {
-	course, lab, err := c.Course(content.Course)
+	course, lab, err := c.OpenCourse(content.Course)
 	if err != nil {
 		return err
 	}
@@ -89,7 +89,7 @@ func (c *Commands) gradescopeZip(content *gradescope.Contents, out string) error
 	if err := os.WriteFile(out, b.Bytes(), 0o600); err != nil { // a secret seed may be in it
 		return err
 	}
-	if err := c.noteIdleSettings(content.Course); err != nil {
+	if err := c.noteIgnoredSettings(content.Course); err != nil {
 		return err
 	}
 	if len(course.Students) > 0 {
@@ -107,8 +107,8 @@ func (c *Commands) gradescopeZip(content *gradescope.Contents, out string) error
 	return nil
 }
 
-// noteIdleSettings names the settings of a course file that have no effect in an autograder.
-func (c *Commands) noteIdleSettings(file string) error {
+// noteIgnoredSettings names the settings of a course file that have no effect in an autograder.
+func (c *Commands) noteIgnoredSettings(file string) error {
 	if file == "" {
 		return nil
 	}
@@ -146,10 +146,10 @@ func (c *Commands) gradescopeRun(ctx context.Context, root string, check bool) e
 	if err != nil {
 		return cli.NoVerdict(err)
 	}
-	err = gradescope.Run(ctx, gradescope.Options{Root: root, Command: []string{self, gradingName}, Now: time.Now(), Check: check})
-	var not *gradescope.ErrNotGraded
+	err = gradescope.Run(ctx, gradescope.Options{Root: root, Command: []string{self, gradingCommandName}, Now: time.Now(), Check: check})
+	var notGraded *gradescope.ErrNotGraded
 	switch {
-	case errors.As(err, &not):
+	case errors.As(err, &notGraded):
 		fmt.Fprintf(c.Stderr, "grade: %v\n", err)
 		return cli.ExitWith(cli.ExitInternal)
 	case err != nil:

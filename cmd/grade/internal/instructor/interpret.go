@@ -16,7 +16,7 @@ import (
 
 // interpretResult repeats the failing runs of a single grading with the interpreter. They get the default
 // limits of a batch.
-func interpretResult(ctx context.Context, v *batch.Verification, was *grader.Result, src submission.Source, lab *grader.Lab) error {
+func interpretResult(ctx context.Context, v *batch.Verification, original *grader.Result, src submission.Source, lab *grader.Lab) error {
 	files, err := readSource(src)
 	if err != nil {
 		return err
@@ -29,8 +29,8 @@ func interpretResult(ctx context.Context, v *batch.Verification, was *grader.Res
 	if err != nil {
 		return err
 	}
-	r := &batch.Record{Result: was, Spec: batch.Spec{Profile: src.Edition, Raft: was.Raft, Limits: batch.DefaultLimits()}}
-	return v.Interpret(ctx, []string{self, gradingName}, r, files, lab, release)
+	r := &batch.Record{Result: original, Spec: batch.Spec{Profile: src.Edition, Raft: original.Raft, Limits: batch.DefaultLimits()}}
+	return v.Interpret(ctx, []string{self, gradingCommandName}, r, files, lab, release)
 }
 
 // readSource reads a folder, or the files that the page has saved, as a batch does.
@@ -46,8 +46,8 @@ func readSource(src submission.Source) (*batch.Files, error) {
 	return batch.Unpack("zip", b.Bytes())
 }
 
-// tally counts the runs in which the interpreter disagrees with the result, and those that it could not repeat.
-func tally(runs []batch.InterpretedRun) (different, undecided int) {
+// countUnconfirmed counts the runs in which the interpreter disagrees with the result, and those that it could not repeat.
+func countUnconfirmed(runs []batch.InterpretedRun) (different, undecided int) {
 	for _, r := range runs {
 		if r.Status == grader.NotGraded {
 			undecided++
@@ -64,7 +64,7 @@ func (c *Commands) printInterpreted(v *batch.Verification) {
 		c.Print("The result has no failing runs for the interpreter to repeat.\n", "结果里没有失败的运行，解释器无需重跑。\n")
 		return
 	}
-	different, undecided := tally(runs)
+	different, undecided := countUnconfirmed(runs)
 	c.Print("Failing runs that the interpreter confirms: %d of %d.\n",
 		"解释器确认的失败运行：%d 次，共 %d 次。\n", len(runs)-different-undecided, len(runs))
 	for _, r := range runs {

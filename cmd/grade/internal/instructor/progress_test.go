@@ -20,11 +20,11 @@ func TestBatchProgress(t *testing.T) {
 	}
 	show := func(lang string, live bool) string {
 		var b bytes.Buffer
-		p := &batchProgress{c: &Commands{&cli.Session{Lang: lang}}, w: &b, live: live}
+		p := &batchProgress{c: &Commands{&cli.Session{Lang: lang}}, w: &b, isTerminal: live}
 		for _, s := range steps {
-			p.progress(s)
+			p.update(s)
 		}
-		p.stop()
+		p.clearLine()
 		return b.String()
 	}
 	if got := show("en", false); !strings.Contains(got, "\n1/4  ann: graded  (1 already done)  1m30s left\n4/4  bob: does not build") || strings.Contains(got, "\r") {

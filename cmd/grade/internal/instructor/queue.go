@@ -22,13 +22,13 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// queueFlags says where the queue is.
+// addQueueFlags says where the queue is.
 type queueFlags struct {
 	url, creds, ca, cert, key string
 	patience                  time.Duration
 }
 
-func (c *Commands) queueFlags(cmd *cobra.Command, f *queueFlags) {
+func (c *Commands) addQueueFlags(cmd *cobra.Command, f *queueFlags) {
 	fl := cmd.Flags()
 	fl.StringVar(&f.url, "queue", "", c.Tr("connect to the queue at `URL`: nats://HOST:PORT, tls://HOST:PORT, or env:NAME to read the URL from a variable",
 		"连接 `URL` 处的队列：nats://HOST:PORT、tls://HOST:PORT，或用 env:NAME 从环境变量读取"))
@@ -41,11 +41,11 @@ func (c *Commands) queueFlags(cmd *cobra.Command, f *queueFlags) {
 	fl.StringVar(&f.key, "queue-key", "", c.Tr("read the certificate's private key from `FILE`", "从 `FILE` 读取证书的私钥"))
 	fl.DurationVar(&f.patience, "patience", queue.DefaultPatience, c.Tr("give up after `TIME` without the queue or, in a batch, without a worker (default 10m)",
 		"队列（对批次来说还有 worker）`TIME` 没有应答就放弃（默认 10m）"))
-	cli.OwnDefaults(cmd, "patience")
+	cli.HideDefaults(cmd, "patience")
 }
 
 // queueOptions parses the flags. The queue's events go to tell.
-func (c *Commands) queueOptions(f *queueFlags, tell func(queue.Event)) (queue.Options, error) {
+func (c *Commands) queueOptions(f *queueFlags, onEvent func(queue.Event)) (queue.Options, error) {
 	url := f.url
 	if name, ok := strings.CutPrefix(url, "env:"); ok {
 		url = strings.TrimSpace(os.Getenv(name))
@@ -61,13 +61,13 @@ func (c *Commands) queueOptions(f *queueFlags, tell func(queue.Event)) (queue.Op
 		return queue.Options{}, i18n.Errorf("--queue-cert and --queue-key need each other, found one of them",
 			"--queue-cert 和 --queue-key 必须同时给出，只找到其中一个")
 	case f.patience < time.Second:
-		return queue.Options{}, errBadSpan("--patience", time.Second, f.patience)
+		return queue.Options{}, errBadDuration("--patience", time.Second, f.patience)
 	}
-	return queue.Options{URL: url, Creds: f.creds, CA: f.ca, Cert: f.cert, Key: f.key, Patience: f.patience, Tell: tell}, nil
+	return queue.Options{URL: url, Creds: f.creds, CA: f.ca, Cert: f.cert, Key: f.key, Patience: f.patience, Tell: onEvent}, nil
 }
 
-// queueEvent formats an event as a line, or returns "" if there is nothing to print.
-func (c *Commands) queueEvent(e queue.Event, patience time.Duration) string {
+// formatQueueEvent formats an event as a line, or returns "" if there is nothing to print.
+func (c *Commands) formatQueueEvent(e queue.Event, patience time.Duration) string {
 	verdict := batch.Verdict(e.Verdict).Text().In(c.Lang)
 	var line string
 	switch e.Kind {
@@ -111,36 +111,36 @@ func (c *Commands) queueError(err error) error {
 	if !errors.As(err, &e) {
 		return cli.NoVerdict(err)
 	}
-	said := ""
+	message := ""
 	switch e.Kind {
 	case queue.BadAddress:
 		return errBadAddress()
 	case queue.Unreachable:
-		said = c.Tr("the queue at %s did not answer for %v", "%s 的队列 %v 没有应答", e.Server, e.Waited)
+		message = c.Tr("the queue at %s did not answer for %v", "%s 的队列 %v 没有应答", e.Server, e.Waited)
 	case queue.Denied:
-		said = c.Tr("the queue at %s refuses the connection", "%s 的队列拒绝连接", e.Server)
+		message = c.Tr("the queue at %s refuses the connection", "%s 的队列拒绝连接", e.Server)
 	case queue.NoJetStream:
-		said = c.Tr("the server at %s runs without JetStream: start it with nats-server -js",
+		message = c.Tr("the server at %s runs without JetStream: start it with nats-server -js",
 			"%s 的服务器没有 JetStream：请用 nats-server -js 启动", e.Server)
 	case queue.WrongSettings:
-		said = c.Tr("the queue at %s has unexpected settings", "%s 的队列的设置与预期不同", e.Server)
+		message = c.Tr("the queue at %s has unexpected settings", "%s 的队列的设置与预期不同", e.Server)
 	case queue.OtherGrader:
-		said = c.Tr("the queue at %s has only work for %s, and this worker is %s.\nInstall the same versions of grade and Go everywhere.",
+		message = c.Tr("the queue at %s has only work for %s, and this worker is %s.\nInstall the same versions of grade and Go everywhere.",
 			"%s 的队列里只有 %s 的工作，而这个 worker 是 %s。\n请在各处安装相同版本的 grade 和 Go。", e.Server, e.Theirs, e.Ours)
 	case queue.NoWorkers:
-		said = c.Tr("no worker answered at %s for %v. Start some: grade batch worker --queue URL",
+		message = c.Tr("no worker answered at %s for %v. Start some: grade batch worker --queue URL",
 			"%s 上 %v 没有 worker 应答。请启动：grade batch worker --queue URL", e.Server, e.Waited)
 	case queue.OnlyOthers:
-		said = c.Tr("only workers of another version answered at %s for %v: they are %s, and this batch needs %s.\nInstall the same versions of grade and Go everywhere.",
+		message = c.Tr("only workers of another version answered at %s for %v: they are %s, and this batch needs %s.\nInstall the same versions of grade and Go everywhere.",
 			"%s 上 %v 只有其他版本的 worker 应答：它们是 %s，而这个批次需要 %s。\n请在各处安装相同版本的 grade 和 Go。", e.Server, e.Waited, e.Theirs, e.Ours)
 	}
 	if e.Err != nil && e.Kind != queue.NoJetStream {
-		said += ": " + e.Err.Error()
+		message += ": " + e.Err.Error()
 	}
 	if c.JSON {
-		return cli.NoVerdict(errors.New(said))
+		return cli.NoVerdict(errors.New(message))
 	}
-	fmt.Fprintf(c.Stderr, "grade: %s\n", said)
+	fmt.Fprintf(c.Stderr, "grade: %s\n", message)
 	return cli.ExitWith(cli.ExitInternal)
 }
 
@@ -177,23 +177,23 @@ queue can write grades, so protect it with users and TLS.`,
 				return i18n.Errorf("name the queue: --queue nats://HOST:PORT",
 					"请给出队列：--queue nats://HOST:PORT")
 			case idle < 0:
-				return errBadSpan("--idle", time.Duration(0), idle)
+				return errBadDuration("--idle", time.Duration(0), idle)
 			case ackWait < time.Second:
-				return errBadSpan("--ack-wait", time.Second, ackWait)
+				return errBadDuration("--ack-wait", time.Second, ackWait)
 			}
 			w := &queue.Worker{Slots: workers, Idle: idle, AckWait: ackWait, GoCache: cache}
 			return c.worker(cmd.Context(), &f, w)
 		},
 	}
-	c.queueFlags(cmd, &f)
+	c.addQueueFlags(cmd, &f)
 	fl := cmd.Flags()
-	c.batchWorkersFlag(cmd, &workers)
+	c.addWorkersFlag(cmd, &workers)
 	fl.DurationVar(&idle, "idle", 0, c.Tr("stop after `TIME` without work (default: never)",
 		"`TIME` 没有工作就退出（默认不退出）"))
 	fl.DurationVar(&ackWait, "ack-wait", queue.DefaultAckWait, c.Tr("hand a submission to another worker after `TIME` of silence; use the same value everywhere (default 30s)",
 		"worker 沉默 `TIME` 后把它的提交交给别的 worker；各处须用同一个值（默认 30s）"))
-	cli.OwnDefaults(cmd, "ack-wait")
-	c.cacheFlag(cmd, &cache)
+	cli.HideDefaults(cmd, "ack-wait")
+	c.addCacheFlag(cmd, &cache)
 	fl.SortFlags = false
 	return cmd
 }
@@ -203,12 +203,12 @@ func (c *Commands) worker(ctx context.Context, f *queueFlags, w *queue.Worker) e
 	// worker immediately.
 	ctx, stop := signal.NotifyContext(ctx, syscall.SIGTERM)
 	defer stop()
-	say := lines{w: c.Stderr}
+	log := lineWriter{w: c.Stderr}
 	if memory, _ := batch.Unlimited(); memory {
-		fmt.Fprintln(c.Stderr, c.unlimited())
+		fmt.Fprintln(c.Stderr, c.noMemoryLimitWarning())
 	}
 	var err error
-	w.Options, err = c.queueOptions(f, func(e queue.Event) { say.say(c.queueEvent(e, f.patience)) })
+	w.Options, err = c.queueOptions(f, func(e queue.Event) { log.printLine(c.formatQueueEvent(e, f.patience)) })
 	if err != nil {
 		return err
 	}
@@ -216,7 +216,7 @@ func (c *Commands) worker(ctx context.Context, f *queueFlags, w *queue.Worker) e
 	if err != nil {
 		return cli.NoVerdict(err)
 	}
-	w.Command = []string{self, gradingName}
+	w.Command = []string{self, gradingCommandName}
 	if w.GoCache != "" {
 		w.GoCache, err = filepath.Abs(w.GoCache)
 		if err != nil {
@@ -226,19 +226,19 @@ func (c *Commands) worker(ctx context.Context, f *queueFlags, w *queue.Worker) e
 	if w.Slots == 0 {
 		w.Slots = runtime.GOMAXPROCS(0)
 	}
-	say.say(c.prepare())
+	log.printLine(c.preparingMessage())
 	w.GoRelease, err = batch.Prepare(ctx, w.Command, w.GoCache, true)
 	if err != nil {
 		return cli.NoVerdict(err)
 	}
-	say.say(c.Tr("ready for %d submissions in parallel, grade %s, %s",
+	log.printLine(c.Tr("ready for %d submissions in parallel, grade %s, %s",
 		"可同时评 %d 份提交，grade %s，%s", w.Slots, batch.Version(), w.GoRelease))
 	switch err := w.Work(ctx); {
 	case err == nil:
-		say.say(c.Tr("no work for %v", "%v 没有工作", w.Idle))
+		log.printLine(c.Tr("no work for %v", "%v 没有工作", w.Idle))
 		return nil
 	case errors.Is(err, context.Canceled):
-		say.say(c.Tr("stopped. Another worker takes over unfinished submissions",
+		log.printLine(c.Tr("stopped. Another worker takes over unfinished submissions",
 			"已停止。未完成的提交由别的 worker 接手"))
 		return cli.ExitWith(cli.ExitInterrupted)
 	default:
@@ -246,13 +246,13 @@ func (c *Commands) worker(ctx context.Context, f *queueFlags, w *queue.Worker) e
 	}
 }
 
-// lines writes one line at a time, from any goroutine.
-type lines struct {
+// lineWriter writes one line at a time, from any goroutine.
+type lineWriter struct {
 	w  io.Writer
 	mu sync.Mutex
 }
 
-func (l *lines) say(s string) {
+func (l *lineWriter) printLine(s string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if s != "" {
@@ -265,6 +265,6 @@ func errBadAddress() error {
 		"--queue：应为 nats://HOST:PORT 或 tls://HOST:PORT，需要时在主机前加上 user:password@ 或 token@")
 }
 
-func errBadSpan(flag string, least, found time.Duration) error {
+func errBadDuration(flag string, least, found time.Duration) error {
 	return i18n.Errorf("%s: expected a time of at least %v, found %v", "%s：应为至少 %v 的时间，实为 %v", flag, least, found)
 }

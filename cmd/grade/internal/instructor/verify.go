@@ -40,7 +40,7 @@ grade batch --shard。如果测试或评分设置不同，或结果互相矛盾�
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error { return c.merge(cmd.Context(), &f, args) },
 	}
-	c.bookFlags(cmd, &f)
+	c.addBookFlags(cmd, &f)
 	return cmd
 }
 
@@ -57,7 +57,7 @@ func (c *Commands) merge(ctx context.Context, f *bookFlags, shards []string) err
 	if err != nil {
 		return err
 	}
-	if err := c.recall(r, f); err != nil {
+	if err := c.loadStoredSettings(r, f); err != nil {
 		return err
 	}
 	if !c.JSON {
@@ -67,7 +67,7 @@ func (c *Commands) merge(ctx context.Context, f *bookFlags, shards []string) err
 	if err != nil {
 		return err
 	}
-	return c.batchReport(r, batch.Count(r.store, m))
+	return c.finishBatch(r, batch.Count(r.store, m))
 }
 
 func (c *Commands) VerifyCommand() *cobra.Command {
@@ -128,14 +128,14 @@ func (c *Commands) verify(ctx context.Context, args []string, interpreter bool) 
 		if len(v.Other) > 0 {
 			c.Print("Some settings have changed since then, so a difference may be harmless:\n\n",
 				"评分设置已经改变，所以有不同之处未必有问题：\n\n")
-			list(c, v.Other)
+			printList(c, v.Other)
 		}
 		if v.Same {
 			c.Print("Identical: every trace hash agrees (%s).\n",
 				"完全相同：每个轨迹哈希都一致（%s）。\n", v.Is)
 		} else {
 			c.Print("Different:\n\n", "有不同之处：\n\n")
-			list(c, v.Differences)
+			printList(c, v.Differences)
 		}
 		if v.Left > 0 {
 			c.Print("%d tests are not in the result, so they were not compared.\n",
@@ -145,7 +145,7 @@ func (c *Commands) verify(ctx context.Context, args []string, interpreter bool) 
 			c.printInterpreted(v)
 		}
 	}
-	switch different, undecided := tally(v.Interpreted); {
+	switch different, undecided := countUnconfirmed(v.Interpreted); {
 	case !v.Same || different > 0:
 		return cli.ExitWith(cli.ExitFailed)
 	case undecided > 0:
@@ -154,7 +154,7 @@ func (c *Commands) verify(ctx context.Context, args []string, interpreter bool) 
 	return nil
 }
 
-func list(c *Commands, lines []string) {
+func printList(c *Commands, lines []string) {
 	const most = 20
 	for i, l := range lines {
 		if i == most {
@@ -192,7 +192,7 @@ func (c *Commands) verifyRecord(ctx context.Context, file string, b []byte, dir 
 	}
 	lab, err := results.Lab(r.Spec.Hash)
 	if c.Lab != "" || errors.Is(err, fs.ErrNotExist) {
-		lab, err = batch.OpenLab(cmp.Or(c.Lab, builtIn(r.Spec.Lab)))
+		lab, err = batch.OpenLab(cmp.Or(c.Lab, builtInName(r.Spec.Lab)))
 	}
 	if err != nil {
 		return nil, cli.NoVerdict(err)
@@ -205,7 +205,7 @@ func (c *Commands) verifyRecord(ctx context.Context, file string, b []byte, dir 
 	if err != nil {
 		return nil, cli.NoVerdict(err)
 	}
-	command := []string{self, gradingName}
+	command := []string{self, gradingCommandName}
 	v, err := batch.Verify(ctx, command, r, files, lab, release)
 	if err == nil && interpreter {
 		err = v.Interpret(ctx, command, r, files, lab, release)
@@ -213,8 +213,8 @@ func (c *Commands) verifyRecord(ctx context.Context, file string, b []byte, dir 
 	return v, cli.NoVerdict(err)
 }
 
-// builtIn returns the name of a built-in lab, and "" for any other.
-func builtIn(lab string) string {
+// builtInName returns the name of a built-in lab, and "" for any other.
+func builtInName(lab string) string {
 	if _, ok := labs.Named(lab); ok {
 		return lab
 	}
@@ -223,17 +223,17 @@ func builtIn(lab string) string {
 
 // verifyResult grades a folder again and compares the result with the output of grade --json.
 func (c *Commands) verifyResult(ctx context.Context, file string, b []byte, dir string, interpreter bool) (*batch.Verification, error) {
-	was, code, err := grader.ParseSubmission(b)
+	original, code, err := grader.ParseSubmission(b)
 	if err != nil {
 		return nil, errNoResult(file, err)
 	}
-	lab, err := c.OpenLab(cmp.Or(c.Lab, builtIn(was.Lab)))
+	lab, err := c.OpenLab(cmp.Or(c.Lab, builtInName(original.Lab)))
 	if err != nil {
 		return nil, err
 	}
-	reference, src := was.Program == "core", submission.Source{Dir: dir, OnReference: was.Raft.IsReference()}
-	if was.Further != nil { // the course file set the edition
-		src.Edition = was.Edition
+	reference, src := original.Program == "core", submission.Source{Dir: dir, OnReference: original.Raft.IsReference()}
+	if original.Further != nil { // the course file set the edition
+		src.Edition = original.Edition
 	}
 	switch {
 	case reference && interpreter:
@@ -254,9 +254,9 @@ func (c *Commands) verifyResult(ctx context.Context, file string, b []byte, dir 
 		return nil, cli.NoVerdict(err)
 	}
 	defer program.Close()
-	v, err := batch.VerifyResult(ctx, program, was)
+	v, err := batch.VerifyResult(ctx, program, original)
 	if err == nil && interpreter {
-		err = interpretResult(ctx, v, was, src, lab)
+		err = interpretResult(ctx, v, original, src, lab)
 	}
 	return v, cli.NoVerdict(err)
 }

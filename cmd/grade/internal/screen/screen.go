@@ -24,14 +24,14 @@ type Page struct {
 	More             string // is added to Keys if Body goes on below
 }
 
-// A Place says which part of a new page to show.
-type Place int
+// A ScrollTarget says which part of a new page to show.
+type ScrollTarget int
 
 // The places.
 const (
-	Top    Place = iota
-	Stay         // the same lines as before
-	Change       // the first line that differs
+	Top    ScrollTarget = iota
+	Stay                // the same lines as before
+	Change              // the first line that differs
 )
 
 // Resized is passed as a key when the terminal's size has changed.
@@ -58,7 +58,7 @@ func Open(in, out *os.File, quit func(), press func(key rune)) *Screen {
 	if err != nil || columns == 0 || rows == 0 {
 		return nil
 	}
-	before, err := term.MakeRaw(int(in.Fd()))
+	oldState, err := term.MakeRaw(int(in.Fd()))
 	if err != nil {
 		return nil
 	}
@@ -68,10 +68,10 @@ func Open(in, out *os.File, quit func(), press func(key rune)) *Screen {
 	s := &Screen{out: out, columns: columns, rows: rows, restore: func() {
 		close(closed)
 		fmt.Fprint(out, "\x1b[?25h\x1b[?1049l")
-		term.Restore(int(in.Fd()), before)
+		term.Restore(int(in.Fd()), oldState)
 	}}
 	go func() {
-		s.read(in, keys)
+		s.readKeys(in, keys)
 		quit()
 	}()
 	go func() {
@@ -115,8 +115,8 @@ func (s *Screen) resize(columns, rows int) bool {
 // token matches an escape sequence or a character.
 var token = regexp.MustCompile(`(?s)\x1b[\[O][0-9;]*[A-Za-z~]|.`)
 
-// read handles keys until the user quits.
-func (s *Screen) read(in io.Reader, keys chan<- rune) {
+// readKeys handles keys until the user quits.
+func (s *Screen) readKeys(in io.Reader, keys chan<- rune) {
 	for buf := make([]byte, 4096); ; {
 		n, err := in.Read(buf)
 		if err != nil {
@@ -158,7 +158,7 @@ func (s *Screen) scroll(key string) bool {
 }
 
 // Show replaces the page.
-func (s *Screen) Show(p Page, at Place) {
+func (s *Screen) Show(p Page, at ScrollTarget) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	old := s.lines

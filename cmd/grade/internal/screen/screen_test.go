@@ -19,9 +19,9 @@ func TestFrameAlwaysFits(t *testing.T) {
 	s := &Screen{out: io.Discard}
 	for i := range 100 {
 		s.resize(2+r.IntN(40), 1+r.IntN(20))
-		s.Show(Page{Head: text("a", "任"), Body: text("abc", "任", "\t", "\n", "\x1b[7m")}, Place(r.IntN(3)))
+		s.Show(Page{Head: text("a", "任"), Body: text("abc", "任", "\t", "\n", "\x1b[7m")}, ScrollTarget(r.IntN(3)))
 		io.WriteString(s, text("status", "任", "\r"))
-		s.read(strings.NewReader(text("j", "k", " ", "G", "\x1b[5~", "\x1b", "\xff")), nil)
+		s.readKeys(strings.NewReader(text("j", "k", " ", "G", "\x1b[5~", "\x1b", "\xff")), nil)
 		if len(s.drawn) != s.rows {
 			t.Fatalf("round %d: %d rows in a terminal with %d", i, len(s.drawn), s.rows)
 		}
@@ -37,7 +37,7 @@ func TestScrolling(t *testing.T) {
 	for keys, want := range map[string]string{"": "12", "k": "12", "\x1b[B": "23", " ": "34", "G\x1bOA": "56", "jqj": "23"} {
 		s := &Screen{out: io.Discard, columns: 10, rows: 5}
 		s.Show(Page{Body: "1\n2\n3\n4\n5\n6\n7\n"}, Top)
-		s.read(strings.NewReader(keys), nil)
+		s.readKeys(strings.NewReader(keys), nil)
 		if got := s.drawn[1] + s.drawn[2]; got != want {
 			t.Errorf("%q shows the lines %s, expected %s", keys, got, want)
 		}

@@ -10,32 +10,34 @@ import (
 	"github.com/raftlab/raftlab/internal/blame"
 )
 
-var gaps = sync.OnceValue(func() (all []blame.Step) {
+var blameExercises = sync.OnceValue(func() (all []blame.Step) {
 	for _, s := range All() {
 		all = append(all, blame.Step{Number: s.Number, Name: s.Name, File: s.File, Given: s.Given, SameFunction: SameFunction(s)})
 	}
 	return all
 })
 
-func (files Files) withGaps() blame.Folder { return blame.Folder{Files: files, Steps: gaps()} }
+func (files Files) blameFolder() blame.Folder {
+	return blame.Folder{Files: files, Steps: blameExercises()}
+}
 
 // Place returns the file and line of a step's gap, or only the file if the learner has removed a mark.
-func (files Files) Place(s Step) string {
-	if first, _ := files.withGaps().Marks(s.Number); first > 0 {
+func (files Files) Place(s Exercise) string {
+	if first, _ := files.blameFolder().Marks(s.Number); first > 0 {
 		return fmt.Sprintf("%s:%d", s.File, first)
 	}
 	return s.File
 }
 
-// Untouched reports whether a step's gap is empty, or still as the learner has found it.
-func (files Files) Untouched(s Step) bool { return files.withGaps().Untouched(s.Number) }
+// IsUntouched reports whether a step's gap is empty, or still as the learner has found it.
+func (files Files) IsUntouched(s Exercise) bool { return files.blameFolder().Untouched(s.Number) }
 
 // SameFunction returns an earlier step whose gap follows that of s in the same function, or 0. The own
 // checks can't tell their mistakes apart, so a verdict on s names that step too.
-func SameFunction(s Step) int {
-	_, rest, _ := strings.Cut(program()[s.File], "//gap "+s.Name+"\n")
+func SameFunction(s Exercise) int {
+	_, rest, _ := strings.Cut(readProgram()[s.File], "//gap "+s.Name+"\n")
 	rest, _, _ = strings.Cut(rest, "\n}\n")
-	return 1 + slices.IndexFunc(All()[:s.Number-1], func(earlier Step) bool {
+	return 1 + slices.IndexFunc(All()[:s.Number-1], func(earlier Exercise) bool {
 		return strings.Contains(rest, "//gap "+earlier.Name+"\n")
 	})
 }
@@ -45,7 +47,7 @@ type Verdict = blame.Verdict
 
 // Blame returns the verdict on a result of the first n steps. Its Test is nil if no test has failed.
 func (files Files) Blame(n int, res *grader.Result) Verdict {
-	return files.withGaps().Blame(n, failedTests(res))
+	return files.blameFolder().Blame(n, failedTests(res))
 }
 
 // ClusterFailure returns the first failed test that runs a whole cluster, or nil.

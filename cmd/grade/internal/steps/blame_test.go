@@ -13,7 +13,7 @@ import (
 )
 
 // withMistake returns a folder in which n steps are solved, and one of them has a mistake.
-func withMistake(t *testing.T, n int, step Step, right, wrong string) Files {
+func withMistake(t *testing.T, n int, step Exercise, right, wrong string) Files {
 	if !strings.Contains(step.Solution, right) {
 		t.Fatalf("the solution has no %q", right)
 	}
@@ -32,7 +32,7 @@ func TestMistakeInAFinishedRaftNamesItsStep(t *testing.T) {
 	}
 	for line := range strings.Lines(string(must(os.ReadFile("testdata/mistakes.txt")))) {
 		f := strings.Split(strings.TrimSuffix(line, "\n"), "|")
-		step := *named(All(), f[0])
+		step := *findByName(All(), f[0])
 		right := f[1]
 		wrong := f[2]
 		t.Run(step.Name, func(t *testing.T) {
@@ -57,7 +57,7 @@ func TestCorrectStepIsNotBlamed(t *testing.T) {
 		{"apply", "rf.applyCh <- msg", "go func() { rf.applyCh <- msg }()", "restrict"},
 	} {
 		t.Run(c.step, func(t *testing.T) {
-			step, n := *named(All(), c.step), named(All(), c.at).Number
+			step, n := *findByName(All(), c.step), findByName(All(), c.at).Number
 			files := withMistake(t, n, step, c.right, c.wrong)
 			res := grade(t, compile(t, LabName, files), TestsUpTo(n), 0)
 			if v := files.Blame(n, res); v.Step != step.Number || !v.Sure {
@@ -85,7 +85,7 @@ func TestClusterFailureNamesAStepOnlyByItsCause(t *testing.T) {
 		for _, step := range c.causeIn {
 			mark := 0
 			if step > 0 {
-				mark, _ = files.withGaps().Marks(step)
+				mark, _ = files.blameFolder().Marks(step)
 			}
 			lines = append(lines, fmt.Sprintf(`{"file": "raft/election.go", "line": %d}`, mark+1))
 		}
@@ -119,7 +119,7 @@ func TestStepsInTheSameFunction(t *testing.T) {
 
 func TestSharedFunctionIsNotBlamedOnOneStep(t *testing.T) {
 	for first, second := range sharesFunction {
-		s, later := *named(All(), first), *named(All(), second)
+		s, later := *findByName(All(), first), *findByName(All(), second)
 		tests := []grader.TestResult{{Part: blame.OwnPart, Name: s.Name, Failure: new(grader.Failure)}}
 		for _, c := range []struct {
 			code, laterCode string

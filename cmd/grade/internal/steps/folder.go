@@ -37,7 +37,7 @@ type Piece struct {
 
 var declaration = regexp.MustCompile(`(?m)^\s*(?:func|type)\s+(?:\(.*?\)\s*)?(\w+)`)
 
-func declared(code string) (names []string) {
+func declaredNames(code string) (names []string) {
 	for _, m := range declaration.FindAllStringSubmatch(code, -1) {
 		names = append(names, m[1])
 	}
@@ -46,17 +46,17 @@ func declared(code string) (names []string) {
 
 // Pieces returns the program with all its gaps open.
 func Pieces(lang string) (all []Piece) {
-	files := program()
+	files := readProgram()
 	for _, file := range slices.Sorted(maps.Keys(files)) {
-		parts := strings.Split(gap.ReplaceAllStringFunc(files[file], func(text string) string {
-			m := gap.FindStringSubmatch(text)
-			s := named(All(), m[2])
+		parts := strings.Split(gapPattern.ReplaceAllStringFunc(files[file], func(text string) string {
+			m := gapPattern.FindStringSubmatch(text)
+			s := findByName(All(), m[2])
 			return fmt.Sprintf("%[1]s// STEP %[2]d: %[3]s\n%[4]s%[1]s// END %[2]d\n", m[1], s.Number, s.In(lang).Title, s.Given)
 		}), "\n//from ")
 		for _, part := range parts[1:] {
 			line, code, _ := strings.Cut(part, "\n")
 			from, needed, _ := strings.Cut(line, " ")
-			all = append(all, Piece{file, parts[0], code, named(All(), from).Number, named(All(), cmp.Or(needed, from)).Number})
+			all = append(all, Piece{file, parts[0], code, findByName(All(), from).Number, findByName(All(), cmp.Or(needed, from)).Number})
 		}
 	}
 	return all
@@ -75,13 +75,13 @@ func (files Files) grow(n int, lang string) {
 	var names []string
 	for name, code := range files {
 		if ok, _ := path.Match("raft/*.go", name); ok {
-			names = append(names, declared(code)...)
+			names = append(names, declaredNames(code)...)
 		}
 	}
 	var imports, later string
 	for _, p := range Pieces(lang) {
 		switch {
-		case slices.ContainsFunc(declared(p.Code), func(name string) bool { return slices.Contains(names, name) }):
+		case slices.ContainsFunc(declaredNames(p.Code), func(name string) bool { return slices.Contains(names, name) }):
 		case p.From <= n:
 			files[p.File] = cmp.Or(files[p.File], p.Head) + p.Code
 		case p.Needed <= n:
@@ -98,8 +98,8 @@ func (files Files) grow(n int, lang string) {
 	}
 }
 
-// Lacks reports whether the folder lacks code that the first n steps bring.
-func (files Files) Lacks(n int) bool {
+// LacksCode reports whether the folder lacks code that the first n steps bring.
+func (files Files) LacksCode(n int) bool {
 	grown := maps.Clone(files)
 	grown.grow(n, "en")
 	for name, code := range grown {
@@ -184,9 +184,9 @@ func Folder(solved int, lang string) Files {
 }
 
 // span returns the offsets of the code between a step's marks. Both are 0 if the learner has removed a mark.
-func (files Files) span(s Step) (from, to int) { return files.withGaps().Span(s.Number) }
+func (files Files) span(s Exercise) (from, to int) { return files.blameFolder().Span(s.Number) }
 
-func (files Files) fill(s Step, code string) {
+func (files Files) fill(s Exercise, code string) {
 	from, to := files.span(s)
 	files[s.File] = files[s.File][:from] + code + files[s.File][to:]
 }

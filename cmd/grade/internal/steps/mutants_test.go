@@ -13,8 +13,8 @@ import (
 	"golang.org/x/tools/txtar"
 )
 
-// table returns the lines of a file in testdata, without comments, split at each " | ".
-func table(file string) (rows [][]string) {
+// readTable returns the lines of a file in testdata, without comments, split at each " | ".
+func readTable(file string) (rows [][]string) {
 	for line := range strings.Lines(string(must(os.ReadFile("testdata/" + file)))) {
 		line = strings.TrimSpace(line)
 		if line != "" && line[0] != '#' {
@@ -26,9 +26,9 @@ func table(file string) (rows [][]string) {
 	return rows
 }
 
-// rewritten returns the solution that a row of wrong.txt or right.txt describes.
-func rewritten(t *testing.T, row []string) mutant {
-	s, piece := *named(All(), row[0]), strings.ReplaceAll(regexp.QuoteMeta(row[1]), " ", `\s+`)
+// mutantFromRow returns the solution that a row of wrong.txt or right.txt describes.
+func mutantFromRow(t *testing.T, row []string) mutant {
+	s, piece := *findByName(All(), row[0]), strings.ReplaceAll(regexp.QuoteMeta(row[1]), " ", `\s+`)
 	if row[1] == "*" {
 		piece = `(?s).*`
 	}
@@ -40,8 +40,8 @@ func rewritten(t *testing.T, row []string) mutant {
 }
 
 func solutionsIn(t *testing.T, file string) (all []mutant) {
-	for _, row := range table(file) {
-		all = append(all, rewritten(t, row))
+	for _, row := range readTable(file) {
+		all = append(all, mutantFromRow(t, row))
 	}
 	return all
 }
@@ -51,7 +51,7 @@ func solutionsIn(t *testing.T, file string) (all []mutant) {
 func TestLearnersIdeasGetTheirVerdicts(t *testing.T) {
 	right := solutionsIn(t, "right.txt")
 	wrong := solutionsIn(t, "wrong.txt")
-	v := compileVersions(t, func(s Step) []string {
+	v := compileVersions(t, func(s Exercise) []string {
 		codes := []string{s.Solution, s.Given}
 		for _, m := range slices.Concat(right, wrong) {
 			if m.step.Number == s.Number {
@@ -60,18 +60,18 @@ func TestLearnersIdeasGetTheirVerdicts(t *testing.T) {
 		}
 		return codes
 	})
-	fresh := func(m mutant) *grader.Program { return v.with(solvedUpTo(m.step.Number, except(m.step, m.code))) }
+	fresh := func(m mutant) *grader.Program { return v.with(solvedUpTo(m.step.Number, withCode(m.step, m.code))) }
 	for _, m := range right {
 		for _, f := range check(t, fresh(m), m.step.Tests, 0) {
 			t.Errorf("%v: %s", m, f)
 		}
 		for _, s := range All() {
-			if f := ownFailure(t, v.with(except(m.step, m.code)), s); f != nil {
+			if f := ownFailure(t, v.with(withCode(m.step, m.code)), s); f != nil {
 				t.Errorf("%v fails %s in the finished program: %s", m, s.Name, f.Message.En)
 			}
 		}
 	}
-	for i, row := range table("wrong.txt") {
+	for i, row := range readTable("wrong.txt") {
 		m := wrong[i]
 		switch f := ownFailure(t, fresh(m), m.step); {
 		case f == nil:
@@ -85,7 +85,7 @@ func TestLearnersIdeasGetTheirVerdicts(t *testing.T) {
 }
 
 // ownFailure runs a step's own check, and returns nil if it passes.
-func ownFailure(t *testing.T, p *grader.Program, s Step) *grader.Failure {
+func ownFailure(t *testing.T, p *grader.Program, s Exercise) *grader.Failure {
 	out, err := p.Run(t.Context(), grader.Run{Part: "own", Test: s.Name, Seed: 1})
 	if err != nil {
 		t.Fatal(err)
@@ -94,8 +94,8 @@ func ownFailure(t *testing.T, p *grader.Program, s Step) *grader.Failure {
 }
 
 // solvedUpTo chooses the solutions of the first n steps, and leaves the later gaps as they are given.
-func solvedUpTo(n int, solution func(Step) string) func(Step) string {
-	return func(s Step) string {
+func solvedUpTo(n int, solution func(Exercise) string) func(Exercise) string {
+	return func(s Exercise) string {
 		if s.Number > n {
 			return s.Given
 		}
@@ -103,9 +103,9 @@ func solvedUpTo(n int, solution func(Step) string) func(Step) string {
 	}
 }
 
-// except chooses our solutions, but code for one step.
-func except(step Step, code string) func(Step) string {
-	return func(s Step) string {
+// withCode chooses our solutions, but code for one step.
+func withCode(step Exercise, code string) func(Exercise) string {
+	return func(s Exercise) string {
 		if s.Number == step.Number {
 			return code
 		}
@@ -113,8 +113,8 @@ func except(step Step, code string) func(Step) string {
 	}
 }
 
-// fatal ends the server, so it fails each check that runs the gap.
-const fatal = `go func() { panic("reached") }(); select {}`
+// panickingCode ends the server, so it fails each check that runs the gap.
+const panickingCode = `go func() { panic("reached") }(); select {}`
 
 // sharesFunction has the steps whose gaps come after a later step's in the same function. Once that step is
 // written, its mistakes can fail their checks too, so Blame names both.
@@ -129,18 +129,18 @@ func TestEveryMutantFailsInItsOwnStep(t *testing.T) {
 	for _, s := range All() {
 		mutants = append(mutants, mutantsOf(s)...)
 	}
-	for _, row := range table("equivalent.txt") {
+	for _, row := range readTable("equivalent.txt") {
 		equivalent[row[0]] = true
 		if len(row) != 2 || row[1] == "" {
 			t.Errorf("%s has no reason", row[0])
 		}
 	}
 	listed := len(equivalent)
-	of := func(s Step) []mutant {
+	of := func(s Exercise) []mutant {
 		return slices.DeleteFunc(slices.Clone(mutants), func(m mutant) bool { return m.step.Number != s.Number })
 	}
-	v := compileVersions(t, func(s Step) []string {
-		codes := []string{s.Solution, s.Given, fatal}
+	v := compileVersions(t, func(s Exercise) []string {
+		codes := []string{s.Solution, s.Given, panickingCode}
 		for _, m := range of(s) {
 			codes = append(codes, m.code)
 		}
@@ -152,12 +152,12 @@ func TestEveryMutantFailsInItsOwnStep(t *testing.T) {
 			continue
 		}
 		// An earlier check can fail only if it runs this gap.
-		earlier := slices.DeleteFunc(slices.Clone(All()[:s.Number-1]), func(e Step) bool {
-			return sharesFunction[e.Name] == s.Name || ownFailure(t, v.with(except(s, fatal)), e) == nil
+		earlier := slices.DeleteFunc(slices.Clone(All()[:s.Number-1]), func(e Exercise) bool {
+			return sharesFunction[e.Name] == s.Name || ownFailure(t, v.with(withCode(s, panickingCode)), e) == nil
 		})
 		for _, m := range of(s) {
-			fresh := v.with(solvedUpTo(s.Number, except(s, m.code)))
-			finished := v.with(except(s, m.code))
+			fresh := v.with(solvedUpTo(s.Number, withCode(s, m.code)))
+			finished := v.with(withCode(s, m.code))
 			failure := ownFailure(t, fresh, s)
 			switch listed := equivalent[m.String()]; {
 			case failure == nil && !listed:
@@ -166,7 +166,7 @@ func TestEveryMutantFailsInItsOwnStep(t *testing.T) {
 				t.Errorf("%v is listed as equivalent, but: %s", m, failure.Message.En)
 			case failure != nil:
 				t.Logf("%v\n%s\n%s", m, failure.Message.En, failure.Message.Zh)
-				checkWords(t, m, failure)
+				checkMessage(t, m, failure)
 				if ownFailure(t, finished, s) == nil {
 					t.Errorf("%v passes in the finished program", m)
 				}
@@ -185,7 +185,7 @@ func TestEveryMutantFailsInItsOwnStep(t *testing.T) {
 	// Later checks may fail too, but none may break down, or the learner would get no verdict at all.
 	for _, m := range mutants[:written] {
 		for _, later := range All()[m.step.Number:] {
-			ownFailure(t, v.with(except(m.step, m.code)), later)
+			ownFailure(t, v.with(withCode(m.step, m.code)), later)
 		}
 	}
 	for name := range equivalent {
@@ -196,7 +196,7 @@ func TestEveryMutantFailsInItsOwnStep(t *testing.T) {
 
 var jargon = regexp.MustCompile(`(?i)\.star\b|seed|virtual|submit|liveness|§|%!|\bNone\b|text\(`)
 
-func checkWords(t *testing.T, m mutant, f *grader.Failure) {
+func checkMessage(t *testing.T, m mutant, f *grader.Failure) {
 	if jargon.MatchString(f.Message.En+f.Message.Zh) || f.Message.Zh == f.Message.En {
 		t.Errorf("%v: %q, %q", m, f.Message.En, f.Message.Zh)
 	}
@@ -209,22 +209,22 @@ func checkWords(t *testing.T, m mutant, f *grader.Failure) {
 // Each step's tests pass with our solution and with two in other styles. Its own check fails without the step,
 // and goes on passing at the later steps.
 func TestOtherStylesPassEachStep(t *testing.T) {
-	styles := map[string]func(Step) string{"ours": func(s Step) string { return s.Solution }}
+	styles := map[string]func(Exercise) string{"ours": func(s Exercise) string { return s.Solution }}
 	for _, name := range []string{"second", "third"} {
 		files := must(txtar.FS(must(txtar.ParseFile(fmt.Sprintf("testdata/%s.txtar", name)))))
-		styles[name] = func(s Step) string { return string(must(fs.ReadFile(files, s.Name))) }
+		styles[name] = func(s Exercise) string { return string(must(fs.ReadFile(files, s.Name))) }
 	}
 	// In folders of an earlier release, the gap of persist is empty.
-	released := func(s Step) string {
+	released := func(s Exercise) string {
 		if s.Name == "save" {
 			return ""
 		}
-		return solvedUpTo(named(All(), "save").Number, styles["ours"])(s)
+		return solvedUpTo(findByName(All(), "save").Number, styles["ours"])(s)
 	}
-	v := compileVersions(t, func(s Step) []string {
+	v := compileVersions(t, func(s Exercise) []string {
 		return []string{s.Given, s.Solution, styles["second"](s), styles["third"](s), released(s)}
 	})
-	for _, s := range All()[:named(All(), "save").Number-1] {
+	for _, s := range All()[:findByName(All(), "save").Number-1] {
 		if f := ownFailure(t, v.with(released), s); f != nil {
 			t.Errorf("%s fails with an empty persist: %s", s.Name, f.Message.En)
 		}

@@ -16,7 +16,7 @@ import (
 
 // A mutant is a step's solution with one change.
 type mutant struct {
-	step   Step
+	step   Exercise
 	change string // such as "2: rf.votes++ → rf.votes--", with the line in the solution
 	code   string
 }
@@ -29,8 +29,8 @@ const head, foot = "package raft; func gap() {\n", "}\n"
 
 var (
 	comparisons = []string{"<", "<=", ">", ">=", "==", "!="}
-	// alike are groups of operators and names, each of which replaces the others.
-	alike = [][]string{
+	// interchangeable are groups of operators and names, each of which replaces the others.
+	interchangeable = [][]string{
 		comparisons, {"&&", "||"}, {"+", "-"}, {"/", "*"}, {"++", "--"}, {"min", "max"}, {"Before", "After"},
 		{"true", "false"}, {"follower", "candidate", "leader"},
 	}
@@ -41,7 +41,7 @@ var (
 // mutantsOf deletes each statement and each field of a literal, and changes each operator, constant and
 // condition. It also adds and removes go, and applies the operators of package mutate.
 // It leaves out changes that can't compile, unless they only leave a variable unused.
-func mutantsOf(s Step) (all []mutant) {
+func mutantsOf(s Exercise) (all []mutant) {
 	src, fset := head+s.Solution+foot, token.NewFileSet()
 	file := must(parser.ParseFile(fset, "", src, 0))
 	offset := func(p token.Pos) int { return fset.Position(p).Offset }
@@ -61,7 +61,7 @@ func mutantsOf(s Step) (all []mutant) {
 	}
 	change := func(n ast.Node, news ...string) { replace(n, n.Pos(), text(n), news...) }
 	vary := func(n ast.Node, at token.Pos, old string) {
-		for _, group := range alike {
+		for _, group := range interchangeable {
 			if slices.Contains(group, old) {
 				replace(n, at, old, slices.DeleteFunc(slices.Clone(group), func(new string) bool { return new == old })...)
 			}

@@ -13,8 +13,8 @@ import (
 // LabName is the name of the checks for --lab.
 const LabName = data.LabName
 
-// A Step is one gap in the program.
-type Step struct {
+// A Exercise is one gap in the program.
+type Exercise struct {
 	Number       int // from 1
 	Name, Lesson string
 	Tests        []string // as "part/test"
@@ -37,14 +37,14 @@ type Text struct {
 }
 
 // In returns the step's text in a language.
-func (s Step) In(lang string) Text {
+func (s Exercise) In(lang string) Text {
 	if lang == "zh" {
 		return s.zh
 	}
 	return s.en
 }
 
-var gap = regexp.MustCompile(`(?ms)^(\t+)//gap (\w+)\n(.*?)^\t+//end\n`)
+var gapPattern = regexp.MustCompile(`(?ms)^(\t+)//gap (\w+)\n(.*?)^\t+//end\n`)
 
 // must is for embedded files, which the tests read too.
 func must[T any](v T, err error) T {
@@ -56,8 +56,8 @@ func must[T any](v T, err error) T {
 
 func read(name string) string { return string(must(data.Files.ReadFile(name))) }
 
-// program returns the finished files with their marks, by their names in the learner's folder.
-func program() map[string]string {
+// readProgram returns the finished files with their marks, by their names in the learner's folder.
+func readProgram() map[string]string {
 	files := make(map[string]string)
 	for _, e := range must(data.Files.ReadDir("program")) {
 		files["raft/"+strings.TrimSuffix(e.Name(), ".txt")] = read("program/" + e.Name())
@@ -86,10 +86,10 @@ func readText(file, name string) Text {
 }
 
 // All returns the steps in order.
-var All = sync.OnceValue(func() (all []Step) {
+var All = sync.OnceValue(func() (all []Exercise) {
 	for line := range strings.Lines(read("order.txt")) {
 		f := strings.Fields(line)
-		s := Step{Number: len(all) + 1, Name: f[0], Lesson: f[1]}
+		s := Exercise{Number: len(all) + 1, Name: f[0], Lesson: f[1]}
 		for _, name := range f[2:] {
 			if strings.Contains(name, "/") {
 				s.Tests = append(s.Tests, name)
@@ -100,9 +100,9 @@ var All = sync.OnceValue(func() (all []Step) {
 		s.en, s.zh = readText("en.md", s.Name), readText("zh.md", s.Name)
 		all = append(all, s)
 	}
-	for file, code := range program() {
-		for _, m := range gap.FindAllStringSubmatch(code, -1) {
-			s := named(all, m[2])
+	for file, code := range readProgram() {
+		for _, m := range gapPattern.FindAllStringSubmatch(code, -1) {
+			s := findByName(all, m[2])
 			s.File = file
 			for line := range strings.Lines(m[3]) {
 				if indent, given, ok := strings.Cut(line, "//-"); ok {
@@ -116,8 +116,8 @@ var All = sync.OnceValue(func() (all []Step) {
 	return all
 })
 
-func named(all []Step, name string) *Step {
-	return &all[slices.IndexFunc(all, func(s Step) bool { return s.Name == name })]
+func findByName(all []Exercise, name string) *Exercise {
+	return &all[slices.IndexFunc(all, func(s Exercise) bool { return s.Name == name })]
 }
 
 // TestsUpTo returns the tests of the first n steps.

@@ -32,19 +32,19 @@ func write(t *testing.T, files Files) string {
 	return dir
 }
 
-// modules lets the builds share the machine code of Go's library, which would take most of their time.
+// moduleDir lets the builds share the machine code of Go's library, which would take most of their time.
 // Only the previous build of each kind counts, so the tests run in order.
-var modules string
+var moduleDir string
 
 func TestMain(m *testing.M) {
-	modules = must(os.MkdirTemp("", "steps"))
-	defer os.RemoveAll(modules)
+	moduleDir = must(os.MkdirTemp("", "steps"))
+	defer os.RemoveAll(moduleDir)
 	m.Run()
 }
 
 func compile(t *testing.T, lab string, files Files) *grader.Program {
 	tier.Long(t)
-	p, err := grader.Build(t.Context(), must(grader.OpenLab(lab)), submission.Source{Dir: write(t, files)}, build.Options{ModuleDir: modules})
+	p, err := grader.Build(t.Context(), must(grader.OpenLab(lab)), submission.Source{Dir: write(t, files)}, build.Options{ModuleDir: moduleDir})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -79,7 +79,7 @@ func check(t *testing.T, p *grader.Program, tests []string, seeds int) []string 
 
 // The code before a step passes all earlier steps, and fails this one.
 func TestEachStepIsNeeded(t *testing.T) {
-	for solved, s := range append(slices.Clone(All()), Step{Name: "finished"}) {
+	for solved, s := range append(slices.Clone(All()), Exercise{Name: "finished"}) {
 		t.Run(s.Name, func(t *testing.T) {
 			p := compile(t, LabName, Folder(solved, "en"))
 			if solved > 0 {
@@ -202,13 +202,13 @@ func TestFolderGrowsAroundTheLearnersCode(t *testing.T) {
 			t.Fatal(err)
 		}
 		files := must(Read(dir))
-		if !strings.HasPrefix(files[file], start[file]) || !files.Untouched(All()[n-1]) {
+		if !strings.HasPrefix(files[file], start[file]) || !files.IsUntouched(All()[n-1]) {
 			t.Errorf("step %d:\n%s", n, files[file])
 		}
-		if files.Lacks(n) || old.Lacks(n) == maps.Equal(old, files) {
-			t.Errorf("step %d: Lacks is %v before Grow, and %v after it", n, old.Lacks(n), files.Lacks(n))
+		if files.LacksCode(n) || old.LacksCode(n) == maps.Equal(old, files) {
+			t.Errorf("step %d: Lacks is %v before Grow, and %v after it", n, old.LacksCode(n), files.LacksCode(n))
 		}
-		if old.Untouched(All()[n-1]) && !maps.Equal(old, files) {
+		if old.IsUntouched(All()[n-1]) && !maps.Equal(old, files) {
 			t.Errorf("going back to step %d changes the folder", n)
 		}
 		if _, err := format.Source([]byte(files[file])); err != nil {

@@ -10,7 +10,7 @@ func Suspects(n int) map[string][]int {
 	for line := range strings.Lines(read("suspects.txt")) {
 		property, names, _ := strings.Cut(line, ":")
 		for name := range strings.FieldsSeq(names) {
-			if s := named(All(), name); s.Number <= n {
+			if s := findByName(All(), name); s.Number <= n {
 				suspects[property] = append(suspects[property], s.Number)
 			}
 		}

@@ -44,7 +44,7 @@ func selectVersions(p guest.Program) {
 `
 
 // compileVersions builds the finished program with the versions that codes returns for each step.
-func compileVersions(t *testing.T, codes func(Step) []string) *versions {
+func compileVersions(t *testing.T, codes func(Exercise) []string) *versions {
 	tier.Long(t)
 	v := new(versions)
 	files := Folder(len(All()), "en")
@@ -70,7 +70,7 @@ func compileVersions(t *testing.T, codes func(Step) []string) *versions {
 	adapter.Data = []byte(strings.Replace(string(adapter.Data), "guest.Main(", "selectVersions(", 1) + selectVersions)
 
 	var err error
-	v.program, err = grader.Build(t.Context(), must(grader.ReadLab(checks)), submission.Source{Dir: write(t, files)}, build.Options{ModuleDir: modules})
+	v.program, err = grader.Build(t.Context(), must(grader.ReadLab(checks)), submission.Source{Dir: write(t, files)}, build.Options{ModuleDir: moduleDir})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -109,7 +109,7 @@ func withVariablesUsed(code string) string {
 }
 
 // with returns the program in which each gap has the code that choose returns.
-func (v *versions) with(choose func(Step) string) *grader.Program {
+func (v *versions) with(choose func(Exercise) string) *grader.Program {
 	var numbers []byte
 	for i, s := range All() {
 		numbers = binary.BigEndian.AppendUint16(numbers, uint16(slices.Index(v.codes[i], choose(s))))

@@ -70,8 +70,8 @@ func takeTests(lab *grader.Lab, args []string) (run string, rest []string) {
 	return strings.Join(append(tests, parts...), "|"), rest
 }
 
-// sortArgs separates the lab's parts from the folder.
-func (c *Commands) sortArgs(g *grading, args []string) (parts []string, dir string, err error) {
+// splitArgs separates the lab's parts from the folder.
+func (c *Commands) splitArgs(g *grading, args []string) (parts []string, dir string, err error) {
 	for _, arg := range args {
 		part := partNamed(g.lab, arg)
 		info, statErr := os.Stat(arg)
@@ -179,9 +179,9 @@ func isTypo(a, b string) bool {
 	return false
 }
 
-// pattern returns what run, the value of --run, selects. A test's full name selects only that test.
+// compileRunPattern returns what run, the value of --run, selects. A test's full name selects only that test.
 // Anything else is a regular expression that ignores case.
-func pattern(lab *grader.Lab, run string) (*regexp.Regexp, error) {
+func compileRunPattern(lab *grader.Lab, run string) (*regexp.Regexp, error) {
 	if run == "" {
 		return nil, nil
 	}

@@ -37,7 +37,7 @@ func TestRunPattern(t *testing.T) {
 		{"^compaction/", "compaction/install", true},
 		{"^compaction/", "election/initial", false},
 	} {
-		re, err := pattern(lab, c.run)
+		re, err := compileRunPattern(lab, c.run)
 		if err != nil {
 			t.Fatal(err)
 		}

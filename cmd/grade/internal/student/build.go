@@ -49,8 +49,8 @@ the same bytes.`,
 			return nil
 		},
 	}
-	c.editionFlag(cmd, &edition)
+	c.addEditionFlag(cmd, &edition)
 	cmd.Flags().StringVarP(&out, "output", "o", "server.wasm", c.Tr("write the module to `FILE` (default server.wasm)", "把模块写入 `FILE`（默认 server.wasm）"))
-	cli.OwnDefaults(cmd, "output")
+	cli.HideDefaults(cmd, "output")
 	return cmd
 }

@@ -26,12 +26,12 @@ const (
 type checkout struct {
 	dir         string // as the student has named it, or "."
 	editionFlag string // the value of --edition
-	// above has the folders from the parent of dir up to its module, if dir is a Go package.
-	above []string
+	// parents has the folders from the parent of dir up to its module, if dir is a Go package.
+	parents []string
 
-	labs      []*checkoutLab // all built-in labs, the Raft lab first
-	enclosing *checkoutLab   // the service whose package is or contains dir, or nil
-	begun     []*checkoutLab // the labs whose skeleton from grade init is in dir
+	labs         []*checkoutLab // all built-in labs, the Raft lab first
+	enclosing    *checkoutLab   // the service whose package is or contains dir, or nil
+	skeletonLabs []*checkoutLab // the labs whose skeleton from grade init is in dir
 }
 
 // A checkoutLab is a built-in lab, whose code may be missing from the checkout.
@@ -54,14 +54,14 @@ func openCheckout(dir, editionFlag string) (*checkout, error) {
 		l := &checkoutLab{Lab: lab, find: sync.OnceValues(find)}
 		co.labs = append(co.labs, l)
 		if labs.FirstFile(lab.Files()) != "" && lab.Submission().Begun(dir) {
-			co.begun = append(co.begun, l)
+			co.skeletonLabs = append(co.skeletonLabs, l)
 		}
 	}
 
-	co.above = co.foldersAbove()
+	co.parents = co.findParents()
 	co.enclosing = co.serviceIn(dir)
-	for _, parent := range co.above {
-		if co.enclosing == nil && recognize(co.raft().Lab, dir, editionFlag) == nil {
+	for _, parent := range co.parents {
+		if co.enclosing == nil && recognizeEdition(co.raft().Lab, dir, editionFlag) == nil {
 			co.enclosing = co.serviceIn(parent)
 		}
 	}
@@ -70,9 +70,9 @@ func openCheckout(dir, editionFlag string) (*checkout, error) {
 
 func (co *checkout) raft() *checkoutLab { return co.labs[0] }
 
-// foldersAbove returns nothing unless dir is a package in a module with labs. Otherwise, the folders next to
+// findParents returns nothing unless dir is a package in a module with labs. Otherwise, the folders next to
 // it might be other students' submissions.
-func (co *checkout) foldersAbove() []string {
+func (co *checkout) findParents() []string {
 	entries, _ := os.ReadDir(co.dir) // the build reports the error
 	if !slices.ContainsFunc(entries, func(e os.DirEntry) bool { return filepath.Ext(e.Name()) == ".go" }) {
 		return nil
@@ -126,15 +126,15 @@ func (co *checkout) serviceIn(dir string) *checkoutLab {
 
 // find returns the nearest folder from which a lab can be graded.
 func (co *checkout) find(lab *grader.Lab) (string, *submission.Edition) {
-	if e := recognize(lab, co.dir, co.editionFlag); e != nil {
+	if e := recognizeEdition(lab, co.dir, co.editionFlag); e != nil {
 		return co.dir, e
 	}
 	if declaresPackage(co.dir, lab.Packages[0]) {
 		return "", nil // the student needs this folder's error, and not the grade of another copy
 	}
-	for _, dir := range co.above {
+	for _, dir := range co.parents {
 		// Any other project can have a package raft too, which nobody has asked to grade.
-		if e := recognize(lab, dir, co.editionFlag); isCourse(e) || (e != nil && co.enclosing != nil) {
+		if e := recognizeEdition(lab, dir, co.editionFlag); isCourseYear(e) || (e != nil && co.enclosing != nil) {
 			return dir, e
 		}
 	}
@@ -152,8 +152,8 @@ func declaresPackage(dir, name string) bool {
 	})
 }
 
-// recognize returns the edition of a lab's code, or nil if the folder lacks one of its packages.
-func recognize(lab *grader.Lab, dir, editionFlag string) *submission.Edition {
+// recognizeEdition returns the edition of a lab's code, or nil if the folder lacks one of its packages.
+func recognizeEdition(lab *grader.Lab, dir, editionFlag string) *submission.Edition {
 	e, err := submission.Recognize(submission.Source{Dir: dir, Edition: editionFlag, Lab: lab.Submission(), GoVersion: anyGo})
 	if err != nil {
 		return nil
@@ -161,8 +161,8 @@ func recognize(lab *grader.Lab, dir, editionFlag string) *submission.Edition {
 	return e
 }
 
-// isCourse reports whether an edition, which may be nil, is a year of the course.
-func isCourse(e *submission.Edition) bool { return e != nil && e.Number != "" }
+// isCourseYear reports whether an edition, which may be nil, is a year of the course.
+func isCourseYear(e *submission.Edition) bool { return e != nil && e.Number != "" }
 
 func (l *checkoutLab) edition() *submission.Edition {
 	_, e := l.find()
@@ -171,13 +171,13 @@ func (l *checkoutLab) edition() *submission.Edition {
 
 // has reports whether the checkout has code for a lab.
 func (co *checkout) has(l *checkoutLab) bool {
-	return l == co.enclosing || slices.Contains(co.begun, l) || l.edition() != nil
+	return l == co.enclosing || slices.Contains(co.skeletonLabs, l) || l.edition() != nil
 }
 
 // year returns the edition of the course that the checkout belongs to, or nil.
 func (co *checkout) year() *submission.Edition {
 	for _, l := range co.labs {
-		if e := l.edition(); isCourse(e) {
+		if e := l.edition(); isCourseYear(e) {
 			return e
 		} else if e != nil {
 			break
@@ -200,8 +200,8 @@ func (co *checkout) defaultLab() *checkoutLab {
 	switch {
 	case co.enclosing != nil:
 		return co.enclosing
-	case len(co.begun) > 0:
-		return co.begun[len(co.begun)-1]
+	case len(co.skeletonLabs) > 0:
+		return co.skeletonLabs[len(co.skeletonLabs)-1]
 	}
 
 	dir, _ := co.raft().find()
@@ -210,7 +210,7 @@ func (co *checkout) defaultLab() *checkoutLab {
 		return co.raft()
 	case isMapReduce(folderName(co.dir)):
 		return nil
-	case dir != "" && dir == co.above[len(co.above)-1]: // the Raft is next to this package, and not around it
+	case dir != "" && dir == co.parents[len(co.parents)-1]: // the Raft is next to this package, and not around it
 		return nil
 	}
 	return co.raft()

@@ -24,8 +24,8 @@ var ciTemplates = template.Must(template.ParseFS(ciFiles, "ci/*.yml"))
 // ciPaths says where each service expects its file.
 var ciPaths = map[string]string{"github": ".github/workflows/grade.yml", "gitlab": ".gitlab-ci.yml"}
 
-// release matches the versions that have a tag.
-var release = regexp.MustCompile(`^v\d+\.\d+\.\d+$`)
+// releasePattern matches the versions that have a tag.
+var releasePattern = regexp.MustCompile(`^v\d+\.\d+\.\d+$`)
 
 // initCI writes the file that makes GitHub or GitLab grade dir on every push. Both read it only in
 // the repository's root. It uses the release of this command, so a new release can't change grades
@@ -37,16 +37,16 @@ func (c *Commands) initCI(dir, service string) error {
 	}
 	root, inRepository := repositoryOf(dir)
 	settings := struct{ Version, Lang, Directory, Course string }{Version: "main", Lang: c.Lang}
-	if v := grader.Version(); release.MatchString(v) {
+	if v := grader.Version(); releasePattern.MatchString(v) {
 		settings.Version = v
 	}
 	if root != dir {
-		settings.Directory = inRoot(root, dir)
+		settings.Directory = relativeYAMLPath(root, dir)
 	}
 	for _, folder := range []string{dir, root} {
 		course := filepath.Join(folder, "grade.toml")
 		if _, err := os.Stat(course); err == nil {
-			settings.Course = inRoot(root, course)
+			settings.Course = relativeYAMLPath(root, course)
 			break
 		}
 	}
@@ -115,19 +115,19 @@ func repositoryOf(dir string) (root string, found bool) {
 	}
 }
 
-// inRoot returns the path of a file or folder relative to the repository's root, quoted for YAML if
+// relativeYAMLPath returns the path of a file or folder relative to the repository's root, quoted for YAML if
 // necessary.
-func inRoot(root, name string) string {
+func relativeYAMLPath(root, name string) string {
 	rel, err := filepath.Rel(root, name)
 	if err != nil {
 		panic(err) // name lies below root, and both are absolute
 	}
 	rel = filepath.ToSlash(rel)
-	if plain.MatchString(rel) {
+	if plainYAMLPath.MatchString(rel) {
 		return rel
 	}
 	return strconv.Quote(rel)
 }
 
-// plain matches paths that need no quotes in YAML.
-var plain = regexp.MustCompile(`^[A-Za-z][\w./-]*$`)
+// plainYAMLPath matches paths that need no quotes in YAML.
+var plainYAMLPath = regexp.MustCompile(`^[A-Za-z][\w./-]*$`)

@@ -23,7 +23,7 @@ import (
 	"github.com/raftlab/raftlab/labs/clinic"
 )
 
-// clinicCase is a case in the list of grade clinic --json.
+// runCase is a case in the list of grade clinic --json.
 type clinicCase struct {
 	Number int       `json:"number"`
 	Name   string    `json:"name"`
@@ -85,16 +85,16 @@ correct and comes with grade, so your editor may not know all names.`,
 					"没有病例 %q：应为 1 到 %d 之间的数", args[0], len(cases))
 			}
 			f.show.Replay = func(*grader.TestResult) string { return "grade clinic " + args[0] }
-			return c.clinicCase(cmd.Context(), &f, &cases[n-1])
+			return c.runCase(cmd.Context(), &f, &cases[n-1])
 		},
 	}
-	c.htmlFlag(cmd, &f.html)
-	c.hintsFlag(cmd, &f.show)
+	c.addHTMLFlag(cmd, &f.html)
+	c.addHintsFlag(cmd, &f.show)
 	return cmd
 }
 
-// clinicCase starts a case or, if the learner has its file already, tests the repair.
-func (c *Commands) clinicCase(ctx context.Context, f *clinicFlags, k *clinic.Case) error {
+// runCase starts a case or, if the learner has its file already, tests the repair.
+func (c *Commands) runCase(ctx context.Context, f *clinicFlags, k *clinic.Case) error {
 	file := k.Name + ".go"
 	code, err := os.ReadFile(file)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -110,12 +110,12 @@ func (c *Commands) clinicCase(ctx context.Context, f *clinicFlags, k *clinic.Cas
 	defer program.Close()
 	if c.JSON {
 		c.Stdout.Write(res.JSON())
-		return verdict(res)
+		return exitStatus(res)
 	}
 	if res.Status == grader.Passed {
-		c.say(c.Tr("The test passes. You have repaired the server.",
+		c.printParagraph(c.Tr("The test passes. You have repaired the server.",
 			"测试通过。服务器修好了。"))
-		c.say(c.Tr("The rule (Raft paper, %s): ", "规则（Raft 论文 %s）：", k.Section) + plainText(k.Rule.In(c.Lang)))
+		c.printParagraph(c.Tr("The rule (Raft paper, %s): ", "规则（Raft 论文 %s）：", k.Section) + plainText(k.Rule.In(c.Lang)))
 		return nil
 	}
 	if err := explain.Failures(ctx, program, res, explain.Options{Variables: true}); err != nil {
@@ -123,9 +123,9 @@ func (c *Commands) clinicCase(ctx context.Context, f *clinicFlags, k *clinic.Cas
 	}
 	c.Report(c.Stdout, f.show).Failure(&res.Parts[0].Tests[0])
 	fmt.Fprintln(c.Stdout)
-	c.say(c.Tr("The server still fails. Change %s and try again, or delete the file to start over.",
+	c.printParagraph(c.Tr("The server still fails. Change %s and try again, or delete the file to start over.",
 		"服务器还是有错。请修改 %s 再试，或删除这个文件重新开始。", file))
-	return verdict(res)
+	return exitStatus(res)
 }
 
 // startCase shows how the server fails, asks what is wrong, and writes the learner's file.
@@ -145,7 +145,7 @@ func (c *Commands) startCase(ctx context.Context, f *clinicFlags, k *clinic.Case
 	defer program.Close()
 	test := &res.Parts[0].Tests[0]
 	if f.html != "" {
-		if err := c.writeFailure(ctx, program, res, f.show, f.html); err != nil {
+		if err := c.writeFailureHTML(ctx, program, res, f.show, f.html); err != nil {
 			return err
 		}
 	}
@@ -162,9 +162,9 @@ func (c *Commands) startCase(ctx context.Context, f *clinicFlags, k *clinic.Case
 		steps = append(steps, fmt.Sprintf("%8.1f ms  %s", float64(s.Time)/1e6, s.What.In(c.Lang)))
 		english = append(english, s.What.En)
 	}
-	c.say(k.Title.In(c.Lang))
-	c.say(k.Story.In(c.Lang))
-	c.list(c.Tr("What happened in the run:", "这次运行里发生了什么："), steps)
+	c.printParagraph(k.Title.In(c.Lang))
+	c.printParagraph(k.Story.In(c.Lang))
+	c.printNumbered(c.Tr("What happened in the run:", "这次运行里发生了什么："), steps)
 
 	names := append([]string{k.Property}, k.Others...)
 	slices.Sort(names)
@@ -173,19 +173,19 @@ func (c *Commands) startCase(ctx context.Context, f *clinicFlags, k *clinic.Case
 		meanings = append(meanings, plainText(properties[name].In(c.Lang)))
 	}
 	answers := bufio.NewScanner(os.Stdin)
-	c.list(c.Tr("Which property breaks?", "哪条性质被破坏了？"), meanings)
+	c.printNumbered(c.Tr("Which property breaks?", "哪条性质被破坏了？"), meanings)
 	c.ask(answers, []int{slices.Index(names, k.Property)}, c.Tr("No, this property holds in this run.", "不对，这条性质没有被破坏。"))
-	c.say(c.Tr("Right: ", "对：") + test.Failure.Message.In(c.Lang))
+	c.printParagraph(c.Tr("Right: ", "对：") + test.Failure.Message.In(c.Lang))
 
-	c.say(c.Tr("Which event shows the mistake?", "哪个事件暴露了错误？"))
+	c.printParagraph(c.Tr("Which event shows the mistake?", "哪个事件暴露了错误？"))
 	c.ask(answers, k.Clue.Find(english), c.Tr("No. Raft allows this, or it only follows from the mistake.",
 		"不对。这是 Raft 允许的，或者只是那个错误的后果。"))
-	c.say(c.Tr("Right: ", "对：") + plainText(k.Moment.In(c.Lang)))
+	c.printParagraph(c.Tr("Right: ", "对：") + plainText(k.Moment.In(c.Lang)))
 
 	if err := os.WriteFile(file, []byte(code), 0o666); err != nil {
 		return err
 	}
-	c.say(c.Tr("The function with the bug is in %s. Repair it, then test it:",
+	c.printParagraph(c.Tr("The function with the bug is in %s. Repair it, then test it:",
 		"有错误的函数在 %s 里。改好之后测试：", file))
 	fmt.Fprintf(c.Stdout, "    %s\n", f.show.Replay(test))
 	return nil
@@ -209,14 +209,14 @@ func (c *Commands) gradeCase(ctx context.Context, k *clinic.Case, code string, s
 	return program, res, cli.NoVerdict(err)
 }
 
-// say writes a paragraph and an empty line.
-func (c *Commands) say(text string) {
+// printParagraph writes a paragraph and an empty line.
+func (c *Commands) printParagraph(text string) {
 	c.Report(c.Stdout, report.Options{}).Text("", text)
 	fmt.Fprintln(c.Stdout)
 }
 
-// list writes a title, numbered lines and an empty line.
-func (c *Commands) list(title string, lines []string) {
+// printNumbered writes a title, numbered lines and an empty line.
+func (c *Commands) printNumbered(title string, lines []string) {
 	r := c.Report(c.Stdout, report.Options{})
 	r.Text("", title)
 	for i, s := range lines {

@@ -14,9 +14,9 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// applyCourse reads a course file, and uses its settings for the flags of g that are not set.
-func (c *Commands) applyCourse(g *grading, file string) (*batch.Course, error) {
-	course, lab, err := c.Course(file)
+// readCourse reads a course file, and uses its settings for the flags of g that are not set.
+func (c *Commands) readCourse(g *grading, file string) (*batch.Course, error) {
+	course, lab, err := c.OpenCourse(file)
 	if err != nil {
 		return nil, err
 	}
@@ -31,8 +31,8 @@ func (c *Commands) applyCourse(g *grading, file string) (*batch.Course, error) {
 	return course, nil
 }
 
-// follow makes a grading the same as the course's own.
-func (c *Commands) follow(g *grading, course *batch.Course) error {
+// applyCourseSpec makes a grading the same as the course's own.
+func (c *Commands) applyCourseSpec(g *grading, course *batch.Course) error {
 	seeds := &course.Seeds
 	if name := seeds.FirstEnv; name != "" && os.Getenv(name) == "" {
 		c.Note("%s isn't set, so the seeds differ from those of the final grading.\n",
@@ -52,42 +52,42 @@ func (c *Commands) follow(g *grading, course *batch.Course) error {
 	g.source.Modules = append([]string{}, course.Modules...) // never nil, which would allow all
 	g.source.Folder = course.Folder
 	if course.Folder != "" {
-		g.inCourse = g.courseFolder()
+		g.courseDir = g.findCourseDir()
 	}
 	return nil
 }
 
-// shown returns a result as the course shows it now, and the number of hidden tests.
-func (g *grading) shown(res *grader.Result) (*grader.Result, int) {
+// visibleResult returns a result as the course shows it now, and the number of hidden tests.
+func (g *grading) visibleResult(res *grader.Result) (*grader.Result, int) {
 	if g.course == nil {
 		return res, 0
 	}
 	return g.course.Apply(g.lab, res, time.Now())
 }
 
-// counts reports whether the report will show a failed test as a failure. A course can also drop or hide
+// countsAsFailure reports whether the report will show a failed test as a failure. A course can also drop or hide
 // it, or turn it into advice.
-func (g *grading) counts(failed *grader.TestResult) bool {
+func (g *grading) countsAsFailure(failed *grader.TestResult) bool {
 	part := grader.PartResult{Name: failed.Part, Tests: []grader.TestResult{*failed}}
-	res, _ := g.shown(&grader.Result{Status: grader.Failed, Parts: []grader.PartResult{part}})
+	res, _ := g.visibleResult(&grader.Result{Status: grader.Failed, Parts: []grader.PartResult{part}})
 	return res.Status == grader.Failed
 }
 
-// urgent returns the failures that count, or res if there are none. They share their Failure with res.
-func (g *grading) urgent(res *grader.Result) *grader.Result {
+// countedFailures returns the failures that count, or res if there are none. They share their Failure with res.
+func (g *grading) countedFailures(res *grader.Result) *grader.Result {
 	if g.course == nil {
 		return res
 	}
-	counted := res.Only(func(t *grader.TestResult) bool { return t.Status == grader.Failed && g.counts(t) })
+	counted := res.Only(func(t *grader.TestResult) bool { return t.Status == grader.Failed && g.countsAsFailure(t) })
 	if counted.Status != grader.Failed {
 		return res
 	}
 	return counted
 }
 
-// courseFolder returns the path of the folder that the course names, or "" if there is none. The commands
+// findCourseDir returns the path of the folder that the course names, or "" if there is none. The commands
 // that a report suggests need it, because they have no course file.
-func (g *grading) courseFolder() string {
+func (g *grading) findCourseDir() string {
 	src := g.source
 	src.Lab = g.lab.Submission()
 	tree, err := submission.Prepare(src)

@@ -68,26 +68,26 @@ Delve and Go 1.26 or newer.`,
   echo 'when S2.votedFor' | grade debug persistence/two_candidates`),
 		ValidArgsFunction: c.completeTests,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if seed := cmd.Flag("seed"); seed.Changed && slices.ContainsFunc(args, isSaved) {
+			if seed := cmd.Flag("seed"); seed.Changed && slices.ContainsFunc(args, isSavedRun) {
 				// Releases accept this, so it can't be an error.
 				c.Note("--seed is ignored, because the file has its own seed.\n", "文件里已经有种子，所以忽略 --seed。\n")
 				seed.Changed = false
 			}
-			file, args, err := takeSaved(cmd, args)
+			file, args, err := takeSavedRun(cmd, args)
 			if err != nil {
 				return err
 			}
 			t := &debugTarget{f.grading(), f.course, file, args}
-			if f.on {
+			if f.enabled {
 				return c.debugInEditor(cmd.Context(), t, &f.editorFlags)
 			}
 			return c.debug(cmd.Context(), t, f.print)
 		},
 	}
 	fl := cmd.Flags()
-	c.selectFlags(cmd, &f.selectFlags)
+	c.addSelectFlags(cmd, &f.selectFlags)
 	fl.StringVar(&f.print, "print", "", c.Tr("print the variables `VARS` at the end of the run, and stop", "输出运行结束时的变量 `VARS`，然后退出"))
-	c.editorFlags(cmd, &f.editorFlags)
+	c.addEditorFlags(cmd, &f.editorFlags)
 	fl.SortFlags = false
 	return cmd
 }
@@ -116,13 +116,13 @@ func (c *Commands) debug(ctx context.Context, t *debugTarget, print string) erro
 		return nil
 	}
 
-	typed := term.IsTerminal(int(os.Stdin.Fd()))
-	if typed {
+	interactive := term.IsTerminal(int(os.Stdin.Fd()))
+	if interactive {
 		fmt.Fprint(c.Stdout, d.Open())
 	} else {
 		c.openForScript(d, rec)
 	}
-	if typed && cli.IsTerminal(os.Stdout) {
+	if interactive && cli.IsTerminal(os.Stdout) {
 		return c.debugTerminal(d, os.Stdin, os.Stdout)
 	}
 
@@ -157,7 +157,7 @@ func (c *Commands) runDebugCommand(d *debug.Debugger, line string, status io.Wri
 // openForScript begins at the end of the run instead of the cause. Users' scripts rely on that, because commands such
 // as print, back and when depend on the current step.
 func (c *Commands) openForScript(d *debug.Debugger, rec *grader.Recording) {
-	if n := lastWithClient(rec); n > 0 {
+	if n := lastClientStep(rec); n > 0 {
 		here, _ := d.Do("jump " + strconv.Itoa(n))
 		f := rec.Test.Failure
 		c.Print("%s: %v\n%d steps. In this one, your service deals with the client. Type help for the commands.\n\n%s",
@@ -168,9 +168,9 @@ func (c *Commands) openForScript(d *debug.Debugger, rec *grader.Recording) {
 	}
 }
 
-// lastWithClient returns the number of the step in which a failing service has last dealt with the client that the
+// lastClientStep returns the number of the step in which a failing service has last dealt with the client that the
 // report follows, or 0. The run's very last step is nearly always one of Raft.
-func lastWithClient(rec *grader.Recording) int {
+func lastClientStep(rec *grader.Recording) int {
 	f := rec.Test.Failure
 	if f == nil || f.Servers == 0 || !slices.ContainsFunc(f.Steps, func(e grader.TimelineEvent) bool { return e.Server >= f.Servers }) {
 		return 0
@@ -227,12 +227,12 @@ func (c *Commands) findRun(ctx context.Context, t *debugTarget, run *report.Live
 	if err != nil {
 		return nil, grader.Run{}, cli.NoVerdict(err)
 	}
-	if failedTests(res) > 1 { // the causes decide which failure comes first
+	if countFailedTests(res) > 1 { // the causes decide which failure comes first
 		if err := explain.Failures(ctx, program, res, explain.Options{Causes: true}); err != nil {
 			return nil, grader.Run{}, cli.NoVerdict(err)
 		}
 	}
-	res, err = g.toInspect(res)
+	res, err = g.inspectableTests(res)
 	if err != nil {
 		return nil, grader.Run{}, err
 	}
@@ -248,7 +248,7 @@ func (c *Commands) findRun(ctx context.Context, t *debugTarget, run *report.Live
 	return program, grader.Run{Part: test.Part, Test: test.Name, Seed: shown.Seed}, nil
 }
 
-func failedTests(res *grader.Result) (n int) {
+func countFailedTests(res *grader.Result) (n int) {
 	for _, p := range res.Parts {
 		for _, t := range p.Tests {
 			if t.Status == grader.Failed {

@@ -20,20 +20,20 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// editorFlags are the flags of grade debug --editor.
+// addEditorFlags are the flags of grade debug --editor.
 type editorFlags struct {
-	on, trust bool
-	port      int
+	enabled, trust bool
+	port           int
 }
 
-func (c *Commands) editorFlags(cmd *cobra.Command, e *editorFlags) {
+func (c *Commands) addEditorFlags(cmd *cobra.Command, e *editorFlags) {
 	f := cmd.Flags()
-	f.BoolVar(&e.on, "editor", false, c.Tr("repeat the run in your editor's debugger", "在编辑器的调试器中重现这次运行"))
+	f.BoolVar(&e.enabled, "editor", false, c.Tr("repeat the run in your editor's debugger", "在编辑器的调试器中重现这次运行"))
 	f.IntVar(&e.port, "port", 2345, c.Tr("with --editor, wait for the debugger at port `N` (default 2345)",
 		"与 --editor 一起使用：在端口 `N` 等待调试器（默认 2345）"))
 	f.BoolVar(&e.trust, "trust-native", false, c.Tr("with --editor, run the code even in CI, without a sandbox",
 		"与 --editor 一起使用：在 CI 中也运行代码（没有沙箱）"))
-	cli.OwnDefaults(cmd, "port")
+	cli.HideDefaults(cmd, "port")
 }
 
 // findDelve returns the path of Delve. go install puts it in a folder that may not be in PATH.
@@ -60,7 +60,7 @@ func findDelve() (string, error) {
 
 // debugInEditor repeats a run natively, for the debugger of an editor.
 func (c *Commands) debugInEditor(ctx context.Context, t *debugTarget, e *editorFlags) error {
-	if err := mayRunNatively("debug --editor", e.trust); err != nil {
+	if err := checkNativeAllowed("debug --editor", e.trust); err != nil {
 		return err
 	}
 	if e.port < 1 || e.port > 65535 {
@@ -87,9 +87,9 @@ func (c *Commands) debugInEditor(ctx context.Context, t *debugTarget, e *editorF
 	}
 	g, lab := t.g, program.Lab()
 	program.Close()
-	instead := fmt.Sprintf("grade debug %s/%s --seed %d --seeds 1", failed.Part, failed.Test, failed.Seed)
+	sandboxCommand := fmt.Sprintf("grade debug %s/%s --seed %d --seeds 1", failed.Part, failed.Test, failed.Seed)
 	if t.file != "" {
-		instead = "grade debug " + cli.Quote(t.file)
+		sandboxCommand = "grade debug " + cli.Quote(t.file)
 	}
 	src := g.source
 	if src.Dir == "" { // the run was that of a saved server
@@ -105,7 +105,7 @@ func (c *Commands) debugInEditor(ctx context.Context, t *debugTarget, e *editorF
 	defer s.Close()
 	run.Stop()
 
-	switch err := s.Debug(ctx, delve, e.port, c.Stderr, func() { c.waitsForEditor(s, failed, g.dir, e.port, g.withFlags(instead)) }, c.endOfRun); {
+	switch err := s.Debug(ctx, delve, e.port, c.Stderr, func() { c.printEditorInstructions(s, failed, g.dir, e.port, g.withFlags(sandboxCommand)) }, c.printEndOfRun); {
 	case errors.Is(err, live.ErrDisconnected):
 		c.Print("\nThe debugger has disconnected, so the servers have stopped.\n", "\n调试器已断开，所以服务器也停止了。\n")
 		return nil
@@ -117,16 +117,16 @@ func (c *Commands) debugInEditor(ctx context.Context, t *debugTarget, e *editorF
 	return nil
 }
 
-// waitsForEditor says how to connect, and where the servers will stop. instead is the command that steps
+// printEditorInstructions says how to connect, and where the servers will stop. instead is the command that steps
 // through the run without an editor.
-func (c *Commands) waitsForEditor(s *live.Session, r grader.Run, dir string, port int, instead string) {
+func (c *Commands) printEditorInstructions(s *live.Session, r grader.Run, dir string, port int, sandboxCommand string) {
 	if f := s.Sandbox.Failure; f != nil {
 		fmt.Fprintf(c.Stdout, "%s/%s: %s\n%s\n\n", r.Part, r.Test, f.Property, f.Message.In(c.Lang))
 		if w := f.Cause; w != nil && !w.What.IsZero() {
 			c.Print("%v: %v\n\n", "%v：%v\n\n", w.Title, w.What)
 		}
 	}
-	c.printDifferences(s, instead)
+	c.printDifferences(s, sandboxCommand)
 	c.Print("The servers wait for your debugger at 127.0.0.1:%d\n", "服务器正在 127.0.0.1:%d 等待你的调试器\n", port)
 	if folder, err := writeLaunch(cmp.Or(dir, "."), port); err != nil {
 		fmt.Fprintf(c.Stdout, "  VS Code   %s\n", i18n.Message(err).In(c.Lang))
@@ -151,7 +151,7 @@ func (c *Commands) waitsForEditor(s *live.Session, r grader.Run, dir string, por
 }
 
 // printDifferences says whether the native run isn't the one in the report.
-func (c *Commands) printDifferences(s *live.Session, instead string) {
+func (c *Commands) printDifferences(s *live.Session, sandboxCommand string) {
 	same, exactly := s.Same()
 	switch f := s.Native.Failure; {
 	case exactly:
@@ -165,10 +165,10 @@ func (c *Commands) printDifferences(s *live.Session, instead string) {
 	default:
 		c.Print("Outside of the sandbox, this run fails differently: %v\n", "在沙箱之外，这次运行以另一种方式失败：%v\n", f.Message)
 	}
-	c.Print("To step through the run in the report, use: %s\n\n", "要逐步查看报告中的那次运行，请用：%s\n\n", instead)
+	c.Print("To step through the run in the report, use: %s\n\n", "要逐步查看报告中的那次运行，请用：%s\n\n", sandboxCommand)
 }
 
-func (c *Commands) endOfRun(out *grader.Outcome) {
+func (c *Commands) printEndOfRun(out *grader.Outcome) {
 	if f := out.Failure; f != nil {
 		c.Print("\nThe run has failed at %.6f s: %v\nThe servers stop once more, so that you can see where each of them is.\n",
 			"\n运行在 %.6f s 失败：%v\n服务器会再停一次，让你查看每台服务器停在哪里。\n", float64(f.Time)/1e9, f.Message)
@@ -177,9 +177,9 @@ func (c *Commands) endOfRun(out *grader.Outcome) {
 	c.Print("\nThe run has ended, and the test passes.\n", "\n运行结束，测试通过。\n")
 }
 
-// mayRunNatively returns an error on CI systems, where code often comes from others, unless the user
+// checkNativeAllowed returns an error on CI systems, where code often comes from others, unless the user
 // trusts it. command is for the message.
-func mayRunNatively(command string, trust bool) error {
+func checkNativeAllowed(command string, trust bool) error {
 	if ci := os.Getenv("CI"); ci == "" || ci == "false" || ci == "0" || trust {
 		return nil
 	}

@@ -14,13 +14,13 @@ import (
 func (g *grading) explain(ctx context.Context, p *grader.Program, res *grader.Result, o explain.Options, run *report.LiveProgress) error {
 	o.Work = g.options(run)
 	if !g.reference {
-		if shown, _ := g.shown(res); res.Status == grader.Failed && shown.Status == grader.Failed {
+		if shown, _ := g.visibleResult(res); res.Status == grader.Failed && shown.Status == grader.Failed {
 			run.FindingCauses(shown)
 		}
 		o = g.withEvidence(ctx, o)
 		o.Causes = true
 	}
-	urgent := g.urgent(res)
+	urgent := g.countedFailures(res)
 	if err := explain.Failures(ctx, p, urgent, o); err != nil || !g.mayRepeat {
 		return err
 	}

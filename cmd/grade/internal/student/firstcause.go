@@ -14,7 +14,7 @@ import (
 
 const (
 	// With fewer runs left, a first cause would hardly be earlier than the report.
-	runsWorthWaitingFor = 8
+	minRemainingRuns = 8
 	// The search for a first cause takes time from the tests, so it gives up after some failures without a line.
 	firstCauseTries = 3
 )
@@ -26,12 +26,12 @@ func (g *grading) withFirstCause(ctx context.Context, p *grader.Program, o grade
 		return o, func() {}
 	}
 	failures := make(chan *grader.TestResult, firstCauseTries)
-	taken := 0
+	queued := 0
 	show := o.Progress
 	o.Progress = func(at grader.Progress) {
 		show(at)
-		if taken < firstCauseTries && g.isWorthExplaining(at) {
-			taken++
+		if queued < firstCauseTries && g.isWorthExplaining(at) {
+			queued++
 			failures <- at.Failed
 		}
 	}
@@ -43,7 +43,7 @@ func (g *grading) withFirstCause(ctx context.Context, p *grader.Program, o grade
 			if ctx.Err() != nil {
 				return
 			}
-			t = withLines(ctx, p, t)
+			t = findCauseLines(ctx, p, t)
 			if t != nil {
 				g.firstCause = t
 				g.showCause(t)
@@ -61,14 +61,14 @@ func (g *grading) withFirstCause(ctx context.Context, p *grader.Program, o grade
 // isWorthExplaining reports whether a test has just failed in a way that is certain before the other tests end.
 // Unwritten code isn't, because another test may find a gap that has to be filled first.
 func (g *grading) isWorthExplaining(at grader.Progress) bool {
-	if at.Failed == nil || at.Total-at.Done < runsWorthWaitingFor {
+	if at.Failed == nil || at.Total-at.Done < minRemainingRuns {
 		return false
 	}
-	return !at.Failed.Failure.Unfinished && g.counts(at.Failed)
+	return !at.Failed.Failure.Unfinished && g.countsAsFailure(at.Failed)
 }
 
-// withLines returns a copy of a failed test whose cause has lines, or nil if it finds none.
-func withLines(ctx context.Context, p *grader.Program, failed *grader.TestResult) *grader.TestResult {
+// findCauseLines returns a copy of a failed test whose cause has lines, or nil if it finds none.
+func findCauseLines(ctx context.Context, p *grader.Program, failed *grader.TestResult) *grader.TestResult {
 	t, f := *failed, *failed.Failure
 	t.Failure, f.Hints, f.Evidence = &f, slices.Clone(f.Hints), slices.Clone(f.Evidence)
 	if f.Cause != nil {

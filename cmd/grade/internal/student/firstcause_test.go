@@ -28,7 +28,7 @@ func TestFirstCauseComesWhileTestsRun(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer p.Close()
-	match, err := pattern(lab, "persistence/two_candidates")
+	match, err := compileRunPattern(lab, "persistence/two_candidates")
 	if err != nil {
 		t.Fatal(err)
 	}

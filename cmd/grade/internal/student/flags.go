@@ -11,7 +11,7 @@ import (
 
 // Each command has a struct for its flags. These are the flags that several commands share.
 
-// runFlags choose the tests to run and their seeds.
+// addRunFlags choose the tests to run and their seeds.
 type runFlags struct {
 	run   string
 	seed  uint64
@@ -24,7 +24,7 @@ type serverFlags struct {
 	workers int
 }
 
-// gradeFlags are the flags of all commands that report a whole grading.
+// addGradeFlags are the flags of all commands that report a whole grading.
 type gradeFlags struct {
 	runFlags
 	show       report.Options
@@ -32,83 +32,83 @@ type gradeFlags struct {
 	all        bool
 }
 
-func (c *Commands) gradeFlags(cmd *cobra.Command, f *gradeFlags) {
-	c.runFlags(cmd, &f.runFlags)
-	c.reportFlags(cmd, f)
+func (c *Commands) addGradeFlags(cmd *cobra.Command, f *gradeFlags) {
+	c.addRunFlags(cmd, &f.runFlags)
+	c.addReportFlags(cmd, f)
 }
 
-// reportFlags adds the flags of f that say what to show and to keep.
-func (c *Commands) reportFlags(cmd *cobra.Command, f *gradeFlags) {
+// addReportFlags adds the flags of f that say what to show and to keep.
+func (c *Commands) addReportFlags(cmd *cobra.Command, f *gradeFlags) {
 	fl := cmd.Flags()
-	c.verboseFlag(cmd, &f.show)
-	c.hintsFlag(cmd, &f.show)
+	c.addVerboseFlag(cmd, &f.show)
+	c.addHintsFlag(cmd, &f.show)
 	fl.BoolVar(&f.show.Budgets, "budgets", false, c.Tr("show how much of each limit was used", "显示每项限额用了多少"))
 	fl.BoolVar(&f.show.State, "state", false, c.Tr("show all variables of the servers when a property broke",
 		"显示性质被破坏时服务器的所有变量"))
-	c.htmlFlag(cmd, &f.html)
+	c.addHTMLFlag(cmd, &f.html)
 	fl.StringVar(&f.save, "save", "", c.Tr("save each failing test's first failure to folder `DIR` for grade replay",
 		"把每项测试的第一次失败存入文件夹 `DIR`，供 grade replay 使用"))
 }
 
-func (c *Commands) allFlag(cmd *cobra.Command, f *gradeFlags) {
+func (c *Commands) addAllFlag(cmd *cobra.Command, f *gradeFlags) {
 	cmd.Flags().BoolVar(&f.all, "all", false, c.Tr("run every test, even if a failing server makes that slow", "运行每一项测试，即使有错误的服务器会让这很慢"))
 }
 
-// editionFlag is for folders that are not recognized.
-func (c *Commands) editionFlag(cmd *cobra.Command, p *string) {
+// addEditionFlag is for folders that are not recognized.
+func (c *Commands) addEditionFlag(cmd *cobra.Command, p *string) {
 	cmd.Flags().StringVar(p, "edition", "", c.Tr("treat DIR as a checkout of `YEAR`, such as 6.5840-2024 (default: detected)",
 		"把 DIR 当作 `YEAR` 的代码，例如 6.5840-2024（默认自动识别）"))
-	cli.Complete(cmd, "edition", cli.Fixed(submission.Editions()...))
+	cli.CompleteFlag(cmd, "edition", cli.FixedWords(submission.Editions()...))
 }
 
-// raftFlag chooses the Raft that a service runs on.
-func (c *Commands) raftFlag(cmd *cobra.Command, p *string) {
+// addRaftFlag chooses the Raft that a service runs on.
+func (c *Commands) addRaftFlag(cmd *cobra.Command, p *string) {
 	cmd.Flags().StringVar(p, "raft", "", c.Tr("run a service on `WHICH` Raft: submitted (default) or reference",
 		"服务使用的 Raft，`WHICH`：submitted（提交的，默认）或 reference（参考实现）"))
 	c.Checks = append(c.Checks, func() error {
 		if now := string(grader.Raft(*p).Current()); now != *p {
-			c.Renamed("--raft "+*p, "--raft "+now)
+			c.NoteRenamed("--raft "+*p, "--raft "+now)
 			*p = now
 		}
 		return nil
 	})
-	c.Choice(cmd, "raft", grader.Rafts()...)
+	c.RestrictFlag(cmd, "raft", grader.Rafts()...)
 }
 
-func (c *Commands) runFlags(cmd *cobra.Command, f *runFlags) {
-	c.runFlag(cmd, &f.run)
-	c.seedFlag(cmd, &f.seed)
-	c.seedsFlag(cmd, &f.seeds)
+func (c *Commands) addRunFlags(cmd *cobra.Command, f *runFlags) {
+	c.addRunFlag(cmd, &f.run)
+	c.addSeedFlag(cmd, &f.seed)
+	c.addSeedsFlag(cmd, &f.seeds)
 }
 
-func (c *Commands) runFlag(cmd *cobra.Command, p *string) {
+func (c *Commands) addRunFlag(cmd *cobra.Command, p *string) {
 	cmd.Flags().StringVar(p, "run", "", c.Tr("run only tests whose PART/NAME matches `REGEXP`", "只运行“部分/名称”匹配 `REGEXP` 的测试"))
-	cli.Complete(cmd, "run", c.completeTests)
+	cli.CompleteFlag(cmd, "run", c.completeTests)
 }
 
-func (c *Commands) seedFlag(cmd *cobra.Command, p *uint64) {
+func (c *Commands) addSeedFlag(cmd *cobra.Command, p *uint64) {
 	cmd.Flags().Uint64Var(p, "seed", 0, c.Tr("start each test with seed `N` (default 1)", "每项测试从种子 `N` 开始（默认 1）"))
 }
 
-func (c *Commands) seedsFlag(cmd *cobra.Command, p *int) {
-	c.Number(cmd, p, "seeds", 0, 1, maxSeeds, c.Tr("run each test with `N` seeds (default: set by the test)", "每项测试用 `N` 个种子运行（默认由测试决定）"))
+func (c *Commands) addSeedsFlag(cmd *cobra.Command, p *int) {
+	c.IntFlag(cmd, p, "seeds", 0, 1, maxSeeds, c.Tr("run each test with `N` seeds (default: set by the test)", "每项测试用 `N` 个种子运行（默认由测试决定）"))
 }
 
-func (c *Commands) workersFlag(cmd *cobra.Command, p *int) {
-	c.Number(cmd, p, "workers", 0, 1, cli.MaxWorkers, c.Tr("run `N` simulations in parallel (default: one per core)", "同时运行 `N` 个模拟（默认每个核一个）"))
+func (c *Commands) addWorkersFlag(cmd *cobra.Command, p *int) {
+	c.IntFlag(cmd, p, "workers", 0, 1, cli.MaxWorkers, c.Tr("run `N` simulations in parallel (default: one per core)", "同时运行 `N` 个模拟（默认每个核一个）"))
 }
 
-func (c *Commands) verboseFlag(cmd *cobra.Command, show *report.Options) {
+func (c *Commands) addVerboseFlag(cmd *cobra.Command, show *report.Options) {
 	cmd.Flags().BoolVarP(&show.Verbose, "verbose", "v", false, c.Tr("show all failures in full", "完整显示所有失败"))
 }
 
-// hintsFlag shows one hint by default. That one rests on the run, or says where to look. The others list usual
+// addHintsFlag shows one hint by default. That one rests on the run, or says where to look. The others list usual
 // causes, which can lead away.
-func (c *Commands) hintsFlag(cmd *cobra.Command, show *report.Options) {
-	c.Number(cmd, &show.Hints, "hints", 1, 0, maxHints, c.Tr("show the first `N` hints (default 1)", "显示前 `N` 条提示（默认 1）"))
+func (c *Commands) addHintsFlag(cmd *cobra.Command, show *report.Options) {
+	c.IntFlag(cmd, &show.Hints, "hints", 1, 0, maxHints, c.Tr("show the first `N` hints (default 1)", "显示前 `N` 条提示（默认 1）"))
 }
 
-func (c *Commands) htmlFlag(cmd *cobra.Command, p *string) {
+func (c *Commands) addHTMLFlag(cmd *cobra.Command, p *string) {
 	cmd.Flags().StringVar(p, "html", "", c.Tr("write the first failing run to `FILE` as a web page", "把第一次失败的运行写成网页 `FILE`"))
 }
 

@@ -19,14 +19,14 @@ import (
 	"github.com/raftlab/raftlab/grader/report/export"
 )
 
-func (c *Commands) formatFlag(cmd *cobra.Command, p *[]string) {
+func (c *Commands) addFormatFlag(cmd *cobra.Command, p *[]string) {
 	cmd.Flags().StringArrayVar(p, "format", nil, c.Tr("write the result to `FORMAT=FILE` too: junit, gradescope, classroom, annotations, summary, markdown or classroom50",
 		"把结果另外写成 `FORMAT=FILE`：junit、gradescope、classroom、annotations、summary、markdown 或 classroom50"))
 	var names []string
 	for _, f := range export.Formats() {
 		names = append(names, string(f))
 	}
-	cli.Complete(cmd, "format", cli.Fixed(names...))
+	cli.CompleteFlag(cmd, "format", cli.FixedWords(names...))
 }
 
 // output is a format and its file.
@@ -37,9 +37,9 @@ type output struct {
 	append bool
 }
 
-// outputs parses values of --format. A format that GitHub has its own place for needs no
+// parseOutputs parses values of --format. A format that GitHub has its own place for needs no
 // file.
-func (c *Commands) outputs(formats []string) ([]output, error) {
+func (c *Commands) parseOutputs(formats []string) ([]output, error) {
 	var list []output
 	seen := make(map[string]bool)
 	for _, v := range formats {
@@ -73,8 +73,8 @@ func (c *Commands) outputs(formats []string) ([]output, error) {
 	return list, nil
 }
 
-// write writes the result, or the reason why there is none, in the requested formats.
-func (c *Commands) write(list []output, g *grading, show report.Options, res *grader.Result, gradeErr error) error {
+// writeOutputs writes the result, or the reason why there is none, in the requested formats.
+func (c *Commands) writeOutputs(list []output, g *grading, show report.Options, res *grader.Result, gradeErr error) error {
 	if len(list) == 0 {
 		return nil
 	}
@@ -87,13 +87,13 @@ func (c *Commands) write(list []output, g *grading, show report.Options, res *gr
 		s = export.Of(res, o)
 	} else {
 		lab := g.lab
-		if edition := recognize(lab, g.source.Dir, g.edition); edition != nil {
+		if edition := recognizeEdition(lab, g.source.Dir, g.edition); edition != nil {
 			lab = lab.ForEdition(edition.Name)
 		}
 		s = export.OfError(gradeErr, lab, o)
 	}
 	for _, out := range list {
-		b, err := inFormat(out, s, g.dir)
+		b, err := encodeOutput(out, s, g.dir)
 		switch {
 		case errors.Is(err, export.ErrUngraded):
 			c.Note("grade: %s was not written, because a submission that was not graded has no score\n",
@@ -119,8 +119,8 @@ func (c *Commands) write(list []output, g *grading, show report.Options, res *gr
 	return nil
 }
 
-// inFormat returns the result of the submission in the folder dir.
-func inFormat(out output, s *export.Sheet, dir string) ([]byte, error) {
+// encodeOutput returns the result of the submission in the folder dir.
+func encodeOutput(out output, s *export.Sheet, dir string) ([]byte, error) {
 	var b bytes.Buffer
 	var err error
 	sheets := []*export.Sheet{s}
@@ -135,7 +135,7 @@ func inFormat(out output, s *export.Sheet, dir string) ([]byte, error) {
 		}
 		err = export.WriteClassroom(&b, s)
 	case export.Annotations:
-		err = export.WriteAnnotations(&b, inRepository(dir, os.Getenv("GITHUB_WORKSPACE")), sheets)
+		err = export.WriteAnnotations(&b, pathInRepository(dir, os.Getenv("GITHUB_WORKSPACE")), sheets)
 	case export.Summary:
 		room := int64(export.MaxSummary)
 		if info, err := os.Stat(out.file); err == nil && out.append {
@@ -146,7 +146,7 @@ func inFormat(out output, s *export.Sheet, dir string) ([]byte, error) {
 		err = export.WriteMarkdown(&b, s)
 	case export.Classroom50:
 		var at time.Time
-		at, err = committed(dir)
+		at, err = commitTime(dir)
 		if err == nil {
 			err = export.WriteClassroom50(&b, s, os.Getenv, at)
 		}
@@ -154,8 +154,8 @@ func inFormat(out output, s *export.Sheet, dir string) ([]byte, error) {
 	return b.Bytes(), err
 }
 
-// committed returns the time of the commit that is checked out in a folder.
-func committed(dir string) (time.Time, error) {
+// commitTime returns the time of the commit that is checked out in a folder.
+func commitTime(dir string) (time.Time, error) {
 	out, err := exec.Command("git", "-C", dir, "show", "-s", "--format=%cI", "HEAD").Output()
 	if err != nil {
 		return time.Time{}, fmt.Errorf("cannot read the time of the commit in %s: git: %w", dir, err)
@@ -163,9 +163,9 @@ func committed(dir string) (time.Time, error) {
 	return time.Parse(time.RFC3339, strings.TrimSpace(string(out)))
 }
 
-// inRepository returns the graded folder's path in the repository, which GitHub's annotations
+// pathInRepository returns the graded folder's path in the repository, which GitHub's annotations
 // need.
-func inRepository(dir, repository string) string {
+func pathInRepository(dir, repository string) string {
 	if abs, err := filepath.Abs(dir); err == nil && repository != "" {
 		if rel, err := filepath.Rel(repository, abs); err == nil && filepath.IsLocal(rel) {
 			dir = rel

@@ -13,9 +13,9 @@ import (
 	"github.com/raftlab/raftlab/internal/explain"
 )
 
-// GradesFolder makes a command grade a submission: the folder dir or, without it, the one in the
+// SetUpGrading makes a command grade a submission: the folder dir or, without it, the one in the
 // arguments.
-func (c *Commands) GradesFolder(cmd *cobra.Command, dir ...string) {
+func (c *Commands) SetUpGrading(cmd *cobra.Command, dir ...string) {
 	var (
 		selected selectFlags
 		f        gradeFlags
@@ -29,28 +29,28 @@ func (c *Commands) GradesFolder(cmd *cobra.Command, dir ...string) {
 			return err
 		}
 		f.runFlags = selected.runFlags
-		g.courseHints(cmd, &f.show)
+		g.applyCourseHints(cmd, &f.show)
 		if g.course == nil && formats == nil {
-			if done, err := c.gradeSteps(cmd.Context(), g, &f, stepHints(cmd, &f)); done {
+			if done, err := c.gradeExerciseFolder(cmd.Context(), g, &f, exerciseHintLevel(cmd, &f)); done {
 				return err
 			}
 		}
 		return c.grade(cmd.Context(), g, &f, formats, g.course)
 	}
-	c.selectFlags(cmd, &selected)
-	c.reportFlags(cmd, &f)
-	c.allFlag(cmd, &f)
-	c.formatFlag(cmd, &formats)
+	c.addSelectFlags(cmd, &selected)
+	c.addReportFlags(cmd, &f)
+	c.addAllFlag(cmd, &f)
+	c.addFormatFlag(cmd, &formats)
 	cmd.Flags().SortFlags = false
 }
 
 // grade runs the tests and reports the result. course is nil without a course file.
 func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats []string, course *batch.Course) error {
-	outs, err := c.outputs(formats)
+	outs, err := c.parseOutputs(formats)
 	if err != nil {
 		return err
 	}
-	f.show.Replay = g.replay
+	f.show.Replay = g.replayCommand
 	f.show.WithFlags = g.withFlags
 	f.show.WholeParts = g.spec.Match == nil && !g.reference && (course == nil || len(course.Feedback.Hidden) == 0)
 	g.spec.StopEarly = c.mayStopEarly(f) && len(formats) == 0 && course == nil && !g.reference
@@ -70,7 +70,7 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 			return cli.ExitWith(cli.ExitInterrupted)
 		}
 		if cause != report.Interrupt && cause != report.Usage {
-			if err := c.write(outs, g, f.show, nil, err); err != nil {
+			if err := c.writeOutputs(outs, g, f.show, nil, err); err != nil {
 				return err
 			}
 		}
@@ -89,10 +89,10 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 		fmt.Fprint(c.HumanOutput(), c.Tr("Tests that are hidden until the deadline: %d\n",
 			"截止时间之后才显示的测试：%d 项\n", hidden))
 	}
-	if err := c.write(outs, g, f.show, res, nil); err != nil {
+	if err := c.writeOutputs(outs, g, f.show, res, nil); err != nil {
 		return err
 	}
-	if err := c.keepFailures(ctx, program, res, f); err != nil {
+	if err := c.writeArtifacts(ctx, program, res, f); err != nil {
 		return err
 	}
 	if g.reference && len(res.Undeclared()) > 0 && res.Status == grader.Passed {
@@ -103,7 +103,7 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 	if res.Status == grader.Passed {
 		c.noteUngraded(g.choice)
 	}
-	return verdict(res)
+	return exitStatus(res)
 }
 
 // mayStopEarly reports whether the flags ask only for what to fix next, and not for the outcome of every test.
@@ -111,8 +111,8 @@ func (c *Commands) mayStopEarly(f *gradeFlags) bool {
 	return !f.all && !c.JSON && f.seeds == 0 && f.save == ""
 }
 
-// keepFailures writes the result as JSON, and the failures to files, as the flags say.
-func (c *Commands) keepFailures(ctx context.Context, program *grader.Program, res *grader.Result, f *gradeFlags) error {
+// writeArtifacts writes the result as JSON, and the failures to files, as the flags say.
+func (c *Commands) writeArtifacts(ctx context.Context, program *grader.Program, res *grader.Result, f *gradeFlags) error {
 	if f.save != "" {
 		if err := c.saveFailures(program, failuresToKeep(res), f); err != nil {
 			return err
@@ -122,12 +122,12 @@ func (c *Commands) keepFailures(ctx context.Context, program *grader.Program, re
 		c.Stdout.Write(res.JSON())
 	}
 	if f.html != "" {
-		return c.writeFailure(ctx, program, res, f.show, f.html)
+		return c.writeFailureHTML(ctx, program, res, f.show, f.html)
 	}
 	return nil
 }
 
-func verdict(res *grader.Result) error {
+func exitStatus(res *grader.Result) error {
 	switch res.Status {
 	case grader.Passed:
 		return nil

@@ -30,13 +30,13 @@ type grading struct {
 	repeated  *grader.TestResult
 
 	// The rest comes from the arguments. See readArgs.
-	lab      *grader.Lab
-	choice   *labChoice // nil if the lab comes from a saved failure, or runs on the reference Raft alone
-	labName  string     // as --lab takes it
-	dir      string     // the folder in the arguments, or ""
-	inCourse string     // see courseFolder
-	source   submission.Source
-	spec     grader.Spec
+	lab       *grader.Lab
+	choice    *labChoice // nil if the lab comes from a saved failure, or runs on the reference Raft alone
+	labName   string     // as --lab takes it
+	dir       string     // the folder in the arguments, or ""
+	courseDir string     // see findCourseDir
+	source    submission.Source
+	spec      grader.Spec
 }
 
 // readArgs reads the arguments, which are parts of the lab and the student's folder. If g has no lab,
@@ -67,7 +67,7 @@ func (c *Commands) readArgs(g *grading, args []string) (err error) {
 	if tests != "" && g.run != "" {
 		return i18n.Errorf("name tests either as arguments or with --run, not both", "请用参数或 --run 指定测试，不能两者都用")
 	}
-	g.spec.Parts, g.dir, err = c.sortArgs(g, args)
+	g.spec.Parts, g.dir, err = c.splitArgs(g, args)
 	if err != nil {
 		return err
 	}
@@ -75,7 +75,7 @@ func (c *Commands) readArgs(g *grading, args []string) (err error) {
 		return i18n.Errorf("lab check runs the reference Raft, so it takes no submission: found %s",
 			"lab check 运行的是参考 Raft，不需要提交的代码，却给了 %s", g.dir)
 	}
-	g.spec.Match, err = pattern(g.lab, cmp.Or(tests, g.run))
+	g.spec.Match, err = compileRunPattern(g.lab, cmp.Or(tests, g.run))
 	if err != nil || g.reference {
 		return err
 	}
@@ -97,7 +97,7 @@ func (g *grading) build(ctx context.Context, run *report.LiveProgress) (*grader.
 
 func (g *grading) options(run *report.LiveProgress) grader.Options {
 	progress := func(p grader.Progress) {
-		if p.Failed != nil && !g.counts(p.Failed) {
+		if p.Failed != nil && !g.countsAsFailure(p.Failed) {
 			p.Failed = nil
 		}
 		run.Progress(p)
@@ -121,8 +121,8 @@ func (g *grading) grade(ctx context.Context, run *report.LiveProgress) (*grader.
 	return program, res, nil
 }
 
-// replay returns the command that repeats a test's first failing run.
-func (g *grading) replay(t *grader.TestResult) string {
+// replayCommand returns the command that repeats a test's first failing run.
+func (g *grading) replayCommand(t *grader.TestResult) string {
 	if len(t.Races) > 0 && t.Failure.Replay == t.Races[0].Command() { // the run itself passes
 		return g.withFlags(t.Failure.Replay)
 	}
@@ -143,7 +143,7 @@ func (g *grading) withFlags(command string) string {
 		command += " --edition " + g.edition
 	}
 	command += grader.Raft(g.raft).Flag()
-	if dir := cmp.Or(g.inCourse, g.dir); dir != "" {
+	if dir := cmp.Or(g.courseDir, g.dir); dir != "" {
 		command += " " + cli.Quote(dir)
 	}
 	return command

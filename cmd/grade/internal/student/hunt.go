@@ -84,15 +84,15 @@ hunt 会把第一个失败的场景缩减成简短的脚本，显示出来并写
 	fl := cmd.Flags()
 	fl.StringVar(&f.time, "time", "", c.Tr("stop starting new scenarios after `DURATION` (default 60s; no limit with --scenarios)",
 		"`DURATION` 后不再开始新场景（默认 60s；有 --scenarios 时不限）"))
-	c.Number(cmd, &f.scenarios, "scenarios", 0, 1, maxSeeds, c.Tr("run at most `N` scenarios", "最多运行 `N` 个场景"))
+	c.IntFlag(cmd, &f.scenarios, "scenarios", 0, 1, maxSeeds, c.Tr("run at most `N` scenarios", "最多运行 `N` 个场景"))
 	fl.Uint64Var(&f.seed, "seed", 0, c.Tr("choose other scenarios with seed `N` (default 1)",
 		"用种子 `N` 换一批场景（默认 1）"))
 	fl.StringVar(&f.save, "save", "", c.Tr("write the script and a copy of the server to folder `DIR`",
 		"把脚本和服务器的副本写入文件夹 `DIR`"))
-	c.raftFlag(cmd, &f.raft)
-	c.verboseFlag(cmd, &f.show)
-	c.hintsFlag(cmd, &f.show)
-	c.workersFlag(cmd, &f.workers)
+	c.addRaftFlag(cmd, &f.raft)
+	c.addVerboseFlag(cmd, &f.show)
+	c.addHintsFlag(cmd, &f.show)
+	c.addWorkersFlag(cmd, &f.workers)
 	fl.SortFlags = false
 	return cmd
 }
@@ -135,14 +135,14 @@ func (c *Commands) hunt(ctx context.Context, f *huntFlags, h grader.HuntSpec, ar
 		fmt.Fprint(out, c.Tr("To try other scenarios: grade hunt --seed %d\n",
 			"换一批场景：grade hunt --seed %d\n", res.Seed+1))
 	} else {
-		file, err := c.writeFound(f.save, fmt.Sprintf("hunt-%d-%d", res.Seed, res.Found.Scenario), res.Found)
+		file, err := c.writeCounterexample(f.save, fmt.Sprintf("hunt-%d-%d", res.Seed, res.Found.Scenario), res.Found)
 		if err != nil {
 			return err
 		}
-		f.show.Replay = g.replaysFile(file, args)
+		f.show.Replay = g.fileReplayCommand(file, args)
 		c.Report(out, f.show).Failure(res.Found.Test)
 		fmt.Fprintln(out)
-		c.script(out, c.Tr("Found in scenario %d, and shrunk from %d actions to %d.",
+		c.printScript(out, c.Tr("Found in scenario %d, and shrunk from %d actions to %d.",
 			"在第 %d 个场景中发现，从 %d 个动作缩减到 %d 个。", res.Found.Scenario, res.Found.ActionsBefore, res.Found.Actions), file, res.Found.Script)
 	}
 	if c.JSON {
@@ -154,15 +154,15 @@ func (c *Commands) hunt(ctx context.Context, f *huntFlags, h grader.HuntSpec, ar
 	return nil
 }
 
-// writeFound writes the script of a failure that a hunt has found. With --save, it also writes
+// writeCounterexample writes the script of a failure that a hunt has found. With --save, it also writes
 // the run with its server.
-func (c *Commands) writeFound(dir, name string, p *grader.Counterexample) (string, error) {
+func (c *Commands) writeCounterexample(dir, name string, p *grader.Counterexample) (string, error) {
 	file := filepath.Join(dir, name+".star")
 	if dir != "" {
 		if err := os.MkdirAll(dir, 0o777); err != nil {
 			return "", errCannotWrite(dir, err)
 		}
-		if _, err := c.writeSaved(dir, name, p.Reproducer); err != nil {
+		if _, err := c.writeReproducer(dir, name, p.Reproducer); err != nil {
 			return "", err
 		}
 	}
@@ -172,8 +172,8 @@ func (c *Commands) writeFound(dir, name string, p *grader.Counterexample) (strin
 	return file, nil
 }
 
-// writeSaved writes a saved failure to a folder.
-func (c *Commands) writeSaved(dir, name string, d *grader.Reproducer) (string, error) {
+// writeReproducer writes a saved failure to a folder.
+func (c *Commands) writeReproducer(dir, name string, d *grader.Reproducer) (string, error) {
 	if err := os.MkdirAll(dir, 0o777); err != nil {
 		return "", errCannotWrite(dir, err)
 	}
@@ -188,8 +188,8 @@ func (c *Commands) writeSaved(dir, name string, d *grader.Reproducer) (string, e
 	return file, nil
 }
 
-// script prints a scenario file without its header.
-func (c *Commands) script(out io.Writer, what, file, src string) {
+// printScript prints a scenario file without its header.
+func (c *Commands) printScript(out io.Writer, what, file, src string) {
 	fmt.Fprint(out, c.Tr("  %s  Script: %s\n\n", "  %s  脚本：%s\n\n", what, file))
 	for line := range strings.Lines(src) {
 		if !strings.HasPrefix(line, "#") && strings.TrimSpace(line) != "" {
@@ -213,7 +213,7 @@ func (c *Commands) saveFailures(program *grader.Program, res *grader.Result, f *
 				return cli.NoVerdict(err)
 			}
 			part := partAsTyped(program.Lab(), f.run, t.Part, t.Name)
-			file, err := c.writeSaved(f.save, fmt.Sprintf("%s-%s-%d", part, t.Name, r.Seed), r)
+			file, err := c.writeReproducer(f.save, fmt.Sprintf("%s-%s-%d", part, t.Name, r.Seed), r)
 			if err != nil {
 				return err
 			}

@@ -36,7 +36,7 @@ go vet 不联网也不会报错。
 				return c.initCI(dir, service)
 			}
 			if cmd.Flags().Changed("step") {
-				return c.initStep(dir, step)
+				return c.initExercise(dir, step)
 			}
 			return c.init(dir)
 		},
@@ -45,14 +45,14 @@ go vet 不联网也不会报错。
 		"只写入让 `SERVICE`（github 或 gitlab）在每次推送时评分的文件"))
 	cmd.Flags().IntVar(&step, "step", 0, c.Tr("build Raft in small steps, starting at step `N`", "从第 `N` 步开始，分步实现 Raft"))
 	cmd.MarkFlagsMutuallyExclusive("ci", "step")
-	c.Choice(cmd, "ci", "github", "gitlab")
+	c.RestrictFlag(cmd, "ci", "github", "gitlab")
 	return cmd
 }
 
 // init writes the lab's skeleton into dir. It never overwrites anything: the folder must be
 // empty, except for the hidden files of Git or an editor.
 func (c *Commands) init(dir string) error {
-	if err := c.mustBeEmpty(dir); err != nil {
+	if err := c.checkEmpty(dir); err != nil {
 		return err
 	}
 	lab, err := c.OpenLab(c.Lab)
@@ -102,8 +102,8 @@ func hasSkeleton(lab *grader.Lab, skeleton fs.FS) bool {
 	return ownErr == nil || packageErr == nil
 }
 
-// mustBeEmpty returns an error for a folder with other files than hidden ones.
-func (c *Commands) mustBeEmpty(dir string) error {
+// checkEmpty returns an error for a folder with other files than hidden ones.
+func (c *Commands) checkEmpty(dir string) error {
 	entries, err := os.ReadDir(dir)
 	if err != nil && !os.IsNotExist(err) {
 		return errNoSkeleton(err)

@@ -20,7 +20,7 @@ import (
 func (c *Commands) LabCommand() *cobra.Command {
 	lab := &cobra.Command{Use: "lab", Short: c.Tr("Work on your own lab", "编写自己的实验"), Args: c.Args(0, 0)}
 	if isDir("lab") { // students may call their folder so, too
-		c.GradesFolder(lab, "."+string(filepath.Separator)+"lab")
+		c.SetUpGrading(lab, "."+string(filepath.Separator)+"lab")
 	}
 	from := ""
 	create := &cobra.Command{
@@ -36,7 +36,7 @@ also gets the corrections of later releases.`,
 	}
 	create.Flags().StringVar(&from, "from", labs.Names[0], c.Tr("start from lab `LAB`: %s (default raft)",
 		"以实验 `LAB` 为基础：%s（默认 raft）", strings.Join(labs.Names, ", ")))
-	c.Choice(create, "from", labs.Names...)
+	c.RestrictFlag(create, "from", labs.Names...)
 	lab.AddCommand(create, c.labCheckCommand("check [DIR] [PART...]", c.labCheck))
 	return lab
 }
@@ -73,9 +73,9 @@ DIR 是实验所在的文件夹。省略时使用当前文件夹里的实验；�
 		ValidArgsFunction: c.completeParts,
 		RunE:              func(cmd *cobra.Command, args []string) error { return run(cmd.Context(), &f, args) },
 	}
-	c.gradeFlags(cmd, &f.gradeFlags)
-	c.workersFlag(cmd, &f.workers)
-	c.formatFlag(cmd, &f.formats)
+	c.addGradeFlags(cmd, &f.gradeFlags)
+	c.addWorkersFlag(cmd, &f.workers)
+	c.addFormatFlag(cmd, &f.formats)
 	cmd.Flags().SortFlags = false
 	return cmd
 }
@@ -122,7 +122,7 @@ func (c *Commands) gradeReference(ctx context.Context, f *labCheckFlags, args []
 // labInit writes a lab that has all tests of a built-in one. It can drop tests, change points, and
 // add parts.
 func (c *Commands) labInit(dir, from string) error {
-	if err := c.mustBeEmpty(dir); err != nil {
+	if err := c.checkEmpty(dir); err != nil {
 		return err
 	}
 	base, err := c.OpenLab(from)

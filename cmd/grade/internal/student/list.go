@@ -33,7 +33,7 @@ func (c *Commands) ListCommand() *cobra.Command {
 			}
 			c.Report(c.Stdout, report.Options{}).Lab(g.lab)
 			if g.lab.ForEdition("raftlab") != g.lab {
-				c.Hint(i18n.New(
+				c.NoteOnce(i18n.New(
 					"These are the tests of all years. Run grade list in your lab's folder to see your tests and their points.",
 					"这里列出了所有年份的测试。在你的实验文件夹里运行 grade list，可以看到你的测试及其分值。"))
 			}
@@ -45,9 +45,9 @@ func (c *Commands) ListCommand() *cobra.Command {
 // dropUnselected reduces g.lab to the tests that grade would run with the same arguments.
 func (g *grading) dropUnselected() error {
 	spec := g.spec
-	edition := cmp.Or(recognize(g.lab, g.source.Dir, g.edition), &submission.Edition{})
+	edition := cmp.Or(recognizeEdition(g.lab, g.source.Dir, g.edition), &submission.Edition{})
 	g.lab = g.lab.ForEdition(edition.Name)
-	if !isCourse(edition) {
+	if !isCourseYear(edition) {
 		// Without a year, a name such as 4A stands for its parts in all years.
 		spec.Parts = nil
 		for _, p := range g.lab.Parts {
@@ -71,7 +71,7 @@ func (g *grading) dropUnselected() error {
 			}
 		}
 		p.Tests = kept
-		if isCourse(edition) {
+		if isCourseYear(edition) {
 			p.Aliases = aliasesIn(p, edition)
 		}
 	}

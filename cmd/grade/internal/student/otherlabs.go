@@ -104,14 +104,14 @@ func labNames(labs []*checkoutLab) string {
 	return strings.Join(names, ", ")
 }
 
-// noteOnBegunLabs names the other labs in a folder from grade init, if a service is chosen there.
-func (co *checkout) noteOnBegunLabs(chosen *checkoutLab) i18n.Text {
-	i := slices.Index(co.begun, chosen)
-	if i < 0 || len(co.begun) == 1 || chosen == co.raft() || co.enclosing != nil {
+// noteOnSkeletonLabs names the other labs in a folder from grade init, if a service is chosen there.
+func (co *checkout) noteOnSkeletonLabs(chosen *checkoutLab) i18n.Text {
+	i := slices.Index(co.skeletonLabs, chosen)
+	if i < 0 || len(co.skeletonLabs) == 1 || chosen == co.raft() || co.enclosing != nil {
 		return i18n.Text{}
 	}
 	return i18n.Sprintf("Grading the lab %s because of the folder's contents. To grade %s, use --lab",
-		"根据文件夹的内容，按实验 %s 评分。要评 %s，请使用 --lab", chosen.Name, labNames(slices.Concat(co.begun[:i], co.begun[i+1:])))
+		"根据文件夹的内容，按实验 %s 评分。要评 %s，请使用 --lab", chosen.Name, labNames(slices.Concat(co.skeletonLabs[:i], co.skeletonLabs[i+1:])))
 }
 
 // noteUngraded follows a pass. It names the labs below the folder that the pass says nothing about.
@@ -125,7 +125,7 @@ func (c *Commands) noteUngraded(choice *labChoice) {
 		c.noteNestedLabs(co)
 		return
 	}
-	if co.year() == nil || len(co.above) > 0 {
+	if co.year() == nil || len(co.parents) > 0 {
 		return
 	}
 	if table := co.labTable(co.defaultLab()); !table.IsZero() {

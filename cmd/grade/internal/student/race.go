@@ -45,12 +45,12 @@ The exit code is 1 if there is a data race, whether or not the tests pass.`,
 		},
 	}
 	fl := cmd.Flags()
-	c.runFlag(cmd, &f.run)
-	c.seedFlag(cmd, &f.seed)
-	c.raftFlag(cmd, &f.raft)
-	c.Number(cmd, &f.seeds, "seeds", 1, 1, maxSeeds, c.Tr("run each test with `N` seeds (default 1)",
+	c.addRunFlag(cmd, &f.run)
+	c.addSeedFlag(cmd, &f.seed)
+	c.addRaftFlag(cmd, &f.raft)
+	c.IntFlag(cmd, &f.seeds, "seeds", 1, 1, maxSeeds, c.Tr("run each test with `N` seeds (default 1)",
 		"每项测试用 `N` 个种子运行（默认 1）"))
-	c.workersFlag(cmd, &f.workers)
+	c.addWorkersFlag(cmd, &f.workers)
 	fl.BoolVar(&f.full, "report", false, c.Tr("also show each pair of lines, with both stacks", "同时显示每一对代码行及其调用栈"))
 	fl.Bool("trust-native", false, "") // earlier releases ran the code without the sandbox
 	fl.MarkHidden("trust-native")
@@ -76,7 +76,7 @@ func (c *Commands) race(ctx context.Context, g *grading, args []string, full boo
 			return err
 		}
 	default:
-		c.raceReport(res, g, full)
+		c.printRaces(res, g, full)
 	}
 	if len(res.Races) > 0 {
 		return cli.ExitWith(cli.ExitFailed)
@@ -84,7 +84,7 @@ func (c *Commands) race(ctx context.Context, g *grading, args []string, full boo
 	return nil
 }
 
-func (c *Commands) raceReport(res *race.Result, g *grading, full bool) {
+func (c *Commands) printRaces(res *race.Result, g *grading, full bool) {
 	switch {
 	case len(res.Races) > 0:
 		c.Print("Data races: %d\n", "数据竞争：%d 处\n", len(res.Variables))

@@ -63,7 +63,7 @@ takes the test's first failing run.`,
   grade replay agreement/rejoin --seed 7 --seeds 1 --shrink rejoin.star
                                           同上，但不需要保存的文件`),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			file, args, err := takeSaved(cmd, args)
+			file, args, err := takeSavedRun(cmd, args)
 			if err != nil {
 				return err
 			}
@@ -74,21 +74,21 @@ takes the test's first failing run.`,
 		},
 	}
 	fl := cmd.Flags()
-	c.selectFlags(cmd, &f.selectFlags)
+	c.addSelectFlags(cmd, &f.selectFlags)
 	fl.StringVar(&f.shrink, "shrink", "", c.Tr("shrink the failure and write it to `FILE` as a script",
 		"把失败缩减成脚本，写入 `FILE`"))
-	c.verboseFlag(cmd, &f.show)
-	c.hintsFlag(cmd, &f.show)
+	c.addVerboseFlag(cmd, &f.show)
+	c.addHintsFlag(cmd, &f.show)
 	fl.SortFlags = false
 	return cmd
 }
 
-// maxReplay limits the size of a saved failure or scenario file, in bytes.
-const maxReplay = 64 << 20
+// maxReplayBytes limits the size of a saved failure or scenario file, in bytes.
+const maxReplayBytes = 64 << 20
 
 // readFailure reads a file that grade hunt, --shrink or --save wrote.
 func (c *Commands) readFailure(file string) (*grader.Reproducer, error) {
-	b, err := c.ReadLimited(file, maxReplay, i18n.New("%s: expected a file from grade hunt or grade --save: %v",
+	b, err := c.ReadLimited(file, maxReplayBytes, i18n.New("%s: expected a file from grade hunt or grade --save: %v",
 		"%s：应为 grade hunt 或 grade --save 写出的文件：%v").In(c.Lang))
 	if err != nil {
 		return nil, err
@@ -100,7 +100,7 @@ func (c *Commands) readFailure(file string) (*grader.Reproducer, error) {
 			return nil, cli.NoVerdict(err)
 		}
 		if lab, err := r.Lab(); err == nil {
-			c.Hint(lab.Renamed()...)
+			c.NoteOnce(lab.Renamed()...)
 		}
 		return r, nil
 	case ".zip":
@@ -146,8 +146,8 @@ func (c *Commands) programFor(ctx context.Context, g *grading, file string, r *g
 	return program, cli.NoVerdict(err)
 }
 
-// replaysFile returns what a report shows as the command that repeats a file's failure.
-func (g *grading) replaysFile(file string, dirs []string) func(*grader.TestResult) string {
+// fileReplayCommand returns what a report shows as the command that repeats a file's failure.
+func (g *grading) fileReplayCommand(file string, dirs []string) func(*grader.TestResult) string {
 	command := "grade replay " + cli.Quote(file)
 	if len(dirs) > 0 {
 		command += " " + cli.Quote(dirs[0])
@@ -176,8 +176,8 @@ func (c *Commands) replayFile(ctx context.Context, f *replayFlags, file string, 
 	if err != nil {
 		return cli.NoVerdict(err)
 	}
-	f.show.Replay = g.replaysFile(file, dirs)
-	p := &replayed{name: file, program: program, test: tr, failure: r, savedServer: r.Kind != "" && len(dirs) == 0}
+	f.show.Replay = g.fileReplayCommand(file, dirs)
+	p := &replayOutcome{name: file, program: program, test: tr, failure: r, savedServer: r.Kind != "" && len(dirs) == 0}
 	o := explain.Options{Variables: true, PointOfNoReturn: f.show.Verbose, Saved: r, Work: g.options(run)}
 	if !p.savedServer {
 		o = g.withEvidence(ctx, o)
@@ -204,7 +204,7 @@ func (c *Commands) replayTest(cmd *cobra.Command, f *replayFlags, args []string)
 		return i18n.Errorf("replay needs a file from grade hunt or grade --save, or one test. grade list shows the tests",
 			"replay 需要 grade hunt 或 grade --save 写出的文件，或者一项测试。grade list 会列出所有测试")
 	}
-	g.courseHints(cmd, &f.show)
+	g.applyCourseHints(cmd, &f.show)
 	g.spec.FailFast = true
 	run := c.StartQuietly()
 	defer run.Stop()
@@ -213,7 +213,7 @@ func (c *Commands) replayTest(cmd *cobra.Command, f *replayFlags, args []string)
 		return cli.NoVerdict(err)
 	}
 	defer program.Close()
-	if err := c.mustBeOneTest(program, g.spec); err != nil {
+	if err := c.checkSingleTest(program, g.spec); err != nil {
 		return err
 	}
 	res, err := grader.Grade(ctx, program, g.spec, g.options(run))
@@ -223,25 +223,25 @@ func (c *Commands) replayTest(cmd *cobra.Command, f *replayFlags, args []string)
 	if err != nil {
 		return cli.NoVerdict(err)
 	}
-	res, err = g.toInspect(res)
+	res, err = g.inspectableTests(res)
 	if err != nil {
 		return err
 	}
-	tr, _ := failedOrPassed(res)
-	p := &replayed{name: tr.Part + "/" + tr.Name, program: program, test: tr, failure: new(grader.Reproducer)}
+	tr, _ := chooseRun(res)
+	p := &replayOutcome{name: tr.Part + "/" + tr.Name, program: program, test: tr, failure: new(grader.Reproducer)}
 	if tr.Failure != nil {
 		p.failure, err = program.Reproducer(tr)
 		if err != nil {
 			return cli.NoVerdict(err)
 		}
 	}
-	f.show.Replay = g.replay
+	f.show.Replay = g.replayCommand
 	return c.reportReplay(ctx, f, p, run)
 }
 
-// mustBeOneTest returns an error if spec selects several tests. It needs the program, because the
+// checkSingleTest returns an error if spec selects several tests. It needs the program, because the
 // edition decides which tests a name means.
-func (c *Commands) mustBeOneTest(program *grader.Program, spec grader.Spec) error {
+func (c *Commands) checkSingleTest(program *grader.Program, spec grader.Spec) error {
 	spec.Seeds = 1
 	runs, err := program.Runs(spec)
 	if err != nil || len(runs) <= 1 {
@@ -255,8 +255,8 @@ func (c *Commands) mustBeOneTest(program *grader.Program, spec grader.Spec) erro
 		"replay 只重现一项测试，却选中了 %d 项：%s。请指定其中一项", len(names), report.TestNames(names, c.Lang))
 }
 
-// replayed is the outcome of grade replay.
-type replayed struct {
+// replayOutcome is the outcome of grade replay.
+type replayOutcome struct {
 	name        string // of the file or the test
 	program     *grader.Program
 	test        *grader.TestResult
@@ -265,12 +265,12 @@ type replayed struct {
 }
 
 // reportReplay shows a repeated run, and shrinks it if the flags say so.
-func (c *Commands) reportReplay(ctx context.Context, f *replayFlags, p *replayed, run *report.LiveProgress) (err error) {
+func (c *Commands) reportReplay(ctx context.Context, f *replayFlags, p *replayOutcome, run *report.LiveProgress) (err error) {
 	tr, r := p.test, p.failure
 	o := grader.Options{Workers: f.workers, Progress: run.Progress}
-	var small *grader.Counterexample
+	var shrunk *grader.Counterexample
 	if f.shrink != "" && tr.Failure != nil {
-		small, err = grader.Shrink(ctx, p.program, r, o)
+		shrunk, err = grader.Shrink(ctx, p.program, r, o)
 	}
 	run.Stop()
 	if errors.Is(err, grader.ErrNoScript) {
@@ -301,14 +301,14 @@ func (c *Commands) reportReplay(ctx context.Context, f *replayFlags, p *replayed
 				"现在通过了：%s 不再被破坏。\n", r.Property))
 		}
 	}
-	if small != nil {
-		if err := os.WriteFile(f.shrink, []byte(small.Script), 0o666); err != nil {
+	if shrunk != nil {
+		if err := os.WriteFile(f.shrink, []byte(shrunk.Script), 0o666); err != nil {
 			return errCannotWrite(f.shrink, err)
 		}
-		c.script(out, c.Tr("Shrunk from %d actions to %d.", "从 %d 个动作缩减到 %d 个。", small.ActionsBefore, small.Actions), f.shrink, small.Script)
+		c.printScript(out, c.Tr("Shrunk from %d actions to %d.", "从 %d 个动作缩减到 %d 个。", shrunk.ActionsBefore, shrunk.Actions), f.shrink, shrunk.Script)
 	}
 	if p.savedServer {
-		c.compare(out, r, tr.Runs[0].Hash)
+		c.printHashComparison(out, r, tr.Runs[0].Hash)
 	}
 	if c.JSON {
 		if err := cli.WriteJSON(c.Stdout, tr); err != nil {
@@ -321,8 +321,8 @@ func (c *Commands) reportReplay(ctx context.Context, f *replayFlags, p *replayed
 	return nil
 }
 
-// compare prints whether a run of the saved server is identical to the saved run.
-func (c *Commands) compare(out io.Writer, saved *grader.Reproducer, hash string) {
+// printHashComparison prints whether a run of the saved server is identical to the saved run.
+func (c *Commands) printHashComparison(out io.Writer, saved *grader.Reproducer, hash string) {
 	if hash == saved.Hash {
 		fmt.Fprint(out, c.Tr("This run is identical to the saved one (trace %.16s).\n",
 			"这次运行与保存的完全相同（轨迹 %.16s）。\n", hash))

@@ -11,7 +11,7 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
-// selectFlags say which runs to make, and on which code. grade, view, debug and replay share them, so
+// addSelectFlags say which runs to make, and on which code. grade, view, debug and replay share them, so
 // the command in a report works with each of them.
 type selectFlags struct {
 	runFlags
@@ -19,13 +19,13 @@ type selectFlags struct {
 	edition, course string
 }
 
-func (c *Commands) selectFlags(cmd *cobra.Command, f *selectFlags) {
-	c.runFlags(cmd, &f.runFlags)
-	c.editionFlag(cmd, &f.edition)
-	c.raftFlag(cmd, &f.raft)
+func (c *Commands) addSelectFlags(cmd *cobra.Command, f *selectFlags) {
+	c.addRunFlags(cmd, &f.runFlags)
+	c.addEditionFlag(cmd, &f.edition)
+	c.addRaftFlag(cmd, &f.raft)
 	cmd.Flags().StringVar(&f.course, "course", "", c.Tr("use the tests, points and limits of the course file `FILE`",
 		"使用课程文件 `FILE` 中的测试、分值和限制"))
-	c.workersFlag(cmd, &f.workers)
+	c.addWorkersFlag(cmd, &f.workers)
 }
 
 // grading returns a grading that has the flags, but not yet the course or the arguments.
@@ -38,27 +38,27 @@ func (c *Commands) readSelection(g *grading, courseFile string, args []string) e
 	if courseFile == "" {
 		return c.readArgs(g, args)
 	}
-	course, err := c.applyCourse(g, courseFile)
+	course, err := c.readCourse(g, courseFile)
 	if err != nil {
 		return err
 	}
 	if err := c.readArgs(g, args); err != nil {
 		return err
 	}
-	return c.follow(g, course)
+	return c.applyCourseSpec(g, course)
 }
 
-// courseHints shows as many hints as the course allows, unless --hints is set.
-func (g *grading) courseHints(cmd *cobra.Command, show *report.Options) {
+// applyCourseHints shows as many hints as the course allows, unless --hints is set.
+func (g *grading) applyCourseHints(cmd *cobra.Command, show *report.Options) {
 	if g.course != nil && g.course.Feedback.Hints != nil && !cmd.Flags().Changed("hints") {
 		show.Hints = *g.course.Feedback.Hints
 	}
 }
 
-// takeSaved returns the saved run among the arguments, or "", and the other arguments. A saved run has its
+// takeSavedRun returns the saved run among the arguments, or "", and the other arguments. A saved run has its
 // own test and seed, so it is an error if a flag selects them too.
-func takeSaved(cmd *cobra.Command, args []string) (file string, rest []string, err error) {
-	i := slices.IndexFunc(args, isSaved)
+func takeSavedRun(cmd *cobra.Command, args []string) (file string, rest []string, err error) {
+	i := slices.IndexFunc(args, isSavedRun)
 	if i < 0 {
 		return "", args, nil
 	}
@@ -75,13 +75,13 @@ func errSelectsSaved(selection, file string) error {
 		"%s 不能与 %s 一起使用，因为文件已经指定了要显示的运行。请去掉其中一个", selection, file)
 }
 
-// toInspect returns the tests of a result that view, debug and replay choose from. They have at least one
+// inspectableTests returns the tests of a result that view, debug and replay choose from. They have at least one
 // run. Further tests count here even if they are only advice, because the report has commands for them.
-func (g *grading) toInspect(res *grader.Result) (*grader.Result, error) {
-	res, _ = g.shown(res)
-	further := &grader.Result{Parts: []grader.PartResult{{Tests: res.Further}}}
+func (g *grading) inspectableTests(res *grader.Result) (*grader.Result, error) {
+	res, _ = g.visibleResult(res)
+	extra := &grader.Result{Parts: []grader.PartResult{{Tests: res.Further}}}
 	for _, status := range []grader.Status{grader.Failed, grader.Passed} {
-		for _, tests := range []*grader.Result{res, further} {
+		for _, tests := range []*grader.Result{res, extra} {
 			if t, _ := firstRun(tests, status); t != nil {
 				return tests, nil
 			}
@@ -94,8 +94,8 @@ func (g *grading) toInspect(res *grader.Result) (*grader.Result, error) {
 	return nil, cli.NoVerdict(grader.ErrNoTests)
 }
 
-// failedOrPassed returns the first failing run of a result or else its first passing run, and the run's test.
-func failedOrPassed(res *grader.Result) (*grader.TestResult, *grader.RunResult) {
+// chooseRun returns the first failing run of a result or else its first passing run, and the run's test.
+func chooseRun(res *grader.Result) (*grader.TestResult, *grader.RunResult) {
 	if t, run := firstRun(res, grader.Failed); t != nil {
 		return t, run
 	}

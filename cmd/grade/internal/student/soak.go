@@ -53,11 +53,11 @@ The exit code is 1 if any run failed.`,
 	fl := cmd.Flags()
 	fl.IntVarP(&f.seeds, "n", "n", 100, c.Tr("run each test with `N` seeds (default 100)",
 		"每项测试用 `N` 个种子运行（默认 100）"))
-	cli.OwnDefaults(cmd, "n")
-	c.runFlag(cmd, &f.run)
-	c.seedFlag(cmd, &f.seed)
-	c.workersFlag(cmd, &f.workers)
-	c.raftFlag(cmd, &f.raft)
+	cli.HideDefaults(cmd, "n")
+	c.addRunFlag(cmd, &f.run)
+	c.addSeedFlag(cmd, &f.seed)
+	c.addWorkersFlag(cmd, &f.workers)
+	c.addRaftFlag(cmd, &f.raft)
 	fl.SortFlags = false
 	return cmd
 }
@@ -83,7 +83,7 @@ func (c *Commands) soak(ctx context.Context, g *grading, args []string) error {
 			return err
 		}
 	} else {
-		c.soakReport(res, err != nil, g)
+		c.printFailureRates(res, err != nil, g)
 	}
 	switch {
 	case errors.Is(err, context.Canceled):
@@ -102,7 +102,7 @@ func (c *Commands) soak(ctx context.Context, g *grading, args []string) error {
 // shownSeeds is how many failing seeds are listed.
 const shownSeeds = 8
 
-func (c *Commands) soakReport(res *grader.FailureRates, stopped bool, g *grading) {
+func (c *Commands) printFailureRates(res *grader.FailureRates, stopped bool, g *grading) {
 	var bad []grader.FailureRate
 	clean, runs := 0, 0
 	for _, s := range res.Tests {
@@ -146,7 +146,7 @@ func (c *Commands) soakReport(res *grader.FailureRates, stopped bool, g *grading
 			"其余测试从未失败。在 95%% 的置信度下，它们的失败率不超过 %s。\n", percent(high))
 	}
 	if len(bad) > 0 {
-		fmt.Fprintf(c.Stdout, "\n%s%s\n", c.Tr("Reproduce  ", "重现  "), g.replay(&grader.TestResult{Part: bad[0].Part, Name: bad[0].Name, Failure: bad[0].First}))
+		fmt.Fprintf(c.Stdout, "\n%s%s\n", c.Tr("Reproduce  ", "重现  "), g.replayCommand(&grader.TestResult{Part: bad[0].Part, Name: bad[0].Name, Failure: bad[0].First}))
 	}
 	if stopped {
 		words := []string{"grade", "soak", "-n", strconv.Itoa(g.seeds - res.Seeds), "--seed", strconv.FormatUint(res.Next, 10)}

@@ -62,8 +62,8 @@ exit code is 1 if vet finds anything.`,
 		},
 	}
 	cmd.Flags().StringVar(&explain, "explain", "", c.Tr("explain `CHECK` and exit", "解释 `CHECK`，然后退出"))
-	cli.Complete(cmd, "explain", cli.Fixed(names...))
-	c.raftFlag(cmd, &raft)
+	cli.CompleteFlag(cmd, "explain", cli.FixedWords(names...))
+	c.addRaftFlag(cmd, &raft)
 	return cmd
 }
 

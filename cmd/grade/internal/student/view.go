@@ -66,7 +66,7 @@ FILE 是保存的运行：grade --save 写出的 .zip 文件，grade hunt 或 --
   grade view --html run.html                  只写出网页，不打开`),
 		ValidArgsFunction: c.completeParts,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			file, args, err := takeSaved(cmd, args)
+			file, args, err := takeSavedRun(cmd, args)
 			if err != nil {
 				return err
 			}
@@ -77,8 +77,8 @@ FILE 是保存的运行：grade --save 写出的 .zip 文件，grade hunt 或 --
 		},
 	}
 	fl := cmd.Flags()
-	c.selectFlags(cmd, &f.selectFlags)
-	c.hintsFlag(cmd, &f.show)
+	c.addSelectFlags(cmd, &f.selectFlags)
+	c.addHintsFlag(cmd, &f.show)
 	fl.StringVar(&f.html, "html", "", c.Tr("write the page to `FILE` and do not open it", "把网页写入 `FILE`，不打开"))
 	fl.SortFlags = false
 	return cmd
@@ -91,7 +91,7 @@ func (c *Commands) view(cmd *cobra.Command, f *viewFlags, args []string) error {
 	if err := c.readSelection(g, f.course, args); err != nil {
 		return err
 	}
-	g.courseHints(cmd, &f.show)
+	g.applyCourseHints(cmd, &f.show)
 	run := c.StartQuietly()
 	defer run.Stop()
 	program, res, err := g.grade(ctx, run)
@@ -103,21 +103,21 @@ func (c *Commands) view(cmd *cobra.Command, f *viewFlags, args []string) error {
 		return cli.NoVerdict(err)
 	}
 	defer program.Close()
-	res, err = g.toInspect(res)
+	res, err = g.inspectableTests(res)
 	if err != nil {
 		return err
 	}
-	t, shown := failedOrPassed(res)
-	f.show.Replay = g.replay
-	p, err := c.recordedPage(ctx, program, t, shown, f.show)
+	t, shown := chooseRun(res)
+	f.show.Replay = g.replayCommand
+	p, err := c.recordReplayPage(ctx, program, t, shown, f.show)
 	if err != nil {
 		return err
 	}
-	return c.show(p, f.html)
+	return c.showPage(p, f.html)
 }
 
-// isSaved reports whether an argument is a file that contains a run.
-func isSaved(word string) bool {
+// isSavedRun reports whether an argument is a file that contains a run.
+func isSavedRun(word string) bool {
 	info, err := os.Stat(word)
 	return (err != nil || !info.IsDir()) && slices.Contains([]string{".star", ".zip", ".trace"}, strings.ToLower(filepath.Ext(word)))
 }
@@ -155,16 +155,16 @@ func (c *Commands) viewSaved(cmd *cobra.Command, f *viewFlags, file string, dirs
 	if err != nil {
 		return cli.NoVerdict(err)
 	}
-	f.show.Replay = g.replaysFile(file, dirs)
-	p, err := c.pageOf(lab, rec.Test, rec, f.show)
+	f.show.Replay = g.fileReplayCommand(file, dirs)
+	p, err := c.newReplayPage(lab, rec.Test, rec, f.show)
 	if err != nil {
 		return err
 	}
-	if err := c.show(p, f.html); err != nil {
+	if err := c.showPage(p, f.html); err != nil {
 		return err
 	}
 	if r.Kind != "" && len(dirs) == 0 {
-		c.compare(c.HumanOutput(), r, p.Run.Hash)
+		c.printHashComparison(c.HumanOutput(), r, p.Run.Hash)
 	}
 	return nil
 }
@@ -187,18 +187,18 @@ func (c *Commands) viewTrace(f *viewFlags, file string, dirs []string) error {
 	if err != nil {
 		return cli.NoVerdict(err)
 	}
-	return c.show(&report.ReplayPage{Lang: c.Lang, Lab: lab, Test: tr, Run: &tr.Runs[0], Trace: b, Hints: f.show.Hints}, f.html)
+	return c.showPage(&report.ReplayPage{Lang: c.Lang, Lab: lab, Test: tr, Run: &tr.Runs[0], Trace: b, Hints: f.show.Hints}, f.html)
 }
 
 // maxShownTrace limits the size of a trace, in bytes. A run of a test has a few megabytes, and
 // larger pages open slowly.
 const maxShownTrace = 64 << 20
 
-// show writes a page to a file. Without one, it chooses a file and opens it.
-func (c *Commands) show(p *report.ReplayPage, html string) error {
+// showPage writes a page to a file. Without one, it chooses a file and opens it.
+func (c *Commands) showPage(p *report.ReplayPage, html string) error {
 	file, err := html, error(nil)
 	if file == "" {
-		file, err = c.keepPage(p)
+		file, err = c.writeCachedPage(p)
 	} else {
 		err = c.writePage(p, file)
 	}
@@ -233,10 +233,10 @@ func (c *Commands) show(p *report.ReplayPage, html string) error {
 	return nil
 }
 
-// keepPage writes a page without --html, and returns its file. It is in the cache, so that the
+// writeCachedPage writes a page without --html, and returns its file. It is in the cache, so that the
 // submission's folder stays unchanged, or else in a temporary folder.
-func (c *Commands) keepPage(p *report.ReplayPage) (string, error) {
-	name := fmt.Sprintf("%s-%s-%d.html", fileName(p.Test.Part), fileName(p.Test.Name), p.Run.Seed)
+func (c *Commands) writeCachedPage(p *report.ReplayPage) (string, error) {
+	name := fmt.Sprintf("%s-%s-%d.html", safeFileName(p.Test.Part), safeFileName(p.Test.Name), p.Run.Seed)
 	file := filepath.Join(cli.CacheDir(), "views", name)
 	if cli.CacheDir() != "" && os.MkdirAll(filepath.Dir(file), 0o755) == nil && c.writePage(p, file) == nil {
 		return file, nil
@@ -249,8 +249,8 @@ func (c *Commands) keepPage(p *report.ReplayPage) (string, error) {
 	return file, c.writePage(p, file)
 }
 
-// fileName makes an untrusted name safe for a file.
-func fileName(s string) string {
+// safeFileName makes an untrusted name safe for a file.
+func safeFileName(s string) string {
 	s = strings.Map(func(r rune) rune {
 		if r == '-' || r == '_' || ('0' <= r && r <= '9') || ('A' <= r && r <= 'Z') || ('a' <= r && r <= 'z') {
 			return r

@@ -18,16 +18,16 @@ func (g *grading) findWarnings(ctx context.Context, p *grader.Program, res *grad
 	if err := grader.FindRaces(ctx, p, res, g.options(run)); err != nil {
 		return err
 	}
-	if shown, _ := g.shown(res); shown.Status == grader.Passed {
+	if shown, _ := g.visibleResult(res); shown.Status == grader.Passed {
 		explain.AddFindings(g.lab, res, explain.FindingsIn(ctx, g.lab, g.source))
 	}
 	return ctx.Err()
 }
 
-// warnsLater reports whether the report comes before the search for data races. A failure must not wait for them,
+// defersWarnings reports whether the report comes before the search for data races. A failure must not wait for them,
 // unless its report needs them.
-func (g *grading) warnsLater(res *grader.Result, verbose bool) bool {
-	shown, _ := g.shown(res)
+func (g *grading) defersWarnings(res *grader.Result, verbose bool) bool {
+	shown, _ := g.visibleResult(res)
 	mayCount := g.course != nil && len(g.course.Tests.EnforceAdvice) > 0
 	return shown.Status == grader.Failed && !verbose && !mayCount
 }
@@ -39,9 +39,9 @@ func (c *Commands) showResult(
 	o.First = g.repeated
 	out := c.Report(c.HumanOutput(), o)
 
-	later := g.warnsLater(res, o.Verbose)
+	later := g.defersWarnings(res, o.Verbose)
 	if later {
-		shown, _ = g.shown(res)
+		shown, _ = g.visibleResult(res)
 		run.Stop()
 		out.Result(shown)
 		run = c.StartQuietly()
@@ -51,7 +51,7 @@ func (c *Commands) showResult(
 	if err != nil {
 		return nil, 0, err
 	}
-	shown, hidden = g.shown(res)
+	shown, hidden = g.visibleResult(res)
 	if !later {
 		out.Result(shown)
 	}
@@ -76,7 +76,7 @@ func (s *watchSession) addRaces(ctx context.Context, g *grading, r watchResult) 
 	case s.screen != nil:
 		s.screen.Show(s.subject.page(), screen.Stay)
 	default:
-		s.subject.races(res)
+		s.subject.printRaces(res)
 	}
 	return res
 }

@@ -55,122 +55,122 @@ In a terminal, the report scrolls with the arrow keys and Space, and these keys 
 		ValidArgsFunction: c.completeParts,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			g := &grading{runFlags: f.runFlags, serverFlags: f.serverFlags, edition: f.edition}
-			return c.watch(cmd.Context(), g, args, &f.gradeFlags, stepHints(cmd, &f.gradeFlags), f.until)
+			return c.watch(cmd.Context(), g, args, &f.gradeFlags, exerciseHintLevel(cmd, &f.gradeFlags), f.until)
 		},
 	}
-	c.gradeFlags(cmd, &f.gradeFlags)
-	c.allFlag(cmd, &f.gradeFlags)
-	c.workersFlag(cmd, &f.workers)
-	c.editionFlag(cmd, &f.edition)
-	c.raftFlag(cmd, &f.raft)
+	c.addGradeFlags(cmd, &f.gradeFlags)
+	c.addAllFlag(cmd, &f.gradeFlags)
+	c.addWorkersFlag(cmd, &f.workers)
+	c.addEditionFlag(cmd, &f.edition)
+	c.addRaftFlag(cmd, &f.raft)
 	cmd.Flags().BoolVar(&f.until, "until-pass", false, c.Tr("stop when everything passes", "全部通过时退出"))
 	cmd.Flags().SortFlags = false
 	return cmd
 }
 
-func (c *Commands) watch(ctx context.Context, g *grading, args []string, f *gradeFlags, stepHints int, until bool) error {
+func (c *Commands) watch(ctx context.Context, g *grading, args []string, f *gradeFlags, hintLevel int, until bool) error {
 	if err := c.readArgs(g, args); err != nil {
 		return err
 	}
-	f.show.Replay = g.replay
+	f.show.Replay = g.replayCommand
 	ctx, quit := untilTerminated(ctx)
 	defer quit()
 	s := &watchSession{c: c, g: g, f: f, stdout: c.Stdout}
 	defer s.close()
 	var err error
-	s.subject, err = findSubject(s, stepHints)
+	s.subject, err = newWatchSubject(s, hintLevel)
 	if err != nil {
 		return err
 	}
 	if !c.JSON && cli.IsTerminal(c.Stdout) && cli.IsTerminal(os.Stdin) {
 		s.takeTerminal(ctx, quit)
 	}
-	step, isStep := s.subject.(*stepWatch)
-	if isStep && s.screen == nil && !c.JSON {
-		step.readLines(ctx)
+	exercise, isExercise := s.subject.(*exerciseWatch)
+	if isExercise && s.screen == nil && !c.JSON {
+		exercise.readLines(ctx)
 	}
 	w := &watcher{
-		look:  func() uint64 { return fingerprint(g.source.Dir) + s.moves.Load() },
-		pause: 200 * time.Millisecond,
-		grade: s.grade, say: s.say, until: until, always: s.screen != nil, together: isStep,
+		fingerprint:  func() uint64 { return fingerprint(g.source.Dir) + s.advances.Load() },
+		pollInterval: 200 * time.Millisecond,
+		grade:        s.grade, notify: s.printEvent, untilPass: until, alwaysRunAll: s.screen != nil, skipRetry: isExercise,
 	}
 	return w.run(ctx)
 }
 
-type event int
+type watchEvent int
 
 const (
-	changed event = iota
-	failingFirst
-	theRest
-	waiting
+	eventChanged watchEvent = iota
+	eventRetrying
+	eventRunningAll
+	eventWaiting
 )
 
 // watcher grades whenever a file changes.
 type watcher struct {
-	// look returns a number that changes when a file does.
-	look  func() uint64
-	pause time.Duration // between two looks
+	// fingerprint returns a number that changes when a file does.
+	fingerprint  func() uint64
+	pollInterval time.Duration // between two looks
 	// grade runs the matching tests, or all for nil. A nil Result means that the code does
 	// not build.
-	grade func(ctx context.Context, only *regexp.Regexp) (*grader.Result, error)
-	say   func(what event, n int)
-	until bool
-	// always runs all tests, even if some that failed before still fail.
-	always bool
-	// together never runs the failed tests first, because a verdict on steps needs all tests.
-	together bool
+	grade     func(ctx context.Context, only *regexp.Regexp) (*grader.Result, error)
+	notify    func(what watchEvent, n int)
+	untilPass bool
+	// alwaysRunAll runs all tests, even if some that failed before still fail.
+	alwaysRunAll bool
+	// skipRetry never runs the failed tests first, because a verdict on steps needs all tests.
+	skipRetry bool
 }
 
 func (w *watcher) run(ctx context.Context) error {
 	var failed []string
 	for {
-		seen := w.look()
-		all, left, err := w.round(ctx, seen, failed)
+		seen := w.fingerprint()
+		ranAll, nowFailed, err := w.gradeRound(ctx, seen, failed)
 		switch {
 		case errors.Is(err, errChanged):
-			w.say(changed, 0)
+			w.notify(eventChanged, 0)
 			continue
 		case ctx.Err() != nil:
 			return cli.ExitWith(cli.ExitInterrupted)
 		case err != nil:
 			return err
 		}
-		failed = left
-		if w.until && all && len(failed) == 0 {
+		failed = nowFailed
+		if w.untilPass && ranAll && len(failed) == 0 {
 			return nil
 		}
-		w.say(waiting, 0)
-		if !w.wait(ctx, seen) {
+		w.notify(eventWaiting, 0)
+		if !w.waitForChange(ctx, seen) {
 			return cli.ExitWith(cli.ExitInterrupted)
 		}
-		w.say(changed, 0)
+		w.notify(eventChanged, 0)
 	}
 }
 
 var errChanged = errors.New("a file changed")
 
-// round runs the tests that failed before and then, usually, all tests. It returns whether
+// gradeRound runs the tests that failed before and then, usually, all tests. It returns whether
 // it ran all tests, and which ones failed.
-func (w *watcher) round(ctx context.Context, seen uint64, failed []string) (all bool, left []string, err error) {
+func (w *watcher) gradeRound(ctx context.Context, seen uint64, failed []string) (ranAll bool, nowFailed []string, err error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	go func() {
-		if w.wait(ctx, seen) {
+		if w.waitForChange(ctx, seen) {
 			cancel(errChanged)
 		}
 	}()
 	var res *grader.Result
-	first := len(failed) > 0 && !w.together
-	if first {
-		w.say(failingFirst, len(failed))
-		res, err = w.grade(ctx, only(failed))
+	retry := len(failed) > 0 && !w.skipRetry
+	if retry {
+		w.notify(eventRetrying, len(failed))
+		res, err = w.grade(ctx, matchExactly(failed))
 	}
-	if err == nil && (!first || (res != nil && (w.always || res.Status == grader.Passed))) {
-		if first && !w.always {
-			w.say(theRest, 0)
+	if err == nil && (!retry || (res != nil && (w.alwaysRunAll || res.Status == grader.Passed))) {
+		if retry && !w.alwaysRunAll {
+			w.notify(eventRunningAll, 0)
 		}
-		all = true
+		ranAll = true
 		res, err = w.grade(ctx, nil)
 	}
 	if err != nil {
@@ -185,16 +185,16 @@ func (w *watcher) round(ctx context.Context, seen uint64, failed []string) (all 
 	for _, p := range res.Parts {
 		for _, t := range p.Tests {
 			if t.Status == grader.Failed {
-				left = append(left, p.Name+"/"+t.Name)
+				nowFailed = append(nowFailed, p.Name+"/"+t.Name)
 			}
 		}
 	}
-	return all, left, nil
+	return ranAll, nowFailed, nil
 }
 
-// wait returns true when files have changed and stopped changing, and false if ctx ends first.
-func (w *watcher) wait(ctx context.Context, seen uint64) bool {
-	tick := time.NewTicker(w.pause)
+// waitForChange returns true when files have changed and stopped changing, and false if ctx ends first.
+func (w *watcher) waitForChange(ctx context.Context, seen uint64) bool {
+	tick := time.NewTicker(w.pollInterval)
 	defer tick.Stop()
 	last := seen
 	for {
@@ -203,7 +203,7 @@ func (w *watcher) wait(ctx context.Context, seen uint64) bool {
 			return false
 		case <-tick.C:
 		}
-		now := w.look()
+		now := w.fingerprint()
 		if now != seen && now == last {
 			return true
 		}
@@ -211,8 +211,8 @@ func (w *watcher) wait(ctx context.Context, seen uint64) bool {
 	}
 }
 
-// only returns a pattern that matches exactly these tests.
-func only(tests []string) *regexp.Regexp {
+// matchExactly returns a pattern that matches exactly these tests.
+func matchExactly(tests []string) *regexp.Regexp {
 	var quoted []string
 	for _, t := range tests {
 		quoted = append(quoted, regexp.QuoteMeta(t))

@@ -28,17 +28,17 @@ func result(failing ...string) *grader.Result {
 	return r
 }
 
-// watched runs a watcher whose files are a number, with what each grading finds:
+// runWatcher runs a watcher whose files are a number, with what each grading finds:
 // a step is a save, and what is then found, first of the failing tests and then,
 // if that is asked for, of all.
-func watched(t *testing.T, until bool, rounds ...*grader.Result) (asked []string, err error) {
+func runWatcher(t *testing.T, until bool, rounds ...*grader.Result) (asked []string, err error) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()
 		var files atomic.Uint64
 		w := &watcher{
-			look: files.Load, pause: time.Second, until: until,
+			fingerprint: files.Load, pollInterval: time.Second, untilPass: until,
 			grade: func(_ context.Context, only *regexp.Regexp) (*grader.Result, error) {
 				what := "all"
 				if only != nil {
@@ -49,8 +49,8 @@ func watched(t *testing.T, until bool, rounds ...*grader.Result) (asked []string
 				rounds = rounds[1:]
 				return r, nil
 			},
-			say: func(what event, _ int) {
-				if what == waiting {
+			notify: func(what watchEvent, _ int) {
+				if what == eventWaiting {
 					if len(rounds) == 0 {
 						cancel()
 					}
@@ -64,7 +64,7 @@ func watched(t *testing.T, until bool, rounds ...*grader.Result) (asked []string
 }
 
 func TestFailingTestsRunFirst(t *testing.T) {
-	asked, err := watched(t, false,
+	asked, err := runWatcher(t, false,
 		result("b", "c"), // everything; two fail
 		result("c"),      // the two; one still fails, so the rest waits
 		result(),         // the one: it passes, so
@@ -82,7 +82,7 @@ func TestFailingTestsRunFirst(t *testing.T) {
 }
 
 func TestWatchEndsWhenEverythingPasses(t *testing.T) {
-	asked, err := watched(t, true, result("a"), nil, result(), result())
+	asked, err := runWatcher(t, true, result("a"), nil, result(), result())
 	if want := []string{"all", "^(?:p/a)$", "^(?:p/a)$", "all"}; err != nil || !slices.Equal(asked, want) {
 		t.Errorf("graded %q, %v, want %q", asked, err, want)
 	}
@@ -94,7 +94,7 @@ func TestSaveEndsAGradingUnderWay(t *testing.T) {
 		var files atomic.Uint64
 		n := 0
 		w := &watcher{
-			look: files.Load, pause: time.Second, until: true, say: func(event, int) {},
+			fingerprint: files.Load, pollInterval: time.Second, untilPass: true, notify: func(watchEvent, int) {},
 			grade: func(ctx context.Context, _ *regexp.Regexp) (*grader.Result, error) {
 				n++
 				if n > 1 {

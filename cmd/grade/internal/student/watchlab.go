@@ -18,12 +18,12 @@ import (
 // A labWatch is the watchSubject of an ordinary folder.
 type labWatch struct {
 	*watchSession
-	seen progress.Tracker
+	tracker progress.Tracker
 }
 
 func (s *labWatch) prepare(g *grading, retry bool, run *report.LiveProgress) func(context.Context, explain.Options) watchResult {
 	g.spec.StopEarly = s.c.mayStopEarly(s.f)
-	showsFailure := !retry && s.last.retried && s.last.failed() != nil // of this very code
+	showsFailure := !retry && s.last.retried && s.last.testToFix() != nil // of this very code
 	switch {
 	case s.c.JSON:
 	case s.screen == nil:
@@ -37,8 +37,8 @@ func (s *labWatch) prepare(g *grading, retry bool, run *report.LiveProgress) fun
 	return func(ctx context.Context, o explain.Options) (r watchResult) {
 		r.program, r.res, r.err = g.grade(ctx, run)
 		if r.err == nil {
-			r.runs, r.err = r.res, g.explain(ctx, r.program, r.res, o, run)
-			r.warnsLater = g.warnsLater(r.res, verbose)
+			r.explainable, r.err = r.res, g.explain(ctx, r.program, r.res, o, run)
+			r.defersWarnings = g.defersWarnings(r.res, verbose)
 		}
 		return r
 	}
@@ -48,26 +48,26 @@ func (s *labWatch) compare(r *watchResult) {
 	if r.res == nil {
 		return
 	}
-	r.change = s.seen.Add(r.res)
+	r.change = s.tracker.Add(r.res)
 	if r.retried {
 		r.change.From = r.change.To // the points of these tests aren't the grade
 	}
 }
 
-func (s *labWatch) races(res *grader.Result) { report.New(s.c.Stdout, s.options()).RaceNote(res) }
+func (s *labWatch) printRaces(res *grader.Result) { report.New(s.c.Stdout, s.options()).RaceNote(res) }
 
-func (s *labWatch) hint() bool {
+func (s *labWatch) revealHint() bool {
 	if !s.hasHint() {
 		return false
 	}
-	s.last.hints++
+	s.last.extraHints++
 	return true
 }
 
-func (s *labWatch) next() error {
+func (s *labWatch) advance() error {
 	if part := s.nextPart(); part != "" {
 		s.g.spec.Parts = []string{part}
-		s.moves.Add(1)
+		s.advances.Add(1)
 	}
 	return nil
 }
@@ -76,7 +76,7 @@ func (s *labWatch) next() error {
 func (s *labWatch) text() string {
 	var b bytes.Buffer
 	r := report.New(&b, s.options())
-	switch t := s.last.failed(); {
+	switch t := s.last.testToFix(); {
 	case s.last.err != nil:
 		r.Error(s.last.err)
 	case s.last.retried && t != nil:
@@ -148,15 +148,15 @@ func (s *labWatch) nextPart() string {
 
 // hasHint reports whether the last failure has a hint that isn't shown yet.
 func (s *labWatch) hasHint() bool {
-	t := s.last.failed()
-	return t != nil && s.f.show.Hints+s.last.hints < len(t.Failure.Hints)
+	t := s.last.testToFix()
+	return t != nil && s.f.show.Hints+s.last.extraHints < len(t.Failure.Hints)
 }
 
 // page returns the last result with the keys that apply to it.
 func (s *labWatch) page() screen.Page {
-	if s.early != nil {
+	if s.firstCause != nil {
 		var b bytes.Buffer
-		report.New(&b, s.options()).FirstCause(s.early)
+		report.New(&b, s.options()).FirstCause(s.firstCause)
 		return screen.Page{Head: s.c.Tr("FAILED", "未通过"), Body: b.String(), Keys: s.c.Tr("q quit", "q 退出")}
 	}
 	c, next := s.c, s.nextPart()
@@ -169,7 +169,7 @@ func (s *labWatch) page() screen.Page {
 	add(next != "", c.Tr("n next part: %s", "n 下一部分：%s", next))
 	add(s.hasHint(), c.Tr("h hint", "h 提示"))
 	add(s.last.res != nil, c.Tr("d details", "d 细节"))
-	add(s.last.failed() != nil, c.Tr("b browser", "b 浏览器"))
+	add(s.last.testToFix() != nil, c.Tr("b browser", "b 浏览器"))
 	add(true, c.Tr("q quit", "q 退出"))
 	return screen.Page{Head: s.headline(), Body: s.text(), Keys: strings.Join(keys, "   "), More: c.Tr("Space more", "空格 更多")}
 }

@@ -25,15 +25,15 @@ type watchSession struct {
 	c              *Commands
 	stdout, stderr io.Writer      // the command's own, while the screen has replaced those of c
 	screen         *screen.Screen // nil without a terminal
-	moves          atomic.Uint64  // how often the student has gone on to the next part
+	advances       atomic.Uint64  // how often the student has gone on to the next part
 
 	mu      sync.Mutex // guards the rest, which keys change
 	g       *grading
 	f       *gradeFlags
 	last    watchResult
 	subject watchSubject
-	// early is the first cause in the code that is being graded, or nil. The screen shows it instead of last.
-	early *grader.TestResult
+	// firstCause is the first cause in the code that is being graded, or nil. The screen shows it instead of last.
+	firstCause *grader.TestResult
 }
 
 // A watchSubject is what a session grades: a lab, or the step that a folder is at. The session holds its lock
@@ -44,41 +44,41 @@ type watchSubject interface {
 	// compare notes what has changed since earlier results, before r replaces the last one.
 	compare(r *watchResult)
 
-	text() string         // the last result, without a screen
-	page() screen.Page    // the last result, with the keys that apply to it
-	races(*grader.Result) // prints them below the text
+	text() string              // the last result, without a screen
+	page() screen.Page         // the last result, with the keys that apply to it
+	printRaces(*grader.Result) // prints them below the text
 
-	hint() bool  // opens the next hint, and reports whether there was one
-	next() error // goes on if the last result has passed
+	revealHint() bool // opens the next hint, and reports whether there was one
+	advance() error   // goes on if the last result has passed
 }
 
 // watchResult is the outcome of a grading. Its zero value means that there was none yet.
 type watchResult struct {
-	err        error // why the code doesn't build
-	program    *grader.Program
-	res        *grader.Result
-	runs       *grader.Result     // the tests of res whose runs can be explained
-	step       int                // that was graded
-	repeated   *grader.TestResult // see grading
-	retried    bool               // res has only the tests that failed before
-	change     progress.Change    // since the gradings of earlier code
-	warnsLater bool               // the report doesn't wait for data races
-	hints      int                // more than the flag asks for
+	err            error // why the code doesn't build
+	program        *grader.Program
+	res            *grader.Result
+	explainable    *grader.Result     // the tests of res whose runs can be explained
+	exercise       int                // that was graded
+	repeated       *grader.TestResult // see grading
+	retried        bool               // res has only the tests that failed before
+	change         progress.Change    // since the gradings of earlier code
+	defersWarnings bool               // the report doesn't wait for data races
+	extraHints     int                // more than the flag asks for
 }
 
-// failed returns the test to fix first, or nil.
-func (r *watchResult) failed() *grader.TestResult {
+// testToFix returns the test to fix first, or nil.
+func (r *watchResult) testToFix() *grader.TestResult {
 	if r.res == nil {
 		return nil
 	}
-	return cmp.Or(r.repeated, report.FixFirst(r.runs))
+	return cmp.Or(r.repeated, report.FixFirst(r.explainable))
 }
 
 // takeTerminal starts to use the whole terminal, if it can read single keys.
 func (s *watchSession) takeTerminal(ctx context.Context, quit func()) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.screen = screen.Open(os.Stdin, s.stdout.(*os.File), quit, func(key rune) { s.press(ctx, key) })
+	s.screen = screen.Open(os.Stdin, s.stdout.(*os.File), quit, func(key rune) { s.handleKey(ctx, key) })
 	if s.screen != nil {
 		s.stderr = s.c.Stderr
 		s.c.Stdout = s.screen
@@ -97,18 +97,18 @@ func (s *watchSession) close() {
 		s.c.Stderr = s.stderr
 		fmt.Fprint(s.stdout, s.subject.text())
 	}
-	s.replace(watchResult{})
+	s.setLast(watchResult{})
 }
 
-// replace sets the last result. Hints stay open while the same test fails.
-func (s *watchSession) replace(r watchResult) {
-	if a, b := s.last.failed(), r.failed(); a != nil && b != nil && a.Part == b.Part && a.Name == b.Name {
-		r.hints = s.last.hints
+// setLast sets the last result. Hints stay open while the same test fails.
+func (s *watchSession) setLast(r watchResult) {
+	if a, b := s.last.testToFix(), r.testToFix(); a != nil && b != nil && a.Part == b.Part && a.Name == b.Name {
+		r.extraHints = s.last.extraHints
 	}
 	if s.last.program != nil {
 		s.last.program.Close()
 	}
-	s.last, s.early = r, nil
+	s.last, s.firstCause = r, nil
 }
 
 // grade grades once and shows the result. Errors that the student can fix are shown too, and don't end
@@ -130,7 +130,7 @@ func (s *watchSession) grade(ctx context.Context, only *regexp.Regexp) (*grader.
 	r.repeated = g.repeated
 	// All tests follow those that pass again.
 	warns := r.err == nil && !(r.retried && r.res.Status == grader.Passed)
-	later := warns && r.warnsLater
+	later := warns && r.defersWarnings
 	if warns && !later {
 		r.err = g.findWarnings(ctx, r.program, r.res, run)
 		if r.err != nil {
@@ -152,7 +152,7 @@ func (s *watchSession) grade(ctx context.Context, only *regexp.Regexp) (*grader.
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return res, c.keepFailures(ctx, r.program, res, s.f)
+	return res, c.writeArtifacts(ctx, r.program, res, s.f)
 }
 
 // show replaces the last result.
@@ -161,7 +161,7 @@ func (s *watchSession) show(r watchResult) {
 	defer s.mu.Unlock()
 	c, err := s.c, r.err
 	s.subject.compare(&r)
-	s.replace(r)
+	s.setLast(r)
 	switch {
 	case s.screen != nil:
 		s.screen.Show(s.subject.page(), screen.Top)
@@ -176,64 +176,64 @@ func (s *watchSession) show(r watchResult) {
 func (s *watchSession) showCause(t *grader.TestResult) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.early = t
+	s.firstCause = t
 	s.screen.Show(s.subject.page(), screen.Top)
 }
 
-func (s *watchSession) say(what event, n int) {
+func (s *watchSession) printEvent(what watchEvent, n int) {
 	switch c := s.c; {
 	case c.JSON:
-	case what == changed:
+	case what == eventChanged:
 		if cli.IsTerminal(c.Stdout) {
 			fmt.Fprint(c.Stdout, "\x1b[H\x1b[2J\x1b[3J")
 		}
 		c.Print("\nChanged at %s\n", "\n%s 有改动\n", time.Now().Format(time.TimeOnly))
-	case what == failingFirst:
+	case what == eventRetrying:
 		c.Print("Failed tests first: %d\n", "先运行失败的测试：%d 项\n", n)
-	case what == theRest:
+	case what == eventRunningAll:
 		c.Print("\nThey pass now. Running everything:\n", "\n它们通过了。现在运行全部测试：\n")
-	case what == waiting:
+	case what == eventWaiting:
 		c.Print("\nWaiting for changes in %s (Ctrl-C to stop)\n", "\n等待 %s 中的改动（按 Ctrl-C 退出）\n", s.g.source.Dir)
 	}
 }
 
 func (s *watchSession) options() report.Options {
-	o := s.c.Styled(s.stdout, s.f.show)
-	o.Hints += s.last.hints
+	o := s.c.WithStyle(s.stdout, s.f.show)
+	o.Hints += s.last.extraHints
 	o.First = s.last.repeated
 	o.WholeParts = s.g.spec.Match == nil
 	o.WithFlags = s.g.withFlags
 	return o
 }
 
-// press answers a key.
-func (s *watchSession) press(ctx context.Context, key rune) {
+// handleKey answers a key.
+func (s *watchSession) handleKey(ctx context.Context, key rune) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	var err error
-	switch t := s.last.failed(); {
+	switch t := s.last.testToFix(); {
 	case key == screen.Resized:
 		s.screen.Show(s.subject.page(), screen.Stay)
-	case s.early != nil: // the other keys are about the last result
-	case key == 'h' && s.subject.hint():
+	case s.firstCause != nil: // the other keys are about the last result
+	case key == 'h' && s.subject.revealHint():
 		s.screen.Show(s.subject.page(), screen.Change)
 	case key == 'd' && s.last.res != nil:
 		s.f.show.Verbose = !s.f.show.Verbose
 		s.screen.Show(s.subject.page(), screen.Top)
 		if s.f.show.Verbose && t != nil && t.Failure.PointOfNoReturn == nil {
 			o := explain.Options{PointOfNoReturn: true, Work: grader.Options{Workers: s.g.workers}}
-			err = explain.Failures(ctx, s.last.program, s.last.runs, o)
+			err = explain.Failures(ctx, s.last.program, s.last.explainable, o)
 			s.screen.Show(s.subject.page(), screen.Stay)
 		}
 	case key == 'b' && t != nil:
 		s.c.Print("Recording the run\n", "正在记录这次运行\n")
 		var p *report.ReplayPage
-		p, err = s.c.recordedPage(ctx, s.last.program, t, &grader.RunResult{Seed: t.Failure.Seed}, s.options())
+		p, err = s.c.recordReplayPage(ctx, s.last.program, t, &grader.RunResult{Seed: t.Failure.Seed}, s.options())
 		if err == nil {
-			err = s.c.show(p, "")
+			err = s.c.showPage(p, "")
 		}
 	case key == 'n':
-		err = s.subject.next()
+		err = s.subject.advance()
 	}
 	if err != nil {
 		fmt.Fprintln(s.screen, cli.Printable(i18n.Message(err).In(s.c.Lang)))

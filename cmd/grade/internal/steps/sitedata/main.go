@@ -12,16 +12,16 @@ import (
 	"github.com/raftlab/raftlab/cmd/grade/internal/steps"
 )
 
-type path struct {
-	Steps    []step        `json:"steps"`
+type siteData struct {
+	Steps    []exercise    `json:"steps"`
 	Pieces   []steps.Piece `json:"pieces"`
 	Skeleton steps.Files   `json:"skeleton"`
 
 	Suspects map[string][]int `json:"suspects"` // see steps.Suspects
 }
 
-// A step is a steps.Step in one language.
-type step struct {
+// A exercise is a steps.Exercise in one language.
+type exercise struct {
 	Number     int      `json:"number"`
 	Name       string   `json:"name"`
 	Lesson     string   `json:"lesson"`
@@ -45,13 +45,13 @@ func main() {
 	solutions := flag.Bool("solutions", true, "include the solutions")
 	flag.Parse()
 
-	p := path{Pieces: steps.Pieces(*lang), Skeleton: steps.Skeleton(), Suspects: steps.Suspects(len(steps.All()))}
+	p := siteData{Pieces: steps.Pieces(*lang), Skeleton: steps.Skeleton(), Suspects: steps.Suspects(len(steps.All()))}
 	for _, s := range steps.All() {
 		text := s.In(*lang)
 		if !*solutions {
 			s.Solution = ""
 		}
-		p.Steps = append(p.Steps, step{
+		p.Steps = append(p.Steps, exercise{
 			Number: s.Number, Name: s.Name, Lesson: s.Lesson,
 			Tests: s.Tests, Exam: append([]string{}, s.Exam...), // never null
 			Title: text.Title, Problem: text.Problem, Task: text.Task, Rule: text.Rule,

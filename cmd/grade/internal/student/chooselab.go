@@ -57,7 +57,7 @@ func (c *Commands) chooseLab(args []string, run, edition string) (*labChoice, er
 		if chosen != co.raft() || chosen != co.defaultLab() {
 			choice.name = chosen.Name
 		}
-		choice.note = co.noteOnBegunLabs(chosen)
+		choice.note = co.noteOnSkeletonLabs(chosen)
 	} else if i := slices.IndexFunc(co.labs, func(l *checkoutLab) bool { return l.Name == c.Lab }); i >= 0 {
 		chosen = co.labs[i]
 	} else {
@@ -76,7 +76,7 @@ func (c *Commands) chooseLab(args []string, run, edition string) (*labChoice, er
 // announce prints the note of a choice.
 func (c *Commands) announce(choice *labChoice) {
 	if !c.JSON && !choice.note.IsZero() {
-		c.Hint(choice.note)
+		c.NoteOnce(choice.note)
 	}
 }
 
@@ -140,7 +140,7 @@ func (co *checkout) labWith(selectors []selector) (*checkoutLab, error) {
 	candidates := slices.Clone(co.labs)
 	var known []string // the others are reported when the lab's arguments are read
 	for _, s := range selectors {
-		owners, err := co.owners(s)
+		owners, err := co.labsMatching(s)
 		if err != nil {
 			return nil, err
 		}
@@ -152,7 +152,7 @@ func (co *checkout) labWith(selectors []selector) (*checkoutLab, error) {
 	if len(candidates) == 1 {
 		return candidates[0], nil
 	}
-	for _, l := range slices.Backward(append(slices.Clone(co.begun), byFolder)) {
+	for _, l := range slices.Backward(append(slices.Clone(co.skeletonLabs), byFolder)) {
 		if slices.Contains(candidates, l) {
 			return l, nil
 		}
@@ -173,8 +173,8 @@ func (co *checkout) labWith(selectors []selector) (*checkoutLab, error) {
 	return nil, co.errWithLabs(why)
 }
 
-// owners returns the labs in the checkout that a selector can mean.
-func (co *checkout) owners(s selector) ([]*checkoutLab, error) {
+// labsMatching returns the labs in the checkout that a selector can mean.
+func (co *checkout) labsMatching(s selector) ([]*checkoutLab, error) {
 	var present, missing []*checkoutLab
 	for _, l := range co.labs {
 		switch {
@@ -221,7 +221,7 @@ func (s selector) spec(lab *grader.Lab) (grader.Spec, error) {
 	if run == "" {
 		return grader.Spec{Parts: []string{s.text}}, nil
 	}
-	match, err := pattern(lab, run)
+	match, err := compileRunPattern(lab, run)
 	return grader.Spec{Match: match}, err
 }
 
@@ -240,7 +240,7 @@ func (co *checkout) match(l *checkoutLab, s selector) match {
 		return matchNone
 	}
 	year := cmp.Or(l.edition(), co.year())
-	if !isCourse(year) {
+	if !isCourseYear(year) {
 		return matchThisYear
 	}
 

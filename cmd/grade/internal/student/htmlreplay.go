@@ -10,15 +10,15 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
-// writeFailure writes the page of the first failing run, if there is one.
-func (c *Commands) writeFailure(ctx context.Context, program *grader.Program, res *grader.Result, show report.Options, file string) error {
+// writeFailureHTML writes the page of the first failing run, if there is one.
+func (c *Commands) writeFailureHTML(ctx context.Context, program *grader.Program, res *grader.Result, show report.Options, file string) error {
 	t, run := firstRun(failuresToKeep(res), grader.Failed)
 	if t == nil {
 		c.Note("grade: no test failed, so %s was not written\n",
 			"grade：没有测试失败，所以没有写 %s\n", file)
 		return nil
 	}
-	p, err := c.recordedPage(ctx, program, t, run, show)
+	p, err := c.recordReplayPage(ctx, program, t, run, show)
 	if err != nil {
 		return err
 	}
@@ -48,18 +48,18 @@ func firstRun(res *grader.Result, status grader.Status) (*grader.TestResult, *gr
 	return nil, nil
 }
 
-// recordedPage repeats a run to record it, and returns its page.
-func (c *Commands) recordedPage(ctx context.Context, program *grader.Program, t *grader.TestResult, run *grader.RunResult, show report.Options) (*report.ReplayPage, error) {
+// recordReplayPage repeats a run to record it, and returns its page.
+func (c *Commands) recordReplayPage(ctx context.Context, program *grader.Program, t *grader.TestResult, run *grader.RunResult, show report.Options) (*report.ReplayPage, error) {
 	rec, err := program.Record(ctx, grader.Run{Part: t.Part, Test: t.Name, Seed: run.Seed}, 0)
 	if err != nil {
 		return nil, cli.NoVerdict(err)
 	}
-	return c.pageOf(program.Lab(), t, rec, show)
+	return c.newReplayPage(program.Lab(), t, rec, show)
 }
 
-// pageOf returns the page of a test's recorded run, which is its first failing one or,
+// newReplayPage returns the page of a test's recorded run, which is its first failing one or,
 // if all passed, its first.
-func (c *Commands) pageOf(lab *grader.Lab, t *grader.TestResult, rec *grader.Recording, show report.Options) (*report.ReplayPage, error) {
+func (c *Commands) newReplayPage(lab *grader.Lab, t *grader.TestResult, rec *grader.Recording, show report.Options) (*report.ReplayPage, error) {
 	b, err := rec.Outcome.Trace.Encode()
 	if err != nil {
 		return nil, errNoPage(err)

@@ -98,8 +98,8 @@ func withLaunchEntry(text []byte, port int) ([]byte, error) {
 			if err := d.Decode(&raw); err != nil {
 				return nil, err
 			}
-			var has struct{ Name string }
-			if end := int(d.InputOffset()); json.Unmarshal(raw, &has) == nil && has.Name == launchName {
+			var existing struct{ Name string }
+			if end := int(d.InputOffset()); json.Unmarshal(raw, &existing) == nil && existing.Name == launchName {
 				from := end - len(raw)
 				if at := launchPort.FindSubmatchIndex(raw); at != nil { // the user may have added settings
 					return replace(from+at[2], from+at[3], strconv.Itoa(port)), nil

@@ -17,13 +17,13 @@ import (
 	"github.com/raftlab/raftlab/grader/report/export"
 )
 
-// bookFlags are the flags of the commands that write a grade book.
+// addBookFlags are the flags of the commands that write a grade book.
 type bookFlags struct {
 	out, course, formats string
 	replace, confirm     []string
 }
 
-func (c *Commands) bookFlags(cmd *cobra.Command, f *bookFlags) {
+func (c *Commands) addBookFlags(cmd *cobra.Command, f *bookFlags) {
 	fl := cmd.Flags()
 	fl.StringVarP(&f.out, "out", "o", "", c.Tr("write results to folder `DIR` (required)", "把结果写入文件夹 `DIR`（必填）"))
 	fl.StringVar(&f.course, "course", "", c.Tr("read points, seeds, deadline and feedback rules from `FILE` (default: the one used last)",
@@ -38,8 +38,8 @@ func (c *Commands) bookFlags(cmd *cobra.Command, f *bookFlags) {
 		"确认 unresolved.txt 里这些学生 `STUDENTS` 的成绩下降和推测无误（用逗号分隔，或写 all）"))
 }
 
-// results is a locked results folder, with the course and the lab that apply to it.
-type results struct {
+// resultsFolder is a locked results folder, with the course and the lab that apply to it.
+type resultsFolder struct {
 	store   *batch.Store
 	unlock  func()
 	formats []export.Format
@@ -49,21 +49,21 @@ type results struct {
 }
 
 // readBookFlags checks the flags, before anything is written.
-func (c *Commands) readBookFlags(f *bookFlags) (r *results, err error) {
+func (c *Commands) readBookFlags(f *bookFlags) (r *resultsFolder, err error) {
 	if f.out == "" {
 		return nil, i18n.Errorf("name a folder for the results: --out DIR", "请给出存放结果的文件夹：--out DIR")
 	}
-	r = &results{store: batch.ReadStore(f.out)}
-	r.formats, err = c.batchFormats(f.formats)
+	r = &resultsFolder{store: batch.ReadStore(f.out)}
+	r.formats, err = c.parseFormats(f.formats)
 	if err != nil {
 		return nil, err
 	}
-	r.course, r.lab, err = c.Course(f.course)
+	r.course, r.lab, err = c.OpenCourse(f.course)
 	return r, err
 }
 
 // lockResults creates the folder if necessary, and waits for other commands that use it.
-func (c *Commands) lockResults(ctx context.Context, r *results) error {
+func (c *Commands) lockResults(ctx context.Context, r *resultsFolder) error {
 	store, err := batch.OpenStore(r.store.Dir())
 	if err != nil {
 		return err
@@ -75,8 +75,8 @@ func (c *Commands) lockResults(ctx context.Context, r *results) error {
 	return nil
 }
 
-// recall uses the folder's course file and lab, unless the flags name others.
-func (c *Commands) recall(r *results, f *bookFlags) (err error) {
+// loadStoredSettings uses the folder's course file and lab, unless the flags name others.
+func (c *Commands) loadStoredSettings(r *resultsFolder, f *bookFlags) (err error) {
 	if f.course == "" {
 		r.course, err = r.store.Course()
 		if err != nil {
@@ -111,21 +111,21 @@ func (c *Commands) printUploads(book *batch.GradeBook, course *batch.Course) {
 		changed := 0
 		replaceable := false
 		for _, s := range u.Students {
-			id := called(book, s.ID)
+			id := displayName(book, s.ID)
 			old := cli.Printable(s.Old)
 			switch {
 			case s.Outcome == lms.New && s.Nothing:
 				zeros = append(zeros, id)
 			case s.Outcome == lms.Changed:
 				changed++
-				if changed <= most {
+				if changed <= maxListed {
 					c.Print("  %s: %s becomes %s\n", "  %s：%s 改为 %s\n", id, old, s.New)
 				}
 			case s.Outcome != lms.Kept:
 			default:
 				replaceable = replaceable || !s.Final
 				kept++
-				if kept > most {
+				if kept > maxListed {
 					continue
 				}
 				switch {
@@ -140,7 +140,7 @@ func (c *Commands) printUploads(book *batch.GradeBook, course *batch.Course) {
 				}
 			}
 		}
-		c.printRest(max(kept, most)+max(changed-most, 0), "grades.json")
+		c.printOmitted(max(kept, maxListed)+max(changed-maxListed, 0), "grades.json")
 		if len(zeros) > 0 {
 			c.Print("  0 points because nothing was submitted: %s\n",
 				"  没有提交，所以是 0 分：%s\n", strings.Join(zeros, ", "))

@@ -10,11 +10,11 @@ import (
 )
 
 func TestFailedExamNamesTheStepsOfItsProperty(t *testing.T) {
-	r := stepReport{c: &Commands{&cli.Session{}}, files: steps.Folder(24, "en"), step: steps.All()[23], hints: 1}
+	r := exerciseReport{c: &Commands{&cli.Session{}}, files: steps.Folder(24, "en"), exercise: steps.All()[23], hintLevel: 1}
 	failure := &grader.Failure{Property: "Apply Order"}
 	r.blameExam(&grader.Result{Parts: []grader.PartResult{{Tests: []grader.TestResult{{Part: "agreement", Failure: failure}}}}})
 	var b strings.Builder
-	r.unsolved(&b)
+	r.writeUnsolved(&b)
 	for _, want := range []string{"- Step 16: Never wait", "- Step 22: ", "The task of step 16", "Hint: "} {
 		if !strings.Contains(b.String(), want) {
 			t.Errorf("no %q in:\n%s", want, &b)

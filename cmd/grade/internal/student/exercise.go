@@ -18,34 +18,34 @@ import (
 	"github.com/raftlab/raftlab/internal/explain"
 )
 
-// stepFile holds the number of the step that a folder is at. The page's zip has it too.
-const stepFile = "raft-step.txt"
+// exerciseFile holds the number of the step that a folder is at. The page's zip has it too.
+const exerciseFile = "raft-step.txt"
 
-func writeStep(dir string, n int) error {
-	return os.WriteFile(filepath.Join(dir, stepFile), fmt.Appendln(nil, n), 0o666)
+func writeExerciseNumber(dir string, n int) error {
+	return os.WriteFile(filepath.Join(dir, exerciseFile), fmt.Appendln(nil, n), 0o666)
 }
 
-// readStep returns the folder's step, or 0 for an ordinary folder.
-func readStep(dir string) (int, error) {
-	file := filepath.Join(dir, stepFile)
+// readExerciseNumber returns the folder's step, or 0 for an ordinary folder.
+func readExerciseNumber(dir string) (int, error) {
+	file := filepath.Join(dir, exerciseFile)
 	b, err := os.ReadFile(file)
 	if err != nil {
 		return 0, nil
 	}
 	// Editors add byte order marks, and some save UTF-16.
 	n, _ := strconv.Atoi(strings.Trim(strings.ReplaceAll(string(b), "\x00", ""), " \t\r\n\ufeff\ufffd"))
-	return n, checkStep(file, n)
+	return n, checkExerciseNumber(file, n)
 }
 
-func checkStep(where string, n int) error {
+func checkExerciseNumber(where string, n int) error {
 	if last := len(steps.All()); n < 1 || n > last {
 		return i18n.Errorf("%s needs a number from 1 to %d", "%s 需要一个 1 到 %d 之间的数字", where, last)
 	}
 	return nil
 }
 
-// initStep writes a folder in which the steps before n are solved.
-func (c *Commands) initStep(dir string, n int) error {
+// initExercise writes a folder in which the steps before n are solved.
+func (c *Commands) initExercise(dir string, n int) error {
 	checks, err := grader.OpenLab(steps.LabName)
 	if err != nil {
 		return err
@@ -53,10 +53,10 @@ func (c *Commands) initStep(dir string, n int) error {
 	if c.Lab != "" && !slices.Contains(checks.Extends, c.Lab) {
 		return i18n.Errorf("only the Raft lab has steps: leave out --lab", "只有 Raft 实验有步骤，请去掉 --lab")
 	}
-	if err := cmp.Or(checkStep("--step", n), c.mustBeEmpty(dir)); err != nil {
+	if err := cmp.Or(checkExerciseNumber("--step", n), c.checkEmpty(dir)); err != nil {
 		return err
 	}
-	if err := cmp.Or(steps.Folder(n-1, c.Lang).Write(dir), writeStep(dir, n)); err != nil {
+	if err := cmp.Or(steps.Folder(n-1, c.Lang).Write(dir), writeExerciseNumber(dir, n)); err != nil {
 		return errNoSkeleton(err)
 	}
 	if c.JSON {
@@ -67,26 +67,26 @@ func (c *Commands) initStep(dir string, n int) error {
 	return nil
 }
 
-// folderStep returns the step that a folder is at. It is 0 for an ordinary folder, and if the command
+// currentExercise returns the step that a folder is at. It is 0 for an ordinary folder, and if the command
 // line chooses tests.
-func (g *grading) folderStep() (int, error) {
+func (g *grading) currentExercise() (int, error) {
 	checks, err := grader.OpenLab(steps.LabName)
 	if err != nil || len(g.spec.Parts) > 0 || g.spec.Match != nil || !slices.Contains(checks.Extends, g.lab.Name) {
 		return 0, err
 	}
-	return readStep(g.source.Dir)
+	return readExerciseNumber(g.source.Dir)
 }
 
-// chooseStep makes g run the checks of the first n steps.
-func (g *grading) chooseStep(n int) (err error) {
-	g.labName, g.spec.Match = steps.LabName, only(steps.TestsUpTo(n))
+// selectExercise makes g run the checks of the first n steps.
+func (g *grading) selectExercise(n int) (err error) {
+	g.labName, g.spec.Match = steps.LabName, matchExactly(steps.TestsUpTo(n))
 	g.lab, err = grader.OpenLab(steps.LabName)
 	return err
 }
 
-// stepOptions returns options whose progress names no failure, because only the verdict knows which
+// exerciseOptions returns options whose progress names no failure, because only the verdict knows which
 // one matters.
-func (g *grading) stepOptions(run *report.LiveProgress) grader.Options {
+func (g *grading) exerciseOptions(run *report.LiveProgress) grader.Options {
 	o := g.options(run)
 	o.Progress = func(p grader.Progress) {
 		p.Failed = nil
@@ -95,15 +95,15 @@ func (g *grading) stepOptions(run *report.LiveProgress) grader.Options {
 	return o
 }
 
-// gradeStep is like grade for the checks of step n.
-func (g *grading) gradeStep(ctx context.Context, n int, run *report.LiveProgress) (*grader.Program, *grader.Result, error) {
+// gradeExercise is like grade for the checks of step n.
+func (g *grading) gradeExercise(ctx context.Context, n int, run *report.LiveProgress) (*grader.Program, *grader.Result, error) {
 	program, err := g.build(ctx, run)
 	if err != nil {
 		return nil, nil, err
 	}
-	res, err := grader.Grade(ctx, program, g.spec, g.stepOptions(run))
+	res, err := grader.Grade(ctx, program, g.spec, g.exerciseOptions(run))
 	if err == nil {
-		err = findStepCause(ctx, program, res, n)
+		err = findExerciseCause(ctx, program, res, n)
 	}
 	if err != nil {
 		program.Close()
@@ -112,8 +112,8 @@ func (g *grading) gradeStep(ctx context.Context, n int, run *report.LiveProgress
 	return program, res, nil
 }
 
-// findStepCause looks for a cause if the verdict depends on one.
-func findStepCause(ctx context.Context, program *grader.Program, res *grader.Result, n int) error {
+// findExerciseCause looks for a cause if the verdict depends on one.
+func findExerciseCause(ctx context.Context, program *grader.Program, res *grader.Result, n int) error {
 	if (steps.Files{}).Blame(n, res).Sure {
 		return nil
 	}

@@ -12,41 +12,41 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
-// gradeSteps reports on a folder of steps with the check of its step, instead of the failures of all that
+// gradeExerciseFolder reports on a folder of steps with the check of its step, instead of the failures of all that
 // isn't written yet. The exit code is still the whole lab's.
 //
 // If it isn't done, the ordinary report follows: for flags that ask for the lab's result, for errors,
 // and for a finished Raft.
-func (c *Commands) gradeSteps(ctx context.Context, g *grading, f *gradeFlags, hints int) (done bool, _ error) {
+func (c *Commands) gradeExerciseFolder(ctx context.Context, g *grading, f *gradeFlags, hints int) (done bool, _ error) {
 	wantsLab := c.JSON || f.html != "" || f.save != "" || f.show.Verbose || f.show.Budgets || f.show.State
 	if wantsLab || g.source.OnReference {
 		return false, nil
 	}
-	n, err := g.folderStep()
+	n, err := g.currentExercise()
 	check := *g
-	if err != nil || n == 0 || check.chooseStep(n) != nil {
+	if err != nil || n == 0 || check.selectExercise(n) != nil {
 		return false, nil
 	}
-	if files, _ := steps.Read(g.source.Dir); files.Lacks(n) {
-		return c.gradeUngrown(ctx, g, n)
+	if files, _ := steps.Read(g.source.Dir); files.LacksCode(n) {
+		return c.gradeWithMissingCode(ctx, g, n)
 	}
 	run := c.StartQuietly()
-	program, res, err := check.gradeStep(ctx, n, run)
+	program, res, err := check.gradeExercise(ctx, n, run)
 	run.Stop()
 	if err != nil {
 		return false, nil
 	}
 	defer program.Close()
 
-	r := c.stepReport(g.source.Dir, n, res, c.Styled(c.Stdout, f.show), hints)
-	fmt.Fprintln(c.Stdout, r.head())
+	r := c.newExerciseReport(g.source.Dir, n, res, c.WithStyle(c.Stdout, f.show), hints)
+	fmt.Fprintln(c.Stdout, r.headline())
 	solved := n - 1
 	var exams []string // after a failed check, they would only repeat its failure
 	if res.Status == grader.Passed {
-		r.passed(c.Stdout)
+		r.writePassed(c.Stdout)
 		solved, exams = n, steps.ExamsUpTo(n)
 	} else {
-		r.unsolved(c.Stdout)
+		r.writeUnsolved(c.Stdout)
 	}
 	if solved == len(steps.All()) { // the ordinary report has the races
 		fmt.Fprintln(c.Stdout)
@@ -56,7 +56,7 @@ func (c *Commands) gradeSteps(ctx context.Context, g *grading, f *gradeFlags, hi
 		return true, cli.NoVerdict(err)
 	}
 	r.options.WithFlags = check.withFlags
-	r.races(c.Stdout, res)
+	r.writeRaces(c.Stdout, res)
 	fmt.Fprintln(c.Stdout)
 
 	run = c.StartQuietly()
@@ -68,7 +68,7 @@ func (c *Commands) gradeSteps(ctx context.Context, g *grading, f *gradeFlags, hi
 	if part := failed.Parts[0].Name; slices.Contains(exams, part) {
 		c.Print("The exam %s fails.\n", "测验 %s 未通过。\n", part)
 		r.blameExam(failed)
-		r.unsolved(c.Stdout)
+		r.writeUnsolved(c.Stdout)
 		fmt.Fprintln(c.Stdout)
 	} else if exams != nil {
 		c.Print("Exams passed: %s\n", "已通过的测验：%s\n", strings.Join(exams, ", "))
@@ -76,12 +76,12 @@ func (c *Commands) gradeSteps(ctx context.Context, g *grading, f *gradeFlags, hi
 	ahead := steps.ExamsUpTo(len(steps.All()))[len(steps.ExamsUpTo(solved)):]
 	c.Print("Exams still ahead: %s\n", "还没到的测验：%s\n", strings.Join(ahead, ", "))
 	c.Print("Go on with %s. To see all of the lab's tests, add --verbose to this command.\n",
-		"用 %s 继续。要查看实验的全部测试，请给本命令加上 --verbose。\n", g.inFolder("grade watch"))
-	return true, verdict(failed)
+		"用 %s 继续。要查看实验的全部测试，请给本命令加上 --verbose。\n", g.withFolder("grade watch"))
+	return true, exitStatus(failed)
 }
 
-// gradeUngrown is gradeSteps for a folder whose number was raised by hand. Only grade watch writes to it.
-func (c *Commands) gradeUngrown(ctx context.Context, g *grading, n int) (done bool, _ error) {
+// gradeWithMissingCode is gradeExerciseFolder for a folder whose number was raised by hand. Only grade watch writes to it.
+func (c *Commands) gradeWithMissingCode(ctx context.Context, g *grading, n int) (done bool, _ error) {
 	run := c.StartQuietly()
 	failed, err := g.firstFailedPart(ctx, n, nil, run)
 	run.Stop()
@@ -89,8 +89,8 @@ func (c *Commands) gradeUngrown(ctx context.Context, g *grading, n int) (done bo
 		return false, nil
 	}
 	c.Print("This folder doesn't have the code for step %d yet. Run %s to add it and see the task.\n",
-		"这个文件夹还没有第 %d 步的代码。运行 %s 可以添加代码并查看任务。\n", n, g.inFolder("grade watch"))
-	return true, verdict(failed)
+		"这个文件夹还没有第 %d 步的代码。运行 %s 可以添加代码并查看任务。\n", n, g.withFolder("grade watch"))
+	return true, exitStatus(failed)
 }
 
 // firstFailedPart runs the lab part by part, and returns the result of the first that doesn't pass, or nil.
@@ -105,13 +105,13 @@ func (g *grading) firstFailedPart(ctx context.Context, n int, exams []string, ru
 	spec.FailFast = true
 	for _, part := range g.lab.Parts {
 		spec.Parts = []string{part.Name}
-		res, err := grader.Grade(ctx, program, spec, g.stepOptions(run))
+		res, err := grader.Grade(ctx, program, spec, g.exerciseOptions(run))
 		switch {
 		case err != nil:
 			return nil, err
 		case res.Status == grader.Passed:
 		case slices.Contains(exams, part.Name):
-			return res, findStepCause(ctx, program, res, n)
+			return res, findExerciseCause(ctx, program, res, n)
 		default:
 			return res, nil
 		}
@@ -119,8 +119,8 @@ func (g *grading) firstFailedPart(ctx context.Context, n int, exams []string, ru
 	return nil, nil
 }
 
-// inFolder adds the folder from the command line to a command.
-func (g *grading) inFolder(command string) string {
+// withFolder adds the folder from the command line to a command.
+func (g *grading) withFolder(command string) string {
 	if g.dir == "" {
 		return command
 	}
