@@ -11,7 +11,7 @@ import (
 	"github.com/raftlab/raftlab/internal/tier"
 )
 
-// writeCorrectServices is a folder with the correct Raft, and the service and the lock on it.
+// writeCorrectServices returns a temporary folder with a correct Raft, key/value service and lock service.
 func writeCorrectServices(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
@@ -23,7 +23,7 @@ func writeCorrectServices(t *testing.T) string {
 	return dir
 }
 
-// The module that grade build writes is the one that is graded, in each lab.
+// For each lab, grade build must write the same WebAssembly module that grade runs.
 func TestBuildWritesTheModuleThatIsGraded(t *testing.T) {
 	tier.Long(t)
 	dir := writeCorrectServices(t)
@@ -39,6 +39,7 @@ func TestBuildWritesTheModuleThatIsGraded(t *testing.T) {
 		}
 		return told.Module
 	}
+
 	file := filepath.Join(t.TempDir(), "server.wasm")
 	for _, c := range []struct {
 		lab  []string

@@ -1,5 +1,8 @@
 package main
 
+// This file tests the configuration that grades students' repositories in CI: the GitHub action, the GitLab job, the
+// container file, and the files from "grade init --ci". The tests check the YAML and run its scripts in a local shell.
+
 import (
 	"bytes"
 	"encoding/base64"
@@ -21,10 +24,10 @@ import (
 
 const repository = "../.."
 
-// ciPaths has the file that each service reads.
+// ciPaths maps each CI service to the path of its configuration file.
 var ciPaths = map[string]string{"github": ".github/workflows/grade.yml", "gitlab": ".gitlab-ci.yml"}
 
-// readYAML reads the documents of a YAML file. A key that stands twice is an error.
+// readYAML returns the documents in a YAML file of the repository. The decoder rejects duplicate keys.
 func readYAML(t *testing.T, name string) []map[string]any {
 	t.Helper()
 	b, err := os.ReadFile(filepath.Join(repository, name))
@@ -45,7 +48,7 @@ func readYAML(t *testing.T, name string) []map[string]any {
 	}
 }
 
-// lookup follows keys into a document.
+// lookup returns the value at a path of keys in nested maps, or nil if a key is missing.
 func lookup(v any, keys ...string) any {
 	for _, k := range keys {
 		m, _ := v.(map[string]any)
@@ -54,7 +57,7 @@ func lookup(v any, keys ...string) any {
 	return v
 }
 
-// walkStrings calls f for every text in a document, with the keys that lead there.
+// walkStrings calls f for every string in a YAML value, with a path such as ".jobs.grade.steps[0].run".
 func walkStrings(v any, path string, f func(path, text string)) {
 	switch v := v.(type) {
 	case string:
@@ -72,8 +75,8 @@ func walkStrings(v any, path string, f func(path, text string)) {
 
 var expression = regexp.MustCompile(`\$\{\{\s*([^}]*?)\s*\}\}`)
 
-// checkExpressions sees that what the expressions of a workflow or an action name
-// is there, and that none stands in a script, where its value would be code.
+// checkExpressions checks that each ${{ ... }} expression in a workflow or action refers to an existing input, step or
+// job. It also rejects expressions inside scripts, where the shell would execute their values.
 func checkExpressions(t *testing.T, name string, doc map[string]any, inputs any, steps []any) {
 	t.Helper()
 	ids := make(map[string]bool)
@@ -93,6 +96,7 @@ func checkExpressions(t *testing.T, name string, doc map[string]any, inputs any,
 			checkShellSyntax(t, name, script)
 		}
 	}
+
 	walkStrings(doc, name, func(path, text string) {
 		for _, m := range expression.FindAllStringSubmatch(text, -1) {
 			word := strings.Split(m[1], ".")
@@ -117,7 +121,7 @@ func checkExpressions(t *testing.T, name string, doc map[string]any, inputs any,
 	})
 }
 
-// checkShellSyntax has a shell read a script, without running it.
+// checkShellSyntax lets bash parse a script without running it.
 func checkShellSyntax(t *testing.T, name, script string) {
 	t.Helper()
 	sh, err := exec.LookPath("bash")
@@ -150,6 +154,7 @@ func TestWorkflowsInstallTheNewestPatchRelease(t *testing.T) {
 	}
 	files = append(files, filepath.Join(repository, ".github/actions/grade/action.yml"),
 		filepath.Join(repository, "docs/instructors/scale/github-matrix.yml"))
+
 	setup := regexp.MustCompile(`uses: actions/setup-go@.*\n +with:\n +go-version: "` + regexp.QuoteMeta(goRelease(t)) + `"\n +check-latest: true\n`)
 	found := 0
 	for _, file := range files {
@@ -179,6 +184,7 @@ func TestActionIsWhole(t *testing.T) {
 	if lookup(doc, "runs", "using") != "composite" {
 		t.Errorf("%s: runs.using is %v", name, lookup(doc, "runs", "using"))
 	}
+
 	steps := lookup(doc, "runs", "steps").([]any)
 	checkExpressions(t, name, doc, doc["inputs"], steps)
 	for k, in := range doc["inputs"].(map[string]any) {
@@ -186,7 +192,8 @@ func TestActionIsWhole(t *testing.T) {
 			t.Errorf("%s: the input %s needs a description, and a default that is text", name, k)
 		}
 	}
-	// What the step's script reads is what the action sets.
+
+	// The action must set every environment variable that its script reads.
 	script, err := os.ReadFile(filepath.Join(repository, ".github/actions/grade/grade.sh"))
 	if err != nil {
 		t.Fatal(err)
@@ -198,14 +205,16 @@ func TestActionIsWhole(t *testing.T) {
 			t.Errorf("grade.sh reads %s, which nothing sets", v)
 		}
 	}
-	for _, file := range []string{"go.mod", "go.sum", "cmd/grade"} { // ../../.. of the action
+
+	// The action expects the repository's root three levels above its own folder.
+	for _, file := range []string{"go.mod", "go.sum", "cmd/grade"} {
 		if _, err := os.Stat(filepath.Join(repository, ".github/actions/grade/../../..", file)); err != nil {
 			t.Error(err)
 		}
 	}
 }
 
-// The files that grade init writes use settings that exist.
+// The files from "grade init --ci" must use only inputs that the GitHub action or the GitLab job declares.
 func TestWrittenWorkflowsFit(t *testing.T) {
 	dir := t.TempDir()
 	write(t, filepath.Join(dir, "grade.toml"), "")
@@ -224,6 +233,7 @@ func TestWrittenWorkflowsFit(t *testing.T) {
 		if err := yaml.Unmarshal(b, &doc); err != nil {
 			t.Fatal(err)
 		}
+
 		given, _ := lookup(doc, "jobs", "grade").(map[string]any)
 		var settings any
 		if service == "github" {
@@ -243,7 +253,8 @@ func TestWrittenWorkflowsFit(t *testing.T) {
 	}
 }
 
-// GitHub and GitLab read only the file in the repository's root, so a subfolder's goes there too.
+// GitHub and GitLab read their configuration only from the repository's root, so it must go there even if the lab is
+// in a subfolder.
 func TestWorkflowOfASubfolder(t *testing.T) {
 	for service, path := range ciPaths {
 		root := t.TempDir()
@@ -254,6 +265,7 @@ func TestWorkflowOfASubfolder(t *testing.T) {
 			}
 		}
 		write(t, filepath.Join(lab, "grade.toml"), "")
+
 		var said bytes.Buffer
 		if code := run([]string{"init", "--ci", service, lab}, &said, t.Output()); code != cli.ExitPassed {
 			t.Fatalf("exit code %d", code)
@@ -266,6 +278,7 @@ func TestWorkflowOfASubfolder(t *testing.T) {
 		if err := yaml.Unmarshal(b, &doc); err != nil {
 			t.Fatalf("%v\n%s", err, b)
 		}
+
 		found := make(map[string]string)
 		walkStrings(doc, "", func(path, text string) { found[path[strings.LastIndex(path, ".")+1:]] = text })
 		if found["directory"] != "src/my raft" || found["course"] != "src/my raft/grade.toml" {
@@ -277,21 +290,23 @@ func TestWorkflowOfASubfolder(t *testing.T) {
 	}
 }
 
-// The action's script, run: the verdict, the outputs, and nothing of what the
-// submission prints is a command to the runner.
+// This test runs the GitHub action's script and checks its exit code and outputs. The runner must not interpret
+// anything that the submission prints as a workflow command.
 func TestActionGrades(t *testing.T) {
 	tier.Long(t)
 	sh, err := exec.LookPath("bash")
 	if err != nil {
 		t.Skip("no bash here")
 	}
+
 	tmp := t.TempDir()
 	work := filepath.Join(tmp, "work")
 	command := linkCommand(t, tmp)
 	if err := os.CopyFS(filepath.Join(work, "election"), os.DirFS("../../grader/testdata/example-bug")); err != nil {
 		t.Fatal(err)
 	}
-	// The folder has a part's name, and its server speaks to the runner.
+
+	// The folder is deliberately named like a part of the lab. Make its server print forged workflow commands.
 	file := filepath.Join(work, "election", "raft", "raft.go")
 	b, err := os.ReadFile(file)
 	if err != nil {
@@ -299,6 +314,7 @@ func TestActionGrades(t *testing.T) {
 	}
 	src := string(b) + "\nfunc init() { println(\"::set-output name=a::b\\n##[add-mask]x\\n  ::error::forged\") }\n"
 	write(t, file, src)
+
 	run := func(env ...string) (code int, out, result string) {
 		output := filepath.Join(tmp, "output")
 		os.Remove(output)
@@ -314,13 +330,16 @@ func TestActionGrades(t *testing.T) {
 		b, _ := os.ReadFile(output)
 		return cmd.ProcessState.ExitCode(), string(said), string(b)
 	}
+
 	code, out, result := run()
 	if code != 1 {
 		t.Errorf("exit code %d\n%s", code, out)
 	}
+
 	var token string
 	var commands []string
-	for l := range strings.Lines(out) { // as the runner reads
+	// Extract the workflow commands in the same way as GitHub's runner.
+	for l := range strings.Lines(out) {
 		l = strings.TrimSpace(l)
 		switch {
 		case token != "":
@@ -336,6 +355,7 @@ func TestActionGrades(t *testing.T) {
 			commands = append(commands, l)
 		}
 	}
+
 	if !strings.Contains(out, "forged") {
 		t.Errorf("what the submission printed is not in the report:\n%s", out)
 	}
@@ -347,6 +367,7 @@ func TestActionGrades(t *testing.T) {
 			t.Errorf("a command that is no finding of the grader's: %q\n%s", c, out)
 		}
 	}
+
 	first, rest, _ := strings.Cut(result, "\n")
 	if _, err := base64.StdEncoding.DecodeString(strings.TrimPrefix(first, "result=")); err != nil || rest != "exit-code=1\n" {
 		t.Errorf("outputs: %.100q … %q: %v", first, rest, err)
@@ -356,6 +377,7 @@ func TestActionGrades(t *testing.T) {
 			t.Errorf("%s: %v\n%s", name, err, b)
 		}
 	}
+
 	write(t, filepath.Join(work, "grade.toml"), "[points]\npersistence = 7\n")
 	if _, out, _ := run("COURSE=grade.toml", "HINTS="); !strings.Contains(out, "/7") {
 		t.Errorf("the course file gives 7 points:\n%s", out)
@@ -381,12 +403,14 @@ func TestClassroom50ScriptInGuide(t *testing.T) {
 	if err != nil {
 		t.Skip("no python3 here")
 	}
+
 	guide, err := os.ReadFile(filepath.Join(repository, "docs/instructors/ci.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	_, script, _ := strings.Cut(string(guide), "```python\n")
 	script, _, _ = strings.Cut(script, "```")
+
 	tmp := t.TempDir()
 	for _, dir := range []string{"autograder", "bin", "student/raft"} {
 		if err := os.MkdirAll(filepath.Join(tmp, dir), 0o777); err != nil {
@@ -395,7 +419,8 @@ func TestClassroom50ScriptInGuide(t *testing.T) {
 	}
 	write(t, filepath.Join(tmp, "autograder", "autograder.py"), script)
 	command := linkCommand(t, tmp)
-	// A go command that installs this program.
+
+	// Put a fake go command into PATH, whose "go install" links to this test binary.
 	write(t, filepath.Join(tmp, "bin", "go"), `#!/bin/sh
 case "$1 $2" in
 "install github.com/raftlab/raftlab/cmd/grade@"*) ln -s "`+command+`" "$GOBIN/grade" ;;
@@ -405,6 +430,7 @@ esac
 	if err := os.Chmod(filepath.Join(tmp, "bin", "go"), 0o755); err != nil {
 		t.Fatal(err)
 	}
+
 	student := filepath.Join(tmp, "student")
 	write(t, filepath.Join(student, "raft", "raft.go"), "package raft\n\nfunc Make( {\n")
 	for _, args := range [][]string{{"init", "-q"}, {"add", "."}, {"-c", "user.name=a", "-c", "user.email=a@example.org", "commit", "-qm", "Submit"}} {
@@ -414,6 +440,7 @@ esac
 			t.Fatalf("%v\n%s", err, out)
 		}
 	}
+
 	run := exec.Command(python, filepath.Join(tmp, "autograder", "autograder.py"))
 	run.Dir = student
 	run.Env = append(os.Environ(), "PATH="+filepath.Join(tmp, "bin")+":"+os.Getenv("PATH"), "CLASSROOM=c", "ASSIGNMENT=a", "USERNAME=ada",
@@ -436,7 +463,7 @@ func mustAbs(t *testing.T, name string) string {
 	return abs
 }
 
-// GitLab's include: its inputs, and its script run in a shell.
+// This test checks the inputs of the GitLab job, and runs its script in a shell.
 func TestGitLabIncludeGrades(t *testing.T) {
 	tier.Long(t)
 	const name = ".ci/gitlab.yml"
@@ -505,7 +532,8 @@ func TestGitLabIncludeGrades(t *testing.T) {
 	}
 }
 
-// The job gets a shell in any image, and doesn't take cached modules for the student's code.
+// The GitLab job must clear the image's entry point to get a shell. It must also not mistake cached Go modules for the
+// student's code.
 func TestGitLabJobWithoutCode(t *testing.T) {
 	job := lookup(readYAML(t, ".ci/gitlab.yml")[1], "grade")
 	if entry, _ := lookup(job, "image", "entrypoint").([]any); len(entry) != 1 || entry[0] != "" {
@@ -524,7 +552,7 @@ func TestGitLabJobWithoutCode(t *testing.T) {
 	}
 }
 
-// What the container file copies is there.
+// Every path that the Containerfile copies must exist in the repository.
 func TestContainerFileCopiesWhatIsThere(t *testing.T) {
 	b, err := os.ReadFile(filepath.Join(repository, ".ci/Containerfile"))
 	if err != nil {
@@ -533,7 +561,7 @@ func TestContainerFileCopiesWhatIsThere(t *testing.T) {
 	n := 0
 	for _, m := range regexp.MustCompile(`(?m)^COPY (?:--from=build )?(.*) \S+$`).FindAllStringSubmatch(string(b), -1) {
 		for _, f := range strings.Fields(m[1]) {
-			if f == "/grade" { // what the first stage builds
+			if f == "/grade" { // the binary from the first build stage
 				continue
 			}
 			n++

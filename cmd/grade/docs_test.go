@@ -29,12 +29,13 @@ func guides(t *testing.T) []string {
 	return append(files, filepath.Join(repository, "README.md"), filepath.Join(repository, "README.zh.md"))
 }
 
-// TestGuides runs the commands in the guides and compares their output.
+// TestGuides runs the commands in the guides and compares their output with the output that the guides show. With
+// -update, it rewrites the guides instead. It understands this markup:
 //
-// A block marked "console" holds commands after "$ ", each with the output that readers see. A line "..." in it
-// stands for lines left out. <!-- file: NAME --> writes the block that follows to a file. A command without output
-// only has to end with exit code 0 or 1. Comments such as <!-- run: COMMAND --> prepare files; readers don't see
-// them. With -update, the output is written anew.
+//   - A "console" code block contains commands after "$ ", each followed by its output. A line "..." stands for
+//     omitted lines. A command that is shown without output only has to exit with 0 or 1.
+//   - <!-- file: NAME --> writes the next code block to a file.
+//   - <!-- run: COMMAND --> runs a setup command that readers don't see.
 func TestGuides(t *testing.T) {
 	t.Parallel()
 	for _, file := range guides(t) {
@@ -45,6 +46,7 @@ func TestGuides(t *testing.T) {
 		if !bytes.Contains(b, []byte("```console\n")) {
 			continue
 		}
+
 		t.Run(strings.TrimSuffix(filepath.Base(file), ".md"), func(t *testing.T) {
 			t.Parallel()
 			g := newGuide(t)
@@ -59,7 +61,7 @@ func TestGuides(t *testing.T) {
 	}
 }
 
-// guide is a shell in which a document's commands run.
+// A guide holds the working folder and the environment for one document's commands.
 type guide struct {
 	t   *testing.T
 	dir string
@@ -72,12 +74,12 @@ func newGuide(t *testing.T) *guide {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// TestMain put grade into the path.
+	// TestMain put grade into PATH.
 	env := append(os.Environ(), "RAFTLAB="+root, "LC_ALL=en_US.UTF-8", "BROWSER=true", "CI=")
 	return &guide{t, t.TempDir(), env}
 }
 
-// run returns the document with the output that its commands have today.
+// run executes the commands in a document, and returns the document with their current output.
 func (g *guide) run(text string) string {
 	var out []string
 	lines := strings.Split(text, "\n")
@@ -98,6 +100,7 @@ func (g *guide) run(text string) string {
 			}
 			write(g.t, name, strings.Join(lines[from:to], "\n")+"\n")
 		}
+
 		if line != "```console" {
 			continue
 		}
@@ -126,6 +129,7 @@ func (g *guide) command(command string, shown []string) []string {
 	if len(shown) == 0 {
 		return nil
 	}
+
 	now, ok := updateExcerpt(shown, strings.Split(strings.TrimRight(said, "\n"), "\n"))
 	if slices.EqualFunc(now, shown, func(a, b string) bool {
 		return volatileText.ReplaceAllString(a, "") == volatileText.ReplaceAllString(b, "")
@@ -139,11 +143,11 @@ func (g *guide) command(command string, shown []string) []string {
 	return now
 }
 
-// volatileText is what can differ from the guide: how long a grading took, and on which line of the lab a test stands.
+// volatileText matches output that may differ from the guide: the duration of a grading, and line numbers.
 var volatileText = regexp.MustCompile(`  \d+\.\d s$|\.star:\d+$|^ +\d+ │`)
 
-// shell runs a command in the guide's folder. Its output is what it prints or, if that is
-// nothing, its error.
+// shell runs a command in the guide's folder. It returns the standard output or, if that is empty, the standard error.
+// The special command "plant BUG DIR" writes a server with a planted bug.
 func (g *guide) shell(command string) (string, error) {
 	if dir, ok := strings.CutPrefix(command, "cd "); ok {
 		g.dir = filepath.Join(g.dir, dir)
@@ -152,6 +156,7 @@ func (g *guide) shell(command string) (string, error) {
 	if words := strings.Fields(command); words[0] == "plant" {
 		return "", writePlantedBug(filepath.Join(g.dir, words[2]), words[1])
 	}
+
 	cmd := exec.Command("bash", "-c", command)
 	var stdout, stderr bytes.Buffer
 	cmd.Dir = g.dir
@@ -165,12 +170,13 @@ func (g *guide) shell(command string) (string, error) {
 	return stdout.String(), err
 }
 
-// updateExcerpt returns what to show of the lines now, when shown was shown before. Each run of lines
-// between "..." is found again by its first and its last line.
+// updateExcerpt returns the excerpt of the current output, now, that corresponds to the guide's excerpt, shown. It
+// locates each group of lines between "..." by the group's first and last line, and reports false if one is missing.
 func updateExcerpt(shown, now []string) ([]string, bool) {
 	if !slices.Contains(shown, "...") {
 		return now, true
 	}
+
 	var out []string
 	for len(shown) > 0 {
 		end := slices.Index(shown, "...")
@@ -213,6 +219,7 @@ func TestDocsNameRealCommands(t *testing.T) {
 		t.Fatal(err)
 	}
 	makefile := repositoryFile(t, "Makefile")
+
 	for _, file := range append(append(guides(t), files...), filepath.Join(repository, "CONTRIBUTING.md")) {
 		text, err := os.ReadFile(file)
 		if err != nil {
@@ -240,6 +247,7 @@ func checkCommandLine(line string) error {
 		}
 		args = append(args, strings.Trim(word, "'\"[],"))
 	}
+
 	c := cli.NewSession(nil, io.Discard, io.Discard)
 	defer c.Close()
 	cmd, rest, err := newCommands(c).root().Find(args)
@@ -249,6 +257,7 @@ func checkCommandLine(line string) error {
 	if cmd.Hidden && cmd.DisableFlagParsing {
 		return fmt.Errorf("%s has a new name", cmd.Name())
 	}
+
 	var flags []string
 	for _, a := range rest {
 		if name, _, _ := strings.Cut(a, "="); strings.HasPrefix(name, "--") {
@@ -289,6 +298,7 @@ func TestDocsLinkToFiles(t *testing.T) {
 	}
 	files = append(files, filepath.Join(repository, "CHANGELOG.md"))
 	index := repositoryFile(t, "docs/README.md")
+
 	for _, file := range append(append(guides(t), files...), filepath.Join(repository, "CONTRIBUTING.md")) {
 		text, err := os.ReadFile(file)
 		if err != nil {
@@ -298,6 +308,7 @@ func TestDocsLinkToFiles(t *testing.T) {
 			!strings.Contains(index, "]("+name+")") {
 			t.Errorf("docs/README.md doesn't list %s", name)
 		}
+
 		for _, m := range link.FindAllStringSubmatch(string(text), -1) {
 			from := strings.TrimPrefix(file, repository)
 			target := file
@@ -337,7 +348,7 @@ func TestGuidesAreComplete(t *testing.T) {
 	}
 }
 
-// writePlantedBug writes a correct server with a planted bug: grade's guides show what it says.
+// writePlantedBug writes a copy of the correct server with the named bug to dir. The name "none" adds no bug.
 func writePlantedBug(dir, name string) error {
 	if name == "none" {
 		return os.CopyFS(dir, os.DirFS(filepath.Join(repository, "grader/testdata/correct")))

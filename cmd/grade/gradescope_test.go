@@ -15,8 +15,8 @@ import (
 	"github.com/raftlab/raftlab/internal/tier"
 )
 
-// The zip works in a tree like Gradescope's: setup.sh, then run_autograder for
-// each submission, by the command that is in the zip.
+// This test unpacks the autograder zip into Gradescope's folder layout. Like Gradescope, it runs setup.sh once and
+// run_autograder for each submission.
 func TestGradescopeZipWorks(t *testing.T) {
 	tier.Long(t)
 	if runtime.GOOS != "linux" || runtime.GOARCH != "amd64" {
@@ -55,7 +55,7 @@ hide_seeds = true
 		t.Fatalf("%v\n%s", err, out)
 	}
 
-	// What Gradescope does with it.
+	// Install the autograder as Gradescope does.
 	root := filepath.Join(tmp, "autograder")
 	names := unpack(t, archive, filepath.Join(root, "source"))
 	if want := []string{"grade", "grade.toml", "run_autograder", "secret.env", "setup.sh"}; !slices.Equal(names, want) {
@@ -128,7 +128,7 @@ hide_seeds = true
 		t.Errorf("the secret seed is in the results: %s", text)
 	}
 
-	// A day late by the assignment's date loses half; an extension gives it back.
+	// A submission that is one day late loses half of its points, unless the student has an extension.
 	late := strings.Replace(onTime, "2999-10-01", "2026-09-30", 1)
 	if got := grade("correct", late); got["score"] != 10.0 {
 		t.Errorf("a day late: score %v, %v", got["score"], got["output"])
@@ -138,7 +138,7 @@ hide_seeds = true
 		t.Errorf("with an extension: score %v, %v", got["score"], got["output"])
 	}
 
-	// Nothing there is a result; what Gradescope says wrongly is none.
+	// An empty submission gets 0 points. Invalid metadata from Gradescope produces no result at all.
 	if got := grade("", onTime); got["score"] != 0.0 || !strings.Contains(got["output"].(string), "nothing to grade") {
 		t.Errorf("nothing handed in: %v", got)
 	}
@@ -165,6 +165,7 @@ func unpack(t *testing.T, archive, dir string) []string {
 	if err := os.MkdirAll(dir, 0o777); err != nil {
 		t.Fatal(err)
 	}
+
 	var names []string
 	for _, f := range z.File {
 		names = append(names, f.Name)

@@ -1,5 +1,7 @@
 package main
 
+// This file defines the layout of the help texts, and the topics "grade help flags" and "grade help exit-codes".
+
 import (
 	"strings"
 
@@ -8,12 +10,15 @@ import (
 )
 
 func init() {
-	cobra.EnableCommandSorting = false // grade help lists what you need first, first
+	// List the commands in the order in which users need them, and not alphabetically.
+	cobra.EnableCommandSorting = false
 	cobra.AddTemplateFunc("flagUsages", flagUsages)
 }
 
-// flagUsages lists flags as the user must type them. An optional value needs an equals sign, which pflag doesn't
-// show. So such a flag gets two rows, such as --regrade and --regrade=accept, and its usage has a line for each.
+// flagUsages formats flags for a help text, in the form in which the user must type them.
+//
+// An optional value needs an equals sign, which pflag doesn't show. A flag with an optional value therefore gets two
+// rows, such as --regrade and --regrade=accept. Its usage text must contain one line for each row.
 func flagUsages(flags *pflag.FlagSet) string {
 	rows := pflag.NewFlagSet("", pflag.ContinueOnError)
 	rows.SortFlags = false
@@ -40,8 +45,11 @@ func addGroup(root *cobra.Command, title string, commands ...*cobra.Command) {
 	root.AddCommand(commands...)
 }
 
-// rootHelp is the help of grade itself: one screen. What it leaves out is in grade help flags.
-// grade lab has only subcommands, except in a folder that contains a folder lab.
+// rootHelp is the template for "grade --help", which must fit on one screen. The full list of flags is in "grade help
+// flags".
+//
+// The command "lab" gets rows only for its subcommands. It needs a special case because it becomes runnable when the
+// current folder contains a folder named lab.
 const rootHelp = `{{.UseLine}}
 
 {{.Example}}
@@ -52,7 +60,7 @@ const rootHelp = `{{.UseLine}}
 {{end}}
 `
 
-// commandHelp is the help of every other command.
+// commandHelp is the help template for all subcommands. setHelp replaces FLAGS-OF-ALL with a translated title.
 const commandHelp = `{{if .Runnable}}{{.UseLine}}{{else}}{{.CommandPath}} COMMAND{{end}}{{if .HasExample}}
 
 {{.Example}}{{end}}{{if .HasAvailableSubCommands}}
@@ -65,12 +73,14 @@ FLAGS-OF-ALL
 {{flagUsages .InheritedFlags | trimTrailingWhitespaces}}{{end}}
 `
 
+// setHelp installs the help templates, in the session's language, on root and its subcommands.
 func (c *commands) setHelp(root *cobra.Command) {
 	usage := c.Tr("Usage: ", "用法：")
 	root.InitDefaultHelpCmd()
 	root.InitDefaultCompletionCmd()
 	for _, cmd := range root.Commands() {
-		switch cmd.Name() { // cobra's own commands
+		// Translate the descriptions of the commands that cobra adds.
+		switch cmd.Name() {
 		case "help":
 			cmd.Short = c.Tr("Show help for a command", "显示某个命令的帮助")
 		case "completion":
@@ -78,17 +88,20 @@ func (c *commands) setHelp(root *cobra.Command) {
 		}
 		cmd.SetUsageTemplate(usage + strings.ReplaceAll(commandHelp, "FLAGS-OF-ALL", c.commonFlagsTitle()))
 	}
+
+	// The root's help lists only the most important flags.
 	var mainFlags cobra.Command
 	mainFlags.Flags().SortFlags = false
 	for _, name := range []string{"run", "seeds", "hints", "verbose"} {
 		mainFlags.Flags().AddFlag(root.Flags().Lookup(name))
 	}
 	mainFlags.Flags().Bool("version", false, c.Tr("print the version", "显示版本"))
+
 	root.SetUsageTemplate(usage + rootHelp + c.Tr("Flags:", "选项：") + "\n" + flagUsages(mainFlags.Flags()) + "\n" + c.Tr("More help: grade help COMMAND, grade help flags, grade help exit-codes",
 		"更多帮助：grade help 命令、grade help flags、grade help exit-codes") + "\n")
 }
 
-// exitCodesTopic has no action, so that cobra takes it for a help topic.
+// exitCodesTopic returns "grade help exit-codes". Cobra treats a command without a Run function as a help topic.
 func (c *commands) exitCodesTopic() *cobra.Command {
 	return &cobra.Command{Use: "exit-codes", Short: c.Tr("Explain the exit codes", "退出码的含义"),
 		Long: c.Tr(`Exit codes:
@@ -109,7 +122,7 @@ func (c *commands) exitCodesTopic() *cobra.Command {
   130   被中断`)}
 }
 
-// flagsTopic lists every flag of grade itself.
+// flagsTopic returns "grade help flags", which lists all flags of the root command.
 func (c *commands) flagsTopic(root *cobra.Command) *cobra.Command {
 	flags := flagUsages(root.Flags()) + "\n" + c.commonFlagsTitle() + "\n" + flagUsages(root.PersistentFlags())
 	return &cobra.Command{Use: "flags", Short: c.Tr("List all flags", "列出所有选项"),

@@ -43,7 +43,7 @@ func TestHelpShowsFlagsAsTheyAreTyped(t *testing.T) {
 	}
 }
 
-// canBeTyped reports whether a command takes a form such as "--out DIR" for one complete flag.
+// canBeTyped reports whether cmd would parse form, such as "--out DIR", as one complete flag.
 func canBeTyped(cmd *cobra.Command, form string) bool {
 	if cli.TranslateGoFlags([]string{form})[0] == "version" { // --version stands for a command
 		return true

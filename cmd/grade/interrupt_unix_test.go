@@ -13,9 +13,10 @@ import (
 	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
 )
 
-// Ctrl-C ends a grading at once, and says how far it was.
+// Ctrl-C must stop a grading immediately and print how far it got.
 func TestInterrupt(t *testing.T) {
-	keep := make(chan os.Signal, 1) // else the signals that come late would end the test
+	// Catch SIGINT here too. Otherwise, a signal that arrives after run returns would kill the test process.
+	keep := make(chan os.Signal, 1)
 	signal.Notify(keep, os.Interrupt)
 	defer signal.Stop(keep)
 

@@ -1,7 +1,12 @@
-// Command grade grades a Raft implementation. See grade --help.
+// Command grade grades a Raft implementation on a simulated cluster. Run "grade --help" for its usage.
 //
-// This package only lists the commands. They are in internal/student and internal/instructor, and internal/cli has
-// what they share. Package grader decides what is correct, and package report explains it.
+// This package only assembles the command tree and the help. The work happens in these packages:
+//
+//   - internal/student implements the commands that work on one folder of code.
+//   - internal/instructor implements the commands that work on a whole class.
+//   - internal/cli contains the flags, output functions and exit codes that all commands share.
+//
+// The commands call package grader to run the tests, and package grader/report to display the results.
 package main
 
 import (

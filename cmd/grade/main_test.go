@@ -28,8 +28,8 @@ func TestMain(m *testing.M) {
 	}})
 }
 
-// linkCommand puts the command into a folder and returns its path: this program is
-// grade when it is called so.
+// linkCommand creates a symbolic link named grade in dir, and returns its path. The link points to the test binary,
+// which acts as the command when it is started under that name.
 func linkCommand(t *testing.T, dir string) string {
 	t.Helper()
 	self, err := os.Executable()

@@ -2,6 +2,9 @@
 
 package main
 
+// This file tests that grade batch produces identical results with and without a work queue, even if its processes are
+// killed at random times.
+
 import (
 	"bytes"
 	"context"
@@ -24,17 +27,17 @@ import (
 	"github.com/raftlab/raftlab/internal/tier"
 )
 
-// classroom is a folder of submissions with a course file, and what a batch on
-// this machine alone comes to.
+// A classroom is a folder of submissions with a course file. It also holds the expected results, which come from an
+// undisturbed batch without a queue.
 type classroom struct {
 	subs, course string
-	records      map[string]string // by file name
+	records      map[string]string // the stored results, by file name
 	csv          string
 	took         time.Duration
 }
 
-// newClassroom writes n submissions that all differ, correct ones and planted
-// bugs, one that is empty and one that does not build, and grades them here.
+// newClassroom writes n distinct submissions, half of them with planted bugs. It adds an empty submission and one that
+// doesn't compile, and grades all of them without a queue.
 func newClassroom(t *testing.T, n int) *classroom {
 	t.Helper()
 	tier.Long(t)
@@ -45,6 +48,7 @@ func newClassroom(t *testing.T, n int) *classroom {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for i := range n {
 		files := fs.FS(correct)
 		if i%2 == 1 {
@@ -61,6 +65,7 @@ func newClassroom(t *testing.T, n int) *classroom {
 			t.Fatal(err)
 		}
 	}
+
 	for name, text := range map[string]string{"subs/nothing/readme.txt": "", "subs/torn/raft/raft.go": "package raft\nfunc Make(", "grade.toml": "parts = [\"election\"]\n[seeds]\ncount = 1\n"} {
 		name = filepath.Join(dir, filepath.FromSlash(name))
 		if err := os.MkdirAll(filepath.Dir(name), 0o777); err != nil {
@@ -70,6 +75,7 @@ func newClassroom(t *testing.T, n int) *classroom {
 			t.Fatal(err)
 		}
 	}
+
 	out := filepath.Join(dir, "alone")
 	began := time.Now()
 	if b, err := exec.CommandContext(t.Context(), "grade", "batch", c.subs, "--course", c.course, "--out", out).CombinedOutput(); err != nil {
@@ -83,7 +89,7 @@ func newClassroom(t *testing.T, n int) *classroom {
 	return c
 }
 
-// readResults returns what a results folder says.
+// readResults returns the stored results in a results folder, by file name, and the content of grades.csv.
 func readResults(t *testing.T, out string) (records map[string]string, csv string) {
 	t.Helper()
 	files, err := filepath.Glob(filepath.Join(out, "records", "[0-9a-f]*.json"))
@@ -105,7 +111,7 @@ func readResults(t *testing.T, out string) (records map[string]string, csv strin
 	return records, string(b)
 }
 
-// check compares a results folder, byte by byte, with what was graded here.
+// check compares the results folder out with the expected results, byte for byte.
 func (c *classroom) check(t *testing.T, out string) {
 	t.Helper()
 	records, csv := readResults(t, out)
@@ -122,7 +128,7 @@ func (c *classroom) check(t *testing.T, out string) {
 	}
 }
 
-// process is a command that can be killed.
+// A process is a running grade command whose output is captured.
 type process struct {
 	cmd    *exec.Cmd
 	mu     sync.Mutex
@@ -143,7 +149,7 @@ func (p *process) output() string {
 	return p.out.String()
 }
 
-// startProcess starts the command; it ends with the test.
+// startProcess starts grade with args. The process is killed when the test ends.
 func startProcess(t *testing.T, args ...string) *process {
 	t.Helper()
 	p := &process{ended: make(chan struct{})}
@@ -173,14 +179,13 @@ func (p *process) waitFor(t *testing.T, text string) {
 	}
 }
 
-// kill is kill -9.
+// kill sends SIGKILL and waits for the process to exit.
 func (p *process) kill() {
 	p.cmd.Process.Kill()
 	<-p.ended
 }
 
-// A batch comes to the same results on every machine, whatever happens
-// meanwhile.
+// A batch must produce the same results however it is distributed or interrupted.
 func TestBatchWithAndWithoutQueue(t *testing.T) {
 	c := newClassroom(t, 4)
 	t.Run("TwoWorkersShareIt", func(t *testing.T) { twoWorkersShareABatch(t, c) })
@@ -188,9 +193,8 @@ func TestBatchWithAndWithoutQueue(t *testing.T) {
 	t.Run("ABatchThatIsKilledGoesOn", func(t *testing.T) { killedBatchResumes(t, c) })
 }
 
-// Two workers share a batch over a NATS server that runs as its own process;
-// every submission has one result, and it is the one of a batch without a queue.
-// A worker that is stopped by a signal says so, and one without work ends when told to.
+// twoWorkersShareABatch grades the class with two queue workers and a real NATS server. Each submission must be graded
+// exactly once. It also checks that a worker exits with a message on SIGTERM and after --idle.
 func twoWorkersShareABatch(t *testing.T, c *classroom) {
 	server := natstest.Start(t)
 	worker := []string{"batch", "worker", "--queue", server.URL(), "--workers", "1"}
@@ -198,6 +202,7 @@ func twoWorkersShareABatch(t *testing.T, c *classroom) {
 	b := startProcess(t, worker...)
 	a.waitFor(t, "connected to ")
 	b.waitFor(t, "connected to ")
+
 	out := filepath.Join(t.TempDir(), "shared")
 	grading := startProcess(t, "batch", c.subs, "--course", c.course, "--out", out, "--queue", server.URL())
 	<-grading.ended
@@ -205,6 +210,7 @@ func twoWorkersShareABatch(t *testing.T, c *classroom) {
 		t.Fatalf("%v\n%s", grading.status, grading.output())
 	}
 	c.check(t, out)
+
 	total := 0
 	for _, w := range []*process{a, b} {
 		w.cmd.Process.Signal(syscall.SIGTERM)
@@ -219,7 +225,7 @@ func twoWorkersShareABatch(t *testing.T, c *classroom) {
 		t.Errorf("the workers began %d gradings of %d:\n%s\n%s", total, len(c.records), a.output(), b.output())
 	}
 
-	// What is in the queue is not graded again.
+	// A second batch needs no workers, because the queue still contains the results.
 	again := filepath.Join(t.TempDir(), "again")
 	grading = startProcess(t, "batch", c.subs, "--course", c.course, "--out", again, "--queue", server.URL())
 	<-grading.ended
@@ -240,31 +246,32 @@ var (
 	killSeedFlag = flag.Uint64("kill-seed", 1, "choose who is killed, and when, from this `seed`")
 )
 
-// killRandom returns the random numbers that decide which process is killed after
-// how long. What a kill interrupts depends on the machine too.
+// killRandom returns the generator that decides which process is killed and when. The seed doesn't fully reproduce a
+// test, because the machine's speed affects the work that a kill interrupts.
 func killRandom(t *testing.T) *rand.Rand {
 	t.Logf("-kill-seed %d", *killSeedFlag)
 	return rand.New(rand.NewPCG(*killSeedFlag, 0))
 }
 
-// nextKill is when the next of so many kills comes: they fall all over the time
-// that the batch takes undisturbed, and a quarter more.
+// nextKill returns a timer for the next kill. On average, the given number of kills is spread over about 1.25 times
+// the duration of an undisturbed batch.
 func (c *classroom) nextKill(r *rand.Rand, kills int) <-chan time.Time {
 	return time.After(100*time.Millisecond + time.Duration(r.Int64N(int64(c.took)*5/2/int64(kills))))
 }
 
-// Whichever process is killed with kill -9, in the end every submission has
-// one result, and these are those of a batch that nobody disturbed: byte by
-// byte, for a record holds no times. The batch, the workers and the server are
-// started again as an operator would, on the files that they left.
+// batchSurvivesKills kills the batch, the queue workers and the NATS server at random, and restarts each on the files
+// that it left behind. The results must match an undisturbed batch byte for byte, which is possible because stored
+// results contain no timestamps.
 func batchSurvivesKills(t *testing.T, c *classroom) {
 	kills := *killsFlag
 	r := killRandom(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Minute)
 	defer cancel()
+
 	killed := make(map[string]int)
 	rounds, disturbed := 0, 0
-	var deck []string // so that nobody is spared for long
+	// Victims are drawn from a shuffled deck, so that every kind of process is killed regularly.
+	var deck []string
 	for kills > 0 {
 		rounds++
 		server := natstest.Start(t)
@@ -273,6 +280,7 @@ func batchSurvivesKills(t *testing.T, c *classroom) {
 		workerArgs := []string{"batch", "worker", "--queue", server.URL(), "--workers", "1", "--ack-wait", "5s", "--patience", "5m"}
 		workers := []*process{startProcess(t, workerArgs...), startProcess(t, workerArgs...)}
 		grading := startProcess(t, batchArgs...)
+
 		for done := false; !done; {
 			var moment <-chan time.Time
 			if kills > 0 {
@@ -315,6 +323,7 @@ func batchSurvivesKills(t *testing.T, c *classroom) {
 				disturbed++
 			}
 		}
+
 		c.check(t, out)
 		for _, w := range workers {
 			select {
@@ -329,10 +338,11 @@ func batchSurvivesKills(t *testing.T, c *classroom) {
 	fmt.Printf("%d times kill -9 (%v) in %d batches of %d submissions: every submission has one result, all equal to those of an undisturbed batch\n", disturbed, killed, rounds, len(c.records))
 }
 
-// The same without a queue: a batch that is killed goes on where it was.
+// killedBatchResumes repeatedly kills and restarts a batch without a queue, and checks its results.
 func killedBatchResumes(t *testing.T, c *classroom) {
 	kills := *killsFlag
 	r := killRandom(t)
+
 	disturbed, rounds := 0, 0
 	for disturbed < kills {
 		rounds++

@@ -8,8 +8,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// readmeShell makes the README's commands cheap. The clone links to this repository. make and go only
-// check that they could do the work in the current folder. grade really runs, and its tests may fail.
+// readmeShell defines shell functions that make the README's commands fast. "git clone" creates links to this
+// repository. make and go only check that their targets exist. grade really runs, and may report failed tests.
 const readmeShell = `set -x; exec 2>&1
 git() { [ "$1" = clone ] && mkdir "${2##*/}" && ln -s "$RAFTLAB"/{Makefile,go.mod,go.sum,cmd,grader,site} "${2##*/}"; }
 make() { MAKEFLAGS= command make --dry-run "$@" >/dev/null; }
@@ -17,7 +17,7 @@ go() { [ "$1" = install ] && [ "$(GOWORK=off command go list -buildvcs=false -fi
 grade() { command grade "$@" || [ $? = 1 ]; }
 `
 
-// TestREADMECommandsWorkInOrder types the README's commands into one shell. TestGuides checks the output that it shows.
+// TestREADMECommandsWorkInOrder runs all commands of the README in one shell. TestGuides checks their output.
 func TestREADMECommandsWorkInOrder(t *testing.T) {
 	t.Parallel()
 	commands := commandsIn(repositoryFile(t, "README.md"))

@@ -19,7 +19,7 @@ type rebuild struct {
 	name  string
 	env   []string
 	flags []string
-	// canRun, if not nil, says whether this machine can run it.
+	// canRun reports whether this machine can run the build. If it is nil, every machine can.
 	canRun func() bool
 }
 
@@ -35,16 +35,14 @@ var rebuilds = []rebuild{
 	{name: "for 32 bits, with an interpreter", env: []string{"GOARCH=386", "CGO_ENABLED=0"}, canRun: func() bool { return runtime.GOOS == "linux" && runtime.GOARCH == "amd64" }},
 }
 
-// hasFMA says whether Linux names the instruction among the processor's.
+// hasFMA reports whether /proc/cpuinfo lists the fused multiply-add instruction.
 func hasFMA() bool {
 	b, err := os.ReadFile("/proc/cpuinfo")
 	return err == nil && strings.Contains(string(b), " fma ")
 }
 
-// What is saved on one machine is the same run, to the byte, in every build of
-// the command from the same source; and the same code graded there gives the same
-// module and the same trace. Three bugs: lost votes, a wrong term in a snapshot
-// on a network that loses and reorders, a failure at the first command.
+// Runs must not depend on how grade itself was compiled. For three planted bugs, every build of the command must
+// replay a saved failure exactly. It must also produce the same module and trace when it grades the code again.
 func TestASavedFailureIsTheSameRunAfterARebuild(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
@@ -55,10 +53,11 @@ func TestASavedFailureIsTheSameRunAfterARebuild(t *testing.T) {
 	tests := map[string]string{
 		"vote-not-saved": "persistence/two_candidates", "snapshot-term-is-current": "compaction/snapshot_term", "commit-without-followers": "agreement/basic",
 	}
+
 	dir := t.TempDir()
 	build := func(r rebuild) (command string, env []string) {
 		t.Helper()
-		// Another path, and other caches for what it compiles.
+		// Give each build its own folder and its own cache of compiled modules.
 		home := filepath.Join(dir, strings.ReplaceAll(r.name, " ", "-"))
 		command = filepath.Join(home, "grade")
 		if runtime.GOOS == "windows" {
@@ -116,6 +115,7 @@ func TestASavedFailureIsTheSameRunAfterARebuild(t *testing.T) {
 	if len(first) != len(tests) {
 		t.Fatalf("%d of %d bugs are in the corpus", len(first), len(tests))
 	}
+
 	for _, r := range rebuilds {
 		if r.canRun != nil && !r.canRun() {
 			continue
@@ -136,7 +136,7 @@ func TestASavedFailureIsTheSameRunAfterARebuild(t *testing.T) {
 	}
 }
 
-// goCache is the user's, of this machine.
+// goCache returns the path of the user's Go build cache.
 func goCache(t *testing.T) string {
 	t.Helper()
 	out, err := exec.Command("go", "env", "GOCACHE").Output()
@@ -146,8 +146,8 @@ func goCache(t *testing.T) string {
 	return strings.TrimSpace(string(out))
 }
 
-// warmCache makes dir a cache for `grade batch --cache` that has what the user's
-// cache has, so that a test does not compile the standard library again.
+// warmCache creates a folder for `grade batch --cache` that links to the user's Go build cache, so that a test doesn't
+// compile the standard library again.
 func warmCache(t *testing.T, dir string) {
 	t.Helper()
 	if err := os.Mkdir(dir, 0o777); err != nil {

@@ -1,5 +1,7 @@
 package main
 
+// This file tests backward compatibility: the command lines and CI inputs of earlier releases must keep working.
+
 import (
 	"archive/zip"
 	"encoding/json"
@@ -18,7 +20,8 @@ import (
 
 const releasedDir = "../../grader/testdata/released"
 
-// unpackReleased writes the examples of everything that users of a release can store into dir.
+// unpackReleased extracts the sample files of an earlier release, such as results folders and saved failures, into
+// dir.
 func unpackReleased(release, dir string) error {
 	z, err := zip.OpenReader(filepath.Join(releasedDir, release+".zip"))
 	if err != nil {
@@ -28,8 +31,8 @@ func unpackReleased(release, dir string) error {
 	return os.CopyFS(dir, z)
 }
 
-// TestReleasedCommands runs the command lines of testdata/released.txt in a folder with the files
-// that they name. TestMain put grade into the path.
+// TestReleasedCommands runs the command lines in testdata/released.txt. Each must still produce the exit code, the
+// files and the JSON fields that are listed below it.
 func TestReleasedCommands(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
@@ -37,6 +40,7 @@ func TestReleasedCommands(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	dir := t.TempDir()
 	released := filepath.Join(dir, "released")
 	if err := unpackReleased("b13967f", released); err != nil {
@@ -72,6 +76,7 @@ func TestReleasedCommands(t *testing.T) {
 			if cmd.ProcessState == nil {
 				t.Fatal(err)
 			}
+
 			got := map[string][]string{"exit": {strconv.Itoa(cmd.ProcessState.ExitCode())}}
 			for name := range filesIn(t, dir) {
 				if !before[name] {
@@ -82,6 +87,7 @@ func TestReleasedCommands(t *testing.T) {
 			if json.Unmarshal(out, &v) == nil {
 				got["json"] = fieldsOf(v, "")
 			}
+
 			for line := range strings.Lines(want) {
 				kind, names, _ := strings.Cut(strings.TrimSpace(line), " ")
 				for name := range strings.FieldsSeq(names) {
@@ -95,7 +101,8 @@ func TestReleasedCommands(t *testing.T) {
 			}
 		})
 		if !passed {
-			return // later commands may need its files, and watch --until-pass would wait for ever
+			// Later commands may need this command's files. Without them, watch --until-pass would wait forever.
+			return
 		}
 	}
 }
@@ -126,8 +133,8 @@ func filesIn(t *testing.T, dir string) map[string]bool {
 
 var fieldName = regexp.MustCompile(`^[a-zA-Z][a-zA-Z0-9]*$`)
 
-// fieldsOf returns the names of all fields of a JSON value, such as .parts[].name. A name that is
-// data, such as that of a test, becomes *.
+// fieldsOf returns the paths of all fields in a JSON value, such as .parts[].name. A key that isn't an identifier,
+// such as a test's name, is replaced by *.
 func fieldsOf(v any, at string) (names []string) {
 	switch v := v.(type) {
 	case map[string]any:

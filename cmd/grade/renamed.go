@@ -7,13 +7,13 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// Scripts use the names of every release, so an old name keeps its meaning. docs/architecture.md
-// has the rules.
+// This file keeps the old names of commands and flags working, because users' scripts depend on them. A released name
+// is never removed. After a rename, it stays as a hidden alias that prints a note with the new name.
 
-// renamedFlags leads from the old names of flags to the new ones.
+// renamedFlags maps the old name of a flag to its current name.
 var renamedFlags = map[string]string{"worlds": "scenarios", "profile": "edition"}
 
-// renamedCommands returns the commands that have moved, under their old names.
+// renamedCommands returns a hidden alias, under the old name, for each command that was renamed.
 func (c *commands) renamedCommands() []*cobra.Command {
 	list := []struct {
 		old, new string
@@ -25,6 +25,7 @@ func (c *commands) renamedCommands() []*cobra.Command {
 		{"verify", "batch verify", c.instructor.VerifyCommand()},
 		{"gradescope-zip", "batch gradescope", c.instructor.GradescopeCommand()},
 	}
+
 	var commands []*cobra.Command
 	for _, r := range list {
 		r.cmd.Use = r.old + strings.TrimPrefix(r.cmd.Use, r.cmd.Name())
@@ -35,7 +36,7 @@ func (c *commands) renamedCommands() []*cobra.Command {
 	return commands
 }
 
-// normalizeFlagName returns the current name of a flag, and gives a hint if that is not what the user wrote.
+// normalizeFlagName returns the current name of a flag. It prints a note if the user typed an old name.
 func (c *commands) normalizeFlagName(_ *pflag.FlagSet, name string) pflag.NormalizedName {
 	if current, ok := renamedFlags[name]; ok {
 		c.NoteRenamed("--"+name, "--"+current)

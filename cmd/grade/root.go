@@ -12,7 +12,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// commands makes all commands of a session, and their help.
+// commands builds the cobra commands for one invocation of grade.
 type commands struct {
 	*cli.Session
 	student    *student.Commands
@@ -23,6 +23,7 @@ func newCommands(s *cli.Session) *commands {
 	return &commands{s, &student.Commands{Session: s}, &instructor.Commands{Session: s}}
 }
 
+// root returns the command grade with all its subcommands.
 func (c *commands) root() *cobra.Command {
 	root := &cobra.Command{
 		Use:   "grade [PART...] [DIR] [flags]",
@@ -42,7 +43,7 @@ func (c *commands) root() *cobra.Command {
 		SilenceErrors: true, SilenceUsage: true,
 		PersistentPreRunE: func(cmd *cobra.Command, _ []string) error {
 			if cmd.Name() == cobra.ShellCompRequestCmd {
-				return nil // the flags are half written
+				return nil // during shell completion, the flags are still incomplete
 			}
 			for _, check := range c.Checks {
 				if err := check(); err != nil {
@@ -52,12 +53,14 @@ func (c *commands) root() *cobra.Command {
 			return nil
 		},
 	}
+
 	c.student.SetUpGrading(root)
 	root.PersistentFlags().AddFlagSet(c.CommonFlags())
 	c.RestrictFlag(root, "lang", "en", "zh")
 	c.RestrictFlag(root, "color", "auto", "always", "never")
 	root.PersistentFlags().SortFlags = false
 	root.SetFlagErrorFunc(c.FlagError)
+
 	addGroup(root, c.Tr("Every day:", "日常使用："),
 		c.student.InitCommand(), c.student.ListCommand(), c.student.WatchCommand(), c.student.ClinicCommand())
 	addGroup(root, c.Tr("When a test fails:", "测试失败时："),
@@ -68,11 +71,14 @@ func (c *commands) root() *cobra.Command {
 	batch.AddCommand(c.instructor.WorkerCommand(), c.instructor.MergeCommand(), c.instructor.VerifyCommand(), c.instructor.GradescopeCommand())
 	addGroup(root, c.Tr("For instructors:", "教师："), batch, c.instructor.ProgressCommand())
 	addGroup(root, c.Tr("For lab authors:", "实验作者："), c.student.LabCommand())
+
 	root.AddCommand(c.versionCommand(), c.exitCodesTopic(), c.flagsTopic(root))
-	root.AddCommand(c.instructor.GradingCommand(), c.instructor.GradescopeRunCommand()) // other programs start these
+	// These two hidden commands are started by grade batch and by Gradescope, not by users.
+	root.AddCommand(c.instructor.GradingCommand(), c.instructor.GradescopeRunCommand())
 	root.AddCommand(c.renamedCommands()...)
 	root.SetGlobalNormalizationFunc(c.normalizeFlagName)
 	c.setHelp(root)
+
 	for _, cmd := range root.Commands() {
 		if !cmd.Hidden && (cmd.Runnable() || cmd.HasSubCommands()) {
 			c.CommandNames = append(c.CommandNames, cmd.Name())

@@ -2,6 +2,9 @@
 
 package main
 
+// This file tests the examples in docs/instructors/scale, which spread grade batch over several machines with GitHub,
+// GitLab, Slurm or Kubernetes.
+
 import (
 	"bytes"
 	"errors"
@@ -21,13 +24,13 @@ import (
 	"github.com/raftlab/raftlab/internal/tier"
 )
 
-// scaleFolder is a folder as the files in docs/instructors/scale expect it, and what a batch
-// without them comes to.
+// A scaleFolder is a working folder with the layout that the examples expect. Its field csv is the expected
+// grades.csv, from a batch on one machine.
 type scaleFolder struct {
 	dir, scratch, csv string
 }
 
-// newScaleFolder writes submissions that need no time: there is nothing in them.
+// newScaleFolder writes and grades nine submissions. They contain no code, so grading them is fast.
 func newScaleFolder(t *testing.T) *scaleFolder {
 	t.Helper()
 	c := &scaleFolder{dir: t.TempDir(), scratch: t.TempDir()}
@@ -43,11 +46,13 @@ func newScaleFolder(t *testing.T) *scaleFolder {
 	if err := os.WriteFile(filepath.Join(c.dir, "grade.toml"), []byte("title = \"x\"\n"), 0o666); err != nil {
 		t.Fatal(err)
 	}
+
 	cache := filepath.Join(c.scratch, "cache")
 	warmCache(t, cache)
 	if err := os.Symlink(cache, fmt.Sprintf("%s/grade-cache-%d", c.scratch, os.Getuid())); err != nil {
 		t.Fatal(err)
 	}
+
 	c.run(t, nil, "grade", "batch", "submissions/", "--course", "grade.toml", "--out", "alone")
 	c.csv = c.takeGrades(t, "alone")
 	if n := strings.Count(c.csv, "nothing to grade"); n != 9 {
@@ -67,7 +72,7 @@ func (c *scaleFolder) run(t *testing.T, env []string, name string, args ...strin
 	}
 }
 
-// takeGrades reads a grade book and removes its folder.
+// takeGrades returns the content of grades.csv in the results folder out, and removes that folder.
 func (c *scaleFolder) takeGrades(t *testing.T, out string) string {
 	t.Helper()
 	b, err := os.ReadFile(filepath.Join(c.dir, out, "grades.csv"))
@@ -80,7 +85,7 @@ func (c *scaleFolder) takeGrades(t *testing.T, out string) string {
 	return string(b)
 }
 
-// check compares what the files' commands came to, and clears it away.
+// check compares an example's grades with the expected grades, and removes the example's output.
 func (c *scaleFolder) check(t *testing.T) {
 	t.Helper()
 	if csv := c.takeGrades(t, "results"); csv != c.csv {
@@ -123,7 +128,7 @@ type node struct {
 	v    any
 }
 
-// at goes down: a string is a key, a number an index.
+// at returns a nested value. Each element of path is a string for a map key or an int for a list index.
 func (n node) at(path ...any) node {
 	n.t.Helper()
 	for _, p := range path {
@@ -145,6 +150,7 @@ func (n node) at(path ...any) node {
 				ok = false
 			}
 		}
+
 		n.path = fmt.Sprintf("%s.%v", n.path, p)
 		if !ok {
 			n.t.Fatalf("%s is not there", n.path)
@@ -194,7 +200,7 @@ func (n node) words() []string {
 	return all
 }
 
-// step finds a step of a GitHub job by its name.
+// step returns the script of the named step in a GitHub job.
 func (n node) step(name string) string {
 	n.t.Helper()
 	for _, s := range n.at("steps").list() {
@@ -206,9 +212,8 @@ func (n node) step(name string) string {
 	return ""
 }
 
-// The files in docs/instructors/scale do what they say: their own commands, with the
-// variables that a CI, Slurm or Kubernetes would set, come to the grade book of
-// a batch on one machine.
+// This test runs each example's commands with the environment variables that its platform would set. The grades must
+// equal those of a batch on one machine.
 func TestScaleFilesWork(t *testing.T) {
 	tier.Long(t)
 	c := newScaleFolder(t)
@@ -239,7 +244,7 @@ func TestScaleFilesWork(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		// An sbatch that does the tasks at once, one after the other.
+		// A fake sbatch runs the tasks immediately, one after the other.
 		bin := t.TempDir()
 		sbatch := `#!/bin/sh
 set -eu
@@ -297,7 +302,7 @@ echo '42;cluster'
 			switch d.at("kind").text() {
 			case "StatefulSet":
 				args := words(d.at("spec", "template", "spec", "containers", 0, "args"))
-				if args[0] != "-js" || args[1] != "-sd" { // natstest gives these
+				if args[0] != "-js" || args[1] != "-sd" { // natstest.Start passes these flags itself
 					t.Fatalf("%q", args)
 				}
 				nats = natstest.Start(t, args[3:]...)

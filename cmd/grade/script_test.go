@@ -40,24 +40,28 @@ func TestScripts(t *testing.T) {
 
 // runScripts runs scripts in parallel. Besides testscript's own commands, they can use these:
 //
-//	exits CODE COMMAND...   runs a command and expects its exit code, or one of several: 0,1
-//	server DIR [NAME...]    writes these fixtures over each other, by default the correct server
-//	edit FILE OLD NEW       replaces a text in a file; it must be there
-//	released RELEASE        writes what users stored with a release
-//	trace PAGE FILE         writes the trace that a page of grade view holds
+//	exits CODE COMMAND...   runs a command and checks its exit code; CODE can be a list such as 0,1
+//	server DIR [NAME...]    copies the named fixtures to DIR in order; the default is the correct server
+//	edit FILE OLD NEW       replaces the first OLD in a file, and fails if there is none
+//	released RELEASE        extracts the sample files of an earlier release
+//	trace PAGE FILE         extracts the trace from an HTML replay
 func runScripts(t *testing.T, scripts []string) {
 	goCache, err := exec.Command("go", "env", "GOCACHE").Output()
 	if err != nil {
 		t.Fatal(err)
 	}
-	modules, err := os.UserCacheDir() // so that no script compiles again what another has
+
+	// All scripts share the user's cache, so that each server is compiled only once.
+	modules, err := os.UserCacheDir()
 	if err != nil {
 		t.Fatal(err)
 	}
-	// On a fresh machine, the first grading would say that it compiles the standard library.
+
+	// Compile the standard library now. Otherwise, the first script on a fresh machine would print an extra message.
 	if err := grader.Warm(t.Context(), build.Options{}); err != nil {
 		t.Fatal(err)
 	}
+
 	testscript.Run(t, testscript.Params{
 		Files:         scripts,
 		UpdateScripts: *update,
@@ -130,7 +134,7 @@ func fixture(ts *testscript.TestScript, name string) fs.FS {
 }
 
 func editFile(ts *testscript.TestScript, _ bool, args []string) {
-	// A text may hold \n and \t, since a script's words cannot.
+	// Script arguments can't contain line breaks or tabs, so they use the escapes \n and \t.
 	unescape := strings.NewReplacer(`\n`, "\n", `\t`, "\t").Replace
 	text := ts.ReadFile(args[0])
 	old := unescape(args[1])

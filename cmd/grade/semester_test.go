@@ -18,12 +18,13 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 )
 
-// TestSemester runs the scripts in testdata/semester. Their lab has two parts with one test of 50 points.
+// TestSemester runs the scripts in testdata/semester, which use grade batch as an instructor would during a semester.
+// Their lab has two parts, each with one test of 50 points. The scripts can use these commands:
 //
-//	batch ARGS...             grade batch --lab lab --out results ARGS...
-//	stops ARGS...             the same, and expects exit code 2
-//	pack FILE SERVER          writes a student's zip; see smallServer
-//	pack FILE NAME=SERVER...  writes a download
+//	batch ARGS...             runs grade batch --lab lab --out results ARGS...
+//	stops ARGS...             is like batch, but expects exit code 2
+//	pack FILE SERVER          writes one student's zip; SERVER is a kind for smallServer
+//	pack FILE NAME=SERVER...  writes a zip of several students' zips
 //	finals DIR ID=POINTS...   checks all final grades
 //	unpack FILE DIR           unpacks a zip
 func TestSemester(t *testing.T) {
@@ -36,7 +37,8 @@ func TestSemester(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// The folders start with the records of the usual servers, so that those are graded only once.
+
+	// Grade the two most common servers once, and copy their stored results into each script's results folders.
 	dir := t.TempDir()
 	class := filepath.Join(dir, "class.zip")
 	graded := filepath.Join(dir, "graded")
@@ -44,6 +46,7 @@ func TestSemester(t *testing.T) {
 	if out, err := exec.Command("grade", "batch", class, "--lab", "testdata/semester/lab", "--out", graded).CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
+
 	testscript.Run(t, testscript.Params{
 		Dir: "testdata/semester",
 		Setup: func(e *testscript.Env) error {
@@ -102,8 +105,13 @@ func semesterCommands(t *testing.T) map[string]func(*testscript.TestScript, bool
 	}
 }
 
-// smallServer returns the zip of a server that only elects leaders. "50" never replaces a leader, "unsafe"
-// does so in the same term, "locked" keeps its lock, "broken" doesn't compile, and "100" is correct.
+// smallServer returns the zip of a server that only elects leaders. kind selects its behavior:
+//
+//   - "100" is correct.
+//   - "50" never replaces a leader.
+//   - "unsafe" elects a second leader in the same term.
+//   - "locked" returns without releasing its lock.
+//   - "broken" doesn't compile.
 func smallServer(t *testing.T, kind string) *fstest.MapFile {
 	code := strings.NewReplacer(map[string][]string{
 		"50":     {"patient = false", "patient = true"},

@@ -13,8 +13,9 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// TestTour uses each command once, on real servers of each lab. It is the only Go test that compiles servers with
-// -short. A new feature gets one step in the tour, and its cases go into testdata/script.
+// TestTour is a smoke test that runs each command once, on real servers of each lab. It is the only Go test that
+// compiles servers with -short. Add one command to testdata/tour for a new feature, and put its detailed cases into
+// testdata/script.
 func TestTour(t *testing.T) {
 	t.Parallel()
 	runScripts(t, tour())
@@ -25,7 +26,7 @@ func tour() []string {
 	return scripts
 }
 
-// notInTour has the commands that only make test-all runs, with the reason.
+// notInTour maps each command that TestTour omits to the reason. Only make test-all runs these commands.
 var notInTour = map[string]string{
 	"grade batch worker": "needs the NATS server, which takes long to compile",
 }

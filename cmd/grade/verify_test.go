@@ -14,7 +14,7 @@ import (
 	"github.com/raftlab/raftlab/internal/tier"
 )
 
-// The file that the page saves holds the folder: grade batch verify needs no other.
+// A result saved by the website embeds the source files, so grade batch verify needs no folder for it.
 func TestVerifyTakesThePagesFile(t *testing.T) {
 	dir := filepath.Join("..", "..", "grader", "testdata", "example-bug")
 	res := gradeFolder(t, dir, "^persistence/two_candidates$")
@@ -31,6 +31,7 @@ func TestVerifyTakesThePagesFile(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	saved := func(files map[string]string) string {
 		b, err := json.Marshal(struct {
 			*grader.Result
@@ -45,10 +46,12 @@ func TestVerifyTakesThePagesFile(t *testing.T) {
 		}
 		return name
 	}
+
 	var out, errs bytes.Buffer
 	if code := run([]string{"batch", "verify", saved(files)}, &out, &errs); code != cli.ExitPassed || !strings.Contains(out.String(), "every trace hash agrees") {
 		t.Errorf("exit code %d\n%s%s", code, &out, &errs)
 	}
+
 	for name := range files {
 		files[name] = strings.Replace(files[name], "package raft", "package raft\n\n// Another line.", 1)
 	}
@@ -62,7 +65,7 @@ func TestVerifyTakesThePagesFile(t *testing.T) {
 	}
 }
 
-// A result says which lab it is of, and is held against that one.
+// Without --lab, grade batch verify must use the lab that the result names.
 func TestVerifyTakesTheLabOfTheResult(t *testing.T) {
 	tier.Long(t)
 	dir := writeCorrectServices(t)
@@ -70,6 +73,7 @@ func TestVerifyTakesTheLabOfTheResult(t *testing.T) {
 	if code := run([]string{"--json", "--lab", "kv", "--run", "^service/basic$", "--seeds", "1", dir}, &out, &errs); code != cli.ExitPassed {
 		t.Fatalf("exit code %d\n%s%s", code, &out, &errs)
 	}
+
 	file := filepath.Join(t.TempDir(), "result.json")
 	if err := os.WriteFile(file, out.Bytes(), 0o666); err != nil {
 		t.Fatal(err)

@@ -1,5 +1,7 @@
 package main
 
+// This file tests the full-screen display of grade watch through a pseudo-terminal.
+
 import (
 	"errors"
 	"fmt"
@@ -52,7 +54,7 @@ func startInTerminal(t *testing.T, args ...string) *terminal {
 	return &terminal{t: t, user: user}
 }
 
-// await waits for a text, and returns what came before it.
+// await reads output until want appears, and returns the output before it.
 func (term *terminal) await(want string) (before string) {
 	term.t.Helper()
 	term.user.SetReadDeadline(time.Now().Add(5 * time.Minute)) // only a hang takes this long
@@ -74,8 +76,8 @@ func (term *terminal) press(keys, want string) {
 	term.await(want)
 }
 
-// awaitGrading waits for the end of a grading, which must have shown these texts in order. Waiting for the texts
-// instead would turn a wrong result into a hang.
+// awaitGrading waits for a grading to end, and checks that its output contains the given texts in order. Waiting for
+// the texts themselves would turn a wrong result into a hang.
 func (term *terminal) awaitGrading(want ...string) {
 	term.t.Helper()
 	shown := term.await("Waiting for changes")
@@ -136,12 +138,14 @@ func TestWatchLeadsThroughSteps(t *testing.T) {
 	startInTerminal(t, "init", "--step", "27", dir).await("from 1 to 26")
 	startInTerminal(t, "init", "--step", "1", dir).await("grade watch")
 	startInTerminal(t, "init", "--step", "2", dir).await("is not empty")
+
 	term := startInTerminal(t, "watch", dir)
 	term.awaitGrading("Three servers wait")
 	term.press("nh", "Hint: Four of the listed fields change")
 	term.press("h", "Hint: Add 1")
 	term.press("h", "raise the term")
 	term.press("h", "rf.currentTerm++")
+
 	file := filepath.Join(dir, "raft", "election.go")
 	code, _ := os.ReadFile(file)
 	write(t, file, strings.Replace(string(code), "// END 1", "rf.currentTerm++\nrf.role = leader\n// END 1", 1))

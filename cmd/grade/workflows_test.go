@@ -18,8 +18,9 @@ func repositoryFile(t *testing.T, name string) string {
 	return string(b)
 }
 
-// The nightly workflow runs hostile submissions, so it may only read. The workflow that publishes the
-// website may write, so it only starts by hand. Both name GitHub's own actions by their commits.
+// The nightly workflow runs hostile submissions, so it must have only read permission. The workflow that publishes the
+// website has write permission, so it must only start manually. Both may use only GitHub's own actions, pinned to
+// commits.
 func TestWorkflowPermissions(t *testing.T) {
 	pinned := regexp.MustCompile(`^actions/[\w-]+@[0-9a-f]{40}$`)
 	for _, c := range []struct {

@@ -1,10 +1,11 @@
-// Package addrspace ends the command if the limit on address space (ulimit -v) is too low to grade. Otherwise it
-// would crash, or a correct submission would run out of memory.
+// Package addrspace exits the process at startup if Linux's limit on address space (ulimit -v) is too low for grading.
+// Without this check, the command would crash, or a correct submission would run out of memory. The package serves
+// raftlab itself and is not meant for use by other modules.
 //
-// It imports only packages that Starlark imports, too. So Go initializes it first, before Starlark reserves 4 GiB
-// of address space.
+// The check must run before the Starlark interpreter initializes, because Starlark reserves 4 GiB of address space. To
+// get that order, this package imports only packages that Starlark also imports.
 package addrspace
 
-// requiredBytes is the address space that a process needs: 4 GiB for Starlark, the 2 GiB that a submission may use, and
-// 1 GiB for what Go and wazero reserve.
+// requiredBytes is the address space that the process needs: 4 GiB for Starlark, 2 GiB for a submission, and 1 GiB for
+// the Go runtime and the WebAssembly runtime wazero.
 const requiredBytes = 7 << 30

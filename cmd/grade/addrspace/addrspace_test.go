@@ -13,18 +13,20 @@ import (
 	_ "github.com/raftlab/raftlab/cmd/grade/addrspace"
 )
 
-// With a low limit, this program ends before Starlark complains.
+// With a low limit on address space, the process must exit with our message before Starlark prints its own warning.
 func TestLowLimit(t *testing.T) {
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	run := func(kib, lang string) (string, int) {
 		c := exec.Command("sh", "-c", `ulimit -v "$1" && exec "$2" -test.run='^$'`, "sh", kib, self)
 		c.Env = append(os.Environ(), "LC_ALL="+lang)
-		out, _ := c.CombinedOutput() // the exit code says the rest
+		out, _ := c.CombinedOutput() // the caller checks the exit code
 		return string(out), c.ProcessState.ExitCode()
 	}
+
 	for lang, want := range map[string]string{
 		"C":           "grade: the limit on address space (ulimit -v) is too low: it is 2000000 KiB, and 7340032 KiB are needed\n",
 		"zh_CN.UTF-8": "grade：地址空间的上限（ulimit -v）太低：现在是 2000000 KiB，需要 7340032 KiB\n",
@@ -33,6 +35,7 @@ func TestLowLimit(t *testing.T) {
 			t.Errorf("%s: exit code %d: %s", lang, code, out)
 		}
 	}
+
 	if out, code := run("7340032", "C"); code != 0 || strings.Contains(out, "Starlark") {
 		t.Errorf("exit code %d: %s", code, out)
 	}

@@ -10,12 +10,14 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// Args checks the number of a command's arguments. A negative most means any number.
+// Args returns a validator that accepts from least to most positional arguments. If most is negative, there is no
+// upper limit.
 func (c *Session) Args(least, most int) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, args []string) error {
 		if len(args) >= least && (most < 0 || len(args) <= most) {
 			return nil
 		}
+
 		var want string
 		switch {
 		case most < 0:
@@ -29,6 +31,7 @@ func (c *Session) Args(least, most int) cobra.PositionalArgs {
 		default:
 			want = c.Tr("%d or %d arguments", "需要 %d 到 %d 个参数", least, most)
 		}
+
 		found := c.Tr("found none", "却没有给出")
 		if n := len(args); n > 0 {
 			var words []string
@@ -40,12 +43,14 @@ func (c *Session) Args(least, most int) cobra.PositionalArgs {
 			}
 			found = c.Tr("found %d (%s)", "却给了 %d 个（%s）", n, strings.Join(words, " "))
 		}
+
 		use := strings.TrimSuffix(cmd.CommandPath(), " "+cmd.Name()) + " " + cmd.Use
 		return i18n.Errorf("%s takes %s, %s; usage: %s", "%s %s，%s；用法：%s", cmd.CommandPath(), want, found, use)
 	}
 }
 
-// TranslateGoFlags returns the command line with our own names for these flags, and for --version.
+// TranslateGoFlags returns a copy of args in which the flags of go test are replaced by grade's equivalents. For
+// example, -count=5 becomes --seeds=5. A leading --version becomes the subcommand version.
 func TranslateGoFlags(args []string) []string {
 	args = slices.Clone(args)
 	for i, arg := range args {
@@ -62,7 +67,7 @@ func TranslateGoFlags(args []string) []string {
 	return args
 }
 
-// FlagError points from the flag -race to the command.
+// FlagError is cobra's hook for flag errors. If the user typed -race, as for go test, it suggests "grade race".
 func (c *Session) FlagError(_ *cobra.Command, err error) error {
 	if strings.HasSuffix(err.Error(), "-race") {
 		return fmt.Errorf("%w%s", err, c.DidYouMean("race"))
@@ -70,9 +75,10 @@ func (c *Session) FlagError(_ *cobra.Command, err error) error {
 	return err
 }
 
+// DidYouMean returns a suffix for an error message that suggests the command "grade " + words.
 func (c *Session) DidYouMean(words string) string {
 	return c.Tr("; did you mean: grade %s", "；是不是想写：grade %s", words)
 }
 
-// goTestFlags translates flags that people know from go test.
+// goTestFlags maps flags of go test to the equivalent flags of grade.
 var goTestFlags = map[string]string{"-run": "--run", "-count": "--seeds", "-json": "--json", "-help": "--help"}

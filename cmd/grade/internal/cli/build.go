@@ -14,11 +14,13 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// memoryPerWorker is the size of the heap at which Go collects garbage earlier. Each server reserves 12 MiB, which
-// count although most stay untouched. Only programs that need much memory come near it.
+// memoryPerWorker is each worker's share of Go's soft memory limit, in bytes. Near that limit, the garbage collector
+// runs more often. Each simulated server reserves 12 MiB, which counts in full although most of it stays untouched.
+// Only submissions that use a lot of memory come near the limit.
 const memoryPerWorker = 400 << 20
 
-// Build compiles a submission that some workers will run, and shows the progress. 0 is one worker per core.
+// Build compiles a submission and reports the progress to run. It also sets the process's soft memory limit according
+// to workers, the number of goroutines that will run tests. Zero workers means one per core.
 func Build(ctx context.Context, lab *grader.Lab, src submission.Source, workers int, run *report.LiveProgress) (*grader.Program, error) {
 	debug.SetMemoryLimit(memoryPerWorker * int64(max(2, cmp.Or(workers, runtime.GOMAXPROCS(0)))))
 	return grader.Build(ctx, lab, src, build.Options{
@@ -27,7 +29,7 @@ func Build(ctx context.Context, lab *grader.Lab, src submission.Source, workers 
 	})
 }
 
-// ModuleDir returns where compiled modules are kept, "" if the system names no place.
+// ModuleDir returns the cache folder for compiled WebAssembly modules, or "" if the user has no cache folder.
 func ModuleDir() string {
 	dir := CacheDir()
 	if dir == "" {
@@ -36,7 +38,7 @@ func ModuleDir() string {
 	return filepath.Join(dir, "modules")
 }
 
-// CacheDir returns the folder for compiled modules, or "" if the system has none.
+// CacheDir returns raftlab's folder in the user's cache folder, or "" if the user has no cache folder.
 func CacheDir() string {
 	dir, err := os.UserCacheDir()
 	if err != nil {

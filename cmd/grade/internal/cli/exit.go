@@ -15,20 +15,21 @@ const (
 	ExitUsage       = 2
 	exitBuild       = 3
 	ExitInternal    = 4
-	ExitInterrupted = 130 // 128 + SIGINT, as shells have it
+	ExitInterrupted = 130 // 128 + SIGINT, following the convention of shells
 )
 
-// ExitWith is an exit code, for a command that has already printed everything.
+// ExitWith is an error that only sets the exit code. A command returns it when it has nothing more to print.
 type ExitWith int
 
 func (e ExitWith) Error() string { return fmt.Sprintf("exit code %d", int(e)) }
 
-// noVerdict is an error of the grading, not of the command line.
+// noVerdict wraps an error that prevented grading, such as a compile error.
 type noVerdict struct{ error }
 
 func (e noVerdict) Unwrap() error { return e.error }
 
-// NoVerdict returns err as an error of the grading, and nil for nil.
+// NoVerdict marks err as an error that prevented grading. ExitCode treats unmarked errors as mistakes in the command
+// line. NoVerdict returns nil if err is nil.
 func NoVerdict(err error) error {
 	if err == nil {
 		return nil
@@ -36,7 +37,8 @@ func NoVerdict(err error) error {
 	return noVerdict{err}
 }
 
-// ExitCode prints the error of the command with these arguments, and returns its exit code.
+// ExitCode prints the error that a command returned, if any, and returns the exit code for the process. args is the
+// command line.
 func (c *Session) ExitCode(err error, args []string) int {
 	var code ExitWith
 	var nv noVerdict
@@ -52,6 +54,7 @@ func (c *Session) ExitCode(err error, args []string) int {
 		} else {
 			c.Report(c.Stderr, report.Options{}).Error(err)
 		}
+
 		switch report.CauseOf(err) {
 		case report.Usage:
 			return ExitUsage
@@ -62,7 +65,10 @@ func (c *Session) ExitCode(err error, args []string) int {
 		}
 		return ExitInternal
 	}
-	c.readCommonFlags(args) // cobra stops at the first mistake
+
+	// Any other error is a mistake in the command line. Cobra stops parsing at the first mistake, so it may have
+	// missed a later --json or --lang.
+	c.readCommonFlags(args)
 	message := i18n.Message(err).In(c.Lang)
 	if c.JSON {
 		c.Stdout.Write(report.UsageJSON(errors.New(message)))

@@ -11,7 +11,7 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// CommonFlags returns the flags of all commands.
+// CommonFlags returns the flags that every command accepts. Parsing them sets the fields of c.
 func (c *Session) CommonFlags() *pflag.FlagSet {
 	f := pflag.NewFlagSet("grade", pflag.ContinueOnError)
 	f.SortFlags = false
@@ -27,7 +27,8 @@ func (c *Session) CommonFlags() *pflag.FlagSet {
 	return f
 }
 
-// IntFlag adds a flag for a number from least to most, or the default value, which the usage names.
+// IntFlag adds an integer flag that accepts the numbers from least to most, as well as its default, value. The help
+// doesn't show the default automatically, so usage should mention it.
 func (c *Session) IntFlag(cmd *cobra.Command, p *int, name string, value, least, most int, usage string) {
 	cmd.Flags().IntVar(p, name, value, usage)
 	HideDefaults(cmd, name)
@@ -39,7 +40,8 @@ func (c *Session) IntFlag(cmd *cobra.Command, p *int, name string, value, least,
 	})
 }
 
-// RestrictFlag limits a flag to its default and some other values.
+// RestrictFlag makes an existing flag accept only its default and the given choices. It also registers the choices for
+// shell completion.
 func (c *Session) RestrictFlag(cmd *cobra.Command, name string, choices ...string) {
 	CompleteFlag(cmd, name, FixedWords(choices...))
 	f := cmd.Flag(name)
@@ -53,11 +55,12 @@ func (c *Session) RestrictFlag(cmd *cobra.Command, name string, choices ...strin
 	})
 }
 
-// HideDefaults keeps cobra from adding the default of these flags, in English. Their texts
-// name it.
+// HideDefaults stops cobra from appending "(default ...)" to the help of the given flags, because that text is always
+// in English. The flags' translated usage texts state the defaults instead.
 func HideDefaults(cmd *cobra.Command, flags ...string) {
 	for _, name := range flags {
 		f := cmd.Flag(name)
+		// The help omits a default that is the zero value of the flag's type.
 		f.DefValue = map[string]string{"int": "0", "duration": "0s"}[f.Value.Type()]
 	}
 }
@@ -72,12 +75,14 @@ func ErrBadNumber(flag string, least, most, found int) error {
 
 type completer = func(cmd *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective)
 
+// CompleteFlag registers f as the shell completion for the values of a flag.
 func CompleteFlag(cmd *cobra.Command, flag string, f completer) {
 	if err := cmd.RegisterFlagCompletionFunc(flag, f); err != nil {
-		panic(err) // the flag was made just before
+		panic(err) // a programming error, because the caller has just defined the flag
 	}
 }
 
+// FixedWords returns a shell completion that suggests the given words and no file names.
 func FixedWords(words ...string) completer {
 	return func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 		return words, cobra.ShellCompDirectiveNoFileComp

@@ -15,11 +15,13 @@ import (
 	"github.com/raftlab/raftlab/labs/steps"
 )
 
-// OpenLab opens a built-in lab by its name, or the lab in a folder. "" is the Raft lab.
+// OpenLab opens a lab. name is the name of a built-in lab, a results folder of grade batch, or a folder that contains
+// lab.star. The empty name means the Raft lab.
 func (c *Session) OpenLab(name string) (lab *grader.Lab, err error) {
 	if name == "" {
 		name = labs.Names[0]
 	}
+
 	if _, ok := labs.Named(name); ok || name == steps.LabName {
 		lab, err = grader.OpenLab(name)
 	} else if _, results := batch.ReadStore(name).Manifest(); results == nil {
@@ -33,6 +35,7 @@ func (c *Session) OpenLab(name string) (lab *grader.Lab, err error) {
 	if err != nil {
 		return nil, NoVerdict(err)
 	}
+
 	c.NoteOnce(lab.Renamed()...)
 	return lab, nil
 }
@@ -41,8 +44,8 @@ func ErrNoLab(dir string) error {
 	return i18n.Errorf("%s: expected a folder with a lab.star file, found none", "%s：应为含有 lab.star 的文件夹，但没有找到", dir)
 }
 
-// OpenCourse reads the course file, if there is one, and opens the lab that the flag or the course
-// names.
+// OpenCourse reads a course file, which contains an instructor's settings, and opens the lab. --lab takes precedence
+// over the lab in the course file. If file is "", the course has the default settings.
 func (c *Session) OpenCourse(file string) (*batch.Course, *grader.Lab, error) {
 	course := &batch.Course{}
 	if file != "" {
@@ -52,16 +55,18 @@ func (c *Session) OpenCourse(file string) (*batch.Course, *grader.Lab, error) {
 			return nil, nil, err
 		}
 	}
+
 	lab, err := batch.OpenLab(cmp.Or(c.Lab, course.Lab))
 	if err != nil {
 		return nil, nil, NoVerdict(err)
 	}
+
 	c.NoteOnce(slices.Concat(course.Renamed, lab.Renamed())...)
 	return course, lab, nil
 }
 
-// ReadLimited reads a regular file of at most limit bytes. absent is the message for a missing
-// file.
+// ReadLimited reads a regular file of at most limit bytes. If the file is missing or unreadable, the error is
+// formatted from errFormat, the file's name and the underlying error.
 func (c *Session) ReadLimited(file string, limit int64, errFormat string) ([]byte, error) {
 	switch info, err := os.Stat(file); {
 	case err != nil:
@@ -71,6 +76,7 @@ func (c *Session) ReadLimited(file string, limit int64, errFormat string) ([]byt
 	case info.Size() > limit:
 		return nil, i18n.Errorf("%s is larger than %d MiB", "%s 超过 %d MiB", file, limit>>20)
 	}
+
 	b, err := os.ReadFile(file)
 	if err != nil {
 		return nil, fmt.Errorf(errFormat, file, err)
@@ -78,6 +84,7 @@ func (c *Session) ReadLimited(file string, limit int64, errFormat string) ([]byt
 	return b, nil
 }
 
+// ErrNotSaved returns the error for a file that should contain a saved run but doesn't.
 func ErrNotSaved(file string) error {
 	return i18n.Errorf("%s: expected a .star or .zip file from grade hunt or grade --save",
 		"%s：应为 grade hunt 或 grade --save 写出的 .star 或 .zip 文件", file)

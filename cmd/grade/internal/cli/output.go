@@ -12,23 +12,24 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
-// Tr returns a text in the command's language.
+// Tr formats the English text en or the Chinese text zh, depending on the session's language.
 func (c *Session) Tr(en, zh string, args ...any) string {
 	return i18n.Sprintf(en, zh, args...).In(c.Lang)
 }
 
-// Print prints a text to standard output.
+// Print formats a text like Tr and writes it to standard output.
 func (c *Session) Print(en, zh string, args ...any) { fmt.Fprint(c.Stdout, c.Tr(en, zh, args...)) }
 
-// Note prints a text to standard error.
+// Note formats a text like Tr and writes it to standard error.
 func (c *Session) Note(en, zh string, args ...any) { fmt.Fprint(c.Stderr, c.Tr(en, zh, args...)) }
 
-// Report returns a Report that writes to w. o says how much it shows.
+// Report returns a Report that writes to w, with the level of detail in o.
 func (c *Session) Report(w io.Writer, o report.Options) *report.Report {
 	return report.New(w, c.WithStyle(w, o))
 }
 
-// WithStyle returns o with the language, the student's code, and the width and colors of w.
+// WithStyle returns a copy of o for writing to w. It sets the language, the width, the colors, the character set, and
+// the folder from which the report quotes code.
 func (c *Session) WithStyle(w io.Writer, o report.Options) report.Options {
 	o.Lang, o.Width, o.Color, o.ASCII = c.Lang, TerminalWidth(w), c.usesColor(w), !supportsUnicode()
 	if c.Code != nil {
@@ -37,7 +38,7 @@ func (c *Session) WithStyle(w io.Writer, o report.Options) report.Options {
 	return o
 }
 
-// HumanOutput returns where text for people goes. With --json, that is nowhere.
+// HumanOutput returns the writer for human-readable text: standard output, or io.Discard with --json.
 func (c *Session) HumanOutput() io.Writer {
 	if c.JSON {
 		return io.Discard
@@ -45,8 +46,7 @@ func (c *Session) HumanOutput() io.Writer {
 	return c.Stdout
 }
 
-// Start starts the report of a grading: its progress and, unless --json is set, its tests as
-// they end.
+// Start begins to display the progress of a grading on standard error.
 func (c *Session) Start(show report.Options) *report.LiveProgress {
 	return c.Report(c.HumanOutput(), show).Start(c.Stderr, IsTerminal(c.Stderr))
 }
@@ -62,7 +62,7 @@ func WriteJSON(w io.Writer, v any) error {
 	return enc.Encode(v)
 }
 
-// Printable makes untrusted text safe for a line on a terminal.
+// Printable makes untrusted text safe for a terminal by replacing control characters, including line breaks.
 func Printable(s string) string {
 	return strings.Map(func(r rune) rune {
 		if !unicode.IsPrint(r) {

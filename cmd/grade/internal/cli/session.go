@@ -1,4 +1,10 @@
-// Package cli has what all commands share: common flags, checks of arguments, output, errors and exit codes.
+// Package cli contains the code that all subcommands of grade share: common flags, argument validation, output and
+// exit codes.
+//
+// Every command prints through a [Session]. Each message is written in English and Chinese at the place where it is
+// used, and [Session.Tr] picks one of the two. A catalog of message keys would only add a way to fail.
+//
+// Commands don't exit the process. They return an error, which [Session.ExitCode] prints and converts to an exit code.
 package cli
 
 import (
@@ -11,21 +17,25 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// A Session is one run of the command: its outputs, and the flags of all commands.
+// A Session holds the output streams and the common flags of one invocation of grade.
 type Session struct {
 	Stdout, Stderr   io.Writer
-	Lang, color, Lab string
-	JSON             bool
+	Lang, color, Lab string // the values of --lang, --color and --lab
+	JSON             bool   // the value of --json
 
-	Checks       []func() error // of all flags, before the command runs
-	CommandNames []string       // the names of all commands
-	printedNotes []string       // the old names that the user has been told about
-	Code         *os.Root       // the student's folder, to quote from, or nil
+	Checks       []func() error // validate the flags before the command runs
+	CommandNames []string       // the visible subcommands, used to suggest corrections for typos
+	printedNotes []string       // the texts that NoteOnce has printed
+	Code         *os.Root       // the student's folder, from which reports quote code; may be nil
 }
 
+// NewSession returns the session for the command line args. The language comes from --lang, or else from the system's
+// locale.
 func NewSession(args []string, stdout, stderr io.Writer) *Session {
 	c := &Session{Stdout: stdout, Stderr: stderr, Lang: locale("LC_MESSAGES")}
-	c.readCommonFlags(args) // the help is written before cobra reads the flags
+
+	// The help texts are translated when the commands are built, which happens before cobra parses --lang.
+	c.readCommonFlags(args)
 	if strings.HasPrefix(c.Lang, "zh") {
 		c.Lang = "zh"
 	} else {
@@ -34,7 +44,7 @@ func NewSession(args []string, stdout, stderr io.Writer) *Session {
 	return c
 }
 
-// readCommonFlags sets the flags of all commands, even if args have mistakes.
+// readCommonFlags parses only the common flags in args, and ignores unknown flags and errors.
 func (c *Session) readCommonFlags(args []string) {
 	f := c.CommonFlags()
 	f.ParseErrorsAllowlist.UnknownFlags = true
@@ -47,9 +57,10 @@ func (c *Session) Close() {
 	}
 }
 
+// NoteRenamed tells the user that a command or flag has a new name.
 func (c *Session) NoteRenamed(old, current string) { c.NoteOnce(i18n.Renamed("", old, current)) }
 
-// NoteOnce tells the user about old names on standard error, each once.
+// NoteOnce prints each text to standard error, unless the session already printed it.
 func (c *Session) NoteOnce(texts ...i18n.Text) {
 	for _, t := range texts {
 		if text := t.In(c.Lang); !slices.Contains(c.printedNotes, text) {

@@ -31,16 +31,17 @@ func (c *Session) usesColor(w io.Writer) bool {
 	return IsTerminal(w) && os.Getenv("NO_COLOR") == ""
 }
 
-// widthOfFiles is the width for output that goes to a file.
+// widthOfFiles is the number of columns for output that doesn't go to a terminal.
 const widthOfFiles = 100
 
+// TerminalWidth returns the number of columns for text written to w, or 0 for a terminal of unknown size.
 func TerminalWidth(w io.Writer) int {
 	f, ok := w.(*os.File)
 	if !ok || !IsTerminal(w) {
 		return widthOfFiles
 	}
 	columns, _, _ := term.GetSize(int(f.Fd()))
-	return columns // 0 if unknown
+	return columns
 }
 
 // locale returns the system's locale for a category, such as LC_MESSAGES.

@@ -2,5 +2,5 @@
 
 package cli
 
-// systemLocale returns "", because the environment has the locale on this system.
+// systemLocale returns "". Outside Windows, the locale comes only from environment variables such as LANG.
 func systemLocale() string { return "" }

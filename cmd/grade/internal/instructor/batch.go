@@ -1,5 +1,9 @@
 package instructor
 
+// This file implements grade batch, which grades the submissions of a class and prints a summary. The results folder
+// (--out) stores all submissions and results, so each command adds to the earlier ones. The grade book is the table of
+// final grades that is computed from that folder.
+
 import (
 	"bufio"
 	"context"
@@ -90,6 +94,7 @@ shows which grades would change. To use the new grades, run it with --regrade=ac
   grade batch merge --out results/ shard1/ shard2/ ... 合并所有份额
   grade batch submissions/ --out results/ --queue nats://10.0.0.5:4222`),
 		Args: func(cmd *cobra.Command, args []string) error {
+			// "--regrade accept" is parsed as --regrade followed by a file named accept.
 			if f.regrade == string(batch.PreviewRegrade) && slices.Contains(args, string(batch.AcceptRegrade)) {
 				if _, err := os.Stat(string(batch.AcceptRegrade)); err != nil {
 					return i18n.Errorf("write --regrade=accept, with an equals sign", "请写成 --regrade=accept，中间是等号")
@@ -103,6 +108,9 @@ shows which grades would change. To use the new grades, run it with --regrade=ac
 				return i18n.Errorf("--erase takes no files, --course, --regrade or --explain. Use a separate command for those",
 					"--erase 不能与文件、--course、--regrade 或 --explain 一起使用。请分成两条命令")
 			}
+
+			// A command that works on an existing results folder needs no files. The exception is --only-these,
+			// which selects the students by the files.
 			if _, err := os.Stat(filepath.Join(f.out, "batch.json")); f.explain != "" || f.erase != "" || (f.withdraw != nil && !f.onlyThese) || (err == nil && !f.onlyThese) {
 				return nil
 			}
@@ -110,6 +118,7 @@ shows which grades would change. To use the new grades, run it with --regrade=ac
 		},
 		RunE: func(cmd *cobra.Command, args []string) error { return c.batch(cmd.Context(), &f, args) },
 	}
+
 	fl := cmd.Flags()
 	c.addBookFlags(cmd, &f.bookFlags)
 	fl.StringVar(&f.explain, "explain", "", c.Tr("show the attempts of `STUDENT`, and each step to the final grade",
@@ -137,7 +146,7 @@ shows which grades would change. To use the new grades, run it with --regrade=ac
 	return cmd
 }
 
-// GradingCommand returns the command that a batch starts for each grading.
+// GradingCommand returns the hidden command that grade batch runs in a child process to grade one submission.
 func (c *Commands) GradingCommand() *cobra.Command {
 	return &cobra.Command{
 		Use: gradingCommandName,
@@ -152,12 +161,14 @@ func (c *Commands) GradingCommand() *cobra.Command {
 
 const gradingCommandName = "batch-grading"
 
-// labOfResults returns the lab of a results folder if neither a flag nor the course names one.
+// labOfResults returns the lab with which the results folder was graded. If --lab or the course file names a lab, or
+// if the folder is new, it returns the argument lab instead.
 func (c *Commands) labOfResults(store *batch.Store, course *batch.Course, lab *grader.Lab) (*grader.Lab, error) {
 	m, err := store.Manifest()
 	if c.Lab != "" || course.Lab != "" || err != nil || m.Lab == lab.Name {
 		return lab, nil
 	}
+
 	lab, err = store.Lab(m.LabHash)
 	if errors.Is(err, fs.ErrNotExist) {
 		lab, err = batch.OpenLab(m.Lab)
@@ -165,6 +176,7 @@ func (c *Commands) labOfResults(store *batch.Store, course *batch.Course, lab *g
 	return lab, err
 }
 
+// batch runs grade batch. args are the paths of submissions, rosters and exported grade books.
 func (c *Commands) batch(ctx context.Context, f *batchFlags, args []string) error {
 	shard, shards, err := c.parseShard(f.shard)
 	if err != nil {
@@ -177,6 +189,7 @@ func (c *Commands) batch(ctx context.Context, f *batchFlags, args []string) erro
 	if f.explain != "" {
 		return c.explainGrade(r, f)
 	}
+
 	class := &batch.Class{}
 	if len(args) > 0 {
 		class, err = batch.FindStudents(args)
@@ -185,6 +198,7 @@ func (c *Commands) batch(ctx context.Context, f *batchFlags, args []string) erro
 		}
 	}
 	r.class = class
+
 	if err := c.lockResults(ctx, r); err != nil {
 		return err
 	}
@@ -192,14 +206,17 @@ func (c *Commands) batch(ctx context.Context, f *batchFlags, args []string) erro
 	if err := c.loadStoredSettings(r, &f.bookFlags); err != nil {
 		return err
 	}
+
 	if f.erase != "" {
 		if err := r.store.Erase(f.erase, r.lab, c.askYes); err != nil {
 			return err
 		}
-		if err := c.loadStoredSettings(r, &f.bookFlags); err != nil { // the course file has changed, too
+		// Erasing a student also changes the stored course file, so load it again.
+		if err := c.loadStoredSettings(r, &f.bookFlags); err != nil {
 			return err
 		}
 	}
+
 	self, err := os.Executable()
 	if err != nil {
 		return cli.NoVerdict(err)
@@ -213,6 +230,7 @@ func (c *Commands) batch(ctx context.Context, f *batchFlags, args []string) erro
 		GoCache: f.cache, Player: f.player, Progress: progress.update, Regrade: regrade,
 		Tell: func(m i18n.Text) { progress.printLine(cli.Printable(m.In(c.Lang))) },
 	}
+
 	if f.queue.url != "" {
 		if f.workers != 0 {
 			return i18n.Errorf("%s can't be combined with --queue, because the workers grade",
@@ -227,6 +245,7 @@ func (c *Commands) batch(ctx context.Context, f *batchFlags, args []string) erro
 	if memory, _ := batch.Unlimited(); memory && o.Executor == nil {
 		progress.printLine(c.noMemoryLimitWarning())
 	}
+
 	summary, err := batch.Run(ctx, o)
 	progress.clearLine()
 	if q := (*queue.Error)(nil); errors.As(err, &q) {
@@ -247,16 +266,17 @@ func (c *Commands) batch(ctx context.Context, f *batchFlags, args []string) erro
 func (c *Commands) askYes(warning i18n.Text) bool {
 	fmt.Fprintln(c.Stderr, cli.Printable(warning.In(c.Lang)))
 	c.Note("Type yes to continue: ", "输入 yes 继续：")
-	answer, _ := bufio.NewReader(os.Stdin).ReadString('\n') // no answer is no
+	answer, _ := bufio.NewReader(os.Stdin).ReadString('\n') // empty input counts as "no"
 	fmt.Fprintln(c.Stderr)
 	return strings.EqualFold(strings.TrimSpace(answer), "yes")
 }
 
-// explainGrade shows how a student's grade follows from their attempts. It writes nothing.
+// explainGrade implements --explain. It prints how a student's grade is calculated, and changes no files.
 func (c *Commands) explainGrade(r *resultsFolder, f *batchFlags) error {
 	if err := c.loadStoredSettings(r, &f.bookFlags); err != nil {
 		return err
 	}
+
 	book, err := batch.MakeGradeBook(r.store, r.course, r.lab)
 	if err != nil {
 		return err
@@ -265,6 +285,7 @@ func (c *Commands) explainGrade(r *resultsFolder, f *batchFlags) error {
 	if err != nil {
 		return err
 	}
+
 	if c.JSON {
 		return cli.WriteJSON(c.Stdout, map[string]any{"explanation": lines})
 	}
@@ -274,7 +295,7 @@ func (c *Commands) explainGrade(r *resultsFolder, f *batchFlags) error {
 	return nil
 }
 
-// maxListed limits the lists at the end of a command.
+// maxListed is the maximum number of items in each list of the summary.
 const maxListed = 10
 
 func twoDecimals(points float64) string { return fmt.Sprint(math.Round(points*100) / 100) }
@@ -289,10 +310,12 @@ func (c *Commands) printGrades(book *batch.GradeBook) {
 			points = append(points, g.Final)
 		}
 	}
+
 	n, text := len(points), strings.Join(all, ", ")
 	if n == 0 {
 		return
 	}
+
 	slices.Sort(points)
 	if n > maxListed {
 		text = c.Tr("lowest %s, median %s, highest %s", "最低 %s，中位数 %s，最高 %s",
@@ -301,7 +324,8 @@ func (c *Commands) printGrades(book *batch.GradeBook) {
 	c.Print("Grades out of %v: %s\n\n", "成绩（满分 %v）：%s\n\n", book.Students[0].Max, text)
 }
 
-// printChanges lists the grades that a command changes, and why. With brief, it lists only the first rises.
+// printChanges lists the grades that the command changed, with the reasons. If brief is set, it lists at most
+// maxListed raised grades. Lowered and removed grades are always listed.
 func (c *Commands) printChanges(book *batch.GradeBook, s *batch.Summary, brief bool) {
 	points := func(x float64, none bool) string {
 		if none {
@@ -309,6 +333,7 @@ func (c *Commands) printChanges(book *batch.GradeBook, s *batch.Summary, brief b
 		}
 		return twoDecimals(x)
 	}
+
 	c.Print("Changed grades: %d of %d\n", "改变的成绩：%d 个，共 %d 个\n", len(s.Changes), s.Students)
 	rises := 0
 	for _, g := range s.Changes {
@@ -321,6 +346,7 @@ func (c *Commands) printChanges(book *batch.GradeBook, s *batch.Summary, brief b
 		fmt.Fprintf(c.Stdout, "  %s: %s → %s  (%s)\n", displayName(book, g.Student), points(g.Before, g.New), points(g.After, g.Gone),
 			cli.Printable(g.Reason.In(c.Lang)))
 	}
+
 	c.printOmitted(rises, "report.html")
 	if s.Preview && len(s.Changes) > 0 {
 		c.Print("The results folder still has the old grades. To use the new ones, run the same command with --regrade=accept.\n",
@@ -329,7 +355,7 @@ func (c *Commands) printChanges(book *batch.GradeBook, s *batch.Summary, brief b
 	fmt.Fprintln(c.Stdout)
 }
 
-// printOmitted ends a list of n items, of which only the first were shown.
+// printOmitted ends a list of n items that was cut off after maxListed. It refers the user to file for the rest.
 func (c *Commands) printOmitted(n int, file string) {
 	if n > maxListed {
 		c.Print("  and %d more. %s lists them all.\n", "  还有 %d 项。完整列表在 %s 中。\n", n-maxListed, file)
@@ -349,7 +375,8 @@ func (c *Commands) printUnused(class *batch.Class) {
 	fmt.Fprintln(c.Stdout)
 }
 
-// batchError converts an error that ended a batch.
+// batchError wraps an error that ended a batch so that it gets the right exit code. Mistakes in the course file or in
+// the input files count as usage errors.
 func (c *Commands) batchError(err error) error {
 	var ce *batch.CourseError
 	switch {
@@ -363,7 +390,8 @@ func (c *Commands) batchError(err error) error {
 	return cli.NoVerdict(err)
 }
 
-// writeGradeBook writes the grade book, except in a preview, and updates the summary.
+// writeGradeBook writes the grade book to the results folder and updates s to match. In the preview of a regrade, it
+// writes nothing and returns an empty grade book.
 func (r *resultsFolder) writeGradeBook(s *batch.Summary) (*batch.GradeBook, error) {
 	if s.Preview {
 		return &batch.GradeBook{Files: []string{}}, nil
@@ -372,8 +400,11 @@ func (r *resultsFolder) writeGradeBook(s *batch.Summary) (*batch.GradeBook, erro
 	if err != nil {
 		return nil, err
 	}
+
 	s.Changes = book.Changes
-	clear(s.Verdicts) // they were those of the last attempts
+
+	// So far, s counts the verdict of each student's last attempt. Count the verdicts in the grade book instead.
+	clear(s.Verdicts)
 	for _, g := range book.Students {
 		s.Verdicts[g.Verdict]++
 	}
@@ -387,6 +418,7 @@ func (c *Commands) finishBatch(r *resultsFolder, s *batch.Summary) error {
 	if err != nil {
 		return c.batchError(err)
 	}
+
 	ungraded := s.Verdicts[batch.Ungraded]
 	if c.JSON {
 		var class batch.Class
@@ -402,15 +434,18 @@ func (c *Commands) finishBatch(r *resultsFolder, s *batch.Summary) error {
 			Notes      []i18n.Text     `json:"notes,omitempty"`
 			Unresolved []i18n.Text     `json:"unresolved,omitempty"`
 			Uploads    []*batch.Upload `json:"uploads,omitempty"`
-			Files      []string        `json:"files"` // in Out; students/*/ stands for each student's
+			Files      []string        `json:"files"` // relative to Out; students/*/ means every student's folder
 		}{store.Dir(), s, class, book.Missing, book.Notes, book.Unresolved, book.Uploads, book.Files})
 	}
+
 	if s.Changes != nil {
+		// A new download from a system such as Canvas raises most grades, so the full list would be too long.
 		c.printChanges(book, s, !s.Preview && r.class != nil && len(r.class.Systems) > 0) // a download raises most grades
 	}
 	if s.Preview {
 		return nil
 	}
+
 	c.Print("%d students. Submissions: %d already done, %d graded now\n",
 		"%d 名学生。提交：%d 份已完成，这次评了 %d 份\n", s.Students, s.Reused, s.Graded)
 	fmt.Fprintln(c.Stdout)
@@ -424,6 +459,7 @@ func (c *Commands) finishBatch(r *resultsFolder, s *batch.Summary) error {
 		}
 	}
 	fmt.Fprintln(c.Stdout)
+
 	c.printGrades(book)
 	c.printUnused(r.class)
 	for _, n := range book.Notes {
@@ -433,6 +469,7 @@ func (c *Commands) finishBatch(r *resultsFolder, s *batch.Summary) error {
 	}
 	c.printUploads(book, r.course)
 	c.printUnresolved(book)
+
 	if s.OtherShards > 0 {
 		c.Print("%d students belong to other shards\n", "%d 名学生属于别的份额\n", s.OtherShards)
 	} else if n := len(book.Missing); n > 0 {
@@ -445,7 +482,8 @@ func (c *Commands) finishBatch(r *resultsFolder, s *batch.Summary) error {
 	return nil
 }
 
-// displayName names a student as the notes of a grade book do: an ID that is only a number follows the name.
+// displayName formats a student's ID in the same way as the notes of a grade book. A numeric ID is shown with the
+// student's name, as in "Ada Lovelace [1234]".
 func displayName(book *batch.GradeBook, id string) string {
 	i, found := slices.BinarySearchFunc(book.Students, id, func(g *batch.Grade, id string) int { return strings.Compare(g.ID, id) })
 	if found && book.Students[i].Name != "" && strings.Trim(id, "0123456789") == "" {
@@ -454,7 +492,7 @@ func displayName(book *batch.GradeBook, id string) string {
 	return cli.Printable(id)
 }
 
-// namesWithVerdict lists the students with a verdict, because someone has to look at them.
+// namesWithVerdict returns a comma-separated list of the first maxListed students whose verdict is v.
 func namesWithVerdict(book *batch.GradeBook, v batch.Verdict) string {
 	var list []string
 	for _, g := range book.Students {
@@ -468,6 +506,7 @@ func namesWithVerdict(book *batch.GradeBook, v batch.Verdict) string {
 	return strings.Join(list, ", ")
 }
 
+// parseShard parses a value of --shard, such as "2/8". It returns zeros for "".
 func (c *Commands) parseShard(s string) (i, n int, err error) {
 	if s == "" {
 		return 0, 0, nil
@@ -488,7 +527,7 @@ func (c *Commands) addWorkersFlag(cmd *cobra.Command, p *int) {
 		"同时评 `N` 份提交（默认每个核一份）"))
 }
 
-// addCacheFlag is for the commands that grade many submissions.
+// addCacheFlag adds --cache to a command that grades many submissions.
 func (c *Commands) addCacheFlag(cmd *cobra.Command, p *string) {
 	cmd.Flags().StringVar(p, "cache", "", c.Tr("keep the compiled standard library in `DIR` (default: Go's cache)",
 		"把编译好的标准库存放在 `DIR`（默认为 Go 的缓存）"))
@@ -508,7 +547,7 @@ func supportedFormats() []export.Format {
 	return slices.DeleteFunc(export.Formats(), func(f export.Format) bool { return f == export.Classroom50 })
 }
 
-// parseFormats parses --format of grade batch. By default, it returns all formats.
+// parseFormats parses the comma-separated value of --format. For "", it returns all supported formats.
 func (c *Commands) parseFormats(s string) ([]export.Format, error) {
 	if s == "" {
 		return supportedFormats(), nil

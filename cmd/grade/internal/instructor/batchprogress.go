@@ -10,14 +10,15 @@ import (
 	"github.com/raftlab/raftlab/grader/batch"
 )
 
-// batchProgress shows the progress of a batch: one line on a terminal, or a line for each
-// grading otherwise.
+// batchProgress shows the progress of a batch. On a terminal, it redraws a single line. Elsewhere, it prints a line
+// for each graded submission.
 type batchProgress struct {
-	c           *Commands
-	w           io.Writer
-	isTerminal  bool
-	mu          sync.Mutex
-	lineVisible bool
+	c          *Commands
+	w          io.Writer
+	isTerminal bool
+
+	mu          sync.Mutex // guards the fields below and writes to w
+	lineVisible bool       // the terminal currently shows the progress line
 	last        batch.Progress
 }
 
@@ -25,6 +26,7 @@ func newBatchProgress(c *Commands, w io.Writer) *batchProgress {
 	return &batchProgress{c: c, w: w, isTerminal: cli.IsTerminal(w)}
 }
 
+// update shows p. A batch goes through the phases "read", "prepare" and "grade".
 func (b *batchProgress) update(p batch.Progress) {
 	if p.Stage == "grade" && p.Total == 0 {
 		return
@@ -34,6 +36,7 @@ func (b *batchProgress) update(p batch.Progress) {
 	defer b.mu.Unlock()
 	isNewPhase := p.Stage != b.last.Stage
 	b.last = p
+
 	var line string
 	switch p.Stage {
 	case "read":
@@ -53,6 +56,7 @@ func (b *batchProgress) update(p batch.Progress) {
 			line += "  " + b.c.Tr("%s left", "还需 %s", p.Left)
 		}
 	}
+
 	switch {
 	case b.isTerminal:
 		const bar = 20
@@ -85,6 +89,7 @@ func (b *batchProgress) printLine(line string) {
 	fmt.Fprintln(b.w, line)
 }
 
+// clearLine erases the progress line from the terminal.
 func (b *batchProgress) clearLine() {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -1,5 +1,9 @@
 package instructor
 
+// This file contains the code that grade batch and grade batch merge share. Both commands open a results folder and
+// write its grade book, the table of final grades. They also write upload files, which the instructor imports into a
+// learning management system (LMS) such as Canvas.
+
 import (
 	"context"
 	"fmt"
@@ -38,21 +42,22 @@ func (c *Commands) addBookFlags(cmd *cobra.Command, f *bookFlags) {
 		"确认 unresolved.txt 里这些学生 `STUDENTS` 的成绩下降和推测无误（用逗号分隔，或写 all）"))
 }
 
-// resultsFolder is a locked results folder, with the course and the lab that apply to it.
+// A resultsFolder is the folder that --out names, with the course settings and the lab that apply to it.
 type resultsFolder struct {
 	store   *batch.Store
-	unlock  func()
+	unlock  func() // set by lockResults
 	formats []export.Format
 	course  *batch.Course
 	lab     *grader.Lab
-	class   *batch.Class // the files of this command; nil in a merge
+	class   *batch.Class // the input files of this command; nil for grade batch merge
 }
 
-// readBookFlags checks the flags, before anything is written.
+// readBookFlags validates the flags and returns the results folder, without creating or locking it.
 func (c *Commands) readBookFlags(f *bookFlags) (r *resultsFolder, err error) {
 	if f.out == "" {
 		return nil, i18n.Errorf("name a folder for the results: --out DIR", "请给出存放结果的文件夹：--out DIR")
 	}
+
 	r = &resultsFolder{store: batch.ReadStore(f.out)}
 	r.formats, err = c.parseFormats(f.formats)
 	if err != nil {
@@ -62,7 +67,7 @@ func (c *Commands) readBookFlags(f *bookFlags) (r *resultsFolder, err error) {
 	return r, err
 }
 
-// lockResults creates the folder if necessary, and waits for other commands that use it.
+// lockResults creates the results folder if necessary, and locks it. It waits while another command holds the lock.
 func (c *Commands) lockResults(ctx context.Context, r *resultsFolder) error {
 	store, err := batch.OpenStore(r.store.Dir())
 	if err != nil {
@@ -75,7 +80,8 @@ func (c *Commands) lockResults(ctx context.Context, r *resultsFolder) error {
 	return nil
 }
 
-// loadStoredSettings uses the folder's course file and lab, unless the flags name others.
+// loadStoredSettings sets r.course and r.lab to the course file and the lab that earlier commands stored in the
+// results folder, unless flags override them. It then applies --replace-grades and --confirm to r.course.
 func (c *Commands) loadStoredSettings(r *resultsFolder, f *bookFlags) (err error) {
 	if f.course == "" {
 		r.course, err = r.store.Course()
@@ -89,6 +95,8 @@ func (c *Commands) loadStoredSettings(r *resultsFolder, f *bookFlags) (err error
 			}
 		}
 	}
+
+	// The value of --replace-grades is either a boolean ("true" for the bare flag) or a list of students.
 	for _, name := range f.replace {
 		if all, err := strconv.ParseBool(name); err == nil && (len(f.replace) == 1 || name == "true") {
 			r.course.ReplaceGrades = all
@@ -97,15 +105,17 @@ func (c *Commands) loadStoredSettings(r *resultsFolder, f *bookFlags) (err error
 		}
 	}
 	r.course.Confirm = f.confirm
+
 	r.lab, err = c.labOfResults(r.store, r.course, r.lab)
 	return err
 }
 
-// printUploads says what an upload of each file would change.
+// printUploads prints, for each upload file, how importing it would change the grades in the LMS.
 func (c *Commands) printUploads(book *batch.GradeBook, course *batch.Course) {
 	for _, u := range book.Uploads {
 		c.Print("Uploading %s to %q: %d new, %d changed, %d kept, %d the same\n",
 			"把 %s 上传到 %q：新增 %d，更改 %d，保留 %d，相同 %d\n", u.File, cli.Printable(u.Assignment), u.Count(lms.New), u.Count(lms.Changed), u.Count(lms.Kept), u.Count(lms.Unchanged))
+
 		var zeros []string
 		kept := 0
 		changed := 0
@@ -140,6 +150,8 @@ func (c *Commands) printUploads(book *batch.GradeBook, course *batch.Course) {
 				}
 			}
 		}
+
+		// The kept and the changed grades were each cut off after maxListed. Report the omitted total.
 		c.printOmitted(max(kept, maxListed)+max(changed-maxListed, 0), "grades.json")
 		if len(zeros) > 0 {
 			c.Print("  0 points because nothing was submitted: %s\n",
@@ -153,15 +165,17 @@ func (c *Commands) printUploads(book *batch.GradeBook, course *batch.Course) {
 	}
 }
 
-// printUnresolved lists the grades that may be wrong.
+// printUnresolved prints the warnings about grades that may be wrong.
 func (c *Commands) printUnresolved(book *batch.GradeBook) {
 	if len(book.Unresolved) == 0 {
 		return
 	}
+
 	c.Print("Check before you upload (also in unresolved.txt):\n", "上传前请检查（也写在 unresolved.txt 里）：\n")
 	for _, n := range book.Unresolved {
 		words := strings.Split(n.In(c.Lang), " ")
-		if keep := 50; len(words) > 2*keep { // the names are in the middle, and the remedy is at the end
+		// Shorten a long warning in the middle, where it lists the students. Its end explains how to resolve it.
+		if keep := 50; len(words) > 2*keep {
 			words = slices.Replace(words, keep, len(words)-keep, "…")
 		}
 		fmt.Fprintf(c.Stdout, "  %s\n", cli.Printable(strings.Join(words, " ")))

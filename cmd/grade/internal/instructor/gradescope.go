@@ -1,5 +1,8 @@
 package instructor
 
+// This file implements the two commands for the grading service Gradescope. The instructor builds an autograder zip
+// with "grade batch gradescope". The scripts in that zip run "grade gradescope-run" on Gradescope's machines.
+
 import (
 	"bytes"
 	"context"
@@ -57,6 +60,7 @@ extensions apply. If the assignment has no deadline, the course file's applies.`
 	return cmd
 }
 
+// gradescopeZip fills in the defaults of content and writes the autograder zip to the file out.
 func (c *Commands) gradescopeZip(content *gradescope.Contents, out string) error {
 	course, lab, err := c.OpenCourse(content.Course)
 	if err != nil {
@@ -65,6 +69,7 @@ func (c *Commands) gradescopeZip(content *gradescope.Contents, out string) error
 	if err := course.Validate(content.Course, lab); err != nil {
 		return err
 	}
+
 	content.Lab = c.Lab
 	if content.Lab == "" && course.Lab != labs.Names[0] {
 		content.Lab = course.Lab
@@ -82,13 +87,16 @@ func (c *Commands) gradescopeZip(content *gradescope.Contents, out string) error
 			return cli.NoVerdict(err)
 		}
 	}
+
 	var b bytes.Buffer
 	if err := gradescope.Pack(&b, content); err != nil {
 		return err
 	}
-	if err := os.WriteFile(out, b.Bytes(), 0o600); err != nil { // a secret seed may be in it
+	// Only the owner may read the zip, because it can contain the course's secret seed.
+	if err := os.WriteFile(out, b.Bytes(), 0o600); err != nil {
 		return err
 	}
+
 	if err := c.noteIgnoredSettings(content.Course); err != nil {
 		return err
 	}
@@ -96,6 +104,7 @@ func (c *Commands) gradescopeZip(content *gradescope.Contents, out string) error
 		c.Note("Exceptions apply to students with that name, email address or student ID in Gradescope. A team has one score, so points and adjust must be the same for all its members.\n",
 			"例外按 Gradescope 里的姓名、邮箱或学号对应到学生。一个小组只有一个分数，所以全体成员的 points 和 adjust 必须相同。\n")
 	}
+
 	if c.JSON {
 		return cli.WriteJSON(c.Stdout, struct {
 			File  string `json:"file"`
@@ -107,7 +116,7 @@ func (c *Commands) gradescopeZip(content *gradescope.Contents, out string) error
 	return nil
 }
 
-// noteIgnoredSettings names the settings of a course file that have no effect in an autograder.
+// noteIgnoredSettings warns about the settings of a course file that have no effect in an autograder.
 func (c *Commands) noteIgnoredSettings(file string) error {
 	if file == "" {
 		return nil
@@ -116,7 +125,8 @@ func (c *Commands) noteIgnoredSettings(file string) error {
 	if err != nil {
 		return err
 	}
-	text, _, _ := table.Text(data) // Pack has checked it
+
+	text, _, _ := table.Text(data) // gradescope.Pack already checked the file
 	settings, err := coursefile.Decode(text)
 	for _, f := range append(settings.Check(), settings.Gradescope()) {
 		if len(f.Keys) > 0 {
@@ -126,7 +136,7 @@ func (c *Commands) noteIgnoredSettings(file string) error {
 	return err
 }
 
-// GradescopeRunCommand returns the command that run_autograder and setup.sh start.
+// GradescopeRunCommand returns the hidden command that the autograder's scripts run_autograder and setup.sh call.
 func (c *Commands) GradescopeRunCommand() *cobra.Command {
 	var check bool
 	cmd := &cobra.Command{
@@ -146,6 +156,7 @@ func (c *Commands) gradescopeRun(ctx context.Context, root string, check bool) e
 	if err != nil {
 		return cli.NoVerdict(err)
 	}
+
 	err = gradescope.Run(ctx, gradescope.Options{Root: root, Command: []string{self, gradingCommandName}, Now: time.Now(), Check: check})
 	var notGraded *gradescope.ErrNotGraded
 	switch {

@@ -1,5 +1,8 @@
 package instructor
 
+// This file supports "grade batch verify --interpreter". The grader normally compiles a submission's WebAssembly to
+// machine code. Repeating the failed runs in an interpreter shows whether a bug in that compiler caused the failures.
+
 import (
 	"archive/zip"
 	"bytes"
@@ -14,8 +17,8 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// interpretResult repeats the failing runs of a single grading with the interpreter. They get the default
-// limits of a batch.
+// interpretResult repeats the failed runs of original in the interpreter, and stores the outcomes in v. The result
+// doesn't come from a batch, so the runs get a batch's default resource limits.
 func interpretResult(ctx context.Context, v *batch.Verification, original *grader.Result, src submission.Source, lab *grader.Lab) error {
 	files, err := readSource(src)
 	if err != nil {
@@ -29,15 +32,18 @@ func interpretResult(ctx context.Context, v *batch.Verification, original *grade
 	if err != nil {
 		return err
 	}
+
 	r := &batch.Record{Result: original, Spec: batch.Spec{Profile: src.Edition, Raft: original.Raft, Limits: batch.DefaultLimits()}}
 	return v.Interpret(ctx, []string{self, gradingCommandName}, r, files, lab, release)
 }
 
-// readSource reads a folder, or the files that the page has saved, as a batch does.
+// readSource reads a submission in the same way as grade batch. src is either a folder on disk or the files embedded
+// in a result from the website.
 func readSource(src submission.Source) (*batch.Files, error) {
 	if src.Files == nil {
 		return batch.ReadSubmission(src.Dir)
 	}
+
 	var b bytes.Buffer
 	archive := zip.NewWriter(&b)
 	if err := errors.Join(archive.AddFS(src.Files), archive.Close()); err != nil {
@@ -46,7 +52,8 @@ func readSource(src submission.Source) (*batch.Files, error) {
 	return batch.Unpack("zip", b.Bytes())
 }
 
-// countUnconfirmed counts the runs in which the interpreter disagrees with the result, and those that it could not repeat.
+// countUnconfirmed returns the number of runs that end differently in the interpreter, and the number of runs that the
+// interpreter could not repeat.
 func countUnconfirmed(runs []batch.InterpretedRun) (different, undecided int) {
 	for _, r := range runs {
 		if r.Status == grader.NotGraded {
@@ -64,6 +71,7 @@ func (c *Commands) printInterpreted(v *batch.Verification) {
 		c.Print("The result has no failing runs for the interpreter to repeat.\n", "结果里没有失败的运行，解释器无需重跑。\n")
 		return
 	}
+
 	different, undecided := countUnconfirmed(runs)
 	c.Print("Failing runs that the interpreter confirms: %d of %d.\n",
 		"解释器确认的失败运行：%d 次，共 %d 次。\n", len(runs)-different-undecided, len(runs))
@@ -79,6 +87,7 @@ func (c *Commands) printInterpreted(v *batch.Verification) {
 			c.Print("  %s, seed %d: fails with a different trace\n", "  %s，种子 %d：同样失败，但轨迹不同\n", name, r.Seed)
 		}
 	}
+
 	switch {
 	case different == 0:
 	case !v.Same:

@@ -15,13 +15,14 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// The interpreter's processes get the page's files as a batch would read them.
+// Source files embedded in a result from the website must yield the same submission as a folder with those files.
 func TestPagesFilesAreReadLikeAFolder(t *testing.T) {
 	dir := filepath.FromSlash("../../../../grader/testdata/example-bug")
 	folder, err := readSource(submission.Source{Dir: dir})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	texts := map[string]string{}
 	err = fs.WalkDir(os.DirFS(dir), ".", func(name string, e fs.DirEntry, err error) error {
 		if err != nil || e.IsDir() {
@@ -34,6 +35,7 @@ func TestPagesFilesAreReadLikeAFolder(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	b, err := json.Marshal(map[string]any{"format": grader.ResultFormat, "parts": []grader.PartResult{{}}, "files": texts})
 	if err != nil {
 		t.Fatal(err)
@@ -42,6 +44,7 @@ func TestPagesFilesAreReadLikeAFolder(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	saved, err := readSource(submission.Source{Dir: ".", Files: files})
 	if err != nil || saved.Hash() != folder.Hash() {
 		t.Errorf("the page's files differ from the folder: %v", err)

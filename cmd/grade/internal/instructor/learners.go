@@ -1,5 +1,8 @@
 package instructor
 
+// This file implements grade progress, which prints a table of the progress files that learners export from the
+// website. site/src/lesson/progress.ts writes those files.
+
 import (
 	"encoding/json"
 	"fmt"
@@ -12,14 +15,14 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// A learner is a progress file in numbers. site/src/lesson/progress.ts writes these files.
+// A learner summarizes one progress file.
 type learner struct {
 	Name    string `json:"name"`
-	Lessons int    `json:"lessons"` // tasks and questions
-	Clinic  int    `json:"clinic"`
-	Labs    int    `json:"labs"` // parts
-	Before  *score `json:"before,omitempty"`
-	After   *score `json:"after,omitempty"`
+	Lessons int    `json:"lessons"`          // number of solved tasks and questions in the lessons
+	Clinic  int    `json:"clinic"`           // number of solved cases in the bug clinic
+	Labs    int    `json:"labs"`             // number of solved lab parts
+	Before  *score `json:"before,omitempty"` // quiz score before the lessons; nil if not taken
+	After   *score `json:"after,omitempty"`  // quiz score after the lessons; nil if not taken
 }
 
 type score struct {
@@ -48,7 +51,8 @@ and how many answers of the quiz were right before and after the lessons.`,
 	}
 }
 
-// progress skips files that aren't progress files, and ends with an exit code that says so.
+// progress runs grade progress. If a file isn't a progress file, it prints the other files and exits with
+// cli.ExitUsage.
 func (c *Commands) progress(files []string) error {
 	var learners []learner
 	width, result := 0, error(nil)
@@ -68,6 +72,7 @@ func (c *Commands) progress(files []string) error {
 		width = max(width, len(l.Name))
 		learners = append(learners, l)
 	}
+
 	if c.JSON {
 		if err := cli.WriteJSON(c.Stdout, learners); err != nil {
 			return err
@@ -94,6 +99,7 @@ func (c *Commands) progress(files []string) error {
 	return result
 }
 
+// readLearner summarizes the JSON of a progress file. ok is false if data is not a progress file.
 func readLearner(data []byte) (l learner, ok bool) {
 	type answers struct {
 		Right []string `json:"right"`
@@ -107,17 +113,20 @@ func readLearner(data []byte) (l learner, ok bool) {
 	if err := json.Unmarshal(data, &file); err != nil || file.Raftlab != "progress" {
 		return l, false
 	}
+
 	for _, id := range file.Done {
 		switch section, name, _ := strings.Cut(id, "/"); {
 		case section == "code":
 			l.Labs++
-		case section == "steps": // neither a lesson nor a part
+		case section == "steps": // the table has no column for exercises
 		case section != "clinic":
 			l.Lessons++
 		case !strings.HasSuffix(name, "-property") && !strings.HasSuffix(name, "-moment"):
+			// The two questions of a case have their own IDs, which don't count as solved cases.
 			l.Clinic++
 		}
 	}
+
 	for when, s := range map[string]**score{"before": &l.Before, "after": &l.After} {
 		if a := file.Quiz[when]; a != nil {
 			*s = &score{len(a.Right), a.Of}

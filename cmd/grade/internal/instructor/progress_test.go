@@ -10,8 +10,8 @@ import (
 	"github.com/raftlab/raftlab/grader/batch"
 )
 
-// A batch says how far it is and how long it still takes: in one line that is
-// redrawn on a terminal, in a line for each grading elsewhere.
+// A batch shows its progress and the remaining time. It redraws one line on a terminal, and prints a line for each
+// submission elsewhere.
 func TestBatchProgress(t *testing.T) {
 	steps := []batch.Progress{
 		{Stage: "read", Total: 4, Student: "ann"}, {Stage: "prepare"}, {Stage: "grade", Total: 4, Reused: 1},
@@ -27,12 +27,14 @@ func TestBatchProgress(t *testing.T) {
 		p.clearLine()
 		return b.String()
 	}
+
 	if got := show("en", false); !strings.Contains(got, "\n1/4  ann: graded  (1 already done)  1m30s left\n4/4  bob: does not build") || strings.Contains(got, "\r") {
 		t.Errorf("%q", got)
 	}
 	if got := show("zh", false); !strings.Contains(got, "还需 1m30s\n") {
 		t.Errorf("%q", got)
 	}
+
 	live := show("en", true)
 	for _, want := range []string{"[=====               ] 1/4  ann: graded", "1m30s left", "[====================] 4/4  bob: does not build"} {
 		if !strings.Contains(live, want) {

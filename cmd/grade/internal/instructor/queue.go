@@ -1,5 +1,8 @@
 package instructor
 
+// This file contains the command-line side of grading on several machines. "grade batch --queue" sends submissions to
+// a work queue on a NATS server, and processes started with "grade batch worker" grade them.
+
 import (
 	"context"
 	"errors"
@@ -22,7 +25,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// addQueueFlags says where the queue is.
+// queueFlags holds the flags for connecting to the queue.
 type queueFlags struct {
 	url, creds, ca, cert, key string
 	patience                  time.Duration
@@ -44,7 +47,7 @@ func (c *Commands) addQueueFlags(cmd *cobra.Command, f *queueFlags) {
 	cli.HideDefaults(cmd, "patience")
 }
 
-// queueOptions parses the flags. The queue's events go to tell.
+// queueOptions validates the flags and converts them to options. The queue reports its events to onEvent.
 func (c *Commands) queueOptions(f *queueFlags, onEvent func(queue.Event)) (queue.Options, error) {
 	url := f.url
 	if name, ok := strings.CutPrefix(url, "env:"); ok {
@@ -54,6 +57,7 @@ func (c *Commands) queueOptions(f *queueFlags, onEvent func(queue.Event)) (queue
 				"--queue：环境变量 %s 是空的", name)
 		}
 	}
+
 	switch _, err := queue.Address(url); {
 	case err != nil:
 		return queue.Options{}, errBadAddress()
@@ -63,6 +67,7 @@ func (c *Commands) queueOptions(f *queueFlags, onEvent func(queue.Event)) (queue
 	case f.patience < time.Second:
 		return queue.Options{}, errBadDuration("--patience", time.Second, f.patience)
 	}
+
 	return queue.Options{URL: url, Creds: f.creds, CA: f.ca, Cert: f.cert, Key: f.key, Patience: f.patience, Tell: onEvent}, nil
 }
 
@@ -105,12 +110,14 @@ func (c *Commands) formatQueueEvent(e queue.Event, patience time.Duration) strin
 	return cli.Printable(line)
 }
 
-// queueError explains why a queue can't be used. This is not a failure of the grader.
+// queueError explains why the queue can't be used, and returns the error that ends the command. Except with --json, it
+// prints the explanation itself, so that the problem doesn't look like a bug in the grader.
 func (c *Commands) queueError(err error) error {
 	var e *queue.Error
 	if !errors.As(err, &e) {
 		return cli.NoVerdict(err)
 	}
+
 	message := ""
 	switch e.Kind {
 	case queue.BadAddress:
@@ -137,6 +144,7 @@ func (c *Commands) queueError(err error) error {
 	if e.Err != nil && e.Kind != queue.NoJetStream {
 		message += ": " + e.Err.Error()
 	}
+
 	if c.JSON {
 		return cli.NoVerdict(errors.New(message))
 	}
@@ -185,6 +193,7 @@ queue can write grades, so protect it with users and TLS.`,
 			return c.worker(cmd.Context(), &f, w)
 		},
 	}
+
 	c.addQueueFlags(cmd, &f)
 	fl := cmd.Flags()
 	c.addWorkersFlag(cmd, &workers)
@@ -198,11 +207,13 @@ queue can write grades, so protect it with users and TLS.`,
 	return cmd
 }
 
+// worker runs grade batch worker until it is stopped or has been idle for w.Idle.
 func (c *Commands) worker(ctx context.Context, f *queueFlags, w *queue.Worker) error {
-	// When a machine is shut down, it sends SIGTERM. Unfinished work then goes to another
-	// worker immediately.
+	// A machine that shuts down sends SIGTERM. Handling the signal lets another queue worker take over the unfinished
+	// submissions immediately.
 	ctx, stop := signal.NotifyContext(ctx, syscall.SIGTERM)
 	defer stop()
+
 	log := lineWriter{w: c.Stderr}
 	if memory, _ := batch.Unlimited(); memory {
 		fmt.Fprintln(c.Stderr, c.noMemoryLimitWarning())
@@ -212,6 +223,7 @@ func (c *Commands) worker(ctx context.Context, f *queueFlags, w *queue.Worker) e
 	if err != nil {
 		return err
 	}
+
 	self, err := os.Executable()
 	if err != nil {
 		return cli.NoVerdict(err)
@@ -226,6 +238,7 @@ func (c *Commands) worker(ctx context.Context, f *queueFlags, w *queue.Worker) e
 	if w.Slots == 0 {
 		w.Slots = runtime.GOMAXPROCS(0)
 	}
+
 	log.printLine(c.preparingMessage())
 	w.GoRelease, err = batch.Prepare(ctx, w.Command, w.GoCache, true)
 	if err != nil {
@@ -233,6 +246,7 @@ func (c *Commands) worker(ctx context.Context, f *queueFlags, w *queue.Worker) e
 	}
 	log.printLine(c.Tr("ready for %d submissions in parallel, grade %s, %s",
 		"可同时评 %d 份提交，grade %s，%s", w.Slots, batch.Version(), w.GoRelease))
+
 	switch err := w.Work(ctx); {
 	case err == nil:
 		log.printLine(c.Tr("no work for %v", "%v 没有工作", w.Idle))
@@ -246,7 +260,7 @@ func (c *Commands) worker(ctx context.Context, f *queueFlags, w *queue.Worker) e
 	}
 }
 
-// lineWriter writes one line at a time, from any goroutine.
+// A lineWriter prints whole lines. It is safe for concurrent use.
 type lineWriter struct {
 	w  io.Writer
 	mu sync.Mutex

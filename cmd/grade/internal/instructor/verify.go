@@ -1,5 +1,8 @@
 package instructor
 
+// This file implements two commands that work on existing results. "grade batch merge" combines results folders.
+// "grade batch verify" grades a submission again and compares the outcome with a stored result.
+
 import (
 	"cmp"
 	"context"
@@ -53,6 +56,7 @@ func (c *Commands) merge(ctx context.Context, f *bookFlags, shards []string) err
 		return err
 	}
 	defer r.unlock()
+
 	n, err := batch.Merge(r.store, shards)
 	if err != nil {
 		return err
@@ -60,6 +64,7 @@ func (c *Commands) merge(ctx context.Context, f *bookFlags, shards []string) err
 	if err := c.loadStoredSettings(r, f); err != nil {
 		return err
 	}
+
 	if !c.JSON {
 		c.Print("Merged %d records.\n\n", "合并了 %d 条记录。\n\n", n)
 	}
@@ -107,10 +112,13 @@ func (c *Commands) verify(ctx context.Context, args []string, interpreter bool) 
 	if err != nil {
 		return errNoResult(file, err)
 	}
+
 	dir := ""
 	if len(args) == 2 {
 		dir = args[1]
 	}
+
+	// A batch's stored result (batch.Record) is recognized by the key "submission" near the start of its JSON.
 	var v *batch.Verification
 	if strings.Contains(string(b[:min(len(b), 1000)]), `"submission"`) {
 		v, err = c.verifyRecord(ctx, file, b, dir, interpreter)
@@ -120,6 +128,7 @@ func (c *Commands) verify(ctx context.Context, args []string, interpreter bool) 
 	if err != nil {
 		return err
 	}
+
 	if c.JSON {
 		if err := cli.WriteJSON(c.Stdout, v); err != nil {
 			return err
@@ -145,6 +154,7 @@ func (c *Commands) verify(ctx context.Context, args []string, interpreter bool) 
 			c.printInterpreted(v)
 		}
 	}
+
 	switch different, undecided := countUnconfirmed(v.Interpreted); {
 	case !v.Same || different > 0:
 		return cli.ExitWith(cli.ExitFailed)
@@ -154,6 +164,7 @@ func (c *Commands) verify(ctx context.Context, args []string, interpreter bool) 
 	return nil
 }
 
+// printList prints up to 20 indented lines, followed by an empty line.
 func printList(c *Commands, lines []string) {
 	const most = 20
 	for i, l := range lines {
@@ -166,18 +177,20 @@ func printList(c *Commands, lines []string) {
 	fmt.Fprintln(c.Stdout)
 }
 
-// verifyRecord grades the submission of a batch's record again.
+// verifyRecord verifies a result that grade batch stored. b is the content of file. The submission comes from dir or,
+// if dir is "", from the results folder that contains file.
 func (c *Commands) verifyRecord(ctx context.Context, file string, b []byte, dir string, interpreter bool) (*batch.Verification, error) {
 	r, err := batch.ParseRecord(b)
 	if err != nil {
 		return nil, errNoResult(file, err)
 	}
-	// A valid record may have been renamed, and the grade book finds records by their file
-	// names.
+
+	// The grade book finds stored results by file name, so even a valid result is wrong under another name.
 	if stem := strings.TrimSuffix(filepath.Base(file), ".json"); stem != r.Key && filepath.Base(filepath.Dir(file)) == "records" {
 		return nil, i18n.Errorf("%s contains the record of %s. Someone has renamed or changed it.",
 			"%s 里是 %s 的记录。有人改过文件名或内容。", file, r.Key)
 	}
+
 	var files *batch.Files
 	results := batch.ReadStore(filepath.Join(filepath.Dir(file), ".."))
 	if dir != "" {
@@ -190,6 +203,7 @@ func (c *Commands) verifyRecord(ctx context.Context, file string, b []byte, dir 
 	if err != nil {
 		return nil, err
 	}
+
 	lab, err := results.Lab(r.Spec.Hash)
 	if c.Lab != "" || errors.Is(err, fs.ErrNotExist) {
 		lab, err = batch.OpenLab(cmp.Or(c.Lab, builtInName(r.Spec.Lab)))
@@ -197,6 +211,7 @@ func (c *Commands) verifyRecord(ctx context.Context, file string, b []byte, dir 
 	if err != nil {
 		return nil, cli.NoVerdict(err)
 	}
+
 	release, err := build.Release(ctx, build.Options{})
 	if err != nil {
 		return nil, cli.NoVerdict(err)
@@ -205,6 +220,7 @@ func (c *Commands) verifyRecord(ctx context.Context, file string, b []byte, dir 
 	if err != nil {
 		return nil, cli.NoVerdict(err)
 	}
+
 	command := []string{self, gradingCommandName}
 	v, err := batch.Verify(ctx, command, r, files, lab, release)
 	if err == nil && interpreter {
@@ -213,7 +229,7 @@ func (c *Commands) verifyRecord(ctx context.Context, file string, b []byte, dir 
 	return v, cli.NoVerdict(err)
 }
 
-// builtInName returns the name of a built-in lab, and "" for any other.
+// builtInName returns lab if it is the name of a built-in lab, and "" otherwise.
 func builtInName(lab string) string {
 	if _, ok := labs.Named(lab); ok {
 		return lab
@@ -221,7 +237,8 @@ func builtInName(lab string) string {
 	return ""
 }
 
-// verifyResult grades a folder again and compares the result with the output of grade --json.
+// verifyResult verifies a result from grade --json or from the website. b is the content of file. The submission comes
+// from dir or, if dir is "", from the source files that the website embeds in its results.
 func (c *Commands) verifyResult(ctx context.Context, file string, b []byte, dir string, interpreter bool) (*batch.Verification, error) {
 	original, code, err := grader.ParseSubmission(b)
 	if err != nil {
@@ -231,8 +248,10 @@ func (c *Commands) verifyResult(ctx context.Context, file string, b []byte, dir 
 	if err != nil {
 		return nil, err
 	}
+
 	reference, src := original.Program == "core", submission.Source{Dir: dir, OnReference: original.Raft.IsReference()}
-	if original.Further != nil { // the course file set the edition
+	// The extra tests are listed separately only if a course file set the course year. Use the same year.
+	if original.Further != nil {
 		src.Edition = original.Edition
 	}
 	switch {
@@ -240,11 +259,12 @@ func (c *Commands) verifyResult(ctx context.Context, file string, b []byte, dir 
 		return nil, i18n.Errorf("%s is a result of the grader's own Raft, which runs natively. Leave out --interpreter",
 			"%s 是评分器自带的 Raft 的结果，它以本机代码运行。请去掉 --interpreter", file)
 	case dir != "" || reference:
-	case code != nil: // the page's file brings its folder
+	case code != nil:
 		src.Dir, src.Files = ".", code
 	default:
 		return nil, errNeedFolder(file)
 	}
+
 	run := c.StartQuietly()
 	defer run.Stop()
 	var program *grader.Program
@@ -254,6 +274,7 @@ func (c *Commands) verifyResult(ctx context.Context, file string, b []byte, dir 
 		return nil, cli.NoVerdict(err)
 	}
 	defer program.Close()
+
 	v, err := batch.VerifyResult(ctx, program, original)
 	if err == nil && interpreter {
 		err = interpretResult(ctx, v, original, src, lab)

@@ -1,6 +1,7 @@
-// Package screen shows a text that scrolls between a headline and a line of keys, in the whole terminal.
+// Package screen implements the full-screen terminal display of grade watch. From top to bottom, it shows a headline,
+// a scrollable body, a status message, and a bar that lists the available keys.
 //
-// It knows terminals. It must not know what the text says or what the keys do.
+// The package handles only drawing, scrolling and quitting. The caller provides all text and handles all other keys.
 package screen
 
 import (
@@ -18,41 +19,41 @@ import (
 	"golang.org/x/text/width"
 )
 
-// A Page is the content of a Screen. Only Body has several lines, and it may have colors.
+// A Page is the content of a Screen. Body may contain several lines and ANSI colors. The other fields are single
+// lines.
 type Page struct {
 	Head, Body, Keys string
-	More             string // is added to Keys if Body goes on below
+	More             string // appended to Keys if Body continues below the visible lines
 }
 
-// A ScrollTarget says which part of a new page to show.
+// A ScrollTarget selects the part of a new page that Show scrolls to.
 type ScrollTarget int
 
-// The places.
 const (
-	Top    ScrollTarget = iota
-	Stay                // the same lines as before
-	Change              // the first line that differs
+	Top    ScrollTarget = iota // the first line
+	Stay                       // the current scroll position
+	Change                     // the first line that differs from the previous page
 )
 
-// Resized is passed as a key when the terminal's size has changed.
+// Resized is a pseudo key. It is passed to the key handler when the size of the terminal changes.
 const Resized rune = -1
 
 // A Screen is a terminal in raw mode. Its methods are safe for concurrent use.
 type Screen struct {
-	restore func()
+	restore func() // returns the terminal to its state before Open
 
 	mu            sync.Mutex
 	out           io.Writer // nil after Close
 	columns, rows int
 	page          Page
-	lines         []string // of the body
-	top           int      // the first one that is visible
+	lines         []string // page.Body, wrapped to the terminal's width
+	top           int      // index in lines of the first visible line
 	status        string
-	drawn         []string // the rows in the terminal
+	drawn         []string // the rows that the terminal currently shows
 }
 
-// Open takes over a terminal, or returns nil if it can't. It calls quit for q and Ctrl-C. It calls press
-// for other keys that don't scroll, one at a time.
+// Open switches a terminal to raw mode and returns its Screen, or nil if that fails. The Screen calls quit when the
+// user types q, Ctrl-C or Ctrl-D. It calls press, from a single goroutine, for every other key that doesn't scroll.
 func Open(in, out *os.File, quit func(), press func(key rune)) *Screen {
 	columns, rows, err := term.GetSize(int(out.Fd()))
 	if err != nil || columns == 0 || rows == 0 {
@@ -62,7 +63,8 @@ func Open(in, out *os.File, quit func(), press func(key rune)) *Screen {
 	if err != nil {
 		return nil
 	}
-	fmt.Fprint(out, "\x1b[?1049h\x1b[?25l") // the alternate screen, without a cursor
+
+	fmt.Fprint(out, "\x1b[?1049h\x1b[?25l") // switch to the alternate screen and hide the cursor
 	keys := make(chan rune, 16)
 	closed := make(chan struct{})
 	s := &Screen{out: out, columns: columns, rows: rows, restore: func() {
@@ -70,12 +72,14 @@ func Open(in, out *os.File, quit func(), press func(key rune)) *Screen {
 		fmt.Fprint(out, "\x1b[?25h\x1b[?1049l")
 		term.Restore(int(in.Fd()), oldState)
 	}}
+
 	go func() {
 		s.readKeys(in, keys)
 		quit()
 	}()
 	go func() {
-		for tick := time.Tick(200 * time.Millisecond); ; { // Windows has no signal for a new size
+		// Poll the terminal's size, because Windows has no signal for a resize.
+		for tick := time.Tick(200 * time.Millisecond); ; {
 			select {
 			case <-closed:
 				return
@@ -91,7 +95,7 @@ func Open(in, out *os.File, quit func(), press func(key rune)) *Screen {
 	return s
 }
 
-// Close gives the terminal back.
+// Close restores the terminal to its state before Open.
 func (s *Screen) Close() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -99,7 +103,7 @@ func (s *Screen) Close() {
 	s.restore()
 }
 
-// resize sets the size, and reports whether it is new.
+// resize sets the size and reports whether it changed.
 func (s *Screen) resize(columns, rows int) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -115,7 +119,7 @@ func (s *Screen) resize(columns, rows int) bool {
 // token matches an escape sequence or a character.
 var token = regexp.MustCompile(`(?s)\x1b[\[O][0-9;]*[A-Za-z~]|.`)
 
-// readKeys handles keys until the user quits.
+// readKeys reads input until the user quits. It handles the scrolling keys, and sends the other keys to the channel.
 func (s *Screen) readKeys(in io.Reader, keys chan<- rune) {
 	for buf := make([]byte, 4096); ; {
 		n, err := in.Read(buf)
@@ -126,6 +130,7 @@ func (s *Screen) readKeys(in io.Reader, keys chan<- rune) {
 			if key == "q" || key == "\x03" || key == "\x04" {
 				return
 			}
+
 			if !s.scroll(key) && len(keys) < cap(keys) { // never wait, so that quitting always works
 				keys <- rune(key[0])
 			}
@@ -133,26 +138,27 @@ func (s *Screen) readKeys(in io.Reader, keys chan<- rune) {
 	}
 }
 
-// scroll moves the body as less does, and reports whether the key is for that.
+// scroll moves the body if key is a scrolling key, as in the pager less. It reports whether it handled the key.
 func (s *Screen) scroll(key string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	switch strings.Replace(key, "\x1bO", "\x1b[", 1) {
-	case "j", "\r", "\x1b[B":
+	case "j", "\r", "\x1b[B": // Down
 		s.top++
-	case "k", "\x1b[A":
+	case "k", "\x1b[A": // Up
 		s.top--
-	case " ", "\x1b[6~":
+	case " ", "\x1b[6~": // Page Down
 		s.top += s.height()
-	case "\x1b[5~":
+	case "\x1b[5~": // Page Up
 		s.top -= s.height()
-	case "g", "\x1b[H", "\x1b[1~":
+	case "g", "\x1b[H", "\x1b[1~": // Home
 		s.top = 0
-	case "G", "\x1b[F", "\x1b[4~":
+	case "G", "\x1b[F", "\x1b[4~": // End
 		s.top = len(s.lines)
 	default:
 		return false
 	}
+
 	s.draw()
 	return true
 }
@@ -163,6 +169,7 @@ func (s *Screen) Show(p Page, at ScrollTarget) {
 	defer s.mu.Unlock()
 	old := s.lines
 	s.page, s.lines = p, wrap(strings.Trim(p.Body, "\n"), s.columns)
+
 	switch at {
 	case Top:
 		s.top = 0
@@ -176,7 +183,7 @@ func (s *Screen) Show(p Page, at ScrollTarget) {
 	s.draw()
 }
 
-// Write shows the last line of b below the body, unless it is blank.
+// Write shows the last line of b as the status message. It ignores text that is entirely blank.
 func (s *Screen) Write(b []byte) (int, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -187,7 +194,7 @@ func (s *Screen) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// statusLines returns the status, which may end in the long name of a file.
+// statusLines wraps the status message to at most three lines. One line is too short for a long file name.
 func (s *Screen) statusLines() []string {
 	lines := wrap(s.status, s.columns)
 	return lines[:min(len(lines), 3)]
@@ -196,7 +203,7 @@ func (s *Screen) statusLines() []string {
 // height returns the number of rows for the body.
 func (s *Screen) height() int { return max(0, s.rows-2-len(s.statusLines())) }
 
-// frame returns the rows of the terminal.
+// frame returns the text for every row of the terminal. It also clamps s.top to the valid range.
 func (s *Screen) frame() []string {
 	body := make([]string, s.height())
 	s.top = max(0, min(s.top, len(s.lines)-len(body)))
@@ -204,6 +211,8 @@ func (s *Screen) frame() []string {
 	if s.top+copy(body, s.lines[s.top:]) < len(s.lines) {
 		keys += "   " + s.page.More
 	}
+
+	// A bar is one full row in reverse video.
 	bar := func(text string) []string { return wrap("\x1b[7m "+text+strings.Repeat(" ", s.columns), s.columns)[:1] }
 	return slices.Concat(bar(s.page.Head), body, s.statusLines(), bar(keys))[:s.rows]
 }
@@ -213,6 +222,7 @@ func (s *Screen) draw() {
 	if s.out == nil {
 		return
 	}
+
 	var b strings.Builder
 	rows := s.frame()
 	for i, row := range rows {
@@ -224,7 +234,8 @@ func (s *Screen) draw() {
 	io.WriteString(s.out, b.String())
 }
 
-// wrap splits a text into at least one line. No line is wider than columns.
+// wrap splits text into lines that are at most columns wide. It always returns at least one line. Wide East Asian
+// characters take two columns, and escape sequences take none.
 func wrap(text string, columns int) (lines []string) {
 	for line := range strings.SplitSeq(strings.ReplaceAll(text, "\t", "    "), "\n") {
 		from, used := 0, 0
@@ -236,6 +247,7 @@ func wrap(text string, columns int) (lines []string) {
 			} else if r == '\x1b' {
 				n = 0
 			}
+
 			used += n
 			if used > columns {
 				lines = append(lines, line[from:at[0]])

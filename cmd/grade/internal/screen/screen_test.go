@@ -7,6 +7,7 @@ import (
 	"testing"
 )
 
+// For random sizes, texts and keys, the screen must fill every row and never exceed the terminal's width.
 func TestFrameAlwaysFits(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 1))
 	text := func(pieces ...string) (s string) {
@@ -16,12 +17,14 @@ func TestFrameAlwaysFits(t *testing.T) {
 		return s
 	}
 	asColumns := strings.NewReplacer("任", "xx", "\x1b[7m", "")
+
 	s := &Screen{out: io.Discard}
 	for i := range 100 {
 		s.resize(2+r.IntN(40), 1+r.IntN(20))
 		s.Show(Page{Head: text("a", "任"), Body: text("abc", "任", "\t", "\n", "\x1b[7m")}, ScrollTarget(r.IntN(3)))
 		io.WriteString(s, text("status", "任", "\r"))
 		s.readKeys(strings.NewReader(text("j", "k", " ", "G", "\x1b[5~", "\x1b", "\xff")), nil)
+
 		if len(s.drawn) != s.rows {
 			t.Fatalf("round %d: %d rows in a terminal with %d", i, len(s.drawn), s.rows)
 		}

@@ -1,5 +1,9 @@
 package steps
 
+// This file connects the exercises to package blame, which decides which exercise contains a learner's mistake. The
+// website uses the same package. An exercise's gap is the code between the marker comments "// STEP n" and "// END n"
+// in the learner's file.
+
 import (
 	"fmt"
 	"slices"
@@ -10,6 +14,7 @@ import (
 	"github.com/raftlab/raftlab/internal/blame"
 )
 
+// blameExercises returns all exercises in the form that package blame needs.
 var blameExercises = sync.OnceValue(func() (all []blame.Step) {
 	for _, s := range All() {
 		all = append(all, blame.Step{Number: s.Number, Name: s.Name, File: s.File, Given: s.Given, SameFunction: SameFunction(s)})
@@ -21,7 +26,8 @@ func (files Files) blameFolder() blame.Folder {
 	return blame.Folder{Files: files, Steps: blameExercises()}
 }
 
-// Place returns the file and line of a step's gap, or only the file if the learner has removed a mark.
+// Place returns the position of an exercise's gap, such as "raft/election.go:10". It returns only the file if the
+// learner removed a marker comment.
 func (files Files) Place(s Exercise) string {
 	if first, _ := files.blameFolder().Marks(s.Number); first > 0 {
 		return fmt.Sprintf("%s:%d", s.File, first)
@@ -29,11 +35,12 @@ func (files Files) Place(s Exercise) string {
 	return s.File
 }
 
-// IsUntouched reports whether a step's gap is empty, or still as the learner has found it.
+// IsUntouched reports whether an exercise's gap is empty or still contains its initial code.
 func (files Files) IsUntouched(s Exercise) bool { return files.blameFolder().Untouched(s.Number) }
 
-// SameFunction returns an earlier step whose gap follows that of s in the same function, or 0. The own
-// checks can't tell their mistakes apart, so a verdict on s names that step too.
+// SameFunction returns the number of an earlier exercise whose gap is further down in the same function as the gap of
+// s, or 0 if there is none. The tests call the whole function and can't tell which gap is wrong, so a report on s
+// names both exercises.
 func SameFunction(s Exercise) int {
 	_, rest, _ := strings.Cut(readProgram()[s.File], "//gap "+s.Name+"\n")
 	rest, _, _ = strings.Cut(rest, "\n}\n")
@@ -42,10 +49,11 @@ func SameFunction(s Exercise) int {
 	})
 }
 
-// A Verdict says which step to fix.
+// A Verdict identifies the exercise that the learner should fix.
 type Verdict = blame.Verdict
 
-// Blame returns the verdict on a result of the first n steps. Its Test is nil if no test has failed.
+// Blame decides which of the first n exercises caused the failures in res. The verdict's Test is nil if no test
+// failed.
 func (files Files) Blame(n int, res *grader.Result) Verdict {
 	return files.blameFolder().Blame(n, failedTests(res))
 }

@@ -1,5 +1,7 @@
 package steps
 
+// This file tests that Files.Blame attributes a failure to the exercise ("step") that contains the mistake.
+
 import (
 	"encoding/json"
 	"fmt"
@@ -12,7 +14,8 @@ import (
 	"github.com/raftlab/raftlab/internal/blame"
 )
 
-// withMistake returns a folder in which n steps are solved, and one of them has a mistake.
+// withMistake returns a folder in which n exercises are solved. In the solution of step, the text right is replaced by
+// wrong.
 func withMistake(t *testing.T, n int, step Exercise, right, wrong string) Files {
 	if !strings.Contains(step.Solution, right) {
 		t.Fatalf("the solution has no %q", right)
@@ -23,8 +26,9 @@ func withMistake(t *testing.T, n int, step Exercise, right, wrong string) Files 
 	return files
 }
 
-// Each line of the file has a step, a piece of its solution, and a replacement. All other steps are solved,
-// so the verdict must name that step, alone or with the step that shares its function.
+// Each line of mistakes.txt contains an exercise, a piece of its solution, and a wrong replacement. All other
+// exercises are solved correctly. The verdict must name the changed exercise, alone or together with an exercise in
+// the same function.
 func TestMistakeInAFinishedRaftNamesItsStep(t *testing.T) {
 	var own []string
 	for _, s := range All() {
@@ -47,7 +51,7 @@ func TestMistakeInAFinishedRaftNamesItsStep(t *testing.T) {
 	}
 }
 
-// These mistakes also break tests of whole clusters that belong to other steps.
+// These mistakes also break the cluster tests of other exercises, which must not be blamed.
 func TestCorrectStepIsNotBlamed(t *testing.T) {
 	for _, c := range []struct{ step, right, wrong, at string }{
 		{"candidate", "votes = 1", "votes = 0", "count"},
@@ -71,7 +75,7 @@ func TestClusterFailureNamesAStepOnlyByItsCause(t *testing.T) {
 	const n = 6
 	files := Folder(n+1, "en")
 	for _, c := range []struct {
-		causeIn     []int // the steps whose gaps have the cause's lines; 0 is outside all gaps
+		causeIn     []int // for each line of the cause, the exercise that contains it, or 0 for none
 		step, lines int
 	}{
 		{nil, 0, 0},
@@ -93,6 +97,7 @@ func TestClusterFailureNamesAStepOnlyByItsCause(t *testing.T) {
 		if err := json.Unmarshal([]byte(`{"cause": {"lines": [`+strings.Join(lines, ",")+`]}}`), failure); err != nil {
 			t.Fatal(err)
 		}
+
 		tests := []grader.TestResult{{Part: "steps", Name: "vote", Failure: failure}}
 		v := files.Blame(n, &grader.Result{Parts: []grader.PartResult{{Tests: tests}}})
 		shown := 0

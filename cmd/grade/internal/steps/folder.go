@@ -1,5 +1,8 @@
 package steps
 
+// This file creates a learner's folder and extends it from one exercise to the next. The folder starts with very
+// little code. Each exercise appends the declarations that it needs, so the learner's own code is never overwritten.
+
 import (
 	"cmp"
 	"fmt"
@@ -17,26 +20,28 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// Files are the texts of a learner's folder, by their names.
+// Files represents a learner's folder. It maps a path, such as "raft/election.go", to the file's content.
 type Files map[string]string
 
-// laterFile has the parts of later steps that the program needs to compile. The last step removes it.
+// laterFile is a generated file for declarations that belong to later exercises but are already needed to compile. It
+// is deleted at the last exercise. Its header, laterHead, records the highest exercise that the folder reached.
 const (
 	laterFile = "raft/later.go"
 	laterHead = "// Code generated for the steps after %d. DO NOT EDIT.\n\npackage raft\n"
 )
 
-// A Piece is some declarations that join the learner's file together.
+// A Piece is a group of declarations that are appended to a learner's file together.
 type Piece struct {
 	File   string `json:"file"`
-	Head   string `json:"head"` // the top of the file
+	Head   string `json:"head"` // the text that File starts with when it is created
 	Code   string `json:"code"`
-	From   int    `json:"from"`   // the step at which it joins the file
-	Needed int    `json:"needed"` // the step from which other code calls it
+	From   int    `json:"from"`   // number of the exercise that appends Code to File
+	Needed int    `json:"needed"` // number of the first exercise in which other code calls Code
 }
 
 var declaration = regexp.MustCompile(`(?m)^\s*(?:func|type)\s+(?:\(.*?\)\s*)?(\w+)`)
 
+// declaredNames returns the names of the functions, methods and types that code declares.
 func declaredNames(code string) (names []string) {
 	for _, m := range declaration.FindAllStringSubmatch(code, -1) {
 		names = append(names, m[1])
@@ -44,7 +49,8 @@ func declaredNames(code string) (names []string) {
 	return names
 }
 
-// Pieces returns the program with all its gaps open.
+// Pieces splits the finished program into pieces. Each solution is replaced by the exercise's initial code between the
+// marker comments "// STEP n: title" and "// END n". The titles are in the language lang.
 func Pieces(lang string) (all []Piece) {
 	files := readProgram()
 	for _, file := range slices.Sorted(maps.Keys(files)) {
@@ -62,32 +68,38 @@ func Pieces(lang string) (all []Piece) {
 	return all
 }
 
-// grow adds the code that the first n steps bring. Except in laterFile, it only appends.
+// grow appends the missing pieces of the first n exercises to the files, and regenerates laterFile. A folder without
+// laterFile is complete and stays unchanged.
 func (files Files) grow(n int, lang string) {
 	old, ok := files[laterFile]
 	if !ok {
 		return
 	}
+
 	reached := 0
-	fmt.Sscanf(old, laterHead, &reached) // it stays 0 in a new folder
+	fmt.Sscanf(old, laterHead, &reached) // in a new folder, the file is empty and reached stays 0
 	n = max(n, reached)
 	delete(files, laterFile)
+
 	var names []string
 	for name, code := range files {
 		if ok, _ := path.Match("raft/*.go", name); ok {
 			names = append(names, declaredNames(code)...)
 		}
 	}
+
 	var imports, later string
 	for _, p := range Pieces(lang) {
 		switch {
 		case slices.ContainsFunc(declaredNames(p.Code), func(name string) bool { return slices.Contains(names, name) }):
+			// The folder already declares one of the piece's names.
 		case p.From <= n:
 			files[p.File] = cmp.Or(files[p.File], p.Head) + p.Code
 		case p.Needed <= n:
 			later += p.Code
 		}
 	}
+
 	for _, pkg := range []string{"time", "raftlab.example/lab/raftapi"} {
 		if regexp.MustCompile(path.Base(pkg) + `\.[A-Z]`).MatchString(later) {
 			imports += fmt.Sprintf("\nimport %q\n", pkg)
@@ -98,7 +110,7 @@ func (files Files) grow(n int, lang string) {
 	}
 }
 
-// LacksCode reports whether the folder lacks code that the first n steps bring.
+// LacksCode reports whether Grow would append code to the learner's files for the first n exercises.
 func (files Files) LacksCode(n int) bool {
 	grown := maps.Clone(files)
 	grown.grow(n, "en")
@@ -110,13 +122,13 @@ func (files Files) LacksCode(n int) bool {
 	return false
 }
 
-// Read returns the Go files of the Raft in a folder.
+// Read returns the Go files in dir/raft.
 func Read(dir string) (Files, error) {
 	files := Files{}
 	folder := os.DirFS(dir)
 	for _, name := range must(fs.Glob(folder, "raft/*.go")) {
 		if strings.HasPrefix(name, "raft/.") {
-			continue // an editor's lock
+			continue // a hidden file, such as an editor's lock file
 		}
 		code, err := fs.ReadFile(folder, name)
 		if err != nil {
@@ -127,12 +139,13 @@ func Read(dir string) (Files, error) {
 	return files, nil
 }
 
-// Grow adds the code that the first n steps bring to a folder. It keeps all that the learner has written.
+// Grow adds the code that the first n exercises need to the folder dir. It keeps everything that the learner wrote.
 func Grow(dir string, n int, lang string) error {
 	old, err := Read(dir)
 	if err != nil {
 		return err
 	}
+
 	files := maps.Clone(old)
 	files.grow(n, lang)
 	for name, code := range files {
@@ -142,6 +155,7 @@ func Grow(dir string, n int, lang string) error {
 			}
 		}
 	}
+
 	switch later := filepath.Join(dir, laterFile); files[laterFile] {
 	case old[laterFile]:
 		return nil
@@ -161,7 +175,8 @@ func appendTo(file, text string) error {
 	return cmp.Or(err, f.Close())
 }
 
-// Skeleton returns a learner's folder without the program.
+// Skeleton returns the supporting files of a learner's folder: the Raft lab's skeleton without raft.go and the
+// READMEs.
 func Skeleton() Files {
 	files := Files{}
 	for _, f := range txtar.Parse(must(fs.ReadFile(labs.Raft(), "skeleton.txtar"))).Files {
@@ -172,7 +187,8 @@ func Skeleton() Files {
 	return files
 }
 
-// Folder returns a learner's folder, in which the first steps are solved and the next one is open.
+// Folder returns a learner's folder in which the given number of exercises is solved, and the next exercise is ready
+// to be written.
 func Folder(solved int, lang string) Files {
 	files := Skeleton()
 	files[laterFile] = ""
@@ -183,9 +199,11 @@ func Folder(solved int, lang string) Files {
 	return files
 }
 
-// span returns the offsets of the code between a step's marks. Both are 0 if the learner has removed a mark.
+// span returns the byte offsets of the code between an exercise's marker comments. Both are 0 if the learner removed a
+// marker.
 func (files Files) span(s Exercise) (from, to int) { return files.blameFolder().Span(s.Number) }
 
+// fill replaces the code between an exercise's marker comments.
 func (files Files) fill(s Exercise, code string) {
 	from, to := files.span(s)
 	files[s.File] = files[s.File][:from] + code + files[s.File][to:]

@@ -1,5 +1,9 @@
 package steps
 
+// This file checks that the exercises' tests reject wrong solutions and accept correct ones. An exercise's gap is the
+// range of lines that the learner writes. Its own check is the test "own/NAME", which calls only the exercise's
+// function. A mutant is our solution with one change.
+
 import (
 	"fmt"
 	"io/fs"
@@ -46,8 +50,8 @@ func solutionsIn(t *testing.T, file string) (all []mutant) {
 	return all
 }
 
-// The solutions in right.txt pass their steps, and all own checks of the finished program.
-// Those in wrong.txt fail, with the words that their rows name.
+// Each solution in right.txt must pass its exercise, and all own checks in the finished program. Each solution in
+// wrong.txt must fail, with a message that contains the row's fourth column, if it has one.
 func TestLearnersIdeasGetTheirVerdicts(t *testing.T) {
 	right := solutionsIn(t, "right.txt")
 	wrong := solutionsIn(t, "wrong.txt")
@@ -60,6 +64,7 @@ func TestLearnersIdeasGetTheirVerdicts(t *testing.T) {
 		}
 		return codes
 	})
+
 	fresh := func(m mutant) *grader.Program { return v.with(solvedUpTo(m.step.Number, withCode(m.step, m.code))) }
 	for _, m := range right {
 		for _, f := range check(t, fresh(m), m.step.Tests, 0) {
@@ -71,6 +76,7 @@ func TestLearnersIdeasGetTheirVerdicts(t *testing.T) {
 			}
 		}
 	}
+
 	for i, row := range readTable("wrong.txt") {
 		m := wrong[i]
 		switch f := ownFailure(t, fresh(m), m.step); {
@@ -84,7 +90,7 @@ func TestLearnersIdeasGetTheirVerdicts(t *testing.T) {
 	}
 }
 
-// ownFailure runs a step's own check, and returns nil if it passes.
+// ownFailure runs an exercise's own check and returns the failure, or nil if the check passes.
 func ownFailure(t *testing.T, p *grader.Program, s Exercise) *grader.Failure {
 	out, err := p.Run(t.Context(), grader.Run{Part: "own", Test: s.Name, Seed: 1})
 	if err != nil {
@@ -93,7 +99,8 @@ func ownFailure(t *testing.T, p *grader.Program, s Exercise) *grader.Failure {
 	return out.Failure
 }
 
-// solvedUpTo chooses the solutions of the first n steps, and leaves the later gaps as they are given.
+// solvedUpTo returns an argument for versions.with that uses solution for the first n exercises, and the initial code
+// for the rest.
 func solvedUpTo(n int, solution func(Exercise) string) func(Exercise) string {
 	return func(s Exercise) string {
 		if s.Number > n {
@@ -103,7 +110,7 @@ func solvedUpTo(n int, solution func(Exercise) string) func(Exercise) string {
 	}
 }
 
-// withCode chooses our solutions, but code for one step.
+// withCode returns an argument for versions.with that uses code for one exercise, and our solutions for the rest.
 func withCode(step Exercise, code string) func(Exercise) string {
 	return func(s Exercise) string {
 		if s.Number == step.Number {
@@ -113,15 +120,15 @@ func withCode(step Exercise, code string) func(Exercise) string {
 	}
 }
 
-// panickingCode ends the server, so it fails each check that runs the gap.
+// panickingCode crashes the server, so it reveals which checks execute a gap.
 const panickingCode = `go func() { panic("reached") }(); select {}`
 
-// sharesFunction has the steps whose gaps come after a later step's in the same function. Once that step is
-// written, its mistakes can fail their checks too, so Blame names both.
+// sharesFunction maps an exercise to a later exercise whose gap is above it in the same function. A mistake in the
+// later exercise can fail the checks of both, so Blame names both.
 var sharesFunction = map[string]string{"store": "conflict", "commit": "figure8"}
 
-// A wrong solution fails the own check of its step, and of no earlier step in another function. Both hold
-// when the learner has just written it, and when all later steps are solved.
+// A wrong solution must fail its exercise's own check. It must not fail the check of an earlier exercise in another
+// function. This is tested twice: with all later exercises unsolved, and with all of them solved.
 func TestEveryMutantFailsInItsOwnStep(t *testing.T) {
 	mutants := solutionsIn(t, "wrong.txt")
 	equivalent := map[string]bool{}
@@ -136,6 +143,7 @@ func TestEveryMutantFailsInItsOwnStep(t *testing.T) {
 		}
 	}
 	listed := len(equivalent)
+
 	of := func(s Exercise) []mutant {
 		return slices.DeleteFunc(slices.Clone(mutants), func(m mutant) bool { return m.step.Number != s.Number })
 	}
@@ -182,7 +190,9 @@ func TestEveryMutantFailsInItsOwnStep(t *testing.T) {
 			}
 		}
 	}
-	// Later checks may fail too, but none may break down, or the learner would get no verdict at all.
+
+	// The checks of later exercises may fail too. But they must not end with an error, or the learner would get no
+	// verdict at all.
 	for _, m := range mutants[:written] {
 		for _, later := range All()[m.step.Number:] {
 			ownFailure(t, v.with(withCode(m.step, m.code)), later)
@@ -196,25 +206,27 @@ func TestEveryMutantFailsInItsOwnStep(t *testing.T) {
 
 var jargon = regexp.MustCompile(`(?i)\.star\b|seed|virtual|submit|liveness|§|%!|\bNone\b|text\(`)
 
+// checkMessage checks that a failure's message is translated, avoids jargon, and states the expected behavior.
 func checkMessage(t *testing.T, m mutant, f *grader.Failure) {
 	if jargon.MatchString(f.Message.En+f.Message.Zh) || f.Message.Zh == f.Message.En {
 		t.Errorf("%v: %q, %q", m, f.Message.En, f.Message.Zh)
 	}
-	// The grader itself reports a server that has stopped, with the line.
+	// A crash needs no expectation, because the grader reports it with the line of code (f.Code).
 	if !strings.Contains(f.Message.En, "should") && f.Code == "" {
 		t.Errorf("%v: %q doesn't say what was expected", m, f.Message.En)
 	}
 }
 
-// Each step's tests pass with our solution and with two in other styles. Its own check fails without the step,
-// and goes on passing at the later steps.
+// Each exercise's tests must pass with our solution and with two solutions in other styles. Its own check must fail
+// before the exercise is solved, and keep passing during later exercises.
 func TestOtherStylesPassEachStep(t *testing.T) {
 	styles := map[string]func(Exercise) string{"ours": func(s Exercise) string { return s.Solution }}
 	for _, name := range []string{"second", "third"} {
 		files := must(txtar.FS(must(txtar.ParseFile(fmt.Sprintf("testdata/%s.txtar", name)))))
 		styles[name] = func(s Exercise) string { return string(must(fs.ReadFile(files, s.Name))) }
 	}
-	// In folders of an earlier release, the gap of persist is empty.
+
+	// In folders created by an earlier release, the exercise "save" has no initial code, so persist is empty.
 	released := func(s Exercise) string {
 		if s.Name == "save" {
 			return ""
@@ -229,7 +241,8 @@ func TestOtherStylesPassEachStep(t *testing.T) {
 			t.Errorf("%s fails with an empty persist: %s", s.Name, f.Message.En)
 		}
 	}
-	// Timers are late by an amount that depends on the seed.
+
+	// Run the own checks with several seeds, because the seed determines how late timers fire.
 	var own []string
 	for _, s := range All() {
 		own = append(own, "own/"+s.Name)
@@ -237,6 +250,7 @@ func TestOtherStylesPassEachStep(t *testing.T) {
 	for _, f := range check(t, v.with(styles["ours"]), own, 12) {
 		t.Error(f)
 	}
+
 	for name, style := range styles {
 		for _, s := range All() {
 			if s.Tests[len(s.Tests)-1] != "own/"+s.Name {

@@ -1,5 +1,8 @@
 package steps
 
+// This file generates small changes to the exercises' solutions. mutants_test.go checks that the exercises' tests
+// catch them.
+
 import (
 	"fmt"
 	"go/ast"
@@ -14,7 +17,7 @@ import (
 	"github.com/raftlab/raftlab/grader/corpus/mutate"
 )
 
-// A mutant is a step's solution with one change.
+// A mutant is an exercise's solution with one change.
 type mutant struct {
 	step   Exercise
 	change string // such as "2: rf.votes++ → rf.votes--", with the line in the solution
@@ -25,22 +28,23 @@ func (m mutant) String() string { return m.step.Name + " " + m.change }
 
 func oneLine(code string) string { return strings.Join(strings.Fields(code), " ") }
 
+// head and foot wrap a solution so that it parses as a Go file.
 const head, foot = "package raft; func gap() {\n", "}\n"
 
 var (
 	comparisons = []string{"<", "<=", ">", ">=", "==", "!="}
-	// interchangeable are groups of operators and names, each of which replaces the others.
+	// interchangeable lists groups of operators and names. A mutant replaces one member of a group with another.
 	interchangeable = [][]string{
 		comparisons, {"&&", "||"}, {"+", "-"}, {"/", "*"}, {"++", "--"}, {"min", "max"}, {"Before", "After"},
 		{"true", "false"}, {"follower", "candidate", "leader"},
 	}
-	// constants are replaced by a similar value.
+	// constants maps the name of a constant to the similar values that replace it.
 	constants = map[string][]string{"nobody": {"0", "rf.me"}, "heartbeatInterval": {"heartbeatInterval * 2", "heartbeatInterval / 2"}}
 )
 
-// mutantsOf deletes each statement and each field of a literal, and changes each operator, constant and
-// condition. It also adds and removes go, and applies the operators of package mutate.
-// It leaves out changes that can't compile, unless they only leave a variable unused.
+// mutantsOf returns the mutants of an exercise's solution. A mutant deletes a statement or a field of a literal,
+// changes an operator, constant or condition, adds or removes the keyword go, or comes from package mutate. All
+// mutants compile, except that they may leave a variable unused.
 func mutantsOf(s Exercise) (all []mutant) {
 	src, fset := head+s.Solution+foot, token.NewFileSet()
 	file := must(parser.ParseFile(fset, "", src, 0))
@@ -52,7 +56,7 @@ func mutantsOf(s Exercise) (all []mutant) {
 			all = append(all, mutant{s, strings.TrimSpace(fmt.Sprintf("%d: %s → %s", line-1, oneLine(old), oneLine(new))), code})
 		}
 	}
-	// replace changes a part of a node, which names the change.
+	// replace adds a mutant for each replacement of the text old. The enclosing node n provides the description.
 	replace := func(n ast.Node, at token.Pos, old string, news ...string) {
 		for _, new := range news {
 			before, after := src[offset(n.Pos()):offset(at)], src[offset(at)+len(old):offset(n.End())]

@@ -1,4 +1,15 @@
-// Package steps reads the path in labs/steps, and derives each step's code from the finished program.
+// Package steps loads the exercises in which a learner builds Raft a few lines at a time. Learners see them as "Step
+// 1", "Step 2" and so on.
+//
+// The data is in labs/steps, which contains one finished Raft program. An [Exercise] is a marked range of lines in
+// that program, called its gap, which the learner has to write. This package derives the learner's folder ([Files]) at
+// every exercise from that single program.
+//
+// Three kinds of tests apply to the exercises:
+//
+//   - An exercise's own check, named "own/NAME", calls the exercise's function on prepared states.
+//   - Cluster tests run whole servers, so a mistake in any exercise can make them fail.
+//   - An exam is a whole part of the Raft lab, such as "election". It must pass after a group of exercises.
 package steps
 
 import (
@@ -10,33 +21,33 @@ import (
 	data "github.com/raftlab/raftlab/labs/steps"
 )
 
-// LabName is the name of the checks for --lab.
+// LabName is the value of --lab that selects the exercises' tests.
 const LabName = data.LabName
 
-// A Exercise is one gap in the program.
+// An Exercise asks the learner to write one range of lines in the Raft program.
 type Exercise struct {
-	Number       int // from 1
+	Number       int // starts at 1
 	Name, Lesson string
-	Tests        []string // as "part/test"
-	Exam         []string // the parts of the Raft lab that pass from here on
+	Tests        []string // the tests that check the exercise, as "part/test"
+	Exam         []string // the parts of the Raft lab that start to pass with this exercise
 
-	File            string // in the learner's folder
-	Given, Solution string // the gap before and after the step
+	File            string // the file to edit, relative to the learner's folder
+	Given, Solution string // the initial code of the lines to write, and the correct code
 
 	en, zh Text
 }
 
-// A Text is what a step says in one language. It is Markdown, with code spans and lists.
+// A Text describes an exercise in one language. Its fields are Markdown with code spans and lists.
 type Text struct {
 	Title      string
-	Problem    string   // what the learner's cluster does wrong before the step
+	Problem    string   // how the learner's cluster misbehaves before the exercise
 	Task       string   // the goal, and a list of the names to use
-	Rule       string   // the rule of Raft that the step adds
+	Rule       string   // the rule of Raft that the exercise implements
 	Hints      []string // one paragraph each
-	Pseudocode string   // indented
+	Pseudocode string   // an indented code block
 }
 
-// In returns the step's text in a language.
+// In returns the exercise's text in the language lang.
 func (s Exercise) In(lang string) Text {
 	if lang == "zh" {
 		return s.zh
@@ -44,9 +55,11 @@ func (s Exercise) In(lang string) Text {
 	return s.en
 }
 
+// gapPattern matches an exercise in the finished program. The submatches are the indentation, the exercise's name and
+// the code.
 var gapPattern = regexp.MustCompile(`(?ms)^(\t+)//gap (\w+)\n(.*?)^\t+//end\n`)
 
-// must is for embedded files, which the tests read too.
+// must panics if err is not nil. It is meant for operations on embedded files, where the tests would catch any error.
 func must[T any](v T, err error) T {
 	if err != nil {
 		panic(err)
@@ -56,7 +69,8 @@ func must[T any](v T, err error) T {
 
 func read(name string) string { return string(must(data.Files.ReadFile(name))) }
 
-// readProgram returns the finished files with their marks, by their names in the learner's folder.
+// readProgram returns the files of the finished program, including its //gap and //from comments. The keys are paths
+// in the learner's folder.
 func readProgram() map[string]string {
 	files := make(map[string]string)
 	for _, e := range must(data.Files.ReadDir("program")) {
@@ -65,7 +79,7 @@ func readProgram() map[string]string {
 	return files
 }
 
-// readText returns a step's section of en.md or zh.md.
+// readText parses the section for the named exercise in file, which is en.md or zh.md.
 func readText(file, name string) Text {
 	_, section, _ := strings.Cut(read(file), "\n## "+name+": ")
 	section, _, _ = strings.Cut(section, "\n## ")
@@ -74,6 +88,7 @@ func readText(file, name string) Text {
 		text, _, _ = strings.Cut(text, "\n### ")
 		return strings.TrimRight(text, "\n")
 	}
+
 	title, _, _ := strings.Cut(section, "\n")
 	return Text{
 		Title:      title,
@@ -85,8 +100,9 @@ func readText(file, name string) Text {
 	}
 }
 
-// All returns the steps in order.
+// All returns the exercises in order.
 var All = sync.OnceValue(func() (all []Exercise) {
+	// Each line contains an exercise's name, its lesson, and then its tests and exams.
 	for line := range strings.Lines(read("order.txt")) {
 		f := strings.Fields(line)
 		s := Exercise{Number: len(all) + 1, Name: f[0], Lesson: f[1]}
@@ -100,6 +116,8 @@ var All = sync.OnceValue(func() (all []Exercise) {
 		s.en, s.zh = readText("en.md", s.Name), readText("zh.md", s.Name)
 		all = append(all, s)
 	}
+
+	// Within a gap, lines that start with "//-" are the initial code. The other lines are the solution.
 	for file, code := range readProgram() {
 		for _, m := range gapPattern.FindAllStringSubmatch(code, -1) {
 			s := findByName(all, m[2])
@@ -120,7 +138,7 @@ func findByName(all []Exercise, name string) *Exercise {
 	return &all[slices.IndexFunc(all, func(s Exercise) bool { return s.Name == name })]
 }
 
-// TestsUpTo returns the tests of the first n steps.
+// TestsUpTo returns the sorted names of the tests of the first n exercises.
 func TestsUpTo(n int) (tests []string) {
 	for _, s := range All()[:n] {
 		tests = append(tests, s.Tests...)
@@ -129,7 +147,7 @@ func TestsUpTo(n int) (tests []string) {
 	return slices.Compact(tests)
 }
 
-// ExamsUpTo returns the parts of the Raft lab that pass after the first n steps.
+// ExamsUpTo returns the parts of the Raft lab that pass after the first n exercises.
 func ExamsUpTo(n int) (parts []string) {
 	for _, s := range All()[:n] {
 		parts = append(parts, s.Exam...)

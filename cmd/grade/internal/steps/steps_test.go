@@ -32,8 +32,8 @@ func write(t *testing.T, files Files) string {
 	return dir
 }
 
-// moduleDir lets the builds share the machine code of Go's library, which would take most of their time.
-// Only the previous build of each kind counts, so the tests run in order.
+// moduleDir is a cache that lets the builds share the machine code of Go's standard library, which would otherwise
+// take most of their time. A build reuses only the previous build of its kind, so the tests don't run in parallel.
 var moduleDir string
 
 func TestMain(m *testing.M) {
@@ -69,6 +69,7 @@ func grade(t *testing.T, p *grader.Program, tests []string, seeds int) *grader.R
 	return must(grader.Grade(t.Context(), p, spec, grader.Options{}))
 }
 
+// check runs the named tests and returns the messages of their failures.
 func check(t *testing.T, p *grader.Program, tests []string, seeds int) []string {
 	failed, ran := failures(grade(t, p, tests, seeds))
 	if ran != len(tests) {
@@ -77,7 +78,7 @@ func check(t *testing.T, p *grader.Program, tests []string, seeds int) []string 
 	return failed
 }
 
-// The code before a step passes all earlier steps, and fails this one.
+// At the start of each exercise, the code must pass all earlier exercises and fail the new one.
 func TestEachStepIsNeeded(t *testing.T) {
 	for solved, s := range append(slices.Clone(All()), Exercise{Name: "finished"}) {
 		t.Run(s.Name, func(t *testing.T) {
@@ -94,6 +95,7 @@ func TestEachStepIsNeeded(t *testing.T) {
 					t.Error("the step passes without its solution")
 				}
 			}
+
 			res := grade(t, p, TestsUpTo(min(solved+1, len(All()))), 1)
 			if err := grader.FindRaces(t.Context(), p, res, grader.Options{}); err != nil || res.Races() != nil || !res.RacesUnchecked.IsZero() {
 				t.Errorf("the given code has races: %+v %s %v", res.Races(), res.RacesUnchecked, err)
@@ -104,7 +106,8 @@ func TestEachStepIsNeeded(t *testing.T) {
 
 func TestChaptersPassTheirExams(t *testing.T) {
 	for _, s := range All() {
-		if s.Exam == nil || s.Number == len(All()) { // the finished program takes the whole lab
+		// TestFinishedProgramPassesTheLab covers the last exercise.
+		if s.Exam == nil || s.Number == len(All()) {
 			continue
 		}
 		p := compile(t, "raft", Folder(s.Number, "en"))
@@ -145,6 +148,7 @@ func TestStepsAreSmallAndComplete(t *testing.T) {
 		if lines < 2 || lines > 15 || (s.Number == 1 && lines > 5) || (s.Name == "count" && total > 40) {
 			t.Errorf("%s has %d lines, and %d with all earlier steps", s.Name, lines, total)
 		}
+
 		for _, text := range []Text{s.en, s.zh} {
 			if slices.Contains(append([]string{text.Title, text.Problem, text.Task, text.Rule, text.Pseudocode}, text.Hints...), "") {
 				t.Errorf("%s lacks a text: %+v", s.Name, text)
@@ -155,6 +159,7 @@ func TestStepsAreSmallAndComplete(t *testing.T) {
 		if len(en) != len(zh) || len(s.en.Hints) != len(s.zh.Hints) {
 			t.Errorf("%s differs between the languages: %q and %q", s.Name, en, zh)
 		}
+
 		for _, name := range member.FindAllString(s.Solution, -1) {
 			if !strings.Contains(told.en+s.en.Task, name) || !strings.Contains(told.zh+s.zh.Task, name) {
 				t.Errorf("%s needs %s, which no task so far names", s.Name, name)
@@ -162,6 +167,7 @@ func TestStepsAreSmallAndComplete(t *testing.T) {
 		}
 		told.en = told.en + s.en.Task
 		told.zh = told.zh + s.zh.Task
+
 		if _, err := os.Stat("../../../../labs/lessons/" + s.Lesson); err != nil {
 			t.Error(err)
 		}
@@ -194,6 +200,7 @@ func TestFolderGrowsAroundTheLearnersCode(t *testing.T) {
 	if n := strings.Count(start[file], "\n"); n > 15 {
 		t.Errorf("the first file has %d lines", n)
 	}
+
 	start[file] = strings.ReplaceAll(start[file], "\n", "\r\n") + helper
 	dir := write(t, start)
 	for _, n := range []int{1, 2, 2, 9, 3, 25, 26, 1} {
@@ -215,6 +222,7 @@ func TestFolderGrowsAroundTheLearnersCode(t *testing.T) {
 			t.Errorf("step %d: %v", n, err)
 		}
 	}
+
 	if _, ok := must(Read(dir))[laterFile]; ok {
 		t.Error("the last step keeps", laterFile)
 	}

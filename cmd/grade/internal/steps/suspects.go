@@ -4,7 +4,8 @@ import (
 	"strings"
 )
 
-// Suspects returns, for each property, the numbers of the steps up to n that can break it. The likeliest comes first.
+// Suspects maps each property, such as "Election Safety", to the numbers of the exercises in which a mistake can
+// violate it. The likeliest exercise comes first. Only the first n exercises are included.
 func Suspects(n int) map[string][]int {
 	suspects := make(map[string][]int)
 	for line := range strings.Lines(read("suspects.txt")) {

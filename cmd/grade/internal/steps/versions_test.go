@@ -20,14 +20,16 @@ import (
 	data "github.com/raftlab/raftlab/labs/steps"
 )
 
-// versions is one program with many versions of each gap, because a build takes far longer than a check.
-// Each server finds the numbers of its versions at the start of its disk.
+// versions is one compiled program that contains many alternative solutions (versions) of each exercise. A build takes
+// far longer than a test, so the version is selected at run time. Each server reads its version numbers from a prefix
+// of its persistent state.
 type versions struct {
 	program *grader.Program
-	codes   [][]string // for each step
+	codes   [][]string // codes[i][k] is version k of the exercise with index i
 }
 
-// selectVersions joins the adapter, and replaces its call of guest.Main.
+// selectVersions is appended to the lab's adapter, the main package that starts a server. It wraps guest.Main to read
+// the version numbers first.
 const selectVersions = `
 func selectVersions(p guest.Program) {
 	selecting := func(makeNode func(*guest.Env) *guest.Node) func(*guest.Env) *guest.Node {
@@ -43,7 +45,7 @@ func selectVersions(p guest.Program) {
 }
 `
 
-// compileVersions builds the finished program with the versions that codes returns for each step.
+// compileVersions builds the finished program with the versions that codes returns for each exercise.
 func compileVersions(t *testing.T, codes func(Exercise) []string) *versions {
 	tier.Long(t)
 	v := new(versions)
@@ -52,7 +54,8 @@ func compileVersions(t *testing.T, codes func(Exercise) []string) *versions {
 	files["raft/apply.go"] = strings.Replace(files["raft/apply.go"], "import ", "import \"time\"\nimport ", 1) + "var _ time.Time\n"
 	for i, s := range All() {
 		v.codes = append(v.codes, codes(s))
-		var chain strings.Builder // not a switch, which would catch a break
+		// Generate an if-else chain. A switch would change the meaning of a break in a solution.
+		var chain strings.Builder
 		for k, code := range v.codes[i] {
 			fmt.Fprintf(&chain, "if Versions[%d] == %d {\n%s\n} else ", i, k, withVariablesUsed(code))
 		}
@@ -78,10 +81,11 @@ func compileVersions(t *testing.T, codes func(Exercise) []string) *versions {
 	return v
 }
 
-// withVariablesUsed lets a mutant compile even if it has lost the only use of a variable.
+// withVariablesUsed adds "_ = x" for each variable x that code declares, so that a mutant compiles even if it removed
+// the only use of x.
 func withVariablesUsed(code string) string {
 	src, fset := head+code+"\n"+foot, token.NewFileSet()
-	uses := map[int]string{} // by offset
+	uses := map[int]string{} // maps an offset in src to the text to insert there
 	use := func(after token.Pos, names ...ast.Expr) {
 		for _, name := range names {
 			if id, ok := name.(*ast.Ident); ok && id.Name != "_" {
@@ -89,6 +93,7 @@ func withVariablesUsed(code string) string {
 			}
 		}
 	}
+
 	for n := range ast.Preorder(must(parser.ParseFile(fset, "", src, 0))) {
 		switch n := n.(type) {
 		case *ast.RangeStmt:
@@ -101,6 +106,7 @@ func withVariablesUsed(code string) string {
 			}
 		}
 	}
+
 	var out strings.Builder
 	for i := len(head); i < len(src)-len(foot); i++ {
 		out.WriteString(uses[i] + src[i:i+1])
@@ -108,7 +114,7 @@ func withVariablesUsed(code string) string {
 	return out.String()
 }
 
-// with returns the program in which each gap has the code that choose returns.
+// with returns a program that runs, for each exercise, the version that choose returns.
 func (v *versions) with(choose func(Exercise) string) *grader.Program {
 	var numbers []byte
 	for i, s := range All() {
@@ -121,6 +127,7 @@ func (v *versions) with(choose func(Exercise) string) *grader.Program {
 	})
 }
 
+// A versionedServer prepends the version numbers to a server's persistent state at each boot.
 type versionedServer struct {
 	sim.Server
 	numbers []byte

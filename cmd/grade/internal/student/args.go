@@ -1,5 +1,8 @@
 package student
 
+// This file interprets positional arguments. In any order, they can name parts of a lab (election or 3A), single tests
+// (election/initial), and the folder to grade.
+
 import (
 	"os"
 	"path/filepath"
@@ -12,11 +15,12 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 )
 
-// testNamed returns the test that a word names, such as election/initial or 3A/initial.
+// testNamed returns the test with a full name such as election/initial or 3A/initial, or nil if there is none.
 func testNamed(lab *grader.Lab, word string) *script.Test {
 	part, name, _ := strings.Cut(word, "/")
 
-	// The test with that name comes first, because it may be replaced only in some years. The grader knows the year.
+	// Prefer the test with this exact name over a test that replaces it. The replacement may apply only in some course
+	// years, and the grader resolves that later, when it knows the year.
 	var successor *script.Test
 	for _, p := range lab.Parts {
 		for _, t := range p.Tests {
@@ -32,8 +36,8 @@ func testNamed(lab *grader.Lab, word string) *script.Test {
 	return successor
 }
 
-// exactPattern returns the value of --run for one test. typed is the part's name on the command line. A name such
-// as 5A stays in the pattern, because it means another part in another year.
+// exactPattern returns a value for --run that matches a single test of the part p. typed is the part's name as the
+// user typed it. An alias such as 5A stays in the pattern if it means different parts in different course years.
 func exactPattern(p *script.Part, typed, test string) string {
 	part := p.Name
 	for _, alias := range p.Aliases {
@@ -49,8 +53,8 @@ func isPattern(word string) bool {
 	return strings.Contains(word, "/") && !isDir(word)
 }
 
-// takeTests turns the tests among the arguments into a value for --run, and returns the other
-// arguments. If there are tests, the value also selects the parts.
+// takeTests converts the test names in args to a value for --run, and returns the remaining arguments. Any part names
+// become part of that value too. If args names no test, takeTests returns "" and args.
 func takeTests(lab *grader.Lab, args []string) (run string, rest []string) {
 	var tests, parts []string
 	for _, arg := range args {
@@ -64,13 +68,14 @@ func takeTests(lab *grader.Lab, args []string) (run string, rest []string) {
 			parts = append(parts, "^"+regexp.QuoteMeta(arg)+"/")
 		}
 	}
+
 	if len(tests) == 0 {
 		return "", args
 	}
 	return strings.Join(append(tests, parts...), "|"), rest
 }
 
-// splitArgs separates the lab's parts from the folder.
+// splitArgs separates the arguments into names of parts and at most one folder.
 func (c *Commands) splitArgs(g *grading, args []string) (parts []string, dir string, err error) {
 	for _, arg := range args {
 		part := partNamed(g.lab, arg)
@@ -80,7 +85,8 @@ func (c *Commands) splitArgs(g *grading, args []string) (parts []string, dir str
 			return nil, "", i18n.Errorf("%s is a part of the lab and a folder: write %s for the folder, or --run ^%s/ for the part",
 				"%s 既是实验的部分，又是文件夹：指文件夹请写 %s，指部分请写 --run ^%s/", arg, "."+string(filepath.Separator)+arg, part.Name)
 		case part != nil:
-			parts = append(parts, arg) // a name of the course's says more than the part's own
+			// Keep the name as typed. An alias such as 3A carries more information than part.Name.
+			parts = append(parts, arg)
 		case arg == "":
 			return nil, "", i18n.Errorf("expected a part or a folder, found an empty argument",
 				"应为部分或文件夹，实为空参数")
@@ -99,7 +105,8 @@ func (c *Commands) splitArgs(g *grading, args []string) (parts []string, dir str
 	return parts, dir, nil
 }
 
-// errUnknownWord suggests what an argument may mean, or else lists the checkout's labs.
+// errUnknownWord returns the error for an argument that is neither a part nor a folder. The error suggests a
+// correction or, if there is none, lists the labs in the student's checkout.
 func (c *Commands) errUnknownWord(g *grading, word string) error {
 	suggestion := c.suggest(g.lab, word)
 	why := i18n.Sprintf("%s is neither a part of the lab (%s) nor a folder%s",
@@ -127,7 +134,7 @@ func partNames(lab *grader.Lab) string {
 	return strings.Join(names, ", ")
 }
 
-// suggest suggests a part or a command for an unknown word.
+// suggest returns a "did you mean" suffix for an unknown argument, or "" if no command, part or test is similar.
 func (c *Commands) suggest(lab *grader.Lab, word string) string {
 	switch {
 	case word == "hint" || word == "hints":
@@ -136,9 +143,11 @@ func (c *Commands) suggest(lab *grader.Lab, word string) string {
 		return strings.TrimSpace(c.DidYouMean(""))
 	case strings.HasPrefix(word, "Test"):
 		return c.DidYouMean("--run " + word)
-	case strings.EqualFold(strings.TrimRight(word, "0123456789"), "lab"): // lab3 is no typo of the command lab
+	case strings.EqualFold(strings.TrimRight(word, "0123456789"), "lab"):
+		// A word such as lab3 refers to an assignment. It is not a typo of the command "grade lab".
 		return ""
 	}
+
 	words := slices.Clone(c.CommandNames)
 	for _, p := range lab.Parts {
 		words = append(words, p.Name)
@@ -148,6 +157,7 @@ func (c *Commands) suggest(lab *grader.Lab, word string) string {
 			return c.DidYouMean(w)
 		}
 	}
+
 	for _, p := range lab.Parts {
 		for _, t := range p.Tests {
 			if strings.EqualFold(word, t.Name) || isTypo(word, p.Name+"/"+t.Name) {
@@ -179,12 +189,14 @@ func isTypo(a, b string) bool {
 	return false
 }
 
-// compileRunPattern returns what run, the value of --run, selects. A test's full name selects only that test.
-// Anything else is a regular expression that ignores case.
+// compileRunPattern compiles the value of --run, and returns nil for "". The value is a case-insensitive regular
+// expression, except that a test's full name selects only that test. Because of this exception, the command that
+// repeats a failure needs no anchors or shell quotes.
 func compileRunPattern(lab *grader.Lab, run string) (*regexp.Regexp, error) {
 	if run == "" {
 		return nil, nil
 	}
+
 	for _, p := range lab.Parts {
 		for _, t := range p.Tests {
 			part, name, _ := strings.Cut(run, "/")
@@ -195,6 +207,7 @@ func compileRunPattern(lab *grader.Lab, run string) (*regexp.Regexp, error) {
 			}
 		}
 	}
+
 	re, err := regexp.Compile("(?i)" + run)
 	if err != nil {
 		return nil, i18n.Errorf("--run: %q is not a regular expression: %v",

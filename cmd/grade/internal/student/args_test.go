@@ -20,12 +20,13 @@ func TestNear(t *testing.T) {
 	}
 }
 
-// A full name means that test alone, even if it is the beginning of another.
+// A test's full name selects only that test, even if it is a prefix of another test's name.
 func TestRunPattern(t *testing.T) {
 	lab, err := grader.OpenLab("raft")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, c := range []struct {
 		run, name string
 		want      bool

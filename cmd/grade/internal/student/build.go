@@ -11,6 +11,7 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
+// BuildCommand returns grade build, which compiles a submission to WebAssembly without running tests.
 func (c *Commands) BuildCommand() *cobra.Command {
 	var out, edition string
 	cmd := &cobra.Command{
@@ -27,6 +28,7 @@ the same bytes.`,
 			if err != nil {
 				return err
 			}
+
 			if err := grader.Warm(cmd.Context(), build.Options{}); err != nil {
 				return cli.NoVerdict(err)
 			}
@@ -37,6 +39,7 @@ the same bytes.`,
 			if err := os.WriteFile(out, m.Wasm, 0o666); err != nil {
 				return errCannotWrite(out, err)
 			}
+
 			if c.JSON {
 				return cli.WriteJSON(c.Stdout, struct {
 					File  string `json:"file"`
@@ -49,6 +52,7 @@ the same bytes.`,
 			return nil
 		},
 	}
+
 	c.addEditionFlag(cmd, &edition)
 	cmd.Flags().StringVarP(&out, "output", "o", "server.wasm", c.Tr("write the module to `FILE` (default server.wasm)", "把模块写入 `FILE`（默认 server.wasm）"))
 	cli.HideDefaults(cmd, "output")

@@ -1,5 +1,9 @@
 package student
 
+// This file detects which labs a student's folder contains, as input for chooseLab. "The course" is MIT 6.824/6.5840.
+// Its layout and lab numbers change from year to year, and a submission.Edition describes one course year. A service
+// is any lab other than Raft, such as kvraft.
+
 import (
 	"go/parser"
 	"go/token"
@@ -15,18 +19,19 @@ import (
 )
 
 const (
-	// maxPackageDepth is how far below its module the course has packages, as in shardkv1/shardgrp/shardrpc.
+	// maxPackageDepth is the depth of the course's deepest package below the module root, shardkv1/shardgrp/shardrpc.
 	maxPackageDepth = 3
-	// anyGo is newer than every go.mod. Only the build knows which Go is installed, so it checks that.
+	// anyGo is a Go version that satisfies every go.mod. Detecting a lab ignores the installed version, which the
+	// build checks later.
 	anyGo = "go1.99"
 )
 
-// A checkout is a student's folder with the built-in labs in and around it. It is either a checkout of the
-// course, which has all labs from the start, or a folder from grade init.
+// A checkout describes a student's folder and the built-in labs in it or in its parent folders. The folder is either a
+// clone of the course's repository, which contains all labs from the start, or was created by grade init.
 type checkout struct {
-	dir         string // as the student has named it, or "."
+	dir         string // the folder from the command line, or "."
 	editionFlag string // the value of --edition
-	// parents has the folders from the parent of dir up to its module, if dir is a Go package.
+	// parents lists the folders from the parent of dir up to the module root. It is empty unless dir is a Go package.
 	parents []string
 
 	labs         []*checkoutLab // all built-in labs, the Raft lab first
@@ -37,11 +42,12 @@ type checkout struct {
 // A checkoutLab is a built-in lab, whose code may be missing from the checkout.
 type checkoutLab struct {
 	*grader.Lab
-	// find returns the folder to grade and the edition of its code, or "" and nil. It parses the code, so it
-	// runs only for the labs that a choice depends on.
+	// find returns the folder to grade and the course year of its code, or "" and nil if the code is missing. It has
+	// to parse the code, so the result is computed on first use.
 	find func() (string, *submission.Edition)
 }
 
+// openCheckout inspects the folder dir. editionFlag is the value of --edition.
 func openCheckout(dir, editionFlag string) (*checkout, error) {
 	co := &checkout{dir: dir, editionFlag: editionFlag}
 	for _, name := range labs.Names {
@@ -60,6 +66,7 @@ func openCheckout(dir, editionFlag string) (*checkout, error) {
 
 	co.parents = co.findParents()
 	co.enclosing = co.serviceIn(dir)
+	// Unless dir contains a Raft, it may be a subpackage of a service, such as kvsrv1/rpc.
 	for _, parent := range co.parents {
 		if co.enclosing == nil && recognizeEdition(co.raft().Lab, dir, editionFlag) == nil {
 			co.enclosing = co.serviceIn(parent)
@@ -70,8 +77,9 @@ func openCheckout(dir, editionFlag string) (*checkout, error) {
 
 func (co *checkout) raft() *checkoutLab { return co.labs[0] }
 
-// findParents returns nothing unless dir is a package in a module with labs. Otherwise, the folders next to
-// it might be other students' submissions.
+// findParents returns the folders from the parent of co.dir up to the module root. It returns nil unless co.dir is a
+// Go package in a module that contains labs. Anywhere else, the neighboring folders might be other students'
+// submissions.
 func (co *checkout) findParents() []string {
 	entries, _ := os.ReadDir(co.dir) // the build reports the error
 	if !slices.ContainsFunc(entries, func(e os.DirEntry) bool { return filepath.Ext(e.Name()) == ".go" }) {
@@ -90,6 +98,7 @@ func (co *checkout) findParents() []string {
 
 	for _, l := range co.labs {
 		first := filepath.Join(dir, l.Packages[0])
+		// Since 2025, the course's folder names end with a 1, as in raft1.
 		if isDir(first) || isDir(first+"1") {
 			return above
 		}
@@ -97,7 +106,7 @@ func (co *checkout) findParents() []string {
 	return nil
 }
 
-// isModuleRoot also accepts a folder src, because the course had no go.mod until 2020.
+// isModuleRoot reports whether dir contains go.mod or is named src. The course had no go.mod until 2020.
 func isModuleRoot(dir string) bool {
 	_, err := os.Stat(filepath.Join(dir, "go.mod"))
 	return err == nil || folderName(dir) == "src"
@@ -112,7 +121,7 @@ func folderName(dir string) string {
 	return filepath.Base(abs)
 }
 
-// serviceIn returns the lab that fits the package in a folder best, or nil. It never returns the Raft lab.
+// serviceIn returns the lab that best matches the Go package in dir, or nil. It never returns the Raft lab.
 func (co *checkout) serviceIn(dir string) *checkoutLab {
 	var best *checkoutLab
 	bestFit := 0
@@ -124,16 +133,21 @@ func (co *checkout) serviceIn(dir string) *checkoutLab {
 	return best
 }
 
-// find returns the nearest folder from which a lab can be graded.
+// find looks for a lab's code in co.dir and then in its parents. It returns the first folder that contains the code,
+// with the course year, or "" and nil.
 func (co *checkout) find(lab *grader.Lab) (string, *submission.Edition) {
 	if e := recognizeEdition(lab, co.dir, co.editionFlag); e != nil {
 		return co.dir, e
 	}
 	if declaresPackage(co.dir, lab.Packages[0]) {
-		return "", nil // the student needs this folder's error, and not the grade of another copy
+		// The lab's package is here but wasn't recognized. The student should see the error for this folder, and not
+		// the grade of another copy in a parent folder.
+		return "", nil
 	}
+
 	for _, dir := range co.parents {
-		// Any other project can have a package raft too, which nobody has asked to grade.
+		// An unrelated project can also contain a package raft. Accept a parent folder only if it belongs to the
+		// course, or if co.dir is inside a service.
 		if e := recognizeEdition(lab, dir, co.editionFlag); isCourseYear(e) || (e != nil && co.enclosing != nil) {
 			return dir, e
 		}
@@ -142,7 +156,7 @@ func (co *checkout) find(lab *grader.Lab) (string, *submission.Edition) {
 }
 
 func declaresPackage(dir, name string) bool {
-	files, _ := os.ReadDir(dir) // an unreadable folder gets its error from the build
+	files, _ := os.ReadDir(dir) // the build reports an unreadable folder
 	return slices.ContainsFunc(files, func(f os.DirEntry) bool {
 		if !f.Type().IsRegular() || filepath.Ext(f.Name()) != ".go" {
 			return false
@@ -152,7 +166,7 @@ func declaresPackage(dir, name string) bool {
 	})
 }
 
-// recognizeEdition returns the edition of a lab's code, or nil if the folder lacks one of its packages.
+// recognizeEdition returns the course year of a lab's code in dir, or nil if one of the lab's packages is missing.
 func recognizeEdition(lab *grader.Lab, dir, editionFlag string) *submission.Edition {
 	e, err := submission.Recognize(submission.Source{Dir: dir, Edition: editionFlag, Lab: lab.Submission(), GoVersion: anyGo})
 	if err != nil {
@@ -161,7 +175,7 @@ func recognizeEdition(lab *grader.Lab, dir, editionFlag string) *submission.Edit
 	return e
 }
 
-// isCourseYear reports whether an edition, which may be nil, is a year of the course.
+// isCourseYear reports whether e is a year of the MIT course, as opposed to nil or raftlab's own layout.
 func isCourseYear(e *submission.Edition) bool { return e != nil && e.Number != "" }
 
 func (l *checkoutLab) edition() *submission.Edition {
@@ -169,12 +183,12 @@ func (l *checkoutLab) edition() *submission.Edition {
 	return e
 }
 
-// has reports whether the checkout has code for a lab.
+// has reports whether the checkout contains code for the lab l.
 func (co *checkout) has(l *checkoutLab) bool {
 	return l == co.enclosing || slices.Contains(co.skeletonLabs, l) || l.edition() != nil
 }
 
-// year returns the edition of the course that the checkout belongs to, or nil.
+// year returns the checkout's course year, or nil if the checkout is not from the MIT course.
 func (co *checkout) year() *submission.Edition {
 	for _, l := range co.labs {
 		if e := l.edition(); isCourseYear(e) {
@@ -186,16 +200,16 @@ func (co *checkout) year() *submission.Edition {
 	return nil
 }
 
-// isYearCertain reports whether --edition or the course's test files tell the number of the Raft lab. The code
-// alone looks the same in 2023, where that is lab 2, and in 2024, where it is lab 3.
+// isYearCertain reports whether --edition or the names of MIT's tests in the checkout confirm the Raft lab's number.
+// The code alone is ambiguous: it looks the same in 2023, when Raft was lab 2, and in 2024, when Raft was lab 3.
 func (co *checkout) isYearCertain() bool {
 	year := co.year()
 	inPartA := func(test string) bool { return strings.HasSuffix(test, year.Number+"A") }
 	return year != nil && (co.editionFlag != "" || slices.ContainsFunc(year.Tests, inPartA))
 }
 
-// defaultLab returns the lab that the folder alone stands for. It returns nil in a package of the course that
-// belongs to no lab, such as labrpc.
+// defaultLab returns the lab to grade if the command line names only the folder. It returns nil for a package of the
+// course that belongs to no lab, such as labrpc.
 func (co *checkout) defaultLab() *checkoutLab {
 	switch {
 	case co.enclosing != nil:
@@ -210,7 +224,8 @@ func (co *checkout) defaultLab() *checkoutLab {
 		return co.raft()
 	case isMapReduce(folderName(co.dir)):
 		return nil
-	case dir != "" && dir == co.parents[len(co.parents)-1]: // the Raft is next to this package, and not around it
+	case dir != "" && dir == co.parents[len(co.parents)-1]:
+		// The Raft was found only from the module root, so co.dir is a package outside of it.
 		return nil
 	}
 	return co.raft()

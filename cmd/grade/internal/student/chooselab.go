@@ -1,5 +1,9 @@
 package student
 
+// This file decides which lab a command line refers to. A checkout of the MIT course contains several labs, and their
+// numbers change from year to year. For example, "grade 3A" means the key/value service in 2021, but Raft's elections
+// in 2024. A submission.Edition describes one course year.
+
 import (
 	"cmp"
 	"slices"
@@ -12,27 +16,28 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// A labChoice is the lab that a command line means.
+// A labChoice is the result of chooseLab.
 type labChoice struct {
 	lab  *grader.Lab
 	name string // the value for --lab in the commands that a report suggests; "" if they need none
-	// args are the arguments without the lab's name. If the lab must be graded from another folder, they have that one.
+	// args contains the positional arguments without the lab's name. If the lab's code was found in a parent folder,
+	// that folder replaces the one from the command line.
 	args []string
-	// byFolder is set if nothing but the folder has chosen the lab, so the student may expect more to be graded.
+	// byFolder is set if the command line named no lab, part or test. The student may then expect that all labs in the
+	// folder are graded.
 	byFolder bool
-	note     i18n.Text // explains a choice that may surprise
+	note     i18n.Text // explains a choice that may surprise the student; usually empty
 	checkout *checkout
 }
 
-// chooseLab chooses the lab for every command that takes a student's folder. run and edition are the values of
-// those flags. The first of these decides:
+// chooseLab chooses the lab for a command that takes a student's folder. run and edition are the values of --run and
+// --edition. It considers, in this order:
 //
-//  1. --lab, or a lab's name among the arguments, such as kvraft
-//  2. the parts and tests that are asked for, under their names in the checkout's year: 3A is the
-//     key/value service in 2021, and Raft's elections in 2024
-//  3. the folder, which also decides if several labs have those tests
+//  1. --lab, or a lab's name among the arguments, such as kvraft.
+//  2. The requested parts and tests, by their names in the checkout's course year.
+//  3. The folder, which also breaks a tie if several labs contain the requested tests.
 //
-// If the choice is unclear, the error lists the checkout's labs.
+// If the choice is ambiguous, the error lists the checkout's labs.
 func (c *Commands) chooseLab(args []string, run, edition string) (*labChoice, error) {
 	var dirs, words []string
 	for _, arg := range args {
@@ -42,6 +47,7 @@ func (c *Commands) chooseLab(args []string, run, edition string) (*labChoice, er
 			words = append(words, arg)
 		}
 	}
+
 	co, err := openCheckout(cmp.Or(cmp.Or(dirs...), "."), edition)
 	if err != nil {
 		return nil, cli.NoVerdict(err)
@@ -61,7 +67,7 @@ func (c *Commands) chooseLab(args []string, run, edition string) (*labChoice, er
 	} else if i := slices.IndexFunc(co.labs, func(l *checkoutLab) bool { return l.Name == c.Lab }); i >= 0 {
 		chosen = co.labs[i]
 	} else {
-		choice.lab, err = c.OpenLab(c.Lab) // an instructor's own lab
+		choice.lab, err = c.OpenLab(c.Lab) // not a built-in lab
 		return choice, err
 	}
 
@@ -73,14 +79,14 @@ func (c *Commands) chooseLab(args []string, run, edition string) (*labChoice, er
 	return choice, nil
 }
 
-// announce prints the note of a choice.
+// announce prints the explanation for a surprising choice of lab, if there is one.
 func (c *Commands) announce(choice *labChoice) {
 	if !c.JSON && !choice.note.IsZero() {
 		c.NoteOnce(choice.note)
 	}
 }
 
-// folderAndLab is chooseLab for commands that select no tests.
+// folderAndLab returns the folder and the lab for a command that selects no tests, such as grade vet.
 func (c *Commands) folderAndLab(args []string, edition string) (dir string, lab *grader.Lab, err error) {
 	choice, err := c.chooseLab(args, "", edition)
 	if err != nil {
@@ -90,7 +96,8 @@ func (c *Commands) folderAndLab(args []string, edition string) (dir string, lab 
 	return append(choice.args, ".")[0], choice.lab, nil
 }
 
-// labFor returns the lab that some arguments and --run mean, and the arguments without the lab's name.
+// labFor chooses the lab from words, the arguments other than folders, and from run, the value of --run. It also
+// returns words without the lab's name.
 func (co *checkout) labFor(words []string, run string) (*checkoutLab, []string, error) {
 	var selectors []selector
 	for i, word := range words {
@@ -110,9 +117,10 @@ func (co *checkout) labFor(words []string, run string) (*checkoutLab, []string, 
 	return l, words, err
 }
 
-// labNamed returns the lab with this name, package or folder, or nil. The checkout's own labs come first, so
-// lock means kvlock in the course.
+// labNamed returns the lab whose name, package or folder is word, or nil. It prefers labs whose code is in the
+// checkout. For example, "lock" means the lab kvlock in a checkout of the MIT course.
 func (co *checkout) labNamed(word string) *checkoutLab {
+	// A part of the folder's default lab takes precedence over a lab of the same name.
 	if l := co.defaultLab(); l != nil && partNamed(l.Lab, word) != nil {
 		return nil
 	}
@@ -130,7 +138,7 @@ func (co *checkout) labNamed(word string) *checkoutLab {
 	return missing
 }
 
-// labWith returns the lab that has tests for all selectors.
+// labWith returns the lab in which every selector matches a test. It prefers the folder's default lab.
 func (co *checkout) labWith(selectors []selector) (*checkoutLab, error) {
 	byFolder := co.defaultLab()
 	if byFolder != nil && !slices.ContainsFunc(selectors, func(s selector) bool { return co.match(byFolder, s) != matchThisYear }) {
@@ -138,7 +146,9 @@ func (co *checkout) labWith(selectors []selector) (*checkoutLab, error) {
 	}
 
 	candidates := slices.Clone(co.labs)
-	var known []string // the others are reported when the lab's arguments are read
+	// known collects the selectors that match some lab. Unknown selectors cause an error later, after the lab is
+	// chosen.
+	var known []string
 	for _, s := range selectors {
 		owners, err := co.labsMatching(s)
 		if err != nil {
@@ -152,6 +162,8 @@ func (co *checkout) labWith(selectors []selector) (*checkoutLab, error) {
 	if len(candidates) == 1 {
 		return candidates[0], nil
 	}
+
+	// Break a tie in favor of the default lab, and then of the last lab whose skeleton is in the folder.
 	for _, l := range slices.Backward(append(slices.Clone(co.skeletonLabs), byFolder)) {
 		if slices.Contains(candidates, l) {
 			return l, nil
@@ -173,7 +185,8 @@ func (co *checkout) labWith(selectors []selector) (*checkoutLab, error) {
 	return nil, co.errWithLabs(why)
 }
 
-// labsMatching returns the labs in the checkout that a selector can mean.
+// labsMatching returns the labs in the checkout in which s matches a test. It returns an error if the answer depends
+// on an uncertain course year, or if s matches only labs whose code is missing.
 func (co *checkout) labsMatching(s selector) ([]*checkoutLab, error) {
 	var present, missing []*checkoutLab
 	for _, l := range co.labs {
@@ -186,7 +199,8 @@ func (co *checkout) labsMatching(s selector) ([]*checkoutLab, error) {
 		}
 	}
 
-	// The Raft lab also answers to its names of other years, as long as they mean nothing else in this one.
+	// Raft's part names from other course years also work, such as 2A in 2024, unless the name belongs to another lab
+	// in the checkout's year.
 	if co.match(co.raft(), s) == matchOtherYear {
 		switch {
 		case len(present)+len(missing) > 0 && co.isYearCertain():
@@ -206,13 +220,13 @@ func (co *checkout) labsMatching(s selector) ([]*checkoutLab, error) {
 	return present, nil
 }
 
-// A selector asks for tests. It is a part or a test among the arguments, or the value of --run.
+// A selector is a request for tests: an argument that names a part or a test, or the value of --run.
 type selector struct {
 	text  string
-	isRun bool
+	isRun bool // text is the value of --run
 }
 
-// spec returns what the selector asks of a lab.
+// spec converts the selector to a grader.Spec for lab.
 func (s selector) spec(lab *grader.Lab) (grader.Spec, error) {
 	run := s.text
 	if !s.isRun {
@@ -225,15 +239,16 @@ func (s selector) spec(lab *grader.Lab) (grader.Spec, error) {
 	return grader.Spec{Match: match}, err
 }
 
-// A match says whether a selector finds tests in a lab.
+// A match describes whether a selector finds tests in a lab.
 type match int
 
 const (
 	matchNone      match = iota
-	matchOtherYear       // only by the Raft lab's number in another year, such as 3A in 2021
+	matchOtherYear       // matches Raft only by its number in another course year, such as 3A in 2021
 	matchThisYear
 )
 
+// match determines whether s selects tests of the lab l in the checkout's course year.
 func (co *checkout) match(l *checkoutLab, s selector) match {
 	spec, err := s.spec(l.Lab)
 	if err != nil || spec.Check(l.Lab) != nil {
@@ -252,6 +267,7 @@ func (co *checkout) match(l *checkoutLab, s selector) match {
 		return matchThisYear
 	}
 
+	// The Raft lab accepts its names from all years, so check whether s uses a name from this year.
 	for _, t := range tests {
 		for _, name := range raftNames(t, year) {
 			if strings.EqualFold(name, s.text) || (spec.Match != nil && spec.Match.MatchString(name)) {
@@ -262,7 +278,7 @@ func (co *checkout) match(l *checkoutLab, s selector) match {
 	return matchOtherYear
 }
 
-// raftNames returns the names that select a test of the Raft lab in a year, including those of its part.
+// raftNames returns all names that select the Raft test t in a course year, including the names of its part.
 func raftNames(t *script.Test, year *submission.Edition) []string {
 	names := slices.Concat(t.Names(), t.Replaces, []string{t.Part.Name})
 	for _, alias := range aliasesIn(t.Part, year) {
@@ -286,9 +302,10 @@ func aliasesIn(p *script.Part, year *submission.Edition) []string {
 	})
 }
 
+// hasLabNumber reports whether an alias starts with a lab's number, as 3A does.
 func hasLabNumber(alias string) bool { return strings.IndexAny(alias, "123456789") == 0 }
 
-// selectedTests returns the tests that grade would run on code of an edition. It compiles nothing.
+// selectedTests returns the tests that spec selects in a course year. It compiles nothing.
 func selectedTests(lab *grader.Lab, edition *submission.Edition, spec grader.Spec) ([]*script.Test, error) {
 	spec.Seeds = 1
 	runs, err := grader.NewProgram(lab, *edition, nil).Runs(spec)

@@ -12,9 +12,10 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// The script choice.txtar has the checkouts of the course. These tests have what it can't see without a grading.
+// This file tests how chooseLab picks a lab. The script choice.txtar tests the same on checkouts of the MIT course.
+// The cases here would need a full grading in that script.
 
-// writeCheckout writes just enough of a checkout of 2025 to recognize its labs, and returns its folder src.
+// writeCheckout writes a minimal checkout of the 2025 course, and returns the path of its src folder.
 func writeCheckout(t *testing.T) string {
 	src := filepath.Join(t.TempDir(), "src")
 	for name, text := range map[string]string{
@@ -37,7 +38,7 @@ func writeCheckout(t *testing.T) string {
 	return src
 }
 
-// The folder tells the lab, also when two labs have a package of the same name.
+// The folder determines the lab, even if two labs have a package of the same name.
 func TestFolderTellsTheLab(t *testing.T) {
 	src := writeCheckout(t)
 	for dir, want := range map[string]struct{ lab, afterPass string }{

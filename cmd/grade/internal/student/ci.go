@@ -1,5 +1,7 @@
 package student
 
+// This file implements "grade init --ci", which sets up grading on GitHub Actions or GitLab CI.
+
 import (
 	"bytes"
 	"embed"
@@ -21,20 +23,21 @@ var ciFiles embed.FS
 
 var ciTemplates = template.Must(template.ParseFS(ciFiles, "ci/*.yml"))
 
-// ciPaths says where each service expects its file.
+// ciPaths maps each CI service to the path of its configuration file in a repository.
 var ciPaths = map[string]string{"github": ".github/workflows/grade.yml", "gitlab": ".gitlab-ci.yml"}
 
-// releasePattern matches the versions that have a tag.
+// releasePattern matches the version of a tagged release, such as v1.2.3.
 var releasePattern = regexp.MustCompile(`^v\d+\.\d+\.\d+$`)
 
-// initCI writes the file that makes GitHub or GitLab grade dir on every push. Both read it only in
-// the repository's root. It uses the release of this command, so a new release can't change grades
-// in mid-term.
+// initCI writes the configuration file that makes GitHub or GitLab grade dir on every push. The file goes into the
+// repository's root, because both services look only there. If this command is a tagged release, the file pins that
+// version, so that a new release can't change grades during the semester.
 func (c *Commands) initCI(dir, service string) error {
 	dir, err := filepath.Abs(dir)
 	if err != nil {
 		return errNoSkeleton(err)
 	}
+
 	root, inRepository := repositoryOf(dir)
 	settings := struct{ Version, Lang, Directory, Course string }{Version: "main", Lang: c.Lang}
 	if v := grader.Version(); releasePattern.MatchString(v) {
@@ -50,6 +53,7 @@ func (c *Commands) initCI(dir, service string) error {
 			break
 		}
 	}
+
 	var b bytes.Buffer
 	if err := ciTemplates.ExecuteTemplate(&b, service+".yml", settings); err != nil {
 		return err
@@ -70,6 +74,7 @@ func (c *Commands) initCI(dir, service string) error {
 	if err != nil {
 		return errNoSkeleton(err)
 	}
+
 	if here, err := os.Getwd(); err == nil {
 		if rel, err := filepath.Rel(here, name); err == nil {
 			name = rel
@@ -78,9 +83,10 @@ func (c *Commands) initCI(dir, service string) error {
 	if c.JSON {
 		return cli.WriteJSON(c.Stdout, struct {
 			File    string `json:"file"`
-			Version string `json:"version"` // of grade: a release, or a branch
+			Version string `json:"version"` // the release or branch of grade that the CI job uses
 		}{name, settings.Version})
 	}
+
 	c.Print("Commit %s to grade every push.\n", "提交 %s，之后每次推送都会评分。\n", name)
 	if settings.Version == "main" {
 		c.Print(`This follows raftlab's main branch, because this grade isn't a release. So grades can

@@ -1,5 +1,8 @@
 package student
 
+// This file implements grade clinic, in which learners practice debugging. Each case is a Raft server with one planted
+// bug. The learner answers two questions about a failing run, and then repairs the faulty function.
+
 import (
 	"bufio"
 	"context"
@@ -65,6 +68,7 @@ correct and comes with grade, so your editor may not know all names.`,
 			if err != nil {
 				return cli.NoVerdict(err)
 			}
+
 			if len(args) == 0 && c.JSON {
 				list := make([]clinicCase, len(cases))
 				for i, k := range cases {
@@ -79,6 +83,7 @@ correct and comes with grade, so your editor may not know all names.`,
 				c.Print("\nStart with: grade clinic 1\n", "\n从这里开始：grade clinic 1\n")
 				return nil
 			}
+
 			n, err := strconv.Atoi(args[0])
 			if err != nil || n < 1 || n > len(cases) {
 				return i18n.Errorf("there is no case %q: expected a number from 1 to %d",
@@ -88,12 +93,14 @@ correct and comes with grade, so your editor may not know all names.`,
 			return c.runCase(cmd.Context(), &f, &cases[n-1])
 		},
 	}
+
 	c.addHTMLFlag(cmd, &f.html)
 	c.addHintsFlag(cmd, &f.show)
 	return cmd
 }
 
-// runCase starts a case or, if the learner has its file already, tests the repair.
+// runCase starts a case. If the case's Go file already exists in the current folder, it tests the learner's repair
+// instead.
 func (c *Commands) runCase(ctx context.Context, f *clinicFlags, k *clinic.Case) error {
 	file := k.Name + ".go"
 	code, err := os.ReadFile(file)
@@ -103,11 +110,13 @@ func (c *Commands) runCase(ctx context.Context, f *clinicFlags, k *clinic.Case) 
 	if err != nil {
 		return err
 	}
+
 	program, res, err := c.gradeCase(ctx, k, string(code), grader.Spec{})
 	if err != nil {
 		return err
 	}
 	defer program.Close()
+
 	if c.JSON {
 		c.Stdout.Write(res.JSON())
 		return exitStatus(res)
@@ -118,6 +127,7 @@ func (c *Commands) runCase(ctx context.Context, f *clinicFlags, k *clinic.Case) 
 		c.printParagraph(c.Tr("The rule (Raft paper, %s): ", "规则（Raft 论文 %s）：", k.Section) + plainText(k.Rule.In(c.Lang)))
 		return nil
 	}
+
 	if err := explain.Failures(ctx, program, res, explain.Options{Variables: true}); err != nil {
 		return cli.NoVerdict(err)
 	}
@@ -143,6 +153,7 @@ func (c *Commands) startCase(ctx context.Context, f *clinicFlags, k *clinic.Case
 		return err
 	}
 	defer program.Close()
+
 	test := &res.Parts[0].Tests[0]
 	if f.html != "" {
 		if err := c.writeFailureHTML(ctx, program, res, f.show, f.html); err != nil {
@@ -150,13 +161,15 @@ func (c *Commands) startCase(ctx context.Context, f *clinicFlags, k *clinic.Case
 		}
 	}
 
-	if c.JSON { // without the questions
+	// JSON output is not interactive, so skip the questions.
+	if c.JSON {
 		if err := os.WriteFile(file, []byte(code), 0o666); err != nil {
 			return err
 		}
 		c.Stdout.Write(res.JSON())
 		return nil
 	}
+
 	var steps, english []string
 	for _, s := range test.Failure.Steps {
 		steps = append(steps, fmt.Sprintf("%8.1f ms  %s", float64(s.Time)/1e6, s.What.In(c.Lang)))
@@ -191,8 +204,8 @@ func (c *Commands) startCase(ctx context.Context, f *clinicFlags, k *clinic.Case
 	return nil
 }
 
-// gradeCase runs the case's test on the server with the learner's code. Close the program,
-// unless there is an error.
+// gradeCase runs the case's test on a server that contains the learner's code. On success, the caller must close the
+// program.
 func (c *Commands) gradeCase(ctx context.Context, k *clinic.Case, code string, spec grader.Spec) (*grader.Program, *grader.Result, error) {
 	files, err := k.Server(code)
 	if err != nil {
@@ -202,6 +215,7 @@ func (c *Commands) gradeCase(ctx context.Context, k *clinic.Case, code string, s
 	if err != nil {
 		return nil, nil, err
 	}
+
 	spec.Match = regexp.MustCompile("^" + k.Test + "$")
 	run := c.StartQuietly()
 	defer run.Stop()
@@ -225,7 +239,8 @@ func (c *Commands) printNumbered(title string, lines []string) {
 	fmt.Fprintln(c.Stdout)
 }
 
-// ask reads numbers until one of them is right, or until there are no more.
+// ask prompts for a number until the learner gives a correct answer, and prints the text wrong after each incorrect
+// one. right contains the zero-based indexes of the correct answers. If the input ends, ask prints the solution.
 func (c *Commands) ask(answers *bufio.Scanner, right []int, wrong string) {
 	for {
 		c.Print("Number: ", "编号：")
@@ -240,5 +255,5 @@ func (c *Commands) ask(answers *bufio.Scanner, right []int, wrong string) {
 	}
 }
 
-// plainText removes the marks of emphasis.
+// plainText removes Markdown's asterisks from s.
 func plainText(s string) string { return strings.ReplaceAll(s, "*", "") }

@@ -4,7 +4,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// completeParts suggests the lab's parts. The shell suggests folders.
+// completeParts is a shell completion that suggests the lab's parts. The shell adds folders itself.
 func (c *Commands) completeParts(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 	choice, err := c.chooseLab(args, "", "")
 	if err != nil {
@@ -17,7 +17,7 @@ func (c *Commands) completeParts(_ *cobra.Command, args []string, _ string) ([]s
 	return out, cobra.ShellCompDirectiveDefault
 }
 
-// completeTests suggests the full names of the lab's tests.
+// completeTests is a shell completion that suggests the full names of the lab's tests.
 func (c *Commands) completeTests(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 	choice, err := c.chooseLab(args, "", "")
 	if err != nil {

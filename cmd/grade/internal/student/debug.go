@@ -1,5 +1,8 @@
 package student
 
+// This file implements grade debug. It records one run and passes the user's commands to the debugger in package
+// grader/debug. A step is one server's handling of one event, such as a message or a timer.
+
 import (
 	"bufio"
 	"context"
@@ -69,10 +72,11 @@ Delve and Go 1.26 or newer.`,
 		ValidArgsFunction: c.completeTests,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if seed := cmd.Flag("seed"); seed.Changed && slices.ContainsFunc(args, isSavedRun) {
-				// Releases accept this, so it can't be an error.
+				// Earlier releases accepted --seed together with a saved run, so it must not become an error.
 				c.Note("--seed is ignored, because the file has its own seed.\n", "文件里已经有种子，所以忽略 --seed。\n")
 				seed.Changed = false
 			}
+
 			file, args, err := takeSavedRun(cmd, args)
 			if err != nil {
 				return err
@@ -84,6 +88,7 @@ Delve and Go 1.26 or newer.`,
 			return c.debug(cmd.Context(), t, f.print)
 		},
 	}
+
 	fl := cmd.Flags()
 	c.addSelectFlags(cmd, &f.selectFlags)
 	fl.StringVar(&f.print, "print", "", c.Tr("print the variables `VARS` at the end of the run, and stop", "输出运行结束时的变量 `VARS`，然后退出"))
@@ -95,10 +100,12 @@ Delve and Go 1.26 or newer.`,
 // A debugTarget is the run that the command line of grade debug asks for.
 type debugTarget struct {
 	g            *grading
-	course, file string   // the course file and the saved run, or ""
-	args         []string // without file
+	course, file string   // paths of the course file and of a saved run; each may be ""
+	args         []string // the positional arguments other than file
 }
 
+// debug records the target run and executes debugger commands from standard input. If print is not "", it only prints
+// the variables that print lists.
 func (c *Commands) debug(ctx context.Context, t *debugTarget, print string) error {
 	run := c.StartQuietly()
 	defer run.Stop()
@@ -126,7 +133,8 @@ func (c *Commands) debug(ctx context.Context, t *debugTarget, print string) erro
 		return c.debugTerminal(d, os.Stdin, os.Stdout)
 	}
 
-	status := io.Discard // saved output must not depend on the machine's speed
+	// Show "Please wait" only on a terminal, so that redirected output doesn't depend on the machine's speed.
+	status := io.Discard
 	if cli.IsTerminal(c.Stderr) {
 		status = c.Stderr
 	}
@@ -145,7 +153,7 @@ func (c *Commands) debug(ctx context.Context, t *debugTarget, print string) erro
 // slowCommand is how long a command of the debugger may take before the user is asked to wait.
 const slowCommand = 2 * time.Second
 
-// runDebugCommand runs a line of commands, and writes a note to status if that takes long.
+// runDebugCommand executes one input line. If that takes longer than slowCommand, it writes "Please wait" to status.
 func (c *Commands) runDebugCommand(d *debug.Debugger, line string, status io.Writer) (out string, quit bool) {
 	note := time.AfterFunc(slowCommand, func() {
 		fmt.Fprint(status, c.Tr("Please wait: this command repeats the run.\n", "请稍候：这条命令需要重新执行这次运行。\n"))
@@ -154,8 +162,9 @@ func (c *Commands) runDebugCommand(d *debug.Debugger, line string, status io.Wri
 	return d.Do(line)
 }
 
-// openForScript begins at the end of the run instead of the cause. Users' scripts rely on that, because commands such
-// as print, back and when depend on the current step.
+// openForScript chooses and prints the initial step when the commands come from a pipe. An interactive session starts
+// at the cause of the failure, but a script starts at the end of the run, or at lastClientStep for a service. Users'
+// scripts rely on this, because commands such as print and back depend on the current step.
 func (c *Commands) openForScript(d *debug.Debugger, rec *grader.Recording) {
 	if n := lastClientStep(rec); n > 0 {
 		here, _ := d.Do("jump " + strconv.Itoa(n))
@@ -168,13 +177,16 @@ func (c *Commands) openForScript(d *debug.Debugger, rec *grader.Recording) {
 	}
 }
 
-// lastClientStep returns the number of the step in which a failing service has last dealt with the client that the
-// report follows, or 0. The run's very last step is nearly always one of Raft.
+// lastClientStep returns the number, starting at 1, of the last step that appears in the timeline of a service's
+// failure. In that step, the service deals with the affected client, whereas the final step of a run nearly always
+// belongs to Raft. It returns 0 if the timeline involves no client.
 func lastClientStep(rec *grader.Recording) int {
 	f := rec.Test.Failure
+	// Node IDs from f.Servers up are clients.
 	if f == nil || f.Servers == 0 || !slices.ContainsFunc(f.Steps, func(e grader.TimelineEvent) bool { return e.Server >= f.Servers }) {
 		return 0
 	}
+
 	for _, e := range slices.Backward(f.Steps) {
 		if i := slices.IndexFunc(rec.Steps, func(s grader.Step) bool { return s.Server == e.Server && s.Time == e.Time }); i >= 0 {
 			return i + 1
@@ -183,7 +195,7 @@ func lastClientStep(rec *grader.Recording) int {
 	return 0
 }
 
-// recordRun records the run that the arguments name. Close the program afterwards.
+// recordRun finds and records the target run. The caller must close the program.
 func (c *Commands) recordRun(ctx context.Context, t *debugTarget, run *report.LiveProgress) (*grader.Program, *grader.Recording, error) {
 	program, r, err := c.findRun(ctx, t, run)
 	if err != nil {
@@ -198,7 +210,8 @@ func (c *Commands) recordRun(ctx context.Context, t *debugTarget, run *report.Li
 	return program, rec, cli.NoVerdict(err)
 }
 
-// findRun returns the run that the arguments name, and its program. Close the program afterwards.
+// findRun returns the run to debug and its program, which the caller must close. Without a saved run, it grades the
+// selected tests and picks the failure to fix first, or a passing run if nothing fails.
 func (c *Commands) findRun(ctx context.Context, t *debugTarget, run *report.LiveProgress) (*grader.Program, grader.Run, error) {
 	g := t.g
 	if t.file != "" {
@@ -222,16 +235,19 @@ func (c *Commands) findRun(ctx context.Context, t *debugTarget, run *report.Live
 	if err := c.readSelection(g, t.course, args); err != nil {
 		return nil, grader.Run{}, err
 	}
+
 	g.spec.FailFast = true
 	program, res, err := g.grade(ctx, run)
 	if err != nil {
 		return nil, grader.Run{}, cli.NoVerdict(err)
 	}
-	if countFailedTests(res) > 1 { // the causes decide which failure comes first
+	// With several failures, report.FixFirst needs their causes to choose among them.
+	if countFailedTests(res) > 1 {
 		if err := explain.Failures(ctx, program, res, explain.Options{Causes: true}); err != nil {
 			return nil, grader.Run{}, cli.NoVerdict(err)
 		}
 	}
+
 	res, err = g.inspectableTests(res)
 	if err != nil {
 		return nil, grader.Run{}, err
@@ -259,13 +275,14 @@ func countFailedTests(res *grader.Result) (n int) {
 	return n
 }
 
-// debugTerminal reads commands with history and completion.
+// debugTerminal runs the debugger's interactive prompt, with line history and tab completion.
 func (c *Commands) debugTerminal(d *debug.Debugger, in, out *os.File) error {
 	old, err := term.MakeRaw(int(in.Fd()))
 	if err != nil {
 		return err
 	}
 	defer term.Restore(int(in.Fd()), old)
+
 	screen := term.NewTerminal(struct {
 		io.Reader
 		io.Writer
@@ -281,6 +298,7 @@ func (c *Commands) debugTerminal(d *debug.Debugger, in, out *os.File) error {
 		done := commonPrefix(choices)
 		return done, len(done), true
 	}
+
 	for {
 		screen.SetPrompt(d.Prompt())
 		line, err := screen.ReadLine()

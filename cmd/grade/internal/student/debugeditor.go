@@ -1,5 +1,8 @@
 package student
 
+// This file implements "grade debug --editor". The grader normally runs a student's code as WebAssembly in a sandbox.
+// Here it repeats one run with natively compiled code under Delve, so that an editor can attach and set breakpoints.
+
 import (
 	"cmp"
 	"context"
@@ -41,6 +44,7 @@ func findDelve() (string, error) {
 	if file, err := exec.LookPath("dlv"); err == nil {
 		return filepath.Abs(file)
 	}
+
 	gopath := os.Getenv("GOPATH")
 	if home, err := os.UserHomeDir(); gopath == "" && err == nil {
 		gopath = filepath.Join(home, "go")
@@ -58,7 +62,7 @@ func findDelve() (string, error) {
 		"找不到 Go 的调试器 Delve。请用这条命令安装：go install github.com/go-delve/delve/cmd/dlv@latest")
 }
 
-// debugInEditor repeats a run natively, for the debugger of an editor.
+// debugInEditor repeats the target run under Delve, and waits for an editor to attach.
 func (c *Commands) debugInEditor(ctx context.Context, t *debugTarget, e *editorFlags) error {
 	if err := checkNativeAllowed("debug --editor", e.trust); err != nil {
 		return err
@@ -70,12 +74,15 @@ func (c *Commands) debugInEditor(ctx context.Context, t *debugTarget, e *editorF
 	if err != nil {
 		return err
 	}
+
+	// Check that the port is free before spending time on the build.
 	l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", e.port))
 	if err != nil {
 		return i18n.Errorf("port %d is in use, perhaps by another grade debug. Choose another one with --port: %v",
 			"端口 %d 已被占用，也许是另一个 grade debug。请用 --port 选择别的端口：%v", e.port, err)
 	}
 	l.Close()
+
 	ctx, stopSignals := untilTerminated(ctx)
 	defer stopSignals()
 
@@ -87,12 +94,15 @@ func (c *Commands) debugInEditor(ctx context.Context, t *debugTarget, e *editorF
 	}
 	g, lab := t.g, program.Lab()
 	program.Close()
+
 	sandboxCommand := fmt.Sprintf("grade debug %s/%s --seed %d --seeds 1", failed.Part, failed.Test, failed.Seed)
 	if t.file != "" {
 		sandboxCommand = "grade debug " + cli.Quote(t.file)
 	}
+
 	src := g.source
-	if src.Dir == "" { // the run was that of a saved server
+	// The run used the compiled server from a .zip file. Build the native code from the current folder.
+	if src.Dir == "" {
 		src = submission.Source{Dir: ".", Edition: g.edition, OnReference: grader.Raft(g.raft).IsReference()}
 	}
 	s, err := live.Prepare(ctx, lab, src, failed, build.Options{
@@ -117,8 +127,8 @@ func (c *Commands) debugInEditor(ctx context.Context, t *debugTarget, e *editorF
 	return nil
 }
 
-// printEditorInstructions says how to connect, and where the servers will stop. instead is the command that steps
-// through the run without an editor.
+// printEditorInstructions prints how to attach each editor and where the servers will stop. It also updates VS Code's
+// launch.json. sandboxCommand is the command that debugs the same run without an editor.
 func (c *Commands) printEditorInstructions(s *live.Session, r grader.Run, dir string, port int, sandboxCommand string) {
 	if f := s.Sandbox.Failure; f != nil {
 		fmt.Fprintf(c.Stdout, "%s/%s: %s\n%s\n\n", r.Part, r.Test, f.Property, f.Message.In(c.Lang))
@@ -127,6 +137,7 @@ func (c *Commands) printEditorInstructions(s *live.Session, r grader.Run, dir st
 		}
 	}
 	c.printDifferences(s, sandboxCommand)
+
 	c.Print("The servers wait for your debugger at 127.0.0.1:%d\n", "服务器正在 127.0.0.1:%d 等待你的调试器\n", port)
 	if folder, err := writeLaunch(cmp.Or(dir, "."), port); err != nil {
 		fmt.Fprintf(c.Stdout, "  VS Code   %s\n", i18n.Message(err).In(c.Lang))
@@ -150,7 +161,7 @@ func (c *Commands) printEditorInstructions(s *live.Session, r grader.Run, dir st
 		"\n你也可以自己设置断点。一台服务器停下时，其他服务器和时钟都会等待。\n")
 }
 
-// printDifferences says whether the native run isn't the one in the report.
+// printDifferences warns the user if the native run differs from the graded run in the sandbox.
 func (c *Commands) printDifferences(s *live.Session, sandboxCommand string) {
 	same, exactly := s.Same()
 	switch f := s.Native.Failure; {
@@ -177,8 +188,8 @@ func (c *Commands) printEndOfRun(out *grader.Outcome) {
 	c.Print("\nThe run has ended, and the test passes.\n", "\n运行结束，测试通过。\n")
 }
 
-// checkNativeAllowed returns an error on CI systems, where code often comes from others, unless the user
-// trusts it. command is for the message.
+// checkNativeAllowed returns an error on a CI system, unless trust is set. Native code runs without a sandbox, and CI
+// systems often run other people's code. command names the subcommand in the error message.
 func checkNativeAllowed(command string, trust bool) error {
 	if ci := os.Getenv("CI"); ci == "" || ci == "false" || ci == "0" || trust {
 		return nil

@@ -2,7 +2,7 @@ package student
 
 import "github.com/raftlab/raftlab/grader/i18n"
 
-// Each of these errors occurs in several places. All others are written where they occur.
+// This file contains the error messages that several commands share.
 
 func errOneFolder(command string, found int) error {
 	return i18n.Errorf("%s takes one folder, found %d arguments", "%s 只接受一个文件夹，却给了 %d 个参数", command, found)

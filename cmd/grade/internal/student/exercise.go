@@ -1,5 +1,9 @@
 package student
 
+// This file creates and grades exercise folders. In such a folder, which "grade init --step" creates, a learner builds
+// Raft in a series of small numbered exercises. Messages call them "steps". Package steps provides their code and
+// texts, and their tests form a separate lab named steps.LabName.
+
 import (
 	"cmp"
 	"context"
@@ -18,25 +22,28 @@ import (
 	"github.com/raftlab/raftlab/internal/explain"
 )
 
-// exerciseFile holds the number of the step that a folder is at. The page's zip has it too.
+// exerciseFile marks an exercise folder and contains the number of the current exercise. The zip that learners
+// download from the website includes this file too.
 const exerciseFile = "raft-step.txt"
 
 func writeExerciseNumber(dir string, n int) error {
 	return os.WriteFile(filepath.Join(dir, exerciseFile), fmt.Appendln(nil, n), 0o666)
 }
 
-// readExerciseNumber returns the folder's step, or 0 for an ordinary folder.
+// readExerciseNumber returns the number of the current exercise in dir, or 0 if dir is not an exercise folder.
 func readExerciseNumber(dir string) (int, error) {
 	file := filepath.Join(dir, exerciseFile)
 	b, err := os.ReadFile(file)
 	if err != nil {
 		return 0, nil
 	}
-	// Editors add byte order marks, and some save UTF-16.
+
+	// Learners may edit the file, so tolerate a byte order mark and the zero bytes of UTF-16.
 	n, _ := strconv.Atoi(strings.Trim(strings.ReplaceAll(string(b), "\x00", ""), " \t\r\n\ufeff\ufffd"))
 	return n, checkExerciseNumber(file, n)
 }
 
+// checkExerciseNumber returns an error if there is no exercise n. where names the flag or file that n came from.
 func checkExerciseNumber(where string, n int) error {
 	if last := len(steps.All()); n < 1 || n > last {
 		return i18n.Errorf("%s needs a number from 1 to %d", "%s 需要一个 1 到 %d 之间的数字", where, last)
@@ -44,7 +51,7 @@ func checkExerciseNumber(where string, n int) error {
 	return nil
 }
 
-// initExercise writes a folder in which the steps before n are solved.
+// initExercise creates an exercise folder in which the exercises before n are solved.
 func (c *Commands) initExercise(dir string, n int) error {
 	checks, err := grader.OpenLab(steps.LabName)
 	if err != nil {
@@ -53,12 +60,14 @@ func (c *Commands) initExercise(dir string, n int) error {
 	if c.Lab != "" && !slices.Contains(checks.Extends, c.Lab) {
 		return i18n.Errorf("only the Raft lab has steps: leave out --lab", "只有 Raft 实验有步骤，请去掉 --lab")
 	}
+
 	if err := cmp.Or(checkExerciseNumber("--step", n), c.checkEmpty(dir)); err != nil {
 		return err
 	}
 	if err := cmp.Or(steps.Folder(n-1, c.Lang).Write(dir), writeExerciseNumber(dir, n)); err != nil {
 		return errNoSkeleton(err)
 	}
+
 	if c.JSON {
 		return cli.WriteJSON(c.Stdout, map[string]string{"dir": dir})
 	}
@@ -67,8 +76,8 @@ func (c *Commands) initExercise(dir string, n int) error {
 	return nil
 }
 
-// currentExercise returns the step that a folder is at. It is 0 for an ordinary folder, and if the command
-// line chooses tests.
+// currentExercise returns the number of the exercise to grade. It returns 0 if the folder is not an exercise folder,
+// or if the command line selects tests or another lab.
 func (g *grading) currentExercise() (int, error) {
 	checks, err := grader.OpenLab(steps.LabName)
 	if err != nil || len(g.spec.Parts) > 0 || g.spec.Match != nil || !slices.Contains(checks.Extends, g.lab.Name) {
@@ -77,15 +86,15 @@ func (g *grading) currentExercise() (int, error) {
 	return readExerciseNumber(g.source.Dir)
 }
 
-// selectExercise makes g run the checks of the first n steps.
+// selectExercise makes g run the tests of the first n exercises.
 func (g *grading) selectExercise(n int) (err error) {
 	g.labName, g.spec.Match = steps.LabName, matchExactly(steps.TestsUpTo(n))
 	g.lab, err = grader.OpenLab(steps.LabName)
 	return err
 }
 
-// exerciseOptions returns options whose progress names no failure, because only the verdict knows which
-// one matters.
+// exerciseOptions returns grader options that omit failures from the progress display. The failure that matters for an
+// exercise can be chosen only after all tests end.
 func (g *grading) exerciseOptions(run *report.LiveProgress) grader.Options {
 	o := g.options(run)
 	o.Progress = func(p grader.Progress) {
@@ -95,12 +104,14 @@ func (g *grading) exerciseOptions(run *report.LiveProgress) grader.Options {
 	return o
 }
 
-// gradeExercise is like grade for the checks of step n.
+// gradeExercise builds the program and runs the tests that selectExercise(n) selected. On success, the caller must
+// close the program.
 func (g *grading) gradeExercise(ctx context.Context, n int, run *report.LiveProgress) (*grader.Program, *grader.Result, error) {
 	program, err := g.build(ctx, run)
 	if err != nil {
 		return nil, nil, err
 	}
+
 	res, err := grader.Grade(ctx, program, g.spec, g.exerciseOptions(run))
 	if err == nil {
 		err = findExerciseCause(ctx, program, res, n)
@@ -112,7 +123,8 @@ func (g *grading) gradeExercise(ctx context.Context, n int, run *report.LiveProg
 	return program, res, nil
 }
 
-// findExerciseCause looks for a cause if the verdict depends on one.
+// findExerciseCause adds a cause to the first failed cluster test in res, so that its lines can point to one of the
+// first n exercises. It does nothing if a test of a single exercise already identifies the mistake.
 func findExerciseCause(ctx context.Context, program *grader.Program, res *grader.Result, n int) error {
 	if (steps.Files{}).Blame(n, res).Sure {
 		return nil

@@ -1,5 +1,9 @@
 package student
 
+// This file implements the root command for an exercise folder, in which a learner builds Raft a few lines at a time
+// (see exercise.go). An exam is a whole part of the Raft lab, such as "election", that must pass after a certain
+// exercise.
+
 import (
 	"context"
 	"fmt"
@@ -12,24 +16,26 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
-// gradeExerciseFolder reports on a folder of steps with the check of its step, instead of the failures of all that
-// isn't written yet. The exit code is still the whole lab's.
+// gradeExerciseFolder reports on the folder's current exercise and on the exams up to it. The ordinary report would
+// mostly list failures of code that isn't written yet. The exit code still reflects the whole lab.
 //
-// If it isn't done, the ordinary report follows: for flags that ask for the lab's result, for errors,
-// and for a finished Raft.
+// If done is false, the caller must grade the folder in the ordinary way. That happens if the folder has no exercises,
+// a flag asks for the whole lab's result, an error occurs, or the Raft is finished.
 func (c *Commands) gradeExerciseFolder(ctx context.Context, g *grading, f *gradeFlags, hints int) (done bool, _ error) {
 	wantsLab := c.JSON || f.html != "" || f.save != "" || f.show.Verbose || f.show.Budgets || f.show.State
 	if wantsLab || g.source.OnReference {
 		return false, nil
 	}
+
 	n, err := g.currentExercise()
-	check := *g
+	check := *g // g keeps the Raft lab for the exams
 	if err != nil || n == 0 || check.selectExercise(n) != nil {
 		return false, nil
 	}
 	if files, _ := steps.Read(g.source.Dir); files.LacksCode(n) {
 		return c.gradeWithMissingCode(ctx, g, n)
 	}
+
 	run := c.StartQuietly()
 	program, res, err := check.gradeExercise(ctx, n, run)
 	run.Stop()
@@ -41,17 +47,21 @@ func (c *Commands) gradeExerciseFolder(ctx context.Context, g *grading, f *grade
 	r := c.newExerciseReport(g.source.Dir, n, res, c.WithStyle(c.Stdout, f.show), hints)
 	fmt.Fprintln(c.Stdout, r.headline())
 	solved := n - 1
-	var exams []string // after a failed check, they would only repeat its failure
+	// Report exams only if the exercise passes. Otherwise, they would just repeat its failure.
+	var exams []string
 	if res.Status == grader.Passed {
 		r.writePassed(c.Stdout)
 		solved, exams = n, steps.ExamsUpTo(n)
 	} else {
 		r.writeUnsolved(c.Stdout)
 	}
-	if solved == len(steps.All()) { // the ordinary report has the races
+
+	// A finished Raft gets the ordinary report, which includes the data races.
+	if solved == len(steps.All()) {
 		fmt.Fprintln(c.Stdout)
 		return false, nil
 	}
+
 	if err := grader.FindRaces(ctx, program, res, check.options(run)); err != nil {
 		return true, cli.NoVerdict(err)
 	}
@@ -73,6 +83,7 @@ func (c *Commands) gradeExerciseFolder(ctx context.Context, g *grading, f *grade
 	} else if exams != nil {
 		c.Print("Exams passed: %s\n", "已通过的测验：%s\n", strings.Join(exams, ", "))
 	}
+
 	ahead := steps.ExamsUpTo(len(steps.All()))[len(steps.ExamsUpTo(solved)):]
 	c.Print("Exams still ahead: %s\n", "还没到的测验：%s\n", strings.Join(ahead, ", "))
 	c.Print("Go on with %s. To see all of the lab's tests, add --verbose to this command.\n",
@@ -80,7 +91,9 @@ func (c *Commands) gradeExerciseFolder(ctx context.Context, g *grading, f *grade
 	return true, exitStatus(failed)
 }
 
-// gradeWithMissingCode is gradeExerciseFolder for a folder whose number was raised by hand. Only grade watch writes to it.
+// gradeWithMissingCode handles a folder that lacks the code for exercise n, because the learner raised the number in
+// raft-step.txt by hand. It refers the learner to grade watch, the only command that adds code. Its results mean the
+// same as those of gradeExerciseFolder.
 func (c *Commands) gradeWithMissingCode(ctx context.Context, g *grading, n int) (done bool, _ error) {
 	run := c.StartQuietly()
 	failed, err := g.firstFailedPart(ctx, n, nil, run)
@@ -93,14 +106,16 @@ func (c *Commands) gradeWithMissingCode(ctx context.Context, g *grading, n int) 
 	return true, exitStatus(failed)
 }
 
-// firstFailedPart runs the lab part by part, and returns the result of the first that doesn't pass, or nil.
-// That settles the exit code. If the part is one of the exams, its failure gets a cause.
+// firstFailedPart runs the lab part by part, and returns the result of the first part that doesn't pass, or nil. One
+// such part is enough to determine the exit code. If the part is listed in exams, the result includes the cause of the
+// failure. n is the current exercise.
 func (g *grading) firstFailedPart(ctx context.Context, n int, exams []string, run *report.LiveProgress) (*grader.Result, error) {
 	program, err := g.build(ctx, run)
 	if err != nil {
 		return nil, err
 	}
 	defer program.Close()
+
 	spec := g.spec
 	spec.FailFast = true
 	for _, part := range g.lab.Parts {

@@ -1,5 +1,9 @@
 package student
 
+// This file formats the report for an exercise folder, in which a learner builds Raft a few lines at a time (see
+// exercise.go). Messages call an exercise a "step". An exam is a whole part of the Raft lab that must pass after a
+// certain exercise.
+
 import (
 	"cmp"
 	"fmt"
@@ -15,21 +19,24 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
-// A newReport writes a step's task, its help, and the verdict on it.
+// An exerciseReport writes an exercise's task, its hints, and the outcome of its tests.
 type exerciseReport struct {
 	c        *Commands
 	options  report.Options
 	files    steps.Files
-	exercise steps.Exercise // the folder's
-	verdict  steps.Verdict  // zero unless a test has failed
+	exercise steps.Exercise // the folder's current exercise
+	verdict  steps.Verdict  // identifies the exercise with the mistake; zero if no test failed
 
-	suspects []int // the steps to look at, if the verdict on an exam names none
+	// suspects lists the numbers of the exercises that may have caused a failed exam, the likeliest first. It is set
+	// only if verdict identifies no exercise.
+	suspects []int
 
 	hintLevel    int         // 1 shows the hints, 2 also the pseudocode, 3 also the solution
-	helpRequests map[int]int // how many more pieces of help the learner has asked for, by step
+	helpRequests map[int]int // maps an exercise's number to how often the learner asked for more help
 }
 
-// exerciseHintLevel returns the value of --hints. Without the flag it is 0, because a step's last hint dictates its code.
+// exerciseHintLevel returns the value of --hints for exercises. The default is 0 here, because an exercise's last hint
+// gives away the solution.
 func exerciseHintLevel(cmd *cobra.Command, f *gradeFlags) int {
 	if !cmd.Flags().Changed("hints") {
 		return 0
@@ -37,9 +44,9 @@ func exerciseHintLevel(cmd *cobra.Command, f *gradeFlags) int {
 	return f.show.Hints
 }
 
-// newReport returns the report on step n. res may be nil.
+// newExerciseReport returns the report for exercise n in the folder dir. res is nil if there is no result yet.
 func (c *Commands) newExerciseReport(dir string, n int, res *grader.Result, o report.Options, hints int) *exerciseReport {
-	files, _ := steps.Read(dir) // the grading reports a file that it can't read
+	files, _ := steps.Read(dir) // the build reports unreadable files
 	r := &exerciseReport{c: c, options: o, files: files, exercise: steps.All()[n-1], hintLevel: hints}
 	if res != nil {
 		r.verdict = files.Blame(n, res)
@@ -47,7 +54,7 @@ func (c *Commands) newExerciseReport(dir string, n int, res *grader.Result, o re
 	return r
 }
 
-// blameExam sets the verdict on a failed exam.
+// blameExam sets r.verdict and r.suspects from the result of a failed exam.
 func (r *exerciseReport) blameExam(res *grader.Result) {
 	r.verdict = r.files.Blame(r.exercise.Number, res)
 	if v := r.verdict; v.Test != nil && v.Step == 0 {
@@ -55,7 +62,8 @@ func (r *exerciseReport) blameExam(res *grader.Result) {
 	}
 }
 
-// focus returns the step to work on. That is an earlier one if it has the mistake.
+// focus returns the exercise that the learner should work on: the exercise that most likely contains the mistake, or
+// else the current exercise.
 func (r *exerciseReport) focus() steps.Exercise {
 	if len(r.suspects) > 0 {
 		return steps.All()[r.suspects[0]-1]
@@ -67,7 +75,7 @@ func (r *exerciseReport) headline() string {
 	return r.c.Tr("Step %d of %d: %s", "第 %d/%d 步：%s", r.exercise.Number, len(steps.All()), r.exercise.In(r.c.Lang).Title)
 }
 
-// writeText writes paragraphs and lists, each after an empty line.
+// writeText wraps and writes Markdown paragraphs and lists, each preceded by an empty line.
 func (r *exerciseReport) writeText(w io.Writer, text string) {
 	out := report.New(w, r.options)
 	for paragraph := range strings.SplitSeq(text, "\n\n") {
@@ -101,10 +109,12 @@ func (r *exerciseReport) writeRaces(w io.Writer, res *grader.Result) {
 	}
 }
 
-// writeUnsolved writes the verdict, if there is one, and what the learner needs to go on.
+// writeUnsolved writes the report for an exercise that doesn't pass yet: the failure, if any, the task, and the
+// requested help.
 func (r *exerciseReport) writeUnsolved(w io.Writer) {
 	c, ex := r.c, r.focus()
 	text := ex.In(c.Lang)
+
 	unwritten := r.files.IsUntouched(ex)
 	if unwritten && ex.Number < r.exercise.Number {
 		r.writeText(w, c.Tr("First write step %d: %s.", "请先完成第 %d 步：%s。", ex.Number, text.Title))
@@ -117,6 +127,7 @@ func (r *exerciseReport) writeUnsolved(w io.Writer) {
 		r.writeFailure(w)
 		r.writeText(w, c.Tr("The task of step %d:", "第 %d 步的任务：", ex.Number))
 	}
+
 	r.writeText(w, text.Task)
 	if unwritten {
 		r.writeText(w, c.Tr("Write your code at %s, between STEP %d and END %[2]d, instead of what is there. "+
@@ -127,10 +138,11 @@ func (r *exerciseReport) writeUnsolved(w io.Writer) {
 	r.writeHelp(w)
 }
 
-// writeFailure writes which step has the mistake, and what happened.
+// writeFailure writes the likely location of the mistake and a description of the failed test.
 func (r *exerciseReport) writeFailure(w io.Writer) {
 	c, v, ex := r.c, r.verdict, r.focus()
 	text := ex.In(c.Lang)
+
 	switch other := steps.SameFunction(ex); {
 	case v.Sure && other > 0:
 		r.writeText(w, c.Tr("The mistake is in step %d: %s (%s), or in step %d below it.", "错误在第 %d 步：%s（%s），或它下面的第 %d 步。",
@@ -151,6 +163,7 @@ func (r *exerciseReport) writeFailure(w io.Writer) {
 		r.writeText(w, c.Tr("Your cluster fails, and we aren't sure why. The mistake may be in this step, in an earlier one, "+
 			"or in a change outside the steps.", "集群出错了，但我们不确定原因。错误可能在这一步、之前的某一步，或步骤之外的改动里。"))
 	}
+
 	f := v.Test.Failure
 	r.writeText(w, c.Tr("What happened: %s", "发生了什么：%s", cli.Printable(f.Message.In(c.Lang))))
 	if v.Cause != nil {
@@ -169,10 +182,11 @@ type helpPiece struct {
 	code       bool
 }
 
-// helpPieces returns the open step's help that is shown, and the rest.
+// helpPieces returns the help for the exercise to work on, split into the revealed and the remaining pieces.
 func (r *exerciseReport) helpPieces() (shown, rest []helpPiece) {
 	c, ex := r.c, r.focus()
 	text := ex.In(c.Lang)
+
 	var all []helpPiece
 	for _, hint := range text.Hints {
 		all = append(all, helpPiece{name: c.Tr("hint", "提示"), text: c.Tr("Hint: %s", "提示：%s", hint)})
@@ -181,6 +195,7 @@ func (r *exerciseReport) helpPieces() (shown, rest []helpPiece) {
 		{name: c.Tr("pseudocode", "伪代码"), text: text.Pseudocode + "\n", code: true},
 		{name: c.Tr("solution", "答案"), text: ex.Solution, code: true},
 	})
+
 	n := r.helpRequests[ex.Number]
 	if r.hintLevel > 0 {
 		n += len(text.Hints) + min(r.hintLevel, 3) - 1

@@ -10,7 +10,8 @@ import (
 	"github.com/raftlab/raftlab/internal/explain"
 )
 
-// explain explains the failures of a result that count, and its advice. o says what to add to causes and evidence.
+// explain adds causes and evidence to the failures and the advice in res. If a course file makes only some of the
+// failures count, it explains just those failures. o selects optional details, such as the servers' variables.
 func (g *grading) explain(ctx context.Context, p *grader.Program, res *grader.Result, o explain.Options, run *report.LiveProgress) error {
 	o.Work = g.options(run)
 	if !g.reference {
@@ -20,23 +21,28 @@ func (g *grading) explain(ctx context.Context, p *grader.Program, res *grader.Re
 		o = g.withEvidence(ctx, o)
 		o.Causes = true
 	}
+
 	urgent := g.countedFailures(res)
 	if err := explain.Failures(ctx, p, urgent, o); err != nil || !g.mayRepeat {
 		return err
 	}
 
+	// The student may have seen one failure while the tests were running. If the report starts with that failure
+	// again, it needs the same details.
 	g.repeated = repeatedFailure(g.firstCause, urgent)
 	if g.repeated == nil {
 		return nil
 	}
-	// grade watch still shows the original while this adds the evidence and the variables.
+
+	// Work on a copy, because grade watch is still displaying the original.
 	g.repeated = new(*g.repeated)
 	g.repeated.Failure = new(*g.repeated.Failure)
 	o.Causes = false
 	return explain.Failures(ctx, p, explain.Alone(g.repeated), o)
 }
 
-// withEvidence returns o with the evidence that needs the student's folder.
+// withEvidence returns o with two sources of evidence that need the student's code: the findings of grade vet, and a
+// build of the student's service on the reference Raft. If that build fails the test too, the bug is in the service.
 func (g *grading) withEvidence(ctx context.Context, o explain.Options) explain.Options {
 	if !g.hidesLines() {
 		o.Vet = explain.FindingsIn(ctx, g.lab, g.source)
@@ -50,4 +56,5 @@ func (g *grading) withEvidence(ctx context.Context, o explain.Options) explain.O
 	return o
 }
 
+// hidesLines reports whether the course file forbids showing the lines of code that caused a failure.
 func (g *grading) hidesLines() bool { return g.course != nil && g.course.Feedback.HideLines }

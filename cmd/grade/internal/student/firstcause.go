@@ -1,5 +1,9 @@
 package student
 
+// This file explains one failure while the remaining tests are still running, so that the student can start on the bug
+// sooner. That early explanation is called the first cause. Which test fails first depends on how the workers are
+// scheduled, so the first cause is only displayed and never becomes part of the result.
+
 import (
 	"context"
 	"io"
@@ -13,18 +17,21 @@ import (
 )
 
 const (
-	// With fewer runs left, a first cause would hardly be earlier than the report.
+	// minRemainingRuns is the number of runs that must be left for an early explanation to be useful. With fewer runs,
+	// the full report arrives almost as soon.
 	minRemainingRuns = 8
-	// The search for a first cause takes time from the tests, so it gives up after some failures without a line.
+	// firstCauseTries is the maximum number of failures to analyze early. The analysis takes CPU time from the tests.
 	firstCauseTries = 3
 )
 
-// withFirstCause returns options under which g.showCause gets a cause while the other tests go on. Which one it gets
-// depends on the workers, so it is never a part of the result. Call stop when the tests have ended.
+// withFirstCause starts a goroutine that analyzes failures as they occur, and returns grading options that feed it.
+// The goroutine calls g.showCause with the first failure that it can trace to lines of code. The caller must call stop
+// after the tests end.
 func (g *grading) withFirstCause(ctx context.Context, p *grader.Program, o grader.Options) (_ grader.Options, stop func()) {
 	if g.showCause == nil || g.reference || g.hidesLines() {
 		return o, func() {}
 	}
+
 	failures := make(chan *grader.TestResult, firstCauseTries)
 	queued := 0
 	show := o.Progress
@@ -51,6 +58,7 @@ func (g *grading) withFirstCause(ctx context.Context, p *grader.Program, o grade
 			}
 		}
 	})
+
 	return o, func() {
 		cancel()
 		close(failures)
@@ -58,8 +66,8 @@ func (g *grading) withFirstCause(ctx context.Context, p *grader.Program, o grade
 	}
 }
 
-// isWorthExplaining reports whether a test has just failed in a way that is certain before the other tests end.
-// Unwritten code isn't, because another test may find a gap that has to be filled first.
+// isWorthExplaining reports whether a progress update contains a failure to explain early. A failure due to unwritten
+// code doesn't qualify, because another test may find a missing feature that must be written first.
 func (g *grading) isWorthExplaining(at grader.Progress) bool {
 	if at.Failed == nil || at.Total-at.Done < minRemainingRuns {
 		return false
@@ -67,13 +75,15 @@ func (g *grading) isWorthExplaining(at grader.Progress) bool {
 	return !at.Failed.Failure.Unfinished && g.countsAsFailure(at.Failed)
 }
 
-// findCauseLines returns a copy of a failed test whose cause has lines, or nil if it finds none.
+// findCauseLines returns a copy of a failed test with its cause filled in. It returns nil if the cause can't be traced
+// to lines of code.
 func findCauseLines(ctx context.Context, p *grader.Program, failed *grader.TestResult) *grader.TestResult {
 	t, f := *failed, *failed.Failure
 	t.Failure, f.Hints, f.Evidence = &f, slices.Clone(f.Hints), slices.Clone(f.Evidence)
 	if f.Cause != nil {
 		f.Cause = new(*f.Cause)
 	}
+
 	err := explain.Failures(ctx, p, explain.Alone(&t), explain.Options{Causes: true})
 	if err != nil || f.Cause == nil || len(f.Cause.Lines) == 0 {
 		return nil
@@ -81,8 +91,9 @@ func findCauseLines(ctx context.Context, p *grader.Program, failed *grader.TestR
 	return &t
 }
 
-// repeatedFailure returns the early failure if the report of res should show it again, and else nil. That is so if
-// the report would show the same cause in another run, which would look like a second bug.
+// repeatedFailure decides whether the final report should start with early, the failure that the student already saw.
+// It returns early if the report would otherwise show the same cause in a different run, which would look like a
+// second bug. In all other cases, it returns nil.
 func repeatedFailure(early *grader.TestResult, res *grader.Result) *grader.TestResult {
 	first := report.FixFirst(res)
 	if early == nil || first == nil || first.Failure.Cause == nil || first.Failure.Unfinished {
@@ -94,7 +105,7 @@ func repeatedFailure(early *grader.TestResult, res *grader.Result) *grader.TestR
 	b := first.Failure
 	sameRun := isEarly(first) && a.Seed == b.Seed
 	sameCause := a.Cause.Rule == b.Cause.Rule && report.Reason(a) == report.Reason(b)
-	// The test passes in the end if another one has already lost points for its mistake.
+	// A failed test can count as passed in the final result, if another test already lost points for the same mistake.
 	stillFails := report.FixFirst(res.Only(isEarly)) != nil
 	if sameRun || !sameCause || !stillFails {
 		return nil
@@ -102,8 +113,9 @@ func repeatedFailure(early *grader.TestResult, res *grader.Result) *grader.TestR
 	return early
 }
 
-// sharesOutput reports whether the early failure and the report go to the same terminal or file. Only then may
-// the report repeat that failure. A report that is saved alone must not depend on the workers.
+// sharesOutput reports whether standard error and standard output go to the same terminal or file. Only then may the
+// report repeat the first cause, which was printed to standard error. A report that is redirected separately must be
+// deterministic.
 func (c *Commands) sharesOutput() bool {
 	if c.Stdout == c.Stderr {
 		return true

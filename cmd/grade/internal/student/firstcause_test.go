@@ -14,7 +14,8 @@ import (
 	"github.com/raftlab/raftlab/internal/tier"
 )
 
-// The progress reports a failure and nothing after it, so the cause must come without the other tests.
+// The cause of a failure must be shown without waiting for the other tests. This test sends one progress update with a
+// failure, and never reports any more progress.
 func TestFirstCauseComesWhileTestsRun(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
@@ -28,6 +29,7 @@ func TestFirstCauseComesWhileTestsRun(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer p.Close()
+
 	match, err := compileRunPattern(lab, "persistence/two_candidates")
 	if err != nil {
 		t.Fatal(err)
@@ -36,6 +38,7 @@ func TestFirstCauseComesWhileTestsRun(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	before := string(res.JSON())
 	shown := make(chan *grader.TestResult)
 	g := &grading{lab: lab, showCause: func(t *grader.TestResult) { shown <- t }}

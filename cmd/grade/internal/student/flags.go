@@ -9,7 +9,8 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// Each command has a struct for its flags. These are the flags that several commands share.
+// This file defines the flags that several commands share. Each command embeds the groups that it needs in its own
+// struct of flags.
 
 // addRunFlags choose the tests to run and their seeds.
 type runFlags struct {
@@ -18,9 +19,9 @@ type runFlags struct {
 	seeds int
 }
 
-// serverFlags say how to run a submission.
+// serverFlags control how a submission is run.
 type serverFlags struct {
-	raft    string // "" is the submitted one, or that of a saved failure
+	raft    string // the Raft under a service; "" means the student's, or the one that a saved failure used
 	workers int
 }
 
@@ -37,7 +38,7 @@ func (c *Commands) addGradeFlags(cmd *cobra.Command, f *gradeFlags) {
 	c.addReportFlags(cmd, f)
 }
 
-// addReportFlags adds the flags of f that say what to show and to keep.
+// addReportFlags adds the flags that control the report's level of detail and the files to save.
 func (c *Commands) addReportFlags(cmd *cobra.Command, f *gradeFlags) {
 	fl := cmd.Flags()
 	c.addVerboseFlag(cmd, &f.show)
@@ -54,17 +55,18 @@ func (c *Commands) addAllFlag(cmd *cobra.Command, f *gradeFlags) {
 	cmd.Flags().BoolVar(&f.all, "all", false, c.Tr("run every test, even if a failing server makes that slow", "运行每一项测试，即使有错误的服务器会让这很慢"))
 }
 
-// addEditionFlag is for folders that are not recognized.
+// addEditionFlag adds --edition, which overrides the detected year of the MIT course.
 func (c *Commands) addEditionFlag(cmd *cobra.Command, p *string) {
 	cmd.Flags().StringVar(p, "edition", "", c.Tr("treat DIR as a checkout of `YEAR`, such as 6.5840-2024 (default: detected)",
 		"把 DIR 当作 `YEAR` 的代码，例如 6.5840-2024（默认自动识别）"))
 	cli.CompleteFlag(cmd, "edition", cli.FixedWords(submission.Editions()...))
 }
 
-// addRaftFlag chooses the Raft that a service runs on.
+// addRaftFlag adds --raft, which runs a service on either the student's Raft or the reference Raft.
 func (c *Commands) addRaftFlag(cmd *cobra.Command, p *string) {
 	cmd.Flags().StringVar(p, "raft", "", c.Tr("run a service on `WHICH` Raft: submitted (default) or reference",
 		"服务使用的 Raft，`WHICH`：submitted（提交的，默认）或 reference（参考实现）"))
+	// Translate the values of earlier releases before the flag is validated.
 	c.Checks = append(c.Checks, func() error {
 		if now := string(grader.Raft(*p).Current()); now != *p {
 			c.NoteRenamed("--raft "+*p, "--raft "+now)
@@ -102,8 +104,8 @@ func (c *Commands) addVerboseFlag(cmd *cobra.Command, show *report.Options) {
 	cmd.Flags().BoolVarP(&show.Verbose, "verbose", "v", false, c.Tr("show all failures in full", "完整显示所有失败"))
 }
 
-// addHintsFlag shows one hint by default. That one rests on the run, or says where to look. The others list usual
-// causes, which can lead away.
+// addHintsFlag adds --hints. The default is one hint, because the first hint is based on the failed run or tells the
+// student where to look. Later hints list common causes, which can be misleading.
 func (c *Commands) addHintsFlag(cmd *cobra.Command, show *report.Options) {
 	c.IntFlag(cmd, &show.Hints, "hints", 1, 0, maxHints, c.Tr("show the first `N` hints (default 1)", "显示前 `N` 条提示（默认 1）"))
 }
@@ -112,7 +114,7 @@ func (c *Commands) addHTMLFlag(cmd *cobra.Command, p *string) {
 	cmd.Flags().StringVar(p, "html", "", c.Tr("write the first failing run to `FILE` as a web page", "把第一次失败的运行写成网页 `FILE`"))
 }
 
-// Larger numbers are probably typos.
+// These are the upper limits for --seeds and --hints. Larger values are probably typos.
 const (
 	maxSeeds = 1_000_000
 	maxHints = 1000

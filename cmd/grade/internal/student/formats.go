@@ -1,5 +1,7 @@
 package student
 
+// This file implements --format, which exports a result for other tools, such as JUnit XML or GitHub annotations.
+
 import (
 	"bytes"
 	"errors"
@@ -29,16 +31,16 @@ func (c *Commands) addFormatFlag(cmd *cobra.Command, p *[]string) {
 	cli.CompleteFlag(cmd, "format", cli.FixedWords(names...))
 }
 
-// output is a format and its file.
+// An output is one parsed value of --format.
 type output struct {
 	format export.Format
-	file   string
-	// append adds to the file, because it belongs to GitHub.
+	file   string // "" means that the output is printed
+	// append is set for a file that GitHub Actions provides, whose existing content must be kept.
 	append bool
 }
 
-// parseOutputs parses values of --format. A format that GitHub has its own place for needs no
-// file.
+// parseOutputs parses the values of --format, which have the form FORMAT=FILE. FILE is optional for GitHub's formats:
+// annotations are printed, and the other two go to files named by environment variables.
 func (c *Commands) parseOutputs(formats []string) ([]output, error) {
 	var list []output
 	seen := make(map[string]bool)
@@ -48,6 +50,7 @@ func (c *Commands) parseOutputs(formats []string) ([]output, error) {
 		if err != nil {
 			return nil, cli.ErrBadChoice("--format", export.Names(export.Formats()), name)
 		}
+
 		o := output{format: f, file: file}
 		if file == "" {
 			variable := map[export.Format]string{export.Summary: "GITHUB_STEP_SUMMARY", export.Classroom: "GITHUB_OUTPUT"}[o.format]
@@ -63,6 +66,7 @@ func (c *Commands) parseOutputs(formats []string) ([]output, error) {
 				o.append = true
 			}
 		}
+
 		if o.file != "" && seen[filepath.Clean(o.file)] {
 			return nil, i18n.Errorf("--format: each format needs its own file, found %s twice",
 				"--format：每种格式需要自己的文件，而 %s 出现了两次", o.file)
@@ -73,11 +77,12 @@ func (c *Commands) parseOutputs(formats []string) ([]output, error) {
 	return list, nil
 }
 
-// writeOutputs writes the result, or the reason why there is none, in the requested formats.
+// writeOutputs exports res in each format of list. If res is nil, it exports gradeErr, the reason why grading failed.
 func (c *Commands) writeOutputs(list []output, g *grading, show report.Options, res *grader.Result, gradeErr error) error {
 	if len(list) == 0 {
 		return nil
 	}
+
 	o := report.Options{Lang: c.Lang, Width: 100, Verbose: true, Hints: show.Hints, Replay: show.Replay}
 	if c.Code != nil {
 		o.Code = c.Code.FS()
@@ -92,6 +97,7 @@ func (c *Commands) writeOutputs(list []output, g *grading, show report.Options, 
 		}
 		s = export.OfError(gradeErr, lab, o)
 	}
+
 	for _, out := range list {
 		b, err := encodeOutput(out, s, g.dir)
 		switch {
@@ -102,8 +108,10 @@ func (c *Commands) writeOutputs(list []output, g *grading, show report.Options, 
 		case err != nil:
 			return cli.NoVerdict(err)
 		}
+
 		switch {
-		case out.file == "" && c.JSON: // the runner reads both
+		case out.file == "" && c.JSON:
+			// Standard output is reserved for the JSON. GitHub's runner also reads annotations from standard error.
 			_, err = c.Stderr.Write(b)
 		case out.file == "":
 			_, err = c.Stdout.Write(b)
@@ -119,11 +127,12 @@ func (c *Commands) writeOutputs(list []output, g *grading, show report.Options, 
 	return nil
 }
 
-// encodeOutput returns the result of the submission in the folder dir.
+// encodeOutput encodes the result s in the format of out. dir is the graded folder.
 func encodeOutput(out output, s *export.Sheet, dir string) ([]byte, error) {
 	var b bytes.Buffer
 	var err error
 	sheets := []*export.Sheet{s}
+
 	switch out.format {
 	case export.JUnit:
 		err = export.WriteJUnit(&b, s.Title, sheets)

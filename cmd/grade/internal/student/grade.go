@@ -1,5 +1,7 @@
 package student
 
+// This file implements the root command, "grade [PART...] [DIR]".
+
 import (
 	"context"
 	"fmt"
@@ -13,14 +15,15 @@ import (
 	"github.com/raftlab/raftlab/internal/explain"
 )
 
-// SetUpGrading makes a command grade a submission: the folder dir or, without it, the one in the
-// arguments.
+// SetUpGrading gives cmd the flags and the action for grading a submission. If dir is given, the command grades that
+// folder. Otherwise, it takes the folder from its arguments.
 func (c *Commands) SetUpGrading(cmd *cobra.Command, dir ...string) {
 	var (
 		selected selectFlags
 		f        gradeFlags
 		formats  []string
 	)
+
 	cmd.Args = cobra.ArbitraryArgs
 	cmd.ValidArgsFunction = c.completeParts
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -30,6 +33,7 @@ func (c *Commands) SetUpGrading(cmd *cobra.Command, dir ...string) {
 		}
 		f.runFlags = selected.runFlags
 		g.applyCourseHints(cmd, &f.show)
+
 		if g.course == nil && formats == nil {
 			if done, err := c.gradeExerciseFolder(cmd.Context(), g, &f, exerciseHintLevel(cmd, &f)); done {
 				return err
@@ -37,6 +41,7 @@ func (c *Commands) SetUpGrading(cmd *cobra.Command, dir ...string) {
 		}
 		return c.grade(cmd.Context(), g, &f, formats, g.course)
 	}
+
 	c.addSelectFlags(cmd, &selected)
 	c.addReportFlags(cmd, &f)
 	c.addAllFlag(cmd, &f)
@@ -50,10 +55,12 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 	if err != nil {
 		return err
 	}
+
 	f.show.Replay = g.replayCommand
 	f.show.WithFlags = g.withFlags
 	f.show.WholeParts = g.spec.Match == nil && !g.reference && (course == nil || len(course.Feedback.Hidden) == 0)
 	g.spec.StopEarly = c.mayStopEarly(f) && len(formats) == 0 && course == nil && !g.reference
+
 	run := c.Start(f.show)
 	defer run.Stop()
 	if !c.JSON {
@@ -61,6 +68,7 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 		g.showCause = run.FirstCause
 		g.mayRepeat = c.sharesOutput() && !f.show.Verbose
 	}
+
 	program, res, err := g.grade(ctx, run)
 	if err != nil {
 		run.Stop()
@@ -77,6 +85,7 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 		return cli.NoVerdict(err)
 	}
 	defer program.Close()
+
 	if err := g.explain(ctx, program, res, explain.Options{Variables: true, PointOfNoReturn: f.show.Verbose}, run); err != nil {
 		return cli.NoVerdict(err)
 	}
@@ -89,12 +98,14 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 		fmt.Fprint(c.HumanOutput(), c.Tr("Tests that are hidden until the deadline: %d\n",
 			"截止时间之后才显示的测试：%d 项\n", hidden))
 	}
+
 	if err := c.writeOutputs(outs, g, f.show, res, nil); err != nil {
 		return err
 	}
 	if err := c.writeArtifacts(ctx, program, res, f); err != nil {
 		return err
 	}
+
 	if g.reference && len(res.Undeclared()) > 0 && res.Status == grader.Passed {
 		fmt.Fprint(c.HumanOutput(), c.Tr("\nThe reference passes, but the lab has a mistake: a test needs a feature that is missing from its part's uses.\n",
 			"\n参考实现通过了测试，但实验本身有错：有测试依赖了它所属的部分没有在 uses 里列出的功能。\n"))
@@ -106,12 +117,13 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 	return exitStatus(res)
 }
 
-// mayStopEarly reports whether the flags ask only for what to fix next, and not for the outcome of every test.
+// mayStopEarly reports whether the grader may skip later tests when a failing server makes them slow. It may not if a
+// flag asks for the outcome of every test.
 func (c *Commands) mayStopEarly(f *gradeFlags) bool {
 	return !f.all && !c.JSON && f.seeds == 0 && f.save == ""
 }
 
-// writeArtifacts writes the result as JSON, and the failures to files, as the flags say.
+// writeArtifacts writes the output that --save, --json and --html ask for.
 func (c *Commands) writeArtifacts(ctx context.Context, program *grader.Program, res *grader.Result, f *gradeFlags) error {
 	if f.save != "" {
 		if err := c.saveFailures(program, failuresToKeep(res), f); err != nil {
@@ -127,6 +139,7 @@ func (c *Commands) writeArtifacts(ctx context.Context, program *grader.Program, 
 	return nil
 }
 
+// exitStatus returns nil if res passed, and otherwise an error that sets the exit code.
 func exitStatus(res *grader.Result) error {
 	switch res.Status {
 	case grader.Passed:

@@ -15,32 +15,35 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// A grading is what a command line asks for.
+// A grading describes the work that a command line requests: the code to build, and the tests and seeds to run.
 type grading struct {
 	runFlags
 	serverFlags
-	edition   string        // --edition
-	reference bool          // run the reference Raft instead
+	edition   string        // the course year from --edition; "" to detect it
+	reference bool          // test the grader's reference Raft instead of a student's code
 	course    *batch.Course // nil without a course file
-	// showCause, unless it is nil, gets a failure with its lines while the other tests go on.
-	showCause  func(*grader.TestResult)
-	firstCause *grader.TestResult // what it has got, once the tests have ended
-	// mayRepeat lets the report begin with firstCause. explain sets repeated if it should. See repeatedFailure.
-	mayRepeat bool
-	repeated  *grader.TestResult
 
-	// The rest comes from the arguments. See readArgs.
+	// showCause is an optional callback. It receives one explained failure while the other tests are still running.
+	showCause func(*grader.TestResult)
+	// firstCause is the failure that was passed to showCause, or nil. Read it only after the tests end.
+	firstCause *grader.TestResult
+	// mayRepeat allows the final report to start with firstCause.
+	mayRepeat bool
+	// repeated is a copy of firstCause if the final report should start with it, or nil. The method explain sets it.
+	repeated *grader.TestResult
+
+	// The remaining fields are derived from the positional arguments and the course file.
 	lab       *grader.Lab
-	choice    *labChoice // nil if the lab comes from a saved failure, or runs on the reference Raft alone
-	labName   string     // as --lab takes it
+	choice    *labChoice // how the lab was chosen; nil for a saved failure or the reference Raft
+	labName   string     // the value of --lab in suggested commands; "" if they don't need the flag
 	dir       string     // the folder in the arguments, or ""
-	courseDir string     // see findCourseDir
+	courseDir string     // the subfolder that the course file selects, or ""
 	source    submission.Source
 	spec      grader.Spec
 }
 
-// readArgs reads the arguments, which are parts of the lab and the student's folder. If g has no lab,
-// chooseLab determines it.
+// readArgs completes g from the positional arguments, which name parts, tests and the student's folder. If g.lab is
+// nil, it also chooses the lab.
 func (c *Commands) readArgs(g *grading, args []string) (err error) {
 	g.labName = c.Lab
 	switch {
@@ -67,6 +70,7 @@ func (c *Commands) readArgs(g *grading, args []string) (err error) {
 	if tests != "" && g.run != "" {
 		return i18n.Errorf("name tests either as arguments or with --run, not both", "请用参数或 --run 指定测试，不能两者都用")
 	}
+
 	g.spec.Parts, g.dir, err = c.splitArgs(g, args)
 	if err != nil {
 		return err
@@ -75,16 +79,18 @@ func (c *Commands) readArgs(g *grading, args []string) (err error) {
 		return i18n.Errorf("lab check runs the reference Raft, so it takes no submission: found %s",
 			"lab check 运行的是参考 Raft，不需要提交的代码，却给了 %s", g.dir)
 	}
+
 	g.spec.Match, err = compileRunPattern(g.lab, cmp.Or(tests, g.run))
 	if err != nil || g.reference {
 		return err
 	}
+
 	g.source = submission.Source{Dir: cmp.Or(g.dir, "."), Edition: g.edition, OnReference: grader.Raft(g.raft).IsReference()}
-	c.Code, _ = os.OpenRoot(g.source.Dir) // without it, reports quote no code
+	c.Code, _ = os.OpenRoot(g.source.Dir) // if this fails, reports just don't quote any code
 	return nil
 }
 
-// build makes the program to grade, and shows the progress.
+// build compiles the program to grade, and reports the progress to run.
 func (g *grading) build(ctx context.Context, run *report.LiveProgress) (*grader.Program, error) {
 	if err := g.spec.Check(g.lab); err != nil {
 		return nil, err
@@ -95,6 +101,8 @@ func (g *grading) build(ctx context.Context, run *report.LiveProgress) (*grader.
 	return cli.Build(ctx, g.lab, g.source, g.workers, run)
 }
 
+// options returns grader options that report progress to run. The progress omits failures that the course file hides
+// or doesn't count.
 func (g *grading) options(run *report.LiveProgress) grader.Options {
 	progress := func(p grader.Progress) {
 		if p.Failed != nil && !g.countsAsFailure(p.Failed) {
@@ -105,12 +113,13 @@ func (g *grading) options(run *report.LiveProgress) grader.Options {
 	return grader.Options{Workers: g.workers, Progress: progress, PassedDir: cli.ModuleDir()}
 }
 
-// grade builds the program and runs the tests. Close the program, unless there is an error.
+// grade builds the program and runs the tests. On success, the caller must close the program.
 func (g *grading) grade(ctx context.Context, run *report.LiveProgress) (*grader.Program, *grader.Result, error) {
 	program, err := g.build(ctx, run)
 	if err != nil {
 		return nil, nil, err
 	}
+
 	o, stop := g.withFirstCause(ctx, program, g.options(run))
 	res, err := grader.Grade(ctx, program, g.spec, o)
 	stop()
@@ -123,9 +132,11 @@ func (g *grading) grade(ctx context.Context, run *report.LiveProgress) (*grader.
 
 // replayCommand returns the command that repeats a test's first failing run.
 func (g *grading) replayCommand(t *grader.TestResult) string {
-	if len(t.Races) > 0 && t.Failure.Replay == t.Races[0].Command() { // the run itself passes
+	// If a data race is the only failure, the run itself passes, so suggest the command that finds the race.
+	if len(t.Races) > 0 && t.Failure.Replay == t.Races[0].Command() {
 		return g.withFlags(t.Failure.Replay)
 	}
+
 	words := []string{"grade"}
 	if g.reference {
 		words = append(words, "lab", "check")
@@ -134,7 +145,8 @@ func (g *grading) replayCommand(t *grader.TestResult) string {
 	return g.withFlags(strings.Join(words, " "))
 }
 
-// withFlags adds the lab, the edition, the Raft and the folder to a command.
+// withFlags appends --lab, --edition, --raft and the folder to a suggested command where they are needed, so that the
+// command works on the same code as g.
 func (g *grading) withFlags(command string) string {
 	if g.labName != "" {
 		command += " --lab " + cli.Quote(g.labName)

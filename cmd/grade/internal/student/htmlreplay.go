@@ -1,5 +1,8 @@
 package student
 
+// This file writes the HTML replay, a self-contained file that plays back one run in a browser. The flag --html and
+// the commands view and watch use it.
+
 import (
 	"bytes"
 	"context"
@@ -10,7 +13,7 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
-// writeFailureHTML writes the page of the first failing run, if there is one.
+// writeFailureHTML writes the HTML replay of the first failing run to file. If no run failed, it only prints a note.
 func (c *Commands) writeFailureHTML(ctx context.Context, program *grader.Program, res *grader.Result, show report.Options, file string) error {
 	t, run := firstRun(failuresToKeep(res), grader.Failed)
 	if t == nil {
@@ -18,6 +21,7 @@ func (c *Commands) writeFailureHTML(ctx context.Context, program *grader.Program
 			"grade：没有测试失败，所以没有写 %s\n", file)
 		return nil
 	}
+
 	p, err := c.recordReplayPage(ctx, program, t, run, show)
 	if err != nil {
 		return err
@@ -25,7 +29,8 @@ func (c *Commands) writeFailureHTML(ctx context.Context, program *grader.Program
 	return c.writePage(p, file)
 }
 
-// failuresToKeep returns res if it has a failing run, and otherwise the further tests that are only advice.
+// failuresToKeep returns the tests from which --save and --html take failures. That is res if it contains a failing
+// run. Otherwise, it is the extra tests (res.Further), whose failures cost no points.
 func failuresToKeep(res *grader.Result) *grader.Result {
 	if t, _ := firstRun(res, grader.Failed); t != nil {
 		return res
@@ -33,7 +38,7 @@ func failuresToKeep(res *grader.Result) *grader.Result {
 	return &grader.Result{Parts: []grader.PartResult{{Tests: res.Further}}}
 }
 
-// firstRun returns the first run with a status, and its test; nil if there is none.
+// firstRun returns the first run that has the given status, and its test. Both are nil if there is no such run.
 func firstRun(res *grader.Result, status grader.Status) (*grader.TestResult, *grader.RunResult) {
 	for _, p := range res.Parts {
 		for i := range p.Tests {
@@ -48,7 +53,7 @@ func firstRun(res *grader.Result, status grader.Status) (*grader.TestResult, *gr
 	return nil, nil
 }
 
-// recordReplayPage repeats a run to record it, and returns its page.
+// recordReplayPage repeats a run to record it, and returns its HTML replay.
 func (c *Commands) recordReplayPage(ctx context.Context, program *grader.Program, t *grader.TestResult, run *grader.RunResult, show report.Options) (*report.ReplayPage, error) {
 	rec, err := program.Record(ctx, grader.Run{Part: t.Part, Test: t.Name, Seed: run.Seed}, 0)
 	if err != nil {
@@ -57,8 +62,8 @@ func (c *Commands) recordReplayPage(ctx context.Context, program *grader.Program
 	return c.newReplayPage(program.Lab(), t, rec, show)
 }
 
-// newReplayPage returns the page of a test's recorded run, which is its first failing one or,
-// if all passed, its first.
+// newReplayPage returns the HTML replay for rec. The recording must be of the first failing run of t or, if t passed,
+// of its first run.
 func (c *Commands) newReplayPage(lab *grader.Lab, t *grader.TestResult, rec *grader.Recording, show report.Options) (*report.ReplayPage, error) {
 	b, err := rec.Outcome.Trace.Encode()
 	if err != nil {
@@ -68,6 +73,7 @@ func (c *Commands) newReplayPage(lab *grader.Lab, t *grader.TestResult, rec *gra
 	if err != nil {
 		return nil, err
 	}
+
 	p := &report.ReplayPage{
 		Lang: c.Lang, Lab: lab, Test: t, Run: &t.Runs[0], Trace: b, Variables: variables, Hints: show.Hints,
 	}
@@ -82,7 +88,6 @@ func (c *Commands) newReplayPage(lab *grader.Lab, t *grader.TestResult, rec *gra
 	return p, nil
 }
 
-// writePage writes the page.
 func (c *Commands) writePage(p *report.ReplayPage, file string) error {
 	var b bytes.Buffer
 	err := report.WriteReplayPage(&b, p)

@@ -1,5 +1,8 @@
 package student
 
+// This file implements grade hunt, which runs random sequences of faults (scenarios) until the student's code fails.
+// It also contains the functions that save failures to files for grade replay.
+
 import (
 	"bytes"
 	"context"
@@ -75,12 +78,14 @@ hunt 会把第一个失败的场景缩减成简短的脚本，显示出来并写
 			} else if f.scenarios == 0 {
 				o.Time = huntTime
 			}
+
 			if len(args) > 1 {
 				return errOneFolder("hunt", len(args))
 			}
 			return c.hunt(cmd.Context(), &f, o, args)
 		},
 	}
+
 	fl := cmd.Flags()
 	fl.StringVar(&f.time, "time", "", c.Tr("stop starting new scenarios after `DURATION` (default 60s; no limit with --scenarios)",
 		"`DURATION` 后不再开始新场景（默认 60s；有 --scenarios 时不限）"))
@@ -111,6 +116,7 @@ func (c *Commands) hunt(ctx context.Context, f *huntFlags, h grader.HuntSpec, ar
 	if err := c.readFolder(g, args); err != nil {
 		return err
 	}
+
 	out := c.HumanOutput()
 	run := c.Start(f.show)
 	defer run.Stop()
@@ -120,6 +126,7 @@ func (c *Commands) hunt(ctx context.Context, f *huntFlags, h grader.HuntSpec, ar
 		return cli.NoVerdict(err)
 	}
 	defer program.Close()
+
 	res, err := grader.Hunt(ctx, program, h, g.options(run))
 	if err == nil && res.Found != nil {
 		o := explain.Options{Variables: true, PointOfNoReturn: f.show.Verbose, Saved: res.Found.Reproducer, Work: g.options(run)}
@@ -129,6 +136,7 @@ func (c *Commands) hunt(ctx context.Context, f *huntFlags, h grader.HuntSpec, ar
 	if err != nil {
 		return cli.NoVerdict(err)
 	}
+
 	if res.Found == nil {
 		fmt.Fprint(out, c.Tr("No failure found in %d scenarios (%.0f simulated minutes, %.0f s).\n",
 			"在 %d 个场景中没有发现失败（模拟时间 %.0f 分钟，用时 %.0f 秒）。\n", res.Scenarios, float64(res.Virtual)/60e9, time.Since(begin).Seconds()))
@@ -145,6 +153,7 @@ func (c *Commands) hunt(ctx context.Context, f *huntFlags, h grader.HuntSpec, ar
 		c.printScript(out, c.Tr("Found in scenario %d, and shrunk from %d actions to %d.",
 			"在第 %d 个场景中发现，从 %d 个动作缩减到 %d 个。", res.Found.Scenario, res.Found.ActionsBefore, res.Found.Actions), file, res.Found.Script)
 	}
+
 	if c.JSON {
 		c.Stdout.Write(res.JSON())
 	}
@@ -154,8 +163,8 @@ func (c *Commands) hunt(ctx context.Context, f *huntFlags, h grader.HuntSpec, ar
 	return nil
 }
 
-// writeCounterexample writes the script of a failure that a hunt has found. With --save, it also writes
-// the run with its server.
+// writeCounterexample writes a failing scenario to name.star and returns the path. dir is the value of --save. If it
+// is not "", the script goes there, along with name.zip, which includes the compiled server.
 func (c *Commands) writeCounterexample(dir, name string, p *grader.Counterexample) (string, error) {
 	file := filepath.Join(dir, name+".star")
 	if dir != "" {
@@ -172,11 +181,12 @@ func (c *Commands) writeCounterexample(dir, name string, p *grader.Counterexampl
 	return file, nil
 }
 
-// writeReproducer writes a saved failure to a folder.
+// writeReproducer saves a failure as name.zip in dir, and returns the path.
 func (c *Commands) writeReproducer(dir, name string, d *grader.Reproducer) (string, error) {
 	if err := os.MkdirAll(dir, 0o777); err != nil {
 		return "", errCannotWrite(dir, err)
 	}
+
 	file := filepath.Join(dir, name+".zip")
 	var b bytes.Buffer
 	if _, err := d.WriteTo(&b); err != nil {
@@ -188,7 +198,7 @@ func (c *Commands) writeReproducer(dir, name string, d *grader.Reproducer) (stri
 	return file, nil
 }
 
-// printScript prints a scenario file without its header.
+// printScript prints a summary line, followed by the scenario script src without comments and blank lines.
 func (c *Commands) printScript(out io.Writer, what, file, src string) {
 	fmt.Fprint(out, c.Tr("  %s  Script: %s\n\n", "  %s  脚本：%s\n\n", what, file))
 	for line := range strings.Lines(src) {
@@ -204,10 +214,12 @@ func (c *Commands) saveFailures(program *grader.Program, res *grader.Result, f *
 	for _, p := range res.Parts {
 		for i := range p.Tests {
 			t := &p.Tests[i]
-			// A test that fails only because the course enforces advice has no run to save.
+			// Skip tests without a failed run. That includes a test that fails only because the course file makes
+			// advice cost points.
 			if !slices.ContainsFunc(t.Runs, func(r grader.RunResult) bool { return r.Status == grader.Failed }) {
 				continue
 			}
+
 			r, err := program.Reproducer(t)
 			if err != nil {
 				return cli.NoVerdict(err)
@@ -223,8 +235,9 @@ func (c *Commands) saveFailures(program *grader.Program, res *grader.Result, f *
 	return nil
 }
 
-// partAsTyped returns the part for the name of a test's file. If run, the value of --run, names the part
-// that the test has moved from, scripts expect the file under that name.
+// partAsTyped returns the part's name for the file name of a saved failure. Some tests moved to another part after a
+// release. If run, the value of --run, uses the old part's name, the file gets that name too, because users' scripts
+// expect it.
 func partAsTyped(lab *grader.Lab, run, part, test string) string {
 	for _, t := range partNamed(lab, part).Tests {
 		if t.Name == test && t.MovedFrom != nil && strings.Contains(run, t.MovedFrom.Name+"/") {

@@ -16,6 +16,7 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
+// InitCommand returns grade init, which writes a lab's skeleton, the code that a student starts from.
 func (c *Commands) InitCommand() *cobra.Command {
 	service, step := "", 0
 	cmd := &cobra.Command{
@@ -41,6 +42,7 @@ go vet 不联网也不会报错。
 			return c.init(dir)
 		},
 	}
+
 	cmd.Flags().StringVar(&service, "ci", "", c.Tr("only write the file that grades every push on `SERVICE`: github or gitlab",
 		"只写入让 `SERVICE`（github 或 gitlab）在每次推送时评分的文件"))
 	cmd.Flags().IntVar(&step, "step", 0, c.Tr("build Raft in small steps, starting at step `N`", "从第 `N` 步开始，分步实现 Raft"))
@@ -55,6 +57,7 @@ func (c *Commands) init(dir string) error {
 	if err := c.checkEmpty(dir); err != nil {
 		return err
 	}
+
 	lab, err := c.OpenLab(c.Lab)
 	if err != nil {
 		return err
@@ -70,6 +73,7 @@ func (c *Commands) init(dir string) error {
 	if err := os.CopyFS(dir, skeleton); err != nil {
 		return errNoSkeleton(err)
 	}
+
 	if c.JSON {
 		return cli.WriteJSON(c.Stdout, map[string]string{"dir": dir})
 	}
@@ -83,7 +87,9 @@ func (c *Commands) init(dir string) error {
 			"请在 %s 里编写你的服务器。先从选举开始：\n\n%s    grade election\n", first, cd)
 		return nil
 	}
-	var below []string // the folders of the labs that this one builds on
+
+	// The lab builds on earlier labs, so list the folders into which the student must copy that code.
+	var below []string
 	for _, p := range slices.Backward(lab.Packages[1:]) {
 		if slices.Contains(labs.Names, p) {
 			below = append(below, p+"/")
@@ -95,14 +101,15 @@ func (c *Commands) init(dir string) error {
 	return nil
 }
 
-// hasSkeleton reports whether a skeleton is the lab's own, or at least has the package that students write.
+// hasSkeleton reports whether skeleton is usable for lab. Either the lab defines its own skeleton, or the inherited
+// skeleton contains the package that students write.
 func hasSkeleton(lab *grader.Lab, skeleton fs.FS) bool {
 	_, ownErr := fs.Stat(lab.Files(), "skeleton.txtar")
 	_, packageErr := fs.Stat(skeleton, lab.Packages[0])
 	return ownErr == nil || packageErr == nil
 }
 
-// checkEmpty returns an error for a folder with other files than hidden ones.
+// checkEmpty returns an error if dir contains anything but hidden files. A missing folder counts as empty.
 func (c *Commands) checkEmpty(dir string) error {
 	entries, err := os.ReadDir(dir)
 	if err != nil && !os.IsNotExist(err) {

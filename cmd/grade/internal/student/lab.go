@@ -1,5 +1,8 @@
 package student
 
+// This file implements the commands for lab authors. "grade lab init" creates a lab's definition, lab.star. "grade lab
+// check" runs a lab's tests on the reference Raft, which is the grader's own correct implementation.
+
 import (
 	"cmp"
 	"context"
@@ -19,9 +22,11 @@ import (
 
 func (c *Commands) LabCommand() *cobra.Command {
 	lab := &cobra.Command{Use: "lab", Short: c.Tr("Work on your own lab", "编写自己的实验"), Args: c.Args(0, 0)}
-	if isDir("lab") { // students may call their folder so, too
+	// If a student's folder is named lab, "grade lab" must grade that folder.
+	if isDir("lab") {
 		c.SetUpGrading(lab, "."+string(filepath.Separator)+"lab")
 	}
+
 	from := ""
 	create := &cobra.Command{
 		Use:   "init DIR",
@@ -37,6 +42,7 @@ also gets the corrections of later releases.`,
 	create.Flags().StringVar(&from, "from", labs.Names[0], c.Tr("start from lab `LAB`: %s (default raft)",
 		"以实验 `LAB` 为基础：%s（默认 raft）", strings.Join(labs.Names, ", ")))
 	c.RestrictFlag(create, "from", labs.Names...)
+
 	lab.AddCommand(create, c.labCheckCommand("check [DIR] [PART...]", c.labCheck))
 	return lab
 }
@@ -73,6 +79,7 @@ DIR 是实验所在的文件夹。省略时使用当前文件夹里的实验；�
 		ValidArgsFunction: c.completeParts,
 		RunE:              func(cmd *cobra.Command, args []string) error { return run(cmd.Context(), &f, args) },
 	}
+
 	c.addGradeFlags(cmd, &f.gradeFlags)
 	c.addWorkersFlag(cmd, &f.workers)
 	c.addFormatFlag(cmd, &f.formats)
@@ -80,14 +87,16 @@ DIR 是实验所在的文件夹。省略时使用当前文件夹里的实验；�
 	return cmd
 }
 
-// labCheck runs a lab's tests on the reference Raft. The lab is the folder that
-// args start with, the one that --lab names, or the one in the current folder.
+// labCheck runs a lab's tests on the reference Raft. It takes the lab from the first argument if that is a folder,
+// otherwise from --lab, and otherwise from the current folder.
 func (c *Commands) labCheck(ctx context.Context, f *labCheckFlags, args []string) error {
 	if len(args) > 0 && isDir(args[0]) {
 		c.Lab, args = args[0], args[1:]
 	} else if _, err := os.Stat("lab.star"); err == nil && c.Lab == "" {
 		c.Lab = "."
 	}
+
+	// Check the lab's definition. If the lab can't be opened, gradeReference reports the error.
 	if lab, err := c.OpenLab(c.Lab); err == nil {
 		if _, err := fs.Stat(lab.Adapters, "adapter"); err != nil {
 			return i18n.Errorf("the lab has no adapter for its packages: %s. Add adapter/main.go.txt, or remove packages from lab.star",
@@ -102,6 +111,7 @@ func (c *Commands) labCheck(ctx context.Context, f *labCheckFlags, args []string
 				"%s：%s 是以纳秒为单位的时间。请加上单位，例如 s 或 ms。\n", w.Pos, w.Time)
 		}
 	}
+
 	err := c.gradeReference(ctx, f, args)
 	if err == cli.ExitWith(cli.ExitFailed) {
 		fmt.Fprint(c.HumanOutput(), c.Tr("\nA correct Raft would lose points in this lab. Fix the tests above before students use them.\n",
@@ -119,8 +129,7 @@ func (c *Commands) gradeReference(ctx context.Context, f *labCheckFlags, args []
 	return c.grade(ctx, g, &f.gradeFlags, f.formats, nil)
 }
 
-// labInit writes a lab that has all tests of a built-in one. It can drop tests, change points, and
-// add parts.
+// labInit writes dir/lab.star for a new lab that inherits all tests of the built-in lab named by from.
 func (c *Commands) labInit(dir, from string) error {
 	if err := c.checkEmpty(dir); err != nil {
 		return err
@@ -139,6 +148,7 @@ func (c *Commands) labInit(dir, from string) error {
 		fmt.Fprintf(&parts, "        %q,\n", from+"/"+p.File)
 		fmt.Fprintf(&points, "        %q: %g,\n", p.Name, math.Round(p.Points*100)/100)
 	}
+
 	checks := ""
 	if base.MaxLog > 0 {
 		checks = fmt.Sprintf("    max_log = %d,\n", base.MaxLog)
@@ -152,6 +162,7 @@ func (c *Commands) labInit(dir, from string) error {
 	if base.StrikeFile != "" {
 		checks += fmt.Sprintf("    strikes = %q,\n", from+"/"+base.StrikeFile)
 	}
+
 	text := c.Tr(`# This lab has the tests of the lab %s. docs/lab-authors explains how to write your own.
 lab(
     name = %q,
@@ -184,6 +195,7 @@ lab(
 %s    },
 )
 `, from, filepath.Base(abs), from, parts.String(), checks, points.String())
+
 	file := filepath.Join(dir, "lab.star")
 	if err = os.MkdirAll(dir, 0o777); err == nil {
 		err = os.WriteFile(file, []byte(text), 0o666)
@@ -191,6 +203,7 @@ lab(
 	if err != nil {
 		return errNoSkeleton(err)
 	}
+
 	if c.JSON {
 		return cli.WriteJSON(c.Stdout, map[string]string{"dir": dir})
 	}
@@ -199,7 +212,8 @@ lab(
 	return nil
 }
 
-// ReferenceCommand returns lab check as it was: it takes no folder, and ignores two flags.
+// ReferenceCommand returns "grade reference", the predecessor of "grade lab check". It takes no folder. For
+// compatibility, it accepts and ignores --edition and --raft.
 func (c *Commands) ReferenceCommand() *cobra.Command {
 	cmd := c.labCheckCommand("reference [PART...]", c.gradeReference)
 	for _, name := range []string{"edition", "raft"} {

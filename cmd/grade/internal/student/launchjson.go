@@ -1,5 +1,7 @@
 package student
 
+// This file edits VS Code's launch.json, so that pressing F5 attaches the editor to "grade debug --editor".
+
 import (
 	"bytes"
 	"encoding/json"
@@ -29,6 +31,7 @@ func writeLaunch(dir string, port int) (folder string, err error) {
 		return "", err
 	}
 	folder, _ = repositoryOf(folder)
+
 	file := filepath.Join(folder, ".vscode", "launch.json")
 	old, err := os.ReadFile(file)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -38,6 +41,7 @@ func writeLaunch(dir string, port int) (folder string, err error) {
 	if err != nil {
 		return "", i18n.Errorf("can't update %s: %v", "无法更新 %s：%v", file, err)
 	}
+
 	if bytes.Equal(old, updated) {
 		return folder, nil
 	}
@@ -47,8 +51,8 @@ func writeLaunch(dir string, port int) (folder string, err error) {
 	return folder, os.WriteFile(file, updated, 0o666)
 }
 
-// withLaunchEntry returns the text of launch.json with our entry. It changes nothing else, and keeps
-// comments.
+// withLaunchEntry returns the text of launch.json with our entry added or updated. It edits the text by offsets, which
+// preserves the user's comments and formatting.
 func withLaunchEntry(text []byte, port int) ([]byte, error) {
 	entry := fmt.Sprintf(`{
       "name": %q,
@@ -64,6 +68,7 @@ func withLaunchEntry(text []byte, port int) ([]byte, error) {
 	if len(bytes.Trim(text, "\ufeff \t\r\n")) == 0 {
 		return fmt.Appendf(nil, "{\n  \"version\": \"0.2.0\",\n  \"configurations\": [\n    %s\n  ]\n}\n", entry), nil
 	}
+
 	replace := func(from, to int, by string) []byte {
 		return append(append(bytes.Clone(text[:from]), by...), text[to:]...)
 	}
@@ -75,8 +80,9 @@ func withLaunchEntry(text []byte, port int) ([]byte, error) {
 	if err := json.Unmarshal(plain, &struct{ Configurations []any }{}); err != nil {
 		return nil, err
 	}
+
 	d := json.NewDecoder(bytes.NewReader(plain))
-	d.Token() // {
+	d.Token() // skip the opening brace
 	for d.More() {
 		key, err := d.Token()
 		if err != nil {
@@ -88,7 +94,8 @@ func withLaunchEntry(text []byte, port int) ([]byte, error) {
 			}
 			continue
 		}
-		d.Token() // [
+
+		d.Token() // skip the opening bracket
 		begin := int(d.InputOffset())
 		if !d.More() {
 			return replace(begin, begin, "\n    "+entry+"\n  "), nil
@@ -101,7 +108,8 @@ func withLaunchEntry(text []byte, port int) ([]byte, error) {
 			var existing struct{ Name string }
 			if end := int(d.InputOffset()); json.Unmarshal(raw, &existing) == nil && existing.Name == launchName {
 				from := end - len(raw)
-				if at := launchPort.FindSubmatchIndex(raw); at != nil { // the user may have added settings
+				// Change only the port, because the user may have added settings to the entry.
+				if at := launchPort.FindSubmatchIndex(raw); at != nil {
 					return replace(from+at[2], from+at[3], strconv.Itoa(port)), nil
 				}
 				return replace(from, end, entry), nil
@@ -112,9 +120,9 @@ func withLaunchEntry(text []byte, port int) ([]byte, error) {
 	return nil, errors.New("it has no configurations")
 }
 
-// plainJSON replaces what VS Code allows by spaces: a byte order mark, comments, and commas before a
-// closing bracket. All offsets stay the same.
+// plainJSON converts VS Code's dialect of JSON to standard JSON. It replaces a byte order mark, comments and trailing
+// commas with spaces, so all offsets stay the same.
 func plainJSON(text []byte) ([]byte, error) {
-	// A comment in the last line needs a line break.
+	// Append a line break, because the parser requires one after a comment in the last line.
 	return hujson.Standardize(append(bytes.Replace(text, []byte("\ufeff"), []byte("   "), 1), '\n'))
 }

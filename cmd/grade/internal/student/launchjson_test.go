@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// VS Code's own launch.json has comments, and may have commas after the last element.
+// Adding our entry to VS Code's launch.json must preserve the rest, including comments and trailing commas.
 func TestLaunchEntryKeepsTheRest(t *testing.T) {
 	const own = `{
   // See https://go.microsoft.com/fwlink/?linkid=830387
@@ -36,6 +36,7 @@ func TestLaunchEntryKeepsTheRest(t *testing.T) {
 		if want := strings.Replace(string(first), "2345", "4000", 1); string(second) != want {
 			t.Errorf("%s: the second time changed more than the port:\n%s", c.name, second)
 		}
+
 		var got struct {
 			Configurations []struct {
 				Name string
@@ -57,6 +58,7 @@ func TestLaunchEntryKeepsTheRest(t *testing.T) {
 			}
 		}
 	}
+
 	for _, text := range []string{`[]`, `{"configurations": 1}`, `{"version": "0.2.0"}`, `{"configurations": [`, `{"a": "`, "\\", `/*`} {
 		if got, err := withLaunchEntry([]byte(text), 1); err == nil {
 			t.Errorf("%q: want an error, got %s", text, got)

@@ -13,6 +13,7 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
+// ListCommand returns grade list, which prints the selected tests and their points without running them.
 func (c *Commands) ListCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:               "list [PART...] [DIR]",
@@ -32,6 +33,7 @@ func (c *Commands) ListCommand() *cobra.Command {
 				return nil
 			}
 			c.Report(c.Stdout, report.Options{}).Lab(g.lab)
+			// ForEdition returns a different lab only if g.lab still contains the tests of several course years.
 			if g.lab.ForEdition("raftlab") != g.lab {
 				c.NoteOnce(i18n.New(
 					"These are the tests of all years. Run grade list in your lab's folder to see your tests and their points.",
@@ -48,7 +50,7 @@ func (g *grading) dropUnselected() error {
 	edition := cmp.Or(recognizeEdition(g.lab, g.source.Dir, g.edition), &submission.Edition{})
 	g.lab = g.lab.ForEdition(edition.Name)
 	if !isCourseYear(edition) {
-		// Without a year, a name such as 4A stands for its parts in all years.
+		// The course year is unknown, so an alias such as 4A selects every part that has this alias in any year.
 		spec.Parts = nil
 		for _, p := range g.lab.Parts {
 			if slices.ContainsFunc(g.spec.Parts, p.HasName) {

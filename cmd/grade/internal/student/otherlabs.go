@@ -12,9 +12,10 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// This file tells students which labs their checkout has, and how to grade them.
+// This file builds the messages that tell students which labs their checkout contains, and how to grade each lab. A
+// checkout of the MIT course contains all labs, but grade tests only one at a time.
 
-// isMapReduce reports whether a word or a folder's name stands for the course's first lab.
+// isMapReduce reports whether an argument or a folder name refers to MIT's MapReduce lab, which raftlab can't grade.
 func isMapReduce(name string) bool {
 	return slices.Contains([]string{"mr", "mrapps", "mapreduce"}, strings.ToLower(name))
 }
@@ -24,7 +25,8 @@ func noMapReduce() i18n.Text {
 		"raftlab 没有 MapReduce 实验，请使用课程自带的测试。")
 }
 
-// errWithLabs returns an error that, in a checkout of the course, goes on with the year's labs.
+// errWithLabs returns an error with the message why. For a checkout of the MIT course, it appends a table of the
+// checkout's labs.
 func (co *checkout) errWithLabs(why i18n.Text) error {
 	year := co.year()
 	if year == nil {
@@ -38,11 +40,12 @@ func (co *checkout) errWithLabs(why i18n.Text) error {
 	return i18n.Errorf("%v\n\nThe labs in this checkout of %s:%v", "%v\n\n这份 %s 代码中的实验：%v", why, year.Name, table)
 }
 
-// labTable returns a row for each lab in the checkout but one, with its command, its title and the course's names
-// of its parts. Each row begins with a line break.
+// labTable formats a table of the checkout's labs, leaving out except, which may be nil. Each row starts with a line
+// break and shows the command that grades the lab, the title, and MIT's names for the parts.
 func (co *checkout) labTable(except *checkoutLab) i18n.Text {
 	present := slices.DeleteFunc(slices.Clone(co.labs), func(l *checkoutLab) bool { return l == except || !co.has(l) })
-	// This is the course's order: labs without numbered parts come first, and a lock after its server.
+	// Sort the labs as in the course. Labs without numbered parts come first. In a tie, the lab with fewer packages
+	// comes first, which puts the key/value server before the lock that is built on it.
 	slices.SortStableFunc(present, func(a, b *checkoutLab) int {
 		if order := slices.Compare(a.courseParts(co.year()), b.courseParts(co.year())); order != 0 {
 			return order
@@ -79,7 +82,8 @@ func (co *checkout) command(l *checkoutLab) string {
 	return command
 }
 
-// courseParts returns the course's names of the lab's parts, such as 4A and 4B. year may be nil.
+// courseParts returns MIT's names for the lab's parts in a course year, such as 4A and 4B. It returns nil if year is
+// nil.
 func (l *checkoutLab) courseParts(year *submission.Edition) []string {
 	if year == nil {
 		return nil
@@ -104,7 +108,8 @@ func labNames(labs []*checkoutLab) string {
 	return strings.Join(names, ", ")
 }
 
-// noteOnSkeletonLabs names the other labs in a folder from grade init, if a service is chosen there.
+// noteOnSkeletonLabs returns a note that names the chosen lab and the alternatives. The note is empty unless a service
+// was chosen in a folder from grade init that contains several labs.
 func (co *checkout) noteOnSkeletonLabs(chosen *checkoutLab) i18n.Text {
 	i := slices.Index(co.skeletonLabs, chosen)
 	if i < 0 || len(co.skeletonLabs) == 1 || chosen == co.raft() || co.enclosing != nil {
@@ -114,7 +119,8 @@ func (co *checkout) noteOnSkeletonLabs(chosen *checkoutLab) i18n.Text {
 		"根据文件夹的内容，按实验 %s 评分。要评 %s，请使用 --lab", chosen.Name, labNames(slices.Concat(co.skeletonLabs[:i], co.skeletonLabs[i+1:])))
 }
 
-// noteUngraded follows a pass. It names the labs below the folder that the pass says nothing about.
+// noteUngraded lists the labs in the folder that were not graded. It is called after all tests pass, so that the
+// student doesn't assume that the other labs passed too.
 func (c *Commands) noteUngraded(choice *labChoice) {
 	if choice == nil || !choice.byFolder || c.JSON {
 		return
@@ -133,9 +139,9 @@ func (c *Commands) noteUngraded(choice *labChoice) {
 	}
 }
 
-// noteNestedLabs names the subfolders that another lab grades, such as the lock of the course's key/value server.
+// noteNestedLabs lists the subfolders that belong to another lab, such as lock inside the course's kvsrv1.
 func (c *Commands) noteNestedLabs(co *checkout) {
-	entries, _ := os.ReadDir(co.dir) // it has just been graded
+	entries, _ := os.ReadDir(co.dir) // the folder was just graded, so it is readable
 	for _, e := range entries {
 		below := filepath.Join(co.dir, e.Name())
 		if l := co.serviceIn(below); l == nil || l == co.enclosing {
@@ -143,7 +149,7 @@ func (c *Commands) noteNestedLabs(co *checkout) {
 		}
 
 		if !strings.ContainsRune(below, filepath.Separator) {
-			below = "." + string(filepath.Separator) + below // it may also be the name of a part
+			below = "." + string(filepath.Separator) + below // without ./, it could be taken for a part's name
 		}
 		c.Note("\n%s belongs to another lab. To grade it: grade %s\n", "\n%s 属于另一个实验。要评它：grade %s\n", below, cli.Quote(below))
 	}

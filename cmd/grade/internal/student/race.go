@@ -15,6 +15,7 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
+// RaceCommand returns grade race, which runs tests under the grader's data race detector.
 func (c *Commands) RaceCommand() *cobra.Command {
 	var f struct {
 		runFlags
@@ -44,6 +45,7 @@ The exit code is 1 if there is a data race, whether or not the tests pass.`,
 			return c.race(cmd.Context(), &grading{runFlags: f.runFlags, serverFlags: f.serverFlags}, args, f.full)
 		},
 	}
+
 	fl := cmd.Flags()
 	c.addRunFlag(cmd, &f.run)
 	c.addSeedFlag(cmd, &f.seed)
@@ -52,7 +54,8 @@ The exit code is 1 if there is a data race, whether or not the tests pass.`,
 		"每项测试用 `N` 个种子运行（默认 1）"))
 	c.addWorkersFlag(cmd, &f.workers)
 	fl.BoolVar(&f.full, "report", false, c.Tr("also show each pair of lines, with both stacks", "同时显示每一对代码行及其调用栈"))
-	fl.Bool("trust-native", false, "") // earlier releases ran the code without the sandbox
+	// This flag is accepted and ignored. Earlier releases needed it because they ran the code without a sandbox.
+	fl.Bool("trust-native", false, "")
 	fl.MarkHidden("trust-native")
 	fl.SortFlags = false
 	return cmd
@@ -62,6 +65,7 @@ func (c *Commands) race(ctx context.Context, g *grading, args []string, full boo
 	if err := c.readArgs(g, args); err != nil {
 		return err
 	}
+
 	run := c.StartQuietly()
 	defer run.Stop()
 	res, err := race.Run(ctx, g.lab, g.source, g.spec, g.options(run))
@@ -78,12 +82,14 @@ func (c *Commands) race(ctx context.Context, g *grading, args []string, full boo
 	default:
 		c.printRaces(res, g, full)
 	}
+
 	if len(res.Races) > 0 {
 		return cli.ExitWith(cli.ExitFailed)
 	}
 	return nil
 }
 
+// printRaces prints the result of grade race. If full is set, it includes the stacks of each race.
 func (c *Commands) printRaces(res *race.Result, g *grading, full bool) {
 	switch {
 	case len(res.Races) > 0:
@@ -95,6 +101,7 @@ func (c *Commands) printRaces(res *race.Result, g *grading, full bool) {
 		c.Print("No data races (runs: %d, tests: %d). Run grade to see whether the tests pass.\n",
 			"%d 次运行（%d 项测试）中没有数据竞争。测试是否通过，请运行 grade。\n", res.Runs, res.Tests)
 	}
+
 	c.Report(c.Stdout, report.Options{Verbose: true, WithFlags: g.withFlags}).Races(res.Variables)
 	if full {
 		for _, r := range res.Races {
@@ -104,6 +111,7 @@ func (c *Commands) printRaces(res *race.Result, g *grading, full bool) {
 			}
 		}
 	}
+
 	if len(res.Cut) > 0 {
 		c.Print("\nThe check stopped early in these tests, because they took too much work: %s.\n",
 			"\n这些测试的计算量太大，因此检查提前停止了：%s。\n", testsOf(res.Cut))
@@ -114,6 +122,7 @@ func (c *Commands) printRaces(res *race.Result, g *grading, full bool) {
 	}
 }
 
+// testsOf returns the comma-separated names of the tests that runs belong to.
 func testsOf(runs []grader.Run) string {
 	var tests []string
 	for _, run := range runs {

@@ -1,5 +1,9 @@
 package student
 
+// This file implements grade replay, which repeats one run and can shrink it to a short script. A saved run
+// (grader.Reproducer) is either a .star file with only a scenario script, or a .zip file that also contains the
+// compiled server.
+
 import (
 	"cmp"
 	"context"
@@ -73,6 +77,7 @@ takes the test's first failing run.`,
 			return c.replayTest(cmd, &f, args)
 		},
 	}
+
 	fl := cmd.Flags()
 	c.addSelectFlags(cmd, &f.selectFlags)
 	fl.StringVar(&f.shrink, "shrink", "", c.Tr("shrink the failure and write it to `FILE` as a script",
@@ -93,6 +98,7 @@ func (c *Commands) readFailure(file string) (*grader.Reproducer, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	switch strings.ToLower(filepath.Ext(file)) {
 	case ".star":
 		r, err := grader.ReadScenario(filepath.Base(file), b)
@@ -113,13 +119,15 @@ func (c *Commands) readFailure(file string) (*grader.Reproducer, error) {
 	return nil, cli.ErrNotSaved(file)
 }
 
-// programFor returns the program to repeat the failure r of a file on: the folder in dirs or, without one,
-// the saved server or the current folder. g has the flags.
+// programFor returns the program on which to repeat r, the failure saved in file. If dirs names a folder, it builds
+// that folder with the flags in g. Otherwise, it uses the server saved in the file or, if there is none, builds the
+// current folder.
 func (c *Commands) programFor(ctx context.Context, g *grading, file string, r *grader.Reproducer, dirs []string, run *report.LiveProgress) (*grader.Program, error) {
-	if r.Kind != "" && len(dirs) == 0 {
+	if r.Kind != "" && len(dirs) == 0 { // Kind is empty if the file contains no server
 		program, err := r.Program(ctx, cli.ModuleDir())
 		return program, cli.NoVerdict(err)
 	}
+
 	lab, err := r.Lab()
 	if err != nil {
 		return nil, cli.NoVerdict(err)
@@ -130,15 +138,18 @@ func (c *Commands) programFor(ctx context.Context, g *grading, file string, r *g
 		return nil, err
 	}
 	g.raft = cmp.Or(g.raft, string(r.Raft))
+
 	for _, arg := range dirs {
 		switch {
 		case isDir(arg):
-		case testNamed(g.lab, arg) != nil: // releases accept this, so it can't be an error
+		case testNamed(g.lab, arg) != nil:
+			// Earlier releases accepted a test name here, so it must not become an error.
 			c.Note("%s is ignored, because the file has its own test.\n", "文件里已经有测试，所以忽略 %s。\n", arg)
 		case partNamed(g.lab, arg) != nil:
 			return nil, errSelectsSaved(arg, file)
 		}
 	}
+
 	if err := c.readArgs(g, dirs); err != nil {
 		return nil, err
 	}
@@ -146,7 +157,7 @@ func (c *Commands) programFor(ctx context.Context, g *grading, file string, r *g
 	return program, cli.NoVerdict(err)
 }
 
-// fileReplayCommand returns what a report shows as the command that repeats a file's failure.
+// fileReplayCommand returns a callback for report.Options.Replay that suggests "grade replay FILE".
 func (g *grading) fileReplayCommand(file string, dirs []string) func(*grader.TestResult) string {
 	command := "grade replay " + cli.Quote(file)
 	if len(dirs) > 0 {
@@ -159,11 +170,13 @@ func (g *grading) fileReplayCommand(file string, dirs []string) func(*grader.Tes
 	return func(*grader.TestResult) string { return command }
 }
 
+// replayFile repeats the run saved in file. dirs contains the other positional arguments.
 func (c *Commands) replayFile(ctx context.Context, f *replayFlags, file string, dirs []string) error {
 	r, err := c.readFailure(file)
 	if err != nil {
 		return err
 	}
+
 	run := c.StartQuietly()
 	defer run.Stop()
 	g := f.grading()
@@ -172,10 +185,12 @@ func (c *Commands) replayFile(ctx context.Context, f *replayFlags, file string, 
 		return err
 	}
 	defer program.Close()
+
 	tr, _, err := grader.Replay(ctx, program, r)
 	if err != nil {
 		return cli.NoVerdict(err)
 	}
+
 	f.show.Replay = g.fileReplayCommand(file, dirs)
 	p := &replayOutcome{name: file, program: program, test: tr, failure: r, savedServer: r.Kind != "" && len(dirs) == 0}
 	o := explain.Options{Variables: true, PointOfNoReturn: f.show.Verbose, Saved: r, Work: g.options(run)}
@@ -195,6 +210,7 @@ func (c *Commands) replayTest(cmd *cobra.Command, f *replayFlags, args []string)
 			return cli.ErrNotSaved(args[0])
 		}
 	}
+
 	ctx := cmd.Context()
 	g := f.grading()
 	if err := c.readSelection(g, f.course, args); err != nil {
@@ -206,6 +222,7 @@ func (c *Commands) replayTest(cmd *cobra.Command, f *replayFlags, args []string)
 	}
 	g.applyCourseHints(cmd, &f.show)
 	g.spec.FailFast = true
+
 	run := c.StartQuietly()
 	defer run.Stop()
 	program, err := g.build(ctx, run)
@@ -216,6 +233,7 @@ func (c *Commands) replayTest(cmd *cobra.Command, f *replayFlags, args []string)
 	if err := c.checkSingleTest(program, g.spec); err != nil {
 		return err
 	}
+
 	res, err := grader.Grade(ctx, program, g.spec, g.options(run))
 	if err == nil {
 		err = g.explain(ctx, program, res, explain.Options{Variables: true, PointOfNoReturn: f.show.Verbose}, run)
@@ -223,6 +241,7 @@ func (c *Commands) replayTest(cmd *cobra.Command, f *replayFlags, args []string)
 	if err != nil {
 		return cli.NoVerdict(err)
 	}
+
 	res, err = g.inspectableTests(res)
 	if err != nil {
 		return err
@@ -239,14 +258,15 @@ func (c *Commands) replayTest(cmd *cobra.Command, f *replayFlags, args []string)
 	return c.reportReplay(ctx, f, p, run)
 }
 
-// checkSingleTest returns an error if spec selects several tests. It needs the program, because the
-// edition decides which tests a name means.
+// checkSingleTest returns an error if spec selects several tests. It needs the program, because the tests that a name
+// selects depend on the program's course year.
 func (c *Commands) checkSingleTest(program *grader.Program, spec grader.Spec) error {
 	spec.Seeds = 1
 	runs, err := program.Runs(spec)
 	if err != nil || len(runs) <= 1 {
 		return cli.NoVerdict(err)
 	}
+
 	var names []string
 	for _, r := range runs {
 		names = append(names, r.Part+"/"+r.Test)
@@ -255,16 +275,16 @@ func (c *Commands) checkSingleTest(program *grader.Program, spec grader.Spec) er
 		"replay 只重现一项测试，却选中了 %d 项：%s。请指定其中一项", len(names), report.TestNames(names, c.Lang))
 }
 
-// replayOutcome is the outcome of grade replay.
+// A replayOutcome describes the run that grade replay repeated.
 type replayOutcome struct {
-	name        string // of the file or the test
+	name        string // the file's name or the test's name
 	program     *grader.Program
 	test        *grader.TestResult
-	failure     *grader.Reproducer // what was repeated; empty for a selected test that passes
-	savedServer bool               // program is the server in the file
+	failure     *grader.Reproducer // reproduces the run; empty if a test was selected by name and passed
+	savedServer bool               // program came from the saved file, and not from a folder
 }
 
-// reportReplay shows a repeated run, and shrinks it if the flags say so.
+// reportReplay prints the outcome of a repeated run. With --shrink, it also reduces a failure to a short script.
 func (c *Commands) reportReplay(ctx context.Context, f *replayFlags, p *replayOutcome, run *report.LiveProgress) (err error) {
 	tr, r := p.test, p.failure
 	o := grader.Options{Workers: f.workers, Progress: run.Progress}
@@ -301,6 +321,7 @@ func (c *Commands) reportReplay(ctx context.Context, f *replayFlags, p *replayOu
 				"现在通过了：%s 不再被破坏。\n", r.Property))
 		}
 	}
+
 	if shrunk != nil {
 		if err := os.WriteFile(f.shrink, []byte(shrunk.Script), 0o666); err != nil {
 			return errCannotWrite(f.shrink, err)
@@ -310,6 +331,7 @@ func (c *Commands) reportReplay(ctx context.Context, f *replayFlags, p *replayOu
 	if p.savedServer {
 		c.printHashComparison(out, r, tr.Runs[0].Hash)
 	}
+
 	if c.JSON {
 		if err := cli.WriteJSON(c.Stdout, tr); err != nil {
 			return err

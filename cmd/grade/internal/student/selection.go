@@ -11,8 +11,8 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
-// addSelectFlags say which runs to make, and on which code. grade, view, debug and replay share them, so
-// the command in a report works with each of them.
+// selectFlags select the tests, the seeds and the code to run. The commands grade, view, debug and replay share them,
+// so the flags that a report suggests for repeating a failure work with all four.
 type selectFlags struct {
 	runFlags
 	serverFlags
@@ -28,7 +28,7 @@ func (c *Commands) addSelectFlags(cmd *cobra.Command, f *selectFlags) {
 	c.addWorkersFlag(cmd, &f.workers)
 }
 
-// grading returns a grading that has the flags, but not yet the course or the arguments.
+// grading returns a new grading with the values of the flags. readSelection adds the arguments and the course file.
 func (f *selectFlags) grading() *grading {
 	return &grading{runFlags: f.runFlags, serverFlags: f.serverFlags, edition: f.edition}
 }
@@ -38,6 +38,7 @@ func (c *Commands) readSelection(g *grading, courseFile string, args []string) e
 	if courseFile == "" {
 		return c.readArgs(g, args)
 	}
+
 	course, err := c.readCourse(g, courseFile)
 	if err != nil {
 		return err
@@ -48,20 +49,21 @@ func (c *Commands) readSelection(g *grading, courseFile string, args []string) e
 	return c.applyCourseSpec(g, course)
 }
 
-// applyCourseHints shows as many hints as the course allows, unless --hints is set.
+// applyCourseHints takes the number of hints from the course file, unless --hints is set.
 func (g *grading) applyCourseHints(cmd *cobra.Command, show *report.Options) {
 	if g.course != nil && g.course.Feedback.Hints != nil && !cmd.Flags().Changed("hints") {
 		show.Hints = *g.course.Feedback.Hints
 	}
 }
 
-// takeSavedRun returns the saved run among the arguments, or "", and the other arguments. A saved run has its
-// own test and seed, so it is an error if a flag selects them too.
+// takeSavedRun splits args into the file of a saved run, or "", and the other arguments. A saved run fixes its test
+// and seed, so it is an error to select them with flags as well.
 func takeSavedRun(cmd *cobra.Command, args []string) (file string, rest []string, err error) {
 	i := slices.IndexFunc(args, isSavedRun)
 	if i < 0 {
 		return "", args, nil
 	}
+
 	for _, name := range []string{"run", "seed", "seeds", "course"} {
 		if cmd.Flags().Changed(name) {
 			return "", nil, errSelectsSaved("--"+name, args[i])
@@ -75,8 +77,9 @@ func errSelectsSaved(selection, file string) error {
 		"%s 不能与 %s 一起使用，因为文件已经指定了要显示的运行。请去掉其中一个", selection, file)
 }
 
-// inspectableTests returns the tests of a result that view, debug and replay choose from. They have at least one
-// run. Further tests count here even if they are only advice, because the report has commands for them.
+// inspectableTests returns the tests of res from which view, debug and replay choose a run. These are the visible
+// regular tests or the extra tests, preferring a group with a failing run. The returned result contains at least one
+// run. Extra tests qualify even if they cost no points, because the report suggests commands for them.
 func (g *grading) inspectableTests(res *grader.Result) (*grader.Result, error) {
 	res, _ = g.visibleResult(res)
 	extra := &grader.Result{Parts: []grader.PartResult{{Tests: res.Further}}}
@@ -87,6 +90,7 @@ func (g *grading) inspectableTests(res *grader.Result) (*grader.Result, error) {
 			}
 		}
 	}
+
 	if g.course != nil {
 		return nil, i18n.Errorf("the course file hides or drops all selected tests. Select another test, or leave out --course",
 			"课程文件隐藏或去掉了所选的全部测试。请选择别的测试，或去掉 --course")

@@ -16,9 +16,10 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
+// SoakCommand returns grade soak, which runs each test with many seeds and reports the failure rates.
 func (c *Commands) SoakCommand() *cobra.Command {
 	var f struct {
-		runFlags // --seeds is -n here
+		runFlags // this command sets the field seeds with -n instead of --seeds
 		serverFlags
 	}
 	cmd := &cobra.Command{
@@ -50,6 +51,7 @@ The exit code is 1 if any run failed.`,
 			return c.soak(cmd.Context(), &grading{runFlags: f.runFlags, serverFlags: f.serverFlags}, args)
 		},
 	}
+
 	fl := cmd.Flags()
 	fl.IntVarP(&f.seeds, "n", "n", 100, c.Tr("run each test with `N` seeds (default 100)",
 		"每项测试用 `N` 个种子运行（默认 100）"))
@@ -66,6 +68,7 @@ func (c *Commands) soak(ctx context.Context, g *grading, args []string) error {
 	if err := c.readArgs(g, args); err != nil {
 		return err
 	}
+
 	run := c.StartQuietly()
 	defer run.Stop()
 	program, err := g.build(ctx, run)
@@ -73,11 +76,13 @@ func (c *Commands) soak(ctx context.Context, g *grading, args []string) error {
 		return cli.NoVerdict(err)
 	}
 	defer program.Close()
+
 	res, err := grader.Soak(ctx, program, g.spec, g.options(run))
 	run.Stop()
 	if res == nil {
 		return cli.NoVerdict(err)
 	}
+
 	if c.JSON {
 		if err := cli.WriteJSON(c.Stdout, res); err != nil {
 			return err
@@ -85,6 +90,7 @@ func (c *Commands) soak(ctx context.Context, g *grading, args []string) error {
 	} else {
 		c.printFailureRates(res, err != nil, g)
 	}
+
 	switch {
 	case errors.Is(err, context.Canceled):
 		return cli.ExitWith(cli.ExitInterrupted)
@@ -99,9 +105,10 @@ func (c *Commands) soak(ctx context.Context, g *grading, args []string) error {
 	return nil
 }
 
-// shownSeeds is how many failing seeds are listed.
+// shownSeeds is the maximum number of failing seeds listed for each test.
 const shownSeeds = 8
 
+// printFailureRates prints the result of grade soak. If the command was stopped early, it also prints how to continue.
 func (c *Commands) printFailureRates(res *grader.FailureRates, stopped bool, g *grading) {
 	var bad []grader.FailureRate
 	clean, runs := 0, 0
@@ -113,7 +120,8 @@ func (c *Commands) printFailureRates(res *grader.FailureRates, stopped bool, g *
 			clean++
 		}
 	}
-	// The most frequent failures first.
+
+	// List the tests that fail most often first.
 	slices.SortStableFunc(bad, func(a, b grader.FailureRate) int { return b.Failed - a.Failed })
 	if len(bad) > 0 {
 		w := tabwriter.NewWriter(c.Stdout, 0, 0, 2, ' ', 0)
@@ -124,6 +132,7 @@ func (c *Commands) printFailureRates(res *grader.FailureRates, stopped bool, g *
 		}
 		w.Flush()
 		fmt.Fprintln(c.Stdout)
+
 		for _, s := range bad {
 			for _, p := range slices.Sorted(maps.Keys(s.Properties)) {
 				fmt.Fprintf(c.Stdout, "  %s: %s (%d)", s.Part+"/"+s.Name, p, s.Properties[p])
@@ -135,6 +144,7 @@ func (c *Commands) printFailureRates(res *grader.FailureRates, stopped bool, g *
 		}
 		fmt.Fprintln(c.Stdout)
 	}
+
 	if stopped {
 		c.Print("Stopped after %d seeds.\n", "运行了 %d 个种子后停止。\n", res.Seeds)
 	}
@@ -145,6 +155,7 @@ func (c *Commands) printFailureRates(res *grader.FailureRates, stopped bool, g *
 		c.Print("The other tests never failed. With 95%% confidence, each of them fails in at most %s of all runs.\n",
 			"其余测试从未失败。在 95%% 的置信度下，它们的失败率不超过 %s。\n", percent(high))
 	}
+
 	if len(bad) > 0 {
 		fmt.Fprintf(c.Stdout, "\n%s%s\n", c.Tr("Reproduce  ", "重现  "), g.replayCommand(&grader.TestResult{Part: bad[0].Part, Name: bad[0].Name, Failure: bad[0].First}))
 	}

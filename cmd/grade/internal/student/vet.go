@@ -17,12 +17,14 @@ import (
 	"github.com/raftlab/raftlab/internal/explain"
 )
 
+// VetCommand returns grade vet, which runs the static checks of package grader/vet on a submission.
 func (c *Commands) VetCommand() *cobra.Command {
 	var explain, raft string
 	var names []string
 	for _, a := range vet.Analyzers() {
 		names = append(names, a.Name)
 	}
+
 	cmd := &cobra.Command{
 		Use: "vet [DIR] [flags]",
 		Short: c.Tr("Find common mistakes without running the code",
@@ -61,6 +63,7 @@ exit code is 1 if vet finds anything.`,
 			return c.vet(cmd.Context(), raft, args)
 		},
 	}
+
 	cmd.Flags().StringVar(&explain, "explain", "", c.Tr("explain `CHECK` and exit", "解释 `CHECK`，然后退出"))
 	cli.CompleteFlag(cmd, "explain", cli.FixedWords(names...))
 	c.addRaftFlag(cmd, &raft)
@@ -77,6 +80,7 @@ func (c *Commands) vet(ctx context.Context, raft string, args []string) error {
 	if err != nil {
 		return cli.NoVerdict(err)
 	}
+
 	switch {
 	case c.JSON:
 		if err := cli.WriteJSON(c.Stdout, struct {
@@ -102,6 +106,7 @@ func (c *Commands) vet(ctx context.Context, raft string, args []string) error {
 		}
 		c.Print("\nFindings: %d. To learn more: grade vet --explain %s\n", "\n发现 %d 处问题。了解详情：grade vet --explain %s\n", len(found), found[0].Check)
 	}
+
 	if len(found) > 0 {
 		return cli.ExitWith(cli.ExitFailed)
 	}

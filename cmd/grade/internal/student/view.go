@@ -1,5 +1,8 @@
 package student
 
+// This file implements grade view. It writes one run as an HTML replay (a report.ReplayPage) and opens it in the
+// browser.
+
 import (
 	"fmt"
 	"os"
@@ -76,6 +79,7 @@ FILE 是保存的运行：grade --save 写出的 .zip 文件，grade hunt 或 --
 			return c.view(cmd, &f, args)
 		},
 	}
+
 	fl := cmd.Flags()
 	c.addSelectFlags(cmd, &f.selectFlags)
 	c.addHintsFlag(cmd, &f.show)
@@ -92,6 +96,7 @@ func (c *Commands) view(cmd *cobra.Command, f *viewFlags, args []string) error {
 		return err
 	}
 	g.applyCourseHints(cmd, &f.show)
+
 	run := c.StartQuietly()
 	defer run.Stop()
 	program, res, err := g.grade(ctx, run)
@@ -103,6 +108,7 @@ func (c *Commands) view(cmd *cobra.Command, f *viewFlags, args []string) error {
 		return cli.NoVerdict(err)
 	}
 	defer program.Close()
+
 	res, err = g.inspectableTests(res)
 	if err != nil {
 		return err
@@ -116,7 +122,8 @@ func (c *Commands) view(cmd *cobra.Command, f *viewFlags, args []string) error {
 	return c.showPage(p, f.html)
 }
 
-// isSavedRun reports whether an argument is a file that contains a run.
+// isSavedRun reports whether an argument has the extension of a saved run and is not a folder. The file need not
+// exist.
 func isSavedRun(word string) bool {
 	info, err := os.Stat(word)
 	return (err != nil || !info.IsDir()) && slices.Contains([]string{".star", ".zip", ".trace"}, strings.ToLower(filepath.Ext(word)))
@@ -131,10 +138,12 @@ func (c *Commands) viewSaved(cmd *cobra.Command, f *viewFlags, file string, dirs
 	if len(dirs) > 1 {
 		return errOneFolder("view FILE", len(dirs))
 	}
+
 	r, err := c.readFailure(file)
 	if err != nil {
 		return err
 	}
+
 	run := c.StartQuietly()
 	defer run.Stop()
 	g := f.grading()
@@ -143,6 +152,7 @@ func (c *Commands) viewSaved(cmd *cobra.Command, f *viewFlags, file string, dirs
 		return err
 	}
 	defer program.Close()
+
 	rec, err := grader.RecordReplay(cmd.Context(), program, r)
 	if err == nil {
 		rec.FindLines(cmd.Context())
@@ -151,6 +161,7 @@ func (c *Commands) viewSaved(cmd *cobra.Command, f *viewFlags, file string, dirs
 	if err != nil {
 		return cli.NoVerdict(err)
 	}
+
 	lab, err := r.Lab()
 	if err != nil {
 		return cli.NoVerdict(err)
@@ -163,18 +174,21 @@ func (c *Commands) viewSaved(cmd *cobra.Command, f *viewFlags, file string, dirs
 	if err := c.showPage(p, f.html); err != nil {
 		return err
 	}
+
+	// If the run used the server saved in the file, it should be identical to the saved run.
 	if r.Kind != "" && len(dirs) == 0 {
 		c.printHashComparison(c.HumanOutput(), r, p.Run.Hash)
 	}
 	return nil
 }
 
-// viewTrace shows a trace.
+// viewTrace shows a .trace file, which contains the recorded events of a run. It runs no code.
 func (c *Commands) viewTrace(f *viewFlags, file string, dirs []string) error {
 	if len(dirs) > 0 {
 		return i18n.Errorf("%s is a trace and takes no other arguments, found %s",
 			"%s 是轨迹，不需要其他参数，却给了 %s", file, strings.Join(dirs, " "))
 	}
+
 	b, err := c.ReadLimited(file, maxShownTrace, i18n.New("%s: expected a trace: %v", "%s：应为轨迹文件：%v").In(c.Lang))
 	if err != nil {
 		return err
@@ -190,11 +204,12 @@ func (c *Commands) viewTrace(f *viewFlags, file string, dirs []string) error {
 	return c.showPage(&report.ReplayPage{Lang: c.Lang, Lab: lab, Test: tr, Run: &tr.Runs[0], Trace: b, Hints: f.show.Hints}, f.html)
 }
 
-// maxShownTrace limits the size of a trace, in bytes. A run of a test has a few megabytes, and
-// larger pages open slowly.
+// maxShownTrace limits the size of a trace file, in bytes. A typical trace takes a few megabytes, and a much larger
+// HTML replay opens slowly.
 const maxShownTrace = 64 << 20
 
-// showPage writes a page to a file. Without one, it chooses a file and opens it.
+// showPage writes an HTML replay to the file html. If html is "", it writes to the cache folder instead and opens the
+// file in the browser.
 func (c *Commands) showPage(p *report.ReplayPage, html string) error {
 	file, err := html, error(nil)
 	if file == "" {
@@ -205,6 +220,7 @@ func (c *Commands) showPage(p *report.ReplayPage, html string) error {
 	if err != nil {
 		return err
 	}
+
 	name := strings.Trim(p.Test.Part+"/"+p.Test.Name, "/")
 	seed := p.Run.Seed
 	if c.JSON {
@@ -216,6 +232,7 @@ func (c *Commands) showPage(p *report.ReplayPage, html string) error {
 			File   string        `json:"file"`
 		}{name, seed, p.Run.Status, p.Run.Hash, file})
 	}
+
 	if p.Run.Status == grader.Passed {
 		c.Print("No test fails. This is a passing run of %s, seed %d.\n",
 			"没有测试失败。这是 %s 的一次通过的运行，种子 %d。\n", name, seed)
@@ -233,14 +250,15 @@ func (c *Commands) showPage(p *report.ReplayPage, html string) error {
 	return nil
 }
 
-// writeCachedPage writes a page without --html, and returns its file. It is in the cache, so that the
-// submission's folder stays unchanged, or else in a temporary folder.
+// writeCachedPage writes an HTML replay to the cache folder, so that the student's folder stays unchanged. If that
+// fails, it uses a temporary folder. It returns the file's path.
 func (c *Commands) writeCachedPage(p *report.ReplayPage) (string, error) {
 	name := fmt.Sprintf("%s-%s-%d.html", safeFileName(p.Test.Part), safeFileName(p.Test.Name), p.Run.Seed)
 	file := filepath.Join(cli.CacheDir(), "views", name)
 	if cli.CacheDir() != "" && os.MkdirAll(filepath.Dir(file), 0o755) == nil && c.writePage(p, file) == nil {
 		return file, nil
 	}
+
 	dir, err := os.MkdirTemp("", "raftlab-view-")
 	if err != nil {
 		return "", errNoPage(err)
@@ -260,13 +278,14 @@ func safeFileName(s string) string {
 	return s[:min(len(s), 80)]
 }
 
-// openInBrowser opens a file in the browser that $BROWSER or the system names. It reports
-// whether there is one, and does not wait for it.
+// openInBrowser opens a file with $BROWSER or the system's default browser. It reports whether the browser started,
+// and doesn't wait for it to exit.
 func openInBrowser(file string) bool {
 	path, err := filepath.Abs(file)
 	if err != nil {
 		return false
 	}
+
 	var words []string
 	switch b := os.Getenv("BROWSER"); {
 	case b != "":
@@ -282,6 +301,7 @@ func openInBrowser(file string) bool {
 	if len(words) == 0 {
 		return false
 	}
+
 	cmd := exec.Command(words[0], append(words[1:], path)...)
 	return cmd.Start() == nil && cmd.Process.Release() == nil
 }

@@ -1,5 +1,8 @@
 package student
 
+// This file adds warnings to a result: data races and the findings of grade vet. Finding races takes additional runs,
+// so a report of failures is usually shown first, and the races follow.
+
 import (
 	"context"
 
@@ -10,7 +13,7 @@ import (
 	"github.com/raftlab/raftlab/internal/explain"
 )
 
-// findWarnings adds the data races to a result and, if the report will show it as passed, the findings of vet.
+// findWarnings adds data races to res. If all visible tests passed, it also adds the findings of grade vet.
 func (g *grading) findWarnings(ctx context.Context, p *grader.Program, res *grader.Result, run *report.LiveProgress) error {
 	if g.reference {
 		return nil
@@ -24,15 +27,17 @@ func (g *grading) findWarnings(ctx context.Context, p *grader.Program, res *grad
 	return ctx.Err()
 }
 
-// defersWarnings reports whether the report comes before the search for data races. A failure must not wait for them,
-// unless its report needs them.
+// defersWarnings reports whether to show the report before searching for data races. That is the case if a test
+// failed, unless the report depends on the races: a verbose report lists them, and a course file can make them cost
+// points.
 func (g *grading) defersWarnings(res *grader.Result, verbose bool) bool {
 	shown, _ := g.visibleResult(res)
 	mayCount := g.course != nil && len(g.course.Tests.EnforceAdvice) > 0
 	return shown.Status == grader.Failed && !verbose && !mayCount
 }
 
-// showResult writes the report with its warnings. It returns what g.shown does.
+// showResult finds the warnings and prints the report. It returns the result as the student may see it, and the number
+// of tests that the course file hides.
 func (c *Commands) showResult(
 	ctx context.Context, g *grading, p *grader.Program, res *grader.Result, o report.Options, run *report.LiveProgress,
 ) (shown *grader.Result, hidden int, err error) {
@@ -46,11 +51,13 @@ func (c *Commands) showResult(
 		out.Result(shown)
 		run = c.StartQuietly()
 	}
+
 	err = g.findWarnings(ctx, p, res, run)
 	run.Stop()
 	if err != nil {
 		return nil, 0, err
 	}
+
 	shown, hidden = g.visibleResult(res)
 	if !later {
 		out.Result(shown)
@@ -59,13 +66,16 @@ func (c *Commands) showResult(
 	return shown, hidden, nil
 }
 
-// addRaces looks for the data races of the result that the session already shows. It returns a copy with them.
+// addRaces searches for data races after grade watch has displayed r, and updates the display. It returns a copy of
+// the result that includes the races, or the original if the search fails.
 func (s *watchSession) addRaces(ctx context.Context, g *grading, r watchResult) *grader.Result {
+	// Work on a copy, because the key handler may read the original during the search.
 	s.mu.Lock()
-	res := r.res.Only(func(*grader.TestResult) bool { return true }) // keys read the original meanwhile
+	res := r.res.Only(func(*grader.TestResult) bool { return true })
 	s.mu.Unlock()
+
 	if grader.FindRaces(ctx, r.program, res, grader.Options{Workers: g.workers, PassedDir: cli.ModuleDir()}) != nil {
-		return r.res // the code has changed
+		return r.res // a change to the code cancels the search
 	}
 
 	s.mu.Lock()

@@ -1,5 +1,8 @@
 package student
 
+// This file implements the main loop of grade watch. A watcher polls the files and decides when to run which tests. It
+// calls a watchSession (watchsession.go) to do the grading and to display the results.
+
 import (
 	"context"
 	"errors"
@@ -58,6 +61,7 @@ In a terminal, the report scrolls with the arrow keys and Space, and these keys 
 			return c.watch(cmd.Context(), g, args, &f.gradeFlags, exerciseHintLevel(cmd, &f.gradeFlags), f.until)
 		},
 	}
+
 	c.addGradeFlags(cmd, &f.gradeFlags)
 	c.addAllFlag(cmd, &f.gradeFlags)
 	c.addWorkersFlag(cmd, &f.workers)
@@ -73,6 +77,7 @@ func (c *Commands) watch(ctx context.Context, g *grading, args []string, f *grad
 		return err
 	}
 	f.show.Replay = g.replayCommand
+
 	ctx, quit := untilTerminated(ctx)
 	defer quit()
 	s := &watchSession{c: c, g: g, f: f, stdout: c.Stdout}
@@ -82,6 +87,7 @@ func (c *Commands) watch(ctx context.Context, g *grading, args []string, f *grad
 	if err != nil {
 		return err
 	}
+
 	if !c.JSON && cli.IsTerminal(c.Stdout) && cli.IsTerminal(os.Stdin) {
 		s.takeTerminal(ctx, quit)
 	}
@@ -89,7 +95,9 @@ func (c *Commands) watch(ctx context.Context, g *grading, args []string, f *grad
 	if isExercise && s.screen == nil && !c.JSON {
 		exercise.readLines(ctx)
 	}
+
 	w := &watcher{
+		// Advancing to the next part or exercise triggers a grading, just as a changed file does.
 		fingerprint:  func() uint64 { return fingerprint(g.source.Dir) + s.advances.Load() },
 		pollInterval: 200 * time.Millisecond,
 		grade:        s.grade, notify: s.printEvent, untilPass: until, alwaysRunAll: s.screen != nil, skipRetry: isExercise,
@@ -97,31 +105,38 @@ func (c *Commands) watch(ctx context.Context, g *grading, args []string, f *grad
 	return w.run(ctx)
 }
 
+// A watchEvent is a change in the watcher's state that is announced to the user.
 type watchEvent int
 
 const (
-	eventChanged watchEvent = iota
-	eventRetrying
-	eventRunningAll
-	eventWaiting
+	eventChanged    watchEvent = iota // a file changed
+	eventRetrying                     // the previously failed tests are about to run
+	eventRunningAll                   // the previously failed tests passed, and all tests are about to run
+	eventWaiting                      // the grading ended, and the watcher waits for a change
 )
 
 // watcher grades whenever a file changes.
 type watcher struct {
-	// fingerprint returns a number that changes when a file does.
+	// fingerprint returns a number that changes whenever a watched file changes.
 	fingerprint  func() uint64
-	pollInterval time.Duration // between two looks
-	// grade runs the matching tests, or all for nil. A nil Result means that the code does
-	// not build.
-	grade     func(ctx context.Context, only *regexp.Regexp) (*grader.Result, error)
-	notify    func(what watchEvent, n int)
+	pollInterval time.Duration // the time between two calls of fingerprint
+
+	// grade runs the tests that match only, or all selected tests if only is nil. It returns a nil Result if the code
+	// doesn't build.
+	grade func(ctx context.Context, only *regexp.Regexp) (*grader.Result, error)
+	// notify announces an event. For eventRetrying, n is the number of tests.
+	notify func(what watchEvent, n int)
+
+	// untilPass ends the loop as soon as all tests pass.
 	untilPass bool
-	// alwaysRunAll runs all tests, even if some that failed before still fail.
+	// alwaysRunAll runs all tests even if the previously failed tests still fail.
 	alwaysRunAll bool
-	// skipRetry never runs the failed tests first, because a verdict on steps needs all tests.
+	// skipRetry disables running the previously failed tests first. Exercises set it, because finding the faulty
+	// exercise takes the results of all tests.
 	skipRetry bool
 }
 
+// run grades the code, waits for a change, and repeats.
 func (w *watcher) run(ctx context.Context) error {
 	var failed []string
 	for {
@@ -136,6 +151,7 @@ func (w *watcher) run(ctx context.Context) error {
 		case err != nil:
 			return err
 		}
+
 		failed = nowFailed
 		if w.untilPass && ranAll && len(failed) == 0 {
 			return nil
@@ -150,8 +166,8 @@ func (w *watcher) run(ctx context.Context) error {
 
 var errChanged = errors.New("a file changed")
 
-// gradeRound runs the tests that failed before and then, usually, all tests. It returns whether
-// it ran all tests, and which ones failed.
+// gradeRound grades the version of the code whose fingerprint is seen. It first retries the tests listed in failed,
+// and runs all tests if those pass or alwaysRunAll is set. It returns errChanged if a file changes in the meantime.
 func (w *watcher) gradeRound(ctx context.Context, seen uint64, failed []string) (ranAll bool, nowFailed []string, err error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
@@ -160,6 +176,7 @@ func (w *watcher) gradeRound(ctx context.Context, seen uint64, failed []string) 
 			cancel(errChanged)
 		}
 	}()
+
 	var res *grader.Result
 	retry := len(failed) > 0 && !w.skipRetry
 	if retry {
@@ -173,6 +190,7 @@ func (w *watcher) gradeRound(ctx context.Context, seen uint64, failed []string) 
 		ranAll = true
 		res, err = w.grade(ctx, nil)
 	}
+
 	if err != nil {
 		if cause := context.Cause(ctx); cause != nil {
 			err = cause
@@ -182,6 +200,7 @@ func (w *watcher) gradeRound(ctx context.Context, seen uint64, failed []string) 
 	if res == nil {
 		return false, failed, nil
 	}
+
 	for _, p := range res.Parts {
 		for _, t := range p.Tests {
 			if t.Status == grader.Failed {
@@ -192,10 +211,12 @@ func (w *watcher) gradeRound(ctx context.Context, seen uint64, failed []string) 
 	return ranAll, nowFailed, nil
 }
 
-// waitForChange returns true when files have changed and stopped changing, and false if ctx ends first.
+// waitForChange blocks until the fingerprint differs from seen and is the same in two consecutive polls. It returns
+// false if ctx ends first.
 func (w *watcher) waitForChange(ctx context.Context, seen uint64) bool {
 	tick := time.NewTicker(w.pollInterval)
 	defer tick.Stop()
+
 	last := seen
 	for {
 		select {
@@ -225,11 +246,12 @@ func matchExactly(tests []string) *regexp.Regexp {
 func fingerprint(dir string) uint64 {
 	h := fnv.New64a()
 	if target, err := filepath.EvalSymlinks(dir); err == nil {
-		dir = target // WalkDir follows no link
+		dir = target // WalkDir doesn't follow symbolic links
 	}
+
 	filepath.WalkDir(dir, func(p string, e fs.DirEntry, err error) error {
 		if err != nil {
-			return nil // it went away meanwhile
+			return nil // the file may have been deleted during the walk
 		}
 		if e.IsDir() {
 			if p != dir && strings.HasPrefix(e.Name(), ".") {
@@ -248,8 +270,8 @@ func fingerprint(dir string) uint64 {
 	return h.Sum64()
 }
 
-// untilTerminated returns a context that also ends if the process is told to stop, or loses its terminal.
-// It is for commands that would leave something behind.
+// untilTerminated returns a context that is also canceled by SIGTERM and SIGHUP. Commands use it if they must clean up
+// before exiting, for example to restore the terminal.
 func untilTerminated(ctx context.Context) (context.Context, context.CancelFunc) {
 	return signal.NotifyContext(ctx, syscall.SIGTERM, syscall.SIGHUP)
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
+// result returns a result with the tests p/a, p/b and p/c, of which the named ones fail.
 func result(failing ...string) *grader.Result {
 	r := &grader.Result{Status: grader.Passed, Parts: []grader.PartResult{{Name: "p"}}}
 	for _, name := range []string{"a", "b", "c"} {
@@ -28,9 +29,8 @@ func result(failing ...string) *grader.Result {
 	return r
 }
 
-// runWatcher runs a watcher whose files are a number, with what each grading finds:
-// a step is a save, and what is then found, first of the failing tests and then,
-// if that is asked for, of all.
+// runWatcher runs a watcher with a fake grader that returns the given results in order. It simulates a saved file
+// whenever the watcher waits. It returns the pattern of tests that each grading asked for, or "all".
 func runWatcher(t *testing.T, until bool, rounds ...*grader.Result) (asked []string, err error) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
@@ -65,11 +65,11 @@ func runWatcher(t *testing.T, until bool, rounds ...*grader.Result) (asked []str
 
 func TestFailingTestsRunFirst(t *testing.T) {
 	asked, err := runWatcher(t, false,
-		result("b", "c"), // everything; two fail
-		result("c"),      // the two; one still fails, so the rest waits
-		result(),         // the one: it passes, so
-		result(),         // everything
-		result("a"),      // after the next save, everything
+		result("b", "c"), // all tests run, and two fail
+		result("c"),      // b and c are retried, and c still fails
+		result(),         // c is retried and passes
+		result(),         // all tests run right after the successful retry
+		result("a"),      // all tests run after the next save
 	)
 	want := []string{"all", "^(?:p/b|p/c)$", "^(?:p/c)$", "all", "all"}
 	if !slices.Equal(asked, want) {
@@ -88,7 +88,7 @@ func TestWatchEndsWhenEverythingPasses(t *testing.T) {
 	}
 }
 
-// A grading under way is given up when a file is saved.
+// Saving a file cancels the grading in progress.
 func TestSaveEndsAGradingUnderWay(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var files atomic.Uint64
@@ -123,6 +123,7 @@ func TestFingerprintFollowsTheCode(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	write("raft/raft.go", "package raft")
 	last := fingerprint(dir)
 	for _, c := range []struct {

@@ -16,22 +16,26 @@ import (
 	"github.com/raftlab/raftlab/internal/explain"
 )
 
-// A exerciseWatch is the watchSubject of a folder of steps.
+// An exerciseWatch implements watchSubject for an exercise folder, in which a learner builds Raft a few lines at a
+// time. It makes grade watch show the current exercise, which messages call a "step", and advance to the next exercise
+// on request.
 type exerciseWatch struct {
 	*watchSession
-	exercise     int
-	hintLevel    int         // see newReport.hints
-	helpRequests map[int]int // see newReport.asked
-	readsLines   bool        // there is no screen, but the learner can type lines
+	exercise     int         // the number of the current exercise
+	hintLevel    int         // 1 shows the hints, 2 also the pseudocode, 3 also the solution
+	helpRequests map[int]int // maps an exercise's number to how often the learner asked for more help
+	readsLines   bool        // there is no screen, and the key n is read as a line from standard input
 }
 
-// newWatchSubject returns what the session's folder needs. It adds the code of the folder's step, if there is one.
+// newWatchSubject returns an exerciseWatch for an exercise folder, and a labWatch otherwise. It adds any missing code
+// for the current exercise to the folder.
 func newWatchSubject(session *watchSession, hintLevel int) (watchSubject, error) {
 	g := session.g
 	n, err := g.currentExercise()
 	if err != nil || n == 0 {
 		return &labWatch{watchSession: session}, err
 	}
+
 	if err := g.selectExercise(n); err != nil {
 		return nil, err
 	}
@@ -51,7 +55,7 @@ func (s *exerciseWatch) prepare(g *grading, _ bool, run *report.LiveProgress) fu
 	}
 }
 
-// compare does nothing, because a step only passes or fails.
+// compare does nothing, because an exercise only passes or fails.
 func (s *exerciseWatch) compare(*watchResult) {}
 
 func (s *exerciseWatch) text() string {
@@ -66,7 +70,7 @@ func (s *exerciseWatch) revealHint() bool {
 	return true
 }
 
-// currentResult returns the result of the current step, or nil before its first grading.
+// currentResult returns the result of the current exercise, or nil if it wasn't graded yet.
 func (s *exerciseWatch) currentResult() *grader.Result {
 	if s.last.exercise != s.exercise {
 		return nil
@@ -85,11 +89,12 @@ func (s *exerciseWatch) newReport() *exerciseReport {
 	return r
 }
 
-// page returns the step with its result, and the keys that apply to it.
+// page returns the screen's content: the current exercise, its result, and the available keys.
 func (s *exerciseWatch) page() screen.Page {
 	c, r := s.c, s.newReport()
 	var b strings.Builder
 	var keys []string
+
 	if s.hasPassed() {
 		r.writePassed(&b)
 		if s.exercise == len(steps.All()) {
@@ -117,6 +122,7 @@ func (s *exerciseWatch) page() screen.Page {
 			keys = append(keys, c.Tr("d details", "d 细节"), c.Tr("b browser", "b 浏览器"))
 		}
 	}
+
 	r.writeRaces(&b, s.currentResult())
 	if s.screen == nil && s.hasPassed() && s.exercise < len(steps.All()) {
 		if s.readsLines {
@@ -125,21 +131,24 @@ func (s *exerciseWatch) page() screen.Page {
 			r.writeText(&b, c.Tr("For the next step, run grade watch in a terminal and press n.", "要进入下一步，请在终端里运行 grade watch 并按 n。"))
 		}
 	}
+
 	keys = append(keys, c.Tr("q quit", "q 退出"))
 	return screen.Page{Head: r.headline(), Body: b.String(), Keys: strings.Join(keys, "   "), More: c.Tr("Space more", "空格 更多")}
 }
 
-// advance goes on if the step has passed.
+// advance moves to the next exercise and adds its code to the folder, if the current exercise passed.
 func (s *exerciseWatch) advance() error {
 	if !s.hasPassed() || s.exercise == len(steps.All()) {
 		return nil
 	}
+
 	if err := steps.Grow(s.g.source.Dir, s.exercise+1, s.c.Lang); err != nil {
 		return err
 	}
 	if err := writeExerciseNumber(s.g.source.Dir, s.exercise+1); err != nil {
 		return err
 	}
+
 	s.exercise++
 	s.g.spec.Match = matchExactly(steps.TestsUpTo(s.exercise))
 	s.advances.Add(1)
@@ -149,8 +158,11 @@ func (s *exerciseWatch) advance() error {
 	return nil
 }
 
-// readLines takes the key n as a line where single keys can't be read, as in the consoles of some editors.
-// It leaves a terminal alone if the output goes elsewhere, because reading would stop a background job.
+// readLines starts a goroutine that advances to the next exercise when the learner enters the line "n". This is for
+// consoles that can't deliver single keys, as in some editors.
+//
+// It doesn't read from a terminal if the output is redirected. The command may then be a background job, which reading
+// would suspend.
 func (s *exerciseWatch) readLines(ctx context.Context) {
 	info, err := os.Stdin.Stat()
 	piped := err == nil && info.Mode()&(os.ModeNamedPipe|os.ModeSocket) != 0
@@ -158,6 +170,7 @@ func (s *exerciseWatch) readLines(ctx context.Context) {
 	if !s.readsLines {
 		return
 	}
+
 	go func() {
 		for lines := bufio.NewScanner(os.Stdin); lines.Scan() && ctx.Err() == nil; {
 			if strings.TrimSpace(lines.Text()) != "n" {

@@ -15,15 +15,19 @@ import (
 	"github.com/raftlab/raftlab/internal/progress"
 )
 
-// A labWatch is the watchSubject of an ordinary folder.
+// A labWatch grades and displays a lab's tests for grade watch. It implements watchSubject for all folders except
+// exercise folders.
 type labWatch struct {
 	*watchSession
-	tracker progress.Tracker
+	tracker progress.Tracker // remembers earlier results, to show the effect of each edit
 }
 
 func (s *labWatch) prepare(g *grading, retry bool, run *report.LiveProgress) func(context.Context, explain.Options) watchResult {
 	g.spec.StopEarly = s.c.mayStopEarly(s.f)
-	showsFailure := !retry && s.last.retried && s.last.testToFix() != nil // of this very code
+
+	// If the retried tests just failed, the screen already shows a failure of the current code. Don't replace it with
+	// another failure while all tests run.
+	showsFailure := !retry && s.last.retried && s.last.testToFix() != nil
 	switch {
 	case s.c.JSON:
 	case s.screen == nil:
@@ -32,8 +36,10 @@ func (s *labWatch) prepare(g *grading, retry bool, run *report.LiveProgress) fun
 	case !showsFailure:
 		g.showCause = s.showCause
 	}
+
 	verbose := s.f.show.Verbose
 	g.mayRepeat = s.c.sharesOutput() && !verbose
+
 	return func(ctx context.Context, o explain.Options) (r watchResult) {
 		r.program, r.res, r.err = g.grade(ctx, run)
 		if r.err == nil {
@@ -50,7 +56,8 @@ func (s *labWatch) compare(r *watchResult) {
 	}
 	r.change = s.tracker.Add(r.res)
 	if r.retried {
-		r.change.From = r.change.To // the points of these tests aren't the grade
+		// A retry runs only some of the tests, so don't report a change in points.
+		r.change.From = r.change.To
 	}
 }
 
@@ -72,7 +79,8 @@ func (s *labWatch) advance() error {
 	return nil
 }
 
-// text returns the report of the last result. Retried tests get no points, which would look like the grade.
+// text returns the report of the last result. After a retry of the failed tests, it omits the points, which the
+// student could mistake for the full grade.
 func (s *labWatch) text() string {
 	var b bytes.Buffer
 	r := report.New(&b, s.options())
@@ -108,6 +116,7 @@ func (s *labWatch) headline() string {
 	} else if res == nil {
 		return "grade watch"
 	}
+
 	count := map[grader.Status]int{}
 	all := 0
 	for _, p := range res.Parts {
@@ -116,6 +125,7 @@ func (s *labWatch) headline() string {
 			all++
 		}
 	}
+
 	passed := count[grader.Passed]
 	if skipped := count[grader.Skipped]; skipped > 0 {
 		return c.Tr("FAILED  stopped after %d of %d tests", "未通过  共 %[2]d 项测试，运行 %[1]d 项后停止", all-skipped, all)
@@ -130,13 +140,15 @@ func (s *labWatch) headline() string {
 	return c.Tr("%s  tests: %d/%d  points: %.4g/%.4g", "%s  测试：%d/%d  得分：%.4g/%.4g", word, passed, all, res.Points, res.Max)
 }
 
-// nextPart returns the part after those that have just passed, or "". The student's year may lack some.
+// nextPart returns the name of the part that follows the graded parts, or "" if they didn't pass or no part follows.
+// It skips parts that don't exist in the student's course year.
 func (s *labWatch) nextPart() string {
 	res := s.last.res
 	parts := s.g.lab.Parts
 	if res == nil || len(res.Parts) == 0 || res.Status != grader.Passed || s.last.retried || s.g.spec.Match != nil {
 		return ""
 	}
+
 	done := slices.IndexFunc(parts, func(p *script.Part) bool { return p.Name == res.Parts[len(res.Parts)-1].Name })
 	for _, p := range parts[done+1:] {
 		if _, err := s.last.program.Runs(grader.Spec{Parts: []string{p.Name}}); err == nil {
@@ -152,13 +164,15 @@ func (s *labWatch) hasHint() bool {
 	return t != nil && s.f.show.Hints+s.last.extraHints < len(t.Failure.Hints)
 }
 
-// page returns the last result with the keys that apply to it.
+// page returns the screen's content: the last result and the available keys. During a grading, the first explained
+// failure replaces that result.
 func (s *labWatch) page() screen.Page {
 	if s.firstCause != nil {
 		var b bytes.Buffer
 		report.New(&b, s.options()).FirstCause(s.firstCause)
 		return screen.Page{Head: s.c.Tr("FAILED", "未通过"), Body: b.String(), Keys: s.c.Tr("q quit", "q 退出")}
 	}
+
 	c, next := s.c, s.nextPart()
 	var keys []string
 	add := func(applies bool, text string) {
@@ -171,5 +185,6 @@ func (s *labWatch) page() screen.Page {
 	add(s.last.res != nil, c.Tr("d details", "d 细节"))
 	add(s.last.testToFix() != nil, c.Tr("b browser", "b 浏览器"))
 	add(true, c.Tr("q quit", "q 退出"))
+
 	return screen.Page{Head: s.headline(), Body: s.text(), Keys: strings.Join(keys, "   "), More: c.Tr("Space more", "空格 更多")}
 }

@@ -20,50 +20,59 @@ import (
 	"github.com/raftlab/raftlab/internal/progress"
 )
 
-// A watchSession grades for a watcher, shows the results, and answers keys.
+// A watchSession holds the state of grade watch. It grades when the watcher asks it to, displays the results, and
+// handles key presses, which arrive on another goroutine. On a terminal, it uses a full-screen display. Elsewhere, it
+// prints one report after another.
 type watchSession struct {
 	c              *Commands
-	stdout, stderr io.Writer      // the command's own, while the screen has replaced those of c
+	stdout, stderr io.Writer      // the original streams, while c's streams are redirected to screen
 	screen         *screen.Screen // nil without a terminal
-	advances       atomic.Uint64  // how often the student has gone on to the next part
+	advances       atomic.Uint64  // how often the student advanced to the next part or exercise
 
-	mu      sync.Mutex // guards the rest, which keys change
+	mu      sync.Mutex // guards the fields below, which the key handler also uses
 	g       *grading
 	f       *gradeFlags
 	last    watchResult
 	subject watchSubject
-	// firstCause is the first cause in the code that is being graded, or nil. The screen shows it instead of last.
+	// firstCause is a failure that was explained while the current grading is still running, or nil. If it is set, the
+	// screen shows it instead of the last result.
 	firstCause *grader.TestResult
 }
 
-// A watchSubject is what a session grades: a lab, or the step that a folder is at. The session holds its lock
-// when it calls a method.
+// A watchSubject contains the behavior that differs between watching a lab (labWatch) and watching an exercise
+// (exerciseWatch). Its methods are called with watchSession.mu held.
 type watchSubject interface {
-	// prepare adjusts g, and returns the function that grades it. That function runs without the lock.
+	// prepare adjusts g and returns a function that does the grading. That function is called without the lock. retry
+	// is set if g selects only the previously failed tests.
 	prepare(g *grading, retry bool, run *report.LiveProgress) func(context.Context, explain.Options) watchResult
-	// compare notes what has changed since earlier results, before r replaces the last one.
+	// compare stores in r how it differs from earlier results. It is called before r becomes the last result.
 	compare(r *watchResult)
 
-	text() string              // the last result, without a screen
-	page() screen.Page         // the last result, with the keys that apply to it
-	printRaces(*grader.Result) // prints them below the text
+	// text formats the last result for output without a screen.
+	text() string
+	// page formats the last result and the available keys for the screen.
+	page() screen.Page
+	// printRaces prints the data races that were found after the text was printed.
+	printRaces(*grader.Result)
 
-	revealHint() bool // opens the next hint, and reports whether there was one
-	advance() error   // goes on if the last result has passed
+	// revealHint makes one more hint visible, and reports whether the screen needs an update.
+	revealHint() bool
+	// advance moves to the next part or exercise if the last result passed.
+	advance() error
 }
 
-// watchResult is the outcome of a grading. Its zero value means that there was none yet.
+// A watchResult is the outcome of one grading. The zero value means that nothing was graded yet.
 type watchResult struct {
-	err            error // why the code doesn't build
+	err            error // the reason why there is no result, such as a compile error
 	program        *grader.Program
 	res            *grader.Result
-	explainable    *grader.Result     // the tests of res whose runs can be explained
-	exercise       int                // that was graded
-	repeated       *grader.TestResult // see grading
-	retried        bool               // res has only the tests that failed before
-	change         progress.Change    // since the gradings of earlier code
-	defersWarnings bool               // the report doesn't wait for data races
-	extraHints     int                // more than the flag asks for
+	explainable    *grader.Result     // the tests of res whose failures can be analyzed and replayed
+	exercise       int                // the number of the graded exercise; 0 for a lab
+	repeated       *grader.TestResult // a failure shown during the grading, with which the report starts; or nil
+	retried        bool               // res contains only the previously failed tests
+	change         progress.Change    // the differences from the results of earlier code
+	defersWarnings bool               // show the report before searching for data races
+	extraHints     int                // the number of hints revealed in addition to --hints
 }
 
 // testToFix returns the test to fix first, or nil.
@@ -74,7 +83,8 @@ func (r *watchResult) testToFix() *grader.TestResult {
 	return cmp.Or(r.repeated, report.FixFirst(r.explainable))
 }
 
-// takeTerminal starts to use the whole terminal, if it can read single keys.
+// takeTerminal switches to the full-screen display, and redirects the command's output to its status line. If the
+// terminal has no raw mode, s.screen stays nil.
 func (s *watchSession) takeTerminal(ctx context.Context, quit func()) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -87,7 +97,7 @@ func (s *watchSession) takeTerminal(ctx context.Context, quit func()) {
 	}
 }
 
-// close leaves the last report in the terminal.
+// close restores the terminal, prints the last report there so that it stays visible, and releases the program.
 func (s *watchSession) close() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -100,19 +110,21 @@ func (s *watchSession) close() {
 	s.setLast(watchResult{})
 }
 
-// setLast sets the last result. Hints stay open while the same test fails.
+// setLast replaces the last result and closes the previous program. Revealed hints stay visible as long as the test to
+// fix is the same. The caller must hold s.mu.
 func (s *watchSession) setLast(r watchResult) {
 	if a, b := s.last.testToFix(), r.testToFix(); a != nil && b != nil && a.Part == b.Part && a.Name == b.Name {
 		r.extraHints = s.last.extraHints
 	}
+
 	if s.last.program != nil {
 		s.last.program.Close()
 	}
 	s.last, s.firstCause = r, nil
 }
 
-// grade grades once and shows the result. Errors that the student can fix are shown too, and don't end
-// the command.
+// grade implements watcher.grade: it grades once and displays the result. For an error that the student can fix, such
+// as a compile error, it displays the error and returns nil, nil, so that watching continues.
 func (s *watchSession) grade(ctx context.Context, only *regexp.Regexp) (*grader.Result, error) {
 	s.mu.Lock()
 	c, g := s.c, *s.g
@@ -121,6 +133,7 @@ func (s *watchSession) grade(ctx context.Context, only *regexp.Regexp) (*grader.
 	grade := s.subject.prepare(&g, only != nil, run)
 	o := explain.Options{Variables: true, PointOfNoReturn: s.f.show.Verbose, Work: g.options(run)}
 	s.mu.Unlock()
+
 	r := grade(ctx, o)
 	if r.err != nil && r.program != nil {
 		r.program.Close()
@@ -128,7 +141,8 @@ func (s *watchSession) grade(ctx context.Context, only *regexp.Regexp) (*grader.
 	}
 	r.retried = only != nil
 	r.repeated = g.repeated
-	// All tests follow those that pass again.
+
+	// If the retried tests pass, a grading of all tests follows. Leave the search for warnings to that grading.
 	warns := r.err == nil && !(r.retried && r.res.Status == grader.Passed)
 	later := warns && r.defersWarnings
 	if warns && !later {
@@ -137,6 +151,7 @@ func (s *watchSession) grade(ctx context.Context, only *regexp.Regexp) (*grader.
 			r.program.Close()
 		}
 	}
+
 	res, err := r.res, r.err
 	run.Stop()
 	if cause := report.CauseOf(err); err != nil && (ctx.Err() != nil || (cause != report.Build && cause != report.Usage)) {
@@ -150,15 +165,17 @@ func (s *watchSession) grade(ctx context.Context, only *regexp.Regexp) (*grader.
 	if later {
 		res = s.addRaces(ctx, &g, r)
 	}
+
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return res, c.writeArtifacts(ctx, r.program, res, s.f)
 }
 
-// show replaces the last result.
+// show makes r the last result and displays it.
 func (s *watchSession) show(r watchResult) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	c, err := s.c, r.err
 	s.subject.compare(&r)
 	s.setLast(r)
@@ -172,7 +189,7 @@ func (s *watchSession) show(r watchResult) {
 	}
 }
 
-// showCause replaces the report of earlier code by the first cause in this one.
+// showCause displays a failure from the grading in progress instead of the outdated report.
 func (s *watchSession) showCause(t *grader.TestResult) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -185,7 +202,7 @@ func (s *watchSession) printEvent(what watchEvent, n int) {
 	case c.JSON:
 	case what == eventChanged:
 		if cli.IsTerminal(c.Stdout) {
-			fmt.Fprint(c.Stdout, "\x1b[H\x1b[2J\x1b[3J")
+			fmt.Fprint(c.Stdout, "\x1b[H\x1b[2J\x1b[3J") // clear the terminal and its scrollback
 		}
 		c.Print("\nChanged at %s\n", "\n%s 有改动\n", time.Now().Format(time.TimeOnly))
 	case what == eventRetrying:
@@ -197,6 +214,7 @@ func (s *watchSession) printEvent(what watchEvent, n int) {
 	}
 }
 
+// options returns the options for formatting the last result.
 func (s *watchSession) options() report.Options {
 	o := s.c.WithStyle(s.stdout, s.f.show)
 	o.Hints += s.last.extraHints
@@ -206,15 +224,17 @@ func (s *watchSession) options() report.Options {
 	return o
 }
 
-// handleKey answers a key.
+// handleKey handles the keys h (hint), d (details), b (browser) and n (next), and a resized terminal.
 func (s *watchSession) handleKey(ctx context.Context, key rune) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	var err error
 	switch t := s.last.testToFix(); {
 	case key == screen.Resized:
 		s.screen.Show(s.subject.page(), screen.Stay)
-	case s.firstCause != nil: // the other keys are about the last result
+	case s.firstCause != nil:
+	// The other keys act on the last result, which is not on the screen now.
 	case key == 'h' && s.subject.revealHint():
 		s.screen.Show(s.subject.page(), screen.Change)
 	case key == 'd' && s.last.res != nil:
@@ -235,6 +255,7 @@ func (s *watchSession) handleKey(ctx context.Context, key rune) {
 	case key == 'n':
 		err = s.subject.advance()
 	}
+
 	if err != nil {
 		fmt.Fprintln(s.screen, cli.Printable(i18n.Message(err).In(s.c.Lang)))
 	}

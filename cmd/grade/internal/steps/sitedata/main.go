@@ -1,4 +1,5 @@
-// Sitedata prints the steps as JSON for the website. site/src/steps/steps.ts declares the same types.
+// Sitedata prints the exercises as JSON for the website. site/src/steps/steps.ts declares the matching TypeScript
+// types.
 //
 //	go run ./cmd/grade/internal/steps/sitedata [-lang zh] [-solutions=false]
 package main
@@ -17,10 +18,11 @@ type siteData struct {
 	Pieces   []steps.Piece `json:"pieces"`
 	Skeleton steps.Files   `json:"skeleton"`
 
-	Suspects map[string][]int `json:"suspects"` // see steps.Suspects
+	// Suspects maps a property, such as "Election Safety", to the numbers of the exercises that can violate it.
+	Suspects map[string][]int `json:"suspects"`
 }
 
-// A exercise is a steps.Exercise in one language.
+// An exercise is a steps.Exercise with its texts in one language.
 type exercise struct {
 	Number     int      `json:"number"`
 	Name       string   `json:"name"`
@@ -37,7 +39,8 @@ type exercise struct {
 	Given      string   `json:"given"`
 	Solution   string   `json:"solution"`
 
-	SameFunction int `json:"sameFunction"` // see steps.SameFunction
+	// SameFunction is the number of an earlier exercise whose code is further down in the same function, or 0.
+	SameFunction int `json:"sameFunction"`
 }
 
 func main() {
@@ -53,7 +56,7 @@ func main() {
 		}
 		p.Steps = append(p.Steps, exercise{
 			Number: s.Number, Name: s.Name, Lesson: s.Lesson,
-			Tests: s.Tests, Exam: append([]string{}, s.Exam...), // never null
+			Tests: s.Tests, Exam: append([]string{}, s.Exam...), // an empty list must be encoded as [], not null
 			Title: text.Title, Problem: text.Problem, Task: text.Task, Rule: text.Rule,
 			Hints: text.Hints, Pseudocode: text.Pseudocode,
 			File: s.File, Given: s.Given, Solution: s.Solution,
