@@ -543,7 +543,8 @@ func TestGitLabJobWithoutCode(t *testing.T) {
 	if cmd.Err != nil {
 		t.Skip("no sh here")
 	}
-	cmd.Dir, cmd.Env = t.TempDir(), append(os.Environ(), "GRADE_DIRECTORY=.")
+	cmd.Dir = t.TempDir()
+	cmd.Env = append(os.Environ(), "GRADE_DIRECTORY=.")
 	if err := os.CopyFS(filepath.Join(cmd.Dir, ".cache/grade/modules"), os.DirFS("../../grader/testdata/correct")); err != nil {
 		t.Fatal(err)
 	}

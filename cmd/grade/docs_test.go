@@ -131,9 +131,10 @@ func (g *guide) command(command string, shown []string) []string {
 	}
 
 	now, ok := updateExcerpt(shown, strings.Split(strings.TrimRight(said, "\n"), "\n"))
-	if slices.EqualFunc(now, shown, func(a, b string) bool {
+	sameLine := func(a, b string) bool {
 		return volatileText.ReplaceAllString(a, "") == volatileText.ReplaceAllString(b, "")
-	}) {
+	}
+	if slices.EqualFunc(now, shown, sameLine) {
 		return shown
 	}
 	if !ok || (!slices.Equal(now, shown) && !*update) {

@@ -97,8 +97,10 @@ func (c *commands) setHelp(root *cobra.Command) {
 	}
 	mainFlags.Flags().Bool("version", false, c.Tr("print the version", "显示版本"))
 
-	root.SetUsageTemplate(usage + rootHelp + c.Tr("Flags:", "选项：") + "\n" + flagUsages(mainFlags.Flags()) + "\n" + c.Tr("More help: grade help COMMAND, grade help flags, grade help exit-codes",
-		"更多帮助：grade help 命令、grade help flags、grade help exit-codes") + "\n")
+	moreHelp := c.Tr("More help: grade help COMMAND, grade help flags, grade help exit-codes",
+		"更多帮助：grade help 命令、grade help flags、grade help exit-codes")
+	flags := c.Tr("Flags:", "选项：") + "\n" + flagUsages(mainFlags.Flags())
+	root.SetUsageTemplate(usage + rootHelp + flags + "\n" + moreHelp + "\n")
 }
 
 // exitCodesTopic returns "grade help exit-codes". Cobra treats a command without a Run function as a help topic.

@@ -30,9 +30,15 @@ var rebuilds = []rebuild{
 		flags: []string{"-trimpath", "-ldflags=-s -w", "-gcflags=github.com/raftlab/raftlab/grader/...=-N -l"},
 	},
 	// The compiler may fuse a product and a sum of floats, as it does on arm64.
-	{name: "for a processor that fuses floats", env: []string{"GOAMD64=v3", "CGO_ENABLED=0"}, canRun: func() bool { return runtime.GOARCH == "amd64" && hasFMA() }},
-	// 32 bits, and wazero interprets there: another engine runs the module.
-	{name: "for 32 bits, with an interpreter", env: []string{"GOARCH=386", "CGO_ENABLED=0"}, canRun: func() bool { return runtime.GOOS == "linux" && runtime.GOARCH == "amd64" }},
+	{
+		name: "for a processor that fuses floats", env: []string{"GOAMD64=v3", "CGO_ENABLED=0"},
+		canRun: func() bool { return runtime.GOARCH == "amd64" && hasFMA() },
+	},
+	// On 386, int has 32 bits, and wazero interprets the WebAssembly instead of compiling it.
+	{
+		name: "for 32 bits, with an interpreter", env: []string{"GOARCH=386", "CGO_ENABLED=0"},
+		canRun: func() bool { return runtime.GOOS == "linux" && runtime.GOARCH == "amd64" },
+	},
 }
 
 // hasFMA reports whether /proc/cpuinfo lists the fused multiply-add instruction.
@@ -95,7 +101,8 @@ func TestASavedFailureIsTheSameRunAfterARebuild(t *testing.T) {
 		return file, *d
 	}
 
-	command, env := "grade", os.Environ() // TestMain put it into the path
+	command := "grade" // TestMain put grade into PATH
+	env := os.Environ()
 	first := map[string]grader.Reproducer{}
 	files := map[string]string{}
 	for _, b := range bugs {

@@ -66,9 +66,11 @@ func (c *commands) root() *cobra.Command {
 	addGroup(root, c.Tr("When a test fails:", "测试失败时："),
 		c.student.ViewCommand(), c.student.DebugCommand(), c.student.ReplayCommand())
 	addGroup(root, c.Tr("Before you hand in:", "提交之前："),
-		c.student.RaceCommand(), c.student.VetCommand(), c.student.HuntCommand(), c.student.SoakCommand(), c.student.BuildCommand())
+		c.student.RaceCommand(), c.student.VetCommand(), c.student.HuntCommand(), c.student.SoakCommand(),
+		c.student.BuildCommand())
 	batch := c.instructor.BatchCommand()
-	batch.AddCommand(c.instructor.WorkerCommand(), c.instructor.MergeCommand(), c.instructor.VerifyCommand(), c.instructor.GradescopeCommand())
+	batch.AddCommand(c.instructor.WorkerCommand(), c.instructor.MergeCommand(), c.instructor.VerifyCommand(),
+		c.instructor.GradescopeCommand())
 	addGroup(root, c.Tr("For instructors:", "教师："), batch, c.instructor.ProgressCommand())
 	addGroup(root, c.Tr("For lab authors:", "实验作者："), c.student.LabCommand())
 

@@ -24,7 +24,7 @@ func (c *Session) OpenLab(name string) (lab *grader.Lab, err error) {
 
 	if _, ok := labs.Named(name); ok || name == steps.LabName {
 		lab, err = grader.OpenLab(name)
-	} else if _, results := batch.ReadStore(name).Manifest(); results == nil {
+	} else if _, manifestErr := batch.ReadStore(name).Manifest(); manifestErr == nil {
 		lab, err = batch.OpenLab(name)
 	} else if _, statErr := os.Stat(filepath.Join(name, "lab.star")); statErr != nil {
 		return nil, i18n.Errorf("%v. The built-in labs are %s", "%v。内置的实验有 %s",

@@ -31,7 +31,10 @@ func (c *Session) Report(w io.Writer, o report.Options) *report.Report {
 // WithStyle returns a copy of o for writing to w. It sets the language, the width, the colors, the character set, and
 // the folder from which the report quotes code.
 func (c *Session) WithStyle(w io.Writer, o report.Options) report.Options {
-	o.Lang, o.Width, o.Color, o.ASCII = c.Lang, TerminalWidth(w), c.usesColor(w), !supportsUnicode()
+	o.Lang = c.Lang
+	o.Width = TerminalWidth(w)
+	o.Color = c.usesColor(w)
+	o.ASCII = !supportsUnicode()
 	if c.Code != nil {
 		o.Code = c.Code.FS()
 	}

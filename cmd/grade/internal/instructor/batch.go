@@ -111,7 +111,9 @@ shows which grades would change. To use the new grades, run it with --regrade=ac
 
 			// A command that works on an existing results folder needs no files. The exception is --only-these,
 			// which selects the students by the files.
-			if _, err := os.Stat(filepath.Join(f.out, "batch.json")); f.explain != "" || f.erase != "" || (f.withdraw != nil && !f.onlyThese) || (err == nil && !f.onlyThese) {
+			_, err := os.Stat(filepath.Join(f.out, "batch.json"))
+			updatesResults := f.withdraw != nil || err == nil
+			if f.explain != "" || f.erase != "" || (updatesResults && !f.onlyThese) {
 				return nil
 			}
 			return c.Args(1, -1)(cmd, args)
@@ -224,11 +226,23 @@ func (c *Commands) batch(ctx context.Context, f *batchFlags, args []string) erro
 	regrade := batch.Regrade(f.regrade)
 	progress := newBatchProgress(c, c.Stderr)
 	o := batch.Options{
-		Class: class, Course: r.course, CourseFile: f.course, Lab: r.lab, Store: r.store, Remove: f.remove, OnlyThese: f.onlyThese,
-		Withdraw: f.withdraw,
-		Command:  []string{self, gradingCommandName}, Workers: f.workers, Shard: shard, Shards: shards,
-		GoCache: f.cache, Player: f.player, Progress: progress.update, Regrade: regrade,
-		Tell: func(m i18n.Text) { progress.printLine(cli.Printable(m.In(c.Lang))) },
+		Class:      class,
+		Course:     r.course,
+		CourseFile: f.course,
+		Lab:        r.lab,
+		Store:      r.store,
+		Remove:     f.remove,
+		OnlyThese:  f.onlyThese,
+		Withdraw:   f.withdraw,
+		Command:    []string{self, gradingCommandName},
+		Workers:    f.workers,
+		Shard:      shard,
+		Shards:     shards,
+		GoCache:    f.cache,
+		Player:     f.player,
+		Progress:   progress.update,
+		Regrade:    regrade,
+		Tell:       func(m i18n.Text) { progress.printLine(cli.Printable(m.In(c.Lang))) },
 	}
 
 	if f.queue.url != "" {
@@ -236,7 +250,8 @@ func (c *Commands) batch(ctx context.Context, f *batchFlags, args []string) erro
 			return i18n.Errorf("%s can't be combined with --queue, because the workers grade",
 				"%s 不能与 --queue 一起使用，因为由 worker 评分", "--workers")
 		}
-		options, err := c.queueOptions(&f.queue, func(e queue.Event) { progress.printLine(c.formatQueueEvent(e, f.queue.patience)) })
+		onEvent := func(e queue.Event) { progress.printLine(c.formatQueueEvent(e, f.queue.patience)) }
+		options, err := c.queueOptions(&f.queue, onEvent)
 		if err != nil {
 			return err
 		}
@@ -248,7 +263,8 @@ func (c *Commands) batch(ctx context.Context, f *batchFlags, args []string) erro
 
 	summary, err := batch.Run(ctx, o)
 	progress.clearLine()
-	if q := (*queue.Error)(nil); errors.As(err, &q) {
+	var q *queue.Error
+	if errors.As(err, &q) {
 		err = c.queueError(err)
 		if !c.JSON && (q.Kind == queue.NoWorkers || q.Kind == queue.OnlyOthers || q.Kind == queue.Unreachable) {
 			c.Note("The submissions stay in the queue. Run the same command again to continue.\n",
@@ -311,7 +327,8 @@ func (c *Commands) printGrades(book *batch.GradeBook) {
 		}
 	}
 
-	n, text := len(points), strings.Join(all, ", ")
+	n := len(points)
+	text := strings.Join(all, ", ")
 	if n == 0 {
 		return
 	}
@@ -440,7 +457,8 @@ func (c *Commands) finishBatch(r *resultsFolder, s *batch.Summary) error {
 
 	if s.Changes != nil {
 		// A new download from a system such as Canvas raises most grades, so the full list would be too long.
-		c.printChanges(book, s, !s.Preview && r.class != nil && len(r.class.Systems) > 0) // a download raises most grades
+		brief := !s.Preview && r.class != nil && len(r.class.Systems) > 0
+		c.printChanges(book, s, brief)
 	}
 	if s.Preview {
 		return nil
@@ -449,7 +467,11 @@ func (c *Commands) finishBatch(r *resultsFolder, s *batch.Summary) error {
 	c.Print("%d students. Submissions: %d already done, %d graded now\n",
 		"%d 名学生。提交：%d 份已完成，这次评了 %d 份\n", s.Students, s.Reused, s.Graded)
 	fmt.Fprintln(c.Stdout)
-	for _, v := range []batch.Verdict{batch.Graded, batch.Nothing, batch.Unreadable, batch.TooBig, batch.Refused, batch.NoBuild, batch.SlowBuild, batch.TooSlow, batch.OutOfSpace, batch.Crashed, batch.Ungraded} {
+	verdicts := []batch.Verdict{
+		batch.Graded, batch.Nothing, batch.Unreadable, batch.TooBig, batch.Refused, batch.NoBuild,
+		batch.SlowBuild, batch.TooSlow, batch.OutOfSpace, batch.Crashed, batch.Ungraded,
+	}
+	for _, v := range verdicts {
 		if n := s.Verdicts[v]; n > 0 {
 			line := fmt.Sprintf("  %5d  %s", n, v.Text().In(c.Lang))
 			if v != batch.Graded {
@@ -485,7 +507,8 @@ func (c *Commands) finishBatch(r *resultsFolder, s *batch.Summary) error {
 // displayName formats a student's ID in the same way as the notes of a grade book. A numeric ID is shown with the
 // student's name, as in "Ada Lovelace [1234]".
 func displayName(book *batch.GradeBook, id string) string {
-	i, found := slices.BinarySearchFunc(book.Students, id, func(g *batch.Grade, id string) int { return strings.Compare(g.ID, id) })
+	compareID := func(g *batch.Grade, id string) int { return strings.Compare(g.ID, id) }
+	i, found := slices.BinarySearchFunc(book.Students, id, compareID)
 	if found && book.Students[i].Name != "" && strings.Trim(id, "0123456789") == "" {
 		id = book.Students[i].Name + " [" + id + "]"
 	}

@@ -114,7 +114,8 @@ func (c *Commands) loadStoredSettings(r *resultsFolder, f *bookFlags) (err error
 func (c *Commands) printUploads(book *batch.GradeBook, course *batch.Course) {
 	for _, u := range book.Uploads {
 		c.Print("Uploading %s to %q: %d new, %d changed, %d kept, %d the same\n",
-			"把 %s 上传到 %q：新增 %d，更改 %d，保留 %d，相同 %d\n", u.File, cli.Printable(u.Assignment), u.Count(lms.New), u.Count(lms.Changed), u.Count(lms.Kept), u.Count(lms.Unchanged))
+			"把 %s 上传到 %q：新增 %d，更改 %d，保留 %d，相同 %d\n", u.File, cli.Printable(u.Assignment),
+			u.Count(lms.New), u.Count(lms.Changed), u.Count(lms.Kept), u.Count(lms.Unchanged))
 
 		var zeros []string
 		kept := 0
@@ -131,8 +132,7 @@ func (c *Commands) printUploads(book *batch.GradeBook, course *batch.Course) {
 				if changed <= maxListed {
 					c.Print("  %s: %s becomes %s\n", "  %s：%s 改为 %s\n", id, old, s.New)
 				}
-			case s.Outcome != lms.Kept:
-			default:
+			case s.Outcome == lms.Kept:
 				replaceable = replaceable || !s.Final
 				kept++
 				if kept > maxListed {

@@ -157,7 +157,8 @@ func (c *Commands) gradescopeRun(ctx context.Context, root string, check bool) e
 		return cli.NoVerdict(err)
 	}
 
-	err = gradescope.Run(ctx, gradescope.Options{Root: root, Command: []string{self, gradingCommandName}, Now: time.Now(), Check: check})
+	o := gradescope.Options{Root: root, Command: []string{self, gradingCommandName}, Now: time.Now(), Check: check}
+	err = gradescope.Run(ctx, o)
 	var notGraded *gradescope.ErrNotGraded
 	switch {
 	case errors.As(err, &notGraded):

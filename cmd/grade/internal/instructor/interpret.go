@@ -33,7 +33,8 @@ func interpretResult(ctx context.Context, v *batch.Verification, original *grade
 		return err
 	}
 
-	r := &batch.Record{Result: original, Spec: batch.Spec{Profile: src.Edition, Raft: original.Raft, Limits: batch.DefaultLimits()}}
+	spec := batch.Spec{Profile: src.Edition, Raft: original.Raft, Limits: batch.DefaultLimits()}
+	r := &batch.Record{Result: original, Spec: spec}
 	return v.Interpret(ctx, []string{self, gradingCommandName}, r, files, lab, release)
 }
 

@@ -55,7 +55,8 @@ and how many answers of the quiz were right before and after the lessons.`,
 // cli.ExitUsage.
 func (c *Commands) progress(files []string) error {
 	var learners []learner
-	width, result := 0, error(nil)
+	var result error
+	width := 0
 	for _, file := range files {
 		data, err := c.ReadLimited(file, 1<<20, i18n.New("%s: %v", "%s：%v").In(c.Lang))
 		if err != nil {
@@ -87,9 +88,9 @@ func (c *Commands) progress(files []string) error {
 	for _, l := range learners {
 		fmt.Fprintf(c.Stdout, "%-*s  %7d  %7d  %7d  %7s  %7s\n", width, l.Name, l.Lessons, l.Clinic, l.Labs, l.Before, l.After)
 		if l.Before != nil && l.After != nil {
-			before = before + float64(l.Before.Right)
-			after = after + float64(l.After.Right)
-			twice = twice + 1
+			before += float64(l.Before.Right)
+			after += float64(l.After.Right)
+			twice++
 		}
 	}
 	if twice > 0 {

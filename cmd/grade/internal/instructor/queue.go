@@ -68,7 +68,10 @@ func (c *Commands) queueOptions(f *queueFlags, onEvent func(queue.Event)) (queue
 		return queue.Options{}, errBadDuration("--patience", time.Second, f.patience)
 	}
 
-	return queue.Options{URL: url, Creds: f.creds, CA: f.ca, Cert: f.cert, Key: f.key, Patience: f.patience, Tell: onEvent}, nil
+	return queue.Options{
+		URL: url, Creds: f.creds, CA: f.ca, Cert: f.cert, Key: f.key,
+		Patience: f.patience, Tell: onEvent,
+	}, nil
 }
 
 // formatQueueEvent formats an event as a line, or returns "" if there is nothing to print.
@@ -247,7 +250,8 @@ func (c *Commands) worker(ctx context.Context, f *queueFlags, w *queue.Worker) e
 	log.printLine(c.Tr("ready for %d submissions in parallel, grade %s, %s",
 		"可同时评 %d 份提交，grade %s，%s", w.Slots, batch.Version(), w.GoRelease))
 
-	switch err := w.Work(ctx); {
+	err = w.Work(ctx)
+	switch {
 	case err == nil:
 		log.printLine(c.Tr("no work for %v", "%v 没有工作", w.Idle))
 		return nil

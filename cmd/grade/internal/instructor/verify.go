@@ -186,7 +186,8 @@ func (c *Commands) verifyRecord(ctx context.Context, file string, b []byte, dir 
 	}
 
 	// The grade book finds stored results by file name, so even a valid result is wrong under another name.
-	if stem := strings.TrimSuffix(filepath.Base(file), ".json"); stem != r.Key && filepath.Base(filepath.Dir(file)) == "records" {
+	stem := strings.TrimSuffix(filepath.Base(file), ".json")
+	if stem != r.Key && filepath.Base(filepath.Dir(file)) == "records" {
 		return nil, i18n.Errorf("%s contains the record of %s. Someone has renamed or changed it.",
 			"%s 里是 %s 的记录。有人改过文件名或内容。", file, r.Key)
 	}
@@ -249,7 +250,8 @@ func (c *Commands) verifyResult(ctx context.Context, file string, b []byte, dir 
 		return nil, err
 	}
 
-	reference, src := original.Program == "core", submission.Source{Dir: dir, OnReference: original.Raft.IsReference()}
+	reference := original.Program == "core" // the result is for the grader's reference Raft
+	src := submission.Source{Dir: dir, OnReference: original.Raft.IsReference()}
 	// The extra tests are listed separately only if a course file set the course year. Use the same year.
 	if original.Further != nil {
 		src.Edition = original.Edition
@@ -260,7 +262,8 @@ func (c *Commands) verifyResult(ctx context.Context, file string, b []byte, dir 
 			"%s 是评分器自带的 Raft 的结果，它以本机代码运行。请去掉 --interpreter", file)
 	case dir != "" || reference:
 	case code != nil:
-		src.Dir, src.Files = ".", code
+		src.Dir = "."
+		src.Files = code
 	default:
 		return nil, errNeedFolder(file)
 	}
@@ -270,8 +273,11 @@ func (c *Commands) verifyResult(ctx context.Context, file string, b []byte, dir 
 	var program *grader.Program
 	if reference {
 		program = grader.Reference(lab)
-	} else if program, err = cli.Build(ctx, lab, src, 0, run); err != nil {
-		return nil, cli.NoVerdict(err)
+	} else {
+		program, err = cli.Build(ctx, lab, src, 0, run)
+		if err != nil {
+			return nil, cli.NoVerdict(err)
+		}
 	}
 	defer program.Close()
 

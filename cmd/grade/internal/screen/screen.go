@@ -86,7 +86,12 @@ func Open(in, out *os.File, quit func(), press func(key rune)) *Screen {
 			case key := <-keys:
 				press(key)
 			case <-tick:
-				if columns, rows, err := term.GetSize(int(out.Fd())); err == nil && s.resize(columns, rows) {
+				columns, rows, err := term.GetSize(int(out.Fd()))
+				if err != nil {
+					continue
+				}
+				changed := s.resize(columns, rows)
+				if changed {
 					press(Resized)
 				}
 			}
@@ -131,7 +136,9 @@ func (s *Screen) readKeys(in io.Reader, keys chan<- rune) {
 				return
 			}
 
-			if !s.scroll(key) && len(keys) < cap(keys) { // never wait, so that quitting always works
+			scrolled := s.scroll(key)
+			// Drop the key if the channel is full. Blocking here would keep the user from quitting.
+			if !scrolled && len(keys) < cap(keys) {
 				keys <- rune(key[0])
 			}
 		}
@@ -168,7 +175,8 @@ func (s *Screen) Show(p Page, at ScrollTarget) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	old := s.lines
-	s.page, s.lines = p, wrap(strings.Trim(p.Body, "\n"), s.columns)
+	s.page = p
+	s.lines = wrap(strings.Trim(p.Body, "\n"), s.columns)
 
 	switch at {
 	case Top:
@@ -208,7 +216,8 @@ func (s *Screen) frame() []string {
 	body := make([]string, s.height())
 	s.top = max(0, min(s.top, len(s.lines)-len(body)))
 	keys := s.page.Keys
-	if s.top+copy(body, s.lines[s.top:]) < len(s.lines) {
+	visible := copy(body, s.lines[s.top:])
+	if s.top+visible < len(s.lines) {
 		keys += "   " + s.page.More
 	}
 

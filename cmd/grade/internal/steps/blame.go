@@ -17,7 +17,9 @@ import (
 // blameExercises returns all exercises in the form that package blame needs.
 var blameExercises = sync.OnceValue(func() (all []blame.Step) {
 	for _, s := range All() {
-		all = append(all, blame.Step{Number: s.Number, Name: s.Name, File: s.File, Given: s.Given, SameFunction: SameFunction(s)})
+		all = append(all, blame.Step{
+			Number: s.Number, Name: s.Name, File: s.File, Given: s.Given, SameFunction: SameFunction(s),
+		})
 	}
 	return all
 })

@@ -61,7 +61,8 @@ func TestCorrectStepIsNotBlamed(t *testing.T) {
 		{"apply", "rf.applyCh <- msg", "go func() { rf.applyCh <- msg }()", "restrict"},
 	} {
 		t.Run(c.step, func(t *testing.T) {
-			step, n := *findByName(All(), c.step), findByName(All(), c.at).Number
+			step := *findByName(All(), c.step)
+			n := findByName(All(), c.at).Number
 			files := withMistake(t, n, step, c.right, c.wrong)
 			res := grade(t, compile(t, LabName, files), TestsUpTo(n), 0)
 			if v := files.Blame(n, res); v.Step != step.Number || !v.Sure {
@@ -124,7 +125,8 @@ func TestStepsInTheSameFunction(t *testing.T) {
 
 func TestSharedFunctionIsNotBlamedOnOneStep(t *testing.T) {
 	for first, second := range sharesFunction {
-		s, later := *findByName(All(), first), *findByName(All(), second)
+		s := *findByName(All(), first)
+		later := *findByName(All(), second)
 		tests := []grader.TestResult{{Part: blame.OwnPart, Name: s.Name, Failure: new(grader.Failure)}}
 		for _, c := range []struct {
 			code, laterCode string

@@ -54,15 +54,24 @@ func declaredNames(code string) (names []string) {
 func Pieces(lang string) (all []Piece) {
 	files := readProgram()
 	for _, file := range slices.Sorted(maps.Keys(files)) {
-		parts := strings.Split(gapPattern.ReplaceAllStringFunc(files[file], func(text string) string {
+		unsolved := gapPattern.ReplaceAllStringFunc(files[file], func(text string) string {
 			m := gapPattern.FindStringSubmatch(text)
 			s := findByName(All(), m[2])
 			return fmt.Sprintf("%[1]s// STEP %[2]d: %[3]s\n%[4]s%[1]s// END %[2]d\n", m[1], s.Number, s.In(lang).Title, s.Given)
-		}), "\n//from ")
+		})
+
+		// Each piece begins with a line "//from EXERCISE" or "//from EXERCISE NEEDED".
+		parts := strings.Split(unsolved, "\n//from ")
 		for _, part := range parts[1:] {
 			line, code, _ := strings.Cut(part, "\n")
 			from, needed, _ := strings.Cut(line, " ")
-			all = append(all, Piece{file, parts[0], code, findByName(All(), from).Number, findByName(All(), cmp.Or(needed, from)).Number})
+			all = append(all, Piece{
+				File:   file,
+				Head:   parts[0],
+				Code:   code,
+				From:   findByName(All(), from).Number,
+				Needed: findByName(All(), cmp.Or(needed, from)).Number,
+			})
 		}
 	}
 	return all

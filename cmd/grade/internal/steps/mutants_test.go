@@ -32,7 +32,8 @@ func readTable(file string) (rows [][]string) {
 
 // mutantFromRow returns the solution that a row of wrong.txt or right.txt describes.
 func mutantFromRow(t *testing.T, row []string) mutant {
-	s, piece := *findByName(All(), row[0]), strings.ReplaceAll(regexp.QuoteMeta(row[1]), " ", `\s+`)
+	s := *findByName(All(), row[0])
+	piece := strings.ReplaceAll(regexp.QuoteMeta(row[1]), " ", `\s+`)
 	if row[1] == "*" {
 		piece = `(?s).*`
 	}

@@ -39,14 +39,18 @@ var (
 		{"true", "false"}, {"follower", "candidate", "leader"},
 	}
 	// constants maps the name of a constant to the similar values that replace it.
-	constants = map[string][]string{"nobody": {"0", "rf.me"}, "heartbeatInterval": {"heartbeatInterval * 2", "heartbeatInterval / 2"}}
+	constants = map[string][]string{
+		"nobody":            {"0", "rf.me"},
+		"heartbeatInterval": {"heartbeatInterval * 2", "heartbeatInterval / 2"},
+	}
 )
 
 // mutantsOf returns the mutants of an exercise's solution. A mutant deletes a statement or a field of a literal,
 // changes an operator, constant or condition, adds or removes the keyword go, or comes from package mutate. All
 // mutants compile, except that they may leave a variable unused.
 func mutantsOf(s Exercise) (all []mutant) {
-	src, fset := head+s.Solution+foot, token.NewFileSet()
+	src := head + s.Solution + foot
+	fset := token.NewFileSet()
 	file := must(parser.ParseFile(fset, "", src, 0))
 	offset := func(p token.Pos) int { return fset.Position(p).Offset }
 	text := func(n ast.Node) string { return src[offset(n.Pos()):offset(n.End())] }
@@ -59,7 +63,8 @@ func mutantsOf(s Exercise) (all []mutant) {
 	// replace adds a mutant for each replacement of the text old. The enclosing node n provides the description.
 	replace := func(n ast.Node, at token.Pos, old string, news ...string) {
 		for _, new := range news {
-			before, after := src[offset(n.Pos()):offset(at)], src[offset(at)+len(old):offset(n.End())]
+			before := src[offset(n.Pos()):offset(at)]
+			after := src[offset(at)+len(old) : offset(n.End())]
 			add(fset.Position(at).Line, text(n), before+new+after, src[:offset(at)]+new+src[offset(at)+len(old):])
 		}
 	}

@@ -113,7 +113,8 @@ var All = sync.OnceValue(func() (all []Exercise) {
 				s.Exam = append(s.Exam, name)
 			}
 		}
-		s.en, s.zh = readText("en.md", s.Name), readText("zh.md", s.Name)
+		s.en = readText("en.md", s.Name)
+		s.zh = readText("zh.md", s.Name)
 		all = append(all, s)
 	}
 

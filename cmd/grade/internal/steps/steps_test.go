@@ -97,7 +97,8 @@ func TestEachStepIsNeeded(t *testing.T) {
 			}
 
 			res := grade(t, p, TestsUpTo(min(solved+1, len(All()))), 1)
-			if err := grader.FindRaces(t.Context(), p, res, grader.Options{}); err != nil || res.Races() != nil || !res.RacesUnchecked.IsZero() {
+			err := grader.FindRaces(t.Context(), p, res, grader.Options{})
+			if err != nil || res.Races() != nil || !res.RacesUnchecked.IsZero() {
 				t.Errorf("the given code has races: %+v %s %v", res.Races(), res.RacesUnchecked, err)
 			}
 		})

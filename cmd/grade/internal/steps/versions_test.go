@@ -84,7 +84,8 @@ func compileVersions(t *testing.T, codes func(Exercise) []string) *versions {
 // withVariablesUsed adds "_ = x" for each variable x that code declares, so that a mutant compiles even if it removed
 // the only use of x.
 func withVariablesUsed(code string) string {
-	src, fset := head+code+"\n"+foot, token.NewFileSet()
+	src := head + code + "\n" + foot
+	fset := token.NewFileSet()
 	uses := map[int]string{} // maps an offset in src to the text to insert there
 	use := func(after token.Pos, names ...ast.Expr) {
 		for _, name := range names {

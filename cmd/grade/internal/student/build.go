@@ -32,7 +32,8 @@ the same bytes.`,
 			if err := grader.Warm(cmd.Context(), build.Options{}); err != nil {
 				return cli.NoVerdict(err)
 			}
-			m, err := build.Build(cmd.Context(), submission.Source{Dir: dir, Edition: edition, Lab: lab.Submission()}, build.Options{})
+			src := submission.Source{Dir: dir, Edition: edition, Lab: lab.Submission()}
+			m, err := build.Build(cmd.Context(), src, build.Options{})
 			if err != nil {
 				return cli.NoVerdict(err)
 			}

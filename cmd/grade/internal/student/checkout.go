@@ -168,7 +168,8 @@ func declaresPackage(dir, name string) bool {
 
 // recognizeEdition returns the course year of a lab's code in dir, or nil if one of the lab's packages is missing.
 func recognizeEdition(lab *grader.Lab, dir, editionFlag string) *submission.Edition {
-	e, err := submission.Recognize(submission.Source{Dir: dir, Edition: editionFlag, Lab: lab.Submission(), GoVersion: anyGo})
+	src := submission.Source{Dir: dir, Edition: editionFlag, Lab: lab.Submission(), GoVersion: anyGo}
+	e, err := submission.Recognize(src)
 	if err != nil {
 		return nil
 	}

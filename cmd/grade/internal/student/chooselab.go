@@ -52,7 +52,8 @@ func (c *Commands) chooseLab(args []string, run, edition string) (*labChoice, er
 	if err != nil {
 		return nil, cli.NoVerdict(err)
 	}
-	choice := &labChoice{name: c.Lab, args: args, byFolder: c.Lab == "" && len(words) == 0 && run == "", checkout: co}
+	byFolder := c.Lab == "" && len(words) == 0 && run == ""
+	choice := &labChoice{name: c.Lab, args: args, byFolder: byFolder, checkout: co}
 
 	var chosen *checkoutLab
 	if c.Lab == "" {
@@ -75,7 +76,8 @@ func (c *Commands) chooseLab(args []string, run, edition string) (*labChoice, er
 		dirs = []string{dir}
 		choice.note = i18n.Sprintf("Using the lab %s in the folder %s", "使用文件夹 %[2]s 中的实验 %[1]s", chosen.Name, cli.Quote(dir))
 	}
-	choice.lab, choice.args = chosen.Lab, slices.Concat(words, dirs)
+	choice.lab = chosen.Lab
+	choice.args = slices.Concat(words, dirs)
 	return choice, nil
 }
 
@@ -141,7 +143,8 @@ func (co *checkout) labNamed(word string) *checkoutLab {
 // labWith returns the lab in which every selector matches a test. It prefers the folder's default lab.
 func (co *checkout) labWith(selectors []selector) (*checkoutLab, error) {
 	byFolder := co.defaultLab()
-	if byFolder != nil && !slices.ContainsFunc(selectors, func(s selector) bool { return co.match(byFolder, s) != matchThisYear }) {
+	missesDefault := func(s selector) bool { return co.match(byFolder, s) != matchThisYear }
+	if byFolder != nil && !slices.ContainsFunc(selectors, missesDefault) {
 		return byFolder, nil
 	}
 

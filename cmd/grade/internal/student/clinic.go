@@ -72,7 +72,7 @@ correct and comes with grade, so your editor may not know all names.`,
 			if len(args) == 0 && c.JSON {
 				list := make([]clinicCase, len(cases))
 				for i, k := range cases {
-					list[i] = clinicCase{i + 1, k.Name, k.Title}
+					list[i] = clinicCase{Number: i + 1, Name: k.Name, Title: k.Title}
 				}
 				return cli.WriteJSON(c.Stdout, list)
 			}
@@ -219,7 +219,8 @@ func (c *Commands) gradeCase(ctx context.Context, k *clinic.Case, code string, s
 	spec.Match = regexp.MustCompile("^" + k.Test + "$")
 	run := c.StartQuietly()
 	defer run.Stop()
-	program, res, err := (&grading{lab: lab, source: submission.Source{Files: files, Dir: "."}, spec: spec}).grade(ctx, run)
+	g := &grading{lab: lab, source: submission.Source{Files: files, Dir: "."}, spec: spec}
+	program, res, err := g.grade(ctx, run)
 	return program, res, cli.NoVerdict(err)
 }
 

@@ -54,7 +54,8 @@ func (c *Commands) applyCourseSpec(g *grading, course *batch.Course) error {
 	if len(g.spec.Parts) == 0 {
 		g.spec.Parts = spec.Parts
 	}
-	g.spec.Seed, g.spec.Seeds = cmp.Or(g.spec.Seed, spec.Seed), cmp.Or(g.spec.Seeds, spec.Seeds)
+	g.spec.Seed = cmp.Or(g.spec.Seed, spec.Seed)
+	g.spec.Seeds = cmp.Or(g.spec.Seeds, spec.Seeds)
 	g.spec.Fuel = spec.Limits.Work
 
 	g.course = course

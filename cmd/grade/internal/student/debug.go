@@ -81,7 +81,7 @@ Delve and Go 1.26 or newer.`,
 			if err != nil {
 				return err
 			}
-			t := &debugTarget{f.grading(), f.course, file, args}
+			t := &debugTarget{g: f.grading(), course: f.course, file: file, args: args}
 			if f.enabled {
 				return c.debugInEditor(cmd.Context(), t, &f.editorFlags)
 			}
@@ -183,12 +183,14 @@ func (c *Commands) openForScript(d *debug.Debugger, rec *grader.Recording) {
 func lastClientStep(rec *grader.Recording) int {
 	f := rec.Test.Failure
 	// Node IDs from f.Servers up are clients.
-	if f == nil || f.Servers == 0 || !slices.ContainsFunc(f.Steps, func(e grader.TimelineEvent) bool { return e.Server >= f.Servers }) {
+	isClientEvent := func(e grader.TimelineEvent) bool { return e.Server >= f.Servers }
+	if f == nil || f.Servers == 0 || !slices.ContainsFunc(f.Steps, isClientEvent) {
 		return 0
 	}
 
 	for _, e := range slices.Backward(f.Steps) {
-		if i := slices.IndexFunc(rec.Steps, func(s grader.Step) bool { return s.Server == e.Server && s.Time == e.Time }); i >= 0 {
+		containsEvent := func(s grader.Step) bool { return s.Server == e.Server && s.Time == e.Time }
+		if i := slices.IndexFunc(rec.Steps, containsEvent); i >= 0 {
 			return i + 1
 		}
 	}
@@ -253,7 +255,7 @@ func (c *Commands) findRun(ctx context.Context, t *debugTarget, run *report.Live
 		return nil, grader.Run{}, err
 	}
 	test := report.FixFirst(res)
-	shown := (*grader.RunResult)(nil)
+	var shown *grader.RunResult
 	if test == nil {
 		test, shown = firstRun(res, grader.Passed)
 		c.Print("No test fails. This is a run of %s that passed, with seed %d.\n",

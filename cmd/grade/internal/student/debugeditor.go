@@ -92,7 +92,8 @@ func (c *Commands) debugInEditor(ctx context.Context, t *debugTarget, e *editorF
 	if err != nil {
 		return err
 	}
-	g, lab := t.g, program.Lab()
+	g := t.g
+	lab := program.Lab()
 	program.Close()
 
 	sandboxCommand := fmt.Sprintf("grade debug %s/%s --seed %d --seeds 1", failed.Part, failed.Test, failed.Seed)
@@ -115,7 +116,9 @@ func (c *Commands) debugInEditor(ctx context.Context, t *debugTarget, e *editorF
 	defer s.Close()
 	run.Stop()
 
-	switch err := s.Debug(ctx, delve, e.port, c.Stderr, func() { c.printEditorInstructions(s, failed, g.dir, e.port, g.withFlags(sandboxCommand)) }, c.printEndOfRun); {
+	onReady := func() { c.printEditorInstructions(s, failed, g.dir, e.port, g.withFlags(sandboxCommand)) }
+	err = s.Debug(ctx, delve, e.port, c.Stderr, onReady, c.printEndOfRun)
+	switch {
 	case errors.Is(err, live.ErrDisconnected):
 		c.Print("\nThe debugger has disconnected, so the servers have stopped.\n", "\n调试器已断开，所以服务器也停止了。\n")
 		return nil
@@ -139,7 +142,8 @@ func (c *Commands) printEditorInstructions(s *live.Session, r grader.Run, dir st
 	c.printDifferences(s, sandboxCommand)
 
 	c.Print("The servers wait for your debugger at 127.0.0.1:%d\n", "服务器正在 127.0.0.1:%d 等待你的调试器\n", port)
-	if folder, err := writeLaunch(cmp.Or(dir, "."), port); err != nil {
+	folder, err := writeLaunch(cmp.Or(dir, "."), port)
+	if err != nil {
 		fmt.Fprintf(c.Stdout, "  VS Code   %s\n", i18n.Message(err).In(c.Lang))
 	} else {
 		c.Print("  VS Code   open %s, press F5 and choose %q\n", "  VS Code   打开 %s，按 F5，选择 %q\n", folder, launchName)

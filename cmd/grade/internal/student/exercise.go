@@ -88,7 +88,8 @@ func (g *grading) currentExercise() (int, error) {
 
 // selectExercise makes g run the tests of the first n exercises.
 func (g *grading) selectExercise(n int) (err error) {
-	g.labName, g.spec.Match = steps.LabName, matchExactly(steps.TestsUpTo(n))
+	g.labName = steps.LabName
+	g.spec.Match = matchExactly(steps.TestsUpTo(n))
 	g.lab, err = grader.OpenLab(steps.LabName)
 	return err
 }
@@ -135,5 +136,7 @@ func findExerciseCause(ctx context.Context, program *grader.Program, res *grader
 // clusterFailure returns a result with only the first failed test that runs a whole cluster.
 func clusterFailure(res *grader.Result) *grader.Result {
 	first := steps.ClusterFailure(res)
-	return res.Only(func(t *grader.TestResult) bool { return first != nil && t.Part == first.Part && t.Name == first.Name })
+	return res.Only(func(t *grader.TestResult) bool {
+		return first != nil && t.Part == first.Part && t.Name == first.Name
+	})
 }

@@ -28,8 +28,11 @@ func (c *Commands) gradeExerciseFolder(ctx context.Context, g *grading, f *grade
 	}
 
 	n, err := g.currentExercise()
+	if err != nil || n == 0 {
+		return false, nil
+	}
 	check := *g // g keeps the Raft lab for the exams
-	if err != nil || n == 0 || check.selectExercise(n) != nil {
+	if err := check.selectExercise(n); err != nil {
 		return false, nil
 	}
 	if files, _ := steps.Read(g.source.Dir); files.LacksCode(n) {
@@ -51,7 +54,8 @@ func (c *Commands) gradeExerciseFolder(ctx context.Context, g *grading, f *grade
 	var exams []string
 	if res.Status == grader.Passed {
 		r.writePassed(c.Stdout)
-		solved, exams = n, steps.ExamsUpTo(n)
+		solved = n
+		exams = steps.ExamsUpTo(n)
 	} else {
 		r.writeUnsolved(c.Stdout)
 	}

@@ -112,7 +112,8 @@ func (r *exerciseReport) writeRaces(w io.Writer, res *grader.Result) {
 // writeUnsolved writes the report for an exercise that doesn't pass yet: the failure, if any, the task, and the
 // requested help.
 func (r *exerciseReport) writeUnsolved(w io.Writer) {
-	c, ex := r.c, r.focus()
+	c := r.c
+	ex := r.focus()
 	text := ex.In(c.Lang)
 
 	unwritten := r.files.IsUntouched(ex)
@@ -140,7 +141,9 @@ func (r *exerciseReport) writeUnsolved(w io.Writer) {
 
 // writeFailure writes the likely location of the mistake and a description of the failed test.
 func (r *exerciseReport) writeFailure(w io.Writer) {
-	c, v, ex := r.c, r.verdict, r.focus()
+	c := r.c
+	v := r.verdict
+	ex := r.focus()
 	text := ex.In(c.Lang)
 
 	switch other := steps.SameFunction(ex); {
@@ -184,7 +187,8 @@ type helpPiece struct {
 
 // helpPieces returns the help for the exercise to work on, split into the revealed and the remaining pieces.
 func (r *exerciseReport) helpPieces() (shown, rest []helpPiece) {
-	c, ex := r.c, r.focus()
+	c := r.c
+	ex := r.focus()
 	text := ex.In(c.Lang)
 
 	var all []helpPiece

@@ -78,8 +78,11 @@ func (g *grading) isWorthExplaining(at grader.Progress) bool {
 // findCauseLines returns a copy of a failed test with its cause filled in. It returns nil if the cause can't be traced
 // to lines of code.
 func findCauseLines(ctx context.Context, p *grader.Program, failed *grader.TestResult) *grader.TestResult {
-	t, f := *failed, *failed.Failure
-	t.Failure, f.Hints, f.Evidence = &f, slices.Clone(f.Hints), slices.Clone(f.Evidence)
+	t := *failed
+	f := *failed.Failure
+	t.Failure = &f
+	f.Hints = slices.Clone(f.Hints)
+	f.Evidence = slices.Clone(f.Evidence)
 	if f.Cause != nil {
 		f.Cause = new(*f.Cause)
 	}

@@ -53,7 +53,10 @@ func (c *Commands) parseOutputs(formats []string) ([]output, error) {
 
 		o := output{format: f, file: file}
 		if file == "" {
-			variable := map[export.Format]string{export.Summary: "GITHUB_STEP_SUMMARY", export.Classroom: "GITHUB_OUTPUT"}[o.format]
+			variable := map[export.Format]string{
+				export.Summary:   "GITHUB_STEP_SUMMARY",
+				export.Classroom: "GITHUB_OUTPUT",
+			}[o.format]
 			switch {
 			case variable == "" && o.format != export.Annotations:
 				return nil, i18n.Errorf("--format %s needs a file: --format %s=FILE",

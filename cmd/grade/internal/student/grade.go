@@ -35,7 +35,8 @@ func (c *Commands) SetUpGrading(cmd *cobra.Command, dir ...string) {
 		g.applyCourseHints(cmd, &f.show)
 
 		if g.course == nil && formats == nil {
-			if done, err := c.gradeExerciseFolder(cmd.Context(), g, &f, exerciseHintLevel(cmd, &f)); done {
+			done, err := c.gradeExerciseFolder(cmd.Context(), g, &f, exerciseHintLevel(cmd, &f))
+			if done {
 				return err
 			}
 		}
@@ -86,7 +87,8 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 	}
 	defer program.Close()
 
-	if err := g.explain(ctx, program, res, explain.Options{Variables: true, PointOfNoReturn: f.show.Verbose}, run); err != nil {
+	details := explain.Options{Variables: true, PointOfNoReturn: f.show.Verbose}
+	if err := g.explain(ctx, program, res, details, run); err != nil {
 		return cli.NoVerdict(err)
 	}
 

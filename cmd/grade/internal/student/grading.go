@@ -85,7 +85,11 @@ func (c *Commands) readArgs(g *grading, args []string) (err error) {
 		return err
 	}
 
-	g.source = submission.Source{Dir: cmp.Or(g.dir, "."), Edition: g.edition, OnReference: grader.Raft(g.raft).IsReference()}
+	g.source = submission.Source{
+		Dir:         cmp.Or(g.dir, "."),
+		Edition:     g.edition,
+		OnReference: grader.Raft(g.raft).IsReference(),
+	}
 	c.Code, _ = os.OpenRoot(g.source.Dir) // if this fails, reports just don't quote any code
 	return nil
 }

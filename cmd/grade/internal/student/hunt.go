@@ -129,7 +129,9 @@ func (c *Commands) hunt(ctx context.Context, f *huntFlags, h grader.HuntSpec, ar
 
 	res, err := grader.Hunt(ctx, program, h, g.options(run))
 	if err == nil && res.Found != nil {
-		o := explain.Options{Variables: true, PointOfNoReturn: f.show.Verbose, Saved: res.Found.Reproducer, Work: g.options(run)}
+		o := explain.Options{
+			Variables: true, PointOfNoReturn: f.show.Verbose, Saved: res.Found.Reproducer, Work: g.options(run),
+		}
 		err = explain.Failures(ctx, program, explain.Alone(res.Found.Test), g.withEvidence(ctx, o))
 	}
 	run.Stop()

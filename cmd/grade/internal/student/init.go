@@ -18,7 +18,8 @@ import (
 
 // InitCommand returns grade init, which writes a lab's skeleton, the code that a student starts from.
 func (c *Commands) InitCommand() *cobra.Command {
-	service, step := "", 0
+	service := ""
+	step := 0
 	cmd := &cobra.Command{
 		Use:   "init [DIR]",
 		Short: c.Tr("Create a skeleton to start from", "生成实验的代码骨架"),

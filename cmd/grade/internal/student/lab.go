@@ -197,7 +197,8 @@ lab(
 `, from, filepath.Base(abs), from, parts.String(), checks, points.String())
 
 	file := filepath.Join(dir, "lab.star")
-	if err = os.MkdirAll(dir, 0o777); err == nil {
+	err = os.MkdirAll(dir, 0o777)
+	if err == nil {
 		err = os.WriteFile(file, []byte(text), 0o666)
 	}
 	if err != nil {

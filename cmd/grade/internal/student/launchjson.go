@@ -106,7 +106,9 @@ func withLaunchEntry(text []byte, port int) ([]byte, error) {
 				return nil, err
 			}
 			var existing struct{ Name string }
-			if end := int(d.InputOffset()); json.Unmarshal(raw, &existing) == nil && existing.Name == launchName {
+			end := int(d.InputOffset())
+			err := json.Unmarshal(raw, &existing)
+			if err == nil && existing.Name == launchName {
 				from := end - len(raw)
 				// Change only the port, because the user may have added settings to the entry.
 				if at := launchPort.FindSubmatchIndex(raw); at != nil {

@@ -286,7 +286,8 @@ type replayOutcome struct {
 
 // reportReplay prints the outcome of a repeated run. With --shrink, it also reduces a failure to a short script.
 func (c *Commands) reportReplay(ctx context.Context, f *replayFlags, p *replayOutcome, run *report.LiveProgress) (err error) {
-	tr, r := p.test, p.failure
+	tr := p.test
+	r := p.failure
 	o := grader.Options{Workers: f.workers, Progress: run.Progress}
 	var shrunk *grader.Counterexample
 	if f.shrink != "" && tr.Failure != nil {

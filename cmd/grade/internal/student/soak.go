@@ -157,7 +157,8 @@ func (c *Commands) printFailureRates(res *grader.FailureRates, stopped bool, g *
 	}
 
 	if len(bad) > 0 {
-		fmt.Fprintf(c.Stdout, "\n%s%s\n", c.Tr("Reproduce  ", "重现  "), g.replayCommand(&grader.TestResult{Part: bad[0].Part, Name: bad[0].Name, Failure: bad[0].First}))
+		worst := &grader.TestResult{Part: bad[0].Part, Name: bad[0].Name, Failure: bad[0].First}
+		fmt.Fprintf(c.Stdout, "\n%s%s\n", c.Tr("Reproduce  ", "重现  "), g.replayCommand(worst))
 	}
 	if stopped {
 		words := []string{"grade", "soak", "-n", strconv.Itoa(g.seeds - res.Seeds), "--seed", strconv.FormatUint(res.Next, 10)}

@@ -125,8 +125,7 @@ func (c *Commands) view(cmd *cobra.Command, f *viewFlags, args []string) error {
 // isSavedRun reports whether an argument has the extension of a saved run and is not a folder. The file need not
 // exist.
 func isSavedRun(word string) bool {
-	info, err := os.Stat(word)
-	return (err != nil || !info.IsDir()) && slices.Contains([]string{".star", ".zip", ".trace"}, strings.ToLower(filepath.Ext(word)))
+	return !isDir(word) && slices.Contains([]string{".star", ".zip", ".trace"}, strings.ToLower(filepath.Ext(word)))
 }
 
 // viewSaved shows the run in a file. It runs a saved failure or a scenario again, and shows a
@@ -201,7 +200,8 @@ func (c *Commands) viewTrace(f *viewFlags, file string, dirs []string) error {
 	if err != nil {
 		return cli.NoVerdict(err)
 	}
-	return c.showPage(&report.ReplayPage{Lang: c.Lang, Lab: lab, Test: tr, Run: &tr.Runs[0], Trace: b, Hints: f.show.Hints}, f.html)
+	p := &report.ReplayPage{Lang: c.Lang, Lab: lab, Test: tr, Run: &tr.Runs[0], Trace: b, Hints: f.show.Hints}
+	return c.showPage(p, f.html)
 }
 
 // maxShownTrace limits the size of a trace file, in bytes. A typical trace takes a few megabytes, and a much larger
@@ -211,7 +211,8 @@ const maxShownTrace = 64 << 20
 // showPage writes an HTML replay to the file html. If html is "", it writes to the cache folder instead and opens the
 // file in the browser.
 func (c *Commands) showPage(p *report.ReplayPage, html string) error {
-	file, err := html, error(nil)
+	file := html
+	var err error
 	if file == "" {
 		file, err = c.writeCachedPage(p)
 	} else {
@@ -237,11 +238,11 @@ func (c *Commands) showPage(p *report.ReplayPage, html string) error {
 		c.Print("No test fails. This is a passing run of %s, seed %d.\n",
 			"没有测试失败。这是 %s 的一次通过的运行，种子 %d。\n", name, seed)
 	}
-	switch {
-	case html == "" && openInBrowser(file):
+	opened := html == "" && openInBrowser(file)
+	if opened {
 		c.Print("Opening %s, seed %d, in your browser: %s\n",
 			"正在浏览器中打开 %s，种子 %d：%s\n", name, seed, file)
-	default:
+	} else {
 		c.Print("%s, seed %d: %s\n", "%s，种子 %d：%s\n", name, seed, file)
 		if html == "" {
 			c.Print("No browser found. Open this file yourself: %s\n", "没有找到浏览器。请自行打开这个文件：%s\n", file)
@@ -255,8 +256,14 @@ func (c *Commands) showPage(p *report.ReplayPage, html string) error {
 func (c *Commands) writeCachedPage(p *report.ReplayPage) (string, error) {
 	name := fmt.Sprintf("%s-%s-%d.html", safeFileName(p.Test.Part), safeFileName(p.Test.Name), p.Run.Seed)
 	file := filepath.Join(cli.CacheDir(), "views", name)
-	if cli.CacheDir() != "" && os.MkdirAll(filepath.Dir(file), 0o755) == nil && c.writePage(p, file) == nil {
-		return file, nil
+	if cli.CacheDir() != "" {
+		err := os.MkdirAll(filepath.Dir(file), 0o755)
+		if err == nil {
+			err = c.writePage(p, file)
+		}
+		if err == nil {
+			return file, nil
+		}
 	}
 
 	dir, err := os.MkdirTemp("", "raftlab-view-")

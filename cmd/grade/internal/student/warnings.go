@@ -74,7 +74,8 @@ func (s *watchSession) addRaces(ctx context.Context, g *grading, r watchResult) 
 	res := r.res.Only(func(*grader.TestResult) bool { return true })
 	s.mu.Unlock()
 
-	if grader.FindRaces(ctx, r.program, res, grader.Options{Workers: g.workers, PassedDir: cli.ModuleDir()}) != nil {
+	o := grader.Options{Workers: g.workers, PassedDir: cli.ModuleDir()}
+	if err := grader.FindRaces(ctx, r.program, res, o); err != nil {
 		return r.res // a change to the code cancels the search
 	}
 

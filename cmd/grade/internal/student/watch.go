@@ -100,7 +100,11 @@ func (c *Commands) watch(ctx context.Context, g *grading, args []string, f *grad
 		// Advancing to the next part or exercise triggers a grading, just as a changed file does.
 		fingerprint:  func() uint64 { return fingerprint(g.source.Dir) + s.advances.Load() },
 		pollInterval: 200 * time.Millisecond,
-		grade:        s.grade, notify: s.printEvent, untilPass: until, alwaysRunAll: s.screen != nil, skipRetry: isExercise,
+		grade:        s.grade,
+		notify:       s.printEvent,
+		untilPass:    until,
+		alwaysRunAll: s.screen != nil,
+		skipRetry:    isExercise,
 	}
 	return w.run(ctx)
 }
@@ -183,7 +187,8 @@ func (w *watcher) gradeRound(ctx context.Context, seen uint64, failed []string) 
 		w.notify(eventRetrying, len(failed))
 		res, err = w.grade(ctx, matchExactly(failed))
 	}
-	if err == nil && (!retry || (res != nil && (w.alwaysRunAll || res.Status == grader.Passed))) {
+	wantsAll := !retry || (res != nil && (w.alwaysRunAll || res.Status == grader.Passed))
+	if err == nil && wantsAll {
 		if retry && !w.alwaysRunAll {
 			w.notify(eventRunningAll, 0)
 		}

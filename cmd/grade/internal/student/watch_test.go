@@ -22,7 +22,8 @@ func result(failing ...string) *grader.Result {
 	for _, name := range []string{"a", "b", "c"} {
 		t := grader.TestResult{Name: name, Status: grader.Passed}
 		if slices.Contains(failing, name) {
-			t.Status, r.Status = grader.Failed, grader.Failed
+			t.Status = grader.Failed
+			r.Status = grader.Failed
 		}
 		r.Parts[0].Tests = append(r.Parts[0].Tests, t)
 	}

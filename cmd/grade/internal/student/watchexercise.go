@@ -91,7 +91,8 @@ func (s *exerciseWatch) newReport() *exerciseReport {
 
 // page returns the screen's content: the current exercise, its result, and the available keys.
 func (s *exerciseWatch) page() screen.Page {
-	c, r := s.c, s.newReport()
+	c := s.c
+	r := s.newReport()
 	var b strings.Builder
 	var keys []string
 
@@ -133,7 +134,12 @@ func (s *exerciseWatch) page() screen.Page {
 	}
 
 	keys = append(keys, c.Tr("q quit", "q 退出"))
-	return screen.Page{Head: r.headline(), Body: b.String(), Keys: strings.Join(keys, "   "), More: c.Tr("Space more", "空格 更多")}
+	return screen.Page{
+		Head: r.headline(),
+		Body: b.String(),
+		Keys: strings.Join(keys, "   "),
+		More: c.Tr("Space more", "空格 更多"),
+	}
 }
 
 // advance moves to the next exercise and adds its code to the folder, if the current exercise passed.

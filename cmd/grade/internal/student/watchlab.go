@@ -43,7 +43,8 @@ func (s *labWatch) prepare(g *grading, retry bool, run *report.LiveProgress) fun
 	return func(ctx context.Context, o explain.Options) (r watchResult) {
 		r.program, r.res, r.err = g.grade(ctx, run)
 		if r.err == nil {
-			r.explainable, r.err = r.res, g.explain(ctx, r.program, r.res, o, run)
+			r.explainable = r.res
+			r.err = g.explain(ctx, r.program, r.res, o, run)
 			r.defersWarnings = g.defersWarnings(r.res, verbose)
 		}
 		return r
@@ -173,7 +174,8 @@ func (s *labWatch) page() screen.Page {
 		return screen.Page{Head: s.c.Tr("FAILED", "未通过"), Body: b.String(), Keys: s.c.Tr("q quit", "q 退出")}
 	}
 
-	c, next := s.c, s.nextPart()
+	c := s.c
+	next := s.nextPart()
 	var keys []string
 	add := func(applies bool, text string) {
 		if applies {
@@ -186,5 +188,10 @@ func (s *labWatch) page() screen.Page {
 	add(s.last.testToFix() != nil, c.Tr("b browser", "b 浏览器"))
 	add(true, c.Tr("q quit", "q 退出"))
 
-	return screen.Page{Head: s.headline(), Body: s.text(), Keys: strings.Join(keys, "   "), More: c.Tr("Space more", "空格 更多")}
+	return screen.Page{
+		Head: s.headline(),
+		Body: s.text(),
+		Keys: strings.Join(keys, "   "),
+		More: c.Tr("Space more", "空格 更多"),
+	}
 }

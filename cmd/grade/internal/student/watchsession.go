@@ -113,21 +113,25 @@ func (s *watchSession) close() {
 // setLast replaces the last result and closes the previous program. Revealed hints stay visible as long as the test to
 // fix is the same. The caller must hold s.mu.
 func (s *watchSession) setLast(r watchResult) {
-	if a, b := s.last.testToFix(), r.testToFix(); a != nil && b != nil && a.Part == b.Part && a.Name == b.Name {
+	a := s.last.testToFix()
+	b := r.testToFix()
+	if a != nil && b != nil && a.Part == b.Part && a.Name == b.Name {
 		r.extraHints = s.last.extraHints
 	}
 
 	if s.last.program != nil {
 		s.last.program.Close()
 	}
-	s.last, s.firstCause = r, nil
+	s.last = r
+	s.firstCause = nil
 }
 
 // grade implements watcher.grade: it grades once and displays the result. For an error that the student can fix, such
 // as a compile error, it displays the error and returns nil, nil, so that watching continues.
 func (s *watchSession) grade(ctx context.Context, only *regexp.Regexp) (*grader.Result, error) {
 	s.mu.Lock()
-	c, g := s.c, *s.g
+	c := s.c
+	g := *s.g
 	g.spec.Match = cmp.Or(only, g.spec.Match)
 	run := c.Report(s.stdout, report.Options{}).Start(c.Stderr, s.screen != nil || cli.IsTerminal(c.Stderr))
 	grade := s.subject.prepare(&g, only != nil, run)
@@ -154,7 +158,9 @@ func (s *watchSession) grade(ctx context.Context, only *regexp.Regexp) (*grader.
 
 	res, err := r.res, r.err
 	run.Stop()
-	if cause := report.CauseOf(err); err != nil && (ctx.Err() != nil || (cause != report.Build && cause != report.Usage)) {
+	cause := report.CauseOf(err)
+	studentCanFix := cause == report.Build || cause == report.Usage
+	if err != nil && (ctx.Err() != nil || !studentCanFix) {
 		return nil, cli.NoVerdict(err)
 	}
 
@@ -176,7 +182,8 @@ func (s *watchSession) show(r watchResult) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	c, err := s.c, r.err
+	c := s.c
+	err := r.err
 	s.subject.compare(&r)
 	s.setLast(r)
 	switch {
@@ -235,8 +242,11 @@ func (s *watchSession) handleKey(ctx context.Context, key rune) {
 		s.screen.Show(s.subject.page(), screen.Stay)
 	case s.firstCause != nil:
 	// The other keys act on the last result, which is not on the screen now.
-	case key == 'h' && s.subject.revealHint():
-		s.screen.Show(s.subject.page(), screen.Change)
+	case key == 'h':
+		revealed := s.subject.revealHint()
+		if revealed {
+			s.screen.Show(s.subject.page(), screen.Change)
+		}
 	case key == 'd' && s.last.res != nil:
 		s.f.show.Verbose = !s.f.show.Verbose
 		s.screen.Show(s.subject.page(), screen.Top)
