@@ -284,7 +284,8 @@ func TestWorkflowOfASubfolder(t *testing.T) {
 		if found["directory"] != "src/my raft" || found["course"] != "src/my raft/grade.toml" {
 			t.Errorf("%s: %q\n%s", service, found, b)
 		}
-		if s := said.String(); !strings.Contains(s, "follows raftlab's main branch") || strings.Contains(s, "isn't in a Git repository") {
+		if s := said.String(); !strings.Contains(s, "follows raftlab's main branch") ||
+			strings.Contains(s, "isn't in a Git repository") {
 			t.Errorf("%s: %s", service, s)
 		}
 	}
@@ -320,8 +321,10 @@ func TestActionGrades(t *testing.T) {
 		os.Remove(output)
 		cmd := exec.Command(sh, filepath.Join(mustAbs(t, repository), ".github/actions/grade/grade.sh"))
 		cmd.Dir = work
-		cmd.Env = append(os.Environ(), "RUNNER_TEMP="+tmp, "GITHUB_OUTPUT="+output, "GITHUB_STEP_SUMMARY="+filepath.Join(tmp, "summary"), "GITHUB_WORKSPACE="+work,
-			"GRADE="+command, "DIRECTORY=election", "PARTS=persistence", "LAB=", "COURSE=", "SEEDS=1", "LANG_OF_REPORT=en", "HINTS=2", "JUNIT="+filepath.Join(tmp, "junit.xml"), "FAIL_ON_ERROR=true")
+		cmd.Env = append(os.Environ(), "RUNNER_TEMP="+tmp, "GITHUB_OUTPUT="+output,
+			"GITHUB_STEP_SUMMARY="+filepath.Join(tmp, "summary"), "GITHUB_WORKSPACE="+work,
+			"GRADE="+command, "DIRECTORY=election", "PARTS=persistence", "LAB=", "COURSE=", "SEEDS=1",
+			"LANG_OF_REPORT=en", "HINTS=2", "JUNIT="+filepath.Join(tmp, "junit.xml"), "FAIL_ON_ERROR=true")
 		cmd.Env = append(cmd.Env, env...)
 		said, err := cmd.CombinedOutput()
 		if cmd.ProcessState == nil {
@@ -369,7 +372,8 @@ func TestActionGrades(t *testing.T) {
 	}
 
 	first, rest, _ := strings.Cut(result, "\n")
-	if _, err := base64.StdEncoding.DecodeString(strings.TrimPrefix(first, "result=")); err != nil || rest != "exit-code=1\n" {
+	if _, err := base64.StdEncoding.DecodeString(strings.TrimPrefix(first, "result=")); err != nil ||
+		rest != "exit-code=1\n" {
 		t.Errorf("outputs: %.100q … %q: %v", first, rest, err)
 	}
 	for _, name := range []string{"summary", "junit.xml"} {
@@ -391,7 +395,8 @@ func TestActionGrades(t *testing.T) {
 	if err := os.Mkdir(filepath.Join(work, "template"), 0o777); err != nil {
 		t.Fatal(err)
 	}
-	if code, out, _ := run("DIRECTORY=template"); code != 0 || !strings.Contains(out, "::notice::There are no Go files yet") {
+	if code, out, _ := run("DIRECTORY=template"); code != 0 ||
+		!strings.Contains(out, "::notice::There are no Go files yet") {
 		t.Errorf("a template without code: exit code %d\n%s", code, out)
 	}
 }
@@ -443,13 +448,15 @@ esac
 
 	run := exec.Command(python, filepath.Join(tmp, "autograder", "autograder.py"))
 	run.Dir = student
-	run.Env = append(os.Environ(), "PATH="+filepath.Join(tmp, "bin")+":"+os.Getenv("PATH"), "CLASSROOM=c", "ASSIGNMENT=a", "USERNAME=ada",
+	run.Env = append(os.Environ(), "PATH="+filepath.Join(tmp, "bin")+":"+os.Getenv("PATH"), "CLASSROOM=c",
+		"ASSIGNMENT=a", "USERNAME=ada",
 		"SUBMISSION_TAG=submit/1", "COMMIT_URL=https://example.org/c", "RELEASE_URL=https://example.org/r")
 	out, err := run.CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	if b, err := os.ReadFile(filepath.Join(student, "result.json")); err != nil || !bytes.Contains(b, []byte(`"max-score": 100`)) {
+	if b, err := os.ReadFile(filepath.Join(student, "result.json")); err != nil ||
+		!bytes.Contains(b, []byte(`"max-score": 100`)) {
 		t.Errorf("%v\n%s\n%s", err, b, out)
 	}
 }
@@ -520,7 +527,8 @@ func TestGitLabIncludeGrades(t *testing.T) {
 	cmd := exec.Command(sh, "-e", "-c", strings.Join(script, "\n"))
 	cmd.Dir = tmp
 	cmd.Env = append(os.Environ(), "PATH="+filepath.Join(tmp, "bin")+string(os.PathListSeparator)+os.Getenv("PATH"),
-		"GRADE_DIRECTORY=3A", "GRADE_COURSE=", "GRADE_PARTS=persistence", "GRADE_SEEDS=1", "GRADE_LANG=zh", "GRADE_VERSION=latest")
+		"GRADE_DIRECTORY=3A", "GRADE_COURSE=", "GRADE_PARTS=persistence", "GRADE_SEEDS=1", "GRADE_LANG=zh",
+		"GRADE_VERSION=latest")
 	out, err := cmd.CombinedOutput()
 	if cmd.ProcessState == nil || cmd.ProcessState.ExitCode() != 1 {
 		t.Fatalf("%v\n%s", err, out)

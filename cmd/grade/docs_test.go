@@ -138,7 +138,8 @@ func (g *guide) command(command string, shown []string) []string {
 		return shown
 	}
 	if !ok || (!slices.Equal(now, shown) && !*update) {
-		g.t.Errorf("the guide shows for %s\n%s\nand the command says\n%s\nrun make golden", command, strings.Join(shown, "\n"), said)
+		g.t.Errorf("the guide shows for %s\n%s\nand the command says\n%s\nrun make golden",
+			command, strings.Join(shown, "\n"), said)
 		return shown
 	}
 	return now

@@ -133,7 +133,8 @@ hide_seeds = true
 	if got := grade("correct", late); got["score"] != 10.0 {
 		t.Errorf("a day late: score %v, %v", got["score"], got["output"])
 	}
-	extended := strings.Replace(late, `"name": "A"`, `"name": "A", "assignment": {"due_date": "2026-10-02T00:00:00.000000-07:00"}`, 1)
+	extended := strings.Replace(late, `"name": "A"`,
+		`"name": "A", "assignment": {"due_date": "2026-10-02T00:00:00.000000-07:00"}`, 1)
 	if got := grade("correct", extended); got["score"] != 20.0 {
 		t.Errorf("with an extension: score %v, %v", got["score"], got["output"])
 	}

@@ -79,7 +79,8 @@ func gradeFolder(t *testing.T, dir, match string) *grader.Result {
 		t.Fatal(err)
 	}
 	defer program.Close()
-	res, err := grader.Grade(t.Context(), program, grader.Spec{Match: regexp.MustCompile(match), Seeds: 1}, grader.Options{})
+	res, err := grader.Grade(t.Context(), program, grader.Spec{Match: regexp.MustCompile(match), Seeds: 1},
+		grader.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}

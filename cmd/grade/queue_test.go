@@ -217,7 +217,8 @@ func twoWorkersShareABatch(t *testing.T, c *classroom) {
 		<-w.ended
 		n := strings.Count(w.output(), ": started\n")
 		total += n
-		if n == 0 || w.cmd.ProcessState.ExitCode() != cli.ExitInterrupted || !strings.Contains(w.output(), "stopped. Another worker takes over") {
+		if n == 0 || w.cmd.ProcessState.ExitCode() != cli.ExitInterrupted ||
+			!strings.Contains(w.output(), "stopped. Another worker takes over") {
 			t.Errorf("%v\n%s", w.status, w.output())
 		}
 	}
@@ -276,8 +277,10 @@ func batchSurvivesKills(t *testing.T, c *classroom) {
 		rounds++
 		server := natstest.Start(t)
 		out := filepath.Join(t.TempDir(), "out")
-		batchArgs := []string{"batch", c.subs, "--course", c.course, "--out", out, "--queue", server.URL(), "--patience", "5m"}
-		workerArgs := []string{"batch", "worker", "--queue", server.URL(), "--workers", "1", "--ack-wait", "5s", "--patience", "5m"}
+		batchArgs := []string{"batch", c.subs, "--course", c.course, "--out", out, "--queue", server.URL(),
+			"--patience", "5m"}
+		workerArgs := []string{"batch", "worker", "--queue", server.URL(), "--workers", "1", "--ack-wait", "5s",
+			"--patience", "5m"}
 		workers := []*process{startProcess(t, workerArgs...), startProcess(t, workerArgs...)}
 		grading := startProcess(t, batchArgs...)
 
@@ -335,7 +338,8 @@ func batchSurvivesKills(t *testing.T, c *classroom) {
 		}
 		server.Kill()
 	}
-	fmt.Printf("%d times kill -9 (%v) in %d batches of %d submissions: every submission has one result, all equal to those of an undisturbed batch\n", disturbed, killed, rounds, len(c.records))
+	fmt.Printf("%d times kill -9 (%v) in %d batches of %d submissions: every submission has one result, all equal to those of an undisturbed batch\n",
+		disturbed, killed, rounds, len(c.records))
 }
 
 // killedBatchResumes repeatedly kills and restarts a batch without a queue, and checks its results.

@@ -57,7 +57,8 @@ func TestASavedFailureIsTheSameRunAfterARebuild(t *testing.T) {
 		t.Fatal(err)
 	}
 	tests := map[string]string{
-		"vote-not-saved": "persistence/two_candidates", "snapshot-term-is-current": "compaction/snapshot_term", "commit-without-followers": "agreement/basic",
+		"vote-not-saved": "persistence/two_candidates", "snapshot-term-is-current": "compaction/snapshot_term",
+		"commit-without-followers": "agreement/basic",
 	}
 
 	dir := t.TempDir()
@@ -74,7 +75,8 @@ func TestASavedFailureIsTheSameRunAfterARebuild(t *testing.T) {
 		if out, err := cmd.CombinedOutput(); err != nil {
 			t.Fatalf("%s: %v\n%s", r.name, err, out)
 		}
-		return command, append(os.Environ(), "XDG_CACHE_HOME="+home, "LocalAppData="+home, "GOCACHE="+goCache(t), "LANG=en_US.UTF-8")
+		return command, append(os.Environ(), "XDG_CACHE_HOME="+home, "LocalAppData="+home, "GOCACHE="+goCache(t),
+			"LANG=en_US.UTF-8")
 	}
 	run := func(command string, env []string, args ...string) string {
 		t.Helper()
@@ -133,7 +135,8 @@ func TestASavedFailureIsTheSameRunAfterARebuild(t *testing.T) {
 				t.Errorf("%s: %s is another run:\n%s", r.name, name, out[max(0, len(out)-400):])
 			}
 			_, is := saved(command, env, filepath.Join(dir, "again"), filepath.Join(dir, name), tests[name])
-			if is.Hash != was.Hash || is.Module != was.Module || is.Property != was.Property || is.Message != was.Message || is.Time != was.Time {
+			if is.Hash != was.Hash || is.Module != was.Module || is.Property != was.Property ||
+				is.Message != was.Message || is.Time != was.Time {
 				a, _ := json.Marshal(was)
 				b, _ := json.Marshal(is)
 				t.Errorf("%s: %s was graded as\n%s\nand is now\n%s", r.name, name, a, b)

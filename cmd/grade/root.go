@@ -102,7 +102,8 @@ func (c *commands) versionCommand() *cobra.Command {
 					System  string `json:"system"`
 				}{grader.Version(), runtime.Version(), runtime.GOOS + "/" + runtime.GOARCH})
 			}
-			fmt.Fprintf(c.Stdout, "grade %s (%s, %s/%s)\n", grader.Version(), runtime.Version(), runtime.GOOS, runtime.GOARCH)
+			fmt.Fprintf(c.Stdout, "grade %s (%s, %s/%s)\n",
+				grader.Version(), runtime.Version(), runtime.GOOS, runtime.GOARCH)
 			return nil
 		},
 	}

@@ -223,7 +223,8 @@ func TestScaleFilesWork(t *testing.T) {
 		share := jobs.at("share")
 		shards := share.at("strategy", "matrix", "shard").list()
 		for _, s := range shards {
-			c.run(t, []string{fmt.Sprintf("SHARD=%d", s.number()), fmt.Sprintf("SHARDS=%d", len(shards))}, "bash", "-eo", "pipefail", "-c", share.step("grade"))
+			c.run(t, []string{fmt.Sprintf("SHARD=%d", s.number()), fmt.Sprintf("SHARDS=%d", len(shards))},
+				"bash", "-eo", "pipefail", "-c", share.step("grade"))
 		}
 		c.run(t, nil, "bash", "-eo", "pipefail", "-c", jobs.at("merge").step("merge"))
 		c.check(t)
@@ -233,7 +234,8 @@ func TestScaleFilesWork(t *testing.T) {
 		f := readScaleFile(t, "gitlab-matrix.yml")[0]
 		n := f.at("share", "parallel").number()
 		for i := 1; i <= n; i++ {
-			c.run(t, []string{fmt.Sprintf("CI_NODE_INDEX=%d", i), fmt.Sprintf("CI_NODE_TOTAL=%d", n)}, "sh", "-ec", strings.Join(f.at("share", "script").words(), "\n"))
+			c.run(t, []string{fmt.Sprintf("CI_NODE_INDEX=%d", i), fmt.Sprintf("CI_NODE_TOTAL=%d", n)}, "sh", "-ec",
+				strings.Join(f.at("share", "script").words(), "\n"))
 		}
 		c.run(t, nil, "sh", "-ec", strings.Join(f.at("merge", "script").words(), "\n"))
 		c.check(t)
@@ -267,7 +269,8 @@ echo '42;cluster'
 		if err := os.WriteFile(filepath.Join(bin, "sbatch"), []byte(sbatch), 0o777); err != nil {
 			t.Fatal(err)
 		}
-		c.run(t, []string{"PATH=" + bin + string(os.PathListSeparator) + os.Getenv("PATH"), "SLURM_JOB_ID="}, "sh", script, "3")
+		c.run(t, []string{"PATH=" + bin + string(os.PathListSeparator) + os.Getenv("PATH"), "SLURM_JOB_ID="}, "sh",
+			script, "3")
 		c.check(t)
 	})
 
@@ -310,7 +313,8 @@ echo '42;cluster'
 				t.Setenv("QUEUE", strings.Replace(nats.URL(), "//", "//grade:s3cret@", 1))
 				box := d.at("spec", "template", "spec", "containers", 0)
 				w := startProcess(t, words(box.at("args"))...)
-				c.run(t, nil, "grade", "batch", "submissions/", "--course", "grade.toml", "--out", "results/", "--queue", "env:QUEUE")
+				c.run(t, nil, "grade", "batch", "submissions/", "--course", "grade.toml", "--out", "results/",
+					"--queue", "env:QUEUE")
 				w.cmd.Process.Signal(syscall.SIGTERM)
 				<-w.ended
 				if w.cmd.ProcessState.ExitCode() != cli.ExitInterrupted || strings.Contains(w.output(), "s3cret") {

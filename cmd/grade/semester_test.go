@@ -50,10 +50,12 @@ func TestSemester(t *testing.T) {
 	testscript.Run(t, testscript.Params{
 		Dir: "testdata/semester",
 		Setup: func(e *testscript.Env) error {
-			e.Vars = append(e.Vars, "GOCACHE="+strings.TrimSpace(string(goCache)), "XDG_CACHE_HOME="+cache, "LocalAppData="+cache, "LANG=en_US.UTF-8")
+			e.Vars = append(e.Vars, "GOCACHE="+strings.TrimSpace(string(goCache)), "XDG_CACHE_HOME="+cache,
+				"LocalAppData="+cache, "LANG=en_US.UTF-8")
 			err := os.CopyFS(filepath.Join(e.WorkDir, "lab"), os.DirFS("testdata/semester/lab"))
 			for _, out := range []string{"results", "results2", "ta1", "ta2"} {
-				err = cmp.Or(err, os.CopyFS(filepath.Join(e.WorkDir, out, "records"), os.DirFS(filepath.Join(graded, "records"))))
+				err = cmp.Or(err, os.CopyFS(filepath.Join(e.WorkDir, out, "records"),
+					os.DirFS(filepath.Join(graded, "records"))))
 			}
 			return err
 		},

@@ -48,14 +48,16 @@ func TestVerifyTakesThePagesFile(t *testing.T) {
 	}
 
 	var out, errs bytes.Buffer
-	if code := run([]string{"batch", "verify", saved(files)}, &out, &errs); code != cli.ExitPassed || !strings.Contains(out.String(), "every trace hash agrees") {
+	if code := run([]string{"batch", "verify", saved(files)}, &out, &errs); code != cli.ExitPassed ||
+		!strings.Contains(out.String(), "every trace hash agrees") {
 		t.Errorf("exit code %d\n%s%s", code, &out, &errs)
 	}
 
 	for name := range files {
 		files[name] = strings.Replace(files[name], "package raft", "package raft\n\n// Another line.", 1)
 	}
-	files["raft/raft.go"] = strings.Replace(files["raft/raft.go"], "func Make(", "func init() { panic(1) }\n\nfunc Make(", 1)
+	files["raft/raft.go"] = strings.Replace(files["raft/raft.go"], "func Make(",
+		"func init() { panic(1) }\n\nfunc Make(", 1)
 	out.Reset()
 	if code := run([]string{"batch", "verify", saved(files)}, &out, &errs); code != cli.ExitFailed {
 		t.Errorf("altered files: exit code %d\n%s%s", code, &out, &errs)
@@ -79,7 +81,8 @@ func TestVerifyTakesTheLabOfTheResult(t *testing.T) {
 		t.Fatal(err)
 	}
 	out.Reset()
-	if code := run([]string{"batch", "verify", file, dir}, &out, &errs); code != cli.ExitPassed || !strings.Contains(out.String(), "every trace hash agrees") {
+	if code := run([]string{"batch", "verify", file, dir}, &out, &errs); code != cli.ExitPassed ||
+		!strings.Contains(out.String(), "every trace hash agrees") {
 		t.Errorf("exit code %d\n%s%s", code, &out, &errs)
 	}
 }

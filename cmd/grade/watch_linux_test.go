@@ -150,7 +150,8 @@ func TestWatchLeadsThroughSteps(t *testing.T) {
 	code, _ := os.ReadFile(file)
 	write(t, file, strings.Replace(string(code), "// END 1", "rf.currentTerm++\nrf.role = leader\n// END 1", 1))
 	term.awaitGrading("The mistake is in step 1: Become a candidate (raft/election.go:10)")
-	write(t, file, strings.Replace(string(code), "// END 1\n", "rf.currentTerm += 1; rf.role, rf.votedFor, rf.votes = candidate, rf.me, 1\n", 1))
+	write(t, file, strings.Replace(string(code), "// END 1\n",
+		"rf.currentTerm += 1; rf.role, rf.votedFor, rf.votes = candidate, rf.me, 1\n", 1))
 	term.awaitGrading("n next step")
 	term.press("n", "Write your code at raft/election.go:19")
 	if n, err := os.ReadFile(filepath.Join(dir, "raft-step.txt")); string(n) != "2\n" {

@@ -21,7 +21,9 @@ const memoryPerWorker = 400 << 20
 
 // Build compiles a submission and reports the progress to run. It also sets the process's soft memory limit according
 // to workers, the number of goroutines that will run tests. Zero workers means one per core.
-func Build(ctx context.Context, lab *grader.Lab, src submission.Source, workers int, run *report.LiveProgress) (*grader.Program, error) {
+func Build(
+	ctx context.Context, lab *grader.Lab, src submission.Source, workers int, run *report.LiveProgress,
+) (*grader.Program, error) {
 	debug.SetMemoryLimit(memoryPerWorker * int64(max(2, cmp.Or(workers, runtime.GOMAXPROCS(0)))))
 	return grader.Build(ctx, lab, src, build.Options{
 		ModuleDir: ModuleDir(),

@@ -70,7 +70,8 @@ func ErrBadChoice(flag, choices, found string) error {
 }
 
 func ErrBadNumber(flag string, least, most, found int) error {
-	return i18n.Errorf("%s: expected a number from %d to %d, found %d", "%s：应为 %d 到 %d 之间的数，实为 %d", flag, least, most, found)
+	return i18n.Errorf("%s: expected a number from %d to %d, found %d", "%s：应为 %d 到 %d 之间的数，实为 %d",
+		flag, least, most, found)
 }
 
 type completer = func(cmd *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective)

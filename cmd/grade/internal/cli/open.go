@@ -41,7 +41,8 @@ func (c *Session) OpenLab(name string) (lab *grader.Lab, err error) {
 }
 
 func ErrNoLab(dir string) error {
-	return i18n.Errorf("%s: expected a folder with a lab.star file, found none", "%s：应为含有 lab.star 的文件夹，但没有找到", dir)
+	return i18n.Errorf("%s: expected a folder with a lab.star file, found none",
+		"%s：应为含有 lab.star 的文件夹，但没有找到", dir)
 }
 
 // OpenCourse reads a course file, which contains an instructor's settings, and opens the lab. --lab takes precedence

@@ -135,12 +135,14 @@ shows which grades would change. To use the new grades, run it with --regrade=ac
 	fl.Lookup("regrade").NoOptDefVal = string(batch.PreviewRegrade)
 	c.RestrictFlag(cmd, "regrade", string(batch.PreviewRegrade), string(batch.AcceptRegrade))
 	c.addCacheFlag(cmd, &f.cache)
-	fl.StringSliceVar(&f.remove, "remove", nil, c.Tr("leave out these `STUDENTS`, also from earlier results (names as in grades.csv, separated by commas)",
-		"排除这些学生 `STUDENTS`，也从之前的结果里删除（使用 grades.csv 里的名称，用逗号分隔）"))
+	fl.StringSliceVar(&f.remove, "remove", nil,
+		c.Tr("leave out these `STUDENTS`, also from earlier results (names as in grades.csv, separated by commas)",
+			"排除这些学生 `STUDENTS`，也从之前的结果里删除（使用 grades.csv 里的名称，用逗号分隔）"))
 	fl.BoolVar(&f.onlyThese, "only-these", false, c.Tr("remove students of earlier batches who aren't in these files",
 		"删除之前批次中不在这些文件里的学生"))
-	fl.StringArrayVar(&f.withdraw, "withdraw", nil, c.Tr("take back a `FILE` or a merged folder of an earlier command (its path, or its ID in inputs.csv); can be repeated",
-		"撤回之前的命令给出的文件 `FILE` 或合并的文件夹（路径，或 inputs.csv 里的 ID）；可以重复使用"))
+	fl.StringArrayVar(&f.withdraw, "withdraw", nil,
+		c.Tr("take back a `FILE` or a merged folder of an earlier command (its path, or its ID in inputs.csv); can be repeated",
+			"撤回之前的命令给出的文件 `FILE` 或合并的文件夹（路径，或 inputs.csv 里的 ID）；可以重复使用"))
 	fl.StringVar(&f.erase, "erase", "", c.Tr("erase `STUDENT` from every file of the results folder, after asking",
 		"确认后，从结果文件夹的所有文件里抹除学生 `STUDENT`"))
 	c.addQueueFlags(cmd, &f.queue)
@@ -360,7 +362,8 @@ func (c *Commands) printChanges(book *batch.GradeBook, s *batch.Summary, brief b
 				continue
 			}
 		}
-		fmt.Fprintf(c.Stdout, "  %s: %s → %s  (%s)\n", displayName(book, g.Student), points(g.Before, g.New), points(g.After, g.Gone),
+		fmt.Fprintf(c.Stdout, "  %s: %s → %s  (%s)\n",
+			displayName(book, g.Student), points(g.Before, g.New), points(g.After, g.Gone),
 			cli.Printable(g.Reason.In(c.Lang)))
 	}
 

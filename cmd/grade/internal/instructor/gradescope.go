@@ -80,7 +80,8 @@ func (c *Commands) gradescopeZip(content *gradescope.Contents, out string) error
 	if content.Command == "" {
 		if runtime.GOOS != "linux" || runtime.GOARCH != "amd64" {
 			return i18n.Errorf("Gradescope needs grade for linux/amd64, and this one is for %s. Build it first:\n  GOOS=linux GOARCH=amd64 CGO_ENABLED=0 go build -o grade-linux github.com/raftlab/raftlab/cmd/grade\n  grade batch gradescope --command grade-linux ...",
-				"Gradescope 需要 linux/amd64 的 grade，而这个是 %s 的。请先构建：\n  GOOS=linux GOARCH=amd64 CGO_ENABLED=0 go build -o grade-linux github.com/raftlab/raftlab/cmd/grade\n  grade batch gradescope --command grade-linux ...", runtime.GOOS+"/"+runtime.GOARCH)
+				"Gradescope 需要 linux/amd64 的 grade，而这个是 %s 的。请先构建：\n  GOOS=linux GOARCH=amd64 CGO_ENABLED=0 go build -o grade-linux github.com/raftlab/raftlab/cmd/grade\n  grade batch gradescope --command grade-linux ...",
+				runtime.GOOS+"/"+runtime.GOARCH)
 		}
 		content.Command, err = os.Executable()
 		if err != nil {
@@ -112,7 +113,8 @@ func (c *Commands) gradescopeZip(content *gradescope.Contents, out string) error
 		}{out, b.Len()})
 	}
 	c.Print("Wrote %s (%d bytes). Upload it in Gradescope under Configure Autograder. Choose 1 CPU and 1.5 GB of memory.\n",
-		"已写入 %s（%d 字节）。请在 Gradescope 的 Configure Autograder 中上传，并选择 1 个 CPU 和 1.5 GB 内存。\n", out, b.Len())
+		"已写入 %s（%d 字节）。请在 Gradescope 的 Configure Autograder 中上传，并选择 1 个 CPU 和 1.5 GB 内存。\n",
+		out, b.Len())
 	return nil
 }
 

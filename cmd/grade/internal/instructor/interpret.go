@@ -19,7 +19,9 @@ import (
 
 // interpretResult repeats the failed runs of original in the interpreter, and stores the outcomes in v. The result
 // doesn't come from a batch, so the runs get a batch's default resource limits.
-func interpretResult(ctx context.Context, v *batch.Verification, original *grader.Result, src submission.Source, lab *grader.Lab) error {
+func interpretResult(
+	ctx context.Context, v *batch.Verification, original *grader.Result, src submission.Source, lab *grader.Lab,
+) error {
 	files, err := readSource(src)
 	if err != nil {
 		return err
@@ -69,7 +71,8 @@ func countUnconfirmed(runs []batch.InterpretedRun) (different, undecided int) {
 func (c *Commands) printInterpreted(v *batch.Verification) {
 	runs := v.Interpreted
 	if len(runs) == 0 {
-		c.Print("The result has no failing runs for the interpreter to repeat.\n", "结果里没有失败的运行，解释器无需重跑。\n")
+		c.Print("The result has no failing runs for the interpreter to repeat.\n",
+			"结果里没有失败的运行，解释器无需重跑。\n")
 		return
 	}
 
@@ -81,7 +84,8 @@ func (c *Commands) printInterpreted(v *batch.Verification) {
 		switch {
 		case r.Agrees:
 		case r.Status == grader.NotGraded:
-			c.Print("  %s, seed %d: not repeated: %s\n", "  %s，种子 %d：未能重跑：%s\n", name, r.Seed, cli.Printable(r.Reason.In(c.Lang)))
+			c.Print("  %s, seed %d: not repeated: %s\n", "  %s，种子 %d：未能重跑：%s\n",
+				name, r.Seed, cli.Printable(r.Reason.In(c.Lang)))
 		case r.Status == grader.Passed:
 			c.Print("  %s, seed %d: passes with the interpreter\n", "  %s，种子 %d：用解释器运行时通过\n", name, r.Seed)
 		default:

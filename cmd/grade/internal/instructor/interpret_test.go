@@ -56,7 +56,8 @@ func TestEngineIsBlamedOnlyIfTheResultRepeats(t *testing.T) {
 		var out bytes.Buffer
 		c := &Commands{&cli.Session{Stdout: &out, Lang: "en"}}
 		c.printInterpreted(&batch.Verification{Same: same, Interpreted: []batch.InterpretedRun{{Status: grader.Passed}}})
-		if text := out.String(); strings.Contains(text, "report the bug") != same || strings.Contains(text, "without the interpreter too") == same {
+		if text := out.String(); strings.Contains(text, "report the bug") != same ||
+			strings.Contains(text, "without the interpreter too") == same {
 			t.Errorf("Same is %v, but the output is:\n%s", same, text)
 		}
 	}

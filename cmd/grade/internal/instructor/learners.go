@@ -86,7 +86,8 @@ func (c *Commands) progress(files []string) error {
 	var before, after float64
 	twice := 0
 	for _, l := range learners {
-		fmt.Fprintf(c.Stdout, "%-*s  %7d  %7d  %7d  %7s  %7s\n", width, l.Name, l.Lessons, l.Clinic, l.Labs, l.Before, l.After)
+		fmt.Fprintf(c.Stdout, "%-*s  %7d  %7d  %7d  %7s  %7s\n",
+			width, l.Name, l.Lessons, l.Clinic, l.Labs, l.Before, l.After)
 		if l.Before != nil && l.After != nil {
 			before += float64(l.Before.Right)
 			after += float64(l.After.Right)

@@ -41,9 +41,11 @@ func (c *Commands) addQueueFlags(cmd *cobra.Command, f *queueFlags) {
 		"信任 `FILE` 中的证书颁发机构"))
 	fl.StringVar(&f.cert, "queue-cert", "", c.Tr("identify with the client certificate in `FILE`",
 		"用 `FILE` 中的客户端证书表明身份"))
-	fl.StringVar(&f.key, "queue-key", "", c.Tr("read the certificate's private key from `FILE`", "从 `FILE` 读取证书的私钥"))
-	fl.DurationVar(&f.patience, "patience", queue.DefaultPatience, c.Tr("give up after `TIME` without the queue or, in a batch, without a worker (default 10m)",
-		"队列（对批次来说还有 worker）`TIME` 没有应答就放弃（默认 10m）"))
+	fl.StringVar(&f.key, "queue-key", "", c.Tr("read the certificate's private key from `FILE`",
+		"从 `FILE` 读取证书的私钥"))
+	fl.DurationVar(&f.patience, "patience", queue.DefaultPatience,
+		c.Tr("give up after `TIME` without the queue or, in a batch, without a worker (default 10m)",
+			"队列（对批次来说还有 worker）`TIME` 没有应答就放弃（默认 10m）"))
 	cli.HideDefaults(cmd, "patience")
 }
 
@@ -136,13 +138,15 @@ func (c *Commands) queueError(err error) error {
 		message = c.Tr("the queue at %s has unexpected settings", "%s 的队列的设置与预期不同", e.Server)
 	case queue.OtherGrader:
 		message = c.Tr("the queue at %s has only work for %s, and this worker is %s.\nInstall the same versions of grade and Go everywhere.",
-			"%s 的队列里只有 %s 的工作，而这个 worker 是 %s。\n请在各处安装相同版本的 grade 和 Go。", e.Server, e.Theirs, e.Ours)
+			"%s 的队列里只有 %s 的工作，而这个 worker 是 %s。\n请在各处安装相同版本的 grade 和 Go。",
+			e.Server, e.Theirs, e.Ours)
 	case queue.NoWorkers:
 		message = c.Tr("no worker answered at %s for %v. Start some: grade batch worker --queue URL",
 			"%s 上 %v 没有 worker 应答。请启动：grade batch worker --queue URL", e.Server, e.Waited)
 	case queue.OnlyOthers:
 		message = c.Tr("only workers of another version answered at %s for %v: they are %s, and this batch needs %s.\nInstall the same versions of grade and Go everywhere.",
-			"%s 上 %v 只有其他版本的 worker 应答：它们是 %s，而这个批次需要 %s。\n请在各处安装相同版本的 grade 和 Go。", e.Server, e.Waited, e.Theirs, e.Ours)
+			"%s 上 %v 只有其他版本的 worker 应答：它们是 %s，而这个批次需要 %s。\n请在各处安装相同版本的 grade 和 Go。",
+			e.Server, e.Waited, e.Theirs, e.Ours)
 	}
 	if e.Err != nil && e.Kind != queue.NoJetStream {
 		message += ": " + e.Err.Error()
@@ -202,8 +206,9 @@ queue can write grades, so protect it with users and TLS.`,
 	c.addWorkersFlag(cmd, &workers)
 	fl.DurationVar(&idle, "idle", 0, c.Tr("stop after `TIME` without work (default: never)",
 		"`TIME` 没有工作就退出（默认不退出）"))
-	fl.DurationVar(&ackWait, "ack-wait", queue.DefaultAckWait, c.Tr("hand a submission to another worker after `TIME` of silence; use the same value everywhere (default 30s)",
-		"worker 沉默 `TIME` 后把它的提交交给别的 worker；各处须用同一个值（默认 30s）"))
+	fl.DurationVar(&ackWait, "ack-wait", queue.DefaultAckWait,
+		c.Tr("hand a submission to another worker after `TIME` of silence; use the same value everywhere (default 30s)",
+			"worker 沉默 `TIME` 后把它的提交交给别的 worker；各处须用同一个值（默认 30s）"))
 	cli.HideDefaults(cmd, "ack-wait")
 	c.addCacheFlag(cmd, &cache)
 	fl.SortFlags = false
@@ -284,5 +289,6 @@ func errBadAddress() error {
 }
 
 func errBadDuration(flag string, least, found time.Duration) error {
-	return i18n.Errorf("%s: expected a time of at least %v, found %v", "%s：应为至少 %v 的时间，实为 %v", flag, least, found)
+	return i18n.Errorf("%s: expected a time of at least %v, found %v", "%s：应为至少 %v 的时间，实为 %v",
+		flag, least, found)
 }

@@ -179,7 +179,9 @@ func printList(c *Commands, lines []string) {
 
 // verifyRecord verifies a result that grade batch stored. b is the content of file. The submission comes from dir or,
 // if dir is "", from the results folder that contains file.
-func (c *Commands) verifyRecord(ctx context.Context, file string, b []byte, dir string, interpreter bool) (*batch.Verification, error) {
+func (c *Commands) verifyRecord(
+	ctx context.Context, file string, b []byte, dir string, interpreter bool,
+) (*batch.Verification, error) {
 	r, err := batch.ParseRecord(b)
 	if err != nil {
 		return nil, errNoResult(file, err)
@@ -240,7 +242,9 @@ func builtInName(lab string) string {
 
 // verifyResult verifies a result from grade --json or from the website. b is the content of file. The submission comes
 // from dir or, if dir is "", from the source files that the website embeds in its results.
-func (c *Commands) verifyResult(ctx context.Context, file string, b []byte, dir string, interpreter bool) (*batch.Verification, error) {
+func (c *Commands) verifyResult(
+	ctx context.Context, file string, b []byte, dir string, interpreter bool,
+) (*batch.Verification, error) {
 	original, code, err := grader.ParseSubmission(b)
 	if err != nil {
 		return nil, errNoResult(file, err)

@@ -141,7 +141,8 @@ func TestSharedFunctionIsNotBlamedOnOneStep(t *testing.T) {
 			files := Folder(later.Number, "en")
 			files.fill(s, c.code)
 			files.fill(later, c.laterCode)
-			if v := files.Blame(c.n, &grader.Result{Parts: []grader.PartResult{{Tests: tests}}}); v.Step != c.step || v.Sure != c.sure {
+			if v := files.Blame(c.n, &grader.Result{Parts: []grader.PartResult{{Tests: tests}}}); v.Step != c.step ||
+				v.Sure != c.sure {
 				t.Errorf("%s: %+v gives %+v", first, c, v)
 			}
 		}

@@ -57,7 +57,8 @@ func Pieces(lang string) (all []Piece) {
 		unsolved := gapPattern.ReplaceAllStringFunc(files[file], func(text string) string {
 			m := gapPattern.FindStringSubmatch(text)
 			s := findByName(All(), m[2])
-			return fmt.Sprintf("%[1]s// STEP %[2]d: %[3]s\n%[4]s%[1]s// END %[2]d\n", m[1], s.Number, s.In(lang).Title, s.Given)
+			return fmt.Sprintf("%[1]s// STEP %[2]d: %[3]s\n%[4]s%[1]s// END %[2]d\n",
+				m[1], s.Number, s.In(lang).Title, s.Given)
 		})
 
 		// Each piece begins with a line "//from EXERCISE" or "//from EXERCISE NEEDED".

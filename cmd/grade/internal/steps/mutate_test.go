@@ -57,7 +57,8 @@ func mutantsOf(s Exercise) (all []mutant) {
 	add := func(line int, old, new, whole string) {
 		code := strings.TrimSuffix(strings.TrimPrefix(whole, head), foot)
 		if !slices.ContainsFunc(all, func(m mutant) bool { return oneLine(m.code) == oneLine(code) }) {
-			all = append(all, mutant{s, strings.TrimSpace(fmt.Sprintf("%d: %s → %s", line-1, oneLine(old), oneLine(new))), code})
+			all = append(all, mutant{s, strings.TrimSpace(fmt.Sprintf("%d: %s → %s",
+				line-1, oneLine(old), oneLine(new))), code})
 		}
 	}
 	// replace adds a mutant for each replacement of the text old. The enclosing node n provides the description.

@@ -44,7 +44,8 @@ func TestMain(m *testing.M) {
 
 func compile(t *testing.T, lab string, files Files) *grader.Program {
 	tier.Long(t)
-	p, err := grader.Build(t.Context(), must(grader.OpenLab(lab)), submission.Source{Dir: write(t, files)}, build.Options{ModuleDir: moduleDir})
+	p, err := grader.Build(t.Context(), must(grader.OpenLab(lab)), submission.Source{Dir: write(t, files)},
+		build.Options{ModuleDir: moduleDir})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -51,7 +51,8 @@ func compileVersions(t *testing.T, codes func(Exercise) []string) *versions {
 	v := new(versions)
 	files := Folder(len(All()), "en")
 	files["raft/versions.go"] = fmt.Sprintf("package raft\n\nvar Versions [%d]int\n", len(All()))
-	files["raft/apply.go"] = strings.Replace(files["raft/apply.go"], "import ", "import \"time\"\nimport ", 1) + "var _ time.Time\n"
+	files["raft/apply.go"] = strings.Replace(files["raft/apply.go"],
+		"import ", "import \"time\"\nimport ", 1) + "var _ time.Time\n"
 	for i, s := range All() {
 		v.codes = append(v.codes, codes(s))
 		// Generate an if-else chain. A switch would change the meaning of a break in a solution.
@@ -73,7 +74,8 @@ func compileVersions(t *testing.T, codes func(Exercise) []string) *versions {
 	adapter.Data = []byte(strings.Replace(string(adapter.Data), "guest.Main(", "selectVersions(", 1) + selectVersions)
 
 	var err error
-	v.program, err = grader.Build(t.Context(), must(grader.ReadLab(checks)), submission.Source{Dir: write(t, files)}, build.Options{ModuleDir: moduleDir})
+	v.program, err = grader.Build(t.Context(), must(grader.ReadLab(checks)), submission.Source{Dir: write(t, files)},
+		build.Options{ModuleDir: moduleDir})
 	if err != nil {
 		t.Fatal(err)
 	}

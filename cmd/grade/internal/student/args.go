@@ -83,7 +83,8 @@ func (c *Commands) splitArgs(g *grading, args []string) (parts []string, dir str
 		switch {
 		case part != nil && statErr == nil && info.IsDir():
 			return nil, "", i18n.Errorf("%s is a part of the lab and a folder: write %s for the folder, or --run ^%s/ for the part",
-				"%s 既是实验的部分，又是文件夹：指文件夹请写 %s，指部分请写 --run ^%s/", arg, "."+string(filepath.Separator)+arg, part.Name)
+				"%s 既是实验的部分，又是文件夹：指文件夹请写 %s，指部分请写 --run ^%s/",
+				arg, "."+string(filepath.Separator)+arg, part.Name)
 		case part != nil:
 			// Keep the name as typed. An alias such as 3A carries more information than part.Name.
 			parts = append(parts, arg)

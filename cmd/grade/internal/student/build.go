@@ -55,7 +55,8 @@ the same bytes.`,
 	}
 
 	c.addEditionFlag(cmd, &edition)
-	cmd.Flags().StringVarP(&out, "output", "o", "server.wasm", c.Tr("write the module to `FILE` (default server.wasm)", "把模块写入 `FILE`（默认 server.wasm）"))
+	cmd.Flags().StringVarP(&out, "output", "o", "server.wasm",
+		c.Tr("write the module to `FILE` (default server.wasm)", "把模块写入 `FILE`（默认 server.wasm）"))
 	cli.HideDefaults(cmd, "output")
 	return cmd
 }

@@ -74,7 +74,8 @@ func (c *Commands) chooseLab(args []string, run, edition string) (*labChoice, er
 
 	if dir, _ := chosen.find(); dir != "" && dir != co.dir && len(dirs) <= 1 {
 		dirs = []string{dir}
-		choice.note = i18n.Sprintf("Using the lab %s in the folder %s", "使用文件夹 %[2]s 中的实验 %[1]s", chosen.Name, cli.Quote(dir))
+		choice.note = i18n.Sprintf("Using the lab %s in the folder %s", "使用文件夹 %[2]s 中的实验 %[1]s",
+			chosen.Name, cli.Quote(dir))
 	}
 	choice.lab = chosen.Lab
 	choice.args = slices.Concat(words, dirs)
@@ -176,7 +177,8 @@ func (co *checkout) labWith(selectors []selector) (*checkoutLab, error) {
 	var why i18n.Text
 	switch names := strings.Join(known, ", "); {
 	case len(candidates) == 0:
-		why = i18n.Sprintf("%s belong to different labs. Grade one lab at a time", "%s 属于不同的实验。请每次只评一个实验", names)
+		why = i18n.Sprintf("%s belong to different labs. Grade one lab at a time",
+			"%s 属于不同的实验。请每次只评一个实验", names)
 	case len(known) > 0:
 		why = i18n.Sprintf("several labs have tests for %s: %s. Choose one with --lab",
 			"有多个实验含有 %s 对应的测试：%s。请用 --lab 选择一个", names, labNames(candidates))
@@ -212,7 +214,8 @@ func (co *checkout) labsMatching(s selector) ([]*checkoutLab, error) {
 		default:
 			return nil, co.errWithLabs(i18n.Sprintf(
 				"%s means raft or %s, depending on the year, and Raft's test files are missing. Add --edition or --lab",
-				"%s 在不同的年份指 raft 或 %s，而这里缺少 Raft 的测试文件，无法确定年份。请加上 --edition 或 --lab", s.text, labNames(present)))
+				"%s 在不同的年份指 raft 或 %s，而这里缺少 Raft 的测试文件，无法确定年份。请加上 --edition 或 --lab",
+				s.text, labNames(present)))
 		}
 	}
 

@@ -124,7 +124,8 @@ func (c *Commands) runCase(ctx context.Context, f *clinicFlags, k *clinic.Case) 
 	if res.Status == grader.Passed {
 		c.printParagraph(c.Tr("The test passes. You have repaired the server.",
 			"测试通过。服务器修好了。"))
-		c.printParagraph(c.Tr("The rule (Raft paper, %s): ", "规则（Raft 论文 %s）：", k.Section) + plainText(k.Rule.In(c.Lang)))
+		c.printParagraph(c.Tr("The rule (Raft paper, %s): ", "规则（Raft 论文 %s）：", k.Section) +
+			plainText(k.Rule.In(c.Lang)))
 		return nil
 	}
 
@@ -187,7 +188,8 @@ func (c *Commands) startCase(ctx context.Context, f *clinicFlags, k *clinic.Case
 	}
 	answers := bufio.NewScanner(os.Stdin)
 	c.printNumbered(c.Tr("Which property breaks?", "哪条性质被破坏了？"), meanings)
-	c.ask(answers, []int{slices.Index(names, k.Property)}, c.Tr("No, this property holds in this run.", "不对，这条性质没有被破坏。"))
+	c.ask(answers, []int{slices.Index(names, k.Property)},
+		c.Tr("No, this property holds in this run.", "不对，这条性质没有被破坏。"))
 	c.printParagraph(c.Tr("Right: ", "对：") + test.Failure.Message.In(c.Lang))
 
 	c.printParagraph(c.Tr("Which event shows the mistake?", "哪个事件暴露了错误？"))
@@ -206,7 +208,9 @@ func (c *Commands) startCase(ctx context.Context, f *clinicFlags, k *clinic.Case
 
 // gradeCase runs the case's test on a server that contains the learner's code. On success, the caller must close the
 // program.
-func (c *Commands) gradeCase(ctx context.Context, k *clinic.Case, code string, spec grader.Spec) (*grader.Program, *grader.Result, error) {
+func (c *Commands) gradeCase(
+	ctx context.Context, k *clinic.Case, code string, spec grader.Spec,
+) (*grader.Program, *grader.Result, error) {
 	files, err := k.Server(code)
 	if err != nil {
 		return nil, nil, cli.NoVerdict(err)

@@ -91,7 +91,8 @@ Delve and Go 1.26 or newer.`,
 
 	fl := cmd.Flags()
 	c.addSelectFlags(cmd, &f.selectFlags)
-	fl.StringVar(&f.print, "print", "", c.Tr("print the variables `VARS` at the end of the run, and stop", "输出运行结束时的变量 `VARS`，然后退出"))
+	fl.StringVar(&f.print, "print", "", c.Tr("print the variables `VARS` at the end of the run, and stop",
+		"输出运行结束时的变量 `VARS`，然后退出"))
 	c.addEditorFlags(cmd, &f.editorFlags)
 	fl.SortFlags = false
 	return cmd
@@ -170,7 +171,8 @@ func (c *Commands) openForScript(d *debug.Debugger, rec *grader.Recording) {
 		here, _ := d.Do("jump " + strconv.Itoa(n))
 		f := rec.Test.Failure
 		c.Print("%s: %v\n%d steps. In this one, your service deals with the client. Type help for the commands.\n\n%s",
-			"%s：%v\n共 %d 步。在这一步，你的服务在处理客户端的请求。输入 help 查看命令。\n\n%s", f.Property, cli.Printable(f.Message.In(c.Lang)), len(rec.Steps), here)
+			"%s：%v\n共 %d 步。在这一步，你的服务在处理客户端的请求。输入 help 查看命令。\n\n%s",
+			f.Property, cli.Printable(f.Message.In(c.Lang)), len(rec.Steps), here)
 	} else {
 		c.Print("%d steps. This is the last one. Type help for the commands, or back to see what happened before.\n\n%s",
 			"共 %d 步，这是最后一步。输入 help 查看命令，输入 back 查看之前发生了什么。\n\n%s", len(rec.Steps), d.Here())
@@ -198,13 +200,16 @@ func lastClientStep(rec *grader.Recording) int {
 }
 
 // recordRun finds and records the target run. The caller must close the program.
-func (c *Commands) recordRun(ctx context.Context, t *debugTarget, run *report.LiveProgress) (*grader.Program, *grader.Recording, error) {
+func (c *Commands) recordRun(
+	ctx context.Context, t *debugTarget, run *report.LiveProgress,
+) (*grader.Program, *grader.Recording, error) {
 	program, r, err := c.findRun(ctx, t, run)
 	if err != nil {
 		return nil, nil, err
 	}
 
-	run.Progress(grader.Progress{Stage: c.Tr("recording the run; a long one can take a minute", "正在记录这次运行，较长的运行可能需要一分钟")})
+	run.Progress(grader.Progress{Stage: c.Tr("recording the run; a long one can take a minute",
+		"正在记录这次运行，较长的运行可能需要一分钟")})
 	rec, err := program.RecordOnDemand(ctx, r)
 	if err == nil {
 		rec.FindLines(ctx)
@@ -214,7 +219,9 @@ func (c *Commands) recordRun(ctx context.Context, t *debugTarget, run *report.Li
 
 // findRun returns the run to debug and its program, which the caller must close. Without a saved run, it grades the
 // selected tests and picks the failure to fix first, or a passing run if nothing fails.
-func (c *Commands) findRun(ctx context.Context, t *debugTarget, run *report.LiveProgress) (*grader.Program, grader.Run, error) {
+func (c *Commands) findRun(
+	ctx context.Context, t *debugTarget, run *report.LiveProgress,
+) (*grader.Program, grader.Run, error) {
 	g := t.g
 	if t.file != "" {
 		r, err := c.readFailure(t.file)

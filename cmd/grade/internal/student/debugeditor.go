@@ -31,7 +31,8 @@ type editorFlags struct {
 
 func (c *Commands) addEditorFlags(cmd *cobra.Command, e *editorFlags) {
 	f := cmd.Flags()
-	f.BoolVar(&e.enabled, "editor", false, c.Tr("repeat the run in your editor's debugger", "在编辑器的调试器中重现这次运行"))
+	f.BoolVar(&e.enabled, "editor", false, c.Tr("repeat the run in your editor's debugger",
+		"在编辑器的调试器中重现这次运行"))
 	f.IntVar(&e.port, "port", 2345, c.Tr("with --editor, wait for the debugger at port `N` (default 2345)",
 		"与 --editor 一起使用：在端口 `N` 等待调试器（默认 2345）"))
 	f.BoolVar(&e.trust, "trust-native", false, c.Tr("with --editor, run the code even in CI, without a sandbox",
@@ -146,14 +147,18 @@ func (c *Commands) printEditorInstructions(s *live.Session, r grader.Run, dir st
 	if err != nil {
 		fmt.Fprintf(c.Stdout, "  VS Code   %s\n", i18n.Message(err).In(c.Lang))
 	} else {
-		c.Print("  VS Code   open %s, press F5 and choose %q\n", "  VS Code   打开 %s，按 F5，选择 %q\n", folder, launchName)
+		c.Print("  VS Code   open %s, press F5 and choose %q\n", "  VS Code   打开 %s，按 F5，选择 %q\n",
+			folder, launchName)
 	}
-	c.Print("  GoLand    debug a Go Remote configuration with port %d\n", "  GoLand    调试一个端口为 %d 的 Go Remote 配置\n", port)
+	c.Print("  GoLand    debug a Go Remote configuration with port %d\n",
+		"  GoLand    调试一个端口为 %d 的 Go Remote 配置\n", port)
 	c.Print("  Neovim    run :DapContinue and choose %q\n", "  Neovim    执行 :DapContinue，选择 %q\n", launchName)
-	c.Print("  terminal  dlv connect 127.0.0.1:%d, then continue\n", "  终端      dlv connect 127.0.0.1:%d，然后输入 continue\n", port)
+	c.Print("  terminal  dlv connect 127.0.0.1:%d, then continue\n",
+		"  终端      dlv connect 127.0.0.1:%d，然后输入 continue\n", port)
 
 	if len(s.Stops) == 0 {
-		c.Print("\nSet a breakpoint first. Without one, the servers run to the end.\n", "\n请先设置断点，否则服务器会一直运行到结束。\n")
+		c.Print("\nSet a breakpoint first. Without one, the servers run to the end.\n",
+			"\n请先设置断点，否则服务器会一直运行到结束。\n")
 		return
 	}
 	c.Print("\nThey stop by themselves:\n", "\n它们会自动停下：\n")
@@ -178,9 +183,11 @@ func (c *Commands) printDifferences(s *live.Session, sandboxCommand string) {
 	case f == nil:
 		c.Print("Outside of the sandbox, this run passes.\n", "在沙箱之外，这次运行会通过。\n")
 	default:
-		c.Print("Outside of the sandbox, this run fails differently: %v\n", "在沙箱之外，这次运行以另一种方式失败：%v\n", f.Message)
+		c.Print("Outside of the sandbox, this run fails differently: %v\n", "在沙箱之外，这次运行以另一种方式失败：%v\n",
+			f.Message)
 	}
-	c.Print("To step through the run in the report, use: %s\n\n", "要逐步查看报告中的那次运行，请用：%s\n\n", sandboxCommand)
+	c.Print("To step through the run in the report, use: %s\n\n", "要逐步查看报告中的那次运行，请用：%s\n\n",
+		sandboxCommand)
 }
 
 func (c *Commands) printEndOfRun(out *grader.Outcome) {

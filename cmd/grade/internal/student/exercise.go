@@ -107,7 +107,9 @@ func (g *grading) exerciseOptions(run *report.LiveProgress) grader.Options {
 
 // gradeExercise builds the program and runs the tests that selectExercise(n) selected. On success, the caller must
 // close the program.
-func (g *grading) gradeExercise(ctx context.Context, n int, run *report.LiveProgress) (*grader.Program, *grader.Result, error) {
+func (g *grading) gradeExercise(
+	ctx context.Context, n int, run *report.LiveProgress,
+) (*grader.Program, *grader.Result, error) {
 	program, err := g.build(ctx, run)
 	if err != nil {
 		return nil, nil, err

@@ -113,7 +113,9 @@ func (c *Commands) gradeWithMissingCode(ctx context.Context, g *grading, n int) 
 // firstFailedPart runs the lab part by part, and returns the result of the first part that doesn't pass, or nil. One
 // such part is enough to determine the exit code. If the part is listed in exams, the result includes the cause of the
 // failure. n is the current exercise.
-func (g *grading) firstFailedPart(ctx context.Context, n int, exams []string, run *report.LiveProgress) (*grader.Result, error) {
+func (g *grading) firstFailedPart(
+	ctx context.Context, n int, exams []string, run *report.LiveProgress,
+) (*grader.Result, error) {
 	program, err := g.build(ctx, run)
 	if err != nil {
 		return nil, err

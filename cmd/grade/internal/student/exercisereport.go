@@ -72,7 +72,8 @@ func (r *exerciseReport) focus() steps.Exercise {
 }
 
 func (r *exerciseReport) headline() string {
-	return r.c.Tr("Step %d of %d: %s", "第 %d/%d 步：%s", r.exercise.Number, len(steps.All()), r.exercise.In(r.c.Lang).Title)
+	return r.c.Tr("Step %d of %d: %s", "第 %d/%d 步：%s",
+		r.exercise.Number, len(steps.All()), r.exercise.In(r.c.Lang).Title)
 }
 
 // writeText wraps and writes Markdown paragraphs and lists, each preceded by an empty line.
@@ -120,7 +121,8 @@ func (r *exerciseReport) writeUnsolved(w io.Writer) {
 	if unwritten && ex.Number < r.exercise.Number {
 		r.writeText(w, c.Tr("First write step %d: %s.", "请先完成第 %d 步：%s。", ex.Number, text.Title))
 	} else if unwritten && r.verdict.Test != nil {
-		r.writeText(w, c.Tr("Step %d fails (%s), because it isn't written yet.", "第 %d 步还没有写，所以未通过（%s）。", ex.Number, r.files.Place(ex)))
+		r.writeText(w, c.Tr("Step %d fails (%s), because it isn't written yet.", "第 %d 步还没有写，所以未通过（%s）。",
+			ex.Number, r.files.Place(ex)))
 	}
 	if unwritten {
 		r.writeText(w, text.Problem)
@@ -148,15 +150,18 @@ func (r *exerciseReport) writeFailure(w io.Writer) {
 
 	switch other := steps.SameFunction(ex); {
 	case v.Sure && other > 0:
-		r.writeText(w, c.Tr("The mistake is in step %d: %s (%s), or in step %d below it.", "错误在第 %d 步：%s（%s），或它下面的第 %d 步。",
+		r.writeText(w, c.Tr("The mistake is in step %d: %s (%s), or in step %d below it.",
+			"错误在第 %d 步：%s（%s），或它下面的第 %d 步。",
 			ex.Number, text.Title, r.files.Place(ex), other))
 	case v.Sure:
-		r.writeText(w, c.Tr("The mistake is in step %d: %s (%s).", "错误在第 %d 步：%s（%s）。", ex.Number, text.Title, r.files.Place(ex)))
+		r.writeText(w, c.Tr("The mistake is in step %d: %s (%s).", "错误在第 %d 步：%s（%s）。",
+			ex.Number, text.Title, r.files.Place(ex)))
 	case v.Step > 0:
 		r.writeText(w, c.Tr("The mistake is probably in step %d: %s (%s).", "错误很可能在第 %d 步：%s（%s）。",
 			ex.Number, text.Title, r.files.Place(ex)))
 	case len(r.suspects) > 0:
-		list := c.Tr("These steps can cause this failure, the likeliest first:", "这些步骤可能导致这种错误，最可能的排在前面：")
+		list := c.Tr("These steps can cause this failure, the likeliest first:",
+			"这些步骤可能导致这种错误，最可能的排在前面：")
 		for _, n := range r.suspects {
 			s := steps.All()[n-1]
 			list += "\n- " + c.Tr("Step %d: %s (%s)", "第 %d 步：%s（%s）", n, s.In(c.Lang).Title, r.files.Place(s))
@@ -164,7 +169,8 @@ func (r *exerciseReport) writeFailure(w io.Writer) {
 		r.writeText(w, list)
 	default:
 		r.writeText(w, c.Tr("Your cluster fails, and we aren't sure why. The mistake may be in this step, in an earlier one, "+
-			"or in a change outside the steps.", "集群出错了，但我们不确定原因。错误可能在这一步、之前的某一步，或步骤之外的改动里。"))
+			"or in a change outside the steps.",
+			"集群出错了，但我们不确定原因。错误可能在这一步、之前的某一步，或步骤之外的改动里。"))
 	}
 
 	f := v.Test.Failure

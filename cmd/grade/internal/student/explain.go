@@ -12,7 +12,9 @@ import (
 
 // explain adds causes and evidence to the failures and the advice in res. If a course file makes only some of the
 // failures count, it explains just those failures. o selects optional details, such as the servers' variables.
-func (g *grading) explain(ctx context.Context, p *grader.Program, res *grader.Result, o explain.Options, run *report.LiveProgress) error {
+func (g *grading) explain(
+	ctx context.Context, p *grader.Program, res *grader.Result, o explain.Options, run *report.LiveProgress,
+) error {
 	o.Work = g.options(run)
 	if !g.reference {
 		if shown, _ := g.visibleResult(res); res.Status == grader.Failed && shown.Status == grader.Failed {

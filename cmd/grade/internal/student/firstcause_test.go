@@ -60,7 +60,8 @@ func TestFirstCauseComesWhileTestsRun(t *testing.T) {
 
 func TestReportRepeatsAnEarlyFailureWithItsCause(t *testing.T) {
 	failed := func(name, rule string) grader.TestResult {
-		return grader.TestResult{Name: name, Status: grader.Failed, Failure: &grader.Failure{Cause: &grader.Cause{Rule: rule}}}
+		return grader.TestResult{Name: name, Status: grader.Failed,
+			Failure: &grader.Failure{Cause: &grader.Cause{Rule: rule}}}
 	}
 	res := &grader.Result{Parts: []grader.PartResult{{Tests: []grader.TestResult{
 		failed("first", "vote"), failed("same", "vote"), failed("other", "term"), {Name: "waived", Status: grader.Passed},

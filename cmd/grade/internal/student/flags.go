@@ -52,7 +52,8 @@ func (c *Commands) addReportFlags(cmd *cobra.Command, f *gradeFlags) {
 }
 
 func (c *Commands) addAllFlag(cmd *cobra.Command, f *gradeFlags) {
-	cmd.Flags().BoolVar(&f.all, "all", false, c.Tr("run every test, even if a failing server makes that slow", "运行每一项测试，即使有错误的服务器会让这很慢"))
+	cmd.Flags().BoolVar(&f.all, "all", false, c.Tr("run every test, even if a failing server makes that slow",
+		"运行每一项测试，即使有错误的服务器会让这很慢"))
 }
 
 // addEditionFlag adds --edition, which overrides the detected year of the MIT course.
@@ -84,20 +85,24 @@ func (c *Commands) addRunFlags(cmd *cobra.Command, f *runFlags) {
 }
 
 func (c *Commands) addRunFlag(cmd *cobra.Command, p *string) {
-	cmd.Flags().StringVar(p, "run", "", c.Tr("run only tests whose PART/NAME matches `REGEXP`", "只运行“部分/名称”匹配 `REGEXP` 的测试"))
+	cmd.Flags().StringVar(p, "run", "", c.Tr("run only tests whose PART/NAME matches `REGEXP`",
+		"只运行“部分/名称”匹配 `REGEXP` 的测试"))
 	cli.CompleteFlag(cmd, "run", c.completeTests)
 }
 
 func (c *Commands) addSeedFlag(cmd *cobra.Command, p *uint64) {
-	cmd.Flags().Uint64Var(p, "seed", 0, c.Tr("start each test with seed `N` (default 1)", "每项测试从种子 `N` 开始（默认 1）"))
+	cmd.Flags().Uint64Var(p, "seed", 0, c.Tr("start each test with seed `N` (default 1)",
+		"每项测试从种子 `N` 开始（默认 1）"))
 }
 
 func (c *Commands) addSeedsFlag(cmd *cobra.Command, p *int) {
-	c.IntFlag(cmd, p, "seeds", 0, 1, maxSeeds, c.Tr("run each test with `N` seeds (default: set by the test)", "每项测试用 `N` 个种子运行（默认由测试决定）"))
+	c.IntFlag(cmd, p, "seeds", 0, 1, maxSeeds, c.Tr("run each test with `N` seeds (default: set by the test)",
+		"每项测试用 `N` 个种子运行（默认由测试决定）"))
 }
 
 func (c *Commands) addWorkersFlag(cmd *cobra.Command, p *int) {
-	c.IntFlag(cmd, p, "workers", 0, 1, cli.MaxWorkers, c.Tr("run `N` simulations in parallel (default: one per core)", "同时运行 `N` 个模拟（默认每个核一个）"))
+	c.IntFlag(cmd, p, "workers", 0, 1, cli.MaxWorkers,
+		c.Tr("run `N` simulations in parallel (default: one per core)", "同时运行 `N` 个模拟（默认每个核一个）"))
 }
 
 func (c *Commands) addVerboseFlag(cmd *cobra.Command, show *report.Options) {
@@ -107,11 +112,13 @@ func (c *Commands) addVerboseFlag(cmd *cobra.Command, show *report.Options) {
 // addHintsFlag adds --hints. The default is one hint, because the first hint is based on the failed run or tells the
 // student where to look. Later hints list common causes, which can be misleading.
 func (c *Commands) addHintsFlag(cmd *cobra.Command, show *report.Options) {
-	c.IntFlag(cmd, &show.Hints, "hints", 1, 0, maxHints, c.Tr("show the first `N` hints (default 1)", "显示前 `N` 条提示（默认 1）"))
+	c.IntFlag(cmd, &show.Hints, "hints", 1, 0, maxHints,
+		c.Tr("show the first `N` hints (default 1)", "显示前 `N` 条提示（默认 1）"))
 }
 
 func (c *Commands) addHTMLFlag(cmd *cobra.Command, p *string) {
-	cmd.Flags().StringVar(p, "html", "", c.Tr("write the first failing run to `FILE` as a web page", "把第一次失败的运行写成网页 `FILE`"))
+	cmd.Flags().StringVar(p, "html", "", c.Tr("write the first failing run to `FILE` as a web page",
+		"把第一次失败的运行写成网页 `FILE`"))
 }
 
 // These are the upper limits for --seeds and --hints. Larger values are probably typos.

@@ -22,8 +22,9 @@ import (
 )
 
 func (c *Commands) addFormatFlag(cmd *cobra.Command, p *[]string) {
-	cmd.Flags().StringArrayVar(p, "format", nil, c.Tr("write the result to `FORMAT=FILE` too: junit, gradescope, classroom, annotations, summary, markdown or classroom50",
-		"把结果另外写成 `FORMAT=FILE`：junit、gradescope、classroom、annotations、summary、markdown 或 classroom50"))
+	cmd.Flags().StringArrayVar(p, "format", nil,
+		c.Tr("write the result to `FORMAT=FILE` too: junit, gradescope, classroom, annotations, summary, markdown or classroom50",
+			"把结果另外写成 `FORMAT=FILE`：junit、gradescope、classroom、annotations、summary、markdown 或 classroom50"))
 	var names []string
 	for _, f := range export.Formats() {
 		names = append(names, string(f))
@@ -63,7 +64,8 @@ func (c *Commands) parseOutputs(formats []string) ([]output, error) {
 					"--format %s 需要文件：--format %s=FILE", o.format, o.format)
 			case variable != "" && os.Getenv(variable) == "":
 				return nil, i18n.Errorf("--format %s needs a file, because GitHub's variable %s is not set here: --format %s=FILE",
-					"--format %s 需要文件，因为这里没有设置 GitHub 的变量 %s：--format %s=FILE", o.format, variable, o.format)
+					"--format %s 需要文件，因为这里没有设置 GitHub 的变量 %s：--format %s=FILE",
+					o.format, variable, o.format)
 			case variable != "":
 				o.file = os.Getenv(variable)
 				o.append = true

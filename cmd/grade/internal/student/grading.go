@@ -68,7 +68,8 @@ func (c *Commands) readArgs(g *grading, args []string) (err error) {
 	g.spec.Seeds = g.seeds
 	tests, args := takeTests(g.lab, args)
 	if tests != "" && g.run != "" {
-		return i18n.Errorf("name tests either as arguments or with --run, not both", "请用参数或 --run 指定测试，不能两者都用")
+		return i18n.Errorf("name tests either as arguments or with --run, not both",
+			"请用参数或 --run 指定测试，不能两者都用")
 	}
 
 	g.spec.Parts, g.dir, err = c.splitArgs(g, args)

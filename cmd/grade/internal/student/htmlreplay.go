@@ -14,7 +14,9 @@ import (
 )
 
 // writeFailureHTML writes the HTML replay of the first failing run to file. If no run failed, it only prints a note.
-func (c *Commands) writeFailureHTML(ctx context.Context, program *grader.Program, res *grader.Result, show report.Options, file string) error {
+func (c *Commands) writeFailureHTML(
+	ctx context.Context, program *grader.Program, res *grader.Result, show report.Options, file string,
+) error {
 	t, run := firstRun(failuresToKeep(res), grader.Failed)
 	if t == nil {
 		c.Note("grade: no test failed, so %s was not written\n",
@@ -54,7 +56,9 @@ func firstRun(res *grader.Result, status grader.Status) (*grader.TestResult, *gr
 }
 
 // recordReplayPage repeats a run to record it, and returns its HTML replay.
-func (c *Commands) recordReplayPage(ctx context.Context, program *grader.Program, t *grader.TestResult, run *grader.RunResult, show report.Options) (*report.ReplayPage, error) {
+func (c *Commands) recordReplayPage(
+	ctx context.Context, program *grader.Program, t *grader.TestResult, run *grader.RunResult, show report.Options,
+) (*report.ReplayPage, error) {
 	rec, err := program.Record(ctx, grader.Run{Part: t.Part, Test: t.Name, Seed: run.Seed}, 0)
 	if err != nil {
 		return nil, cli.NoVerdict(err)
@@ -64,7 +68,9 @@ func (c *Commands) recordReplayPage(ctx context.Context, program *grader.Program
 
 // newReplayPage returns the HTML replay for rec. The recording must be of the first failing run of t or, if t passed,
 // of its first run.
-func (c *Commands) newReplayPage(lab *grader.Lab, t *grader.TestResult, rec *grader.Recording, show report.Options) (*report.ReplayPage, error) {
+func (c *Commands) newReplayPage(
+	lab *grader.Lab, t *grader.TestResult, rec *grader.Recording, show report.Options,
+) (*report.ReplayPage, error) {
 	b, err := rec.Outcome.Trace.Encode()
 	if err != nil {
 		return nil, errNoPage(err)

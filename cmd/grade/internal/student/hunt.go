@@ -141,7 +141,8 @@ func (c *Commands) hunt(ctx context.Context, f *huntFlags, h grader.HuntSpec, ar
 
 	if res.Found == nil {
 		fmt.Fprint(out, c.Tr("No failure found in %d scenarios (%.0f simulated minutes, %.0f s).\n",
-			"在 %d 个场景中没有发现失败（模拟时间 %.0f 分钟，用时 %.0f 秒）。\n", res.Scenarios, float64(res.Virtual)/60e9, time.Since(begin).Seconds()))
+			"在 %d 个场景中没有发现失败（模拟时间 %.0f 分钟，用时 %.0f 秒）。\n",
+			res.Scenarios, float64(res.Virtual)/60e9, time.Since(begin).Seconds()))
 		fmt.Fprint(out, c.Tr("To try other scenarios: grade hunt --seed %d\n",
 			"换一批场景：grade hunt --seed %d\n", res.Seed+1))
 	} else {
@@ -153,7 +154,8 @@ func (c *Commands) hunt(ctx context.Context, f *huntFlags, h grader.HuntSpec, ar
 		c.Report(out, f.show).Failure(res.Found.Test)
 		fmt.Fprintln(out)
 		c.printScript(out, c.Tr("Found in scenario %d, and shrunk from %d actions to %d.",
-			"在第 %d 个场景中发现，从 %d 个动作缩减到 %d 个。", res.Found.Scenario, res.Found.ActionsBefore, res.Found.Actions), file, res.Found.Script)
+			"在第 %d 个场景中发现，从 %d 个动作缩减到 %d 个。",
+			res.Found.Scenario, res.Found.ActionsBefore, res.Found.Actions), file, res.Found.Script)
 	}
 
 	if c.JSON {

@@ -46,7 +46,8 @@ go vet 不联网也不会报错。
 
 	cmd.Flags().StringVar(&service, "ci", "", c.Tr("only write the file that grades every push on `SERVICE`: github or gitlab",
 		"只写入让 `SERVICE`（github 或 gitlab）在每次推送时评分的文件"))
-	cmd.Flags().IntVar(&step, "step", 0, c.Tr("build Raft in small steps, starting at step `N`", "从第 `N` 步开始，分步实现 Raft"))
+	cmd.Flags().IntVar(&step, "step", 0, c.Tr("build Raft in small steps, starting at step `N`",
+		"从第 `N` 步开始，分步实现 Raft"))
 	cmd.MarkFlagsMutuallyExclusive("ci", "step")
 	c.RestrictFlag(cmd, "ci", "github", "gitlab")
 	return cmd
@@ -98,7 +99,8 @@ func (c *Commands) init(dir string) error {
 	}
 	part := lab.Parts[slices.IndexFunc(lab.Parts, func(p *script.Part) bool { return len(p.Requires) == 0 })]
 	c.Print("Your code goes into %s. First copy your code from the earlier labs over %s. Then start:\n\n%s    grade --lab %s %s\n",
-		"请在 %s 里编写代码。先用你在前面实验中写的代码覆盖 %s，然后开始：\n\n%s    grade --lab %s %s\n", first, strings.Join(below, ", "), cd, cli.Quote(c.Lab), part.Name)
+		"请在 %s 里编写代码。先用你在前面实验中写的代码覆盖 %s，然后开始：\n\n%s    grade --lab %s %s\n",
+		first, strings.Join(below, ", "), cd, cli.Quote(c.Lab), part.Name)
 	return nil
 }
 

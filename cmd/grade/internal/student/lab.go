@@ -100,11 +100,13 @@ func (c *Commands) labCheck(ctx context.Context, f *labCheckFlags, args []string
 	if lab, err := c.OpenLab(c.Lab); err == nil {
 		if _, err := fs.Stat(lab.Adapters, "adapter"); err != nil {
 			return i18n.Errorf("the lab has no adapter for its packages: %s. Add adapter/main.go.txt, or remove packages from lab.star",
-				"实验没有适用于这些包的适配器：%s。请添加 adapter/main.go.txt，或从 lab.star 里删除 packages", strings.Join(lab.Packages, ", "))
+				"实验没有适用于这些包的适配器：%s。请添加 adapter/main.go.txt，或从 lab.star 里删除 packages",
+				strings.Join(lab.Packages, ", "))
 		}
 		if lab.Service.Model != "" {
 			return i18n.Errorf("the lab %s tests a service, and the reference is only a Raft. Run the tests on a correct server: grade --lab %s DIR",
-				"实验 %s 测试的是服务，而参考实现只有 Raft。请用一个正确的服务器运行这些测试：grade --lab %s DIR", lab.Name, cli.Quote(cmp.Or(c.Lab, ".")))
+				"实验 %s 测试的是服务，而参考实现只有 Raft。请用一个正确的服务器运行这些测试：grade --lab %s DIR",
+				lab.Name, cli.Quote(cmp.Or(c.Lab, ".")))
 		}
 		for _, w := range lab.Warnings() {
 			c.Note("%s: %s is a time in nanoseconds. Add a unit, such as s or ms.\n",

@@ -116,7 +116,8 @@ func (co *checkout) noteOnSkeletonLabs(chosen *checkoutLab) i18n.Text {
 		return i18n.Text{}
 	}
 	return i18n.Sprintf("Grading the lab %s because of the folder's contents. To grade %s, use --lab",
-		"根据文件夹的内容，按实验 %s 评分。要评 %s，请使用 --lab", chosen.Name, labNames(slices.Concat(co.skeletonLabs[:i], co.skeletonLabs[i+1:])))
+		"根据文件夹的内容，按实验 %s 评分。要评 %s，请使用 --lab",
+		chosen.Name, labNames(slices.Concat(co.skeletonLabs[:i], co.skeletonLabs[i+1:])))
 }
 
 // noteUngraded lists the labs in the folder that were not graded. It is called after all tests pass, so that the
@@ -151,6 +152,7 @@ func (c *Commands) noteNestedLabs(co *checkout) {
 		if !strings.ContainsRune(below, filepath.Separator) {
 			below = "." + string(filepath.Separator) + below // without ./, it could be taken for a part's name
 		}
-		c.Note("\n%s belongs to another lab. To grade it: grade %s\n", "\n%s 属于另一个实验。要评它：grade %s\n", below, cli.Quote(below))
+		c.Note("\n%s belongs to another lab. To grade it: grade %s\n", "\n%s 属于另一个实验。要评它：grade %s\n",
+			below, cli.Quote(below))
 	}
 }

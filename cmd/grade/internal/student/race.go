@@ -53,7 +53,8 @@ The exit code is 1 if there is a data race, whether or not the tests pass.`,
 	c.IntFlag(cmd, &f.seeds, "seeds", 1, 1, maxSeeds, c.Tr("run each test with `N` seeds (default 1)",
 		"每项测试用 `N` 个种子运行（默认 1）"))
 	c.addWorkersFlag(cmd, &f.workers)
-	fl.BoolVar(&f.full, "report", false, c.Tr("also show each pair of lines, with both stacks", "同时显示每一对代码行及其调用栈"))
+	fl.BoolVar(&f.full, "report", false, c.Tr("also show each pair of lines, with both stacks",
+		"同时显示每一对代码行及其调用栈"))
 	// This flag is accepted and ignored. Earlier releases needed it because they ran the code without a sandbox.
 	fl.Bool("trust-native", false, "")
 	fl.MarkHidden("trust-native")

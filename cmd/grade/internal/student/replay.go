@@ -122,7 +122,9 @@ func (c *Commands) readFailure(file string) (*grader.Reproducer, error) {
 // programFor returns the program on which to repeat r, the failure saved in file. If dirs names a folder, it builds
 // that folder with the flags in g. Otherwise, it uses the server saved in the file or, if there is none, builds the
 // current folder.
-func (c *Commands) programFor(ctx context.Context, g *grading, file string, r *grader.Reproducer, dirs []string, run *report.LiveProgress) (*grader.Program, error) {
+func (c *Commands) programFor(
+	ctx context.Context, g *grading, file string, r *grader.Reproducer, dirs []string, run *report.LiveProgress,
+) (*grader.Program, error) {
 	if r.Kind != "" && len(dirs) == 0 { // Kind is empty if the file contains no server
 		program, err := r.Program(ctx, cli.ModuleDir())
 		return program, cli.NoVerdict(err)
@@ -285,7 +287,9 @@ type replayOutcome struct {
 }
 
 // reportReplay prints the outcome of a repeated run. With --shrink, it also reduces a failure to a short script.
-func (c *Commands) reportReplay(ctx context.Context, f *replayFlags, p *replayOutcome, run *report.LiveProgress) (err error) {
+func (c *Commands) reportReplay(
+	ctx context.Context, f *replayFlags, p *replayOutcome, run *report.LiveProgress,
+) (err error) {
 	tr := p.test
 	r := p.failure
 	o := grader.Options{Workers: f.workers, Progress: run.Progress}
@@ -327,7 +331,8 @@ func (c *Commands) reportReplay(ctx context.Context, f *replayFlags, p *replayOu
 		if err := os.WriteFile(f.shrink, []byte(shrunk.Script), 0o666); err != nil {
 			return errCannotWrite(f.shrink, err)
 		}
-		c.printScript(out, c.Tr("Shrunk from %d actions to %d.", "从 %d 个动作缩减到 %d 个。", shrunk.ActionsBefore, shrunk.Actions), f.shrink, shrunk.Script)
+		c.printScript(out, c.Tr("Shrunk from %d actions to %d.", "从 %d 个动作缩减到 %d 个。",
+			shrunk.ActionsBefore, shrunk.Actions), f.shrink, shrunk.Script)
 	}
 	if p.savedServer {
 		c.printHashComparison(out, r, tr.Runs[0].Hash)

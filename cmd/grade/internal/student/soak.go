@@ -128,7 +128,8 @@ func (c *Commands) printFailureRates(res *grader.FailureRates, stopped bool, g *
 		fmt.Fprintf(w, "  %s\n", strings.TrimSuffix(c.Tr("test\truns\tfailed\trate\t95%% interval\tfailing seeds\t",
 			"测试\t运行\t失败\t失败率\t95%% 区间\t失败的种子\t"), "\t"))
 		for _, s := range bad {
-			fmt.Fprintf(w, "  %s\t%d\t%d\t%s\t%s – %s\t%s\n", s.Part+"/"+s.Name, s.Runs, s.Failed, percent(s.Rate), percent(s.Low), percent(s.High), seedList(s.Seeds))
+			fmt.Fprintf(w, "  %s\t%d\t%d\t%s\t%s – %s\t%s\n", s.Part+"/"+s.Name, s.Runs, s.Failed, percent(s.Rate),
+				percent(s.Low), percent(s.High), seedList(s.Seeds))
 		}
 		w.Flush()
 		fmt.Fprintln(c.Stdout)
@@ -161,7 +162,8 @@ func (c *Commands) printFailureRates(res *grader.FailureRates, stopped bool, g *
 		fmt.Fprintf(c.Stdout, "\n%s%s\n", c.Tr("Reproduce  ", "重现  "), g.replayCommand(worst))
 	}
 	if stopped {
-		words := []string{"grade", "soak", "-n", strconv.Itoa(g.seeds - res.Seeds), "--seed", strconv.FormatUint(res.Next, 10)}
+		words := []string{"grade", "soak", "-n", strconv.Itoa(g.seeds - res.Seeds),
+			"--seed", strconv.FormatUint(res.Next, 10)}
 		if g.run != "" {
 			words = append(words, "--run", cli.Quote(g.run))
 		}

@@ -104,7 +104,8 @@ func (c *Commands) vet(ctx context.Context, raft string, args []string) error {
 				fmt.Fprintf(c.Stdout, "    %s\n", strings.TrimSpace(l[f.Line-1]))
 			}
 		}
-		c.Print("\nFindings: %d. To learn more: grade vet --explain %s\n", "\n发现 %d 处问题。了解详情：grade vet --explain %s\n", len(found), found[0].Check)
+		c.Print("\nFindings: %d. To learn more: grade vet --explain %s\n",
+			"\n发现 %d 处问题。了解详情：grade vet --explain %s\n", len(found), found[0].Check)
 	}
 
 	if len(found) > 0 {

@@ -172,7 +172,9 @@ var errChanged = errors.New("a file changed")
 
 // gradeRound grades the version of the code whose fingerprint is seen. It first retries the tests listed in failed,
 // and runs all tests if those pass or alwaysRunAll is set. It returns errChanged if a file changes in the meantime.
-func (w *watcher) gradeRound(ctx context.Context, seen uint64, failed []string) (ranAll bool, nowFailed []string, err error) {
+func (w *watcher) gradeRound(
+	ctx context.Context, seen uint64, failed []string,
+) (ranAll bool, nowFailed []string, err error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	go func() {

@@ -43,7 +43,9 @@ func newWatchSubject(session *watchSession, hintLevel int) (watchSubject, error)
 	return s, steps.Grow(g.source.Dir, n, s.c.Lang)
 }
 
-func (s *exerciseWatch) prepare(g *grading, _ bool, run *report.LiveProgress) func(context.Context, explain.Options) watchResult {
+func (s *exerciseWatch) prepare(
+	g *grading, _ bool, run *report.LiveProgress,
+) func(context.Context, explain.Options) watchResult {
 	r := watchResult{exercise: s.exercise, defersWarnings: true}
 	return func(ctx context.Context, o explain.Options) watchResult {
 		r.program, r.res, r.err = g.gradeExercise(ctx, r.exercise, run)
@@ -99,7 +101,8 @@ func (s *exerciseWatch) page() screen.Page {
 	if s.hasPassed() {
 		r.writePassed(&b)
 		if s.exercise == len(steps.All()) {
-			r.writeText(&b, c.Tr("Your Raft is complete. Now run all tests: %s", "你的 Raft 完成了。现在运行全部测试：%s", s.g.withFolder("grade")))
+			r.writeText(&b, c.Tr("Your Raft is complete. Now run all tests: %s",
+				"你的 Raft 完成了。现在运行全部测试：%s", s.g.withFolder("grade")))
 		} else {
 			keys = append(keys, c.Tr("n next step", "n 下一步"))
 			if r.exercise.Exam != nil {
@@ -129,7 +132,8 @@ func (s *exerciseWatch) page() screen.Page {
 		if s.readsLines {
 			r.writeText(&b, c.Tr("For the next step, type n and press Enter.", "要进入下一步，请输入 n 并按回车。"))
 		} else {
-			r.writeText(&b, c.Tr("For the next step, run grade watch in a terminal and press n.", "要进入下一步，请在终端里运行 grade watch 并按 n。"))
+			r.writeText(&b, c.Tr("For the next step, run grade watch in a terminal and press n.",
+				"要进入下一步，请在终端里运行 grade watch 并按 n。"))
 		}
 	}
 

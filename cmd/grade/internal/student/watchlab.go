@@ -22,7 +22,9 @@ type labWatch struct {
 	tracker progress.Tracker // remembers earlier results, to show the effect of each edit
 }
 
-func (s *labWatch) prepare(g *grading, retry bool, run *report.LiveProgress) func(context.Context, explain.Options) watchResult {
+func (s *labWatch) prepare(
+	g *grading, retry bool, run *report.LiveProgress,
+) func(context.Context, explain.Options) watchResult {
 	g.spec.StopEarly = s.c.mayStopEarly(s.f)
 
 	// If the retried tests just failed, the screen already shows a failure of the current code. Don't replace it with
@@ -129,7 +131,8 @@ func (s *labWatch) headline() string {
 
 	passed := count[grader.Passed]
 	if skipped := count[grader.Skipped]; skipped > 0 {
-		return c.Tr("FAILED  stopped after %d of %d tests", "未通过  共 %[2]d 项测试，运行 %[1]d 项后停止", all-skipped, all)
+		return c.Tr("FAILED  stopped after %d of %d tests", "未通过  共 %[2]d 项测试，运行 %[1]d 项后停止",
+			all-skipped, all)
 	}
 	if s.last.retried {
 		return c.Tr("Tests that still fail: %d of %d", "仍然失败的测试：%d/%d", all-passed, all)
@@ -138,7 +141,8 @@ func (s *labWatch) headline() string {
 	if passed < all {
 		word = c.Tr("FAILED", "未通过")
 	}
-	return c.Tr("%s  tests: %d/%d  points: %.4g/%.4g", "%s  测试：%d/%d  得分：%.4g/%.4g", word, passed, all, res.Points, res.Max)
+	return c.Tr("%s  tests: %d/%d  points: %.4g/%.4g", "%s  测试：%d/%d  得分：%.4g/%.4g",
+		word, passed, all, res.Points, res.Max)
 }
 
 // nextPart returns the name of the part that follows the graded parts, or "" if they didn't pass or no part follows.
