@@ -21,7 +21,7 @@ import (
 	"github.com/raftlab/raftlab/grader/report/export"
 )
 
-// addBookFlags are the flags of the commands that write a grade book.
+// bookFlags are the flags of the commands that write a grade book.
 type bookFlags struct {
 	out, course, formats string
 	replace, confirm     []string

@@ -1,5 +1,5 @@
-// Package steps loads the exercises in which a learner builds Raft a few lines at a time. Learners see them as "Step
-// 1", "Step 2" and so on.
+// Package steps loads the exercises in which a learner builds Raft a few lines at a time.
+// Learners see them as "Step 1", "Step 2" and so on.
 //
 // The data is in labs/steps, which contains one finished Raft program. An [Exercise] is a marked range of lines in
 // that program, called its gap, which the learner has to write. This package derives the learner's folder ([Files]) at

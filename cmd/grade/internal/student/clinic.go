@@ -26,7 +26,7 @@ import (
 	"github.com/raftlab/raftlab/labs/clinic"
 )
 
-// runCase is a case in the list of grade clinic --json.
+// clinicCase is a case in the list of grade clinic --json.
 type clinicCase struct {
 	Number int       `json:"number"`
 	Name   string    `json:"name"`

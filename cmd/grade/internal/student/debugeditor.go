@@ -23,7 +23,7 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// addEditorFlags are the flags of grade debug --editor.
+// editorFlags are the flags of grade debug --editor.
 type editorFlags struct {
 	enabled, trust bool
 	port           int

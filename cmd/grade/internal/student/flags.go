@@ -12,7 +12,7 @@ import (
 // This file defines the flags that several commands share. Each command embeds the groups that it needs in its own
 // struct of flags.
 
-// addRunFlags choose the tests to run and their seeds.
+// runFlags choose the tests to run and their seeds.
 type runFlags struct {
 	run   string
 	seed  uint64
@@ -25,7 +25,7 @@ type serverFlags struct {
 	workers int
 }
 
-// addGradeFlags are the flags of all commands that report a whole grading.
+// gradeFlags are the flags of all commands that report a whole grading.
 type gradeFlags struct {
 	runFlags
 	show       report.Options
