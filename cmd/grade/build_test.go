@@ -11,8 +11,8 @@ import (
 	"github.com/raftlab/raftlab/internal/tier"
 )
 
-// withServices is a folder with the correct Raft, and the service and the lock on it.
-func withServices(t *testing.T) string {
+// writeCorrectServices returns a temporary folder with a correct Raft, key/value service and lock service.
+func writeCorrectServices(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
 	for _, from := range []string{"correct", "correct-kv"} {
@@ -23,10 +23,10 @@ func withServices(t *testing.T) string {
 	return dir
 }
 
-// The module that grade build writes is the one that is graded, in each lab.
+// For each lab, grade build must write the same WebAssembly module that grade runs.
 func TestBuildWritesTheModuleThatIsGraded(t *testing.T) {
 	tier.Long(t)
-	dir := withServices(t)
+	dir := writeCorrectServices(t)
 	module := func(args ...string) string {
 		t.Helper()
 		var out, errs bytes.Buffer
@@ -39,6 +39,7 @@ func TestBuildWritesTheModuleThatIsGraded(t *testing.T) {
 		}
 		return told.Module
 	}
+
 	file := filepath.Join(t.TempDir(), "server.wasm")
 	for _, c := range []struct {
 		lab  []string

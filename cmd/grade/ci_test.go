@@ -1,5 +1,8 @@
 package main
 
+// This file tests the configuration that grades students' repositories in CI: the GitHub action, the GitLab job, the
+// container file, and the files from "grade init --ci". The tests check the YAML and run its scripts in a local shell.
+
 import (
 	"bytes"
 	"encoding/base64"
@@ -21,11 +24,11 @@ import (
 
 const repository = "../.."
 
-// ciPaths has the file that each service reads.
+// ciPaths maps each CI service to the path of its configuration file.
 var ciPaths = map[string]string{"github": ".github/workflows/grade.yml", "gitlab": ".gitlab-ci.yml"}
 
-// ciFile reads the documents of a YAML file. A key that stands twice is an error.
-func ciFile(t *testing.T, name string) []map[string]any {
+// readYAML returns the documents in a YAML file of the repository. The decoder rejects duplicate keys.
+func readYAML(t *testing.T, name string) []map[string]any {
 	t.Helper()
 	b, err := os.ReadFile(filepath.Join(repository, name))
 	if err != nil {
@@ -45,8 +48,8 @@ func ciFile(t *testing.T, name string) []map[string]any {
 	}
 }
 
-// at follows keys into a document.
-func at(v any, keys ...string) any {
+// lookup returns the value at a path of keys in nested maps, or nil if a key is missing.
+func lookup(v any, keys ...string) any {
 	for _, k := range keys {
 		m, _ := v.(map[string]any)
 		v = m[k]
@@ -54,35 +57,35 @@ func at(v any, keys ...string) any {
 	return v
 }
 
-// each calls f for every text in a document, with the keys that lead there.
-func each(v any, path string, f func(path, text string)) {
+// walkStrings calls f for every string in a YAML value, with a path such as ".jobs.grade.steps[0].run".
+func walkStrings(v any, path string, f func(path, text string)) {
 	switch v := v.(type) {
 	case string:
 		f(path, v)
 	case map[string]any:
 		for k, x := range v {
-			each(x, path+"."+k, f)
+			walkStrings(x, path+"."+k, f)
 		}
 	case []any:
 		for i, x := range v {
-			each(x, fmt.Sprintf("%s[%d]", path, i), f)
+			walkStrings(x, fmt.Sprintf("%s[%d]", path, i), f)
 		}
 	}
 }
 
 var expression = regexp.MustCompile(`\$\{\{\s*([^}]*?)\s*\}\}`)
 
-// checkExpressions sees that what the expressions of a workflow or an action name
-// is there, and that none stands in a script, where its value would be code.
+// checkExpressions checks that each ${{ ... }} expression in a workflow or action refers to an existing input, step or
+// job. It also rejects expressions inside scripts, where the shell would execute their values.
 func checkExpressions(t *testing.T, name string, doc map[string]any, inputs any, steps []any) {
 	t.Helper()
 	ids := make(map[string]bool)
 	for _, s := range steps {
-		if id, ok := at(s, "id").(string); ok {
+		if id, ok := lookup(s, "id").(string); ok {
 			ids[id] = true
 		}
-		run := at(s, "run")
-		uses := at(s, "uses")
+		run := lookup(s, "run")
+		uses := lookup(s, "uses")
 		if (run == nil) == (uses == nil) {
 			t.Errorf("%s: a step runs a script or uses an action: %v", name, s)
 		}
@@ -90,15 +93,16 @@ func checkExpressions(t *testing.T, name string, doc map[string]any, inputs any,
 			if strings.Contains(script, "${{") {
 				t.Errorf("%s: an expression in a script: %s", name, script)
 			}
-			parses(t, name, script)
+			checkShellSyntax(t, name, script)
 		}
 	}
-	each(doc, name, func(path, text string) {
+
+	walkStrings(doc, name, func(path, text string) {
 		for _, m := range expression.FindAllStringSubmatch(text, -1) {
 			word := strings.Split(m[1], ".")
 			switch word[0] {
 			case "inputs":
-				if at(inputs, word[1]) == nil {
+				if lookup(inputs, word[1]) == nil {
 					t.Errorf("%s: there is no input %s", path, word[1])
 				}
 			case "steps":
@@ -106,7 +110,7 @@ func checkExpressions(t *testing.T, name string, doc map[string]any, inputs any,
 					t.Errorf("%s: there is no step %s", path, word[1])
 				}
 			case "jobs":
-				if at(doc, "jobs", word[1]) == nil {
+				if lookup(doc, "jobs", word[1]) == nil {
 					t.Errorf("%s: there is no job %s", path, word[1])
 				}
 			case "github", "runner", "matrix":
@@ -117,8 +121,8 @@ func checkExpressions(t *testing.T, name string, doc map[string]any, inputs any,
 	})
 }
 
-// parses has a shell read a script, without running it.
-func parses(t *testing.T, name, script string) {
+// checkShellSyntax lets bash parse a script without running it.
+func checkShellSyntax(t *testing.T, name, script string) {
 	t.Helper()
 	sh, err := exec.LookPath("bash")
 	if err != nil {
@@ -150,6 +154,7 @@ func TestWorkflowsInstallTheNewestPatchRelease(t *testing.T) {
 	}
 	files = append(files, filepath.Join(repository, ".github/actions/grade/action.yml"),
 		filepath.Join(repository, "docs/instructors/scale/github-matrix.yml"))
+
 	setup := regexp.MustCompile(`uses: actions/setup-go@.*\n +with:\n +go-version: "` + regexp.QuoteMeta(goRelease(t)) + `"\n +check-latest: true\n`)
 	found := 0
 	for _, file := range files {
@@ -170,48 +175,52 @@ func TestWorkflowsInstallTheNewestPatchRelease(t *testing.T) {
 
 func TestActionIsWhole(t *testing.T) {
 	const name = ".github/actions/grade/action.yml"
-	doc := ciFile(t, name)[0]
+	doc := readYAML(t, name)[0]
 	for _, k := range []string{"name", "description", "inputs", "outputs", "runs"} {
 		if doc[k] == nil {
 			t.Errorf("%s: no %s", name, k)
 		}
 	}
-	if at(doc, "runs", "using") != "composite" {
-		t.Errorf("%s: runs.using is %v", name, at(doc, "runs", "using"))
+	if lookup(doc, "runs", "using") != "composite" {
+		t.Errorf("%s: runs.using is %v", name, lookup(doc, "runs", "using"))
 	}
-	steps := at(doc, "runs", "steps").([]any)
+
+	steps := lookup(doc, "runs", "steps").([]any)
 	checkExpressions(t, name, doc, doc["inputs"], steps)
 	for k, in := range doc["inputs"].(map[string]any) {
-		if _, ok := at(in, "default").(string); !ok || at(in, "description") == nil {
+		if _, ok := lookup(in, "default").(string); !ok || lookup(in, "description") == nil {
 			t.Errorf("%s: the input %s needs a description, and a default that is text", name, k)
 		}
 	}
-	// What the step's script reads is what the action sets.
+
+	// The action must set every environment variable that its script reads.
 	script, err := os.ReadFile(filepath.Join(repository, ".github/actions/grade/grade.sh"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	parses(t, "grade.sh", string(script))
-	env := at(steps[len(steps)-1], "env").(map[string]any)
+	checkShellSyntax(t, "grade.sh", string(script))
+	env := lookup(steps[len(steps)-1], "env").(map[string]any)
 	for _, m := range regexp.MustCompile(`\$\{?([A-Z_]+)`).FindAllStringSubmatch(string(script), -1) {
 		if v := m[1]; env[v] == nil && !slices.Contains([]string{"RUNNER_TEMP", "GITHUB_OUTPUT"}, v) {
 			t.Errorf("grade.sh reads %s, which nothing sets", v)
 		}
 	}
-	for _, file := range []string{"go.mod", "go.sum", "cmd/grade"} { // ../../.. of the action
+
+	// The action expects the repository's root three levels above its own folder.
+	for _, file := range []string{"go.mod", "go.sum", "cmd/grade"} {
 		if _, err := os.Stat(filepath.Join(repository, ".github/actions/grade/../../..", file)); err != nil {
 			t.Error(err)
 		}
 	}
 }
 
-// The files that grade init writes use settings that exist.
+// The files from "grade init --ci" must use only inputs that the GitHub action or the GitLab job declares.
 func TestWrittenWorkflowsFit(t *testing.T) {
 	dir := t.TempDir()
 	write(t, filepath.Join(dir, "grade.toml"), "")
 	for service, inputs := range map[string]any{
-		"github": ciFile(t, ".github/actions/grade/action.yml")[0]["inputs"],
-		"gitlab": at(ciFile(t, ".ci/gitlab.yml")[0], "spec", "inputs"),
+		"github": readYAML(t, ".github/actions/grade/action.yml")[0]["inputs"],
+		"gitlab": lookup(readYAML(t, ".ci/gitlab.yml")[0], "spec", "inputs"),
 	} {
 		if code := run([]string{"init", "--ci", service, dir}, io.Discard, t.Output()); code != cli.ExitPassed {
 			t.Fatalf("exit code %d", code)
@@ -224,26 +233,28 @@ func TestWrittenWorkflowsFit(t *testing.T) {
 		if err := yaml.Unmarshal(b, &doc); err != nil {
 			t.Fatal(err)
 		}
-		given, _ := at(doc, "jobs", "grade").(map[string]any)
+
+		given, _ := lookup(doc, "jobs", "grade").(map[string]any)
 		var settings any
 		if service == "github" {
 			steps := given["steps"].([]any)
-			settings = at(steps[len(steps)-1], "with")
+			settings = lookup(steps[len(steps)-1], "with")
 		} else {
-			settings = at(doc["include"].([]any)[0], "inputs")
+			settings = lookup(doc["include"].([]any)[0], "inputs")
 		}
-		if at(settings, "course") != "grade.toml" {
+		if lookup(settings, "course") != "grade.toml" {
 			t.Errorf("%s: no course file:\n%s", service, b)
 		}
 		for name := range settings.(map[string]any) {
-			if at(inputs, name) == nil {
+			if lookup(inputs, name) == nil {
 				t.Errorf("%s: there is no input %s", service, name)
 			}
 		}
 	}
 }
 
-// GitHub and GitLab read only the file in the repository's root, so a subfolder's goes there too.
+// GitHub and GitLab read their configuration only from the repository's root, so it must go there even if the lab is
+// in a subfolder.
 func TestWorkflowOfASubfolder(t *testing.T) {
 	for service, path := range ciPaths {
 		root := t.TempDir()
@@ -254,6 +265,7 @@ func TestWorkflowOfASubfolder(t *testing.T) {
 			}
 		}
 		write(t, filepath.Join(lab, "grade.toml"), "")
+
 		var said bytes.Buffer
 		if code := run([]string{"init", "--ci", service, lab}, &said, t.Output()); code != cli.ExitPassed {
 			t.Fatalf("exit code %d", code)
@@ -266,32 +278,36 @@ func TestWorkflowOfASubfolder(t *testing.T) {
 		if err := yaml.Unmarshal(b, &doc); err != nil {
 			t.Fatalf("%v\n%s", err, b)
 		}
+
 		found := make(map[string]string)
-		each(doc, "", func(path, text string) { found[path[strings.LastIndex(path, ".")+1:]] = text })
+		walkStrings(doc, "", func(path, text string) { found[path[strings.LastIndex(path, ".")+1:]] = text })
 		if found["directory"] != "src/my raft" || found["course"] != "src/my raft/grade.toml" {
 			t.Errorf("%s: %q\n%s", service, found, b)
 		}
-		if s := said.String(); !strings.Contains(s, "follows raftlab's main branch") || strings.Contains(s, "isn't in a Git repository") {
+		if s := said.String(); !strings.Contains(s, "follows raftlab's main branch") ||
+			strings.Contains(s, "isn't in a Git repository") {
 			t.Errorf("%s: %s", service, s)
 		}
 	}
 }
 
-// The action's script, run: the verdict, the outputs, and nothing of what the
-// submission prints is a command to the runner.
+// This test runs the GitHub action's script and checks its exit code and outputs. The runner must not interpret
+// anything that the submission prints as a workflow command.
 func TestActionGrades(t *testing.T) {
 	tier.Long(t)
 	sh, err := exec.LookPath("bash")
 	if err != nil {
 		t.Skip("no bash here")
 	}
+
 	tmp := t.TempDir()
 	work := filepath.Join(tmp, "work")
 	command := linkCommand(t, tmp)
 	if err := os.CopyFS(filepath.Join(work, "election"), os.DirFS("../../grader/testdata/example-bug")); err != nil {
 		t.Fatal(err)
 	}
-	// The folder has a part's name, and its server speaks to the runner.
+
+	// The folder is deliberately named like a part of the lab. Make its server print forged workflow commands.
 	file := filepath.Join(work, "election", "raft", "raft.go")
 	b, err := os.ReadFile(file)
 	if err != nil {
@@ -299,13 +315,16 @@ func TestActionGrades(t *testing.T) {
 	}
 	src := string(b) + "\nfunc init() { println(\"::set-output name=a::b\\n##[add-mask]x\\n  ::error::forged\") }\n"
 	write(t, file, src)
+
 	run := func(env ...string) (code int, out, result string) {
 		output := filepath.Join(tmp, "output")
 		os.Remove(output)
 		cmd := exec.Command(sh, filepath.Join(mustAbs(t, repository), ".github/actions/grade/grade.sh"))
 		cmd.Dir = work
-		cmd.Env = append(os.Environ(), "RUNNER_TEMP="+tmp, "GITHUB_OUTPUT="+output, "GITHUB_STEP_SUMMARY="+filepath.Join(tmp, "summary"), "GITHUB_WORKSPACE="+work,
-			"GRADE="+command, "DIRECTORY=election", "PARTS=persistence", "LAB=", "COURSE=", "SEEDS=1", "LANG_OF_REPORT=en", "HINTS=2", "JUNIT="+filepath.Join(tmp, "junit.xml"), "FAIL_ON_ERROR=true")
+		cmd.Env = append(os.Environ(), "RUNNER_TEMP="+tmp, "GITHUB_OUTPUT="+output,
+			"GITHUB_STEP_SUMMARY="+filepath.Join(tmp, "summary"), "GITHUB_WORKSPACE="+work,
+			"GRADE="+command, "DIRECTORY=election", "PARTS=persistence", "LAB=", "COURSE=", "SEEDS=1",
+			"LANG_OF_REPORT=en", "HINTS=2", "JUNIT="+filepath.Join(tmp, "junit.xml"), "FAIL_ON_ERROR=true")
 		cmd.Env = append(cmd.Env, env...)
 		said, err := cmd.CombinedOutput()
 		if cmd.ProcessState == nil {
@@ -314,13 +333,16 @@ func TestActionGrades(t *testing.T) {
 		b, _ := os.ReadFile(output)
 		return cmd.ProcessState.ExitCode(), string(said), string(b)
 	}
+
 	code, out, result := run()
 	if code != 1 {
 		t.Errorf("exit code %d\n%s", code, out)
 	}
+
 	var token string
 	var commands []string
-	for l := range strings.Lines(out) { // as the runner reads
+	// Extract the workflow commands in the same way as GitHub's runner.
+	for l := range strings.Lines(out) {
 		l = strings.TrimSpace(l)
 		switch {
 		case token != "":
@@ -336,6 +358,7 @@ func TestActionGrades(t *testing.T) {
 			commands = append(commands, l)
 		}
 	}
+
 	if !strings.Contains(out, "forged") {
 		t.Errorf("what the submission printed is not in the report:\n%s", out)
 	}
@@ -347,8 +370,10 @@ func TestActionGrades(t *testing.T) {
 			t.Errorf("a command that is no finding of the grader's: %q\n%s", c, out)
 		}
 	}
+
 	first, rest, _ := strings.Cut(result, "\n")
-	if _, err := base64.StdEncoding.DecodeString(strings.TrimPrefix(first, "result=")); err != nil || rest != "exit-code=1\n" {
+	if _, err := base64.StdEncoding.DecodeString(strings.TrimPrefix(first, "result=")); err != nil ||
+		rest != "exit-code=1\n" {
 		t.Errorf("outputs: %.100q … %q: %v", first, rest, err)
 	}
 	for _, name := range []string{"summary", "junit.xml"} {
@@ -356,6 +381,7 @@ func TestActionGrades(t *testing.T) {
 			t.Errorf("%s: %v\n%s", name, err, b)
 		}
 	}
+
 	write(t, filepath.Join(work, "grade.toml"), "[points]\npersistence = 7\n")
 	if _, out, _ := run("COURSE=grade.toml", "HINTS="); !strings.Contains(out, "/7") {
 		t.Errorf("the course file gives 7 points:\n%s", out)
@@ -369,7 +395,8 @@ func TestActionGrades(t *testing.T) {
 	if err := os.Mkdir(filepath.Join(work, "template"), 0o777); err != nil {
 		t.Fatal(err)
 	}
-	if code, out, _ := run("DIRECTORY=template"); code != 0 || !strings.Contains(out, "::notice::There are no Go files yet") {
+	if code, out, _ := run("DIRECTORY=template"); code != 0 ||
+		!strings.Contains(out, "::notice::There are no Go files yet") {
 		t.Errorf("a template without code: exit code %d\n%s", code, out)
 	}
 }
@@ -381,12 +408,14 @@ func TestClassroom50ScriptInGuide(t *testing.T) {
 	if err != nil {
 		t.Skip("no python3 here")
 	}
+
 	guide, err := os.ReadFile(filepath.Join(repository, "docs/instructors/ci.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	_, script, _ := strings.Cut(string(guide), "```python\n")
 	script, _, _ = strings.Cut(script, "```")
+
 	tmp := t.TempDir()
 	for _, dir := range []string{"autograder", "bin", "student/raft"} {
 		if err := os.MkdirAll(filepath.Join(tmp, dir), 0o777); err != nil {
@@ -395,7 +424,8 @@ func TestClassroom50ScriptInGuide(t *testing.T) {
 	}
 	write(t, filepath.Join(tmp, "autograder", "autograder.py"), script)
 	command := linkCommand(t, tmp)
-	// A go command that installs this program.
+
+	// Put a fake go command into PATH, whose "go install" links to this test binary.
 	write(t, filepath.Join(tmp, "bin", "go"), `#!/bin/sh
 case "$1 $2" in
 "install github.com/raftlab/raftlab/cmd/grade@"*) ln -s "`+command+`" "$GOBIN/grade" ;;
@@ -405,6 +435,7 @@ esac
 	if err := os.Chmod(filepath.Join(tmp, "bin", "go"), 0o755); err != nil {
 		t.Fatal(err)
 	}
+
 	student := filepath.Join(tmp, "student")
 	write(t, filepath.Join(student, "raft", "raft.go"), "package raft\n\nfunc Make( {\n")
 	for _, args := range [][]string{{"init", "-q"}, {"add", "."}, {"-c", "user.name=a", "-c", "user.email=a@example.org", "commit", "-qm", "Submit"}} {
@@ -414,15 +445,18 @@ esac
 			t.Fatalf("%v\n%s", err, out)
 		}
 	}
+
 	run := exec.Command(python, filepath.Join(tmp, "autograder", "autograder.py"))
 	run.Dir = student
-	run.Env = append(os.Environ(), "PATH="+filepath.Join(tmp, "bin")+":"+os.Getenv("PATH"), "CLASSROOM=c", "ASSIGNMENT=a", "USERNAME=ada",
+	run.Env = append(os.Environ(), "PATH="+filepath.Join(tmp, "bin")+":"+os.Getenv("PATH"), "CLASSROOM=c",
+		"ASSIGNMENT=a", "USERNAME=ada",
 		"SUBMISSION_TAG=submit/1", "COMMIT_URL=https://example.org/c", "RELEASE_URL=https://example.org/r")
 	out, err := run.CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	if b, err := os.ReadFile(filepath.Join(student, "result.json")); err != nil || !bytes.Contains(b, []byte(`"max-score": 100`)) {
+	if b, err := os.ReadFile(filepath.Join(student, "result.json")); err != nil ||
+		!bytes.Contains(b, []byte(`"max-score": 100`)) {
 		t.Errorf("%v\n%s\n%s", err, b, out)
 	}
 }
@@ -436,18 +470,18 @@ func mustAbs(t *testing.T, name string) string {
 	return abs
 }
 
-// GitLab's include: its inputs, and its script run in a shell.
+// This test checks the inputs of the GitLab job, and runs its script in a shell.
 func TestGitLabIncludeGrades(t *testing.T) {
 	tier.Long(t)
 	const name = ".ci/gitlab.yml"
-	docs := ciFile(t, name)
+	docs := readYAML(t, name)
 	if len(docs) != 2 {
 		t.Fatalf("%s: expected a header and the configuration, found %d documents", name, len(docs))
 	}
-	inputs := at(docs[0], "spec", "inputs").(map[string]any)
+	inputs := lookup(docs[0], "spec", "inputs").(map[string]any)
 	interpolation := regexp.MustCompile(`\$\[\[ inputs\.([a-z-]+) \]\]`)
 	used := make(map[string]bool)
-	each(docs[1], name, func(path, text string) {
+	walkStrings(docs[1], name, func(path, text string) {
 		for _, m := range interpolation.FindAllStringSubmatch(text, -1) {
 			used[m[1]] = true
 			if inputs[m[1]] == nil {
@@ -463,9 +497,9 @@ func TestGitLabIncludeGrades(t *testing.T) {
 			t.Errorf("%s: the input %s is not used", name, k)
 		}
 	}
-	job := at(docs[1], "grade")
-	if at(job, "artifacts", "reports", "junit") != "junit.xml" || at(job, "artifacts", "when") != "always" {
-		t.Errorf("%s: artifacts %v", name, at(job, "artifacts"))
+	job := lookup(docs[1], "grade")
+	if lookup(job, "artifacts", "reports", "junit") != "junit.xml" || lookup(job, "artifacts", "when") != "always" {
+		t.Errorf("%s: artifacts %v", name, lookup(job, "artifacts"))
 	}
 
 	sh, err := exec.LookPath("sh")
@@ -487,13 +521,14 @@ func TestGitLabIncludeGrades(t *testing.T) {
 		t.Fatal(err)
 	}
 	var script []string
-	for _, l := range at(job, "script").([]any) {
+	for _, l := range lookup(job, "script").([]any) {
 		script = append(script, l.(string))
 	}
 	cmd := exec.Command(sh, "-e", "-c", strings.Join(script, "\n"))
 	cmd.Dir = tmp
 	cmd.Env = append(os.Environ(), "PATH="+filepath.Join(tmp, "bin")+string(os.PathListSeparator)+os.Getenv("PATH"),
-		"GRADE_DIRECTORY=3A", "GRADE_COURSE=", "GRADE_PARTS=persistence", "GRADE_SEEDS=1", "GRADE_LANG=zh", "GRADE_VERSION=latest")
+		"GRADE_DIRECTORY=3A", "GRADE_COURSE=", "GRADE_PARTS=persistence", "GRADE_SEEDS=1", "GRADE_LANG=zh",
+		"GRADE_VERSION=latest")
 	out, err := cmd.CombinedOutput()
 	if cmd.ProcessState == nil || cmd.ProcessState.ExitCode() != 1 {
 		t.Fatalf("%v\n%s", err, out)
@@ -505,17 +540,19 @@ func TestGitLabIncludeGrades(t *testing.T) {
 	}
 }
 
-// The job gets a shell in any image, and doesn't take cached modules for the student's code.
+// The GitLab job must clear the image's entry point to get a shell. It must also not mistake cached Go modules for the
+// student's code.
 func TestGitLabJobWithoutCode(t *testing.T) {
-	job := at(ciFile(t, ".ci/gitlab.yml")[1], "grade")
-	if entry, _ := at(job, "image", "entrypoint").([]any); len(entry) != 1 || entry[0] != "" {
+	job := lookup(readYAML(t, ".ci/gitlab.yml")[1], "grade")
+	if entry, _ := lookup(job, "image", "entrypoint").([]any); len(entry) != 1 || entry[0] != "" {
 		t.Errorf("entrypoint %q, expected an empty one", entry)
 	}
-	cmd := exec.Command("sh", "-e", "-c", at(job, "script").([]any)[0].(string))
+	cmd := exec.Command("sh", "-e", "-c", lookup(job, "script").([]any)[0].(string))
 	if cmd.Err != nil {
 		t.Skip("no sh here")
 	}
-	cmd.Dir, cmd.Env = t.TempDir(), append(os.Environ(), "GRADE_DIRECTORY=.")
+	cmd.Dir = t.TempDir()
+	cmd.Env = append(os.Environ(), "GRADE_DIRECTORY=.")
 	if err := os.CopyFS(filepath.Join(cmd.Dir, ".cache/grade/modules"), os.DirFS("../../grader/testdata/correct")); err != nil {
 		t.Fatal(err)
 	}
@@ -524,7 +561,7 @@ func TestGitLabJobWithoutCode(t *testing.T) {
 	}
 }
 
-// What the container file copies is there.
+// Every path that the Containerfile copies must exist in the repository.
 func TestContainerFileCopiesWhatIsThere(t *testing.T) {
 	b, err := os.ReadFile(filepath.Join(repository, ".ci/Containerfile"))
 	if err != nil {
@@ -533,7 +570,7 @@ func TestContainerFileCopiesWhatIsThere(t *testing.T) {
 	n := 0
 	for _, m := range regexp.MustCompile(`(?m)^COPY (?:--from=build )?(.*) \S+$`).FindAllStringSubmatch(string(b), -1) {
 		for _, f := range strings.Fields(m[1]) {
-			if f == "/grade" { // what the first stage builds
+			if f == "/grade" { // the binary from the first build stage
 				continue
 			}
 			n++
@@ -552,7 +589,7 @@ func TestJobsFindACourseFileThatWasAddedLater(t *testing.T) {
 		t.Skip("no bash here")
 	}
 	scripts := map[string]string{"github": repositoryFile(t, ".github/actions/grade/grade.sh")}
-	for _, line := range at(ciFile(t, ".ci/gitlab.yml")[1], "grade", "script").([]any) {
+	for _, line := range lookup(readYAML(t, ".ci/gitlab.yml")[1], "grade", "script").([]any) {
 		scripts["gitlab"] += line.(string) + "\n"
 	}
 	const fakeGrade = `grade() { echo "$@"; }; `

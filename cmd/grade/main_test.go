@@ -28,8 +28,8 @@ func TestMain(m *testing.M) {
 	}})
 }
 
-// linkCommand puts the command into a folder and returns its path: this program is
-// grade when it is called so.
+// linkCommand creates a symbolic link named grade in dir, and returns its path. The link points to the test binary,
+// which acts as the command when it is started under that name.
 func linkCommand(t *testing.T, dir string) string {
 	t.Helper()
 	self, err := os.Executable()
@@ -79,7 +79,8 @@ func gradeFolder(t *testing.T, dir, match string) *grader.Result {
 		t.Fatal(err)
 	}
 	defer program.Close()
-	res, err := grader.Grade(t.Context(), program, grader.Spec{Match: regexp.MustCompile(match), Seeds: 1}, grader.Options{})
+	res, err := grader.Grade(t.Context(), program, grader.Spec{Match: regexp.MustCompile(match), Seeds: 1},
+		grader.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -2,6 +2,9 @@
 
 package main
 
+// This file tests that grade batch produces identical results with and without a work queue, even if its processes are
+// killed at random times.
+
 import (
 	"bytes"
 	"context"
@@ -24,17 +27,17 @@ import (
 	"github.com/raftlab/raftlab/internal/tier"
 )
 
-// classroom is a folder of submissions with a course file, and what a batch on
-// this machine alone comes to.
+// A classroom is a folder of submissions with a course file. It also holds the expected results, which come from an
+// undisturbed batch without a queue.
 type classroom struct {
 	subs, course string
-	records      map[string]string // by file name
+	records      map[string]string // the stored results, by file name
 	csv          string
 	took         time.Duration
 }
 
-// newClassroom writes n submissions that all differ, correct ones and planted
-// bugs, one that is empty and one that does not build, and grades them here.
+// newClassroom writes n distinct submissions, half of them with planted bugs. It adds an empty submission and one that
+// doesn't compile, and grades all of them without a queue.
 func newClassroom(t *testing.T, n int) *classroom {
 	t.Helper()
 	tier.Long(t)
@@ -45,6 +48,7 @@ func newClassroom(t *testing.T, n int) *classroom {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for i := range n {
 		files := fs.FS(correct)
 		if i%2 == 1 {
@@ -61,6 +65,7 @@ func newClassroom(t *testing.T, n int) *classroom {
 			t.Fatal(err)
 		}
 	}
+
 	for name, text := range map[string]string{"subs/nothing/readme.txt": "", "subs/torn/raft/raft.go": "package raft\nfunc Make(", "grade.toml": "parts = [\"election\"]\n[seeds]\ncount = 1\n"} {
 		name = filepath.Join(dir, filepath.FromSlash(name))
 		if err := os.MkdirAll(filepath.Dir(name), 0o777); err != nil {
@@ -70,21 +75,22 @@ func newClassroom(t *testing.T, n int) *classroom {
 			t.Fatal(err)
 		}
 	}
+
 	out := filepath.Join(dir, "alone")
 	began := time.Now()
 	if b, err := exec.CommandContext(t.Context(), "grade", "batch", c.subs, "--course", c.course, "--out", out).CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, b)
 	}
 	c.took = time.Since(began)
-	c.records, c.csv = read(t, out)
+	c.records, c.csv = readResults(t, out)
 	if len(c.records) != n+2 {
 		t.Fatalf("%d records, expected %d", len(c.records), n+2)
 	}
 	return c
 }
 
-// read returns what a results folder says.
-func read(t *testing.T, out string) (records map[string]string, csv string) {
+// readResults returns the stored results in a results folder, by file name, and the content of grades.csv.
+func readResults(t *testing.T, out string) (records map[string]string, csv string) {
 	t.Helper()
 	files, err := filepath.Glob(filepath.Join(out, "records", "[0-9a-f]*.json"))
 	if err != nil {
@@ -105,10 +111,10 @@ func read(t *testing.T, out string) (records map[string]string, csv string) {
 	return records, string(b)
 }
 
-// check compares a results folder, byte by byte, with what was graded here.
+// check compares the results folder out with the expected results, byte for byte.
 func (c *classroom) check(t *testing.T, out string) {
 	t.Helper()
-	records, csv := read(t, out)
+	records, csv := readResults(t, out)
 	for name, want := range c.records {
 		if records[name] != want {
 			t.Errorf("record %s:\n%s\nexpected\n%s", name, records[name], want)
@@ -122,7 +128,7 @@ func (c *classroom) check(t *testing.T, out string) {
 	}
 }
 
-// process is a command that can be killed.
+// A process is a running grade command whose output is captured.
 type process struct {
 	cmd    *exec.Cmd
 	mu     sync.Mutex
@@ -137,14 +143,14 @@ func (p *process) Write(b []byte) (int, error) {
 	return p.out.Write(b)
 }
 
-func (p *process) said() string {
+func (p *process) output() string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.out.String()
 }
 
-// begin starts the command; it ends with the test.
-func begin(t *testing.T, args ...string) *process {
+// startProcess starts grade with args. The process is killed when the test ends.
+func startProcess(t *testing.T, args ...string) *process {
 	t.Helper()
 	p := &process{ended: make(chan struct{})}
 	p.cmd = exec.Command("grade", args...)
@@ -164,74 +170,75 @@ func begin(t *testing.T, args ...string) *process {
 // waitFor waits until the process has printed a text.
 func (p *process) waitFor(t *testing.T, text string) {
 	t.Helper()
-	for !strings.Contains(p.said(), text) {
+	for !strings.Contains(p.output(), text) {
 		select {
 		case <-p.ended:
-			t.Fatalf("ended without printing %q: %v\n%s", text, p.status, p.said())
+			t.Fatalf("ended without printing %q: %v\n%s", text, p.status, p.output())
 		case <-time.After(10 * time.Millisecond):
 		}
 	}
 }
 
-// kill is kill -9.
+// kill sends SIGKILL and waits for the process to exit.
 func (p *process) kill() {
 	p.cmd.Process.Kill()
 	<-p.ended
 }
 
-// A batch comes to the same results on every machine, whatever happens
-// meanwhile.
+// A batch must produce the same results however it is distributed or interrupted.
 func TestBatchWithAndWithoutQueue(t *testing.T) {
 	c := newClassroom(t, 4)
 	t.Run("TwoWorkersShareIt", func(t *testing.T) { twoWorkersShareABatch(t, c) })
-	t.Run("WhoeverIsKilled", func(t *testing.T) { whoeverIsKilled(t, c) })
-	t.Run("ABatchThatIsKilledGoesOn", func(t *testing.T) { killedBatchGoesOn(t, c) })
+	t.Run("WhoeverIsKilled", func(t *testing.T) { batchSurvivesKills(t, c) })
+	t.Run("ABatchThatIsKilledGoesOn", func(t *testing.T) { killedBatchResumes(t, c) })
 }
 
-// Two workers share a batch over a NATS server that runs as its own process;
-// every submission has one result, and it is the one of a batch without a queue.
-// A worker that is stopped by a signal says so, and one without work ends when told to.
+// twoWorkersShareABatch grades the class with two queue workers and a real NATS server. Each submission must be graded
+// exactly once. It also checks that a worker exits with a message on SIGTERM and after --idle.
 func twoWorkersShareABatch(t *testing.T, c *classroom) {
 	server := natstest.Start(t)
 	worker := []string{"batch", "worker", "--queue", server.URL(), "--workers", "1"}
-	a := begin(t, worker...)
-	b := begin(t, worker...)
+	a := startProcess(t, worker...)
+	b := startProcess(t, worker...)
 	a.waitFor(t, "connected to ")
 	b.waitFor(t, "connected to ")
+
 	out := filepath.Join(t.TempDir(), "shared")
-	grading := begin(t, "batch", c.subs, "--course", c.course, "--out", out, "--queue", server.URL())
+	grading := startProcess(t, "batch", c.subs, "--course", c.course, "--out", out, "--queue", server.URL())
 	<-grading.ended
 	if grading.status != nil {
-		t.Fatalf("%v\n%s", grading.status, grading.said())
+		t.Fatalf("%v\n%s", grading.status, grading.output())
 	}
 	c.check(t, out)
+
 	total := 0
 	for _, w := range []*process{a, b} {
 		w.cmd.Process.Signal(syscall.SIGTERM)
 		<-w.ended
-		n := strings.Count(w.said(), ": started\n")
+		n := strings.Count(w.output(), ": started\n")
 		total += n
-		if n == 0 || w.cmd.ProcessState.ExitCode() != cli.ExitInterrupted || !strings.Contains(w.said(), "stopped. Another worker takes over") {
-			t.Errorf("%v\n%s", w.status, w.said())
+		if n == 0 || w.cmd.ProcessState.ExitCode() != cli.ExitInterrupted ||
+			!strings.Contains(w.output(), "stopped. Another worker takes over") {
+			t.Errorf("%v\n%s", w.status, w.output())
 		}
 	}
 	if total != len(c.records) {
-		t.Errorf("the workers began %d gradings of %d:\n%s\n%s", total, len(c.records), a.said(), b.said())
+		t.Errorf("the workers began %d gradings of %d:\n%s\n%s", total, len(c.records), a.output(), b.output())
 	}
 
-	// What is in the queue is not graded again.
+	// A second batch needs no workers, because the queue still contains the results.
 	again := filepath.Join(t.TempDir(), "again")
-	grading = begin(t, "batch", c.subs, "--course", c.course, "--out", again, "--queue", server.URL())
+	grading = startProcess(t, "batch", c.subs, "--course", c.course, "--out", again, "--queue", server.URL())
 	<-grading.ended
 	if grading.status != nil {
-		t.Fatalf("%v\n%s", grading.status, grading.said())
+		t.Fatalf("%v\n%s", grading.status, grading.output())
 	}
 	c.check(t, again)
 
-	idle := begin(t, append(worker, "--idle", "1s")...)
+	idle := startProcess(t, append(worker, "--idle", "1s")...)
 	<-idle.ended
-	if idle.status != nil || !strings.Contains(idle.said(), "no work for 1s") {
-		t.Errorf("%v\n%s", idle.status, idle.said())
+	if idle.status != nil || !strings.Contains(idle.output(), "no work for 1s") {
+		t.Errorf("%v\n%s", idle.status, idle.output())
 	}
 }
 
@@ -240,50 +247,54 @@ var (
 	killSeedFlag = flag.Uint64("kill-seed", 1, "choose who is killed, and when, from this `seed`")
 )
 
-// killRandom returns the random numbers that decide which process is killed after
-// how long. What a kill interrupts depends on the machine too.
+// killRandom returns the generator that decides which process is killed and when. The seed doesn't fully reproduce a
+// test, because the machine's speed affects the work that a kill interrupts.
 func killRandom(t *testing.T) *rand.Rand {
 	t.Logf("-kill-seed %d", *killSeedFlag)
 	return rand.New(rand.NewPCG(*killSeedFlag, 0))
 }
 
-// moment is when the next of so many kills comes: they fall all over the time
-// that the batch takes undisturbed, and a quarter more.
-func (c *classroom) moment(r *rand.Rand, kills int) <-chan time.Time {
+// nextKill returns a timer for the next kill. On average, the given number of kills is spread over about 1.25 times
+// the duration of an undisturbed batch.
+func (c *classroom) nextKill(r *rand.Rand, kills int) <-chan time.Time {
 	return time.After(100*time.Millisecond + time.Duration(r.Int64N(int64(c.took)*5/2/int64(kills))))
 }
 
-// Whichever process is killed with kill -9, in the end every submission has
-// one result, and these are those of a batch that nobody disturbed: byte by
-// byte, for a record holds no times. The batch, the workers and the server are
-// started again as an operator would, on the files that they left.
-func whoeverIsKilled(t *testing.T, c *classroom) {
+// batchSurvivesKills kills the batch, the queue workers and the NATS server at random, and restarts each on the files
+// that it left behind. The results must match an undisturbed batch byte for byte, which is possible because stored
+// results contain no timestamps.
+func batchSurvivesKills(t *testing.T, c *classroom) {
 	kills := *killsFlag
 	r := killRandom(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Minute)
 	defer cancel()
+
 	killed := make(map[string]int)
 	rounds, disturbed := 0, 0
-	var deck []string // so that nobody is spared for long
+	// Victims are drawn from a shuffled deck, so that every kind of process is killed regularly.
+	var deck []string
 	for kills > 0 {
 		rounds++
 		server := natstest.Start(t)
 		out := filepath.Join(t.TempDir(), "out")
-		batchArgs := []string{"batch", c.subs, "--course", c.course, "--out", out, "--queue", server.URL(), "--patience", "5m"}
-		workerArgs := []string{"batch", "worker", "--queue", server.URL(), "--workers", "1", "--ack-wait", "5s", "--patience", "5m"}
-		workers := []*process{begin(t, workerArgs...), begin(t, workerArgs...)}
-		grading := begin(t, batchArgs...)
+		batchArgs := []string{"batch", c.subs, "--course", c.course, "--out", out, "--queue", server.URL(),
+			"--patience", "5m"}
+		workerArgs := []string{"batch", "worker", "--queue", server.URL(), "--workers", "1", "--ack-wait", "5s",
+			"--patience", "5m"}
+		workers := []*process{startProcess(t, workerArgs...), startProcess(t, workerArgs...)}
+		grading := startProcess(t, batchArgs...)
+
 		for done := false; !done; {
 			var moment <-chan time.Time
 			if kills > 0 {
-				moment = c.moment(r, *killsFlag)
+				moment = c.nextKill(r, *killsFlag)
 			}
 			select {
 			case <-ctx.Done():
-				t.Fatalf("no end:\n%s\n%s\n%s", grading.said(), workers[0].said(), workers[1].said())
+				t.Fatalf("no end:\n%s\n%s\n%s", grading.output(), workers[0].output(), workers[1].output())
 			case <-grading.ended:
 				if grading.status != nil {
-					t.Fatalf("the batch: %v\n%s", grading.status, grading.said())
+					t.Fatalf("the batch: %v\n%s", grading.status, grading.output())
 				}
 				done = true
 			case <-moment:
@@ -296,7 +307,7 @@ func whoeverIsKilled(t *testing.T, c *classroom) {
 				switch deck[0] {
 				case "batch":
 					grading.kill()
-					grading = begin(t, batchArgs...)
+					grading = startProcess(t, batchArgs...)
 				case "nats-server":
 					server.Kill()
 					select {
@@ -309,39 +320,42 @@ func whoeverIsKilled(t *testing.T, c *classroom) {
 				case "worker":
 					i := r.IntN(len(workers))
 					workers[i].kill()
-					workers[i] = begin(t, workerArgs...)
+					workers[i] = startProcess(t, workerArgs...)
 				}
 				deck = deck[1:]
 				disturbed++
 			}
 		}
+
 		c.check(t, out)
 		for _, w := range workers {
 			select {
 			case <-w.ended:
-				t.Errorf("a worker ended by itself: %v\n%s", w.status, w.said())
+				t.Errorf("a worker ended by itself: %v\n%s", w.status, w.output())
 			default:
 			}
 			w.kill()
 		}
 		server.Kill()
 	}
-	fmt.Printf("%d times kill -9 (%v) in %d batches of %d submissions: every submission has one result, all equal to those of an undisturbed batch\n", disturbed, killed, rounds, len(c.records))
+	fmt.Printf("%d times kill -9 (%v) in %d batches of %d submissions: every submission has one result, all equal to those of an undisturbed batch\n",
+		disturbed, killed, rounds, len(c.records))
 }
 
-// The same without a queue: a batch that is killed goes on where it was.
-func killedBatchGoesOn(t *testing.T, c *classroom) {
+// killedBatchResumes repeatedly kills and restarts a batch without a queue, and checks its results.
+func killedBatchResumes(t *testing.T, c *classroom) {
 	kills := *killsFlag
 	r := killRandom(t)
+
 	disturbed, rounds := 0, 0
 	for disturbed < kills {
 		rounds++
 		out := filepath.Join(t.TempDir(), "out")
 		for {
-			p := begin(t, "batch", c.subs, "--course", c.course, "--out", out)
+			p := startProcess(t, "batch", c.subs, "--course", c.course, "--out", out)
 			var moment <-chan time.Time
 			if disturbed < kills {
-				moment = c.moment(r, *killsFlag)
+				moment = c.nextKill(r, *killsFlag)
 			}
 			select {
 			case <-p.ended:
@@ -351,7 +365,7 @@ func killedBatchGoesOn(t *testing.T, c *classroom) {
 				continue
 			}
 			if p.status != nil {
-				t.Fatalf("%v\n%s", p.status, p.said())
+				t.Fatalf("%v\n%s", p.status, p.output())
 			}
 			break
 		}

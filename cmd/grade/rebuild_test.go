@@ -19,8 +19,8 @@ type rebuild struct {
 	name  string
 	env   []string
 	flags []string
-	// fits, if not nil, says whether this machine can run it.
-	fits func() bool
+	// canRun reports whether this machine can run the build. If it is nil, every machine can.
+	canRun func() bool
 }
 
 // Each build changes several things, because compiling the command takes long.
@@ -30,21 +30,25 @@ var rebuilds = []rebuild{
 		flags: []string{"-trimpath", "-ldflags=-s -w", "-gcflags=github.com/raftlab/raftlab/grader/...=-N -l"},
 	},
 	// The compiler may fuse a product and a sum of floats, as it does on arm64.
-	{name: "for a processor that fuses floats", env: []string{"GOAMD64=v3", "CGO_ENABLED=0"}, fits: func() bool { return runtime.GOARCH == "amd64" && hasFMA() }},
-	// 32 bits, and wazero interprets there: another engine runs the module.
-	{name: "for 32 bits, with an interpreter", env: []string{"GOARCH=386", "CGO_ENABLED=0"}, fits: func() bool { return runtime.GOOS == "linux" && runtime.GOARCH == "amd64" }},
+	{
+		name: "for a processor that fuses floats", env: []string{"GOAMD64=v3", "CGO_ENABLED=0"},
+		canRun: func() bool { return runtime.GOARCH == "amd64" && hasFMA() },
+	},
+	// On 386, int has 32 bits, and wazero interprets the WebAssembly instead of compiling it.
+	{
+		name: "for 32 bits, with an interpreter", env: []string{"GOARCH=386", "CGO_ENABLED=0"},
+		canRun: func() bool { return runtime.GOOS == "linux" && runtime.GOARCH == "amd64" },
+	},
 }
 
-// hasFMA says whether Linux names the instruction among the processor's.
+// hasFMA reports whether /proc/cpuinfo lists the fused multiply-add instruction.
 func hasFMA() bool {
 	b, err := os.ReadFile("/proc/cpuinfo")
 	return err == nil && strings.Contains(string(b), " fma ")
 }
 
-// What is saved on one machine is the same run, to the byte, in every build of
-// the command from the same source; and the same code graded there gives the same
-// module and the same trace. Three bugs: lost votes, a wrong term in a snapshot
-// on a network that loses and reorders, a failure at the first command.
+// Runs must not depend on how grade itself was compiled. For three planted bugs, every build of the command must
+// replay a saved failure exactly. It must also produce the same module and trace when it grades the code again.
 func TestASavedFailureIsTheSameRunAfterARebuild(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
@@ -53,12 +57,14 @@ func TestASavedFailureIsTheSameRunAfterARebuild(t *testing.T) {
 		t.Fatal(err)
 	}
 	tests := map[string]string{
-		"vote-not-saved": "persistence/two_candidates", "snapshot-term-is-current": "compaction/snapshot_term", "commit-without-followers": "agreement/basic",
+		"vote-not-saved": "persistence/two_candidates", "snapshot-term-is-current": "compaction/snapshot_term",
+		"commit-without-followers": "agreement/basic",
 	}
+
 	dir := t.TempDir()
 	build := func(r rebuild) (command string, env []string) {
 		t.Helper()
-		// Another path, and other caches for what it compiles.
+		// Give each build its own folder and its own cache of compiled modules.
 		home := filepath.Join(dir, strings.ReplaceAll(r.name, " ", "-"))
 		command = filepath.Join(home, "grade")
 		if runtime.GOOS == "windows" {
@@ -69,7 +75,8 @@ func TestASavedFailureIsTheSameRunAfterARebuild(t *testing.T) {
 		if out, err := cmd.CombinedOutput(); err != nil {
 			t.Fatalf("%s: %v\n%s", r.name, err, out)
 		}
-		return command, append(os.Environ(), "XDG_CACHE_HOME="+home, "LocalAppData="+home, "GOCACHE="+goCache(t), "LANG=en_US.UTF-8")
+		return command, append(os.Environ(), "XDG_CACHE_HOME="+home, "LocalAppData="+home, "GOCACHE="+goCache(t),
+			"LANG=en_US.UTF-8")
 	}
 	run := func(command string, env []string, args ...string) string {
 		t.Helper()
@@ -96,7 +103,8 @@ func TestASavedFailureIsTheSameRunAfterARebuild(t *testing.T) {
 		return file, *d
 	}
 
-	command, env := "grade", os.Environ() // TestMain put it into the path
+	command := "grade" // TestMain put grade into PATH
+	env := os.Environ()
 	first := map[string]grader.Reproducer{}
 	files := map[string]string{}
 	for _, b := range bugs {
@@ -116,8 +124,9 @@ func TestASavedFailureIsTheSameRunAfterARebuild(t *testing.T) {
 	if len(first) != len(tests) {
 		t.Fatalf("%d of %d bugs are in the corpus", len(first), len(tests))
 	}
+
 	for _, r := range rebuilds {
-		if r.fits != nil && !r.fits() {
+		if r.canRun != nil && !r.canRun() {
 			continue
 		}
 		command, env := build(r)
@@ -126,7 +135,8 @@ func TestASavedFailureIsTheSameRunAfterARebuild(t *testing.T) {
 				t.Errorf("%s: %s is another run:\n%s", r.name, name, out[max(0, len(out)-400):])
 			}
 			_, is := saved(command, env, filepath.Join(dir, "again"), filepath.Join(dir, name), tests[name])
-			if is.Hash != was.Hash || is.Module != was.Module || is.Property != was.Property || is.Message != was.Message || is.Time != was.Time {
+			if is.Hash != was.Hash || is.Module != was.Module || is.Property != was.Property ||
+				is.Message != was.Message || is.Time != was.Time {
 				a, _ := json.Marshal(was)
 				b, _ := json.Marshal(is)
 				t.Errorf("%s: %s was graded as\n%s\nand is now\n%s", r.name, name, a, b)
@@ -136,7 +146,7 @@ func TestASavedFailureIsTheSameRunAfterARebuild(t *testing.T) {
 	}
 }
 
-// goCache is the user's, of this machine.
+// goCache returns the path of the user's Go build cache.
 func goCache(t *testing.T) string {
 	t.Helper()
 	out, err := exec.Command("go", "env", "GOCACHE").Output()
@@ -146,8 +156,8 @@ func goCache(t *testing.T) string {
 	return strings.TrimSpace(string(out))
 }
 
-// warmCache makes dir a cache for `grade batch --cache` that has what the user's
-// cache has, so that a test does not compile the standard library again.
+// warmCache creates a folder for `grade batch --cache` that links to the user's Go build cache, so that a test doesn't
+// compile the standard library again.
 func warmCache(t *testing.T, dir string) {
 	t.Helper()
 	if err := os.Mkdir(dir, 0o777); err != nil {

@@ -2,6 +2,9 @@
 
 package main
 
+// This file tests the examples in docs/instructors/scale, which spread grade batch over several machines with GitHub,
+// GitLab, Slurm or Kubernetes.
+
 import (
 	"bytes"
 	"errors"
@@ -21,16 +24,16 @@ import (
 	"github.com/raftlab/raftlab/internal/tier"
 )
 
-// cluster is a folder as the files in docs/instructors/scale expect it, and what a batch
-// without them comes to.
-type cluster struct {
+// A scaleFolder is a working folder with the layout that the examples expect. Its field csv is the expected
+// grades.csv, from a batch on one machine.
+type scaleFolder struct {
 	dir, scratch, csv string
 }
 
-// newCluster writes submissions that need no time: there is nothing in them.
-func newCluster(t *testing.T) *cluster {
+// newScaleFolder writes and grades nine submissions. They contain no code, so grading them is fast.
+func newScaleFolder(t *testing.T) *scaleFolder {
 	t.Helper()
-	c := &cluster{dir: t.TempDir(), scratch: t.TempDir()}
+	c := &scaleFolder{dir: t.TempDir(), scratch: t.TempDir()}
 	for i := range 9 {
 		dir := filepath.Join(c.dir, "submissions", fmt.Sprintf("student%d", i))
 		if err := os.MkdirAll(dir, 0o777); err != nil {
@@ -43,13 +46,15 @@ func newCluster(t *testing.T) *cluster {
 	if err := os.WriteFile(filepath.Join(c.dir, "grade.toml"), []byte("title = \"x\"\n"), 0o666); err != nil {
 		t.Fatal(err)
 	}
+
 	cache := filepath.Join(c.scratch, "cache")
 	warmCache(t, cache)
 	if err := os.Symlink(cache, fmt.Sprintf("%s/grade-cache-%d", c.scratch, os.Getuid())); err != nil {
 		t.Fatal(err)
 	}
+
 	c.run(t, nil, "grade", "batch", "submissions/", "--course", "grade.toml", "--out", "alone")
-	c.csv = c.take(t, "alone")
+	c.csv = c.takeGrades(t, "alone")
 	if n := strings.Count(c.csv, "nothing to grade"); n != 9 {
 		t.Fatalf("%d results, expected 9:\n%s", n, c.csv)
 	}
@@ -57,7 +62,7 @@ func newCluster(t *testing.T) *cluster {
 }
 
 // run runs a command in the folder.
-func (c *cluster) run(t *testing.T, env []string, name string, args ...string) {
+func (c *scaleFolder) run(t *testing.T, env []string, name string, args ...string) {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), name, args...)
 	cmd.Dir = c.dir
@@ -67,8 +72,8 @@ func (c *cluster) run(t *testing.T, env []string, name string, args ...string) {
 	}
 }
 
-// take reads a grade book and removes its folder.
-func (c *cluster) take(t *testing.T, out string) string {
+// takeGrades returns the content of grades.csv in the results folder out, and removes that folder.
+func (c *scaleFolder) takeGrades(t *testing.T, out string) string {
 	t.Helper()
 	b, err := os.ReadFile(filepath.Join(c.dir, out, "grades.csv"))
 	if err != nil {
@@ -80,10 +85,10 @@ func (c *cluster) take(t *testing.T, out string) string {
 	return string(b)
 }
 
-// check compares what the files' commands came to, and clears it away.
-func (c *cluster) check(t *testing.T) {
+// check compares an example's grades with the expected grades, and removes the example's output.
+func (c *scaleFolder) check(t *testing.T) {
 	t.Helper()
-	if csv := c.take(t, "results"); csv != c.csv {
+	if csv := c.takeGrades(t, "results"); csv != c.csv {
 		t.Errorf("grades.csv:\n%s\nexpected\n%s", csv, c.csv)
 	}
 	shards, err := filepath.Glob(filepath.Join(c.dir, "shard*"))
@@ -97,8 +102,8 @@ func (c *cluster) check(t *testing.T) {
 	}
 }
 
-// documents reads a YAML file of docs/instructors/scale.
-func documents(t *testing.T, name string) (all []node) {
+// readScaleFile reads a YAML file of docs/instructors/scale.
+func readScaleFile(t *testing.T, name string) (all []node) {
 	t.Helper()
 	b, err := os.ReadFile(filepath.Join("..", "..", "docs", "instructors", "scale", name))
 	if err != nil {
@@ -123,7 +128,7 @@ type node struct {
 	v    any
 }
 
-// at goes down: a string is a key, a number an index.
+// at returns a nested value. Each element of path is a string for a map key or an int for a list index.
 func (n node) at(path ...any) node {
 	n.t.Helper()
 	for _, p := range path {
@@ -145,6 +150,7 @@ func (n node) at(path ...any) node {
 				ok = false
 			}
 		}
+
 		n.path = fmt.Sprintf("%s.%v", n.path, p)
 		if !ok {
 			n.t.Fatalf("%s is not there", n.path)
@@ -194,7 +200,7 @@ func (n node) words() []string {
 	return all
 }
 
-// step finds a step of a GitHub job by its name.
+// step returns the script of the named step in a GitHub job.
 func (n node) step(name string) string {
 	n.t.Helper()
 	for _, s := range n.at("steps").list() {
@@ -206,29 +212,30 @@ func (n node) step(name string) string {
 	return ""
 }
 
-// The files in docs/instructors/scale do what they say: their own commands, with the
-// variables that a CI, Slurm or Kubernetes would set, come to the grade book of
-// a batch on one machine.
+// This test runs each example's commands with the environment variables that its platform would set. The grades must
+// equal those of a batch on one machine.
 func TestScaleFilesWork(t *testing.T) {
 	tier.Long(t)
-	c := newCluster(t)
+	c := newScaleFolder(t)
 
 	t.Run("github", func(t *testing.T) {
-		jobs := documents(t, "github-matrix.yml")[0].at("jobs")
+		jobs := readScaleFile(t, "github-matrix.yml")[0].at("jobs")
 		share := jobs.at("share")
 		shards := share.at("strategy", "matrix", "shard").list()
 		for _, s := range shards {
-			c.run(t, []string{fmt.Sprintf("SHARD=%d", s.number()), fmt.Sprintf("SHARDS=%d", len(shards))}, "bash", "-eo", "pipefail", "-c", share.step("grade"))
+			c.run(t, []string{fmt.Sprintf("SHARD=%d", s.number()), fmt.Sprintf("SHARDS=%d", len(shards))},
+				"bash", "-eo", "pipefail", "-c", share.step("grade"))
 		}
 		c.run(t, nil, "bash", "-eo", "pipefail", "-c", jobs.at("merge").step("merge"))
 		c.check(t)
 	})
 
 	t.Run("gitlab", func(t *testing.T) {
-		f := documents(t, "gitlab-matrix.yml")[0]
+		f := readScaleFile(t, "gitlab-matrix.yml")[0]
 		n := f.at("share", "parallel").number()
 		for i := 1; i <= n; i++ {
-			c.run(t, []string{fmt.Sprintf("CI_NODE_INDEX=%d", i), fmt.Sprintf("CI_NODE_TOTAL=%d", n)}, "sh", "-ec", strings.Join(f.at("share", "script").words(), "\n"))
+			c.run(t, []string{fmt.Sprintf("CI_NODE_INDEX=%d", i), fmt.Sprintf("CI_NODE_TOTAL=%d", n)}, "sh", "-ec",
+				strings.Join(f.at("share", "script").words(), "\n"))
 		}
 		c.run(t, nil, "sh", "-ec", strings.Join(f.at("merge", "script").words(), "\n"))
 		c.check(t)
@@ -239,7 +246,7 @@ func TestScaleFilesWork(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		// An sbatch that does the tasks at once, one after the other.
+		// A fake sbatch runs the tasks immediately, one after the other.
 		bin := t.TempDir()
 		sbatch := `#!/bin/sh
 set -eu
@@ -262,12 +269,13 @@ echo '42;cluster'
 		if err := os.WriteFile(filepath.Join(bin, "sbatch"), []byte(sbatch), 0o777); err != nil {
 			t.Fatal(err)
 		}
-		c.run(t, []string{"PATH=" + bin + string(os.PathListSeparator) + os.Getenv("PATH"), "SLURM_JOB_ID="}, "sh", script, "3")
+		c.run(t, []string{"PATH=" + bin + string(os.PathListSeparator) + os.Getenv("PATH"), "SLURM_JOB_ID="}, "sh",
+			script, "3")
 		c.check(t)
 	})
 
 	t.Run("kubernetes shards", func(t *testing.T) {
-		f := documents(t, "kubernetes-shards.yaml")
+		f := readScaleFile(t, "kubernetes-shards.yaml")
 		container := func(job node) []string {
 			box := job.at("spec", "template", "spec", "containers", 0)
 			return append(box.at("command").words(), box.at("args").words()...)
@@ -293,23 +301,24 @@ echo '42;cluster'
 			return all
 		}
 		var nats *natstest.Server
-		for _, d := range documents(t, "kubernetes-queue.yaml") {
+		for _, d := range readScaleFile(t, "kubernetes-queue.yaml") {
 			switch d.at("kind").text() {
 			case "StatefulSet":
 				args := words(d.at("spec", "template", "spec", "containers", 0, "args"))
-				if args[0] != "-js" || args[1] != "-sd" { // natstest gives these
+				if args[0] != "-js" || args[1] != "-sd" { // natstest.Start passes these flags itself
 					t.Fatalf("%q", args)
 				}
 				nats = natstest.Start(t, args[3:]...)
 			case "Deployment":
 				t.Setenv("QUEUE", strings.Replace(nats.URL(), "//", "//grade:s3cret@", 1))
 				box := d.at("spec", "template", "spec", "containers", 0)
-				w := begin(t, words(box.at("args"))...)
-				c.run(t, nil, "grade", "batch", "submissions/", "--course", "grade.toml", "--out", "results/", "--queue", "env:QUEUE")
+				w := startProcess(t, words(box.at("args"))...)
+				c.run(t, nil, "grade", "batch", "submissions/", "--course", "grade.toml", "--out", "results/",
+					"--queue", "env:QUEUE")
 				w.cmd.Process.Signal(syscall.SIGTERM)
 				<-w.ended
-				if w.cmd.ProcessState.ExitCode() != cli.ExitInterrupted || strings.Contains(w.said(), "s3cret") {
-					t.Errorf("%v\n%s", w.status, w.said())
+				if w.cmd.ProcessState.ExitCode() != cli.ExitInterrupted || strings.Contains(w.output(), "s3cret") {
+					t.Errorf("%v\n%s", w.status, w.output())
 				}
 			}
 		}

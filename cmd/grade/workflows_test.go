@@ -18,8 +18,9 @@ func repositoryFile(t *testing.T, name string) string {
 	return string(b)
 }
 
-// The nightly workflow runs hostile submissions, so it may only read. The workflow that publishes the
-// website may write, so it only starts by hand. Both name GitHub's own actions by their commits.
+// The nightly workflow runs hostile submissions, so it must have only read permission. The workflow that publishes the
+// website has write permission, so it must only start manually. Both may use only GitHub's own actions, pinned to
+// commits.
 func TestWorkflowPermissions(t *testing.T) {
 	pinned := regexp.MustCompile(`^actions/[\w-]+@[0-9a-f]{40}$`)
 	for _, c := range []struct {
@@ -30,7 +31,7 @@ func TestWorkflowPermissions(t *testing.T) {
 		{"nightly.yml", "test-all", map[string]any{"contents": "read"}, false},
 		{"pages.yml", "publish", map[string]any{"contents": "read", "pages": "write", "id-token": "write"}, true},
 	} {
-		doc := ciFile(t, ".github/workflows/"+c.file)[0]
+		doc := readYAML(t, ".github/workflows/"+c.file)[0]
 		if got, _ := doc["permissions"].(map[string]any); !maps.Equal(got, c.permissions) {
 			t.Errorf("%s has the permissions %v, expected %v", c.file, got, c.permissions)
 		}
@@ -39,10 +40,10 @@ func TestWorkflowPermissions(t *testing.T) {
 			t.Errorf("%s starts on %v, expected only workflow_dispatch", c.file, events)
 		}
 
-		steps := at(doc, "jobs", c.job, "steps").([]any)
+		steps := lookup(doc, "jobs", c.job, "steps").([]any)
 		checkExpressions(t, c.file, doc, nil, steps)
 		for _, step := range steps {
-			if uses, ok := at(step, "uses").(string); ok && !pinned.MatchString(uses) {
+			if uses, ok := lookup(step, "uses").(string); ok && !pinned.MatchString(uses) {
 				t.Errorf("%s uses %s, expected actions/NAME@COMMIT", c.file, uses)
 			}
 		}

@@ -20,8 +20,8 @@ func IsTerminal(w io.Writer) bool {
 	return isatty.IsTerminal(f.Fd()) || isatty.IsCygwinTerminal(f.Fd())
 }
 
-// colored reports whether to write colors to w. See https://no-color.org.
-func (c *Session) colored(w io.Writer) bool {
+// usesColor reports whether to write colors to w. See https://no-color.org.
+func (c *Session) usesColor(w io.Writer) bool {
 	switch c.color {
 	case "always":
 		return true
@@ -31,16 +31,17 @@ func (c *Session) colored(w io.Writer) bool {
 	return IsTerminal(w) && os.Getenv("NO_COLOR") == ""
 }
 
-// widthOfFiles is the width for output that goes to a file.
+// widthOfFiles is the number of columns for output that doesn't go to a terminal.
 const widthOfFiles = 100
 
+// TerminalWidth returns the number of columns for text written to w, or 0 for a terminal of unknown size.
 func TerminalWidth(w io.Writer) int {
 	f, ok := w.(*os.File)
 	if !ok || !IsTerminal(w) {
 		return widthOfFiles
 	}
 	columns, _, _ := term.GetSize(int(f.Fd()))
-	return columns // 0 if unknown
+	return columns
 }
 
 // locale returns the system's locale for a category, such as LC_MESSAGES.
@@ -48,9 +49,9 @@ func locale(category string) string {
 	return cmp.Or(os.Getenv("LC_ALL"), os.Getenv(category), os.Getenv("LANG"), systemLocale())
 }
 
-// unicodeTerminal reports whether line-drawing characters work. They don't on old Windows
+// supportsUnicode reports whether line-drawing characters work. They don't on old Windows
 // consoles and in locales with another character set.
-func unicodeTerminal() bool {
+func supportsUnicode() bool {
 	if runtime.GOOS == "windows" {
 		return os.Getenv("WT_SESSION") != "" || os.Getenv("TERM_PROGRAM") != "" || os.Getenv("MSYSTEM") != ""
 	}

@@ -1,5 +1,9 @@
 package instructor
 
+// This file implements grade batch, which grades the submissions of a class and prints a summary. The results folder
+// (--out) stores all submissions and results, so each command adds to the earlier ones. The grade book is the table of
+// final grades that is computed from that folder.
+
 import (
 	"bufio"
 	"context"
@@ -30,7 +34,7 @@ type batchFlags struct {
 	shard, cache, regrade string
 	explain, erase        string
 	workers               int
-	player, only          bool
+	player, onlyThese     bool
 	remove, withdraw      []string
 	queue                 queueFlags
 }
@@ -90,6 +94,7 @@ shows which grades would change. To use the new grades, run it with --regrade=ac
   grade batch merge --out results/ shard1/ shard2/ ... 合并所有份额
   grade batch submissions/ --out results/ --queue nats://10.0.0.5:4222`),
 		Args: func(cmd *cobra.Command, args []string) error {
+			// "--regrade accept" is parsed as --regrade followed by a file named accept.
 			if f.regrade == string(batch.PreviewRegrade) && slices.Contains(args, string(batch.AcceptRegrade)) {
 				if _, err := os.Stat(string(batch.AcceptRegrade)); err != nil {
 					return i18n.Errorf("write --regrade=accept, with an equals sign", "请写成 --regrade=accept，中间是等号")
@@ -103,18 +108,24 @@ shows which grades would change. To use the new grades, run it with --regrade=ac
 				return i18n.Errorf("--erase takes no files, --course, --regrade or --explain. Use a separate command for those",
 					"--erase 不能与文件、--course、--regrade 或 --explain 一起使用。请分成两条命令")
 			}
-			if _, err := os.Stat(filepath.Join(f.out, "batch.json")); f.explain != "" || f.erase != "" || (f.withdraw != nil && !f.only) || (err == nil && !f.only) {
+
+			// A command that works on an existing results folder needs no files. The exception is --only-these,
+			// which selects the students by the files.
+			_, err := os.Stat(filepath.Join(f.out, "batch.json"))
+			updatesResults := f.withdraw != nil || err == nil
+			if f.explain != "" || f.erase != "" || (updatesResults && !f.onlyThese) {
 				return nil
 			}
 			return c.Args(1, -1)(cmd, args)
 		},
 		RunE: func(cmd *cobra.Command, args []string) error { return c.batch(cmd.Context(), &f, args) },
 	}
+
 	fl := cmd.Flags()
-	c.bookFlags(cmd, &f.bookFlags)
+	c.addBookFlags(cmd, &f.bookFlags)
 	fl.StringVar(&f.explain, "explain", "", c.Tr("show the attempts of `STUDENT`, and each step to the final grade",
 		"显示学生 `STUDENT` 的所有提交，以及得出最终成绩的每一步"))
-	c.batchWorkersFlag(cmd, &f.workers)
+	c.addWorkersFlag(cmd, &f.workers)
 	fl.StringVar(&f.shard, "shard", "", c.Tr("grade only share `I/N` of the submissions, such as 2/8",
 		"只评第 `I/N` 份额的提交，例如 2/8"))
 	fl.BoolVar(&f.player, "player", true, c.Tr("write each student's first failing run to feedback.html",
@@ -122,25 +133,27 @@ shows which grades would change. To use the new grades, run it with --regrade=ac
 	fl.StringVar(&f.regrade, "regrade", "", c.Tr("grade everyone again and show which grades would change\ngrade everyone again and `accept` the new grades",
 		"重新为所有人评分，并列出会改变的成绩\n重新为所有人评分，并采用（`accept`）新成绩"))
 	fl.Lookup("regrade").NoOptDefVal = string(batch.PreviewRegrade)
-	c.Choice(cmd, "regrade", string(batch.PreviewRegrade), string(batch.AcceptRegrade))
-	c.cacheFlag(cmd, &f.cache)
-	fl.StringSliceVar(&f.remove, "remove", nil, c.Tr("leave out these `STUDENTS`, also from earlier results (names as in grades.csv, separated by commas)",
-		"排除这些学生 `STUDENTS`，也从之前的结果里删除（使用 grades.csv 里的名称，用逗号分隔）"))
-	fl.BoolVar(&f.only, "only-these", false, c.Tr("remove students of earlier batches who aren't in these files",
+	c.RestrictFlag(cmd, "regrade", string(batch.PreviewRegrade), string(batch.AcceptRegrade))
+	c.addCacheFlag(cmd, &f.cache)
+	fl.StringSliceVar(&f.remove, "remove", nil,
+		c.Tr("leave out these `STUDENTS`, also from earlier results (names as in grades.csv, separated by commas)",
+			"排除这些学生 `STUDENTS`，也从之前的结果里删除（使用 grades.csv 里的名称，用逗号分隔）"))
+	fl.BoolVar(&f.onlyThese, "only-these", false, c.Tr("remove students of earlier batches who aren't in these files",
 		"删除之前批次中不在这些文件里的学生"))
-	fl.StringArrayVar(&f.withdraw, "withdraw", nil, c.Tr("take back a `FILE` or a merged folder of an earlier command (its path, or its ID in inputs.csv); can be repeated",
-		"撤回之前的命令给出的文件 `FILE` 或合并的文件夹（路径，或 inputs.csv 里的 ID）；可以重复使用"))
+	fl.StringArrayVar(&f.withdraw, "withdraw", nil,
+		c.Tr("take back a `FILE` or a merged folder of an earlier command (its path, or its ID in inputs.csv); can be repeated",
+			"撤回之前的命令给出的文件 `FILE` 或合并的文件夹（路径，或 inputs.csv 里的 ID）；可以重复使用"))
 	fl.StringVar(&f.erase, "erase", "", c.Tr("erase `STUDENT` from every file of the results folder, after asking",
 		"确认后，从结果文件夹的所有文件里抹除学生 `STUDENT`"))
-	c.queueFlags(cmd, &f.queue)
+	c.addQueueFlags(cmd, &f.queue)
 	fl.SortFlags = false
 	return cmd
 }
 
-// GradingCommand returns the command that a batch starts for each grading.
+// GradingCommand returns the hidden command that grade batch runs in a child process to grade one submission.
 func (c *Commands) GradingCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: gradingName,
+		Use: gradingCommandName,
 		Short: c.Tr("Grade one submission (started by grade batch)",
 			"评一份提交（由 grade batch 启动）"), Hidden: true,
 		Args: c.Args(0, 0),
@@ -150,14 +163,16 @@ func (c *Commands) GradingCommand() *cobra.Command {
 	}
 }
 
-const gradingName = "batch-grading"
+const gradingCommandName = "batch-grading"
 
-// labOfResults returns the lab of a results folder if neither a flag nor the course names one.
+// labOfResults returns the lab with which the results folder was graded. If --lab or the course file names a lab, or
+// if the folder is new, it returns the argument lab instead.
 func (c *Commands) labOfResults(store *batch.Store, course *batch.Course, lab *grader.Lab) (*grader.Lab, error) {
 	m, err := store.Manifest()
 	if c.Lab != "" || course.Lab != "" || err != nil || m.Lab == lab.Name {
 		return lab, nil
 	}
+
 	lab, err = store.Lab(m.LabHash)
 	if errors.Is(err, fs.ErrNotExist) {
 		lab, err = batch.OpenLab(m.Lab)
@@ -165,8 +180,9 @@ func (c *Commands) labOfResults(store *batch.Store, course *batch.Course, lab *g
 	return lab, err
 }
 
+// batch runs grade batch. args are the paths of submissions, rosters and exported grade books.
 func (c *Commands) batch(ctx context.Context, f *batchFlags, args []string) error {
-	shard, shards, err := c.shard(f.shard)
+	shard, shards, err := c.parseShard(f.shard)
 	if err != nil {
 		return err
 	}
@@ -177,6 +193,7 @@ func (c *Commands) batch(ctx context.Context, f *batchFlags, args []string) erro
 	if f.explain != "" {
 		return c.explainGrade(r, f)
 	}
+
 	class := &batch.Class{}
 	if len(args) > 0 {
 		class, err = batch.FindStudents(args)
@@ -185,51 +202,71 @@ func (c *Commands) batch(ctx context.Context, f *batchFlags, args []string) erro
 		}
 	}
 	r.class = class
+
 	if err := c.lockResults(ctx, r); err != nil {
 		return err
 	}
 	defer r.unlock()
-	if err := c.recall(r, &f.bookFlags); err != nil {
+	if err := c.loadStoredSettings(r, &f.bookFlags); err != nil {
 		return err
 	}
+
 	if f.erase != "" {
 		if err := r.store.Erase(f.erase, r.lab, c.askYes); err != nil {
 			return err
 		}
-		if err := c.recall(r, &f.bookFlags); err != nil { // the course file has changed, too
+		// Erasing a student also changes the stored course file, so load it again.
+		if err := c.loadStoredSettings(r, &f.bookFlags); err != nil {
 			return err
 		}
 	}
+
 	self, err := os.Executable()
 	if err != nil {
 		return cli.NoVerdict(err)
 	}
 	regrade := batch.Regrade(f.regrade)
-	show := newBatchProgress(c, c.Stderr)
+	progress := newBatchProgress(c, c.Stderr)
 	o := batch.Options{
-		Class: class, Course: r.course, CourseFile: f.course, Lab: r.lab, Store: r.store, Remove: f.remove, OnlyThese: f.only,
-		Withdraw: f.withdraw,
-		Command:  []string{self, gradingName}, Workers: f.workers, Shard: shard, Shards: shards,
-		GoCache: f.cache, Player: f.player, Progress: show.progress, Regrade: regrade,
-		Tell: func(m i18n.Text) { show.say(cli.Printable(m.In(c.Lang))) },
+		Class:      class,
+		Course:     r.course,
+		CourseFile: f.course,
+		Lab:        r.lab,
+		Store:      r.store,
+		Remove:     f.remove,
+		OnlyThese:  f.onlyThese,
+		Withdraw:   f.withdraw,
+		Command:    []string{self, gradingCommandName},
+		Workers:    f.workers,
+		Shard:      shard,
+		Shards:     shards,
+		GoCache:    f.cache,
+		Player:     f.player,
+		Progress:   progress.update,
+		Regrade:    regrade,
+		Tell:       func(m i18n.Text) { progress.printLine(cli.Printable(m.In(c.Lang))) },
 	}
+
 	if f.queue.url != "" {
 		if f.workers != 0 {
 			return i18n.Errorf("%s can't be combined with --queue, because the workers grade",
 				"%s 不能与 --queue 一起使用，因为由 worker 评分", "--workers")
 		}
-		where, err := c.queueOptions(&f.queue, func(e queue.Event) { show.say(c.queueEvent(e, f.queue.patience)) })
+		onEvent := func(e queue.Event) { progress.printLine(c.formatQueueEvent(e, f.queue.patience)) }
+		options, err := c.queueOptions(&f.queue, onEvent)
 		if err != nil {
 			return err
 		}
-		o.Executor = &queue.Sender{Options: where}
+		o.Executor = &queue.Sender{Options: options}
 	}
 	if memory, _ := batch.Unlimited(); memory && o.Executor == nil {
-		show.say(c.unlimited())
+		progress.printLine(c.noMemoryLimitWarning())
 	}
+
 	summary, err := batch.Run(ctx, o)
-	show.stop()
-	if q := (*queue.Error)(nil); errors.As(err, &q) {
+	progress.clearLine()
+	var q *queue.Error
+	if errors.As(err, &q) {
 		err = c.queueError(err)
 		if !c.JSON && (q.Kind == queue.NoWorkers || q.Kind == queue.OnlyOthers || q.Kind == queue.Unreachable) {
 			c.Note("The submissions stay in the queue. Run the same command again to continue.\n",
@@ -240,23 +277,24 @@ func (c *Commands) batch(ctx context.Context, f *batchFlags, args []string) erro
 	if err != nil {
 		return c.batchError(err)
 	}
-	return c.batchReport(r, summary)
+	return c.finishBatch(r, summary)
 }
 
 // askYes shows a warning, and reports whether the user types yes.
 func (c *Commands) askYes(warning i18n.Text) bool {
 	fmt.Fprintln(c.Stderr, cli.Printable(warning.In(c.Lang)))
 	c.Note("Type yes to continue: ", "输入 yes 继续：")
-	answer, _ := bufio.NewReader(os.Stdin).ReadString('\n') // no answer is no
+	answer, _ := bufio.NewReader(os.Stdin).ReadString('\n') // empty input counts as "no"
 	fmt.Fprintln(c.Stderr)
 	return strings.EqualFold(strings.TrimSpace(answer), "yes")
 }
 
-// explainGrade shows how a student's grade follows from their attempts. It writes nothing.
-func (c *Commands) explainGrade(r *results, f *batchFlags) error {
-	if err := c.recall(r, &f.bookFlags); err != nil {
+// explainGrade implements --explain. It prints how a student's grade is calculated, and changes no files.
+func (c *Commands) explainGrade(r *resultsFolder, f *batchFlags) error {
+	if err := c.loadStoredSettings(r, &f.bookFlags); err != nil {
 		return err
 	}
+
 	book, err := batch.MakeGradeBook(r.store, r.course, r.lab)
 	if err != nil {
 		return err
@@ -265,6 +303,7 @@ func (c *Commands) explainGrade(r *results, f *batchFlags) error {
 	if err != nil {
 		return err
 	}
+
 	if c.JSON {
 		return cli.WriteJSON(c.Stdout, map[string]any{"explanation": lines})
 	}
@@ -274,8 +313,8 @@ func (c *Commands) explainGrade(r *results, f *batchFlags) error {
 	return nil
 }
 
-// most limits the lists at the end of a command.
-const most = 10
+// maxListed is the maximum number of items in each list of the summary.
+const maxListed = 10
 
 func twoDecimals(points float64) string { return fmt.Sprint(math.Round(points*100) / 100) }
 
@@ -285,23 +324,27 @@ func (c *Commands) printGrades(book *batch.GradeBook) {
 	var points []float64
 	for _, g := range book.Students {
 		if g.Verdict != batch.Ungraded {
-			all = append(all, fmt.Sprint(called(book, g.ID), " ", twoDecimals(g.Final)))
+			all = append(all, fmt.Sprint(displayName(book, g.ID), " ", twoDecimals(g.Final)))
 			points = append(points, g.Final)
 		}
 	}
-	n, text := len(points), strings.Join(all, ", ")
+
+	n := len(points)
+	text := strings.Join(all, ", ")
 	if n == 0 {
 		return
 	}
+
 	slices.Sort(points)
-	if n > most {
+	if n > maxListed {
 		text = c.Tr("lowest %s, median %s, highest %s", "最低 %s，中位数 %s，最高 %s",
 			twoDecimals(points[0]), twoDecimals((points[(n-1)/2]+points[n/2])/2), twoDecimals(points[n-1]))
 	}
 	c.Print("Grades out of %v: %s\n\n", "成绩（满分 %v）：%s\n\n", book.Students[0].Max, text)
 }
 
-// printChanges lists the grades that a command changes, and why. With brief, it lists only the first rises.
+// printChanges lists the grades that the command changed, with the reasons. If brief is set, it lists at most
+// maxListed raised grades. Lowered and removed grades are always listed.
 func (c *Commands) printChanges(book *batch.GradeBook, s *batch.Summary, brief bool) {
 	points := func(x float64, none bool) string {
 		if none {
@@ -309,19 +352,22 @@ func (c *Commands) printChanges(book *batch.GradeBook, s *batch.Summary, brief b
 		}
 		return twoDecimals(x)
 	}
+
 	c.Print("Changed grades: %d of %d\n", "改变的成绩：%d 个，共 %d 个\n", len(s.Changes), s.Students)
 	rises := 0
 	for _, g := range s.Changes {
 		if brief && !g.Gone && g.After >= g.Before {
 			rises++
-			if rises > most {
+			if rises > maxListed {
 				continue
 			}
 		}
-		fmt.Fprintf(c.Stdout, "  %s: %s → %s  (%s)\n", called(book, g.Student), points(g.Before, g.New), points(g.After, g.Gone),
+		fmt.Fprintf(c.Stdout, "  %s: %s → %s  (%s)\n",
+			displayName(book, g.Student), points(g.Before, g.New), points(g.After, g.Gone),
 			cli.Printable(g.Reason.In(c.Lang)))
 	}
-	c.printRest(rises, "report.html")
+
+	c.printOmitted(rises, "report.html")
 	if s.Preview && len(s.Changes) > 0 {
 		c.Print("The results folder still has the old grades. To use the new ones, run the same command with --regrade=accept.\n",
 			"结果文件夹里仍是原来的成绩。要采用新成绩，请用 --regrade=accept 再运行同一条命令。\n")
@@ -329,10 +375,10 @@ func (c *Commands) printChanges(book *batch.GradeBook, s *batch.Summary, brief b
 	fmt.Fprintln(c.Stdout)
 }
 
-// printRest ends a list of n items, of which only the first were shown.
-func (c *Commands) printRest(n int, file string) {
-	if n > most {
-		c.Print("  and %d more. %s lists them all.\n", "  还有 %d 项。完整列表在 %s 中。\n", n-most, file)
+// printOmitted ends a list of n items that was cut off after maxListed. It refers the user to file for the rest.
+func (c *Commands) printOmitted(n int, file string) {
+	if n > maxListed {
+		c.Print("  and %d more. %s lists them all.\n", "  还有 %d 项。完整列表在 %s 中。\n", n-maxListed, file)
 	}
 }
 
@@ -342,14 +388,15 @@ func (c *Commands) printUnused(class *batch.Class) {
 		return
 	}
 	c.Print("Files not used: %d\n", "没有使用的文件：%d 个\n", len(class.Unused))
-	for _, u := range class.Unused[:min(most, len(class.Unused))] {
+	for _, u := range class.Unused[:min(maxListed, len(class.Unused))] {
 		fmt.Fprintf(c.Stdout, "  %s: %s\n", cli.Printable(u.Path), u.Reason.In(c.Lang))
 	}
-	c.printRest(len(class.Unused), "batch.json")
+	c.printOmitted(len(class.Unused), "batch.json")
 	fmt.Fprintln(c.Stdout)
 }
 
-// batchError converts an error that ended a batch.
+// batchError wraps an error that ended a batch so that it gets the right exit code. Mistakes in the course file or in
+// the input files count as usage errors.
 func (c *Commands) batchError(err error) error {
 	var ce *batch.CourseError
 	switch {
@@ -363,8 +410,9 @@ func (c *Commands) batchError(err error) error {
 	return cli.NoVerdict(err)
 }
 
-// report writes the grade book, except in a preview, and updates the summary.
-func (r *results) report(s *batch.Summary) (*batch.GradeBook, error) {
+// writeGradeBook writes the grade book to the results folder and updates s to match. In the preview of a regrade, it
+// writes nothing and returns an empty grade book.
+func (r *resultsFolder) writeGradeBook(s *batch.Summary) (*batch.GradeBook, error) {
 	if s.Preview {
 		return &batch.GradeBook{Files: []string{}}, nil
 	}
@@ -372,21 +420,25 @@ func (r *results) report(s *batch.Summary) (*batch.GradeBook, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	s.Changes = book.Changes
-	clear(s.Verdicts) // they were those of the last attempts
+
+	// So far, s counts the verdict of each student's last attempt. Count the verdicts in the grade book instead.
+	clear(s.Verdicts)
 	for _, g := range book.Students {
 		s.Verdicts[g.Verdict]++
 	}
 	return book, nil
 }
 
-// batchReport writes the grade book and prints a summary.
-func (c *Commands) batchReport(r *results, s *batch.Summary) error {
+// finishBatch writes the grade book and prints a summary.
+func (c *Commands) finishBatch(r *resultsFolder, s *batch.Summary) error {
 	store := r.store
-	book, err := r.report(s)
+	book, err := r.writeGradeBook(s)
 	if err != nil {
 		return c.batchError(err)
 	}
+
 	ungraded := s.Verdicts[batch.Ungraded]
 	if c.JSON {
 		var class batch.Class
@@ -402,28 +454,37 @@ func (c *Commands) batchReport(r *results, s *batch.Summary) error {
 			Notes      []i18n.Text     `json:"notes,omitempty"`
 			Unresolved []i18n.Text     `json:"unresolved,omitempty"`
 			Uploads    []*batch.Upload `json:"uploads,omitempty"`
-			Files      []string        `json:"files"` // in Out; students/*/ stands for each student's
+			Files      []string        `json:"files"` // relative to Out; students/*/ means every student's folder
 		}{store.Dir(), s, class, book.Missing, book.Notes, book.Unresolved, book.Uploads, book.Files})
 	}
+
 	if s.Changes != nil {
-		c.printChanges(book, s, !s.Preview && r.class != nil && len(r.class.Systems) > 0) // a download raises most grades
+		// A new download from a system such as Canvas raises most grades, so the full list would be too long.
+		brief := !s.Preview && r.class != nil && len(r.class.Systems) > 0
+		c.printChanges(book, s, brief)
 	}
 	if s.Preview {
 		return nil
 	}
+
 	c.Print("%d students. Submissions: %d already done, %d graded now\n",
 		"%d 名学生。提交：%d 份已完成，这次评了 %d 份\n", s.Students, s.Reused, s.Graded)
 	fmt.Fprintln(c.Stdout)
-	for _, v := range []batch.Verdict{batch.Graded, batch.Nothing, batch.Unreadable, batch.TooBig, batch.Refused, batch.NoBuild, batch.SlowBuild, batch.TooSlow, batch.OutOfSpace, batch.Crashed, batch.Ungraded} {
+	verdicts := []batch.Verdict{
+		batch.Graded, batch.Nothing, batch.Unreadable, batch.TooBig, batch.Refused, batch.NoBuild,
+		batch.SlowBuild, batch.TooSlow, batch.OutOfSpace, batch.Crashed, batch.Ungraded,
+	}
+	for _, v := range verdicts {
 		if n := s.Verdicts[v]; n > 0 {
 			line := fmt.Sprintf("  %5d  %s", n, v.Text().In(c.Lang))
 			if v != batch.Graded {
-				line += c.Tr(": ", "：") + names(book, v)
+				line += c.Tr(": ", "：") + namesWithVerdict(book, v)
 			}
 			fmt.Fprintln(c.Stdout, line)
 		}
 	}
 	fmt.Fprintln(c.Stdout)
+
 	c.printGrades(book)
 	c.printUnused(r.class)
 	for _, n := range book.Notes {
@@ -433,6 +494,7 @@ func (c *Commands) batchReport(r *results, s *batch.Summary) error {
 	}
 	c.printUploads(book, r.course)
 	c.printUnresolved(book)
+
 	if s.OtherShards > 0 {
 		c.Print("%d students belong to other shards\n", "%d 名学生属于别的份额\n", s.OtherShards)
 	} else if n := len(book.Missing); n > 0 {
@@ -445,30 +507,33 @@ func (c *Commands) batchReport(r *results, s *batch.Summary) error {
 	return nil
 }
 
-// called names a student as the notes of a grade book do: an ID that is only a number follows the name.
-func called(book *batch.GradeBook, id string) string {
-	i, found := slices.BinarySearchFunc(book.Students, id, func(g *batch.Grade, id string) int { return strings.Compare(g.ID, id) })
+// displayName formats a student's ID in the same way as the notes of a grade book. A numeric ID is shown with the
+// student's name, as in "Ada Lovelace [1234]".
+func displayName(book *batch.GradeBook, id string) string {
+	compareID := func(g *batch.Grade, id string) int { return strings.Compare(g.ID, id) }
+	i, found := slices.BinarySearchFunc(book.Students, id, compareID)
 	if found && book.Students[i].Name != "" && strings.Trim(id, "0123456789") == "" {
 		id = book.Students[i].Name + " [" + id + "]"
 	}
 	return cli.Printable(id)
 }
 
-// names lists the students with a verdict, because someone has to look at them.
-func names(book *batch.GradeBook, v batch.Verdict) string {
+// namesWithVerdict returns a comma-separated list of the first maxListed students whose verdict is v.
+func namesWithVerdict(book *batch.GradeBook, v batch.Verdict) string {
 	var list []string
 	for _, g := range book.Students {
 		if g.Verdict == v {
-			list = append(list, called(book, g.ID))
+			list = append(list, displayName(book, g.ID))
 		}
 	}
-	if len(list) > most {
-		list = append(list[:most], "…")
+	if len(list) > maxListed {
+		list = append(list[:maxListed], "…")
 	}
 	return strings.Join(list, ", ")
 }
 
-func (c *Commands) shard(s string) (i, n int, err error) {
+// parseShard parses a value of --shard, such as "2/8". It returns zeros for "".
+func (c *Commands) parseShard(s string) (i, n int, err error) {
 	if s == "" {
 		return 0, 0, nil
 	}
@@ -482,42 +547,42 @@ func (c *Commands) shard(s string) (i, n int, err error) {
 	return i, n, nil
 }
 
-// batchWorkersFlag adds --workers to a command that grades many submissions.
-func (c *Commands) batchWorkersFlag(cmd *cobra.Command, p *int) {
-	c.Number(cmd, p, "workers", 0, 1, cli.MaxWorkers, c.Tr("grade `N` submissions in parallel (default: one per core)",
+// addWorkersFlag adds --workers to a command that grades many submissions.
+func (c *Commands) addWorkersFlag(cmd *cobra.Command, p *int) {
+	c.IntFlag(cmd, p, "workers", 0, 1, cli.MaxWorkers, c.Tr("grade `N` submissions in parallel (default: one per core)",
 		"同时评 `N` 份提交（默认每个核一份）"))
 }
 
-// cacheFlag is for the commands that grade many submissions.
-func (c *Commands) cacheFlag(cmd *cobra.Command, p *string) {
+// addCacheFlag adds --cache to a command that grades many submissions.
+func (c *Commands) addCacheFlag(cmd *cobra.Command, p *string) {
 	cmd.Flags().StringVar(p, "cache", "", c.Tr("keep the compiled standard library in `DIR` (default: Go's cache)",
 		"把编译好的标准库存放在 `DIR`（默认为 Go 的缓存）"))
 }
 
-func (c *Commands) prepare() string {
+func (c *Commands) preparingMessage() string {
 	return c.Tr("preparing Go's standard library", "准备 Go 的标准库")
 }
 
-func (c *Commands) unlimited() string {
+func (c *Commands) noMemoryLimitWarning() string {
 	return c.Tr("This system can't limit the memory of a process. Each grading checks its own memory 4 times a second, but compilers have no limit. Grade untrusted code on Linux.",
 		"这个系统无法限制进程的内存。每次评分每秒检查 4 次自己的内存，但编译器没有限制。请在 Linux 上评不受信任的代码。")
 }
 
-// ofBatch returns the formats that grade batch can write.
-func ofBatch() []export.Format {
+// supportedFormats returns the formats that grade batch can write.
+func supportedFormats() []export.Format {
 	return slices.DeleteFunc(export.Formats(), func(f export.Format) bool { return f == export.Classroom50 })
 }
 
-// batchFormats parses --format of grade batch. By default, it returns all formats.
-func (c *Commands) batchFormats(s string) ([]export.Format, error) {
+// parseFormats parses the comma-separated value of --format. For "", it returns all supported formats.
+func (c *Commands) parseFormats(s string) ([]export.Format, error) {
 	if s == "" {
-		return ofBatch(), nil
+		return supportedFormats(), nil
 	}
 	var list []export.Format
 	for _, name := range strings.Split(s, ",") {
 		f := export.Format(strings.TrimSpace(name))
-		if !slices.Contains(ofBatch(), f) {
-			return nil, cli.ErrBadChoice("--format", export.Names(ofBatch()), name)
+		if !slices.Contains(supportedFormats(), f) {
+			return nil, cli.ErrBadChoice("--format", export.Names(supportedFormats()), name)
 		}
 		list = append(list, f)
 	}

@@ -10,36 +10,39 @@ import (
 	"github.com/raftlab/raftlab/grader/batch"
 )
 
-// batchProgress shows the progress of a batch: one line on a terminal, or a line for each
-// grading otherwise.
+// batchProgress shows the progress of a batch. On a terminal, it redraws a single line. Elsewhere, it prints a line
+// for each graded submission.
 type batchProgress struct {
-	c     *Commands
-	w     io.Writer
-	live  bool
-	mu    sync.Mutex
-	shown bool
-	last  batch.Progress
+	c          *Commands
+	w          io.Writer
+	isTerminal bool
+
+	mu          sync.Mutex // guards the fields below and writes to w
+	lineVisible bool       // the terminal currently shows the progress line
+	last        batch.Progress
 }
 
 func newBatchProgress(c *Commands, w io.Writer) *batchProgress {
-	return &batchProgress{c: c, w: w, live: cli.IsTerminal(w)}
+	return &batchProgress{c: c, w: w, isTerminal: cli.IsTerminal(w)}
 }
 
-func (b *batchProgress) progress(p batch.Progress) {
+// update shows p. A batch goes through the phases "read", "prepare" and "grade".
+func (b *batchProgress) update(p batch.Progress) {
 	if p.Stage == "grade" && p.Total == 0 {
 		return
 	}
 
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	begins := p.Stage != b.last.Stage
+	isNewPhase := p.Stage != b.last.Stage
 	b.last = p
+
 	var line string
 	switch p.Stage {
 	case "read":
 		line = b.c.Tr("reading submissions  %d/%d  %s", "读取提交  %d/%d  %s", p.Done, p.Total, p.Student)
 	case "prepare":
-		line = b.c.prepare()
+		line = b.c.preparingMessage()
 	default:
 		if p.Student == "" {
 			line = fmt.Sprintf("%d/%d", p.Done, p.Total)
@@ -53,8 +56,9 @@ func (b *batchProgress) progress(p batch.Progress) {
 			line += "  " + b.c.Tr("%s left", "还需 %s", p.Left)
 		}
 	}
+
 	switch {
-	case b.live:
+	case b.isTerminal:
 		const bar = 20
 		if p.Stage == "grade" {
 			full := bar * p.Done / p.Total
@@ -68,28 +72,29 @@ func (b *batchProgress) progress(p batch.Progress) {
 			line = string(r[:width-1])
 		}
 		fmt.Fprintf(b.w, "\r\x1b[K%s", line)
-		b.shown = true
-	case p.Stage == "grade" && p.Student != "", begins && p.Stage != "read":
+		b.lineVisible = true
+	case p.Stage == "grade" && p.Student != "", isNewPhase && p.Stage != "read":
 		fmt.Fprintln(b.w, line)
 	}
 }
 
-// say writes a message without disturbing the progress line.
-func (b *batchProgress) say(line string) {
+// printLine writes a message without disturbing the progress line.
+func (b *batchProgress) printLine(line string) {
 	if line == "" {
 		return
 	}
-	b.stop()
+	b.clearLine()
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	fmt.Fprintln(b.w, line)
 }
 
-func (b *batchProgress) stop() {
+// clearLine erases the progress line from the terminal.
+func (b *batchProgress) clearLine() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.shown {
+	if b.lineVisible {
 		fmt.Fprint(b.w, "\r\x1b[K")
-		b.shown = false
+		b.lineVisible = false
 	}
 }

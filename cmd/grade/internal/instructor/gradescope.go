@@ -1,5 +1,8 @@
 package instructor
 
+// This file implements the two commands for the grading service Gradescope. The instructor builds an autograder zip
+// with "grade batch gradescope". The scripts in that zip run "grade gradescope-run" on Gradescope's machines.
+
 import (
 	"bytes"
 	"context"
@@ -45,7 +48,7 @@ extensions apply. If the assignment has no deadline, the course file's applies.`
 	f := cmd.Flags()
 	f.StringVarP(&out, "out", "o", "autograder.zip", c.Tr("write the zip to `FILE` (default autograder.zip)",
 		"把 zip 写入 `FILE`（默认 autograder.zip）"))
-	cli.OwnDefaults(cmd, "out")
+	cli.HideDefaults(cmd, "out")
 	f.StringVar(&content.Course, "course", "", c.Tr("use the course file `FILE`", "使用课程文件 `FILE`"))
 	f.StringVar(&content.Command, "command", "", c.Tr("pack the linux/amd64 grade command `FILE` (default: this command)",
 		"打包 linux/amd64 的 grade 命令 `FILE`（默认为当前命令）"))
@@ -57,14 +60,16 @@ extensions apply. If the assignment has no deadline, the course file's applies.`
 	return cmd
 }
 
+// gradescopeZip fills in the defaults of content and writes the autograder zip to the file out.
 func (c *Commands) gradescopeZip(content *gradescope.Contents, out string) error {
-	course, lab, err := c.Course(content.Course)
+	course, lab, err := c.OpenCourse(content.Course)
 	if err != nil {
 		return err
 	}
 	if err := course.Validate(content.Course, lab); err != nil {
 		return err
 	}
+
 	content.Lab = c.Lab
 	if content.Lab == "" && course.Lab != labs.Names[0] {
 		content.Lab = course.Lab
@@ -75,27 +80,32 @@ func (c *Commands) gradescopeZip(content *gradescope.Contents, out string) error
 	if content.Command == "" {
 		if runtime.GOOS != "linux" || runtime.GOARCH != "amd64" {
 			return i18n.Errorf("Gradescope needs grade for linux/amd64, and this one is for %s. Build it first:\n  GOOS=linux GOARCH=amd64 CGO_ENABLED=0 go build -o grade-linux github.com/raftlab/raftlab/cmd/grade\n  grade batch gradescope --command grade-linux ...",
-				"Gradescope 需要 linux/amd64 的 grade，而这个是 %s 的。请先构建：\n  GOOS=linux GOARCH=amd64 CGO_ENABLED=0 go build -o grade-linux github.com/raftlab/raftlab/cmd/grade\n  grade batch gradescope --command grade-linux ...", runtime.GOOS+"/"+runtime.GOARCH)
+				"Gradescope 需要 linux/amd64 的 grade，而这个是 %s 的。请先构建：\n  GOOS=linux GOARCH=amd64 CGO_ENABLED=0 go build -o grade-linux github.com/raftlab/raftlab/cmd/grade\n  grade batch gradescope --command grade-linux ...",
+				runtime.GOOS+"/"+runtime.GOARCH)
 		}
 		content.Command, err = os.Executable()
 		if err != nil {
 			return cli.NoVerdict(err)
 		}
 	}
+
 	var b bytes.Buffer
 	if err := gradescope.Pack(&b, content); err != nil {
 		return err
 	}
-	if err := os.WriteFile(out, b.Bytes(), 0o600); err != nil { // a secret seed may be in it
+	// Only the owner may read the zip, because it can contain the course's secret seed.
+	if err := os.WriteFile(out, b.Bytes(), 0o600); err != nil {
 		return err
 	}
-	if err := c.noteIdleSettings(content.Course); err != nil {
+
+	if err := c.noteIgnoredSettings(content.Course); err != nil {
 		return err
 	}
 	if len(course.Students) > 0 {
 		c.Note("Exceptions apply to students with that name, email address or student ID in Gradescope. A team has one score, so points and adjust must be the same for all its members.\n",
 			"例外按 Gradescope 里的姓名、邮箱或学号对应到学生。一个小组只有一个分数，所以全体成员的 points 和 adjust 必须相同。\n")
 	}
+
 	if c.JSON {
 		return cli.WriteJSON(c.Stdout, struct {
 			File  string `json:"file"`
@@ -103,12 +113,13 @@ func (c *Commands) gradescopeZip(content *gradescope.Contents, out string) error
 		}{out, b.Len()})
 	}
 	c.Print("Wrote %s (%d bytes). Upload it in Gradescope under Configure Autograder. Choose 1 CPU and 1.5 GB of memory.\n",
-		"已写入 %s（%d 字节）。请在 Gradescope 的 Configure Autograder 中上传，并选择 1 个 CPU 和 1.5 GB 内存。\n", out, b.Len())
+		"已写入 %s（%d 字节）。请在 Gradescope 的 Configure Autograder 中上传，并选择 1 个 CPU 和 1.5 GB 内存。\n",
+		out, b.Len())
 	return nil
 }
 
-// noteIdleSettings names the settings of a course file that have no effect in an autograder.
-func (c *Commands) noteIdleSettings(file string) error {
+// noteIgnoredSettings warns about the settings of a course file that have no effect in an autograder.
+func (c *Commands) noteIgnoredSettings(file string) error {
 	if file == "" {
 		return nil
 	}
@@ -116,7 +127,8 @@ func (c *Commands) noteIdleSettings(file string) error {
 	if err != nil {
 		return err
 	}
-	text, _, _ := table.Text(data) // Pack has checked it
+
+	text, _, _ := table.Text(data) // gradescope.Pack already checked the file
 	settings, err := coursefile.Decode(text)
 	for _, f := range append(settings.Check(), settings.Gradescope()) {
 		if len(f.Keys) > 0 {
@@ -126,7 +138,7 @@ func (c *Commands) noteIdleSettings(file string) error {
 	return err
 }
 
-// GradescopeRunCommand returns the command that run_autograder and setup.sh start.
+// GradescopeRunCommand returns the hidden command that the autograder's scripts run_autograder and setup.sh call.
 func (c *Commands) GradescopeRunCommand() *cobra.Command {
 	var check bool
 	cmd := &cobra.Command{
@@ -146,10 +158,12 @@ func (c *Commands) gradescopeRun(ctx context.Context, root string, check bool) e
 	if err != nil {
 		return cli.NoVerdict(err)
 	}
-	err = gradescope.Run(ctx, gradescope.Options{Root: root, Command: []string{self, gradingName}, Now: time.Now(), Check: check})
-	var not *gradescope.ErrNotGraded
+
+	o := gradescope.Options{Root: root, Command: []string{self, gradingCommandName}, Now: time.Now(), Check: check}
+	err = gradescope.Run(ctx, o)
+	var notGraded *gradescope.ErrNotGraded
 	switch {
-	case errors.As(err, &not):
+	case errors.As(err, &notGraded):
 		fmt.Fprintf(c.Stderr, "grade: %v\n", err)
 		return cli.ExitWith(cli.ExitInternal)
 	case err != nil:

@@ -1,5 +1,8 @@
 package instructor
 
+// This file implements two commands that work on existing results. "grade batch merge" combines results folders.
+// "grade batch verify" grades a submission again and compares the outcome with a stored result.
+
 import (
 	"cmp"
 	"context"
@@ -40,7 +43,7 @@ grade batch --shard。如果测试或评分设置不同，或结果互相矛盾�
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error { return c.merge(cmd.Context(), &f, args) },
 	}
-	c.bookFlags(cmd, &f)
+	c.addBookFlags(cmd, &f)
 	return cmd
 }
 
@@ -53,13 +56,15 @@ func (c *Commands) merge(ctx context.Context, f *bookFlags, shards []string) err
 		return err
 	}
 	defer r.unlock()
+
 	n, err := batch.Merge(r.store, shards)
 	if err != nil {
 		return err
 	}
-	if err := c.recall(r, f); err != nil {
+	if err := c.loadStoredSettings(r, f); err != nil {
 		return err
 	}
+
 	if !c.JSON {
 		c.Print("Merged %d records.\n\n", "合并了 %d 条记录。\n\n", n)
 	}
@@ -67,7 +72,7 @@ func (c *Commands) merge(ctx context.Context, f *bookFlags, shards []string) err
 	if err != nil {
 		return err
 	}
-	return c.batchReport(r, batch.Count(r.store, m))
+	return c.finishBatch(r, batch.Count(r.store, m))
 }
 
 func (c *Commands) VerifyCommand() *cobra.Command {
@@ -107,10 +112,13 @@ func (c *Commands) verify(ctx context.Context, args []string, interpreter bool) 
 	if err != nil {
 		return errNoResult(file, err)
 	}
+
 	dir := ""
 	if len(args) == 2 {
 		dir = args[1]
 	}
+
+	// A batch's stored result (batch.Record) is recognized by the key "submission" near the start of its JSON.
 	var v *batch.Verification
 	if strings.Contains(string(b[:min(len(b), 1000)]), `"submission"`) {
 		v, err = c.verifyRecord(ctx, file, b, dir, interpreter)
@@ -120,6 +128,7 @@ func (c *Commands) verify(ctx context.Context, args []string, interpreter bool) 
 	if err != nil {
 		return err
 	}
+
 	if c.JSON {
 		if err := cli.WriteJSON(c.Stdout, v); err != nil {
 			return err
@@ -128,14 +137,14 @@ func (c *Commands) verify(ctx context.Context, args []string, interpreter bool) 
 		if len(v.Other) > 0 {
 			c.Print("Some settings have changed since then, so a difference may be harmless:\n\n",
 				"评分设置已经改变，所以有不同之处未必有问题：\n\n")
-			list(c, v.Other)
+			printList(c, v.Other)
 		}
 		if v.Same {
 			c.Print("Identical: every trace hash agrees (%s).\n",
 				"完全相同：每个轨迹哈希都一致（%s）。\n", v.Is)
 		} else {
 			c.Print("Different:\n\n", "有不同之处：\n\n")
-			list(c, v.Differences)
+			printList(c, v.Differences)
 		}
 		if v.Left > 0 {
 			c.Print("%d tests are not in the result, so they were not compared.\n",
@@ -145,7 +154,8 @@ func (c *Commands) verify(ctx context.Context, args []string, interpreter bool) 
 			c.printInterpreted(v)
 		}
 	}
-	switch different, undecided := tally(v.Interpreted); {
+
+	switch different, undecided := countUnconfirmed(v.Interpreted); {
 	case !v.Same || different > 0:
 		return cli.ExitWith(cli.ExitFailed)
 	case undecided > 0:
@@ -154,7 +164,8 @@ func (c *Commands) verify(ctx context.Context, args []string, interpreter bool) 
 	return nil
 }
 
-func list(c *Commands, lines []string) {
+// printList prints up to 20 indented lines, followed by an empty line.
+func printList(c *Commands, lines []string) {
 	const most = 20
 	for i, l := range lines {
 		if i == most {
@@ -166,18 +177,23 @@ func list(c *Commands, lines []string) {
 	fmt.Fprintln(c.Stdout)
 }
 
-// verifyRecord grades the submission of a batch's record again.
-func (c *Commands) verifyRecord(ctx context.Context, file string, b []byte, dir string, interpreter bool) (*batch.Verification, error) {
+// verifyRecord verifies a result that grade batch stored. b is the content of file. The submission comes from dir or,
+// if dir is "", from the results folder that contains file.
+func (c *Commands) verifyRecord(
+	ctx context.Context, file string, b []byte, dir string, interpreter bool,
+) (*batch.Verification, error) {
 	r, err := batch.ParseRecord(b)
 	if err != nil {
 		return nil, errNoResult(file, err)
 	}
-	// A valid record may have been renamed, and the grade book finds records by their file
-	// names.
-	if stem := strings.TrimSuffix(filepath.Base(file), ".json"); stem != r.Key && filepath.Base(filepath.Dir(file)) == "records" {
+
+	// The grade book finds stored results by file name, so even a valid result is wrong under another name.
+	stem := strings.TrimSuffix(filepath.Base(file), ".json")
+	if stem != r.Key && filepath.Base(filepath.Dir(file)) == "records" {
 		return nil, i18n.Errorf("%s contains the record of %s. Someone has renamed or changed it.",
 			"%s 里是 %s 的记录。有人改过文件名或内容。", file, r.Key)
 	}
+
 	var files *batch.Files
 	results := batch.ReadStore(filepath.Join(filepath.Dir(file), ".."))
 	if dir != "" {
@@ -190,13 +206,15 @@ func (c *Commands) verifyRecord(ctx context.Context, file string, b []byte, dir 
 	if err != nil {
 		return nil, err
 	}
+
 	lab, err := results.Lab(r.Spec.Hash)
 	if c.Lab != "" || errors.Is(err, fs.ErrNotExist) {
-		lab, err = batch.OpenLab(cmp.Or(c.Lab, builtIn(r.Spec.Lab)))
+		lab, err = batch.OpenLab(cmp.Or(c.Lab, builtInName(r.Spec.Lab)))
 	}
 	if err != nil {
 		return nil, cli.NoVerdict(err)
 	}
+
 	release, err := build.Release(ctx, build.Options{})
 	if err != nil {
 		return nil, cli.NoVerdict(err)
@@ -205,7 +223,8 @@ func (c *Commands) verifyRecord(ctx context.Context, file string, b []byte, dir 
 	if err != nil {
 		return nil, cli.NoVerdict(err)
 	}
-	command := []string{self, gradingName}
+
+	command := []string{self, gradingCommandName}
 	v, err := batch.Verify(ctx, command, r, files, lab, release)
 	if err == nil && interpreter {
 		err = v.Interpret(ctx, command, r, files, lab, release)
@@ -213,50 +232,62 @@ func (c *Commands) verifyRecord(ctx context.Context, file string, b []byte, dir 
 	return v, cli.NoVerdict(err)
 }
 
-// builtIn returns the name of a built-in lab, and "" for any other.
-func builtIn(lab string) string {
+// builtInName returns lab if it is the name of a built-in lab, and "" otherwise.
+func builtInName(lab string) string {
 	if _, ok := labs.Named(lab); ok {
 		return lab
 	}
 	return ""
 }
 
-// verifyResult grades a folder again and compares the result with the output of grade --json.
-func (c *Commands) verifyResult(ctx context.Context, file string, b []byte, dir string, interpreter bool) (*batch.Verification, error) {
-	was, code, err := grader.ParseSubmission(b)
+// verifyResult verifies a result from grade --json or from the website. b is the content of file. The submission comes
+// from dir or, if dir is "", from the source files that the website embeds in its results.
+func (c *Commands) verifyResult(
+	ctx context.Context, file string, b []byte, dir string, interpreter bool,
+) (*batch.Verification, error) {
+	original, code, err := grader.ParseSubmission(b)
 	if err != nil {
 		return nil, errNoResult(file, err)
 	}
-	lab, err := c.OpenLab(cmp.Or(c.Lab, builtIn(was.Lab)))
+	lab, err := c.OpenLab(cmp.Or(c.Lab, builtInName(original.Lab)))
 	if err != nil {
 		return nil, err
 	}
-	reference, src := was.Program == "core", submission.Source{Dir: dir, OnReference: was.Raft.IsReference()}
-	if was.Further != nil { // the course file set the edition
-		src.Edition = was.Edition
+
+	reference := original.Program == "core" // the result is for the grader's reference Raft
+	src := submission.Source{Dir: dir, OnReference: original.Raft.IsReference()}
+	// The extra tests are listed separately only if a course file set the course year. Use the same year.
+	if original.Further != nil {
+		src.Edition = original.Edition
 	}
 	switch {
 	case reference && interpreter:
 		return nil, i18n.Errorf("%s is a result of the grader's own Raft, which runs natively. Leave out --interpreter",
 			"%s 是评分器自带的 Raft 的结果，它以本机代码运行。请去掉 --interpreter", file)
 	case dir != "" || reference:
-	case code != nil: // the page's file brings its folder
-		src.Dir, src.Files = ".", code
+	case code != nil:
+		src.Dir = "."
+		src.Files = code
 	default:
 		return nil, errNeedFolder(file)
 	}
+
 	run := c.StartQuietly()
 	defer run.Stop()
 	var program *grader.Program
 	if reference {
 		program = grader.Reference(lab)
-	} else if program, err = cli.Build(ctx, lab, src, 0, run); err != nil {
-		return nil, cli.NoVerdict(err)
+	} else {
+		program, err = cli.Build(ctx, lab, src, 0, run)
+		if err != nil {
+			return nil, cli.NoVerdict(err)
+		}
 	}
 	defer program.Close()
-	v, err := batch.VerifyResult(ctx, program, was)
+
+	v, err := batch.VerifyResult(ctx, program, original)
 	if err == nil && interpreter {
-		err = interpretResult(ctx, v, was, src, lab)
+		err = interpretResult(ctx, v, original, src, lab)
 	}
 	return v, cli.NoVerdict(err)
 }

@@ -1,5 +1,7 @@
 package steps
 
+// This file tests that Files.Blame attributes a failure to the exercise ("step") that contains the mistake.
+
 import (
 	"encoding/json"
 	"fmt"
@@ -12,8 +14,9 @@ import (
 	"github.com/raftlab/raftlab/internal/blame"
 )
 
-// withMistake returns a folder in which n steps are solved, and one of them has a mistake.
-func withMistake(t *testing.T, n int, step Step, right, wrong string) Files {
+// withMistake returns a folder in which n exercises are solved. In the solution of step, the text right is replaced by
+// wrong.
+func withMistake(t *testing.T, n int, step Exercise, right, wrong string) Files {
 	if !strings.Contains(step.Solution, right) {
 		t.Fatalf("the solution has no %q", right)
 	}
@@ -23,8 +26,9 @@ func withMistake(t *testing.T, n int, step Step, right, wrong string) Files {
 	return files
 }
 
-// Each line of the file has a step, a piece of its solution, and a replacement. All other steps are solved,
-// so the verdict must name that step, alone or with the step that shares its function.
+// Each line of mistakes.txt contains an exercise, a piece of its solution, and a wrong replacement. All other
+// exercises are solved correctly. The verdict must name the changed exercise, alone or together with an exercise in
+// the same function.
 func TestMistakeInAFinishedRaftNamesItsStep(t *testing.T) {
 	var own []string
 	for _, s := range All() {
@@ -32,7 +36,7 @@ func TestMistakeInAFinishedRaftNamesItsStep(t *testing.T) {
 	}
 	for line := range strings.Lines(string(must(os.ReadFile("testdata/mistakes.txt")))) {
 		f := strings.Split(strings.TrimSuffix(line, "\n"), "|")
-		step := *named(All(), f[0])
+		step := *findByName(All(), f[0])
 		right := f[1]
 		wrong := f[2]
 		t.Run(step.Name, func(t *testing.T) {
@@ -47,7 +51,7 @@ func TestMistakeInAFinishedRaftNamesItsStep(t *testing.T) {
 	}
 }
 
-// These mistakes also break tests of whole clusters that belong to other steps.
+// These mistakes also break the cluster tests of other exercises, which must not be blamed.
 func TestCorrectStepIsNotBlamed(t *testing.T) {
 	for _, c := range []struct{ step, right, wrong, at string }{
 		{"candidate", "votes = 1", "votes = 0", "count"},
@@ -57,7 +61,8 @@ func TestCorrectStepIsNotBlamed(t *testing.T) {
 		{"apply", "rf.applyCh <- msg", "go func() { rf.applyCh <- msg }()", "restrict"},
 	} {
 		t.Run(c.step, func(t *testing.T) {
-			step, n := *named(All(), c.step), named(All(), c.at).Number
+			step := *findByName(All(), c.step)
+			n := findByName(All(), c.at).Number
 			files := withMistake(t, n, step, c.right, c.wrong)
 			res := grade(t, compile(t, LabName, files), TestsUpTo(n), 0)
 			if v := files.Blame(n, res); v.Step != step.Number || !v.Sure {
@@ -71,7 +76,7 @@ func TestClusterFailureNamesAStepOnlyByItsCause(t *testing.T) {
 	const n = 6
 	files := Folder(n+1, "en")
 	for _, c := range []struct {
-		causeIn     []int // the steps whose gaps have the cause's lines; 0 is outside all gaps
+		causeIn     []int // for each line of the cause, the exercise that contains it, or 0 for none
 		step, lines int
 	}{
 		{nil, 0, 0},
@@ -85,7 +90,7 @@ func TestClusterFailureNamesAStepOnlyByItsCause(t *testing.T) {
 		for _, step := range c.causeIn {
 			mark := 0
 			if step > 0 {
-				mark, _ = files.withGaps().Marks(step)
+				mark, _ = files.blameFolder().Marks(step)
 			}
 			lines = append(lines, fmt.Sprintf(`{"file": "raft/election.go", "line": %d}`, mark+1))
 		}
@@ -93,6 +98,7 @@ func TestClusterFailureNamesAStepOnlyByItsCause(t *testing.T) {
 		if err := json.Unmarshal([]byte(`{"cause": {"lines": [`+strings.Join(lines, ",")+`]}}`), failure); err != nil {
 			t.Fatal(err)
 		}
+
 		tests := []grader.TestResult{{Part: "steps", Name: "vote", Failure: failure}}
 		v := files.Blame(n, &grader.Result{Parts: []grader.PartResult{{Tests: tests}}})
 		shown := 0
@@ -119,7 +125,8 @@ func TestStepsInTheSameFunction(t *testing.T) {
 
 func TestSharedFunctionIsNotBlamedOnOneStep(t *testing.T) {
 	for first, second := range sharesFunction {
-		s, later := *named(All(), first), *named(All(), second)
+		s := *findByName(All(), first)
+		later := *findByName(All(), second)
 		tests := []grader.TestResult{{Part: blame.OwnPart, Name: s.Name, Failure: new(grader.Failure)}}
 		for _, c := range []struct {
 			code, laterCode string
@@ -134,7 +141,8 @@ func TestSharedFunctionIsNotBlamedOnOneStep(t *testing.T) {
 			files := Folder(later.Number, "en")
 			files.fill(s, c.code)
 			files.fill(later, c.laterCode)
-			if v := files.Blame(c.n, &grader.Result{Parts: []grader.PartResult{{Tests: tests}}}); v.Step != c.step || v.Sure != c.sure {
+			if v := files.Blame(c.n, &grader.Result{Parts: []grader.PartResult{{Tests: tests}}}); v.Step != c.step ||
+				v.Sure != c.sure {
 				t.Errorf("%s: %+v gives %+v", first, c, v)
 			}
 		}

@@ -1,4 +1,15 @@
-// Package steps reads the path in labs/steps, and derives each step's code from the finished program.
+// Package steps loads the exercises in which a learner builds Raft a few lines at a time.
+// Learners see them as "Step 1", "Step 2" and so on.
+//
+// The data is in labs/steps, which contains one finished Raft program. An [Exercise] is a marked range of lines in
+// that program, called its gap, which the learner has to write. This package derives the learner's folder ([Files]) at
+// every exercise from that single program.
+//
+// Three kinds of tests apply to the exercises:
+//
+//   - An exercise's own check, named "own/NAME", calls the exercise's function on prepared states.
+//   - Cluster tests run whole servers, so a mistake in any exercise can make them fail.
+//   - An exam is a whole part of the Raft lab, such as "election". It must pass after a group of exercises.
 package steps
 
 import (
@@ -10,43 +21,45 @@ import (
 	data "github.com/raftlab/raftlab/labs/steps"
 )
 
-// LabName is the name of the checks for --lab.
+// LabName is the value of --lab that selects the exercises' tests.
 const LabName = data.LabName
 
-// A Step is one gap in the program.
-type Step struct {
-	Number       int // from 1
+// An Exercise asks the learner to write one range of lines in the Raft program.
+type Exercise struct {
+	Number       int // starts at 1
 	Name, Lesson string
-	Tests        []string // as "part/test"
-	Exam         []string // the parts of the Raft lab that pass from here on
+	Tests        []string // the tests that check the exercise, as "part/test"
+	Exam         []string // the parts of the Raft lab that start to pass with this exercise
 
-	File            string // in the learner's folder
-	Given, Solution string // the gap before and after the step
+	File            string // the file to edit, relative to the learner's folder
+	Given, Solution string // the initial code of the lines to write, and the correct code
 
 	en, zh Text
 }
 
-// A Text is what a step says in one language. It is Markdown, with code spans and lists.
+// A Text describes an exercise in one language. Its fields are Markdown with code spans and lists.
 type Text struct {
 	Title      string
-	Problem    string   // what the learner's cluster does wrong before the step
+	Problem    string   // how the learner's cluster misbehaves before the exercise
 	Task       string   // the goal, and a list of the names to use
-	Rule       string   // the rule of Raft that the step adds
+	Rule       string   // the rule of Raft that the exercise implements
 	Hints      []string // one paragraph each
-	Pseudocode string   // indented
+	Pseudocode string   // an indented code block
 }
 
-// In returns the step's text in a language.
-func (s Step) In(lang string) Text {
+// In returns the exercise's text in the language lang.
+func (s Exercise) In(lang string) Text {
 	if lang == "zh" {
 		return s.zh
 	}
 	return s.en
 }
 
-var gap = regexp.MustCompile(`(?ms)^(\t+)//gap (\w+)\n(.*?)^\t+//end\n`)
+// gapPattern matches an exercise in the finished program. The submatches are the indentation, the exercise's name and
+// the code.
+var gapPattern = regexp.MustCompile(`(?ms)^(\t+)//gap (\w+)\n(.*?)^\t+//end\n`)
 
-// must is for embedded files, which the tests read too.
+// must panics if err is not nil. It is meant for operations on embedded files, where the tests would catch any error.
 func must[T any](v T, err error) T {
 	if err != nil {
 		panic(err)
@@ -56,8 +69,9 @@ func must[T any](v T, err error) T {
 
 func read(name string) string { return string(must(data.Files.ReadFile(name))) }
 
-// program returns the finished files with their marks, by their names in the learner's folder.
-func program() map[string]string {
+// readProgram returns the files of the finished program, including its //gap and //from comments. The keys are paths
+// in the learner's folder.
+func readProgram() map[string]string {
 	files := make(map[string]string)
 	for _, e := range must(data.Files.ReadDir("program")) {
 		files["raft/"+strings.TrimSuffix(e.Name(), ".txt")] = read("program/" + e.Name())
@@ -65,7 +79,7 @@ func program() map[string]string {
 	return files
 }
 
-// readText returns a step's section of en.md or zh.md.
+// readText parses the section for the named exercise in file, which is en.md or zh.md.
 func readText(file, name string) Text {
 	_, section, _ := strings.Cut(read(file), "\n## "+name+": ")
 	section, _, _ = strings.Cut(section, "\n## ")
@@ -74,6 +88,7 @@ func readText(file, name string) Text {
 		text, _, _ = strings.Cut(text, "\n### ")
 		return strings.TrimRight(text, "\n")
 	}
+
 	title, _, _ := strings.Cut(section, "\n")
 	return Text{
 		Title:      title,
@@ -85,11 +100,12 @@ func readText(file, name string) Text {
 	}
 }
 
-// All returns the steps in order.
-var All = sync.OnceValue(func() (all []Step) {
+// All returns the exercises in order.
+var All = sync.OnceValue(func() (all []Exercise) {
+	// Each line contains an exercise's name, its lesson, and then its tests and exams.
 	for line := range strings.Lines(read("order.txt")) {
 		f := strings.Fields(line)
-		s := Step{Number: len(all) + 1, Name: f[0], Lesson: f[1]}
+		s := Exercise{Number: len(all) + 1, Name: f[0], Lesson: f[1]}
 		for _, name := range f[2:] {
 			if strings.Contains(name, "/") {
 				s.Tests = append(s.Tests, name)
@@ -97,12 +113,15 @@ var All = sync.OnceValue(func() (all []Step) {
 				s.Exam = append(s.Exam, name)
 			}
 		}
-		s.en, s.zh = readText("en.md", s.Name), readText("zh.md", s.Name)
+		s.en = readText("en.md", s.Name)
+		s.zh = readText("zh.md", s.Name)
 		all = append(all, s)
 	}
-	for file, code := range program() {
-		for _, m := range gap.FindAllStringSubmatch(code, -1) {
-			s := named(all, m[2])
+
+	// Within a gap, lines that start with "//-" are the initial code. The other lines are the solution.
+	for file, code := range readProgram() {
+		for _, m := range gapPattern.FindAllStringSubmatch(code, -1) {
+			s := findByName(all, m[2])
 			s.File = file
 			for line := range strings.Lines(m[3]) {
 				if indent, given, ok := strings.Cut(line, "//-"); ok {
@@ -116,11 +135,11 @@ var All = sync.OnceValue(func() (all []Step) {
 	return all
 })
 
-func named(all []Step, name string) *Step {
-	return &all[slices.IndexFunc(all, func(s Step) bool { return s.Name == name })]
+func findByName(all []Exercise, name string) *Exercise {
+	return &all[slices.IndexFunc(all, func(s Exercise) bool { return s.Name == name })]
 }
 
-// TestsUpTo returns the tests of the first n steps.
+// TestsUpTo returns the sorted names of the tests of the first n exercises.
 func TestsUpTo(n int) (tests []string) {
 	for _, s := range All()[:n] {
 		tests = append(tests, s.Tests...)
@@ -129,7 +148,7 @@ func TestsUpTo(n int) (tests []string) {
 	return slices.Compact(tests)
 }
 
-// ExamsUpTo returns the parts of the Raft lab that pass after the first n steps.
+// ExamsUpTo returns the parts of the Raft lab that pass after the first n exercises.
 func ExamsUpTo(n int) (parts []string) {
 	for _, s := range All()[:n] {
 		parts = append(parts, s.Exam...)

@@ -1,5 +1,8 @@
 package student
 
+// This file implements grade clinic, in which learners practice debugging. Each case is a Raft server with one planted
+// bug. The learner answers two questions about a failing run, and then repairs the faulty function.
+
 import (
 	"bufio"
 	"context"
@@ -65,10 +68,11 @@ correct and comes with grade, so your editor may not know all names.`,
 			if err != nil {
 				return cli.NoVerdict(err)
 			}
+
 			if len(args) == 0 && c.JSON {
 				list := make([]clinicCase, len(cases))
 				for i, k := range cases {
-					list[i] = clinicCase{i + 1, k.Name, k.Title}
+					list[i] = clinicCase{Number: i + 1, Name: k.Name, Title: k.Title}
 				}
 				return cli.WriteJSON(c.Stdout, list)
 			}
@@ -79,22 +83,25 @@ correct and comes with grade, so your editor may not know all names.`,
 				c.Print("\nStart with: grade clinic 1\n", "\n从这里开始：grade clinic 1\n")
 				return nil
 			}
+
 			n, err := strconv.Atoi(args[0])
 			if err != nil || n < 1 || n > len(cases) {
 				return i18n.Errorf("there is no case %q: expected a number from 1 to %d",
 					"没有病例 %q：应为 1 到 %d 之间的数", args[0], len(cases))
 			}
 			f.show.Replay = func(*grader.TestResult) string { return "grade clinic " + args[0] }
-			return c.clinicCase(cmd.Context(), &f, &cases[n-1])
+			return c.runCase(cmd.Context(), &f, &cases[n-1])
 		},
 	}
-	c.htmlFlag(cmd, &f.html)
-	c.hintsFlag(cmd, &f.show)
+
+	c.addHTMLFlag(cmd, &f.html)
+	c.addHintsFlag(cmd, &f.show)
 	return cmd
 }
 
-// clinicCase starts a case or, if the learner has its file already, tests the repair.
-func (c *Commands) clinicCase(ctx context.Context, f *clinicFlags, k *clinic.Case) error {
+// runCase starts a case. If the case's Go file already exists in the current folder, it tests the learner's repair
+// instead.
+func (c *Commands) runCase(ctx context.Context, f *clinicFlags, k *clinic.Case) error {
 	file := k.Name + ".go"
 	code, err := os.ReadFile(file)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -103,29 +110,33 @@ func (c *Commands) clinicCase(ctx context.Context, f *clinicFlags, k *clinic.Cas
 	if err != nil {
 		return err
 	}
+
 	program, res, err := c.gradeCase(ctx, k, string(code), grader.Spec{})
 	if err != nil {
 		return err
 	}
 	defer program.Close()
+
 	if c.JSON {
 		c.Stdout.Write(res.JSON())
-		return verdict(res)
+		return exitStatus(res)
 	}
 	if res.Status == grader.Passed {
-		c.say(c.Tr("The test passes. You have repaired the server.",
+		c.printParagraph(c.Tr("The test passes. You have repaired the server.",
 			"测试通过。服务器修好了。"))
-		c.say(c.Tr("The rule (Raft paper, %s): ", "规则（Raft 论文 %s）：", k.Section) + plainText(k.Rule.In(c.Lang)))
+		c.printParagraph(c.Tr("The rule (Raft paper, %s): ", "规则（Raft 论文 %s）：", k.Section) +
+			plainText(k.Rule.In(c.Lang)))
 		return nil
 	}
+
 	if err := explain.Failures(ctx, program, res, explain.Options{Variables: true}); err != nil {
 		return cli.NoVerdict(err)
 	}
 	c.Report(c.Stdout, f.show).Failure(&res.Parts[0].Tests[0])
 	fmt.Fprintln(c.Stdout)
-	c.say(c.Tr("The server still fails. Change %s and try again, or delete the file to start over.",
+	c.printParagraph(c.Tr("The server still fails. Change %s and try again, or delete the file to start over.",
 		"服务器还是有错。请修改 %s 再试，或删除这个文件重新开始。", file))
-	return verdict(res)
+	return exitStatus(res)
 }
 
 // startCase shows how the server fails, asks what is wrong, and writes the learner's file.
@@ -143,28 +154,31 @@ func (c *Commands) startCase(ctx context.Context, f *clinicFlags, k *clinic.Case
 		return err
 	}
 	defer program.Close()
+
 	test := &res.Parts[0].Tests[0]
 	if f.html != "" {
-		if err := c.writeFailure(ctx, program, res, f.show, f.html); err != nil {
+		if err := c.writeFailureHTML(ctx, program, res, f.show, f.html); err != nil {
 			return err
 		}
 	}
 
-	if c.JSON { // without the questions
+	// JSON output is not interactive, so skip the questions.
+	if c.JSON {
 		if err := os.WriteFile(file, []byte(code), 0o666); err != nil {
 			return err
 		}
 		c.Stdout.Write(res.JSON())
 		return nil
 	}
+
 	var steps, english []string
 	for _, s := range test.Failure.Steps {
 		steps = append(steps, fmt.Sprintf("%8.1f ms  %s", float64(s.Time)/1e6, s.What.In(c.Lang)))
 		english = append(english, s.What.En)
 	}
-	c.say(k.Title.In(c.Lang))
-	c.say(k.Story.In(c.Lang))
-	c.list(c.Tr("What happened in the run:", "这次运行里发生了什么："), steps)
+	c.printParagraph(k.Title.In(c.Lang))
+	c.printParagraph(k.Story.In(c.Lang))
+	c.printNumbered(c.Tr("What happened in the run:", "这次运行里发生了什么："), steps)
 
 	names := append([]string{k.Property}, k.Others...)
 	slices.Sort(names)
@@ -173,27 +187,30 @@ func (c *Commands) startCase(ctx context.Context, f *clinicFlags, k *clinic.Case
 		meanings = append(meanings, plainText(properties[name].In(c.Lang)))
 	}
 	answers := bufio.NewScanner(os.Stdin)
-	c.list(c.Tr("Which property breaks?", "哪条性质被破坏了？"), meanings)
-	c.ask(answers, []int{slices.Index(names, k.Property)}, c.Tr("No, this property holds in this run.", "不对，这条性质没有被破坏。"))
-	c.say(c.Tr("Right: ", "对：") + test.Failure.Message.In(c.Lang))
+	c.printNumbered(c.Tr("Which property breaks?", "哪条性质被破坏了？"), meanings)
+	c.ask(answers, []int{slices.Index(names, k.Property)},
+		c.Tr("No, this property holds in this run.", "不对，这条性质没有被破坏。"))
+	c.printParagraph(c.Tr("Right: ", "对：") + test.Failure.Message.In(c.Lang))
 
-	c.say(c.Tr("Which event shows the mistake?", "哪个事件暴露了错误？"))
+	c.printParagraph(c.Tr("Which event shows the mistake?", "哪个事件暴露了错误？"))
 	c.ask(answers, k.Clue.Find(english), c.Tr("No. Raft allows this, or it only follows from the mistake.",
 		"不对。这是 Raft 允许的，或者只是那个错误的后果。"))
-	c.say(c.Tr("Right: ", "对：") + plainText(k.Moment.In(c.Lang)))
+	c.printParagraph(c.Tr("Right: ", "对：") + plainText(k.Moment.In(c.Lang)))
 
 	if err := os.WriteFile(file, []byte(code), 0o666); err != nil {
 		return err
 	}
-	c.say(c.Tr("The function with the bug is in %s. Repair it, then test it:",
+	c.printParagraph(c.Tr("The function with the bug is in %s. Repair it, then test it:",
 		"有错误的函数在 %s 里。改好之后测试：", file))
 	fmt.Fprintf(c.Stdout, "    %s\n", f.show.Replay(test))
 	return nil
 }
 
-// gradeCase runs the case's test on the server with the learner's code. Close the program,
-// unless there is an error.
-func (c *Commands) gradeCase(ctx context.Context, k *clinic.Case, code string, spec grader.Spec) (*grader.Program, *grader.Result, error) {
+// gradeCase runs the case's test on a server that contains the learner's code. On success, the caller must close the
+// program.
+func (c *Commands) gradeCase(
+	ctx context.Context, k *clinic.Case, code string, spec grader.Spec,
+) (*grader.Program, *grader.Result, error) {
 	files, err := k.Server(code)
 	if err != nil {
 		return nil, nil, cli.NoVerdict(err)
@@ -202,21 +219,23 @@ func (c *Commands) gradeCase(ctx context.Context, k *clinic.Case, code string, s
 	if err != nil {
 		return nil, nil, err
 	}
+
 	spec.Match = regexp.MustCompile("^" + k.Test + "$")
 	run := c.StartQuietly()
 	defer run.Stop()
-	program, res, err := (&grading{lab: lab, source: submission.Source{Files: files, Dir: "."}, spec: spec}).grade(ctx, run)
+	g := &grading{lab: lab, source: submission.Source{Files: files, Dir: "."}, spec: spec}
+	program, res, err := g.grade(ctx, run)
 	return program, res, cli.NoVerdict(err)
 }
 
-// say writes a paragraph and an empty line.
-func (c *Commands) say(text string) {
+// printParagraph writes a paragraph and an empty line.
+func (c *Commands) printParagraph(text string) {
 	c.Report(c.Stdout, report.Options{}).Text("", text)
 	fmt.Fprintln(c.Stdout)
 }
 
-// list writes a title, numbered lines and an empty line.
-func (c *Commands) list(title string, lines []string) {
+// printNumbered writes a title, numbered lines and an empty line.
+func (c *Commands) printNumbered(title string, lines []string) {
 	r := c.Report(c.Stdout, report.Options{})
 	r.Text("", title)
 	for i, s := range lines {
@@ -225,7 +244,8 @@ func (c *Commands) list(title string, lines []string) {
 	fmt.Fprintln(c.Stdout)
 }
 
-// ask reads numbers until one of them is right, or until there are no more.
+// ask prompts for a number until the learner gives a correct answer, and prints the text wrong after each incorrect
+// one. right contains the zero-based indexes of the correct answers. If the input ends, ask prints the solution.
 func (c *Commands) ask(answers *bufio.Scanner, right []int, wrong string) {
 	for {
 		c.Print("Number: ", "编号：")
@@ -240,5 +260,5 @@ func (c *Commands) ask(answers *bufio.Scanner, right []int, wrong string) {
 	}
 }
 
-// plainText removes the marks of emphasis.
+// plainText removes Markdown's asterisks from s.
 func plainText(s string) string { return strings.ReplaceAll(s, "*", "") }

@@ -1,5 +1,8 @@
 package student
 
+// This file implements grade debug. It records one run and passes the user's commands to the debugger in package
+// grader/debug. A step is one server's handling of one event, such as a message or a timer.
+
 import (
 	"bufio"
 	"context"
@@ -68,26 +71,29 @@ Delve and Go 1.26 or newer.`,
   echo 'when S2.votedFor' | grade debug persistence/two_candidates`),
 		ValidArgsFunction: c.completeTests,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if seed := cmd.Flag("seed"); seed.Changed && slices.ContainsFunc(args, isSaved) {
-				// Releases accept this, so it can't be an error.
+			if seed := cmd.Flag("seed"); seed.Changed && slices.ContainsFunc(args, isSavedRun) {
+				// Earlier releases accepted --seed together with a saved run, so it must not become an error.
 				c.Note("--seed is ignored, because the file has its own seed.\n", "文件里已经有种子，所以忽略 --seed。\n")
 				seed.Changed = false
 			}
-			file, args, err := takeSaved(cmd, args)
+
+			file, args, err := takeSavedRun(cmd, args)
 			if err != nil {
 				return err
 			}
-			t := &debugTarget{f.grading(), f.course, file, args}
-			if f.on {
+			t := &debugTarget{g: f.grading(), course: f.course, file: file, args: args}
+			if f.enabled {
 				return c.debugInEditor(cmd.Context(), t, &f.editorFlags)
 			}
 			return c.debug(cmd.Context(), t, f.print)
 		},
 	}
+
 	fl := cmd.Flags()
-	c.selectFlags(cmd, &f.selectFlags)
-	fl.StringVar(&f.print, "print", "", c.Tr("print the variables `VARS` at the end of the run, and stop", "输出运行结束时的变量 `VARS`，然后退出"))
-	c.editorFlags(cmd, &f.editorFlags)
+	c.addSelectFlags(cmd, &f.selectFlags)
+	fl.StringVar(&f.print, "print", "", c.Tr("print the variables `VARS` at the end of the run, and stop",
+		"输出运行结束时的变量 `VARS`，然后退出"))
+	c.addEditorFlags(cmd, &f.editorFlags)
 	fl.SortFlags = false
 	return cmd
 }
@@ -95,10 +101,12 @@ Delve and Go 1.26 or newer.`,
 // A debugTarget is the run that the command line of grade debug asks for.
 type debugTarget struct {
 	g            *grading
-	course, file string   // the course file and the saved run, or ""
-	args         []string // without file
+	course, file string   // paths of the course file and of a saved run; each may be ""
+	args         []string // the positional arguments other than file
 }
 
+// debug records the target run and executes debugger commands from standard input. If print is not "", it only prints
+// the variables that print lists.
 func (c *Commands) debug(ctx context.Context, t *debugTarget, print string) error {
 	run := c.StartQuietly()
 	defer run.Stop()
@@ -116,17 +124,18 @@ func (c *Commands) debug(ctx context.Context, t *debugTarget, print string) erro
 		return nil
 	}
 
-	typed := term.IsTerminal(int(os.Stdin.Fd()))
-	if typed {
+	interactive := term.IsTerminal(int(os.Stdin.Fd()))
+	if interactive {
 		fmt.Fprint(c.Stdout, d.Open())
 	} else {
 		c.openForScript(d, rec)
 	}
-	if typed && cli.IsTerminal(os.Stdout) {
+	if interactive && cli.IsTerminal(os.Stdout) {
 		return c.debugTerminal(d, os.Stdin, os.Stdout)
 	}
 
-	status := io.Discard // saved output must not depend on the machine's speed
+	// Show "Please wait" only on a terminal, so that redirected output doesn't depend on the machine's speed.
+	status := io.Discard
 	if cli.IsTerminal(c.Stderr) {
 		status = c.Stderr
 	}
@@ -145,7 +154,7 @@ func (c *Commands) debug(ctx context.Context, t *debugTarget, print string) erro
 // slowCommand is how long a command of the debugger may take before the user is asked to wait.
 const slowCommand = 2 * time.Second
 
-// runDebugCommand runs a line of commands, and writes a note to status if that takes long.
+// runDebugCommand executes one input line. If that takes longer than slowCommand, it writes "Please wait" to status.
 func (c *Commands) runDebugCommand(d *debug.Debugger, line string, status io.Writer) (out string, quit bool) {
 	note := time.AfterFunc(slowCommand, func() {
 		fmt.Fprint(status, c.Tr("Please wait: this command repeats the run.\n", "请稍候：这条命令需要重新执行这次运行。\n"))
@@ -154,43 +163,53 @@ func (c *Commands) runDebugCommand(d *debug.Debugger, line string, status io.Wri
 	return d.Do(line)
 }
 
-// openForScript begins at the end of the run instead of the cause. Users' scripts rely on that, because commands such
-// as print, back and when depend on the current step.
+// openForScript chooses and prints the initial step when the commands come from a pipe. An interactive session starts
+// at the cause of the failure, but a script starts at the end of the run, or at lastClientStep for a service. Users'
+// scripts rely on this, because commands such as print and back depend on the current step.
 func (c *Commands) openForScript(d *debug.Debugger, rec *grader.Recording) {
-	if n := lastWithClient(rec); n > 0 {
+	if n := lastClientStep(rec); n > 0 {
 		here, _ := d.Do("jump " + strconv.Itoa(n))
 		f := rec.Test.Failure
 		c.Print("%s: %v\n%d steps. In this one, your service deals with the client. Type help for the commands.\n\n%s",
-			"%s：%v\n共 %d 步。在这一步，你的服务在处理客户端的请求。输入 help 查看命令。\n\n%s", f.Property, cli.Printable(f.Message.In(c.Lang)), len(rec.Steps), here)
+			"%s：%v\n共 %d 步。在这一步，你的服务在处理客户端的请求。输入 help 查看命令。\n\n%s",
+			f.Property, cli.Printable(f.Message.In(c.Lang)), len(rec.Steps), here)
 	} else {
 		c.Print("%d steps. This is the last one. Type help for the commands, or back to see what happened before.\n\n%s",
 			"共 %d 步，这是最后一步。输入 help 查看命令，输入 back 查看之前发生了什么。\n\n%s", len(rec.Steps), d.Here())
 	}
 }
 
-// lastWithClient returns the number of the step in which a failing service has last dealt with the client that the
-// report follows, or 0. The run's very last step is nearly always one of Raft.
-func lastWithClient(rec *grader.Recording) int {
+// lastClientStep returns the number, starting at 1, of the last step that appears in the timeline of a service's
+// failure. In that step, the service deals with the affected client, whereas the final step of a run nearly always
+// belongs to Raft. It returns 0 if the timeline involves no client.
+func lastClientStep(rec *grader.Recording) int {
 	f := rec.Test.Failure
-	if f == nil || f.Servers == 0 || !slices.ContainsFunc(f.Steps, func(e grader.TimelineEvent) bool { return e.Server >= f.Servers }) {
+	// Node IDs from f.Servers up are clients.
+	isClientEvent := func(e grader.TimelineEvent) bool { return e.Server >= f.Servers }
+	if f == nil || f.Servers == 0 || !slices.ContainsFunc(f.Steps, isClientEvent) {
 		return 0
 	}
+
 	for _, e := range slices.Backward(f.Steps) {
-		if i := slices.IndexFunc(rec.Steps, func(s grader.Step) bool { return s.Server == e.Server && s.Time == e.Time }); i >= 0 {
+		containsEvent := func(s grader.Step) bool { return s.Server == e.Server && s.Time == e.Time }
+		if i := slices.IndexFunc(rec.Steps, containsEvent); i >= 0 {
 			return i + 1
 		}
 	}
 	return 0
 }
 
-// recordRun records the run that the arguments name. Close the program afterwards.
-func (c *Commands) recordRun(ctx context.Context, t *debugTarget, run *report.LiveProgress) (*grader.Program, *grader.Recording, error) {
+// recordRun finds and records the target run. The caller must close the program.
+func (c *Commands) recordRun(
+	ctx context.Context, t *debugTarget, run *report.LiveProgress,
+) (*grader.Program, *grader.Recording, error) {
 	program, r, err := c.findRun(ctx, t, run)
 	if err != nil {
 		return nil, nil, err
 	}
 
-	run.Progress(grader.Progress{Stage: c.Tr("recording the run; a long one can take a minute", "正在记录这次运行，较长的运行可能需要一分钟")})
+	run.Progress(grader.Progress{Stage: c.Tr("recording the run; a long one can take a minute",
+		"正在记录这次运行，较长的运行可能需要一分钟")})
 	rec, err := program.RecordOnDemand(ctx, r)
 	if err == nil {
 		rec.FindLines(ctx)
@@ -198,8 +217,11 @@ func (c *Commands) recordRun(ctx context.Context, t *debugTarget, run *report.Li
 	return program, rec, cli.NoVerdict(err)
 }
 
-// findRun returns the run that the arguments name, and its program. Close the program afterwards.
-func (c *Commands) findRun(ctx context.Context, t *debugTarget, run *report.LiveProgress) (*grader.Program, grader.Run, error) {
+// findRun returns the run to debug and its program, which the caller must close. Without a saved run, it grades the
+// selected tests and picks the failure to fix first, or a passing run if nothing fails.
+func (c *Commands) findRun(
+	ctx context.Context, t *debugTarget, run *report.LiveProgress,
+) (*grader.Program, grader.Run, error) {
 	g := t.g
 	if t.file != "" {
 		r, err := c.readFailure(t.file)
@@ -222,22 +244,25 @@ func (c *Commands) findRun(ctx context.Context, t *debugTarget, run *report.Live
 	if err := c.readSelection(g, t.course, args); err != nil {
 		return nil, grader.Run{}, err
 	}
+
 	g.spec.FailFast = true
 	program, res, err := g.grade(ctx, run)
 	if err != nil {
 		return nil, grader.Run{}, cli.NoVerdict(err)
 	}
-	if failedTests(res) > 1 { // the causes decide which failure comes first
+	// With several failures, report.FixFirst needs their causes to choose among them.
+	if countFailedTests(res) > 1 {
 		if err := explain.Failures(ctx, program, res, explain.Options{Causes: true}); err != nil {
 			return nil, grader.Run{}, cli.NoVerdict(err)
 		}
 	}
-	res, err = g.toInspect(res)
+
+	res, err = g.inspectableTests(res)
 	if err != nil {
 		return nil, grader.Run{}, err
 	}
 	test := report.FixFirst(res)
-	shown := (*grader.RunResult)(nil)
+	var shown *grader.RunResult
 	if test == nil {
 		test, shown = firstRun(res, grader.Passed)
 		c.Print("No test fails. This is a run of %s that passed, with seed %d.\n",
@@ -248,7 +273,7 @@ func (c *Commands) findRun(ctx context.Context, t *debugTarget, run *report.Live
 	return program, grader.Run{Part: test.Part, Test: test.Name, Seed: shown.Seed}, nil
 }
 
-func failedTests(res *grader.Result) (n int) {
+func countFailedTests(res *grader.Result) (n int) {
 	for _, p := range res.Parts {
 		for _, t := range p.Tests {
 			if t.Status == grader.Failed {
@@ -259,13 +284,14 @@ func failedTests(res *grader.Result) (n int) {
 	return n
 }
 
-// debugTerminal reads commands with history and completion.
+// debugTerminal runs the debugger's interactive prompt, with line history and tab completion.
 func (c *Commands) debugTerminal(d *debug.Debugger, in, out *os.File) error {
 	old, err := term.MakeRaw(int(in.Fd()))
 	if err != nil {
 		return err
 	}
 	defer term.Restore(int(in.Fd()), old)
+
 	screen := term.NewTerminal(struct {
 		io.Reader
 		io.Writer
@@ -281,6 +307,7 @@ func (c *Commands) debugTerminal(d *debug.Debugger, in, out *os.File) error {
 		done := commonPrefix(choices)
 		return done, len(done), true
 	}
+
 	for {
 		screen.SetPrompt(d.Prompt())
 		line, err := screen.ReadLine()

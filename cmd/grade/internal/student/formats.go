@@ -1,5 +1,7 @@
 package student
 
+// This file implements --format, which exports a result for other tools, such as JUnit XML or GitHub annotations.
+
 import (
 	"bytes"
 	"errors"
@@ -19,27 +21,28 @@ import (
 	"github.com/raftlab/raftlab/grader/report/export"
 )
 
-func (c *Commands) formatFlag(cmd *cobra.Command, p *[]string) {
-	cmd.Flags().StringArrayVar(p, "format", nil, c.Tr("write the result to `FORMAT=FILE` too: junit, gradescope, classroom, annotations, summary, markdown or classroom50",
-		"把结果另外写成 `FORMAT=FILE`：junit、gradescope、classroom、annotations、summary、markdown 或 classroom50"))
+func (c *Commands) addFormatFlag(cmd *cobra.Command, p *[]string) {
+	cmd.Flags().StringArrayVar(p, "format", nil,
+		c.Tr("write the result to `FORMAT=FILE` too: junit, gradescope, classroom, annotations, summary, markdown or classroom50",
+			"把结果另外写成 `FORMAT=FILE`：junit、gradescope、classroom、annotations、summary、markdown 或 classroom50"))
 	var names []string
 	for _, f := range export.Formats() {
 		names = append(names, string(f))
 	}
-	cli.Complete(cmd, "format", cli.Fixed(names...))
+	cli.CompleteFlag(cmd, "format", cli.FixedWords(names...))
 }
 
-// output is a format and its file.
+// An output is one parsed value of --format.
 type output struct {
 	format export.Format
-	file   string
-	// append adds to the file, because it belongs to GitHub.
+	file   string // "" means that the output is printed
+	// append is set for a file that GitHub Actions provides, whose existing content must be kept.
 	append bool
 }
 
-// outputs parses values of --format. A format that GitHub has its own place for needs no
-// file.
-func (c *Commands) outputs(formats []string) ([]output, error) {
+// parseOutputs parses the values of --format, which have the form FORMAT=FILE. FILE is optional for GitHub's formats:
+// annotations are printed, and the other two go to files named by environment variables.
+func (c *Commands) parseOutputs(formats []string) ([]output, error) {
 	var list []output
 	seen := make(map[string]bool)
 	for _, v := range formats {
@@ -48,21 +51,27 @@ func (c *Commands) outputs(formats []string) ([]output, error) {
 		if err != nil {
 			return nil, cli.ErrBadChoice("--format", export.Names(export.Formats()), name)
 		}
+
 		o := output{format: f, file: file}
 		if file == "" {
-			variable := map[export.Format]string{export.Summary: "GITHUB_STEP_SUMMARY", export.Classroom: "GITHUB_OUTPUT"}[o.format]
+			variable := map[export.Format]string{
+				export.Summary:   "GITHUB_STEP_SUMMARY",
+				export.Classroom: "GITHUB_OUTPUT",
+			}[o.format]
 			switch {
 			case variable == "" && o.format != export.Annotations:
 				return nil, i18n.Errorf("--format %s needs a file: --format %s=FILE",
 					"--format %s 需要文件：--format %s=FILE", o.format, o.format)
 			case variable != "" && os.Getenv(variable) == "":
 				return nil, i18n.Errorf("--format %s needs a file, because GitHub's variable %s is not set here: --format %s=FILE",
-					"--format %s 需要文件，因为这里没有设置 GitHub 的变量 %s：--format %s=FILE", o.format, variable, o.format)
+					"--format %s 需要文件，因为这里没有设置 GitHub 的变量 %s：--format %s=FILE",
+					o.format, variable, o.format)
 			case variable != "":
 				o.file = os.Getenv(variable)
 				o.append = true
 			}
 		}
+
 		if o.file != "" && seen[filepath.Clean(o.file)] {
 			return nil, i18n.Errorf("--format: each format needs its own file, found %s twice",
 				"--format：每种格式需要自己的文件，而 %s 出现了两次", o.file)
@@ -73,11 +82,12 @@ func (c *Commands) outputs(formats []string) ([]output, error) {
 	return list, nil
 }
 
-// write writes the result, or the reason why there is none, in the requested formats.
-func (c *Commands) write(list []output, g *grading, show report.Options, res *grader.Result, gradeErr error) error {
+// writeOutputs exports res in each format of list. If res is nil, it exports gradeErr, the reason why grading failed.
+func (c *Commands) writeOutputs(list []output, g *grading, show report.Options, res *grader.Result, gradeErr error) error {
 	if len(list) == 0 {
 		return nil
 	}
+
 	o := report.Options{Lang: c.Lang, Width: 100, Verbose: true, Hints: show.Hints, Replay: show.Replay}
 	if c.Code != nil {
 		o.Code = c.Code.FS()
@@ -87,13 +97,14 @@ func (c *Commands) write(list []output, g *grading, show report.Options, res *gr
 		s = export.Of(res, o)
 	} else {
 		lab := g.lab
-		if edition := recognize(lab, g.source.Dir, g.edition); edition != nil {
+		if edition := recognizeEdition(lab, g.source.Dir, g.edition); edition != nil {
 			lab = lab.ForEdition(edition.Name)
 		}
 		s = export.OfError(gradeErr, lab, o)
 	}
+
 	for _, out := range list {
-		b, err := inFormat(out, s, g.dir)
+		b, err := encodeOutput(out, s, g.dir)
 		switch {
 		case errors.Is(err, export.ErrUngraded):
 			c.Note("grade: %s was not written, because a submission that was not graded has no score\n",
@@ -102,8 +113,10 @@ func (c *Commands) write(list []output, g *grading, show report.Options, res *gr
 		case err != nil:
 			return cli.NoVerdict(err)
 		}
+
 		switch {
-		case out.file == "" && c.JSON: // the runner reads both
+		case out.file == "" && c.JSON:
+			// Standard output is reserved for the JSON. GitHub's runner also reads annotations from standard error.
 			_, err = c.Stderr.Write(b)
 		case out.file == "":
 			_, err = c.Stdout.Write(b)
@@ -119,11 +132,12 @@ func (c *Commands) write(list []output, g *grading, show report.Options, res *gr
 	return nil
 }
 
-// inFormat returns the result of the submission in the folder dir.
-func inFormat(out output, s *export.Sheet, dir string) ([]byte, error) {
+// encodeOutput encodes the result s in the format of out. dir is the graded folder.
+func encodeOutput(out output, s *export.Sheet, dir string) ([]byte, error) {
 	var b bytes.Buffer
 	var err error
 	sheets := []*export.Sheet{s}
+
 	switch out.format {
 	case export.JUnit:
 		err = export.WriteJUnit(&b, s.Title, sheets)
@@ -135,7 +149,7 @@ func inFormat(out output, s *export.Sheet, dir string) ([]byte, error) {
 		}
 		err = export.WriteClassroom(&b, s)
 	case export.Annotations:
-		err = export.WriteAnnotations(&b, inRepository(dir, os.Getenv("GITHUB_WORKSPACE")), sheets)
+		err = export.WriteAnnotations(&b, pathInRepository(dir, os.Getenv("GITHUB_WORKSPACE")), sheets)
 	case export.Summary:
 		room := int64(export.MaxSummary)
 		if info, err := os.Stat(out.file); err == nil && out.append {
@@ -146,7 +160,7 @@ func inFormat(out output, s *export.Sheet, dir string) ([]byte, error) {
 		err = export.WriteMarkdown(&b, s)
 	case export.Classroom50:
 		var at time.Time
-		at, err = committed(dir)
+		at, err = commitTime(dir)
 		if err == nil {
 			err = export.WriteClassroom50(&b, s, os.Getenv, at)
 		}
@@ -154,8 +168,8 @@ func inFormat(out output, s *export.Sheet, dir string) ([]byte, error) {
 	return b.Bytes(), err
 }
 
-// committed returns the time of the commit that is checked out in a folder.
-func committed(dir string) (time.Time, error) {
+// commitTime returns the time of the commit that is checked out in a folder.
+func commitTime(dir string) (time.Time, error) {
 	out, err := exec.Command("git", "-C", dir, "show", "-s", "--format=%cI", "HEAD").Output()
 	if err != nil {
 		return time.Time{}, fmt.Errorf("cannot read the time of the commit in %s: git: %w", dir, err)
@@ -163,9 +177,9 @@ func committed(dir string) (time.Time, error) {
 	return time.Parse(time.RFC3339, strings.TrimSpace(string(out)))
 }
 
-// inRepository returns the graded folder's path in the repository, which GitHub's annotations
+// pathInRepository returns the graded folder's path in the repository, which GitHub's annotations
 // need.
-func inRepository(dir, repository string) string {
+func pathInRepository(dir, repository string) string {
 	if abs, err := filepath.Abs(dir); err == nil && repository != "" {
 		if rel, err := filepath.Rel(repository, abs); err == nil && filepath.IsLocal(rel) {
 			dir = rel

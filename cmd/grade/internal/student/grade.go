@@ -1,5 +1,7 @@
 package student
 
+// This file implements the root command, "grade [PART...] [DIR]".
+
 import (
 	"context"
 	"fmt"
@@ -13,14 +15,15 @@ import (
 	"github.com/raftlab/raftlab/internal/explain"
 )
 
-// GradesFolder makes a command grade a submission: the folder dir or, without it, the one in the
-// arguments.
-func (c *Commands) GradesFolder(cmd *cobra.Command, dir ...string) {
+// SetUpGrading gives cmd the flags and the action for grading a submission. If dir is given, the command grades that
+// folder. Otherwise, it takes the folder from its arguments.
+func (c *Commands) SetUpGrading(cmd *cobra.Command, dir ...string) {
 	var (
 		selected selectFlags
 		f        gradeFlags
 		formats  []string
 	)
+
 	cmd.Args = cobra.ArbitraryArgs
 	cmd.ValidArgsFunction = c.completeParts
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -29,31 +32,36 @@ func (c *Commands) GradesFolder(cmd *cobra.Command, dir ...string) {
 			return err
 		}
 		f.runFlags = selected.runFlags
-		g.courseHints(cmd, &f.show)
+		g.applyCourseHints(cmd, &f.show)
+
 		if g.course == nil && formats == nil {
-			if done, err := c.gradeSteps(cmd.Context(), g, &f, stepHints(cmd, &f)); done {
+			done, err := c.gradeExerciseFolder(cmd.Context(), g, &f, exerciseHintLevel(cmd, &f))
+			if done {
 				return err
 			}
 		}
 		return c.grade(cmd.Context(), g, &f, formats, g.course)
 	}
-	c.selectFlags(cmd, &selected)
-	c.reportFlags(cmd, &f)
-	c.allFlag(cmd, &f)
-	c.formatFlag(cmd, &formats)
+
+	c.addSelectFlags(cmd, &selected)
+	c.addReportFlags(cmd, &f)
+	c.addAllFlag(cmd, &f)
+	c.addFormatFlag(cmd, &formats)
 	cmd.Flags().SortFlags = false
 }
 
 // grade runs the tests and reports the result. course is nil without a course file.
 func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats []string, course *batch.Course) error {
-	outs, err := c.outputs(formats)
+	outs, err := c.parseOutputs(formats)
 	if err != nil {
 		return err
 	}
-	f.show.Replay = g.replay
+
+	f.show.Replay = g.replayCommand
 	f.show.WithFlags = g.withFlags
 	f.show.WholeParts = g.spec.Match == nil && !g.reference && (course == nil || len(course.Feedback.Hidden) == 0)
 	g.spec.StopEarly = c.mayStopEarly(f) && len(formats) == 0 && course == nil && !g.reference
+
 	run := c.Start(f.show)
 	defer run.Stop()
 	if !c.JSON {
@@ -61,6 +69,7 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 		g.showCause = run.FirstCause
 		g.mayRepeat = c.sharesOutput() && !f.show.Verbose
 	}
+
 	program, res, err := g.grade(ctx, run)
 	if err != nil {
 		run.Stop()
@@ -70,14 +79,16 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 			return cli.ExitWith(cli.ExitInterrupted)
 		}
 		if cause != report.Interrupt && cause != report.Usage {
-			if err := c.write(outs, g, f.show, nil, err); err != nil {
+			if err := c.writeOutputs(outs, g, f.show, nil, err); err != nil {
 				return err
 			}
 		}
 		return cli.NoVerdict(err)
 	}
 	defer program.Close()
-	if err := g.explain(ctx, program, res, explain.Options{Variables: true, PointOfNoReturn: f.show.Verbose}, run); err != nil {
+
+	details := explain.Options{Variables: true, PointOfNoReturn: f.show.Verbose}
+	if err := g.explain(ctx, program, res, details, run); err != nil {
 		return cli.NoVerdict(err)
 	}
 
@@ -89,12 +100,14 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 		fmt.Fprint(c.HumanOutput(), c.Tr("Tests that are hidden until the deadline: %d\n",
 			"截止时间之后才显示的测试：%d 项\n", hidden))
 	}
-	if err := c.write(outs, g, f.show, res, nil); err != nil {
+
+	if err := c.writeOutputs(outs, g, f.show, res, nil); err != nil {
 		return err
 	}
-	if err := c.keepFailures(ctx, program, res, f); err != nil {
+	if err := c.writeArtifacts(ctx, program, res, f); err != nil {
 		return err
 	}
+
 	if g.reference && len(res.Undeclared()) > 0 && res.Status == grader.Passed {
 		fmt.Fprint(c.HumanOutput(), c.Tr("\nThe reference passes, but the lab has a mistake: a test needs a feature that is missing from its part's uses.\n",
 			"\n参考实现通过了测试，但实验本身有错：有测试依赖了它所属的部分没有在 uses 里列出的功能。\n"))
@@ -103,16 +116,17 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 	if res.Status == grader.Passed {
 		c.noteUngraded(g.choice)
 	}
-	return verdict(res)
+	return exitStatus(res)
 }
 
-// mayStopEarly reports whether the flags ask only for what to fix next, and not for the outcome of every test.
+// mayStopEarly reports whether the grader may skip later tests when a failing server makes them slow. It may not if a
+// flag asks for the outcome of every test.
 func (c *Commands) mayStopEarly(f *gradeFlags) bool {
 	return !f.all && !c.JSON && f.seeds == 0 && f.save == ""
 }
 
-// keepFailures writes the result as JSON, and the failures to files, as the flags say.
-func (c *Commands) keepFailures(ctx context.Context, program *grader.Program, res *grader.Result, f *gradeFlags) error {
+// writeArtifacts writes the output that --save, --json and --html ask for.
+func (c *Commands) writeArtifacts(ctx context.Context, program *grader.Program, res *grader.Result, f *gradeFlags) error {
 	if f.save != "" {
 		if err := c.saveFailures(program, failuresToKeep(res), f); err != nil {
 			return err
@@ -122,12 +136,13 @@ func (c *Commands) keepFailures(ctx context.Context, program *grader.Program, re
 		c.Stdout.Write(res.JSON())
 	}
 	if f.html != "" {
-		return c.writeFailure(ctx, program, res, f.show, f.html)
+		return c.writeFailureHTML(ctx, program, res, f.show, f.html)
 	}
 	return nil
 }
 
-func verdict(res *grader.Result) error {
+// exitStatus returns nil if res passed, and otherwise an error that sets the exit code.
+func exitStatus(res *grader.Result) error {
 	switch res.Status {
 	case grader.Passed:
 		return nil

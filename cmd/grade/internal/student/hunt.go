@@ -1,5 +1,8 @@
 package student
 
+// This file implements grade hunt, which runs random sequences of faults (scenarios) until the student's code fails.
+// It also contains the functions that save failures to files for grade replay.
+
 import (
 	"bytes"
 	"context"
@@ -75,24 +78,26 @@ hunt 会把第一个失败的场景缩减成简短的脚本，显示出来并写
 			} else if f.scenarios == 0 {
 				o.Time = huntTime
 			}
+
 			if len(args) > 1 {
 				return errOneFolder("hunt", len(args))
 			}
 			return c.hunt(cmd.Context(), &f, o, args)
 		},
 	}
+
 	fl := cmd.Flags()
 	fl.StringVar(&f.time, "time", "", c.Tr("stop starting new scenarios after `DURATION` (default 60s; no limit with --scenarios)",
 		"`DURATION` 后不再开始新场景（默认 60s；有 --scenarios 时不限）"))
-	c.Number(cmd, &f.scenarios, "scenarios", 0, 1, maxSeeds, c.Tr("run at most `N` scenarios", "最多运行 `N` 个场景"))
+	c.IntFlag(cmd, &f.scenarios, "scenarios", 0, 1, maxSeeds, c.Tr("run at most `N` scenarios", "最多运行 `N` 个场景"))
 	fl.Uint64Var(&f.seed, "seed", 0, c.Tr("choose other scenarios with seed `N` (default 1)",
 		"用种子 `N` 换一批场景（默认 1）"))
 	fl.StringVar(&f.save, "save", "", c.Tr("write the script and a copy of the server to folder `DIR`",
 		"把脚本和服务器的副本写入文件夹 `DIR`"))
-	c.raftFlag(cmd, &f.raft)
-	c.verboseFlag(cmd, &f.show)
-	c.hintsFlag(cmd, &f.show)
-	c.workersFlag(cmd, &f.workers)
+	c.addRaftFlag(cmd, &f.raft)
+	c.addVerboseFlag(cmd, &f.show)
+	c.addHintsFlag(cmd, &f.show)
+	c.addWorkersFlag(cmd, &f.workers)
 	fl.SortFlags = false
 	return cmd
 }
@@ -111,6 +116,7 @@ func (c *Commands) hunt(ctx context.Context, f *huntFlags, h grader.HuntSpec, ar
 	if err := c.readFolder(g, args); err != nil {
 		return err
 	}
+
 	out := c.HumanOutput()
 	run := c.Start(f.show)
 	defer run.Stop()
@@ -120,31 +126,38 @@ func (c *Commands) hunt(ctx context.Context, f *huntFlags, h grader.HuntSpec, ar
 		return cli.NoVerdict(err)
 	}
 	defer program.Close()
+
 	res, err := grader.Hunt(ctx, program, h, g.options(run))
 	if err == nil && res.Found != nil {
-		o := explain.Options{Variables: true, PointOfNoReturn: f.show.Verbose, Saved: res.Found.Reproducer, Work: g.options(run)}
+		o := explain.Options{
+			Variables: true, PointOfNoReturn: f.show.Verbose, Saved: res.Found.Reproducer, Work: g.options(run),
+		}
 		err = explain.Failures(ctx, program, explain.Alone(res.Found.Test), g.withEvidence(ctx, o))
 	}
 	run.Stop()
 	if err != nil {
 		return cli.NoVerdict(err)
 	}
+
 	if res.Found == nil {
 		fmt.Fprint(out, c.Tr("No failure found in %d scenarios (%.0f simulated minutes, %.0f s).\n",
-			"在 %d 个场景中没有发现失败（模拟时间 %.0f 分钟，用时 %.0f 秒）。\n", res.Scenarios, float64(res.Virtual)/60e9, time.Since(begin).Seconds()))
+			"在 %d 个场景中没有发现失败（模拟时间 %.0f 分钟，用时 %.0f 秒）。\n",
+			res.Scenarios, float64(res.Virtual)/60e9, time.Since(begin).Seconds()))
 		fmt.Fprint(out, c.Tr("To try other scenarios: grade hunt --seed %d\n",
 			"换一批场景：grade hunt --seed %d\n", res.Seed+1))
 	} else {
-		file, err := c.writeFound(f.save, fmt.Sprintf("hunt-%d-%d", res.Seed, res.Found.Scenario), res.Found)
+		file, err := c.writeCounterexample(f.save, fmt.Sprintf("hunt-%d-%d", res.Seed, res.Found.Scenario), res.Found)
 		if err != nil {
 			return err
 		}
-		f.show.Replay = g.replaysFile(file, args)
+		f.show.Replay = g.fileReplayCommand(file, args)
 		c.Report(out, f.show).Failure(res.Found.Test)
 		fmt.Fprintln(out)
-		c.script(out, c.Tr("Found in scenario %d, and shrunk from %d actions to %d.",
-			"在第 %d 个场景中发现，从 %d 个动作缩减到 %d 个。", res.Found.Scenario, res.Found.ActionsBefore, res.Found.Actions), file, res.Found.Script)
+		c.printScript(out, c.Tr("Found in scenario %d, and shrunk from %d actions to %d.",
+			"在第 %d 个场景中发现，从 %d 个动作缩减到 %d 个。",
+			res.Found.Scenario, res.Found.ActionsBefore, res.Found.Actions), file, res.Found.Script)
 	}
+
 	if c.JSON {
 		c.Stdout.Write(res.JSON())
 	}
@@ -154,15 +167,15 @@ func (c *Commands) hunt(ctx context.Context, f *huntFlags, h grader.HuntSpec, ar
 	return nil
 }
 
-// writeFound writes the script of a failure that a hunt has found. With --save, it also writes
-// the run with its server.
-func (c *Commands) writeFound(dir, name string, p *grader.Counterexample) (string, error) {
+// writeCounterexample writes a failing scenario to name.star and returns the path. dir is the value of --save. If it
+// is not "", the script goes there, along with name.zip, which includes the compiled server.
+func (c *Commands) writeCounterexample(dir, name string, p *grader.Counterexample) (string, error) {
 	file := filepath.Join(dir, name+".star")
 	if dir != "" {
 		if err := os.MkdirAll(dir, 0o777); err != nil {
 			return "", errCannotWrite(dir, err)
 		}
-		if _, err := c.writeSaved(dir, name, p.Reproducer); err != nil {
+		if _, err := c.writeReproducer(dir, name, p.Reproducer); err != nil {
 			return "", err
 		}
 	}
@@ -172,11 +185,12 @@ func (c *Commands) writeFound(dir, name string, p *grader.Counterexample) (strin
 	return file, nil
 }
 
-// writeSaved writes a saved failure to a folder.
-func (c *Commands) writeSaved(dir, name string, d *grader.Reproducer) (string, error) {
+// writeReproducer saves a failure as name.zip in dir, and returns the path.
+func (c *Commands) writeReproducer(dir, name string, d *grader.Reproducer) (string, error) {
 	if err := os.MkdirAll(dir, 0o777); err != nil {
 		return "", errCannotWrite(dir, err)
 	}
+
 	file := filepath.Join(dir, name+".zip")
 	var b bytes.Buffer
 	if _, err := d.WriteTo(&b); err != nil {
@@ -188,8 +202,8 @@ func (c *Commands) writeSaved(dir, name string, d *grader.Reproducer) (string, e
 	return file, nil
 }
 
-// script prints a scenario file without its header.
-func (c *Commands) script(out io.Writer, what, file, src string) {
+// printScript prints a summary line, followed by the scenario script src without comments and blank lines.
+func (c *Commands) printScript(out io.Writer, what, file, src string) {
 	fmt.Fprint(out, c.Tr("  %s  Script: %s\n\n", "  %s  脚本：%s\n\n", what, file))
 	for line := range strings.Lines(src) {
 		if !strings.HasPrefix(line, "#") && strings.TrimSpace(line) != "" {
@@ -204,16 +218,18 @@ func (c *Commands) saveFailures(program *grader.Program, res *grader.Result, f *
 	for _, p := range res.Parts {
 		for i := range p.Tests {
 			t := &p.Tests[i]
-			// A test that fails only because the course enforces advice has no run to save.
+			// Skip tests without a failed run. That includes a test that fails only because the course file makes
+			// advice cost points.
 			if !slices.ContainsFunc(t.Runs, func(r grader.RunResult) bool { return r.Status == grader.Failed }) {
 				continue
 			}
+
 			r, err := program.Reproducer(t)
 			if err != nil {
 				return cli.NoVerdict(err)
 			}
 			part := partAsTyped(program.Lab(), f.run, t.Part, t.Name)
-			file, err := c.writeSaved(f.save, fmt.Sprintf("%s-%s-%d", part, t.Name, r.Seed), r)
+			file, err := c.writeReproducer(f.save, fmt.Sprintf("%s-%s-%d", part, t.Name, r.Seed), r)
 			if err != nil {
 				return err
 			}
@@ -223,8 +239,9 @@ func (c *Commands) saveFailures(program *grader.Program, res *grader.Result, f *
 	return nil
 }
 
-// partAsTyped returns the part for the name of a test's file. If run, the value of --run, names the part
-// that the test has moved from, scripts expect the file under that name.
+// partAsTyped returns the part's name for the file name of a saved failure. Some tests moved to another part after a
+// release. If run, the value of --run, uses the old part's name, the file gets that name too, because users' scripts
+// expect it.
 func partAsTyped(lab *grader.Lab, run, part, test string) string {
 	for _, t := range partNamed(lab, part).Tests {
 		if t.Name == test && t.MovedFrom != nil && strings.Contains(run, t.MovedFrom.Name+"/") {

@@ -16,8 +16,10 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
+// InitCommand returns grade init, which writes a lab's skeleton, the code that a student starts from.
 func (c *Commands) InitCommand() *cobra.Command {
-	service, step := "", 0
+	service := ""
+	step := 0
 	cmd := &cobra.Command{
 		Use:   "init [DIR]",
 		Short: c.Tr("Create a skeleton to start from", "生成实验的代码骨架"),
@@ -36,25 +38,28 @@ go vet 不联网也不会报错。
 				return c.initCI(dir, service)
 			}
 			if cmd.Flags().Changed("step") {
-				return c.initStep(dir, step)
+				return c.initExercise(dir, step)
 			}
 			return c.init(dir)
 		},
 	}
+
 	cmd.Flags().StringVar(&service, "ci", "", c.Tr("only write the file that grades every push on `SERVICE`: github or gitlab",
 		"只写入让 `SERVICE`（github 或 gitlab）在每次推送时评分的文件"))
-	cmd.Flags().IntVar(&step, "step", 0, c.Tr("build Raft in small steps, starting at step `N`", "从第 `N` 步开始，分步实现 Raft"))
+	cmd.Flags().IntVar(&step, "step", 0, c.Tr("build Raft in small steps, starting at step `N`",
+		"从第 `N` 步开始，分步实现 Raft"))
 	cmd.MarkFlagsMutuallyExclusive("ci", "step")
-	c.Choice(cmd, "ci", "github", "gitlab")
+	c.RestrictFlag(cmd, "ci", "github", "gitlab")
 	return cmd
 }
 
 // init writes the lab's skeleton into dir. It never overwrites anything: the folder must be
 // empty, except for the hidden files of Git or an editor.
 func (c *Commands) init(dir string) error {
-	if err := c.mustBeEmpty(dir); err != nil {
+	if err := c.checkEmpty(dir); err != nil {
 		return err
 	}
+
 	lab, err := c.OpenLab(c.Lab)
 	if err != nil {
 		return err
@@ -70,6 +75,7 @@ func (c *Commands) init(dir string) error {
 	if err := os.CopyFS(dir, skeleton); err != nil {
 		return errNoSkeleton(err)
 	}
+
 	if c.JSON {
 		return cli.WriteJSON(c.Stdout, map[string]string{"dir": dir})
 	}
@@ -83,7 +89,9 @@ func (c *Commands) init(dir string) error {
 			"请在 %s 里编写你的服务器。先从选举开始：\n\n%s    grade election\n", first, cd)
 		return nil
 	}
-	var below []string // the folders of the labs that this one builds on
+
+	// The lab builds on earlier labs, so list the folders into which the student must copy that code.
+	var below []string
 	for _, p := range slices.Backward(lab.Packages[1:]) {
 		if slices.Contains(labs.Names, p) {
 			below = append(below, p+"/")
@@ -91,19 +99,21 @@ func (c *Commands) init(dir string) error {
 	}
 	part := lab.Parts[slices.IndexFunc(lab.Parts, func(p *script.Part) bool { return len(p.Requires) == 0 })]
 	c.Print("Your code goes into %s. First copy your code from the earlier labs over %s. Then start:\n\n%s    grade --lab %s %s\n",
-		"请在 %s 里编写代码。先用你在前面实验中写的代码覆盖 %s，然后开始：\n\n%s    grade --lab %s %s\n", first, strings.Join(below, ", "), cd, cli.Quote(c.Lab), part.Name)
+		"请在 %s 里编写代码。先用你在前面实验中写的代码覆盖 %s，然后开始：\n\n%s    grade --lab %s %s\n",
+		first, strings.Join(below, ", "), cd, cli.Quote(c.Lab), part.Name)
 	return nil
 }
 
-// hasSkeleton reports whether a skeleton is the lab's own, or at least has the package that students write.
+// hasSkeleton reports whether skeleton is usable for lab. Either the lab defines its own skeleton, or the inherited
+// skeleton contains the package that students write.
 func hasSkeleton(lab *grader.Lab, skeleton fs.FS) bool {
 	_, ownErr := fs.Stat(lab.Files(), "skeleton.txtar")
 	_, packageErr := fs.Stat(skeleton, lab.Packages[0])
 	return ownErr == nil || packageErr == nil
 }
 
-// mustBeEmpty returns an error for a folder with other files than hidden ones.
-func (c *Commands) mustBeEmpty(dir string) error {
+// checkEmpty returns an error if dir contains anything but hidden files. A missing folder counts as empty.
+func (c *Commands) checkEmpty(dir string) error {
 	entries, err := os.ReadDir(dir)
 	if err != nil && !os.IsNotExist(err) {
 		return errNoSkeleton(err)

@@ -1,5 +1,9 @@
 package student
 
+// This file implements grade replay, which repeats one run and can shrink it to a short script. A saved run
+// (grader.Reproducer) is either a .star file with only a scenario script, or a .zip file that also contains the
+// compiled server.
+
 import (
 	"cmp"
 	"context"
@@ -63,7 +67,7 @@ takes the test's first failing run.`,
   grade replay agreement/rejoin --seed 7 --seeds 1 --shrink rejoin.star
                                           同上，但不需要保存的文件`),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			file, args, err := takeSaved(cmd, args)
+			file, args, err := takeSavedRun(cmd, args)
 			if err != nil {
 				return err
 			}
@@ -73,26 +77,28 @@ takes the test's first failing run.`,
 			return c.replayTest(cmd, &f, args)
 		},
 	}
+
 	fl := cmd.Flags()
-	c.selectFlags(cmd, &f.selectFlags)
+	c.addSelectFlags(cmd, &f.selectFlags)
 	fl.StringVar(&f.shrink, "shrink", "", c.Tr("shrink the failure and write it to `FILE` as a script",
 		"把失败缩减成脚本，写入 `FILE`"))
-	c.verboseFlag(cmd, &f.show)
-	c.hintsFlag(cmd, &f.show)
+	c.addVerboseFlag(cmd, &f.show)
+	c.addHintsFlag(cmd, &f.show)
 	fl.SortFlags = false
 	return cmd
 }
 
-// maxReplay limits the size of a saved failure or scenario file, in bytes.
-const maxReplay = 64 << 20
+// maxReplayBytes limits the size of a saved failure or scenario file, in bytes.
+const maxReplayBytes = 64 << 20
 
 // readFailure reads a file that grade hunt, --shrink or --save wrote.
 func (c *Commands) readFailure(file string) (*grader.Reproducer, error) {
-	b, err := c.ReadLimited(file, maxReplay, i18n.New("%s: expected a file from grade hunt or grade --save: %v",
+	b, err := c.ReadLimited(file, maxReplayBytes, i18n.New("%s: expected a file from grade hunt or grade --save: %v",
 		"%s：应为 grade hunt 或 grade --save 写出的文件：%v").In(c.Lang))
 	if err != nil {
 		return nil, err
 	}
+
 	switch strings.ToLower(filepath.Ext(file)) {
 	case ".star":
 		r, err := grader.ReadScenario(filepath.Base(file), b)
@@ -100,7 +106,7 @@ func (c *Commands) readFailure(file string) (*grader.Reproducer, error) {
 			return nil, cli.NoVerdict(err)
 		}
 		if lab, err := r.Lab(); err == nil {
-			c.Hint(lab.Renamed()...)
+			c.NoteOnce(lab.Renamed()...)
 		}
 		return r, nil
 	case ".zip":
@@ -113,13 +119,17 @@ func (c *Commands) readFailure(file string) (*grader.Reproducer, error) {
 	return nil, cli.ErrNotSaved(file)
 }
 
-// programFor returns the program to repeat the failure r of a file on: the folder in dirs or, without one,
-// the saved server or the current folder. g has the flags.
-func (c *Commands) programFor(ctx context.Context, g *grading, file string, r *grader.Reproducer, dirs []string, run *report.LiveProgress) (*grader.Program, error) {
-	if r.Kind != "" && len(dirs) == 0 {
+// programFor returns the program on which to repeat r, the failure saved in file. If dirs names a folder, it builds
+// that folder with the flags in g. Otherwise, it uses the server saved in the file or, if there is none, builds the
+// current folder.
+func (c *Commands) programFor(
+	ctx context.Context, g *grading, file string, r *grader.Reproducer, dirs []string, run *report.LiveProgress,
+) (*grader.Program, error) {
+	if r.Kind != "" && len(dirs) == 0 { // Kind is empty if the file contains no server
 		program, err := r.Program(ctx, cli.ModuleDir())
 		return program, cli.NoVerdict(err)
 	}
+
 	lab, err := r.Lab()
 	if err != nil {
 		return nil, cli.NoVerdict(err)
@@ -130,15 +140,18 @@ func (c *Commands) programFor(ctx context.Context, g *grading, file string, r *g
 		return nil, err
 	}
 	g.raft = cmp.Or(g.raft, string(r.Raft))
+
 	for _, arg := range dirs {
 		switch {
 		case isDir(arg):
-		case testNamed(g.lab, arg) != nil: // releases accept this, so it can't be an error
+		case testNamed(g.lab, arg) != nil:
+			// Earlier releases accepted a test name here, so it must not become an error.
 			c.Note("%s is ignored, because the file has its own test.\n", "文件里已经有测试，所以忽略 %s。\n", arg)
 		case partNamed(g.lab, arg) != nil:
 			return nil, errSelectsSaved(arg, file)
 		}
 	}
+
 	if err := c.readArgs(g, dirs); err != nil {
 		return nil, err
 	}
@@ -146,8 +159,8 @@ func (c *Commands) programFor(ctx context.Context, g *grading, file string, r *g
 	return program, cli.NoVerdict(err)
 }
 
-// replaysFile returns what a report shows as the command that repeats a file's failure.
-func (g *grading) replaysFile(file string, dirs []string) func(*grader.TestResult) string {
+// fileReplayCommand returns a callback for report.Options.Replay that suggests "grade replay FILE".
+func (g *grading) fileReplayCommand(file string, dirs []string) func(*grader.TestResult) string {
 	command := "grade replay " + cli.Quote(file)
 	if len(dirs) > 0 {
 		command += " " + cli.Quote(dirs[0])
@@ -159,11 +172,13 @@ func (g *grading) replaysFile(file string, dirs []string) func(*grader.TestResul
 	return func(*grader.TestResult) string { return command }
 }
 
+// replayFile repeats the run saved in file. dirs contains the other positional arguments.
 func (c *Commands) replayFile(ctx context.Context, f *replayFlags, file string, dirs []string) error {
 	r, err := c.readFailure(file)
 	if err != nil {
 		return err
 	}
+
 	run := c.StartQuietly()
 	defer run.Stop()
 	g := f.grading()
@@ -172,12 +187,14 @@ func (c *Commands) replayFile(ctx context.Context, f *replayFlags, file string, 
 		return err
 	}
 	defer program.Close()
+
 	tr, _, err := grader.Replay(ctx, program, r)
 	if err != nil {
 		return cli.NoVerdict(err)
 	}
-	f.show.Replay = g.replaysFile(file, dirs)
-	p := &replayed{name: file, program: program, test: tr, failure: r, savedServer: r.Kind != "" && len(dirs) == 0}
+
+	f.show.Replay = g.fileReplayCommand(file, dirs)
+	p := &replayOutcome{name: file, program: program, test: tr, failure: r, savedServer: r.Kind != "" && len(dirs) == 0}
 	o := explain.Options{Variables: true, PointOfNoReturn: f.show.Verbose, Saved: r, Work: g.options(run)}
 	if !p.savedServer {
 		o = g.withEvidence(ctx, o)
@@ -195,6 +212,7 @@ func (c *Commands) replayTest(cmd *cobra.Command, f *replayFlags, args []string)
 			return cli.ErrNotSaved(args[0])
 		}
 	}
+
 	ctx := cmd.Context()
 	g := f.grading()
 	if err := c.readSelection(g, f.course, args); err != nil {
@@ -204,8 +222,9 @@ func (c *Commands) replayTest(cmd *cobra.Command, f *replayFlags, args []string)
 		return i18n.Errorf("replay needs a file from grade hunt or grade --save, or one test. grade list shows the tests",
 			"replay 需要 grade hunt 或 grade --save 写出的文件，或者一项测试。grade list 会列出所有测试")
 	}
-	g.courseHints(cmd, &f.show)
+	g.applyCourseHints(cmd, &f.show)
 	g.spec.FailFast = true
+
 	run := c.StartQuietly()
 	defer run.Stop()
 	program, err := g.build(ctx, run)
@@ -213,9 +232,10 @@ func (c *Commands) replayTest(cmd *cobra.Command, f *replayFlags, args []string)
 		return cli.NoVerdict(err)
 	}
 	defer program.Close()
-	if err := c.mustBeOneTest(program, g.spec); err != nil {
+	if err := c.checkSingleTest(program, g.spec); err != nil {
 		return err
 	}
+
 	res, err := grader.Grade(ctx, program, g.spec, g.options(run))
 	if err == nil {
 		err = g.explain(ctx, program, res, explain.Options{Variables: true, PointOfNoReturn: f.show.Verbose}, run)
@@ -223,30 +243,32 @@ func (c *Commands) replayTest(cmd *cobra.Command, f *replayFlags, args []string)
 	if err != nil {
 		return cli.NoVerdict(err)
 	}
-	res, err = g.toInspect(res)
+
+	res, err = g.inspectableTests(res)
 	if err != nil {
 		return err
 	}
-	tr, _ := failedOrPassed(res)
-	p := &replayed{name: tr.Part + "/" + tr.Name, program: program, test: tr, failure: new(grader.Reproducer)}
+	tr, _ := chooseRun(res)
+	p := &replayOutcome{name: tr.Part + "/" + tr.Name, program: program, test: tr, failure: new(grader.Reproducer)}
 	if tr.Failure != nil {
 		p.failure, err = program.Reproducer(tr)
 		if err != nil {
 			return cli.NoVerdict(err)
 		}
 	}
-	f.show.Replay = g.replay
+	f.show.Replay = g.replayCommand
 	return c.reportReplay(ctx, f, p, run)
 }
 
-// mustBeOneTest returns an error if spec selects several tests. It needs the program, because the
-// edition decides which tests a name means.
-func (c *Commands) mustBeOneTest(program *grader.Program, spec grader.Spec) error {
+// checkSingleTest returns an error if spec selects several tests. It needs the program, because the tests that a name
+// selects depend on the program's course year.
+func (c *Commands) checkSingleTest(program *grader.Program, spec grader.Spec) error {
 	spec.Seeds = 1
 	runs, err := program.Runs(spec)
 	if err != nil || len(runs) <= 1 {
 		return cli.NoVerdict(err)
 	}
+
 	var names []string
 	for _, r := range runs {
 		names = append(names, r.Part+"/"+r.Test)
@@ -255,22 +277,25 @@ func (c *Commands) mustBeOneTest(program *grader.Program, spec grader.Spec) erro
 		"replay 只重现一项测试，却选中了 %d 项：%s。请指定其中一项", len(names), report.TestNames(names, c.Lang))
 }
 
-// replayed is the outcome of grade replay.
-type replayed struct {
-	name        string // of the file or the test
+// A replayOutcome describes the run that grade replay repeated.
+type replayOutcome struct {
+	name        string // the file's name or the test's name
 	program     *grader.Program
 	test        *grader.TestResult
-	failure     *grader.Reproducer // what was repeated; empty for a selected test that passes
-	savedServer bool               // program is the server in the file
+	failure     *grader.Reproducer // reproduces the run; empty if a test was selected by name and passed
+	savedServer bool               // program came from the saved file, and not from a folder
 }
 
-// reportReplay shows a repeated run, and shrinks it if the flags say so.
-func (c *Commands) reportReplay(ctx context.Context, f *replayFlags, p *replayed, run *report.LiveProgress) (err error) {
-	tr, r := p.test, p.failure
+// reportReplay prints the outcome of a repeated run. With --shrink, it also reduces a failure to a short script.
+func (c *Commands) reportReplay(
+	ctx context.Context, f *replayFlags, p *replayOutcome, run *report.LiveProgress,
+) (err error) {
+	tr := p.test
+	r := p.failure
 	o := grader.Options{Workers: f.workers, Progress: run.Progress}
-	var small *grader.Counterexample
+	var shrunk *grader.Counterexample
 	if f.shrink != "" && tr.Failure != nil {
-		small, err = grader.Shrink(ctx, p.program, r, o)
+		shrunk, err = grader.Shrink(ctx, p.program, r, o)
 	}
 	run.Stop()
 	if errors.Is(err, grader.ErrNoScript) {
@@ -301,15 +326,18 @@ func (c *Commands) reportReplay(ctx context.Context, f *replayFlags, p *replayed
 				"现在通过了：%s 不再被破坏。\n", r.Property))
 		}
 	}
-	if small != nil {
-		if err := os.WriteFile(f.shrink, []byte(small.Script), 0o666); err != nil {
+
+	if shrunk != nil {
+		if err := os.WriteFile(f.shrink, []byte(shrunk.Script), 0o666); err != nil {
 			return errCannotWrite(f.shrink, err)
 		}
-		c.script(out, c.Tr("Shrunk from %d actions to %d.", "从 %d 个动作缩减到 %d 个。", small.ActionsBefore, small.Actions), f.shrink, small.Script)
+		c.printScript(out, c.Tr("Shrunk from %d actions to %d.", "从 %d 个动作缩减到 %d 个。",
+			shrunk.ActionsBefore, shrunk.Actions), f.shrink, shrunk.Script)
 	}
 	if p.savedServer {
-		c.compare(out, r, tr.Runs[0].Hash)
+		c.printHashComparison(out, r, tr.Runs[0].Hash)
 	}
+
 	if c.JSON {
 		if err := cli.WriteJSON(c.Stdout, tr); err != nil {
 			return err
@@ -321,8 +349,8 @@ func (c *Commands) reportReplay(ctx context.Context, f *replayFlags, p *replayed
 	return nil
 }
 
-// compare prints whether a run of the saved server is identical to the saved run.
-func (c *Commands) compare(out io.Writer, saved *grader.Reproducer, hash string) {
+// printHashComparison prints whether a run of the saved server is identical to the saved run.
+func (c *Commands) printHashComparison(out io.Writer, saved *grader.Reproducer, hash string) {
 	if hash == saved.Hash {
 		fmt.Fprint(out, c.Tr("This run is identical to the saved one (trace %.16s).\n",
 			"这次运行与保存的完全相同（轨迹 %.16s）。\n", hash))

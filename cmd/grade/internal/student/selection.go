@@ -11,24 +11,24 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
-// selectFlags say which runs to make, and on which code. grade, view, debug and replay share them, so
-// the command in a report works with each of them.
+// selectFlags select the tests, the seeds and the code to run. The commands grade, view, debug and replay share them,
+// so the flags that a report suggests for repeating a failure work with all four.
 type selectFlags struct {
 	runFlags
 	serverFlags
 	edition, course string
 }
 
-func (c *Commands) selectFlags(cmd *cobra.Command, f *selectFlags) {
-	c.runFlags(cmd, &f.runFlags)
-	c.editionFlag(cmd, &f.edition)
-	c.raftFlag(cmd, &f.raft)
+func (c *Commands) addSelectFlags(cmd *cobra.Command, f *selectFlags) {
+	c.addRunFlags(cmd, &f.runFlags)
+	c.addEditionFlag(cmd, &f.edition)
+	c.addRaftFlag(cmd, &f.raft)
 	cmd.Flags().StringVar(&f.course, "course", "", c.Tr("use the tests, points and limits of the course file `FILE`",
 		"使用课程文件 `FILE` 中的测试、分值和限制"))
-	c.workersFlag(cmd, &f.workers)
+	c.addWorkersFlag(cmd, &f.workers)
 }
 
-// grading returns a grading that has the flags, but not yet the course or the arguments.
+// grading returns a new grading with the values of the flags. readSelection adds the arguments and the course file.
 func (f *selectFlags) grading() *grading {
 	return &grading{runFlags: f.runFlags, serverFlags: f.serverFlags, edition: f.edition}
 }
@@ -38,30 +38,32 @@ func (c *Commands) readSelection(g *grading, courseFile string, args []string) e
 	if courseFile == "" {
 		return c.readArgs(g, args)
 	}
-	course, err := c.applyCourse(g, courseFile)
+
+	course, err := c.readCourse(g, courseFile)
 	if err != nil {
 		return err
 	}
 	if err := c.readArgs(g, args); err != nil {
 		return err
 	}
-	return c.follow(g, course)
+	return c.applyCourseSpec(g, course)
 }
 
-// courseHints shows as many hints as the course allows, unless --hints is set.
-func (g *grading) courseHints(cmd *cobra.Command, show *report.Options) {
+// applyCourseHints takes the number of hints from the course file, unless --hints is set.
+func (g *grading) applyCourseHints(cmd *cobra.Command, show *report.Options) {
 	if g.course != nil && g.course.Feedback.Hints != nil && !cmd.Flags().Changed("hints") {
 		show.Hints = *g.course.Feedback.Hints
 	}
 }
 
-// takeSaved returns the saved run among the arguments, or "", and the other arguments. A saved run has its
-// own test and seed, so it is an error if a flag selects them too.
-func takeSaved(cmd *cobra.Command, args []string) (file string, rest []string, err error) {
-	i := slices.IndexFunc(args, isSaved)
+// takeSavedRun splits args into the file of a saved run, or "", and the other arguments. A saved run fixes its test
+// and seed, so it is an error to select them with flags as well.
+func takeSavedRun(cmd *cobra.Command, args []string) (file string, rest []string, err error) {
+	i := slices.IndexFunc(args, isSavedRun)
 	if i < 0 {
 		return "", args, nil
 	}
+
 	for _, name := range []string{"run", "seed", "seeds", "course"} {
 		if cmd.Flags().Changed(name) {
 			return "", nil, errSelectsSaved("--"+name, args[i])
@@ -75,18 +77,20 @@ func errSelectsSaved(selection, file string) error {
 		"%s 不能与 %s 一起使用，因为文件已经指定了要显示的运行。请去掉其中一个", selection, file)
 }
 
-// toInspect returns the tests of a result that view, debug and replay choose from. They have at least one
-// run. Further tests count here even if they are only advice, because the report has commands for them.
-func (g *grading) toInspect(res *grader.Result) (*grader.Result, error) {
-	res, _ = g.shown(res)
-	further := &grader.Result{Parts: []grader.PartResult{{Tests: res.Further}}}
+// inspectableTests returns the tests of res from which view, debug and replay choose a run. These are the visible
+// regular tests or the extra tests, preferring a group with a failing run. The returned result contains at least one
+// run. Extra tests qualify even if they cost no points, because the report suggests commands for them.
+func (g *grading) inspectableTests(res *grader.Result) (*grader.Result, error) {
+	res, _ = g.visibleResult(res)
+	extra := &grader.Result{Parts: []grader.PartResult{{Tests: res.Further}}}
 	for _, status := range []grader.Status{grader.Failed, grader.Passed} {
-		for _, tests := range []*grader.Result{res, further} {
+		for _, tests := range []*grader.Result{res, extra} {
 			if t, _ := firstRun(tests, status); t != nil {
 				return tests, nil
 			}
 		}
 	}
+
 	if g.course != nil {
 		return nil, i18n.Errorf("the course file hides or drops all selected tests. Select another test, or leave out --course",
 			"课程文件隐藏或去掉了所选的全部测试。请选择别的测试，或去掉 --course")
@@ -94,8 +98,8 @@ func (g *grading) toInspect(res *grader.Result) (*grader.Result, error) {
 	return nil, cli.NoVerdict(grader.ErrNoTests)
 }
 
-// failedOrPassed returns the first failing run of a result or else its first passing run, and the run's test.
-func failedOrPassed(res *grader.Result) (*grader.TestResult, *grader.RunResult) {
+// chooseRun returns the first failing run of a result or else its first passing run, and the run's test.
+func chooseRun(res *grader.Result) (*grader.TestResult, *grader.RunResult) {
 	if t, run := firstRun(res, grader.Failed); t != nil {
 		return t, run
 	}

@@ -1,5 +1,8 @@
 package student
 
+// This file implements the main loop of grade watch. A watcher polls the files and decides when to run which tests. It
+// calls a watchSession (watchsession.go) to do the grading and to display the results.
+
 import (
 	"context"
 	"errors"
@@ -55,124 +58,146 @@ In a terminal, the report scrolls with the arrow keys and Space, and these keys 
 		ValidArgsFunction: c.completeParts,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			g := &grading{runFlags: f.runFlags, serverFlags: f.serverFlags, edition: f.edition}
-			return c.watch(cmd.Context(), g, args, &f.gradeFlags, stepHints(cmd, &f.gradeFlags), f.until)
+			return c.watch(cmd.Context(), g, args, &f.gradeFlags, exerciseHintLevel(cmd, &f.gradeFlags), f.until)
 		},
 	}
-	c.gradeFlags(cmd, &f.gradeFlags)
-	c.allFlag(cmd, &f.gradeFlags)
-	c.workersFlag(cmd, &f.workers)
-	c.editionFlag(cmd, &f.edition)
-	c.raftFlag(cmd, &f.raft)
+
+	c.addGradeFlags(cmd, &f.gradeFlags)
+	c.addAllFlag(cmd, &f.gradeFlags)
+	c.addWorkersFlag(cmd, &f.workers)
+	c.addEditionFlag(cmd, &f.edition)
+	c.addRaftFlag(cmd, &f.raft)
 	cmd.Flags().BoolVar(&f.until, "until-pass", false, c.Tr("stop when everything passes", "全部通过时退出"))
 	cmd.Flags().SortFlags = false
 	return cmd
 }
 
-func (c *Commands) watch(ctx context.Context, g *grading, args []string, f *gradeFlags, stepHints int, until bool) error {
+func (c *Commands) watch(ctx context.Context, g *grading, args []string, f *gradeFlags, hintLevel int, until bool) error {
 	if err := c.readArgs(g, args); err != nil {
 		return err
 	}
-	f.show.Replay = g.replay
+	f.show.Replay = g.replayCommand
+
 	ctx, quit := untilTerminated(ctx)
 	defer quit()
 	s := &watchSession{c: c, g: g, f: f, stdout: c.Stdout}
 	defer s.close()
 	var err error
-	s.subject, err = findSubject(s, stepHints)
+	s.subject, err = newWatchSubject(s, hintLevel)
 	if err != nil {
 		return err
 	}
+
 	if !c.JSON && cli.IsTerminal(c.Stdout) && cli.IsTerminal(os.Stdin) {
 		s.takeTerminal(ctx, quit)
 	}
-	step, isStep := s.subject.(*stepWatch)
-	if isStep && s.screen == nil && !c.JSON {
-		step.readLines(ctx)
+	exercise, isExercise := s.subject.(*exerciseWatch)
+	if isExercise && s.screen == nil && !c.JSON {
+		exercise.readLines(ctx)
 	}
+
 	w := &watcher{
-		look:  func() uint64 { return fingerprint(g.source.Dir) + s.moves.Load() },
-		pause: 200 * time.Millisecond,
-		grade: s.grade, say: s.say, until: until, always: s.screen != nil, together: isStep,
+		// Advancing to the next part or exercise triggers a grading, just as a changed file does.
+		fingerprint:  func() uint64 { return fingerprint(g.source.Dir) + s.advances.Load() },
+		pollInterval: 200 * time.Millisecond,
+		grade:        s.grade,
+		notify:       s.printEvent,
+		untilPass:    until,
+		alwaysRunAll: s.screen != nil,
+		skipRetry:    isExercise,
 	}
 	return w.run(ctx)
 }
 
-type event int
+// A watchEvent is a change in the watcher's state that is announced to the user.
+type watchEvent int
 
 const (
-	changed event = iota
-	failingFirst
-	theRest
-	waiting
+	eventChanged    watchEvent = iota // a file changed
+	eventRetrying                     // the previously failed tests are about to run
+	eventRunningAll                   // the previously failed tests passed, and all tests are about to run
+	eventWaiting                      // the grading ended, and the watcher waits for a change
 )
 
 // watcher grades whenever a file changes.
 type watcher struct {
-	// look returns a number that changes when a file does.
-	look  func() uint64
-	pause time.Duration // between two looks
-	// grade runs the matching tests, or all for nil. A nil Result means that the code does
-	// not build.
+	// fingerprint returns a number that changes whenever a watched file changes.
+	fingerprint  func() uint64
+	pollInterval time.Duration // the time between two calls of fingerprint
+
+	// grade runs the tests that match only, or all selected tests if only is nil. It returns a nil Result if the code
+	// doesn't build.
 	grade func(ctx context.Context, only *regexp.Regexp) (*grader.Result, error)
-	say   func(what event, n int)
-	until bool
-	// always runs all tests, even if some that failed before still fail.
-	always bool
-	// together never runs the failed tests first, because a verdict on steps needs all tests.
-	together bool
+	// notify announces an event. For eventRetrying, n is the number of tests.
+	notify func(what watchEvent, n int)
+
+	// untilPass ends the loop as soon as all tests pass.
+	untilPass bool
+	// alwaysRunAll runs all tests even if the previously failed tests still fail.
+	alwaysRunAll bool
+	// skipRetry disables running the previously failed tests first. Exercises set it, because finding the faulty
+	// exercise takes the results of all tests.
+	skipRetry bool
 }
 
+// run grades the code, waits for a change, and repeats.
 func (w *watcher) run(ctx context.Context) error {
 	var failed []string
 	for {
-		seen := w.look()
-		all, left, err := w.round(ctx, seen, failed)
+		seen := w.fingerprint()
+		ranAll, nowFailed, err := w.gradeRound(ctx, seen, failed)
 		switch {
 		case errors.Is(err, errChanged):
-			w.say(changed, 0)
+			w.notify(eventChanged, 0)
 			continue
 		case ctx.Err() != nil:
 			return cli.ExitWith(cli.ExitInterrupted)
 		case err != nil:
 			return err
 		}
-		failed = left
-		if w.until && all && len(failed) == 0 {
+
+		failed = nowFailed
+		if w.untilPass && ranAll && len(failed) == 0 {
 			return nil
 		}
-		w.say(waiting, 0)
-		if !w.wait(ctx, seen) {
+		w.notify(eventWaiting, 0)
+		if !w.waitForChange(ctx, seen) {
 			return cli.ExitWith(cli.ExitInterrupted)
 		}
-		w.say(changed, 0)
+		w.notify(eventChanged, 0)
 	}
 }
 
 var errChanged = errors.New("a file changed")
 
-// round runs the tests that failed before and then, usually, all tests. It returns whether
-// it ran all tests, and which ones failed.
-func (w *watcher) round(ctx context.Context, seen uint64, failed []string) (all bool, left []string, err error) {
+// gradeRound grades the version of the code whose fingerprint is seen. It first retries the tests listed in failed,
+// and runs all tests if those pass or alwaysRunAll is set. It returns errChanged if a file changes in the meantime.
+func (w *watcher) gradeRound(
+	ctx context.Context, seen uint64, failed []string,
+) (ranAll bool, nowFailed []string, err error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	go func() {
-		if w.wait(ctx, seen) {
+		if w.waitForChange(ctx, seen) {
 			cancel(errChanged)
 		}
 	}()
+
 	var res *grader.Result
-	first := len(failed) > 0 && !w.together
-	if first {
-		w.say(failingFirst, len(failed))
-		res, err = w.grade(ctx, only(failed))
+	retry := len(failed) > 0 && !w.skipRetry
+	if retry {
+		w.notify(eventRetrying, len(failed))
+		res, err = w.grade(ctx, matchExactly(failed))
 	}
-	if err == nil && (!first || (res != nil && (w.always || res.Status == grader.Passed))) {
-		if first && !w.always {
-			w.say(theRest, 0)
+	wantsAll := !retry || (res != nil && (w.alwaysRunAll || res.Status == grader.Passed))
+	if err == nil && wantsAll {
+		if retry && !w.alwaysRunAll {
+			w.notify(eventRunningAll, 0)
 		}
-		all = true
+		ranAll = true
 		res, err = w.grade(ctx, nil)
 	}
+
 	if err != nil {
 		if cause := context.Cause(ctx); cause != nil {
 			err = cause
@@ -182,20 +207,23 @@ func (w *watcher) round(ctx context.Context, seen uint64, failed []string) (all 
 	if res == nil {
 		return false, failed, nil
 	}
+
 	for _, p := range res.Parts {
 		for _, t := range p.Tests {
 			if t.Status == grader.Failed {
-				left = append(left, p.Name+"/"+t.Name)
+				nowFailed = append(nowFailed, p.Name+"/"+t.Name)
 			}
 		}
 	}
-	return all, left, nil
+	return ranAll, nowFailed, nil
 }
 
-// wait returns true when files have changed and stopped changing, and false if ctx ends first.
-func (w *watcher) wait(ctx context.Context, seen uint64) bool {
-	tick := time.NewTicker(w.pause)
+// waitForChange blocks until the fingerprint differs from seen and is the same in two consecutive polls. It returns
+// false if ctx ends first.
+func (w *watcher) waitForChange(ctx context.Context, seen uint64) bool {
+	tick := time.NewTicker(w.pollInterval)
 	defer tick.Stop()
+
 	last := seen
 	for {
 		select {
@@ -203,7 +231,7 @@ func (w *watcher) wait(ctx context.Context, seen uint64) bool {
 			return false
 		case <-tick.C:
 		}
-		now := w.look()
+		now := w.fingerprint()
 		if now != seen && now == last {
 			return true
 		}
@@ -211,8 +239,8 @@ func (w *watcher) wait(ctx context.Context, seen uint64) bool {
 	}
 }
 
-// only returns a pattern that matches exactly these tests.
-func only(tests []string) *regexp.Regexp {
+// matchExactly returns a pattern that matches exactly these tests.
+func matchExactly(tests []string) *regexp.Regexp {
 	var quoted []string
 	for _, t := range tests {
 		quoted = append(quoted, regexp.QuoteMeta(t))
@@ -225,11 +253,12 @@ func only(tests []string) *regexp.Regexp {
 func fingerprint(dir string) uint64 {
 	h := fnv.New64a()
 	if target, err := filepath.EvalSymlinks(dir); err == nil {
-		dir = target // WalkDir follows no link
+		dir = target // WalkDir doesn't follow symbolic links
 	}
+
 	filepath.WalkDir(dir, func(p string, e fs.DirEntry, err error) error {
 		if err != nil {
-			return nil // it went away meanwhile
+			return nil // the file may have been deleted during the walk
 		}
 		if e.IsDir() {
 			if p != dir && strings.HasPrefix(e.Name(), ".") {
@@ -248,8 +277,8 @@ func fingerprint(dir string) uint64 {
 	return h.Sum64()
 }
 
-// untilTerminated returns a context that also ends if the process is told to stop, or loses its terminal.
-// It is for commands that would leave something behind.
+// untilTerminated returns a context that is also canceled by SIGTERM and SIGHUP. Commands use it if they must clean up
+// before exiting, for example to restore the terminal.
 func untilTerminated(ctx context.Context) (context.Context, context.CancelFunc) {
 	return signal.NotifyContext(ctx, syscall.SIGTERM, syscall.SIGHUP)
 }

@@ -16,29 +16,30 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
+// result returns a result with the tests p/a, p/b and p/c, of which the named ones fail.
 func result(failing ...string) *grader.Result {
 	r := &grader.Result{Status: grader.Passed, Parts: []grader.PartResult{{Name: "p"}}}
 	for _, name := range []string{"a", "b", "c"} {
 		t := grader.TestResult{Name: name, Status: grader.Passed}
 		if slices.Contains(failing, name) {
-			t.Status, r.Status = grader.Failed, grader.Failed
+			t.Status = grader.Failed
+			r.Status = grader.Failed
 		}
 		r.Parts[0].Tests = append(r.Parts[0].Tests, t)
 	}
 	return r
 }
 
-// watched runs a watcher whose files are a number, with what each grading finds:
-// a step is a save, and what is then found, first of the failing tests and then,
-// if that is asked for, of all.
-func watched(t *testing.T, until bool, rounds ...*grader.Result) (asked []string, err error) {
+// runWatcher runs a watcher with a fake grader that returns the given results in order. It simulates a saved file
+// whenever the watcher waits. It returns the pattern of tests that each grading asked for, or "all".
+func runWatcher(t *testing.T, until bool, rounds ...*grader.Result) (asked []string, err error) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()
 		var files atomic.Uint64
 		w := &watcher{
-			look: files.Load, pause: time.Second, until: until,
+			fingerprint: files.Load, pollInterval: time.Second, untilPass: until,
 			grade: func(_ context.Context, only *regexp.Regexp) (*grader.Result, error) {
 				what := "all"
 				if only != nil {
@@ -49,8 +50,8 @@ func watched(t *testing.T, until bool, rounds ...*grader.Result) (asked []string
 				rounds = rounds[1:]
 				return r, nil
 			},
-			say: func(what event, _ int) {
-				if what == waiting {
+			notify: func(what watchEvent, _ int) {
+				if what == eventWaiting {
 					if len(rounds) == 0 {
 						cancel()
 					}
@@ -64,12 +65,12 @@ func watched(t *testing.T, until bool, rounds ...*grader.Result) (asked []string
 }
 
 func TestFailingTestsRunFirst(t *testing.T) {
-	asked, err := watched(t, false,
-		result("b", "c"), // everything; two fail
-		result("c"),      // the two; one still fails, so the rest waits
-		result(),         // the one: it passes, so
-		result(),         // everything
-		result("a"),      // after the next save, everything
+	asked, err := runWatcher(t, false,
+		result("b", "c"), // all tests run, and two fail
+		result("c"),      // b and c are retried, and c still fails
+		result(),         // c is retried and passes
+		result(),         // all tests run right after the successful retry
+		result("a"),      // all tests run after the next save
 	)
 	want := []string{"all", "^(?:p/b|p/c)$", "^(?:p/c)$", "all", "all"}
 	if !slices.Equal(asked, want) {
@@ -82,19 +83,19 @@ func TestFailingTestsRunFirst(t *testing.T) {
 }
 
 func TestWatchEndsWhenEverythingPasses(t *testing.T) {
-	asked, err := watched(t, true, result("a"), nil, result(), result())
+	asked, err := runWatcher(t, true, result("a"), nil, result(), result())
 	if want := []string{"all", "^(?:p/a)$", "^(?:p/a)$", "all"}; err != nil || !slices.Equal(asked, want) {
 		t.Errorf("graded %q, %v, want %q", asked, err, want)
 	}
 }
 
-// A grading under way is given up when a file is saved.
+// Saving a file cancels the grading in progress.
 func TestSaveEndsAGradingUnderWay(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var files atomic.Uint64
 		n := 0
 		w := &watcher{
-			look: files.Load, pause: time.Second, until: true, say: func(event, int) {},
+			fingerprint: files.Load, pollInterval: time.Second, untilPass: true, notify: func(watchEvent, int) {},
 			grade: func(ctx context.Context, _ *regexp.Regexp) (*grader.Result, error) {
 				n++
 				if n > 1 {
@@ -123,6 +124,7 @@ func TestFingerprintFollowsTheCode(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	write("raft/raft.go", "package raft")
 	last := fingerprint(dir)
 	for _, c := range []struct {

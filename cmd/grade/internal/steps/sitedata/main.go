@@ -1,4 +1,5 @@
-// Sitedata prints the steps as JSON for the website. site/src/steps/exercises.ts declares the same types.
+// Sitedata prints the exercises as JSON for the website. site/src/steps/steps.ts declares the matching TypeScript
+// types.
 //
 //	go run ./cmd/grade/internal/steps/sitedata [-lang zh] [-solutions=false]
 package main
@@ -12,16 +13,17 @@ import (
 	"github.com/raftlab/raftlab/cmd/grade/internal/steps"
 )
 
-type path struct {
-	Steps    []step        `json:"steps"`
+type siteData struct {
+	Steps    []exercise    `json:"steps"`
 	Pieces   []steps.Piece `json:"pieces"`
 	Skeleton steps.Files   `json:"skeleton"`
 
-	Suspects map[string][]int `json:"suspects"` // see steps.Suspects
+	// Suspects maps a property, such as "Election Safety", to the numbers of the exercises that can violate it.
+	Suspects map[string][]int `json:"suspects"`
 }
 
-// A step is a steps.Step in one language.
-type step struct {
+// An exercise is a steps.Exercise with its texts in one language.
+type exercise struct {
 	Number     int      `json:"number"`
 	Name       string   `json:"name"`
 	Lesson     string   `json:"lesson"`
@@ -37,7 +39,8 @@ type step struct {
 	Given      string   `json:"given"`
 	Solution   string   `json:"solution"`
 
-	SameFunction int `json:"sameFunction"` // see steps.SameFunction
+	// SameFunction is the number of an earlier exercise whose code is further down in the same function, or 0.
+	SameFunction int `json:"sameFunction"`
 }
 
 func main() {
@@ -45,15 +48,15 @@ func main() {
 	solutions := flag.Bool("solutions", true, "include the solutions")
 	flag.Parse()
 
-	p := path{Pieces: steps.Pieces(*lang), Skeleton: steps.Skeleton(), Suspects: steps.Suspects(len(steps.All()))}
+	p := siteData{Pieces: steps.Pieces(*lang), Skeleton: steps.Skeleton(), Suspects: steps.Suspects(len(steps.All()))}
 	for _, s := range steps.All() {
 		text := s.In(*lang)
 		if !*solutions {
 			s.Solution = ""
 		}
-		p.Steps = append(p.Steps, step{
+		p.Steps = append(p.Steps, exercise{
 			Number: s.Number, Name: s.Name, Lesson: s.Lesson,
-			Tests: s.Tests, Exam: append([]string{}, s.Exam...), // never null
+			Tests: s.Tests, Exam: append([]string{}, s.Exam...), // an empty list must be encoded as [], not null
 			Title: text.Title, Problem: text.Problem, Task: text.Task, Rule: text.Rule,
 			Hints: text.Hints, Pseudocode: text.Pseudocode,
 			File: s.File, Given: s.Given, Solution: s.Solution,

@@ -1,5 +1,9 @@
 package instructor
 
+// This file contains the code that grade batch and grade batch merge share. Both commands open a results folder and
+// write its grade book, the table of final grades. They also write upload files, which the instructor imports into a
+// learning management system (LMS) such as Canvas.
+
 import (
 	"context"
 	"fmt"
@@ -23,47 +27,51 @@ type bookFlags struct {
 	replace, confirm     []string
 }
 
-func (c *Commands) bookFlags(cmd *cobra.Command, f *bookFlags) {
+func (c *Commands) addBookFlags(cmd *cobra.Command, f *bookFlags) {
 	fl := cmd.Flags()
-	fl.StringVarP(&f.out, "out", "o", "", c.Tr("write results to folder `DIR` (required)", "把结果写入文件夹 `DIR`（必填）"))
+	fl.StringVarP(&f.out, "out", "o", "", c.Tr("write results to folder `DIR` (required)",
+		"把结果写入文件夹 `DIR`（必填）"))
 	fl.StringVar(&f.course, "course", "", c.Tr("read points, seeds, deadline and feedback rules from `FILE` (default: the one used last)",
 		"从 `FILE` 读取分值、种子、截止时间和反馈规则（默认沿用上一次的）"))
 	fl.StringVar(&f.formats, "format", "", c.Tr("write only these `FORMATS`, separated by commas (default: all)",
 		"只写这些格式 `FORMATS`，用逗号分隔（默认全部）"))
-	fl.StringSliceVar(&f.replace, "replace-grades", nil, c.Tr("let an upload replace grades in the grade book, except those edited there since an upload\n"+
-		"replace the grades of these `STUDENTS`, even edited ones (separated by commas, or all)",
-		"上传时替换成绩册里已有的成绩，但保留上传后在那里改过的成绩\n替换这些学生 `STUDENTS` 的成绩，包括改过的（用逗号分隔，或写 all）"))
+	fl.StringSliceVar(&f.replace, "replace-grades", nil,
+		c.Tr("let an upload replace grades in the grade book, except those edited there since an upload\n"+
+			"replace the grades of these `STUDENTS`, even edited ones (separated by commas, or all)",
+			"上传时替换成绩册里已有的成绩，但保留上传后在那里改过的成绩\n替换这些学生 `STUDENTS` 的成绩，包括改过的（用逗号分隔，或写 all）"))
 	fl.Lookup("replace-grades").NoOptDefVal = "true"
-	fl.StringSliceVar(&f.confirm, "confirm", nil, c.Tr("accept the falls and guesses that unresolved.txt lists for these `STUDENTS` (separated by commas, or all)",
-		"确认 unresolved.txt 里这些学生 `STUDENTS` 的成绩下降和推测无误（用逗号分隔，或写 all）"))
+	fl.StringSliceVar(&f.confirm, "confirm", nil,
+		c.Tr("accept the falls and guesses that unresolved.txt lists for these `STUDENTS` (separated by commas, or all)",
+			"确认 unresolved.txt 里这些学生 `STUDENTS` 的成绩下降和推测无误（用逗号分隔，或写 all）"))
 }
 
-// results is a locked results folder, with the course and the lab that apply to it.
-type results struct {
+// A resultsFolder is the folder that --out names, with the course settings and the lab that apply to it.
+type resultsFolder struct {
 	store   *batch.Store
-	unlock  func()
+	unlock  func() // set by lockResults
 	formats []export.Format
 	course  *batch.Course
 	lab     *grader.Lab
-	class   *batch.Class // the files of this command; nil in a merge
+	class   *batch.Class // the input files of this command; nil for grade batch merge
 }
 
-// readBookFlags checks the flags, before anything is written.
-func (c *Commands) readBookFlags(f *bookFlags) (r *results, err error) {
+// readBookFlags validates the flags and returns the results folder, without creating or locking it.
+func (c *Commands) readBookFlags(f *bookFlags) (r *resultsFolder, err error) {
 	if f.out == "" {
 		return nil, i18n.Errorf("name a folder for the results: --out DIR", "请给出存放结果的文件夹：--out DIR")
 	}
-	r = &results{store: batch.ReadStore(f.out)}
-	r.formats, err = c.batchFormats(f.formats)
+
+	r = &resultsFolder{store: batch.ReadStore(f.out)}
+	r.formats, err = c.parseFormats(f.formats)
 	if err != nil {
 		return nil, err
 	}
-	r.course, r.lab, err = c.Course(f.course)
+	r.course, r.lab, err = c.OpenCourse(f.course)
 	return r, err
 }
 
-// lockResults creates the folder if necessary, and waits for other commands that use it.
-func (c *Commands) lockResults(ctx context.Context, r *results) error {
+// lockResults creates the results folder if necessary, and locks it. It waits while another command holds the lock.
+func (c *Commands) lockResults(ctx context.Context, r *resultsFolder) error {
 	store, err := batch.OpenStore(r.store.Dir())
 	if err != nil {
 		return err
@@ -75,8 +83,9 @@ func (c *Commands) lockResults(ctx context.Context, r *results) error {
 	return nil
 }
 
-// recall uses the folder's course file and lab, unless the flags name others.
-func (c *Commands) recall(r *results, f *bookFlags) (err error) {
+// loadStoredSettings sets r.course and r.lab to the course file and the lab that earlier commands stored in the
+// results folder, unless flags override them. It then applies --replace-grades and --confirm to r.course.
+func (c *Commands) loadStoredSettings(r *resultsFolder, f *bookFlags) (err error) {
 	if f.course == "" {
 		r.course, err = r.store.Course()
 		if err != nil {
@@ -89,6 +98,8 @@ func (c *Commands) recall(r *results, f *bookFlags) (err error) {
 			}
 		}
 	}
+
+	// The value of --replace-grades is either a boolean ("true" for the bare flag) or a list of students.
 	for _, name := range f.replace {
 		if all, err := strconv.ParseBool(name); err == nil && (len(f.replace) == 1 || name == "true") {
 			r.course.ReplaceGrades = all
@@ -97,35 +108,37 @@ func (c *Commands) recall(r *results, f *bookFlags) (err error) {
 		}
 	}
 	r.course.Confirm = f.confirm
+
 	r.lab, err = c.labOfResults(r.store, r.course, r.lab)
 	return err
 }
 
-// printUploads says what an upload of each file would change.
+// printUploads prints, for each upload file, how importing it would change the grades in the LMS.
 func (c *Commands) printUploads(book *batch.GradeBook, course *batch.Course) {
 	for _, u := range book.Uploads {
 		c.Print("Uploading %s to %q: %d new, %d changed, %d kept, %d the same\n",
-			"把 %s 上传到 %q：新增 %d，更改 %d，保留 %d，相同 %d\n", u.File, cli.Printable(u.Assignment), u.Count(lms.New), u.Count(lms.Changed), u.Count(lms.Kept), u.Count(lms.Unchanged))
+			"把 %s 上传到 %q：新增 %d，更改 %d，保留 %d，相同 %d\n", u.File, cli.Printable(u.Assignment),
+			u.Count(lms.New), u.Count(lms.Changed), u.Count(lms.Kept), u.Count(lms.Unchanged))
+
 		var zeros []string
 		kept := 0
 		changed := 0
 		replaceable := false
 		for _, s := range u.Students {
-			id := called(book, s.ID)
+			id := displayName(book, s.ID)
 			old := cli.Printable(s.Old)
 			switch {
 			case s.Outcome == lms.New && s.Nothing:
 				zeros = append(zeros, id)
 			case s.Outcome == lms.Changed:
 				changed++
-				if changed <= most {
+				if changed <= maxListed {
 					c.Print("  %s: %s becomes %s\n", "  %s：%s 改为 %s\n", id, old, s.New)
 				}
-			case s.Outcome != lms.Kept:
-			default:
+			case s.Outcome == lms.Kept:
 				replaceable = replaceable || !s.Final
 				kept++
-				if kept > most {
+				if kept > maxListed {
 					continue
 				}
 				switch {
@@ -140,7 +153,9 @@ func (c *Commands) printUploads(book *batch.GradeBook, course *batch.Course) {
 				}
 			}
 		}
-		c.printRest(max(kept, most)+max(changed-most, 0), "grades.json")
+
+		// The kept and the changed grades were each cut off after maxListed. Report the omitted total.
+		c.printOmitted(max(kept, maxListed)+max(changed-maxListed, 0), "grades.json")
 		if len(zeros) > 0 {
 			c.Print("  0 points because nothing was submitted: %s\n",
 				"  没有提交，所以是 0 分：%s\n", strings.Join(zeros, ", "))
@@ -153,15 +168,17 @@ func (c *Commands) printUploads(book *batch.GradeBook, course *batch.Course) {
 	}
 }
 
-// printUnresolved lists the grades that may be wrong.
+// printUnresolved prints the warnings about grades that may be wrong.
 func (c *Commands) printUnresolved(book *batch.GradeBook) {
 	if len(book.Unresolved) == 0 {
 		return
 	}
+
 	c.Print("Check before you upload (also in unresolved.txt):\n", "上传前请检查（也写在 unresolved.txt 里）：\n")
 	for _, n := range book.Unresolved {
 		words := strings.Split(n.In(c.Lang), " ")
-		if keep := 50; len(words) > 2*keep { // the names are in the middle, and the remedy is at the end
+		// Shorten a long warning in the middle, where it lists the students. Its end explains how to resolve it.
+		if keep := 50; len(words) > 2*keep {
 			words = slices.Replace(words, keep, len(words)-keep, "…")
 		}
 		fmt.Fprintf(c.Stdout, "  %s\n", cli.Printable(strings.Join(words, " ")))

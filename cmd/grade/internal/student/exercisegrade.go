@@ -1,0 +1,149 @@
+package student
+
+// This file implements the root command for an exercise folder, in which a learner builds Raft a few lines at a time
+// (see exercise.go). An exam is a whole part of the Raft lab, such as "election", that must pass after a certain
+// exercise.
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
+	"github.com/raftlab/raftlab/cmd/grade/internal/steps"
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/report"
+)
+
+// gradeExerciseFolder reports on the folder's current exercise and on the exams up to it. The ordinary report would
+// mostly list failures of code that isn't written yet. The exit code still reflects the whole lab.
+//
+// If done is false, the caller must grade the folder in the ordinary way. That happens if the folder has no exercises,
+// a flag asks for the whole lab's result, an error occurs, or the Raft is finished.
+func (c *Commands) gradeExerciseFolder(ctx context.Context, g *grading, f *gradeFlags, hints int) (done bool, _ error) {
+	wantsLab := c.JSON || f.html != "" || f.save != "" || f.show.Verbose || f.show.Budgets || f.show.State
+	if wantsLab || g.source.OnReference {
+		return false, nil
+	}
+
+	n, err := g.currentExercise()
+	if err != nil || n == 0 {
+		return false, nil
+	}
+	check := *g // g keeps the Raft lab for the exams
+	if err := check.selectExercise(n); err != nil {
+		return false, nil
+	}
+	if files, _ := steps.Read(g.source.Dir); files.LacksCode(n) {
+		return c.gradeWithMissingCode(ctx, g, n)
+	}
+
+	run := c.StartQuietly()
+	program, res, err := check.gradeExercise(ctx, n, run)
+	run.Stop()
+	if err != nil {
+		return false, nil
+	}
+	defer program.Close()
+
+	r := c.newExerciseReport(g.source.Dir, n, res, c.WithStyle(c.Stdout, f.show), hints)
+	fmt.Fprintln(c.Stdout, r.headline())
+	solved := n - 1
+	// Report exams only if the exercise passes. Otherwise, they would just repeat its failure.
+	var exams []string
+	if res.Status == grader.Passed {
+		r.writePassed(c.Stdout)
+		solved = n
+		exams = steps.ExamsUpTo(n)
+	} else {
+		r.writeUnsolved(c.Stdout)
+	}
+
+	// A finished Raft gets the ordinary report, which includes the data races.
+	if solved == len(steps.All()) {
+		fmt.Fprintln(c.Stdout)
+		return false, nil
+	}
+
+	if err := grader.FindRaces(ctx, program, res, check.options(run)); err != nil {
+		return true, cli.NoVerdict(err)
+	}
+	r.options.WithFlags = check.withFlags
+	r.writeRaces(c.Stdout, res)
+	fmt.Fprintln(c.Stdout)
+
+	run = c.StartQuietly()
+	failed, err := g.firstFailedPart(ctx, n, exams, run)
+	run.Stop()
+	if err != nil || failed == nil {
+		return false, nil
+	}
+	if part := failed.Parts[0].Name; slices.Contains(exams, part) {
+		c.Print("The exam %s fails.\n", "测验 %s 未通过。\n", part)
+		r.blameExam(failed)
+		r.writeUnsolved(c.Stdout)
+		fmt.Fprintln(c.Stdout)
+	} else if exams != nil {
+		c.Print("Exams passed: %s\n", "已通过的测验：%s\n", strings.Join(exams, ", "))
+	}
+
+	ahead := steps.ExamsUpTo(len(steps.All()))[len(steps.ExamsUpTo(solved)):]
+	c.Print("Exams still ahead: %s\n", "还没到的测验：%s\n", strings.Join(ahead, ", "))
+	c.Print("Go on with %s. To see all of the lab's tests, add --verbose to this command.\n",
+		"用 %s 继续。要查看实验的全部测试，请给本命令加上 --verbose。\n", g.withFolder("grade watch"))
+	return true, exitStatus(failed)
+}
+
+// gradeWithMissingCode handles a folder that lacks the code for exercise n, because the learner raised the number in
+// raft-step.txt by hand. It refers the learner to grade watch, the only command that adds code. Its results mean the
+// same as those of gradeExerciseFolder.
+func (c *Commands) gradeWithMissingCode(ctx context.Context, g *grading, n int) (done bool, _ error) {
+	run := c.StartQuietly()
+	failed, err := g.firstFailedPart(ctx, n, nil, run)
+	run.Stop()
+	if err != nil || failed == nil {
+		return false, nil
+	}
+	c.Print("This folder doesn't have the code for step %d yet. Run %s to add it and see the task.\n",
+		"这个文件夹还没有第 %d 步的代码。运行 %s 可以添加代码并查看任务。\n", n, g.withFolder("grade watch"))
+	return true, exitStatus(failed)
+}
+
+// firstFailedPart runs the lab part by part, and returns the result of the first part that doesn't pass, or nil. One
+// such part is enough to determine the exit code. If the part is listed in exams, the result includes the cause of the
+// failure. n is the current exercise.
+func (g *grading) firstFailedPart(
+	ctx context.Context, n int, exams []string, run *report.LiveProgress,
+) (*grader.Result, error) {
+	program, err := g.build(ctx, run)
+	if err != nil {
+		return nil, err
+	}
+	defer program.Close()
+
+	spec := g.spec
+	spec.FailFast = true
+	for _, part := range g.lab.Parts {
+		spec.Parts = []string{part.Name}
+		res, err := grader.Grade(ctx, program, spec, g.exerciseOptions(run))
+		switch {
+		case err != nil:
+			return nil, err
+		case res.Status == grader.Passed:
+		case slices.Contains(exams, part.Name):
+			return res, findExerciseCause(ctx, program, res, n)
+		default:
+			return res, nil
+		}
+	}
+	return nil, nil
+}
+
+// withFolder adds the folder from the command line to a command.
+func (g *grading) withFolder(command string) string {
+	if g.dir == "" {
+		return command
+	}
+	return command + " " + cli.Quote(g.dir)
+}
