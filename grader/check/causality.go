@@ -10,18 +10,18 @@ import "math/bits"
 // Equal commands share one record, because an applied entry doesn't say which Start it comes from.
 // That can only overestimate what a server knows.
 type causality struct {
-	n        int // servers
-	size     int // of the group, a majority of which must have an entry
-	cmds     []tracked
-	messages map[uint64][]uint64 // message -> base, then tracked.reached[sender] of each command
-	base     uint64              // number of the first tracked command
-	// settled is the last index that a leader can have committed, as far as that is known. gaveUp
+	n         int // servers
+	groupSize int // of the group, a majority of which must have an entry
+	cmds      []trackedCommand
+	messages  map[uint64][]uint64 // message -> base, then tracked.reached[sender] of each command
+	base      uint64              // number of the first tracked command
+	// commitBound is the last index that a leader can have committed, as far as that is known. gaveUp
 	// means that it is not, because there were too many messages.
-	settled uint64
-	gaveUp  bool
-	// early has the last index that each follower can have committed before its leader did. Of three servers, the
+	commitBound uint64
+	gaveUp      bool
+	// followerBounds has the last index that each follower can have committed before its leader did. Of three servers, the
 	// leader and one follower are a majority.
-	early map[follower]uint64
+	followerBounds map[follower]uint64
 }
 
 // A follower is a server in one term.
@@ -30,17 +30,17 @@ type follower struct {
 	term   uint64
 }
 
-// tracked is an uncommitted command. reached[s] is the set of servers that the command has
+// trackedCommand is an uncommitted command. reached[s] is the set of servers that the command has
 // reached as far as server s can know, as a bit mask.
-type tracked struct {
+type trackedCommand struct {
 	cmd       string
 	reached   []uint64
-	promises  []promise
+	results   []startResult
 	committed bool
 }
 
-// promise says that Start returned this index and term on a server.
-type promise struct {
+// startResult says that Start returned this index and term on a server.
+type startResult struct {
 	server      int
 	term, index uint64
 }
@@ -53,7 +53,7 @@ const maxMessages = 1 << 16
 
 // start begins to track a command that was passed to Start on a server. open means that the entry of an
 // earlier Start of this command may still be applied.
-func (x *causality) start(cmd string, at int, open bool) {
+func (x *causality) start(cmd string, at int, outstanding bool) {
 	for i := range x.cmds {
 		if t := &x.cmds[i]; t.cmd == cmd {
 			t.reached[at] |= 1 << at
@@ -61,15 +61,15 @@ func (x *causality) start(cmd string, at int, open bool) {
 			return
 		}
 	}
-	if open { // that entry was dropped, and a new record would know too little about it
+	if outstanding { // that entry was dropped, and a new record would know too little about it
 		return
 	}
 	if len(x.cmds) == maxTracked {
-		x.allow(&x.cmds[0])
+		x.assumeCommitted(&x.cmds[0])
 		x.cmds = append(x.cmds[:0:0], x.cmds[1:]...)
 		x.base++
 	}
-	t := tracked{cmd: cmd, reached: make([]uint64, x.n)}
+	t := trackedCommand{cmd: cmd, reached: make([]uint64, x.n)}
 	t.reached[at] = 1 << at
 	x.cmds = append(x.cmds, t)
 }
@@ -79,14 +79,14 @@ func (x *causality) send(from int, id uint64) {
 	if len(x.cmds) == 0 {
 		return
 	}
-	know := make([]uint64, len(x.cmds)+1)
-	know[0] = x.base
-	any := uint64(0)
+	knowledge := make([]uint64, len(x.cmds)+1)
+	knowledge[0] = x.base
+	union := uint64(0)
 	for i := range x.cmds {
-		know[i+1] = x.cmds[i].reached[from]
-		any |= know[i+1]
+		knowledge[i+1] = x.cmds[i].reached[from]
+		union |= knowledge[i+1]
 	}
-	if any == 0 {
+	if union == 0 {
 		return
 	}
 	if len(x.messages) == maxMessages {
@@ -100,19 +100,19 @@ func (x *causality) send(from int, id uint64) {
 	if x.messages == nil {
 		x.messages = map[uint64][]uint64{}
 	}
-	x.messages[id] = know
+	x.messages[id] = knowledge
 }
 
 // receive adds the knowledge of a message's sender to that of its receiver. It reports whether there
 // was any.
 func (x *causality) receive(at int, id uint64) bool {
-	know := x.messages[id]
-	if know == nil {
+	knowledge := x.messages[id]
+	if knowledge == nil {
 		return false
 	}
 	// Keep the message, because it may arrive again.
-	for i, k := range know[1:] {
-		j := int(know[0]) + i - int(x.base)
+	for i, k := range knowledge[1:] {
+		j := int(knowledge[0]) + i - int(x.base)
 		if k != 0 && j >= 0 && j < len(x.cmds) {
 			x.cmds[j].reached[at] |= k | 1<<at
 		}
@@ -120,57 +120,57 @@ func (x *causality) receive(at int, id uint64) bool {
 	return true
 }
 
-// promise notes the result of Start for a command.
-func (x *causality) promise(cmd string, p promise) {
+// addStartResult notes the result of Start for a command.
+func (x *causality) addStartResult(cmd string, p startResult) {
 	for i := range x.cmds {
 		if x.cmds[i].cmd == cmd {
-			x.cmds[i].promises = append(x.cmds[i].promises, p)
+			x.cmds[i].results = append(x.cmds[i].results, p)
 			// Start may return late. Servers may have learned about the entry in its term, and moved on.
 			for at := range x.n {
-				x.settlePromise(&x.cmds[i], p, at, p.term)
+				x.updateBoundsForEntry(&x.cmds[i], p, at, p.term)
 			}
 			return
 		}
 	}
-	x.settled = max(x.settled, p.index) // it is not tracked any more
+	x.commitBound = max(x.commitBound, p.index) // it is not tracked any more
 }
 
-// allow takes a command for committed, because it won't be tracked any more.
-func (x *causality) allow(t *tracked) {
-	for _, p := range t.promises {
-		x.settled = max(x.settled, p.index)
+// assumeCommitted takes a command for committed, because it won't be tracked any more.
+func (x *causality) assumeCommitted(t *trackedCommand) {
+	for _, p := range t.results {
+		x.commitBound = max(x.commitBound, p.index)
 	}
 }
 
-// settle notes what a server with this term can commit. It must know that a majority has received an entry of
+// updateBounds notes what a server with this term can commit. It must know that a majority has received an entry of
 // its term, or that all servers have received an entry of any term.
-func (x *causality) settle(at int, term uint64) {
+func (x *causality) updateBounds(at int, term uint64) {
 	for i := range x.cmds {
-		for _, p := range x.cmds[i].promises {
-			x.settlePromise(&x.cmds[i], p, at, term)
+		for _, p := range x.cmds[i].results {
+			x.updateBoundsForEntry(&x.cmds[i], p, at, term)
 		}
 	}
 }
 
-func (x *causality) settlePromise(t *tracked, p promise, at int, term uint64) {
-	know := bits.OnesCount64(t.reached[at])
-	safe := know > x.size/2 && p.term >= term
+func (x *causality) updateBoundsForEntry(t *trackedCommand, p startResult, at int, term uint64) {
+	copies := bits.OnesCount64(t.reached[at])
+	safe := copies > x.groupSize/2 && p.term >= term
 	switch {
-	case know == x.size, safe && p.server == at:
-		x.settled = max(x.settled, p.index)
+	case copies == x.groupSize, safe && p.server == at:
+		x.commitBound = max(x.commitBound, p.index)
 	case safe:
 		f := follower{at, p.term}
-		x.early[f] = max(x.early[f], p.index)
+		x.followerBounds[f] = max(x.followerBounds[f], p.index)
 	}
 }
 
-// committable returns the last index that a server can know to be committed. A follower may have heard of another
+// maxCommitIndex returns the last index that a server can know to be committed. A follower may have heard of another
 // server's early commit, because that server may lead by now. A leader has heard of it only if that server has led since.
-func (x *causality) committable(at int, servers []server) uint64 {
-	last := x.settled
-	for f, index := range x.early {
-		if index <= x.settled {
-			delete(x.early, f) // it adds nothing any more
+func (x *causality) maxCommitIndex(at int, servers []server) uint64 {
+	last := x.commitBound
+	for f, index := range x.followerBounds {
+		if index <= x.commitBound {
+			delete(x.followerBounds, f) // it adds nothing any more
 		} else if f.server == at || !servers[at].leader || servers[f.server].ledTerm > f.term {
 			last = max(last, index)
 		}
@@ -178,9 +178,9 @@ func (x *causality) committable(at int, servers []server) uint64 {
 	return last
 }
 
-// reached returns the number of servers that the command has reached, as far as server at can
+// knownCopies returns the number of servers that the command has reached, as far as server at can
 // know. It returns false if the command is not tracked.
-func (x *causality) reached(cmd string, at int) (int, bool) {
+func (x *causality) knownCopies(cmd string, at int) (int, bool) {
 	for i := range x.cmds {
 		if x.cmds[i].cmd == cmd {
 			return bits.OnesCount64(x.cmds[i].reached[at]), true
@@ -189,8 +189,8 @@ func (x *causality) reached(cmd string, at int) (int, bool) {
 	return 0, false
 }
 
-// committed stops tracking a command.
-func (x *causality) committed(cmd string) {
+// markCommitted stops tracking a command.
+func (x *causality) markCommitted(cmd string) {
 	left := 0
 	for i := range x.cmds {
 		if x.cmds[i].cmd == cmd {

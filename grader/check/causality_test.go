@@ -8,21 +8,21 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// A story feeds a Checker the records of a cluster whose server 0 leads term 1.
-type story struct {
+// A scenario feeds a Checker the records of a cluster whose server 0 leads term 1.
+type scenario struct {
 	*Checker
 	id uint64
 }
 
-func newStory(servers int) *story {
-	s := &story{Checker: New(servers, Settings{}, nil)}
+func newScenario(servers int) *scenario {
+	s := &scenario{Checker: New(servers, Settings{}, nil)}
 	s.servers[0] = server{term: 1, leader: true, observed: true}
-	s.own.saved = true
+	s.hidden.anySave = true
 	return s
 }
 
-// call calls Start on server 0, and returns a function that lets it return an index.
-func (s *story) call(cmd string) func(index uint64) {
+// callStart calls Start on server 0, and returns a function that lets it return an index.
+func (s *scenario) callStart(cmd string) func(index uint64) {
 	s.id++
 	id := s.id
 	term := s.servers[0].term
@@ -32,8 +32,8 @@ func (s *story) call(cmd string) func(index uint64) {
 	}
 }
 
-// ask sends a message from server 0 to each peer, and gets an answer.
-func (s *story) ask(peers ...int) {
+// roundTrip sends a message from server 0 to each peer, and gets an answer.
+func (s *scenario) roundTrip(peers ...int) {
 	for _, peer := range peers {
 		for _, link := range [][2]int{{0, peer}, {peer, 0}} {
 			s.id++
@@ -43,71 +43,71 @@ func (s *story) ask(peers ...int) {
 	}
 }
 
-func (s *story) apply(cmd string, index uint64) {
+func (s *scenario) apply(cmd string, index uint64) {
 	s.Watch(&sim.Record{Kind: sim.RecApply, Index: index, Data: []byte(cmd)})
 }
 
 func TestCommitsWithMajorityPass(t *testing.T) {
-	for name, tell := range map[string]func(*story){
-		"a command is started again between its two entries": func(s *story) {
-			s.call("x")(1)
-			s.call("x")(2)
-			s.ask(1)
+	for name, tell := range map[string]func(*scenario){
+		"a command is started again between its two entries": func(s *scenario) {
+			s.callStart("x")(1)
+			s.callStart("x")(2)
+			s.roundTrip(1)
 			s.apply("x", 1)
-			s.call("x")(3)
+			s.callStart("x")(3)
 			s.apply("x", 2)
 		},
-		"the second entry of a command is confirmed after the first is applied": func(s *story) {
-			s.call("x")(1)
-			s.ask(1)
-			s.call("x")(2)
+		"the second entry of a command is confirmed after the first is applied": func(s *scenario) {
+			s.callStart("x")(1)
+			s.roundTrip(1)
+			s.callStart("x")(2)
 			s.apply("x", 1)
-			s.ask(1)
+			s.roundTrip(1)
 			s.apply("x", 2)
 		},
-		"a command is started again after too many others": func(s *story) {
-			s.call("x")(1)
-			s.ask(1)
+		"a command is started again after too many others": func(s *scenario) {
+			s.callStart("x")(1)
+			s.roundTrip(1)
 			for i := range uint64(maxTracked) {
-				s.call(fmt.Sprint(i))(2 + i)
+				s.callStart(fmt.Sprint(i))(2 + i)
 			}
-			s.call("x")(2 + maxTracked)
+			s.callStart("x")(2 + maxTracked)
 			s.apply("x", 1)
 		},
-		"the leader applies what a follower has committed, and has announced as leader": func(s *story) {
-			s.call("x")(1)
+		"the leader applies what a follower has committed, and has announced as leader": func(s *scenario) {
+			s.callStart("x")(1)
 			s.id++
 			s.Watch(&sim.Record{Kind: sim.RecSend, Peer: 1, ID: s.id})
 			s.Watch(&sim.Record{Kind: sim.RecReceive, Node: 1, ID: s.id})
 			s.servers[1].ledTerm = 2
 			s.servers[0].term = 3
-			s.ask(1)
+			s.roundTrip(1)
 			s.apply("x", 1)
 		},
-		"that follower commits a later entry early too": func(s *story) {
+		"that follower commits a later entry early too": func(s *scenario) {
 			tell := func() {
 				s.id++
 				s.Watch(&sim.Record{Kind: sim.RecSend, Peer: 1, ID: s.id})
 				s.Watch(&sim.Record{Kind: sim.RecReceive, Node: 1, ID: s.id})
 			}
-			s.call("x")(1)
+			s.callStart("x")(1)
 			tell()
 			s.servers[1].ledTerm = 2
 			s.servers[0].term = 3
-			s.ask(1)
-			s.call("y")(2)
+			s.roundTrip(1)
+			s.callStart("y")(2)
 			tell()
 			s.apply("x", 1)
 		},
-		"Start returns after the leader has stepped down": func(s *story) {
-			returns := s.call("x")
-			s.ask(1)
+		"Start returns after the leader has stepped down": func(s *scenario) {
+			returns := s.callStart("x")
+			s.roundTrip(1)
 			s.Watch(&sim.Record{Kind: sim.RecObserve, Status: &sim.Status{Term: 2}})
 			returns(1)
 			s.apply("x", 1)
 		},
 	} {
-		s := newStory(3)
+		s := newScenario(3)
 		tell(s)
 		if v, rule := s.Violation(), s.BrokenRule(); v != nil || rule != nil {
 			t.Errorf("%s: the violation is %+v, the broken rule is %+v", name, v, rule)
@@ -116,11 +116,11 @@ func TestCommitsWithMajorityPass(t *testing.T) {
 }
 
 func TestSameCommandNeedsMajorityAgain(t *testing.T) {
-	s := newStory(3)
-	s.call("x")(1)
-	s.ask(1)
+	s := newScenario(3)
+	s.callStart("x")(1)
+	s.roundTrip(1)
 	s.apply("x", 1)
-	s.call("x")(2)
+	s.callStart("x")(2)
 	s.apply("x", 2)
 	if v := s.Violation(); v == nil || v.Property != CommitWithoutMajority {
 		t.Errorf("the violation is %+v", v)
@@ -129,9 +129,9 @@ func TestSameCommandNeedsMajorityAgain(t *testing.T) {
 
 // All four servers have the entry, but the leader has only one answer. The message must not deny the copies.
 func TestMessageSaysWhatTheServerKnows(t *testing.T) {
-	s := newStory(4)
-	s.call("x")(1)
-	s.ask(1)
+	s := newScenario(4)
+	s.callStart("x")(1)
+	s.roundTrip(1)
 	for peer := 2; peer < 4; peer++ {
 		s.id++
 		s.Watch(&sim.Record{Kind: sim.RecSend, Peer: peer, ID: s.id})

@@ -45,55 +45,55 @@ type Settings struct {
 
 // Checker watches a cluster and keeps the first violation.
 type Checker struct {
-	n        int
-	size     int        // of the group of servers that it judges
-	groups   []*Checker // that judge the groups, if there are several
-	settings Settings
+	n         int
+	groupSize int        // of the group of servers that it judges
+	groups    []*Checker // that judge the groups, if there are several
+	settings  Settings
 
 	servers []server
 	leaders map[uint64]int // term -> leader
 
 	maxTerm       uint64 // highest term of any server so far
-	log           []committed
-	starts        map[string]*command  // by command
-	promised      map[slot]string      // the command for which Start returned this term and index
-	pendingStarts map[uint64]openStart // by request ID
-	placeholder   []byte               // see isPlaceholder
-	lastPromised  uint64               // highest index that Start has returned
+	log           []committedEntry
+	starts        map[string]*commandHistory // by command
+	assigned      map[logPosition]string     // the command for which Start returned this term and index
+	pendingStarts map[uint64]pendingStart    // by request ID
+	placeholder   []byte                     // see isPlaceholder
+	lastAssigned  uint64                     // highest index that Start has returned
 
-	busy    []*Violation // busy loops, which a test may report: see Busy
-	usurper *Violation   // see Usurper
-	causal  causality
-	votes   votes
-	first   *Violation
-	own     ownEntries // they turn off checkCommit
-	rule    *Violation // the first broken rule that has no consequences yet
-	onFirst func(*Violation)
+	busy         []*Violation // busy loops, which a test may report: see Busy
+	secondLeader *Violation   // see Usurper
+	causal       causality
+	votes        voteTracker
+	first        *Violation
+	hidden       hiddenEntries // they turn off checkCommit
+	brokenRule   *Violation    // the first broken rule that has no consequences yet
+	onFirst      func(*Violation)
 }
 
-// committed is an entry of the cluster's log: what the servers applied at an index.
-type committed struct {
-	cmd    []byte
-	by     int         // the first server that applied it
-	term   uint64      // highest term of any server at that time
-	digest wire.Digest // of the state after applying it
+// committedEntry is an entry of the cluster's log: what the servers applied at an index.
+type committedEntry struct {
+	cmd       []byte
+	appliedBy int         // the first server that applied it
+	term      uint64      // highest term of any server at that time
+	digest    wire.Digest // of the state after applying it
 }
 
-type slot struct{ term, index uint64 }
+type logPosition struct{ term, index uint64 }
 
-// command records the calls of Start with one command, and where it was applied.
-type command struct {
+// commandHistory records the calls of Start with one command, and where it was applied.
+type commandHistory struct {
 	started  int      // calls of Start
 	pending  int      // calls that have not returned, including those lost in a crash
 	rejected int      // calls that returned isLeader = false
-	promised []uint64 // indexes returned by Start
+	returned []uint64 // indexes returned by Start
 	applied  []uint64 // indexes at which it was applied
 }
 
-// open reports whether the command may be applied at a further index.
-func (c *command) open() bool { return c.started-c.rejected > len(c.applied) }
+// mayBeAppliedAgain reports whether the command may be applied at a further index.
+func (c *commandHistory) mayBeAppliedAgain() bool { return c.started-c.rejected > len(c.applied) }
 
-type openStart struct {
+type pendingStart struct {
 	server int
 	cmd    string
 }
@@ -103,24 +103,24 @@ type server struct {
 	restarted   bool
 	failedCalls int // since callStart
 
-	term          uint64
-	leader        bool
-	observed      bool     // term and leader are known for this incarnation
-	highestTerm   uint64   // highest term that it has reported since it booted
-	termSince     sim.Time // when the server reached its term
-	mustRestore   uint64   // highest term that other servers have learned from it
-	ledTerm       uint64   // highest term in which it was leader, including before restarts
-	ledBefore     uint64   // ledTerm when it booted
-	applied       uint64
-	entry         uint64 // last index that it applied as an entry since it booted
-	snapshotIndex uint64 // last index covered by the saved snapshot
-	wrappedIndex  uint64 // the same, if Raft has added its own data to the snapshot
-	unread        bool   // the test lets its service read no applyCh
-	held          bool   // its goroutines may be held for longer than Settings.Pause
-	ticks         int
-	tickStart     sim.Time
-	calls         int
-	callStart     sim.Time
+	term             uint64
+	leader           bool
+	observed         bool     // term and leader are known for this incarnation
+	highestTerm      uint64   // highest term that it has reported since it booted
+	termSince        sim.Time // when the server reached its term
+	mustRestore      uint64   // highest term that other servers have learned from it
+	ledTerm          uint64   // highest term in which it was leader, including before restarts
+	ledBefore        uint64   // ledTerm when it booted
+	applied          uint64
+	lastAppliedEntry uint64 // last index that it applied as an entry since it booted
+	snapshotIndex    uint64 // last index covered by the saved snapshot
+	wrappedIndex     uint64 // the same, if Raft has added its own data to the snapshot
+	applyPaused      bool   // the test lets its service read no applyCh
+	longPauses       bool   // its goroutines may be held for longer than Settings.Pause
+	ticks            int
+	tickStart        sim.Time
+	calls            int
+	callStart        sim.Time
 }
 
 // New returns a Checker for a cluster of n servers. onFirst, which may be nil, is called at the
@@ -152,10 +152,10 @@ func New(n int, set Settings, onFirst func(*Violation)) *Checker {
 // n-1.
 func newChecker(n, size int, set Settings, onFirst func(*Violation)) *Checker {
 	return &Checker{
-		n: n, size: size, settings: set, servers: make([]server, n), leaders: map[uint64]int{},
-		starts: map[string]*command{}, promised: map[slot]string{}, pendingStarts: map[uint64]openStart{},
-		causal: causality{n: n, size: size, early: map[follower]uint64{}},
-		votes:  newVotes(n), own: ownEntries{servers: make([]saves, n)}, onFirst: onFirst,
+		n: n, groupSize: size, settings: set, servers: make([]server, n), leaders: map[uint64]int{},
+		starts: map[string]*commandHistory{}, assigned: map[logPosition]string{}, pendingStarts: map[uint64]pendingStart{},
+		causal: causality{n: n, groupSize: size, followerBounds: map[follower]uint64{}},
+		votes:  newVoteTracker(n), hidden: hiddenEntries{servers: make([]saveHistory, n)}, onFirst: onFirst,
 	}
 }
 
@@ -182,19 +182,19 @@ func (c *Checker) BrokenRule() *Violation {
 		return nil
 	}
 	for _, group := range c.groups {
-		if group.rule != nil && (c.rule == nil || group.rule.Time < c.rule.Time) {
-			c.rule = group.rule
+		if group.brokenRule != nil && (c.brokenRule == nil || group.brokenRule.Time < c.brokenRule.Time) {
+			c.brokenRule = group.brokenRule
 		}
 	}
-	return c.rule
+	return c.brokenRule
 }
 
 // breakRule notes that a server has done what no correct server does.
 func (c *Checker) breakRule(v *Violation) {
 	if c.settings.Strict {
 		c.Report(v)
-	} else if c.rule == nil {
-		c.rule = v
+	} else if c.brokenRule == nil {
+		c.brokenRule = v
 	}
 }
 
@@ -212,7 +212,7 @@ func (c *Checker) Busy() []*Violation { return c.busy }
 
 // Usurper returns the first call by which a server acted as leader of a term that another server led,
 // or nil. It violates Election Safety with Settings.NoUsurper, or in a test that says so.
-func (c *Checker) Usurper() *Violation { return c.usurper }
+func (c *Checker) Usurper() *Violation { return c.secondLeader }
 
 // Committed returns the number of indexes that at least one server has applied.
 func (c *Checker) Committed() uint64 { return uint64(len(c.log)) }
@@ -231,10 +231,10 @@ func (c *Checker) Applied(n int) uint64 { return c.servers[n].applied }
 // KnownCommitted returns the last index that server n has applied as an entry since it booted. So it
 // knows that this index is committed. A snapshot doesn't count, because a server may restore it
 // without raising its commit index.
-func (c *Checker) KnownCommitted(n int) uint64 { return c.servers[n].entry }
+func (c *Checker) KnownCommitted(n int) uint64 { return c.servers[n].lastAppliedEntry }
 
 // Unread reports whether the test keeps the service of server n from reading applyCh.
-func (c *Checker) Unread(n int) bool { return c.servers[n].unread }
+func (c *Checker) Unread(n int) bool { return c.servers[n].applyPaused }
 
 // SnapshotIndex returns the last index that the snapshot on a server's disk contains, or 0.
 func (c *Checker) SnapshotIndex(n int) uint64 {
@@ -248,7 +248,7 @@ func (c *Checker) Digest(index uint64) wire.Digest { return c.log[index-1].diges
 // Watch checks a record.
 func (c *Checker) Watch(r *sim.Record) {
 	if r.Kind == sim.RecBusy && r.Name != "" {
-		c.polls(r)
+		c.reportPolling(r)
 		return
 	}
 	if r.Kind == sim.RecBusy {
@@ -265,21 +265,21 @@ func (c *Checker) Watch(r *sim.Record) {
 		return
 	}
 	if c.groups != nil && r.Node < c.n {
-		c.groups[r.Node/c.size].Watch(r)
+		c.groups[r.Node/c.groupSize].Watch(r)
 		return
 	}
-	own := *r // reporting a violation emits a record, which overwrites r
-	r = &own
+	copied := *r // reporting a violation emits a record, which overwrites r
+	r = &copied
 	if r.Node >= c.n { // a client crashed
-		c.fault(r)
+		c.reportFault(r)
 		return
 	}
 
 	s := &c.servers[r.Node]
 	switch r.Kind {
 	case sim.RecTick, sim.RecReceive, sim.RecCallFailed, sim.RecRequest:
-		c.own.step(r, s.leader)
-		c.votes.step(r.Node)
+		c.hidden.beginStep(r, s.leader)
+		c.votes.beginStep(r.Node)
 	}
 	switch r.Kind {
 	case sim.RecBoot:
@@ -288,94 +288,94 @@ func (c *Checker) Watch(r *sim.Record) {
 			ledBefore: s.ledTerm, wrappedIndex: s.wrappedIndex, restarted: r.ID > 1,
 		}
 		c.votes.boot(r.Node)
-		c.own.boot(r.Node)
+		c.hidden.boot(r.Node)
 	case sim.RecSave:
 		before := s.snapshotIndex
 		s.snapshotIndex = 0
 		s.wrappedIndex = 0
 		if d, err := wire.ParseDigest(r.More); err == nil {
 			s.snapshotIndex = d.Index
-		} else if d, ok := wire.FindDigest(r.More); ok && c.tolerant() {
+		} else if d, ok := wire.FindDigest(r.More); ok && c.toleratesHarmless() {
 			s.wrappedIndex = d.Index
 		}
-		c.own.save(r, s.snapshotIndex != before)
+		c.hidden.save(r, s.snapshotIndex != before)
 	case sim.RecCallFailed:
 		s.failedCalls++
 	case sim.RecTick:
-		c.tick(r, s)
+		c.checkTickRate(r, s)
 	case sim.RecObserve:
-		c.observe(r, s)
+		c.checkStatus(r, s)
 	case sim.RecSend:
-		if s.observed && !s.held && r.T-s.termSince >= c.settings.Pause { // it must have saved its term by now
+		if s.observed && !s.longPauses && r.T-s.termSince >= c.settings.Pause { // it must have saved its term by now
 			s.mustRestore = max(s.mustRestore, s.term)
 		}
-		if c.together(r.Node, r.Peer) {
+		if c.sameGroupOrClient(r.Node, r.Peer) {
 			c.causal.send(r.Node, r.ID)
 			c.votes.send(r.Node, r.Peer, r.ID)
 			if r.Peer < c.n && sim.MsgKind(r.Term) == sim.MsgCall {
 				q := sentCall{r.ID, r.Name, r.Data}
 				c.votes.call(r.Node, q)
-				c.own.call(r.Node, q, c.termOf)
+				c.hidden.call(r.Node, q, c.termOf)
 			}
 		}
 		if sim.MsgKind(r.Term) == sim.MsgCall {
-			c.call(r, s)
-			c.actsAsLeader(r, s)
+			c.checkCallRate(r, s)
+			c.checkSecondLeader(r, s)
 		}
 	case sim.RecReceive:
-		if c.together(r.Node, r.Peer) {
+		if c.sameGroupOrClient(r.Node, r.Peer) {
 			c.votes.receive(r.Node, r.Peer, r.ID)
 			if c.causal.receive(r.Node, r.ID) {
-				c.settle(r.Node)
+				c.updateCommitBound(r.Node)
 			}
 		}
 	case sim.RecRequest:
 		switch request.Op(r.Name) {
 		case request.Start:
-			c.startCalled(r)
+			c.recordStartCall(r)
 		case request.Pause, request.Resume:
-			s.unread = request.Pause.Is(r.Name)
+			s.applyPaused = request.Pause.Is(r.Name)
 		case request.BeginHolds, request.EndHolds:
-			s.held = request.BeginHolds.Is(r.Name)
+			s.longPauses = request.BeginHolds.Is(r.Name)
 			s.termSince = r.T
 		case request.Snapshot, request.Dump, request.Kill: // no property depends on these calls
 		}
 	case sim.RecRespond:
-		c.startReturned(r, s)
+		c.checkStartResult(r, s)
 	case sim.RecApply:
 		c.checkFlags(r)
-		c.apply(r, s)
+		c.checkApply(r, s)
 	case sim.RecApplySnapshot:
 		c.checkFlags(r)
-		c.applySnapshot(r, s)
+		c.checkSnapshot(r, s)
 	case sim.RecCrash:
-		c.serverStopped(r.Node)
+		c.abandonPendingStarts(r.Node)
 	case sim.RecFault:
-		c.serverStopped(r.Node)
-		c.fault(r)
+		c.abandonPendingStarts(r.Node)
+		c.reportFault(r)
 	}
 }
 
-// together reports whether two nodes belong to the same group, or to none, like clients.
-func (c *Checker) together(a, b int) bool { return a/c.size == b/c.size || b >= c.n }
+// sameGroupOrClient reports whether two nodes belong to the same group, or to none, like clients.
+func (c *Checker) sameGroupOrClient(a, b int) bool { return a/c.groupSize == b/c.groupSize || b >= c.n }
 
-// tick reports servers whose timers fire too often.
-func (c *Checker) tick(r *sim.Record, s *server) {
+// checkTickRate reports servers whose timers fire too often.
+func (c *Checker) checkTickRate(r *sim.Record, s *server) {
 	if r.T-s.tickStart >= sim.Second/10 {
 		s.tickStart, s.ticks = r.T, 0
 	}
 	s.ticks++
 	if s.ticks == c.settings.TicksPerSecond/10+1 {
-		c.tolerate(r, NoBusyLoop, i18n.Sprintf(
+		c.reportHarmless(r, NoBusyLoop, i18n.Sprintf(
 			"server %d woke up %d times within %d ms: it polls with sleeps that are far too short",
 			"服务器 %d 在 %[3]d 毫秒内醒来 %[2]d 次：轮询时每次睡眠的时间太短",
 			r.Node, s.ticks, (r.T-s.tickStart)/sim.Millisecond))
 	}
 }
 
-// call reports servers that send too many RPCs. That always ends the run, because fuel doesn't bound
+// checkCallRate reports servers that send too many RPCs. That always ends the run, because fuel doesn't bound
 // the simulator's own work for a flood.
-func (c *Checker) call(r *sim.Record, s *server) {
+func (c *Checker) checkCallRate(r *sim.Record, s *server) {
 	if r.T-s.callStart >= sim.Second {
 		s.callStart = r.T
 		s.calls = 0
@@ -399,17 +399,17 @@ func (c *Checker) call(r *sim.Record, s *server) {
 	}
 }
 
-// actsAsLeader notes a call that only the leader of its term may send.
-func (c *Checker) actsAsLeader(r *sim.Record, s *server) {
+// checkSecondLeader notes a call that only the leader of its term may send.
+func (c *Checker) checkSecondLeader(r *sim.Record, s *server) {
 	// GetState answers only at the end of a step, so an old leader may have stepped down already. Labs without
 	// NoUsurper overlook that, or else their saved failures would name another call.
 	mayBeDeposed := c.settings.NoUsurper && s.term < c.maxTerm
-	if (s.leader && !mayBeDeposed) || c.usurper != nil || c.settings.LeaderTerm == nil {
+	if (s.leader && !mayBeDeposed) || c.secondLeader != nil || c.settings.LeaderTerm == nil {
 		return
 	}
 	term, ok := c.settings.LeaderTerm(r.Name, r.Data)
 	if leader, known := c.leaders[term]; ok && known && leader != r.Node {
-		c.usurper = &Violation{
+		c.secondLeader = &Violation{
 			Property: ElectionSafety, Time: r.T, Server: r.Node, Peer: leader,
 			Message: i18n.Sprintf(
 				"server %d sent %s in term %d, although the leader of that term is server %d",
@@ -418,23 +418,23 @@ func (c *Checker) actsAsLeader(r *sim.Record, s *server) {
 			Found:    i18n.Sprintf("a call from server %d to server %d", "服务器 %d 对服务器 %d 的调用", r.Node, r.Peer),
 		}
 		if c.settings.NoUsurper {
-			c.breakRule(c.usurper)
+			c.breakRule(c.secondLeader)
 		}
 	}
 }
 
-// observe checks a server's reported term and role.
-func (c *Checker) observe(r *sim.Record, s *server) {
+// checkStatus checks a server's reported term and role.
+func (c *Checker) checkStatus(r *sim.Record, s *server) {
 	st := r.Status
 	if s.observed && st.Term < s.term {
-		v := c.tolerate(r, TermMonotonicity, i18n.Sprintf(
+		v := c.reportHarmless(r, TermMonotonicity, i18n.Sprintf(
 			"server %d's term went back from %d to %d without a restart",
 			"服务器 %d 没有重启，任期却从 %d 退回到 %d", r.Node, s.term, st.Term))
 		v.Expected = i18n.Sprintf("term >= %d", "任期 >= %d", s.term)
 		v.Found = i18n.Sprintf("term %d", "任期 %d", st.Term)
 	}
 	if durable := max(s.mustRestore, s.ledTerm); !s.observed && st.Term < durable {
-		v := c.tolerate(r, DurableTerm, i18n.Sprintf(
+		v := c.reportHarmless(r, DurableTerm, i18n.Sprintf(
 			"server %d restarted in term %d, but it had already told other servers about term %d before it crashed",
 			"服务器 %d 重启后处于任期 %d，但它在崩溃前已经把任期 %d 告诉了其他服务器", r.Node, st.Term, durable))
 		v.Expected = i18n.Sprintf("term >= %d, restored from the persister", "任期 >= %d，从 persister 恢复", durable)
@@ -447,16 +447,16 @@ func (c *Checker) observe(r *sim.Record, s *server) {
 	// server is still in the election of term 11, so the votes that it has requested still count.
 	c.votes.observe(r.Node, s.observed && st.Term > s.highestTerm)
 	s.highestTerm = max(s.highestTerm, st.Term)
-	was := s.leader && s.term == st.Term
+	wasLeader := s.leader && s.term == st.Term
 	s.term = st.Term
 	s.leader = st.Role == sim.Leader
 	s.observed = true
 	c.maxTerm = max(c.maxTerm, s.term)
-	if s.leader && !was {
-		resumes := c.leadsAgain(r, s)
-		c.lead(r, s, s.term)
+	if s.leader && !wasLeader {
+		resumes := c.tolerateResumedTerm(r, s)
+		c.recordLeader(r, s, s.term)
 		if !resumes {
-			c.elected(r, s)
+			c.checkVoteMajority(r, s)
 		}
 	}
 }
@@ -469,14 +469,14 @@ func (c *Checker) termOf(q sentCall) (term uint64) {
 	return term
 }
 
-// elected checks that a new leader can have received the votes of a majority.
-func (c *Checker) elected(r *sim.Record, s *server) {
+// checkVoteMajority checks that a new leader can have received the votes of a majority.
+func (c *Checker) checkVoteMajority(r *sim.Record, s *server) {
 	older := func(q sentCall) bool {
 		term := c.termOf(q)
 		return term > 0 && term < s.term
 	}
-	votes := c.votes.possible(r.Node, older)
-	majority := c.size/2 + 1
+	votes := c.votes.maxVotes(r.Node, older)
+	majority := c.groupSize/2 + 1
 	if votes >= majority {
 		return
 	}
@@ -489,14 +489,14 @@ func (c *Checker) elected(r *sim.Record, s *server) {
 		Message: i18n.Sprintf(
 			"server %d became leader of term %d, but it can have received votes from at most %d of %d servers in that term%v",
 			"服务器 %d 成为任期 %d 的领导者，但在该任期内，它最多只可能收到 %[4]d 台服务器中 %[3]d 台的选票%[5]v",
-			r.Node, s.term, votes, c.size, since),
+			r.Node, s.term, votes, c.groupSize, since),
 		Expected: i18n.Sprintf("votes from at least %d servers", "至少 %d 台服务器的选票", majority),
 		Found:    i18n.Sprintf("at most %d votes, its own included", "最多 %d 张选票，包括它自己的", votes),
 	})
 }
 
-// lead records that a server claims to be the leader of term.
-func (c *Checker) lead(r *sim.Record, s *server, term uint64) {
+// recordLeader records that a server claims to be the leader of term.
+func (c *Checker) recordLeader(r *sim.Record, s *server, term uint64) {
 	if other, ok := c.leaders[term]; ok && other != r.Node {
 		v := c.violate(r, ElectionSafety, other, i18n.Sprintf(
 			"term %d has two leaders: server %d and server %d",
@@ -509,22 +509,22 @@ func (c *Checker) lead(r *sim.Record, s *server, term uint64) {
 	s.ledTerm = max(s.ledTerm, term)
 }
 
-// startCalled records a call of Start.
-func (c *Checker) startCalled(r *sim.Record) {
+// recordStartCall records a call of Start.
+func (c *Checker) recordStartCall(r *sim.Record) {
 	k := string(r.Data)
 	cmd := c.starts[k]
 	if cmd == nil {
-		cmd = &command{}
+		cmd = &commandHistory{}
 		c.starts[k] = cmd
 	}
-	c.causal.start(k, r.Node, cmd.open())
+	c.causal.start(k, r.Node, cmd.mayBeAppliedAgain())
 	cmd.started++
 	cmd.pending++
-	c.pendingStarts[r.ID] = openStart{r.Node, k}
+	c.pendingStarts[r.ID] = pendingStart{r.Node, k}
 }
 
-// startReturned checks the result of Start.
-func (c *Checker) startReturned(r *sim.Record, s *server) {
+// checkStartResult checks the result of Start.
+func (c *Checker) checkStartResult(r *sim.Record, s *server) {
 	o, ok := c.pendingStarts[r.ID]
 	if !ok {
 		return
@@ -532,18 +532,18 @@ func (c *Checker) startReturned(r *sim.Record, s *server) {
 	delete(c.pendingStarts, r.ID)
 	cmd := c.starts[o.cmd]
 	cmd.pending--
-	show := wire.CommandText([]byte(o.cmd))
+	cmdText := wire.CommandText([]byte(o.cmd))
 	if !r.Flag {
 		cmd.rejected++
 		return
 	}
 
-	validTerm := int64(r.Term) >= 1 || (r.Term == 0 && c.tolerant())
+	validTerm := int64(r.Term) >= 1 || (r.Term == 0 && c.toleratesHarmless())
 	if int64(r.Index) < 1 || !validTerm {
 		v := c.violate(r, StartContract, -1, i18n.Sprintf(
 			"Start(%s) on server %d returned index %d and term %d, but both start at 1",
 			"服务器 %[2]d 上的 Start(%[1]s) 返回索引 %[3]d、任期 %[4]d，但两者都从 1 开始",
-			show, r.Node, int64(r.Index), int64(r.Term)))
+			cmdText, r.Node, int64(r.Index), int64(r.Term)))
 		v.Expected = i18n.New("index >= 1 and term >= 1, or isLeader = false", "索引 >= 1 且任期 >= 1，或 isLeader = false")
 		v.Found = i18n.Sprintf("index %d, term %d", "索引 %d，任期 %d", int64(r.Index), int64(r.Term))
 		return
@@ -554,68 +554,68 @@ func (c *Checker) startReturned(r *sim.Record, s *server) {
 		v := c.violate(r, StartContract, l, i18n.Sprintf(
 			"Start(%s) on server %d returned isLeader = true for term %d, but the leader of that term is server %d",
 			"服务器 %[2]d 上的 Start(%[1]s) 对任期 %[3]d 返回 isLeader = true，但该任期的领导者是服务器 %[4]d",
-			show, r.Node, r.Term, l))
+			cmdText, r.Node, r.Term, l))
 		v.Expected, v.Found = i18n.Verbatim("isLeader = false"), i18n.Verbatim("isLeader = true")
 		return
 	}
-	c.lead(r, s, r.Term)
+	c.recordLeader(r, s, r.Term)
 
-	k := slot{r.Term, r.Index}
-	if other, ok := c.promised[k]; ok && other != o.cmd {
+	k := logPosition{r.Term, r.Index}
+	if other, ok := c.assigned[k]; ok && other != o.cmd {
 		v := c.violate(r, StartContract, -1, i18n.Sprintf(
 			"Start returned index %d in term %d for two commands: %s and %s",
 			"在任期 %[2]d，Start 为两条命令返回了同一个索引 %[1]d：%[3]s 和 %[4]s",
-			r.Index, r.Term, wire.CommandText([]byte(other)), show))
+			r.Index, r.Term, wire.CommandText([]byte(other)), cmdText))
 		v.Expected = i18n.New("a new index for each command", "每条命令都有新的索引")
 		v.Found = i18n.Sprintf("index %d twice", "索引 %d 出现两次", r.Index)
 		return
 	}
-	c.promised[k] = o.cmd
-	cmd.promised = append(cmd.promised, r.Index)
-	c.lastPromised = max(c.lastPromised, r.Index)
-	c.causal.promise(o.cmd, promise{r.Node, r.Term, r.Index})
-	c.settle(r.Node)
+	c.assigned[k] = o.cmd
+	cmd.returned = append(cmd.returned, r.Index)
+	c.lastAssigned = max(c.lastAssigned, r.Index)
+	c.causal.addStartResult(o.cmd, startResult{r.Node, r.Term, r.Index})
+	c.updateCommitBound(r.Node)
 
 	if r.Index <= uint64(len(c.log)) {
 		// A deposed leader may return an index that others have filled. A server that
 		// was elected after that index was committed must have the entry.
 		if e := &c.log[r.Index-1]; !bytes.Equal(e.cmd, []byte(o.cmd)) && r.Term > e.term {
 			committed := wire.CommandText(e.cmd)
-			v := c.violate(r, LeaderCompleteness, e.by, i18n.Sprintf(
+			v := c.violate(r, LeaderCompleteness, e.appliedBy, i18n.Sprintf(
 				"server %d, the leader of term %d, assigned index %d to %s, but %s had been committed there "+
 					"before that term",
 				"服务器 %d（任期 %d 的领导者）把索引 %d 分配给 %s，但在该任期之前，那里已经提交了 %s",
-				r.Node, r.Term, r.Index, show, committed))
+				r.Node, r.Term, r.Index, cmdText, committed))
 			v.Expected = i18n.Sprintf(
 				"every later leader has %s at index %d",
 				"之后的每个领导者在索引 %[2]d 处都有 %[1]s", committed, r.Index)
 			v.Found = i18n.Sprintf("server %d's log ended before index %d", "服务器 %d 的日志没有到达索引 %d", r.Node, r.Index)
 		}
 	}
-	c.checkPromise(r, cmd, show)
+	c.checkAppliedIndexes(r, cmd, cmdText)
 }
 
-// checkPromise compares the indexes at which a command was applied with those that
+// checkAppliedIndexes compares the indexes at which a command was applied with those that
 // Start returned for it.
-func (c *Checker) checkPromise(r *sim.Record, cmd *command, show string) {
+func (c *Checker) checkAppliedIndexes(r *sim.Record, cmd *commandHistory, cmdText string) {
 	if cmd.pending > 0 {
 		return // a Start that has not returned may still return that index
 	}
 	for _, i := range cmd.applied {
-		if slices.Contains(cmd.promised, i) {
+		if slices.Contains(cmd.returned, i) {
 			continue
 		}
 		v := c.violate(r, StartContract, -1, i18n.Sprintf(
 			"%s was applied at index %d, but Start had not returned that index for it",
-			"%s 在索引 %d 处被应用，但 Start 没有为它返回过这个索引", show, i))
-		v.Expected = i18n.Sprintf("index %v, as Start returned", "索引 %v，与 Start 的返回值一致", cmd.promised)
+			"%s 在索引 %d 处被应用，但 Start 没有为它返回过这个索引", cmdText, i))
+		v.Expected = i18n.Sprintf("index %v, as Start returned", "索引 %v，与 Start 的返回值一致", cmd.returned)
 		v.Found = i18n.Sprintf("index %d", "索引 %d", i)
 	}
 }
 
-// apply checks a command that a server applied.
-func (c *Checker) apply(r *sim.Record, s *server) {
-	show := wire.CommandText(r.Data)
+// checkApply checks a command that a server applied.
+func (c *Checker) checkApply(r *sim.Record, s *server) {
+	cmdText := wire.CommandText(r.Data)
 	if r.Index != s.applied+1 {
 		v := c.violate(r, ApplyOrder, -1, i18n.Sprintf(
 			"server %d applied index %d right after index %d",
@@ -623,19 +623,19 @@ func (c *Checker) apply(r *sim.Record, s *server) {
 		v.Expected = i18n.Sprintf(
 			"index %d: each index once, in order, without gaps",
 			"索引 %d：每个索引一次，按顺序，没有间隔", s.applied+1)
-		v.Found = i18n.Sprintf("index %d (%s)", "索引 %d（%s）", int64(r.Index), show)
+		v.Found = i18n.Sprintf("index %d (%s)", "索引 %d（%s）", int64(r.Index), cmdText)
 		return
 	}
 	s.applied = r.Index
-	s.entry = r.Index
+	s.lastAppliedEntry = r.Index
 
 	if r.Index <= uint64(len(c.log)) {
 		if e := &c.log[r.Index-1]; !bytes.Equal(e.cmd, r.Data) {
-			v := c.violate(r, StateMachineSafety, e.by, i18n.Sprintf(
+			v := c.violate(r, StateMachineSafety, e.appliedBy, i18n.Sprintf(
 				"two servers applied different commands at index %d: server %d applied %s, server %d applied %s",
 				"两台服务器在索引 %d 处应用了不同的命令：服务器 %d 应用了 %s，服务器 %d 应用了 %s",
-				r.Index, e.by, wire.CommandText(e.cmd), r.Node, show))
-			v.Expected, v.Found = i18n.Verbatim(wire.CommandText(e.cmd)), i18n.Verbatim(show)
+				r.Index, e.appliedBy, wire.CommandText(e.cmd), r.Node, cmdText))
+			v.Expected, v.Found = i18n.Verbatim(wire.CommandText(e.cmd)), i18n.Verbatim(cmdText)
 		}
 		return
 	}
@@ -644,63 +644,63 @@ func (c *Checker) apply(r *sim.Record, s *server) {
 		digest = c.log[n-1].digest
 	}
 	digest.Apply(r.Data)
-	c.log = append(c.log, committed{cmd: r.Data, by: r.Node, term: c.maxTerm, digest: digest})
+	c.log = append(c.log, committedEntry{cmd: r.Data, appliedBy: r.Node, term: c.maxTerm, digest: digest})
 
 	cmd := c.starts[string(r.Data)]
-	if cmd == nil && c.emptyEntry(r) {
+	if cmd == nil && c.tolerateEmptyEntry(r) {
 		return
 	}
 	if cmd == nil {
 		v := c.violate(r, ApplyIntegrity, -1, i18n.Sprintf(
 			"server %d applied %s at index %d, but that command was never passed to Start",
-			"服务器 %d 在索引 %[3]d 处应用了 %[2]s，但这条命令从未传给 Start", r.Node, show, r.Index))
-		v.Expected, v.Found = i18n.New("a command that was passed to Start", "传给过 Start 的命令"), i18n.Verbatim(show)
+			"服务器 %d 在索引 %[3]d 处应用了 %[2]s，但这条命令从未传给 Start", r.Node, cmdText, r.Index))
+		v.Expected, v.Found = i18n.New("a command that was passed to Start", "传给过 Start 的命令"), i18n.Verbatim(cmdText)
 		return
 	}
 	cmd.applied = append(cmd.applied, r.Index)
 	if accepted := cmd.started - cmd.rejected; len(cmd.applied) > accepted {
 		v := c.violate(r, ApplyIntegrity, -1, i18n.Sprintf(
 			"%s was applied at indexes %v, but Start accepted it only %d times",
-			"%s 在索引 %v 处被应用，但 Start 只接受了它 %d 次", show, cmd.applied, accepted))
+			"%s 在索引 %v 处被应用，但 Start 只接受了它 %d 次", cmdText, cmd.applied, accepted))
 		v.Expected = i18n.New("each accepted command at one index", "每条被接受的命令只占一个索引")
 		v.Found = i18n.Sprintf("indexes %v", "索引 %v", cmd.applied)
 		return
 	}
-	c.checkPromise(r, cmd, show)
+	c.checkAppliedIndexes(r, cmd, cmdText)
 
-	majority := c.size/2 + 1
-	if know, tracked := c.causal.reached(string(r.Data), r.Node); tracked && know < majority {
+	majority := c.groupSize/2 + 1
+	if know, tracked := c.causal.knownCopies(string(r.Data), r.Node); tracked && know < majority {
 		v := c.violate(r, CommitWithoutMajority, -1, i18n.Sprintf(
 			"server %d applied %s at index %d, but it can know of at most %d of %d servers that have it",
 			"服务器 %d 在索引 %[3]d 处应用了 %[2]s，但它最多只能确认 %[5]d 台服务器中的 %[4]d 台有这个条目",
-			r.Node, show, r.Index, know, c.size))
+			r.Node, cmdText, r.Index, know, c.groupSize))
 		v.Expected = i18n.Sprintf(
 			"it knows that at least %d servers have the entry", "它已确认至少 %d 台服务器有这个条目", majority)
 		v.Found = i18n.Sprintf(
-			"it can know of at most %d of %d servers", "它最多只能确认 %[2]d 台服务器中的 %[1]d 台", know, c.size)
+			"it can know of at most %d of %d servers", "它最多只能确认 %[2]d 台服务器中的 %[1]d 台", know, c.groupSize)
 	}
-	if !cmd.open() {
-		c.causal.committed(string(r.Data))
+	if !cmd.mayBeAppliedAgain() {
+		c.causal.markCommitted(string(r.Data))
 	}
-	c.checkCommit(r, show)
+	c.checkCommit(r, cmdText)
 }
 
-// settle finds out what a server can have committed after it has learned something.
-func (c *Checker) settle(n int) { c.causal.settle(n, c.servers[n].term) }
+// updateCommitBound finds out what a server can have committed after it has learned something.
+func (c *Checker) updateCommitBound(n int) { c.causal.updateBounds(n, c.servers[n].term) }
 
 // checkCommit checks that a leader can have committed the entry that a server is the first to apply. For
 // that, a majority must have confirmed this entry or a later one to the leader of the term in which
 // Start returned its index (§5.4.2). A follower may know of that majority before the leader does.
-func (c *Checker) checkCommit(r *sim.Record, show string) {
-	settled := c.causal.committable(r.Node, c.servers)
+func (c *Checker) checkCommit(r *sim.Record, cmdText string) {
+	bound := c.causal.maxCommitIndex(r.Node, c.servers)
 	if len(c.pendingStarts) > 0 { // their indexes are not known yet
-		settled = max(settled, c.lastPromised+uint64(len(c.pendingStarts)))
+		bound = max(bound, c.lastAssigned+uint64(len(c.pendingStarts)))
 	}
-	if r.Index <= settled || c.causal.gaveUp || c.own.possible() {
+	if r.Index <= bound || c.causal.gaveUp || c.hidden.mayExist() {
 		return
 	}
 	report := c.breakRule
-	if c.tolerant() {
+	if c.toleratesHarmless() {
 		report = c.settings.Harmless
 	}
 	report(&Violation{
@@ -710,18 +710,18 @@ func (c *Checker) checkCommit(r *sim.Record, show string) {
 				"this entry, or a later one, to the leader in whose term it was started",
 			"服务器 %d 在索引 %[3]d 处应用了 %[2]s，但还没有领导者能够提交它："+
 				"该条目或更后的条目，还没有在其任期内由多数派向该任期的领导者确认",
-			r.Node, show, r.Index),
+			r.Node, cmdText, r.Index),
 		Expected: i18n.New(
 			"a server applies an entry only after a leader has committed it",
 			"领导者提交条目之后，服务器才能应用它"),
 		Found: i18n.Sprintf(
 			"index %d was committed, but only indexes up to %d can be",
-			"索引 %d 已提交，但最多只能提交到索引 %d", r.Index, settled),
+			"索引 %d 已提交，但最多只能提交到索引 %d", r.Index, bound),
 	})
 }
 
-// applySnapshot checks a snapshot that a server passed to its service.
-func (c *Checker) applySnapshot(r *sim.Record, s *server) {
+// checkSnapshot checks a snapshot that a server passed to its service.
+func (c *Checker) checkSnapshot(r *sim.Record, s *server) {
 	digest, err := wire.ParseDigest(r.Data)
 	idx := digest.Index
 	switch {
@@ -741,14 +741,14 @@ func (c *Checker) applySnapshot(r *sim.Record, s *server) {
 				"to there",
 			"服务器 %d 交付了截至索引 %d 的快照，但其状态与到那里为止应用的命令不一致", r.Node, idx))
 	case idx < s.applied:
-		c.rollBack(r, s)
+		c.reportRollback(r, s)
 	default:
 		s.applied = idx
 	}
 }
 
-// rollBack reports a snapshot that is older than what its service has already applied.
-func (c *Checker) rollBack(r *sim.Record, s *server) {
+// reportRollback reports a snapshot that is older than what its service has already applied.
+func (c *Checker) reportRollback(r *sim.Record, s *server) {
 	v := &Violation{
 		Property: ApplyOrder, Time: r.T, Server: r.Node, Peer: -1, Rollback: true,
 		Message: i18n.Sprintf(
@@ -758,7 +758,7 @@ func (c *Checker) rollBack(r *sim.Record, s *server) {
 		Expected: i18n.Sprintf("a snapshot beyond index %d, or none", "索引 %d 之后的快照，或没有快照", s.applied),
 		Found:    i18n.Sprintf("index %d", "索引 %d", r.Index),
 	}
-	if !c.settings.AllowRollback || !c.tolerant() {
+	if !c.settings.AllowRollback || !c.toleratesHarmless() {
 		c.Report(v)
 		return
 	}
@@ -766,21 +766,21 @@ func (c *Checker) rollBack(r *sim.Record, s *server) {
 	s.applied = r.Index
 }
 
-// serverStopped forgets the calls of Start that a server had not answered. Their commands may
+// abandonPendingStarts forgets the calls of Start that a server had not answered. Their commands may
 // still be committed.
-func (c *Checker) serverStopped(n int) {
-	last := c.lastPromised + uint64(len(c.pendingStarts)) // each of them may have got the next index
+func (c *Checker) abandonPendingStarts(n int) {
+	last := c.lastAssigned + uint64(len(c.pendingStarts)) // each of them may have got the next index
 	for id, o := range c.pendingStarts {
 		if o.server == n {
 			delete(c.pendingStarts, id) // the command keeps counting it in pending
-			c.lastPromised = last
-			c.causal.settled = max(c.causal.settled, last)
+			c.lastAssigned = last
+			c.causal.commitBound = max(c.causal.commitBound, last)
 		}
 	}
 }
 
-// fault reports the crash of a server or client.
-func (c *Checker) fault(r *sim.Record) {
+// reportFault reports the crash of a server or client.
+func (c *Checker) reportFault(r *sim.Record) {
 	stack := r.Data
 	p, ok := faultProperties[r.Name]
 	if !ok {

@@ -37,7 +37,7 @@ func TestVoteMustBelongToTheTerm(t *testing.T) {
 		watch(sim.Record{Kind: sim.RecBoot, ID: 1}, observe(0, sim.Follower), tick,
 			sim.Record{Kind: sim.RecSend, Peer: 1, ID: 1, Term: uint64(sim.MsgCall), Data: []byte{x.term}})
 		watch(x.reports...)
-		c.rule = nil // it had no votes in term 1
+		c.brokenRule = nil // it had no votes in term 1
 		watch(sim.Record{Kind: sim.RecReceive, Node: 1, ID: 1},
 			sim.Record{Kind: sim.RecSend, Node: 1, ID: 2, Term: uint64(sim.MsgReply)},
 			sim.Record{Kind: sim.RecReceive, Peer: 1, ID: 2},

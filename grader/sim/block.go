@@ -8,7 +8,7 @@ type block struct {
 	kind     MsgKind // 0 for any
 }
 
-func (b block) stops(it queued) bool {
+func (b block) matches(it queueItem) bool {
 	return it.from == b.from && it.node == b.to && (b.kind == 0 || b.kind == it.msg.Kind)
 }
 
@@ -26,22 +26,22 @@ func (c *Cluster) Blocked(from, to int) bool { return slices.Contains(c.blocks, 
 
 // Unblock undoes Block. The messages that wait arrive next, in their order. -1 stands for every node.
 func (c *Cluster) Unblock(from, to int) {
-	meant := func(a, b int) bool { return (from < 0 || from == a) && (to < 0 || to == b) }
-	c.blocks = slices.DeleteFunc(c.blocks, func(b block) bool { return meant(b.from, b.to) })
-	c.waiting = slices.DeleteFunc(c.waiting, func(it queued) bool {
-		if meant(it.from, it.node) {
+	isSelected := func(a, b int) bool { return (from < 0 || from == a) && (to < 0 || to == b) }
+	c.blocks = slices.DeleteFunc(c.blocks, func(b block) bool { return isSelected(b.from, b.to) })
+	c.blockedMessages = slices.DeleteFunc(c.blockedMessages, func(it queueItem) bool {
+		if isSelected(it.from, it.node) {
 			c.push(c.now+MinDelay, it)
 		}
-		return meant(it.from, it.node)
+		return isSelected(it.from, it.node)
 	})
 }
 
-// waits reports whether a message has to wait. If so, it keeps the message.
-func (c *Cluster) waits(it *queued) bool {
+// holdIfBlocked reports whether a message has to wait. If so, it keeps the message.
+func (c *Cluster) holdIfBlocked(it *queueItem) bool {
 	for _, b := range c.blocks {
-		if b.stops(*it) {
+		if b.matches(*it) {
 			it.until = 0
-			c.waiting = append(c.waiting, *it)
+			c.blockedMessages = append(c.blockedMessages, *it)
 			return true
 		}
 	}
@@ -51,13 +51,13 @@ func (c *Cluster) waits(it *queued) bool {
 // Deliver lets the oldest or the newest message that waits on a link arrive now. kind is 0 for any
 // message. It reports whether there was one.
 func (c *Cluster) Deliver(from, to int, kind MsgKind, newest bool) bool {
-	order := slices.All(c.waiting)
+	order := slices.All(c.blockedMessages)
 	if newest {
-		order = slices.Backward(c.waiting)
+		order = slices.Backward(c.blockedMessages)
 	}
 	for i, it := range order {
-		if (block{from, to, kind}).stops(it) {
-			c.waiting = slices.Delete(c.waiting, i, i+1)
+		if (block{from, to, kind}).matches(it) {
+			c.blockedMessages = slices.Delete(c.blockedMessages, i, i+1)
 			c.arrive(&it)
 			return true
 		}
@@ -69,7 +69,7 @@ func (c *Cluster) Deliver(from, to int, kind MsgKind, newest bool) bool {
 // waits for its reply.
 func (c *Cluster) DeliverCopy(from, to int, m Message) {
 	c.emit(Record{Kind: RecDup, ID: m.ID, Node: from, Peer: to})
-	c.arrive(&queued{kind: qMessage, node: to, from: from, incarnation: -1, msg: m})
+	c.arrive(&queueItem{kind: qMessage, node: to, from: from, incarnation: -1, msg: m})
 }
 
 // Gather lets node n handle in one step the messages, commands and snapshots that it gets before

@@ -50,21 +50,21 @@ type Stats struct {
 // Cluster is a simulated cluster. It is not safe for concurrent use, but several clusters
 // can run in parallel.
 type Cluster struct {
-	cfg      Config
-	now      Time
-	q        queue
-	seq      uint64
-	nodes    []node
-	links    [][]Link
-	delays   []linkDelay
-	blocks   []block
-	waiting  []queued // messages that blocks have stopped
-	watchers []Watcher
-	record   Record
+	cfg             Config
+	now             Time
+	q               queue
+	seq             uint64
+	nodes           []node
+	links           [][]Link
+	delays          []linkDelay
+	blocks          []block
+	blockedMessages []queueItem // messages that blocks have stopped
+	watchers        []Watcher
+	record          Record
 
-	net          *RNG // delays and losses
-	timing       *RNG // boot and timer delays
-	coincidences *RNG // see receiveWithTimer
+	networkRNG *RNG // delays and losses
+	timingRNG  *RNG // boot and timer delays
+	overlapRNG *RNG // see maybeReceiveWithTimer
 
 	msgID, reqID uint64
 	reqs         map[uint64]openRequest
@@ -72,7 +72,7 @@ type Cluster struct {
 	fx           []Effect
 	stepping     bool
 	interrupted  bool // see Interrupt
-	joining      bool // see joinMessage
+	joining      bool // see maybeJoinMessage
 }
 
 type openRequest struct {
@@ -94,11 +94,11 @@ type node struct {
 	timerAt     Time // when Tick will happen
 	queuedTimer Time // the earliest timer in the queue, or Never
 
-	status     Status
-	calls      map[uint64]*pendingCall
-	serving    []serving
-	crashPoint *CrashPoint
-	stats      Stats
+	status        Status
+	calls         map[uint64]*pendingCall
+	incomingCalls []incomingCall
+	crashPoint    *CrashPoint
+	stats         Stats
 }
 
 // New creates a cluster. No server runs until Boot or BootAll is called. New panics if
@@ -110,13 +110,13 @@ func New(cfg Config, watchers ...Watcher) *Cluster {
 	if cfg.Link == (Link{}) {
 		cfg.Link = Reliable
 	}
-	def := func(t *Time, v Time) {
+	setDefault := func(t *Time, v Time) {
 		if *t == 0 && !cfg.Exact {
 			*t = v
 		}
 	}
-	def(&cfg.BootDelay, 10*Millisecond)
-	def(&cfg.TimerLate, 1*Millisecond)
+	setDefault(&cfg.BootDelay, 10*Millisecond)
+	setDefault(&cfg.TimerLate, 1*Millisecond)
 	if cfg.LossNotice[1] == 0 {
 		cfg.LossNotice[1] = 26 * Millisecond
 	}
@@ -152,7 +152,7 @@ func New(cfg Config, watchers ...Watcher) *Cluster {
 // Reseed gives all later decisions of the network and the timers a new seed. The cluster
 // then takes a different course from the same state.
 func (c *Cluster) Reseed(seed uint64) {
-	c.net, c.timing, c.coincidences = NewRNG(seed, 1), NewRNG(seed, 2), NewRNG(seed, 4)
+	c.networkRNG, c.timingRNG, c.overlapRNG = NewRNG(seed, 1), NewRNG(seed, 2), NewRNG(seed, 4)
 }
 
 // AddWatcher adds a watcher for all future records.
@@ -203,14 +203,14 @@ func (c *Cluster) emit(r Record) {
 	}
 }
 
-func (c *Cluster) push(t Time, it queued) {
+func (c *Cluster) push(t Time, it queueItem) {
 	c.seq++
 	it.at, it.seq = t, c.seq
 	c.q.push(it)
 }
 
 // At calls fn at time t, or as soon as possible if t has passed. The trace does not show it.
-func (c *Cluster) At(t Time, fn func()) { c.push(max(t, c.now), queued{kind: qFunc, fn: fn}) }
+func (c *Cluster) At(t Time, fn func()) { c.push(max(t, c.now), queueItem{kind: qFunc, fn: fn}) }
 
 // BootAll boots every node that is down.
 func (c *Cluster) BootAll() {
@@ -240,7 +240,7 @@ func (c *Cluster) Boot(n int) {
 	}
 	nd.booting = true
 	nd.incarnation++
-	c.push(c.now+c.timing.Between(0, c.cfg.BootDelay), queued{kind: qBoot, node: n, incarnation: nd.incarnation})
+	c.push(c.now+c.timingRNG.Between(0, c.cfg.BootDelay), queueItem{kind: qBoot, node: n, incarnation: nd.incarnation})
 }
 
 func (c *Cluster) boot(n int) {
@@ -248,7 +248,7 @@ func (c *Cluster) boot(n int) {
 	nd.booting, nd.up = false, true
 	nd.status = Status{Vote: -1, Lead: -1}
 	nd.calls = map[uint64]*pendingCall{}
-	nd.serving = nil
+	nd.incomingCalls = nil
 	nd.deadline = Never
 	nd.timerAt = Never
 	nd.queuedTimer = Never
@@ -285,15 +285,15 @@ func (c *Cluster) stopNode(n int) {
 	nd.deadline = Never
 	nd.timerAt = Never
 	nd.queuedTimer = Never
-	served := nd.serving
-	nd.serving = nil
+	served := nd.incomingCalls
+	nd.incomingCalls = nil
 	for _, s := range served {
-		c.copyLost(s.from, s.incarnation, s.call, DropDown)
+		c.noteLostCopy(s.from, s.incarnation, s.call, DropDown)
 	}
 }
 
-// fault stops node n and records why.
-func (c *Cluster) fault(n int, fault, msg string) {
+// stopWithFault stops node n and records why.
+func (c *Cluster) stopWithFault(n int, fault, msg string) {
 	c.emit(Record{Kind: RecFault, Node: n, Peer: -1, Name: fault, Data: []byte(msg)})
 	c.stopNode(n)
 }
@@ -317,8 +317,8 @@ type CrashPoint struct {
 func (c *Cluster) SetCrashPoint(n int, p *CrashPoint) {
 	c.nodes[n].crashPoint = nil
 	if p != nil {
-		own := *p // hit counts Skip down
-		c.nodes[n].crashPoint = &own
+		point := *p // hit counts Skip down
+		c.nodes[n].crashPoint = &point
 		c.emit(Record{Kind: RecArm, Node: n, Peer: -1, Name: p.String()})
 	}
 }
@@ -335,8 +335,8 @@ func (p *CrashPoint) String() string {
 	return s
 }
 
-// hit returns how many effects of the step happen if the crash occurs during it.
-func (p *CrashPoint) hit(fx []Effect) (int, bool) {
+// match returns how many effects of the step happen if the crash occurs during it.
+func (p *CrashPoint) match(fx []Effect) (int, bool) {
 	for i := range fx {
 		e := &fx[i]
 		if e.Kind != p.Effect || (p.Method != "" && e.Msg.Method != p.Method) || (p.Reply && e.Msg.Kind != MsgReply) {
@@ -375,7 +375,7 @@ func (c *Cluster) Request(n int, op string, index uint64, data []byte, done func
 		c.reqs[id] = openRequest{n, nd.incarnation, done}
 	}
 	c.emit(Record{Kind: RecRequest, Node: n, Peer: -1, ID: id, Name: op, Index: index, Data: data})
-	c.joinMessage(n)
+	c.maybeJoinMessage(n)
 	if !nd.up {
 		return id
 	}
@@ -397,20 +397,20 @@ func (c *Cluster) step(n int, ev *Event) {
 	defer func() { c.stepping, c.interrupted = false, false }()
 	fx, deadline := nd.server.Step(c.now, ev, c.fx[:0])
 
-	happen, cut := len(fx), false
+	effectCount, crashes := len(fx), false
 	if nd.crashPoint != nil {
-		if k, ok := nd.crashPoint.hit(fx); ok {
-			happen, cut = k, true
+		if k, ok := nd.crashPoint.match(fx); ok {
+			effectCount, crashes = k, true
 		}
 	}
 	incarnation := nd.incarnation
-	for i := 0; i < happen; i++ {
-		c.effect(n, &fx[i])
+	for i := 0; i < effectCount; i++ {
+		c.applyEffect(n, &fx[i])
 		if !nd.up || nd.incarnation != incarnation {
 			break // one of its effects stopped the server
 		}
 		if c.interrupted {
-			happen, cut = i+1, true
+			effectCount, crashes = i+1, true
 		}
 	}
 
@@ -420,8 +420,8 @@ func (c *Cluster) step(n int, ev *Event) {
 		return
 	}
 
-	if cut {
-		c.emit(Record{Kind: RecCrash, Node: n, Peer: -1, Index: uint64(happen), Flag: true})
+	if crashes {
+		c.emit(Record{Kind: RecCrash, Node: n, Peer: -1, Index: uint64(effectCount), Flag: true})
 		p := nd.crashPoint
 		c.stopNode(n)
 		if p != nil && p.Again {
@@ -445,15 +445,15 @@ func (c *Cluster) setTimer(n int, deadline Time) {
 		nd.timerAt = Never
 		return
 	}
-	nd.timerAt = max(deadline, c.now) + c.timing.Between(0, c.cfg.TimerLate)
+	nd.timerAt = max(deadline, c.now) + c.timingRNG.Between(0, c.cfg.TimerLate)
 	if nd.timerAt < nd.queuedTimer {
 		nd.queuedTimer = nd.timerAt
-		c.push(nd.timerAt, queued{kind: qTimer, node: n, incarnation: nd.incarnation})
+		c.push(nd.timerAt, queueItem{kind: qTimer, node: n, incarnation: nd.incarnation})
 	}
 }
 
-// timer handles a timer event from the queue.
-func (c *Cluster) timer(it *queued) {
+// handleTimer handles a timer event from the queue.
+func (c *Cluster) handleTimer(it *queueItem) {
 	nd := &c.nodes[it.node]
 	if !nd.up || nd.incarnation != it.incarnation || it.at != nd.queuedTimer {
 		return
@@ -462,13 +462,13 @@ func (c *Cluster) timer(it *queued) {
 	if nd.timerAt > c.now {
 		if nd.timerAt != Never {
 			nd.queuedTimer = nd.timerAt
-			c.push(nd.timerAt, queued{kind: qTimer, node: it.node, incarnation: nd.incarnation})
+			c.push(nd.timerAt, queueItem{kind: qTimer, node: it.node, incarnation: nd.incarnation})
 		}
 		return
 	}
 	nd.deadline = Never
 	nd.timerAt = Never
-	if c.cfg.TimerRaces && c.receiveWithTimer(it.node) {
+	if c.cfg.TimerRaces && c.maybeReceiveWithTimer(it.node) {
 		return
 	}
 	c.emit(Record{Kind: RecTick, Node: it.node, Peer: -1})
@@ -476,8 +476,8 @@ func (c *Cluster) timer(it *queued) {
 	c.step(it.node, &c.ev)
 }
 
-// effect carries out one effect of node n.
-func (c *Cluster) effect(n int, e *Effect) {
+// applyEffect carries out one effect of node n.
+func (c *Cluster) applyEffect(n int, e *Effect) {
 	nd := &c.nodes[n]
 	r := Record{Node: n, Peer: -1, Index: e.Index, Term: e.Term, Data: e.Data}
 	switch e.Kind {
@@ -563,9 +563,9 @@ func (c *Cluster) Step() bool {
 	case qMessage:
 		c.deliver(&it)
 	case qCallFailed:
-		c.callFailed(&it)
+		c.deliverCallFailure(&it)
 	case qTimer:
-		c.timer(&it)
+		c.handleTimer(&it)
 	case qBoot:
 		if nd := &c.nodes[it.node]; nd.booting && nd.incarnation == it.incarnation {
 			c.boot(it.node)

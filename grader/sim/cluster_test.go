@@ -69,14 +69,14 @@ func (e *echo) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect,
 
 func (e *echo) Close() {}
 
-var rough = sim.Link{Min: sim.Millisecond, Max: 20 * sim.Millisecond, Loss: 0.1, Dup: 0.1,
+var faultyLink = sim.Link{Min: sim.Millisecond, Max: 20 * sim.Millisecond, Loss: 0.1, Dup: 0.1,
 	Late: 0.1, LateMin: 50 * sim.Millisecond, LateMax: 200 * sim.Millisecond}
 
 // runWithFaults runs a cluster of echo servers with random crashes, partitions, restarts
 // and message faults.
 func runWithFaults(seed uint64, watchers ...sim.Watcher) (*sim.Cluster, []*echo) {
 	var all []*echo
-	w := sim.New(sim.Config{Servers: 4, Seed: seed, New: newEcho(&all), Link: rough,
+	w := sim.New(sim.Config{Servers: 4, Seed: seed, New: newEcho(&all), Link: faultyLink,
 		Together: seed%2 == 0, CutNotice: [2]sim.Time{0, 300 * sim.Millisecond}}, watchers...)
 	w.BootAll()
 	r := sim.NewRNG(seed, 99)
@@ -173,12 +173,12 @@ func TestEveryCallHasOneOutcome(t *testing.T) {
 	}
 }
 
-// elected is a server that reports whatever status a request asks it to.
-type elected struct{ received []string }
+// scriptedServer is a server that reports whatever status a request asks it to.
+type scriptedServer struct{ received []string }
 
-func (e *elected) Close() {}
+func (e *scriptedServer) Close() {}
 
-func (e *elected) Step(_ sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
+func (e *scriptedServer) Step(_ sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
 	switch {
 	case ev.Kind == sim.Receive:
 		e.received = append(e.received, ev.Msg.Method)
@@ -207,9 +207,9 @@ func TestDelayedMessagesWaitForChange(t *testing.T) {
 		{sim.Elected, "follow", "[second]"},
 		{sim.Elected, "lead", "[second first]"},
 	} {
-		var all []*elected
+		var all []*scriptedServer
 		w := sim.New(sim.Config{Servers: 2, Seed: 1, New: func(int, int, uint64) sim.Server {
-			all = append(all, &elected{})
+			all = append(all, &scriptedServer{})
 			return all[len(all)-1]
 		}})
 		w.BootAll()
@@ -229,9 +229,9 @@ func TestDelayedMessagesWaitForChange(t *testing.T) {
 	}
 }
 
-type crashes struct{ recs []sim.Record }
+type serverZeroRecords struct{ recs []sim.Record }
 
-func (c *crashes) Watch(r *sim.Record) {
+func (c *serverZeroRecords) Watch(r *sim.Record) {
 	if r.Node == 0 && r.Kind != sim.RecDrop {
 		c.recs = append(c.recs, *r)
 	}
@@ -251,7 +251,7 @@ func (i *interrupter) Watch(r *sim.Record) {
 func TestInterruptEndsOnlyAStep(t *testing.T) {
 	for _, at := range []sim.RecordKind{sim.RecSave, sim.RecReceive} {
 		var all []*echo
-		c := &crashes{}
+		c := &serverZeroRecords{}
 		w := sim.New(sim.Config{Servers: 2, Seed: 3, New: newEcho(&all)}, c)
 		w.AddWatcher(&interrupter{w, at})
 		w.BootAll()
@@ -268,7 +268,7 @@ func TestInterruptEndsOnlyAStep(t *testing.T) {
 func TestCrashPointSeparatesTwoEffects(t *testing.T) {
 	for _, before := range []bool{true, false} {
 		var all []*echo
-		c := &crashes{}
+		c := &serverZeroRecords{}
 		w := sim.New(sim.Config{Servers: 2, Seed: 3, New: newEcho(&all)}, c)
 		w.BootAll()
 		w.RunUntil(20 * sim.Millisecond)
@@ -309,7 +309,7 @@ func TestClocksDiffer(t *testing.T) {
 
 func TestTraceSurvivesEncoding(t *testing.T) {
 	rec := sim.NewRecorder(true)
-	var seen list
+	var seen recordList
 	runWithFaults(11, rec, &seen)
 	var b bytes.Buffer
 	h := sim.Header{Engine: "test", Seed: 11, Servers: 4}
@@ -351,9 +351,9 @@ func TestTraceSurvivesEncoding(t *testing.T) {
 	}
 }
 
-type list []sim.Record
+type recordList []sim.Record
 
-func (l *list) Watch(r *sim.Record) {
+func (l *recordList) Watch(r *sim.Record) {
 	c := *r
 	if len(c.Data) == 0 {
 		c.Data = nil

@@ -49,16 +49,16 @@ func (c *Cluster) ClearDelays() { c.delays = nil }
 
 // deliverDelayed delivers the messages that waited for a change of node n.
 func (c *Cluster) deliverDelayed(n int, change Change) {
-	for _, it := range c.q.remove(func(it *queued) bool { return it.until == change && it.node == n }) {
+	for _, it := range c.q.remove(func(it *queueItem) bool { return it.until == change && it.node == n }) {
 		it.until = 0
 		it.earliest = c.now + MinDelay
 		c.push(it.earliest, it)
 	}
 }
 
-// extraDelay returns the delay that the rules add to a message that is being sent, and the
+// applyDelayRules returns the delay that the rules add to a message that is being sent, and the
 // change that ends it, if any.
-func (c *Cluster) extraDelay(from, to int, kind MsgKind) (d Time, until Change) {
+func (c *Cluster) applyDelayRules(from, to int, kind MsgKind) (d Time, until Change) {
 	for i := 0; i < len(c.delays); i++ {
 		h := &c.delays[i]
 		if h.from != from || h.to != to || (h.Kind != 0 && h.Kind != kind) {

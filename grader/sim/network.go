@@ -84,8 +84,8 @@ type pendingCall struct {
 	copies int
 }
 
-// serving is a MsgCall that its receiver has not answered yet.
-type serving struct {
+// incomingCall is a MsgCall that its receiver has not answered yet.
+type incomingCall struct {
 	id                uint64 // the number that the receiver answers with
 	from, incarnation int
 	call              uint64 // the sender's number for the call
@@ -98,7 +98,7 @@ func (c *Cluster) send(n int, e *Effect) {
 	m.ID = c.msgID
 	to := e.To
 	if to < 0 || to >= len(c.nodes) {
-		c.fault(n, FaultProtocol, wire.Cause("wrong-peer", strconv.Itoa(to), strconv.Itoa(len(c.nodes))))
+		c.stopWithFault(n, FaultProtocol, wire.Cause("wrong-peer", strconv.Itoa(to), strconv.Itoa(len(c.nodes))))
 		return
 	}
 
@@ -117,15 +117,15 @@ func (c *Cluster) send(n int, e *Effect) {
 		nd.calls[m.Call] = &pendingCall{to: to, method: m.Method}
 	case MsgReply:
 		incarnation = -1
-		for i, s := range nd.serving {
+		for i, s := range nd.incomingCalls {
 			if s.from == to && s.id == m.Call {
 				incarnation = s.incarnation
 				m.Call = s.call
-				nd.serving = append(nd.serving[:i], nd.serving[i+1:]...)
+				nd.incomingCalls = append(nd.incomingCalls[:i], nd.incomingCalls[i+1:]...)
 				break
 			}
 		}
-		pc := c.openCall(to, incarnation, m.Call)
+		pc := c.findPendingCall(to, incarnation, m.Call)
 		if pc == nil {
 			c.emit(Record{Kind: RecDrop, ID: m.ID, Node: n, Peer: to, Name: DropStale})
 			return
@@ -135,15 +135,15 @@ func (c *Cluster) send(n int, e *Effect) {
 
 	l := &c.links[n][to]
 	c.sendCopy(n, to, incarnation, m, l)
-	if l.Dup > 0 && c.net.Chance(l.Dup) {
+	if l.Dup > 0 && c.networkRNG.Chance(l.Dup) {
 		c.emit(Record{Kind: RecDup, ID: m.ID, Node: n, Peer: to})
 		c.sendCopy(n, to, incarnation, m, l)
 	}
 }
 
-// openCall returns a call of node n, or nil if that incarnation of n no longer waits for
+// findPendingCall returns a call of node n, or nil if that incarnation of n no longer waits for
 // the reply.
-func (c *Cluster) openCall(n, incarnation int, call uint64) *pendingCall {
+func (c *Cluster) findPendingCall(n, incarnation int, call uint64) *pendingCall {
 	nd := &c.nodes[n]
 	if nd.incarnation != incarnation || !nd.up {
 		return nil
@@ -159,53 +159,53 @@ func (c *Cluster) sendCopy(from, to, incarnation int, m Message, l *Link) {
 		caller = to
 	}
 	if m.Kind != MsgOneWay {
-		if pc := c.openCall(caller, incarnation, m.Call); pc != nil {
+		if pc := c.findPendingCall(caller, incarnation, m.Call); pc != nil {
 			pc.copies++
 		}
 	}
 
-	it := queued{kind: qMessage, node: to, from: from, incarnation: incarnation, msg: m}
+	it := queueItem{kind: qMessage, node: to, from: from, incarnation: incarnation, msg: m}
 	switch {
 	case l.Cut:
 		c.drop(&it, DropCut)
 		return
-	case l.Loss > 0 && c.net.Chance(l.Loss):
+	case l.Loss > 0 && c.networkRNG.Chance(l.Loss):
 		c.drop(&it, DropLoss)
 		return
 	}
 
-	least, d := l.Min, c.net.Between(l.Min, l.Max)
+	minDelay, delay := l.Min, c.networkRNG.Between(l.Min, l.Max)
 	courseReply := l.Course && m.Kind == MsgReply
 	if courseReply {
-		d = l.Min
+		delay = l.Min
 	}
-	if l.Late > 0 && (m.Kind == MsgReply || !l.LateReplies) && c.net.Chance(l.Late) {
-		least, d = l.LateMin, c.net.Between(l.LateMin, l.LateMax)
+	if l.Late > 0 && (m.Kind == MsgReply || !l.LateReplies) && c.networkRNG.Chance(l.Late) {
+		minDelay, delay = l.LateMin, c.networkRNG.Between(l.LateMin, l.LateMax)
 		if courseReply {
-			d = c.net.Between(l.LateMin, d)
+			delay = c.networkRNG.Between(l.LateMin, delay)
 		}
 	}
 	if len(c.delays) > 0 {
-		var held Time
-		held, it.until = c.extraDelay(from, to, m.Kind)
-		least, d = least+held, d+held
+		var extra Time
+		extra, it.until = c.applyDelayRules(from, to, m.Kind)
+		minDelay, delay = minDelay+extra, delay+extra
 	}
 
-	it.earliest = c.now + max(least, MinDelay)
-	c.push(c.now+max(d, MinDelay), it)
+	it.earliest = c.now + max(minDelay, MinDelay)
+	c.push(c.now+max(delay, MinDelay), it)
 }
 
 // receiveWithTimerChance is the probability that a timer fires at the same time as a
 // message arrives.
 const receiveWithTimerChance = 0.5
 
-// receiveWithTimer may deliver a message in flight to node n early, at the moment when a
+// maybeReceiveWithTimer may deliver a message in flight to node n early, at the moment when a
 // timer of n fires. The server handles both in one step, so its goroutines interleave.
 // This reveals missing checks after a goroutine wakes up, which would almost never be hit
 // by chance. It reports whether n took a step.
-func (c *Cluster) receiveWithTimer(n int) bool {
-	next := c.couldArrive(n)
-	if next == nil || !c.coincidences.Chance(receiveWithTimerChance) {
+func (c *Cluster) maybeReceiveWithTimer(n int) bool {
+	next := c.findDeliverableMessage(n)
+	if next == nil || !c.overlapRNG.Chance(receiveWithTimerChance) {
 		return false
 	}
 	steps := c.nodes[n].stats.Steps
@@ -213,10 +213,10 @@ func (c *Cluster) receiveWithTimer(n int) bool {
 	return c.nodes[n].stats.Steps > steps
 }
 
-// couldArrive returns the next message in flight to node n that could also arrive now, or
+// findDeliverableMessage returns the next message in flight to node n that could also arrive now, or
 // nil.
-func (c *Cluster) couldArrive(n int) *queued {
-	var next *queued
+func (c *Cluster) findDeliverableMessage(n int) *queueItem {
+	var next *queueItem
 	for _, it := range c.q.heap {
 		if it.kind == qMessage && it.node == n && it.earliest <= c.now && (next == nil || it.before(next)) {
 			next = it
@@ -225,20 +225,20 @@ func (c *Cluster) couldArrive(n int) *queued {
 	return next
 }
 
-func (c *Cluster) deliverNow(message *queued) {
-	for _, it := range c.q.remove(func(it *queued) bool { return it == message }) {
+func (c *Cluster) deliverNow(message *queueItem) {
+	for _, it := range c.q.remove(func(it *queueItem) bool { return it == message }) {
 		c.deliver(&it)
 	}
 }
 
-// joinMessage may deliver a message in flight to server n so that it handles it in the
+// maybeJoinMessage may deliver a message in flight to server n so that it handles it in the
 // same step as the event that follows. Otherwise two requests would never meet in a
 // program whose goroutines rarely wait.
-func (c *Cluster) joinMessage(n int) {
-	if !c.cfg.Together || c.joining || !c.coincidences.Chance(0.5) {
+func (c *Cluster) maybeJoinMessage(n int) {
+	if !c.cfg.Together || c.joining || !c.overlapRNG.Chance(0.5) {
 		return
 	}
-	if next := c.couldArrive(n); next != nil {
+	if next := c.findDeliverableMessage(n); next != nil {
 		c.joining = true
 		c.deliverNow(next)
 		c.joining = false
@@ -246,20 +246,20 @@ func (c *Cluster) joinMessage(n int) {
 }
 
 // drop loses one copy of a message. If it was the last one, the call fails.
-func (c *Cluster) drop(it *queued, why string) {
+func (c *Cluster) drop(it *queueItem, why string) {
 	c.emit(Record{Kind: RecDrop, ID: it.msg.ID, Node: it.from, Peer: it.node, Name: why})
 	caller := it.from
 	if it.msg.Kind == MsgReply {
 		caller = it.node
 	}
 	if it.msg.Kind != MsgOneWay {
-		c.copyLost(caller, it.incarnation, it.msg.Call, why)
+		c.noteLostCopy(caller, it.incarnation, it.msg.Call, why)
 	}
 }
 
-// copyLost records that one copy of a call's request or reply is gone.
-func (c *Cluster) copyLost(caller, incarnation int, call uint64, why string) {
-	pc := c.openCall(caller, incarnation, call)
+// noteLostCopy records that one copy of a call's request or reply is gone.
+func (c *Cluster) noteLostCopy(caller, incarnation int, call uint64, why string) {
+	pc := c.findPendingCall(caller, incarnation, call)
 	if pc == nil {
 		return
 	}
@@ -269,22 +269,22 @@ func (c *Cluster) copyLost(caller, incarnation int, call uint64, why string) {
 	}
 
 	// A lost message is noticed soon, an unreachable server only after a timeout.
-	d := c.net.Between(c.cfg.LossNotice[0], c.cfg.LossNotice[1])
+	d := c.networkRNG.Between(c.cfg.LossNotice[0], c.cfg.LossNotice[1])
 	if why == DropCut || why == DropDown {
-		d = c.net.Between(c.cfg.CutNotice[0], c.cfg.CutNotice[1])
+		d = c.networkRNG.Between(c.cfg.CutNotice[0], c.cfg.CutNotice[1])
 	}
-	c.push(c.now+max(d, MinDelay), queued{kind: qCallFailed, node: caller, from: pc.to, incarnation: incarnation,
+	c.push(c.now+max(d, MinDelay), queueItem{kind: qCallFailed, node: caller, from: pc.to, incarnation: incarnation,
 		msg: Message{Kind: MsgCall, Call: call, Method: pc.method}})
 }
 
 // deliver delivers a message to its receiver, unless it has to wait.
-func (c *Cluster) deliver(it *queued) {
-	if !c.waits(it) {
+func (c *Cluster) deliver(it *queueItem) {
+	if !c.holdIfBlocked(it) {
 		c.arrive(it)
 	}
 }
 
-func (c *Cluster) arrive(it *queued) {
+func (c *Cluster) arrive(it *queueItem) {
 	nd := &c.nodes[it.node]
 	switch {
 	case c.links[it.from][it.node].Cut:
@@ -292,7 +292,7 @@ func (c *Cluster) arrive(it *queued) {
 	case !nd.up:
 		c.drop(it, DropDown)
 	case it.msg.Kind == MsgReply:
-		pc := c.openCall(it.node, it.incarnation, it.msg.Call)
+		pc := c.findPendingCall(it.node, it.incarnation, it.msg.Call)
 		if pc == nil {
 			c.drop(it, DropStale)
 			return
@@ -301,16 +301,16 @@ func (c *Cluster) arrive(it *queued) {
 		c.receive(it)
 	default:
 		if it.msg.Kind == MsgCall {
-			nd.serving = append(nd.serving, serving{id: it.msg.ID, from: it.from, incarnation: it.incarnation,
+			nd.incomingCalls = append(nd.incomingCalls, incomingCall{id: it.msg.ID, from: it.from, incarnation: it.incarnation,
 				call: it.msg.Call})
 		}
 		c.receive(it)
 	}
 }
 
-func (c *Cluster) receive(it *queued) {
+func (c *Cluster) receive(it *queueItem) {
 	nd := &c.nodes[it.node]
-	c.joinMessage(it.node)
+	c.maybeJoinMessage(it.node)
 	if !nd.up {
 		return
 	}
@@ -325,9 +325,9 @@ func (c *Cluster) receive(it *queued) {
 	c.step(it.node, &c.ev)
 }
 
-// callFailed tells the sender of a call that no reply will come.
-func (c *Cluster) callFailed(it *queued) {
-	pc := c.openCall(it.node, it.incarnation, it.msg.Call)
+// deliverCallFailure tells the sender of a call that no reply will come.
+func (c *Cluster) deliverCallFailure(it *queueItem) {
+	pc := c.findPendingCall(it.node, it.incarnation, it.msg.Call)
 	if pc == nil || pc.copies > 0 {
 		return
 	}
@@ -417,13 +417,13 @@ func (c *Cluster) InFlight() []Flight {
 
 // DropMessage drops all copies of a message in flight. It reports whether there were any.
 func (c *Cluster) DropMessage(id uint64) bool {
-	return c.replaceInFlight(id, func(it queued) { c.drop(&it, DropAsked) })
+	return c.replaceInFlight(id, func(it queueItem) { c.drop(&it, DropAsked) })
 }
 
 // DelayMessage delays all copies of a message in flight by d. It reports whether there
 // were any.
 func (c *Cluster) DelayMessage(id uint64, d Time) bool {
-	return c.replaceInFlight(id, func(it queued) {
+	return c.replaceInFlight(id, func(it queueItem) {
 		it.earliest = max(it.at+d, c.now+MinDelay)
 		c.push(it.earliest, it)
 	})
@@ -433,7 +433,7 @@ func (c *Cluster) DelayMessage(id uint64, d Time) bool {
 // whether there was one.
 func (c *Cluster) DuplicateMessage(id uint64, d Time) bool {
 	done := false
-	return c.replaceInFlight(id, func(it queued) {
+	return c.replaceInFlight(id, func(it queueItem) {
 		c.push(it.at, it)
 		if done {
 			return
@@ -445,7 +445,7 @@ func (c *Cluster) DuplicateMessage(id uint64, d Time) bool {
 			caller = it.node
 		}
 		if it.msg.Kind != MsgOneWay {
-			if pc := c.openCall(caller, it.incarnation, it.msg.Call); pc != nil {
+			if pc := c.findPendingCall(caller, it.incarnation, it.msg.Call); pc != nil {
 				pc.copies++
 			}
 		}
@@ -456,8 +456,8 @@ func (c *Cluster) DuplicateMessage(id uint64, d Time) bool {
 
 // replaceInFlight removes the copies of a message from the queue and calls f for each. It
 // reports whether there were any.
-func (c *Cluster) replaceInFlight(id uint64, f func(it queued)) bool {
-	hits := c.q.remove(func(it *queued) bool { return it.kind == qMessage && it.msg.ID == id })
+func (c *Cluster) replaceInFlight(id uint64, f func(it queueItem)) bool {
+	hits := c.q.remove(func(it *queueItem) bool { return it.kind == qMessage && it.msg.ID == id })
 	for _, it := range hits {
 		f(it)
 	}

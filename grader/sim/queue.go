@@ -2,22 +2,22 @@ package sim
 
 import "sort"
 
-type queuedKind uint8
+type itemKind uint8
 
 const (
-	qMessage queuedKind = iota + 1
+	qMessage itemKind = iota + 1
 	qCallFailed
 	qTimer
 	qBoot
 	qFunc
 )
 
-// queued is an event at time at. Events at the same time happen in the order of seq.
-type queued struct {
+// queueItem is an event at time at. Events at the same time happen in the order of seq.
+type queueItem struct {
 	at          Time
 	earliest    Time // the earliest time at which a message could arrive on its link
 	seq         uint64
-	kind        queuedKind
+	kind        itemKind
 	node        int
 	from        int
 	incarnation int
@@ -26,21 +26,21 @@ type queued struct {
 	until       Change // of node, at which a delayed message arrives
 }
 
-func (a *queued) before(b *queued) bool { return a.at < b.at || (a.at == b.at && a.seq < b.seq) }
+func (a *queueItem) before(b *queueItem) bool { return a.at < b.at || (a.at == b.at && a.seq < b.seq) }
 
 // queue is a binary heap. It recycles items, so a running simulation does not allocate.
 type queue struct {
-	heap []*queued
-	free []*queued
+	heap []*queueItem
+	free []*queueItem
 }
 
-func (q *queue) push(it queued) {
-	var p *queued
+func (q *queue) push(it queueItem) {
+	var p *queueItem
 	if n := len(q.free); n > 0 {
 		p = q.free[n-1]
 		q.free = q.free[:n-1]
 	} else {
-		p = new(queued)
+		p = new(queueItem)
 	}
 	*p = it
 	q.heap = append(q.heap, p)
@@ -55,20 +55,20 @@ func (q *queue) push(it queued) {
 	}
 }
 
-func (q *queue) pop() queued {
+func (q *queue) pop() queueItem {
 	p := q.heap[0]
 	n := len(q.heap) - 1
 	q.heap[0] = q.heap[n]
 	q.heap[n] = nil
 	q.heap = q.heap[:n]
-	q.down(0)
+	q.siftDown(0)
 	it := *p
-	*p = queued{}
+	*p = queueItem{}
 	q.free = append(q.free, p)
 	return it
 }
 
-func (q *queue) down(i int) {
+func (q *queue) siftDown(i int) {
 	n := len(q.heap)
 	for {
 		c := 2*i + 1
@@ -87,8 +87,8 @@ func (q *queue) down(i int) {
 }
 
 // sorted returns copies of all items, earliest first.
-func (q *queue) sorted() []queued {
-	all := make([]queued, len(q.heap))
+func (q *queue) sorted() []queueItem {
+	all := make([]queueItem, len(q.heap))
 	for i, p := range q.heap {
 		all[i] = *p
 	}
@@ -97,11 +97,11 @@ func (q *queue) sorted() []queued {
 }
 
 // remove removes the items for which hit returns true and returns them, earliest first.
-func (q *queue) remove(hit func(*queued) bool) []queued {
-	var out []queued
+func (q *queue) remove(match func(*queueItem) bool) []queueItem {
+	var out []queueItem
 	keep := q.heap[:0]
 	for _, p := range q.heap {
-		if hit(p) {
+		if match(p) {
 			out = append(out, *p)
 		} else {
 			keep = append(keep, p)
@@ -110,7 +110,7 @@ func (q *queue) remove(hit func(*queued) bool) []queued {
 	clear(q.heap[len(keep):])
 	q.heap = keep
 	for i := len(q.heap)/2 - 1; i >= 0; i-- {
-		q.down(i)
+		q.siftDown(i)
 	}
 	sort.Slice(out, func(i, j int) bool { return out[i].before(&out[j]) })
 	return out

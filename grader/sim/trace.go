@@ -59,12 +59,12 @@ func (h Hash) String() string { return hex.EncodeToString(h[:]) }
 // Recorder is a Watcher that hashes the records. It can also keep them in memory to write
 // a trace file.
 type Recorder struct {
-	last Time
-	n    uint64
-	sum  hash.Hash
-	buf  []byte
-	kept []byte
-	keep bool
+	lastTime Time
+	count    uint64
+	sum      hash.Hash
+	buf      []byte
+	kept     []byte
+	keep     bool
 }
 
 // NewRecorder returns a Recorder. WriteTrace and Kept need keep to be true.
@@ -74,9 +74,9 @@ func NewRecorder(keep bool) *Recorder {
 
 // Watch adds a record.
 func (r *Recorder) Watch(rec *Record) {
-	r.n++
-	r.buf = appendRecord(r.buf, rec, r.last)
-	r.last = rec.T
+	r.count++
+	r.buf = appendRecord(r.buf, rec, r.lastTime)
+	r.lastTime = rec.T
 	if len(r.buf) >= 1<<14 {
 		r.flush()
 	}
@@ -91,7 +91,7 @@ func (r *Recorder) flush() {
 }
 
 // Records returns the number of records so far.
-func (r *Recorder) Records() uint64 { return r.n }
+func (r *Recorder) Records() uint64 { return r.count }
 
 // Kept returns the encoded records so far, without the trace's header and hash. The
 // caller must not modify them.
@@ -324,7 +324,7 @@ func (d *decoder) byte() byte {
 	return d.b[d.p-1]
 }
 
-func (d *decoder) num() uint64 {
+func (d *decoder) uvarint() uint64 {
 	if d.err != nil {
 		return 0
 	}
@@ -337,9 +337,9 @@ func (d *decoder) num() uint64 {
 	return v
 }
 
-// small reads a number below 2^31.
-func (d *decoder) small() int {
-	v := d.num()
+// smallInt reads a number below 2^31.
+func (d *decoder) smallInt() int {
+	v := d.uvarint()
 	if v > 1<<31-1 {
 		d.fail(fmt.Errorf("number %d out of range", v))
 		return 0
@@ -348,7 +348,7 @@ func (d *decoder) small() int {
 }
 
 func (d *decoder) bytes() []byte {
-	n := d.num()
+	n := d.uvarint()
 	if d.err != nil {
 		return nil
 	}
@@ -363,12 +363,12 @@ func (d *decoder) bytes() []byte {
 
 func (d *decoder) record(kind RecordKind, last Time) Record {
 	r := Record{Kind: kind, Node: -1, Peer: -1}
-	dt := d.num()
+	dt := d.uvarint()
 	if dt > uint64(Never-last) {
 		d.fail(errors.New("time out of range"))
 	}
 	r.T = last + Time(dt)
-	mask := d.num()
+	mask := d.uvarint()
 	if mask >= fEnd {
 		d.fail(fmt.Errorf("unknown fields %#x", mask))
 	}
@@ -380,13 +380,13 @@ func (d *decoder) record(kind RecordKind, last Time) Record {
 		if mask&bit == 0 {
 			return 0
 		}
-		return d.num()
+		return d.uvarint()
 	}
 	if mask&fNode != 0 {
-		r.Node = d.small() - 1
+		r.Node = d.smallInt() - 1
 	}
 	if mask&fPeer != 0 {
-		r.Peer = d.small() - 1
+		r.Peer = d.smallInt() - 1
 	}
 	r.ID, r.Call, r.Index, r.Term = num(fID), num(fCall), num(fIndex), num(fTerm)
 	if mask&fName != 0 {
@@ -399,21 +399,21 @@ func (d *decoder) record(kind RecordKind, last Time) Record {
 		r.More = d.bytes()
 	}
 	if mask&fStatus != 0 {
-		s := &Status{Term: d.num(), Role: Role(d.small()), Full: d.num() != 0}
+		s := &Status{Term: d.uvarint(), Role: Role(d.smallInt()), Full: d.uvarint() != 0}
 		if s.Full {
-			s.Vote, s.Lead = int(unzigzag(d.num())), int(unzigzag(d.num()))
-			s.Commit, s.Applied, s.First, s.Last = d.num(), d.num(), d.num(), d.num()
-			s.Deadline = Time(unzigzag(d.num()))
+			s.Vote, s.Lead = int(unzigzag(d.uvarint())), int(unzigzag(d.uvarint()))
+			s.Commit, s.Applied, s.First, s.Last = d.uvarint(), d.uvarint(), d.uvarint(), d.uvarint()
+			s.Deadline = Time(unzigzag(d.uvarint()))
 		}
 		r.Status = s
 	}
 	if mask&fEntries != 0 {
-		n := d.num()
+		n := d.uvarint()
 		if n > uint64(len(d.b)-d.p) {
 			d.fail(errTruncated)
 		}
 		for i := uint64(0); i < n && d.err == nil; i++ {
-			r.Entries = append(r.Entries, LogEntry{Term: d.num(), Data: d.bytes()})
+			r.Entries = append(r.Entries, LogEntry{Term: d.uvarint(), Data: d.bytes()})
 		}
 	}
 	return r

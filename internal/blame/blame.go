@@ -30,42 +30,42 @@ type Verdict struct {
 // It names the earliest step whose own check fails. Without one, it names a step only if the first
 // failure's cause has lines in that step's gap and in no other.
 func (f Folder) Blame(n int, failed []*grader.TestResult) Verdict {
-	if v := f.byOwnChecks(n, failed); v.Test != nil {
+	if v := f.blameByOwnChecks(n, failed); v.Test != nil {
 		return v
 	}
 	t := ClusterFailure(failed)
 	if t == nil {
 		return Verdict{}
 	}
-	step := f.onlyGap(n, causeLines(t.Failure))
+	step := f.soleExerciseAt(n, causeLines(t.Failure))
 	if step == 0 {
 		return Verdict{Test: t}
 	}
 	cause := *t.Failure.Cause
 	cause.Lines = nil
 	for _, l := range t.Failure.Cause.Lines {
-		if f.stepAt(l.File, l.Line) == step {
+		if f.exerciseAt(l.File, l.Line) == step {
 			cause.Lines = append(cause.Lines, l)
 		}
 	}
 	return Verdict{Test: t, Step: step, Cause: &cause}
 }
 
-// byOwnChecks returns the verdict on the earliest step whose own check fails, or the zero Verdict.
-func (f Folder) byOwnChecks(n int, failed []*grader.TestResult) Verdict {
+// blameByOwnChecks returns the verdict on the earliest step whose own check fails, or the zero Verdict.
+func (f Folder) blameByOwnChecks(n int, failed []*grader.TestResult) Verdict {
 	for _, s := range f.Steps[:n] {
 		for _, t := range failed {
 			if t.Part == OwnPart && t.Name == s.Name {
-				return f.inFunctionOf(n, s.Number, t)
+				return f.blameWithinFunction(n, s.Number, t)
 			}
 		}
 	}
 	return Verdict{}
 }
 
-// inFunctionOf chooses among the steps in the function that a step's own check has called.
-func (f Folder) inFunctionOf(n, step int, t *grader.TestResult) Verdict {
-	later := f.writtenAbove(step)
+// blameWithinFunction chooses among the steps in the function that a step's own check has called.
+func (f Folder) blameWithinFunction(n, step int, t *grader.TestResult) Verdict {
+	later := f.findExerciseAbove(step)
 	if later == 0 || f.Untouched(step) {
 		return Verdict{Test: t, Step: step, Sure: true}
 	}
@@ -94,10 +94,10 @@ func causeLines(failure *grader.Failure) (lines []Line) {
 	return lines
 }
 
-// onlyGap returns the only one of the first n steps whose gap has some of the lines, or 0.
-func (f Folder) onlyGap(n int, lines []Line) (suspect int) {
+// soleExerciseAt returns the only one of the first n steps whose gap has some of the lines, or 0.
+func (f Folder) soleExerciseAt(n int, lines []Line) (suspect int) {
 	for _, l := range lines {
-		switch step := f.stepAt(l.File, l.Line); {
+		switch step := f.exerciseAt(l.File, l.Line); {
 		case step == 0 || step > n: // an unfinished Raft also breaks the rules of later steps
 		case suspect != 0 && suspect != step:
 			return 0

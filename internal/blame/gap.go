@@ -51,8 +51,8 @@ func (f Folder) Untouched(step int) bool {
 
 func (f Folder) textOf(step int) string { return f.Files[f.Steps[step-1].File] }
 
-// stepAt returns the step whose gap has a line, or 0.
-func (f Folder) stepAt(file string, line int) int {
+// exerciseAt returns the step whose gap has a line, or 0.
+func (f Folder) exerciseAt(file string, line int) int {
 	return 1 + slices.IndexFunc(f.Steps, func(s Step) bool {
 		// The message of a crash may name a file without its folder.
 		if !strings.HasSuffix("/"+s.File, "/"+file) {
@@ -63,8 +63,8 @@ func (f Folder) stepAt(file string, line int) int {
 	})
 }
 
-// writtenAbove returns a later step that has code above a step's gap in the same function, or 0.
-func (f Folder) writtenAbove(step int) int {
+// findExerciseAbove returns a later step that has code above a step's gap in the same function, or 0.
+func (f Folder) findExerciseAbove(step int) int {
 	return 1 + slices.IndexFunc(f.Steps, func(later Step) bool {
 		if later.SameFunction != step {
 			return false

@@ -19,8 +19,8 @@ type Batch struct {
 // Limits for runs that are repeated. With more, the process could exceed its limits, and the
 // submission would have no verdict.
 const (
-	MaxRepeated  = 200_000_000 // fuel
-	maxInspected = 20_000      // steps after which the variables are read
+	MaxRepeated       = 200_000_000 // fuel
+	maxInspectedSteps = 20_000      // steps after which the variables are read
 )
 
 // addVariables repeats the failing run that a student should look at first. Which run that is depends on
@@ -47,7 +47,7 @@ func (b *Batch) record(ctx context.Context, program *grader.Program, t *grader.T
 		return nil
 	}
 	from := sim.Time(0)
-	if t.Runs[i].Steps > maxInspected {
+	if t.Runs[i].Steps > maxInspectedSteps {
 		if b.Keep == nil {
 			return nil
 		}

@@ -34,7 +34,7 @@ type Options struct {
 // Failures explains the failures of a result, which p has produced.
 func Failures(ctx context.Context, p *grader.Program, res *grader.Result, o Options) (err error) {
 	if o.Causes {
-		if err := grader.FindCauses(ctx, p, shownFirst(res)); err != nil {
+		if err := grader.FindCauses(ctx, p, moveShownFailureFirst(res)); err != nil {
 			return err
 		}
 	}
@@ -43,7 +43,7 @@ func Failures(ctx context.Context, p *grader.Program, res *grader.Result, o Opti
 		return ctx.Err()
 	}
 	f := t.Failure
-	p, err = o.withTests(p)
+	p, err = o.withSavedLab(p)
 	if err != nil {
 		return err
 	}
@@ -60,14 +60,14 @@ func Failures(ctx context.Context, p *grader.Program, res *grader.Result, o Opti
 		f.State, err = grader.FindState(ctx, p, t)
 	}
 	if err == nil && o.PointOfNoReturn {
-		f.PointOfNoReturn, err = pointOfNoReturn(ctx, p, t, o)
+		f.PointOfNoReturn, err = findPointOfNoReturn(ctx, p, t, o)
 	}
 	return cmp.Or(err, ctx.Err())
 }
 
-// shownFirst returns the tests of a result, beginning with the failure that a report would show now. The search gives
+// moveShownFailureFirst returns the tests of a result, beginning with the failure that a report would show now. The search gives
 // the first failure as much work as it would get alone. Another one takes its place only if that gets a line.
-func shownFirst(res *grader.Result) *grader.Result {
+func moveShownFailureFirst(res *grader.Result) *grader.Result {
 	first := report.FixFirst(res)
 	if first == nil {
 		return res
@@ -76,8 +76,8 @@ func shownFirst(res *grader.Result) *grader.Result {
 	return &grader.Result{Parts: append(Alone(first).Parts, rest.Parts...)}
 }
 
-// withTests returns p with the lab that the result's tests come from.
-func (o Options) withTests(p *grader.Program) (*grader.Program, error) {
+// withSavedLab returns p with the lab that the result's tests come from.
+func (o Options) withSavedLab(p *grader.Program) (*grader.Program, error) {
 	if o.Saved == nil {
 		return p, nil
 	}
@@ -90,7 +90,7 @@ func Alone(t *grader.TestResult) *grader.Result {
 	return &grader.Result{Parts: []grader.PartResult{{Name: t.Part, Tests: []grader.TestResult{*t}}}}
 }
 
-func pointOfNoReturn(ctx context.Context, p *grader.Program, t *grader.TestResult, o Options) (_ *grader.PointOfNoReturn, err error) {
+func findPointOfNoReturn(ctx context.Context, p *grader.Program, t *grader.TestResult, o Options) (_ *grader.PointOfNoReturn, err error) {
 	r := o.Saved
 	if r == nil {
 		r, err = p.Reproducer(t)

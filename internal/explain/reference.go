@@ -11,14 +11,14 @@ import (
 
 // Limits for the runs on the reference Raft. No further run begins after either.
 const (
-	comparedSeeds = 3
-	comparedFuel  = 40_000_000
+	maxReferenceSeeds = 3
+	maxReferenceFuel  = 40_000_000
 )
 
 // compareRafts repeats a test with the student's service on the reference Raft, and returns the outcome. It returns
 // none if the service can't be built that way, or if the outcome says nothing.
 func compareRafts(ctx context.Context, t *grader.TestResult, o Options) []i18n.Text {
-	if o.OnReference == nil || !eitherMayFail(t.Failure) || showsCulprit(t) {
+	if o.OnReference == nil || !mayBeRaftOrService(t.Failure) || showsWrongStep(t) {
 		return nil
 	}
 	p, err := o.OnReference()
@@ -26,13 +26,13 @@ func compareRafts(ctx context.Context, t *grader.TestResult, o Options) []i18n.T
 		return nil
 	}
 	defer p.Close()
-	p, err = o.withTests(p)
+	p, err = o.withSavedLab(p)
 	if err != nil {
 		return nil
 	}
 
 	f, passed := t.Failure, 0
-	for fuel := uint64(0); passed < comparedSeeds && fuel < comparedFuel; passed++ {
+	for fuel := uint64(0); passed < maxReferenceSeeds && fuel < maxReferenceFuel; passed++ {
 		seed := f.Seed + uint64(passed)
 		out, err := p.Run(ctx, grader.Run{Part: t.Part, Test: t.Name, Seed: seed})
 		if err != nil {
@@ -57,9 +57,9 @@ func compareRafts(ctx context.Context, t *grader.TestResult, o Options) []i18n.T
 // serviceRules name the causes that no Raft can bring about in a correct service.
 var serviceRules = []string{"no-reply", "not-restored", "wrong-restore", "applied-twice", "missing-maybe", "refusal-returned"}
 
-// showsCulprit reports whether a failing run itself shows a wrong step of Raft or of the service. That says more
+// showsWrongStep reports whether a failing run itself shows a wrong step of Raft or of the service. That says more
 // than runs with another timing.
-func showsCulprit(t *grader.TestResult) bool {
+func showsWrongStep(t *grader.TestResult) bool {
 	f := t.Failure
 	inService := f.Cause != nil && slices.Contains(serviceRules, f.Cause.Rule)
 	return inService || slices.ContainsFunc(t.Runs, func(r grader.RunResult) bool {
@@ -67,8 +67,8 @@ func showsCulprit(t *grader.TestResult) bool {
 	})
 }
 
-// eitherMayFail reports whether a failure of a service can come from Raft as well as from the service.
-func eitherMayFail(f *grader.Failure) bool {
+// mayBeRaftOrService reports whether a failure of a service can come from Raft as well as from the service.
+func mayBeRaftOrService(f *grader.Failure) bool {
 	return f.Servers > 1 && !f.Unfinished && slices.Contains([]check.Property{
 		check.Linearizability, check.ExactlyOnce, check.LostUpdate, check.StaleRead, check.ClientProgress,
 	}, check.Property(f.Property))

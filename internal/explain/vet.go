@@ -15,8 +15,8 @@ import (
 	"github.com/raftlab/raftlab/grader/vet"
 )
 
-// checksFor has the checks of vet that can explain a failure without a cause, by its property.
-var checksFor = map[string][]string{
+// checksByProperty has the checks of vet that can explain a failure without a cause, by its property.
+var checksByProperty = map[string][]string{
 	"No Deadlock":    {"missingunlock", "lockacross"},
 	"Leader Elected": {"loopclosure"},
 }
@@ -36,7 +36,7 @@ func FindingsIn(ctx context.Context, lab *grader.Lab, src submission.Source) Fin
 // addMatchingFinding puts the first finding that matches a failure in front of its evidence. If the failure has lines,
 // the finding must be close to one of them.
 func addMatchingFinding(f *grader.Failure, findings Findings) {
-	checks := checksFor[f.Property]
+	checks := checksByProperty[f.Property]
 	if f.Cause != nil {
 		checks = f.Cause.VetChecks()
 	}
@@ -54,7 +54,7 @@ func addMatchingFinding(f *grader.Failure, findings Findings) {
 		}
 	}()
 	for _, found := range findings() {
-		if slices.Contains(checks, found.Check) && (f.Cause == nil || closeTo(f.Cause, found)) {
+		if slices.Contains(checks, found.Check) && (f.Cause == nil || isNearCause(f.Cause, found)) {
 			evidence := i18n.Sprintf("grade vet, %s:%d: %v", "grade vet 发现，%s:%d：%v", found.File, found.Line, found.Message)
 			f.Evidence = slices.Insert(slices.Clip(f.Evidence), 0, evidence)
 			f.EvidenceWithLines = append(slices.Clip(f.EvidenceWithLines), evidence)
@@ -63,7 +63,7 @@ func addMatchingFinding(f *grader.Failure, findings Findings) {
 	}
 }
 
-func closeTo(c *grader.Cause, found vet.Finding) bool {
+func isNearCause(c *grader.Cause, found vet.Finding) bool {
 	const lines = 15
 	for _, l := range c.Lines {
 		if l.File == found.File && max(l.Line-found.Line, found.Line-l.Line) <= lines {

@@ -9,8 +9,8 @@ import (
 	"github.com/raftlab/raftlab/grader/vet"
 )
 
-// unreliable has the checks that have been wrong on finished solutions. Only grade vet shows their findings.
-var unreliable = []string{"lockacross", "missingunlock", "staleterm"}
+// unreliableChecks has the checks that have been wrong on finished solutions. Only grade vet shows their findings.
+var unreliableChecks = []string{"lockacross", "missingunlock", "staleterm"}
 
 // maxFindings limits Result.Vet.
 const maxFindings = 20
@@ -25,11 +25,11 @@ func AddFindings(lab *grader.Lab, res *grader.Result, findings Findings) {
 			recover() // a mistake in reading untrusted code must not cost the verdict
 		}
 	}()
-	merge(res, findings())
+	mergeFindings(res, findings())
 }
 
-// merge sets res.Vet to the findings that say something new. One that explains a data race becomes a part of that race.
-func merge(res *grader.Result, found []vet.Finding) {
+// mergeFindings sets res.Vet to the findings that say something new. One that explains a data race becomes a part of that race.
+func mergeFindings(res *grader.Result, found []vet.Finding) {
 	for _, f := range found {
 		known := false
 		for _, part := range res.Parts {
@@ -37,7 +37,7 @@ func merge(res *grader.Result, found []vet.Finding) {
 				known = addToRaces(t.Races, f) || known || (f.Check == "busyloop" && hasBusyLoop(t))
 			}
 		}
-		if !known && !slices.Contains(unreliable, f.Check) && len(res.Vet) < maxFindings {
+		if !known && !slices.Contains(unreliableChecks, f.Check) && len(res.Vet) < maxFindings {
 			res.Vet = append(res.Vet, grader.VetFinding{Check: f.Check, File: f.File, Line: f.Line, Message: f.Message})
 		}
 	}
@@ -50,7 +50,7 @@ func hasBusyLoop(t grader.TestResult) bool {
 // addToRaces adds a finding's line to the races that it explains, and reports whether there are any.
 func addToRaces(races []grader.Race, f vet.Finding) (added bool) {
 	for i := range races {
-		if explains(f, races[i]) {
+		if explainsRace(f, races[i]) {
 			races[i].AddShared(f.File, f.Line)
 			added = true
 		}
@@ -61,7 +61,7 @@ func addToRaces(races []grader.Race, f vet.Finding) (added bool) {
 // variableName matches a name such as rf.log.
 var variableName = regexp.MustCompile(`[\pL\d_.]+`)
 
-func explains(f vet.Finding, r grader.Race) bool {
+func explainsRace(f vet.Finding, r grader.Race) bool {
 	if !slices.Contains(variableName.FindAllString(f.Message.En, -1), r.Variable) {
 		return false
 	}

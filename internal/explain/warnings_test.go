@@ -30,7 +30,7 @@ func TestOneMistakeAppearsOnce(t *testing.T) {
 		if err := json.Unmarshal([]byte(result), &res); err != nil {
 			t.Fatal(err)
 		}
-		merge(&res, []vet.Finding{{Check: c.check, File: "a.go", Line: c.line, Message: i18n.Verbatim(c.message)}})
+		mergeFindings(&res, []vet.Finding{{Check: c.check, File: "a.go", Line: c.line, Message: i18n.Verbatim(c.message)}})
 		got := ""
 		if res.Vet != nil {
 			got = "vet"

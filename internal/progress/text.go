@@ -52,14 +52,14 @@ func (c Change) Summary(lang string) *Summary {
 			s.Rows = append(s.Rows, Row{label == labelGone, label.In(lang), place, text})
 		}
 		for _, t := range tests[:min(len(tests), maxCauses)] {
-			add(place(t), sentence(t.Failure, lang))
+			add(place(t), describeFailure(t.Failure, lang))
 		}
 		if more := len(tests) - maxCauses; more > 0 {
 			add("", i18n.Sprintf("%d more", "另有 %d 个", more).In(lang))
 		}
 	}
 	list(labelGone, c.Gone, oldPlace)
-	list(labelNew, c.New, func(t grader.TestResult) string { return cmp.Or(report.Place(t.Failure), name(t)) })
+	list(labelNew, c.New, func(t grader.TestResult) string { return cmp.Or(report.Place(t.Failure), fullName(t)) })
 	if to < from && len(c.Gone) > 0 {
 		s.Note = i18n.New("A correct fix can uncover another bug and cost points. Read the report before you undo it.",
 			"正确的修复也可能暴露另一个缺陷，使得分下降。撤销之前，请先看下面的报告。").In(lang)
@@ -95,14 +95,14 @@ func (c Change) Write(w io.Writer, o report.Options) {
 // oldPlace returns where a cause was. It has no line number, because the code has changed since.
 func oldPlace(t grader.TestResult) string {
 	if !hasLines(t.Failure) {
-		return name(t)
+		return fullName(t)
 	}
 	l := t.Failure.Cause.Lines[0]
 	return cmp.Or(l.Function, l.File)
 }
 
-// sentence says what went wrong. A panic's message can have any length, so it takes only the beginning.
-func sentence(f *grader.Failure, lang string) string {
+// describeFailure says what went wrong. A panic's message can have any length, so it takes only the beginning.
+func describeFailure(f *grader.Failure, lang string) string {
 	if f.Cause != nil && !f.Cause.What.IsZero() {
 		return f.Cause.What.In(lang)
 	}

@@ -28,12 +28,12 @@ func HasLocks(model string) bool { return model == Lock || model == Mutex }
 type History struct {
 	ops   []*Operation
 	count int // calls and returns
-	keys  map[string]*keyFacts
-	locks map[string]*lockFacts
+	keys  map[string]*keyInfo
+	locks map[string]*lockInfo
 }
 
-// keyFacts is what is known about a key, regardless of the order of uncertain operations.
-type keyFacts struct {
+// keyInfo is what is known about a key, regardless of the order of uncertain operations.
+type keyInfo struct {
 	version       uint64          // the highest version in a result so far
 	versionSeenBy *Operation      // the operation with that result
 	appended      map[string]int  // appended text -> number of Appends
@@ -44,13 +44,13 @@ type keyFacts struct {
 
 // New returns an empty history.
 func New() *History {
-	return &History{keys: map[string]*keyFacts{}, locks: map[string]*lockFacts{}}
+	return &History{keys: map[string]*keyInfo{}, locks: map[string]*lockInfo{}}
 }
 
-func (h *History) key(k string) *keyFacts {
+func (h *History) key(k string) *keyInfo {
 	f := h.keys[k]
 	if f == nil {
-		f = &keyFacts{appended: map[string]int{}, finished: map[string]bool{}}
+		f = &keyInfo{appended: map[string]int{}, finished: map[string]bool{}}
 		h.keys[k] = f
 	}
 	return f
@@ -61,33 +61,33 @@ func (h *History) key(k string) *keyFacts {
 func (h *History) Invoke(o *Operation) (judge func() *check.Violation) {
 	h.count++
 	o.Return = sim.Never
-	o.called = h.count
+	o.callSeq = h.count
 	h.ops = append(h.ops, o)
 	f := h.key(o.Key)
 	switch o.Op {
 	case "append":
 		f.appended[o.Value]++
-		f.ambiguous = f.ambiguous || !bracketed(o.Value)
+		f.ambiguous = f.ambiguous || !isBracketed(o.Value)
 	case "put", "testandset":
 		f.otherWrites = true
 	case "release":
 		h.lock(o.Key).release(o)
 	}
 	before := *f
-	var certain []string
+	var finished []string
 	if o.Op == "get" {
-		certain = slices.Sorted(maps.Keys(f.finished))
+		finished = slices.Sorted(maps.Keys(f.finished))
 	}
 	return func() *check.Violation {
 		h.count++
-		o.returned = h.count
-		return h.judge(o, &before, certain)
+		o.returnSeq = h.count
+		return h.checkResult(o, &before, finished)
 	}
 }
 
-// violation returns a violation of p that o's result shows. earlier holds the other operations
+// newViolation returns a violation of p that o's result shows. earlier holds the other operations
 // that are needed to see it.
-func violation(earlier []*Operation, o *Operation, p check.Property, message, expected i18n.Text) *check.Violation {
+func newViolation(earlier []*Operation, o *Operation, p check.Property, message, expected i18n.Text) *check.Violation {
 	shown := append(slices.Clone(earlier), o)
 	var found []string
 	for _, o := range shown {
@@ -100,10 +100,10 @@ func violation(earlier []*Operation, o *Operation, p check.Property, message, ex
 	}
 }
 
-// judge checks the result of o.
-func (h *History) judge(o *Operation, before *keyFacts, certain []string) *check.Violation {
+// checkResult checks the result of o.
+func (h *History) checkResult(o *Operation, before *keyInfo, finished []string) *check.Violation {
 	f := h.key(o.Key)
-	if o.uncertain() {
+	if o.isUncertain() {
 		return nil
 	}
 	switch o.Op {
@@ -115,18 +115,18 @@ func (h *History) judge(o *Operation, before *keyFacts, certain []string) *check
 	case "append":
 		f.finished[o.Value] = true
 	case "acquire":
-		return h.lock(o.Key).judge(o)
+		return h.lock(o.Key).checkAcquire(o)
 	case "get":
-		return h.judgeRead(o, before, certain)
+		return h.checkRead(o, before, finished)
 	}
 	return nil
 }
 
-// judgeRead checks the result of a get. certain lists the texts whose Append had returned before.
-func (h *History) judgeRead(o *Operation, before *keyFacts, certain []string) *check.Violation {
+// checkRead checks the result of a get. certain lists the texts whose Append had returned before.
+func (h *History) checkRead(o *Operation, before *keyInfo, finished []string) *check.Violation {
 	f := h.key(o.Key)
 	if before.versionSeenBy != nil && o.GotVersion < before.version {
-		return violation([]*Operation{before.versionSeenBy}, o, check.StaleRead,
+		return newViolation([]*Operation{before.versionSeenBy}, o, check.StaleRead,
 			i18n.Sprintf(
 				"client %d read version %d of %q, but version %d had been written before the read began",
 				"客户端 %d 读到 %[3]q 的版本 %[2]d，但在读取开始之前已写入版本 %[4]d", o.Client, o.GotVersion, o.Key, before.version),
@@ -139,9 +139,9 @@ func (h *History) judgeRead(o *Operation, before *keyFacts, certain []string) *c
 	if f.otherWrites || f.ambiguous {
 		return nil // the search will check it
 	}
-	for _, text := range certain {
+	for _, text := range finished {
 		if f.appended[text] == 1 && strings.Count(o.Result, text) == 0 {
-			return violation(h.append(o.Key, text), o, check.LostUpdate,
+			return newViolation(h.findAppend(o.Key, text), o, check.LostUpdate,
 				i18n.Sprintf(
 					"%q is missing from %q, but its Append had returned before client %d started to read",
 					"%[2]q 的值里缺少 %[1]q，但在客户端 %[3]d 开始读取之前，它的 Append 已经返回", text, o.Key, o.Client),
@@ -155,7 +155,7 @@ func (h *History) judgeRead(o *Operation, before *keyFacts, certain []string) *c
 		}
 	}
 	if twice != "" {
-		return violation(h.append(o.Key, twice), o, check.ExactlyOnce,
+		return newViolation(h.findAppend(o.Key, twice), o, check.ExactlyOnce,
 			i18n.Sprintf(
 				"%q appears twice in %q, but it was appended only once",
 				"%[1]q 在 %[2]q 的值里出现两次，但只追加过一次", twice, o.Key),
@@ -174,17 +174,17 @@ func (h *History) DoubledAppend() []check.Operation {
 		}
 		appended := h.key(read.Key).appended
 		for _, text := range slices.Sorted(maps.Keys(appended)) {
-			if appended[text] == 1 && bracketed(text) && strings.Count(read.Result, text) > 1 {
-				return sortedByCall(h.append(read.Key, text)[0], read)
+			if appended[text] == 1 && isBracketed(text) && strings.Count(read.Result, text) > 1 {
+				return sortedByCall(h.findAppend(read.Key, text)[0], read)
 			}
 		}
 	}
 	return nil
 }
 
-// bracketed reports whether a text has the form <...> without further brackets. Such texts can
+// isBracketed reports whether a text has the form <...> without further brackets. Such texts can
 // be counted in a value, because no combination of them contains another one.
-func bracketed(text string) bool {
+func isBracketed(text string) bool {
 	return len(text) > 2 && text[0] == '<' && text[len(text)-1] == '>' &&
 		!strings.ContainsAny(text[1:len(text)-1], "<>")
 }

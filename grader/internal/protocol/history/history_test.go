@@ -17,9 +17,9 @@ import (
 
 const ms = sim.Millisecond
 
-// play records operations in the order of their calls and returns. It returns the first violation,
+// checkHistory records operations in the order of their calls and returns. It returns the first violation,
 // including those found by the search at the end.
-func play(ops []*Operation) (v *check.Violation, undecided []string) {
+func checkHistory(ops []*Operation) (v *check.Violation, undecided []string) {
 	h := New()
 	if v := replay(h, ops); v != nil {
 		return v, nil
@@ -79,7 +79,7 @@ func get(client int, a, b sim.Time, value string, version uint64) *Operation {
 	return op(client, a, b, Operation{Op: "get", Key: "k", Result: value, GotVersion: version, Err: err})
 }
 
-func app(client int, a, b sim.Time, text string) *Operation {
+func appendOp(client int, a, b sim.Time, text string) *Operation {
 	return op(client, a, b, Operation{Op: "append", Key: "k", Value: text})
 }
 
@@ -110,7 +110,7 @@ func TestHistoryDetectsEachViolation(t *testing.T) {
 		ops  []*Operation
 	}{
 		{"sequential operations", "", []*Operation{
-			put(0, 0, 1, "a", 0, "OK"), app(0, 2, 3, "<b>"), get(0, 4, 5, "a<b>", 2),
+			put(0, 0, 1, "a", 0, "OK"), appendOp(0, 2, 3, "<b>"), get(0, 4, 5, "a<b>", 2),
 			set(0, 6, 7, "a<b>", "c", "OK"), get(1, 8, 9, "c", 3),
 		}},
 		{"a concurrent read may see either value", "", []*Operation{
@@ -120,25 +120,25 @@ func TestHistoryDetectsEachViolation(t *testing.T) {
 			put(0, 0, 9, "a", 0, "OK"), get(1, 1, 2, "a", 1), get(2, 3, 4, "", 0),
 		}},
 		{"an unanswered write may have taken effect", "", []*Operation{
-			app(0, 0, -1, "<a>"), get(1, 5, 6, "<a>", 1),
+			appendOp(0, 0, -1, "<a>"), get(1, 5, 6, "<a>", 1),
 		}},
 		{"an unanswered write may not have taken effect", "", []*Operation{
-			app(0, 0, -1, "<a>"), get(1, 5, 6, "", 0),
+			appendOp(0, 0, -1, "<a>"), get(1, 5, 6, "", 0),
 		}},
 		{"an append that takes effect twice", check.ExactlyOnce, []*Operation{
-			app(0, 0, 1, "<a>"), get(0, 2, 3, "<a><a>", 2),
+			appendOp(0, 0, 1, "<a>"), get(0, 2, 3, "<a><a>", 2),
 		}},
 		{"the same text appended twice", "", []*Operation{
-			app(0, 0, 1, "<a>"), app(1, 0, 1, "<a>"), get(0, 2, 3, "<a><a>", 2),
+			appendOp(0, 0, 1, "<a>"), appendOp(1, 0, 1, "<a>"), get(0, 2, 3, "<a><a>", 2),
 		}},
 		{"a text that consists of others", "", []*Operation{
-			app(0, 0, 1, "ab"), app(0, 2, 3, "a"), app(0, 4, 5, "b"), get(0, 6, 7, "abab", 3),
+			appendOp(0, 0, 1, "ab"), appendOp(0, 2, 3, "a"), appendOp(0, 4, 5, "b"), get(0, 6, 7, "abab", 3),
 		}},
-		{"an empty text", "", []*Operation{app(0, 0, 1, ""), app(0, 2, 3, "<a>"), get(0, 4, 5, "<a>", 2)}},
+		{"an empty text", "", []*Operation{appendOp(0, 0, 1, ""), appendOp(0, 2, 3, "<a>"), get(0, 4, 5, "<a>", 2)}},
 		{"a lost append", check.LostUpdate, []*Operation{
-			app(0, 0, 1, "<a>"), app(0, 2, 3, "<b>"), get(0, 4, 5, "<b>", 2),
+			appendOp(0, 0, 1, "<a>"), appendOp(0, 2, 3, "<b>"), get(0, 4, 5, "<b>", 2),
 		}},
-		{"a pending append need not be visible", "", []*Operation{app(0, 0, 9, "<a>"), get(1, 4, 5, "", 0)}},
+		{"a pending append need not be visible", "", []*Operation{appendOp(0, 0, 9, "<a>"), get(1, 4, 5, "", 0)}},
 		{"a read of an old version", check.StaleRead, []*Operation{
 			put(0, 0, 1, "a", 0, "OK"), put(0, 2, 3, "b", 1, "OK"), get(1, 4, 5, "a", 1),
 		}},
@@ -153,7 +153,7 @@ func TestHistoryDetectsEachViolation(t *testing.T) {
 			get(0, 10, 11, "c", 3),
 		}},
 		{"an append that fails but takes effect", check.Linearizability, []*Operation{
-			app(0, 0, 1, "<a>"),
+			appendOp(0, 0, 1, "<a>"),
 			op(0, 2, 3, Operation{Op: "append", Key: "k", Value: "<b>", Err: "ErrVersion"}),
 			get(0, 4, 5, "<a><b>", 2),
 		}},
@@ -202,7 +202,7 @@ func TestHistoryDetectsEachViolation(t *testing.T) {
 			op(1, 4, 5, Operation{Op: "acquire", Key: "l", GotVersion: 7, AnyToken: true}),
 		}},
 	} {
-		v, undecided := play(x.ops)
+		v, undecided := checkHistory(x.ops)
 		got := check.Property("")
 		if v != nil {
 			got = v.Property
@@ -220,7 +220,7 @@ func TestViolationShowsOnlyRelevantOperations(t *testing.T) {
 	}
 	ops = append(ops, put(0, 200, 210, "b", 1, "OK"), put(1, 200, 210, "c", 1, "OK"))
 	ops = append(ops, get(0, 220, 221, "c", 3), get(0, 230, 231, "c", 3))
-	v, _ := play(ops)
+	v, _ := checkHistory(ops)
 	if v == nil || v.Property != check.Linearizability {
 		t.Fatalf("expected a violation of Linearizability, found %v", v)
 	}
@@ -238,7 +238,7 @@ func TestLongSearchIsUndecided(t *testing.T) {
 		ops = append(ops, op(i+24, 10, 100, Operation{Op: "append", Key: "k", Value: fmt.Sprint(i)}))
 	}
 	ops = append(ops, get(0, 200, 201, "nothing of the sort", 25))
-	v, undecided := play(ops)
+	v, undecided := checkHistory(ops)
 	if v != nil || !slices.Equal(undecided, []string{"k"}) {
 		t.Errorf("expected no violation and the key k undecided, found %v and %q", v, undecided)
 	}
@@ -246,7 +246,7 @@ func TestLongSearchIsUndecided(t *testing.T) {
 
 // Calls of the same client follow each other, even if no time passes in between.
 func TestCallRightAfterReturn(t *testing.T) {
-	v, _ := play([]*Operation{
+	v, _ := checkHistory([]*Operation{
 		op(0, 0, 1, Operation{Op: "put", Key: "k", Value: "old", Unversioned: true}),
 		op(0, 1, 2, Operation{Op: "append", Key: "k", Value: "new", Unversioned: true}),
 		op(0, 2, 3, Operation{Op: "get", Key: "k", Result: "old", Unversioned: true}),
@@ -267,7 +267,7 @@ func TestStaleReadAfterManyAppends(t *testing.T) {
 		}
 	}
 	ops = append(ops, op(0, 400, 401, Operation{Op: "get", Key: "k", Result: value, Unversioned: true}))
-	v, _ := play(ops)
+	v, _ := checkHistory(ops)
 	if v == nil || len(v.History) != 2 || v.History[0].Operation != `Append("k", ",199")` {
 		t.Errorf("expected the last Append and the Get, found %v", v)
 	}
@@ -288,28 +288,28 @@ func TestRefusedRequests(t *testing.T) {
 	for i := range sim.Time(60) {
 		ops = append(ops, submit(1, 4*i, 4*i+1, 0), submit(2, 4*i+1, 4*i+2, 0), submit(0, 4*i+2, 4*i+3, uint64(i)+1))
 	}
-	if v, undecided := play(ops); v != nil || len(undecided) > 0 {
+	if v, undecided := checkHistory(ops); v != nil || len(undecided) > 0 {
 		t.Errorf("expected an order, found %v, undecided %q", v, undecided)
 	}
 	ops[len(ops)-1].GotVersion = 59 // as the one before
-	if v, undecided := play(ops); v == nil || len(v.History) != 2 {
+	if v, undecided := checkHistory(ops); v == nil || len(v.History) != 2 {
 		t.Errorf("expected the two requests with the same result, found %v, undecided %q", v, undecided)
 	}
 }
 
-// porcupineSays asks another program whether a history has an order.
-func porcupineSays(ops []*Operation) bool {
+// checkWithPorcupine asks another program whether a history has an order.
+func checkWithPorcupine(ops []*Operation) bool {
 	model := porcupine.Model{
 		Init: func() any { return keyState{} },
-		Step: func(state, in, _ any) (bool, any) { return in.(*Operation).applies(state.(keyState)) },
+		Step: func(state, in, _ any) (bool, any) { return in.(*Operation).applyTo(state.(keyState)) },
 	}
 	var all []porcupine.Operation
 	for _, o := range ops {
-		end := int64(o.end())
-		if o.uncertain() {
+		end := int64(o.endSeq())
+		if o.isUncertain() {
 			end = math.MaxInt64
 		}
-		all = append(all, porcupine.Operation{ClientId: o.Client, Input: o, Call: int64(o.called), Return: end})
+		all = append(all, porcupine.Operation{ClientId: o.Client, Input: o, Call: int64(o.callSeq), Return: end})
 	}
 	return porcupine.CheckOperations(model, all)
 }
@@ -324,7 +324,7 @@ func TestSearchAgreesWithPorcupine(t *testing.T) {
 			data[i] = byte(r.Uint32())
 		}
 		h := New()
-		ops := served(&tape{data: data})
+		ops := generateHistory(&choiceSource{data: data})
 		if o := ops[r.IntN(len(ops))]; r.IntN(2) == 0 {
 			o.Result, o.GotVersion = o.Expect, uint64(r.IntN(3))
 		} else if r.IntN(2) == 0 {
@@ -336,8 +336,8 @@ func TestSearchAgreesWithPorcupine(t *testing.T) {
 			byKey[o.Key] = append(byKey[o.Key], o)
 		}
 		for _, ops := range byKey {
-			got, sure := linearizable(ops, maxSteps)
-			if want := porcupineSays(ops); got != want || !sure {
+			got, sure := linearizable(ops, maxTries)
+			if want := checkWithPorcupine(ops); got != want || !sure {
 				t.Fatalf("found %v, expected %v for %v", got, want, ops)
 			}
 			found[got]++
@@ -348,14 +348,14 @@ func TestSearchAgreesWithPorcupine(t *testing.T) {
 	}
 }
 
-// tape returns the numbers from which a fuzz test generates a history.
-type tape struct {
+// choiceSource returns the numbers from which a fuzz test generates a history.
+type choiceSource struct {
 	data []byte
 	at   int
 }
 
 // next returns a number from 0 to n-1, or 0 at the end of the tape.
-func (t *tape) next(n int) int {
+func (t *choiceSource) next(n int) int {
 	if t.at >= len(t.data) {
 		return 0
 	}
@@ -363,9 +363,9 @@ func (t *tape) next(n int) int {
 	return int(t.data[t.at-1]) % n
 }
 
-// served generates the history of a correct service. Each operation takes effect once, between its
+// generateHistory generates the history of a correct service. Each operation takes effect once, between its
 // call and its return.
-func served(t *tape) []*Operation {
+func generateHistory(t *choiceSource) []*Operation {
 	type call struct {
 		o    *Operation
 		does sim.Time
@@ -425,9 +425,9 @@ func FuzzHistory(f *testing.F) {
 	f.Add([]byte(strings.Repeat("\x00\x01\x02\x03\x04\x05\x06\x07\x08", 25)))
 	f.Add([]byte(strings.Repeat("\x01\x00\x00\x31\x31\x01\x00\x00\x02\x00\x00\x31\x31\x04\x00\x00", 14)))
 	f.Fuzz(func(t *testing.T, data []byte) {
-		tp := &tape{data: data}
-		ops := served(tp)
-		if v, _ := play(ops); v != nil {
+		tp := &choiceSource{data: data}
+		ops := generateHistory(tp)
+		if v, _ := checkHistory(ops); v != nil {
 			t.Fatalf("a correct history: %v\n%s", v, v.Found)
 		}
 		for i, o := range ops {
@@ -438,7 +438,7 @@ func FuzzHistory(f *testing.F) {
 			wrong.Result += "<never written>"
 			bad := slices.Clone(ops)
 			bad[i] = &wrong
-			if v, undecided := play(bad); v == nil && len(undecided) == 0 {
+			if v, undecided := checkHistory(bad); v == nil && len(undecided) == 0 {
 				t.Fatalf("a read of what was never written was not found: %v", &wrong)
 			}
 			break
@@ -453,7 +453,7 @@ func FuzzHistory(f *testing.F) {
 		for _, o := range last {
 			o.Return = sim.Never
 		}
-		if v, _ := play(ops); v != nil {
+		if v, _ := checkHistory(ops); v != nil {
 			t.Fatalf("a correct history whose last answers have not come: %v\n%s", v, v.Found)
 		}
 	})
@@ -464,7 +464,7 @@ func FuzzLock(f *testing.F) {
 	f.Add([]byte("five clients, each of which hears of its lock now or later, or much later"))
 	f.Add([]byte(strings.Repeat("\x00\xff\x01\xff\x02\x00\x03\x10", 12)))
 	f.Fuzz(func(t *testing.T, data []byte) {
-		tp := &tape{data: data}
+		tp := &choiceSource{data: data}
 		var ops []*Operation
 		free := make([]sim.Time, 5)
 		grant, token := sim.Time(0), uint64(0) // grant is the earliest time for the next holder
@@ -488,7 +488,7 @@ func FuzzLock(f *testing.F) {
 				grant = min(grant, done)
 			}
 		}
-		if v, _ := play(ops); v != nil {
+		if v, _ := checkHistory(ops); v != nil {
 			t.Fatalf("a correct lock: %v\n%s", v, v.Found)
 		}
 	})

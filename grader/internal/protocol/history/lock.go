@@ -9,63 +9,63 @@ import (
 // LockLease is the time for which a client keeps a lock unless it releases it earlier.
 const LockLease = 2 * sim.Second
 
-// lockFacts is what is known about a lock.
+// lockInfo is what is known about a lock.
 //
 // The service granted the lock at some time between the call and the return of Acquire. This can
 // take seconds if replies are lost. A client may even learn that it has the lock after its lease
 // has expired and another client has the lock. Verdicts therefore consider all possible times.
-type lockFacts struct {
-	holdings     []*holding // in the order in which Acquire returned
-	highestToken uint64     // the highest token that was used for a guarded write
-	stored       string     // the value of that write
+type lockInfo struct {
+	grants       []*grant // in the order in which Acquire returned
+	highestToken uint64   // the highest token that was used for a guarded write
+	stored       string   // the value of that write
 }
 
-// holding is a period in which a client holds a lock.
-type holding struct {
-	acquire  *Operation
-	from     sim.Time // the earliest time at which it can have started
-	released sim.Time // when the client called Release, or sim.Never
+// grant is a period in which a client holds a lock.
+type grant struct {
+	acquire       *Operation
+	earliestStart sim.Time // the earliest time at which it can have started
+	released      sim.Time // when the client called Release, or sim.Never
 }
 
-// until returns the earliest time at which another client can have got the lock.
-func (t *holding) until() sim.Time {
+// earliestEnd returns the earliest time at which another client can have got the lock.
+func (t *grant) earliestEnd() sim.Time {
 	if t.acquire.Lasting {
 		return t.released
 	}
-	return min(t.released, t.from+LockLease)
+	return min(t.released, t.earliestStart+LockLease)
 }
 
-func (h *History) lock(k string) *lockFacts {
+func (h *History) lock(k string) *lockInfo {
 	l := h.locks[k]
 	if l == nil {
-		l = &lockFacts{}
+		l = &lockInfo{}
 		h.locks[k] = l
 	}
 	return l
 }
 
 // release records that a client releases the lock.
-func (l *lockFacts) release(o *Operation) {
-	for _, t := range l.holdings {
+func (l *lockInfo) release(o *Operation) {
+	for _, t := range l.grants {
 		if t.acquire.Client == o.Client && t.released == sim.Never {
 			t.released = o.Call
 		}
 	}
 }
 
-// judge compares an Acquire that has returned with the earlier ones.
-func (l *lockFacts) judge(o *Operation) *check.Violation {
-	mine := &holding{acquire: o, from: o.Call, released: sim.Never}
-	for _, t := range l.holdings { // clients with lower tokens had the lock before
+// checkAcquire compares an Acquire that has returned with the earlier ones.
+func (l *lockInfo) checkAcquire(o *Operation) *check.Violation {
+	current := &grant{acquire: o, earliestStart: o.Call, released: sim.Never}
+	for _, t := range l.grants { // clients with lower tokens had the lock before
 		if t.acquire.GotVersion < o.GotVersion {
-			mine.from = max(mine.from, min(t.until(), o.Return))
+			current.earliestStart = max(current.earliestStart, min(t.earliestEnd(), o.Return))
 		}
 	}
-	defer func() { l.holdings = append(l.holdings, mine) }()
-	for _, t := range l.holdings {
+	defer func() { l.grants = append(l.grants, current) }()
+	for _, t := range l.grants {
 		// The lease of o expired before the client learned about it, and t is the next holder.
 		late := t.acquire.GotVersion > o.GotVersion && t.acquire.Return >= o.Call+LockLease
-		if t.until() > o.Return && !late {
+		if t.earliestEnd() > o.Return && !late {
 			expected := i18n.Sprintf(
 				"client %d waits until client %d releases the lock or its lease ends",
 				"客户端 %d 等到客户端 %d 释放锁或其租约到期", o.Client, t.acquire.Client)
@@ -74,7 +74,7 @@ func (l *lockFacts) judge(o *Operation) *check.Violation {
 					"client %d waits until client %d releases the lock",
 					"客户端 %d 等到客户端 %d 释放锁", o.Client, t.acquire.Client)
 			}
-			return violation([]*Operation{t.acquire}, o, check.MutualExclusion,
+			return newViolation([]*Operation{t.acquire}, o, check.MutualExclusion,
 				i18n.Sprintf(
 					"clients %d and %d hold the lock %q at the same time",
 					"客户端 %d 和 %d 同时持有锁 %q", t.acquire.Client, o.Client, o.Key), expected)
@@ -83,10 +83,10 @@ func (l *lockFacts) judge(o *Operation) *check.Violation {
 	if o.AnyToken || o.Lasting {
 		return nil
 	}
-	for _, t := range l.holdings {
+	for _, t := range l.grants {
 		before := t.acquire.Return < o.Call+LockLease // then o got the lock after t
 		if token := t.acquire.GotVersion; token == o.GotVersion || (token > o.GotVersion && before) {
-			return violation([]*Operation{t.acquire}, o, check.FencingToken,
+			return newViolation([]*Operation{t.acquire}, o, check.FencingToken,
 				i18n.Sprintf(
 					"client %d got the lock %q with token %d, but token %d had already been issued",
 					"客户端 %d 得到锁 %q，令牌为 %d，但令牌 %d 已经发出过", o.Client, o.Key, o.GotVersion, token),

@@ -31,9 +31,9 @@ type Operation struct {
 	Maybe  bool // put: the clerk may return "ErrMaybe"
 
 	Call, Return sim.Time // Return is sim.Never while the client waits
-	// called and returned number the calls and returns in the order in which they happened, because
+	// callSeq and returned number the calls and returns in the order in which they happened, because
 	// several may happen at the same time. returned is 0 before the return.
-	called, returned int
+	callSeq, returnSeq int
 	// Err is "OK", "ErrNoKey" or "ErrVersion". "ErrMaybe" means that a put may have taken
 	// effect, or may do so later. Any other value means that the server does not know.
 	Err        string
@@ -42,26 +42,26 @@ type Operation struct {
 	GotVersion uint64   // get: the version; acquire: the fencing token
 }
 
-// uncertain reports whether it is unknown if the operation took effect or will do so.
-func (o *Operation) uncertain() bool {
+// isUncertain reports whether it is unknown if the operation took effect or will do so.
+func (o *Operation) isUncertain() bool {
 	return o.Return == sim.Never ||
 		(o.Maybe && o.Err == "ErrMaybe") ||
 		(o.Direct && o.Err != "OK" && o.Err != "ErrNoKey")
 }
 
-// end returns the number of the return, or math.MaxInt before the return.
-func (o *Operation) end() int {
-	if o.returned == 0 {
+// endSeq returns the number of the return, or math.MaxInt before the return.
+func (o *Operation) endSeq() int {
+	if o.returnSeq == 0 {
 		return math.MaxInt
 	}
-	return o.returned
+	return o.returnSeq
 }
 
-// unreturned returns the operation as it was before its return.
-func (o *Operation) unreturned() *Operation {
+// asPending returns the operation as it was before its return.
+func (o *Operation) asPending() *Operation {
 	before := *o
 	before.Return = sim.Never
-	before.returned = 0
+	before.returnSeq = 0
 	return &before
 }
 
@@ -99,7 +99,7 @@ func (o *Operation) ResultText() string {
 		return "..."
 	case o.Unversioned && o.Op == "get":
 		return fmt.Sprintf("%q", o.Result)
-	case o.Direct && o.uncertain():
+	case o.Direct && o.isUncertain():
 		return o.Err
 	case o.Direct && o.Op == "append":
 		return fmt.Sprintf("OK, write %d", o.GotVersion)
@@ -137,7 +137,7 @@ func (o *Operation) toCheck() check.Operation {
 // sortedByCall converts operations and sorts them by their calls.
 func sortedByCall(ops ...*Operation) []check.Operation {
 	ops = slices.Clone(ops)
-	slices.SortStableFunc(ops, func(a, b *Operation) int { return cmp.Compare(a.called, b.called) })
+	slices.SortStableFunc(ops, func(a, b *Operation) int { return cmp.Compare(a.callSeq, b.callSeq) })
 	var all []check.Operation
 	for _, o := range ops {
 		all = append(all, o.toCheck())
@@ -145,8 +145,8 @@ func sortedByCall(ops ...*Operation) []check.Operation {
 	return all
 }
 
-// append returns the Append of a text to a key, or nothing.
-func (h *History) append(key, text string) []*Operation {
+// findAppend returns the Append of a text to a key, or nothing.
+func (h *History) findAppend(key, text string) []*Operation {
 	i := slices.IndexFunc(h.ops, func(o *Operation) bool {
 		return o.Op == "append" && o.Key == key && o.Value == text
 	})
@@ -172,19 +172,19 @@ type keyState struct {
 	version uint64
 }
 
-// applies applies o to s. It reports whether o's results are possible in this state.
-func (o *Operation) applies(s keyState) (bool, keyState) {
+// applyTo applies o to s. It reports whether o's results are possible in this state.
+func (o *Operation) applyTo(s keyState) (bool, keyState) {
 	write := func(value string) keyState {
 		if o.Unversioned {
 			return keyState{value: value}
 		}
 		return keyState{value, s.version + 1}
 	}
-	open := o.uncertain()
+	uncertain := o.isUncertain()
 	if o.Unversioned {
 		switch o.Op {
 		case "get":
-			return open || o.Result == s.value, s
+			return uncertain || o.Result == s.value, s
 		case "append":
 			return true, write(s.value + o.Value)
 		}
@@ -196,9 +196,9 @@ func (o *Operation) applies(s keyState) (bool, keyState) {
 		if s.version == 0 {
 			ok = "ErrNoKey"
 		}
-		return open || (o.Err == ok && o.Result == s.value && o.GotVersion == s.version), s
+		return uncertain || (o.Err == ok && o.Result == s.value && o.GotVersion == s.version), s
 	case "append":
-		return open || (o.Err == "OK" && (!o.Direct || o.GotVersion == s.version+1)), write(s.value + o.Value)
+		return uncertain || (o.Err == "OK" && (!o.Direct || o.GotVersion == s.version+1)), write(s.value + o.Value)
 	case "put", "testandset":
 		fits := o.Version == s.version
 		if o.Op == "testandset" {
@@ -206,17 +206,17 @@ func (o *Operation) applies(s keyState) (bool, keyState) {
 		}
 		if !fits {
 			// Both errors are allowed if the key does not exist.
-			return open || o.Err == "ErrVersion" || (o.Err == "ErrNoKey" && s.version == 0), s
+			return uncertain || o.Err == "ErrVersion" || (o.Err == "ErrNoKey" && s.version == 0), s
 		}
-		return open || o.Err == "OK", write(o.Value)
+		return uncertain || o.Err == "OK", write(o.Value)
 	}
 	return true, s
 }
 
-// lastVersion returns the highest version of the key at which o can take effect with its results.
-func (o *Operation) lastVersion() uint64 {
+// maxVersion returns the highest version of the key at which o can take effect with its results.
+func (o *Operation) maxVersion() uint64 {
 	switch {
-	case o.Unversioned || o.uncertain():
+	case o.Unversioned || o.isUncertain():
 	case o.Op == "get":
 		return o.GotVersion
 	case o.Op == "put" && o.Err == "OK":

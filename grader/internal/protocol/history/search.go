@@ -11,9 +11,9 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// maxSteps limits the search for one key. A longer search is reported as undecided. The limit
+// maxTries limits the search for one key. A longer search is reported as undecided. The limit
 // is a number of steps instead of a time, so that verdicts are the same on every machine.
-const maxSteps = 200_000
+const maxTries = 200_000
 
 // search looks for an order of the operations on one key in which each of them takes effect between
 // its call and its return, and has a possible result. Operations whose effect is unknown may take
@@ -21,33 +21,33 @@ const maxSteps = 200_000
 type search struct {
 	ops  []*Operation // by their calls
 	done []byte       // a bit for each operation that has its place in the order
-	// appends means that there are only reads and appends. Then each value begins with all earlier
+	// appendOnly means that there are only reads and appends. Then each value begins with all earlier
 	// ones, and longest is the longest that was read.
-	appends bool
-	longest string
-	steps   int              // that are left
-	failed  map[attempt]bool // attempts that lead to no order
+	appendOnly  bool
+	longestRead string
+	triesLeft   int                  // that are left
+	failed      map[searchState]bool // attempts that lead to no order
 }
 
-type attempt struct {
+type searchState struct {
 	done  string
 	state keyState
 }
 
 // linearizable reports whether the operations on one key have an order. sure is false if the search
 // would take more than this number of steps.
-func linearizable(ops []*Operation, steps int) (ok, sure bool) {
-	ops = slices.DeleteFunc(slices.Clone(ops), func(o *Operation) bool { return o.Op == "get" && o.uncertain() })
-	slices.SortStableFunc(ops, func(a, b *Operation) int { return cmp.Compare(a.called, b.called) })
-	x := search{ops: ops, done: make([]byte, len(ops)/8+1), appends: true, steps: steps, failed: make(map[attempt]bool)}
+func linearizable(ops []*Operation, tries int) (ok, sure bool) {
+	ops = slices.DeleteFunc(slices.Clone(ops), func(o *Operation) bool { return o.Op == "get" && o.isUncertain() })
+	slices.SortStableFunc(ops, func(a, b *Operation) int { return cmp.Compare(a.callSeq, b.callSeq) })
+	x := search{ops: ops, done: make([]byte, len(ops)/8+1), appendOnly: true, triesLeft: tries, failed: make(map[searchState]bool)}
 	for _, o := range ops {
-		x.appends = x.appends && (o.Op == "get" || o.Op == "append")
-		if o.Op == "get" && len(o.Result) > len(x.longest) {
-			x.longest = o.Result
+		x.appendOnly = x.appendOnly && (o.Op == "get" || o.Op == "append")
+		if o.Op == "get" && len(o.Result) > len(x.longestRead) {
+			x.longestRead = o.Result
 		}
 	}
-	ok = x.order(keyState{})
-	sure = x.steps >= 0
+	ok = x.findOrder(keyState{})
+	sure = x.triesLeft >= 0
 	return ok || !sure, sure
 }
 
@@ -60,31 +60,31 @@ type effect struct {
 func (x *search) isDone(i int) bool { return x.done[i/8]>>(i%8)&1 != 0 }
 func (x *search) flip(i int)        { x.done[i/8] ^= 1 << (i % 8) }
 
-// order reports whether the operations that are left have an order from state s.
-func (x *search) order(s keyState) bool {
-	left, end := false, math.MaxInt // the next operation must have been called before the first return
+// findOrder reports whether the operations that are left have an order from state s.
+func (x *search) findOrder(s keyState) bool {
+	remaining, end := false, math.MaxInt // the next operation must have been called before the first return
 	for i, o := range x.ops {
-		if o.called > end {
+		if o.callSeq > end {
 			break
 		}
-		if !x.isDone(i) && !o.uncertain() {
-			left, end = true, min(end, o.end())
+		if !x.isDone(i) && !o.isUncertain() {
+			remaining, end = true, min(end, o.endSeq())
 		}
 	}
-	if !left {
+	if !remaining {
 		return true
 	}
-	at := attempt{string(x.done), s}
+	at := searchState{string(x.done), s}
 	if x.failed[at] {
 		return false
 	}
 	for _, uncertain := range []bool{false, true} {
 		var tried []effect // uncertain operations with the same effect are interchangeable
 		for i, o := range x.ops {
-			if o.called > end {
+			if o.callSeq > end {
 				break
 			}
-			if x.isDone(i) || o.uncertain() != uncertain {
+			if x.isDone(i) || o.isUncertain() != uncertain {
 				continue
 			}
 			ok, next := x.apply(o, s)
@@ -98,12 +98,12 @@ func (x *search) order(s keyState) bool {
 				}
 				tried = append(tried, e)
 			}
-			x.steps--
-			if x.steps < 0 {
+			x.triesLeft--
+			if x.triesLeft < 0 {
 				return false
 			}
 			x.flip(i)
-			found := x.order(next)
+			found := x.findOrder(next)
 			x.flip(i)
 			if found {
 				return true
@@ -117,19 +117,19 @@ func (x *search) order(s keyState) bool {
 // apply applies o to s. It reports whether the results of o and of the operations that are left are
 // still possible.
 func (x *search) apply(o *Operation, s keyState) (bool, keyState) {
-	ok, next := o.applies(s)
+	ok, next := o.applyTo(s)
 	if !ok || next == s {
 		return ok, next
 	}
-	if x.appends {
-		if len(next.value) > len(x.longest) {
-			next.value = x.longest + "\x00" // no read shows this value or a later one, so they are all equal
-		} else if !strings.HasPrefix(x.longest, next.value) {
+	if x.appendOnly {
+		if len(next.value) > len(x.longestRead) {
+			next.value = x.longestRead + "\x00" // no read shows this value or a later one, so they are all equal
+		} else if !strings.HasPrefix(x.longestRead, next.value) {
 			return false, next
 		}
 	}
 	for i, later := range x.ops {
-		if later != o && !x.isDone(i) && later.lastVersion() < next.version {
+		if later != o && !x.isDone(i) && later.maxVersion() < next.version {
 			return false, next
 		}
 	}
@@ -153,14 +153,14 @@ func (h *History) Linearize() (v *check.Violation, undecided []string) {
 	}
 	slices.Sort(keys)
 	for _, k := range keys {
-		ok, sure := linearizable(byKey[k], maxSteps)
+		ok, sure := linearizable(byKey[k], maxTries)
 		if !sure {
 			undecided = append(undecided, k)
 		}
 		if ok {
 			continue
 		}
-		ops := withSources(minimize(byKey[k]), byKey[k])
+		ops := addSourceWrites(minimize(byKey[k]), byKey[k])
 		if v != nil && len(v.History) <= len(ops) {
 			continue
 		}
@@ -182,15 +182,15 @@ func (h *History) Linearize() (v *check.Violation, undecided []string) {
 	return v, undecided
 }
 
-// withSources adds to a single read the last few writes whose values appear in its result. The read is wrong
+// addSourceWrites adds to a single read the last few writes whose values appear in its result. The read is wrong
 // by itself, but one of them has probably gone wrong.
-func withSources(shown, all []*Operation) []*Operation {
+func addSourceWrites(shown, all []*Operation) []*Operation {
 	const few = 3
 	if len(shown) != 1 || shown[0].Op != "get" {
 		return shown
 	}
 	writes := slices.DeleteFunc(slices.Clone(all), func(o *Operation) bool {
-		return o.Value == "" || o.called > shown[0].end() || !strings.Contains(shown[0].Result, o.Value)
+		return o.Value == "" || o.callSeq > shown[0].endSeq() || !strings.Contains(shown[0].Result, o.Value)
 	})
 	return append(writes[max(0, len(writes)-few):], shown...)
 }
@@ -198,50 +198,50 @@ func withSources(shown, all []*Operation) []*Operation {
 // minimize returns the operations that show why a history has no order. It leaves out an operation
 // if the others have no order either, whenever its write took effect.
 func minimize(ops []*Operation) []*Operation {
-	bad := func(ops []*Operation) bool { ok, _ := linearizable(ops, maxSteps/100); return !ok }
+	hasNoOrder := func(ops []*Operation) bool { ok, _ := linearizable(ops, maxTries/100); return !ok }
 
 	// Leave out everything after the first wrong result.
 	var ends []int
 	for _, o := range ops {
-		if o.returned > 0 {
-			ends = append(ends, o.returned)
+		if o.returnSeq > 0 {
+			ends = append(ends, o.returnSeq)
 		}
 	}
 	slices.Sort(ends)
-	until := func(end int) []*Operation {
+	prefixUntil := func(end int) []*Operation {
 		var part []*Operation
 		for _, o := range ops {
-			if o.called > end {
+			if o.callSeq > end {
 				continue
 			}
-			if o.returned > end {
-				o = o.unreturned()
+			if o.returnSeq > end {
+				o = o.asPending()
 			}
 			part = append(part, o)
 		}
 		return part
 	}
 	// If a part of a history has no order, no longer part has one.
-	n := sort.Search(len(ends), func(i int) bool { return bad(until(ends[i])) })
+	n := sort.Search(len(ends), func(i int) bool { return hasNoOrder(prefixUntil(ends[i])) })
 	if n < len(ends) {
-		ops = until(ends[n])
+		ops = prefixUntil(ends[n])
 	}
 
-	var hidden []*Operation
+	var omitted []*Operation
 	for size := (len(ops) + 1) / 2; size > 0; size /= 2 {
 		for from := 0; from < len(ops); {
 			to := min(from+size, len(ops))
 			rest := slices.Concat(ops[:from], ops[to:])
-			more := hidden[:len(hidden):len(hidden)]
+			nextOmitted := omitted[:len(omitted):len(omitted)]
 			for _, o := range ops[from:to] {
 				if o.Op != "get" {
-					o = o.unreturned()
-					o.called = 0
-					more = append(more, o)
+					o = o.asPending()
+					o.callSeq = 0
+					nextOmitted = append(nextOmitted, o)
 				}
 			}
-			if bad(slices.Concat(more, rest)) {
-				ops, hidden = rest, more
+			if hasNoOrder(slices.Concat(nextOmitted, rest)) {
+				ops, omitted = rest, nextOmitted
 			} else {
 				from = to
 			}

@@ -18,8 +18,8 @@ type entry struct {
 	appliedIn   int64  // the highest term when it was first applied, or 0
 }
 
-// known reports whether e stands for exactly one place in the log.
-func (e *entry) known() bool { return e != nil && e.starts == 1 && e.index > 0 }
+// hasUniqueIndex reports whether e stands for exactly one place in the log.
+func (e *entry) hasUniqueIndex() bool { return e != nil && e.starts == 1 && e.index > 0 }
 
 // disk is what a server has saved last.
 type disk struct {
@@ -30,15 +30,15 @@ type disk struct {
 	snapshot int64 // its last index
 }
 
-// newest returns the last entry, or nil.
-func (d *disk) newest() *entry {
+// lastEntry returns the last entry, or nil.
+func (d *disk) lastEntry() *entry {
 	if len(d.entries) == 0 {
 		return nil
 	}
 	return d.entries[len(d.entries)-1]
 }
 
-func (o *Observer) startCalled(r *sim.Record) {
+func (o *Observer) handleStartCall(r *sim.Record) {
 	command := schema.CommandOf(r.Data)
 	if o.entries[command] == nil {
 		o.entries[command] = new(entry)
@@ -47,7 +47,7 @@ func (o *Observer) startCalled(r *sim.Record) {
 	o.starts[r.ID].starts++
 }
 
-func (o *Observer) startReturned(r *sim.Record) {
+func (o *Observer) handleStartResult(r *sim.Record) {
 	switch e := o.starts[r.ID]; {
 	case e == nil:
 	case r.Flag:
@@ -62,12 +62,12 @@ func (o *Observer) startReturned(r *sim.Record) {
 // lacks reports whether it is certain that e is neither in the saved log of server n nor in its snapshot.
 func (o *Observer) lacks(n int, e *entry) bool {
 	d := &o.servers[n].disk
-	readable := o.logs && !d.Opaque
-	return readable && e.known() && e.index > d.snapshot && e.disks&(1<<n) == 0
+	readable := o.logsReadable && !d.Opaque
+	return readable && e.hasUniqueIndex() && e.index > d.snapshot && e.disks&(1<<n) == 0
 }
 
-// without returns the servers that lack e.
-func (o *Observer) without(e *entry) (servers []int) {
+// serversWithout returns the servers that lack e.
+func (o *Observer) serversWithout(e *entry) (servers []int) {
 	for n := range o.servers {
 		if o.lacks(n, e) {
 			servers = append(servers, n)
@@ -76,17 +76,17 @@ func (o *Observer) without(e *entry) (servers []int) {
 	return servers
 }
 
-func (o *Observer) saved(r *sim.Record) {
+func (o *Observer) handleSave(r *sim.Record) {
 	n := r.Node
 	d := &o.servers[r.Node].disk
 	snapshot, err := wire.ParseDigest(r.More)
-	o.saves = true
+	o.anySave = true
 	d.saves++
 	if int64(snapshot.Index) == d.snapshot && bytes.Equal(r.Data, d.data) {
 		return
 	}
 	old := *d
-	*d = disk{State: o.vocabulary.State(r.Data), data: r.Data, saves: d.saves, snapshot: int64(snapshot.Index)}
+	*d = disk{State: o.schema.State(r.Data), data: r.Data, saves: d.saves, snapshot: int64(snapshot.Index)}
 	if err != nil && len(r.More) > 0 { // the snapshot has a wrapper, so its index is unknown
 		d.Opaque = true
 	}
@@ -98,7 +98,7 @@ func (o *Observer) saved(r *sim.Record) {
 		if e := o.entries[item.Command]; e != nil {
 			e.disks |= 1 << n
 			d.entries = append(d.entries, e)
-			o.logs = true
+			o.logsReadable = true
 		}
 	}
 	if !o.checkGap(n, &old) {
@@ -114,11 +114,11 @@ func (o *Observer) checkGap(n int, old *disk) bool {
 	if !o.lacks(n, next) {
 		return false
 	}
-	near := slices.ContainsFunc(d.entries, func(e *entry) bool { return !e.known() || e.index <= next.index })
-	if near || (len(d.entries) == 0 && old.snapshot <= d.snapshot) {
+	mayBeContiguous := slices.ContainsFunc(d.entries, func(e *entry) bool { return !e.hasUniqueIndex() || e.index <= next.index })
+	if mayBeContiguous || (len(d.entries) == 0 && old.snapshot <= d.snapshot) {
 		return false
 	}
-	o.wrong(LogGap, n, nil, i18n.Sprintf(
+	o.reportWrongStep(LogGap, n, nil, i18n.Sprintf(
 		"Server %d saves a state in which entry %d is neither in the log nor in the snapshot.",
 		"服务器 %d 保存的状态里，条目 %d 既不在日志中，也不在快照中。", n, next.index))
 	return true
@@ -133,16 +133,16 @@ func (o *Observer) checkDropped(n int, old *disk) {
 			continue
 		}
 		committed := e.appliedIn > 0 && e.appliedIn <= term
-		leaderHasIt := led && o.inTerm(leader, term) && e.disks&(1<<leader) != 0
-		kept := e.term == term || leaderHasIt
-		if kept && (committed || o.inTerm(n, term)) {
-			o.wrong(EntryDropped, n, e, i18n.Sprintf(
+		leaderHasIt := led && o.termIsAtMost(leader, term) && e.disks&(1<<leader) != 0
+		matchesLeader := e.term == term || leaderHasIt
+		if matchesLeader && (committed || o.termIsAtMost(n, term)) {
+			o.reportWrongStep(EntryDropped, n, e, i18n.Sprintf(
 				"Server %d removes entry %d from its saved log, although the entry doesn't conflict with the leader's log.",
 				"服务器 %d 从已保存的日志中删除了条目 %d，但该条目与领导者的日志并不冲突。", n, e.index))
 			return
 		}
 		if committed {
-			o.wrong(EntryDropped, n, e, i18n.Sprintf(
+			o.reportWrongStep(EntryDropped, n, e, i18n.Sprintf(
 				"Server %d removes entry %d from its saved log, although a server has already applied that entry.",
 				"服务器 %d 从已保存的日志中删除了条目 %d，但已有服务器应用过该条目。", n, e.index))
 			return
@@ -150,30 +150,30 @@ func (o *Observer) checkDropped(n int, old *disk) {
 	}
 }
 
-// confirmed checks that a server has saved the entries of a request that it confirms.
-func (o *Observer) confirmed(c *schema.Call) {
+// checkConfirmation checks that a server has saved the entries of a request that it confirms.
+func (o *Observer) checkConfirmation(c *schema.Call) {
 	n, leader, q := c.To, c.From, c.Request()
-	if q.Kind != schema.Append || len(q.Entries) == 0 || !o.inTerm(n, q.Term.Or(0)) {
+	if q.Kind != schema.Append || len(q.Entries) == 0 || !o.termIsAtMost(n, q.Term.Or(0)) {
 		return
 	}
 	if e := o.entries[q.Entries[len(q.Entries)-1].Command]; o.lacks(n, e) {
-		o.wrong(EntryUnsaved, n, e, i18n.Sprintf(
+		o.reportWrongStep(EntryUnsaved, n, e, i18n.Sprintf(
 			"Server %d confirms entry %d to server %d, but its saved log doesn't have that entry.",
 			"服务器 %d 向服务器 %[3]d 确认了条目 %[2]d，但它保存的日志里没有这个条目。", n, e.index, leader))
 	}
 }
 
-func (o *Observer) apply(r *sim.Record) {
+func (o *Observer) handleApply(r *sim.Record) {
 	e := o.entries[schema.CommandOf(r.Data)]
-	if !e.known() || e.appliedIn > 0 || e.index != int64(r.Index) {
+	if !e.hasUniqueIndex() || e.appliedIn > 0 || e.index != int64(r.Index) {
 		return
 	}
 	o.applied[e.index] = e
 	for _, s := range o.servers {
 		e.appliedIn = max(e.appliedIn, s.term, e.term)
 	}
-	if lack := len(o.without(e)); 2*lack >= len(o.servers) {
-		o.wrong(AppliedEarly, r.Node, e, i18n.Sprintf(
+	if lack := len(o.serversWithout(e)); 2*lack >= len(o.servers) {
+		o.reportWrongStep(AppliedEarly, r.Node, e, i18n.Sprintf(
 			"Server %d applies entry %d, but %d of the %d servers don't have it in their saved logs.",
 			"服务器 %d 应用了条目 %d，但 %[4]d 台服务器中有 %[3]d 台保存的日志里没有它。", r.Node, e.index, lack, len(o.servers)))
 	}

@@ -43,9 +43,9 @@ type Observer struct {
 	// OnTarget, unless it is nil, gets every wrong step with what a strike has to know about it.
 	OnTarget func(Target)
 
-	vocabulary *schema.Schema
-	calls      *schema.Calls
-	records    int // so far
+	schema  *schema.Schema
+	calls   *schema.Calls
+	records int // so far
 
 	now      sim.Time
 	peer     int // of the current record
@@ -53,15 +53,15 @@ type Observer struct {
 	leaders  map[int64]int // by term
 	messages []message     // by ID
 
-	entries map[schema.Command]*entry
-	starts  map[uint64]*entry // by request
-	applied map[int64]*entry  // by index
-	saves   bool              // some server has saved something
-	logs    bool              // some server has saved a command that we could read
+	entries      map[schema.Command]*entry
+	starts       map[uint64]*entry // by request
+	applied      map[int64]*entry  // by index
+	anySave      bool              // some server has saved something
+	logsReadable bool              // some server has saved a command that we could read
 
-	steps    []WrongStep
-	suspects []suspect
-	stopped  bool
+	steps        []WrongStep
+	pendingRisks []pendingRisk
+	stopped      bool
 
 	timers timers
 }
@@ -72,15 +72,15 @@ type server struct {
 	termSince sim.Time
 	// actedAsLeader is the term of its latest entries or snapshot that have arrived somewhere.
 	actedAsLeader schema.Number
-	// GetState answers at the end of a step at the earliest. Until heardUntil, the server may be in
+	// GetState answers at the end of a step at the earliest. Until possibleTermUntil, the server may be in
 	// the term heard without our knowing.
-	heard      int64
-	heardUntil sim.Time
+	possibleTerm      int64
+	possibleTermUntil sim.Time
 
 	disk  disk
 	votes map[int64]vote // by term
-	// doubtful is its latest candidacy in a term in which it has voted for another server.
-	doubtful *doubleVote
+	// possibleDoubleVote is its latest candidacy in a term in which it has voted for another server.
+	possibleDoubleVote *doubleVote
 }
 
 // longestPause is longer than the simulation can keep GetState from answering.
@@ -91,10 +91,10 @@ type message struct {
 	sent sim.Time
 	term int64 // the highest one that its sender can have been in
 
-	election bool // it asks for a vote, and its sender had begun the term
-	arrived  bool
-	saves    int    // of the receiver when it first arrived
-	newest   *entry // likewise, on its disk
+	election           bool // it asks for a vote, and its sender had begun the term
+	arrived            bool
+	savesAtArrival     int    // of the receiver when it first arrived
+	lastEntryAtArrival *entry // likewise, on its disk
 }
 
 // maxMessages limits the memory for a run. The observer stops after that many.
@@ -103,7 +103,7 @@ const maxMessages = 1 << 16
 // For returns an Observer for a cluster of at most 64 servers whose program has the vocabulary v, which may be nil.
 func For(servers int, v *schema.Schema) *Observer {
 	o := &Observer{
-		vocabulary: v, calls: schema.NewCalls(v), servers: make([]server, servers), leaders: map[int64]int{},
+		schema: v, calls: schema.NewCalls(v), servers: make([]server, servers), leaders: map[int64]int{},
 		entries: map[schema.Command]*entry{}, starts: map[uint64]*entry{}, applied: map[int64]*entry{},
 	}
 	for n := range o.servers {
@@ -117,17 +117,17 @@ func (o *Observer) WrongSteps() []WrongStep {
 	if o.stopped {
 		return o.steps
 	}
-	return slices.Concat(o.steps, o.timers.steps())
+	return slices.Concat(o.steps, o.timers.wrongSteps())
 }
 
-// wrong notes a wrong step of server n. e is the entry that it endangers, or nil.
-func (o *Observer) wrong(rule Rule, n int, e *entry, what i18n.Text) {
-	o.suspect(n, e)
+// reportWrongStep notes a wrong step of server n. e is the entry that it endangers, or nil.
+func (o *Observer) reportWrongStep(rule Rule, n int, e *entry, what i18n.Text) {
+	o.addPendingRisk(n, e)
 	if o.OnWrongStep != nil {
 		o.OnWrongStep(WrongStep{rule, o.now, n, what}, cmp.Or(e, new(entry)).index)
 	}
 	if o.OnTarget != nil {
-		o.OnTarget(o.target(WrongStep{rule, o.now, n, what}, e))
+		o.OnTarget(o.newTarget(WrongStep{rule, o.now, n, what}, e))
 	}
 	if !slices.ContainsFunc(o.steps, func(s WrongStep) bool { return s.Rule == rule }) {
 		o.steps = append(o.steps, WrongStep{rule, o.now, n, what})
@@ -150,8 +150,8 @@ func (o *Observer) Watch(r *sim.Record) {
 	case sim.RecBoot:
 		// It may have saved a term right before it crashed.
 		s.leads = false
-		s.heard = max(s.heard, s.term+1)
-		s.heardUntil = r.T + longestPause
+		s.possibleTerm = max(s.possibleTerm, s.term+1)
+		s.possibleTermUntil = r.T + longestPause
 	case sim.RecObserve:
 		if term := int64(r.Status.Term); term != s.term {
 			s.term, s.termSince = term, r.T
@@ -159,33 +159,33 @@ func (o *Observer) Watch(r *sim.Record) {
 		s.leads = r.Status.Role == sim.Leader
 		if s.leads {
 			o.leaders[s.term] = r.Node
-			o.won(r.Node)
+			o.checkNewLeader(r.Node)
 		}
 	case sim.RecRequest:
 		if request.Start.Is(r.Name) {
-			o.startCalled(r)
+			o.handleStartCall(r)
 		}
 	case sim.RecRespond:
-		o.startReturned(r)
+		o.handleStartResult(r)
 	case sim.RecSave:
-		o.saved(r)
+		o.handleSave(r)
 	case sim.RecWriteAhead:
 		s.disk.saves++
 		s.disk.Opaque = true
 	case sim.RecSend:
-		o.sent(r, s)
+		o.handleSend(r, s)
 	case sim.RecReceive:
-		o.received(r, s)
+		o.handleReceive(r, s)
 	case sim.RecApply:
-		o.apply(r)
+		o.handleApply(r)
 	}
 	o.watchTimers(r)
 }
 
-// inTerm reports whether a server is certain to know of no leader after term.
-func (o *Observer) inTerm(n int, term int64) bool {
+// termIsAtMost reports whether a server is certain to know of no leader after term.
+func (o *Observer) termIsAtMost(n int, term int64) bool {
 	s := &o.servers[n]
-	return s.term <= term && (s.heard <= term || o.now >= s.heardUntil)
+	return s.term <= term && (s.possibleTerm <= term || o.now >= s.possibleTermUntil)
 }
 
 // message returns a message by its ID. An unknown one is empty.
@@ -196,7 +196,7 @@ func (o *Observer) message(id uint64) *message {
 	return &o.messages[id]
 }
 
-func (o *Observer) sent(r *sim.Record, s *server) {
+func (o *Observer) handleSend(r *sim.Record, s *server) {
 	for uint64(len(o.messages)) <= min(r.ID, maxMessages) {
 		o.messages = append(o.messages, message{})
 	}
@@ -208,39 +208,39 @@ func (o *Observer) sent(r *sim.Record, s *server) {
 	switch c := o.calls.Watch(r, o.records); {
 	case c == nil:
 	case c.Granted():
-		o.voted(c)
+		o.checkGrantedVote(c)
 	case c.Confirmed():
-		o.confirmed(c)
+		o.checkConfirmation(c)
 	}
 }
 
-func (o *Observer) received(r *sim.Record, s *server) {
+func (o *Observer) handleReceive(r *sim.Record, s *server) {
 	m := o.message(r.ID)
 	if !m.arrived {
-		m.arrived, m.saves, m.newest = true, s.disk.saves, s.disk.newest()
+		m.arrived, m.savesAtArrival, m.lastEntryAtArrival = true, s.disk.saves, s.disk.lastEntry()
 	}
 	term := m.term
 	if c := o.calls.Watch(r, o.records); c != nil {
-		term = termIn(c).Or(term)
+		term = adoptableTerm(c).Or(term)
 		switch q := c.Request(); {
 		case c.Returned > 0:
 		case q.Kind == schema.Vote:
-			o.asked(c)
+			o.handleVoteRequest(c)
 		case q.Kind.FromLeader():
 			o.servers[c.From].actedAsLeader = q.Term
 		}
 	}
-	if o.now >= s.heardUntil {
-		s.heard = 0
+	if o.now >= s.possibleTermUntil {
+		s.possibleTerm = 0
 	}
 	if term > s.term {
-		s.heard = max(s.heard, term)
-		s.heardUntil = o.now + longestPause
+		s.possibleTerm = max(s.possibleTerm, term)
+		s.possibleTermUntil = o.now + longestPause
 	}
 }
 
-// termIn returns the term that the latest message of a call can make its receiver adopt.
-func termIn(c *schema.Call) schema.Number {
+// adoptableTerm returns the term that the latest message of a call can make its receiver adopt.
+func adoptableTerm(c *schema.Call) schema.Number {
 	switch {
 	case c.Returned == 0 && c.Request().Kind != schema.Poll:
 		return c.Request().Term

@@ -34,13 +34,13 @@ type (
 	}
 )
 
-// A scene plays records to an Observer.
-type scene struct {
+// A scenario plays records to an Observer.
+type scenario struct {
 	*Observer
 	records []sim.Record
 }
 
-func (s *scene) play(r sim.Record) {
+func (s *scenario) play(r sim.Record) {
 	r.T = sim.Second + sim.Time(len(s.records))
 	s.records = append(s.records, r)
 	s.Watch(&r)
@@ -62,16 +62,16 @@ func logOf(indexes ...int) (log []logEntry) {
 	return log
 }
 
-func (s *scene) save(n, term, vote int, indexes ...int) {
+func (s *scenario) save(n, term, vote int, indexes ...int) {
 	s.play(sim.Record{Kind: sim.RecSave, Node: n, Data: encoded(savedState{term, vote, logOf(indexes...)})})
 }
 
-func (s *scene) enter(n int, term uint64, role sim.Role) {
+func (s *scenario) setStatus(n int, term uint64, role sim.Role) {
 	s.play(sim.Record{Kind: sim.RecObserve, Node: n, Status: &sim.Status{Term: term, Role: role}})
 }
 
 // call lets server 1 get a request, handle it and say yes.
-func (s *scene) call(from int, method string, args any, handle func()) {
+func (s *scenario) call(from int, method string, args any, handle func()) {
 	id := uint64(len(s.records))
 	s.play(sim.Record{Kind: sim.RecSend, Node: from, Peer: 1, ID: id, Term: uint64(sim.MsgCall), Name: method, Data: encoded(args)})
 	s.play(sim.Record{Kind: sim.RecReceive, Node: 1, Peer: from, ID: id})
@@ -83,29 +83,29 @@ func (s *scene) call(from int, method string, args any, handle func()) {
 }
 
 // vote lets server 1 vote in term 6, and save the vote savedAs.
-func (s *scene) vote(candidate int, args voteArgs, savedAs int) {
-	s.enter(candidate, 6, sim.Follower)
+func (s *scenario) vote(candidate int, args voteArgs, savedAs int) {
+	s.setStatus(candidate, 6, sim.Follower)
 	s.call(candidate, "Raft.RequestVote", args, func() { s.save(1, 6, savedAs, 1, 2) })
-	s.enter(1, 6, sim.Follower)
+	s.setStatus(1, 6, sim.Follower)
 }
 
 // campaign lets server 1 ask for a vote in term 6.
-func (s *scene) campaign() {
-	s.enter(1, 6, sim.Follower)
+func (s *scenario) campaign() {
+	s.setStatus(1, 6, sim.Follower)
 	id := uint64(len(s.records))
 	s.play(sim.Record{Kind: sim.RecSend, Node: 1, Peer: 2, ID: id, Term: uint64(sim.MsgCall), Name: "Raft.RequestVote", Data: encoded(newestLog)})
 	s.play(sim.Record{Kind: sim.RecReceive, Node: 2, Peer: 1, ID: id})
 }
 
-func (s *scene) applies(index int) {
+func (s *scenario) applies(index int) {
 	s.play(sim.Record{Kind: sim.RecApply, Index: uint64(index), Data: wire.AppendCommand(nil, index)})
 }
 
-// newScene begins in term 5. Server 0 leads and has three entries, server 1 has two, and server 2 none.
-func newScene() *scene {
-	s := &scene{Observer: For(3, nil)}
+// newScenario begins in term 5. Server 0 leads and has three entries, server 1 has two, and server 2 none.
+func newScenario() *scenario {
+	s := &scenario{Observer: For(3, nil)}
 	for n, role := range []sim.Role{sim.Leader, sim.Follower, sim.Follower} {
-		s.enter(n, 5, role)
+		s.setStatus(n, 5, role)
 	}
 	for i := 1; i <= 3; i++ {
 		s.play(sim.Record{Kind: sim.RecRequest, Name: "start", Data: wire.AppendCommand(nil, i)})
@@ -119,75 +119,75 @@ func newScene() *scene {
 
 var newestLog = voteArgs{Term: 6, LastLogIndex: 3, LastLogTerm: 5}
 
-var scenes = []struct {
+var scenarios = []struct {
 	name string
-	play func(*scene)
+	play func(*scenario)
 	rule Rule
 	risk *Risk
 }{
-	{"a shorter log", func(s *scene) { s.save(1, 5, 0, 1) }, EntryDropped, &Risk{1, 2, []int{1, 2}}},
-	{"a log that is repaired", func(s *scene) { s.save(1, 5, 0, 1); s.save(1, 5, 0, 1, 2) }, EntryDropped, nil},
-	{"a conflict with a new leader", func(s *scene) {
+	{"a shorter log", func(s *scenario) { s.save(1, 5, 0, 1) }, EntryDropped, &Risk{1, 2, []int{1, 2}}},
+	{"a log that is repaired", func(s *scenario) { s.save(1, 5, 0, 1); s.save(1, 5, 0, 1, 2) }, EntryDropped, nil},
+	{"a conflict with a new leader", func(s *scenario) {
 		s.call(2, "Raft.AppendEntries", appendArgs{Term: 6}, func() { s.save(1, 6, -1, 1) })
 	}, "", nil},
-	{"the same with other names", func(s *scene) { s.call(2, "Raft.Take", 0, func() { s.save(1, 6, -1, 1) }) }, "", nil},
-	{"a save in another format", func(s *scene) { s.play(sim.Record{Kind: sim.RecSave, Node: 1, Data: []byte("{}")}) }, "", nil},
-	{"a log without its start", func(s *scene) { s.save(1, 5, 0, 2) }, LogGap, &Risk{Server: 1}},
-	{"the same with a snapshot", func(s *scene) {
+	{"the same with other names", func(s *scenario) { s.call(2, "Raft.Take", 0, func() { s.save(1, 6, -1, 1) }) }, "", nil},
+	{"a save in another format", func(s *scenario) { s.play(sim.Record{Kind: sim.RecSave, Node: 1, Data: []byte("{}")}) }, "", nil},
+	{"a log without its start", func(s *scenario) { s.save(1, 5, 0, 2) }, LogGap, &Risk{Server: 1}},
+	{"the same with a snapshot", func(s *scenario) {
 		s.play(sim.Record{Kind: sim.RecSave, Node: 1, Data: encoded(savedState{5, 0, logOf(2)}), More: wire.Digest{Index: 1}.Append(nil)})
 	}, "", nil},
-	{"a confirmation without a save", func(s *scene) {
+	{"a confirmation without a save", func(s *scenario) {
 		s.call(0, "Raft.AppendEntries", appendArgs{5, logOf(3)}, func() {})
 	}, EntryUnsaved, &Risk{1, 3, []int{1, 2}}},
-	{"an entry on a majority", func(s *scene) { s.applies(2) }, "", nil},
-	{"an entry on one server", func(s *scene) { s.applies(3) }, AppliedEarly, &Risk{0, 3, []int{1, 2}}},
-	{"the same vote again", func(s *scene) { s.vote(0, newestLog, 0); s.vote(0, newestLog, 0) }, "", nil},
-	{"a term without the vote", func(s *scene) { s.vote(0, newestLog, -1) }, VoteUnsaved, &Risk{Server: 1}},
-	{"a pre-vote", func(s *scene) { s.vote(2, voteArgs{Term: 6, Pre: true}, -1) }, "", nil},
-	{"a cleared vote", func(s *scene) { s.vote(0, newestLog, 0); s.save(1, 6, -1, 1, 2) }, VoteForgotten, &Risk{Server: 1}},
-	{"the next term", func(s *scene) { s.vote(0, newestLog, 0); s.save(1, 7, -1, 1, 2) }, "", nil},
-	{"two votes", func(s *scene) { s.vote(0, newestLog, 0); s.vote(2, newestLog, 2) }, SecondVote, &Risk{Server: 1}},
-	{"a candidate's vote for a rival", func(s *scene) { s.campaign(); s.vote(0, newestLog, 0) }, "", &Risk{Server: 1}},
-	{"the same before it wins", func(s *scene) {
+	{"an entry on a majority", func(s *scenario) { s.applies(2) }, "", nil},
+	{"an entry on one server", func(s *scenario) { s.applies(3) }, AppliedEarly, &Risk{0, 3, []int{1, 2}}},
+	{"the same vote again", func(s *scenario) { s.vote(0, newestLog, 0); s.vote(0, newestLog, 0) }, "", nil},
+	{"a term without the vote", func(s *scenario) { s.vote(0, newestLog, -1) }, VoteUnsaved, &Risk{Server: 1}},
+	{"a pre-vote", func(s *scenario) { s.vote(2, voteArgs{Term: 6, Pre: true}, -1) }, "", nil},
+	{"a cleared vote", func(s *scenario) { s.vote(0, newestLog, 0); s.save(1, 6, -1, 1, 2) }, VoteForgotten, &Risk{Server: 1}},
+	{"the next term", func(s *scenario) { s.vote(0, newestLog, 0); s.save(1, 7, -1, 1, 2) }, "", nil},
+	{"two votes", func(s *scenario) { s.vote(0, newestLog, 0); s.vote(2, newestLog, 2) }, SecondVote, &Risk{Server: 1}},
+	{"a candidate's vote for a rival", func(s *scenario) { s.campaign(); s.vote(0, newestLog, 0) }, "", &Risk{Server: 1}},
+	{"the same before it wins", func(s *scenario) {
 		s.campaign()
 		s.vote(0, newestLog, 0)
-		s.enter(1, 6, sim.Leader)
+		s.setStatus(1, 6, sim.Leader)
 	}, SecondVote, &Risk{Server: 1}},
-	{"the same after it has won", func(s *scene) {
+	{"the same after it has won", func(s *scenario) {
 		s.campaign()
-		s.enter(1, 6, sim.Leader)
+		s.setStatus(1, 6, sim.Leader)
 		s.vote(0, newestLog, 0)
 	}, SecondVote, &Risk{Server: 1}},
-	{"a candidate's votes for two rivals", func(s *scene) {
+	{"a candidate's votes for two rivals", func(s *scenario) {
 		s.campaign()
 		s.vote(0, newestLog, 0)
 		s.vote(2, newestLog, 2)
 	}, SecondVote, &Risk{Server: 1}},
-	{"a late vote for the leader", func(s *scene) {
+	{"a late vote for the leader", func(s *scenario) {
 		s.vote(2, newestLog, 2)
-		s.enter(0, 6, sim.Leader)
+		s.setStatus(0, 6, sim.Leader)
 		s.call(0, "Raft.RequestVote", newestLog, func() {})
 	}, "", &Risk{Server: 1}},
-	{"the same before GetState shows the leader", func(s *scene) {
-		s.enter(0, 6, sim.Follower)
+	{"the same before GetState shows the leader", func(s *scenario) {
+		s.setStatus(0, 6, sim.Follower)
 		s.call(0, "Raft.AppendEntries", appendArgs{Term: 6}, func() { s.save(1, 6, 0, 1, 2) })
 		s.call(0, "Raft.RequestVote", newestLog, func() {})
 	}, "", &Risk{Server: 1}},
-	{"a vote for the leader's rival", func(s *scene) {
+	{"a vote for the leader's rival", func(s *scenario) {
 		s.vote(0, newestLog, 0)
-		s.enter(0, 6, sim.Leader)
+		s.setStatus(0, 6, sim.Leader)
 		s.vote(2, newestLog, 2)
 	}, SecondVote, &Risk{Server: 1}},
-	{"a request with a strange field", func(s *scene) {
-		s.enter(2, 6, sim.Follower)
+	{"a request with a strange field", func(s *scenario) {
+		s.setStatus(2, 6, sim.Follower)
 		s.call(2, "Raft.RequestVote", struct{ Term, Stage int }{Term: 6}, func() {})
 	}, "", nil},
-	{"an empty log", func(s *scene) { s.vote(2, voteArgs{Term: 6}, 2) }, VoteForOldLog, &Risk{Server: 1}},
+	{"an empty log", func(s *scenario) { s.vote(2, voteArgs{Term: 6}, 2) }, VoteForOldLog, &Risk{Server: 1}},
 }
 
 func TestWrongStepsAndRisks(t *testing.T) {
-	for _, x := range scenes {
-		s := newScene()
+	for _, x := range scenarios {
+		s := newScenario()
 		x.play(s)
 		var got Rule
 		for _, step := range s.WrongSteps() {
@@ -201,14 +201,14 @@ func TestWrongStepsAndRisks(t *testing.T) {
 
 // A program can do anything in any order.
 func TestARiskAlwaysHasAWrongStepAndAMajority(t *testing.T) {
-	s := newScene()
-	for _, x := range scenes {
+	s := newScenario()
+	for _, x := range scenarios {
 		x.play(s)
 	}
 	rng := rand.New(rand.NewPCG(1, 2))
 	risks := 0
 	for range 200 {
-		o := newScene()
+		o := newScenario()
 		for range 100 {
 			r := s.records[rng.IntN(len(s.records))]
 			r.Node = rng.IntN(3)

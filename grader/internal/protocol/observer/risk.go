@@ -11,30 +11,30 @@ type Risk struct {
 	Without []int
 }
 
-type suspect struct {
+type pendingRisk struct {
 	server int
 	entry  *entry
 	saves  int // of the server
 }
 
-const maxSuspects = 16
+const maxPendingRisks = 16
 
-func (o *Observer) suspect(n int, e *entry) {
-	if len(o.suspects) == maxSuspects {
-		o.suspects = slices.Delete(o.suspects, 0, 1)
+func (o *Observer) addPendingRisk(n int, e *entry) {
+	if len(o.pendingRisks) == maxPendingRisks {
+		o.pendingRisks = slices.Delete(o.pendingRisks, 0, 1)
 	}
-	o.suspects = append(o.suspects, suspect{n, e, o.servers[n].disk.saves})
+	o.pendingRisks = append(o.pendingRisks, pendingRisk{n, e, o.servers[n].disk.saves})
 }
 
 // TakeRisk returns a risk that has arisen since the last call and still exists, or nil.
 func (o *Observer) TakeRisk() *Risk {
-	suspects := o.suspects
-	o.suspects = o.suspects[:0]
-	for _, s := range slices.Backward(suspects) {
+	pending := o.pendingRisks
+	o.pendingRisks = o.pendingRisks[:0]
+	for _, s := range slices.Backward(pending) {
 		if s.entry == nil && s.saves == o.servers[s.server].disk.saves {
 			return &Risk{Server: s.server}
 		}
-		if without := o.without(s.entry); 2*len(without) > len(o.servers) {
+		if without := o.serversWithout(s.entry); 2*len(without) > len(o.servers) {
 			return &Risk{s.server, s.entry.index, without}
 		}
 	}
@@ -54,11 +54,11 @@ type Target struct {
 // Aim passes a wrong step that the caller has found to OnTarget. index is the applied entry at risk, or 0.
 func (o *Observer) Aim(step WrongStep, index int64) {
 	if o.OnTarget != nil && !o.stopped {
-		o.OnTarget(o.target(step, o.applied[index]))
+		o.OnTarget(o.newTarget(step, o.applied[index]))
 	}
 }
 
-func (o *Observer) target(step WrongStep, e *entry) Target {
+func (o *Observer) newTarget(step WrongStep, e *entry) Target {
 	t := Target{WrongStep: step, Peer: o.peer}
 	if s := &o.servers[step.Server]; t.Peer < 0 || t.Peer == step.Server {
 		t.Peer = step.Server
@@ -67,7 +67,7 @@ func (o *Observer) target(step WrongStep, e *entry) Target {
 		}
 	}
 	if e != nil {
-		t.Index, t.Without = e.index, o.without(e)
+		t.Index, t.Without = e.index, o.serversWithout(e)
 	}
 	return t
 }

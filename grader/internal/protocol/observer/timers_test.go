@@ -6,35 +6,35 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// A timedScene plays messages to an Observer, with time between them.
-type timedScene struct {
+// A timedScenario plays messages to an Observer, with time between them.
+type timedScenario struct {
 	*Observer
 	clock sim.Time
 	ids   uint64
 }
 
-func (s *timedScene) wait(ms int) { s.clock += sim.Time(ms) * sim.Millisecond }
+func (s *timedScenario) wait(ms int) { s.clock += sim.Time(ms) * sim.Millisecond }
 
-func (s *timedScene) send(r sim.Record, body any) sim.Record {
+func (s *timedScenario) send(r sim.Record, body any) sim.Record {
 	s.ids++
 	r.Kind, r.T, r.ID, r.Data = sim.RecSend, s.clock, s.ids, encoded(body)
 	s.Watch(&r)
 	return r
 }
 
-func (s *timedScene) deliver(m sim.Record) {
+func (s *timedScenario) deliver(m sim.Record) {
 	s.Watch(&sim.Record{Kind: sim.RecReceive, T: s.clock, Node: m.Peer, Peer: m.Node, ID: m.ID})
 }
 
-func (s *timedScene) request(from, to int, method string, args any) sim.Record {
+func (s *timedScenario) request(from, to int, method string, args any) sim.Record {
 	return s.send(sim.Record{Node: from, Peer: to, Term: uint64(sim.MsgCall), Name: "Raft." + method}, args)
 }
 
-func (s *timedScene) ask(from, to, term int) sim.Record {
+func (s *timedScenario) ask(from, to, term int) sim.Record {
 	return s.request(from, to, "RequestVote", voteArgs{Term: term})
 }
 
-func (s *timedScene) answer(q sim.Record, a answer) sim.Record {
+func (s *timedScenario) answer(q sim.Record, a answer) sim.Record {
 	s.deliver(q)
 	return s.send(sim.Record{Node: q.Peer, Peer: q.Node, Call: q.ID, Term: uint64(sim.MsgReply), Name: q.Name}, a)
 }
@@ -42,18 +42,18 @@ func (s *timedScene) answer(q sim.Record, a answer) sim.Record {
 // In each scene, server 2 starts an election some time after a heartbeat. Server 1 gets its request, and later
 // starts the next election.
 func TestTimerKept(t *testing.T) {
-	nothing := func(*timedScene) {}
+	nothing := func(*timedScenario) {}
 	for name, c := range map[string]struct {
 		timeout, wait int // in ms, after the heartbeat and after the request
 		refuses       bool
-		between       func(*timedScene)
+		between       func(*timedScenario)
 		want          bool
 	}{
 		"an election soon after a vote": {timeout: 400, wait: 80, between: nothing, want: true},
-		"a refusal in between": {timeout: 400, wait: 80, want: true, between: func(s *timedScene) {
+		"a refusal in between": {timeout: 400, wait: 80, want: true, between: func(s *timedScenario) {
 			s.answer(s.ask(0, 1, 2), answer{2, false})
 		}},
-		"a refusal of a newer candidate": {timeout: 400, wait: 80, between: func(s *timedScene) {
+		"a refusal of a newer candidate": {timeout: 400, wait: 80, between: func(s *timedScenario) {
 			s.answer(s.ask(0, 1, 3), answer{3, false})
 		}},
 		"a whole timeout":            {timeout: 400, wait: 150, between: nothing},
@@ -61,22 +61,22 @@ func TestTimerKept(t *testing.T) {
 		"short timeouts":             {timeout: 120, wait: 80, between: nothing},
 		"no timeout to compare with": {wait: 80, between: nothing},
 		"a refused vote":             {timeout: 400, wait: 80, refuses: true, between: nothing},
-		"a failed run":               {timeout: 400, wait: 80, between: func(s *timedScene) { s.Stop() }},
-		"a restart": {timeout: 400, wait: 80, between: func(s *timedScene) {
+		"a failed run":               {timeout: 400, wait: 80, between: func(s *timedScenario) { s.Stop() }},
+		"a restart": {timeout: 400, wait: 80, between: func(s *timedScenario) {
 			s.Watch(&sim.Record{Kind: sim.RecBoot, T: s.clock, Node: 1})
 		}},
-		"a message that may ask for an election": {timeout: 400, wait: 80, between: func(s *timedScene) {
+		"a message that may ask for an election": {timeout: 400, wait: 80, between: func(s *timedScenario) {
 			s.deliver(s.request(0, 1, "TimeoutNow", 2))
 		}},
-		"a late reply to its own request": {timeout: 400, wait: 80, between: func(s *timedScene) {
+		"a late reply to its own request": {timeout: 400, wait: 80, between: func(s *timedScenario) {
 			s.deliver(s.answer(s.ask(1, 0, 1), answer{1, true}))
 		}},
-		"the same vote again, after most of a timeout": {timeout: 400, wait: 80, between: func(s *timedScene) {
+		"the same vote again, after most of a timeout": {timeout: 400, wait: 80, between: func(s *timedScenario) {
 			s.wait(300)
 			s.answer(s.ask(2, 1, 2), answer{2, true})
 		}},
 	} {
-		s := &timedScene{Observer: For(3, nil), clock: sim.Second}
+		s := &timedScenario{Observer: For(3, nil), clock: sim.Second}
 		if c.timeout > 0 {
 			s.answer(s.request(0, 2, "AppendEntries", appendArgs{Term: 1}), answer{1, true})
 			s.wait(c.timeout)

@@ -12,13 +12,13 @@ type vote struct {
 	late bool
 }
 
-// wrongVote notes a wrong step of server n. A late vote is allowed, but a server that is careless with it may be
+// reportWrongVote notes a wrong step of server n. A late vote is allowed, but a server that is careless with it may be
 // careless with others. So it is still a good moment for a fault.
-func (o *Observer) wrongVote(rule Rule, n int, late bool, what i18n.Text) {
+func (o *Observer) reportWrongVote(rule Rule, n int, late bool, what i18n.Text) {
 	if late {
-		o.suspect(n, nil)
+		o.addPendingRisk(n, nil)
 	} else {
-		o.wrong(rule, n, nil, what)
+		o.reportWrongStep(rule, n, nil, what)
 	}
 }
 
@@ -28,18 +28,18 @@ func (o *Observer) hasWon(n int, term int64) bool {
 	return (led && leader == n) || o.servers[n].actedAsLeader.Is(term)
 }
 
-// asked notes that a candidate has probably voted for itself. A request for a term that it had not begun yet
+// handleVoteRequest notes that a candidate has probably voted for itself. A request for a term that it had not begun yet
 // is for a pre-vote.
-func (o *Observer) asked(c *schema.Call) {
+func (o *Observer) handleVoteRequest(c *schema.Call) {
 	s, request := &o.servers[c.From], o.message(c.ID)
 	if c.Request().Term.Is(s.term) && s.termSince <= request.sent {
 		request.election = true
-		o.cast(c.From, s.term, vote{candidate: c.From, saves: -1})
+		o.recordVote(c.From, s.term, vote{candidate: c.From, saves: -1})
 	}
 }
 
-// cast notes a vote of server n, and returns its first one in the term.
-func (o *Observer) cast(n int, term int64, v vote) vote {
+// recordVote notes a vote of server n, and returns its first one in the term.
+func (o *Observer) recordVote(n int, term int64, v vote) vote {
 	first, again := o.servers[n].votes[term]
 	if !again {
 		o.servers[n].votes[term] = v
@@ -52,11 +52,11 @@ func (o *Observer) cast(n int, term int64, v vote) vote {
 	s := &o.servers[n]
 	forOthers := first.candidate != n && v.candidate != n
 	if forOthers || o.neededOwnVote(n, term) {
-		o.votedTwice(n, both)
+		o.reportDoubleVote(n, both)
 		return first
 	}
-	o.suspect(n, nil)
-	s.doubtful = &both
+	o.addPendingRisk(n, nil)
+	s.possibleDoubleVote = &both
 	if first.candidate == n {
 		s.votes[term] = v
 	}
@@ -69,8 +69,8 @@ type doubleVote struct {
 	first, second vote
 }
 
-func (o *Observer) votedTwice(n int, d doubleVote) {
-	o.wrongVote(SecondVote, n, d.first.late || d.second.late, i18n.Sprintf(
+func (o *Observer) reportDoubleVote(n int, d doubleVote) {
+	o.reportWrongVote(SecondVote, n, d.first.late || d.second.late, i18n.Sprintf(
 		"Server %d votes twice in term %d: for server %d and for server %d.",
 		"服务器 %d 在任期 %d 投了两次票：分别投给服务器 %d 和服务器 %d。", n, d.term, d.first.candidate, d.second.candidate))
 }
@@ -87,35 +87,35 @@ func (o *Observer) neededOwnVote(n int, term int64) bool {
 	return o.hasWon(n, term) && 2*others <= len(o.servers)
 }
 
-// won checks whether a new leader has counted a vote that it has also given to a rival.
-func (o *Observer) won(n int) {
+// checkNewLeader checks whether a new leader has counted a vote that it has also given to a rival.
+func (o *Observer) checkNewLeader(n int) {
 	s := &o.servers[n]
-	if d := s.doubtful; d != nil && d.term == s.term && o.neededOwnVote(n, s.term) {
-		s.doubtful = nil
-		o.votedTwice(n, *d)
+	if d := s.possibleDoubleVote; d != nil && d.term == s.term && o.neededOwnVote(n, s.term) {
+		s.possibleDoubleVote = nil
+		o.reportDoubleVote(n, *d)
 	}
 }
 
-// voted checks a reply that grants a vote.
-func (o *Observer) voted(c *schema.Call) {
+// checkGrantedVote checks a reply that grants a vote.
+func (o *Observer) checkGrantedVote(c *schema.Call) {
 	n, candidate, request := c.To, c.From, o.message(c.ID)
 	if !request.election || n == candidate {
 		return
 	}
 	d, term := &o.servers[n].disk, c.Request().Term.Or(0)
 	late := o.hasWon(candidate, term)
-	first := o.cast(n, term, vote{candidate, request.saves, late})
-	if !o.inTerm(n, term) {
+	first := o.recordVote(n, term, vote{candidate, request.savesAtArrival, late})
+	if !o.termIsAtMost(n, term) {
 		return
 	}
-	noSaveSince := o.saves && first.saves == d.saves
+	noSaveSince := o.anySave && first.saves == d.saves
 	if noSaveSince || d.LacksVote(term, candidate) {
-		o.wrongVote(VoteUnsaved, n, late, i18n.Sprintf(
+		o.reportWrongVote(VoteUnsaved, n, late, i18n.Sprintf(
 			"Server %d votes for server %d in term %d, but it has not saved this vote.",
 			"服务器 %d 在任期 %[3]d 投票给服务器 %[2]d，却还没有保存这一票。", n, candidate, term))
 	}
-	if e := request.newest; e == d.newest() && o.hasOlderLog(c, e) {
-		o.wrongVote(VoteForOldLog, n, late, i18n.Sprintf(
+	if e := request.lastEntryAtArrival; e == d.lastEntry() && o.hasOlderLog(c, e) {
+		o.reportWrongVote(VoteForOldLog, n, late, i18n.Sprintf(
 			"Server %d has saved entry %d of term %d, but it votes for server %d, whose log is older.",
 			"服务器 %d 保存了任期 %[3]d 的条目 %[2]d，却投票给日志更旧的服务器 %[4]d。", n, e.index, e.term, candidate))
 	}
@@ -129,15 +129,15 @@ func (o *Observer) hasOlderLog(c *schema.Call, e *entry) bool {
 		return false
 	}
 	older := q.LogTerm.Below(e.term) || (q.LogTerm.Is(e.term) && q.Index.Below(e.index))
-	return older && o.inTerm(c.From, q.Term.Or(0))
+	return older && o.termIsAtMost(c.From, q.Term.Or(0))
 }
 
 // checkVoteKept looks for a save that removes the vote of the server's term.
 func (o *Observer) checkVoteKept(n int, old *disk) {
 	s := &o.servers[n]
 	v, voted := s.votes[s.term]
-	if voted && s.disk.ClearsVote(&old.State, s.term, v.candidate) && o.inTerm(n, s.term+1) {
-		o.wrongVote(VoteForgotten, n, v.late, i18n.Sprintf(
+	if voted && s.disk.ClearsVote(&old.State, s.term, v.candidate) && o.termIsAtMost(n, s.term+1) {
+		o.reportWrongVote(VoteForgotten, n, v.late, i18n.Sprintf(
 			"Server %d has voted for server %d in term %d, but now it saves that term without the vote.",
 			"服务器 %d 在任期 %[3]d 投票给了服务器 %[2]d，现在保存该任期时却去掉了这一票。", n, v.candidate, s.term))
 	}

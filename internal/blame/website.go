@@ -49,7 +49,7 @@ func (q Question) Answer() (Answer, error) {
 		return Answer{}, errors.New("no test has failed")
 	}
 	a := Answer{Kind: probable, Lines: []Line{}, Cluster: slices.Index(q.Failed, ClusterFailure(q.Failed))}
-	if v := q.byOwnChecks(q.UpTo, q.Failed); v.Test != nil {
+	if v := q.blameByOwnChecks(q.UpTo, q.Failed); v.Test != nil {
 		a.Step, a.Shown, a.Shared = v.Step, slices.Index(q.Failed, v.Test), v.shared
 		if q.Untouched(v.Step) {
 			// The cluster would only show that the code is missing.
@@ -66,7 +66,7 @@ func (q Question) Answer() (Answer, error) {
 		return a, nil
 	}
 	if a.Step == 0 {
-		a.Step = q.onlyGap(q.UpTo, linesOf(q.Explained))
+		a.Step = q.soleExerciseAt(q.UpTo, linesOf(q.Explained))
 		a.ByCause = a.Step > 0
 	}
 	if a.Step > 0 && len(a.Lines) == 0 {
@@ -80,7 +80,7 @@ func (f Folder) linesIn(step int, failure *grader.Failure) []Line {
 	lines := []Line{}
 	for _, l := range linesOf(failure) {
 		seen := slices.ContainsFunc(lines, func(other Line) bool { return other.Line == l.Line })
-		if !seen && f.stepAt(l.File, l.Line) == step {
+		if !seen && f.exerciseAt(l.File, l.Line) == step {
 			if len(lines) == 0 && l.Role == linerole.Caller { // it refers to a line that isn't shown
 				l = Line{File: l.File, Line: l.Line}
 			}
@@ -90,14 +90,14 @@ func (f Folder) linesIn(step int, failure *grader.Failure) []Line {
 	return lines
 }
 
-var place = regexp.MustCompile(`([\w/]+\.go):(\d+)`)
+var fileAndLine = regexp.MustCompile(`([\w/]+\.go):(\d+)`)
 
 // linesOf returns the lines of a failure's cause, or else the line at which the code has crashed.
 func linesOf(failure *grader.Failure) []Line {
 	if lines := causeLines(failure); lines != nil {
 		return lines
 	}
-	m := place.FindStringSubmatch(cmp.Or(failure.Code, failure.Message.In("en")))
+	m := fileAndLine.FindStringSubmatch(cmp.Or(failure.Code, failure.Message.In("en")))
 	if m == nil {
 		return nil
 	}

@@ -10,42 +10,42 @@ import (
 func TestOwnEntriesAreNoticed(t *testing.T) {
 	for _, c := range []struct {
 		name string
-		run  func(o *ownEntries)
+		run  func(o *hiddenEntries)
 		want bool
 	}{
-		{"an entry at the start of a term", func(o *ownEntries) {
-			o.step(&sim.Record{Kind: sim.RecReceive}, false)
+		{"an entry at the start of a term", func(o *hiddenEntries) {
+			o.beginStep(&sim.Record{Kind: sim.RecReceive}, false)
 			o.save(&sim.Record{Data: []byte("term 1, entry")}, false)
-			o.step(&sim.Record{Kind: sim.RecTick}, true)
+			o.beginStep(&sim.Record{Kind: sim.RecTick}, true)
 		}, true},
-		{"the same after a refused command", func(o *ownEntries) {
-			o.step(&sim.Record{Kind: sim.RecRequest, Name: "start"}, false)
-			o.step(&sim.Record{Kind: sim.RecReceive}, false)
+		{"the same after a refused command", func(o *hiddenEntries) {
+			o.beginStep(&sim.Record{Kind: sim.RecRequest, Name: "start"}, false)
+			o.beginStep(&sim.Record{Kind: sim.RecReceive}, false)
 			o.save(&sim.Record{Data: []byte("term 1, entry")}, false)
-			o.step(&sim.Record{Kind: sim.RecTick}, true)
+			o.beginStep(&sim.Record{Kind: sim.RecTick}, true)
 		}, true},
-		{"a command", func(o *ownEntries) {
-			o.step(&sim.Record{Kind: sim.RecRequest, Name: "start"}, true)
+		{"a command", func(o *hiddenEntries) {
+			o.beginStep(&sim.Record{Kind: sim.RecRequest, Name: "start"}, true)
 			o.save(&sim.Record{Data: []byte("term 1, command")}, false)
-			o.step(&sim.Record{Kind: sim.RecTick}, true)
+			o.beginStep(&sim.Record{Kind: sim.RecTick}, true)
 		}, false},
-		{"a new term", func(o *ownEntries) {
-			o.step(&sim.Record{Kind: sim.RecReceive}, true)
+		{"a new term", func(o *hiddenEntries) {
+			o.beginStep(&sim.Record{Kind: sim.RecReceive}, true)
 			o.save(&sim.Record{Data: []byte("term 2")}, false)
-			o.step(&sim.Record{Kind: sim.RecTick}, false)
+			o.beginStep(&sim.Record{Kind: sim.RecTick}, false)
 		}, false},
-		{"a snapshot", func(o *ownEntries) {
-			o.step(&sim.Record{Kind: sim.RecRequest, Name: "snapshot"}, true)
+		{"a snapshot", func(o *hiddenEntries) {
+			o.beginStep(&sim.Record{Kind: sim.RecRequest, Name: "snapshot"}, true)
 			o.save(&sim.Record{Data: []byte("term 1, no entries")}, true)
-			o.step(&sim.Record{Kind: sim.RecTick}, true)
+			o.beginStep(&sim.Record{Kind: sim.RecTick}, true)
 		}, false},
-		{"the same again", func(o *ownEntries) {
-			o.step(&sim.Record{Kind: sim.RecReceive}, true)
+		{"the same again", func(o *hiddenEntries) {
+			o.beginStep(&sim.Record{Kind: sim.RecReceive}, true)
 			o.save(&sim.Record{Data: []byte("term 1")}, false)
-			o.step(&sim.Record{Kind: sim.RecTick}, true)
+			o.beginStep(&sim.Record{Kind: sim.RecTick}, true)
 		}, false},
 	} {
-		o := &ownEntries{servers: []saves{{state: []byte("term 1")}}}
+		o := &hiddenEntries{servers: []saveHistory{{state: []byte("term 1")}}}
 		c.run(o)
 		if o.found != c.want {
 			t.Errorf("%s: found is %v", c.name, o.found)
@@ -64,7 +64,7 @@ func TestOwnEntriesShowBetweenCalls(t *testing.T) {
 		{"it has begun another term", 1, 2, false},
 		{"the calls can't be read", 0, 0, true},
 	} {
-		o, termOf := &ownEntries{servers: make([]saves, 1)}, func(q sentCall) uint64 { return q.id }
+		o, termOf := &hiddenEntries{servers: make([]saveHistory, 1)}, func(q sentCall) uint64 { return q.id }
 		o.call(0, sentCall{id: c.before}, termOf)
 		o.save(&sim.Record{Data: []byte("more")}, false)
 		o.call(0, sentCall{id: c.after}, termOf)

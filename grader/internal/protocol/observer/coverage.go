@@ -21,8 +21,8 @@ var (
 )
 
 const (
-	late      = ", late" // after a later message, or for the second time
-	restarted = ", then a restart"
+	lateSuffix    = ", late" // after a later message, or for the second time
+	restartSuffix = ", then a restart"
 )
 
 // Situations lists the cases that Figures 2 and 13 distinguish, as far as they show from outside, and the
@@ -45,17 +45,17 @@ func Situations() (list []string) {
 	rpcs := of{"RequestVote", "AppendEntries", "InstallSnapshot"}
 	add(rpcs, of{" of "}, termOrder, of{" to "}, roles)
 	add(of{"RequestVote with "}, indexOrder, of{" that ends in "}, termOrder)
-	add(of{"RequestVote with the vote "}, of{"free", "given to the sender", "given to another"}, of{"", late})
+	add(of{"RequestVote with the vote "}, of{"free", "given to the sender", "given to another"}, of{"", lateSuffix})
 	add(of{"heartbeat ", "entries "}, of{
 		"from inside the snapshot", "from the end of the snapshot", "after a gap", "after a conflict",
 		"up to the end of the log", "up to the middle of the log",
-	}, of{"", late})
-	add(of{"entries "}, of{"that extend the log", "that replace others"}, of{"", late, restarted})
-	add(of{"snapshot "}, of{"older than the receiver's", "equal to the receiver's"}, of{"", late})
-	add(of{"snapshot "}, of{"after a gap", "after a conflict", "up to the end of the log", "up to the middle of the log"}, of{"", late, restarted})
-	add(of{"RequestVote with the vote free" + restarted})
+	}, of{"", lateSuffix})
+	add(of{"entries "}, of{"that extend the log", "that replace others"}, of{"", lateSuffix, restartSuffix})
+	add(of{"snapshot "}, of{"older than the receiver's", "equal to the receiver's"}, of{"", lateSuffix})
+	add(of{"snapshot "}, of{"after a gap", "after a conflict", "up to the end of the log", "up to the middle of the log"}, of{"", lateSuffix, restartSuffix})
+	add(of{"RequestVote with the vote free" + restartSuffix})
 	add(of{"reply to "}, rpcs, of{" with a newer term", " from an earlier term", " from an earlier time in the same role", " in its term"})
-	add(of{"reply to AppendEntries that "}, of{"confirms", "refuses"}, of{"", late})
+	add(of{"reply to AppendEntries that "}, of{"confirms", "refuses"}, of{"", lateSuffix})
 	for i, a := range callers {
 		add(of{a + " meets "}, callers[i:])
 	}
@@ -66,80 +66,80 @@ func Situations() (list []string) {
 	return slices.DeleteFunc(list, func(s string) bool { return slices.Contains(impossible, s) })
 }
 
-// A census finds the situations of a run.
-type census struct {
+// A coverageCounter finds the situations of a run.
+type coverageCounter struct {
 	*Observer
-	counts map[string]int
-	latest map[[3]int]uint64 // by sender, receiver and kind: the highest ID that has arrived
-	stands map[int]int64     // by server: the term in which it is a candidate
-	last   map[int][]string  // by server: the situations of its last request
+	counts         map[string]int
+	highestIDs     map[[3]int]uint64 // by sender, receiver and kind: the highest ID that has arrived
+	candidateTerms map[int]int64     // by server: the term in which it is a candidate
+	lastPoints     map[int][]string  // by server: the situations of its last request
 }
 
 // CountSituations adds the situations in a trace to counts. Calls that meet count only if the servers
 // switch goroutines at each lock.
 func CountSituations(t *sim.Trace, switches bool, counts map[string]int) {
-	c := census{For(t.Header.Servers, nil), counts, map[[3]int]uint64{}, map[int]int64{}, map[int][]string{}}
+	c := coverageCounter{For(t.Header.Servers, nil), counts, map[[3]int]uint64{}, map[int]int64{}, map[int][]string{}}
 	for i := range t.Records {
 		r := &t.Records[i]
 		if r.Kind == sim.RecReceive {
-			c.arrives(r)
+			c.countArrival(r)
 		}
 		c.Watch(r)
 		switch {
 		case r.Kind == sim.RecSend && !c.isReply(r.ID):
 			if q := c.calls.Of(r.ID).Request(); q.Kind == schema.Vote {
-				c.stands[r.Node] = q.Term.Or(0)
+				c.candidateTerms[r.Node] = q.Term.Or(0)
 			}
 		case r.Kind == sim.RecCrash:
-			for _, s := range c.last[r.Node] {
-				counts[s+restarted]++
+			for _, s := range c.lastPoints[r.Node] {
+				counts[s+restartSuffix]++
 			}
-			c.last[r.Node] = nil
-			c.stands[r.Node] = 0
+			c.lastPoints[r.Node] = nil
+			c.candidateTerms[r.Node] = 0
 		}
 	}
 	if switches {
-		c.countMeetings(t.Records)
+		c.countConcurrentCalls(t.Records)
 	}
 }
 
-func (c *census) isReply(id uint64) bool {
+func (c *coverageCounter) isReply(id uint64) bool {
 	call := c.calls.Of(id)
 	return call == nil || call.Answered > 0
 }
 
-func (c *census) role(n int) string {
+func (c *coverageCounter) role(n int) string {
 	switch s := &c.servers[n]; {
 	case s.leads:
 		return roles[2]
-	case s.term > 0 && c.stands[n] == s.term:
+	case s.term > 0 && c.candidateTerms[n] == s.term:
 		return roles[1]
 	}
 	return roles[0]
 }
 
-func (c *census) arrives(r *sim.Record) {
+func (c *coverageCounter) countArrival(r *sim.Record) {
 	var found []string
 	link := [3]int{r.Peer, r.Node}
 	switch call := c.calls.Of(r.ID); {
 	case call == nil:
 	case call.Answered > 0:
-		found = c.reply(call)
+		found = c.classifyReply(call)
 		link[2] = 1
 	default:
-		found = c.request(r.Node, r.Peer, call.Request())
-		c.last[r.Node] = found
+		found = c.classifyRequest(r.Node, r.Peer, call.Request())
+		c.lastPoints[r.Node] = found
 	}
 	for _, s := range found {
 		c.counts[s]++
-		if r.ID <= c.latest[link] {
-			c.counts[s+late]++
+		if r.ID <= c.highestIDs[link] {
+			c.counts[s+lateSuffix]++
 		}
 	}
-	c.latest[link] = max(c.latest[link], r.ID)
+	c.highestIDs[link] = max(c.highestIDs[link], r.ID)
 }
 
-func (c *census) reply(call *schema.Call) []string {
+func (c *coverageCounter) classifyReply(call *schema.Call) []string {
 	n, q := call.From, call.Request()
 	name := "reply to " + rpcNames[q.Kind]
 	term := c.servers[n].term
@@ -160,33 +160,33 @@ func (c *census) reply(call *schema.Call) []string {
 	return []string{name + " in its term", name + " that refuses"}
 }
 
-func (c *census) request(n, from int, q *schema.Request) []string {
+func (c *coverageCounter) classifyRequest(n, from int, q *schema.Request) []string {
 	s, term := &c.servers[n], q.Term.Or(0)
 	found := []string{rpcNames[q.Kind] + " of " + termOrder[1+cmp.Compare(term, s.term)] + " to " + c.role(n)}
 	if q.Kind == schema.Unknown || q.Term.Below(s.term) {
 		return found
 	}
 	if q.Kind != schema.Vote {
-		c.stands[n] = 0
-		return append(found, c.logs(&s.disk, q)...)
+		c.candidateTerms[n] = 0
+		return append(found, c.compareLogs(&s.disk, q)...)
 	}
 	switch v, voted := s.votes[term]; {
 	case voted && v.candidate == from:
 		return append(found, "RequestVote with the vote given to the sender")
-	case voted || c.stands[n] == term:
+	case voted || c.candidateTerms[n] == term:
 		return append(found, "RequestVote with the vote given to another")
 	}
-	end := s.disk.end()
+	end := s.disk.lastIndex()
 	return append(found, "RequestVote with the vote free", "RequestVote with "+indexOrder[1+cmp.Compare(q.Index.Or(0), end)]+
 		" that ends in "+termOrder[1+cmp.Compare(q.LogTerm.Or(0), c.termAt(&s.disk, end))])
 }
 
-// end returns the index of the last entry.
-func (d *disk) end() int64 { return d.snapshot + int64(len(d.entries)) }
+// lastIndex returns the index of the last entry.
+func (d *disk) lastIndex() int64 { return d.snapshot + int64(len(d.entries)) }
 
-func (c *census) termAt(d *disk, index int64) int64 {
+func (c *coverageCounter) termAt(d *disk, index int64) int64 {
 	if index > d.snapshot {
-		return d.Entries[len(d.Entries)-1-int(d.end()-index)].Term
+		return d.Entries[len(d.Entries)-1-int(d.lastIndex()-index)].Term
 	}
 	if e := c.applied[index]; e != nil {
 		return e.term
@@ -194,8 +194,8 @@ func (c *census) termAt(d *disk, index int64) int64 {
 	return 0
 }
 
-// logs says how entries or a snapshot relate to what their receiver has.
-func (c *census) logs(d *disk, q *schema.Request) (found []string) {
+// compareLogs says how entries or a snapshot relate to what their receiver has.
+func (c *coverageCounter) compareLogs(d *disk, q *schema.Request) (found []string) {
 	what := "heartbeat "
 	prev := q.Index.Or(0)
 	if len(q.Entries) > 0 {
@@ -214,10 +214,10 @@ func (c *census) logs(d *disk, q *schema.Request) (found []string) {
 		found = []string{what + "from the end of the snapshot"}
 	}
 	differs := func(index, term int64) bool {
-		return index > d.snapshot && index <= d.end() && c.termAt(d, index) != term
+		return index > d.snapshot && index <= d.lastIndex() && c.termAt(d, index) != term
 	}
 	switch {
-	case prev > d.end():
+	case prev > d.lastIndex():
 		return append(found, what+"after a gap")
 	case differs(prev, q.LogTerm.Or(0)):
 		return append(found, what+"after a conflict")
@@ -228,12 +228,12 @@ func (c *census) logs(d *disk, q *schema.Request) (found []string) {
 		}
 	}
 	ends := []string{"up to the middle of the log", "up to the end of the log", "that extend the log"}
-	return append(found, what+ends[1+cmp.Compare(q.End().Or(0), d.end())])
+	return append(found, what+ends[1+cmp.Compare(q.End().Or(0), d.lastIndex())])
 }
 
-// countMeetings counts the calls that reach a server at one time, before any of them has had an effect.
+// countConcurrentCalls counts the calls that reach a server at one time, before any of them has had an effect.
 // The applier meets them if it delivers something in that step.
-func (c *census) countMeetings(records []sim.Record) {
+func (c *coverageCounter) countConcurrentCalls(records []sim.Record) {
 	var first sim.Record
 	var calls []string
 	running := false
