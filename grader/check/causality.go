@@ -2,44 +2,52 @@ package check
 
 import "math/bits"
 
-// causality tracks which servers can know about each uncommitted command. These are the servers
-// that a chain of messages connects to the server on which Start was called. A committed entry
-// must have reached a majority, and the server that applies it must know about that. This check
-// does not look into messages.
+// causality detects commits without a majority. It computes an upper bound on each server's knowledge about the copies
+// of each uncommitted command.
 //
-// Equal commands share one record, because an applied entry doesn't say which Start it comes from.
-// That can only overestimate what a server knows.
+// It does not decode messages, but assumes that each message carries everything that its sender knows. For example,
+// Start(x) is called on S0. After any message from S0 to S1, S1 may have x, and may know of two copies. S0 can know of
+// the second copy only after a message comes back from S1, directly or through other servers. A server that applies x
+// must know of copies on a majority.
+//
+// Equal commands share one trackedCommand, because an applied entry does not identify its call of Start. That can only
+// overestimate a server's knowledge.
 type causality struct {
-	n         int // servers
-	groupSize int // of the group, a majority of which must have an entry
-	cmds      []trackedCommand
-	messages  map[uint64][]uint64 // message -> base, then tracked.reached[sender] of each command
-	base      uint64              // number of the first tracked command
-	// commitBound is the last index that a leader can have committed, as far as that is known. gaveUp
-	// means that it is not, because there were too many messages.
+	n         int              // number of servers in all groups
+	groupSize int              // number of servers in this Raft group
+	cmds      []trackedCommand // oldest first
+
+	// messages maps a message ID to the sender's knowledge when it sent the message. The first element is the value of
+	// base at that time. The others are reached[sender] for each command that was in cmds.
+	messages map[uint64][]uint64
+	// base is the number of commands that were removed from the front of cmds.
+	base uint64
+
+	// commitBound is the highest index that a leader may have committed.
 	commitBound uint64
-	gaveUp      bool
-	// followerBounds has the last index that each follower can have committed before its leader did. Of three servers, the
-	// leader and one follower are a majority.
+	// gaveUp means that maxMessages was exceeded, so commitBound is no longer reliable.
+	gaveUp bool
+	// followerBounds is the highest index that each follower may have committed before its leader did. For example, a
+	// follower in a cluster of three knows of a majority as soon as it receives an entry: the leader and itself.
 	followerBounds map[follower]uint64
 }
 
-// A follower is a server in one term.
+// A follower identifies a server during one term.
 type follower struct {
 	server int
 	term   uint64
 }
 
-// trackedCommand is an uncommitted command. reached[s] is the set of servers that the command has
-// reached as far as server s can know, as a bit mask.
+// A trackedCommand is a command that was passed to Start.
 type trackedCommand struct {
-	cmd       string
+	cmd string
+	// reached[s] is the set of servers that may have the command as far as server s can know, as a bit mask.
 	reached   []uint64
-	results   []startResult
+	results   []startResult // one for each call of Start that accepted the command
 	committed bool
 }
 
-// startResult says that Start returned this index and term on a server.
+// A startResult is the term and index that Start returned on a server.
 type startResult struct {
 	server      int
 	term, index uint64
@@ -51,8 +59,8 @@ const maxTracked = 64
 // maxMessages limits the number of messages that are kept.
 const maxMessages = 1 << 16
 
-// start begins to track a command that was passed to Start on a server. open means that the entry of an
-// earlier Start of this command may still be applied.
+// start begins to track a command that was passed to Start on a server. outstanding is true if an entry from an
+// earlier Start of the same command may still be applied.
 func (x *causality) start(cmd string, at int, outstanding bool) {
 	for i := range x.cmds {
 		if t := &x.cmds[i]; t.cmd == cmd {
@@ -61,24 +69,30 @@ func (x *causality) start(cmd string, at int, outstanding bool) {
 			return
 		}
 	}
-	if outstanding { // that entry was dropped, and a new record would know too little about it
+
+	if outstanding {
+		// The earlier entry is no longer tracked. Tracking the command from scratch would miss the copies of that
+		// entry, and could cause a false positive.
 		return
 	}
+
 	if len(x.cmds) == maxTracked {
 		x.assumeCommitted(&x.cmds[0])
 		x.cmds = append(x.cmds[:0:0], x.cmds[1:]...)
 		x.base++
 	}
+
 	t := trackedCommand{cmd: cmd, reached: make([]uint64, x.n)}
 	t.reached[at] = 1 << at
 	x.cmds = append(x.cmds, t)
 }
 
-// send records what the receiver of a message will know.
+// send attaches the sender's current knowledge to a message.
 func (x *causality) send(from int, id uint64) {
 	if len(x.cmds) == 0 {
 		return
 	}
+
 	knowledge := make([]uint64, len(x.cmds)+1)
 	knowledge[0] = x.base
 	union := uint64(0)
@@ -89,30 +103,32 @@ func (x *causality) send(from int, id uint64) {
 	if union == 0 {
 		return
 	}
+
 	if len(x.messages) == maxMessages {
-		// Forgetting messages could cause false alarms, so stop tracking the commands.
+		// Forgetting only some messages could cause false positives, so stop tracking all current commands.
 		x.base += uint64(len(x.cmds))
 		x.cmds = nil
 		x.messages = nil
 		x.gaveUp = true
 		return
 	}
+
 	if x.messages == nil {
 		x.messages = map[uint64][]uint64{}
 	}
 	x.messages[id] = knowledge
 }
 
-// receive adds the knowledge of a message's sender to that of its receiver. It reports whether there
-// was any.
+// receive adds the knowledge in a message to the receiver's knowledge. It reports whether the message carried any.
 func (x *causality) receive(at int, id uint64) bool {
 	knowledge := x.messages[id]
 	if knowledge == nil {
 		return false
 	}
-	// Keep the message, because it may arrive again.
+
+	// The message stays in x.messages, because a duplicate may arrive later.
 	for i, k := range knowledge[1:] {
-		j := int(knowledge[0]) + i - int(x.base)
+		j := int(knowledge[0]) + i - int(x.base) // the command's current position in x.cmds
 		if k != 0 && j >= 0 && j < len(x.cmds) {
 			x.cmds[j].reached[at] |= k | 1<<at
 		}
@@ -120,30 +136,33 @@ func (x *causality) receive(at int, id uint64) bool {
 	return true
 }
 
-// addStartResult notes the result of Start for a command.
+// addStartResult records the term and index that Start returned for a command.
 func (x *causality) addStartResult(cmd string, p startResult) {
 	for i := range x.cmds {
 		if x.cmds[i].cmd == cmd {
 			x.cmds[i].results = append(x.cmds[i].results, p)
-			// Start may return late. Servers may have learned about the entry in its term, and moved on.
+			// Start may return late, when the servers are already in a newer term. Assume that they gained their
+			// current knowledge during the entry's term.
 			for at := range x.n {
 				x.updateBoundsForEntry(&x.cmds[i], p, at, p.term)
 			}
 			return
 		}
 	}
-	x.commitBound = max(x.commitBound, p.index) // it is not tracked any more
+
+	// The command is no longer tracked, so assume that it is committed.
+	x.commitBound = max(x.commitBound, p.index)
 }
 
-// assumeCommitted takes a command for committed, because it won't be tracked any more.
+// assumeCommitted raises commitBound to cover a command that will no longer be tracked.
 func (x *causality) assumeCommitted(t *trackedCommand) {
 	for _, p := range t.results {
 		x.commitBound = max(x.commitBound, p.index)
 	}
 }
 
-// updateBounds notes what a server with this term can commit. It must know that a majority has received an entry of
-// its term, or that all servers have received an entry of any term.
+// updateBounds raises commitBound and followerBounds to cover all entries that a server in the given term may commit
+// with its current knowledge.
 func (x *causality) updateBounds(at int, term uint64) {
 	for i := range x.cmds {
 		for _, p := range x.cmds[i].results {
@@ -152,6 +171,8 @@ func (x *causality) updateBounds(at int, term uint64) {
 	}
 }
 
+// updateBoundsForEntry raises a bound to the entry p if a server in the given term may commit it. The server must know
+// of copies on a majority, or on all servers if the entry is from an earlier term.
 func (x *causality) updateBoundsForEntry(t *trackedCommand, p startResult, at int, term uint64) {
 	copies := bits.OnesCount64(t.reached[at])
 	safe := copies > x.groupSize/2 && p.term >= term
@@ -164,13 +185,16 @@ func (x *causality) updateBoundsForEntry(t *trackedCommand, p startResult, at in
 	}
 }
 
-// maxCommitIndex returns the last index that a server can know to be committed. A follower may have heard of another
-// server's early commit, because that server may lead by now. A leader has heard of it only if that server has led since.
+// maxCommitIndex returns the highest index that a server can know to be committed.
+//
+// A commit in followerBounds counts for the server that made it. It also counts for every follower, because the
+// committing server may be their leader by now. For another leader, it counts only if the committing server led a
+// later term, and so could announce the commit.
 func (x *causality) maxCommitIndex(at int, servers []server) uint64 {
 	last := x.commitBound
 	for f, index := range x.followerBounds {
 		if index <= x.commitBound {
-			delete(x.followerBounds, f) // it adds nothing any more
+			delete(x.followerBounds, f) // commitBound already covers this index
 		} else if f.server == at || !servers[at].leader || servers[f.server].ledTerm > f.term {
 			last = max(last, index)
 		}
@@ -178,8 +202,8 @@ func (x *causality) maxCommitIndex(at int, servers []server) uint64 {
 	return last
 }
 
-// knownCopies returns the number of servers that the command has reached, as far as server at can
-// know. It returns false if the command is not tracked.
+// knownCopies returns the highest number of copies of a command that a server can know of. It returns false if the
+// command is not tracked.
 func (x *causality) knownCopies(cmd string, at int) (int, bool) {
 	for i := range x.cmds {
 		if x.cmds[i].cmd == cmd {
@@ -189,7 +213,8 @@ func (x *causality) knownCopies(cmd string, at int) (int, bool) {
 	return 0, false
 }
 
-// markCommitted stops tracking a command.
+// markCommitted marks a command as committed, and removes committed commands from the front of x.cmds. Commands in the
+// middle must stay, because x.messages refers to commands by position.
 func (x *causality) markCommitted(cmd string) {
 	left := 0
 	for i := range x.cmds {
@@ -200,6 +225,7 @@ func (x *causality) markCommitted(cmd string) {
 			left++
 		}
 	}
+
 	for len(x.cmds) > 0 && x.cmds[0].committed {
 		x.cmds = x.cmds[1:]
 		x.base++

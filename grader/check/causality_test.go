@@ -8,7 +8,7 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// A scenario feeds a Checker the records of a cluster whose server 0 leads term 1.
+// A scenario feeds handwritten records to a Checker. At the start, server 0 leads term 1.
 type scenario struct {
 	*Checker
 	id uint64
@@ -21,7 +21,7 @@ func newScenario(servers int) *scenario {
 	return s
 }
 
-// callStart calls Start on server 0, and returns a function that lets it return an index.
+// callStart calls Start on server 0. The returned function makes that call return the given index.
 func (s *scenario) callStart(cmd string) func(index uint64) {
 	s.id++
 	id := s.id
@@ -32,7 +32,7 @@ func (s *scenario) callStart(cmd string) func(index uint64) {
 	}
 }
 
-// roundTrip sends a message from server 0 to each peer, and gets an answer.
+// roundTrip delivers a message from server 0 to each peer, and a message back.
 func (s *scenario) roundTrip(peers ...int) {
 	for _, peer := range peers {
 		for _, link := range [][2]int{{0, peer}, {peer, 0}} {
@@ -127,7 +127,8 @@ func TestSameCommandNeedsMajorityAgain(t *testing.T) {
 	}
 }
 
-// All four servers have the entry, but the leader has only one answer. The message must not deny the copies.
+// All four servers may have the entry, but the leader received only one reply. The message must describe the leader's
+// knowledge, and must not claim that only two copies exist.
 func TestMessageSaysWhatTheServerKnows(t *testing.T) {
 	s := newScenario(4)
 	s.callStart("x")(1)

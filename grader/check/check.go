@@ -13,113 +13,117 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// Settings are limits for every run. Zero values mean the default.
+// Settings configure a Checker. Zero values mean the default.
 type Settings struct {
-	// TicksPerSecond limits how often a server's timers fire. A server above the limit
-	// polls without useful pauses. Default: 20,000.
+	// TicksPerSecond limits how often a server's timers fire. A server above the limit is polling with sleeps that are
+	// too short. Default: 20,000.
 	TicksPerSecond int
-	// CallsPerSecond limits the RPCs that a server sends, whatever a test allows.
-	// Default: 3,000.
+	// CallsPerSecond limits the RPCs that a server sends, regardless of a test's own budget. Default: 3,000.
 	CallsPerSecond int
-	// Strict reports a broken rule at once. Otherwise, the run goes on, because the consequences
-	// say more than the rule.
+	// Strict ends the run as soon as a server breaks a rule of Raft, for example by leading without enough votes. By
+	// default the run continues, because the consequences make a clearer report.
 	Strict bool
-	// Pause is longer than the pauses that the simulation inserts between a server's
-	// statements, such as those that set a new term and save it. Default: 50 ms.
+	// Pause is an upper bound on the short pauses that the simulation inserts between a server's statements. For
+	// example, a correct server saves a new term within this time after setting it. Default: 50 ms.
 	Pause sim.Time
-	// LeaderTerm returns the term for which a call claims that its sender leads it. ok is false for
-	// calls that other servers send too. Then term is the call's term, or 0 if that is unknown. nil means
-	// that messages can't be read.
+	// LeaderTerm decodes an RPC request and returns its term, or 0 if the term is unknown. ok reports whether only the
+	// leader of that term may send the request: true for AppendEntries, false for RequestVote. LeaderTerm is nil if
+	// messages cannot be decoded.
 	LeaderTerm func(method string, body []byte) (term uint64, ok bool)
-	// NoUsurper makes it a broken rule to act as leader of a term that another server leads.
+	// NoUsurper reports a broken rule when a second server acts as leader in a term.
 	NoUsurper bool
-	// AllowRollback makes it harmless for a snapshot to take a service back. The entries after that snapshot must then
-	// follow again, in order. It needs Harmless.
+	// AllowRollback makes it a harmless violation to deliver a snapshot that is older than the service's state. The
+	// server must then apply the entries after the snapshot again, in order. AllowRollback has no effect if Harmless
+	// is nil.
 	AllowRollback bool
-	// GroupSize divides the servers into groups of this size, which are judged apart; 0: one group.
+	// GroupSize is the number of servers in each Raft group, or 0 if all servers form one group. Each group is checked
+	// separately.
 	GroupSize int
-	// Harmless, unless it is nil, gets the violations that do no harm by themselves, and the run goes on.
-	// Otherwise, they count like any other.
+	// Harmless is called for each violation that does not affect the service by itself, such as a term that decreases.
+	// The run then continues. If Harmless is nil, these violations count like any other.
 	Harmless func(*Violation)
 }
 
 // Checker watches a cluster and keeps the first violation.
 type Checker struct {
-	n         int
-	groupSize int        // of the group of servers that it judges
-	groups    []*Checker // that judge the groups, if there are several
+	n         int        // number of servers in all groups
+	groupSize int        // number of servers in one Raft group
+	groups    []*Checker // one Checker for each group, or nil if there is only one group
 	settings  Settings
 
 	servers []server
 	leaders map[uint64]int // term -> leader
 
-	maxTerm       uint64 // highest term of any server so far
-	log           []committedEntry
-	starts        map[string]*commandHistory // by command
+	maxTerm       uint64                     // highest term of any server so far
+	log           []committedEntry           // the applied entries; log[0] has index 1
+	starts        map[string]*commandHistory // by encoded command
 	assigned      map[logPosition]string     // the command for which Start returned this term and index
 	pendingStarts map[uint64]pendingStart    // by request ID
-	placeholder   []byte                     // see isPlaceholder
+	placeholder   []byte                     // the command that isPlaceholder accepts as the program's no-op
 	lastAssigned  uint64                     // highest index that Start has returned
 
-	busy         []*Violation // busy loops, which a test may report: see Busy
-	secondLeader *Violation   // see Usurper
+	busy         []*Violation // busy loops so far, which count only if the test reports them
+	secondLeader *Violation   // the first RPC by which a second server acted as leader in a term
 	causal       causality
 	votes        voteTracker
-	first        *Violation
-	hidden       hiddenEntries // they turn off checkCommit
-	brokenRule   *Violation    // the first broken rule that has no consequences yet
+	first        *Violation    // the violation that ends the run, or nil
+	hidden       hiddenEntries // turns checkCommit off if leaders may append entries without a Start
+	brokenRule   *Violation    // the first violation passed to breakRule, or nil
 	onFirst      func(*Violation)
 }
 
-// committedEntry is an entry of the cluster's log: what the servers applied at an index.
+// A committedEntry is a log entry that at least one server applied.
 type committedEntry struct {
 	cmd       []byte
-	appliedBy int         // the first server that applied it
-	term      uint64      // highest term of any server at that time
-	digest    wire.Digest // of the state after applying it
+	appliedBy int         // the first server that applied the entry
+	term      uint64      // highest term of any server when the entry was first applied
+	digest    wire.Digest // digest of the service's state after this entry
 }
 
 type logPosition struct{ term, index uint64 }
 
-// commandHistory records the calls of Start with one command, and where it was applied.
+// A commandHistory records the calls of Start for one command value, and where the command was applied. A test may
+// pass the same value to Start several times.
 type commandHistory struct {
 	started  int      // calls of Start
 	pending  int      // calls that have not returned, including those lost in a crash
 	rejected int      // calls that returned isLeader = false
 	returned []uint64 // indexes returned by Start
-	applied  []uint64 // indexes at which it was applied
+	applied  []uint64 // indexes at which the command was applied
 }
 
-// mayBeAppliedAgain reports whether the command may be applied at a further index.
+// mayBeAppliedAgain reports whether the accepted and pending calls of Start outnumber the indexes at which the command
+// was applied.
 func (c *commandHistory) mayBeAppliedAgain() bool { return c.started-c.rejected > len(c.applied) }
 
+// A pendingStart is a call of Start that has not returned yet.
 type pendingStart struct {
 	server int
 	cmd    string
 }
 
-// server is the state of one server, as far as it is visible.
+// A server is the externally visible state of one server.
 type server struct {
 	restarted   bool
-	failedCalls int // since callStart
+	failedCalls int // RPCs that failed since callStart
 
 	term             uint64
 	leader           bool
 	observed         bool     // term and leader are known for this incarnation
-	highestTerm      uint64   // highest term that it has reported since it booted
+	highestTerm      uint64   // highest term that the server reported in this incarnation
 	termSince        sim.Time // when the server reached its term
-	mustRestore      uint64   // highest term that other servers have learned from it
-	ledTerm          uint64   // highest term in which it was leader, including before restarts
-	ledBefore        uint64   // ledTerm when it booted
-	applied          uint64
-	lastAppliedEntry uint64 // last index that it applied as an entry since it booted
-	snapshotIndex    uint64 // last index covered by the saved snapshot
-	wrappedIndex     uint64 // the same, if Raft has added its own data to the snapshot
-	applyPaused      bool   // the test lets its service read no applyCh
-	longPauses       bool   // its goroutines may be held for longer than Settings.Pause
-	ticks            int
+	mustRestore      uint64   // highest term that the server revealed to others, and so must restore after a crash
+	ledTerm          uint64   // highest term in which the server was leader, in any incarnation
+	ledBefore        uint64   // the value of ledTerm at the last boot
+	applied          uint64   // last index in the service's state, from an entry or a snapshot
+	lastAppliedEntry uint64   // last index applied in this incarnation, not counting snapshots
+	snapshotIndex    uint64   // last index covered by the saved snapshot
+	wrappedIndex     uint64   // replaces snapshotIndex if Raft wraps the service's snapshot in other data
+	applyPaused      bool     // the test keeps the service from reading applyCh
+	longPauses       bool     // the test may pause goroutines for longer than Settings.Pause
+	ticks            int      // timer events since tickStart
 	tickStart        sim.Time
-	calls            int
+	calls            int // RPCs sent since callStart
 	callStart        sim.Time
 }
 
@@ -135,6 +139,7 @@ func New(n int, set Settings, onFirst func(*Violation)) *Checker {
 	if set.Pause == 0 {
 		set.Pause = 50 * sim.Millisecond
 	}
+
 	size := n
 	if set.GroupSize > 0 {
 		size = set.GroupSize
@@ -148,8 +153,8 @@ func New(n int, set Settings, onFirst func(*Violation)) *Checker {
 	return c
 }
 
-// newChecker returns a Checker for the servers of one group. Servers are still numbered from 0 to
-// n-1.
+// newChecker returns a Checker for one group with size servers. The servers keep their cluster-wide IDs, which range
+// from 0 to n-1.
 func newChecker(n, size int, set Settings, onFirst func(*Violation)) *Checker {
 	return &Checker{
 		n: n, groupSize: size, settings: set, servers: make([]server, n), leaders: map[uint64]int{},
@@ -173,10 +178,12 @@ func (c *Checker) Report(v *Violation) {
 	}
 }
 
-// Withdraw forgets the violation, because it has turned out not to count.
+// Withdraw discards the recorded violation. The caller uses it when the violation turns out not to be the program's
+// fault.
 func (c *Checker) Withdraw() { c.first = nil }
 
-// BrokenRule returns the first violation of a rule that had no consequences in the run, or nil.
+// BrokenRule returns the earliest violation that was deferred to wait for its consequences, such as becoming leader
+// without enough votes. It returns nil if there is none, or if another violation was reported.
 func (c *Checker) BrokenRule() *Violation {
 	if c.first != nil {
 		return nil
@@ -189,7 +196,8 @@ func (c *Checker) BrokenRule() *Violation {
 	return c.brokenRule
 }
 
-// breakRule notes that a server has done what no correct server does.
+// breakRule records an action that no correct server takes. Unless Settings.Strict is set, the run continues so that
+// the consequences can show, and BrokenRule returns the violation later.
 func (c *Checker) breakRule(v *Violation) {
 	if c.settings.Strict {
 		c.Report(v)
@@ -198,20 +206,21 @@ func (c *Checker) breakRule(v *Violation) {
 	}
 }
 
-// violate reports a violation by the server in r. peer is another server that is involved, or
-// -1.
+// violate reports a violation by server r.Node, and returns it so that the caller can add details. peer is another
+// server that is involved, or -1.
 func (c *Checker) violate(r *sim.Record, p Property, peer int, message i18n.Text) *Violation {
 	v := &Violation{Property: p, Time: r.T, Server: r.Node, Peer: peer, Message: message}
 	c.Report(v)
 	return v
 }
 
-// Busy returns the busy loops that servers and clients have reported, in their order. They violate
-// No Busy Loop only in a test that says so, because a program with one can be judged otherwise.
+// Busy returns the busy loops of servers and clients, in the order of their detection. The Checker does not report
+// them itself, because a program with a busy loop can still be checked for other properties. A test may report them as
+// violations of No Busy Loop.
 func (c *Checker) Busy() []*Violation { return c.busy }
 
-// Usurper returns the first call by which a server acted as leader of a term that another server led,
-// or nil. It violates Election Safety with Settings.NoUsurper, or in a test that says so.
+// Usurper returns a violation for the first RPC by which a second server acted as leader in a term, or nil. The
+// violation counts only if Settings.NoUsurper is set, or if the test reports it.
 func (c *Checker) Usurper() *Violation { return c.secondLeader }
 
 // Committed returns the number of indexes that at least one server has applied.
@@ -228,9 +237,8 @@ func (c *Checker) Value(index uint64) ([]byte, bool) {
 // Applied returns the last index that server n has applied since it booted.
 func (c *Checker) Applied(n int) uint64 { return c.servers[n].applied }
 
-// KnownCommitted returns the last index that server n has applied as an entry since it booted. So it
-// knows that this index is committed. A snapshot doesn't count, because a server may restore it
-// without raising its commit index.
+// KnownCommitted returns the index of the last entry that server n applied since it booted, which n therefore knows to
+// be committed. Snapshots don't count, because a server may restore one without raising its commit index.
 func (c *Checker) KnownCommitted(n int) uint64 { return c.servers[n].lastAppliedEntry }
 
 // Unread reports whether the test keeps the service of server n from reading applyCh.
@@ -241,8 +249,8 @@ func (c *Checker) SnapshotIndex(n int) uint64 {
 	return max(c.servers[n].snapshotIndex, c.servers[n].wrappedIndex)
 }
 
-// Digest returns the state of a service that has applied all commands up to index, which
-// some server must have done.
+// Digest returns a digest of the service's state after all commands up to index. index must be between 1 and
+// Committed().
 func (c *Checker) Digest(index uint64) wire.Digest { return c.log[index-1].digest }
 
 // Watch checks a record.
@@ -261,6 +269,7 @@ func (c *Checker) Watch(r *sim.Record) {
 		})
 		return
 	}
+
 	if r.Node < 0 || (r.Node >= c.n && r.Kind != sim.RecFault) {
 		return
 	}
@@ -268,9 +277,11 @@ func (c *Checker) Watch(r *sim.Record) {
 		c.groups[r.Node/c.groupSize].Watch(r)
 		return
 	}
-	copied := *r // reporting a violation emits a record, which overwrites r
+
+	// Reporting a violation emits a new record, which overwrites *r, so work on a copy.
+	copied := *r
 	r = &copied
-	if r.Node >= c.n { // a client crashed
+	if r.Node >= c.n { // for clients, only faults get this far
 		c.reportFault(r)
 		return
 	}
@@ -281,6 +292,7 @@ func (c *Checker) Watch(r *sim.Record) {
 		c.hidden.beginStep(r, s.leader)
 		c.votes.beginStep(r.Node)
 	}
+
 	switch r.Kind {
 	case sim.RecBoot:
 		*s = server{
@@ -306,7 +318,9 @@ func (c *Checker) Watch(r *sim.Record) {
 	case sim.RecObserve:
 		c.checkStatus(r, s)
 	case sim.RecSend:
-		if s.observed && !s.longPauses && r.T-s.termSince >= c.settings.Pause { // it must have saved its term by now
+		// The message reveals the sender's term. If the sender had enough time to save that term, it must still know
+		// the term after a crash.
+		if s.observed && !s.longPauses && r.T-s.termSince >= c.settings.Pause {
 			s.mustRestore = max(s.mustRestore, s.term)
 		}
 		if c.sameGroupOrClient(r.Node, r.Peer) {
@@ -356,14 +370,15 @@ func (c *Checker) Watch(r *sim.Record) {
 	}
 }
 
-// sameGroupOrClient reports whether two nodes belong to the same group, or to none, like clients.
+// sameGroupOrClient reports whether node b is in the Raft group of server a, or is a client.
 func (c *Checker) sameGroupOrClient(a, b int) bool { return a/c.groupSize == b/c.groupSize || b >= c.n }
 
-// checkTickRate reports servers whose timers fire too often.
+// checkTickRate counts a timer event, and reports a server whose timers fire too often within 100 ms.
 func (c *Checker) checkTickRate(r *sim.Record, s *server) {
 	if r.T-s.tickStart >= sim.Second/10 {
 		s.tickStart, s.ticks = r.T, 0
 	}
+
 	s.ticks++
 	if s.ticks == c.settings.TicksPerSecond/10+1 {
 		c.reportHarmless(r, NoBusyLoop, i18n.Sprintf(
@@ -373,14 +388,15 @@ func (c *Checker) checkTickRate(r *sim.Record, s *server) {
 	}
 }
 
-// checkCallRate reports servers that send too many RPCs. That always ends the run, because fuel doesn't bound
-// the simulator's own work for a flood.
+// checkCallRate counts an RPC, and reports a server that sends too many within a second. This violation always ends
+// the run, because the servers' fuel does not limit the simulator's own work for a flood of messages.
 func (c *Checker) checkCallRate(r *sim.Record, s *server) {
 	if r.T-s.callStart >= sim.Second {
 		s.callStart = r.T
 		s.calls = 0
 		s.failedCalls = 0
 	}
+
 	s.calls++
 	if s.calls > c.settings.CallsPerSecond {
 		var failed i18n.Text
@@ -399,14 +415,16 @@ func (c *Checker) checkCallRate(r *sim.Record, s *server) {
 	}
 }
 
-// checkSecondLeader notes a call that only the leader of its term may send.
+// checkSecondLeader detects a leader's RPC, such as AppendEntries, whose term has a different server as its leader.
 func (c *Checker) checkSecondLeader(r *sim.Record, s *server) {
-	// GetState answers only at the end of a step, so an old leader may have stepped down already. Labs without
-	// NoUsurper overlook that, or else their saved failures would name another call.
+	// GetState answers only at the end of a step, so s.leader may be stale: an old leader may have adopted a newer
+	// term during this step. Labs without NoUsurper ignore this case, so that replaying their saved failures still
+	// reports the same RPC.
 	mayBeDeposed := c.settings.NoUsurper && s.term < c.maxTerm
 	if (s.leader && !mayBeDeposed) || c.secondLeader != nil || c.settings.LeaderTerm == nil {
 		return
 	}
+
 	term, ok := c.settings.LeaderTerm(r.Name, r.Data)
 	if leader, known := c.leaders[term]; ok && known && leader != r.Node {
 		c.secondLeader = &Violation{
@@ -433,6 +451,7 @@ func (c *Checker) checkStatus(r *sim.Record, s *server) {
 		v.Expected = i18n.Sprintf("term >= %d", "任期 >= %d", s.term)
 		v.Found = i18n.Sprintf("term %d", "任期 %d", st.Term)
 	}
+
 	if durable := max(s.mustRestore, s.ledTerm); !s.observed && st.Term < durable {
 		v := c.reportHarmless(r, DurableTerm, i18n.Sprintf(
 			"server %d restarted in term %d, but it had already told other servers about term %d before it crashed",
@@ -440,18 +459,22 @@ func (c *Checker) checkStatus(r *sim.Record, s *server) {
 		v.Expected = i18n.Sprintf("term >= %d, restored from the persister", "任期 >= %d，从 persister 恢复", durable)
 		v.Found = i18n.Sprintf("term %d", "任期 %d", st.Term)
 	}
+
 	if !s.observed || st.Term != s.term {
 		s.termSince = r.T
 	}
-	// GetState may report a lower term for a while, such as 0 when it gives up waiting. After 11, 0 and 11, the
-	// server is still in the election of term 11, so the votes that it has requested still count.
+	// GetState may briefly report a lower term, such as 0 when it gives up waiting. If it reports 11, 0 and 11, the
+	// server is still in the election of term 11, and its earlier vote requests still count. So only a term above
+	// highestTerm is new.
 	c.votes.observe(r.Node, s.observed && st.Term > s.highestTerm)
 	s.highestTerm = max(s.highestTerm, st.Term)
+
 	wasLeader := s.leader && s.term == st.Term
 	s.term = st.Term
 	s.leader = st.Role == sim.Leader
 	s.observed = true
 	c.maxTerm = max(c.maxTerm, s.term)
+
 	if s.leader && !wasLeader {
 		resumes := c.tolerateResumedTerm(r, s)
 		c.recordLeader(r, s, s.term)
@@ -461,7 +484,7 @@ func (c *Checker) checkStatus(r *sim.Record, s *server) {
 	}
 }
 
-// termOf returns the term of a call, or 0 if it can't be read.
+// termOf returns the term in an RPC request, or 0 if the request cannot be decoded.
 func (c *Checker) termOf(q sentCall) (term uint64) {
 	if c.settings.LeaderTerm != nil {
 		term, _ = c.settings.LeaderTerm(q.method, q.body)
@@ -469,7 +492,7 @@ func (c *Checker) termOf(q sentCall) (term uint64) {
 	return term
 }
 
-// checkVoteMajority checks that a new leader can have received the votes of a majority.
+// checkVoteMajority checks that a new leader exchanged enough messages in its term to have a majority of votes.
 func (c *Checker) checkVoteMajority(r *sim.Record, s *server) {
 	older := func(q sentCall) bool {
 		term := c.termOf(q)
@@ -480,6 +503,7 @@ func (c *Checker) checkVoteMajority(r *sim.Record, s *server) {
 	if votes >= majority {
 		return
 	}
+
 	var since i18n.Text
 	if s.restarted {
 		since = i18n.New(" since its restart", "（从它重启时算起）")
@@ -495,7 +519,8 @@ func (c *Checker) checkVoteMajority(r *sim.Record, s *server) {
 	})
 }
 
-// recordLeader records that a server claims to be the leader of term.
+// recordLeader records that a server claims to lead term. It reports a violation if the term already has another
+// leader.
 func (c *Checker) recordLeader(r *sim.Record, s *server, term uint64) {
 	if other, ok := c.leaders[term]; ok && other != r.Node {
 		v := c.violate(r, ElectionSafety, other, i18n.Sprintf(
@@ -517,6 +542,7 @@ func (c *Checker) recordStartCall(r *sim.Record) {
 		cmd = &commandHistory{}
 		c.starts[k] = cmd
 	}
+
 	c.causal.start(k, r.Node, cmd.mayBeAppliedAgain())
 	cmd.started++
 	cmd.pending++
@@ -529,11 +555,12 @@ func (c *Checker) checkStartResult(r *sim.Record, s *server) {
 	if !ok {
 		return
 	}
+
 	delete(c.pendingStarts, r.ID)
 	cmd := c.starts[o.cmd]
 	cmd.pending--
 	cmdText := wire.CommandText([]byte(o.cmd))
-	if !r.Flag {
+	if !r.Flag { // Start returned isLeader = false
 		cmd.rejected++
 		return
 	}
@@ -550,6 +577,8 @@ func (c *Checker) checkStartResult(r *sim.Record, s *server) {
 	}
 	c.maxTerm = max(c.maxTerm, r.Term)
 
+	// If GetState also claims leadership of this term, there really are two leaders, which recordLeader reports.
+	// Otherwise, only the result of Start is wrong.
 	if l, ok := c.leaders[r.Term]; ok && l != r.Node && !(s.leader && s.term == r.Term) {
 		v := c.violate(r, StartContract, l, i18n.Sprintf(
 			"Start(%s) on server %d returned isLeader = true for term %d, but the leader of that term is server %d",
@@ -570,6 +599,7 @@ func (c *Checker) checkStartResult(r *sim.Record, s *server) {
 		v.Found = i18n.Sprintf("index %d twice", "索引 %d 出现两次", r.Index)
 		return
 	}
+
 	c.assigned[k] = o.cmd
 	cmd.returned = append(cmd.returned, r.Index)
 	c.lastAssigned = max(c.lastAssigned, r.Index)
@@ -577,8 +607,8 @@ func (c *Checker) checkStartResult(r *sim.Record, s *server) {
 	c.updateCommitBound(r.Node)
 
 	if r.Index <= uint64(len(c.log)) {
-		// A deposed leader may return an index that others have filled. A server that
-		// was elected after that index was committed must have the entry.
+		// The index is already committed. A deposed leader may not know that, but a leader that was elected after the
+		// commit must have the entry.
 		if e := &c.log[r.Index-1]; !bytes.Equal(e.cmd, []byte(o.cmd)) && r.Term > e.term {
 			committed := wire.CommandText(e.cmd)
 			v := c.violate(r, LeaderCompleteness, e.appliedBy, i18n.Sprintf(
@@ -595,11 +625,10 @@ func (c *Checker) checkStartResult(r *sim.Record, s *server) {
 	c.checkAppliedIndexes(r, cmd, cmdText)
 }
 
-// checkAppliedIndexes compares the indexes at which a command was applied with those that
-// Start returned for it.
+// checkAppliedIndexes checks that a command was applied only at indexes that Start returned for it.
 func (c *Checker) checkAppliedIndexes(r *sim.Record, cmd *commandHistory, cmdText string) {
 	if cmd.pending > 0 {
-		return // a Start that has not returned may still return that index
+		return // a pending Start may still return the missing index
 	}
 	for _, i := range cmd.applied {
 		if slices.Contains(cmd.returned, i) {
@@ -639,6 +668,8 @@ func (c *Checker) checkApply(r *sim.Record, s *server) {
 		}
 		return
 	}
+
+	// This server is the first to apply the index.
 	digest := wire.NewDigest()
 	if n := len(c.log); n > 0 {
 		digest = c.log[n-1].digest
@@ -657,6 +688,7 @@ func (c *Checker) checkApply(r *sim.Record, s *server) {
 		v.Expected, v.Found = i18n.New("a command that was passed to Start", "传给过 Start 的命令"), i18n.Verbatim(cmdText)
 		return
 	}
+
 	cmd.applied = append(cmd.applied, r.Index)
 	if accepted := cmd.started - cmd.rejected; len(cmd.applied) > accepted {
 		v := c.violate(r, ApplyIntegrity, -1, i18n.Sprintf(
@@ -679,26 +711,29 @@ func (c *Checker) checkApply(r *sim.Record, s *server) {
 		v.Found = i18n.Sprintf(
 			"it can know of at most %d of %d servers", "它最多只能确认 %[2]d 台服务器中的 %[1]d 台", know, c.groupSize)
 	}
+
 	if !cmd.mayBeAppliedAgain() {
 		c.causal.markCommitted(string(r.Data))
 	}
 	c.checkCommit(r, cmdText)
 }
 
-// updateCommitBound finds out what a server can have committed after it has learned something.
+// updateCommitBound recomputes the highest index that may be committed, after server n gained new information.
 func (c *Checker) updateCommitBound(n int) { c.causal.updateBounds(n, c.servers[n].term) }
 
-// checkCommit checks that a leader can have committed the entry that a server is the first to apply. For
-// that, a majority must have confirmed this entry or a later one to the leader of the term in which
-// Start returned its index (§5.4.2). A follower may know of that majority before the leader does.
+// checkCommit checks the commit rule of §5.4.2 for an entry that is applied for the first time. Some leader must have
+// replicated this entry, or a later one, to a majority during the term in which that entry was created. A follower may
+// learn of this majority before the leader does.
 func (c *Checker) checkCommit(r *sim.Record, cmdText string) {
 	bound := c.causal.maxCommitIndex(r.Node, c.servers)
-	if len(c.pendingStarts) > 0 { // their indexes are not known yet
+	if len(c.pendingStarts) > 0 {
+		// The indexes of the pending calls of Start are unknown. Assume that they are the next ones, and committed.
 		bound = max(bound, c.lastAssigned+uint64(len(c.pendingStarts)))
 	}
 	if r.Index <= bound || c.causal.gaveUp || c.hidden.mayExist() {
 		return
 	}
+
 	report := c.breakRule
 	if c.toleratesHarmless() {
 		report = c.settings.Harmless
@@ -747,7 +782,7 @@ func (c *Checker) checkSnapshot(r *sim.Record, s *server) {
 	}
 }
 
-// reportRollback reports a snapshot that is older than what its service has already applied.
+// reportRollback reports a snapshot that is older than the state of the server's service.
 func (c *Checker) reportRollback(r *sim.Record, s *server) {
 	v := &Violation{
 		Property: ApplyOrder, Time: r.T, Server: r.Node, Peer: -1, Rollback: true,
@@ -758,6 +793,7 @@ func (c *Checker) reportRollback(r *sim.Record, s *server) {
 		Expected: i18n.Sprintf("a snapshot beyond index %d, or none", "索引 %d 之后的快照，或没有快照", s.applied),
 		Found:    i18n.Sprintf("index %d", "索引 %d", r.Index),
 	}
+
 	if !c.settings.AllowRollback || !c.toleratesHarmless() {
 		c.Report(v)
 		return
@@ -766,20 +802,21 @@ func (c *Checker) reportRollback(r *sim.Record, s *server) {
 	s.applied = r.Index
 }
 
-// abandonPendingStarts forgets the calls of Start that a server had not answered. Their commands may
-// still be committed.
+// abandonPendingStarts forgets the unanswered calls of Start on server n, which just stopped. Their commands may still
+// be committed.
 func (c *Checker) abandonPendingStarts(n int) {
-	last := c.lastAssigned + uint64(len(c.pendingStarts)) // each of them may have got the next index
+	// Assume that each pending call appended an entry at the next free index.
+	last := c.lastAssigned + uint64(len(c.pendingStarts))
 	for id, o := range c.pendingStarts {
 		if o.server == n {
-			delete(c.pendingStarts, id) // the command keeps counting it in pending
+			delete(c.pendingStarts, id) // commandHistory.pending still counts the call
 			c.lastAssigned = last
 			c.causal.commitBound = max(c.causal.commitBound, last)
 		}
 	}
 }
 
-// reportFault reports the crash of a server or client.
+// reportFault reports that the program of a server or client ended, for example with a panic.
 func (c *Checker) reportFault(r *sim.Record) {
 	stack := r.Data
 	p, ok := faultProperties[r.Name]
@@ -794,7 +831,7 @@ func (c *Checker) reportFault(r *sim.Record) {
 	node := NodeName(r.Node, c.n)
 	reason := reasonOf(stack)
 	cause, hasCause := causeOf(firstLine(stack))
-	if hasCause { // the stack trace starts after it
+	if hasCause { // the stack trace starts after the line with the cause
 		_, stack, _ = bytes.Cut(stack, []byte("\n"))
 		stack = bytes.TrimLeft(stack, "\n")
 	}
@@ -803,7 +840,8 @@ func (c *Checker) reportFault(r *sim.Record) {
 		message = i18n.Sprintf("%v. %v", "%v。%v", message, cause)
 	}
 
-	// Whether a panic counts can depend on its stack, so the violation is complete before it is reported.
+	// The onFirst callback may read the stack to decide whether a panic counts, so fill in all fields before reporting
+	// the violation.
 	v := &Violation{Property: p, Time: r.T, Server: r.Node, Peer: -1, Message: message, Stack: string(stack)}
 	if KindOf(p) == Fault {
 		v.Found = i18n.Verbatim(firstLine(stack))
@@ -811,7 +849,8 @@ func (c *Checker) reportFault(r *sim.Record) {
 	c.Report(v)
 }
 
-// faultMessage says what happened to a node. reason is the first line of the fault's data.
+// faultMessage describes the fault in r. reason is the first line of the fault's data. If hasCause is set, cause is
+// the explanation that causeOf found for that line.
 func faultMessage(r *sim.Record, node i18n.Text, reason string, cause i18n.Text, hasCause bool) i18n.Text {
 	switch r.Name {
 	case sim.FaultStack:

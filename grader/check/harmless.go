@@ -1,6 +1,7 @@
 package check
 
-// This file has what a server can do wrong without harming its service. See Settings.Harmless.
+// This file handles harmless violations: mistakes of a server that do not affect its service by themselves. If
+// Settings.Harmless is set, they are passed to that callback, and the run continues.
 
 import (
 	"bytes"
@@ -11,10 +12,11 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// toleratesHarmless reports whether only harm ends the run.
+// toleratesHarmless reports whether the run continues after a harmless violation.
 func (c *Checker) toleratesHarmless() bool { return c.settings.Harmless != nil }
 
-// reportHarmless is like violate, for a violation that does no harm by itself.
+// reportHarmless passes a violation to Settings.Harmless, or reports it as a normal violation if that callback is nil.
+// It returns the violation so that the caller can add details.
 func (c *Checker) reportHarmless(r *sim.Record, p Property, message i18n.Text) *Violation {
 	if !c.toleratesHarmless() {
 		return c.violate(r, p, -1, message)
@@ -24,7 +26,7 @@ func (c *Checker) reportHarmless(r *sim.Record, p Property, message i18n.Text) *
 	return v
 }
 
-// reportPolling notes a loop of calls that the kit has slowed down.
+// reportPolling reports a loop that sends RPCs without a pause. The kit detects such a loop and slows it down.
 func (c *Checker) reportPolling(r *sim.Record) {
 	v := c.reportHarmless(r, RPCBudget, i18n.Sprintf(
 		"%v calls %s again and again without a pause, so grade slowed these calls down",
@@ -33,12 +35,14 @@ func (c *Checker) reportPolling(r *sim.Record) {
 	v.Stack = string(r.Data)
 }
 
-// checkFlags gives advice about an ApplyMsg with both flags. The course's tester accepts it, so it fails no test in
-// any lab. But the student's own service may look at the other flag first.
+// checkFlags gives advice about an ApplyMsg that sets both CommandValid and SnapshotValid. The MIT tester accepts such
+// a message, so it fails no test in any lab. But the student's own service may test the flags in a different order,
+// and mistake a snapshot for a command or vice versa.
 func (c *Checker) checkFlags(r *sim.Record) {
 	if !r.Flag || !c.toleratesHarmless() {
 		return
 	}
+
 	v := c.reportHarmless(r, ApplyIntegrity, i18n.Sprintf(
 		"server %d sent an ApplyMsg for index %d in which both CommandValid and SnapshotValid are true",
 		"服务器 %d 为索引 %d 发送的 ApplyMsg 中，CommandValid 和 SnapshotValid 同时为 true", r.Node, int64(r.Index)))
@@ -50,12 +54,14 @@ func (c *Checker) checkFlags(r *sim.Record) {
 	}
 }
 
-// tolerateResumedTerm reports whether a server is allowed to lead without new votes, because it has won this term
-// before its restart.
+// tolerateResumedTerm handles a server that restarts and resumes leading a term that it won before the crash. If that
+// is the case and the settings allow it, the method reports a harmless violation and returns true. The server then
+// needs no new votes.
 func (c *Checker) tolerateResumedTerm(r *sim.Record, s *server) bool {
 	if !c.toleratesHarmless() || s.term == 0 || s.term != s.ledBefore {
 		return false
 	}
+
 	v := c.reportHarmless(r, ElectionSafety, i18n.Sprintf(
 		"server %d leads term %d again after a restart", "服务器 %d 重启后再次成为任期 %d 的领导者", r.Node, s.term))
 	v.Expected = i18n.New(
@@ -64,13 +70,15 @@ func (c *Checker) tolerateResumedTerm(r *sim.Record, s *server) bool {
 	return true
 }
 
-// tolerateEmptyEntry reports whether an applied command that nobody has started is allowed, as the empty entry of a new
-// leader (§8). An empty value at an index that the leader has promised to a command is a lost command.
+// tolerateEmptyEntry handles an applied command that was never passed to Start. If it is acceptable as a new leader's
+// no-op entry (§8), the method reports a harmless violation and returns true. It is not acceptable at an index that
+// Start returned in the latest term, because then a real command was lost.
 func (c *Checker) tolerateEmptyEntry(r *sim.Record) bool {
 	_, promised := c.assigned[logPosition{c.maxTerm, r.Index}]
 	if !c.toleratesHarmless() || promised || !c.isPlaceholder(r.Data) {
 		return false
 	}
+
 	c.hidden.found = true
 	v := c.reportHarmless(r, NoEmptyEntry, i18n.Sprintf(
 		"server %d applied the empty entry %s at index %d, which the service had to skip",
@@ -79,8 +87,9 @@ func (c *Checker) tolerateEmptyEntry(r *sim.Record) bool {
 	return true
 }
 
-// isPlaceholder reports whether a service can tell a command from those of its clients. That holds for nil, for
-// a type that tests never propose, and for one fixed value, such as "no-op".
+// isPlaceholder reports whether a service could recognize command as a no-op and skip it. That is true for nil, for a
+// type that tests never propose, and for one fixed value, such as "no-op". The first ordinary value passed to
+// isPlaceholder becomes that fixed value.
 func (c *Checker) isPlaceholder(command []byte) bool {
 	if _, err := wire.ParseCommand(command); err != nil {
 		return true
@@ -91,7 +100,8 @@ func (c *Checker) isPlaceholder(command []byte) bool {
 	return bytes.Equal(c.placeholder, command)
 }
 
-// truncate shortens a text that a server has chosen, because each passing run stores its advice.
+// truncate limits the length of a text from a student's program. Every passing run stores its advice, so the messages
+// must stay small.
 func truncate(text string) string {
 	const most = 80
 	if len(text) <= most {

@@ -7,48 +7,56 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// hiddenEntries notices that leaders add entries that no Start has asked for. Some servers begin their term
-// with one, and hide it from the service. Then a commit can rest on an entry that the checks don't know.
+// hiddenEntries detects leaders that append log entries without a call of Start.
+//
+// Some implementations begin each term with a no-op entry, and hide it from the service. Committing that entry also
+// commits the entries of earlier terms, which checkCommit would mistake for a violation. A hidden entry shows only as
+// an unexplained save: a change of a leader's saved state that neither a Start nor a snapshot accounts for.
 type hiddenEntries struct {
 	servers []saveHistory
-	found   bool // a leader has saved something that no Start explains
-	anySave bool // some server has saved something
+	found   bool // there is evidence of a hidden entry
+	anySave bool // at least one server saved its state
 }
 
+// A saveHistory matches one server's saves with its calls of Start.
 type saveHistory struct {
-	state             []byte
-	unsavedStarts     int  // calls of Start that are not saved yet
-	unexplainedInStep bool // in this step, the state has changed for another reason
+	state             []byte // the most recently saved state
+	unsavedStarts     int    // calls of Start that no save was matched with yet
+	unexplainedInStep bool   // there was an unexplained save in the current step
 
-	lastCall             *sentCall // its latest call
-	unexplainedSinceCall bool      // like other, but since that call
+	lastCall             *sentCall // the server's latest RPC request, or nil
+	unexplainedSinceCall bool      // there was an unexplained save since lastCall
 }
 
-// mayExist reports whether a leader may have added an entry. That doesn't show in servers that save
-// nothing yet.
+// mayExist reports whether a leader may have appended a hidden entry. If the program does not persist its state yet,
+// that cannot be ruled out.
 func (o *hiddenEntries) mayExist() bool { return o.found || !o.anySave }
 
-// boot forgets what happened before a restart.
+// boot resets the history of server n, except for its saved state.
 func (o *hiddenEntries) boot(n int) { o.servers[n] = saveHistory{state: o.servers[n].state} }
 
-// beginStep begins a step of a server. leads tells whether it was leader at the end of its last one. A server
-// that has stepped down only saved a new term.
+// beginStep is called when a server receives an event. leads is true if the server was leader at the end of its
+// previous step. Only then does an unexplained save in that step count, because a leader that stepped down had a new
+// term to save.
 func (o *hiddenEntries) beginStep(r *sim.Record, leads bool) {
 	s := &o.servers[r.Node]
 	o.found = o.found || (s.unexplainedInStep && leads)
 	s.unexplainedInStep = false
+
 	if !leads {
-		s.unsavedStarts = 0 // it has refused them
+		s.unsavedStarts = 0 // a server that is not leader rejects Start, and saves nothing for it
 	}
 	if request.Start.Is(r.Name) {
 		s.unsavedStarts++
 	}
 }
 
-// call notes a call of server n. GetState may be too late to show who has led in a step. But a server that
-// makes two calls in one term is a candidate or leader between them, so it has no other reason to save. Calls
-// that can't be read all have the term 0. A PreVote poll and the request that follows it can also have one term.
-// Such a mistake only turns a check off.
+// call records an RPC request of server n. It detects hidden entries even if GetState answers too late to show that n
+// was leader. Between two requests with the same term, a server is candidate or leader, so its only reason to save is
+// a new entry.
+//
+// This test can wrongly find a hidden entry: requests that cannot be decoded all have term 0, and a PreVote request
+// can have the same term as the RequestVote after it. Such a mistake is safe, because it only turns checkCommit off.
 func (o *hiddenEntries) call(n int, q sentCall, termOf func(sentCall) uint64) {
 	s := &o.servers[n]
 	if s.unexplainedSinceCall && s.lastCall != nil && !o.found {
@@ -57,7 +65,8 @@ func (o *hiddenEntries) call(n int, q sentCall, termOf func(sentCall) uint64) {
 	s.lastCall, s.unexplainedSinceCall = &q, false
 }
 
-// save notes a save. snapshot tells whether it contains another snapshot, which shortens the log.
+// save records a save, and decides whether it is unexplained. snapshot is true if the save contains a new snapshot,
+// which explains the change because it shortens the log.
 func (o *hiddenEntries) save(r *sim.Record, snapshot bool) {
 	s := &o.servers[r.Node]
 	switch {
@@ -68,5 +77,6 @@ func (o *hiddenEntries) save(r *sim.Record, snapshot bool) {
 		s.unexplainedInStep = true
 		s.unexplainedSinceCall = true
 	}
+
 	s.state, o.anySave = r.Data, true
 }

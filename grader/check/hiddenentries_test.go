@@ -6,7 +6,7 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// A leader that saves a longer log without a Start has added an entry by itself.
+// If a leader saves a longer log without a call of Start, it must have appended a hidden entry.
 func TestOwnEntriesAreNoticed(t *testing.T) {
 	for _, c := range []struct {
 		name string
@@ -53,11 +53,12 @@ func TestOwnEntriesAreNoticed(t *testing.T) {
 	}
 }
 
-// GetState never says that the server leads. It saves between two calls.
+// A save between two RPCs of the same term reveals a hidden entry, even if GetState never reports the server as
+// leader.
 func TestOwnEntriesShowBetweenCalls(t *testing.T) {
 	for _, c := range []struct {
 		name          string
-		before, after uint64 // the terms of the calls
+		before, after uint64 // the terms of the RPCs before and after the save
 		want          bool
 	}{
 		{"it has won the term", 1, 1, true},

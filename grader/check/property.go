@@ -51,9 +51,11 @@ const (
 	ByteBudget Property = "Byte Budget"
 	LogSize    Property = "Log Size"
 	Work       Property = "Work"
-	// NoEmptyEntry is a limit of the course: only commands may use up an index.
+	// NoEmptyEntry is a requirement of the MIT tests: every log index must hold a command, so a leader must not commit
+	// a no-op entry.
 	NoEmptyEntry Property = "No Empty Entry"
-	// NoSharedVariable is a limit of the sandbox: nodes share no package variables, except for counters.
+	// NoSharedVariable is a limitation of the sandbox: a service must not rely on package variables being shared
+	// between nodes, except for counters.
 	NoSharedVariable Property = "No Shared Variable"
 )
 
@@ -111,34 +113,35 @@ var faultProperties = map[string]Property{
 	sim.FaultSpin: NoBusyLoop, sim.FaultWork: Work, sim.FaultMemory: Memory, sim.FaultDeadlock: NoDeadlock, sim.FaultOutput: Output,
 }
 
-// Violation is a violation of a property.
+// A Violation describes when and how a run violated a property.
 type Violation struct {
 	Property Property
 	Time     sim.Time
-	Server   int // or -1
+	Server   int // the node that violated the property, or -1
 	Peer     int // another server that is involved, or -1
 	Message  i18n.Text
 	Expected i18n.Text
 	Found    i18n.Text
 	Stack    string // stack trace of the server that crashed or hangs
-	// Period is how long the cost of an exceeded budget was measured, until Time. 0 means unknown.
+	// Period is the length of the interval in which a budget was exceeded, or 0 if unknown. The interval ends at Time.
 	Period sim.Time
-	// Rollback is set if a snapshot has taken a service back, which Settings.AllowRollback would have tolerated.
+	// Rollback means that a server delivered a snapshot older than its service's state. Settings.AllowRollback makes
+	// this kind of violation harmless.
 	Rollback bool
 	// History is the smallest set of client operations that shows the violation, in the
 	// order of their calls.
 	History []Operation
-	// OperationID is the Operation.ID of the client operation that has not returned in time. IDs begin at 1, so it is
-	// 0 if the violation is not about such an operation.
+	// OperationID is the Operation.ID of the client operation that timed out. It is 0 for all other violations,
+	// because IDs begin at 1.
 	OperationID uint64
 }
 
 // Operation is an operation that a client sent to a service. Times are virtual.
 type Operation struct {
-	ID        uint64   `json:"id"`     // as in the trace
+	ID        uint64   `json:"id"`     // the operation's ID in the trace
 	Client    string   `json:"client"` // "C0", or "S0" if the test called a server directly
 	Call      sim.Time `json:"call"`
-	Return    sim.Time `json:"return"` // -1 if it has not returned
+	Return    sim.Time `json:"return"` // -1 if the operation did not return
 	Operation string   `json:"operation"`
 	Result    string   `json:"result"`
 }

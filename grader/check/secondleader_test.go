@@ -6,12 +6,13 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// Server 0 has led term 1, and GetState still says so. Server 1 leads term 2.
+// Server 1 leads term 2, while GetState on server 0 still reports that it leads term 1. Server 0 then sends a request
+// that only a leader may send.
 func TestOldLeaderSendsInNewTerm(t *testing.T) {
 	for _, x := range []struct {
 		name      string
 		noUsurper bool
-		term      byte // of server 0's request
+		term      byte // the term in server 0's request
 		want      bool
 	}{
 		{"in the new term", true, 2, true},
@@ -29,6 +30,7 @@ func TestOldLeaderSendsInNewTerm(t *testing.T) {
 			c.leaders[term] = n
 			c.maxTerm = term
 		}
+
 		c.Watch(&sim.Record{Kind: sim.RecSend, Node: 0, Peer: 2, ID: 1, Term: uint64(sim.MsgCall), Data: []byte{x.term}})
 		if v := c.BrokenRule(); (v != nil) != x.want || (v != nil && (v.Property != ElectionSafety || v.Server != 0 || v.Peer != 1)) {
 			t.Errorf("%s: the broken rule is %+v", x.name, v)

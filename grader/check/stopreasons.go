@@ -5,10 +5,12 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// causes explains why the kit or the host stopped a program. The keys are the codes of
-// wire.Cause. Each text takes as many arguments as the Cause has values.
+// This file explains why a student's program was stopped by the sandbox or by the kit, the lab framework that is
+// compiled into the program. Both report only a short code and some values, encoded with wire.Cause.
+
+// causes maps each code of wire.Cause to a format string, which has one verb for each value of the cause.
 var causes = map[string]i18n.Text{
-	// Rules that the student's code violated. These texts continue a sentence.
+	// Misuses of the kit. These texts follow "server 1 misused the lab's framework: ".
 	"no-method": i18n.New(
 		"there is no RPC method %q, only %s. A handler is an exported method with two parameters, the second a "+
 			"pointer, and no results",
@@ -54,18 +56,20 @@ var causes = map[string]i18n.Text{
 	"output": i18n.New("The limit is %s MiB", "上限为 %s MiB"),
 }
 
-// causeOf returns the text for a wire.Cause in the first line of a fault's data. The line may
-// be forged, because programs can call the kit's functions.
+// causeOf returns the explanation for the first line of a fault's data, or false if the line is not a known
+// wire.Cause. The line is untrusted, because a student's program can call the kit's functions itself.
 func causeOf(line string) (i18n.Text, bool) {
 	code, values, ok := wire.ParseCause(line)
 	text, known := causes[code]
 	if !ok || !known {
 		return i18n.Text{}, false
 	}
+
 	if code == "wrong-snapshot" && len(values) == 1 && values[0] == "0" {
 		return i18n.New("Restore was called although there is no snapshot. Call it only if ReadSnapshot returns data",
 			"没有快照，却调用了 Restore。只有 ReadSnapshot 返回了数据时才能调用它"), true
 	}
+
 	args := make([]any, len(values))
 	for i, v := range values {
 		args[i] = v

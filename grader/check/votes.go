@@ -1,35 +1,46 @@
 package check
 
-// voteTracker tracks which servers can have voted for a candidate. A voter must have received a message
-// that the candidate sent in its term, and the candidate must have received a later message from
-// the voter.
+// A voteTracker computes an upper bound on the votes of a candidate. A vote needs a round trip: the voter receives a
+// message that the candidate sent in its current term, and the candidate then receives a later message from the voter.
 //
-// GetState tells when a term began, but its answers can be late. If it answers 7, 8 and 9, term 9 may have
-// begun before the answer 8 arrived. It can't have begun before the answer 7, because the calls of GetState
-// don't overlap. So a call between those two answers counts for term 9, unless it names an earlier term.
+// The tracker learns about new terms from GetState, whose answers can be late. Suppose that GetState answers 7, 8 and
+// 9. Term 9 may have begun before the answer 8 arrived. It cannot have begun before the answer 7, because calls of
+// GetState don't overlap. So an RPC between the answers 7 and 8 counts for term 9, unless its request contains an
+// earlier term.
 //
-// Message IDs grow with time, so they stand for moments.
+// Message IDs increase over time, so the tracker uses them as timestamps.
 type voteTracker struct {
-	n            int
-	lastID       uint64     // the latest message
-	received     [][]uint64 // heard[a][b] is the latest message from b that a has received
-	acked        [][]uint64 // told[a][b] is the latest message from a that b had received, as far as a knows
-	implicitAcks []uint64   // by message: what its sender had heard from its receiver
-	servers      []campaign
+	n      int    // number of servers
+	lastID uint64 // ID of the latest message between servers
+
+	// received[a][b] is the ID of the latest message from b that a received.
+	received [][]uint64
+	// acked[a][b] is the ID of the latest message from a to b that completed a round trip: b received it, and a then
+	// received a later message from b.
+	acked [][]uint64
+	// implicitAcks[id] is the value of received[sender][receiver] at the time when message id was sent.
+	implicitAcks []uint64
+
+	servers []campaign
 }
 
-// A campaign says which messages of a server can belong to its term.
+// A campaign tracks which of a server's messages may belong to its current term.
 type campaign struct {
-	lastChange       uint64 // the latest message when its status last changed
-	changeBeforeStep uint64 // the value of seen when its current step began
-	// Its messages after since can belong to its term. Of the earlier ones, only those in doubtful can.
-	termStart      uint64
+	lastChange       uint64 // voteTracker.lastID when the server last reported a new term or role
+	changeBeforeStep uint64 // the value of lastChange when the server's current step began
+
+	// termStart is a message ID. All messages after it may belong to the current term.
+	termStart uint64
+	// ambiguousCalls may belong to the current term even if they precede termStart, because GetState may have answered
+	// late.
 	ambiguousCalls []sentCall
-	// recentCalls has its calls since the last change of its status, and before those since the change before.
+
+	// previousCalls are the RPCs between the server's last two status changes. recentCalls are the RPCs since the last
+	// change.
 	previousCalls, recentCalls []sentCall
 }
 
-// A sentCall is a call from one server to another.
+// A sentCall is an RPC request from one server to another.
 type sentCall struct {
 	id     uint64
 	method string
@@ -45,10 +56,12 @@ func newVoteTracker(n int) voteTracker {
 	return v
 }
 
+// send records a request or reply. It ignores messages to clients.
 func (v *voteTracker) send(from, to int, id uint64) {
 	if to >= v.n {
 		return
 	}
+
 	for uint64(len(v.implicitAcks)) <= id {
 		v.implicitAcks = append(v.implicitAcks, 0)
 	}
@@ -56,11 +69,12 @@ func (v *voteTracker) send(from, to int, id uint64) {
 	v.lastID = max(v.lastID, id)
 }
 
-// call notes a server's call to another server.
+// call remembers an RPC request, so that maxVotes can decode its term if needed.
 func (v *voteTracker) call(from int, q sentCall) {
 	v.servers[from].recentCalls = append(v.servers[from].recentCalls, q)
 }
 
+// receive records the arrival of a message. It ignores messages from clients.
 func (v *voteTracker) receive(at, from int, id uint64) {
 	if from >= v.n || id >= uint64(len(v.implicitAcks)) {
 		return
@@ -69,28 +83,29 @@ func (v *voteTracker) receive(at, from int, id uint64) {
 	v.acked[at][from] = max(v.acked[at][from], v.implicitAcks[id])
 }
 
-// boot notes that a server starts anew.
+// boot resets a server's campaign, because messages from before a restart earn no votes.
 func (v *voteTracker) boot(at int) {
 	v.servers[at] = campaign{lastChange: v.lastID, changeBeforeStep: v.lastID, termStart: v.lastID}
 }
 
-// beginStep notes that a server begins a step.
+// beginStep records that a server begins to handle an event.
 func (v *voteTracker) beginStep(at int) { v.servers[at].changeBeforeStep = v.servers[at].lastChange }
 
-// observe notes a change of a server's status.
+// observe records that a server reported a new term or role.
 func (v *voteTracker) observe(at int, newTerm bool) {
 	s := &v.servers[at]
 	if newTerm {
 		s.termStart = s.changeBeforeStep
 		s.ambiguousCalls = s.previousCalls
 	}
+
 	s.lastChange = v.lastID
 	s.previousCalls = s.recentCalls
 	s.recentCalls = nil
 }
 
-// maxVotes returns how many servers can have voted for a server in its term, including itself. older reports
-// whether a call is known to belong to an earlier term.
+// maxVotes returns the highest number of votes that a candidate can have in its current term, including its own vote.
+// older reports whether an RPC is known to belong to an earlier term.
 func (v *voteTracker) maxVotes(candidate int, older func(sentCall) bool) int {
 	s := &v.servers[candidate]
 	since := s.termStart
@@ -99,6 +114,7 @@ func (v *voteTracker) maxVotes(candidate int, older func(sentCall) bool) int {
 			since = q.id - 1
 		}
 	}
+
 	count := 1
 	for _, id := range v.acked[candidate] {
 		if id > since {

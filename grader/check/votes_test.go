@@ -6,8 +6,8 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// Server 0 sends a request, reports the terms 1 and 2, gets an answer, and leads term 2. The first report
-// may be late, so the request may belong to term 2.
+// Server 0 sends a request, reports term 1 and then term 2, receives a reply, and becomes leader of term 2. GetState
+// may have reported term 1 late, so the reply counts as a vote unless the request is known to be older than term 2.
 func TestVoteMustBelongToTheTerm(t *testing.T) {
 	observe := func(term uint64, role sim.Role) sim.Record {
 		return sim.Record{Kind: sim.RecObserve, Status: &sim.Status{Term: term, Role: role}}
@@ -16,9 +16,10 @@ func TestVoteMustBelongToTheTerm(t *testing.T) {
 	sameStep := []sim.Record{observe(1, sim.Follower), observe(2, sim.Follower)}
 	twoSteps := []sim.Record{observe(1, sim.Follower), tick, observe(2, sim.Follower)}
 	threeSteps := []sim.Record{observe(1, sim.Leader), tick, observe(1, sim.Follower), tick, observe(2, sim.Follower)}
+
 	for _, x := range []struct {
 		name    string
-		term    byte // of the request, or 0 if it can't be read
+		term    byte // the term in the request, or 0 if it cannot be decoded
 		reports []sim.Record
 		counts  bool
 	}{
@@ -34,10 +35,12 @@ func TestVoteMustBelongToTheTerm(t *testing.T) {
 				c.Watch(&r)
 			}
 		}
+
 		watch(sim.Record{Kind: sim.RecBoot, ID: 1}, observe(0, sim.Follower), tick,
 			sim.Record{Kind: sim.RecSend, Peer: 1, ID: 1, Term: uint64(sim.MsgCall), Data: []byte{x.term}})
 		watch(x.reports...)
-		c.brokenRule = nil // it had no votes in term 1
+		c.brokenRule = nil // ignore that server 0 may have led term 1 without votes
+
 		watch(sim.Record{Kind: sim.RecReceive, Node: 1, ID: 1},
 			sim.Record{Kind: sim.RecSend, Node: 1, ID: 2, Term: uint64(sim.MsgReply)},
 			sim.Record{Kind: sim.RecReceive, Peer: 1, ID: 2},

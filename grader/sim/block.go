@@ -2,7 +2,10 @@ package sim
 
 import "slices"
 
-// A block keeps the messages of one kind on a link waiting at their receiver.
+// This file lets a test control the order in which messages arrive. The test blocks a link, so that its messages are
+// held back, and then delivers them one by one or all at once.
+
+// A block holds back the messages of one kind on one link.
 type block struct {
 	from, to int
 	kind     MsgKind // 0 for any
@@ -12,8 +15,8 @@ func (b block) matches(it queueItem) bool {
 	return it.from == b.from && it.node == b.to && (b.kind == 0 || b.kind == it.msg.Kind)
 }
 
-// Block lets the messages from one node to another wait, including those in flight. kind is 0 for all
-// messages. Unlike on a cut link, nothing is lost and no call fails.
+// Block holds back the messages of the given kind from one node to another, including those in flight. A kind of 0
+// means all messages. Unlike on a cut link, nothing is lost and no call fails.
 func (c *Cluster) Block(from, to int, kind MsgKind) {
 	if b := (block{from, to, kind}); !slices.Contains(c.blocks, b) {
 		c.blocks = append(c.blocks, b)
@@ -21,10 +24,10 @@ func (c *Cluster) Block(from, to int, kind MsgKind) {
 	}
 }
 
-// Blocked reports whether all messages from one node to another wait.
+// Blocked reports whether the link from one node to another is blocked for all kinds of messages.
 func (c *Cluster) Blocked(from, to int) bool { return slices.Contains(c.blocks, block{from, to, 0}) }
 
-// Unblock undoes Block. The messages that wait arrive next, in their order. -1 stands for every node.
+// Unblock undoes Block. The messages that were held back arrive after MinDelay, in order. -1 stands for every node.
 func (c *Cluster) Unblock(from, to int) {
 	isSelected := func(a, b int) bool { return (from < 0 || from == a) && (to < 0 || to == b) }
 	c.blocks = slices.DeleteFunc(c.blocks, func(b block) bool { return isSelected(b.from, b.to) })
@@ -36,7 +39,7 @@ func (c *Cluster) Unblock(from, to int) {
 	})
 }
 
-// holdIfBlocked reports whether a message has to wait. If so, it keeps the message.
+// holdIfBlocked adds a message to c.blockedMessages if a block matches it, and reports whether it did.
 func (c *Cluster) holdIfBlocked(it *queueItem) bool {
 	for _, b := range c.blocks {
 		if b.matches(*it) {
@@ -48,13 +51,14 @@ func (c *Cluster) holdIfBlocked(it *queueItem) bool {
 	return false
 }
 
-// Deliver lets the oldest or the newest message that waits on a link arrive now. kind is 0 for any
-// message. It reports whether there was one.
+// Deliver immediately delivers the oldest or the newest message that is held back on a link. A kind of 0 matches any
+// message. Deliver reports whether it found a message.
 func (c *Cluster) Deliver(from, to int, kind MsgKind, newest bool) bool {
 	order := slices.All(c.blockedMessages)
 	if newest {
 		order = slices.Backward(c.blockedMessages)
 	}
+
 	for i, it := range order {
 		if (block{from, to, kind}).matches(it) {
 			c.blockedMessages = slices.Delete(c.blockedMessages, i, i+1)
@@ -65,15 +69,15 @@ func (c *Cluster) Deliver(from, to int, kind MsgKind, newest bool) bool {
 	return false
 }
 
-// DeliverCopy lets a copy of a request that was sent earlier arrive now, also on a blocked link. Nobody
-// waits for its reply.
+// DeliverCopy immediately delivers a duplicate of an earlier request, even on a blocked link. The reply to the
+// duplicate is dropped.
 func (c *Cluster) DeliverCopy(from, to int, m Message) {
 	c.emit(Record{Kind: RecDup, ID: m.ID, Node: from, Peer: to})
 	c.arrive(&queueItem{kind: qMessage, node: to, from: from, incarnation: -1, msg: m})
 }
 
-// Gather lets node n handle in one step the messages, commands and snapshots that it gets before
-// the simulation continues. Their goroutines then run at the same time.
+// Gather makes node n collect the messages and the start and snapshot requests that it gets from now on. When the
+// simulation continues, n handles all of them in one step, so their goroutines run concurrently.
 func (c *Cluster) Gather(n int) {
 	nd := &c.nodes[n]
 	nd.gathering = true

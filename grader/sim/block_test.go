@@ -9,7 +9,7 @@ import (
 
 func TestBlockedMessagesWait(t *testing.T) {
 	var servers []*echo
-	var calls []uint64 // that server 1 gets
+	var calls []uint64 // numbers of the calls that server 1 receives, in order
 	var first sim.Message
 	c := sim.New(sim.Config{Servers: 3, New: newEcho(&servers), Exact: true}, watchFunc(func(r *sim.Record) {
 		switch {
@@ -19,6 +19,7 @@ func TestBlockedMessagesWait(t *testing.T) {
 			calls = append(calls, r.Call)
 		}
 	}))
+
 	c.BootAll()
 	c.RunUntil(10 * sim.Millisecond) // the first call is in flight
 	c.Block(0, 1, sim.MsgCall)
@@ -26,6 +27,7 @@ func TestBlockedMessagesWait(t *testing.T) {
 	if c.Deliver(0, 1, sim.MsgReply, false) || !c.Deliver(0, 1, 0, true) || !c.Deliver(0, 1, 0, false) {
 		t.Error("expected only calls to wait")
 	}
+
 	c.DeliverCopy(0, 1, first)
 	c.Unblock(-1, 1)
 	c.RunUntil(55 * sim.Millisecond)
@@ -37,7 +39,7 @@ func TestBlockedMessagesWait(t *testing.T) {
 	}
 }
 
-// moreFlags is a server that notes Event.More.
+// moreFlags is a server that records the More flag of each event.
 type moreFlags []bool
 
 func (m *moreFlags) Close() {}

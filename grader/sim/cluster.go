@@ -8,9 +8,9 @@ import (
 
 // Config describes a cluster. Zero values mean the default.
 type Config struct {
-	Servers int // nodes 0..Servers-1
-	Clients int // the following nodes; New creates them too
-	New     Factory
+	Servers int     // number of servers, which are the nodes 0..Servers-1
+	Clients int     // number of clients, which are the nodes after the servers
+	New     Factory // creates both servers and clients
 	Seed    uint64
 	Link    Link // initial state of every link; default Reliable
 
@@ -18,25 +18,26 @@ type Config struct {
 	BootDelay Time
 	// TimerLate is the maximum random delay of a timer; default 1 ms.
 	TimerLate Time
-	// Exact removes these delays and makes all clocks equal. Lessons and scripts use it
-	// to get round numbers.
+	// Exact makes all clocks equal, and changes the defaults of BootDelay and TimerLate to 0. Lessons and scripts use
+	// it to get round numbers.
 	Exact bool
-	// LossNotice is the range of times after which a call fails if its request or reply
-	// was lost; default 0-26 ms, as in the MIT lab.
+	// LossNotice is the minimum and maximum time from the loss of a request or reply until the call fails. The default
+	// is 0-26 ms, as in the MIT lab.
 	LossNotice [2]Time
-	// CutNotice is the same for an unreachable server; default 0-7 s.
+	// CutNotice replaces LossNotice if the link is cut or the receiver is down. The default is 0-7 s.
 	CutNotice [2]Time
 
-	// TimerRaces lets messages arrive also at the moment when a timer of their receiver
-	// fires.
+	// TimerRaces sometimes delivers a message early, at the moment when its receiver's timer fires, so that the
+	// handler races with the goroutine that wakes up.
 	TimerRaces bool
-	// Together lets a server handle a message in the same step as its next event.
+	// Together sometimes delivers a message early, together with another message or request to the same node, so that
+	// their handlers run concurrently.
 	Together bool
 	// ServerConfig is passed to servers in BootInfo. The simulation doesn't look at it.
 	ServerConfig any
 }
 
-// Stats counts what a node has done in all its incarnations.
+// Stats counts the activity of a node over all its incarnations.
 type Stats struct {
 	Steps    uint64
 	Sent     uint64 // messages of any kind
@@ -53,49 +54,51 @@ type Cluster struct {
 	cfg             Config
 	now             Time
 	q               queue
-	seq             uint64
+	seq             uint64 // sequence number of the last item that was pushed onto q
 	nodes           []node
-	links           [][]Link
+	links           [][]Link // indexed by sender, then by receiver
 	delays          []linkDelay
 	blocks          []block
-	blockedMessages []queueItem // messages that blocks have stopped
+	blockedMessages []queueItem // messages that are held back by blocks, oldest first
 	watchers        []Watcher
-	record          Record
+	record          Record // the record that the watchers are reading; reused to avoid allocations
 
-	networkRNG *RNG // delays and losses
+	networkRNG *RNG // message delays and losses
 	timingRNG  *RNG // boot and timer delays
-	overlapRNG *RNG // see maybeReceiveWithTimer
+	overlapRNG *RNG // early deliveries for Config.TimerRaces and Config.Together
 
-	msgID, reqID uint64
-	reqs         map[uint64]openRequest
-	ev           Event // the event being delivered, reused
-	fx           []Effect
-	stepping     bool
-	interrupted  bool // see Interrupt
-	joining      bool // see maybeJoinMessage
+	msgID, reqID uint64                 // the last IDs given to a message and to a Request
+	reqs         map[uint64]openRequest // by request ID
+	ev           Event                  // the event being delivered; reused to avoid allocations
+	fx           []Effect               // buffer for the effects of a step
+	stepping     bool                   // a step is in progress
+	interrupted  bool                   // Interrupt was called during the current step
+	joining      bool                   // maybeJoinMessage is delivering a message
 }
 
+// An openRequest is a Request whose callback is waiting for the server's response.
 type openRequest struct {
 	node, incarnation int
 	done              func(*Effect)
 }
 
+// A node is the simulator's state for one server or client. Unlike the Server, it survives crashes.
 type node struct {
-	server      Server
+	server      Server // nil while the node is down
 	up          bool
-	booting     bool
-	gathering   bool // see Gather
-	incarnation int
+	booting     bool // a boot is scheduled, but the node is not up yet
+	gathering   bool // Gather is collecting events for one step
+	incarnation int  // number of boots so far
 	disk        Disk
 	clockOffset Time
 	seed        uint64
 
-	deadline    Time // as the server requested
-	timerAt     Time // when Tick will happen
-	queuedTimer Time // the earliest timer in the queue, or Never
+	deadline    Time // the deadline that the server returned from its last step
+	timerAt     Time // time of the next Tick: the deadline plus a random delay
+	queuedTimer Time // time of the node's earliest timer in the queue, or Never
 
 	status        Status
-	calls         map[uint64]*pendingCall
+	calls         map[uint64]*pendingCall // outgoing calls, by Message.Call
 	incomingCalls []incomingCall
 	crashPoint    *CrashPoint
 	stats         Stats
@@ -107,6 +110,7 @@ func New(cfg Config, watchers ...Watcher) *Cluster {
 	if cfg.Servers < 1 || cfg.New == nil {
 		panic("sim: Config needs Servers and New")
 	}
+
 	if cfg.Link == (Link{}) {
 		cfg.Link = Reliable
 	}
@@ -182,7 +186,8 @@ func (c *Cluster) Stats(n int) Stats { return c.nodes[n].stats }
 // Disk returns the contents of node n's disk. Later writes do not change the result.
 func (c *Cluster) Disk(n int) Disk { return c.nodes[n].disk.clip() }
 
-// clip prevents appends to the copy or the original from affecting the other.
+// clip returns a copy of d whose WAL has no spare capacity, so that appends to the copy and to the original do not
+// affect each other.
 func (d Disk) clip() Disk {
 	d.WAL = d.WAL[:len(d.WAL):len(d.WAL)]
 	return d
@@ -203,13 +208,14 @@ func (c *Cluster) emit(r Record) {
 	}
 }
 
+// push schedules an item for time t, after all items that are already scheduled for t.
 func (c *Cluster) push(t Time, it queueItem) {
 	c.seq++
 	it.at, it.seq = t, c.seq
 	c.q.push(it)
 }
 
-// At calls fn at time t, or as soon as possible if t has passed. The trace does not show it.
+// At calls fn at time t, or as soon as possible if t has passed. The call does not appear in the trace.
 func (c *Cluster) At(t Time, fn func()) { c.push(max(t, c.now), queueItem{kind: qFunc, fn: fn}) }
 
 // BootAll boots every node that is down.
@@ -221,12 +227,13 @@ func (c *Cluster) BootAll() {
 	}
 }
 
-// Postpone cancels the first start of node n, so that it stays down until the next call of Boot. Unlike a crash,
-// that leaves no record. It returns false if n has already run.
+// Postpone cancels the first boot of node n, so that n stays down until the next call of Boot. Unlike Crash, Postpone
+// emits no record. It returns false if n has already run.
 func (c *Cluster) Postpone(n int) bool {
 	if c.Stats(n).Steps > 0 {
 		return false
 	}
+
 	c.nodes[n].booting = false
 	c.nodes[n].incarnation = 0
 	return true
@@ -238,11 +245,13 @@ func (c *Cluster) Boot(n int) {
 	if nd.up || nd.booting {
 		return
 	}
+
 	nd.booting = true
 	nd.incarnation++
 	c.push(c.now+c.timingRNG.Between(0, c.cfg.BootDelay), queueItem{kind: qBoot, node: n, incarnation: nd.incarnation})
 }
 
+// boot creates a new Server for node n, and delivers its Boot event.
 func (c *Cluster) boot(n int) {
 	nd := &c.nodes[n]
 	nd.booting, nd.up = false, true
@@ -252,9 +261,11 @@ func (c *Cluster) boot(n int) {
 	nd.deadline = Never
 	nd.timerAt = Never
 	nd.queuedTimer = Never
+
 	seed := NewRNG(nd.seed, uint64(nd.incarnation)).Uint64()
 	nd.server = c.cfg.New(n, nd.incarnation, seed)
 	c.emit(Record{Kind: RecBoot, Node: n, Peer: -1, ID: uint64(nd.incarnation), Index: uint64(nd.clockOffset)})
+
 	c.ev = Event{Kind: Boot, Boot: &BootInfo{
 		Me: n, Servers: c.cfg.Servers, ClockOffset: nd.clockOffset, Disk: nd.disk.clip(),
 		Config: c.cfg.ServerConfig,
@@ -270,12 +281,13 @@ func (c *Cluster) Crash(n int) {
 	}
 }
 
-// stopNode shuts a node down. Its own calls are lost, and so are those it was handling.
+// stopNode shuts node n down. Its outgoing calls are forgotten, and the requests that it was handling count as lost.
 func (c *Cluster) stopNode(n int) {
 	nd := &c.nodes[n]
 	if nd.server != nil {
 		nd.server.Close()
 	}
+
 	nd.server = nil
 	nd.up = false
 	nd.booting = false
@@ -285,6 +297,7 @@ func (c *Cluster) stopNode(n int) {
 	nd.deadline = Never
 	nd.timerAt = Never
 	nd.queuedTimer = Never
+
 	served := nd.incomingCalls
 	nd.incomingCalls = nil
 	for _, s := range served {
@@ -292,7 +305,7 @@ func (c *Cluster) stopNode(n int) {
 	}
 }
 
-// stopWithFault stops node n and records why.
+// stopWithFault emits a RecFault and stops node n. fault is one of the Fault constants.
 func (c *Cluster) stopWithFault(n int, fault, msg string) {
 	c.emit(Record{Kind: RecFault, Node: n, Peer: -1, Name: fault, Data: []byte(msg)})
 	c.stopNode(n)
@@ -308,7 +321,8 @@ type CrashPoint struct {
 	// InStep requires that another effect follows in the same step, so that the crash
 	// separates two effects that belong together.
 	InStep bool
-	// Again boots the node at once, and crashes it at each further such effect.
+	// Again reboots the node right after the crash and keeps the crash point, so the node crashes at every later
+	// matching effect too.
 	Again bool
 }
 
@@ -317,7 +331,7 @@ type CrashPoint struct {
 func (c *Cluster) SetCrashPoint(n int, p *CrashPoint) {
 	c.nodes[n].crashPoint = nil
 	if p != nil {
-		point := *p // hit counts Skip down
+		point := *p // copied because match decrements Skip
 		c.nodes[n].crashPoint = &point
 		c.emit(Record{Kind: RecArm, Node: n, Peer: -1, Name: p.String()})
 	}
@@ -335,7 +349,8 @@ func (p *CrashPoint) String() string {
 	return s
 }
 
-// match returns how many effects of the step happen if the crash occurs during it.
+// match reports whether the server crashes during a step with the effects fx. If so, it also returns the number of
+// effects that happen before the crash. It decrements p.Skip for each matching effect that it skips.
 func (p *CrashPoint) match(fx []Effect) (int, bool) {
 	for i := range fx {
 		e := &fx[i]
@@ -357,8 +372,8 @@ func (p *CrashPoint) match(fx []Effect) (int, bool) {
 	return 0, false
 }
 
-// Interrupt crashes the node that is taking a step, right after its current effect. Only a watcher can
-// call it at such a moment. Between steps, it does nothing.
+// Interrupt crashes the node that is taking a step, right after its current effect. It is meant for watchers, which
+// run during steps. Between steps, Interrupt does nothing.
 func (c *Cluster) Interrupt() { c.interrupted = c.stepping }
 
 // Request asks node n for an operation and returns the request's number, or 0 if n is down.
@@ -369,16 +384,19 @@ func (c *Cluster) Request(n int, op string, index uint64, data []byte, done func
 	if !nd.up {
 		return 0
 	}
+
 	c.reqID++
 	id := c.reqID
 	if done != nil {
 		c.reqs[id] = openRequest{n, nd.incarnation, done}
 	}
 	c.emit(Record{Kind: RecRequest, Node: n, Peer: -1, ID: id, Name: op, Index: index, Data: data})
+
 	c.maybeJoinMessage(n)
 	if !nd.up {
 		return id
 	}
+
 	ev := Event{Kind: RequestOp, Req: &Request{ID: id, Op: op, Index: index, Data: data}}
 	ev.More = nd.gathering && (request.Start.Is(op) || request.Snapshot.Is(op))
 	c.step(n, &ev)
@@ -397,12 +415,14 @@ func (c *Cluster) step(n int, ev *Event) {
 	defer func() { c.stepping, c.interrupted = false, false }()
 	fx, deadline := nd.server.Step(c.now, ev, c.fx[:0])
 
+	// A crash point or an Interrupt can cut the list of effects short.
 	effectCount, crashes := len(fx), false
 	if nd.crashPoint != nil {
 		if k, ok := nd.crashPoint.match(fx); ok {
 			effectCount, crashes = k, true
 		}
 	}
+
 	incarnation := nd.incarnation
 	for i := 0; i < effectCount; i++ {
 		c.applyEffect(n, &fx[i])
@@ -433,8 +453,8 @@ func (c *Cluster) step(n int, ev *Event) {
 	c.setTimer(n, deadline)
 }
 
-// setTimer schedules the node's next Tick. Each node has one timer in the queue. If the
-// deadline moves back, the timer stays there and is rescheduled when it fires too early.
+// setTimer schedules the node's next Tick. Each node has one valid timer in the queue. If the deadline moves to a
+// later time, that timer stays in the queue, and handleTimer reschedules it when it fires too early.
 func (c *Cluster) setTimer(n int, deadline Time) {
 	nd := &c.nodes[n]
 	if deadline == nd.deadline {
@@ -445,6 +465,7 @@ func (c *Cluster) setTimer(n int, deadline Time) {
 		nd.timerAt = Never
 		return
 	}
+
 	nd.timerAt = max(deadline, c.now) + c.timingRNG.Between(0, c.cfg.TimerLate)
 	if nd.timerAt < nd.queuedTimer {
 		nd.queuedTimer = nd.timerAt
@@ -452,25 +473,29 @@ func (c *Cluster) setTimer(n int, deadline Time) {
 	}
 }
 
-// handleTimer handles a timer event from the queue.
+// handleTimer delivers a Tick for a timer from the queue, unless the timer is obsolete or early.
 func (c *Cluster) handleTimer(it *queueItem) {
 	nd := &c.nodes[it.node]
 	if !nd.up || nd.incarnation != it.incarnation || it.at != nd.queuedTimer {
 		return
 	}
+
 	nd.queuedTimer = Never
 	if nd.timerAt > c.now {
+		// The server postponed or canceled its deadline after this timer was queued.
 		if nd.timerAt != Never {
 			nd.queuedTimer = nd.timerAt
 			c.push(nd.timerAt, queueItem{kind: qTimer, node: it.node, incarnation: nd.incarnation})
 		}
 		return
 	}
+
 	nd.deadline = Never
 	nd.timerAt = Never
 	if c.cfg.TimerRaces && c.maybeReceiveWithTimer(it.node) {
 		return
 	}
+
 	c.emit(Record{Kind: RecTick, Node: it.node, Peer: -1})
 	c.ev = Event{Kind: Tick}
 	c.step(it.node, &c.ev)
@@ -557,6 +582,7 @@ func (c *Cluster) Step() bool {
 	if len(c.q.heap) == 0 {
 		return false
 	}
+
 	it := c.q.pop()
 	c.now = it.at
 	switch it.kind {
@@ -584,7 +610,8 @@ func (c *Cluster) RunUntil(t Time) {
 	c.now = max(c.now, t)
 }
 
-// SkipTo moves the clock forward to time t without processing any event. It stops at the next event's time.
+// SkipTo moves the clock forward to time t without processing any event. If an event is due before t, the clock moves
+// only to that event's time.
 func (c *Cluster) SkipTo(t Time) { c.now = max(c.now, min(t, c.Next())) }
 
 // Close stops all servers and frees their resources. The cluster cannot be used afterwards.

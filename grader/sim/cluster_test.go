@@ -79,6 +79,7 @@ func runWithFaults(seed uint64, watchers ...sim.Watcher) (*sim.Cluster, []*echo)
 	w := sim.New(sim.Config{Servers: 4, Seed: seed, New: newEcho(&all), Link: faultyLink,
 		Together: seed%2 == 0, CutNotice: [2]sim.Time{0, 300 * sim.Millisecond}}, watchers...)
 	w.BootAll()
+
 	r := sim.NewRNG(seed, 99)
 	for i := 0; i < 60; i++ {
 		w.RunUntil(w.Now() + r.Between(0, 50*sim.Millisecond))
@@ -110,6 +111,7 @@ func runWithFaults(seed uint64, watchers ...sim.Watcher) (*sim.Cluster, []*echo)
 			w.Request(n, "get", 0, nil, func(*sim.Effect) {})
 		}
 	}
+
 	w.Heal(-1, -1)
 	w.BootAll()
 	w.RunUntil(w.Now() + sim.Second)
@@ -154,9 +156,10 @@ func TestEveryCallHasOneOutcome(t *testing.T) {
 			e.stop = true
 		}
 		w.RunUntil(w.Now() + 10*sim.Second)
+
 		for n := 0; n < 4; n++ {
 			if !w.Up(n) {
-				continue // it crashed at a crash point, and its calls are lost
+				continue // the node crashed at a crash point, so its calls have no outcome
 			}
 			var e *echo // the latest incarnation
 			for _, x := range all {
@@ -173,7 +176,8 @@ func TestEveryCallHasOneOutcome(t *testing.T) {
 	}
 }
 
-// scriptedServer is a server that reports whatever status a request asks it to.
+// A scriptedServer records the methods of the messages that it receives. The request "send" makes it send two messages
+// to node 1. Any other request makes it report the request's Index as its term, and "lead" also makes it leader.
 type scriptedServer struct{ received []string }
 
 func (e *scriptedServer) Close() {}
@@ -196,12 +200,12 @@ func (e *scriptedServer) Step(_ sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim
 	return fx, sim.Never
 }
 
-// A delayed message can wait for the moment that matters to its receiver.
+// A message with DelayRule.Until arrives as soon as its receiver enters a new term or is elected.
 func TestDelayedMessagesWaitForChange(t *testing.T) {
 	for _, c := range []struct {
 		until sim.Change
 		op    string
-		want  string // received right after the operation
+		want  string // the messages that have arrived shortly after op
 	}{
 		{sim.NewTerm, "follow", "[second first]"},
 		{sim.Elected, "follow", "[second]"},
@@ -214,6 +218,7 @@ func TestDelayedMessagesWaitForChange(t *testing.T) {
 		}})
 		w.BootAll()
 		w.RunUntil(sim.Second)
+
 		w.DelayNext(0, 1, sim.DelayRule{By: 10 * sim.Second, Until: c.until})
 		w.Request(0, "send", 0, nil, nil)
 		w.RunUntil(2 * sim.Second)
@@ -222,6 +227,7 @@ func TestDelayedMessagesWaitForChange(t *testing.T) {
 		if got := fmt.Sprint(all[1].received); got != c.want {
 			t.Errorf("until%v, %s: received %s, want %s", c.until, c.op, got, c.want)
 		}
+
 		w.RunUntil(12 * sim.Second)
 		if len(all[1].received) != 2 {
 			t.Errorf("until%v: the delay had no end", c.until)
@@ -229,6 +235,7 @@ func TestDelayedMessagesWaitForChange(t *testing.T) {
 	}
 }
 
+// serverZeroRecords collects the records of server 0, except for dropped messages.
 type serverZeroRecords struct{ recs []sim.Record }
 
 func (c *serverZeroRecords) Watch(r *sim.Record) {
@@ -237,6 +244,7 @@ func (c *serverZeroRecords) Watch(r *sim.Record) {
 	}
 }
 
+// An interrupter calls Interrupt whenever server 0 has a record of the given kind.
 type interrupter struct {
 	cluster *sim.Cluster
 	at      sim.RecordKind
@@ -276,6 +284,7 @@ func TestCrashPointSeparatesTwoEffects(t *testing.T) {
 		w.SetCrashPoint(0, &sim.CrashPoint{Effect: sim.Save, Before: before})
 		for w.Up(0) && w.Step() {
 		}
+
 		n := len(c.recs)
 		last := c.recs[n-1]
 		if last.Kind != sim.RecCrash || !last.Flag {
@@ -351,6 +360,7 @@ func TestTraceSurvivesEncoding(t *testing.T) {
 	}
 }
 
+// A recordList collects all records. It turns empty byte slices into nil, as decoding a trace does.
 type recordList []sim.Record
 
 func (l *recordList) Watch(r *sim.Record) {
@@ -395,7 +405,7 @@ type watchFunc func(r *sim.Record)
 
 func (f watchFunc) Watch(r *sim.Record) { f(r) }
 
-// The MIT course's bad network delays requests. Of the replies, it only delays those that come late.
+// The MIT course's unreliable network delays all requests, but delays a reply only if Link.Late selects it.
 func TestCourseDelaysRequests(t *testing.T) {
 	var all []*echo
 	sent := map[uint64]sim.Time{}
@@ -417,9 +427,11 @@ func TestCourseDelaysRequests(t *testing.T) {
 			}
 		}
 	})
+
 	w := sim.New(sim.Config{Servers: 4, Seed: 1, New: newEcho(&all), Link: sim.CourseReordering}, watch)
 	w.BootAll()
 	w.RunUntil(60 * sim.Second)
+
 	for _, c := range []struct {
 		name       string
 		delays     []sim.Time

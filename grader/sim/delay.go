@@ -10,18 +10,18 @@ type DelayRule struct {
 	By    Time
 	Skip  int
 	Count int // at least 1
-	// Until delivers the messages already when this happens to their receiver. An old vote
-	// then meets the next election in every program, whatever its timeouts are.
+	// Until, if not 0, ends the delay as soon as the receiver goes through this change. For example, NewTerm delivers
+	// an old vote during the receiver's next election, whatever timeouts the program uses.
 	Until Change
 }
 
-// Change is something that happens to a server.
+// Change is a change of a server's term or role that can end a message's delay.
 type Change uint8
 
-// Changes of a server. A server that has just booted has a new term, too.
+// Kinds of Change.
 const (
-	NewTerm Change = iota + 1
-	Elected
+	NewTerm Change = iota + 1 // the server reports a higher term, or its first nonzero term after a boot
+	Elected                   // the server becomes leader
 )
 
 func (u Change) String() string { return [...]string{"", " until a new term", " until elected"}[u] }
@@ -32,6 +32,7 @@ func (h DelayRule) String() string {
 	return fmt.Sprintf("hold %d %s by %dus skip %d%v", h.Count, kindNames[h.Kind], h.By/Microsecond, h.Skip, h.Until)
 }
 
+// A linkDelay is an active DelayRule on one link. Its Skip and Count decrease as messages are sent.
 type linkDelay struct {
 	from, to int
 	DelayRule
@@ -47,7 +48,7 @@ func (c *Cluster) DelayNext(from, to int, h DelayRule) {
 // ClearDelays removes all rules. Messages that are already delayed stay delayed.
 func (c *Cluster) ClearDelays() { c.delays = nil }
 
-// deliverDelayed delivers the messages that waited for a change of node n.
+// deliverDelayed ends the delay of the messages to node n whose DelayRule.Until equals change.
 func (c *Cluster) deliverDelayed(n int, change Change) {
 	for _, it := range c.q.remove(func(it *queueItem) bool { return it.until == change && it.node == n }) {
 		it.until = 0
@@ -56,8 +57,8 @@ func (c *Cluster) deliverDelayed(n int, change Change) {
 	}
 }
 
-// applyDelayRules returns the delay that the rules add to a message that is being sent, and the
-// change that ends it, if any.
+// applyDelayRules counts a new message against the matching rules, and removes the rules that are used up. It returns
+// the message's extra delay, and the change that ends this delay early, or 0.
 func (c *Cluster) applyDelayRules(from, to int, kind MsgKind) (d Time, until Change) {
 	for i := 0; i < len(c.delays); i++ {
 		h := &c.delays[i]
@@ -68,6 +69,7 @@ func (c *Cluster) applyDelayRules(from, to int, kind MsgKind) (d Time, until Cha
 			h.Skip--
 			continue
 		}
+
 		d = d + h.By
 		until = max(until, h.Until)
 		h.Count--

@@ -21,8 +21,8 @@ type Link struct {
 	LateMin, LateMax Time
 	// LateReplies applies Late only to replies.
 	LateReplies bool
-	// Course treats replies as the MIT course does: they take Min, and most of those that
-	// are Late come in the first half of that range.
+	// Course delays replies as the MIT course's network does. A normal reply takes exactly Min. The delay of a late
+	// reply is skewed toward LateMin.
 	Course bool
 	// Cut drops every message, including those in flight.
 	Cut bool
@@ -52,10 +52,12 @@ func (l Link) String() string {
 	return s
 }
 
-// Network presets. With CourseUnreliable, the bad network of the MIT course, requests take
-// 0-26 ms, and a tenth of the requests and replies is lost. With CourseReordering, two
-// thirds of the replies also take 200-2200 ms, on average 700 ms. Unreliable and
-// LongReordering are the same, except that they delay replies as long as requests.
+// Network presets.
+//
+// CourseUnreliable is the unreliable network of the MIT course: requests take up to 26 ms, and 10% of the requests and
+// replies are lost. CourseReordering also delays two thirds of the replies by 200-2200 ms, on average 700 ms.
+// Unreliable and LongReordering are these two networks without Link.Course, so their normal replies take as long as
+// requests.
 var (
 	Reliable       = Link{Min: 100 * Microsecond, Max: 1 * Millisecond}
 	Unreliable     = Link{Min: 100 * Microsecond, Max: 26 * Millisecond, Loss: 0.1}
@@ -86,9 +88,9 @@ type pendingCall struct {
 
 // incomingCall is a MsgCall that its receiver has not answered yet.
 type incomingCall struct {
-	id                uint64 // the number that the receiver answers with
-	from, incarnation int
-	call              uint64 // the sender's number for the call
+	id                uint64 // the request's message ID, which the receiver puts into the Call of its reply
+	from, incarnation int    // the caller's node and incarnation
+	call              uint64 // the caller's number for the call
 }
 
 // send handles a Send effect of node n.
@@ -116,6 +118,8 @@ func (c *Cluster) send(n int, e *Effect) {
 		nd.stats.Calls++
 		nd.calls[m.Call] = &pendingCall{to: to, method: m.Method}
 	case MsgReply:
+		// Translate the receiver's number for the call back to the caller's. If the call is unknown, the incarnation
+		// stays -1, and the reply is dropped.
 		incarnation = -1
 		for i, s := range nd.incomingCalls {
 			if s.from == to && s.id == m.Call {
@@ -125,6 +129,7 @@ func (c *Cluster) send(n int, e *Effect) {
 				break
 			}
 		}
+
 		pc := c.findPendingCall(to, incarnation, m.Call)
 		if pc == nil {
 			c.emit(Record{Kind: RecDrop, ID: m.ID, Node: n, Peer: to, Name: DropStale})
@@ -141,7 +146,7 @@ func (c *Cluster) send(n int, e *Effect) {
 	}
 }
 
-// findPendingCall returns a call of node n, or nil if that incarnation of n no longer waits for
+// findPendingCall returns an outgoing call of node n, or nil if the given incarnation of n is no longer waiting for
 // the reply.
 func (c *Cluster) findPendingCall(n, incarnation int, call uint64) *pendingCall {
 	nd := &c.nodes[n]
@@ -151,8 +156,8 @@ func (c *Cluster) findPendingCall(n, incarnation int, call uint64) *pendingCall 
 	return nd.calls[call]
 }
 
-// sendCopy puts one copy of m on the network, or drops it. incarnation is that of the
-// call's sender.
+// sendCopy puts one copy of m on the network, or drops it. incarnation is the caller's incarnation, even if m is a
+// reply.
 func (c *Cluster) sendCopy(from, to, incarnation int, m Message, l *Link) {
 	caller := from
 	if m.Kind == MsgReply {
@@ -185,6 +190,7 @@ func (c *Cluster) sendCopy(from, to, incarnation int, m Message, l *Link) {
 			delay = c.networkRNG.Between(l.LateMin, delay)
 		}
 	}
+
 	if len(c.delays) > 0 {
 		var extra Time
 		extra, it.until = c.applyDelayRules(from, to, m.Kind)
@@ -199,10 +205,11 @@ func (c *Cluster) sendCopy(from, to, incarnation int, m Message, l *Link) {
 // message arrives.
 const receiveWithTimerChance = 0.5
 
-// maybeReceiveWithTimer may deliver a message in flight to node n early, at the moment when a
-// timer of n fires. The server handles both in one step, so its goroutines interleave.
-// This reveals missing checks after a goroutine wakes up, which would almost never be hit
-// by chance. It reports whether n took a step.
+// maybeReceiveWithTimer is called when the timer of node n fires. It randomly decides whether to deliver a message in
+// flight to n early, and reports whether n took a step.
+//
+// The server handles the timer and the message in one step, so their goroutines interleave. This exposes code that
+// does not recheck its state after it wakes up. Such timing would almost never occur by chance.
 func (c *Cluster) maybeReceiveWithTimer(n int) bool {
 	next := c.findDeliverableMessage(n)
 	if next == nil || !c.overlapRNG.Chance(receiveWithTimerChance) {
@@ -213,8 +220,8 @@ func (c *Cluster) maybeReceiveWithTimer(n int) bool {
 	return c.nodes[n].stats.Steps > steps
 }
 
-// findDeliverableMessage returns the next message in flight to node n that could also arrive now, or
-// nil.
+// findDeliverableMessage returns the next message to node n that has been in flight for at least its minimum delay, or
+// nil if there is none.
 func (c *Cluster) findDeliverableMessage(n int) *queueItem {
 	var next *queueItem
 	for _, it := range c.q.heap {
@@ -225,15 +232,16 @@ func (c *Cluster) findDeliverableMessage(n int) *queueItem {
 	return next
 }
 
+// deliverNow removes a message from the queue and delivers it ahead of its scheduled time.
 func (c *Cluster) deliverNow(message *queueItem) {
 	for _, it := range c.q.remove(func(it *queueItem) bool { return it == message }) {
 		c.deliver(&it)
 	}
 }
 
-// maybeJoinMessage may deliver a message in flight to server n so that it handles it in the
-// same step as the event that follows. Otherwise two requests would never meet in a
-// program whose goroutines rarely wait.
+// maybeJoinMessage is called right before node n gets a message or a request. With Config.Together, it may first
+// deliver a message in flight to n, so that n handles both in one step. Otherwise, two handlers would never run
+// concurrently in a program whose goroutines rarely wait.
 func (c *Cluster) maybeJoinMessage(n int) {
 	if !c.cfg.Together || c.joining || !c.overlapRNG.Chance(0.5) {
 		return
@@ -245,7 +253,7 @@ func (c *Cluster) maybeJoinMessage(n int) {
 	}
 }
 
-// drop loses one copy of a message. If it was the last one, the call fails.
+// drop discards one copy of a message. If that was the last copy of a call's request or reply, the call fails.
 func (c *Cluster) drop(it *queueItem, why string) {
 	c.emit(Record{Kind: RecDrop, ID: it.msg.ID, Node: it.from, Peer: it.node, Name: why})
 	caller := it.from
@@ -257,7 +265,8 @@ func (c *Cluster) drop(it *queueItem, why string) {
 	}
 }
 
-// noteLostCopy records that one copy of a call's request or reply is gone.
+// noteLostCopy counts one copy of a call's request or reply as lost. If no copy is left, it schedules a CallFailed
+// event. why is one of the Drop constants.
 func (c *Cluster) noteLostCopy(caller, incarnation int, call uint64, why string) {
 	pc := c.findPendingCall(caller, incarnation, call)
 	if pc == nil {
@@ -268,7 +277,7 @@ func (c *Cluster) noteLostCopy(caller, incarnation int, call uint64, why string)
 		return
 	}
 
-	// A lost message is noticed soon, an unreachable server only after a timeout.
+	// The caller notices a lost message quickly, but an unreachable server only after a long timeout.
 	d := c.networkRNG.Between(c.cfg.LossNotice[0], c.cfg.LossNotice[1])
 	if why == DropCut || why == DropDown {
 		d = c.networkRNG.Between(c.cfg.CutNotice[0], c.cfg.CutNotice[1])
@@ -277,13 +286,15 @@ func (c *Cluster) noteLostCopy(caller, incarnation int, call uint64, why string)
 		msg: Message{Kind: MsgCall, Call: call, Method: pc.method}})
 }
 
-// deliver delivers a message to its receiver, unless it has to wait.
+// deliver delivers a message to its receiver, unless a block holds the message back.
 func (c *Cluster) deliver(it *queueItem) {
 	if !c.holdIfBlocked(it) {
 		c.arrive(it)
 	}
 }
 
+// arrive delivers a message regardless of blocks. It drops the message if the link is cut, the receiver is down, or
+// the message is a reply that nobody is waiting for.
 func (c *Cluster) arrive(it *queueItem) {
 	nd := &c.nodes[it.node]
 	switch {
@@ -308,19 +319,22 @@ func (c *Cluster) arrive(it *queueItem) {
 	}
 }
 
+// receive records the arrival of a message, and runs the receiver's step.
 func (c *Cluster) receive(it *queueItem) {
 	nd := &c.nodes[it.node]
 	c.maybeJoinMessage(it.node)
 	if !nd.up {
 		return
 	}
+
 	nd.stats.Received++
 	c.emit(Record{
 		Kind: RecReceive, Node: it.node, Peer: it.from, ID: it.msg.ID, Call: it.msg.Call, Name: it.msg.Method,
 	})
 	c.ev = Event{Kind: Receive, From: it.from, Msg: it.msg, More: c.joining || nd.gathering}
 	if it.msg.Kind == MsgCall {
-		c.ev.Msg.Call = it.msg.ID // unique across the sender's incarnations
+		// The receiver identifies the call by its message ID, which is unique even across the caller's restarts.
+		c.ev.Msg.Call = it.msg.ID
 	}
 	c.step(it.node, &c.ev)
 }
@@ -331,6 +345,7 @@ func (c *Cluster) deliverCallFailure(it *queueItem) {
 	if pc == nil || pc.copies > 0 {
 		return
 	}
+
 	delete(c.nodes[it.node].calls, it.msg.Call)
 	c.emit(Record{Kind: RecCallFailed, Node: it.node, Peer: it.from, Call: it.msg.Call, Name: it.msg.Method})
 	c.ev = Event{Kind: CallFailed, From: it.from, Msg: it.msg}
@@ -367,6 +382,7 @@ func (c *Cluster) setCut(from, to int, cut bool, kind RecordKind) {
 	})
 }
 
+// eachLink calls f for each link between two different nodes that matches from and to. -1 matches every node.
 func (c *Cluster) eachLink(from, to int, f func(a, b int)) {
 	for a := range c.nodes {
 		for b := range c.nodes {
@@ -388,6 +404,7 @@ func (c *Cluster) Partition(groups ...[]int) {
 			group[n] = g
 		}
 	}
+
 	c.eachLink(-1, -1, func(a, b int) {
 		if group[a] == group[b] {
 			c.Heal(a, b)
@@ -429,8 +446,8 @@ func (c *Cluster) DelayMessage(id uint64, d Time) bool {
 	})
 }
 
-// DuplicateMessage makes a message in flight arrive once more, d later. It reports
-// whether there was one.
+// DuplicateMessage adds a copy of a message in flight, which arrives d after the original. It reports whether the
+// message was in flight.
 func (c *Cluster) DuplicateMessage(id uint64, d Time) bool {
 	done := false
 	return c.replaceInFlight(id, func(it queueItem) {
@@ -439,6 +456,7 @@ func (c *Cluster) DuplicateMessage(id uint64, d Time) bool {
 			return
 		}
 		done = true
+
 		c.emit(Record{Kind: RecDup, ID: id, Node: it.from, Peer: it.node})
 		caller := it.from
 		if it.msg.Kind == MsgReply {
@@ -449,6 +467,7 @@ func (c *Cluster) DuplicateMessage(id uint64, d Time) bool {
 				pc.copies++
 			}
 		}
+
 		it.earliest = it.at + max(d, MinDelay)
 		c.push(it.earliest, it)
 	})

@@ -2,28 +2,30 @@ package sim
 
 import "sort"
 
+// This file implements the simulator's event queue, which is ordered by virtual time.
+
 type itemKind uint8
 
 const (
-	qMessage itemKind = iota + 1
-	qCallFailed
-	qTimer
-	qBoot
-	qFunc
+	qMessage    itemKind = iota + 1 // msg arrives at node
+	qCallFailed                     // node learns that its call failed
+	qTimer                          // the timer of node fires
+	qBoot                           // node boots
+	qFunc                           // fn is called
 )
 
-// queueItem is an event at time at. Events at the same time happen in the order of seq.
+// A queueItem is a scheduled event.
 type queueItem struct {
-	at          Time
-	earliest    Time // the earliest time at which a message could arrive on its link
-	seq         uint64
+	at          Time   // when the event happens
+	earliest    Time   // qMessage: the lower bound for an early delivery
+	seq         uint64 // orders events that have the same time
 	kind        itemKind
-	node        int
-	from        int
-	incarnation int
+	node        int // the node that receives the event
+	from        int // qMessage: the sender; qCallFailed: the callee
+	incarnation int // the caller's incarnation for a request or reply; the node's for other events
 	msg         Message
 	fn          func()
-	until       Change // of node, at which a delayed message arrives
+	until       Change // qMessage: the DelayRule.Until that ends the delay early, or 0
 }
 
 func (a *queueItem) before(b *queueItem) bool { return a.at < b.at || (a.at == b.at && a.seq < b.seq) }
@@ -44,6 +46,7 @@ func (q *queue) push(it queueItem) {
 	}
 	*p = it
 	q.heap = append(q.heap, p)
+
 	i := len(q.heap) - 1
 	for i > 0 {
 		up := (i - 1) / 2
@@ -62,6 +65,7 @@ func (q *queue) pop() queueItem {
 	q.heap[n] = nil
 	q.heap = q.heap[:n]
 	q.siftDown(0)
+
 	it := *p
 	*p = queueItem{}
 	q.free = append(q.free, p)
@@ -96,7 +100,7 @@ func (q *queue) sorted() []queueItem {
 	return all
 }
 
-// remove removes the items for which hit returns true and returns them, earliest first.
+// remove removes the items for which match returns true and returns them, earliest first.
 func (q *queue) remove(match func(*queueItem) bool) []queueItem {
 	var out []queueItem
 	keep := q.heap[:0]
@@ -109,9 +113,11 @@ func (q *queue) remove(match func(*queueItem) bool) []queueItem {
 	}
 	clear(q.heap[len(keep):])
 	q.heap = keep
+
 	for i := len(q.heap)/2 - 1; i >= 0; i-- {
 		q.siftDown(i)
 	}
+
 	sort.Slice(out, func(i, j int) bool { return out[i].before(&out[j]) })
 	return out
 }

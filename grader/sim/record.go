@@ -3,6 +3,7 @@ package sim
 // RecordKind is the type of a Record. The numbers are part of the trace format.
 type RecordKind uint8
 
+// Kinds of Record. The comment on each kind lists the fields of Record that it uses, and their meaning.
 const (
 	// Events that a server receives (see EventKind). Node is the server.
 	RecBoot       RecordKind = 1 // ID: incarnation; Index: clock offset in ns
@@ -11,11 +12,12 @@ const (
 	RecCallFailed RecordKind = 4 // Peer: callee; Call; Name: method
 	RecRequest    RecordKind = 5 // ID: request; Name: op; Index; Data
 
-	// Effects of a server (see EffectKind). Node is the server.
-	RecSend          RecordKind = 16 // Peer: receiver; ID: message; Call: call, or in a reply the request's ID; Term: MsgKind; Name: method; Data: body
+	// Effects of a server (see EffectKind). Node is the server. In the RecSend of a reply, Call is the message ID of
+	// the request.
+	RecSend          RecordKind = 16 // Peer: receiver; ID: message; Call; Term: MsgKind; Name: method; Data: body
 	RecSave          RecordKind = 17 // Data: state; More: snapshot
 	RecWriteAhead    RecordKind = 18 // Data
-	RecApply         RecordKind = 19 // Index; Data; Flag: the message has both CommandValid and SnapshotValid
+	RecApply         RecordKind = 19 // Index; Data; Flag: the ApplyMsg sets both CommandValid and SnapshotValid
 	RecApplySnapshot RecordKind = 20 // Index; Term; Data; Flag: as for RecApply
 	RecRespond       RecordKind = 21 // ID: request; Index; Term; Flag; Data
 	RecObserve       RecordKind = 22 // Status
@@ -24,23 +26,23 @@ const (
 	RecPrint         RecordKind = 25 // Flag: stderr; Data
 	RecNote          RecordKind = 26 // Name; Data
 	RecFault         RecordKind = 27 // Name: kind of fault; Data: stack; Index: exit code
-	RecBusy          RecordKind = 28 // Data: stack, Name: the method that it polls, if any
+	RecBusy          RecordKind = 28 // Data: stack; Name: the RPC method that the loop calls, if any
 
 	// Events of the simulation.
-	RecCrash RecordKind = 32 // Node; Index: effects of the last step that happened; Flag: crashed during a step
+	RecCrash RecordKind = 32 // Node; Flag: crashed during a step; Index: number of effects before the crash
 	RecCut   RecordKind = 33 // Node -> Peer
 	RecHeal  RecordKind = 34 // Node -> Peer
 	RecLink  RecordKind = 35 // Node -> Peer (-1: all); Data: the new Link as text
 	RecDrop  RecordKind = 36 // ID: message; Node: sender; Peer: receiver; Name: reason
 	RecDup   RecordKind = 37 // ID: message that will arrive once more
-	RecArm   RecordKind = 38 // Node; Name: the crash point or delay rule that was set
+	RecArm   RecordKind = 38 // Node; Name: the crash point, delay rule or block that was set
 
-	// Records of tests, clients and checks. Node is -1 or the server that is meant.
-	RecLine      RecordKind = 48 // Name: file:line of the test that runs now
+	// Records of tests, clients and checks. Node is the server that the record is about, or -1.
+	RecLine      RecordKind = 48 // Name: the file:line that the test is executing
 	RecInvoke    RecordKind = 49 // ID: operation; Peer: the client's node; Name: op; Data: argument
 	RecReturn    RecordKind = 50 // ID: operation; Peer: the client's node; Data: result
 	RecViolation RecordKind = 51 // Name: property
-	RecPhase     RecordKind = 52 // Name: a named moment, such as "leader elected"
+	RecPhase     RecordKind = 52 // Name: a milestone of the test, such as "leader elected"
 )
 
 // A Record is an entry of a trace. Kind determines which fields it uses. The others are
@@ -54,7 +56,7 @@ type Record struct {
 	ID      uint64
 	Call    uint64
 	Index   uint64 // may hold a negative int64 from a student's server
-	Term    uint64 // likewise
+	Term    uint64 // may hold a negative int64 from a student's server
 	Name    string
 	Data    []byte
 	More    []byte
@@ -62,9 +64,8 @@ type Record struct {
 	Entries []LogEntry
 }
 
-// A Watcher sees every record when it happens, in order. It must copy what it wants to
-// keep, except for byte slices, which are never modified. Checks and Recorder are
-// watchers.
+// A Watcher receives every record as it happens, in order. The Record is reused after Watch returns, so a Watcher must
+// copy any data that it keeps. Only byte slices are safe to keep, because they are never modified.
 type Watcher interface {
 	Watch(r *Record)
 }

@@ -13,9 +13,9 @@ import (
 // them from predicting the next ones.
 type RNG struct{ r *rand.ChaCha8 }
 
-// NewRNG returns a generator for a stream of a seed. The streams of a seed are
-// independent, so drawing from one does not affect another. The key is a hash of both
-// numbers. Its output therefore reveals neither the seed nor the other streams.
+// NewRNG returns the generator for one numbered stream of a seed. Streams are independent: drawing from one does not
+// affect another. The ChaCha8 key is a hash of seed and stream, so the output reveals neither the seed nor the other
+// streams.
 func NewRNG(seed, stream uint64) *RNG {
 	b := []byte("raftlab stream 1")
 	b = binary.BigEndian.AppendUint64(b, seed)

@@ -2,6 +2,9 @@ package sim
 
 import "math"
 
+// This file defines the interface between the simulator and a server: the events that a server receives, and the
+// effects that it returns.
+
 // Time is virtual time in nanoseconds since the simulation started.
 type Time int64
 
@@ -50,8 +53,7 @@ const (
 	// CallFailed tells the server that no reply to its call Msg.Call to From will
 	// come. Only messages of kind MsgCall cause it.
 	CallFailed
-	// RequestOp asks the server for an operation, without using the network. See
-	// Request.
+	// RequestOp delivers Req, which asks the server for an operation without using the network.
 	RequestOp
 )
 
@@ -62,8 +64,8 @@ type Event struct {
 	Msg  Message // for CallFailed, only Kind, Call and Method are set
 	Boot *BootInfo
 	Req  *Request
-	// More says that the server's next event follows at once. Only then do its goroutines
-	// run, if it has any.
+	// More means that another event for this server follows at the same virtual time. A server with goroutines does
+	// not run them until it gets an event without More, so that it handles all these events concurrently.
 	More bool
 }
 
@@ -105,21 +107,21 @@ type Message struct {
 	ID uint64
 }
 
-// Request asks a server for an operation on behalf of a test, a client or a user of the
-// page. The simulation does not interpret Op. Servers of the labs support:
+// Request asks a server for an operation on behalf of a test, a client or a user of the website. The simulation does
+// not interpret Op. Servers of the labs support:
 //
 //	start         propose Data; returns Index, Term, and Flag if the server is leader
-//	snapshot      the service has saved its state up to Index in Data
+//	snapshot      call Snapshot: Data is the service's state up to Index
 //	pause         stop reading the apply channel
-//	resume        continue reading it
+//	resume        continue reading the apply channel
 //	dump          return the stacks of all goroutines in Data
-//	kill          call Kill if the course's tests rely on it; returns Flag if they do.
-//	              With Index 1, call it as at the end of the course's tests; no answer
-//	begin holds   hold some goroutines for seconds; no answer
-//	end holds     let them all continue; no answer
+//	kill          call Kill if the MIT tests rely on it; returns Flag if Kill was called.
+//	              With Index 1, call Kill as the MIT tester does after a test; no response
+//	begin holds   start to pause some goroutines for seconds; no response
+//	end holds     resume all paused goroutines; no response
 //
-// Any other Op is an operation of the client on this node. Its arguments and results are
-// encoded in Data with wire.AppendTexts.
+// Any other Op is an operation of the client on this node. Its arguments and results are encoded in Data with
+// wire.AppendTexts.
 type Request struct {
 	ID    uint64
 	Op    string
@@ -146,8 +148,8 @@ type EffectKind uint8
 const (
 	// Send sends Msg to node To.
 	Send EffectKind = iota + 1
-	// Save replaces everything on disk by Data (the state) and More (the snapshot), and
-	// clears the write-ahead log, in one atomic step.
+	// Save atomically replaces everything on disk by Data (the state) and More (the snapshot), and clears the
+	// write-ahead log.
 	Save
 	// WriteAhead appends the record Data to the write-ahead log on disk.
 	WriteAhead
@@ -160,9 +162,8 @@ const (
 	Respond
 	// Observe reports the server's current Status.
 	Observe
-	// LogWrite reports that the log now ends with Entries, starting at Index. Earlier
-	// entries at Index and above are gone. It serves display and checks. Only Save and
-	// WriteAhead make entries durable.
+	// LogWrite reports that the log now ends with Entries, starting at Index. They replace any entries at Index and
+	// above. This effect is only used for display and checks: it takes a Save or WriteAhead to make entries durable.
 	LogWrite
 	// LogCompact reports that the log now starts after Index, which has term Term.
 	LogCompact
@@ -170,8 +171,8 @@ const (
 	Print
 	// Note marks an event on the server's timeline: Text, with details in Data.
 	Note
-	// Busy reports a loop that runs again and again without waiting. Data holds its stack. If it
-	// waits only for calls, Text is their method.
+	// Busy reports a busy loop, whose stack is in Data. If the loop polls another node with RPCs, Text is the RPC
+	// method.
 	Busy
 	// Fault stops the server. Text is one of the Fault constants, and Data holds the
 	// stack or message.
@@ -182,8 +183,8 @@ const (
 const (
 	FaultPanic    = "panic"
 	FaultExit     = "exit"     // the program exited; Index is the exit code
-	FaultSpin     = "spin"     // busy loop: the step ran out of fuel
-	FaultWork     = "work"     // the servers of this run used up their fuel together
+	FaultSpin     = "spin"     // busy loop: one step used up its fuel (its budget of computation)
+	FaultWork     = "work"     // all servers together used up the fuel of the run
 	FaultMemory   = "memory"   // out of memory
 	FaultStack    = "stack"    // recursion too deep
 	FaultDeadlock = "deadlock" // every goroutine waits for another
@@ -192,8 +193,8 @@ const (
 	FaultEngine   = "engine"   // an error in raftlab, not in the student's code
 )
 
-// Status is what is known about a server's state. The fields after Full are only set if
-// Full is true. Students' servers report only Term and Role.
+// Status is the state that a server reports. The fields after Full are only set if Full is true. Students' servers
+// report only Term and Role.
 type Status struct {
 	Term uint64
 	Role Role

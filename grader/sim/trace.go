@@ -12,7 +12,9 @@ import (
 	"io"
 )
 
-// Version 1 of the trace format. Integers are unsigned LEB128 ("uvarint"). s(x) is a
+// This file writes and reads trace files, which contain all records of one run.
+//
+// In version 1 of the format, integers are unsigned LEB128 ("uvarint"). s(x) is a
 // signed x in zigzag encoding. Byte strings start with their length.
 //
 //	"RAFTLAB" 0x01
@@ -41,10 +43,10 @@ type Header struct {
 	Seed    uint64 `json:"seed"`           // seed of the simulation
 	Servers int    `json:"servers"`        // nodes 0..Servers-1 are servers
 	Clients int    `json:"clients"`        // the following nodes are clients
-	// GroupSize is the size of the groups of servers that have a Raft each; 0: one group.
+	// GroupSize is the number of servers in each Raft group, or 0 if all servers form one group.
 	GroupSize int               `json:"groupSize,omitempty"`
 	Module    string            `json:"module,omitempty"`  // SHA-256 of the student's module
-	Go        string            `json:"go,omitempty"`      // Go release that compiled it
+	Go        string            `json:"go,omitempty"`      // Go release that compiled the module
 	Failure   map[string]string `json:"failure,omitempty"` // why the run failed, by language
 	Lines     map[string]string `json:"lines,omitempty"`   // source lines of the test, by file:line
 	Extra     map[string]string `json:"extra,omitempty"`
@@ -62,8 +64,8 @@ type Recorder struct {
 	lastTime Time
 	count    uint64
 	sum      hash.Hash
-	buf      []byte
-	kept     []byte
+	buf      []byte // encoded records that are not hashed yet
+	kept     []byte // encoded records that are already hashed, if keep is set
 	keep     bool
 }
 
@@ -113,11 +115,13 @@ func (r *Recorder) WriteTrace(w io.Writer, h Header) error {
 	if !r.keep {
 		return errors.New("sim: this Recorder was created without keep")
 	}
+
 	sum := r.Hash()
 	head, err := json.Marshal(h)
 	if err != nil {
 		return err
 	}
+
 	b := append([]byte(traceMagic), binary.AppendUvarint(nil, uint64(len(head)))...)
 	b = append(b, head...)
 	for _, part := range [][]byte{b, r.kept, {0}, sum[:]} {
@@ -128,6 +132,7 @@ func (r *Recorder) WriteTrace(w io.Writer, h Header) error {
 	return nil
 }
 
+// Bits of the mask that lists the fields present in an encoded record.
 const (
 	fFlag = 1 << iota
 	fNode
@@ -141,12 +146,13 @@ const (
 	fMore
 	fStatus
 	fEntries
-	fEnd
+	fEnd // the first unused bit
 )
 
 func zigzag(v int64) uint64   { return uint64(v)<<1 ^ uint64(v>>63) }
 func unzigzag(u uint64) int64 { return int64(u>>1) ^ -int64(u&1) }
 
+// appendRecord appends the encoding of r to b. last is the time of the previous record.
 func appendRecord(b []byte, r *Record, last Time) []byte {
 	mask := uint64(0)
 	set := func(bit uint64, on bool) {
@@ -166,9 +172,11 @@ func appendRecord(b []byte, r *Record, last Time) []byte {
 	set(fMore, len(r.More) > 0)
 	set(fStatus, r.Status != nil)
 	set(fEntries, len(r.Entries) > 0)
+
 	b = append(b, byte(r.Kind))
 	b = binary.AppendUvarint(b, uint64(r.T-last))
 	b = binary.AppendUvarint(b, mask)
+
 	num := func(bit uint64, v uint64) {
 		if mask&bit != 0 {
 			b = binary.AppendUvarint(b, v)
@@ -180,6 +188,7 @@ func appendRecord(b []byte, r *Record, last Time) []byte {
 	num(fCall, r.Call)
 	num(fIndex, r.Index)
 	num(fTerm, r.Term)
+
 	if mask&fName != 0 {
 		b = binary.AppendUvarint(b, uint64(len(r.Name)))
 		b = append(b, r.Name...)
@@ -190,6 +199,7 @@ func appendRecord(b []byte, r *Record, last Time) []byte {
 	if mask&fMore != 0 {
 		b = appendBytes(b, r.More)
 	}
+
 	if s := r.Status; s != nil {
 		full := uint64(0)
 		if s.Full {
@@ -208,6 +218,7 @@ func appendRecord(b []byte, r *Record, last Time) []byte {
 			b = binary.AppendUvarint(b, zigzag(int64(s.Deadline)))
 		}
 	}
+
 	if mask&fEntries != 0 {
 		b = binary.AppendUvarint(b, uint64(len(r.Entries)))
 		for _, e := range r.Entries {
@@ -229,8 +240,8 @@ type Trace struct {
 	Hash    Hash
 }
 
-// DecodeTrace decodes a trace file. The result points into b. The error for a damaged
-// file says where the problem is.
+// DecodeTrace decodes a trace file. The byte slices in the result share memory with b. If the file is damaged, the
+// error describes where.
 func DecodeTrace(b []byte) (*Trace, error) {
 	t := &Trace{}
 	var err error
@@ -253,6 +264,7 @@ func WalkTrace(b []byte, visit func(*Record) error) (Header, Hash, error) {
 	fail := func(format string, args ...any) (Header, Hash, error) {
 		return Header{}, Hash{}, fmt.Errorf("trace: "+format, args...)
 	}
+
 	if len(b) < len(traceMagic) || !bytes.Equal(b[:len(traceMagic)-1], []byte(traceMagic)[:len(traceMagic)-1]) {
 		return fail("not a raftlab trace (it does not start with RAFTLAB)")
 	}
@@ -301,9 +313,10 @@ func WalkTrace(b []byte, visit func(*Record) error) (Header, Hash, error) {
 	return h, sum, nil
 }
 
+// A decoder reads values from a trace file. After the first error, all reads return zero values.
 type decoder struct {
 	b   []byte
-	p   int
+	p   int // offset of the next byte in b
 	err error
 }
 
@@ -361,6 +374,7 @@ func (d *decoder) bytes() []byte {
 	return s
 }
 
+// record decodes the rest of a record after its kind. last is the time of the previous record.
 func (d *decoder) record(kind RecordKind, last Time) Record {
 	r := Record{Kind: kind, Node: -1, Peer: -1}
 	dt := d.uvarint()
@@ -368,6 +382,7 @@ func (d *decoder) record(kind RecordKind, last Time) Record {
 		d.fail(errors.New("time out of range"))
 	}
 	r.T = last + Time(dt)
+
 	mask := d.uvarint()
 	if mask >= fEnd {
 		d.fail(fmt.Errorf("unknown fields %#x", mask))
@@ -375,6 +390,7 @@ func (d *decoder) record(kind RecordKind, last Time) Record {
 	if d.err != nil {
 		return r
 	}
+
 	r.Flag = mask&fFlag != 0
 	num := func(bit uint64) uint64 {
 		if mask&bit == 0 {
@@ -389,6 +405,7 @@ func (d *decoder) record(kind RecordKind, last Time) Record {
 		r.Peer = d.smallInt() - 1
 	}
 	r.ID, r.Call, r.Index, r.Term = num(fID), num(fCall), num(fIndex), num(fTerm)
+
 	if mask&fName != 0 {
 		r.Name = string(d.bytes())
 	}
@@ -398,6 +415,7 @@ func (d *decoder) record(kind RecordKind, last Time) Record {
 	if mask&fMore != 0 {
 		r.More = d.bytes()
 	}
+
 	if mask&fStatus != 0 {
 		s := &Status{Term: d.uvarint(), Role: Role(d.smallInt()), Full: d.uvarint() != 0}
 		if s.Full {
@@ -407,6 +425,7 @@ func (d *decoder) record(kind RecordKind, last Time) Record {
 		}
 		r.Status = s
 	}
+
 	if mask&fEntries != 0 {
 		n := d.uvarint()
 		if n > uint64(len(d.b)-d.p) {

@@ -1,7 +1,14 @@
-// Package blame decides which step of a learner's Raft has the mistake, for the command and the website.
+// Package blame decides which exercise contains the mistake when a learner's Raft fails a test.
 //
-// Its callers describe the steps. It must not read them from labs/steps, because that would put the
-// solutions into the website's grader.
+// A learner builds Raft in numbered exercises, which are shown as "Step 1", "Step 2" and so on. Each exercise ([Step])
+// fills in one gap in the source code. It has its own check, which tests only that function. Other tests run a whole
+// cluster, and depend on all exercises so far.
+//
+// The grade command calls [Folder.Blame]. The website calls [Question.Answer] through wasm/grader, so both follow the
+// same logic.
+//
+// Callers pass in the description of the exercises. This package must not import labs/steps, because that would put
+// the solutions into the website's grader.
 package blame
 
 import (
@@ -11,28 +18,35 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// OwnPart is the part with each step's own check, which calls the step's function on prepared states.
-// All other tests run a whole cluster, so a mistake in any step can break them.
+// OwnPart is the name of the lab part that contains each exercise's own check, which calls the exercise's function on
+// prepared states. All other tests run a whole cluster, so a mistake in any exercise can break them.
 const OwnPart = "own"
 
-// A Verdict says which step to fix.
+// A Verdict identifies the exercise that the learner should fix.
 type Verdict struct {
-	Test  *grader.TestResult // the failure to show
-	Step  int                // 0 if we aren't sure
-	Sure  bool               // the mistake is in Step or in its SameFunction
-	Cause *grader.Cause      // that has named the step, with only the lines in its gap
+	Test *grader.TestResult // the failure to show
+	Step int                // the number of the exercise, or 0 if it is unknown
+	// Sure means that the mistake is certainly in this exercise, or in the earlier exercise in the same function.
+	Sure bool
+	// Cause is set if the exercise was identified from the failure's cause. It contains only the source lines in the
+	// exercise's gap.
+	Cause *grader.Cause
 
-	shared []int // the step whose own check has failed and a later one, if both have code in that function
+	// shared is set if two exercises have code in the function that failed. It lists the exercise whose own check
+	// failed, and then the later exercise.
+	shared []int
 }
 
-// Blame returns the verdict on the failed tests of the first n steps. Its Test is nil if no test has failed.
+// Blame returns the verdict for the failed tests of the first n exercises. The verdict's Test is nil if no test
+// failed.
 //
-// It names the earliest step whose own check fails. Without one, it names a step only if the first
-// failure's cause has lines in that step's gap and in no other.
+// Blame prefers the earliest exercise whose own check failed. If all these checks passed, it uses the cause of the
+// first failure, provided that the cause's source lines touch the gap of exactly one exercise.
 func (f Folder) Blame(n int, failed []*grader.TestResult) Verdict {
 	if v := f.blameByOwnChecks(n, failed); v.Test != nil {
 		return v
 	}
+
 	t := ClusterFailure(failed)
 	if t == nil {
 		return Verdict{}
@@ -41,6 +55,7 @@ func (f Folder) Blame(n int, failed []*grader.TestResult) Verdict {
 	if step == 0 {
 		return Verdict{Test: t}
 	}
+
 	cause := *t.Failure.Cause
 	cause.Lines = nil
 	for _, l := range t.Failure.Cause.Lines {
@@ -51,7 +66,7 @@ func (f Folder) Blame(n int, failed []*grader.TestResult) Verdict {
 	return Verdict{Test: t, Step: step, Cause: &cause}
 }
 
-// blameByOwnChecks returns the verdict on the earliest step whose own check fails, or the zero Verdict.
+// blameByOwnChecks returns the verdict for the earliest exercise whose own check failed, or the zero Verdict.
 func (f Folder) blameByOwnChecks(n int, failed []*grader.TestResult) Verdict {
 	for _, s := range f.Steps[:n] {
 		for _, t := range failed {
@@ -63,14 +78,16 @@ func (f Folder) blameByOwnChecks(n int, failed []*grader.TestResult) Verdict {
 	return Verdict{}
 }
 
-// blameWithinFunction chooses among the steps in the function that a step's own check has called.
+// blameWithinFunction returns the verdict for an exercise whose own check t failed. The check calls a whole function,
+// so the mistake may also be in a later exercise that added code to that function.
 func (f Folder) blameWithinFunction(n, step int, t *grader.TestResult) Verdict {
 	later := f.findExerciseAbove(step)
 	if later == 0 || f.Untouched(step) {
 		return Verdict{Test: t, Step: step, Sure: true}
 	}
-	// Either step can have the mistake. The later one comes first, because the learner wrote it last,
-	// unless it isn't among the first n.
+
+	// Either exercise may contain the mistake. Prefer the later one, because the learner wrote it last, but only if it
+	// is among the n exercises being checked.
 	v := Verdict{Test: t, Step: step, shared: []int{step, later}}
 	if later <= n {
 		v.Step, v.Sure = later, true
@@ -94,11 +111,13 @@ func causeLines(failure *grader.Failure) (lines []Line) {
 	return lines
 }
 
-// soleExerciseAt returns the only one of the first n steps whose gap has some of the lines, or 0.
+// soleExerciseAt returns the number of the exercise whose gap contains some of the lines. It considers only the first
+// n exercises, and returns 0 if none or several of them match.
 func (f Folder) soleExerciseAt(n int, lines []Line) (suspect int) {
 	for _, l := range lines {
 		switch step := f.exerciseAt(l.File, l.Line); {
-		case step == 0 || step > n: // an unfinished Raft also breaks the rules of later steps
+		case step == 0 || step > n:
+			// Ignore given code and later exercises. A cause may point to a later gap just because it is still empty.
 		case suspect != 0 && suspect != step:
 			return 0
 		default:
@@ -108,8 +127,8 @@ func (f Folder) soleExerciseAt(n int, lines []Line) (suspect int) {
 	return suspect
 }
 
-// ClusterFailure returns the first of the failed tests that runs a whole cluster, or nil. Only such a test
-// has a cause, and a run that is worth watching.
+// ClusterFailure returns the first failed test that runs a whole cluster, or nil. Unlike an exercise's own check, such
+// a test can have a cause, and its run is worth replaying.
 func ClusterFailure(failed []*grader.TestResult) *grader.TestResult {
 	if i := slices.IndexFunc(failed, func(t *grader.TestResult) bool { return t.Part != OwnPart }); i >= 0 {
 		return failed[i]

@@ -7,23 +7,31 @@ import (
 	"strings"
 )
 
-// A Step is one gap in the learner's program.
+// This file locates the exercises in a learner's source files. The gap of an exercise is the text between two marker
+// comments:
+//
+//	// STEP 7: ...
+//	(the learner's code)
+//	// END 7
+
+// A Step describes one exercise.
 type Step struct {
-	Number int // from 1
+	Number int // starting at 1
 	Name   string
 	File   string
-	Given  string // the gap before the step
+	Given  string // the contents of the gap before the learner edits it
 
-	SameFunction int // an earlier step whose gap follows this one in the same function, or 0
+	// SameFunction is the number of an earlier exercise whose gap is further down in the same function, or 0.
+	SameFunction int
 }
 
 // A Folder is a learner's code.
 type Folder struct {
-	Files map[string]string
-	Steps []Step // all steps in order, also those that the learner hasn't reached
+	Files map[string]string // contents by path
+	Steps []Step            // all exercises in order, including the ones that the learner has not reached
 }
 
-// Span returns the offsets of the code in a step's gap, or zeros if the learner has removed a mark.
+// Span returns the byte offsets of an exercise's gap in its file, or zeros if the learner removed a marker.
 func (f Folder) Span(step int) (from, to int) {
 	marks := regexp.MustCompile(fmt.Sprintf(`(?s)// STEP %d:.*?\n(.*?)[ \t]*// END %[1]d\b`, step))
 	if m := marks.FindStringSubmatchIndex(f.textOf(step)); m != nil {
@@ -32,7 +40,7 @@ func (f Folder) Span(step int) (from, to int) {
 	return 0, 0
 }
 
-// Marks returns the lines of a step's two marks, or zeros if the learner has removed one.
+// Marks returns the line numbers of an exercise's two markers, or zeros if the learner removed one.
 func (f Folder) Marks(step int) (first, last int) {
 	from, to := f.Span(step)
 	if from == 0 {
@@ -42,7 +50,7 @@ func (f Folder) Marks(step int) (first, last int) {
 	return strings.Count(text[:from], "\n"), strings.Count(text[:to], "\n") + 1
 }
 
-// Untouched reports whether a step's gap is empty, or still as the learner has found it.
+// Untouched reports whether an exercise's gap is empty, or still contains only the given code.
 func (f Folder) Untouched(step int) bool {
 	from, to := f.Span(step)
 	code := strings.TrimSpace(f.textOf(step)[from:to])
@@ -51,7 +59,7 @@ func (f Folder) Untouched(step int) bool {
 
 func (f Folder) textOf(step int) string { return f.Files[f.Steps[step-1].File] }
 
-// exerciseAt returns the step whose gap has a line, or 0.
+// exerciseAt returns the number of the exercise whose gap contains the line, or 0.
 func (f Folder) exerciseAt(file string, line int) int {
 	return 1 + slices.IndexFunc(f.Steps, func(s Step) bool {
 		// The message of a crash may name a file without its folder.
@@ -63,7 +71,8 @@ func (f Folder) exerciseAt(file string, line int) int {
 	})
 }
 
-// findExerciseAbove returns a later step that has code above a step's gap in the same function, or 0.
+// findExerciseAbove returns the number of a later exercise for which the learner wrote code in the same function,
+// above the given exercise's gap. It returns 0 if there is none.
 func (f Folder) findExerciseAbove(step int) int {
 	return 1 + slices.IndexFunc(f.Steps, func(later Step) bool {
 		if later.SameFunction != step {

@@ -12,35 +12,40 @@ import (
 	"github.com/raftlab/raftlab/internal/linerole"
 )
 
-// A Question is a failed check on the website, which shows a verdict before it knows the cause.
-// site/src/grader/api.ts declares the same type, and Answer too.
+// This file is the website's interface to the package. site/src/grader/api.ts declares Question and Answer in
+// TypeScript.
+
+// A Question asks which exercise caused some tests to fail. The website asks twice: right after the tests fail, and
+// again when the cause of the failure is known.
 type Question struct {
 	Folder
-	UpTo      int                  // how many steps were checked
-	Failed    []*grader.TestResult // one for each failed run
-	Explained *grader.Failure      // of the ClusterFailure; nil until the search for its cause has ended
+	UpTo      int                  // the number of exercises that were checked
+	Failed    []*grader.TestResult // one result for each failed run
+	Explained *grader.Failure      // the failure of ClusterFailure(Failed) after the search for its cause, or nil
 }
 
-// An Answer is a verdict with the lines that the editor marks.
+// An Answer identifies the exercise to fix, and the source lines that the editor should highlight.
 type Answer struct {
-	Step    int    `json:"step"` // 0 if we aren't sure
+	Step    int    `json:"step"` // the number of the exercise, or 0 if it is unknown
 	Kind    kind   `json:"kind"`
-	Lines   []Line `json:"lines"`            // in the gap of Step; never nil
+	Lines   []Line `json:"lines"`            // the lines to highlight in the exercise's gap; never nil
 	Shown   int    `json:"shown"`            // the index in Failed of the failure to show
-	Cluster int    `json:"cluster"`          // the index in Failed of the run to explain and watch, or -1
-	ByCause bool   `json:"byCause"`          // Explained has named the step, and replaces the failure to show
-	Shared  []int  `json:"shared,omitempty"` // two steps that both have code in the function that has failed
+	Cluster int    `json:"cluster"`          // the index in Failed of the run to explain and replay, or -1
+	ByCause bool   `json:"byCause"`          // Step comes from Question.Explained, so show that failure instead
+	Shared  []int  `json:"shared,omitempty"` // set if two exercises have code in the function that failed
 }
 
+// A kind classifies the problem with the exercise in an Answer.
 type kind string
 
 const (
-	unwritten kind = "unwritten"
-	wrong     kind = "wrong"
-	probable  kind = "probable" // no own check has failed, or two steps share the function
+	unwritten kind = "unwritten" // the learner has not filled in the gap yet
+	wrong     kind = "wrong"     // the exercise's own check failed
+	probable  kind = "probable"  // only cluster tests failed, or two exercises share the function
 )
 
-// Answer follows the rules of [Folder.Blame]. If a cause has no lines, it also counts the line of a crash.
+// Answer chooses an exercise in the same way as [Folder.Blame]. In addition, it uses the line of a crash if the
+// failure's cause has no source lines.
 func (q Question) Answer() (Answer, error) {
 	if q.UpTo < 1 || q.UpTo > len(q.Steps) {
 		return Answer{}, fmt.Errorf("the step must be between 1 and %d, got %d", len(q.Steps), q.UpTo)
@@ -48,11 +53,12 @@ func (q Question) Answer() (Answer, error) {
 	if len(q.Failed) == 0 {
 		return Answer{}, errors.New("no test has failed")
 	}
+
 	a := Answer{Kind: probable, Lines: []Line{}, Cluster: slices.Index(q.Failed, ClusterFailure(q.Failed))}
 	if v := q.blameByOwnChecks(q.UpTo, q.Failed); v.Test != nil {
 		a.Step, a.Shown, a.Shared = v.Step, slices.Index(q.Failed, v.Test), v.shared
 		if q.Untouched(v.Step) {
-			// The cluster would only show that the code is missing.
+			// Offer no cluster run, because it would only show that the code is missing.
 			a.Kind = unwritten
 			a.Cluster = -1
 			return a, nil
@@ -62,6 +68,7 @@ func (q Question) Answer() (Answer, error) {
 		}
 		a.Lines = q.linesIn(v.Step, v.Test.Failure)
 	}
+
 	if q.Explained == nil {
 		return a, nil
 	}
@@ -75,13 +82,14 @@ func (q Question) Answer() (Answer, error) {
 	return a, nil
 }
 
-// linesIn returns the lines of a step's gap that a failure points to, each once.
+// linesIn returns the lines in an exercise's gap that a failure points to, without duplicates.
 func (f Folder) linesIn(step int, failure *grader.Failure) []Line {
 	lines := []Line{}
 	for _, l := range linesOf(failure) {
 		seen := slices.ContainsFunc(lines, func(other Line) bool { return other.Line == l.Line })
 		if !seen && f.exerciseAt(l.File, l.Line) == step {
-			if len(lines) == 0 && l.Role == linerole.Caller { // it refers to a line that isn't shown
+			if len(lines) == 0 && l.Role == linerole.Caller {
+				// Drop the label "called from here", because the line that it refers to is not shown.
 				l = Line{File: l.File, Line: l.Line}
 			}
 			lines = append(lines, l)
@@ -92,15 +100,16 @@ func (f Folder) linesIn(step int, failure *grader.Failure) []Line {
 
 var fileAndLine = regexp.MustCompile(`([\w/]+\.go):(\d+)`)
 
-// linesOf returns the lines of a failure's cause, or else the line at which the code has crashed.
+// linesOf returns the source lines of a failure's cause, or else the line at which the code crashed.
 func linesOf(failure *grader.Failure) []Line {
 	if lines := causeLines(failure); lines != nil {
 		return lines
 	}
+
 	m := fileAndLine.FindStringSubmatch(cmp.Or(failure.Code, failure.Message.In("en")))
 	if m == nil {
 		return nil
 	}
-	line, _ := strconv.Atoi(m[2]) // a number that overflows is in no gap
+	line, _ := strconv.Atoi(m[2]) // on overflow, the line is too large to match any gap
 	return []Line{{File: m[1], Line: line}}
 }

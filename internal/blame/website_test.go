@@ -13,7 +13,8 @@ import (
 
 const file = "raft/election.go"
 
-// folder has the steps a, b and c. Step n has its code in line 3n-1, and c shares the function of a.
+// folder returns a Folder with the exercises a, b and c. gaps is their code, separated by commas. Exercise n has its
+// code in line 3n-1, and c is in the same function as a.
 func folder(gaps string) Folder {
 	f := Folder{Files: map[string]string{}}
 	for i, code := range strings.Split(gaps, ",") {
@@ -24,6 +25,7 @@ func folder(gaps string) Folder {
 	return f
 }
 
+// causeAt returns a failure whose cause points to the given line numbers.
 func causeAt(t *testing.T, lines []int) (failure *grader.Failure) {
 	var list []string
 	for _, line := range lines {
@@ -51,8 +53,8 @@ func TestAnswer(t *testing.T) {
 		name, gaps      string
 		upTo            int
 		failed, message string
-		cause           []int  // its lines; nil before the search
-		want            string // the step, the kind, the test to show, the lines, and the steps that share a function
+		cause           []int  // line numbers of the cause, or nil before the search for it
+		want            string // the answer's Step, Kind, shown test, Lines and Shared
 	}{
 		{"the first own check decides", "x,y,z", 3, "steps/a own/c own/b", "", nil, "2 wrong b [] []"},
 		{"a cause adds lines", "x,y,z", 3, "steps/a own/b own/c", "", []int{2, 5, 5}, "2 wrong b [5] []"},
@@ -80,10 +82,12 @@ func TestAnswer(t *testing.T) {
 			if c.cause != nil {
 				q.Explained = causeAt(t, c.cause)
 			}
+
 			a, err := q.Answer()
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			var lines []int
 			for _, l := range a.Lines {
 				lines = append(lines, l.Line)

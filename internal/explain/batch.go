@@ -10,22 +10,26 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// A Batch reads the variables of an untrusted program, whose process has limits.
+// A Batch adds the servers' variables to a failure when a whole class is graded. Each submission then runs in a
+// process with resource limits, so a Batch does not repeat runs that are too expensive.
 type Batch struct {
-	// Keep, unless it is nil, gets the recordings of failing runs until it has kept one.
+	// Keep, if not nil, is called with the recording of each repeated run, so that the caller can store it. Once Keep
+	// returns true, it is not called again.
 	Keep func(*grader.TestResult, *grader.Recording) (kept bool, err error)
 }
 
-// Limits for runs that are repeated. With more, the process could exceed its limits, and the
-// submission would have no verdict.
+// Limits for repeating a run. A larger run could make the process exceed its resource limits, and the submission would
+// then get no verdict.
 const (
-	MaxRepeated       = 200_000_000 // fuel
-	maxInspectedSteps = 20_000      // steps after which the variables are read
+	MaxRepeated       = 200_000_000 // a run that used more fuel is not repeated
+	maxInspectedSteps = 20_000      // the variables are not read in a run with more steps
 )
 
-// addVariables repeats the failing run that a student should look at first. Which run that is depends on
-// whether further tests count, and a job doesn't say, so it may repeat two. It prefers to keep the
-// trace of a test that the student's course has too, because that test costs points either way.
+// addVariables adds the servers' variables to the failure that the student should fix first.
+//
+// That failure depends on whether the instructor counts the extra tests, which the MIT course does not have. A grading
+// job does not know this setting, so addVariables covers both cases, and may repeat two runs. The course's test comes
+// first so that Keep stores its recording, because that test costs points either way.
 func (b *Batch) addVariables(ctx context.Context, program *grader.Program, res *grader.Result) error {
 	inCourse := report.FixFirst(res.Only(func(t *grader.TestResult) bool { return t.InCourse != nil && *t.InCourse }))
 	if inCourse != nil {
@@ -33,6 +37,7 @@ func (b *Batch) addVariables(ctx context.Context, program *grader.Program, res *
 			return err
 		}
 	}
+
 	first := report.FixFirst(res)
 	if first == nil || (inCourse != nil && first.Failure == inCourse.Failure) {
 		return nil
@@ -46,18 +51,21 @@ func (b *Batch) record(ctx context.Context, program *grader.Program, t *grader.T
 	if i < 0 || t.Runs[i].Fuel > MaxRepeated {
 		return nil
 	}
+
 	from := sim.Time(0)
 	if t.Runs[i].Steps > maxInspectedSteps {
 		if b.Keep == nil {
 			return nil
 		}
-		from = math.MaxInt64 // never
+		from = math.MaxInt64 // record the run for Keep, but never read the variables
 	}
+
 	rec, err := program.Record(ctx, grader.Run{Part: t.Part, Test: t.Name, Seed: t.Failure.Seed}, from)
 	if err != nil {
 		return err
 	}
 	t.Failure.State = rec.FailureState(t.Failure)
+
 	if b.Keep == nil {
 		return nil
 	}

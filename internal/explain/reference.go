@@ -9,18 +9,23 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// Limits for the runs on the reference Raft. No further run begins after either.
+// This file helps to decide whether a failure of a service, such as a key/value store, comes from the service or from
+// the student's Raft below it. It repeats the failed test with the reference Raft instead of the student's.
+
+// Limits for the runs on the reference Raft. Once either limit is reached, no new run starts.
 const (
 	maxReferenceSeeds = 3
 	maxReferenceFuel  = 40_000_000
 )
 
-// compareRafts repeats a test with the student's service on the reference Raft, and returns the outcome. It returns
-// none if the service can't be built that way, or if the outcome says nothing.
+// compareRafts repeats a failed test with the student's service on the reference Raft. It returns one sentence that
+// tells the student which layer to check first. It returns nil if the service cannot be built that way, or if the
+// comparison is unnecessary or inconclusive.
 func compareRafts(ctx context.Context, t *grader.TestResult, o Options) []i18n.Text {
 	if o.OnReference == nil || !mayBeRaftOrService(t.Failure) || showsWrongStep(t) {
 		return nil
 	}
+
 	p, err := o.OnReference()
 	if err != nil {
 		return nil
@@ -45,8 +50,8 @@ func compareRafts(ctx context.Context, t *grader.TestResult, o Options) []i18n.T
 		fuel += out.Run.Fuel
 	}
 
-	// The timing differs on the reference Raft, so a service with a rare bug passes there too. That counts against
-	// the student's Raft only if the failing run has shown it stuck.
+	// All runs passed. But the reference Raft has different timing, so a service with a rare bug may pass by luck.
+	// Point to the student's Raft only if it was stuck in the failing run.
 	if f.Cause == nil || f.Cause.Rule != "raft-silent" {
 		return nil
 	}
@@ -54,11 +59,12 @@ func compareRafts(ctx context.Context, t *grader.TestResult, o Options) []i18n.T
 		"在参考 Raft 上，你的服务运行这个测试 %d 次，通过了 %[1]d 次，所以请先检查你的 Raft。", passed)}
 }
 
-// serviceRules name the causes that no Raft can bring about in a correct service.
+// serviceRules lists the diagnosis rules that prove a bug in the service. A faulty Raft cannot trigger them in a
+// correct service.
 var serviceRules = []string{"no-reply", "not-restored", "wrong-restore", "applied-twice", "missing-maybe", "refusal-returned"}
 
-// showsWrongStep reports whether a failing run itself shows a wrong step of Raft or of the service. That says more
-// than runs with another timing.
+// showsWrongStep reports whether the failing run already contains a wrong step of Raft or of the service. That is
+// better evidence than runs on the reference Raft, which have different timing.
 func showsWrongStep(t *grader.TestResult) bool {
 	f := t.Failure
 	inService := f.Cause != nil && slices.Contains(serviceRules, f.Cause.Rule)
@@ -67,7 +73,7 @@ func showsWrongStep(t *grader.TestResult) bool {
 	})
 }
 
-// mayBeRaftOrService reports whether a failure of a service can come from Raft as well as from the service.
+// mayBeRaftOrService reports whether a bug in either Raft or the service could explain the failure.
 func mayBeRaftOrService(f *grader.Failure) bool {
 	return f.Servers > 1 && !f.Unfinished && slices.Contains([]check.Property{
 		check.Linearizability, check.ExactlyOnce, check.LostUpdate, check.StaleRead, check.ClientProgress,

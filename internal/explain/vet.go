@@ -15,16 +15,20 @@ import (
 	"github.com/raftlab/raftlab/grader/vet"
 )
 
-// checksByProperty has the checks of vet that can explain a failure without a cause, by its property.
+// This file runs the static checks of package vet, and adds a finding that matches a failure to the failure's
+// evidence.
+
+// checksByProperty maps a violated property to the vet checks that may explain it. It is used for failures whose cause
+// is unknown.
 var checksByProperty = map[string][]string{
 	"No Deadlock":    {"missingunlock", "lockacross"},
 	"Leader Elected": {"loopclosure"},
 }
 
-// Findings runs vet. Its errors only mean that there is no finding.
+// Findings is a function that runs vet on demand. If vet fails, the function returns no findings.
 type Findings func() []vet.Finding
 
-// FindingsIn returns the Findings of a submission. They run vet at most once.
+// FindingsIn returns the Findings function for a submission. The function runs vet at most once.
 func FindingsIn(ctx context.Context, lab *grader.Lab, src submission.Source) Findings {
 	return sync.OnceValue(func() []vet.Finding {
 		src.Lab = lab.Submission()
@@ -33,8 +37,8 @@ func FindingsIn(ctx context.Context, lab *grader.Lab, src submission.Source) Fin
 	})
 }
 
-// addMatchingFinding puts the first finding that matches a failure in front of its evidence. If the failure has lines,
-// the finding must be close to one of them.
+// addMatchingFinding inserts the first vet finding that matches a failure at the front of its evidence. If the failure
+// has a cause, the finding must be near one of the cause's source lines.
 func addMatchingFinding(f *grader.Failure, findings Findings) {
 	checks := checksByProperty[f.Property]
 	if f.Cause != nil {
@@ -43,16 +47,20 @@ func addMatchingFinding(f *grader.Failure, findings Findings) {
 	if findings == nil || checks == nil || f.Unfinished {
 		return
 	}
+
+	// A panic in vet, which analyzes untrusted code, must not cost the student the verdict. In our own tests, the
+	// panic is not recovered, so that the bug gets noticed.
 	defer func() {
 		if testing.Testing() {
-			return // no test may pass because vet has failed
+			return
 		}
-		if err := recover(); err != nil { // a mistake in reading untrusted code must not cost the verdict
+		if err := recover(); err != nil {
 			note := i18n.Sprintf("grade vet could not finish, because of a bug in grade (%v).",
 				"由于 grade 自身的缺陷，grade vet 未能完成（%v）。", err)
 			f.Evidence = slices.Insert(slices.Clip(f.Evidence), 0, note)
 		}
 	}()
+
 	for _, found := range findings() {
 		if slices.Contains(checks, found.Check) && (f.Cause == nil || isNearCause(f.Cause, found)) {
 			evidence := i18n.Sprintf("grade vet, %s:%d: %v", "grade vet 发现，%s:%d：%v", found.File, found.Line, found.Message)
@@ -73,17 +81,19 @@ func isNearCause(c *grader.Cause, found vet.Finding) bool {
 	return false
 }
 
-// Vet runs vet on a submission. It sets the submission's GoVersion.
+// Vet runs vet on a submission, and returns the prepared source tree and the findings. It also sets src.GoVersion.
 func Vet(ctx context.Context, src *submission.Source) (*submission.Tree, []vet.Finding, error) {
 	root, version, err := build.FindGo(ctx, build.Options{})
 	if err != nil {
 		return nil, nil, err
 	}
+
 	src.GoVersion = version
 	tree, err := submission.Prepare(*src)
 	if err != nil {
 		return nil, nil, err
 	}
+
 	found, err := vet.Check(tree, vet.NewLibrary(os.DirFS(filepath.Join(root, "src"))), version)
 	return tree, found, err
 }

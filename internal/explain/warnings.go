@@ -9,26 +9,32 @@ import (
 	"github.com/raftlab/raftlab/grader/vet"
 )
 
-// unreliableChecks has the checks that have been wrong on finished solutions. Only grade vet shows their findings.
+// This file selects the findings of vet that a report shows as warnings when all tests pass.
+
+// unreliableChecks lists the vet checks with known false positives on finished solutions. Only the command "grade vet"
+// lists all their findings.
 var unreliableChecks = []string{"lockacross", "missingunlock", "staleterm"}
 
-// maxFindings limits Result.Vet.
+// maxFindings limits the length of Result.Vet.
 const maxFindings = 20
 
-// AddFindings sets res.Vet, for the report of a passing grading. Call it after grader.FindRaces.
+// AddFindings stores vet's findings in res.Vet, unless the lab shows no hints. Call it after grader.FindRaces, so that
+// a mistake is not reported both as a data race and as a finding.
 func AddFindings(lab *grader.Lab, res *grader.Result, findings Findings) {
 	if lab.Lab.Hints == 0 {
 		return
 	}
+
 	defer func() {
 		if !testing.Testing() {
-			recover() // a mistake in reading untrusted code must not cost the verdict
+			recover() // a panic in vet, which analyzes untrusted code, must not cost the student the verdict
 		}
 	}()
 	mergeFindings(res, findings())
 }
 
-// mergeFindings sets res.Vet to the findings that say something new. One that explains a data race becomes a part of that race.
+// mergeFindings adds the reliable findings to res.Vet, except for mistakes that res already reports as a busy loop or
+// a data race. A finding that explains a data race is attached to that race instead.
 func mergeFindings(res *grader.Result, found []vet.Finding) {
 	for _, f := range found {
 		known := false
@@ -37,6 +43,7 @@ func mergeFindings(res *grader.Result, found []vet.Finding) {
 				known = addToRaces(t.Races, f) || known || (f.Check == "busyloop" && hasBusyLoop(t))
 			}
 		}
+
 		if !known && !slices.Contains(unreliableChecks, f.Check) && len(res.Vet) < maxFindings {
 			res.Vet = append(res.Vet, grader.VetFinding{Check: f.Check, File: f.File, Line: f.Line, Message: f.Message})
 		}
@@ -61,6 +68,8 @@ func addToRaces(races []grader.Race, f vet.Finding) (added bool) {
 // variableName matches a name such as rf.log.
 var variableName = regexp.MustCompile(`[\pL\d_.]+`)
 
+// explainsRace reports whether a finding and a data race describe the same mistake. The finding's message must mention
+// the variable of the race.
 func explainsRace(f vet.Finding, r grader.Race) bool {
 	if !slices.Contains(variableName.FindAllString(f.Message.En, -1), r.Variable) {
 		return false

@@ -17,7 +17,7 @@ func TestOneMistakeAppearsOnce(t *testing.T) {
 	for _, c := range []struct {
 		check, message string
 		line           int
-		want           string // "vet", the variable of a race, or nothing
+		want           string // where the finding appears: "vet", the variable of a race, or "" for nowhere
 	}{
 		{"sharedlog", "Entries shares memory with rf.log[next:]", 1, "rf.log"},
 		{"sharedlog", "Entries shares memory with rf.logs[next:]", 1, "vet"},
@@ -31,6 +31,7 @@ func TestOneMistakeAppearsOnce(t *testing.T) {
 			t.Fatal(err)
 		}
 		mergeFindings(&res, []vet.Finding{{Check: c.check, File: "a.go", Line: c.line, Message: i18n.Verbatim(c.message)}})
+
 		got := ""
 		if res.Vet != nil {
 			got = "vet"

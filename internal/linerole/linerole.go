@@ -1,8 +1,11 @@
-// Package linerole has the roles of a cause's lines that code outside of the diagnosis must recognize. Comparing a
-// role with one of these values works for any wording, but only for the causes that this release has found.
+// Package linerole defines line roles that code outside of package diagnosis must recognize. The cause of a failure
+// lists source lines, and a line's role is the label that a report shows next to it, such as "called from here".
+//
+// Comparing a role with a variable of this package keeps working if the label is reworded. It is reliable only for
+// causes that the running release found, because stored results may have an older wording.
 package linerole
 
 import "github.com/raftlab/raftlab/grader/i18n"
 
-// Caller is the role of a line that has called the function of the line before it.
+// Caller is the role of a call site: the line calls the function that contains the previous line in the cause's list.
 var Caller = i18n.New("called from here", "从这里调用")

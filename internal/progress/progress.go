@@ -1,5 +1,9 @@
-// Package progress compares gradings of a program that a student is repairing. It tells which causes are no longer
-// seen and which are new, because the points alone can fall after a correct repair. It changes no result.
+// Package progress compares successive gradings of a program that a student is fixing, for "grade watch" and the
+// website's lab pages.
+//
+// Points alone are misleading, because a correct fix can uncover another bug and lower them. So a [Tracker] groups the
+// failures by cause, and returns a [Change] that lists the causes that disappeared and the causes that are new. It
+// never modifies a result.
 package progress
 
 import (
@@ -13,24 +17,29 @@ import (
 
 // A Tracker remembers the gradings of one lab. Its zero value is ready to use.
 type Tracker struct {
-	module         string       // of the last grading
-	before, latest knownResults // up to the last change of the module, and up to now
+	// module is the hash of the compiled program in the last grading.
+	module string
+	// before covers the gradings up to the last change of the program. latest also covers the gradings since then.
+	before, latest knownResults
 }
 
+// knownResults accumulates several gradings, each of which may have run only some of the tests.
 type knownResults struct {
-	tests  map[string]grader.TestResult // the last result of each
-	points map[string]float64           // of the last grading with exactly these tests
+	tests  map[string]grader.TestResult // the latest result of each test, by fullName
+	points map[string]float64           // the latest points for each set of tests, by their sorted and joined names
 }
 
-// A Change is the difference between a grading and those of earlier code.
+// A Change is the difference between a grading and the gradings of earlier versions of the program.
 type Change struct {
-	// Gone and New have a test for each cause that is no longer seen, or is seen for the first time.
+	// Gone lists the causes that no longer appear, and New the causes that appear for the first time. Each cause is
+	// represented by one test that failed because of it.
 	Gone, New []grader.TestResult
-	// From and To are the points. They are equal if no earlier grading had the same tests, or if this one has stopped early.
+	// From and To are the old and the new points. From equals To if the points are not comparable, because no earlier
+	// grading ran the same tests or because the new grading stopped early.
 	From, To float64
 }
 
-// Add remembers a result, and compares it with the gradings before the module last changed.
+// Add remembers a result, and compares it with the gradings from before the program last changed.
 func (tr *Tracker) Add(res *grader.Result) Change {
 	if res.Module != tr.module || tr.latest.tests == nil {
 		tr.module = res.Module
@@ -39,6 +48,7 @@ func (tr *Tracker) Add(res *grader.Result) Change {
 		maps.Copy(tr.latest.tests, tr.before.tests)
 		maps.Copy(tr.latest.points, tr.before.points)
 	}
+
 	now := map[string]grader.TestResult{}
 	stopped := false
 	for _, p := range res.Parts {
@@ -49,6 +59,7 @@ func (tr *Tracker) Add(res *grader.Result) Change {
 			stopped = stopped || t.Status == grader.Skipped
 		}
 	}
+
 	testSet := strings.Join(slices.Sorted(maps.Keys(now)), " ")
 	maps.Copy(tr.latest.tests, now)
 	tr.latest.points[testSet] = res.Points
@@ -64,15 +75,20 @@ func (tr *Tracker) Add(res *grader.Result) Change {
 
 func fullName(t grader.TestResult) string { return t.Part + "/" + t.Name }
 
+// compare returns a Change with Gone and New filled in. Both maps are keyed by fullName.
 func compare(before, now map[string]grader.TestResult) (c Change) {
 	old := groupByCause(before)
 	current := groupByCause(now)
+
+	// A cause is gone only if all its tests were checked again, and no test fails because of it now.
 	for _, tests := range old {
 		undecided := func(t grader.TestResult) bool { return !wasRechecked(t, now[fullName(t)]) }
 		if !slices.ContainsFunc(tests, undecided) && !overlapsAnyGroup(tests, current) {
 			c.Gone = append(c.Gone, tests[0])
 		}
 	}
+
+	// A cause is new only if one of its tests also ran before. Otherwise, the bug may always have been there.
 	for _, tests := range current {
 		ranBefore := func(t grader.TestResult) bool { _, ok := before[fullName(t)]; return ok }
 		if slices.ContainsFunc(tests, ranBefore) && !overlapsAnyGroup(tests, old) {
@@ -82,16 +98,20 @@ func compare(before, now map[string]grader.TestResult) (c Change) {
 	return c
 }
 
-// wasRechecked reports whether a test's new result could have shown the cause of its old failure. It can't if the
-// test hasn't run, or if it fails and the search for causes has found nothing. A fault needs no search.
+// wasRechecked reports whether a test's new result would show the cause of its old failure, if the bug still existed.
 func wasRechecked(old, now grader.TestResult) bool {
 	if now.Failure == nil {
+		// The test passed or did not run. It must have repeated the seed that failed.
 		return slices.ContainsFunc(now.Runs, func(r grader.RunResult) bool { return r.Seed == old.Failure.Seed })
 	}
+
+	// The test still fails. A failure with an unknown cause may hide the old cause, unless the old failure was a
+	// fault, such as a panic, which is visible without a search.
 	return now.Failure.Cause != nil || old.Failure.Cause == nil || old.Failure.Kind == check.Fault
 }
 
-// groupByCause groups the failed tests by their cause. A group begins with a test that has lines, if there is one.
+// groupByCause groups the failed tests by their cause. In each group, the tests whose cause has source lines come
+// first.
 func groupByCause(tests map[string]grader.TestResult) (groups [][]grader.TestResult) {
 	for _, withLines := range []bool{true, false} {
 		for _, key := range slices.Sorted(maps.Keys(tests)) {
@@ -109,23 +129,25 @@ func groupByCause(tests map[string]grader.TestResult) (groups [][]grader.TestRes
 	return groups
 }
 
-// overlapsAnyGroup reports whether any of the groups may have the same cause as some tests.
+// overlapsAnyGroup reports whether any of the tests may share its cause with a test in one of the groups.
 func overlapsAnyGroup(tests []grader.TestResult, groups [][]grader.TestResult) bool {
 	others := slices.Concat(groups...)
 	return slices.ContainsFunc(tests, func(t grader.TestResult) bool { return anySharesCause(others, t) })
 }
 
-// anySharesCause reports whether one of some tests may have the same cause as t.
+// anySharesCause reports whether any of the tests may have the same cause as t.
 func anySharesCause(tests []grader.TestResult, t grader.TestResult) bool {
 	return slices.ContainsFunc(tests, func(o grader.TestResult) bool { return mayShareCause(o.Failure, t.Failure) })
 }
 
-// mayShareCause reports whether two failures may have one cause. It ignores line numbers. A student can edit a line or
-// rename its function without fixing it, so it is enough that one of them stays.
+// mayShareCause reports whether two failures may come from the same bug. It ignores line numbers, which shift with
+// every edit. A student can also edit the faulty line or rename its function without fixing the bug, so a match of
+// either the line's text or the function's name is enough.
 func mayShareCause(a, b *grader.Failure) bool {
 	if !hasLines(a) || !hasLines(b) {
 		return a.Property == b.Property || (a.Cause != nil && b.Cause != nil && a.Cause.Rule == b.Cause.Rule)
 	}
+
 	x := a.Cause.Lines[0]
 	y := b.Cause.Lines[0]
 	return a.Cause.Rule == b.Cause.Rule && (x.Text == y.Text || (x.Function != "" && x.Function == y.Function))

@@ -12,8 +12,8 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
-// grading builds a result from "MODULE TEST...". A test is NAME if it passes, and otherwise NAME=SYMPTOM or
-// NAME=SYMPTOM,RULE,FUNCTION,LINE,CODE. Each test that passes has a point.
+// grading builds a result from a text of the form "MODULE TEST...". A passing test is written as NAME, and earns one
+// point. A failing test is NAME=SYMPTOM, or NAME=SYMPTOM,RULE,FUNCTION,LINE,CODE if its cause is known.
 func grading(t *testing.T, text string) *grader.Result {
 	words := strings.Fields(text)
 	res := &grader.Result{Module: words[0], Parts: make([]grader.PartResult, 1)}
@@ -71,6 +71,7 @@ func TestChanges(t *testing.T) {
 				t.Errorf("%s: Add has changed the result", c.name)
 			}
 		}
+
 		names := func(tests []grader.TestResult) (s string) {
 			for _, t := range tests {
 				s += t.Name
@@ -94,7 +95,7 @@ func TestWrite(t *testing.T) {
     A correct fix can uncover another bug and cost points. Read the report
     before you undo it.
 `},
-		{"3 a", ""}, // fewer tests have fewer points
+		{"3 a", ""}, // points are not compared, because a different set of tests ran
 	} {
 		var b strings.Builder
 		tracker.Add(grading(t, c.grading)).Write(&b, report.Options{})

@@ -12,7 +12,9 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
-// maxCauses limits each list, because the report follows.
+// This file formats a Change for the terminal and the website.
+
+// maxCauses limits the lists of old and new causes. They can be short, because the full report follows them.
 const maxCauses = 3
 
 var (
@@ -21,14 +23,14 @@ var (
 	alignNew  = i18n.Text{En: "           ", Zh: "  "} // makes labelNew as wide as labelGone
 )
 
-// A Summary is a Change in the words of one language, for a terminal or a page.
+// A Summary is the text of a Change in one language.
 type Summary struct {
 	Head string `json:"head"`
 	Rows []Row  `json:"rows"`
 	Note string `json:"note,omitempty"`
 }
 
-// A Row is a cause that is gone or new, or the number of further ones.
+// A Row describes one cause that is gone or new. The last row of a shortened list has a text such as "2 more" instead.
 type Row struct {
 	Gone  bool   `json:"gone"`
 	Label string `json:"label"`
@@ -42,11 +44,13 @@ func (c Change) Summary(lang string) *Summary {
 	if from == to && len(c.Gone)+len(c.New) == 0 {
 		return nil
 	}
+
 	head := i18n.New("Since your last change", "与上次改动之前相比")
 	if from != to {
 		head = i18n.Sprintf("%v: from %v to %v points", "%v：从 %v 分变为 %v 分", head, from, to)
 	}
 	s := &Summary{Head: head.In(lang), Rows: []Row{}}
+
 	list := func(label i18n.Text, tests []grader.TestResult, place func(grader.TestResult) string) {
 		add := func(place, text string) {
 			s.Rows = append(s.Rows, Row{label == labelGone, label.In(lang), place, text})
@@ -60,6 +64,7 @@ func (c Change) Summary(lang string) *Summary {
 	}
 	list(labelGone, c.Gone, oldPlace)
 	list(labelNew, c.New, func(t grader.TestResult) string { return cmp.Or(report.Place(t.Failure), fullName(t)) })
+
 	if to < from && len(c.Gone) > 0 {
 		s.Note = i18n.New("A correct fix can uncover another bug and cost points. Read the report before you undo it.",
 			"正确的修复也可能暴露另一个缺陷，使得分下降。撤销之前，请先看下面的报告。").In(lang)
@@ -67,12 +72,13 @@ func (c Change) Summary(lang string) *Summary {
 	return s
 }
 
-// Write describes the change, or writes nothing if nothing has changed.
+// Write prints the summary of the change for a terminal. It prints nothing if nothing changed.
 func (c Change) Write(w io.Writer, o report.Options) {
 	s := c.Summary(o.Lang)
 	if s == nil {
 		return
 	}
+
 	r := report.New(w, o)
 	fmt.Fprintln(w)
 	r.Text("  ", s.Head)
@@ -92,7 +98,8 @@ func (c Change) Write(w io.Writer, o report.Options) {
 	}
 }
 
-// oldPlace returns where a cause was. It has no line number, because the code has changed since.
+// oldPlace returns the function, file or test in which an earlier cause was found. It omits the line number, because
+// the code was edited since then.
 func oldPlace(t grader.TestResult) string {
 	if !hasLines(t.Failure) {
 		return fullName(t)
@@ -101,7 +108,8 @@ func oldPlace(t grader.TestResult) string {
 	return cmp.Or(l.Function, l.File)
 }
 
-// describeFailure says what went wrong. A panic's message can have any length, so it takes only the beginning.
+// describeFailure returns the description of a failure's cause, or else the failure's message. The message is cut to
+// 400 characters, because a panic's message can have any length.
 func describeFailure(f *grader.Failure, lang string) string {
 	if f.Cause != nil && !f.Cause.What.IsZero() {
 		return f.Cause.What.In(lang)

@@ -1,4 +1,8 @@
-// Package newyear lets a new year of the course inherit its parts and tests from the year before.
+// Package newyear lets a new year of the MIT course inherit its parts and tests from the year before, so that the labs
+// need no change to support it.
+//
+// A parameter named edition is the name of a course year, such as "6.5840-2025". The name "raftlab" stands for this
+// project's own version of the labs.
 package newyear
 
 import (
@@ -8,14 +12,15 @@ import (
 	"strings"
 )
 
-// Newest is the last edition that the labs list in their aliases and in course.json. Change it only if a year
-// renames a part or changes the tests, and then add that year to the labs' lists.
+// Newest is the latest course year that the labs list in their aliases and in course.json. Change it only if a new
+// year renames a part or changes the tests, and then add that year to the labs' lists.
 const Newest = "6.5840-2026"
 
-// Inherits reports whether an edition is a later year than Newest.
+// Inherits reports whether a course year is later than Newest, and so inherits its parts and tests.
 func Inherits(edition string) bool { return yearOf(edition) > yearOf(Newest) }
 
-// Listed reports whether a lab's list of editions applies to an edition.
+// Listed reports whether a lab's list of course years covers edition. Each item covers itself. An item from the year
+// of Newest onward also covers all later years.
 func Listed(list []string, edition string) bool {
 	return slices.ContainsFunc(list, func(listed string) bool {
 		passesOn := yearOf(Newest) <= yearOf(listed) && yearOf(listed) < yearOf(edition)
@@ -23,16 +28,18 @@ func Listed(list []string, edition string) bool {
 	})
 }
 
-// firstWithoutKill is the year since which the course's servers are processes, which the tester stops without Kill.
+// firstWithoutKill is the first year in which the MIT tester runs servers as processes, and stops them without calling
+// Kill.
 const firstWithoutKill = 2026
 
-// CallsKill reports whether the tester of an edition calls Kill at the end of each test. Our own lab has no such tester.
+// CallsKill reports whether the MIT tester of a course year calls Kill at the end of each test. It returns false for
+// "raftlab", which has no MIT tester.
 func CallsKill(edition string) bool {
 	return edition != "raftlab" && yearOf(edition) < firstWithoutKill
 }
 
-// YearOfTests returns the year whose tests an edition gets. Our own lab follows the newest year, and another course
-// without a year in its name follows the oldest one.
+// YearOfTests returns the calendar year that selects the tests for edition. It returns math.MaxInt for "raftlab",
+// which gets the newest tests. It returns 0 for any other name without a year, which gets the oldest tests.
 func YearOfTests(edition string) int {
 	if edition == "raftlab" {
 		return math.MaxInt
@@ -40,7 +47,7 @@ func YearOfTests(edition string) int {
 	return yearOf(edition)
 }
 
-// yearOf returns the year at the end of an edition's name, or 0.
+// yearOf returns the year at the end of a name such as "6.824-2020", or 0 if there is none.
 func yearOf(edition string) int {
 	year, _ := strconv.Atoi(edition[strings.LastIndexByte(edition, '-')+1:])
 	return year

@@ -1,7 +1,13 @@
-// Package history judges the results that clients of a service got. Simple rules detect some
-// violations immediately. At the end, a search checks whether the history is linearizable.
+// Package history checks the results that the clients of a key/value or lock service received. It sees only calls and
+// returns, and knows nothing about the servers.
 //
-// It supports the operations of the key/value and lock labs.
-// It does not know how the service runs. It is separate from grader/check because the page's
-// cluster links that package and does not need the search.
+// A [History] collects each client [Operation]. Simple checks detect common violations, such as a stale read, as soon
+// as an operation returns. At the end of a run, [History.Linearize] checks that the key/value operations are
+// linearizable.
+//
+// The linearizability search is limited by a number of tries instead of a timeout, so that verdicts are the same on
+// every machine. Tests compare its results with those of porcupine.
+//
+// This package is separate from grader/check because the website's cluster simulator links that package, and does not
+// need the search.
 package history

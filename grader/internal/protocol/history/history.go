@@ -10,7 +10,7 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// Models are the services whose clients' answers can be judged.
+// Models lists the kinds of service that this package can check.
 var Models = []string{KV, Lock, Mutex}
 
 const (
@@ -27,17 +27,17 @@ func HasLocks(model string) bool { return model == Lock || model == Mutex }
 // reads and locks with two holders as soon as they happen. [History.Linearize] checks the rest.
 type History struct {
 	ops   []*Operation
-	count int // calls and returns
+	count int // number of calls and returns so far
 	keys  map[string]*keyInfo
 	locks map[string]*lockInfo
 }
 
-// keyInfo is what is known about a key, regardless of the order of uncertain operations.
+// keyInfo summarizes the operations on one key, for the checks that need no linearizability search.
 type keyInfo struct {
 	version       uint64          // the highest version in a result so far
-	versionSeenBy *Operation      // the operation with that result
+	versionSeenBy *Operation      // the operation whose result showed that version
 	appended      map[string]int  // appended text -> number of Appends
-	ambiguous     bool            // some text is not bracketed, so texts cannot be counted
+	ambiguous     bool            // an appended text is not of the form <...>, so occurrences cannot be counted
 	finished      map[string]bool // texts whose Append has returned
 	otherWrites   bool            // there were writes other than Append
 }
@@ -56,13 +56,14 @@ func (h *History) key(k string) *keyInfo {
 	return f
 }
 
-// Invoke records the start of an operation. The caller sets the results and calls judge when the
-// operation returns. judge compares them with what was known when the operation started.
+// Invoke records the start of an operation. When the operation returns, the caller must fill in its results and call
+// judge. judge checks the results against the operations that completed earlier, and returns a violation or nil.
 func (h *History) Invoke(o *Operation) (judge func() *check.Violation) {
 	h.count++
 	o.Return = sim.Never
 	o.callSeq = h.count
 	h.ops = append(h.ops, o)
+
 	f := h.key(o.Key)
 	switch o.Op {
 	case "append":
@@ -73,11 +74,14 @@ func (h *History) Invoke(o *Operation) (judge func() *check.Violation) {
 	case "release":
 		h.lock(o.Key).release(o)
 	}
+
+	// A read must reflect everything that completed before its call, so capture that state now.
 	before := *f
 	var finished []string
 	if o.Op == "get" {
 		finished = slices.Sorted(maps.Keys(f.finished))
 	}
+
 	return func() *check.Violation {
 		h.count++
 		o.returnSeq = h.count
@@ -85,8 +89,8 @@ func (h *History) Invoke(o *Operation) (judge func() *check.Violation) {
 	}
 }
 
-// newViolation returns a violation of p that o's result shows. earlier holds the other operations
-// that are needed to see it.
+// newViolation returns a violation of p for the wrong result of o. earlier lists the operations that this result
+// contradicts.
 func newViolation(earlier []*Operation, o *Operation, p check.Property, message, expected i18n.Text) *check.Violation {
 	shown := append(slices.Clone(earlier), o)
 	var found []string
@@ -100,12 +104,13 @@ func newViolation(earlier []*Operation, o *Operation, p check.Property, message,
 	}
 }
 
-// checkResult checks the result of o.
+// checkResult records and checks the result of o. before and finished are passed on to checkRead.
 func (h *History) checkResult(o *Operation, before *keyInfo, finished []string) *check.Violation {
 	f := h.key(o.Key)
 	if o.isUncertain() {
 		return nil
 	}
+
 	switch o.Op {
 	case "put":
 		if o.Err == "OK" && !o.Unversioned && o.Version+1 > f.version {
@@ -122,7 +127,8 @@ func (h *History) checkResult(o *Operation, before *keyInfo, finished []string) 
 	return nil
 }
 
-// checkRead checks the result of a get. certain lists the texts whose Append had returned before.
+// checkRead checks a get for a stale version, a lost append and a duplicated append. before is the key's summary at
+// the time of the call. finished lists the texts whose Append had returned by then.
 func (h *History) checkRead(o *Operation, before *keyInfo, finished []string) *check.Violation {
 	f := h.key(o.Key)
 	if before.versionSeenBy != nil && o.GotVersion < before.version {
@@ -136,8 +142,9 @@ func (h *History) checkRead(o *Operation, before *keyInfo, finished []string) *c
 		f.version = o.GotVersion
 		f.versionSeenBy = o
 	}
+
 	if f.otherWrites || f.ambiguous {
-		return nil // the search will check it
+		return nil // counting texts proves nothing here, so leave the value to Linearize
 	}
 	for _, text := range finished {
 		if f.appended[text] == 1 && strings.Count(o.Result, text) == 0 {
@@ -148,6 +155,8 @@ func (h *History) checkRead(o *Operation, before *keyInfo, finished []string) *c
 				i18n.Sprintf("a value that contains %q", "包含 %q 的值", text))
 		}
 	}
+
+	// Of several duplicated texts, report the smallest, so that the result does not depend on map order.
 	twice := ""
 	for text, n := range f.appended {
 		if n == 1 && strings.Count(o.Result, text) > 1 && (twice == "" || text < twice) {
@@ -164,9 +173,11 @@ func (h *History) checkRead(o *Operation, before *keyInfo, finished []string) *c
 	return nil
 }
 
-// DoubledAppend returns the last Get whose result has a text twice that was appended once, and that Append.
-// It returns nil if there is none. A Put may have written the text too, so this is no proof. It is the
-// evidence for a test that knows what it has written, and has rejected the result itself.
+// DoubledAppend looks for a text that was appended once, but appears twice in the result of a Get. It returns the
+// Append and the last such Get, or nil.
+//
+// This does not prove a violation, because a Put may have written the same text. It serves as evidence after a test
+// has rejected the value itself.
 func (h *History) DoubledAppend() []check.Operation {
 	for _, read := range slices.Backward(h.ops) {
 		if read.Op != "get" {
@@ -182,8 +193,8 @@ func (h *History) DoubledAppend() []check.Operation {
 	return nil
 }
 
-// isBracketed reports whether a text has the form <...> without further brackets. Such texts can
-// be counted in a value, because no combination of them contains another one.
+// isBracketed reports whether a text has the form <...> with no brackets inside. The occurrences of such a text in a
+// value can be counted, because concatenating other bracketed texts never produces it by accident.
 func isBracketed(text string) bool {
 	return len(text) > 2 && text[0] == '<' && text[len(text)-1] == '>' &&
 		!strings.ContainsAny(text[1:len(text)-1], "<>")

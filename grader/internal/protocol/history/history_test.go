@@ -27,7 +27,7 @@ func checkHistory(ops []*Operation) (v *check.Violation, undecided []string) {
 	return h.Linearize()
 }
 
-// replay records operations, and returns the first violation that is found at once.
+// replay records operations in h, and returns the first violation that is found without the linearizability search.
 func replay(h *History, ops []*Operation) (first *check.Violation) {
 	type moment struct {
 		at  sim.Time
@@ -42,6 +42,7 @@ func replay(h *History, ops []*Operation) (first *check.Violation) {
 		}
 	}
 	slices.SortStableFunc(all, func(a, b moment) int { return cmp.Compare(a.at, b.at) })
+
 	judges := make([]func() *check.Violation, len(ops))
 	for _, m := range all {
 		if !m.ret {
@@ -57,7 +58,7 @@ func replay(h *History, ops []*Operation) (first *check.Violation) {
 	return first
 }
 
-// op returns an operation from a to b ms. A negative b means that it has not returned.
+// op returns an operation that is called at a ms and returns at b ms. If b is negative, it never returns.
 func op(client int, a, b sim.Time, o Operation) *Operation {
 	o.Client = client
 	o.Call = a * ms
@@ -233,7 +234,7 @@ C1 [200.0-210.0 ms] Put("k", "c", 1) = OK`
 
 func TestLongSearchIsUndecided(t *testing.T) {
 	var ops []*Operation
-	for i := range 24 { // concurrent, so every order is possible
+	for i := range 24 { // all these operations are concurrent, so every order is possible
 		ops = append(ops, op(i, 10, 100, Operation{Op: "testandset", Key: "k", Value: fmt.Sprint(i), Err: "ErrVersion"}))
 		ops = append(ops, op(i+24, 10, 100, Operation{Op: "append", Key: "k", Value: fmt.Sprint(i)}))
 	}
@@ -244,7 +245,7 @@ func TestLongSearchIsUndecided(t *testing.T) {
 	}
 }
 
-// Calls of the same client follow each other, even if no time passes in between.
+// A call comes after the same client's previous return, even if both have the same virtual time.
 func TestCallRightAfterReturn(t *testing.T) {
 	v, _ := checkHistory([]*Operation{
 		op(0, 0, 1, Operation{Op: "put", Key: "k", Value: "old", Unversioned: true}),
@@ -273,8 +274,8 @@ func TestStaleReadAfterManyAppends(t *testing.T) {
 	}
 }
 
-// Requests that a server refused, or never answered, may have been executed or not. Each result says
-// how many there were.
+// A request that a server refused may or may not have been executed. The search must still finish with many such
+// requests, because each successful result contains the number of writes so far.
 func TestRefusedRequests(t *testing.T) {
 	submit := func(server int, a, b sim.Time, n uint64) *Operation {
 		o := Operation{Op: "append", Key: "k", Value: fmt.Sprintf("<%d>", n), Direct: true, GotVersion: n, Err: "OK"}
@@ -291,13 +292,13 @@ func TestRefusedRequests(t *testing.T) {
 	if v, undecided := checkHistory(ops); v != nil || len(undecided) > 0 {
 		t.Errorf("expected an order, found %v, undecided %q", v, undecided)
 	}
-	ops[len(ops)-1].GotVersion = 59 // as the one before
+	ops[len(ops)-1].GotVersion = 59 // the same result as the previous successful request
 	if v, undecided := checkHistory(ops); v == nil || len(v.History) != 2 {
 		t.Errorf("expected the two requests with the same result, found %v, undecided %q", v, undecided)
 	}
 }
 
-// checkWithPorcupine asks another program whether a history has an order.
+// checkWithPorcupine reports whether porcupine, an independent checker, finds the history linearizable.
 func checkWithPorcupine(ops []*Operation) bool {
 	model := porcupine.Model{
 		Init: func() any { return keyState{} },
@@ -314,7 +315,7 @@ func checkWithPorcupine(ops []*Operation) bool {
 	return porcupine.CheckOperations(model, all)
 }
 
-// The search agrees with porcupine on random histories, right and wrong ones.
+// The search agrees with porcupine on random histories, both linearizable and not.
 func TestSearchAgreesWithPorcupine(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	found := map[bool]int{}
@@ -330,6 +331,7 @@ func TestSearchAgreesWithPorcupine(t *testing.T) {
 		} else if r.IntN(2) == 0 {
 			o.Err = []string{"OK", "ErrVersion", "ErrNoKey"}[r.IntN(3)]
 		}
+
 		replay(h, ops)
 		byKey := map[string][]*Operation{}
 		for _, o := range h.ops {
@@ -343,18 +345,19 @@ func TestSearchAgreesWithPorcupine(t *testing.T) {
 			found[got]++
 		}
 	}
+
 	if found[false] < 100 || found[true] < 100 {
 		t.Errorf("expected histories of both kinds, found %v", found)
 	}
 }
 
-// choiceSource returns the numbers from which a fuzz test generates a history.
+// A choiceSource turns the input of a fuzz test into the choices that generate a history.
 type choiceSource struct {
 	data []byte
 	at   int
 }
 
-// next returns a number from 0 to n-1, or 0 at the end of the tape.
+// next returns a number from 0 to n-1, or 0 if the input is used up.
 func (t *choiceSource) next(n int) int {
 	if t.at >= len(t.data) {
 		return 0
@@ -368,7 +371,7 @@ func (t *choiceSource) next(n int) int {
 func generateHistory(t *choiceSource) []*Operation {
 	type call struct {
 		o    *Operation
-		does sim.Time
+		does sim.Time // when the operation takes effect
 	}
 	var calls []call
 	free := make([]sim.Time, 4) // when each client's last operation returns
@@ -384,6 +387,7 @@ func generateHistory(t *choiceSource) []*Operation {
 		o.Version, o.Expect = uint64(t.next(6)), fmt.Sprintf("<%d>", t.next(30))
 		calls = append(calls, call{o, does})
 	}
+
 	slices.SortStableFunc(calls, func(a, b call) int { return cmp.Compare(a.does, b.does) })
 	state := map[string]keyState{}
 	var ops []*Operation
@@ -430,6 +434,7 @@ func FuzzHistory(f *testing.F) {
 		if v, _ := checkHistory(ops); v != nil {
 			t.Fatalf("a correct history: %v\n%s", v, v.Found)
 		}
+
 		for i, o := range ops {
 			if o.Op != "get" {
 				continue
@@ -443,6 +448,7 @@ func FuzzHistory(f *testing.F) {
 			}
 			break
 		}
+
 		// The last operation of each client may not have returned yet.
 		last := map[int]*Operation{}
 		for _, o := range ops {
@@ -459,7 +465,7 @@ func FuzzHistory(f *testing.F) {
 	})
 }
 
-// FuzzLock checks that a correct lock has no violation, however late clients learn that they have it.
+// FuzzLock checks that a correct lock service causes no violation, no matter how late Acquire returns.
 func FuzzLock(f *testing.F) {
 	f.Add([]byte("five clients, each of which hears of its lock now or later, or much later"))
 	f.Add([]byte(strings.Repeat("\x00\xff\x01\xff\x02\x00\x03\x10", 12)))
@@ -488,6 +494,7 @@ func FuzzLock(f *testing.F) {
 				grant = min(grant, done)
 			}
 		}
+
 		if v, _ := checkHistory(ops); v != nil {
 			t.Fatalf("a correct lock: %v\n%s", v, v.Found)
 		}

@@ -6,28 +6,31 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
+// This file checks a lock service: no two clients hold a lock at the same time, and each holder gets a higher fencing
+// token than the holders before it.
+
 // LockLease is the time for which a client keeps a lock unless it releases it earlier.
 const LockLease = 2 * sim.Second
 
-// lockInfo is what is known about a lock.
+// lockInfo is the history of one lock.
 //
-// The service granted the lock at some time between the call and the return of Acquire. This can
-// take seconds if replies are lost. A client may even learn that it has the lock after its lease
-// has expired and another client has the lock. Verdicts therefore consider all possible times.
+// The service grants the lock at an unknown time between the call and the return of Acquire. That interval can last
+// seconds if replies are lost. Acquire may even return after its lease expired and another client got the lock. The
+// checks therefore report a violation only if no possible grant time avoids it.
 type lockInfo struct {
 	grants       []*grant // in the order in which Acquire returned
 	highestToken uint64   // the highest token that was used for a guarded write
-	stored       string   // the value of that write
+	stored       string   // the value of the last accepted guarded write
 }
 
-// grant is a period in which a client holds a lock.
+// A grant is a period in which a client holds a lock.
 type grant struct {
 	acquire       *Operation
-	earliestStart sim.Time // the earliest time at which it can have started
+	earliestStart sim.Time // the earliest time at which the service may have granted the lock
 	released      sim.Time // when the client called Release, or sim.Never
 }
 
-// earliestEnd returns the earliest time at which another client can have got the lock.
+// earliestEnd returns the earliest time at which the lock may be granted to another client.
 func (t *grant) earliestEnd() sim.Time {
 	if t.acquire.Lasting {
 		return t.released
@@ -53,17 +56,20 @@ func (l *lockInfo) release(o *Operation) {
 	}
 }
 
-// checkAcquire compares an Acquire that has returned with the earlier ones.
+// checkAcquire checks a completed Acquire against the earlier grants, and then adds it to them.
 func (l *lockInfo) checkAcquire(o *Operation) *check.Violation {
+	// Clients with lower tokens held the lock first, so this grant started after their grants ended.
 	current := &grant{acquire: o, earliestStart: o.Call, released: sim.Never}
-	for _, t := range l.grants { // clients with lower tokens had the lock before
+	for _, t := range l.grants {
 		if t.acquire.GotVersion < o.GotVersion {
 			current.earliestStart = max(current.earliestStart, min(t.earliestEnd(), o.Return))
 		}
 	}
 	defer func() { l.grants = append(l.grants, current) }()
+
 	for _, t := range l.grants {
-		// The lease of o expired before the client learned about it, and t is the next holder.
+		// o may have returned late: its lease expired before the reply arrived, and t is a later holder. Then t may
+		// still hold the lock when o returns.
 		late := t.acquire.GotVersion > o.GotVersion && t.acquire.Return >= o.Call+LockLease
 		if t.earliestEnd() > o.Return && !late {
 			expected := i18n.Sprintf(
@@ -80,11 +86,13 @@ func (l *lockInfo) checkAcquire(o *Operation) *check.Violation {
 					"客户端 %d 和 %d 同时持有锁 %q", t.acquire.Client, o.Client, o.Key), expected)
 		}
 	}
+
 	if o.AnyToken || o.Lasting {
 		return nil
 	}
 	for _, t := range l.grants {
-		before := t.acquire.Return < o.Call+LockLease // then o got the lock after t
+		// If t returned before the lease of o could expire, then t held the lock before o.
+		before := t.acquire.Return < o.Call+LockLease
 		if token := t.acquire.GotVersion; token == o.GotVersion || (token > o.GotVersion && before) {
 			return newViolation([]*Operation{t.acquire}, o, check.FencingToken,
 				i18n.Sprintf(

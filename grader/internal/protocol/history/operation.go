@@ -12,44 +12,47 @@ import (
 
 // Operation is an operation that a client sent to a service, and its result.
 type Operation struct {
-	ID      uint64
-	Client  int
-	Op      string // "get", "put", "append", "testandset", "acquire", "release"
+	ID     uint64
+	Client int
+	// Op is "get", "put", "append", "testandset", "acquire", "release" or "ask". An "ask" is an operation that the lab
+	// defines and this package does not check. Its Key is its name, and its Value lists its arguments.
+	Op      string
 	Key     string
 	Value   string // put, append, testandset: the value to write
 	Expect  string // testandset: the required current value
 	Version uint64 // put: the required current version
-	// Lasting is an acquire without a lease: the client holds the lock until it releases it.
+	// Lasting marks an acquire without a lease: the client holds the lock until it releases it.
 	Lasting bool
-	// AnyToken skips the check of an acquire's fencing token, because the test does it.
+	// AnyToken skips the check of an acquire's fencing token, because the test checks the token itself.
 	AnyToken bool
-	// Unversioned keys have no versions: a put always succeeds, and there are no errors.
+	// Unversioned means that the service has no versions: a put always succeeds, and there are no errors.
 	Unversioned bool
-	// Direct means that the test called the server with the number Client directly. An
-	// append then returns the key's new version.
+	// Direct means that the test called Submit on a server, without a clerk. Client is then the server's ID, and an
+	// append returns the key's new version in GotVersion.
 	Direct bool
 	Maybe  bool // put: the clerk may return "ErrMaybe"
 
 	Call, Return sim.Time // Return is sim.Never while the client waits
-	// callSeq and returned number the calls and returns in the order in which they happened, because
-	// several may happen at the same time. returned is 0 before the return.
+	// callSeq and returnSeq are positions in the sequence of all calls and returns, starting at 1. They order events
+	// that have the same virtual time. returnSeq is 0 until the operation returns.
 	callSeq, returnSeq int
-	// Err is "OK", "ErrNoKey" or "ErrVersion". "ErrMaybe" means that a put may have taken
-	// effect, or may do so later. Any other value means that the server does not know.
+	// Err is usually "OK", "ErrNoKey" or "ErrVersion". "ErrMaybe" means that a put may have taken effect, or may do so
+	// later. Any other value means that the server does not know the outcome.
 	Err        string
 	Result     string   // get: the value
 	Results    []string // ask: the answer
 	GotVersion uint64   // get: the version; acquire: the fencing token
 }
 
-// isUncertain reports whether it is unknown if the operation took effect or will do so.
+// isUncertain reports whether the operation's outcome is unknown: it may have taken effect, may do so later, or may
+// never do so.
 func (o *Operation) isUncertain() bool {
 	return o.Return == sim.Never ||
 		(o.Maybe && o.Err == "ErrMaybe") ||
 		(o.Direct && o.Err != "OK" && o.Err != "ErrNoKey")
 }
 
-// endSeq returns the number of the return, or math.MaxInt before the return.
+// endSeq returns o.returnSeq, or math.MaxInt if the operation has not returned.
 func (o *Operation) endSeq() int {
 	if o.returnSeq == 0 {
 		return math.MaxInt
@@ -57,7 +60,7 @@ func (o *Operation) endSeq() int {
 	return o.returnSeq
 }
 
-// asPending returns the operation as it was before its return.
+// asPending returns a copy of the operation that is marked as not yet returned.
 func (o *Operation) asPending() *Operation {
 	before := *o
 	before.Return = sim.Never
@@ -65,7 +68,7 @@ func (o *Operation) asPending() *Operation {
 	return &before
 }
 
-// CallText returns the operation as a Go call.
+// CallText formats the operation as a Go call, such as Get("k").
 func (o *Operation) CallText() string {
 	switch {
 	case o.Direct && o.Op == "get":
@@ -75,6 +78,7 @@ func (o *Operation) CallText() string {
 	case o.Unversioned && o.Op == "put":
 		return fmt.Sprintf("Put(%q, %q)", o.Key, o.Value)
 	}
+
 	switch o.Op {
 	case "get":
 		return fmt.Sprintf("Get(%q)", o.Key)
@@ -123,7 +127,7 @@ func (o *Operation) caller() string {
 	return fmt.Sprintf("C%d", o.Client)
 }
 
-// toCheck converts the operation for a violation.
+// toCheck converts the operation to the form that a check.Violation stores.
 func (o *Operation) toCheck() check.Operation {
 	returned := o.Return
 	if returned == sim.Never {
@@ -134,7 +138,7 @@ func (o *Operation) toCheck() check.Operation {
 	}
 }
 
-// sortedByCall converts operations and sorts them by their calls.
+// sortedByCall converts operations with toCheck, and returns them in the order of their calls.
 func sortedByCall(ops ...*Operation) []check.Operation {
 	ops = slices.Clone(ops)
 	slices.SortStableFunc(ops, func(a, b *Operation) int { return cmp.Compare(a.callSeq, b.callSeq) })
@@ -145,7 +149,7 @@ func sortedByCall(ops ...*Operation) []check.Operation {
 	return all
 }
 
-// findAppend returns the Append of a text to a key, or nothing.
+// findAppend returns the first Append of text to key as a slice with one element, or nil if there is none.
 func (h *History) findAppend(key, text string) []*Operation {
 	i := slices.IndexFunc(h.ops, func(o *Operation) bool {
 		return o.Op == "append" && o.Key == key && o.Value == text
@@ -166,13 +170,15 @@ func (o *Operation) String() string {
 		o.caller(), float64(o.Call)/float64(sim.Millisecond), until, o.CallText(), o.ResultText())
 }
 
-// keyState is the state of a key in the model.
+// keyState is the state of a key in a correct, sequential service. With versions, version 0 means that the key does
+// not exist.
 type keyState struct {
 	value   string
 	version uint64
 }
 
-// applyTo applies o to s. It reports whether o's results are possible in this state.
+// applyTo is the sequential specification of the service. It reports whether a correct service in state s could return
+// the results of o, and returns the state after o.
 func (o *Operation) applyTo(s keyState) (bool, keyState) {
 	write := func(value string) keyState {
 		if o.Unversioned {
@@ -181,6 +187,7 @@ func (o *Operation) applyTo(s keyState) (bool, keyState) {
 		return keyState{value, s.version + 1}
 	}
 	uncertain := o.isUncertain()
+
 	if o.Unversioned {
 		switch o.Op {
 		case "get":
@@ -190,6 +197,7 @@ func (o *Operation) applyTo(s keyState) (bool, keyState) {
 		}
 		return true, write(o.Value)
 	}
+
 	switch o.Op {
 	case "get":
 		ok := "OK"
@@ -213,7 +221,8 @@ func (o *Operation) applyTo(s keyState) (bool, keyState) {
 	return true, s
 }
 
-// maxVersion returns the highest version of the key at which o can take effect with its results.
+// maxVersion returns the highest version that the key can have right before o, given the results of o. For example, a
+// Get that returned version 3 cannot take effect at version 4. It returns math.MaxUint64 if there is no bound.
 func (o *Operation) maxVersion() uint64 {
 	switch {
 	case o.Unversioned || o.isUncertain():

@@ -11,34 +11,40 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// maxTries limits the search for one key. A longer search is reported as undecided. The limit
-// is a number of steps instead of a time, so that verdicts are the same on every machine.
+// This file checks linearizability with a backtracking search, separately for each key. If a key's history is not
+// linearizable, it is reduced to a few operations for the report.
+
+// maxTries limits how often the search for one key may try to place an operation. A longer search is reported as
+// undecided. Unlike a timeout, this limit gives the same verdicts on every machine.
 const maxTries = 200_000
 
-// search looks for an order of the operations on one key in which each of them takes effect between
-// its call and its return, and has a possible result. Operations whose effect is unknown may take
-// effect at any time after their call, or never.
+// A search looks for a linearization of the operations on one key: a sequential order that explains all results, and
+// in which each operation takes effect between its call and its return. An uncertain operation, such as a Put that
+// never returned, may take effect at any time after its call, or never.
 type search struct {
-	ops  []*Operation // by their calls
-	done []byte       // a bit for each operation that has its place in the order
-	// appendOnly means that there are only reads and appends. Then each value begins with all earlier
-	// ones, and longest is the longest that was read.
+	ops  []*Operation // in the order of their calls
+	done []byte       // bit i is set if ops[i] is already placed in the order
+	// appendOnly means that there are only reads and appends. Each value is then a prefix of all later values, which
+	// lets the search reject most orders early.
 	appendOnly  bool
-	longestRead string
-	triesLeft   int                  // that are left
-	failed      map[searchState]bool // attempts that lead to no order
+	longestRead string               // the longest value that a read returned
+	triesLeft   int                  // negative once the search has given up
+	failed      map[searchState]bool // states that are known dead ends
 }
 
+// A searchState is the set of placed operations, and the state of the key after them.
 type searchState struct {
 	done  string
 	state keyState
 }
 
-// linearizable reports whether the operations on one key have an order. sure is false if the search
-// would take more than this number of steps.
+// linearizable reports whether the operations on one key are linearizable. If the search runs out of tries, ok is true
+// and sure is false.
 func linearizable(ops []*Operation, tries int) (ok, sure bool) {
+	// A read without a result puts no constraint on the order.
 	ops = slices.DeleteFunc(slices.Clone(ops), func(o *Operation) bool { return o.Op == "get" && o.isUncertain() })
 	slices.SortStableFunc(ops, func(a, b *Operation) int { return cmp.Compare(a.callSeq, b.callSeq) })
+
 	x := search{ops: ops, done: make([]byte, len(ops)/8+1), appendOnly: true, triesLeft: tries, failed: make(map[searchState]bool)}
 	for _, o := range ops {
 		x.appendOnly = x.appendOnly && (o.Op == "get" || o.Op == "append")
@@ -46,12 +52,13 @@ func linearizable(ops []*Operation, tries int) (ok, sure bool) {
 			x.longestRead = o.Result
 		}
 	}
+
 	ok = x.findOrder(keyState{})
 	sure = x.triesLeft >= 0
 	return ok || !sure, sure
 }
 
-// effect is what an operation does to a state.
+// An effect is a kind of operation, such as "put", and the state of the key after it.
 type effect struct {
 	op   string
 	next keyState
@@ -60,9 +67,11 @@ type effect struct {
 func (x *search) isDone(i int) bool { return x.done[i/8]>>(i%8)&1 != 0 }
 func (x *search) flip(i int)        { x.done[i/8] ^= 1 << (i % 8) }
 
-// findOrder reports whether the operations that are left have an order from state s.
+// findOrder reports whether the operations that are not placed yet can be linearized, starting from state s.
 func (x *search) findOrder(s keyState) bool {
-	remaining, end := false, math.MaxInt // the next operation must have been called before the first return
+	// Find the earliest return among the operations that must still be placed. Only an operation that was called
+	// before that return can come next.
+	remaining, end := false, math.MaxInt
 	for i, o := range x.ops {
 		if o.callSeq > end {
 			break
@@ -74,10 +83,13 @@ func (x *search) findOrder(s keyState) bool {
 	if !remaining {
 		return true
 	}
+
 	at := searchState{string(x.done), s}
 	if x.failed[at] {
 		return false
 	}
+
+	// Try each candidate as the next operation, the uncertain ones last.
 	for _, uncertain := range []bool{false, true} {
 		var tried []effect // uncertain operations with the same effect are interchangeable
 		for i, o := range x.ops {
@@ -98,6 +110,7 @@ func (x *search) findOrder(s keyState) bool {
 				}
 				tried = append(tried, e)
 			}
+
 			x.triesLeft--
 			if x.triesLeft < 0 {
 				return false
@@ -110,24 +123,29 @@ func (x *search) findOrder(s keyState) bool {
 			}
 		}
 	}
+
 	x.failed[at] = true
 	return false
 }
 
-// apply applies o to s. It reports whether the results of o and of the operations that are left are
-// still possible.
+// apply returns the state after placing o in state s. It returns false if s contradicts the result of o, or if the new
+// state rules out the result of an operation that is not placed yet.
 func (x *search) apply(o *Operation, s keyState) (bool, keyState) {
 	ok, next := o.applyTo(s)
 	if !ok || next == s {
 		return ok, next
 	}
+
 	if x.appendOnly {
 		if len(next.value) > len(x.longestRead) {
-			next.value = x.longestRead + "\x00" // no read shows this value or a later one, so they are all equal
+			// No read saw this value or a later one, so all such values can share one state.
+			next.value = x.longestRead + "\x00"
 		} else if !strings.HasPrefix(x.longestRead, next.value) {
 			return false, next
 		}
 	}
+
+	// Versions only increase, so an operation that needs a lower version could never be placed.
 	for i, later := range x.ops {
 		if later != o && !x.isDone(i) && later.maxVersion() < next.version {
 			return false, next
@@ -136,9 +154,8 @@ func (x *search) apply(o *Operation, s keyState) (bool, keyState) {
 	return true, next
 }
 
-// Linearize searches for a key whose operations are not linearizable. The violation holds the
-// smallest part of the history that shows this. undecided lists the keys for which the search was
-// too long.
+// Linearize returns a violation if the operations on some key are not linearizable, and otherwise nil. The violation
+// lists a minimal set of contradicting operations. undecided lists the keys for which the search gave up.
 func (h *History) Linearize() (v *check.Violation, undecided []string) {
 	byKey := map[string][]*Operation{}
 	var keys []string
@@ -152,6 +169,7 @@ func (h *History) Linearize() (v *check.Violation, undecided []string) {
 		byKey[o.Key] = append(byKey[o.Key], o)
 	}
 	slices.Sort(keys)
+
 	for _, k := range keys {
 		ok, sure := linearizable(byKey[k], maxTries)
 		if !sure {
@@ -160,10 +178,13 @@ func (h *History) Linearize() (v *check.Violation, undecided []string) {
 		if ok {
 			continue
 		}
+
+		// If several keys fail, report the key with the fewest contradicting operations.
 		ops := addSourceWrites(minimize(byKey[k]), byKey[k])
 		if v != nil && len(v.History) <= len(ops) {
 			continue
 		}
+
 		var rows []string
 		for _, o := range ops {
 			rows = append(rows, o.String())
@@ -182,21 +203,21 @@ func (h *History) Linearize() (v *check.Violation, undecided []string) {
 	return v, undecided
 }
 
-// addSourceWrites adds to a single read the last few writes whose values appear in its result. The read is wrong
-// by itself, but one of them has probably gone wrong.
+// addSourceWrites adds context to a counterexample that consists of a single read. It adds the last few writes whose
+// values appear in the read's result, because the service probably mishandled one of them.
 func addSourceWrites(shown, all []*Operation) []*Operation {
 	const few = 3
 	if len(shown) != 1 || shown[0].Op != "get" {
 		return shown
 	}
+
 	writes := slices.DeleteFunc(slices.Clone(all), func(o *Operation) bool {
 		return o.Value == "" || o.callSeq > shown[0].endSeq() || !strings.Contains(shown[0].Result, o.Value)
 	})
 	return append(writes[max(0, len(writes)-few):], shown...)
 }
 
-// minimize returns the operations that show why a history has no order. It leaves out an operation
-// if the others have no order either, whenever its write took effect.
+// minimize reduces a history that is not linearizable to the operations that are needed to show the contradiction.
 func minimize(ops []*Operation) []*Operation {
 	hasNoOrder := func(ops []*Operation) bool { ok, _ := linearizable(ops, maxTries/100); return !ok }
 
@@ -221,12 +242,15 @@ func minimize(ops []*Operation) []*Operation {
 		}
 		return part
 	}
-	// If a part of a history has no order, no longer part has one.
+
+	// If a prefix of a history is not linearizable, no longer prefix is, so a binary search finds the shortest one.
 	n := sort.Search(len(ends), func(i int) bool { return hasNoOrder(prefixUntil(ends[i])) })
 	if n < len(ends) {
 		ops = prefixUntil(ends[n])
 	}
 
+	// Try to remove chunks of decreasing size. A removed write stays in the search as an uncertain operation that may
+	// take effect at any time. Otherwise, a correct read of its value would look like a contradiction.
 	var omitted []*Operation
 	for size := (len(ops) + 1) / 2; size > 0; size /= 2 {
 		for from := 0; from < len(ops); {
@@ -240,6 +264,7 @@ func minimize(ops []*Operation) []*Operation {
 					nextOmitted = append(nextOmitted, o)
 				}
 			}
+
 			if hasNoOrder(slices.Concat(nextOmitted, rest)) {
 				ops, omitted = rest, nextOmitted
 			} else {

@@ -10,24 +10,30 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// This file measures the lab's tests, not a program. It expects a correct server without hidden entries.
+// This file measures how well the lab's tests cover the Raft protocol. A test for each known bug would miss the
+// unknown bugs, so we count how often the tests reach each coverage point. A coverage point is a case that a server
+// must handle, and is identified by a text such as "RequestVote of a newer term to a leader".
+//
+// The traces must come from a correct server that appends no hidden no-op entries.
 
+// Parts of the names of coverage points. termOrder and indexOrder are indexed by 1 + cmp.Compare.
 var (
 	rpcNames   = map[schema.Kind]string{schema.Vote: "RequestVote", schema.Append: "AppendEntries", schema.Snapshot: "InstallSnapshot"}
 	termOrder  = []string{"an older term", "the same term", "a newer term"}
 	indexOrder = []string{"a shorter log", "an equally long log", "a longer log"}
 	roles      = []string{"a follower", "a candidate", "a leader"}
-	callers    = []string{"Snapshot", "Start", "a handler", "a reply", "the applier"} // sorted
+	callers    = []string{"Snapshot", "Start", "a handler", "a reply", "the applier"} // must be sorted
 )
 
 const (
-	lateSuffix    = ", late" // after a later message, or for the second time
-	restartSuffix = ", then a restart"
+	lateSuffix    = ", late"           // the message was overtaken by a later one, or is a duplicate
+	restartSuffix = ", then a restart" // the receiver crashed before its next request arrived
 )
 
-// Situations lists the cases that Figures 2 and 13 distinguish, as far as they show from outside, and the
-// pairs of calls that can meet in a server.
+// Situations returns the names of all coverage points. They are the externally visible cases of Figures 2 and 13 of
+// the Raft paper, and the pairs of calls that can run concurrently in a server, such as "Start meets a handler".
 func Situations() (list []string) {
+	// add appends every name that can be formed by concatenating one string from each factor.
 	add := func(factors ...[]string) {
 		product := []string{""}
 		for _, factor := range factors {
@@ -41,6 +47,7 @@ func Situations() (list []string) {
 		}
 		list = append(list, product...)
 	}
+
 	type of = []string
 	rpcs := of{"RequestVote", "AppendEntries", "InstallSnapshot"}
 	add(rpcs, of{" of "}, termOrder, of{" to "}, roles)
@@ -59,6 +66,7 @@ func Situations() (list []string) {
 	for i, a := range callers {
 		add(of{a + " meets "}, callers[i:])
 	}
+
 	impossible := of{
 		"AppendEntries of the same term to a leader", "InstallSnapshot of the same term to a leader",
 		"Snapshot meets Snapshot", "the applier meets the applier",
@@ -66,19 +74,22 @@ func Situations() (list []string) {
 	return slices.DeleteFunc(list, func(s string) bool { return slices.Contains(impossible, s) })
 }
 
-// A coverageCounter finds the situations of a run.
+// A coverageCounter counts the coverage points that one run reaches.
 type coverageCounter struct {
 	*Observer
-	counts         map[string]int
-	highestIDs     map[[3]int]uint64 // by sender, receiver and kind: the highest ID that has arrived
-	candidateTerms map[int]int64     // by server: the term in which it is a candidate
-	lastPoints     map[int][]string  // by server: the situations of its last request
+	counts map[string]int
+	// highestIDs is the highest message ID that arrived on each link. The key is the sender, the receiver, and 0 for
+	// requests or 1 for replies.
+	highestIDs     map[[3]int]uint64
+	candidateTerms map[int]int64    // the term in which each server is a candidate, or 0
+	lastPoints     map[int][]string // the coverage points of the last request that each server received
 }
 
-// CountSituations adds the situations in a trace to counts. Calls that meet count only if the servers
-// switch goroutines at each lock.
+// CountSituations increments counts for each coverage point that a trace reaches. switches tells whether the run
+// switched goroutines at every lock. Only then are pairs of concurrent calls counted.
 func CountSituations(t *sim.Trace, switches bool, counts map[string]int) {
 	c := coverageCounter{For(t.Header.Servers, nil), counts, map[[3]int]uint64{}, map[int]int64{}, map[int][]string{}}
+
 	for i := range t.Records {
 		r := &t.Records[i]
 		if r.Kind == sim.RecReceive {
@@ -98,6 +109,7 @@ func CountSituations(t *sim.Trace, switches bool, counts map[string]int) {
 			c.candidateTerms[r.Node] = 0
 		}
 	}
+
 	if switches {
 		c.countConcurrentCalls(t.Records)
 	}
@@ -118,6 +130,7 @@ func (c *coverageCounter) role(n int) string {
 	return roles[0]
 }
 
+// countArrival counts the coverage points of a message that arrives.
 func (c *coverageCounter) countArrival(r *sim.Record) {
 	var found []string
 	link := [3]int{r.Peer, r.Node}
@@ -130,6 +143,7 @@ func (c *coverageCounter) countArrival(r *sim.Record) {
 		found = c.classifyRequest(r.Node, r.Peer, call.Request())
 		c.lastPoints[r.Node] = found
 	}
+
 	for _, s := range found {
 		c.counts[s]++
 		if r.ID <= c.highestIDs[link] {
@@ -139,6 +153,7 @@ func (c *coverageCounter) countArrival(r *sim.Record) {
 	c.highestIDs[link] = max(c.highestIDs[link], r.ID)
 }
 
+// classifyReply returns the coverage points of a reply, given the caller's current term and role.
 func (c *coverageCounter) classifyReply(call *schema.Call) []string {
 	n, q := call.From, call.Request()
 	name := "reply to " + rpcNames[q.Kind]
@@ -147,6 +162,7 @@ func (c *coverageCounter) classifyReply(call *schema.Call) []string {
 	if q.Kind == schema.Vote {
 		sender = roles[1]
 	}
+
 	switch {
 	case call.Reply().Term.Above(term):
 		return []string{name + " with a newer term"}
@@ -160,6 +176,7 @@ func (c *coverageCounter) classifyReply(call *schema.Call) []string {
 	return []string{name + " in its term", name + " that refuses"}
 }
 
+// classifyRequest returns the coverage points of a request, given the current state of its receiver n.
 func (c *coverageCounter) classifyRequest(n, from int, q *schema.Request) []string {
 	s, term := &c.servers[n], q.Term.Or(0)
 	found := []string{rpcNames[q.Kind] + " of " + termOrder[1+cmp.Compare(term, s.term)] + " to " + c.role(n)}
@@ -170,12 +187,14 @@ func (c *coverageCounter) classifyRequest(n, from int, q *schema.Request) []stri
 		c.candidateTerms[n] = 0
 		return append(found, c.compareLogs(&s.disk, q)...)
 	}
+
 	switch v, voted := s.votes[term]; {
 	case voted && v.candidate == from:
 		return append(found, "RequestVote with the vote given to the sender")
 	case voted || c.candidateTerms[n] == term:
 		return append(found, "RequestVote with the vote given to another")
 	}
+
 	end := s.disk.lastIndex()
 	return append(found, "RequestVote with the vote free", "RequestVote with "+indexOrder[1+cmp.Compare(q.Index.Or(0), end)]+
 		" that ends in "+termOrder[1+cmp.Compare(q.LogTerm.Or(0), c.termAt(&s.disk, end))])
@@ -184,6 +203,7 @@ func (c *coverageCounter) classifyRequest(n, from int, q *schema.Request) []stri
 // lastIndex returns the index of the last entry.
 func (d *disk) lastIndex() int64 { return d.snapshot + int64(len(d.entries)) }
 
+// termAt returns the term of the entry at index in the log or snapshot of d, or 0 if it is unknown.
 func (c *coverageCounter) termAt(d *disk, index int64) int64 {
 	if index > d.snapshot {
 		return d.Entries[len(d.Entries)-1-int(d.lastIndex()-index)].Term
@@ -194,7 +214,8 @@ func (c *coverageCounter) termAt(d *disk, index int64) int64 {
 	return 0
 }
 
-// compareLogs says how entries or a snapshot relate to what their receiver has.
+// compareLogs returns the coverage points that describe how an AppendEntries or InstallSnapshot request fits the
+// receiver's saved log, such as "entries after a conflict".
 func (c *coverageCounter) compareLogs(d *disk, q *schema.Request) (found []string) {
 	what := "heartbeat "
 	prev := q.Index.Or(0)
@@ -213,6 +234,7 @@ func (c *coverageCounter) compareLogs(d *disk, q *schema.Request) (found []strin
 	case prev == d.snapshot && prev > 0:
 		found = []string{what + "from the end of the snapshot"}
 	}
+
 	differs := func(index, term int64) bool {
 		return index > d.snapshot && index <= d.lastIndex() && c.termAt(d, index) != term
 	}
@@ -227,21 +249,24 @@ func (c *coverageCounter) compareLogs(d *disk, q *schema.Request) (found []strin
 			return append(found, what+"that replace others")
 		}
 	}
+
 	ends := []string{"up to the middle of the log", "up to the end of the log", "that extend the log"}
 	return append(found, what+ends[1+cmp.Compare(q.End().Or(0), d.lastIndex())])
 }
 
-// countConcurrentCalls counts the calls that reach a server at one time, before any of them has had an effect.
-// The applier meets them if it delivers something in that step.
+// countConcurrentCalls counts the pairs of calls that run concurrently in a server. Calls are concurrent if they reach
+// the server at the same virtual time, before any of them has an effect. The applier, the goroutine that sends on
+// applyCh, is concurrent with them if it applies an entry in the same step.
 func (c *coverageCounter) countConcurrentCalls(records []sim.Record) {
-	var first sim.Record
-	var calls []string
-	running := false
+	var first sim.Record // the first record of the current step
+	var calls []string   // the calls in the current step
+	running := false     // the current step already had an effect
 	applied := uint64(0)
 	for _, r := range records {
 		if r.Node < 0 {
 			continue
 		}
+
 		call := ""
 		switch {
 		case r.Kind == sim.RecReceive && c.isReply(r.ID):
@@ -253,6 +278,7 @@ func (c *coverageCounter) countConcurrentCalls(records []sim.Record) {
 		case request.Snapshot.Is(r.Name):
 			call = "Snapshot"
 		}
+
 		sameMoment := r.T == first.T && r.Node == first.Node
 		if !sameMoment || (running && call != "") {
 			first = r
@@ -260,13 +286,15 @@ func (c *coverageCounter) countConcurrentCalls(records []sim.Record) {
 			running = false
 		}
 		running = running || (r.Kind >= sim.RecSend && r.Kind <= sim.RecBusy)
+
 		if r.Kind == sim.RecApply && len(calls) > 0 {
 			call = "the applier"
 			applied = r.Index
 		}
 		if d, err := wire.ParseDigest(r.More); err == nil && d.Index == applied && slices.Contains(calls, "the applier") {
-			call = "Snapshot" // from the service itself
+			call = "Snapshot" // the service took a snapshot of the entry that was just applied
 		}
+
 		if call != "" {
 			for _, other := range calls {
 				c.counts[min(call, other)+" meets "+max(call, other)]++

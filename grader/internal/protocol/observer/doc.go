@@ -1,9 +1,24 @@
-// Package observer reads what the servers of a run promise in their messages, and what they save.
+// Package observer detects wrong steps in a run. A wrong step is an action that Raft forbids, such as granting a vote
+// without saving it. An [Observer] finds wrong steps by comparing the servers' messages with their saved state.
 //
-// An [Observer] notices a wrong step when it happens, usually long before it does harm. Tests ask it for
-// a [Risk], and then cause the fault that turns the step into a violation. A strike does the same for a
-// [Target] in any test. Only package check judges a run, so a wrong step alone costs no points.
+// # Targeted fault injection
 //
-// The observer finds commands in saved state by their values, and reads messages with package facts.
-// It says nothing about data that it can't read.
+// A wrong step alone costs no points, because some designs make up for it. Only a violation, as defined by package
+// check, fails a run. But the next heartbeat repairs most damage before a property is violated, so random faults
+// rarely expose these bugs. The Observer therefore tells tests when to inject a fault, in two ways:
+//
+//   - A running test asks for a [Risk], and injects a fault at once. For example, it restarts a server whose vote is
+//     not on disk, so that the server can vote a second time.
+//   - If another test passes with a wrong step, the grader can repeat the run up to that step, and inject faults
+//     there. A [Target] describes such a step. A program without wrong steps needs no extra runs.
+//
+// # Limits
+//
+// Every program has its own message types and disk format. The Observer decodes both with package schema, and
+// recognizes saved log entries by the values of their commands. It reports nothing about data that it cannot decode,
+// and tests must then inject their faults blindly.
+//
+// # Coverage
+//
+// The package also measures which cases of the Raft protocol the tests reach (coverage.go).
 package observer

@@ -10,24 +10,28 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
+// This file tracks which servers have each log entry on disk. It detects entries that a server wrongly removes,
+// confirms without saving them, or applies before a majority has saved them.
+
 // An entry is a command that was passed to Start.
 type entry struct {
-	index, term int64  // from Start
-	starts      int    // calls of Start that have not refused it
-	disks       uint64 // the servers whose saved logs have it, as a bit mask
-	appliedIn   int64  // the highest term when it was first applied, or 0
+	index, term int64  // as returned by Start, or 0 before that
+	starts      int    // number of accepted or pending calls of Start with this command
+	disks       uint64 // bit n is set if the saved log of server n contains the entry
+	appliedIn   int64  // the highest term of any server when the entry was first applied, or 0 before that
 }
 
-// hasUniqueIndex reports whether e stands for exactly one place in the log.
+// hasUniqueIndex reports whether Start accepted the command exactly once and returned its index. Only then does the
+// command identify a single log entry. e may be nil.
 func (e *entry) hasUniqueIndex() bool { return e != nil && e.starts == 1 && e.index > 0 }
 
-// disk is what a server has saved last.
+// A disk is the most recently saved state of a server.
 type disk struct {
 	schema.State
-	data     []byte // State, encoded
-	saves    int
-	entries  []*entry
-	snapshot int64 // its last index
+	data     []byte   // the bytes from which State was decoded
+	saves    int      // number of saves so far
+	entries  []*entry // the saved entries whose commands were passed to Start, in order
+	snapshot int64    // the last index that the snapshot covers, or 0
 }
 
 // lastEntry returns the last entry, or nil.
@@ -50,7 +54,7 @@ func (o *Observer) handleStartCall(r *sim.Record) {
 func (o *Observer) handleStartResult(r *sim.Record) {
 	switch e := o.starts[r.ID]; {
 	case e == nil:
-	case r.Flag:
+	case r.Flag: // Start returned isLeader = true
 		e.index = int64(r.Index)
 		e.term = int64(r.Term)
 	default:
@@ -66,7 +70,7 @@ func (o *Observer) lacks(n int, e *entry) bool {
 	return readable && e.hasUniqueIndex() && e.index > d.snapshot && e.disks&(1<<n) == 0
 }
 
-// serversWithout returns the servers that lack e.
+// serversWithout returns the IDs of the servers whose disks certainly lack e.
 func (o *Observer) serversWithout(e *entry) (servers []int) {
 	for n := range o.servers {
 		if o.lacks(n, e) {
@@ -76,6 +80,7 @@ func (o *Observer) serversWithout(e *entry) (servers []int) {
 	return servers
 }
 
+// handleSave decodes a server's newly saved state, and checks that it lost no entry or vote.
 func (o *Observer) handleSave(r *sim.Record) {
 	n := r.Node
 	d := &o.servers[r.Node].disk
@@ -85,11 +90,14 @@ func (o *Observer) handleSave(r *sim.Record) {
 	if int64(snapshot.Index) == d.snapshot && bytes.Equal(r.Data, d.data) {
 		return
 	}
+
 	old := *d
 	*d = disk{State: o.schema.State(r.Data), data: r.Data, saves: d.saves, snapshot: int64(snapshot.Index)}
-	if err != nil && len(r.More) > 0 { // the snapshot has a wrapper, so its index is unknown
+	if err != nil && len(r.More) > 0 {
+		// The program wrapped the service's snapshot in other data, so the snapshot's index is unknown.
 		d.Opaque = true
 	}
+
 	for _, e := range old.entries {
 		e.disks &^= 1 << n
 	}
@@ -101,30 +109,36 @@ func (o *Observer) handleSave(r *sim.Record) {
 			o.logsReadable = true
 		}
 	}
+
 	if !o.checkGap(n, &old) {
 		o.checkDropped(n, &old)
 	}
 	o.checkVoteKept(n, &old)
 }
 
-// checkGap reports whether the entry after the server's snapshot is gone, although it has or had later ones.
+// checkGap looks for a gap between the snapshot and the log of server n: the entry right after the snapshot is
+// missing, although the log has later entries or the previous snapshot covered it. If there is a gap, checkGap reports
+// the wrong step and returns true. old is the disk before the save.
 func (o *Observer) checkGap(n int, old *disk) bool {
 	d := &o.servers[n].disk
 	next := o.applied[d.snapshot+1]
 	if !o.lacks(n, next) {
 		return false
 	}
+
 	mayBeContiguous := slices.ContainsFunc(d.entries, func(e *entry) bool { return !e.hasUniqueIndex() || e.index <= next.index })
 	if mayBeContiguous || (len(d.entries) == 0 && old.snapshot <= d.snapshot) {
 		return false
 	}
+
 	o.reportWrongStep(LogGap, n, nil, i18n.Sprintf(
 		"Server %d saves a state in which entry %d is neither in the log nor in the snapshot.",
 		"服务器 %d 保存的状态里，条目 %d 既不在日志中，也不在快照中。", n, next.index))
 	return true
 }
 
-// checkDropped looks for an entry that a server has removed, although its leader has it.
+// checkDropped reports a wrong step if the latest save of server n removed an entry that is committed, or that is in
+// its leader's log. old is the disk before that save.
 func (o *Observer) checkDropped(n int, old *disk) {
 	term := o.servers[n].term
 	leader, led := o.leaders[term]
@@ -132,6 +146,7 @@ func (o *Observer) checkDropped(n int, old *disk) {
 		if !o.lacks(n, e) {
 			continue
 		}
+
 		committed := e.appliedIn > 0 && e.appliedIn <= term
 		leaderHasIt := led && o.termIsAtMost(leader, term) && e.disks&(1<<leader) != 0
 		matchesLeader := e.term == term || leaderHasIt
@@ -150,12 +165,14 @@ func (o *Observer) checkDropped(n int, old *disk) {
 	}
 }
 
-// checkConfirmation checks that a server has saved the entries of a request that it confirms.
+// checkConfirmation checks that a server saved the last entry of an AppendEntries request before it replied with
+// success.
 func (o *Observer) checkConfirmation(c *schema.Call) {
 	n, leader, q := c.To, c.From, c.Request()
 	if q.Kind != schema.Append || len(q.Entries) == 0 || !o.termIsAtMost(n, q.Term.Or(0)) {
 		return
 	}
+
 	if e := o.entries[q.Entries[len(q.Entries)-1].Command]; o.lacks(n, e) {
 		o.reportWrongStep(EntryUnsaved, n, e, i18n.Sprintf(
 			"Server %d confirms entry %d to server %d, but its saved log doesn't have that entry.",
@@ -163,15 +180,18 @@ func (o *Observer) checkConfirmation(c *schema.Call) {
 	}
 }
 
+// handleApply checks that an entry is on the disks of a majority when the first server applies it.
 func (o *Observer) handleApply(r *sim.Record) {
 	e := o.entries[schema.CommandOf(r.Data)]
 	if !e.hasUniqueIndex() || e.appliedIn > 0 || e.index != int64(r.Index) {
 		return
 	}
+
 	o.applied[e.index] = e
 	for _, s := range o.servers {
 		e.appliedIn = max(e.appliedIn, s.term, e.term)
 	}
+
 	if lack := len(o.serversWithout(e)); 2*lack >= len(o.servers) {
 		o.reportWrongStep(AppliedEarly, r.Node, e, i18n.Sprintf(
 			"Server %d applies entry %d, but %d of the %d servers don't have it in their saved logs.",

@@ -13,94 +13,97 @@ import (
 // A Rule names a kind of wrong step.
 type Rule string
 
-// The rules.
+// Kinds of wrong step.
 const (
-	EntryDropped  Rule = "entry-dropped"  // a save lacks an entry that had to stay
-	LogGap        Rule = "log-gap"        // a save has a gap between the snapshot and the log
-	EntryUnsaved  Rule = "entry-unsaved"  // a reply confirms an entry that isn't on disk
-	AppliedEarly  Rule = "applied-early"  // an entry is applied before a majority has saved it
-	VoteUnsaved   Rule = "vote-unsaved"   // a reply grants a vote that isn't on disk
-	VoteForgotten Rule = "vote-forgotten" // a save lacks the vote of its term
-	SecondVote    Rule = "second-vote"
-	VoteForOldLog Rule = "vote-for-old-log"
+	EntryDropped  Rule = "entry-dropped"    // a save removes an entry that is committed, or that the leader has
+	LogGap        Rule = "log-gap"          // a save has a gap between the snapshot and the log
+	EntryUnsaved  Rule = "entry-unsaved"    // a reply confirms an entry that isn't on disk
+	AppliedEarly  Rule = "applied-early"    // an entry is applied before a majority has saved it
+	VoteUnsaved   Rule = "vote-unsaved"     // a reply grants a vote that isn't on disk
+	VoteForgotten Rule = "vote-forgotten"   // a save clears the vote without changing the term
+	SecondVote    Rule = "second-vote"      // a server votes for two candidates in one term
+	VoteForOldLog Rule = "vote-for-old-log" // a server votes for a candidate whose log is less up-to-date
 )
 
-// Rules lists the rules after which a fault can cause a violation.
+// Rules lists the kinds of wrong step that a targeted fault can turn into a violation.
 var Rules = []Rule{EntryDropped, LogGap, EntryUnsaved, AppliedEarly, VoteUnsaved, VoteForgotten, SecondVote, VoteForOldLog}
 
-// A WrongStep is something that a server has done although Raft forbids it.
+// A WrongStep is an action of a server that Raft forbids, such as granting a vote without saving it.
 type WrongStep struct {
 	Rule   Rule      `json:"rule"`
 	Time   sim.Time  `json:"time"`
 	Server int       `json:"server"`
-	What   i18n.Text `json:"what"` // one sentence
+	What   i18n.Text `json:"what"` // a description in one sentence
 }
 
-// An Observer watches one run of one group of servers. It is a sim.Watcher.
+// An Observer detects the wrong steps of one Raft group during one run. It is a sim.Watcher.
 type Observer struct {
-	// OnWrongStep, unless it is nil, gets every wrong step, and the index of its entry or 0.
+	// OnWrongStep, if not nil, is called for every wrong step. index is the log index of the affected entry, or 0.
 	OnWrongStep func(step WrongStep, index int64)
-	// OnTarget, unless it is nil, gets every wrong step with what a strike has to know about it.
+	// OnTarget, if not nil, is called for every wrong step, with the details needed to inject a targeted fault.
 	OnTarget func(Target)
 
 	schema  *schema.Schema
 	calls   *schema.Calls
-	records int // so far
+	records int // number of records so far
 
 	now      sim.Time
-	peer     int // of the current record
+	peer     int // the Peer of the current record
 	servers  []server
-	leaders  map[int64]int // by term
-	messages []message     // by ID
+	leaders  map[int64]int // the leader of each term
+	messages []message     // indexed by message ID
 
 	entries      map[schema.Command]*entry
-	starts       map[uint64]*entry // by request
-	applied      map[int64]*entry  // by index
-	anySave      bool              // some server has saved something
-	logsReadable bool              // some server has saved a command that we could read
+	starts       map[uint64]*entry // pending calls of Start, by request ID
+	applied      map[int64]*entry  // applied entries, by log index
+	anySave      bool              // at least one server saved its state
+	logsReadable bool              // a known command was found in a saved state, so the disk format can be decoded
 
-	steps        []WrongStep
+	steps        []WrongStep // the first wrong step of each Rule
 	pendingRisks []pendingRisk
 	stopped      bool
 
 	timers timers
 }
 
+// A server is the Observer's view of one server.
 type server struct {
-	term      int64 // from GetState, also while the server is down
+	term      int64 // the last term that GetState reported; kept while the server is down
 	leads     bool
 	termSince sim.Time
-	// actedAsLeader is the term of its latest entries or snapshot that have arrived somewhere.
+	// actedAsLeader is the term of the server's most recently delivered AppendEntries or InstallSnapshot request.
 	actedAsLeader schema.Number
-	// GetState answers at the end of a step at the earliest. Until possibleTermUntil, the server may be in
-	// the term heard without our knowing.
+	// possibleTerm is a higher term that the server may have adopted, for example from a message. GetState reports a
+	// new term with a delay, so the Observer allows for possibleTerm until the time possibleTermUntil.
 	possibleTerm      int64
 	possibleTermUntil sim.Time
 
 	disk  disk
 	votes map[int64]vote // by term
-	// possibleDoubleVote is its latest candidacy in a term in which it has voted for another server.
+	// possibleDoubleVote is set if the server was a candidate and also voted for a rival in the same term. That
+	// becomes a wrong step only if the server then needs its own vote to win.
 	possibleDoubleVote *doubleVote
 }
 
-// longestPause is longer than the simulation can keep GetState from answering.
+// longestPause is an upper bound on the time by which the simulation's short pauses can delay GetState.
 const longestPause = 50 * sim.Millisecond
 
-// A message has the circumstances of a request or a reply.
+// A message records the state of the sender and the receiver of one request or reply.
 type message struct {
 	sent sim.Time
-	term int64 // the highest one that its sender can have been in
+	term int64 // the highest term that the sender may have been in
 
-	election           bool // it asks for a vote, and its sender had begun the term
+	election           bool // the message requests a real vote, not a pre-vote
 	arrived            bool
-	savesAtArrival     int    // of the receiver when it first arrived
-	lastEntryAtArrival *entry // likewise, on its disk
+	savesAtArrival     int    // the receiver's number of saves when the message first arrived
+	lastEntryAtArrival *entry // the last entry on the receiver's disk when the message first arrived
 }
 
-// maxMessages limits the memory for a run. The observer stops after that many.
+// maxMessages limits the Observer's memory. After this many messages, it ignores the rest of the run.
 const maxMessages = 1 << 16
 
-// For returns an Observer for a cluster of at most 64 servers whose program has the vocabulary v, which may be nil.
+// For returns an Observer for a cluster of at most 64 servers. v is the program's message schema. If v is nil, fields
+// are recognized by their usual names.
 func For(servers int, v *schema.Schema) *Observer {
 	o := &Observer{
 		schema: v, calls: schema.NewCalls(v), servers: make([]server, servers), leaders: map[int64]int{},
@@ -112,7 +115,8 @@ func For(servers int, v *schema.Schema) *Observer {
 	return o
 }
 
-// WrongSteps returns the first wrong step for each rule, in their order. A TimerKept comes last.
+// WrongSteps returns the first wrong step of each Rule, in chronological order. The exception is TimerKept, which
+// always comes last.
 func (o *Observer) WrongSteps() []WrongStep {
 	if o.stopped {
 		return o.steps
@@ -120,7 +124,7 @@ func (o *Observer) WrongSteps() []WrongStep {
 	return slices.Concat(o.steps, o.timers.wrongSteps())
 }
 
-// reportWrongStep notes a wrong step of server n. e is the entry that it endangers, or nil.
+// reportWrongStep records a wrong step of server n, and calls the callbacks. e is the affected entry, or nil.
 func (o *Observer) reportWrongStep(rule Rule, n int, e *entry, what i18n.Text) {
 	o.addPendingRisk(n, e)
 	if o.OnWrongStep != nil {
@@ -134,7 +138,8 @@ func (o *Observer) reportWrongStep(rule Rule, n int, e *entry, what i18n.Text) {
 	}
 }
 
-// Stop ignores all further records. A step after a violation can't have caused it.
+// Stop makes the Observer ignore all later records. Call it at a violation, because later steps cannot be the cause of
+// that violation.
 func (o *Observer) Stop() { o.stopped = true }
 
 // Watch implements sim.Watcher.
@@ -143,12 +148,14 @@ func (o *Observer) Watch(r *sim.Record) {
 	if o.stopped || !amongServers || len(o.messages) >= maxMessages {
 		return
 	}
+
 	o.now, o.peer = r.T, r.Peer
 	o.records++
+
 	s := &o.servers[r.Node]
 	switch r.Kind {
 	case sim.RecBoot:
-		// It may have saved a term right before it crashed.
+		// The server may have saved a new term right before it crashed, too late for GetState to report it.
 		s.leads = false
 		s.possibleTerm = max(s.possibleTerm, s.term+1)
 		s.possibleTermUntil = r.T + longestPause
@@ -182,13 +189,14 @@ func (o *Observer) Watch(r *sim.Record) {
 	o.watchTimers(r)
 }
 
-// termIsAtMost reports whether a server is certain to know of no leader after term.
+// termIsAtMost reports whether server n certainly knows of no leader of a later term than the given one. It allows for
+// terms that n received in messages, but that GetState has not reported yet.
 func (o *Observer) termIsAtMost(n int, term int64) bool {
 	s := &o.servers[n]
 	return s.term <= term && (s.possibleTerm <= term || o.now >= s.possibleTermUntil)
 }
 
-// message returns a message by its ID. An unknown one is empty.
+// message returns the message with the given ID, or a zero message if the ID is unknown.
 func (o *Observer) message(id uint64) *message {
 	if id >= uint64(len(o.messages)) {
 		return new(message)
@@ -196,6 +204,7 @@ func (o *Observer) message(id uint64) *message {
 	return &o.messages[id]
 }
 
+// handleSend records a message from server s. It checks replies that grant a vote or confirm entries.
 func (o *Observer) handleSend(r *sim.Record, s *server) {
 	for uint64(len(o.messages)) <= min(r.ID, maxMessages) {
 		o.messages = append(o.messages, message{})
@@ -203,8 +212,9 @@ func (o *Observer) handleSend(r *sim.Record, s *server) {
 	m := o.message(r.ID)
 	*m = message{sent: r.T, term: s.term}
 	if !s.leads {
-		m.term++ // it may have begun an election in this step
+		m.term++ // the sender may have started an election in this step
 	}
+
 	switch c := o.calls.Watch(r, o.records); {
 	case c == nil:
 	case c.Granted():
@@ -214,22 +224,25 @@ func (o *Observer) handleSend(r *sim.Record, s *server) {
 	}
 }
 
+// handleReceive records the arrival of a message at server s, and the term that s may adopt from it.
 func (o *Observer) handleReceive(r *sim.Record, s *server) {
 	m := o.message(r.ID)
 	if !m.arrived {
 		m.arrived, m.savesAtArrival, m.lastEntryAtArrival = true, s.disk.saves, s.disk.lastEntry()
 	}
+
 	term := m.term
 	if c := o.calls.Watch(r, o.records); c != nil {
 		term = adoptableTerm(c).Or(term)
 		switch q := c.Request(); {
-		case c.Returned > 0:
+		case c.Returned > 0: // the message is a reply
 		case q.Kind == schema.Vote:
 			o.handleVoteRequest(c)
 		case q.Kind.FromLeader():
 			o.servers[c.From].actedAsLeader = q.Term
 		}
 	}
+
 	if o.now >= s.possibleTermUntil {
 		s.possibleTerm = 0
 	}
@@ -239,7 +252,8 @@ func (o *Observer) handleReceive(r *sim.Record, s *server) {
 	}
 }
 
-// adoptableTerm returns the term that the latest message of a call can make its receiver adopt.
+// adoptableTerm returns the term in the request or reply of c that just arrived. The result is unknown for a pre-vote
+// request, and for a reply with extra fields that may change its meaning.
 func adoptableTerm(c *schema.Call) schema.Number {
 	switch {
 	case c.Returned == 0 && c.Request().Kind != schema.Poll:

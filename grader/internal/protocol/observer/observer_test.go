@@ -34,7 +34,7 @@ type (
 	}
 )
 
-// A scenario plays records to an Observer.
+// A scenario feeds handwritten records to an Observer.
 type scenario struct {
 	*Observer
 	records []sim.Record
@@ -70,7 +70,7 @@ func (s *scenario) setStatus(n int, term uint64, role sim.Role) {
 	s.play(sim.Record{Kind: sim.RecObserve, Node: n, Status: &sim.Status{Term: term, Role: role}})
 }
 
-// call lets server 1 get a request, handle it and say yes.
+// call delivers a request to server 1, runs handle, and sends a successful reply.
 func (s *scenario) call(from int, method string, args any, handle func()) {
 	id := uint64(len(s.records))
 	s.play(sim.Record{Kind: sim.RecSend, Node: from, Peer: 1, ID: id, Term: uint64(sim.MsgCall), Name: method, Data: encoded(args)})
@@ -82,14 +82,14 @@ func (s *scenario) call(from int, method string, args any, handle func()) {
 	})
 }
 
-// vote lets server 1 vote in term 6, and save the vote savedAs.
+// vote makes server 1 grant its vote to candidate in term 6. The server saves savedAs as its votedFor.
 func (s *scenario) vote(candidate int, args voteArgs, savedAs int) {
 	s.setStatus(candidate, 6, sim.Follower)
 	s.call(candidate, "Raft.RequestVote", args, func() { s.save(1, 6, savedAs, 1, 2) })
 	s.setStatus(1, 6, sim.Follower)
 }
 
-// campaign lets server 1 ask for a vote in term 6.
+// campaign makes server 1 request the vote of server 2 in term 6.
 func (s *scenario) campaign() {
 	s.setStatus(1, 6, sim.Follower)
 	id := uint64(len(s.records))
@@ -101,7 +101,8 @@ func (s *scenario) applies(index int) {
 	s.play(sim.Record{Kind: sim.RecApply, Index: uint64(index), Data: wire.AppendCommand(nil, index)})
 }
 
-// newScenario begins in term 5. Server 0 leads and has three entries, server 1 has two, and server 2 none.
+// newScenario returns a cluster in term 5. Server 0 leads and has three entries, server 1 has two, and server 2 has
+// none. Entry 1 is applied.
 func newScenario() *scenario {
 	s := &scenario{Observer: For(3, nil)}
 	for n, role := range []sim.Role{sim.Leader, sim.Follower, sim.Follower} {
@@ -119,6 +120,7 @@ func newScenario() *scenario {
 
 var newestLog = voteArgs{Term: 6, LastLogIndex: 3, LastLogTerm: 5}
 
+// scenarios lists continuations of newScenario, each with the expected wrong step and risk.
 var scenarios = []struct {
 	name string
 	play func(*scenario)
@@ -199,12 +201,14 @@ func TestWrongStepsAndRisks(t *testing.T) {
 	}
 }
 
-// A program can do anything in any order.
+// A student's program can do anything in any order, so this test replays the records of all scenarios in random order
+// on random servers.
 func TestARiskAlwaysHasAWrongStepAndAMajority(t *testing.T) {
 	s := newScenario()
 	for _, x := range scenarios {
 		x.play(s)
 	}
+
 	rng := rand.New(rand.NewPCG(1, 2))
 	risks := 0
 	for range 200 {
@@ -218,7 +222,9 @@ func TestARiskAlwaysHasAWrongStepAndAMajority(t *testing.T) {
 				continue
 			}
 			risks++
-			// All votes of the scenes are for term 6.
+
+			// A late vote for an elected leader is a risk without a wrong step. All votes in the scenarios are for
+			// term 6.
 			mayBeLateVote := risk.Index == 0 && slices.ContainsFunc([]int{0, 1, 2}, func(n int) bool { return o.hasWon(n, 6) })
 			explained := len(o.WrongSteps()) > 0 || mayBeLateVote
 			if !explained || (risk.Index > 0 && len(risk.Without) < 2) {
@@ -226,6 +232,7 @@ func TestARiskAlwaysHasAWrongStepAndAMajority(t *testing.T) {
 			}
 		}
 	}
+
 	if risks == 0 {
 		t.Error("there was no risk")
 	}

@@ -2,19 +2,22 @@ package observer
 
 import "slices"
 
-// A Risk is a wrong or careless step that a fault could turn into a violation right now.
+// This file tells tests where to inject a fault, so that a wrong step, such as an unsaved vote, leads to a violation.
+
+// A Risk is a wrong or suspicious step that a fault could turn into a violation right now.
 type Risk struct {
-	Server int // has taken the step
-	// Index is the entry at risk, and Without a majority that lacks it. If there is none, a restart of
-	// Server does the harm.
-	Index   int64
+	Server int // the server that took the step
+	// Index is the log index of the entry that could be lost. If it is 0, the fault to inject is a restart of Server.
+	Index int64
+	// Without lists the servers whose disks lack the entry. They are a majority, unless Index is 0.
 	Without []int
 }
 
+// A pendingRisk is a recent wrong or suspicious step. TakeRisk checks whether it was repaired in the meantime.
 type pendingRisk struct {
 	server int
-	entry  *entry
-	saves  int // of the server
+	entry  *entry // the affected entry, or nil
+	saves  int    // the server's number of saves at the time of the step
 }
 
 const maxPendingRisks = 16
@@ -26,10 +29,12 @@ func (o *Observer) addPendingRisk(n int, e *entry) {
 	o.pendingRisks = append(o.pendingRisks, pendingRisk{n, e, o.servers[n].disk.saves})
 }
 
-// TakeRisk returns a risk that has arisen since the last call and still exists, or nil.
+// TakeRisk returns the newest risk that arose since the last call and still exists, or nil. A risk to an entry exists
+// while a majority lacks the entry. Any other risk exists until the server saves again.
 func (o *Observer) TakeRisk() *Risk {
 	pending := o.pendingRisks
 	o.pendingRisks = o.pendingRisks[:0]
+
 	for _, s := range slices.Backward(pending) {
 		if s.entry == nil && s.saves == o.servers[s.server].disk.saves {
 			return &Risk{Server: s.server}
@@ -41,17 +46,20 @@ func (o *Observer) TakeRisk() *Risk {
 	return nil
 }
 
-// A Target is a wrong step with its circumstances.
+// A Target is a wrong step with the details that are needed to inject a targeted fault.
 type Target struct {
 	WrongStep
-	// Peer gets the server's reply. In a step without one, it has the server's vote, or else it is the server itself.
+	// Peer is the receiver of the reply, if the wrong step is a reply. Otherwise, it is the candidate that the server
+	// voted for in its current term, or the server itself if it did not vote.
 	Peer int
-	// Index is the entry at risk, or 0. Without lists the servers whose disks lack it.
-	Index   int64
+	// Index is the log index of the entry that could be lost, or 0.
+	Index int64
+	// Without lists the servers whose disks lack the entry.
 	Without []int
 }
 
-// Aim passes a wrong step that the caller has found to OnTarget. index is the applied entry at risk, or 0.
+// Aim calls OnTarget for a wrong step that was detected outside of this package. index is the log index of the applied
+// entry that could be lost, or 0.
 func (o *Observer) Aim(step WrongStep, index int64) {
 	if o.OnTarget != nil && !o.stopped {
 		o.OnTarget(o.newTarget(step, o.applied[index]))
@@ -66,6 +74,7 @@ func (o *Observer) newTarget(step WrongStep, e *entry) Target {
 			t.Peer = v.candidate
 		}
 	}
+
 	if e != nil {
 		t.Index, t.Without = e.index, o.serversWithout(e)
 	}

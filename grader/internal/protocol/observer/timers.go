@@ -1,7 +1,8 @@
 package observer
 
-// This file finds a granted vote that restarts no election timer. No message shows a timer, so it compares how long
-// servers wait before an election: after a vote, and after a leader's request.
+// This file detects a server that grants a vote without resetting its election timer. Timers are not visible in
+// messages, so the check compares how long servers wait before they start an election. If a server starts one 80 ms
+// after voting, but all servers wait at least 300 ms after a heartbeat, then the vote did not reset the timer.
 
 import (
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -9,35 +10,41 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// TimerKept is a vote after which the server's old election timer runs on (Figure 2). It can only delay elections, so
-// it is never a Risk, and only a run that passes reports it.
+// TimerKept is the wrong step of granting a vote without resetting the election timer (Figure 2). This mistake can
+// only delay elections, so it is never a Risk, and it is reported only for runs that pass.
 const TimerKept Rule = "timer-kept"
 
-// heartbeatInterval is the one that the lab suggests. No election timeout that works with it is shorter.
+// heartbeatInterval is the interval that the lab suggests. A working election timeout cannot be shorter than that.
 const heartbeatInterval = 100 * sim.Millisecond
 
-// timers is what a run shows about the election timers of its servers.
+// timers collects the evidence about the election timers of all servers in a run.
 type timers struct {
 	servers map[int]*timer
-	// shortestWait is the least time from a confirmation of a leader's request to an election, or 0 if there was none.
+	// shortestWait is the shortest time that any server waited between accepting a leader's request and starting an
+	// election. It estimates the minimum election timeout, and is 0 until such an election happens.
 	shortestWait sim.Time
-	suspectVote  *grant // the first one that an election has followed within heartbeatInterval
+	// suspectVote is the first vote whose voter started an election within heartbeatInterval, or nil.
+	suspectVote *grant
 }
 
-// A timer has the events that should have restarted a server's election timer.
+// A timer records the latest events that should have reset one server's election timer.
 type timer struct {
-	confirmedAt sim.Time // when it last confirmed a leader's request, or 0 if it has been a candidate since
-	askedAt     sim.Time // when the last request for its vote arrived
-	term        int64    // of its last vote, for itself or for another server
-	grant       *grant   // its last vote, as long as only its timer can explain what it does next
+	confirmedAt sim.Time // when the server last accepted a leader's request; reset to 0 by its next election
+	askedAt     sim.Time // when the last vote request arrived
+	term        int64    // the term of the server's last vote, for itself or for another server
+	// grant is the server's last vote. It becomes nil after any message that could give the server a reason other than
+	// its timer to start an election.
+	grant *grant
 }
 
-// A grant is a server's first vote in a term.
+// A grant is a server's first vote in a term. It records when the request arrived, when the vote was given, and when
+// the voter started its next election.
 type grant struct {
 	voter, candidate             int
 	askedAt, givenAt, electionAt sim.Time
 }
 
+// watchTimers updates the timer of the server that boots, sends or receives in r.
 func (o *Observer) watchTimers(r *sim.Record) {
 	if r.Kind == sim.RecBoot {
 		delete(o.timers.servers, r.Node)
@@ -45,6 +52,7 @@ func (o *Observer) watchTimers(r *sim.Record) {
 	if r.Kind != sim.RecSend && r.Kind != sim.RecReceive {
 		return
 	}
+
 	t := o.timers.forServer(r.Node)
 	c := o.calls.Of(r.ID)
 	aboutVote := c != nil && c.Request().Kind == schema.Vote
@@ -55,18 +63,20 @@ func (o *Observer) watchTimers(r *sim.Record) {
 		if r.Kind == sim.RecSend && isReply && c.Confirmed() {
 			t.confirmedAt = r.T
 		}
-	case r.Kind == sim.RecReceive && isReply: // to an earlier campaign, which may go on
+	case r.Kind == sim.RecReceive && isReply:
+		// A reply to the server's own earlier vote request may cause it to continue that campaign.
 		t.grant = nil
 	case r.Kind == sim.RecReceive:
 		t.askedAt = r.T
-	case !c.Request().Term.Above(t.term): // a retry, or a second reply to the same candidate
+	case !c.Request().Term.Above(t.term): // the server retries its request, or replies in a term in which it already voted
 	case !isReply:
 		o.timers.recordElection(t, r.T)
 		t.term = c.Request().Term.Or(0)
 	case c.Granted():
 		t.term = c.Request().Term.Or(0)
 		t.grant = &grant{voter: r.Node, candidate: r.Peer, askedAt: t.askedAt, givenAt: r.T}
-	default: // it refuses a newer candidate, and may stand itself for that reason
+	default:
+		// The server rejects a candidate with a newer term, and may react by becoming a candidate itself.
 		t.grant = nil
 	}
 }
@@ -81,19 +91,23 @@ func (all *timers) forServer(n int) *timer {
 	return all.servers[n]
 }
 
-// recordElection notes that a server begins an election.
+// recordElection records that the server with timer t starts an election.
 func (all *timers) recordElection(t *timer, now sim.Time) {
 	if wait := max(1, now-t.confirmedAt); t.confirmedAt > 0 && (all.shortestWait == 0 || wait < all.shortestWait) {
 		all.shortestWait = wait
 	}
-	// Right after the vote, the timer may have fired first.
+
+	// An election within longestPause of the vote proves nothing, because the timer may have fired just before the
+	// vote.
 	if g := t.grant; g != nil && all.suspectVote == nil && now-g.givenAt > longestPause && now-g.askedAt < heartbeatInterval {
 		g.electionAt, all.suspectVote = now, g
 	}
+
 	t.confirmedAt, t.grant = 0, nil
 }
 
-// wrongSteps returns the TimerKept of a whole run, or none. The run must show that a restarted timer lasts much longer.
+// wrongSteps returns a TimerKept step for suspectVote, or nil. The vote counts only if the run also shows that a
+// freshly reset timer lasts much longer than the voter waited.
 func (all *timers) wrongSteps() []WrongStep {
 	g := all.suspectVote
 	if g == nil || all.shortestWait < 2*heartbeatInterval {

@@ -6,7 +6,7 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// A timedScenario plays messages to an Observer, with time between them.
+// A timedScenario feeds messages to an Observer, and lets virtual time pass between them.
 type timedScenario struct {
 	*Observer
 	clock sim.Time
@@ -39,12 +39,12 @@ func (s *timedScenario) answer(q sim.Record, a answer) sim.Record {
 	return s.send(sim.Record{Node: q.Peer, Peer: q.Node, Call: q.ID, Term: uint64(sim.MsgReply), Name: q.Name}, a)
 }
 
-// In each scene, server 2 starts an election some time after a heartbeat. Server 1 gets its request, and later
-// starts the next election.
+// In each case, server 2 starts an election some time after a heartbeat. Server 1 answers the vote request, and later
+// starts an election itself.
 func TestTimerKept(t *testing.T) {
 	nothing := func(*timedScenario) {}
 	for name, c := range map[string]struct {
-		timeout, wait int // in ms, after the heartbeat and after the request
+		timeout, wait int // milliseconds before the election of server 2, and before that of server 1
 		refuses       bool
 		between       func(*timedScenario)
 		want          bool

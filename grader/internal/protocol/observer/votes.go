@@ -5,15 +5,18 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/protocol/schema"
 )
 
+// This file detects wrong votes: two votes in one term, a vote that is not saved or is later cleared, and a vote for a
+// candidate with an outdated log.
+
 type vote struct {
 	candidate int
-	saves     int // of the voter when the request arrived
+	saves     int // the voter's number of saves when the request arrived, or -1 for a candidate's own vote
 	// late means that the candidate had won the term already. Such a vote elects nobody, so it breaks no rule.
 	late bool
 }
 
-// reportWrongVote notes a wrong step of server n. A late vote is allowed, but a server that is careless with it may be
-// careless with others. So it is still a good moment for a fault.
+// reportWrongVote reports a wrong vote of server n. If late is set, the candidate had already won, so the vote is not
+// a wrong step. It still counts as a Risk, because a server that mishandles this vote may mishandle others too.
 func (o *Observer) reportWrongVote(rule Rule, n int, late bool, what i18n.Text) {
 	if late {
 		o.addPendingRisk(n, nil)
@@ -22,14 +25,14 @@ func (o *Observer) reportWrongVote(rule Rule, n int, late bool, what i18n.Text) 
 	}
 }
 
-// hasWon reports whether server n has said that it leads a term, in GetState or in a request.
+// hasWon reports whether server n claimed to lead term, either through GetState or by sending a leader's request.
 func (o *Observer) hasWon(n int, term int64) bool {
 	leader, led := o.leaders[term]
 	return (led && leader == n) || o.servers[n].actedAsLeader.Is(term)
 }
 
-// handleVoteRequest notes that a candidate has probably voted for itself. A request for a term that it had not begun yet
-// is for a pre-vote.
+// handleVoteRequest records that the sender of a vote request probably voted for itself. It ignores a request for a
+// term that the sender had not entered yet, because that is a pre-vote.
 func (o *Observer) handleVoteRequest(c *schema.Call) {
 	s, request := &o.servers[c.From], o.message(c.ID)
 	if c.Request().Term.Is(s.term) && s.termSince <= request.sent {
@@ -38,7 +41,8 @@ func (o *Observer) handleVoteRequest(c *schema.Call) {
 	}
 }
 
-// recordVote notes a vote of server n, and returns its first one in the term.
+// recordVote records a vote of server n, and checks it against any earlier vote in the term. It returns the earlier
+// vote, or v if there is none.
 func (o *Observer) recordVote(n int, term int64, v vote) vote {
 	first, again := o.servers[n].votes[term]
 	if !again {
@@ -48,6 +52,7 @@ func (o *Observer) recordVote(n int, term int64, v vote) vote {
 	if first.candidate == v.candidate {
 		return first
 	}
+
 	both := doubleVote{term, first, v}
 	s := &o.servers[n]
 	forOthers := first.candidate != n && v.candidate != n
@@ -55,6 +60,9 @@ func (o *Observer) recordVote(n int, term int64, v vote) vote {
 		o.reportDoubleVote(n, both)
 		return first
 	}
+
+	// One of the two votes is the server's vote for itself, which is only an assumption. checkNewLeader reports the
+	// double vote if the server later wins with it.
 	o.addPendingRisk(n, nil)
 	s.possibleDoubleVote = &both
 	if first.candidate == n {
@@ -63,7 +71,7 @@ func (o *Observer) recordVote(n int, term int64, v vote) vote {
 	return first
 }
 
-// A doubleVote has two votes of a server for different candidates.
+// A doubleVote is a pair of votes that one server cast for different candidates in the same term.
 type doubleVote struct {
 	term          int64
 	first, second vote
@@ -75,8 +83,9 @@ func (o *Observer) reportDoubleVote(n int, d doubleVote) {
 		"服务器 %d 在任期 %d 投了两次票：分别投给服务器 %d 和服务器 %d。", n, d.term, d.first.candidate, d.second.candidate))
 }
 
-// neededOwnVote reports whether server n has won a term without a majority of other servers' votes. Only that
-// establishes its own vote: a candidate may keep it back until it decides the election, or give it to a rival.
+// neededOwnVote reports whether server n won a term in which the other servers' votes were not a majority. Only that
+// proves that n voted for itself. A correct candidate may delay its own vote until it is the deciding one, and may
+// give it to a rival instead.
 func (o *Observer) neededOwnVote(n int, term int64) bool {
 	others := 0
 	for voter := range o.servers {
@@ -87,7 +96,7 @@ func (o *Observer) neededOwnVote(n int, term int64) bool {
 	return o.hasWon(n, term) && 2*others <= len(o.servers)
 }
 
-// checkNewLeader checks whether a new leader has counted a vote that it has also given to a rival.
+// checkNewLeader reports a double vote if leader n needed its own vote to win, but also voted for a rival.
 func (o *Observer) checkNewLeader(n int) {
 	s := &o.servers[n]
 	if d := s.possibleDoubleVote; d != nil && d.term == s.term && o.neededOwnVote(n, s.term) {
@@ -102,18 +111,22 @@ func (o *Observer) checkGrantedVote(c *schema.Call) {
 	if !request.election || n == candidate {
 		return
 	}
+
 	d, term := &o.servers[n].disk, c.Request().Term.Or(0)
 	late := o.hasWon(candidate, term)
 	first := o.recordVote(n, term, vote{candidate, request.savesAtArrival, late})
 	if !o.termIsAtMost(n, term) {
-		return
+		return // the voter's disk may already belong to a later term
 	}
+
 	noSaveSince := o.anySave && first.saves == d.saves
 	if noSaveSince || d.LacksVote(term, candidate) {
 		o.reportWrongVote(VoteUnsaved, n, late, i18n.Sprintf(
 			"Server %d votes for server %d in term %d, but it has not saved this vote.",
 			"服务器 %d 在任期 %[3]d 投票给服务器 %[2]d，却还没有保存这一票。", n, candidate, term))
 	}
+
+	// Compare the logs only if the voter's last entry did not change while it handled the request.
 	if e := request.lastEntryAtArrival; e == d.lastEntry() && o.hasOlderLog(c, e) {
 		o.reportWrongVote(VoteForOldLog, n, late, i18n.Sprintf(
 			"Server %d has saved entry %d of term %d, but it votes for server %d, whose log is older.",
@@ -121,8 +134,9 @@ func (o *Observer) checkGrantedVote(c *schema.Call) {
 	}
 }
 
-// hasOlderLog reports whether the log of the candidate in c is older than one that ends in e. Programs number
-// their entries in different ways, so the candidate's disk must agree with its request.
+// hasOlderLog reports whether the candidate that sent c has a less up-to-date log than a log that ends with e.
+// Programs number their entries in different ways, so the request alone is not enough: e must also be missing from the
+// candidate's disk.
 func (o *Observer) hasOlderLog(c *schema.Call, e *entry) bool {
 	q := c.Request()
 	if !o.lacks(c.From, e) || !q.Located() || !q.Term.Above(e.term) {
@@ -132,7 +146,8 @@ func (o *Observer) hasOlderLog(c *schema.Call, e *entry) bool {
 	return older && o.termIsAtMost(c.From, q.Term.Or(0))
 }
 
-// checkVoteKept looks for a save that removes the vote of the server's term.
+// checkVoteKept reports a wrong step if the latest save of server n cleared its vote in the current term. old is the
+// disk before that save.
 func (o *Observer) checkVoteKept(n int, old *disk) {
 	s := &o.servers[n]
 	v, voted := s.votes[s.term]

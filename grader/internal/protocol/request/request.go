@@ -1,11 +1,13 @@
-// Package request names what a test can ask of any Raft server. sim.Request says what each request does.
+// Package request defines the operations that a test can request from any Raft server. The documentation of
+// sim.Request lists their arguments and results.
 //
-// A switch or a map over requests lists all of them, also those that it ignores. So after you add one,
-// TestEachReaderKnowsEachRequest names the places that need a decision.
+// Every switch or map over these operations must list all of them, even the ones that it ignores.
+// TestEachReaderKnowsEachRequest enforces this, so after you add an operation, the test shows each place that needs an
+// update.
 package request
 
-// An Op is the Op of a sim.Request, and the Name of its record. Traces store these texts, so they can't change.
-// Any other text is an operation of a service's client, or of the reference Raft.
+// An Op is the name of an operation, as used in sim.Request.Op and sim.Record.Name. Trace files store these names, so
+// they must not change. Any other name is an operation of a service's client, or of the reference Raft.
 type Op string
 
 const (
@@ -16,9 +18,9 @@ const (
 	Dump     Op = "dump"     // list the locks and the goroutines
 	Kill     Op = "kill"     // call Kill
 
-	BeginHolds Op = "begin holds" // hold some goroutines for seconds
-	EndHolds   Op = "end holds"   // let them all continue
+	BeginHolds Op = "begin holds" // start to pause some goroutines for seconds
+	EndHolds   Op = "end holds"   // resume all paused goroutines
 )
 
-// Is reports whether a request or a record with this name is op.
+// Is reports whether name, taken from a request or a record, equals op.
 func (op Op) Is(name string) bool { return name == string(op) }
