@@ -157,10 +157,18 @@ func New(n int, set Settings, onFirst func(*Violation)) *Checker {
 // from 0 to n-1.
 func newChecker(n, size int, set Settings, onFirst func(*Violation)) *Checker {
 	return &Checker{
-		n: n, groupSize: size, settings: set, servers: make([]server, n), leaders: map[uint64]int{},
-		starts: map[string]*commandHistory{}, assigned: map[logPosition]string{}, pendingStarts: map[uint64]pendingStart{},
-		causal: causality{n: n, groupSize: size, followerBounds: map[follower]uint64{}},
-		votes:  newVoteTracker(n), hidden: hiddenEntries{servers: make([]saveHistory, n)}, onFirst: onFirst,
+		n:             n,
+		groupSize:     size,
+		settings:      set,
+		servers:       make([]server, n),
+		leaders:       map[uint64]int{},
+		starts:        map[string]*commandHistory{},
+		assigned:      map[logPosition]string{},
+		pendingStarts: map[uint64]pendingStart{},
+		causal:        causality{n: n, groupSize: size, followerBounds: map[follower]uint64{}},
+		votes:         newVoteTracker(n),
+		hidden:        hiddenEntries{servers: make([]saveHistory, n)},
+		onFirst:       onFirst,
 	}
 }
 
@@ -296,8 +304,13 @@ func (c *Checker) Watch(r *sim.Record) {
 	switch r.Kind {
 	case sim.RecBoot:
 		*s = server{
-			mustRestore: s.mustRestore, ledTerm: s.ledTerm, snapshotIndex: s.snapshotIndex, applied: s.snapshotIndex,
-			ledBefore: s.ledTerm, wrappedIndex: s.wrappedIndex, restarted: r.ID > 1,
+			mustRestore:   s.mustRestore,
+			ledTerm:       s.ledTerm,
+			ledBefore:     s.ledTerm,
+			snapshotIndex: s.snapshotIndex,
+			wrappedIndex:  s.wrappedIndex,
+			applied:       s.snapshotIndex,
+			restarted:     r.ID > 1,
 		}
 		c.votes.boot(r.Node)
 		c.hidden.boot(r.Node)
@@ -327,7 +340,7 @@ func (c *Checker) Watch(r *sim.Record) {
 			c.causal.send(r.Node, r.ID)
 			c.votes.send(r.Node, r.Peer, r.ID)
 			if r.Peer < c.n && sim.MsgKind(r.Term) == sim.MsgCall {
-				q := sentCall{r.ID, r.Name, r.Data}
+				q := sentCall{id: r.ID, method: r.Name, body: r.Data}
 				c.votes.call(r.Node, q)
 				c.hidden.call(r.Node, q, c.termOf)
 			}
@@ -376,7 +389,8 @@ func (c *Checker) sameGroupOrClient(a, b int) bool { return a/c.groupSize == b/c
 // checkTickRate counts a timer event, and reports a server whose timers fire too often within 100 ms.
 func (c *Checker) checkTickRate(r *sim.Record, s *server) {
 	if r.T-s.tickStart >= sim.Second/10 {
-		s.tickStart, s.ticks = r.T, 0
+		s.tickStart = r.T
+		s.ticks = 0
 	}
 
 	s.ticks++
@@ -432,8 +446,10 @@ func (c *Checker) checkSecondLeader(r *sim.Record, s *server) {
 			Message: i18n.Sprintf(
 				"server %d sent %s in term %d, although the leader of that term is server %d",
 				"服务器 %d 在任期 %[3]d 发送了 %[2]s，但该任期的领导者是服务器 %[4]d", r.Node, r.Name, term, leader),
-			Expected: i18n.Sprintf("only server %d sends %s in term %d", "只有服务器 %d 在任期 %[3]d 发送 %[2]s", leader, r.Name, term),
-			Found:    i18n.Sprintf("a call from server %d to server %d", "服务器 %d 对服务器 %d 的调用", r.Node, r.Peer),
+			Expected: i18n.Sprintf(
+				"only server %d sends %s in term %d",
+				"只有服务器 %d 在任期 %[3]d 发送 %[2]s", leader, r.Name, term),
+			Found: i18n.Sprintf("a call from server %d to server %d", "服务器 %d 对服务器 %d 的调用", r.Node, r.Peer),
 		}
 		if c.settings.NoUsurper {
 			c.breakRule(c.secondLeader)
@@ -546,7 +562,7 @@ func (c *Checker) recordStartCall(r *sim.Record) {
 	c.causal.start(k, r.Node, cmd.mayBeAppliedAgain())
 	cmd.started++
 	cmd.pending++
-	c.pendingStarts[r.ID] = pendingStart{r.Node, k}
+	c.pendingStarts[r.ID] = pendingStart{server: r.Node, cmd: k}
 }
 
 // checkStartResult checks the result of Start.
@@ -584,7 +600,8 @@ func (c *Checker) checkStartResult(r *sim.Record, s *server) {
 			"Start(%s) on server %d returned isLeader = true for term %d, but the leader of that term is server %d",
 			"服务器 %[2]d 上的 Start(%[1]s) 对任期 %[3]d 返回 isLeader = true，但该任期的领导者是服务器 %[4]d",
 			cmdText, r.Node, r.Term, l))
-		v.Expected, v.Found = i18n.Verbatim("isLeader = false"), i18n.Verbatim("isLeader = true")
+		v.Expected = i18n.Verbatim("isLeader = false")
+		v.Found = i18n.Verbatim("isLeader = true")
 		return
 	}
 	c.recordLeader(r, s, r.Term)
@@ -664,7 +681,8 @@ func (c *Checker) checkApply(r *sim.Record, s *server) {
 				"two servers applied different commands at index %d: server %d applied %s, server %d applied %s",
 				"两台服务器在索引 %d 处应用了不同的命令：服务器 %d 应用了 %s，服务器 %d 应用了 %s",
 				r.Index, e.appliedBy, wire.CommandText(e.cmd), r.Node, cmdText))
-			v.Expected, v.Found = i18n.Verbatim(wire.CommandText(e.cmd)), i18n.Verbatim(cmdText)
+			v.Expected = i18n.Verbatim(wire.CommandText(e.cmd))
+			v.Found = i18n.Verbatim(cmdText)
 		}
 		return
 	}
@@ -685,7 +703,8 @@ func (c *Checker) checkApply(r *sim.Record, s *server) {
 		v := c.violate(r, ApplyIntegrity, -1, i18n.Sprintf(
 			"server %d applied %s at index %d, but that command was never passed to Start",
 			"服务器 %d 在索引 %[3]d 处应用了 %[2]s，但这条命令从未传给 Start", r.Node, cmdText, r.Index))
-		v.Expected, v.Found = i18n.New("a command that was passed to Start", "传给过 Start 的命令"), i18n.Verbatim(cmdText)
+		v.Expected = i18n.New("a command that was passed to Start", "传给过 Start 的命令")
+		v.Found = i18n.Verbatim(cmdText)
 		return
 	}
 

@@ -62,7 +62,8 @@ func (o *hiddenEntries) call(n int, q sentCall, termOf func(sentCall) uint64) {
 	if s.unexplainedSinceCall && s.lastCall != nil && !o.found {
 		o.found = termOf(*s.lastCall) == termOf(q)
 	}
-	s.lastCall, s.unexplainedSinceCall = &q, false
+	s.lastCall = &q
+	s.unexplainedSinceCall = false
 }
 
 // save records a save, and decides whether it is unexplained. snapshot is true if the save contains a new snapshot,
@@ -78,5 +79,6 @@ func (o *hiddenEntries) save(r *sim.Record, snapshot bool) {
 		s.unexplainedSinceCall = true
 	}
 
-	s.state, o.anySave = r.Data, true
+	s.state = r.Data
+	o.anySave = true
 }

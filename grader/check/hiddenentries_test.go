@@ -65,7 +65,8 @@ func TestOwnEntriesShowBetweenCalls(t *testing.T) {
 		{"it has begun another term", 1, 2, false},
 		{"the calls can't be read", 0, 0, true},
 	} {
-		o, termOf := &hiddenEntries{servers: make([]saveHistory, 1)}, func(q sentCall) uint64 { return q.id }
+		o := &hiddenEntries{servers: make([]saveHistory, 1)}
+		termOf := func(q sentCall) uint64 { return q.id }
 		o.call(0, sentCall{id: c.before}, termOf)
 		o.save(&sim.Record{Data: []byte("more")}, false)
 		o.call(0, sentCall{id: c.after}, termOf)

@@ -110,7 +110,8 @@ func KindOf(p Property) Kind {
 // faultProperties maps each kind of sim.Fault to the property that it violates.
 var faultProperties = map[string]Property{
 	sim.FaultPanic: NoPanic, sim.FaultStack: NoPanic, sim.FaultProtocol: NoPanic, sim.FaultExit: NoExit,
-	sim.FaultSpin: NoBusyLoop, sim.FaultWork: Work, sim.FaultMemory: Memory, sim.FaultDeadlock: NoDeadlock, sim.FaultOutput: Output,
+	sim.FaultSpin: NoBusyLoop, sim.FaultWork: Work, sim.FaultMemory: Memory, sim.FaultDeadlock: NoDeadlock,
+	sim.FaultOutput: Output,
 }
 
 // A Violation describes when and how a run violated a property.

@@ -32,7 +32,8 @@ func TestOldLeaderSendsInNewTerm(t *testing.T) {
 		}
 
 		c.Watch(&sim.Record{Kind: sim.RecSend, Node: 0, Peer: 2, ID: 1, Term: uint64(sim.MsgCall), Data: []byte{x.term}})
-		if v := c.BrokenRule(); (v != nil) != x.want || (v != nil && (v.Property != ElectionSafety || v.Server != 0 || v.Peer != 1)) {
+		v := c.BrokenRule()
+		if (v != nil) != x.want || (v != nil && (v.Property != ElectionSafety || v.Server != 0 || v.Peer != 1)) {
 			t.Errorf("%s: the broken rule is %+v", x.name, v)
 		}
 	}

@@ -156,7 +156,9 @@ func New(cfg Config, watchers ...Watcher) *Cluster {
 // Reseed gives all later decisions of the network and the timers a new seed. The cluster
 // then takes a different course from the same state.
 func (c *Cluster) Reseed(seed uint64) {
-	c.networkRNG, c.timingRNG, c.overlapRNG = NewRNG(seed, 1), NewRNG(seed, 2), NewRNG(seed, 4)
+	c.networkRNG = NewRNG(seed, 1)
+	c.timingRNG = NewRNG(seed, 2)
+	c.overlapRNG = NewRNG(seed, 4)
 }
 
 // AddWatcher adds a watcher for all future records.
@@ -254,7 +256,8 @@ func (c *Cluster) Boot(n int) {
 // boot creates a new Server for node n, and delivers its Boot event.
 func (c *Cluster) boot(n int) {
 	nd := &c.nodes[n]
-	nd.booting, nd.up = false, true
+	nd.booting = false
+	nd.up = true
 	nd.status = Status{Vote: -1, Lead: -1}
 	nd.calls = map[uint64]*pendingCall{}
 	nd.incomingCalls = nil
@@ -388,7 +391,7 @@ func (c *Cluster) Request(n int, op string, index uint64, data []byte, done func
 	c.reqID++
 	id := c.reqID
 	if done != nil {
-		c.reqs[id] = openRequest{n, nd.incarnation, done}
+		c.reqs[id] = openRequest{node: n, incarnation: nd.incarnation, done: done}
 	}
 	c.emit(Record{Kind: RecRequest, Node: n, Peer: -1, ID: id, Name: op, Index: index, Data: data})
 

@@ -179,13 +179,15 @@ func (c *Cluster) sendCopy(from, to, incarnation int, m Message, l *Link) {
 		return
 	}
 
-	minDelay, delay := l.Min, c.networkRNG.Between(l.Min, l.Max)
+	minDelay := l.Min
+	delay := c.networkRNG.Between(l.Min, l.Max)
 	courseReply := l.Course && m.Kind == MsgReply
 	if courseReply {
 		delay = l.Min
 	}
 	if l.Late > 0 && (m.Kind == MsgReply || !l.LateReplies) && c.networkRNG.Chance(l.Late) {
-		minDelay, delay = l.LateMin, c.networkRNG.Between(l.LateMin, l.LateMax)
+		minDelay = l.LateMin
+		delay = c.networkRNG.Between(l.LateMin, l.LateMax)
 		if courseReply {
 			delay = c.networkRNG.Between(l.LateMin, delay)
 		}
@@ -194,7 +196,8 @@ func (c *Cluster) sendCopy(from, to, incarnation int, m Message, l *Link) {
 	if len(c.delays) > 0 {
 		var extra Time
 		extra, it.until = c.applyDelayRules(from, to, m.Kind)
-		minDelay, delay = minDelay+extra, delay+extra
+		minDelay += extra
+		delay += extra
 	}
 
 	it.earliest = c.now + max(minDelay, MinDelay)
@@ -312,8 +315,9 @@ func (c *Cluster) arrive(it *queueItem) {
 		c.receive(it)
 	default:
 		if it.msg.Kind == MsgCall {
-			nd.incomingCalls = append(nd.incomingCalls, incomingCall{id: it.msg.ID, from: it.from, incarnation: it.incarnation,
-				call: it.msg.Call})
+			nd.incomingCalls = append(nd.incomingCalls, incomingCall{
+				id: it.msg.ID, from: it.from, incarnation: it.incarnation, call: it.msg.Call,
+			})
 		}
 		c.receive(it)
 	}
@@ -426,7 +430,7 @@ func (c *Cluster) InFlight() []Flight {
 	var fl []Flight
 	for _, it := range c.q.sorted() {
 		if it.kind == qMessage {
-			fl = append(fl, Flight{it.from, it.node, it.msg, it.at})
+			fl = append(fl, Flight{From: it.from, To: it.node, Msg: it.msg, Arrives: it.at})
 		}
 	}
 	return fl

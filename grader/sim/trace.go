@@ -404,7 +404,10 @@ func (d *decoder) record(kind RecordKind, last Time) Record {
 	if mask&fPeer != 0 {
 		r.Peer = d.smallInt() - 1
 	}
-	r.ID, r.Call, r.Index, r.Term = num(fID), num(fCall), num(fIndex), num(fTerm)
+	r.ID = num(fID)
+	r.Call = num(fCall)
+	r.Index = num(fIndex)
+	r.Term = num(fTerm)
 
 	if mask&fName != 0 {
 		r.Name = string(d.bytes())
@@ -419,8 +422,12 @@ func (d *decoder) record(kind RecordKind, last Time) Record {
 	if mask&fStatus != 0 {
 		s := &Status{Term: d.uvarint(), Role: Role(d.smallInt()), Full: d.uvarint() != 0}
 		if s.Full {
-			s.Vote, s.Lead = int(unzigzag(d.uvarint())), int(unzigzag(d.uvarint()))
-			s.Commit, s.Applied, s.First, s.Last = d.uvarint(), d.uvarint(), d.uvarint(), d.uvarint()
+			s.Vote = int(unzigzag(d.uvarint()))
+			s.Lead = int(unzigzag(d.uvarint()))
+			s.Commit = d.uvarint()
+			s.Applied = d.uvarint()
+			s.First = d.uvarint()
+			s.Last = d.uvarint()
 			s.Deadline = Time(unzigzag(d.uvarint()))
 		}
 		r.Status = s

@@ -90,7 +90,8 @@ func (f Folder) blameWithinFunction(n, step int, t *grader.TestResult) Verdict {
 	// is among the n exercises being checked.
 	v := Verdict{Test: t, Step: step, shared: []int{step, later}}
 	if later <= n {
-		v.Step, v.Sure = later, true
+		v.Step = later
+		v.Sure = true
 	}
 	return v
 }

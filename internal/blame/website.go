@@ -56,7 +56,9 @@ func (q Question) Answer() (Answer, error) {
 
 	a := Answer{Kind: probable, Lines: []Line{}, Cluster: slices.Index(q.Failed, ClusterFailure(q.Failed))}
 	if v := q.blameByOwnChecks(q.UpTo, q.Failed); v.Test != nil {
-		a.Step, a.Shown, a.Shared = v.Step, slices.Index(q.Failed, v.Test), v.shared
+		a.Step = v.Step
+		a.Shown = slices.Index(q.Failed, v.Test)
+		a.Shared = v.shared
 		if q.Untouched(v.Step) {
 			// Offer no cluster run, because it would only show that the code is missing.
 			a.Kind = unwritten

@@ -109,7 +109,9 @@ func Alone(t *grader.TestResult) *grader.Result {
 	return &grader.Result{Parts: []grader.PartResult{{Name: t.Part, Tests: []grader.TestResult{*t}}}}
 }
 
-func findPointOfNoReturn(ctx context.Context, p *grader.Program, t *grader.TestResult, o Options) (_ *grader.PointOfNoReturn, err error) {
+func findPointOfNoReturn(
+	ctx context.Context, p *grader.Program, t *grader.TestResult, o Options,
+) (_ *grader.PointOfNoReturn, err error) {
 	r := o.Saved
 	if r == nil {
 		r, err = p.Reproducer(t)

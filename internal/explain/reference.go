@@ -36,7 +36,8 @@ func compareRafts(ctx context.Context, t *grader.TestResult, o Options) []i18n.T
 		return nil
 	}
 
-	f, passed := t.Failure, 0
+	f := t.Failure
+	passed := 0
 	for fuel := uint64(0); passed < maxReferenceSeeds && fuel < maxReferenceFuel; passed++ {
 		seed := f.Seed + uint64(passed)
 		out, err := p.Run(ctx, grader.Run{Part: t.Part, Test: t.Name, Seed: seed})
@@ -44,7 +45,8 @@ func compareRafts(ctx context.Context, t *grader.TestResult, o Options) []i18n.T
 			return nil
 		}
 		if out.Failure != nil {
-			return []i18n.Text{i18n.Sprintf("Your service also fails this test on the reference Raft (%s), so check the service first.",
+			return []i18n.Text{i18n.Sprintf(
+				"Your service also fails this test on the reference Raft (%s), so check the service first.",
 				"在参考 Raft 上，你的服务也没有通过这个测试（%s），所以请先检查服务。", out.Failure.Property)}
 		}
 		fuel += out.Run.Fuel
@@ -55,13 +57,16 @@ func compareRafts(ctx context.Context, t *grader.TestResult, o Options) []i18n.T
 	if f.Cause == nil || f.Cause.Rule != "raft-silent" {
 		return nil
 	}
-	return []i18n.Text{i18n.Sprintf("On the reference Raft, your service passes this test in %d of %[1]d runs, so check your Raft first.",
+	return []i18n.Text{i18n.Sprintf(
+		"On the reference Raft, your service passes this test in %d of %[1]d runs, so check your Raft first.",
 		"在参考 Raft 上，你的服务运行这个测试 %d 次，通过了 %[1]d 次，所以请先检查你的 Raft。", passed)}
 }
 
 // serviceRules lists the diagnosis rules that prove a bug in the service. A faulty Raft cannot trigger them in a
 // correct service.
-var serviceRules = []string{"no-reply", "not-restored", "wrong-restore", "applied-twice", "missing-maybe", "refusal-returned"}
+var serviceRules = []string{
+	"no-reply", "not-restored", "wrong-restore", "applied-twice", "missing-maybe", "refusal-returned",
+}
 
 // showsWrongStep reports whether the failing run already contains a wrong step of Raft or of the service. That is
 // better evidence than runs on the reference Raft, which have different timing.

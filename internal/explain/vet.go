@@ -63,7 +63,8 @@ func addMatchingFinding(f *grader.Failure, findings Findings) {
 
 	for _, found := range findings() {
 		if slices.Contains(checks, found.Check) && (f.Cause == nil || isNearCause(f.Cause, found)) {
-			evidence := i18n.Sprintf("grade vet, %s:%d: %v", "grade vet 发现，%s:%d：%v", found.File, found.Line, found.Message)
+			evidence := i18n.Sprintf("grade vet, %s:%d: %v", "grade vet 发现，%s:%d：%v",
+				found.File, found.Line, found.Message)
 			f.Evidence = slices.Insert(slices.Clip(f.Evidence), 0, evidence)
 			f.EvidenceWithLines = append(slices.Clip(f.EvidenceWithLines), evidence)
 			return

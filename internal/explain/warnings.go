@@ -40,7 +40,8 @@ func mergeFindings(res *grader.Result, found []vet.Finding) {
 		known := false
 		for _, part := range res.Parts {
 			for _, t := range part.Tests {
-				known = addToRaces(t.Races, f) || known || (f.Check == "busyloop" && hasBusyLoop(t))
+				added := addToRaces(t.Races, f)
+				known = known || added || (f.Check == "busyloop" && hasBusyLoop(t))
 			}
 		}
 

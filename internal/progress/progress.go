@@ -44,7 +44,7 @@ func (tr *Tracker) Add(res *grader.Result) Change {
 	if res.Module != tr.module || tr.latest.tests == nil {
 		tr.module = res.Module
 		tr.before = tr.latest
-		tr.latest = knownResults{map[string]grader.TestResult{}, map[string]float64{}}
+		tr.latest = knownResults{tests: map[string]grader.TestResult{}, points: map[string]float64{}}
 		maps.Copy(tr.latest.tests, tr.before.tests)
 		maps.Copy(tr.latest.points, tr.before.points)
 	}

@@ -21,9 +21,13 @@ func grading(t *testing.T, text string) *grader.Result {
 		name, failure, fails := strings.Cut(word, "=")
 		test := grader.TestResult{Part: "p", Name: name, Status: grader.Passed, Runs: []grader.RunResult{{Seed: 1}}}
 		if f := strings.Split(failure, ","); fails {
-			test.Status, test.Failure = grader.Failed, &grader.Failure{Seed: 1, Property: strings.TrimRight(f[0], "0123456789"), Message: i18n.Verbatim(f[0])}
+			test.Status = grader.Failed
+			test.Failure = &grader.Failure{
+				Seed: 1, Property: strings.TrimRight(f[0], "0123456789"), Message: i18n.Verbatim(f[0]),
+			}
 			if len(f) > 1 {
-				cause := fmt.Sprintf(`{"rule": %q, "lines": [{"file": "a.go", "function": %q, "line": %s, "text": %q}]}`, f[1], f[2], f[3], f[4])
+				cause := fmt.Sprintf(`{"rule": %q, "lines": [{"file": "a.go", "function": %q, "line": %s, "text": %q}]}`,
+					f[1], f[2], f[3], f[4])
 				if err := json.Unmarshal([]byte(cause), &test.Failure.Cause); err != nil {
 					t.Fatal(err)
 				}

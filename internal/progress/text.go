@@ -40,7 +40,8 @@ type Row struct {
 
 // Summary describes the change. It returns nil if nothing has changed.
 func (c Change) Summary(lang string) *Summary {
-	from, to := math.Round(100*c.From)/100, math.Round(100*c.To)/100
+	from := math.Round(100*c.From) / 100
+	to := math.Round(100*c.To) / 100
 	if from == to && len(c.Gone)+len(c.New) == 0 {
 		return nil
 	}
@@ -53,7 +54,7 @@ func (c Change) Summary(lang string) *Summary {
 
 	list := func(label i18n.Text, tests []grader.TestResult, place func(grader.TestResult) string) {
 		add := func(place, text string) {
-			s.Rows = append(s.Rows, Row{label == labelGone, label.In(lang), place, text})
+			s.Rows = append(s.Rows, Row{Gone: label == labelGone, Label: label.In(lang), Place: place, Text: text})
 		}
 		for _, t := range tests[:min(len(tests), maxCauses)] {
 			add(place(t), describeFailure(t.Failure, lang))

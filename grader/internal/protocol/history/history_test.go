@@ -327,7 +327,8 @@ func TestSearchAgreesWithPorcupine(t *testing.T) {
 		h := New()
 		ops := generateHistory(&choiceSource{data: data})
 		if o := ops[r.IntN(len(ops))]; r.IntN(2) == 0 {
-			o.Result, o.GotVersion = o.Expect, uint64(r.IntN(3))
+			o.Result = o.Expect
+			o.GotVersion = uint64(r.IntN(3))
 		} else if r.IntN(2) == 0 {
 			o.Err = []string{"OK", "ErrVersion", "ErrNoKey"}[r.IntN(3)]
 		}
@@ -384,7 +385,8 @@ func generateHistory(t *choiceSource) []*Operation {
 		free[client] = o.Return + 1
 		o.Op = []string{"get", "append", "put", "testandset", "get", "append"}[t.next(6)]
 		o.Value = fmt.Sprintf("<%d>", n)
-		o.Version, o.Expect = uint64(t.next(6)), fmt.Sprintf("<%d>", t.next(30))
+		o.Version = uint64(t.next(6))
+		o.Expect = fmt.Sprintf("<%d>", t.next(30))
 		calls = append(calls, call{o, does})
 	}
 
@@ -473,7 +475,8 @@ func FuzzLock(f *testing.F) {
 		tp := &choiceSource{data: data}
 		var ops []*Operation
 		free := make([]sim.Time, 5)
-		grant, token := sim.Time(0), uint64(0) // grant is the earliest time for the next holder
+		grant := sim.Time(0) // the earliest time at which the next client can get the lock
+		token := uint64(0)
 		for n := 0; tp.at < len(data) && n < 40; n++ {
 			client := tp.next(len(free))
 			call := free[client] + sim.Time(tp.next(20))*100*ms

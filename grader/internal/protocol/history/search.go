@@ -45,7 +45,13 @@ func linearizable(ops []*Operation, tries int) (ok, sure bool) {
 	ops = slices.DeleteFunc(slices.Clone(ops), func(o *Operation) bool { return o.Op == "get" && o.isUncertain() })
 	slices.SortStableFunc(ops, func(a, b *Operation) int { return cmp.Compare(a.callSeq, b.callSeq) })
 
-	x := search{ops: ops, done: make([]byte, len(ops)/8+1), appendOnly: true, triesLeft: tries, failed: make(map[searchState]bool)}
+	x := search{
+		ops:        ops,
+		done:       make([]byte, len(ops)/8+1),
+		appendOnly: true,
+		triesLeft:  tries,
+		failed:     make(map[searchState]bool),
+	}
 	for _, o := range ops {
 		x.appendOnly = x.appendOnly && (o.Op == "get" || o.Op == "append")
 		if o.Op == "get" && len(o.Result) > len(x.longestRead) {
@@ -77,7 +83,8 @@ func (x *search) findOrder(s keyState) bool {
 			break
 		}
 		if !x.isDone(i) && !o.isUncertain() {
-			remaining, end = true, min(end, o.endSeq())
+			remaining = true
+			end = min(end, o.endSeq())
 		}
 	}
 	if !remaining {

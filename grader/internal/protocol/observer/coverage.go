@@ -18,7 +18,9 @@ import (
 
 // Parts of the names of coverage points. termOrder and indexOrder are indexed by 1 + cmp.Compare.
 var (
-	rpcNames   = map[schema.Kind]string{schema.Vote: "RequestVote", schema.Append: "AppendEntries", schema.Snapshot: "InstallSnapshot"}
+	rpcNames = map[schema.Kind]string{
+		schema.Vote: "RequestVote", schema.Append: "AppendEntries", schema.Snapshot: "InstallSnapshot",
+	}
 	termOrder  = []string{"an older term", "the same term", "a newer term"}
 	indexOrder = []string{"a shorter log", "an equally long log", "a longer log"}
 	roles      = []string{"a follower", "a candidate", "a leader"}
@@ -59,9 +61,13 @@ func Situations() (list []string) {
 	}, of{"", lateSuffix})
 	add(of{"entries "}, of{"that extend the log", "that replace others"}, of{"", lateSuffix, restartSuffix})
 	add(of{"snapshot "}, of{"older than the receiver's", "equal to the receiver's"}, of{"", lateSuffix})
-	add(of{"snapshot "}, of{"after a gap", "after a conflict", "up to the end of the log", "up to the middle of the log"}, of{"", lateSuffix, restartSuffix})
+	add(of{"snapshot "}, of{
+		"after a gap", "after a conflict", "up to the end of the log", "up to the middle of the log",
+	}, of{"", lateSuffix, restartSuffix})
 	add(of{"RequestVote with the vote free" + restartSuffix})
-	add(of{"reply to "}, rpcs, of{" with a newer term", " from an earlier term", " from an earlier time in the same role", " in its term"})
+	add(of{"reply to "}, rpcs, of{
+		" with a newer term", " from an earlier term", " from an earlier time in the same role", " in its term",
+	})
 	add(of{"reply to AppendEntries that "}, of{"confirms", "refuses"}, of{"", lateSuffix})
 	for i, a := range callers {
 		add(of{a + " meets "}, callers[i:])
@@ -88,7 +94,13 @@ type coverageCounter struct {
 // CountSituations increments counts for each coverage point that a trace reaches. switches tells whether the run
 // switched goroutines at every lock. Only then are pairs of concurrent calls counted.
 func CountSituations(t *sim.Trace, switches bool, counts map[string]int) {
-	c := coverageCounter{For(t.Header.Servers, nil), counts, map[[3]int]uint64{}, map[int]int64{}, map[int][]string{}}
+	c := coverageCounter{
+		Observer:       For(t.Header.Servers, nil),
+		counts:         counts,
+		highestIDs:     map[[3]int]uint64{},
+		candidateTerms: map[int]int64{},
+		lastPoints:     map[int][]string{},
+	}
 
 	for i := range t.Records {
 		r := &t.Records[i]
@@ -155,7 +167,8 @@ func (c *coverageCounter) countArrival(r *sim.Record) {
 
 // classifyReply returns the coverage points of a reply, given the caller's current term and role.
 func (c *coverageCounter) classifyReply(call *schema.Call) []string {
-	n, q := call.From, call.Request()
+	n := call.From
+	q := call.Request()
 	name := "reply to " + rpcNames[q.Kind]
 	term := c.servers[n].term
 	sender := roles[2]
@@ -178,7 +191,8 @@ func (c *coverageCounter) classifyReply(call *schema.Call) []string {
 
 // classifyRequest returns the coverage points of a request, given the current state of its receiver n.
 func (c *coverageCounter) classifyRequest(n, from int, q *schema.Request) []string {
-	s, term := &c.servers[n], q.Term.Or(0)
+	s := &c.servers[n]
+	term := q.Term.Or(0)
 	found := []string{rpcNames[q.Kind] + " of " + termOrder[1+cmp.Compare(term, s.term)] + " to " + c.role(n)}
 	if q.Kind == schema.Unknown || q.Term.Below(s.term) {
 		return found
@@ -196,8 +210,9 @@ func (c *coverageCounter) classifyRequest(n, from int, q *schema.Request) []stri
 	}
 
 	end := s.disk.lastIndex()
-	return append(found, "RequestVote with the vote free", "RequestVote with "+indexOrder[1+cmp.Compare(q.Index.Or(0), end)]+
-		" that ends in "+termOrder[1+cmp.Compare(q.LogTerm.Or(0), c.termAt(&s.disk, end))])
+	length := indexOrder[1+cmp.Compare(q.Index.Or(0), end)]
+	lastTerm := termOrder[1+cmp.Compare(q.LogTerm.Or(0), c.termAt(&s.disk, end))]
+	return append(found, "RequestVote with the vote free", "RequestVote with "+length+" that ends in "+lastTerm)
 }
 
 // lastIndex returns the index of the last entry.

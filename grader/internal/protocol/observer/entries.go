@@ -126,7 +126,9 @@ func (o *Observer) checkGap(n int, old *disk) bool {
 		return false
 	}
 
-	mayBeContiguous := slices.ContainsFunc(d.entries, func(e *entry) bool { return !e.hasUniqueIndex() || e.index <= next.index })
+	mayBeContiguous := slices.ContainsFunc(d.entries, func(e *entry) bool {
+		return !e.hasUniqueIndex() || e.index <= next.index
+	})
 	if mayBeContiguous || (len(d.entries) == 0 && old.snapshot <= d.snapshot) {
 		return false
 	}
@@ -168,7 +170,9 @@ func (o *Observer) checkDropped(n int, old *disk) {
 // checkConfirmation checks that a server saved the last entry of an AppendEntries request before it replied with
 // success.
 func (o *Observer) checkConfirmation(c *schema.Call) {
-	n, leader, q := c.To, c.From, c.Request()
+	n := c.To
+	leader := c.From
+	q := c.Request()
 	if q.Kind != schema.Append || len(q.Entries) == 0 || !o.termIsAtMost(n, q.Term.Or(0)) {
 		return
 	}

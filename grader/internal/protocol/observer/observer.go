@@ -26,7 +26,9 @@ const (
 )
 
 // Rules lists the kinds of wrong step that a targeted fault can turn into a violation.
-var Rules = []Rule{EntryDropped, LogGap, EntryUnsaved, AppliedEarly, VoteUnsaved, VoteForgotten, SecondVote, VoteForOldLog}
+var Rules = []Rule{
+	EntryDropped, LogGap, EntryUnsaved, AppliedEarly, VoteUnsaved, VoteForgotten, SecondVote, VoteForOldLog,
+}
 
 // A WrongStep is an action of a server that Raft forbids, such as granting a vote without saving it.
 type WrongStep struct {
@@ -127,14 +129,16 @@ func (o *Observer) WrongSteps() []WrongStep {
 // reportWrongStep records a wrong step of server n, and calls the callbacks. e is the affected entry, or nil.
 func (o *Observer) reportWrongStep(rule Rule, n int, e *entry, what i18n.Text) {
 	o.addPendingRisk(n, e)
+
+	step := WrongStep{Rule: rule, Time: o.now, Server: n, What: what}
 	if o.OnWrongStep != nil {
-		o.OnWrongStep(WrongStep{rule, o.now, n, what}, cmp.Or(e, new(entry)).index)
+		o.OnWrongStep(step, cmp.Or(e, new(entry)).index)
 	}
 	if o.OnTarget != nil {
-		o.OnTarget(o.newTarget(WrongStep{rule, o.now, n, what}, e))
+		o.OnTarget(o.newTarget(step, e))
 	}
 	if !slices.ContainsFunc(o.steps, func(s WrongStep) bool { return s.Rule == rule }) {
-		o.steps = append(o.steps, WrongStep{rule, o.now, n, what})
+		o.steps = append(o.steps, step)
 	}
 }
 
@@ -149,7 +153,8 @@ func (o *Observer) Watch(r *sim.Record) {
 		return
 	}
 
-	o.now, o.peer = r.T, r.Peer
+	o.now = r.T
+	o.peer = r.Peer
 	o.records++
 
 	s := &o.servers[r.Node]
@@ -161,7 +166,8 @@ func (o *Observer) Watch(r *sim.Record) {
 		s.possibleTermUntil = r.T + longestPause
 	case sim.RecObserve:
 		if term := int64(r.Status.Term); term != s.term {
-			s.term, s.termSince = term, r.T
+			s.term = term
+			s.termSince = r.T
 		}
 		s.leads = r.Status.Role == sim.Leader
 		if s.leads {
@@ -228,7 +234,9 @@ func (o *Observer) handleSend(r *sim.Record, s *server) {
 func (o *Observer) handleReceive(r *sim.Record, s *server) {
 	m := o.message(r.ID)
 	if !m.arrived {
-		m.arrived, m.savesAtArrival, m.lastEntryAtArrival = true, s.disk.saves, s.disk.lastEntry()
+		m.arrived = true
+		m.savesAtArrival = s.disk.saves
+		m.lastEntryAtArrival = s.disk.lastEntry()
 	}
 
 	term := m.term

@@ -73,7 +73,9 @@ func (s *scenario) setStatus(n int, term uint64, role sim.Role) {
 // call delivers a request to server 1, runs handle, and sends a successful reply.
 func (s *scenario) call(from int, method string, args any, handle func()) {
 	id := uint64(len(s.records))
-	s.play(sim.Record{Kind: sim.RecSend, Node: from, Peer: 1, ID: id, Term: uint64(sim.MsgCall), Name: method, Data: encoded(args)})
+	s.play(sim.Record{
+		Kind: sim.RecSend, Node: from, Peer: 1, ID: id, Term: uint64(sim.MsgCall), Name: method, Data: encoded(args),
+	})
 	s.play(sim.Record{Kind: sim.RecReceive, Node: 1, Peer: from, ID: id})
 	handle()
 	s.play(sim.Record{
@@ -93,7 +95,10 @@ func (s *scenario) vote(candidate int, args voteArgs, savedAs int) {
 func (s *scenario) campaign() {
 	s.setStatus(1, 6, sim.Follower)
 	id := uint64(len(s.records))
-	s.play(sim.Record{Kind: sim.RecSend, Node: 1, Peer: 2, ID: id, Term: uint64(sim.MsgCall), Name: "Raft.RequestVote", Data: encoded(newestLog)})
+	s.play(sim.Record{
+		Kind: sim.RecSend, Node: 1, Peer: 2, ID: id, Term: uint64(sim.MsgCall), Name: "Raft.RequestVote",
+		Data: encoded(newestLog),
+	})
 	s.play(sim.Record{Kind: sim.RecReceive, Node: 2, Peer: 1, ID: id})
 }
 
@@ -132,11 +137,16 @@ var scenarios = []struct {
 	{"a conflict with a new leader", func(s *scenario) {
 		s.call(2, "Raft.AppendEntries", appendArgs{Term: 6}, func() { s.save(1, 6, -1, 1) })
 	}, "", nil},
-	{"the same with other names", func(s *scenario) { s.call(2, "Raft.Take", 0, func() { s.save(1, 6, -1, 1) }) }, "", nil},
-	{"a save in another format", func(s *scenario) { s.play(sim.Record{Kind: sim.RecSave, Node: 1, Data: []byte("{}")}) }, "", nil},
+	{"the same with other names", func(s *scenario) {
+		s.call(2, "Raft.Take", 0, func() { s.save(1, 6, -1, 1) })
+	}, "", nil},
+	{"a save in another format", func(s *scenario) {
+		s.play(sim.Record{Kind: sim.RecSave, Node: 1, Data: []byte("{}")})
+	}, "", nil},
 	{"a log without its start", func(s *scenario) { s.save(1, 5, 0, 2) }, LogGap, &Risk{Server: 1}},
 	{"the same with a snapshot", func(s *scenario) {
-		s.play(sim.Record{Kind: sim.RecSave, Node: 1, Data: encoded(savedState{5, 0, logOf(2)}), More: wire.Digest{Index: 1}.Append(nil)})
+		snapshot := wire.Digest{Index: 1}.Append(nil)
+		s.play(sim.Record{Kind: sim.RecSave, Node: 1, Data: encoded(savedState{5, 0, logOf(2)}), More: snapshot})
 	}, "", nil},
 	{"a confirmation without a save", func(s *scenario) {
 		s.call(0, "Raft.AppendEntries", appendArgs{5, logOf(3)}, func() {})

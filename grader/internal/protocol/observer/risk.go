@@ -26,7 +26,7 @@ func (o *Observer) addPendingRisk(n int, e *entry) {
 	if len(o.pendingRisks) == maxPendingRisks {
 		o.pendingRisks = slices.Delete(o.pendingRisks, 0, 1)
 	}
-	o.pendingRisks = append(o.pendingRisks, pendingRisk{n, e, o.servers[n].disk.saves})
+	o.pendingRisks = append(o.pendingRisks, pendingRisk{server: n, entry: e, saves: o.servers[n].disk.saves})
 }
 
 // TakeRisk returns the newest risk that arose since the last call and still exists, or nil. A risk to an entry exists
@@ -40,7 +40,7 @@ func (o *Observer) TakeRisk() *Risk {
 			return &Risk{Server: s.server}
 		}
 		if without := o.serversWithout(s.entry); 2*len(without) > len(o.servers) {
-			return &Risk{s.server, s.entry.index, without}
+			return &Risk{Server: s.server, Index: s.entry.index, Without: without}
 		}
 	}
 	return nil
@@ -76,7 +76,8 @@ func (o *Observer) newTarget(step WrongStep, e *entry) Target {
 	}
 
 	if e != nil {
-		t.Index, t.Without = e.index, o.serversWithout(e)
+		t.Index = e.index
+		t.Without = o.serversWithout(e)
 	}
 	return t
 }

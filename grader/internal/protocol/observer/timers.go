@@ -99,11 +99,15 @@ func (all *timers) recordElection(t *timer, now sim.Time) {
 
 	// An election within longestPause of the vote proves nothing, because the timer may have fired just before the
 	// vote.
-	if g := t.grant; g != nil && all.suspectVote == nil && now-g.givenAt > longestPause && now-g.askedAt < heartbeatInterval {
-		g.electionAt, all.suspectVote = now, g
+	g := t.grant
+	soonAfterVote := g != nil && now-g.givenAt > longestPause && now-g.askedAt < heartbeatInterval
+	if soonAfterVote && all.suspectVote == nil {
+		g.electionAt = now
+		all.suspectVote = g
 	}
 
-	t.confirmedAt, t.grant = 0, nil
+	t.confirmedAt = 0
+	t.grant = nil
 }
 
 // wrongSteps returns a TimerKept step for suspectVote, or nil. The vote counts only if the run also shows that a
@@ -113,7 +117,7 @@ func (all *timers) wrongSteps() []WrongStep {
 	if g == nil || all.shortestWait < 2*heartbeatInterval {
 		return nil
 	}
-	return []WrongStep{{TimerKept, g.givenAt, g.voter, i18n.Sprintf(
+	return []WrongStep{{Rule: TimerKept, Time: g.givenAt, Server: g.voter, What: i18n.Sprintf(
 		"Server %d votes for server %d, and starts an election only %d ms later. The servers of this run wait at least %d ms after they confirm a leader's request. A vote must restart the election timer too.",
 		"服务器 %d 投票给服务器 %d，仅 %d ms 之后就发起了选举。这次运行中，各服务器确认领导者的请求之后至少会等待 %d ms。投出选票时同样要重置选举定时器。",
 		g.voter, g.candidate, int((g.electionAt-g.givenAt)/sim.Millisecond), int(all.shortestWait/sim.Millisecond))}}

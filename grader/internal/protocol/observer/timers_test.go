@@ -17,7 +17,10 @@ func (s *timedScenario) wait(ms int) { s.clock += sim.Time(ms) * sim.Millisecond
 
 func (s *timedScenario) send(r sim.Record, body any) sim.Record {
 	s.ids++
-	r.Kind, r.T, r.ID, r.Data = sim.RecSend, s.clock, s.ids, encoded(body)
+	r.Kind = sim.RecSend
+	r.T = s.clock
+	r.ID = s.ids
+	r.Data = encoded(body)
 	s.Watch(&r)
 	return r
 }

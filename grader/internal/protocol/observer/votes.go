@@ -34,7 +34,8 @@ func (o *Observer) hasWon(n int, term int64) bool {
 // handleVoteRequest records that the sender of a vote request probably voted for itself. It ignores a request for a
 // term that the sender had not entered yet, because that is a pre-vote.
 func (o *Observer) handleVoteRequest(c *schema.Call) {
-	s, request := &o.servers[c.From], o.message(c.ID)
+	s := &o.servers[c.From]
+	request := o.message(c.ID)
 	if c.Request().Term.Is(s.term) && s.termSince <= request.sent {
 		request.election = true
 		o.recordVote(c.From, s.term, vote{candidate: c.From, saves: -1})
@@ -107,14 +108,17 @@ func (o *Observer) checkNewLeader(n int) {
 
 // checkGrantedVote checks a reply that grants a vote.
 func (o *Observer) checkGrantedVote(c *schema.Call) {
-	n, candidate, request := c.To, c.From, o.message(c.ID)
+	n := c.To
+	candidate := c.From
+	request := o.message(c.ID)
 	if !request.election || n == candidate {
 		return
 	}
 
-	d, term := &o.servers[n].disk, c.Request().Term.Or(0)
+	d := &o.servers[n].disk
+	term := c.Request().Term.Or(0)
 	late := o.hasWon(candidate, term)
-	first := o.recordVote(n, term, vote{candidate, request.savesAtArrival, late})
+	first := o.recordVote(n, term, vote{candidate: candidate, saves: request.savesAtArrival, late: late})
 	if !o.termIsAtMost(n, term) {
 		return // the voter's disk may already belong to a later term
 	}
