@@ -13,114 +13,118 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// Settings are limits for every run. Zero values mean the default.
+// Settings configure a Checker. Zero values mean the default.
 type Settings struct {
-	// TicksPerSecond limits how often a server's timers fire. A server above the limit
-	// polls without useful pauses. Default: 20,000.
+	// TicksPerSecond limits how often a server's timers fire. A server above the limit is polling with sleeps that are
+	// too short. Default: 20,000.
 	TicksPerSecond int
-	// CallsPerSecond limits the RPCs that a server sends, whatever a test allows.
-	// Default: 3,000.
+	// CallsPerSecond limits the RPCs that a server sends, regardless of a test's own budget. Default: 3,000.
 	CallsPerSecond int
-	// Strict reports a broken rule at once. Otherwise, the run goes on, because the consequences
-	// say more than the rule.
+	// Strict ends the run as soon as a server breaks a rule of Raft, for example by leading without enough votes. By
+	// default the run continues, because the consequences make a clearer report.
 	Strict bool
-	// Pause is longer than the pauses that the simulation inserts between a server's
-	// statements, such as those that set a new term and save it. Default: 50 ms.
+	// Pause is an upper bound on the short pauses that the simulation inserts between a server's statements. For
+	// example, a correct server saves a new term within this time after setting it. Default: 50 ms.
 	Pause sim.Time
-	// LeaderTerm returns the term for which a call claims that its sender leads it. ok is false for
-	// calls that other servers send too. Then term is the call's term, or 0 if that is unknown. nil means
-	// that messages can't be read.
+	// LeaderTerm decodes an RPC request and returns its term, or 0 if the term is unknown. ok reports whether only the
+	// leader of that term may send the request: true for AppendEntries, false for RequestVote. LeaderTerm is nil if
+	// messages cannot be decoded.
 	LeaderTerm func(method string, body []byte) (term uint64, ok bool)
-	// NoUsurper makes it a broken rule to act as leader of a term that another server leads.
+	// NoUsurper reports a broken rule when a second server acts as leader in a term.
 	NoUsurper bool
-	// AllowRollback makes it harmless for a snapshot to take a service back. The entries after that snapshot must then
-	// follow again, in order. It needs Harmless.
+	// AllowRollback makes it a harmless violation to deliver a snapshot that is older than the service's state. The
+	// server must then apply the entries after the snapshot again, in order. AllowRollback has no effect if Harmless
+	// is nil.
 	AllowRollback bool
-	// GroupSize divides the servers into groups of this size, which are judged apart; 0: one group.
+	// GroupSize is the number of servers in each Raft group, or 0 if all servers form one group. Each group is checked
+	// separately.
 	GroupSize int
-	// Harmless, unless it is nil, gets the violations that do no harm by themselves, and the run goes on.
-	// Otherwise, they count like any other.
+	// Harmless is called for each violation that does not affect the service by itself, such as a term that decreases.
+	// The run then continues. If Harmless is nil, these violations count like any other.
 	Harmless func(*Violation)
 }
 
 // Checker watches a cluster and keeps the first violation.
 type Checker struct {
-	n        int
-	size     int        // of the group of servers that it judges
-	groups   []*Checker // that judge the groups, if there are several
-	settings Settings
+	n         int        // number of servers in all groups
+	groupSize int        // number of servers in one Raft group
+	groups    []*Checker // one Checker for each group, or nil if there is only one group
+	settings  Settings
 
 	servers []server
 	leaders map[uint64]int // term -> leader
 
-	maxTerm       uint64 // highest term of any server so far
-	log           []committed
-	starts        map[string]*command  // by command
-	promised      map[slot]string      // the command for which Start returned this term and index
-	pendingStarts map[uint64]openStart // by request ID
-	placeholder   []byte               // see isPlaceholder
-	lastPromised  uint64               // highest index that Start has returned
+	maxTerm       uint64                     // highest term of any server so far
+	log           []committedEntry           // the applied entries; log[0] has index 1
+	starts        map[string]*commandHistory // by encoded command
+	assigned      map[logPosition]string     // the command for which Start returned this term and index
+	pendingStarts map[uint64]pendingStart    // by request ID
+	placeholder   []byte                     // the command that isPlaceholder accepts as the program's no-op
+	lastAssigned  uint64                     // highest index that Start has returned
 
-	busy    []*Violation // busy loops, which a test may report: see Busy
-	usurper *Violation   // see Usurper
-	causal  causality
-	votes   votes
-	first   *Violation
-	own     ownEntries // they turn off checkCommit
-	rule    *Violation // the first broken rule that has no consequences yet
-	onFirst func(*Violation)
+	busy         []*Violation // busy loops so far, which count only if the test reports them
+	secondLeader *Violation   // the first RPC by which a second server acted as leader in a term
+	causal       causality
+	votes        voteTracker
+	first        *Violation    // the violation that ends the run, or nil
+	hidden       hiddenEntries // turns checkCommit off if leaders may append entries without a Start
+	brokenRule   *Violation    // the first violation passed to breakRule, or nil
+	onFirst      func(*Violation)
 }
 
-// committed is an entry of the cluster's log: what the servers applied at an index.
-type committed struct {
-	cmd    []byte
-	by     int         // the first server that applied it
-	term   uint64      // highest term of any server at that time
-	digest wire.Digest // of the state after applying it
+// A committedEntry is a log entry that at least one server applied.
+type committedEntry struct {
+	cmd       []byte
+	appliedBy int         // the first server that applied the entry
+	term      uint64      // highest term of any server when the entry was first applied
+	digest    wire.Digest // digest of the service's state after this entry
 }
 
-type slot struct{ term, index uint64 }
+type logPosition struct{ term, index uint64 }
 
-// command records the calls of Start with one command, and where it was applied.
-type command struct {
+// A commandHistory records the calls of Start for one command value, and where the command was applied. A test may
+// pass the same value to Start several times.
+type commandHistory struct {
 	started  int      // calls of Start
 	pending  int      // calls that have not returned, including those lost in a crash
 	rejected int      // calls that returned isLeader = false
-	promised []uint64 // indexes returned by Start
-	applied  []uint64 // indexes at which it was applied
+	returned []uint64 // indexes returned by Start
+	applied  []uint64 // indexes at which the command was applied
 }
 
-// open reports whether the command may be applied at a further index.
-func (c *command) open() bool { return c.started-c.rejected > len(c.applied) }
+// mayBeAppliedAgain reports whether the accepted and pending calls of Start outnumber the indexes at which the command
+// was applied.
+func (c *commandHistory) mayBeAppliedAgain() bool { return c.started-c.rejected > len(c.applied) }
 
-type openStart struct {
+// A pendingStart is a call of Start that has not returned yet.
+type pendingStart struct {
 	server int
 	cmd    string
 }
 
-// server is the state of one server, as far as it is visible.
+// A server is the externally visible state of one server.
 type server struct {
 	restarted   bool
-	failedCalls int // since callStart
+	failedCalls int // RPCs that failed since callStart
 
-	term          uint64
-	leader        bool
-	observed      bool     // term and leader are known for this incarnation
-	highestTerm   uint64   // highest term that it has reported since it booted
-	termSince     sim.Time // when the server reached its term
-	mustRestore   uint64   // highest term that other servers have learned from it
-	ledTerm       uint64   // highest term in which it was leader, including before restarts
-	ledBefore     uint64   // ledTerm when it booted
-	applied       uint64
-	entry         uint64 // last index that it applied as an entry since it booted
-	snapshotIndex uint64 // last index covered by the saved snapshot
-	wrappedIndex  uint64 // the same, if Raft has added its own data to the snapshot
-	unread        bool   // the test lets its service read no applyCh
-	held          bool   // its goroutines may be held for longer than Settings.Pause
-	ticks         int
-	tickStart     sim.Time
-	calls         int
-	callStart     sim.Time
+	term             uint64
+	leader           bool
+	observed         bool     // term and leader are known for this incarnation
+	highestTerm      uint64   // highest term that the server reported in this incarnation
+	termSince        sim.Time // when the server reached its term
+	mustRestore      uint64   // highest term that the server revealed to others, and so must restore after a crash
+	ledTerm          uint64   // highest term in which the server was leader, in any incarnation
+	ledBefore        uint64   // the value of ledTerm at the last boot
+	applied          uint64   // last index in the service's state, from an entry or a snapshot
+	lastAppliedEntry uint64   // last index applied in this incarnation, not counting snapshots
+	snapshotIndex    uint64   // last index covered by the saved snapshot
+	wrappedIndex     uint64   // replaces snapshotIndex if Raft wraps the service's snapshot in other data
+	applyPaused      bool     // the test keeps the service from reading applyCh
+	longPauses       bool     // the test may pause goroutines for longer than Settings.Pause
+	ticks            int      // timer events since tickStart
+	tickStart        sim.Time
+	calls            int // RPCs sent since callStart
+	callStart        sim.Time
 }
 
 // New returns a Checker for a cluster of n servers. onFirst, which may be nil, is called at the
@@ -135,6 +139,7 @@ func New(n int, set Settings, onFirst func(*Violation)) *Checker {
 	if set.Pause == 0 {
 		set.Pause = 50 * sim.Millisecond
 	}
+
 	size := n
 	if set.GroupSize > 0 {
 		size = set.GroupSize
@@ -148,14 +153,22 @@ func New(n int, set Settings, onFirst func(*Violation)) *Checker {
 	return c
 }
 
-// newChecker returns a Checker for the servers of one group. Servers are still numbered from 0 to
-// n-1.
+// newChecker returns a Checker for one group with size servers. The servers keep their cluster-wide IDs, which range
+// from 0 to n-1.
 func newChecker(n, size int, set Settings, onFirst func(*Violation)) *Checker {
 	return &Checker{
-		n: n, size: size, settings: set, servers: make([]server, n), leaders: map[uint64]int{},
-		starts: map[string]*command{}, promised: map[slot]string{}, pendingStarts: map[uint64]openStart{},
-		causal: causality{n: n, size: size, early: map[follower]uint64{}},
-		votes:  newVotes(n), own: ownEntries{servers: make([]saves, n)}, onFirst: onFirst,
+		n:             n,
+		groupSize:     size,
+		settings:      set,
+		servers:       make([]server, n),
+		leaders:       map[uint64]int{},
+		starts:        map[string]*commandHistory{},
+		assigned:      map[logPosition]string{},
+		pendingStarts: map[uint64]pendingStart{},
+		causal:        causality{n: n, groupSize: size, followerBounds: map[follower]uint64{}},
+		votes:         newVoteTracker(n),
+		hidden:        hiddenEntries{servers: make([]saveHistory, n)},
+		onFirst:       onFirst,
 	}
 }
 
@@ -173,46 +186,50 @@ func (c *Checker) Report(v *Violation) {
 	}
 }
 
-// Withdraw forgets the violation, because it has turned out not to count.
+// Withdraw discards the recorded violation. The caller uses it when the violation turns out not to be the program's
+// fault.
 func (c *Checker) Withdraw() { c.first = nil }
 
-// BrokenRule returns the first violation of a rule that had no consequences in the run, or nil.
+// BrokenRule returns the earliest violation that was deferred to wait for its consequences, such as becoming leader
+// without enough votes. It returns nil if there is none, or if another violation was reported.
 func (c *Checker) BrokenRule() *Violation {
 	if c.first != nil {
 		return nil
 	}
 	for _, group := range c.groups {
-		if group.rule != nil && (c.rule == nil || group.rule.Time < c.rule.Time) {
-			c.rule = group.rule
+		if group.brokenRule != nil && (c.brokenRule == nil || group.brokenRule.Time < c.brokenRule.Time) {
+			c.brokenRule = group.brokenRule
 		}
 	}
-	return c.rule
+	return c.brokenRule
 }
 
-// breakRule notes that a server has done what no correct server does.
+// breakRule records an action that no correct server takes. Unless Settings.Strict is set, the run continues so that
+// the consequences can show, and BrokenRule returns the violation later.
 func (c *Checker) breakRule(v *Violation) {
 	if c.settings.Strict {
 		c.Report(v)
-	} else if c.rule == nil {
-		c.rule = v
+	} else if c.brokenRule == nil {
+		c.brokenRule = v
 	}
 }
 
-// violate reports a violation by the server in r. peer is another server that is involved, or
-// -1.
+// violate reports a violation by server r.Node, and returns it so that the caller can add details. peer is another
+// server that is involved, or -1.
 func (c *Checker) violate(r *sim.Record, p Property, peer int, message i18n.Text) *Violation {
 	v := &Violation{Property: p, Time: r.T, Server: r.Node, Peer: peer, Message: message}
 	c.Report(v)
 	return v
 }
 
-// Busy returns the busy loops that servers and clients have reported, in their order. They violate
-// No Busy Loop only in a test that says so, because a program with one can be judged otherwise.
+// Busy returns the busy loops of servers and clients, in the order of their detection. The Checker does not report
+// them itself, because a program with a busy loop can still be checked for other properties. A test may report them as
+// violations of No Busy Loop.
 func (c *Checker) Busy() []*Violation { return c.busy }
 
-// Usurper returns the first call by which a server acted as leader of a term that another server led,
-// or nil. It violates Election Safety with Settings.NoUsurper, or in a test that says so.
-func (c *Checker) Usurper() *Violation { return c.usurper }
+// Usurper returns a violation for the first RPC by which a second server acted as leader in a term, or nil. The
+// violation counts only if Settings.NoUsurper is set, or if the test reports it.
+func (c *Checker) Usurper() *Violation { return c.secondLeader }
 
 // Committed returns the number of indexes that at least one server has applied.
 func (c *Checker) Committed() uint64 { return uint64(len(c.log)) }
@@ -228,27 +245,26 @@ func (c *Checker) Value(index uint64) ([]byte, bool) {
 // Applied returns the last index that server n has applied since it booted.
 func (c *Checker) Applied(n int) uint64 { return c.servers[n].applied }
 
-// KnownCommitted returns the last index that server n has applied as an entry since it booted. So it
-// knows that this index is committed. A snapshot doesn't count, because a server may restore it
-// without raising its commit index.
-func (c *Checker) KnownCommitted(n int) uint64 { return c.servers[n].entry }
+// KnownCommitted returns the index of the last entry that server n applied since it booted, which n therefore knows to
+// be committed. Snapshots don't count, because a server may restore one without raising its commit index.
+func (c *Checker) KnownCommitted(n int) uint64 { return c.servers[n].lastAppliedEntry }
 
 // Unread reports whether the test keeps the service of server n from reading applyCh.
-func (c *Checker) Unread(n int) bool { return c.servers[n].unread }
+func (c *Checker) Unread(n int) bool { return c.servers[n].applyPaused }
 
 // SnapshotIndex returns the last index that the snapshot on a server's disk contains, or 0.
 func (c *Checker) SnapshotIndex(n int) uint64 {
 	return max(c.servers[n].snapshotIndex, c.servers[n].wrappedIndex)
 }
 
-// Digest returns the state of a service that has applied all commands up to index, which
-// some server must have done.
+// Digest returns a digest of the service's state after all commands up to index. index must be between 1 and
+// Committed().
 func (c *Checker) Digest(index uint64) wire.Digest { return c.log[index-1].digest }
 
 // Watch checks a record.
 func (c *Checker) Watch(r *sim.Record) {
 	if r.Kind == sim.RecBusy && r.Name != "" {
-		c.polls(r)
+		c.reportPolling(r)
 		return
 	}
 	if r.Kind == sim.RecBusy {
@@ -261,126 +277,140 @@ func (c *Checker) Watch(r *sim.Record) {
 		})
 		return
 	}
+
 	if r.Node < 0 || (r.Node >= c.n && r.Kind != sim.RecFault) {
 		return
 	}
 	if c.groups != nil && r.Node < c.n {
-		c.groups[r.Node/c.size].Watch(r)
+		c.groups[r.Node/c.groupSize].Watch(r)
 		return
 	}
-	own := *r // reporting a violation emits a record, which overwrites r
-	r = &own
-	if r.Node >= c.n { // a client crashed
-		c.fault(r)
+
+	// Reporting a violation emits a new record, which overwrites *r, so work on a copy.
+	copied := *r
+	r = &copied
+	if r.Node >= c.n { // for clients, only faults get this far
+		c.reportFault(r)
 		return
 	}
 
 	s := &c.servers[r.Node]
 	switch r.Kind {
 	case sim.RecTick, sim.RecReceive, sim.RecCallFailed, sim.RecRequest:
-		c.own.step(r, s.leader)
-		c.votes.step(r.Node)
+		c.hidden.beginStep(r, s.leader)
+		c.votes.beginStep(r.Node)
 	}
+
 	switch r.Kind {
 	case sim.RecBoot:
 		*s = server{
-			mustRestore: s.mustRestore, ledTerm: s.ledTerm, snapshotIndex: s.snapshotIndex, applied: s.snapshotIndex,
-			ledBefore: s.ledTerm, wrappedIndex: s.wrappedIndex, restarted: r.ID > 1,
+			mustRestore:   s.mustRestore,
+			ledTerm:       s.ledTerm,
+			ledBefore:     s.ledTerm,
+			snapshotIndex: s.snapshotIndex,
+			wrappedIndex:  s.wrappedIndex,
+			applied:       s.snapshotIndex,
+			restarted:     r.ID > 1,
 		}
 		c.votes.boot(r.Node)
-		c.own.boot(r.Node)
+		c.hidden.boot(r.Node)
 	case sim.RecSave:
 		before := s.snapshotIndex
 		s.snapshotIndex = 0
 		s.wrappedIndex = 0
 		if d, err := wire.ParseDigest(r.More); err == nil {
 			s.snapshotIndex = d.Index
-		} else if d, ok := wire.FindDigest(r.More); ok && c.tolerant() {
+		} else if d, ok := wire.FindDigest(r.More); ok && c.toleratesHarmless() {
 			s.wrappedIndex = d.Index
 		}
-		c.own.save(r, s.snapshotIndex != before)
+		c.hidden.save(r, s.snapshotIndex != before)
 	case sim.RecCallFailed:
 		s.failedCalls++
 	case sim.RecTick:
-		c.tick(r, s)
+		c.checkTickRate(r, s)
 	case sim.RecObserve:
-		c.observe(r, s)
+		c.checkStatus(r, s)
 	case sim.RecSend:
-		if s.observed && !s.held && r.T-s.termSince >= c.settings.Pause { // it must have saved its term by now
+		// The message reveals the sender's term. If the sender had enough time to save that term, it must still know
+		// the term after a crash.
+		if s.observed && !s.longPauses && r.T-s.termSince >= c.settings.Pause {
 			s.mustRestore = max(s.mustRestore, s.term)
 		}
-		if c.together(r.Node, r.Peer) {
+		if c.sameGroupOrClient(r.Node, r.Peer) {
 			c.causal.send(r.Node, r.ID)
 			c.votes.send(r.Node, r.Peer, r.ID)
 			if r.Peer < c.n && sim.MsgKind(r.Term) == sim.MsgCall {
-				q := sentCall{r.ID, r.Name, r.Data}
+				q := sentCall{id: r.ID, method: r.Name, body: r.Data}
 				c.votes.call(r.Node, q)
-				c.own.call(r.Node, q, c.termOf)
+				c.hidden.call(r.Node, q, c.termOf)
 			}
 		}
 		if sim.MsgKind(r.Term) == sim.MsgCall {
-			c.call(r, s)
-			c.actsAsLeader(r, s)
+			c.checkCallRate(r, s)
+			c.checkSecondLeader(r, s)
 		}
 	case sim.RecReceive:
-		if c.together(r.Node, r.Peer) {
+		if c.sameGroupOrClient(r.Node, r.Peer) {
 			c.votes.receive(r.Node, r.Peer, r.ID)
 			if c.causal.receive(r.Node, r.ID) {
-				c.settle(r.Node)
+				c.updateCommitBound(r.Node)
 			}
 		}
 	case sim.RecRequest:
 		switch request.Op(r.Name) {
 		case request.Start:
-			c.startCalled(r)
+			c.recordStartCall(r)
 		case request.Pause, request.Resume:
-			s.unread = request.Pause.Is(r.Name)
+			s.applyPaused = request.Pause.Is(r.Name)
 		case request.BeginHolds, request.EndHolds:
-			s.held = request.BeginHolds.Is(r.Name)
+			s.longPauses = request.BeginHolds.Is(r.Name)
 			s.termSince = r.T
 		case request.Snapshot, request.Dump, request.Kill: // no property depends on these calls
 		}
 	case sim.RecRespond:
-		c.startReturned(r, s)
+		c.checkStartResult(r, s)
 	case sim.RecApply:
 		c.checkFlags(r)
-		c.apply(r, s)
+		c.checkApply(r, s)
 	case sim.RecApplySnapshot:
 		c.checkFlags(r)
-		c.applySnapshot(r, s)
+		c.checkSnapshot(r, s)
 	case sim.RecCrash:
-		c.serverStopped(r.Node)
+		c.abandonPendingStarts(r.Node)
 	case sim.RecFault:
-		c.serverStopped(r.Node)
-		c.fault(r)
+		c.abandonPendingStarts(r.Node)
+		c.reportFault(r)
 	}
 }
 
-// together reports whether two nodes belong to the same group, or to none, like clients.
-func (c *Checker) together(a, b int) bool { return a/c.size == b/c.size || b >= c.n }
+// sameGroupOrClient reports whether node b is in the Raft group of server a, or is a client.
+func (c *Checker) sameGroupOrClient(a, b int) bool { return a/c.groupSize == b/c.groupSize || b >= c.n }
 
-// tick reports servers whose timers fire too often.
-func (c *Checker) tick(r *sim.Record, s *server) {
+// checkTickRate counts a timer event, and reports a server whose timers fire too often within 100 ms.
+func (c *Checker) checkTickRate(r *sim.Record, s *server) {
 	if r.T-s.tickStart >= sim.Second/10 {
-		s.tickStart, s.ticks = r.T, 0
+		s.tickStart = r.T
+		s.ticks = 0
 	}
+
 	s.ticks++
 	if s.ticks == c.settings.TicksPerSecond/10+1 {
-		c.tolerate(r, NoBusyLoop, i18n.Sprintf(
+		c.reportHarmless(r, NoBusyLoop, i18n.Sprintf(
 			"server %d woke up %d times within %d ms: it polls with sleeps that are far too short",
 			"服务器 %d 在 %[3]d 毫秒内醒来 %[2]d 次：轮询时每次睡眠的时间太短",
 			r.Node, s.ticks, (r.T-s.tickStart)/sim.Millisecond))
 	}
 }
 
-// call reports servers that send too many RPCs. That always ends the run, because fuel doesn't bound
-// the simulator's own work for a flood.
-func (c *Checker) call(r *sim.Record, s *server) {
+// checkCallRate counts an RPC, and reports a server that sends too many within a second. This violation always ends
+// the run, because the servers' fuel does not limit the simulator's own work for a flood of messages.
+func (c *Checker) checkCallRate(r *sim.Record, s *server) {
 	if r.T-s.callStart >= sim.Second {
 		s.callStart = r.T
 		s.calls = 0
 		s.failedCalls = 0
 	}
+
 	s.calls++
 	if s.calls > c.settings.CallsPerSecond {
 		var failed i18n.Text
@@ -399,69 +429,78 @@ func (c *Checker) call(r *sim.Record, s *server) {
 	}
 }
 
-// actsAsLeader notes a call that only the leader of its term may send.
-func (c *Checker) actsAsLeader(r *sim.Record, s *server) {
-	// GetState answers only at the end of a step, so an old leader may have stepped down already. Labs without
-	// NoUsurper overlook that, or else their saved failures would name another call.
+// checkSecondLeader detects a leader's RPC, such as AppendEntries, whose term has a different server as its leader.
+func (c *Checker) checkSecondLeader(r *sim.Record, s *server) {
+	// GetState answers only at the end of a step, so s.leader may be stale: an old leader may have adopted a newer
+	// term during this step. Labs without NoUsurper ignore this case, so that replaying their saved failures still
+	// reports the same RPC.
 	mayBeDeposed := c.settings.NoUsurper && s.term < c.maxTerm
-	if (s.leader && !mayBeDeposed) || c.usurper != nil || c.settings.LeaderTerm == nil {
+	if (s.leader && !mayBeDeposed) || c.secondLeader != nil || c.settings.LeaderTerm == nil {
 		return
 	}
+
 	term, ok := c.settings.LeaderTerm(r.Name, r.Data)
 	if leader, known := c.leaders[term]; ok && known && leader != r.Node {
-		c.usurper = &Violation{
+		c.secondLeader = &Violation{
 			Property: ElectionSafety, Time: r.T, Server: r.Node, Peer: leader,
 			Message: i18n.Sprintf(
 				"server %d sent %s in term %d, although the leader of that term is server %d",
 				"服务器 %d 在任期 %[3]d 发送了 %[2]s，但该任期的领导者是服务器 %[4]d", r.Node, r.Name, term, leader),
-			Expected: i18n.Sprintf("only server %d sends %s in term %d", "只有服务器 %d 在任期 %[3]d 发送 %[2]s", leader, r.Name, term),
-			Found:    i18n.Sprintf("a call from server %d to server %d", "服务器 %d 对服务器 %d 的调用", r.Node, r.Peer),
+			Expected: i18n.Sprintf(
+				"only server %d sends %s in term %d",
+				"只有服务器 %d 在任期 %[3]d 发送 %[2]s", leader, r.Name, term),
+			Found: i18n.Sprintf("a call from server %d to server %d", "服务器 %d 对服务器 %d 的调用", r.Node, r.Peer),
 		}
 		if c.settings.NoUsurper {
-			c.breakRule(c.usurper)
+			c.breakRule(c.secondLeader)
 		}
 	}
 }
 
-// observe checks a server's reported term and role.
-func (c *Checker) observe(r *sim.Record, s *server) {
+// checkStatus checks a server's reported term and role.
+func (c *Checker) checkStatus(r *sim.Record, s *server) {
 	st := r.Status
 	if s.observed && st.Term < s.term {
-		v := c.tolerate(r, TermMonotonicity, i18n.Sprintf(
+		v := c.reportHarmless(r, TermMonotonicity, i18n.Sprintf(
 			"server %d's term went back from %d to %d without a restart",
 			"服务器 %d 没有重启，任期却从 %d 退回到 %d", r.Node, s.term, st.Term))
 		v.Expected = i18n.Sprintf("term >= %d", "任期 >= %d", s.term)
 		v.Found = i18n.Sprintf("term %d", "任期 %d", st.Term)
 	}
+
 	if durable := max(s.mustRestore, s.ledTerm); !s.observed && st.Term < durable {
-		v := c.tolerate(r, DurableTerm, i18n.Sprintf(
+		v := c.reportHarmless(r, DurableTerm, i18n.Sprintf(
 			"server %d restarted in term %d, but it had already told other servers about term %d before it crashed",
 			"服务器 %d 重启后处于任期 %d，但它在崩溃前已经把任期 %d 告诉了其他服务器", r.Node, st.Term, durable))
 		v.Expected = i18n.Sprintf("term >= %d, restored from the persister", "任期 >= %d，从 persister 恢复", durable)
 		v.Found = i18n.Sprintf("term %d", "任期 %d", st.Term)
 	}
+
 	if !s.observed || st.Term != s.term {
 		s.termSince = r.T
 	}
-	// GetState may report a lower term for a while, such as 0 when it gives up waiting. After 11, 0 and 11, the
-	// server is still in the election of term 11, so the votes that it has requested still count.
+	// GetState may briefly report a lower term, such as 0 when it gives up waiting. If it reports 11, 0 and 11, the
+	// server is still in the election of term 11, and its earlier vote requests still count. So only a term above
+	// highestTerm is new.
 	c.votes.observe(r.Node, s.observed && st.Term > s.highestTerm)
 	s.highestTerm = max(s.highestTerm, st.Term)
-	was := s.leader && s.term == st.Term
+
+	wasLeader := s.leader && s.term == st.Term
 	s.term = st.Term
 	s.leader = st.Role == sim.Leader
 	s.observed = true
 	c.maxTerm = max(c.maxTerm, s.term)
-	if s.leader && !was {
-		resumes := c.leadsAgain(r, s)
-		c.lead(r, s, s.term)
+
+	if s.leader && !wasLeader {
+		resumes := c.tolerateResumedTerm(r, s)
+		c.recordLeader(r, s, s.term)
 		if !resumes {
-			c.elected(r, s)
+			c.checkVoteMajority(r, s)
 		}
 	}
 }
 
-// termOf returns the term of a call, or 0 if it can't be read.
+// termOf returns the term in an RPC request, or 0 if the request cannot be decoded.
 func (c *Checker) termOf(q sentCall) (term uint64) {
 	if c.settings.LeaderTerm != nil {
 		term, _ = c.settings.LeaderTerm(q.method, q.body)
@@ -469,17 +508,18 @@ func (c *Checker) termOf(q sentCall) (term uint64) {
 	return term
 }
 
-// elected checks that a new leader can have received the votes of a majority.
-func (c *Checker) elected(r *sim.Record, s *server) {
+// checkVoteMajority checks that a new leader exchanged enough messages in its term to have a majority of votes.
+func (c *Checker) checkVoteMajority(r *sim.Record, s *server) {
 	older := func(q sentCall) bool {
 		term := c.termOf(q)
 		return term > 0 && term < s.term
 	}
-	votes := c.votes.possible(r.Node, older)
-	majority := c.size/2 + 1
+	votes := c.votes.maxVotes(r.Node, older)
+	majority := c.groupSize/2 + 1
 	if votes >= majority {
 		return
 	}
+
 	var since i18n.Text
 	if s.restarted {
 		since = i18n.New(" since its restart", "（从它重启时算起）")
@@ -489,14 +529,15 @@ func (c *Checker) elected(r *sim.Record, s *server) {
 		Message: i18n.Sprintf(
 			"server %d became leader of term %d, but it can have received votes from at most %d of %d servers in that term%v",
 			"服务器 %d 成为任期 %d 的领导者，但在该任期内，它最多只可能收到 %[4]d 台服务器中 %[3]d 台的选票%[5]v",
-			r.Node, s.term, votes, c.size, since),
+			r.Node, s.term, votes, c.groupSize, since),
 		Expected: i18n.Sprintf("votes from at least %d servers", "至少 %d 台服务器的选票", majority),
 		Found:    i18n.Sprintf("at most %d votes, its own included", "最多 %d 张选票，包括它自己的", votes),
 	})
 }
 
-// lead records that a server claims to be the leader of term.
-func (c *Checker) lead(r *sim.Record, s *server, term uint64) {
+// recordLeader records that a server claims to lead term. It reports a violation if the term already has another
+// leader.
+func (c *Checker) recordLeader(r *sim.Record, s *server, term uint64) {
 	if other, ok := c.leaders[term]; ok && other != r.Node {
 		v := c.violate(r, ElectionSafety, other, i18n.Sprintf(
 			"term %d has two leaders: server %d and server %d",
@@ -509,113 +550,118 @@ func (c *Checker) lead(r *sim.Record, s *server, term uint64) {
 	s.ledTerm = max(s.ledTerm, term)
 }
 
-// startCalled records a call of Start.
-func (c *Checker) startCalled(r *sim.Record) {
+// recordStartCall records a call of Start.
+func (c *Checker) recordStartCall(r *sim.Record) {
 	k := string(r.Data)
 	cmd := c.starts[k]
 	if cmd == nil {
-		cmd = &command{}
+		cmd = &commandHistory{}
 		c.starts[k] = cmd
 	}
-	c.causal.start(k, r.Node, cmd.open())
+
+	c.causal.start(k, r.Node, cmd.mayBeAppliedAgain())
 	cmd.started++
 	cmd.pending++
-	c.pendingStarts[r.ID] = openStart{r.Node, k}
+	c.pendingStarts[r.ID] = pendingStart{server: r.Node, cmd: k}
 }
 
-// startReturned checks the result of Start.
-func (c *Checker) startReturned(r *sim.Record, s *server) {
+// checkStartResult checks the result of Start.
+func (c *Checker) checkStartResult(r *sim.Record, s *server) {
 	o, ok := c.pendingStarts[r.ID]
 	if !ok {
 		return
 	}
+
 	delete(c.pendingStarts, r.ID)
 	cmd := c.starts[o.cmd]
 	cmd.pending--
-	show := wire.CommandText([]byte(o.cmd))
-	if !r.Flag {
+	cmdText := wire.CommandText([]byte(o.cmd))
+	if !r.Flag { // Start returned isLeader = false
 		cmd.rejected++
 		return
 	}
 
-	validTerm := int64(r.Term) >= 1 || (r.Term == 0 && c.tolerant())
+	validTerm := int64(r.Term) >= 1 || (r.Term == 0 && c.toleratesHarmless())
 	if int64(r.Index) < 1 || !validTerm {
 		v := c.violate(r, StartContract, -1, i18n.Sprintf(
 			"Start(%s) on server %d returned index %d and term %d, but both start at 1",
 			"服务器 %[2]d 上的 Start(%[1]s) 返回索引 %[3]d、任期 %[4]d，但两者都从 1 开始",
-			show, r.Node, int64(r.Index), int64(r.Term)))
+			cmdText, r.Node, int64(r.Index), int64(r.Term)))
 		v.Expected = i18n.New("index >= 1 and term >= 1, or isLeader = false", "索引 >= 1 且任期 >= 1，或 isLeader = false")
 		v.Found = i18n.Sprintf("index %d, term %d", "索引 %d，任期 %d", int64(r.Index), int64(r.Term))
 		return
 	}
 	c.maxTerm = max(c.maxTerm, r.Term)
 
+	// If GetState also claims leadership of this term, there really are two leaders, which recordLeader reports.
+	// Otherwise, only the result of Start is wrong.
 	if l, ok := c.leaders[r.Term]; ok && l != r.Node && !(s.leader && s.term == r.Term) {
 		v := c.violate(r, StartContract, l, i18n.Sprintf(
 			"Start(%s) on server %d returned isLeader = true for term %d, but the leader of that term is server %d",
 			"服务器 %[2]d 上的 Start(%[1]s) 对任期 %[3]d 返回 isLeader = true，但该任期的领导者是服务器 %[4]d",
-			show, r.Node, r.Term, l))
-		v.Expected, v.Found = i18n.Verbatim("isLeader = false"), i18n.Verbatim("isLeader = true")
+			cmdText, r.Node, r.Term, l))
+		v.Expected = i18n.Verbatim("isLeader = false")
+		v.Found = i18n.Verbatim("isLeader = true")
 		return
 	}
-	c.lead(r, s, r.Term)
+	c.recordLeader(r, s, r.Term)
 
-	k := slot{r.Term, r.Index}
-	if other, ok := c.promised[k]; ok && other != o.cmd {
+	k := logPosition{r.Term, r.Index}
+	if other, ok := c.assigned[k]; ok && other != o.cmd {
 		v := c.violate(r, StartContract, -1, i18n.Sprintf(
 			"Start returned index %d in term %d for two commands: %s and %s",
 			"在任期 %[2]d，Start 为两条命令返回了同一个索引 %[1]d：%[3]s 和 %[4]s",
-			r.Index, r.Term, wire.CommandText([]byte(other)), show))
+			r.Index, r.Term, wire.CommandText([]byte(other)), cmdText))
 		v.Expected = i18n.New("a new index for each command", "每条命令都有新的索引")
 		v.Found = i18n.Sprintf("index %d twice", "索引 %d 出现两次", r.Index)
 		return
 	}
-	c.promised[k] = o.cmd
-	cmd.promised = append(cmd.promised, r.Index)
-	c.lastPromised = max(c.lastPromised, r.Index)
-	c.causal.promise(o.cmd, promise{r.Node, r.Term, r.Index})
-	c.settle(r.Node)
+
+	c.assigned[k] = o.cmd
+	cmd.returned = append(cmd.returned, r.Index)
+	c.lastAssigned = max(c.lastAssigned, r.Index)
+	c.causal.addStartResult(o.cmd, startResult{r.Node, r.Term, r.Index})
+	c.updateCommitBound(r.Node)
 
 	if r.Index <= uint64(len(c.log)) {
-		// A deposed leader may return an index that others have filled. A server that
-		// was elected after that index was committed must have the entry.
+		// The index is already committed. A deposed leader may not know that, but a leader that was elected after the
+		// commit must have the entry.
 		if e := &c.log[r.Index-1]; !bytes.Equal(e.cmd, []byte(o.cmd)) && r.Term > e.term {
 			committed := wire.CommandText(e.cmd)
-			v := c.violate(r, LeaderCompleteness, e.by, i18n.Sprintf(
+			v := c.violate(r, LeaderCompleteness, e.appliedBy, i18n.Sprintf(
 				"server %d, the leader of term %d, assigned index %d to %s, but %s had been committed there "+
 					"before that term",
 				"服务器 %d（任期 %d 的领导者）把索引 %d 分配给 %s，但在该任期之前，那里已经提交了 %s",
-				r.Node, r.Term, r.Index, show, committed))
+				r.Node, r.Term, r.Index, cmdText, committed))
 			v.Expected = i18n.Sprintf(
 				"every later leader has %s at index %d",
 				"之后的每个领导者在索引 %[2]d 处都有 %[1]s", committed, r.Index)
 			v.Found = i18n.Sprintf("server %d's log ended before index %d", "服务器 %d 的日志没有到达索引 %d", r.Node, r.Index)
 		}
 	}
-	c.checkPromise(r, cmd, show)
+	c.checkAppliedIndexes(r, cmd, cmdText)
 }
 
-// checkPromise compares the indexes at which a command was applied with those that
-// Start returned for it.
-func (c *Checker) checkPromise(r *sim.Record, cmd *command, show string) {
+// checkAppliedIndexes checks that a command was applied only at indexes that Start returned for it.
+func (c *Checker) checkAppliedIndexes(r *sim.Record, cmd *commandHistory, cmdText string) {
 	if cmd.pending > 0 {
-		return // a Start that has not returned may still return that index
+		return // a pending Start may still return the missing index
 	}
 	for _, i := range cmd.applied {
-		if slices.Contains(cmd.promised, i) {
+		if slices.Contains(cmd.returned, i) {
 			continue
 		}
 		v := c.violate(r, StartContract, -1, i18n.Sprintf(
 			"%s was applied at index %d, but Start had not returned that index for it",
-			"%s 在索引 %d 处被应用，但 Start 没有为它返回过这个索引", show, i))
-		v.Expected = i18n.Sprintf("index %v, as Start returned", "索引 %v，与 Start 的返回值一致", cmd.promised)
+			"%s 在索引 %d 处被应用，但 Start 没有为它返回过这个索引", cmdText, i))
+		v.Expected = i18n.Sprintf("index %v, as Start returned", "索引 %v，与 Start 的返回值一致", cmd.returned)
 		v.Found = i18n.Sprintf("index %d", "索引 %d", i)
 	}
 }
 
-// apply checks a command that a server applied.
-func (c *Checker) apply(r *sim.Record, s *server) {
-	show := wire.CommandText(r.Data)
+// checkApply checks a command that a server applied.
+func (c *Checker) checkApply(r *sim.Record, s *server) {
+	cmdText := wire.CommandText(r.Data)
 	if r.Index != s.applied+1 {
 		v := c.violate(r, ApplyOrder, -1, i18n.Sprintf(
 			"server %d applied index %d right after index %d",
@@ -623,84 +669,92 @@ func (c *Checker) apply(r *sim.Record, s *server) {
 		v.Expected = i18n.Sprintf(
 			"index %d: each index once, in order, without gaps",
 			"索引 %d：每个索引一次，按顺序，没有间隔", s.applied+1)
-		v.Found = i18n.Sprintf("index %d (%s)", "索引 %d（%s）", int64(r.Index), show)
+		v.Found = i18n.Sprintf("index %d (%s)", "索引 %d（%s）", int64(r.Index), cmdText)
 		return
 	}
 	s.applied = r.Index
-	s.entry = r.Index
+	s.lastAppliedEntry = r.Index
 
 	if r.Index <= uint64(len(c.log)) {
 		if e := &c.log[r.Index-1]; !bytes.Equal(e.cmd, r.Data) {
-			v := c.violate(r, StateMachineSafety, e.by, i18n.Sprintf(
+			v := c.violate(r, StateMachineSafety, e.appliedBy, i18n.Sprintf(
 				"two servers applied different commands at index %d: server %d applied %s, server %d applied %s",
 				"两台服务器在索引 %d 处应用了不同的命令：服务器 %d 应用了 %s，服务器 %d 应用了 %s",
-				r.Index, e.by, wire.CommandText(e.cmd), r.Node, show))
-			v.Expected, v.Found = i18n.Verbatim(wire.CommandText(e.cmd)), i18n.Verbatim(show)
+				r.Index, e.appliedBy, wire.CommandText(e.cmd), r.Node, cmdText))
+			v.Expected = i18n.Verbatim(wire.CommandText(e.cmd))
+			v.Found = i18n.Verbatim(cmdText)
 		}
 		return
 	}
+
+	// This server is the first to apply the index.
 	digest := wire.NewDigest()
 	if n := len(c.log); n > 0 {
 		digest = c.log[n-1].digest
 	}
 	digest.Apply(r.Data)
-	c.log = append(c.log, committed{cmd: r.Data, by: r.Node, term: c.maxTerm, digest: digest})
+	c.log = append(c.log, committedEntry{cmd: r.Data, appliedBy: r.Node, term: c.maxTerm, digest: digest})
 
 	cmd := c.starts[string(r.Data)]
-	if cmd == nil && c.emptyEntry(r) {
+	if cmd == nil && c.tolerateEmptyEntry(r) {
 		return
 	}
 	if cmd == nil {
 		v := c.violate(r, ApplyIntegrity, -1, i18n.Sprintf(
 			"server %d applied %s at index %d, but that command was never passed to Start",
-			"服务器 %d 在索引 %[3]d 处应用了 %[2]s，但这条命令从未传给 Start", r.Node, show, r.Index))
-		v.Expected, v.Found = i18n.New("a command that was passed to Start", "传给过 Start 的命令"), i18n.Verbatim(show)
+			"服务器 %d 在索引 %[3]d 处应用了 %[2]s，但这条命令从未传给 Start", r.Node, cmdText, r.Index))
+		v.Expected = i18n.New("a command that was passed to Start", "传给过 Start 的命令")
+		v.Found = i18n.Verbatim(cmdText)
 		return
 	}
+
 	cmd.applied = append(cmd.applied, r.Index)
 	if accepted := cmd.started - cmd.rejected; len(cmd.applied) > accepted {
 		v := c.violate(r, ApplyIntegrity, -1, i18n.Sprintf(
 			"%s was applied at indexes %v, but Start accepted it only %d times",
-			"%s 在索引 %v 处被应用，但 Start 只接受了它 %d 次", show, cmd.applied, accepted))
+			"%s 在索引 %v 处被应用，但 Start 只接受了它 %d 次", cmdText, cmd.applied, accepted))
 		v.Expected = i18n.New("each accepted command at one index", "每条被接受的命令只占一个索引")
 		v.Found = i18n.Sprintf("indexes %v", "索引 %v", cmd.applied)
 		return
 	}
-	c.checkPromise(r, cmd, show)
+	c.checkAppliedIndexes(r, cmd, cmdText)
 
-	majority := c.size/2 + 1
-	if know, tracked := c.causal.reached(string(r.Data), r.Node); tracked && know < majority {
+	majority := c.groupSize/2 + 1
+	if know, tracked := c.causal.knownCopies(string(r.Data), r.Node); tracked && know < majority {
 		v := c.violate(r, CommitWithoutMajority, -1, i18n.Sprintf(
 			"server %d applied %s at index %d, but it can know of at most %d of %d servers that have it",
 			"服务器 %d 在索引 %[3]d 处应用了 %[2]s，但它最多只能确认 %[5]d 台服务器中的 %[4]d 台有这个条目",
-			r.Node, show, r.Index, know, c.size))
+			r.Node, cmdText, r.Index, know, c.groupSize))
 		v.Expected = i18n.Sprintf(
 			"it knows that at least %d servers have the entry", "它已确认至少 %d 台服务器有这个条目", majority)
 		v.Found = i18n.Sprintf(
-			"it can know of at most %d of %d servers", "它最多只能确认 %[2]d 台服务器中的 %[1]d 台", know, c.size)
+			"it can know of at most %d of %d servers", "它最多只能确认 %[2]d 台服务器中的 %[1]d 台", know, c.groupSize)
 	}
-	if !cmd.open() {
-		c.causal.committed(string(r.Data))
+
+	if !cmd.mayBeAppliedAgain() {
+		c.causal.markCommitted(string(r.Data))
 	}
-	c.checkCommit(r, show)
+	c.checkCommit(r, cmdText)
 }
 
-// settle finds out what a server can have committed after it has learned something.
-func (c *Checker) settle(n int) { c.causal.settle(n, c.servers[n].term) }
+// updateCommitBound recomputes the highest index that may be committed, after server n gained new information.
+func (c *Checker) updateCommitBound(n int) { c.causal.updateBounds(n, c.servers[n].term) }
 
-// checkCommit checks that a leader can have committed the entry that a server is the first to apply. For
-// that, a majority must have confirmed this entry or a later one to the leader of the term in which
-// Start returned its index (§5.4.2). A follower may know of that majority before the leader does.
-func (c *Checker) checkCommit(r *sim.Record, show string) {
-	settled := c.causal.committable(r.Node, c.servers)
-	if len(c.pendingStarts) > 0 { // their indexes are not known yet
-		settled = max(settled, c.lastPromised+uint64(len(c.pendingStarts)))
+// checkCommit checks the commit rule of §5.4.2 for an entry that is applied for the first time. Some leader must have
+// replicated this entry, or a later one, to a majority during the term in which that entry was created. A follower may
+// learn of this majority before the leader does.
+func (c *Checker) checkCommit(r *sim.Record, cmdText string) {
+	bound := c.causal.maxCommitIndex(r.Node, c.servers)
+	if len(c.pendingStarts) > 0 {
+		// The indexes of the pending calls of Start are unknown. Assume that they are the next ones, and committed.
+		bound = max(bound, c.lastAssigned+uint64(len(c.pendingStarts)))
 	}
-	if r.Index <= settled || c.causal.gaveUp || c.own.possible() {
+	if r.Index <= bound || c.causal.gaveUp || c.hidden.mayExist() {
 		return
 	}
+
 	report := c.breakRule
-	if c.tolerant() {
+	if c.toleratesHarmless() {
 		report = c.settings.Harmless
 	}
 	report(&Violation{
@@ -710,18 +764,18 @@ func (c *Checker) checkCommit(r *sim.Record, show string) {
 				"this entry, or a later one, to the leader in whose term it was started",
 			"服务器 %d 在索引 %[3]d 处应用了 %[2]s，但还没有领导者能够提交它："+
 				"该条目或更后的条目，还没有在其任期内由多数派向该任期的领导者确认",
-			r.Node, show, r.Index),
+			r.Node, cmdText, r.Index),
 		Expected: i18n.New(
 			"a server applies an entry only after a leader has committed it",
 			"领导者提交条目之后，服务器才能应用它"),
 		Found: i18n.Sprintf(
 			"index %d was committed, but only indexes up to %d can be",
-			"索引 %d 已提交，但最多只能提交到索引 %d", r.Index, settled),
+			"索引 %d 已提交，但最多只能提交到索引 %d", r.Index, bound),
 	})
 }
 
-// applySnapshot checks a snapshot that a server passed to its service.
-func (c *Checker) applySnapshot(r *sim.Record, s *server) {
+// checkSnapshot checks a snapshot that a server passed to its service.
+func (c *Checker) checkSnapshot(r *sim.Record, s *server) {
 	digest, err := wire.ParseDigest(r.Data)
 	idx := digest.Index
 	switch {
@@ -741,14 +795,14 @@ func (c *Checker) applySnapshot(r *sim.Record, s *server) {
 				"to there",
 			"服务器 %d 交付了截至索引 %d 的快照，但其状态与到那里为止应用的命令不一致", r.Node, idx))
 	case idx < s.applied:
-		c.rollBack(r, s)
+		c.reportRollback(r, s)
 	default:
 		s.applied = idx
 	}
 }
 
-// rollBack reports a snapshot that is older than what its service has already applied.
-func (c *Checker) rollBack(r *sim.Record, s *server) {
+// reportRollback reports a snapshot that is older than the state of the server's service.
+func (c *Checker) reportRollback(r *sim.Record, s *server) {
 	v := &Violation{
 		Property: ApplyOrder, Time: r.T, Server: r.Node, Peer: -1, Rollback: true,
 		Message: i18n.Sprintf(
@@ -758,7 +812,8 @@ func (c *Checker) rollBack(r *sim.Record, s *server) {
 		Expected: i18n.Sprintf("a snapshot beyond index %d, or none", "索引 %d 之后的快照，或没有快照", s.applied),
 		Found:    i18n.Sprintf("index %d", "索引 %d", r.Index),
 	}
-	if !c.settings.AllowRollback || !c.tolerant() {
+
+	if !c.settings.AllowRollback || !c.toleratesHarmless() {
 		c.Report(v)
 		return
 	}
@@ -766,21 +821,22 @@ func (c *Checker) rollBack(r *sim.Record, s *server) {
 	s.applied = r.Index
 }
 
-// serverStopped forgets the calls of Start that a server had not answered. Their commands may
-// still be committed.
-func (c *Checker) serverStopped(n int) {
-	last := c.lastPromised + uint64(len(c.pendingStarts)) // each of them may have got the next index
+// abandonPendingStarts forgets the unanswered calls of Start on server n, which just stopped. Their commands may still
+// be committed.
+func (c *Checker) abandonPendingStarts(n int) {
+	// Assume that each pending call appended an entry at the next free index.
+	last := c.lastAssigned + uint64(len(c.pendingStarts))
 	for id, o := range c.pendingStarts {
 		if o.server == n {
-			delete(c.pendingStarts, id) // the command keeps counting it in pending
-			c.lastPromised = last
-			c.causal.settled = max(c.causal.settled, last)
+			delete(c.pendingStarts, id) // commandHistory.pending still counts the call
+			c.lastAssigned = last
+			c.causal.commitBound = max(c.causal.commitBound, last)
 		}
 	}
 }
 
-// fault reports the crash of a server or client.
-func (c *Checker) fault(r *sim.Record) {
+// reportFault reports that the program of a server or client ended, for example with a panic.
+func (c *Checker) reportFault(r *sim.Record) {
 	stack := r.Data
 	p, ok := faultProperties[r.Name]
 	if !ok {
@@ -794,7 +850,7 @@ func (c *Checker) fault(r *sim.Record) {
 	node := NodeName(r.Node, c.n)
 	reason := reasonOf(stack)
 	cause, hasCause := causeOf(firstLine(stack))
-	if hasCause { // the stack trace starts after it
+	if hasCause { // the stack trace starts after the line with the cause
 		_, stack, _ = bytes.Cut(stack, []byte("\n"))
 		stack = bytes.TrimLeft(stack, "\n")
 	}
@@ -803,7 +859,8 @@ func (c *Checker) fault(r *sim.Record) {
 		message = i18n.Sprintf("%v. %v", "%v。%v", message, cause)
 	}
 
-	// Whether a panic counts can depend on its stack, so the violation is complete before it is reported.
+	// The onFirst callback may read the stack to decide whether a panic counts, so fill in all fields before reporting
+	// the violation.
 	v := &Violation{Property: p, Time: r.T, Server: r.Node, Peer: -1, Message: message, Stack: string(stack)}
 	if KindOf(p) == Fault {
 		v.Found = i18n.Verbatim(firstLine(stack))
@@ -811,7 +868,8 @@ func (c *Checker) fault(r *sim.Record) {
 	c.Report(v)
 }
 
-// faultMessage says what happened to a node. reason is the first line of the fault's data.
+// faultMessage describes the fault in r. reason is the first line of the fault's data. If hasCause is set, cause is
+// the explanation that causeOf found for that line.
 func faultMessage(r *sim.Record, node i18n.Text, reason string, cause i18n.Text, hasCause bool) i18n.Text {
 	switch r.Name {
 	case sim.FaultStack:

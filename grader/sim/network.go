@@ -21,8 +21,8 @@ type Link struct {
 	LateMin, LateMax Time
 	// LateReplies applies Late only to replies.
 	LateReplies bool
-	// Course treats replies as the MIT course does: they take Min, and most of those that
-	// are Late come in the first half of that range.
+	// Course delays replies as the MIT course's network does. A normal reply takes exactly Min. The delay of a late
+	// reply is skewed toward LateMin.
 	Course bool
 	// Cut drops every message, including those in flight.
 	Cut bool
@@ -52,10 +52,12 @@ func (l Link) String() string {
 	return s
 }
 
-// Network presets. With CourseUnreliable, the bad network of the MIT course, requests take
-// 0-26 ms, and a tenth of the requests and replies is lost. With CourseReordering, two
-// thirds of the replies also take 200-2200 ms, on average 700 ms. Unreliable and
-// LongReordering are the same, except that they delay replies as long as requests.
+// Network presets.
+//
+// CourseUnreliable is the unreliable network of the MIT course: requests take up to 26 ms, and 10% of the requests and
+// replies are lost. CourseReordering also delays two thirds of the replies by 200-2200 ms, on average 700 ms.
+// Unreliable and LongReordering are these two networks without Link.Course, so their normal replies take as long as
+// requests.
 var (
 	Reliable       = Link{Min: 100 * Microsecond, Max: 1 * Millisecond}
 	Unreliable     = Link{Min: 100 * Microsecond, Max: 26 * Millisecond, Loss: 0.1}
@@ -84,11 +86,11 @@ type pendingCall struct {
 	copies int
 }
 
-// serving is a MsgCall that its receiver has not answered yet.
-type serving struct {
-	id                uint64 // the number that the receiver answers with
-	from, incarnation int
-	call              uint64 // the sender's number for the call
+// incomingCall is a MsgCall that its receiver has not answered yet.
+type incomingCall struct {
+	id                uint64 // the request's message ID, which the receiver puts into the Call of its reply
+	from, incarnation int    // the caller's node and incarnation
+	call              uint64 // the caller's number for the call
 }
 
 // send handles a Send effect of node n.
@@ -98,7 +100,7 @@ func (c *Cluster) send(n int, e *Effect) {
 	m.ID = c.msgID
 	to := e.To
 	if to < 0 || to >= len(c.nodes) {
-		c.fault(n, FaultProtocol, wire.Cause("wrong-peer", strconv.Itoa(to), strconv.Itoa(len(c.nodes))))
+		c.stopWithFault(n, FaultProtocol, wire.Cause("wrong-peer", strconv.Itoa(to), strconv.Itoa(len(c.nodes))))
 		return
 	}
 
@@ -116,16 +118,19 @@ func (c *Cluster) send(n int, e *Effect) {
 		nd.stats.Calls++
 		nd.calls[m.Call] = &pendingCall{to: to, method: m.Method}
 	case MsgReply:
+		// Translate the receiver's number for the call back to the caller's. If the call is unknown, the incarnation
+		// stays -1, and the reply is dropped.
 		incarnation = -1
-		for i, s := range nd.serving {
+		for i, s := range nd.incomingCalls {
 			if s.from == to && s.id == m.Call {
 				incarnation = s.incarnation
 				m.Call = s.call
-				nd.serving = append(nd.serving[:i], nd.serving[i+1:]...)
+				nd.incomingCalls = append(nd.incomingCalls[:i], nd.incomingCalls[i+1:]...)
 				break
 			}
 		}
-		pc := c.openCall(to, incarnation, m.Call)
+
+		pc := c.findPendingCall(to, incarnation, m.Call)
 		if pc == nil {
 			c.emit(Record{Kind: RecDrop, ID: m.ID, Node: n, Peer: to, Name: DropStale})
 			return
@@ -135,15 +140,15 @@ func (c *Cluster) send(n int, e *Effect) {
 
 	l := &c.links[n][to]
 	c.sendCopy(n, to, incarnation, m, l)
-	if l.Dup > 0 && c.net.Chance(l.Dup) {
+	if l.Dup > 0 && c.networkRNG.Chance(l.Dup) {
 		c.emit(Record{Kind: RecDup, ID: m.ID, Node: n, Peer: to})
 		c.sendCopy(n, to, incarnation, m, l)
 	}
 }
 
-// openCall returns a call of node n, or nil if that incarnation of n no longer waits for
+// findPendingCall returns an outgoing call of node n, or nil if the given incarnation of n is no longer waiting for
 // the reply.
-func (c *Cluster) openCall(n, incarnation int, call uint64) *pendingCall {
+func (c *Cluster) findPendingCall(n, incarnation int, call uint64) *pendingCall {
 	nd := &c.nodes[n]
 	if nd.incarnation != incarnation || !nd.up {
 		return nil
@@ -151,61 +156,66 @@ func (c *Cluster) openCall(n, incarnation int, call uint64) *pendingCall {
 	return nd.calls[call]
 }
 
-// sendCopy puts one copy of m on the network, or drops it. incarnation is that of the
-// call's sender.
+// sendCopy puts one copy of m on the network, or drops it. incarnation is the caller's incarnation, even if m is a
+// reply.
 func (c *Cluster) sendCopy(from, to, incarnation int, m Message, l *Link) {
 	caller := from
 	if m.Kind == MsgReply {
 		caller = to
 	}
 	if m.Kind != MsgOneWay {
-		if pc := c.openCall(caller, incarnation, m.Call); pc != nil {
+		if pc := c.findPendingCall(caller, incarnation, m.Call); pc != nil {
 			pc.copies++
 		}
 	}
 
-	it := queued{kind: qMessage, node: to, from: from, incarnation: incarnation, msg: m}
+	it := queueItem{kind: qMessage, node: to, from: from, incarnation: incarnation, msg: m}
 	switch {
 	case l.Cut:
 		c.drop(&it, DropCut)
 		return
-	case l.Loss > 0 && c.net.Chance(l.Loss):
+	case l.Loss > 0 && c.networkRNG.Chance(l.Loss):
 		c.drop(&it, DropLoss)
 		return
 	}
 
-	least, d := l.Min, c.net.Between(l.Min, l.Max)
+	minDelay := l.Min
+	delay := c.networkRNG.Between(l.Min, l.Max)
 	courseReply := l.Course && m.Kind == MsgReply
 	if courseReply {
-		d = l.Min
+		delay = l.Min
 	}
-	if l.Late > 0 && (m.Kind == MsgReply || !l.LateReplies) && c.net.Chance(l.Late) {
-		least, d = l.LateMin, c.net.Between(l.LateMin, l.LateMax)
+	if l.Late > 0 && (m.Kind == MsgReply || !l.LateReplies) && c.networkRNG.Chance(l.Late) {
+		minDelay = l.LateMin
+		delay = c.networkRNG.Between(l.LateMin, l.LateMax)
 		if courseReply {
-			d = c.net.Between(l.LateMin, d)
+			delay = c.networkRNG.Between(l.LateMin, delay)
 		}
 	}
+
 	if len(c.delays) > 0 {
-		var held Time
-		held, it.until = c.extraDelay(from, to, m.Kind)
-		least, d = least+held, d+held
+		var extra Time
+		extra, it.until = c.applyDelayRules(from, to, m.Kind)
+		minDelay += extra
+		delay += extra
 	}
 
-	it.earliest = c.now + max(least, MinDelay)
-	c.push(c.now+max(d, MinDelay), it)
+	it.earliest = c.now + max(minDelay, MinDelay)
+	c.push(c.now+max(delay, MinDelay), it)
 }
 
 // receiveWithTimerChance is the probability that a timer fires at the same time as a
 // message arrives.
 const receiveWithTimerChance = 0.5
 
-// receiveWithTimer may deliver a message in flight to node n early, at the moment when a
-// timer of n fires. The server handles both in one step, so its goroutines interleave.
-// This reveals missing checks after a goroutine wakes up, which would almost never be hit
-// by chance. It reports whether n took a step.
-func (c *Cluster) receiveWithTimer(n int) bool {
-	next := c.couldArrive(n)
-	if next == nil || !c.coincidences.Chance(receiveWithTimerChance) {
+// maybeReceiveWithTimer is called when the timer of node n fires. It randomly decides whether to deliver a message in
+// flight to n early, and reports whether n took a step.
+//
+// The server handles the timer and the message in one step, so their goroutines interleave. This exposes code that
+// does not recheck its state after it wakes up. Such timing would almost never occur by chance.
+func (c *Cluster) maybeReceiveWithTimer(n int) bool {
+	next := c.findDeliverableMessage(n)
+	if next == nil || !c.overlapRNG.Chance(receiveWithTimerChance) {
 		return false
 	}
 	steps := c.nodes[n].stats.Steps
@@ -213,10 +223,10 @@ func (c *Cluster) receiveWithTimer(n int) bool {
 	return c.nodes[n].stats.Steps > steps
 }
 
-// couldArrive returns the next message in flight to node n that could also arrive now, or
-// nil.
-func (c *Cluster) couldArrive(n int) *queued {
-	var next *queued
+// findDeliverableMessage returns the next message to node n that has been in flight for at least its minimum delay, or
+// nil if there is none.
+func (c *Cluster) findDeliverableMessage(n int) *queueItem {
+	var next *queueItem
 	for _, it := range c.q.heap {
 		if it.kind == qMessage && it.node == n && it.earliest <= c.now && (next == nil || it.before(next)) {
 			next = it
@@ -225,41 +235,43 @@ func (c *Cluster) couldArrive(n int) *queued {
 	return next
 }
 
-func (c *Cluster) deliverNow(message *queued) {
-	for _, it := range c.q.remove(func(it *queued) bool { return it == message }) {
+// deliverNow removes a message from the queue and delivers it ahead of its scheduled time.
+func (c *Cluster) deliverNow(message *queueItem) {
+	for _, it := range c.q.remove(func(it *queueItem) bool { return it == message }) {
 		c.deliver(&it)
 	}
 }
 
-// joinMessage may deliver a message in flight to server n so that it handles it in the
-// same step as the event that follows. Otherwise two requests would never meet in a
-// program whose goroutines rarely wait.
-func (c *Cluster) joinMessage(n int) {
-	if !c.cfg.Together || c.joining || !c.coincidences.Chance(0.5) {
+// maybeJoinMessage is called right before node n gets a message or a request. With Config.Together, it may first
+// deliver a message in flight to n, so that n handles both in one step. Otherwise, two handlers would never run
+// concurrently in a program whose goroutines rarely wait.
+func (c *Cluster) maybeJoinMessage(n int) {
+	if !c.cfg.Together || c.joining || !c.overlapRNG.Chance(0.5) {
 		return
 	}
-	if next := c.couldArrive(n); next != nil {
+	if next := c.findDeliverableMessage(n); next != nil {
 		c.joining = true
 		c.deliverNow(next)
 		c.joining = false
 	}
 }
 
-// drop loses one copy of a message. If it was the last one, the call fails.
-func (c *Cluster) drop(it *queued, why string) {
+// drop discards one copy of a message. If that was the last copy of a call's request or reply, the call fails.
+func (c *Cluster) drop(it *queueItem, why string) {
 	c.emit(Record{Kind: RecDrop, ID: it.msg.ID, Node: it.from, Peer: it.node, Name: why})
 	caller := it.from
 	if it.msg.Kind == MsgReply {
 		caller = it.node
 	}
 	if it.msg.Kind != MsgOneWay {
-		c.copyLost(caller, it.incarnation, it.msg.Call, why)
+		c.noteLostCopy(caller, it.incarnation, it.msg.Call, why)
 	}
 }
 
-// copyLost records that one copy of a call's request or reply is gone.
-func (c *Cluster) copyLost(caller, incarnation int, call uint64, why string) {
-	pc := c.openCall(caller, incarnation, call)
+// noteLostCopy counts one copy of a call's request or reply as lost. If no copy is left, it schedules a CallFailed
+// event. why is one of the Drop constants.
+func (c *Cluster) noteLostCopy(caller, incarnation int, call uint64, why string) {
+	pc := c.findPendingCall(caller, incarnation, call)
 	if pc == nil {
 		return
 	}
@@ -268,23 +280,25 @@ func (c *Cluster) copyLost(caller, incarnation int, call uint64, why string) {
 		return
 	}
 
-	// A lost message is noticed soon, an unreachable server only after a timeout.
-	d := c.net.Between(c.cfg.LossNotice[0], c.cfg.LossNotice[1])
+	// The caller notices a lost message quickly, but an unreachable server only after a long timeout.
+	d := c.networkRNG.Between(c.cfg.LossNotice[0], c.cfg.LossNotice[1])
 	if why == DropCut || why == DropDown {
-		d = c.net.Between(c.cfg.CutNotice[0], c.cfg.CutNotice[1])
+		d = c.networkRNG.Between(c.cfg.CutNotice[0], c.cfg.CutNotice[1])
 	}
-	c.push(c.now+max(d, MinDelay), queued{kind: qCallFailed, node: caller, from: pc.to, incarnation: incarnation,
+	c.push(c.now+max(d, MinDelay), queueItem{kind: qCallFailed, node: caller, from: pc.to, incarnation: incarnation,
 		msg: Message{Kind: MsgCall, Call: call, Method: pc.method}})
 }
 
-// deliver delivers a message to its receiver, unless it has to wait.
-func (c *Cluster) deliver(it *queued) {
-	if !c.waits(it) {
+// deliver delivers a message to its receiver, unless a block holds the message back.
+func (c *Cluster) deliver(it *queueItem) {
+	if !c.holdIfBlocked(it) {
 		c.arrive(it)
 	}
 }
 
-func (c *Cluster) arrive(it *queued) {
+// arrive delivers a message regardless of blocks. It drops the message if the link is cut, the receiver is down, or
+// the message is a reply that nobody is waiting for.
+func (c *Cluster) arrive(it *queueItem) {
 	nd := &c.nodes[it.node]
 	switch {
 	case c.links[it.from][it.node].Cut:
@@ -292,7 +306,7 @@ func (c *Cluster) arrive(it *queued) {
 	case !nd.up:
 		c.drop(it, DropDown)
 	case it.msg.Kind == MsgReply:
-		pc := c.openCall(it.node, it.incarnation, it.msg.Call)
+		pc := c.findPendingCall(it.node, it.incarnation, it.msg.Call)
 		if pc == nil {
 			c.drop(it, DropStale)
 			return
@@ -301,36 +315,41 @@ func (c *Cluster) arrive(it *queued) {
 		c.receive(it)
 	default:
 		if it.msg.Kind == MsgCall {
-			nd.serving = append(nd.serving, serving{id: it.msg.ID, from: it.from, incarnation: it.incarnation,
-				call: it.msg.Call})
+			nd.incomingCalls = append(nd.incomingCalls, incomingCall{
+				id: it.msg.ID, from: it.from, incarnation: it.incarnation, call: it.msg.Call,
+			})
 		}
 		c.receive(it)
 	}
 }
 
-func (c *Cluster) receive(it *queued) {
+// receive records the arrival of a message, and runs the receiver's step.
+func (c *Cluster) receive(it *queueItem) {
 	nd := &c.nodes[it.node]
-	c.joinMessage(it.node)
+	c.maybeJoinMessage(it.node)
 	if !nd.up {
 		return
 	}
+
 	nd.stats.Received++
 	c.emit(Record{
 		Kind: RecReceive, Node: it.node, Peer: it.from, ID: it.msg.ID, Call: it.msg.Call, Name: it.msg.Method,
 	})
 	c.ev = Event{Kind: Receive, From: it.from, Msg: it.msg, More: c.joining || nd.gathering}
 	if it.msg.Kind == MsgCall {
-		c.ev.Msg.Call = it.msg.ID // unique across the sender's incarnations
+		// The receiver identifies the call by its message ID, which is unique even across the caller's restarts.
+		c.ev.Msg.Call = it.msg.ID
 	}
 	c.step(it.node, &c.ev)
 }
 
-// callFailed tells the sender of a call that no reply will come.
-func (c *Cluster) callFailed(it *queued) {
-	pc := c.openCall(it.node, it.incarnation, it.msg.Call)
+// deliverCallFailure tells the sender of a call that no reply will come.
+func (c *Cluster) deliverCallFailure(it *queueItem) {
+	pc := c.findPendingCall(it.node, it.incarnation, it.msg.Call)
 	if pc == nil || pc.copies > 0 {
 		return
 	}
+
 	delete(c.nodes[it.node].calls, it.msg.Call)
 	c.emit(Record{Kind: RecCallFailed, Node: it.node, Peer: it.from, Call: it.msg.Call, Name: it.msg.Method})
 	c.ev = Event{Kind: CallFailed, From: it.from, Msg: it.msg}
@@ -367,6 +386,7 @@ func (c *Cluster) setCut(from, to int, cut bool, kind RecordKind) {
 	})
 }
 
+// eachLink calls f for each link between two different nodes that matches from and to. -1 matches every node.
 func (c *Cluster) eachLink(from, to int, f func(a, b int)) {
 	for a := range c.nodes {
 		for b := range c.nodes {
@@ -388,6 +408,7 @@ func (c *Cluster) Partition(groups ...[]int) {
 			group[n] = g
 		}
 	}
+
 	c.eachLink(-1, -1, func(a, b int) {
 		if group[a] == group[b] {
 			c.Heal(a, b)
@@ -409,7 +430,7 @@ func (c *Cluster) InFlight() []Flight {
 	var fl []Flight
 	for _, it := range c.q.sorted() {
 		if it.kind == qMessage {
-			fl = append(fl, Flight{it.from, it.node, it.msg, it.at})
+			fl = append(fl, Flight{From: it.from, To: it.node, Msg: it.msg, Arrives: it.at})
 		}
 	}
 	return fl
@@ -417,38 +438,40 @@ func (c *Cluster) InFlight() []Flight {
 
 // DropMessage drops all copies of a message in flight. It reports whether there were any.
 func (c *Cluster) DropMessage(id uint64) bool {
-	return c.replaceInFlight(id, func(it queued) { c.drop(&it, DropAsked) })
+	return c.replaceInFlight(id, func(it queueItem) { c.drop(&it, DropAsked) })
 }
 
 // DelayMessage delays all copies of a message in flight by d. It reports whether there
 // were any.
 func (c *Cluster) DelayMessage(id uint64, d Time) bool {
-	return c.replaceInFlight(id, func(it queued) {
+	return c.replaceInFlight(id, func(it queueItem) {
 		it.earliest = max(it.at+d, c.now+MinDelay)
 		c.push(it.earliest, it)
 	})
 }
 
-// DuplicateMessage makes a message in flight arrive once more, d later. It reports
-// whether there was one.
+// DuplicateMessage adds a copy of a message in flight, which arrives d after the original. It reports whether the
+// message was in flight.
 func (c *Cluster) DuplicateMessage(id uint64, d Time) bool {
 	done := false
-	return c.replaceInFlight(id, func(it queued) {
+	return c.replaceInFlight(id, func(it queueItem) {
 		c.push(it.at, it)
 		if done {
 			return
 		}
 		done = true
+
 		c.emit(Record{Kind: RecDup, ID: id, Node: it.from, Peer: it.node})
 		caller := it.from
 		if it.msg.Kind == MsgReply {
 			caller = it.node
 		}
 		if it.msg.Kind != MsgOneWay {
-			if pc := c.openCall(caller, it.incarnation, it.msg.Call); pc != nil {
+			if pc := c.findPendingCall(caller, it.incarnation, it.msg.Call); pc != nil {
 				pc.copies++
 			}
 		}
+
 		it.earliest = it.at + max(d, MinDelay)
 		c.push(it.earliest, it)
 	})
@@ -456,8 +479,8 @@ func (c *Cluster) DuplicateMessage(id uint64, d Time) bool {
 
 // replaceInFlight removes the copies of a message from the queue and calls f for each. It
 // reports whether there were any.
-func (c *Cluster) replaceInFlight(id uint64, f func(it queued)) bool {
-	hits := c.q.remove(func(it *queued) bool { return it.kind == qMessage && it.msg.ID == id })
+func (c *Cluster) replaceInFlight(id uint64, f func(it queueItem)) bool {
+	hits := c.q.remove(func(it *queueItem) bool { return it.kind == qMessage && it.msg.ID == id })
 	for _, it := range hits {
 		f(it)
 	}

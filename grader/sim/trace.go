@@ -12,7 +12,9 @@ import (
 	"io"
 )
 
-// Version 1 of the trace format. Integers are unsigned LEB128 ("uvarint"). s(x) is a
+// This file writes and reads trace files, which contain all records of one run.
+//
+// In version 1 of the format, integers are unsigned LEB128 ("uvarint"). s(x) is a
 // signed x in zigzag encoding. Byte strings start with their length.
 //
 //	"RAFTLAB" 0x01
@@ -41,10 +43,10 @@ type Header struct {
 	Seed    uint64 `json:"seed"`           // seed of the simulation
 	Servers int    `json:"servers"`        // nodes 0..Servers-1 are servers
 	Clients int    `json:"clients"`        // the following nodes are clients
-	// GroupSize is the size of the groups of servers that have a Raft each; 0: one group.
+	// GroupSize is the number of servers in each Raft group, or 0 if all servers form one group.
 	GroupSize int               `json:"groupSize,omitempty"`
 	Module    string            `json:"module,omitempty"`  // SHA-256 of the student's module
-	Go        string            `json:"go,omitempty"`      // Go release that compiled it
+	Go        string            `json:"go,omitempty"`      // Go release that compiled the module
 	Failure   map[string]string `json:"failure,omitempty"` // why the run failed, by language
 	Lines     map[string]string `json:"lines,omitempty"`   // source lines of the test, by file:line
 	Extra     map[string]string `json:"extra,omitempty"`
@@ -59,12 +61,12 @@ func (h Hash) String() string { return hex.EncodeToString(h[:]) }
 // Recorder is a Watcher that hashes the records. It can also keep them in memory to write
 // a trace file.
 type Recorder struct {
-	last Time
-	n    uint64
-	sum  hash.Hash
-	buf  []byte
-	kept []byte
-	keep bool
+	lastTime Time
+	count    uint64
+	sum      hash.Hash
+	buf      []byte // encoded records that are not hashed yet
+	kept     []byte // encoded records that are already hashed, if keep is set
+	keep     bool
 }
 
 // NewRecorder returns a Recorder. WriteTrace and Kept need keep to be true.
@@ -74,9 +76,9 @@ func NewRecorder(keep bool) *Recorder {
 
 // Watch adds a record.
 func (r *Recorder) Watch(rec *Record) {
-	r.n++
-	r.buf = appendRecord(r.buf, rec, r.last)
-	r.last = rec.T
+	r.count++
+	r.buf = appendRecord(r.buf, rec, r.lastTime)
+	r.lastTime = rec.T
 	if len(r.buf) >= 1<<14 {
 		r.flush()
 	}
@@ -91,7 +93,7 @@ func (r *Recorder) flush() {
 }
 
 // Records returns the number of records so far.
-func (r *Recorder) Records() uint64 { return r.n }
+func (r *Recorder) Records() uint64 { return r.count }
 
 // Kept returns the encoded records so far, without the trace's header and hash. The
 // caller must not modify them.
@@ -113,11 +115,13 @@ func (r *Recorder) WriteTrace(w io.Writer, h Header) error {
 	if !r.keep {
 		return errors.New("sim: this Recorder was created without keep")
 	}
+
 	sum := r.Hash()
 	head, err := json.Marshal(h)
 	if err != nil {
 		return err
 	}
+
 	b := append([]byte(traceMagic), binary.AppendUvarint(nil, uint64(len(head)))...)
 	b = append(b, head...)
 	for _, part := range [][]byte{b, r.kept, {0}, sum[:]} {
@@ -128,6 +132,7 @@ func (r *Recorder) WriteTrace(w io.Writer, h Header) error {
 	return nil
 }
 
+// Bits of the mask that lists the fields present in an encoded record.
 const (
 	fFlag = 1 << iota
 	fNode
@@ -141,12 +146,13 @@ const (
 	fMore
 	fStatus
 	fEntries
-	fEnd
+	fEnd // the first unused bit
 )
 
 func zigzag(v int64) uint64   { return uint64(v)<<1 ^ uint64(v>>63) }
 func unzigzag(u uint64) int64 { return int64(u>>1) ^ -int64(u&1) }
 
+// appendRecord appends the encoding of r to b. last is the time of the previous record.
 func appendRecord(b []byte, r *Record, last Time) []byte {
 	mask := uint64(0)
 	set := func(bit uint64, on bool) {
@@ -166,9 +172,11 @@ func appendRecord(b []byte, r *Record, last Time) []byte {
 	set(fMore, len(r.More) > 0)
 	set(fStatus, r.Status != nil)
 	set(fEntries, len(r.Entries) > 0)
+
 	b = append(b, byte(r.Kind))
 	b = binary.AppendUvarint(b, uint64(r.T-last))
 	b = binary.AppendUvarint(b, mask)
+
 	num := func(bit uint64, v uint64) {
 		if mask&bit != 0 {
 			b = binary.AppendUvarint(b, v)
@@ -180,6 +188,7 @@ func appendRecord(b []byte, r *Record, last Time) []byte {
 	num(fCall, r.Call)
 	num(fIndex, r.Index)
 	num(fTerm, r.Term)
+
 	if mask&fName != 0 {
 		b = binary.AppendUvarint(b, uint64(len(r.Name)))
 		b = append(b, r.Name...)
@@ -190,6 +199,7 @@ func appendRecord(b []byte, r *Record, last Time) []byte {
 	if mask&fMore != 0 {
 		b = appendBytes(b, r.More)
 	}
+
 	if s := r.Status; s != nil {
 		full := uint64(0)
 		if s.Full {
@@ -208,6 +218,7 @@ func appendRecord(b []byte, r *Record, last Time) []byte {
 			b = binary.AppendUvarint(b, zigzag(int64(s.Deadline)))
 		}
 	}
+
 	if mask&fEntries != 0 {
 		b = binary.AppendUvarint(b, uint64(len(r.Entries)))
 		for _, e := range r.Entries {
@@ -229,8 +240,8 @@ type Trace struct {
 	Hash    Hash
 }
 
-// DecodeTrace decodes a trace file. The result points into b. The error for a damaged
-// file says where the problem is.
+// DecodeTrace decodes a trace file. The byte slices in the result share memory with b. If the file is damaged, the
+// error describes where.
 func DecodeTrace(b []byte) (*Trace, error) {
 	t := &Trace{}
 	var err error
@@ -253,6 +264,7 @@ func WalkTrace(b []byte, visit func(*Record) error) (Header, Hash, error) {
 	fail := func(format string, args ...any) (Header, Hash, error) {
 		return Header{}, Hash{}, fmt.Errorf("trace: "+format, args...)
 	}
+
 	if len(b) < len(traceMagic) || !bytes.Equal(b[:len(traceMagic)-1], []byte(traceMagic)[:len(traceMagic)-1]) {
 		return fail("not a raftlab trace (it does not start with RAFTLAB)")
 	}
@@ -301,9 +313,10 @@ func WalkTrace(b []byte, visit func(*Record) error) (Header, Hash, error) {
 	return h, sum, nil
 }
 
+// A decoder reads values from a trace file. After the first error, all reads return zero values.
 type decoder struct {
 	b   []byte
-	p   int
+	p   int // offset of the next byte in b
 	err error
 }
 
@@ -324,7 +337,7 @@ func (d *decoder) byte() byte {
 	return d.b[d.p-1]
 }
 
-func (d *decoder) num() uint64 {
+func (d *decoder) uvarint() uint64 {
 	if d.err != nil {
 		return 0
 	}
@@ -337,9 +350,9 @@ func (d *decoder) num() uint64 {
 	return v
 }
 
-// small reads a number below 2^31.
-func (d *decoder) small() int {
-	v := d.num()
+// smallInt reads a number below 2^31.
+func (d *decoder) smallInt() int {
+	v := d.uvarint()
 	if v > 1<<31-1 {
 		d.fail(fmt.Errorf("number %d out of range", v))
 		return 0
@@ -348,7 +361,7 @@ func (d *decoder) small() int {
 }
 
 func (d *decoder) bytes() []byte {
-	n := d.num()
+	n := d.uvarint()
 	if d.err != nil {
 		return nil
 	}
@@ -361,34 +374,41 @@ func (d *decoder) bytes() []byte {
 	return s
 }
 
+// record decodes the rest of a record after its kind. last is the time of the previous record.
 func (d *decoder) record(kind RecordKind, last Time) Record {
 	r := Record{Kind: kind, Node: -1, Peer: -1}
-	dt := d.num()
+	dt := d.uvarint()
 	if dt > uint64(Never-last) {
 		d.fail(errors.New("time out of range"))
 	}
 	r.T = last + Time(dt)
-	mask := d.num()
+
+	mask := d.uvarint()
 	if mask >= fEnd {
 		d.fail(fmt.Errorf("unknown fields %#x", mask))
 	}
 	if d.err != nil {
 		return r
 	}
+
 	r.Flag = mask&fFlag != 0
 	num := func(bit uint64) uint64 {
 		if mask&bit == 0 {
 			return 0
 		}
-		return d.num()
+		return d.uvarint()
 	}
 	if mask&fNode != 0 {
-		r.Node = d.small() - 1
+		r.Node = d.smallInt() - 1
 	}
 	if mask&fPeer != 0 {
-		r.Peer = d.small() - 1
+		r.Peer = d.smallInt() - 1
 	}
-	r.ID, r.Call, r.Index, r.Term = num(fID), num(fCall), num(fIndex), num(fTerm)
+	r.ID = num(fID)
+	r.Call = num(fCall)
+	r.Index = num(fIndex)
+	r.Term = num(fTerm)
+
 	if mask&fName != 0 {
 		r.Name = string(d.bytes())
 	}
@@ -398,22 +418,28 @@ func (d *decoder) record(kind RecordKind, last Time) Record {
 	if mask&fMore != 0 {
 		r.More = d.bytes()
 	}
+
 	if mask&fStatus != 0 {
-		s := &Status{Term: d.num(), Role: Role(d.small()), Full: d.num() != 0}
+		s := &Status{Term: d.uvarint(), Role: Role(d.smallInt()), Full: d.uvarint() != 0}
 		if s.Full {
-			s.Vote, s.Lead = int(unzigzag(d.num())), int(unzigzag(d.num()))
-			s.Commit, s.Applied, s.First, s.Last = d.num(), d.num(), d.num(), d.num()
-			s.Deadline = Time(unzigzag(d.num()))
+			s.Vote = int(unzigzag(d.uvarint()))
+			s.Lead = int(unzigzag(d.uvarint()))
+			s.Commit = d.uvarint()
+			s.Applied = d.uvarint()
+			s.First = d.uvarint()
+			s.Last = d.uvarint()
+			s.Deadline = Time(unzigzag(d.uvarint()))
 		}
 		r.Status = s
 	}
+
 	if mask&fEntries != 0 {
-		n := d.num()
+		n := d.uvarint()
 		if n > uint64(len(d.b)-d.p) {
 			d.fail(errTruncated)
 		}
 		for i := uint64(0); i < n && d.err == nil; i++ {
-			r.Entries = append(r.Entries, LogEntry{Term: d.num(), Data: d.bytes()})
+			r.Entries = append(r.Entries, LogEntry{Term: d.uvarint(), Data: d.bytes()})
 		}
 	}
 	return r

@@ -9,35 +9,43 @@ import (
 	"github.com/raftlab/raftlab/grader/vet"
 )
 
-// unreliable has the checks that have been wrong on finished solutions. Only grade vet shows their findings.
-var unreliable = []string{"lockacross", "missingunlock", "staleterm"}
+// This file selects the findings of vet that a report shows as warnings when all tests pass.
 
-// maxFindings limits Result.Vet.
+// unreliableChecks lists the vet checks with known false positives on finished solutions. Only the command "grade vet"
+// lists all their findings.
+var unreliableChecks = []string{"lockacross", "missingunlock", "staleterm"}
+
+// maxFindings limits the length of Result.Vet.
 const maxFindings = 20
 
-// AddFindings sets res.Vet, for the report of a passing grading. Call it after grader.FindRaces.
+// AddFindings stores vet's findings in res.Vet, unless the lab shows no hints. Call it after grader.FindRaces, so that
+// a mistake is not reported both as a data race and as a finding.
 func AddFindings(lab *grader.Lab, res *grader.Result, findings Findings) {
 	if lab.Lab.Hints == 0 {
 		return
 	}
+
 	defer func() {
 		if !testing.Testing() {
-			recover() // a mistake in reading untrusted code must not cost the verdict
+			recover() // a panic in vet, which analyzes untrusted code, must not cost the student the verdict
 		}
 	}()
-	merge(res, findings())
+	mergeFindings(res, findings())
 }
 
-// merge sets res.Vet to the findings that say something new. One that explains a data race becomes a part of that race.
-func merge(res *grader.Result, found []vet.Finding) {
+// mergeFindings adds the reliable findings to res.Vet, except for mistakes that res already reports as a busy loop or
+// a data race. A finding that explains a data race is attached to that race instead.
+func mergeFindings(res *grader.Result, found []vet.Finding) {
 	for _, f := range found {
 		known := false
 		for _, part := range res.Parts {
 			for _, t := range part.Tests {
-				known = addToRaces(t.Races, f) || known || (f.Check == "busyloop" && hasBusyLoop(t))
+				added := addToRaces(t.Races, f)
+				known = known || added || (f.Check == "busyloop" && hasBusyLoop(t))
 			}
 		}
-		if !known && !slices.Contains(unreliable, f.Check) && len(res.Vet) < maxFindings {
+
+		if !known && !slices.Contains(unreliableChecks, f.Check) && len(res.Vet) < maxFindings {
 			res.Vet = append(res.Vet, grader.VetFinding{Check: f.Check, File: f.File, Line: f.Line, Message: f.Message})
 		}
 	}
@@ -50,7 +58,7 @@ func hasBusyLoop(t grader.TestResult) bool {
 // addToRaces adds a finding's line to the races that it explains, and reports whether there are any.
 func addToRaces(races []grader.Race, f vet.Finding) (added bool) {
 	for i := range races {
-		if explains(f, races[i]) {
+		if explainsRace(f, races[i]) {
 			races[i].AddShared(f.File, f.Line)
 			added = true
 		}
@@ -61,7 +69,9 @@ func addToRaces(races []grader.Race, f vet.Finding) (added bool) {
 // variableName matches a name such as rf.log.
 var variableName = regexp.MustCompile(`[\pL\d_.]+`)
 
-func explains(f vet.Finding, r grader.Race) bool {
+// explainsRace reports whether a finding and a data race describe the same mistake. The finding's message must mention
+// the variable of the race.
+func explainsRace(f vet.Finding, r grader.Race) bool {
 	if !slices.Contains(variableName.FindAllString(f.Message.En, -1), r.Variable) {
 		return false
 	}

@@ -17,7 +17,7 @@ func TestOneMistakeAppearsOnce(t *testing.T) {
 	for _, c := range []struct {
 		check, message string
 		line           int
-		want           string // "vet", the variable of a race, or nothing
+		want           string // where the finding appears: "vet", the variable of a race, or "" for nowhere
 	}{
 		{"sharedlog", "Entries shares memory with rf.log[next:]", 1, "rf.log"},
 		{"sharedlog", "Entries shares memory with rf.logs[next:]", 1, "vet"},
@@ -30,7 +30,8 @@ func TestOneMistakeAppearsOnce(t *testing.T) {
 		if err := json.Unmarshal([]byte(result), &res); err != nil {
 			t.Fatal(err)
 		}
-		merge(&res, []vet.Finding{{Check: c.check, File: "a.go", Line: c.line, Message: i18n.Verbatim(c.message)}})
+		mergeFindings(&res, []vet.Finding{{Check: c.check, File: "a.go", Line: c.line, Message: i18n.Verbatim(c.message)}})
+
 		got := ""
 		if res.Vet != nil {
 			got = "vet"

@@ -12,8 +12,8 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
-// grading builds a result from "MODULE TEST...". A test is NAME if it passes, and otherwise NAME=SYMPTOM or
-// NAME=SYMPTOM,RULE,FUNCTION,LINE,CODE. Each test that passes has a point.
+// grading builds a result from a text of the form "MODULE TEST...". A passing test is written as NAME, and earns one
+// point. A failing test is NAME=SYMPTOM, or NAME=SYMPTOM,RULE,FUNCTION,LINE,CODE if its cause is known.
 func grading(t *testing.T, text string) *grader.Result {
 	words := strings.Fields(text)
 	res := &grader.Result{Module: words[0], Parts: make([]grader.PartResult, 1)}
@@ -21,9 +21,13 @@ func grading(t *testing.T, text string) *grader.Result {
 		name, failure, fails := strings.Cut(word, "=")
 		test := grader.TestResult{Part: "p", Name: name, Status: grader.Passed, Runs: []grader.RunResult{{Seed: 1}}}
 		if f := strings.Split(failure, ","); fails {
-			test.Status, test.Failure = grader.Failed, &grader.Failure{Seed: 1, Property: strings.TrimRight(f[0], "0123456789"), Message: i18n.Verbatim(f[0])}
+			test.Status = grader.Failed
+			test.Failure = &grader.Failure{
+				Seed: 1, Property: strings.TrimRight(f[0], "0123456789"), Message: i18n.Verbatim(f[0]),
+			}
 			if len(f) > 1 {
-				cause := fmt.Sprintf(`{"rule": %q, "lines": [{"file": "a.go", "function": %q, "line": %s, "text": %q}]}`, f[1], f[2], f[3], f[4])
+				cause := fmt.Sprintf(`{"rule": %q, "lines": [{"file": "a.go", "function": %q, "line": %s, "text": %q}]}`,
+					f[1], f[2], f[3], f[4])
 				if err := json.Unmarshal([]byte(cause), &test.Failure.Cause); err != nil {
 					t.Fatal(err)
 				}
@@ -71,6 +75,7 @@ func TestChanges(t *testing.T) {
 				t.Errorf("%s: Add has changed the result", c.name)
 			}
 		}
+
 		names := func(tests []grader.TestResult) (s string) {
 			for _, t := range tests {
 				s += t.Name
@@ -94,7 +99,7 @@ func TestWrite(t *testing.T) {
     A correct fix can uncover another bug and cost points. Read the report
     before you undo it.
 `},
-		{"3 a", ""}, // fewer tests have fewer points
+		{"3 a", ""}, // points are not compared, because a different set of tests ran
 	} {
 		var b strings.Builder
 		tracker.Add(grading(t, c.grading)).Write(&b, report.Options{})

@@ -2,63 +2,71 @@ package observer
 
 import "slices"
 
-// A Risk is a wrong or careless step that a fault could turn into a violation right now.
+// This file tells tests where to inject a fault, so that a wrong step, such as an unsaved vote, leads to a violation.
+
+// A Risk is a wrong or suspicious step that a fault could turn into a violation right now.
 type Risk struct {
-	Server int // has taken the step
-	// Index is the entry at risk, and Without a majority that lacks it. If there is none, a restart of
-	// Server does the harm.
-	Index   int64
+	Server int // the server that took the step
+	// Index is the log index of the entry that could be lost. If it is 0, the fault to inject is a restart of Server.
+	Index int64
+	// Without lists the servers whose disks lack the entry. They are a majority, unless Index is 0.
 	Without []int
 }
 
-type suspect struct {
+// A pendingRisk is a recent wrong or suspicious step. TakeRisk checks whether it was repaired in the meantime.
+type pendingRisk struct {
 	server int
-	entry  *entry
-	saves  int // of the server
+	entry  *entry // the affected entry, or nil
+	saves  int    // the server's number of saves at the time of the step
 }
 
-const maxSuspects = 16
+const maxPendingRisks = 16
 
-func (o *Observer) suspect(n int, e *entry) {
-	if len(o.suspects) == maxSuspects {
-		o.suspects = slices.Delete(o.suspects, 0, 1)
+func (o *Observer) addPendingRisk(n int, e *entry) {
+	if len(o.pendingRisks) == maxPendingRisks {
+		o.pendingRisks = slices.Delete(o.pendingRisks, 0, 1)
 	}
-	o.suspects = append(o.suspects, suspect{n, e, o.servers[n].disk.saves})
+	o.pendingRisks = append(o.pendingRisks, pendingRisk{server: n, entry: e, saves: o.servers[n].disk.saves})
 }
 
-// TakeRisk returns a risk that has arisen since the last call and still exists, or nil.
+// TakeRisk returns the newest risk that arose since the last call and still exists, or nil. A risk to an entry exists
+// while a majority lacks the entry. Any other risk exists until the server saves again.
 func (o *Observer) TakeRisk() *Risk {
-	suspects := o.suspects
-	o.suspects = o.suspects[:0]
-	for _, s := range slices.Backward(suspects) {
+	pending := o.pendingRisks
+	o.pendingRisks = o.pendingRisks[:0]
+
+	for _, s := range slices.Backward(pending) {
 		if s.entry == nil && s.saves == o.servers[s.server].disk.saves {
 			return &Risk{Server: s.server}
 		}
-		if without := o.without(s.entry); 2*len(without) > len(o.servers) {
-			return &Risk{s.server, s.entry.index, without}
+		if without := o.serversWithout(s.entry); 2*len(without) > len(o.servers) {
+			return &Risk{Server: s.server, Index: s.entry.index, Without: without}
 		}
 	}
 	return nil
 }
 
-// A Target is a wrong step with its circumstances.
+// A Target is a wrong step with the details that are needed to inject a targeted fault.
 type Target struct {
 	WrongStep
-	// Peer gets the server's reply. In a step without one, it has the server's vote, or else it is the server itself.
+	// Peer is the receiver of the reply, if the wrong step is a reply. Otherwise, it is the candidate that the server
+	// voted for in its current term, or the server itself if it did not vote.
 	Peer int
-	// Index is the entry at risk, or 0. Without lists the servers whose disks lack it.
-	Index   int64
+	// Index is the log index of the entry that could be lost, or 0.
+	Index int64
+	// Without lists the servers whose disks lack the entry.
 	Without []int
 }
 
-// Aim passes a wrong step that the caller has found to OnTarget. index is the applied entry at risk, or 0.
+// Aim calls OnTarget for a wrong step that was detected outside of this package. index is the log index of the applied
+// entry that could be lost, or 0.
 func (o *Observer) Aim(step WrongStep, index int64) {
 	if o.OnTarget != nil && !o.stopped {
-		o.OnTarget(o.target(step, o.applied[index]))
+		o.OnTarget(o.newTarget(step, o.applied[index]))
 	}
 }
 
-func (o *Observer) target(step WrongStep, e *entry) Target {
+func (o *Observer) newTarget(step WrongStep, e *entry) Target {
 	t := Target{WrongStep: step, Peer: o.peer}
 	if s := &o.servers[step.Server]; t.Peer < 0 || t.Peer == step.Server {
 		t.Peer = step.Server
@@ -66,8 +74,10 @@ func (o *Observer) target(step WrongStep, e *entry) Target {
 			t.Peer = v.candidate
 		}
 	}
+
 	if e != nil {
-		t.Index, t.Without = e.index, o.without(e)
+		t.Index = e.index
+		t.Without = o.serversWithout(e)
 	}
 	return t
 }

@@ -1,0 +1,84 @@
+package check
+
+import (
+	"bytes"
+
+	"github.com/raftlab/raftlab/grader/internal/protocol/request"
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// hiddenEntries detects leaders that append log entries without a call of Start.
+//
+// Some implementations begin each term with a no-op entry, and hide it from the service. Committing that entry also
+// commits the entries of earlier terms, which checkCommit would mistake for a violation. A hidden entry shows only as
+// an unexplained save: a change of a leader's saved state that neither a Start nor a snapshot accounts for.
+type hiddenEntries struct {
+	servers []saveHistory
+	found   bool // there is evidence of a hidden entry
+	anySave bool // at least one server saved its state
+}
+
+// A saveHistory matches one server's saves with its calls of Start.
+type saveHistory struct {
+	state             []byte // the most recently saved state
+	unsavedStarts     int    // calls of Start that no save was matched with yet
+	unexplainedInStep bool   // there was an unexplained save in the current step
+
+	lastCall             *sentCall // the server's latest RPC request, or nil
+	unexplainedSinceCall bool      // there was an unexplained save since lastCall
+}
+
+// mayExist reports whether a leader may have appended a hidden entry. If the program does not persist its state yet,
+// that cannot be ruled out.
+func (o *hiddenEntries) mayExist() bool { return o.found || !o.anySave }
+
+// boot resets the history of server n, except for its saved state.
+func (o *hiddenEntries) boot(n int) { o.servers[n] = saveHistory{state: o.servers[n].state} }
+
+// beginStep is called when a server receives an event. leads is true if the server was leader at the end of its
+// previous step. Only then does an unexplained save in that step count, because a leader that stepped down had a new
+// term to save.
+func (o *hiddenEntries) beginStep(r *sim.Record, leads bool) {
+	s := &o.servers[r.Node]
+	o.found = o.found || (s.unexplainedInStep && leads)
+	s.unexplainedInStep = false
+
+	if !leads {
+		s.unsavedStarts = 0 // a server that is not leader rejects Start, and saves nothing for it
+	}
+	if request.Start.Is(r.Name) {
+		s.unsavedStarts++
+	}
+}
+
+// call records an RPC request of server n. It detects hidden entries even if GetState answers too late to show that n
+// was leader. Between two requests with the same term, a server is candidate or leader, so its only reason to save is
+// a new entry.
+//
+// This test can wrongly find a hidden entry: requests that cannot be decoded all have term 0, and a PreVote request
+// can have the same term as the RequestVote after it. Such a mistake is safe, because it only turns checkCommit off.
+func (o *hiddenEntries) call(n int, q sentCall, termOf func(sentCall) uint64) {
+	s := &o.servers[n]
+	if s.unexplainedSinceCall && s.lastCall != nil && !o.found {
+		o.found = termOf(*s.lastCall) == termOf(q)
+	}
+	s.lastCall = &q
+	s.unexplainedSinceCall = false
+}
+
+// save records a save, and decides whether it is unexplained. snapshot is true if the save contains a new snapshot,
+// which explains the change because it shortens the log.
+func (o *hiddenEntries) save(r *sim.Record, snapshot bool) {
+	s := &o.servers[r.Node]
+	switch {
+	case bytes.Equal(s.state, r.Data) || snapshot:
+	case s.unsavedStarts > 0:
+		s.unsavedStarts--
+	default:
+		s.unexplainedInStep = true
+		s.unexplainedSinceCall = true
+	}
+
+	s.state = r.Data
+	o.anySave = true
+}
