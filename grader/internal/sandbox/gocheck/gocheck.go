@@ -22,11 +22,11 @@ func Run(ctx context.Context, wasm []byte) error {
 		return err
 	}
 	defer m.Close()
-	first, err := selfTestRun(m.Factory(ctx))
+	first, err := runChecks(m.Factory(ctx))
 	if err != nil {
 		return err
 	}
-	second, err := selfTestRun(m.Factory(ctx))
+	second, err := runChecks(m.Factory(ctx))
 	if err != nil {
 		return err
 	}
@@ -36,8 +36,8 @@ func Run(ctx context.Context, wasm []byte) error {
 	return nil
 }
 
-// selfTestRun runs each of the server's requests and returns everything it did.
-func selfTestRun(factory sim.Factory) (string, error) {
+// runChecks runs each of the server's requests and returns everything it did.
+func runChecks(factory sim.Factory) (string, error) {
 	var log strings.Builder
 	for _, check := range []func(*testServer) error{checkIdle, checkClock, checkBusy, checkSpin, checkStack} {
 		s := &testServer{server: factory(0, 1, 1), log: &log}
@@ -105,8 +105,8 @@ func findEffect(fx []sim.Effect, kind sim.EffectKind) *sim.Effect {
 	return nil
 }
 
-// startResult describes the index that Start returned.
-func startResult(e *sim.Effect) string {
+// describeResponse describes the index that Start returned.
+func describeResponse(e *sim.Effect) string {
 	if e == nil {
 		return "no answer"
 	}
@@ -126,18 +126,18 @@ func checkIdle(s *testServer) error {
 	}
 	e := findEffect(s.start("ticks"), sim.Respond)
 	if e == nil || e.Index != ticks {
-		return fmt.Errorf("expected the answer that a timer fired %d times, found %s", ticks, startResult(e))
+		return fmt.Errorf("expected the answer that a timer fired %d times, found %s", ticks, describeResponse(e))
 	}
 	return nil
 }
 
 // checkClock checks that a sleep of 25 ms takes 25 ms, also by the server's own clock.
-func checkClock(s *testServer) error { return s.takes("clock", clockSlack) }
+func checkClock(s *testServer) error { return s.expectDuration("clock", clockSlack) }
 
 // checkBusy checks that time passes in a loop that never waits.
-func checkBusy(s *testServer) error { return s.takes("busy", 2*sim.Millisecond) }
+func checkBusy(s *testServer) error { return s.expectDuration("busy", 2*sim.Millisecond) }
 
-func (s *testServer) takes(command string, slack sim.Time) error {
+func (s *testServer) expectDuration(command string, slack sim.Time) error {
 	if err := s.boot(); err != nil {
 		return err
 	}
@@ -151,18 +151,18 @@ func (s *testServer) takes(command string, slack sim.Time) error {
 	}
 	const want = 25 * sim.Millisecond
 	if e == nil || s.now < begin+want || s.now > begin+want+slack || sim.Time(e.Index) < want-clockSlack || sim.Time(e.Index) > want+slack {
-		return fmt.Errorf("expected the command %q to take %d ns, found %s after %d ns", command, want, startResult(e), s.now-begin)
+		return fmt.Errorf("expected the command %q to take %d ns, found %s after %d ns", command, want, describeResponse(e), s.now-begin)
 	}
 	return nil
 }
 
 // checkSpin checks that an endless loop is stopped, and that its function is named.
-func checkSpin(s *testServer) error { return s.ends("spin", sim.FaultSpin, "(*Raft).Start") }
+func checkSpin(s *testServer) error { return s.expectFault("spin", sim.FaultSpin, "(*Raft).Start") }
 
 // checkStack checks that endless recursion is stopped.
-func checkStack(s *testServer) error { return s.ends("stack", sim.FaultStack, "") }
+func checkStack(s *testServer) error { return s.expectFault("stack", sim.FaultStack, "") }
 
-func (s *testServer) ends(command, fault, where string) error {
+func (s *testServer) expectFault(command, fault, function string) error {
 	if err := s.boot(); err != nil {
 		return err
 	}
@@ -171,8 +171,8 @@ func (s *testServer) ends(command, fault, where string) error {
 	if e == nil {
 		return fmt.Errorf("expected the command %q to end the server, found that it goes on", command)
 	}
-	if e.Text != fault || !strings.Contains(string(e.Data), where) {
-		return fmt.Errorf("expected the command %q to end the server with the fault %q in %s, found %q:\n%s", command, fault, where, e.Text, e.Data)
+	if e.Text != fault || !strings.Contains(string(e.Data), function) {
+		return fmt.Errorf("expected the command %q to end the server with the fault %q in %s, found %q:\n%s", command, fault, function, e.Text, e.Data)
 	}
 	return nil
 }

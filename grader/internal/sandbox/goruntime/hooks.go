@@ -91,13 +91,13 @@ func CopyBy(callee string) func(w Word, args uint32) Copy {
 	case strings.HasPrefix(name, "mapassign"), strings.HasPrefix(name, "mapdelete"), name == "mapclear":
 		return func(w Word, a uint32) Copy { return Copy{w(a, 1), 0, 8} }
 	}
-	return copies[name]
+	return copyReaders[name]
 }
 
 // sizeOf returns the size of the type in argument n.
 func sizeOf(w Word, args uint32, n int) uint32 { return w(w(args, n), 0) }
 
-var copies = map[string]func(w Word, a uint32) Copy{
+var copyReaders = map[string]func(w Word, a uint32) Copy{
 	"mapIterNext":  func(w Word, a uint32) Copy { return Copy{0, w(w(a, 0), 3), 8} },
 	"memmove":      func(w Word, a uint32) Copy { return Copy{w(a, 0), w(a, 1), w(a, 2)} },
 	"typedmemmove": func(w Word, a uint32) Copy { return Copy{w(a, 1), w(a, 2), sizeOf(w, a, 0)} },

@@ -12,9 +12,9 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// cpu returns the processor time of this process. Unlike real time, it does not depend on
+// cpuTime returns the processor time of this process. Unlike real time, it does not depend on
 // other programs.
-func cpu(b *testing.B) time.Duration {
+func cpuTime(b *testing.B) time.Duration {
 	var u syscall.Rusage
 	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {
 		b.Fatal(err)
@@ -26,7 +26,7 @@ func cpu(b *testing.B) time.Duration {
 func benchCluster(b *testing.B, servers int, every sim.Time, preempt int) {
 	m := compileGuest(b, "raft", Options{})
 	b.ResetTimer()
-	before := cpu(b)
+	before := cpuTime(b)
 	var steps, calls, seconds uint64
 	for i := 0; i < b.N; i++ {
 		w := sim.New(sim.Config{
@@ -58,7 +58,7 @@ func benchCluster(b *testing.B, servers int, every sim.Time, preempt int) {
 		seconds += 20
 		w.Close()
 	}
-	s := (cpu(b) - before).Seconds()
+	s := (cpuTime(b) - before).Seconds()
 	b.ReportMetric(s*1e6/float64(steps), "us/step")
 	b.ReportMetric(float64(calls)/s, "calls/s")
 	b.ReportMetric(float64(seconds)/s, "virtual-s/s")
@@ -74,8 +74,8 @@ func BenchmarkBoot(b *testing.B) {
 	m := compileGuest(b, "raft", Options{})
 	f := m.Factory(context.Background())
 	b.ResetTimer()
-	before := cpu(b)
-	defer func() { b.ReportMetric(float64(cpu(b)-before)/1e3/float64(b.N), "cpu-us/op") }()
+	before := cpuTime(b)
+	defer func() { b.ReportMetric(float64(cpuTime(b)-before)/1e3/float64(b.N), "cpu-us/op") }()
 	for i := 0; i < b.N; i++ {
 		s := f(0, 1, 1)
 		s.Step(0, &sim.Event{Kind: sim.Boot, Boot: &sim.BootInfo{Servers: 3}}, nil)
@@ -89,8 +89,8 @@ func BenchmarkEmptyStep(b *testing.B) {
 	defer s.Close()
 	s.Step(0, &sim.Event{Kind: sim.Boot, Boot: &sim.BootInfo{Servers: 3}}, nil)
 	b.ResetTimer()
-	before := cpu(b)
-	defer func() { b.ReportMetric(float64(cpu(b)-before)/1e3/float64(b.N), "cpu-us/op") }()
+	before := cpuTime(b)
+	defer func() { b.ReportMetric(float64(cpuTime(b)-before)/1e3/float64(b.N), "cpu-us/op") }()
 	var fx []sim.Effect
 	for i := 0; i < b.N; i++ {
 		fx, _ = s.Step(1, &sim.Event{Kind: sim.Tick}, fx[:0])

@@ -12,8 +12,8 @@ import (
 // the course, where a crashed server is only an object that the tests no longer use. Package globals says which
 // variables these are. A program without any never reports values, and so never gets any.
 type Counters struct {
-	values  []byte
-	servers bool // servers share them too, and not only clients
+	values         []byte
+	includeServers bool // servers share them too, and not only clients
 }
 
 // A CounterCopy keeps the counters of one start of a node up to date.
@@ -27,7 +27,7 @@ type CounterCopy struct {
 // Before returns the frame for a step. If another node has changed the counters, that is an EvCounters around the
 // given frame, which is empty for a tick.
 func (c *CounterCopy) Before(frame []byte) []byte {
-	if bytes.Equal(c.values, c.Shared.values) || !(c.Client || c.Shared.servers) {
+	if bytes.Equal(c.values, c.Shared.values) || !(c.Client || c.Shared.includeServers) {
 		return frame
 	}
 	c.values = c.Shared.values
@@ -44,7 +44,7 @@ func (c *CounterCopy) After(fx []sim.Effect) []sim.Effect {
 	if report := fx[i]; c.Client || report.Flag {
 		c.values = report.Data
 		c.Shared.values = report.Data
-		c.Shared.servers = report.Flag
+		c.Shared.includeServers = report.Flag
 	}
 	return slices.Delete(fx, i, i+1)
 }

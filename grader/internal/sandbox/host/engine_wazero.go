@@ -30,9 +30,9 @@ type wazeroEngine struct {
 	mu      sync.Mutex
 	initial *initialState     // nil before the first instance
 	free    []*wazeroInstance // stopped instances that can be reused
-	// large is the copy of the last checkpoint whose memory is too large for free. Without it, each
+	// largeSpare is the copy of the last checkpoint whose memory is too large for free. Without it, each
 	// look at such a server's variables would allocate its memory again.
-	large atomic.Pointer[wazeroInstance]
+	largeSpare atomic.Pointer[wazeroInstance]
 }
 
 // initialState is the state of an instance that has not run any code yet. An instance
@@ -66,7 +66,7 @@ func newEngine(ctx context.Context, _ [32]byte, code func() ([]byte, error), opt
 		e, err = newWazero(ctx, wazero.NewRuntimeConfig(), wasm, &o)
 		return err
 	}
-	if c := codeCacheFor(opt, wasm); c == nil || c.use(compile) != nil {
+	if c := codeCacheFor(opt, wasm); c == nil || c.withTempDir(compile) != nil {
 		err = compile("")
 	}
 	return e, err
@@ -151,7 +151,7 @@ func (e *wazeroEngine) close() error {
 		e.cache.Close(context.Background())
 	}
 	e.rt, e.cache, e.code, e.initial, e.free, e.mem.free = nil, nil, nil, nil, nil, nil
-	e.large.Store(nil)
+	e.largeSpare.Store(nil)
 	return err
 }
 
@@ -179,8 +179,8 @@ func (e *wazeroEngine) instantiate(p *process) (instance, error) {
 		return nil, errors.New("the module is closed")
 	}
 	var memory *pooledMemory
-	allocate := experimental.MemoryAllocatorFunc(func(_, most uint64) experimental.LinearMemory {
-		memory = e.mem.allocate(most)
+	allocate := experimental.MemoryAllocatorFunc(func(_, maxSize uint64) experimental.LinearMemory {
+		memory = e.mem.allocate(maxSize)
 		return memory
 	})
 	mod, err := e.rt.InstantiateModule(experimental.WithMemoryAllocator(ctx, allocate), e.code,
@@ -323,7 +323,7 @@ func (in *wazeroInstance) checkpoint() (undo func()) {
 	var copied *wazeroInstance
 	large := in.mod.Memory().Size() > memoryReserve
 	if large {
-		copied = in.engine.large.Swap(nil)
+		copied = in.engine.largeSpare.Swap(nil)
 	} else {
 		copied = in.engine.takeFree()
 	}
@@ -334,7 +334,7 @@ func (in *wazeroInstance) checkpoint() (undo func()) {
 		}
 		copied = other.(*wazeroInstance)
 	}
-	if !copied.become(in) {
+	if !copied.copyFrom(in) {
 		copied.mod.Close(in.ctx)
 		return nil
 	}
@@ -342,14 +342,14 @@ func (in *wazeroInstance) checkpoint() (undo func()) {
 	*in = *copied
 	return func() {
 		*copied, *in = *in, original
-		if !large || copied.unusable || !in.engine.large.CompareAndSwap(nil, copied) {
+		if !large || copied.unusable || !in.engine.largeSpare.CompareAndSwap(nil, copied) {
 			copied.close()
 		}
 	}
 }
 
-// become copies the state of another instance, and reports whether there is enough memory.
-func (in *wazeroInstance) become(other *wazeroInstance) bool {
+// copyFrom copies the state of another instance, and reports whether there is enough memory.
+func (in *wazeroInstance) copyFrom(other *wazeroInstance) bool {
 	from := other.mod.Memory()
 	to := in.mod.Memory()
 	if from.Size() > to.Size() {

@@ -20,7 +20,7 @@ import (
 func TestReusedInstanceIsReset(t *testing.T) {
 	m := compileGuest(t, "probe", Options{})
 	e := m.engine.(*wazeroEngine)
-	live := func(words ...string) *wazeroInstance {
+	runServer := func(words ...string) *wazeroInstance {
 		s := m.Factory(t.Context())(0, 1, 9).(*server)
 		s.Step(0, &sim.Event{Kind: sim.Boot, Boot: &sim.BootInfo{Servers: 3}}, nil)
 		in := s.instance.(*wazeroInstance)
@@ -31,7 +31,7 @@ func TestReusedInstanceIsReset(t *testing.T) {
 		s.Close()
 		return in
 	}
-	in := live("random", "locks", "logfiles")
+	in := runServer("random", "locks", "logfiles")
 	mem, _ := in.mod.Memory().Read(0, in.mod.Memory().Size())
 	used := 0
 	for i, b := range mem {
@@ -61,7 +61,7 @@ func TestReusedInstanceIsReset(t *testing.T) {
 		}
 	}
 	again.close()
-	live("panic")
+	runServer("panic")
 	if e.reuseInstance() != nil {
 		t.Error("the instance of a crashed program is reused")
 	}
@@ -151,11 +151,11 @@ func TestLargeServerIsInspectedInOneCopy(t *testing.T) {
 	in := s.instance.(*wazeroInstance)
 	in.mod.Memory().Grow(memoryReserve / wasmPage)
 	s.State()
-	first := in.engine.large.Load()
+	first := in.engine.largeSpare.Load()
 	if got := s.State(); len(got) == 0 || !slices.Equal(got, want) {
 		t.Errorf("the variables are %v, expected %v", got, want)
 	}
-	if first == nil || in.engine.large.Load() != first {
+	if first == nil || in.engine.largeSpare.Load() != first {
 		t.Error("the copy is not reused")
 	}
 }

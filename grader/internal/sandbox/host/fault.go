@@ -29,7 +29,7 @@ func (p *process) diagnose(err error, fuel, exitCode int64) (kind, text string, 
 		return sim.FaultProtocol, wire.Cause("kit-changed", string(p.stopped.text)), 0
 	}
 	if len(p.runtimeError) > 0 {
-		return p.exitReason()
+		return p.classifyRuntimeError()
 	}
 	if p.stopped.reason == stopProcExit { // os.Exit calls the kit first, and a crash prints a message
 		return sim.FaultProtocol, wire.Cause("memory-changed"), 0
@@ -48,8 +48,8 @@ func (p *process) diagnose(err error, fuel, exitCode int64) (kind, text string, 
 	return sim.FaultEngine, err.Error(), 0
 }
 
-// exitReason interprets the message that Go's runtime printed when the program died.
-func (p *process) exitReason() (kind, text string, code int64) {
+// classifyRuntimeError interprets the message that Go's runtime printed when the program died.
+func (p *process) classifyRuntimeError() (kind, text string, code int64) {
 	first, _, _ := bytes.Cut(p.runtimeError, []byte("\n"))
 	kind = sim.FaultPanic
 	if what, ok := strings.CutPrefix(string(first), "fatal error: "); ok {

@@ -121,8 +121,8 @@ func fdPrestatDirName(p *process, m memory, a []uint64) uint64 {
 	return 0
 }
 
-// pathOf reads a path from memory and cleans it. A path above the root becomes the root.
-func (p *process) pathOf(m memory, fd, at, n uint64) (string, uint64) {
+// readPath reads a path from memory and cleans it. A path above the root becomes the root.
+func (p *process) readPath(m memory, fd, at, n uint64) (string, uint64) {
 	p.burn(64 + min(uint32(n), pathMax))
 	base := "/"
 	if uint32(fd) != fdRoot {
@@ -151,9 +151,9 @@ func (p *process) pathOf(m memory, fd, at, n uint64) (string, uint64) {
 	return ".", 0
 }
 
-// nodeAt is like pathOf, but also returns the node. It fails if there is none.
-func (p *process) nodeAt(m memory, fd, at, n uint64) (string, *node, uint64) {
-	name, errno := p.pathOf(m, fd, at, n)
+// findNode is like readPath, but also returns the node. It fails if there is none.
+func (p *process) findNode(m memory, fd, at, n uint64) (string, *node, uint64) {
+	name, errno := p.readPath(m, fd, at, n)
 	if errno != 0 {
 		return "", nil, errno
 	}
@@ -199,7 +199,7 @@ func (p *process) create(name string, dir bool) (*node, uint64) {
 }
 
 func pathOpen(p *process, m memory, a []uint64) uint64 {
-	name, errno := p.pathOf(m, a[0], a[2], a[3])
+	name, errno := p.readPath(m, a[0], a[2], a[3])
 	if errno != 0 {
 		return errno
 	}
@@ -309,8 +309,8 @@ func fdSeek(p *process, m memory, a []uint64) uint64 {
 
 func fdTell(p *process, m memory, a []uint64) uint64 { return fdSeek(p, m, []uint64{a[0], 0, 1, a[1]}) }
 
-// vectors calls use for each buffer in a list of WASI I/O vectors, until use returns true.
-func vectors(m memory, at, n uint64, use func(b []byte) (done bool)) uint64 {
+// forEachBuffer calls use for each buffer in a list of WASI I/O vectors, until use returns true.
+func forEachBuffer(m memory, at, n uint64, use func(b []byte) (done bool)) uint64 {
 	for i := uint64(0); i < uint64(uint32(n)); i++ {
 		v := m.at(at+8*i, 8)
 		if v == nil {
@@ -329,7 +329,7 @@ func vectors(m memory, at, n uint64, use func(b []byte) (done bool)) uint64 {
 }
 
 // readAt reads from an open file at offset at, or at its current position if at is -1.
-func readAt(p *process, m memory, a []uint64, at int64, count uint64) uint64 {
+func readAt(p *process, m memory, a []uint64, at int64, countPtr uint64) uint64 {
 	h := p.files.open[uint32(a[0])]
 	switch {
 	case h == nil || !h.read:
@@ -342,7 +342,7 @@ func readAt(p *process, m memory, a []uint64, at int64, count uint64) uint64 {
 		from = h.offset
 	}
 	total := 0
-	errno := vectors(m, a[1], a[2], func(b []byte) bool {
+	errno := forEachBuffer(m, a[1], a[2], func(b []byte) bool {
 		n := 0
 		if pos := from + int64(total); pos < int64(len(h.node.data)) {
 			n = copy(b, h.node.data[pos:])
@@ -357,11 +357,11 @@ func readAt(p *process, m memory, a []uint64, at int64, count uint64) uint64 {
 	if at < 0 {
 		h.offset = from + int64(total)
 	}
-	return m.put32(count, uint32(total))
+	return m.put32(countPtr, uint32(total))
 }
 
 // writeAt writes to an open file at offset at, or at its current position if at is -1.
-func writeAt(p *process, m memory, a []uint64, at int64, count uint64) uint64 {
+func writeAt(p *process, m memory, a []uint64, at int64, countPtr uint64) uint64 {
 	h := p.files.open[uint32(a[0])]
 	if h == nil || !h.write {
 		return errBadFD
@@ -374,7 +374,7 @@ func writeAt(p *process, m memory, a []uint64, at int64, count uint64) uint64 {
 		from = h.offset
 	}
 	total, full := 0, false
-	errno := vectors(m, a[1], a[2], func(b []byte) bool {
+	errno := forEachBuffer(m, a[1], a[2], func(b []byte) bool {
 		p.burn(uint32(len(b))/16 + 16)
 		pos := from + int64(total)
 		if end := pos + int64(len(b)); end > int64(len(h.node.data)) && len(b) > 0 && !p.resize(h.node, end) {
@@ -395,7 +395,7 @@ func writeAt(p *process, m memory, a []uint64, at int64, count uint64) uint64 {
 	if at < 0 {
 		h.offset = from + int64(total)
 	}
-	return m.put32(count, uint32(total))
+	return m.put32(countPtr, uint32(total))
 }
 
 func fdPread(p *process, m memory, a []uint64) uint64  { return readAt(p, m, a, int64(a[3]), a[4]) }
@@ -457,7 +457,7 @@ func fdFilestatSetSize(p *process, m memory, a []uint64) uint64 {
 }
 
 func pathFilestatGet(p *process, m memory, a []uint64) uint64 {
-	_, n, errno := p.nodeAt(m, a[0], a[2], a[3])
+	_, n, errno := p.findNode(m, a[0], a[2], a[3])
 	if errno != 0 {
 		return errno
 	}
@@ -465,7 +465,7 @@ func pathFilestatGet(p *process, m memory, a []uint64) uint64 {
 }
 
 func pathCreateDirectory(p *process, m memory, a []uint64) uint64 {
-	name, errno := p.pathOf(m, a[0], a[1], a[2])
+	name, errno := p.readPath(m, a[0], a[1], a[2])
 	if errno != 0 {
 		return errno
 	}
@@ -489,7 +489,7 @@ func (f *files) list(dir string) []string {
 }
 
 func pathUnlinkFile(p *process, m memory, a []uint64) uint64 {
-	name, n, errno := p.nodeAt(m, a[0], a[1], a[2])
+	name, n, errno := p.findNode(m, a[0], a[1], a[2])
 	switch {
 	case errno != 0:
 		return errno
@@ -502,7 +502,7 @@ func pathUnlinkFile(p *process, m memory, a []uint64) uint64 {
 }
 
 func pathRemoveDirectory(p *process, m memory, a []uint64) uint64 {
-	name, n, errno := p.nodeAt(m, a[0], a[1], a[2])
+	name, n, errno := p.findNode(m, a[0], a[1], a[2])
 	switch {
 	case errno != 0:
 		return errno
@@ -518,8 +518,8 @@ func pathRemoveDirectory(p *process, m memory, a []uint64) uint64 {
 }
 
 func pathRename(p *process, m memory, a []uint64) uint64 {
-	from, errno := p.pathOf(m, a[0], a[1], a[2])
-	to, errno2 := p.pathOf(m, a[3], a[4], a[5])
+	from, errno := p.readPath(m, a[0], a[1], a[2])
+	to, errno2 := p.readPath(m, a[3], a[4], a[5])
 	if errno|errno2 != 0 {
 		return max(errno, errno2)
 	}

@@ -72,13 +72,13 @@ func compileGuest(t testing.TB, name string, opt Options) *Module {
 	return m
 }
 
-// follower records each server's last applied index, and all faults.
-type follower struct {
+// applyWatcher records each server's last applied index, and all faults.
+type applyWatcher struct {
 	applied map[int]uint64
 	faults  []sim.Record
 }
 
-func (f *follower) Watch(r *sim.Record) {
+func (f *applyWatcher) Watch(r *sim.Record) {
 	switch r.Kind {
 	case sim.RecApply, sim.RecApplySnapshot:
 		f.applied[r.Node] = r.Index
@@ -91,7 +91,7 @@ func TestRaftElectsAndCommits(t *testing.T) {
 	m := compileGuest(t, "raft", Options{})
 	for level := 0; level <= 2; level++ {
 		t.Run(fmt.Sprintf("preempt %d", level), func(t *testing.T) {
-			seen := &follower{applied: map[int]uint64{}}
+			seen := &applyWatcher{applied: map[int]uint64{}}
 			w := sim.New(sim.Config{
 				Servers: 3, New: m.Factory(context.Background()), Seed: 1, TimerRaces: level > 0,
 				ServerConfig: wire.ServerConfig{Preempt: level, SnapshotEvery: 4},

@@ -24,7 +24,7 @@ type Inspector interface {
 // State implements Inspector.
 func (s *server) State() []Field {
 	s.inspect(wire.Frame{Kind: wire.EvState})
-	texts, err := wire.ParseTexts(s.answer)
+	texts, err := wire.ParseTexts(s.encodedState)
 	if err != nil {
 		return nil
 	}
@@ -48,7 +48,7 @@ func (s *server) Goroutines() string {
 // inspect runs a step that answers f, and undoes it. It returns the step's effects, and
 // leaves in s.answer what the program said about its state.
 func (s *server) inspect(f wire.Frame) []sim.Effect {
-	s.answer = nil
+	s.encodedState = nil
 	if s.dead || s.instance == nil {
 		return nil
 	}
@@ -58,7 +58,7 @@ func (s *server) inspect(f wire.Frame) []sim.Effect {
 	}
 	before := s.process
 	frame := f.Append(nil)
-	s.process.begin(sim.Time(s.process.clock), frame, nil)
+	s.process.beginStep(sim.Time(s.process.clock), frame, nil)
 	s.instance.setFuel(s.module.options.StepFuel)
 	err := s.instance.step(int32(len(frame)), s.process.clock)
 	fx := s.process.fx
@@ -68,6 +68,6 @@ func (s *server) inspect(f wire.Frame) []sim.Effect {
 	if err != nil {
 		return nil
 	}
-	s.answer = state
+	s.encodedState = state
 	return fx
 }

@@ -32,30 +32,30 @@ var onlyFunctions string
 
 // A codeCache names our files for one compilation.
 type codeCache struct {
-	read []string // wazero gets the first one that is whole
-	// module and functions get what wazero adds; "" drops it.
-	module, functions string
+	inputFiles []string // wazero gets the first one that is whole
+	// moduleFile and functions get what wazero adds; "" drops it.
+	moduleFile, functionsFile string
 }
 
 // codeCacheFor returns nil if the options name no cache.
 func codeCacheFor(opt *Options, wasm []byte) *codeCache {
 	switch {
 	case opt.CacheDir != "":
-		kind := filepath.Join(opt.CacheDir, fmt.Sprintf("%.8x", hashOfImports(wasm)))
-		functions := kind + ".functions"
+		prefix := filepath.Join(opt.CacheDir, fmt.Sprintf("%.8x", hashOfImports(wasm)))
+		functions := prefix + ".functions"
 		if opt.Races {
-			own := kind + "-races.functions"
-			return &codeCache{read: []string{own, functions}, functions: own}
+			raceFunctions := prefix + "-races.functions"
+			return &codeCache{inputFiles: []string{raceFunctions, functions}, functionsFile: raceFunctions}
 		}
 		if onlyFunctions != "" {
-			return &codeCache{read: []string{functions}, functions: functions}
+			return &codeCache{inputFiles: []string{functions}, functionsFile: functions}
 		}
 		module := filepath.Join(opt.CacheDir, fmt.Sprintf("%x.code", sha256.Sum256(wasm)))
-		return &codeCache{read: []string{module, functions}, module: module, functions: functions}
+		return &codeCache{inputFiles: []string{module, functions}, moduleFile: module, functionsFile: functions}
 	case opt.Functions != "" && opt.Trusted:
-		return &codeCache{functions: opt.Functions}
+		return &codeCache{functionsFile: opt.Functions}
 	case opt.Functions != "":
-		return &codeCache{read: []string{opt.Functions}}
+		return &codeCache{inputFiles: []string{opt.Functions}}
 	}
 	return nil
 }
@@ -80,26 +80,26 @@ func hashOfImports(wasm []byte) []byte {
 	return h.Sum(nil)
 }
 
-// use calls compile with a folder for wazero's cache.
-func (c *codeCache) use(compile func(tmp string) error) error {
+// withTempDir calls compile with a folder for wazero's cache.
+func (c *codeCache) withTempDir(compile func(tmp string) error) error {
 	tmp, err := os.MkdirTemp("", "raftlab-code-")
 	if err != nil {
 		return err
 	}
 	defer os.RemoveAll(tmp)
-	copied := time.Unix(1e9, 0) // tells our copy from the files that wazero writes
-	var kept []byte
-	for _, file := range c.read {
-		if kept == nil {
-			kept = cache.Read(file)
+	copyTime := time.Unix(1e9, 0) // tells our copy from the files that wazero writes
+	var cached []byte
+	for _, file := range c.inputFiles {
+		if cached == nil {
+			cached = cache.Read(file)
 		}
 	}
-	if name, code, ok := bytes.Cut(kept, []byte("\n")); ok && filepath.IsLocal(string(name)) {
+	if name, code, ok := bytes.Cut(cached, []byte("\n")); ok && filepath.IsLocal(string(name)) {
 		file := filepath.Join(tmp, string(name))
 		if err := errors.Join(os.MkdirAll(filepath.Dir(file), 0o700), os.WriteFile(file, code, 0o600)); err != nil {
 			return err
 		}
-		os.Chtimes(file, copied, copied)
+		os.Chtimes(file, copyTime, copyTime)
 	}
 	if err := compile(tmp); err != nil {
 		return err
@@ -108,19 +108,19 @@ func (c *codeCache) use(compile func(tmp string) error) error {
 	files := os.DirFS(tmp)
 	names, _ := fs.Glob(files, "*/*")
 	for _, name := range names {
-		to := c.module
+		to := c.moduleFile
 		if strings.HasPrefix(path.Base(name), functionsPrefix) {
-			to = c.functions
+			to = c.functionsFile
 		}
-		if info, err := fs.Stat(files, name); to == "" || err != nil || info.ModTime().Equal(copied) {
+		if info, err := fs.Stat(files, name); to == "" || err != nil || info.ModTime().Equal(copyTime) {
 			continue
 		}
 		if code, err := fs.ReadFile(files, name); err == nil {
 			cache.Write(to, append([]byte(name+"\n"), code...))
 		}
 	}
-	if c.functions != "" {
-		cache.Trim(filepath.Dir(c.functions), cache.MaxSize())
+	if c.functionsFile != "" {
+		cache.Trim(filepath.Dir(c.functionsFile), cache.MaxSize())
 	}
 	return nil
 }

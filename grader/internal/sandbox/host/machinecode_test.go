@@ -13,8 +13,8 @@ import (
 	"github.com/tetratelabs/wazero"
 )
 
-// storing returns a module with two pages, whose function f stores a number at that address.
-func storing(at uint32) []byte {
+// moduleStoringAt returns a module with two pages, whose function f stores a number at that address.
+func moduleStoringAt(at uint32) []byte {
 	address := []byte{0x42, byte(at) | 0x80, byte(at>>7) | 0x80, byte(at>>14) | 0x80, byte(at>>21) | 0x80, byte(at >> 28)}
 	body := slices.Concat([]byte{0}, address, []byte{0xa7}, address, []byte{0x37, 0, 0, 0x0b})
 	return slices.Concat([]byte("\x00asm\x01\x00\x00\x00"),
@@ -29,7 +29,7 @@ func TestReusedCodeChecksBounds(t *testing.T) {
 	const size = 2 * wasmPage
 	dir := t.TempDir()
 	for _, at := range []uint32{wasmPage, size - 8, size - 7, size, 1<<31 - 1, 1 << 31, 1<<32 - 1, wasmPage + 1} {
-		wasm := storing(at)
+		wasm := moduleStoringAt(at)
 		e, err := newEngine(t.Context(), [32]byte{}, func() ([]byte, error) { return wasm, nil }, &Options{CacheDir: dir, MemoryPages: 2})
 		if err != nil {
 			t.Fatal(err)
@@ -48,8 +48,8 @@ func TestReusedCodeChecksBounds(t *testing.T) {
 	}
 }
 
-// withType returns a module of storing with one more type, so that it shares no functions with the others.
-func withType(wasm []byte) []byte {
+// withExtraType returns a module of storing with one more type, so that it shares no functions with the others.
+func withExtraType(wasm []byte) []byte {
 	return bytes.Replace(wasm, []byte{1, 4, 1, 0x60, 0, 0}, []byte{1, 8, 2, 0x60, 0, 0, 0x60, 1, 0x7f, 0}, 1)
 }
 
@@ -68,15 +68,15 @@ func TestEachKindOfModuleKeepsItsFunctions(t *testing.T) {
 		}
 		return kept
 	}
-	first := compile(storing(wasmPage))
+	first := compile(moduleStoringAt(wasmPage))
 	if first == nil {
 		t.Skip("this wazero keeps no functions")
 	}
-	both := compile(withType(storing(wasmPage)))
+	both := compile(withExtraType(moduleStoringAt(wasmPage)))
 	if len(both) != 2 || !slices.Contains(both, first[0]) {
 		t.Fatalf("another kind of module must add a file and leave the first one. There are %d", len(both))
 	}
-	if again := compile(storing(wasmPage + 8)); !slices.Equal(again, both) {
+	if again := compile(moduleStoringAt(wasmPage + 8)); !slices.Equal(again, both) {
 		t.Error("a module of the first kind has changed the files")
 	}
 }
@@ -84,7 +84,7 @@ func TestEachKindOfModuleKeepsItsFunctions(t *testing.T) {
 func TestModulesForRacesKeepOnlyTheirOwnFunctions(t *testing.T) {
 	dir := t.TempDir()
 	compile := func(races bool) (functions, modules []string) {
-		code := func() ([]byte, error) { return storing(wasmPage), nil }
+		code := func() ([]byte, error) { return moduleStoringAt(wasmPage), nil }
 		e, err := newEngine(t.Context(), [32]byte{}, code, &Options{CacheDir: dir, MemoryPages: 2, Races: races})
 		if err != nil {
 			t.Fatal(err)
@@ -110,7 +110,7 @@ func TestModulesForRacesKeepOnlyTheirOwnFunctions(t *testing.T) {
 func TestOnlyFunctionsKeepsNoWholeModule(t *testing.T) {
 	count := func() (modules, functions int) {
 		dir := t.TempDir()
-		code := func() ([]byte, error) { return storing(wasmPage), nil }
+		code := func() ([]byte, error) { return moduleStoringAt(wasmPage), nil }
 		e, err := newEngine(t.Context(), [32]byte{}, code, &Options{CacheDir: dir, MemoryPages: 2})
 		if err != nil {
 			t.Fatal(err)
@@ -133,7 +133,7 @@ func TestOnlyFunctionsKeepsNoWholeModule(t *testing.T) {
 }
 
 func FuzzHashOfImports(f *testing.F) {
-	wasm := storing(wasmPage)
+	wasm := moduleStoringAt(wasmPage)
 	for n := range wasm {
 		f.Add(wasm[:n])
 	}
@@ -152,7 +152,7 @@ func TestOnlyTrustedModulesWriteSharedFunctions(t *testing.T) {
 	dir := t.TempDir()
 	file := filepath.Join(dir, "runtime.functions")
 	compile := func(trusted bool) (content string) {
-		code := func() ([]byte, error) { return storing(wasmPage), nil }
+		code := func() ([]byte, error) { return moduleStoringAt(wasmPage), nil }
 		e, err := newEngine(t.Context(), [32]byte{}, code, &Options{Functions: file, Trusted: trusted, MemoryPages: 2})
 		if err != nil {
 			t.Fatal(err)

@@ -21,16 +21,16 @@ const (
 )
 
 // allocate returns an empty memory that can grow to most bytes.
-func (m *memoryPool) allocate(most uint64) *pooledMemory {
+func (m *memoryPool) allocate(maxSize uint64) *pooledMemory {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if n := len(m.free); n > 0 {
 		b := m.free[n-1]
 		m.free[n-1] = nil
 		m.free = m.free[:n-1]
-		return &pooledMemory{pool: m, buf: b[:0], most: most}
+		return &pooledMemory{pool: m, buf: b[:0], maxSize: maxSize}
 	}
-	return &pooledMemory{pool: m, buf: make([]byte, 0, memoryReserve), most: most}
+	return &pooledMemory{pool: m, buf: make([]byte, 0, memoryReserve), maxSize: maxSize}
 }
 
 func (m *memoryPool) moveTo(other *memoryPool) {
@@ -45,9 +45,9 @@ func (m *memoryPool) moveTo(other *memoryPool) {
 
 // pooledMemory is the memory of one instance.
 type pooledMemory struct {
-	pool *memoryPool
-	buf  []byte
-	most uint64 // bytes
+	pool    *memoryPool
+	buf     []byte
+	maxSize uint64 // bytes
 	// shrinkTo, unless it is 0, replaces the size in the next call of Reallocate.
 	shrinkTo uint64
 }
@@ -58,7 +58,7 @@ func (m *pooledMemory) Reallocate(size uint64) []byte {
 		size, m.shrinkTo = m.shrinkTo, 0
 	}
 	if size > uint64(cap(m.buf)) {
-		b := make([]byte, size, max(size, min(2*uint64(cap(m.buf)), m.most)))
+		b := make([]byte, size, max(size, min(2*uint64(cap(m.buf)), m.maxSize)))
 		copy(b, m.buf)
 		m.buf = b
 	}

@@ -64,13 +64,13 @@ type Module struct {
 // Compile prepares a module that the go command has compiled. It returns an error if wasm
 // is not a Go program linked with the kit, or if its data does not fit into the memory.
 func Compile(ctx context.Context, wasm []byte, opt Options) (*Module, error) {
-	def := func(v *int64, d int64) {
+	setDefault := func(v *int64, d int64) {
 		if *v == 0 {
 			*v = d
 		}
 	}
-	def(&opt.StepFuel, instrument.StartFuel)
-	def(&opt.RunFuel, RunFuel)
+	setDefault(&opt.StepFuel, instrument.StartFuel)
+	setDefault(&opt.RunFuel, RunFuel)
 	if opt.MemoryPages == 0 {
 		opt.MemoryPages = limits.Memory >> 16
 	}
@@ -152,7 +152,7 @@ func (m *Module) FactoryWithFuel(ctx context.Context, limit int64) (factory sim.
 	limit = cmp.Or(limit, m.options.RunFuel)
 	left := limit
 	counters := new(Counters)
-	factory = func(node, life int, seed uint64) sim.Server {
+	factory = func(node, incarnation int, seed uint64) sim.Server {
 		return newServer(ctx, m, seed, &left, counters)
 	}
 	return factory, func() int64 { return limit - left }

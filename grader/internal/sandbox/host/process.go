@@ -25,15 +25,15 @@ type process struct {
 	fx       []sim.Effect
 	deadline sim.Time
 
-	printed  uint64
-	hostWork int64 // fuel charged in this step for data passed to the host
-	files    files
-	types    []byte
-	state    []byte // see wire.FxState
-	names    map[string]string
+	printedBytes  uint64
+	hostWork      int64 // fuel charged in this step for data passed to the host
+	files         files
+	types         []byte
+	state         []byte // see wire.FxState
+	internedNames map[string]string
 
-	probe  Probe
-	probed memory // at the last probe
+	probe       Probe
+	probeMemory memory // at the last probe
 
 	stopped      stopReason
 	runtimeError []byte // the message that Go's runtime prints when a program dies
@@ -61,7 +61,7 @@ const maxNodes = 1 << 16
 // errStopped is the panic value with which host functions stop the program.
 var errStopped = errors.New("the host stopped the program")
 
-func (p *process) begin(now sim.Time, event []byte, fx []sim.Effect) {
+func (p *process) beginStep(now sim.Time, event []byte, fx []sim.Effect) {
 	p.clock = max(p.clock, int64(now))
 	p.event = event
 	p.fx = fx
@@ -72,8 +72,8 @@ func (p *process) begin(now sim.Time, event []byte, fx []sim.Effect) {
 func (p *process) stop(reason int32, text []byte) {
 	// The text may contain strings of any length from the program. The message is at the
 	// start, the end of the stack trace at the end.
-	if len(text) > runtimeErrorKept {
-		text = bytes.Join([][]byte{text[:runtimeErrorKept/8], text[len(text)-runtimeErrorKept/2:]}, []byte(" [...] "))
+	if len(text) > maxErrorText {
+		text = bytes.Join([][]byte{text[:maxErrorText/8], text[len(text)-maxErrorText/2:]}, []byte(" [...] "))
 	}
 	p.stopped = stopReason{reason, text}
 	panic(errStopped)
@@ -93,15 +93,15 @@ func (p *process) readClock() int64 {
 }
 
 func (p *process) intern(b []byte) string {
-	if s, ok := p.names[string(b)]; ok {
+	if s, ok := p.internedNames[string(b)]; ok {
 		return s
 	}
 	s := string(b)
-	if p.names == nil {
-		p.names = map[string]string{}
+	if p.internedNames == nil {
+		p.internedNames = map[string]string{}
 	}
-	if len(p.names) < 256 && len(s) < 256 {
-		p.names[s] = s
+	if len(p.internedNames) < 256 && len(s) < 256 {
+		p.internedNames[s] = s
 	}
 	return s
 }
@@ -179,23 +179,23 @@ func nilIfEmpty(b []byte) []byte {
 	return b
 }
 
-const printedTooMuch = "\n[raftlab: more output than 256 KiB; the rest is not shown]\n"
+const truncationNotice = "\n[raftlab: more output than 256 KiB; the rest is not shown]\n"
 
 // print records output of the program. Consecutive pieces within a step become one effect.
 func (p *process) print(stderr bool, b []byte) {
 	if stderr {
 		p.captureRuntimeError(b)
 	}
-	before := p.printed
-	p.printed += uint64(len(b))
-	if p.printed > PrintMax {
+	before := p.printedBytes
+	p.printedBytes += uint64(len(b))
+	if p.printedBytes > PrintMax {
 		p.stop(stopOutput, nil)
 	}
 	if before > PrintKept || len(b) == 0 {
 		return
 	}
 	if room := PrintKept - before; uint64(len(b)) > room {
-		b = append(b[:room:room], printedTooMuch...)
+		b = append(b[:room:room], truncationNotice...)
 	}
 	if n := len(p.fx); n > 0 && p.fx[n-1].Kind == sim.Print && p.fx[n-1].Flag == stderr {
 		p.fx[n-1].Data = append(p.fx[n-1].Data, b...)
@@ -204,14 +204,14 @@ func (p *process) print(stderr bool, b []byte) {
 	p.fx = append(p.fx, sim.Effect{Kind: sim.Print, Flag: stderr, Data: bytes.Clone(b)})
 }
 
-const runtimeErrorKept = 32 << 10
+const maxErrorText = 32 << 10
 
 // captureRuntimeError collects the message that Go's runtime prints when a program dies. The
 // runtime writes its first line in a single call, at the start of a line.
 func (p *process) captureRuntimeError(b []byte) {
 	if !p.midLine && (bytes.HasPrefix(b, []byte("panic: ")) || bytes.HasPrefix(b, []byte("fatal error: "))) {
 		p.runtimeError = append(p.runtimeError[:0], b...)
-	} else if n := runtimeErrorKept - len(p.runtimeError); len(p.runtimeError) > 0 && n > 0 {
+	} else if n := maxErrorText - len(p.runtimeError); len(p.runtimeError) > 0 && n > 0 {
 		p.runtimeError = append(p.runtimeError, b[:min(n, len(b))]...)
 	}
 	if len(b) > 0 {

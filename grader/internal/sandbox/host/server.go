@@ -11,20 +11,20 @@ import (
 
 // server runs one incarnation of a student's server. It implements sim.Server.
 type server struct {
-	ctx      context.Context
-	module   *Module
-	process  process
-	instance instance // nil before boot and after the end
-	runFuel  *int64   // remaining fuel of all servers in the simulation
-	counters CounterCopy
-	dead     bool
-	answer   []byte // of the last inspect
-	buf      []byte
+	ctx          context.Context
+	module       *Module
+	process      process
+	instance     instance // nil before boot and after the end
+	runFuel      *int64   // remaining fuel of all servers in the simulation
+	counters     CounterCopy
+	dead         bool
+	encodedState []byte // of the last inspect
+	buf          []byte
 }
 
-func newServer(ctx context.Context, m *Module, seed uint64, all *int64, shared *Counters) *server {
+func newServer(ctx context.Context, m *Module, seed uint64, runFuel *int64, shared *Counters) *server {
 	s := &server{
-		ctx: ctx, module: m, runFuel: all, counters: CounterCopy{Shared: shared},
+		ctx: ctx, module: m, runFuel: runFuel, counters: CounterCopy{Shared: shared},
 		process: process{seed: seed, random: newRandom(seed)},
 	}
 	if m.options.Probed {
@@ -52,7 +52,7 @@ func (s *server) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effec
 	}
 	f := Frame(ev, s.process.seed)
 	if f.Kind == 0 {
-		return s.end(fx, sim.FaultEngine, "unknown event", 0)
+		return s.fail(fx, sim.FaultEngine, "unknown event", 0)
 	}
 	return s.deliver(now, f, fx)
 }
@@ -85,7 +85,7 @@ func Frame(ev *sim.Event, seed uint64) wire.Frame {
 	case sim.CallFailed:
 		return wire.Frame{Kind: wire.EvFailed, A: ev.Msg.Call}
 	case sim.RequestOp:
-		f := wire.Frame{Kind: requests[request.Op(ev.Req.Op)], A: ev.Req.ID, B: ev.Req.Index, X: ev.Req.Data}
+		f := wire.Frame{Kind: requestKinds[request.Op(ev.Req.Op)], A: ev.Req.ID, B: ev.Req.Index, X: ev.Req.Data}
 		if f.Kind == 0 { // a client's operation
 			f.Kind = wire.EvInvoke
 			f.Name = ev.Req.Op
@@ -98,7 +98,7 @@ func Frame(ev *sim.Event, seed uint64) wire.Frame {
 	return wire.Frame{}
 }
 
-var requests = map[request.Op]byte{
+var requestKinds = map[request.Op]byte{
 	request.Start: wire.EvStart, request.Snapshot: wire.EvSnapshot,
 	request.Pause: wire.EvPause, request.Resume: wire.EvResume, request.Dump: wire.EvDump, request.Kill: wire.EvKill,
 	request.BeginHolds: wire.EvBeginHolds, request.EndHolds: wire.EvEndHolds,
@@ -113,16 +113,16 @@ func (s *server) deliver(now sim.Time, f wire.Frame, fx []sim.Effect) ([]sim.Eff
 
 func (s *server) boot(now sim.Time, b *sim.BootInfo, fx []sim.Effect) ([]sim.Effect, sim.Time) {
 	if s.instance != nil || s.dead {
-		return s.end(fx, sim.FaultEngine, "the server has booted before", 0)
+		return s.fail(fx, sim.FaultEngine, "the server has booted before", 0)
 	}
-	s.process.begin(now, nil, fx)
+	s.process.beginStep(now, nil, fx)
 	s.process.clockOffset = int64(b.ClockOffset)
 	s.process.servers = b.Servers
 	s.counters.Client = b.Me >= b.Servers
 	var err error
 	s.instance, err = s.module.engine.instantiate(&s.process)
 	if err != nil {
-		return s.end(fx, sim.FaultEngine, "could not create an instance: "+err.Error(), 0)
+		return s.fail(fx, sim.FaultEngine, "could not create an instance: "+err.Error(), 0)
 	}
 	s.process.instance = s.instance
 	if fx, ok := s.runCode(s.instance.initialize); !ok {
@@ -136,13 +136,13 @@ func (s *server) run(now sim.Time, frame []byte, fx []sim.Effect) ([]sim.Effect,
 		return fx, sim.Never
 	}
 	if s.instance == nil {
-		return s.end(fx, sim.FaultEngine, "got an event before the boot", 0)
+		return s.fail(fx, sim.FaultEngine, "got an event before the boot", 0)
 	}
 	if err := s.ctx.Err(); err != nil {
-		return s.end(fx, sim.FaultEngine, "the run was cancelled: "+err.Error(), 0)
+		return s.fail(fx, sim.FaultEngine, "the run was cancelled: "+err.Error(), 0)
 	}
 	frame = s.counters.Before(frame)
-	s.process.begin(now, frame, fx)
+	s.process.beginStep(now, frame, fx)
 	fx, ok := s.runCode(func() error { return s.instance.step(int32(len(frame)), int64(now)) })
 	s.process.fx = nil
 	if !ok {
@@ -166,7 +166,7 @@ func (s *server) runCode(code func() error) ([]sim.Effect, bool) {
 		return s.process.fx, true
 	}
 
-	kind, text, code2 := s.process.diagnose(err, left, s.instance.exitCode())
+	kind, text, exitCode := s.process.diagnose(err, left, s.instance.exitCode())
 	if kind == sim.FaultSpin {
 		switch {
 		case fuel < s.module.options.StepFuel && *s.runFuel <= 0:
@@ -175,12 +175,12 @@ func (s *server) runCode(code func() error) ([]sim.Effect, bool) {
 			text = wire.Cause("handed-over", fmt.Sprint(s.process.hostWork>>20)) + "\n" + text
 		}
 	}
-	fx, _ := s.end(s.process.fx, kind, text, code2)
+	fx, _ := s.fail(s.process.fx, kind, text, exitCode)
 	return fx, false
 }
 
-// end stops the server with a fault.
-func (s *server) end(fx []sim.Effect, kind, text string, code int64) ([]sim.Effect, sim.Time) {
+// fail stops the server with a fault.
+func (s *server) fail(fx []sim.Effect, kind, text string, code int64) ([]sim.Effect, sim.Time) {
 	s.Close()
 	return append(fx, sim.Effect{Kind: sim.Fault, Text: kind, Data: []byte(text), Index: uint64(code)}), sim.Never
 }

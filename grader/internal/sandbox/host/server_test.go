@@ -195,7 +195,7 @@ func TestOutputIsLimited(t *testing.T) {
 			kept += len(e.Data)
 		}
 	}
-	if kept != PrintKept+len(printedTooMuch) {
+	if kept != PrintKept+len(truncationNotice) {
 		t.Errorf("recorded %d bytes of output, want %d and a notice", kept, PrintKept)
 	}
 }

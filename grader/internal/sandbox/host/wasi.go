@@ -96,8 +96,8 @@ var kitFuncs = map[string]hostFunc{
 	"stop": func(p *process, m memory, a []uint64) uint64 {
 		reason := int32(a[0])
 		if reason < 0 && p.probe != nil {
-			p.probed = m
-			p.probe(&p.probed, int(^reason), uint32(a[1]), uint32(a[2]))
+			p.probeMemory = m
+			p.probe(&p.probeMemory, int(^reason), uint32(a[1]), uint32(a[2]))
 			return 0
 		}
 		if reason < wire.StopSpin || reason > wire.StopDeadlock {
@@ -110,7 +110,7 @@ var kitFuncs = map[string]hostFunc{
 
 var wasiFuncs = map[string]hostFunc{
 	"args_get":            succeed,
-	"args_sizes_get":      noStrings,
+	"args_sizes_get":      argsSizesGet,
 	"environ_get":         environGet,
 	"environ_sizes_get":   environSizesGet,
 	"sched_yield":         succeed,
@@ -129,7 +129,7 @@ var wasiFuncs = map[string]hostFunc{
 
 func succeed(*process, memory, []uint64) uint64 { return 0 }
 
-func noStrings(p *process, m memory, a []uint64) uint64 {
+func argsSizesGet(p *process, m memory, a []uint64) uint64 {
 	return m.put32(a[0], 0) | m.put32(a[1], 0)
 }
 
@@ -219,7 +219,7 @@ func fdWrite(p *process, m memory, a []uint64) uint64 {
 		return writeAt(p, m, a, -1, a[3])
 	}
 	total := uint32(0)
-	errno := vectors(m, a[1], a[2], func(b []byte) bool {
+	errno := forEachBuffer(m, a[1], a[2], func(b []byte) bool {
 		p.burn(uint32(len(b))/16 + 16)
 		p.print(fd == fdStderr, b)
 		total += uint32(len(b))

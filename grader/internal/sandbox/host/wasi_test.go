@@ -52,7 +52,7 @@ func FuzzHostFunctions(f *testing.F) {
 			return
 		}
 		p := &process{servers: 3, random: newRandom(1), instance: &fakeInstance{left: 1 << 40}}
-		p.begin(5, []byte("event"), nil)
+		p.beginStep(5, []byte("event"), nil)
 		defer func() {
 			if r := recover(); r != nil && r != errStopped {
 				panic(r)

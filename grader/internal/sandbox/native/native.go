@@ -17,7 +17,7 @@ import (
 // ErrEnded is returned if the server has ended itself. The effects contain the reason.
 var ErrEnded = errors.New("the server ended itself")
 
-var stops = map[uint32]string{
+var faultByStopReason = map[uint32]string{
 	wire.StopSpin: sim.FaultSpin, wire.StopExit: sim.FaultExit,
 	wire.StopProtocol: sim.FaultProtocol, wire.StopDeadlock: sim.FaultDeadlock,
 }
@@ -26,7 +26,7 @@ var stops = map[uint32]string{
 // servers is the number of servers in the run.
 func Answer(r *bufio.Reader, servers int, fx []sim.Effect) ([]sim.Effect, sim.Time, error) {
 	var head [8]byte
-	number := func(n int) uint64 {
+	readUint := func(n int) uint64 {
 		head = [8]byte{}
 		if _, err := io.ReadFull(r, head[:n]); err != nil {
 			return 0
@@ -37,19 +37,19 @@ func Answer(r *bufio.Reader, servers int, fx []sim.Effect) ([]sim.Effect, sim.Ti
 		if _, err := r.Peek(1); err != nil {
 			return fx, 0, err
 		}
-		switch n := uint32(number(4)); n {
+		switch n := uint32(readUint(4)); n {
 		case 1<<32 - 1:
 			if _, err := r.Peek(8); err != nil {
 				return fx, 0, err
 			}
-			at := sim.Time(number(8))
-			if at <= 0 || at > 1<<62 {
-				at = sim.Never
+			deadline := sim.Time(readUint(8))
+			if deadline <= 0 || deadline > 1<<62 {
+				deadline = sim.Never
 			}
-			return fx, at, nil
+			return fx, deadline, nil
 		case 1<<32 - 2:
-			kind := stops[uint32(number(4))]
-			text := make([]byte, min(uint32(number(4)), 1<<20))
+			kind := faultByStopReason[uint32(readUint(4))]
+			text := make([]byte, min(uint32(readUint(4)), 1<<20))
 			io.ReadFull(r, text)
 			return append(fx, sim.Effect{Kind: sim.Fault, Text: kind, Data: text}), 0, ErrEnded
 		default:

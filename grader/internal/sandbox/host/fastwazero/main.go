@@ -32,12 +32,12 @@ const module = "github.com/tetratelabs/wazero"
 //   - Run .ci/wazero.
 const checked = "v1.12.0"
 
-// ownFiles identify our output, because neither wazero nor _new has both. They are written early, so
+// markerFiles identify our output, because neither wazero nor _new has both. They are written early, so
 // an interrupted run leaves them too.
-var ownFiles = []string{"internal/engine/wazevo/functions.go", "LICENSE"}
+var markerFiles = []string{"internal/engine/wazevo/functions.go", "LICENSE"}
 
 //go:embed all:_new
-var added embed.FS
+var addedFiles embed.FS
 
 // An edit replaces a text that occurs once in a file.
 type edit struct{ file, old, new string }
@@ -94,19 +94,19 @@ func main() {
 // write writes the module to dir, and a go.work that uses it.
 func write(dir string) error {
 	var wazero, main struct{ Dir, Version, GoVersion string }
-	if err := ask(&wazero, "mod", "download", "-json", module); err != nil {
+	if err := runGoJSON(&wazero, "mod", "download", "-json", module); err != nil {
 		return err
 	}
 	if err := checkVersion(wazero.Version); err != nil {
 		return err
 	}
-	if err := ask(&main, "list", "-m", "-json"); err != nil {
+	if err := runGoJSON(&main, "list", "-m", "-json"); err != nil {
 		return err
 	}
 	if err := removeOutput(dir); err != nil {
 		return err
 	}
-	files, err := fs.Sub(added, "_new")
+	files, err := fs.Sub(addedFiles, "_new")
 	if err != nil {
 		return err
 	}
@@ -120,7 +120,7 @@ func write(dir string) error {
 	version := edit{
 		"internal/engine/wazevo/engine_cache.go",
 		"var magic = []byte{'W', 'A', 'Z', 'E', 'V', 'O'}",
-		fmt.Sprintf("var magic = []byte(%q)", hash(files)),
+		fmt.Sprintf("var magic = []byte(%q)", hashChanges(files)),
 	}
 	for _, e := range append(edits, version) {
 		file := filepath.Join(dir, filepath.FromSlash(e.file))
@@ -166,7 +166,7 @@ func removeOutput(dir string) error {
 	if len(entries) == 0 {
 		return nil
 	}
-	for _, name := range ownFiles {
+	for _, name := range markerFiles {
 		if _, err := os.Stat(filepath.Join(dir, filepath.FromSlash(name))); err != nil {
 			return fmt.Errorf("%s is not empty, and fastwazero did not write it. Choose another folder, or delete this one", dir)
 		}
@@ -174,8 +174,8 @@ func removeOutput(dir string) error {
 	return os.RemoveAll(dir)
 }
 
-// hash returns a short hash of all changes.
-func hash(files fs.FS) string {
+// hashChanges returns a short hash of all changes.
+func hashChanges(files fs.FS) string {
 	h := sha256.New()
 	fmt.Fprint(h, edits)
 	fs.WalkDir(files, ".", func(name string, e fs.DirEntry, err error) error {
@@ -188,8 +188,8 @@ func hash(files fs.FS) string {
 	return fmt.Sprintf("%x", h.Sum(nil)[:8])
 }
 
-// ask runs the go command and decodes its answer.
-func ask(answer any, args ...string) error {
+// runGoJSON runs the go command and decodes its answer.
+func runGoJSON(answer any, args ...string) error {
 	c := exec.Command("go", args...)
 	c.Env = append(os.Environ(), "GOWORK=off")
 	c.Stderr = os.Stderr

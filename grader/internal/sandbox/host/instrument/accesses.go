@@ -44,11 +44,11 @@ func Accesses(wasm []byte, s *Symbols, watch func(function int) Watch) ([]byte, 
 	if err != nil {
 		return nil, nil, err
 	}
-	w := &watcher{module: m, symbols: s, stop: m.importIndex("stop")}
+	w := &accessProber{module: m, symbols: s, stop: m.importIndex("stop")}
 	out := m.withCode(len(wasm), func(i int, src []byte) []byte {
-		w.how = watch(i - m.imports)
-		accesses := w.how.Loads || w.how.Stores
-		borders := w.how.Entry || w.how.Exit
+		w.watch = watch(i - m.imports)
+		accesses := w.watch.Loads || w.watch.Stores
+		borders := w.watch.Entry || w.watch.Exit
 		if wanted := accesses || borders; !wanted || !m.isGo(i) {
 			return src
 		}
@@ -57,15 +57,15 @@ func Accesses(wasm []byte, s *Symbols, watch func(function int) Watch) ([]byte, 
 	return out, w.sites, nil
 }
 
-// A watcher adds probes to functions, one after the other.
-type watcher struct {
+// A accessProber adds probes to functions, one after the other.
+type accessProber struct {
 	*module
 	symbols *Symbols
 	stop    uint64 // the import that probes call
 	sites   []Site // of all functions so far, by the probe's number
 
-	frame
-	how    Watch  // for the current function
+	frameRewriter
+	watch  Watch  // for the current function
 	out    []byte // its new code; the next function reuses the buffer
 	locals uint64 // how many the function had
 	span   span   // of the current instruction
@@ -90,14 +90,14 @@ const newLocals = "\x03\x7f\x01\x7e\x01\x7d\x01\x7c"
 var (
 	// accessSize has the bytes of each load and store, from opI32Load on.
 	accessSize = []uint32{4, 8, 4, 8, 1, 1, 2, 2, 1, 1, 2, 2, 4, 4, 4, 8, 4, 8, 1, 2, 1, 2, 4}
-	// storedIn has the local for the value of each store.
-	storedIn = []uint64{localI32, localI64, localF32, localF64, localI32, localI32, localI64, localI64, localI64}
+	// localForStore has the local for the value of each store.
+	localForStore = []uint64{localI32, localI64, localF32, localF64, localI32, localI32, localI64, localI64, localI64}
 	// argumentsCode computes the address above the return address.
 	argumentsCode = []byte{opGlobalGet, sp, opI32Const, returnSize, opI32Add}
 )
 
 // rewrite returns the code of function i with probes. It is valid until the next call.
-func (w *watcher) rewrite(i int, src []byte) []byte {
+func (w *accessProber) rewrite(i int, src []byte) []byte {
 	r := reader{b: src}
 	groups := r.u32()
 	declared := r.pos
@@ -115,15 +115,15 @@ func (w *watcher) rewrite(i int, src []byte) []byte {
 
 	start := PC(w.module.address(i)).Start()
 	w.span = (span{start, start})
-	if w.how.Entry {
+	if w.watch.Entry {
 		w.out = append(w.out, opLocalGet, 0, opI32Const, 0, opI32Eq, opIf, blockEmpty)
-		w.probe(Site{Kind: SiteEntry}, argumentsCode)
+		w.addProbe(Site{Kind: SiteEntry}, argumentsCode)
 		w.out = append(w.out, opEnd)
 	}
-	private := w.private()
+	private := w.findPrivateAccesses()
 	spans := make([]span, len(w.code))
-	for _, b := range w.blocks(start) {
-		w.locate(b, spans)
+	for _, b := range w.splitBlocks(start) {
+		w.assignSpans(b, spans)
 		// Such a block copies pointers to a buffer that all goroutines share. The real store comes after it.
 		isBarrier := slices.ContainsFunc(w.code[b.from:b.to], func(in instruction) bool {
 			return in.op == opCall && strings.HasPrefix(w.names[int(in.arg)], goruntime.WriteBarrier)
@@ -131,7 +131,7 @@ func (w *watcher) rewrite(i int, src []byte) []byte {
 		for k := b.from; k < b.to; k++ {
 			w.span = spans[k]
 			if !private[k] && !isBarrier {
-				w.before(k)
+				w.addProbesBefore(k)
 			}
 			w.out = append(w.out, src[w.code[k].at:w.code[k].end]...)
 		}
@@ -139,51 +139,51 @@ func (w *watcher) rewrite(i int, src []byte) []byte {
 	return w.out
 }
 
-// before adds the probes for instruction k.
-func (w *watcher) before(k int) {
-	in, how := w.code[k], w.how
+// addProbesBefore adds the probes for instruction k.
+func (w *accessProber) addProbesBefore(k int) {
+	in, watch := w.code[k], w.watch
 	switch op := in.op; {
-	case op >= opI32Load && op <= opI64Load32U && how.Loads:
-		w.local(opLocalTee, localAddress)
-		w.probe(Site{Kind: SiteLoad, Size: accessSize[op-opI32Load], Offset: uint32(in.arg)}, w.get(localAddress))
-	case op >= opI32Store && op <= opI64Store32 && how.Stores:
-		w.local(opLocalSet, storedIn[op-opI32Store])
-		w.local(opLocalTee, localAddress)
-		w.probe(Site{Kind: SiteStore, Size: accessSize[op-opI32Load], Offset: uint32(in.arg)}, w.get(localAddress))
-		w.local(opLocalGet, storedIn[op-opI32Store])
-	case in.isBulk() && (how.Loads || how.Stores):
-		w.local(opLocalSet, localI32)
-		w.local(opLocalSet, localSource)
-		w.local(opLocalTee, localAddress)
-		w.probe(Site{Kind: SiteLength}, w.get(localI32))
-		if how.Loads && in.arg == opMemoryCopy {
-			w.probe(Site{Kind: SiteLoad}, w.get(localSource))
+	case op >= opI32Load && op <= opI64Load32U && watch.Loads:
+		w.addLocalOp(opLocalTee, localAddress)
+		w.addProbe(Site{Kind: SiteLoad, Size: accessSize[op-opI32Load], Offset: uint32(in.arg)}, w.localGetCode(localAddress))
+	case op >= opI32Store && op <= opI64Store32 && watch.Stores:
+		w.addLocalOp(opLocalSet, localForStore[op-opI32Store])
+		w.addLocalOp(opLocalTee, localAddress)
+		w.addProbe(Site{Kind: SiteStore, Size: accessSize[op-opI32Load], Offset: uint32(in.arg)}, w.localGetCode(localAddress))
+		w.addLocalOp(opLocalGet, localForStore[op-opI32Store])
+	case in.isBulk() && (watch.Loads || watch.Stores):
+		w.addLocalOp(opLocalSet, localI32)
+		w.addLocalOp(opLocalSet, localSource)
+		w.addLocalOp(opLocalTee, localAddress)
+		w.addProbe(Site{Kind: SiteLength}, w.localGetCode(localI32))
+		if watch.Loads && in.arg == opMemoryCopy {
+			w.addProbe(Site{Kind: SiteLoad}, w.localGetCode(localSource))
 		}
-		if how.Stores {
-			w.probe(Site{Kind: SiteStore}, w.get(localAddress))
+		if watch.Stores {
+			w.addProbe(Site{Kind: SiteStore}, w.localGetCode(localAddress))
 		}
-		w.local(opLocalGet, localSource)
-		w.local(opLocalGet, localI32)
-	case op == opCall && how.Calls != nil:
-		if callee := w.symbols.At(PC(w.module.address(int(in.arg)))); callee != nil && how.Calls(callee) {
-			w.probe(Site{Kind: SiteCall, Callee: callee}, argumentsCode)
+		w.addLocalOp(opLocalGet, localSource)
+		w.addLocalOp(opLocalGet, localI32)
+	case op == opCall && watch.Calls != nil:
+		if callee := w.symbols.At(PC(w.module.address(int(in.arg)))); callee != nil && watch.Calls(callee) {
+			w.addProbe(Site{Kind: SiteCall, Callee: callee}, argumentsCode)
 		}
-	case op == opReturn && how.Exit && w.returnsNormally(k):
-		w.probe(Site{Kind: SiteExit}, []byte{opGlobalGet, sp})
+	case op == opReturn && watch.Exit && w.returnsNormally(k):
+		w.addProbe(Site{Kind: SiteExit}, []byte{opGlobalGet, sp})
 	}
 }
 
 // returnsNormally reports whether the return at k has the result 0. With 1, Go only unwinds the stack, and
 // enters the function again later.
-func (w *watcher) returnsNormally(k int) bool {
-	return k > 0 && w.is(k-1, opI32Const) && w.code[k-1].arg == 0
+func (w *accessProber) returnsNormally(k int) bool {
+	return k > 0 && w.matches(k-1, opI32Const) && w.code[k-1].arg == 0
 }
 
-func (w *watcher) local(op byte, n uint64) { w.out = appendU(append(w.out, op), w.locals+n) }
-func (w *watcher) get(n uint64) []byte     { return appendU([]byte{opLocalGet}, w.locals+n) }
+func (w *accessProber) addLocalOp(op byte, n uint64) { w.out = appendU(append(w.out, op), w.locals+n) }
+func (w *accessProber) localGetCode(n uint64) []byte { return appendU([]byte{opLocalGet}, w.locals+n) }
 
-// probe adds a probe that reports the result of some code.
-func (w *watcher) probe(s Site, value []byte) {
+// addProbe adds a probe that reports the result of some code.
+func (w *accessProber) addProbe(s Site, value []byte) {
 	s.First = w.span.first
 	s.Last = max(w.span.first, w.span.last)
 	w.out = appendS(append(w.out, opI32Const), int64(^len(w.sites)))
@@ -198,15 +198,15 @@ type codeBlock struct {
 	span
 }
 
-// blocks divides all instructions of the function that begins at start.
-func (w *watcher) blocks(start PC) []codeBlock {
+// splitBlocks divides all instructions of the function that begins at start.
+func (w *accessProber) splitBlocks(start PC) []codeBlock {
 	table := w.find(opBrTable, opEnd)
 	if table < 0 {
 		return []codeBlock{{0, len(w.code), span{start, start}}}
 	}
 	list := []codeBlock{{0, table + 2, span{start, start}}}
 	k, first := table+2, start
-	for _, t := range blocksOf(*w.code[table].table) {
+	for _, t := range jumpTargets(*w.code[table].table) {
 		from := k
 		for depth := 0; depth >= 0 && k < len(w.code); k++ {
 			switch w.code[k].op {
@@ -223,47 +223,47 @@ func (w *watcher) blocks(start PC) []codeBlock {
 	return list
 }
 
-// locate sets the spans of a block's instructions. A call shows its address, and a nop ends one. An address also ends
+// assignSpans sets the spans of a block's instructions. A call shows its address, and a nop ends one. An address also ends
 // where inlined code begins or ends, which the instructions don't show.
-func (w *watcher) locate(b codeBlock, spans []span) {
+func (w *accessProber) assignSpans(b codeBlock, spans []span) {
 	returnAddress := func(k int) (PC, bool) {
 		pc := w.code[k].arg
-		return PC(pc), w.is(k, opI64Const, opI64Store) && int64(b.first) < pc && pc <= int64(b.last)
+		return PC(pc), w.matches(k, opI64Const, opI64Store) && int64(b.first) < pc && pc <= int64(b.last)
 	}
 	for k, first := b.from, b.first; k < b.to; k++ {
 		spans[k].first = first
 		if pc, ok := returnAddress(k); ok {
 			first = min(pc+1, b.last) // only the check for nil calls from within a block, and it takes two addresses
-		} else if w.is(k, opNop) {
+		} else if w.matches(k, opNop) {
 			first = min(first+1, b.last)
 		}
 	}
 	for k, last := b.to-1, b.last; k >= b.from; k-- {
 		if pc, ok := returnAddress(k); ok {
 			last = pc - 1
-		} else if w.is(k, opNop) {
+		} else if w.matches(k, opNop) {
 			last--
 		}
 		spans[k].last = last
 	}
 }
 
-// private marks the loads and stores whose address is plainly in the frame or in the goroutine.
-func (f *frame) private() []bool {
+// findPrivateAccesses marks the loads and stores whose address is plainly in the frame or in the goroutine.
+func (f *frameRewriter) findPrivateAccesses() []bool {
 	marks := make([]bool, len(f.code))
 	for i, in := range f.code {
 		next := i + 1
 		switch {
-		case in.op == opGlobalGet && in.arg == goroutineGlobal && f.is(next, opI32Wrap):
+		case in.op == opGlobalGet && in.arg == goroutineGlobal && f.matches(next, opI32Wrap):
 			next++
 		case in.op != opLocalGet || in.arg != base:
 			continue
-		case f.is(next, opI64ExtendU, opI64Const, opI64Add, opI32Wrap):
+		case f.matches(next, opI64ExtendU, opI64Const, opI64Add, opI32Wrap):
 			next += 4
-		case f.is(next, opI64ExtendU, opI32Wrap):
+		case f.matches(next, opI64ExtendU, opI32Wrap):
 			next += 2
 		}
-		if access := f.address(next); access >= 0 {
+		if access := f.findAccess(next); access >= 0 {
 			marks[access] = true
 		}
 	}

@@ -75,8 +75,8 @@ func (m *module) rewriteCode(s section, like *Model) ([]byte, error) {
 		return nil, fmt.Errorf("%d functions are declared, %d have code", len(m.types), n)
 	}
 	out := appendU(make([]byte, 0, len(s.body)+len(s.body)/16), n)
-	var code, body, final []byte
-	var frame frame
+	var fuelCheck, body, final []byte
+	var frame frameRewriter
 	known := like.functions()
 	for f := 0; f < int(n) && r.err == nil; f++ {
 		src := r.bytes(r.u32())
@@ -95,8 +95,8 @@ func (m *module) rewriteCode(s section, like *Model) ([]byte, error) {
 			return nil, fmt.Errorf("function %d (%s): %w", i, m.names[i], err)
 		}
 
-		code = m.appendFuelCheck(code[:0], i)
-		body = m.insert(body[:0], src, sc, code, i)
+		fuelCheck = m.appendFuelCheck(fuelCheck[:0], i)
+		body = m.appendInstrumented(body[:0], src, sc, fuelCheck, i)
 		if runtime.GOOS == "js" { // browsers check bounds for free
 			final = body
 		} else {
@@ -119,7 +119,7 @@ func (m *module) appendFuelCheck(b []byte, i int) []byte {
 	b = appendU(b, fuel)
 	b = appendU(append(b, opGlobalGet), fuel)
 	b = append(b, opI64Const)
-	if !m.interruptible(i) {
+	if !m.isInterruptible(i) {
 		b = appendS(b, -Overdraft)
 		return append(b, opI64LtS, opIf, blockEmpty, opUnreachable, opEnd)
 	}
@@ -172,10 +172,10 @@ func appendStackSize(b []byte) []byte {
 // address returns the address of function i in Go's numbering.
 func (m *module) address(i int) int64 { return int64(0x1000+i-m.imports) << 16 }
 
-// interruptible reports whether function i runs on a goroutine's own stack while the scheduler
+// isInterruptible reports whether function i runs on a goroutine's own stack while the scheduler
 // is in a consistent state. This excludes Go's runtime and the packages it uses, and the kit's
 // hooks.
-func (m *module) interruptible(i int) bool {
+func (m *module) isInterruptible(i int) bool {
 	name := m.names[i]
 	if !m.isGo(i) || strings.Contains(name, kitGuest) {
 		return false
@@ -191,23 +191,23 @@ func (m *module) interruptible(i int) bool {
 	return name != "" && strings.Contains(name, ".")
 }
 
-// sites lists the places in a function where code is replaced.
-type sites struct {
-	start int    // offset of the first instruction, after the locals
-	list  []site // in the order of the code, without overlaps
-	loops bool   // a loop is left after forward jumps are replaced
-	calls bool   // the function calls another one, or itself
+// scanResult lists the places in a function where code is replaced.
+type scanResult struct {
+	start   int           // offset of the first instruction, after the locals
+	list    []replacement // in the order of the code, without overlaps
+	hasLoop bool          // a loop is left after forward jumps are replaced
+	hasCall bool          // the function calls another one, or itself
 }
 
-// site is a range of code that is replaced.
-type site struct {
+// replacement is a range of code that is replaced.
+type replacement struct {
 	from, to int  // offsets in the function; to is exclusive
 	op       byte // opLoop, opBlock, opBr, opBrIf, opDrop, opMemorySize, opMemoryGrow, an and, or opPrefix (bulk copies)
 	label    int  // for opBr, opBrIf and opDrop
 }
 
-// insert appends function i to out, with the new code.
-func (m *module) insert(out, src []byte, sc sites, code []byte, i int) []byte {
+// appendInstrumented appends function i to out, with the new code.
+func (m *module) appendInstrumented(out, src []byte, sc scanResult, fuelCheck []byte, i int) []byte {
 	out = append(out, src[:sc.start]...)
 	if i == m.osExit {
 		// The exit code is the argument: 8 bytes above SP on entry.
@@ -222,8 +222,8 @@ func (m *module) insert(out, src []byte, sc sites, code []byte, i int) []byte {
 		out = appendStackSize(out)
 	}
 	// Recursion can run forever without a loop, so it must use fuel too.
-	if !sc.loops && sc.calls && m.isGo(i) {
-		out = append(out, code...)
+	if !sc.hasLoop && sc.hasCall && m.isGo(i) {
+		out = append(out, fuelCheck...)
 	}
 	last := sc.start
 	for _, s := range sc.list {
@@ -231,7 +231,7 @@ func (m *module) insert(out, src []byte, sc sites, code []byte, i int) []byte {
 		last = s.to
 		switch s.op {
 		case opLoop:
-			out = append(append(out, src[s.from:s.to]...), code...)
+			out = append(append(out, src[s.from:s.to]...), fuelCheck...)
 		case opBlock:
 			out = append(append(out, opBlock), src[s.from+1:s.to]...)
 		case opBr, opBrIf:
@@ -295,9 +295,9 @@ func (m *module) appendLengthCharge(b []byte) []byte {
 // The functions in unwinds never return normally, but the code behind each of their calls
 // checks that. As an unconditional jump, it tells the engine that such a call changes nothing for
 // the code that follows: memory and stack are where they were.
-func scan(f []byte, unwinds map[int64]bool) (sites, error) {
-	var s sites
-	var j jumps
+func scan(f []byte, unwinds map[int64]bool) (scanResult, error) {
+	var s scanResult
+	var j jumpFinder
 	r := reader{b: f}
 	for n := r.u32(); n > 0 && r.err == nil; n-- {
 		r.u32()
@@ -310,11 +310,11 @@ func scan(f []byte, unwinds map[int64]bool) (sites, error) {
 		if r.err != nil {
 			break
 		}
-		at := site{from: int(in.at), to: int(in.end), op: in.op}
+		at := replacement{from: int(in.at), to: int(in.end), op: in.op}
 		switch {
 		case in.op == opCall || in.op == opCallInd:
-			s.calls = true
-		case in.op == opBrIf && unwinds[j.called()]:
+			s.hasCall = true
+		case in.op == opBrIf && unwinds[j.lastCallee()]:
 			at.op = opDrop
 			at.label = int(in.arg)
 			s.list = append(s.list, at)
@@ -330,7 +330,7 @@ func scan(f []byte, unwinds map[int64]bool) (sites, error) {
 	}
 	j.finish(s.list)
 	for _, p := range s.list {
-		s.loops = s.loops || p.op == opLoop
+		s.hasLoop = s.hasLoop || p.op == opLoop
 	}
 	return s, r.err
 }

@@ -25,26 +25,26 @@ const (
 	maxFrame   = 1 << 16 // the base of a larger frame could be below address 0
 )
 
-// A frame rewrites functions, one after the other.
-type frame struct {
-	code  []instruction // of the current function; the next one reuses all buffers
-	edits []edit        // one for each instruction
-	outer []int64       // while planning: SP at the beginning of each enclosing block
-	open  []byte        // while writing: the enclosing blocks
-	size  int64         // of the function's frame
-	top   int64         // the end of its highest access, from the base
+// A frameRewriter rewrites functions, one after the other.
+type frameRewriter struct {
+	code           []instruction // of the current function; the next one reuses all buffers
+	edits          []edit        // one for each instruction
+	outerSPOffsets []int64       // while planning: SP at the beginning of each enclosing block
+	openBlocks     []byte        // while writing: the enclosing blocks
+	size           int64         // of the function's frame
+	top            int64         // the end of its highest access, from the base
 }
 
 // An edit says what becomes of an instruction.
 type edit struct {
-	drop bool
-	arg  int64 // is added to its argument
-	sum  int64 // is added to its result, an i32
+	drop        bool
+	addToArg    int64 // is added to its argument
+	addToResult int64 // is added to its result, an i32
 }
 
 // rewrite appends function i to out. It doesn't change functions that use SP in another way than
 // Go's compiler does.
-func (f *frame) rewrite(m *module, i int, out, src []byte) []byte {
+func (f *frameRewriter) rewrite(m *module, i int, out, src []byte) []byte {
 	r := reader{b: src}
 	for n := r.u32(); n > 0 && r.err == nil; n-- {
 		r.u32()
@@ -70,17 +70,17 @@ func (f *frame) rewrite(m *module, i int, out, src []byte) []byte {
 }
 
 // find returns the index of the first instructions with these codes, or -1.
-func (f *frame) find(ops ...byte) int {
+func (f *frameRewriter) find(ops ...byte) int {
 	for i := range f.code {
-		if f.is(i, ops...) {
+		if f.matches(i, ops...) {
 			return i
 		}
 	}
 	return -1
 }
 
-// is reports whether the instructions from i on have these codes.
-func (f *frame) is(i int, ops ...byte) bool {
+// matches reports whether the instructions from i on have these codes.
+func (f *frameRewriter) matches(i int, ops ...byte) bool {
 	if i+len(ops) > len(f.code) {
 		return false
 	}
@@ -92,12 +92,12 @@ func (f *frame) is(i int, ops ...byte) bool {
 	return true
 }
 
-// moves returns by how much the five instructions from i on change SP, or 0 if they don't.
-func (f *frame) moves(i int) int64 {
-	if readsSP := f.is(i, opLocalGet, opI32Const) && f.code[i].arg == base; !readsSP {
+// spChange returns by how much the five instructions from i on change SP, or 0 if they don't.
+func (f *frameRewriter) spChange(i int) int64 {
+	if readsSP := f.matches(i, opLocalGet, opI32Const) && f.code[i].arg == base; !readsSP {
 		return 0
 	}
-	writesSP := f.is(i+3, opLocalTee, opGlobalSet) && f.code[i+3].arg == base && f.code[i+4].arg == sp
+	writesSP := f.matches(i+3, opLocalTee, opGlobalSet) && f.code[i+3].arg == base && f.code[i+4].arg == sp
 	if !writesSP {
 		return 0
 	}
@@ -112,13 +112,13 @@ func (f *frame) moves(i int) int64 {
 
 // plan decides what becomes of the instructions after begin. It returns false if it doesn't
 // understand how function i uses SP.
-func (f *frame) plan(m *module, i, begin int) bool {
+func (f *frameRewriter) plan(m *module, i, begin int) bool {
 	f.size = 0
 	f.top = 0
-	f.outer = f.outer[:0]
+	f.outerSPOffsets = f.outerSPOffsets[:0]
 	prologue := begin // where the function makes room for its frame
 	for k := begin; k < len(f.code); k++ {
-		by := f.moves(k)
+		by := f.spChange(k)
 		if by >= 0 || f.storesReturnAddress(k+5, m.address(i)) {
 			continue // it makes no room, or only for a call
 		}
@@ -128,40 +128,40 @@ func (f *frame) plan(m *module, i, begin int) bool {
 		prologue, f.size = k, -by
 	}
 
-	at := f.size + returnSize // Go's SP at this point, from the base
+	spOffset := f.size + returnSize // Go's SP at this point, from the base
 	for k := begin + 2; k < len(f.code); k++ {
 		in := f.code[k]
-		if by := f.moves(k); by != 0 {
-			at += by
-			f.edits[k].sum = at
+		if by := f.spChange(k); by != 0 {
+			spOffset += by
+			f.edits[k].addToResult = spOffset
 			f.drop(k+1, 3)
 			k += 4
 			continue
 		}
 		switch in.op {
 		case opBlock, opLoop, opIf:
-			f.outer = append(f.outer, at)
+			f.outerSPOffsets = append(f.outerSPOffsets, spOffset)
 		case opElse, opEnd:
-			if n := len(f.outer); n > 0 {
-				at = f.outer[n-1]
+			if n := len(f.outerSPOffsets); n > 0 {
+				spOffset = f.outerSPOffsets[n-1]
 				if in.op == opEnd {
-					f.outer = f.outer[:n-1]
+					f.outerSPOffsets = f.outerSPOffsets[:n-1]
 				}
 			}
 			if k > prologue {
-				at = returnSize
+				spOffset = returnSize
 			}
 		case opCall, opCallInd:
 			if in.op == opCallInd || m.isGo(int(in.arg)) {
-				at += returnSize // the callee has removed its return address
+				spOffset += returnSize // the callee has removed its return address
 			}
-			if f.is(k+1, opGlobalGet, opLocalSet) && f.code[k+1].arg == sp && f.code[k+2].arg == base {
+			if f.matches(k+1, opGlobalGet, opLocalSet) && f.code[k+1].arg == sp && f.code[k+2].arg == base {
 				f.drop(k+1, 2)
 				k += 2
 			}
 		case opLocalGet:
 			if in.arg == base {
-				f.use(k, at)
+				f.planSPRead(k, spOffset)
 			}
 		case opLocalSet, opLocalTee:
 			if in.arg == base {
@@ -173,44 +173,44 @@ func (f *frame) plan(m *module, i, begin int) bool {
 }
 
 // storesReturnAddress reports whether the instructions from i on store an address in the function at start.
-func (f *frame) storesReturnAddress(i int, start int64) bool {
-	return f.is(i, opLocalGet, opI64Const, opI64Store) && f.code[i+1].arg>>16 == start>>16
+func (f *frameRewriter) storesReturnAddress(i int, start int64) bool {
+	return f.matches(i, opLocalGet, opI64Const, opI64Store) && f.code[i+1].arg>>16 == start>>16
 }
 
-func (f *frame) drop(i, n int) {
+func (f *frameRewriter) drop(i, n int) {
 	for k := range n {
 		f.edits[i+k].drop = true
 	}
 }
 
-// use edits the code that reads SP at i, where SP is at the given distance from the base. If the
+// planSPRead edits the code that reads SP at i, where SP is at the given distance from the base. If the
 // value becomes an address, the distance goes into the load or store.
-func (f *frame) use(i int, at int64) {
-	next, offset := i+1, at // after instructions that compute an address in the frame
+func (f *frameRewriter) planSPRead(i int, spOffset int64) {
+	next, offset := i+1, spOffset // after instructions that compute an address in the frame
 	switch {
-	case f.is(i+1, opI64ExtendU, opI64Const, opI64Add) && f.code[i+2].arg >= 0 && f.code[i+2].arg < 2*maxFrame:
-		if !f.is(i+4, opI32Wrap) {
-			f.edits[i+2].arg = at
+	case f.matches(i+1, opI64ExtendU, opI64Const, opI64Add) && f.code[i+2].arg >= 0 && f.code[i+2].arg < 2*maxFrame:
+		if !f.matches(i+4, opI32Wrap) {
+			f.edits[i+2].addToArg = spOffset
 			return
 		}
 		next = i + 5
-		offset = at + f.code[i+2].arg
-	case f.is(i+1, opI64ExtendU, opI32Wrap):
+		offset = spOffset + f.code[i+2].arg
+	case f.matches(i+1, opI64ExtendU, opI32Wrap):
 		next = i + 3
 	}
-	access := f.address(next)
+	access := f.findAccess(next)
 	if access < 0 {
-		f.edits[i].sum = at
+		f.edits[i].addToResult = spOffset
 		return
 	}
 	f.drop(i+1, next-i-1)
-	f.edits[access].arg = offset
+	f.edits[access].addToArg = offset
 	f.top = max(f.top, f.code[access].arg+offset+8)
 }
 
-// address returns the index of the load or store whose address is on the stack before
+// findAccess returns the index of the load or store whose address is on the stack before
 // instruction i, or -1 if that value has another use.
-func (f *frame) address(i int) int {
+func (f *frameRewriter) findAccess(i int) int {
 	above := 0 // values on top of it
 	for ; i < len(f.code); i++ {
 		pops, pushes := 0, 0
@@ -229,7 +229,7 @@ func (f *frame) address(i int) int {
 				return i
 			}
 			pops = 2
-		case op == opLocalTee || unary(op):
+		case op == opLocalTee || isUnary(op):
 			pops, pushes = 1, 1
 		case op > opF64Const && op < opPrefix:
 			pops, pushes = 2, 1
@@ -244,9 +244,9 @@ func (f *frame) address(i int) int {
 	return -1
 }
 
-// unary reports whether an arithmetic instruction has one operand: tests for zero, counts of
+// isUnary reports whether an arithmetic instruction has one operand: tests for zero, counts of
 // bits, absolute values, roots and conversions.
-func unary(op byte) bool {
+func isUnary(op byte) bool {
 	switch {
 	case op == opI32Eqz, op == opI64Eqz,
 		op >= 0x67 && op <= 0x69, // i32.clz to i32.popcnt
@@ -260,40 +260,40 @@ func unary(op byte) bool {
 }
 
 // write appends the code with all edits to out.
-func (f *frame) write(out, src []byte, begin, table int) []byte {
-	check := f.top > 0 // the highest address
-	loop := f.find(opLoop) >= 0
-	f.open = f.open[:0]
+func (f *frameRewriter) write(out, src []byte, begin, table int) []byte {
+	needsCheck := f.top > 0 // the highest address
+	hasLoop := f.find(opLoop) >= 0
+	f.openBlocks = f.openBlocks[:0]
 	for i, in := range f.code {
-		n, e := len(f.open), f.edits[i]
+		n, e := len(f.openBlocks), f.edits[i]
 		if in.op == opEnd && n > 0 {
-			if f.open[n-1] == opIf {
+			if f.openBlocks[n-1] == opIf {
 				out = append(out, opElse)
 			}
-			f.open = f.open[:n-1]
+			f.openBlocks = f.openBlocks[:n-1]
 		}
 		switch {
 		case i == begin+1:
 			out = f.appendBase(out, table)
 		case table > 0 && i == table:
-			out = appendJump(out, blocksOf(*in.table))
+			out = appendJump(out, jumpTargets(*in.table))
 		case e.drop || i+1 == table:
-		case e.arg != 0 && in.op == opI64Const:
-			out = appendS(append(out, in.op), in.arg+e.arg)
-		case e.arg != 0: // a load or store: after its code comes the alignment
-			out = appendU(append(out, in.op, src[in.at+1]), uint64(in.arg+e.arg))
+		case e.addToArg != 0 && in.op == opI64Const:
+			out = appendS(append(out, in.op), in.arg+e.addToArg)
+		case e.addToArg != 0: // a load or store: after its code comes the alignment
+			out = appendU(append(out, in.op, src[in.at+1]), uint64(in.arg+e.addToArg))
 		default:
 			out = append(out, src[in.at:in.end]...)
 		}
-		if e.sum != 0 {
-			out = append(appendS(append(out, opI32Const), e.sum), opI32Add)
+		if e.addToResult != 0 {
+			out = append(appendS(append(out, opI32Const), e.addToResult), opI32Add)
 		}
 		switch in.op {
 		case opBlock, opLoop, opIf:
-			f.open = append(f.open, in.op)
+			f.openBlocks = append(f.openBlocks, in.op)
 		case opElse:
 			if n > 0 {
-				f.open[n-1] = opElse
+				f.openBlocks[n-1] = opElse
 			}
 		case opEnd:
 			if i > begin && n > 0 {
@@ -301,11 +301,11 @@ func (f *frame) write(out, src []byte, begin, table int) []byte {
 			}
 		}
 		// Read the highest address once, so that wazero needs no checks for the lower ones.
-		startsBody := i > begin && (in.op == opLoop || !loop)
-		if check && startsBody {
+		startsBody := i > begin && (in.op == opLoop || !hasLoop)
+		if needsCheck && startsBody {
 			out = appendU(append(out, opLocalGet, base, opI64Load8U, 0), uint64(f.top-1))
 			out = append(out, opDrop)
-			check = false
+			needsCheck = false
 		}
 	}
 	return out
@@ -313,11 +313,11 @@ func (f *frame) write(out, src []byte, begin, table int) []byte {
 
 // appendBase appends code that computes the base from SP, which is on the stack. SP is above the
 // frame if the function begins, and below it if the function goes on after a call.
-func (f *frame) appendBase(b []byte, table int) []byte {
+func (f *frameRewriter) appendBase(b []byte, table int) []byte {
 	b = appendS(append(b, opI32Const), f.size+returnSize)
 	if f.size > 0 && table > 0 {
 		b = append(b, opI32Const, returnSize, opLocalGet, 0)
-		b = appendS(append(b, opI32Const), blocksOf(*f.code[table].table)[0].last)
+		b = appendS(append(b, opI32Const), jumpTargets(*f.code[table].table)[0].last)
 		b = append(b, opI32LeU, opSelect)
 	}
 	return append(b, opI32Sub, opLocalSet, base)
@@ -329,8 +329,8 @@ type target struct {
 	last  int64 // the last number that leads there
 }
 
-// blocksOf returns the targets of a jump table in their order.
-func blocksOf(table []uint64) []target {
+// jumpTargets returns the targets of a jump table in their order.
+func jumpTargets(table []uint64) []target {
 	var list []target
 	for i, label := range table {
 		if n := len(list); n == 0 || list[n-1].label != label {

@@ -99,7 +99,7 @@ func TestFrameBehavesTheSame(t *testing.T) {
 		for k := range flips {
 			flips[k] = byte(r.IntN(2))
 		}
-		end := func(wasm []byte) []byte {
+		finalMemory := func(wasm []byte) []byte {
 			m := load(t, wasm)
 			m.Memory().Write(coins, flips)
 			m.Memory().WriteUint64Le(512+8, 77) // the argument
@@ -121,8 +121,8 @@ func TestFrameBehavesTheSame(t *testing.T) {
 				number &= 0xffff
 			}
 		}
-		want := end(before)
-		got := end(after)
+		want := finalMemory(before)
+		got := finalMemory(after)
 		if !bytes.Equal(got, want) {
 			t.Fatalf("seed %d: the memory differs", seed)
 		}

@@ -48,7 +48,7 @@ type Function struct {
 	Args      int      // bytes of arguments and results
 	FrameSize uint32   // without the return address
 
-	at int // of its description; 0 if it has none
+	offset int // of its description; 0 if it has none
 }
 
 // A Call is a function at one of its lines.
@@ -61,9 +61,9 @@ type Call struct {
 type Symbols struct {
 	Functions []Function
 
-	memory lineTable // all of the module's data
-	table  lineTable
-	data   int // the address from which the offsets of the functions' data count
+	memory       lineTable // all of the module's data
+	table        lineTable
+	funcdataBase int // the address from which the offsets of the functions' data count
 }
 
 // ReadSymbols returns the functions of a module that Go has compiled.
@@ -82,15 +82,15 @@ func ReadSymbols(wasm []byte) (*Symbols, error) {
 	if err != nil {
 		return nil, err
 	}
-	described := s.table.functions(len(m.types))
+	offsets := s.table.functions(len(m.types))
 	for i := m.imports; i < m.imports+len(m.types); i++ {
-		s.Functions = append(s.Functions, Function{at: described[m.names[i]]})
+		s.Functions = append(s.Functions, Function{offset: offsets[m.names[i]]})
 	}
-	if !s.findData() {
+	if !s.findFuncdataBase() {
 		return nil, errors.New("the module has no table of inlined calls in a known format")
 	}
 	for i := range s.Functions {
-		if f := &s.Functions[i]; f.at > 0 {
+		if f := &s.Functions[i]; f.offset > 0 {
 			s.describe(f)
 		}
 	}
@@ -104,49 +104,51 @@ func (s *Symbols) describe(f *Function) {
 		slices.Sort(list[min(1, len(list)):])
 		return slices.Compact(list)
 	}
-	f.Name, f.Args = s.name(t.number(f.at+functionName)), t.number(f.at+functionArgs)
-	for _, size := range distinct(t.number(f.at + functionStack)) {
+	f.Name, f.Args = s.name(t.intAt(f.offset+functionName)), t.intAt(f.offset+functionArgs)
+	for _, size := range distinct(t.intAt(f.offset + functionStack)) {
 		f.FrameSize = max(f.FrameSize, uint32(size))
 	}
-	for _, file := range distinct(t.number(f.at + functionFiles)) {
-		f.Files = append(f.Files, t.file(f.at, file))
+	for _, file := range distinct(t.intAt(f.offset + functionFiles)) {
+		f.Files = append(f.Files, t.file(f.offset, file))
 	}
-	if table, calls, ok := s.inlining(f.at); ok {
+	if table, calls, ok := s.findInlineTables(f.offset); ok {
 		for _, n := range distinct(table) {
 			if n >= 0 {
-				f.Inlined = append(f.Inlined, s.name(s.memory.number(calls+n*inlinedSize+inlinedName)))
+				f.Inlined = append(f.Inlined, s.name(s.memory.intAt(calls+n*inlinedSize+inlinedName)))
 			}
 		}
 	}
 }
 
-func (s *Symbols) name(offset int) string { return s.table.text(s.table.number(tableNames) + offset) }
-
-// inlining returns the offset of a function's inlineTable and the address of its inlineData, if it has them.
-func (s *Symbols) inlining(f int) (table, calls int, ok bool) {
-	t := s.table
-	tables := t.number(f + functionTableCount)
-	if f == 0 || tables <= inlineTable || t.number(f+functionDataCount)&0xff <= inlineData {
-		return 0, 0, false
-	}
-	table = t.number(f + functionTables + 4*inlineTable)
-	return table, s.data + t.number(f+functionTables+4*(tables+inlineData)), table > 0
+func (s *Symbols) name(offset int) string {
+	return s.table.stringAt(s.table.intAt(tableNames) + offset)
 }
 
-// findData sets s.data. It is a field of Go's moduledata, whose layout changes with each release. So this takes
+// findInlineTables returns the offset of a function's inlineTable and the address of its inlineData, if it has them.
+func (s *Symbols) findInlineTables(f int) (table, calls int, ok bool) {
+	t := s.table
+	tables := t.intAt(f + functionTableCount)
+	if f == 0 || tables <= inlineTable || t.intAt(f+functionDataCount)&0xff <= inlineData {
+		return 0, 0, false
+	}
+	table = t.intAt(f + functionTables + 4*inlineTable)
+	return table, s.funcdataBase + t.intAt(f+functionTables+4*(tables+inlineData)), table > 0
+}
+
+// findFuncdataBase sets s.data. It is a field of Go's moduledata, whose layout changes with each release. So this takes
 // the field with which all inlined calls have names.
-func (s *Symbols) findData() bool {
+func (s *Symbols) findFuncdataBase() bool {
 	const fields = 80
-	header, names := len(s.memory)-len(s.table), s.table.number(tableNames)
+	header, names := len(s.memory)-len(s.table), s.table.intAt(tableNames)
 	start := binary.LittleEndian.AppendUint64(nil, uint64(header))
 	module := bytes.Index(s.memory, binary.LittleEndian.AppendUint64(start, uint64(header+names)))
 	lacksName := func(f Function) bool {
-		_, calls, ok := s.inlining(f.at)
-		name := s.memory.number(calls + inlinedName)
+		_, calls, ok := s.findInlineTables(f.offset)
+		name := s.memory.intAt(calls + inlinedName)
 		return ok && !s.startsName(name)
 	}
 	for i := 0; module >= 0 && i < fields; i++ {
-		s.data = s.memory.number(module + 8*i)
+		s.funcdataBase = s.memory.intAt(module + 8*i)
 		if !slices.ContainsFunc(s.Functions, lacksName) {
 			return true
 		}
@@ -161,7 +163,7 @@ func (s *Symbols) startsName(offset int) bool {
 
 // At returns the function that contains an address, or nil.
 func (s *Symbols) At(pc PC) *Function {
-	if i := pc.Function(); i >= 0 && i < len(s.Functions) && s.Functions[i].at > 0 {
+	if i := pc.Function(); i >= 0 && i < len(s.Functions) && s.Functions[i].offset > 0 {
 		return &s.Functions[i]
 	}
 	return nil
@@ -180,16 +182,16 @@ func (s *Symbols) Calls(pc PC) (list []Call) {
 		}
 		return -1
 	}
-	table, calls, _ := s.inlining(f.at)
+	table, calls, _ := s.findInlineTables(f.offset)
 	for range maxInlined {
-		line := Line{t.file(f.at, value(t.number(f.at+functionFiles))), value(t.number(f.at + functionLines))}
+		line := Line{t.file(f.offset, value(t.intAt(f.offset+functionFiles))), value(t.intAt(f.offset + functionLines))}
 		n := value(table)
 		if n < 0 {
 			return append(list, Call{f.Name, line})
 		}
 		call := calls + n*inlinedSize
-		list = append(list, Call{s.name(s.memory.number(call + inlinedName)), line})
-		address = s.memory.number(call + inlinedParent)
+		list = append(list, Call{s.name(s.memory.intAt(call + inlinedName)), line})
+		address = s.memory.intAt(call + inlinedParent)
 	}
 	return list
 }

@@ -167,14 +167,14 @@ func TestStackSize(t *testing.T) {
 	}
 	m, _ := run(t, wasm, "main.copy", 1000)
 	for _, c := range []struct {
-		asked uint32
-		goes  uint64 // on after a call
-		want  uint64
+		asked    uint32
+		resumeAt uint64 // on after a call
+		want     uint64
 	}{{2048, 0, 8192}, {4096, 0, 4096}, {2048, 1, 2048}} {
 		m.Memory().WriteUint32Le(512+8, c.asked)
-		got, err := m.ExportedFunction("runtime.malg").Call(t.Context(), c.goes)
+		got, err := m.ExportedFunction("runtime.malg").Call(t.Context(), c.resumeAt)
 		if err != nil || got[0] != c.want {
-			t.Errorf("malg(%d) at %d gets %v, expected %d: %v", c.asked, c.goes, got, c.want, err)
+			t.Errorf("malg(%d) at %d gets %v, expected %d: %v", c.asked, c.resumeAt, got, c.want, err)
 		}
 	}
 }

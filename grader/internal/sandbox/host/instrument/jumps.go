@@ -16,19 +16,19 @@ package instrument
 // and goes to the head of the loop. This is only necessary for jumps back. A forward jump, which
 // is the more frequent kind, can directly leave all blocks before its target. [jumps] finds them.
 
-// jumps follows a function's instructions and finds forward jumps.
-type jumps struct {
-	open   []byte         // the blocks that enclose the current instruction
-	recent [3]instruction // the previous instructions, latest last
+// jumpFinder follows a function's instructions and finds forward jumps.
+type jumpFinder struct {
+	openBlocks []byte         // the blocks that enclose the current instruction
+	recent     [3]instruction // the previous instructions, latest last
 
 	// The function's jump table. Blocks are numbered from the innermost.
-	state     tableState
-	loop      int      // the loop's index in open
-	loopAt    int      // the loop's offset in the code
-	blocks    int      // number of blocks between the loop and the table
-	table     []uint64 // the block for each value of the parameter; with tableSeen, all are below blocks
-	closed    int      // number of blocks that have ended
-	backJumps int      // number of jumps that still use the loop's head
+	state        tableState
+	loop         int      // the loop's index in open
+	loopAt       int      // the loop's offset in the code
+	blocks       int      // number of blocks between the loop and the table
+	table        []uint64 // the block for each value of the parameter; with tableSeen, all are below blocks
+	closedBlocks int      // number of blocks that have ended
+	backJumps    int      // number of jumps that still use the loop's head
 }
 
 type tableState byte
@@ -42,16 +42,16 @@ const (
 )
 
 // next processes an instruction. It adds to list what can be replaced.
-func (j *jumps) next(in *instruction, src []byte, list []site) []site {
+func (j *jumpFinder) next(in *instruction, src []byte, list []replacement) []replacement {
 	j.findTable(in)
 	switch in.op {
 	case opBlock, opLoop, opIf:
-		j.open = append(j.open, in.op)
+		j.openBlocks = append(j.openBlocks, in.op)
 	case opEnd:
-		if n := len(j.open); n > 0 {
-			j.open = j.open[:n-1]
-			if j.state == tableSeen && j.closed < j.blocks && n-1 == j.loop+j.blocks-j.closed {
-				j.closed++
+		if n := len(j.openBlocks); n > 0 {
+			j.openBlocks = j.openBlocks[:n-1]
+			if j.state == tableSeen && j.closedBlocks < j.blocks && n-1 == j.loop+j.blocks-j.closedBlocks {
+				j.closedBlocks++
 			}
 		}
 	case opBr, opBrIf:
@@ -74,12 +74,12 @@ func (j *jumps) next(in *instruction, src []byte, list []site) []site {
 }
 
 // findTable checks whether the function starts with a jump table.
-func (j *jumps) findTable(in *instruction) {
+func (j *jumpFinder) findTable(in *instruction) {
 	const empty = blockEmpty - 0x80 // as a signed number
 	switch {
 	case j.state == tableUnseen && in.op == opLoop && in.arg == empty:
 		j.state = tableBlocks
-		j.loop = len(j.open)
+		j.loop = len(j.openBlocks)
 		j.loopAt = int(in.at)
 	case j.state == tableUnseen && in.op != opLoop, j.state == tableSeen:
 	case j.state == tableBlocks && in.op == opBlock && in.arg == empty:
@@ -99,24 +99,24 @@ func (j *jumps) findTable(in *instruction) {
 }
 
 // targetsLoop reports whether a branch to this label goes to the head of the jump table's loop.
-func (j *jumps) targetsLoop(label uint64) bool {
-	return j.state == tableSeen && label < uint64(len(j.open)) && len(j.open)-1-int(label) == j.loop
+func (j *jumpFinder) targetsLoop(label uint64) bool {
+	return j.state == tableSeen && label < uint64(len(j.openBlocks)) && len(j.openBlocks)-1-int(label) == j.loop
 }
 
 // forwardJump returns the replacement for a branch to the loop's head if it is a forward jump.
-func (j *jumps) forwardJump(in *instruction, src []byte) (site, bool) {
+func (j *jumpFinder) forwardJump(in *instruction, src []byte) (replacement, bool) {
 	set := j.recent[2]
 	number := j.recent[1]
 	setsTarget := number.op == opI32Const && set.op == opLocalSet && set.arg == 0
 	if in.op != opBr || !setsTarget {
-		return site{}, false
+		return replacement{}, false
 	}
 	to := j.table[min(uint64(uint32(number.arg)), uint64(len(j.table)-1))]
-	if to < uint64(j.closed) { // that block has ended, so this is a jump back
-		return site{}, false
+	if to < uint64(j.closedBlocks) { // that block has ended, so this is a jump back
+		return replacement{}, false
 	}
-	s := site{from: int(number.at), to: int(in.end), op: opBr}
-	s.label = len(j.open) - 1 - (j.loop + j.blocks - int(to))
+	s := replacement{from: int(number.at), to: int(in.end), op: opBr}
+	s.label = len(j.openBlocks) - 1 - (j.loop + j.blocks - int(to))
 	cond := j.recent[0]
 	// An if that contains only the jump becomes a br_if, with one block less to leave.
 	opensIf := cond.op == opIf && cond.arg == blockEmpty-0x80
@@ -131,7 +131,7 @@ func (j *jumps) forwardJump(in *instruction, src []byte) (site, bool) {
 }
 
 // finish turns the loop into a plain block if no jump to its head is left.
-func (j *jumps) finish(list []site) {
+func (j *jumpFinder) finish(list []replacement) {
 	if j.state != tableSeen || j.backJumps > 0 {
 		return
 	}
@@ -142,8 +142,8 @@ func (j *jumps) finish(list []site) {
 	}
 }
 
-// called returns the function whose result is on top of the stack, or -1. Go reads SP again after a call.
-func (j *jumps) called() int64 {
+// lastCallee returns the function whose result is on top of the stack, or -1. Go reads SP again after a call.
+func (j *jumpFinder) lastCallee() int64 {
 	switch r := &j.recent; {
 	case r[2].op == opCall:
 		return r[2].arg

@@ -14,10 +14,10 @@ const (
 	counter = 0x0800 // number of blocks that ran
 )
 
-// blocks returns a function as Go compiles it. For each of its blocks, targets holds the block
+// jumpingFunction returns a function as Go compiles it. For each of its blocks, targets holds the block
 // to which it jumps if the next coin says so, or -1. Otherwise it continues with the next block.
 // As in Go's code, several entries of the jump table may lead to the same block.
-func blocks(r *rand.Rand, targets []int) []byte {
+func jumpingFunction(r *rand.Rand, targets []int) []byte {
 	n := len(targets)
 	var table []byte
 	number := make([]int64, n) // an entry of the table for each block
@@ -89,7 +89,7 @@ func TestDirectJumpsBehaveTheSame(t *testing.T) {
 			back = back || (targets[k] >= 0 && targets[k] <= k)
 		}
 		s := program.clone()
-		s.names, s.bodies = append(s.names, "main.blocks"), append(s.bodies, blocks(r, targets))
+		s.names, s.bodies = append(s.names, "main.blocks"), append(s.bodies, jumpingFunction(r, targets))
 		before := s.build()
 		after, err := Module(before, 16)
 		if err != nil {
@@ -99,8 +99,8 @@ func TestDirectJumpsBehaveTheSame(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if sc.loops != back {
-			t.Errorf("seed %d, jumps %v: it is a loop: %v", seed, targets, sc.loops)
+		if sc.hasLoop != back {
+			t.Errorf("seed %d, jumps %v: it is a loop: %v", seed, targets, sc.hasLoop)
 		}
 		for _, p := range sc.list {
 			if p.op == opBr || p.op == opBrIf {
@@ -111,7 +111,7 @@ func TestDirectJumpsBehaveTheSame(t *testing.T) {
 		for i := range flips {
 			flips[i] = byte(r.IntN(2))
 		}
-		way := func(wasm []byte) ([]byte, api.Module) {
+		visitedBlocks := func(wasm []byte) ([]byte, api.Module) {
 			m := load(t, wasm)
 			m.Memory().Write(coins, flips)
 			if _, err := m.ExportedFunction("main.blocks").Call(t.Context(), 0); err != nil {
@@ -121,8 +121,8 @@ func TestDirectJumpsBehaveTheSame(t *testing.T) {
 			b, _ := m.Memory().Read(visited, n)
 			return b, m
 		}
-		want, _ := way(before)
-		got, m := way(after)
+		want, _ := visitedBlocks(before)
+		got, m := visitedBlocks(after)
 		if string(got) != string(want) {
 			t.Fatalf("seed %d, jumps %v: it went %v, expected %v", seed, targets, got, want)
 		}

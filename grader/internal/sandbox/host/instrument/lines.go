@@ -67,24 +67,24 @@ func lineTableIn(memory []byte) (lineTable, error) {
 	return memory[at:], nil
 }
 
-func (t lineTable) from(at int) []byte { return t[min(at, len(t)):] }
+func (t lineTable) bytesAt(at int) []byte { return t[min(at, len(t)):] }
 
-func (t lineTable) number(at int) int {
-	if b := t.from(at); len(b) >= 4 {
+func (t lineTable) intAt(at int) int {
+	if b := t.bytesAt(at); len(b) >= 4 {
 		return int(binary.LittleEndian.Uint32(b) &^ (1 << 31))
 	}
 	return 0
 }
 
-func (t lineTable) text(at int) string {
-	b := t.from(at)
+func (t lineTable) stringAt(at int) string {
+	b := t.bytesAt(at)
 	b, _, _ = bytes.Cut(b[:min(len(b), 1024)], []byte{0})
 	return string(b)
 }
 
 // functions returns the offset of each function's description, by the name that it has in the module.
-func (t lineTable) functions(most int) map[string]int {
-	plain := func(r rune) rune {
+func (t lineTable) functions(limit int) map[string]int {
+	mangle := func(r rune) rune {
 		switch {
 		case r == '.', '0' <= r && r <= '9', 'a' <= r && r <= 'z', 'A' <= r && r <= 'Z':
 			return r
@@ -92,18 +92,18 @@ func (t lineTable) functions(most int) map[string]int {
 		return '_'
 	}
 	all := map[string]int{}
-	list := t.number(tableFunctions)
-	for i := range min(t.number(tableCount), most) {
-		f := list + t.number(list+8*i+4)
-		all[strings.Map(plain, t.text(t.number(tableNames)+t.number(f+functionName)))] = f
+	list := t.intAt(tableFunctions)
+	for i := range min(t.intAt(tableCount), limit) {
+		f := list + t.intAt(list+8*i+4)
+		all[strings.Map(mangle, t.stringAt(t.intAt(tableNames)+t.intAt(f+functionName)))] = f
 	}
 	return all
 }
 
 // values decodes a table with a value for each address of a function, up to a number of addresses. -1 means none.
-func (t lineTable) values(offset, most int) (list []int) {
-	r := reader{b: t.from(t.number(tableValues) + offset)}
-	for value := -1; offset > 0 && len(list) < most; {
+func (t lineTable) values(offset, limit int) (list []int) {
+	r := reader{b: t.bytesAt(t.intAt(tableValues) + offset)}
+	for value := -1; offset > 0 && len(list) < limit; {
 		change := int(r.u32())
 		n := int(r.u32())
 		atEnd := change == 0 && len(list) > 0 // only the first entry may leave the value as it is
@@ -111,7 +111,7 @@ func (t lineTable) values(offset, most int) (list []int) {
 			break
 		}
 		value += change>>1 ^ -(change & 1) // zigzag encoding: the lowest bit is the sign
-		for range min(n, most-len(list)) {
+		for range min(n, limit-len(list)) {
 			list = append(list, max(-1, value))
 		}
 	}
@@ -119,9 +119,9 @@ func (t lineTable) values(offset, most int) (list []int) {
 }
 
 // lines returns the line for each of the first addresses of function f.
-func (t lineTable) lines(f, most int) (list []Line) {
-	files := t.values(t.number(f+functionFiles), most)
-	for i, line := range t.values(t.number(f+functionLines), len(files)) {
+func (t lineTable) lines(f, limit int) (list []Line) {
+	files := t.values(t.intAt(f+functionFiles), limit)
+	for i, line := range t.values(t.intAt(f+functionLines), len(files)) {
 		list = append(list, Line{t.file(f, files[i]), max(0, line)})
 	}
 	return list
@@ -129,5 +129,5 @@ func (t lineTable) lines(f, most int) (list []Line) {
 
 // file returns the name of a file by its number in function f.
 func (t lineTable) file(f, n int) string {
-	return t.text(t.number(tableFiles) + t.number(t.number(tableUnits)+4*(t.number(f+functionUnit)+max(0, n))))
+	return t.stringAt(t.intAt(tableFiles) + t.intAt(t.intAt(tableUnits)+4*(t.intAt(f+functionUnit)+max(0, n))))
 }

@@ -34,8 +34,8 @@ type Block struct {
 	Lines []Line
 }
 
-// A prober adds probes to a module.
-type prober struct {
+// A blockProber adds probes to a module.
+type blockProber struct {
 	*module
 	stop   uint64  // the import that probes call
 	blocks []Block // blocks[i] has the probe ProbeBlock+i
@@ -48,7 +48,7 @@ func Probes(wasm []byte, wanted func(file string) bool) ([]byte, []Block, error)
 	if err != nil {
 		return nil, nil, err
 	}
-	p := &prober{module: m, stop: m.importIndex("stop")}
+	p := &blockProber{module: m, stop: m.importIndex("stop")}
 	table, err := lineTable(nil), errors.New("the module has no data")
 	for _, s := range m.sections {
 		if s.id == secData {
@@ -58,21 +58,21 @@ func Probes(wasm []byte, wanted func(file string) bool) ([]byte, []Block, error)
 	if err != nil {
 		return nil, nil, err
 	}
-	described := table.functions(len(p.types))
+	offsets := table.functions(len(p.types))
 	out := m.withCode(len(wasm), func(i int, src []byte) []byte {
 		name := p.names[i]
-		f, known := described[name]
+		f, known := offsets[name]
 		switch first := table.lines(f, 1); {
 		case strings.HasSuffix(name, kitGuest+"hostEmit"):
-			return p.atEntry(src, ProbeEffect)
+			return p.probeEntry(src, ProbeEffect)
 		case name == goruntime.PollOneoff:
-			return p.atEntry(src, ProbeIdle)
+			return p.probeEntry(src, ProbeIdle)
 		case name == goruntime.Goexit:
-			return p.atEntry(src, ProbeExit)
+			return p.probeEntry(src, ProbeExit)
 		case strings.HasSuffix(name, serverHook):
-			return p.atEntry(src, ProbeServer)
+			return p.probeEntry(src, ProbeServer)
 		case known && len(first) > 0 && wanted(first[0].File):
-			return p.atBlocks(src, i, table.lines(f, maxAddresses))
+			return p.probeBlocks(src, i, table.lines(f, maxAddresses))
 		}
 		return src
 	})
@@ -109,14 +109,14 @@ func (m *module) withCode(size int, change func(i int, src []byte) []byte) []byt
 	return out
 }
 
-func (p *prober) appendProbe(b []byte, n int) []byte {
+func (p *blockProber) appendProbe(b []byte, n int) []byte {
 	b = appendS(append(b, opI32Const), int64(^n))
 	b = append(b, opGlobalGet, goroutineGlobal, opI32Wrap, opGlobalGet, sp, opCall)
 	return appendU(b, p.stop)
 }
 
-// instructions returns a reader at the first instruction of a function.
-func instructions(src []byte) reader {
+// skipLocals returns a reader at the first instruction of a function.
+func skipLocals(src []byte) reader {
 	r := reader{b: src}
 	for n := r.u32(); n > 0 && r.err == nil; n-- {
 		r.u32()
@@ -125,17 +125,17 @@ func instructions(src []byte) reader {
 	return r
 }
 
-// atEntry adds a probe that runs when a function begins, but not when it goes on after a call.
-func (p *prober) atEntry(src []byte, n int) []byte {
-	start := instructions(src).pos
+// probeEntry adds a probe that runs when a function begins, but not when it goes on after a call.
+func (p *blockProber) probeEntry(src []byte, n int) []byte {
+	start := skipLocals(src).pos
 	probe := p.appendProbe([]byte{opLocalGet, 0, opI32Const, 0, opI32Eq, opIf, blockEmpty}, n)
 	return slices.Concat(src[:start], probe, []byte{opEnd}, src[start:])
 }
 
-// atBlocks adds a probe to each block of a function. Its jump table says which addresses belong to
+// probeBlocks adds a probe to each block of a function. Its jump table says which addresses belong to
 // which block: see jumps.
-func (p *prober) atBlocks(src []byte, function int, lines []Line) (out []byte) {
-	r := instructions(src)
+func (p *blockProber) probeBlocks(src []byte, function int, lines []Line) (out []byte) {
+	r := skipLocals(src)
 	in := instruction{}
 	for r.left() > 0 && in.op != opBrTable {
 		r.instruction(&in)
