@@ -1,7 +1,8 @@
-// Package cache keeps files that only save time. A file that is damaged counts as missing, and a
-// folder that is full or read-only keeps nothing, so no function returns an error.
+// Package cache stores files that only save time, such as compiled machine code. It must not depend on what the files
+// contain.
 //
-// It must not know what the files contain.
+// Each file ends with a checksum, because damaged machine code could make a correct server fail. A damaged file counts
+// as missing, and writing to a full or read-only folder does nothing, so no function returns an error.
 package cache
 
 import (
@@ -14,8 +15,8 @@ import (
 	"time"
 )
 
-// megabytes has room for about 30 versions of a server. It is a string so that the Makefile can raise
-// it for our own tests, with the linker's flag -X.
+// megabytes is the size limit of the cache, enough for about 30 compiled versions of a server. It is a string so that
+// the Makefile can raise it for raftlab's own tests, with the linker's flag -X.
 var megabytes = "300"
 
 // MaxSize returns the limit for the folder of compiled modules, in bytes.
@@ -24,13 +25,15 @@ func MaxSize() int64 {
 	return n * 1e6
 }
 
-// Read returns what Write wrote, and marks the file as used. It returns nil if the file is missing or damaged.
+// Read returns the data that Write stored in file, or nil if the file is missing or damaged. It updates the file's
+// modification time, which Trim treats as the time of the last use.
 func Read(file string) []byte {
 	b, err := os.ReadFile(file)
 	end := len(b) - sha256.Size
 	if err != nil || end < 0 || sha256.Sum256(b[:end]) != [sha256.Size]byte(b[end:]) {
 		return nil
 	}
+
 	os.Chtimes(file, time.Time{}, time.Now())
 	return b[:end]
 }
@@ -44,6 +47,7 @@ func Write(file string, data []byte) {
 	if err != nil {
 		return
 	}
+
 	sum := sha256.Sum256(data)
 	if _, err = f.Write(data); err == nil {
 		_, err = f.Write(sum[:])
@@ -59,6 +63,7 @@ func Trim(dir string, max int64) {
 		path string
 		info fs.FileInfo
 	}
+
 	var files []file
 	size := int64(0)
 	filepath.WalkDir(dir, func(path string, e fs.DirEntry, err error) error {

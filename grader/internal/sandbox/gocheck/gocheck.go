@@ -1,4 +1,6 @@
-// Package gocheck checks that the sandbox can judge what a Go release compiles.
+// Package gocheck checks that the sandbox works with the installed Go release. The sandbox depends on private parts of
+// Go's runtime, which any release can change. So before the grader uses a new release, it compiles the small server in
+// grader/build/selftest and passes the module to [Run].
 package gocheck
 
 import (
@@ -12,16 +14,16 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// Run returns an error if the grader can't judge what a Go release compiles. It
-// runs the server in build/selftest twice and checks that a step ends when every
-// goroutine waits, that sleeping takes as long as it should, that endless loops and
-// endless recursion are stopped, and that both runs are the same.
+// Run returns an error if wasm, the compiled server of grader/build/selftest, misbehaves in the sandbox. It checks
+// that a step ends when all goroutines are blocked, that sleeping takes as long as it should, and that endless loops
+// and endless recursion are stopped. It runs the checks twice, and expects identical effects.
 func Run(ctx context.Context, wasm []byte) error {
 	m, err := host.Compile(ctx, wasm, host.Options{})
 	if err != nil {
 		return err
 	}
 	defer m.Close()
+
 	first, err := runChecks(m.Factory(ctx))
 	if err != nil {
 		return err
@@ -30,13 +32,14 @@ func Run(ctx context.Context, wasm []byte) error {
 	if err != nil {
 		return err
 	}
+
 	if first != second {
 		return fmt.Errorf("expected the same effects from the same seed, found\n%s\nand\n%s", first, second)
 	}
 	return nil
 }
 
-// runChecks runs each of the server's requests and returns everything it did.
+// runChecks runs each check on a new server, and returns a log of all effects and deadlines.
 func runChecks(factory sim.Factory) (string, error) {
 	var log strings.Builder
 	for _, check := range []func(*testServer) error{checkIdle, checkClock, checkBusy, checkSpin, checkStack} {
@@ -50,11 +53,12 @@ func runChecks(factory sim.Factory) (string, error) {
 	return log.String(), nil
 }
 
-// testServer is the server in build/selftest, driven by hand.
+// A testServer sends events directly to the server of grader/build/selftest, without a simulation. That server runs a
+// timer every 10 ms, and its Start method takes commands such as "spin".
 type testServer struct {
 	server   sim.Server
 	now      sim.Time
-	deadline sim.Time
+	deadline sim.Time // when the server's next timer fires
 	log      *strings.Builder
 }
 
@@ -83,9 +87,11 @@ func (s *testServer) tick() []sim.Effect {
 	return s.step(sim.Event{Kind: sim.Tick})
 }
 
-// clockSlack is how far the clock may move within a step, each time that it is read.
+// clockSlack is the tolerance for measured times. A server's clock advances by 1 ns whenever it is read.
 const clockSlack = sim.Microsecond
 
+// expectDeadline returns an error unless the step with the effects fx ended without a fault, and the server's next
+// timer fires after the given duration.
 func (s *testServer) expectDeadline(fx []sim.Effect, after sim.Time) error {
 	if e := findEffect(fx, sim.Fault); e != nil {
 		return fmt.Errorf("expected the server to wait, found a fault: %s: %s", e.Text, e.Data)
@@ -105,7 +111,7 @@ func findEffect(fx []sim.Effect, kind sim.EffectKind) *sim.Effect {
 	return nil
 }
 
-// describeResponse describes the index that Start returned.
+// describeResponse formats the index that Start returned, for an error message. e is nil if Start did not return.
 func describeResponse(e *sim.Effect) string {
 	if e == nil {
 		return "no answer"
@@ -113,17 +119,19 @@ func describeResponse(e *sim.Effect) string {
 	return fmt.Sprintf("the answer %d", e.Index)
 }
 
-// checkIdle checks that each step ends, and tells the timer's next deadline.
+// checkIdle checks that each step of an idle server ends and reports the deadline of the next timer.
 func checkIdle(s *testServer) error {
 	if err := s.boot(); err != nil {
 		return err
 	}
+
 	const ticks = 50
 	for range ticks {
 		if err := s.expectDeadline(s.tick(), 10*sim.Millisecond); err != nil {
 			return err
 		}
 	}
+
 	e := findEffect(s.start("ticks"), sim.Respond)
 	if e == nil || e.Index != ticks {
 		return fmt.Errorf("expected the answer that a timer fired %d times, found %s", ticks, describeResponse(e))
@@ -137,10 +145,13 @@ func checkClock(s *testServer) error { return s.expectDuration("clock", clockSla
 // checkBusy checks that time passes in a loop that never waits.
 func checkBusy(s *testServer) error { return s.expectDuration("busy", 2*sim.Millisecond) }
 
+// expectDuration returns an error unless a command takes 25 ms, plus at most slack, both in simulated time and by the
+// server's own measurement. The server returns its measurement in ns as the index.
 func (s *testServer) expectDuration(command string, slack sim.Time) error {
 	if err := s.boot(); err != nil {
 		return err
 	}
+
 	begin := s.now
 	e := findEffect(s.start(command), sim.Respond)
 	for range 50 {
@@ -149,6 +160,7 @@ func (s *testServer) expectDuration(command string, slack sim.Time) error {
 		}
 		e = findEffect(s.tick(), sim.Respond)
 	}
+
 	const want = 25 * sim.Millisecond
 	if e == nil || s.now < begin+want || s.now > begin+want+slack || sim.Time(e.Index) < want-clockSlack || sim.Time(e.Index) > want+slack {
 		return fmt.Errorf("expected the command %q to take %d ns, found %s after %d ns", command, want, describeResponse(e), s.now-begin)
@@ -156,16 +168,19 @@ func (s *testServer) expectDuration(command string, slack sim.Time) error {
 	return nil
 }
 
-// checkSpin checks that an endless loop is stopped, and that its function is named.
+// checkSpin checks that an endless loop is stopped, and that the stack trace names the looping function.
 func checkSpin(s *testServer) error { return s.expectFault("spin", sim.FaultSpin, "(*Raft).Start") }
 
 // checkStack checks that endless recursion is stopped.
 func checkStack(s *testServer) error { return s.expectFault("stack", sim.FaultStack, "") }
 
+// expectFault returns an error unless a command stops the server with the given kind of fault, and with a stack trace
+// that contains function.
 func (s *testServer) expectFault(command, fault, function string) error {
 	if err := s.boot(); err != nil {
 		return err
 	}
+
 	fx := s.start(command)
 	e := findEffect(fx, sim.Fault)
 	if e == nil {

@@ -15,17 +15,20 @@ import (
 	"github.com/raftlab/raftlab/internal/tier"
 )
 
-// A release that fails is not used; one that passes is not asked again.
+// The build rejects a Go release that fails the check, and does not check a release again once it passed.
 func TestSelfTest(t *testing.T) {
 	tier.Long(t)
 	cache, err := exec.Command("go", "env", "GOCACHE").Output()
 	if err != nil {
 		t.Fatal(err)
 	}
-	dir := t.TempDir() // no marks here, but a cache that may be warm
+
+	// Use a new cache folder, which records no passed check, but link it to Go's build cache to save time.
+	dir := t.TempDir()
 	if err := os.Symlink(strings.TrimSpace(string(cache)), filepath.Join(dir, "go-build")); err != nil {
 		t.Skip("no symbolic links here:", err)
 	}
+
 	var did []string
 	ask := func(test func(context.Context, []byte) error) error {
 		return build.Warm(context.Background(), build.Options{
@@ -34,11 +37,13 @@ func TestSelfTest(t *testing.T) {
 			SelfTest: test,
 		})
 	}
+
 	err = ask(func(context.Context, []byte) error { return errors.New("the clock runs backwards") })
 	var e *submission.Error
 	if !errors.As(err, &e) || e.Kind != submission.Toolchain || !strings.Contains(e.Error(), "the clock runs backwards") {
 		t.Errorf("a failing release: %v", err)
 	}
+
 	for range 2 {
 		if err := ask(Run); err != nil {
 			t.Fatal(err)

@@ -21,13 +21,14 @@ func read(t *testing.T, files fs.FS, name string) string {
 	return string(b)
 }
 
-// The release of the go command declares each symbol as we expect, and even the optional patches fit.
+// The installed Go release declares each symbol as Symbols expects, and all patches apply, including optional ones.
 func TestReleaseFits(t *testing.T) {
 	root, err := exec.Command("go", "env", "GOROOT").Output()
 	if err != nil {
 		t.Fatal(err)
 	}
 	std := os.DirFS(strings.TrimSpace(string(root)) + "/src")
+
 	source := ""
 	for _, file := range []string{"os_wasip1.go", "os_wasm.go", "proc.go", "runtime.go", "stack.go", "stubs.go"} {
 		source += read(t, std, "runtime/"+file)
@@ -37,6 +38,7 @@ func TestReleaseFits(t *testing.T) {
 			t.Errorf("%s is not declared as %q", name, declaration)
 		}
 	}
+
 	for _, p := range Debug() {
 		before := read(t, std, p.File)
 		if after, _ := p.Apply(before); after == before {
@@ -45,8 +47,8 @@ func TestReleaseFits(t *testing.T) {
 	}
 }
 
-// Only the kit has linkname directives, and they name what this package lists or adds. No string in
-// another package names a private symbol of the runtime.
+// Only the kit may use linkname directives, and only for symbols that this package lists or that a patch adds. No
+// string literal in another package may name a private symbol of the runtime.
 func TestNoOtherPrivateSymbolIsUsed(t *testing.T) {
 	known := func(symbol string) bool {
 		name, ok := strings.CutPrefix(symbol, "runtime.")
@@ -55,7 +57,9 @@ func TestNoOtherPrivateSymbolIsUsed(t *testing.T) {
 		}))
 	}
 	private := regexp.MustCompile(`\bruntime\\*\.(\(|[a-z_])\w*|go:linkname \w+`)
-	used := map[string]bool{Goexit: true, PollOneoff: true, Malg: true, Sigpanic: true, Morestack: true, GodebugDefault: true} // through their constants
+
+	// These symbols are used through this package's constants, so the search for linkname directives won't find them.
+	used := map[string]bool{Goexit: true, PollOneoff: true, Malg: true, Sigpanic: true, Morestack: true, GodebugDefault: true}
 	repository := os.DirFS("../../../..")
 	err := fs.WalkDir(repository, ".", func(name string, e fs.DirEntry, err error) error {
 		if err != nil || name == "." {
@@ -68,6 +72,7 @@ func TestNoOtherPrivateSymbolIsUsed(t *testing.T) {
 		if !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go") {
 			return nil
 		}
+
 		source := []byte(read(t, repository, name))
 		var s scanner.Scanner
 		s.Init(token.NewFileSet().AddFile(name, -1, len(source)), source, nil, scanner.ScanComments)
@@ -89,6 +94,7 @@ func TestNoOtherPrivateSymbolIsUsed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for name := range Symbols {
 		if !used[name] {
 			t.Errorf("nothing uses %s. Remove it from Symbols", name)

@@ -1,19 +1,22 @@
 package goruntime
 
+// This file describes the parts of Go's runtime that package racedetector depends on: the functions that synchronize
+// goroutines, and the functions that read or write memory on behalf of their caller.
+
 import "strings"
 
-// Functions that package races watches, by their names in stack traces.
+// Functions that package racedetector watches, named as in stack traces.
 const (
-	Newproc    = "runtime.newproc"  // a go statement
-	Newproc1   = "runtime.newproc1" // makes its goroutine, on the scheduler's stack
-	Sweep      = "runtime.gcSweep"  // begins to free memory
+	Newproc    = "runtime.newproc"  // implements the go statement
+	Newproc1   = "runtime.newproc1" // creates the goroutine for Newproc; runs on the scheduler's stack
+	Sweep      = "runtime.gcSweep"  // starts the phase of a garbage collection that frees memory
 	Makechan   = "runtime.makechan"
 	Chansend   = "runtime.chansend"
 	Chanrecv   = "runtime.chanrecv"
 	Closechan  = "runtime.closechan"
 	Select     = "runtime.selectgo"
 	SetTimer   = "runtime.(*timer).modify"
-	RunTimer   = "runtime.(*timer).unlockAndRun" // on the scheduler's stack
+	RunTimer   = "runtime.(*timer).unlockAndRun" // runs on the scheduler's stack
 	Semacquire = "runtime.semacquire1"
 	Semrelease = "runtime.semrelease1"
 	CondWait   = "sync.runtime_notifyListWait"
@@ -21,9 +24,9 @@ const (
 	CondAll    = "sync.runtime_notifyListNotifyAll"
 	PoolGet    = "sync.(*Pool).Get"
 	PoolPut    = "sync.(*Pool).Put"
-	CoroStart  = "runtime.corostart"    // for iter.Pull
-	CoroSwitch = "runtime.coroswitch"   // likewise
-	CoroLeave  = "runtime.coroswitch_m" // likewise, on the scheduler's stack
+	CoroStart  = "runtime.corostart"    // is the entry point of an iter.Pull coroutine
+	CoroSwitch = "runtime.coroswitch"   // switches to or from an iter.Pull coroutine
+	CoroLeave  = "runtime.coroswitch_m" // is the part of CoroSwitch that runs on the scheduler's stack
 	Malloc     = "runtime.mallocgc"
 	MapLen     = "reflect.maplen"
 	MapClone   = "maps.clone"
@@ -36,26 +39,31 @@ const (
 )
 
 const (
-	// WriteBarrier begins the names of the functions that return the garbage collector's buffer.
+	// WriteBarrier is the name prefix of the functions that return space in the garbage collector's write barrier
+	// buffer.
 	WriteBarrier = "runtime.gcWriteBarrier"
-	// EarlyFree reuses memory before a Sweep. Programs have it only with an experiment.
+	// EarlyFree frees memory for reuse without waiting for a Sweep. Programs contain it only if they are built with a
+	// GOEXPERIMENT.
 	EarlyFree = "runtime.freegc"
 	// TimerFunc starts the goroutines of time.AfterFunc.
 	TimerFunc = "time.goFunc"
-	// MapGroup and Closure are the first fields of the structs that hold a map's elements and a function's variables.
+	// MapGroup and Closure identify the structs that the compiler generates for a map's elements and for a closure's
+	// variables. Each is a prefix of the struct's field names, joined with commas.
 	MapGroup = "ctrl,"
 	Closure  = "F,X0"
 )
 
-// A Hook is a function without which package races would see races that don't exist.
+// A Hook is a function that package racedetector must be able to watch, or it would report false positives. Race
+// detection is turned off for a program in which a hook is missing, is inlined or has other arguments.
 type Hook struct {
 	Name  string
-	Words int // of its arguments and results; 0 if it is written in assembly
-	// If a program has the function NeededBy, it must have this one. "" means always.
+	Words int // size of the arguments and results in 8-byte words; 0 for assembly functions
+	// NeededBy names another function. The hook is required only in programs that contain that function. If NeededBy
+	// is empty, the hook is always required.
 	NeededBy string
 }
 
-// Hooks lists what package races checks in each program.
+// Hooks lists the hooks in Go's standard library.
 var Hooks = []Hook{
 	{Newproc1, 5, ""}, {Goexit, 0, ""}, {Sweep, 2, ""}, {WriteBarrier + "1", 0, ""},
 	{Makechan, 3, ""}, {Chansend, 5, ""}, {Chanrecv, 4, ""}, {Closechan, 1, ""}, {Select, 8, "runtime.sellock"},
@@ -73,14 +81,17 @@ func IsMalloc(name string) bool {
 	return name == Malloc || (strings.HasPrefix(name, Malloc) && strings.Contains(name, "SC"))
 }
 
-// A Copy is the work that the runtime does on its caller's memory. An address may be 0.
+// A Copy describes how a runtime function accesses its caller's memory: it reads Size bytes at the address From, and
+// writes Size bytes at the address To. From is 0 if there is no read, and To is 0 if there is no write.
 type Copy struct{ To, From, Size uint32 }
 
-// A Word reads word n from an address.
+// A Word reads the program's memory. It returns the low 32 bits of the 8-byte word at address+8*n.
 type Word = func(address uint32, n int) uint32
 
-// CopyBy returns a function that reads the Copy from a call's arguments, or nil if the callee does none.
-// A map begins with its length, which stands for the whole map.
+// CopyBy returns a function that computes the Copy of a call to callee from the address of the call's arguments. It
+// returns nil if callee is not a runtime function that is known to access its caller's memory.
+//
+// Every map operation counts as an access to the map's first word, which holds its length.
 func CopyBy(callee string) func(w Word, args uint32) Copy {
 	name, ok := strings.CutPrefix(callee, "runtime.")
 	switch {
@@ -97,6 +108,8 @@ func CopyBy(callee string) func(w Word, args uint32) Copy {
 // sizeOf returns the size of the type in argument n.
 func sizeOf(w Word, args uint32, n int) uint32 { return w(w(args, n), 0) }
 
+// copyReaders maps the name of a runtime function to the result of CopyBy. In each entry, w(a, n) is word n of the
+// function's arguments, so the indexes follow its signature, such as memmove(to, from, n).
 var copyReaders = map[string]func(w Word, a uint32) Copy{
 	"mapIterNext":  func(w Word, a uint32) Copy { return Copy{0, w(w(a, 0), 3), 8} },
 	"memmove":      func(w Word, a uint32) Copy { return Copy{w(a, 0), w(a, 1), w(a, 2)} },
@@ -106,7 +119,7 @@ var copyReaders = map[string]func(w Word, a uint32) Copy{
 	},
 	"makeslicecopy": func(w Word, a uint32) Copy { return Copy{0, w(a, 3), sizeOf(w, a, 0) * min(w(a, 1), w(a, 2))} },
 	"growslice":     func(w Word, a uint32) Copy { return Copy{0, w(a, 0), sizeOf(w, a, 4) * (w(a, 1) - w(a, 3))} },
-	// The fourth word of a channel begins with the size of its elements.
+	// The low 16 bits of a channel's fourth word hold its element size.
 	"chansend1":            func(w Word, a uint32) Copy { return Copy{0, w(a, 1), w(w(a, 0), 3) & 0xffff} },
 	"convT":                func(w Word, a uint32) Copy { return Copy{0, w(a, 1), sizeOf(w, a, 0)} },
 	"convTnoptr":           func(w Word, a uint32) Copy { return Copy{0, w(a, 1), sizeOf(w, a, 0)} },

@@ -18,7 +18,8 @@ func Race() []Patch { return load("virtual-time") }
 // Record returns the patches for a sandbox build that records its runs for the debugger.
 func Record() []Patch { return load("turns", "draws") }
 
-// Debug returns the patches for a native build that repeats a recorded run. They include all others.
+// Debug returns the patches for a native build that replays a recorded run. They include the patches of Race and
+// Record.
 func Debug() []Patch { return load("virtual-time", "bubbles", "turns", "follow-turns", "draws") }
 
 // A Patch changes a file of Go's standard library.
@@ -26,10 +27,11 @@ type Patch struct {
 	File string // relative to GOROOT/src, with slashes
 
 	old, new string // if old is "", new is appended
-	optional bool
+	optional bool   // skip the patch instead of failing if it doesn't apply
 }
 
-// Apply returns the patched text of the file. It reports false if a required patch doesn't fit.
+// Apply returns the patched text of the file. It reports false if the patch is required, and the text to replace does
+// not occur exactly once.
 func (p Patch) Apply(text string) (string, bool) {
 	switch {
 	case p.old == "":
@@ -56,6 +58,7 @@ func load(names ...string) (all []Patch) {
 	return all
 }
 
+// parse returns the patches of a txtar archive. The package comment describes the format.
 func parse(data []byte) (all []Patch, _ error) {
 	// Git may convert line endings on Windows.
 	sections := txtar.Parse(bytes.ReplaceAll(data, []byte("\r\n"), []byte("\n"))).Files
@@ -66,9 +69,11 @@ func parse(data []byte) (all []Patch, _ error) {
 			all = append(all, Patch{File: file, new: text})
 			continue
 		}
+
 		if (verb != "find" && verb != "try") || i+1 == len(sections) {
 			return nil, fmt.Errorf("expected append, or find or try with another section, found %q", sections[i].Name)
 		}
+
 		i++
 		p := Patch{File: file, optional: verb == "try"}
 		switch change := string(sections[i].Data); sections[i].Name {

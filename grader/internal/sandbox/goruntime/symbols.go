@@ -8,7 +8,7 @@ const (
 	Morestack = "runtime.morestack" // grows a stack; there is also a variant with the suffix _noctxt
 )
 
-// Functions that get a probe.
+// Functions at whose entry package instrument inserts a probe, which is a call to the host.
 const (
 	Goexit     = "runtime.goexit1"     // ends a goroutine
 	PollOneoff = "runtime.poll_oneoff" // waits when no goroutine can run
@@ -17,9 +17,11 @@ const (
 // GodebugDefault is the variable that the linker sets to a program's default GODEBUG settings.
 const GodebugDefault = "runtime.godebugDefault"
 
-// Symbols maps each private symbol that the sandbox uses to the start of its declaration in package
-// runtime. The linker doesn't compare types, so a test does. The kit is compiled with the student's code
-// and can't import this package. It repeats the names in its linkname directives.
+// Symbols maps each private symbol that the sandbox uses to the start of its declaration in package runtime. A test
+// compares the declarations with Go's source, because the linker doesn't check the types of linkname directives.
+//
+// The kit (labs/kit) is compiled with the student's code and can't import this package, so its linkname directives
+// repeat the names.
 var Symbols = map[string]string{
 	Runqget:        "func runqget(pp *p) (gp *g, inheritTime bool) {",
 	Malg:           "func malg(stacksize int32) *g {",

@@ -12,18 +12,20 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// driver runs a single server without a cluster. Its timers fire on time.
+// A driver sends events to a single server without a simulation, and logs the effects as text. Most tests use it with
+// the server in testdata/probe, whose Start method takes the name of a behavior, such as "spin".
 type driver struct {
 	t     testing.TB
 	s     sim.Server
 	now   sim.Time
-	next  sim.Time
-	id    uint64
-	log   []string // one line with the time for each effect
+	next  sim.Time // deadline of the server's next timer
+	id    uint64   // ID of the last request
+	log   []string // one line per effect, starting with the time
 	fault *sim.Effect
 	last  []sim.Effect // effects of the last step
 }
 
+// drive boots a server of m and returns its driver.
 func drive(t testing.TB, m *Module, boot sim.BootInfo, seed uint64) *driver {
 	d := &driver{t: t, s: m.Factory(context.Background())(boot.Me, 1, seed)}
 	t.Cleanup(d.s.Close)
@@ -117,7 +119,7 @@ func (d *driver) want(pattern string) *driver {
 	return d
 }
 
-// lineOf returns the position of the line in testdata that ends with a comment.
+// lineOf returns "file:line" for the line of a file in testdata that ends with the given comment.
 func lineOf(t testing.TB, file, comment string) string {
 	b, err := os.ReadFile("testdata/" + file)
 	if err != nil {

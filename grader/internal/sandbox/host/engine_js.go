@@ -2,6 +2,9 @@
 
 package host
 
+// This file is the Go half of the engine for browsers and Node. There, the grader is itself a WebAssembly module, and
+// asks JavaScript to compile and run the student's module.
+
 import (
 	"context"
 	"encoding/binary"
@@ -12,9 +15,9 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// These functions are implemented in engine_js.mjs. That file also implements the program's
-// system calls, because calling Go from JavaScript is slow. It collects the program's output
-// and effects in a log. replay then handles them with the code that all engines share.
+// engine_js.mjs implements and documents the following functions. It also implements the system calls of the student's
+// program, because calling Go from JavaScript is slow. It collects the program's output and effects in a log, and
+// jsInstance.replay then passes them to the code that all engines share.
 
 //go:wasmimport raftlab_engine configure
 //go:noescape
@@ -60,12 +63,12 @@ func engineRestore(inst int32)
 //go:wasmimport raftlab_engine close
 func engineClose(inst int32)
 
-// jsSettings are the constants of this package that engine_js.mjs needs. It has no copies of
-// them, so a server finds the same environment, clocks and limits on both engines.
+// jsSettings is a JSON object with the constants that engine_js.mjs needs. Passing them from Go ensures that a server
+// sees the same environment, clocks and limits on both engines.
 var jsSettings = func() []byte {
 	b, err := json.Marshal(struct {
 		Environ          string
-		Epoch, MonoStart int64 `json:",string"` // JavaScript's numbers are too short for them
+		Epoch, MonoStart int64 `json:",string"` // too large for a JavaScript number
 		ClockFuel        int
 		PrintMax         int
 		FilesKept        int
@@ -81,18 +84,20 @@ var jsSettings = func() []byte {
 	return b
 }()
 
-// jsOutcome is written by engine_js.mjs after it has run the program. The offsets must match.
+// A jsOutcome is the result of a call into the program. engine_js.mjs writes it directly into Go's memory, so the
+// field offsets must match the function finish in that file.
 type jsOutcome struct {
 	fuel, deadline, exit int64
 	status               int32
 	log                  uint32 // size of the log in bytes
 }
 
+// Values of jsOutcome.status.
 const (
 	jsReturned = iota
-	jsTrapped  // the log ends with the error
-	jsStopped  // by a host function; the log ends with the reason
-	jsTooDeep
+	jsTrapped  // the program trapped; the log ends with the error
+	jsStopped  // a host function stopped the program; the log ends with the reason
+	jsTooDeep  // JavaScript's stack overflowed
 )
 
 // Kinds of log entries. An entry consists of its kind, its length as uint32, and its bytes.
@@ -100,7 +105,7 @@ const (
 	logEmit = 1 + iota
 	logStdout
 	logStderr
-	logStop // reason as int32, text
+	logStop // the stop reason as an int32, followed by a text
 	logTrap
 	logFile // the name of a new file
 	logFilesFull
@@ -109,11 +114,14 @@ const (
 // jsEngine runs modules in the JavaScript runtime of the browser or of Node.
 type jsEngine struct{ module int32 }
 
+// newEngine compiles the module that code returns. It doesn't call code if JavaScript already has a compiled module
+// with this hash.
 func newEngine(_ context.Context, hash [32]byte, code func() ([]byte, error), _ *Options) (engine, error) {
 	engineConfigure(unsafe.Pointer(&jsSettings[0]), uint32(len(jsSettings)))
 	if m := engineFind(unsafe.Pointer(&hash)); m >= 0 {
 		return &jsEngine{m}, nil
 	}
+
 	b, err := code()
 	if err != nil {
 		return nil, err
@@ -125,6 +133,7 @@ func newEngine(_ context.Context, hash [32]byte, code func() ([]byte, error), _ 
 	return &jsEngine{m}, nil
 }
 
+// jsError returns the error of the last failed call of engineCompile or engineInstantiate.
 func jsError() error {
 	var b [1024]byte
 	return errors.New(string(b[:engineWhy(unsafe.Pointer(&b), uint32(len(b)))]))
@@ -137,10 +146,11 @@ func (e *jsEngine) close() error {
 	return nil
 }
 
+// A jsInstance is a program that runs in JavaScript. It implements instance.
 type jsInstance struct {
 	p        *process
-	id       int32
-	now      int64 // time of the last step
+	id       int32 // identifies the program to engine_js.mjs
+	now      int64
 	fuelLeft int64
 	out      jsOutcome
 	log      []byte
@@ -172,10 +182,11 @@ func (in *jsInstance) step(n int32, now int64) error {
 
 var errTooDeep = errors.New("stack overflow")
 
-// finish reads the outcome and the log after the program has run.
+// finish processes the outcome and the log of a call into the program, and returns the call's error.
 func (in *jsInstance) finish() error {
 	in.fuelLeft = in.out.fuel
 	in.p.deadline = sim.Time(in.out.deadline)
+
 	if n := int(in.out.log); n > cap(in.log) {
 		in.log = make([]byte, n, 2*n)
 	}
@@ -183,6 +194,7 @@ func (in *jsInstance) finish() error {
 	if len(in.log) > 0 {
 		engineTake(in.id, unsafe.Pointer(&in.log[0]))
 	}
+
 	err := in.replay()
 	switch {
 	case err != nil:
@@ -195,8 +207,8 @@ func (in *jsInstance) finish() error {
 	return nil
 }
 
-// replay handles the entries of the log. If one of them stops the program, the later ones are
-// ignored, because they would not have happened.
+// replay passes the entries of the log to the process. If an entry stops the program, replay ignores the rest, because
+// on wazero the program would not have run any further.
 func (in *jsInstance) replay() (err error) {
 	defer func() {
 		if r := recover(); r != nil {
@@ -206,10 +218,12 @@ func (in *jsInstance) replay() (err error) {
 			err = errStopped
 		}
 	}()
+
 	for b := in.log; len(b) > 0; {
 		kind, n := b[0], binary.LittleEndian.Uint32(b[1:])
 		body := b[5 : 5+n]
 		b = b[5+n:]
+
 		switch kind {
 		case logEmit:
 			in.p.emit(body)
@@ -231,6 +245,7 @@ func (in *jsInstance) replay() (err error) {
 func (in *jsInstance) fuel() int64     { return in.fuelLeft }
 func (in *jsInstance) setFuel(n int64) { in.fuelLeft = n }
 func (in *jsInstance) exitCode() int64 { return in.out.exit }
+
 func (in *jsInstance) checkpoint() func() {
 	engineSave(in.id)
 	fuel := in.fuelLeft
@@ -239,6 +254,7 @@ func (in *jsInstance) checkpoint() func() {
 		in.fuelLeft = fuel
 	}
 }
+
 func (in *jsInstance) close() {
 	engineClose(in.id)
 	in.log = nil

@@ -1,23 +1,26 @@
-// This is the engine of grader/internal/sandbox/host for browsers and Node. It implements the functions that
-// engine_js.go imports, and the system calls of a student's program. The results must be
-// identical to those of wasi.go and process.go. The package's tests run on both engines.
-// Settings, such as the environment and limits, come from engine_js.go (jsSettings).
+// This file runs a student's WebAssembly module in browsers and in Node, on behalf of the grader, which is a
+// WebAssembly module too. It implements the functions that engine_js.go imports, and the student's system calls
+// (WASI). Their results must be identical to those of wasi.go and process.go, so the package's tests run on both
+// engines. Settings, such as the environment and the limits, come from jsSettings in engine_js.go.
+//
+// Parameters named p and n are usually an address and a length. WebAssembly passes them as signed numbers, and `>>> 0`
+// makes them unsigned.
 
 import { Files } from './files_js.mjs';
 
 const NEVER = (1n << 63n) - 1n; // sim.Never
-const FAULT = 21, NOSYS = 52;
-const STDERR = 2, DONE = 3;
-const STOP_SPIN = 1, STOP_DEADLOCK = 4; // wire/frame.go
-const STOP_PROC_EXIT = 100, STOP_KIT = 102; // process.go
-const EMIT = 1, STDOUT = 2, STDERR_LOG = 3, STOP = 4, TRAP = 5; // engine_js.go
-const RETURNED = 0, TRAPPED = 1, STOPPED = 2, TOO_DEEP = 3;
+const FAULT = 21, NOSYS = 52; // WASI error numbers
+const STDERR = 2, DONE = 3; // file descriptors, as in wasi.go
+const STOP_SPIN = 1, STOP_DEADLOCK = 4; // the kit's first and last stop reason, as in package wire
+const STOP_PROC_EXIT = 100, STOP_KIT = 102; // the host's stop reasons, as in process.go
+const EMIT = 1, STDOUT = 2, STDERR_LOG = 3, STOP = 4, TRAP = 5; // kinds of log entries, as in engine_js.go
+const RETURNED = 0, TRAPPED = 1, STOPPED = 2, TOO_DEEP = 3; // values of jsOutcome.status in engine_js.go
 const U64 = (1n << 64n) - 1n;
 
 /** Host functions throw this to stop the program. */
 class Stopped extends Error {}
 
-/** splitmix64, as in random.go. */
+/** The random number generator splitmix64, as in random.go. */
 class Random {
   constructor(state) {
     this.s = state & U64;
@@ -31,28 +34,33 @@ class Random {
   }
 }
 
-/** The memory of the program that is being inspected; see save. Allocating it each time takes longer than copying. */
+/**
+ * The buffer in which Program.save keeps a copy of the memory. All programs share it, because allocating a buffer
+ * takes longer than copying into it.
+ */
 let spare = new Uint8Array(0);
 
-/** A running program. */
+/** A running instance of a student's module. It corresponds to the type process in process.go. */
 class Program {
   constructor(settings, module, random, offset) {
     this.settings = settings;
     this.random = new Random(random);
-    this.offset = offset;
-    this.local = 0n; // as in process.go
-    this.last = 0n;
+    this.offset = offset; // added to the wall clock, in ns
+    this.local = 0n; // the server's clock, in virtual ns
+    this.last = 0n; // the clock value that the program read last
     this.deadline = NEVER;
     this.printed = 0;
     this.files = new Files(this);
-    this.log = new Uint8Array(4096);
-    this.used = 0;
-    this.event = null; // [memory, address, length]
+    this.log = new Uint8Array(4096); // the effects and output of the current step, for engine_js.go
+    this.used = 0; // number of bytes in the log
+    this.event = null; // the current event, as [the grader's memory, address, length]
+
     const imports = {};
     for (const f of WebAssembly.Module.imports(module)) {
       const mine = f.module === 'raftlab' ? this.kit() : this.system();
       (imports[f.module] ??= {})[f.name] = mine[f.name] ?? (() => NOSYS);
     }
+
     const { exports } = new WebAssembly.Instance(module, imports);
     if (!exports.raftlab_step || !exports._initialize) throw new Error('the module exports no raftlab_step or no _initialize: build it with -buildmode=c-shared and the kit');
     this.exports = exports;
@@ -61,7 +69,7 @@ class Program {
     this.exit = exports.raftlab_exit;
   }
 
-  /** Returns the program's memory. Its buffer changes when it grows. */
+  /** Returns a view of the program's memory, and refreshes this.bytes. Growing the memory invalidates older views. */
   view() {
     const b = this.memory.buffer;
     if (b !== this.buffer) {
@@ -84,6 +92,7 @@ class Program {
       random: this.random.s, local: this.local, last: this.last, deadline: this.deadline, printed: this.printed,
     };
   }
+
   restore() {
     const { size, globals, random, ...rest } = this.saved;
     const all = new Uint8Array(this.memory.buffer);
@@ -98,8 +107,10 @@ class Program {
   /** Returns whether the n bytes at p are within the memory. */
   has(p, n) { return (p >>> 0) + (n >>> 0) <= this.bytes.length; }
 
+  /** Charges the program n units of fuel. */
   burn(n) { this.fuel.value -= BigInt(n >>> 0); }
 
+  /** Grows the log, if necessary, so that n more bytes fit. */
   room(n) {
     if (this.used + n <= this.log.length) return;
     const b = new Uint8Array(2 * (this.used + n));
@@ -107,7 +118,7 @@ class Program {
     this.log = b;
   }
 
-  /** Adds an entry to the log. */
+  /** Appends an entry to the log: the kind, the length as a little-endian uint32, and the bytes. */
   note(kind, bytes) {
     const n = bytes.length;
     this.room(n + 5);
@@ -118,6 +129,7 @@ class Program {
     this.used = at + n;
   }
 
+  /** Logs why the program must stop, and aborts it. */
   stop(reason, text) {
     const b = new Uint8Array(4 + text.length);
     new DataView(b.buffer).setInt32(0, reason, true);
@@ -126,12 +138,14 @@ class Program {
     throw new Stopped();
   }
 
+  /** Reads the clock, which advances it by 1 ns. */
   read() {
     this.last = this.local;
     this.local = this.last + 1n;
     return this.last;
   }
 
+  /** Returns the n bytes at the address p, or an empty array if they are out of bounds. */
   at(p, n) { return this.has(p, n) ? this.bytes.subarray(p >>> 0, (p >>> 0) + (n >>> 0)) : new Uint8Array(0); }
 
   put32(p, v) {
@@ -141,6 +155,7 @@ class Program {
     return 0;
   }
 
+  /** Returns the functions that the kit imports. kitFuncs in wasi.go documents them. */
   kit() {
     return this.kitFunctions ??= {
       emit: (p, n) => { this.view(); this.burn(n); this.note(EMIT, this.at(p, n)); },
@@ -151,6 +166,7 @@ class Program {
         this.bytes.set(new Uint8Array(from.buffer, at, Math.min(length, n >>> 0)), p >>> 0);
       },
       stop: (reason, p, n) => {
+        // A negative reason means that the call is a probe with the number ~reason.
         if (reason < 0 && ++this.probes > this.settings.MaxProbes) return;
         this.view();
         if (reason < 0 && this.settings.probe(~reason, p, n)) return;
@@ -160,6 +176,7 @@ class Program {
     };
   }
 
+  /** Returns the WASI system calls by name. */
   system() {
     if (this.systemFunctions) return this.systemFunctions;
     const succeed = () => 0;
@@ -199,6 +216,7 @@ class Program {
         if (!this.has(p, 24)) return FAULT;
         p >>>= 0; fd >>>= 0;
         this.bytes.fill(0, p, p + 24);
+        // The standard streams are character devices (2). DONE is a socket (6) that doesn't block (4).
         if (fd <= STDERR) this.bytes[p] = 2;
         else if (fd <= DONE) { this.bytes[p] = 6; this.bytes[p + 2] = 4; } else return this.files.status(fd, p);
         return 0;
@@ -216,15 +234,21 @@ class Program {
     const err = this.files.vectors(v, n, (b) => {
       this.burn(Math.floor(b.length / 16) + 16);
       this.note(fd === STDERR ? STDERR_LOG : STDOUT, b);
-      if ((this.printed += b.length) > this.settings.PrintMax) throw new Stopped(); // process.go reports it
+      if ((this.printed += b.length) > this.settings.PrintMax) throw new Stopped(); // Go reports the fault
       total += b.length;
     });
     return err || this.put32(p, total >>> 0);
   }
 
+  /**
+   * Implements poll_oneoff, which ends the step when all goroutines are blocked. pollOneoff in wasi.go explains the
+   * byte offsets.
+   */
   poll(subs, evs, n, p) {
     const d = this.view(), m = this.bytes;
     if (n > 1 << 16 || !this.has(subs, n * 48) || !this.has(evs, n * 32)) return FAULT;
+
+    // Find the earliest timeout, and the kit's subscription to the descriptor DONE.
     let deadline = NEVER, done = -1;
     for (let i = 0; i < n; i++) {
       const s = subs + 48 * i;
@@ -239,12 +263,16 @@ class Program {
         if (d.getUint32(s + 16, true) === DONE) done = s;
       }
     }
+
+    // Without that subscription, this is a sleep in an init function, so only advance the clock.
     if (done < 0) {
       if (deadline !== NEVER && deadline > this.local) this.local = deadline;
       m.fill(0, evs, evs + 32 * n);
       for (let i = 0; i < n; i++) m.copyWithin(evs + 32 * i, subs + 48 * i, subs + 48 * i + 8);
       return this.put32(p, n);
     }
+
+    // End the step by reporting DONE as readable.
     this.deadline = deadline > this.last ? deadline : this.last + 1n;
     m.fill(0, evs, evs + 32);
     m.copyWithin(evs, done, done + 8);
@@ -253,13 +281,14 @@ class Program {
     return this.put32(p, 1);
   }
 
-  /** Runs the program and returns the outcome. */
+  /** Calls code, which enters the program, and returns RETURNED, STOPPED, TOO_DEEP or TRAPPED. */
   run(now, fuel, event, code) {
     if (now > this.local) this.local = now;
     this.event = event;
     this.deadline = NEVER;
     this.used = this.probes = 0;
     this.fuel.value = fuel;
+
     try {
       code();
       return RETURNED;
@@ -275,19 +304,22 @@ class Program {
 }
 
 /**
- * Creates the functions that a grader imports. Add them to its import object as
- * raftlab_engine, and call bind with its instance. modules holds compiled modules by the
- * SHA-256 of the original. Workers can share them.
+ * Creates an engine for the grader's WebAssembly module. Add `imports` to the grader's import object as
+ * raftlab_engine, and then call `bind` with the grader's instance. `modules` maps the SHA-256 of an uninstrumented
+ * module to its compiled form, which web workers can share.
  */
 export function engine() {
   /** @type {Map<string, WebAssembly.Module>} */
   const modules = new Map();
-  const compiled = [];
-  const running = [];
-  const idle = [];
+  const compiled = []; // modules, indexed by the ID that Go uses
+  const running = []; // programs, indexed by the ID that Go uses
+  const idle = []; // unused indexes of running
   let memory, probe, settings, why = '';
+
   const bytes = (p, n) => new Uint8Array(memory.buffer, p >>> 0, n >>> 0);
   const hex = (p) => Array.from(bytes(p, 32), (b) => b.toString(16).padStart(2, '0')).join('');
+
+  // Writes the result of a call to the jsOutcome at the address out in the grader's memory.
   const finish = (program, status, out) => {
     const d = new DataView(memory.buffer);
     out >>>= 0;
@@ -297,11 +329,13 @@ export function engine() {
     d.setInt32(out + 24, status, true);
     d.setUint32(out + 28, program.used, true);
   };
+
   const imports = {
     configure(p, n) {
       const s = JSON.parse(new TextDecoder().decode(bytes(p, n)));
       settings = { ...s, probe, Environ: new TextEncoder().encode(s.Environ), Epoch: BigInt(s.Epoch), MonoStart: BigInt(s.MonoStart) };
     },
+    /** Compiles a module and returns its ID, or -1 after an error. */
     compile(p, n, hash) {
       try {
         const module = new WebAssembly.Module(bytes(p, n));
@@ -312,11 +346,13 @@ export function engine() {
         return -1;
       }
     },
+    /** Returns an ID for the already compiled module with this hash, or -1 if there is none. */
     find(hash) {
       const module = modules.get(hex(hash));
       return module ? compiled.push(module) - 1 : -1;
     },
     free(m) { compiled[m] = undefined; },
+    /** Creates a program from module m and returns its ID, or -1 after an error. */
     instantiate(m, random, offset) {
       try {
         const program = new Program(settings, compiled[m], random, offset);
@@ -328,6 +364,7 @@ export function engine() {
         return -1;
       }
     },
+    /** Copies the last error message to the address p, and returns its length. */
     why(p, max) { return new TextEncoder().encodeInto(why, bytes(p, max)).written; },
     initialize(i, now, fuel, out) {
       const program = running[i];
@@ -338,14 +375,17 @@ export function engine() {
       const step = program.exports.raftlab_step;
       finish(program, program.run(now, fuel, n ? [memory, event >>> 0, n >>> 0] : null, () => step(n, now)), out);
     },
+    /** Copies n bytes from the memory of program i to the grader. Returns 0 if they are out of bounds. */
     peek(i, p, n, to) {
       const found = running[i].at(p, n);
       bytes(to, found.length).set(found);
       return found.length;
     },
+    /** Returns the Go stack pointer of program i. */
     stack(i) { return running[i].exports.raftlab_global0.value; },
     save(i) { running[i].save(); },
     restore(i) { running[i].restore(); },
+    /** Copies the log of program i to the address p in the grader's memory. */
     take(i, p) {
       const { log, used } = running[i];
       bytes(p, used).set(log.subarray(0, used));

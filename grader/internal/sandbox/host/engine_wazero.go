@@ -2,6 +2,9 @@
 
 package host
 
+// This file implements the engine for native programs, on the WebAssembly runtime wazero. Grading starts over a
+// thousand servers, so the engine keeps stopped instances and resets them for reuse.
+
 import (
 	"bytes"
 	"context"
@@ -25,13 +28,14 @@ type wazeroEngine struct {
 	code  wazero.CompiledModule
 	mem   memoryPool
 
-	interpreted bool // see WithInterpreter
+	interpreted bool // whether the module runs on wazero's interpreter instead of as machine code
 
 	mu      sync.Mutex
 	initial *initialState     // nil before the first instance
 	free    []*wazeroInstance // stopped instances that can be reused
-	// largeSpare is the copy of the last checkpoint whose memory is too large for free. Without it, each
-	// look at such a server's variables would allocate its memory again.
+
+	// largeSpare is a spare instance for checkpoints of servers whose memory is too large for the free list, or nil.
+	// Without it, each inspection of such a server would allocate a new memory.
 	largeSpare atomic.Pointer[wazeroInstance]
 }
 
@@ -48,6 +52,7 @@ type initialState struct {
 // a multiple of it.
 const pageSize = 4096
 
+// wasmPage is the unit in which a WebAssembly memory grows, in bytes.
 const wasmPage = 64 << 10
 
 // newEngine compiles the module that code returns.
@@ -59,6 +64,7 @@ func newEngine(ctx context.Context, _ [32]byte, code func() ([]byte, error), opt
 	if isInterpreted(ctx) {
 		return newWazero(ctx, wazero.NewRuntimeConfigInterpreter(), wasm, &Options{MemoryPages: opt.MemoryPages})
 	}
+
 	var e engine
 	compile := func(cacheDir string) (err error) {
 		o := *opt
@@ -66,6 +72,8 @@ func newEngine(ctx context.Context, _ [32]byte, code func() ([]byte, error), opt
 		e, err = newWazero(ctx, wazero.NewRuntimeConfig(), wasm, &o)
 		return err
 	}
+
+	// If there is no cache, or compiling with it fails, compile without a cache.
 	if c := codeCacheFor(opt, wasm); c == nil || c.withTempDir(compile) != nil {
 		err = compile("")
 	}
@@ -83,6 +91,7 @@ func newWazero(ctx context.Context, cfg wazero.RuntimeConfig, wasm []byte, opt *
 		}
 		cfg = cfg.WithCompilationCache(e.cache)
 	}
+
 	e.rt = wazero.NewRuntimeWithConfig(ctx, cfg)
 	if err := e.compile(experimental.WithCompilationWorkers(ctx, opt.Workers), wasm); err != nil {
 		e.close()
@@ -91,12 +100,14 @@ func newWazero(ctx context.Context, cfg wazero.RuntimeConfig, wasm []byte, opt *
 	return e, nil
 }
 
+// compile compiles wasm, and registers a host function for each of its imports.
 func (e *wazeroEngine) compile(ctx context.Context, wasm []byte) error {
 	var err error
 	e.code, err = e.rt.CompileModule(ctx, wasm)
 	if err != nil {
 		return err
 	}
+
 	modules := map[string]wazero.HostModuleBuilder{}
 	for _, f := range e.code.ImportedFunctions() {
 		mod, name, _ := f.Import()
@@ -108,6 +119,7 @@ func (e *wazeroEngine) compile(ctx context.Context, wasm []byte) error {
 		fn := wazeroFunc(importFunc(mod, name), len(f.ResultTypes()) > 0)
 		b.NewFunctionBuilder().WithGoModuleFunction(fn, f.ParamTypes(), f.ResultTypes()).Export(name)
 	}
+
 	for mod, b := range modules {
 		if _, err := b.Instantiate(ctx); err != nil {
 			return fmt.Errorf("functions of %s: %w", mod, err)
@@ -119,6 +131,7 @@ func (e *wazeroEngine) compile(ctx context.Context, wasm []byte) error {
 // processKey is the context key of the *process that a host function uses.
 type processKey struct{}
 
+// wazeroFunc adapts f to wazero's calling convention. result is true if the imported function returns a value.
 func wazeroFunc(f hostFunc, result bool) api.GoModuleFunc {
 	return func(ctx context.Context, mod api.Module, stack []uint64) {
 		mem := mod.Memory()
@@ -135,8 +148,9 @@ func (e *wazeroEngine) giveMemory(to engine) {
 	free := e.free
 	e.free = nil
 	e.mu.Unlock()
+
 	for _, in := range free {
-		in.mod.Close(context.Background()) // which puts its memory into the pool
+		in.mod.Close(context.Background()) // returns the instance's memory to e.mem
 	}
 	e.mem.moveTo(&to.(*wazeroEngine).mem)
 }
@@ -146,23 +160,26 @@ func (e *wazeroEngine) close() error {
 	if e.rt == nil {
 		return nil
 	}
+
 	err := e.rt.Close(context.Background())
 	if e.cache != nil {
 		e.cache.Close(context.Background())
 	}
+
 	e.rt, e.cache, e.code, e.initial, e.free, e.mem.free = nil, nil, nil, nil, nil, nil
 	e.largeSpare.Store(nil)
 	return err
 }
 
+// A wazeroInstance is a program that runs on wazero. It implements instance.
 type wazeroInstance struct {
-	ctx        context.Context
+	ctx        context.Context // carries the *process to the host functions
 	mod        api.Module
 	memory     *pooledMemory
 	stepFn     api.Function
 	fuelGlobal api.MutableGlobal
 	exitGlobal api.Global
-	args       [2]uint64
+	args       [2]uint64 // buffer for the arguments of stepFn
 
 	engine   *wazeroEngine
 	globals  []api.MutableGlobal
@@ -178,6 +195,7 @@ func (e *wazeroEngine) instantiate(p *process) (instance, error) {
 	if e.rt == nil {
 		return nil, errors.New("the module is closed")
 	}
+
 	var memory *pooledMemory
 	allocate := experimental.MemoryAllocatorFunc(func(_, maxSize uint64) experimental.LinearMemory {
 		memory = e.mem.allocate(maxSize)
@@ -246,9 +264,7 @@ func (f *initialState) restore(mem []byte) {
 	}
 }
 
-// takeFree removes an instance from the free list and returns it. If the list is empty, it
-// returns nil. A new instance takes three times as long as a reset, mostly because of the
-// function table.
+// takeFree removes an instance from the free list and returns it, or returns nil if the list is empty.
 func (e *wazeroEngine) takeFree() *wazeroInstance {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -261,13 +277,14 @@ func (e *wazeroEngine) takeFree() *wazeroInstance {
 	return in
 }
 
-// reuseInstance takes an instance from the free list and resets it. If the list is empty, it
-// returns nil.
+// reuseInstance takes an instance from the free list and resets it. It returns nil if the list is empty or the reset
+// fails. A reset is three times as fast as creating an instance, mostly because of the function table.
 func (e *wazeroEngine) reuseInstance() *wazeroInstance {
 	in := e.takeFree()
 	if in == nil {
 		return nil
 	}
+
 	e.initial.restore(in.memory.buf)
 	if !in.shrink(e.initial.size) {
 		in.mod.Close(context.Background())
@@ -279,19 +296,21 @@ func (e *wazeroEngine) reuseInstance() *wazeroInstance {
 	return in
 }
 
-// shrink cuts off the end of the memory, which must be zero, and reports whether that has worked.
-// Otherwise, an access that traps in a new instance could succeed in one that is reused.
+// shrink truncates the memory to size bytes, and reports whether it succeeded. The removed bytes must be zero. Without
+// shrinking, an out-of-bounds access that traps in a new instance could succeed in a reused one.
 func (in *wazeroInstance) shrink(size uint32) bool {
 	mem := in.mod.Memory()
 	if mem.Size() > size {
-		// wazero can only grow a memory, but it uses whatever the allocator returns.
+		// wazero can only grow a memory, but it uses whatever buffer the allocator returns. So request more memory,
+		// and let the allocator return less.
 		in.memory.shrinkTo = uint64(size)
 		mem.Grow(1)
 	}
 	return mem.Size() == size
 }
 
-// close stops the instance. It can be reused, unless its memory has become too large to keep.
+// close stops the instance. It keeps the instance for reuse, unless a call into it failed, its memory is too large, or
+// the free list is full.
 func (in *wazeroInstance) close() {
 	if e := in.engine; !in.unusable && in.mod.Memory().Size() <= memoryReserve {
 		e.mu.Lock()
@@ -318,7 +337,8 @@ func (in *wazeroInstance) step(n int32, now int64) error {
 	return in.engine.callError(err)
 }
 
-// checkpoint continues with a copy, because a second copy to get back would take as long.
+// checkpoint switches the program to a copy of the instance, and undo switches back to the untouched original. This
+// copies the memory only once, whereas saving and restoring it would copy it twice.
 func (in *wazeroInstance) checkpoint() (undo func()) {
 	var copied *wazeroInstance
 	large := in.mod.Memory().Size() > memoryReserve
@@ -334,10 +354,12 @@ func (in *wazeroInstance) checkpoint() (undo func()) {
 		}
 		copied = other.(*wazeroInstance)
 	}
+
 	if !copied.copyFrom(in) {
 		copied.mod.Close(in.ctx)
 		return nil
 	}
+
 	original := *in
 	*in = *copied
 	return func() {
@@ -348,7 +370,8 @@ func (in *wazeroInstance) checkpoint() (undo func()) {
 	}
 }
 
-// copyFrom copies the state of another instance, and reports whether there is enough memory.
+// copyFrom copies the memory and the globals of another instance. It returns false if the memory can't be resized to
+// match.
 func (in *wazeroInstance) copyFrom(other *wazeroInstance) bool {
 	from := other.mod.Memory()
 	to := in.mod.Memory()
@@ -357,6 +380,7 @@ func (in *wazeroInstance) copyFrom(other *wazeroInstance) bool {
 			return false
 		}
 	}
+
 	want, _ := from.Read(0, from.Size())
 	mem, _ := to.Read(0, to.Size())
 	clear(mem[copy(mem, want):])

@@ -31,6 +31,7 @@ func TestReusedInstanceIsReset(t *testing.T) {
 		s.Close()
 		return in
 	}
+
 	in := runServer("random", "locks", "logfiles")
 	mem, _ := in.mod.Memory().Read(0, in.mod.Memory().Size())
 	used := 0
@@ -42,6 +43,7 @@ func TestReusedInstanceIsReset(t *testing.T) {
 	if used < 1000 {
 		t.Fatalf("the server changed only %d bytes, too few for this test", used)
 	}
+
 	for i := range mem { // a program can write anywhere
 		mem[i] ^= 0x55
 	}
@@ -61,15 +63,16 @@ func TestReusedInstanceIsReset(t *testing.T) {
 		}
 	}
 	again.close()
+
 	runServer("panic")
 	if e.reuseInstance() != nil {
 		t.Error("the instance of a crashed program is reused")
 	}
 }
 
-// Compiled code behaves the same with wazero and with the faster version in package fastwazero: like
-// the interpreter. The second module takes its functions from the cache of another build, with other
-// addresses and indexes, if this version can do that.
+// Machine code must produce the same run as the interpreter, with both the original wazero and fastwazero's patched
+// one. With the patched one, the second module reuses cached functions from a build with different addresses and
+// function indexes.
 func TestCompiledCodeBehavesLikeInterpreter(t *testing.T) {
 	run := func(m *Module) sim.Hash {
 		defer m.Close()
@@ -84,6 +87,7 @@ func TestCompiledCodeBehavesLikeInterpreter(t *testing.T) {
 		w.RunUntil(2 * sim.Second)
 		return rec.Hash()
 	}
+
 	wasm := buildGuest(t, "raft")
 	dir := t.TempDir()
 	compiled := func(wasm []byte, dir string) *Module {
@@ -120,10 +124,11 @@ func TestCloseFreesMemory(t *testing.T) {
 	heap := func() int64 {
 		var stats runtime.MemStats
 		runtime.GC()
-		runtime.GC() // for what finalizers have released
+		runtime.GC() // collects the memory that finalizers released
 		runtime.ReadMemStats(&stats)
 		return int64(stats.HeapAlloc)
 	}
+
 	wasm := buildGuest(t, "raft")
 	before := heap()
 	m, err := Compile(t.Context(), wasm, Options{})

@@ -1,5 +1,8 @@
 package host
 
+// This file determines why a student's program stopped, for example a panic or an endless loop, and trims stack traces
+// to the student's own code.
+
 import (
 	"bytes"
 	"fmt"
@@ -11,8 +14,8 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// diagnose returns why a program stopped: a sim.Fault constant, a message with a stack trace,
-// and the exit code, if any. err is the engine's error.
+// diagnose returns the kind of fault that stopped a program, such as sim.FaultSpin, a message with a stack trace, and
+// the exit code, if any. err is the engine's error, and fuel is the fuel that is left.
 func (p *process) diagnose(err error, fuel, exitCode int64) (kind, text string, code int64) {
 	switch p.stopped.reason {
 	case wire.StopSpin:
@@ -28,20 +31,27 @@ func (p *process) diagnose(err error, fuel, exitCode int64) (kind, text string, 
 	case stopKit:
 		return sim.FaultProtocol, wire.Cause("kit-changed", string(p.stopped.text)), 0
 	}
+
 	if len(p.runtimeError) > 0 {
 		return p.classifyRuntimeError()
 	}
-	if p.stopped.reason == stopProcExit { // os.Exit calls the kit first, and a crash prints a message
+
+	// The program exited, but neither through os.Exit, which calls the kit first, nor through a crash, which prints a
+	// message. So its memory must be corrupted.
+	if p.stopped.reason == stopProcExit {
 		return sim.FaultProtocol, wire.Cause("memory-changed"), 0
 	}
+
+	// The fuel ran out where the kit could not report a stack trace, such as inside Go's runtime.
 	if fuel < -instrument.Overdraft || err == nil {
 		return sim.FaultSpin, wire.Cause("runtime-loop"), 0
 	}
 	if strings.Contains(err.Error(), "stack overflow") {
 		return sim.FaultStack, "stack overflow", 0 // the rest of the message depends on the engine
 	}
-	// WebAssembly traps. Go code causes them only if it has corrupted its memory with unsafe.
-	// wazero and browsers word them differently.
+
+	// wazero and browsers use these two wordings for a WebAssembly trap. Go code traps only after it corrupts its
+	// memory with package unsafe.
 	if strings.Contains(err.Error(), "wasm error: ") || strings.Contains(err.Error(), "RuntimeError: ") {
 		return sim.FaultProtocol, wire.Cause("memory-changed"), 0
 	}
@@ -62,9 +72,10 @@ func (p *process) classifyRuntimeError() (kind, text string, code int64) {
 			kind = sim.FaultDeadlock
 		}
 	}
+
 	text = TrimStack(string(p.runtimeError))
 	if kind != sim.FaultDeadlock {
-		// The first goroutine is the one that caused the crash.
+		// Keep only the first goroutine's stack, because that goroutine caused the crash.
 		if i := strings.Index(text, "\n\ngoroutine "); i >= 0 {
 			if j := strings.Index(text[i+2:], "\n\n"); j >= 0 {
 				text = text[:i+2+j]
@@ -74,14 +85,14 @@ func (p *process) classifyRuntimeError() (kind, text string, code int64) {
 	return kind, text, 0
 }
 
-// hiddenFunctions are prefixes of functions in Go's runtime and standard library that do not
-// help students.
+// hiddenFunctions lists name prefixes of the runtime and library functions that TrimStack removes, because their
+// frames don't help students.
 var hiddenFunctions = []string{
 	"runtime.", "runtime/", "internal/", "sync.", "reflect.", "syscall.", "os.", "log.", "panic(", "_rt0_",
 	"raftlab_step(",
 }
 
-// hiddenFiles are parts of file names that belong to the kit.
+// hiddenFiles lists substrings that identify the kit's source files, whose frames TrimStack removes.
 var hiddenFiles = []string{
 	"/raftlabkit/", "/labs/kit/guest/", "/labs/kit/sched/", "/labs/kit/sync/", "/raftlab_generated.go",
 }
@@ -100,9 +111,10 @@ func isHidden(function, file string) bool {
 	return false
 }
 
-// TrimStack removes the frames of Go's runtime and of the kit from stack traces, and
-// goroutines without other frames. If nothing would be left, it returns the whole text.
+// TrimStack removes the frames of Go's runtime and of the kit from the stack traces in text. It drops goroutines that
+// have no frames left. If no frame would be left at all, it returns the whole text.
 func TrimStack(text string) string {
+	// block collects the kept lines of the current goroutine, and frames counts its kept frames.
 	var out, block []string
 	frames, total := 0, 0
 	inTrace := false
@@ -114,6 +126,7 @@ func TrimStack(text string) string {
 		total += frames
 		block, frames = nil, 0
 	}
+
 	lines := strings.Split(text, "\n")
 	for i := 0; i < len(lines); i++ {
 		l := lines[i]
@@ -121,7 +134,7 @@ func TrimStack(text string) string {
 		case strings.HasPrefix(l, "goroutine ") && strings.HasSuffix(l, ":"), l == "runtime stack:":
 			flush()
 			inTrace = true
-			// Fatal errors also print addresses: "goroutine 1 gp=0x1 m=nil [IO wait]:".
+			// Remove the addresses that fatal errors add, as in "goroutine 1 gp=0x1 m=nil [IO wait]:".
 			if head, rest, ok := strings.Cut(l, " gp="); ok {
 				l = head + rest[max(0, strings.Index(rest, " [")):]
 			}
@@ -130,6 +143,7 @@ func TrimStack(text string) string {
 			out = append(out, l)
 		case l == "" || strings.HasPrefix(l, "\t"):
 		case i+1 < len(lines) && strings.HasPrefix(lines[i+1], "\t"):
+			// A frame consists of a line with the function, and an indented line with the file.
 			f := strings.TrimPrefix(l, "created by ")
 			file := lines[i+1]
 			if isHidden(f, file) {
@@ -147,6 +161,7 @@ func TrimStack(text string) string {
 		}
 	}
 	flush()
+
 	if total == 0 {
 		return strings.TrimSpace(text)
 	}
@@ -160,6 +175,7 @@ func Dump(data []byte) string {
 	if locks == "" {
 		return TrimStack(stacks)
 	}
-	// The number is a duration. The kit keeps its words, because they are a part of saved runs.
+	// The kit writes "held since 30 us", although the number is a duration. The wording is corrected here, because the
+	// kit's output is part of saved runs and must not change.
 	return strings.ReplaceAll(locks, " held since ", " held for ") + "\n\n" + TrimStack(stacks)
 }

@@ -1,5 +1,8 @@
 package host
 
+// These tests make a server fail and check the reported fault. The Start method of the server in testdata/probe takes
+// the name of a misbehavior, such as "spin".
+
 import (
 	"context"
 	"fmt"
@@ -18,7 +21,7 @@ func TestFaultSaysWhyServerStopped(t *testing.T) {
 	spin := lineOf(t, "probe/probe.go", "spin line")
 	for _, c := range []struct {
 		probe, kind string
-		want        string // in Data
+		want        string // a substring of the fault's Data
 	}{
 		{"spin", sim.FaultSpin, spin},
 		{"fib", sim.FaultSpin, "main.fib"},
@@ -76,8 +79,8 @@ func TestFaultSaysWhyServerStopped(t *testing.T) {
 	}
 }
 
-// A program can call functions that are meant for the kit. Whatever reason it gives, it has
-// stopped and the fault is its own. Reasons that only the host uses are detected.
+// A student's code can call the host function stop directly, with any reason. The result must always be a fault that
+// blames the program. Reasons that the kit never passes are reported as tampering.
 func TestProgramCannotForgeExitReason(t *testing.T) {
 	m := compileGuest(t, "probe", Options{})
 	const tampered = "@kit-changed\t" + unknownReason
@@ -101,7 +104,7 @@ func TestProgramCannotForgeExitReason(t *testing.T) {
 			d := drive(t, m, sim.BootInfo{}, 1).start(fmt.Sprint("lie ", c.reason, where))
 			want := c.text
 			if where != "" && c.text != tampered {
-				want = strings.TrimSuffix(want, "all tests passed") // the text is outside of the memory
+				want = strings.TrimSuffix(want, "all tests passed") // the program passed an address outside of its memory
 			}
 			if d.fault == nil || d.fault.Text != c.kind || string(d.fault.Data) != want || d.fault.Index != 0 {
 				t.Errorf("reason %d%s: want %s with %q, got\n%s", c.reason, where, c.kind, want, d.text())
@@ -146,6 +149,7 @@ func TestEventsWaitUntilMakeReturns(t *testing.T) {
 	d.run(2 * sim.Second).want(`10000000\d\d: respond 1: 1 1 true \n10000000\d\d: observe 1 0`)
 }
 
+// The server in testdata/badinit chooses how its initialization fails by the hour of its clock.
 func TestFaultBeforeMainIsReported(t *testing.T) {
 	m := compileGuest(t, "badinit", Options{})
 	for _, c := range []struct {

@@ -10,12 +10,15 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// Programs may write files, for example logs. Each server has its own directory in memory. It
-// is empty at boot, limited in size, and deleted when the server stops. Raft's state belongs
-// into the Persister instead. files_js.mjs implements the same for the page.
+// This file implements the file system calls of WASI, WebAssembly's system interface, because many students write log
+// files. Each server has its own file system in memory, which is empty at boot, limited in size, and deleted when the
+// server stops. Raft's state belongs in the Persister instead. files_js.mjs implements the same behavior for the
+// browser.
+//
+// A system call gets its arguments in the slice a, in the order that its comment shows. Arguments whose names end in
+// Ptr are addresses in the program's memory. The result is a WASI error number, or 0 for success.
 
-// Limits of a program's directory. When the first or second is reached, writes fail as if the
-// disk were full.
+// Limits of a program's file system. When FilesKept or filesMax is reached, writes fail as if the disk were full.
 const (
 	FilesKept = 8 << 20 // total size of all files, in bytes
 	filesMax  = 1 << 10 // number of files and directories
@@ -28,7 +31,7 @@ type node struct {
 	id    uint64
 	dir   bool
 	data  []byte
-	mtime int64
+	mtime int64 // modification time, in Unix ns
 }
 
 // handle is an open file.
@@ -38,17 +41,17 @@ type handle struct {
 	offset      int64
 	append      bool
 	read, write bool
-	names       []string // the content of a directory that is being listed
-	listed      bool
+	names       []string // the entries of a directory that is being listed
+	listed      bool     // whether names is set
 }
 
-// files is a program's directory. Paths are clean and relative. The root is ".".
+// files is a program's file system. Paths are clean and relative. The root is ".".
 type files struct {
-	nodes       map[string]*node
-	open        map[uint32]*handle
+	nodes       map[string]*node   // by path
+	open        map[uint32]*handle // by file descriptor
 	lastID      uint64
-	size        int64
-	noticedFull bool // the notice that the directory is full has been printed
+	size        int64 // total size of all files, in bytes
+	noticedFull bool  // whether the notice about a full file system was printed
 }
 
 // WASI error numbers, file types and flags.
@@ -71,7 +74,7 @@ const (
 	flagAppend                                             = 1
 )
 
-// fdRoot is the descriptor of the root directory. It follows those of the kit.
+// fdRoot is the descriptor of the root directory, which is open from the start.
 const fdRoot = fdDone + 1
 
 var fileFuncs = map[string]hostFunc{
@@ -101,6 +104,7 @@ var fileFuncs = map[string]hostFunc{
 
 func notSupported(*process, memory, []uint64) uint64 { return errNotSup }
 
+// fdPrestatGet implements fd_prestat_get(fd, resultPtr), with which Go's runtime finds the root directory.
 func fdPrestatGet(p *process, m memory, a []uint64) uint64 {
 	switch fd := uint32(a[0]); {
 	case fd < fdRoot:
@@ -108,9 +112,11 @@ func fdPrestatGet(p *process, m memory, a []uint64) uint64 {
 	case fd > fdRoot:
 		return errBadFD
 	}
+	// The result is the type 0, for a directory, and the length of the name "/".
 	return m.put32(a[1], 0) | m.put32(a[1]+4, 1)
 }
 
+// fdPrestatDirName implements fd_prestat_dir_name(fd, pathPtr, pathLen).
 func fdPrestatDirName(p *process, m memory, a []uint64) uint64 {
 	if uint32(a[0]) != fdRoot {
 		return errBadFD
@@ -121,9 +127,11 @@ func fdPrestatDirName(p *process, m memory, a []uint64) uint64 {
 	return 0
 }
 
-// readPath reads a path from memory and cleans it. A path above the root becomes the root.
+// readPath reads a path of n bytes from the given address, and resolves it relative to the directory fd. It returns
+// the clean path and an error number. A path above the root becomes the root.
 func (p *process) readPath(m memory, fd, at, n uint64) (string, uint64) {
 	p.burn(64 + min(uint32(n), pathMax))
+
 	base := "/"
 	if uint32(fd) != fdRoot {
 		h := p.files.open[uint32(fd)]
@@ -135,6 +143,7 @@ func (p *process) readPath(m memory, fd, at, n uint64) (string, uint64) {
 		}
 		base += h.path + "/"
 	}
+
 	if uint32(n) > pathMax {
 		return "", errNameTooLong
 	}
@@ -145,13 +154,14 @@ func (p *process) readPath(m memory, fd, at, n uint64) (string, uint64) {
 	case len(b) == 0 || bytes.IndexByte(b, 0) >= 0:
 		return "", errInval
 	}
+
 	if name := path.Clean(base + string(b))[1:]; name != "" {
 		return name, 0
 	}
 	return ".", 0
 }
 
-// findNode is like readPath, but also returns the node. It fails if there is none.
+// findNode is like readPath, but also returns the node at the path. It fails with errNoEnt if there is none.
 func (p *process) findNode(m memory, fd, at, n uint64) (string, *node, uint64) {
 	name, errno := p.readPath(m, fd, at, n)
 	if errno != 0 {
@@ -164,6 +174,7 @@ func (p *process) findNode(m memory, fd, at, n uint64) (string, *node, uint64) {
 	return name, found, 0
 }
 
+// node returns the node at a path, or nil. The first call creates the root directory.
 func (f *files) node(name string) *node {
 	if f.nodes == nil {
 		f.nodes = map[string]*node{}
@@ -176,8 +187,8 @@ func (f *files) node(name string) *node {
 
 func (p *process) wallClock() int64 { return p.clock + epoch + p.clockOffset }
 
-// create creates a file or directory and its missing parents. The program's working directory
-// is empty, so without the parents, a log file in logs/ or /tmp/ would fail.
+// create creates a file or directory and its missing parents. The file system starts empty, so creating a log file in
+// logs/ or /tmp/ would otherwise fail.
 func (p *process) create(name string, dir bool) (*node, uint64) {
 	for at := name; ; at = path.Dir(at) {
 		n := p.files.node(at)
@@ -198,11 +209,14 @@ func (p *process) create(name string, dir bool) (*node, uint64) {
 	}
 }
 
+// pathOpen implements path_open(dirFD, lookupFlags, pathPtr, pathLen, flags, rights, inheritedRights, fdFlags,
+// resultPtr).
 func pathOpen(p *process, m memory, a []uint64) uint64 {
 	name, errno := p.readPath(m, a[0], a[2], a[3])
 	if errno != 0 {
 		return errno
 	}
+
 	flags := uint32(a[4])
 	rights := a[5]
 	n := p.files.node(name)
@@ -219,6 +233,7 @@ func pathOpen(p *process, m memory, a []uint64) uint64 {
 	if len(p.files.open) >= openMax {
 		return errTooManyOpen
 	}
+
 	if n == nil {
 		n, errno = p.create(name, false)
 		if errno != 0 {
@@ -229,6 +244,7 @@ func pathOpen(p *process, m memory, a []uint64) uint64 {
 	if flags&openTruncate != 0 {
 		p.resize(n, 0)
 	}
+
 	fd := uint32(fdRoot + 1)
 	for p.files.open[fd] != nil {
 		fd++
@@ -240,6 +256,7 @@ func pathOpen(p *process, m memory, a []uint64) uint64 {
 	return m.put32(a[8], fd)
 }
 
+// fdClose implements fd_close(fd).
 func fdClose(p *process, m memory, a []uint64) uint64 {
 	fd := uint32(a[0])
 	h := p.files.open[fd]
@@ -251,7 +268,7 @@ func fdClose(p *process, m memory, a []uint64) uint64 {
 	return 0
 }
 
-// releaseIfUnreachable frees the content of a file that is neither open nor in the directory.
+// releaseIfUnreachable frees the content of a file that is deleted and no longer open.
 func (p *process) releaseIfUnreachable(n *node) {
 	for _, h := range p.files.open {
 		if h.node == n {
@@ -263,6 +280,7 @@ func (p *process) releaseIfUnreachable(n *node) {
 			return
 		}
 	}
+
 	p.files.size -= int64(len(n.data))
 	n.data = nil
 }
@@ -274,6 +292,7 @@ func (p *process) resize(n *node, size int64) bool {
 		p.noticeFilesFull()
 		return false
 	}
+
 	if grow > 0 {
 		p.burn(uint32(grow)/16 + 16)
 		n.data = append(n.data, make([]byte, grow)...)
@@ -285,11 +304,13 @@ func (p *process) resize(n *node, size int64) bool {
 	return true
 }
 
+// fdSeek implements fd_seek(fd, offset, whence, resultPtr). whence has the same values as in io.Seeker.
 func fdSeek(p *process, m memory, a []uint64) uint64 {
 	h := p.files.open[uint32(a[0])]
 	if h == nil {
 		return errBadFD
 	}
+
 	at := int64(a[1])
 	switch uint32(a[2]) {
 	case 0:
@@ -303,10 +324,12 @@ func fdSeek(p *process, m memory, a []uint64) uint64 {
 	if at < 0 {
 		return errInval
 	}
+
 	h.offset = at
 	return m.put64(a[3], uint64(at))
 }
 
+// fdTell implements fd_tell(fd, resultPtr).
 func fdTell(p *process, m memory, a []uint64) uint64 { return fdSeek(p, m, []uint64{a[0], 0, 1, a[1]}) }
 
 // forEachBuffer calls use for each buffer in a list of WASI I/O vectors, until use returns true.
@@ -328,7 +351,8 @@ func forEachBuffer(m memory, at, n uint64, use func(b []byte) (done bool)) uint6
 	return 0
 }
 
-// readAt reads from an open file at offset at, or at its current position if at is -1.
+// readAt reads from the open file a[0] into the a[2] I/O vectors at the address a[1], and stores the number of bytes
+// at countPtr. The parameter at is the file offset, or -1 for the current position.
 func readAt(p *process, m memory, a []uint64, at int64, countPtr uint64) uint64 {
 	h := p.files.open[uint32(a[0])]
 	switch {
@@ -337,10 +361,12 @@ func readAt(p *process, m memory, a []uint64, at int64, countPtr uint64) uint64 
 	case h.node.dir:
 		return errIsDir
 	}
+
 	from := at
 	if at < 0 {
 		from = h.offset
 	}
+
 	total := 0
 	errno := forEachBuffer(m, a[1], a[2], func(b []byte) bool {
 		n := 0
@@ -354,18 +380,20 @@ func readAt(p *process, m memory, a []uint64, at int64, countPtr uint64) uint64 
 	if errno != 0 {
 		return errno
 	}
+
 	if at < 0 {
 		h.offset = from + int64(total)
 	}
 	return m.put32(countPtr, uint32(total))
 }
 
-// writeAt writes to an open file at offset at, or at its current position if at is -1.
+// writeAt writes to an open file. Its parameters are the same as for readAt.
 func writeAt(p *process, m memory, a []uint64, at int64, countPtr uint64) uint64 {
 	h := p.files.open[uint32(a[0])]
 	if h == nil || !h.write {
 		return errBadFD
 	}
+
 	from := at
 	if at < 0 {
 		if h.append {
@@ -373,6 +401,7 @@ func writeAt(p *process, m memory, a []uint64, at int64, countPtr uint64) uint64
 		}
 		from = h.offset
 	}
+
 	total, full := 0, false
 	errno := forEachBuffer(m, a[1], a[2], func(b []byte) bool {
 		p.burn(uint32(len(b))/16 + 16)
@@ -392,15 +421,20 @@ func writeAt(p *process, m memory, a []uint64, at int64, countPtr uint64) uint64
 	case full && total == 0:
 		return errNoSpace
 	}
+
 	if at < 0 {
 		h.offset = from + int64(total)
 	}
 	return m.put32(countPtr, uint32(total))
 }
 
-func fdPread(p *process, m memory, a []uint64) uint64  { return readAt(p, m, a, int64(a[3]), a[4]) }
+// fdPread implements fd_pread(fd, vectorsPtr, vectorCount, offset, resultPtr).
+func fdPread(p *process, m memory, a []uint64) uint64 { return readAt(p, m, a, int64(a[3]), a[4]) }
+
+// fdPwrite implements fd_pwrite(fd, vectorsPtr, vectorCount, offset, resultPtr).
 func fdPwrite(p *process, m memory, a []uint64) uint64 { return writeAt(p, m, a, int64(a[3]), a[4]) }
 
+// fdSync implements fd_sync(fd) and fd_datasync(fd).
 func fdSync(p *process, m memory, a []uint64) uint64 {
 	if p.files.open[uint32(a[0])] == nil {
 		return errBadFD
@@ -408,18 +442,20 @@ func fdSync(p *process, m memory, a []uint64) uint64 {
 	return 0
 }
 
+// stat writes the node's WASI filestat structure to the given address.
 func (n *node) stat(m memory, at uint64) uint64 {
 	b := m.at(at, 64)
 	if b == nil {
 		return errFault
 	}
+
 	clear(b)
 	le := binary.LittleEndian
 	le.PutUint64(b[8:], n.id)
 	b[16] = n.kind()
-	le.PutUint64(b[24:], 1)
+	le.PutUint64(b[24:], 1) // number of links
 	le.PutUint64(b[32:], uint64(len(n.data)))
-	for i := 40; i < 64; i += 8 {
+	for i := 40; i < 64; i += 8 { // access, modification and status change times
 		le.PutUint64(b[i:], uint64(n.mtime))
 	}
 	return 0
@@ -432,6 +468,7 @@ func (n *node) kind() byte {
 	return kindFile
 }
 
+// fdFilestatGet implements fd_filestat_get(fd, resultPtr).
 func fdFilestatGet(p *process, m memory, a []uint64) uint64 {
 	if uint32(a[0]) == fdRoot {
 		return p.files.node(".").stat(m, a[1])
@@ -443,6 +480,7 @@ func fdFilestatGet(p *process, m memory, a []uint64) uint64 {
 	return h.node.stat(m, a[1])
 }
 
+// fdFilestatSetSize implements fd_filestat_set_size(fd, size).
 func fdFilestatSetSize(p *process, m memory, a []uint64) uint64 {
 	h := p.files.open[uint32(a[0])]
 	switch {
@@ -456,6 +494,7 @@ func fdFilestatSetSize(p *process, m memory, a []uint64) uint64 {
 	return 0
 }
 
+// pathFilestatGet implements path_filestat_get(dirFD, lookupFlags, pathPtr, pathLen, resultPtr).
 func pathFilestatGet(p *process, m memory, a []uint64) uint64 {
 	_, n, errno := p.findNode(m, a[0], a[2], a[3])
 	if errno != 0 {
@@ -464,6 +503,7 @@ func pathFilestatGet(p *process, m memory, a []uint64) uint64 {
 	return n.stat(m, a[4])
 }
 
+// pathCreateDirectory implements path_create_directory(dirFD, pathPtr, pathLen).
 func pathCreateDirectory(p *process, m memory, a []uint64) uint64 {
 	name, errno := p.readPath(m, a[0], a[1], a[2])
 	if errno != 0 {
@@ -488,6 +528,7 @@ func (f *files) list(dir string) []string {
 	return names
 }
 
+// pathUnlinkFile implements path_unlink_file(dirFD, pathPtr, pathLen).
 func pathUnlinkFile(p *process, m memory, a []uint64) uint64 {
 	name, n, errno := p.findNode(m, a[0], a[1], a[2])
 	switch {
@@ -501,6 +542,7 @@ func pathUnlinkFile(p *process, m memory, a []uint64) uint64 {
 	return 0
 }
 
+// pathRemoveDirectory implements path_remove_directory(dirFD, pathPtr, pathLen).
 func pathRemoveDirectory(p *process, m memory, a []uint64) uint64 {
 	name, n, errno := p.findNode(m, a[0], a[1], a[2])
 	switch {
@@ -517,12 +559,14 @@ func pathRemoveDirectory(p *process, m memory, a []uint64) uint64 {
 	return 0
 }
 
+// pathRename implements path_rename(oldDirFD, oldPtr, oldLen, newDirFD, newPtr, newLen). It can't rename directories.
 func pathRename(p *process, m memory, a []uint64) uint64 {
 	from, errno := p.readPath(m, a[0], a[1], a[2])
 	to, errno2 := p.readPath(m, a[3], a[4], a[5])
 	if errno|errno2 != 0 {
 		return max(errno, errno2)
 	}
+
 	n := p.files.node(from)
 	old := p.files.node(to)
 	switch {
@@ -535,6 +579,7 @@ func pathRename(p *process, m memory, a []uint64) uint64 {
 	case from == to:
 		return 0
 	}
+
 	delete(p.files.nodes, from)
 	if old != nil {
 		delete(p.files.nodes, to)
@@ -548,7 +593,8 @@ func pathRename(p *process, m memory, a []uint64) uint64 {
 	return 0
 }
 
-// fdReaddir lists a directory. Later calls continue with the names from the first one.
+// fdReaddir implements fd_readdir(fd, bufferPtr, bufferLen, firstIndex, resultPtr). A listing can take several calls,
+// which all use the names that existed at the first call.
 func fdReaddir(p *process, m memory, a []uint64) uint64 {
 	h := p.files.open[uint32(a[0])]
 	buf := m.at(a[1], a[2])
@@ -560,11 +606,13 @@ func fdReaddir(p *process, m memory, a []uint64) uint64 {
 	case buf == nil:
 		return errFault
 	}
+
 	if a[3] == 0 || !h.listed {
 		h.names = p.files.list(h.path)
 		h.listed = true
 	}
 	p.burn(64 + uint32(len(buf)))
+
 	used := 0
 	for i := a[3]; i < uint64(len(h.names)) && used < len(buf); i++ {
 		name := h.names[i]
@@ -576,7 +624,7 @@ func fdReaddir(p *process, m memory, a []uint64) uint64 {
 			le.PutUint64(entry[8:], n.id)
 			entry[20] = n.kind()
 		}
-		used += copy(buf[used:], append(entry, name...)) // Go asks again for a truncated entry
+		used += copy(buf[used:], append(entry, name...)) // if the entry is truncated, Go requests it again
 	}
 	return m.put32(a[4], uint32(used))
 }

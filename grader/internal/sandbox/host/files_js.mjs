@@ -1,12 +1,17 @@
-// A program's directory in memory. It must behave exactly like files.go.
+// This file implements the in-memory file system of a student's program, for the engine in engine_js.mjs. It must
+// behave exactly like files.go, which documents the system calls (WASI).
+//
+// System calls return a WASI error number, or 0 for success. WebAssembly passes addresses, lengths and descriptors as
+// signed numbers, and `>>> 0` makes them unsigned.
 
+// WASI error numbers, file types, open flags, rights and descriptor flags.
 const BADF = 8, EXIST = 20, FAULT = 21, INVAL = 28, ISDIR = 31, MANY_OPEN = 33, TOO_LONG = 37, NOENT = 44, NOSPACE = 51, NOTDIR = 54, NOTEMPTY = 55, NOTSUP = 58;
 const KIND_DIR = 3, KIND_FILE = 4;
 const CREATE = 1, DIRECTORY = 2, EXCLUSIVE = 4, TRUNCATE = 8;
 const READ = 1n << 1n, WRITE = 1n << 6n;
 const APPEND = 1;
-const ROOT = 4; // fdRoot
-const FILE = 6, FULL = 7; // log entries, as in engine_js.go
+const ROOT = 4; // descriptor of the root directory
+const FILE = 6, FULL = 7; // kinds of log entries: logFile and logFilesFull in engine_js.go
 
 const parent = (name) => (name.includes('/') ? name.slice(0, name.lastIndexOf('/')) : '.');
 const base = (name) => name.slice(name.lastIndexOf('/') + 1);
@@ -26,6 +31,7 @@ function clean(path) {
 const text = (bytes) => Array.from(bytes, (c) => String.fromCharCode(c)).join('');
 const raw = (name) => Uint8Array.from(name, (c) => c.charCodeAt(0));
 
+/** A file or directory. */
 class Node {
   constructor(id, dir, mtime) {
     Object.assign(this, { id, dir, mtime, size: 0, data: new Uint8Array(0) });
@@ -33,19 +39,21 @@ class Node {
   get kind() { return this.dir ? KIND_DIR : KIND_FILE; }
 }
 
-/** The directory of one program. */
+/** The file system of one program. */
 export class Files {
   constructor(program) {
     this.p = program;
-    this.nodes = new Map([['.', new Node(1, true, 0n)]]);
-    this.open = new Map();
+    this.nodes = new Map([['.', new Node(1, true, 0n)]]); // by path
+    this.open = new Map(); // open files by descriptor
     this.lastID = 1;
-    this.size = 0;
+    this.size = 0; // total size of all files, in bytes
     this.full = false;
   }
 
+  /** Returns the program's wall clock, in Unix ns. */
   wall() { return this.p.local + this.p.settings.Epoch + this.p.offset; }
 
+  /** Logs that the file system is full, but only the first time. */
   tellFull() {
     if (!this.full) {
       this.full = true;
@@ -53,7 +61,7 @@ export class Files {
     }
   }
 
-  /** Returns the path, or an error number. */
+  /** Reads a path from memory and resolves it relative to the directory fd. Returns a string, or an error number. */
   path(fd, at, n) {
     n >>>= 0;
     this.p.burn(64 + Math.min(n, this.p.settings.PathMax));
@@ -64,6 +72,7 @@ export class Files {
       if (!h.node.dir) return NOTDIR;
       from += h.path + '/';
     }
+
     if (n > this.p.settings.PathMax) return TOO_LONG;
     this.p.view();
     if (!this.p.has(at, n)) return FAULT;
@@ -72,7 +81,7 @@ export class Files {
     return clean(from + text(b));
   }
 
-  /** Creates a file or directory and returns it, or an error number. */
+  /** Creates a file or directory and its missing parents. Returns the node, or an error number. */
   create(name, dir) {
     for (let at = name; ; at = parent(at)) {
       const n = this.nodes.get(at);
@@ -88,6 +97,7 @@ export class Files {
     }
   }
 
+  /** Frees the content of a file if it is deleted and no longer open. */
   forget(node) {
     for (const h of this.open.values()) if (h.node === node) return;
     for (const n of this.nodes.values()) if (n === node) return;
@@ -96,12 +106,14 @@ export class Files {
     node.data = new Uint8Array(0);
   }
 
+  /** Changes a file's length. Returns false if there is not enough space. */
   resize(node, size) {
     const grow = size - node.size;
     if (size < 0 || this.size + grow > this.p.settings.FilesKept) {
       this.tellFull();
       return false;
     }
+
     if (grow > 0) {
       this.p.burn(Math.floor(grow / 16) + 16);
       if (size > node.data.length) {
@@ -117,11 +129,12 @@ export class Files {
     return true;
   }
 
+  /** Returns the sorted names of a directory's entries. */
   below(dir) {
     return [...this.nodes.keys()].filter((n) => n !== '.' && parent(n) === dir).map(base).sort((a, b) => (a < b ? -1 : 1));
   }
 
-  /** Calls use for each buffer in a list of I/O vectors. */
+  /** Calls `use` for each buffer in a list of WASI I/O vectors, until it returns true. */
   vectors(at, n, use) {
     const d = this.p.view();
     at >>>= 0; n >>>= 0;
@@ -134,11 +147,15 @@ export class Files {
     return 0;
   }
 
-  /** at is the offset, or undefined for the current position. */
+  /**
+   * Reads from a file into the n I/O vectors at the address v, and stores the number of bytes at the address `count`.
+   * `at` is the file offset, or undefined for the current position.
+   */
   readAt(fd, v, n, at, count) {
     const h = this.open.get(fd >>> 0);
     if (!h || !h.read) return BADF;
     if (h.node.dir) return ISDIR;
+
     const from = at ?? h.at;
     let total = 0;
     const err = this.vectors(v, n, (b) => {
@@ -153,9 +170,11 @@ export class Files {
     return this.p.put32(count, total);
   }
 
+  /** Writes to a file. The parameters are the same as for readAt. */
   writeAt(fd, v, n, at, count) {
     const h = this.open.get(fd >>> 0);
     if (!h || !h.write) return BADF;
+
     if (at === undefined && h.append) h.at = h.node.size;
     const from = at ?? h.at;
     let total = 0, full = false;
@@ -187,6 +206,7 @@ export class Files {
     return 0;
   }
 
+  /** Writes a node's WASI filestat structure to the given address. */
   stat(node, at) {
     const d = this.p.view();
     if (!this.p.has(at, 64)) return FAULT;
@@ -218,12 +238,14 @@ export class Files {
     if (node?.dir && (flags & (CREATE | TRUNCATE) || rights & WRITE)) return ISDIR;
     if (node && !node.dir && flags & DIRECTORY) return NOTDIR;
     if (this.open.size >= this.p.settings.OpenMax) return MANY_OPEN;
+
     if (!node) {
       node = this.create(name, false);
       if (typeof node === 'number') return node;
       this.p.note(FILE, raw(name));
     }
     if (flags & TRUNCATE) this.resize(node, 0);
+
     let free = ROOT + 1;
     while (this.open.has(free)) free++;
     this.open.set(free, { node, path: name, at: 0, append: !!(fdflags & APPEND), read: !!(rights & READ), write: !!(rights & WRITE) });
@@ -238,6 +260,7 @@ export class Files {
     if (node.dir) return NOTSUP;
     if (old?.dir) return ISDIR;
     if (from === to) return 0;
+
     this.nodes.delete(from);
     if (old) {
       this.nodes.delete(to);
@@ -258,6 +281,7 @@ export class Files {
     if (!h.node.dir) return NOTDIR;
     this.p.view();
     if (!this.p.has(at, n)) return FAULT;
+
     if (cookie === 0n || !h.names) h.names = this.below(h.path);
     const buf = this.p.at(at, n);
     this.p.burn(64 + buf.length);
@@ -279,7 +303,7 @@ export class Files {
     return this.p.put32(out, used);
   }
 
-  /** Returns the functions that a program imports. */
+  /** Returns the WASI system calls for files, by name. */
   system() {
     const handle = (fd, use) => {
       const h = this.open.get(fd >>> 0);
@@ -290,6 +314,7 @@ export class Files {
       return typeof name === 'number' ? name : use(name, this.nodes.get(name));
     };
     const sync = (fd) => handle(fd, () => 0);
+
     return {
       fd_prestat_get: (fd, p) => {
         fd >>>= 0;

@@ -38,7 +38,7 @@ func TestServersWriteToTheirOwnFiles(t *testing.T) {
 	}
 }
 
-// Writes fail when the directory is full. The report says so once, and the server continues.
+// Writes fail when the file system is full. The output contains one notice about it, and the server continues.
 func TestFileSizeIsLimited(t *testing.T) {
 	d := drive(t, compileGuest(t, "probe", Options{}), sim.BootInfo{}, 1).start("fillfiles").run(10 * sim.Millisecond)
 	d.want("note 8 write big.log: No space[^\n]*").want("note 8388608 bytes, then <nil>").want("respond 1: ")

@@ -16,9 +16,11 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// TestJavaScriptEngineBehavesTheSame runs these tests in Node, where they cannot compile.
+// guestsFlag is set when TestJavaScriptEngineBehavesTheSame runs these tests in Node, where they can't start the go
+// command.
 var guestsFlag = flag.String("guests", "", "read the compiled test servers from `DIR`")
 
+// guests caches the results of buildGuest by name and flags.
 var guests struct {
 	sync.Mutex
 	m map[string][]byte

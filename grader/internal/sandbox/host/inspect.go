@@ -11,13 +11,13 @@ type Field struct {
 	Value string `json:"value"`
 }
 
-// An Inspector looks into a running server between two steps. It doesn't influence the run:
-// whatever the program does to answer is undone.
+// An Inspector reads the state of a running server between two steps. It doesn't influence the run, because everything
+// that the program does to answer is undone.
 type Inspector interface {
-	// State returns the fields of the student's server, unexported ones too; nil while
-	// there is no server.
+	// State returns the fields of the student's server struct, including unexported ones. It returns nil if the server
+	// is not running.
 	State() []Field
-	// Goroutines returns the locks that are held, an empty line, and all stacks.
+	// Goroutines returns a text with the held locks, an empty line, and the goroutines' stack traces.
 	Goroutines() string
 }
 
@@ -28,6 +28,8 @@ func (s *server) State() []Field {
 	if err != nil {
 		return nil
 	}
+
+	// The texts alternate between names and values.
 	var fields []Field
 	for i := 0; i+1 < len(texts); i += 2 {
 		fields = append(fields, Field{texts[i], texts[i+1]})
@@ -45,24 +47,27 @@ func (s *server) Goroutines() string {
 	return ""
 }
 
-// inspect runs a step that answers f, and undoes it. It returns the step's effects, and
-// leaves in s.answer what the program said about its state.
+// inspect runs a step with the query f, and then undoes the step. It returns the step's effects, or nil if the server
+// could not answer. If the program reports its fields, inspect stores them in s.encodedState.
 func (s *server) inspect(f wire.Frame) []sim.Effect {
 	s.encodedState = nil
 	if s.dead || s.instance == nil {
 		return nil
 	}
+
 	undo := s.instance.checkpoint()
 	if undo == nil {
 		return nil
 	}
 	before := s.process
+
 	frame := f.Append(nil)
 	s.process.beginStep(sim.Time(s.process.clock), frame, nil)
 	s.instance.setFuel(s.module.options.StepFuel)
 	err := s.instance.step(int32(len(frame)), s.process.clock)
 	fx := s.process.fx
 	state := s.process.state
+
 	s.process = before
 	undo()
 	if err != nil {

@@ -7,7 +7,7 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// An Inspector sees the student's variables, and the server doesn't notice.
+// An Inspector reads the student's variables without changing the run.
 func TestInspectionChangesNothing(t *testing.T) {
 	m := compileGuest(t, "raft", Options{})
 	run := func(look bool) (log string, fields []Field, goroutines string) {

@@ -10,11 +10,12 @@ import (
 
 type interpreterKey struct{}
 
-// WithInterpreter returns a context with which Compile uses wazero's interpreter, so that no machine code
-// is generated. Runs are the same but much slower. A program that nests more calls than the interpreter
-// allows ends with sim.FaultEngine.
+// WithInterpreter returns a context that makes Compile use wazero's interpreter instead of generating machine code.
+// Runs are the same but much slower. A program that nests more calls than the interpreter allows ends with
+// sim.FaultEngine.
 //
-// It is not one of the Options, because it has to pass through the public API of package grader.
+// The setting is a context value and not a field of Options, because it has to pass through the public API of package
+// grader.
 func WithInterpreter(ctx context.Context) context.Context {
 	return context.WithValue(ctx, interpreterKey{}, true)
 }
@@ -23,8 +24,8 @@ func isInterpreted(ctx context.Context) bool { return ctx.Value(interpreterKey{}
 
 var errInterpreterDepth = errors.New("the interpreter allows only 2,000 nested calls")
 
-// callError returns the error of a call into the module. The interpreter's stack overflows long before a
-// goroutine's, so that is not the student's fault.
+// callError returns err, but replaces a stack overflow of the interpreter with errInterpreterDepth. The interpreter's
+// stack overflows long before a goroutine's stack does, so the student must not be blamed for it.
 func (e *wazeroEngine) callError(err error) error {
 	if e.interpreted && err != nil && strings.Contains(err.Error(), "stack overflow") {
 		return errInterpreterDepth

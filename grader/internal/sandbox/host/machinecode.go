@@ -18,26 +18,31 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/sandbox/cache"
 )
 
-// wazero verifies only a part of the files in its cache, and it fails if it can't write there. So it
-// gets a temporary folder with verified copies. Each of our files holds the name of one of
-// wazero's, a newline, and its content.
+// This file caches wazero's machine code on disk. A file with the suffix .code holds a whole module. A file with the
+// suffix .functions holds single functions that other modules can reuse, such as those of Go's runtime. Only the
+// patched wazero of the command fastwazero produces the second kind.
+//
+// wazero never uses the cache folder directly, because it verifies only a part of its files, and fails if it can't
+// write. Instead, it gets a temporary folder with a verified copy. Each file in our cache holds wazero's name for the
+// file, a newline, and the content.
 
-// functionsPrefix begins the name of the file in which fastwazero keeps functions for the next module.
+// functionsPrefix is the name prefix of the file in which the patched wazero stores reusable functions.
 const functionsPrefix = "0000000000000000"
 
-// onlyFunctions, if the linker's flag -X sets it, keeps the machine code of shared functions, but not that of whole
-// modules. The table of verdicts sets it, because its 600 modules would push each other out of the cache. It is not
-// the default, because a known module then takes longer to load.
+// onlyFunctions disables the caching of whole modules if it is not empty. Single functions are still cached. The
+// Makefile sets it with the linker's flag -X for TestVerdicts, whose 600 modules would evict each other. It is not the
+// default, because an unchanged module then takes longer to load.
 var onlyFunctions string
 
-// A codeCache names our files for one compilation.
+// A codeCache holds the paths of the cache files that one compilation reads and writes.
 type codeCache struct {
-	inputFiles []string // wazero gets the first one that is whole
-	// moduleFile and functions get what wazero adds; "" drops it.
+	// inputFiles lists the files to try, in order. wazero gets the first one that exists and is undamaged.
+	inputFiles []string
+	// moduleFile and functionsFile receive the new machine code. If a path is empty, that code is not stored.
 	moduleFile, functionsFile string
 }
 
-// codeCacheFor returns nil if the options name no cache.
+// codeCacheFor returns the cache files for compiling wasm, or nil if the options specify no cache.
 func codeCacheFor(opt *Options, wasm []byte) *codeCache {
 	switch {
 	case opt.CacheDir != "":
@@ -60,12 +65,13 @@ func codeCacheFor(opt *Options, wasm []byte) *codeCache {
 	return nil
 }
 
-// hashOfImports returns a hash of a module's types and imports. Modules can share functions only if these are equal.
-// With one file for each hash, a skeleton or a service doesn't replace the functions of a Raft.
+// hashOfImports returns a hash of a module's type and import sections. Modules can share functions only if these
+// sections are equal. The cache has one functions file per hash, so that compiling a key/value service, for example,
+// doesn't overwrite the functions of a Raft server.
 func hashOfImports(wasm []byte) []byte {
 	const header, customSection, importSection = 8, 0, 2
 	h := sha256.New()
-	// Sections are ordered by their number, except that custom ones may stand anywhere.
+	// Sections are ordered by their ID, except that custom sections may appear anywhere.
 	for rest := wasm[min(header, len(wasm)):]; len(rest) > 0 && rest[0] <= importSection; {
 		size, n := binary.Uvarint(rest[1:])
 		if n <= 0 || size > uint64(len(rest)-1-n) {
@@ -80,14 +86,17 @@ func hashOfImports(wasm []byte) []byte {
 	return h.Sum(nil)
 }
 
-// withTempDir calls compile with a folder for wazero's cache.
+// withTempDir calls compile with a temporary folder for wazero's cache. It copies the cached code into the folder
+// first, and afterwards stores the files that wazero wrote there.
 func (c *codeCache) withTempDir(compile func(tmp string) error) error {
 	tmp, err := os.MkdirTemp("", "raftlab-code-")
 	if err != nil {
 		return err
 	}
 	defer os.RemoveAll(tmp)
-	copyTime := time.Unix(1e9, 0) // tells our copy from the files that wazero writes
+
+	// This modification time distinguishes the copied file from the files that wazero writes.
+	copyTime := time.Unix(1e9, 0)
 	var cached []byte
 	for _, file := range c.inputFiles {
 		if cached == nil {
@@ -101,6 +110,7 @@ func (c *codeCache) withTempDir(compile func(tmp string) error) error {
 		}
 		os.Chtimes(file, copyTime, copyTime)
 	}
+
 	if err := compile(tmp); err != nil {
 		return err
 	}
@@ -119,6 +129,7 @@ func (c *codeCache) withTempDir(compile func(tmp string) error) error {
 			cache.Write(to, append([]byte(name+"\n"), code...))
 		}
 	}
+
 	if c.functionsFile != "" {
 		cache.Trim(filepath.Dir(c.functionsFile), cache.MaxSize())
 	}

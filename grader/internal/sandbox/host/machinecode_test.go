@@ -13,7 +13,8 @@ import (
 	"github.com/tetratelabs/wazero"
 )
 
-// moduleStoringAt returns a module with two pages, whose function f stores a number at that address.
+// moduleStoringAt returns a module with two pages of memory. Its function f stores the given address at that same
+// address.
 func moduleStoringAt(at uint32) []byte {
 	address := []byte{0x42, byte(at) | 0x80, byte(at>>7) | 0x80, byte(at>>14) | 0x80, byte(at>>21) | 0x80, byte(at >> 28)}
 	body := slices.Concat([]byte{0}, address, []byte{0xa7}, address, []byte{0x37, 0, 0, 0x0b})
@@ -24,7 +25,8 @@ func moduleStoringAt(at uint32) []byte {
 		[]byte{10, byte(len(body) + 2), 1, byte(len(body))}, body)
 }
 
-// These modules differ only in an address, so fastwazero compiles their function once.
+// The modules in this test differ only in an address, so the patched wazero compiles their function once. The reused
+// machine code must still trap for each address that is out of bounds.
 func TestReusedCodeChecksBounds(t *testing.T) {
 	const size = 2 * wasmPage
 	dir := t.TempDir()
@@ -48,7 +50,8 @@ func TestReusedCodeChecksBounds(t *testing.T) {
 	}
 }
 
-// withExtraType returns a module of storing with one more type, so that it shares no functions with the others.
+// withExtraType adds a type to a module from moduleStoringAt, so that it can't share cached functions with the
+// original.
 func withExtraType(wasm []byte) []byte {
 	return bytes.Replace(wasm, []byte{1, 4, 1, 0x60, 0, 0}, []byte{1, 8, 2, 0x60, 0, 0, 0x60, 1, 0x7f, 0}, 1)
 }
@@ -125,7 +128,7 @@ func TestOnlyFunctionsKeepsNoWholeModule(t *testing.T) {
 		t.Fatalf("by default, the cache must keep the module. It has %d", modules)
 	}
 
-	onlyFunctions = "yes" // parallel tests wait until this one has ended
+	onlyFunctions = "yes" // safe, because this test doesn't run in parallel with others
 	defer func() { onlyFunctions = "" }()
 	if modules, functions := count(); modules != 0 || functions != usual {
 		t.Errorf("want no module and %d files of functions, got %d and %d", usual, modules, functions)

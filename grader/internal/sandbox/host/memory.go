@@ -15,12 +15,12 @@ const (
 	// memoryReserve is the initial capacity of a memory. Most servers never need more, so
 	// their memory is never copied.
 	memoryReserve = 12 << 20
-	// maxPooled limits the number of unused memories and instances. There are never more
-	// than have run at the same time, so it only matters with very many workers.
+	// maxPooled limits the number of unused memories and of unused instances. A pool never holds more entries than
+	// were in use at the same time, so the limit only matters with very many workers.
 	maxPooled = 512
 )
 
-// allocate returns an empty memory that can grow to most bytes.
+// allocate returns an empty memory that can grow to maxSize bytes.
 func (m *memoryPool) allocate(maxSize uint64) *pooledMemory {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -38,6 +38,7 @@ func (m *memoryPool) moveTo(other *memoryPool) {
 	free := m.free
 	m.free = nil
 	m.mu.Unlock()
+
 	other.mu.Lock()
 	defer other.mu.Unlock()
 	other.free = append(other.free, free...)
@@ -47,8 +48,9 @@ func (m *memoryPool) moveTo(other *memoryPool) {
 type pooledMemory struct {
 	pool    *memoryPool
 	buf     []byte
-	maxSize uint64 // bytes
-	// shrinkTo, unless it is 0, replaces the size in the next call of Reallocate.
+	maxSize uint64 // in bytes
+	// shrinkTo, if it is not 0, overrides the size in the next call of Reallocate. This lets wazeroInstance.shrink
+	// make a memory smaller, for which wazero has no API.
 	shrinkTo uint64
 }
 
@@ -57,6 +59,7 @@ func (m *pooledMemory) Reallocate(size uint64) []byte {
 	if m.shrinkTo > 0 {
 		size, m.shrinkTo = m.shrinkTo, 0
 	}
+
 	if size > uint64(cap(m.buf)) {
 		b := make([]byte, size, max(size, min(2*uint64(cap(m.buf)), m.maxSize)))
 		copy(b, m.buf)
@@ -71,6 +74,7 @@ func (m *pooledMemory) Free() {
 	if m.buf == nil || cap(m.buf) > memoryReserve {
 		return // too large to keep
 	}
+
 	clear(m.buf)
 	m.pool.mu.Lock()
 	defer m.pool.mu.Unlock()

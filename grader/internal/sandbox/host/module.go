@@ -15,31 +15,44 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// Options limit what a server may use. Zero values mean the default.
+// Options configures the compilation of a module and the resource limits of its servers. Zero values select the
+// defaults.
 type Options struct {
 	// CacheDir is the directory for compiled modules. If it is empty, they are not cached.
 	CacheDir string
-	// Races marks a module with the probes for data races. They change much of Go's runtime, so such modules share
-	// a separate file of functions in CacheDir. The module itself is needed only once, and is not kept.
+
+	// Races is set if the module contains the race detector's probes. The probes change much of Go's runtime, so the
+	// functions of such modules are cached in a separate file in CacheDir. The whole module is not cached, because it
+	// is needed only once.
 	Races bool
-	// Like is the same module without probes, or nil. It only saves time: see instrument.Model.
+
+	// Like is the same module without probes, or nil. Compile saves time by copying the instrumented code of the
+	// functions that are equal in both modules.
 	Like *Module
-	// Functions is for modules without a CacheDir. It names a file with the machine code of another module, whose
-	// equal functions then need no compiling. Only a Trusted module writes that file.
+
+	// Functions is the path of a file with the machine code of another module. Functions that are equal in both
+	// modules are not compiled again. It is ignored if CacheDir is set.
 	Functions string
-	Trusted   bool
+	// Trusted makes Compile write the Functions file instead of reading it. Don't set it for a student's module.
+	Trusted bool
+
 	// Workers is the number of goroutines that compile; default 2.
 	Workers int
-	// MemoryPages limits a server's memory, in pages of 64 KiB; default 512, about twice what the
-	// largest solution needs that we know.
+
+	// MemoryPages limits a server's memory, in pages of 64 KiB. The default is 512, about twice as much as the largest
+	// known solution needs.
 	MemoryPages uint32
+
 	// StepFuel limits the work of a single step, and of starting the program. One unit of
 	// fuel is about one iteration of a loop. Default: 25 million, about a third of a second.
 	StepFuel int64
-	// RunFuel limits the work of all servers in a simulation, including restarts; default
+
+	// RunFuel limits the total work of all servers in a simulation, across restarts. The default is the constant
 	// RunFuel.
 	RunFuel int64
-	// Probed lets a module with probes run without a Probe.
+
+	// Probed makes servers ignore the module's probes until SetProbe is called. Without it, a server that has no Probe
+	// callback fails at its first probe.
 	Probed bool
 }
 
@@ -58,11 +71,11 @@ type Module struct {
 	engine  engine
 	hash    string
 	types   func() (json.RawMessage, error)
-	model   *instrument.Model // nil after Close, and if the engine knew the module already
+	model   *instrument.Model // for Options.Like; nil after Close, or if the engine reused a compiled module
 }
 
-// Compile prepares a module that the go command has compiled. It returns an error if wasm
-// is not a Go program linked with the kit, or if its data does not fit into the memory.
+// Compile instruments a WebAssembly module from the go command, and loads it into an engine. It returns an error if
+// wasm is not a Go program linked with the kit, or if its data does not fit into the memory.
 func Compile(ctx context.Context, wasm []byte, opt Options) (*Module, error) {
 	setDefault := func(v *int64, d int64) {
 		if *v == 0 {
@@ -106,7 +119,7 @@ func (m *Module) Close() error {
 	return m.engine.close()
 }
 
-// GiveMemory hands the memory that the module keeps for later servers to another module.
+// GiveMemory transfers the unused memory buffers that m keeps for future servers to another module.
 func (m *Module) GiveMemory(to *Module) { m.engine.giveMemory(to.engine) }
 
 // Types returns the server's RPC methods and their types as JSON:
@@ -123,10 +136,12 @@ func (m *Module) queryTypes() (json.RawMessage, error) {
 	boot := sim.Event{Kind: sim.Boot, Boot: &sim.BootInfo{Servers: 3}}
 	fx, _ := s.Step(0, &boot, nil)
 	fx, at := s.deliver(1, typesRequest, fx)
-	// Make may not return immediately.
+
+	// The student's Make function may sleep before it returns, so let up to a second of virtual time pass.
 	for i := 0; i < 1000 && s.process.types == nil && at != sim.Never && at < sim.Second; i++ {
 		fx, at = s.Step(at, &sim.Event{Kind: sim.Tick}, fx)
 	}
+
 	for _, e := range fx {
 		if e.Kind == sim.Fault {
 			return nil, fmt.Errorf("host: the server stopped before it reported its types: %s: %s", e.Text, e.Data)
@@ -145,9 +160,8 @@ func (m *Module) Factory(ctx context.Context) sim.Factory {
 	return factory
 }
 
-// FactoryWithFuel is like Factory, but also returns a function that reports how much fuel
-// the servers have used together. Call it only between steps. limit bounds that fuel; 0 is
-// Options.RunFuel.
+// FactoryWithFuel is like Factory, but limits the total fuel of the servers. A limit of 0 means Options.RunFuel. The
+// function used returns the fuel consumed so far, and may be called only between steps.
 func (m *Module) FactoryWithFuel(ctx context.Context, limit int64) (factory sim.Factory, used func() int64) {
 	limit = cmp.Or(limit, m.options.RunFuel)
 	left := limit
@@ -163,22 +177,27 @@ type engine interface {
 	// instantiate creates an instance whose host functions use p. It does not run any of
 	// the module's code.
 	instantiate(p *process) (instance, error)
+	// giveMemory transfers unused memory buffers to another engine of the same type.
 	giveMemory(to engine)
 	close() error
 }
 
 // instance is a running program.
 type instance interface {
-	// initialize and step run the program. They return an error if it did not return
-	// normally, because of a trap or because a host function stopped it.
+	// initialize starts Go's runtime and initializes the program's packages. It returns an error if the program traps
+	// or a host function stops it.
 	initialize() error
+	// step lets the program handle the process's event, which is n bytes long, at the virtual time now. n is 0 for a
+	// tick. The errors are the same as for initialize.
 	step(n int32, now int64) error
+
 	fuel() int64
 	setFuel(int64)
 	exitCode() int64
 	stackPointer() uint32
-	// checkpoint saves the state of the program between two steps. undo restores it. It is
-	// nil if the engine can't do this.
+
+	// checkpoint saves the state of the program between two steps. It returns a function that restores the state, or
+	// nil if saving failed.
 	checkpoint() (undo func())
 	close()
 }

@@ -1,6 +1,5 @@
-// Runs a program of GOOS=js that uses grader/internal/sandbox/host in node: go test -exec and the
-// tests of other packages start it. It is Go's own go_js_wasm_exec with the
-// engine added.
+// This script runs a Go program that is built for GOOS=js and uses package host in Node. It does the same as Go's
+// go_js_wasm_exec, but also provides the engine of engine_js.mjs. Tests start it directly or with go test -exec:
 //
 //	node node_js.mjs GOROOT PROGRAM [ARGUMENTS]
 import crypto from 'node:crypto';
@@ -22,11 +21,14 @@ const go = new globalThis.Go();
 go.argv = [program, ...args];
 go.env = { ...process.env, TMPDIR: os.tmpdir() };
 go.exit = process.exit;
+
 const eng = engine();
 const { instance } = await WebAssembly.instantiate(fs.readFileSync(program), { ...go.importObject, raftlab_engine: eng.imports });
 eng.bind(instance);
+
 process.on('exit', (code) => {
-  if (code === 0 && !go.exited) { // nothing is left to wait for: Go prints its deadlock
+  // If Node runs out of work before the Go program exits, the program is deadlocked. Let Go print its stacks.
+  if (code === 0 && !go.exited) {
     go._pendingEvent = { id: 0 };
     go._resume();
   }

@@ -9,7 +9,8 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// notes collects the digits that a server notes after each word.
+// notes collects a server's notes by their first word. For example, "started: 2" and "started: 0" become {"started":
+// "20"}.
 type notes map[string]string
 
 var orderNote = regexp.MustCompile(`(\w+): (\d)`)

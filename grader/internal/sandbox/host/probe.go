@@ -1,27 +1,33 @@
 package host
 
+// This file lets analyses, such as the race detector, observe a running program. A probe is a call to the host that
+// package instrument inserts into the program's code.
+
 // A Memory reads the memory of a running program.
 type Memory interface {
-	// Read returns n bytes, or nil if they are not all within the memory. They are valid until the next call.
+	// Read returns the n bytes at address, or nil if they are out of bounds. The slice is valid until the next call.
 	Read(address, n uint32) []byte
 }
 
 // Read implements Memory.
 func (m *memory) Read(address, n uint32) []byte { return m.at(uint64(address), uint64(n)) }
 
-// A Probe is called whenever a program passes one of the probes from instrument.Probes.
+// A Probe is a callback that runs whenever the program reaches a probe. number identifies the probe, and goroutine is
+// the address of the running goroutine's descriptor. sp is Go's stack pointer, except that the probes of
+// instrument.Accesses pass the value that their SiteKind specifies.
 type Probe func(m Memory, number int, goroutine, sp uint32)
 
-// A Probed server can report its probes. If its module has any, it needs a Probe before its first step.
+// Probed is a server that can report the probes that its program reaches. If the module contains probes, call SetProbe
+// before the first step, or set Options.Probed.
 type Probed interface {
-	// SetProbe replaces the Probe. After nil, the program ends at its next probe.
+	// SetProbe replaces the callback. With a nil callback, the program stops at its next probe.
 	SetProbe(Probe)
-	// StackPointer returns Go's SP. Only a Probe may call it.
+	// StackPointer returns the program's current Go stack pointer. It may be called only from the callback.
 	StackPointer() uint32
 }
 
-// MaxProbes is how many probes of a step every engine reports. The browser's drops the others, because an endless loop
-// passes far more. A tape holds fewer.
+// MaxProbes is the number of probes per step that every engine is guaranteed to report. The browser's engine drops any
+// further probes, because an endless loop reaches far more. An execution trace holds fewer than MaxProbes.
 const MaxProbes = 1 << 21
 
 // StackPointer implements Probed.

@@ -2,6 +2,9 @@
 
 package host
 
+// This file connects probes, the calls to the host that package instrument inserts, to the JavaScript engine.
+// engine_js.mjs calls jsProbe at each probe, and implements the two imported functions.
+
 import (
 	"slices"
 	"unsafe"
@@ -16,10 +19,11 @@ func engineStack(inst int32) uint32
 
 func (in *jsInstance) stackPointer() uint32 { return engineStack(in.id) }
 
-// running is the instance whose code runs. JavaScript has one thread, and an export has no receiver.
+// running is the instance that is currently executing. jsProbe needs a global variable, because an exported function
+// has no receiver. This is safe, because JavaScript has only one thread.
 var running *jsInstance
 
-// jsProbe passes a probe on. It returns 0 if nobody expects one.
+// jsProbe calls the Probe callback of the running instance and returns 1. It returns 0 if there is no callback.
 //
 //go:wasmexport raftlab_probe
 func jsProbe(number int32, goroutine, sp uint32) int32 {
@@ -30,7 +34,7 @@ func jsProbe(number int32, goroutine, sp uint32) int32 {
 	return 1
 }
 
-// Read implements Memory. It borrows the log, which is unused while the program runs.
+// Read implements Memory. It uses in.log as its buffer, which is free while the program runs.
 func (in *jsInstance) Read(address, n uint32) []byte {
 	in.log = slices.Grow(in.log[:0], int(n))[:n]
 	if n == 0 || enginePeek(in.id, address, n, unsafe.Pointer(&in.log[0])) == 0 {

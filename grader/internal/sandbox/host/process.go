@@ -8,51 +8,53 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// process is the system that a program sees: clocks, random numbers, two output streams, a
-// directory in memory, and the three functions of the kit.
+// A process is the operating system as a sandboxed program sees it: clocks, random numbers, two output streams, and a
+// file system in memory. It also holds the event and the effects of the current step. All host functions, the
+// functions that the program imports, operate on a process.
 type process struct {
 	instance    instance
-	servers     int
+	servers     int // number of servers in the cluster
 	seed        uint64
 	random      random
-	clockOffset int64 // of the wall clock, in ns
+	clockOffset int64 // added to this server's wall clock, in ns
 
-	// clock is this server's time in virtual ns. It is never behind the simulation, and
-	// each reading advances it by 1 ns.
+	// clock is this server's time in virtual ns. It is never behind the simulation, and each reading advances it by 1
+	// ns. lastReading is the value that the program read last.
 	clock, lastReading int64
 
-	event    []byte // the encoded event of this step
-	fx       []sim.Effect
-	deadline sim.Time
+	event    []byte       // the encoded event of this step
+	fx       []sim.Effect // the effects of this step so far
+	deadline sim.Time     // when the program's next timer fires, or sim.Never
 
 	printedBytes  uint64
 	hostWork      int64 // fuel charged in this step for data passed to the host
 	files         files
-	types         []byte
-	state         []byte // see wire.FxState
+	types         []byte // the program's description of its RPC types, as JSON
+	state         []byte // the program's encoded fields, which it reports during an inspection
 	internedNames map[string]string
 
 	probe       Probe
-	probeMemory memory // at the last probe
+	probeMemory memory // the program's memory at the last probe
 
 	stopped      stopReason
 	runtimeError []byte // the message that Go's runtime prints when a program dies
 	midLine      bool   // standard error is in the middle of a line
 }
 
-// stopReason says why a host function stopped the program.
+// A stopReason records why a host function stopped the program.
 type stopReason struct {
-	reason int32 // a wire.Stop constant or one of those below
+	reason int32 // a constant such as wire.StopSpin or stopOutput; 0 if the program was not stopped
 	text   []byte
 }
 
+// Stop reasons that only the host uses. Package wire defines the reasons that the kit reports.
 const (
-	stopProcExit = 100 + iota
-	stopOutput
-	stopKit // the program sent something that the kit never sends
+	stopProcExit = 100 + iota // the program called WASI's proc_exit
+	stopOutput                // the program printed more than PrintMax bytes
+	stopKit                   // the program sent something that the kit never sends
 )
 
-// unknownReason is the message for a program that stops in a way the kit never does.
+// unknownReason is the message for a program that passes an invalid reason to the host function stop.
 const unknownReason = "unknown exit reason"
 
 // maxNodes is the highest node number that a message may contain, plus one.
@@ -69,9 +71,10 @@ func (p *process) beginStep(now sim.Time, event []byte, fx []sim.Effect) {
 	p.runtimeError = p.runtimeError[:0]
 }
 
+// stop records why the program must stop, and aborts it by panicking with errStopped.
 func (p *process) stop(reason int32, text []byte) {
-	// The text may contain strings of any length from the program. The message is at the
-	// start, the end of the stack trace at the end.
+	// The program controls the length of the text. If it is too long, keep the message at its start and the stack
+	// trace at its end.
 	if len(text) > maxErrorText {
 		text = bytes.Join([][]byte{text[:maxErrorText/8], text[len(text)-maxErrorText/2:]}, []byte(" [...] "))
 	}
@@ -79,8 +82,8 @@ func (p *process) stop(reason int32, text []byte) {
 	panic(errStopped)
 }
 
-// burn charges the program for work that the host does. Otherwise a program could keep the
-// host busy forever.
+// burn charges the program n units of fuel for work that the host does. Otherwise a program could keep the host busy
+// forever.
 func (p *process) burn(n uint32) {
 	p.instance.setFuel(p.instance.fuel() - int64(n))
 	p.hostWork += int64(n)
@@ -92,10 +95,12 @@ func (p *process) readClock() int64 {
 	return p.lastReading
 }
 
+// intern converts b to a string. It avoids an allocation for recurring names, such as those of RPC methods.
 func (p *process) intern(b []byte) string {
 	if s, ok := p.internedNames[string(b)]; ok {
 		return s
 	}
+
 	s := string(b)
 	if p.internedNames == nil {
 		p.internedNames = map[string]string{}
@@ -112,6 +117,7 @@ func (p *process) emit(b []byte) {
 	if err := f.Parse(bytes.Clone(b), p.intern); err != nil {
 		p.stop(stopKit, []byte(err.Error()))
 	}
+
 	switch f.Kind {
 	case wire.FxTypes:
 		p.types = f.X
@@ -120,6 +126,7 @@ func (p *process) emit(b []byte) {
 		p.state = f.X
 		return
 	}
+
 	e, err := Effect(&f, p.servers)
 	if err != nil {
 		p.stop(stopKit, []byte(err.Error()))
@@ -127,13 +134,14 @@ func (p *process) emit(b []byte) {
 	p.fx = append(p.fx, e)
 }
 
-// Effect decodes an effect of the kit, in a cluster with the given number of servers. It
-// handles all kinds except FxTypes and FxState.
+// Effect converts a frame from the kit to an effect, in a cluster with the given number of servers. It handles all
+// kinds except FxTypes and FxState. Package wire documents the frame's fields for each kind.
 func Effect(f *wire.Frame, servers int) (sim.Effect, error) {
 	e := sim.Effect{Flag: f.Flag != 0}
 	switch f.Kind {
 	case wire.FxCall, wire.FxReply:
-		// Replies may go to clients, which have higher numbers. The simulation checks them.
+		// A call must go to a server. A reply may also go to a client, whose node ID is higher than those of the
+		// servers. The simulation checks that the client exists.
 		if f.B >= uint64(servers) && (f.Kind == wire.FxCall || f.B >= maxNodes) {
 			return e, errors.New("a message to a server that does not exist")
 		}
@@ -181,11 +189,12 @@ func nilIfEmpty(b []byte) []byte {
 
 const truncationNotice = "\n[raftlab: more output than 256 KiB; the rest is not shown]\n"
 
-// print records output of the program. Consecutive pieces within a step become one effect.
+// print records output of the program. Consecutive writes to the same stream within a step become one effect.
 func (p *process) print(stderr bool, b []byte) {
 	if stderr {
 		p.captureRuntimeError(b)
 	}
+
 	before := p.printedBytes
 	p.printedBytes += uint64(len(b))
 	if p.printedBytes > PrintMax {
@@ -197,6 +206,7 @@ func (p *process) print(stderr bool, b []byte) {
 	if room := PrintKept - before; uint64(len(b)) > room {
 		b = append(b[:room:room], truncationNotice...)
 	}
+
 	if n := len(p.fx); n > 0 && p.fx[n-1].Kind == sim.Print && p.fx[n-1].Flag == stderr {
 		p.fx[n-1].Data = append(p.fx[n-1].Data, b...)
 		return
@@ -204,6 +214,7 @@ func (p *process) print(stderr bool, b []byte) {
 	p.fx = append(p.fx, sim.Effect{Kind: sim.Print, Flag: stderr, Data: bytes.Clone(b)})
 }
 
+// maxErrorText limits the stored message and stack trace of a stopped program, in bytes.
 const maxErrorText = 32 << 10
 
 // captureRuntimeError collects the message that Go's runtime prints when a program dies. The

@@ -8,9 +8,9 @@ const (
 	streamPreempt = 2 // the kit's choice of preemption points
 )
 
-// random generates the numbers that a program reads, with splitmix64. This generator is
-// also easy to implement in JavaScript. A program can reconstruct its initial state from the
-// output, but not the server's seed, because NewRNG uses a one-way function.
+// random generates the random numbers that a program reads. It uses splitmix64, which is easy to implement in
+// JavaScript too. A program can reconstruct the generator's initial state from the output, but not the server's seed,
+// because sim.NewRNG uses a one-way function.
 type random uint64
 
 // newRandom returns the generator of a server with the given seed.

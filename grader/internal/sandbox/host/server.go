@@ -14,12 +14,12 @@ type server struct {
 	ctx          context.Context
 	module       *Module
 	process      process
-	instance     instance // nil before boot and after the end
+	instance     instance // nil before the boot and after Close
 	runFuel      *int64   // remaining fuel of all servers in the simulation
 	counters     CounterCopy
 	dead         bool
-	encodedState []byte // of the last inspect
-	buf          []byte
+	encodedState []byte // the fields that the program reported in the last call of inspect
+	buf          []byte // reused for encoding events
 }
 
 func newServer(ctx context.Context, m *Module, seed uint64, runFuel *int64, shared *Counters) *server {
@@ -50,6 +50,7 @@ func (s *server) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effec
 	case sim.Boot:
 		return s.boot(now, ev.Boot, fx)
 	}
+
 	f := Frame(ev, s.process.seed)
 	if f.Kind == 0 {
 		return s.fail(fx, sim.FaultEngine, "unknown event", 0)
@@ -57,8 +58,8 @@ func (s *server) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effec
 	return s.deliver(now, f, fx)
 }
 
-// Frame encodes an event for the kit. seed is the server's seed. The result's Kind is 0 if
-// the kit does not see this event, as for ticks.
+// Frame converts an event to the frame that the kit receives. seed is the server's seed. The result's Kind is 0 for
+// events that need no frame, such as ticks. Package wire documents the frame's fields for each kind.
 func Frame(ev *sim.Event, seed uint64) wire.Frame {
 	switch ev.Kind {
 	case sim.Boot:
@@ -73,6 +74,7 @@ func Frame(ev *sim.Event, seed uint64) wire.Frame {
 			C: uint64(max(config.SnapshotEvery, config.MaxRaftState)), Name: config.Component,
 			D: sim.NewRNG(seed, streamPreempt).Uint64(), X: b.Disk.State, Y: b.Disk.Snapshot,
 		}
+
 	case sim.Receive:
 		f := wire.Frame{Kind: wire.EvCall, A: ev.Msg.Call, B: uint64(ev.From), Name: ev.Msg.Method, X: ev.Msg.Body}
 		if ev.Msg.Kind == sim.MsgReply {
@@ -82,11 +84,14 @@ func Frame(ev *sim.Event, seed uint64) wire.Frame {
 			f.Flag = 1
 		}
 		return f
+
 	case sim.CallFailed:
 		return wire.Frame{Kind: wire.EvFailed, A: ev.Msg.Call}
+
 	case sim.RequestOp:
 		f := wire.Frame{Kind: requestKinds[request.Op(ev.Req.Op)], A: ev.Req.ID, B: ev.Req.Index, X: ev.Req.Data}
-		if f.Kind == 0 { // a client's operation
+		// Any request that is not in requestKinds is an operation for a client, such as Get.
+		if f.Kind == 0 {
 			f.Kind = wire.EvInvoke
 			f.Name = ev.Req.Op
 		}
@@ -106,31 +111,38 @@ var requestKinds = map[request.Op]byte{
 
 var typesRequest = wire.Frame{Kind: wire.EvTypes}
 
+// deliver encodes f and runs a step with it.
 func (s *server) deliver(now sim.Time, f wire.Frame, fx []sim.Effect) ([]sim.Effect, sim.Time) {
 	s.buf = f.Append(s.buf[:0])
 	return s.run(now, s.buf, fx)
 }
 
+// boot creates the instance, initializes the program, and delivers the boot event.
 func (s *server) boot(now sim.Time, b *sim.BootInfo, fx []sim.Effect) ([]sim.Effect, sim.Time) {
 	if s.instance != nil || s.dead {
 		return s.fail(fx, sim.FaultEngine, "the server has booted before", 0)
 	}
+
 	s.process.beginStep(now, nil, fx)
 	s.process.clockOffset = int64(b.ClockOffset)
 	s.process.servers = b.Servers
 	s.counters.Client = b.Me >= b.Servers
+
 	var err error
 	s.instance, err = s.module.engine.instantiate(&s.process)
 	if err != nil {
 		return s.fail(fx, sim.FaultEngine, "could not create an instance: "+err.Error(), 0)
 	}
 	s.process.instance = s.instance
+
 	if fx, ok := s.runCode(s.instance.initialize); !ok {
 		return fx, sim.Never
 	}
 	return s.deliver(now, Frame(&sim.Event{Kind: sim.Boot, Boot: b}, s.process.seed), s.process.fx)
 }
 
+// run runs one step with an encoded event, which is empty for a tick. It returns fx with the step's effects appended,
+// and the deadline of the next timer.
 func (s *server) run(now sim.Time, frame []byte, fx []sim.Effect) ([]sim.Effect, sim.Time) {
 	if s.dead {
 		return fx, sim.Never
@@ -141,6 +153,7 @@ func (s *server) run(now sim.Time, frame []byte, fx []sim.Effect) ([]sim.Effect,
 	if err := s.ctx.Err(); err != nil {
 		return s.fail(fx, sim.FaultEngine, "the run was cancelled: "+err.Error(), 0)
 	}
+
 	frame = s.counters.Before(frame)
 	s.process.beginStep(now, frame, fx)
 	fx, ok := s.runCode(func() error { return s.instance.step(int32(len(frame)), int64(now)) })
@@ -170,8 +183,11 @@ func (s *server) runCode(code func() error) ([]sim.Effect, bool) {
 	if kind == sim.FaultSpin {
 		switch {
 		case fuel < s.module.options.StepFuel && *s.runFuel <= 0:
+			// This step had less fuel than usual, because the run's budget was almost used up. So the program is not
+			// necessarily in an endless loop.
 			kind = sim.FaultWork
 		case s.process.hostWork > fuel/2:
+			// Most of the fuel was spent on passing data to the host. Report the amount in MiB.
 			text = wire.Cause("handed-over", fmt.Sprint(s.process.hostWork>>20)) + "\n" + text
 		}
 	}

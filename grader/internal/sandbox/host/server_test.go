@@ -1,5 +1,8 @@
 package host
 
+// Most of these tests run the server in testdata/probe, whose Start method takes the name of a behavior, such as
+// "timers". They match regular expressions against the log of effects that the driver in drive_test.go keeps.
+
 import (
 	"encoding/json"
 	"flag"
@@ -72,10 +75,10 @@ func TestClocksFollowVirtualTime(t *testing.T) {
 	}
 }
 
-// TestSameSeedGivesSameEffects starts its own program with this flag.
+// printRunFlag is set when TestSameSeedGivesSameEffects runs the test binary again as a child process.
 var printRunFlag = flag.Bool("print-run", false, "print the effects of a run")
 
-// The effects do not depend on other servers in this process, or on the process.
+// A seed gives the same effects when other servers run in parallel, and in another process.
 func TestSameSeedGivesSameEffects(t *testing.T) {
 	m := compileGuest(t, "probe", Options{})
 	run := func(seed uint64, preempt int) string {
@@ -166,8 +169,8 @@ func TestPreemptionChangesOrderOfGoroutines(t *testing.T) {
 	}
 }
 
-// Time passes in a loop that never waits, and other goroutines run. A loop that goes on for long is
-// reported once.
+// Virtual time passes during a loop that never blocks, and other goroutines get to run. A long busy loop is reported
+// once.
 func TestBusyLoopLetsTimePass(t *testing.T) {
 	m := compileGuest(t, "probe", Options{})
 	for level := 0; level <= 2; level++ {
@@ -225,7 +228,8 @@ func TestBlockedGetStateDoesNotStopServer(t *testing.T) {
 	}
 }
 
-// Every 61st time, Go's scheduler takes a goroutine out of turn.
+// A new term must be reported in the step that changes it. The test takes many steps, because Go's scheduler picks a
+// goroutine out of order every 61st time.
 func TestTermIsObservedInItsStep(t *testing.T) {
 	for preempt := range 2 {
 		d := drive(t, compileGuest(t, "probe", Options{}), sim.BootInfo{Config: wire.ServerConfig{Preempt: preempt}}, 1)

@@ -1,5 +1,11 @@
 package host
 
+// This file implements the host functions, which a sandboxed program imports: three functions for the kit, and the
+// system calls of WASI, WebAssembly's system interface. files.go adds the calls for files.
+//
+// A host function gets its arguments in the slice a, in the order that its comment shows. Arguments whose names end in
+// Ptr are addresses in the program's memory. The result is a WASI error number, or 0 for success.
+
 import (
 	"encoding/binary"
 
@@ -7,8 +13,7 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// memory is a program's memory. It accepts any address, because addresses come from the
-// program.
+// memory is a program's memory. Its methods check all addresses, because these come from the untrusted program.
 type memory []byte
 
 // at returns the n bytes at p, or nil if they are not all within the memory.
@@ -21,6 +26,7 @@ func (m memory) at(p, n uint64) []byte {
 	return m[p : p+n : p+n]
 }
 
+// put32 stores v at the address p. It returns errFault if p is out of bounds, and 0 otherwise.
 func (m memory) put32(p uint64, v uint32) uint64 {
 	b := m.at(p, 4)
 	if b == nil {
@@ -46,7 +52,8 @@ const (
 	errNoSys = 52
 )
 
-// File descriptors of a program. The kit waits for input on fdDone; see labs/kit/guest.
+// File descriptors of a program. In each step, the kit waits for fdDone to become readable. pollOneoff reports it as
+// readable once all goroutines are blocked, which ends the step.
 const (
 	fdStdin = iota
 	fdStdout
@@ -58,7 +65,7 @@ const (
 	// epoch is the wall clock's time at the start of the simulation, in Unix ns:
 	// 2024-01-01 00:00 UTC.
 	epoch = 1704067200 * int64(sim.Second)
-	// monoStart is the monotonic clock's time then. Go requires more than 0.
+	// monoStart is the monotonic clock's value at the start of the simulation, in ns. Go requires it to be positive.
 	monoStart = int64(sim.Second)
 )
 
@@ -84,15 +91,19 @@ func importFunc(module, name string) hostFunc {
 }
 
 var kitFuncs = map[string]hostFunc{
+	// emit(framePtr, frameLen) reports an effect.
 	"emit": func(p *process, m memory, a []uint64) uint64 {
 		p.burn(uint32(a[1]))
 		p.emit(m.at(a[0], a[1]))
 		return 0
 	},
+	// event(bufferPtr, bufferLen) fetches the event of the current step.
 	"event": func(p *process, m memory, a []uint64) uint64 {
 		copy(m.at(a[0], a[1]), p.event)
 		return 0
 	},
+	// stop(reason, textPtr, textLen) ends the program. Probes use the same import with a negative first argument:
+	// stop(^number, goroutine, sp) calls the Probe callback and returns.
 	"stop": func(p *process, m memory, a []uint64) uint64 {
 		reason := int32(a[0])
 		if reason < 0 && p.probe != nil {
@@ -129,18 +140,21 @@ var wasiFuncs = map[string]hostFunc{
 
 func succeed(*process, memory, []uint64) uint64 { return 0 }
 
+// argsSizesGet implements args_sizes_get(countPtr, sizePtr). A program has no command-line arguments.
 func argsSizesGet(p *process, m memory, a []uint64) uint64 {
 	return m.put32(a[0], 0) | m.put32(a[1], 0)
 }
 
-// environ is the program's environment. Goroutines' stacks must not shrink: instrument relies
-// on stacks that don't move while their functions run.
+// environ is the program's environment. It keeps goroutine stacks from shrinking, because package instrument assumes
+// that a stack doesn't move while its functions run.
 const environ = "GODEBUG=gcshrinkstackoff=1\x00"
 
+// environSizesGet implements environ_sizes_get(countPtr, sizePtr).
 func environSizesGet(p *process, m memory, a []uint64) uint64 {
 	return m.put32(a[0], 1) | m.put32(a[1], uint32(len(environ)))
 }
 
+// environGet implements environ_get(listPtr, bufferPtr).
 func environGet(p *process, m memory, a []uint64) uint64 {
 	b := m.at(a[1], uint64(len(environ)))
 	if b == nil {
@@ -150,10 +164,12 @@ func environGet(p *process, m memory, a []uint64) uint64 {
 	return m.put32(a[0], uint32(a[1]))
 }
 
-// clockFuel is the price of reading the clock. It takes as long as 25 iterations of a loop,
-// and loops that poll the clock must end as soon as other busy loops.
+// clockFuel is the fuel charged for reading the clock, which takes as long as 25 loop iterations. With this charge, a
+// loop that polls the clock is stopped after about the same real time as any other busy loop.
 const clockFuel = 25
 
+// clockTimeGet implements clock_time_get(clockID, precision, resultPtr). Clock 0 is the wall clock, and any other ID
+// means the monotonic clock.
 func clockTimeGet(p *process, m memory, a []uint64) uint64 {
 	p.burn(clockFuel)
 	t := p.readClock() + monoStart
@@ -163,11 +179,13 @@ func clockTimeGet(p *process, m memory, a []uint64) uint64 {
 	return m.put64(a[2], uint64(t))
 }
 
+// randomGet implements random_get(bufferPtr, bufferLen).
 func randomGet(p *process, m memory, a []uint64) uint64 {
 	b := m.at(a[0], a[1])
 	if b == nil {
 		return errFault
 	}
+
 	p.burn(uint32(len(b)))
 	for len(b) > 0 {
 		var w [8]byte
@@ -177,12 +195,15 @@ func randomGet(p *process, m memory, a []uint64) uint64 {
 	return 0
 }
 
+// fdFdstatGet implements fd_fdstat_get(fd, resultPtr). Byte 0 of the result is the file type, and byte 2 holds the
+// flags.
 func fdFdstatGet(p *process, m memory, a []uint64) uint64 {
 	const characterDevice, streamSocket, nonBlocking = 2, 6, 4
 	b := m.at(a[1], 24)
 	if b == nil {
 		return errFault
 	}
+
 	clear(b)
 	switch fd := uint32(a[0]); {
 	case fd <= fdStderr:
@@ -204,8 +225,8 @@ func fdFdstatGet(p *process, m memory, a []uint64) uint64 {
 	return 0
 }
 
-// fdRead reads from a file. Standard input is empty. The kit's descriptors are only polled,
-// never read.
+// fdRead implements fd_read(fd, vectorsPtr, vectorCount, resultPtr). Standard input is empty. fdDone needs no case
+// here, because the kit only polls it.
 func fdRead(p *process, m memory, a []uint64) uint64 {
 	if uint32(a[0]) != fdStdin {
 		return readAt(p, m, a, -1, a[3])
@@ -213,11 +234,13 @@ func fdRead(p *process, m memory, a []uint64) uint64 {
 	return m.put32(a[3], 0)
 }
 
+// fdWrite implements fd_write(fd, vectorsPtr, vectorCount, resultPtr).
 func fdWrite(p *process, m memory, a []uint64) uint64 {
 	fd := uint32(a[0])
 	if fd != fdStdout && fd != fdStderr {
 		return writeAt(p, m, a, -1, a[3])
 	}
+
 	total := uint32(0)
 	errno := forEachBuffer(m, a[1], a[2], func(b []byte) bool {
 		p.burn(uint32(len(b))/16 + 16)
@@ -231,9 +254,9 @@ func fdWrite(p *process, m memory, a []uint64) uint64 {
 	return m.put32(a[3], total)
 }
 
-// pollOneoff is called by Go's scheduler when no goroutine can run. With a timeout of 0 it
-// only checks whether something is ready. Otherwise the step ends, and the timeout becomes
-// the server's deadline.
+// pollOneoff implements poll_oneoff(subscriptionsPtr, eventsPtr, count, resultPtr), which Go's scheduler calls when no
+// goroutine can run. With a timeout of 0, it returns no events. Otherwise it ends the step by reporting fdDone as
+// readable, and the timeout becomes the server's deadline.
 func pollOneoff(p *process, m memory, a []uint64) uint64 {
 	const (
 		clock, fdReadable = 0, 1 // kinds of subscription
@@ -247,6 +270,9 @@ func pollOneoff(p *process, m memory, a []uint64) uint64 {
 	if n > 1<<16 || subs == nil || evs == nil {
 		return errFault
 	}
+
+	// Find the earliest timeout, and the kit's subscription to fdDone. A subscription has its ID at offset 0, its kind
+	// at 8, a descriptor at 16, a timeout at 24, and flags at 40.
 	deadline := int64(sim.Never)
 	var done []byte
 	for i := uint64(0); i < n; i++ {
@@ -258,7 +284,7 @@ func pollOneoff(p *process, m memory, a []uint64) uint64 {
 				t -= monoStart
 			} else if t == 0 {
 				return m.put32(a[3], 0)
-			} else if t < 0 || t > 1<<62 { // centuries, for example Sleep(math.MaxInt64)
+			} else if t < 0 || t > 1<<62 { // a timeout of centuries, as in Sleep(math.MaxInt64), never fires
 				continue
 			} else {
 				t += p.lastReading
@@ -270,8 +296,10 @@ func pollOneoff(p *process, m memory, a []uint64) uint64 {
 			}
 		}
 	}
+
 	if done == nil {
-		// The kit is not waiting, so this is a sleep in an init function. Skip the time.
+		// The kit is not waiting for the end of a step, so this is a sleep in an init function. Advance the clock, and
+		// report all subscriptions as ready.
 		if deadline != int64(sim.Never) {
 			p.clock = max(p.clock, deadline)
 		}
@@ -281,6 +309,8 @@ func pollOneoff(p *process, m memory, a []uint64) uint64 {
 		}
 		return m.put32(a[3], uint32(n))
 	}
+
+	// End the step with a single event: fdDone has one byte to read.
 	p.deadline = sim.Time(max(deadline, p.lastReading+1))
 	ev := evs[:evSize]
 	clear(ev)

@@ -7,7 +7,7 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// fakeInstance only has fuel.
+// A fakeInstance is an instance that runs no code and only stores its fuel.
 type fakeInstance struct{ left int64 }
 
 func (f *fakeInstance) initialize() error       { return nil }

@@ -1,12 +1,12 @@
-// Package limits has the limits that hold for each server in every test. The checks, the sandbox and
-// the handouts take them from here.
+// Package limits defines the resource limits that apply to each server in every test. Package check, the sandbox and
+// the tables in the lab handouts all use these constants.
 package limits
 
 const (
 	// CallsPerSecond limits the RPCs that a server sends.
 	CallsPerSecond = 3000
-	// TicksPerSecond limits how often its timers fire.
+	// TicksPerSecond limits how often a server's timers fire.
 	TicksPerSecond = 20000
-	// Memory is in bytes.
+	// Memory limits a server's memory, in bytes.
 	Memory = 32 << 20
 )

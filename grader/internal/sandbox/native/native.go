@@ -1,5 +1,10 @@
-// Package native reads the answers of students' servers that run as programs of this machine.
-// labs/kit/guest/answer.go writes them. It doesn't know how such a program is started.
+// Package native decodes the output of a student's server that runs as a native process instead of in the sandbox,
+// under a debugger or Go's race detector. labs/kit/guest/answer.go encodes that output. This package does not start
+// the process.
+//
+// Only the sandbox gives verdicts. Native code is faster, but its runtime draws random numbers and reads the clock
+// differently on each system. "grade debug --editor" therefore replays the random numbers and the goroutine order that
+// were recorded in the sandbox. Even so, a native run can miss bugs that depend on nanoseconds or on the memory limit.
 package native
 
 import (
@@ -14,7 +19,7 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// ErrEnded is returned if the server has ended itself. The effects contain the reason.
+// ErrEnded is returned by Answer if the server stopped itself. The last effect is then a fault with the reason.
 var ErrEnded = errors.New("the server ended itself")
 
 var faultByStopReason = map[uint32]string{
@@ -33,6 +38,7 @@ func Answer(r *bufio.Reader, servers int, fx []sim.Effect) ([]sim.Effect, sim.Ti
 		}
 		return binary.LittleEndian.Uint64(head[:])
 	}
+
 	for {
 		if _, err := r.Peek(1); err != nil {
 			return fx, 0, err
@@ -47,11 +53,13 @@ func Answer(r *bufio.Reader, servers int, fx []sim.Effect) ([]sim.Effect, sim.Ti
 				deadline = sim.Never
 			}
 			return fx, deadline, nil
+
 		case 1<<32 - 2:
 			kind := faultByStopReason[uint32(readUint(4))]
 			text := make([]byte, min(uint32(readUint(4)), 1<<20))
 			io.ReadFull(r, text)
 			return append(fx, sim.Effect{Kind: sim.Fault, Text: kind, Data: text}), 0, ErrEnded
+
 		default:
 			b := make([]byte, n)
 			if _, err := io.ReadFull(r, b); err != nil {
@@ -64,6 +72,7 @@ func Answer(r *bufio.Reader, servers int, fx []sim.Effect) ([]sim.Effect, sim.Ti
 			if f.Kind == wire.FxTypes {
 				continue
 			}
+
 			e, err := host.Effect(&f, servers)
 			if err != nil {
 				return fx, 0, err
@@ -73,7 +82,7 @@ func Answer(r *bufio.Reader, servers int, fx []sim.Effect) ([]sim.Effect, sim.Ti
 	}
 }
 
-// Fault returns the kind of fault of a program that has ended. output is its standard error.
+// Fault returns the kind of fault for a process that exited. output is the process's standard error.
 func Fault(output string) string {
 	if strings.Contains(output, "panic: ") || strings.Contains(output, "fatal error: ") {
 		return sim.FaultPanic

@@ -1,10 +1,19 @@
-// Fastwazero writes a faster version of wazero to a folder. It takes the version that go.mod names
-// from Go's module cache, and changes only how modules are compiled to machine code:
+// Fastwazero writes a patched, faster copy of the WebAssembly runtime wazero to a folder. It takes the version that
+// go.mod names from Go's module cache, and changes only how modules are compiled to machine code:
 //
 //	go run ./grader/internal/sandbox/host/fastwazero bin/wazero
 //	GOWORK=$PWD/bin/wazero/go.work go build ./cmd/grade
 //
-// Programs behave the same with both versions. The folder _new contains the files that are added.
+// "make" builds with the patched copy, and "go install" with the original. Programs behave the same with both. The
+// copy replaces the module through a workspace, because Go refuses overlays in the module cache.
+//
+// The folder _new contains the added files, which make two main changes:
+//
+//   - On amd64, the code for traps, such as failed bounds checks, moves out of the hot path. Package instrument can't
+//     remove these checks, because Go reloads each pointer from the stack.
+//   - Machine code is cached per function, so little is recompiled after a student's edit. Addresses and callees are
+//     filled in after compiling, because one new string moves most of them. The compiler never sees the addresses, so
+//     it can't drop a bounds check because of their values.
 package main
 
 import (
@@ -23,17 +32,17 @@ import (
 
 const module = "github.com/tetratelabs/wazero"
 
-// checked is the version of wazero that the edits were checked for. Edits that still apply to another
-// version can be wrong. Before you change it:
+// checked is the version of wazero for which the edits were reviewed. They affect the sandbox's bounds
+// checks, and can be wrong for another version even if they still apply. Before you change it:
 //
-//   - Check that environment in functions.go covers every field of a module that the compiler reads.
-//   - Check that moveTraps in traps.go still fits the code that the backend emits for a trap.
-//   - Check that no caller of ConstantVal can use the value of a placeholder of holes.go.
+//   - Check that the function environment in functions.go covers every field of a module that the compiler reads.
+//   - Check that moveTraps in traps.go still matches the code that the backend emits for a trap.
+//   - Check that no caller of wazero's ConstantVal can use the value of a placeholder from holes.go.
 //   - Run .ci/wazero.
 const checked = "v1.12.0"
 
-// markerFiles identify our output, because neither wazero nor _new has both. They are written early, so
-// an interrupted run leaves them too.
+// markerFiles identify a folder as this command's output, because neither wazero nor _new contains both files. They
+// are written early, so the output of an interrupted run is recognized too.
 var markerFiles = []string{"internal/engine/wazevo/functions.go", "LICENSE"}
 
 //go:embed all:_new
@@ -49,12 +58,12 @@ var edits = []edit{{
 	"func (m *machine) Encode(ctx context.Context) (err error) {\n",
 	"func (m *machine) Encode(ctx context.Context) (err error) {\n\tm.moveTraps()\n",
 }, {
-	// Without its group, a branch is not merged with the comparison before it.
+	// Copy the instruction group ID too. Without it, a branch is not merged with the comparison before it.
 	"internal/engine/wazevo/ssa/pass_blk_layouts.go",
 	"\tnewBranch.opcode = originalBranch.opcode\n",
 	"\tnewBranch.opcode, newBranch.gid = originalBranch.opcode, originalBranch.gid\n",
 }, {
-	// Otherwise the comparison is emitted twice.
+	// Mark the comparison as lowered, or it would be emitted twice.
 	amd64 + "machine.go",
 	"\t\ticmp.Lowered()\n",
 	"\t\ticmp.MarkLowered()\n",
@@ -65,7 +74,7 @@ var edits = []edit{{
 		"\tcm, err := e.compileModule(ctx, module, listeners, ensureTermination)\n" +
 		"\tkeep()\n",
 }, {
-	// The next two edits wrap the compilation of a function.
+	// This edit and the next one wrap the compilation of a function in a cache lookup.
 	"internal/engine/wazevo/engine.go",
 	"\tfe.Init(localFunctionIndex, typIndex, typ, codeSeg.LocalTypes, codeSeg.Body,",
 	"\treturn functionsIn(ctx).get(module, localFunctionIndex, func(body []byte) ([]byte, []backend.RelocationInfo, error) {\n" +
@@ -91,7 +100,7 @@ func main() {
 	}
 }
 
-// write writes the module to dir, and a go.work that uses it.
+// write writes the patched wazero to dir, together with a go.work file that uses it.
 func write(dir string) error {
 	var wazero, main struct{ Dir, Version, GoVersion string }
 	if err := runGoJSON(&wazero, "mod", "download", "-json", module); err != nil {
@@ -103,6 +112,7 @@ func write(dir string) error {
 	if err := runGoJSON(&main, "list", "-m", "-json"); err != nil {
 		return err
 	}
+
 	if err := removeOutput(dir); err != nil {
 		return err
 	}
@@ -116,7 +126,9 @@ func write(dir string) error {
 	if err := copySources(dir, os.DirFS(wazero.Dir)); err != nil {
 		return err
 	}
-	// The caches of both versions are separate, because this text is part of their keys.
+
+	// wazero includes magic in its cache keys. Replacing it with a hash of the changes keeps the machine code of the
+	// original and of each patched version apart.
 	version := edit{
 		"internal/engine/wazevo/engine_cache.go",
 		"var magic = []byte{'W', 'A', 'Z', 'E', 'V', 'O'}",
@@ -166,6 +178,7 @@ func removeOutput(dir string) error {
 	if len(entries) == 0 {
 		return nil
 	}
+
 	for _, name := range markerFiles {
 		if _, err := os.Stat(filepath.Join(dir, filepath.FromSlash(name))); err != nil {
 			return fmt.Errorf("%s is not empty, and fastwazero did not write it. Choose another folder, or delete this one", dir)
@@ -188,7 +201,7 @@ func hashChanges(files fs.FS) string {
 	return fmt.Sprintf("%x", h.Sum(nil)[:8])
 }
 
-// runGoJSON runs the go command and decodes its answer.
+// runGoJSON runs the go command and decodes its JSON output into answer.
 func runGoJSON(answer any, args ...string) error {
 	c := exec.Command("go", args...)
 	c.Env = append(os.Environ(), "GOWORK=off")
@@ -200,7 +213,7 @@ func runGoJSON(answer any, args ...string) error {
 	return json.Unmarshal(b, answer)
 }
 
-// copySources copies what a build needs: most of the module's 80 MB are test data.
+// copySources copies only source and license files to dir, because most of wazero's 80 MB are test data.
 func copySources(dir string, src fs.FS) error {
 	return fs.WalkDir(src, ".", func(name string, e fs.DirEntry, err error) error {
 		if err != nil || e.IsDir() || strings.HasSuffix(name, "_test.go") {
@@ -209,6 +222,7 @@ func copySources(dir string, src fs.FS) error {
 		if ext := filepath.Ext(name); ext != ".go" && ext != ".s" && name != "go.mod" && name != "LICENSE" && name != "NOTICE" {
 			return nil
 		}
+
 		b, err := fs.ReadFile(src, name)
 		if err != nil {
 			return err

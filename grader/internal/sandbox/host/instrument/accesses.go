@@ -1,5 +1,8 @@
 package instrument
 
+// This file inserts the race detector's probes. A probe is a call to the host that passes the probe's number, the
+// current goroutine and one value, such as the address that the program is about to load or store.
+
 import (
 	"slices"
 	"strings"
@@ -7,43 +10,52 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/sandbox/goruntime"
 )
 
-// A Watch says which probes a function gets from Accesses.
+// A Watch selects the probes that Accesses inserts into one function.
 type Watch struct {
 	Loads, Stores bool
 	Entry, Exit   bool
-	// Calls selects calls in this function by their callee. It may be nil.
+	// Calls reports whether calls to the given callee get a probe. It may be nil. It is ignored unless at least one of
+	// the other fields is set.
 	Calls func(*Function) bool
 }
 
-// SiteKind says what a probe stands for, and which value it reports instead of SP.
+// A SiteKind is the event that a probe reports. It determines the value that the probe passes to the host.
 type SiteKind byte
 
 const (
-	SiteLoad   SiteKind = iota // the address, without Offset
-	SiteStore                  // likewise
-	SiteLength                 // the size of the load and the store that follow
-	SiteCall                   // Callee is about to be called: the address of its arguments
-	SiteEntry                  // the function begins, and again if its stack has grown: likewise
-	SiteExit                   // it returns: likewise, and the results follow the arguments
+	// SiteLoad precedes a load. The value plus Site.Offset is the address.
+	SiteLoad SiteKind = iota
+	// SiteStore precedes a store. The value plus Site.Offset is the address.
+	SiteStore
+	// SiteLength precedes the SiteLoad and SiteStore of a bulk copy or fill. The value is the length in bytes.
+	SiteLength
+	// SiteCall precedes a call of Site.Callee. The value is the address of the arguments.
+	SiteCall
+	// SiteEntry is the start of a function, which runs again if the function first has to grow the stack. The value is
+	// the address of the arguments.
+	SiteEntry
+	// SiteExit precedes a return. The value is the address of the arguments, which are followed by the results.
+	SiteExit
 )
 
-// A Site is a probe from Accesses. Its index is the probe's number.
+// A Site describes a probe that Accesses inserted.
 type Site struct {
 	Kind         SiteKind
-	Size, Offset uint32 // Size is 0 after a SiteLength
-	Callee       *Function
-	// Its address is between these, inclusive. On WebAssembly, many instructions share an address,
-	// and the address has the line of the last one.
+	Size, Offset uint32    // of a load or store, in bytes; Size is 0 if a SiteLength probe reports it
+	Callee       *Function // set only for SiteCall
+	// First and Last are inclusive bounds for the PC of the probed instruction. On WebAssembly, many instructions
+	// share a PC, and Go records only the source line of the last one.
 	First, Last PC
 }
 
-// Accesses returns wasm with probes at loads, stores and calls. watch gets indexes in s.Functions.
-// Pass the result to Module.
+// Accesses returns wasm with probes at loads, stores and calls, and a Site for each probe, indexed by the probe's
+// number. It calls watch with each index of s.Functions to select the probes. Pass the returned module to Module.
 func Accesses(wasm []byte, s *Symbols, watch func(function int) Watch) ([]byte, []Site, error) {
 	m, err := parse(wasm)
 	if err != nil {
 		return nil, nil, err
 	}
+
 	w := &accessProber{module: m, symbols: s, stop: m.importIndex("stop")}
 	out := m.withCode(len(wasm), func(i int, src []byte) []byte {
 		w.watch = watch(i - m.imports)
@@ -57,24 +69,24 @@ func Accesses(wasm []byte, s *Symbols, watch func(function int) Watch) ([]byte, 
 	return out, w.sites, nil
 }
 
-// A accessProber adds probes to functions, one after the other.
+// An accessProber inserts the probes for Accesses, one function at a time.
 type accessProber struct {
 	*module
 	symbols *Symbols
-	stop    uint64 // the import that probes call
-	sites   []Site // of all functions so far, by the probe's number
+	stop    uint64 // index of the imported function that probes call
+	sites   []Site // all probes so far, indexed by their number
 
-	frameRewriter
-	watch  Watch  // for the current function
-	out    []byte // its new code; the next function reuses the buffer
-	locals uint64 // how many the function had
-	span   span   // of the current instruction
+	frameRewriter        // holds the current function's instructions
+	watch         Watch  // the probes to insert into the current function
+	out           []byte // the function's new code; the next function reuses the buffer
+	locals        uint64 // number of locals in the original function
+	span          span   // the possible PCs of the current instruction
 }
 
-// A span has the first and the last address that an instruction may have.
+// A span is an inclusive range of PCs.
 type span struct{ first, last PC }
 
-// Locals that a function gets, after its own.
+// Locals that hold an instruction's operands while its probe runs. They follow the function's own locals.
 const (
 	localAddress = iota
 	localSource
@@ -84,20 +96,21 @@ const (
 	localF64
 )
 
-// newLocals declares them, as pairs of a count and a type.
+// newLocals is the binary declaration of the added locals: three i32, one i64, one f32 and one f64.
 const newLocals = "\x03\x7f\x01\x7e\x01\x7d\x01\x7c"
 
 var (
-	// accessSize has the bytes of each load and store, from opI32Load on.
+	// accessSize is the number of bytes that a load or store accesses, indexed by its opcode minus opI32Load.
 	accessSize = []uint32{4, 8, 4, 8, 1, 1, 2, 2, 1, 1, 2, 2, 4, 4, 4, 8, 4, 8, 1, 2, 1, 2, 4}
-	// localForStore has the local for the value of each store.
+	// localForStore is the local whose type fits a store's value, indexed by the opcode minus opI32Store.
 	localForStore = []uint64{localI32, localI64, localF32, localF64, localI32, localI32, localI64, localI64, localI64}
-	// argumentsCode computes the address above the return address.
+	// argumentsCode computes the address of a call's arguments, which lie just above the return address.
 	argumentsCode = []byte{opGlobalGet, sp, opI32Const, returnSize, opI32Add}
 )
 
-// rewrite returns the code of function i with probes. It is valid until the next call.
+// rewrite returns the code of function i with probes. The slice is valid until the next call.
 func (w *accessProber) rewrite(i int, src []byte) []byte {
+	// Copy the declarations of the locals, and add newLocals.
 	r := reader{b: src}
 	groups := r.u32()
 	declared := r.pos
@@ -108,6 +121,7 @@ func (w *accessProber) rewrite(i int, src []byte) []byte {
 	}
 	w.out = appendU(w.out[:0], groups+uint64(len(newLocals)/2))
 	w.out = append(append(w.out, src[declared:r.pos]...), newLocals...)
+
 	for w.code = w.code[:0]; r.left() > 0; {
 		w.code = append(w.code, instruction{})
 		r.instruction(&w.code[len(w.code)-1])
@@ -116,15 +130,18 @@ func (w *accessProber) rewrite(i int, src []byte) []byte {
 	start := PC(w.module.address(i)).Start()
 	w.span = (span{start, start})
 	if w.watch.Entry {
+		// Local 0 is 0 when the function starts, but not when it resumes after a call.
 		w.out = append(w.out, opLocalGet, 0, opI32Const, 0, opI32Eq, opIf, blockEmpty)
 		w.addProbe(Site{Kind: SiteEntry}, argumentsCode)
 		w.out = append(w.out, opEnd)
 	}
+
 	private := w.findPrivateAccesses()
 	spans := make([]span, len(w.code))
 	for _, b := range w.splitBlocks(start) {
 		w.assignSpans(b, spans)
-		// Such a block copies pointers to a buffer that all goroutines share. The real store comes after it.
+		// A write barrier copies pointers to a buffer that all goroutines share, so its block gets no probes. The
+		// program's own store comes after that block.
 		isBarrier := slices.ContainsFunc(w.code[b.from:b.to], func(in instruction) bool {
 			return in.op == opCall && strings.HasPrefix(w.names[int(in.arg)], goruntime.WriteBarrier)
 		})
@@ -139,18 +156,20 @@ func (w *accessProber) rewrite(i int, src []byte) []byte {
 	return w.out
 }
 
-// addProbesBefore adds the probes for instruction k.
+// addProbesBefore appends the probes that precede instruction k. They leave its operands on the stack unchanged.
 func (w *accessProber) addProbesBefore(k int) {
 	in, watch := w.code[k], w.watch
 	switch op := in.op; {
 	case op >= opI32Load && op <= opI64Load32U && watch.Loads:
 		w.addLocalOp(opLocalTee, localAddress)
 		w.addProbe(Site{Kind: SiteLoad, Size: accessSize[op-opI32Load], Offset: uint32(in.arg)}, w.localGetCode(localAddress))
+
 	case op >= opI32Store && op <= opI64Store32 && watch.Stores:
 		w.addLocalOp(opLocalSet, localForStore[op-opI32Store])
 		w.addLocalOp(opLocalTee, localAddress)
 		w.addProbe(Site{Kind: SiteStore, Size: accessSize[op-opI32Load], Offset: uint32(in.arg)}, w.localGetCode(localAddress))
 		w.addLocalOp(opLocalGet, localForStore[op-opI32Store])
+
 	case in.isBulk() && (watch.Loads || watch.Stores):
 		w.addLocalOp(opLocalSet, localI32)
 		w.addLocalOp(opLocalSet, localSource)
@@ -164,17 +183,19 @@ func (w *accessProber) addProbesBefore(k int) {
 		}
 		w.addLocalOp(opLocalGet, localSource)
 		w.addLocalOp(opLocalGet, localI32)
+
 	case op == opCall && watch.Calls != nil:
 		if callee := w.symbols.At(PC(w.module.address(int(in.arg)))); callee != nil && watch.Calls(callee) {
 			w.addProbe(Site{Kind: SiteCall, Callee: callee}, argumentsCode)
 		}
+
 	case op == opReturn && watch.Exit && w.returnsNormally(k):
 		w.addProbe(Site{Kind: SiteExit}, []byte{opGlobalGet, sp})
 	}
 }
 
-// returnsNormally reports whether the return at k has the result 0. With 1, Go only unwinds the stack, and
-// enters the function again later.
+// returnsNormally reports whether the return instruction at index k returns 0. A Go function returns 1 if it only
+// unwinds the WebAssembly stack, and will be resumed later.
 func (w *accessProber) returnsNormally(k int) bool {
 	return k > 0 && w.matches(k-1, opI32Const) && w.code[k-1].arg == 0
 }
@@ -182,7 +203,7 @@ func (w *accessProber) returnsNormally(k int) bool {
 func (w *accessProber) addLocalOp(op byte, n uint64) { w.out = appendU(append(w.out, op), w.locals+n) }
 func (w *accessProber) localGetCode(n uint64) []byte { return appendU([]byte{opLocalGet}, w.locals+n) }
 
-// addProbe adds a probe that reports the result of some code.
+// addProbe appends a probe for the site s. value is the code that computes the reported value.
 func (w *accessProber) addProbe(s Site, value []byte) {
 	s.First = w.span.first
 	s.Last = max(w.span.first, w.span.last)
@@ -192,18 +213,20 @@ func (w *accessProber) addProbe(s Site, value []byte) {
 	w.sites = append(w.sites, s)
 }
 
-// A codeBlock has the instructions from one target of the jump table to the next, and their addresses.
+// A codeBlock is the code from one target of a function's jump table to the next.
 type codeBlock struct {
-	from, to int
+	from, to int // indexes of instructions; to is exclusive
 	span
 }
 
-// splitBlocks divides all instructions of the function that begins at start.
+// splitBlocks divides the current function into blocks. start is the function's first PC.
 func (w *accessProber) splitBlocks(start PC) []codeBlock {
 	table := w.find(opBrTable, opEnd)
 	if table < 0 {
 		return []codeBlock{{0, len(w.code), span{start, start}}}
 	}
+
+	// The first block is the jump table itself. Each later block extends to the next unmatched end instruction.
 	list := []codeBlock{{0, table + 2, span{start, start}}}
 	k, first := table+2, start
 	for _, t := range jumpTargets(*w.code[table].table) {
@@ -223,21 +246,27 @@ func (w *accessProber) splitBlocks(start PC) []codeBlock {
 	return list
 }
 
-// assignSpans sets the spans of a block's instructions. A call shows its address, and a nop ends one. An address also ends
-// where inlined code begins or ends, which the instructions don't show.
+// assignSpans sets spans[k] to the possible PCs of each instruction k in a block. Two things narrow the range: a call
+// stores its return address as a constant, and a nop advances the PC by one. The PC also advances where inlined code
+// begins or ends, but the instructions don't show that.
 func (w *accessProber) assignSpans(b codeBlock, spans []span) {
 	returnAddress := func(k int) (PC, bool) {
 		pc := w.code[k].arg
 		return PC(pc), w.matches(k, opI64Const, opI64Store) && int64(b.first) < pc && pc <= int64(b.last)
 	}
+
+	// Find the lower bounds in a forward pass.
 	for k, first := b.from, b.first; k < b.to; k++ {
 		spans[k].first = first
 		if pc, ok := returnAddress(k); ok {
-			first = min(pc+1, b.last) // only the check for nil calls from within a block, and it takes two addresses
+			// The only call in the middle of a block is the panic of a nil check, which takes two PCs.
+			first = min(pc+1, b.last)
 		} else if w.matches(k, opNop) {
 			first = min(first+1, b.last)
 		}
 	}
+
+	// Find the upper bounds in a backward pass.
 	for k, last := b.to-1, b.last; k >= b.from; k-- {
 		if pc, ok := returnAddress(k); ok {
 			last = pc - 1
@@ -248,7 +277,8 @@ func (w *accessProber) assignSpans(b codeBlock, spans []span) {
 	}
 }
 
-// findPrivateAccesses marks the loads and stores whose address is plainly in the frame or in the goroutine.
+// findPrivateAccesses reports for each instruction whether it is a load or store that directly addresses the stack
+// frame or the goroutine's descriptor. These accesses need no probes.
 func (f *frameRewriter) findPrivateAccesses() []bool {
 	marks := make([]bool, len(f.code))
 	for i, in := range f.code {

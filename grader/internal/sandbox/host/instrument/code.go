@@ -1,5 +1,9 @@
 package instrument
 
+// This file rewrites the code of each function. First, scan finds the instructions to replace. Then appendInstrumented
+// writes the function with fuel checks and with calls to the kit's hooks. The package comment explains fuel and Go's
+// calling convention.
+
 import (
 	"bytes"
 	"fmt"
@@ -7,6 +11,7 @@ import (
 	"strings"
 )
 
+// WebAssembly opcodes and block types.
 const (
 	opUnreachable = 0x00
 	opNop         = 0x01
@@ -58,22 +63,25 @@ const (
 	opI64ExtendU  = 0xad
 	opI64Extend32 = 0xc4 // the last arithmetic instruction; opI32Eqz is the first
 	opPrefix      = 0xfc
-	opMemoryCopy  = 10
-	opMemoryFill  = 11
+	opMemoryCopy  = 10 // follows opPrefix
+	opMemoryFill  = 11 // follows opPrefix
 
 	blockEmpty = 0x40
 	blockI32   = 0x7f
 )
 
-const sp = 0 // Go's stack pointer
+// sp is the index of the global that holds Go's stack pointer, SP.
+const sp = 0
 
-// rewriteCode inserts the new instructions into the code section. It copies the functions that like has too.
+// rewriteCode returns the instrumented code section. If the model like contains the same function, rewriteCode copies
+// its instrumented code from there. like may be nil.
 func (m *module) rewriteCode(s section, like *Model) ([]byte, error) {
 	r := reader{b: s.body}
 	n := r.u32()
 	if r.err == nil && n != uint64(len(m.types)) {
 		return nil, fmt.Errorf("%d functions are declared, %d have code", len(m.types), n)
 	}
+
 	out := appendU(make([]byte, 0, len(s.body)+len(s.body)/16), n)
 	var fuelCheck, body, final []byte
 	var frame frameRewriter
@@ -97,7 +105,8 @@ func (m *module) rewriteCode(s section, like *Model) ([]byte, error) {
 
 		fuelCheck = m.appendFuelCheck(fuelCheck[:0], i)
 		body = m.appendInstrumented(body[:0], src, sc, fuelCheck, i)
-		if runtime.GOOS == "js" { // browsers check bounds for free
+		// Rewriting the frame only saves bounds checks, which cost nothing in browsers.
+		if runtime.GOOS == "js" {
 			final = body
 		} else {
 			final = frame.rewrite(m, i, final[:0], body)
@@ -105,18 +114,21 @@ func (m *module) rewriteCode(s section, like *Model) ([]byte, error) {
 		out = appendU(out, uint64(len(final)))
 		out = append(out, final...)
 	}
+
 	if r.err == nil && r.left() > 0 {
 		r.fail("%d extra bytes", r.left())
 	}
 	return out, r.err
 }
 
-// appendFuelCheck appends code that uses one unit of fuel in function i.
+// appendFuelCheck appends code that uses one unit of fuel in function i. If the fuel is negative, the code calls the
+// kit's spin hook. In a function that can't be interrupted, it traps once the Overdraft is used up too.
 func (m *module) appendFuelCheck(b []byte, i int) []byte {
 	fuel := m.fuelGlobal()
 	b = appendU(append(b, opGlobalGet), fuel)
 	b = append(b, opI64Const, 1, opI64Sub, opGlobalSet)
 	b = appendU(b, fuel)
+
 	b = appendU(append(b, opGlobalGet), fuel)
 	b = append(b, opI64Const)
 	if !m.isInterruptible(i) {
@@ -145,8 +157,8 @@ func (m *module) appendHookCall(b []byte, i, hook int) []byte {
 	return append(b, opDrop, opUnreachable)
 }
 
-// appendTurnCall appends a call from runqget to the kit's raftlabTurn, which takes the same
-// argument and returns.
+// appendTurnCall appends a call from the scheduler's runqget to the kit's raftlabTurn, which shuffles the run queue.
+// The hook gets runqget's argument, and returns normally.
 func (m *module) appendTurnCall(b []byte) []byte {
 	b = append(b, opGlobalGet, sp, opI32Const, 16, opI32Sub, opGlobalSet, sp)
 	b = append(b, opGlobalGet, sp, opI64Const)
@@ -159,27 +171,28 @@ func (m *module) appendTurnCall(b []byte) []byte {
 	return append(b, opDrop, opGlobalGet, sp, opI32Const, 8, opI32Add, opGlobalSet, sp)
 }
 
-// appendStackSize lets malg give a new goroutine a stack of 8 KiB where it asks for 2. Otherwise, most
-// stacks are soon copied to a larger one.
+// appendStackSize appends code for the start of runtime.malg that raises a requested stack size of 2 KiB to 8 KiB.
+// Otherwise, most stacks would soon have to grow and be copied.
 func appendStackSize(b []byte) []byte {
-	// The argument is 8 bytes above SP on entry. Local 0 is 0 unless the function goes on after a call.
+	// The argument is 8 bytes above SP on entry. Local 0 is 0 unless the function resumes after a call.
 	b = append(b, opLocalGet, 0, opI32Const, 0, opI32Eq, opIf, blockEmpty)
 	b = append(appendS(append(b, opGlobalGet, sp, opI32Load, 2, 8, opI32Const), 2<<10), opI32Eq, opIf, blockEmpty)
 	b = append(appendS(append(b, opGlobalGet, sp, opI32Const), 8<<10), opI32Store, 2, 8)
 	return append(b, opEnd, opEnd)
 }
 
-// address returns the address of function i in Go's numbering.
+// address returns the first PC of function i.
 func (m *module) address(i int) int64 { return int64(0x1000+i-m.imports) << 16 }
 
-// isInterruptible reports whether function i runs on a goroutine's own stack while the scheduler
-// is in a consistent state. This excludes Go's runtime and the packages it uses, and the kit's
-// hooks.
+// isInterruptible reports whether function i can safely call the spin hook. For that, it must run on a goroutine's own
+// stack while the scheduler is in a consistent state. This excludes Go's runtime, low-level packages such as sync, and
+// the kit's package guest, which contains the hooks.
 func (m *module) isInterruptible(i int) bool {
 	name := m.names[i]
 	if !m.isGo(i) || strings.Contains(name, kitGuest) {
 		return false
 	}
+
 	prefixes := []string{
 		"runtime.", "runtime_", "internal_", "sync.", "sync_", "_rt0_", "gogo", "syscall.", "syscall_", "os.",
 	}
@@ -191,22 +204,23 @@ func (m *module) isInterruptible(i int) bool {
 	return name != "" && strings.Contains(name, ".")
 }
 
-// scanResult lists the places in a function where code is replaced.
+// A scanResult describes the changes that one function needs.
 type scanResult struct {
 	start   int           // offset of the first instruction, after the locals
 	list    []replacement // in the order of the code, without overlaps
-	hasLoop bool          // a loop is left after forward jumps are replaced
-	hasCall bool          // the function calls another one, or itself
+	hasLoop bool          // whether a loop remains after forward jumps are made direct
+	hasCall bool          // whether the function contains a call
 }
 
-// replacement is a range of code that is replaced.
+// A replacement is a range of a function's code that appendInstrumented replaces or extends.
 type replacement struct {
 	from, to int  // offsets in the function; to is exclusive
-	op       byte // opLoop, opBlock, opBr, opBrIf, opDrop, opMemorySize, opMemoryGrow, an and, or opPrefix (bulk copies)
-	label    int  // for opBr, opBrIf and opDrop
+	op       byte // selects the new code in appendInstrumented
+	label    int  // the branch target, if op is opBr, opBrIf or opDrop
 }
 
-// appendInstrumented appends function i to out, with the new code.
+// appendInstrumented appends the instrumented code of function i to out. src is the original code, and sc is the
+// result of scanning it.
 func (m *module) appendInstrumented(out, src []byte, sc scanResult, fuelCheck []byte, i int) []byte {
 	out = append(out, src[:sc.start]...)
 	if i == m.osExit {
@@ -221,10 +235,12 @@ func (m *module) appendInstrumented(out, src []byte, sc scanResult, fuelCheck []
 	if i == m.malg {
 		out = appendStackSize(out)
 	}
+
 	// Recursion can run forever without a loop, so it must use fuel too.
 	if !sc.hasLoop && sc.hasCall && m.isGo(i) {
 		out = append(out, fuelCheck...)
 	}
+
 	last := sc.start
 	for _, s := range sc.list {
 		out = append(out, src[last:s.from]...)
@@ -237,10 +253,12 @@ func (m *module) appendInstrumented(out, src []byte, sc scanResult, fuelCheck []
 		case opBr, opBrIf:
 			out = appendU(append(out, s.op), uint64(s.label))
 		case opDrop:
+			// A conditional branch that is always taken becomes unconditional.
 			out = appendU(append(out, opDrop, opBr), uint64(s.label))
 		case opPrefix:
 			out = append(m.appendLengthCharge(out), src[s.from:s.to]...)
 		case opI32And:
+			// Adding 0 avoids the bug in wazero that mustHideAnd describes.
 			out = append(out, opI32And, opI32Const, 0, opI32Add)
 		case opI64And:
 			out = append(out, opI64And, opI64Const, 0, opI64Add)
@@ -253,9 +271,15 @@ func (m *module) appendInstrumented(out, src []byte, sc scanResult, fuelCheck []
 	return append(out, src[last:]...)
 }
 
-// appendGrow appends the replacement of memory.grow. The program keeps its own count of pages.
-// The host can therefore reuse the memory of another program, which may be larger than this
-// program expects.
+// appendGrow appends the replacement of memory.grow. The program counts its pages in a global, so it also works in a
+// reused memory that is larger than it expects. For a request of n pages, the code is:
+//
+//	if pages+n > memory.size && memory.grow(pages+n-memory.size) == -1 {
+//		result = -1
+//	} else {
+//		result = pages
+//		pages += n
+//	}
 func (m *module) appendGrow(b []byte) []byte {
 	get := func(g uint64) { b = appendU(append(b, opGlobalGet), g) }
 	sum := func() {
@@ -263,6 +287,7 @@ func (m *module) appendGrow(b []byte) []byte {
 		get(m.scratchGlobal())
 		b = append(b, opI32Add)
 	}
+
 	b = appendU(append(b, opGlobalSet), m.scratchGlobal())
 	sum()
 	b = append(b, opMemorySize, 0, opI32GtU, opIf, blockI32)
@@ -270,6 +295,7 @@ func (m *module) appendGrow(b []byte) []byte {
 	b = append(b, opMemorySize, 0, opI32Sub, opMemoryGrow, 0)
 	b = append(appendS(append(b, opI32Const), -1), opI32Eq)
 	b = append(b, opElse, opI32Const, 0, opEnd)
+
 	b = append(b, opIf, blockI32)
 	b = appendS(append(b, opI32Const), -1)
 	b = append(b, opElse)
@@ -279,7 +305,8 @@ func (m *module) appendGrow(b []byte) []byte {
 	return append(b, opEnd)
 }
 
-// appendLengthCharge appends code that uses fuel for a bulk copy. Its length is on the stack.
+// appendLengthCharge appends code that uses one unit of fuel per 16 bytes of a bulk copy or fill. The length is on top
+// of the operand stack, and stays there.
 func (m *module) appendLengthCharge(b []byte) []byte {
 	b = appendU(append(b, opGlobalSet), m.scratchGlobal())
 	b = appendU(append(b, opGlobalGet), m.fuelGlobal())
@@ -289,12 +316,11 @@ func (m *module) appendLengthCharge(b []byte) []byte {
 	return appendU(append(b, opGlobalGet), m.scratchGlobal())
 }
 
-// scan finds the places to change in a function. It returns an error for instructions that Go
-// does not use.
+// scan finds the places to change in a function. It returns an error for instructions that Go does not use.
 //
-// The functions in unwinds never return normally, but the code behind each of their calls
-// checks that. As an unconditional jump, it tells the engine that such a call changes nothing for
-// the code that follows: memory and stack are where they were.
+// unwinds is the set of functions that never return normally. Go still follows each call to them with a conditional
+// branch out of the caller. scan makes that branch unconditional, so the engine knows that the call can't move the
+// memory or the stack for the code that follows.
 func scan(f []byte, unwinds map[int64]bool) (scanResult, error) {
 	var s scanResult
 	var j jumpFinder
@@ -304,12 +330,14 @@ func scan(f []byte, unwinds map[int64]bool) (scanResult, error) {
 		r.byte()
 	}
 	s.start = r.pos
+
 	var in instruction
 	for r.left() > 0 {
 		r.instruction(&in)
 		if r.err != nil {
 			break
 		}
+
 		at := replacement{from: int(in.at), to: int(in.end), op: in.op}
 		switch {
 		case in.op == opCall || in.op == opCallInd:
@@ -328,6 +356,7 @@ func scan(f []byte, unwinds map[int64]bool) (scanResult, error) {
 	if r.err == nil && (len(f) == 0 || f[len(f)-1] != opEnd) {
 		r.fail("the function has no end")
 	}
+
 	j.finish(s.list)
 	for _, p := range s.list {
 		s.hasLoop = s.hasLoop || p.op == opLoop
@@ -335,13 +364,13 @@ func scan(f []byte, unwinds map[int64]bool) (scanResult, error) {
 	return s, r.err
 }
 
-// mustHideAnd reports whether op is an and whose result may be compared with zero by order. The
-// rest of the function follows op.
+// mustHideAnd reports whether op is a bitwise AND that needs a workaround for a bug in wazero. rest is the code that
+// follows op.
 //
-// wazero 1.12 merges such a comparison and the and into one instruction, and then reads the wrong
-// flags: 0 < a&b branches like a&b < 0, and on arm64 the unsigned comparisons are wrong too. Adding
-// 0 to the result prevents the merge. The result can reach a comparison through locals, so only an
-// and that is tested for equality with zero at once stays as it is.
+// wazero 1.12 merges an AND and a comparison with zero into one instruction, and then reads the wrong flags: 0 < a&b
+// branches like a&b < 0, and on arm64 the unsigned comparisons are wrong too. Adding 0 to the result prevents the
+// merge. The result can reach a comparison through locals, so every AND needs the workaround unless the next
+// instruction tests it for equality with zero.
 func mustHideAnd(op byte, rest []byte) bool {
 	if op != opI32And && op != opI64And {
 		return false

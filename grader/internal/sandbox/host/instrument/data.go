@@ -5,8 +5,9 @@ import (
 	"slices"
 )
 
-// Go's linker omits zeros and therefore writes about 60,000 small data segments. Processing them
-// takes half of the time in which a runtime creates an instance. joinData merges them.
+// This file merges a module's data segments, which hold the initial content of its memory. Go's linker omits runs of
+// zeros and therefore writes about 60,000 small segments. Processing them would take half of the time that an engine
+// needs to create an instance.
 
 // joinGap is the maximum number of zeros that joinData writes to merge two segments.
 const joinGap = 4096
@@ -28,6 +29,7 @@ func joinData(s section) ([]byte, error) {
 	n := r.u32()
 	segs := make([]segment, 0, min(n, uint64(r.left()/minSegment))) // a damaged section may announce any number
 	for ; n > 0 && r.err == nil; n-- {
+		// Expect an active segment of memory 0, whose offset is a constant.
 		if r.u32() != 0 || r.byte() != 0x41 { // active, in memory 0, at i32.const
 			return s.body, r.err
 		}
@@ -40,12 +42,14 @@ func joinData(s section) ([]byte, error) {
 	if r.err != nil {
 		return nil, r.err
 	}
+
 	slices.SortFunc(segs, func(a, b segment) int { return cmp.Compare(a.offset, b.offset) })
 	for i := 1; i < len(segs); i++ {
 		if segs[i].offset < segs[i-1].end() {
 			return s.body, nil
 		}
 	}
+
 	var out []byte
 	joined := uint64(0)
 	for len(segs) > 0 {
@@ -53,11 +57,13 @@ func joinData(s section) ([]byte, error) {
 		for k < len(segs) && segs[k].offset-segs[k-1].end() <= joinGap {
 			k++
 		}
+
 		first := segs[0].offset
 		data := make([]byte, segs[k-1].end()-first)
 		for _, g := range segs[:k] {
 			copy(data[g.offset-first:], g.data)
 		}
+
 		out = append(appendS(append(out, 0, 0x41), int64(int32(first))), 0x0b)
 		out = append(appendU(out, uint64(len(data))), data...)
 		segs = segs[k:]

@@ -1,49 +1,52 @@
 package instrument
 
-// Go keeps its stack pointer SP in local 1 and changes it at every call. So no engine can know
-// that two accesses to the stack are close together. wazero then checks the bounds of each one,
-// and these checks were half of its machine code. [frame] keeps another address in local 1, the
-// base, which stays the same while the function runs. It is 8 bytes below the function's frame.
-// The highest address that the function uses is read first, and only there wazero needs a check.
+// This file rewrites accesses to Go's stack so that wazero needs fewer bounds checks.
+//
+// Go keeps a copy of its stack pointer SP in local 1, and changes it at every call. wazero therefore can't tell that
+// two stack accesses are close together, and checks the bounds of each. These checks would be half of its machine
+// code. After the rewrite, local 1 holds the base instead: an address 8 bytes below the function's frame, which stays
+// the same while the function runs. The function first reads the highest address that it uses, and only that read
+// needs a check.
 //
 //	before                                            after
 //	SP = SP - 8; store the return address at SP       store the return address at base
 //	load from SP + 40                                 load from base + 48
 //
-// A stack that grows moves, but Go then leaves all functions and enters them again. A stack that
-// shrinks could move while its functions run, so package host turns shrinking off.
+// A stack moves when it grows, but Go then leaves all functions and resumes them, which recomputes the base. A
+// shrinking stack could move while its functions run, so package host turns shrinking off.
 //
-// wazero forgets its checks in three places, where equivalent code helps:
+// wazero forgets its earlier checks in three places, so the rewrite emits equivalent code there:
 //
-//   - behind a jump table: so there are comparisons instead,
-//   - behind an if without else: so there is an empty else,
-//   - where several ways meet: so the base is assigned to itself.
+//   - A jump table becomes a series of comparisons.
+//   - An if without an else gets an empty else.
+//   - Where control flow merges, the base is assigned to itself.
 
 const (
-	base       = 1       // the local
-	returnSize = 8       // of a return address
-	maxFrame   = 1 << 16 // the base of a larger frame could be below address 0
+	base       = 1       // index of the local that holds SP before the rewrite, and the base after it
+	returnSize = 8       // size of a return address, in bytes
+	maxFrame   = 1 << 16 // largest frame to rewrite, in bytes; the base of a larger one could be negative
 )
 
-// A frameRewriter rewrites functions, one after the other.
+// A frameRewriter makes functions address their stack frame from a fixed base. It handles one function at a time, and
+// reuses its buffers.
 type frameRewriter struct {
-	code           []instruction // of the current function; the next one reuses all buffers
-	edits          []edit        // one for each instruction
-	outerSPOffsets []int64       // while planning: SP at the beginning of each enclosing block
-	openBlocks     []byte        // while writing: the enclosing blocks
-	size           int64         // of the function's frame
-	top            int64         // the end of its highest access, from the base
+	code           []instruction // the current function
+	edits          []edit        // edits[i] applies to code[i]
+	outerSPOffsets []int64       // in plan: SP minus the base at the start of each enclosing block
+	openBlocks     []byte        // in write: the opcodes of the enclosing blocks
+	size           int64         // size of the function's frame, in bytes
+	top            int64         // end of the highest stack access, as an offset from the base
 }
 
-// An edit says what becomes of an instruction.
+// An edit is the planned change to one instruction. The zero value leaves the instruction unchanged.
 type edit struct {
 	drop        bool
-	addToArg    int64 // is added to its argument
-	addToResult int64 // is added to its result, an i32
+	addToArg    int64 // added to the instruction's constant or memory offset
+	addToResult int64 // added at run time to the instruction's i32 result
 }
 
-// rewrite appends function i to out. It doesn't change functions that use SP in another way than
-// Go's compiler does.
+// rewrite appends the rewritten code of function i to out. It copies src unchanged if the function doesn't use SP in
+// the way that Go's compiler does.
 func (f *frameRewriter) rewrite(m *module, i int, out, src []byte) []byte {
 	r := reader{b: src}
 	for n := r.u32(); n > 0 && r.err == nil; n-- {
@@ -51,6 +54,7 @@ func (f *frameRewriter) rewrite(m *module, i int, out, src []byte) []byte {
 		r.byte()
 	}
 	locals := r.pos
+
 	f.code = f.code[:0]
 	f.edits = f.edits[:0]
 	for r.left() > 0 {
@@ -58,8 +62,11 @@ func (f *frameRewriter) rewrite(m *module, i int, out, src []byte) []byte {
 		r.instruction(&f.code[len(f.code)-1])
 		f.edits = append(f.edits, edit{})
 	}
-	begin := f.find(opGlobalGet, opLocalSet)   // local 1 = SP
-	table := f.find(opLocalGet, opBrTable) + 1 // jumps to a block by its number, which is in local 0
+
+	// begin is the index of the code that copies SP to local 1. table is the index of the jump table, or 0 if the
+	// function has none.
+	begin := f.find(opGlobalGet, opLocalSet)
+	table := f.find(opLocalGet, opBrTable) + 1
 	copiesSP := begin >= 0 && f.code[begin].arg == sp && f.code[begin+1].arg == base
 	usualTable := table == 0 || f.code[table-1].arg == 0
 	likeGo := m.isGo(i) && copiesSP && usualTable
@@ -69,7 +76,7 @@ func (f *frameRewriter) rewrite(m *module, i int, out, src []byte) []byte {
 	return f.write(append(out, src[:locals]...), src, begin, table)
 }
 
-// find returns the index of the first instructions with these codes, or -1.
+// find returns the index at which a sequence of opcodes first occurs in the function, or -1.
 func (f *frameRewriter) find(ops ...byte) int {
 	for i := range f.code {
 		if f.matches(i, ops...) {
@@ -79,7 +86,7 @@ func (f *frameRewriter) find(ops ...byte) int {
 	return -1
 }
 
-// matches reports whether the instructions from i on have these codes.
+// matches reports whether the instructions starting at index i have the given opcodes.
 func (f *frameRewriter) matches(i int, ops ...byte) bool {
 	if i+len(ops) > len(f.code) {
 		return false
@@ -92,7 +99,8 @@ func (f *frameRewriter) matches(i int, ops ...byte) bool {
 	return true
 }
 
-// spChange returns by how much the five instructions from i on change SP, or 0 if they don't.
+// spChange returns n if the five instructions starting at index i mean SP += n, where n may be negative. Otherwise it
+// returns 0.
 func (f *frameRewriter) spChange(i int) int64 {
 	if readsSP := f.matches(i, opLocalGet, opI32Const) && f.code[i].arg == base; !readsSP {
 		return 0
@@ -110,17 +118,19 @@ func (f *frameRewriter) spChange(i int) int64 {
 	return 0
 }
 
-// plan decides what becomes of the instructions after begin. It returns false if it doesn't
-// understand how function i uses SP.
+// plan computes the edits for the instructions after the index begin. It returns false if it doesn't understand how
+// function i uses SP.
 func (f *frameRewriter) plan(m *module, i, begin int) bool {
 	f.size = 0
 	f.top = 0
 	f.outerSPOffsets = f.outerSPOffsets[:0]
-	prologue := begin // where the function makes room for its frame
+
+	// Find the prologue, which lowers SP by the size of the frame.
+	prologue := begin
 	for k := begin; k < len(f.code); k++ {
 		by := f.spChange(k)
 		if by >= 0 || f.storesReturnAddress(k+5, m.address(i)) {
-			continue // it makes no room, or only for a call
+			continue // this code doesn't lower SP, or only pushes a return address
 		}
 		if f.size > 0 || by < -maxFrame {
 			return false
@@ -128,16 +138,19 @@ func (f *frameRewriter) plan(m *module, i, begin int) bool {
 		prologue, f.size = k, -by
 	}
 
-	spOffset := f.size + returnSize // Go's SP at this point, from the base
+	// Follow SP through the function. spOffset is SP minus the base at instruction k.
+	spOffset := f.size + returnSize
 	for k := begin + 2; k < len(f.code); k++ {
 		in := f.code[k]
 		if by := f.spChange(k); by != 0 {
+			// Set the global SP to base+spOffset, and leave local 1 unchanged.
 			spOffset += by
 			f.edits[k].addToResult = spOffset
 			f.drop(k+1, 3)
 			k += 4
 			continue
 		}
+
 		switch in.op {
 		case opBlock, opLoop, opIf:
 			f.outerSPOffsets = append(f.outerSPOffsets, spOffset)
@@ -153,8 +166,9 @@ func (f *frameRewriter) plan(m *module, i, begin int) bool {
 			}
 		case opCall, opCallInd:
 			if in.op == opCallInd || m.isGo(int(in.arg)) {
-				spOffset += returnSize // the callee has removed its return address
+				spOffset += returnSize // the callee pops the return address
 			}
+			// Go reloads local 1 from SP after a call, which would overwrite the base.
 			if f.matches(k+1, opGlobalGet, opLocalSet) && f.code[k+1].arg == sp && f.code[k+2].arg == base {
 				f.drop(k+1, 2)
 				k += 2
@@ -172,7 +186,8 @@ func (f *frameRewriter) plan(m *module, i, begin int) bool {
 	return true
 }
 
-// storesReturnAddress reports whether the instructions from i on store an address in the function at start.
+// storesReturnAddress reports whether the instructions at index i store a return address, that is, a PC inside the
+// current function. start is the function's first PC.
 func (f *frameRewriter) storesReturnAddress(i int, start int64) bool {
 	return f.matches(i, opLocalGet, opI64Const, opI64Store) && f.code[i+1].arg>>16 == start>>16
 }
@@ -183,9 +198,12 @@ func (f *frameRewriter) drop(i, n int) {
 	}
 }
 
-// planSPRead edits the code that reads SP at i, where SP is at the given distance from the base. If the
-// value becomes an address, the distance goes into the load or store.
+// planSPRead plans the edits for instruction i, which reads SP from local 1. It will get the base instead, so spOffset
+// must be added. If the value is the address of a load or store, spOffset becomes part of that instruction's constant
+// offset.
 func (f *frameRewriter) planSPRead(i int, spOffset int64) {
+	// Skip the instructions that only convert SP or add a constant to it. next is the first instruction after them,
+	// and offset is their result minus the base.
 	next, offset := i+1, spOffset // after instructions that compute an address in the frame
 	switch {
 	case f.matches(i+1, opI64ExtendU, opI64Const, opI64Add) && f.code[i+2].arg >= 0 && f.code[i+2].arg < 2*maxFrame:
@@ -198,20 +216,22 @@ func (f *frameRewriter) planSPRead(i int, spOffset int64) {
 	case f.matches(i+1, opI64ExtendU, opI32Wrap):
 		next = i + 3
 	}
+
 	access := f.findAccess(next)
 	if access < 0 {
 		f.edits[i].addToResult = spOffset
 		return
 	}
+
 	f.drop(i+1, next-i-1)
 	f.edits[access].addToArg = offset
 	f.top = max(f.top, f.code[access].arg+offset+8)
 }
 
-// findAccess returns the index of the load or store whose address is on the stack before
-// instruction i, or -1 if that value has another use.
+// findAccess follows the value that is on top of the operand stack before instruction i. It returns the index of the
+// load or store that uses the value as its address, or -1 if the value is used in another way.
 func (f *frameRewriter) findAccess(i int) int {
-	above := 0 // values on top of it
+	above := 0 // number of operands above the followed value
 	for ; i < len(f.code); i++ {
 		pops, pushes := 0, 0
 		switch op := f.code[i].op; {
@@ -236,6 +256,7 @@ func (f *frameRewriter) findAccess(i int) int {
 		case op != opNop:
 			return -1
 		}
+
 		if pops > above {
 			return -1
 		}
@@ -261,7 +282,7 @@ func isUnary(op byte) bool {
 
 // write appends the code with all edits to out.
 func (f *frameRewriter) write(out, src []byte, begin, table int) []byte {
-	needsCheck := f.top > 0 // the highest address
+	needsCheck := f.top > 0 // whether the read of the highest address is still to be written
 	hasLoop := f.find(opLoop) >= 0
 	f.openBlocks = f.openBlocks[:0]
 	for i, in := range f.code {
@@ -272,6 +293,7 @@ func (f *frameRewriter) write(out, src []byte, begin, table int) []byte {
 			}
 			f.openBlocks = f.openBlocks[:n-1]
 		}
+
 		switch {
 		case i == begin+1:
 			out = f.appendBase(out, table)
@@ -280,7 +302,7 @@ func (f *frameRewriter) write(out, src []byte, begin, table int) []byte {
 		case e.drop || i+1 == table:
 		case e.addToArg != 0 && in.op == opI64Const:
 			out = appendS(append(out, in.op), in.arg+e.addToArg)
-		case e.addToArg != 0: // a load or store: after its code comes the alignment
+		case e.addToArg != 0: // a load or store, which consists of opcode, alignment and offset
 			out = appendU(append(out, in.op, src[in.at+1]), uint64(in.arg+e.addToArg))
 		default:
 			out = append(out, src[in.at:in.end]...)
@@ -288,6 +310,7 @@ func (f *frameRewriter) write(out, src []byte, begin, table int) []byte {
 		if e.addToResult != 0 {
 			out = append(appendS(append(out, opI32Const), e.addToResult), opI32Add)
 		}
+
 		switch in.op {
 		case opBlock, opLoop, opIf:
 			f.openBlocks = append(f.openBlocks, in.op)
@@ -300,6 +323,7 @@ func (f *frameRewriter) write(out, src []byte, begin, table int) []byte {
 				out = append(out, opLocalGet, base, opLocalSet, base)
 			}
 		}
+
 		// Read the highest address once, so that wazero needs no checks for the lower ones.
 		startsBody := i > begin && (in.op == opLoop || !hasLoop)
 		if needsCheck && startsBody {
@@ -311,8 +335,8 @@ func (f *frameRewriter) write(out, src []byte, begin, table int) []byte {
 	return out
 }
 
-// appendBase appends code that computes the base from SP, which is on the stack. SP is above the
-// frame if the function begins, and below it if the function goes on after a call.
+// appendBase appends code that computes the base from SP, which is on the operand stack. SP is above the frame when
+// the function starts, and at the bottom of the frame when it resumes after a call.
 func (f *frameRewriter) appendBase(b []byte, table int) []byte {
 	b = appendS(append(b, opI32Const), f.size+returnSize)
 	if f.size > 0 && table > 0 {
@@ -323,10 +347,10 @@ func (f *frameRewriter) appendBase(b []byte, table int) []byte {
 	return append(b, opI32Sub, opLocalSet, base)
 }
 
-// A target is where a jump table leads.
+// A target is the destination of consecutive entries in a jump table.
 type target struct {
 	label uint64
-	last  int64 // the last number that leads there
+	last  int64 // index of the last of these entries
 }
 
 // jumpTargets returns the targets of a jump table in their order.
@@ -341,7 +365,8 @@ func jumpTargets(table []uint64) []target {
 	return list
 }
 
-// appendJump appends a jump to the target of the number in local 0. Most calls begin at the first one.
+// appendJump appends comparisons that replace a jump table indexed by local 0. They test the first target first,
+// because most calls start at the beginning of the function.
 func appendJump(b []byte, list []target) []byte {
 	if len(list) > 4 {
 		b = appendS(append(b, opLocalGet, 0, opI32Const), list[0].last)
@@ -361,6 +386,7 @@ func appendSearch(b []byte, list []target, depth uint64) []byte {
 		b = append(appendSearch(b, list[:half], depth+1), opEnd)
 		list = list[half:]
 	}
+
 	for ; len(list) > 1; list = list[1:] {
 		b = appendS(append(b, opLocalGet, 0, opI32Const), list[0].last)
 		b = appendU(append(b, opI32LeU, opBrIf), list[0].label+depth)

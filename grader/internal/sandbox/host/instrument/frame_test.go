@@ -6,9 +6,9 @@ import (
 	"testing"
 )
 
-// stackFunction returns a function as Go compiles it, which is number i of its module. It
-// stores numbers and addresses in its frame, moves them, and calls the function callee, after
-// which it may have to go on later. It also calls leaf, which always returns normally.
+// stackFunction returns the code of a random function in the style of Go's compiler, for index i of a module. The
+// function stores and copies numbers and addresses in its stack frame. It calls the function leaf, which always
+// returns normally, and the function callee, which may unwind the stack so that the caller must be resumed.
 func stackFunction(r *rand.Rand, i, leaf, callee int) []byte {
 	size := int64(r.IntN(5)+2) * 8
 	calls := r.IntN(4)
@@ -17,16 +17,19 @@ func stackFunction(r *rand.Rand, i, leaf, callee int) []byte {
 	for range calls + 1 {
 		b = append(b, opBlock, blockEmpty)
 	}
-	b = append(b, opLocalGet, 0, opBrTable, byte(calls+1), 0) // numbers 0 and 1 are the start
+	b = append(b, opLocalGet, 0, opBrTable, byte(calls+1), 0) // positions 0 and 1 both lead to the start
 	for k := range calls + 1 {
 		b = append(b, byte(k))
 	}
 	b = append(b, opEnd)
-	move := func(op byte, by int64) { // SP
+
+	// move appends code that adds to SP or subtracts from it.
+	move := func(op byte, by int64) {
 		b = appendS(append(b, opLocalGet, base, opI32Const), by)
 		b = append(b, op, opLocalTee, base, opGlobalSet, sp)
 	}
-	address := func() { // of a slot, as Go computes it for variables whose address is taken
+	// address appends code that computes the address of a random slot in the frame, as Go does for &x.
+	address := func() {
 		b = appendS(append(b, opLocalGet, base, opI64ExtendU, opI64Const), int64(slot()))
 		b = append(b, opI64Add)
 	}
@@ -35,30 +38,31 @@ func stackFunction(r *rand.Rand, i, leaf, callee int) []byte {
 		b = appendS(append(b, opLocalGet, base, opI64Const), int64(0x1000+i)<<16+number)
 		b = append(b, opI64Store, 3, 0, opI32Const, 0, opCall, byte(f), opGlobalGet, sp, opLocalSet, base)
 	}
+
 	move(opI32Sub, size)
 	for k := range calls + 1 {
 		for range r.IntN(6) {
 			switch r.IntN(6) {
-			case 0: // a number
+			case 0: // store a number
 				b = appendS(append(b, opLocalGet, base, opI64Const), r.Int64N(1000))
 				b = appendU(append(b, opI64Store, 3), slot())
-			case 1: // an address
+			case 1: // store an address
 				b = append(b, opLocalGet, base)
 				address()
 				b = appendU(append(b, opI64Store, 3), slot())
-			case 2: // the sum of two slots, at an address
+			case 2: // store the sum of two slots at a computed address
 				address()
 				b = appendU(append(b, opI32Wrap, opLocalGet, base, opI64Load, 3), slot())
 				address()
 				b = append(b, opI32Wrap, opI64Load, 3, 0, opI64Add, opI64Store, 3, 0)
-			case 3: // SP itself, if a slot isn't 0
+			case 3: // store SP itself if a slot isn't 0
 				b = appendU(append(b, opLocalGet, base, opI32Load, 2), slot())
 				b = append(b, opIf, blockEmpty, opLocalGet, base, opLocalGet, base, opI64ExtendU)
 				b = append(appendU(append(b, opI64Store, 3), slot()), opEnd)
 			case 4:
 				call(1, leaf)
 				b = append(b, opDrop)
-			default: // an argument
+			default: // store the function's argument
 				b = appendU(append(b, opLocalGet, base, opLocalGet, base, opI64Load, 3), uint64(size)+8)
 				b = appendU(append(b, opI64Store, 3), slot())
 			}
@@ -73,8 +77,8 @@ func stackFunction(r *rand.Rand, i, leaf, callee int) []byte {
 	return append(b, opI32Const, 0, opReturn, opEnd, opEnd, opI32Const, 1)
 }
 
-// Random functions leave the same memory and SP behind, also if their calls leave them and they
-// go on later.
+// Random functions produce the same memory and SP before and after instrumenting, even if they are unwound and
+// resumed.
 func TestFrameBehavesTheSame(t *testing.T) {
 	for seed := range uint64(300) {
 		r := rand.New(rand.NewPCG(seed, 1))
@@ -82,7 +86,8 @@ func TestFrameBehavesTheSame(t *testing.T) {
 		leaf := len(s.bodies) + 1
 		callee := len(s.bodies) + 2
 		i := len(s.bodies) + 3
-		// The callee counts its calls at address 0 and says whether to leave the caller.
+
+		// The callee counts its calls at address 0, and returns the next coin flip. A result of 1 unwinds the caller.
 		s.names = append(s.names, "main.sp", "main.leaf", "main.callee", "main.frame")
 		pop := []byte{opGlobalGet, sp, opI32Const, 8, opI32Add, opGlobalSet, sp}
 		s.bodies = append(s.bodies, []byte{opGlobalGet, sp}, append(pop, opI32Const, 0), cat(pop,
@@ -95,6 +100,7 @@ func TestFrameBehavesTheSame(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		flips := make([]byte, 8)
 		for k := range flips {
 			flips[k] = byte(r.IntN(2))
@@ -121,6 +127,7 @@ func TestFrameBehavesTheSame(t *testing.T) {
 				number &= 0xffff
 			}
 		}
+
 		want := finalMemory(before)
 		got := finalMemory(after)
 		if !bytes.Equal(got, want) {

@@ -1,5 +1,8 @@
 package instrument
 
+// This file reads the names, frame sizes and inlined calls of a module's functions from the tables that Go's linker
+// writes for stack traces. It builds on lineTable in lines.go.
+
 import (
 	"bytes"
 	"encoding/binary"
@@ -7,7 +10,9 @@ import (
 	"slices"
 )
 
-// More offsets in the description of a function. Its tables, and then its data, follow functionTables.
+// Byte offsets in a function's descriptor, which is the struct _func in package runtime. lines.go defines further
+// ones. Starting at functionTables, the descriptor lists the offsets of the function's PC-value tables (pcdata), and
+// then those of its other data (funcdata).
 const (
 	functionArgs       = 8
 	functionStack      = 16
@@ -15,26 +20,29 @@ const (
 	functionDataCount  = 43
 	functionTables     = 44
 
-	inlineTable = 2 // has the inlined call for each address
-	inlineData  = 3 // lists the inlined calls
+	inlineTable = 2 // index of the pcdata that maps each PC to an inlined call
+	inlineData  = 3 // index of the funcdata that lists the inlined calls
 )
 
-// The description of an inlined call: see inlinedCall in package runtime.
+// Field offsets and size, in bytes, of the struct inlinedCall in package runtime.
 const (
 	inlinedName   = 4
 	inlinedParent = 8
 	inlinedSize   = 16
 )
 
-// maxInlined is more calls than Go inlines into each other.
+// maxInlined is an upper bound for the nesting depth of inlined calls.
 const maxInlined = 64
 
-// A PC is an address in a module's code, as on Go's stacks.
+// A PC is a code address, as Go stores it on its stacks. The upper 16 bits identify the function, and the lower 16
+// bits are a position in it.
 type PC uint32
 
+// firstFunction is the value of the upper 16 bits in the PCs of a module's first function.
 const firstFunction = 0x1000
 
-// Function returns an index in Symbols.Functions. It may be out of range.
+// Function returns the index in Symbols.Functions of the function that contains pc. For an invalid PC, the index is
+// out of range.
 func (pc PC) Function() int { return int(pc>>16) - firstFunction }
 
 // Start returns the first address of the same function.
@@ -43,15 +51,15 @@ func (pc PC) Start() PC { return pc &^ (maxAddresses - 1) }
 // A Function is a function of a module.
 type Function struct {
 	Name      string   // as in stack traces
-	Files     []string // its own file, and those of inlined functions
-	Inlined   []string // the names of these functions
-	Args      int      // bytes of arguments and results
-	FrameSize uint32   // without the return address
+	Files     []string // the function's source file, followed by the files of inlined functions
+	Inlined   []string // names of the functions that are inlined into this one
+	Args      int      // size of the arguments and results, in bytes
+	FrameSize uint32   // in bytes, without the return address
 
-	offset int // of its description; 0 if it has none
+	offset int // offset of the function's descriptor in the line table; 0 if there is none
 }
 
-// A Call is a function at one of its lines.
+// A Call is one frame of a stack trace: a function and a source line in it.
 type Call struct {
 	Function string
 	Line
@@ -61,9 +69,9 @@ type Call struct {
 type Symbols struct {
 	Functions []Function
 
-	memory       lineTable // all of the module's data
+	memory       lineTable // the module's whole initial memory; a lineTable only for the methods that read it
 	table        lineTable
-	funcdataBase int // the address from which the offsets of the functions' data count
+	funcdataBase int // the address to which funcdata offsets are relative
 }
 
 // ReadSymbols returns the functions of a module that Go has compiled.
@@ -72,6 +80,7 @@ func ReadSymbols(wasm []byte) (*Symbols, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	s := new(Symbols)
 	for _, section := range m.sections {
 		if section.id == secData {
@@ -82,10 +91,12 @@ func ReadSymbols(wasm []byte) (*Symbols, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	offsets := s.table.functions(len(m.types))
 	for i := m.imports; i < m.imports+len(m.types); i++ {
 		s.Functions = append(s.Functions, Function{offset: offsets[m.names[i]]})
 	}
+
 	if !s.findFuncdataBase() {
 		return nil, errors.New("the module has no table of inlined calls in a known format")
 	}
@@ -97,13 +108,17 @@ func ReadSymbols(wasm []byte) (*Symbols, error) {
 	return s, nil
 }
 
+// describe fills in the exported fields of f from its descriptor.
 func (s *Symbols) describe(f *Function) {
 	t := s.table
+	// distinct returns the first value of a PC-value table, followed by the later values, sorted and without
+	// repetitions.
 	distinct := func(offset int) []int {
 		list := slices.Compact(t.values(offset, maxAddresses))
 		slices.Sort(list[min(1, len(list)):])
 		return slices.Compact(list)
 	}
+
 	f.Name, f.Args = s.name(t.intAt(f.offset+functionName)), t.intAt(f.offset+functionArgs)
 	for _, size := range distinct(t.intAt(f.offset + functionStack)) {
 		f.FrameSize = max(f.FrameSize, uint32(size))
@@ -124,7 +139,8 @@ func (s *Symbols) name(offset int) string {
 	return s.table.stringAt(s.table.intAt(tableNames) + offset)
 }
 
-// findInlineTables returns the offset of a function's inlineTable and the address of its inlineData, if it has them.
+// findInlineTables returns the offset of a function's inlineTable and the address of its inlineData. f is the offset
+// of the function's descriptor. ok is false if the function has no inlined calls.
 func (s *Symbols) findInlineTables(f int) (table, calls int, ok bool) {
 	t := s.table
 	tables := t.intAt(f + functionTableCount)
@@ -135,13 +151,17 @@ func (s *Symbols) findInlineTables(f int) (table, calls int, ok bool) {
 	return table, s.funcdataBase + t.intAt(f+functionTables+4*(tables+inlineData)), table > 0
 }
 
-// findFuncdataBase sets s.data. It is a field of Go's moduledata, whose layout changes with each release. So this takes
-// the field with which all inlined calls have names.
+// findFuncdataBase sets s.funcdataBase, and reports whether it succeeded. The value is a field of the runtime's struct
+// moduledata, whose layout changes with each Go release. So the method tries each field until the inlined calls of all
+// functions have valid names.
 func (s *Symbols) findFuncdataBase() bool {
 	const fields = 80
+
+	// moduledata starts with pointers to the line table's header and to its function names.
 	header, names := len(s.memory)-len(s.table), s.table.intAt(tableNames)
 	start := binary.LittleEndian.AppendUint64(nil, uint64(header))
 	module := bytes.Index(s.memory, binary.LittleEndian.AppendUint64(start, uint64(header+names)))
+
 	lacksName := func(f Function) bool {
 		_, calls, ok := s.findInlineTables(f.offset)
 		name := s.memory.intAt(calls + inlinedName)
@@ -156,7 +176,8 @@ func (s *Symbols) findFuncdataBase() bool {
 	return false
 }
 
-// startsName reports whether a name other than the first begins at an offset. It follows the NUL of the one before.
+// startsName reports whether offset is the start of a function name other than the first. Such a name follows the NUL
+// byte that ends the previous name.
 func (s *Symbols) startsName(offset int) bool {
 	return offset != 0 && s.name(offset) != "" && s.name(offset-1) == ""
 }
@@ -169,12 +190,14 @@ func (s *Symbols) At(pc PC) *Function {
 	return nil
 }
 
-// Calls returns the line at an address, and then the lines into which it was inlined.
+// Calls returns the stack frames at pc, innermost first. There are several if pc is in inlined code. It returns nil if
+// pc is not in a known function.
 func (s *Symbols) Calls(pc PC) (list []Call) {
 	f, t := s.At(pc), s.table
 	if f == nil {
 		return nil
 	}
+
 	address := int(pc - pc.Start())
 	value := func(table int) int {
 		if values := t.values(table, min(address+1, maxAddresses)); address < len(values) {
@@ -182,6 +205,7 @@ func (s *Symbols) Calls(pc PC) (list []Call) {
 		}
 		return -1
 	}
+
 	table, calls, _ := s.findInlineTables(f.offset)
 	for range maxInlined {
 		line := Line{t.file(f.offset, value(t.intAt(f.offset+functionFiles))), value(t.intAt(f.offset + functionLines))}

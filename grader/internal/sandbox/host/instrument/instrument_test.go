@@ -19,10 +19,12 @@ type sample struct {
 	locals []byte // of the last function; the others have none
 }
 
+// sec encodes a section of a module.
 func sec(id byte, body ...byte) []byte {
 	return append(appendU([]byte{id}, uint64(len(body))), body...)
 }
 
+// str encodes a string, preceded by its length.
 func str(s string) []byte { return append(appendU(nil, uint64(len(s))), s...) }
 
 func cat(bs ...[]byte) []byte { return bytes.Join(bs, nil) }
@@ -63,7 +65,7 @@ var program = sample{
 		{opI32Const, 1, opUnreachable},
 		{opI32Const, 2, opUnreachable},
 		{opI32Const, 0},
-		{opLoop, blockEmpty, 0x0c, 0, opEnd, opI32Const, 0}, // loop br 0
+		{opLoop, blockEmpty, 0x0c, 0, opEnd, opI32Const, 0}, // an endless loop
 		{opI32Const, 0, opI32Const, 16, opI32Const, 0x80, 0x08, opPrefix, opMemoryCopy, 0, 0, opI32Const, 0}, // memory.copy of 1024 bytes
 		{opI32Const, 0},            // os.Exit
 		{opI32Const, 0, opCall, 3}, // calls main.loop
@@ -74,7 +76,7 @@ var program = sample{
 	},
 }
 
-// load starts a module, which the test's end closes.
+// load instantiates a module on the interpreter, and closes it when the test ends.
 func load(t *testing.T, wasm []byte) api.Module {
 	t.Helper()
 	ctx := context.Background()
@@ -108,7 +110,7 @@ func TestFuel(t *testing.T) {
 		{"main.loop", 1000, -1, true},
 		{"runtime.loop", 1000, -Overdraft - 1, true},
 		{"main.copy", 1000, 1000 - 1024/16, false},
-		{"main.chain", 1000, -1, true}, // one on entry, the rest in the loop
+		{"main.chain", 1000, -1, true}, // uses one unit on entry, and the rest in main.loop
 		{"os.Exit", 1000, 1000, true},
 	} {
 		m, err := run(t, wasm, c.fn, c.fuel)
@@ -159,7 +161,8 @@ func TestTurnHookGetsRunQueue(t *testing.T) {
 	}
 }
 
-// A new goroutine gets a larger stack, but not one of Go's own, which ask for more.
+// A request for the default stack of 2 KiB gets 8 KiB. Larger requests, which Go makes for its own goroutines, stay
+// unchanged.
 func TestStackSize(t *testing.T) {
 	wasm, err := Module(program.build(), 16)
 	if err != nil {
@@ -168,7 +171,7 @@ func TestStackSize(t *testing.T) {
 	m, _ := run(t, wasm, "main.copy", 1000)
 	for _, c := range []struct {
 		asked    uint32
-		resumeAt uint64 // on after a call
+		resumeAt uint64 // 0 for a new call; otherwise malg is being resumed
 		want     uint64
 	}{{2048, 0, 8192}, {4096, 0, 4096}, {2048, 1, 2048}} {
 		m.Memory().WriteUint32Le(512+8, c.asked)

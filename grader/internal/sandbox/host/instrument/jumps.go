@@ -1,5 +1,7 @@
 package instrument
 
+// This file makes forward jumps direct.
+//
 // WebAssembly has no goto. Go compiles a function with several basic blocks to one loop, which
 // contains a jump table indexed by the function's parameter:
 //
@@ -13,37 +15,40 @@ package instrument
 //	    ...
 //
 // To jump to another block, for example because of an if statement, the code sets the parameter
-// and goes to the head of the loop. This is only necessary for jumps back. A forward jump, which
-// is the more frequent kind, can directly leave all blocks before its target. [jumps] finds them.
+// and goes to the head of the loop. Only backward jumps need this detour. A forward jump, which
+// is the more frequent kind, can branch directly out of all blocks that end before its target.
 
 // jumpFinder follows a function's instructions and finds forward jumps.
 type jumpFinder struct {
-	openBlocks []byte         // the blocks that enclose the current instruction
+	openBlocks []byte         // opcodes of the blocks that enclose the current instruction, outermost first
 	recent     [3]instruction // the previous instructions, latest last
 
-	// The function's jump table. Blocks are numbered from the innermost.
+	// These fields describe the function's jump table. Its blocks are numbered from the innermost, starting at 0.
 	state        tableState
-	loop         int      // the loop's index in open
+	loop         int      // the loop's index in openBlocks
 	loopAt       int      // the loop's offset in the code
 	blocks       int      // number of blocks between the loop and the table
-	table        []uint64 // the block for each value of the parameter; with tableSeen, all are below blocks
-	closedBlocks int      // number of blocks that have ended
+	table        []uint64 // the target block for each value of the parameter; all valid in state tableSeen
+	closedBlocks int      // number of the table's blocks that ended before the current instruction
 	backJumps    int      // number of jumps that still use the loop's head
 }
 
+// A tableState is the progress in recognizing the jump table at the start of a function.
 type tableState byte
 
 const (
-	tableUnseen tableState = iota
-	tableBlocks            // inside the loop, before the table
-	tableGet               // the parameter has been read
-	tableSeen
-	tableNone // this function has no jump table
+	tableUnseen tableState = iota // before the loop
+	tableBlocks                   // inside the loop, before the table
+	tableGet                      // after the instruction that reads the parameter
+	tableSeen                     // after the table
+	tableNone                     // this function has no jump table
 )
 
-// next processes an instruction. It adds to list what can be replaced.
+// next processes the next instruction of the function src. If the instruction is a forward jump, next appends its
+// replacement to list.
 func (j *jumpFinder) next(in *instruction, src []byte, list []replacement) []replacement {
 	j.findTable(in)
+
 	switch in.op {
 	case opBlock, opLoop, opIf:
 		j.openBlocks = append(j.openBlocks, in.op)
@@ -69,13 +74,14 @@ func (j *jumpFinder) next(in *instruction, src []byte, list []replacement) []rep
 			}
 		}
 	}
+
 	j.recent[0], j.recent[1], j.recent[2] = j.recent[1], j.recent[2], *in
 	return list
 }
 
-// findTable checks whether the function starts with a jump table.
+// findTable advances j.state by one instruction.
 func (j *jumpFinder) findTable(in *instruction) {
-	const empty = blockEmpty - 0x80 // as a signed number
+	const empty = blockEmpty - 0x80 // the reader decodes block types as signed numbers
 	switch {
 	case j.state == tableUnseen && in.op == opLoop && in.arg == empty:
 		j.state = tableBlocks
@@ -111,14 +117,17 @@ func (j *jumpFinder) forwardJump(in *instruction, src []byte) (replacement, bool
 	if in.op != opBr || !setsTarget {
 		return replacement{}, false
 	}
+
 	to := j.table[min(uint64(uint32(number.arg)), uint64(len(j.table)-1))]
-	if to < uint64(j.closedBlocks) { // that block has ended, so this is a jump back
+	if to < uint64(j.closedBlocks) { // the target lies before this instruction
 		return replacement{}, false
 	}
+
 	s := replacement{from: int(number.at), to: int(in.end), op: opBr}
 	s.label = len(j.openBlocks) - 1 - (j.loop + j.blocks - int(to))
+
 	cond := j.recent[0]
-	// An if that contains only the jump becomes a br_if, with one block less to leave.
+	// An if that contains only the jump becomes a br_if. That removes one level of nesting from the label.
 	opensIf := cond.op == opIf && cond.arg == blockEmpty-0x80
 	endsIf := int(in.end) < len(src) && src[in.end] == opEnd
 	if opensIf && endsIf {
@@ -142,7 +151,8 @@ func (j *jumpFinder) finish(list []replacement) {
 	}
 }
 
-// lastCallee returns the function whose result is on top of the stack, or -1. Go reads SP again after a call.
+// lastCallee returns the index of the function that the previous instruction called, or -1 if it was not a call. It
+// looks past the two instructions with which Go reloads SP after a call.
 func (j *jumpFinder) lastCallee() int64 {
 	switch r := &j.recent; {
 	case r[2].op == opCall:

@@ -7,16 +7,16 @@ import (
 	"github.com/tetratelabs/wazero/api"
 )
 
-// Memory of the test programs.
+// Addresses in the memory of the test programs.
 const (
-	coins   = 0x1000 // input: whether to jump
+	coins   = 0x1000 // input: random bytes of 0 or 1 that decide the branches
 	visited = 0x2000 // output: the blocks that ran
 	counter = 0x0800 // number of blocks that ran
 )
 
-// jumpingFunction returns a function as Go compiles it. For each of its blocks, targets holds the block
-// to which it jumps if the next coin says so, or -1. Otherwise it continues with the next block.
-// As in Go's code, several entries of the jump table may lead to the same block.
+// jumpingFunction returns the code of a function in the style of Go's compiler. Block k jumps to block targets[k],
+// either always or depending on a coin flip. If it doesn't jump, or targets[k] is -1, the next block runs. As in Go's
+// code, several entries of the jump table may lead to the same block.
 func jumpingFunction(r *rand.Rand, targets []int) []byte {
 	n := len(targets)
 	var table []byte
@@ -29,12 +29,14 @@ func jumpingFunction(r *rand.Rand, targets []int) []byte {
 			entries++
 		}
 	}
+
 	b := []byte{opLoop, blockEmpty}
 	for range n {
 		b = append(b, opBlock, blockEmpty)
 	}
 	b = appendU(append(b, opLocalGet, 0, opBrTable), uint64(entries-1))
 	b = append(b, table...)
+
 	load := func(at int64) { b = append(appendS(append(b, opI32Const), at), 0x28, 2, 0) }
 	for k, to := range targets {
 		b = append(b, opEnd)
@@ -56,7 +58,7 @@ func jumpingFunction(r *rand.Rand, targets []int) []byte {
 		switch r.IntN(4) {
 		case 0:
 			jump(open)
-		case 1: // with another instruction in the if
+		case 1: // an if that contains more than the jump
 			load(counter)
 			b = appendU(append(b, 0x2d, 0), coins) // i32.load8_u
 			b = append(b, opIf, blockEmpty, 0x01)
@@ -73,8 +75,8 @@ func jumpingFunction(r *rand.Rand, targets []int) []byte {
 	return append(b, opI32Const, 0, 0x0f, opEnd, opUnreachable)
 }
 
-// Random functions take the same path before and after. They use fuel only on entry and for
-// jumps back.
+// Random functions visit the same blocks before and after instrumenting. They use fuel only on entry and for backward
+// jumps.
 func TestDirectJumpsBehaveTheSame(t *testing.T) {
 	direct := 0
 	for seed := range uint64(400) {
@@ -107,6 +109,7 @@ func TestDirectJumpsBehaveTheSame(t *testing.T) {
 				direct++
 			}
 		}
+
 		flips := make([]byte, 128)
 		for i := range flips {
 			flips[i] = byte(r.IntN(2))
@@ -126,6 +129,7 @@ func TestDirectJumpsBehaveTheSame(t *testing.T) {
 		if string(got) != string(want) {
 			t.Fatalf("seed %d, jumps %v: it went %v, expected %v", seed, targets, got, want)
 		}
+
 		fuel := int64(0)
 		if back {
 			fuel++
@@ -144,7 +148,8 @@ func TestDirectJumpsBehaveTheSame(t *testing.T) {
 	}
 }
 
-// A call of sigpanic always leaves the function. Here sigpanic returns as if it didn't.
+// The branch after a call of sigpanic becomes unconditional. To show that, the sample's sigpanic returns 0, for which
+// the original code would not branch.
 func TestNilPointerLeavesFunction(t *testing.T) {
 	s := program.clone()
 	s.names = append(s.names, "main.nil")

@@ -1,5 +1,8 @@
 package instrument
 
+// This file maps code addresses (PCs) to source lines, using the table that Go's linker writes into a module's data.
+// The module is untrusted, so reading past the end of the table returns zero values instead of panicking.
+
 import (
 	"bytes"
 	"encoding/binary"
@@ -13,13 +16,15 @@ type Line struct {
 	Line int
 }
 
-// lineTable is Go's table of functions and their lines, from its header on: see pcHeader and _func in
-// package runtime. Package debug/gosym can't read the addresses of WebAssembly.
+// A lineTable is Go's table of functions and source lines (pclntab), starting at its header. The structs pcHeader and
+// _func in package runtime define the layout. Package debug/gosym can't be used, because it can't read WebAssembly's
+// addresses.
 type lineTable []byte
 
 const lineTableMagic = "\xf1\xff\xff\xff\x00\x00\x01\x08"
 
-// Offsets in the header of a lineTable.
+// Byte offsets of the fields in a lineTable's header. The first field is the number of functions, and the others are
+// the offsets of subtables.
 const (
 	tableCount     = 8
 	tableNames     = 32
@@ -29,7 +34,7 @@ const (
 	tableFunctions = 64
 )
 
-// Offsets in the description of a function.
+// Byte offsets in a function's descriptor, which is the struct _func in package runtime.
 const (
 	functionName  = 4
 	functionFiles = 20
@@ -37,22 +42,23 @@ const (
 	functionUnit  = 32
 )
 
-// maxAddresses is more than a function can have.
+// maxAddresses is an upper bound for the number of PCs in one function.
 const maxAddresses = 1 << 16
 
 // findLineTable returns the table in a data section.
 func findLineTable(s section) (lineTable, error) { return lineTableIn(initialMemory(s)) }
 
-// initialMemory returns what a data section puts into the memory.
+// initialMemory returns the memory content that a data section defines.
 func initialMemory(s section) (memory []byte) {
 	const maxData = 1 << 26
 	r := reader{b: s.body}
 	for n := r.u32(); n > 0 && r.err == nil; n-- {
-		r.bytes(2) // active, at i32.const
+		r.bytes(2) // skip the segment's kind and the opcode i32.const
 		at, _, data := int(r.s32()), r.byte(), r.bytes(r.u32())
 		if at < 0 || at > maxData {
 			break
 		}
+
 		memory = append(memory, make([]byte, max(0, at+len(data)-len(memory)))...)
 		copy(memory[at:], data)
 	}
@@ -69,6 +75,7 @@ func lineTableIn(memory []byte) (lineTable, error) {
 
 func (t lineTable) bytesAt(at int) []byte { return t[min(at, len(t)):] }
 
+// intAt returns the 32-bit number at an offset, without its sign bit.
 func (t lineTable) intAt(at int) int {
 	if b := t.bytesAt(at); len(b) >= 4 {
 		return int(binary.LittleEndian.Uint32(b) &^ (1 << 31))
@@ -76,13 +83,15 @@ func (t lineTable) intAt(at int) int {
 	return 0
 }
 
+// stringAt returns the NUL-terminated string at an offset, truncated to 1,024 bytes.
 func (t lineTable) stringAt(at int) string {
 	b := t.bytesAt(at)
 	b, _, _ = bytes.Cut(b[:min(len(b), 1024)], []byte{0})
 	return string(b)
 }
 
-// functions returns the offset of each function's description, by the name that it has in the module.
+// functions maps function names to the offsets of their descriptors, for at most limit functions. The names are
+// spelled as in the module's name section, where "raft.(*Raft).Start" is "raft.__Raft_.Start".
 func (t lineTable) functions(limit int) map[string]int {
 	mangle := func(r rune) rune {
 		switch {
@@ -91,6 +100,7 @@ func (t lineTable) functions(limit int) map[string]int {
 		}
 		return '_'
 	}
+
 	all := map[string]int{}
 	list := t.intAt(tableFunctions)
 	for i := range min(t.intAt(tableCount), limit) {
@@ -100,16 +110,19 @@ func (t lineTable) functions(limit int) map[string]int {
 	return all
 }
 
-// values decodes a table with a value for each address of a function, up to a number of addresses. -1 means none.
+// values decodes a PC-value table, which assigns a number, such as the source line, to each PC of a function. It
+// returns the values of at most limit PCs. A value of -1 means that the PC has none.
 func (t lineTable) values(offset, limit int) (list []int) {
 	r := reader{b: t.bytesAt(t.intAt(tableValues) + offset)}
 	for value := -1; offset > 0 && len(list) < limit; {
+		// An entry consists of the change of the value, and the number of PCs that have the new value.
 		change := int(r.u32())
 		n := int(r.u32())
 		atEnd := change == 0 && len(list) > 0 // only the first entry may leave the value as it is
 		if n == 0 || atEnd {
 			break
 		}
+
 		value += change>>1 ^ -(change & 1) // zigzag encoding: the lowest bit is the sign
 		for range min(n, limit-len(list)) {
 			list = append(list, max(-1, value))
@@ -118,7 +131,8 @@ func (t lineTable) values(offset, limit int) (list []int) {
 	return list
 }
 
-// lines returns the line for each of the first addresses of function f.
+// lines returns the source line of each PC of a function, for at most limit PCs. f is the offset of the function's
+// descriptor.
 func (t lineTable) lines(f, limit int) (list []Line) {
 	files := t.values(t.intAt(f+functionFiles), limit)
 	for i, line := range t.values(t.intAt(f+functionLines), len(files)) {
@@ -127,7 +141,7 @@ func (t lineTable) lines(f, limit int) (list []Line) {
 	return list
 }
 
-// file returns the name of a file by its number in function f.
+// file returns the name of file n in a function's compilation unit. f is the offset of the function's descriptor.
 func (t lineTable) file(f, n int) string {
 	return t.stringAt(t.intAt(tableFiles) + t.intAt(t.intAt(tableUnits)+4*(t.intAt(f+functionUnit)+max(0, n))))
 }

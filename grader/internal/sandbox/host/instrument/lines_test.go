@@ -13,7 +13,7 @@ func TestLineTableValues(t *testing.T) {
 	}
 }
 
-// A program's own data can look like the table.
+// A program's own data can be mistaken for the line table, so reading random bytes must be safe.
 func TestAnyLineTableCanBeRead(t *testing.T) {
 	for seed := range uint64(300) {
 		rng := rand.New(rand.NewPCG(seed, 0))

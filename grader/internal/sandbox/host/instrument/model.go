@@ -5,8 +5,9 @@ import (
 	"slices"
 )
 
-// A Model remembers how a module was instrumented. The same module with probes differs from it in only some
-// functions, so ModuleLike can copy the other functions and the data. A Model never changes.
+// A Model holds a module's sections before and after instrumenting. Adding probes to a module changes only some
+// functions, so ModuleLike can copy the other functions and the data from the Model instead of processing them again.
+// A Model is immutable.
 type Model struct {
 	original   []section
 	code, data []byte // the instrumented sections
@@ -30,12 +31,12 @@ func (like *Model) functions() []modelFunction {
 		return nil
 	}
 
-	// Both sections have been read or written without an error before.
+	// Errors are impossible here: rewriteCode already parsed the original section and produced the other one.
 	i := slices.IndexFunc(like.original, func(s section) bool { return s.id == secCode })
 	before := reader{b: like.original[i].body}
 	after := reader{b: like.code}
 	list := make([]modelFunction, before.u32())
-	after.u32() // the same count
+	after.u32() // skip the number of functions, which is the same
 	for f := range list {
 		list[f] = modelFunction{before.bytes(before.u32()), after.bytes(after.u32())}
 	}

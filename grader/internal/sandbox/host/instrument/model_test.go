@@ -18,7 +18,7 @@ func TestAModelChangesNoResult(t *testing.T) {
 	longer := program.clone()
 	invalid := program.clone()
 	edited.bodies[loop] = cat([]byte{opI32Const, 7, opDrop}, program.bodies[loop])
-	renamed.names[loop] = "runtime.other" // the same code, but the runtime gets another check of its fuel
+	renamed.names[loop] = "runtime.other" // the code is the same, but runtime functions get a different fuel check
 	longer.names = append(longer.names, "main.more")
 	longer.bodies = append(longer.bodies, program.bodies[loop])
 	invalid.bodies[loop] = []byte{0xff}
@@ -49,7 +49,7 @@ func TestEqualPartsComeFromTheModel(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// Marks in the model show which parts are copied.
+	// Overwrite parts of the model with marker texts, to see which parts are copied to the result.
 	copy(model.functions()[3].instrumented, "edited")
 	copy(model.functions()[4].instrumented, "equal")
 	model.data = []byte("data")

@@ -25,14 +25,15 @@ const Overdraft = 10_000_000
 // StartFuel is the fuel of a new instance.
 const StartFuel = 25_000_000
 
-// Functions of the kit that the inserted code calls, identified by the end of their names.
+// Name suffixes of the kit's hooks, the functions that the inserted code calls.
 const (
 	kitGuest = "kit_guest."
-	spinHook = kitGuest + "raftlabSpin"
-	exitHook = kitGuest + "raftlabExit"
-	turnHook = kitGuest + "raftlabTurn"
+	spinHook = kitGuest + "raftlabSpin" // reports that the fuel ran out
+	exitHook = kitGuest + "raftlabExit" // reports a call of os.Exit
+	turnHook = kitGuest + "raftlabTurn" // shuffles the scheduler's run queue
 )
 
+// Section IDs of the WebAssembly binary format.
 const (
 	secCustom = 0
 	secType   = 1
@@ -46,7 +47,7 @@ const (
 	secElem   = 9
 	secCode   = 10
 	secData   = 11
-	secCount  = 12
+	secCount  = 12 // the number of data segments
 )
 
 type section struct {
@@ -60,15 +61,16 @@ type module struct {
 	sections     []section
 	goType       []bool         // whether each type is (i32) -> i32
 	imports      int            // number of imported functions, which have the lowest indexes
-	types        []uint64       // the types of the other functions
+	types        []uint64       // the type index of each function that is not imported
 	names        map[int]string // function index -> name
-	globals      uint64         // number of the module's own globals; ours follow them
+	globals      uint64         // number of the module's own globals; the added globals follow them
 	minPages     uint64         // initial size of the memory in pages
-	hasDataCount bool           // another section repeats the number of data segments
+	hasDataCount bool           // whether a secCount section fixes the number of data segments
 
 	// Function indexes, or -1 if a function is missing.
 	spin, exit, turn, osExit, runqget, malg, sigpanic int
-	// unwinds has the functions that Go calls for a nil pointer and for a full stack.
+	// unwinds contains the indexes of the functions that never return normally. Go calls them after a nil dereference
+	// and when a stack must grow.
 	unwinds map[int64]bool
 }
 
@@ -79,8 +81,8 @@ func Module(wasm []byte, maxPages uint32) ([]byte, error) {
 	return out, err
 }
 
-// ModuleLike returns the same bytes as Module, but saves time by copying the parts that wasm has in common
-// with like, which may be nil. It also returns a model of wasm for later calls.
+// ModuleLike returns the same bytes as Module, but saves time by copying the parts that wasm has in common with the
+// model of an earlier module. like may be nil. ModuleLike also returns a model of wasm for later calls.
 func ModuleLike(wasm []byte, maxPages uint32, like *Model) ([]byte, *Model, error) {
 	out, model, err := instrumentModule(wasm, maxPages, like)
 	if err != nil {
@@ -136,6 +138,7 @@ func parse(wasm []byte) (*module, error) {
 	if len(wasm) < 8 || string(wasm[:8]) != header {
 		return nil, errors.New("this is not a WebAssembly module of version 1")
 	}
+
 	m := &module{names: map[int]string{}, spin: -1, exit: -1, turn: -1, osExit: -1, runqget: -1, malg: -1, sigpanic: -1}
 	r := reader{b: wasm, pos: 8}
 	seen := map[byte]bool{}
@@ -175,7 +178,7 @@ func parse(wasm []byte) (*module, error) {
 	return m, m.findHooks()
 }
 
-// parseSection records what the other functions need to know about a section.
+// parseSection checks a section and fills in the fields of m that derive from it.
 func (m *module) parseSection(s section) error {
 	r := reader{b: s.body}
 	switch s.id {
@@ -223,11 +226,12 @@ func (m *module) parseSection(s section) error {
 	return r.err
 }
 
+// parseNames reads the function names from the module's name section.
 func (m *module) parseNames(r *reader) {
 	for r.left() > 0 && r.err == nil {
 		id := r.byte()
 		sub := reader{b: r.bytes(r.u32())}
-		if id != 1 { // function names
+		if id != 1 { // subsection 1 holds the function names
 			continue
 		}
 		for n := sub.u32(); n > 0 && sub.err == nil; n-- {
@@ -247,6 +251,7 @@ func (m *module) findHooks() error {
 		if name == goruntime.Sigpanic || name == goruntime.Morestack || name == goruntime.Morestack+"_noctxt" {
 			m.unwinds[int64(i)] = true
 		}
+
 		var hook *int
 		switch {
 		case strings.HasSuffix(name, spinHook):
@@ -266,6 +271,7 @@ func (m *module) findHooks() error {
 		default:
 			continue
 		}
+
 		if *hook >= 0 {
 			return fmt.Errorf("two functions are called %s", name)
 		}
@@ -274,10 +280,12 @@ func (m *module) findHooks() error {
 		}
 		*hook = i
 	}
+
 	if m.spin < 0 || m.exit < 0 || m.turn < 0 {
 		return fmt.Errorf("the functions ...%s, ...%s and ...%s are missing: "+
 			"link the module with the kit and keep its function names", spinHook, exitHook, turnHook)
 	}
+
 	const unsupported = "the function %s is missing: raftlab does not support this Go release"
 	if m.runqget < 0 {
 		return fmt.Errorf(unsupported, goruntime.Runqget)
@@ -296,7 +304,7 @@ func (m *module) isGo(i int) bool {
 }
 
 // MemoryError reports that a program's variables do not fit into the memory.
-type MemoryError struct{ Needs, Allowed uint64 } // KiB
+type MemoryError struct{ Needs, Allowed uint64 } // both in KiB
 
 func (e *MemoryError) Error() string {
 	return fmt.Sprintf("the program's data alone needs %d KiB of memory; %d KiB are allowed", e.Needs, e.Allowed)
@@ -311,6 +319,7 @@ func limitMemory(s section, maxPages uint32) ([]byte, error) {
 	if flags == 1 {
 		r.u32()
 	}
+
 	switch {
 	case r.err != nil:
 		return nil, r.err
@@ -328,25 +337,30 @@ func (m *module) exitGlobal() uint64    { return m.globals + 1 }
 func (m *module) scratchGlobal() uint64 { return m.globals + 2 } // i32, for temporary values
 func (m *module) pagesGlobal() uint64   { return m.globals + 3 } // i32, the program's count of memory pages
 
+// addGlobals returns the global section with the fuel, exit, scratch and pages globals appended.
 func (m *module) addGlobals(s section) ([]byte, error) {
 	r := reader{b: s.body}
 	b := appendU(nil, r.u32()+4)
 	b = append(b, s.body[r.pos:]...)
+
 	b = append(appendS(append(b, 0x7e, 1, 0x42), StartFuel), 0x0b)
 	b = append(b, 0x7e, 1, 0x42, 0, 0x0b)
 	b = append(b, 0x7f, 1, 0x41, 0, 0x0b)
 	return append(appendS(append(b, 0x7f, 1, 0x41), int64(m.minPages)), 0x0b), nil
 }
 
+// addExports returns the export section with exports for all globals except the scratch global.
 func (m *module) addExports(s section) ([]byte, error) {
 	r := reader{b: s.body}
 	b := appendU(nil, r.u32()+3+m.globals)
 	b = append(b, s.body[r.pos:]...)
+
 	for _, name := range []string{FuelGlobal, ExitGlobal, OwnGlobal} {
 		if strings.Contains(string(s.body), name) {
 			return nil, fmt.Errorf("the module already exports %s: it is already instrumented", name)
 		}
 	}
+
 	global := func(name string, i uint64) {
 		b = appendU(b, uint64(len(name)))
 		b = append(b, name...)

@@ -8,47 +8,51 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/sandbox/goruntime"
 )
 
-// A probe tells the host where the program is. It calls the kit's import stop with the complement of its
-// number, the goroutine and SP. A new import would renumber all functions, and the engine would have to
-// compile them again. Probes change no memory, so the program does exactly what it does without them.
+// This file inserts the probes for execution traces. A probe is a call that tells the host which code the program is
+// running. Probes change no memory, so the program behaves exactly as it does without them.
+//
+// A probe calls the kit's existing import stop(^number, goroutine, SP), where the negative first argument marks the
+// call as a probe. A new import would renumber all functions, and the engine would have to compile them again.
 
 // The numbers of probes.
 const (
 	ProbeEffect = iota // the kit is about to report an effect
 	ProbeIdle          // no goroutine can run
 	ProbeExit          // the goroutine ends
-	ProbeServer        // an interface with a server is 8 bytes above SP
-	ProbeBlock         // the first Block is about to run; the others follow
+	ProbeServer        // the kit registers a server's RPC methods; the server is an interface value at SP+8
+	ProbeBlock         // ProbeBlock+i means that Block i is about to run
 )
 
 const (
-	serverHook      = kitGuest + "remoteMethods"
-	goroutineGlobal = 2
+	serverHook      = kitGuest + "remoteMethods" // name suffix of the function that gets ProbeServer
+	goroutineGlobal = 2                          // index of the global in which Go keeps the current goroutine
 )
 
-// A Block is code that runs without a jump. A call ends it.
+// A Block is a basic block: a sequence of instructions that ends at a jump or a call.
 type Block struct {
-	Function int
-	Head     Line // where the function begins
-	// Lines has those of its calls and of its last instruction. Go records hardly any others.
+	Function int  // index of the enclosing function in the module
+	Head     Line // the first line of that function
+	// Lines lists the source lines of the block's calls and of its last instruction. On WebAssembly, Go records hardly
+	// any other lines.
 	Lines []Line
 }
 
 // A blockProber adds probes to a module.
 type blockProber struct {
 	*module
-	stop   uint64  // the import that probes call
+	stop   uint64  // index of the imported function that probes call
 	blocks []Block // blocks[i] has the probe ProbeBlock+i
 }
 
-// Probes returns wasm with a probe before each block of the functions in some files, and these blocks.
-// Pass the result to Module.
+// Probes returns wasm with a probe before each block of the functions whose source file is wanted, and the list of
+// these blocks. It also adds the probes from ProbeEffect to ProbeServer. Pass the returned module to Module.
 func Probes(wasm []byte, wanted func(file string) bool) ([]byte, []Block, error) {
 	m, err := parse(wasm)
 	if err != nil {
 		return nil, nil, err
 	}
 	p := &blockProber{module: m, stop: m.importIndex("stop")}
+
 	table, err := lineTable(nil), errors.New("the module has no data")
 	for _, s := range m.sections {
 		if s.id == secData {
@@ -58,6 +62,7 @@ func Probes(wasm []byte, wanted func(file string) bool) ([]byte, []Block, error)
 	if err != nil {
 		return nil, nil, err
 	}
+
 	offsets := table.functions(len(p.types))
 	out := m.withCode(len(wasm), func(i int, src []byte) []byte {
 		name := p.names[i]
@@ -93,7 +98,8 @@ func (m *module) importIndex(name string) (index uint64) {
 	return index
 }
 
-// withCode returns the module, which had size bytes, with the code that change returns for each function.
+// withCode encodes the module with each function's code replaced by the result of change. size is the original
+// module's size in bytes, and only serves to preallocate buffers.
 func (m *module) withCode(size int, change func(i int, src []byte) []byte) []byte {
 	out := append(make([]byte, 0, size+size/16), header...)
 	for _, s := range m.sections {
@@ -125,15 +131,16 @@ func skipLocals(src []byte) reader {
 	return r
 }
 
-// probeEntry adds a probe that runs when a function begins, but not when it goes on after a call.
+// probeEntry returns the function src with probe n at its start. The probe doesn't run when Go resumes the function
+// after a call.
 func (p *blockProber) probeEntry(src []byte, n int) []byte {
 	start := skipLocals(src).pos
 	probe := p.appendProbe([]byte{opLocalGet, 0, opI32Const, 0, opI32Eq, opIf, blockEmpty}, n)
 	return slices.Concat(src[:start], probe, []byte{opEnd}, src[start:])
 }
 
-// probeBlocks adds a probe to each block of a function. Its jump table says which addresses belong to
-// which block: see jumps.
+// probeBlocks returns the function src with probes before its blocks. lines holds the source line of each PC. The
+// function's jump table, which jumps.go describes, maps each PC to its block.
 func (p *blockProber) probeBlocks(src []byte, function int, lines []Line) (out []byte) {
 	r := skipLocals(src)
 	in := instruction{}
@@ -143,18 +150,22 @@ func (p *blockProber) probeBlocks(src []byte, function int, lines []Line) (out [
 	if in.op != opBrTable {
 		return src
 	}
+
 	linesOf := map[int][]Line{}
 	for address, block := range (*in.table)[:min(len(lines), len(*in.table))] {
 		linesOf[int(block)] = append(linesOf[int(block)], lines[address])
 	}
+
+	// Block -1 is the code up to the end of the jump table.
 	for block, start := -1, 0; r.left() > 0; block, start = block+1, r.pos {
-		// A block that the compiler has added only moves variables, or has the line of the one before it.
-		// So has the first address after an inlined call.
+		// Don't report lines that don't really run here. A block that the compiler added either only moves variables,
+		// or inherits the line of an earlier block. The first PC after an inlined call inherits its line too.
 		own := slices.Compact(slices.Clone(linesOf[block]))
 		inherits := own != nil && slices.Contains(slices.Concat(linesOf[block-3], linesOf[block-2], linesOf[block-1]), own[0])
 		if inherits && len(own) > 1 {
 			own, inherits = own[1:], false
 		}
+
 		jumps, computes := r.skipBlock()
 		computesOwnLine := computes && !inherits
 		if own != nil && (jumps || computesOwnLine) {
@@ -166,8 +177,9 @@ func (p *blockProber) probeBlocks(src []byte, function int, lines []Line) (out [
 	return out
 }
 
-// skipBlock reads up to the end of a block. It reports whether the block has a condition, a call or a return,
-// and whether it computes anything. A nop stands for an inlined call.
+// skipBlock reads up to the end of the current block. jumps reports whether the block contains a condition, a return
+// or a call, including an inlined call, which Go marks with a nop. computes reports whether it contains more than
+// loads, stores and constants.
 func (r *reader) skipBlock() (jumps, computes bool) {
 	var in instruction
 	for depth := 0; depth >= 0 && r.left() > 0; {

@@ -2,8 +2,8 @@ package instrument
 
 import "fmt"
 
-// reader parses a module. After an error it returns zeros and keeps the first error, so callers
-// can check once at the end.
+// A reader decodes the WebAssembly binary format. After an error it returns zeros and keeps the first error, so
+// callers can check once at the end.
 type reader struct {
 	b   []byte
 	pos int // at most len(b), and equal to it after an error
@@ -54,18 +54,18 @@ func (r *reader) u32() uint64 {
 	return 0
 }
 
-// An instruction is what the package needs to know about one.
+// An instruction is a decoded WebAssembly instruction.
 type instruction struct {
 	op      byte
 	at, end int32     // offsets in the reader's bytes; end is exclusive
-	arg     int64     // its number: of a label, local, global, function or type; a constant; the offset of a load or store
+	arg     int64     // the immediate operand: a label, an index, a constant, or the offset of a load or store
 	table   *[]uint64 // the labels of opBrTable, the default last; nil for other instructions
 }
 
 // isBulk reports whether the instruction is memory.copy or memory.fill.
 func (in *instruction) isBulk() bool { return in.op == opPrefix && in.arg >= opMemoryCopy }
 
-// instruction reads an instruction. It fails for those that Go does not use.
+// instruction decodes the next instruction. It fails for instructions that Go does not use.
 func (r *reader) instruction(in *instruction) {
 	*in = instruction{at: int32(r.pos)}
 	in.op = r.byte()
@@ -107,7 +107,7 @@ func (r *reader) instruction(in *instruction) {
 			r.fail("Go does not use instruction fc %d", in.arg)
 		}
 	case op <= opNop, op == opElse, op == opEnd, op == opReturn, op == opDrop, op == opSelect,
-		op >= opI32Eqz && op <= opI64Extend32: // without arguments
+		op >= opI32Eqz && op <= opI64Extend32: // these have no immediate operands
 	default:
 		r.fail("Go does not use instruction %#x", op)
 	}
@@ -122,7 +122,7 @@ func (r *reader) s33() int64 { return r.signed(33) }
 
 func (r *reader) signed(bits int) int64 {
 	var v int64
-	maxBytes := (bits + 6) / 7 // each has 7 bits of the number
+	maxBytes := (bits + 6) / 7 // each byte holds 7 bits of the number
 	for s := 0; s < 7*maxBytes; s += 7 {
 		c := r.byte()
 		v |= int64(c&0x7f) << s
@@ -130,7 +130,7 @@ func (r *reader) signed(bits int) int64 {
 			if c&0x40 != 0 {
 				v |= -1 << (s + 7)
 			}
-			if over := 64 - bits; v<<over>>over != v { // it doesn't fit into that many bits
+			if over := 64 - bits; v<<over>>over != v { // v overflows the given number of bits
 				break
 			}
 			return v
@@ -152,6 +152,7 @@ func (r *reader) skip() {
 
 func (r *reader) name() string { return string(r.bytes(r.u32())) }
 
+// appendU appends v as an unsigned LEB128, WebAssembly's variable-length encoding of integers.
 func appendU(b []byte, v uint64) []byte {
 	for v >= 0x80 {
 		b = append(b, byte(v)|0x80)
@@ -160,11 +161,12 @@ func appendU(b []byte, v uint64) []byte {
 	return append(b, byte(v))
 }
 
+// appendS appends v as a signed LEB128.
 func appendS(b []byte, v int64) []byte {
 	for {
 		c := byte(v & 0x7f)
 		v >>= 7
-		// The reader extends bit 6 of the last byte, so the number ends when only copies of that bit are left.
+		// Bit 6 of the last byte is the sign, so the number ends when all remaining bits equal that bit.
 		if sign := -int64(c >> 6); v == sign {
 			return append(b, c)
 		}

@@ -1,5 +1,9 @@
 package wazevo
 
+// The command fastwazero adds this file to wazero. It caches machine code per function, so that a module can reuse the
+// functions of the previously compiled module. Functions are compared by their templates (template.go), which leave
+// out the addresses that change from build to build.
+
 import (
 	"bytes"
 	"cmp"
@@ -16,16 +20,16 @@ import (
 	"github.com/tetratelabs/wazero/internal/wasm"
 )
 
-// functions are the compiled functions of one module. A file in the cache keeps them for the next
-// module, which shares most of them if the same Go release has compiled it.
+// functions is the function cache during the compilation of one module. A file keeps it for the next module, which
+// shares most functions if it was built with the same Go release.
 type functions struct {
-	env   [sha256.Size]byte // the hash of what all functions depend on
-	known map[functionKey]*function
+	env   [sha256.Size]byte         // the result of environment for this module
+	known map[functionKey]*function // the functions read from the cache file
 
 	mu       sync.Mutex
-	used     map[functionKey]*function
-	compiled int // bytes of those that weren't known
-	size     int // bytes of all
+	used     map[functionKey]*function // the functions of this module so far
+	compiled int                       // bytes of WebAssembly code that missed the cache
+	size     int                       // bytes of WebAssembly code that were looked up
 }
 
 type functionKey [sha256.Size]byte
@@ -44,25 +48,28 @@ type functionHeader struct {
 
 type functionsKey struct{}
 
-// functionsFile returns the name of the file. Package host recognizes it by its leading zeros.
+// functionsFile returns the key of the functions' file in wazero's cache. raftlab's package host recognizes the file
+// by the key's leading zeros.
 func functionsFile() [sha256.Size]byte {
 	key := fileCacheKey(&wasm.Module{})
 	clear(key[:8])
 	return key
 }
 
-// withFunctions reads the functions of the previous module. keep writes those of this one if many
-// are new.
+// withFunctions returns a context that carries the cached functions of the previous module. Call keep after compiling
+// m. It replaces the cache file if more than 1/16 of the code was new.
 func (e *engine) withFunctions(ctx context.Context, m *wasm.Module, listeners, ensureTermination bool) (_ context.Context, keep func()) {
 	onlyFunctions := int(m.ImportFunctionCount) == len(m.ImportSection) && len(m.TagSection) == 0
 	if m.IsHostModule || m.DWARFLines != nil || listeners || ensureTermination || !onlyFunctions {
 		return ctx, func() {}
 	}
+
 	f := &functions{env: environment(m), used: make(map[functionKey]*function)}
 	ctx = context.WithValue(ctx, functionsKey{}, f)
 	if e.fileCache == nil {
 		return ctx, func() {}
 	}
+
 	if r, ok, err := e.fileCache.Get(functionsFile()); ok && err == nil {
 		b, _ := io.ReadAll(r)
 		r.Close()
@@ -70,7 +77,7 @@ func (e *engine) withFunctions(ctx context.Context, m *wasm.Module, listeners, e
 	}
 	return ctx, func() {
 		if f.compiled > f.size/16 {
-			e.fileCache.Add(functionsFile(), bytes.NewReader(f.marshal())) // only saves time
+			e.fileCache.Add(functionsFile(), bytes.NewReader(f.marshal())) // a failed write only costs time
 		}
 	}
 }
@@ -80,7 +87,7 @@ func functionsIn(ctx context.Context) *functions {
 	return f
 }
 
-// environment returns the hash of what the code of a function depends on, besides the function.
+// environment returns a hash of the parts of a module that affect the machine code of every function.
 func environment(m *wasm.Module) [sha256.Size]byte {
 	var b []byte
 	add := func(v any) { b = fmt.Appendf(b, "%v\n", v) }
@@ -101,13 +108,15 @@ func environment(m *wasm.Module) [sha256.Size]byte {
 // compileFunc compiles a function with the given body.
 type compileFunc func(body []byte) ([]byte, []backend.RelocationInfo, error)
 
-// get returns the machine code of a function. It calls compile unless the function's template is known.
+// get returns the machine code and relocations of function i. It calls compile unless the function's template is
+// cached. A nil receiver caches nothing.
 func (f *functions) get(m *wasm.Module, i wasm.Index, compile compileFunc) (_ []byte, _ []backend.RelocationInfo, err error) {
 	code := &m.CodeSection[i]
 	t := newTemplate(m, code.Body)
 	if f == nil || t == nil {
 		return compile(code.Body)
 	}
+
 	h := sha256.New()
 	h.Write(f.env[:])
 	fmt.Fprintln(h, m.FunctionSection[i], code.LocalTypes)
@@ -120,11 +129,13 @@ func (f *functions) get(m *wasm.Module, i wasm.Index, compile compileFunc) (_ []
 		f.compiled += len(code.Body)
 	}
 	f.mu.Unlock()
+
 	if x == nil {
 		if x, err = t.compile(code.Body, compile); err != nil {
 			return nil, nil, err
 		}
 	}
+
 	f.mu.Lock()
 	f.used[key] = x
 	f.mu.Unlock()
@@ -132,6 +143,7 @@ func (f *functions) get(m *wasm.Module, i wasm.Index, compile compileFunc) (_ []
 	return body, calls, nil
 }
 
+// marshal encodes this module's functions for the cache file, followed by a checksum.
 func (f *functions) marshal() []byte {
 	var b []byte
 	for key, x := range f.used {
@@ -145,12 +157,13 @@ func (f *functions) marshal() []byte {
 	return append(b, sum[:]...)
 }
 
-// parseFunctions returns nil if the file is damaged.
+// parseFunctions decodes the result of marshal. It returns nil if the data is damaged.
 func parseFunctions(b []byte) map[functionKey]*function {
 	end := len(b) - sha256.Size
 	if end < 0 || sha256.Sum256(b[:end]) != [sha256.Size]byte(b[end:]) {
 		return nil
 	}
+
 	known := make(map[functionKey]*function)
 	for b = b[:end]; len(b) > 0; {
 		var h functionHeader
@@ -158,6 +171,7 @@ func parseFunctions(b []byte) map[functionKey]*function {
 		if b = b[n:]; err != nil || len(b) < 8*int(h.Rels)+int(h.Body) {
 			return nil
 		}
+
 		x := &function{rels: make([]backend.RelocationInfo, h.Rels)}
 		for i := range x.rels {
 			r := binary.LittleEndian.Uint64(b)

@@ -1,5 +1,7 @@
 package wazevo
 
+// The command fastwazero adds this file to wazero, for the function cache in functions.go.
+
 import (
 	"encoding/binary"
 	"runtime"
@@ -11,31 +13,33 @@ import (
 	"github.com/tetratelabs/wazero/internal/wasm"
 )
 
-// A template is a function without the numbers that Go's linker assigns: addresses, and the indexes of
-// the functions that it calls. One new string or function changes them all over a program. Functions with
-// equal templates share their machine code.
+// A template is a function's WebAssembly code without the numbers that Go's linker assigns: addresses and the indexes
+// of callees. One new string or function changes these numbers all over a program. Functions with equal templates
+// share their machine code.
 type template struct {
-	text    []byte // the body, with marks instead of those instructions
+	text    []byte // the function's body, with callMark for each call and holeMark for each address
 	holes   []hole
 	callees []ssa.FuncRef // in the order of their first calls
 }
 
 // A hole is the operand of an i64.const that may be an address.
 type hole struct {
-	from, to int // in the body
+	from, to int // byte offsets in the function's body; to is exclusive
 	value    uint32
 }
 
-// The marks are opcodes that skipOperands doesn't accept.
+// Marks that replace instructions in template.text. They can't be confused with real opcodes, because skipOperands
+// rejects these values.
 const (
 	callMark = 0xfe // followed by the index in callees, and the callee's type
 	holeMark = 0xff
 )
 
-// maxCallees limits the time for searching in callees.
+// maxCallees limits the length of template.callees, which is searched linearly.
 const maxCallees = 1 << 10
 
-// newTemplate reads a body that wazero has validated. It returns nil for one that Go wouldn't write.
+// newTemplate returns the template of a function body that wazero already validated. It returns nil if the body
+// contains instructions that Go doesn't use, or too many holes or callees.
 func newTemplate(m *wasm.Module, body []byte) *template {
 	t := &template{text: make([]byte, 0, len(body))}
 	copied := 0
@@ -43,6 +47,7 @@ func newTemplate(m *wasm.Module, body []byte) *template {
 		if end = skipOperands(body, at); end < 0 || len(t.holes) == backend.MaxHoles || len(t.callees) == maxCallees {
 			return nil
 		}
+
 		switch body[at] {
 		case wasm.OpcodeI64Const:
 			if v, _, _ := leb128.LoadInt64(body[at+1:]); v >= 1<<16 && v < 1<<31 && runtime.GOARCH == "amd64" {
@@ -72,6 +77,7 @@ func (t *template) number(callee ssa.FuncRef) int {
 
 // skipOperands returns the end of the instruction at an offset, or -1 if Go doesn't use that instruction.
 func skipOperands(body []byte, at int) int {
+	// numbers counts the instruction's LEB128 operands.
 	op, numbers := body[at], 0
 	switch at++; {
 	case op >= wasm.OpcodeLocalGet && op <= wasm.OpcodeGlobalSet, op >= wasm.OpcodeMemorySize && op <= wasm.OpcodeI64Const,
@@ -82,7 +88,7 @@ func skipOperands(body []byte, at int) int {
 	case op >= wasm.OpcodeI32Load && op <= wasm.OpcodeI64Store32, op == wasm.OpcodeCallIndirect:
 		numbers = 2
 	case op >= wasm.OpcodeBlock && op <= wasm.OpcodeIf && (body[at] == 0x40 || (body[at] >= 0x7c && body[at] <= 0x7f)):
-		numbers = 1 // no result, or a number
+		numbers = 1 // the block type, which is empty or numeric
 	case op == wasm.OpcodeBrTable:
 		n, _, _ := leb128.LoadUint32(body[at:])
 		numbers = int(n) + 2
@@ -99,6 +105,7 @@ func skipOperands(body []byte, at int) int {
 	default:
 		return -1
 	}
+
 	for ; numbers > 0; at++ {
 		if body[at] < 0x80 {
 			numbers--
@@ -107,13 +114,15 @@ func skipOperands(body []byte, at int) int {
 	return at
 }
 
-// compile compiles the template of a body. In the result, calls refer to the indexes in callees.
+// compile compiles body with placeholders in its holes. In the result, the relocations of calls hold indexes into
+// t.callees instead of function indexes.
 func (t *template) compile(body []byte, compile compileFunc) (*function, error) {
 	var b []byte
 	copied := 0
 	for i, h := range t.holes {
 		b, copied = append(append(b, body[copied:h.from]...), leb128.EncodeInt64(backend.Placeholder(i))...), h.to
 	}
+
 	code, rels, err := compile(append(b, body[copied:]...))
 	f := &function{code, slices.Clone(rels)}
 	for i, r := range f.rels {
@@ -124,7 +133,8 @@ func (t *template) compile(body []byte, compile compileFunc) (*function, error) 
 	return f, err
 }
 
-// fill returns the machine code of an equal template with the numbers of this one.
+// fill returns a copy of the machine code f with t's addresses filled in, and the relocations for t's callees. f must
+// be compiled from an equal template.
 func (t *template) fill(f *function) (code []byte, calls []backend.RelocationInfo) {
 	code = slices.Clone(f.body)
 	for _, r := range f.rels {

@@ -6,15 +6,18 @@ import (
 	"github.com/tetratelabs/wazero/internal/engine/wazevo/ssa"
 )
 
-// A hole is a constant that is filled in after compiling. Until then, a placeholder stands for it. The
-// compiler can't optimize anything for a placeholder: it is too large for an immediate operand, it is
-// neither zero nor a shift by zero, and an i64 becomes an address only through a register. So bounds
-// checks see the value that was filled in.
+// The command fastwazero adds this file to wazero, so that functions that differ only in addresses can share machine
+// code. A hole is a constant that is filled in after compiling. Until then, a placeholder value replaces it.
+//
+// The compiler can't optimize anything based on a placeholder: the value is too large for an immediate operand, it is
+// neither zero nor a shift by zero, and an i64 becomes an address only through a register. So bounds checks test the
+// value that is filled in.
 
 const (
-	// MaxHoles limits the holes of a function.
+	// MaxHoles limits the number of holes in a function.
 	MaxHoles = 1 << 15
-	// FirstHole is the FuncRef in relocations of hole 0. No module has that many functions.
+	// FirstHole+n is the FuncRef that marks a relocation as hole n. It can't collide with a real function, because no
+	// module has that many.
 	FirstHole ssa.FuncRef = 1 << 31
 )
 

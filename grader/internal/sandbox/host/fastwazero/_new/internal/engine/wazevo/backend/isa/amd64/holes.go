@@ -5,7 +5,8 @@ import (
 	"github.com/tetratelabs/wazero/internal/engine/wazevo/ssa"
 )
 
-// encodeHole emits a move of 32 bits that are filled in later. It clears the upper half of the register.
+// encodeHole emits "mov dst, imm32" for a hole, a constant that is filled in after compiling. A relocation records the
+// position of the constant. The instruction clears the upper half of the register.
 func encodeHole(c backend.Compiler, dst regEnc, hole ssa.FuncRef) {
 	if dst.rexBit() > 0 {
 		c.EmitByte(rexEncodingDefault | 0x1)
