@@ -79,7 +79,8 @@ func (s *testServer) boot() error {
 }
 
 func (s *testServer) start(command string) []sim.Effect {
-	return s.step(sim.Event{Kind: sim.RequestOp, Req: &sim.Request{ID: 1, Op: string(request.Start), Data: wire.AppendCommand(nil, command)}})
+	req := &sim.Request{ID: 1, Op: string(request.Start), Data: wire.AppendCommand(nil, command)}
+	return s.step(sim.Event{Kind: sim.RequestOp, Req: req})
 }
 
 func (s *testServer) tick() []sim.Effect {
@@ -162,8 +163,12 @@ func (s *testServer) expectDuration(command string, slack sim.Time) error {
 	}
 
 	const want = 25 * sim.Millisecond
-	if e == nil || s.now < begin+want || s.now > begin+want+slack || sim.Time(e.Index) < want-clockSlack || sim.Time(e.Index) > want+slack {
-		return fmt.Errorf("expected the command %q to take %d ns, found %s after %d ns", command, want, describeResponse(e), s.now-begin)
+	elapsed := s.now - begin
+	onTime := elapsed >= want && elapsed <= want+slack
+	measuredOnTime := e != nil && sim.Time(e.Index) >= want-clockSlack && sim.Time(e.Index) <= want+slack
+	if !onTime || !measuredOnTime {
+		return fmt.Errorf("expected the command %q to take %d ns, found %s after %d ns",
+			command, want, describeResponse(e), elapsed)
 	}
 	return nil
 }
@@ -187,7 +192,8 @@ func (s *testServer) expectFault(command, fault, function string) error {
 		return fmt.Errorf("expected the command %q to end the server, found that it goes on", command)
 	}
 	if e.Text != fault || !strings.Contains(string(e.Data), function) {
-		return fmt.Errorf("expected the command %q to end the server with the fault %q in %s, found %q:\n%s", command, fault, function, e.Text, e.Data)
+		return fmt.Errorf("expected the command %q to end the server with the fault %q in %s, found %q:\n%s",
+			command, fault, function, e.Text, e.Data)
 	}
 	return nil
 }

@@ -78,9 +78,11 @@ func parse(data []byte) (all []Patch, _ error) {
 		p := Patch{File: file, optional: verb == "try"}
 		switch change := string(sections[i].Data); sections[i].Name {
 		case "insert":
-			p.old, p.new = text, text+change
+			p.old = text
+			p.new = text + change
 		case "replace":
-			p.old, p.new = strings.TrimSuffix(text, "\n"), strings.TrimSuffix(change, "\n")
+			p.old = strings.TrimSuffix(text, "\n")
+			p.new = strings.TrimSuffix(change, "\n")
 		default:
 			return nil, fmt.Errorf("expected insert or replace, found %q", sections[i].Name)
 		}

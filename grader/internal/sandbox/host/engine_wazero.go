@@ -166,7 +166,12 @@ func (e *wazeroEngine) close() error {
 		e.cache.Close(context.Background())
 	}
 
-	e.rt, e.cache, e.code, e.initial, e.free, e.mem.free = nil, nil, nil, nil, nil, nil
+	e.rt = nil
+	e.cache = nil
+	e.code = nil
+	e.initial = nil
+	e.free = nil
+	e.mem.free = nil
 	e.largeSpare.Store(nil)
 	return err
 }

@@ -406,7 +406,9 @@ func writeAt(p *process, m memory, a []uint64, at int64, countPtr uint64) uint64
 	errno := forEachBuffer(m, a[1], a[2], func(b []byte) bool {
 		p.burn(uint32(len(b))/16 + 16)
 		pos := from + int64(total)
-		if end := pos + int64(len(b)); end > int64(len(h.node.data)) && len(b) > 0 && !p.resize(h.node, end) {
+		end := pos + int64(len(b))
+		grows := end > int64(len(h.node.data)) && len(b) > 0
+		if grows && !p.resize(h.node, end) {
 			full = true
 			return true
 		}

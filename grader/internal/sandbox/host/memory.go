@@ -57,7 +57,8 @@ type pooledMemory struct {
 // Reallocate implements experimental.LinearMemory.
 func (m *pooledMemory) Reallocate(size uint64) []byte {
 	if m.shrinkTo > 0 {
-		size, m.shrinkTo = m.shrinkTo, 0
+		size = m.shrinkTo
+		m.shrinkTo = 0
 	}
 
 	if size > uint64(cap(m.buf)) {

@@ -153,15 +153,24 @@ func Effect(f *wire.Frame, servers int) (sim.Effect, error) {
 			e.Msg.Kind = sim.MsgReply
 		}
 	case wire.FxSave:
-		e.Kind, e.Data, e.More = sim.Save, nilIfEmpty(f.X), nilIfEmpty(f.Y)
+		e.Kind = sim.Save
+		e.Data = nilIfEmpty(f.X)
+		e.More = nilIfEmpty(f.Y)
 	case wire.FxApply:
 		e.Kind = sim.Apply
 		e.Index = f.A
 		e.Data = f.X
 	case wire.FxApplySnapshot:
-		e.Kind, e.Index, e.Term, e.Data = sim.ApplySnapshot, f.A, f.B, nilIfEmpty(f.X)
+		e.Kind = sim.ApplySnapshot
+		e.Index = f.A
+		e.Term = f.B
+		e.Data = nilIfEmpty(f.X)
 	case wire.FxRespond:
-		e.Kind, e.ID, e.Index, e.Term, e.Data = sim.Respond, f.A, f.B, f.C, nilIfEmpty(f.X)
+		e.Kind = sim.Respond
+		e.ID = f.A
+		e.Index = f.B
+		e.Term = f.C
+		e.Data = nilIfEmpty(f.X)
 	case wire.FxObserve:
 		e.Kind = sim.Observe
 		e.Status.Term = f.A
@@ -170,9 +179,13 @@ func Effect(f *wire.Frame, servers int) (sim.Effect, error) {
 		}
 		e.Flag = false
 	case wire.FxNote:
-		e.Kind, e.Text, e.Data = sim.Note, f.Name, nilIfEmpty(f.X)
+		e.Kind = sim.Note
+		e.Text = f.Name
+		e.Data = nilIfEmpty(f.X)
 	case wire.FxBusy:
-		e.Kind, e.Text, e.Data = sim.Busy, f.Name, []byte(TrimStack(string(f.X)))
+		e.Kind = sim.Busy
+		e.Text = f.Name
+		e.Data = []byte(TrimStack(string(f.X)))
 	default:
 		return e, errors.New("an effect of an unknown kind")
 	}

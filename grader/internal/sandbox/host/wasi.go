@@ -209,7 +209,8 @@ func fdFdstatGet(p *process, m memory, a []uint64) uint64 {
 	case fd <= fdStderr:
 		b[0] = characterDevice
 	case fd <= fdDone:
-		b[0], b[2] = streamSocket, nonBlocking
+		b[0] = streamSocket
+		b[2] = nonBlocking
 	case fd == fdRoot:
 		b[0] = kindDir
 	default:

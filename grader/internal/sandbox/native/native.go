@@ -22,6 +22,12 @@ import (
 // ErrEnded is returned by Answer if the server stopped itself. The last effect is then a fault with the reason.
 var ErrEnded = errors.New("the server ended itself")
 
+// Each effect in an answer starts with its length as a uint32. These two values of the length end the answer.
+const (
+	stepDone = 1<<32 - 1 // followed by the next deadline
+	stepStop = 1<<32 - 2 // followed by the stop reason, the length of a text, and the text
+)
+
 var faultByStopReason = map[uint32]string{
 	wire.StopSpin: sim.FaultSpin, wire.StopExit: sim.FaultExit,
 	wire.StopProtocol: sim.FaultProtocol, wire.StopDeadlock: sim.FaultDeadlock,
@@ -44,7 +50,7 @@ func Answer(r *bufio.Reader, servers int, fx []sim.Effect) ([]sim.Effect, sim.Ti
 			return fx, 0, err
 		}
 		switch n := uint32(readUint(4)); n {
-		case 1<<32 - 1:
+		case stepDone:
 			if _, err := r.Peek(8); err != nil {
 				return fx, 0, err
 			}
@@ -54,7 +60,7 @@ func Answer(r *bufio.Reader, servers int, fx []sim.Effect) ([]sim.Effect, sim.Ti
 			}
 			return fx, deadline, nil
 
-		case 1<<32 - 2:
+		case stepStop:
 			kind := faultByStopReason[uint32(readUint(4))]
 			text := make([]byte, min(uint32(readUint(4)), 1<<20))
 			io.ReadFull(r, text)

@@ -122,13 +122,14 @@ func (w *accessProber) rewrite(i int, src []byte) []byte {
 	w.out = appendU(w.out[:0], groups+uint64(len(newLocals)/2))
 	w.out = append(append(w.out, src[declared:r.pos]...), newLocals...)
 
-	for w.code = w.code[:0]; r.left() > 0; {
+	w.code = w.code[:0]
+	for r.left() > 0 {
 		w.code = append(w.code, instruction{})
 		r.instruction(&w.code[len(w.code)-1])
 	}
 
 	start := PC(w.module.address(i)).Start()
-	w.span = (span{start, start})
+	w.span = span{start, start}
 	if w.watch.Entry {
 		// Local 0 is 0 when the function starts, but not when it resumes after a call.
 		w.out = append(w.out, opLocalGet, 0, opI32Const, 0, opI32Eq, opIf, blockEmpty)
@@ -158,16 +159,19 @@ func (w *accessProber) rewrite(i int, src []byte) []byte {
 
 // addProbesBefore appends the probes that precede instruction k. They leave its operands on the stack unchanged.
 func (w *accessProber) addProbesBefore(k int) {
-	in, watch := w.code[k], w.watch
+	in := w.code[k]
+	watch := w.watch
 	switch op := in.op; {
 	case op >= opI32Load && op <= opI64Load32U && watch.Loads:
 		w.addLocalOp(opLocalTee, localAddress)
-		w.addProbe(Site{Kind: SiteLoad, Size: accessSize[op-opI32Load], Offset: uint32(in.arg)}, w.localGetCode(localAddress))
+		site := Site{Kind: SiteLoad, Size: accessSize[op-opI32Load], Offset: uint32(in.arg)}
+		w.addProbe(site, w.localGetCode(localAddress))
 
 	case op >= opI32Store && op <= opI64Store32 && watch.Stores:
 		w.addLocalOp(opLocalSet, localForStore[op-opI32Store])
 		w.addLocalOp(opLocalTee, localAddress)
-		w.addProbe(Site{Kind: SiteStore, Size: accessSize[op-opI32Load], Offset: uint32(in.arg)}, w.localGetCode(localAddress))
+		site := Site{Kind: SiteStore, Size: accessSize[op-opI32Load], Offset: uint32(in.arg)}
+		w.addProbe(site, w.localGetCode(localAddress))
 		w.addLocalOp(opLocalGet, localForStore[op-opI32Store])
 
 	case in.isBulk() && (watch.Loads || watch.Stores):

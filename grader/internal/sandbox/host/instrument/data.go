@@ -30,11 +30,12 @@ func joinData(s section) ([]byte, error) {
 	segs := make([]segment, 0, min(n, uint64(r.left()/minSegment))) // a damaged section may announce any number
 	for ; n > 0 && r.err == nil; n-- {
 		// Expect an active segment of memory 0, whose offset is a constant.
-		if r.u32() != 0 || r.byte() != 0x41 { // active, in memory 0, at i32.const
+		if r.u32() != 0 || r.byte() != opI32Const {
 			return s.body, r.err
 		}
-		at, end := r.s32(), r.byte()
-		if end != 0x0b || at < 0 {
+		at := r.s32()
+		end := r.byte()
+		if end != opEnd || at < 0 {
 			return s.body, r.err
 		}
 		segs = append(segs, segment{uint64(at), r.bytes(r.u32())})
@@ -64,7 +65,7 @@ func joinData(s section) ([]byte, error) {
 			copy(data[g.offset-first:], g.data)
 		}
 
-		out = append(appendS(append(out, 0, 0x41), int64(int32(first))), 0x0b)
+		out = append(appendS(append(out, 0, opI32Const), int64(int32(first))), opEnd)
 		out = append(appendU(out, uint64(len(data))), data...)
 		segs = segs[k:]
 		joined++

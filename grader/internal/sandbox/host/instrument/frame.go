@@ -204,7 +204,8 @@ func (f *frameRewriter) drop(i, n int) {
 func (f *frameRewriter) planSPRead(i int, spOffset int64) {
 	// Skip the instructions that only convert SP or add a constant to it. next is the first instruction after them,
 	// and offset is their result minus the base.
-	next, offset := i+1, spOffset // after instructions that compute an address in the frame
+	next := i + 1
+	offset := spOffset
 	switch {
 	case f.matches(i+1, opI64ExtendU, opI64Const, opI64Add) && f.code[i+2].arg >= 0 && f.code[i+2].arg < 2*maxFrame:
 		if !f.matches(i+4, opI32Wrap) {
@@ -286,7 +287,8 @@ func (f *frameRewriter) write(out, src []byte, begin, table int) []byte {
 	hasLoop := f.find(opLoop) >= 0
 	f.openBlocks = f.openBlocks[:0]
 	for i, in := range f.code {
-		n, e := len(f.openBlocks), f.edits[i]
+		n := len(f.openBlocks)
+		e := f.edits[i]
 		if in.op == opEnd && n > 0 {
 			if f.openBlocks[n-1] == opIf {
 				out = append(out, opElse)

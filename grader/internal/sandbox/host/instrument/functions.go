@@ -119,7 +119,8 @@ func (s *Symbols) describe(f *Function) {
 		return slices.Compact(list)
 	}
 
-	f.Name, f.Args = s.name(t.intAt(f.offset+functionName)), t.intAt(f.offset+functionArgs)
+	f.Name = s.name(t.intAt(f.offset + functionName))
+	f.Args = t.intAt(f.offset + functionArgs)
 	for _, size := range distinct(t.intAt(f.offset + functionStack)) {
 		f.FrameSize = max(f.FrameSize, uint32(size))
 	}
@@ -158,7 +159,8 @@ func (s *Symbols) findFuncdataBase() bool {
 	const fields = 80
 
 	// moduledata starts with pointers to the line table's header and to its function names.
-	header, names := len(s.memory)-len(s.table), s.table.intAt(tableNames)
+	header := len(s.memory) - len(s.table)
+	names := s.table.intAt(tableNames)
 	start := binary.LittleEndian.AppendUint64(nil, uint64(header))
 	module := bytes.Index(s.memory, binary.LittleEndian.AppendUint64(start, uint64(header+names)))
 
@@ -193,7 +195,8 @@ func (s *Symbols) At(pc PC) *Function {
 // Calls returns the stack frames at pc, innermost first. There are several if pc is in inlined code. It returns nil if
 // pc is not in a known function.
 func (s *Symbols) Calls(pc PC) (list []Call) {
-	f, t := s.At(pc), s.table
+	f := s.At(pc)
+	t := s.table
 	if f == nil {
 		return nil
 	}

@@ -75,7 +75,9 @@ func (j *jumpFinder) next(in *instruction, src []byte, list []replacement) []rep
 		}
 	}
 
-	j.recent[0], j.recent[1], j.recent[2] = j.recent[1], j.recent[2], *in
+	j.recent[0] = j.recent[1]
+	j.recent[1] = j.recent[2]
+	j.recent[2] = *in
 	return list
 }
 
@@ -93,7 +95,8 @@ func (j *jumpFinder) findTable(in *instruction) {
 	case j.state == tableBlocks && in.op == opLocalGet && in.arg == 0:
 		j.state = tableGet
 	case j.state == tableGet && in.op == opBrTable:
-		j.state, j.table = tableSeen, *in.table
+		j.state = tableSeen
+		j.table = *in.table
 		for _, d := range *in.table {
 			if d >= uint64(j.blocks) {
 				j.state = tableNone

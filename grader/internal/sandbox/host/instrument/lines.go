@@ -54,7 +54,9 @@ func initialMemory(s section) (memory []byte) {
 	r := reader{b: s.body}
 	for n := r.u32(); n > 0 && r.err == nil; n-- {
 		r.bytes(2) // skip the segment's kind and the opcode i32.const
-		at, _, data := int(r.s32()), r.byte(), r.bytes(r.u32())
+		at := int(r.s32())
+		r.byte() // skip the opcode end
+		data := r.bytes(r.u32())
 		if at < 0 || at > maxData {
 			break
 		}

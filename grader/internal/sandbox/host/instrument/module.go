@@ -343,10 +343,11 @@ func (m *module) addGlobals(s section) ([]byte, error) {
 	b := appendU(nil, r.u32()+4)
 	b = append(b, s.body[r.pos:]...)
 
-	b = append(appendS(append(b, 0x7e, 1, 0x42), StartFuel), 0x0b)
-	b = append(b, 0x7e, 1, 0x42, 0, 0x0b)
-	b = append(b, 0x7f, 1, 0x41, 0, 0x0b)
-	return append(appendS(append(b, 0x7f, 1, 0x41), int64(m.minPages)), 0x0b), nil
+	const i32, i64, mutable = 0x7f, 0x7e, 1
+	b = append(appendS(append(b, i64, mutable, opI64Const), StartFuel), opEnd)
+	b = append(b, i64, mutable, opI64Const, 0, opEnd)
+	b = append(b, i32, mutable, opI32Const, 0, opEnd)
+	return append(appendS(append(b, i32, mutable, opI32Const), int64(m.minPages)), opEnd), nil
 }
 
 // addExports returns the export section with exports for all globals except the scratch global.

@@ -53,7 +53,8 @@ func Probes(wasm []byte, wanted func(file string) bool) ([]byte, []Block, error)
 	}
 	p := &blockProber{module: m, stop: m.importIndex("stop")}
 
-	table, err := lineTable(nil), errors.New("the module has no data")
+	var table lineTable
+	err = errors.New("the module has no data")
 	for _, s := range m.sections {
 		if s.id == secData {
 			table, err = findLineTable(s)
@@ -87,11 +88,18 @@ func Probes(wasm []byte, wanted func(file string) bool) ([]byte, []Block, error)
 // importIndex returns the index of an imported function, or 0.
 func (m *module) importIndex(name string) (index uint64) {
 	for _, s := range m.sections {
-		if r := (reader{b: s.body}); s.id == secImport {
-			for i := range r.u32() {
-				if _, found, _, _ := r.name(), r.name(), r.byte(), r.u32(); found == name {
-					index = i
-				}
+		if s.id != secImport {
+			continue
+		}
+
+		r := reader{b: s.body}
+		for i := range r.u32() {
+			r.name() // skip the module's name
+			field := r.name()
+			r.byte() // skip the kind
+			r.u32()  // skip the type
+			if field == name {
+				index = i
 			}
 		}
 	}
@@ -103,7 +111,8 @@ func (m *module) importIndex(name string) (index uint64) {
 func (m *module) withCode(size int, change func(i int, src []byte) []byte) []byte {
 	out := append(make([]byte, 0, size+size/16), header...)
 	for _, s := range m.sections {
-		if r := (reader{b: s.body}); s.id == secCode {
+		if s.id == secCode {
+			r := reader{b: s.body}
 			s.body = appendU(make([]byte, 0, len(r.b)+size/16), r.u32())
 			for i := m.imports; r.left() > 0; i++ {
 				code := change(i, r.bytes(r.u32()))
@@ -161,16 +170,18 @@ func (p *blockProber) probeBlocks(src []byte, function int, lines []Line) (out [
 		// Don't report lines that don't really run here. A block that the compiler added either only moves variables,
 		// or inherits the line of an earlier block. The first PC after an inlined call inherits its line too.
 		own := slices.Compact(slices.Clone(linesOf[block]))
-		inherits := own != nil && slices.Contains(slices.Concat(linesOf[block-3], linesOf[block-2], linesOf[block-1]), own[0])
+		inherits := own != nil &&
+			slices.Contains(slices.Concat(linesOf[block-3], linesOf[block-2], linesOf[block-1]), own[0])
 		if inherits && len(own) > 1 {
-			own, inherits = own[1:], false
+			own = own[1:]
+			inherits = false
 		}
 
 		jumps, computes := r.skipBlock()
 		computesOwnLine := computes && !inherits
 		if own != nil && (jumps || computesOwnLine) {
 			out = p.appendProbe(out, ProbeBlock+len(p.blocks))
-			p.blocks = append(p.blocks, Block{function, lines[0], own})
+			p.blocks = append(p.blocks, Block{Function: function, Head: lines[0], Lines: own})
 		}
 		out = append(out, src[start:r.pos]...)
 	}
@@ -186,7 +197,8 @@ func (r *reader) skipBlock() (jumps, computes bool) {
 		r.instruction(&in)
 		switch in.op {
 		case opBlock, opLoop, opIf:
-			depth, jumps = depth+1, true
+			depth++
+			jumps = true
 		case opEnd:
 			depth--
 		case opNop, opReturn, opCall, opCallInd:
