@@ -18,54 +18,60 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/sandbox/cache"
 )
 
-// wazero verifies only a part of the files in its cache, and it fails if it can't write there. So it
-// gets a temporary folder with verified copies. Each of our files holds the name of one of
-// wazero's, a newline, and its content.
+// This file caches wazero's machine code on disk. A file with the suffix .code holds a whole module. A file with the
+// suffix .functions holds single functions that other modules can reuse, such as those of Go's runtime. Only the
+// patched wazero of the command fastwazero produces the second kind.
+//
+// wazero never uses the cache folder directly, because it verifies only a part of its files, and fails if it can't
+// write. Instead, it gets a temporary folder with a verified copy. Each file in our cache holds wazero's name for the
+// file, a newline, and the content.
 
-// functionsPrefix begins the name of the file in which fastwazero keeps functions for the next module.
+// functionsPrefix is the name prefix of the file in which the patched wazero stores reusable functions.
 const functionsPrefix = "0000000000000000"
 
-// onlyFunctions, if the linker's flag -X sets it, keeps the machine code of shared functions, but not that of whole
-// modules. The table of verdicts sets it, because its 600 modules would push each other out of the cache. It is not
-// the default, because a known module then takes longer to load.
+// onlyFunctions disables the caching of whole modules if it is not empty. Single functions are still cached. The
+// Makefile sets it with the linker's flag -X for TestVerdicts, whose 600 modules would evict each other. It is not the
+// default, because an unchanged module then takes longer to load.
 var onlyFunctions string
 
-// A codeCache names our files for one compilation.
+// A codeCache holds the paths of the cache files that one compilation reads and writes.
 type codeCache struct {
-	read []string // wazero gets the first one that is whole
-	// module and functions get what wazero adds; "" drops it.
-	module, functions string
+	// inputFiles lists the files to try, in order. wazero gets the first one that exists and is undamaged.
+	inputFiles []string
+	// moduleFile and functionsFile receive the new machine code. If a path is empty, that code is not stored.
+	moduleFile, functionsFile string
 }
 
-// codeCacheFor returns nil if the options name no cache.
+// codeCacheFor returns the cache files for compiling wasm, or nil if the options specify no cache.
 func codeCacheFor(opt *Options, wasm []byte) *codeCache {
 	switch {
 	case opt.CacheDir != "":
-		kind := filepath.Join(opt.CacheDir, fmt.Sprintf("%.8x", hashOfImports(wasm)))
-		functions := kind + ".functions"
+		prefix := filepath.Join(opt.CacheDir, fmt.Sprintf("%.8x", hashOfImports(wasm)))
+		functions := prefix + ".functions"
 		if opt.Races {
-			own := kind + "-races.functions"
-			return &codeCache{read: []string{own, functions}, functions: own}
+			raceFunctions := prefix + "-races.functions"
+			return &codeCache{inputFiles: []string{raceFunctions, functions}, functionsFile: raceFunctions}
 		}
 		if onlyFunctions != "" {
-			return &codeCache{read: []string{functions}, functions: functions}
+			return &codeCache{inputFiles: []string{functions}, functionsFile: functions}
 		}
 		module := filepath.Join(opt.CacheDir, fmt.Sprintf("%x.code", sha256.Sum256(wasm)))
-		return &codeCache{read: []string{module, functions}, module: module, functions: functions}
+		return &codeCache{inputFiles: []string{module, functions}, moduleFile: module, functionsFile: functions}
 	case opt.Functions != "" && opt.Trusted:
-		return &codeCache{functions: opt.Functions}
+		return &codeCache{functionsFile: opt.Functions}
 	case opt.Functions != "":
-		return &codeCache{read: []string{opt.Functions}}
+		return &codeCache{inputFiles: []string{opt.Functions}}
 	}
 	return nil
 }
 
-// hashOfImports returns a hash of a module's types and imports. Modules can share functions only if these are equal.
-// With one file for each hash, a skeleton or a service doesn't replace the functions of a Raft.
+// hashOfImports returns a hash of a module's type and import sections. Modules can share functions only if these
+// sections are equal. The cache has one functions file per hash, so that compiling a key/value service, for example,
+// doesn't overwrite the functions of a Raft server.
 func hashOfImports(wasm []byte) []byte {
 	const header, customSection, importSection = 8, 0, 2
 	h := sha256.New()
-	// Sections are ordered by their number, except that custom ones may stand anywhere.
+	// Sections are ordered by their ID, except that custom sections may appear anywhere.
 	for rest := wasm[min(header, len(wasm)):]; len(rest) > 0 && rest[0] <= importSection; {
 		size, n := binary.Uvarint(rest[1:])
 		if n <= 0 || size > uint64(len(rest)-1-n) {
@@ -80,27 +86,31 @@ func hashOfImports(wasm []byte) []byte {
 	return h.Sum(nil)
 }
 
-// use calls compile with a folder for wazero's cache.
-func (c *codeCache) use(compile func(tmp string) error) error {
+// withTempDir calls compile with a temporary folder for wazero's cache. It copies the cached code into the folder
+// first, and afterwards stores the files that wazero wrote there.
+func (c *codeCache) withTempDir(compile func(tmp string) error) error {
 	tmp, err := os.MkdirTemp("", "raftlab-code-")
 	if err != nil {
 		return err
 	}
 	defer os.RemoveAll(tmp)
-	copied := time.Unix(1e9, 0) // tells our copy from the files that wazero writes
-	var kept []byte
-	for _, file := range c.read {
-		if kept == nil {
-			kept = cache.Read(file)
+
+	// This modification time distinguishes the copied file from the files that wazero writes.
+	copyTime := time.Unix(1e9, 0)
+	var cached []byte
+	for _, file := range c.inputFiles {
+		if cached == nil {
+			cached = cache.Read(file)
 		}
 	}
-	if name, code, ok := bytes.Cut(kept, []byte("\n")); ok && filepath.IsLocal(string(name)) {
+	if name, code, ok := bytes.Cut(cached, []byte("\n")); ok && filepath.IsLocal(string(name)) {
 		file := filepath.Join(tmp, string(name))
 		if err := errors.Join(os.MkdirAll(filepath.Dir(file), 0o700), os.WriteFile(file, code, 0o600)); err != nil {
 			return err
 		}
-		os.Chtimes(file, copied, copied)
+		os.Chtimes(file, copyTime, copyTime)
 	}
+
 	if err := compile(tmp); err != nil {
 		return err
 	}
@@ -108,19 +118,20 @@ func (c *codeCache) use(compile func(tmp string) error) error {
 	files := os.DirFS(tmp)
 	names, _ := fs.Glob(files, "*/*")
 	for _, name := range names {
-		to := c.module
+		to := c.moduleFile
 		if strings.HasPrefix(path.Base(name), functionsPrefix) {
-			to = c.functions
+			to = c.functionsFile
 		}
-		if info, err := fs.Stat(files, name); to == "" || err != nil || info.ModTime().Equal(copied) {
+		if info, err := fs.Stat(files, name); to == "" || err != nil || info.ModTime().Equal(copyTime) {
 			continue
 		}
 		if code, err := fs.ReadFile(files, name); err == nil {
 			cache.Write(to, append([]byte(name+"\n"), code...))
 		}
 	}
-	if c.functions != "" {
-		cache.Trim(filepath.Dir(c.functions), cache.MaxSize())
+
+	if c.functionsFile != "" {
+		cache.Trim(filepath.Dir(c.functionsFile), cache.MaxSize())
 	}
 	return nil
 }

@@ -15,22 +15,22 @@ const (
 	// memoryReserve is the initial capacity of a memory. Most servers never need more, so
 	// their memory is never copied.
 	memoryReserve = 12 << 20
-	// maxPooled limits the number of unused memories and instances. There are never more
-	// than have run at the same time, so it only matters with very many workers.
+	// maxPooled limits the number of unused memories and of unused instances. A pool never holds more entries than
+	// were in use at the same time, so the limit only matters with very many workers.
 	maxPooled = 512
 )
 
-// allocate returns an empty memory that can grow to most bytes.
-func (m *memoryPool) allocate(most uint64) *pooledMemory {
+// allocate returns an empty memory that can grow to maxSize bytes.
+func (m *memoryPool) allocate(maxSize uint64) *pooledMemory {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if n := len(m.free); n > 0 {
 		b := m.free[n-1]
 		m.free[n-1] = nil
 		m.free = m.free[:n-1]
-		return &pooledMemory{pool: m, buf: b[:0], most: most}
+		return &pooledMemory{pool: m, buf: b[:0], maxSize: maxSize}
 	}
-	return &pooledMemory{pool: m, buf: make([]byte, 0, memoryReserve), most: most}
+	return &pooledMemory{pool: m, buf: make([]byte, 0, memoryReserve), maxSize: maxSize}
 }
 
 func (m *memoryPool) moveTo(other *memoryPool) {
@@ -38,6 +38,7 @@ func (m *memoryPool) moveTo(other *memoryPool) {
 	free := m.free
 	m.free = nil
 	m.mu.Unlock()
+
 	other.mu.Lock()
 	defer other.mu.Unlock()
 	other.free = append(other.free, free...)
@@ -45,20 +46,23 @@ func (m *memoryPool) moveTo(other *memoryPool) {
 
 // pooledMemory is the memory of one instance.
 type pooledMemory struct {
-	pool *memoryPool
-	buf  []byte
-	most uint64 // bytes
-	// shrinkTo, unless it is 0, replaces the size in the next call of Reallocate.
+	pool    *memoryPool
+	buf     []byte
+	maxSize uint64 // in bytes
+	// shrinkTo, if it is not 0, overrides the size in the next call of Reallocate. This lets wazeroInstance.shrink
+	// make a memory smaller, for which wazero has no API.
 	shrinkTo uint64
 }
 
 // Reallocate implements experimental.LinearMemory.
 func (m *pooledMemory) Reallocate(size uint64) []byte {
 	if m.shrinkTo > 0 {
-		size, m.shrinkTo = m.shrinkTo, 0
+		size = m.shrinkTo
+		m.shrinkTo = 0
 	}
+
 	if size > uint64(cap(m.buf)) {
-		b := make([]byte, size, max(size, min(2*uint64(cap(m.buf)), m.most)))
+		b := make([]byte, size, max(size, min(2*uint64(cap(m.buf)), m.maxSize)))
 		copy(b, m.buf)
 		m.buf = b
 	}
@@ -71,6 +75,7 @@ func (m *pooledMemory) Free() {
 	if m.buf == nil || cap(m.buf) > memoryReserve {
 		return // too large to keep
 	}
+
 	clear(m.buf)
 	m.pool.mu.Lock()
 	defer m.pool.mu.Unlock()

@@ -8,51 +8,53 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// process is the system that a program sees: clocks, random numbers, two output streams, a
-// directory in memory, and the three functions of the kit.
+// A process is the operating system as a sandboxed program sees it: clocks, random numbers, two output streams, and a
+// file system in memory. It also holds the event and the effects of the current step. All host functions, the
+// functions that the program imports, operate on a process.
 type process struct {
 	instance    instance
-	servers     int
+	servers     int // number of servers in the cluster
 	seed        uint64
 	random      random
-	clockOffset int64 // of the wall clock, in ns
+	clockOffset int64 // added to this server's wall clock, in ns
 
-	// clock is this server's time in virtual ns. It is never behind the simulation, and
-	// each reading advances it by 1 ns.
+	// clock is this server's time in virtual ns. It is never behind the simulation, and each reading advances it by 1
+	// ns. lastReading is the value that the program read last.
 	clock, lastReading int64
 
-	event    []byte // the encoded event of this step
-	fx       []sim.Effect
-	deadline sim.Time
+	event    []byte       // the encoded event of this step
+	fx       []sim.Effect // the effects of this step so far
+	deadline sim.Time     // when the program's next timer fires, or sim.Never
 
-	printed  uint64
-	hostWork int64 // fuel charged in this step for data passed to the host
-	files    files
-	types    []byte
-	state    []byte // see wire.FxState
-	names    map[string]string
+	printedBytes  uint64
+	hostWork      int64 // fuel charged in this step for data passed to the host
+	files         files
+	types         []byte // the program's description of its RPC types, as JSON
+	state         []byte // the program's encoded fields, which it reports during an inspection
+	internedNames map[string]string
 
-	probe  Probe
-	probed memory // at the last probe
+	probe       Probe
+	probeMemory memory // the program's memory at the last probe
 
 	stopped      stopReason
 	runtimeError []byte // the message that Go's runtime prints when a program dies
 	midLine      bool   // standard error is in the middle of a line
 }
 
-// stopReason says why a host function stopped the program.
+// A stopReason records why a host function stopped the program.
 type stopReason struct {
-	reason int32 // a wire.Stop constant or one of those below
+	reason int32 // a constant such as wire.StopSpin or stopOutput; 0 if the program was not stopped
 	text   []byte
 }
 
+// Stop reasons that only the host uses. Package wire defines the reasons that the kit reports.
 const (
-	stopProcExit = 100 + iota
-	stopOutput
-	stopKit // the program sent something that the kit never sends
+	stopProcExit = 100 + iota // the program called WASI's proc_exit
+	stopOutput                // the program printed more than PrintMax bytes
+	stopKit                   // the program sent something that the kit never sends
 )
 
-// unknownReason is the message for a program that stops in a way the kit never does.
+// unknownReason is the message for a program that passes an invalid reason to the host function stop.
 const unknownReason = "unknown exit reason"
 
 // maxNodes is the highest node number that a message may contain, plus one.
@@ -61,7 +63,7 @@ const maxNodes = 1 << 16
 // errStopped is the panic value with which host functions stop the program.
 var errStopped = errors.New("the host stopped the program")
 
-func (p *process) begin(now sim.Time, event []byte, fx []sim.Effect) {
+func (p *process) beginStep(now sim.Time, event []byte, fx []sim.Effect) {
 	p.clock = max(p.clock, int64(now))
 	p.event = event
 	p.fx = fx
@@ -69,18 +71,19 @@ func (p *process) begin(now sim.Time, event []byte, fx []sim.Effect) {
 	p.runtimeError = p.runtimeError[:0]
 }
 
+// stop records why the program must stop, and aborts it by panicking with errStopped.
 func (p *process) stop(reason int32, text []byte) {
-	// The text may contain strings of any length from the program. The message is at the
-	// start, the end of the stack trace at the end.
-	if len(text) > runtimeErrorKept {
-		text = bytes.Join([][]byte{text[:runtimeErrorKept/8], text[len(text)-runtimeErrorKept/2:]}, []byte(" [...] "))
+	// The program controls the length of the text. If it is too long, keep the message at its start and the stack
+	// trace at its end.
+	if len(text) > maxErrorText {
+		text = bytes.Join([][]byte{text[:maxErrorText/8], text[len(text)-maxErrorText/2:]}, []byte(" [...] "))
 	}
 	p.stopped = stopReason{reason, text}
 	panic(errStopped)
 }
 
-// burn charges the program for work that the host does. Otherwise a program could keep the
-// host busy forever.
+// burn charges the program n units of fuel for work that the host does. Otherwise a program could keep the host busy
+// forever.
 func (p *process) burn(n uint32) {
 	p.instance.setFuel(p.instance.fuel() - int64(n))
 	p.hostWork += int64(n)
@@ -92,16 +95,18 @@ func (p *process) readClock() int64 {
 	return p.lastReading
 }
 
+// intern converts b to a string. It avoids an allocation for recurring names, such as those of RPC methods.
 func (p *process) intern(b []byte) string {
-	if s, ok := p.names[string(b)]; ok {
+	if s, ok := p.internedNames[string(b)]; ok {
 		return s
 	}
+
 	s := string(b)
-	if p.names == nil {
-		p.names = map[string]string{}
+	if p.internedNames == nil {
+		p.internedNames = map[string]string{}
 	}
-	if len(p.names) < 256 && len(s) < 256 {
-		p.names[s] = s
+	if len(p.internedNames) < 256 && len(s) < 256 {
+		p.internedNames[s] = s
 	}
 	return s
 }
@@ -112,6 +117,7 @@ func (p *process) emit(b []byte) {
 	if err := f.Parse(bytes.Clone(b), p.intern); err != nil {
 		p.stop(stopKit, []byte(err.Error()))
 	}
+
 	switch f.Kind {
 	case wire.FxTypes:
 		p.types = f.X
@@ -120,6 +126,7 @@ func (p *process) emit(b []byte) {
 		p.state = f.X
 		return
 	}
+
 	e, err := Effect(&f, p.servers)
 	if err != nil {
 		p.stop(stopKit, []byte(err.Error()))
@@ -127,13 +134,14 @@ func (p *process) emit(b []byte) {
 	p.fx = append(p.fx, e)
 }
 
-// Effect decodes an effect of the kit, in a cluster with the given number of servers. It
-// handles all kinds except FxTypes and FxState.
+// Effect converts a frame from the kit to an effect, in a cluster with the given number of servers. It handles all
+// kinds except FxTypes and FxState. Package wire documents the frame's fields for each kind.
 func Effect(f *wire.Frame, servers int) (sim.Effect, error) {
 	e := sim.Effect{Flag: f.Flag != 0}
 	switch f.Kind {
 	case wire.FxCall, wire.FxReply:
-		// Replies may go to clients, which have higher numbers. The simulation checks them.
+		// A call must go to a server. A reply may also go to a client, whose node ID is higher than those of the
+		// servers. The simulation checks that the client exists.
 		if f.B >= uint64(servers) && (f.Kind == wire.FxCall || f.B >= maxNodes) {
 			return e, errors.New("a message to a server that does not exist")
 		}
@@ -145,15 +153,24 @@ func Effect(f *wire.Frame, servers int) (sim.Effect, error) {
 			e.Msg.Kind = sim.MsgReply
 		}
 	case wire.FxSave:
-		e.Kind, e.Data, e.More = sim.Save, nilIfEmpty(f.X), nilIfEmpty(f.Y)
+		e.Kind = sim.Save
+		e.Data = nilIfEmpty(f.X)
+		e.More = nilIfEmpty(f.Y)
 	case wire.FxApply:
 		e.Kind = sim.Apply
 		e.Index = f.A
 		e.Data = f.X
 	case wire.FxApplySnapshot:
-		e.Kind, e.Index, e.Term, e.Data = sim.ApplySnapshot, f.A, f.B, nilIfEmpty(f.X)
+		e.Kind = sim.ApplySnapshot
+		e.Index = f.A
+		e.Term = f.B
+		e.Data = nilIfEmpty(f.X)
 	case wire.FxRespond:
-		e.Kind, e.ID, e.Index, e.Term, e.Data = sim.Respond, f.A, f.B, f.C, nilIfEmpty(f.X)
+		e.Kind = sim.Respond
+		e.ID = f.A
+		e.Index = f.B
+		e.Term = f.C
+		e.Data = nilIfEmpty(f.X)
 	case wire.FxObserve:
 		e.Kind = sim.Observe
 		e.Status.Term = f.A
@@ -162,9 +179,13 @@ func Effect(f *wire.Frame, servers int) (sim.Effect, error) {
 		}
 		e.Flag = false
 	case wire.FxNote:
-		e.Kind, e.Text, e.Data = sim.Note, f.Name, nilIfEmpty(f.X)
+		e.Kind = sim.Note
+		e.Text = f.Name
+		e.Data = nilIfEmpty(f.X)
 	case wire.FxBusy:
-		e.Kind, e.Text, e.Data = sim.Busy, f.Name, []byte(TrimStack(string(f.X)))
+		e.Kind = sim.Busy
+		e.Text = f.Name
+		e.Data = []byte(TrimStack(string(f.X)))
 	default:
 		return e, errors.New("an effect of an unknown kind")
 	}
@@ -179,24 +200,26 @@ func nilIfEmpty(b []byte) []byte {
 	return b
 }
 
-const printedTooMuch = "\n[raftlab: more output than 256 KiB; the rest is not shown]\n"
+const truncationNotice = "\n[raftlab: more output than 256 KiB; the rest is not shown]\n"
 
-// print records output of the program. Consecutive pieces within a step become one effect.
+// print records output of the program. Consecutive writes to the same stream within a step become one effect.
 func (p *process) print(stderr bool, b []byte) {
 	if stderr {
 		p.captureRuntimeError(b)
 	}
-	before := p.printed
-	p.printed += uint64(len(b))
-	if p.printed > PrintMax {
+
+	before := p.printedBytes
+	p.printedBytes += uint64(len(b))
+	if p.printedBytes > PrintMax {
 		p.stop(stopOutput, nil)
 	}
 	if before > PrintKept || len(b) == 0 {
 		return
 	}
 	if room := PrintKept - before; uint64(len(b)) > room {
-		b = append(b[:room:room], printedTooMuch...)
+		b = append(b[:room:room], truncationNotice...)
 	}
+
 	if n := len(p.fx); n > 0 && p.fx[n-1].Kind == sim.Print && p.fx[n-1].Flag == stderr {
 		p.fx[n-1].Data = append(p.fx[n-1].Data, b...)
 		return
@@ -204,14 +227,15 @@ func (p *process) print(stderr bool, b []byte) {
 	p.fx = append(p.fx, sim.Effect{Kind: sim.Print, Flag: stderr, Data: bytes.Clone(b)})
 }
 
-const runtimeErrorKept = 32 << 10
+// maxErrorText limits the stored message and stack trace of a stopped program, in bytes.
+const maxErrorText = 32 << 10
 
 // captureRuntimeError collects the message that Go's runtime prints when a program dies. The
 // runtime writes its first line in a single call, at the start of a line.
 func (p *process) captureRuntimeError(b []byte) {
 	if !p.midLine && (bytes.HasPrefix(b, []byte("panic: ")) || bytes.HasPrefix(b, []byte("fatal error: "))) {
 		p.runtimeError = append(p.runtimeError[:0], b...)
-	} else if n := runtimeErrorKept - len(p.runtimeError); len(p.runtimeError) > 0 && n > 0 {
+	} else if n := maxErrorText - len(p.runtimeError); len(p.runtimeError) > 0 && n > 0 {
 		p.runtimeError = append(p.runtimeError, b[:min(n, len(b))]...)
 	}
 	if len(b) > 0 {

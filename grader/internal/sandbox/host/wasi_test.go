@@ -7,7 +7,7 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// fakeInstance only has fuel.
+// A fakeInstance is an instance that runs no code and only stores its fuel.
 type fakeInstance struct{ left int64 }
 
 func (f *fakeInstance) initialize() error       { return nil }
@@ -52,7 +52,7 @@ func FuzzHostFunctions(f *testing.F) {
 			return
 		}
 		p := &process{servers: 3, random: newRandom(1), instance: &fakeInstance{left: 1 << 40}}
-		p.begin(5, []byte("event"), nil)
+		p.beginStep(5, []byte("event"), nil)
 		defer func() {
 			if r := recover(); r != nil && r != errStopped {
 				panic(r)

@@ -1,5 +1,10 @@
-// Package native reads the answers of students' servers that run as programs of this machine.
-// labs/kit/guest/answer.go writes them. It doesn't know how such a program is started.
+// Package native decodes the output of a student's server that runs as a native process instead of in the sandbox,
+// under a debugger or Go's race detector. labs/kit/guest/answer.go encodes that output. This package does not start
+// the process.
+//
+// Only the sandbox gives verdicts. Native code is faster, but its runtime draws random numbers and reads the clock
+// differently on each system. "grade debug --editor" therefore replays the random numbers and the goroutine order that
+// were recorded in the sandbox. Even so, a native run can miss bugs that depend on nanoseconds or on the memory limit.
 package native
 
 import (
@@ -14,10 +19,16 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// ErrEnded is returned if the server has ended itself. The effects contain the reason.
+// ErrEnded is returned by Answer if the server stopped itself. The last effect is then a fault with the reason.
 var ErrEnded = errors.New("the server ended itself")
 
-var stops = map[uint32]string{
+// Each effect in an answer starts with its length as a uint32. These two values of the length end the answer.
+const (
+	stepDone = 1<<32 - 1 // followed by the next deadline
+	stepStop = 1<<32 - 2 // followed by the stop reason, the length of a text, and the text
+)
+
+var faultByStopReason = map[uint32]string{
 	wire.StopSpin: sim.FaultSpin, wire.StopExit: sim.FaultExit,
 	wire.StopProtocol: sim.FaultProtocol, wire.StopDeadlock: sim.FaultDeadlock,
 }
@@ -26,32 +37,35 @@ var stops = map[uint32]string{
 // servers is the number of servers in the run.
 func Answer(r *bufio.Reader, servers int, fx []sim.Effect) ([]sim.Effect, sim.Time, error) {
 	var head [8]byte
-	number := func(n int) uint64 {
+	readUint := func(n int) uint64 {
 		head = [8]byte{}
 		if _, err := io.ReadFull(r, head[:n]); err != nil {
 			return 0
 		}
 		return binary.LittleEndian.Uint64(head[:])
 	}
+
 	for {
 		if _, err := r.Peek(1); err != nil {
 			return fx, 0, err
 		}
-		switch n := uint32(number(4)); n {
-		case 1<<32 - 1:
+		switch n := uint32(readUint(4)); n {
+		case stepDone:
 			if _, err := r.Peek(8); err != nil {
 				return fx, 0, err
 			}
-			at := sim.Time(number(8))
-			if at <= 0 || at > 1<<62 {
-				at = sim.Never
+			deadline := sim.Time(readUint(8))
+			if deadline <= 0 || deadline > 1<<62 {
+				deadline = sim.Never
 			}
-			return fx, at, nil
-		case 1<<32 - 2:
-			kind := stops[uint32(number(4))]
-			text := make([]byte, min(uint32(number(4)), 1<<20))
+			return fx, deadline, nil
+
+		case stepStop:
+			kind := faultByStopReason[uint32(readUint(4))]
+			text := make([]byte, min(uint32(readUint(4)), 1<<20))
 			io.ReadFull(r, text)
 			return append(fx, sim.Effect{Kind: sim.Fault, Text: kind, Data: text}), 0, ErrEnded
+
 		default:
 			b := make([]byte, n)
 			if _, err := io.ReadFull(r, b); err != nil {
@@ -64,6 +78,7 @@ func Answer(r *bufio.Reader, servers int, fx []sim.Effect) ([]sim.Effect, sim.Ti
 			if f.Kind == wire.FxTypes {
 				continue
 			}
+
 			e, err := host.Effect(&f, servers)
 			if err != nil {
 				return fx, 0, err
@@ -73,7 +88,7 @@ func Answer(r *bufio.Reader, servers int, fx []sim.Effect) ([]sim.Effect, sim.Ti
 	}
 }
 
-// Fault returns the kind of fault of a program that has ended. output is its standard error.
+// Fault returns the kind of fault for a process that exited. output is the process's standard error.
 func Fault(output string) string {
 	if strings.Contains(output, "panic: ") || strings.Contains(output, "fatal error: ") {
 		return sim.FaultPanic

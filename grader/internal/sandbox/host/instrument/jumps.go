@@ -1,5 +1,7 @@
 package instrument
 
+// This file makes forward jumps direct.
+//
 // WebAssembly has no goto. Go compiles a function with several basic blocks to one loop, which
 // contains a jump table indexed by the function's parameter:
 //
@@ -13,45 +15,48 @@ package instrument
 //	    ...
 //
 // To jump to another block, for example because of an if statement, the code sets the parameter
-// and goes to the head of the loop. This is only necessary for jumps back. A forward jump, which
-// is the more frequent kind, can directly leave all blocks before its target. [jumps] finds them.
+// and goes to the head of the loop. Only backward jumps need this detour. A forward jump, which
+// is the more frequent kind, can branch directly out of all blocks that end before its target.
 
-// jumps follows a function's instructions and finds forward jumps.
-type jumps struct {
-	open   []byte         // the blocks that enclose the current instruction
-	recent [3]instruction // the previous instructions, latest last
+// jumpFinder follows a function's instructions and finds forward jumps.
+type jumpFinder struct {
+	openBlocks []byte         // opcodes of the blocks that enclose the current instruction, outermost first
+	recent     [3]instruction // the previous instructions, latest last
 
-	// The function's jump table. Blocks are numbered from the innermost.
-	state     tableState
-	loop      int      // the loop's index in open
-	loopAt    int      // the loop's offset in the code
-	blocks    int      // number of blocks between the loop and the table
-	table     []uint64 // the block for each value of the parameter; with tableSeen, all are below blocks
-	closed    int      // number of blocks that have ended
-	backJumps int      // number of jumps that still use the loop's head
+	// These fields describe the function's jump table. Its blocks are numbered from the innermost, starting at 0.
+	state        tableState
+	loop         int      // the loop's index in openBlocks
+	loopAt       int      // the loop's offset in the code
+	blocks       int      // number of blocks between the loop and the table
+	table        []uint64 // the target block for each value of the parameter; all valid in state tableSeen
+	closedBlocks int      // number of the table's blocks that ended before the current instruction
+	backJumps    int      // number of jumps that still use the loop's head
 }
 
+// A tableState is the progress in recognizing the jump table at the start of a function.
 type tableState byte
 
 const (
-	tableUnseen tableState = iota
-	tableBlocks            // inside the loop, before the table
-	tableGet               // the parameter has been read
-	tableSeen
-	tableNone // this function has no jump table
+	tableUnseen tableState = iota // before the loop
+	tableBlocks                   // inside the loop, before the table
+	tableGet                      // after the instruction that reads the parameter
+	tableSeen                     // after the table
+	tableNone                     // this function has no jump table
 )
 
-// next processes an instruction. It adds to list what can be replaced.
-func (j *jumps) next(in *instruction, src []byte, list []site) []site {
+// next processes the next instruction of the function src. If the instruction is a forward jump, next appends its
+// replacement to list.
+func (j *jumpFinder) next(in *instruction, src []byte, list []replacement) []replacement {
 	j.findTable(in)
+
 	switch in.op {
 	case opBlock, opLoop, opIf:
-		j.open = append(j.open, in.op)
+		j.openBlocks = append(j.openBlocks, in.op)
 	case opEnd:
-		if n := len(j.open); n > 0 {
-			j.open = j.open[:n-1]
-			if j.state == tableSeen && j.closed < j.blocks && n-1 == j.loop+j.blocks-j.closed {
-				j.closed++
+		if n := len(j.openBlocks); n > 0 {
+			j.openBlocks = j.openBlocks[:n-1]
+			if j.state == tableSeen && j.closedBlocks < j.blocks && n-1 == j.loop+j.blocks-j.closedBlocks {
+				j.closedBlocks++
 			}
 		}
 	case opBr, opBrIf:
@@ -69,17 +74,20 @@ func (j *jumps) next(in *instruction, src []byte, list []site) []site {
 			}
 		}
 	}
-	j.recent[0], j.recent[1], j.recent[2] = j.recent[1], j.recent[2], *in
+
+	j.recent[0] = j.recent[1]
+	j.recent[1] = j.recent[2]
+	j.recent[2] = *in
 	return list
 }
 
-// findTable checks whether the function starts with a jump table.
-func (j *jumps) findTable(in *instruction) {
-	const empty = blockEmpty - 0x80 // as a signed number
+// findTable advances j.state by one instruction.
+func (j *jumpFinder) findTable(in *instruction) {
+	const empty = blockEmpty - 0x80 // the reader decodes block types as signed numbers
 	switch {
 	case j.state == tableUnseen && in.op == opLoop && in.arg == empty:
 		j.state = tableBlocks
-		j.loop = len(j.open)
+		j.loop = len(j.openBlocks)
 		j.loopAt = int(in.at)
 	case j.state == tableUnseen && in.op != opLoop, j.state == tableSeen:
 	case j.state == tableBlocks && in.op == opBlock && in.arg == empty:
@@ -87,7 +95,8 @@ func (j *jumps) findTable(in *instruction) {
 	case j.state == tableBlocks && in.op == opLocalGet && in.arg == 0:
 		j.state = tableGet
 	case j.state == tableGet && in.op == opBrTable:
-		j.state, j.table = tableSeen, *in.table
+		j.state = tableSeen
+		j.table = *in.table
 		for _, d := range *in.table {
 			if d >= uint64(j.blocks) {
 				j.state = tableNone
@@ -99,26 +108,29 @@ func (j *jumps) findTable(in *instruction) {
 }
 
 // targetsLoop reports whether a branch to this label goes to the head of the jump table's loop.
-func (j *jumps) targetsLoop(label uint64) bool {
-	return j.state == tableSeen && label < uint64(len(j.open)) && len(j.open)-1-int(label) == j.loop
+func (j *jumpFinder) targetsLoop(label uint64) bool {
+	return j.state == tableSeen && label < uint64(len(j.openBlocks)) && len(j.openBlocks)-1-int(label) == j.loop
 }
 
 // forwardJump returns the replacement for a branch to the loop's head if it is a forward jump.
-func (j *jumps) forwardJump(in *instruction, src []byte) (site, bool) {
+func (j *jumpFinder) forwardJump(in *instruction, src []byte) (replacement, bool) {
 	set := j.recent[2]
 	number := j.recent[1]
 	setsTarget := number.op == opI32Const && set.op == opLocalSet && set.arg == 0
 	if in.op != opBr || !setsTarget {
-		return site{}, false
+		return replacement{}, false
 	}
+
 	to := j.table[min(uint64(uint32(number.arg)), uint64(len(j.table)-1))]
-	if to < uint64(j.closed) { // that block has ended, so this is a jump back
-		return site{}, false
+	if to < uint64(j.closedBlocks) { // the target lies before this instruction
+		return replacement{}, false
 	}
-	s := site{from: int(number.at), to: int(in.end), op: opBr}
-	s.label = len(j.open) - 1 - (j.loop + j.blocks - int(to))
+
+	s := replacement{from: int(number.at), to: int(in.end), op: opBr}
+	s.label = len(j.openBlocks) - 1 - (j.loop + j.blocks - int(to))
+
 	cond := j.recent[0]
-	// An if that contains only the jump becomes a br_if, with one block less to leave.
+	// An if that contains only the jump becomes a br_if. That removes one level of nesting from the label.
 	opensIf := cond.op == opIf && cond.arg == blockEmpty-0x80
 	endsIf := int(in.end) < len(src) && src[in.end] == opEnd
 	if opensIf && endsIf {
@@ -131,7 +143,7 @@ func (j *jumps) forwardJump(in *instruction, src []byte) (site, bool) {
 }
 
 // finish turns the loop into a plain block if no jump to its head is left.
-func (j *jumps) finish(list []site) {
+func (j *jumpFinder) finish(list []replacement) {
 	if j.state != tableSeen || j.backJumps > 0 {
 		return
 	}
@@ -142,8 +154,9 @@ func (j *jumps) finish(list []site) {
 	}
 }
 
-// called returns the function whose result is on top of the stack, or -1. Go reads SP again after a call.
-func (j *jumps) called() int64 {
+// lastCallee returns the index of the function that the previous instruction called, or -1 if it was not a call. It
+// looks past the two instructions with which Go reloads SP after a call.
+func (j *jumpFinder) lastCallee() int64 {
 	switch r := &j.recent; {
 	case r[2].op == opCall:
 		return r[2].arg
