@@ -1,13 +1,13 @@
 package submission
 
-// adapted is checked code with everything that is needed to run it on the kit.
-type adapted struct {
+// adaptedCode is checked code with everything that is needed to run it on the kit.
+type adaptedCode struct {
 	*checker
 	// Until 2024, package raft declares its own Persister and ApplyMsg.
-	disk    *disk             // nil: the generated file declares the Persister
-	applies map[string]string // see applyFields
-	// tester is the student's Persister in package tester, or nil if the kit's is used.
-	tester *ownDisk
+	raftPersister *persisterInfo    // nil: the generated file declares the Persister
+	applyFields   map[string]string // see mapApplyFields
+	// testerPersister is the student's Persister in package tester, or nil if the kit's is used.
+	testerPersister *testerPersister
 	// additions are the student's additions to packages that the kit replaces.
 	additions []*file
 	// hasCounters is set if the code has package variables that nodes share.
@@ -16,20 +16,20 @@ type adapted struct {
 
 // adapt finds out what the kit has to call, keep and replace. It reports missing
 // functions that the lab asks for.
-func adapt(c *checker) (*adapted, error) {
-	a := &adapted{checker: c}
-	if c.l.year.classic && c.l.ownRaft() {
-		a.disk, a.applies = c.findDisk(), c.applyFields()
+func adapt(c *checker) (*adaptedCode, error) {
+	a := &adaptedCode{checker: c}
+	if c.layout.year.classic && c.layout.usesStudentRaft() {
+		a.raftPersister, a.applyFields = c.findRaftPersister(), c.mapApplyFields()
 	}
-	a.tester = c.findTesterDisk()
-	a.additions = c.findAdditions(a.tester)
+	a.testerPersister = c.findTesterPersister()
+	a.additions = c.findAdditions(a.testerPersister)
 	if err := c.err(); err != nil {
 		return nil, err
 	}
-	if c.l.year.classic && c.l.ownRaft() && c.conditional(c.l.year) {
-		p := &c.l.packages[0]
+	if c.layout.year.classic && c.layout.usesStudentRaft() && c.usesCondInstall(c.layout.year) {
+		p := &c.layout.packages[0]
 		p.functions = append(p.functions, function{"CondInstallSnapshot", "Raft",
 			"func (rf *Raft) CondInstallSnapshot(lastIncludedTerm int, lastIncludedIndex int, snapshot []byte) bool"})
 	}
-	return a, a.shape()
+	return a, a.checkRequiredFuncs()
 }

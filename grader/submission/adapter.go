@@ -38,8 +38,8 @@ const raftPackage = "raft"
 // HasRaft reports whether the student writes a Raft, or builds on one.
 func (l Lab) HasRaft() bool { return slices.Contains(l.Packages, raftPackage) }
 
-// own returns all packages except raft.
-func (l Lab) own() []string {
+// servicePackages returns all packages except raft.
+func (l Lab) servicePackages() []string {
 	return slices.DeleteFunc(slices.Clone(l.Packages), func(p string) bool { return p == raftPackage })
 }
 
@@ -52,7 +52,7 @@ type labPackage struct {
 }
 
 // function is a function, or a method of type of, that the tests call.
-type function struct{ name, of, signature string }
+type function struct{ name, receiver, signature string }
 
 // adapter is package main of the module. It passes the student's constructors to the
 // kit.
@@ -125,25 +125,25 @@ func parseAdapter(name string, src []byte) (*adapter, error) {
 func (p *labPackage) add(fn *ast.FuncDecl, signature string) {
 	f := function{name: fn.Name.Name, signature: signature}
 	if fn.Recv != nil {
-		f.of = receiver(fn)
-		if !slices.Contains(p.types, f.of) {
-			p.types = append(p.types, f.of)
+		f.receiver = receiverType(fn)
+		if !slices.Contains(p.types, f.receiver) {
+			p.types = append(p.types, f.receiver)
 		}
 	}
 	p.functions = append(p.functions, f)
 }
 
-// holdsPart reports whether a file declares something that the tests know. Then it
+// declaresLabAPI reports whether a file declares something that the tests know. Then it
 // doesn't belong to the course's test harness.
-func (p *labPackage) holdsPart(file *ast.File) bool {
+func (p *labPackage) declaresLabAPI(file *ast.File) bool {
 	for _, d := range file.Decls {
 		switch d := d.(type) {
 		case *ast.FuncDecl:
-			if d.Recv != nil && slices.Contains(p.types, receiver(d)) {
+			if d.Recv != nil && slices.Contains(p.types, receiverType(d)) {
 				return true
 			}
 			for _, f := range p.functions {
-				if d.Recv == nil && f.of == "" && f.name == d.Name.Name {
+				if d.Recv == nil && f.receiver == "" && f.name == d.Name.Name {
 					return true
 				}
 			}
@@ -173,32 +173,32 @@ func (l *layout) findAdapter() error {
 			"请为实验添加 adapter/main.go.txt，或从 lab.star 里删除 packages。"))
 	}
 
-	from, first := 0, math.MaxInt
+	bestYear, firstYear := 0, math.MaxInt
 	for year := range all {
-		first = min(first, year)
-		if year <= l.year.year() && year > from {
-			from = year
+		firstYear = min(firstYear, year)
+		if year <= l.year.year() && year > bestYear {
+			bestYear = year
 		}
 	}
-	l.adapter = all[from]
+	l.adapter = all[bestYear]
 	if l.adapter == nil {
-		return unrecognized(i18n.Sprintf(
+		return unrecognizedError(i18n.Sprintf(
 			"this lab can't grade a checkout of %s",
 			"这个实验无法评 %s 的代码", l.year.name), i18n.Sprintf(
 			"It grades checkouts since %d. Choose another lab with --lab. Recognized: %v",
-			"它能评 %d 年以来的代码。请用 --lab 选择别的实验。识别为：%v", first, l.edition.Why))
+			"它能评 %d 年以来的代码。请用 --lab 选择别的实验。识别为：%v", firstYear, l.edition.Why))
 	}
-	has := make(map[string]bool)
+	seen := make(map[string]bool)
 	for _, p := range l.adapter.packages {
 		for _, f := range p.functions {
-			has[f.name] = true
+			seen[f.name] = true
 		}
 	}
 	for _, a := range all {
 		for _, p := range a.packages {
 			for _, f := range p.functions {
-				if !has[f.name] {
-					has[f.name] = true
+				if !seen[f.name] {
+					seen[f.name] = true
 					l.edition.Lacks = append(l.edition.Lacks, f.name)
 				}
 			}
@@ -211,13 +211,13 @@ func (l *layout) findAdapter() error {
 // findPackages finds the folders of the packages that the adapter needs.
 func (l *layout) findPackages(f *folder) error {
 	l.packages = []labPackage{l.main}
-	if l.ownRaft() {
+	if l.usesStudentRaft() {
 		if err := l.year.describeRaft(&l.packages[0]); err != nil {
 			return fail(Internal, err, i18n.Verbatim(err.Error()), i18n.Text{})
 		}
 	}
 	src := keepIf(l.adapter.src, ifGroup, func(n []string) bool {
-		return l.imports(f, n[0], n[1]) && !l.imports(f, n[0], n[2]) && !l.namesOneServer(f, n[0])
+		return l.packageImports(f, n[0], n[1]) && !l.packageImports(f, n[0], n[2]) && !l.namesOneServer(f, n[0])
 	})
 	var err error
 	l.adapter, err = parseAdapter("adapter", src)
@@ -232,14 +232,14 @@ func (l *layout) findPackages(f *folder) error {
 		}
 		p.dir = l.findPackage(f, p.name)
 		if p.dir == "" {
-			return unrecognized(i18n.Sprintf(
+			return unrecognizedError(i18n.Sprintf(
 				"there is no package %s next to package %s",
 				"package %[2]s 旁边没有 package %[1]s", p.name, l.main.name), i18n.Sprintf(
 				"Run grade in the folder that contains both, or choose another lab with --lab. Recognized: %v",
 				"请在包含两者的文件夹里运行 grade，或用 --lab 选择别的实验。识别为：%v", l.edition.Why))
 		}
 		p.importPath = l.edition.Module
-		if rel := within(l.root, p.dir); rel != "." {
+		if rel := relativeTo(l.root, p.dir); rel != "." {
 			p.importPath += "/" + rel
 		}
 		l.packages = append(l.packages, p)
@@ -276,18 +276,18 @@ func (l *layout) findPackage(f *folder, name string) string {
 // addMain writes package main: the adapter and the table of RPC handlers.
 func (t *Tree) addMain() error {
 	t.Main = KitFolder + "/main"
-	src := keepIf(t.code.l.adapter.src, ifDeclared, func(n []string) bool { return t.code.declaresType(n[0], n[1]) })
+	src := keepIf(t.code.layout.adapter.src, ifDeclared, func(n []string) bool { return t.code.declaresType(n[0], n[1]) })
 	src = keepIf(src, ifVariables, func(n []string) bool { return t.code.hasVariables(n[0]) })
-	src, err := t.kitSource("adapter.go", src)
+	src, err := t.rewriteKitImports("adapter.go", src)
 	if err != nil {
 		return err
 	}
 	t.Files[t.Main+"/main.go"] = src
-	t.Files[t.Main+"/handlers.go"] = t.handlers()
-	if t.code.hasCounters && t.code.l.year.oneProcess() {
+	t.Files[t.Main+"/handlers.go"] = t.handlersFile()
+	if t.code.hasCounters && t.code.layout.year.oneProcess() {
 		t.Files[t.Main+"/counters.go"] = t.code.oneProcessFile()
 	}
-	if l := t.code.l; l.year.needsKill && !l.onReference {
+	if l := t.code.layout; l.year.needsKill && !l.onReference {
 		t.Files[t.Main+"/kill.go"] = fmt.Appendf(nil, `// Code generated by raftlab. DO NOT EDIT.
 
 package main
@@ -307,16 +307,16 @@ func init() { main() }
 	return nil
 }
 
-// handlers returns the table for guest.Handlers. It has every method that looks like an
+// handlersFile returns the table for guest.Handlers. It has every method that looks like an
 // RPC handler, because a server may embed the type that declares it. Handlers of types
 // in the lab's packages are found without reflection, which would take a twentieth of a
 // boot for each of them.
-func (t *Tree) handlers() []byte {
+func (t *Tree) handlersFile() []byte {
 	c := t.code
 	owners := make(map[string][]string) // by method: PACKAGE.TYPE in the lab's packages
 	imports := fmt.Sprintf("\tguest %q\n", c.kitPath("guest"))
 	for _, p := range c.pkgs {
-		i := slices.IndexFunc(c.l.packages, func(l labPackage) bool { return l.importPath == p.importPath })
+		i := slices.IndexFunc(c.layout.packages, func(l labPackage) bool { return l.importPath == p.importPath })
 		imported := false
 		for _, f := range p.files {
 			for _, d := range f.ast.Decls {
@@ -325,18 +325,18 @@ func (t *Tree) handlers() []byte {
 					continue
 				}
 				owner := owners[fn.Name.Name]
-				if t := receiver(fn); i >= 0 && ast.IsExported(t) {
-					owner = append(owner, c.l.packages[i].name+"."+t)
+				if t := receiverType(fn); i >= 0 && ast.IsExported(t) {
+					owner = append(owner, c.layout.packages[i].name+"."+t)
 					imported = true
 				}
 				owners[fn.Name.Name] = owner
 			}
 		}
 		if imported {
-			imports += fmt.Sprintf("\t%s %q\n", c.l.packages[i].name, p.importPath)
+			imports += fmt.Sprintf("\t%s %q\n", c.layout.packages[i].name, p.importPath)
 		}
 	}
-	if c.l.onReference {
+	if c.layout.onReference {
 		for _, n := range coreRPCs {
 			owners[n] = nil
 		}
@@ -386,9 +386,9 @@ const BestFit = 3
 // first one, and BestFit if it also imports the types that the lab's tests pass to it.
 func (l Lab) Fit(dir string) int {
 	fit := 0
-	l.look(dir, func(f *folder) bool {
+	l.inspectFolder(dir, func(f *folder) bool {
 		d := f.list(f.base)
-		if hasPackage(d, raftPackage) || !f.hasAny(l.own()) {
+		if hasPackage(d, raftPackage) || !f.hasAnyPackage(l.servicePackages()) {
 			return false
 		}
 		fit = 1
@@ -423,61 +423,61 @@ func (l Lab) Fit(dir string) int {
 // same functions with other types, so the package must import one of those. Only folders in
 // our own layout are begun, so the newest adapter counts.
 func (l Lab) Begun(dir string) bool {
-	return l.look(dir, func(f *folder) bool {
+	return l.inspectFolder(dir, func(f *folder) bool {
 		name := l.Packages[0]
 		d := f.list(path.Join(f.base, name))
 		all, err := l.adapters()
 		if err != nil || len(all) == 0 || !hasPackage(d, name) {
 			return false
 		}
-		has := make(map[string]string)
+		declaredNames := make(map[string]string)
 		for _, s := range d.sources {
-			addNames(has, parseQuietly(s))
+			addNames(declaredNames, parseQuietly(s))
 		}
 		imports := importsOf(d)
 		if name != raftPackage && inCourseCheckout(f, imports) {
 			return false
 		}
-		typed, imported := false, false
+		usesPackageTypes, imported := false, false
 		newest := slices.Max(slices.Collect(maps.Keys(all)))
 		for _, p := range all[newest].packages {
 			for _, f := range p.functions {
-				if f.of != "" || p.name != name {
+				if f.receiver != "" || p.name != name {
 					continue
 				}
-				if _, ok := has[f.name]; !ok {
+				if _, ok := declaredNames[f.name]; !ok {
 					return false
 				}
 				for _, m := range packageInSignature.FindAllStringSubmatch(f.signature, -1) {
-					typed = true
+					usesPackageTypes = true
 					imported = imported || slices.ContainsFunc(imports, func(imp string) bool { return path.Base(imp) == m[1] })
 				}
 			}
 		}
-		return imported || !typed
+		return imported || !usesPackageTypes
 	})
 }
 
 // inCourseCheckout reports whether a package with these imports is part of a checkout of
 // the course, which has the folders of all labs from the start.
 func inCourseCheckout(f *folder, imports []string) bool {
-	if e := (evidence{imports: imports}); e.uses("tester")+e.uses("kvapi")+e.uses("kvtest") != "" {
+	if e := (evidence{imports: imports}); e.findImport("tester")+e.findImport("kvapi")+e.findImport("kvtest") != "" {
 		return false // these are the names in our skeletons
 	}
-	return slices.ContainsFunc(places(raftPackage), func(dir string) bool {
+	return slices.ContainsFunc(usualDirs(raftPackage), func(dir string) bool {
 		l := layout{lab: Lab{Packages: []string{raftPackage}}, main: labPackage{name: raftPackage, dir: path.Join(f.base, dir)}}
 		d := f.list(l.main.dir)
 		if !hasPackage(d, raftPackage) {
 			return false
 		}
-		year, _ := l.recogniseYear(f, l.evidence(f, importsOf(d)))
-		return year != editions[0].name
+		year, _ := l.recognizeYear(f, l.collectEvidence(f, importsOf(d)))
+		return year != courseYears[0].name
 	})
 }
 
-func (l Lab) look(dir string, check func(*folder) bool) bool {
+func (l Lab) inspectFolder(dir string, check func(*folder) bool) bool {
 	src := Source{Dir: dir, Lab: l}
-	src.defaults()
+	src.setDefaults()
 	f, err := openFolder(&src)
 	if err != nil {
 		return false

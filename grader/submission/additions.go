@@ -16,33 +16,33 @@ import (
 
 // findAdditions returns one file for each of the student's files with such helpers. The file of
 // disk, which may be nil, is compiled as a whole.
-func (c *checker) findAdditions(disk *ownDisk) []*file {
+func (c *checker) findAdditions(disk *testerPersister) []*file {
 	var found []*file
 	for _, name := range []string{"labgob", "labrpc", "tester"} {
-		imp := c.kit[name]
-		if !strings.HasPrefix(imp, c.l.edition.Module+"/") {
+		imp := c.kitPaths[name]
+		if !strings.HasPrefix(imp, c.layout.edition.Module+"/") {
 			continue
 		}
-		d := c.f.list(c.ownDir(imp))
+		d := c.folder.list(c.packageDir(imp))
 		if d == nil {
 			continue
 		}
 		p := &pkg{dir: d.path, importPath: imp}
 		for _, s := range d.sources {
 			fset := token.NewFileSet()
-			if parsed, err := parser.ParseFile(fset, s.name, s.src, parser.ParseComments); err == nil && s.bad == "" {
-				p.files = append(p.files, &file{shown: c.f.shown(path.Join(d.path, s.name)), src: s.src, ast: parsed, fset: fset})
+			if parsed, err := parser.ParseFile(fset, s.name, s.src, parser.ParseComments); err == nil && s.readError == "" {
+				p.files = append(p.files, &file{displayPath: c.folder.displayPath(path.Join(d.path, s.name)), src: s.src, ast: parsed, fset: fset})
 			}
 		}
 		compiled := c.kitNames(name)
 		if disk != nil && name == "tester" {
 			addNames(compiled, disk.file.ast)
 		}
-		for _, f := range c.addedTo(p, compiled) {
-			f.path = strings.TrimPrefix(imp, c.l.edition.Module+"/") + "/own_" + path.Base(f.shown)
-			c.directives(f)
+		for _, f := range c.extractAdditions(p, compiled) {
+			f.path = strings.TrimPrefix(imp, c.layout.edition.Module+"/") + "/own_" + path.Base(f.displayPath)
+			c.checkDirectives(f)
 			for _, spec := range f.ast.Imports {
-				c.importSpec(p, f, spec)
+				c.checkImport(p, f, spec)
 			}
 			found = append(found, f)
 		}
@@ -50,22 +50,22 @@ func (c *checker) findAdditions(disk *ownDisk) []*file {
 	return found
 }
 
-// addedToTester returns the names in the student's own files in package tester, such as one with
+// namesAddedToTester returns the names in the student's own files in package tester, such as one with
 // DPrintf. Those files import only what a server may import of the standard library. The course's
 // files need more, or the kit has their names.
-func (c *checker) addedToTester(importPath string) map[string]bool {
-	if c.ownTester != nil {
-		return c.ownTester
+func (c *checker) namesAddedToTester(importPath string) map[string]bool {
+	if c.testerAdditions != nil {
+		return c.testerAdditions
 	}
-	c.ownTester = make(map[string]bool)
-	d := c.f.list(c.ownDir(importPath))
+	c.testerAdditions = make(map[string]bool)
+	d := c.folder.list(c.packageDir(importPath))
 	if d == nil {
 		return nil
 	}
 	kit := c.kitNames("tester")
 	needsMore := func(spec *ast.ImportSpec) bool {
-		ok, _, _ := Allowed(unquoted(spec.Path.Value))
-		return !ok || unquoted(spec.Path.Value) == "testing"
+		ok, _, _ := Allowed(unquote(spec.Path.Value))
+		return !ok || unquote(spec.Path.Value) == "testing"
 	}
 	for _, s := range d.sources {
 		f, err := parser.ParseFile(token.NewFileSet(), s.name, s.src, 0)
@@ -74,27 +74,27 @@ func (c *checker) addedToTester(importPath string) map[string]bool {
 		}
 		for name := range f.Scope.Objects {
 			_, replaced := kit[name]
-			c.ownTester[name] = !replaced
+			c.testerAdditions[name] = !replaced
 		}
 	}
-	return c.ownTester
+	return c.testerAdditions
 }
 
-// addedTo returns the declarations in a framework package that the server uses and that
+// extractAdditions returns the declarations in a framework package that the server uses and that
 // the kit's package, which declares the names in kit, doesn't have.
-func (c *checker) addedTo(p *pkg, kit map[string]string) []*file {
+func (c *checker) extractAdditions(p *pkg, kit map[string]string) []*file {
 	declared := make(map[string]*helper)
 	methods := make(map[string][]*helper)
-	ofKit := make(map[string][]*helper) // methods of the kit's types, by their own names
+	kitTypeMethods := make(map[string][]*helper) // methods of the kit's types, by their own names
 	for _, f := range p.files {
 		for _, d := range f.ast.Decls {
 			h := newHelper(f, d)
 			if fn, ok := d.(*ast.FuncDecl); ok && fn.Recv != nil {
-				owner := receiver(fn)
+				owner := receiverType(fn)
 				if _, replaced := kit[owner]; !replaced {
 					methods[owner] = append(methods[owner], h)
-				} else if _, replaced := kit[owner+"."+fn.Name.Name]; !replaced && owner != diskType {
-					ofKit[fn.Name.Name] = append(ofKit[fn.Name.Name], h)
+				} else if _, replaced := kit[owner+"."+fn.Name.Name]; !replaced && owner != persisterType {
+					kitTypeMethods[fn.Name.Name] = append(kitTypeMethods[fn.Name.Name], h)
 				}
 			} else if _, replaced := kit[strings.Join(h.names, ",")]; !replaced {
 				for _, n := range h.names {
@@ -103,22 +103,22 @@ func (c *checker) addedTo(p *pkg, kit map[string]string) []*file {
 			}
 		}
 	}
-	dropCourseMethods(ofKit, kit)
-	used := c.selected(p.importPath)
+	dropCourseMethods(kitTypeMethods, kit)
+	used := c.selectedNames(p.importPath)
 	var wanted []*helper
 	for n, h := range declared {
 		if used[n] {
 			wanted = append(wanted, h)
 		}
 	}
-	for n, all := range ofKit {
+	for n, all := range kitTypeMethods {
 		if used["."+n] {
 			wanted = append(wanted, all...)
 		}
 	}
 	kept := make(map[ast.Decl]bool)
 	for _, h := range wanted {
-		if all, ok := c.closure(h, declared, methods, ofKit); ok {
+		if all, ok := c.helperClosure(h, declared, methods, kitTypeMethods); ok {
 			for _, h := range all {
 				kept[h.decl] = true
 			}
@@ -130,8 +130,8 @@ func (c *checker) addedTo(p *pkg, kit map[string]string) []*file {
 		if len(decls) == 0 {
 			continue
 		}
-		part := &file{shown: f.shown, src: f.only(decls), fset: token.NewFileSet()}
-		part.ast = parse(part.fset, part.shown, part.src, &c.broken)
+		part := &file{displayPath: f.displayPath, src: f.blankAllExcept(decls), fset: token.NewFileSet()}
+		part.ast = parse(part.fset, part.displayPath, part.src, &c.compileErrors)
 		if part.ast != nil {
 			parts = append(parts, part)
 		}
@@ -148,9 +148,9 @@ func dropCourseMethods(methods map[string][]*helper, kit map[string]string) {
 		for name, all := range methods {
 			left := slices.DeleteFunc(slices.Clone(all), func(h *helper) bool {
 				fn := h.decl.(*ast.FuncDecl)
-				return slices.ContainsFunc(ownSelections(fn), func(member string) bool {
-					_, ok := kit[receiver(fn)+"."+member]
-					added := func(h *helper) bool { return h.names[0] == receiver(fn) }
+				return slices.ContainsFunc(receiverSelections(fn), func(member string) bool {
+					_, ok := kit[receiverType(fn)+"."+member]
+					added := func(h *helper) bool { return h.names[0] == receiverType(fn) }
 					return !ok && !slices.ContainsFunc(methods[member], added)
 				})
 			})
@@ -160,8 +160,8 @@ func dropCourseMethods(methods map[string][]*helper, kit map[string]string) {
 	}
 }
 
-// ownSelections returns the fields and methods that a method selects from its receiver.
-func ownSelections(fn *ast.FuncDecl) []string {
+// receiverSelections returns the fields and methods that a method selects from its receiver.
+func receiverSelections(fn *ast.FuncDecl) []string {
 	var names []string
 	ast.Inspect(fn, func(n ast.Node) bool {
 		if sel, ok := n.(*ast.SelectorExpr); ok {
@@ -175,9 +175,9 @@ func ownSelections(fn *ast.FuncDecl) []string {
 	return names
 }
 
-// selected returns the names that the student's code selects from a package. With a dot
+// selectedNames returns the names that the student's code selects from a package. With a dot
 // before them, it returns the names that the code selects from any value.
-func (c *checker) selected(importPath string) map[string]bool {
+func (c *checker) selectedNames(importPath string) map[string]bool {
 	names := make(map[string]bool)
 	for _, p := range c.pkgs {
 		for _, f := range p.files {
@@ -186,7 +186,7 @@ func (c *checker) selected(importPath string) map[string]bool {
 			}
 			local := ""
 			for _, spec := range f.ast.Imports {
-				if kit := framework[path.Base(strings.Trim(spec.Path.Value, "`\""))]; kit != "" && c.kit[kit] == importPath {
+				if kit := framework[path.Base(strings.Trim(spec.Path.Value, "`\""))]; kit != "" && c.kitPaths[kit] == importPath {
 					local = importName(spec)
 				}
 			}

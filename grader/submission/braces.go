@@ -32,20 +32,20 @@ func (b brace) linesUpWith(opening brace) bool {
 // The indentation shows which pairs the author meant.
 func unmatchedBrace(src []byte) (brace, bool) {
 	declarations := bracesByDeclaration(src)
-	if unclosed(slices.Concat(declarations...)) == 0 {
+	if braceBalance(slices.Concat(declarations...)) == 0 {
 		return brace{}, false
 	}
 
-	first := slices.IndexFunc(declarations, func(braces []brace) bool { return unclosed(braces) != 0 })
+	first := slices.IndexFunc(declarations, func(braces []brace) bool { return braceBalance(braces) != 0 })
 	braces := declarations[first]
-	if unclosed(braces) > 0 {
+	if braceBalance(braces) > 0 {
 		return extraOpening(braces), true
 	}
 	return extraClosing(braces), true
 }
 
-// unclosed returns the number of { minus the number of }.
-func unclosed(braces []brace) int {
+// braceBalance returns the number of { minus the number of }.
+func braceBalance(braces []brace) int {
 	n := 0
 	for _, b := range braces {
 		if b.opens {

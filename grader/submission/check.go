@@ -22,50 +22,50 @@ var framework = map[string]string{
 }
 
 const (
-	ownModule = "github.com/raftlab/raftlab" // the grader's
-	KitFolder = "raftlabkit"                 // in the student's module, for the kit's internal packages
+	graderModule = "github.com/raftlab/raftlab" // the grader's
+	KitFolder    = "raftlabkit"                 // in the student's module, for the kit's internal packages
 )
 
 // pkg is a package from the submission that will be compiled.
 type pkg struct {
 	dir        string // in fsys
 	importPath string
-	files      []*file // only those that parse and are compiled
-	imports    []edge  // packages outside the standard library, in order of appearance
-	module     *Module // nil: the student's module
-	via        edge    // in another module: the student's import that leads to the package
+	files      []*file      // only those that parse and are compiled
+	imports    []importEdge // packages outside the standard library, in order of appearance
+	module     *Module      // nil: the student's module
+	via        importEdge   // in another module: the student's import that leads to the package
 }
 
-// edge is an import of one package by another, and its position.
-type edge struct {
+// importEdge is an import of one package by another, and its position.
+type importEdge struct {
 	to string
 	at Problem
 }
 
 // checker loads the student's packages and checks them against the rules.
 type checker struct {
-	f       *folder
-	l       *layout
-	others  *modules
-	places  map[string]place     // of the packages of other modules, by import path
-	leftOut map[string]i18n.Text // names in other modules that are not compiled, with the reason
-	broken  problems             // syntax errors, and packages that don't fit together
-	refused problems             // broken rules for submissions
-	machine problems             // what is missing on this machine
-	pkgs    []*pkg               // the main package first
-	kit     map[string]string    // package of the kit -> its import path in the module
-	dropped map[string]string    // name -> the skipped file that declares it
-	// whyDropped has the reason for each of those files.
-	whyDropped map[string]i18n.Text
-	ownTester  map[string]bool // see addedToTester
+	folder        *folder
+	layout        *layout
+	modules       *moduleResolver
+	locations     map[string]location  // of the packages of other modules, by import path
+	omittedNames  map[string]i18n.Text // names in other modules that are not compiled, with the reason
+	compileErrors problems             // syntax errors, and packages that don't fit together
+	refusals      problems             // broken rules for submissions
+	machineErrors problems             // what is missing on this machine
+	pkgs          []*pkg               // the main package first
+	kitPaths      map[string]string    // package of the kit -> its import path in the module
+	harnessNames  map[string]string    // name -> the skipped file that declares it
+	// harnessReasons has the reason for each of those files.
+	harnessReasons  map[string]i18n.Text
+	testerAdditions map[string]bool // see namesAddedToTester
 	// harnessFiles are the skipped files of the course's test harness.
-	harnessFiles []*file
-	kvtest, rpc  string // import paths of the course's packages, "" if they are not imported
-	skipped      []Skipped
-	files        int   // the student's Go files so far, for Limits.Files
-	otherFiles   int   // in other modules
-	totalSize    int64 // bytes so far, including other modules, for Limits.SourceSize
-	surveyed     int64 // bytes that survey has parsed
+	harnessFiles   []*file
+	kvtest, rpc    string // import paths of the course's packages, "" if they are not imported
+	skipped        []Skipped
+	fileCount      int   // the student's Go files so far, for Limits.Files
+	otherFileCount int   // in other modules
+	totalSize      int64 // bytes so far, including other modules, for Limits.SourceSize
+	scannedBytes   int64 // bytes that survey has parsed
 	// importers lists the files that import each package of another module, with the
 	// name that they give it, if any.
 	importers map[string]map[*file]string
@@ -73,13 +73,13 @@ type checker struct {
 
 // check loads the lab's packages and the packages that they import.
 func check(f *folder, l *layout, src *Source) (*checker, error) {
-	others := newModules(f, l, src)
+	others := newModuleResolver(f, l, src)
 	defer others.close()
 	c := &checker{
-		f: f, l: l, others: others,
-		broken: problems{max: f.lim.Problems}, refused: problems{max: f.lim.Problems}, machine: problems{max: f.lim.Problems},
-		leftOut: make(map[string]i18n.Text), places: make(map[string]place),
-		kit: make(map[string]string), dropped: make(map[string]string), whyDropped: make(map[string]i18n.Text),
+		folder: f, layout: l, modules: others,
+		compileErrors: problems{max: f.limits.Problems}, refusals: problems{max: f.limits.Problems}, machineErrors: problems{max: f.limits.Problems},
+		omittedNames: make(map[string]i18n.Text), locations: make(map[string]location),
+		kitPaths: make(map[string]string), harnessNames: make(map[string]string), harnessReasons: make(map[string]i18n.Text),
 		importers: make(map[string]map[*file]string),
 	}
 	var queue []*pkg
@@ -102,10 +102,10 @@ func check(f *folder, l *layout, src *Source) (*checker, error) {
 		for _, e := range p.imports {
 			if !seen[e.to] {
 				seen[e.to] = true
-				next := &pkg{importPath: e.to, module: c.places[e.to].module}
+				next := &pkg{importPath: e.to, module: c.locations[e.to].module}
 				switch {
 				case next.module == nil:
-					next.dir = c.ownDir(e.to)
+					next.dir = c.packageDir(e.to)
 				case p.module == nil:
 					next.via = e
 				default:
@@ -115,14 +115,14 @@ func check(f *folder, l *layout, src *Source) (*checker, error) {
 			}
 		}
 	}
-	c.cycles()
+	c.checkCycles()
 	return c, c.err()
 }
 
 // err returns the problems that were found. Broken rules come first, because a file
 // with syntax errors may hide more of them.
 func (c *checker) err() error {
-	for _, err := range []error{c.refused.err(Refused), c.machine.err(Toolchain), c.broken.err(Compile)} {
+	for _, err := range []error{c.refusals.err(Refused), c.machineErrors.err(Toolchain), c.compileErrors.err(Compile)} {
 		if err != nil {
 			return err
 		}
@@ -130,71 +130,71 @@ func (c *checker) err() error {
 	return nil
 }
 
-// ownDir returns the folder of a package in the student's module.
-func (c *checker) ownDir(importPath string) string {
-	if importPath == c.l.edition.Import {
-		return c.l.main.dir
+// packageDir returns the folder of a package in the student's module.
+func (c *checker) packageDir(importPath string) string {
+	if importPath == c.layout.edition.Import {
+		return c.layout.main.dir
 	}
-	return path.Join(c.l.root, strings.TrimPrefix(strings.TrimPrefix(importPath, c.l.edition.Module), "/"))
+	return path.Join(c.layout.root, strings.TrimPrefix(strings.TrimPrefix(importPath, c.layout.edition.Module), "/"))
 }
 
 // load reads and checks the files of p. It returns false if there are too many files or
 // bytes.
 func (c *checker) load(p *pkg) bool {
 	if p.module != nil {
-		return c.loadOther(p, c.places[p.importPath])
+		return c.loadDependency(p, c.locations[p.importPath])
 	}
-	d := c.f.list(p.dir) // not nil: the import was checked
-	for _, e := range d.others {
-		shown := c.f.shown(path.Join(p.dir, e.Name()))
-		c.refused.add(Problem{File: shown, Reason: i18n.Sprintf(
+	d := c.folder.list(p.dir) // not nil: the import was checked
+	for _, e := range d.nonGoFiles {
+		shown := c.folder.displayPath(path.Join(p.dir, e.Name()))
+		c.refusals.add(Problem{File: shown, Reason: i18n.Sprintf(
 			"is %v, but a graded server can only contain Go files",
-			"是 %v，但被评分的服务器只能包含 Go 文件", sources[path.Ext(e.Name())]), Advice: i18n.New(
+			"是 %v，但被评分的服务器只能包含 Go 文件", nonGoLanguages[path.Ext(e.Name())]), Advice: i18n.New(
 			"Rewrite it in Go, or move it out of the folder.",
 			"请用 Go 重写，或把它移出这个文件夹。")})
 	}
 	for _, name := range d.links {
 		if path.Ext(name) == ".go" {
-			c.refused.add(linkProblem(c.f, path.Join(p.dir, name)))
+			c.refusals.add(linkProblem(c.folder, path.Join(p.dir, name)))
 		}
 	}
 	c.skipped = append(c.skipped, d.skipped...)
-	lower := make(map[string]string)
+	byLowerName := make(map[string]string)
 	for _, s := range d.sources {
-		shown := cmp.Or(s.given, c.f.shown(path.Join(p.dir, s.name)))
-		if other := lower[strings.ToLower(s.name)]; other != "" {
-			c.broken.add(Problem{File: shown, Reason: i18n.Sprintf(
+		shown := cmp.Or(s.givenPath, c.folder.displayPath(path.Join(p.dir, s.name)))
+		if other := byLowerName[strings.ToLower(s.name)]; other != "" {
+			c.compileErrors.add(Problem{File: shown, Reason: i18n.Sprintf(
 				"differs from %s only in case",
 				"与 %s 只有大小写不同", other), Advice: i18n.New(
 				"Rename one of them.",
 				"给其中一个改名。")})
 		}
-		lower[strings.ToLower(s.name)] = s.name
-		c.files++
+		byLowerName[strings.ToLower(s.name)] = s.name
+		c.fileCount++
 		switch {
-		case c.files > c.f.lim.Files:
-			c.refused.add(Problem{File: shown, Reason: i18n.Sprintf(
+		case c.fileCount > c.folder.limits.Files:
+			c.refusals.add(Problem{File: shown, Reason: i18n.Sprintf(
 				"is over the limit of %d Go files",
-				"超出 %d 个 Go 文件的上限", c.f.lim.Files), Advice: i18n.New(
+				"超出 %d 个 Go 文件的上限", c.folder.limits.Files), Advice: i18n.New(
 				"Keep only your server's files in these packages.",
 				"请只在这些包里保留服务器的文件。")})
 			return false
-		case s.bad != "":
-			c.refused.add(Problem{File: shown, Reason: i18n.Sprintf(
+		case s.readError != "":
+			c.refusals.add(Problem{File: shown, Reason: i18n.Sprintf(
 				"can't be graded: %s",
-				"无法评分：%s", s.bad), Advice: i18n.New(
+				"无法评分：%s", s.readError), Advice: i18n.New(
 				"Check that the file is readable, and remove generated data.",
 				"请检查文件是否可读，并去掉生成的数据。")})
 			continue
 		case !validName(s.name):
-			c.refused.add(Problem{File: shown, Reason: i18n.New(
+			c.refusals.add(Problem{File: shown, Reason: i18n.New(
 				"has a name that isn't valid on every system",
 				"的文件名在某些系统上无效"), Advice: i18n.New(
 				`Don't use control characters or \ : * ? " < > |`,
 				`请不要使用控制字符和 \ : * ? " < > |`)})
 			continue
-		case !plainStart(s.name):
-			c.refused.add(Problem{File: shown, Reason: i18n.New(
+		case !hasValidStart(s.name):
+			c.refusals.add(Problem{File: shown, Reason: i18n.New(
 				"has a name that the go command doesn't accept",
 				"的文件名不被 go 命令接受"), Advice: i18n.New(
 				"Start the name with a letter or a digit.",
@@ -202,53 +202,53 @@ func (c *checker) load(p *pkg) bool {
 			continue
 		}
 		c.totalSize += int64(len(s.src))
-		if c.totalSize > c.f.lim.SourceSize {
-			c.refused.add(Problem{File: shown, Reason: i18n.Sprintf(
+		if c.totalSize > c.folder.limits.SourceSize {
+			c.refusals.add(Problem{File: shown, Reason: i18n.Sprintf(
 				"takes the Go files over the limit of %d bytes in total",
-				"使 Go 文件的总大小超过 %d 字节的上限", c.f.lim.SourceSize), Advice: i18n.New(
+				"使 Go 文件的总大小超过 %d 字节的上限", c.folder.limits.SourceSize), Advice: i18n.New(
 				"Remove generated data.",
 				"请去掉生成的数据。")})
 			return false
 		}
-		file := &file{shown: shown, src: s.src, given: s.given != "", fset: token.NewFileSet()}
-		file.path = path.Join(strings.TrimPrefix(strings.TrimPrefix(p.importPath, c.l.edition.Module), "/"), s.name)
-		file.ast = parse(file.fset, shown, s.src, &c.broken)
+		file := &file{displayPath: shown, src: s.src, given: s.givenPath != "", fset: token.NewFileSet()}
+		file.path = path.Join(strings.TrimPrefix(strings.TrimPrefix(p.importPath, c.layout.edition.Module), "/"), s.name)
+		file.ast = parse(file.fset, shown, s.src, &c.compileErrors)
 		if file.ast == nil {
-			c.directives(file) // report them even if the file has syntax errors
+			c.checkDirectives(file) // report them even if the file has syntax errors
 			continue
 		}
 		p.files = append(p.files, file)
 	}
 	// A package in which the tests call nothing belongs to the course.
-	part := slices.IndexFunc(c.l.packages, func(l labPackage) bool { return l.dir == p.dir && len(l.functions) > 0 })
-	if part >= 0 {
-		c.dropHarness(p, &c.l.packages[part])
+	labIndex := slices.IndexFunc(c.layout.packages, func(l labPackage) bool { return l.dir == p.dir && len(l.functions) > 0 })
+	if labIndex >= 0 {
+		c.dropHarness(p, &c.layout.packages[labIndex])
 	} else {
 		c.dropHarness(p, nil)
 	}
 	if len(d.sources) == 0 {
-		shown := c.f.shown(p.dir)
-		c.broken.add(Problem{File: shown, Reason: i18n.New(
+		shown := c.folder.displayPath(p.dir)
+		c.compileErrors.add(Problem{File: shown, Reason: i18n.New(
 			"is imported, but contains no Go files for this build",
 			"被导入，但其中没有用于这次构建的 Go 文件"), Advice: i18n.New(
 			"Files that end in _test.go or that a //go:build line excludes don't count.",
 			"以 _test.go 结尾的文件，以及被 //go:build 行排除的文件都不算。")})
 	}
-	c.copies(p)
+	c.checkCopies(p)
 	for _, file := range p.files {
-		c.directives(file)
-		c.packageName(p, file)
+		c.checkDirectives(file)
+		c.checkPackageName(p, file)
 		for _, spec := range file.ast.Imports {
-			c.importSpec(p, file, spec)
+			c.checkImport(p, file, spec)
 		}
-		c.stackLimit(file)
+		c.checkStackLimit(file)
 	}
 	return true
 }
 
-// copies reports files that are mostly the same, such as raft.go and "raft copy.go". The
+// checkCopies reports files that are mostly the same, such as raft.go and "raft copy.go". The
 // compiler would complain about every name.
-func (c *checker) copies(p *pkg) {
+func (c *checker) checkCopies(p *pkg) {
 	for i, f := range p.files {
 		for _, other := range p.files[:i] {
 			both := 0
@@ -258,9 +258,9 @@ func (c *checker) copies(p *pkg) {
 				}
 			}
 			if all := min(len(f.ast.Scope.Objects), len(other.ast.Scope.Objects)); both > 2 && 2*both > all {
-				c.broken.add(Problem{File: f.shown, Reason: i18n.Sprintf(
+				c.compileErrors.add(Problem{File: f.displayPath, Reason: i18n.Sprintf(
 					"declares the same names as %s. One of them seems to be a copy",
-					"声明了与 %s 相同的名字，其中一个似乎是副本", other.shown), Advice: i18n.New(
+					"声明了与 %s 相同的名字，其中一个似乎是副本", other.displayPath), Advice: i18n.New(
 					"Delete the copy, or move it to another folder.",
 					"请删除副本，或把它移到别的文件夹。")})
 			}
@@ -268,10 +268,10 @@ func (c *checker) copies(p *pkg) {
 	}
 }
 
-// stackLimit rejects code that would raise the stack limit. The limit is below that of
+// checkStackLimit rejects code that would raise the stack limit. The limit is below that of
 // every host, so that deep recursion ends in the same way in a terminal and in a
 // browser.
-func (c *checker) stackLimit(f *file) {
+func (c *checker) checkStackLimit(f *file) {
 	if !slices.ContainsFunc(f.ast.Imports, func(s *ast.ImportSpec) bool {
 		return s.Path.Value == `"runtime/debug"` || s.Path.Value == "`runtime/debug`"
 	}) {
@@ -279,7 +279,7 @@ func (c *checker) stackLimit(f *file) {
 	}
 	ast.Inspect(f.ast, func(n ast.Node) bool {
 		if id, ok := n.(*ast.Ident); ok && id.Name == "SetMaxStack" {
-			c.refused.add(f.problem(id.Pos(), i18n.New(
+			c.refusals.add(f.problem(id.Pos(), i18n.New(
 				"debug.SetMaxStack is not allowed: the grader sets the stack limit",
 				"不允许 debug.SetMaxStack：栈的上限由评分器设置"), i18n.New(
 				"Remove it, and replace very deep recursion with a loop.",
@@ -289,27 +289,27 @@ func (c *checker) stackLimit(f *file) {
 	})
 }
 
-// packageName checks that the file belongs to the same package as its folder.
-func (c *checker) packageName(p *pkg, file *file) {
+// checkPackageName checks that the file belongs to the same package as its folder.
+func (c *checker) checkPackageName(p *pkg, file *file) {
 	want := p.files[0].ast.Name.Name
-	from := p.files[0].shown
-	if p.dir == c.l.main.dir {
-		want, from = c.l.main.name, ""
+	from := p.files[0].displayPath
+	if p.dir == c.layout.main.dir {
+		want, from = c.layout.main.name, ""
 	}
 	if got := file.ast.Name.Name; got != want {
 		reason := i18n.Sprintf("expected package %s, found package %s", "应为 package %s，实为 package %s", want, got)
 		if from != "" {
 			reason = reason.Add(i18n.Sprintf(", in the same folder as %s", "，与 %s 在同一个文件夹", from))
 		}
-		c.broken.add(file.problem(file.ast.Name.Pos(), reason, i18n.New(
+		c.compileErrors.add(file.problem(file.ast.Name.Pos(), reason, i18n.New(
 			"All files in a folder belong to one package. Move this file to another folder, or add //go:build ignore.",
 			"一个文件夹里的文件属于同一个包。请把这个文件移到别的文件夹，或加上 //go:build ignore。")))
 	}
 }
 
-// directives rejects comments that change how the compiler works. It reads tokens, so
+// checkDirectives rejects comments that change how the compiler works. It reads tokens, so
 // it finds them in files with syntax errors too.
-func (c *checker) directives(f *file) {
+func (c *checker) checkDirectives(f *file) {
 	fset := token.NewFileSet()
 	var s scanner.Scanner
 	s.Init(fset.AddFile("", -1, len(f.src)), f.src, func(token.Position, string) {}, scanner.ScanComments)
@@ -323,7 +323,7 @@ func (c *checker) directives(f *file) {
 		}
 		at := fset.PositionFor(pos, false)
 		add := func(reason, advice i18n.Text) {
-			c.refused.add(Problem{File: f.shown, Line: at.Line, Col: at.Column, Reason: reason, Advice: advice})
+			c.refusals.add(Problem{File: f.displayPath, Line: at.Line, Col: at.Column, Reason: reason, Advice: advice})
 		}
 		if strings.HasPrefix(text, "//line ") || strings.HasPrefix(text, "/*line ") {
 			add(i18n.Sprintf(
@@ -340,10 +340,10 @@ func (c *checker) directives(f *file) {
 		if i := strings.IndexFunc(name, func(r rune) bool { return r < 'a' || r > 'z' }); i >= 0 {
 			name = name[:i]
 		}
-		if harmless[name] {
+		if allowedDirectives[name] {
 			continue
 		}
-		reason, known := directives[name]
+		reason, known := refusedDirectives[name]
 		if !known {
 			reason = i18n.New("unknown directive", "未知指令")
 		}
@@ -358,9 +358,9 @@ func validName(name string) bool {
 	})
 }
 
-// plainStart reports whether the go command accepts the start of a file name. It
+// hasValidStart reports whether the go command accepts the start of a file name. It
 // rejects names that look like a flag, a list of files or a command.
-func plainStart(name string) bool {
+func hasValidStart(name string) bool {
 	r, _ := utf8.DecodeRuneInString(name)
 	alphanumeric := unicode.IsLetter(r) || unicode.IsDigit(r)
 	return r >= utf8.RuneSelf || alphanumeric || strings.ContainsRune("._", r)

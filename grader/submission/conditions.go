@@ -29,8 +29,8 @@ func keepIf(src []byte, condition *regexp.Regexp, holds func(names []string) boo
 	})
 }
 
-// imports reports whether the student's package from imports the package to.
-func (l *layout) imports(f *folder, from, to string) bool {
+// packageImports reports whether the student's package from imports the package to.
+func (l *layout) packageImports(f *folder, from, to string) bool {
 	dir := l.findPackage(f, from)
 	return dir != "" && slices.ContainsFunc(importsOf(f.list(dir)), func(imp string) bool {
 		return strings.TrimSuffix(path.Base(imp), "1") == to
@@ -64,7 +64,7 @@ func (l *layout) namesOneServer(f *folder, pkgName string) bool {
 
 // declaresType reports whether one of the lab's packages declares a type.
 func (c *checker) declaresType(pkgName, name string) bool {
-	for _, p := range c.l.packages {
+	for _, p := range c.layout.packages {
 		if p.name == pkgName {
 			decl, _ := c.pkg(p.importPath).findType(name)
 			return decl != nil
@@ -91,7 +91,7 @@ func (c *checker) hasVariables(pkgName string) bool {
 				}
 			}
 		}
-		return slices.ContainsFunc(c.pkgs[i].imports, func(e edge) bool { return visit(e.to) })
+		return slices.ContainsFunc(c.pkgs[i].imports, func(e importEdge) bool { return visit(e.to) })
 	}
 	return visit(c.studentImport(pkgName))
 }

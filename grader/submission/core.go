@@ -23,13 +23,13 @@ import (
 // coreRPCs are the methods of coreraft.Raft that other servers call.
 var coreRPCs = []string{"AppendEntries", "InstallSnapshot", "RequestVote"}
 
-// coreLine sets the language version of the core, which doesn't depend on go.mod.
-const coreLine = "//go:build go1.22\n\n"
+// coreBuildLine sets the language version of the core, which doesn't depend on go.mod.
+const coreBuildLine = "//go:build go1.22\n\n"
 
 // findOnReference finds the folder of package raft, which need not exist. It returns
 // the imports that tell the module and the year.
 func (l *layout) findOnReference(f *folder) (imports []string, err error) {
-	own := l.lab.own()
+	own := l.lab.servicePackages()
 	if !l.lab.HasRaft() || len(own) == 0 {
 		return nil, fail(Usage, nil, i18n.New(
 			"--raft reference replaces the Raft below a service, but this lab grades the Raft itself",
@@ -43,8 +43,8 @@ func (l *layout) findOnReference(f *folder) (imports []string, err error) {
 		return nil, fail(Internal, err, i18n.Sprintf("the lab: %s", "实验：%s", err.Error()), i18n.Text{})
 	}
 	// If the lab differs between years, the student's Raft tells the year.
-	if dir := path.Join(f.within(), own[0]); len(all) == 1 && hasPackage(f.list(dir), own[0]) {
-		l.main.dir = path.Join(f.within(), raftPackage)
+	if dir := path.Join(f.searchRoot(), own[0]); len(all) == 1 && hasPackage(f.list(dir), own[0]) {
+		l.main.dir = path.Join(f.searchRoot(), raftPackage)
 		l.anyYear = true
 		return importsOf(f.list(dir)), nil
 	}
@@ -53,9 +53,9 @@ func (l *layout) findOnReference(f *folder) (imports []string, err error) {
 
 // skipRaft reports the files that the grader's own Raft replaces.
 func (c *checker) skipRaft() {
-	if d := c.f.list(c.l.main.dir); d != nil {
+	if d := c.folder.list(c.layout.main.dir); d != nil {
 		for _, s := range d.sources {
-			c.skipped = append(c.skipped, Skipped{c.f.shown(path.Join(c.l.main.dir, s.name)), i18n.New(
+			c.skipped = append(c.skipped, Skipped{c.folder.displayPath(path.Join(c.layout.main.dir, s.name)), i18n.New(
 				"replaced by the grader's own Raft",
 				"由评分器自己的 Raft 代替")})
 		}
@@ -67,8 +67,8 @@ func (c *checker) skipRaft() {
 //go:embed glue/coreclassic.txt
 var coreClassic string
 
-// addCore adds the core, coreraft and package raft to the tree.
-func (t *Tree) addCore() error {
+// addReferenceRaft adds the core, coreraft and package raft to the tree.
+func (t *Tree) addReferenceRaft() error {
 	c := t.code
 	add := func(from fs.FS, under, start string) error {
 		return fs.WalkDir(from, ".", func(p string, e fs.DirEntry, err error) error {
@@ -77,13 +77,13 @@ func (t *Tree) addCore() error {
 			}
 			src, err := fs.ReadFile(from, p)
 			if err == nil {
-				src, err = t.kitSource(p, src)
+				src, err = t.rewriteKitImports(p, src)
 			}
 			t.Files[path.Join(KitFolder, under, p)] = append([]byte(start), src...)
 			return err
 		})
 	}
-	if err := add(raft.Source, "raft", coreLine); err != nil {
+	if err := add(raft.Source, "raft", coreBuildLine); err != nil {
 		return err
 	}
 	if err := add(kit.Core, "", ""); err != nil {
@@ -95,7 +95,7 @@ func (t *Tree) addCore() error {
 		fmt.Sprintf("raftapi %q", c.kitPath("raftapi")), fmt.Sprintf("tester %q", c.kitPath("tester")),
 	}
 	more := ""
-	if c.l.year.classic {
+	if c.layout.year.classic {
 		more = coreClassic
 		imports = append(imports, fmt.Sprintf("raftlabguest %q", c.kitPath("guest")))
 	}
@@ -119,15 +119,15 @@ func Make(peers []*labrpc.ClientEnd, me int, persister *tester.Persister, applyC
 	return nil
 }
 
-// offCore matches compiler errors about names that the folder's package raft may have
+// missingRaftName matches compiler errors about names that the folder's package raft may have
 // had, but the grader's doesn't.
-var offCore = regexp.MustCompile(`^undefined: raft\.` +
+var missingRaftName = regexp.MustCompile(`^undefined: raft\.` +
 	`|\(type \*?(?:raft\.Raft|raftapi\.Raft|raftapi\.ApplyMsg|raft\.ApplyMsg|tester\.Persister) has no field or method ` +
 	`|^unknown field \w+ in struct literal of type raftapi\.`)
 
-// onlyCore returns advice for such an error.
-func (t *Tree) onlyCore(reason string) i18n.Text {
-	if !t.code.l.onReference || !offCore.MatchString(reason) {
+// referenceAdvice returns advice for such an error.
+func (t *Tree) referenceAdvice(reason string) i18n.Text {
+	if !t.code.layout.onReference || !missingRaftName.MatchString(reason) {
 		return i18n.Text{}
 	}
 	return i18n.New(
@@ -136,10 +136,10 @@ func (t *Tree) onlyCore(reason string) i18n.Text {
 		"服务运行在评分器自己的 Raft 上，它只有实验要求的部分。请把其他内容移到服务的包里。")
 }
 
-// plainNames replaces the names of the core in a message by those that the student
+// restoreRaftNames replaces the names of the core in a message by those that the student
 // knows.
-func (t *Tree) plainNames(msg string) string {
-	if !t.code.l.onReference {
+func (t *Tree) restoreRaftNames(msg string) string {
+	if !t.code.layout.onReference {
 		return msg
 	}
 	// There are two packages named raft, so the compiler prints the path.

@@ -106,8 +106,8 @@ func fail(k Kind, cause error, reason, advice i18n.Text) *Error {
 	return &Error{Kind: k, Problems: []Problem{{Reason: reason, Advice: advice}}, Cause: cause}
 }
 
-// unrecognized returns the Error for a layout that the grader doesn't know.
-func unrecognized(reason, advice i18n.Text) *Error {
+// unrecognizedError returns the Error for a layout that the grader doesn't know.
+func unrecognizedError(reason, advice i18n.Text) *Error {
 	e := fail(Usage, nil, reason, advice)
 	e.Unrecognized = true
 	return e

@@ -16,11 +16,11 @@ import (
 
 var (
 	// diagnostic matches a line of the compiler: ./file.go:line:col: message.
-	diagnostic = regexp.MustCompile(`^(?:vet: )?(?:\./)?(.+?\.go):(\d+)(?::(\d+))?: (.*)$`)
-	importedAs = regexp.MustCompile(` imported as \w+ and not used$`)
-	notFound   = regexp.MustCompile(`^undefined: ((?:\w+\.)?\w+)$`)
-	kitMember  = regexp.MustCompile(`^undefined: ((?:labrpc|labgob|raftapi|tester)\.\w+)$`)
-	needsGo    = regexp.MustCompile(`requires go1\.(\d+) or later`)
+	diagnostic    = regexp.MustCompile(`^(?:vet: )?(?:\./)?(.+?\.go):(\d+)(?::(\d+))?: (.*)$`)
+	importedAs    = regexp.MustCompile(` imported as \w+ and not used$`)
+	undefinedName = regexp.MustCompile(`^undefined: ((?:\w+\.)?\w+)$`)
+	kitMember     = regexp.MustCompile(`^undefined: ((?:labrpc|labgob|raftapi|tester)\.\w+)$`)
+	needsGo       = regexp.MustCompile(`requires go1\.(\d+) or later`)
 )
 
 // TooMany is the compiler's message when it stops after ten errors.
@@ -29,20 +29,20 @@ const TooMany = "too many errors"
 // Explain returns an *Error with positions in the student's files. output is what a Go
 // release printed when it compiled the tree, and cause is the error that it returned.
 func (t *Tree) Explain(goVersion, output string, cause error) *Error {
-	ps := &problems{max: t.code.f.lim.Problems}
-	var strange []string // lines without a position in the student's files
+	ps := &problems{max: t.code.folder.limits.Problems}
+	var otherLines []string // lines without a position in the student's files
 	var last *Problem
-	ours := false // last is about a generated line, so the compiler's details are too
+	inGeneratedCode := false // last is about a generated line, so the compiler's details are too
 	flush := func() {
 		if last != nil {
-			ps.add(t.advise(*last))
+			ps.add(t.addAdvice(*last))
 			last = nil
 		}
 	}
 	for line := range strings.Lines(output) {
 		line = strings.TrimRight(line, "\r\n")
 		if strings.HasPrefix(line, "\t") && last != nil {
-			if !ours {
+			if !inGeneratedCode {
 				last.Reason = last.Reason.Add(i18n.Verbatim("\n" + t.restoreNames(strings.TrimSpace(line))))
 			}
 			continue
@@ -51,7 +51,7 @@ func (t *Tree) Explain(goVersion, output string, cause error) *Error {
 		m := diagnostic.FindStringSubmatch(filepath.ToSlash(line))
 		if m == nil {
 			if line != "" && !strings.HasPrefix(line, "# ") {
-				strange = append(strange, t.restoreNames(line))
+				otherLines = append(otherLines, t.restoreNames(line))
 			}
 			continue
 		}
@@ -59,33 +59,33 @@ func (t *Tree) Explain(goVersion, output string, cause error) *Error {
 		col, _ := strconv.Atoi(m[3])
 		// Some errors have the path that -trimpath leaves, which starts with the
 		// module.
-		f := t.files[strings.TrimPrefix(m[1], t.Module+"/")]
-		ours = f == nil
+		f := t.parsedFiles[strings.TrimPrefix(m[1], t.Module+"/")]
+		inGeneratedCode = f == nil
 		switch {
 		case m[4] == TooMany:
 		case f != nil:
 			if col > 0 {
-				col = f.original(n, col)
+				col = f.originalColumn(n, col)
 			}
-			last = &Problem{File: f.shown, Line: n, Col: col, Reason: i18n.Verbatim(t.restoreNames(m[4]))}
-		case t.calls(m[1]):
+			last = &Problem{File: f.displayPath, Line: n, Col: col, Reason: i18n.Verbatim(t.restoreNames(m[4]))}
+		case t.callsStudentCode(m[1]):
 			last = t.signatureError(m[1], n, m[4])
 		default:
-			strange = append(strange, t.restoreNames(line))
+			otherLines = append(otherLines, t.restoreNames(line))
 		}
 	}
 	flush()
 	e, _ := ps.err(Compile).(*Error)
 	if e == nil {
-		e = gaveUp(goVersion, strange, cause)
+		e = buildFailure(goVersion, otherLines, cause)
 	}
 	e.Edition = &t.Edition
 	return e
 }
 
-// gaveUp returns the Error for a build that failed without a compiler error in the
+// buildFailure returns the Error for a build that failed without a compiler error in the
 // student's code.
-func gaveUp(goVersion string, lines []string, cause error) *Error {
+func buildFailure(goVersion string, lines []string, cause error) *Error {
 	all := strings.Join(lines, "\n")
 	for _, word := range []string{
 		"out of memory", "cannot allocate memory", "signal: killed", "file too large", "file size limit",
@@ -131,48 +131,48 @@ func (t *Tree) restoreNames(msg string) string {
 			msg = importedAs.ReplaceAllString(msg, " imported and not used")
 		}
 	}
-	msg = strings.ReplaceAll(t.plainNames(msg), t.code.kitPath("rand"), "math/rand")
+	msg = strings.ReplaceAll(t.restoreRaftNames(msg), t.code.kitPath("rand"), "math/rand")
 	msg = strings.ReplaceAll(msg, t.code.kitPath("gob"), "encoding/gob")
 	return strings.TrimSuffix(strings.ReplaceAll(msg, "; check go.mod)", ")"), " ")
 }
 
-// advise adds advice to errors that happen only because the code is graded.
-func (t *Tree) advise(p Problem) Problem {
-	said := p.Reason.En // the compiler's words
-	if m := notFound.FindStringSubmatch(said); m != nil {
-		if from := t.code.dropped[m[1]]; from != "" {
+// addAdvice adds advice to errors that happen only because the code is graded.
+func (t *Tree) addAdvice(p Problem) Problem {
+	msg := p.Reason.En // the compiler's words
+	if m := undefinedName.FindStringSubmatch(msg); m != nil {
+		if from := t.code.harnessNames[m[1]]; from != "" {
 			p.Advice = i18n.Sprintf(
 				"%s is declared in %s, which isn't compiled because it looks like the course's test framework: %v. "+
 					"Your server's code can't depend on that framework.",
 				"%s 在 %s 里声明，但这个文件看起来属于课程的测试框架，因此没有编译：%v。服务器的代码不能依赖测试框架。",
-				m[1], from, t.code.whyDropped[from])
+				m[1], from, t.code.harnessReasons[from])
 		}
 	}
 	var leftOut i18n.Text
-	if name, ok := strings.CutPrefix(said, "undefined: "); ok {
-		leftOut = cmp.Or(t.code.leftOut[name], t.code.leftOut[path.Dir(p.File)+"."+name])
+	if name, ok := strings.CutPrefix(msg, "undefined: "); ok {
+		leftOut = cmp.Or(t.code.omittedNames[name], t.code.omittedNames[path.Dir(p.File)+"."+name])
 	}
 	for _, other := range t.code.pkgs {
-		if other.module != nil && slices.ContainsFunc(other.files, func(f *file) bool { return f.shown == p.File }) {
+		if other.module != nil && slices.ContainsFunc(other.files, func(f *file) bool { return f.displayPath == p.File }) {
 			p.Advice = i18n.Sprintf("%v %v", "%v%v", cmp.Or(leftOut, i18n.New(
 				"This file doesn't compile for WebAssembly, in which the grader runs your server.",
-				"评分器以 WebAssembly 运行你的服务器，但这个文件无法编译成 WebAssembly。")), other.obstacle())
+				"评分器以 WebAssembly 运行你的服务器，但这个文件无法编译成 WebAssembly。")), other.dependencyAdvice())
 			return p
 		}
 	}
 	if !leftOut.IsZero() {
 		p.Advice = leftOut.Add(i18n.New(" Use another module, or the standard library.", "请换一个模块，或使用标准库。"))
 	}
-	if m := kitMember.FindStringSubmatch(said); m != nil {
+	if m := kitMember.FindStringSubmatch(msg); m != nil {
 		name, _, _ := strings.Cut(m[1], ".")
 		p.Advice = i18n.Sprintf(
 			"The grader replaces package %s with its own version. Keep your additions in another package.",
 			"评分器会把包 %s 换成自己的版本。请把你添加的内容放在别的包里。", name)
 	}
-	if advice := t.onlyCore(said); !advice.IsZero() {
+	if advice := t.referenceAdvice(msg); !advice.IsZero() {
 		p.Advice = advice
 	}
-	if m := needsGo.FindStringSubmatch(said); m != nil {
+	if m := needsGo.FindStringSubmatch(msg); m != nil {
 		p.Advice = i18n.Sprintf(
 			"go.mod says go %s. To use this feature, change it to: go 1.%s",
 			"go.mod 里写的是 go %s。要使用这个特性，请改成：go 1.%s", t.GoLine, m[1])

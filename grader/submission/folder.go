@@ -21,43 +21,43 @@ import (
 // folder reads the student's files. It never reads anything outside of fsys, and never
 // follows a symbolic link.
 type folder struct {
-	fsys      fs.FS
-	base      string        // the folder that the student passed, as a path in fsys
-	search    string        // the folder to search for packages, if it is not base
-	root      *os.Root      // the folder behind fsys, or nil
-	dir       string        // absolute path of root
-	match     build.Context // selects the files that go compiles for the sandbox
-	goVersion string
-	lim       Limits
-	dirs      map[string]*dir // what list has returned, including nil, by path in fsys
+	fsys         fs.FS
+	base         string        // the folder that the student passed, as a path in fsys
+	searchDir    string        // the folder to search for packages, if it is not base
+	root         *os.Root      // the folder behind fsys, or nil
+	dir          string        // absolute path of root
+	buildContext build.Context // selects the files that go compiles for the sandbox
+	goVersion    string
+	limits       Limits
+	dirs         map[string]*dir // what list has returned, including nil, by path in fsys
 }
 
 // dir lists what the build needs to know about one folder.
 type dir struct {
-	path      string        // in fsys
-	sources   []source      // .go files that go would compile, by name
-	skipped   []Skipped     // skipped files, with the reason
-	testFiles []string      // names of _test.go files
-	forLinux  []string      // names of .go files that go compiles on Linux, but not for this build
-	others    []fs.DirEntry // files that go would pass to another compiler, by name
-	links     []string      // names of symbolic links
-	subdirs   []string      // names of folders to search
-	isMod     bool          // it has a go.mod
-	entries   int           // of any kind, for searchEntries
-	crowded   bool          // it has too many Go files, so sources lacks some
+	path       string        // in fsys
+	sources    []source      // .go files that go would compile, by name
+	skipped    []Skipped     // skipped files, with the reason
+	testFiles  []string      // names of _test.go files
+	linuxFiles []string      // names of .go files that go compiles on Linux, but not for this build
+	nonGoFiles []fs.DirEntry // files that go would pass to another compiler, by name
+	links      []string      // names of symbolic links
+	subdirs    []string      // names of folders to search
+	hasGoMod   bool          // it has a go.mod
+	entries    int           // of any kind, for searchEntries
+	truncated  bool          // it has too many Go files, so sources lacks some
 }
 
 // source is an unparsed .go file.
 type source struct {
-	name  string
-	src   []byte // the part that could be read
-	bad   string // why it can't be compiled, such as its size; or ""
-	given string // its path in the lab, or "" if it is the student's
+	name      string
+	src       []byte // the part that could be read
+	readError string // why it can't be compiled, such as its size; or ""
+	givenPath string // its path in the lab, or "" if it is the student's
 }
 
 func openFolder(src *Source) (*folder, error) {
-	f := &folder{lim: src.Limits, goVersion: src.GoVersion, dirs: make(map[string]*dir)}
-	f.match = build.Context{
+	f := &folder{limits: src.Limits, goVersion: src.GoVersion, dirs: make(map[string]*dir)}
+	f.buildContext = build.Context{
 		GOOS: "wasip1", GOARCH: "wasm", Compiler: "gc",
 		ReleaseTags: releaseTags(src.GoVersion),
 	}
@@ -89,7 +89,7 @@ func openFolder(src *Source) (*folder, error) {
 			"Pass the folder that contains your lab.",
 			"请指定你的实验所在的文件夹。"))
 	case err != nil:
-		return nil, unreadable(name, err)
+		return nil, unreadableError(name, err)
 	case !fi.IsDir():
 		return nil, fail(Usage, nil, i18n.Sprintf(
 			"%s is a file, not a folder",
@@ -98,15 +98,15 @@ func openFolder(src *Source) (*folder, error) {
 			"请指定它所在的文件夹。"))
 	}
 	if err := f.open(abs, "."); err != nil {
-		return nil, unreadable(name, err)
+		return nil, unreadableError(name, err)
 	}
 	return f, nil
 }
 
-func unreadable(name string, err error) *Error {
+func unreadableError(name string, err error) *Error {
 	return fail(Usage, err, i18n.Sprintf(
 		"cannot read %s: %v",
-		"无法读取 %s：%v", name, cause(err)), i18n.New(
+		"无法读取 %s：%v", name, unwrapPathError(err)), i18n.New(
 		"Check the folder's permissions.",
 		"请检查文件夹的权限。"))
 }
@@ -130,17 +130,17 @@ func (f *folder) close() {
 	}
 }
 
-// within returns the folder to search for packages.
-func (f *folder) within() string {
-	if f.search != "" {
-		return f.search
+// searchRoot returns the folder to search for packages.
+func (f *folder) searchRoot() string {
+	if f.searchDir != "" {
+		return f.searchDir
 	}
 	return f.base
 }
 
-// shown returns a path in fsys as the student sees it: relative to the student's
+// displayPath returns a path in fsys as the student sees it: relative to the student's
 // folder.
-func (f *folder) shown(p string) string {
+func (f *folder) displayPath(p string) string {
 	rel, err := filepath.Rel(filepath.FromSlash(f.base), filepath.FromSlash(p))
 	if err != nil {
 		return p
@@ -168,9 +168,9 @@ func (f *folder) isDir(p string) (ok bool, link string) {
 	return true, ""
 }
 
-// file returns the contents of a regular file in a folder for which isDir is true. With
+// readFile returns the contents of a regular file in a folder for which isDir is true. With
 // an error, it returns the part that could be read.
-func (f *folder) file(p string, max int64) ([]byte, error) {
+func (f *folder) readFile(p string, max int64) ([]byte, error) {
 	fi, err := fs.Lstat(f.fsys, p)
 	if err != nil {
 		return nil, err
@@ -220,15 +220,15 @@ func (f *folder) list(p string) *dir {
 				d.subdirs = append(d.subdirs, name)
 			}
 		case name == "go.mod":
-			d.isMod = typ.IsRegular()
+			d.hasGoMod = typ.IsRegular()
 		case hidden:
 			if ext == ".go" && name[0] == '_' {
-				d.skipped = append(d.skipped, Skipped{f.shown(path.Join(p, name)), i18n.New(
+				d.skipped = append(d.skipped, Skipped{f.displayPath(path.Join(p, name)), i18n.New(
 					"go ignores files whose names start with _",
 					"go 忽略名字以 _ 开头的文件")})
 			}
-		case !sources[ext].IsZero():
-			d.others = append(d.others, e)
+		case !nonGoLanguages[ext].IsZero():
+			d.nonGoFiles = append(d.nonGoFiles, e)
 		case ext != ".go":
 		case strings.HasSuffix(name, "_test.go"):
 			if typ.IsRegular() {
@@ -236,10 +236,10 @@ func (f *folder) list(p string) *dir {
 			}
 		case !typ.IsRegular():
 			d.links = append(d.links, name)
-		case len(d.sources) <= f.lim.Files: // one more than the limit is enough to report it
+		case len(d.sources) <= f.limits.Files: // one more than the limit is enough to report it
 			f.addSource(d, name)
 		default:
-			d.crowded = true
+			d.truncated = true
 		}
 	}
 	f.dirs[p] = d
@@ -249,20 +249,20 @@ func (f *folder) list(p string) *dir {
 func (f *folder) addSource(d *dir, name string) {
 	s, p := source{name: name}, path.Join(d.path, name)
 	var err error
-	s.src, err = f.file(p, f.lim.FileSize)
+	s.src, err = f.readFile(p, f.limits.FileSize)
 	if err != nil {
-		s.bad = cause(err).Error()
+		s.readError = unwrapPathError(err).Error()
 	} else {
-		ctx := f.match
+		ctx := f.buildContext
 		ctx.OpenFile = func(string) (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(s.src)), nil }
 		// With an error, the file has a syntax error, which is reported later.
 		if ok, err := ctx.MatchFile(d.path, name); err == nil && !ok {
 			ctx.GOOS = "linux"
 			ctx.GOARCH = "amd64"
 			if ok, _ := ctx.MatchFile(d.path, name); ok {
-				d.forLinux = append(d.forLinux, name)
+				d.linuxFiles = append(d.linuxFiles, name)
 			}
-			d.skipped = append(d.skipped, Skipped{f.shown(p), i18n.New(
+			d.skipped = append(d.skipped, Skipped{f.displayPath(p), i18n.New(
 				"its name or its //go:build line excludes GOOS=wasip1 GOARCH=wasm",
 				"它的名字或 //go:build 行排除了 GOOS=wasip1 GOARCH=wasm")})
 			return
@@ -271,8 +271,8 @@ func (f *folder) addSource(d *dir, name string) {
 	d.sources = append(d.sources, s)
 }
 
-// clause returns the package name of a source and its line, or "" without one.
-func (s *source) clause() (name string, line int) {
+// packageClause returns the package name of a source and its line, or "" without one.
+func (s *source) packageClause() (name string, line int) {
 	fset := token.NewFileSet()
 	file, _ := parser.ParseFile(fset, s.name, s.src, parser.PackageClauseOnly)
 	if file == nil || file.Name == nil || file.Name.Name == "_" {
@@ -281,8 +281,8 @@ func (s *source) clause() (name string, line int) {
 	return file.Name.Name, fset.PositionFor(file.Name.Pos(), false).Line
 }
 
-// cause removes the operation and the path from an error of package os.
-func cause(err error) error {
+// unwrapPathError removes the operation and the path from an error of package os.
+func unwrapPathError(err error) error {
 	var pe *fs.PathError
 	if errors.As(err, &pe) {
 		return pe.Err

@@ -26,7 +26,7 @@ import (
 var update = flag.Bool("update", false, "rewrite the expected output in testdata")
 
 // TestFolders holds what becomes of the folders in testdata/*.txtar. The text
-// before the first file tells the story; its lines that begin with a dot are
+// before the first file tells the archivePath; its lines that begin with a dot are
 // instructions for what an archive cannot hold:
 //
 //	.with NAME           the files of testdata/NAME.txt come first
@@ -48,24 +48,24 @@ var update = flag.Bool("update", false, "rewrite the expected output in testdata
 //
 // The file "want" holds the expected outcome.
 func TestFolders(t *testing.T) {
-	stories, err := filepath.Glob("testdata/*.txtar")
-	if err != nil || len(stories) == 0 {
+	archives, err := filepath.Glob("testdata/*.txtar")
+	if err != nil || len(archives) == 0 {
 		t.Fatal("no testdata", err)
 	}
-	for _, story := range stories {
-		t.Run(strings.TrimSuffix(filepath.Base(story), ".txtar"), func(t *testing.T) {
-			archive, err := txtar.ParseFile(story)
+	for _, archivePath := range archives {
+		t.Run(strings.TrimSuffix(filepath.Base(archivePath), ".txtar"), func(t *testing.T) {
+			archive, err := txtar.ParseFile(archivePath)
 			if err != nil {
 				t.Fatal(err)
 			}
 			if !bytes.Contains(archive.Comment, []byte(".env ")) {
 				t.Parallel()
 			}
-			got := tell(t, archive)
+			got := runCase(t, archive)
 			if *update {
 				archive.Files = slices.DeleteFunc(archive.Files, func(f txtar.File) bool { return f.Name == "want" })
 				archive.Files = append(archive.Files, txtar.File{Name: "want", Data: []byte(got)})
-				if err := os.WriteFile(story, txtar.Format(archive), 0o666); err != nil {
+				if err := os.WriteFile(archivePath, txtar.Format(archive), 0o666); err != nil {
 					t.Fatal(err)
 				}
 				return
@@ -93,8 +93,8 @@ func labNamed(t testing.TB, name string) submission.Lab {
 	return submission.Lab{Packages: lab.Packages, Files: lab.Adapters}
 }
 
-// keptModules is where the command keeps compiled modules.
-func keptModules(t *testing.T) string {
+// moduleCacheDir is where the command keeps compiled modules.
+func moduleCacheDir(t *testing.T) string {
 	t.Helper()
 	tier.Long(t)
 	dir, err := os.UserCacheDir()
@@ -105,7 +105,7 @@ func keptModules(t *testing.T) string {
 }
 
 // tell lays the folder out, prepares or builds it, and writes the outcome down.
-func tell(t *testing.T, archive *txtar.Archive) string {
+func runCase(t *testing.T, archive *txtar.Archive) string {
 	root := t.TempDir()
 	for line := range strings.Lines(string(archive.Comment)) {
 		if name, ok := strings.CutPrefix(line, ".with "); ok {
@@ -113,10 +113,10 @@ func tell(t *testing.T, archive *txtar.Archive) string {
 			if err != nil {
 				t.Fatal(err)
 			}
-			lay(t, root, base)
+			extract(t, root, base)
 		}
 	}
-	lay(t, root, archive)
+	extract(t, root, archive)
 	src := submission.Source{GoVersion: "go1.26.1", Lab: labNamed(t, "")}
 	dir, asFS := ".", false
 	var compile *build.Options
@@ -138,11 +138,11 @@ func tell(t *testing.T, archive *txtar.Archive) string {
 				t.Skip("no symbolic links here:", err)
 			}
 		case ".crlf":
-			alter(t, file, func(b []byte) []byte { return bytes.ReplaceAll(b, []byte("\n"), []byte("\r\n")) })
+			editFile(t, file, func(b []byte) []byte { return bytes.ReplaceAll(b, []byte("\n"), []byte("\r\n")) })
 		case ".bom":
-			alter(t, file, func(b []byte) []byte { return append([]byte("\ufeff"), b...) })
+			editFile(t, file, func(b []byte) []byte { return append([]byte("\ufeff"), b...) })
 		case ".grow":
-			alter(t, file, func(b []byte) []byte {
+			editFile(t, file, func(b []byte) []byte {
 				n := 0
 				fmt.Sscan(word[2], &n)
 				return append(b, "// "+strings.Repeat("x", n)+"\n"...)
@@ -167,7 +167,7 @@ func tell(t *testing.T, archive *txtar.Archive) string {
 			name, value, _ := strings.Cut(strings.TrimSpace(line[len(".env "):]), "=")
 			t.Setenv(name, strings.ReplaceAll(value, "$ROOT", root))
 		case ".build":
-			compile = &build.Options{ModuleDir: keptModules(t)}
+			compile = &build.Options{ModuleDir: moduleCacheDir(t)}
 		case ".go":
 			src.GoVersion = word[1]
 		case ".profile":
@@ -180,10 +180,10 @@ func tell(t *testing.T, archive *txtar.Archive) string {
 			t.Fatalf("unknown instruction %s", line)
 		}
 	}
-	before := snapshot(t, root)
+	before := listFiles(t, root)
 	src.Dir = filepath.Join(root, filepath.FromSlash(dir))
-	got := strings.ReplaceAll(outcome(src, compile), root, "ROOT")
-	if after := snapshot(t, root); after != before {
+	got := strings.ReplaceAll(describeOutcome(src, compile), root, "ROOT")
+	if after := listFiles(t, root); after != before {
 		t.Errorf("the student's folder was changed: before\n%s\nafter\n%s", before, after)
 	}
 	if strings.Contains(got, filepath.Join(os.TempDir(), "raftlab-")) {
@@ -191,7 +191,7 @@ func tell(t *testing.T, archive *txtar.Archive) string {
 	}
 	if asFS {
 		src.Files, src.Dir = os.DirFS(root), path.Clean(dir)
-		if other := outcome(src, nil); other != got {
+		if other := describeOutcome(src, nil); other != got {
 			t.Errorf("as an fs.FS, expected:\n%s\nfound:\n%s", got, other)
 		}
 	}
@@ -199,7 +199,7 @@ func tell(t *testing.T, archive *txtar.Archive) string {
 }
 
 // outcome prepares a submission, compiles it unless compile is nil, and says what came out.
-func outcome(src submission.Source, compile *build.Options) string {
+func describeOutcome(src submission.Source, compile *build.Options) string {
 	var b strings.Builder
 	tree, err := submission.Prepare(src)
 	if err == nil && compile != nil {
@@ -223,7 +223,7 @@ func outcome(src submission.Source, compile *build.Options) string {
 	return b.String()
 }
 
-func lay(t *testing.T, root string, archive *txtar.Archive) {
+func extract(t *testing.T, root string, archive *txtar.Archive) {
 	t.Helper()
 	for _, f := range archive.Files {
 		if f.Name != "want" {
@@ -242,7 +242,7 @@ func write(t *testing.T, name string, data []byte) {
 	}
 }
 
-func alter(t *testing.T, name string, change func([]byte) []byte) {
+func editFile(t *testing.T, name string, change func([]byte) []byte) {
 	t.Helper()
 	b, err := os.ReadFile(name)
 	if err != nil {
@@ -252,7 +252,7 @@ func alter(t *testing.T, name string, change func([]byte) []byte) {
 }
 
 // snapshot writes down every file below root with its size and time.
-func snapshot(t *testing.T, root string) string {
+func listFiles(t *testing.T, root string) string {
 	var b strings.Builder
 	err := filepath.Walk(root, func(p string, fi os.FileInfo, err error) error {
 		if err == nil {

@@ -15,9 +15,9 @@ import (
 // A course with another interface than MIT's describes it in an adapter, and replaces the
 // framework in its handout with Lab.Given.
 
-// ownInterface returns package raft as the lab's only adapter describes it. It returns nil if the
+// customRaftAPI returns package raft as the lab's only adapter describes it. It returns nil if the
 // adapter relies on what the grader knows about MIT's years.
-func (l Lab) ownInterface() *labPackage {
+func (l Lab) customRaftAPI() *labPackage {
 	all, _ := l.adapters() // recognise reports the error
 	for _, a := range all {
 		if len(all) > 1 || bytes.Contains(a.src, []byte("raft.Raftlab")) || bytes.Contains(a.src, []byte("kit/raftapi")) {
@@ -32,8 +32,8 @@ func (l Lab) ownInterface() *labPackage {
 
 // constructor returns the name of the function that tells the student's package raft from others.
 func (l Lab) constructor() string {
-	if p := l.ownInterface(); p != nil {
-		if i := slices.IndexFunc(p.functions, func(f function) bool { return f.of == "" }); i >= 0 {
+	if p := l.customRaftAPI(); p != nil {
+		if i := slices.IndexFunc(p.functions, func(f function) bool { return f.receiver == "" }); i >= 0 {
 			return p.functions[i].name
 		}
 	}
@@ -62,31 +62,31 @@ func (l *layout) addGiven(f *folder) error {
 		if err != nil {
 			return err
 		}
-		s := source{name: path.Base(plain), src: src, given: "given/" + name}
+		s := source{name: path.Base(plain), src: src, givenPath: "given/" + name}
 		switch pkg := path.Dir(plain); {
 		case plain == "go.mod":
 			m, bad := parseGoMod(src)
 			if bad != nil {
-				return fmt.Errorf("%s: %v", s.given, bad)
+				return fmt.Errorf("%s: %v", s.givenPath, bad)
 			}
 			if l.edition.GoMod == "" {
-				l.edition.Module, l.edition.GoMod, l.goLine, l.mod = m.module, s.given, cmp.Or(m.goLine, l.goLine), m
+				l.edition.Module, l.edition.GoMod, l.goLine, l.mod = m.module, s.givenPath, cmp.Or(m.goLine, l.goLine), m
 			}
 		case pkg == ".":
-			return fmt.Errorf("%s: move it to the folder of its package, such as given/raft", s.given)
+			return fmt.Errorf("%s: move it to the folder of its package, such as given/raft", s.givenPath)
 		case framework[path.Base(pkg)] != "":
-			return fmt.Errorf("%s: the grader replaces package %s itself, so remove the file", s.given, pkg)
+			return fmt.Errorf("%s: the grader replaces package %s itself, so remove the file", s.givenPath, pkg)
 		case pkg == l.main.name:
-			f.give(l.main.dir, s)
+			f.addGivenFile(l.main.dir, s)
 		default:
-			f.give(path.Join(parent, pkg), s)
+			f.addGivenFile(path.Join(parent, pkg), s)
 		}
 		return nil
 	})
 }
 
-// give adds a source to the listing of a folder, which need not exist.
-func (f *folder) give(p string, s source) {
+// addGivenFile adds a source to the listing of a folder, which need not exist.
+func (f *folder) addGivenFile(p string, s source) {
 	d := cmp.Or(f.list(p), &dir{path: p})
 	f.dirs[p] = d
 	i := slices.IndexFunc(d.sources, func(own source) bool { return own.name == s.name })
@@ -95,5 +95,5 @@ func (f *folder) give(p string, s source) {
 		return
 	}
 	d.sources[i] = s
-	d.skipped = append(d.skipped, Skipped{f.shown(path.Join(p, s.name)), i18n.New("replaced by the lab's version", "由实验提供的版本代替")})
+	d.skipped = append(d.skipped, Skipped{f.displayPath(path.Join(p, s.name)), i18n.New("replaced by the lab's version", "由实验提供的版本代替")})
 }

@@ -57,7 +57,7 @@ func parseGoMod(src []byte) (m goMod, bad *Problem) {
 		}
 		switch words[0] {
 		case "module":
-			p := unquoted(words[1])
+			p := unquote(words[1])
 			if !validImport(p) {
 				return m, &Problem{Line: line, Reason: i18n.Sprintf(
 					"%q is not a module path",
@@ -82,11 +82,11 @@ func parseGoMod(src []byte) (m goMod, bad *Problem) {
 			}
 		case "use":
 			if len(words) == 2 {
-				m.uses = append(m.uses, unquoted(words[1]))
+				m.uses = append(m.uses, unquote(words[1]))
 			}
 		case "replace":
 			if i := slices.Index(words, "=>"); i > 1 {
-				m.replaced[words[1]] = unquoted(strings.Join(words[i+1:], " "))
+				m.replaced[words[1]] = unquote(strings.Join(words[i+1:], " "))
 			}
 		}
 	}
@@ -100,8 +100,8 @@ func parseGoMod(src []byte) (m goMod, bad *Problem) {
 	return m, nil
 }
 
-// unquoted returns a word of a go.mod without its quotes, if it has any.
-func unquoted(word string) string {
+// unquote returns a word of a go.mod without its quotes, if it has any.
+func unquote(word string) string {
 	if u, err := strconv.Unquote(word); err == nil && (word[0] == '"' || word[0] == '`') {
 		return u
 	}
@@ -151,8 +151,8 @@ func releaseTags(v string) []string {
 	return tags
 }
 
-// newer reports whether the go line needs a newer Go than release v.
-func newer(goLine, v string) bool {
+// needsNewerGo reports whether the go line needs a newer Go than release v.
+func needsNewerGo(goLine, v string) bool {
 	if i := strings.Index(v, "go1."); i > 0 { // a development version
 		return GoMinor("go"+goLine) > GoMinor(v)
 	}

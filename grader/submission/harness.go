@@ -19,78 +19,78 @@ import (
 // that servers don't need, or uses a name from another file of the harness.
 //
 // part is nil for a package that the tests don't know, such as the one of another lab.
-func (c *checker) dropHarness(p *pkg, part *labPackage) {
+func (c *checker) dropHarness(p *pkg, labPkg *labPackage) {
 	reason := make(map[*file]i18n.Text)
-	others := c.dropped // names of other packages have no meaning here
-	c.dropped = make(map[string]string)
-	defer func() { maps.Copy(c.dropped, others) }()
+	earlierNames := c.harnessNames // names of other packages have no meaning here
+	c.harnessNames = make(map[string]string)
+	defer func() { maps.Copy(c.harnessNames, earlierNames) }()
 	// Skipping a file removes its names, which can make another file part of the harness.
 	for changed := true; changed; {
 		changed = false
 		for _, f := range p.files {
-			ofServer := part != nil && part.holdsPart(f.ast)
+			ofServer := labPkg != nil && labPkg.declaresLabAPI(f.ast)
 			if !reason[f].IsZero() || ofServer {
 				continue
 			}
-			if why := c.whyHarness(f); !why.IsZero() {
+			if why := c.harnessReason(f); !why.IsZero() {
 				reason[f] = why
-				c.whyDropped[f.shown] = why
+				c.harnessReasons[f.displayPath] = why
 				changed = true
 				for name := range f.ast.Scope.Objects {
-					c.dropped[name] = f.shown
+					c.harnessNames[name] = f.displayPath
 				}
 			}
 		}
 		for _, f := range p.files { // a name that is declared twice still exists
 			if reason[f].IsZero() {
 				for name := range f.ast.Scope.Objects {
-					delete(c.dropped, name)
+					delete(c.harnessNames, name)
 				}
 			}
 		}
 	}
-	if part != nil && len(reason) == len(p.files) {
+	if labPkg != nil && len(reason) == len(p.files) {
 		return // then there is no other server
 	}
-	var left []*file
+	var dropped []*file
 	all := slices.Clone(p.files)
 	skipped := len(c.skipped)
 	p.files = slices.DeleteFunc(p.files, func(f *file) bool {
 		if reason[f].IsZero() {
 			return false
 		}
-		c.skipped = append(c.skipped, Skipped{f.shown, i18n.Sprintf(
+		c.skipped = append(c.skipped, Skipped{f.displayPath, i18n.Sprintf(
 			"recognized as part of the course's test framework: %v",
 			"识别为课程测试框架的一部分：%v", reason[f])})
-		left = append(left, f)
+		dropped = append(dropped, f)
 		return true
 	})
-	if p.dir == c.l.main.dir {
-		c.harnessFiles = left
+	if p.dir == c.layout.main.dir {
+		c.harnessFiles = dropped
 	}
-	c.keepHelpers(p, append(left, c.compiledElsewhere(p)...), part == nil && len(left) > 0)
+	c.keepHelpers(p, append(dropped, c.testAndLinuxFiles(p)...), labPkg == nil && len(dropped) > 0)
 	if len(p.files) == 0 {
 		p.files, c.skipped = all, c.skipped[:skipped] // report what these files import
 	}
-	if part == nil && len(left) > 0 {
-		for name, from := range maps.Clone(c.dropped) {
-			c.dropped[left[0].ast.Name.Name+"."+name] = from // as other packages write it
+	if labPkg == nil && len(dropped) > 0 {
+		for name, from := range maps.Clone(c.harnessNames) {
+			c.harnessNames[dropped[0].ast.Name.Name+"."+name] = from // as other packages write it
 		}
 	}
 }
 
-// compiledElsewhere returns the package's files that go test compiles on Linux, but that
+// testAndLinuxFiles returns the package's files that go test compiles on Linux, but that
 // are not part of this build. The server may use what they declare.
-func (c *checker) compiledElsewhere(p *pkg) []*file {
+func (c *checker) testAndLinuxFiles(p *pkg) []*file {
 	var files []*file
-	d := c.f.list(p.dir)
-	for _, name := range slices.Concat(d.testFiles, d.forLinux) {
-		src, err := c.f.file(path.Join(p.dir, name), c.f.lim.FileSize)
+	d := c.folder.list(p.dir)
+	for _, name := range slices.Concat(d.testFiles, d.linuxFiles) {
+		src, err := c.folder.readFile(path.Join(p.dir, name), c.folder.limits.FileSize)
 		if err != nil {
 			continue
 		}
-		f := &file{shown: c.f.shown(path.Join(p.dir, name)), src: src, fset: token.NewFileSet()}
-		dir := strings.TrimPrefix(strings.TrimPrefix(p.importPath, c.l.edition.Module), "/")
+		f := &file{displayPath: c.folder.displayPath(path.Join(p.dir, name)), src: src, fset: token.NewFileSet()}
+		dir := strings.TrimPrefix(strings.TrimPrefix(p.importPath, c.layout.edition.Module), "/")
 		f.path = path.Join(dir, strings.TrimSuffix(name, ".go")+"_own.go") // go would leave out name
 		f.ast, err = parser.ParseFile(f.fset, name, src, parser.ParseComments)
 		if err == nil && len(p.files) > 0 && f.ast.Name.Name == p.files[0].ast.Name.Name {
@@ -100,21 +100,21 @@ func (c *checker) compiledElsewhere(p *pkg) []*file {
 	return files
 }
 
-// whyHarness says why a file belongs to the harness. The text is zero if it doesn't.
-func (c *checker) whyHarness(f *file) i18n.Text {
-	if why := c.usesFramework(f); !why.IsZero() {
+// harnessReason says why a file belongs to the harness. The text is zero if it doesn't.
+func (c *checker) harnessReason(f *file) i18n.Text {
+	if why := c.findTestOnlyUse(f); !why.IsZero() {
 		return why
 	}
 	for _, id := range f.ast.Unresolved {
-		if from := c.dropped[id.Name]; from != "" && from != f.shown {
+		if from := c.harnessNames[id.Name]; from != "" && from != f.displayPath {
 			return i18n.Sprintf("it uses %s of %s", "它用了 %[2]s 的 %[1]s", id.Name, from)
 		}
 	}
 	return i18n.Text{}
 }
 
-// usesFramework says what a file uses of the packages testing and tester that servers don't need.
-func (c *checker) usesFramework(f *file) i18n.Text {
+// findTestOnlyUse says what a file uses of the packages testing and tester that servers don't need.
+func (c *checker) findTestOnlyUse(f *file) i18n.Text {
 	var tester, testerPath string
 	for _, spec := range f.ast.Imports {
 		imp, _ := strconv.Unquote(spec.Path.Value)
@@ -132,7 +132,7 @@ func (c *checker) usesFramework(f *file) i18n.Text {
 	var why i18n.Text
 	ast.Inspect(f.ast, func(n ast.Node) bool {
 		if sel, ok := n.(*ast.SelectorExpr); ok && tester != "" && why.IsZero() {
-			if isIdent(sel.X, tester) && !c.forServers(sel.Sel.Name) && !c.addedToTester(testerPath)[sel.Sel.Name] {
+			if isIdent(sel.X, tester) && !c.isForServers(sel.Sel.Name) && !c.namesAddedToTester(testerPath)[sel.Sel.Name] {
 				why = i18n.Sprintf("it uses tester.%s", "它用了 tester.%s", sel.Sel.Name)
 			}
 		}
@@ -141,10 +141,10 @@ func (c *checker) usesFramework(f *file) i18n.Text {
 	return why
 }
 
-// forServers reports whether servers or clerks may use a name of package tester. Only
+// isForServers reports whether servers or clerks may use a name of package tester. Only
 // tests use the other names.
-func (c *checker) forServers(name string) bool {
-	if len(c.l.lab.own()) > 0 && slices.Contains([]string{"Clnt", "Tgid", "GRP0", "IService", "ServerName"}, name) {
+func (c *checker) isForServers(name string) bool {
+	if len(c.layout.lab.servicePackages()) > 0 && slices.Contains([]string{"Clnt", "Tgid", "GRP0", "IService", "ServerName"}, name) {
 		return true
 	}
 	return name == "Persister" || strings.Contains(name, "Annotat")
@@ -167,7 +167,7 @@ func newHelper(f *file, d ast.Decl) *helper {
 	case *ast.FuncDecl:
 		h.names = []string{d.Name.Name}
 		if d.Recv != nil {
-			h.names = []string{receiver(d)}
+			h.names = []string{receiverType(d)}
 		}
 	case *ast.GenDecl:
 		for _, spec := range d.Specs {
@@ -187,14 +187,14 @@ func newHelper(f *file, d ast.Decl) *helper {
 // keepHelpers restores declarations of the skipped files that other files use, with
 // everything that these need, and all exported ones if other packages may use them. It
 // doesn't restore what needs the test framework.
-func (c *checker) keepHelpers(p *pkg, left []*file, exported bool) {
+func (c *checker) keepHelpers(p *pkg, skipped []*file, keepExported bool) {
 	declared := make(map[string]*helper)  // by name
 	methods := make(map[string][]*helper) // by type
-	for _, f := range left {
+	for _, f := range skipped {
 		for _, d := range f.ast.Decls {
 			h := newHelper(f, d)
 			if fn, ok := d.(*ast.FuncDecl); ok && fn.Recv != nil {
-				methods[receiver(fn)] = append(methods[receiver(fn)], h)
+				methods[receiverType(fn)] = append(methods[receiverType(fn)], h)
 				continue
 			}
 			for _, n := range h.names {
@@ -213,26 +213,26 @@ func (c *checker) keepHelpers(p *pkg, left []*file, exported bool) {
 	}
 	kept := make(map[*helper]bool)
 	keep := func(h *helper) {
-		if all, ok := c.closure(h, declared, methods, nil); ok {
+		if all, ok := c.helperClosure(h, declared, methods, nil); ok {
 			for _, h := range all {
 				kept[h] = true
 			}
 		}
 	}
 	for name, h := range declared {
-		forOthers := exported && ast.IsExported(name)
+		forOthers := keepExported && ast.IsExported(name)
 		if (used[name] || forOthers) && !kept[h] {
 			keep(h)
 		}
 	}
 	for owner, all := range methods {
-		if exported && declared[owner] == nil { // another file declares the type
+		if keepExported && declared[owner] == nil { // another file declares the type
 			for _, m := range all {
 				keep(m)
 			}
 		}
 	}
-	for _, f := range left {
+	for _, f := range skipped {
 		var decls []ast.Decl
 		var names []string
 		for _, d := range f.ast.Decls { // in the file's order
@@ -242,7 +242,7 @@ func (c *checker) keepHelpers(p *pkg, left []*file, exported bool) {
 				}
 				decls = append(decls, d)
 				for _, n := range h.names {
-					delete(c.dropped, n)
+					delete(c.harnessNames, n)
 					if !slices.Contains(names, n) {
 						names = append(names, n)
 					}
@@ -253,14 +253,14 @@ func (c *checker) keepHelpers(p *pkg, left []*file, exported bool) {
 			continue
 		}
 		slices.Sort(names)
-		part := &file{shown: f.shown, path: f.path, src: f.only(decls), fset: token.NewFileSet()}
-		part.ast = parse(part.fset, part.shown, part.src, &c.broken)
+		part := &file{displayPath: f.displayPath, path: f.path, src: f.blankAllExcept(decls), fset: token.NewFileSet()}
+		part.ast = parse(part.fset, part.displayPath, part.src, &c.compileErrors)
 		if part.ast == nil {
 			continue
 		}
 		p.files = append(p.files, part)
 		for i := range c.skipped {
-			if c.skipped[i].Path == f.shown {
+			if c.skipped[i].Path == f.displayPath {
 				c.skipped[i].Why = c.skipped[i].Why.Add(i18n.Sprintf(
 					"; except for what the server uses: %s",
 					"；服务器用到的部分除外：%s", strings.Join(names, ", ")))
@@ -269,11 +269,11 @@ func (c *checker) keepHelpers(p *pkg, left []*file, exported bool) {
 	}
 }
 
-// closure returns a declaration with everything that it needs from the skipped files.
+// helperClosure returns a declaration with everything that it needs from the skipped files.
 // ok is false if it needs the test framework.
 // ofKit are methods that can be added to the kit's types, by their own names.
-func (c *checker) closure(
-	h *helper, declared map[string]*helper, methods, ofKit map[string][]*helper,
+func (c *checker) helperClosure(
+	h *helper, declared map[string]*helper, methods, kitTypeMethods map[string][]*helper,
 ) (all []*helper, ok bool) {
 	seen := map[*helper]bool{h: true}
 	for queue := []*helper{h}; len(queue) > 0; queue = queue[1:] {
@@ -288,21 +288,21 @@ func (c *checker) closure(
 		if g, is := h.decl.(*ast.GenDecl); is && g.Tok == token.TYPE {
 			for _, n := range h.names {
 				for _, m := range methods[n] {
-					if c.usesFramework(m.f.with(m.decl)).IsZero() { // the type can do without others
+					if c.findTestOnlyUse(m.f.isolateDecl(m.decl)).IsZero() { // the type can do without others
 						need(m)
 					}
 				}
 			}
 		}
-		if why := c.usesFramework(h.f.with(h.decl)); !why.IsZero() {
+		if why := c.findTestOnlyUse(h.f.isolateDecl(h.decl)); !why.IsZero() {
 			return nil, false
 		}
-		for name := range h.f.uses(h.decl) {
+		for name := range h.f.usedNames(h.decl) {
 			need(declared[name])
 		}
 		ast.Inspect(h.decl, func(n ast.Node) bool {
 			if sel, ok := n.(*ast.SelectorExpr); ok {
-				for _, m := range ofKit[sel.Sel.Name] {
+				for _, m := range kitTypeMethods[sel.Sel.Name] {
 					need(m)
 				}
 			}

@@ -11,16 +11,16 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// importSpec checks one import, and changes its path in the compiled copy if necessary.
-func (c *checker) importSpec(p *pkg, f *file, spec *ast.ImportSpec) {
+// checkImport checks one import, and changes its path in the compiled copy if necessary.
+func (c *checker) checkImport(p *pkg, f *file, spec *ast.ImportSpec) {
 	replace := func(path string) { f.replaceImport(spec, path) }
 	imp, err := strconv.Unquote(spec.Path.Value)
 	if err != nil || imp == "" {
 		return // the compiler reports it
 	}
-	module := c.l.edition.Module
+	module := c.layout.edition.Module
 	std, reason, advice := Allowed(imp)
-	if local := c.gopath(p, imp, std); local != "" {
+	if local := c.resolveGopathImport(p, imp, std); local != "" {
 		imp = local
 		if framework[path.Base(imp)] == "" {
 			replace(imp)
@@ -43,22 +43,22 @@ func (c *checker) importSpec(p *pkg, f *file, spec *ast.ImportSpec) {
 	}
 	switch kit := framework[path.Base(imp)]; {
 	case kit != "":
-		want := c.kit[kit]
+		want := c.kitPaths[kit]
 		if want == "" {
 			want = imp
 			if !own || !validImport(imp) {
 				want = module + "/" + path.Base(imp)
 			}
-			c.kit[kit] = want
+			c.kitPaths[kit] = want
 		}
 		if strconv.Quote(want) != spec.Path.Value {
 			replace(want)
 		}
-		if kit == "raftapi" && c.usesOwnAPI(want) {
-			c.ownImport(p, f, spec, want)
+		if kit == "raftapi" && c.usesStudentAPI(want) {
+			c.checkStudentImport(p, f, spec, want)
 		}
-	case slices.Contains(strings.Split(imp, "/"), KitFolder) || imp == ownModule || strings.HasPrefix(imp, ownModule+"/"):
-		c.refused.add(f.problem(spec.Path.Pos(), i18n.Sprintf(
+	case slices.Contains(strings.Split(imp, "/"), KitFolder) || imp == graderModule || strings.HasPrefix(imp, graderModule+"/"):
+		c.refusals.add(f.problem(spec.Path.Pos(), i18n.Sprintf(
 			"import %q is not allowed: the grader uses that name itself",
 			"不允许 import %q：评分器自己使用这个名称", imp), i18n.New(
 			"Use only labrpc, labgob, raftapi and tester.",
@@ -67,15 +67,15 @@ func (c *checker) importSpec(p *pkg, f *file, spec *ast.ImportSpec) {
 		replace(c.kitPath("sync"))
 	case f.seedsRand(spec, imp):
 		replace(c.kitPath("rand"))
-	case imp == "encoding/gob" && c.l.year.plainGob && p.module == nil:
+	case imp == "encoding/gob" && c.layout.year.plainGob && p.module == nil:
 		replace(c.kitPath("gob"))
 	case std:
 	case own:
-		c.ownImport(p, f, spec, imp)
+		c.checkStudentImport(p, f, spec, imp)
 	case imp[0] != '.' && !isStandard(imp):
-		c.otherImport(p, f, spec, imp)
+		c.checkDependencyImport(p, f, spec, imp)
 	default:
-		c.refused.add(f.problem(spec.Path.Pos(), i18n.Sprintf(
+		c.refusals.add(f.problem(spec.Path.Pos(), i18n.Sprintf(
 			"import %q is not allowed: %v",
 			"不允许 import %q：%v", imp, reason), advice))
 	}
@@ -87,30 +87,30 @@ func (f *file) seedsRand(spec *ast.ImportSpec, imp string) bool {
 	return imp == "math/rand" && f.mentions(spec, "rand", "Seed")
 }
 
-// gopath returns the import path, in the module that the grader makes up, of a package
+// resolveGopathImport returns the import path, in the module that the grader makes up, of a package
 // that is imported as before modules: by its folder in src, or by a relative path. For
 // all other imports it returns "".
-func (c *checker) gopath(p *pkg, imp string, std bool) string {
-	if c.l.edition.GoMod != "" || std {
+func (c *checker) resolveGopathImport(p *pkg, imp string, std bool) string {
+	if c.layout.edition.GoMod != "" || std {
 		return ""
 	}
-	dir := path.Join(c.l.root, imp)
+	dir := path.Join(c.layout.root, imp)
 	if imp[0] == '.' {
 		dir = path.Join(p.dir, imp)
-		if c.l.root != "." && dir != c.l.root && !strings.HasPrefix(dir, c.l.root+"/") {
+		if c.layout.root != "." && dir != c.layout.root && !strings.HasPrefix(dir, c.layout.root+"/") {
 			return ""
 		}
 	}
 	switch {
 	case framework[path.Base(imp)] != "" && (imp[0] == '.' || !strings.Contains(imp, "/")):
-		return c.l.edition.Module + "/" + path.Base(imp)
+		return c.layout.edition.Module + "/" + path.Base(imp)
 	case strings.HasPrefix(dir, ".."):
 		return ""
 	}
-	if c.f.list(dir) == nil || !validImport(within(c.l.root, dir)) {
+	if c.folder.list(dir) == nil || !validImport(relativeTo(c.layout.root, dir)) {
 		return ""
 	}
-	return c.l.edition.Module + "/" + within(c.l.root, dir)
+	return c.layout.edition.Module + "/" + relativeTo(c.layout.root, dir)
 }
 
 // importClause returns the new path. It adds a name if the code would otherwise have to
@@ -122,67 +122,67 @@ func importClause(spec *ast.ImportSpec, path string) string {
 	return strconv.Quote(path)
 }
 
-// ownImport checks the import of a package in the student's module.
-func (c *checker) ownImport(p *pkg, f *file, spec *ast.ImportSpec, imp string) {
-	if c.l.onReference && imp == c.l.edition.Import {
-		p.imports = append(p.imports, edge{imp, f.problem(spec.Path.Pos(), i18n.Text{}, i18n.Text{})})
+// checkStudentImport checks the import of a package in the student's module.
+func (c *checker) checkStudentImport(p *pkg, f *file, spec *ast.ImportSpec, imp string) {
+	if c.layout.onReference && imp == c.layout.edition.Import {
+		p.imports = append(p.imports, importEdge{imp, f.problem(spec.Path.Pos(), i18n.Text{}, i18n.Text{})})
 		return // the folder need not exist
 	}
-	dir := c.ownDir(imp)
-	if ok, link := c.f.isDir(dir); !ok && c.f.list(dir) == nil { // the lab may give the package
-		reason := i18n.Sprintf("package %s not found: there is no folder %s", "找不到包 %s：没有文件夹 %s", imp, c.f.shown(dir))
-		advice := i18n.Sprintf("Check the import path. The module is %s.", "请检查导入路径。模块是 %s。", c.l.edition.Module)
+	dir := c.packageDir(imp)
+	if ok, link := c.folder.isDir(dir); !ok && c.folder.list(dir) == nil { // the lab may give the package
+		reason := i18n.Sprintf("package %s not found: there is no folder %s", "找不到包 %s：没有文件夹 %s", imp, c.folder.displayPath(dir))
+		advice := i18n.Sprintf("Check the import path. The module is %s.", "请检查导入路径。模块是 %s。", c.layout.edition.Module)
 		if link != "" {
-			c.refused.add(f.problem(spec.Path.Pos(), i18n.Sprintf(
+			c.refusals.add(f.problem(spec.Path.Pos(), i18n.Sprintf(
 				"package %s is behind the symbolic link %s, and the grader doesn't follow links",
-				"包 %s 位于符号链接 %s 之后，而评分器不跟随链接", imp, c.f.shown(link)), i18n.New(
+				"包 %s 位于符号链接 %s 之后，而评分器不跟随链接", imp, c.folder.displayPath(link)), i18n.New(
 				"Replace the link with the folder.",
 				"请把链接换成文件夹本身。")))
 			return
 		}
-		c.broken.add(f.problem(spec.Path.Pos(), reason, advice))
+		c.compileErrors.add(f.problem(spec.Path.Pos(), reason, advice))
 		return
 	}
-	d := c.f.list(dir)
+	d := c.folder.list(dir)
 	if d == nil || !validImport(imp) {
-		c.broken.add(f.problem(spec.Path.Pos(), i18n.Sprintf(
+		c.compileErrors.add(f.problem(spec.Path.Pos(), i18n.Sprintf(
 			"can't read package %s",
 			"无法读取包 %s", imp), i18n.New(
 			"Check the path and the folder's permissions.",
 			"请检查路径和文件夹的权限。")))
 		return
 	}
-	for at := dir; at != c.l.root; at = path.Dir(at) {
-		if d := c.f.list(at); d != nil && d.isMod && !slices.Contains(slices.Collect(maps.Values(c.l.local)), at) {
-			c.refused.add(f.problem(spec.Path.Pos(), i18n.Sprintf(
+	for at := dir; at != c.layout.root; at = path.Dir(at) {
+		if d := c.folder.list(at); d != nil && d.hasGoMod && !slices.Contains(slices.Collect(maps.Values(c.layout.localModules)), at) {
+			c.refusals.add(f.problem(spec.Path.Pos(), i18n.Sprintf(
 				"package %s belongs to another module: there is a go.mod in %s",
-				"包 %s 属于另一个模块：%s 里有 go.mod", imp, c.f.shown(at)), i18n.Sprintf(
+				"包 %s 属于另一个模块：%s 里有 go.mod", imp, c.folder.displayPath(at)), i18n.Sprintf(
 				"Delete that go.mod, so that the package is part of module %s.",
-				"删去那个 go.mod，让这个包成为模块 %s 的一部分。", c.l.edition.Module)))
+				"删去那个 go.mod，让这个包成为模块 %s 的一部分。", c.layout.edition.Module)))
 			return
 		}
 		if at == "." {
 			break
 		}
 	}
-	p.imports = append(p.imports, edge{imp, f.problem(spec.Path.Pos(), i18n.Text{}, i18n.Text{})})
+	p.imports = append(p.imports, importEdge{imp, f.problem(spec.Path.Pos(), i18n.Text{}, i18n.Text{})})
 }
 
-// otherImport checks the import of a package in another module.
-func (c *checker) otherImport(p *pkg, f *file, spec *ast.ImportSpec, imp string) {
-	if at, ok := c.places[imp]; ok && at.module == nil {
+// checkDependencyImport checks the import of a package in another module.
+func (c *checker) checkDependencyImport(p *pkg, f *file, spec *ast.ImportSpec, imp string) {
+	if at, ok := c.locations[imp]; ok && at.module == nil {
 		return // report a missing package once
 	}
-	at, err := c.others.find(imp, p.module == nil)
-	if err == nil && newer(at.module.GoLine, c.f.goVersion) {
+	at, err := c.modules.find(imp, p.module == nil)
+	if err == nil && needsNewerGo(at.module.GoLine, c.folder.goVersion) {
 		err = fail(Compile, nil, i18n.Sprintf(
 			"%s requires Go %s, but %s is installed",
-			"%s 要求 Go %s，但安装的是 %s", at.module, at.module.GoLine, c.f.goVersion), i18n.New(
+			"%s 要求 Go %s，但安装的是 %s", at.module, at.module.GoLine, c.folder.goVersion), i18n.New(
 			"Use an older version of the module, or install a newer Go from https://go.dev/dl/",
 			"请使用该模块的旧版本，或从 https://go.dev/dl/ 安装更新的 Go"))
-		at = place{}
+		at = location{}
 	}
-	c.places[imp] = at
+	c.locations[imp] = at
 	if err == nil {
 		if c.importers[imp] == nil {
 			c.importers[imp] = make(map[*file]string)
@@ -191,7 +191,7 @@ func (c *checker) otherImport(p *pkg, f *file, spec *ast.ImportSpec, imp string)
 		if spec.Name != nil {
 			c.importers[imp][f] = spec.Name.Name
 		}
-		p.imports = append(p.imports, edge{imp, f.problem(spec.Path.Pos(), i18n.Text{}, i18n.Text{})})
+		p.imports = append(p.imports, importEdge{imp, f.problem(spec.Path.Pos(), i18n.Text{}, i18n.Text{})})
 		return
 	}
 	problem := f.problem(spec.Path.Pos(), i18n.Sprintf(
@@ -199,37 +199,37 @@ func (c *checker) otherImport(p *pkg, f *file, spec *ast.ImportSpec, imp string)
 		"无法导入 %q：%v", imp, err.Problems[0].Reason), err.Problems[0].Advice)
 	switch err.Kind {
 	case Refused:
-		c.refused.add(problem)
+		c.refusals.add(problem)
 	case Compile:
-		c.broken.add(problem)
+		c.compileErrors.add(problem)
 	default:
-		c.machine.add(problem)
+		c.machineErrors.add(problem)
 	}
 }
 
-// cycles reports packages that import each other.
-func (c *checker) cycles() {
+// checkCycles reports packages that import each other.
+func (c *checker) checkCycles() {
 	byPath := make(map[string]*pkg)
 	for _, p := range c.pkgs {
 		byPath[p.importPath] = p
 	}
 	done := make(map[string]bool)
-	var trail []string
+	var stack []string
 	var visit func(path string)
 	visit = func(path string) {
-		trail = append(trail, path)
+		stack = append(stack, path)
 		for _, e := range byPath[path].imports {
-			if i := slices.Index(trail, e.to); i >= 0 {
+			if i := slices.Index(stack, e.to); i >= 0 {
 				e.at.Reason = i18n.Sprintf(
 					"import cycle: %s",
-					"循环导入：%s", strings.Join(append(slices.Clone(trail[i:]), e.to), " imports "))
+					"循环导入：%s", strings.Join(append(slices.Clone(stack[i:]), e.to), " imports "))
 				e.at.Advice = i18n.New("Move what both packages need into a third one.", "请把两个包都需要的部分移到第三个包。")
-				c.broken.add(e.at)
+				c.compileErrors.add(e.at)
 			} else if byPath[e.to] != nil && !done[e.to] {
 				visit(e.to)
 			}
 		}
-		trail = trail[:len(trail)-1]
+		stack = stack[:len(stack)-1]
 		done[path] = true
 	}
 	for _, p := range c.pkgs {

@@ -20,7 +20,7 @@ var gobText string
 // addKit copies the kit's packages to the paths that the student's code imports, and
 // generates package main.
 func (t *Tree) addKit() error {
-	own := t.code.tester
+	own := t.code.testerPersister
 	err := fs.WalkDir(kit.FS, ".", func(p string, e fs.DirEntry, err error) error {
 		if err == nil && e.Name() == "testdata" {
 			return fs.SkipDir
@@ -37,12 +37,12 @@ func (t *Tree) addKit() error {
 		if err != nil {
 			return err
 		}
-		src, err = t.kitSource(p, src)
+		src, err = t.rewriteKitImports(p, src)
 		if err != nil {
 			return err
 		}
 		if name == "raftapi" {
-			src, err = t.code.raftapi(p, src)
+			src, err = t.code.adaptRaftAPI(p, src)
 			if err != nil {
 				return err
 			}
@@ -53,10 +53,10 @@ func (t *Tree) addKit() error {
 			t.Files[path.Dir(to)+"/raftlab_generated.go"] = own.source()
 			return nil
 		}
-		if name == "raftapi" && t.code.usesOwnAPI(t.code.kitPath(name)) {
+		if name == "raftapi" && t.code.usesStudentAPI(t.code.kitPath(name)) {
 			return nil
 		}
-		if t.files[to] != nil {
+		if t.parsedFiles[to] != nil {
 			return fmt.Errorf("%s is in the way of the kit", to)
 		}
 		t.Files[to] = src
@@ -69,25 +69,25 @@ func (t *Tree) addKit() error {
 		return err
 	}
 	t.addKVTest()
-	l := t.code.l
+	l := t.code.layout
 	if l.year.plainGob {
 		// That year's code registers its types with encoding/gob, but the kit encodes RPCs with labgob.
-		// importSpec has redirected the import to this package.
+		// checkImport has redirected the import to this package.
 		t.Files[KitFolder+"/gob/gob.go"] = []byte(strings.Replace(gobText, "LABGOB", t.code.kitPath("labgob"), 1))
 	}
 	switch {
 	case l.onReference:
-		return t.addCore()
-	case l.year.classic && l.ownRaft():
-		t.Files[t.glue()] = t.code.classicGlue(l.year)
+		return t.addReferenceRaft()
+	case l.year.classic && l.usesStudentRaft():
+		t.Files[t.gluePath()] = t.code.classicGlue(l.year)
 	}
 	return nil
 }
 
-// kitSource changes the import paths in a file of the kit to those in the student's
+// rewriteKitImports changes the import paths in a file of the kit to those in the student's
 // module. In a lab's adapter, it also replaces the names of the student's packages by
 // their import paths.
-func (t *Tree) kitSource(name string, src []byte) ([]byte, error) {
+func (t *Tree) rewriteKitImports(name string, src []byte) ([]byte, error) {
 	fset := token.NewFileSet()
 	file, err := parser.ParseFile(fset, name, src, parser.ImportsOnly)
 	if err != nil {
@@ -100,7 +100,7 @@ func (t *Tree) kitSource(name string, src []byte) ([]byte, error) {
 			return nil, err
 		}
 		rel, ok := strings.CutPrefix(imp, kit.Import+"/")
-		if imp == ownModule+"/raft" {
+		if imp == graderModule+"/raft" {
 			rel, ok = "raft", true
 		}
 		name, rest, sub := strings.Cut(rel, "/")
@@ -122,13 +122,13 @@ func (t *Tree) kitSource(name string, src []byte) ([]byte, error) {
 
 // kitPath returns the import path of a package of the kit in the student's module.
 func (c *checker) kitPath(name string) string {
-	if p := c.kit[name]; p != "" {
+	if p := c.kitPaths[name]; p != "" {
 		return p
 	}
 	if framework[name] != "" {
-		return c.l.edition.Module + "/" + name
+		return c.layout.edition.Module + "/" + name
 	}
-	return c.l.edition.Module + "/" + KitFolder + "/" + name
+	return c.layout.edition.Module + "/" + KitFolder + "/" + name
 }
 
 // kitNames returns what a package of the kit declares, see addNames.
@@ -143,8 +143,8 @@ func (c *checker) kitNames(name string) map[string]string {
 	return names
 }
 
-// raftapi removes Kill from the kit's package raftapi in years without it.
-func (c *checker) raftapi(name string, src []byte) ([]byte, error) {
+// adaptRaftAPI removes Kill from the kit's package raftapi in years without it.
+func (c *checker) adaptRaftAPI(name string, src []byte) ([]byte, error) {
 	fset := token.NewFileSet()
 	file, err := parser.ParseFile(fset, name, src, parser.SkipObjectResolution)
 	if err != nil {
@@ -152,7 +152,7 @@ func (c *checker) raftapi(name string, src []byte) ([]byte, error) {
 	}
 	offset := func(p token.Pos) int { return fset.PositionFor(p, false).Offset }
 	var edits []edit
-	if it := declared[*ast.InterfaceType](file, "Raft"); it != nil && c.l.year.noKill {
+	if it := findTypeExpr[*ast.InterfaceType](file, "Raft"); it != nil && c.layout.year.noKill {
 		for _, m := range it.Methods.List {
 			if len(m.Names) == 1 && m.Names[0].Name == "Kill" {
 				edits = append(edits, edit{from: offset(m.Pos()), to: offset(m.End())})

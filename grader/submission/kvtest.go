@@ -44,13 +44,13 @@ func RandValue(n int) string {
 // studentImport returns the import path of a package that a lab's adapter imports by
 // its name.
 func (c *checker) studentImport(name string) string {
-	for _, p := range c.l.packages {
+	for _, p := range c.layout.packages {
 		if p.name == name {
 			return p.importPath
 		}
 	}
 	if name == "rpc" {
-		return cmp.Or(c.rpc, c.l.edition.Module+"/kvsrv1/rpc")
+		return cmp.Or(c.rpc, c.layout.edition.Module+"/kvsrv1/rpc")
 	}
 	return ""
 }

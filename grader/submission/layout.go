@@ -39,27 +39,27 @@ func (p *Edition) String() string { return p.Name + ": " + p.Why.En }
 
 // layout says where things are in the student's folder.
 type layout struct {
-	lab         Lab
-	edition     Edition           // what callers are told
-	year        edition           // the row of editions that edition.Name names
-	onReference bool              // Source.OnReference
-	confined    bool              // Source.Confine
-	anyYear     bool              // the lab is the same in every year
-	root        string            // the module's folder, in fsys
-	src         bool              // the root is the folder src of a workspace without modules
-	goLine      string            // the language version, such as "1.22"; also set without a go.mod
-	mod         goMod             // zero without a go.mod
-	local       map[string]string // other modules in the repository: their folders in fsys
-	adapter     *adapter          // the lab's adapter for year
-	main        labPackage        // raft or, in a lab without a Raft, its first package
-	packages    []labPackage      // all packages that the lab asks for, main first
+	lab          Lab
+	edition      Edition           // what callers are told
+	year         courseYear        // the row of editions that edition.Name names
+	onReference  bool              // Source.OnReference
+	confined     bool              // Source.Confine
+	anyYear      bool              // the lab is the same in every year
+	root         string            // the module's folder, in fsys
+	isGopath     bool              // the root is the folder src of a workspace without modules
+	goLine       string            // the language version, such as "1.22"; also set without a go.mod
+	mod          goMod             // zero without a go.mod
+	localModules map[string]string // other modules in the repository: their folders in fsys
+	adapter      *adapter          // the lab's adapter for year
+	main         labPackage        // raft or, in a lab without a Raft, its first package
+	packages     []labPackage      // all packages that the lab asks for, main first
 }
 
-// ownRaft reports whether the servers run the student's Raft.
-func (l *layout) ownRaft() bool { return l.lab.HasRaft() && !l.onReference }
+// usesStudentRaft reports whether the servers run the student's Raft.
+func (l *layout) usesStudentRaft() bool { return l.lab.HasRaft() && !l.onReference }
 
-// recognise finds the lab's packages and their module, and the year of the lab.
-func recognise(f *folder, src *Source) (*layout, error) {
+// recognize finds the lab's packages and their module, and the year of the lab.
+func recognize(f *folder, src *Source) (*layout, error) {
 	l := &layout{lab: src.Lab, onReference: src.OnReference, confined: src.Confine, main: labPackage{name: raftPackage}}
 	if _, err := l.lab.adapters(); err != nil {
 		return nil, fail(Internal, err, i18n.Sprintf("the lab: %s", "实验：%s", err.Error()), i18n.Text{})
@@ -70,10 +70,10 @@ func recognise(f *folder, src *Source) (*layout, error) {
 	if err := f.findCheckoutRoot(l.lab, src.Confine); err != nil {
 		return nil, err
 	}
-	if err := f.narrow(src.Folder, l.lab.Packages); err != nil {
+	if err := f.narrowSearch(src.Folder, l.lab.Packages); err != nil {
 		return nil, err
 	}
-	l.anyYear = l.lab.ownInterface() != nil
+	l.anyYear = l.lab.customRaftAPI() != nil
 	find := l.findMain
 	if src.OnReference {
 		find = l.findOnReference
@@ -85,17 +85,17 @@ func recognise(f *folder, src *Source) (*layout, error) {
 	if err := l.findModule(f, src, imports); err != nil {
 		return nil, err
 	}
-	if err := l.findLocal(f, src.Confine); err != nil {
+	if err := l.findLocalModules(f, src.Confine); err != nil {
 		return nil, err
 	}
 	if err := l.addGiven(f); err != nil {
 		return nil, fail(Internal, err, i18n.Sprintf("the lab: %s", "实验：%s", err.Error()), i18n.Text{})
 	}
 	p := &l.edition
-	p.Dir = f.shown(l.main.dir)
+	p.Dir = f.displayPath(l.main.dir)
 	p.OnReference = l.onReference
 	p.Import = p.Module
-	if rel := within(l.root, l.main.dir); rel != "." {
+	if rel := relativeTo(l.root, l.main.dir); rel != "." {
 		p.Import += "/" + rel
 	}
 	// Generated code imports the package, so its path must be valid and must not mean another package.
@@ -103,7 +103,7 @@ func recognise(f *folder, src *Source) (*layout, error) {
 		p.Import = p.Module + "/" + l.main.name
 	}
 	l.main.importPath = p.Import
-	if err := l.findEdition(f, src, imports); err != nil {
+	if err := l.chooseYear(f, src, imports); err != nil {
 		return nil, err
 	}
 	if err := l.findAdapter(); err != nil {
@@ -121,7 +121,7 @@ func (l *layout) findMain(f *folder) (imports []string, err error) {
 // findModule finds the go.mod of the main package. Without one, it makes up a module.
 func (l *layout) findModule(f *folder, src *Source, imports []string) error {
 	for at := l.main.dir; ; at = path.Dir(at) {
-		if d := f.list(at); d != nil && d.isMod {
+		if d := f.list(at); d != nil && d.hasGoMod {
 			return l.useModule(f, at)
 		}
 		if at == "." {
@@ -137,9 +137,9 @@ func (l *layout) findModule(f *folder, src *Source, imports []string) error {
 	// Without a go.mod, the imports of the framework tell the module's path.
 	l.root = path.Dir(l.main.dir)
 	switch {
-	case l.src:
+	case l.isGopath:
 		l.root = "."
-	case l.main.dir == f.base || !slices.Contains(places(l.main.name), path.Base(l.main.dir)):
+	case l.main.dir == f.base || !slices.Contains(usualDirs(l.main.name), path.Base(l.main.dir)):
 		l.root = l.main.dir
 	}
 	l.goLine = "1.22" // as in the course of 2025
@@ -158,7 +158,7 @@ func (l *layout) findModule(f *folder, src *Source, imports []string) error {
 // project.
 func (l *layout) findModuleAbove(f *folder, imports []string) (bool, error) {
 	base := filepath.Join(f.dir, filepath.FromSlash(f.base))
-	raft := within(f.base, l.main.dir)
+	raft := relativeTo(f.base, l.main.dir)
 	for up, at := 0, filepath.Dir(base); up < searchUp; up, at = up+1, filepath.Dir(at) {
 		if fi, err := os.Lstat(filepath.Join(at, "go.mod")); err == nil && fi.Mode().IsRegular() {
 			src, err := os.ReadFile(filepath.Join(at, "go.mod"))
@@ -204,7 +204,7 @@ func (l *layout) findSrcAbove(f *folder, imports []string) {
 			if err != nil || f.open(at, filepath.ToSlash(rel)) != nil {
 				return
 			}
-			l.main.dir, l.src = f.base, true
+			l.main.dir, l.isGopath = f.base, true
 			return
 		}
 		if _, err := os.Lstat(filepath.Join(at, ".git")); err == nil || filepath.Dir(at) == at {
@@ -215,15 +215,15 @@ func (l *layout) findSrcAbove(f *folder, imports []string) {
 
 func (l *layout) useModule(f *folder, root string) error {
 	p := path.Join(root, "go.mod")
-	src, err := f.file(p, 1<<16)
+	src, err := f.readFile(p, 1<<16)
 	if err != nil {
-		return &Error{Kind: Refused, Problems: []Problem{{File: f.shown(p), Reason: i18n.Sprintf(
+		return &Error{Kind: Refused, Problems: []Problem{{File: f.displayPath(p), Reason: i18n.Sprintf(
 			"cannot be read: %s",
-			"无法读取：%s", cause(err).Error())}}, Cause: err}
+			"无法读取：%s", unwrapPathError(err).Error())}}, Cause: err}
 	}
 	m, bad := parseGoMod(src)
 	if bad != nil {
-		bad.File = f.shown(p)
+		bad.File = f.displayPath(p)
 		return &Error{Kind: Compile, Problems: []Problem{*bad}}
 	}
 	l.root = root
@@ -232,21 +232,21 @@ func (l *layout) useModule(f *folder, root string) error {
 	if l.goLine == "" {
 		l.goLine = "1.16" // go's default
 	}
-	if newer(l.goLine, f.goVersion) {
+	if needsNewerGo(l.goLine, f.goVersion) {
 		return &Error{Kind: Compile, Problems: []Problem{{
-			File: f.shown(p), Line: m.line,
+			File: f.displayPath(p), Line: m.line,
 			Reason: i18n.Sprintf("requires Go %s, but %s is installed", "要求 Go %s，但安装的是 %s", m.goLine, f.goVersion),
 			Advice: i18n.Sprintf(
 				"Install Go %s from https://go.dev/dl/, or change the line to: go 1.%d",
 				"请从 https://go.dev/dl/ 安装 Go %s，或把这一行改为：go 1.%d", m.goLine, GoMinor(f.goVersion)),
 		}}}
 	}
-	l.edition.Module, l.edition.GoMod = m.module, f.shown(p)
+	l.edition.Module, l.edition.GoMod = m.module, f.displayPath(p)
 	return nil
 }
 
-// within returns p relative to its ancestor root. Both are paths in an fs.FS.
-func within(root, p string) string {
+// relativeTo returns p relative to its ancestor root. Both are paths in an fs.FS.
+func relativeTo(root, p string) string {
 	if root == "." || root == p {
 		if root == p {
 			return "."
@@ -259,14 +259,14 @@ func within(root, p string) string {
 // findCheckoutRoot handles a folder with one of the lab's packages, but without the
 // Raft that it needs. Then it searches in the parent folder that contains the Raft.
 func (f *folder) findCheckoutRoot(lab Lab, confined bool) error {
-	if !lab.HasRaft() || !f.hasAny(lab.own()) {
+	if !lab.HasRaft() || !f.hasAnyPackage(lab.servicePackages()) {
 		return nil
 	}
 	if f.root == nil || f.base != "." || confined {
 		for at, up := path.Dir(f.base), 0; up < 3; at, up = path.Dir(at), up+1 {
-			for _, p := range places(raftPackage) {
+			for _, p := range usualDirs(raftPackage) {
 				if hasPackage(f.list(path.Join(at, p)), raftPackage) {
-					f.search = at
+					f.searchDir = at
 					return nil
 				}
 			}
@@ -274,7 +274,7 @@ func (f *folder) findCheckoutRoot(lab Lab, confined bool) error {
 		return nil
 	}
 	for at, up := filepath.Dir(f.dir), 0; up < 3; at, up = filepath.Dir(at), up+1 {
-		for _, p := range places(raftPackage)[:2] {
+		for _, p := range usualDirs(raftPackage)[:2] {
 			if fi, err := os.Lstat(filepath.Join(at, p)); err != nil || !fi.IsDir() {
 				continue
 			}
@@ -283,9 +283,9 @@ func (f *folder) findCheckoutRoot(lab Lab, confined bool) error {
 				return nil
 			}
 			if err := f.open(at, filepath.ToSlash(rel)); err != nil {
-				return unreadable(at, err)
+				return unreadableError(at, err)
 			}
-			f.search = "."
+			f.searchDir = "."
 			return nil
 		}
 	}

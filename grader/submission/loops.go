@@ -10,14 +10,14 @@ import (
 	"strings"
 )
 
-// loopsName is the start of the names of the variables that pauseLoops adds.
-const loopsName = "raftlabLoops"
+// loopVarPrefix is the start of the names of the variables that instrumentLoops adds.
+const loopVarPrefix = "raftlabLoops"
 
-// pauseLoops adds a call to the compiled copy of each loop that may run without end, so that the
+// instrumentLoops adds a call to the compiled copy of each loop that may run without end, so that the
 // kit can let time pass in it: see sched.Loop. path is the import path of the kit's package sched,
 // and n makes the names unique in their package.
-func (f *file) pauseLoops(path string, n int) {
-	loops := fmt.Sprintf("%s%d", loopsName, n)
+func (f *file) instrumentLoops(path string, n int) {
+	loops := fmt.Sprintf("%s%d", loopVarPrefix, n)
 	count := 0
 	turn := func(before token.Pos) {
 		f.insert(before, fmt.Sprintf("%s[%d].Turn(); ", loops, count))
@@ -26,7 +26,7 @@ func (f *file) pauseLoops(path string, n int) {
 	ast.Inspect(f.ast, func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.ForStmt:
-			if !counts(n) {
+			if !isCountingLoop(n) {
 				turn(n.Body.Lbrace + 1)
 			}
 		case *ast.BranchStmt:
@@ -43,11 +43,11 @@ func (f *file) pauseLoops(path string, n int) {
 	f.edits = append(f.edits, edit{from: len(f.src), to: len(f.src), text: fmt.Sprintf("\nvar %s [%d]raftlabsched.Loop\n", loops, count)})
 }
 
-// removeTurns removes the calls that pauseLoops has added, so that checks see the student's loops.
+// removeTurns removes the calls that instrumentLoops has added, so that checks see the student's loops.
 func removeTurns(f *ast.File) {
 	added := func(s ast.Stmt) bool {
 		e, ok := s.(*ast.ExprStmt)
-		return ok && strings.HasPrefix(gotypes.ExprString(e.X), loopsName)
+		return ok && strings.HasPrefix(gotypes.ExprString(e.X), loopVarPrefix)
 	}
 	ast.Inspect(f, func(n ast.Node) bool {
 		switch n := n.(type) {
@@ -62,9 +62,9 @@ func removeTurns(f *ast.File) {
 	})
 }
 
-// counts reports whether a loop ends by itself, as far as one can see: its condition contains a
+// isCountingLoop reports whether a loop ends by itself, as far as one can see: its condition contains a
 // variable that each round increases or decreases.
-func counts(loop *ast.ForStmt) bool {
+func isCountingLoop(loop *ast.ForStmt) bool {
 	if loop.Cond == nil {
 		return false
 	}

@@ -27,36 +27,36 @@ import (
 // downloaded. The same rules apply to them as to the student's code, after port.go has
 // adapted them.
 
-// modules finds the packages of other modules.
-type modules struct {
-	own *folder // the student's
+// moduleResolver finds the packages of other modules.
+type moduleResolver struct {
+	student *folder // the student's
 
 	vendor   string             // the folder vendor in own; "" if go would ignore it
 	vendored map[string]*Module // by package
 
-	cache    *folder            // Go's module cache, or nil
-	versions map[string]string  // by module, in the cache
-	replaced map[string]string  // by module: its replacement in go.mod
-	local    map[string]string  // by module: its folder in own
-	listed   []string           // modules that may be imported; nil: all
-	loaded   map[string]*Module // by path; one pointer for each module, because addModules uses it as a key
+	cache     *folder            // Go's module cache, or nil
+	versions  map[string]string  // by module, in the cache
+	replaced  map[string]string  // by module: its replacement in go.mod
+	local     map[string]string  // by module: its folder in own
+	allowList []string           // modules that may be imported; nil: all
+	loaded    map[string]*Module // by path; one pointer for each module, because addModules uses it as a key
 }
 
-func newModules(f *folder, l *layout, src *Source) *modules {
-	m := &modules{own: f, loaded: make(map[string]*Module), versions: make(map[string]string), replaced: l.mod.replaced, local: l.local}
+func newModuleResolver(f *folder, l *layout, src *Source) *moduleResolver {
+	m := &moduleResolver{student: f, loaded: make(map[string]*Module), versions: make(map[string]string), replaced: l.mod.replaced, local: l.localModules}
 	m.openCache(src)
 	if src.Modules != nil {
-		m.listed = []string{}
+		m.allowList = []string{}
 		for _, mod := range src.Modules {
 			p, version, _ := strings.Cut(mod, "@")
-			m.listed = append(m.listed, p)
+			m.allowList = append(m.allowList, p)
 			m.versions[p] = version
 		}
 		m.addIndirect()
 		return m
 	}
 	maps.Copy(m.versions, l.mod.requires)
-	if list, err := f.file(path.Join(l.root, "vendor/modules.txt"), 1<<20); err == nil {
+	if list, err := f.readFile(path.Join(l.root, "vendor/modules.txt"), 1<<20); err == nil {
 		m.vendor = path.Join(l.root, "vendor")
 		m.readVendor(string(list))
 	}
@@ -74,7 +74,7 @@ func newModules(f *folder, l *layout, src *Source) *modules {
 }
 
 // openCache finds Go's module cache.
-func (m *modules) openCache(src *Source) {
+func (m *moduleResolver) openCache(src *Source) {
 	dir := src.ModCache
 	if dir == "" {
 		dir = os.Getenv("GOMODCACHE")
@@ -85,20 +85,20 @@ func (m *modules) openCache(src *Source) {
 	if home, err := os.UserHomeDir(); dir == "" && err == nil {
 		dir = filepath.Join(home, "go", "pkg", "mod")
 	}
-	f := &folder{lim: m.own.lim, goVersion: m.own.goVersion, match: m.own.match}
+	f := &folder{limits: m.student.limits, goVersion: m.student.goVersion, buildContext: m.student.buildContext}
 	if filepath.IsAbs(dir) && f.open(dir, ".") == nil {
 		m.cache = f
 	}
 }
 
-func (m *modules) close() {
+func (m *moduleResolver) close() {
 	if m.cache != nil {
 		m.cache.close()
 	}
 }
 
 // readVendor reads vendor/modules.txt.
-func (m *modules) readVendor(list string) {
+func (m *moduleResolver) readVendor(list string) {
 	m.vendored = make(map[string]*Module)
 	var mod *Module
 	for line := range strings.Lines(list) {
@@ -124,7 +124,7 @@ func (m *modules) readVendor(list string) {
 
 // addIndirect adds the modules that the listed ones need, each in the highest version
 // that any of them requires.
-func (m *modules) addIndirect() {
+func (m *moduleResolver) addIndirect() {
 	type need struct{ path, version string }
 	var queue []need
 	for _, p := range slices.Sorted(maps.Keys(m.versions)) {
@@ -149,19 +149,19 @@ func (m *modules) addIndirect() {
 
 // goMod reads the go.mod of a module in the cache. If there is none, the result is
 // empty.
-func (m *modules) goMod(modPath, version string) goMod {
+func (m *moduleResolver) goMod(modPath, version string) goMod {
 	if dir, ok := m.local[modPath]; ok {
-		src, _ := m.own.file(path.Join(dir, "go.mod"), 1<<20)
+		src, _ := m.student.readFile(path.Join(dir, "go.mod"), 1<<20)
 		mod, _ := parseGoMod(src)
 		return mod
 	}
-	modPath, version = m.source(modPath, version)
+	modPath, version = m.applyReplace(modPath, version)
 	p, err := module.EscapePath(modPath)
 	v, err2 := module.EscapeVersion(version)
 	if m.cache == nil || err != nil || err2 != nil {
 		return goMod{}
 	}
-	src, err := m.cache.file("cache/download/"+p+"/@v/"+v+".mod", 1<<20)
+	src, err := m.cache.readFile("cache/download/"+p+"/@v/"+v+".mod", 1<<20)
 	if err != nil {
 		return goMod{}
 	}
@@ -169,16 +169,16 @@ func (m *modules) goMod(modPath, version string) goMod {
 	return mod
 }
 
-// source returns the module that go.mod replaces a module with, or the module itself.
-func (m *modules) source(modPath, version string) (string, string) {
+// applyReplace returns the module that go.mod replaces a module with, or the module itself.
+func (m *moduleResolver) applyReplace(modPath, version string) (string, string) {
 	if to := strings.Fields(m.replaced[modPath]); len(to) == 2 {
 		return to[0], to[1]
 	}
 	return modPath, version
 }
 
-// place says where the files of a package are.
-type place struct {
+// location says where the files of a package are.
+type location struct {
 	f      *folder
 	dir    string
 	module *Module
@@ -186,39 +186,41 @@ type place struct {
 
 // find finds a package, or returns an error with the reason. direct means that the
 // student's code imports it.
-func (m *modules) find(importPath string, direct bool) (place, *Error) {
-	none := func(k Kind, reason, advice i18n.Text) (place, *Error) { return place{}, fail(k, nil, reason, advice) }
-	within := func(mod string) bool { return importPath == mod || strings.HasPrefix(importPath, mod+"/") }
-	if direct && m.listed != nil && !slices.ContainsFunc(m.listed, within) {
-		if len(m.listed) == 0 {
-			return none(Refused, i18n.New(
+func (m *moduleResolver) find(importPath string, direct bool) (location, *Error) {
+	notFound := func(k Kind, reason, advice i18n.Text) (location, *Error) {
+		return location{}, fail(k, nil, reason, advice)
+	}
+	inModule := func(mod string) bool { return importPath == mod || strings.HasPrefix(importPath, mod+"/") }
+	if direct && m.allowList != nil && !slices.ContainsFunc(m.allowList, inModule) {
+		if len(m.allowList) == 0 {
+			return notFound(Refused, i18n.New(
 				"this course allows only the standard library",
 				"这门课只允许使用标准库"), i18n.New(
 				"Copy the code that you need into your own module.",
 				"请把需要的代码复制到你自己的模块里。"))
 		}
-		return none(Refused, i18n.Sprintf(
+		return notFound(Refused, i18n.Sprintf(
 			"this course allows only these modules: %s",
-			"这门课只允许使用这些模块：%s", strings.Join(m.listed, ", ")), i18n.New(
+			"这门课只允许使用这些模块：%s", strings.Join(m.allowList, ", ")), i18n.New(
 			"Use one of them, or the standard library.",
 			"请用其中之一，或使用标准库。"))
 	}
 	if m.vendor != "" {
 		mod, dir := m.vendored[importPath], path.Join(m.vendor, importPath)
-		if ok, _ := m.own.isDir(dir); mod == nil || !ok {
-			return none(Compile, i18n.New(
+		if ok, _ := m.student.isDir(dir); mod == nil || !ok {
+			return notFound(Compile, i18n.New(
 				"it is not in the folder vendor",
 				"vendor 文件夹里没有它"), i18n.New(
 				"Run: go mod vendor",
 				"请运行：go mod vendor"))
 		}
-		return place{m.own, dir, mod}, nil
+		return location{m.student, dir, mod}, nil
 	}
 	for prefix := importPath; prefix != "."; prefix = path.Dir(prefix) {
 		if dir, ok := m.local[prefix]; ok {
 			dir = path.Join(dir, strings.TrimPrefix(importPath, prefix))
-			if ok, _ := m.own.isDir(dir); ok {
-				return place{m.own, dir, m.load(prefix, "v0.0.0")}, nil
+			if ok, _ := m.student.isDir(dir); ok {
+				return location{m.student, dir, m.load(prefix, "v0.0.0")}, nil
 			}
 		}
 		version := m.versions[prefix]
@@ -226,13 +228,13 @@ func (m *modules) find(importPath string, direct bool) (place, *Error) {
 			continue
 		}
 		if to := m.replaced[prefix]; isFolder(to) {
-			return none(Compile, i18n.Sprintf(
+			return notFound(Compile, i18n.Sprintf(
 				"go.mod replaces module %s with %s, and there is no such folder here",
 				"go.mod 把模块 %s 替换成 %s，但这里没有这个文件夹", prefix, to), i18n.New(
 				"Run: go mod vendor",
 				"请运行：go mod vendor"))
 		}
-		from, version := m.source(prefix, version)
+		from, version := m.applyReplace(prefix, version)
 		p, err := module.EscapePath(from)
 		v, err2 := module.EscapeVersion(version)
 		if err != nil || err2 != nil {
@@ -245,7 +247,7 @@ func (m *modules) find(importPath string, direct bool) (place, *Error) {
 				if ok, _ := m.cache.isDir(dir); !ok {
 					continue // it may be part of a module with a shorter path
 				}
-				return place{m.cache, dir, m.load(prefix, m.versions[prefix])}, nil
+				return location{m.cache, dir, m.load(prefix, m.versions[prefix])}, nil
 			}
 		}
 		reason := i18n.Sprintf(
@@ -256,26 +258,26 @@ func (m *modules) find(importPath string, direct bool) (place, *Error) {
 			"请在 go.mod 所在的文件夹里运行：go mod download")
 		switch {
 		case runtime.GOOS == "js":
-			return none(Compile, i18n.New(
+			return notFound(Compile, i18n.New(
 				"on this page, other modules must be in the folder vendor",
 				"在网页中，其他模块必须放在 vendor 文件夹里"), i18n.New(
 				"Run go mod vendor and add that folder, or grade on your own machine.",
 				"请运行 go mod vendor 并加入该文件夹，或在自己的机器上评分。"))
-		case m.listed != nil: // the instructor has to fix it
-			return none(Toolchain, reason, i18n.Sprintf(
+		case m.allowList != nil: // the instructor has to fix it
+			return notFound(Toolchain, reason, i18n.Sprintf(
 				"Run: go mod download %s@%s",
 				"请运行：go mod download %s@%s", from, version))
 		}
-		return none(Compile, reason, advice)
+		return notFound(Compile, reason, advice)
 	}
 	if direct {
-		return none(Compile, i18n.New(
+		return notFound(Compile, i18n.New(
 			"no module in go.mod has this package",
 			"go.mod 中没有包含这个包的模块"), i18n.Sprintf(
 			"Run: go get %s",
 			"请运行：go get %s", importPath))
 	}
-	return none(Compile, i18n.New(
+	return notFound(Compile, i18n.New(
 		"no module in go.mod has this package",
 		"go.mod 中没有包含这个包的模块"), i18n.New(
 		"Run: go mod tidy",
@@ -283,7 +285,7 @@ func (m *modules) find(importPath string, direct bool) (place, *Error) {
 }
 
 // load returns a module in the cache, with the same pointer each time.
-func (m *modules) load(modPath, version string) *Module {
+func (m *moduleResolver) load(modPath, version string) *Module {
 	mod := m.loaded[modPath]
 	if mod == nil {
 		mod = &Module{modPath, version, cmp.Or(m.goMod(modPath, version).goLine, "1.16")}
@@ -299,20 +301,20 @@ func isStandard(importPath string) bool {
 	return !strings.Contains(first, ".")
 }
 
-// loadOther reads and checks the files of another module's package. It returns
+// loadDependency reads and checks the files of another module's package. It returns
 // false when a limit on the number or size of files is passed.
-func (c *checker) loadOther(p *pkg, at place) bool {
+func (c *checker) loadDependency(p *pkg, at location) bool {
 	// Collect this package's problems separately. They need other advice, because the student can't edit it.
-	refused := c.refused
-	c.refused = problems{max: c.f.lim.Problems}
-	within := c.readOther(p, at)
-	found := c.refused
-	c.refused = refused
+	earlier := c.refusals
+	c.refusals = problems{max: c.folder.limits.Problems}
+	withinLimits := c.readDependency(p, at)
+	found := c.refusals
+	c.refusals = earlier
 	for _, problem := range found.list {
-		problem.Advice = p.obstacle()
-		c.refused.add(problem)
+		problem.Advice = p.dependencyAdvice()
+		c.refusals.add(problem)
 	}
-	c.refused.more += found.more
+	c.refusals.more += found.more
 	for _, f := range p.files {
 		for _, spec := range f.ast.Imports {
 			imp, err := strconv.Unquote(spec.Path.Value)
@@ -321,9 +323,9 @@ func (c *checker) loadOther(p *pkg, at place) bool {
 			case imp == "sync" || f.seedsRand(spec, imp):
 				f.replaceImport(spec, c.kitPath(path.Base(imp)))
 			case !isStandard(imp):
-				c.otherImport(p, f, spec, imp)
-			case runtime.GOOS == "js" && forModules[imp]:
-				c.refused.add(f.problem(spec.Path.Pos(), i18n.Sprintf(
+				c.checkDependencyImport(p, f, spec, imp)
+			case runtime.GOOS == "js" && dependencyPackages[imp]:
+				c.refusals.add(f.problem(spec.Path.Pos(), i18n.Sprintf(
 					"import %q is not available in the page",
 					"网页中不能导入 %q", imp), i18n.New(
 					"Grade it on your own machine.",
@@ -331,12 +333,12 @@ func (c *checker) loadOther(p *pkg, at place) bool {
 			}
 		}
 	}
-	return within
+	return withinLimits
 }
 
-// obstacle returns the advice for a problem in another module's package. It names the
+// dependencyAdvice returns the advice for a problem in another module's package. It names the
 // student's import.
-func (p *pkg) obstacle() i18n.Text {
+func (p *pkg) dependencyAdvice() i18n.Text {
 	return i18n.Sprintf(
 		"It belongs to %s. Your server needs it because %s:%d imports %q. "+
 			"Use a newer version, another module, or the standard library.",
@@ -348,73 +350,73 @@ func (p *pkg) obstacle() i18n.Text {
 // Libraries have many small files. Their bytes count toward the student's limit.
 const otherFilesFactor = 3
 
-// readOther reads the files and checks everything except imports.
-func (c *checker) readOther(p *pkg, at place) bool {
-	d := c.listOther(p, at)
+// readDependency reads the files and checks everything except imports.
+func (c *checker) readDependency(p *pkg, at location) bool {
+	d := c.listDependency(p, at)
 	if d == nil {
-		c.refused.add(Problem{File: at.f.shown(at.dir), Reason: i18n.New("cannot be read", "无法读取")})
+		c.refusals.add(Problem{File: at.f.displayPath(at.dir), Reason: i18n.New("cannot be read", "无法读取")})
 		return true
 	}
-	for _, e := range d.others {
-		if at.f.matches(at.dir, e.Name()) {
-			c.refused.add(Problem{File: at.f.shown(path.Join(at.dir, e.Name())), Reason: i18n.Sprintf(
+	for _, e := range d.nonGoFiles {
+		if at.f.matchesBuild(at.dir, e.Name()) {
+			c.refusals.add(Problem{File: at.f.displayPath(path.Join(at.dir, e.Name())), Reason: i18n.Sprintf(
 				"is %v, but a graded server can only contain Go files",
-				"是 %v，但被评分的服务器只能包含 Go 文件", sources[path.Ext(e.Name())])})
+				"是 %v，但被评分的服务器只能包含 Go 文件", nonGoLanguages[path.Ext(e.Name())])})
 		}
 	}
 	for i, s := range d.sources {
 		f := &file{
-			shown: at.f.shown(path.Join(at.dir, s.name)), path: path.Join("vendor", p.importPath, portableName(s.name)),
+			displayPath: at.f.displayPath(path.Join(at.dir, s.name)), path: path.Join("vendor", p.importPath, portableName(s.name)),
 			src: s.src, fset: token.NewFileSet(),
 		}
-		c.otherFiles++
+		c.otherFileCount++
 		c.totalSize += int64(len(s.src))
-		if s.bad == "" {
-			f.ast = parse(f.fset, f.shown, s.src, &c.refused)
+		if s.readError == "" {
+			f.ast = parse(f.fset, f.displayPath, s.src, &c.refusals)
 			if f.ast != nil {
 				c.port(f, at)
 			}
 		}
-		switch most := otherFilesFactor * c.f.lim.Files; {
-		case c.otherFiles > most:
-			c.refused.add(Problem{File: f.shown, Reason: i18n.Sprintf(
+		switch most := otherFilesFactor * c.folder.limits.Files; {
+		case c.otherFileCount > most:
+			c.refusals.add(Problem{File: f.displayPath, Reason: i18n.Sprintf(
 				"is over the limit of %d Go files in other modules",
 				"超出其他模块共 %d 个 Go 文件的上限", most)})
 			return false
-		case i >= c.f.lim.Files: // the folder wasn't read any further
-			c.refused.add(Problem{File: f.shown, Reason: i18n.Sprintf(
+		case i >= c.folder.limits.Files: // the folder wasn't read any further
+			c.refusals.add(Problem{File: f.displayPath, Reason: i18n.Sprintf(
 				"is over the limit of %d Go files",
-				"超出 %d 个 Go 文件的上限", c.f.lim.Files)})
+				"超出 %d 个 Go 文件的上限", c.folder.limits.Files)})
 			return false
-		case c.totalSize > c.f.lim.SourceSize:
-			c.refused.add(Problem{File: f.shown, Reason: i18n.Sprintf(
+		case c.totalSize > c.folder.limits.SourceSize:
+			c.refusals.add(Problem{File: f.displayPath, Reason: i18n.Sprintf(
 				"takes the Go files over the limit of %d bytes in total",
-				"使 Go 文件的总大小超过 %d 字节的上限", c.f.lim.SourceSize)})
+				"使 Go 文件的总大小超过 %d 字节的上限", c.folder.limits.SourceSize)})
 			return false
-		case s.bad != "":
-			c.refused.add(Problem{File: f.shown, Reason: i18n.Sprintf("can't be graded: %s", "无法评分：%s", s.bad)})
+		case s.readError != "":
+			c.refusals.add(Problem{File: f.displayPath, Reason: i18n.Sprintf("can't be graded: %s", "无法评分：%s", s.readError)})
 			continue
 		}
-		if f.ast == nil || c.leavesOut(f) {
+		if f.ast == nil || c.omitIfUnavailable(f) {
 			continue
 		}
-		c.directives(f)
-		c.stackLimit(f)
+		c.checkDirectives(f)
+		c.checkStackLimit(f)
 		p.files = append(p.files, f)
 	}
 	if len(p.files) == 0 {
-		c.refused.add(Problem{File: at.f.shown(at.dir), Reason: i18n.New(
+		c.refusals.add(Problem{File: at.f.displayPath(at.dir), Reason: i18n.New(
 			"contains no Go files for this build",
 			"其中没有用于这次构建的 Go 文件")})
 	}
 	return true
 }
 
-// leavesOut reports whether a file of another module imports a package that graded
+// omitIfUnavailable reports whether a file of another module imports a package that graded
 // servers can't use. Such a file is skipped, as go skips files for other systems.
 // Usually nobody misses it: think of a logger's HTTP handler. Otherwise, advise says
 // why a name is undefined.
-func (c *checker) leavesOut(f *file) bool {
+func (c *checker) omitIfUnavailable(f *file) bool {
 	imp := unavailableImport(f.ast, "")
 	if imp == "" {
 		return false
@@ -422,9 +424,9 @@ func (c *checker) leavesOut(f *file) bool {
 	for name := range f.ast.Scope.Objects {
 		why := i18n.Sprintf(
 			"%s is declared in %s, which isn't compiled because it imports %s.",
-			"%s 在 %s 中声明，但该文件导入了 %s，因此没有编译。", name, f.shown, imp)
-		c.leftOut[path.Dir(f.shown)+"."+name] = why // as its own package writes it
-		c.leftOut[f.ast.Name.Name+"."+name] = why   // as other packages write it
+			"%s 在 %s 中声明，但该文件导入了 %s，因此没有编译。", name, f.displayPath, imp)
+		c.omittedNames[path.Dir(f.displayPath)+"."+name] = why // as its own package writes it
+		c.omittedNames[f.ast.Name.Name+"."+name] = why         // as other packages write it
 	}
 	return true
 }
@@ -434,8 +436,8 @@ func (c *checker) leavesOut(f *file) bool {
 func unavailableImport(f *ast.File, except string) string {
 	for _, spec := range f.Imports {
 		imp, _ := strconv.Unquote(spec.Path.Value)
-		onThisHost := outsidePage[imp] && runtime.GOOS != "js"
-		available := allowed[imp] || forModules[imp] || onThisHost
+		onThisHost := optionalDependencyPackages[imp] && runtime.GOOS != "js"
+		available := allowedPackages[imp] || dependencyPackages[imp] || onThisHost
 		if isStandard(imp) && !available && imp != except {
 			return imp
 		}
@@ -443,11 +445,11 @@ func unavailableImport(f *ast.File, except string) string {
 	return ""
 }
 
-// matches reports whether go would use a file in this build that isn't a Go file.
-func (f *folder) matches(dir, name string) bool {
-	ctx := f.match
+// matchesBuild reports whether go would use a file in this build that isn't a Go file.
+func (f *folder) matchesBuild(dir, name string) bool {
+	ctx := f.buildContext
 	ctx.OpenFile = func(string) (io.ReadCloser, error) {
-		b, err := f.file(path.Join(dir, name), f.lim.FileSize)
+		b, err := f.readFile(path.Join(dir, name), f.limits.FileSize)
 		return io.NopCloser(bytes.NewReader(b)), err
 	}
 	ok, err := ctx.MatchFile(dir, name)
@@ -458,18 +460,18 @@ func (f *folder) matches(dir, name string) bool {
 // versions in go.mod, and their packages in vendor/modules.txt.
 func (t *Tree) addModules() {
 	packages := make(map[*Module][]string)
-	t.others = make(map[string]*Module)
+	t.otherModules = make(map[string]*Module)
 	for _, p := range t.code.pkgs {
 		if p.module != nil {
 			packages[p.module] = append(packages[p.module], p.importPath)
-			t.others[p.importPath] = p.module
+			t.otherModules[p.importPath] = p.module
 		}
 	}
 	if len(packages) == 0 {
 		return
 	}
 	var list strings.Builder
-	for _, m := range sorted(packages) {
+	for _, m := range sortedModules(packages) {
 		t.Files["go.mod"] = fmt.Appendf(t.Files["go.mod"], "\nrequire %s %s\n", m.Path, m.Version)
 		fmt.Fprintf(&list, "# %s %s\n## explicit; go %s\n", m.Path, m.Version, m.GoLine)
 		for _, p := range slices.Sorted(slices.Values(packages[m])) {
@@ -479,6 +481,6 @@ func (t *Tree) addModules() {
 	t.Files["vendor/modules.txt"] = []byte(list.String())
 }
 
-func sorted[V any](m map[*Module]V) []*Module {
+func sortedModules[V any](m map[*Module]V) []*Module {
 	return slices.SortedFunc(maps.Keys(m), func(a, b *Module) int { return strings.Compare(a.Path, b.Path) })
 }

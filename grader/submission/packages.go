@@ -61,13 +61,13 @@ func (t *Tree) Packages(goVersion string) (map[string]*Package, error) {
 		}
 		p := packages[imp]
 		if p == nil {
-			p = &Package{Path: imp, Dir: dir, Module: t.others[imp], Submitted: dir == t.Main}
+			p = &Package{Path: imp, Dir: dir, Module: t.otherModules[imp], Submitted: dir == t.Main}
 			packages[imp] = p
 		}
 		p.Files = append(p.Files, name)
 		p.addImports(file.Imports)
 		// Modules from the course's list are the same for every submission.
-		if t.files[name] != nil && (p.Module == nil || t.code.others.listed == nil) {
+		if t.parsedFiles[name] != nil && (p.Module == nil || t.code.modules.allowList == nil) {
 			p.Submitted = true
 		}
 	}

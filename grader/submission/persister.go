@@ -17,51 +17,51 @@ import (
 // call at the end of each method that writes to the fields, which reports both fields
 // to the host.
 
-// disk is the student's Persister.
-type disk struct {
+// persisterInfo is the student's Persister.
+type persisterInfo struct {
 	state, snapshot string // names of its fields; snapshot may be ""
-	made            bool   // it has func MakePersister() *Persister
+	hasConstructor  bool   // it has func MakePersister() *Persister
 }
 
 const (
-	diskType = "Persister"
-	saved    = "raftlabSaved" // declared in the generated file of package raft
+	persisterType = "Persister"
+	saveHook      = "raftlabSaved" // declared in the generated file of package raft
 )
 
-// findDisk finds the student's Persister and edits its methods. It returns nil if there
+// findRaftPersister finds the student's Persister and edits its methods. It returns nil if there
 // is none. Then the generated file declares it.
-func (c *checker) findDisk() *disk {
-	d := c.diskIn(c.pkgs[0].files)
+func (c *checker) findRaftPersister() *persisterInfo {
+	d := c.instrumentPersister(c.pkgs[0].files)
 	if d != nil && d.state != "" && d.state != d.snapshot {
 		c.rejectDirectWrites(d)
 	}
 	return d
 }
 
-// diskIn finds the Persister in a package's files and edits its methods.
-func (c *checker) diskIn(files []*file) *disk {
+// instrumentPersister finds the Persister in a package's files and edits its methods.
+func (c *checker) instrumentPersister(files []*file) *persisterInfo {
 	var (
-		decl    *ast.TypeSpec
-		at      *file
-		methods = make(map[string]*ast.FuncDecl)
-		in      = make(map[string]*file)
-		d       = &disk{}
+		decl        *ast.TypeSpec
+		at          *file
+		methods     = make(map[string]*ast.FuncDecl)
+		methodFiles = make(map[string]*file)
+		d           = &persisterInfo{}
 	)
 	for _, f := range files {
 		for _, dl := range f.ast.Decls {
 			switch dl := dl.(type) {
 			case *ast.FuncDecl:
-				if dl.Recv != nil && receiver(dl) == diskType && dl.Body != nil {
+				if dl.Recv != nil && receiverType(dl) == persisterType && dl.Body != nil {
 					methods[dl.Name.Name] = dl
-					in[dl.Name.Name] = f
+					methodFiles[dl.Name.Name] = f
 				}
 				isConstructor := dl.Recv == nil && dl.Name.Name == "MakePersister"
 				if isConstructor && dl.Type.Params.NumFields() == 0 && dl.Type.Results.NumFields() == 1 {
-					d.made = true
+					d.hasConstructor = true
 				}
 			case *ast.GenDecl:
 				for _, spec := range dl.Specs {
-					if t, ok := spec.(*ast.TypeSpec); ok && t.Name.Name == diskType {
+					if t, ok := spec.(*ast.TypeSpec); ok && t.Name.Name == persisterType {
 						decl, at = t, f
 					}
 				}
@@ -72,10 +72,10 @@ func (c *checker) diskIn(files []*file) *disk {
 		return nil
 	}
 	fields := byteFields(decl)
-	d.state = fieldIn(methods["ReadRaftState"], fields, "raftstate", "raftState", "state")
-	d.snapshot = fieldIn(methods["ReadSnapshot"], fields, "snapshot")
+	d.state = findDataField(methods["ReadRaftState"], fields, "raftstate", "raftState", "state")
+	d.snapshot = findDataField(methods["ReadSnapshot"], fields, "snapshot")
 	if d.state == "" || d.state == d.snapshot {
-		c.broken.add(at.problem(decl.Pos(), i18n.New(
+		c.compileErrors.add(at.problem(decl.Pos(), i18n.New(
 			"can't tell which field of Persister holds the Raft state: ReadRaftState must return a field of type []byte",
 			"无法确定 Persister 的哪个字段保存 Raft 状态：ReadRaftState 必须返回一个 []byte 类型的字段"),
 			i18n.New(
@@ -83,7 +83,7 @@ func (c *checker) diskIn(files []*file) *disk {
 				"请恢复课程的 persister.go。你可以往里添加方法。")))
 		return d
 	}
-	c.reportSaves(methods, in)
+	c.instrumentSaves(methods, methodFiles)
 	return d
 }
 
@@ -104,11 +104,11 @@ func byteFields(t *ast.TypeSpec) map[string]bool {
 	return fields
 }
 
-// fieldIn returns the field that a method reads or, if there is none, the first of the
+// findDataField returns the field that a method reads or, if there is none, the first of the
 // names that is a field.
-func fieldIn(fn *ast.FuncDecl, fields map[string]bool, names ...string) string {
+func findDataField(fn *ast.FuncDecl, fields map[string]bool, names ...string) string {
 	found := ""
-	if self := self(fn); self != "" {
+	if self := pointerReceiverName(fn); self != "" {
 		ast.Inspect(fn.Body, func(n ast.Node) bool {
 			sel, ok := n.(*ast.SelectorExpr)
 			readsField := ok && isIdent(sel.X, self) && fields[sel.Sel.Name]
@@ -126,8 +126,8 @@ func fieldIn(fn *ast.FuncDecl, fields map[string]bool, names ...string) string {
 	return found
 }
 
-// self returns the name of a method's receiver if it is a pointer, or "".
-func self(fn *ast.FuncDecl) string {
+// pointerReceiverName returns the name of a method's receiver if it is a pointer, or "".
+func pointerReceiverName(fn *ast.FuncDecl) string {
 	isMethod := fn != nil && fn.Recv != nil && len(fn.Recv.List) > 0
 	if !isMethod || len(fn.Recv.List[0].Names) == 0 {
 		return ""
@@ -138,14 +138,14 @@ func self(fn *ast.FuncDecl) string {
 	return fn.Recv.List[0].Names[0].Name
 }
 
-// reportSaves edits the methods that write. If a method writes while its caller holds
+// instrumentSaves edits the methods that write. If a method writes while its caller holds
 // the lock, the caller reports both fields at once.
-func (c *checker) reportSaves(methods map[string]*ast.FuncDecl, in map[string]*file) {
+func (c *checker) instrumentSaves(methods map[string]*ast.FuncDecl, methodFiles map[string]*file) {
 	writes := make(map[string]bool)
 	locks := make(map[string]bool)
-	inner := make(map[string]bool)
+	calledUnderLock := make(map[string]bool)
 	for name, fn := range methods {
-		writes[name], locks[name] = assigns(fn), callsLock(fn)
+		writes[name], locks[name] = writesReceiver(fn), callsLock(fn)
 	}
 	for changed := true; changed; {
 		changed = false
@@ -153,29 +153,29 @@ func (c *checker) reportSaves(methods map[string]*ast.FuncDecl, in map[string]*f
 			if !locks[name] {
 				continue
 			}
-			for _, called := range callsOf(fn) {
+			for _, called := range calledMethods(fn) {
 				if writes[called] && !locks[called] {
-					if !writes[name] || !inner[called] {
+					if !writes[name] || !calledUnderLock[called] {
 						changed = true
 					}
 					writes[name] = true
-					inner[called] = true
+					calledUnderLock[called] = true
 				}
 			}
 		}
 	}
 	for name, fn := range methods {
-		if writes[name] && !inner[name] {
-			f := in[name]
+		if writes[name] && !calledUnderLock[name] {
+			f := methodFiles[name]
 			at := f.fset.PositionFor(fn.Body.Lbrace, false)
-			report := fmt.Sprintf(" defer %s(%s);", saved, self(fn))
+			report := fmt.Sprintf(" defer %s(%s);", saveHook, pointerReceiverName(fn))
 			f.edits = append(f.edits, edit{at.Offset + 1, at.Offset + 1, at.Line, at.Column + 1, report})
 		}
 	}
 }
 
-// root returns the first identifier of an expression such as ps.a.b[i].
-func root(e ast.Expr) ast.Expr {
+// rootOperand returns the first identifier of an expression such as ps.a.b[i].
+func rootOperand(e ast.Expr) ast.Expr {
 	for {
 		switch x := e.(type) {
 		case *ast.SelectorExpr:
@@ -194,9 +194,9 @@ func root(e ast.Expr) ast.Expr {
 	}
 }
 
-// assigns reports whether a method changes what its receiver points to.
-func assigns(fn *ast.FuncDecl) bool {
-	self := self(fn)
+// writesReceiver reports whether a method changes what its receiver points to.
+func writesReceiver(fn *ast.FuncDecl) bool {
+	self := pointerReceiverName(fn)
 	found := false
 	if self == "" {
 		return false
@@ -205,12 +205,12 @@ func assigns(fn *ast.FuncDecl) bool {
 		switch n := n.(type) {
 		case *ast.AssignStmt:
 			for _, l := range n.Lhs {
-				if _, plain := l.(*ast.Ident); !plain && isIdent(root(l), self) {
+				if _, plain := l.(*ast.Ident); !plain && isIdent(rootOperand(l), self) {
 					found = true
 				}
 			}
 		case *ast.CallExpr:
-			if isIdent(n.Fun, "copy") && len(n.Args) == 2 && isIdent(root(n.Args[0]), self) {
+			if isIdent(n.Fun, "copy") && len(n.Args) == 2 && isIdent(rootOperand(n.Args[0]), self) {
 				found = true
 			}
 		}
@@ -222,7 +222,7 @@ func assigns(fn *ast.FuncDecl) bool {
 func callsLock(fn *ast.FuncDecl) bool {
 	found := false
 	ast.Inspect(fn.Body, func(n ast.Node) bool {
-		if sel, ok := n.(*ast.SelectorExpr); ok && sel.Sel.Name == "Lock" && isIdent(root(sel.X), self(fn)) {
+		if sel, ok := n.(*ast.SelectorExpr); ok && sel.Sel.Name == "Lock" && isIdent(rootOperand(sel.X), pointerReceiverName(fn)) {
 			found = true
 		}
 		return true
@@ -230,12 +230,12 @@ func callsLock(fn *ast.FuncDecl) bool {
 	return found
 }
 
-// callsOf returns the methods that a method calls on its receiver.
-func callsOf(fn *ast.FuncDecl) []string {
+// calledMethods returns the methods that a method calls on its receiver.
+func calledMethods(fn *ast.FuncDecl) []string {
 	var names []string
 	ast.Inspect(fn.Body, func(n ast.Node) bool {
 		if call, ok := n.(*ast.CallExpr); ok {
-			if sel, ok := call.Fun.(*ast.SelectorExpr); ok && self(fn) != "" && isIdent(sel.X, self(fn)) {
+			if sel, ok := call.Fun.(*ast.SelectorExpr); ok && pointerReceiverName(fn) != "" && isIdent(sel.X, pointerReceiverName(fn)) {
 				names = append(names, sel.Sel.Name)
 			}
 		}
@@ -246,48 +246,48 @@ func callsOf(fn *ast.FuncDecl) []string {
 
 // rejectDirectWrites reports code outside of the Persister's methods that writes to its
 // fields, because the grader wouldn't notice such a save.
-func (c *checker) rejectDirectWrites(d *disk) {
-	holders := make(map[string]bool) // names of variables and fields with the type *Persister
-	each := func(f *file, visit func(n ast.Node, owner string)) {
+func (c *checker) rejectDirectWrites(d *persisterInfo) {
+	persisterNames := make(map[string]bool) // names of variables and fields with the type *Persister
+	walk := func(f *file, visit func(n ast.Node, owner string)) {
 		for _, dl := range f.ast.Decls {
 			owner := ""
 			if fn, ok := dl.(*ast.FuncDecl); ok && fn.Recv != nil {
-				owner = receiver(fn)
+				owner = receiverType(fn)
 			}
 			ast.Inspect(dl, func(n ast.Node) bool { visit(n, owner); return true })
 		}
 	}
 	for _, f := range c.pkgs[0].files {
-		each(f, func(n ast.Node, owner string) {
-			if field, ok := n.(*ast.Field); ok && owner != diskType {
-				if star, ok := field.Type.(*ast.StarExpr); ok && isIdent(star.X, diskType) {
+		walk(f, func(n ast.Node, owner string) {
+			if field, ok := n.(*ast.Field); ok && owner != persisterType {
+				if star, ok := field.Type.(*ast.StarExpr); ok && isIdent(star.X, persisterType) {
 					for _, id := range field.Names {
-						holders[id.Name] = true
+						persisterNames[id.Name] = true
 					}
 				}
 			}
 		})
 	}
 	for _, f := range c.pkgs[0].files {
-		each(f, func(n ast.Node, owner string) {
+		walk(f, func(n ast.Node, owner string) {
 			as, ok := n.(*ast.AssignStmt)
-			if !ok || owner == diskType || as.Tok == token.DEFINE {
+			if !ok || owner == persisterType || as.Tok == token.DEFINE {
 				return
 			}
 			for _, l := range as.Lhs {
 				sel, ok := l.(*ast.SelectorExpr)
-				if !ok || !d.stores(sel.Sel.Name) {
+				if !ok || !d.isDataField(sel.Sel.Name) {
 					continue
 				}
-				held := ""
+				operand := ""
 				switch x := sel.X.(type) {
 				case *ast.Ident:
-					held = x.Name
+					operand = x.Name
 				case *ast.SelectorExpr:
-					held = x.Sel.Name
+					operand = x.Sel.Name
 				}
-				if holders[held] {
-					c.broken.add(f.problem(l.Pos(), i18n.Sprintf(
+				if persisterNames[operand] {
+					c.compileErrors.add(f.problem(l.Pos(), i18n.Sprintf(
 						"writes the Persister's field %s directly, but the grader notices a save only in a method of Persister",
 						"直接写入了 Persister 的字段 %s，但评分器只能在 Persister 的方法里注意到保存", sel.Sel.Name),
 						i18n.New(
@@ -299,8 +299,8 @@ func (c *checker) rejectDirectWrites(d *disk) {
 	}
 }
 
-// stores reports whether a field holds the Raft state or the snapshot.
-func (d *disk) stores(field string) bool {
+// isDataField reports whether a field holds the Raft state or the snapshot.
+func (d *persisterInfo) isDataField(field string) bool {
 	isSnapshot := d.snapshot != "" && field == d.snapshot
 	return field == d.state || isSnapshot
 }
@@ -320,23 +320,23 @@ var persisterText string
 //go:embed glue/server.txt
 var serverText string
 
-// glue returns Go code for the generated file: it makes a disk, names its snapshot, and
+// glueSnippets returns Go code for the generated file: it makes a disk, names its snapshot, and
 // sets that from an expression.
-func (d *disk) glue(from string) (made, snapshot, read string) {
-	made = "new(Persister)"
+func (d *persisterInfo) glueSnippets(from string) (create, snapshot, restore string) {
+	create = "new(Persister)"
 	snapshot = "nil"
-	if d.made {
-		made = "MakePersister()"
+	if d.hasConstructor {
+		create = "MakePersister()"
 	}
 	if d.snapshot != "" {
 		snapshot = "ps." + d.snapshot
-		read = "if len(" + from + ") > 0 { " + snapshot + " = " + from + " }"
+		restore = "if len(" + from + ") > 0 { " + snapshot + " = " + from + " }"
 	}
-	return made, snapshot, read
+	return create, snapshot, restore
 }
 
-func (c *adapted) classicGlue(g edition) []byte {
-	text, d := classicText, c.disk
+func (c *adaptedCode) classicGlue(g courseYear) []byte {
+	text, d := classicText, c.raftPersister
 	server := serverText
 	if g.noSnapshots {
 		server, _, _ = strings.Cut(server, "// Snapshot")
@@ -350,14 +350,14 @@ func (c *adapted) classicGlue(g edition) []byte {
 		if g.plainGob {
 			text += "func (ps *Persister) SaveSnapshot(b []byte) { ps.mu.Lock(); ps.snapshot = b; ps.mu.Unlock(); raftlabSaved(ps) }\n"
 		}
-		d = &disk{state: "raftstate", snapshot: "snapshot", made: true}
+		d = &persisterInfo{state: "raftstate", snapshot: "snapshot", hasConstructor: true}
 	}
-	made, snapshot, read := d.glue("env.Snapshot")
+	create, snapshot, restore := d.glueSnippets("env.Snapshot")
 	var fields, service []string
-	for _, f := range slices.Sorted(maps.Keys(c.applies)) {
-		fields = append(fields, f+": "+c.applies[f]+",")
+	for _, f := range slices.Sorted(maps.Keys(c.applyFields)) {
+		fields = append(fields, f+": "+c.applyFields[f]+",")
 	}
-	if c.conditional(g) {
+	if c.usesCondInstall(g) {
 		service = append(service, "env.CondInstall = func(rf raftlabguest.Raft, term, index int, b []byte) bool {",
 			"return rf.(*raftlabServer).rf.CondInstallSnapshot(term, index, b)", "}")
 	}
@@ -368,54 +368,54 @@ func (c *adapted) classicGlue(g edition) []byte {
 		service = append(service, "env.Redelivers = true")
 	}
 	return []byte(strings.NewReplacer(
-		"GUEST", c.kitPath("guest"), "SYNC", c.kitPath("sync"), "STATE", d.state, "READSNAPSHOT", read, "SNAPSHOT", snapshot,
-		"NEWDISK", made, "FIELDS", strings.Join(fields, "\n"), "SERVICE", strings.Join(service, "\n"),
+		"GUEST", c.kitPath("guest"), "SYNC", c.kitPath("sync"), "STATE", d.state, "READSNAPSHOT", restore, "SNAPSHOT", snapshot,
+		"NEWDISK", create, "FIELDS", strings.Join(fields, "\n"), "SERVICE", strings.Join(service, "\n"),
 	).Replace(text))
 }
 
-// applyFields maps the fields of ApplyMsg that the service reads to expressions with the student's
+// mapApplyFields maps the fields of ApplyMsg that the service reads to expressions with the student's
 // message m. Some students rename the indexes.
-func (c *checker) applyFields() map[string]string {
+func (c *checker) mapApplyFields() map[string]string {
 	var st *ast.StructType
 	var at *file
 	for _, f := range c.pkgs[0].files {
-		if s := declared[*ast.StructType](f.ast, "ApplyMsg"); s != nil {
+		if s := findTypeExpr[*ast.StructType](f.ast, "ApplyMsg"); s != nil {
 			st, at = s, f
 		}
 	}
 	if st == nil {
 		return nil // the compiler reports it
 	}
-	has := make(map[string]string) // name -> type
+	fieldTypes := make(map[string]string) // name -> type
 	var names []string
 	for _, field := range st.Fields.List {
 		for _, id := range field.Names {
-			has[id.Name] = typeName(field.Type, at)
+			fieldTypes[id.Name] = typeName(field.Type, at)
 			names = append(names, id.Name)
 		}
 	}
 	if isIndexOnly(st) {
 		valid := "true"
-		if has["UseSnapshot"] != "" {
+		if fieldTypes["UseSnapshot"] != "" {
 			valid = "!m.UseSnapshot"
 		}
 		return map[string]string{"CommandValid": valid, "Command": "m.Command", "CommandIndex": "m.Index"}
 	}
 	fields := make(map[string]string)
 	for _, want := range strings.Fields("CommandValid Command CommandIndex SnapshotValid Snapshot SnapshotTerm SnapshotIndex") {
-		if has[want] != "" {
+		if fieldTypes[want] != "" {
 			fields[want] = "m." + want
 			continue
 		}
-		begin, isIndex := strings.CutSuffix(want, "Index")
+		prefix, isIndex := strings.CutSuffix(want, "Index")
 		for _, n := range names {
-			looksLikeIndex := has[n] == "int" && strings.HasPrefix(n, begin) && n != begin+"Term"
+			looksLikeIndex := fieldTypes[n] == "int" && strings.HasPrefix(n, prefix) && n != prefix+"Term"
 			if isIndex && looksLikeIndex {
 				fields[want] = "m." + n
 			}
 		}
 		if fields[want] == "" && strings.HasPrefix(want, "Command") {
-			c.broken.add(at.problem(st.Pos(), i18n.Sprintf(
+			c.compileErrors.add(at.problem(st.Pos(), i18n.Sprintf(
 				"ApplyMsg has no field %s, so the service can't tell what to apply",
 				"ApplyMsg 没有字段 %s，服务无法知道要应用什么", want), i18n.New(
 				"Restore the lab's fields: CommandValid bool, Command interface{}, CommandIndex int.",
@@ -425,12 +425,12 @@ func (c *checker) applyFields() map[string]string {
 	return fields
 }
 
-// conditional reports whether the service asks CondInstallSnapshot before it accepts a
+// usesCondInstall reports whether the service asks CondInstallSnapshot before it accepts a
 // snapshot. It does so if the course's test harness in the checkout does. If the
 // harness is missing, the year decides.
-func (c *checker) conditional(g edition) bool {
+func (c *checker) usesCondInstall(g courseYear) bool {
 	const name = "CondInstallSnapshot"
-	if fn, _ := c.pkgs[0].find("Raft", name); fn == nil {
+	if fn, _ := c.pkgs[0].findFunc("Raft", name); fn == nil {
 		return false
 	}
 	for _, f := range c.harnessFiles {

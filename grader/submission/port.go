@@ -25,23 +25,23 @@ import (
 // for a browser expects the least from its system.
 var otherSystems = []string{"js", "linux"}
 
-// listOther lists the files of another module's package, or returns nil if its folder
+// listDependency lists the files of another module's package, or returns nil if its folder
 // can't be read. If the files for wasip1 lack a name that is in use, it lists the files
 // for a system that has the name.
-func (c *checker) listOther(p *pkg, at place) *dir {
+func (c *checker) listDependency(p *pkg, at location) *dir {
 	best := at.f.list(at.dir)
 	// No other system's calls work in the sandbox, and x/sys consists of them.
 	if best == nil || len(best.skipped) == 0 || at.module.Path == "golang.org/x/sys" {
 		return best
 	}
-	_, missing := c.survey(p, best)
+	_, missing := c.scanNames(p, best)
 	most := 0
 	for _, system := range otherSystems {
 		f := *at.f
-		f.match.GOOS = system
+		f.buildContext.GOOS = system
 		f.dirs = make(map[string]*dir)
 		d := f.list(at.dir)
-		declared, _ := c.survey(p, d)
+		declared, _ := c.scanNames(p, d)
 		maps.DeleteFunc(declared, func(name string, _ bool) bool { return !missing[name] })
 		if len(declared) > most {
 			best, most = d, len(declared)
@@ -50,9 +50,9 @@ func (c *checker) listOther(p *pkg, at place) *dir {
 	return best
 }
 
-// survey returns the names that the usable files in d declare. It also returns the
+// scanNames returns the names that the usable files in d declare. It also returns the
 // undeclared names that these files or the importers of p use.
-func (c *checker) survey(p *pkg, d *dir) (declared, missing map[string]bool) {
+func (c *checker) scanNames(p *pkg, d *dir) (declared, missing map[string]bool) {
 	if d == nil {
 		return nil, nil
 	}
@@ -60,8 +60,8 @@ func (c *checker) survey(p *pkg, d *dir) (declared, missing map[string]bool) {
 	missing = make(map[string]bool)
 	pkgName := path.Base(p.importPath)
 	for _, s := range d.sources {
-		c.surveyed += int64(len(s.src))
-		if c.surveyed > int64(1+len(otherSystems))*c.f.lim.SourceSize {
+		c.scannedBytes += int64(len(s.src))
+		if c.scannedBytes > int64(1+len(otherSystems))*c.folder.limits.SourceSize {
 			return nil, nil
 		}
 		f, err := parser.ParseFile(token.NewFileSet(), s.name, s.src, 0)
@@ -89,21 +89,21 @@ func (c *checker) survey(p *pkg, d *dir) (declared, missing map[string]bool) {
 // selections returns the names that a file selects from each name that it doesn't
 // declare, such as a package's.
 func (f *file) selections() map[string]map[string]bool {
-	if f.selected == nil {
-		f.selected = make(map[string]map[string]bool)
+	if f.selectionCache == nil {
+		f.selectionCache = make(map[string]map[string]bool)
 		ast.Inspect(f.ast, func(n ast.Node) bool {
 			if sel, ok := n.(*ast.SelectorExpr); ok {
 				if id, ok := sel.X.(*ast.Ident); ok && id.Obj == nil {
-					if f.selected[id.Name] == nil {
-						f.selected[id.Name] = make(map[string]bool)
+					if f.selectionCache[id.Name] == nil {
+						f.selectionCache[id.Name] = make(map[string]bool)
 					}
-					f.selected[id.Name][sel.Sel.Name] = true
+					f.selectionCache[id.Name][sel.Sel.Name] = true
 				}
 			}
 			return true
 		})
 	}
-	return f.selected
+	return f.selectionCache
 }
 
 // portableName returns a file name that go accepts for every system. Native builds can
@@ -120,7 +120,7 @@ func portableName(name string) string {
 
 // port rewrites a file of another module and parses it again. Lines keep their numbers.
 // f.ast is nil afterwards if the result has a syntax error.
-func (c *checker) port(f *file, at place) {
+func (c *checker) port(f *file, at location) {
 	edits := slices.Concat(f.dropDirectives(), c.inlineEmbedded(f, at))
 	if at.module.Path == deadlockModule {
 		edits = append(edits, f.usePlainMutexes()...)
@@ -130,7 +130,7 @@ func (c *checker) port(f *file, at place) {
 	}
 	slices.SortStableFunc(edits, func(a, b edit) int { return a.from - b.from })
 	f.src, f.fset = splice(f.src, edits), token.NewFileSet()
-	f.ast = parse(f.fset, f.shown, f.src, &c.refused)
+	f.ast = parse(f.fset, f.displayPath, f.src, &c.refusals)
 }
 
 // replacement returns the edit that replaces the source between two positions.
@@ -159,7 +159,7 @@ func (f *file) dropDirectives() []edit {
 // inlineEmbedded returns edits that turn embedded strings and byte slices into literals,
 // so that the compiler reads only Go files. The literals count as source code. It
 // returns nil if the file embeds anything else.
-func (c *checker) inlineEmbedded(f *file, at place) []edit {
+func (c *checker) inlineEmbedded(f *file, at location) []edit {
 	i := slices.IndexFunc(f.ast.Imports, func(s *ast.ImportSpec) bool {
 		return s.Path.Value == `"embed"` && importName(s) == "_"
 	})
@@ -189,10 +189,10 @@ func (c *checker) inlineEmbedded(f *file, at place) []edit {
 				continue
 			}
 			name = path.Join(at.dir, name)
-			if ok, _ := at.f.isDir(path.Dir(name)); !ok || c.totalSize > c.f.lim.SourceSize {
+			if ok, _ := at.f.isDir(path.Dir(name)); !ok || c.totalSize > c.folder.limits.SourceSize {
 				return nil
 			}
-			data, err := at.f.file(name, c.f.lim.FileSize)
+			data, err := at.f.readFile(name, c.folder.limits.FileSize)
 			if err != nil {
 				return nil
 			}

@@ -16,7 +16,7 @@ import (
 )
 
 // lab returns the files of testdata/lab.txt, those in more added or replaced.
-func lab(t testing.TB, more map[string]string) fstest.MapFS {
+func labFiles(t testing.TB, more map[string]string) fstest.MapFS {
 	archive, err := txtar.ParseFile("testdata/lab.txt")
 	if err != nil {
 		t.Fatal(err)
@@ -45,7 +45,7 @@ func kindOf(t *testing.T, err error) (submission.Kind, string) {
 // is the one that the code imports from.
 func TestConfine(t *testing.T) {
 	root := t.TempDir()
-	if err := os.CopyFS(root, lab(t, nil)); err != nil {
+	if err := os.CopyFS(root, labFiles(t, nil)); err != nil {
 		t.Fatal(err)
 	}
 	write(t, filepath.Join(root, "solution", "solution.go"), []byte("package solution\n"))
@@ -68,7 +68,7 @@ func TestConfine(t *testing.T) {
 // A go.mod above whose module the code does not import from does not count.
 func TestStrangersGoMod(t *testing.T) {
 	root := t.TempDir()
-	if err := os.CopyFS(filepath.Join(root, "hand-in"), lab(t, nil)); err != nil {
+	if err := os.CopyFS(filepath.Join(root, "hand-in"), labFiles(t, nil)); err != nil {
 		t.Fatal(err)
 	}
 	if err := os.Remove(filepath.Join(root, "hand-in", "go.mod")); err != nil {
@@ -86,7 +86,7 @@ func TestStrangersGoMod(t *testing.T) {
 
 // FuzzPrepare: whatever the file holds, Prepare gives a tree or an *Error.
 func FuzzPrepare(f *testing.F) {
-	base := lab(f, nil)
+	base := labFiles(f, nil)
 	f.Add(string(base["raft/raft.go"].Data))
 	f.Add("package raft\n//go:linkname a b\nimport \"C\"\n")
 	f.Add("package raft\nimport . `sync`; type Raft struct{ Raft }; func (r Raft) Start() {}; func Make[T any](T) {}")

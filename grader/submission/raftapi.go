@@ -11,27 +11,27 @@ import (
 // method for the service or a field of ApplyMsg. If the student's copy has more than
 // the kit's, and lacks nothing, then it is compiled.
 
-// usesOwnAPI reports whether the student's raftapi replaces the kit's.
-func (c *checker) usesOwnAPI(importPath string) bool {
-	implementsAPI := c.l.ownRaft() && !c.l.year.classic
-	if !implementsAPI || !strings.HasPrefix(importPath, c.l.edition.Module+"/") {
+// usesStudentAPI reports whether the student's raftapi replaces the kit's.
+func (c *checker) usesStudentAPI(importPath string) bool {
+	implementsAPI := c.layout.usesStudentRaft() && !c.layout.year.classic
+	if !implementsAPI || !strings.HasPrefix(importPath, c.layout.edition.Module+"/") {
 		return false
 	}
-	d := c.f.list(c.ownDir(importPath))
+	d := c.folder.list(c.packageDir(importPath))
 	if d == nil {
 		return false
 	}
-	own := make(map[string]string)
-	ours := c.kitNames("raftapi")
+	studentNames := make(map[string]string)
+	kitNames := c.kitNames("raftapi")
 	for _, s := range d.sources {
-		addNames(own, parseQuietly(s))
+		addNames(studentNames, parseQuietly(s))
 	}
-	if c.l.year.noKill {
-		delete(ours, "Raft.Kill")
+	if c.layout.year.noKill {
+		delete(kitNames, "Raft.Kill")
 	}
-	same := len(own) == len(ours)
-	for name, t := range ours {
-		other, ok := own[name]
+	same := len(studentNames) == len(kitNames)
+	for name, t := range kitNames {
+		other, ok := studentNames[name]
 		if !ok {
 			return false
 		}
@@ -50,7 +50,7 @@ func addNames(names map[string]string, file *ast.File) {
 		switch d := d.(type) {
 		case *ast.FuncDecl:
 			if d.Recv != nil {
-				names[receiver(d)+"."+d.Name.Name] = ""
+				names[receiverType(d)+"."+d.Name.Name] = ""
 			} else {
 				names[d.Name.Name] = ""
 			}
@@ -85,7 +85,7 @@ func members(spec *ast.TypeSpec) map[string]string {
 	for _, f := range list.List {
 		t := typeName(f.Type, nil)
 		if fn, ok := f.Type.(*ast.FuncType); ok {
-			t = fmt.Sprint(types(fn.Params, nil), types(fn.Results, nil))
+			t = fmt.Sprint(fieldTypeNames(fn.Params, nil), fieldTypeNames(fn.Results, nil))
 		}
 		for _, id := range f.Names {
 			names[spec.Name.Name+"."+id.Name] = t

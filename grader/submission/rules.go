@@ -9,13 +9,13 @@ import (
 // Allowed reports whether submitted code may import a standard package. If not, it
 // returns the reason and what to do instead. The page's editor uses it too.
 func Allowed(path string) (ok bool, reason, advice i18n.Text) {
-	if allowed[path] {
+	if allowedPackages[path] {
 		return true, i18n.Text{}, i18n.Text{}
 	}
-	if r, known := refused[path]; known {
+	if r, known := refusedPackages[path]; known {
 		return false, r.reason, r.advice
 	}
-	for _, r := range refusedTrees {
+	for _, r := range refusedPrefixes {
 		if strings.HasPrefix(path, r.prefix) {
 			return false, r.reason, r.advice
 		}
@@ -24,15 +24,15 @@ func Allowed(path string) (ok bool, reason, advice i18n.Text) {
 		i18n.New("Use another standard package, or write the code yourself.", "请使用别的标准库包，或自己编写所需代码。")
 }
 
-type rule struct {
+type refusal struct {
 	prefix         string
 	reason, advice i18n.Text
 }
 
-// allowed holds the standard packages that work in the sandbox and can't do harm there.
+// allowedPackages holds the standard packages that work in the sandbox and can't do harm there.
 // Students use os for os.Getenv and os.Exit. It finds no files and no variables, and os/user finds
 // no user.
-var allowed = set(`
+var allowedPackages = wordSet(`
 	bufio bytes cmp context encoding errors fmt hash io iter log maps math os path
 	reflect regexp runtime slices sort strconv strings structs sync time unicode unique unsafe weak
 	container/heap container/list container/ring
@@ -57,15 +57,15 @@ var allowed = set(`
 	unicode/utf16 unicode/utf8
 `)
 
-// forModules holds packages that only other modules may import. In the sandbox there is
+// dependencyPackages holds packages that only other modules may import. In the sandbox there is
 // no system, and the network is private.
-var forModules = set("net syscall")
+var dependencyPackages = wordSet("net syscall")
 
-// outsidePage holds more packages for other modules. The page doesn't have them, so it
+// optionalDependencyPackages holds more packages for other modules. The page doesn't have them, so it
 // leaves out the files that import them.
-var outsidePage = set("go/token log/syslog")
+var optionalDependencyPackages = wordSet("go/token log/syslog")
 
-var refused = map[string]rule{
+var refusedPackages = map[string]refusal{
 	"C": {reason: i18n.New(
 		"cgo is not available: the server runs as WebAssembly",
 		"不能用 cgo：服务器以 WebAssembly 运行"), advice: i18n.New(
@@ -138,7 +138,7 @@ var refused = map[string]rule{
 		`请用 labrpc 联系其他服务器：peers[i].Call("Raft.Method", &args, &reply)。`)},
 }
 
-var refusedTrees = []rule{
+var refusedPrefixes = []refusal{
 	{"net/", i18n.New(
 		"a graded server can't use the network directly",
 		"被评分的服务器不能直接使用网络"), i18n.New(
@@ -161,9 +161,9 @@ var refusedTrees = []rule{
 		"可以使用 crypto/rand、crypto/md5 和 crypto/sha256。")},
 }
 
-// directives maps compiler directives that submitted code can't use to the reason.
+// refusedDirectives maps compiler directives that submitted code can't use to the reason.
 // Unknown directives are rejected too, unless they are in harmless.
-var directives = map[string]i18n.Text{
+var refusedDirectives = map[string]i18n.Text{
 	"embed":      i18n.New("a graded server can only contain Go files", "被评分的服务器只能包含 Go 文件"),
 	"linkname":   i18n.New("it gives access to private parts of other packages", "它能访问其他包的私有部分"),
 	"wasmimport": i18n.New("only the lab's framework can call the grader", "只有实验框架可以调用评分器"),
@@ -173,10 +173,10 @@ var directives = map[string]i18n.Text{
 	"noescape":   i18n.New("it is only for assembly functions", "它只用于汇编函数"),
 }
 
-var harmless = set("build generate noinline norace nocheckptr fix")
+var allowedDirectives = wordSet("build generate noinline norace nocheckptr fix")
 
-// sources holds the extensions of files that go would pass to another compiler.
-var sources = map[string]i18n.Text{
+// nonGoLanguages holds the extensions of files that go would pass to another compiler.
+var nonGoLanguages = map[string]i18n.Text{
 	".s": assembly, ".S": assembly, ".sx": assembly,
 	".c": i18n.Verbatim("C"), ".m": i18n.Verbatim("Objective-C"),
 	".cc": i18n.Verbatim("C++"), ".cpp": i18n.Verbatim("C++"), ".cxx": i18n.Verbatim("C++"),
@@ -187,7 +187,7 @@ var sources = map[string]i18n.Text{
 
 var assembly = i18n.New("assembly", "汇编")
 
-func set(words string) map[string]bool {
+func wordSet(words string) map[string]bool {
 	m := make(map[string]bool)
 	for _, w := range strings.Fields(words) {
 		m[w] = true

@@ -12,7 +12,7 @@ import (
 // Every allowed package is in the standard library, and needs none that is
 // refused for what it could reach.
 func TestAllowedPackages(t *testing.T) {
-	c := exec.Command("go", append([]string{"list", "-deps", "-f", "{{.ImportPath}} {{.Standard}}"}, slices.Sorted(maps.Keys(allowed))...)...)
+	c := exec.Command("go", append([]string{"list", "-deps", "-f", "{{.ImportPath}} {{.Standard}}"}, slices.Sorted(maps.Keys(allowedPackages))...)...)
 	c.Env = append(os.Environ(), "GOOS=wasip1", "GOARCH=wasm", "GOFLAGS=", "CGO_ENABLED=0")
 	c.Stderr = os.Stderr
 	out, err := c.Output()
@@ -32,8 +32,8 @@ func TestAllowedPackages(t *testing.T) {
 
 // Every refusal has a reason and advice.
 func TestRefusals(t *testing.T) {
-	for path := range refused {
-		if allowed[path] {
+	for path := range refusedPackages {
+		if allowedPackages[path] {
 			t.Errorf("%s is both allowed and refused", path)
 		}
 	}

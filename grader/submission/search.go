@@ -13,9 +13,9 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// places returns the folders where a package is searched first. Since 2025, the course
+// usualDirs returns the folders where a package is searched first. Since 2025, the course
 // adds a 1 to the names of folders.
-func places(name string) []string {
+func usualDirs(name string) []string {
 	return []string{name, name + "1", "src/" + name + "1", "src/" + name}
 }
 
@@ -29,11 +29,11 @@ const (
 // findMain finds a package as go would: a stray copy that belongs to no module, or a
 // package raft without Make, counts only if there is nothing else.
 func findMain(f *folder, name string, lab Lab, confined bool) (string, error) {
-	base := f.within()
+	base := f.searchRoot()
 	constructor := lab.constructor()
 	complete := func(p string) bool {
 		// In a crowded folder, the constructor may be in a file that was not read.
-		return name != raftPackage || f.list(p).crowded || declaresFunc(f.list(p), constructor)
+		return name != raftPackage || f.list(p).truncated || declaresFunc(f.list(p), constructor)
 	}
 	inModule := func(p string) bool { return f.inModule(p, confined) }
 	var found []string
@@ -43,7 +43,7 @@ func findMain(f *folder, name string, lab Lab, confined bool) (string, error) {
 			return base, nil
 		}
 	}
-	for _, p := range places(name) {
+	for _, p := range usualDirs(name) {
 		p = path.Join(base, p)
 		if hasPackage(f.list(p), name) {
 			found = append(found, p)
@@ -62,8 +62,8 @@ func findMain(f *folder, name string, lab Lab, confined bool) (string, error) {
 		}
 	}
 	nextToService := func(p string) bool {
-		return slices.ContainsFunc(lab.own(), func(own string) bool {
-			return slices.ContainsFunc(places(own)[:2], func(dir string) bool {
+		return slices.ContainsFunc(lab.servicePackages(), func(own string) bool {
+			return slices.ContainsFunc(usualDirs(own)[:2], func(dir string) bool {
 				return hasPackage(f.list(path.Join(path.Dir(p), dir)), own)
 			})
 		})
@@ -80,27 +80,27 @@ func findMain(f *folder, name string, lab Lab, confined bool) (string, error) {
 	}
 	switch {
 	case len(found) == 0:
-		return "", noPackage(f, name, lab)
+		return "", noPackageError(f, name, lab)
 	case len(found) == 1 || found[0] == base:
 		return found[0], nil
 	}
 	e := &Error{Kind: Usage, Unrecognized: true}
 	for _, p := range found {
 		s := f.list(p).sources[0]
-		e.Problems = append(e.Problems, Problem{File: f.shown(path.Join(p, s.name)), Reason: i18n.Sprintf(
+		e.Problems = append(e.Problems, Problem{File: f.displayPath(path.Join(p, s.name)), Reason: i18n.Sprintf(
 			"several folders contain package %s, and this is one of them",
 			"有几个文件夹含有 package %s，这是其中之一", name)})
 	}
 	e.Problems[0].Advice = i18n.Sprintf(
 		"Choose the one to grade, for example: grade %s",
-		"请选择要评分的那一个，例如：grade %s", f.shown(found[0]))
+		"请选择要评分的那一个，例如：grade %s", f.displayPath(found[0]))
 	return "", e
 }
 
 // inModule reports whether there is a go.mod in a folder or above it.
 func (f *folder) inModule(p string, confined bool) bool {
 	for at := p; ; at = path.Dir(at) {
-		if d := f.list(at); d != nil && d.isMod {
+		if d := f.list(at); d != nil && d.hasGoMod {
 			return true
 		}
 		if at == "." {
@@ -122,7 +122,7 @@ func (f *folder) inModule(p string, confined bool) bool {
 func searchPackage(f *folder, name string, complete func(dir string) bool) ([]string, error) {
 	found, all := f.findDirs(func(d *dir) bool { return hasPackage(d, name) && complete(d.path) })
 	if !all {
-		return nil, unrecognized(i18n.Sprintf(
+		return nil, unrecognizedError(i18n.Sprintf(
 			"found no package %s among the first %d files here",
 			"这里的前 %[2]d 个文件中没有 package %[1]s", name, searchEntries), i18n.Sprintf(
 			"Pass the folder that contains it, for example: grade src/%s1",
@@ -138,7 +138,7 @@ func (f *folder) findDirs(match func(*dir) bool) (found []string, all bool) {
 		depth int
 	}
 	seen := 0
-	for queue := []at{{f.within(), 0}}; len(queue) > 0; queue = queue[1:] {
+	for queue := []at{{f.searchRoot(), 0}}; len(queue) > 0; queue = queue[1:] {
 		d := f.list(queue[0].path)
 		if d == nil {
 			continue
@@ -159,8 +159,8 @@ func (f *folder) findDirs(match func(*dir) bool) (found []string, all bool) {
 	return found, true
 }
 
-// narrow limits the search for the lab's packages to Source.Folder.
-func (f *folder) narrow(folder string, packages []string) error {
+// narrowSearch limits the search for the lab's packages to Source.Folder.
+func (f *folder) narrowSearch(folder string, packages []string) error {
 	folder = path.Clean("/" + strings.ReplaceAll(folder, `\`, "/"))
 	if folder == "/" {
 		return nil
@@ -171,8 +171,8 @@ func (f *folder) narrow(folder string, packages []string) error {
 		return strings.HasSuffix(strings.ToLower("/"+d.path), strings.ToLower(folder))
 	})
 	isContent := slices.ContainsFunc(packages, func(name string) bool {
-		return slices.ContainsFunc(append(places(name), "."), func(p string) bool {
-			return hasPackage(f.list(path.Join(f.within(), p)), name)
+		return slices.ContainsFunc(append(usualDirs(name), "."), func(p string) bool {
+			return hasPackage(f.list(path.Join(f.searchRoot(), p)), name)
 		})
 	})
 	oneIsHighest := len(found) > 1 && strings.Count(found[0], "/") < strings.Count(found[1], "/")
@@ -180,9 +180,9 @@ func (f *folder) narrow(folder string, packages []string) error {
 	codeElsewhere := hasCode && !isContent
 	switch {
 	case len(found) == 1 || oneIsHighest:
-		f.search = found[0]
+		f.searchDir = found[0]
 	case len(found) > 1 || codeElsewhere:
-		return unrecognized(i18n.Sprintf(
+		return unrecognizedError(i18n.Sprintf(
 			"expected one folder %s, found %d",
 			"应有一个文件夹 %s，实际有 %d 个", folder[1:], len(found)), i18n.New(
 			"The course grades the code in that folder. Move yours there.",
@@ -191,12 +191,12 @@ func (f *folder) narrow(folder string, packages []string) error {
 	return nil
 }
 
-// noPackage explains why a package was not found.
-func noPackage(f *folder, name string, lab Lab) error {
+// noPackageError explains why a package was not found.
+func noPackageError(f *folder, name string, lab Lab) error {
 	advice := i18n.New(
 		"Run grade in your lab's folder, or pass the folder: grade DIR. To start a new lab, run: grade init DIR",
 		"请在实验文件夹里运行 grade，或指定文件夹：grade DIR。要新建实验，请运行：grade init DIR")
-	if name == raftPackage && len(lab.own()) > 0 {
+	if name == raftPackage && len(lab.servicePackages()) > 0 {
 		advice = i18n.New(
 			"Copy your Raft into the folder raft next to the service. If your instructor allows it, use the "+
 				"grader's own Raft instead: grade --raft reference",
@@ -209,10 +209,10 @@ func noPackage(f *folder, name string, lab Lab) error {
 			tests += len(d.testFiles)
 		}
 	}
-	for _, p := range append([]string{"."}, places(name)...) {
-		p = path.Join(f.within(), p)
+	for _, p := range append([]string{"."}, usualDirs(name)...) {
+		p = path.Join(f.searchRoot(), p)
 		if ok, link := f.isDir(p); !ok && link != "" {
-			return &Error{Kind: Refused, Problems: []Problem{{File: f.shown(link), Reason: i18n.New(
+			return &Error{Kind: Refused, Problems: []Problem{{File: f.displayPath(link), Reason: i18n.New(
 				"is a symbolic link, and the grader doesn't follow links",
 				"是符号链接，而评分器不跟随链接"), Advice: i18n.New(
 				"Replace the link with the folder.",
@@ -223,21 +223,21 @@ func noPackage(f *folder, name string, lab Lab) error {
 			continue
 		}
 		for _, s := range d.sources {
-			found, line := s.clause()
-			if found == "" && s.bad == "" {
+			found, line := s.packageClause()
+			if found == "" && s.readError == "" {
 				ps := &problems{max: 1}
-				parse(token.NewFileSet(), f.shown(path.Join(p, s.name)), s.src, ps)
+				parse(token.NewFileSet(), f.displayPath(path.Join(p, s.name)), s.src, ps)
 				if err := ps.err(Compile); err != nil {
 					return err
 				}
 			}
 			if found != "" {
 				return &Error{Kind: Compile, Unrecognized: true, Problems: []Problem{{
-					File: f.shown(path.Join(p, s.name)), Line: line,
+					File: f.displayPath(path.Join(p, s.name)), Line: line,
 					Reason: i18n.Sprintf("expected package %s, found package %s", "应为 package %s，实为 package %s", name, found),
 					Advice: i18n.Sprintf(
 						"The grader looks for package %s in this folder and in %s. %s",
-						"评分器在这个文件夹和 %[2]s 里找 package %[1]s。%[3]s", name, strings.Join(places(name), ", "), advice),
+						"评分器在这个文件夹和 %[2]s 里找 package %[1]s。%[3]s", name, strings.Join(usualDirs(name), ", "), advice),
 				}}}
 			}
 		}
@@ -250,11 +250,11 @@ func noPackage(f *folder, name string, lab Lab) error {
 	switch {
 	case files > 0:
 		if name == raftPackage {
-			return unrecognized(i18n.Sprintf(
+			return unrecognizedError(i18n.Sprintf(
 				"none of the Go files here belongs to a package raft with a func %s",
 				"这里的 Go 文件都不属于带有 func %s 的 package raft", lab.constructor()), advice)
 		}
-		return unrecognized(i18n.Sprintf(
+		return unrecognizedError(i18n.Sprintf(
 			"none of the Go files here belongs to a package %s",
 			"这里的 Go 文件都不属于 package %s", name), advice)
 	case tests > 0:
@@ -266,22 +266,22 @@ func noPackage(f *folder, name string, lab Lab) error {
 }
 
 func linkProblem(f *folder, p string) Problem {
-	return Problem{File: f.shown(p), Reason: i18n.New(
+	return Problem{File: f.displayPath(p), Reason: i18n.New(
 		"is not a regular file but, for example, a symbolic link",
 		"不是普通文件，而是符号链接之类"), Advice: i18n.New(
 		"Replace it with the file itself.",
 		"请换成文件本身。")}
 }
 
-// hasAny reports whether the student's folder contains one of these packages.
-func (f *folder) hasAny(packages []string) bool {
+// hasAnyPackage reports whether the student's folder contains one of these packages.
+func (f *folder) hasAnyPackage(packages []string) bool {
 	return slices.ContainsFunc(packages, func(name string) bool { return hasPackage(f.list(f.base), name) })
 }
 
 // hasPackage reports whether a folder contains a package with this name.
 func hasPackage(d *dir, name string) bool {
 	return d != nil && slices.ContainsFunc(d.sources, func(s source) bool {
-		n, _ := s.clause()
+		n, _ := s.packageClause()
 		// The course renamed the first one after 2018, and the second one after 2020.
 		formerName := (n == "raftkv" && name == "kvraft") || (n == "shardmaster" && name == "shardctrler")
 		return n == name || formerName
@@ -304,6 +304,6 @@ func declaresFunc(d *dir, name string) bool {
 
 // lacksFunc reports whether all files of a folder could be read, and none declares a function.
 func lacksFunc(d *dir, name string) bool {
-	unread := d.crowded || len(d.links) > 0 || slices.ContainsFunc(d.sources, func(s source) bool { return s.bad != "" })
+	unread := d.truncated || len(d.links) > 0 || slices.ContainsFunc(d.sources, func(s source) bool { return s.readError != "" })
 	return !unread && !declaresFunc(d, name)
 }

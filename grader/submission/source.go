@@ -52,16 +52,16 @@ type Limits struct {
 	Problems   int   // problems reported in full: 10
 }
 
-func (s *Source) defaults() {
-	def(&s.GoVersion, runtime.Version())
+func (s *Source) setDefaults() {
+	setDefault(&s.GoVersion, runtime.Version())
 	l := &s.Limits
-	def(&l.Files, 200)
-	def(&l.FileSize, 1<<20)
-	def(&l.SourceSize, 4<<20)
-	def(&l.Problems, 10)
+	setDefault(&l.Files, 200)
+	setDefault(&l.FileSize, 1<<20)
+	setDefault(&l.SourceSize, 4<<20)
+	setDefault(&l.Problems, 10)
 }
 
-func def[T comparable](p *T, v T) {
+func setDefault[T comparable](p *T, v T) {
 	var zero T
 	if *p == zero {
 		*p = v
@@ -73,7 +73,7 @@ func (s *Source) open() (*folder, error) {
 	if len(s.Lab.Packages) == 0 {
 		return nil, fail(Internal, nil, i18n.New("no lab was given", "没有指定实验"), i18n.Text{})
 	}
-	s.defaults()
+	s.setDefaults()
 	return openFolder(s)
 }
 
@@ -86,7 +86,7 @@ func Recognize(src Source) (*Edition, error) {
 	}
 	defer f.close()
 
-	l, err := recognise(f, &src)
+	l, err := recognize(f, &src)
 	if err != nil {
 		return nil, err
 	}
@@ -101,7 +101,7 @@ func Prepare(src Source) (*Tree, error) {
 		return nil, err
 	}
 	defer f.close()
-	l, err := recognise(f, &src)
+	l, err := recognize(f, &src)
 	if err != nil {
 		return nil, err
 	}
@@ -109,7 +109,7 @@ func Prepare(src Source) (*Tree, error) {
 	if e, ok := err.(*Error); ok {
 		e.Edition = &l.edition
 		// A Raft without the lab's constructor may be correct work for another interface, so it gets no zero.
-		if !e.Unrecognized && l.ownRaft() {
+		if !e.Unrecognized && l.usesStudentRaft() {
 			e.Unrecognized = lacksFunc(f.list(l.main.dir), l.lab.constructor())
 		}
 	}

@@ -12,17 +12,17 @@ import (
 // imports. All lines keep their numbers. A loop without statements gets the code for its own line.
 // Functions that only return a value, such as killed, stay as they are: nothing happens there.
 func (t *Tree) InsertBefore(imports string, code func(place string) string) {
-	for name, f := range t.files {
+	for name, f := range t.parsedFiles {
 		if strings.HasPrefix(name, "vendor/") {
 			continue // of another module
 		}
 		before := len(f.edits)
 		insert := func(pos token.Pos) {
-			if text := code(fmt.Sprintf("%s:%d", f.shown, f.fset.PositionFor(pos, false).Line)); text != "" {
+			if text := code(fmt.Sprintf("%s:%d", f.displayPath, f.fset.PositionFor(pos, false).Line)); text != "" {
 				f.insert(pos, text)
 			}
 		}
-		all := func(list []ast.Stmt) {
+		insertAll := func(list []ast.Stmt) {
 			for _, s := range list {
 				if _, empty := s.(*ast.EmptyStmt); !empty {
 					insert(s.Pos())
@@ -35,16 +35,16 @@ func (t *Tree) InsertBefore(imports string, code func(place string) string) {
 				return n.Body != nil && !onlyReturns(n.Body)
 			case *ast.BlockStmt:
 				if len(n.List) == 0 || !isClause(n.List[0]) {
-					all(n.List)
+					insertAll(n.List)
 				}
 			case *ast.ForStmt:
 				if len(n.Body.List) == 0 {
 					insert(n.Body.Lbrace + 1)
 				}
 			case *ast.CaseClause:
-				all(n.Body)
+				insertAll(n.Body)
 			case *ast.CommClause:
-				all(n.Body)
+				insertAll(n.Body)
 			}
 			return true
 		})

@@ -28,13 +28,13 @@ outer:
 	}
 }
 `
-	f := &file{shown: "raft/raft.go", path: "raft/raft.go", src: []byte(src), fset: token.NewFileSet()}
+	f := &file{displayPath: "raft/raft.go", path: "raft/raft.go", src: []byte(src), fset: token.NewFileSet()}
 	var err error
 	f.ast, err = parser.ParseFile(f.fset, f.path, src, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
-	tree := &Tree{Files: map[string][]byte{}, files: map[string]*file{f.path: f}}
+	tree := &Tree{Files: map[string][]byte{}, parsedFiles: map[string]*file{f.path: f}}
 	tree.InsertBefore(`kit "x/kit"`, func(place string) string { return fmt.Sprintf("kit.At(%q); ", place) })
 	got := string(tree.Files[f.path])
 	if _, err := parser.ParseFile(token.NewFileSet(), f.path, got, 0); err != nil {

@@ -12,16 +12,16 @@ func TestColumns(t *testing.T) {
 	f.edits = []edit{{at, at + len(`"sync"`), 3, 1 + strings.Index(line, `"sync"`), `sync "m/raftlabkit/sync"`}}
 	copied := strings.Split(string(f.rewritten()), "\n")[2]
 	for _, word := range []string{"import", `"fmt"`, "var", "wx", "wz", "int"} {
-		got := f.original(3, 1+strings.Index(copied, word))
+		got := f.originalColumn(3, 1+strings.Index(copied, word))
 		want := 1 + strings.Index(line, word)
 		if got != want {
 			t.Errorf("%s: expected column %d, found %d", word, want, got)
 		}
 	}
-	if got, want := f.original(3, 5+strings.Index(copied, "sync \"")), 1+strings.Index(line, `"sync"`); got != want {
+	if got, want := f.originalColumn(3, 5+strings.Index(copied, "sync \"")), 1+strings.Index(line, `"sync"`); got != want {
 		t.Errorf("inside the path: expected column %d, found %d", want, got)
 	}
-	if got := f.original(4, 17); got != 17 {
+	if got := f.originalColumn(4, 17); got != 17 {
 		t.Errorf("another line: %d", got)
 	}
 }
@@ -42,7 +42,7 @@ func TestGoVersions(t *testing.T) {
 		{"1.28", "devel go1.27-abcdef Mon Jan 1", true},
 		{"1.26.1", "go1.26.1-custom", false},
 	} {
-		if got := newer(test.line, test.release); got != test.newer {
+		if got := needsNewerGo(test.line, test.release); got != test.newer {
 			t.Errorf("newer(%s, %s) = %v", test.line, test.release, got)
 		}
 	}

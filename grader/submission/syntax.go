@@ -17,15 +17,15 @@ import (
 
 // file is a file of the submission that will be compiled.
 type file struct {
-	given bool   // by the lab
-	shown string // path as the student sees it
-	path  string // in Tree.Files
-	src   []byte // what ast was parsed from, without the edits
-	ast   *ast.File
-	fset  *token.FileSet
-	edits []edit // sorted by offset when the file is written
+	given       bool   // by the lab
+	displayPath string // path as the student sees it
+	path        string // in Tree.Files
+	src         []byte // what ast was parsed from, without the edits
+	ast         *ast.File
+	fset        *token.FileSet
+	edits       []edit // sorted by offset when the file is written
 
-	selected map[string]map[string]bool // see selections
+	selectionCache map[string]map[string]bool // see selections
 }
 
 // edit replaces src[from:to], which is on one line, in the compiled copy.
@@ -40,7 +40,7 @@ func (f *file) offset(pos token.Pos) int { return f.fset.PositionFor(pos, false)
 
 func (f *file) problem(pos token.Pos, reason, advice i18n.Text) Problem {
 	at := f.fset.PositionFor(pos, false)
-	return Problem{File: f.shown, Line: at.Line, Col: at.Column, Reason: reason, Advice: advice}
+	return Problem{File: f.displayPath, Line: at.Line, Col: at.Column, Reason: reason, Advice: advice}
 }
 
 // replaceImport changes the path of an import in the compiled copy.
@@ -77,8 +77,8 @@ func (f *file) rewritten() []byte {
 	return splice(f.src, f.edits)
 }
 
-// original returns the student's column for a column of the compiled copy.
-func (f *file) original(line, col int) int {
+// originalColumn returns the student's column for a column of the compiled copy.
+func (f *file) originalColumn(line, col int) int {
 	shift := 0
 	for _, e := range f.edits {
 		if e.line != line {
@@ -101,10 +101,10 @@ func (f *file) text(from, to token.Pos) string {
 	return strings.Join(strings.Fields(string(f.src[f.offset(from):f.offset(to)])), " ")
 }
 
-// with returns a file with one declaration and the imports that it uses. It can't be
+// isolateDecl returns a file with one declaration and the imports that it uses. It can't be
 // compiled.
-func (f *file) with(d ast.Decl) *file {
-	names := f.uses(d)
+func (f *file) isolateDecl(d ast.Decl) *file {
+	names := f.usedNames(d)
 	var imports []*ast.ImportSpec
 	for _, spec := range f.ast.Imports {
 		if names[importName(spec)] {
@@ -114,9 +114,9 @@ func (f *file) with(d ast.Decl) *file {
 	return &file{ast: &ast.File{Name: f.ast.Name, Decls: []ast.Decl{d}, Imports: imports}}
 }
 
-// only returns the source with some declarations and the imports that they use.
+// blankAllExcept returns the source with some declarations and the imports that they use.
 // Everything else becomes blank.
-func (f *file) only(decls []ast.Decl) []byte {
+func (f *file) blankAllExcept(decls []ast.Decl) []byte {
 	out := bytes.Repeat([]byte{' '}, len(f.src))
 	for i, b := range f.src {
 		if b == '\n' {
@@ -132,7 +132,7 @@ func (f *file) only(decls []ast.Decl) []byte {
 	uses := make(map[string]bool)
 	for _, d := range decls {
 		keep(d.Pos(), d.End())
-		for n := range f.uses(d) {
+		for n := range f.usedNames(d) {
 			uses[n] = true
 		}
 	}
@@ -156,8 +156,8 @@ func (f *file) only(decls []ast.Decl) []byte {
 	return out
 }
 
-// uses returns the names that a declaration uses and doesn't declare itself.
-func (f *file) uses(d ast.Decl) map[string]bool {
+// usedNames returns the names that a declaration uses and doesn't declare itself.
+func (f *file) usedNames(d ast.Decl) map[string]bool {
 	names := make(map[string]bool)
 	ast.Inspect(d, func(n ast.Node) bool {
 		if id, ok := n.(*ast.Ident); ok && id.Obj != nil && id.Obj == f.ast.Scope.Objects[id.Name] {
@@ -189,7 +189,7 @@ func splice(src []byte, edits []edit) []byte {
 // parse returns the file's syntax tree. With syntax errors, it adds the first one to ps and
 // returns nil.
 func parse(fset *token.FileSet, shown string, src []byte, ps *problems) *ast.File {
-	if at := notUTF8(src); at >= 0 {
+	if at := indexInvalidUTF8(src); at >= 0 {
 		from := "gbk"
 		if bytes.HasPrefix(src, []byte{0xff, 0xfe}) || bytes.HasPrefix(src, []byte{0xfe, 0xff}) {
 			from = "utf-16"
@@ -232,8 +232,8 @@ func syntaxProblem(shown string, src []byte, list scanner.ErrorList) Problem {
 	return Problem{File: shown, Line: at.line, Col: at.col, Reason: reason}
 }
 
-// notUTF8 returns the offset of the first byte that isn't UTF-8, or -1.
-func notUTF8(src []byte) int {
+// indexInvalidUTF8 returns the offset of the first byte that isn't UTF-8, or -1.
+func indexInvalidUTF8(src []byte) int {
 	for at := 0; at < len(src); {
 		r, size := utf8.DecodeRune(src[at:])
 		if r == utf8.RuneError && size == 1 {
@@ -305,8 +305,8 @@ func findFunc(file *ast.File, name string) *ast.FuncDecl {
 	return nil
 }
 
-// declared returns the type that a file declares as name, if it has kind T.
-func declared[T ast.Expr](file *ast.File, name string) (none T) {
+// findTypeExpr returns the type that a file declares as name, if it has kind T.
+func findTypeExpr[T ast.Expr](file *ast.File, name string) (none T) {
 	if file == nil {
 		return none
 	}
@@ -323,8 +323,8 @@ func declared[T ast.Expr](file *ast.File, name string) (none T) {
 	return none
 }
 
-// receiver returns the name of a method's type.
-func receiver(fn *ast.FuncDecl) string {
+// receiverType returns the name of a method's type.
+func receiverType(fn *ast.FuncDecl) string {
 	if len(fn.Recv.List) == 0 {
 		return ""
 	}
@@ -343,8 +343,8 @@ func isIdent(e ast.Expr, name string) bool {
 	return ok && id.Name == name
 }
 
-// types returns the type of each parameter.
-func types(list *ast.FieldList, f *file) []string {
+// fieldTypeNames returns the type of each parameter.
+func fieldTypeNames(list *ast.FieldList, f *file) []string {
 	var ts []string
 	if list == nil {
 		return nil
@@ -357,7 +357,7 @@ func types(list *ast.FieldList, f *file) []string {
 	return ts
 }
 
-var basic = set(`bool byte rune string error any float32 float64
+var basicTypes = wordSet(`bool byte rune string error any float32 float64
 	int int8 int16 int32 int64 uint uint8 uint16 uint32 uint64`)
 
 // typeName returns a type with the packages' real names: labrpc and tester, no matter
@@ -365,7 +365,7 @@ var basic = set(`bool byte rune string error any float32 float64
 func typeName(t ast.Expr, f *file) string {
 	switch t := t.(type) {
 	case *ast.Ident:
-		if basic[t.Name] || t.Name == "Raft" {
+		if basicTypes[t.Name] || t.Name == "Raft" {
 			return t.Name
 		}
 	case *ast.ParenExpr:
@@ -393,7 +393,7 @@ func typeName(t ast.Expr, f *file) string {
 			return f.packageOf(id.Name) + "." + t.Sel.Name
 		}
 	}
-	return unknown
+	return unknownType
 }
 
 // packageOf returns the real name of a package that the file calls name. f is nil for
@@ -415,19 +415,19 @@ func (f *file) packageOf(name string) string {
 			return kit
 		}
 	}
-	return unknown
+	return unknownType
 }
 
-// unknown stands for a type that can't be told from its name.
-const unknown = "?"
+// unknownType stands for a type that can't be told from its name.
+const unknownType = "?"
 
-// differ reports whether two lists of types are certainly different.
-func differ(got, want []string) bool {
+// typesDiffer reports whether two lists of types are certainly different.
+func typesDiffer(got, want []string) bool {
 	if len(got) != len(want) {
 		return true
 	}
 	for i := range got {
-		if got[i] != want[i] && !strings.Contains(got[i], unknown) {
+		if got[i] != want[i] && !strings.Contains(got[i], unknownType) {
 			return true
 		}
 	}

@@ -28,9 +28,9 @@ type Tree struct {
 	// Skipped are files of the same packages that are not compiled.
 	Skipped []Skipped
 
-	files  map[string]*file   // by path in Files
-	others map[string]*Module // by import path
-	code   *adapted
+	parsedFiles  map[string]*file   // by path in Files
+	otherModules map[string]*Module // by import path
+	code         *adaptedCode
 }
 
 // SourceFile is a file of the student.
@@ -47,40 +47,40 @@ type Skipped struct {
 }
 
 // layOut returns a Tree with the student's packages, the kit and the generated files.
-func layOut(a *adapted) (*Tree, error) {
-	l := a.l
+func layOut(a *adaptedCode) (*Tree, error) {
+	l := a.layout
 	t := &Tree{
 		Module: l.edition.Module, GoLine: l.goLine, Edition: l.edition, Skipped: a.skipped,
-		Files: make(map[string][]byte), files: make(map[string]*file), code: a,
+		Files: make(map[string][]byte), parsedFiles: make(map[string]*file), code: a,
 	}
 	t.Files["go.mod"] = fmt.Appendf(nil, "module %s\n\ngo %s\n", l.edition.Module, l.goLine)
 	a.shareCounters()
-	first := 0 // number of files in the main package
+	mainFiles := 0 // number of files in the main package
 	for i, p := range a.pkgs {
 		for k, file := range p.files {
 			t.provideProgramName(file)
-			file.pauseLoops(a.kitPath("sched"), k)
+			file.instrumentLoops(a.kitPath("sched"), k)
 			t.Files[file.path] = file.rewritten()
-			t.files[file.path] = file
+			t.parsedFiles[file.path] = file
 			if p.module == nil && !file.given {
-				t.Sources = append(t.Sources, SourceFile{file.shown, p.importPath + "/" + path.Base(file.path), file.src})
+				t.Sources = append(t.Sources, SourceFile{file.displayPath, p.importPath + "/" + path.Base(file.path), file.src})
 			}
 		}
 		if i == 0 {
-			first = len(t.Sources)
+			mainFiles = len(t.Sources)
 		}
 	}
 	t.addModules()
-	if own := a.tester; own != nil {
-		t.files[own.file.path] = own.file
-		t.Sources = append(t.Sources, SourceFile{own.file.shown, a.kit["tester"] + "/persister.go", own.file.src})
+	if own := a.testerPersister; own != nil {
+		t.parsedFiles[own.file.path] = own.file
+		t.Sources = append(t.Sources, SourceFile{own.file.displayPath, a.kitPaths["tester"] + "/persister.go", own.file.src})
 	}
 	for _, f := range a.additions {
 		t.Files[f.path] = f.rewritten()
-		t.files[f.path] = f
-		t.Sources = append(t.Sources, SourceFile{f.shown, t.Module + "/" + f.path, f.src})
+		t.parsedFiles[f.path] = f
+		t.Sources = append(t.Sources, SourceFile{f.displayPath, t.Module + "/" + f.path, f.src})
 	}
-	slices.SortFunc(t.Sources[first:], func(a, b SourceFile) int { return strings.Compare(a.Path, b.Path) })
+	slices.SortFunc(t.Sources[mainFiles:], func(a, b SourceFile) int { return strings.Compare(a.Path, b.Path) })
 	if err := t.addKit(); err != nil {
 		if e, ok := err.(*Error); ok {
 			return nil, e
@@ -99,8 +99,8 @@ func (t *Tree) Hash() string {
 	return hex.EncodeToString(h.Sum(nil))
 }
 
-// glue returns the path of the generated file in package raft.
-func (t *Tree) glue() string {
+// gluePath returns the path of the generated file in package raft.
+func (t *Tree) gluePath() string {
 	dir := strings.TrimPrefix(strings.TrimPrefix(t.Edition.Import, t.Module), "/")
 	return path.Join(dir, "raftlab_generated.go")
 }

@@ -10,27 +10,27 @@ import (
 // A module can import packages of another module in the same repository: go.mod replaces
 // that module with its folder, or a go.work names both folders.
 
-// findLocal finds the folders of such modules.
-func (l *layout) findLocal(f *folder, confined bool) error {
+// findLocalModules finds the folders of such modules.
+func (l *layout) findLocalModules(f *folder, confined bool) error {
 	if f.root != nil && !confined {
-		if err := l.widen(f, l.levelsAbove(f)); err != nil {
+		if err := l.moveRootUp(f, l.levelsAbove(f)); err != nil {
 			return err
 		}
 	}
-	l.local = make(map[string]string)
+	l.localModules = make(map[string]string)
 	add := func(from string, replaced map[string]string) {
 		for mod, to := range replaced {
 			if isFolder(to) && f.list(path.Join(from, to)) != nil {
-				l.local[mod] = path.Join(from, to)
+				l.localModules[mod] = path.Join(from, to)
 			}
 		}
 	}
 	for at := l.root; ; at = path.Dir(at) {
-		if src, err := f.file(path.Join(at, "go.work"), 1<<16); err == nil {
+		if src, err := f.readFile(path.Join(at, "go.work"), 1<<16); err == nil {
 			work, _ := parseGoMod(src) // it has no module line
 			uses := make(map[string]string)
 			for _, dir := range work.uses {
-				if src, err := f.file(path.Join(at, dir, "go.mod"), 1<<16); err == nil {
+				if src, err := f.readFile(path.Join(at, dir, "go.mod"), 1<<16); err == nil {
 					m, _ := parseGoMod(src)
 					uses[m.module] = "./" + dir
 				}
@@ -46,7 +46,7 @@ func (l *layout) findLocal(f *folder, confined bool) error {
 		}
 	}
 	add(l.root, l.mod.replaced)
-	delete(l.local, l.edition.Module)
+	delete(l.localModules, l.edition.Module)
 	return nil
 }
 
@@ -76,8 +76,8 @@ func (l *layout) levelsAbove(f *folder) int {
 	return min(levels, searchUp)
 }
 
-// widen makes a folder above f its root.
-func (l *layout) widen(f *folder, levels int) error {
+// moveRootUp makes a folder above f its root.
+func (l *layout) moveRootUp(f *folder, levels int) error {
 	at, below := f.dir, "."
 	for range levels {
 		below = path.Join(filepath.Base(at), below)
@@ -87,13 +87,13 @@ func (l *layout) widen(f *folder, levels int) error {
 		return nil
 	}
 	if err := f.open(at, path.Join(below, f.base)); err != nil {
-		return unreadable(at, err)
+		return unreadableError(at, err)
 	}
 	for _, p := range []*string{&l.root, &l.main.dir} {
 		*p = path.Join(below, *p)
 	}
-	if f.search != "" {
-		f.search = path.Join(below, f.search)
+	if f.searchDir != "" {
+		f.searchDir = path.Join(below, f.searchDir)
 	}
 	return nil
 }

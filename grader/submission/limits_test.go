@@ -17,7 +17,7 @@ func TestTooManyFilesAreNoUnknownLayout(t *testing.T) {
 	}
 	for _, dir := range []string{"", "deep/lab/"} {
 		files := make(fstest.MapFS)
-		for name, file := range lab(t, more) {
+		for name, file := range labFiles(t, more) {
 			files[dir+name] = file
 		}
 		_, err := submission.Prepare(submission.Source{Lab: labNamed(t, ""), Files: files})

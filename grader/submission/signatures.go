@@ -16,7 +16,7 @@ import (
 )
 
 // makeSignature returns the signature of raft.Make in that year.
-func (g edition) makeSignature() string {
+func (g courseYear) makeSignature() string {
 	if g.noDisk {
 		return "func Make(peers []*labrpc.ClientEnd, me int, applyCh chan ApplyMsg) *Raft"
 	}
@@ -29,7 +29,7 @@ func (g edition) makeSignature() string {
 
 // describeRaft sets what this year's tests call in package raft: Make, and the methods
 // of raftapi.Raft in the kit.
-func (g edition) describeRaft(p *labPackage) error {
+func (g courseYear) describeRaft(p *labPackage) error {
 	p.types = []string{"Raft"}
 	p.functions = []function{{"Make", "", g.makeSignature()}}
 	names, err := fs.Glob(kit.FS, "raftapi/*.go")
@@ -45,7 +45,7 @@ func (g edition) describeRaft(p *labPackage) error {
 		if err != nil {
 			return err
 		}
-		it := declared[*ast.InterfaceType](file, "Raft")
+		it := findTypeExpr[*ast.InterfaceType](file, "Raft")
 		if it == nil {
 			continue
 		}
@@ -64,7 +64,7 @@ func (g edition) describeRaft(p *labPackage) error {
 }
 
 // calls reports whether this year's tests need a method.
-func (g edition) calls(method string) bool {
+func (g courseYear) calls(method string) bool {
 	switch method {
 	case "Snapshot":
 		return !g.noSnapshots
@@ -76,28 +76,28 @@ func (g edition) calls(method string) bool {
 	return true
 }
 
-// shape reports functions that the lab's tests call and that are missing. The compiler
+// checkRequiredFuncs reports functions that the lab's tests call and that are missing. The compiler
 // checks the signatures, see signatureError.
-func (c *adapted) shape() error {
-	ps := problems{max: c.f.lim.Problems}
-	for _, part := range c.l.packages {
-		p := c.pkg(part.importPath)
-		for _, want := range part.functions {
-			if fn, _ := p.find(want.of, want.name); fn != nil {
+func (c *adaptedCode) checkRequiredFuncs() error {
+	ps := problems{max: c.folder.limits.Problems}
+	for _, labPkg := range c.layout.packages {
+		p := c.pkg(labPkg.importPath)
+		for _, want := range labPkg.functions {
+			if fn, _ := p.findFunc(want.receiver, want.name); fn != nil {
 				continue
 			}
-			if want.of == "" {
-				ps.add(Problem{File: p.files[0].shown, Reason: i18n.Sprintf(
+			if want.receiver == "" {
+				ps.add(Problem{File: p.files[0].displayPath, Reason: i18n.Sprintf(
 					"package %s has no func %s, which the grader needs",
-					"包 %s 没有评分器需要的函数 %s", part.name, want.name), Advice: i18n.Sprintf(
+					"包 %s 没有评分器需要的函数 %s", labPkg.name, want.name), Advice: i18n.Sprintf(
 					"Add: %s",
 					"请添加：%s", want.signature)})
 				continue
 			}
-			owner, f := p.findType(want.of)
-			if owner == nil && c.l.year.classic && part.name == raftPackage {
-				at := Problem{File: p.files[0].shown}
-				if mk, f := p.find("", "Make"); mk != nil {
+			owner, f := p.findType(want.receiver)
+			if owner == nil && c.layout.year.classic && labPkg.name == raftPackage {
+				at := Problem{File: p.files[0].displayPath}
+				if mk, f := p.findFunc("", "Make"); mk != nil {
 					at = f.problem(mk.Pos(), i18n.Text{}, i18n.Text{})
 				}
 				at.Reason, at.Advice = i18n.New(
@@ -108,23 +108,23 @@ func (c *adapted) shape() error {
 				ps.add(at)
 				break
 			}
-			if owner == nil || embeds(owner) || part.name != raftPackage {
+			if owner == nil || mayInheritMethods(owner) || labPkg.name != raftPackage {
 				continue // it may be the method of another type; the compiler knows
 			}
 			advice := i18n.Sprintf("Add: %s", "请添加：%s", want.signature)
-			if other := p.inOtherCase(want.of, want.name); other != "" {
+			if other := p.findMethodIgnoringCase(want.receiver, want.name); other != "" {
 				advice = i18n.Sprintf(
 					"There is a method %s, but the case differs. Expected: %s",
 					"有方法 %s，但大小写不同。应为：%s", other, want.signature)
 			}
-			ps.add(f.problem(owner.Pos(), noMethod(want), advice))
+			ps.add(f.problem(owner.Pos(), formatMissingMethod(want), advice))
 		}
 	}
 	return ps.err(Compile)
 }
 
-func noMethod(want function) i18n.Text {
-	return i18n.Sprintf("%s has no method %s", "%s 没有方法 %s", want.of, want.name)
+func formatMissingMethod(want function) i18n.Text {
+	return i18n.Sprintf("%s has no method %s", "%s 没有方法 %s", want.receiver, want.name)
 }
 
 // pkg returns a package of the submission by its import path.
@@ -132,16 +132,16 @@ func (c *checker) pkg(importPath string) *pkg {
 	return c.pkgs[slices.IndexFunc(c.pkgs, func(p *pkg) bool { return p.importPath == importPath })]
 }
 
-// find returns a function, or a method of type of, and its file.
-func (p *pkg) find(of, name string) (*ast.FuncDecl, *file) {
+// findFunc returns a function, or a method of type of, and its file.
+func (p *pkg) findFunc(receiver, name string) (*ast.FuncDecl, *file) {
 	for _, f := range p.files {
 		for _, d := range f.ast.Decls {
 			fn, ok := d.(*ast.FuncDecl)
 			if !ok || fn.Name.Name != name {
 				continue
 			}
-			wantedFunc := of == "" && fn.Recv == nil
-			wantedMethod := of != "" && fn.Recv != nil && receiver(fn) == of
+			wantedFunc := receiver == "" && fn.Recv == nil
+			wantedMethod := receiver != "" && fn.Recv != nil && receiverType(fn) == receiver
 			if wantedFunc || wantedMethod {
 				return fn, f
 			}
@@ -150,12 +150,12 @@ func (p *pkg) find(of, name string) (*ast.FuncDecl, *file) {
 	return nil, nil
 }
 
-// inOtherCase returns a method whose name differs from name only in case.
-func (p *pkg) inOtherCase(of, name string) string {
+// findMethodIgnoringCase returns a method whose name differs from name only in case.
+func (p *pkg) findMethodIgnoringCase(receiver, name string) string {
 	for _, f := range p.files {
 		for _, d := range f.ast.Decls {
 			fn, ok := d.(*ast.FuncDecl)
-			isMethod := ok && fn.Recv != nil && receiver(fn) == of
+			isMethod := ok && fn.Recv != nil && receiverType(fn) == receiver
 			if isMethod && strings.EqualFold(fn.Name.Name, name) {
 				return fn.Name.Name
 			}
@@ -182,39 +182,39 @@ func (p *pkg) findType(name string) (*ast.TypeSpec, *file) {
 
 // These match a function's qualifier, which may be empty, and its name.
 var (
-	unfitMethod = regexp.MustCompile(`(?:missing method|wrong type for method) ()(\w+)`)
-	unfitCall   = regexp.MustCompile(`in (?:call|argument) to (?:(\w+)\.)*(\w+)(?:$|[\s:])`)
-	calledName  = regexp.MustCompile(`(?:(\w+)\.)?(\w+)\(`)
+	methodErrorPattern = regexp.MustCompile(`(?:missing method|wrong type for method) ()(\w+)`)
+	callErrorPattern   = regexp.MustCompile(`in (?:call|argument) to (?:(\w+)\.)*(\w+)(?:$|[\s:])`)
+	callPattern        = regexp.MustCompile(`(?:(\w+)\.)?(\w+)\(`)
 )
 
-// calls reports whether a generated file calls the student's functions.
-func (t *Tree) calls(file string) bool {
-	return file == t.Main+"/main.go" || file == t.glue() || file == KitFolder+"/guest/program.go"
+// callsStudentCode reports whether a generated file calls the student's functions.
+func (t *Tree) callsStudentCode(file string) bool {
+	return file == t.Main+"/main.go" || file == t.gluePath() || file == KitFolder+"/guest/program.go"
 }
 
 // signatureError explains an error in generated code. It calls the student's functions
 // in the same way as the lab's tests.
 func (t *Tree) signatureError(file string, line int, msg string) *Problem {
-	names := unfitMethod.FindAllStringSubmatch(msg, 1)
-	names = append(names, unfitCall.FindAllStringSubmatch(msg, 1)...)
+	names := methodErrorPattern.FindAllStringSubmatch(msg, 1)
+	names = append(names, callErrorPattern.FindAllStringSubmatch(msg, 1)...)
 	if lines := strings.Split(string(t.Files[file]), "\n"); 0 < line && line <= len(lines) {
-		names = append(names, calledName.FindAllStringSubmatch(lines[line-1], -1)...)
+		names = append(names, callPattern.FindAllStringSubmatch(lines[line-1], -1)...)
 	}
 	var unexplained *Problem // at the first function whose signature is right
 	for _, name := range names {
-		qualified := slices.ContainsFunc(t.code.l.packages, func(p labPackage) bool { return p.name == name[1] })
-		for _, part := range t.code.l.packages {
-			p := t.code.pkg(part.importPath)
-			for _, want := range part.functions {
+		qualified := slices.ContainsFunc(t.code.layout.packages, func(p labPackage) bool { return p.name == name[1] })
+		for _, labPkg := range t.code.layout.packages {
+			p := t.code.pkg(labPkg.importPath)
+			for _, want := range labPkg.functions {
 				// Several of the lab's packages may have a function with this name.
-				otherPackage := qualified && want.of == "" && part.name != name[1]
+				otherPackage := qualified && want.receiver == "" && labPkg.name != name[1]
 				if want.name != name[2] || otherPackage {
 					continue
 				}
-				if fn, f := p.find(want.of, want.name); fn != nil {
+				if fn, f := p.findFunc(want.receiver, want.name); fn != nil {
 					if want.matches(fn) {
 						if unexplained == nil {
-							at := f.problem(fn.Pos(), t.cannotUse(part, msg), i18n.Sprintf(
+							at := f.problem(fn.Pos(), t.formatCallError(labPkg, msg), i18n.Sprintf(
 								"%s has the expected signature. Check the types in it. If you wrote this lab, check its adapter.",
 								"%s 的签名符合要求。请检查其中用到的类型。如果你是实验的作者，请检查实验的适配器。", want.name))
 							unexplained = &at
@@ -226,8 +226,8 @@ func (t *Tree) signatureError(file string, line int, msg string) *Problem {
 						"%s 的签名不对\n应为：%s\n实为：%s", want.name, want.signature, f.text(fn.Pos(), fn.Type.End())), i18n.Text{})
 					return &at
 				}
-				if owner, f := p.findType(want.of); owner != nil {
-					at := f.problem(owner.Pos(), noMethod(want), i18n.Sprintf("Add: %s", "请添加：%s", want.signature))
+				if owner, f := p.findType(want.receiver); owner != nil {
+					at := f.problem(owner.Pos(), formatMissingMethod(want), i18n.Sprintf("Add: %s", "请添加：%s", want.signature))
 					return &at
 				}
 			}
@@ -236,24 +236,24 @@ func (t *Tree) signatureError(file string, line int, msg string) *Problem {
 	if unexplained != nil {
 		return unexplained
 	}
-	part := t.code.l.packages[0]
-	p := &Problem{Reason: t.cannotUse(part, msg)}
-	if len(part.functions) == 0 { // the grader's own Raft
+	labPkg := t.code.layout.packages[0]
+	p := &Problem{Reason: t.formatCallError(labPkg, msg)}
+	if len(labPkg.functions) == 0 { // the grader's own Raft
 		return p
 	}
-	p.Advice = i18n.Sprintf("Expected: %s", "应为：%s", part.functions[0].signature)
-	if fn, f := t.code.pkgs[0].find("", part.functions[0].name); fn != nil {
+	p.Advice = i18n.Sprintf("Expected: %s", "应为：%s", labPkg.functions[0].signature)
+	if fn, f := t.code.pkgs[0].findFunc("", labPkg.functions[0].name); fn != nil {
 		at := f.problem(fn.Pos(), p.Reason, p.Advice)
 		return &at
 	}
 	return p
 }
 
-// cannotUse returns the compiler's message about a call of a package.
-func (t *Tree) cannotUse(part labPackage, msg string) i18n.Text {
+// formatCallError returns the compiler's message about a call of a package.
+func (t *Tree) formatCallError(labPkg labPackage, msg string) i18n.Text {
 	return i18n.Sprintf(
 		"the lab's tests cannot use package %s: %s",
-		"实验的测试无法使用 package %s：%s", part.name, t.restoreNames(msg))
+		"实验的测试无法使用 package %s：%s", labPkg.name, t.restoreNames(msg))
 }
 
 // matches reports whether fn has the signature of f, apart from the names of parameters
@@ -264,11 +264,11 @@ func (f function) matches(fn *ast.FuncDecl) bool {
 		return false
 	}
 	want, ok := file.Decls[0].(*ast.FuncDecl)
-	return ok && spellTypes(want.Type) == spellTypes(fn.Type)
+	return ok && formatSignature(want.Type) == formatSignature(fn.Type)
 }
 
-// spellTypes returns the types in a signature as they are written.
-func spellTypes(fn *ast.FuncType) string {
+// formatSignature returns the types in a signature as they are written.
+func formatSignature(fn *ast.FuncType) string {
 	var b strings.Builder
 	for _, list := range []*ast.FieldList{fn.TypeParams, fn.Params, fn.Results} {
 		if list != nil {
@@ -281,8 +281,8 @@ func spellTypes(fn *ast.FuncType) string {
 	return strings.ReplaceAll(b.String(), "interface{}", "any")
 }
 
-// embeds reports whether a type may have methods that are not declared for it.
-func embeds(t *ast.TypeSpec) bool {
+// mayInheritMethods reports whether a type may have methods that are not declared for it.
+func mayInheritMethods(t *ast.TypeSpec) bool {
 	st, ok := t.Type.(*ast.StructType)
 	if !ok {
 		return true

@@ -20,11 +20,11 @@ type TypeChecker struct {
 	// GoVersion is the release to check for, such as "go1.26.1".
 	GoVersion string
 
-	kit map[string]kitTypes
+	cache map[string]cachedTypes
 }
 
-// kitTypes are the types of a package of the kit, and the source that they belong to.
-type kitTypes struct {
+// cachedTypes are the types of a package of the kit, and the source that they belong to.
+type cachedTypes struct {
 	source string
 	pkg    *gotypes.Package
 }
@@ -51,12 +51,12 @@ func (c *TypeChecker) Types(t *Tree) ([]Typed, error) {
 	if err != nil {
 		return nil, fail(Internal, err, i18n.Verbatim(err.Error()), i18n.Text{})
 	}
-	if c.kit == nil {
-		c.kit = make(map[string]kitTypes)
+	if c.cache == nil {
+		c.cache = make(map[string]cachedTypes)
 	}
 	run := typeRun{
-		c: c, t: t, packages: packages, begun: make(map[string]bool), done: make(map[string]*gotypes.Package),
-		ps: problems{max: t.code.f.lim.Problems},
+		c: c, t: t, packages: packages, started: make(map[string]bool), done: make(map[string]*gotypes.Package),
+		ps: problems{max: t.code.folder.limits.Problems},
 	}
 	if _, err := run.check(t.Module + "/" + t.Main); err != nil {
 		return nil, fail(Internal, err, i18n.Verbatim(err.Error()), i18n.Text{})
@@ -76,7 +76,7 @@ type typeRun struct {
 	c        *TypeChecker
 	t        *Tree
 	packages map[string]*Package // by import path, like begun and done
-	begun    map[string]bool     // importing a package that is begun but not done is a cycle
+	started  map[string]bool     // importing a package that is begun but not done is a cycle
 	done     map[string]*gotypes.Package
 	ps       problems
 	typed    []Typed // the student's packages, each after those that it imports
@@ -99,28 +99,28 @@ func (r *typeRun) check(importPath string) (*gotypes.Package, error) {
 		return p, nil
 	}
 	u := r.packages[importPath]
-	if r.begun[importPath] {
+	if r.started[importPath] {
 		return nil, errors.New("import cycle not allowed")
 	}
-	r.begun[importPath] = true
-	own := false
+	r.started[importPath] = true
+	editable := false
 	source := ""
 	goLine := r.t.GoLine
-	other := r.t.others[importPath]
+	other := r.t.otherModules[importPath]
 	if other != nil {
 		goLine = other.GoLine
 	}
 	for _, name := range u.Files {
-		byStudent := other == nil && r.t.files[name] != nil
-		own = own || byStudent
+		byStudent := other == nil && r.t.parsedFiles[name] != nil
+		editable = editable || byStudent
 		source += string(r.t.Files[name])
 	}
-	own = own || u.Dir == r.t.Main
-	k := r.c.kit[importPath]
-	unchanged := k.pkg != nil && k.source == source
-	if !own && unchanged && r.current(k.pkg) {
-		r.done[importPath] = k.pkg
-		return k.pkg, nil
+	editable = editable || u.Dir == r.t.Main
+	cached := r.c.cache[importPath]
+	unchanged := cached.pkg != nil && cached.source == source
+	if !editable && unchanged && r.importsUnchanged(cached.pkg) {
+		r.done[importPath] = cached.pkg
+		return cached.pkg, nil
 	}
 	fset := token.NewFileSet()
 	var files []*ast.File
@@ -130,17 +130,17 @@ func (r *typeRun) check(importPath string) (*gotypes.Package, error) {
 			return nil, err // it has been parsed before
 		}
 		removeTurns(f)
-		if !own && other == nil { // the kit
+		if !editable && other == nil { // the kit
 			outline.DropImports(f, func(path string) bool { return r.packages[path] == nil })
 		}
 		files = append(files, f)
 	}
 	conf := gotypes.Config{
-		Importer: r, GoVersion: "go" + goLine, Sizes: gotypes.SizesFor("gc", "wasm"), IgnoreFuncBodies: !own,
-		Error: func(err error) { r.problem(fset, err) },
+		Importer: r, GoVersion: "go" + goLine, Sizes: gotypes.SizesFor("gc", "wasm"), IgnoreFuncBodies: !editable,
+		Error: func(err error) { r.recordError(fset, err) },
 	}
 	var info *gotypes.Info
-	if own && u.Dir != r.t.Main {
+	if editable && u.Dir != r.t.Main {
 		info = &gotypes.Info{
 			Types: make(map[ast.Expr]gotypes.TypeAndValue), Instances: make(map[*ast.Ident]gotypes.Instance),
 			Defs: make(map[*ast.Ident]gotypes.Object), Uses: make(map[*ast.Ident]gotypes.Object),
@@ -153,15 +153,15 @@ func (r *typeRun) check(importPath string) (*gotypes.Package, error) {
 	if info != nil {
 		r.typed = append(r.typed, Typed{fset, files, pkg, info})
 	}
-	if !own {
-		r.c.kit[importPath] = kitTypes{source, pkg}
+	if !editable {
+		r.c.cache[importPath] = cachedTypes{source, pkg}
 	}
 	return pkg, nil
 }
 
-// current reports whether the packages that pkg imports are still the same. Some of the kit's import the
+// importsUnchanged reports whether the packages that pkg imports are still the same. Some of the kit's import the
 // student's, which are checked each time.
-func (r *typeRun) current(pkg *gotypes.Package) bool {
+func (r *typeRun) importsUnchanged(pkg *gotypes.Package) bool {
 	for _, used := range pkg.Imports() {
 		if now, err := r.Import(used.Path()); err != nil || now != used {
 			return false
@@ -170,14 +170,14 @@ func (r *typeRun) current(pkg *gotypes.Package) bool {
 	return true
 }
 
-// problem records a type error.
-func (r *typeRun) problem(fset *token.FileSet, err error) {
+// recordError records a type error.
+func (r *typeRun) recordError(fset *token.FileSet, err error) {
 	var e gotypes.Error
 	if !errors.As(err, &e) {
 		return
 	}
 	at := fset.PositionFor(e.Pos, false)
-	f := r.t.files[at.Filename]
+	f := r.t.parsedFiles[at.Filename]
 	switch {
 	case f != nil:
 		if strings.HasPrefix(e.Msg, "\t") { // details about the previous error
@@ -186,11 +186,11 @@ func (r *typeRun) problem(fset *token.FileSet, err error) {
 			}
 			return
 		}
-		r.ps.add(r.t.advise(Problem{
-			File: f.shown, Line: at.Line, Col: f.original(at.Line, at.Column),
+		r.ps.add(r.t.addAdvice(Problem{
+			File: f.displayPath, Line: at.Line, Col: f.originalColumn(at.Line, at.Column),
 			Reason: i18n.Verbatim(r.t.restoreNames(e.Msg)),
 		}))
-	case r.t.calls(at.Filename):
+	case r.t.callsStudentCode(at.Filename):
 		r.ps.add(*r.t.signatureError(at.Filename, at.Line, e.Msg))
 	}
 }
@@ -198,9 +198,9 @@ func (r *typeRun) problem(fset *token.FileSet, err error) {
 // Original returns the position in the student's files for a position in the tree. ok
 // is false in generated code.
 func (t *Tree) Original(at token.Position) (file string, line, col int, ok bool) {
-	f := t.files[at.Filename]
+	f := t.parsedFiles[at.Filename]
 	if f == nil {
 		return "", 0, 0, false
 	}
-	return f.shown, at.Line, f.original(at.Line, at.Column), true
+	return f.displayPath, at.Line, f.originalColumn(at.Line, at.Column), true
 }

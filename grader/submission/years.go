@@ -15,8 +15,8 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// edition describes the course's lab in one year, as far as grading depends on it.
-type edition struct {
+// courseYear describes the course's lab in one year, as far as grading depends on it.
+type courseYear struct {
 	name    string
 	number  string // of the Raft lab in that year: "2" for the parts 2A to 2D; "" for our own lab
 	classic bool   // package raft declares ApplyMsg and Persister itself
@@ -32,8 +32,8 @@ type edition struct {
 	plainGob   bool // there is no labgob yet, so code registers its types with encoding/gob
 }
 
-// editions are the known labs, the newest first. A new year inherits its parts and tests: see package newyear.
-var editions = []edition{
+// courseYears are the known labs, the newest first. A new year inherits its parts and tests: see package newyear.
+var courseYears = []courseYear{
 	{name: "raftlab"},
 	{name: "6.5840-2026", number: "3", noKill: true},
 	{name: "6.5840-2025", number: "3", needsKill: true},
@@ -49,17 +49,17 @@ var editions = []edition{
 // Editions returns the names that Source.Edition accepts.
 func Editions() []string {
 	var names []string
-	for _, g := range editions {
+	for _, g := range courseYears {
 		names = append(names, g.name)
 	}
 	return names
 }
 
 // oneProcess reports whether the course's tests run servers in the same process as clerks.
-func (e edition) oneProcess() bool { return e.number != "" && !e.noKill }
+func (e courseYear) oneProcess() bool { return e.number != "" && !e.noKill }
 
 // year returns the year whose adapters fit. Our own lab is newer than all of them.
-func (e edition) year() int {
+func (e courseYear) year() int {
 	if e.noSnapshots {
 		return 2020
 	}
@@ -69,35 +69,35 @@ func (e edition) year() int {
 	return math.MaxInt
 }
 
-func editionNamed(name string) (edition, bool) {
-	for _, g := range editions {
+func findCourseYear(name string) (courseYear, bool) {
+	for _, g := range courseYears {
 		if g.name == name {
 			return g, true
 		}
 	}
-	return edition{}, false
+	return courseYear{}, false
 }
 
 // evidence is what tells the year of the code in a folder.
 type evidence struct {
-	imports   []string
-	persister bool     // it declares type Persister
-	makeTakes bool     // Make takes a *Persister without a package
-	ownMsg    bool     // the last parameter of Make is a chan ApplyMsg without a package
-	noDisk    bool     // Make takes three parameters, and the last is a chan ApplyMsg
-	indexOnly bool     // ApplyMsg has the field Index, and no CommandValid
-	save      bool     // Persister has a method Save
-	methods   []string // of Raft
-	process   bool     // servers get a *tester.TesterClnt, as since 2026
-	tests     []string // names of the tests in its _test.go files
-	testFiles []string // the file of each of them
+	imports           []string
+	declaresPersister bool     // it declares type Persister
+	takesOwnPersister bool     // Make takes a *Persister without a package
+	takesOwnApplyMsg  bool     // the last parameter of Make is a chan ApplyMsg without a package
+	noDisk            bool     // Make takes three parameters, and the last is a chan ApplyMsg
+	indexOnly         bool     // ApplyMsg has the field Index, and no CommandValid
+	hasSave           bool     // Persister has a method Save
+	methods           []string // of Raft
+	usesTesterClnt    bool     // servers get a *tester.TesterClnt, as since 2026
+	tests             []string // names of the tests in its _test.go files
+	testFiles         []string // the file of each of them
 }
 
 func (e *evidence) fileOf(test string) string { return e.testFiles[slices.Index(e.tests, test)] }
 
 var testName = regexp.MustCompile(`(?m)^func (Test\w+)\(`)
 
-func (l *layout) evidence(f *folder, imports []string) *evidence {
+func (l *layout) collectEvidence(f *folder, imports []string) *evidence {
 	d := f.list(l.main.dir)
 	sources := d.sources
 	if !l.lab.HasRaft() {
@@ -113,39 +113,39 @@ func (l *layout) evidence(f *folder, imports []string) *evidence {
 		if file == nil {
 			continue
 		}
-		e.indexOnly = e.indexOnly || isIndexOnly(declared[*ast.StructType](file, "ApplyMsg"))
+		e.indexOnly = e.indexOnly || isIndexOnly(findTypeExpr[*ast.StructType](file, "ApplyMsg"))
 		for _, decl := range file.Decls {
 			switch decl := decl.(type) {
 			case *ast.FuncDecl:
 				for _, p := range decl.Type.Params.List {
-					e.process = e.process || strings.HasSuffix(typeName(p.Type, nil), ".TesterClnt")
+					e.usesTesterClnt = e.usesTesterClnt || strings.HasSuffix(typeName(p.Type, nil), ".TesterClnt")
 				}
 				switch {
-				case decl.Recv != nil && receiver(decl) == "Raft":
+				case decl.Recv != nil && receiverType(decl) == "Raft":
 					e.methods = append(e.methods, decl.Name.Name)
-				case decl.Recv != nil && receiver(decl) == "Persister":
-					e.save = e.save || decl.Name.Name == "Save"
+				case decl.Recv != nil && receiverType(decl) == "Persister":
+					e.hasSave = e.hasSave || decl.Name.Name == "Save"
 				case decl.Recv == nil && decl.Name.Name == "Make":
 					params := decl.Type.Params
-					e.ownMsg = params.NumFields() > 0 && gotypes.ExprString(params.List[len(params.List)-1].Type) == "chan ApplyMsg"
-					e.noDisk = e.ownMsg && params.NumFields() == 3
+					e.takesOwnApplyMsg = params.NumFields() > 0 && gotypes.ExprString(params.List[len(params.List)-1].Type) == "chan ApplyMsg"
+					e.noDisk = e.takesOwnApplyMsg && params.NumFields() == 3
 					for _, p := range decl.Type.Params.List {
 						if star, ok := p.Type.(*ast.StarExpr); ok && isIdent(star.X, "Persister") {
-							e.makeTakes = true
+							e.takesOwnPersister = true
 						}
 					}
 				}
 			case *ast.GenDecl:
 				for _, spec := range decl.Specs {
 					if t, ok := spec.(*ast.TypeSpec); ok && t.Name.Name == "Persister" {
-						e.persister = true
+						e.declaresPersister = true
 					}
 				}
 			}
 		}
 	}
 	for _, name := range d.testFiles {
-		src, err := f.file(path.Join(l.main.dir, name), f.lim.FileSize)
+		src, err := f.readFile(path.Join(l.main.dir, name), f.limits.FileSize)
 		if err != nil {
 			continue
 		}
@@ -167,7 +167,7 @@ func isIndexOnly(msg *ast.StructType) bool {
 	return msg != nil && has("Index") && !has("CommandValid")
 }
 
-func (e *evidence) uses(name string) string {
+func (e *evidence) findImport(name string) string {
 	for _, imp := range e.imports {
 		if path.Base(imp) == name {
 			return imp
@@ -176,9 +176,9 @@ func (e *evidence) uses(name string) string {
 	return ""
 }
 
-// test returns the first test whose name starts with prefix and ends with a part of the
+// findTest returns the first test whose name starts with prefix and ends with a part of the
 // lab with this number.
-func (e *evidence) test(prefix, number string) string {
+func (e *evidence) findTest(prefix, number string) string {
 	for _, t := range e.tests {
 		n := len(t)
 		endsInPart := n > 2 && t[n-2:n-1] == number && strings.Contains("ABCD", t[n-1:])
@@ -189,8 +189,8 @@ func (e *evidence) test(prefix, number string) string {
 	return ""
 }
 
-// findEdition finds out which year's lab the code belongs to, and says why.
-func (l *layout) findEdition(f *folder, src *Source, imports []string) error {
+// chooseYear finds out which year's lab the code belongs to, and says why.
+func (l *layout) chooseYear(f *folder, src *Source, imports []string) error {
 	p := &l.edition
 	where := i18n.Sprintf("package %s in this folder", "这个文件夹里的 package %s", l.main.name)
 	if p.Dir != "." {
@@ -200,18 +200,18 @@ func (l *layout) findEdition(f *folder, src *Source, imports []string) error {
 	if p.GoMod != "" {
 		module = i18n.Sprintf("module %s from %s", "模块 %s，来自 %s", p.Module, p.GoMod)
 	}
-	name := editions[0].name
+	name := courseYears[0].name
 	why := i18n.Text{}
 	e := &evidence{}
 	if !l.anyYear {
-		e = l.evidence(f, imports)
-		name, why = l.recogniseYear(f, e)
+		e = l.collectEvidence(f, imports)
+		name, why = l.recognizeYear(f, e)
 	}
 	if l.onReference {
 		where = i18n.New("the grader's own Raft", "评分器自己的 Raft")
 	}
 	if src.Edition != "" {
-		if _, ok := editionNamed(src.Edition); !ok {
+		if _, ok := findCourseYear(src.Edition); !ok {
 			return fail(Usage, nil, i18n.Sprintf(
 				"unknown edition %q",
 				"未知的 edition %q", src.Edition), i18n.Sprintf(
@@ -228,17 +228,17 @@ func (l *layout) findEdition(f *folder, src *Source, imports []string) error {
 	} else {
 		p.Tests = e.tests
 	}
-	l.year, _ = editionNamed(name)
+	l.year, _ = findCourseYear(name)
 	p.Name = name
 	p.Number = l.year.number
 	if l.year.noSnapshots {
 		p.Lacks = []string{"Snapshot"}
-		if e.test("Test", "3") != "" { // other courses have their own numbers
+		if e.findTest("Test", "3") != "" { // other courses have their own numbers
 			p.Number = "3"
 		}
 	}
 	if l.year.noDisk {
-		p.Lacks = append(p.Lacks, diskType)
+		p.Lacks = append(p.Lacks, persisterType)
 	}
 	p.Why = i18n.Sprintf("%v, %v%v", "%v，%v%v", where, module, why)
 	if l.year.classic && p.GoMod == "" {
@@ -249,22 +249,22 @@ func (l *layout) findEdition(f *folder, src *Source, imports []string) error {
 	return nil
 }
 
-// recogniseYear returns the edition that the evidence points to, and the reason.
-func (l *layout) recogniseYear(f *folder, e *evidence) (name string, why i18n.Text) {
+// recognizeYear returns the edition that the evidence points to, and the reason.
+func (l *layout) recognizeYear(f *folder, e *evidence) (name string, why i18n.Text) {
 	if e.noDisk {
 		return "no-disk", i18n.New("; Make takes no Persister", "；Make 没有 Persister 参数")
 	}
-	movedPersister := l.main.name == raftPackage && e.ownMsg && e.uses("tester1")+e.uses("tester")+e.uses("raftapi") == ""
+	movedPersister := l.main.name == raftPackage && e.takesOwnApplyMsg && e.findImport("tester1")+e.findImport("tester")+e.findImport("raftapi") == ""
 	// Package raftapi came in 2025, so next to it a type Persister says nothing about the year.
-	ownPersister := e.persister && e.uses("raftapi") == ""
-	if classic := e.makeTakes || movedPersister || ownPersister; !classic {
-		tester := e.uses("tester1")
-		api := e.uses("raftapi")
+	ownPersister := e.declaresPersister && e.findImport("raftapi") == ""
+	if classic := e.takesOwnPersister || movedPersister || ownPersister; !classic {
+		tester := e.findImport("tester1")
+		api := e.findImport("raftapi")
 		switch {
-		case l.main.name != raftPackage && e.uses("labrpc") != "" && tester+api+e.uses("tester")+e.uses("kvapi") == "":
-			return "6.5840-2024", i18n.Sprintf("; it imports %s, but not tester1", "；它导入 %s，但没有导入 tester1", e.uses("labrpc"))
+		case l.main.name != raftPackage && e.findImport("labrpc") != "" && tester+api+e.findImport("tester")+e.findImport("kvapi") == "":
+			return "6.5840-2024", i18n.Sprintf("; it imports %s, but not tester1", "；它导入 %s，但没有导入 tester1", e.findImport("labrpc"))
 		case tester != "":
-			if why, no := l.withoutKill(f, e, api); no {
+			if why, no := l.lacksKill(f, e, api); no {
 				return "6.5840-2026", why
 			}
 			return "6.5840-2025", i18n.Sprintf("; it imports %s", "；它导入 %s", tester)
@@ -273,35 +273,35 @@ func (l *layout) recogniseYear(f *folder, e *evidence) (name string, why i18n.Te
 		}
 		return "raftlab", i18n.Text{}
 	}
-	says := func(name string) i18n.Text {
+	testReason := func(name string) i18n.Text {
 		return i18n.Sprintf("; %s has %s", "；%s 里有 %s", e.fileOf(name), name)
 	}
-	has := func(m string) bool { return slices.Contains(e.methods, m) }
+	hasMethod := func(m string) bool { return slices.Contains(e.methods, m) }
 	if e.indexOnly {
 		return "6.824-2016", i18n.New("; ApplyMsg has the field Index", "；ApplyMsg 有字段 Index")
 	}
-	if t := e.test("Test", "3"); t != "" && (has("Snapshot") || e.test("TestSnapshot", "3") != "") {
-		return "6.5840-2024", says(t)
+	if t := e.findTest("Test", "3"); t != "" && (hasMethod("Snapshot") || e.findTest("TestSnapshot", "3") != "") {
+		return "6.5840-2024", testReason(t)
 	}
-	if e.test("Test", "2") != "" {
+	if e.findTest("Test", "2") != "" {
 		// Each year has added a test of snapshots, so the newest one tells the year.
 		for _, y := range []struct{ name, test string }{
 			{"6.5840-2023", "TestSnapshotInit"}, {"6.824-2022", "TestSnapshotAllCrash"}, {"6.824-2021", "TestSnapshotBasic"},
 		} {
-			if t := e.test(y.test, "2"); t != "" {
-				return y.name, says(t)
+			if t := e.findTest(y.test, "2"); t != "" {
+				return y.name, testReason(t)
 			}
 		}
-		return "6.824-2020", i18n.Sprintf("; %s has no tests of snapshots", "；%s 里没有快照的测试", e.fileOf(e.test("Test", "2")))
+		return "6.824-2020", i18n.Sprintf("; %s has no tests of snapshots", "；%s 里没有快照的测试", e.fileOf(e.findTest("Test", "2")))
 	}
 	switch {
-	case !has("Snapshot"):
+	case !hasMethod("Snapshot"):
 		return "6.824-2020", i18n.New(
 			"; it declares Persister, and Raft has no method Snapshot",
 			"；它声明了 Persister，而 Raft 没有方法 Snapshot")
-	case e.save:
+	case e.hasSave:
 		return "6.5840-2023", i18n.New("; its Persister has a method Save", "；它的 Persister 有方法 Save")
-	case has("CondInstallSnapshot"):
+	case hasMethod("CondInstallSnapshot"):
 		return "6.824-2021", i18n.New(
 			"; it declares Persister, and Raft has a method CondInstallSnapshot",
 			"；它声明了 Persister，而且 Raft 有方法 CondInstallSnapshot")
@@ -309,15 +309,15 @@ func (l *layout) recogniseYear(f *folder, e *evidence) (name string, why i18n.Te
 	return "6.824-2022", i18n.New("; it declares Persister", "；它声明了 Persister")
 }
 
-// withoutKill reports whether the code is from 2026 instead of 2025. The interface in
+// lacksKill reports whether the code is from 2026 instead of 2025. The interface in
 // raftapi tells, or else the server: since 2026, servers are processes, and nobody calls
 // Kill.
-func (l *layout) withoutKill(f *folder, e *evidence, api string) (why i18n.Text, no bool) {
+func (l *layout) lacksKill(f *folder, e *evidence, api string) (why i18n.Text, lacks bool) {
 	dir := path.Join(l.root, strings.TrimPrefix(strings.TrimPrefix(api, l.edition.Module), "/"))
 	if d := f.list(dir); api != "" && d != nil {
 		for _, s := range d.sources {
 			file, _ := parser.ParseFile(token.NewFileSet(), s.name, s.src, parser.SkipObjectResolution)
-			if it := declared[*ast.InterfaceType](file, "Raft"); it != nil {
+			if it := findTypeExpr[*ast.InterfaceType](file, "Raft"); it != nil {
 				for _, m := range it.Methods.List {
 					if len(m.Names) == 1 && m.Names[0].Name == "Kill" {
 						return i18n.Text{}, false
@@ -325,11 +325,11 @@ func (l *layout) withoutKill(f *folder, e *evidence, api string) (why i18n.Text,
 				}
 				return i18n.Sprintf(
 					"; raftapi.Raft in %s has no Kill",
-					"；%s 里的 raftapi.Raft 没有 Kill", f.shown(path.Join(dir, s.name))), true
+					"；%s 里的 raftapi.Raft 没有 Kill", f.displayPath(path.Join(dir, s.name))), true
 			}
 		}
 	}
-	if e.process {
+	if e.usesTesterClnt {
 		return i18n.New("; its servers get a *tester.TesterClnt", "；它的服务器会得到 *tester.TesterClnt"), true
 	}
 	if l.lab.HasRaft() && !slices.Contains(e.methods, "Kill") {

@@ -20,7 +20,7 @@ func TestTypeChecker(t *testing.T) {
 	tc := &submission.TypeChecker{GoVersion: runtime.Version(), Library: library}
 	check := func(more map[string]string) string {
 		t.Helper()
-		tree, err := submission.Prepare(submission.Source{Lab: labNamed(t, ""), Files: lab(t, more)})
+		tree, err := submission.Prepare(submission.Source{Lab: labNamed(t, ""), Files: labFiles(t, more)})
 		if err != nil {
 			t.Fatal(err)
 		}
