@@ -1,21 +1,26 @@
 package submission
 
-// adaptedCode is checked code with everything that is needed to run it on the kit.
+// adaptedCode is a checked submission, plus the information needed to connect it to the kit. The kit is the grader's
+// replacement for the lab's support packages, such as labrpc and tester.
 type adaptedCode struct {
 	*checker
-	// Until 2024, package raft declares its own Persister and ApplyMsg.
-	raftPersister *persisterInfo    // nil: the generated file declares the Persister
-	applyFields   map[string]string // see mapApplyFields
-	// testerPersister is the student's Persister in package tester, or nil if the kit's is used.
+
+	// raftPersister describes the Persister in the student's package raft, where the course declares it through 2024.
+	// It is nil in later years, or if the student's package lacks the type.
+	raftPersister *persisterInfo
+	// applyFields maps each standard field of ApplyMsg to a Go expression that reads it from the student's message m,
+	// such as "CommandIndex" to "m.Index". It is nil for course years after 2024.
+	applyFields map[string]string
+	// testerPersister is the student's Persister in package tester, or nil if the kit's Persister is used.
 	testerPersister *testerPersister
-	// additions are the student's additions to packages that the kit replaces.
+	// additions contains the helpers that the student added to packages that the kit replaces.
 	additions []*file
-	// hasCounters is set if the code has package variables that nodes share.
+	// hasCounters is set if the code uses package variables as counters, which the simulated nodes must share.
 	hasCounters bool
 }
 
-// adapt finds out what the kit has to call, keep and replace. It reports missing
-// functions that the lab asks for.
+// adapt finds the student's changes to Persister, ApplyMsg and the lab's support packages. It returns an error if a
+// change is unsupported, or if a function that the lab requires is missing.
 func adapt(c *checker) (*adaptedCode, error) {
 	a := &adaptedCode{checker: c}
 	if c.layout.year.classic && c.layout.usesStudentRaft() {
@@ -26,6 +31,8 @@ func adapt(c *checker) (*adaptedCode, error) {
 	if err := c.err(); err != nil {
 		return nil, err
 	}
+
+	// If the generated code calls CondInstallSnapshot, record the expected signature for error messages.
 	if c.layout.year.classic && c.layout.usesStudentRaft() && c.usesCondInstall(c.layout.year) {
 		p := &c.layout.packages[0]
 		p.functions = append(p.functions, function{"CondInstallSnapshot", "Raft",

@@ -1,5 +1,14 @@
 package submission
 
+// This file handles a lab's adapters. An adapter is the source of package main. It passes the student's constructors
+// to the kit, which is the runtime that connects a server to the simulator. A lab can have several adapters, because
+// the API of MIT's course differs between years.
+//
+// The adapter's doc comment lists the declarations that the student must write, for example:
+//
+//	package kvraft
+//	func MakeClerk(clnt *tester.Clnt, servers []string) kvtest.IKVClerk
+
 import (
 	"fmt"
 	"go/ast"
@@ -17,56 +26,57 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// Lab is what a lab asks of a submission.
+// Lab describes the packages that a submission must contain, and how the grader calls them.
 type Lab struct {
-	// Packages are the packages that students write. If raft is one of them, the grader
-	// looks for a Raft.
+	// Packages names the packages that students write, such as "kvraft" and "raft".
 	Packages []string
-	// Files is the lab's folder. Its files adapter/YEAR.go.txt are package main of the
-	// module to compile. Each is for the course's lab from that year on. adapter/main.go.txt
-	// is for all years.
+	// Files is the lab's folder. It contains the adapters, one of which becomes package main of the compiled module.
+	// The file adapter/YEAR.go.txt applies from that course year on, and adapter/main.go.txt applies to all years.
 	Files fs.FS
-	// Given, if not nil, has a folder for each package with files that replace or join the student's.
-	// Its go.mod is for submissions without one. Names may have the additional suffix .txt.
+	// Given, if not nil, holds files that the lab supplies, in one folder per package. They are added to the student's
+	// packages, and replace files of the same name. A go.mod in Given is used if the submission has none. File names
+	// may have the additional suffix .txt.
 	Given fs.FS
 }
 
-// raftPackage is the only package whose API is known here, because it differs between
-// years in many ways. The labs' adapters describe all other packages.
+// raftPackage is the name of the student's Raft package. Its API is built into the grader, because it differs between
+// course years in many ways. The APIs of all other packages are described by the labs' adapters.
 const raftPackage = "raft"
 
-// HasRaft reports whether the student writes a Raft, or builds on one.
+// HasRaft reports whether raft is one of the lab's packages.
 func (l Lab) HasRaft() bool { return slices.Contains(l.Packages, raftPackage) }
 
-// servicePackages returns all packages except raft.
+// servicePackages returns the names of the lab's packages other than raft.
 func (l Lab) servicePackages() []string {
 	return slices.DeleteFunc(slices.Clone(l.Packages), func(p string) bool { return p == raftPackage })
 }
 
-// labPackage is a package that the lab asks for.
+// A labPackage is a package that the lab requires the student to write.
 type labPackage struct {
 	name            string
-	dir, importPath string     // in fsys, and in the module
-	functions       []function // called by the tests
-	types           []string   // known to the tests
+	dir, importPath string     // dir is a path in folder.fsys
+	functions       []function // the functions and methods that the tests call
+	types           []string   // names of the types that the tests use
 }
 
-// function is a function, or a method of type of, that the tests call.
+// A function is a function or method that the tests call. receiver is the name of a method's receiver type, or "" for
+// a plain function. signature is the expected declaration, without a body.
 type function struct{ name, receiver, signature string }
 
-// adapter is package main of the module. It passes the student's constructors to the
-// kit.
+// An adapter is the source of package main, together with the packages that it requires from the student.
 type adapter struct {
 	src      []byte
-	packages []labPackage // without folders and import paths
+	packages []labPackage // dir and importPath are not set
 }
 
-// adapters returns the lab's adapters by their first year.
+// adapters returns the lab's adapters, keyed by the first course year to which each applies. The key of
+// adapter/main.go.txt is 1.
 func (l Lab) adapters() (map[int]*adapter, error) {
 	all := make(map[int]*adapter)
 	if l.Files == nil {
 		return all, nil
 	}
+
 	names, err := fs.Glob(l.Files, "adapter/*.go.txt")
 	if err != nil {
 		return nil, err
@@ -78,6 +88,7 @@ func (l Lab) adapters() (map[int]*adapter, error) {
 		} else if err != nil {
 			return nil, fmt.Errorf("%s: the name must be main.go.txt or a year, such as 2025.go.txt", name)
 		}
+
 		src, err := fs.ReadFile(l.Files, name)
 		if err != nil {
 			return nil, err
@@ -90,13 +101,14 @@ func (l Lab) adapters() (map[int]*adapter, error) {
 	return all, nil
 }
 
-// parseAdapter reads the comment at the top of an adapter. It describes the student's
-// packages in Go: each line "package" is followed by functions and types.
+// parseAdapter reads the required packages from the code blocks in an adapter's doc comment. Each line "package NAME"
+// is followed by that package's functions and types, one per line.
 func parseAdapter(name string, src []byte) (*adapter, error) {
 	file, err := parser.ParseFile(token.NewFileSet(), name, src, parser.ParseComments)
 	if err != nil {
 		return nil, err
 	}
+
 	a := &adapter{src: src}
 	for line := range strings.Lines(file.Doc.Text()) {
 		line, code := strings.CutPrefix(strings.TrimRight(line, "\n"), "\t")
@@ -108,6 +120,7 @@ func parseAdapter(name string, src []byte) (*adapter, error) {
 			a.packages = append(a.packages, labPackage{name: pkg})
 			continue
 		}
+
 		f, err := parser.ParseFile(token.NewFileSet(), name, "package p\n"+line, parser.SkipObjectResolution)
 		if err != nil || len(f.Decls) != 1 || len(a.packages) == 0 {
 			return nil, fmt.Errorf("%s: expected a package, a function or a type, found %q: %v", name, line, err)
@@ -133,8 +146,8 @@ func (p *labPackage) add(fn *ast.FuncDecl, signature string) {
 	p.functions = append(p.functions, f)
 }
 
-// declaresLabAPI reports whether a file declares something that the tests know. Then it
-// doesn't belong to the course's test harness.
+// declaresLabAPI reports whether file declares a function or type that the lab requires, or a method of such a type.
+// Such a file is part of the student's solution, and not of the course's test harness.
 func (p *labPackage) declaresLabAPI(file *ast.File) bool {
 	for _, d := range file.Decls {
 		switch d := d.(type) {
@@ -158,8 +171,8 @@ func (p *labPackage) declaresLabAPI(file *ast.File) bool {
 	return false
 }
 
-// findAdapter chooses the lab's latest adapter for the folder's year, and notes which
-// functions only other years have.
+// findAdapter sets l.adapter to the newest adapter that applies to l.year. It adds the functions that only other
+// years' adapters require to l.edition.Lacks.
 func (l *layout) findAdapter() error {
 	all, err := l.lab.adapters()
 	if err != nil {
@@ -188,6 +201,7 @@ func (l *layout) findAdapter() error {
 			"It grades checkouts since %d. Choose another lab with --lab. Recognized: %v",
 			"它能评 %d 年以来的代码。请用 --lab 选择别的实验。识别为：%v", firstYear, l.edition.Why))
 	}
+
 	seen := make(map[string]bool)
 	for _, p := range l.adapter.packages {
 		for _, f := range p.functions {
@@ -208,7 +222,7 @@ func (l *layout) findAdapter() error {
 	return nil
 }
 
-// findPackages finds the folders of the packages that the adapter needs.
+// findPackages fills l.packages with the packages that the adapter requires, and locates their folders.
 func (l *layout) findPackages(f *folder) error {
 	l.packages = []labPackage{l.main}
 	if l.usesStudentRaft() {
@@ -216,6 +230,9 @@ func (l *layout) findPackages(f *folder) error {
 			return fail(Internal, err, i18n.Verbatim(err.Error()), i18n.Text{})
 		}
 	}
+
+	// Some packages are required only for certain designs. For example, kvraft is required only if the student's
+	// shardctrler stores its data in a kvraft group instead of a single kvsrv server.
 	src := keepIf(l.adapter.src, ifGroup, func(n []string) bool {
 		return l.packageImports(f, n[0], n[1]) && !l.packageImports(f, n[0], n[2]) && !l.namesOneServer(f, n[0])
 	})
@@ -224,6 +241,7 @@ func (l *layout) findPackages(f *folder) error {
 	if err != nil {
 		return fail(Internal, err, i18n.Sprintf("the lab: %s", "实验：%s", err.Error()), i18n.Text{})
 	}
+
 	for _, p := range l.adapter.packages {
 		if p.name == l.main.name {
 			l.packages[0].functions = p.functions
@@ -247,9 +265,8 @@ func (l *layout) findPackages(f *folder) error {
 	return nil
 }
 
-// findPackage returns the folder of a package. It searches near the packages that are
-// known, for a folder with the package's name, with or without a 1 at the end, and then in
-// the folders of the module, such as kvraft1.
+// findPackage returns the folder of the named package, or "". It first looks in and next to the folders that are
+// already known, trying both NAME1 and NAME. Then it looks two levels below the module's root, as in kvraft1/rsm.
 func (l *layout) findPackage(f *folder, name string) string {
 	near := []string{f.base, path.Dir(f.base), path.Dir(l.main.dir), l.root}
 	for _, p := range l.packages {
@@ -263,6 +280,7 @@ func (l *layout) findPackage(f *folder, name string) string {
 			}
 		}
 	}
+
 	if root := f.list(l.root); root != nil {
 		for _, sub := range root.subdirs {
 			if dir := path.Join(l.root, sub, name); hasPackage(f.list(dir), name) {
@@ -273,7 +291,7 @@ func (l *layout) findPackage(f *folder, name string) string {
 	return ""
 }
 
-// addMain writes package main: the adapter and the table of RPC handlers.
+// addMain adds package main to the tree: the adapter, the table of RPC handlers, and generated init functions.
 func (t *Tree) addMain() error {
 	t.Main = KitFolder + "/main"
 	src := keepIf(t.code.layout.adapter.src, ifDeclared, func(n []string) bool { return t.code.declaresType(n[0], n[1]) })
@@ -282,6 +300,7 @@ func (t *Tree) addMain() error {
 	if err != nil {
 		return err
 	}
+
 	t.Files[t.Main+"/main.go"] = src
 	t.Files[t.Main+"/handlers.go"] = t.handlersFile()
 	if t.code.hasCounters && t.code.layout.year.oneProcess() {
@@ -307,13 +326,14 @@ func init() { main() }
 	return nil
 }
 
-// handlersFile returns the table for guest.Handlers. It has every method that looks like an
-// RPC handler, because a server may embed the type that declares it. Handlers of types
-// in the lab's packages are found without reflection, which would take a twentieth of a
-// boot for each of them.
+// handlersFile generates the file that registers the RPC handlers with guest.Handlers. It lists every method in the
+// student's module that looks like a handler, because a server may embed the type that declares the method.
+//
+// For exported types in the lab's packages, the generated code uses a type assertion instead of MethodByName. Each
+// lookup by name would cost about 5% of a server's startup.
 func (t *Tree) handlersFile() []byte {
 	c := t.code
-	owners := make(map[string][]string) // by method: PACKAGE.TYPE in the lab's packages
+	owners := make(map[string][]string) // maps a method name to its receiver types, such as "raft.Raft"
 	imports := fmt.Sprintf("\tguest %q\n", c.kitPath("guest"))
 	for _, p := range c.pkgs {
 		i := slices.IndexFunc(c.layout.packages, func(l labPackage) bool { return l.importPath == p.importPath })
@@ -341,6 +361,7 @@ func (t *Tree) handlersFile() []byte {
 			owners[n] = nil
 		}
 	}
+
 	var b strings.Builder
 	for _, n := range slices.Sorted(maps.Keys(owners)) {
 		fmt.Fprintf(&b, "\t\t%q: func(server reflect.Value) reflect.Value {\n", n)
@@ -376,14 +397,19 @@ func isHandler(fn *ast.FuncDecl) bool {
 // raft.
 func (l Lab) IsPackage(dir string) bool { return l.Fit(dir) > 0 }
 
+// packageInSignature matches a qualified type such as labrpc.ClientEnd, and captures the package name.
 var packageInSignature = regexp.MustCompile(`\b([a-z]\w*)\.[A-Z]`)
 
 // BestFit is the highest result of Fit.
 const BestFit = 3
 
-// Fit says how well a folder on disk fits the lab, because labs can ask for packages of the same
-// name: 0 if the folder isn't one of the lab's packages other than raft, 1 if it is, 2 if it is the
-// first one, and BestFit if it also imports the types that the lab's tests pass to it.
+// Fit rates how well the package in the folder dir matches the lab. Callers use it to choose between labs that require
+// packages of the same name. The result is:
+//
+//   - 0 if the package is raft, or is not one of the lab's packages;
+//   - 1 if it is one of the lab's packages, but not the first;
+//   - 2 if it is the lab's first package;
+//   - BestFit if it is the first package, and also imports every package that its required signatures mention.
 func (l Lab) Fit(dir string) int {
 	fit := 0
 	l.inspectFolder(dir, func(f *folder) bool {
@@ -391,10 +417,12 @@ func (l Lab) Fit(dir string) int {
 		if hasPackage(d, raftPackage) || !f.hasAnyPackage(l.servicePackages()) {
 			return false
 		}
+
 		fit = 1
 		if !hasPackage(d, l.Packages[0]) {
 			return true
 		}
+
 		fit = 2
 		imported := make(map[string]bool)
 		for _, imp := range importsOf(d) {
@@ -412,16 +440,19 @@ func (l Lab) Fit(dir string) int {
 				}
 			}
 		}
+
 		fit = BestFit
 		return true
 	})
 	return fit
 }
 
-// Begun reports whether a folder on disk contains the lab's first package, with the
-// functions that the tests call. The other packages may be missing. Labs can ask for the
-// same functions with other types, so the package must import one of those. Only folders in
-// our own layout are begun, so the newest adapter counts.
+// Begun reports whether the student has started this lab in the folder dir. That is the case if a subfolder contains
+// the lab's first package, with the functions that the tests call. The other packages may be missing.
+//
+// Two labs can require functions of the same name with different types, so the package must also import one of the
+// packages that the required signatures mention. Begun is meant for raftlab's own folder structure and not for
+// checkouts of MIT's course, so it uses the newest adapter.
 func (l Lab) Begun(dir string) bool {
 	return l.inspectFolder(dir, func(f *folder) bool {
 		name := l.Packages[0]
@@ -430,6 +461,7 @@ func (l Lab) Begun(dir string) bool {
 		if err != nil || len(all) == 0 || !hasPackage(d, name) {
 			return false
 		}
+
 		declaredNames := make(map[string]string)
 		for _, s := range d.sources {
 			addNames(declaredNames, parseQuietly(s))
@@ -438,6 +470,7 @@ func (l Lab) Begun(dir string) bool {
 		if name != raftPackage && inCourseCheckout(f, imports) {
 			return false
 		}
+
 		usesPackageTypes, imported := false, false
 		newest := slices.Max(slices.Collect(maps.Keys(all)))
 		for _, p := range all[newest].packages {
@@ -458,12 +491,13 @@ func (l Lab) Begun(dir string) bool {
 	})
 }
 
-// inCourseCheckout reports whether a package with these imports is part of a checkout of
-// the course, which has the folders of all labs from the start.
+// inCourseCheckout reports whether a package with these imports is part of a checkout of MIT's course. Such a checkout
+// contains the folders of all labs, even if the student has not started them.
 func inCourseCheckout(f *folder, imports []string) bool {
 	if e := (evidence{imports: imports}); e.findImport("tester")+e.findImport("kvapi")+e.findImport("kvtest") != "" {
-		return false // these are the names in our skeletons
+		return false // raftlab's own skeletons import the packages under these names
 	}
+
 	return slices.ContainsFunc(usualDirs(raftPackage), func(dir string) bool {
 		l := layout{lab: Lab{Packages: []string{raftPackage}}, main: labPackage{name: raftPackage, dir: path.Join(f.base, dir)}}
 		d := f.list(l.main.dir)
@@ -475,6 +509,7 @@ func inCourseCheckout(f *folder, imports []string) bool {
 	})
 }
 
+// inspectFolder opens dir and returns the result of check, or false if dir cannot be opened.
 func (l Lab) inspectFolder(dir string, check func(*folder) bool) bool {
 	src := Source{Dir: dir, Lab: l}
 	src.setDefaults()

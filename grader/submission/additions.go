@@ -1,5 +1,9 @@
 package submission
 
+// This file preserves the helpers that students add to the course's packages labgob, labrpc and tester, such as a
+// method of ClientEnd that retries a call. The grader replaces these packages with the versions in labs/kit ("the
+// kit"). The helpers that the server uses are extracted from the student's files and compiled into the kit's package.
+
 import (
 	"go/ast"
 	"go/parser"
@@ -9,13 +13,9 @@ import (
 	"strings"
 )
 
-// Students add helpers to the course's packages, such as a function that encodes a
-// value or a method of ClientEnd that retries. The kit replaces these packages. The
-// helpers that the server uses are compiled together with the kit's package, and the
-// rest of the file becomes blank.
-
-// findAdditions returns one file for each of the student's files with such helpers. The file of
-// disk, which may be nil, is compiled as a whole.
+// findAdditions returns copies of the student's files in labgob, labrpc and tester that contain only the added helpers
+// that the server uses. If disk is not nil, the declarations in its file are excluded, because that file is compiled
+// as a whole.
 func (c *checker) findAdditions(disk *testerPersister) []*file {
 	var found []*file
 	for _, name := range []string{"labgob", "labrpc", "tester"} {
@@ -27,6 +27,7 @@ func (c *checker) findAdditions(disk *testerPersister) []*file {
 		if d == nil {
 			continue
 		}
+
 		p := &pkg{dir: d.path, importPath: imp}
 		for _, s := range d.sources {
 			fset := token.NewFileSet()
@@ -34,6 +35,7 @@ func (c *checker) findAdditions(disk *testerPersister) []*file {
 				p.files = append(p.files, &file{displayPath: c.folder.displayPath(path.Join(d.path, s.name)), src: s.src, ast: parsed, fset: fset})
 			}
 		}
+
 		compiled := c.kitNames(name)
 		if disk != nil && name == "tester" {
 			addNames(compiled, disk.file.ast)
@@ -50,18 +52,20 @@ func (c *checker) findAdditions(disk *testerPersister) []*file {
 	return found
 }
 
-// namesAddedToTester returns the names in the student's own files in package tester, such as one with
-// DPrintf. Those files import only what a server may import of the standard library. The course's
-// files need more, or the kit has their names.
+// namesAddedToTester returns the set of names that the student added to package tester, such as DPrintf. A name counts
+// as added if the kit does not declare it, and its file imports only allowed standard packages. None of the course's
+// original declarations meets both conditions.
 func (c *checker) namesAddedToTester(importPath string) map[string]bool {
 	if c.testerAdditions != nil {
 		return c.testerAdditions
 	}
+
 	c.testerAdditions = make(map[string]bool)
 	d := c.folder.list(c.packageDir(importPath))
 	if d == nil {
 		return nil
 	}
+
 	kit := c.kitNames("tester")
 	needsMore := func(spec *ast.ImportSpec) bool {
 		ok, _, _ := Allowed(unquote(spec.Path.Value))
@@ -80,12 +84,12 @@ func (c *checker) namesAddedToTester(importPath string) map[string]bool {
 	return c.testerAdditions
 }
 
-// extractAdditions returns the declarations in a framework package that the server uses and that
-// the kit's package, which declares the names in kit, doesn't have.
+// extractAdditions returns copies of p's files, reduced to the declarations that the server needs and that the kit's
+// replacement for p lacks. The keys of kit are the names that the replacement declares.
 func (c *checker) extractAdditions(p *pkg, kit map[string]string) []*file {
-	declared := make(map[string]*helper)
-	methods := make(map[string][]*helper)
-	kitTypeMethods := make(map[string][]*helper) // methods of the kit's types, by their own names
+	declared := make(map[string]*helper)         // functions, types, variables and constants, by name
+	methods := make(map[string][]*helper)        // methods of types that the kit lacks, by receiver type
+	kitTypeMethods := make(map[string][]*helper) // extra methods of the kit's types, by method name
 	for _, f := range p.files {
 		for _, d := range f.ast.Decls {
 			h := newHelper(f, d)
@@ -104,6 +108,7 @@ func (c *checker) extractAdditions(p *pkg, kit map[string]string) []*file {
 		}
 	}
 	dropCourseMethods(kitTypeMethods, kit)
+
 	used := c.selectedNames(p.importPath)
 	var wanted []*helper
 	for n, h := range declared {
@@ -116,6 +121,7 @@ func (c *checker) extractAdditions(p *pkg, kit map[string]string) []*file {
 			wanted = append(wanted, all...)
 		}
 	}
+
 	kept := make(map[ast.Decl]bool)
 	for _, h := range wanted {
 		if all, ok := c.helperClosure(h, declared, methods, kitTypeMethods); ok {
@@ -124,6 +130,7 @@ func (c *checker) extractAdditions(p *pkg, kit map[string]string) []*file {
 			}
 		}
 	}
+
 	var parts []*file
 	for _, f := range p.files {
 		decls := slices.DeleteFunc(slices.Clone(f.ast.Decls), func(d ast.Decl) bool { return !kept[d] })
@@ -139,9 +146,12 @@ func (c *checker) extractAdditions(p *pkg, kit map[string]string) []*file {
 	return parts
 }
 
-// dropCourseMethods removes the course's own methods of the kit's types. The names that
-// a server selects don't tell them apart: every server selects Call. But they need the
-// course's fields, which the kit's types don't have. A student's method calls others.
+// dropCourseMethods removes the course's original methods from the map, leaving the methods that the student added to
+// the kit's types.
+//
+// Checking which method names the server uses is not enough, because a name such as Call appears in every server.
+// Instead, a method is removed if it uses a member of its receiver that would not exist in the build. The course's
+// methods access fields that the kit's types lack, while a student's helper only calls other methods.
 func dropCourseMethods(methods map[string][]*helper, kit map[string]string) {
 	for changed := true; changed; {
 		changed = false
@@ -160,7 +170,7 @@ func dropCourseMethods(methods map[string][]*helper, kit map[string]string) {
 	}
 }
 
-// receiverSelections returns the fields and methods that a method selects from its receiver.
+// receiverSelections returns the names of the receiver's fields and methods that fn uses.
 func receiverSelections(fn *ast.FuncDecl) []string {
 	var names []string
 	ast.Inspect(fn, func(n ast.Node) bool {
@@ -175,8 +185,8 @@ func receiverSelections(fn *ast.FuncDecl) []string {
 	return names
 }
 
-// selectedNames returns the names that the student's code selects from a package. With a dot
-// before them, it returns the names that the code selects from any value.
+// selectedNames returns the names that the student's code uses in selector expressions. Every expression x.Name adds
+// the key ".Name". If x is the kit package with the given import path, it also adds the key "Name".
 func (c *checker) selectedNames(importPath string) map[string]bool {
 	names := make(map[string]bool)
 	for _, p := range c.pkgs {
@@ -184,12 +194,14 @@ func (c *checker) selectedNames(importPath string) map[string]bool {
 			if p.module != nil {
 				continue
 			}
+
 			local := ""
 			for _, spec := range f.ast.Imports {
 				if kit := framework[path.Base(strings.Trim(spec.Path.Value, "`\""))]; kit != "" && c.kitPaths[kit] == importPath {
 					local = importName(spec)
 				}
 			}
+
 			ast.Inspect(f.ast, func(n ast.Node) bool {
 				if sel, ok := n.(*ast.SelectorExpr); ok {
 					names["."+sel.Sel.Name] = true

@@ -1,5 +1,8 @@
 package submission
 
+// This file uses indentation to locate a missing or extra brace, so that the syntax error points at the line that the
+// student has to fix.
+
 import (
 	"bytes"
 	"go/scanner"
@@ -11,10 +14,10 @@ import (
 type brace struct {
 	offset int
 	opens  bool
-	// startsLine is set if no other token comes before it on its line.
+	// startsLine is set if the brace is the first token on its line.
 	startsLine bool
-	// indent is the indentation of its line, and statementIndent that of its statement's first line.
-	// They differ after a condition that spans several lines.
+	// indent is the indentation of the brace's line, in columns. statementIndent is the indentation of the line on
+	// which its statement begins. They differ after a condition that spans several lines.
 	indent, statementIndent int
 }
 
@@ -26,10 +29,10 @@ func (b brace) linesUpWith(opening brace) bool {
 	return b.indent == opening.indent || b.indent == opening.statementIndent
 }
 
-// unmatchedBrace returns the brace that lacks its partner, if the file has more of one kind than of the other.
+// unmatchedBrace returns the brace that most likely has no partner. It returns false if src contains as many { as }.
 //
-// Go's parser pairs a { with the next free }, so it notices a missing one only in a later function.
-// The indentation shows which pairs the author meant.
+// Go's parser pairs each } with the innermost open {, so it notices a missing brace only in a later function. The
+// indentation shows which pairs the author meant.
 func unmatchedBrace(src []byte) (brace, bool) {
 	declarations := bracesByDeclaration(src)
 	if braceBalance(slices.Concat(declarations...)) == 0 {
@@ -57,7 +60,7 @@ func braceBalance(braces []brace) int {
 	return n
 }
 
-// extraOpening picks a { from a function that has too many.
+// extraOpening returns the { that was most likely left unclosed. braces must contain more { than }.
 func extraOpening(braces []brace) brace {
 	var open []brace
 	for _, b := range braces {
@@ -72,7 +75,8 @@ func extraOpening(braces []brace) brace {
 		partner := open[len(open)-1]
 		open = open[:len(open)-1]
 
-		// A } that lines up with no block at all is only badly indented.
+		// If a } lines up with an outer block, the inner block was left open. If it lines up with no block at all, it
+		// is just badly indented.
 		endsOuterBlock := !b.linesUpWith(partner) && slices.ContainsFunc(open, b.linesUpWith)
 		// In code without indentation, an inner block lines up with the } that was meant to end the function.
 		endsFunction := b == braces[len(braces)-1] && b.indent == 0
@@ -83,10 +87,11 @@ func extraOpening(braces []brace) brace {
 	return open[len(open)-1]
 }
 
-// extraClosing picks a } from a function that has too many.
+// extraClosing returns the } that is most likely superfluous. braces must contain more } than {.
 func extraClosing(braces []brace) brace {
 	var open []brace
-	// After an extra }, each enclosing block ends too early. suspect is the first } of such a series.
+	// After an extra }, each enclosing block is closed by a } that does not line up with it. suspect is the first } in
+	// the current series of such mismatches.
 	var suspect *brace
 	suspectDepth := 0
 
@@ -96,14 +101,14 @@ func extraClosing(braces []brace) brace {
 			continue
 		}
 		if len(open) == 0 {
-			// The indentation gives no clue, so assume that the previous } has ended the function too early.
+			// The indentation gives no clue, so assume that the previous } ended the function too early.
 			return braces[max(i-1, 0)]
 		}
 
 		partner := open[len(open)-1]
 		open = open[:len(open)-1]
 
-		// A block that began after the suspect says nothing about it.
+		// Ignore blocks that were opened after the suspect, because their braces pair up correctly in any case.
 		if suspect != nil && len(open) >= suspectDepth {
 			continue
 		}

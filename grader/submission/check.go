@@ -1,5 +1,9 @@
 package submission
 
+// This file loads the student's packages, following their imports, and checks that each file is allowed in a
+// submission. The lab's support packages, such as labrpc, are normally not loaded, because the grader replaces them
+// with its own versions from labs/kit ("the kit").
+
 import (
 	"cmp"
 	"go/ast"
@@ -14,60 +18,69 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// framework maps the last element of an import path to the package of the kit that
-// replaces it.
+// framework lists the lab's support packages. It maps the last element of an import path to the kit package that
+// replaces the imported package.
 var framework = map[string]string{
 	"labrpc": "labrpc", "labgob": "labgob", "raftapi": "raftapi", "kvapi": "kvapi",
 	"tester": "tester", "tester1": "tester",
 }
 
 const (
-	graderModule = "github.com/raftlab/raftlab" // the grader's
-	KitFolder    = "raftlabkit"                 // in the student's module, for the kit's internal packages
+	graderModule = "github.com/raftlab/raftlab"
+
+	// KitFolder is the folder in a [Tree] that holds package main and the grader's runtime packages.
+	KitFolder = "raftlabkit"
 )
 
 // pkg is a package from the submission that will be compiled.
 type pkg struct {
-	dir        string // in fsys
+	dir        string // path in folder.fsys; "" for a package of another module
 	importPath string
-	files      []*file      // only those that parse and are compiled
+	files      []*file      // the files to compile, without files that have syntax errors
 	imports    []importEdge // packages outside the standard library, in order of appearance
-	module     *Module      // nil: the student's module
-	via        importEdge   // in another module: the student's import that leads to the package
+	module     *Module      // nil if the package belongs to the student's module
+	via        importEdge   // if module is set, the student's import that leads to this package
 }
 
 // importEdge is an import of one package by another, and its position.
 type importEdge struct {
-	to string
-	at Problem
+	to string  // import path
+	at Problem // only the position is set
 }
 
-// checker loads the student's packages and checks them against the rules.
+// A checker loads the student's packages and their dependencies, and collects the problems in them.
 type checker struct {
-	folder        *folder
-	layout        *layout
-	modules       *moduleResolver
-	locations     map[string]location  // of the packages of other modules, by import path
-	omittedNames  map[string]i18n.Text // names in other modules that are not compiled, with the reason
-	compileErrors problems             // syntax errors, and packages that don't fit together
-	refusals      problems             // broken rules for submissions
-	machineErrors problems             // what is missing on this machine
-	pkgs          []*pkg               // the main package first
-	kitPaths      map[string]string    // package of the kit -> its import path in the module
-	harnessNames  map[string]string    // name -> the skipped file that declares it
-	// harnessReasons has the reason for each of those files.
-	harnessReasons  map[string]i18n.Text
-	testerAdditions map[string]bool // see namesAddedToTester
-	// harnessFiles are the skipped files of the course's test harness.
-	harnessFiles   []*file
-	kvtest, rpc    string // import paths of the course's packages, "" if they are not imported
-	skipped        []Skipped
-	fileCount      int   // the student's Go files so far, for Limits.Files
-	otherFileCount int   // in other modules
-	totalSize      int64 // bytes so far, including other modules, for Limits.SourceSize
-	scannedBytes   int64 // bytes that survey has parsed
-	// importers lists the files that import each package of another module, with the
-	// name that they give it, if any.
+	folder    *folder
+	layout    *layout
+	modules   *moduleResolver
+	locations map[string]location // packages of other modules, by import path; zero if the lookup failed
+
+	// omittedNames explains why a name from another module is undefined. Its keys have the forms "package.Name"
+	// and "folder.Name".
+	omittedNames map[string]i18n.Text
+
+	compileErrors problems // syntax errors, missing packages, import cycles and similar mistakes
+	refusals      problems // forbidden code and exceeded limits
+	machineErrors problems // allowed modules that are not installed on this machine
+
+	pkgs     []*pkg            // the loaded packages, starting with layout.main
+	kitPaths map[string]string // import paths of kit packages by name, such as "tester": "6.5840/tester1"
+
+	harnessNames    map[string]string    // maps each name in the course's skipped test harness to its file's path
+	harnessReasons  map[string]i18n.Text // why each harness file was skipped, by path
+	testerAdditions map[string]bool      // cached result of namesAddedToTester
+	harnessFiles    []*file              // the skipped harness files in the package layout.main
+
+	kvtest, rpc string // import paths of the course's packages with these names; "" if not imported
+	skipped     []Skipped
+
+	fileCount      int   // number of the student's Go files read so far, for Limits.Files
+	otherFileCount int   // number of Go files read so far from other modules
+	totalSize      int64 // bytes read so far, including other modules, for Limits.SourceSize
+	scannedBytes   int64 // bytes parsed so far by scanNames
+
+	// importers maps the import path of a package in another module to the files that import it. The inner map's
+	// value is the file's alias for the package, or "".
 	importers map[string]map[*file]string
 }
 
@@ -82,6 +95,7 @@ func check(f *folder, l *layout, src *Source) (*checker, error) {
 		kitPaths: make(map[string]string), harnessNames: make(map[string]string), harnessReasons: make(map[string]i18n.Text),
 		importers: make(map[string]map[*file]string),
 	}
+
 	var queue []*pkg
 	seen := make(map[string]bool)
 	for _, p := range l.packages {
@@ -89,15 +103,17 @@ func check(f *folder, l *layout, src *Source) (*checker, error) {
 		queue = append(queue, &pkg{dir: p.dir, importPath: p.importPath})
 	}
 	if l.onReference {
+		// The grader's reference Raft replaces the first package, so that package is listed without any files.
 		c.skipRaft()
 		c.pkgs = queue[:1:1]
 		queue = queue[1:]
 	}
+
 	for ; len(queue) > 0; queue = queue[1:] {
 		p := queue[0]
 		c.pkgs = append(c.pkgs, p)
 		if !c.load(p) {
-			break // over a limit, so reading on would only take time
+			break // a size limit is exceeded, so the submission is refused anyway
 		}
 		for _, e := range p.imports {
 			if !seen[e.to] {
@@ -115,12 +131,13 @@ func check(f *folder, l *layout, src *Source) (*checker, error) {
 			}
 		}
 	}
+
 	c.checkCycles()
 	return c, c.err()
 }
 
-// err returns the problems that were found. Broken rules come first, because a file
-// with syntax errors may hide more of them.
+// err returns the collected problems of one kind, or nil if there are none. Refusals take precedence over problems of
+// the machine, and compile errors come last.
 func (c *checker) err() error {
 	for _, err := range []error{c.refusals.err(Refused), c.machineErrors.err(Toolchain), c.compileErrors.err(Compile)} {
 		if err != nil {
@@ -138,13 +155,14 @@ func (c *checker) packageDir(importPath string) string {
 	return path.Join(c.layout.root, strings.TrimPrefix(strings.TrimPrefix(importPath, c.layout.edition.Module), "/"))
 }
 
-// load reads and checks the files of p. It returns false if there are too many files or
-// bytes.
+// load reads and checks the files of p. It returns false if the submission exceeds the limit on the number of files or
+// on their total size.
 func (c *checker) load(p *pkg) bool {
 	if p.module != nil {
 		return c.loadDependency(p, c.locations[p.importPath])
 	}
-	d := c.folder.list(p.dir) // not nil: the import was checked
+
+	d := c.folder.list(p.dir) // not nil, because the folder was checked before p was queued
 	for _, e := range d.nonGoFiles {
 		shown := c.folder.displayPath(path.Join(p.dir, e.Name()))
 		c.refusals.add(Problem{File: shown, Reason: i18n.Sprintf(
@@ -159,6 +177,7 @@ func (c *checker) load(p *pkg) bool {
 		}
 	}
 	c.skipped = append(c.skipped, d.skipped...)
+
 	byLowerName := make(map[string]string)
 	for _, s := range d.sources {
 		shown := cmp.Or(s.givenPath, c.folder.displayPath(path.Join(p.dir, s.name)))
@@ -170,6 +189,7 @@ func (c *checker) load(p *pkg) bool {
 				"给其中一个改名。")})
 		}
 		byLowerName[strings.ToLower(s.name)] = s.name
+
 		c.fileCount++
 		switch {
 		case c.fileCount > c.folder.limits.Files:
@@ -201,6 +221,7 @@ func (c *checker) load(p *pkg) bool {
 				"请让文件名以字母或数字开头。")})
 			continue
 		}
+
 		c.totalSize += int64(len(s.src))
 		if c.totalSize > c.folder.limits.SourceSize {
 			c.refusals.add(Problem{File: shown, Reason: i18n.Sprintf(
@@ -210,16 +231,18 @@ func (c *checker) load(p *pkg) bool {
 				"请去掉生成的数据。")})
 			return false
 		}
+
 		file := &file{displayPath: shown, src: s.src, given: s.givenPath != "", fset: token.NewFileSet()}
 		file.path = path.Join(strings.TrimPrefix(strings.TrimPrefix(p.importPath, c.layout.edition.Module), "/"), s.name)
 		file.ast = parse(file.fset, shown, s.src, &c.compileErrors)
 		if file.ast == nil {
-			c.checkDirectives(file) // report them even if the file has syntax errors
+			c.checkDirectives(file) // forbidden directives are reported even in a file with syntax errors
 			continue
 		}
 		p.files = append(p.files, file)
 	}
-	// A package in which the tests call nothing belongs to the course.
+
+	// If the tests call no function of a package, it is treated as the course's code and not as part of the solution.
 	labIndex := slices.IndexFunc(c.layout.packages, func(l labPackage) bool { return l.dir == p.dir && len(l.functions) > 0 })
 	if labIndex >= 0 {
 		c.dropHarness(p, &c.layout.packages[labIndex])
@@ -234,6 +257,7 @@ func (c *checker) load(p *pkg) bool {
 			"Files that end in _test.go or that a //go:build line excludes don't count.",
 			"以 _test.go 结尾的文件，以及被 //go:build 行排除的文件都不算。")})
 	}
+
 	c.checkCopies(p)
 	for _, file := range p.files {
 		c.checkDirectives(file)
@@ -246,8 +270,8 @@ func (c *checker) load(p *pkg) bool {
 	return true
 }
 
-// checkCopies reports files that are mostly the same, such as raft.go and "raft copy.go". The
-// compiler would complain about every name.
+// checkCopies reports pairs of files that declare mostly the same names, such as raft.go and "raft copy.go". Without
+// this check, the compiler would print one error for each duplicate name.
 func (c *checker) checkCopies(p *pkg) {
 	for i, f := range p.files {
 		for _, other := range p.files[:i] {
@@ -268,15 +292,15 @@ func (c *checker) checkCopies(p *pkg) {
 	}
 }
 
-// checkStackLimit rejects code that would raise the stack limit. The limit is below that of
-// every host, so that deep recursion ends in the same way in a terminal and in a
-// browser.
+// checkStackLimit refuses uses of debug.SetMaxStack. The grader's stack limit is lower than the limit of every
+// WebAssembly engine that it runs on, so that deep recursion fails in the same way in a terminal and in a browser.
 func (c *checker) checkStackLimit(f *file) {
 	if !slices.ContainsFunc(f.ast.Imports, func(s *ast.ImportSpec) bool {
 		return s.Path.Value == `"runtime/debug"` || s.Path.Value == "`runtime/debug`"
 	}) {
 		return
 	}
+
 	ast.Inspect(f.ast, func(n ast.Node) bool {
 		if id, ok := n.(*ast.Ident); ok && id.Name == "SetMaxStack" {
 			c.refusals.add(f.problem(id.Pos(), i18n.New(
@@ -289,13 +313,14 @@ func (c *checker) checkStackLimit(f *file) {
 	})
 }
 
-// checkPackageName checks that the file belongs to the same package as its folder.
+// checkPackageName reports a file whose package name differs from that of the other files in its folder.
 func (c *checker) checkPackageName(p *pkg, file *file) {
 	want := p.files[0].ast.Name.Name
 	from := p.files[0].displayPath
 	if p.dir == c.layout.main.dir {
 		want, from = c.layout.main.name, ""
 	}
+
 	if got := file.ast.Name.Name; got != want {
 		reason := i18n.Sprintf("expected package %s, found package %s", "应为 package %s，实为 package %s", want, got)
 		if from != "" {
@@ -307,12 +332,13 @@ func (c *checker) checkPackageName(p *pkg, file *file) {
 	}
 }
 
-// checkDirectives rejects comments that change how the compiler works. It reads tokens, so
-// it finds them in files with syntax errors too.
+// checkDirectives refuses compiler directives such as //go:linkname. It scans tokens instead of the syntax tree, so it
+// also works on files with syntax errors.
 func (c *checker) checkDirectives(f *file) {
 	fset := token.NewFileSet()
 	var s scanner.Scanner
 	s.Init(fset.AddFile("", -1, len(f.src)), f.src, func(token.Position, string) {}, scanner.ScanComments)
+
 	for {
 		pos, tok, text := s.Scan()
 		if tok == token.EOF {
@@ -321,6 +347,7 @@ func (c *checker) checkDirectives(f *file) {
 		if tok != token.COMMENT {
 			continue
 		}
+
 		at := fset.PositionFor(pos, false)
 		add := func(reason, advice i18n.Text) {
 			c.refusals.add(Problem{File: f.displayPath, Line: at.Line, Col: at.Column, Reason: reason, Advice: advice})
@@ -333,6 +360,7 @@ func (c *checker) checkDirectives(f *file) {
 				"请删去。如果只是普通文字，请在 // 后加一个空格。"))
 			continue
 		}
+
 		name, ok := strings.CutPrefix(text, "//go:")
 		if !ok {
 			continue
@@ -343,6 +371,7 @@ func (c *checker) checkDirectives(f *file) {
 		if allowedDirectives[name] {
 			continue
 		}
+
 		reason, known := refusedDirectives[name]
 		if !known {
 			reason = i18n.New("unknown directive", "未知指令")
@@ -358,8 +387,8 @@ func validName(name string) bool {
 	})
 }
 
-// hasValidStart reports whether the go command accepts the start of a file name. It
-// rejects names that look like a flag, a list of files or a command.
+// hasValidStart reports whether the go command accepts the first character of a file name. For example, the go command
+// rejects "-x.go" and "@x.go", which a tool could mistake for a flag or an argument file.
 func hasValidStart(name string) bool {
 	r, _ := utf8.DecodeRuneInString(name)
 	alphanumeric := unicode.IsLetter(r) || unicode.IsDigit(r)

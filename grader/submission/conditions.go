@@ -1,5 +1,9 @@
 package submission
 
+// This file evaluates the conditional lines in a lab's adapter, which is the package main that calls the student's
+// code. A line can end in a comment with a condition on the student's code, and is compiled only if the condition
+// holds.
+
 import (
 	"go/ast"
 	"path"
@@ -8,18 +12,23 @@ import (
 	"strings"
 )
 
-// A line of an adapter can end in a condition on the student's code. The line is left
-// out unless the condition holds.
 var (
-	// ifDeclared requires the type of the line's composite literal.
+	// ifDeclared matches a line such as "guest.Register(rsm.Op{}) // if declared". The line is kept if the student's
+	// package rsm declares the type Op.
 	ifDeclared = regexp.MustCompile(`(?m)^.*?\b(\w+)\.(\w+)\{.*// if declared\n`)
-	// ifGroup also works in the comment that lists the student's packages.
-	ifGroup     = regexp.MustCompile(`(?m)^.*// if (\w+) uses a group of (\w+) instead of (\w+)\n`)
+
+	// ifGroup matches a condition such as "// if shardctrler uses a group of kvraft instead of kvsrv". The line is
+	// kept if shardctrler is a client of the replicated service kvraft, and not of the single server kvsrv. This
+	// condition also works in the adapter's doc comment, which lists the required packages.
+	ifGroup = regexp.MustCompile(`(?m)^.*// if (\w+) uses a group of (\w+) instead of (\w+)\n`)
+
+	// ifVariables matches a condition such as "// if lock has variables". The line is kept if package lock, or a
+	// student's package that it depends on, declares a package variable.
 	ifVariables = regexp.MustCompile(`(?m)^.*// if (\w+) has variables\n`)
 )
 
-// keepIf replaces the lines whose condition doesn't hold by empty comments. holds gets
-// the names in the condition.
+// keepIf calls holds for each line of src that matches condition, passing the captured names. If holds returns false,
+// the line is replaced with an empty comment.
 func keepIf(src []byte, condition *regexp.Regexp, holds func(names []string) bool) []byte {
 	return condition.ReplaceAllFunc(src, func(line []byte) []byte {
 		if holds(condition.FindStringSubmatch(string(line))[1:]) {
@@ -29,7 +38,8 @@ func keepIf(src []byte, condition *regexp.Regexp, holds func(names []string) boo
 	})
 }
 
-// packageImports reports whether the student's package from imports the package to.
+// packageImports reports whether one of the student's packages imports another. from and to are package names, such as
+// "shardctrler" and "kvraft".
 func (l *layout) packageImports(f *folder, from, to string) bool {
 	dir := l.findPackage(f, from)
 	return dir != "" && slices.ContainsFunc(importsOf(f.list(dir)), func(imp string) bool {
@@ -37,8 +47,8 @@ func (l *layout) packageImports(f *folder, from, to string) bool {
 	})
 }
 
-// namesOneServer reports whether a package calls tester.ServerName, and only for server
-// 0. It couldn't find the leader of a group.
+// namesOneServer reports whether the named package calls tester.ServerName, and always passes the server index 0. Such
+// code expects a single server, because it could not find the leader of a replicated group.
 func (l *layout) namesOneServer(f *folder, pkgName string) bool {
 	first, others := false, false
 	for _, s := range f.list(l.findPackage(f, pkgName)).sources {
@@ -46,6 +56,7 @@ func (l *layout) namesOneServer(f *folder, pkgName string) bool {
 		if file == nil {
 			continue
 		}
+
 		for n := range ast.Preorder(file) {
 			call, ok := n.(*ast.CallExpr)
 			if !ok || len(call.Args) != 2 {
@@ -62,7 +73,7 @@ func (l *layout) namesOneServer(f *folder, pkgName string) bool {
 	return first && !others
 }
 
-// declaresType reports whether one of the lab's packages declares a type.
+// declaresType reports whether the student's package pkgName declares the named type.
 func (c *checker) declaresType(pkgName, name string) bool {
 	for _, p := range c.layout.packages {
 		if p.name == pkgName {
@@ -73,8 +84,8 @@ func (c *checker) declaresType(pkgName, name string) bool {
 	return false
 }
 
-// hasVariables reports whether there is a package variable in one of the lab's
-// packages, or in a package of the student that it depends on.
+// hasVariables reports whether the package pkgName, or any package in the student's module that it depends on,
+// declares a package variable.
 func (c *checker) hasVariables(pkgName string) bool {
 	seen := make(map[string]bool)
 	var visit func(importPath string) bool
@@ -84,6 +95,7 @@ func (c *checker) hasVariables(pkgName string) bool {
 			return false
 		}
 		seen[importPath] = true
+
 		for _, f := range c.pkgs[i].files {
 			for _, o := range f.ast.Scope.Objects {
 				if o.Kind == ast.Var {

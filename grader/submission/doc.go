@@ -1,56 +1,134 @@
-// Package submission reads a student's folder and lays out the module to compile:
-// it recognises the layout, checks every file against the rules, and puts the kit
-// in the place of the lab's framework packages.
+// Package submission turns a student's folder into a Go module that is ready to compile. It finds the lab's packages,
+// checks that the code is allowed, and connects it to the grader's simulated network and disk. It runs no code,
+// downloads nothing, and never writes to the student's folder.
 //
-// It knows the labs' layouts and the rules for submitted code. It runs nothing,
-// and it never writes into the student's folder.
+// Start with [Prepare]. It takes a [Source], which names the folder and the [Lab], and returns a [Tree], which holds
+// all files of the module. Package build compiles the tree, and [Tree.Explain] maps the compiler's errors back to the
+// student's files. A [TypeChecker] finds type errors without a compiler. Failures are reported as an [*Error], which
+// lists each problem with its position, its reason and a suggested fix.
 //
-// Start with [Prepare], which has five steps. Their files are:
+// # Terms
+//
+// The "course" is MIT's 6.824, later called 6.5840, and a "checkout" is a student's copy of its repository. The
+// course's API changes from year to year, so Prepare detects the course year and reports it in an [Edition].
+//
+// The "framework" is the set of support packages that come with a lab: labrpc, labgob, raftapi, kvapi, and tester or
+// tester1. The "kit" (labs/kit) is the grader's replacement for them, plus the runtime that connects a server to the
+// simulator.
+//
+// A lab's "adapter" is the source of package main. It calls the student's code in the same way as the course's tests.
+// The compiler therefore decides whether a signature is acceptable: an extra variadic parameter, an ignored result, a
+// type alias or another name for the server's type is fine as long as the calls compile.
+//
+// # Phases
+//
+// Prepare has five phases, which are in these files:
 //
 //	read       folder, given
-//	recognise  layout, search, editions, gomod, workspace, packages, adapter
-//	check      check, rules, imports, syntax, braces, modules, harness
-//	adapt      adapt, shape, persister, tester, additions, raftapi, core, loops
-//	lay out    tree, kit
+//	recognize  layout, search, years, gomod, workspace, adapter, conditions
+//	check      check, rules, imports, syntax, braces, harness, raftapi, modules, port
+//	adapt      adapt, signatures, persister, tester, additions
+//	lay out    tree, kit, kvtest, core, loops, counters
 //
-// Whatever goes wrong is an [*Error], whose problems name file, line, reason and
-// what to do.
+// # Finding the code
 //
-// # What is recognised
+// Prepare looks for package raft in the student's folder and in its subfolders raft, raft1, src/raft1 and src/raft. If
+// it is not there, Prepare searches deeper for a package raft that declares Make. Source.Folder narrows the search. A
+// custom adapter may name a constructor other than Make. In a lab without Raft, Prepare looks for the lab's first
+// package instead.
 //
-// The Raft package is the one called raft in the folder itself, or in raft/,
-// raft1/, src/raft1/ or src/raft/ below it, or else the only one below it that
-// declares Make. Its module is that of the nearest go.mod. When the folder lies
-// below that go.mod, its parents are searched too, but only a go.mod counts
-// whose module the Raft package imports from; with Source.Confine none does.
-// Without a go.mod the module's path follows from the imports.
+// The nearest go.mod above the package defines the module. A go.mod outside the student's folder counts only if the
+// package imports from that module, and never if Source.Confine is set. Without a go.mod, the module path is inferred
+// from the imports. The go line of go.mod is kept, because it selects the language version.
 //
-// Source.Folder narrows the search. A lab's own adapter may name another function than Make, and a
-// lab without a Raft starts from its first package.
+// # Compiled files
 //
-// # What is compiled
+// The tree contains the lab's packages and all packages that they import, directly or indirectly. It includes the
+// regular .go files that the go command would select for GOOS=wasip1 GOARCH=wasm. Tests are skipped, and so is the
+// course's test harness, such as config.go, test.go or server.go. If a student added helpers to these files, or to
+// labrpc, labgob or tester, the helpers that the server uses are still compiled.
 //
-// The Raft package and the packages of the same module that it imports,
-// directly or not: regular .go files that go itself would take for
-// GOOS=wasip1 GOARCH=wasm, no tests. Files of the course's test harness in the
-// Raft package are left out. Packages whose import path ends in labrpc,
-// labgob, raftapi, kvapi, tester or tester1 are replaced by the kit's, to which the
-// student's additions are added; a raftapi that declares more is compiled itself.
-// The import of "sync" becomes one of the kit's sync, which behaves alike but
-// yields when the run's seed says so; that of "math/rand", in a file that calls
-// Seed, one whose Seed differs between servers. Lines stay what they are. The go
-// line of the student's go.mod is kept, since it decides the language.
+// The tree holds an edited copy of each file, with unchanged line numbers:
 //
-// Packages of other modules come from the folder vendor, or from Go's module cache
-// in the versions that go.mod asks for. Nothing is downloaded.
+//   - Imports of the framework refer to the kit.
+//   - Imports of sync refer to the kit's version. It behaves like the original, but also yields to other goroutines at
+//     points that depend on the run's seed.
+//   - In a file that calls rand.Seed, math/rand is replaced so that each server gets different random numbers from the
+//     same seed. In the course, the numbers differ because all servers share one generator.
+//   - Loops that may be endless let virtual time pass.
+//   - Package variables that serve as counters are shared between nodes that the course runs in one process.
+//   - Code that uses os.Args[0] or flag.Parse sees a program named "server" without arguments.
 //
-// Generated code calls the server as the course's tests do, so the compiler decides
-// whether a signature will do.
+// # Refused code
 //
-// # What is refused
+// Prepare refuses:
 //
-// Standard packages that are not on an allow-list; cgo, assembly and
-// other non-Go sources; symbolic links; every directive that is not known to be
-// harmless, such as go:embed, go:linkname, go:wasmimport, go:debug or //line;
-// too many, too large or unparsable files.
+//   - standard packages that [Allowed] rejects;
+//   - cgo, assembly and other sources that are not Go;
+//   - symbolic links;
+//   - all directives that are not known to be harmless, such as go:embed, go:linkname, go:wasmimport, go:debug and
+//     //line;
+//   - code that exceeds the [Limits].
+//
+// # Course years
+//
+// Checkouts from 2016 to 2020 have no go.mod, and import "labrpc" or "../labrpc". Their folder src is treated as the
+// module.
+//
+// In 2016 and 2017, ApplyMsg has the fields Index and UseSnapshot. A message counts as a command unless UseSnapshot is
+// set. These years also use encoding/gob, which is redirected to labgob so that RPCs know the registered types.
+//
+// Through 2024, package raft declares Persister and ApplyMsg itself, and a generated file in that package connects
+// them to the grader. The student's persister.go is compiled, and a call of any method that writes its fields counts
+// as one save. If the student renamed CommandIndex or SnapshotIndex, the grader uses the int field whose name starts
+// with Command or Snapshot and that is not the term.
+//
+// Since 2021, Raft has a method Snapshot. As in the course, it is called from the goroutine that reads applyCh. In
+// 2021 and 2022, the service calls CondInstallSnapshot before it installs a snapshot, if the checkout's config.go does
+// so. In 2021, Raft may deliver commands again that a snapshot already covers.
+//
+// Since 2025, Make takes a *tester.Persister and a chan raftapi.ApplyMsg, and may return raftapi.Raft or *Raft.
+// PersistBytes is required, but the grader counts the saved bytes itself. Calls of the tester.Annotate functions
+// appear in the report. If the student extended raftapi, the student's version is compiled. The student's
+// tester1/persister.go is compiled if one of its functions was changed, or if the server calls a method that the kit's
+// Persister lacks. If a changed file needs other files or a forbidden package, or keeps its data in files, the kit's
+// Persister is used instead, and Edition.Why mentions this.
+//
+// In all years, any exported method with two parameters and no result can be an RPC handler. A Persister may be copied
+// with Copy or Checkpoint, but data that is saved to a copy is lost in a crash.
+//
+// Other habits of solutions need no changes here, because the sandbox handles them at run time. Log files go to a
+// folder in memory, which holds up to 8 MiB in 1024 files and is empty after each start. The sandbox keeps 256 KiB
+// of output per start, and stops a server that prints 64 MiB. log.Fatal, os.Exit, a panic, a deadlock or an endless
+// loop stops only that server, and the report shows the line and the stack.
+//
+// The folder grader/testdata/years contains a fixture for each year.
+//
+// # Adding a course year
+//
+//  1. Add a row to courseYears in years.go, and detect the year in recognizeYear.
+//  2. Add a checkout to this package's testdata, and run "make golden".
+//  3. The new year inherits the parts and tests of the previous year. If they differ, follow the instructions in
+//     grader/internal/newyear.
+//  4. List the names of MIT's tests in grader/testdata/mit-tests.txt.
+//
+// # Other modules
+//
+// Packages of other modules come from the vendor folder, from another module in the student's repository, or from Go's
+// module cache. Few modules were written for WebAssembly without an operating system, so Prepare adapts its copy of
+// them:
+//
+//   - If only the files for other systems declare a name that is needed, the package's files for js or linux are
+//     compiled (logrus, fatih/color, google/logger).
+//   - A file that imports a forbidden package is omitted (zap's HTTP handler).
+//   - A single file that is embedded as a string or as bytes becomes a literal, which counts toward the size limit
+//     (protobuf).
+//   - The directive go:nosplit is removed (glog).
+//   - The mutexes of go-deadlock are replaced by the mutexes of sync.
+//
+// If a module still does not compile, the error names the student's import that leads to it.
+//
+// These versions are known to work with the grade command: logrus 1.8.1 and 1.9.3, zap 1.27.0, zerolog 1.33.0,
+// google/logger 1.1.1, fatih/color 1.12.0 and 1.18.0, glog 1.2.4, klog 2.130.1, go-deadlock 0.3.5, and go.etcd.io/raft
+// 3.6.0. The website cannot build modules that need net, syscall, unsafe, go/token or log/syslog.
 package submission

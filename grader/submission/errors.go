@@ -9,23 +9,23 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// Kind says who can fix a failed build.
+// Kind classifies a failed build by its cause, which determines who can fix it.
 type Kind string
 
 const (
-	// Usage: there is nothing to grade here, such as in the wrong folder.
+	// Usage means that there is nothing to grade, for example because the user passed the wrong folder.
 	Usage Kind = "usage"
-	// Refused: the code breaks a rule for submissions.
+	// Refused means that the code exceeds a size limit or uses something forbidden, such as package net.
 	Refused Kind = "refused"
-	// Compile: the code doesn't compile, or lacks something that the lab asks for.
+	// Compile means that the code doesn't compile, or lacks a declaration that the lab requires.
 	Compile Kind = "compile"
-	// TooSlow: compiling took longer than the limit.
+	// TooSlow means that compiling exceeded the time limit.
 	TooSlow Kind = "too slow"
-	// Toolchain: Go is missing on this machine, too old, or broken.
+	// Toolchain means that Go is missing on this machine, too old, or broken.
 	Toolchain Kind = "toolchain"
-	// Detector: Go works, but the race detector doesn't work with this release or on this machine.
+	// Detector means that Go works, but its race detector doesn't work with this release or on this machine.
 	Detector Kind = "detector"
-	// Internal: a bug in the grader, or a problem with this machine.
+	// Internal means a bug in the grader, or a problem with this machine.
 	Internal Kind = "internal"
 )
 
@@ -37,8 +37,8 @@ func (k Kind) Student() bool { return k == Refused || k == Compile || k == TooSl
 type Problem struct {
 	// File is relative to the student's folder, with slashes. It is "" if no single file is the cause.
 	File   string    `json:"file,omitempty"`
-	Line   int       `json:"line,omitempty"` // from 1; 0: the whole file
-	Col    int       `json:"col,omitempty"`  // in bytes, from 1; 0: the whole line
+	Line   int       `json:"line,omitempty"` // starts at 1; 0 means the whole file
+	Col    int       `json:"col,omitempty"`  // in bytes, starts at 1; 0 means the whole line
 	Reason i18n.Text `json:"reason"`
 	Advice i18n.Text `json:"advice,omitzero"`
 }
@@ -67,19 +67,19 @@ func (p Problem) String() string {
 	return strings.ReplaceAll(b.String(), "\n", "\n    ")
 }
 
-// Error says why a submission can't be compiled. It has at least one problem.
+// Error explains why a submission can't be compiled. It contains at least one problem.
 type Error struct {
 	Kind     Kind      `json:"kind"`
 	Problems []Problem `json:"problems"`
-	// More counts problems that are not listed.
+	// More is the number of problems that were omitted because of Limits.Problems.
 	More int `json:"more,omitempty"`
-	// Unrecognized says that there is Go code, but the grader can't tell where the lab's is. The work
-	// may be correct, so it is not graded, instead of getting 0 points.
+	// Unrecognized is set if the folder contains Go code, but the grader can't find the lab's packages in it. The work
+	// may still be correct, so it is left ungraded instead of getting 0 points.
 	Unrecognized bool `json:"unrecognized,omitempty"`
-	// Edition is what the folder was recognized as, or nil.
+	// Edition is the detected course year and module, or nil if the error occurred before they were known.
 	Edition *Edition `json:"edition,omitempty"`
 
-	// Cause is the underlying error, such as a context's, or nil.
+	// Cause is the underlying error, such as context.Canceled, or nil.
 	Cause error `json:"-"`
 }
 
@@ -106,18 +106,18 @@ func fail(k Kind, cause error, reason, advice i18n.Text) *Error {
 	return &Error{Kind: k, Problems: []Problem{{Reason: reason, Advice: advice}}, Cause: cause}
 }
 
-// unrecognizedError returns the Error for a layout that the grader doesn't know.
+// unrecognizedError returns the Error for a folder structure that the grader doesn't recognize.
 func unrecognizedError(reason, advice i18n.Text) *Error {
 	e := fail(Usage, nil, reason, advice)
 	e.Unrecognized = true
 	return e
 }
 
-// problems collects problems. Beyond max, it only counts them.
+// problems collects up to max distinct problems, and counts the rest.
 type problems struct {
 	max  int
 	list []Problem
-	more int
+	more int // number of problems that did not fit into list
 }
 
 func (ps *problems) add(p Problem) {

@@ -1,5 +1,8 @@
 package submission
 
+// This file translates the compiler's output for the student. The compiler sees edited copies of the student's files
+// and generated code, so its paths, columns and package names must be mapped back to the originals.
+
 import (
 	"cmp"
 	"context"
@@ -15,7 +18,7 @@ import (
 )
 
 var (
-	// diagnostic matches a line of the compiler: ./file.go:line:col: message.
+	// diagnostic matches a compiler error of the form "./file.go:line:col: message".
 	diagnostic    = regexp.MustCompile(`^(?:vet: )?(?:\./)?(.+?\.go):(\d+)(?::(\d+))?: (.*)$`)
 	importedAs    = regexp.MustCompile(` imported as \w+ and not used$`)
 	undefinedName = regexp.MustCompile(`^undefined: ((?:\w+\.)?\w+)$`)
@@ -26,19 +29,20 @@ var (
 // TooMany is the compiler's message when it stops after ten errors.
 const TooMany = "too many errors"
 
-// Explain returns an *Error with positions in the student's files. output is what a Go
-// release printed when it compiled the tree, and cause is the error that it returned.
+// Explain converts a failed build of the tree into an *Error with positions in the student's files. goVersion is the
+// Go release that ran, output is the text that it printed, and cause is the error that it returned.
 func (t *Tree) Explain(goVersion, output string, cause error) *Error {
 	ps := &problems{max: t.code.folder.limits.Problems}
-	var otherLines []string // lines without a position in the student's files
-	var last *Problem
-	inGeneratedCode := false // last is about a generated line, so the compiler's details are too
+	var otherLines []string  // lines without a position in the student's files
+	var last *Problem        // the latest error, to which indented lines add details
+	inGeneratedCode := false // the latest error is in generated code, so its details are dropped
 	flush := func() {
 		if last != nil {
 			ps.add(t.addAdvice(*last))
 			last = nil
 		}
 	}
+
 	for line := range strings.Lines(output) {
 		line = strings.TrimRight(line, "\r\n")
 		if strings.HasPrefix(line, "\t") && last != nil {
@@ -47,6 +51,7 @@ func (t *Tree) Explain(goVersion, output string, cause error) *Error {
 			}
 			continue
 		}
+
 		flush()
 		m := diagnostic.FindStringSubmatch(filepath.ToSlash(line))
 		if m == nil {
@@ -55,10 +60,10 @@ func (t *Tree) Explain(goVersion, output string, cause error) *Error {
 			}
 			continue
 		}
+
 		n, _ := strconv.Atoi(m[2])
 		col, _ := strconv.Atoi(m[3])
-		// Some errors have the path that -trimpath leaves, which starts with the
-		// module.
+		// Because of -trimpath, the file name in some errors starts with the module path.
 		f := t.parsedFiles[strings.TrimPrefix(m[1], t.Module+"/")]
 		inGeneratedCode = f == nil
 		switch {
@@ -75,6 +80,7 @@ func (t *Tree) Explain(goVersion, output string, cause error) *Error {
 		}
 	}
 	flush()
+
 	e, _ := ps.err(Compile).(*Error)
 	if e == nil {
 		e = buildFailure(goVersion, otherLines, cause)
@@ -102,6 +108,7 @@ func buildFailure(goVersion string, lines []string, cause error) *Error {
 	if errors.Is(cause, context.Canceled) {
 		return fail(Internal, cause, i18n.New("the build was stopped", "构建被停止"), i18n.Text{})
 	}
+
 	advice := i18n.New(
 		"This is a bug in the grader, not in your code. Please report it.",
 		"这是评分器的错误，不是你的代码的问题。请报告给我们。")
@@ -113,6 +120,7 @@ func buildFailure(goVersion string, lines []string, cause error) *Error {
 			"Go can't write to its cache. Set GOCACHE to a folder that belongs to you.",
 			"Go 无法写入缓存。请把 GOCACHE 设为一个属于你的文件夹。")
 	}
+
 	const most = 20
 	if len(lines) > most {
 		all = strings.Join(lines[:most], "\n") + "\n..."
@@ -122,7 +130,8 @@ func buildFailure(goVersion string, lines []string, cause error) *Error {
 		"%s 的 go build 失败（%v）：\n%s", goVersion, cause, all), advice)
 }
 
-// restoreNames replaces generated names in a message by the student's.
+// restoreNames replaces the grader's substitute packages in a compiler message with the packages that the student
+// imported, such as "6.5840/raftlabkit/sync" with "sync".
 func (t *Tree) restoreNames(msg string) string {
 	if sync := t.code.kitPath("sync"); strings.Contains(msg, sync) {
 		msg = strings.ReplaceAll(msg, strconv.Quote(sync)+".", "sync.")
@@ -136,9 +145,10 @@ func (t *Tree) restoreNames(msg string) string {
 	return strings.TrimSuffix(strings.ReplaceAll(msg, "; check go.mod)", ")"), " ")
 }
 
-// addAdvice adds advice to errors that happen only because the code is graded.
+// addAdvice returns p with advice if the compiler error results from the way the grader builds the code, for example
+// from a skipped file or a replaced package.
 func (t *Tree) addAdvice(p Problem) Problem {
-	msg := p.Reason.En // the compiler's words
+	msg := p.Reason.En // the compiler's message, which is never translated
 	if m := undefinedName.FindStringSubmatch(msg); m != nil {
 		if from := t.code.harnessNames[m[1]]; from != "" {
 			p.Advice = i18n.Sprintf(
@@ -148,6 +158,7 @@ func (t *Tree) addAdvice(p Problem) Problem {
 				m[1], from, t.code.harnessReasons[from])
 		}
 	}
+
 	var leftOut i18n.Text
 	if name, ok := strings.CutPrefix(msg, "undefined: "); ok {
 		leftOut = cmp.Or(t.code.omittedNames[name], t.code.omittedNames[path.Dir(p.File)+"."+name])
@@ -163,6 +174,7 @@ func (t *Tree) addAdvice(p Problem) Problem {
 	if !leftOut.IsZero() {
 		p.Advice = leftOut.Add(i18n.New(" Use another module, or the standard library.", "请换一个模块，或使用标准库。"))
 	}
+
 	if m := kitMember.FindStringSubmatch(msg); m != nil {
 		name, _, _ := strings.Cut(m[1], ".")
 		p.Advice = i18n.Sprintf(

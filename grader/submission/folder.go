@@ -23,44 +23,46 @@ import (
 type folder struct {
 	fsys         fs.FS
 	base         string        // the folder that the student passed, as a path in fsys
-	searchDir    string        // the folder to search for packages, if it is not base
-	root         *os.Root      // the folder behind fsys, or nil
+	searchDir    string        // the folder to search for packages, or "" to search base
+	root         *os.Root      // the folder on disk that backs fsys; nil if fsys is Source.Files
 	dir          string        // absolute path of root
 	buildContext build.Context // selects the files that go compiles for the sandbox
 	goVersion    string
 	limits       Limits
-	dirs         map[string]*dir // what list has returned, including nil, by path in fsys
+	dirs         map[string]*dir // cached results of list, including nil results, by path in fsys
 }
 
-// dir lists what the build needs to know about one folder.
+// A dir is the listing of one folder, with its entries grouped by their role in the build.
 type dir struct {
-	path       string        // in fsys
-	sources    []source      // .go files that go would compile, by name
+	path       string        // path in folder.fsys
+	sources    []source      // the .go files that the go command would compile
 	skipped    []Skipped     // skipped files, with the reason
 	testFiles  []string      // names of _test.go files
 	linuxFiles []string      // names of .go files that go compiles on Linux, but not for this build
-	nonGoFiles []fs.DirEntry // files that go would pass to another compiler, by name
-	links      []string      // names of symbolic links
+	nonGoFiles []fs.DirEntry // source files in other languages, such as C or assembly
+	links      []string      // names of symbolic links, and of .go files that are not regular files
 	subdirs    []string      // names of folders to search
-	hasGoMod   bool          // it has a go.mod
-	entries    int           // of any kind, for searchEntries
-	truncated  bool          // it has too many Go files, so sources lacks some
+	hasGoMod   bool
+	entries    int  // number of entries of any kind, which counts toward the limit searchEntries
+	truncated  bool // sources is incomplete, because the folder exceeds Limits.Files
 }
 
 // source is an unparsed .go file.
 type source struct {
 	name      string
-	src       []byte // the part that could be read
-	readError string // why it can't be compiled, such as its size; or ""
-	givenPath string // its path in the lab, or "" if it is the student's
+	src       []byte // the contents; incomplete if readError is set
+	readError string // why reading failed, for example because the file is too large; "" on success
+	givenPath string // for a file from Lab.Given, its path in the lab's folder; "" for a student's file
 }
 
+// openFolder opens the student's folder, either in src.Files or on disk. The caller must close it.
 func openFolder(src *Source) (*folder, error) {
 	f := &folder{limits: src.Limits, goVersion: src.GoVersion, dirs: make(map[string]*dir)}
 	f.buildContext = build.Context{
 		GOOS: "wasip1", GOARCH: "wasm", Compiler: "gc",
 		ReleaseTags: releaseTags(src.GoVersion),
 	}
+
 	if src.Files != nil {
 		f.fsys, f.base = src.Files, path.Clean(filepath.ToSlash(src.Dir))
 		if !fs.ValidPath(f.base) {
@@ -72,6 +74,7 @@ func openFolder(src *Source) (*folder, error) {
 		}
 		return f, nil
 	}
+
 	name := src.Dir
 	if name == "" {
 		name = "."
@@ -80,6 +83,7 @@ func openFolder(src *Source) (*folder, error) {
 	if err != nil {
 		return nil, fail(Internal, err, i18n.Verbatim(err.Error()), i18n.Text{})
 	}
+
 	fi, err := os.Stat(abs)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
@@ -97,6 +101,7 @@ func openFolder(src *Source) (*folder, error) {
 			"Pass the folder that contains it.",
 			"请指定它所在的文件夹。"))
 	}
+
 	if err := f.open(abs, "."); err != nil {
 		return nil, unreadableError(name, err)
 	}
@@ -117,6 +122,7 @@ func (f *folder) open(abs, base string) error {
 	if err != nil {
 		return err
 	}
+
 	f.close()
 	f.root, f.dir, f.fsys, f.base = root, abs, root.FS(), base
 	f.dirs = make(map[string]*dir)
@@ -138,8 +144,7 @@ func (f *folder) searchRoot() string {
 	return f.base
 }
 
-// displayPath returns a path in fsys as the student sees it: relative to the student's
-// folder.
+// displayPath converts a path in fsys to the form used in messages, which is relative to the student's folder.
 func (f *folder) displayPath(p string) string {
 	rel, err := filepath.Rel(filepath.FromSlash(f.base), filepath.FromSlash(p))
 	if err != nil {
@@ -148,8 +153,8 @@ func (f *folder) displayPath(p string) string {
 	return filepath.ToSlash(rel)
 }
 
-// isDir reports whether p is a folder that can be reached without a symbolic link.
-// Otherwise it returns the link, if there is one.
+// isDir reports whether p is a folder that can be reached without following a symbolic link. If an element of p is a
+// symbolic link, isDir also returns the path of that link.
 func (f *folder) isDir(p string) (ok bool, link string) {
 	at := "."
 	for _, elem := range strings.Split(p, "/") {
@@ -168,8 +173,8 @@ func (f *folder) isDir(p string) (ok bool, link string) {
 	return true, ""
 }
 
-// readFile returns the contents of a regular file in a folder for which isDir is true. With
-// an error, it returns the part that could be read.
+// readFile returns the contents of the regular file p, and fails if it is larger than max bytes. After an error, it
+// returns the bytes that it could read. The caller should check the file's folder with isDir first.
 func (f *folder) readFile(p string, max int64) ([]byte, error) {
 	fi, err := fs.Lstat(f.fsys, p)
 	if err != nil {
@@ -178,6 +183,7 @@ func (f *folder) readFile(p string, max int64) ([]byte, error) {
 	if !fi.Mode().IsRegular() {
 		return nil, errors.New("not a regular file")
 	}
+
 	r, err := f.fsys.Open(p)
 	if err != nil {
 		return nil, err
@@ -190,12 +196,13 @@ func (f *folder) readFile(p string, max int64) ([]byte, error) {
 	return b, err
 }
 
-// list reads the folder p once. It returns nil if the folder doesn't exist, can't be
-// read, or is behind a symbolic link.
+// list returns the listing of the folder p, and caches it. It returns nil if the folder doesn't exist, can't be read,
+// or is behind a symbolic link.
 func (f *folder) list(p string) *dir {
 	if d, ok := f.dirs[p]; ok {
 		return d
 	}
+
 	f.dirs[p] = nil
 	if ok, _ := f.isDir(p); !ok {
 		return nil
@@ -204,6 +211,7 @@ func (f *folder) list(p string) *dir {
 	if err != nil {
 		return nil
 	}
+
 	d := &dir{path: p, entries: len(entries)}
 	for _, e := range entries {
 		name := e.Name()
@@ -236,18 +244,22 @@ func (f *folder) list(p string) *dir {
 			}
 		case !typ.IsRegular():
 			d.links = append(d.links, name)
-		case len(d.sources) <= f.limits.Files: // one more than the limit is enough to report it
+		case len(d.sources) <= f.limits.Files:
+			// Read one file more than the limit, so that the checker notices that the limit is exceeded.
 			f.addSource(d, name)
 		default:
 			d.truncated = true
 		}
 	}
+
 	f.dirs[p] = d
 	return d
 }
 
+// addSource reads a Go file and adds it to d.sources, or to d.skipped if build constraints exclude it.
 func (f *folder) addSource(d *dir, name string) {
 	s, p := source{name: name}, path.Join(d.path, name)
+
 	var err error
 	s.src, err = f.readFile(p, f.limits.FileSize)
 	if err != nil {
@@ -255,7 +267,7 @@ func (f *folder) addSource(d *dir, name string) {
 	} else {
 		ctx := f.buildContext
 		ctx.OpenFile = func(string) (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(s.src)), nil }
-		// With an error, the file has a syntax error, which is reported later.
+		// MatchFile fails on a syntax error. Such a file is kept, so that the parser reports the error later.
 		if ok, err := ctx.MatchFile(d.path, name); err == nil && !ok {
 			ctx.GOOS = "linux"
 			ctx.GOARCH = "amd64"
@@ -271,7 +283,7 @@ func (f *folder) addSource(d *dir, name string) {
 	d.sources = append(d.sources, s)
 }
 
-// packageClause returns the package name of a source and its line, or "" without one.
+// packageClause returns the name and the line number of the file's package clause, or "" and 0 if it has none.
 func (s *source) packageClause() (name string, line int) {
 	fset := token.NewFileSet()
 	file, _ := parser.ParseFile(fset, s.name, s.src, parser.PackageClauseOnly)

@@ -25,33 +25,32 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the expected output in testdata")
 
-// TestFolders holds what becomes of the folders in testdata/*.txtar. The text
-// before the first file tells the archivePath; its lines that begin with a dot are
-// instructions for what an archive cannot hold:
+// TestFolders runs Prepare on the student folders in testdata/*.txtar, and compares each result with the archive's
+// file "want". The text before an archive's first file describes the case. Lines in it that begin with a dot are
+// setup instructions:
 //
-//	.with NAME           the files of testdata/NAME.txt come first
-//	.dir PATH            the folder that is named, default the archive's root
-//	.rm PATH             remove what .with has brought
-//	.link PATH TARGET    a symbolic link
-//	.crlf PATH           the file's lines end in CR LF
-//	.bom PATH            the file begins with a byte order mark
-//	.many PATTERN N      N files, %d in PATTERN being the number
-//	.grow PATH N         the file ends in a comment of N bytes
-//	.linux               not on other systems
-//	.fs                  also as an fs.FS, with the same outcome
-//	.env NAME=VALUE      in the grader's environment
-//	.build               compile too
-//	.go VERSION          the release that is assumed
-//	.profile NAME        the lab that was named
-//	.lab NAME            the lab, by default the Raft lab
-//	.core                on the grader's own Raft
-//
-// The file "want" holds the expected outcome.
+//	.with NAME           extract the files of testdata/NAME.txt first
+//	.dir PATH            pass this folder to Prepare instead of the archive's root
+//	.rm PATH             remove a file or folder that .with added
+//	.link PATH TARGET    create a symbolic link
+//	.crlf PATH           convert the file's line endings to CR LF
+//	.bom PATH            prepend a byte order mark to the file
+//	.many PATTERN N      create N files, replacing %d in PATTERN with a counter
+//	.grow PATH N         append a comment of N bytes to the file
+//	.linux               skip the case on systems other than Linux
+//	.fs                  also pass the folder as an fs.FS, and expect the same result
+//	.env NAME=VALUE      set an environment variable
+//	.build               also compile the module
+//	.go VERSION          set Source.GoVersion
+//	.profile NAME        set Source.Edition, the course year
+//	.lab NAME            use this lab instead of the Raft lab
+//	.core                set Source.OnReference
 func TestFolders(t *testing.T) {
 	archives, err := filepath.Glob("testdata/*.txtar")
 	if err != nil || len(archives) == 0 {
 		t.Fatal("no testdata", err)
 	}
+
 	for _, archivePath := range archives {
 		t.Run(strings.TrimSuffix(filepath.Base(archivePath), ".txtar"), func(t *testing.T) {
 			archive, err := txtar.ParseFile(archivePath)
@@ -61,6 +60,7 @@ func TestFolders(t *testing.T) {
 			if !bytes.Contains(archive.Comment, []byte(".env ")) {
 				t.Parallel()
 			}
+
 			got := runCase(t, archive)
 			if *update {
 				archive.Files = slices.DeleteFunc(archive.Files, func(f txtar.File) bool { return f.Name == "want" })
@@ -70,6 +70,7 @@ func TestFolders(t *testing.T) {
 				}
 				return
 			}
+
 			for _, f := range archive.Files {
 				if f.Name == "want" && string(f.Data) != got {
 					t.Errorf("expected:\n%s\nfound:\n%s\n(go test -update rewrites it)", f.Data, got)
@@ -79,7 +80,7 @@ func TestFolders(t *testing.T) {
 	}
 }
 
-// labNamed returns what a built-in lab asks of a submission.
+// labNamed returns the built-in lab with the given name. "" selects the Raft lab.
 func labNamed(t testing.TB, name string) submission.Lab {
 	t.Helper()
 	files, ok := labs.Named(name)
@@ -93,7 +94,7 @@ func labNamed(t testing.TB, name string) submission.Lab {
 	return submission.Lab{Packages: lab.Packages, Files: lab.Adapters}
 }
 
-// moduleCacheDir is where the command keeps compiled modules.
+// moduleCacheDir returns the folder in which the grade command caches compiled modules. It marks t as a long test.
 func moduleCacheDir(t *testing.T) string {
 	t.Helper()
 	tier.Long(t)
@@ -104,7 +105,8 @@ func moduleCacheDir(t *testing.T) string {
 	return filepath.Join(dir, "raftlab", "modules")
 }
 
-// tell lays the folder out, prepares or builds it, and writes the outcome down.
+// runCase extracts the archive, follows its setup instructions, and returns the result of preparing or building it as
+// text.
 func runCase(t *testing.T, archive *txtar.Archive) string {
 	root := t.TempDir()
 	for line := range strings.Lines(string(archive.Comment)) {
@@ -117,6 +119,7 @@ func runCase(t *testing.T, archive *txtar.Archive) string {
 		}
 	}
 	extract(t, root, archive)
+
 	src := submission.Source{GoVersion: "go1.26.1", Lab: labNamed(t, "")}
 	dir, asFS := ".", false
 	var compile *build.Options
@@ -180,6 +183,7 @@ func runCase(t *testing.T, archive *txtar.Archive) string {
 			t.Fatalf("unknown instruction %s", line)
 		}
 	}
+
 	before := listFiles(t, root)
 	src.Dir = filepath.Join(root, filepath.FromSlash(dir))
 	got := strings.ReplaceAll(describeOutcome(src, compile), root, "ROOT")
@@ -189,6 +193,7 @@ func runCase(t *testing.T, archive *txtar.Archive) string {
 	if strings.Contains(got, filepath.Join(os.TempDir(), "raftlab-")) {
 		t.Errorf("a path of this machine shows in:\n%s", got)
 	}
+
 	if asFS {
 		src.Files, src.Dir = os.DirFS(root), path.Clean(dir)
 		if other := describeOutcome(src, nil); other != got {
@@ -198,13 +203,15 @@ func runCase(t *testing.T, archive *txtar.Archive) string {
 	return got
 }
 
-// outcome prepares a submission, compiles it unless compile is nil, and says what came out.
+// describeOutcome prepares a submission, and compiles it unless compile is nil. It returns the error or a summary of
+// the tree as text.
 func describeOutcome(src submission.Source, compile *build.Options) string {
 	var b strings.Builder
 	tree, err := submission.Prepare(src)
 	if err == nil && compile != nil {
 		_, err = build.Build(context.Background(), src, *compile)
 	}
+
 	var e *submission.Error
 	switch {
 	case errors.As(err, &e):
@@ -251,7 +258,7 @@ func editFile(t *testing.T, name string, change func([]byte) []byte) {
 	write(t, name, change(b))
 }
 
-// snapshot writes down every file below root with its size and time.
+// listFiles returns one line for each file below root, with its size, mode and modification time.
 func listFiles(t *testing.T, root string) string {
 	var b strings.Builder
 	err := filepath.Walk(root, func(p string, fi os.FileInfo, err error) error {

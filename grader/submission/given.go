@@ -1,5 +1,9 @@
 package submission
 
+// This file supports courses whose Raft API differs from MIT's. Such a course describes its API in an adapter, which
+// is the lab's package main. It can also supply files in Lab.Given, which replace the support code that it hands out
+// to students.
+
 import (
 	"bytes"
 	"cmp"
@@ -12,13 +16,10 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// A course with another interface than MIT's describes it in an adapter, and replaces the
-// framework in its handout with Lab.Given.
-
-// customRaftAPI returns package raft as the lab's only adapter describes it. It returns nil if the
-// adapter relies on what the grader knows about MIT's years.
+// customRaftAPI returns the description of package raft if the lab defines a custom API for it. It returns nil if the
+// lab has several adapters, or if its adapter uses the built-in support for MIT's API.
 func (l Lab) customRaftAPI() *labPackage {
-	all, _ := l.adapters() // recognise reports the error
+	all, _ := l.adapters() // recognize reports the error
 	for _, a := range all {
 		if len(all) > 1 || bytes.Contains(a.src, []byte("raft.Raftlab")) || bytes.Contains(a.src, []byte("kit/raftapi")) {
 			break
@@ -30,7 +31,8 @@ func (l Lab) customRaftAPI() *labPackage {
 	return nil
 }
 
-// constructor returns the name of the function that tells the student's package raft from others.
+// constructor returns the name of the function that creates a Raft server, usually "Make". The search uses it to
+// distinguish the student's solution from other packages named raft.
 func (l Lab) constructor() string {
 	if p := l.customRaftAPI(); p != nil {
 		if i := slices.IndexFunc(p.functions, func(f function) bool { return f.receiver == "" }); i >= 0 {
@@ -40,15 +42,18 @@ func (l Lab) constructor() string {
 	return "Make"
 }
 
-// addGiven lets the folder list the files of Lab.Given. Their packages are next to the main one.
+// addGiven adds the files of Lab.Given to f's listings, as if the student had submitted them. Their packages become
+// siblings of l.main, or its subfolders if l.main is the root of the module.
 func (l *layout) addGiven(f *folder) error {
 	if l.lab.Given == nil {
 		return nil
 	}
+
 	parent := path.Dir(l.main.dir)
 	if l.main.dir == l.root {
 		parent = l.root
 	}
+
 	return fs.WalkDir(l.lab.Given, ".", func(name string, e fs.DirEntry, err error) error {
 		plain := strings.TrimSuffix(name, ".txt")
 		if err != nil || e.IsDir() {
@@ -58,6 +63,7 @@ func (l *layout) addGiven(f *folder) error {
 		if e.Name()[0] == '.' || !isSource {
 			return nil
 		}
+
 		src, err := fs.ReadFile(l.lab.Given, name)
 		if err != nil {
 			return err
@@ -85,15 +91,18 @@ func (l *layout) addGiven(f *folder) error {
 	})
 }
 
-// addGivenFile adds a source to the listing of a folder, which need not exist.
+// addGivenFile adds s to the listing of the folder p, replacing a student's file of the same name. The folder need not
+// exist.
 func (f *folder) addGivenFile(p string, s source) {
 	d := cmp.Or(f.list(p), &dir{path: p})
 	f.dirs[p] = d
+
 	i := slices.IndexFunc(d.sources, func(own source) bool { return own.name == s.name })
 	if i < 0 {
 		d.sources = append(d.sources, s)
 		return
 	}
+
 	d.sources[i] = s
 	d.skipped = append(d.skipped, Skipped{f.displayPath(path.Join(p, s.name)), i18n.New("replaced by the lab's version", "由实验提供的版本代替")})
 }

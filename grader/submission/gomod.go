@@ -9,25 +9,27 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// goMod is what the build takes from a student's go.mod: the module's path, the
-// language version, and the modules that it needs. The grader ignores everything else.
+// goMod holds the parts of a go.mod or go.work file that affect a graded build.
 type goMod struct {
 	module string
-	goLine string // "1.22", or ""
-	line   int    // line number of the go line
+	goLine string // the version in the go directive, such as "1.22", or ""
+	line   int    // line number of the go directive
 	// requires maps modules to versions, and replaced maps modules to their
 	// replacements.
 	requires, replaced map[string]string
-	uses               []string // folders in a go.work
+	uses               []string // the folders in the use directives of a go.work
 }
 
-// parseGoMod reads a go.mod or a go.work, which has no module line. It skips directives that
-// don't affect a graded build. Package modfile is less tolerant: it rejects a byte order mark, Parse
-// rejects the directives of later Go releases, and ParseLax skips replace.
+// parseGoMod parses a go.mod or go.work file, and skips directives that don't affect a graded build. For a go.work, it
+// fills m but also reports the missing module line.
+//
+// It does not use golang.org/x/mod/modfile, which is too strict: that package rejects a byte order mark, its Parse
+// rejects the directives of later Go releases, and its ParseLax skips replace.
 func parseGoMod(src []byte) (m goMod, bad *Problem) {
 	m.requires = make(map[string]string)
 	m.replaced = make(map[string]string)
-	block := ""
+
+	block := "" // the directive of the enclosing block, such as "require"
 	for i, text := range strings.Split(string(src), "\n") {
 		line := i + 1
 		if i == 0 {
@@ -38,6 +40,7 @@ func parseGoMod(src []byte) (m goMod, bad *Problem) {
 		if len(words) == 0 {
 			continue
 		}
+
 		if block != "" {
 			if words[0] == ")" {
 				block = ""
@@ -48,6 +51,7 @@ func parseGoMod(src []byte) (m goMod, bad *Problem) {
 			block = words[0]
 			continue
 		}
+
 		if (words[0] == "module" || words[0] == "go") && len(words) != 2 {
 			return m, &Problem{Line: line, Reason: i18n.Sprintf(
 				"expected %q and one word, found %d words",
@@ -90,6 +94,7 @@ func parseGoMod(src []byte) (m goMod, bad *Problem) {
 			}
 		}
 	}
+
 	if m.module == "" {
 		return m, &Problem{Reason: i18n.New(
 			"the module line is missing",
@@ -151,9 +156,9 @@ func releaseTags(v string) []string {
 	return tags
 }
 
-// needsNewerGo reports whether the go line needs a newer Go than release v.
+// needsNewerGo reports whether a go.mod's version, such as "1.27", is newer than the release v, such as "go1.26.1".
 func needsNewerGo(goLine, v string) bool {
-	if i := strings.Index(v, "go1."); i > 0 { // a development version
+	if i := strings.Index(v, "go1."); i > 0 { // a development version, such as "devel go1.27-abcdef"
 		return GoMinor("go"+goLine) > GoMinor(v)
 	}
 	if i := strings.IndexAny(v, " -"); i > 0 {

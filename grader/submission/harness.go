@@ -1,5 +1,12 @@
 package submission
 
+// This file separates the student's code from the test harness of MIT's course. The harness consists of files such as
+// config.go, which share a package with the server but don't end in _test.go. They need packages and functions that
+// the grader does not provide, so they are skipped.
+//
+// Students sometimes add helpers to these files. The helpers that the server uses are still compiled. The rest of such
+// a file is replaced with spaces, so that line numbers stay the same.
+
 import (
 	"go/ast"
 	"go/parser"
@@ -13,17 +20,18 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// dropHarness skips the files of the course's test harness, which is in the same
-// package as the server in some years. A file belongs to the harness if it declares
-// nothing that the tests call, and if it imports testing, uses a name of package tester
-// that servers don't need, or uses a name from another file of the harness.
+// dropHarness removes the files of the course's test harness from p. A file belongs to the harness if it imports
+// testing, uses a test-only name of package tester, or uses a name from another harness file. A file that declares
+// part of the lab's required API is always kept.
 //
-// part is nil for a package that the tests don't know, such as the one of another lab.
+// labPkg describes that API. It is nil if the tests don't call p, for example because p belongs to another lab.
 func (c *checker) dropHarness(p *pkg, labPkg *labPackage) {
 	reason := make(map[*file]i18n.Text)
-	earlierNames := c.harnessNames // names of other packages have no meaning here
+	// Names from other packages must not match identifiers in p, so set them aside until this function returns.
+	earlierNames := c.harnessNames
 	c.harnessNames = make(map[string]string)
 	defer func() { maps.Copy(c.harnessNames, earlierNames) }()
+
 	// Skipping a file removes its names, which can make another file part of the harness.
 	for changed := true; changed; {
 		changed = false
@@ -41,7 +49,8 @@ func (c *checker) dropHarness(p *pkg, labPkg *labPackage) {
 				}
 			}
 		}
-		for _, f := range p.files { // a name that is declared twice still exists
+		// A name stays available if a file outside the harness declares it too.
+		for _, f := range p.files {
 			if reason[f].IsZero() {
 				for name := range f.ast.Scope.Objects {
 					delete(c.harnessNames, name)
@@ -50,8 +59,10 @@ func (c *checker) dropHarness(p *pkg, labPkg *labPackage) {
 		}
 	}
 	if labPkg != nil && len(reason) == len(p.files) {
-		return // then there is no other server
+		// Every file looks like the harness. The server must be in one of them, so keep them all.
+		return
 	}
+
 	var dropped []*file
 	all := slices.Clone(p.files)
 	skipped := len(c.skipped)
@@ -68,19 +79,22 @@ func (c *checker) dropHarness(p *pkg, labPkg *labPackage) {
 	if p.dir == c.layout.main.dir {
 		c.harnessFiles = dropped
 	}
+
 	c.keepHelpers(p, append(dropped, c.testAndLinuxFiles(p)...), labPkg == nil && len(dropped) > 0)
 	if len(p.files) == 0 {
+		// Nothing is left of the package. Restore its files, so that their forbidden imports are reported.
 		p.files, c.skipped = all, c.skipped[:skipped] // report what these files import
 	}
 	if labPkg == nil && len(dropped) > 0 {
+		// Also record the qualified names, which appear in the compiler's errors about other packages.
 		for name, from := range maps.Clone(c.harnessNames) {
-			c.harnessNames[dropped[0].ast.Name.Name+"."+name] = from // as other packages write it
+			c.harnessNames[dropped[0].ast.Name.Name+"."+name] = from
 		}
 	}
 }
 
-// testAndLinuxFiles returns the package's files that go test compiles on Linux, but that
-// are not part of this build. The server may use what they declare.
+// testAndLinuxFiles parses the _test.go files and the Linux-only files of p. They are not part of this build, but go
+// test compiles them on Linux, so the server may depend on their declarations.
 func (c *checker) testAndLinuxFiles(p *pkg) []*file {
 	var files []*file
 	d := c.folder.list(p.dir)
@@ -91,7 +105,8 @@ func (c *checker) testAndLinuxFiles(p *pkg) []*file {
 		}
 		f := &file{displayPath: c.folder.displayPath(path.Join(p.dir, name)), src: src, fset: token.NewFileSet()}
 		dir := strings.TrimPrefix(strings.TrimPrefix(p.importPath, c.layout.edition.Module), "/")
-		f.path = path.Join(dir, strings.TrimSuffix(name, ".go")+"_own.go") // go would leave out name
+		// Rename the file, because the go command would skip a name that ends in _test.go or _linux.go.
+		f.path = path.Join(dir, strings.TrimSuffix(name, ".go")+"_own.go")
 		f.ast, err = parser.ParseFile(f.fset, name, src, parser.ParseComments)
 		if err == nil && len(p.files) > 0 && f.ast.Name.Name == p.files[0].ast.Name.Name {
 			files = append(files, f)
@@ -100,7 +115,7 @@ func (c *checker) testAndLinuxFiles(p *pkg) []*file {
 	return files
 }
 
-// harnessReason says why a file belongs to the harness. The text is zero if it doesn't.
+// harnessReason returns the reason why f belongs to the course's test harness, or the zero Text if it doesn't.
 func (c *checker) harnessReason(f *file) i18n.Text {
 	if why := c.findTestOnlyUse(f); !why.IsZero() {
 		return why
@@ -113,7 +128,8 @@ func (c *checker) harnessReason(f *file) i18n.Text {
 	return i18n.Text{}
 }
 
-// findTestOnlyUse says what a file uses of the packages testing and tester that servers don't need.
+// findTestOnlyUse looks for an import of testing, or a use of a test-only name of package tester. It returns a
+// description such as "it imports testing", or the zero Text if f has neither.
 func (c *checker) findTestOnlyUse(f *file) i18n.Text {
 	var tester, testerPath string
 	for _, spec := range f.ast.Imports {
@@ -129,6 +145,7 @@ func (c *checker) findTestOnlyUse(f *file) i18n.Text {
 			}
 		}
 	}
+
 	var why i18n.Text
 	ast.Inspect(f.ast, func(n ast.Node) bool {
 		if sel, ok := n.(*ast.SelectorExpr); ok && tester != "" && why.IsZero() {
@@ -150,15 +167,11 @@ func (c *checker) isForServers(name string) bool {
 	return name == "Persister" || strings.Contains(name, "Annotat")
 }
 
-// Students add helpers to the course's test harness, mostly to config.go. The harness
-// is skipped, but the helpers that the server uses are compiled. The rest of such a
-// file becomes blank, so that line numbers stay the same.
-
-// helper is a declaration in a skipped file.
+// A helper is a top-level declaration in a skipped file. It is compiled only if other code needs it.
 type helper struct {
 	f     *file
 	decl  ast.Decl
-	names []string // for a method: the name of its type
+	names []string // the declared names or, for a method, the name of its receiver type
 }
 
 func newHelper(f *file, d ast.Decl) *helper {
@@ -184,12 +197,12 @@ func newHelper(f *file, d ast.Decl) *helper {
 	return h
 }
 
-// keepHelpers restores declarations of the skipped files that other files use, with
-// everything that these need, and all exported ones if other packages may use them. It
-// doesn't restore what needs the test framework.
+// keepHelpers adds declarations from the skipped files back to p if the remaining files use them, directly or
+// indirectly. If keepExported is set, it also adds all exported declarations, because other packages may use them.
+// Declarations that depend on test-only code are never added.
 func (c *checker) keepHelpers(p *pkg, skipped []*file, keepExported bool) {
 	declared := make(map[string]*helper)  // by name
-	methods := make(map[string][]*helper) // by type
+	methods := make(map[string][]*helper) // by receiver type
 	for _, f := range skipped {
 		for _, d := range f.ast.Decls {
 			h := newHelper(f, d)
@@ -202,15 +215,17 @@ func (c *checker) keepHelpers(p *pkg, skipped []*file, keepExported bool) {
 			}
 		}
 	}
+
 	used := make(map[string]bool)
 	for _, f := range p.files {
 		for name := range f.ast.Scope.Objects {
-			delete(declared, name) // it is a copy
+			delete(declared, name) // a compiled file already declares this name
 		}
 		for _, id := range f.ast.Unresolved {
 			used[id.Name] = true
 		}
 	}
+
 	kept := make(map[*helper]bool)
 	keep := func(h *helper) {
 		if all, ok := c.helperClosure(h, declared, methods, nil); ok {
@@ -226,16 +241,19 @@ func (c *checker) keepHelpers(p *pkg, skipped []*file, keepExported bool) {
 		}
 	}
 	for owner, all := range methods {
-		if keepExported && declared[owner] == nil { // another file declares the type
+		// If a compiled file declares the receiver type, the loop above did not reach its methods.
+		if keepExported && declared[owner] == nil {
 			for _, m := range all {
 				keep(m)
 			}
 		}
 	}
+
+	// Add a copy of each skipped file that contains only the kept declarations, in their original order.
 	for _, f := range skipped {
 		var decls []ast.Decl
 		var names []string
-		for _, d := range f.ast.Decls { // in the file's order
+		for _, d := range f.ast.Decls {
 			for h := range kept {
 				if h.decl != d {
 					continue
@@ -252,6 +270,7 @@ func (c *checker) keepHelpers(p *pkg, skipped []*file, keepExported bool) {
 		if len(decls) == 0 {
 			continue
 		}
+
 		slices.Sort(names)
 		part := &file{displayPath: f.displayPath, path: f.path, src: f.blankAllExcept(decls), fset: token.NewFileSet()}
 		part.ast = parse(part.fset, part.displayPath, part.src, &c.compileErrors)
@@ -269,9 +288,12 @@ func (c *checker) keepHelpers(p *pkg, skipped []*file, keepExported bool) {
 	}
 }
 
-// helperClosure returns a declaration with everything that it needs from the skipped files.
-// ok is false if it needs the test framework.
-// ofKit are methods that can be added to the kit's types, by their own names.
+// helperClosure returns h and all helpers that h needs, directly or indirectly. ok is false if any of them depends on
+// test-only code.
+//
+// The three maps hold the candidates. declared is keyed by name, and methods by receiver type. kitTypeMethods, which
+// may be nil, is keyed by method name. It holds the methods that the student added to types that the grader replaces,
+// such as labrpc.ClientEnd.
 func (c *checker) helperClosure(
 	h *helper, declared map[string]*helper, methods, kitTypeMethods map[string][]*helper,
 ) (all []*helper, ok bool) {
@@ -285,15 +307,18 @@ func (c *checker) helperClosure(
 				queue = append(queue, other)
 			}
 		}
+
+		// A type keeps all its methods, except for methods that use test-only code.
 		if g, is := h.decl.(*ast.GenDecl); is && g.Tok == token.TYPE {
 			for _, n := range h.names {
 				for _, m := range methods[n] {
-					if c.findTestOnlyUse(m.f.isolateDecl(m.decl)).IsZero() { // the type can do without others
+					if c.findTestOnlyUse(m.f.isolateDecl(m.decl)).IsZero() {
 						need(m)
 					}
 				}
 			}
 		}
+
 		if why := c.findTestOnlyUse(h.f.isolateDecl(h.decl)); !why.IsZero() {
 			return nil, false
 		}

@@ -1,5 +1,8 @@
 package submission
 
+// This file checks the imports in the student's files. It redirects some of them, such as labrpc and sync, to the kit,
+// which contains the grader's versions of these packages.
+
 import (
 	"go/ast"
 	"maps"
@@ -18,6 +21,7 @@ func (c *checker) checkImport(p *pkg, f *file, spec *ast.ImportSpec) {
 	if err != nil || imp == "" {
 		return // the compiler reports it
 	}
+
 	module := c.layout.edition.Module
 	std, reason, advice := Allowed(imp)
 	if local := c.resolveGopathImport(p, imp, std); local != "" {
@@ -26,6 +30,7 @@ func (c *checker) checkImport(p *pkg, f *file, spec *ast.ImportSpec) {
 			replace(imp)
 		}
 	}
+
 	own := imp == module || strings.HasPrefix(imp, module+"/")
 	if imp[0] == '.' {
 		reason, advice = i18n.New(
@@ -34,6 +39,9 @@ func (c *checker) checkImport(p *pkg, f *file, spec *ast.ImportSpec) {
 			"Use the full import path: %s",
 			"请使用完整的导入路径：%s", module+"/"+path.Base(imp))
 	}
+
+	// The grader generates a replacement for the course's package kvtest. It needs the paths of kvtest and rpc for
+	// that.
 	switch last := path.Base(imp); {
 	case own && (last == "kvtest" || last == "kvtest1"):
 		c.kvtest = imp
@@ -41,8 +49,10 @@ func (c *checker) checkImport(p *pkg, f *file, spec *ast.ImportSpec) {
 	case own && last == "rpc":
 		c.rpc = imp
 	}
+
 	switch kit := framework[path.Base(imp)]; {
 	case kit != "":
+		// The first import of a kit package determines its path, and all later imports are redirected to that path.
 		want := c.kitPaths[kit]
 		if want == "" {
 			want = imp
@@ -63,7 +73,8 @@ func (c *checker) checkImport(p *pkg, f *file, spec *ast.ImportSpec) {
 			"不允许 import %q：评分器自己使用这个名称", imp), i18n.New(
 			"Use only labrpc, labgob, raftapi and tester.",
 			"请只使用 labrpc、labgob、raftapi 和 tester。")))
-	case imp == "sync": // the kit's version yields when the run's seed says so
+	case imp == "sync":
+		// The kit's sync yields to other goroutines at points that depend on the run's seed.
 		replace(c.kitPath("sync"))
 	case f.seedsRand(spec, imp):
 		replace(c.kitPath("rand"))
@@ -81,19 +92,20 @@ func (c *checker) checkImport(p *pkg, f *file, spec *ast.ImportSpec) {
 	}
 }
 
-// seedsRand reports whether spec, whose path is imp, imports math/rand into a file that calls Seed. Servers with
-// the same seed would choose the same timeouts, so the kit has a Seed that differs between them.
+// seedsRand reports whether spec imports math/rand and f uses rand.Seed. imp is the path in spec. Servers with the
+// same seed would choose the same election timeouts, so such a file gets a Seed that differs between servers.
 func (f *file) seedsRand(spec *ast.ImportSpec, imp string) bool {
 	return imp == "math/rand" && f.mentions(spec, "rand", "Seed")
 }
 
-// resolveGopathImport returns the import path, in the module that the grader makes up, of a package
-// that is imported as before modules: by its folder in src, or by a relative path. For
-// all other imports it returns "".
+// resolveGopathImport converts an import from before Go modules, such as "labrpc" or "../raft", to a path in the
+// inferred module, such as "lab/raft". It returns "" for any other import, and if the submission has a go.mod. std is
+// true if imp is an allowed standard package.
 func (c *checker) resolveGopathImport(p *pkg, imp string, std bool) string {
 	if c.layout.edition.GoMod != "" || std {
 		return ""
 	}
+
 	dir := path.Join(c.layout.root, imp)
 	if imp[0] == '.' {
 		dir = path.Join(p.dir, imp)
@@ -101,6 +113,7 @@ func (c *checker) resolveGopathImport(p *pkg, imp string, std bool) string {
 			return ""
 		}
 	}
+
 	switch {
 	case framework[path.Base(imp)] != "" && (imp[0] == '.' || !strings.Contains(imp, "/")):
 		return c.layout.edition.Module + "/" + path.Base(imp)
@@ -113,8 +126,8 @@ func (c *checker) resolveGopathImport(p *pkg, imp string, std bool) string {
 	return c.layout.edition.Module + "/" + relativeTo(c.layout.root, dir)
 }
 
-// importClause returns the new path. It adds a name if the code would otherwise have to
-// use another one.
+// importClause returns the text that replaces the path in spec. This is the new path in quotes, preceded by the name
+// sync if spec is a plain import of sync.
 func importClause(spec *ast.ImportSpec, path string) string {
 	if old, _ := strconv.Unquote(spec.Path.Value); old == "sync" && spec.Name == nil {
 		return "sync " + strconv.Quote(path)
@@ -126,10 +139,12 @@ func importClause(spec *ast.ImportSpec, path string) string {
 func (c *checker) checkStudentImport(p *pkg, f *file, spec *ast.ImportSpec, imp string) {
 	if c.layout.onReference && imp == c.layout.edition.Import {
 		p.imports = append(p.imports, importEdge{imp, f.problem(spec.Path.Pos(), i18n.Text{}, i18n.Text{})})
-		return // the folder need not exist
+		return // the grader supplies package raft, so its folder need not exist
 	}
+
 	dir := c.packageDir(imp)
-	if ok, link := c.folder.isDir(dir); !ok && c.folder.list(dir) == nil { // the lab may give the package
+	// A package from Lab.Given has a listing, even if it has no folder on disk.
+	if ok, link := c.folder.isDir(dir); !ok && c.folder.list(dir) == nil {
 		reason := i18n.Sprintf("package %s not found: there is no folder %s", "找不到包 %s：没有文件夹 %s", imp, c.folder.displayPath(dir))
 		advice := i18n.Sprintf("Check the import path. The module is %s.", "请检查导入路径。模块是 %s。", c.layout.edition.Module)
 		if link != "" {
@@ -143,6 +158,7 @@ func (c *checker) checkStudentImport(p *pkg, f *file, spec *ast.ImportSpec, imp 
 		c.compileErrors.add(f.problem(spec.Path.Pos(), reason, advice))
 		return
 	}
+
 	d := c.folder.list(dir)
 	if d == nil || !validImport(imp) {
 		c.compileErrors.add(f.problem(spec.Path.Pos(), i18n.Sprintf(
@@ -152,6 +168,8 @@ func (c *checker) checkStudentImport(p *pkg, f *file, spec *ast.ImportSpec, imp 
 			"请检查路径和文件夹的权限。")))
 		return
 	}
+
+	// A go.mod between the package and the module's root puts the package into another module.
 	for at := dir; at != c.layout.root; at = path.Dir(at) {
 		if d := c.folder.list(at); d != nil && d.hasGoMod && !slices.Contains(slices.Collect(maps.Values(c.layout.localModules)), at) {
 			c.refusals.add(f.problem(spec.Path.Pos(), i18n.Sprintf(
@@ -165,14 +183,16 @@ func (c *checker) checkStudentImport(p *pkg, f *file, spec *ast.ImportSpec, imp 
 			break
 		}
 	}
+
 	p.imports = append(p.imports, importEdge{imp, f.problem(spec.Path.Pos(), i18n.Text{}, i18n.Text{})})
 }
 
 // checkDependencyImport checks the import of a package in another module.
 func (c *checker) checkDependencyImport(p *pkg, f *file, spec *ast.ImportSpec, imp string) {
 	if at, ok := c.locations[imp]; ok && at.module == nil {
-		return // report a missing package once
+		return // the lookup failed before, and the problem is already reported
 	}
+
 	at, err := c.modules.find(imp, p.module == nil)
 	if err == nil && needsNewerGo(at.module.GoLine, c.folder.goVersion) {
 		err = fail(Compile, nil, i18n.Sprintf(
@@ -183,6 +203,7 @@ func (c *checker) checkDependencyImport(p *pkg, f *file, spec *ast.ImportSpec, i
 		at = location{}
 	}
 	c.locations[imp] = at
+
 	if err == nil {
 		if c.importers[imp] == nil {
 			c.importers[imp] = make(map[*file]string)
@@ -194,6 +215,7 @@ func (c *checker) checkDependencyImport(p *pkg, f *file, spec *ast.ImportSpec, i
 		p.imports = append(p.imports, importEdge{imp, f.problem(spec.Path.Pos(), i18n.Text{}, i18n.Text{})})
 		return
 	}
+
 	problem := f.problem(spec.Path.Pos(), i18n.Sprintf(
 		"can't import %q: %v",
 		"无法导入 %q：%v", imp, err.Problems[0].Reason), err.Problems[0].Advice)
@@ -213,6 +235,7 @@ func (c *checker) checkCycles() {
 	for _, p := range c.pkgs {
 		byPath[p.importPath] = p
 	}
+
 	done := make(map[string]bool)
 	var stack []string
 	var visit func(path string)
@@ -232,6 +255,7 @@ func (c *checker) checkCycles() {
 		stack = stack[:len(stack)-1]
 		done[path] = true
 	}
+
 	for _, p := range c.pkgs {
 		if !done[p.importPath] {
 			visit(p.importPath)

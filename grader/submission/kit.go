@@ -1,5 +1,8 @@
 package submission
 
+// This file copies the kit (labs/kit) into the student's module. The kit contains the grader's replacements for the
+// lab's support packages, such as labrpc, and the runtime that connects a server to the simulator.
+
 import (
 	_ "embed" // for the generated file
 	"fmt"
@@ -14,6 +17,8 @@ import (
 	"github.com/raftlab/raftlab/labs/kit"
 )
 
+// gobText is the template of a package that offers the API of encoding/gob on top of labgob.
+//
 //go:embed glue/gob.txt
 var gobText string
 
@@ -31,8 +36,9 @@ func (t *Tree) addKit() error {
 		}
 		name, rest, ok := strings.Cut(p, "/")
 		if !ok {
-			return nil // the package that embeds the kit
+			return nil // the top-level files of labs/kit only embed its packages
 		}
+
 		src, err := fs.ReadFile(kit.FS, p)
 		if err != nil {
 			return err
@@ -47,7 +53,9 @@ func (t *Tree) addKit() error {
 				return err
 			}
 		}
+
 		to := strings.TrimPrefix(t.code.kitPath(name), t.Module+"/") + "/" + rest
+		// The student's versions of the Persister and of raftapi can take precedence over the kit's.
 		if own != nil && to == own.file.path {
 			t.Files[to] = own.file.rewritten()
 			t.Files[path.Dir(to)+"/raftlab_generated.go"] = own.source()
@@ -65,14 +73,16 @@ func (t *Tree) addKit() error {
 	if err != nil {
 		return err
 	}
+
 	if err := t.addMain(); err != nil {
 		return err
 	}
 	t.addKVTest()
+
 	l := t.code.layout
 	if l.year.plainGob {
-		// That year's code registers its types with encoding/gob, but the kit encodes RPCs with labgob.
-		// checkImport has redirected the import to this package.
+		// Code from this course year registers its types with encoding/gob, but the kit encodes RPCs with labgob.
+		// checkImport redirected the import to this wrapper around labgob.
 		t.Files[KitFolder+"/gob/gob.go"] = []byte(strings.Replace(gobText, "LABGOB", t.code.kitPath("labgob"), 1))
 	}
 	switch {
@@ -84,15 +94,16 @@ func (t *Tree) addKit() error {
 	return nil
 }
 
-// rewriteKitImports changes the import paths in a file of the kit to those in the student's
-// module. In a lab's adapter, it also replaces the names of the student's packages by
-// their import paths.
+// rewriteKitImports rewrites the imports of one of the grader's files so that it compiles in the student's module.
+// Imports of kit packages get their paths in that module. Short imports of the student's packages in a lab's adapter,
+// such as "kvraft", get their full paths.
 func (t *Tree) rewriteKitImports(name string, src []byte) ([]byte, error) {
 	fset := token.NewFileSet()
 	file, err := parser.ParseFile(fset, name, src, parser.ImportsOnly)
 	if err != nil {
 		return nil, err
 	}
+
 	var edits []edit
 	for _, spec := range file.Imports {
 		imp, err := strconv.Unquote(spec.Path.Value)
@@ -114,6 +125,7 @@ func (t *Tree) rewriteKitImports(name string, src []byte) ([]byte, error) {
 		case sub:
 			to += "/" + rest
 		}
+
 		at := fset.PositionFor(spec.Path.Pos(), false).Offset
 		edits = append(edits, edit{from: at, to: at + len(spec.Path.Value), text: strconv.Quote(to)})
 	}
@@ -131,7 +143,8 @@ func (c *checker) kitPath(name string) string {
 	return c.layout.edition.Module + "/" + KitFolder + "/" + name
 }
 
-// kitNames returns what a package of the kit declares, see addNames.
+// kitNames returns the declarations of the named kit package, with keys such as "Raft" and "Raft.Start". The values
+// are the types of struct fields and interface methods, and "" otherwise.
 func (c *checker) kitNames(name string) map[string]string {
 	names := make(map[string]string)
 	files, _ := fs.Glob(kit.FS, name+"/*.go") // the pattern is well-formed
@@ -143,13 +156,15 @@ func (c *checker) kitNames(name string) map[string]string {
 	return names
 }
 
-// adaptRaftAPI removes Kill from the kit's package raftapi in years without it.
+// adaptRaftAPI returns a file of the kit's package raftapi, with Kill removed from the interface Raft if the course
+// year has no such method.
 func (c *checker) adaptRaftAPI(name string, src []byte) ([]byte, error) {
 	fset := token.NewFileSet()
 	file, err := parser.ParseFile(fset, name, src, parser.SkipObjectResolution)
 	if err != nil {
 		return nil, err
 	}
+
 	offset := func(p token.Pos) int { return fset.PositionFor(p, false).Offset }
 	var edits []edit
 	if it := findTypeExpr[*ast.InterfaceType](file, "Raft"); it != nil && c.layout.year.noKill {

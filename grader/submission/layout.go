@@ -1,5 +1,8 @@
 package submission
 
+// This file works out the structure of a student's folder: the location of the lab's packages, the Go module that they
+// belong to, and the year of MIT's course for which they were written.
+
 import (
 	"os"
 	"path"
@@ -10,49 +13,48 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// Edition says what a student's folder was recognized as.
+// Edition describes the course year and the module that were detected in a student's folder.
 type Edition struct {
-	Name   string `json:"name"`            // one of Editions: "raftlab", "6.5840-2025"
+	Name   string `json:"name"`            // the course year, such as "6.5840-2025"; one of Editions
 	Module string `json:"module"`          // path of the student's module
-	GoMod  string `json:"goMod,omitempty"` // the file with the path; "" if there is none
-	// Dir is the folder of package raft, relative to the student's folder, and Import
-	// is its import path. In a lab without a Raft, they belong to the lab's first
-	// package.
+	GoMod  string `json:"goMod,omitempty"` // path of the go.mod file, or "" if there is none
+	// Dir is the folder of package raft, relative to the student's folder, and Import is its import path. In a lab
+	// without Raft, both refer to the lab's first package.
 	Dir    string `json:"dir"`
 	Import string `json:"import"`
 	// Number is the number of the Raft lab in that year: "2" for the parts 2A to 2D,
 	// "3" for 3A to 3D, or "" outside of the course.
 	Number string `json:"number,omitempty"`
-	// Lacks names functions that the lab only asks for in other years, such as
-	// "Snapshot" in 2020. It has "Persister" if servers have no disk.
+	// Lacks lists the functions that the lab requires in other years but not in this one, such as "Snapshot" in 2020.
+	// It includes "Persister" if servers have no persistent storage.
 	Lacks []string `json:"lacks,omitempty"`
 	// Tests names the tests in the _test.go files in Dir. It is empty if Source.Edition is set.
 	Tests []string `json:"-"`
-	// OnReference: the grader's own Raft replaces package raft.
+	// OnReference is set if the grader's reference Raft replaces the student's package raft.
 	OnReference bool `json:"onReference,omitempty"`
-	// Why says in one sentence what the recognition is based on.
+	// Why explains to the user how the package, the module and the year were detected.
 	Why i18n.Text `json:"why"`
 }
 
 // String returns the name and the reason.
 func (p *Edition) String() string { return p.Name + ": " + p.Why.En }
 
-// layout says where things are in the student's folder.
+// A layout records the location of the lab's packages in the student's folder, their module and their course year.
 type layout struct {
 	lab          Lab
-	edition      Edition           // what callers are told
-	year         courseYear        // the row of editions that edition.Name names
-	onReference  bool              // Source.OnReference
-	confined     bool              // Source.Confine
-	anyYear      bool              // the lab is the same in every year
-	root         string            // the module's folder, in fsys
-	isGopath     bool              // the root is the folder src of a workspace without modules
+	edition      Edition           // the summary that is returned to callers
+	year         courseYear        // the course year named by edition.Name
+	onReference  bool              // copy of Source.OnReference
+	confined     bool              // copy of Source.Confine
+	anyYear      bool              // the lab is the same in every year, so the year is not detected
+	root         string            // the module's root, as a path in folder.fsys
+	isGopath     bool              // there is no go.mod, and root is the src folder of a GOPATH workspace
 	goLine       string            // the language version, such as "1.22"; also set without a go.mod
 	mod          goMod             // zero without a go.mod
-	localModules map[string]string // other modules in the repository: their folders in fsys
-	adapter      *adapter          // the lab's adapter for year
-	main         labPackage        // raft or, in a lab without a Raft, its first package
-	packages     []labPackage      // all packages that the lab asks for, main first
+	localModules map[string]string // folders of the repository's other modules, by module path
+	adapter      *adapter          // the lab's package main for this course year
+	main         labPackage        // package raft, or the lab's first package if the lab has no Raft
+	packages     []labPackage      // all packages that the lab requires; packages[0] corresponds to the field main
 }
 
 // usesStudentRaft reports whether the servers run the student's Raft.
@@ -67,12 +69,14 @@ func recognize(f *folder, src *Source) (*layout, error) {
 	if !l.lab.HasRaft() {
 		l.main.name = l.lab.Packages[0]
 	}
+
 	if err := f.findCheckoutRoot(l.lab, src.Confine); err != nil {
 		return nil, err
 	}
 	if err := f.narrowSearch(src.Folder, l.lab.Packages); err != nil {
 		return nil, err
 	}
+
 	l.anyYear = l.lab.customRaftAPI() != nil
 	find := l.findMain
 	if src.OnReference {
@@ -82,6 +86,7 @@ func recognize(f *folder, src *Source) (*layout, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	if err := l.findModule(f, src, imports); err != nil {
 		return nil, err
 	}
@@ -91,6 +96,7 @@ func recognize(f *folder, src *Source) (*layout, error) {
 	if err := l.addGiven(f); err != nil {
 		return nil, fail(Internal, err, i18n.Sprintf("the lab: %s", "实验：%s", err.Error()), i18n.Text{})
 	}
+
 	p := &l.edition
 	p.Dir = f.displayPath(l.main.dir)
 	p.OnReference = l.onReference
@@ -98,11 +104,13 @@ func recognize(f *folder, src *Source) (*layout, error) {
 	if rel := relativeTo(l.root, l.main.dir); rel != "." {
 		p.Import += "/" + rel
 	}
-	// Generated code imports the package, so its path must be valid and must not mean another package.
+	// Generated code must be able to import the package. Give it a different path if its path is invalid, is "main",
+	// or collides with a standard package, as in a module named "sort".
 	if ok, _, _ := Allowed(p.Import); ok || p.Import == "main" || !validImport(p.Import) {
 		p.Import = p.Module + "/" + l.main.name
 	}
 	l.main.importPath = p.Import
+
 	if err := l.chooseYear(f, src, imports); err != nil {
 		return nil, err
 	}
@@ -112,13 +120,14 @@ func recognize(f *folder, src *Source) (*layout, error) {
 	return l, l.findPackages(f)
 }
 
-// findMain finds the folder of the main package, and returns what the package imports.
+// findMain sets l.main.dir, and returns the import paths that the package in that folder uses.
 func (l *layout) findMain(f *folder) (imports []string, err error) {
 	l.main.dir, err = findMain(f, l.main.name, l.lab, l.confined)
 	return importsOf(f.list(l.main.dir)), err
 }
 
-// findModule finds the go.mod of the main package. Without one, it makes up a module.
+// findModule sets the module's root, path and language version from the go.mod of l.main. If there is no go.mod, it
+// infers them.
 func (l *layout) findModule(f *folder, src *Source, imports []string) error {
 	for at := l.main.dir; ; at = path.Dir(at) {
 		if d := f.list(at); d != nil && d.hasGoMod {
@@ -128,13 +137,16 @@ func (l *layout) findModule(f *folder, src *Source, imports []string) error {
 			break
 		}
 	}
+
 	if f.root != nil && !src.Confine {
 		if found, err := l.findModuleAbove(f, imports); found || err != nil {
 			return err
 		}
 		l.findSrcAbove(f, imports)
 	}
-	// Without a go.mod, the imports of the framework tell the module's path.
+
+	// There is no go.mod. Infer the root from the folder names, and the module path from an import such as
+	// "6.5840/labrpc".
 	l.root = path.Dir(l.main.dir)
 	switch {
 	case l.isGopath:
@@ -142,7 +154,7 @@ func (l *layout) findModule(f *folder, src *Source, imports []string) error {
 	case l.main.dir == f.base || !slices.Contains(usualDirs(l.main.name), path.Base(l.main.dir)):
 		l.root = l.main.dir
 	}
-	l.goLine = "1.22" // as in the course of 2025
+	l.goLine = "1.22" // the version that the course used in 2025
 	l.edition.Module = "lab"
 	for _, p := range imports {
 		if framework[path.Base(p)] != "" && path.Dir(p) != "." && validImport(path.Dir(p)) {
@@ -153,12 +165,13 @@ func (l *layout) findModule(f *folder, src *Source, imports []string) error {
 	return nil
 }
 
-// findModuleAbove searches the folders above the student's. A go.mod there counts only
-// if the student's code imports packages of its module. Otherwise it belongs to another
-// project.
+// findModuleAbove looks for a go.mod above the student's folder, and reports whether it adopted one. It ignores the
+// go.mod unless the student's code imports a package of that module, because the file may belong to an unrelated
+// project. On success, it reopens f at the module's root.
 func (l *layout) findModuleAbove(f *folder, imports []string) (bool, error) {
 	base := filepath.Join(f.dir, filepath.FromSlash(f.base))
 	raft := relativeTo(f.base, l.main.dir)
+
 	for up, at := 0, filepath.Dir(base); up < searchUp; up, at = up+1, filepath.Dir(at) {
 		if fi, err := os.Lstat(filepath.Join(at, "go.mod")); err == nil && fi.Mode().IsRegular() {
 			src, err := os.ReadFile(filepath.Join(at, "go.mod"))
@@ -170,6 +183,7 @@ func (l *layout) findModuleAbove(f *folder, imports []string) (bool, error) {
 			if m.module == "" || !slices.ContainsFunc(imports, ofModule) {
 				return false, nil
 			}
+
 			rel, err := filepath.Rel(at, base)
 			if err != nil {
 				return false, nil
@@ -187,9 +201,8 @@ func (l *layout) findModuleAbove(f *folder, imports []string) (bool, error) {
 	return false, nil
 }
 
-// findSrcAbove searches the folders above the student's for the src of a workspace
-// without modules. It contains the lab's framework, which the code imports by its name
-// or by a relative path.
+// findSrcAbove handles code from before Go modules, which imports "labrpc" or "../labrpc". It looks above the
+// student's folder for the GOPATH src folder, which contains labrpc, and reopens f there.
 func (l *layout) findSrcAbove(f *folder, imports []string) {
 	bare := slices.ContainsFunc(imports, func(p string) bool {
 		return framework[path.Base(p)] != "" && (p[0] == '.' || !strings.Contains(p, "/"))
@@ -198,6 +211,7 @@ func (l *layout) findSrcAbove(f *folder, imports []string) {
 	if !bare || l.main.dir != f.base {
 		return
 	}
+
 	for up, at := 0, filepath.Dir(base); up < searchUp; up, at = up+1, filepath.Dir(at) {
 		if fi, err := os.Lstat(filepath.Join(at, "labrpc")); err == nil && fi.IsDir() {
 			rel, err := filepath.Rel(at, base)
@@ -213,6 +227,7 @@ func (l *layout) findSrcAbove(f *folder, imports []string) {
 	}
 }
 
+// useModule reads the go.mod in the folder root, and makes it the student's module.
 func (l *layout) useModule(f *folder, root string) error {
 	p := path.Join(root, "go.mod")
 	src, err := f.readFile(p, 1<<16)
@@ -226,11 +241,12 @@ func (l *layout) useModule(f *folder, root string) error {
 		bad.File = f.displayPath(p)
 		return &Error{Kind: Compile, Problems: []Problem{*bad}}
 	}
+
 	l.root = root
 	l.goLine = m.goLine
 	l.mod = m
 	if l.goLine == "" {
-		l.goLine = "1.16" // go's default
+		l.goLine = "1.16" // the go command assumes this version if there is no go line
 	}
 	if needsNewerGo(l.goLine, f.goVersion) {
 		return &Error{Kind: Compile, Problems: []Problem{{
@@ -241,6 +257,7 @@ func (l *layout) useModule(f *folder, root string) error {
 				"请从 https://go.dev/dl/ 安装 Go %s，或把这一行改为：go 1.%d", m.goLine, GoMinor(f.goVersion)),
 		}}}
 	}
+
 	l.edition.Module, l.edition.GoMod = m.module, f.displayPath(p)
 	return nil
 }
@@ -256,13 +273,16 @@ func relativeTo(root, p string) string {
 	return strings.TrimPrefix(p, root+"/")
 }
 
-// findCheckoutRoot handles a folder with one of the lab's packages, but without the
-// Raft that it needs. Then it searches in the parent folder that contains the Raft.
+// findCheckoutRoot handles the case that the student passed the folder of a service, such as src/kvraft, although the
+// lab also needs package raft. It moves the search to the nearest ancestor that contains the Raft package, at most
+// three levels up.
 func (f *folder) findCheckoutRoot(lab Lab, confined bool) error {
 	if !lab.HasRaft() || !f.hasAnyPackage(lab.servicePackages()) {
 		return nil
 	}
+
 	if f.root == nil || f.base != "." || confined {
+		// The search must stay inside f.fsys.
 		for at, up := path.Dir(f.base), 0; up < 3; at, up = path.Dir(at), up+1 {
 			for _, p := range usualDirs(raftPackage) {
 				if hasPackage(f.list(path.Join(at, p)), raftPackage) {
@@ -273,6 +293,8 @@ func (f *folder) findCheckoutRoot(lab Lab, confined bool) error {
 		}
 		return nil
 	}
+
+	// Search the ancestors on disk, and reopen f at the one that contains the Raft folder.
 	for at, up := filepath.Dir(f.dir), 0; up < 3; at, up = filepath.Dir(at), up+1 {
 		for _, p := range usualDirs(raftPackage)[:2] {
 			if fi, err := os.Lstat(filepath.Join(at, p)); err != nil || !fi.IsDir() {

@@ -1,5 +1,13 @@
 package submission
 
+// This file makes busy-waiting loops work in the simulator. Virtual time stands still while a server computes, and
+// WebAssembly cannot preempt a goroutine. A loop that polls a variable would therefore spin until the run fails,
+// although it only wastes CPU time in MIT's tests.
+//
+// Each loop that may be endless gets a call of Loop.Turn from labs/kit/sched, which sleeps after a few thousand
+// iterations. Other loops, such as loops over indexes, are unchanged. If one of them never ends, the sandbox's limit
+// on computation (fuel) stops the server.
+
 import (
 	"fmt"
 	"go/ast"
@@ -10,12 +18,12 @@ import (
 	"strings"
 )
 
-// loopVarPrefix is the start of the names of the variables that instrumentLoops adds.
+// loopVarPrefix is the name prefix of the variables that instrumentLoops adds.
 const loopVarPrefix = "raftlabLoops"
 
-// instrumentLoops adds a call to the compiled copy of each loop that may run without end, so that the
-// kit can let time pass in it: see sched.Loop. path is the import path of the kit's package sched,
-// and n makes the names unique in their package.
+// instrumentLoops inserts a call of sched.Loop.Turn into each loop that may be endless and before each goto, so that
+// virtual time can pass there. path is the import path of package sched. n is the file's index in its package, and
+// makes the name of the added variable unique.
 func (f *file) instrumentLoops(path string, n int) {
 	loops := fmt.Sprintf("%s%d", loopVarPrefix, n)
 	count := 0
@@ -23,6 +31,7 @@ func (f *file) instrumentLoops(path string, n int) {
 		f.insert(before, fmt.Sprintf("%s[%d].Turn(); ", loops, count))
 		count++
 	}
+
 	ast.Inspect(f.ast, func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.ForStmt:
@@ -39,11 +48,13 @@ func (f *file) instrumentLoops(path string, n int) {
 	if count == 0 {
 		return
 	}
+
 	f.insert(f.ast.Name.End(), "; import raftlabsched "+strconv.Quote(path))
 	f.edits = append(f.edits, edit{from: len(f.src), to: len(f.src), text: fmt.Sprintf("\nvar %s [%d]raftlabsched.Loop\n", loops, count)})
 }
 
-// removeTurns removes the calls that instrumentLoops has added, so that checks see the student's loops.
+// removeTurns removes the calls that instrumentLoops inserted, so that static analysis sees the loops as the student
+// wrote them.
 func removeTurns(f *ast.File) {
 	added := func(s ast.Stmt) bool {
 		e, ok := s.(*ast.ExprStmt)
@@ -62,12 +73,13 @@ func removeTurns(f *ast.File) {
 	})
 }
 
-// isCountingLoop reports whether a loop ends by itself, as far as one can see: its condition contains a
-// variable that each round increases or decreases.
+// isCountingLoop reports whether the loop's condition uses a variable that each iteration updates with an operator
+// such as ++ or -=. Such a loop is assumed to terminate.
 func isCountingLoop(loop *ast.ForStmt) bool {
 	if loop.Cond == nil {
 		return false
 	}
+
 	changed := make(map[string]bool)
 	for _, s := range append(slices.Clone(loop.Body.List), loop.Post) {
 		switch s := s.(type) {
@@ -79,6 +91,7 @@ func isCountingLoop(loop *ast.ForStmt) bool {
 			}
 		}
 	}
+
 	found := false
 	ast.Inspect(loop.Cond, func(n ast.Node) bool {
 		if e, ok := n.(ast.Expr); ok && changed[gotypes.ExprString(e)] {
@@ -89,7 +102,7 @@ func isCountingLoop(loop *ast.ForStmt) bool {
 	return found
 }
 
-// insert adds text to the compiled copy.
+// insert records an edit that inserts text at the given position in the compiled copy of f.
 func (f *file) insert(before token.Pos, text string) {
 	at := f.fset.PositionFor(before, false)
 	f.edits = append(f.edits, edit{at.Offset, at.Offset, at.Line, at.Column, text})

@@ -1,5 +1,9 @@
 package submission
 
+// This file loads dependencies, which are the packages that a student imports from other modules, such as a logger.
+// They come from the vendor folder, from the student's repository or from Go's module cache. Nothing is downloaded.
+// port.go first adapts them to the WebAssembly sandbox, and then they are checked much like the student's code.
+
 import (
 	"bytes"
 	"cmp"
@@ -22,29 +26,26 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// A student's code may import packages of other modules, such as a logger. They come
-// from the folder vendor, as in go build, or from Go's module cache. Nothing is
-// downloaded. The same rules apply to them as to the student's code, after port.go has
-// adapted them.
-
 // moduleResolver finds the packages of other modules.
 type moduleResolver struct {
-	student *folder // the student's
+	student *folder
 
-	vendor   string             // the folder vendor in own; "" if go would ignore it
-	vendored map[string]*Module // by package
+	vendor   string             // path of the student's vendor folder, or "" if it is not used
+	vendored map[string]*Module // the module of each vendored package, by import path
 
 	cache     *folder            // Go's module cache, or nil
-	versions  map[string]string  // by module, in the cache
-	replaced  map[string]string  // by module: its replacement in go.mod
-	local     map[string]string  // by module: its folder in own
-	allowList []string           // modules that may be imported; nil: all
-	loaded    map[string]*Module // by path; one pointer for each module, because addModules uses it as a key
+	versions  map[string]string  // selected versions, by module path
+	replaced  map[string]string  // targets of go.mod's replace directives, by module path
+	local     map[string]string  // folders of the modules in the student's repository, by module path
+	allowList []string           // paths of the modules that the student may import; nil allows all
+	loaded    map[string]*Module // by module path; the pointers are unique, because addModules uses them as keys
 }
 
 func newModuleResolver(f *folder, l *layout, src *Source) *moduleResolver {
 	m := &moduleResolver{student: f, loaded: make(map[string]*Module), versions: make(map[string]string), replaced: l.mod.replaced, local: l.localModules}
 	m.openCache(src)
+
+	// If the instructor lists the allowed modules, the student's versions and vendor folder are ignored.
 	if src.Modules != nil {
 		m.allowList = []string{}
 		for _, mod := range src.Modules {
@@ -55,25 +56,30 @@ func newModuleResolver(f *folder, l *layout, src *Source) *moduleResolver {
 		m.addIndirect()
 		return m
 	}
+
 	maps.Copy(m.versions, l.mod.requires)
 	if list, err := f.readFile(path.Join(l.root, "vendor/modules.txt"), 1<<20); err == nil {
 		m.vendor = path.Join(l.root, "vendor")
 		m.readVendor(string(list))
 	}
-	for mod := range m.local { // with a go.work, only they list what they need
+
+	// With a go.work, the student's go.mod need not repeat the requirements of the workspace's other modules.
+	for mod := range m.local {
 		for p, version := range m.goMod(mod, "").requires {
 			if semver.Compare(version, m.versions[p]) > 0 {
 				m.versions[p] = version
 			}
 		}
 	}
-	if GoMinor("go"+l.goLine) < 17 { // newer ones list indirect modules too
+
+	// Before Go 1.17, a go.mod did not list all indirect dependencies.
+	if GoMinor("go"+l.goLine) < 17 {
 		m.addIndirect()
 	}
 	return m
 }
 
-// openCache finds Go's module cache.
+// openCache opens Go's module cache. It leaves m.cache nil if there is none.
 func (m *moduleResolver) openCache(src *Source) {
 	dir := src.ModCache
 	if dir == "" {
@@ -85,6 +91,7 @@ func (m *moduleResolver) openCache(src *Source) {
 	if home, err := os.UserHomeDir(); dir == "" && err == nil {
 		dir = filepath.Join(home, "go", "pkg", "mod")
 	}
+
 	f := &folder{limits: m.student.limits, goVersion: m.student.goVersion, buildContext: m.student.buildContext}
 	if filepath.IsAbs(dir) && f.open(dir, ".") == nil {
 		m.cache = f
@@ -97,7 +104,7 @@ func (m *moduleResolver) close() {
 	}
 }
 
-// readVendor reads vendor/modules.txt.
+// readVendor fills m.vendored from the contents of vendor/modules.txt.
 func (m *moduleResolver) readVendor(list string) {
 	m.vendored = make(map[string]*Module)
 	var mod *Module
@@ -122,14 +129,15 @@ func (m *moduleResolver) readVendor(list string) {
 	}
 }
 
-// addIndirect adds the modules that the listed ones need, each in the highest version
-// that any of them requires.
+// addIndirect adds the transitive requirements of the modules in m.versions. For each module, it selects the highest
+// version that is required.
 func (m *moduleResolver) addIndirect() {
 	type need struct{ path, version string }
 	var queue []need
 	for _, p := range slices.Sorted(maps.Keys(m.versions)) {
 		queue = append(queue, need{p, m.versions[p]})
 	}
+
 	seen := make(map[need]bool)
 	for ; len(queue) > 0; queue = queue[1:] {
 		n := queue[0]
@@ -147,20 +155,22 @@ func (m *moduleResolver) addIndirect() {
 	}
 }
 
-// goMod reads the go.mod of a module in the cache. If there is none, the result is
-// empty.
+// goMod reads the go.mod of a module from the student's repository or from the cache. It returns an empty goMod if the
+// file is missing.
 func (m *moduleResolver) goMod(modPath, version string) goMod {
 	if dir, ok := m.local[modPath]; ok {
 		src, _ := m.student.readFile(path.Join(dir, "go.mod"), 1<<20)
 		mod, _ := parseGoMod(src)
 		return mod
 	}
+
 	modPath, version = m.applyReplace(modPath, version)
 	p, err := module.EscapePath(modPath)
 	v, err2 := module.EscapeVersion(version)
 	if m.cache == nil || err != nil || err2 != nil {
 		return goMod{}
 	}
+
 	src, err := m.cache.readFile("cache/download/"+p+"/@v/"+v+".mod", 1<<20)
 	if err != nil {
 		return goMod{}
@@ -169,7 +179,8 @@ func (m *moduleResolver) goMod(modPath, version string) goMod {
 	return mod
 }
 
-// applyReplace returns the module that go.mod replaces a module with, or the module itself.
+// applyReplace returns the path and version of the module that replaces modPath in go.mod. If no module replaces it,
+// the arguments are returned unchanged.
 func (m *moduleResolver) applyReplace(modPath, version string) (string, string) {
 	if to := strings.Fields(m.replaced[modPath]); len(to) == 2 {
 		return to[0], to[1]
@@ -177,20 +188,21 @@ func (m *moduleResolver) applyReplace(modPath, version string) (string, string) 
 	return modPath, version
 }
 
-// location says where the files of a package are.
+// A location identifies the folder and the module of a dependency.
 type location struct {
-	f      *folder
-	dir    string
+	f      *folder // the student's folder or the module cache
+	dir    string  // path in f
 	module *Module
 }
 
-// find finds a package, or returns an error with the reason. direct means that the
-// student's code imports it.
+// find returns the location of a package in another module. direct is true if the importer is the student's code, and
+// false if it is another dependency.
 func (m *moduleResolver) find(importPath string, direct bool) (location, *Error) {
 	notFound := func(k Kind, reason, advice i18n.Text) (location, *Error) {
 		return location{}, fail(k, nil, reason, advice)
 	}
 	inModule := func(mod string) bool { return importPath == mod || strings.HasPrefix(importPath, mod+"/") }
+
 	if direct && m.allowList != nil && !slices.ContainsFunc(m.allowList, inModule) {
 		if len(m.allowList) == 0 {
 			return notFound(Refused, i18n.New(
@@ -205,6 +217,7 @@ func (m *moduleResolver) find(importPath string, direct bool) (location, *Error)
 			"Use one of them, or the standard library.",
 			"请用其中之一，或使用标准库。"))
 	}
+
 	if m.vendor != "" {
 		mod, dir := m.vendored[importPath], path.Join(m.vendor, importPath)
 		if ok, _ := m.student.isDir(dir); mod == nil || !ok {
@@ -216,6 +229,8 @@ func (m *moduleResolver) find(importPath string, direct bool) (location, *Error)
 		}
 		return location{m.student, dir, mod}, nil
 	}
+
+	// Try each prefix of the import path as the module path, longest first.
 	for prefix := importPath; prefix != "."; prefix = path.Dir(prefix) {
 		if dir, ok := m.local[prefix]; ok {
 			dir = path.Join(dir, strings.TrimPrefix(importPath, prefix))
@@ -223,6 +238,7 @@ func (m *moduleResolver) find(importPath string, direct bool) (location, *Error)
 				return location{m.student, dir, m.load(prefix, "v0.0.0")}, nil
 			}
 		}
+
 		version := m.versions[prefix]
 		if version == "" {
 			continue
@@ -234,6 +250,7 @@ func (m *moduleResolver) find(importPath string, direct bool) (location, *Error)
 				"Run: go mod vendor",
 				"请运行：go mod vendor"))
 		}
+
 		from, version := m.applyReplace(prefix, version)
 		p, err := module.EscapePath(from)
 		v, err2 := module.EscapeVersion(version)
@@ -245,11 +262,12 @@ func (m *moduleResolver) find(importPath string, direct bool) (location, *Error)
 			if ok, _ := m.cache.isDir(root); ok {
 				dir := path.Join(root, strings.TrimPrefix(importPath, prefix))
 				if ok, _ := m.cache.isDir(dir); !ok {
-					continue // it may be part of a module with a shorter path
+					continue // the package may belong to a module with a shorter path
 				}
 				return location{m.cache, dir, m.load(prefix, m.versions[prefix])}, nil
 			}
 		}
+
 		reason := i18n.Sprintf(
 			"module %s@%s is not on this machine",
 			"这台机器上没有模块 %s@%s", from, version)
@@ -263,13 +281,15 @@ func (m *moduleResolver) find(importPath string, direct bool) (location, *Error)
 				"在网页中，其他模块必须放在 vendor 文件夹里"), i18n.New(
 				"Run go mod vendor and add that folder, or grade on your own machine.",
 				"请运行 go mod vendor 并加入该文件夹，或在自己的机器上评分。"))
-		case m.allowList != nil: // the instructor has to fix it
+		case m.allowList != nil:
+			// The instructor allowed this module but did not download it, so the student is not at fault.
 			return notFound(Toolchain, reason, i18n.Sprintf(
 				"Run: go mod download %s@%s",
 				"请运行：go mod download %s@%s", from, version))
 		}
 		return notFound(Compile, reason, advice)
 	}
+
 	if direct {
 		return notFound(Compile, i18n.New(
 			"no module in go.mod has this package",
@@ -284,7 +304,7 @@ func (m *moduleResolver) find(importPath string, direct bool) (location, *Error)
 		"请运行：go mod tidy"))
 }
 
-// load returns a module in the cache, with the same pointer each time.
+// load returns the Module for modPath. Repeated calls return the same pointer.
 func (m *moduleResolver) load(modPath, version string) *Module {
 	mod := m.loaded[modPath]
 	if mod == nil {
@@ -294,17 +314,17 @@ func (m *moduleResolver) load(modPath, version string) *Module {
 	return mod
 }
 
-// isStandard reports whether an import path that isn't the student's belongs to the
-// standard library. Other modules have a dot in the first element.
+// isStandard reports whether an import path belongs to the standard library, which is the case if its first element
+// contains no dot. The caller must rule out the student's module first.
 func isStandard(importPath string) bool {
 	first, _, _ := strings.Cut(importPath, "/")
 	return !strings.Contains(first, ".")
 }
 
-// loadDependency reads and checks the files of another module's package. It returns
-// false when a limit on the number or size of files is passed.
+// loadDependency reads and checks the files of a package in another module. It returns false if a limit on the number
+// or total size of files is exceeded.
 func (c *checker) loadDependency(p *pkg, at location) bool {
-	// Collect this package's problems separately. They need other advice, because the student can't edit it.
+	// The student can't edit a dependency, so collect its problems separately and replace their advice.
 	earlier := c.refusals
 	c.refusals = problems{max: c.folder.limits.Problems}
 	withinLimits := c.readDependency(p, at)
@@ -315,6 +335,7 @@ func (c *checker) loadDependency(p *pkg, at location) bool {
 		c.refusals.add(problem)
 	}
 	c.refusals.more += found.more
+
 	for _, f := range p.files {
 		for _, spec := range f.ast.Imports {
 			imp, err := strconv.Unquote(spec.Path.Value)
@@ -336,8 +357,8 @@ func (c *checker) loadDependency(p *pkg, at location) bool {
 	return withinLimits
 }
 
-// dependencyAdvice returns the advice for a problem in another module's package. It names the
-// student's import.
+// dependencyAdvice returns the advice for a problem in p, which belongs to another module. The advice names the
+// student's import that leads to p.
 func (p *pkg) dependencyAdvice() i18n.Text {
 	return i18n.Sprintf(
 		"It belongs to %s. Your server needs it because %s:%d imports %q. "+
@@ -346,17 +367,19 @@ func (p *pkg) dependencyAdvice() i18n.Text {
 		p.module, p.via.at.File, p.via.at.Line, p.via.to)
 }
 
-// otherFilesFactor times Limits.Files is the limit for the files of other modules.
-// Libraries have many small files. Their bytes count toward the student's limit.
+// otherFilesFactor is multiplied by Limits.Files to get the maximum number of files in other modules. This limit is
+// higher because libraries have many small files. Their size still counts toward Limits.SourceSize.
 const otherFilesFactor = 3
 
-// readDependency reads the files and checks everything except imports.
+// readDependency reads, ports and checks the files of p, but does not resolve their imports. It returns false if a
+// limit on the number or total size of files is exceeded.
 func (c *checker) readDependency(p *pkg, at location) bool {
 	d := c.listDependency(p, at)
 	if d == nil {
 		c.refusals.add(Problem{File: at.f.displayPath(at.dir), Reason: i18n.New("cannot be read", "无法读取")})
 		return true
 	}
+
 	for _, e := range d.nonGoFiles {
 		if at.f.matchesBuild(at.dir, e.Name()) {
 			c.refusals.add(Problem{File: at.f.displayPath(path.Join(at.dir, e.Name())), Reason: i18n.Sprintf(
@@ -364,6 +387,7 @@ func (c *checker) readDependency(p *pkg, at location) bool {
 				"是 %v，但被评分的服务器只能包含 Go 文件", nonGoLanguages[path.Ext(e.Name())])})
 		}
 	}
+
 	for i, s := range d.sources {
 		f := &file{
 			displayPath: at.f.displayPath(path.Join(at.dir, s.name)), path: path.Join("vendor", p.importPath, portableName(s.name)),
@@ -377,13 +401,15 @@ func (c *checker) readDependency(p *pkg, at location) bool {
 				c.port(f, at)
 			}
 		}
+
 		switch most := otherFilesFactor * c.folder.limits.Files; {
 		case c.otherFileCount > most:
 			c.refusals.add(Problem{File: f.displayPath, Reason: i18n.Sprintf(
 				"is over the limit of %d Go files in other modules",
 				"超出其他模块共 %d 个 Go 文件的上限", most)})
 			return false
-		case i >= c.folder.limits.Files: // the folder wasn't read any further
+		case i >= c.folder.limits.Files:
+			// The listing of a single folder stops at this limit, so files may be missing.
 			c.refusals.add(Problem{File: f.displayPath, Reason: i18n.Sprintf(
 				"is over the limit of %d Go files",
 				"超出 %d 个 Go 文件的上限", c.folder.limits.Files)})
@@ -397,6 +423,7 @@ func (c *checker) readDependency(p *pkg, at location) bool {
 			c.refusals.add(Problem{File: f.displayPath, Reason: i18n.Sprintf("can't be graded: %s", "无法评分：%s", s.readError)})
 			continue
 		}
+
 		if f.ast == nil || c.omitIfUnavailable(f) {
 			continue
 		}
@@ -404,6 +431,7 @@ func (c *checker) readDependency(p *pkg, at location) bool {
 		c.checkStackLimit(f)
 		p.files = append(p.files, f)
 	}
+
 	if len(p.files) == 0 {
 		c.refusals.add(Problem{File: at.f.displayPath(at.dir), Reason: i18n.New(
 			"contains no Go files for this build",
@@ -412,27 +440,28 @@ func (c *checker) readDependency(p *pkg, at location) bool {
 	return true
 }
 
-// omitIfUnavailable reports whether a file of another module imports a package that graded
-// servers can't use. Such a file is skipped, as go skips files for other systems.
-// Usually nobody misses it: think of a logger's HTTP handler. Otherwise, advise says
-// why a name is undefined.
+// omitIfUnavailable reports whether a dependency's file must be omitted because it imports a standard package that
+// graded servers can't use. Such a file, for example a logger's HTTP handler, is usually not needed. In case it is,
+// its declarations are recorded in c.omittedNames to explain the compiler's "undefined" errors.
 func (c *checker) omitIfUnavailable(f *file) bool {
 	imp := unavailableImport(f.ast, "")
 	if imp == "" {
 		return false
 	}
+
 	for name := range f.ast.Scope.Objects {
 		why := i18n.Sprintf(
 			"%s is declared in %s, which isn't compiled because it imports %s.",
 			"%s 在 %s 中声明，但该文件导入了 %s，因此没有编译。", name, f.displayPath, imp)
-		c.omittedNames[path.Dir(f.displayPath)+"."+name] = why // as its own package writes it
-		c.omittedNames[f.ast.Name.Name+"."+name] = why         // as other packages write it
+		// The first key is for unqualified uses in the same package, and the second for uses in other packages.
+		c.omittedNames[path.Dir(f.displayPath)+"."+name] = why
+		c.omittedNames[f.ast.Name.Name+"."+name] = why
 	}
 	return true
 }
 
-// unavailableImport returns the first standard package that a file imports and that
-// other modules can't use, or "". It ignores the package except.
+// unavailableImport returns the path of the first standard package that f imports although dependencies may not use
+// it, or "". An import whose path equals except is ignored.
 func unavailableImport(f *ast.File, except string) string {
 	for _, spec := range f.Imports {
 		imp, _ := strconv.Unquote(spec.Path.Value)
@@ -445,7 +474,8 @@ func unavailableImport(f *ast.File, except string) string {
 	return ""
 }
 
-// matchesBuild reports whether go would use a file in this build that isn't a Go file.
+// matchesBuild reports whether the build constraints of a non-Go source file, such as an assembly file, include it in
+// this build. It also returns true if the file cannot be read.
 func (f *folder) matchesBuild(dir, name string) bool {
 	ctx := f.buildContext
 	ctx.OpenFile = func(string) (io.ReadCloser, error) {
@@ -456,8 +486,8 @@ func (f *folder) matchesBuild(dir, name string) bool {
 	return ok || err != nil
 }
 
-// addModules writes what the go command needs to know about other modules: their
-// versions in go.mod, and their packages in vendor/modules.txt.
+// addModules declares the dependencies to the go command. It adds their versions to the tree's go.mod, and lists their
+// packages in vendor/modules.txt.
 func (t *Tree) addModules() {
 	packages := make(map[*Module][]string)
 	t.otherModules = make(map[string]*Module)
@@ -470,6 +500,7 @@ func (t *Tree) addModules() {
 	if len(packages) == 0 {
 		return
 	}
+
 	var list strings.Builder
 	for _, m := range sortedModules(packages) {
 		t.Files["go.mod"] = fmt.Appendf(t.Files["go.mod"], "\nrequire %s %s\n", m.Path, m.Version)

@@ -17,23 +17,23 @@ import (
 // Package is one package of a [Tree].
 type Package struct {
 	Path    string   // import path
-	Dir     string   // in Tree.Files
-	Files   []string // names in Tree.Files, sorted
-	Imports []string // without unsafe, sorted
-	// Module is the module that the package belongs to, or nil if that is the
-	// student's.
+	Dir     string   // the package's folder in Tree.Files
+	Files   []string // keys of Tree.Files, sorted
+	Imports []string // sorted import paths, except "unsafe"
+	// Module is the module that the package belongs to, or nil for the student's module.
 	Module *Module
-	// Submitted reports whether the student wrote or chose any of the code. Then
-	// nothing compiled from it may be used for other submissions.
+	// Submitted is set if the student wrote or chose any of the package's code. The compiled form of such a package
+	// must not be reused for other submissions.
 	Submitted bool
 }
 
-// Module is a module other than the student's and the standard library.
+// Module identifies a module that the student's code depends on. GoLine is its language version, such as "1.22".
 type Module struct{ Path, Version, GoLine string }
 
 func (m *Module) String() string { return m.Path + "@" + m.Version }
 
-// Packages returns the packages that a Go release compiles, by import path.
+// Packages returns the tree's packages by import path. It includes only the files whose build constraints match
+// WebAssembly and goVersion, such as "go1.26.1".
 func (t *Tree) Packages(goVersion string) (map[string]*Package, error) {
 	packages := make(map[string]*Package)
 	match := build.Context{GOOS: "wasip1", GOARCH: "wasm", Compiler: "gc", ReleaseTags: releaseTags(goVersion)}
@@ -42,6 +42,7 @@ func (t *Tree) Packages(goVersion string) (map[string]*Package, error) {
 		if path.Ext(name) != ".go" {
 			continue
 		}
+
 		src := t.Files[name]
 		match.OpenFile = func(string) (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(src)), nil }
 		if ok, err := match.MatchFile(path.Dir(name), path.Base(name)); err != nil || !ok {
@@ -54,6 +55,7 @@ func (t *Tree) Packages(goVersion string) (map[string]*Package, error) {
 		if err != nil {
 			return nil, err
 		}
+
 		dir := path.Dir(name)
 		imp := path.Join(t.Module, dir)
 		if p, ok := strings.CutPrefix(dir, "vendor/"); ok {
@@ -66,7 +68,9 @@ func (t *Tree) Packages(goVersion string) (map[string]*Package, error) {
 		}
 		p.Files = append(p.Files, name)
 		p.addImports(file.Imports)
-		// Modules from the course's list are the same for every submission.
+
+		// Modules from the instructor's list (Source.Modules) are the same for every student, so they don't count as
+		// submitted.
 		if t.parsedFiles[name] != nil && (p.Module == nil || t.code.modules.allowList == nil) {
 			p.Submitted = true
 		}

@@ -1,5 +1,13 @@
 package submission
 
+// This file connects a Raft from the course years through 2024 ("classic") to the simulator. In these years, package
+// raft itself declares ApplyMsg and the Persister, which stands for the server's disk.
+//
+// Students change the Persister, for example by adding a method or renaming Save. The grader therefore compiles the
+// student's version, and inserts a deferred call into each method that writes its fields. The call passes the Raft
+// state and the snapshot to the simulated disk. A generated file in package raft ("the glue") declares the called
+// function, and also starts the server.
+
 import (
 	_ "embed" // for the generated file
 	"fmt"
@@ -12,24 +20,19 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// Until 2024, package raft declares the Persister, in a file that students change: they
-// add a method, or rename Save. So the grader compiles the student's version. It adds a
-// call at the end of each method that writes to the fields, which reports both fields
-// to the host.
-
-// persisterInfo is the student's Persister.
+// persisterInfo describes the student's type Persister.
 type persisterInfo struct {
-	state, snapshot string // names of its fields; snapshot may be ""
-	hasConstructor  bool   // it has func MakePersister() *Persister
+	state, snapshot string // names of the fields that hold the Raft state and the snapshot; snapshot may be ""
+	hasConstructor  bool   // the package declares func MakePersister() *Persister
 }
 
 const (
 	persisterType = "Persister"
-	saveHook      = "raftlabSaved" // declared in the generated file of package raft
+	saveHook      = "raftlabSaved" // the generated function that reports a save to the simulator
 )
 
-// findRaftPersister finds the student's Persister and edits its methods. It returns nil if there
-// is none. Then the generated file declares it.
+// findRaftPersister finds the Persister in the student's package raft, and makes it report its saves. It returns nil
+// if there is no such type, in which case classicGlue generates one.
 func (c *checker) findRaftPersister() *persisterInfo {
 	d := c.instrumentPersister(c.pkgs[0].files)
 	if d != nil && d.state != "" && d.state != d.snapshot {
@@ -38,7 +41,8 @@ func (c *checker) findRaftPersister() *persisterInfo {
 	return d
 }
 
-// instrumentPersister finds the Persister in a package's files and edits its methods.
+// instrumentPersister finds the type Persister in files, identifies its data fields, and makes its methods report
+// their saves. It returns nil if there is no such type.
 func (c *checker) instrumentPersister(files []*file) *persisterInfo {
 	var (
 		decl        *ast.TypeSpec
@@ -71,6 +75,7 @@ func (c *checker) instrumentPersister(files []*file) *persisterInfo {
 	if decl == nil {
 		return nil
 	}
+
 	fields := byteFields(decl)
 	d.state = findDataField(methods["ReadRaftState"], fields, "raftstate", "raftState", "state")
 	d.snapshot = findDataField(methods["ReadSnapshot"], fields, "snapshot")
@@ -83,6 +88,7 @@ func (c *checker) instrumentPersister(files []*file) *persisterInfo {
 				"请恢复课程的 persister.go。你可以往里添加方法。")))
 		return d
 	}
+
 	c.instrumentSaves(methods, methodFiles)
 	return d
 }
@@ -104,8 +110,8 @@ func byteFields(t *ast.TypeSpec) map[string]bool {
 	return fields
 }
 
-// findDataField returns the field that a method reads or, if there is none, the first of the
-// names that is a field.
+// findDataField returns the first member of fields that the method fn accesses. If fn is nil or accesses none, it
+// returns the first of the fallback names that is in fields, or "".
 func findDataField(fn *ast.FuncDecl, fields map[string]bool, names ...string) string {
 	found := ""
 	if self := pointerReceiverName(fn); self != "" {
@@ -118,6 +124,7 @@ func findDataField(fn *ast.FuncDecl, fields map[string]bool, names ...string) st
 			return true
 		})
 	}
+
 	for _, n := range names {
 		if found == "" && fields[n] {
 			found = n
@@ -126,7 +133,8 @@ func findDataField(fn *ast.FuncDecl, fields map[string]bool, names ...string) st
 	return found
 }
 
-// pointerReceiverName returns the name of a method's receiver if it is a pointer, or "".
+// pointerReceiverName returns the name of a pointer receiver, such as "ps" for (ps *Persister). It returns "" if fn is
+// nil or has no named pointer receiver.
 func pointerReceiverName(fn *ast.FuncDecl) string {
 	isMethod := fn != nil && fn.Recv != nil && len(fn.Recv.List) > 0
 	if !isMethod || len(fn.Recv.List[0].Names) == 0 {
@@ -138,8 +146,11 @@ func pointerReceiverName(fn *ast.FuncDecl) string {
 	return fn.Recv.List[0].Names[0].Name
 }
 
-// instrumentSaves edits the methods that write. If a method writes while its caller holds
-// the lock, the caller reports both fields at once.
+// instrumentSaves inserts a deferred call of saveHook into the Persister's methods that write its fields. Both maps
+// are keyed by method name.
+//
+// If a method takes the lock and calls helpers that write without locking, only the outer method gets the call.
+// Writing the state and the snapshot through two helpers then counts as one atomic save.
 func (c *checker) instrumentSaves(methods map[string]*ast.FuncDecl, methodFiles map[string]*file) {
 	writes := make(map[string]bool)
 	locks := make(map[string]bool)
@@ -147,6 +158,7 @@ func (c *checker) instrumentSaves(methods map[string]*ast.FuncDecl, methodFiles 
 	for name, fn := range methods {
 		writes[name], locks[name] = writesReceiver(fn), callsLock(fn)
 	}
+
 	for changed := true; changed; {
 		changed = false
 		for name, fn := range methods {
@@ -164,6 +176,7 @@ func (c *checker) instrumentSaves(methods map[string]*ast.FuncDecl, methodFiles 
 			}
 		}
 	}
+
 	for name, fn := range methods {
 		if writes[name] && !calledUnderLock[name] {
 			f := methodFiles[name]
@@ -174,7 +187,7 @@ func (c *checker) instrumentSaves(methods map[string]*ast.FuncDecl, methodFiles 
 	}
 }
 
-// rootOperand returns the first identifier of an expression such as ps.a.b[i].
+// rootOperand returns the leftmost operand of an expression, such as ps for ps.a.b[i].
 func rootOperand(e ast.Expr) ast.Expr {
 	for {
 		switch x := e.(type) {
@@ -194,13 +207,14 @@ func rootOperand(e ast.Expr) ast.Expr {
 	}
 }
 
-// writesReceiver reports whether a method changes what its receiver points to.
+// writesReceiver reports whether a method writes through its pointer receiver, with an assignment or with copy.
 func writesReceiver(fn *ast.FuncDecl) bool {
 	self := pointerReceiverName(fn)
 	found := false
 	if self == "" {
 		return false
 	}
+
 	ast.Inspect(fn.Body, func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.AssignStmt:
@@ -219,6 +233,7 @@ func writesReceiver(fn *ast.FuncDecl) bool {
 	return found
 }
 
+// callsLock reports whether a method locks a mutex of its receiver, as in ps.mu.Lock().
 func callsLock(fn *ast.FuncDecl) bool {
 	found := false
 	ast.Inspect(fn.Body, func(n ast.Node) bool {
@@ -230,7 +245,7 @@ func callsLock(fn *ast.FuncDecl) bool {
 	return found
 }
 
-// calledMethods returns the methods that a method calls on its receiver.
+// calledMethods returns the names of the methods that fn calls on its receiver.
 func calledMethods(fn *ast.FuncDecl) []string {
 	var names []string
 	ast.Inspect(fn.Body, func(n ast.Node) bool {
@@ -247,7 +262,7 @@ func calledMethods(fn *ast.FuncDecl) []string {
 // rejectDirectWrites reports code outside of the Persister's methods that writes to its
 // fields, because the grader wouldn't notice such a save.
 func (c *checker) rejectDirectWrites(d *persisterInfo) {
-	persisterNames := make(map[string]bool) // names of variables and fields with the type *Persister
+	persisterNames := make(map[string]bool) // names of parameters and fields of type *Persister
 	walk := func(f *file, visit func(n ast.Node, owner string)) {
 		for _, dl := range f.ast.Decls {
 			owner := ""
@@ -257,6 +272,7 @@ func (c *checker) rejectDirectWrites(d *persisterInfo) {
 			ast.Inspect(dl, func(n ast.Node) bool { visit(n, owner); return true })
 		}
 	}
+
 	for _, f := range c.pkgs[0].files {
 		walk(f, func(n ast.Node, owner string) {
 			if field, ok := n.(*ast.Field); ok && owner != persisterType {
@@ -268,6 +284,7 @@ func (c *checker) rejectDirectWrites(d *persisterInfo) {
 			}
 		})
 	}
+
 	for _, f := range c.pkgs[0].files {
 		walk(f, func(n ast.Node, owner string) {
 			as, ok := n.(*ast.AssignStmt)
@@ -305,23 +322,25 @@ func (d *persisterInfo) isDataField(field string) bool {
 	return field == d.state || isSnapshot
 }
 
-// classicText is the generated file of package raft up to 2024, with placeholders
-// in capitals. persisterText declares the Persister, with the methods of every year, if
-// the student's persister.go is missing.
+// classicText is the template of the file that is generated in package raft for course years through 2024. Words in
+// capitals are placeholders.
 //
 //go:embed glue/classic.txt
 var classicText string
 
+// persisterText declares a Persister with the methods of all years. It is used if the student's package lacks one.
+//
 //go:embed glue/persister.txt
 var persisterText string
 
-// serverText is the end of the generated file: it calls the student's Raft.
+// serverText is the part of the generated file that forwards Start, GetState and Snapshot to the student's Raft.
 //
 //go:embed glue/server.txt
 var serverText string
 
-// glueSnippets returns Go code for the generated file: it makes a disk, names its snapshot, and
-// sets that from an expression.
+// glueSnippets returns three pieces of Go code for the templates. create is an expression that makes a Persister.
+// snapshot is an expression for the snapshot field of the Persister ps, or "nil" if there is no such field. restore is
+// a statement that sets this field to the expression passed as from.
 func (d *persisterInfo) glueSnippets(from string) (create, snapshot, restore string) {
 	create = "new(Persister)"
 	snapshot = "nil"
@@ -335,6 +354,7 @@ func (d *persisterInfo) glueSnippets(from string) (create, snapshot, restore str
 	return create, snapshot, restore
 }
 
+// classicGlue generates the file in package raft that connects Make, Persister and ApplyMsg to the simulator.
 func (c *adaptedCode) classicGlue(g courseYear) []byte {
 	text, d := classicText, c.raftPersister
 	server := serverText
@@ -352,6 +372,7 @@ func (c *adaptedCode) classicGlue(g courseYear) []byte {
 		}
 		d = &persisterInfo{state: "raftstate", snapshot: "snapshot", hasConstructor: true}
 	}
+
 	create, snapshot, restore := d.glueSnippets("env.Snapshot")
 	var fields, service []string
 	for _, f := range slices.Sorted(maps.Keys(c.applyFields)) {
@@ -367,14 +388,15 @@ func (c *adaptedCode) classicGlue(g courseYear) []byte {
 	if g.redelivers {
 		service = append(service, "env.Redelivers = true")
 	}
+
 	return []byte(strings.NewReplacer(
 		"GUEST", c.kitPath("guest"), "SYNC", c.kitPath("sync"), "STATE", d.state, "READSNAPSHOT", restore, "SNAPSHOT", snapshot,
 		"NEWDISK", create, "FIELDS", strings.Join(fields, "\n"), "SERVICE", strings.Join(service, "\n"),
 	).Replace(text))
 }
 
-// mapApplyFields maps the fields of ApplyMsg that the service reads to expressions with the student's
-// message m. Some students rename the indexes.
+// mapApplyFields maps each standard field of ApplyMsg to a Go expression that reads it from the student's message m.
+// The names can differ: for example, "CommandIndex" maps to "m.CommandIdx" if the student renamed the field.
 func (c *checker) mapApplyFields() map[string]string {
 	var st *ast.StructType
 	var at *file
@@ -384,9 +406,10 @@ func (c *checker) mapApplyFields() map[string]string {
 		}
 	}
 	if st == nil {
-		return nil // the compiler reports it
+		return nil // the compiler reports the missing type
 	}
-	fieldTypes := make(map[string]string) // name -> type
+
+	fieldTypes := make(map[string]string) // by field name
 	var names []string
 	for _, field := range st.Fields.List {
 		for _, id := range field.Names {
@@ -394,6 +417,8 @@ func (c *checker) mapApplyFields() map[string]string {
 			names = append(names, id.Name)
 		}
 	}
+
+	// In 2016 and 2017, every message is a command unless UseSnapshot is set.
 	if isIndexOnly(st) {
 		valid := "true"
 		if fieldTypes["UseSnapshot"] != "" {
@@ -401,12 +426,15 @@ func (c *checker) mapApplyFields() map[string]string {
 		}
 		return map[string]string{"CommandValid": valid, "Command": "m.Command", "CommandIndex": "m.Index"}
 	}
+
 	fields := make(map[string]string)
 	for _, want := range strings.Fields("CommandValid Command CommandIndex SnapshotValid Snapshot SnapshotTerm SnapshotIndex") {
 		if fieldTypes[want] != "" {
 			fields[want] = "m." + want
 			continue
 		}
+
+		// The field is missing. If it is an index, accept another int field with the same prefix, except the term.
 		prefix, isIndex := strings.CutSuffix(want, "Index")
 		for _, n := range names {
 			looksLikeIndex := fieldTypes[n] == "int" && strings.HasPrefix(n, prefix) && n != prefix+"Term"
@@ -425,14 +453,15 @@ func (c *checker) mapApplyFields() map[string]string {
 	return fields
 }
 
-// usesCondInstall reports whether the service asks CondInstallSnapshot before it accepts a
-// snapshot. It does so if the course's test harness in the checkout does. If the
-// harness is missing, the year decides.
+// usesCondInstall reports whether the grader must call Raft's CondInstallSnapshot before it installs a snapshot. This
+// is the case if the method exists and the course's test harness in the submission calls it. If the harness is
+// missing, the course year decides.
 func (c *checker) usesCondInstall(g courseYear) bool {
 	const name = "CondInstallSnapshot"
 	if fn, _ := c.pkgs[0].findFunc("Raft", name); fn == nil {
 		return false
 	}
+
 	for _, f := range c.harnessFiles {
 		if strings.Contains(string(f.src), "."+name+"(") {
 			return true

@@ -1,5 +1,8 @@
 package submission
 
+// This file ports third-party modules to the grader's sandbox (GOOS=wasip1 GOARCH=wasm). Few modules were written for
+// that platform, and students can't change them. The checks for forbidden code run on the ported files.
+
 import (
 	"bytes"
 	"fmt"
@@ -18,22 +21,21 @@ import (
 	"strings"
 )
 
-// Few modules were written for the sandbox, and students can't change them. This file
-// ports them. The rules apply to the result.
-
-// otherSystems are tried in this order for a package that doesn't support wasip1. Code
-// for a browser expects the least from its system.
+// otherSystems lists the GOOS values to try for a package that doesn't support wasip1. js comes first, because code
+// for a browser needs the least from the operating system.
 var otherSystems = []string{"js", "linux"}
 
-// listDependency lists the files of another module's package, or returns nil if its folder
-// can't be read. If the files for wasip1 lack a name that is in use, it lists the files
-// for a system that has the name.
+// listDependency lists the files of a package in another module, or returns nil if its folder can't be read. If the
+// files for wasip1 leave names undefined, it lists the files for the system in otherSystems that declares the most of
+// these names.
 func (c *checker) listDependency(p *pkg, at location) *dir {
 	best := at.f.list(at.dir)
-	// No other system's calls work in the sandbox, and x/sys consists of them.
+	// x/sys is never ported, because it consists of system calls, and those of other systems don't work in the
+	// sandbox.
 	if best == nil || len(best.skipped) == 0 || at.module.Path == "golang.org/x/sys" {
 		return best
 	}
+
 	_, missing := c.scanNames(p, best)
 	most := 0
 	for _, system := range otherSystems {
@@ -50,12 +52,13 @@ func (c *checker) listDependency(p *pkg, at location) *dir {
 	return best
 }
 
-// scanNames returns the names that the usable files in d declare. It also returns the
-// undeclared names that these files or the importers of p use.
+// scanNames returns the names that the usable files in d declare. It also returns the undeclared names that these
+// files or the importers of p use. To bound the work, it returns nil maps after too many bytes were scanned.
 func (c *checker) scanNames(p *pkg, d *dir) (declared, missing map[string]bool) {
 	if d == nil {
 		return nil, nil
 	}
+
 	declared = make(map[string]bool)
 	missing = make(map[string]bool)
 	pkgName := path.Base(p.importPath)
@@ -76,6 +79,7 @@ func (c *checker) scanNames(p *pkg, d *dir) (declared, missing map[string]bool) 
 			missing[id.Name] = gotypes.Universe.Lookup(id.Name) == nil
 		}
 	}
+
 	for f, local := range c.importers[p.importPath] {
 		if local == "" {
 			local = pkgName
@@ -86,8 +90,8 @@ func (c *checker) scanNames(p *pkg, d *dir) (declared, missing map[string]bool) 
 	return declared, missing
 }
 
-// selections returns the names that a file selects from each name that it doesn't
-// declare, such as a package's.
+// selections returns the selector expressions x.Name in f for which f does not declare x, so that x is usually a
+// package. For example, result["flag"]["Parse"] is true if f uses flag.Parse.
 func (f *file) selections() map[string]map[string]bool {
 	if f.selectionCache == nil {
 		f.selectionCache = make(map[string]map[string]bool)
@@ -106,8 +110,8 @@ func (f *file) selections() map[string]map[string]bool {
 	return f.selectionCache
 }
 
-// portableName returns a file name that go accepts for every system. Native builds can
-// then compile the same files as the sandbox.
+// portableName returns a file name without an implicit build constraint. For example, term_linux.go becomes
+// term_linux_raftlab.go. Native builds can then compile the same files as the sandbox.
 func portableName(name string) string {
 	none := build.Context{OpenFile: func(string) (io.ReadCloser, error) {
 		return io.NopCloser(strings.NewReader("package p")), nil
@@ -128,6 +132,7 @@ func (c *checker) port(f *file, at location) {
 	if len(edits) == 0 {
 		return
 	}
+
 	slices.SortStableFunc(edits, func(a, b edit) int { return a.from - b.from })
 	f.src, f.fset = splice(f.src, edits), token.NewFileSet()
 	f.ast = parse(f.fset, f.displayPath, f.src, &c.refusals)
@@ -138,9 +143,8 @@ func (f *file) replacement(from, to token.Pos, text string) edit {
 	return edit{from: f.offset(from), to: f.offset(to), text: text}
 }
 
-// dropDirectives returns edits that remove //go:nosplit, which is only an optimization
-// outside of the runtime, and build constraints. A constraint keeps its Go version,
-// because that selects the file's language.
+// dropDirectives returns edits that remove build constraints and //go:nosplit. Outside the runtime, nosplit is only an
+// optimization. A Go version in a constraint is kept, because it selects the file's language version.
 func (f *file) dropDirectives() []edit {
 	var edits []edit
 	for _, group := range f.ast.Comments {
@@ -156,9 +160,9 @@ func (f *file) dropDirectives() []edit {
 	return edits
 }
 
-// inlineEmbedded returns edits that turn embedded strings and byte slices into literals,
-// so that the compiler reads only Go files. The literals count as source code. It
-// returns nil if the file embeds anything else.
+// inlineEmbedded returns edits that replace //go:embed directives on strings and byte slices with literals, so that
+// the compiler reads only Go files. The literals count toward Limits.SourceSize. It returns nil if f embeds anything
+// else.
 func (c *checker) inlineEmbedded(f *file, at location) []edit {
 	i := slices.IndexFunc(f.ast.Imports, func(s *ast.ImportSpec) bool {
 		return s.Path.Value == `"embed"` && importName(s) == "_"
@@ -166,9 +170,11 @@ func (c *checker) inlineEmbedded(f *file, at location) []edit {
 	if i < 0 {
 		return nil
 	}
+
+	// Package embed is forbidden, so point the blank import at an allowed package.
 	imp := f.ast.Imports[i].Path
 	edits := []edit{f.replacement(imp.Pos(), imp.End(), `"errors"`)}
-	left := bytes.Count(f.src, []byte("//go:embed"))
+	left := bytes.Count(f.src, []byte("//go:embed")) // number of directives that are not yet replaced
 	for _, d := range f.ast.Decls {
 		g, ok := d.(*ast.GenDecl)
 		if !ok || g.Tok != token.VAR {
@@ -188,6 +194,7 @@ func (c *checker) inlineEmbedded(f *file, at location) []edit {
 			if !ok || !fs.ValidPath(name) {
 				continue
 			}
+
 			name = path.Join(at.dir, name)
 			if ok, _ := at.f.isDir(path.Dir(name)); !ok || c.totalSize > c.folder.limits.SourceSize {
 				return nil
@@ -202,25 +209,27 @@ func (c *checker) inlineEmbedded(f *file, at location) []edit {
 			left--
 		}
 	}
+
 	if left > 0 {
 		return nil
 	}
 	return edits
 }
 
-// deadlockModule has mutexes that detect deadlocks. In WebAssembly they print a stack
-// trace for each Lock, which uses up a run's work limit. The grader detects deadlocks
-// anyway.
+// deadlockModule is a module whose mutexes detect deadlocks. In WebAssembly, they print a stack trace for each Lock,
+// which exhausts the computation that a test run is allowed. The grader detects deadlocks itself, so it replaces them
+// with plain mutexes.
 const deadlockModule = "github.com/sasha-s/go-deadlock"
 
-// usePlainMutexes returns edits that rename a package's Mutex and RWMutex, and give
-// their names to the mutexes of package sync.
+// usePlainMutexes returns edits that rename the package's own Mutex and RWMutex, and declare the original names as
+// aliases of sync.Mutex and sync.RWMutex.
 func (f *file) usePlainMutexes() []edit {
 	var edits []edit
 	var visit func(ast.Node) bool
 	visit = func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.SelectorExpr:
+			// Skip the selected name, so that sync.Mutex is not renamed.
 			ast.Inspect(n.X, visit)
 			return false
 		case *ast.Ident:
@@ -231,6 +240,7 @@ func (f *file) usePlainMutexes() []edit {
 		return true
 	}
 	ast.Inspect(f.ast, visit)
+
 	for _, name := range []string{"Mutex", "RWMutex"} {
 		if f.ast.Scope.Objects[name] != nil {
 			edits = append(edits,
@@ -241,8 +251,8 @@ func (f *file) usePlainMutexes() []edit {
 	return edits
 }
 
-// provideProgramName sets os.Args[0] before a file that relies on it is initialized. The
-// sandbox has no arguments, but loggers and flag.Parse expect the program's name.
+// provideProgramName checks whether f indexes os.Args or uses flag.Parse. If so, it makes f import a generated package
+// that sets os.Args[0]. The sandbox passes no arguments, but loggers and flag.Parse expect the program's name.
 func (t *Tree) provideProgramName(f *file) {
 	needed := f.selections()["flag"]["Parse"]
 	ast.Inspect(f.ast, func(n ast.Node) bool {
@@ -261,6 +271,7 @@ func (t *Tree) provideProgramName(f *file) {
 	if !needed {
 		return
 	}
+
 	f.insert(f.ast.Name.End(), "; import _ "+strconv.Quote(t.code.kitPath("args")))
 	t.Files[KitFolder+"/args/args.go"] = []byte(`// Code generated by raftlab. DO NOT EDIT.
 

@@ -15,7 +15,8 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// lab returns the files of testdata/lab.txt, those in more added or replaced.
+// labFiles returns the minimal submission in testdata/lab.txt. more maps the paths of additional or replaced files to
+// their contents.
 func labFiles(t testing.TB, more map[string]string) fstest.MapFS {
 	archive, err := txtar.ParseFile("testdata/lab.txt")
 	if err != nil {
@@ -41,8 +42,7 @@ func kindOf(t *testing.T, err error) (submission.Kind, string) {
 	return e.Kind, e.Error()
 }
 
-// With Confine, a go.mod above the folder is somebody else's, even if its module
-// is the one that the code imports from.
+// With Confine, a go.mod above the student's folder is ignored, even if the code imports packages of its module.
 func TestConfine(t *testing.T) {
 	root := t.TempDir()
 	if err := os.CopyFS(root, labFiles(t, nil)); err != nil {
@@ -50,6 +50,7 @@ func TestConfine(t *testing.T) {
 	}
 	write(t, filepath.Join(root, "solution", "solution.go"), []byte("package solution\n"))
 	write(t, filepath.Join(root, "raft", "mine.go"), []byte("package raft\n\nimport _ \"example.com/lab/solution\"\n"))
+
 	o := submission.Source{Lab: labNamed(t, ""), Dir: filepath.Join(root, "raft")}
 	tree, err := submission.Prepare(o)
 	if err != nil {
@@ -58,6 +59,7 @@ func TestConfine(t *testing.T) {
 	if tree.Edition.GoMod != "../go.mod" || tree.Files["solution/solution.go"] == nil {
 		t.Errorf("without Confine: %+v", tree.Edition)
 	}
+
 	o.Confine = true
 	_, err = submission.Prepare(o)
 	if kind, text := kindOf(t, err); kind != submission.Compile || !strings.Contains(text, "example.com/lab/solution not found") {
@@ -65,7 +67,7 @@ func TestConfine(t *testing.T) {
 	}
 }
 
-// A go.mod above whose module the code does not import from does not count.
+// A go.mod above the student's folder is ignored if the code imports no package of its module.
 func TestStrangersGoMod(t *testing.T) {
 	root := t.TempDir()
 	if err := os.CopyFS(filepath.Join(root, "hand-in"), labFiles(t, nil)); err != nil {
@@ -75,6 +77,7 @@ func TestStrangersGoMod(t *testing.T) {
 		t.Fatal(err)
 	}
 	write(t, filepath.Join(root, "go.mod"), []byte("module example.com/course\n\ngo 1.99\n"))
+
 	tree, err := submission.Prepare(submission.Source{Lab: labNamed(t, ""), Dir: filepath.Join(root, "hand-in")})
 	if err != nil {
 		t.Fatal(err)
@@ -84,18 +87,21 @@ func TestStrangersGoMod(t *testing.T) {
 	}
 }
 
-// FuzzPrepare: whatever the file holds, Prepare gives a tree or an *Error.
+// FuzzPrepare checks that for any contents of raft.go, Prepare either preserves the file's line count or returns an
+// *Error that is not of kind Internal.
 func FuzzPrepare(f *testing.F) {
 	base := labFiles(f, nil)
 	f.Add(string(base["raft/raft.go"].Data))
 	f.Add("package raft\n//go:linkname a b\nimport \"C\"\n")
 	f.Add("package raft\nimport . `sync`; type Raft struct{ Raft }; func (r Raft) Start() {}; func Make[T any](T) {}")
+
 	f.Fuzz(func(t *testing.T, src string) {
 		files := fstest.MapFS{}
 		for name, file := range base {
 			files[name] = file
 		}
 		files["raft/raft.go"] = &fstest.MapFile{Data: []byte(src), Mode: 0o444}
+
 		tree, err := submission.Prepare(submission.Source{Lab: labNamed(t, ""), Files: fs.FS(files)})
 		var e *submission.Error
 		switch {

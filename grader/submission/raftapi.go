@@ -1,5 +1,9 @@
 package submission
 
+// This file decides which version of package raftapi is compiled. That package declares the interface Raft and the
+// struct ApplyMsg. The grader normally uses the version in labs/kit ("the kit"), but some students extend theirs, for
+// example with another field in ApplyMsg.
+
 import (
 	"fmt"
 	"go/ast"
@@ -7,11 +11,8 @@ import (
 	"strings"
 )
 
-// Package raftapi declares what a server offers. A student may add to it, such as a
-// method for the service or a field of ApplyMsg. If the student's copy has more than
-// the kit's, and lacks nothing, then it is compiled.
-
-// usesStudentAPI reports whether the student's raftapi replaces the kit's.
+// usesStudentAPI reports whether the student's raftapi is compiled instead of the kit's. This is the case if it
+// declares all names of the kit's version, and either adds a name or changes a type.
 func (c *checker) usesStudentAPI(importPath string) bool {
 	implementsAPI := c.layout.usesStudentRaft() && !c.layout.year.classic
 	if !implementsAPI || !strings.HasPrefix(importPath, c.layout.edition.Module+"/") {
@@ -21,6 +22,7 @@ func (c *checker) usesStudentAPI(importPath string) bool {
 	if d == nil {
 		return false
 	}
+
 	studentNames := make(map[string]string)
 	kitNames := c.kitNames("raftapi")
 	for _, s := range d.sources {
@@ -29,6 +31,7 @@ func (c *checker) usesStudentAPI(importPath string) bool {
 	if c.layout.year.noKill {
 		delete(kitNames, "Raft.Kill")
 	}
+
 	same := len(studentNames) == len(kitNames)
 	for name, t := range kitNames {
 		other, ok := studentNames[name]
@@ -40,12 +43,13 @@ func (c *checker) usesStudentAPI(importPath string) bool {
 	return !same
 }
 
-// addNames adds the names that a file declares, including fields and methods with their
-// types: "Raft", "Raft.Start", "ApplyMsg.Command".
+// addNames adds the declarations of file to names, with keys such as "Raft", "Raft.Start" and "ApplyMsg.Command". The
+// value is the type of a struct field or interface method, and "" for all other declarations.
 func addNames(names map[string]string, file *ast.File) {
 	if file == nil {
 		return
 	}
+
 	for _, d := range file.Decls {
 		switch d := d.(type) {
 		case *ast.FuncDecl:
@@ -70,7 +74,7 @@ func addNames(names map[string]string, file *ast.File) {
 	}
 }
 
-// members returns the fields or methods in the declaration of a type.
+// members returns the types of a struct's fields or an interface's methods, keyed by "Type.Member".
 func members(spec *ast.TypeSpec) map[string]string {
 	var list *ast.FieldList
 	switch t := spec.Type.(type) {
@@ -81,6 +85,7 @@ func members(spec *ast.TypeSpec) map[string]string {
 	default:
 		return nil
 	}
+
 	names := make(map[string]string)
 	for _, f := range list.List {
 		t := typeName(f.Type, nil)

@@ -1,13 +1,15 @@
 package submission
 
+// This file lists the standard packages, compiler directives and file types that a submission may or may not use.
+
 import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// Allowed reports whether submitted code may import a standard package. If not, it
-// returns the reason and what to do instead. The page's editor uses it too.
+// Allowed reports whether submitted code may import a standard package. If not, it returns the reason and suggests an
+// alternative. The website's editor also calls it.
 func Allowed(path string) (ok bool, reason, advice i18n.Text) {
 	if allowedPackages[path] {
 		return true, i18n.Text{}, i18n.Text{}
@@ -24,14 +26,14 @@ func Allowed(path string) (ok bool, reason, advice i18n.Text) {
 		i18n.New("Use another standard package, or write the code yourself.", "请使用别的标准库包，或自己编写所需代码。")
 }
 
+// A refusal explains why an import is not allowed.
 type refusal struct {
-	prefix         string
+	prefix         string // set only in refusedPrefixes
 	reason, advice i18n.Text
 }
 
-// allowedPackages holds the standard packages that work in the sandbox and can't do harm there.
-// Students use os for os.Getenv and os.Exit. It finds no files and no variables, and os/user finds
-// no user.
+// allowedPackages holds the standard packages that work in the sandbox and are safe there. It includes os, because
+// students use os.Getenv and os.Exit. The sandbox exposes none of the machine's files, environment variables or users.
 var allowedPackages = wordSet(`
 	bufio bytes cmp context encoding errors fmt hash io iter log maps math os path
 	reflect regexp runtime slices sort strconv strings structs sync time unicode unique unsafe weak
@@ -57,14 +59,15 @@ var allowedPackages = wordSet(`
 	unicode/utf16 unicode/utf8
 `)
 
-// dependencyPackages holds packages that only other modules may import. In the sandbox there is
-// no system, and the network is private.
+// dependencyPackages holds the standard packages that other modules may import, although the student's code may not.
+// In the sandbox, they can reach neither the operating system nor a real network.
 var dependencyPackages = wordSet("net syscall")
 
-// optionalDependencyPackages holds more packages for other modules. The page doesn't have them, so it
-// leaves out the files that import them.
+// optionalDependencyPackages holds the standard packages that other modules may import except on the website. The
+// website's toolchain lacks these packages, so it omits the files that import them.
 var optionalDependencyPackages = wordSet("go/token log/syslog")
 
+// refusedPackages holds specific explanations for forbidden packages, by import path.
 var refusedPackages = map[string]refusal{
 	"C": {reason: i18n.New(
 		"cgo is not available: the server runs as WebAssembly",
@@ -138,6 +141,7 @@ var refusedPackages = map[string]refusal{
 		`请用 labrpc 联系其他服务器：peers[i].Call("Raft.Method", &args, &reply)。`)},
 }
 
+// refusedPrefixes holds the explanations for groups of forbidden packages. allowedPackages takes precedence.
 var refusedPrefixes = []refusal{
 	{"net/", i18n.New(
 		"a graded server can't use the network directly",
@@ -161,8 +165,8 @@ var refusedPrefixes = []refusal{
 		"可以使用 crypto/rand、crypto/md5 和 crypto/sha256。")},
 }
 
-// refusedDirectives maps compiler directives that submitted code can't use to the reason.
-// Unknown directives are rejected too, unless they are in harmless.
+// refusedDirectives maps the name of a forbidden //go: directive to the reason. All other directives are refused too,
+// unless they are in allowedDirectives.
 var refusedDirectives = map[string]i18n.Text{
 	"embed":      i18n.New("a graded server can only contain Go files", "被评分的服务器只能包含 Go 文件"),
 	"linkname":   i18n.New("it gives access to private parts of other packages", "它能访问其他包的私有部分"),
@@ -175,7 +179,7 @@ var refusedDirectives = map[string]i18n.Text{
 
 var allowedDirectives = wordSet("build generate noinline norace nocheckptr fix")
 
-// nonGoLanguages holds the extensions of files that go would pass to another compiler.
+// nonGoLanguages maps the extensions of the non-Go files that the go command would build to their languages.
 var nonGoLanguages = map[string]i18n.Text{
 	".s": assembly, ".S": assembly, ".sx": assembly,
 	".c": i18n.Verbatim("C"), ".m": i18n.Verbatim("Objective-C"),

@@ -9,8 +9,7 @@ import (
 	"testing"
 )
 
-// Every allowed package is in the standard library, and needs none that is
-// refused for what it could reach.
+// Every allowed package is in the standard library, and none depends on a package such as net or os/exec.
 func TestAllowedPackages(t *testing.T) {
 	c := exec.Command("go", append([]string{"list", "-deps", "-f", "{{.ImportPath}} {{.Standard}}"}, slices.Sorted(maps.Keys(allowedPackages))...)...)
 	c.Env = append(os.Environ(), "GOOS=wasip1", "GOARCH=wasm", "GOFLAGS=", "CGO_ENABLED=0")
@@ -19,6 +18,7 @@ func TestAllowedPackages(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for line := range strings.Lines(string(out)) {
 		path, standard, _ := strings.Cut(strings.TrimSpace(line), " ")
 		if standard != "true" {

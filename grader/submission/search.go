@@ -1,5 +1,8 @@
 package submission
 
+// This file searches the student's folder for the lab's main package, which is usually package raft. Students submit
+// anything from a single package to a whole repository with several copies of it.
+
 import (
 	"bytes"
 	"go/parser"
@@ -13,29 +16,30 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// usualDirs returns the folders where a package is searched first. Since 2025, the course
-// adds a 1 to the names of folders.
+// usualDirs returns the relative paths at which a package is expected. Since 2025, MIT's course appends a 1 to folder
+// names, as in src/raft1. Callers rely on the first two paths being the ones without src.
 func usualDirs(name string) []string {
 	return []string{name, name + "1", "src/" + name + "1", "src/" + name}
 }
 
-// Limits for searching a package below the student's folder.
+// Limits on the search for a package or a go.mod.
 const (
-	searchDepth   = 6
-	searchEntries = 20000
-	searchUp      = 4 // folders above the student's
+	searchDepth   = 6     // folder levels below the student's folder
+	searchEntries = 20000 // total number of files and folders
+	searchUp      = 4     // folder levels above the student's folder
 )
 
-// findMain finds a package as go would: a stray copy that belongs to no module, or a
-// package raft without Make, counts only if there is nothing else.
+// findMain returns the folder of the package with the given name. If there are several candidates, it prefers one that
+// declares the lab's constructor and belongs to a module. It fails if the choice remains ambiguous.
 func findMain(f *folder, name string, lab Lab, confined bool) (string, error) {
 	base := f.searchRoot()
 	constructor := lab.constructor()
 	complete := func(p string) bool {
-		// In a crowded folder, the constructor may be in a file that was not read.
+		// If the listing is truncated, the constructor may be in a file that was not read.
 		return name != raftPackage || f.list(p).truncated || declaresFunc(f.list(p), constructor)
 	}
 	inModule := func(p string) bool { return f.inModule(p, confined) }
+
 	var found []string
 	if hasPackage(f.list(base), name) {
 		found = append(found, base)
@@ -49,6 +53,7 @@ func findMain(f *folder, name string, lab Lab, confined bool) (string, error) {
 			found = append(found, p)
 		}
 	}
+
 	onlyStrayCopy := len(found) == 1 && found[0] == base
 	if len(found) == 0 || onlyStrayCopy {
 		below, err := searchPackage(f, name, complete)
@@ -61,6 +66,7 @@ func findMain(f *folder, name string, lab Lab, confined bool) (string, error) {
 			}
 		}
 	}
+
 	nextToService := func(p string) bool {
 		return slices.ContainsFunc(lab.servicePackages(), func(own string) bool {
 			return slices.ContainsFunc(usualDirs(own)[:2], func(dir string) bool {
@@ -68,22 +74,26 @@ func findMain(f *folder, name string, lab Lab, confined bool) (string, error) {
 			})
 		})
 	}
-	// The course has shipped a second copy of a service deeper in its module. Copies of a Raft are
-	// different assignments, so nothing tells which one is meant.
+	// The course's repository has contained a second copy of a service package in a deeper folder, so the shallowest
+	// copy wins. This does not apply to package raft, whose copies belong to different assignments.
 	highest := func(p string) bool {
 		return name != raftPackage && strings.Count(p, "/") == strings.Count(found[0], "/")
 	}
+
+	// Apply the preferences in order, skipping any that no candidate satisfies.
 	for _, better := range []func(string) bool{complete, inModule, nextToService, highest} {
 		if slices.ContainsFunc(found, better) {
 			found = slices.DeleteFunc(slices.Clone(found), func(p string) bool { return !better(p) })
 		}
 	}
+
 	switch {
 	case len(found) == 0:
 		return "", noPackageError(f, name, lab)
 	case len(found) == 1 || found[0] == base:
 		return found[0], nil
 	}
+
 	e := &Error{Kind: Usage, Unrecognized: true}
 	for _, p := range found {
 		s := f.list(p).sources[0]
@@ -97,7 +107,8 @@ func findMain(f *folder, name string, lab Lab, confined bool) (string, error) {
 	return "", e
 }
 
-// inModule reports whether there is a go.mod in a folder or above it.
+// inModule reports whether there is a go.mod in the folder p or above it. If confined is set, it does not look outside
+// f.fsys.
 func (f *folder) inModule(p string, confined bool) bool {
 	for at := p; ; at = path.Dir(at) {
 		if d := f.list(at); d != nil && d.hasGoMod {
@@ -107,6 +118,7 @@ func (f *folder) inModule(p string, confined bool) bool {
 			break
 		}
 	}
+
 	if f.root == nil || confined {
 		return false
 	}
@@ -118,7 +130,8 @@ func (f *folder) inModule(p string, confined bool) bool {
 	return false
 }
 
-// searchPackage searches all folders below the student's for a package that is complete.
+// searchPackage searches recursively for the folders that contain the named package and for which complete returns
+// true.
 func searchPackage(f *folder, name string, complete func(dir string) bool) ([]string, error) {
 	found, all := f.findDirs(func(d *dir) bool { return hasPackage(d, name) && complete(d.path) })
 	if !all {
@@ -131,12 +144,14 @@ func searchPackage(f *folder, name string, complete func(dir string) bool) ([]st
 	return found, nil
 }
 
-// findDirs returns the matching folders, the highest first. all is false if there were too many files.
+// findDirs returns the matching folders in breadth-first order. all is false if the search stopped early because it
+// exceeded searchEntries.
 func (f *folder) findDirs(match func(*dir) bool) (found []string, all bool) {
 	type at struct {
 		path  string
 		depth int
 	}
+
 	seen := 0
 	for queue := []at{{f.searchRoot(), 0}}; len(queue) > 0; queue = queue[1:] {
 		d := f.list(queue[0].path)
@@ -147,6 +162,7 @@ func (f *folder) findDirs(match func(*dir) bool) (found []string, all bool) {
 		if seen > searchEntries {
 			return found, false
 		}
+
 		if match(d) {
 			found = append(found, d.path)
 		}
@@ -165,6 +181,7 @@ func (f *folder) narrowSearch(folder string, packages []string) error {
 	if folder == "/" {
 		return nil
 	}
+
 	hasCode := false
 	found, _ := f.findDirs(func(d *dir) bool {
 		hasCode = hasCode || len(d.sources) > 0
@@ -175,8 +192,10 @@ func (f *folder) narrowSearch(folder string, packages []string) error {
 			return hasPackage(f.list(path.Join(f.searchRoot(), p)), name)
 		})
 	})
+
 	oneIsHighest := len(found) > 1 && strings.Count(found[0], "/") < strings.Count(found[1], "/")
-	// A student may submit just the folder's content. Other code may belong to another assignment.
+	// If the folder is missing, the student may have submitted only its contents, which is fine. Go code in any other
+	// place may belong to a different assignment, and must not be graded.
 	codeElsewhere := hasCode && !isContent
 	switch {
 	case len(found) == 1 || oneIsHighest:
@@ -191,7 +210,7 @@ func (f *folder) narrowSearch(folder string, packages []string) error {
 	return nil
 }
 
-// noPackageError explains why a package was not found.
+// noPackageError returns an error that explains why the named package was not found.
 func noPackageError(f *folder, name string, lab Lab) error {
 	advice := i18n.New(
 		"Run grade in your lab's folder, or pass the folder: grade DIR. To start a new lab, run: grade init DIR",
@@ -202,6 +221,7 @@ func noPackageError(f *folder, name string, lab Lab) error {
 				"grader's own Raft instead: grade --raft reference",
 			"请把你的 Raft 复制到服务旁边的文件夹 raft。如果教师允许，也可以使用评分器自己的 Raft：grade --raft reference")
 	}
+
 	files, tests := 0, 0
 	for _, d := range f.dirs {
 		if d != nil {
@@ -209,6 +229,8 @@ func noPackageError(f *folder, name string, lab Lab) error {
 			tests += len(d.testFiles)
 		}
 	}
+
+	// Look for a specific cause in the usual folders: a symbolic link, a syntax error or a wrong package name.
 	for _, p := range append([]string{"."}, usualDirs(name)...) {
 		p = path.Join(f.searchRoot(), p)
 		if ok, link := f.isDir(p); !ok && link != "" {
@@ -218,6 +240,7 @@ func noPackageError(f *folder, name string, lab Lab) error {
 				"Replace the link with the folder.",
 				"请把链接换成文件夹本身。")}}}
 		}
+
 		d := f.list(p)
 		if d == nil {
 			continue
@@ -247,6 +270,7 @@ func noPackageError(f *folder, name string, lab Lab) error {
 			}
 		}
 	}
+
 	switch {
 	case files > 0:
 		if name == raftPackage {
@@ -273,7 +297,7 @@ func linkProblem(f *folder, p string) Problem {
 		"请换成文件本身。")}
 }
 
-// hasAnyPackage reports whether the student's folder contains one of these packages.
+// hasAnyPackage reports whether the Go files directly in the student's folder belong to one of the named packages.
 func (f *folder) hasAnyPackage(packages []string) bool {
 	return slices.ContainsFunc(packages, func(name string) bool { return hasPackage(f.list(f.base), name) })
 }
@@ -282,14 +306,14 @@ func (f *folder) hasAnyPackage(packages []string) bool {
 func hasPackage(d *dir, name string) bool {
 	return d != nil && slices.ContainsFunc(d.sources, func(s source) bool {
 		n, _ := s.packageClause()
-		// The course renamed the first one after 2018, and the second one after 2020.
+		// The course renamed raftkv after 2018, and shardmaster after 2020.
 		formerName := (n == "raftkv" && name == "kvraft") || (n == "shardmaster" && name == "shardctrler")
 		return n == name || formerName
 	})
 }
 
-// declaresFunc reports whether a folder declares a function. A file with a syntax error counts if it
-// seems to, so that the student gets the compiler's message.
+// declaresFunc reports whether a file in d declares the named function. In a file with a syntax error, a textual match
+// is enough, so that the student sees the syntax error instead of "package not found".
 func declaresFunc(d *dir, name string) bool {
 	for _, s := range d.sources {
 		file, err := parser.ParseFile(token.NewFileSet(), s.name, s.src, parser.SkipObjectResolution)
@@ -302,7 +326,7 @@ func declaresFunc(d *dir, name string) bool {
 	return false
 }
 
-// lacksFunc reports whether all files of a folder could be read, and none declares a function.
+// lacksFunc reports whether all files in d could be read, and none of them declares the named function.
 func lacksFunc(d *dir, name string) bool {
 	unread := d.truncated || len(d.links) > 0 || slices.ContainsFunc(d.sources, func(s source) bool { return s.readError != "" })
 	return !unread && !declaresFunc(d, name)

@@ -1,5 +1,9 @@
 package submission
 
+// This file checks that the student's packages declare the functions that the lab's tests call. Missing functions are
+// found before compiling. Wrong signatures cause compiler errors in the generated code that calls them, and
+// signatureError translates these into problems in the student's files.
+
 import (
 	"fmt"
 	"go/ast"
@@ -15,7 +19,7 @@ import (
 	"github.com/raftlab/raftlab/labs/kit"
 )
 
-// makeSignature returns the signature of raft.Make in that year.
+// makeSignature returns the signature of raft.Make in this course year.
 func (g courseYear) makeSignature() string {
 	if g.noDisk {
 		return "func Make(peers []*labrpc.ClientEnd, me int, applyCh chan ApplyMsg) *Raft"
@@ -27,11 +31,12 @@ func (g courseYear) makeSignature() string {
 		"applyCh chan raftapi.ApplyMsg) raftapi.Raft"
 }
 
-// describeRaft sets what this year's tests call in package raft: Make, and the methods
-// of raftapi.Raft in the kit.
+// describeRaft fills p with the API that this course year requires of package raft: the function Make, the type Raft
+// and its methods. The methods are read from the interface Raft in labs/kit/raftapi.
 func (g courseYear) describeRaft(p *labPackage) error {
 	p.types = []string{"Raft"}
 	p.functions = []function{{"Make", "", g.makeSignature()}}
+
 	names, err := fs.Glob(kit.FS, "raftapi/*.go")
 	if err != nil {
 		return err
@@ -45,6 +50,7 @@ func (g courseYear) describeRaft(p *labPackage) error {
 		if err != nil {
 			return err
 		}
+
 		it := findTypeExpr[*ast.InterfaceType](file, "Raft")
 		if it == nil {
 			continue
@@ -57,13 +63,14 @@ func (g courseYear) describeRaft(p *labPackage) error {
 			}
 		}
 	}
+
 	if len(p.functions) == 1 {
 		return fmt.Errorf("the kit's raftapi declares no interface Raft")
 	}
 	return nil
 }
 
-// calls reports whether this year's tests need a method.
+// calls reports whether this course year requires the named method of Raft.
 func (g courseYear) calls(method string) bool {
 	switch method {
 	case "Snapshot":
@@ -71,13 +78,14 @@ func (g courseYear) calls(method string) bool {
 	case "PersistBytes":
 		return !g.classic
 	case "Kill":
-		return !g.classic && !g.noKill // the grader stops servers without it
+		// The grader can stop a server without Kill, so it is required only in years whose raftapi.Raft includes it.
+		return !g.classic && !g.noKill
 	}
 	return true
 }
 
-// checkRequiredFuncs reports functions that the lab's tests call and that are missing. The compiler
-// checks the signatures, see signatureError.
+// checkRequiredFuncs returns an error if a function that the lab's tests call is missing. It leaves the signatures to
+// the compiler.
 func (c *adaptedCode) checkRequiredFuncs() error {
 	ps := problems{max: c.folder.limits.Problems}
 	for _, labPkg := range c.layout.packages {
@@ -94,6 +102,7 @@ func (c *adaptedCode) checkRequiredFuncs() error {
 					"请添加：%s", want.signature)})
 				continue
 			}
+
 			owner, f := p.findType(want.receiver)
 			if owner == nil && c.layout.year.classic && labPkg.name == raftPackage {
 				at := Problem{File: p.files[0].displayPath}
@@ -109,8 +118,10 @@ func (c *adaptedCode) checkRequiredFuncs() error {
 				break
 			}
 			if owner == nil || mayInheritMethods(owner) || labPkg.name != raftPackage {
-				continue // it may be the method of another type; the compiler knows
+				// The method may be declared on an embedded or differently named type, so let the compiler decide.
+				continue
 			}
+
 			advice := i18n.Sprintf("Add: %s", "请添加：%s", want.signature)
 			if other := p.findMethodIgnoringCase(want.receiver, want.name); other != "" {
 				advice = i18n.Sprintf(
@@ -132,7 +143,8 @@ func (c *checker) pkg(importPath string) *pkg {
 	return c.pkgs[slices.IndexFunc(c.pkgs, func(p *pkg) bool { return p.importPath == importPath })]
 }
 
-// findFunc returns a function, or a method of type of, and its file.
+// findFunc returns the declaration of a method and its file, or nil if there is none. If receiver is "", it looks for
+// a plain function.
 func (p *pkg) findFunc(receiver, name string) (*ast.FuncDecl, *file) {
 	for _, f := range p.files {
 		for _, d := range f.ast.Decls {
@@ -150,7 +162,7 @@ func (p *pkg) findFunc(receiver, name string) (*ast.FuncDecl, *file) {
 	return nil, nil
 }
 
-// findMethodIgnoringCase returns a method whose name differs from name only in case.
+// findMethodIgnoringCase returns the name of a method of the receiver type that equals name apart from case, or "".
 func (p *pkg) findMethodIgnoringCase(receiver, name string) string {
 	for _, f := range p.files {
 		for _, d := range f.ast.Decls {
@@ -180,27 +192,31 @@ func (p *pkg) findType(name string) (*ast.TypeSpec, *file) {
 	return nil, nil
 }
 
-// These match a function's qualifier, which may be empty, and its name.
+// These patterns extract a function from a compiler message or, for callPattern, from a line of source. Group 1 is the
+// qualifier, which may be empty, and group 2 is the function's name.
 var (
 	methodErrorPattern = regexp.MustCompile(`(?:missing method|wrong type for method) ()(\w+)`)
 	callErrorPattern   = regexp.MustCompile(`in (?:call|argument) to (?:(\w+)\.)*(\w+)(?:$|[\s:])`)
 	callPattern        = regexp.MustCompile(`(?:(\w+)\.)?(\w+)\(`)
 )
 
-// callsStudentCode reports whether a generated file calls the student's functions.
+// callsStudentCode reports whether file is one of the grader's files that call the student's functions.
 func (t *Tree) callsStudentCode(file string) bool {
 	return file == t.Main+"/main.go" || file == t.gluePath() || file == KitFolder+"/guest/program.go"
 }
 
-// signatureError explains an error in generated code. It calls the student's functions
-// in the same way as the lab's tests.
+// signatureError translates a compiler error in generated code into a problem in the student's code. The generated
+// code calls the student's functions as the course's tests do, so the usual cause is a wrong signature or a missing
+// method. The result is never nil.
 func (t *Tree) signatureError(file string, line int, msg string) *Problem {
 	names := methodErrorPattern.FindAllStringSubmatch(msg, 1)
 	names = append(names, callErrorPattern.FindAllStringSubmatch(msg, 1)...)
 	if lines := strings.Split(string(t.Files[file]), "\n"); 0 < line && line <= len(lines) {
 		names = append(names, callPattern.FindAllStringSubmatch(lines[line-1], -1)...)
 	}
-	var unexplained *Problem // at the first function whose signature is right
+
+	// unexplained is the fallback if all functions in names look correct. It points at the first of them.
+	var unexplained *Problem
 	for _, name := range names {
 		qualified := slices.ContainsFunc(t.code.layout.packages, func(p labPackage) bool { return p.name == name[1] })
 		for _, labPkg := range t.code.layout.packages {
@@ -236,9 +252,12 @@ func (t *Tree) signatureError(file string, line int, msg string) *Problem {
 	if unexplained != nil {
 		return unexplained
 	}
+
+	// The error names none of the required functions, so report it at the first one, which is usually Make.
 	labPkg := t.code.layout.packages[0]
 	p := &Problem{Reason: t.formatCallError(labPkg, msg)}
-	if len(labPkg.functions) == 0 { // the grader's own Raft
+	if len(labPkg.functions) == 0 {
+		// The first package has no required functions if the grader's reference Raft replaces it.
 		return p
 	}
 	p.Advice = i18n.Sprintf("Expected: %s", "应为：%s", labPkg.functions[0].signature)
@@ -249,7 +268,7 @@ func (t *Tree) signatureError(file string, line int, msg string) *Problem {
 	return p
 }
 
-// formatCallError returns the compiler's message about a call of a package.
+// formatCallError wraps the compiler's message msg in a sentence that names the student's package.
 func (t *Tree) formatCallError(labPkg labPackage, msg string) i18n.Text {
 	return i18n.Sprintf(
 		"the lab's tests cannot use package %s: %s",
@@ -267,7 +286,8 @@ func (f function) matches(fn *ast.FuncDecl) bool {
 	return ok && formatSignature(want.Type) == formatSignature(fn.Type)
 }
 
-// formatSignature returns the types in a signature as they are written.
+// formatSignature returns the types of a signature as a string for comparison, such as ";int,int,;bool,;" for func(a,
+// b int) bool.
 func formatSignature(fn *ast.FuncType) string {
 	var b strings.Builder
 	for _, list := range []*ast.FieldList{fn.TypeParams, fn.Params, fn.Results} {
@@ -281,7 +301,8 @@ func formatSignature(fn *ast.FuncType) string {
 	return strings.ReplaceAll(b.String(), "interface{}", "any")
 }
 
-// mayInheritMethods reports whether a type may have methods that are not declared for it.
+// mayInheritMethods reports whether t may get methods from another type. It returns false only for a struct without
+// embedded fields.
 func mayInheritMethods(t *ast.TypeSpec) bool {
 	st, ok := t.Type.(*ast.StructType)
 	if !ok {

@@ -7,33 +7,33 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// Source says where a submission is and how to read it.
+// Source specifies the location of a submission and the options for reading it.
 type Source struct {
-	// Dir is the student's folder: that of the Raft package, of its module or of the
-	// repository. "" is the current folder.
+	// Dir is the student's folder. It may be the folder of package raft, the root of the module or the root of the
+	// repository. "" means the current folder.
 	Dir string
 	// Files, if not nil, holds the submission. Dir is then a path in it.
 	Files fs.FS
-	// Folder, if not "", is the folder with the lab's packages, such as "assignment4". It may be at any
-	// depth below Dir, and Dir may also hold just its content.
+	// Folder, if not "", names the subfolder that contains the lab's packages, such as "assignment4". It may be at any
+	// depth below Dir. A Dir that directly contains the packages is accepted too.
 	Folder string
 	// Confine forbids searching for a go.mod above Dir. Use it if other submissions are
 	// in the folders next to Dir.
 	Confine bool
 
-	// Edition, if not "", is one of Editions. It overrides what the code looks like.
+	// Edition, if not "", overrides the detected course year. It must be a name from [Editions].
 	Edition string
 
-	// Lab says what to look for. It is required.
+	// Lab describes the packages that the submission must contain. It is required.
 	Lab Lab
 
-	// OnReference runs the service on the grader's own Raft. It replaces the folder's
-	// package raft, if there is one.
+	// OnReference runs the student's service, such as a key/value store, on the grader's reference Raft. The student's
+	// package raft, if there is one, is not compiled.
 	OnReference bool
 
-	// Modules lists other modules that the code may import, as path@version. They then
-	// come from the module cache. nil allows all modules, from the folder vendor or
-	// else in the versions of go.mod.
+	// Modules lists the other modules that the code may import, as path@version. They are read from the module cache.
+	// If Modules is nil, all modules are allowed. They are then read from the vendor folder or, without one, from the
+	// cache in the versions that go.mod requires.
 	Modules []string
 	// ModCache is Go's module cache; "" is the default folder.
 	ModCache string
@@ -44,12 +44,12 @@ type Source struct {
 	Limits    Limits
 }
 
-// Limits bound the size of a submission. Zero means the default.
+// Limits bound the size of a submission. A zero field selects its default.
 type Limits struct {
-	Files      int   // Go files compiled: 200, and three times as many in other modules
-	FileSize   int64 // bytes of one Go file: 1 MiB
-	SourceSize int64 // bytes of all Go files: 4 MiB
-	Problems   int   // problems reported in full: 10
+	Files      int   // number of Go files (default 200); other modules may have three times as many
+	FileSize   int64 // size of one Go file in bytes (default 1 MiB)
+	SourceSize int64 // total size of all Go files in bytes (default 4 MiB)
+	Problems   int   // number of problems that an Error lists (default 10)
 }
 
 func (s *Source) setDefaults() {
@@ -77,8 +77,8 @@ func (s *Source) open() (*folder, error) {
 	return openFolder(s)
 }
 
-// Recognize finds the lab's packages, and returns the edition that Prepare would use. It doesn't check
-// the code, which need not compile. Its error is an *Error.
+// Recognize finds the lab's packages, and returns the course year and module that Prepare would use. It doesn't check
+// the code, which need not compile. A non-nil error is an *Error.
 func Recognize(src Source) (*Edition, error) {
 	f, err := src.open()
 	if err != nil {
@@ -93,22 +93,25 @@ func Recognize(src Source) (*Edition, error) {
 	return &l.edition, nil
 }
 
-// Prepare returns the module to compile, in five steps: read, recognise, check, adapt
-// and lay out. It runs nothing. Its error is an *Error.
+// Prepare reads and checks a submission, and returns the module to compile. It runs none of the submitted code. A
+// non-nil error is an *Error.
 func Prepare(src Source) (*Tree, error) {
-	f, err := src.open() // read
+	f, err := src.open()
 	if err != nil {
 		return nil, err
 	}
 	defer f.close()
+
 	l, err := recognize(f, &src)
 	if err != nil {
 		return nil, err
 	}
+
 	t, err := l.prepare(f, &src)
 	if e, ok := err.(*Error); ok {
 		e.Edition = &l.edition
-		// A Raft without the lab's constructor may be correct work for another interface, so it gets no zero.
+		// A package raft without the lab's constructor may be a correct solution for a different API. Marking it as
+		// unrecognized leaves it ungraded instead of giving it 0 points.
 		if !e.Unrecognized && l.usesStudentRaft() {
 			e.Unrecognized = lacksFunc(f.list(l.main.dir), l.lab.constructor())
 		}
@@ -116,6 +119,7 @@ func Prepare(src Source) (*Tree, error) {
 	return t, err
 }
 
+// prepare checks and adapts the code in a recognized folder, and builds the Tree.
 func (l *layout) prepare(f *folder, src *Source) (*Tree, error) {
 	c, err := check(f, l, src)
 	if err != nil {

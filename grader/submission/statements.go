@@ -7,15 +7,19 @@ import (
 	"strings"
 )
 
-// InsertBefore adds code to the compiled copies of the student's files. code returns what to insert
-// before the statements of a line, such as raft/raft.go:42, or "". Files that change also get the
-// imports. All lines keep their numbers. A loop without statements gets the code for its own line.
-// Functions that only return a value, such as killed, stay as they are: nothing happens there.
+// InsertBefore instruments the tree's copies of the student's files, for example with breakpoints. For each statement,
+// it calls code with the statement's position, such as "raft/raft.go:42", and inserts the result before the statement.
+// code returns "" to insert nothing. Each changed file also gets the declaration "import " + imports. Line numbers
+// stay the same.
+//
+// A for loop with an empty body gets the code inside its braces too. Functions that consist of a single return
+// statement, such as simple getters, are not instrumented.
 func (t *Tree) InsertBefore(imports string, code func(place string) string) {
 	for name, f := range t.parsedFiles {
 		if strings.HasPrefix(name, "vendor/") {
-			continue // of another module
+			continue // the file belongs to another module
 		}
+
 		before := len(f.edits)
 		insert := func(pos token.Pos) {
 			if text := code(fmt.Sprintf("%s:%d", f.displayPath, f.fset.PositionFor(pos, false).Line)); text != "" {
@@ -29,11 +33,13 @@ func (t *Tree) InsertBefore(imports string, code func(place string) string) {
 				}
 			}
 		}
+
 		ast.Inspect(f.ast, func(n ast.Node) bool {
 			switch n := n.(type) {
 			case *ast.FuncDecl:
 				return n.Body != nil && !onlyReturns(n.Body)
 			case *ast.BlockStmt:
+				// The body of a switch or select is a list of cases, and no statement may be inserted before a case.
 				if len(n.List) == 0 || !isClause(n.List[0]) {
 					insertAll(n.List)
 				}
@@ -48,6 +54,7 @@ func (t *Tree) InsertBefore(imports string, code func(place string) string) {
 			}
 			return true
 		})
+
 		if len(f.edits) > before {
 			f.insert(f.ast.Name.End(), "; import "+imports)
 			t.Files[name] = f.rewritten()

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// Code can be added before each statement, and no line gets another number.
+// InsertBefore produces valid Go, and preserves the line numbers.
 func TestInsertBeforeKeepsLines(t *testing.T) {
 	const src = `package raft
 
@@ -28,14 +28,17 @@ outer:
 	}
 }
 `
+
 	f := &file{displayPath: "raft/raft.go", path: "raft/raft.go", src: []byte(src), fset: token.NewFileSet()}
 	var err error
 	f.ast, err = parser.ParseFile(f.fset, f.path, src, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	tree := &Tree{Files: map[string][]byte{}, parsedFiles: map[string]*file{f.path: f}}
 	tree.InsertBefore(`kit "x/kit"`, func(place string) string { return fmt.Sprintf("kit.At(%q); ", place) })
+
 	got := string(tree.Files[f.path])
 	if _, err := parser.ParseFile(token.NewFileSet(), f.path, got, 0); err != nil {
 		t.Error(err)

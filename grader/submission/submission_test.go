@@ -5,12 +5,14 @@ import (
 	"testing"
 )
 
+// After an import is rewritten, columns in the edited line map back to the columns in the student's file.
 func TestColumns(t *testing.T) {
 	const line = `import "fmt"; import "sync"; var wx, wz int`
 	f := &file{src: []byte("package p\n\n" + line + "\n")}
 	at := strings.Index(string(f.src), `"sync"`)
 	f.edits = []edit{{at, at + len(`"sync"`), 3, 1 + strings.Index(line, `"sync"`), `sync "m/raftlabkit/sync"`}}
 	copied := strings.Split(string(f.rewritten()), "\n")[2]
+
 	for _, word := range []string{"import", `"fmt"`, "var", "wx", "wz", "int"} {
 		got := f.originalColumn(3, 1+strings.Index(copied, word))
 		want := 1 + strings.Index(line, word)
@@ -48,8 +50,8 @@ func TestGoVersions(t *testing.T) {
 	}
 }
 
-// FuzzGoMod: a go.mod that is taken gives a module path and a go line that may
-// stand in the go.mod that the grader writes.
+// FuzzGoMod checks that if parseGoMod accepts a file, its module path and Go version are safe to copy into the
+// generated go.mod without quoting.
 func FuzzGoMod(f *testing.F) {
 	f.Add("module 6.5840\n\ngo 1.22\n")
 	f.Add("module (\n\t\"a/b\" // c\n)\ngo 1.21rc1\r\n")

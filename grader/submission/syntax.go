@@ -1,5 +1,8 @@
 package submission
 
+// This file contains helpers that parse, inspect and edit Go source without type information. The grader never changes
+// a student's file. It records edits, and applies them to the copy that it compiles.
+
 import (
 	"bytes"
 	"go/ast"
@@ -15,23 +18,23 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// file is a file of the submission that will be compiled.
+// A file is a parsed Go file of the submission, with the edits to apply before it is compiled.
 type file struct {
-	given       bool   // by the lab
-	displayPath string // path as the student sees it
-	path        string // in Tree.Files
-	src         []byte // what ast was parsed from, without the edits
+	given       bool   // the file comes from Lab.Given, and not from the student
+	displayPath string // path for messages, relative to the student's folder
+	path        string // key in Tree.Files
+	src         []byte // the source of ast, without the edits
 	ast         *ast.File
 	fset        *token.FileSet
-	edits       []edit // sorted by offset when the file is written
+	edits       []edit // in any order, until the method rewritten sorts them by offset
 
-	selectionCache map[string]map[string]bool // see selections
+	selectionCache map[string]map[string]bool // cached result of the method selections
 }
 
-// edit replaces src[from:to], which is on one line, in the compiled copy.
+// An edit replaces src[from:to] with text in the compiled copy of a file. The range must lie within one line.
 type edit struct {
-	from, to  int // offsets
-	line, col int // position of from
+	from, to  int // byte offsets
+	line, col int // line and column at which the range starts
 	text      string
 }
 
@@ -50,12 +53,13 @@ func (f *file) replaceImport(spec *ast.ImportSpec, path string) {
 	f.edits = append(f.edits, edit{at.Offset, end, at.Line, at.Column, importClause(spec, path)})
 }
 
-// mentions reports whether a file uses member of the package that spec imports. name is
-// the package's own name.
+// mentions reports whether f refers to name.member, such as rand.Seed. spec is the import of that package, which may
+// be an aliased import or a dot import.
 func (f *file) mentions(spec *ast.ImportSpec, name, member string) bool {
 	if spec.Name != nil {
 		name = spec.Name.Name
 	}
+
 	found := false
 	ast.Inspect(f.ast, func(n ast.Node) bool {
 		switch n := n.(type) {
@@ -71,13 +75,14 @@ func (f *file) mentions(spec *ast.ImportSpec, name, member string) bool {
 	return found
 }
 
-// rewritten returns the file as it is compiled. Its lines keep their numbers.
+// rewritten returns the source with all edits applied. Line numbers are unchanged.
 func (f *file) rewritten() []byte {
 	slices.SortStableFunc(f.edits, func(a, b edit) int { return a.from - b.from })
 	return splice(f.src, f.edits)
 }
 
-// originalColumn returns the student's column for a column of the compiled copy.
+// originalColumn converts a column in the edited copy to the column in the student's file. A column inside inserted
+// text maps to the start of the edit.
 func (f *file) originalColumn(line, col int) int {
 	shift := 0
 	for _, e := range f.edits {
@@ -96,13 +101,13 @@ func (f *file) originalColumn(line, col int) int {
 	return col - shift
 }
 
-// text returns the source between two positions, on one line.
+// text returns the source between two positions, with each run of white space collapsed to one space.
 func (f *file) text(from, to token.Pos) string {
 	return strings.Join(strings.Fields(string(f.src[f.offset(from):f.offset(to)])), " ")
 }
 
-// isolateDecl returns a file with one declaration and the imports that it uses. It can't be
-// compiled.
+// isolateDecl returns a file whose syntax tree contains only d and the imports that d uses. The result has no source,
+// so it can be inspected but not compiled.
 func (f *file) isolateDecl(d ast.Decl) *file {
 	names := f.usedNames(d)
 	var imports []*ast.ImportSpec
@@ -114,8 +119,8 @@ func (f *file) isolateDecl(d ast.Decl) *file {
 	return &file{ast: &ast.File{Name: f.ast.Name, Decls: []ast.Decl{d}, Imports: imports}}
 }
 
-// blankAllExcept returns the source with some declarations and the imports that they use.
-// Everything else becomes blank.
+// blankAllExcept returns a copy of the source that keeps only the package clause, decls and the imports that they use.
+// All other text is replaced with spaces, so positions are unchanged.
 func (f *file) blankAllExcept(decls []ast.Decl) []byte {
 	out := bytes.Repeat([]byte{' '}, len(f.src))
 	for i, b := range f.src {
@@ -123,11 +128,13 @@ func (f *file) blankAllExcept(decls []ast.Decl) []byte {
 			out[i] = b
 		}
 	}
+
 	keep := func(from, to token.Pos) {
 		a := f.offset(from)
 		b := f.offset(to)
 		copy(out[a:b], f.src[a:b])
 	}
+
 	keep(f.ast.Package, f.ast.Name.End())
 	uses := make(map[string]bool)
 	for _, d := range decls {
@@ -136,6 +143,7 @@ func (f *file) blankAllExcept(decls []ast.Decl) []byte {
 			uses[n] = true
 		}
 	}
+
 	for _, d := range f.ast.Decls {
 		g, ok := d.(*ast.GenDecl)
 		if !ok || g.Tok != token.IMPORT {
@@ -156,7 +164,7 @@ func (f *file) blankAllExcept(decls []ast.Decl) []byte {
 	return out
 }
 
-// usedNames returns the names that a declaration uses and doesn't declare itself.
+// usedNames returns the non-local identifiers in d: package-level names, imported packages and predeclared names.
 func (f *file) usedNames(d ast.Decl) map[string]bool {
 	names := make(map[string]bool)
 	ast.Inspect(d, func(n ast.Node) bool {
@@ -173,6 +181,7 @@ func (f *file) usedNames(d ast.Decl) map[string]bool {
 	return names
 }
 
+// splice applies edits to src. They must be sorted by offset and must not overlap.
 func splice(src []byte, edits []edit) []byte {
 	if len(edits) == 0 {
 		return src
@@ -186,8 +195,8 @@ func splice(src []byte, edits []edit) []byte {
 	return append(out, src[at:]...)
 }
 
-// parse returns the file's syntax tree. With syntax errors, it adds the first one to ps and
-// returns nil.
+// parse returns the syntax tree of src. If src has syntax errors, parse adds the first one to ps and returns nil.
+// shown is the file's path for messages.
 func parse(fset *token.FileSet, shown string, src []byte, ps *problems) *ast.File {
 	if at := indexInvalidUTF8(src); at >= 0 {
 		from := "gbk"
@@ -202,6 +211,7 @@ func parse(fset *token.FileSet, shown string, src []byte, ps *problems) *ast.Fil
 			"请在编辑器里另存为 UTF-8，或转换编码，例如：iconv -f %s -t utf-8 %s", from, path.Base(shown))})
 		return nil
 	}
+
 	file, err := parser.ParseFile(fset, shown, src, parser.ParseComments)
 	list, _ := err.(scanner.ErrorList)
 	if len(list) > 0 {
@@ -213,9 +223,10 @@ func parse(fset *token.FileSet, shown string, src []byte, ps *problems) *ast.Fil
 	return file
 }
 
-// syntaxProblem describes a file's first syntax error. The later ones usually follow from it, in code that is right.
+// syntaxProblem describes the first syntax error in a file. Later errors are dropped, because they are usually caused
+// by the first one and point at correct code.
 func syntaxProblem(shown string, src []byte, list scanner.ErrorList) Problem {
-	// The list's own order follows //line comments.
+	// The list is sorted by line numbers, which //line comments can change, so compare the offsets.
 	first := slices.MinFunc(list, func(a, b *scanner.Error) int { return a.Pos.Offset - b.Pos.Offset })
 	at := lineCol(src, first.Pos.Offset)
 	reason := i18n.Sprintf("syntax error: %s", "语法错误：%s", first.Msg)
@@ -246,14 +257,14 @@ func indexInvalidUTF8(src []byte) int {
 
 type linecol struct{ line, col int }
 
-// lineCol returns the position of an offset. The positions in syntax errors can't be
-// used, because they follow //line comments.
+// lineCol converts a byte offset to a line and a column, both starting at 1. Unlike the positions in the parser's
+// errors, the result is not affected by //line comments.
 func lineCol(src []byte, offset int) linecol {
 	before := src[:min(offset, len(src))]
 	return linecol{1 + bytes.Count(before, []byte("\n")), len(before) - bytes.LastIndexByte(before, '\n')}
 }
 
-// parseQuietly returns a source's syntax tree, which may be incomplete or nil.
+// parseQuietly parses s and ignores syntax errors. The result may be incomplete or nil.
 func parseQuietly(s source) *ast.File {
 	file, _ := parser.ParseFile(token.NewFileSet(), s.name, s.src, parser.SkipObjectResolution)
 	return file
@@ -288,6 +299,7 @@ func importsOf(d *dir) []string {
 			}
 		}
 	}
+
 	var list []string
 	for p := range seen {
 		list = append(list, p)
@@ -305,7 +317,8 @@ func findFunc(file *ast.File, name string) *ast.FuncDecl {
 	return nil
 }
 
-// findTypeExpr returns the type that a file declares as name, if it has kind T.
+// findTypeExpr returns the definition of the named type if it is a T, such as *ast.StructType. It returns nil if the
+// type is of another kind or if file does not declare it.
 func findTypeExpr[T ast.Expr](file *ast.File, name string) (none T) {
 	if file == nil {
 		return none
@@ -323,7 +336,7 @@ func findTypeExpr[T ast.Expr](file *ast.File, name string) (none T) {
 	return none
 }
 
-// receiverType returns the name of a method's type.
+// receiverType returns the name of a method's receiver type, such as "Raft" for (rf *Raft).
 func receiverType(fn *ast.FuncDecl) string {
 	if len(fn.Recv.List) == 0 {
 		return ""
@@ -343,7 +356,7 @@ func isIdent(e ast.Expr, name string) bool {
 	return ok && id.Name == name
 }
 
-// fieldTypeNames returns the type of each parameter.
+// fieldTypeNames returns one type name for each parameter or result in list.
 func fieldTypeNames(list *ast.FieldList, f *file) []string {
 	var ts []string
 	if list == nil {
@@ -360,8 +373,9 @@ func fieldTypeNames(list *ast.FieldList, f *file) []string {
 var basicTypes = wordSet(`bool byte rune string error any float32 float64
 	int int8 int16 int32 int64 uint uint8 uint16 uint32 uint64`)
 
-// typeName returns a type with the packages' real names: labrpc and tester, no matter
-// how the file names its imports.
+// typeName formats a type so that it can be compared across files. It replaces f's import aliases with the real
+// package names. Parts that it cannot resolve, such as most of the student's own types, become unknownType. f may be
+// nil.
 func typeName(t ast.Expr, f *file) string {
 	switch t := t.(type) {
 	case *ast.Ident:
@@ -396,12 +410,13 @@ func typeName(t ast.Expr, f *file) string {
 	return unknownType
 }
 
-// packageOf returns the real name of a package that the file calls name. f is nil for
-// the kit.
+// packageOf returns the real name of the package that f imports under the given name. If f is nil, it returns name
+// unchanged.
 func (f *file) packageOf(name string) string {
 	if f == nil {
 		return name
 	}
+
 	for _, spec := range f.ast.Imports {
 		imp, _ := strconv.Unquote(spec.Path.Value)
 		last := path.Base(imp)
@@ -418,10 +433,11 @@ func (f *file) packageOf(name string) string {
 	return unknownType
 }
 
-// unknownType stands for a type that can't be told from its name.
+// unknownType is the placeholder for a type that cannot be identified without type checking.
 const unknownType = "?"
 
-// typesDiffer reports whether two lists of types are certainly different.
+// typesDiffer reports whether two lists of type names are certainly different. An entry of got that contains
+// unknownType matches any type.
 func typesDiffer(got, want []string) bool {
 	if len(got) != len(want) {
 		return true

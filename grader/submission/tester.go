@@ -1,5 +1,11 @@
 package submission
 
+// This file handles a student's changes to the Persister in course years since 2025. In these years, the Persister
+// belongs to package tester, which the grader normally replaces with the version in labs/kit ("the kit").
+//
+// The student's Persister is compiled instead if one of its functions was changed, or if the server calls an added
+// method. The code in persister.go then makes it report each save to the simulator.
+
 import (
 	"cmp"
 	"crypto/sha256"
@@ -19,10 +25,8 @@ import (
 	"github.com/raftlab/raftlab/labs/kit"
 )
 
-// Since 2025, the Persister belongs to package tester, which the kit replaces. If a
-// student has changed one of its functions, or the server uses an added method, then the
-// student's Persister is compiled. It reports its saves as in the years before.
-
+// testerText is the template of the generated file in package tester. Words in capitals are placeholders.
+//
 //go:embed glue/tester.txt
 var testerText string
 
@@ -32,8 +36,8 @@ type testerPersister struct {
 	file *file
 }
 
-// findTesterPersister finds the student's Persister in package tester. It returns nil if the
-// kit's is enough. If the student's can't be used, it returns nil and says so in the edition's reason.
+// findTesterPersister returns the student's Persister from package tester, or nil if the kit's Persister should be
+// used. If the student's version differs from the course's but cannot be used, it adds a note to Edition.Why.
 func (c *checker) findTesterPersister() *testerPersister {
 	imp := c.kitPaths["tester"]
 	if c.layout.year.classic || c.layout.onReference || !strings.HasPrefix(imp, c.layout.edition.Module+"/") {
@@ -44,7 +48,10 @@ func (c *checker) findTesterPersister() *testerPersister {
 	if d == nil {
 		return nil
 	}
-	elsewhere := make(map[string]bool) // names that other files declare; the Persister's methods start with a dot
+
+	// elsewhere holds the names that the package's other files declare. Methods of Persister have keys such as
+	// ".Save".
+	elsewhere := make(map[string]bool)
 	var f *file
 	for _, s := range d.sources {
 		fset := token.NewFileSet()
@@ -70,21 +77,25 @@ func (c *checker) findTesterPersister() *testerPersister {
 	if f == nil {
 		return nil
 	}
+
 	needed := c.callsExtraMethod(f)
 	if !needed && !differsFromCourse(f) {
 		return nil
 	}
+
 	broken := c.compileErrors
 	refused := c.refusals
 	own := c.adoptPersister(&pkg{dir: dir, importPath: imp, files: []*file{f}}, elsewhere)
 	rejected := len(c.compileErrors.list) > len(broken.list) || len(c.refusals.list) > len(refused.list)
-	// If the server needs this Persister, its problems are the student's to fix. Otherwise they must not
-	// fail a server that works with the kit's.
+	// If the server needs this Persister, the student must fix its problems. Otherwise the kit's Persister can be used
+	// instead, and the problems must not fail the build.
 	usable := !rejected && !usesFiles(f)
 	if own != nil && (needed || usable) {
 		return own
 	}
-	if !needed { // the server also compiles with the kit's Persister
+
+	if !needed {
+		// Discard the problems that adoptPersister recorded.
 		c.compileErrors = broken
 		c.refusals = refused
 	}
@@ -94,7 +105,7 @@ func (c *checker) findTesterPersister() *testerPersister {
 	return nil
 }
 
-// containsSelector reports whether f has a selector expression that matches.
+// containsSelector reports whether match returns true for any selector expression in f.
 func containsSelector(f *file, match func(*ast.SelectorExpr) bool) bool {
 	for n := range ast.Preorder(f.ast) {
 		if sel, ok := n.(*ast.SelectorExpr); ok && match(sel) {
@@ -113,15 +124,19 @@ func usesFiles(f *file) bool {
 	})
 }
 
-// adoptPersister checks the only file of p, and makes its Persister report its saves. It returns nil if the file
-// needs a name in elsewhere, another package of the student's or package testing. It also does so if a name
-// clashes with the kit, or if no method writes a field.
+// adoptPersister checks the only file of p, and makes its Persister report its saves. elsewhere holds the names that
+// the other files of the student's package tester declare.
+//
+// It returns nil if the file cannot be compiled together with the kit, because it uses one of those names, imports
+// testing or another submitted package, or redeclares a name of the kit. It also returns nil if no method writes a
+// field.
 func (c *checker) adoptPersister(p *pkg, elsewhere map[string]bool) *testerPersister {
 	f := p.files[0]
 	if slices.ContainsFunc(f.ast.Unresolved, func(id *ast.Ident) bool { return elsewhere[id.Name] }) ||
 		containsSelector(f, func(sel *ast.SelectorExpr) bool { return elsewhere["."+sel.Sel.Name] }) {
 		return nil
 	}
+
 	kit := c.kitNames("tester")
 	for name := range f.ast.Scope.Objects {
 		if _, taken := kit[name]; taken && name != persisterType && courseBodyHashes[name] == "" {
@@ -129,8 +144,9 @@ func (c *checker) adoptPersister(p *pkg, elsewhere map[string]bool) *testerPersi
 		}
 	}
 	if !slices.ContainsFunc(slices.Collect(maps.Values(persisterMethods(f.ast))), writesReceiver) {
-		return nil // its saves would go unnoticed
+		return nil // the grader would never see a save
 	}
+
 	for _, spec := range f.ast.Imports {
 		if unquote(spec.Path.Value) == "testing" {
 			return nil
@@ -144,8 +160,9 @@ func (c *checker) adoptPersister(p *pkg, elsewhere map[string]bool) *testerPersi
 	return &testerPersister{c.instrumentPersister(p.files), f}
 }
 
-// courseBodyHashes has the fingerprint of each function in the course's persister.go: the first 8 bytes of the SHA-256
-// of its body's tokens. No test checks these, because the project contains none of the course's code.
+// courseBodyHashes maps each function in the course's original persister.go to a hash of its body: the first 8 bytes
+// of the SHA-256 of the result of joinTokens. No test checks these values, because this project contains none of the
+// course's code.
 var courseBodyHashes = map[string]string{
 	"MakePersister": "c5b4049943407a90",
 	"clone":         "c7f2375e686ebfd6",
@@ -158,20 +175,21 @@ var courseBodyHashes = map[string]string{
 	"SnapshotSize":  "e27280c17244011a",
 }
 
-// differsFromCourse reports whether a function of the course's persister.go has another body in f. Stubs that
-// only panic don't count.
+// differsFromCourse reports whether f changes the body of a function from the course's original persister.go. Stubs
+// that only panic don't count as changes.
 func differsFromCourse(f *file) bool {
 	return slices.ContainsFunc(f.ast.Decls, func(d ast.Decl) bool {
 		fn, ok := d.(*ast.FuncDecl)
 		if !ok || fn.Body == nil || courseBodyHashes[fn.Name.Name] == "" {
 			return false
 		}
+
 		body := joinTokens(f.src[f.fset.PositionFor(fn.Body.Pos(), false).Offset:f.fset.PositionFor(fn.Body.End(), false).Offset])
 		return !strings.HasPrefix(body, "{ panic ( ") && fmt.Sprintf("%.8x", sha256.Sum256([]byte(body))) != courseBodyHashes[fn.Name.Name]
 	})
 }
 
-// joinTokens returns code without its comments, semicolons and layout.
+// joinTokens returns the tokens of src separated by spaces, without comments and semicolons.
 func joinTokens(src []byte) string {
 	var s scanner.Scanner
 	s.Init(token.NewFileSet().AddFile("", -1, len(src)), src, nil, 0)
@@ -184,8 +202,8 @@ func joinTokens(src []byte) string {
 	return strings.Join(words, " ")
 }
 
-// callsExtraMethod reports whether the server calls a method of the student's Persister that
-// the kit's doesn't have, or has with another signature.
+// callsExtraMethod reports whether the server calls a method of the student's Persister in f that the kit's Persister
+// lacks or declares with a different signature. Calls are matched by name only.
 func (c *checker) callsExtraMethod(f *file) bool {
 	src, err := fs.ReadFile(kit.FS, "tester/persister.go")
 	if err != nil {
@@ -195,6 +213,7 @@ func (c *checker) callsExtraMethod(f *file) bool {
 	if err != nil {
 		return false
 	}
+
 	kitMethods := persisterMethods(kit)
 	extra := make(map[string]bool)
 	for name, fn := range persisterMethods(f.ast) {
@@ -204,6 +223,7 @@ func (c *checker) callsExtraMethod(f *file) bool {
 			extra[name] = true
 		}
 	}
+
 	used := false
 	for _, p := range c.pkgs {
 		for _, f := range p.files {
@@ -220,6 +240,7 @@ func (c *checker) callsExtraMethod(f *file) bool {
 	return used
 }
 
+// persisterMethods returns the methods of Persister that f declares, by name.
 func persisterMethods(f *ast.File) map[string]*ast.FuncDecl {
 	methods := make(map[string]*ast.FuncDecl)
 	for _, d := range f.Decls {

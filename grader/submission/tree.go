@@ -12,32 +12,32 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// Tree is everything that the compiler reads: a module with the student's packages, the
-// kit's packages and a generated package main.
+// Tree is the complete input of the compiler. It is a module that contains the student's packages, a generated package
+// main, and the kit, which is the grader's replacement for labrpc and the lab's other support packages.
 type Tree struct {
 	Module string // module path
-	GoLine string // "1.22"
+	GoLine string // language version in go.mod, such as "1.22"
 	// Main is the folder of package main in Files.
 	Main string
-	// Files maps paths with slashes to contents. It includes go.mod.
+	// Files maps slash-separated paths to file contents. It includes go.mod.
 	Files   map[string][]byte
 	Edition Edition
-	// Sources are the student's files that are compiled: those of the main package
-	// first, then sorted by path.
+	// Sources lists the student's files that are compiled. The files in Edition.Dir come first, and the rest are
+	// sorted by path.
 	Sources []SourceFile
-	// Skipped are files of the same packages that are not compiled.
+	// Skipped lists the files in the student's packages that are not compiled.
 	Skipped []Skipped
 
-	parsedFiles  map[string]*file   // by path in Files
-	otherModules map[string]*Module // by import path
+	parsedFiles  map[string]*file   // the files that are neither generated nor from the kit, by path in Files
+	otherModules map[string]*Module // the module of each package outside the student's module, by import path
 	code         *adaptedCode
 }
 
-// SourceFile is a file of the student.
+// SourceFile is one of the student's Go files.
 type SourceFile struct {
 	Path   string // relative to the student's folder
-	Module string // its name in stack traces, such as 6.5840/raft1/raft.go
-	Data   []byte // unchanged
+	Module string // the file's name in stack traces, such as 6.5840/raft1/raft.go
+	Data   []byte // the source without the code that the grader inserts
 }
 
 // Skipped is a file that is not compiled, with the reason.
@@ -54,8 +54,9 @@ func layOut(a *adaptedCode) (*Tree, error) {
 		Files: make(map[string][]byte), parsedFiles: make(map[string]*file), code: a,
 	}
 	t.Files["go.mod"] = fmt.Appendf(nil, "module %s\n\ngo %s\n", l.edition.Module, l.goLine)
+
 	a.shareCounters()
-	mainFiles := 0 // number of files in the main package
+	mainFiles := 0 // number of t.Sources that belong to the first package, usually raft
 	for i, p := range a.pkgs {
 		for k, file := range p.files {
 			t.provideProgramName(file)
@@ -71,6 +72,8 @@ func layOut(a *adaptedCode) (*Tree, error) {
 		}
 	}
 	t.addModules()
+
+	// Add the student's changes to the packages that the kit replaces.
 	if own := a.testerPersister; own != nil {
 		t.parsedFiles[own.file.path] = own.file
 		t.Sources = append(t.Sources, SourceFile{own.file.displayPath, a.kitPaths["tester"] + "/persister.go", own.file.src})
@@ -81,6 +84,7 @@ func layOut(a *adaptedCode) (*Tree, error) {
 		t.Sources = append(t.Sources, SourceFile{f.displayPath, t.Module + "/" + f.path, f.src})
 	}
 	slices.SortFunc(t.Sources[mainFiles:], func(a, b SourceFile) int { return strings.Compare(a.Path, b.Path) })
+
 	if err := t.addKit(); err != nil {
 		if e, ok := err.(*Error); ok {
 			return nil, e

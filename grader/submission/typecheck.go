@@ -12,20 +12,20 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/source/outline"
 )
 
-// TypeChecker finds type errors without a compiler, for an editor. It keeps the types
-// of the kit and of the standard library between checks.
+// TypeChecker finds type errors without running the compiler, for use in an editor. Between checks, it caches the
+// types of the packages that the student cannot edit.
 type TypeChecker struct {
 	// Library imports packages of the standard library.
 	Library gotypes.Importer
 	// GoVersion is the release to check for, such as "go1.26.1".
 	GoVersion string
 
-	cache map[string]cachedTypes
+	cache map[string]cachedTypes // by import path
 }
 
-// cachedTypes are the types of a package of the kit, and the source that they belong to.
+// cachedTypes is a type-checked package of the grader or of another module.
 type cachedTypes struct {
-	source string
+	source string // the package's concatenated files, to detect changes
 	pkg    *gotypes.Package
 }
 
@@ -36,7 +36,7 @@ func (c *TypeChecker) Check(t *Tree) error {
 	return err
 }
 
-// Typed is a package of the student with its types.
+// Typed is one of the student's packages, with its syntax trees and type information.
 type Typed struct {
 	Fset  *token.FileSet
 	Files []*ast.File
@@ -44,8 +44,8 @@ type Typed struct {
 	Info  *gotypes.Info
 }
 
-// Types returns the student's packages with their types, or the type errors as an
-// *Error. [Tree.Original] returns positions in the student's files.
+// Types returns the student's packages with their types, or the type errors as an *Error. Positions in the packages
+// refer to the tree's edited copies. Use [Tree.Original] to map them to the student's files.
 func (c *TypeChecker) Types(t *Tree) ([]Typed, error) {
 	packages, err := t.Packages(c.GoVersion)
 	if err != nil {
@@ -54,6 +54,7 @@ func (c *TypeChecker) Types(t *Tree) ([]Typed, error) {
 	if c.cache == nil {
 		c.cache = make(map[string]cachedTypes)
 	}
+
 	run := typeRun{
 		c: c, t: t, packages: packages, started: make(map[string]bool), done: make(map[string]*gotypes.Package),
 		ps: problems{max: t.code.folder.limits.Problems},
@@ -61,6 +62,7 @@ func (c *TypeChecker) Types(t *Tree) ([]Typed, error) {
 	if _, err := run.check(t.Module + "/" + t.Main); err != nil {
 		return nil, fail(Internal, err, i18n.Verbatim(err.Error()), i18n.Text{})
 	}
+
 	err = run.ps.err(Compile)
 	if e, ok := err.(*Error); ok {
 		e.Edition = &t.Edition
@@ -71,15 +73,15 @@ func (c *TypeChecker) Types(t *Tree) ([]Typed, error) {
 	return run.typed, nil
 }
 
-// typeRun is one call of Types.
+// typeRun holds the state of one call of Types. Its maps are keyed by import path.
 type typeRun struct {
 	c        *TypeChecker
 	t        *Tree
-	packages map[string]*Package // by import path, like begun and done
-	started  map[string]bool     // importing a package that is begun but not done is a cycle
+	packages map[string]*Package
+	started  map[string]bool // importing a package that is started but not done is an import cycle
 	done     map[string]*gotypes.Package
 	ps       problems
-	typed    []Typed // the student's packages, each after those that it imports
+	typed    []Typed // the student's packages, with dependencies before their importers
 }
 
 // Import implements gotypes.Importer.
@@ -93,7 +95,7 @@ func (r *typeRun) Import(importPath string) (*gotypes.Package, error) {
 	return r.c.Library.Import(importPath)
 }
 
-// check checks a package of the tree.
+// check type-checks a package of the tree, or returns the cached result. Type errors are added to r.ps.
 func (r *typeRun) check(importPath string) (*gotypes.Package, error) {
 	if p := r.done[importPath]; p != nil {
 		return p, nil
@@ -103,6 +105,9 @@ func (r *typeRun) check(importPath string) (*gotypes.Package, error) {
 		return nil, errors.New("import cycle not allowed")
 	}
 	r.started[importPath] = true
+
+	// The student's packages and package main are checked in full each time. For all other packages, only the
+	// declarations are checked, and the result is cached.
 	editable := false
 	source := ""
 	goLine := r.t.GoLine
@@ -116,25 +121,30 @@ func (r *typeRun) check(importPath string) (*gotypes.Package, error) {
 		source += string(r.t.Files[name])
 	}
 	editable = editable || u.Dir == r.t.Main
+
 	cached := r.c.cache[importPath]
 	unchanged := cached.pkg != nil && cached.source == source
 	if !editable && unchanged && r.importsUnchanged(cached.pkg) {
 		r.done[importPath] = cached.pkg
 		return cached.pkg, nil
 	}
+
 	fset := token.NewFileSet()
 	var files []*ast.File
 	for _, name := range u.Files {
 		f, err := parser.ParseFile(fset, name, r.t.Files[name], parser.SkipObjectResolution|parser.ParseComments)
 		if err != nil {
-			return nil, err // it has been parsed before
+			return nil, err // unexpected, because Prepare already parsed the file
 		}
 		removeTurns(f)
-		if !editable && other == nil { // the kit
+		if !editable && other == nil {
+			// This is one of the grader's packages. Its function bodies are ignored, so don't load the standard
+			// packages that only they use.
 			outline.DropImports(f, func(path string) bool { return r.packages[path] == nil })
 		}
 		files = append(files, f)
 	}
+
 	conf := gotypes.Config{
 		Importer: r, GoVersion: "go" + goLine, Sizes: gotypes.SizesFor("gc", "wasm"), IgnoreFuncBodies: !editable,
 		Error: func(err error) { r.recordError(fset, err) },
@@ -148,7 +158,8 @@ func (r *typeRun) check(importPath string) (*gotypes.Package, error) {
 			Scopes: make(map[ast.Node]*gotypes.Scope), FileVersions: make(map[*ast.File]string),
 		}
 	}
-	pkg, _ := conf.Check(importPath, fset, files, info) // errors go to the function Error
+
+	pkg, _ := conf.Check(importPath, fset, files, info) // conf.Error receives the errors
 	r.done[importPath] = pkg
 	if info != nil {
 		r.typed = append(r.typed, Typed{fset, files, pkg, info})
@@ -159,8 +170,8 @@ func (r *typeRun) check(importPath string) (*gotypes.Package, error) {
 	return pkg, nil
 }
 
-// importsUnchanged reports whether the packages that pkg imports are still the same. Some of the kit's import the
-// student's, which are checked each time.
+// importsUnchanged reports whether the imports of a cached package still resolve to the same type-checked packages.
+// Some of the grader's packages import the student's packages, which get new types in each check.
 func (r *typeRun) importsUnchanged(pkg *gotypes.Package) bool {
 	for _, used := range pkg.Imports() {
 		if now, err := r.Import(used.Path()); err != nil || now != used {
@@ -176,6 +187,7 @@ func (r *typeRun) recordError(fset *token.FileSet, err error) {
 	if !errors.As(err, &e) {
 		return
 	}
+
 	at := fset.PositionFor(e.Pos, false)
 	f := r.t.parsedFiles[at.Filename]
 	switch {

@@ -12,10 +12,10 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// library is shared, because it reads the standard library's source.
+// library is shared between the tests, so that the standard library's source is read only once.
 var library = importer.ForCompiler(token.NewFileSet(), "source", nil)
 
-// Type errors are those of the compiler, at the student's own places.
+// The TypeChecker reports the same errors as the compiler, with positions in the student's original files.
 func TestTypeChecker(t *testing.T) {
 	tc := &submission.TypeChecker{GoVersion: runtime.Version(), Library: library}
 	check := func(more map[string]string) string {
@@ -29,6 +29,7 @@ func TestTypeChecker(t *testing.T) {
 		}
 		return ""
 	}
+
 	if got := check(nil); got != "" {
 		t.Errorf("a server in order: found\n%s", got)
 	}
@@ -47,7 +48,8 @@ func TestTypeChecker(t *testing.T) {
 	}
 }
 
-// In some labs, the kit uses a package of the student's. Its types must not outlive that package.
+// In some labs, one of the grader's packages imports a student's package. Its cached types must be discarded when the
+// student's package is checked again.
 func TestTypeCheckerAfterAChange(t *testing.T) {
 	tc := &submission.TypeChecker{GoVersion: runtime.Version(), Library: library}
 	var all txtar.Archive
@@ -58,6 +60,7 @@ func TestTypeCheckerAfterAChange(t *testing.T) {
 		}
 		all.Files = append(all.Files, a.Files...)
 	}
+
 	for range 2 {
 		files, err := txtar.FS(&all)
 		if err != nil {

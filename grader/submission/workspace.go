@@ -1,5 +1,8 @@
 package submission
 
+// This file finds local modules, which are other modules in the student's repository. The student's code can import a
+// local module if go.mod replaces it with a folder, or if a go.work lists both modules.
+
 import (
 	"os"
 	"path"
@@ -7,16 +10,14 @@ import (
 	"strings"
 )
 
-// A module can import packages of another module in the same repository: go.mod replaces
-// that module with its folder, or a go.work names both folders.
-
-// findLocalModules finds the folders of such modules.
+// findLocalModules fills l.localModules. Unless confined is set, it also looks above the student's folder.
 func (l *layout) findLocalModules(f *folder, confined bool) error {
 	if f.root != nil && !confined {
 		if err := l.moveRootUp(f, l.levelsAbove(f)); err != nil {
 			return err
 		}
 	}
+
 	l.localModules = make(map[string]string)
 	add := func(from string, replaced map[string]string) {
 		for mod, to := range replaced {
@@ -25,9 +26,11 @@ func (l *layout) findLocalModules(f *folder, confined bool) error {
 			}
 		}
 	}
+
+	// Only the nearest go.work counts, and only if it lists the student's module.
 	for at := l.root; ; at = path.Dir(at) {
 		if src, err := f.readFile(path.Join(at, "go.work"), 1<<16); err == nil {
-			work, _ := parseGoMod(src) // it has no module line
+			work, _ := parseGoMod(src) // always reports a problem, because a go.work has no module line
 			uses := make(map[string]string)
 			for _, dir := range work.uses {
 				if src, err := f.readFile(path.Join(at, dir, "go.mod"), 1<<16); err == nil {
@@ -45,6 +48,7 @@ func (l *layout) findLocalModules(f *folder, confined bool) error {
 			break
 		}
 	}
+
 	add(l.root, l.mod.replaced)
 	delete(l.localModules, l.edition.Module)
 	return nil
@@ -55,7 +59,8 @@ func isFolder(replacement string) bool {
 	return strings.HasPrefix(replacement, "./") || strings.HasPrefix(replacement, "../")
 }
 
-// levelsAbove returns how far above f a folder is that contains all local modules.
+// levelsAbove returns the number of levels by which f's root must move up to include the nearest go.work and the
+// folders in go.mod's replace directives. The result is at most searchUp.
 func (l *layout) levelsAbove(f *folder) int {
 	levels := 0
 	for _, to := range l.mod.replaced {
@@ -63,6 +68,7 @@ func (l *layout) levelsAbove(f *folder) int {
 			levels = max(levels, strings.Count(path.Join(l.root, to)+"/", "../"))
 		}
 	}
+
 	for up, at := 1, f.dir; up <= searchUp; up++ {
 		if _, err := os.Lstat(filepath.Join(at, ".git")); err == nil {
 			break
@@ -76,7 +82,7 @@ func (l *layout) levelsAbove(f *folder) int {
 	return min(levels, searchUp)
 }
 
-// moveRootUp makes a folder above f its root.
+// moveRootUp reopens f at an ancestor of its root, the given number of levels up, and adjusts the paths in l and f.
 func (l *layout) moveRootUp(f *folder, levels int) error {
 	at, below := f.dir, "."
 	for range levels {
@@ -86,6 +92,7 @@ func (l *layout) moveRootUp(f *folder, levels int) error {
 	if at == f.dir {
 		return nil
 	}
+
 	if err := f.open(at, path.Join(below, f.base)); err != nil {
 		return unreadableError(at, err)
 	}

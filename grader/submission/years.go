@@ -1,5 +1,9 @@
 package submission
 
+// This file detects the year of MIT's course (6.824, later 6.5840) for which the student's code was written. The labs'
+// API differs between years, so the year determines how the grader calls the code. The exported API calls a course
+// year an "edition".
+
 import (
 	"go/ast"
 	"go/parser"
@@ -15,24 +19,25 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// courseYear describes the course's lab in one year, as far as grading depends on it.
+// A courseYear describes the properties of one year's labs that matter for grading.
 type courseYear struct {
 	name    string
-	number  string // of the Raft lab in that year: "2" for the parts 2A to 2D; "" for our own lab
+	number  string // the Raft lab's number, such as "2" for the parts 2A to 2D; "" for raftlab's own lab
 	classic bool   // package raft declares ApplyMsg and Persister itself
-	// noSnapshots: the Raft lab ends with persistence. Snapshots were part of the
-	// key/value lab, and every student had a different interface for them. The course's
-	// tester never calls Raft while it reads applyCh.
+	// noSnapshots is set if the Raft lab has no snapshots. In these years, they were part of the key/value lab, and
+	// each student designed a different API for them. The course's tester then never calls Raft from the goroutine
+	// that reads applyCh.
 	noSnapshots bool
-	// redelivers: commands in a snapshot may be applied again.
+	// redelivers is set if Raft may deliver commands again that a snapshot already covers.
 	redelivers bool
-	noKill     bool // servers are processes, so nobody calls Kill
-	needsKill  bool // a killed server can still disturb the tests
+	noKill     bool // the course runs each server as a process, and never calls Kill
+	needsKill  bool // the course's tests rely on Kill, because a server that ignores it can disturb them
 	noDisk     bool // Make takes no Persister
 	plainGob   bool // there is no labgob yet, so code registers its types with encoding/gob
 }
 
-// courseYears are the known labs, the newest first. A new year inherits its parts and tests: see package newyear.
+// courseYears lists the supported years, newest first. "raftlab" is this project's own version of the lab, and
+// "no-disk" is a variant without a Persister. The package comment explains how to add a year.
 var courseYears = []courseYear{
 	{name: "raftlab"},
 	{name: "6.5840-2026", number: "3", noKill: true},
@@ -46,7 +51,7 @@ var courseYears = []courseYear{
 	{name: "no-disk", number: "2", classic: true, noSnapshots: true, noDisk: true},
 }
 
-// Editions returns the names that Source.Edition accepts.
+// Editions returns the names of the supported course years, which are the valid values of Source.Edition.
 func Editions() []string {
 	var names []string
 	for _, g := range courseYears {
@@ -58,7 +63,8 @@ func Editions() []string {
 // oneProcess reports whether the course's tests run servers in the same process as clerks.
 func (e courseYear) oneProcess() bool { return e.number != "" && !e.noKill }
 
-// year returns the year whose adapters fit. Our own lab is newer than all of them.
+// year returns the calendar year that is used to select the lab's adapter (adapter/YEAR.go.txt). All years without
+// snapshots count as 2020, and raftlab's own lab counts as newer than every year.
 func (e courseYear) year() int {
 	if e.noSnapshots {
 		return 2020
@@ -78,25 +84,27 @@ func findCourseYear(name string) (courseYear, bool) {
 	return courseYear{}, false
 }
 
-// evidence is what tells the year of the code in a folder.
+// evidence holds the features of the student's code from which the course year is inferred.
 type evidence struct {
 	imports           []string
-	declaresPersister bool     // it declares type Persister
-	takesOwnPersister bool     // Make takes a *Persister without a package
-	takesOwnApplyMsg  bool     // the last parameter of Make is a chan ApplyMsg without a package
+	declaresPersister bool     // the package declares type Persister
+	takesOwnPersister bool     // Make takes a *Persister, and not a *tester.Persister
+	takesOwnApplyMsg  bool     // Make's last parameter is a chan ApplyMsg, and not a chan raftapi.ApplyMsg
 	noDisk            bool     // Make takes three parameters, and the last is a chan ApplyMsg
 	indexOnly         bool     // ApplyMsg has the field Index, and no CommandValid
 	hasSave           bool     // Persister has a method Save
-	methods           []string // of Raft
-	usesTesterClnt    bool     // servers get a *tester.TesterClnt, as since 2026
-	tests             []string // names of the tests in its _test.go files
-	testFiles         []string // the file of each of them
+	methods           []string // names of the methods of type Raft
+	usesTesterClnt    bool     // a function takes a *tester.TesterClnt, which was introduced in 2026
+	tests             []string // names of the tests in the package's _test.go files
+	testFiles         []string // testFiles[i] is the name of the file that declares tests[i]
 }
 
 func (e *evidence) fileOf(test string) string { return e.testFiles[slices.Index(e.tests, test)] }
 
 var testName = regexp.MustCompile(`(?m)^func (Test\w+)\(`)
 
+// collectEvidence inspects the package l.main, whose import paths the caller passes in. In a lab without Raft, it also
+// inspects the lab's other packages.
 func (l *layout) collectEvidence(f *folder, imports []string) *evidence {
 	d := f.list(l.main.dir)
 	sources := d.sources
@@ -107,6 +115,7 @@ func (l *layout) collectEvidence(f *folder, imports []string) *evidence {
 			}
 		}
 	}
+
 	e := &evidence{imports: imports}
 	for _, s := range sources {
 		file, _ := parser.ParseFile(token.NewFileSet(), s.name, s.src, parser.SkipObjectResolution)
@@ -144,6 +153,7 @@ func (l *layout) collectEvidence(f *folder, imports []string) *evidence {
 			}
 		}
 	}
+
 	for _, name := range d.testFiles {
 		src, err := f.readFile(path.Join(l.main.dir, name), f.limits.FileSize)
 		if err != nil {
@@ -157,7 +167,8 @@ func (l *layout) collectEvidence(f *folder, imports []string) *evidence {
 	return e
 }
 
-// isIndexOnly reports whether an ApplyMsg, which may be nil, has the form of 2016.
+// isIndexOnly reports whether the struct ApplyMsg has a field Index but no field CommandValid, as in 2016. It returns
+// false if msg is nil.
 func isIndexOnly(msg *ast.StructType) bool {
 	has := func(name string) bool {
 		return slices.ContainsFunc(msg.Fields.List, func(f *ast.Field) bool {
@@ -167,6 +178,7 @@ func isIndexOnly(msg *ast.StructType) bool {
 	return msg != nil && has("Index") && !has("CommandValid")
 }
 
+// findImport returns the first import path whose last element is name, or "".
 func (e *evidence) findImport(name string) string {
 	for _, imp := range e.imports {
 		if path.Base(imp) == name {
@@ -176,8 +188,8 @@ func (e *evidence) findImport(name string) string {
 	return ""
 }
 
-// findTest returns the first test whose name starts with prefix and ends with a part of the
-// lab with this number.
+// findTest returns the first test name that starts with prefix and ends with the lab number and a letter from A to D,
+// or "". For example, findTest("TestSnapshot", "2") matches TestSnapshotBasic2D.
 func (e *evidence) findTest(prefix, number string) string {
 	for _, t := range e.tests {
 		n := len(t)
@@ -189,7 +201,8 @@ func (e *evidence) findTest(prefix, number string) string {
 	return ""
 }
 
-// chooseYear finds out which year's lab the code belongs to, and says why.
+// chooseYear sets l.year to the detected course year, unless src.Edition overrides it. It records the choice and the
+// reason in l.edition.
 func (l *layout) chooseYear(f *folder, src *Source, imports []string) error {
 	p := &l.edition
 	where := i18n.Sprintf("package %s in this folder", "这个文件夹里的 package %s", l.main.name)
@@ -200,6 +213,7 @@ func (l *layout) chooseYear(f *folder, src *Source, imports []string) error {
 	if p.GoMod != "" {
 		module = i18n.Sprintf("module %s from %s", "模块 %s，来自 %s", p.Module, p.GoMod)
 	}
+
 	name := courseYears[0].name
 	why := i18n.Text{}
 	e := &evidence{}
@@ -210,6 +224,7 @@ func (l *layout) chooseYear(f *folder, src *Source, imports []string) error {
 	if l.onReference {
 		where = i18n.New("the grader's own Raft", "评分器自己的 Raft")
 	}
+
 	if src.Edition != "" {
 		if _, ok := findCourseYear(src.Edition); !ok {
 			return fail(Usage, nil, i18n.Sprintf(
@@ -228,12 +243,14 @@ func (l *layout) chooseYear(f *folder, src *Source, imports []string) error {
 	} else {
 		p.Tests = e.tests
 	}
+
 	l.year, _ = findCourseYear(name)
 	p.Name = name
 	p.Number = l.year.number
 	if l.year.noSnapshots {
 		p.Lacks = []string{"Snapshot"}
-		if e.findTest("Test", "3") != "" { // other courses have their own numbers
+		// MIT's Raft lab was lab 2 in these years, but other courses that use it may number it differently.
+		if e.findTest("Test", "3") != "" {
 			p.Number = "3"
 		}
 	}
@@ -241,21 +258,26 @@ func (l *layout) chooseYear(f *folder, src *Source, imports []string) error {
 		p.Lacks = append(p.Lacks, persisterType)
 	}
 	p.Why = i18n.Sprintf("%v, %v%v", "%v，%v%v", where, module, why)
+
 	if l.year.classic && p.GoMod == "" {
-		// This is how Go worked before modules, apart from newer features: a loop has
-		// one variable for all iterations.
+		// Code without a go.mod predates Go 1.22, and may rely on a loop variable being shared by all iterations. Go
+		// 1.21 is the newest language version with that behavior.
 		l.goLine = "1.21"
 	}
 	return nil
 }
 
-// recognizeYear returns the edition that the evidence points to, and the reason.
+// recognizeYear returns the name of the course year that best fits the evidence. It also returns the reason, as a
+// clause to append to Edition.Why.
 func (l *layout) recognizeYear(f *folder, e *evidence) (name string, why i18n.Text) {
 	if e.noDisk {
 		return "no-disk", i18n.New("; Make takes no Persister", "；Make 没有 Persister 参数")
 	}
+
+	// Through 2024, package raft declares Persister and ApplyMsg ("classic"). A student may have moved the Persister
+	// to another package, so a local ApplyMsg is enough if the code imports none of the newer packages.
 	movedPersister := l.main.name == raftPackage && e.takesOwnApplyMsg && e.findImport("tester1")+e.findImport("tester")+e.findImport("raftapi") == ""
-	// Package raftapi came in 2025, so next to it a type Persister says nothing about the year.
+	// Package raftapi was introduced in 2025, so a type Persister is no sign of an older year in code that imports it.
 	ownPersister := e.declaresPersister && e.findImport("raftapi") == ""
 	if classic := e.takesOwnPersister || movedPersister || ownPersister; !classic {
 		tester := e.findImport("tester1")
@@ -273,6 +295,8 @@ func (l *layout) recognizeYear(f *folder, e *evidence) (name string, why i18n.Te
 		}
 		return "raftlab", i18n.Text{}
 	}
+
+	// The code is from 2024 or earlier. The names of the course's tests distinguish most of these years.
 	testReason := func(name string) i18n.Text {
 		return i18n.Sprintf("; %s has %s", "；%s 里有 %s", e.fileOf(name), name)
 	}
@@ -284,7 +308,7 @@ func (l *layout) recognizeYear(f *folder, e *evidence) (name string, why i18n.Te
 		return "6.5840-2024", testReason(t)
 	}
 	if e.findTest("Test", "2") != "" {
-		// Each year has added a test of snapshots, so the newest one tells the year.
+		// Each of these years added a snapshot test, so the newest test that is present identifies the year.
 		for _, y := range []struct{ name, test string }{
 			{"6.5840-2023", "TestSnapshotInit"}, {"6.824-2022", "TestSnapshotAllCrash"}, {"6.824-2021", "TestSnapshotBasic"},
 		} {
@@ -294,6 +318,8 @@ func (l *layout) recognizeYear(f *folder, e *evidence) (name string, why i18n.Te
 		}
 		return "6.824-2020", i18n.Sprintf("; %s has no tests of snapshots", "；%s 里没有快照的测试", e.fileOf(e.findTest("Test", "2")))
 	}
+
+	// The tests are missing or inconclusive, so infer the year from the declared methods.
 	switch {
 	case !hasMethod("Snapshot"):
 		return "6.824-2020", i18n.New(
@@ -309,9 +335,9 @@ func (l *layout) recognizeYear(f *folder, e *evidence) (name string, why i18n.Te
 	return "6.824-2022", i18n.New("; it declares Persister", "；它声明了 Persister")
 }
 
-// lacksKill reports whether the code is from 2026 instead of 2025. The interface in
-// raftapi tells, or else the server: since 2026, servers are processes, and nobody calls
-// Kill.
+// lacksKill reports whether the code follows the API of 2026, which dropped the method Kill, instead of the API of
+// 2025. It checks the interface raftapi.Raft if the submission contains it, and otherwise the server's code. api is
+// the import path of raftapi, or "".
 func (l *layout) lacksKill(f *folder, e *evidence, api string) (why i18n.Text, lacks bool) {
 	dir := path.Join(l.root, strings.TrimPrefix(strings.TrimPrefix(api, l.edition.Module), "/"))
 	if d := f.list(dir); api != "" && d != nil {
@@ -329,6 +355,7 @@ func (l *layout) lacksKill(f *folder, e *evidence, api string) (why i18n.Text, l
 			}
 		}
 	}
+
 	if e.usesTesterClnt {
 		return i18n.New("; its servers get a *tester.TesterClnt", "；它的服务器会得到 *tester.TesterClnt"), true
 	}
