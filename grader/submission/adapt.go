@@ -24,7 +24,8 @@ type adaptedCode struct {
 func adapt(c *checker) (*adaptedCode, error) {
 	a := &adaptedCode{checker: c}
 	if c.layout.year.classic && c.layout.usesStudentRaft() {
-		a.raftPersister, a.applyFields = c.findRaftPersister(), c.mapApplyFields()
+		a.raftPersister = c.findRaftPersister()
+		a.applyFields = c.mapApplyFields()
 	}
 	a.testerPersister = c.findTesterPersister()
 	a.additions = c.findAdditions(a.testerPersister)

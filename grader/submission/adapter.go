@@ -186,7 +186,8 @@ func (l *layout) findAdapter() error {
 			"请为实验添加 adapter/main.go.txt，或从 lab.star 里删除 packages。"))
 	}
 
-	bestYear, firstYear := 0, math.MaxInt
+	bestYear := 0
+	firstYear := math.MaxInt
 	for year := range all {
 		firstYear = min(firstYear, year)
 		if year <= l.year.year() && year > bestYear {
@@ -234,7 +235,9 @@ func (l *layout) findPackages(f *folder) error {
 	// Some packages are required only for certain designs. For example, kvraft is required only if the student's
 	// shardctrler stores its data in a kvraft group instead of a single kvsrv server.
 	src := keepIf(l.adapter.src, ifGroup, func(n []string) bool {
-		return l.packageImports(f, n[0], n[1]) && !l.packageImports(f, n[0], n[2]) && !l.namesOneServer(f, n[0])
+		client, replicated, single := n[0], n[1], n[2]
+		return l.packageImports(f, client, replicated) && !l.packageImports(f, client, single) &&
+			!l.namesOneServer(f, client)
 	})
 	var err error
 	l.adapter, err = parseAdapter("adapter", src)
@@ -294,7 +297,9 @@ func (l *layout) findPackage(f *folder, name string) string {
 // addMain adds package main to the tree: the adapter, the table of RPC handlers, and generated init functions.
 func (t *Tree) addMain() error {
 	t.Main = KitFolder + "/main"
-	src := keepIf(t.code.layout.adapter.src, ifDeclared, func(n []string) bool { return t.code.declaresType(n[0], n[1]) })
+	src := keepIf(t.code.layout.adapter.src, ifDeclared, func(n []string) bool {
+		return t.code.declaresType(n[0], n[1])
+	})
 	src = keepIf(src, ifVariables, func(n []string) bool { return t.code.hasVariables(n[0]) })
 	src, err := t.rewriteKitImports("adapter.go", src)
 	if err != nil {
@@ -499,7 +504,10 @@ func inCourseCheckout(f *folder, imports []string) bool {
 	}
 
 	return slices.ContainsFunc(usualDirs(raftPackage), func(dir string) bool {
-		l := layout{lab: Lab{Packages: []string{raftPackage}}, main: labPackage{name: raftPackage, dir: path.Join(f.base, dir)}}
+		l := layout{
+			lab:  Lab{Packages: []string{raftPackage}},
+			main: labPackage{name: raftPackage, dir: path.Join(f.base, dir)},
+		}
 		d := f.list(l.main.dir)
 		if !hasPackage(d, raftPackage) {
 			return false

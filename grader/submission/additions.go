@@ -32,7 +32,8 @@ func (c *checker) findAdditions(disk *testerPersister) []*file {
 		for _, s := range d.sources {
 			fset := token.NewFileSet()
 			if parsed, err := parser.ParseFile(fset, s.name, s.src, parser.ParseComments); err == nil && s.readError == "" {
-				p.files = append(p.files, &file{displayPath: c.folder.displayPath(path.Join(d.path, s.name)), src: s.src, ast: parsed, fset: fset})
+				displayPath := c.folder.displayPath(path.Join(d.path, s.name))
+				p.files = append(p.files, &file{displayPath: displayPath, src: s.src, ast: parsed, fset: fset})
 			}
 		}
 
@@ -197,7 +198,8 @@ func (c *checker) selectedNames(importPath string) map[string]bool {
 
 			local := ""
 			for _, spec := range f.ast.Imports {
-				if kit := framework[path.Base(strings.Trim(spec.Path.Value, "`\""))]; kit != "" && c.kitPaths[kit] == importPath {
+				kit := framework[path.Base(strings.Trim(spec.Path.Value, "`\""))]
+				if kit != "" && c.kitPaths[kit] == importPath {
 					local = importName(spec)
 				}
 			}

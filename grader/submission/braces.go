@@ -155,7 +155,10 @@ func bracesByDeclaration(src []byte) [][]brace {
 			groups = append(groups, nil)
 		case tok == token.LBRACE || tok == token.RBRACE:
 			last := &groups[len(groups)-1]
-			*last = append(*last, brace{at.Offset, tok == token.LBRACE, startsLine, indent, statementIndent})
+			*last = append(*last, brace{
+				offset: at.Offset, opens: tok == token.LBRACE, startsLine: startsLine,
+				indent: indent, statementIndent: statementIndent,
+			})
 		}
 	}
 

@@ -86,14 +86,21 @@ type checker struct {
 
 // check loads the lab's packages and the packages that they import.
 func check(f *folder, l *layout, src *Source) (*checker, error) {
-	others := newModuleResolver(f, l, src)
-	defer others.close()
+	modules := newModuleResolver(f, l, src)
+	defer modules.close()
 	c := &checker{
-		folder: f, layout: l, modules: others,
-		compileErrors: problems{max: f.limits.Problems}, refusals: problems{max: f.limits.Problems}, machineErrors: problems{max: f.limits.Problems},
-		omittedNames: make(map[string]i18n.Text), locations: make(map[string]location),
-		kitPaths: make(map[string]string), harnessNames: make(map[string]string), harnessReasons: make(map[string]i18n.Text),
-		importers: make(map[string]map[*file]string),
+		folder:         f,
+		layout:         l,
+		modules:        modules,
+		compileErrors:  problems{max: f.limits.Problems},
+		refusals:       problems{max: f.limits.Problems},
+		machineErrors:  problems{max: f.limits.Problems},
+		omittedNames:   make(map[string]i18n.Text),
+		locations:      make(map[string]location),
+		kitPaths:       make(map[string]string),
+		harnessNames:   make(map[string]string),
+		harnessReasons: make(map[string]i18n.Text),
+		importers:      make(map[string]map[*file]string),
 	}
 
 	var queue []*pkg
@@ -243,7 +250,9 @@ func (c *checker) load(p *pkg) bool {
 	}
 
 	// If the tests call no function of a package, it is treated as the course's code and not as part of the solution.
-	labIndex := slices.IndexFunc(c.layout.packages, func(l labPackage) bool { return l.dir == p.dir && len(l.functions) > 0 })
+	labIndex := slices.IndexFunc(c.layout.packages, func(l labPackage) bool {
+		return l.dir == p.dir && len(l.functions) > 0
+	})
 	if labIndex >= 0 {
 		c.dropHarness(p, &c.layout.packages[labIndex])
 	} else {

@@ -164,7 +164,8 @@ func (t *Tree) addAdvice(p Problem) Problem {
 		leftOut = cmp.Or(t.code.omittedNames[name], t.code.omittedNames[path.Dir(p.File)+"."+name])
 	}
 	for _, other := range t.code.pkgs {
-		if other.module != nil && slices.ContainsFunc(other.files, func(f *file) bool { return f.displayPath == p.File }) {
+		hasProblem := func(f *file) bool { return f.displayPath == p.File }
+		if other.module != nil && slices.ContainsFunc(other.files, hasProblem) {
 			p.Advice = i18n.Sprintf("%v %v", "%v%v", cmp.Or(leftOut, i18n.New(
 				"This file doesn't compile for WebAssembly, in which the grader runs your server.",
 				"评分器以 WebAssembly 运行你的服务器，但这个文件无法编译成 WebAssembly。")), other.dependencyAdvice())

@@ -64,7 +64,8 @@ func openFolder(src *Source) (*folder, error) {
 	}
 
 	if src.Files != nil {
-		f.fsys, f.base = src.Files, path.Clean(filepath.ToSlash(src.Dir))
+		f.fsys = src.Files
+		f.base = path.Clean(filepath.ToSlash(src.Dir))
 		if !fs.ValidPath(f.base) {
 			return nil, fail(Usage, nil, i18n.Sprintf(
 				"%q is not a path inside of the submission",
@@ -124,7 +125,10 @@ func (f *folder) open(abs, base string) error {
 	}
 
 	f.close()
-	f.root, f.dir, f.fsys, f.base = root, abs, root.FS(), base
+	f.root = root
+	f.dir = abs
+	f.fsys = root.FS()
+	f.base = base
 	f.dirs = make(map[string]*dir)
 	return nil
 }
@@ -258,7 +262,8 @@ func (f *folder) list(p string) *dir {
 
 // addSource reads a Go file and adds it to d.sources, or to d.skipped if build constraints exclude it.
 func (f *folder) addSource(d *dir, name string) {
-	s, p := source{name: name}, path.Join(d.path, name)
+	s := source{name: name}
+	p := path.Join(d.path, name)
 
 	var err error
 	s.src, err = f.readFile(p, f.limits.FileSize)

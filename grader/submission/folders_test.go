@@ -195,7 +195,8 @@ func runCase(t *testing.T, archive *txtar.Archive) string {
 	}
 
 	if asFS {
-		src.Files, src.Dir = os.DirFS(root), path.Clean(dir)
+		src.Files = os.DirFS(root)
+		src.Dir = path.Clean(dir)
 		if other := describeOutcome(src, nil); other != got {
 			t.Errorf("as an fs.FS, expected:\n%s\nfound:\n%s", got, other)
 		}

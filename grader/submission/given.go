@@ -76,7 +76,10 @@ func (l *layout) addGiven(f *folder) error {
 				return fmt.Errorf("%s: %v", s.givenPath, bad)
 			}
 			if l.edition.GoMod == "" {
-				l.edition.Module, l.edition.GoMod, l.goLine, l.mod = m.module, s.givenPath, cmp.Or(m.goLine, l.goLine), m
+				l.edition.Module = m.module
+				l.edition.GoMod = s.givenPath
+				l.goLine = cmp.Or(m.goLine, l.goLine)
+				l.mod = m
 			}
 		case pkg == ".":
 			return fmt.Errorf("%s: move it to the folder of its package, such as given/raft", s.givenPath)
@@ -104,5 +107,8 @@ func (f *folder) addGivenFile(p string, s source) {
 	}
 
 	d.sources[i] = s
-	d.skipped = append(d.skipped, Skipped{f.displayPath(path.Join(p, s.name)), i18n.New("replaced by the lab's version", "由实验提供的版本代替")})
+	d.skipped = append(d.skipped, Skipped{
+		Path: f.displayPath(path.Join(p, s.name)),
+		Why:  i18n.New("replaced by the lab's version", "由实验提供的版本代替"),
+	})
 }

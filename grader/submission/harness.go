@@ -83,7 +83,8 @@ func (c *checker) dropHarness(p *pkg, labPkg *labPackage) {
 	c.keepHelpers(p, append(dropped, c.testAndLinuxFiles(p)...), labPkg == nil && len(dropped) > 0)
 	if len(p.files) == 0 {
 		// Nothing is left of the package. Restore its files, so that their forbidden imports are reported.
-		p.files, c.skipped = all, c.skipped[:skipped] // report what these files import
+		p.files = all
+		c.skipped = c.skipped[:skipped]
 	}
 	if labPkg == nil && len(dropped) > 0 {
 		// Also record the qualified names, which appear in the compiler's errors about other packages.
@@ -161,7 +162,8 @@ func (c *checker) findTestOnlyUse(f *file) i18n.Text {
 // isForServers reports whether servers or clerks may use a name of package tester. Only
 // tests use the other names.
 func (c *checker) isForServers(name string) bool {
-	if len(c.layout.lab.servicePackages()) > 0 && slices.Contains([]string{"Clnt", "Tgid", "GRP0", "IService", "ServerName"}, name) {
+	forServices := []string{"Clnt", "Tgid", "GRP0", "IService", "ServerName"}
+	if len(c.layout.lab.servicePackages()) > 0 && slices.Contains(forServices, name) {
 		return true
 	}
 	return name == "Persister" || strings.Contains(name, "Annotat")

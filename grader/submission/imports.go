@@ -33,9 +33,10 @@ func (c *checker) checkImport(p *pkg, f *file, spec *ast.ImportSpec) {
 
 	own := imp == module || strings.HasPrefix(imp, module+"/")
 	if imp[0] == '.' {
-		reason, advice = i18n.New(
+		reason = i18n.New(
 			"relative imports don't work in a module",
-			"模块里不能使用相对导入"), i18n.Sprintf(
+			"模块里不能使用相对导入")
+		advice = i18n.Sprintf(
 			"Use the full import path: %s",
 			"请使用完整的导入路径：%s", module+"/"+path.Base(imp))
 	}
@@ -67,7 +68,8 @@ func (c *checker) checkImport(p *pkg, f *file, spec *ast.ImportSpec) {
 		if kit == "raftapi" && c.usesStudentAPI(want) {
 			c.checkStudentImport(p, f, spec, want)
 		}
-	case slices.Contains(strings.Split(imp, "/"), KitFolder) || imp == graderModule || strings.HasPrefix(imp, graderModule+"/"):
+	case slices.Contains(strings.Split(imp, "/"), KitFolder),
+		imp == graderModule, strings.HasPrefix(imp, graderModule+"/"):
 		c.refusals.add(f.problem(spec.Path.Pos(), i18n.Sprintf(
 			"import %q is not allowed: the grader uses that name itself",
 			"不允许 import %q：评分器自己使用这个名称", imp), i18n.New(
@@ -171,7 +173,8 @@ func (c *checker) checkStudentImport(p *pkg, f *file, spec *ast.ImportSpec, imp 
 
 	// A go.mod between the package and the module's root puts the package into another module.
 	for at := dir; at != c.layout.root; at = path.Dir(at) {
-		if d := c.folder.list(at); d != nil && d.hasGoMod && !slices.Contains(slices.Collect(maps.Values(c.layout.localModules)), at) {
+		d := c.folder.list(at)
+		if d != nil && d.hasGoMod && !slices.Contains(slices.Collect(maps.Values(c.layout.localModules)), at) {
 			c.refusals.add(f.problem(spec.Path.Pos(), i18n.Sprintf(
 				"package %s belongs to another module: there is a go.mod in %s",
 				"包 %s 属于另一个模块：%s 里有 go.mod", imp, c.folder.displayPath(at)), i18n.Sprintf(

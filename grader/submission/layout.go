@@ -218,7 +218,8 @@ func (l *layout) findSrcAbove(f *folder, imports []string) {
 			if err != nil || f.open(at, filepath.ToSlash(rel)) != nil {
 				return
 			}
-			l.main.dir, l.isGopath = f.base, true
+			l.main.dir = f.base
+			l.isGopath = true
 			return
 		}
 		if _, err := os.Lstat(filepath.Join(at, ".git")); err == nil || filepath.Dir(at) == at {
@@ -258,7 +259,8 @@ func (l *layout) useModule(f *folder, root string) error {
 		}}}
 	}
 
-	l.edition.Module, l.edition.GoMod = m.module, f.displayPath(p)
+	l.edition.Module = m.module
+	l.edition.GoMod = f.displayPath(p)
 	return nil
 }
 

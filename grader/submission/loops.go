@@ -50,7 +50,8 @@ func (f *file) instrumentLoops(path string, n int) {
 	}
 
 	f.insert(f.ast.Name.End(), "; import raftlabsched "+strconv.Quote(path))
-	f.edits = append(f.edits, edit{from: len(f.src), to: len(f.src), text: fmt.Sprintf("\nvar %s [%d]raftlabsched.Loop\n", loops, count)})
+	decl := fmt.Sprintf("\nvar %s [%d]raftlabsched.Loop\n", loops, count)
+	f.edits = append(f.edits, edit{from: len(f.src), to: len(f.src), text: decl})
 }
 
 // removeTurns removes the calls that instrumentLoops inserted, so that static analysis sees the loops as the student
@@ -105,5 +106,5 @@ func isCountingLoop(loop *ast.ForStmt) bool {
 // insert records an edit that inserts text at the given position in the compiled copy of f.
 func (f *file) insert(before token.Pos, text string) {
 	at := f.fset.PositionFor(before, false)
-	f.edits = append(f.edits, edit{at.Offset, at.Offset, at.Line, at.Column, text})
+	f.edits = append(f.edits, edit{from: at.Offset, to: at.Offset, line: at.Line, col: at.Column, text: text})
 }

@@ -42,7 +42,13 @@ type moduleResolver struct {
 }
 
 func newModuleResolver(f *folder, l *layout, src *Source) *moduleResolver {
-	m := &moduleResolver{student: f, loaded: make(map[string]*Module), versions: make(map[string]string), replaced: l.mod.replaced, local: l.localModules}
+	m := &moduleResolver{
+		student:  f,
+		loaded:   make(map[string]*Module),
+		versions: make(map[string]string),
+		replaced: l.mod.replaced,
+		local:    l.localModules,
+	}
 	m.openCache(src)
 
 	// If the instructor lists the allowed modules, the student's versions and vendor folder are ignored.
@@ -219,7 +225,8 @@ func (m *moduleResolver) find(importPath string, direct bool) (location, *Error)
 	}
 
 	if m.vendor != "" {
-		mod, dir := m.vendored[importPath], path.Join(m.vendor, importPath)
+		mod := m.vendored[importPath]
+		dir := path.Join(m.vendor, importPath)
 		if ok, _ := m.student.isDir(dir); mod == nil || !ok {
 			return notFound(Compile, i18n.New(
 				"it is not in the folder vendor",
@@ -390,8 +397,10 @@ func (c *checker) readDependency(p *pkg, at location) bool {
 
 	for i, s := range d.sources {
 		f := &file{
-			displayPath: at.f.displayPath(path.Join(at.dir, s.name)), path: path.Join("vendor", p.importPath, portableName(s.name)),
-			src: s.src, fset: token.NewFileSet(),
+			displayPath: at.f.displayPath(path.Join(at.dir, s.name)),
+			path:        path.Join("vendor", p.importPath, portableName(s.name)),
+			src:         s.src,
+			fset:        token.NewFileSet(),
 		}
 		c.otherFileCount++
 		c.totalSize += int64(len(s.src))

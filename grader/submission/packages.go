@@ -80,7 +80,8 @@ func (t *Tree) Packages(goVersion string) (map[string]*Package, error) {
 
 func (p *Package) addImports(specs []*ast.ImportSpec) {
 	for _, spec := range specs {
-		if imp, err := strconv.Unquote(spec.Path.Value); err == nil && imp != "unsafe" && !slices.Contains(p.Imports, imp) {
+		imp, err := strconv.Unquote(spec.Path.Value)
+		if err == nil && imp != "unsafe" && !slices.Contains(p.Imports, imp) {
 			p.Imports = append(p.Imports, imp)
 		}
 	}

@@ -156,7 +156,8 @@ func (c *checker) instrumentSaves(methods map[string]*ast.FuncDecl, methodFiles 
 	locks := make(map[string]bool)
 	calledUnderLock := make(map[string]bool)
 	for name, fn := range methods {
-		writes[name], locks[name] = writesReceiver(fn), callsLock(fn)
+		writes[name] = writesReceiver(fn)
+		locks[name] = callsLock(fn)
 	}
 
 	for changed := true; changed; {
@@ -182,7 +183,9 @@ func (c *checker) instrumentSaves(methods map[string]*ast.FuncDecl, methodFiles 
 			f := methodFiles[name]
 			at := f.fset.PositionFor(fn.Body.Lbrace, false)
 			report := fmt.Sprintf(" defer %s(%s);", saveHook, pointerReceiverName(fn))
-			f.edits = append(f.edits, edit{at.Offset + 1, at.Offset + 1, at.Line, at.Column + 1, report})
+			f.edits = append(f.edits, edit{
+				from: at.Offset + 1, to: at.Offset + 1, line: at.Line, col: at.Column + 1, text: report,
+			})
 		}
 	}
 }
@@ -237,7 +240,8 @@ func writesReceiver(fn *ast.FuncDecl) bool {
 func callsLock(fn *ast.FuncDecl) bool {
 	found := false
 	ast.Inspect(fn.Body, func(n ast.Node) bool {
-		if sel, ok := n.(*ast.SelectorExpr); ok && sel.Sel.Name == "Lock" && isIdent(rootOperand(sel.X), pointerReceiverName(fn)) {
+		sel, ok := n.(*ast.SelectorExpr)
+		if ok && sel.Sel.Name == "Lock" && isIdent(rootOperand(sel.X), pointerReceiverName(fn)) {
 			found = true
 		}
 		return true
@@ -250,7 +254,8 @@ func calledMethods(fn *ast.FuncDecl) []string {
 	var names []string
 	ast.Inspect(fn.Body, func(n ast.Node) bool {
 		if call, ok := n.(*ast.CallExpr); ok {
-			if sel, ok := call.Fun.(*ast.SelectorExpr); ok && pointerReceiverName(fn) != "" && isIdent(sel.X, pointerReceiverName(fn)) {
+			sel, ok := call.Fun.(*ast.SelectorExpr)
+			if ok && pointerReceiverName(fn) != "" && isIdent(sel.X, pointerReceiverName(fn)) {
 				names = append(names, sel.Sel.Name)
 			}
 		}
@@ -356,7 +361,8 @@ func (d *persisterInfo) glueSnippets(from string) (create, snapshot, restore str
 
 // classicGlue generates the file in package raft that connects Make, Persister and ApplyMsg to the simulator.
 func (c *adaptedCode) classicGlue(g courseYear) []byte {
-	text, d := classicText, c.raftPersister
+	text := classicText
+	d := c.raftPersister
 	server := serverText
 	if g.noSnapshots {
 		server, _, _ = strings.Cut(server, "// Snapshot")
@@ -390,8 +396,14 @@ func (c *adaptedCode) classicGlue(g courseYear) []byte {
 	}
 
 	return []byte(strings.NewReplacer(
-		"GUEST", c.kitPath("guest"), "SYNC", c.kitPath("sync"), "STATE", d.state, "READSNAPSHOT", restore, "SNAPSHOT", snapshot,
-		"NEWDISK", create, "FIELDS", strings.Join(fields, "\n"), "SERVICE", strings.Join(service, "\n"),
+		"GUEST", c.kitPath("guest"),
+		"SYNC", c.kitPath("sync"),
+		"STATE", d.state,
+		"READSNAPSHOT", restore,
+		"SNAPSHOT", snapshot,
+		"NEWDISK", create,
+		"FIELDS", strings.Join(fields, "\n"),
+		"SERVICE", strings.Join(service, "\n"),
 	).Replace(text))
 }
 

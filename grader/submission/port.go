@@ -134,7 +134,8 @@ func (c *checker) port(f *file, at location) {
 	}
 
 	slices.SortStableFunc(edits, func(a, b edit) int { return a.from - b.from })
-	f.src, f.fset = splice(f.src, edits), token.NewFileSet()
+	f.src = splice(f.src, edits)
+	f.fset = token.NewFileSet()
 	f.ast = parse(f.fset, f.displayPath, f.src, &c.refusals)
 }
 

@@ -62,7 +62,8 @@ func TestConfine(t *testing.T) {
 
 	o.Confine = true
 	_, err = submission.Prepare(o)
-	if kind, text := kindOf(t, err); kind != submission.Compile || !strings.Contains(text, "example.com/lab/solution not found") {
+	kind, text := kindOf(t, err)
+	if kind != submission.Compile || !strings.Contains(text, "example.com/lab/solution not found") {
 		t.Errorf("with Confine: %s: %s", kind, text)
 	}
 }

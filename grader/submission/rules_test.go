@@ -11,7 +11,8 @@ import (
 
 // Every allowed package is in the standard library, and none depends on a package such as net or os/exec.
 func TestAllowedPackages(t *testing.T) {
-	c := exec.Command("go", append([]string{"list", "-deps", "-f", "{{.ImportPath}} {{.Standard}}"}, slices.Sorted(maps.Keys(allowedPackages))...)...)
+	args := []string{"list", "-deps", "-f", "{{.ImportPath}} {{.Standard}}"}
+	c := exec.Command("go", append(args, slices.Sorted(maps.Keys(allowedPackages))...)...)
 	c.Env = append(os.Environ(), "GOOS=wasip1", "GOARCH=wasm", "GOFLAGS=", "CGO_ENABLED=0")
 	c.Stderr = os.Stderr
 	out, err := c.Output()

@@ -328,6 +328,7 @@ func declaresFunc(d *dir, name string) bool {
 
 // lacksFunc reports whether all files in d could be read, and none of them declares the named function.
 func lacksFunc(d *dir, name string) bool {
-	unread := d.truncated || len(d.links) > 0 || slices.ContainsFunc(d.sources, func(s source) bool { return s.readError != "" })
+	unread := d.truncated || len(d.links) > 0 ||
+		slices.ContainsFunc(d.sources, func(s source) bool { return s.readError != "" })
 	return !unread && !declaresFunc(d, name)
 }

@@ -109,9 +109,10 @@ func (c *adaptedCode) checkRequiredFuncs() error {
 				if mk, f := p.findFunc("", "Make"); mk != nil {
 					at = f.problem(mk.Pos(), i18n.Text{}, i18n.Text{})
 				}
-				at.Reason, at.Advice = i18n.New(
+				at.Reason = i18n.New(
 					"there is no type named Raft",
-					"没有名为 Raft 的类型"), i18n.New(
+					"没有名为 Raft 的类型")
+				at.Advice = i18n.New(
 					"RPCs are named after it (\"Raft.RequestVote\"). Declare: type Raft struct { ... }",
 					`RPC 以它命名（"Raft.RequestVote"）。请声明：type Raft struct { ... }`)
 				ps.add(at)

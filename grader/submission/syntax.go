@@ -50,7 +50,9 @@ func (f *file) problem(pos token.Pos, reason, advice i18n.Text) Problem {
 func (f *file) replaceImport(spec *ast.ImportSpec, path string) {
 	at := f.fset.PositionFor(spec.Path.Pos(), false)
 	end := at.Offset + len(spec.Path.Value)
-	f.edits = append(f.edits, edit{at.Offset, end, at.Line, at.Column, importClause(spec, path)})
+	f.edits = append(f.edits, edit{
+		from: at.Offset, to: end, line: at.Line, col: at.Column, text: importClause(spec, path),
+	})
 }
 
 // mentions reports whether f refers to name.member, such as rand.Seed. spec is the import of that package, which may

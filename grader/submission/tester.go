@@ -184,8 +184,9 @@ func differsFromCourse(f *file) bool {
 			return false
 		}
 
-		body := joinTokens(f.src[f.fset.PositionFor(fn.Body.Pos(), false).Offset:f.fset.PositionFor(fn.Body.End(), false).Offset])
-		return !strings.HasPrefix(body, "{ panic ( ") && fmt.Sprintf("%.8x", sha256.Sum256([]byte(body))) != courseBodyHashes[fn.Name.Name]
+		body := joinTokens(f.src[f.offset(fn.Body.Pos()):f.offset(fn.Body.End())])
+		isStub := strings.HasPrefix(body, "{ panic ( ")
+		return !isStub && fmt.Sprintf("%.8x", sha256.Sum256([]byte(body))) != courseBodyHashes[fn.Name.Name]
 	})
 }
 

@@ -64,7 +64,9 @@ func layOut(a *adaptedCode) (*Tree, error) {
 			t.Files[file.path] = file.rewritten()
 			t.parsedFiles[file.path] = file
 			if p.module == nil && !file.given {
-				t.Sources = append(t.Sources, SourceFile{file.displayPath, p.importPath + "/" + path.Base(file.path), file.src})
+				t.Sources = append(t.Sources, SourceFile{
+					Path: file.displayPath, Module: p.importPath + "/" + path.Base(file.path), Data: file.src,
+				})
 			}
 		}
 		if i == 0 {
@@ -76,12 +78,14 @@ func layOut(a *adaptedCode) (*Tree, error) {
 	// Add the student's changes to the packages that the kit replaces.
 	if own := a.testerPersister; own != nil {
 		t.parsedFiles[own.file.path] = own.file
-		t.Sources = append(t.Sources, SourceFile{own.file.displayPath, a.kitPaths["tester"] + "/persister.go", own.file.src})
+		t.Sources = append(t.Sources, SourceFile{
+			Path: own.file.displayPath, Module: a.kitPaths["tester"] + "/persister.go", Data: own.file.src,
+		})
 	}
 	for _, f := range a.additions {
 		t.Files[f.path] = f.rewritten()
 		t.parsedFiles[f.path] = f
-		t.Sources = append(t.Sources, SourceFile{f.displayPath, t.Module + "/" + f.path, f.src})
+		t.Sources = append(t.Sources, SourceFile{Path: f.displayPath, Module: t.Module + "/" + f.path, Data: f.src})
 	}
 	slices.SortFunc(t.Sources[mainFiles:], func(a, b SourceFile) int { return strings.Compare(a.Path, b.Path) })
 

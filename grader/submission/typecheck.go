@@ -194,7 +194,8 @@ func (r *typeRun) recordError(fset *token.FileSet, err error) {
 	case f != nil:
 		if strings.HasPrefix(e.Msg, "\t") { // details about the previous error
 			if n := len(r.ps.list); n > 0 {
-				r.ps.list[n-1].Reason = r.ps.list[n-1].Reason.Add(i18n.Verbatim("\n" + r.t.restoreNames(strings.TrimSpace(e.Msg))))
+				details := i18n.Verbatim("\n" + r.t.restoreNames(strings.TrimSpace(e.Msg)))
+				r.ps.list[n-1].Reason = r.ps.list[n-1].Reason.Add(details)
 			}
 			return
 		}

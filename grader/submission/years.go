@@ -111,7 +111,8 @@ func (l *layout) collectEvidence(f *folder, imports []string) *evidence {
 	if !l.lab.HasRaft() {
 		for _, name := range l.lab.Packages[1:] {
 			if other := f.list(l.findPackage(f, name)); other != nil {
-				imports, sources = slices.Concat(imports, importsOf(other)), slices.Concat(sources, other.sources)
+				imports = slices.Concat(imports, importsOf(other))
+				sources = slices.Concat(sources, other.sources)
 			}
 		}
 	}
@@ -136,7 +137,8 @@ func (l *layout) collectEvidence(f *folder, imports []string) *evidence {
 					e.hasSave = e.hasSave || decl.Name.Name == "Save"
 				case decl.Recv == nil && decl.Name.Name == "Make":
 					params := decl.Type.Params
-					e.takesOwnApplyMsg = params.NumFields() > 0 && gotypes.ExprString(params.List[len(params.List)-1].Type) == "chan ApplyMsg"
+					e.takesOwnApplyMsg = params.NumFields() > 0 &&
+						gotypes.ExprString(params.List[len(params.List)-1].Type) == "chan ApplyMsg"
 					e.noDisk = e.takesOwnApplyMsg && params.NumFields() == 3
 					for _, p := range decl.Type.Params.List {
 						if star, ok := p.Type.(*ast.StarExpr); ok && isIdent(star.X, "Persister") {
@@ -276,17 +278,18 @@ func (l *layout) recognizeYear(f *folder, e *evidence) (name string, why i18n.Te
 
 	// Through 2024, package raft declares Persister and ApplyMsg ("classic"). A student may have moved the Persister
 	// to another package, so a local ApplyMsg is enough if the code imports none of the newer packages.
-	movedPersister := l.main.name == raftPackage && e.takesOwnApplyMsg && e.findImport("tester1")+e.findImport("tester")+e.findImport("raftapi") == ""
+	importsNewer := e.findImport("tester1") != "" || e.findImport("tester") != "" || e.findImport("raftapi") != ""
+	movedPersister := l.main.name == raftPackage && e.takesOwnApplyMsg && !importsNewer
 	// Package raftapi was introduced in 2025, so a type Persister is no sign of an older year in code that imports it.
 	ownPersister := e.declaresPersister && e.findImport("raftapi") == ""
 	if classic := e.takesOwnPersister || movedPersister || ownPersister; !classic {
 		tester := e.findImport("tester1")
 		api := e.findImport("raftapi")
 		switch {
-		case l.main.name != raftPackage && e.findImport("labrpc") != "" && tester+api+e.findImport("tester")+e.findImport("kvapi") == "":
+		case l.main.name != raftPackage && e.findImport("labrpc") != "" && !importsNewer && e.findImport("kvapi") == "":
 			return "6.5840-2024", i18n.Sprintf("; it imports %s, but not tester1", "；它导入 %s，但没有导入 tester1", e.findImport("labrpc"))
 		case tester != "":
-			if why, no := l.lacksKill(f, e, api); no {
+			if why, lacks := l.lacksKill(f, e, api); lacks {
 				return "6.5840-2026", why
 			}
 			return "6.5840-2025", i18n.Sprintf("; it imports %s", "；它导入 %s", tester)
@@ -310,7 +313,9 @@ func (l *layout) recognizeYear(f *folder, e *evidence) (name string, why i18n.Te
 	if e.findTest("Test", "2") != "" {
 		// Each of these years added a snapshot test, so the newest test that is present identifies the year.
 		for _, y := range []struct{ name, test string }{
-			{"6.5840-2023", "TestSnapshotInit"}, {"6.824-2022", "TestSnapshotAllCrash"}, {"6.824-2021", "TestSnapshotBasic"},
+			{"6.5840-2023", "TestSnapshotInit"},
+			{"6.824-2022", "TestSnapshotAllCrash"},
+			{"6.824-2021", "TestSnapshotBasic"},
 		} {
 			if t := e.findTest(y.test, "2"); t != "" {
 				return y.name, testReason(t)
