@@ -1,5 +1,9 @@
 package submission
 
+// This file preserves the helpers that students add to the course's packages labgob, labrpc and tester, such as a
+// method of ClientEnd that retries a call. The grader replaces these packages with the versions in labs/kit ("the
+// kit"). The helpers that the server uses are extracted from the student's files and compiled into the kit's package.
+
 import (
 	"go/ast"
 	"go/parser"
@@ -9,40 +13,39 @@ import (
 	"strings"
 )
 
-// Students add helpers to the course's packages, such as a function that encodes a
-// value or a method of ClientEnd that retries. The kit replaces these packages. The
-// helpers that the server uses are compiled together with the kit's package, and the
-// rest of the file becomes blank.
-
-// findAdditions returns one file for each of the student's files with such helpers. The file of
-// disk, which may be nil, is compiled as a whole.
-func (c *checker) findAdditions(disk *ownDisk) []*file {
+// findAdditions returns copies of the student's files in labgob, labrpc and tester that contain only the added helpers
+// that the server uses. If disk is not nil, the declarations in its file are excluded, because that file is compiled
+// as a whole.
+func (c *checker) findAdditions(disk *testerPersister) []*file {
 	var found []*file
 	for _, name := range []string{"labgob", "labrpc", "tester"} {
-		imp := c.kit[name]
-		if !strings.HasPrefix(imp, c.l.edition.Module+"/") {
+		imp := c.kitPaths[name]
+		if !strings.HasPrefix(imp, c.layout.edition.Module+"/") {
 			continue
 		}
-		d := c.f.list(c.ownDir(imp))
+		d := c.folder.list(c.packageDir(imp))
 		if d == nil {
 			continue
 		}
+
 		p := &pkg{dir: d.path, importPath: imp}
 		for _, s := range d.sources {
 			fset := token.NewFileSet()
-			if parsed, err := parser.ParseFile(fset, s.name, s.src, parser.ParseComments); err == nil && s.bad == "" {
-				p.files = append(p.files, &file{shown: c.f.shown(path.Join(d.path, s.name)), src: s.src, ast: parsed, fset: fset})
+			if parsed, err := parser.ParseFile(fset, s.name, s.src, parser.ParseComments); err == nil && s.readError == "" {
+				displayPath := c.folder.displayPath(path.Join(d.path, s.name))
+				p.files = append(p.files, &file{displayPath: displayPath, src: s.src, ast: parsed, fset: fset})
 			}
 		}
+
 		compiled := c.kitNames(name)
 		if disk != nil && name == "tester" {
 			addNames(compiled, disk.file.ast)
 		}
-		for _, f := range c.addedTo(p, compiled) {
-			f.path = strings.TrimPrefix(imp, c.l.edition.Module+"/") + "/own_" + path.Base(f.shown)
-			c.directives(f)
+		for _, f := range c.extractAdditions(p, compiled) {
+			f.path = strings.TrimPrefix(imp, c.layout.edition.Module+"/") + "/own_" + path.Base(f.displayPath)
+			c.checkDirectives(f)
 			for _, spec := range f.ast.Imports {
-				c.importSpec(p, f, spec)
+				c.checkImport(p, f, spec)
 			}
 			found = append(found, f)
 		}
@@ -50,22 +53,24 @@ func (c *checker) findAdditions(disk *ownDisk) []*file {
 	return found
 }
 
-// addedToTester returns the names in the student's own files in package tester, such as one with
-// DPrintf. Those files import only what a server may import of the standard library. The course's
-// files need more, or the kit has their names.
-func (c *checker) addedToTester(importPath string) map[string]bool {
-	if c.ownTester != nil {
-		return c.ownTester
+// namesAddedToTester returns the set of names that the student added to package tester, such as DPrintf. A name counts
+// as added if the kit does not declare it, and its file imports only allowed standard packages. None of the course's
+// original declarations meets both conditions.
+func (c *checker) namesAddedToTester(importPath string) map[string]bool {
+	if c.testerAdditions != nil {
+		return c.testerAdditions
 	}
-	c.ownTester = make(map[string]bool)
-	d := c.f.list(c.ownDir(importPath))
+
+	c.testerAdditions = make(map[string]bool)
+	d := c.folder.list(c.packageDir(importPath))
 	if d == nil {
 		return nil
 	}
+
 	kit := c.kitNames("tester")
 	needsMore := func(spec *ast.ImportSpec) bool {
-		ok, _, _ := Allowed(unquoted(spec.Path.Value))
-		return !ok || unquoted(spec.Path.Value) == "testing"
+		ok, _, _ := Allowed(unquote(spec.Path.Value))
+		return !ok || unquote(spec.Path.Value) == "testing"
 	}
 	for _, s := range d.sources {
 		f, err := parser.ParseFile(token.NewFileSet(), s.name, s.src, 0)
@@ -74,27 +79,27 @@ func (c *checker) addedToTester(importPath string) map[string]bool {
 		}
 		for name := range f.Scope.Objects {
 			_, replaced := kit[name]
-			c.ownTester[name] = !replaced
+			c.testerAdditions[name] = !replaced
 		}
 	}
-	return c.ownTester
+	return c.testerAdditions
 }
 
-// addedTo returns the declarations in a framework package that the server uses and that
-// the kit's package, which declares the names in kit, doesn't have.
-func (c *checker) addedTo(p *pkg, kit map[string]string) []*file {
-	declared := make(map[string]*helper)
-	methods := make(map[string][]*helper)
-	ofKit := make(map[string][]*helper) // methods of the kit's types, by their own names
+// extractAdditions returns copies of p's files, reduced to the declarations that the server needs and that the kit's
+// replacement for p lacks. The keys of kit are the names that the replacement declares.
+func (c *checker) extractAdditions(p *pkg, kit map[string]string) []*file {
+	declared := make(map[string]*helper)         // functions, types, variables and constants, by name
+	methods := make(map[string][]*helper)        // methods of types that the kit lacks, by receiver type
+	kitTypeMethods := make(map[string][]*helper) // extra methods of the kit's types, by method name
 	for _, f := range p.files {
 		for _, d := range f.ast.Decls {
 			h := newHelper(f, d)
 			if fn, ok := d.(*ast.FuncDecl); ok && fn.Recv != nil {
-				owner := receiver(fn)
+				owner := receiverType(fn)
 				if _, replaced := kit[owner]; !replaced {
 					methods[owner] = append(methods[owner], h)
-				} else if _, replaced := kit[owner+"."+fn.Name.Name]; !replaced && owner != diskType {
-					ofKit[fn.Name.Name] = append(ofKit[fn.Name.Name], h)
+				} else if _, replaced := kit[owner+"."+fn.Name.Name]; !replaced && owner != persisterType {
+					kitTypeMethods[fn.Name.Name] = append(kitTypeMethods[fn.Name.Name], h)
 				}
 			} else if _, replaced := kit[strings.Join(h.names, ",")]; !replaced {
 				for _, n := range h.names {
@@ -103,35 +108,38 @@ func (c *checker) addedTo(p *pkg, kit map[string]string) []*file {
 			}
 		}
 	}
-	dropCourseMethods(ofKit, kit)
-	used := c.selected(p.importPath)
+	dropCourseMethods(kitTypeMethods, kit)
+
+	used := c.selectedNames(p.importPath)
 	var wanted []*helper
 	for n, h := range declared {
 		if used[n] {
 			wanted = append(wanted, h)
 		}
 	}
-	for n, all := range ofKit {
+	for n, all := range kitTypeMethods {
 		if used["."+n] {
 			wanted = append(wanted, all...)
 		}
 	}
+
 	kept := make(map[ast.Decl]bool)
 	for _, h := range wanted {
-		if all, ok := c.closure(h, declared, methods, ofKit); ok {
+		if all, ok := c.helperClosure(h, declared, methods, kitTypeMethods); ok {
 			for _, h := range all {
 				kept[h.decl] = true
 			}
 		}
 	}
+
 	var parts []*file
 	for _, f := range p.files {
 		decls := slices.DeleteFunc(slices.Clone(f.ast.Decls), func(d ast.Decl) bool { return !kept[d] })
 		if len(decls) == 0 {
 			continue
 		}
-		part := &file{shown: f.shown, src: f.only(decls), fset: token.NewFileSet()}
-		part.ast = parse(part.fset, part.shown, part.src, &c.broken)
+		part := &file{displayPath: f.displayPath, src: f.blankAllExcept(decls), fset: token.NewFileSet()}
+		part.ast = parse(part.fset, part.displayPath, part.src, &c.compileErrors)
 		if part.ast != nil {
 			parts = append(parts, part)
 		}
@@ -139,18 +147,21 @@ func (c *checker) addedTo(p *pkg, kit map[string]string) []*file {
 	return parts
 }
 
-// dropCourseMethods removes the course's own methods of the kit's types. The names that
-// a server selects don't tell them apart: every server selects Call. But they need the
-// course's fields, which the kit's types don't have. A student's method calls others.
+// dropCourseMethods removes the course's original methods from the map, leaving the methods that the student added to
+// the kit's types.
+//
+// Checking which method names the server uses is not enough, because a name such as Call appears in every server.
+// Instead, a method is removed if it uses a member of its receiver that would not exist in the build. The course's
+// methods access fields that the kit's types lack, while a student's helper only calls other methods.
 func dropCourseMethods(methods map[string][]*helper, kit map[string]string) {
 	for changed := true; changed; {
 		changed = false
 		for name, all := range methods {
 			left := slices.DeleteFunc(slices.Clone(all), func(h *helper) bool {
 				fn := h.decl.(*ast.FuncDecl)
-				return slices.ContainsFunc(ownSelections(fn), func(member string) bool {
-					_, ok := kit[receiver(fn)+"."+member]
-					added := func(h *helper) bool { return h.names[0] == receiver(fn) }
+				return slices.ContainsFunc(receiverSelections(fn), func(member string) bool {
+					_, ok := kit[receiverType(fn)+"."+member]
+					added := func(h *helper) bool { return h.names[0] == receiverType(fn) }
 					return !ok && !slices.ContainsFunc(methods[member], added)
 				})
 			})
@@ -160,8 +171,8 @@ func dropCourseMethods(methods map[string][]*helper, kit map[string]string) {
 	}
 }
 
-// ownSelections returns the fields and methods that a method selects from its receiver.
-func ownSelections(fn *ast.FuncDecl) []string {
+// receiverSelections returns the names of the receiver's fields and methods that fn uses.
+func receiverSelections(fn *ast.FuncDecl) []string {
 	var names []string
 	ast.Inspect(fn, func(n ast.Node) bool {
 		if sel, ok := n.(*ast.SelectorExpr); ok {
@@ -175,21 +186,24 @@ func ownSelections(fn *ast.FuncDecl) []string {
 	return names
 }
 
-// selected returns the names that the student's code selects from a package. With a dot
-// before them, it returns the names that the code selects from any value.
-func (c *checker) selected(importPath string) map[string]bool {
+// selectedNames returns the names that the student's code uses in selector expressions. Every expression x.Name adds
+// the key ".Name". If x is the kit package with the given import path, it also adds the key "Name".
+func (c *checker) selectedNames(importPath string) map[string]bool {
 	names := make(map[string]bool)
 	for _, p := range c.pkgs {
 		for _, f := range p.files {
 			if p.module != nil {
 				continue
 			}
+
 			local := ""
 			for _, spec := range f.ast.Imports {
-				if kit := framework[path.Base(strings.Trim(spec.Path.Value, "`\""))]; kit != "" && c.kit[kit] == importPath {
+				kit := framework[path.Base(strings.Trim(spec.Path.Value, "`\""))]
+				if kit != "" && c.kitPaths[kit] == importPath {
 					local = importName(spec)
 				}
 			}
+
 			ast.Inspect(f.ast, func(n ast.Node) bool {
 				if sel, ok := n.(*ast.SelectorExpr); ok {
 					names["."+sel.Sel.Name] = true

@@ -1,5 +1,14 @@
 package submission
 
+// This file implements Source.OnReference, which runs a student's service, such as a key/value store, on the grader's
+// reference Raft. The student's package raft is not compiled. Three layers replace it:
+//
+//   - the core, which is this project's top-level package raft;
+//   - labs/kit/coreraft, which wraps the core in the lab's API;
+//   - a generated package raft, which exports coreraft under the path that the student's code imports.
+//
+// The first two are placed in KitFolder, so the student's code can't import or replace them.
+
 import (
 	_ "embed" // for the generated file
 	"fmt"
@@ -14,22 +23,17 @@ import (
 	"github.com/raftlab/raftlab/raft"
 )
 
-// With Source.OnReference, the service runs on the grader's own Raft. The package raft
-// that the student's code imports is then a generated file, which gives the kit's
-// package coreraft the lab's names. coreraft and the core are internal packages of the
-// kit, so the student's code can't import or replace them. The folder's package raft is
-// not compiled.
-
 // coreRPCs are the methods of coreraft.Raft that other servers call.
 var coreRPCs = []string{"AppendEntries", "InstallSnapshot", "RequestVote"}
 
-// coreLine sets the language version of the core, which doesn't depend on go.mod.
-const coreLine = "//go:build go1.22\n\n"
+// coreBuildLine is prepended to each file of the reference Raft, so that its language version does not depend on the
+// student's go.mod.
+const coreBuildLine = "//go:build go1.22\n\n"
 
-// findOnReference finds the folder of package raft, which need not exist. It returns
-// the imports that tell the module and the year.
+// findOnReference sets l.main.dir to the folder of package raft, which need not exist. It returns the import paths
+// from which the module and the course year are inferred.
 func (l *layout) findOnReference(f *folder) (imports []string, err error) {
-	own := l.lab.own()
+	own := l.lab.servicePackages()
 	if !l.lab.HasRaft() || len(own) == 0 {
 		return nil, fail(Usage, nil, i18n.New(
 			"--raft reference replaces the Raft below a service, but this lab grades the Raft itself",
@@ -38,37 +42,41 @@ func (l *layout) findOnReference(f *folder) (imports []string, err error) {
 				"on the reference Raft, use: grade lab check",
 			"请去掉 --raft reference，或选择建立在 Raft 之上的实验：--lab kv。要在参考 Raft 上运行 Raft 实验的测试，请用：grade lab check"))
 	}
+
 	all, err := l.lab.adapters()
 	if err != nil {
 		return nil, fail(Internal, err, i18n.Sprintf("the lab: %s", "实验：%s", err.Error()), i18n.Text{})
 	}
-	// If the lab differs between years, the student's Raft tells the year.
-	if dir := path.Join(f.within(), own[0]); len(all) == 1 && hasPackage(f.list(dir), own[0]) {
-		l.main.dir = path.Join(f.within(), raftPackage)
+
+	// A lab with a single adapter is the same in every course year, so finding the service is enough. Other labs need
+	// the student's package raft to detect the year.
+	if dir := path.Join(f.searchRoot(), own[0]); len(all) == 1 && hasPackage(f.list(dir), own[0]) {
+		l.main.dir = path.Join(f.searchRoot(), raftPackage)
 		l.anyYear = true
 		return importsOf(f.list(dir)), nil
 	}
 	return l.findMain(f)
 }
 
-// skipRaft reports the files that the grader's own Raft replaces.
+// skipRaft records the files of the student's package raft as skipped, because the reference Raft replaces them.
 func (c *checker) skipRaft() {
-	if d := c.f.list(c.l.main.dir); d != nil {
+	if d := c.folder.list(c.layout.main.dir); d != nil {
 		for _, s := range d.sources {
-			c.skipped = append(c.skipped, Skipped{c.f.shown(path.Join(c.l.main.dir, s.name)), i18n.New(
+			c.skipped = append(c.skipped, Skipped{c.folder.displayPath(path.Join(c.layout.main.dir, s.name)), i18n.New(
 				"replaced by the grader's own Raft",
 				"由评分器自己的 Raft 代替")})
 		}
 	}
 }
 
-// coreClassic declares the names that package raft had until 2024.
+// coreClassic is Go source that declares ApplyMsg, Persister and the other names that package raft needs in course
+// years through 2024.
 //
 //go:embed glue/coreclassic.txt
 var coreClassic string
 
-// addCore adds the core, coreraft and package raft to the tree.
-func (t *Tree) addCore() error {
+// addReferenceRaft adds the reference Raft, its wrapper coreraft and the generated package raft to the tree.
+func (t *Tree) addReferenceRaft() error {
 	c := t.code
 	add := func(from fs.FS, under, start string) error {
 		return fs.WalkDir(from, ".", func(p string, e fs.DirEntry, err error) error {
@@ -77,28 +85,31 @@ func (t *Tree) addCore() error {
 			}
 			src, err := fs.ReadFile(from, p)
 			if err == nil {
-				src, err = t.kitSource(p, src)
+				src, err = t.rewriteKitImports(p, src)
 			}
 			t.Files[path.Join(KitFolder, under, p)] = append([]byte(start), src...)
 			return err
 		})
 	}
-	if err := add(raft.Source, "raft", coreLine); err != nil {
+
+	if err := add(raft.Source, "raft", coreBuildLine); err != nil {
 		return err
 	}
 	if err := add(kit.Core, "", ""); err != nil {
 		return err
 	}
+
 	dir := strings.TrimPrefix(strings.TrimPrefix(t.Edition.Import, t.Module), "/")
 	imports := []string{
 		fmt.Sprintf("coreraft %q", c.kitPath("coreraft")), fmt.Sprintf("labrpc %q", c.kitPath("labrpc")),
 		fmt.Sprintf("raftapi %q", c.kitPath("raftapi")), fmt.Sprintf("tester %q", c.kitPath("tester")),
 	}
 	more := ""
-	if c.l.year.classic {
+	if c.layout.year.classic {
 		more = coreClassic
 		imports = append(imports, fmt.Sprintf("raftlabguest %q", c.kitPath("guest")))
 	}
+
 	t.Files[path.Join(dir, "raft.go")] = fmt.Appendf(nil, `// Code generated by raftlab. DO NOT EDIT.
 
 // Package raft is the grader's own Raft.
@@ -119,15 +130,16 @@ func Make(peers []*labrpc.ClientEnd, me int, persister *tester.Persister, applyC
 	return nil
 }
 
-// offCore matches compiler errors about names that the folder's package raft may have
-// had, but the grader's doesn't.
-var offCore = regexp.MustCompile(`^undefined: raft\.` +
+// missingRaftName matches compiler errors about names that the reference Raft lacks, but that the student's own Raft
+// may declare.
+var missingRaftName = regexp.MustCompile(`^undefined: raft\.` +
 	`|\(type \*?(?:raft\.Raft|raftapi\.Raft|raftapi\.ApplyMsg|raft\.ApplyMsg|tester\.Persister) has no field or method ` +
 	`|^unknown field \w+ in struct literal of type raftapi\.`)
 
-// onlyCore returns advice for such an error.
-func (t *Tree) onlyCore(reason string) i18n.Text {
-	if !t.code.l.onReference || !offCore.MatchString(reason) {
+// referenceAdvice returns advice if the compiler's message is about a name that the reference Raft lacks. Otherwise it
+// returns the zero Text.
+func (t *Tree) referenceAdvice(reason string) i18n.Text {
+	if !t.code.layout.onReference || !missingRaftName.MatchString(reason) {
 		return i18n.Text{}
 	}
 	return i18n.New(
@@ -136,13 +148,13 @@ func (t *Tree) onlyCore(reason string) i18n.Text {
 		"服务运行在评分器自己的 Raft 上，它只有实验要求的部分。请把其他内容移到服务的包里。")
 }
 
-// plainNames replaces the names of the core in a message by those that the student
-// knows.
-func (t *Tree) plainNames(msg string) string {
-	if !t.code.l.onReference {
+// restoreRaftNames replaces the reference Raft's internal names in a compiler message with the names that the student
+// knows, such as coreraft.Raft with raft.Raft.
+func (t *Tree) restoreRaftNames(msg string) string {
+	if !t.code.layout.onReference {
 		return msg
 	}
-	// There are two packages named raft, so the compiler prints the path.
+	// The module contains two packages named raft, so the compiler qualifies their names with the import path.
 	msg = strings.ReplaceAll(msg, strconv.Quote(t.Edition.Import)+".", "raft.")
 	return strings.ReplaceAll(msg, "coreraft.Raft", "raft.Raft")
 }

@@ -1,5 +1,12 @@
 package submission
 
+// This file separates the student's code from the test harness of MIT's course. The harness consists of files such as
+// config.go, which share a package with the server but don't end in _test.go. They need packages and functions that
+// the grader does not provide, so they are skipped.
+//
+// Students sometimes add helpers to these files. The helpers that the server uses are still compiled. The rest of such
+// a file is replaced with spaces, so that line numbers stay the same.
+
 import (
 	"go/ast"
 	"go/parser"
@@ -13,85 +20,94 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// dropHarness skips the files of the course's test harness, which is in the same
-// package as the server in some years. A file belongs to the harness if it declares
-// nothing that the tests call, and if it imports testing, uses a name of package tester
-// that servers don't need, or uses a name from another file of the harness.
+// dropHarness removes the files of the course's test harness from p. A file belongs to the harness if it imports
+// testing, uses a test-only name of package tester, or uses a name from another harness file. A file that declares
+// part of the lab's required API is always kept.
 //
-// part is nil for a package that the tests don't know, such as the one of another lab.
-func (c *checker) dropHarness(p *pkg, part *labPackage) {
+// labPkg describes that API. It is nil if the tests don't call p, for example because p belongs to another lab.
+func (c *checker) dropHarness(p *pkg, labPkg *labPackage) {
 	reason := make(map[*file]i18n.Text)
-	others := c.dropped // names of other packages have no meaning here
-	c.dropped = make(map[string]string)
-	defer func() { maps.Copy(c.dropped, others) }()
+	// Names from other packages must not match identifiers in p, so set them aside until this function returns.
+	earlierNames := c.harnessNames
+	c.harnessNames = make(map[string]string)
+	defer func() { maps.Copy(c.harnessNames, earlierNames) }()
+
 	// Skipping a file removes its names, which can make another file part of the harness.
 	for changed := true; changed; {
 		changed = false
 		for _, f := range p.files {
-			ofServer := part != nil && part.holdsPart(f.ast)
+			ofServer := labPkg != nil && labPkg.declaresLabAPI(f.ast)
 			if !reason[f].IsZero() || ofServer {
 				continue
 			}
-			if why := c.whyHarness(f); !why.IsZero() {
+			if why := c.harnessReason(f); !why.IsZero() {
 				reason[f] = why
-				c.whyDropped[f.shown] = why
+				c.harnessReasons[f.displayPath] = why
 				changed = true
 				for name := range f.ast.Scope.Objects {
-					c.dropped[name] = f.shown
+					c.harnessNames[name] = f.displayPath
 				}
 			}
 		}
-		for _, f := range p.files { // a name that is declared twice still exists
+		// A name stays available if a file outside the harness declares it too.
+		for _, f := range p.files {
 			if reason[f].IsZero() {
 				for name := range f.ast.Scope.Objects {
-					delete(c.dropped, name)
+					delete(c.harnessNames, name)
 				}
 			}
 		}
 	}
-	if part != nil && len(reason) == len(p.files) {
-		return // then there is no other server
+	if labPkg != nil && len(reason) == len(p.files) {
+		// Every file looks like the harness. The server must be in one of them, so keep them all.
+		return
 	}
-	var left []*file
+
+	var dropped []*file
 	all := slices.Clone(p.files)
 	skipped := len(c.skipped)
 	p.files = slices.DeleteFunc(p.files, func(f *file) bool {
 		if reason[f].IsZero() {
 			return false
 		}
-		c.skipped = append(c.skipped, Skipped{f.shown, i18n.Sprintf(
+		c.skipped = append(c.skipped, Skipped{f.displayPath, i18n.Sprintf(
 			"recognized as part of the course's test framework: %v",
 			"识别为课程测试框架的一部分：%v", reason[f])})
-		left = append(left, f)
+		dropped = append(dropped, f)
 		return true
 	})
-	if p.dir == c.l.main.dir {
-		c.harnessFiles = left
+	if p.dir == c.layout.main.dir {
+		c.harnessFiles = dropped
 	}
-	c.keepHelpers(p, append(left, c.compiledElsewhere(p)...), part == nil && len(left) > 0)
+
+	c.keepHelpers(p, append(dropped, c.testAndLinuxFiles(p)...), labPkg == nil && len(dropped) > 0)
 	if len(p.files) == 0 {
-		p.files, c.skipped = all, c.skipped[:skipped] // report what these files import
+		// Nothing is left of the package. Restore its files, so that their forbidden imports are reported.
+		p.files = all
+		c.skipped = c.skipped[:skipped]
 	}
-	if part == nil && len(left) > 0 {
-		for name, from := range maps.Clone(c.dropped) {
-			c.dropped[left[0].ast.Name.Name+"."+name] = from // as other packages write it
+	if labPkg == nil && len(dropped) > 0 {
+		// Also record the qualified names, which appear in the compiler's errors about other packages.
+		for name, from := range maps.Clone(c.harnessNames) {
+			c.harnessNames[dropped[0].ast.Name.Name+"."+name] = from
 		}
 	}
 }
 
-// compiledElsewhere returns the package's files that go test compiles on Linux, but that
-// are not part of this build. The server may use what they declare.
-func (c *checker) compiledElsewhere(p *pkg) []*file {
+// testAndLinuxFiles parses the _test.go files and the Linux-only files of p. They are not part of this build, but go
+// test compiles them on Linux, so the server may depend on their declarations.
+func (c *checker) testAndLinuxFiles(p *pkg) []*file {
 	var files []*file
-	d := c.f.list(p.dir)
-	for _, name := range slices.Concat(d.testFiles, d.forLinux) {
-		src, err := c.f.file(path.Join(p.dir, name), c.f.lim.FileSize)
+	d := c.folder.list(p.dir)
+	for _, name := range slices.Concat(d.testFiles, d.linuxFiles) {
+		src, err := c.folder.readFile(path.Join(p.dir, name), c.folder.limits.FileSize)
 		if err != nil {
 			continue
 		}
-		f := &file{shown: c.f.shown(path.Join(p.dir, name)), src: src, fset: token.NewFileSet()}
-		dir := strings.TrimPrefix(strings.TrimPrefix(p.importPath, c.l.edition.Module), "/")
-		f.path = path.Join(dir, strings.TrimSuffix(name, ".go")+"_own.go") // go would leave out name
+		f := &file{displayPath: c.folder.displayPath(path.Join(p.dir, name)), src: src, fset: token.NewFileSet()}
+		dir := strings.TrimPrefix(strings.TrimPrefix(p.importPath, c.layout.edition.Module), "/")
+		// Rename the file, because the go command would skip a name that ends in _test.go or _linux.go.
+		f.path = path.Join(dir, strings.TrimSuffix(name, ".go")+"_own.go")
 		f.ast, err = parser.ParseFile(f.fset, name, src, parser.ParseComments)
 		if err == nil && len(p.files) > 0 && f.ast.Name.Name == p.files[0].ast.Name.Name {
 			files = append(files, f)
@@ -100,21 +116,22 @@ func (c *checker) compiledElsewhere(p *pkg) []*file {
 	return files
 }
 
-// whyHarness says why a file belongs to the harness. The text is zero if it doesn't.
-func (c *checker) whyHarness(f *file) i18n.Text {
-	if why := c.usesFramework(f); !why.IsZero() {
+// harnessReason returns the reason why f belongs to the course's test harness, or the zero Text if it doesn't.
+func (c *checker) harnessReason(f *file) i18n.Text {
+	if why := c.findTestOnlyUse(f); !why.IsZero() {
 		return why
 	}
 	for _, id := range f.ast.Unresolved {
-		if from := c.dropped[id.Name]; from != "" && from != f.shown {
+		if from := c.harnessNames[id.Name]; from != "" && from != f.displayPath {
 			return i18n.Sprintf("it uses %s of %s", "它用了 %[2]s 的 %[1]s", id.Name, from)
 		}
 	}
 	return i18n.Text{}
 }
 
-// usesFramework says what a file uses of the packages testing and tester that servers don't need.
-func (c *checker) usesFramework(f *file) i18n.Text {
+// findTestOnlyUse looks for an import of testing, or a use of a test-only name of package tester. It returns a
+// description such as "it imports testing", or the zero Text if f has neither.
+func (c *checker) findTestOnlyUse(f *file) i18n.Text {
 	var tester, testerPath string
 	for _, spec := range f.ast.Imports {
 		imp, _ := strconv.Unquote(spec.Path.Value)
@@ -129,10 +146,11 @@ func (c *checker) usesFramework(f *file) i18n.Text {
 			}
 		}
 	}
+
 	var why i18n.Text
 	ast.Inspect(f.ast, func(n ast.Node) bool {
 		if sel, ok := n.(*ast.SelectorExpr); ok && tester != "" && why.IsZero() {
-			if isIdent(sel.X, tester) && !c.forServers(sel.Sel.Name) && !c.addedToTester(testerPath)[sel.Sel.Name] {
+			if isIdent(sel.X, tester) && !c.isForServers(sel.Sel.Name) && !c.namesAddedToTester(testerPath)[sel.Sel.Name] {
 				why = i18n.Sprintf("it uses tester.%s", "它用了 tester.%s", sel.Sel.Name)
 			}
 		}
@@ -141,24 +159,21 @@ func (c *checker) usesFramework(f *file) i18n.Text {
 	return why
 }
 
-// forServers reports whether servers or clerks may use a name of package tester. Only
+// isForServers reports whether servers or clerks may use a name of package tester. Only
 // tests use the other names.
-func (c *checker) forServers(name string) bool {
-	if len(c.l.lab.own()) > 0 && slices.Contains([]string{"Clnt", "Tgid", "GRP0", "IService", "ServerName"}, name) {
+func (c *checker) isForServers(name string) bool {
+	forServices := []string{"Clnt", "Tgid", "GRP0", "IService", "ServerName"}
+	if len(c.layout.lab.servicePackages()) > 0 && slices.Contains(forServices, name) {
 		return true
 	}
 	return name == "Persister" || strings.Contains(name, "Annotat")
 }
 
-// Students add helpers to the course's test harness, mostly to config.go. The harness
-// is skipped, but the helpers that the server uses are compiled. The rest of such a
-// file becomes blank, so that line numbers stay the same.
-
-// helper is a declaration in a skipped file.
+// A helper is a top-level declaration in a skipped file. It is compiled only if other code needs it.
 type helper struct {
 	f     *file
 	decl  ast.Decl
-	names []string // for a method: the name of its type
+	names []string // the declared names or, for a method, the name of its receiver type
 }
 
 func newHelper(f *file, d ast.Decl) *helper {
@@ -167,7 +182,7 @@ func newHelper(f *file, d ast.Decl) *helper {
 	case *ast.FuncDecl:
 		h.names = []string{d.Name.Name}
 		if d.Recv != nil {
-			h.names = []string{receiver(d)}
+			h.names = []string{receiverType(d)}
 		}
 	case *ast.GenDecl:
 		for _, spec := range d.Specs {
@@ -184,17 +199,17 @@ func newHelper(f *file, d ast.Decl) *helper {
 	return h
 }
 
-// keepHelpers restores declarations of the skipped files that other files use, with
-// everything that these need, and all exported ones if other packages may use them. It
-// doesn't restore what needs the test framework.
-func (c *checker) keepHelpers(p *pkg, left []*file, exported bool) {
+// keepHelpers adds declarations from the skipped files back to p if the remaining files use them, directly or
+// indirectly. If keepExported is set, it also adds all exported declarations, because other packages may use them.
+// Declarations that depend on test-only code are never added.
+func (c *checker) keepHelpers(p *pkg, skipped []*file, keepExported bool) {
 	declared := make(map[string]*helper)  // by name
-	methods := make(map[string][]*helper) // by type
-	for _, f := range left {
+	methods := make(map[string][]*helper) // by receiver type
+	for _, f := range skipped {
 		for _, d := range f.ast.Decls {
 			h := newHelper(f, d)
 			if fn, ok := d.(*ast.FuncDecl); ok && fn.Recv != nil {
-				methods[receiver(fn)] = append(methods[receiver(fn)], h)
+				methods[receiverType(fn)] = append(methods[receiverType(fn)], h)
 				continue
 			}
 			for _, n := range h.names {
@@ -202,47 +217,52 @@ func (c *checker) keepHelpers(p *pkg, left []*file, exported bool) {
 			}
 		}
 	}
+
 	used := make(map[string]bool)
 	for _, f := range p.files {
 		for name := range f.ast.Scope.Objects {
-			delete(declared, name) // it is a copy
+			delete(declared, name) // a compiled file already declares this name
 		}
 		for _, id := range f.ast.Unresolved {
 			used[id.Name] = true
 		}
 	}
+
 	kept := make(map[*helper]bool)
 	keep := func(h *helper) {
-		if all, ok := c.closure(h, declared, methods, nil); ok {
+		if all, ok := c.helperClosure(h, declared, methods, nil); ok {
 			for _, h := range all {
 				kept[h] = true
 			}
 		}
 	}
 	for name, h := range declared {
-		forOthers := exported && ast.IsExported(name)
+		forOthers := keepExported && ast.IsExported(name)
 		if (used[name] || forOthers) && !kept[h] {
 			keep(h)
 		}
 	}
 	for owner, all := range methods {
-		if exported && declared[owner] == nil { // another file declares the type
+		// If a compiled file declares the receiver type, the loop above did not reach its methods.
+		if keepExported && declared[owner] == nil {
 			for _, m := range all {
 				keep(m)
 			}
 		}
 	}
-	for _, f := range left {
+
+	// Add a copy of each skipped file that contains only the kept declarations, in their original order.
+	for _, f := range skipped {
 		var decls []ast.Decl
 		var names []string
-		for _, d := range f.ast.Decls { // in the file's order
+		for _, d := range f.ast.Decls {
 			for h := range kept {
 				if h.decl != d {
 					continue
 				}
 				decls = append(decls, d)
 				for _, n := range h.names {
-					delete(c.dropped, n)
+					delete(c.harnessNames, n)
 					if !slices.Contains(names, n) {
 						names = append(names, n)
 					}
@@ -252,15 +272,16 @@ func (c *checker) keepHelpers(p *pkg, left []*file, exported bool) {
 		if len(decls) == 0 {
 			continue
 		}
+
 		slices.Sort(names)
-		part := &file{shown: f.shown, path: f.path, src: f.only(decls), fset: token.NewFileSet()}
-		part.ast = parse(part.fset, part.shown, part.src, &c.broken)
+		part := &file{displayPath: f.displayPath, path: f.path, src: f.blankAllExcept(decls), fset: token.NewFileSet()}
+		part.ast = parse(part.fset, part.displayPath, part.src, &c.compileErrors)
 		if part.ast == nil {
 			continue
 		}
 		p.files = append(p.files, part)
 		for i := range c.skipped {
-			if c.skipped[i].Path == f.shown {
+			if c.skipped[i].Path == f.displayPath {
 				c.skipped[i].Why = c.skipped[i].Why.Add(i18n.Sprintf(
 					"; except for what the server uses: %s",
 					"；服务器用到的部分除外：%s", strings.Join(names, ", ")))
@@ -269,11 +290,14 @@ func (c *checker) keepHelpers(p *pkg, left []*file, exported bool) {
 	}
 }
 
-// closure returns a declaration with everything that it needs from the skipped files.
-// ok is false if it needs the test framework.
-// ofKit are methods that can be added to the kit's types, by their own names.
-func (c *checker) closure(
-	h *helper, declared map[string]*helper, methods, ofKit map[string][]*helper,
+// helperClosure returns h and all helpers that h needs, directly or indirectly. ok is false if any of them depends on
+// test-only code.
+//
+// The three maps hold the candidates. declared is keyed by name, and methods by receiver type. kitTypeMethods, which
+// may be nil, is keyed by method name. It holds the methods that the student added to types that the grader replaces,
+// such as labrpc.ClientEnd.
+func (c *checker) helperClosure(
+	h *helper, declared map[string]*helper, methods, kitTypeMethods map[string][]*helper,
 ) (all []*helper, ok bool) {
 	seen := map[*helper]bool{h: true}
 	for queue := []*helper{h}; len(queue) > 0; queue = queue[1:] {
@@ -285,24 +309,27 @@ func (c *checker) closure(
 				queue = append(queue, other)
 			}
 		}
+
+		// A type keeps all its methods, except for methods that use test-only code.
 		if g, is := h.decl.(*ast.GenDecl); is && g.Tok == token.TYPE {
 			for _, n := range h.names {
 				for _, m := range methods[n] {
-					if c.usesFramework(m.f.with(m.decl)).IsZero() { // the type can do without others
+					if c.findTestOnlyUse(m.f.isolateDecl(m.decl)).IsZero() {
 						need(m)
 					}
 				}
 			}
 		}
-		if why := c.usesFramework(h.f.with(h.decl)); !why.IsZero() {
+
+		if why := c.findTestOnlyUse(h.f.isolateDecl(h.decl)); !why.IsZero() {
 			return nil, false
 		}
-		for name := range h.f.uses(h.decl) {
+		for name := range h.f.usedNames(h.decl) {
 			need(declared[name])
 		}
 		ast.Inspect(h.decl, func(n ast.Node) bool {
 			if sel, ok := n.(*ast.SelectorExpr); ok {
-				for _, m := range ofKit[sel.Sel.Name] {
+				for _, m := range kitTypeMethods[sel.Sel.Name] {
 					need(m)
 				}
 			}

@@ -1,5 +1,13 @@
 package submission
 
+// This file makes busy-waiting loops work in the simulator. Virtual time stands still while a server computes, and
+// WebAssembly cannot preempt a goroutine. A loop that polls a variable would therefore spin until the run fails,
+// although it only wastes CPU time in MIT's tests.
+//
+// Each loop that may be endless gets a call of Loop.Turn from labs/kit/sched, which sleeps after a few thousand
+// iterations. Other loops, such as loops over indexes, are unchanged. If one of them never ends, the sandbox's limit
+// on computation (fuel) stops the server.
+
 import (
 	"fmt"
 	"go/ast"
@@ -10,23 +18,24 @@ import (
 	"strings"
 )
 
-// loopsName is the start of the names of the variables that pauseLoops adds.
-const loopsName = "raftlabLoops"
+// loopVarPrefix is the name prefix of the variables that instrumentLoops adds.
+const loopVarPrefix = "raftlabLoops"
 
-// pauseLoops adds a call to the compiled copy of each loop that may run without end, so that the
-// kit can let time pass in it: see sched.Loop. path is the import path of the kit's package sched,
-// and n makes the names unique in their package.
-func (f *file) pauseLoops(path string, n int) {
-	loops := fmt.Sprintf("%s%d", loopsName, n)
+// instrumentLoops inserts a call of sched.Loop.Turn into each loop that may be endless and before each goto, so that
+// virtual time can pass there. path is the import path of package sched. n is the file's index in its package, and
+// makes the name of the added variable unique.
+func (f *file) instrumentLoops(path string, n int) {
+	loops := fmt.Sprintf("%s%d", loopVarPrefix, n)
 	count := 0
 	turn := func(before token.Pos) {
 		f.insert(before, fmt.Sprintf("%s[%d].Turn(); ", loops, count))
 		count++
 	}
+
 	ast.Inspect(f.ast, func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.ForStmt:
-			if !counts(n) {
+			if !isCountingLoop(n) {
 				turn(n.Body.Lbrace + 1)
 			}
 		case *ast.BranchStmt:
@@ -39,15 +48,18 @@ func (f *file) pauseLoops(path string, n int) {
 	if count == 0 {
 		return
 	}
+
 	f.insert(f.ast.Name.End(), "; import raftlabsched "+strconv.Quote(path))
-	f.edits = append(f.edits, edit{from: len(f.src), to: len(f.src), text: fmt.Sprintf("\nvar %s [%d]raftlabsched.Loop\n", loops, count)})
+	decl := fmt.Sprintf("\nvar %s [%d]raftlabsched.Loop\n", loops, count)
+	f.edits = append(f.edits, edit{from: len(f.src), to: len(f.src), text: decl})
 }
 
-// removeTurns removes the calls that pauseLoops has added, so that checks see the student's loops.
+// removeTurns removes the calls that instrumentLoops inserted, so that static analysis sees the loops as the student
+// wrote them.
 func removeTurns(f *ast.File) {
 	added := func(s ast.Stmt) bool {
 		e, ok := s.(*ast.ExprStmt)
-		return ok && strings.HasPrefix(gotypes.ExprString(e.X), loopsName)
+		return ok && strings.HasPrefix(gotypes.ExprString(e.X), loopVarPrefix)
 	}
 	ast.Inspect(f, func(n ast.Node) bool {
 		switch n := n.(type) {
@@ -62,12 +74,13 @@ func removeTurns(f *ast.File) {
 	})
 }
 
-// counts reports whether a loop ends by itself, as far as one can see: its condition contains a
-// variable that each round increases or decreases.
-func counts(loop *ast.ForStmt) bool {
+// isCountingLoop reports whether the loop's condition uses a variable that each iteration updates with an operator
+// such as ++ or -=. Such a loop is assumed to terminate.
+func isCountingLoop(loop *ast.ForStmt) bool {
 	if loop.Cond == nil {
 		return false
 	}
+
 	changed := make(map[string]bool)
 	for _, s := range append(slices.Clone(loop.Body.List), loop.Post) {
 		switch s := s.(type) {
@@ -79,6 +92,7 @@ func counts(loop *ast.ForStmt) bool {
 			}
 		}
 	}
+
 	found := false
 	ast.Inspect(loop.Cond, func(n ast.Node) bool {
 		if e, ok := n.(ast.Expr); ok && changed[gotypes.ExprString(e)] {
@@ -89,8 +103,8 @@ func counts(loop *ast.ForStmt) bool {
 	return found
 }
 
-// insert adds text to the compiled copy.
+// insert records an edit that inserts text at the given position in the compiled copy of f.
 func (f *file) insert(before token.Pos, text string) {
 	at := f.fset.PositionFor(before, false)
-	f.edits = append(f.edits, edit{at.Offset, at.Offset, at.Line, at.Column, text})
+	f.edits = append(f.edits, edit{from: at.Offset, to: at.Offset, line: at.Line, col: at.Column, text: text})
 }

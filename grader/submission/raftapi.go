@@ -1,5 +1,9 @@
 package submission
 
+// This file decides which version of package raftapi is compiled. That package declares the interface Raft and the
+// struct ApplyMsg. The grader normally uses the version in labs/kit ("the kit"), but some students extend theirs, for
+// example with another field in ApplyMsg.
+
 import (
 	"fmt"
 	"go/ast"
@@ -7,31 +11,30 @@ import (
 	"strings"
 )
 
-// Package raftapi declares what a server offers. A student may add to it, such as a
-// method for the service or a field of ApplyMsg. If the student's copy has more than
-// the kit's, and lacks nothing, then it is compiled.
-
-// usesOwnAPI reports whether the student's raftapi replaces the kit's.
-func (c *checker) usesOwnAPI(importPath string) bool {
-	implementsAPI := c.l.ownRaft() && !c.l.year.classic
-	if !implementsAPI || !strings.HasPrefix(importPath, c.l.edition.Module+"/") {
+// usesStudentAPI reports whether the student's raftapi is compiled instead of the kit's. This is the case if it
+// declares all names of the kit's version, and either adds a name or changes a type.
+func (c *checker) usesStudentAPI(importPath string) bool {
+	implementsAPI := c.layout.usesStudentRaft() && !c.layout.year.classic
+	if !implementsAPI || !strings.HasPrefix(importPath, c.layout.edition.Module+"/") {
 		return false
 	}
-	d := c.f.list(c.ownDir(importPath))
+	d := c.folder.list(c.packageDir(importPath))
 	if d == nil {
 		return false
 	}
-	own := make(map[string]string)
-	ours := c.kitNames("raftapi")
+
+	studentNames := make(map[string]string)
+	kitNames := c.kitNames("raftapi")
 	for _, s := range d.sources {
-		addNames(own, parseQuietly(s))
+		addNames(studentNames, parseQuietly(s))
 	}
-	if c.l.year.noKill {
-		delete(ours, "Raft.Kill")
+	if c.layout.year.noKill {
+		delete(kitNames, "Raft.Kill")
 	}
-	same := len(own) == len(ours)
-	for name, t := range ours {
-		other, ok := own[name]
+
+	same := len(studentNames) == len(kitNames)
+	for name, t := range kitNames {
+		other, ok := studentNames[name]
 		if !ok {
 			return false
 		}
@@ -40,17 +43,18 @@ func (c *checker) usesOwnAPI(importPath string) bool {
 	return !same
 }
 
-// addNames adds the names that a file declares, including fields and methods with their
-// types: "Raft", "Raft.Start", "ApplyMsg.Command".
+// addNames adds the declarations of file to names, with keys such as "Raft", "Raft.Start" and "ApplyMsg.Command". The
+// value is the type of a struct field or interface method, and "" for all other declarations.
 func addNames(names map[string]string, file *ast.File) {
 	if file == nil {
 		return
 	}
+
 	for _, d := range file.Decls {
 		switch d := d.(type) {
 		case *ast.FuncDecl:
 			if d.Recv != nil {
-				names[receiver(d)+"."+d.Name.Name] = ""
+				names[receiverType(d)+"."+d.Name.Name] = ""
 			} else {
 				names[d.Name.Name] = ""
 			}
@@ -70,7 +74,7 @@ func addNames(names map[string]string, file *ast.File) {
 	}
 }
 
-// members returns the fields or methods in the declaration of a type.
+// members returns the types of a struct's fields or an interface's methods, keyed by "Type.Member".
 func members(spec *ast.TypeSpec) map[string]string {
 	var list *ast.FieldList
 	switch t := spec.Type.(type) {
@@ -81,11 +85,12 @@ func members(spec *ast.TypeSpec) map[string]string {
 	default:
 		return nil
 	}
+
 	names := make(map[string]string)
 	for _, f := range list.List {
 		t := typeName(f.Type, nil)
 		if fn, ok := f.Type.(*ast.FuncType); ok {
-			t = fmt.Sprint(types(fn.Params, nil), types(fn.Results, nil))
+			t = fmt.Sprint(fieldTypeNames(fn.Params, nil), fieldTypeNames(fn.Results, nil))
 		}
 		for _, id := range f.Names {
 			names[spec.Name.Name+"."+id.Name] = t

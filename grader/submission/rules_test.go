@@ -9,16 +9,17 @@ import (
 	"testing"
 )
 
-// Every allowed package is in the standard library, and needs none that is
-// refused for what it could reach.
+// Every allowed package is in the standard library, and none depends on a package such as net or os/exec.
 func TestAllowedPackages(t *testing.T) {
-	c := exec.Command("go", append([]string{"list", "-deps", "-f", "{{.ImportPath}} {{.Standard}}"}, slices.Sorted(maps.Keys(allowed))...)...)
+	args := []string{"list", "-deps", "-f", "{{.ImportPath}} {{.Standard}}"}
+	c := exec.Command("go", append(args, slices.Sorted(maps.Keys(allowedPackages))...)...)
 	c.Env = append(os.Environ(), "GOOS=wasip1", "GOARCH=wasm", "GOFLAGS=", "CGO_ENABLED=0")
 	c.Stderr = os.Stderr
 	out, err := c.Output()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for line := range strings.Lines(string(out)) {
 		path, standard, _ := strings.Cut(strings.TrimSpace(line), " ")
 		if standard != "true" {
@@ -32,8 +33,8 @@ func TestAllowedPackages(t *testing.T) {
 
 // Every refusal has a reason and advice.
 func TestRefusals(t *testing.T) {
-	for path := range refused {
-		if allowed[path] {
+	for path := range refusedPackages {
+		if allowedPackages[path] {
 			t.Errorf("%s is both allowed and refused", path)
 		}
 	}

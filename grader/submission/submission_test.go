@@ -5,23 +5,25 @@ import (
 	"testing"
 )
 
+// After an import is rewritten, columns in the edited line map back to the columns in the student's file.
 func TestColumns(t *testing.T) {
 	const line = `import "fmt"; import "sync"; var wx, wz int`
 	f := &file{src: []byte("package p\n\n" + line + "\n")}
 	at := strings.Index(string(f.src), `"sync"`)
 	f.edits = []edit{{at, at + len(`"sync"`), 3, 1 + strings.Index(line, `"sync"`), `sync "m/raftlabkit/sync"`}}
 	copied := strings.Split(string(f.rewritten()), "\n")[2]
+
 	for _, word := range []string{"import", `"fmt"`, "var", "wx", "wz", "int"} {
-		got := f.original(3, 1+strings.Index(copied, word))
+		got := f.originalColumn(3, 1+strings.Index(copied, word))
 		want := 1 + strings.Index(line, word)
 		if got != want {
 			t.Errorf("%s: expected column %d, found %d", word, want, got)
 		}
 	}
-	if got, want := f.original(3, 5+strings.Index(copied, "sync \"")), 1+strings.Index(line, `"sync"`); got != want {
+	if got, want := f.originalColumn(3, 5+strings.Index(copied, "sync \"")), 1+strings.Index(line, `"sync"`); got != want {
 		t.Errorf("inside the path: expected column %d, found %d", want, got)
 	}
-	if got := f.original(4, 17); got != 17 {
+	if got := f.originalColumn(4, 17); got != 17 {
 		t.Errorf("another line: %d", got)
 	}
 }
@@ -42,14 +44,14 @@ func TestGoVersions(t *testing.T) {
 		{"1.28", "devel go1.27-abcdef Mon Jan 1", true},
 		{"1.26.1", "go1.26.1-custom", false},
 	} {
-		if got := newer(test.line, test.release); got != test.newer {
+		if got := needsNewerGo(test.line, test.release); got != test.newer {
 			t.Errorf("newer(%s, %s) = %v", test.line, test.release, got)
 		}
 	}
 }
 
-// FuzzGoMod: a go.mod that is taken gives a module path and a go line that may
-// stand in the go.mod that the grader writes.
+// FuzzGoMod checks that if parseGoMod accepts a file, its module path and Go version are safe to copy into the
+// generated go.mod without quoting.
 func FuzzGoMod(f *testing.F) {
 	f.Add("module 6.5840\n\ngo 1.22\n")
 	f.Add("module (\n\t\"a/b\" // c\n)\ngo 1.21rc1\r\n")

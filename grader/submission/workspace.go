@@ -1,5 +1,8 @@
 package submission
 
+// This file finds local modules, which are other modules in the student's repository. The student's code can import a
+// local module if go.mod replaces it with a folder, or if a go.work lists both modules.
+
 import (
 	"os"
 	"path"
@@ -7,30 +10,30 @@ import (
 	"strings"
 )
 
-// A module can import packages of another module in the same repository: go.mod replaces
-// that module with its folder, or a go.work names both folders.
-
-// findLocal finds the folders of such modules.
-func (l *layout) findLocal(f *folder, confined bool) error {
+// findLocalModules fills l.localModules. Unless confined is set, it also looks above the student's folder.
+func (l *layout) findLocalModules(f *folder, confined bool) error {
 	if f.root != nil && !confined {
-		if err := l.widen(f, l.levelsAbove(f)); err != nil {
+		if err := l.moveRootUp(f, l.levelsAbove(f)); err != nil {
 			return err
 		}
 	}
-	l.local = make(map[string]string)
+
+	l.localModules = make(map[string]string)
 	add := func(from string, replaced map[string]string) {
 		for mod, to := range replaced {
 			if isFolder(to) && f.list(path.Join(from, to)) != nil {
-				l.local[mod] = path.Join(from, to)
+				l.localModules[mod] = path.Join(from, to)
 			}
 		}
 	}
+
+	// Only the nearest go.work counts, and only if it lists the student's module.
 	for at := l.root; ; at = path.Dir(at) {
-		if src, err := f.file(path.Join(at, "go.work"), 1<<16); err == nil {
-			work, _ := parseGoMod(src) // it has no module line
+		if src, err := f.readFile(path.Join(at, "go.work"), 1<<16); err == nil {
+			work, _ := parseGoMod(src) // always reports a problem, because a go.work has no module line
 			uses := make(map[string]string)
 			for _, dir := range work.uses {
-				if src, err := f.file(path.Join(at, dir, "go.mod"), 1<<16); err == nil {
+				if src, err := f.readFile(path.Join(at, dir, "go.mod"), 1<<16); err == nil {
 					m, _ := parseGoMod(src)
 					uses[m.module] = "./" + dir
 				}
@@ -45,8 +48,9 @@ func (l *layout) findLocal(f *folder, confined bool) error {
 			break
 		}
 	}
+
 	add(l.root, l.mod.replaced)
-	delete(l.local, l.edition.Module)
+	delete(l.localModules, l.edition.Module)
 	return nil
 }
 
@@ -55,7 +59,8 @@ func isFolder(replacement string) bool {
 	return strings.HasPrefix(replacement, "./") || strings.HasPrefix(replacement, "../")
 }
 
-// levelsAbove returns how far above f a folder is that contains all local modules.
+// levelsAbove returns the number of levels by which f's root must move up to include the nearest go.work and the
+// folders in go.mod's replace directives. The result is at most searchUp.
 func (l *layout) levelsAbove(f *folder) int {
 	levels := 0
 	for _, to := range l.mod.replaced {
@@ -63,6 +68,7 @@ func (l *layout) levelsAbove(f *folder) int {
 			levels = max(levels, strings.Count(path.Join(l.root, to)+"/", "../"))
 		}
 	}
+
 	for up, at := 1, f.dir; up <= searchUp; up++ {
 		if _, err := os.Lstat(filepath.Join(at, ".git")); err == nil {
 			break
@@ -76,8 +82,8 @@ func (l *layout) levelsAbove(f *folder) int {
 	return min(levels, searchUp)
 }
 
-// widen makes a folder above f its root.
-func (l *layout) widen(f *folder, levels int) error {
+// moveRootUp reopens f at an ancestor of its root, the given number of levels up, and adjusts the paths in l and f.
+func (l *layout) moveRootUp(f *folder, levels int) error {
 	at, below := f.dir, "."
 	for range levels {
 		below = path.Join(filepath.Base(at), below)
@@ -86,14 +92,15 @@ func (l *layout) widen(f *folder, levels int) error {
 	if at == f.dir {
 		return nil
 	}
+
 	if err := f.open(at, path.Join(below, f.base)); err != nil {
-		return unreadable(at, err)
+		return unreadableError(at, err)
 	}
 	for _, p := range []*string{&l.root, &l.main.dir} {
 		*p = path.Join(below, *p)
 	}
-	if f.search != "" {
-		f.search = path.Join(below, f.search)
+	if f.searchDir != "" {
+		f.searchDir = path.Join(below, f.searchDir)
 	}
 	return nil
 }

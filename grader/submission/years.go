@@ -1,0 +1,371 @@
+package submission
+
+// This file detects the year of MIT's course (6.824, later 6.5840) for which the student's code was written. The labs'
+// API differs between years, so the year determines how the grader calls the code. The exported API calls a course
+// year an "edition".
+
+import (
+	"go/ast"
+	"go/parser"
+	"go/token"
+	gotypes "go/types"
+	"math"
+	"path"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// A courseYear describes the properties of one year's labs that matter for grading.
+type courseYear struct {
+	name    string
+	number  string // the Raft lab's number, such as "2" for the parts 2A to 2D; "" for raftlab's own lab
+	classic bool   // package raft declares ApplyMsg and Persister itself
+	// noSnapshots is set if the Raft lab has no snapshots. In these years, they were part of the key/value lab, and
+	// each student designed a different API for them. The course's tester then never calls Raft from the goroutine
+	// that reads applyCh.
+	noSnapshots bool
+	// redelivers is set if Raft may deliver commands again that a snapshot already covers.
+	redelivers bool
+	noKill     bool // the course runs each server as a process, and never calls Kill
+	needsKill  bool // the course's tests rely on Kill, because a server that ignores it can disturb them
+	noDisk     bool // Make takes no Persister
+	plainGob   bool // there is no labgob yet, so code registers its types with encoding/gob
+}
+
+// courseYears lists the supported years, newest first. "raftlab" is this project's own version of the lab, and
+// "no-disk" is a variant without a Persister. The package comment explains how to add a year.
+var courseYears = []courseYear{
+	{name: "raftlab"},
+	{name: "6.5840-2026", number: "3", noKill: true},
+	{name: "6.5840-2025", number: "3", needsKill: true},
+	{name: "6.5840-2024", number: "3", classic: true},
+	{name: "6.5840-2023", number: "2", classic: true},
+	{name: "6.824-2022", number: "2", classic: true},
+	{name: "6.824-2021", number: "2", classic: true, redelivers: true},
+	{name: "6.824-2020", number: "2", classic: true, noSnapshots: true},
+	{name: "6.824-2016", number: "2", classic: true, noSnapshots: true, plainGob: true},
+	{name: "no-disk", number: "2", classic: true, noSnapshots: true, noDisk: true},
+}
+
+// Editions returns the names of the supported course years, which are the valid values of Source.Edition.
+func Editions() []string {
+	var names []string
+	for _, g := range courseYears {
+		names = append(names, g.name)
+	}
+	return names
+}
+
+// oneProcess reports whether the course's tests run servers in the same process as clerks.
+func (e courseYear) oneProcess() bool { return e.number != "" && !e.noKill }
+
+// year returns the calendar year that is used to select the lab's adapter (adapter/YEAR.go.txt). All years without
+// snapshots count as 2020, and raftlab's own lab counts as newer than every year.
+func (e courseYear) year() int {
+	if e.noSnapshots {
+		return 2020
+	}
+	if year, err := strconv.Atoi(e.name[len(e.name)-4:]); err == nil {
+		return year
+	}
+	return math.MaxInt
+}
+
+func findCourseYear(name string) (courseYear, bool) {
+	for _, g := range courseYears {
+		if g.name == name {
+			return g, true
+		}
+	}
+	return courseYear{}, false
+}
+
+// evidence holds the features of the student's code from which the course year is inferred.
+type evidence struct {
+	imports           []string
+	declaresPersister bool     // the package declares type Persister
+	takesOwnPersister bool     // Make takes a *Persister, and not a *tester.Persister
+	takesOwnApplyMsg  bool     // Make's last parameter is a chan ApplyMsg, and not a chan raftapi.ApplyMsg
+	noDisk            bool     // Make takes three parameters, and the last is a chan ApplyMsg
+	indexOnly         bool     // ApplyMsg has the field Index, and no CommandValid
+	hasSave           bool     // Persister has a method Save
+	methods           []string // names of the methods of type Raft
+	usesTesterClnt    bool     // a function takes a *tester.TesterClnt, which was introduced in 2026
+	tests             []string // names of the tests in the package's _test.go files
+	testFiles         []string // testFiles[i] is the name of the file that declares tests[i]
+}
+
+func (e *evidence) fileOf(test string) string { return e.testFiles[slices.Index(e.tests, test)] }
+
+var testName = regexp.MustCompile(`(?m)^func (Test\w+)\(`)
+
+// collectEvidence inspects the package l.main, whose import paths the caller passes in. In a lab without Raft, it also
+// inspects the lab's other packages.
+func (l *layout) collectEvidence(f *folder, imports []string) *evidence {
+	d := f.list(l.main.dir)
+	sources := d.sources
+	if !l.lab.HasRaft() {
+		for _, name := range l.lab.Packages[1:] {
+			if other := f.list(l.findPackage(f, name)); other != nil {
+				imports = slices.Concat(imports, importsOf(other))
+				sources = slices.Concat(sources, other.sources)
+			}
+		}
+	}
+
+	e := &evidence{imports: imports}
+	for _, s := range sources {
+		file, _ := parser.ParseFile(token.NewFileSet(), s.name, s.src, parser.SkipObjectResolution)
+		if file == nil {
+			continue
+		}
+		e.indexOnly = e.indexOnly || isIndexOnly(findTypeExpr[*ast.StructType](file, "ApplyMsg"))
+		for _, decl := range file.Decls {
+			switch decl := decl.(type) {
+			case *ast.FuncDecl:
+				for _, p := range decl.Type.Params.List {
+					e.usesTesterClnt = e.usesTesterClnt || strings.HasSuffix(typeName(p.Type, nil), ".TesterClnt")
+				}
+				switch {
+				case decl.Recv != nil && receiverType(decl) == "Raft":
+					e.methods = append(e.methods, decl.Name.Name)
+				case decl.Recv != nil && receiverType(decl) == "Persister":
+					e.hasSave = e.hasSave || decl.Name.Name == "Save"
+				case decl.Recv == nil && decl.Name.Name == "Make":
+					params := decl.Type.Params
+					e.takesOwnApplyMsg = params.NumFields() > 0 &&
+						gotypes.ExprString(params.List[len(params.List)-1].Type) == "chan ApplyMsg"
+					e.noDisk = e.takesOwnApplyMsg && params.NumFields() == 3
+					for _, p := range decl.Type.Params.List {
+						if star, ok := p.Type.(*ast.StarExpr); ok && isIdent(star.X, "Persister") {
+							e.takesOwnPersister = true
+						}
+					}
+				}
+			case *ast.GenDecl:
+				for _, spec := range decl.Specs {
+					if t, ok := spec.(*ast.TypeSpec); ok && t.Name.Name == "Persister" {
+						e.declaresPersister = true
+					}
+				}
+			}
+		}
+	}
+
+	for _, name := range d.testFiles {
+		src, err := f.readFile(path.Join(l.main.dir, name), f.limits.FileSize)
+		if err != nil {
+			continue
+		}
+		for _, m := range testName.FindAllSubmatch(src, -1) {
+			e.testFiles = append(e.testFiles, name)
+			e.tests = append(e.tests, string(m[1]))
+		}
+	}
+	return e
+}
+
+// isIndexOnly reports whether the struct ApplyMsg has a field Index but no field CommandValid, as in 2016. It returns
+// false if msg is nil.
+func isIndexOnly(msg *ast.StructType) bool {
+	has := func(name string) bool {
+		return slices.ContainsFunc(msg.Fields.List, func(f *ast.Field) bool {
+			return slices.ContainsFunc(f.Names, func(id *ast.Ident) bool { return id.Name == name })
+		})
+	}
+	return msg != nil && has("Index") && !has("CommandValid")
+}
+
+// findImport returns the first import path whose last element is name, or "".
+func (e *evidence) findImport(name string) string {
+	for _, imp := range e.imports {
+		if path.Base(imp) == name {
+			return imp
+		}
+	}
+	return ""
+}
+
+// findTest returns the first test name that starts with prefix and ends with the lab number and a letter from A to D,
+// or "". For example, findTest("TestSnapshot", "2") matches TestSnapshotBasic2D.
+func (e *evidence) findTest(prefix, number string) string {
+	for _, t := range e.tests {
+		n := len(t)
+		endsInPart := n > 2 && t[n-2:n-1] == number && strings.Contains("ABCD", t[n-1:])
+		if endsInPart && strings.HasPrefix(t, prefix) {
+			return t
+		}
+	}
+	return ""
+}
+
+// chooseYear sets l.year to the detected course year, unless src.Edition overrides it. It records the choice and the
+// reason in l.edition.
+func (l *layout) chooseYear(f *folder, src *Source, imports []string) error {
+	p := &l.edition
+	where := i18n.Sprintf("package %s in this folder", "这个文件夹里的 package %s", l.main.name)
+	if p.Dir != "." {
+		where = i18n.Sprintf("package %s in %s", "%[2]s 里的 package %[1]s", l.main.name, p.Dir)
+	}
+	module := i18n.Sprintf("no go.mod, so module %s", "没有 go.mod，故模块名为 %s", p.Module)
+	if p.GoMod != "" {
+		module = i18n.Sprintf("module %s from %s", "模块 %s，来自 %s", p.Module, p.GoMod)
+	}
+
+	name := courseYears[0].name
+	why := i18n.Text{}
+	e := &evidence{}
+	if !l.anyYear {
+		e = l.collectEvidence(f, imports)
+		name, why = l.recognizeYear(f, e)
+	}
+	if l.onReference {
+		where = i18n.New("the grader's own Raft", "评分器自己的 Raft")
+	}
+
+	if src.Edition != "" {
+		if _, ok := findCourseYear(src.Edition); !ok {
+			return fail(Usage, nil, i18n.Sprintf(
+				"unknown edition %q",
+				"未知的 edition %q", src.Edition), i18n.Sprintf(
+				"Use one of %s.",
+				"请使用其中之一：%s。", strings.Join(Editions(), ", ")))
+		}
+		why = i18n.New("; chosen with --edition", "；由 --edition 指定")
+		if src.Edition != name {
+			why = i18n.Sprintf(
+				"; chosen with --edition, although the code looks like %s",
+				"；由 --edition 指定，但代码看起来像 %s", name)
+		}
+		name = src.Edition
+	} else {
+		p.Tests = e.tests
+	}
+
+	l.year, _ = findCourseYear(name)
+	p.Name = name
+	p.Number = l.year.number
+	if l.year.noSnapshots {
+		p.Lacks = []string{"Snapshot"}
+		// MIT's Raft lab was lab 2 in these years, but other courses that use it may number it differently.
+		if e.findTest("Test", "3") != "" {
+			p.Number = "3"
+		}
+	}
+	if l.year.noDisk {
+		p.Lacks = append(p.Lacks, persisterType)
+	}
+	p.Why = i18n.Sprintf("%v, %v%v", "%v，%v%v", where, module, why)
+
+	if l.year.classic && p.GoMod == "" {
+		// Code without a go.mod predates Go 1.22, and may rely on a loop variable being shared by all iterations. Go
+		// 1.21 is the newest language version with that behavior.
+		l.goLine = "1.21"
+	}
+	return nil
+}
+
+// recognizeYear returns the name of the course year that best fits the evidence. It also returns the reason, as a
+// clause to append to Edition.Why.
+func (l *layout) recognizeYear(f *folder, e *evidence) (name string, why i18n.Text) {
+	if e.noDisk {
+		return "no-disk", i18n.New("; Make takes no Persister", "；Make 没有 Persister 参数")
+	}
+
+	// Through 2024, package raft declares Persister and ApplyMsg ("classic"). A student may have moved the Persister
+	// to another package, so a local ApplyMsg is enough if the code imports none of the newer packages.
+	importsNewer := e.findImport("tester1") != "" || e.findImport("tester") != "" || e.findImport("raftapi") != ""
+	movedPersister := l.main.name == raftPackage && e.takesOwnApplyMsg && !importsNewer
+	// Package raftapi was introduced in 2025, so a type Persister is no sign of an older year in code that imports it.
+	ownPersister := e.declaresPersister && e.findImport("raftapi") == ""
+	if classic := e.takesOwnPersister || movedPersister || ownPersister; !classic {
+		tester := e.findImport("tester1")
+		api := e.findImport("raftapi")
+		switch {
+		case l.main.name != raftPackage && e.findImport("labrpc") != "" && !importsNewer && e.findImport("kvapi") == "":
+			return "6.5840-2024", i18n.Sprintf("; it imports %s, but not tester1", "；它导入 %s，但没有导入 tester1", e.findImport("labrpc"))
+		case tester != "":
+			if why, lacks := l.lacksKill(f, e, api); lacks {
+				return "6.5840-2026", why
+			}
+			return "6.5840-2025", i18n.Sprintf("; it imports %s", "；它导入 %s", tester)
+		case api != "":
+			return "raftlab", i18n.Sprintf("; it imports %s", "；它导入 %s", api)
+		}
+		return "raftlab", i18n.Text{}
+	}
+
+	// The code is from 2024 or earlier. The names of the course's tests distinguish most of these years.
+	testReason := func(name string) i18n.Text {
+		return i18n.Sprintf("; %s has %s", "；%s 里有 %s", e.fileOf(name), name)
+	}
+	hasMethod := func(m string) bool { return slices.Contains(e.methods, m) }
+	if e.indexOnly {
+		return "6.824-2016", i18n.New("; ApplyMsg has the field Index", "；ApplyMsg 有字段 Index")
+	}
+	if t := e.findTest("Test", "3"); t != "" && (hasMethod("Snapshot") || e.findTest("TestSnapshot", "3") != "") {
+		return "6.5840-2024", testReason(t)
+	}
+	if e.findTest("Test", "2") != "" {
+		// Each of these years added a snapshot test, so the newest test that is present identifies the year.
+		for _, y := range []struct{ name, test string }{
+			{"6.5840-2023", "TestSnapshotInit"},
+			{"6.824-2022", "TestSnapshotAllCrash"},
+			{"6.824-2021", "TestSnapshotBasic"},
+		} {
+			if t := e.findTest(y.test, "2"); t != "" {
+				return y.name, testReason(t)
+			}
+		}
+		return "6.824-2020", i18n.Sprintf("; %s has no tests of snapshots", "；%s 里没有快照的测试", e.fileOf(e.findTest("Test", "2")))
+	}
+
+	// The tests are missing or inconclusive, so infer the year from the declared methods.
+	switch {
+	case !hasMethod("Snapshot"):
+		return "6.824-2020", i18n.New(
+			"; it declares Persister, and Raft has no method Snapshot",
+			"；它声明了 Persister，而 Raft 没有方法 Snapshot")
+	case e.hasSave:
+		return "6.5840-2023", i18n.New("; its Persister has a method Save", "；它的 Persister 有方法 Save")
+	case hasMethod("CondInstallSnapshot"):
+		return "6.824-2021", i18n.New(
+			"; it declares Persister, and Raft has a method CondInstallSnapshot",
+			"；它声明了 Persister，而且 Raft 有方法 CondInstallSnapshot")
+	}
+	return "6.824-2022", i18n.New("; it declares Persister", "；它声明了 Persister")
+}
+
+// lacksKill reports whether the code follows the API of 2026, which dropped the method Kill, instead of the API of
+// 2025. It checks the interface raftapi.Raft if the submission contains it, and otherwise the server's code. api is
+// the import path of raftapi, or "".
+func (l *layout) lacksKill(f *folder, e *evidence, api string) (why i18n.Text, lacks bool) {
+	dir := path.Join(l.root, strings.TrimPrefix(strings.TrimPrefix(api, l.edition.Module), "/"))
+	if d := f.list(dir); api != "" && d != nil {
+		for _, s := range d.sources {
+			file, _ := parser.ParseFile(token.NewFileSet(), s.name, s.src, parser.SkipObjectResolution)
+			if it := findTypeExpr[*ast.InterfaceType](file, "Raft"); it != nil {
+				for _, m := range it.Methods.List {
+					if len(m.Names) == 1 && m.Names[0].Name == "Kill" {
+						return i18n.Text{}, false
+					}
+				}
+				return i18n.Sprintf(
+					"; raftapi.Raft in %s has no Kill",
+					"；%s 里的 raftapi.Raft 没有 Kill", f.displayPath(path.Join(dir, s.name))), true
+			}
+		}
+	}
+
+	if e.usesTesterClnt {
+		return i18n.New("; its servers get a *tester.TesterClnt", "；它的服务器会得到 *tester.TesterClnt"), true
+	}
+	if l.lab.HasRaft() && !slices.Contains(e.methods, "Kill") {
+		return i18n.New("; Raft has no method Kill", "；Raft 没有方法 Kill"), true
+	}
+	return i18n.Text{}, false
+}
