@@ -62,7 +62,7 @@ func TestConstantsNameOnlyTheirFields(t *testing.T) {
 		{"term", "2", "2"},
 		{"mode", "1", "1"}, // two constants fit
 	} {
-		if got := known.name(c.field, c.value); got != c.want {
+		if got := known.nameOf(c.field, c.value); got != c.want {
 			t.Errorf("%s=%s: got %s, want %s", c.field, c.value, got, c.want)
 		}
 	}

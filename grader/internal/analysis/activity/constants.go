@@ -18,8 +18,8 @@ type constant struct {
 	value int64
 }
 
-// name returns the constant that a field's value stands for. If none or several fit, it returns the value.
-func (c constants) name(field, value string) string {
+// nameOf returns the constant that a field's value stands for. If none or several fit, it returns the value.
+func (c constants) nameOf(field, value string) string {
 	fitting := slices.DeleteFunc(slices.Clone(c[field]), func(k constant) bool { return strconv.FormatInt(k.value, 10) != value })
 	if len(fitting) == 1 {
 		return fitting[0].name
@@ -28,11 +28,11 @@ func (c constants) name(field, value string) string {
 }
 
 func findConstants(code *exectrace.Code) constants {
-	families := constantFamilies(code)
+	enums := findEnums(code)
 	found := constants{}
 	link := func(field string, value ast.Expr) {
-		for _, k := range families[lastName(value)] {
-			if len(found[field]) < maxFamily && !slices.Contains(found[field], k) {
+		for _, k := range enums[lastName(value)] {
+			if len(found[field]) < maxEnumSize && !slices.Contains(found[field], k) {
 				found[field] = append(found[field], k)
 			}
 		}
@@ -61,33 +61,33 @@ func findConstants(code *exectrace.Code) constants {
 	return found
 }
 
-// maxFamily limits an enumeration and the constants of a field, because the code is untrusted.
-const maxFamily = 64
+// maxEnumSize limits an enumeration and the constants of a field, because the code is untrusted.
+const maxEnumSize = 64
 
-// constantFamilies returns each constant together with those that share its expression, as with iota.
-func constantFamilies(code *exectrace.Code) map[string][]constant {
-	families := map[string][]constant{}
+// findEnums returns each constant together with those that share its expression, as with iota.
+func findEnums(code *exectrace.Code) map[string][]constant {
+	enums := map[string][]constant{}
 	for _, declaration := range code.Constants {
 		var expression ast.Expr
-		var family []constant
+		var enum []constant
 		for i, spec := range declaration.Specs {
 			spec := spec.(*ast.ValueSpec)
 			if len(spec.Values) > 0 {
 				expression = spec.Values[0]
-				family = nil
+				enum = nil
 			}
 			value, ok := evaluate(expression, int64(i))
-			if !ok || spec.Names[0].Name == "_" || len(family) == maxFamily {
+			if !ok || spec.Names[0].Name == "_" || len(enum) == maxEnumSize {
 				continue
 			}
 
-			family = append(family, constant{shorten(spec.Names[0].Name), value})
-			for _, k := range family {
-				families[k.name] = family
+			enum = append(enum, constant{shorten(spec.Names[0].Name), value})
+			for _, k := range enum {
+				enums[k.name] = enum
 			}
 		}
 	}
-	return families
+	return enums
 }
 
 // evaluate computes the expressions that are usual in an enumeration, such as -1 or Role(iota + 1).

@@ -33,31 +33,31 @@ type Query struct {
 type reader struct {
 	*exectrace.Trace
 	Query
-	weights   map[*exectrace.Statement]weight
-	constants constants
-	boots     []int // the positions at which the node starts
-	decoded   map[string]payload.Value
+	importance map[*exectrace.Statement]importance
+	constants  constants
+	boots      []int // the positions at which the node starts
+	decoded    map[string]payload.Value
 }
 
 // A group has the turns that take the same path.
 type group struct {
 	count int
-	last  *turn
+	last  *segment
 	at    int // the first statement that last shows; it may have waited for a lock before
 
 	senders, receivers []int // of the messages that the counted turns handle and send
 }
 
 // add counts a turn.
-func (g *group) add(u *turn) {
+func (g *group) add(seg *segment) {
 	g.count++
-	if u.after != nil {
-		g.senders = append(g.senders, u.after.Peer)
-	} else if u.request != nil {
-		g.senders = append(g.senders, u.request.Node)
+	if seg.returnedCall != nil {
+		g.senders = append(g.senders, seg.returnedCall.Peer)
+	} else if seg.request != nil {
+		g.senders = append(g.senders, seg.request.Node)
 	}
-	if u.sends != nil {
-		g.receivers = append(g.receivers, u.sends.Peer)
+	if seg.sentMessage != nil {
+		g.receivers = append(g.receivers, seg.sentMessage.Peer)
 	}
 }
 
@@ -76,43 +76,43 @@ func (g *group) varyingPeers() (peers []int) {
 // frequent path comes first.
 func Paths(t *exectrace.Trace, q Query) (withPeer, others []Path) {
 	r := &reader{
-		Trace: t, Query: q, weights: weigh(t.Code), constants: findConstants(t.Code), boots: bootsOf(t, q.Node),
+		Trace: t, Query: q, importance: rateStatements(t.Code), constants: findConstants(t.Code), boots: bootsOf(t, q.Node),
 		decoded: map[string]payload.Value{},
 	}
-	for _, g := range r.groups() {
+	for _, g := range r.groupSegments() {
 		if g.last.involves(q.Peer) {
-			withPeer = append(withPeer, r.path(g))
+			withPeer = append(withPeer, r.buildPath(g))
 		} else {
-			others = append(others, r.path(g))
+			others = append(others, r.buildPath(g))
 		}
 	}
 	return withPeer, others
 }
 
-func (r *reader) groups() (groups []*group) {
+func (r *reader) groupSegments() (groups []*group) {
 	from := r.Since(r.From)
 	to := r.Since(r.To + 1)
 	byKey := map[string]*group{}
-	for _, u := range turnsOf(r.Trace, r.Node) {
-		earlier := u.positions[len(u.positions)-1] < from
-		if u.positions[0] >= to || (earlier && !(r.Idle && r.stillWaits(u))) {
+	for _, seg := range splitIntoSegments(r.Trace, r.Node) {
+		earlier := seg.positions[len(seg.positions)-1] < from
+		if seg.positions[0] >= to || (earlier && !(r.Idle && r.stillWaits(seg))) {
 			continue
 		}
-		shown := r.shown(u, major)
-		if shown == nil && u.sends == nil && u.after == nil {
+		shown := r.shownPositions(seg, major)
+		if shown == nil && seg.sentMessage == nil && seg.returnedCall == nil {
 			continue
 		}
 
-		key := r.key(u, shown)
+		key := r.pathKey(seg, shown)
 		if byKey[key] == nil {
 			byKey[key] = new(group)
 			groups = append(groups, byKey[key])
 		}
 		if !earlier {
-			byKey[key].add(u)
+			byKey[key].add(seg)
 		}
-		byKey[key].last = u
-		byKey[key].at = u.positions[0]
+		byKey[key].last = seg
+		byKey[key].at = seg.positions[0]
 		if shown != nil {
 			byKey[key].at = shown[0]
 		}
@@ -122,20 +122,20 @@ func (r *reader) groups() (groups []*group) {
 }
 
 // stillWaits reports whether a turn is the last one of a goroutine that exists at the end of the tape.
-func (r *reader) stillWaits(u *turn) bool {
-	last := r.Statement(u.positions[len(u.positions)-1])
+func (r *reader) stillWaits(seg *segment) bool {
+	last := r.Statement(seg.positions[len(seg.positions)-1])
 	blocks := mayWait(r.Code, last) || last.Call("Lock", "RLock") != nil
-	return u.latest && blocks && !r.Exited[u.goroutine] && u.positions[0] > r.lastBoot(len(r.Marks))
+	return seg.isLast && blocks && !r.Exited[seg.goroutine] && seg.positions[0] > r.lastBoot(len(r.Marks))
 }
 
-// shown returns the positions of a turn's statements that have some weight. A loop shows each statement once.
-func (r *reader) shown(u *turn, least weight) (positions []int) {
+// shownPositions returns the positions of a turn's statements that have some weight. A loop shows each statement once.
+func (r *reader) shownPositions(seg *segment, minLevel importance) (positions []int) {
 	seen := map[*exectrace.Statement]bool{}
-	for i, at := range u.positions {
+	for i, at := range seg.positions {
 		s := r.Statement(at)
 		// A goroutine begins in its go statement, and resumes in the statement in which it has waited.
-		repeated := i == 0 && len(u.positions) > 1 && !s.Tests && (s == u.waitedAt || (u.first && is[*ast.GoStmt](s)))
-		if !repeated && !seen[s] && r.weights[s] >= least {
+		repeated := i == 0 && len(seg.positions) > 1 && !s.Tests && (s == seg.waitedAt || (seg.isFirst && is[*ast.GoStmt](s)))
+		if !repeated && !seen[s] && r.importance[s] >= minLevel {
 			seen[s] = true
 			positions = append(positions, at)
 		}
@@ -143,19 +143,19 @@ func (r *reader) shown(u *turn, least weight) (positions []int) {
 	return positions
 }
 
-// key returns a text that is equal for the turns of one path.
-func (r *reader) key(u *turn, shown []int) string {
+// pathKey returns a text that is equal for the turns of one path.
+func (r *reader) pathKey(seg *segment, shown []int) string {
 	var b strings.Builder
 	for _, at := range shown {
 		fmt.Fprint(&b, r.Statement(at).Node.Pos(), " ")
 	}
-	fmt.Fprintln(&b, u.involves(r.Peer), r.outcome(u.after), r.outcome(u.reply), r.outcome(u.sends))
+	fmt.Fprintln(&b, seg.involves(r.Peer), r.outcomeKey(seg.returnedCall), r.outcomeKey(seg.reply), r.outcomeKey(seg.sentMessage))
 	return b.String()
 }
 
-// outcome returns the method of a message, and for a reply its flags and its error. A caller often tests the same
+// outcomeKey returns the method of a message, and for a reply its flags and its error. A caller often tests the same
 // conditions for a success and for a refusal, and those must not count as one path.
-func (r *reader) outcome(message *sim.Record) string {
+func (r *reader) outcomeKey(message *sim.Record) string {
 	if message == nil {
 		return "-"
 	}
@@ -170,17 +170,17 @@ func (r *reader) outcome(message *sim.Record) string {
 	return text
 }
 
-func (r *reader) path(g *group) Path {
-	u, least := g.last, major
+func (r *reader) buildPath(g *group) Path {
+	seg, minLevel := g.last, major
 	if r.Detailed {
-		least = minor
+		minLevel = minor
 	}
-	p := Path{Count: g.count, Time: r.Time(g.at), Title: r.title(u), Lines: []SourceLine{}}
-	for _, at := range r.shown(u, least) {
+	p := Path{Count: g.count, Time: r.Time(g.at), Title: r.title(seg), Lines: []SourceLine{}}
+	for _, at := range r.shownPositions(seg, minLevel) {
 		line := sourceLine(r.Code, r.Statement(at).Node.Pos())
-		line.Values = shorten(r.values(u, at))
+		line.Values = shorten(r.formatValues(seg, at))
 		p.Lines = append(p.Lines, line)
-		for _, s := range r.mergedWrites(u, at) {
+		for _, s := range r.mergedWrites(seg, at) {
 			p.Lines = append(p.Lines, sourceLine(r.Code, s.Node.Pos()))
 		}
 	}
@@ -194,27 +194,27 @@ func (r *reader) path(g *group) Path {
 		p.Title = i18n.Sprintf("%v; counts %s together", "%v；次数为 %s 的合计", p.Title, strings.Join(names, ", "))
 	}
 
-	switch m := u.sends; {
+	switch m := seg.sentMessage; {
 	case m == nil:
 	case isReply(m):
-		p.Sends = i18n.Sprintf("replies%s", "回复%s", r.fields(m))
+		p.Sends = i18n.Sprintf("replies%s", "回复%s", r.formatFields(m))
 	default:
-		p.Sends = i18n.Sprintf("sends %s to %v%s", "向%[2]v 发送 %[1]s%[3]s", method(m), r.name(m.Peer), r.fields(m))
+		p.Sends = i18n.Sprintf("sends %s to %v%s", "向%[2]v 发送 %[1]s%[3]s", methodName(m), r.nodeName(m.Peer), r.formatFields(m))
 	}
 	return p
 }
 
 // mergedWrites returns the writes that directly follow the one at a position, and that the tape lacks. The compiler
 // merges neighboring stores, as in reply.Value = ""; reply.Err = ErrNoKey, and keeps only the line of the first.
-func (r *reader) mergedWrites(u *turn, at int) (writes []*exectrace.Statement) {
+func (r *reader) mergedWrites(seg *segment, at int) (writes []*exectrace.Statement) {
 	// A write can panic, so only a later statement or message proves that the following writes ran.
-	goesOn := u.sends != nil || slices.ContainsFunc(u.positions, func(later int) bool { return later > at && !r.Marks[later].InBlock })
+	goesOn := seg.sentMessage != nil || slices.ContainsFunc(seg.positions, func(later int) bool { return later > at && !r.Marks[later].InBlock })
 	if !goesOn || !isPlainWrite(r.Statement(at)) {
 		return nil
 	}
 
 	for s := r.Statement(at).Next(); s != nil && isPlainWrite(s); s = s.Next() {
-		if slices.ContainsFunc(u.positions, func(other int) bool { return r.Statement(other) == s }) {
+		if slices.ContainsFunc(seg.positions, func(other int) bool { return r.Statement(other) == s }) {
 			break
 		}
 		writes = append(writes, s)
@@ -222,46 +222,46 @@ func (r *reader) mergedWrites(u *turn, at int) (writes []*exectrace.Statement) {
 	return writes
 }
 
-// function returns the first function in a turn that the turn doesn't call. The statements of an inlined helper can
+// functionName returns the first function in a turn that the turn doesn't call. The statements of an inlined helper can
 // come before those of its caller.
-func (r *reader) function(u *turn) string {
+func (r *reader) functionName(seg *segment) string {
 	called := map[string]bool{}
-	for _, at := range u.positions {
+	for _, at := range seg.positions {
 		if s := r.Statement(at); !is[*ast.GoStmt](s) {
 			for _, c := range s.Calls {
 				called[exectrace.Callee(c)] = true
 			}
 		}
 	}
-	for _, at := range u.positions {
-		if s := r.Statement(at); !called[s.Function.Name.Name] && !isRoutine(s) && !is[*ast.GoStmt](s) {
+	for _, at := range seg.positions {
+		if s := r.Statement(at); !called[s.Function.Name.Name] && !isBoilerplate(s) && !is[*ast.GoStmt](s) {
 			return s.Function.Name.Name
 		}
 	}
-	return r.Statement(u.positions[len(u.positions)-1]).Function.Name.Name
+	return r.Statement(seg.positions[len(seg.positions)-1]).Function.Name.Name
 }
 
-func (r *reader) title(u *turn) i18n.Text {
-	function := shorten(r.function(u))
+func (r *reader) title(seg *segment) i18n.Text {
+	function := shorten(r.functionName(seg))
 	switch {
-	case u.reply != nil:
+	case seg.reply != nil:
 		return i18n.Sprintf("%s, after %v's reply to %s%s", "%s，收到%v 对 %s 的回复之后%s",
-			function, r.name(u.after.Peer), method(u.after), r.fields(u.reply))
-	case u.after != nil:
+			function, r.nodeName(seg.returnedCall.Peer), methodName(seg.returnedCall), r.formatFields(seg.reply))
+	case seg.returnedCall != nil:
 		return i18n.Sprintf("%s, after a call of %s to %v has failed", "%s，对%[3]v 的 %[2]s 调用失败之后",
-			function, method(u.after), r.name(u.after.Peer))
-	case u.request != nil && u.resumed:
-		return i18n.Sprintf("%s from %v, continued", "%[2]v 的 %[1]s（续）", method(u.request), r.name(u.request.Node))
-	case u.request != nil:
-		return i18n.Sprintf("%s from %v%s", "%[2]v 的 %[1]s%[3]s", method(u.request), r.name(u.request.Node), r.fields(u.request))
+			function, methodName(seg.returnedCall), r.nodeName(seg.returnedCall.Peer))
+	case seg.request != nil && seg.resumed:
+		return i18n.Sprintf("%s from %v, continued", "%[2]v 的 %[1]s（续）", methodName(seg.request), r.nodeName(seg.request.Node))
+	case seg.request != nil:
+		return i18n.Sprintf("%s from %v%s", "%[2]v 的 %[1]s%[3]s", methodName(seg.request), r.nodeName(seg.request.Node), r.formatFields(seg.request))
 	}
 	return i18n.Verbatim(function)
 }
 
-func (r *reader) name(node int) i18n.Text { return check.NodeName(node, r.Query.Servers) }
+func (r *reader) nodeName(node int) i18n.Text { return check.NodeName(node, r.Query.Servers) }
 
-// method returns "AppendEntries" for a message of Raft.AppendEntries.
-func method(message *sim.Record) string {
+// methodName returns "AppendEntries" for a message of Raft.AppendEntries.
+func methodName(message *sim.Record) string {
 	return shorten(message.Name[strings.LastIndexByte(message.Name, '.')+1:])
 }
 
@@ -276,14 +276,14 @@ func (r *reader) decode(message *sim.Record) payload.Value {
 	}
 	for i := range v.Fields {
 		f := &v.Fields[i]
-		f.Value.Text = r.constants.name(f.Name, f.Value.Text)
+		f.Value.Text = r.constants.nameOf(f.Name, f.Value.Text)
 	}
 	r.decoded[string(message.Data)] = v
 	return v
 }
 
-// fields returns a space and the fields of a message in parentheses, or "".
-func (r *reader) fields(message *sim.Record) string {
+// formatFields returns a space and the fields of a message in parentheses, or "".
+func (r *reader) formatFields(message *sim.Record) string {
 	v := r.decode(message)
 	if len(v.Fields) == 0 {
 		return ""

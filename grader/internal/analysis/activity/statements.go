@@ -15,8 +15,8 @@ func is[T ast.Stmt](s *exectrace.Statement) bool {
 	return ok
 }
 
-func within(s, outer *exectrace.Statement) bool {
-	return s.Parent != nil && (s.Parent == outer || within(s.Parent, outer))
+func isInside(s, outer *exectrace.Statement) bool {
+	return s.Parent != nil && (s.Parent == outer || isInside(s.Parent, outer))
 }
 
 func usesChannel(s *exectrace.Statement) bool {
@@ -57,49 +57,49 @@ func lastName(e ast.Expr) string {
 	return name
 }
 
-// A weight says where a statement is shown.
-type weight int
+// A importance says where a statement is shown.
+type importance int
 
 const (
-	hidden weight = iota
-	minor         // only in detailed paths
-	major         // always; paths are equal if their major statements are
+	hidden importance = iota
+	minor             // only in detailed paths
+	major             // always; paths are equal if their major statements are
 )
 
-// A local is a name in a function.
-type local struct {
+// A localName is a name in a function.
+type localName struct {
 	function *ast.FuncDecl
 	name     string
 }
 
-// weigh returns the weight of each statement.
-func weigh(code *exectrace.Code) map[*exectrace.Statement]weight {
+// rateStatements returns the weight of each statement.
+func rateStatements(code *exectrace.Code) map[*exectrace.Statement]importance {
 	declared := map[string]bool{}
-	tested := map[local]bool{}
+	tested := map[localName]bool{}
 	for _, s := range code.Statements {
 		declared[s.Function.Name.Name] = true
 		for _, name := range s.Names {
 			if s.Tests {
-				tested[local{s.Function, name}] = true
+				tested[localName{s.Function, name}] = true
 			}
 		}
 	}
-	weights := map[*exectrace.Statement]weight{}
+	levels := map[*exectrace.Statement]importance{}
 	for _, s := range code.Statements {
-		weights[s] = weightOf(code, s, declared)
+		levels[s] = importanceOf(code, s, declared)
 
 		// A condition such as !serves says nothing without the statement that reads serves from the server.
-		feedsCondition := slices.ContainsFunc(s.Names, func(name string) bool { return tested[local{s.Function, name}] && s.Assigns(name) != nil })
-		if weights[s] == minor && is[*ast.AssignStmt](s) && feedsCondition && slices.Contains(s.Names, firstName(s.Function.Recv)) {
-			weights[s] = major
+		feedsCondition := slices.ContainsFunc(s.Names, func(name string) bool { return tested[localName{s.Function, name}] && s.Assigns(name) != nil })
+		if levels[s] == minor && is[*ast.AssignStmt](s) && feedsCondition && slices.Contains(s.Names, firstName(s.Function.Recv)) {
+			levels[s] = major
 		}
 	}
-	return weights
+	return levels
 }
 
-func weightOf(code *exectrace.Code, s *exectrace.Statement, declared map[string]bool) weight {
+func importanceOf(code *exectrace.Code, s *exectrace.Statement, declared map[string]bool) importance {
 	switch {
-	case isRoutine(s):
+	case isBoilerplate(s):
 		return hidden
 	case s.Tests, writesField(s), mayWait(code, s), is[*ast.GoStmt](s), s.Call("Start", "Submit") != nil:
 		return major
@@ -127,8 +127,8 @@ func weightOf(code *exectrace.Code, s *exectrace.Statement, declared map[string]
 	return hidden
 }
 
-// isRoutine reports whether a statement only locks, prints, or checks whether the server was killed.
-func isRoutine(s *exectrace.Statement) bool {
+// isBoilerplate reports whether a statement only locks, prints, or checks whether the server was killed.
+func isBoilerplate(s *exectrace.Statement) bool {
 	const namesInCall = 2 // rf and killed
 	onlyKilled := s.Call("killed") != nil && len(slices.DeleteFunc(slices.Clone(s.Names), isBoolean)) <= namesInCall
 	return onlyKilled || s.Function.Name.Name == "killed" || s.InPrinter() || s.Call("Lock", "Unlock", "RLock", "RUnlock") != nil

@@ -14,15 +14,15 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// values returns the operands of the statement at a position, and the changes that it makes.
-func (r *reader) values(u *turn, at int) string {
+// formatValues returns the operands of the statement at a position, and the changes that it makes.
+func (r *reader) formatValues(seg *segment, at int) string {
 	var texts []string
 	r.Statement(at).Inspect(func(n ast.Node) {
 		e, ok := n.(*ast.SelectorExpr)
 		if !ok {
 			return
 		}
-		for _, text := range []string{r.serverField(e, at), r.requestField(u, e, at)} {
+		for _, text := range []string{r.formatServerField(e, at), r.formatRequestField(seg, e, at)} {
 			if text != "" && !slices.Contains(texts, text) {
 				texts = append(texts, text)
 			}
@@ -31,20 +31,20 @@ func (r *reader) values(u *turn, at int) string {
 	return strings.Join(texts, " ")
 }
 
-// requestField describes an expression such as args.Term in a handler, or returns "".
-func (r *reader) requestField(u *turn, e *ast.SelectorExpr, at int) string {
+// formatRequestField describes an expression such as args.Term in a handler, or returns "".
+func (r *reader) formatRequestField(seg *segment, e *ast.SelectorExpr, at int) string {
 	handler := r.Statement(at).Function
-	if u.request == nil || u.resumed || handler.Name.Name != method(u.request) || types.ExprString(e.X) != firstName(handler.Type.Params) {
+	if seg.request == nil || seg.resumed || handler.Name.Name != methodName(seg.request) || types.ExprString(e.X) != firstName(handler.Type.Params) {
 		return ""
 	}
-	for _, earlier := range u.positions {
+	for _, earlier := range seg.positions {
 		if earlier <= at && overwrites(r.Statement(earlier), e, handler) {
 			return ""
 		}
 	}
 
 	const room = 24 // characters
-	for _, f := range r.decode(u.request).Fields {
+	for _, f := range r.decode(seg.request).Fields {
 		if f.Name == e.Sel.Name && f.Value.Kind != "struct" {
 			return types.ExprString(e) + "=" + f.Value.Brief(room)
 		}
@@ -71,8 +71,8 @@ func firstName(fields *ast.FieldList) string {
 	return fields.List[0].Names[0].Name
 }
 
-// serverField describes an expression such as rf.role in a method of the server, or returns "".
-func (r *reader) serverField(e *ast.SelectorExpr, at int) string {
+// formatServerField describes an expression such as rf.role in a method of the server, or returns "".
+func (r *reader) formatServerField(e *ast.SelectorExpr, at int) string {
 	s := r.Statement(at)
 	name := types.ExprString(e)
 	receiver := s.Function.Recv
@@ -86,12 +86,12 @@ func (r *reader) serverField(e *ast.SelectorExpr, at int) string {
 	}
 
 	v := r.Variables[i]
-	before, after, certain := r.around(v, at)
+	before, after, certain := r.valuesAround(v, at)
 	if !certain {
 		return ""
 	}
-	old := r.constants.name(v.Field(), r.Format(v, before))
-	now := r.constants.name(v.Field(), r.Format(v, after))
+	old := r.constants.nameOf(v.Field(), r.Format(v, before))
+	now := r.constants.nameOf(v.Field(), r.Format(v, after))
 	if ofStructs := strings.Contains(string(v), "[]."); ofStructs && len(before.Value) > 0 { // a very long list reads as empty
 		name, old, now = "len("+name+")", strconv.Itoa(len(before.Value)), strconv.Itoa(len(after.Value))
 	} else if ofStructs {
@@ -121,9 +121,9 @@ func (r *reader) selects(selector string, v exectrace.Variable) bool {
 	return name == selector || (promoted == selector && !declares(name) && !declares(selector))
 }
 
-// around returns a variable before and after the statement at a position. The tape reads the variables only between
+// valuesAround returns a variable before and after the statement at a position. The tape reads the variables only between
 // blocks of several statements, so a change must be attributed to one of them.
-func (r *reader) around(v exectrace.Variable, at int) (before, after exectrace.Version, certain bool) {
+func (r *reader) valuesAround(v exectrace.Variable, at int) (before, after exectrace.Version, certain bool) {
 	first, last := at, at
 	for r.Marks[first].InBlock {
 		first--

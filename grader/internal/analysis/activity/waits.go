@@ -34,7 +34,7 @@ func Waits(code *exectrace.Code, dump string) []Wait {
 
 		inner := frames[0]
 		outer := frames[len(frames)-1]
-		w := Wait{Function: shorten(outer.Function.Name.Name), At: sourceLine(code, inner.Node.Pos()), State: stateOf(head[1], inner)}
+		w := Wait{Function: shorten(outer.Function.Name.Name), At: sourceLine(code, inner.Node.Pos()), State: describeState(head[1], inner)}
 		if counts[w] == 0 {
 			waits = append(waits, w)
 		}
@@ -62,9 +62,9 @@ func framesOf(code *exectrace.Code, stack string) (frames []*exectrace.Statement
 	return frames
 }
 
-// stateOf translates the state that Go's runtime gives a goroutine. The kit also sleeps and uses channels, for
+// describeState translates the state that Go's runtime gives a goroutine. The kit also sleeps and uses channels, for
 // example to pause a goroutine, so those states count only if the statement agrees.
-func stateOf(state string, s *exectrace.Statement) i18n.Text {
+func describeState(state string, s *exectrace.Statement) i18n.Text {
 	onChannel := usesChannel(s) || is[*ast.RangeStmt](s)
 	switch {
 	case state == "chan send (nil chan)":
@@ -95,13 +95,13 @@ func FinalWaits(t *exectrace.Trace, node int) []Wait {
 	if t.Stacks[node] == "" {
 		return nil
 	}
-	waits := append(ended(t, node), Waits(t.Code, t.Stacks[node])...)
+	waits := append(findEndedGoroutines(t, node), Waits(t.Code, t.Stacks[node])...)
 	return waits[:min(len(waits), maxWaits)]
 }
 
-// ended returns the go statements of a server's constructor whose goroutines have all ended. Other goroutines end
+// findEndedGoroutines returns the go statements of a server's constructor whose goroutines have all ended. Other goroutines end
 // all the time.
-func ended(t *exectrace.Trace, node int) (waits []Wait) {
+func findEndedGoroutines(t *exectrace.Trace, node int) (waits []Wait) {
 	boot := slices.Max(append(bootsOf(t, node), 0))
 	var constructor int32
 	var starts []*exectrace.Statement
@@ -132,7 +132,7 @@ func ended(t *exectrace.Trace, node int) (waits []Wait) {
 		callee := exectrace.Callee(start.Node.(*ast.GoStmt).Call)
 		hasRun, lives := false, false
 		for s := range ran {
-			if within(s, start) || s.Function.Name.Name == callee {
+			if isInside(s, start) || s.Function.Name.Name == callee {
 				hasRun = true
 				lives = lives || alive[s]
 			}

@@ -29,12 +29,12 @@ type Code struct {
 	// Channels has the type of the elements of each field or parameter that is a channel, by name.
 	Channels map[string]string
 
-	fset      *token.FileSet
-	text      map[string][]string            // by path
-	byLine    map[instrument.Line]*Statement // by path, and by the compiled name
-	oneLiners map[instrument.Line]*Statement // those in the first line of a function
-	blocks    [][]*Statement
-	starts    []*Statement // for each block, the go statement in which its function begins, or nil
+	fset         *token.FileSet
+	text         map[string][]string            // by path
+	byLine       map[instrument.Line]*Statement // by path, and by the compiled name
+	oneLiners    map[instrument.Line]*Statement // those in the first line of a function
+	blocks       [][]*Statement
+	goStatements []*Statement // for each block, the go statement in which its function begins, or nil
 }
 
 // Parse reads the files. It skips those with errors.
@@ -55,7 +55,7 @@ func Parse(files []File) *Code {
 			case *ast.FuncDecl:
 				c.addChannels(n.Type.Params)
 				if n.Body != nil {
-					scope{Code: c, file: f, function: n}.body(n.Body)
+					scope{Code: c, file: f, function: n}.addBody(n.Body)
 				}
 				return false
 			case *ast.GenDecl:
@@ -84,9 +84,9 @@ func (c *Code) addFields(t *ast.TypeSpec) {
 	}
 }
 
-// structOf returns the struct type that declares the most fields that some cells are in. It returns "" unless that
+// findDeclaringStruct returns the struct type that declares the most fields that some cells are in. It returns "" unless that
 // is a single type with more than half of them. Embedded fields are not in Structs, so some can be missing.
-func (c *Code) structOf(cells []*cell) (best string) {
+func (c *Code) findDeclaringStruct(cells []*cell) (best string) {
 	fields := map[string]bool{}
 	for _, cell := range cells {
 		field, _, _ := strings.Cut(string(cell.name.List()), ".")
@@ -164,56 +164,56 @@ type scope struct {
 	parent   *Statement
 }
 
-// body adds the statements of a function, and an empty one for its closing brace.
-func (in scope) body(b *ast.BlockStmt) {
-	n := len(in.Statements)
-	in.list(append(slices.Clip(b.List), &ast.EmptyStmt{Semicolon: b.Rbrace}))
-	_, head := in.Position(b.Pos())
-	if _, line := in.Position(in.Statements[n].Node.Pos()); line == head {
-		in.oneLiners[instrument.Line{File: in.file.Compiled, Line: line}] = in.Statements[n]
+// addBody adds the statements of a function, and an empty one for its closing brace.
+func (sc scope) addBody(b *ast.BlockStmt) {
+	n := len(sc.Statements)
+	sc.addList(append(slices.Clip(b.List), &ast.EmptyStmt{Semicolon: b.Rbrace}))
+	_, head := sc.Position(b.Pos())
+	if _, line := sc.Position(sc.Statements[n].Node.Pos()); line == head {
+		sc.oneLiners[instrument.Line{File: sc.file.Compiled, Line: line}] = sc.Statements[n]
 	}
 }
 
-func (in scope) list(list []ast.Stmt) {
+func (sc scope) addList(list []ast.Stmt) {
 	var before *Statement
 	for _, n := range list {
-		s := in.add(n)
+		s := sc.add(n)
 		if before != nil {
-			s.before, before.after = before, s
+			s.prev, before.next = before, s
 		}
 		before = s
 	}
 }
 
 // add adds a statement and those in it.
-func (in scope) add(n ast.Stmt) *Statement {
+func (sc scope) add(n ast.Stmt) *Statement {
 	if l, ok := n.(*ast.LabeledStmt); ok {
-		return in.add(l.Stmt)
+		return sc.add(l.Stmt)
 	}
 	s, inner := newStatement(n)
-	s.Function = in.function
-	s.Parent = in.parent
-	s.number = int32(len(in.Statements))
+	s.Function = sc.function
+	s.Parent = sc.parent
+	s.number = int32(len(sc.Statements))
 	s.Tests = s.Tests && !s.InPrinter() // such a condition only switches the output
-	in.Statements = append(in.Statements, s)
+	sc.Statements = append(sc.Statements, s)
 	claim := func(n ast.Node) {
-		if path, line := in.Position(n.Pos()); in.At(path, line) == nil {
-			in.byLine[instrument.Line{File: path, Line: line}] = s
-			in.byLine[instrument.Line{File: in.file.Compiled, Line: line}] = s
+		if path, line := sc.Position(n.Pos()); sc.At(path, line) == nil {
+			sc.byLine[instrument.Line{File: path, Line: line}] = s
+			sc.byLine[instrument.Line{File: sc.file.Compiled, Line: line}] = s
 		}
 	}
 	claim(n)
 	s.Inspect(claim)
 
-	in.parent = s
+	sc.parent = s
 	s.Inspect(func(n ast.Node) {
 		if f, ok := n.(*ast.FuncLit); ok {
-			in.body(f.Body)
+			sc.addBody(f.Body)
 		}
 	})
-	in.list(inner)
+	sc.addList(inner)
 	if n, ok := n.(*ast.IfStmt); ok && n.Else != nil {
-		in.add(n.Else)
+		sc.add(n.Else)
 	}
 	return s
 }
@@ -239,9 +239,9 @@ func (c *Code) SetBlocks(blocks []instrument.Block) {
 	}
 	previous := map[*ast.FuncDecl]inFunction{}
 	c.blocks = make([][]*Statement, len(blocks))
-	c.starts = make([]*Statement, len(blocks))
+	c.goStatements = make([]*Statement, len(blocks))
 	for i, b := range blocks {
-		c.starts[i] = c.goStatementAt(b.Head)
+		c.goStatements[i] = c.goStatementAt(b.Head)
 		unlisted := func(s *Statement) bool { return s != nil && !listed[inFunction{b.Function, s}] }
 		for _, l := range b.Lines {
 			s := find(b, l)
@@ -249,13 +249,13 @@ func (c *Code) SetBlocks(blocks []instrument.Block) {
 				continue
 			}
 			// A statement can take several blocks. Those before it run only once.
-			with := s.withNeighbours(unlisted)
+			statements := s.withNeighbors(unlisted)
 			if previous[s.Function] == (inFunction{b.Function, s}) {
-				with = with[slices.Index(with, s):]
+				statements = statements[slices.Index(statements, s):]
 			}
 			previous[s.Function] = inFunction{b.Function, s}
-			for _, s := range with {
-				if !s.noise && !slices.Contains(c.blocks[i], s) {
+			for _, s := range statements {
+				if !s.isNoise && !slices.Contains(c.blocks[i], s) {
 					c.blocks[i] = append(c.blocks[i], s)
 				}
 			}
@@ -277,30 +277,30 @@ func (c *Code) goStatementAt(l instrument.Line) *Statement {
 	return s
 }
 
-// ofStarter reports whether a statement of a block belongs to the goroutine that has started the block's function.
+// runsInParent reports whether a statement of a block belongs to the goroutine that has started the block's function.
 // A function literal begins and ends in lines of its go statement, so its blocks list that and its neighbours.
-func (c *Code) ofStarter(block int, s *Statement) bool {
-	start := c.starts[block]
+func (c *Code) runsInParent(block int, s *Statement) bool {
+	start := c.goStatements[block]
 	return start != nil && s.Function == start.Function && s.Parent == start.Parent
 }
 
-// withNeighbours returns s with the unlisted statements that run with it: those right before it, and those
+// withNeighbors returns s with the unlisted statements that run with it: those right before it, and those
 // after it unless they belong to the next one. Go's table has no line for a plain assignment in the middle of a
 // block, and can give a condition the line of its operand.
-func (s *Statement) withNeighbours(unlisted func(*Statement) bool) (list []*Statement) {
+func (s *Statement) withNeighbors(unlisted func(*Statement) bool) (list []*Statement) {
 	first, last := s, s
-	for unlisted(first.before) && !first.before.branches {
-		first = first.before
+	for unlisted(first.prev) && !first.prev.hasBody {
+		first = first.prev
 	}
-	for unlisted(last.after) && !last.branches {
-		last = last.after
+	for unlisted(last.next) && !last.hasBody {
+		last = last.next
 	}
 	_, mayWait := s.Node.(*ast.ExprStmt)
-	belongToNext := !last.branches && last.after != nil
-	if belongToNext || (last.branches && mayWait) {
+	belongToNext := !last.hasBody && last.next != nil
+	if belongToNext || (last.hasBody && mayWait) {
 		last = s
 	}
-	for ; first != last.after; first = first.after {
+	for ; first != last.next; first = first.next {
 		list = append(list, first)
 	}
 	return list

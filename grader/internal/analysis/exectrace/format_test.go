@@ -6,7 +6,7 @@ import (
 )
 
 func TestFormatDoesNotShowNilAsZero(t *testing.T) {
-	taped := Trace{
+	trace := Trace{
 		kinds:    map[Variable]reflect.Kind{"term": reflect.Int, "vote": reflect.Int},
 		optional: map[Variable]bool{"vote": true},
 	}
@@ -15,7 +15,7 @@ func TestFormatDoesNotShowNilAsZero(t *testing.T) {
 		value int64
 		want  string
 	}{{"term", 0, "0"}, {"vote", 0, ""}, {"vote", 2, "2"}} {
-		if got := taped.Format(c.name, Version{Value: []int64{c.value}}); got != c.want {
+		if got := trace.Format(c.name, Version{Value: []int64{c.value}}); got != c.want {
 			t.Errorf("%s=%d: got %q, want %q", c.name, c.value, got, c.want)
 		}
 	}

@@ -16,12 +16,12 @@ type Live struct {
 	// kit's calls of GetState.
 	Ran []*Statement
 
-	code     *Code
-	stepping bool
-	clock    int             // counts statements
-	begun    int             // the clock before the latest step
-	lastRan  []int           // the clock, by the number of a statement
-	observes map[uint32]bool // by goroutine: it began in GetState
+	code       *Code
+	stepping   bool
+	clock      int             // counts statements
+	stepStart  int             // the clock before the latest step
+	lastRan    []int           // the clock, by the number of a statement
+	isObserver map[uint32]bool // by goroutine: it began in GetState
 
 	list    Variable
 	address uint64
@@ -30,7 +30,7 @@ type Live struct {
 
 // Live follows a server of a module with probes. It reads the elements of one list, unless that is "".
 func (c *Code) Live(s sim.Server, list Variable) *Live {
-	l := &Live{Server: s, code: c, list: list, lastRan: make([]int, len(c.Statements)), observes: map[uint32]bool{}}
+	l := &Live{Server: s, code: c, list: list, lastRan: make([]int, len(c.Statements)), isObserver: map[uint32]bool{}}
 	s.(host.Probed).SetProbe(l.probe)
 	return l
 }
@@ -38,7 +38,7 @@ func (c *Code) Live(s sim.Server, list Variable) *Live {
 // Step implements sim.Server.
 func (l *Live) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
 	l.Ran = l.Ran[:0]
-	l.begun = l.clock
+	l.stepStart = l.clock
 	l.stepping = true
 	defer func() { l.stepping = false }()
 	return l.Server.Step(now, ev, fx)
@@ -52,8 +52,8 @@ func (l *Live) Setter(v Variable) (last *Statement) {
 		}
 	}
 	for _, s := range l.Ran { // Go's table can lack the last assignment of an inlined function
-		if last == nil && s.after != nil && s.after.Sets(v) != nil {
-			return s.after
+		if last == nil && s.next != nil && s.next.Sets(v) != nil {
+			return s.next
 		}
 	}
 	return last
@@ -73,9 +73,9 @@ func (l *Live) probe(from host.Memory, number int, goroutine, sp uint32) {
 	switch m, block := (memory{from}), number-instrument.ProbeBlock; {
 	case !l.stepping:
 	case number == instrument.ProbeExit:
-		delete(l.observes, goroutine)
+		delete(l.isObserver, goroutine)
 	case number == instrument.ProbeServer:
-		l.address, l.cells = m.cellsOf(uint64(sp) + wordSize)
+		l.address, l.cells = m.findCells(uint64(sp) + wordSize)
 		l.cells = slices.DeleteFunc(l.cells, func(c *cell) bool {
 			return !strings.HasSuffix("."+string(c.name.List()), "."+string(l.list)) // after embedded structs
 		})
@@ -84,21 +84,21 @@ func (l *Live) probe(from host.Memory, number int, goroutine, sp uint32) {
 			c.update(m, l.address)
 		}
 	case 0 <= block && block < len(l.code.blocks) && len(l.code.blocks[block]) > 0:
-		l.ran(goroutine, l.code.blocks[block])
+		l.recordBlock(goroutine, l.code.blocks[block])
 	}
 }
 
-func (l *Live) ran(goroutine uint32, block []*Statement) {
-	observes, known := l.observes[goroutine]
+func (l *Live) recordBlock(goroutine uint32, block []*Statement) {
+	isObserver, known := l.isObserver[goroutine]
 	if !known {
-		observes = block[0].Function.Name.Name == "GetState"
-		l.observes[goroutine] = observes
+		isObserver = block[0].Function.Name.Name == "GetState"
+		l.isObserver[goroutine] = isObserver
 	}
-	if observes {
+	if isObserver {
 		return
 	}
 	for _, s := range block {
-		if l.lastRan[s.number] <= l.begun {
+		if l.lastRan[s.number] <= l.stepStart {
 			l.Ran = append(l.Ran, s)
 		}
 		l.clock++

@@ -42,13 +42,13 @@ type Change struct {
 	Boot       bool // the function that starts the server has written it
 }
 
-// changed is the Variable whose versions are indexes of Tape.changes.
-const changed Variable = "[]"
+// changeIndex is the Variable whose versions are indexes of Tape.changes.
+const changeIndex Variable = "[]"
 
 // Changes returns the changes in the maps of all servers, in their order. See Recorder.Maps.
 func (t *Trace) Changes() (list []Change) {
 	for server := range t.Servers {
-		for _, v := range t.history[variableOf{server, changed}] {
+		for _, v := range t.history[variableKey{server, changeIndex}] {
 			c := t.changes[v.Element(0)]
 			c.At = v.At
 			list = append(list, c)
@@ -75,42 +75,42 @@ func (s *Statement) Stores() bool {
 
 // A mapWatcher follows the maps of one incarnation of a server.
 type mapWatcher struct {
-	roots   [][2]uint64 // the type and the address of each value with RPC handlers
-	slots   map[Slot]Content
-	skipped map[uint64]bool // by struct type: it belongs to Raft or to a library
-	due     int             // at how many more probes to read the maps
+	roots     [][2]uint64 // the type and the address of each value with RPC handlers
+	slots     map[Slot]Content
+	skipped   map[uint64]bool // by struct type: it belongs to Raft or to a library
+	readsLeft int             // at how many more probes to read the maps
 }
 
 // watchMaps is called at each probe, before the probe's own marks.
-func (s *server) watchMaps(m memory, number int, sp uint32) {
+func (s *tracedServer) watchMaps(m memory, number int, sp uint32) {
 	w := &s.maps
 	boot := number == instrument.ProbeServer
 	if boot {
 		at := uint64(sp) + wordSize
 		w.roots = append(w.roots, [2]uint64{m.elem(m.word(at)), m.word(at + wordSize)})
 		w.skipped = map[uint64]bool{}
-		w.due = 1
+		w.readsLeft = 1
 	}
-	if w.due > 0 && w.roots != nil {
-		w.due--
+	if w.readsLeft > 0 && w.roots != nil {
+		w.readsLeft--
 		s.readMaps(m, boot)
 	}
-	blocks := s.r.tape.blocks
+	blocks := s.r.trace.blocks
 	if b := number - instrument.ProbeBlock; 0 <= b && b < len(blocks) && slices.ContainsFunc(blocks[b], (*Statement).Stores) {
-		w.due = 2 // a call finds the slot, and the next block fills it
+		w.readsLeft = 2 // a call finds the slot, and the next block fills it
 	}
 }
 
-func (s *server) readMaps(m memory, boot bool) {
+func (s *tracedServer) readMaps(m memory, boot bool) {
 	old := s.maps.slots
 	r := mapReader{memory: m, slots: map[Slot]Content{}, seen: map[uint64]bool{}, skipped: s.maps.skipped}
 	for _, root := range s.maps.roots {
 		r.seen[root[1]] = true
-		r.read(root[0], root[1], "", 0, new(value))
+		r.read(root[0], root[1], "", 0, new(contentBuilder))
 	}
 	s.r.spend(r.work / 4)
 	if r.work > maxMapWork { // some keys would seem to be gone
-		s.r.tape.Full = true
+		s.r.trace.Full = true
 		s.r.ended = true
 		return
 	}
@@ -122,11 +122,11 @@ func (s *server) readMaps(m memory, boot bool) {
 			}
 		}
 	}
-	t := &s.r.tape
+	t := &s.r.trace
 	for _, slot := range slices.SortedFunc(maps.Keys(differ), func(a, b Slot) int {
 		return strings.Compare(a.Path+" "+a.Key, b.Path+" "+b.Key)
 	}) {
-		s.wrote(&cell{name: changed, value: []int64{int64(len(t.changes))}})
+		s.markWrite(&cell{name: changeIndex, value: []int64{int64(len(t.changes))}})
 		t.changes = append(t.changes, Change{Slot: slot, Server: s.node, Old: old[slot], New: r.slots[slot], Boot: boot})
 		s.r.spend(1 + len(r.slots[slot].All)/bytesPerCost)
 	}
@@ -154,19 +154,19 @@ type mapReader struct {
 	work    int
 }
 
-// A value collects the parts of a Content.
-type value struct {
-	text     string
-	all      []byte
-	unstable bool // it has a channel, a function or a map, so it is no data
+// A contentBuilder collects the parts of a Content.
+type contentBuilder struct {
+	text    string
+	all     []byte
+	notData bool // it has a channel, a function or a map, so it is no data
 }
 
-func (v *value) add(part string) { v.all = append(append(v.all, part...), 0) }
+func (v *contentBuilder) add(part string) { v.all = append(append(v.all, part...), 0) }
 
 var raftPackage = regexp.MustCompile(`(^|/)(raft1?|coreraft|guest)$`)
 
 // read adds the value of type t at an address to v, and its maps to the slots.
-func (r *mapReader) read(t, at uint64, path string, depth int, v *value) {
+func (r *mapReader) read(t, at uint64, path string, depth int, v *contentBuilder) {
 	r.work += 1 + len(path)>>6 // a key is part of the path of everything below it
 	if r.work > maxMapWork || depth > 2*maxDepth || at == 0 {
 		return
@@ -175,7 +175,7 @@ func (r *mapReader) read(t, at uint64, path string, depth int, v *value) {
 	case reflect.Bool <= k && k <= reflect.Uint64:
 		v.add(strconv.FormatInt(r.integer(at, r.word(t)), 10))
 	case k == reflect.String, k == reflect.Slice && r.kind(r.elem(t)) == reflect.Uint8:
-		text := string(r.at(r.word(at), r.word(at+wordSize)))
+		text := string(r.readBytes(r.word(at), r.word(at+wordSize)))
 		r.work += len(text) >> 7
 		v.add(text)
 		if len(text) > len(v.text) {
@@ -198,14 +198,14 @@ func (r *mapReader) read(t, at uint64, path string, depth int, v *value) {
 	case k == reflect.Slice:
 		r.readList(r.elem(t), r.word(at), r.word(at+wordSize), path, depth, v)
 	case k == reflect.Map:
-		v.unstable = true
+		v.notData = true
 		r.readMap(t, r.word(at), path, depth)
 	case k == reflect.Chan, k == reflect.Func:
-		v.unstable = true
+		v.notData = true
 	}
 }
 
-func (r *mapReader) readTarget(t, at uint64, path string, depth int, v *value) {
+func (r *mapReader) readTarget(t, at uint64, path string, depth int, v *contentBuilder) {
 	if !r.seen[at] {
 		r.seen[at] = true
 		r.read(t, at, path, depth+1, v)
@@ -213,11 +213,11 @@ func (r *mapReader) readTarget(t, at uint64, path string, depth int, v *value) {
 	}
 }
 
-func (r *mapReader) readFields(t, at uint64, path string, depth int, v *value) {
+func (r *mapReader) readFields(t, at uint64, path string, depth int, v *contentBuilder) {
 	skip, known := r.skipped[t]
 	if !known {
 		pkg := r.name(r.word(t + typeElem))
-		skip = foreign.MatchString(pkg) || raftPackage.MatchString(pkg)
+		skip = libraryPackage.MatchString(pkg) || raftPackage.MatchString(pkg)
 		r.skipped[t] = skip
 	}
 	for i := uint64(0); !skip && i < min(r.word(t+typeList+wordSize), maxCells); i++ {
@@ -227,14 +227,14 @@ func (r *mapReader) readFields(t, at uint64, path string, depth int, v *value) {
 }
 
 // readList reads n elements. It joins their texts, because a service may keep a value in pieces.
-func (r *mapReader) readList(t, at, n uint64, path string, depth int, v *value) {
+func (r *mapReader) readList(t, at, n uint64, path string, depth int, v *contentBuilder) {
 	var joined strings.Builder
 	for i := uint64(0); i < n && r.work <= maxMapWork; i++ {
-		var e value
+		var e contentBuilder
 		r.read(t, at+i*r.word(t), path+"."+strconv.FormatUint(i, 10), depth+1, &e)
 		joined.WriteString(e.text)
 		v.all = append(v.all, e.all...)
-		v.unstable = v.unstable || e.unstable
+		v.notData = v.notData || e.notData
 	}
 	if joined.Len() > len(v.text) {
 		v.text = joined.String()
@@ -277,14 +277,14 @@ func (r *mapReader) readGroup(t, group uint64, path string, depth int) {
 		if flags&indirectElem != 0 {
 			elemAt = r.word(elemAt)
 		}
-		var key, elem value
+		var key, elem contentBuilder
 		r.read(r.elem(t), keyAt, path, depth+1, &key)
 		name := strings.TrimSuffix(string(key.all), "\x00")
 		if r.kind(r.elem(t)) != reflect.String {
 			name = "#" + name
 		}
 		r.read(r.word(t+typeList), elemAt, path+".#"+strings.ReplaceAll(name, ".", ""), depth+1, &elem)
-		if !elem.unstable {
+		if !elem.notData {
 			r.slots[Slot{path, name}] = Content{elem.text, string(elem.all) + "."}
 		}
 	}

@@ -29,20 +29,20 @@ const (
 
 // Limits for the variables of a server.
 const (
-	maxCells = 100
-	maxDepth = 7
-	maxList  = 1 << 18 // bytes
+	maxCells     = 100
+	maxDepth     = 7
+	maxReadBytes = 1 << 18 // bytes
 )
 
-func (m memory) at(address, n uint64) []byte {
-	if address == 0 || address>>32 != 0 || n > maxList {
+func (m memory) readBytes(address, n uint64) []byte {
+	if address == 0 || address>>32 != 0 || n > maxReadBytes {
 		return nil
 	}
 	return m.Read(uint32(address), uint32(n))
 }
 
 func (m memory) integer(address, size uint64) int64 {
-	switch b := m.at(address, size); len(b) {
+	switch b := m.readBytes(address, size); len(b) {
 	case 8:
 		return int64(binary.LittleEndian.Uint64(b))
 	case 4:
@@ -58,7 +58,7 @@ func (m memory) integer(address, size uint64) int64 {
 func (m memory) word(address uint64) uint64 { return uint64(m.integer(address, wordSize)) }
 func (m memory) kind(t uint64) reflect.Kind { return reflect.Kind(m.integer(t+typeKind, 1) & 31) }
 func (m memory) elem(t uint64) uint64       { return m.word(t + typeElem) }
-func (m memory) name(at uint64) string      { return string(m.at(at+2, uint64(m.integer(at+1, 1)))) }
+func (m memory) name(at uint64) string      { return string(m.readBytes(at+2, uint64(m.integer(at+1, 1)))) }
 
 // A route is a list of offsets, with a pointer to follow between each two.
 type route []uint64
@@ -77,12 +77,12 @@ func (m memory) follow(address uint64, r route) uint64 {
 
 // A cell reads one Variable.
 type cell struct {
-	name   Variable
-	list   route  // from the server; nil for a single number
-	stride uint64 // of a slice; 0 for a map
-	number route  // from the server, or from an element
-	kind   reflect.Kind
-	size   uint64
+	name       Variable
+	listRoute  route  // from the server; nil for a single number
+	stride     uint64 // of a slice; 0 for a map
+	valueRoute route  // from the server, or from an element
+	kind       reflect.Kind
+	size       uint64
 	// optional is set for a type such as *int, whose nil reads as 0.
 	optional bool
 
@@ -90,48 +90,48 @@ type cell struct {
 	raw   []byte  // the slice's elements when they were last read
 }
 
-// A finder looks for the variables of a server.
-type finder struct {
+// A cellFinder looks for the variables of a server.
+type cellFinder struct {
 	memory
 	server, serverType uint64
 	visits             int
 	cells              []*cell
 }
 
-// cellsOf returns the address and the variables of the server in the interface at an address.
-func (m memory) cellsOf(at uint64) (server uint64, cells []*cell) {
-	f := finder{memory: m, server: m.word(at + wordSize), serverType: m.elem(m.word(at))}
-	f.walk(f.serverType, cell{number: route{0}}, 0)
+// findCells returns the address and the variables of the server in the interface at an address.
+func (m memory) findCells(at uint64) (server uint64, cells []*cell) {
+	f := cellFinder{memory: m, server: m.word(at + wordSize), serverType: m.elem(m.word(at))}
+	f.walk(f.serverType, cell{valueRoute: route{0}}, 0)
 	return f.server, f.cells
 }
 
-// foreign matches the packages whose structs have nothing of the student's.
-var foreign = regexp.MustCompile(`(^|/)(sync|labrpc|tester1?|rand|log|slog|zap|logrus|os|context|time)$`)
+// libraryPackage matches the packages whose structs have nothing of the student's.
+var libraryPackage = regexp.MustCompile(`(^|/)(sync|labrpc|tester1?|rand|log|slog|zap|logrus|os|context|time)$`)
 
 // walk adds the variables in a value of type t, to which c leads.
-func (f *finder) walk(t uint64, c cell, depth int) {
+func (f *cellFinder) walk(t uint64, c cell, depth int) {
 	f.visits++
 	tooMuch := f.visits > 20*maxCells || depth > maxDepth || len(f.cells) == maxCells
 	if leadsBack := depth > 0 && t == f.serverType; tooMuch || leadsBack {
 		return
 	}
 	c.kind, c.size = f.kind(t), f.word(t)
-	switch k, inList := c.kind, c.list != nil; {
+	switch k, inList := c.kind, c.listRoute != nil; {
 	case reflect.Bool <= k && k <= reflect.Uint64, k == reflect.String, k == reflect.Interface && inList:
 		f.cells = append(f.cells, &c)
 	case k == reflect.Pointer:
 		c.optional = f.kind(f.elem(t)) != reflect.Struct
-		c.number = append(slices.Clone(c.number), 0)
+		c.valueRoute = append(slices.Clone(c.valueRoute), 0)
 		f.walk(f.elem(t), c, depth+1)
 	case k == reflect.Struct:
 		f.walkFields(t, c, depth)
 	case inList:
 	case k == reflect.Interface:
-		dynamic := f.word(f.follow(f.server, c.number))
+		dynamic := f.word(f.follow(f.server, c.valueRoute))
 		if methods := f.word(t + typeList + wordSize); methods > 0 {
 			dynamic = f.word(dynamic + wordSize)
 		}
-		c.number = c.number.plus(wordSize)
+		c.valueRoute = c.valueRoute.plus(wordSize)
 		if f.kind(dynamic) == reflect.Pointer {
 			f.walk(dynamic, c, depth+1)
 		}
@@ -139,24 +139,24 @@ func (f *finder) walk(t uint64, c cell, depth int) {
 		c.kind = reflect.String
 		f.cells = append(f.cells, &c)
 	case k == reflect.Slice:
-		c.name, c.list, c.number, c.stride = c.name+"[]", c.number, route{0}, f.word(f.elem(t))
+		c.name, c.listRoute, c.valueRoute, c.stride = c.name+"[]", c.valueRoute, route{0}, f.word(f.elem(t))
 		f.walk(f.elem(t), c, depth+1)
 	case k == reflect.Map && f.kind(f.elem(t)) == reflect.Int && f.kind(f.word(t+typeList)) == reflect.Int:
 		c.name = c.name + "[]"
-		c.list = c.number
+		c.listRoute = c.valueRoute
 		f.cells = append(f.cells, &c)
 	}
 }
 
-func (f *finder) walkFields(t uint64, c cell, depth int) {
+func (f *cellFinder) walkFields(t uint64, c cell, depth int) {
 	pkg := f.name(f.word(t + typeElem))
-	if foreign.MatchString(pkg) {
+	if libraryPackage.MatchString(pkg) {
 		return
 	}
 	for i := range min(f.word(t+typeList+wordSize), maxCells) {
 		field := f.word(t+typeList) + fieldSize*i
 		d := c
-		d.number = c.number.plus(f.word(field + 2*wordSize))
+		d.valueRoute = c.valueRoute.plus(f.word(field + 2*wordSize))
 		if pkg != "sync/atomic" {
 			d.name = Variable(strings.TrimPrefix(string(c.name)+"."+f.name(f.word(field)), "."))
 		}
@@ -166,28 +166,28 @@ func (f *finder) walkFields(t uint64, c cell, depth int) {
 
 // read returns the number in the server or in an element.
 func (c *cell) read(m memory, from uint64) int64 {
-	switch at := m.follow(from, c.number); {
+	switch at := m.follow(from, c.valueRoute); {
 	case c.kind == reflect.String:
-		return m.text(at)
+		return m.textChecksum(at)
 	case c.kind != reflect.Interface:
 		return m.integer(at, c.size)
 	case m.kind(m.word(at)) == reflect.Int:
 		return int64(m.word(m.word(at + wordSize)))
 	case m.kind(m.word(at)) == reflect.String:
-		return m.text(m.word(at + wordSize))
+		return m.textChecksum(m.word(at + wordSize))
 	}
 	return 0
 }
 
-const checksummed = 32 // bytes
+const checksumBytes = 32 // bytes
 
 // Checksum returns the number that stands for a text in a Variable.
 func Checksum(text []byte) int64 {
-	return int64(crc32.ChecksumIEEE(text[:min(checksummed, len(text))]))
+	return int64(crc32.ChecksumIEEE(text[:min(checksumBytes, len(text))]))
 }
 
-func (m memory) text(at uint64) int64 {
-	return Checksum(m.at(m.word(at), min(checksummed, m.word(at+wordSize))))
+func (m memory) textChecksum(at uint64) int64 {
+	return Checksum(m.readBytes(m.word(at), min(checksumBytes, m.word(at+wordSize))))
 }
 
 // update reads the variable again. It reports whether it has changed, and how many numbers that has cost.
@@ -195,22 +195,22 @@ func (c *cell) update(m memory, server uint64) (changed bool, cost int) {
 	var buffer [mapGroupSize]int64
 	keep, tail := 0, buffer[:0]
 	switch {
-	case c.list == nil:
+	case c.listRoute == nil:
 		tail = append(tail, c.read(m, server))
 	case c.stride == 0:
-		tail = m.smallMap(m.word(m.follow(server, c.list)), buffer[:])
+		tail = m.readSmallMap(m.word(m.follow(server, c.listRoute)), buffer[:])
 	default:
-		header := m.follow(server, c.list)
+		header := m.follow(server, c.listRoute)
 		first := m.word(header)
 		size := m.word(header+wordSize) * c.stride
-		raw := m.at(first, size)
-		pointers := len(c.number) > 1 && size <= 8*wordSize // a few, whose targets may have changed
-		if bytes.HasPrefix(raw, c.raw) && !pointers {
+		raw := m.readBytes(first, size)
+		rereadTargets := len(c.valueRoute) > 1 && size <= 8*wordSize // a few, whose targets may have changed
+		if bytes.HasPrefix(raw, c.raw) && !rereadTargets {
 			keep = len(c.value)
 		}
-		same := uint64(keep) * c.stride
-		c.raw = append(c.raw[:same], raw[same:]...)
-		for at := same; at+c.stride <= uint64(len(raw)); at += c.stride {
+		keptBytes := uint64(keep) * c.stride
+		c.raw = append(c.raw[:keptBytes], raw[keptBytes:]...)
+		for at := keptBytes; at+c.stride <= uint64(len(raw)); at += c.stride {
 			tail = append(tail, c.read(m, first+at))
 		}
 	}
@@ -224,9 +224,9 @@ func (c *cell) update(m memory, server uint64) (changed bool, cost int) {
 	return true, len(tail)
 }
 
-// smallMap reads a map from the numbers of servers to ints. Such a map has a single group: a control byte for
+// readSmallMap reads a map from the numbers of servers to ints. Such a map has a single group: a control byte for
 // each slot, and then the slots.
-func (m memory) smallMap(at uint64, values []int64) []int64 {
+func (m memory) readSmallMap(at uint64, values []int64) []int64 {
 	if m.word(at) == 0 || m.word(at+mapGroup+wordSize) != 0 {
 		return nil
 	}

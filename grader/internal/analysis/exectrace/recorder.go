@@ -21,19 +21,19 @@ type Recorder struct {
 	// Stacks makes it collect the stacks of all goroutines at the end, unless the tape is full by then.
 	Stacks bool
 
-	tape            Trace
+	trace           Trace
 	until           sim.Time
 	limit           int
 	cost, otherCost int
-	seen            int // records
+	recordsSeen     int // records
 	ended           bool
 	running         map[int]sim.Server
 
 	// A server finishes a step before the simulation carries out its effects, and a crash can come between
 	// two of them. So the marks of a step wait here.
-	pending    []Mark
-	writes     []write
-	goroutines int32
+	pending         []Mark
+	writes          []write
+	lastGoroutineID int32
 }
 
 type write struct {
@@ -50,24 +50,24 @@ const (
 func NewRecorder(code *Code, servers int, until sim.Time, limit int) *Recorder {
 	t := Trace{
 		Code: code, Servers: servers, Stacks: map[int]string{}, Exited: map[int32]bool{}, ServerTypes: map[int]string{},
-		history: map[variableOf][]Version{}, kinds: map[Variable]reflect.Kind{}, optional: map[Variable]bool{},
+		history: map[variableKey][]Version{}, kinds: map[Variable]reflect.Kind{}, optional: map[Variable]bool{},
 	}
-	return &Recorder{tape: t, until: until, limit: limit, running: map[int]sim.Server{}}
+	return &Recorder{trace: t, until: until, limit: limit, running: map[int]sim.Server{}}
 }
 
 // Cost counts probes, records and data, in units that each take about as long as a probe.
 func (r *Recorder) Cost() int { return r.cost + r.otherCost }
 
 // Full reports whether the Recorder has reached its limit.
-func (r *Recorder) Full() bool { return r.tape.Full }
+func (r *Recorder) Full() bool { return r.trace.Full }
 
 // Tape returns the tape after the run.
-func (r *Recorder) Tape() *Trace { return &r.tape }
+func (r *Recorder) Tape() *Trace { return &r.trace }
 
 // Wrap returns the factory for the run. factory must be for a module with probes.
 func (r *Recorder) Wrap(factory sim.Factory) sim.Factory {
 	return func(node, incarnation int, seed uint64) sim.Server {
-		s := &server{Server: factory(node, incarnation, seed), r: r, node: node, goroutines: map[uint32]int32{}}
+		s := &tracedServer{Server: factory(node, incarnation, seed), r: r, node: node, goroutines: map[uint32]int32{}}
 		s.Server.(host.Probed).SetProbe(s.probe)
 		r.running[node] = s.Server
 		return s
@@ -76,12 +76,12 @@ func (r *Recorder) Wrap(factory sim.Factory) sim.Factory {
 
 // Watch implements sim.Watcher.
 func (r *Recorder) Watch(rec *sim.Record) {
-	r.seen++
+	r.recordsSeen++
 	if r.ended {
 		return
 	}
-	t := &r.tape
-	mark := Mark{Kind: Recorded, Server: uint8(rec.Node), index: int32(len(r.tape.records))}
+	t := &r.trace
+	mark := Mark{Kind: Recorded, Server: uint8(rec.Node), index: int32(len(r.trace.records))}
 	t.End = min(rec.T, r.until)
 	if rec.Kind == sim.RecCrash || rec.Kind == sim.RecFault {
 		delete(r.running, rec.Node)
@@ -95,7 +95,7 @@ func (r *Recorder) Watch(rec *sim.Record) {
 		return
 	case rec.Node < 0 || rec.Node >= t.Servers || rec.Kind > sim.RecCrash:
 		return
-	case !r.follows(rec.Node) && (rec.Kind != sim.RecSend || !r.follows(rec.Peer)):
+	case !r.tracesNode(rec.Node) && (rec.Kind != sim.RecSend || !r.tracesNode(rec.Peer)):
 		return
 	case rec.Kind == sim.RecObserve && rec.Status == nil, rec.Kind == sim.RecSend && rec.Peer < 0:
 		return // a trace may come from anybody
@@ -107,7 +107,7 @@ func (r *Recorder) Watch(rec *sim.Record) {
 	default:
 		mark.Goroutine = r.flush()
 	}
-	kept := record{*rec, len(t.Marks), r.seen - 1}
+	kept := record{*rec, len(t.Marks), r.recordsSeen - 1}
 	if rec.Status != nil {
 		kept.Status = new(*rec.Status)
 	}
@@ -119,24 +119,24 @@ func (r *Recorder) Watch(rec *sim.Record) {
 	r.spend(recordCost + (len(rec.Data)+len(rec.More))/bytesPerCost)
 }
 
-func (r *Recorder) follows(node int) bool {
-	return node < r.tape.Servers && (r.Only == nil || slices.Contains(r.Only, node))
+func (r *Recorder) tracesNode(node int) bool {
+	return node < r.trace.Servers && (r.Only == nil || slices.Contains(r.Only, node))
 }
 
 func (r *Recorder) collectStacks() {
-	for node := range r.tape.Servers {
-		if s, ok := r.running[node].(host.Inspector); ok && r.Stacks && r.follows(node) {
-			r.tape.Stacks[node] = s.Goroutines()
+	for node := range r.trace.Servers {
+		if s, ok := r.running[node].(host.Inspector); ok && r.Stacks && r.tracesNode(node) {
+			r.trace.Stacks[node] = s.Goroutines()
 		}
 	}
 }
 
 // Write adds a step in which a server changes some variables. It is for tapes that tests write by hand.
 func (r *Recorder) Write(node int, values map[Variable][]int64) {
-	s := &server{r: r, node: node, goroutine: 1}
+	s := &tracedServer{r: r, node: node, goroutine: 1}
 	for _, name := range slices.Sorted(maps.Keys(values)) {
 		s.declare(name)
-		s.wrote(&cell{name: name, value: values[name]})
+		s.markWrite(&cell{name: name, value: values[name]})
 	}
 	s.mark(Idle, 0)
 	r.flush()
@@ -145,14 +145,14 @@ func (r *Recorder) Write(node int, values map[Variable][]int64) {
 func (r *Recorder) spend(cost int) {
 	r.cost += cost
 	if r.Cost() > r.limit {
-		r.tape.Full = true
+		r.trace.Full = true
 		r.ended = true
 	}
 }
 
 // flush moves the pending marks before the next effect to the tape. It returns the effect's goroutine.
 func (r *Recorder) flush() (goroutine int32) {
-	t := &r.tape
+	t := &r.trace
 	for i, m := range r.pending {
 		switch m.Kind {
 		case Recorded:
@@ -160,7 +160,7 @@ func (r *Recorder) flush() (goroutine int32) {
 			return m.Goroutine
 		case Wrote:
 			w := r.writes[m.index]
-			key := variableOf{int(m.Server), w.name}
+			key := variableKey{int(m.Server), w.name}
 			t.history[key] = append(t.history[key], Version{len(t.Marks), w.value})
 		}
 		t.Marks = append(t.Marks, m)
@@ -170,8 +170,8 @@ func (r *Recorder) flush() (goroutine int32) {
 	return 0
 }
 
-// server watches one incarnation of a server.
-type server struct {
+// tracedServer watches one incarnation of a server.
+type tracedServer struct {
 	sim.Server
 	r    *Recorder
 	node int
@@ -181,26 +181,26 @@ type server struct {
 	maps       mapWatcher
 	goroutines map[uint32]int32 // by address
 	goroutine  int32            // at the last probe
-	ran        bool             // the student's code has run since the cells were read
+	cellsStale bool             // the student's code has run since the cells were read
 }
 
-func (s *server) watched() bool { return !s.r.ended && s.r.follows(s.node) }
+func (s *tracedServer) isTraced() bool { return !s.r.ended && s.r.tracesNode(s.node) }
 
-func (s *server) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
+func (s *tracedServer) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
 	fx, next := s.Server.Step(now, ev, fx)
-	if s.watched() && !ev.More {
+	if s.isTraced() && !ev.More {
 		s.mark(Idle, 0)
 	}
 	return fx, next
 }
 
-func (s *server) mark(kind Kind, index int32) {
+func (s *tracedServer) mark(kind Kind, index int32) {
 	s.r.pending = append(s.r.pending, Mark{Kind: kind, Server: uint8(s.node), Goroutine: s.goroutine, index: index})
 }
 
 // markBlock adds the statements of a block. A statement that continues from the block before keeps its one mark.
-func (s *server) markBlock(block int) {
-	for i, statement := range s.r.tape.blocks[block] {
+func (s *tracedServer) markBlock(block int) {
+	for i, statement := range s.r.trace.blocks[block] {
 		if n := len(s.r.pending); n > 0 {
 			last := s.r.pending[n-1]
 			if last.Kind == Ran && last.Goroutine == s.goroutine && last.index == statement.number {
@@ -210,79 +210,79 @@ func (s *server) markBlock(block int) {
 		s.mark(Ran, statement.number)
 		added := &s.r.pending[len(s.r.pending)-1]
 		added.InBlock = i > 0
-		added.OfStarter = s.r.tape.ofStarter(block, statement)
+		added.RunsInParent = s.r.trace.runsInParent(block, statement)
 	}
 }
 
-func (s *server) probe(from host.Memory, number int, goroutine, sp uint32) {
-	if !s.watched() {
+func (s *tracedServer) probe(from host.Memory, number int, goroutine, sp uint32) {
+	if !s.isTraced() {
 		return
 	}
 	m, r := memory{from}, s.r
 	if r.Maps {
 		s.watchMaps(m, number, sp)
-	} else if s.ran {
+	} else if s.cellsStale {
 		s.readCells(m)
 	}
 	s.goroutine = s.goroutines[goroutine]
 	if s.goroutine == 0 {
-		r.goroutines++
-		s.goroutine, s.goroutines[goroutine] = r.goroutines, r.goroutines
+		r.lastGoroutineID++
+		s.goroutine, s.goroutines[goroutine] = r.lastGoroutineID, r.lastGoroutineID
 	}
 	switch block := number - instrument.ProbeBlock; {
 	case number == instrument.ProbeEffect:
 		s.mark(Recorded, 0)
 	case number == instrument.ProbeExit:
-		r.tape.Exited[s.goroutine] = true
+		r.trace.Exited[s.goroutine] = true
 		delete(s.goroutines, goroutine)
 	case number == instrument.ProbeServer && !r.Maps:
 		s.findCells(m, uint64(sp)+wordSize)
-	case 0 <= block && block < len(r.tape.blocks):
+	case 0 <= block && block < len(r.trace.blocks):
 		s.markBlock(block)
-		s.ran = true
-		r.spend(1 + len(r.tape.blocks[block])/4)
+		s.cellsStale = true
+		r.spend(1 + len(r.trace.blocks[block])/4)
 	}
 }
 
 // findCells finds the variables of the server in the interface at an address.
-func (s *server) findCells(m memory, at uint64) {
-	address, cells := m.cellsOf(at)
-	name := s.r.tape.structOf(cells)
+func (s *tracedServer) findCells(m memory, at uint64) {
+	address, cells := m.findCells(at)
+	name := s.r.trace.findDeclaringStruct(cells)
 	if s.r.Only != nil && name == "" { // the Raft below a service, whose code has no probes
 		return
 	}
 
 	s.address = address
 	s.cells = cells
-	s.r.tape.ServerTypes[s.node] = name
+	s.r.trace.ServerTypes[s.node] = name
 	for _, c := range s.cells {
 		s.declare(c.name)
-		s.r.tape.kinds[c.name] = c.kind
-		s.r.tape.optional[c.name] = c.optional
+		s.r.trace.kinds[c.name] = c.kind
+		s.r.trace.optional[c.name] = c.optional
 		c.update(m, s.address)
-		s.wrote(c)
+		s.markWrite(c)
 	}
 }
 
-func (s *server) declare(v Variable) {
-	if t := &s.r.tape; !slices.Contains(t.Variables, v) {
+func (s *tracedServer) declare(v Variable) {
+	if t := &s.r.trace; !slices.Contains(t.Variables, v) {
 		t.Variables = append(t.Variables, v)
 	}
 }
 
-func (s *server) readCells(m memory) {
-	s.ran = false
+func (s *tracedServer) readCells(m memory) {
+	s.cellsStale = false
 	for _, c := range s.cells {
 		changed, numbers := c.update(m, s.address)
 		if changed {
-			s.wrote(c)
+			s.markWrite(c)
 			s.r.spend(1 + numbers*wordSize/bytesPerCost)
 		}
 		s.r.cost += len(c.raw) >> 13 // for comparing them
 	}
 }
 
-func (s *server) wrote(c *cell) {
+func (s *tracedServer) markWrite(c *cell) {
 	s.mark(Wrote, int32(len(s.r.writes)))
 	s.r.writes = append(s.r.writes, write{c.name, c.value})
 }

@@ -17,12 +17,12 @@ type Statement struct {
 	Calls    []*ast.CallExpr
 	Names    []string // see Names
 
-	number        int32
-	parts         []ast.Node
-	assignments   []assignment
-	before, after *Statement // in the same list
-	branches      bool       // it contains other statements
-	noise         bool       // it only prints, or does nothing
+	number      int32
+	parts       []ast.Node
+	assignments []assignment
+	prev, next  *Statement // in the same list
+	hasBody     bool       // it contains other statements
+	isNoise     bool       // it only prints, or does nothing
 }
 
 type assignment struct {
@@ -31,14 +31,14 @@ type assignment struct {
 }
 
 var (
-	printing = regexp.MustCompile(`(?i)print|debug|^(info|trace|warn|log)f?$`)
-	exiting  = regexp.MustCompile(`(?i)^(fatal|panic)(f|ln)?$`)
-	storing  = regexp.MustCompile(`^(Store|Add|Swap|CompareAndSwap)(U?[iI]nt\d+)?$|^(Decode|copy|delete|clear)$`)
+	printFuncName = regexp.MustCompile(`(?i)print|debug|^(info|trace|warn|log)f?$`)
+	exitFuncName  = regexp.MustCompile(`(?i)^(fatal|panic)(f|ln)?$`)
+	storeFuncName = regexp.MustCompile(`^(Store|Add|Swap|CompareAndSwap)(U?[iI]nt\d+)?$|^(Decode|copy|delete|clear)$`)
 )
 
 // newStatement returns the Statement for n, and the statements in its body.
 func newStatement(n ast.Stmt) (s *Statement, inner []ast.Stmt) {
-	s = &Statement{Node: n, branches: true}
+	s = &Statement{Node: n, hasBody: true}
 	switch n := n.(type) {
 	case *ast.IfStmt:
 		s.parts = []ast.Node{n.Init, n.Cond}
@@ -70,26 +70,26 @@ func newStatement(n ast.Stmt) (s *Statement, inner []ast.Stmt) {
 		}
 		inner = n.Body.List
 	case *ast.CommClause:
-		inner, s.noise = n.Body, true
+		inner, s.isNoise = n.Body, true
 	case *ast.BlockStmt:
-		inner, s.noise = n.List, true
+		inner, s.isNoise = n.List, true
 	case *ast.EmptyStmt:
-		s.branches = false
-		s.noise = true
+		s.hasBody = false
+		s.isNoise = true
 	default:
 		s.parts = []ast.Node{n}
-		s.branches = false
+		s.hasBody = false
 	}
 	s.Names = Names(s.parts...)
-	s.Inspect(s.note)
-	if s.Calls != nil && exiting.MatchString(Callee(s.Calls[0])) { // it has a format, but does more than print
-		s.noise = false
+	s.Inspect(s.analyzeNode)
+	if s.Calls != nil && exitFuncName.MatchString(Callee(s.Calls[0])) { // it has a format, but does more than print
+		s.isNoise = false
 	}
 	return s, inner
 }
 
-// note records what a part of the statement does.
-func (s *Statement) note(n ast.Node) {
+// analyzeNode records what a part of the statement does.
+func (s *Statement) analyzeNode(n ast.Node) {
 	assign := func(to, value ast.Expr) { s.assignments = append(s.assignments, assignment{Name(to), to, value}) }
 	_, onlyCalls := s.Node.(*ast.ExprStmt)
 	switch n := n.(type) {
@@ -106,11 +106,11 @@ func (s *Statement) note(n ast.Node) {
 	case *ast.BinaryExpr:
 		s.Tests = s.Tests || n.Op.Precedence() <= token.EQL.Precedence()
 	case *ast.BasicLit:
-		s.noise = s.noise || (onlyCalls && n.Kind == token.STRING && strings.Contains(n.Value, "%"))
+		s.isNoise = s.isNoise || (onlyCalls && n.Kind == token.STRING && strings.Contains(n.Value, "%"))
 	case *ast.CallExpr:
 		s.Calls = append(s.Calls, n)
-		s.noise = s.noise || (onlyCalls && printing.MatchString(Callee(n)))
-		if len(n.Args) == 0 || !storing.MatchString(Callee(n)) {
+		s.isNoise = s.isNoise || (onlyCalls && printFuncName.MatchString(Callee(n)))
+		if len(n.Args) == 0 || !storeFuncName.MatchString(Callee(n)) {
 			break
 		}
 		to := n.Args[0]
@@ -126,10 +126,10 @@ func (s *Statement) note(n ast.Node) {
 }
 
 // Next returns the following statement within the same braces or case, or nil.
-func (s *Statement) Next() *Statement { return s.after }
+func (s *Statement) Next() *Statement { return s.next }
 
 // InPrinter reports whether the statement is in a function for debugging output, such as DPrintf.
-func (s *Statement) InPrinter() bool { return printing.MatchString(s.Function.Name.Name) }
+func (s *Statement) InPrinter() bool { return printFuncName.MatchString(s.Function.Name.Name) }
 
 // Inspect calls f for each node of the statement, except for those within function literals.
 func (s *Statement) Inspect(f func(ast.Node)) { inspect(s.parts, f) }

@@ -14,33 +14,33 @@ import (
 // variable can change again before its message leaves. The more often it can, the lower the percentage. All are
 // above 50, so that two variables which mostly differ can't both agree.
 const (
-	roleAgrees   = 98 // GetState reads it under the lock
-	termAgrees   = 95 // likewise, but a lost term is a common bug
-	baseAgrees   = 95 // snapshots are rare
-	voteAgrees   = 80 // a newer term clears it
-	commitAgrees = 70 // it can be ahead of both requests and applyCh
-	matchAgrees  = 60 // late replies rightly don't change it
+	minRoleAgreement   = 98 // GetState reads it under the lock
+	minTermAgreement   = 95 // likewise, but a lost term is a common bug
+	minBaseAgreement   = 95 // snapshots are rare
+	minVoteAgreement   = 80 // a newer term clears it
+	minCommitAgreement = 70 // it can be ahead of both requests and applyCh
+	minMatchAgreement  = 60 // late replies rightly don't change it
 )
 
 // Infer compares the variables of a program with what it has done in some runs.
-func Infer(tapes []*exectrace.Trace, v *schema.Schema) *Roles {
+func Infer(traces []*exectrace.Trace, messageSchema *schema.Schema) *Roles {
 	var all variables
 	var seen samples
-	for _, t := range tapes {
-		seen.collect(t, v)
+	for _, t := range traces {
+		seen.collect(t, messageSchema)
 		if len(t.Variables) > len(all) {
 			all = t.Variables
 		}
 	}
 	r := &Roles{
-		Layout: inferLayout(all, seen.entries, v.EntryTerm()), SameIndexes: seen.sameIndexes > 0 && seen.otherIndexes == 0,
-		commands: seen.commands,
+		Layout: inferLayout(all, seen.entries, messageSchema.EntryTerm()), SameIndexes: seen.sameIndexes > 0 && seen.otherIndexes == 0,
+		anyAccepted: seen.anyAccepted,
 	}
 	n := &r.Named
-	r.Term, n.Term = all.numbers(termNames.likely...).confirm(termAgrees, seen.terms)
-	r.Vote, n.Vote = all.numbers(VoteNames.likely...).confirm(voteAgrees, seen.votes)
-	r.Commit, n.Commit = all.numbers(CommitNames.likely...).confirm(commitAgrees, seen.announced, seen.applied)
-	r.Match, n.Match = all.lists(matchNames.likely...).confirm(matchAgrees, seen.matches)
+	r.Term, n.Term = all.numbers(termNames.likely...).confirm(minTermAgreement, seen.terms)
+	r.Vote, n.Vote = all.numbers(VoteNames.likely...).confirm(minVoteAgreement, seen.votes)
+	r.Commit, n.Commit = all.numbers(CommitNames.likely...).confirm(minCommitAgreement, seen.leaderCommits, seen.applied)
+	r.Match, n.Match = all.lists(matchNames.likely...).confirm(minMatchAgreement, seen.matches)
 	r.inferRole(all.numbers(roleNames.likely...), seen.roles)
 	n.Applied = all.numbers(appliedNames.likely...).first()
 	n.Next = all.lists(nextNames.likely...).first()
@@ -50,7 +50,7 @@ func Infer(tapes []*exectrace.Trace, v *schema.Schema) *Roles {
 	n.Log = cmp.Or(r.Layout.terms, all.lists(LogNames.likely...).first())
 
 	_, followsSnapshots := r.Layout.offsets[true]
-	r.logKnown = r.Layout.terms != "" && (followsSnapshots || !slices.ContainsFunc(tapes, HasSnapshots))
+	r.logKnown = r.Layout.terms != "" && (followsSnapshots || !slices.ContainsFunc(traces, HasSnapshots))
 	return r
 }
 
@@ -63,8 +63,8 @@ func (r *Roles) inferRole(candidates variables, roles []sample) {
 		return
 	}
 	for _, v := range candidates {
-		leader := roles[i].of(v)
-		if agree(roles, roleAgrees, func(s sample) bool { return (s.of(v) == leader) == leads(s) }) {
+		leader := roles[i].valueOf(v)
+		if agree(roles, minRoleAgreement, func(s sample) bool { return (s.valueOf(v) == leader) == leads(s) }) {
 			r.Role, r.Named.Role, r.Leader = v, v, leader
 			return
 		}
@@ -75,10 +75,10 @@ func (r *Roles) inferRole(candidates variables, roles []sample) {
 type variables []variable
 
 // numbers and lists return the variables of that kind whose names match a pattern. Earlier patterns come first.
-func (all variables) numbers(patterns ...string) variables { return all.like(false, patterns) }
-func (all variables) lists(patterns ...string) variables   { return all.like(true, patterns) }
+func (all variables) numbers(patterns ...string) variables { return all.matchNames(false, patterns) }
+func (all variables) lists(patterns ...string) variables   { return all.matchNames(true, patterns) }
 
-func (all variables) like(lists bool, patterns []string) (found variables) {
+func (all variables) matchNames(lists bool, patterns []string) (found variables) {
 	for _, p := range patterns {
 		name := regexp.MustCompile("(?i)" + p)
 		for _, v := range all {
@@ -102,7 +102,7 @@ func (all variables) first() variable {
 func (all variables) confirm(percent int, lists ...[]sample) (confirmed, named variable) {
 	for _, v := range all {
 		for _, list := range lists {
-			if agree(list, percent, func(s sample) bool { return s.of(v) == s.value }) {
+			if agree(list, percent, func(s sample) bool { return s.valueOf(v) == s.value }) {
 				return v, v
 			}
 		}

@@ -52,7 +52,7 @@ type Layout struct {
 	// offsets has one for false, while Base is as in a new server, and one for true, after a snapshot. Only
 	// those that messages have confirmed are present.
 	offsets     map[bool]int64
-	newBase     int64
+	initialBase int64
 	placeholder bool // a new server's slice has an element
 }
 
@@ -73,7 +73,7 @@ func inferLayout(all variables, sent []entrySample, termField string) (best Layo
 				continue
 			}
 			for _, base := range bases {
-				l, ok := fit(Layout{terms: terms, commands: commands, Base: base}, firsts)
+				l, ok := fitOffsets(Layout{terms: terms, commands: commands, Base: base}, firsts)
 				if ok && len(l.offsets) > len(best.offsets) {
 					best = l
 				}
@@ -94,23 +94,23 @@ func firstIndexes(commands variable, sent []entrySample) (firsts []sample) {
 	return firsts
 }
 
-// fit returns a layout with its offsets, and reports whether the samples allow it.
-func fit(l Layout, firsts []sample) (Layout, bool) {
+// fitOffsets returns a layout with its offsets, and reports whether the samples allow it.
+func fitOffsets(l Layout, firsts []sample) (Layout, bool) {
 	f := firsts[0]
-	made := f.Versions(f.server, l.commands, f.at)[0]
-	l.placeholder = len(made.Value) > 0
+	initial := f.Versions(f.server, l.commands, f.at)[0]
+	l.placeholder = len(initial.Value) > 0
 	l.offsets = map[bool]int64{}
 	if h := f.Versions(f.server, l.Base, f.at); len(h) > 0 {
-		l.newBase = h[0].Element(0)
+		l.initialBase = h[0].Element(0)
 	}
 	groups := map[bool][]sample{}
 	for _, s := range firsts {
-		compacted := s.of(l.Base) != l.newBase
+		compacted := s.valueOf(l.Base) != l.initialBase
 		groups[compacted] = append(groups[compacted], s)
 	}
 	for compacted, group := range groups {
 		for offset := range int64(2) {
-			if agree(group, baseAgrees, func(s sample) bool { return s.of(l.Base)+offset == s.value }) {
+			if agree(group, minBaseAgreement, func(s sample) bool { return s.valueOf(l.Base)+offset == s.value }) {
 				l.offsets[compacted] = offset
 			}
 		}
@@ -124,7 +124,7 @@ func fit(l Layout, firsts []sample) (Layout, bool) {
 func (l *Layout) Read(t *exectrace.Trace, server, at int, compacted bool) Log {
 	terms, commands := t.Version(server, l.terms, at).Value, t.Version(server, l.commands, at).Value
 	base := t.Number(server, l.Base, at)
-	offset, confirmed := l.offsets[base != l.newBase]
+	offset, confirmed := l.offsets[base != l.initialBase]
 	_, followsSnapshots := l.offsets[true]
 	switch {
 	case !confirmed, compacted && !followsSnapshots:

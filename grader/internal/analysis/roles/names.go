@@ -12,7 +12,7 @@ type Names struct {
 	likely []string
 }
 
-func names(sure string, likely ...string) Names {
+func newNames(sure string, likely ...string) Names {
 	return Names{regexp.MustCompile(`(?i)(^|\.)(` + sure + `)$`), likely}
 }
 
@@ -26,21 +26,21 @@ const (
 
 // The names of each role. The live cluster draws these ones.
 var (
-	LogNames        = names(`logs?|(log_?)?entries`, `(log|entries).*term`)
-	EntryTermNames  = names(`\w*term\w*`, `log.*\[\].*term`, `\[\].*term`)
-	EntryIndexNames = names(`index|idx|logindex`)
-	VoteNames       = names(`voted?(_?for)?(_?id)?`, `voted?_?(for|to)`, `(^|\.)voted?$`)
-	CommitNames     = names(`(last)?commit(t?ed)?(_?(index|idx))?`, `(^|\.)commit(t?ed)?_?(index|idx)?$`, `commit`)
-	BaseNames       = names(`(last_?included?|(last)?_?snap(shot)?(last)?|base)_?(index|idx)`, baseIndex, baseName)
-	TimerNames      = names(`(election)?_?deadline|next_?election\w*|election_?(due|timeout)`)
+	LogNames        = newNames(`logs?|(log_?)?entries`, `(log|entries).*term`)
+	EntryTermNames  = newNames(`\w*term\w*`, `log.*\[\].*term`, `\[\].*term`)
+	EntryIndexNames = newNames(`index|idx|logindex`)
+	VoteNames       = newNames(`voted?(_?for)?(_?id)?`, `voted?_?(for|to)`, `(^|\.)voted?$`)
+	CommitNames     = newNames(`(last)?commit(t?ed)?(_?(index|idx))?`, `(^|\.)commit(t?ed)?_?(index|idx)?$`, `commit`)
+	BaseNames       = newNames(`(last_?included?|(last)?_?snap(shot)?(last)?|base)_?(index|idx)`, baseIndex, baseName)
+	TimerNames      = newNames(`(election)?_?deadline|next_?election\w*|election_?(due|timeout)`)
 	// CandidateNames matches an option such as `state = Candidate`.
 	CandidateNames = Names{sure: regexp.MustCompile(`(?i)= "?(state|role|status)?_?candidate_?(state|role)?"?$`)}
 	// OtherNames matches numbers that are neither the vote, the commit index nor the base of the log.
-	OtherNames = names(`me|id|dead|killed|\w*term|\w*applied\w*|role|state|status|leader\w*|\w*votes\w*|\w*count`)
+	OtherNames = newNames(`me|id|dead|killed|\w*term|\w*applied\w*|role|state|status|leader\w*|\w*votes\w*|\w*count`)
 )
 
 var (
-	termNames         = names(`(cur\w*)?term`, `(^|cur.*)term$`, `term|epoch`)
+	termNames         = newNames(`(cur\w*)?term`, `(^|cur.*)term$`, `term|epoch`)
 	roleNames         = Names{likely: []string{`role|state$|status$|isleader`, `ident|mode|type|stat`}}
 	matchNames        = Names{likely: []string{`match`}}
 	nextNames         = Names{likely: []string{`next`}}

@@ -26,15 +26,15 @@ type Roles struct {
 	// Named has the confirmed variables, or else those with the usual names. They only lead to lines.
 	Named struct{ Term, Vote, Role, Commit, Applied, Match, Next, Log, Base, Snapshot, SnapshotTerm variable }
 
-	commands bool // Start has accepted one, so the runs can show the log
-	logKnown bool // also after the snapshots that the runs have
+	anyAccepted bool // Start has accepted one, so the runs can show the log
+	logKnown    bool // also after the snapshots that the runs have
 }
 
 // Complete reports whether further runs are unlikely to confirm more.
 func (r *Roles) Complete() bool {
 	elections := r.Term != "" && r.Role != ""
 	replication := r.logKnown && r.Commit != "" && r.Match != ""
-	return elections && (replication || !r.commands)
+	return elections && (replication || !r.anyAccepted)
 }
 
 // StateStruct returns the path of a struct within the server that holds both the term and the log, such as
@@ -56,22 +56,22 @@ func (r *Roles) Persistent(v variable) bool {
 }
 
 // Gaps returns a sentence for each variable that the runs have not confirmed, with the checks that need it.
-func (r *Roles) Gaps() (gaps []i18n.Text) {
+func (r *Roles) Gaps() (notes []i18n.Text) {
 	add := func(missing bool, en, zh string) {
 		if missing {
-			gaps = append(gaps, i18n.New(en, zh))
+			notes = append(notes, i18n.New(en, zh))
 		}
 	}
 	add(r.Term == "", "No variable was recognized as the current term, so changes of variables were not checked.",
 		"没有识别出表示当前任期的变量，因此没有检查变量的变化。")
 	if r.Term == "" {
-		return gaps
+		return notes
 	}
 	add(r.Role == "", "No variable was recognized as the role, so a leader's log and commits were not checked.",
 		"没有识别出表示角色的变量，因此没有检查领导者的日志和提交。")
 	add(r.Vote == "", "No variable was recognized as votedFor, so votes were not compared before and after a restart.",
 		"没有识别出 votedFor，因此没有比较重启前后的投票。")
-	if r.commands {
+	if r.anyAccepted {
 		add(!r.logKnown, "The log was not recognized among the variables, so its changes were not checked.",
 			"没有在变量中识别出日志，因此没有检查日志的变化。")
 		add(r.Commit == "", "No variable was recognized as commitIndex, so its changes were not checked.",
@@ -79,7 +79,7 @@ func (r *Roles) Gaps() (gaps []i18n.Text) {
 		add(r.Match == "", "No variable was recognized as matchIndex, so it was not compared with the followers' replies.",
 			"没有识别出 matchIndex，因此没有把它与跟随者的回复比较。")
 	}
-	return gaps
+	return notes
 }
 
 // HasSnapshots reports whether a server of a run takes a snapshot.

@@ -14,8 +14,8 @@ type sample struct {
 	value      int64
 }
 
-// of returns what a variable held at that moment.
-func (s sample) of(v variable) int64 { return s.Version(s.server, v, s.at).Element(s.index) }
+// valueOf returns what a variable held at that moment.
+func (s sample) valueOf(v variable) int64 { return s.Version(s.server, v, s.at).Element(s.index) }
 
 // An entrySample is a command that a server has sent. The sample's value is its index.
 type entrySample struct {
@@ -25,51 +25,51 @@ type entrySample struct {
 
 // samples are what some runs show about each role.
 type samples struct {
-	terms, roles, votes, announced, applied, matches []sample
-	entries                                          []entrySample
-	sameIndexes, otherIndexes                        int
-	commands                                         bool // Start has accepted one
+	terms, roles, votes, leaderCommits, applied, matches []sample
+	entries                                              []entrySample
+	sameIndexes, otherIndexes                            int
+	anyAccepted                                          bool // Start has accepted one
 }
 
 // collect adds the samples of a run. Of those that repeat an earlier one, it takes only the first.
-func (all *samples) collect(t *exectrace.Trace, v *schema.Schema) {
-	type news struct {
+func (all *samples) collect(t *exectrace.Trace, messageSchema *schema.Schema) {
+	type sampleKey struct {
 		list          *[]sample
 		server, index int
 		value         int64
 	}
-	known := map[news]bool{}
+	known := map[sampleKey]bool{}
 	add := func(list *[]sample, s sample) {
-		if n := (news{list, s.server, s.index, s.value}); s.value > 0 && !known[n] { // a new variable is 0 anyway
+		if n := (sampleKey{list, s.server, s.index, s.value}); s.value > 0 && !known[n] { // a new variable is 0 anyway
 			known[n], *list = true, append(*list, s)
 		}
 	}
-	calls := schema.NewCalls(v)
+	calls := schema.NewCalls(messageSchema)
 	starts := NewStarts()
 	for at := range t.Marks {
 		rec := t.Record(at)
 		if rec == nil {
 			continue
 		}
-		now := func(value int64) sample { return sample{t, rec.Node, at, 0, value} }
+		sampleNow := func(value int64) sample { return sample{t, rec.Node, at, 0, value} }
 		starts.Watch(rec, at)
 		switch c := calls.Watch(rec, at); {
 		case rec.Kind == sim.RecObserve:
-			add(&all.terms, now(int64(rec.Status.Term)))
-			all.roles = append(all.roles, now(int64(rec.Status.Role)))
+			add(&all.terms, sampleNow(int64(rec.Status.Term)))
+			all.roles = append(all.roles, sampleNow(int64(rec.Status.Role)))
 		case rec.Kind == sim.RecApply:
-			add(&all.applied, now(int64(rec.Index)))
+			add(&all.applied, sampleNow(int64(rec.Index)))
 		case c == nil:
 		case at == c.Sent && c.Request().Kind == schema.Append:
-			add(&all.announced, now(c.Request().Commit.Or(0)))
-			all.addEntry(now(c.Request().End().Or(0)), c.Request(), starts)
+			add(&all.leaderCommits, sampleNow(c.Request().Commit.Or(0)))
+			all.addEntry(sampleNow(c.Request().End().Or(0)), c.Request(), starts)
 		case at == c.Answered && c.Request().Kind == schema.Vote && c.Accepted():
-			all.votes = append(all.votes, now(int64(c.From)))
+			all.votes = append(all.votes, sampleNow(int64(c.From)))
 		case at == c.Returned && len(c.Request().Entries) > 0 && c.Accepted():
 			add(&all.matches, sample{t, c.From, t.StepEnd(at), c.To, c.Request().End().Or(0)})
 		}
 	}
-	all.commands = all.commands || starts.AnyAccepted()
+	all.anyAccepted = all.anyAccepted || starts.AnyAccepted()
 }
 
 // addEntry adds the last entry of a request.

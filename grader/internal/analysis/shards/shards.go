@@ -38,14 +38,14 @@ type ShardStep struct {
 // controller is group 0.
 const firstGroup = 100
 
-// client stands for the group of a node that is no server.
-const client = -1
+// clientGroup stands for the group of a node that is no server.
+const clientGroup = -1
 
 // shardConfig is a configuration, with our numbers of the groups.
 type shardConfig struct {
-	num    int
-	groups []int // by shard
-	stored bool  // since 2025, the controller stores configurations, and groups don't read them
+	num       int
+	groups    []int // by shard
+	since2025 bool  // since 2025, the controller stores configurations, and groups don't read them
 }
 
 // shardTracker follows the shards through a run.
@@ -53,19 +53,19 @@ type shardTracker struct {
 	servers, groupSize int
 	types              *payload.Types
 
-	contents map[string]*shardContent // of messages, by their bytes
-	sent     map[uint64]*shardMessage // messages between groups, by ID
-	configs  map[int]*shardConfig
-	newest   *shardConfig
-	fresh    map[int][]int         // by group: shards that no group had before, and that it doesn't serve yet
-	knows    map[int]int           // the number of the newest configuration that a group got
-	leads    map[int]bool          // by server
-	asks     map[int]*shardRequest // by client: the request for a key that it works on
+	contents      map[string]*shardContent // of messages, by their bytes
+	sent          map[uint64]*shardMessage // messages between groups, by ID
+	configs       map[int]*shardConfig
+	newest        *shardConfig
+	pendingShards map[int][]int         // by group: shards that no group had before, and that it doesn't serve yet
+	configNums    map[int]int           // the number of the newest configuration that a group got
+	isLeader      map[int]bool          // by server
+	requests      map[int]*shardRequest // by client: the request for a key that it works on
 
-	serving [][]int        // by shard; also by groups that have no leader at the moment
-	changed map[[2]int]int // by group and shard: the last record at which the group started or stopped serving
-	news    bool           // something has changed since the last step
-	steps   []ShardStep
+	serving   [][]int        // by shard; also by groups that have no leader at the moment
+	changedAt map[[2]int]int // by group and shard: the last record at which the group started or stopped serving
+	dirty     bool           // something has changed since the last step
+	steps     []ShardStep
 }
 
 // shardMessage is a message from one group to another, or from or to a client.
@@ -77,10 +77,10 @@ type shardMessage struct {
 
 // shardRequest is what a client is asked to do with a key.
 type shardRequest struct {
-	key   string
-	reply *shardMessage // the last answer of a group, or nil
-	group int           // that gave this answer
-	led   bool          // the answer came from a leader
+	key        string
+	reply      *shardMessage // the last answer of a group, or nil
+	group      int           // that gave this answer
+	fromLeader bool          // the answer came from a leader
 }
 
 // Steps returns the steps of a run, or nil if no configuration was sent.
@@ -91,21 +91,21 @@ func Steps(t *sim.Trace, types *payload.Types) []ShardStep {
 	s := &shardTracker{
 		servers: t.Header.Servers, groupSize: t.Header.GroupSize, types: types,
 		contents: make(map[string]*shardContent), sent: make(map[uint64]*shardMessage),
-		configs: make(map[int]*shardConfig), fresh: make(map[int][]int), knows: make(map[int]int), leads: make(map[int]bool),
-		asks: make(map[int]*shardRequest), changed: make(map[[2]int]int),
+		configs: make(map[int]*shardConfig), pendingShards: make(map[int][]int), configNums: make(map[int]int), isLeader: make(map[int]bool),
+		requests: make(map[int]*shardRequest), changedAt: make(map[[2]int]int),
 	}
 	for at := range t.Records {
 		s.watch(at, &t.Records[at])
-		s.step(at)
+		s.emitIfChanged(at)
 	}
 	return s.steps
 }
 
-// group returns the number of a node's group.
-func (s *shardTracker) group(node int) int {
+// groupOf returns the number of a node's group.
+func (s *shardTracker) groupOf(node int) int {
 	switch {
 	case node < 0 || node >= s.servers:
-		return client
+		return clientGroup
 	case s.groupSize == 0 || node < s.groupSize:
 		return 0
 	}
@@ -115,109 +115,109 @@ func (s *shardTracker) group(node int) int {
 func (s *shardTracker) watch(at int, r *sim.Record) {
 	switch r.Kind {
 	case sim.RecObserve:
-		s.lead(r.Node, r.Status != nil && r.Status.Role == sim.Leader)
+		s.setLeader(r.Node, r.Status != nil && r.Status.Role == sim.Leader)
 	case sim.RecCrash, sim.RecFault:
-		s.lead(r.Node, false)
+		s.setLeader(r.Node, false)
 	case sim.RecSend:
-		if s.group(r.Node) != s.group(r.Peer) {
-			s.send(at, r)
+		if s.groupOf(r.Node) != s.groupOf(r.Peer) {
+			s.handleSend(at, r)
 		}
 	case sim.RecReceive:
 		if m := s.sent[r.ID]; m != nil && m.arrived == 0 {
 			m.arrived = at
-			s.receive(at, r, m)
+			s.handleReceive(at, r, m)
 		}
 	case sim.RecInvoke:
-		delete(s.asks, r.Peer)
+		delete(s.requests, r.Peer)
 		if _, args, ok := strings.Cut(string(r.Data), "("); ok && r.Name != "ask" {
 			if quoted, err := strconv.QuotedPrefix(args); err == nil {
 				key, _ := strconv.Unquote(quoted)
-				s.asks[r.Peer] = &shardRequest{key: key}
+				s.requests[r.Peer] = &shardRequest{key: key}
 			}
 		}
 	case sim.RecRespond:
-		if ask := s.asks[r.Node]; ask != nil && ask.reply != nil {
-			s.answered(at, ask, true)
+		if request := s.requests[r.Node]; request != nil && request.reply != nil {
+			s.resolveReply(at, request, true)
 		}
 	}
 }
 
-// lead notes whether a server is the leader of its group.
-func (s *shardTracker) lead(server int, leads bool) {
-	s.news = s.news || s.leads[server] != leads
-	s.leads[server] = leads
+// setLeader notes whether a server is the leader of its group.
+func (s *shardTracker) setLeader(server int, leads bool) {
+	s.dirty = s.dirty || s.isLeader[server] != leads
+	s.isLeader[server] = leads
 }
 
-// send follows a message that leaves a group or a client.
-func (s *shardTracker) send(at int, r *sim.Record) {
-	from := s.group(r.Node)
-	m := &shardMessage{shardContent: s.content(r.Data), sent: at, call: s.sent[r.Call]}
+// handleSend follows a message that leaves a group or a client.
+func (s *shardTracker) handleSend(at int, r *sim.Record) {
+	from := s.groupOf(r.Node)
+	m := &shardMessage{shardContent: s.decode(r.Data), sent: at, call: s.sent[r.Call]}
 	s.sent[r.ID] = m
-	if s.group(r.Peer) == 0 {
-		for _, shard := range s.fresh[from] {
-			s.set(at, from, shard, true)
+	if s.groupOf(r.Peer) == 0 {
+		for _, shard := range s.pendingShards[from] {
+			s.setServing(at, from, shard, true)
 		}
-		delete(s.fresh, from)
+		delete(s.pendingShards, from)
 	}
 	switch {
 	case from == 0 && m.config != nil:
-		s.know(at, m.config)
-	case from >= firstGroup && s.group(r.Peer) != 0 && m.data && s.asks[r.Peer] == nil:
-		for _, shard := range m.named() {
-			s.set(at, from, shard, false)
+		s.addConfig(at, m.config)
+	case from >= firstGroup && s.groupOf(r.Peer) != 0 && m.hasData && s.requests[r.Peer] == nil:
+		for _, shard := range m.shardNumbers() {
+			s.setServing(at, from, shard, false)
 		}
-	case from == client:
-		if ask := s.asks[r.Node]; ask != nil && ask.reply != nil && ask.led {
-			s.answered(at, ask, false) // it asks again
+	case from == clientGroup:
+		if request := s.requests[r.Node]; request != nil && request.reply != nil && request.fromLeader {
+			s.resolveReply(at, request, false) // it asks again
 		}
 	}
 }
 
-// receive follows the first copy of a message that arrives.
-func (s *shardTracker) receive(at int, r *sim.Record, m *shardMessage) {
-	from := s.group(r.Peer)
-	to := s.group(r.Node)
+// handleReceive follows the first copy of a message that arrives.
+func (s *shardTracker) handleReceive(at int, r *sim.Record, m *shardMessage) {
+	from := s.groupOf(r.Peer)
+	to := s.groupOf(r.Node)
 	switch {
 	case to >= firstGroup && from == 0 && m.config != nil:
-		s.follow(at, to, s.configs[m.config.num])
-	case to >= firstGroup && from != 0 && m.data && s.asks[r.Peer] == nil:
-		for _, shard := range m.named() {
-			if m.sent >= s.changed[[2]int{to, shard}] {
-				s.set(at, to, shard, true)
+		s.applyConfig(at, to, s.configs[m.config.num])
+	case to >= firstGroup && from != 0 && m.hasData && s.requests[r.Peer] == nil:
+		for _, shard := range m.shardNumbers() {
+			if m.sent >= s.changedAt[[2]int{to, shard}] {
+				s.setServing(at, to, shard, true)
 			}
 		}
-	case to == client && from >= firstGroup && m.call != nil:
-		if ask := s.asks[r.Node]; ask != nil {
-			ask.reply = m
-			ask.group = from
-			ask.led = s.leads[r.Peer]
+	case to == clientGroup && from >= firstGroup && m.call != nil:
+		if request := s.requests[r.Node]; request != nil {
+			request.reply = m
+			request.group = from
+			request.fromLeader = s.isLeader[r.Peer]
 		}
 	}
 }
 
-// know adds a configuration that the controller has sent.
-func (s *shardTracker) know(at int, c *shardConfig) {
+// addConfig adds a configuration that the controller has sent.
+func (s *shardTracker) addConfig(at int, c *shardConfig) {
 	if s.configs[c.num] != nil || len(c.groups) == 0 || (s.newest != nil && len(c.groups) != len(s.newest.groups)) {
 		return
 	}
 	s.configs[c.num] = c
 	if s.newest == nil || c.num > s.newest.num {
-		s.newest, s.news = c, true
+		s.newest, s.dirty = c, true
 	}
 	if s.serving == nil {
 		s.serving = make([][]int, len(c.groups))
 	}
-	if c.stored {
+	if c.since2025 {
 		for shard, group := range c.groups {
-			if s.before(c, shard) == 0 {
-				s.set(at, group, shard, true)
+			if s.previousOwner(c, shard) == 0 {
+				s.setServing(at, group, shard, true)
 			}
 		}
 	}
 }
 
-// before returns the group that had a shard in the configuration before c, or 0.
-func (s *shardTracker) before(c *shardConfig, shard int) int {
+// previousOwner returns the group that had a shard in the configuration before c, or 0.
+func (s *shardTracker) previousOwner(c *shardConfig, shard int) int {
 	last := &shardConfig{num: -1}
 	for num, b := range s.configs {
 		if num < c.num && num > last.num {
@@ -230,38 +230,38 @@ func (s *shardTracker) before(c *shardConfig, shard int) int {
 	return last.groups[shard]
 }
 
-// follow notes that a group has got a configuration.
-func (s *shardTracker) follow(at, group int, c *shardConfig) {
-	if c == nil || c.num <= s.knows[group] {
+// applyConfig notes that a group has got a configuration.
+func (s *shardTracker) applyConfig(at, group int, c *shardConfig) {
+	if c == nil || c.num <= s.configNums[group] {
 		return
 	}
-	s.knows[group] = c.num
-	delete(s.fresh, group)
+	s.configNums[group] = c.num
+	delete(s.pendingShards, group)
 	for shard, owner := range c.groups {
 		if owner != group {
-			s.set(at, group, shard, false)
-		} else if s.before(c, shard) == 0 {
-			s.fresh[group] = append(s.fresh[group], shard)
+			s.setServing(at, group, shard, false)
+		} else if s.previousOwner(c, shard) == 0 {
+			s.pendingShards[group] = append(s.pendingShards[group], shard)
 		}
 	}
 }
 
-// answered notes what the end of a request says about the group that answered last.
-func (s *shardTracker) answered(at int, ask *shardRequest, served bool) {
-	m, group := ask.reply, ask.group
-	ask.reply = nil
+// resolveReply notes what the end of a request says about the group that answered last.
+func (s *shardTracker) resolveReply(at int, request *shardRequest, served bool) {
+	m, group := request.reply, request.group
+	request.reply = nil
 	if s.newest == nil {
 		return
 	}
-	shard := s.newest.shardOf(ask.key)
-	if m.call.arrived >= s.changed[[2]int{group, shard}] { // else the answer is older than what is known
-		s.set(at, group, shard, served)
+	shard := s.newest.shardOf(request.key)
+	if m.call.arrived >= s.changedAt[[2]int{group, shard}] { // else the answer is older than what is known
+		s.setServing(at, group, shard, served)
 	}
 }
 
 // shardOf returns a key's shard, by the course's rules.
 func (c *shardConfig) shardOf(key string) int {
-	if c.stored {
+	if c.since2025 {
 		h := fnv.New32a()
 		h.Write([]byte(key))
 		return int(h.Sum32() % uint32(len(c.groups)))
@@ -272,32 +272,32 @@ func (c *shardConfig) shardOf(key string) int {
 	return int(key[0]) % len(c.groups)
 }
 
-// set notes that a group starts or stops serving a shard.
-func (s *shardTracker) set(at, group, shard int, serves bool) {
+// setServing notes that a group starts or stops serving a shard.
+func (s *shardTracker) setServing(at, group, shard int, serves bool) {
 	if group < firstGroup || shard < 0 || shard >= len(s.serving) || slices.Contains(s.serving[shard], group) == serves {
 		return
 	}
-	s.changed[[2]int{group, shard}] = at
+	s.changedAt[[2]int{group, shard}] = at
 	now := slices.DeleteFunc(slices.Clone(s.serving[shard]), func(g int) bool { return g == group })
 	if serves {
 		now = append(now, group)
 		slices.Sort(now)
 	}
 	s.serving[shard] = now
-	s.news = true
+	s.dirty = true
 }
 
-// step adds a step if something has changed.
-func (s *shardTracker) step(at int) {
-	if !s.news || s.newest == nil {
+// emitIfChanged adds a step if something has changed.
+func (s *shardTracker) emitIfChanged(at int) {
+	if !s.dirty || s.newest == nil {
 		return
 	}
-	s.news = false
+	s.dirty = false
 	serving := make([][]int, len(s.serving))
 	for shard, groups := range s.serving {
 		serving[shard] = []int{} // JSON needs [] instead of null
 		for _, g := range groups {
-			if s.led(g) {
+			if s.hasLeader(g) {
 				serving[shard] = append(serving[shard], g)
 			}
 		}
@@ -309,18 +309,18 @@ func (s *shardTracker) step(at int) {
 	s.steps = append(s.steps, ShardStep{At: at, Config: s.newest.num, Groups: s.newest.groups, Serving: serving})
 }
 
-// led reports whether a group has a leader. Without one, it serves nothing.
-func (s *shardTracker) led(group int) bool {
-	for server, leads := range s.leads {
-		if leads && s.group(server) == group {
+// hasLeader reports whether a group has a leader. Without one, it serves nothing.
+func (s *shardTracker) hasLeader(group int) bool {
+	for server, leads := range s.isLeader {
+		if leads && s.groupOf(server) == group {
 			return true
 		}
 	}
 	return false
 }
 
-// named returns the shards that a message is about. Those of a reply can be in the call.
-func (m *shardMessage) named() []int {
+// shardNumbers returns the shards that a message is about. Those of a reply can be in the call.
+func (m *shardMessage) shardNumbers() []int {
 	if m.call != nil && len(m.shards) == 0 {
 		return m.call.shards
 	}
@@ -329,17 +329,17 @@ func (m *shardMessage) named() []int {
 
 // shardContent is what a message says about shards.
 type shardContent struct {
-	config *shardConfig
-	shards []int // numbers in fields that are named after shards
-	data   bool  // contains a map or bytes
+	config  *shardConfig
+	shards  []int // numbers in fields that are named after shards
+	hasData bool  // contains a map or bytes
 }
 
-// content decodes a message.
-func (s *shardTracker) content(data []byte) *shardContent {
+// decode decodes a message.
+func (s *shardTracker) decode(data []byte) *shardContent {
 	if c := s.contents[string(data)]; c != nil {
 		return c
 	}
-	c := &shardContent{config: storedConfig(data)}
+	c := &shardContent{config: parseJSONConfig(data)}
 	s.contents[string(data)] = c
 	values, _ := s.types.Values(data)
 	for _, v := range values {
@@ -349,18 +349,18 @@ func (s *shardTracker) content(data []byte) *shardContent {
 }
 
 func (c *shardContent) add(name string, v payload.Value) {
-	named := strings.Contains(strings.ToLower(name), "shard")
+	isShardField := strings.Contains(strings.ToLower(name), "shard")
 	switch v.Kind {
 	case "int", "uint":
-		if n, err := strconv.Atoi(v.Text); named && err == nil {
+		if n, err := strconv.Atoi(v.Text); isShardField && err == nil {
 			c.shards = append(c.shards, n)
 		}
 	case "bytes":
-		c.data = c.data || !v.Omitted
+		c.hasData = c.hasData || !v.Omitted
 	case "map":
-		c.data = c.data || !v.Omitted
+		c.hasData = c.hasData || !v.Omitted
 		for _, e := range v.Entries {
-			if named {
+			if isShardField {
 				c.add(name, e.Key)
 			}
 		}
@@ -369,7 +369,7 @@ func (c *shardContent) add(name string, v payload.Value) {
 			c.add(name, e)
 		}
 	case "struct":
-		if config := configIn(v); config != nil {
+		if config := parseConfig(v); config != nil {
 			c.config = config
 			return
 		}
@@ -379,8 +379,8 @@ func (c *shardContent) add(name string, v payload.Value) {
 	}
 }
 
-// configIn returns the configuration that v is, or nil.
-func configIn(v payload.Value) *shardConfig {
+// parseConfig returns the configuration that v is, or nil.
+func parseConfig(v payload.Value) *shardConfig {
 	fields := make(map[string]payload.Value)
 	for _, f := range v.Fields {
 		fields[f.Name] = f.Value
@@ -406,9 +406,9 @@ func configIn(v payload.Value) *shardConfig {
 	return c
 }
 
-// storedConfig returns the configuration in a message to or from the controller since 2025, or nil. It is
+// parseJSONConfig returns the configuration in a message to or from the controller since 2025, or nil. It is
 // JSON there.
-func storedConfig(data []byte) *shardConfig {
+func parseJSONConfig(data []byte) *shardConfig {
 	i := bytes.Index(data, []byte(`{"Num":`))
 	if i < 0 {
 		return nil
@@ -421,7 +421,7 @@ func storedConfig(data []byte) *shardConfig {
 	if json.NewDecoder(bytes.NewReader(data[i:])).Decode(&v) != nil {
 		return nil
 	}
-	c := &shardConfig{num: v.Num, stored: true}
+	c := &shardConfig{num: v.Num, since2025: true}
 	for _, gid := range v.Shards {
 		name := ""
 		if servers := v.Groups[gid]; len(servers) > 0 {

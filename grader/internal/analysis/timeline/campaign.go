@@ -18,8 +18,8 @@ type campaign struct {
 }
 
 // eachCall calls f for each of the four moments of each call.
-func eachCall(events []event, v *schema.Schema, f func(at int, c *schema.Call)) {
-	calls := schema.NewCalls(v)
+func eachCall(events []event, messageSchema *schema.Schema, f func(at int, c *schema.Call)) {
+	calls := schema.NewCalls(messageSchema)
 	for at := 1; at < len(events); at++ {
 		e := &events[at]
 		rec := sim.Record{Kind: e.kind, Node: e.node, Peer: e.peer, ID: e.id, Call: e.call, Term: e.term, Name: e.name, Data: e.data}
@@ -29,9 +29,9 @@ func eachCall(events []event, v *schema.Schema, f func(at int, c *schema.Call)) 
 	}
 }
 
-// campaign returns a server's election in a term, or nil if no event before position end
+// findCampaign returns a server's election in a term, or nil if no event before position end
 // shows it as leader of that term.
-func (x *explainer) campaign(server int, term uint64, end int) *campaign {
+func (x *explainer) findCampaign(server int, term uint64, end int) *campaign {
 	c := &campaign{server: server, term: term, askedAt: -1}
 	c.wonAt = slices.IndexFunc(x.events[:end], func(e event) bool {
 		return e.node == server && e.term == term && e.showsLeader()
@@ -45,18 +45,18 @@ func (x *explainer) campaign(server int, term uint64, end int) *campaign {
 		}
 		return append(list, vote)
 	}
-	eachCall(x.events[:c.wonAt], x.vocabulary, func(at int, k *schema.Call) {
-		if k.From != server || k.Request().Kind != schema.Vote {
+	eachCall(x.events[:c.wonAt], x.schema, func(at int, call *schema.Call) {
+		if call.From != server || call.Request().Kind != schema.Vote {
 			return
 		}
-		switch of := k.Request().Term; {
-		case at == k.Sent && of.Is(int64(term)) && c.askedAt < 0:
+		switch requestTerm := call.Request().Term; {
+		case at == call.Sent && requestTerm.Is(int64(term)) && c.askedAt < 0:
 			c.askedAt = at
-		case at != k.Returned:
-		case of.Is(int64(term)):
-			c.votes = add(c.votes, k)
-		case of.Below(int64(term)) && k.Accepted() && c.askedAt >= 0:
-			c.earlierVotes = add(c.earlierVotes, k)
+		case at != call.Returned:
+		case requestTerm.Is(int64(term)):
+			c.votes = add(c.votes, call)
+		case requestTerm.Below(int64(term)) && call.Accepted() && c.askedAt >= 0:
+			c.earlierVotes = add(c.earlierVotes, call)
 		}
 	})
 	return c
@@ -65,26 +65,26 @@ func (x *explainer) campaign(server int, term uint64, end int) *campaign {
 // addCampaign adds the steps of an election.
 func (x *explainer) addCampaign(c *campaign) {
 	if c.askedAt >= 0 {
-		x.addStep(c.askedAt, "%v asks for votes in term %d", "%v 在任期 %d 请求投票", x.node(c.server), c.term)
+		x.addRow(c.askedAt, "%v asks for votes in term %d", "%v 在任期 %d 请求投票", x.node(c.server), c.term)
 	}
 	for _, v := range c.votes {
 		if v.Accepted() {
-			x.addStep(v.Answered, "%v votes for %v in term %d", "%v 在任期 %[3]d 投票给%[2]v", x.node(v.To), x.node(c.server), c.term)
+			x.addRow(v.Answered, "%v votes for %v in term %d", "%v 在任期 %[3]d 投票给%[2]v", x.node(v.To), x.node(c.server), c.term)
 		} else {
 			x.addSend(v.Answered)
 		}
 	}
-	x.addStep(c.wonAt, "%v becomes leader of term %d", "%v 成为任期 %d 的领导者", x.node(c.server), c.term)
+	x.addRow(c.wonAt, "%v becomes leader of term %d", "%v 成为任期 %d 的领导者", x.node(c.server), c.term)
 }
 
-// twoLeaders adds the elections of a term's leaders, and the crashes of their voters.
-func (x *explainer) twoLeaders() {
+// explainTwoLeaders adds the elections of a term's leaders, and the crashes of their voters.
+func (x *explainer) explainTwoLeaders() {
 	i := x.lastOf(sim.RecObserve, sim.RecRespond)
 	if i < 0 {
 		return
 	}
 	term := x.events[i].term
-	for _, c := range []*campaign{x.campaign(x.v.Peer, term, i), x.campaign(x.v.Server, term, i+1)} {
+	for _, c := range []*campaign{x.findCampaign(x.violation.Peer, term, i), x.findCampaign(x.violation.Server, term, i+1)} {
 		if c == nil {
 			continue
 		}
@@ -95,7 +95,7 @@ func (x *explainer) twoLeaders() {
 		}
 		for _, v := range c.earlierVotes {
 			old, _ := v.Request().Term.Get()
-			x.addStep(v.Returned, "%v gets %v's vote for term %d", "%v 收到%v 在任期 %d 的投票", x.node(c.server), x.node(v.To), old)
+			x.addRow(v.Returned, "%v gets %v's vote for term %d", "%v 收到%v 在任期 %d 的投票", x.node(c.server), x.node(v.To), old)
 		}
 	}
 }

@@ -11,8 +11,8 @@ import (
 
 // This file follows the operations of a service's clients.
 
-// unserved returns the operation that the violation names, or the first one that is still open, or else the last one.
-func (x *explainer) unserved(ops []operation) operation {
+// findStalledOperation returns the operation that the violation names, or the first one that is still open, or else the last one.
+func (x *explainer) findStalledOperation(ops []operation) operation {
 	crashed := map[int]int{} // the last position, by node
 	for i := range x.events {
 		if e := &x.events[i]; e.kind == sim.RecCrash {
@@ -27,7 +27,7 @@ func (x *explainer) unserved(ops []operation) operation {
 	}
 	named := slices.IndexFunc(open, func(o operation) bool {
 		e := &x.events[o.invoked]
-		return e.node == x.v.Server || e.id == x.v.OperationID
+		return e.node == x.violation.Server || e.id == x.violation.OperationID
 	})
 	return open[max(0, named)]
 }
@@ -43,21 +43,21 @@ func (x *explainer) triesOf(o operation) []exchange {
 
 func (x *explainer) addInvoke(o operation) {
 	e := &x.events[o.invoked]
-	x.addStep(o.invoked, "%v calls %s", "%v 调用 %s", x.node(e.node), shorten(string(e.data), maxDetail))
+	x.addRow(o.invoked, "%v calls %s", "%v 调用 %s", x.node(e.node), shorten(string(e.data), maxDetail))
 }
 
-func (x *explainer) followOperation(o operation) {
+func (x *explainer) addOperation(o operation) {
 	x.addInvoke(o)
-	x.follow(x.triesOf(o))
+	x.addTypicalExchanges(x.triesOf(o))
 }
 
 // firstQuoted matches the key in an operation such as Get("a").
 var firstQuoted = regexp.MustCompile(`"[^"]*"`)
 
-// history shows who has answered the operations of a wrong history, and how their key has moved between groups.
-func (x *explainer) history() {
+// explainHistory shows who has answered the operations of a wrong history, and how their key has moved between groups.
+func (x *explainer) explainHistory() {
 	ops := slices.DeleteFunc(x.operations(), func(o operation) bool {
-		return !slices.ContainsFunc(x.v.History, func(h check.Operation) bool { return h.ID == x.events[o.invoked].id })
+		return !slices.ContainsFunc(x.violation.History, func(h check.Operation) bool { return h.ID == x.events[o.invoked].id })
 	})
 	if len(ops) == 0 {
 		return
@@ -73,32 +73,32 @@ func (x *explainer) history() {
 		if slices.ContainsFunc(tries, x.reachesLeader) { // then the others have only refused
 			tries = slices.DeleteFunc(tries, func(c exchange) bool { return !x.reachesLeader(c) })
 		}
-		patterns := x.fold(tries)
-		room := shownSteps - len(x.steps) - 1
+		patterns := x.groupSimilar(tries)
+		room := screenRows - len(x.rows) - 1
 		if room < 1 {
 			return
 		}
 		x.addInvoke(o)
 		for _, p := range patterns[max(0, len(patterns)-room):] {
 			x.addOutcome(p.first)
-			x.addRepeats(p, len(tries) > maxFolded)
+			x.addRepeats(p, len(tries) > maxGrouped)
 		}
 	}
 }
 
 // addMoves adds the last messages from a position on that take a key from one group to another.
 func (x *explainer) addMoves(key string, from int) {
-	const most = 2
+	const maxMoves = 2
 	var moves []int
 	route := [2]int{}
 	for i := from; i < len(x.events) && x.GroupSize > 0; i++ {
 		e := &x.events[i]
-		if e.kind != sim.RecSend || e.flag || x.hides(e) {
+		if e.kind != sim.RecSend || e.flag || x.isHidden(e) {
 			continue
 		}
 		groups := [2]int{x.groupOf(e.node), x.groupOf(e.peer)}
 		// Since 2025, a client carries the shard. Group 0 is the controller's.
-		if crosses := groups[0] != groups[1] && groups[0] != 0 && groups[1] != 0; !crosses || !x.m.hasKey(e, key) {
+		if crosses := groups[0] != groups[1] && groups[0] != 0 && groups[1] != 0; !crosses || !x.messages.hasKey(e, key) {
 			continue
 		}
 		if groups == route { // the earlier one may have been refused
@@ -107,10 +107,10 @@ func (x *explainer) addMoves(key string, from int) {
 		moves = append(moves, i)
 		route = groups
 	}
-	for _, at := range moves[max(0, len(moves)-most):] {
+	for _, at := range moves[max(0, len(moves)-maxMoves):] {
 		x.addSend(at)
-		step := &x.steps[len(x.steps)-1]
-		step.What = i18n.Sprintf("the key %s leaves or enters a group: %v", "键 %s 随消息离开或进入一个组：%v", key, step.What)
+		added := &x.rows[len(x.rows)-1]
+		added.What = i18n.Sprintf("the key %s leaves or enters a group: %v", "键 %s 随消息离开或进入一个组：%v", key, added.What)
 	}
 }
 

@@ -48,31 +48,31 @@ func (tl *Timeline) Log(v *check.Violation, m *Messages) []TimelineEvent {
 	events := tl.events[:tl.endOf(v.Time)]
 	var at []int
 	for i := len(events) - 1; i >= 0 && len(at) < 8*logRows; i-- {
-		if events[i].logged() {
+		if events[i].isLogged() {
 			at = append(at, i)
 		}
 	}
 	slices.Reverse(at)
-	rows := tl.merge(events, at)
+	rows := tl.mergeRows(events, at)
 	rows = rows[max(0, len(rows)-logRows):]
 
 	if len(rows) > 0 {
 		first := rows[0].position
 		for i, n := len(events)-1, 0; i > first && n < logMessages; i-- {
 			if e := &events[i]; e.kind == sim.RecSend {
-				r := row{tl.row(e), i}
-				r.Detail = m.fields(e)
+				r := row{tl.logRow(e), i}
+				r.Detail = m.briefFields(e)
 				rows = append(rows, r)
 				n++
 			}
 		}
 		// What a server's present state comes from: its restart, and a service that doesn't read.
 		if boot := lastBoot(events, v.Server); boot >= 0 && boot < first {
-			rows = append(rows, row{tl.row(&events[boot]), boot})
+			rows = append(rows, row{tl.logRow(&events[boot]), boot})
 		}
 		for server := range tl.servers {
 			if at := unreadSince(events, server); at >= 0 && at < first {
-				rows = append(rows, row{tl.row(&events[at]), at})
+				rows = append(rows, row{tl.logRow(&events[at]), at})
 			}
 		}
 	}
@@ -92,10 +92,10 @@ func (tl *Timeline) Log(v *check.Violation, m *Messages) []TimelineEvent {
 func (tl *Timeline) Since(position int, m *Messages) (rows []TimelineEvent, next int) {
 	for i := max(0, position-tl.dropped); i < len(tl.events); i++ {
 		e := &tl.events[i]
-		if !e.logged() && e.kind != sim.RecSend && e.kind != sim.RecSave {
+		if !e.isLogged() && e.kind != sim.RecSend && e.kind != sim.RecSave {
 			continue
 		}
-		r := tl.row(e)
+		r := tl.logRow(e)
 		if e.kind == sim.RecSend {
 			r.Detail = m.Fields(e.data)
 		}
@@ -106,13 +106,13 @@ func (tl *Timeline) Since(position int, m *Messages) (rows []TimelineEvent, next
 
 // lastBoot returns the position of a server's last restart, or -1.
 func lastBoot(events []event, server int) int {
-	return last(events, func(e *event) bool { return e.node == server && e.kind == sim.RecBoot && e.incarnation > 1 })
+	return findLast(events, func(e *event) bool { return e.node == server && e.kind == sim.RecBoot && e.incarnation > 1 })
 }
 
 // unreadSince returns the position at which a server's service stopped reading applyCh, or -1 if it
 // reads.
 func unreadSince(events []event, server int) int {
-	at := last(events, func(e *event) bool {
+	at := findLast(events, func(e *event) bool {
 		return e.node == server && (e.kind == sim.RecBoot || (e.kind == sim.RecRequest && (request.Pause.Is(e.name) || request.Resume.Is(e.name))))
 	})
 	if at < 0 || !request.Pause.Is(events[at].name) {
@@ -121,8 +121,8 @@ func unreadSince(events []event, server int) int {
 	return at
 }
 
-// logged reports whether the event gets a row in the log. Messages are chosen separately.
-func (e *event) logged() bool {
+// isLogged reports whether the event gets a row in the log. Messages are chosen separately.
+func (e *event) isLogged() bool {
 	switch e.kind {
 	case sim.RecBoot:
 		return e.incarnation > 1
@@ -139,10 +139,10 @@ func (e *event) logged() bool {
 	return false
 }
 
-// merge creates the rows of the log. Links that were cut at the same time share a row. So do
+// mergeRows creates the rows of the log. Links that were cut at the same time share a row. So do
 // consecutive commands that a server applied. The last event always has its own row, because it
 // may be the one that violated the property.
-func (tl *Timeline) merge(events []event, at []int) []row {
+func (tl *Timeline) mergeRows(events []event, at []int) []row {
 	var rows []row
 	applied := 0 // commands in the last row
 	for k, i := range at {
@@ -154,7 +154,7 @@ func (tl *Timeline) merge(events []event, at []int) []row {
 			appliesNext := e.kind == sim.RecApply && e.node == prev.node && e.index == prev.index+1
 			switch {
 			case same && (e.kind == sim.RecCut || e.kind == sim.RecHeal):
-				r.What = r.What.Add(i18n.Verbatim(", " + tl.link(e)))
+				r.What = r.What.Add(i18n.Verbatim(", " + tl.formatLink(e)))
 				continue
 			case same && appliesNext && i != at[len(at)-1]:
 				applied++
@@ -165,18 +165,18 @@ func (tl *Timeline) merge(events []event, at []int) []row {
 			}
 		}
 		applied = 1
-		rows = append(rows, row{tl.row(e), i})
+		rows = append(rows, row{tl.logRow(e), i})
 	}
 	return rows
 }
 
-// link returns the ends of a link, such as S1→C0.
-func (tl *Timeline) link(e *event) string {
+// formatLink returns the ends of a link, such as S1→C0.
+func (tl *Timeline) formatLink(e *event) string {
 	return check.ShortName(e.node, tl.servers) + "→" + check.ShortName(e.peer, tl.servers)
 }
 
-// row returns the log row for an event. It does not name the server, which has its own column.
-func (tl *Timeline) row(e *event) TimelineEvent {
+// logRow returns the log row for an event. It does not name the server, which has its own column.
+func (tl *Timeline) logRow(e *event) TimelineEvent {
 	r := TimelineEvent{Time: e.t, Server: e.node, Peer: -1}
 	switch e.kind {
 	case sim.RecCut, sim.RecHeal:
@@ -205,7 +205,7 @@ func (tl *Timeline) describe(e *event) i18n.Text {
 	case sim.RecRespond:
 		return i18n.Sprintf(
 			"Start(%s) returns index %d, term %d",
-			"Start(%s) 返回索引 %d、任期 %d", command(e.data), int64(e.index), int64(e.term))
+			"Start(%s) 返回索引 %d、任期 %d", formatCommand(e.data), int64(e.index), int64(e.term))
 	case sim.RecObserve:
 		switch {
 		case e.flag:
@@ -215,7 +215,7 @@ func (tl *Timeline) describe(e *event) i18n.Text {
 		}
 		return i18n.Sprintf("enters term %d", "进入任期 %d", e.term)
 	case sim.RecApply:
-		return i18n.Sprintf("applies %s at index %d", "在索引 %[2]d 处应用 %[1]s", command(e.data), int64(e.index))
+		return i18n.Sprintf("applies %s at index %d", "在索引 %[2]d 处应用 %[1]s", formatCommand(e.data), int64(e.index))
 	case sim.RecApplySnapshot:
 		return i18n.Sprintf("applies the snapshot up to index %d", "应用截至索引 %d 的快照", int64(e.index))
 	case sim.RecCrash:
@@ -226,15 +226,15 @@ func (tl *Timeline) describe(e *event) i18n.Text {
 	case sim.RecFault:
 		return i18n.New("the program ends", "程序结束")
 	case sim.RecCut:
-		return i18n.Sprintf("link cut: %s", "链路断开：%s", tl.link(e))
+		return i18n.Sprintf("link cut: %s", "链路断开：%s", tl.formatLink(e))
 	case sim.RecHeal:
-		return i18n.Sprintf("link restored: %s", "链路恢复：%s", tl.link(e))
+		return i18n.Sprintf("link restored: %s", "链路恢复：%s", tl.formatLink(e))
 	case sim.RecInvoke:
 		return i18n.Sprintf("calls %s", "调用 %s", shorten(string(e.data), maxDetail))
 	case sim.RecReturn:
 		return i18n.Sprintf("gets %s", "得到 %s", shorten(string(e.data), maxDetail))
 	case sim.RecNote:
-		return i18n.Sprintf("note: %s %s", "标注：%s %s", e.name, command(e.data))
+		return i18n.Sprintf("note: %s %s", "标注：%s %s", e.name, formatCommand(e.data))
 	case sim.RecSave:
 		return i18n.New("saves its state", "保存状态")
 	case sim.RecSend:

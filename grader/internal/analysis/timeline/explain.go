@@ -35,82 +35,82 @@ type Explanation struct {
 	Stuck Stuck
 }
 
-// maxSteps limits the number of steps in an Explanation. The last ones are kept.
-const maxSteps = 12
+// maxRows limits the number of steps in an Explanation. The last ones are kept.
+const maxRows = 12
 
 // Explain explains a violation. m decodes the servers' messages and may be nil.
-func (tl *Timeline) Explain(v *check.Violation, m *Messages, words *schema.Schema) *Explanation {
-	events := tl.group(v.Server, tl.events[:tl.endOf(v.Time)])
-	x := &explainer{Timeline: tl, events: events, v: v, m: m, vocabulary: words, out: &Explanation{}}
-	x.evidence()
+func (tl *Timeline) Explain(v *check.Violation, m *Messages, messageSchema *schema.Schema) *Explanation {
+	events := tl.keepGroupOf(v.Server, tl.events[:tl.endOf(v.Time)])
+	x := &explainer{Timeline: tl, events: events, violation: v, messages: m, schema: messageSchema, out: &Explanation{}}
+	x.collectEvidence()
 	kind := check.KindOf(v.Property)
 	switch {
 	case kind == check.Liveness:
-		x.noProgress()
-		x.stall()
+		x.concludeFromTraffic()
+		x.explainStall()
 	case len(v.History) > 0:
-		x.history()
+		x.explainHistory()
 	case v.Property == check.RPCBudget || v.Property == check.ByteBudget:
-		x.busiestCallers()
+		x.explainTrafficBudget()
 	case kind == check.Fault:
-		x.fault()
+		x.explainFault()
 	case v.Server < 0 || kind == check.Budget:
 	case v.Property == check.ElectionSafety:
-		x.twoLeaders()
+		x.explainTwoLeaders()
 	case v.Property == check.StateMachineSafety, v.Property == check.LeaderCompleteness:
-		x.lostEntry()
+		x.explainLostEntry()
 	case v.Property == check.CommitWithoutMajority:
-		x.appliedWithoutMajority()
+		x.explainEarlyApply()
 	case v.Property == check.DurableTerm:
-		x.lostTerm()
+		x.explainLostTerm()
 	case v.Property == check.TermMonotonicity:
-		x.termDecreased()
+		x.explainDecreasedTerm()
 	default:
-		x.lastApplies()
+		x.addLastApplies()
 	}
-	if len(x.steps) == 0 && kind != check.Fault { // a fault has its stack
-		x.lastMoments()
+	if len(x.rows) == 0 && kind != check.Fault { // a fault has its stack
+		x.addRecentCalls()
 	}
-	if x.forgotEverything() { // then any other advice is about a consequence
+	if x.restartedWithoutState() { // then any other advice is about a consequence
 		x.out.Advice = nil
 		x.out.First = i18n.Text{}
 	}
-	x.out.Steps = x.sortedSteps()
+	x.out.Steps = x.sortedRows()
 	return x.out
 }
 
-// sortedSteps returns the last steps, in the order of the run.
-func (x *explainer) sortedSteps() (steps []TimelineEvent) {
-	slices.SortStableFunc(x.steps, func(a, b row) int { return a.position - b.position })
-	for _, s := range x.steps[max(0, len(x.steps)-maxSteps):] {
-		steps = append(steps, s.TimelineEvent)
+// sortedRows returns the last steps, in the order of the run.
+func (x *explainer) sortedRows() (list []TimelineEvent) {
+	slices.SortStableFunc(x.rows, func(a, b row) int { return a.position - b.position })
+	for _, s := range x.rows[max(0, len(x.rows)-maxRows):] {
+		list = append(list, s.TimelineEvent)
 	}
-	return steps
+	return list
 }
 
-// forgotEverything reports whether a restart with an empty disk has preceded a safety violation of Raft.
-func (x *explainer) forgotEverything() bool {
+// restartedWithoutState reports whether a restart with an empty disk has preceded a safety violation of Raft.
+func (x *explainer) restartedWithoutState() bool {
 	lost := []check.Property{check.DurableTerm, check.ElectionSafety, check.LeaderCompleteness, check.StateMachineSafety}
-	return !x.savedState && x.Restarted() && slices.Contains(lost, x.v.Property)
+	return !x.savedState && x.Restarted() && slices.Contains(lost, x.violation.Property)
 }
 
-// hides reports whether a message is one of the reference Raft, whose fields the student has never seen.
-func (x *explainer) hides(message *event) bool {
+// isHidden reports whether a message is one of the reference Raft, whose fields the student has never seen.
+func (x *explainer) isHidden(message *event) bool {
 	return x.OnReference && strings.HasPrefix(message.name, "Raft.")
 }
 
-// lastMoments shows what has happened just before the violation.
-func (x *explainer) lastMoments() {
+// addRecentCalls shows what has happened just before the violation.
+func (x *explainer) addRecentCalls() {
 	if ops := x.operations(); len(ops) > 0 {
-		x.followOperation(slices.MaxFunc(ops, func(a, b operation) int { return a.returned - b.returned }))
+		x.addOperation(slices.MaxFunc(ops, func(a, b operation) int { return a.returned - b.returned }))
 		return
 	}
-	x.followServer(x.v.Server, x.recent(sim.Second))
+	x.addServerCalls(x.violation.Server, x.startOfLast(sim.Second))
 }
 
-// group returns the events without those of the servers in other groups than this one. The others
+// keepGroupOf returns the events without those of the servers in other groups than this one. The others
 // keep their positions.
-func (tl *Timeline) group(server int, events []event) []event {
+func (tl *Timeline) keepGroupOf(server int, events []event) []event {
 	if tl.GroupSize == 0 || server < 0 || server >= tl.servers {
 		return events
 	}
@@ -125,39 +125,39 @@ func (tl *Timeline) group(server int, events []event) []event {
 
 type explainer struct {
 	*Timeline
-	events     []event // up to the violation
-	v          *check.Violation
-	m          *Messages
-	vocabulary *schema.Schema
-	steps      []row
-	out        *Explanation
+	events    []event // up to the violation
+	violation *check.Violation
+	messages  *Messages
+	schema    *schema.Schema
+	rows      []row
+	out       *Explanation
 }
 
-// addStep adds a step for the event at a position, unless there is one already.
-func (x *explainer) addStep(at int, en, zh string, args ...any) {
+// addRow adds a step for the event at a position, unless there is one already.
+func (x *explainer) addRow(at int, en, zh string, args ...any) {
 	e := &x.events[at]
-	if !slices.ContainsFunc(x.steps, func(r row) bool { return r.position == at }) {
-		step := TimelineEvent{Time: e.t, Server: e.node, Peer: -1, What: i18n.Sprintf(en, zh, args...), Record: e.record}
-		x.steps = append(x.steps, row{step, at})
+	if !slices.ContainsFunc(x.rows, func(r row) bool { return r.position == at }) {
+		entry := TimelineEvent{Time: e.t, Server: e.node, Peer: -1, What: i18n.Sprintf(en, zh, args...), Record: e.record}
+		x.rows = append(x.rows, row{entry, at})
 	}
 }
 
 // addSummary adds a step that summarises what a node did.
 func (x *explainer) addSummary(node int, en, zh string, args ...any) {
-	step := TimelineEvent{Time: x.v.Time, Server: node, Peer: -1, What: i18n.Sprintf(en, zh, args...)}
-	x.steps = append(x.steps, row{step, len(x.events)})
+	entry := TimelineEvent{Time: x.violation.Time, Server: node, Peer: -1, What: i18n.Sprintf(en, zh, args...)}
+	x.rows = append(x.rows, row{entry, len(x.events)})
 }
 
-// about says which code a conclusion concerns, and which hints fit it: the fields of
+// conclusionInfo says which code a conclusion concerns, and which hints fit it: the fields of
 // an Explanation. The zero value names none.
-type about struct {
+type conclusionInfo struct {
 	method string
 	caller bool
 	advice []i18n.Text
 }
 
 // conclude sets the conclusion, unless there is one already.
-func (x *explainer) conclude(a about, en, zh string, args ...any) {
+func (x *explainer) conclude(a conclusionInfo, en, zh string, args ...any) {
 	if x.out.Conclusion.IsZero() {
 		x.out.Conclusion = i18n.Sprintf(en, zh, args...)
 		x.out.Method = a.method
@@ -168,14 +168,14 @@ func (x *explainer) conclude(a about, en, zh string, args ...any) {
 
 // messageText returns the fields of a message in parentheses, or "".
 func (x *explainer) messageText(e *event) string {
-	if v := x.m.value(e); v != nil && v.Uncut(maxFields) != "" {
+	if v := x.messages.decode(e); v != nil && v.Uncut(maxFields) != "" {
 		return " (" + v.Uncut(maxFields) + ")"
 	}
 	return ""
 }
 
-// position returns the position at which a message was sent, or -1.
-func (x *explainer) position(id uint64) int {
+// sendPosition returns the position at which a message was sent, or -1.
+func (x *explainer) sendPosition(id uint64) int {
 	if at, ok := x.sends[id]; ok && at >= x.dropped && at-x.dropped < len(x.events) {
 		return at - x.dropped
 	}
@@ -184,26 +184,26 @@ func (x *explainer) position(id uint64) int {
 
 // lastOf returns the position of the last event of these kinds on the violating server, or -1.
 func (x *explainer) lastOf(kinds ...sim.RecordKind) int {
-	return last(x.events, func(e *event) bool { return e.node == x.v.Server && slices.Contains(kinds, e.kind) })
+	return findLast(x.events, func(e *event) bool { return e.node == x.violation.Server && slices.Contains(kinds, e.kind) })
 }
 
 // node returns the name of a server or client.
 func (x *explainer) node(n int) i18n.Text { return check.NodeName(n, x.servers) }
 
-func ms(t sim.Time) string { return fmt.Sprintf("%d ms", t/sim.Millisecond) }
+func formatMillis(t sim.Time) string { return fmt.Sprintf("%d ms", t/sim.Millisecond) }
 
 // durationText formats a duration in whole seconds if possible, otherwise in ms.
 func durationText(t sim.Time) string {
 	if t%sim.Second == 0 {
 		return fmt.Sprintf("%d s", t/sim.Second)
 	}
-	return ms(t)
+	return formatMillis(t)
 }
 
-// evidence collects observations that are suspicious in any run.
-func (x *explainer) evidence() {
-	for _, w := range x.Warnings(x.v.Time) {
-		if strings.HasPrefix(w.Text, lowerCase) {
+// collectEvidence collects observations that are suspicious in any run.
+func (x *explainer) collectEvidence() {
+	for _, w := range x.Warnings(x.violation.Time) {
+		if strings.HasPrefix(w.Text, lowerCaseWarning) {
 			x.out.First = adviceLowerCase
 		} else if x.keptOldValue(w) {
 			x.out.First = adviceUsedVariable
@@ -224,9 +224,9 @@ func (x *explainer) addCrashes(server, from, to int) bool {
 		case e.node != server:
 		case e.kind == sim.RecCrash:
 			found = true
-			x.addStep(i, "%v crashes", "%v 崩溃", x.node(server))
+			x.addRow(i, "%v crashes", "%v 崩溃", x.node(server))
 		case e.kind == sim.RecBoot && e.incarnation > 1:
-			x.addStep(i, "%v restarts", "%v 重启", x.node(server))
+			x.addRow(i, "%v restarts", "%v 重启", x.node(server))
 		}
 	}
 	return found
@@ -235,7 +235,7 @@ func (x *explainer) addCrashes(server, from, to int) bool {
 // addSend adds the message that was sent at position i.
 func (x *explainer) addSend(i int) {
 	e := &x.events[i]
-	if x.hides(e) {
+	if x.isHidden(e) {
 		return
 	}
 	en := "%v sends %v its %s%s"
@@ -249,14 +249,14 @@ func (x *explainer) addSend(i int) {
 		en = en + ", which gets lost"
 		zh = zh + "，消息丢失"
 	}
-	x.addStep(i, en, zh, x.node(e.node), x.node(e.peer), e.name, x.messageText(e))
+	x.addRow(i, en, zh, x.node(e.node), x.node(e.peer), e.name, x.messageText(e))
 }
 
 // oldMessage is the age from which steps mention how old a message is.
 const oldMessage = 100 * sim.Millisecond
 
-// addCause adds the message that started the step in which event i happened, if there is exactly one.
-func (x *explainer) addCause(i int) {
+// addTrigger adds the message that started the step in which event i happened, if there is exactly one.
+func (x *explainer) addTrigger(i int) {
 	k := stepStart(x.events, i)
 	if k < 0 || x.events[k].kind != sim.RecReceive {
 		return
@@ -266,25 +266,25 @@ func (x *explainer) addCause(i int) {
 	if followsAnother && stepStart(x.events, k-1) == k-1 {
 		return // the step has handled several events
 	}
-	m := x.sent(e.id)
+	m := x.sendEvent(e.id)
 	switch {
-	case m == nil, x.hides(m):
+	case m == nil, x.isHidden(m):
 	case m.msg == sim.MsgReply:
-		if ask := x.sent(m.call); ask != nil && e.t-ask.t >= oldMessage {
-			x.addStep(k,
+		if call := x.sendEvent(m.call); call != nil && e.t-call.t >= oldMessage {
+			x.addRow(k,
 				"%v gets %v's reply to its %s%s, a request that is %s old",
-				"%v 收到%v 的回复：%s%s，请求是 %s 前发出的", x.node(e.node), x.node(m.node), m.name, x.messageText(m), ms(e.t-ask.t))
+				"%v 收到%v 的回复：%s%s，请求是 %s 前发出的", x.node(e.node), x.node(m.node), m.name, x.messageText(m), formatMillis(e.t-call.t))
 		} else {
-			x.addStep(k,
+			x.addRow(k,
 				"%v gets %v's reply to its %s%s",
 				"%v 收到%v 的回复：%s%s", x.node(e.node), x.node(m.node), m.name, x.messageText(m))
 		}
 	case e.t-m.t >= oldMessage:
-		x.addStep(k,
+		x.addRow(k,
 			"%v gets %v's %s%s, sent %s earlier",
-			"%v 收到%v 的 %s%s，是 %s 前发出的", x.node(e.node), x.node(m.node), m.name, x.messageText(m), ms(e.t-m.t))
+			"%v 收到%v 的 %s%s，是 %s 前发出的", x.node(e.node), x.node(m.node), m.name, x.messageText(m), formatMillis(e.t-m.t))
 	default:
-		x.addStep(k, "%v gets %v's %s%s", "%v 收到%v 的 %s%s", x.node(e.node), x.node(m.node), m.name, x.messageText(m))
+		x.addRow(k, "%v gets %v's %s%s", "%v 收到%v 的 %s%s", x.node(e.node), x.node(m.node), m.name, x.messageText(m))
 	}
 }
 
@@ -292,200 +292,200 @@ func (x *explainer) addCause(i int) {
 func (x *explainer) addApply(i int) {
 	e := &x.events[i]
 	if e.kind == sim.RecApplySnapshot {
-		x.addStep(i, "%v applies the snapshot up to index %d", "%v 应用截至索引 %d 的快照", x.node(e.node), int64(e.index))
+		x.addRow(i, "%v applies the snapshot up to index %d", "%v 应用截至索引 %d 的快照", x.node(e.node), int64(e.index))
 		return
 	}
-	x.addStep(i, "%v applies %s at index %d", "%v 在索引 %[3]d 应用 %[2]s", x.node(e.node), command(e.data), int64(e.index))
+	x.addRow(i, "%v applies %s at index %d", "%v 在索引 %[3]d 应用 %[2]s", x.node(e.node), formatCommand(e.data), int64(e.index))
 }
 
 // addAccepted adds the last Start before position end that returned this index for a command. It
 // returns its position, or -1.
 func (x *explainer) addAccepted(cmd []byte, index uint64, end int) int {
-	i := last(x.events[:end], func(e *event) bool {
+	i := findLast(x.events[:end], func(e *event) bool {
 		return e.kind == sim.RecRespond && e.leads && e.index == index && string(e.data) == string(cmd)
 	})
 	if i >= 0 {
 		e := &x.events[i]
-		x.addStep(i,
+		x.addRow(i,
 			"%v, leader of term %d, gives index %d to %s",
-			"任期 %[2]d 的领导者%[1]v 把索引 %[3]d 分配给 %[4]s", x.node(e.node), e.term, index, command(cmd))
+			"任期 %[2]d 的领导者%[1]v 把索引 %[3]d 分配给 %[4]s", x.node(e.node), e.term, index, formatCommand(cmd))
 	}
 	return i
 }
 
-// lostEntry explains why an index got a second command after a first one had been applied there.
-func (x *explainer) lostEntry() {
+// explainLostEntry explains why an index got a second command after a first one had been applied there.
+func (x *explainer) explainLostEntry() {
 	i := x.lastOf(sim.RecApply, sim.RecRespond)
 	if i < 0 {
 		return
 	}
-	now := &x.events[i]
-	first := slices.IndexFunc(x.events[:i], func(e event) bool {
-		return e.kind == sim.RecApply && e.index == now.index
+	conflict := &x.events[i]
+	firstApply := slices.IndexFunc(x.events[:i], func(e event) bool {
+		return e.kind == sim.RecApply && e.index == conflict.index
 	})
-	if first < 0 || string(x.events[first].data) == string(now.data) {
+	if firstApply < 0 || string(x.events[firstApply].data) == string(conflict.data) {
 		return
 	}
 
-	took := x.addAccepted(x.events[first].data, now.index, first)
-	x.addApply(first)
-	again := x.addAccepted(now.data, now.index, i+1)
-	if again >= 0 && took >= 0 && x.events[again].term > x.events[took].term {
-		x.electedWithout(again, took)
+	firstStart := x.addAccepted(x.events[firstApply].data, conflict.index, firstApply)
+	x.addApply(firstApply)
+	secondStart := x.addAccepted(conflict.data, conflict.index, i+1)
+	if secondStart >= 0 && firstStart >= 0 && x.events[secondStart].term > x.events[firstStart].term {
+		x.addElectionWithoutEntry(secondStart, firstStart)
 	}
-	if now.kind == sim.RecApply {
-		x.addCause(i)
+	if conflict.kind == sim.RecApply {
+		x.addTrigger(i)
 		x.addApply(i)
 	}
 }
 
-// electedWithout explains how the leader that accepted the second command at position again was
+// addElectionWithoutEntry explains how the leader that accepted the second command at position again was
 // elected without the first one, which had been accepted at position took.
-func (x *explainer) electedWithout(again, took int) {
-	lead := &x.events[again]
-	c := x.campaign(lead.node, lead.term, again+1)
+func (x *explainer) addElectionWithoutEntry(secondStart, firstStart int) {
+	lead := &x.events[secondStart]
+	c := x.findCampaign(lead.node, lead.term, secondStart+1)
 	if c == nil {
 		return
 	}
 	x.addCampaign(c)
-	hadApplied := func(voter, votedAt int) {
-		if at := x.appliedBefore(voter, took, votedAt); at >= 0 {
+	addEarlierApply := func(voter, votedAt int) {
+		if at := x.findApply(voter, firstStart, votedAt); at >= 0 {
 			x.addApply(at)
 			x.addCrashes(voter, at, votedAt)
 		}
 	}
-	hadApplied(c.server, c.wonAt)
+	addEarlierApply(c.server, c.wonAt)
 	for _, v := range c.votes {
 		if v.Accepted() {
-			hadApplied(v.To, v.Answered)
+			addEarlierApply(v.To, v.Answered)
 		}
 	}
 }
 
-// appliedBefore returns the position at which a server applied the command that was accepted at
+// findApply returns the position at which a server applied the command that was accepted at
 // position took, if that was before end, or -1.
-func (x *explainer) appliedBefore(server, took, end int) int {
-	cmd := &x.events[took]
-	return last(x.events[:end], func(e *event) bool {
+func (x *explainer) findApply(server, start, end int) int {
+	cmd := &x.events[start]
+	return findLast(x.events[:end], func(e *event) bool {
 		return e.node == server && e.kind == sim.RecApply && e.index == cmd.index && string(e.data) == string(cmd.data)
 	})
 }
 
-// appliedWithoutMajority explains why a server applied an entry before it could know that a majority has it.
-func (x *explainer) appliedWithoutMajority() {
+// explainEarlyApply explains why a server applied an entry before it could know that a majority has it.
+func (x *explainer) explainEarlyApply() {
 	i := x.lastOf(sim.RecApply)
 	if i < 0 {
 		return
 	}
 	x.addAccepted(x.events[i].data, x.events[i].index, i)
-	x.addCause(i)
+	x.addTrigger(i)
 	x.addApply(i)
 }
 
-// lostTerm explains why a server restarted with an earlier term.
-func (x *explainer) lostTerm() {
+// explainLostTerm explains why a server restarted with an earlier term.
+func (x *explainer) explainLostTerm() {
 	i := x.lastOf(sim.RecObserve)
-	boot := lastBoot(x.events, x.v.Server)
+	boot := lastBoot(x.events, x.violation.Server)
 	if i < 0 || boot < 0 {
 		return
 	}
 	now := &x.events[i]
 	// Find the highest term before the crash.
-	knew := -1
+	highest := -1
 	for k := range boot {
 		e := &x.events[k]
-		higher := knew < 0 || e.term > x.events[knew].term
+		higher := highest < 0 || e.term > x.events[highest].term
 		if e.node == now.node && e.kind == sim.RecObserve && higher {
-			knew = k
+			highest = k
 		}
 	}
-	if knew < 0 || x.events[knew].term <= now.term {
+	if highest < 0 || x.events[highest].term <= now.term {
 		return
 	}
-	term := x.events[knew].term
-	x.addCause(knew)
-	x.addStep(knew, "%v is in term %d", "%v 处于任期 %d", x.node(now.node), term)
-	sent := slices.IndexFunc(x.events[knew:boot], func(e event) bool {
+	term := x.events[highest].term
+	x.addTrigger(highest)
+	x.addRow(highest, "%v is in term %d", "%v 处于任期 %d", x.node(now.node), term)
+	sent := slices.IndexFunc(x.events[highest:boot], func(e event) bool {
 		return e.node == now.node && e.kind == sim.RecSend
 	})
 	if sent >= 0 {
-		x.addSend(knew + sent)
+		x.addSend(highest + sent)
 	}
-	x.addCrashes(now.node, knew, i)
-	x.addStep(i, "%v is in term %d", "%v 处于任期 %d", x.node(now.node), now.term)
+	x.addCrashes(now.node, highest, i)
+	x.addRow(i, "%v is in term %d", "%v 处于任期 %d", x.node(now.node), now.term)
 }
 
-// termDecreased finds the message after which a server's term decreased.
-func (x *explainer) termDecreased() {
+// explainDecreasedTerm finds the message after which a server's term decreased.
+func (x *explainer) explainDecreasedTerm() {
 	i := x.lastOf(sim.RecObserve)
 	if i < 0 {
 		return
 	}
-	was := last(x.events[:i], func(e *event) bool { return e.node == x.v.Server && e.kind == sim.RecObserve })
+	was := findLast(x.events[:i], func(e *event) bool { return e.node == x.violation.Server && e.kind == sim.RecObserve })
 	if was >= 0 {
-		x.addStep(was, "%v is in term %d", "%v 处于任期 %d", x.node(x.v.Server), x.events[was].term)
+		x.addRow(was, "%v is in term %d", "%v 处于任期 %d", x.node(x.violation.Server), x.events[was].term)
 	}
-	x.addCause(i)
-	x.addStep(i, "%v is in term %d", "%v 处于任期 %d", x.node(x.v.Server), x.events[i].term)
+	x.addTrigger(i)
+	x.addRow(i, "%v is in term %d", "%v 处于任期 %d", x.node(x.violation.Server), x.events[i].term)
 }
 
-// lastApplies adds what the server applied last since its restart, and the message that caused
+// addLastApplies adds what the server applied last since its restart, and the message that caused
 // it.
-func (x *explainer) lastApplies() {
-	boot := lastBoot(x.events, x.v.Server)
+func (x *explainer) addLastApplies() {
+	boot := lastBoot(x.events, x.violation.Server)
 	if boot >= 0 {
-		x.addStep(boot, "%v restarts", "%v 重启", x.node(x.v.Server))
+		x.addRow(boot, "%v restarts", "%v 重启", x.node(x.violation.Server))
 	}
 	n := 0
 	for i := len(x.events) - 1; i > boot && n < 3; i-- {
-		if e := &x.events[i]; e.node == x.v.Server && (e.kind == sim.RecApply || e.kind == sim.RecApplySnapshot) {
+		if e := &x.events[i]; e.node == x.violation.Server && (e.kind == sim.RecApply || e.kind == sim.RecApplySnapshot) {
 			x.addApply(i)
 			n++
 		}
 	}
-	if i := last(x.events, func(e *event) bool { return e.node == x.v.Server }); i >= 0 {
-		x.addCause(i)
+	if i := findLast(x.events, func(e *event) bool { return e.node == x.violation.Server }); i >= 0 {
+		x.addTrigger(i)
 	}
 }
 
 // Messages of Go's runtime for mistakes that have their own hints.
 var (
 	outOfRange = regexp.MustCompile("out of range")
-	isNil      = regexp.MustCompile("nil map|nil pointer")
+	nilAccess  = regexp.MustCompile("nil map|nil pointer")
 )
 
-// usedVariable matches labgob's warning about a field that already held a value.
-var usedVariable = regexp.MustCompile(`non-default variable/field (\w+) may not work`)
+// usedVariableWarning matches labgob's warning about a field that already held a value.
+var usedVariableWarning = regexp.MustCompile(`non-default variable/field (\w+) may not work`)
 
 // keptOldValue reports whether a server that decoded into a used variable has got a reply without that
 // field. Only then does the old value stay. Values that aren't fields are always sent.
 func (x *explainer) keptOldValue(w Print) bool {
-	m := usedVariable.FindStringSubmatch(w.Text)
+	m := usedVariableWarning.FindStringSubmatch(w.Text)
 	return m != nil && slices.ContainsFunc(x.events, func(e event) bool {
 		if e.kind != sim.RecReceive || e.node != w.Server || e.t < w.Time {
 			return false
 		}
-		reply := x.sent(e.id)
-		return reply != nil && reply.msg == sim.MsgReply && x.m.omits(reply, m[1])
+		reply := x.sendEvent(e.id)
+		return reply != nil && reply.msg == sim.MsgReply && x.messages.omits(reply, m[1])
 	})
 }
 
-// lowerCase is the start of labgob's warning about a field that it does not send.
-const lowerCase = "labgob error: lower-case field"
+// lowerCaseWarning is the start of labgob's warning about a field that it does not send.
+const lowerCaseWarning = "labgob error: lower-case field"
 
-// fault adds the message that the program was handling when it crashed, and chooses hints that
+// explainFault adds the message that the program was handling when it crashed, and chooses hints that
 // fit the kind of crash.
-func (x *explainer) fault() {
+func (x *explainer) explainFault() {
 	i := x.lastOf(sim.RecFault)
 	if i < 0 {
 		return
 	}
-	x.addCause(i)
-	switch reason := x.v.Found; {
+	x.addTrigger(i)
+	switch reason := x.violation.Found; {
 	case x.events[i].name == sim.FaultProtocol:
 		x.out.Advice = []i18n.Text{} // the message says what is wrong
 	case x.events[i].name != sim.FaultPanic || outOfRange.MatchString(reason.En):
-	case isNil.MatchString(reason.En):
+	case nilAccess.MatchString(reason.En):
 		x.out.Advice = adviceNil
 	default:
 		x.out.Advice = adviceStack

@@ -10,30 +10,30 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/labgob"
 )
 
-// run generates the records of a run.
-type run struct {
-	t    *testing.T
-	tl   *Timeline
-	now  sim.Time
-	last uint64 // message
+// runBuilder generates the records of a run.
+type runBuilder struct {
+	t      *testing.T
+	tl     *Timeline
+	now    sim.Time
+	lastID uint64 // message
 }
 
-func newRun(t *testing.T, servers, clients int) *run {
-	return &run{t: t, tl: New(servers, clients)}
+func newRun(t *testing.T, servers, clients int) *runBuilder {
+	return &runBuilder{t: t, tl: New(servers, clients)}
 }
 
-func (r *run) at(ms int) *run {
+func (r *runBuilder) at(ms int) *runBuilder {
 	r.now = sim.Time(ms) * sim.Millisecond
 	return r
 }
 
-func (r *run) rec(rec sim.Record) {
+func (r *runBuilder) record(rec sim.Record) {
 	rec.T = r.now
 	r.tl.Watch(&rec)
 }
 
 // send sends a message and returns its ID. For a reply, call is the ID of the request.
-func (r *run) send(from, to int, method string, call uint64, fields any) uint64 {
+func (r *runBuilder) send(from, to int, method string, call uint64, fields any) uint64 {
 	body, err := labgob.Marshal(fields)
 	if err != nil {
 		r.t.Fatal(err)
@@ -42,29 +42,29 @@ func (r *run) send(from, to int, method string, call uint64, fields any) uint64 
 	if call != 0 {
 		kind = sim.MsgReply
 	}
-	r.last++
-	r.rec(sim.Record{
-		Kind: sim.RecSend, Node: from, Peer: to, ID: r.last, Call: call,
+	r.lastID++
+	r.record(sim.Record{
+		Kind: sim.RecSend, Node: from, Peer: to, ID: r.lastID, Call: call,
 		Term: uint64(kind), Name: method, Data: body,
 	})
-	return r.last
+	return r.lastID
 }
 
-func (r *run) receive(node int, message uint64) {
-	r.rec(sim.Record{Kind: sim.RecReceive, Node: node, ID: message})
+func (r *runBuilder) receive(node int, message uint64) {
+	r.record(sim.Record{Kind: sim.RecReceive, Node: node, ID: message})
 }
 
-func (r *run) observe(node int, term uint64, role sim.Role) {
-	r.rec(sim.Record{Kind: sim.RecObserve, Node: node, Status: &sim.Status{Term: term, Role: role}})
+func (r *runBuilder) observe(node int, term uint64, role sim.Role) {
+	r.record(sim.Record{Kind: sim.RecObserve, Node: node, Status: &sim.Status{Term: term, Role: role}})
 }
 
-func (r *run) apply(node int, index uint64, command string) {
-	r.rec(sim.Record{Kind: sim.RecApply, Node: node, Index: index, Data: []byte(command)})
+func (r *runBuilder) apply(node int, index uint64, command string) {
+	r.record(sim.Record{Kind: sim.RecApply, Node: node, Index: index, Data: []byte(command)})
 }
 
 // violate records a violation and returns it.
-func (r *run) violate(p check.Property, server, peer int) *check.Violation {
-	r.rec(sim.Record{Kind: sim.RecViolation, Node: server, Peer: peer, Name: string(p)})
+func (r *runBuilder) violate(p check.Property, server, peer int) *check.Violation {
+	r.record(sim.Record{Kind: sim.RecViolation, Node: server, Peer: peer, Name: string(p)})
 	return &check.Violation{Property: p, Time: r.now, Server: server, Peer: peer}
 }
 
@@ -77,16 +77,16 @@ type (
 	appendEntries struct{ Term, PrevLogIndex int }
 )
 
-// ask makes a candidate enter a term and request a vote. It returns the message's ID.
-func (r *run) ask(candidate, voter, term int) uint64 {
-	r.rec(sim.Record{Kind: sim.RecTick, Node: candidate})
+// requestVote makes a candidate enter a term and request a vote. It returns the message's ID.
+func (r *runBuilder) requestVote(candidate, voter, term int) uint64 {
+	r.record(sim.Record{Kind: sim.RecTick, Node: candidate})
 	id := r.send(candidate, voter, "Raft.RequestVote", 0, requestVote{Term: term})
 	r.observe(candidate, uint64(term), sim.Candidate)
 	return id
 }
 
 // grant makes the voter grant the request, and returns the ID of the reply.
-func (r *run) grant(voter, candidate int, ask uint64, term int) uint64 {
+func (r *runBuilder) grant(voter, candidate int, ask uint64, term int) uint64 {
 	r.receive(voter, ask)
 	return r.send(voter, candidate, "Raft.RequestVote", ask, requestVoteReply{term, true})
 }
@@ -103,9 +103,9 @@ func TestStepsShowBothElections(t *testing.T) {
 		r := newRun(t, servers, 0)
 		r.tl.GroupSize = 3
 		for candidate := range 2 {
-			r.receive(candidate, r.grant(2, candidate, r.at(candidate).ask(candidate, 2, 1), 1))
+			r.receive(candidate, r.grant(2, candidate, r.at(candidate).requestVote(candidate, 2, 1), 1))
 			r.observe(candidate, 1, sim.Leader)
-			r.rec(sim.Record{Kind: sim.RecCrash, Node: 2})
+			r.record(sim.Record{Kind: sim.RecCrash, Node: 2})
 		}
 		want := []string{
 			"server 0 asks for votes in term 1", "server 2 votes for server 0 in term 1", "server 0 becomes leader of term 1",
@@ -120,7 +120,7 @@ func TestStepsShowBothElections(t *testing.T) {
 
 func TestStepWithTwoMessagesCitesNeither(t *testing.T) {
 	r := newRun(t, 3, 0)
-	a := r.ask(0, 2, 1)
+	a := r.requestVote(0, 2, 1)
 	b := r.send(1, 2, "Raft.AppendEntries", 0, appendEntries{Term: 1})
 	r.at(1).receive(2, a)
 	r.receive(2, b)
@@ -144,7 +144,7 @@ func TestEveryCallGoesToOnePeer(t *testing.T) {
 // Later events of the same step are left out. The server's last restart is always included.
 func TestLogEndsWithViolation(t *testing.T) {
 	r := newRun(t, 3, 0)
-	r.at(1).rec(sim.Record{Kind: sim.RecBoot, Node: 1, ID: 2})
+	r.at(1).record(sim.Record{Kind: sim.RecBoot, Node: 1, ID: 2})
 	for i := range 30 {
 		r.at(2+i).observe(0, uint64(i+1), map[bool]sim.Role{true: sim.Leader, false: sim.Follower}[i == 8])
 	}
@@ -186,7 +186,7 @@ func TestLogEndsWithViolation(t *testing.T) {
 func TestPrintsKeepsLastLines(t *testing.T) {
 	r := newRun(t, 2, 1)
 	print := func(node int, text string) {
-		r.rec(sim.Record{Kind: sim.RecPrint, Node: node, Data: []byte(text)})
+		r.record(sim.Record{Kind: sim.RecPrint, Node: node, Data: []byte(text)})
 	}
 	r.at(1)
 	print(0, "one li")
@@ -236,7 +236,7 @@ func TestTimelineKeepsEndOfLongRun(t *testing.T) {
 // The log says that a service doesn't read applyCh, however long ago it stopped.
 func TestLogShowsUnreadChannel(t *testing.T) {
 	r := newRun(t, 3, 0)
-	control := func(op string) { r.rec(sim.Record{Kind: sim.RecRequest, Node: 2, Name: op}) }
+	control := func(op string) { r.record(sim.Record{Kind: sim.RecRequest, Node: 2, Name: op}) }
 	r.at(1)
 	control("resume") // it reads already
 	r.at(2)

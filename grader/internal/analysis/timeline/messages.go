@@ -20,7 +20,7 @@ const (
 	maxFields = 120 // in a step
 )
 
-func (m *Messages) value(e *event) *payload.Value {
+func (m *Messages) decode(e *event) *payload.Value {
 	if m == nil || e == nil {
 		return nil
 	}
@@ -31,9 +31,9 @@ func (m *Messages) value(e *event) *payload.Value {
 	return &vs[0]
 }
 
-// fields returns a message's fields in a short form, or "".
-func (m *Messages) fields(e *event) string {
-	if v := m.value(e); v != nil {
+// briefFields returns a message's fields in a short form, or "".
+func (m *Messages) briefFields(e *event) string {
+	if v := m.decode(e); v != nil {
 		return v.Brief(maxDetail)
 	}
 	return ""
@@ -50,7 +50,7 @@ func (m *Messages) Values(data []byte) []payload.Value {
 
 // Fields returns all fields of an encoded message, or "".
 func (m *Messages) Fields(body []byte) string {
-	if v := m.value(&event{data: body}); v != nil {
+	if v := m.decode(&event{data: body}); v != nil {
 		return v.WithLongStrings()
 	}
 	return ""
@@ -58,7 +58,7 @@ func (m *Messages) Fields(body []byte) string {
 
 // omits reports whether a message has a field that was not sent because it is zero.
 func (m *Messages) omits(e *event, name string) bool {
-	v := m.value(e)
+	v := m.decode(e)
 	return v != nil && slices.ContainsFunc(v.Fields, func(f payload.Field) bool { return f.Name == name && f.Value.Omitted })
 }
 
@@ -70,6 +70,6 @@ func (m *Messages) hasKey(e *event, key string) bool {
 			slices.ContainsFunc(v.Fields, func(f payload.Field) bool { return has(f.Value) }) ||
 			slices.ContainsFunc(v.Entries, func(e payload.Entry) bool { return e.Key.Text == key || has(e.Value) })
 	}
-	v := m.value(e)
+	v := m.decode(e)
 	return v != nil && has(*v)
 }

@@ -19,17 +19,17 @@ type Print struct {
 // maxPrints limits the output that is kept for each node, in bytes. Older output is dropped.
 const maxPrints = 2000
 
-// print is the output of one call. It may be part of a line.
-type print struct {
+// outputChunk is the output of one call. It may be part of a line.
+type outputChunk struct {
 	t    sim.Time
 	data []byte
 }
 
-func (n *node) print(t sim.Time, data []byte) {
+func (n *node) addOutput(t sim.Time, data []byte) {
 	if len(data) > maxPrints {
 		data = data[len(data)-maxPrints:]
 	}
-	n.prints = append(n.prints, print{t, slices.Clone(data)})
+	n.prints = append(n.prints, outputChunk{t, slices.Clone(data)})
 	n.printed += len(data)
 	for n.printed > maxPrints {
 		n.printed -= len(n.prints[0].data)
@@ -96,18 +96,18 @@ func (tl *Timeline) watchPrint(r *sim.Record) {
 	if bytes.Contains(rest, []byte("labgob ")) {
 		rest = nil
 		for line := range bytes.Lines(r.Data) {
-			if !tl.warn(r.T, r.Node, line) {
+			if !tl.recordWarning(r.T, r.Node, line) {
 				rest = append(rest, line...)
 			}
 		}
 	}
 	if len(rest) > 0 {
-		tl.nodes[r.Node].print(r.T, rest)
+		tl.nodes[r.Node].addOutput(r.T, rest)
 	}
 }
 
-// warn reports whether a line is a labgob warning. If so, it records it.
-func (tl *Timeline) warn(t sim.Time, server int, line []byte) bool {
+// recordWarning reports whether a line is a labgob warning. If so, it records it.
+func (tl *Timeline) recordWarning(t sim.Time, server int, line []byte) bool {
 	if !bytes.HasPrefix(line, []byte("labgob ")) {
 		return false
 	}

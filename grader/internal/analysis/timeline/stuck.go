@@ -16,14 +16,14 @@ type Stuck struct {
 	Leader *int
 }
 
-// lastRounds is long enough for a few elections or retries. A longer time would add paths from before the stall.
-const lastRounds = 2 * sim.Second
+// stallWindow is long enough for a few elections or retries. A longer time would add paths from before the stall.
+const stallWindow = 2 * sim.Second
 
 // stuckOperation returns the client of an operation, and the server that should serve it. That is the last one that
 // it has reached, with a preference for leaders, and for other groups than the shard controller.
 func (x *explainer) stuckOperation(o operation) Stuck {
 	invoke := &x.events[o.invoked]
-	stuck := Stuck{Server: -1, Client: invoke.node, Peer: invoke.node, Since: max(invoke.t, x.v.Time-lastRounds)}
+	stuck := Stuck{Server: -1, Client: invoke.node, Peer: invoke.node, Since: max(invoke.t, x.violation.Time-stallWindow)}
 	if invoke.node < x.servers { // a test of rsm calls the server itself
 		return Stuck{Server: invoke.node, Client: -1, Peer: -1, Since: invoke.t}
 	}
@@ -34,7 +34,7 @@ func (x *explainer) stuckOperation(o operation) Stuck {
 	}
 
 	latest := x.events[tries[len(tries)-1].sent].t
-	tries = prefer(tries, func(c exchange) bool { return x.events[c.sent].t >= latest-lastRounds })
+	tries = prefer(tries, func(c exchange) bool { return x.events[c.sent].t >= latest-stallWindow })
 	tries = prefer(tries, func(c exchange) bool { return x.groupOf(x.events[c.sent].peer) > 0 })
 	tries = prefer(tries, x.reachesLeader)
 
@@ -74,12 +74,12 @@ func (x *explainer) stuckServer(leader, behind, from int) Stuck {
 		stuck.Since = x.events[min(from, len(x.events)-1)].t
 	}
 
-	call := last(x.events, func(e *event) bool { return e.isCall() && e.node < x.servers })
+	call := findLast(x.events, func(e *event) bool { return e.isCall() && e.node < x.servers })
 	switch {
 	case leader >= 0:
 		stuck.Server = leader
-	case x.v.Server >= 0:
-		stuck.Server = x.v.Server
+	case x.violation.Server >= 0:
+		stuck.Server = x.violation.Server
 	case call >= 0:
 		stuck.Server = x.events[call].node
 	}

@@ -72,7 +72,7 @@ type Try struct {
 
 // Err returns the field Err of the reply, or "" if there is no such field or no reply.
 func (t *Try) Err() string {
-	if v := t.messages.value(t.reply); v != nil {
+	if v := t.messages.decode(t.reply); v != nil {
 		for _, f := range v.Fields {
 			if f.Name == "Err" {
 				return strings.Trim(f.Value.Text, `"`)
@@ -87,7 +87,7 @@ func (tl *Timeline) Summarize(v *check.Violation, m *Messages) *Summary {
 	events := tl.events[:tl.endOf(v.Time)]
 	s := &Summary{
 		Seen: tl.Seen(), Operations: tl.summarizeOperations(events, m),
-		Compacted: tl.savedSnapshot || tl.stateShrank, LeftBehind: tl.leftBehind(events),
+		Compacted: tl.savedSnapshot || tl.stateShrank, LeftBehind: tl.isAnyServerLeftBehind(events),
 	}
 
 	known := map[Route]bool{}
@@ -181,8 +181,8 @@ func (o *Operation) finish(e *event, at int) {
 	o.Err, _, _ = strings.Cut(string(e.data), ",")
 }
 
-// leftBehind computes Summary.LeftBehind.
-func (tl *Timeline) leftBehind(events []event) bool {
+// isAnyServerLeftBehind computes Summary.LeftBehind.
+func (tl *Timeline) isAnyServerLeftBehind(events []event) bool {
 	accepted := map[uint64]int{}            // by index: the position at which Start has last returned it
 	heard := make([]int, len(tl.nodes))     // the position of the last message
 	isolated := make([]bool, len(tl.nodes)) // at some time; otherwise the entry may just be in flight
@@ -215,10 +215,10 @@ func (tl *Timeline) leftBehind(events []event) bool {
 
 // Follow returns the steps of an operation from a Summary, with some of its tries.
 func (tl *Timeline) Follow(v *check.Violation, m *Messages, o *Operation, tries ...*Try) []TimelineEvent {
-	x := &explainer{Timeline: tl, events: tl.events[:tl.endOf(v.Time)], v: v, m: m}
+	x := &explainer{Timeline: tl, events: tl.events[:tl.endOf(v.Time)], violation: v, messages: m}
 	x.addInvoke(o.positions)
 	for _, t := range tries {
 		x.addExchange(t.positions)
 	}
-	return x.sortedSteps()
+	return x.sortedRows()
 }

@@ -33,7 +33,7 @@ type Timeline struct {
 	// violatedAt is the position of the first violation, or -1.
 	violatedAt int
 	printed    uint64 // bytes, by all nodes
-	holds      []hold
+	pauses     []pause
 	warnings   []Print
 
 	savedState, savedSnapshot bool // by any server
@@ -42,14 +42,14 @@ type Timeline struct {
 
 // node is the current state of a server or client.
 type node struct {
-	seen        bool // GetState has answered since it started
-	unread      bool // its service doesn't read applyCh
+	observed    bool // GetState has answered since it started
+	applyPaused bool // its service doesn't read applyCh
 	term        uint64
 	leads       bool
 	incarnation int
-	prints      []print
+	prints      []outputChunk
 	printed     int    // bytes in prints
-	saved       int    // bytes in the state that it has saved last
+	stateSize   int    // bytes in the state that it has saved last
 	snapshot    []byte // that it has saved last
 }
 
@@ -107,7 +107,7 @@ func (tl *Timeline) Watch(r *sim.Record) {
 	if r.Kind == sim.RecInvoke || r.Kind == sim.RecReturn {
 		e.node, e.peer = r.Peer, -1 // the client
 	}
-	if e.node >= len(tl.nodes) || tl.watchHolds(r) {
+	if e.node >= len(tl.nodes) || tl.watchPauses(r) {
 		return
 	}
 	if r.Kind == sim.RecViolation && tl.violatedAt < 0 {
@@ -129,8 +129,8 @@ func (tl *Timeline) Watch(r *sim.Record) {
 		case request.Start:
 			tl.starts[r.ID] = r.Data
 		case request.Pause, request.Resume:
-			if pause := request.Pause.Is(r.Name); pause != n.unread {
-				n.unread = pause
+			if pause := request.Pause.Is(r.Name); pause != n.applyPaused {
+				n.applyPaused = pause
 				break
 			}
 			return
@@ -150,16 +150,16 @@ func (tl *Timeline) Watch(r *sim.Record) {
 		e.msg = sim.MsgKind(r.Term)
 		tl.sends[r.ID] = tl.dropped + len(tl.events)
 	case sim.RecDrop:
-		if m := tl.sent(r.ID); m != nil && r.Name != sim.DropStale {
+		if m := tl.sendEvent(r.ID); m != nil && r.Name != sim.DropStale {
 			m.flag = true
 		}
 		return
 	case sim.RecSave:
 		tl.savedState = true
 		tl.savedSnapshot = tl.savedSnapshot || len(r.More) > 0
-		tl.stateShrank = tl.stateShrank || 2*len(r.Data) < n.saved
+		tl.stateShrank = tl.stateShrank || 2*len(r.Data) < n.stateSize
 		e.flag = len(r.More) > 0 && !bytes.Equal(r.More, n.snapshot)
-		n.saved = len(r.Data)
+		n.stateSize = len(r.Data)
 		n.snapshot = r.More
 		e.data = nil // there are many, and they are large
 	case sim.RecObserve:
@@ -167,10 +167,10 @@ func (tl *Timeline) Watch(r *sim.Record) {
 			return // a trace may come from anybody
 		}
 		leads := r.Status.Role == sim.Leader
-		if n.seen && r.Status.Term == n.term && leads == n.leads {
+		if n.observed && r.Status.Term == n.term && leads == n.leads {
 			return
 		}
-		n.seen = true
+		n.observed = true
 		e.term = r.Status.Term
 		e.flag = leads
 		if n.leads {
@@ -212,8 +212,8 @@ func (tl *Timeline) add(e event) {
 	tl.events = append(tl.events, e)
 }
 
-// sent returns the Send event of a message, or nil.
-func (tl *Timeline) sent(id uint64) *event {
+// sendEvent returns the Send event of a message, or nil.
+func (tl *Timeline) sendEvent(id uint64) *event {
 	if at, ok := tl.sends[id]; ok && at >= tl.dropped {
 		return &tl.events[at-tl.dropped]
 	}
@@ -227,7 +227,7 @@ func (tl *Timeline) Restarted() bool {
 
 // Ended reports whether a server's program has ended since its last start.
 func (tl *Timeline) Ended(server int) bool {
-	at := last(tl.events, func(e *event) bool { return e.node == server && (e.kind == sim.RecBoot || e.kind == sim.RecFault) })
+	at := findLast(tl.events, func(e *event) bool { return e.node == server && (e.kind == sim.RecBoot || e.kind == sim.RecFault) })
 	return at >= 0 && tl.events[at].kind == sim.RecFault
 }
 
@@ -258,8 +258,8 @@ func stepStart(events []event, i int) int {
 	return -1
 }
 
-// last returns the position of the last event for which ok returns true, or -1.
-func last(events []event, ok func(*event) bool) int {
+// findLast returns the position of the last event for which ok returns true, or -1.
+func findLast(events []event, ok func(*event) bool) int {
 	for i := len(events) - 1; i >= 0; i-- {
 		if ok(&events[i]) {
 			return i
@@ -268,13 +268,13 @@ func last(events []event, ok func(*event) bool) int {
 	return -1
 }
 
-// command returns a short form of a command.
-func command(b []byte) string { return shorten(wire.CommandText(b), 24) }
+// formatCommand returns a short form of a command.
+func formatCommand(b []byte) string { return shorten(wire.CommandText(b), 24) }
 
 // shorten removes the middle of a text that is longer than most characters.
-func shorten(t string, most int) string {
-	if r := []rune(t); len(r) > most {
-		t = string(r[:most/4]) + "…" + string(r[len(r)-most*3/4:])
+func shorten(t string, limit int) string {
+	if r := []rune(t); len(r) > limit {
+		t = string(r[:limit/4]) + "…" + string(r[len(r)-limit*3/4:])
 	}
 	return t
 }

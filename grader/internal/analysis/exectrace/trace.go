@@ -31,17 +31,17 @@ type Trace struct {
 	changes  []Change
 	optional map[Variable]bool // see cell
 	kinds    map[Variable]reflect.Kind
-	history  map[variableOf][]Version
+	history  map[variableKey][]Version
 }
 
 // A Mark is something that happened on a server.
 type Mark struct {
-	Kind      Kind
-	Server    uint8
-	InBlock   bool  // the statement is in the same block of code as the one before it
-	OfStarter bool  // the statement doesn't run here: see Code.ofStarter
-	Goroutine int32 // unique within the run
-	index     int32 // of the statement, record or pending write
+	Kind         Kind
+	Server       uint8
+	InBlock      bool  // the statement is in the same block of code as the one before it
+	RunsInParent bool  // the statement doesn't run here: see Code.runsInParent
+	Goroutine    int32 // unique within the run
+	index        int32 // of the statement, record or pending write
 }
 
 // Kind is the type of a Mark.
@@ -79,7 +79,7 @@ func (v Variable) List() Variable {
 	return Variable(list)
 }
 
-type variableOf struct {
+type variableKey struct {
 	server int
 	name   Variable
 }
@@ -101,7 +101,7 @@ func (v Version) Element(i int) int64 {
 // Versions returns the values that a variable has had up to a position. The first one after each start is
 // that from the end of Make.
 func (t *Trace) Versions(server int, v Variable, at int) []Version {
-	h := t.history[variableOf{server, v}]
+	h := t.history[variableKey{server, v}]
 	return h[:sort.Search(len(h), func(i int) bool { return h[i].At > at })]
 }
 
@@ -182,8 +182,8 @@ func (t *Trace) First(from int, ok func(rec *sim.Record, at int) bool) int {
 	return -1
 }
 
-// large is the size from which a number is usually a time or a random ID.
-const large = 1_000_000
+// largeNumber is the size from which a number is usually a time or a random ID.
+const largeNumber = 1_000_000
 
 // Format returns the value of a number, a flag or a short slice of them. It returns "" for anything else.
 func (t *Trace) Format(v Variable, version Version) string {
@@ -196,7 +196,7 @@ func (t *Trace) Format(v Variable, version Version) string {
 	var texts []string
 	for _, n := range version.Value {
 		switch {
-		case n >= large, n < 0 && kind >= reflect.Uint, n == 0 && t.optional[v]:
+		case n >= largeNumber, n < 0 && kind >= reflect.Uint, n == 0 && t.optional[v]:
 			return ""
 		case kind == reflect.Bool:
 			texts = append(texts, strconv.FormatBool(n != 0))
@@ -224,7 +224,7 @@ func (t *Trace) Difference(v Variable, a, b Version) (name, before, after string
 		}
 		name = strings.Replace(string(v), "[]", "["+strconv.Itoa(i)+"]", 1)
 		switch kind := t.kinds[v]; {
-		case kind == reflect.String, kind == reflect.Interface, max(x, y) >= large:
+		case kind == reflect.String, kind == reflect.Interface, max(x, y) >= largeNumber:
 		case kind == reflect.Bool:
 			return name, strconv.FormatBool(x != 0), strconv.FormatBool(y != 0)
 		default:

@@ -23,14 +23,14 @@ func (rf *Raft) f() {
 	go func() { rf.log.entries[0] = e }()
 }`
 
-func parsed() *Code { return Parse([]File{{"raft.go", "lab/raft.go", []byte(source)}}) }
+func parseSource() *Code { return Parse([]File{{"raft.go", "lab/raft.go", []byte(source)}}) }
 
 func TestBlocksGetTheStatementsThatGoDoesNotList(t *testing.T) {
 	block := func(head, line int) instrument.Block {
 		at := func(n int) instrument.Line { return instrument.Line{File: "lab/raft.go", Line: n} }
 		return instrument.Block{Function: head, Head: at(head), Lines: []instrument.Line{at(line)}}
 	}
-	c := parsed()
+	c := parseSource()
 	c.SetBlocks([]instrument.Block{block(2, 4), block(2, 4), block(2, 5), block(2, 8), block(2, 10), block(10, 10)})
 	got := make([][]int, len(c.blocks))
 	for i, statements := range c.blocks {
@@ -50,7 +50,7 @@ func TestBlocksGetTheStatementsThatGoDoesNotList(t *testing.T) {
 }
 
 func TestCrashCutsOffTheRestOfAStep(t *testing.T) {
-	r := NewRecorder(parsed(), 1, sim.Never, 1000)
+	r := NewRecorder(parseSource(), 1, sim.Never, 1000)
 	r.pending = []Mark{{Kind: Ran}, {Kind: Recorded, Goroutine: 7}, {Kind: Ran}, {Kind: Recorded}, {Kind: Idle}}
 	r.Watch(&sim.Record{Kind: sim.RecSave})
 	r.Watch(&sim.Record{Kind: sim.RecCrash, Flag: true})
@@ -81,7 +81,7 @@ func TestAnyMemoryCanBeRead(t *testing.T) {
 				binary.LittleEndian.PutUint64(m[at:], rng.Uint64N(size)&^7|rng.Uint64N(2)*(18+rng.Uint64N(8))<<56)
 			}
 		}
-		s := &server{r: NewRecorder(parsed(), 1, sim.Never, 1000)}
+		s := &tracedServer{r: NewRecorder(parseSource(), 1, sim.Never, 1000)}
 		scramble()
 		s.findCells(memory{m}, wordSize)
 		scramble()
@@ -105,7 +105,7 @@ func TestACallThatEndsTheProgramIsNoNoise(t *testing.T) {
 		`panic(fmt.Sprintf("%d", n))`: false,
 	} {
 		c := Parse([]File{{Path: "a.go", Data: []byte("package a\nfunc f() { " + call + " }")}})
-		if got := c.Statements[0].noise; got != noise {
+		if got := c.Statements[0].isNoise; got != noise {
 			t.Errorf("%s: noise is %v, want %v", call, got, noise)
 		}
 	}

@@ -48,7 +48,7 @@ func TestAnyRunHasAFewStepsInOrder(t *testing.T) {
 		r := newRun(t, 6, 2)
 		r.tl.GroupSize = 2 * random.IntN(2)
 		for i := range random.IntN(100) {
-			r.at(100 * i).rec(sim.Record{
+			r.at(100 * i).record(sim.Record{
 				Kind: kinds[random.IntN(len(kinds))], Node: random.IntN(8), Peer: random.IntN(8), ID: random.Uint64N(9), Call: random.Uint64N(9),
 				Index: random.Uint64N(3), Term: random.Uint64N(3), Flag: random.IntN(2) == 0, Name: []string{"start", "a", "b"}[random.IntN(3)],
 			})
@@ -59,7 +59,7 @@ func TestAnyRunHasAFewStepsInOrder(t *testing.T) {
 		}
 		steps := r.tl.Explain(v, nil, nil).Steps
 		inOrder := slices.IsSortedFunc(steps, func(a, b TimelineEvent) int { return cmp.Compare(a.Time, b.Time) })
-		if len(steps) == 0 || len(steps) > shownSteps || !inOrder {
+		if len(steps) == 0 || len(steps) > screenRows || !inOrder {
 			t.Fatalf("seed %d: %+v", seed, steps)
 		}
 	}

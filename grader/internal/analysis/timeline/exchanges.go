@@ -12,8 +12,8 @@ import (
 
 // This file shows a part of the run as it was: calls with their fields, and what became of them. It judges nothing.
 
-// shownSteps is how many steps fit on a screen with the rest of a report.
-const shownSteps = 8
+// screenRows is how many steps fit on a screen with the rest of a report.
+const screenRows = 8
 
 // An exchange has the positions of a call, its arrival and its reply. Those that haven't happened are -1.
 type exchange struct{ sent, arrived, replied int }
@@ -26,7 +26,7 @@ func (x *explainer) exchanges(from, to int, ok func(call *event) bool) (list []e
 	for i := from; i < len(x.events); i++ {
 		switch e := &x.events[i]; {
 		case e.isCall():
-			if i < to && ok(e) && !x.hides(e) {
+			if i < to && ok(e) && !x.isHidden(e) {
 				byID[e.id] = len(list)
 				list = append(list, exchange{i, -1, -1})
 			}
@@ -44,7 +44,7 @@ func (x *explainer) exchanges(from, to int, ok func(call *event) bool) (list []e
 		if c.arrived < 0 {
 			return !x.events[c.sent].flag
 		}
-		return c.replied < 0 && x.v.Time-x.events[c.arrived].t < sim.Second
+		return c.replied < 0 && x.violation.Time-x.events[c.arrived].t < sim.Second
 	})
 }
 
@@ -57,13 +57,13 @@ type pattern struct {
 
 var nonZero = regexp.MustCompile(`[1-9]\d*|\[[^\]]+\]`)
 
-// maxFolded limits how many exchanges are decoded. A flood of calls can have hundreds of thousands.
-const maxFolded = 400
+// maxGrouped limits how many exchanges are decoded. A flood of calls can have hundreds of thousands.
+const maxGrouped = 400
 
-// fold returns the patterns of some exchanges, in the order in which they begin.
-func (x *explainer) fold(list []exchange) (patterns []*pattern) {
-	if len(list) > maxFolded {
-		list = slices.Concat(list[:maxFolded/2], list[len(list)-maxFolded/2:])
+// groupSimilar returns the patterns of some exchanges, in the order in which they begin.
+func (x *explainer) groupSimilar(list []exchange) (patterns []*pattern) {
+	if len(list) > maxGrouped {
+		list = slices.Concat(list[:maxGrouped/2], list[len(list)-maxGrouped/2:])
 	}
 	type shape struct {
 		method, fields  string
@@ -109,9 +109,9 @@ func (tl *Timeline) groupOf(node int) int {
 	return node / cmp.Or(tl.GroupSize, tl.servers)
 }
 
-// follow adds the first exchange of each pattern, as far as there is room. Those that go on longest come first, and
+// addTypicalExchanges adds the first exchange of each pattern, as far as there is room. Those that go on longest come first, and
 // for a client those with a leader. If room is left, it shows what has become of the numbers.
-func (x *explainer) follow(list []exchange) {
+func (x *explainer) addTypicalExchanges(list []exchange) {
 	// Lost calls say little, unless all are lost.
 	if arrived := slices.DeleteFunc(slices.Clone(list), func(c exchange) bool { return c.arrived < 0 }); len(arrived) > 0 {
 		list = arrived
@@ -122,13 +122,13 @@ func (x *explainer) follow(list []exchange) {
 		}
 		return p.last.sent
 	}
-	patterns := x.fold(list)
+	patterns := x.groupSimilar(list)
 	slices.SortStableFunc(patterns, func(a, b *pattern) int { return rank(b) - rank(a) })
-	hasRoom := func() bool { return len(x.steps)+2 <= shownSteps }
+	hasRoom := func() bool { return len(x.rows)+2 <= screenRows }
 	for _, p := range patterns {
 		if hasRoom() {
 			x.addExchange(p.first)
-			x.addRepeats(p, len(list) > maxFolded)
+			x.addRepeats(p, len(list) > maxGrouped)
 		}
 	}
 	for _, p := range patterns {
@@ -149,14 +149,14 @@ func (x *explainer) addOutcome(c exchange) {
 	case c.replied >= 0:
 		x.addSend(c.replied)
 	case c.arrived >= 0:
-		x.addStep(c.arrived, "%v gets %v's %s, and never replies", "%v 收到%v 的 %s，但始终没有回复", x.node(call.peer), x.node(call.node), call.name)
+		x.addRow(c.arrived, "%v gets %v's %s, and never replies", "%v 收到%v 的 %s，但始终没有回复", x.node(call.peer), x.node(call.node), call.name)
 	}
 }
 
 // addRepeats tells the last step of a pattern's first exchange for how many others it stands.
 func (x *explainer) addRepeats(p *pattern, uncounted bool) {
-	i := slices.IndexFunc(x.steps, func(r row) bool { return r.position == p.first.end() })
-	switch last, n := &x.steps[i], p.count-1; {
+	i := slices.IndexFunc(x.rows, func(r row) bool { return r.position == p.first.end() })
+	switch last, n := &x.rows[i], p.count-1; {
 	case n == 0:
 	case uncounted:
 		last.What = i18n.Sprintf("%v; similar calls: at least %d more", "%v；结果类似的调用至少还有 %d 次", last.What, n)
@@ -165,48 +165,48 @@ func (x *explainer) addRepeats(p *pattern, uncounted bool) {
 	}
 }
 
-// stall follows the first request that is never served or, without one, the servers since the last fault.
-func (x *explainer) stall() {
-	if ops := x.operations(); x.v.Property == check.ClientProgress && len(ops) > 0 {
-		o := x.unserved(ops)
+// explainStall follows the first request that is never served or, without one, the servers since the last fault.
+func (x *explainer) explainStall() {
+	if ops := x.operations(); x.violation.Property == check.ClientProgress && len(ops) > 0 {
+		o := x.findStalledOperation(ops)
 		x.out.Stuck = x.stuckOperation(o)
-		x.followOperation(o)
+		x.addOperation(o)
 		return
 	}
 	isFault := func(e *event) bool {
 		return slices.Contains([]sim.RecordKind{sim.RecCut, sim.RecHeal, sim.RecCrash, sim.RecBoot}, e.kind)
 	}
-	from := min(last(x.events, isFault)+1, x.recent(2*sim.Second)) // faults may go on to the end
-	aboutLeaders := x.v.Property == check.LeaderElected || x.v.Property == check.LeaderStability
+	from := min(findLast(x.events, isFault)+1, x.startOfLast(2*sim.Second)) // faults may go on to the end
+	aboutLeaders := x.violation.Property == check.LeaderElected || x.violation.Property == check.LeaderStability
 	server, leader := -1, -1
-	if start, behind := x.unapplied(from); start >= 0 && !aboutLeaders {
+	if start, behind := x.findUnappliedCommand(from); start >= 0 && !aboutLeaders {
 		x.addAccepted(x.events[start].data, x.events[start].index, start+1)
 		from = max(from, start)
 		server = behind
 		leader = x.events[start].node
 	}
-	if won := last(x.events, func(e *event) bool { return e.kind == sim.RecObserve && e.flag }); won >= from {
-		x.addStep(won, "%v becomes leader of term %d", "%v 成为任期 %d 的领导者", x.node(x.events[won].node), x.events[won].term)
+	if won := findLast(x.events, func(e *event) bool { return e.kind == sim.RecObserve && e.flag }); won >= from {
+		x.addRow(won, "%v becomes leader of term %d", "%v 成为任期 %d 的领导者", x.node(x.events[won].node), x.events[won].term)
 	}
 	x.out.Stuck = x.stuckServer(leader, server, from)
-	x.followServer(server, from)
+	x.addServerCalls(server, from)
 }
 
-// followServer follows the calls to and from a server, or those of all nodes for -1.
-func (x *explainer) followServer(server, from int) {
+// addServerCalls follows the calls to and from a server, or those of all nodes for -1.
+func (x *explainer) addServerCalls(server, from int) {
 	list := x.exchanges(from, len(x.events), func(e *event) bool { return server < 0 || e.node == server || e.peer == server })
-	if len(list) == 0 || last(x.events[x.recent(sim.Second):], (*event).isCall) < 0 {
+	if len(list) == 0 || findLast(x.events[x.startOfLast(sim.Second):], (*event).isCall) < 0 {
 		x.addSilence()
 	}
-	x.follow(list)
+	x.addTypicalExchanges(list)
 }
 
 // addSilence adds the last call of the run, and says so if that was long ago.
 func (x *explainer) addSilence() {
-	oneGroup := x.GroupSize > 0 && x.v.Server >= 0 // the events of the others may be left out
-	if at := last(x.events, (*event).isCall); at >= 0 {
+	oneGroup := x.GroupSize > 0 && x.violation.Server >= 0 // the events of the others may be left out
+	if at := findLast(x.events, (*event).isCall); at >= 0 {
 		x.addSend(at)
-		if x.v.Time-x.events[at].t < sim.Second || oneGroup {
+		if x.violation.Time-x.events[at].t < sim.Second || oneGroup {
 			return
 		}
 		x.addSummary(-1, "no RPC was sent after %.3f s", "%.3f s 之后没有再发送 RPC", float64(x.events[at].t)/float64(sim.Second))
@@ -215,11 +215,11 @@ func (x *explainer) addSilence() {
 	}
 }
 
-// unapplied returns the follower that has applied least among those that the leader reaches from a position on, and
+// findUnappliedCommand returns the follower that has applied least among those that the leader reaches from a position on, and
 // the first Start since then whose index it lacks. That may also be the last Start before. Either can be -1.
-func (x *explainer) unapplied(from int) (start, behind int) {
+func (x *explainer) findUnappliedCommand(from int) (start, behind int) {
 	accepts := func(e *event) bool { return e.kind == sim.RecRespond && e.leads }
-	start = last(x.events, accepts)
+	start = findLast(x.events, accepts)
 	behind = -1
 	if start < 0 {
 		return -1, -1

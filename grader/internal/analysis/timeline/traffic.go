@@ -10,41 +10,41 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// window is the period before the violation that an explanation considers if something did not
+// slowWindow is the period before the violation that an explanation considers if something did not
 // happen.
-const window = 5 * sim.Second
+const slowWindow = 5 * sim.Second
 
-// recent returns the position of the first event within d before the violation.
-func (x *explainer) recent(d sim.Time) int {
-	from, _ := slices.BinarySearchFunc(x.events, x.v.Time-d, func(e event, t sim.Time) int {
+// startOfLast returns the position of the first event within d before the violation.
+func (x *explainer) startOfLast(d sim.Time) int {
+	from, _ := slices.BinarySearchFunc(x.events, x.violation.Time-d, func(e event, t sim.Time) int {
 		return cmp.Compare(e.t, t)
 	})
 	return from
 }
 
-// noProgress looks for a conclusion about a cluster that makes no progress.
-func (x *explainer) noProgress() {
+// concludeFromTraffic looks for a conclusion about a cluster that makes no progress.
+func (x *explainer) concludeFromTraffic() {
 	if x.GroupSize > 0 { // each group has its own leader and log
 		return
 	}
-	if x.v.Property == check.ClientProgress {
-		x.ignoredReplies()
-		x.slowOperations()
+	if x.violation.Property == check.ClientProgress {
+		x.checkIgnoredReplies()
+		x.checkSlowOperations()
 	}
-	x.singlePeer()
+	x.checkSinglePeer()
 }
 
-// singlePeer looks for a server that calls the same peer several times at once and never calls
+// checkSinglePeer looks for a server that calls the same peer several times at once and never calls
 // the others. This happens if all its goroutines use the same loop variable.
-func (x *explainer) singlePeer() {
-	type of struct {
+func (x *explainer) checkSinglePeer() {
+	type callKey struct {
 		node   int
 		method string
 	}
 	type calls struct {
-		of
+		callKey
 		peer, n int
-		at      sim.Time // of the last call
+		at      sim.Time // callKey the last call
 		repeats bool     // the peer got several at one moment
 		others  bool     // other peers got some
 	}
@@ -57,13 +57,13 @@ func (x *explainer) singlePeer() {
 		if !e.isCall() {
 			continue
 		}
-		if kind := x.vocabulary.KindOf(e.name); kind != schema.Vote && kind != schema.Append {
+		if kind := x.schema.KindOf(e.name); kind != schema.Vote && kind != schema.Append {
 			continue // other calls may be for one peer only
 		}
-		k := slices.IndexFunc(all, func(c *calls) bool { return c.of == of{e.node, e.name} })
+		k := slices.IndexFunc(all, func(c *calls) bool { return c.callKey == callKey{e.node, e.name} })
 		if k < 0 {
 			k = len(all)
-			all = append(all, &calls{of: of{e.node, e.name}, peer: e.peer, at: -1})
+			all = append(all, &calls{callKey: callKey{e.node, e.name}, peer: e.peer, at: -1})
 		}
 		c := all[k]
 		c.repeats = c.repeats || (c.at == e.t && c.peer == e.peer)
@@ -73,7 +73,7 @@ func (x *explainer) singlePeer() {
 	}
 	for _, c := range all {
 		if c.repeats && !c.others {
-			x.conclude(about{c.method, true, adviceOnePeer},
+			x.conclude(conclusionInfo{c.method, true, adviceOnePeer},
 				"So %v sent all its %d calls of %s to %v, and none to the others.",
 				"可见%v 的 %d 次 %s 调用全部发给了%v，其他服务器一次也没有收到。", x.node(c.node), c.n, c.method, x.node(c.peer))
 			return
@@ -84,9 +84,9 @@ func (x *explainer) singlePeer() {
 // mayBlock reports whether an operation may wait for other clients, as operations on locks do.
 func (e *event) mayBlock() bool { return e.name == "acquire" || e.name == "release" }
 
-// ignoredReplies looks for a client that gets replies from the leader while its operation does
+// checkIgnoredReplies looks for a client that gets replies from the leader while its operation does
 // not return.
-func (x *explainer) ignoredReplies() {
+func (x *explainer) checkIgnoredReplies() {
 	for _, o := range x.operations() {
 		if e := &x.events[o.invoked]; o.returned >= 0 || e.node < x.servers || e.mayBlock() {
 			continue
@@ -94,7 +94,7 @@ func (x *explainer) ignoredReplies() {
 		client, n, reply := x.events[o.invoked].node, 0, (*event)(nil)
 		for i := o.invoked; i < len(x.events); i++ {
 			if e := &x.events[i]; e.node == client && e.kind == sim.RecReceive {
-				if m := x.sent(e.id); m != nil && m.msg == sim.MsgReply && m.leads {
+				if m := x.sendEvent(e.id); m != nil && m.msg == sim.MsgReply && m.leads {
 					n, reply = n+1, m
 				}
 			}
@@ -102,7 +102,7 @@ func (x *explainer) ignoredReplies() {
 		if n < 3 { // a leader may rightly refuse once or twice, while it loses its office
 			continue
 		}
-		x.conclude(about{reply.name, true, adviceIgnoredReply},
+		x.conclude(conclusionInfo{reply.name, true, adviceIgnoredReply},
 			"So %v, the leader, replied %d times to %v's %s%s, but %s did not return.",
 			"可见领导者%v 已 %d 次回复%v 的 %s%s，但 %s 仍未返回。",
 			x.node(reply.node), n, x.node(client), reply.name, x.messageText(reply),
@@ -111,10 +111,10 @@ func (x *explainer) ignoredReplies() {
 	}
 }
 
-// slowOperations finds out where the time goes if operations return, but take too long.
-func (x *explainer) slowOperations() {
+// checkSlowOperations finds out where the time goes if operations return, but take too long.
+func (x *explainer) checkSlowOperations() {
 	ops := x.operations()
-	from := x.recent(window)
+	from := x.startOfLast(slowWindow)
 	ops = slices.DeleteFunc(ops, func(o operation) bool { return o.invoked < from })
 	const enough = 5 // for an average
 	if len(ops) < enough || slices.ContainsFunc(ops[:len(ops)-1], func(o operation) bool { return o.returned < 0 }) {
@@ -143,22 +143,22 @@ func (x *explainer) slowOperations() {
 		if k < 0 || x.events[k].kind != sim.RecReceive {
 			continue
 		}
-		reply := x.position(x.events[k].id)
+		reply := x.sendPosition(x.events[k].id)
 		if reply < 0 || x.events[reply].msg != sim.MsgReply {
 			continue
 		}
-		call := x.position(x.events[reply].call)
+		call := x.sendPosition(x.events[reply].call)
 		if call < o.invoked {
 			continue
 		}
-		got := -1
+		arrived := -1
 		for i := call; i < reply; i++ {
 			e := &x.events[i]
 			switch {
-			case got < 0 && e.kind == sim.RecReceive && e.id == x.events[call].id:
-				got = i
-			case got >= 0 && e.node == x.events[reply].node && e.isCall():
-				idle += e.t - x.events[got].t
+			case arrived < 0 && e.kind == sim.RecReceive && e.id == x.events[call].id:
+				arrived = i
+			case arrived >= 0 && e.node == x.events[reply].node && e.isCall():
+				idle += e.t - x.events[arrived].t
 				server, method = e.node, e.name
 				if k := stepStart(x.events, i); k >= 0 && x.events[k].kind == sim.RecTick {
 					timers++
@@ -172,42 +172,42 @@ func (x *explainer) slowOperations() {
 	if x.OnReference || timers <= n/2 || idle < total/2 {
 		return
 	}
-	x.conclude(about{method, true, adviceLateSend},
+	x.conclude(conclusionInfo{method, true, adviceLateSend},
 		"So an operation took %s on average. For %s of that, %v had the operation but sent nothing to the other "+
 			"servers until a timer fired.",
 		"可见一次操作平均用时 %s。其中有 %s，%v 已经收到操作，却直到定时器触发才向其他服务器发送消息。",
-		ms(total/sim.Time(n)), ms(idle/sim.Time(n)), x.node(server))
+		formatMillis(total/sim.Time(n)), formatMillis(idle/sim.Time(n)), x.node(server))
 }
 
-// busiestCallers summarises who made the most calls, or sent the most bytes, while the test measured
+// explainTrafficBudget summarises who made the most calls, or sent the most bytes, while the test measured
 // them, or in the last second.
-func (x *explainer) busiestCallers() {
-	period := min(cmp.Or(x.v.Period, sim.Second), x.v.Time)
-	type kind struct {
+func (x *explainer) explainTrafficBudget() {
+	period := min(cmp.Or(x.violation.Period, sim.Second), x.violation.Time)
+	type route struct {
 		node, peer int
 		method     string
 	}
 	type traffic struct {
-		kind
+		route
 		calls, bytes int
 	}
 	var all []traffic
 	calls := 0
-	for _, e := range x.events[x.recent(period):] {
+	for _, e := range x.events[x.startOfLast(period):] {
 		if !e.isCall() {
 			continue
 		}
-		k := slices.IndexFunc(all, func(t traffic) bool { return t.kind == kind{e.node, e.peer, e.name} })
+		k := slices.IndexFunc(all, func(t traffic) bool { return t.route == route{e.node, e.peer, e.name} })
 		if k < 0 {
 			k = len(all)
-			all = append(all, traffic{kind: kind{e.node, e.peer, e.name}})
+			all = append(all, traffic{route: route{e.node, e.peer, e.name}})
 		}
 		all[k].calls++
 		all[k].bytes += len(e.data)
 		calls++
 	}
 	slices.SortStableFunc(all, func(a, b traffic) int {
-		if x.v.Property == check.ByteBudget {
+		if x.violation.Property == check.ByteBudget {
 			return b.bytes - a.bytes
 		}
 		return b.calls - a.calls
@@ -219,7 +219,7 @@ func (x *explainer) busiestCallers() {
 				"in the last %s %v made %d calls of %s to %v, with %d bytes",
 				"最近 %s 内，%v 向%[5]v 发起 %[3]d 次 %[4]s 调用，共 %[6]d 字节",
 				durationText(period), x.node(t.node), t.calls, t.method, x.node(t.peer), t.bytes)
-			x.follow(x.exchanges(x.recent(period), len(x.events), func(e *event) bool { return t.kind == kind{e.node, e.peer, e.name} }))
+			x.addTypicalExchanges(x.exchanges(x.startOfLast(period), len(x.events), func(e *event) bool { return t.route == route{e.node, e.peer, e.name} }))
 		}
 		byMethod[t.method] += t.calls
 		if byMethod[t.method] > calls/2 {
@@ -228,12 +228,12 @@ func (x *explainer) busiestCallers() {
 		}
 	}
 	failed := 0
-	for _, e := range x.events[x.recent(period):] {
-		if e.kind == sim.RecCallFailed && e.node == x.v.Server {
+	for _, e := range x.events[x.startOfLast(period):] {
+		if e.kind == sim.RecCallFailed && e.node == x.violation.Server {
 			failed++
 		}
 	}
-	if x.v.Server < x.servers && 2*failed > calls {
+	if x.violation.Server < x.servers && 2*failed > calls {
 		x.out.Advice = adviceRetries
 	}
 }
