@@ -1,9 +1,10 @@
-// Package activity shows what a stuck server or client does: the paths that its goroutines take, and the places
-// where they wait. It knows nothing about Raft, and doesn't guess which statement is wrong.
+// Package activity describes the behavior of a stuck server or client for the report of a liveness failure. [Paths]
+// returns the code paths that its goroutines take, and [Waits] returns the lines at which they are blocked. An
+// [Activity] holds both. The package knows nothing about Raft, and doesn't guess which statement is wrong.
 //
-// Paths come from the execution trace in package tape. The compiler merges and reorders small statements, so that
-// trace can't prove that a statement never ran, that a condition was true, or that a goroutine waits. A [Path]
-// therefore claims none of this, and each [Wait] comes from a stack.
+// Paths come from the execution trace (package exectrace). The compiler merges and reorders small statements, so that
+// trace can't prove that a statement never ran, that a condition was true, or that a goroutine is blocked. A [Path]
+// therefore makes none of these claims, and blocked goroutines are found in stack dumps instead.
 package activity
 
 import (
@@ -17,10 +18,10 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// An Activity describes one node during a stall.
+// An Activity describes one server or client during a stall, a period in which the cluster makes no progress.
 type Activity struct {
 	Node int `json:"node"`
-	// Peer is the node with which it makes no progress, or -1.
+	// Peer is the other node involved in the stall, such as a follower that never catches up, or -1.
 	Peer int `json:"peer"`
 	// Since is the time from which the paths are counted.
 	Since sim.Time `json:"since"`
@@ -31,15 +32,17 @@ type Activity struct {
 	Waits []Wait `json:"waits,omitempty"`
 }
 
-// A Path is what a goroutine does between two waits. The same path can run many times.
-// The messages and values shown are those of its last execution.
+// A Path is a sequence of statements that a goroutine executes between two blocking operations, such as one iteration
+// of a ticker loop. The same path can run many times. The time, messages and values are from its last execution.
 type Path struct {
-	Count int      `json:"count"` // 0 for an earlier path: see Query.Idle
+	// Count is the number of executions. It is 0 for the last path of a goroutine that was blocked for the whole
+	// period.
+	Count int      `json:"count"`
 	Time  sim.Time `json:"time"`
-	// Title names the function in which it begins, and the message that it handles, if any.
+	// Title names the function in which the path begins, and the message that it handles, if any.
 	Title i18n.Text    `json:"title"`
 	Lines []SourceLine `json:"lines"`
-	// Sends describes the message with which it ends, if any.
+	// Sends describes the message that is sent at the end of the path, if any.
 	Sends i18n.Text `json:"sends,omitzero"`
 }
 
@@ -48,13 +51,14 @@ type SourceLine struct {
 	File string `json:"file"`
 	Line int    `json:"line"`
 	Text string `json:"text"`
-	// Values has the known operands and changes, such as "args.Term=2 rf.role: candidate→follower".
+	// Values lists the known operands and changes, such as "args.Term=2 rf.role: candidate→follower".
 	Values string `json:"values,omitempty"`
 }
 
-// A Wait is a place at which some goroutines wait, or the go statement of a goroutine that has ended.
+// A Wait is a line at which one or more goroutines are blocked. For a background goroutine that exited, it is the go
+// statement that started it.
 type Wait struct {
-	Count int `json:"count"` // 0 if they have ended
+	Count int `json:"count"` // number of blocked goroutines; 0 for an exited goroutine
 	// Function is the outermost of the student's functions in these goroutines.
 	Function string     `json:"function"`
 	At       SourceLine `json:"at"`
@@ -62,7 +66,8 @@ type Wait struct {
 	State i18n.Text `json:"state"`
 }
 
-// PathsTitle returns the heading for the paths. The nodes from servers on are clients.
+// PathsTitle returns the heading for the paths. servers is the number of servers, which is needed to tell clients from
+// servers.
 func (a Activity) PathsTitle(servers int) i18n.Text {
 	return i18n.Sprintf("What %v does from %.3f s on, with the latest values", "%v 从 %.3f s 起做了什么，附最近一次的值",
 		check.NodeName(a.Node, servers), float64(a.Since)/float64(sim.Second))
@@ -76,12 +81,12 @@ func (a Activity) WaitsTitle(servers int) i18n.Text {
 // Place returns the file and the line, such as raft/raft.go:42.
 func (l SourceLine) Place() string { return fmt.Sprintf("%s:%d", l.File, l.Line) }
 
-// Shows reports whether a path has the line at a place.
+// Shows reports whether the path includes the line at place, such as "raft/raft.go:42".
 func (p Path) Shows(place string) bool {
 	return slices.ContainsFunc(p.Lines, func(l SourceLine) bool { return l.Place() == place })
 }
 
-// Height returns the number of lines that a path takes, if none is wrapped.
+// Height returns the number of lines that the path takes in a report, without wrapping.
 func (p Path) Height() int {
 	if p.Sends.IsZero() {
 		return 1 + len(p.Lines)
@@ -89,7 +94,7 @@ func (p Path) Height() int {
 	return 2 + len(p.Lines)
 }
 
-// Height returns the number of lines that some paths take together.
+// Height returns the total number of lines that the paths take in a report.
 func Height(paths []Path) (lines int) {
 	for _, p := range paths {
 		lines += p.Height()
@@ -97,7 +102,7 @@ func Height(paths []Path) (lines int) {
 	return lines
 }
 
-// maxText limits the characters of a text from the student's program, which is untrusted.
+// maxText is the maximum length, in characters, of a text taken from the student's program, which is untrusted.
 const maxText = 200
 
 func shorten(s string) string {

@@ -60,7 +60,7 @@ func TestConstantsNameOnlyTheirFields(t *testing.T) {
 		{"vote", "-1", "nobody"},
 		{"vote", "2", "2"},
 		{"term", "2", "2"},
-		{"mode", "1", "1"}, // two constants fit
+		{"mode", "1", "1"}, // ambiguous: both fast and quick are 1
 	} {
 		if got := known.nameOf(c.field, c.value); got != c.want {
 			t.Errorf("%s=%s: got %s, want %s", c.field, c.value, got, c.want)

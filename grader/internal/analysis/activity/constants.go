@@ -1,5 +1,7 @@
 package activity
 
+// This file finds the names of integer constants, so that a report can show rf.role=leader instead of rf.role=2.
+
 import (
 	"go/ast"
 	"go/token"
@@ -9,8 +11,8 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
 )
 
-// constants has the integer constants that the code assigns to a field or compares it with, by the field's name.
-// Students often declare a role as a plain int, so its type wouldn't tell.
+// constants maps a field name to the integer constants that the code assigns to the field or compares it with. The
+// field's type would not identify them, because students often declare a role as a plain int.
 type constants map[string][]constant
 
 type constant struct {
@@ -18,7 +20,8 @@ type constant struct {
 	value int64
 }
 
-// nameOf returns the constant that a field's value stands for. If none or several fit, it returns the value.
+// nameOf returns the name of the field's constant with the given value. Unless exactly one constant matches, it
+// returns the value unchanged.
 func (c constants) nameOf(field, value string) string {
 	fitting := slices.DeleteFunc(slices.Clone(c[field]), func(k constant) bool { return strconv.FormatInt(k.value, 10) != value })
 	if len(fitting) == 1 {
@@ -27,6 +30,8 @@ func (c constants) nameOf(field, value string) string {
 	return value
 }
 
+// findConstants scans assignments, comparisons and switch statements. A field that is used with one constant is linked
+// to that constant's whole enumeration.
 func findConstants(code *exectrace.Code) constants {
 	enums := findEnums(code)
 	found := constants{}
@@ -61,10 +66,11 @@ func findConstants(code *exectrace.Code) constants {
 	return found
 }
 
-// maxEnumSize limits an enumeration and the constants of a field, because the code is untrusted.
+// maxEnumSize limits the number of constants per enumeration and per field, because the code is untrusted.
 const maxEnumSize = 64
 
-// findEnums returns each constant together with those that share its expression, as with iota.
+// findEnums maps the name of each integer constant to all members of its enumeration. An enumeration is a series of
+// constants that implicitly repeat one expression, as with iota.
 func findEnums(code *exectrace.Code) map[string][]constant {
 	enums := map[string][]constant{}
 	for _, declaration := range code.Constants {
@@ -90,7 +96,7 @@ func findEnums(code *exectrace.Code) map[string][]constant {
 	return enums
 }
 
-// evaluate computes the expressions that are usual in an enumeration, such as -1 or Role(iota + 1).
+// evaluate computes a simple constant expression, such as -1 or Role(iota + 1). index is the value of iota.
 func evaluate(e ast.Expr, index int64) (value int64, ok bool) {
 	switch e := e.(type) {
 	case *ast.Ident:

@@ -1,5 +1,9 @@
 package activity
 
+// This file builds the Paths of a node. segments.go cuts the execution trace into segments, each of which is the work
+// of one goroutine between two blocking operations. Here, segments with the same important statements and the same
+// kinds of messages are grouped, and each group becomes one Path.
+
 import (
 	"cmp"
 	"fmt"
@@ -17,15 +21,15 @@ import (
 // A Query asks for the paths of one node.
 type Query struct {
 	Node int
-	Peer int // see Activity
-	// From and To select the paths that run at some time between them.
+	Peer int // paths that exchange messages with this node are returned separately; -1 for none
+	// From and To delimit the period of interest. An execution counts if it overlaps the period.
 	From, To sim.Time
 	// Detailed adds assignments to local variables, and calls of the student's own functions. It also shows long strings.
 	Detailed bool
 	// Idle adds the last path of each goroutine that has been waiting since before From.
 	Idle bool
 
-	Servers int // the nodes from this one on are clients
+	Servers int // number of servers; node IDs from Servers up are clients
 	Decode  func(message []byte) []payload.Value
 }
 
@@ -35,20 +39,23 @@ type reader struct {
 	Query
 	importance map[*exectrace.Statement]importance
 	constants  constants
-	boots      []int // the positions at which the node starts
-	decoded    map[string]payload.Value
+	boots      []int                    // the trace positions at which the node starts or restarts
+	decoded    map[string]payload.Value // cache of decoded messages, by their bytes
 }
 
-// A group has the turns that take the same path.
+// A group summarizes the segments that take the same path.
 type group struct {
 	count int
 	last  *segment
-	at    int // the first statement that last shows; it may have waited for a lock before
+	// at is the position of the first displayed statement of the last segment. The segment may begin earlier and then
+	// wait for a lock.
+	at int
 
-	senders, receivers []int // of the messages that the counted turns handle and send
+	// The nodes that the counted segments received messages from and sent messages to.
+	senders, receivers []int
 }
 
-// add counts a turn.
+// add counts a segment and records its peers.
 func (g *group) add(seg *segment) {
 	g.count++
 	if seg.returnedCall != nil {
@@ -61,7 +68,8 @@ func (g *group) add(seg *segment) {
 	}
 }
 
-// varyingPeers returns the senders if there are several, and likewise the receivers.
+// varyingPeers returns a sorted set of node IDs. It includes the senders if they aren't all the same node, and the
+// receivers if they aren't all the same node.
 func (g *group) varyingPeers() (peers []int) {
 	for _, nodes := range [][]int{g.senders, g.receivers} {
 		if len(nodes) > 0 && slices.Min(nodes) != slices.Max(nodes) {
@@ -89,6 +97,7 @@ func Paths(t *exectrace.Trace, q Query) (withPeer, others []Path) {
 	return withPeer, others
 }
 
+// groupSegments groups the segments that the query selects by their path. The largest group comes first.
 func (r *reader) groupSegments() (groups []*group) {
 	from := r.Since(r.From)
 	to := r.Since(r.To + 1)
@@ -117,23 +126,27 @@ func (r *reader) groupSegments() (groups []*group) {
 			byKey[key].at = shown[0]
 		}
 	}
+
 	slices.SortStableFunc(groups, func(a, b *group) int { return cmp.Or(cmp.Compare(b.count, a.count), cmp.Compare(a.at, b.at)) })
 	return groups
 }
 
-// stillWaits reports whether a turn is the last one of a goroutine that exists at the end of the tape.
+// stillWaits reports whether seg is the last segment of a goroutine that still exists at the end of the trace, and
+// ends in a statement that can block.
 func (r *reader) stillWaits(seg *segment) bool {
 	last := r.Statement(seg.positions[len(seg.positions)-1])
 	blocks := mayWait(r.Code, last) || last.Call("Lock", "RLock") != nil
 	return seg.isLast && blocks && !r.Exited[seg.goroutine] && seg.positions[0] > r.lastBoot(len(r.Marks))
 }
 
-// shownPositions returns the positions of a turn's statements that have some weight. A loop shows each statement once.
+// shownPositions returns the positions of the segment's statements whose importance is at least minLevel. A statement
+// in a loop is included only once.
 func (r *reader) shownPositions(seg *segment, minLevel importance) (positions []int) {
 	seen := map[*exectrace.Statement]bool{}
 	for i, at := range seg.positions {
 		s := r.Statement(at)
-		// A goroutine begins in its go statement, and resumes in the statement in which it has waited.
+		// A segment can begin with the statement in which the goroutine was blocked, or with the go statement that
+		// started it. Another segment already shows that statement.
 		repeated := i == 0 && len(seg.positions) > 1 && !s.Tests && (s == seg.waitedAt || (seg.isFirst && is[*ast.GoStmt](s)))
 		if !repeated && !seen[s] && r.importance[s] >= minLevel {
 			seen[s] = true
@@ -143,7 +156,7 @@ func (r *reader) shownPositions(seg *segment, minLevel importance) (positions []
 	return positions
 }
 
-// pathKey returns a text that is equal for the turns of one path.
+// pathKey returns a map key that is equal for segments that take the same path.
 func (r *reader) pathKey(seg *segment, shown []int) string {
 	var b strings.Builder
 	for _, at := range shown {
@@ -153,8 +166,9 @@ func (r *reader) pathKey(seg *segment, shown []int) string {
 	return b.String()
 }
 
-// outcomeKey returns the method of a message, and for a reply its flags and its error. A caller often tests the same
-// conditions for a success and for a refusal, and those must not count as one path.
+// outcomeKey returns a message's part of a path key: the method and, for a reply, its bool fields and Err. A caller
+// often evaluates the same conditions after a success and after a rejection, so the statements alone would merge both
+// into one path.
 func (r *reader) outcomeKey(message *sim.Record) string {
 	if message == nil {
 		return "-"
@@ -175,6 +189,7 @@ func (r *reader) buildPath(g *group) Path {
 	if r.Detailed {
 		minLevel = minor
 	}
+
 	p := Path{Count: g.count, Time: r.Time(g.at), Title: r.title(seg), Lines: []SourceLine{}}
 	for _, at := range r.shownPositions(seg, minLevel) {
 		line := sourceLine(r.Code, r.Statement(at).Node.Pos())
@@ -185,7 +200,8 @@ func (r *reader) buildPath(g *group) Path {
 		}
 	}
 
-	// The messages name only the last peer, which must not seem to account for the whole count.
+	// The displayed messages name only the peer of the last execution. If the count covers several peers, list them in
+	// the title.
 	var names []string
 	for _, peer := range g.varyingPeers() {
 		names = append(names, check.ShortName(peer, r.Query.Servers))
@@ -204,8 +220,9 @@ func (r *reader) buildPath(g *group) Path {
 	return p
 }
 
-// mergedWrites returns the writes that directly follow the one at a position, and that the tape lacks. The compiler
-// merges neighboring stores, as in reply.Value = ""; reply.Err = ErrNoKey, and keeps only the line of the first.
+// mergedWrites returns the field assignments that directly follow the assignment at a position but are missing from
+// the trace. The compiler merges neighboring stores, as in reply.Value = ""; reply.Err = ErrNoKey, and keeps only the
+// line of the first.
 func (r *reader) mergedWrites(seg *segment, at int) (writes []*exectrace.Statement) {
 	// A write can panic, so only a later statement or message proves that the following writes ran.
 	goesOn := seg.sentMessage != nil || slices.ContainsFunc(seg.positions, func(later int) bool { return later > at && !r.Marks[later].InBlock })
@@ -222,8 +239,9 @@ func (r *reader) mergedWrites(seg *segment, at int) (writes []*exectrace.Stateme
 	return writes
 }
 
-// functionName returns the first function in a turn that the turn doesn't call. The statements of an inlined helper can
-// come before those of its caller.
+// functionName returns the name of the segment's outermost function, which is the first function that no statement of
+// the segment calls. The first statement doesn't identify it, because the statements of an inlined helper can precede
+// those of its caller.
 func (r *reader) functionName(seg *segment) string {
 	called := map[string]bool{}
 	for _, at := range seg.positions {
@@ -233,6 +251,7 @@ func (r *reader) functionName(seg *segment) string {
 			}
 		}
 	}
+
 	for _, at := range seg.positions {
 		if s := r.Statement(at); !called[s.Function.Name.Name] && !isBoilerplate(s) && !is[*ast.GoStmt](s) {
 			return s.Function.Name.Name
@@ -265,12 +284,14 @@ func methodName(message *sim.Record) string {
 	return shorten(message.Name[strings.LastIndexByte(message.Name, '.')+1:])
 }
 
-// decode returns the content of a message. It has no fields if it is unreadable.
+// decode decodes a message, and replaces numbers by the names of their constants. The result has no fields if the
+// message is unreadable.
 func (r *reader) decode(message *sim.Record) payload.Value {
 	v, known := r.decoded[string(message.Data)]
 	if known {
 		return v
 	}
+
 	if values := r.Decode(message.Data); len(values) == 1 {
 		v = values[0]
 	}
@@ -282,7 +303,7 @@ func (r *reader) decode(message *sim.Record) payload.Value {
 	return v
 }
 
-// formatFields returns a space and the fields of a message in parentheses, or "".
+// formatFields returns a text such as " (Term:2 Success:true)", or "" for a message without fields.
 func (r *reader) formatFields(message *sim.Record) string {
 	v := r.decode(message)
 	if len(v.Fields) == 0 {

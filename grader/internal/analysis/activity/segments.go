@@ -1,5 +1,9 @@
 package activity
 
+// This file cuts a node's execution trace into segments, and links each segment to the messages that it handles and
+// sends. The trace lists all statements of a basic block when the block begins, so it can list statements that didn't
+// run at that point. Several functions here remove those.
+
 import (
 	"go/ast"
 	"slices"
@@ -8,22 +12,23 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// A segment is one execution of a path.
+// A segment is one execution of a Path. It holds the statements that a goroutine runs until it blocks or sends a
+// message.
 type segment struct {
 	goroutine int32
-	positions []int                // of its statements in the tape
-	isFirst   bool                 // of its goroutine
-	isLast    bool                 // of its goroutine, and not the end of a handler
-	waitedAt  *exectrace.Statement // the end of the turn before, or nil
+	positions []int                // the trace positions of the statements
+	isFirst   bool                 // the goroutine's first segment
+	isLast    bool                 // the goroutine's last segment, unless that finishes a handler
+	waitedAt  *exectrace.Statement // the last statement of the goroutine's previous segment, or nil
 
-	request      *sim.Record // the call that its handler goes on to answer, or nil
-	resumed      bool        // an earlier turn has begun to handle request
-	returnedCall *sim.Record // the goroutine's own call that has just returned, or nil
-	reply        *sim.Record // to after; nil if that call has failed
-	sentMessage  *sim.Record // the call or reply with which it ends, or nil
+	request      *sim.Record // the RPC request being handled; nil if there is none or it is never answered
+	resumed      bool        // an earlier segment began to handle request
+	returnedCall *sim.Record // the outgoing call whose return begins the segment, or nil
+	reply        *sim.Record // the reply to returnedCall; nil if the call failed
+	sentMessage  *sim.Record // the call or reply that ends the segment, or nil
 }
 
-// involves reports whether a turn handles a message from a node, or sends one to it.
+// involves reports whether the segment handles a message from node or sends a message to it.
 func (seg *segment) involves(node int) bool {
 	return (seg.request != nil && seg.request.Node == node) || (seg.returnedCall != nil && seg.returnedCall.Peer == node) ||
 		(seg.sentMessage != nil && seg.sentMessage.Peer == node)
@@ -31,17 +36,19 @@ func (seg *segment) involves(node int) bool {
 
 func isReply(send *sim.Record) bool { return sim.MsgKind(send.Term) == sim.MsgReply }
 
-// A splitter divides the statements of one node into turns.
+// A splitter divides the statements of one node into segments.
 type splitter struct {
 	*exectrace.Trace
-	segments   []*segment
-	open       map[int32]*segment   // by goroutine
-	sinceReply map[int32][]*segment // since the goroutine's last reply: the kit reuses it for further handlers
-	running    int32                // the goroutine of the last statement in this step, or 0
-	previous   map[frame]*exectrace.Statement
+	segments []*segment
+	open     map[int32]*segment // the current segment of each goroutine
+	// sinceReply lists each goroutine's segments since its last reply. They belong to at most one request, whereas the
+	// goroutine is reused for many.
+	sinceReply map[int32][]*segment
+	running    int32                          // the goroutine of the last statement in this step, or 0
+	previous   map[frame]*exectrace.Statement // the statement that ran last in each frame
 
 	messages   map[uint64]*sim.Record // by ID
-	callers    map[uint64]*segment    // by the ID of a call that has not returned
+	callers    map[uint64]*segment    // by the ID of a pending call: the segment that begins when it returns
 	isObserver map[int32]bool         // the goroutines in which the grader calls GetState
 }
 
@@ -51,17 +58,19 @@ type frame struct {
 	function  *ast.FuncDecl
 }
 
-// splitIntoSegments returns the turns of a node, in the order in which they begin.
+// splitIntoSegments returns the segments of a node, in the order in which they begin.
 func splitIntoSegments(t *exectrace.Trace, node int) []*segment {
 	s := &splitter{
 		Trace: t, open: map[int32]*segment{}, sinceReply: map[int32][]*segment{}, previous: map[frame]*exectrace.Statement{},
 		messages: map[uint64]*sim.Record{}, callers: map[uint64]*segment{}, isObserver: map[int32]bool{},
 	}
+
 	for at, m := range t.Marks {
 		rec := t.Record(at)
 		if rec != nil && rec.Kind == sim.RecSend {
 			s.messages[rec.ID] = rec
 		}
+
 		switch {
 		case int(m.Server) != node:
 		case rec != nil:
@@ -73,14 +82,16 @@ func splitIntoSegments(t *exectrace.Trace, node int) []*segment {
 			s.add(m.Goroutine, at)
 		}
 	}
+
 	for _, segments := range s.sinceReply {
 		segments[len(segments)-1].isLast = true
 	}
 	return slices.DeleteFunc(s.segments, func(seg *segment) bool { return s.isObserver[seg.goroutine] })
 }
 
-// precedesRunningLoop reports whether the statement at a position stands before a loop that another one is in. The tape
-// can list such a statement again in each round.
+// precedesRunningLoop reports whether the statement at a position is located just before a loop that is already
+// running. inside is the statement that ran last in the same function. The trace can wrongly repeat the statements
+// before a loop in each iteration.
 func (s *splitter) precedesRunningLoop(at int, inside *exectrace.Statement) bool {
 	for next := at + 1; inside != nil && next < len(s.Marks) && s.Marks[next].InBlock; next++ {
 		loop := s.Statement(next)
@@ -91,6 +102,7 @@ func (s *splitter) precedesRunningLoop(at int, inside *exectrace.Statement) bool
 	return false
 }
 
+// add appends the statement at a position to the goroutine's current segment.
 func (s *splitter) add(goroutine int32, at int) {
 	f := frame{goroutine, s.Statement(at).Function}
 	if s.precedesRunningLoop(at, s.previous[f]) {
@@ -105,13 +117,15 @@ func (s *splitter) add(goroutine int32, at int) {
 	if len(seg.positions) == 0 {
 		s.segments = append(s.segments, seg)
 		s.sinceReply[goroutine] = append(s.sinceReply[goroutine], seg)
-		if seg.returnedCall != nil { // any later reply comes too late
+		if seg.returnedCall != nil {
+			// The goroutine is running again, so its call is over. Ignore any reply that arrives later.
 			delete(s.callers, seg.returnedCall.ID)
 		}
 	}
 	seg.positions = append(seg.positions, at)
 }
 
+// begin ends the goroutine's current segment and returns a new, empty one.
 func (s *splitter) begin(goroutine int32) *segment {
 	before := s.open[goroutine]
 	seg := &segment{goroutine: goroutine, isFirst: before == nil}
@@ -122,11 +136,12 @@ func (s *splitter) begin(goroutine int32) *segment {
 	return seg
 }
 
-// switchTo ends the turn of the running goroutine, if another one takes over because it waits.
+// switchTo records that goroutine runs next; 0 means that the node is idle. If the previous goroutine stopped at a
+// blocking statement, its segment ends there.
 func (s *splitter) switchTo(goroutine int32) {
 	if seg := s.open[s.running]; seg != nil && goroutine != s.running {
 		wait := s.lastWait(seg)
-		// The simulation can pause a goroutine within Call. That turn ends only when the request leaves.
+		// The simulation can pause a goroutine inside Call. That segment ends only when the request is sent.
 		if wait >= 0 && s.Statement(seg.positions[wait]).Call("Call") == nil {
 			seg.positions = seg.positions[:wait+1]
 			s.begin(s.running)
@@ -135,8 +150,9 @@ func (s *splitter) switchTo(goroutine int32) {
 	s.running = goroutine
 }
 
-// lastWait returns the index of the statement at which a turn may wait now, or -1. The tape lists simple statements
-// that follow a wait, such as continue, before they have run.
+// lastWait returns the index in seg.positions of the statement in which the goroutine may be blocked, or -1. This need
+// not be the last statement, because the trace lists simple statements after a blocking one, such as continue, before
+// they run.
 func (s *splitter) lastWait(seg *segment) int {
 	for i, at := range slices.Backward(seg.positions) {
 		statement := s.Statement(at)
@@ -167,9 +183,10 @@ func (s *splitter) handleRecord(rec *sim.Record, goroutine int32) {
 	}
 }
 
+// handleSend ends the segment of a goroutine that sends a request or a reply.
 func (s *splitter) handleSend(rec *sim.Record, goroutine int32) {
 	seg := s.open[goroutine]
-	if seg == nil { // its code has no probes
+	if seg == nil { // the goroutine ran no traced code
 		return
 	}
 	seg.sentMessage = rec
@@ -184,6 +201,7 @@ func (s *splitter) handleSend(rec *sim.Record, goroutine int32) {
 		return
 	}
 
+	// Only the reply reveals which request the goroutine was handling.
 	for i, earlier := range s.sinceReply[goroutine] {
 		earlier.request = s.messages[rec.Call]
 		earlier.resumed = i > 0
@@ -191,11 +209,12 @@ func (s *splitter) handleSend(rec *sim.Record, goroutine int32) {
 	delete(s.sinceReply, goroutine)
 }
 
-// trimAfterCall returns the positions of a turn without the statements that can run only after its Call has returned. The
-// tape lists them in the block of the Call, or of an inlined call that leads to it, if they compile to nothing.
+// trimAfterCall returns seg.positions without the statements that can run only after the segment's Call returns. If
+// such statements compile to no instructions, the trace lists them too early: in the block of the Call, or of an
+// inlined function that leads to it.
 func (s *splitter) trimAfterCall(seg *segment) (kept []int) {
 	calling := map[string]bool{"Call": true} // the functions that wait for the reply
-	var call *exectrace.Statement            // of such a function, in the current block
+	var call *exectrace.Statement            // the call of such a function in the current block, or nil
 	for i, at := range seg.positions {
 		statement := s.Statement(at)
 		if !s.Marks[at].InBlock {

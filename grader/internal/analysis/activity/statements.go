@@ -1,6 +1,7 @@
 package activity
 
-// This file classifies statements by their syntax.
+// This file classifies statements by their syntax: whether they can block, and whether they are important enough to
+// be shown in a Path.
 
 import (
 	"go/ast"
@@ -33,17 +34,17 @@ func writesField(s *exectrace.Statement) bool {
 	return slices.ContainsFunc(s.Names, func(name string) bool { return name[0] == '.' && s.Assigns(name) != nil })
 }
 
-// isPlainWrite reports whether a statement assigns to a field, and neither calls nor waits.
+// isPlainWrite reports whether a statement assigns to a field without calling a function or using a channel.
 func isPlainWrite(s *exectrace.Statement) bool {
 	return is[*ast.AssignStmt](s) && writesField(s) && s.Calls == nil && !usesChannel(s)
 }
 
-// mayWait reports whether a statement can end a path. Waiting for a lock doesn't count: that would split equal
-// paths at random places.
+// mayWait reports whether a statement can block and so end a path. Waiting for a lock doesn't count, because that
+// would split otherwise equal paths at random places.
 func mayWait(code *exectrace.Code, s *exectrace.Statement) bool {
 	if loop, ok := s.Node.(*ast.RangeStmt); ok {
 		_, isChannel := code.Channels[lastName(loop.X)]
-		return isChannel || lastName(loop.X) == "C" // of a time.Ticker
+		return isChannel || lastName(loop.X) == "C" // C is the channel of a time.Ticker
 	}
 	return usesChannel(s) || s.Call("Sleep", "Wait", "Call") != nil
 }
@@ -57,22 +58,22 @@ func lastName(e ast.Expr) string {
 	return name
 }
 
-// A importance says where a statement is shown.
+// The importance of a statement determines whether paths show it.
 type importance int
 
 const (
-	hidden importance = iota
-	minor             // only in detailed paths
-	major             // always; paths are equal if their major statements are
+	hidden importance = iota // never shown
+	minor                    // shown only with Query.Detailed
+	major                    // always shown, and used to tell paths apart
 )
 
-// A localName is a name in a function.
+// A localName identifies a variable within one function.
 type localName struct {
 	function *ast.FuncDecl
 	name     string
 }
 
-// rateStatements returns the weight of each statement.
+// rateStatements returns the importance of each statement.
 func rateStatements(code *exectrace.Code) map[*exectrace.Statement]importance {
 	declared := map[string]bool{}
 	tested := map[localName]bool{}
@@ -84,11 +85,13 @@ func rateStatements(code *exectrace.Code) map[*exectrace.Statement]importance {
 			}
 		}
 	}
+
 	levels := map[*exectrace.Statement]importance{}
 	for _, s := range code.Statements {
 		levels[s] = importanceOf(code, s, declared)
 
-		// A condition such as !serves says nothing without the statement that reads serves from the server.
+		// Promote an assignment that copies server state into a variable that is then tested. For example, "if
+		// !serves" means little without "serves := kv.owns[shard]".
 		feedsCondition := slices.ContainsFunc(s.Names, func(name string) bool { return tested[localName{s.Function, name}] && s.Assigns(name) != nil })
 		if levels[s] == minor && is[*ast.AssignStmt](s) && feedsCondition && slices.Contains(s.Names, firstName(s.Function.Recv)) {
 			levels[s] = major
@@ -97,6 +100,7 @@ func rateStatements(code *exectrace.Code) map[*exectrace.Statement]importance {
 	return levels
 }
 
+// importanceOf rates a single statement. declared is the set of the names of the student's functions.
 func importanceOf(code *exectrace.Code, s *exectrace.Statement, declared map[string]bool) importance {
 	switch {
 	case isBoilerplate(s):
@@ -111,13 +115,14 @@ func importanceOf(code *exectrace.Code, s *exectrace.Statement, declared map[str
 			return major
 		}
 	case *ast.ExprStmt:
-		// One of the student's functions shows in its own statements.
+		// A call of one of the student's functions is minor, because the path shows the callee's statements anyway.
 		if s.Calls == nil || declared[exectrace.Callee(s.Calls[0])] || s.Call("Encode") != nil {
 			return minor
 		}
 		return major
 	case *ast.AssignStmt, *ast.IncDecStmt, *ast.ReturnStmt:
-		// The compiler may compute a small branch before its condition, as in if ok { n++ }. It also merges returns.
+		// Hide a conditional statement without calls, because the trace can list it although it didn't run. The
+		// compiler may compute a small branch such as "if ok { n++ }" before its condition, and it merges returns.
 		if conditional := s.Parent != nil && s.Parent.Tests && !is[*ast.ForStmt](s.Parent); !conditional || s.Calls != nil {
 			return minor
 		}
@@ -129,7 +134,7 @@ func importanceOf(code *exectrace.Code, s *exectrace.Statement, declared map[str
 
 // isBoilerplate reports whether a statement only locks, prints, or checks whether the server was killed.
 func isBoilerplate(s *exectrace.Statement) bool {
-	const namesInCall = 2 // rf and killed
+	const namesInCall = 2 // the identifiers in rf.killed()
 	onlyKilled := s.Call("killed") != nil && len(slices.DeleteFunc(slices.Clone(s.Names), isBoolean)) <= namesInCall
 	return onlyKilled || s.Function.Name.Name == "killed" || s.InPrinter() || s.Call("Lock", "Unlock", "RLock", "RUnlock") != nil
 }

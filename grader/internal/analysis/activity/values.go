@@ -1,7 +1,8 @@
 package activity
 
-// This file finds the values in a statement. The tape has the fields of the server and of its messages, but no
-// local variables. A value that isn't certain is left out.
+// This file finds the values that a report shows next to a statement, such as "args.Term=2 rf.term: 1→2". The
+// execution trace contains the fields of the server and of its messages, but no local variables. Uncertain values
+// are omitted.
 
 import (
 	"go/ast"
@@ -31,7 +32,8 @@ func (r *reader) formatValues(seg *segment, at int) string {
 	return strings.Join(texts, " ")
 }
 
-// formatRequestField describes an expression such as args.Term in a handler, or returns "".
+// formatRequestField returns a text such as "args.Term=2" if e is a field of a handler's request and still has its
+// original value. Otherwise it returns "".
 func (r *reader) formatRequestField(seg *segment, e *ast.SelectorExpr, at int) string {
 	handler := r.Statement(at).Function
 	if seg.request == nil || seg.resumed || handler.Name.Name != methodName(seg.request) || types.ExprString(e.X) != firstName(handler.Type.Params) {
@@ -52,8 +54,8 @@ func (r *reader) formatRequestField(seg *segment, e *ast.SelectorExpr, at int) s
 	return ""
 }
 
-// overwrites reports whether a statement may change a field of a handler's request. Other functions can have any name
-// for the request.
+// overwrites reports whether s may change a field of a handler's request. Outside the handler, the request can have
+// any name, so every assignment to a field of that name counts.
 func overwrites(s *exectrace.Statement, field *ast.SelectorExpr, handler *ast.FuncDecl) bool {
 	if s.Assigns(exectrace.Name(field)) == nil {
 		return s.Assigns(exectrace.Name(field.X)) != nil
@@ -64,6 +66,7 @@ func overwrites(s *exectrace.Statement, field *ast.SelectorExpr, handler *ast.Fu
 	})
 }
 
+// firstName returns the name of the first parameter or of the receiver, or "" if there is none.
 func firstName(fields *ast.FieldList) string {
 	if fields.NumFields() == 0 || len(fields.List[0].Names) == 0 {
 		return ""
@@ -71,7 +74,8 @@ func firstName(fields *ast.FieldList) string {
 	return fields.List[0].Names[0].Name
 }
 
-// formatServerField describes an expression such as rf.role in a method of the server, or returns "".
+// formatServerField returns a text such as "rf.term=1" or "rf.term: 1→2" if e is a field of the server with a known
+// value. Otherwise it returns "".
 func (r *reader) formatServerField(e *ast.SelectorExpr, at int) string {
 	s := r.Statement(at)
 	name := types.ExprString(e)
@@ -90,6 +94,7 @@ func (r *reader) formatServerField(e *ast.SelectorExpr, at int) string {
 	if !certain {
 		return ""
 	}
+
 	old := r.constants.nameOf(v.Field(), r.Format(v, before))
 	now := r.constants.nameOf(v.Field(), r.Format(v, after))
 	if ofStructs := strings.Contains(string(v), "[]."); ofStructs && len(before.Value) > 0 { // a very long list reads as empty
@@ -103,14 +108,16 @@ func (r *reader) formatServerField(e *ast.SelectorExpr, at int) string {
 		return ""
 	case old != now:
 		return name + ": " + old + "→" + now
-	case s.Sets(v) != nil: // the old value would look like the result, which may still be to come
+	case s.Sets(v) != nil:
+		// The assignment may take effect only in a later block. Showing the old value would make it look like the
+		// result.
 		return ""
 	}
 	return name + "=" + old
 }
 
-// selects reports whether a selector such as config.Num leads from the server to a variable, perhaps through an
-// embedded struct.
+// selects reports whether a selector relative to the server, such as "config.Num", refers to v. The selector may omit
+// the name of an embedded struct.
 func (r *reader) selects(selector string, v exectrace.Variable) bool {
 	declares := func(path string) bool {
 		first, _, _ := strings.Cut(path, ".")
@@ -121,8 +128,9 @@ func (r *reader) selects(selector string, v exectrace.Variable) bool {
 	return name == selector || (promoted == selector && !declares(name) && !declares(selector))
 }
 
-// valuesAround returns a variable before and after the statement at a position. The tape reads the variables only between
-// blocks of several statements, so a change must be attributed to one of them.
+// valuesAround returns the value of v before and after the statement at a position. Variables are read only between
+// basic blocks, so a change must be attributed to one of the block's statements. certain is false if that isn't
+// possible.
 func (r *reader) valuesAround(v exectrace.Variable, at int) (before, after exectrace.Version, certain bool) {
 	first, last := at, at
 	for r.Marks[first].InBlock {
@@ -131,8 +139,9 @@ func (r *reader) valuesAround(v exectrace.Variable, at int) (before, after exect
 	for last+1 < len(r.Marks) && (r.Marks[last+1].InBlock || r.Marks[last+1].Kind == exectrace.Wrote) {
 		last++
 	}
+
 	before, after = r.Version(r.Node, v, first), r.Version(r.Node, v, last)
-	if before.At <= r.lastBoot(at) { // Make has not returned yet
+	if before.At <= r.lastBoot(at) { // variables are unknown until Make returns
 		return before, after, false
 	}
 
@@ -146,14 +155,16 @@ func (r *reader) valuesAround(v exectrace.Variable, at int) (before, after exect
 	case len(writers) != 1:
 		return before, after, writers == nil && before.At == after.At
 	case writers[0] < at:
-		return after, after, before.At != after.At // else the compiler may have put the write into the next block
+		// An earlier statement assigned to v. If v didn't change, the compiler may have moved the store to the next
+		// block.
+		return after, after, before.At != after.At
 	case writers[0] > at:
 		return before, before, true
 	}
 	return before, after, true
 }
 
-// lastBoot returns the position at which the node has last started before another position.
+// lastBoot returns the position of the node's last start or restart before at, or 0.
 func (r *reader) lastBoot(at int) int {
 	i, _ := slices.BinarySearch(r.boots, at)
 	if i == 0 {

@@ -1,5 +1,7 @@
 package activity
 
+// This file parses a node's goroutine dump to find the lines of the student's code at which goroutines are blocked.
+
 import (
 	"cmp"
 	"go/ast"
@@ -17,11 +19,11 @@ var (
 	stackFrame    = regexp.MustCompile(`(?m)^\t(.+\.go):(\d+)`)
 )
 
-// maxWaits limits the places of one node. A usual Raft has fewer than ten.
+// maxWaits limits the number of Waits of one node. A typical Raft has fewer than ten.
 const maxWaits = 30
 
-// Waits returns the places at which the goroutines in a dump of stacks wait, in the order of the source. It leaves
-// out the goroutines that run none of the code.
+// Waits returns the lines at which the goroutines in a stack dump are blocked, in source order. It omits goroutines
+// whose stacks contain none of the student's code.
 func Waits(code *exectrace.Code, dump string) []Wait {
 	counts := map[Wait]int{}
 	var waits []Wait
@@ -62,8 +64,9 @@ func framesOf(code *exectrace.Code, stack string) (frames []*exectrace.Statement
 	return frames
 }
 
-// describeState translates the state that Go's runtime gives a goroutine. The kit also sleeps and uses channels, for
-// example to pause a goroutine, so those states count only if the statement agrees.
+// describeState turns a goroutine's state in a stack dump, such as "chan send", into a phrase. The lab's support code
+// (the kit) also sleeps and uses channels, for example to pause a goroutine. So these states are reported only if the
+// student's statement s performs such an operation.
 func describeState(state string, s *exectrace.Statement) i18n.Text {
 	onChannel := usesChannel(s) || is[*ast.RangeStmt](s)
 	switch {
@@ -89,8 +92,8 @@ func describeState(state string, s *exectrace.Statement) i18n.Text {
 	return i18n.New("is in this statement", "正在执行这条语句")
 }
 
-// FinalWaits returns the Waits of a node at the end of a tape, after the background goroutines that have ended.
-// It returns nil if the tape has no stacks of that node.
+// FinalWaits returns the Waits of a node at the end of an execution trace. Background goroutines that exited are
+// listed first. It returns nil if the trace has no stack dump of the node.
 func FinalWaits(t *exectrace.Trace, node int) []Wait {
 	if t.Stacks[node] == "" {
 		return nil
@@ -99,13 +102,15 @@ func FinalWaits(t *exectrace.Trace, node int) []Wait {
 	return waits[:min(len(waits), maxWaits)]
 }
 
-// findEndedGoroutines returns the go statements of a server's constructor whose goroutines have all ended. Other goroutines end
-// all the time.
+// findEndedGoroutines returns a Wait for each go statement in the server's constructor whose goroutines all exited.
+// Goroutines that are started elsewhere are ignored, because it is normal for them to exit.
 func findEndedGoroutines(t *exectrace.Trace, node int) (waits []Wait) {
 	boot := slices.Max(append(bootsOf(t, node), 0))
-	var constructor int32
+	var constructor int32 // the first goroutine that runs a go statement
 	var starts []*exectrace.Statement
-	// ran has the statements of the other goroutines, and alive those of the ones that still exist.
+
+	// ran is the set of statements that the other goroutines executed. alive is true for a statement if one of the
+	// goroutines that executed it still exists.
 	ran := map[*exectrace.Statement]bool{}
 	alive := map[*exectrace.Statement]bool{}
 	for at := boot; at < len(t.Marks); at++ {
@@ -124,7 +129,10 @@ func findEndedGoroutines(t *exectrace.Trace, node int) (waits []Wait) {
 			starts = append(starts, s)
 		}
 	}
-	if !t.Exited[constructor] { // then it was a handler or a client's operation, whose goroutine the kit keeps
+
+	// The constructor's goroutine exits after startup. A goroutine that still exists was running an RPC handler or a
+	// client's operation instead.
+	if !t.Exited[constructor] {
 		return nil
 	}
 

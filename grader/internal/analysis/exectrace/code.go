@@ -1,5 +1,8 @@
 package exectrace
 
+// This file parses the student's source code and maps the basic blocks of the compiled module to statements. A probe
+// reports only the number of a block, so this mapping is needed to tell which statements ran.
+
 import (
 	"go/ast"
 	"go/parser"
@@ -12,43 +15,54 @@ import (
 
 // A File is one of the student's files.
 type File struct {
-	Path     string // in the student's folder
-	Compiled string // in stack traces
+	Path     string // relative to the student's folder
+	Compiled string // the path in the compiled module and in stack traces
 	Data     []byte
 }
 
-// Code is the student's source code.
+// Code is the student's parsed source code.
 type Code struct {
 	Statements []*Statement
-	// Globals has the constants and variables of the packages, by name.
+	// Globals maps the names of package-level constants and variables to their declarations.
 	Globals map[string]*ast.ValueSpec
-	// Constants has the const declarations of the packages.
+	// Constants lists the package-level const declarations.
 	Constants []*ast.GenDecl
-	// Structs has the fields of each struct type, by its name.
+	// Structs maps the name of each struct type to its fields, except for embedded ones.
 	Structs map[string][]*ast.Ident
-	// Channels has the type of the elements of each field or parameter that is a channel, by name.
+	// Channels maps the name of each field or parameter of channel type to the name of its element type, for example
+	// "applyCh" to "ApplyMsg".
 	Channels map[string]string
 
-	fset         *token.FileSet
-	text         map[string][]string            // by path
-	byLine       map[instrument.Line]*Statement // by path, and by the compiled name
-	oneLiners    map[instrument.Line]*Statement // those in the first line of a function
-	blocks       [][]*Statement
-	goStatements []*Statement // for each block, the go statement in which its function begins, or nil
+	fset *token.FileSet
+	text map[string][]string // source lines, by File.Path
+
+	// byLine maps a source line to its first statement. Each line is stored under both File.Path and File.Compiled.
+	byLine map[instrument.Line]*Statement
+	// oneLiners maps the first line of a function to the function's first statement, if that is on the same line, as
+	// in func() { x++ }.
+	oneLiners map[instrument.Line]*Statement
+
+	// blocks lists the statements of each basic block, by block number.
+	blocks [][]*Statement
+	// goStatements is indexed by block number. For a block of the literal in "go func() { ... }()", it holds that go
+	// statement. For other blocks it holds nil.
+	goStatements []*Statement
 }
 
-// Parse reads the files. It skips those with errors.
+// Parse parses the files. It skips files with syntax errors.
 func Parse(files []File) *Code {
 	c := &Code{
 		Globals: map[string]*ast.ValueSpec{}, Structs: map[string][]*ast.Ident{}, Channels: map[string]string{},
 		oneLiners: map[instrument.Line]*Statement{},
 		fset:      token.NewFileSet(), text: map[string][]string{}, byLine: map[instrument.Line]*Statement{},
 	}
+
 	for _, f := range files {
 		file, err := parser.ParseFile(c.fset, f.Path, f.Data, parser.SkipObjectResolution)
 		if err != nil {
 			continue
 		}
+
 		c.text[f.Path] = strings.Split(string(f.Data), "\n")
 		ast.Inspect(file, func(n ast.Node) bool {
 			switch n := n.(type) {
@@ -84,8 +98,9 @@ func (c *Code) addFields(t *ast.TypeSpec) {
 	}
 }
 
-// findDeclaringStruct returns the struct type that declares the most fields that some cells are in. It returns "" unless that
-// is a single type with more than half of them. Embedded fields are not in Structs, so some can be missing.
+// findDeclaringStruct returns the name of the server's struct type, given the variables found in its memory. It picks
+// the type that declares the most of their top-level fields. It returns "" if there is a tie, or if no type declares
+// more than half. An exact match can't be required, because Structs omits embedded fields.
 func (c *Code) findDeclaringStruct(cells []*cell) (best string) {
 	fields := map[string]bool{}
 	for _, cell := range cells {
@@ -134,29 +149,32 @@ func (c *Code) Text(path string, line int) string {
 	return ""
 }
 
-// At returns the statement in a line, or nil.
+// At returns the first statement on a line, or nil. path is a File.Path or a File.Compiled.
 func (c *Code) At(path string, line int) *Statement {
 	return c.byLine[instrument.Line{File: path, Line: line}]
 }
 
-// Breakpoint returns the line before which a debugger can stop for a statement, or 0. That is never a case, an
-// else, or in a function that only returns a value.
+// Breakpoint returns the line at which a debugger should stop for s. A debugger can't stop at a case or an else, so
+// these get the line of the enclosing switch or if. The result is 0 if s is a return that makes up its function's
+// whole body.
 func (c *Code) Breakpoint(s *Statement) int {
 	_, returns := s.Node.(*ast.ReturnStmt)
 	if returns && s.Parent == nil && len(s.Function.Body.List) == 1 {
 		return 0
 	}
+
 	if s.Parent != nil {
 		_, clause := s.Node.(*ast.CaseClause)
 		if outer, ok := s.Parent.Node.(*ast.IfStmt); clause || (ok && outer.Else == s.Node) {
 			return c.Breakpoint(s.Parent)
 		}
 	}
+
 	_, line := c.Position(s.Node.Pos())
 	return line
 }
 
-// A scope adds the statements at one place in a function to its Code.
+// A scope is the context in which statements are added to a Code: their file, function and enclosing statement.
 type scope struct {
 	*Code
 	file     File
@@ -164,16 +182,18 @@ type scope struct {
 	parent   *Statement
 }
 
-// addBody adds the statements of a function, and an empty one for its closing brace.
+// addBody adds the statements of a function body, and an empty statement for its closing brace.
 func (sc scope) addBody(b *ast.BlockStmt) {
 	n := len(sc.Statements)
 	sc.addList(append(slices.Clip(b.List), &ast.EmptyStmt{Semicolon: b.Rbrace}))
+
 	_, head := sc.Position(b.Pos())
 	if _, line := sc.Position(sc.Statements[n].Node.Pos()); line == head {
 		sc.oneLiners[instrument.Line{File: sc.file.Compiled, Line: line}] = sc.Statements[n]
 	}
 }
 
+// addList adds consecutive statements and links each to its neighbors.
 func (sc scope) addList(list []ast.Stmt) {
 	var before *Statement
 	for _, n := range list {
@@ -185,17 +205,21 @@ func (sc scope) addList(list []ast.Stmt) {
 	}
 }
 
-// add adds a statement and those in it.
+// add adds a statement and all statements nested in it.
 func (sc scope) add(n ast.Stmt) *Statement {
 	if l, ok := n.(*ast.LabeledStmt); ok {
 		return sc.add(l.Stmt)
 	}
+
 	s, inner := newStatement(n)
 	s.Function = sc.function
 	s.Parent = sc.parent
 	s.number = int32(len(sc.Statements))
-	s.Tests = s.Tests && !s.InPrinter() // such a condition only switches the output
+	// A condition in a function such as DPrintf only turns the output on or off.
+	s.Tests = s.Tests && !s.InPrinter()
 	sc.Statements = append(sc.Statements, s)
+
+	// Map each line that the statement covers to it, unless an earlier statement is on that line.
 	claim := func(n ast.Node) {
 		if path, line := sc.Position(n.Pos()); sc.At(path, line) == nil {
 			sc.byLine[instrument.Line{File: path, Line: line}] = s
@@ -218,25 +242,31 @@ func (sc scope) add(n ast.Stmt) *Statement {
 	return s
 }
 
-// SetBlocks finds the statements of a module's blocks.
+// SetBlocks maps each basic block of the compiled module to its statements. It must be called before tracing.
 func (c *Code) SetBlocks(blocks []instrument.Block) {
+	// With inlining, one statement can appear in several compiled functions.
 	type inFunction struct {
 		function  int
 		statement *Statement
 	}
-	// The head of a function literal is in the line of another function's statement.
+
+	// The first line of a function literal is shared with a statement of the enclosing function. byLine would return
+	// that outer statement.
 	find := func(b instrument.Block, l instrument.Line) *Statement {
 		if l == b.Head {
 			return c.oneLiners[l]
 		}
 		return c.byLine[l]
 	}
+
+	// Find the statements that appear in Go's line table. The others are attached to a listed neighbor below.
 	listed := map[inFunction]bool{}
 	for _, b := range blocks {
 		for _, l := range b.Lines {
 			listed[inFunction{b.Function, find(b, l)}] = true
 		}
 	}
+
 	previous := map[*ast.FuncDecl]inFunction{}
 	c.blocks = make([][]*Statement, len(blocks))
 	c.goStatements = make([]*Statement, len(blocks))
@@ -248,12 +278,15 @@ func (c *Code) SetBlocks(blocks []instrument.Block) {
 			if s == nil {
 				continue
 			}
-			// A statement can take several blocks. Those before it run only once.
+
+			// A statement can span several blocks. Its preceding neighbors run only once, so they belong only to the
+			// first of these blocks.
 			statements := s.withNeighbors(unlisted)
 			if previous[s.Function] == (inFunction{b.Function, s}) {
 				statements = statements[slices.Index(statements, s):]
 			}
 			previous[s.Function] = inFunction{b.Function, s}
+
 			for _, s := range statements {
 				if !s.isNoise && !slices.Contains(c.blocks[i], s) {
 					c.blocks[i] = append(c.blocks[i], s)
@@ -263,12 +296,14 @@ func (c *Code) SetBlocks(blocks []instrument.Block) {
 	}
 }
 
-// goStatementAt returns the go statement in a line, or nil. It also returns nil if a declared function begins there.
+// goStatementAt returns the go statement on a line, or nil. It also returns nil if a function declaration begins on
+// that line.
 func (c *Code) goStatementAt(l instrument.Line) *Statement {
 	s := c.byLine[l]
 	if s == nil {
 		return nil
 	}
+
 	_, starts := s.Node.(*ast.GoStmt)
 	_, declared := c.Position(s.Function.Pos())
 	if !starts || declared == l.Line {
@@ -277,16 +312,17 @@ func (c *Code) goStatementAt(l instrument.Line) *Statement {
 	return s
 }
 
-// runsInParent reports whether a statement of a block belongs to the goroutine that has started the block's function.
-// A function literal begins and ends in lines of its go statement, so its blocks list that and its neighbours.
+// runsInParent reports whether s is listed in a block but really runs in the parent goroutine. The literal in "go
+// func() { ... }()" begins and ends on lines of the go statement, so its blocks wrongly list the go statement and its
+// neighbors.
 func (c *Code) runsInParent(block int, s *Statement) bool {
 	start := c.goStatements[block]
 	return start != nil && s.Function == start.Function && s.Parent == start.Parent
 }
 
-// withNeighbors returns s with the unlisted statements that run with it: those right before it, and those
-// after it unless they belong to the next one. Go's table has no line for a plain assignment in the middle of a
-// block, and can give a condition the line of its operand.
+// withNeighbors returns s and the adjacent statements that run together with it but are unlisted, that is, missing
+// from Go's line table. The table has no line for a plain assignment in the middle of a block, and it can attribute a
+// condition to the line that computes its operand.
 func (s *Statement) withNeighbors(unlisted func(*Statement) bool) (list []*Statement) {
 	first, last := s, s
 	for unlisted(first.prev) && !first.prev.hasBody {
@@ -295,11 +331,16 @@ func (s *Statement) withNeighbors(unlisted func(*Statement) bool) (list []*State
 	for unlisted(last.next) && !last.hasBody {
 		last = last.next
 	}
+
+	// Leave out the statements after s in two cases. If a listed statement follows them, they are attached to that
+	// one. And if they end in a compound statement such as an if, while s is a call or a receive, s may block before
+	// they run.
 	_, mayWait := s.Node.(*ast.ExprStmt)
 	belongToNext := !last.hasBody && last.next != nil
 	if belongToNext || (last.hasBody && mayWait) {
 		last = s
 	}
+
 	for ; first != last.next; first = first.next {
 		list = append(list, first)
 	}

@@ -1,6 +1,23 @@
-// Package exectrace records a run statement by statement: what each goroutine ran, how the server's variables
-// changed, and the records of the simulation in between.
+// Package exectrace records an execution trace of a simulated run: the statements that each goroutine executes, the
+// changes to each server's variables, and the simulator's records in between. The symptom of a bug often appears
+// seconds after its cause, so the grader repeats a failed run with this package and then searches the trace for the
+// cause. The package knows nothing about Raft.
 //
-// It needs no second build. Probes in the compiled module name its blocks, [Code] maps them to the student's
-// statements, and Go's own descriptions of types lead to the variables. The package knows nothing about Raft.
+// Tracing needs no second build. Package instrument inserts a probe, which is a call to the host, before each basic
+// block of the compiled WebAssembly module. [Code] parses the student's source and maps each block to its [Statement]
+// values. A [Recorder] handles the probes and builds a [Trace]. [Live] is a lighter alternative that keeps only a
+// server's latest step.
+//
+// Variables are read directly from the module's memory, with the help of the type descriptors that the Go compiler
+// stores there. No extra code runs in the server, so tracing doesn't change the run. For Raft, the trace follows the
+// fields of the server struct ([Variable]). For a key/value service, it follows the contents of the service's maps
+// instead ([Change]).
+//
+// # Limits
+//
+//   - The compiler merges and reorders small statements, so they can be missing or out of order.
+//   - Variables are read only between blocks, and local variables are never read.
+//   - Reading memory depends on Go's private layout of types and maps, which a new Go release can change.
+//   - Recording stops at a limit, so a trace may cover only the beginning of a run. The limit counts work instead of
+//     time, so that reports don't depend on the machine.
 package exectrace

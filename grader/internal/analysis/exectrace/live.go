@@ -9,26 +9,28 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// A Live server keeps only its latest step instead of a Tape, so it can run for any time.
+// Live wraps a server and traces only its latest step (its handling of one event). Unlike a Recorder, it keeps no
+// history, so the server can run indefinitely. The website's live cluster uses it to show the lines that ran.
 type Live struct {
 	sim.Server
-	// Ran has the statements of the latest step, in the order in which they first ran. It leaves out the
-	// kit's calls of GetState.
+	// Ran lists the statements of the latest step, in the order in which they first ran. It omits the calls of
+	// GetState with which the grader observes the server.
 	Ran []*Statement
 
 	code       *Code
-	stepping   bool
-	clock      int             // counts statements
-	stepStart  int             // the clock before the latest step
-	lastRan    []int           // the clock, by the number of a statement
-	isObserver map[uint32]bool // by goroutine: it began in GetState
+	stepping   bool            // a call of Step is in progress
+	clock      int             // number of statements executed so far
+	stepStart  int             // value of clock when the latest step began
+	lastRan    []int           // value of clock when each statement last ran, by statement number
+	isObserver map[uint32]bool // by goroutine address: whether the goroutine began in GetState
 
-	list    Variable
-	address uint64
-	cells   []*cell // of list
+	list    Variable // the slice that Elements reads
+	address uint64   // address of the server struct
+	cells   []*cell  // one for each field of the slice's elements
 }
 
-// Live follows a server of a module with probes. It reads the elements of one list, unless that is "".
+// Live starts tracing s, whose module must contain probes. list names the slice that [Live.Elements] reads, such as
+// "log", or is "" for none.
 func (c *Code) Live(s sim.Server, list Variable) *Live {
 	l := &Live{Server: s, code: c, list: list, lastRan: make([]int, len(c.Statements)), isObserver: map[uint32]bool{}}
 	s.(host.Probed).SetProbe(l.probe)
@@ -44,14 +46,18 @@ func (l *Live) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect,
 	return l.Server.Step(now, ev, fx)
 }
 
-// Setter returns the statement of the latest step that has given a changed variable its value, or nil.
+// Setter returns the last statement of the latest step that assigned to v, or nil. The caller must know that v changed
+// in that step.
 func (l *Live) Setter(v Variable) (last *Statement) {
 	for _, s := range l.Ran {
 		if s.Sets(v) != nil && (last == nil || l.lastRan[s.number] > l.lastRan[last.number]) {
 			last = s
 		}
 	}
-	for _, s := range l.Ran { // Go's table can lack the last assignment of an inlined function
+
+	// Go's line table can omit the last assignment of an inlined function. If no assignment was found, look directly
+	// after the statements that ran.
+	for _, s := range l.Ran {
 		if last == nil && s.next != nil && s.next.Sets(v) != nil {
 			return s.next
 		}
@@ -59,7 +65,8 @@ func (l *Live) Setter(v Variable) (last *Statement) {
 	return last
 }
 
-// Elements returns a field of each element of the list, as in a Version.
+// Elements returns one field, such as "Term", of every element of the traced slice. Values are converted to numbers as
+// described for [Variable].
 func (l *Live) Elements(field string) []int64 {
 	for _, c := range l.cells {
 		if strings.HasSuffix(string(c.name), "[]."+field) {
@@ -77,7 +84,8 @@ func (l *Live) probe(from host.Memory, number int, goroutine, sp uint32) {
 	case number == instrument.ProbeServer:
 		l.address, l.cells = m.findCells(uint64(sp) + wordSize)
 		l.cells = slices.DeleteFunc(l.cells, func(c *cell) bool {
-			return !strings.HasSuffix("."+string(c.name.List()), "."+string(l.list)) // after embedded structs
+			// Compare only the suffix, because the path may begin with the names of embedded structs.
+			return !strings.HasSuffix("."+string(c.name.List()), "."+string(l.list))
 		})
 	case number == instrument.ProbeIdle:
 		for _, c := range l.cells {
@@ -97,6 +105,7 @@ func (l *Live) recordBlock(goroutine uint32, block []*Statement) {
 	if isObserver {
 		return
 	}
+
 	for _, s := range block {
 		if l.lastRan[s.number] <= l.stepStart {
 			l.Ran = append(l.Ran, s)

@@ -1,5 +1,10 @@
 package exectrace
 
+// This file traces the contents of a key/value service's maps. After each statement that may store something, it reads
+// all maps from the server's memory and records the keys whose values changed.
+//
+// As in memory.go, a parameter t of type uint64 is the address of a type descriptor, and at is the address of a value.
+
 import (
 	"go/ast"
 	"maps"
@@ -14,13 +19,14 @@ import (
 
 // A Slot is a key in one of a service's maps.
 type Slot struct {
-	Path string // of the map, such as "shards.3.data"
-	Key  string // begins with # unless it is a string
+	Path string // field path from the server to the map, such as ".shards.3.data"
+	Key  string // keys that aren't strings have the prefix "#"
 }
 
 // Field returns the name of the field that holds the map.
 func (s Slot) Field() string {
 	for _, name := range slices.Backward(strings.Split(s.Path, ".")) {
+		// Skip slice indexes and map keys, which begin with a digit or with '#'.
 		if name != "" && name[0] > '9' {
 			return name
 		}
@@ -30,22 +36,25 @@ func (s Slot) Field() string {
 
 // Content is the value in a Slot. The zero Content stands for a missing key.
 type Content struct {
-	Text string // its longest string
-	All  string // all of its strings and numbers
+	Text string // the longest string in the value
+	All  string // all strings and numbers in the value, concatenated for comparisons
 }
 
-// A Change is a new value in a Slot. After a start, each Slot changes from the zero Content.
+// A Change records that a Slot got a new value. When a server starts or restarts, each of its slots changes from the
+// zero Content.
 type Change struct {
 	Slot
-	Server, At int
+	Server, At int // At is a position in the Trace
 	Old, New   Content
-	Boot       bool // the function that starts the server has written it
+	Boot       bool // the value was written by the function that starts the server
 }
 
-// changeIndex is the Variable whose versions are indexes of Tape.changes.
+// changeIndex is a pseudo-variable that gives each Change a position in the trace. Its values are indexes into
+// Trace.changes.
 const changeIndex Variable = "[]"
 
-// Changes returns the changes in the maps of all servers, in their order. See Recorder.Maps.
+// Changes returns the changes to the maps of all servers, in execution order. It is empty unless Recorder.Maps was
+// set.
 func (t *Trace) Changes() (list []Change) {
 	for server := range t.Servers {
 		for _, v := range t.history[variableKey{server, changeIndex}] {
@@ -58,7 +67,8 @@ func (t *Trace) Changes() (list []Change) {
 	return list
 }
 
-// Stores reports whether a statement assigns to more than local variables.
+// Stores reports whether the statement may modify a data structure: it assigns to something other than a plain
+// identifier, or calls Decode, delete or clear.
 func (s *Statement) Stores() bool {
 	var targets []ast.Expr
 	switch n := s.Node.(type) {
@@ -67,6 +77,7 @@ func (s *Statement) Stores() bool {
 	case *ast.IncDecStmt:
 		targets = []ast.Expr{n.X}
 	}
+
 	return s.Call("Decode", "delete", "clear") != nil || slices.ContainsFunc(targets, func(e ast.Expr) bool {
 		_, local := e.(*ast.Ident)
 		return !local
@@ -75,13 +86,14 @@ func (s *Statement) Stores() bool {
 
 // A mapWatcher follows the maps of one incarnation of a server.
 type mapWatcher struct {
-	roots     [][2]uint64 // the type and the address of each value with RPC handlers
-	slots     map[Slot]Content
-	skipped   map[uint64]bool // by struct type: it belongs to Raft or to a library
-	readsLeft int             // at how many more probes to read the maps
+	roots     [][2]uint64      // the type and the address of each value with RPC handlers
+	slots     map[Slot]Content // the contents at the last reading
+	skipped   map[uint64]bool  // by struct type: whether it belongs to Raft or to a library
+	readsLeft int              // number of upcoming probes at which the maps must be read
 }
 
-// watchMaps is called at each probe, before the probe's own marks.
+// watchMaps reads the maps if they may have changed. It is called at each probe, before the marks for that probe are
+// added.
 func (s *tracedServer) watchMaps(m memory, number int, sp uint32) {
 	w := &s.maps
 	boot := number == instrument.ProbeServer
@@ -91,16 +103,20 @@ func (s *tracedServer) watchMaps(m memory, number int, sp uint32) {
 		w.skipped = map[uint64]bool{}
 		w.readsLeft = 1
 	}
+
 	if w.readsLeft > 0 && w.roots != nil {
 		w.readsLeft--
 		s.readMaps(m, boot)
 	}
+
 	blocks := s.r.trace.blocks
 	if b := number - instrument.ProbeBlock; 0 <= b && b < len(blocks) && slices.ContainsFunc(blocks[b], (*Statement).Stores) {
-		w.readsLeft = 2 // a call finds the slot, and the next block fills it
+		// A map assignment spans two blocks: a runtime call finds the slot, and the next block fills it.
+		w.readsLeft = 2
 	}
 }
 
+// readMaps reads the server's maps, and records a Change for each slot that differs from the last reading.
 func (s *tracedServer) readMaps(m memory, boot bool) {
 	old := s.maps.slots
 	r := mapReader{memory: m, slots: map[Slot]Content{}, seen: map[uint64]bool{}, skipped: s.maps.skipped}
@@ -108,12 +124,15 @@ func (s *tracedServer) readMaps(m memory, boot bool) {
 		r.seen[root[1]] = true
 		r.read(root[0], root[1], "", 0, new(contentBuilder))
 	}
+
 	s.r.spend(r.work / 4)
-	if r.work > maxMapWork { // some keys would seem to be gone
+	if r.work > maxMapWork {
+		// The reading is incomplete, so the unread keys would appear to be deleted. End the trace instead.
 		s.r.trace.Full = true
 		s.r.ended = true
 		return
 	}
+
 	differ := map[Slot]bool{}
 	for _, side := range []map[Slot]Content{old, r.slots} {
 		for slot := range side {
@@ -122,6 +141,7 @@ func (s *tracedServer) readMaps(m memory, boot bool) {
 			}
 		}
 	}
+
 	t := &s.r.trace
 	for _, slot := range slices.SortedFunc(maps.Keys(differ), func(a, b Slot) int {
 		return strings.Compare(a.Path+" "+a.Key, b.Path+" "+b.Key)
@@ -133,24 +153,25 @@ func (s *tracedServer) readMaps(m memory, boot bool) {
 	s.maps.slots = r.slots
 }
 
-// More offsets in Go's packages internal/abi and internal/runtime/maps.
+// Byte offsets and flags from Go's packages internal/abi and internal/runtime/maps. memory.go has the others.
 const (
-	arrayLength  = 64
-	mapGroupSpan = 80 // in a map's type, followed by a slot's size, the element's offset, and flags
-	indirectKey  = 4
-	indirectElem = 8
-	tableGroups  = 16 // followed by their number minus 1
+	arrayLength  = 64 // in an array type: the length
+	mapGroupSpan = 80 // in a map type: the group size, followed by the slot size, the element offset and the flags
+	indirectKey  = 4  // flag: slots hold pointers to the keys
+	indirectElem = 8  // flag: slots hold pointers to the elements
+	tableGroups  = 16 // in a map's table: the pointer to the groups, followed by their number minus 1
 )
 
-// maxMapWork limits one reading of a server's maps. Each value counts as 1.
+// maxMapWork limits the work for one reading of a server's maps. Visiting a value costs about 1.
 const maxMapWork = 20_000
 
-// A mapReader reads the maps in a value, except for those of Raft.
+// A mapReader collects the slots of all maps that are reachable from a value. It skips the structs of Raft and of
+// libraries.
 type mapReader struct {
 	memory
 	slots   map[Slot]Content
-	seen    map[uint64]bool // the pointers that lead to the current value
-	skipped map[uint64]bool // see mapWatcher
+	seen    map[uint64]bool // the pointers that lead to the current value, to detect cycles
+	skipped map[uint64]bool // shared with mapWatcher.skipped
 	work    int
 }
 
@@ -158,19 +179,21 @@ type mapReader struct {
 type contentBuilder struct {
 	text    string
 	all     []byte
-	notData bool // it has a channel, a function or a map, so it is no data
+	notData bool // the value contains a channel, a function or a map, so it gets no Slot
 }
 
 func (v *contentBuilder) add(part string) { v.all = append(append(v.all, part...), 0) }
 
 var raftPackage = regexp.MustCompile(`(^|/)(raft1?|coreraft|guest)$`)
 
-// read adds the value of type t at an address to v, and its maps to the slots.
+// read adds the strings and numbers of a value to v, and the entries of its maps to r.slots.
 func (r *mapReader) read(t, at uint64, path string, depth int, v *contentBuilder) {
-	r.work += 1 + len(path)>>6 // a key is part of the path of everything below it
+	// Long paths cost extra, because a map key is copied into the path of every value below it.
+	r.work += 1 + len(path)>>6
 	if r.work > maxMapWork || depth > 2*maxDepth || at == 0 {
 		return
 	}
+
 	switch k := r.kind(t); {
 	case reflect.Bool <= k && k <= reflect.Uint64:
 		v.add(strconv.FormatInt(r.integer(at, r.word(t)), 10))
@@ -184,6 +207,7 @@ func (r *mapReader) read(t, at uint64, path string, depth int, v *contentBuilder
 	case k == reflect.Pointer:
 		r.readTarget(r.elem(t), r.word(at), path, depth, v)
 	case k == reflect.Interface:
+		// The first word is the dynamic type or, if the interface has methods, an itab that points to the type.
 		dynamic := r.word(at)
 		if methods := r.word(t + typeList + wordSize); methods > 0 {
 			dynamic = r.word(dynamic + wordSize)
@@ -205,6 +229,7 @@ func (r *mapReader) read(t, at uint64, path string, depth int, v *contentBuilder
 	}
 }
 
+// readTarget reads the value that a pointer refers to, unless the pointer closes a cycle.
 func (r *mapReader) readTarget(t, at uint64, path string, depth int, v *contentBuilder) {
 	if !r.seen[at] {
 		r.seen[at] = true
@@ -220,6 +245,7 @@ func (r *mapReader) readFields(t, at uint64, path string, depth int, v *contentB
 		skip = libraryPackage.MatchString(pkg) || raftPackage.MatchString(pkg)
 		r.skipped[t] = skip
 	}
+
 	for i := uint64(0); !skip && i < min(r.word(t+typeList+wordSize), maxCells); i++ {
 		field := r.word(t+typeList) + fieldSize*i
 		r.read(r.word(field+wordSize), at+r.word(field+2*wordSize), path+"."+r.name(r.word(field)), depth+1, v)
@@ -241,11 +267,13 @@ func (r *mapReader) readList(t, at, n uint64, path string, depth int, v *content
 	}
 }
 
-// readMap reads the groups of a map. A small map has one, and a large one has a directory of tables with several.
+// readMap reads all entries of a map. Go stores them in groups of eight slots. A small map points directly to its only
+// group, and a large map points to a directory of tables with several groups each.
 func (r *mapReader) readMap(t, at uint64, path string, depth int) {
 	if r.word(at) == 0 {
 		return
 	}
+
 	directory := r.word(at + mapGroup)
 	tables := r.word(at + mapGroup + wordSize)
 	if tables == 0 {
@@ -260,15 +288,19 @@ func (r *mapReader) readMap(t, at uint64, path string, depth int) {
 	}
 }
 
+// readGroup reads the entries in one group of a map. A group begins with one control byte per slot, whose top bit is
+// set if the slot is unused.
 func (r *mapReader) readGroup(t, group uint64, path string, depth int) {
 	r.work++
 	size := r.word(t + mapGroupSpan + wordSize)
 	offset := r.word(t + mapGroupSpan + 2*wordSize)
 	flags := r.integer(t+mapGroupSpan+3*wordSize, 4)
+
 	for i := range uint64(mapGroupSize) {
 		if empty := r.integer(group+i, 1) < 0; empty {
 			continue
 		}
+
 		keyAt := group + mapGroupSize + i*size
 		elemAt := keyAt + offset
 		if flags&indirectKey != 0 {
@@ -277,12 +309,14 @@ func (r *mapReader) readGroup(t, group uint64, path string, depth int) {
 		if flags&indirectElem != 0 {
 			elemAt = r.word(elemAt)
 		}
+
 		var key, elem contentBuilder
 		r.read(r.elem(t), keyAt, path, depth+1, &key)
 		name := strings.TrimSuffix(string(key.all), "\x00")
 		if r.kind(r.elem(t)) != reflect.String {
 			name = "#" + name
 		}
+
 		r.read(r.word(t+typeList), elemAt, path+".#"+strings.ReplaceAll(name, ".", ""), depth+1, &elem)
 		if !elem.notData {
 			r.slots[Slot{path, name}] = Content{elem.text, string(elem.all) + "."}

@@ -1,5 +1,11 @@
 package exectrace
 
+// This file reads a server's variables from its WebAssembly memory. It works like package reflect, but from outside
+// the program: it interprets the type descriptors that the Go compiler stores in the module.
+//
+// When a server starts, findCells walks its struct and creates a cell for each variable. After that, cell.update
+// rereads the variable cheaply. Throughout the file, t is the address of a type descriptor.
+
 import (
 	"bytes"
 	"encoding/binary"
@@ -12,26 +18,27 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/sandbox/host"
 )
 
-// memory reads values and Go's descriptions of their types, so no code runs in the server. Its content is
-// untrusted. Addresses outside of it read as zero.
+// memory reads values and type descriptors without running any code in the server. The contents are untrusted. Invalid
+// addresses read as zero.
 type memory struct{ host.Memory }
 
-// Offsets and sizes in Go's packages internal/abi and internal/runtime/maps.
+// Byte offsets and sizes from Go's packages internal/abi and internal/runtime/maps. The first word of a type
+// descriptor is the size of the type.
 const (
 	wordSize     = 8
-	typeKind     = 23
-	typeElem     = 48 // also a map's key, and a struct's package
-	typeList     = 56 // a struct's fields, an interface's methods, or a map's element
-	fieldSize    = 24 // name, type, offset
-	mapGroup     = 16 // followed by 0 if the map has only one
-	mapGroupSize = 8
+	typeKind     = 23 // in a type: its reflect.Kind
+	typeElem     = 48 // in a type: the element type; for a map the key type, and for a struct the package path
+	typeList     = 56 // in a type: a struct's fields, an interface's methods, or a map's element type
+	fieldSize    = 24 // size of a field descriptor, which holds a name, a type and an offset
+	mapGroup     = 16 // in a map: the pointer to its data; the next word is 0 if the data is a single group
+	mapGroupSize = 8  // number of slots in a group
 )
 
 // Limits for the variables of a server.
 const (
 	maxCells     = 100
 	maxDepth     = 7
-	maxReadBytes = 1 << 18 // bytes
+	maxReadBytes = 1 << 18 // a larger slice or string reads as empty
 )
 
 func (m memory) readBytes(address, n uint64) []byte {
@@ -60,11 +67,14 @@ func (m memory) kind(t uint64) reflect.Kind { return reflect.Kind(m.integer(t+ty
 func (m memory) elem(t uint64) uint64       { return m.word(t + typeElem) }
 func (m memory) name(at uint64) string      { return string(m.readBytes(at+2, uint64(m.integer(at+1, 1)))) }
 
-// A route is a list of offsets, with a pointer to follow between each two.
+// A route describes how to reach a value from a base address. It is a list of byte offsets, and a pointer is
+// dereferenced after each offset but the last. For example, {16, 8} leads to *(base+16) + 8.
 type route []uint64
 
+// plus returns a copy of r with n added to its last offset.
 func (r route) plus(n uint64) route { return append(slices.Clone(r[:len(r)-1]), r[len(r)-1]+n) }
 
+// follow returns the address that r leads to from a base address, or 0 if it meets a nil pointer.
 func (m memory) follow(address uint64, r route) uint64 {
 	for _, offset := range r[:len(r)-1] {
 		address = m.word(address + offset)
@@ -75,19 +85,19 @@ func (m memory) follow(address uint64, r route) uint64 {
 	return address + r[len(r)-1]
 }
 
-// A cell reads one Variable.
+// A cell holds the location and the latest value of one Variable.
 type cell struct {
 	name       Variable
-	listRoute  route  // from the server; nil for a single number
-	stride     uint64 // of a slice; 0 for a map
-	valueRoute route  // from the server, or from an element
+	listRoute  route  // leads from the server to the slice or map; nil for a single number
+	stride     uint64 // size of a slice element in bytes; 0 for a map
+	valueRoute route  // leads to the number from the server, or from a slice element
 	kind       reflect.Kind
 	size       uint64
 	// optional is set for a type such as *int, whose nil reads as 0.
 	optional bool
 
-	value []int64 // is only ever appended to, because the tape shares it
-	raw   []byte  // the slice's elements when they were last read
+	value []int64 // never modified in place, because the Trace shares its elements
+	raw   []byte  // the slice's bytes at the last reading
 }
 
 // A cellFinder looks for the variables of a server.
@@ -98,23 +108,25 @@ type cellFinder struct {
 	cells              []*cell
 }
 
-// findCells returns the address and the variables of the server in the interface at an address.
+// findCells takes the address of an interface value that holds a pointer to the server. It returns the address of the
+// server struct, and a cell for each of its variables.
 func (m memory) findCells(at uint64) (server uint64, cells []*cell) {
 	f := cellFinder{memory: m, server: m.word(at + wordSize), serverType: m.elem(m.word(at))}
 	f.walk(f.serverType, cell{valueRoute: route{0}}, 0)
 	return f.server, f.cells
 }
 
-// libraryPackage matches the packages whose structs have nothing of the student's.
+// libraryPackage matches the import paths of packages whose structs hold none of the student's state.
 var libraryPackage = regexp.MustCompile(`(^|/)(sync|labrpc|tester1?|rand|log|slog|zap|logrus|os|context|time)$`)
 
-// walk adds the variables in a value of type t, to which c leads.
+// walk adds a cell for each variable in a value of type t. c holds the name and the location of that value.
 func (f *cellFinder) walk(t uint64, c cell, depth int) {
 	f.visits++
 	tooMuch := f.visits > 20*maxCells || depth > maxDepth || len(f.cells) == maxCells
 	if leadsBack := depth > 0 && t == f.serverType; tooMuch || leadsBack {
 		return
 	}
+
 	c.kind, c.size = f.kind(t), f.word(t)
 	switch k, inList := c.kind, c.listRoute != nil; {
 	case reflect.Bool <= k && k <= reflect.Uint64, k == reflect.String, k == reflect.Interface && inList:
@@ -126,7 +138,9 @@ func (f *cellFinder) walk(t uint64, c cell, depth int) {
 	case k == reflect.Struct:
 		f.walkFields(t, c, depth)
 	case inList:
+		// Slices and maps inside the elements of a slice are not traced.
 	case k == reflect.Interface:
+		// The first word is the dynamic type or, if the interface has methods, an itab that points to the type.
 		dynamic := f.word(f.follow(f.server, c.valueRoute))
 		if methods := f.word(t + typeList + wordSize); methods > 0 {
 			dynamic = f.word(dynamic + wordSize)
@@ -153,10 +167,12 @@ func (f *cellFinder) walkFields(t uint64, c cell, depth int) {
 	if libraryPackage.MatchString(pkg) {
 		return
 	}
+
 	for i := range min(f.word(t+typeList+wordSize), maxCells) {
 		field := f.word(t+typeList) + fieldSize*i
 		d := c
 		d.valueRoute = c.valueRoute.plus(f.word(field + 2*wordSize))
+		// The private field of a type such as atomic.Int32 doesn't become part of the variable's name.
 		if pkg != "sync/atomic" {
 			d.name = Variable(strings.TrimPrefix(string(c.name)+"."+f.name(f.word(field)), "."))
 		}
@@ -164,7 +180,7 @@ func (f *cellFinder) walkFields(t uint64, c cell, depth int) {
 	}
 }
 
-// read returns the number in the server or in an element.
+// read returns the cell's current number. from is the address of the server or, for a list, of one element.
 func (c *cell) read(m memory, from uint64) int64 {
 	switch at := m.follow(from, c.valueRoute); {
 	case c.kind == reflect.String:
@@ -179,9 +195,10 @@ func (c *cell) read(m memory, from uint64) int64 {
 	return 0
 }
 
-const checksumBytes = 32 // bytes
+// checksumBytes is the length of the prefix that Checksum covers.
+const checksumBytes = 32
 
-// Checksum returns the number that stands for a text in a Variable.
+// Checksum returns the number that represents a string or a byte slice in a trace.
 func Checksum(text []byte) int64 {
 	return int64(crc32.ChecksumIEEE(text[:min(checksumBytes, len(text))]))
 }
@@ -190,8 +207,9 @@ func (m memory) textChecksum(at uint64) int64 {
 	return Checksum(m.readBytes(m.word(at), min(checksumBytes, m.word(at+wordSize))))
 }
 
-// update reads the variable again. It reports whether it has changed, and how many numbers that has cost.
+// update rereads the variable. It reports whether the value changed. cost is the count of newly stored numbers.
 func (c *cell) update(m memory, server uint64) (changed bool, cost int) {
+	// The new value consists of the first keep numbers of the old value, followed by tail.
 	var buffer [mapGroupSize]int64
 	keep, tail := 0, buffer[:0]
 	switch {
@@ -204,16 +222,21 @@ func (c *cell) update(m memory, server uint64) (changed bool, cost int) {
 		first := m.word(header)
 		size := m.word(header+wordSize) * c.stride
 		raw := m.readBytes(first, size)
-		rereadTargets := len(c.valueRoute) > 1 && size <= 8*wordSize // a few, whose targets may have changed
+
+		// If the slice only grew, decode just the new elements. Values behind pointers can change while the slice's
+		// bytes stay the same, so a short slice with pointers is always decoded in full.
+		rereadTargets := len(c.valueRoute) > 1 && size <= 8*wordSize
 		if bytes.HasPrefix(raw, c.raw) && !rereadTargets {
 			keep = len(c.value)
 		}
+
 		keptBytes := uint64(keep) * c.stride
 		c.raw = append(c.raw[:keptBytes], raw[keptBytes:]...)
 		for at := keptBytes; at+c.stride <= uint64(len(raw)); at += c.stride {
 			tail = append(tail, c.read(m, first+at))
 		}
 	}
+
 	if slices.Equal(c.value[keep:], tail) {
 		return false, 0
 	}
@@ -224,12 +247,14 @@ func (c *cell) update(m memory, server uint64) (changed bool, cost int) {
 	return true, len(tail)
 }
 
-// readSmallMap reads a map from the numbers of servers to ints. Such a map has a single group: a control byte for
-// each slot, and then the slots.
+// readSmallMap reads a map[int]int that is keyed by server ID into values, and returns values. Such a map fits into a
+// single group, which consists of one control byte per slot and then the slots. The result is nil if the map is empty
+// or larger.
 func (m memory) readSmallMap(at uint64, values []int64) []int64 {
 	if m.word(at) == 0 || m.word(at+mapGroup+wordSize) != 0 {
 		return nil
 	}
+
 	group := m.word(at + mapGroup)
 	for i := range uint64(mapGroupSize) {
 		slot := group + mapGroupSize + 2*wordSize*i

@@ -10,29 +10,33 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// A Recorder writes the Tape of one run. It is a sim.Watcher.
+// A Recorder builds the Trace of one run. It merges two sources: the simulator's records, which it gets as a
+// sim.Watcher, and the probes of the servers, which it gets through Wrap.
 type Recorder struct {
-	// OtherCost, unless it is nil, returns what the run itself has cost so far.
+	// OtherCost, if not nil, returns the cost of running the servers so far. It is included in Cost.
 	OtherCost func() int
-	// Maps makes it follow the maps of a service instead of the Variables. See Tape.Changes.
+	// Maps selects tracing a service's maps instead of its Variables. Trace.Changes returns the result.
 	Maps bool
-	// Only, unless it is nil, restricts the tape to these nodes and the messages to them.
+	// Only, if not nil, restricts the trace to the listed nodes and the messages sent to them.
 	Only []int
-	// Stacks makes it collect the stacks of all goroutines at the end, unless the tape is full by then.
+	// Stacks requests the stacks of all goroutines at the end of the trace. They are not collected if the cost limit
+	// is reached first.
 	Stacks bool
 
 	trace           Trace
 	until           sim.Time
 	limit           int
 	cost, otherCost int
-	recordsSeen     int // records
+	recordsSeen     int
 	ended           bool
-	running         map[int]sim.Server
+	running         map[int]sim.Server // the servers that are up, by node ID
 
-	// A server finishes a step before the simulation carries out its effects, and a crash can come between
-	// two of them. So the marks of a step wait here.
+	// pending holds the marks of the current step that are not in the trace yet. A server runs a whole step before the
+	// simulator carries out the step's effects, such as sends and saves, and a crash can come between two effects. So
+	// each effect has a placeholder of kind Recorded here, and the marks before it move to the trace only when the
+	// effect's record arrives.
 	pending         []Mark
-	writes          []write
+	writes          []write // the values for the pending marks of kind Wrote
 	lastGoroutineID int32
 }
 
@@ -41,12 +45,14 @@ type write struct {
 	value []int64
 }
 
+// Costs, in the units of Recorder.Cost.
 const (
-	recordCost   = 16
-	bytesPerCost = 32
+	recordCost   = 16 // the cost of keeping one record
+	bytesPerCost = 32 // the number of stored bytes that cost 1
 )
 
-// NewRecorder returns a Recorder that stops at a violation, after a time, or at a limit for its Cost.
+// NewRecorder returns a Recorder that stops at the first violation, after the virtual time until, or when its Cost
+// exceeds limit.
 func NewRecorder(code *Code, servers int, until sim.Time, limit int) *Recorder {
 	t := Trace{
 		Code: code, Servers: servers, Stacks: map[int]string{}, Exited: map[int32]bool{}, ServerTypes: map[int]string{},
@@ -55,16 +61,16 @@ func NewRecorder(code *Code, servers int, until sim.Time, limit int) *Recorder {
 	return &Recorder{trace: t, until: until, limit: limit, running: map[int]sim.Server{}}
 }
 
-// Cost counts probes, records and data, in units that each take about as long as a probe.
+// Cost returns the work spent so far on probes, records and data. One unit takes about as long as one probe.
 func (r *Recorder) Cost() int { return r.cost + r.otherCost }
 
 // Full reports whether the Recorder has reached its limit.
 func (r *Recorder) Full() bool { return r.trace.Full }
 
-// Tape returns the tape after the run.
+// Tape returns the execution trace. Call it after the run.
 func (r *Recorder) Tape() *Trace { return &r.trace }
 
-// Wrap returns the factory for the run. factory must be for a module with probes.
+// Wrap returns a factory whose servers report to r. The module behind factory must contain probes.
 func (r *Recorder) Wrap(factory sim.Factory) sim.Factory {
 	return func(node, incarnation int, seed uint64) sim.Server {
 		s := &tracedServer{Server: factory(node, incarnation, seed), r: r, node: node, goroutines: map[uint32]int32{}}
@@ -80,12 +86,14 @@ func (r *Recorder) Watch(rec *sim.Record) {
 	if r.ended {
 		return
 	}
+
 	t := &r.trace
 	mark := Mark{Kind: Recorded, Server: uint8(rec.Node), index: int32(len(r.trace.records))}
 	t.End = min(rec.T, r.until)
 	if rec.Kind == sim.RecCrash || rec.Kind == sim.RecFault {
 		delete(r.running, rec.Node)
 	}
+
 	switch {
 	case rec.Kind == sim.RecViolation || rec.T > r.until:
 		r.flush()
@@ -98,21 +106,25 @@ func (r *Recorder) Watch(rec *sim.Record) {
 	case !r.tracesNode(rec.Node) && (rec.Kind != sim.RecSend || !r.tracesNode(rec.Peer)):
 		return
 	case rec.Kind == sim.RecObserve && rec.Status == nil, rec.Kind == sim.RecSend && rec.Peer < 0:
-		return // a trace may come from anybody
+		// The record is malformed. Records can come from a trace file, which is untrusted.
+		return
 	case rec.Kind == sim.RecPrint:
 		t.Prints = append(t.Prints, *rec)
 		return
 	case rec.Kind == sim.RecCrash && rec.Flag:
+		// The server crashed during a step, so the rest of that step never happened.
 		r.pending = nil
 	default:
 		mark.Goroutine = r.flush()
 	}
+
 	kept := record{*rec, len(t.Marks), r.recordsSeen - 1}
 	if rec.Status != nil {
 		kept.Status = new(*rec.Status)
 	}
 	t.Marks = append(t.Marks, mark)
 	t.records = append(t.records, kept)
+
 	if r.OtherCost != nil {
 		r.otherCost = r.OtherCost()
 	}
@@ -131,7 +143,7 @@ func (r *Recorder) collectStacks() {
 	}
 }
 
-// Write adds a step in which a server changes some variables. It is for tapes that tests write by hand.
+// Write adds a step in which a server sets the given variables. Tests use it to build traces by hand.
 func (r *Recorder) Write(node int, values map[Variable][]int64) {
 	s := &tracedServer{r: r, node: node, goroutine: 1}
 	for _, name := range slices.Sorted(maps.Keys(values)) {
@@ -150,7 +162,8 @@ func (r *Recorder) spend(cost int) {
 	}
 }
 
-// flush moves the pending marks before the next effect to the tape. It returns the effect's goroutine.
+// flush moves pending marks to the trace, up to the placeholder of the next effect. It returns the ID of the goroutine
+// that caused that effect, or 0 if no effect is pending.
 func (r *Recorder) flush() (goroutine int32) {
 	t := &r.trace
 	for i, m := range r.pending {
@@ -165,23 +178,24 @@ func (r *Recorder) flush() (goroutine int32) {
 		}
 		t.Marks = append(t.Marks, m)
 	}
+
 	r.pending = r.pending[:0]
 	r.writes = r.writes[:0]
 	return 0
 }
 
-// tracedServer watches one incarnation of a server.
+// A tracedServer wraps one incarnation of a server and turns its probes into marks.
 type tracedServer struct {
 	sim.Server
 	r    *Recorder
 	node int
 
-	address    uint64
+	address    uint64 // address of the server struct
 	cells      []*cell
 	maps       mapWatcher
-	goroutines map[uint32]int32 // by address
-	goroutine  int32            // at the last probe
-	cellsStale bool             // the student's code has run since the cells were read
+	goroutines map[uint32]int32 // maps the address of a goroutine to its ID
+	goroutine  int32            // ID of the goroutine that hit the last probe
+	cellsStale bool             // the student's code ran after the cells were last read
 }
 
 func (s *tracedServer) isTraced() bool { return !s.r.ended && s.r.tracesNode(s.node) }
@@ -198,7 +212,8 @@ func (s *tracedServer) mark(kind Kind, index int32) {
 	s.r.pending = append(s.r.pending, Mark{Kind: kind, Server: uint8(s.node), Goroutine: s.goroutine, index: index})
 }
 
-// markBlock adds the statements of a block. A statement that continues from the block before keeps its one mark.
+// markBlock adds a mark for each statement of a basic block. A statement that continues from the previous block gets
+// no second mark.
 func (s *tracedServer) markBlock(block int) {
 	for i, statement := range s.r.trace.blocks[block] {
 		if n := len(s.r.pending); n > 0 {
@@ -207,6 +222,7 @@ func (s *tracedServer) markBlock(block int) {
 				continue
 			}
 		}
+
 		s.mark(Ran, statement.number)
 		added := &s.r.pending[len(s.r.pending)-1]
 		added.InBlock = i > 0
@@ -214,21 +230,27 @@ func (s *tracedServer) markBlock(block int) {
 	}
 }
 
+// probe handles one probe. number identifies the probe, goroutine is the address of the running goroutine, and sp is
+// its stack pointer.
 func (s *tracedServer) probe(from host.Memory, number int, goroutine, sp uint32) {
 	if !s.isTraced() {
 		return
 	}
+
+	// Look for changes before updating s.goroutine, because the previous block made them.
 	m, r := memory{from}, s.r
 	if r.Maps {
 		s.watchMaps(m, number, sp)
 	} else if s.cellsStale {
 		s.readCells(m)
 	}
+
 	s.goroutine = s.goroutines[goroutine]
 	if s.goroutine == 0 {
 		r.lastGoroutineID++
 		s.goroutine, s.goroutines[goroutine] = r.lastGoroutineID, r.lastGoroutineID
 	}
+
 	switch block := number - instrument.ProbeBlock; {
 	case number == instrument.ProbeEffect:
 		s.mark(Recorded, 0)
@@ -244,11 +266,13 @@ func (s *tracedServer) probe(from host.Memory, number int, goroutine, sp uint32)
 	}
 }
 
-// findCells finds the variables of the server in the interface at an address.
+// findCells locates the server's variables and records their initial values. at is the address of an interface value
+// that holds the server.
 func (s *tracedServer) findCells(m memory, at uint64) {
 	address, cells := m.findCells(at)
 	name := s.r.trace.findDeclaringStruct(cells)
-	if s.r.Only != nil && name == "" { // the Raft below a service, whose code has no probes
+	if s.r.Only != nil && name == "" {
+		// The struct isn't declared in the traced code. This happens for the Raft underneath a service.
 		return
 	}
 
@@ -278,7 +302,7 @@ func (s *tracedServer) readCells(m memory) {
 			s.markWrite(c)
 			s.r.spend(1 + numbers*wordSize/bytesPerCost)
 		}
-		s.r.cost += len(c.raw) >> 13 // for comparing them
+		s.r.cost += len(c.raw) >> 13 // the cost of comparing a slice with its old bytes
 	}
 }
 

@@ -1,5 +1,8 @@
 package exectrace
 
+// This file analyzes single statements of the student's code: their conditions, calls and assignments. It has no type
+// information, so it identifies variables and functions by name.
+
 import (
 	"go/ast"
 	"go/token"
@@ -8,21 +11,22 @@ import (
 	"strings"
 )
 
-// A Statement is a simple statement, or the head of one that contains others.
+// A Statement is a simple statement, or the header of a compound statement such as if or for. The statements in the
+// body are separate Statements.
 type Statement struct {
 	Node     ast.Stmt
 	Function *ast.FuncDecl
-	Parent   *Statement // contains it; nil at the top of Function
-	Tests    bool       // it has a condition or a comparison
+	Parent   *Statement // the enclosing statement; nil at the top level of Function
+	Tests    bool       // whether the statement contains a condition or a comparison
 	Calls    []*ast.CallExpr
-	Names    []string // see Names
+	Names    []string // the identifiers that it mentions; fields and methods begin with a dot
 
-	number      int32
-	parts       []ast.Node
+	number      int32      // index in Code.Statements
+	parts       []ast.Node // the syntax of the statement without its body
 	assignments []assignment
-	prev, next  *Statement // in the same list
-	hasBody     bool       // it contains other statements
-	isNoise     bool       // it only prints, or does nothing
+	prev, next  *Statement // the neighbors within the same braces or case
+	hasBody     bool
+	isNoise     bool // the statement only prints or does nothing, so traces omit it
 }
 
 type assignment struct {
@@ -80,18 +84,22 @@ func newStatement(n ast.Stmt) (s *Statement, inner []ast.Stmt) {
 		s.parts = []ast.Node{n}
 		s.hasBody = false
 	}
+
 	s.Names = Names(s.parts...)
 	s.Inspect(s.analyzeNode)
-	if s.Calls != nil && exitFuncName.MatchString(Callee(s.Calls[0])) { // it has a format, but does more than print
+
+	// A call such as log.Fatalf looks like a print, but it also ends the program.
+	if s.Calls != nil && exitFuncName.MatchString(Callee(s.Calls[0])) {
 		s.isNoise = false
 	}
 	return s, inner
 }
 
-// analyzeNode records what a part of the statement does.
+// analyzeNode records the assignment, comparison or call in one syntax node of the statement.
 func (s *Statement) analyzeNode(n ast.Node) {
 	assign := func(to, value ast.Expr) { s.assignments = append(s.assignments, assignment{Name(to), to, value}) }
 	_, onlyCalls := s.Node.(*ast.ExprStmt)
+
 	switch n := n.(type) {
 	case *ast.AssignStmt:
 		for i, to := range n.Lhs {
@@ -106,6 +114,7 @@ func (s *Statement) analyzeNode(n ast.Node) {
 	case *ast.BinaryExpr:
 		s.Tests = s.Tests || n.Op.Precedence() <= token.EQL.Precedence()
 	case *ast.BasicLit:
+		// A call with a format string is assumed to be debugging output.
 		s.isNoise = s.isNoise || (onlyCalls && n.Kind == token.STRING && strings.Contains(n.Value, "%"))
 	case *ast.CallExpr:
 		s.Calls = append(s.Calls, n)
@@ -113,13 +122,16 @@ func (s *Statement) analyzeNode(n ast.Node) {
 		if len(n.Args) == 0 || !storeFuncName.MatchString(Callee(n)) {
 			break
 		}
+
+		// Treat the call as an assignment. The target is the first argument, as in atomic.StoreInt32(&x, 1), or the
+		// receiver, as in x.Store(1).
 		to := n.Args[0]
 		method, ok := n.Fun.(*ast.SelectorExpr)
 		setsReceiver := ok && Name(method.X) != "atomic" && Callee(n) != "Decode"
 		if onlyCalls && setsReceiver {
 			to = method.X
 		} else if Callee(n) == "Add" {
-			break // to a time
+			break // probably time.Time.Add, which assigns nothing
 		}
 		assign(to, n.Args[len(n.Args)-1])
 	}
@@ -131,7 +143,8 @@ func (s *Statement) Next() *Statement { return s.next }
 // InPrinter reports whether the statement is in a function for debugging output, such as DPrintf.
 func (s *Statement) InPrinter() bool { return printFuncName.MatchString(s.Function.Name.Name) }
 
-// Inspect calls f for each node of the statement, except for those within function literals.
+// Inspect calls f for each syntax node of the statement. It doesn't descend into the statement's body or into function
+// literals.
 func (s *Statement) Inspect(f func(ast.Node)) { inspect(s.parts, f) }
 
 func inspect(parts []ast.Node, f func(ast.Node)) {
@@ -149,7 +162,8 @@ func inspect(parts []ast.Node, f func(ast.Node)) {
 	}
 }
 
-// Names returns the names in some code. Those of fields and methods begin with a dot.
+// Names returns the identifiers in the given syntax. Fields and methods begin with a dot, so rf.term yields ".term"
+// and "rf".
 func Names(code ...ast.Node) (names []string) {
 	selected := map[*ast.Ident]bool{}
 	inspect(code, func(n ast.Node) {
@@ -204,7 +218,8 @@ func (s *Statement) Uses(fields ...string) bool {
 	return slices.ContainsFunc(s.Names, func(n string) bool { return n[0] == '.' && slices.Contains(fields, n[1:]) })
 }
 
-// Assigns returns the value that the statement gives to a variable, or nil. name is a result of Name.
+// Assigns returns the expression that the statement assigns to the named variable, or nil. name has the form that Name
+// returns, such as "x" or ".term".
 func (s *Statement) Assigns(name string) ast.Expr {
 	for _, a := range s.assignments {
 		if a.name == name && name != "" {
@@ -214,7 +229,8 @@ func (s *Statement) Assigns(name string) ast.Expr {
 	return nil
 }
 
-// Sets returns the value that the statement gives to a Variable or to a field on its path, or nil.
+// Sets returns the expression that the statement assigns to any field in v's path, or nil. For example, an assignment
+// to rf.log sets "log[].Term".
 func (s *Statement) Sets(v Variable) ast.Expr {
 	for field := range strings.SplitSeq(string(v), ".") {
 		if value := s.Assigns("." + strings.TrimSuffix(field, "[]")); value != nil {
@@ -224,8 +240,8 @@ func (s *Statement) Sets(v Variable) ast.Expr {
 	return nil
 }
 
-// SetsOwn is stricter than Sets. It reports whether the statement assigns to the Variable's last field, and in a method
-// only through the receiver. So reply.Term = rf.Term doesn't count.
+// SetsOwn is a stricter form of Sets. It reports whether the statement assigns to the last field in v's path. In a
+// method, the target must also mention the receiver, so reply.Term = rf.Term doesn't count.
 func (s *Statement) SetsOwn(v Variable) bool {
 	return slices.ContainsFunc(s.assignments, func(a assignment) bool {
 		if a.name != "."+v.Field() {

@@ -9,7 +9,8 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// A Trace is a run as a list of marks. A position is an index of that list, and -1 stands for none.
+// A Trace is the execution trace of one run. Marks lists everything that happened, in order. The methods identify a
+// point in the run by its position, which is an index into Marks. The position -1 means "none".
 type Trace struct {
 	*Code
 	Servers   int
@@ -17,31 +18,37 @@ type Trace struct {
 	Variables []Variable // in the order of their declarations
 	Prints    []sim.Record
 	End       sim.Time
-	Full      bool // the run went on after End
+	Full      bool // recording hit its cost limit, so the run continued after End
 
-	// Stacks has the dumps of the nodes that run at End. See Recorder.Stacks.
+	// Stacks maps each node that is up at End to its goroutine dump. It is empty unless Recorder.Stacks was set.
 	Stacks map[int]string
 	// Exited is the set of IDs of the goroutines that have ended.
 	Exited map[int32]bool
-	// ServerTypes has the name of the struct that holds each server's Variables, if it is known.
+	// ServerTypes maps a server's ID to the name of the struct type that holds its Variables, or to "" if the type is
+	// unknown.
 	ServerTypes map[int]string
 
-	violated bool
+	violated bool // the trace ends with a violation
 	records  []record
 	changes  []Change
-	optional map[Variable]bool // see cell
+	optional map[Variable]bool // variables of a type such as *int, for which 0 may mean nil
 	kinds    map[Variable]reflect.Kind
 	history  map[variableKey][]Version
 }
 
-// A Mark is something that happened on a server.
+// A Mark is one entry of a Trace, such as the execution of a statement or the change of a variable.
 type Mark struct {
-	Kind         Kind
-	Server       uint8
-	InBlock      bool  // the statement is in the same block of code as the one before it
-	RunsInParent bool  // the statement doesn't run here: see Code.runsInParent
-	Goroutine    int32 // unique within the run
-	index        int32 // of the statement, record or pending write
+	Kind   Kind
+	Server uint8
+
+	// InBlock is set if the statement is in the same basic block as the previous mark.
+	InBlock bool
+	// RunsInParent is set for a spurious mark. The blocks of "go func() { ... }()" also list the go statement and its
+	// neighbors, although the parent goroutine runs those.
+	RunsInParent bool
+
+	Goroutine int32 // an ID that is unique within the run
+	index     int32 // into Code.Statements, Trace.records or Recorder.writes, depending on Kind
 }
 
 // Kind is the type of a Mark.
@@ -50,19 +57,20 @@ type Kind uint8
 // The kinds of marks.
 const (
 	Ran      Kind = iota // a statement is about to run
-	Wrote                // a variable has changed
-	Recorded             // an event or an effect
-	Idle                 // a step has ended
+	Wrote                // a variable changed
+	Recorded             // the simulator emitted a record, for example for a message or a save
+	Idle                 // the server finished a step
 )
 
 type record struct {
 	sim.Record
-	at     int
-	number int // among all records of the run
+	at     int // position of its mark
+	number int // index among all records of the run, including those that the Trace omits
 }
 
-// A Variable is the path to a number or a list of numbers in a server, such as "log[].Term". Strings and
-// bytes count as their checksums, and an interface as the int or string in it. Empty ones are 0.
+// A Variable is a field path in the server struct, such as "currentTerm" or "log[].Term". Its value is a number or, if
+// the path contains "[]", one number per element. Strings and byte slices are represented by their Checksum, and an
+// interface by the int or string that it holds. Empty and nil values are 0.
 type Variable string
 
 // IsList reports whether v has a number for each element of a slice or map.
@@ -73,7 +81,8 @@ func (v Variable) Field() string {
 	return strings.TrimSuffix(string(v[strings.LastIndexByte(string(v), '.')+1:]), "[]")
 }
 
-// List returns the path to the slice that v is in.
+// List returns the path of the slice or map that contains v, such as "log" for "log[].Term". If v isn't a list, it
+// returns v.
 func (v Variable) List() Variable {
 	list, _, _ := strings.Cut(string(v), "[]")
 	return Variable(list)
@@ -84,7 +93,7 @@ type variableKey struct {
 	name   Variable
 }
 
-// A Version is the value of a variable from a position on.
+// A Version is the value that a variable has from position At until its next change.
 type Version struct {
 	At    int
 	Value []int64
@@ -98,14 +107,14 @@ func (v Version) Element(i int) int64 {
 	return v.Value[i]
 }
 
-// Versions returns the values that a variable has had up to a position. The first one after each start is
-// that from the end of Make.
+// Versions returns the successive values of a variable up to and including a position. Variables are first read when
+// the server's constructor (Make) returns, so changes during startup are not included.
 func (t *Trace) Versions(server int, v Variable, at int) []Version {
 	h := t.history[variableKey{server, v}]
 	return h[:sort.Search(len(h), func(i int) bool { return h[i].At > at })]
 }
 
-// Version returns the value of a variable at a position. If it has none, At is -1.
+// Version returns the value of a variable at a position. If the variable has no value yet, the result's At is -1.
 func (t *Trace) Version(server int, v Variable, at int) Version {
 	if h := t.Versions(server, v, at); len(h) > 0 {
 		return h[len(h)-1]
@@ -134,7 +143,7 @@ func (t *Trace) Record(at int) *sim.Record {
 	return &t.records[t.Marks[at].index].Record
 }
 
-// Broke reports whether the run has broken a property right after the record at a position.
+// Broke reports whether a property was violated immediately after the record at a position.
 func (t *Trace) Broke(at int) bool {
 	last := t.records[len(t.records)-1]
 	return t.violated && last.at == at && last.T == t.End
@@ -148,7 +157,7 @@ func (t *Trace) Time(at int) sim.Time {
 	return 0
 }
 
-// Since returns the first position at or after a time.
+// Since returns the first position at or after a time, or len(t.Marks) if there is none.
 func (t *Trace) Since(time sim.Time) int {
 	if n := sort.Search(len(t.records), func(i int) bool { return t.records[i].T >= time }); n < len(t.records) {
 		return t.records[n].at
@@ -156,7 +165,8 @@ func (t *Trace) Since(time sim.Time) int {
 	return len(t.Marks)
 }
 
-// Of returns the position of a record, by its number in the trace. If the tape lacks it, it takes the next one.
+// Of returns the position of the run's record with the given number. If t omits that record, it returns the position
+// of the next record, or len(t.Marks) if there is none.
 func (t *Trace) Of(number int) int {
 	if n := sort.Search(len(t.records), func(i int) bool { return t.records[i].number >= number }); n < len(t.records) {
 		return t.records[n].at
@@ -164,7 +174,7 @@ func (t *Trace) Of(number int) int {
 	return len(t.Marks)
 }
 
-// Numbered is like Of, but returns -1 if the tape lacks the record.
+// Numbered returns the position of the run's record with the given number, or -1 if t omits that record.
 func (t *Trace) Numbered(number int) int {
 	if at := t.Of(number); at < len(t.Marks) && t.records[t.Marks[at].index].number == number {
 		return at
@@ -172,7 +182,7 @@ func (t *Trace) Numbered(number int) int {
 	return -1
 }
 
-// First returns the position of the first record from a position on that ok accepts, or -1.
+// First returns the position of the first record at or after from that satisfies ok, or -1.
 func (t *Trace) First(from int, ok func(rec *sim.Record, at int) bool) int {
 	for i := range t.records {
 		if r := &t.records[i]; r.at >= from && ok(&r.Record, r.at) {
@@ -182,10 +192,11 @@ func (t *Trace) First(from int, ok func(rec *sim.Record, at int) bool) int {
 	return -1
 }
 
-// largeNumber is the size from which a number is usually a time or a random ID.
+// largeNumber is the threshold above which values aren't shown, because they are usually times or random IDs.
 const largeNumber = 1_000_000
 
-// Format returns the value of a number, a flag or a short slice of them. It returns "" for anything else.
+// Format formats an integer, a bool, or a short slice of either. It returns "" for other types, for very large
+// numbers, and for a pointer that may be nil.
 func (t *Trace) Format(v Variable, version Version) string {
 	const longest = 9 // elements
 	kind := t.kinds[v]
@@ -204,24 +215,29 @@ func (t *Trace) Format(v Variable, version Version) string {
 			texts = append(texts, strconv.FormatInt(n, 10))
 		}
 	}
+
 	if v.IsList() {
 		return "[" + strings.Join(texts, " ") + "]"
 	}
 	return texts[0]
 }
 
-// Difference describes the first difference between two values of a variable. name may be that of an element, or end
-// in .len. It is "" if only texts or large numbers differ. The tape has only checksums of texts, and large
-// numbers are usually times.
+// Difference describes the first difference between two values of v. name is the part that differs, such as "term",
+// "log[3].Term" or "log.len".
+//
+// All results are "" if only strings, interfaces or very large numbers differ. The trace stores only checksums of
+// strings, and very large numbers are usually times.
 func (t *Trace) Difference(v Variable, a, b Version) (name, before, after string) {
 	if len(a.Value) != len(b.Value) && t.kinds[v] != reflect.Map {
 		return string(v.List()) + ".len", strconv.Itoa(len(a.Value)), strconv.Itoa(len(b.Value))
 	}
+
 	for i := range min(len(a.Value), len(b.Value)) {
 		x, y := a.Value[i], b.Value[i]
 		if x == y {
 			continue
 		}
+
 		name = strings.Replace(string(v), "[]", "["+strconv.Itoa(i)+"]", 1)
 		switch kind := t.kinds[v]; {
 		case kind == reflect.String, kind == reflect.Interface, max(x, y) >= largeNumber:
@@ -242,8 +258,7 @@ func (t *Trace) StepEnd(at int) int {
 	return at
 }
 
-// Last returns the position of the last statement from one position to another that a server ran and that
-// ok accepts.
+// Last returns the position of the last statement in the range [from, to] that ran on server and satisfies ok, or -1.
 func (t *Trace) Last(server, from, to int, ok func(*Statement) bool) int {
 	for at := min(to, len(t.Marks)-1); at >= max(from, 0); at-- {
 		if m := t.Marks[at]; m.Kind == Ran && int(m.Server) == server && ok(t.Statements[m.index]) {

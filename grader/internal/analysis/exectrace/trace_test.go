@@ -30,8 +30,10 @@ func TestBlocksGetTheStatementsThatGoDoesNotList(t *testing.T) {
 		at := func(n int) instrument.Line { return instrument.Line{File: "lab/raft.go", Line: n} }
 		return instrument.Block{Function: head, Head: at(head), Lines: []instrument.Line{at(line)}}
 	}
+
 	c := parseSource()
 	c.SetBlocks([]instrument.Block{block(2, 4), block(2, 4), block(2, 5), block(2, 8), block(2, 10), block(10, 10)})
+
 	got := make([][]int, len(c.blocks))
 	for i, statements := range c.blocks {
 		for _, s := range statements {
@@ -42,6 +44,7 @@ func TestBlocksGetTheStatementsThatGoDoesNotList(t *testing.T) {
 	if want := [][]int{{3, 4}, {4}, {5, 6}, {7}, {10}, {10}}; !reflect.DeepEqual(got, want) {
 		t.Fatalf("got the lines %v, want %v", got, want)
 	}
+
 	for block, v := range map[int]Variable{0: "term", 3: "role", 5: "log.entries[].Term"} {
 		if s := c.blocks[block][0]; s.Sets(v) == nil || s.Sets("commit") != nil || c.blocks[4][0].Sets(v) != nil {
 			t.Errorf("block %d should be the one that sets %s, and nothing else", block, v)
@@ -55,6 +58,7 @@ func TestCrashCutsOffTheRestOfAStep(t *testing.T) {
 	r.Watch(&sim.Record{Kind: sim.RecSave})
 	r.Watch(&sim.Record{Kind: sim.RecCrash, Flag: true})
 	r.Watch(&sim.Record{Kind: sim.RecViolation})
+
 	if want := []Mark{{Kind: Ran}, {Kind: Recorded, Goroutine: 7}, {Kind: Recorded, index: 1}}; !slices.Equal(r.Tape().Marks, want) {
 		t.Errorf("got %v, want %v", r.Tape().Marks, want)
 	}
@@ -69,29 +73,34 @@ func (m plainMemory) Read(address, n uint32) []byte {
 	return m[address:][:n]
 }
 
-// A program can leave anything in its memory.
+// A student's program can put anything into its memory, so reading random contents must not panic or hang.
 func TestAnyMemoryCanBeRead(t *testing.T) {
 	const size = 2048
 	cells := 0
 	for seed := range uint64(1000) {
 		rng := rand.New(rand.NewPCG(seed, 0))
 		m := make(plainMemory, size)
+		// Fill the memory with aligned pointers. Half of the words also get a reflect.Kind in their top byte, so that
+		// they can pass as part of a type descriptor.
 		scramble := func() {
 			for at := 0; at < size; at += wordSize {
 				binary.LittleEndian.PutUint64(m[at:], rng.Uint64N(size)&^7|rng.Uint64N(2)*(18+rng.Uint64N(8))<<56)
 			}
 		}
+
 		s := &tracedServer{r: NewRecorder(parseSource(), 1, sim.Never, 1000)}
 		scramble()
 		s.findCells(memory{m}, wordSize)
 		scramble()
 		s.readCells(memory{m})
 		s.watchMaps(memory{m}, instrument.ProbeServer, 0)
+
 		cells += len(s.cells)
 		if len(s.cells) > maxCells {
 			t.Fatalf("seed %d: %d variables", seed, len(s.cells))
 		}
 	}
+
 	if cells == 0 {
 		t.Error("no memory had a variable")
 	}

@@ -10,19 +10,21 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// The percentage of samples with which a variable must agree. None is 100, because the program has a bug, and a
-// variable can change again before its message leaves. The more often it can, the lower the percentage. All are
-// above 50, so that two variables which mostly differ can't both agree.
+// The minimum percentage of samples with which a variable must agree for its role to be confirmed. None is 100,
+// because the program has a bug, and because a variable can change between building a message and sending it. The more
+// often that happens, the lower the threshold. All are above 50, so that two variables that mostly differ can't both
+// be confirmed.
 const (
-	minRoleAgreement   = 98 // GetState reads it under the lock
-	minTermAgreement   = 95 // likewise, but a lost term is a common bug
+	minRoleAgreement   = 98 // GetState reads the role under the lock
+	minTermAgreement   = 95 // also read under the lock, but losing the term is a common bug
 	minBaseAgreement   = 95 // snapshots are rare
-	minVoteAgreement   = 80 // a newer term clears it
-	minCommitAgreement = 70 // it can be ahead of both requests and applyCh
-	minMatchAgreement  = 60 // late replies rightly don't change it
+	minVoteAgreement   = 80 // a newer term clears the vote
+	minCommitAgreement = 70 // commitIndex can be ahead of both the requests and applyCh
+	minMatchAgreement  = 60 // a correct leader ignores late replies
 )
 
-// Infer compares the variables of a program with what it has done in some runs.
+// Infer determines the roles of a program's variables by comparing their values with the servers' visible behavior in
+// the given runs.
 func Infer(traces []*exectrace.Trace, messageSchema *schema.Schema) *Roles {
 	var all variables
 	var seen samples
@@ -32,16 +34,20 @@ func Infer(traces []*exectrace.Trace, messageSchema *schema.Schema) *Roles {
 			all = t.Variables
 		}
 	}
+
 	r := &Roles{
 		Layout: inferLayout(all, seen.entries, messageSchema.EntryTerm()), SameIndexes: seen.sameIndexes > 0 && seen.otherIndexes == 0,
 		anyAccepted: seen.anyAccepted,
 	}
+
 	n := &r.Named
 	r.Term, n.Term = all.numbers(termNames.likely...).confirm(minTermAgreement, seen.terms)
 	r.Vote, n.Vote = all.numbers(VoteNames.likely...).confirm(minVoteAgreement, seen.votes)
 	r.Commit, n.Commit = all.numbers(CommitNames.likely...).confirm(minCommitAgreement, seen.leaderCommits, seen.applied)
 	r.Match, n.Match = all.lists(matchNames.likely...).confirm(minMatchAgreement, seen.matches)
 	r.inferRole(all.numbers(roleNames.likely...), seen.roles)
+
+	// The remaining roles have no samples, so they come from the log's layout or from names alone.
 	n.Applied = all.numbers(appliedNames.likely...).first()
 	n.Next = all.lists(nextNames.likely...).first()
 	n.Snapshot = all.numbers(snapshotNames.likely...).first()
@@ -54,7 +60,8 @@ func Infer(traces []*exectrace.Trace, messageSchema *schema.Schema) *Roles {
 	return r
 }
 
-// inferRole finds the variable that has one value exactly when GetState says that the server leads.
+// inferRole finds the variable that has a particular value exactly when GetState reports that the server is the
+// leader.
 func (r *Roles) inferRole(candidates variables, roles []sample) {
 	r.Named.Role = candidates.first()
 	leads := func(s sample) bool { return s.value == int64(sim.Leader) }
@@ -62,6 +69,7 @@ func (r *Roles) inferRole(candidates variables, roles []sample) {
 	if i < 0 {
 		return
 	}
+
 	for _, v := range candidates {
 		leader := roles[i].valueOf(v)
 		if agree(roles, minRoleAgreement, func(s sample) bool { return (s.valueOf(v) == leader) == leads(s) }) {
@@ -71,12 +79,14 @@ func (r *Roles) inferRole(candidates variables, roles []sample) {
 	}
 }
 
-// variables are those of a program.
+// variables is a list of candidates for a role.
 type variables []variable
 
-// numbers and lists return the variables of that kind whose names match a pattern. Earlier patterns come first.
+// numbers returns the scalar variables whose paths match any of the patterns. Matches of earlier patterns come first.
 func (all variables) numbers(patterns ...string) variables { return all.matchNames(false, patterns) }
-func (all variables) lists(patterns ...string) variables   { return all.matchNames(true, patterns) }
+
+// lists is like numbers, but returns variables in slices and maps.
+func (all variables) lists(patterns ...string) variables { return all.matchNames(true, patterns) }
 
 func (all variables) matchNames(lists bool, patterns []string) (found variables) {
 	for _, p := range patterns {
@@ -97,8 +107,8 @@ func (all variables) first() variable {
 	return all[0]
 }
 
-// confirm returns the first variable that agrees with a list of samples as both results. If no variable agrees, it
-// returns "" and the first variable.
+// confirm finds the first variable that agrees with any one of the sample lists, and returns it as both results. If
+// there is none, confirmed is "" and named is the first candidate.
 func (all variables) confirm(percent int, lists ...[]sample) (confirmed, named variable) {
 	for _, v := range all {
 		for _, list := range lists {
@@ -110,7 +120,8 @@ func (all variables) confirm(percent int, lists ...[]sample) (confirmed, named v
 	return "", all.first()
 }
 
-// agree reports whether at least a percentage of the samples hold, and whether those come from several runs.
+// agree reports whether holds is true for at least the given percentage of the samples, and for samples of at least
+// two runs.
 func agree(list []sample, percent int, holds func(sample) bool) bool {
 	n := 0
 	runs := map[*exectrace.Trace]bool{}

@@ -6,7 +6,7 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
 )
 
-// Package diagnosis infers all roles from written tapes, for the tests of its rules.
+// Infer is also covered by the tests of package diagnosis, which infer all roles from handwritten execution traces.
 
 func TestOneRunConfirmsNoRole(t *testing.T) {
 	a := sample{Trace: new(exectrace.Trace)}

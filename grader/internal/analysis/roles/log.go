@@ -1,5 +1,9 @@
 package roles
 
+// This file finds out how a program stores its log, and reads the log from an execution trace. Programs differ in
+// whether the slice begins with a placeholder entry, and in how they map log indexes to slice indexes after a
+// snapshot.
+
 import (
 	"regexp"
 	"slices"
@@ -7,7 +11,8 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
 )
 
-// A Log is a server's log, with the indexes that its messages use. The zero value is unknown.
+// A Log is a server's log at one point of a run. Entries are numbered as in the program's messages. The zero value
+// means that the log could not be read.
 type Log struct {
 	Known    bool
 	Base     int64 // the index before the first entry
@@ -29,49 +34,55 @@ func (l Log) Term(i int64) int64 {
 	return l.Terms[i-l.Base-1]
 }
 
-// Command returns the command of an entry that l has. See CommandNumber.
+// Command returns the command at index i, encoded by CommandNumber. l.Has(i) must be true.
 func (l Log) Command(i int64) int64 { return l.commands[i-l.Base-1] }
 
-// Find returns the first index of a command.
+// Find returns the index of the first entry that contains command.
 func (l Log) Find(command int64) (i int64, found bool) {
 	place := slices.Index(l.commands, command)
 	return l.Base + 1 + int64(place), place >= 0
 }
 
-// Lacks reports whether an entry is certain to be neither in l nor in its snapshot. Term 0 stands for any.
+// Lacks reports whether the entry with index i and the given term is certainly missing from both l and its snapshot.
+// Term 0 matches any term.
 func (l Log) Lacks(i, term int64) bool {
 	differs := term > 0 && l.Term(i) != term
 	return l.Known && i > l.Base && (i > l.Last() || differs)
 }
 
-// A Layout says where a program keeps its log. The index of the first element in the slice is Base plus
-// an offset.
+// A Layout describes how a program stores its log in a slice. The log index of the slice's first element is the value
+// of Base plus an offset of 0 or 1.
 type Layout struct {
-	Base            variable // a number, a field of the first element, or "" for 0
-	terms, commands variable
-	// offsets has one for false, while Base is as in a new server, and one for true, after a snapshot. Only
-	// those that messages have confirmed are present.
+	// Base is a number such as "lastIncludedIndex", or a field such as "log[].Index", which is read from the first
+	// element. If Base is "", its value is 0.
+	Base            variable
+	terms, commands variable // such as "log[].Term" and "log[].Command"
+
+	// offsets[false] is the offset while Base has its initial value, and offsets[true] is the offset after a snapshot
+	// changed Base. A key is present only if messages confirmed its offset.
 	offsets     map[bool]int64
-	initialBase int64
-	placeholder bool // a new server's slice has an element
+	initialBase int64 // the value of Base in a new server
+	placeholder bool  // a new server's slice begins with a dummy entry
 }
 
-// inferLayout finds the slice that holds the commands which leaders send, and the variable that turns their
-// places into their indexes. termField is the field that has an entry's term in messages, or "".
+// inferLayout finds the slice that contains the commands that leaders send, and the variable that converts its slice
+// indexes to log indexes. termField is the name of an entry's term field in messages, or "" if unknown.
 func inferLayout(all variables, sent []entrySample, termField string) (best Layout) {
 	patterns := EntryTermNames.likely
 	if termField != "" {
 		field := `\[\]\.` + regexp.QuoteMeta(termField) + "$"
 		patterns = slices.Concat([]string{"log.*" + field, field}, patterns)
 	}
+
 	for _, terms := range all.lists(patterns...) {
 		element := "^" + regexp.QuoteMeta(string(terms.List())) + `\[\]`
 		bases := slices.Concat(all.numbers(baseIndex), all.lists(element+`.*(index|idx)$`), all.numbers(baseName), variables{""})
 		for _, commands := range all.lists(element) {
 			firsts := firstIndexes(commands, sent)
 			if 2*len(firsts) <= len(sent) {
-				continue
+				continue // the command field must contain more than half of the sent commands
 			}
+
 			for _, base := range bases {
 				l, ok := fitOffsets(Layout{terms: terms, commands: commands, Base: base}, firsts)
 				if ok && len(l.offsets) > len(best.offsets) {
@@ -83,7 +94,9 @@ func inferLayout(all variables, sent []entrySample, termField string) (best Layo
 	return best
 }
 
-// firstIndexes returns the index of a slice's first element, for each command that is in it.
+// firstIndexes looks up each sent command in the sender's slice. For each match, it returns a sample with the implied
+// log index of the slice's first element. For example, if the entry with log index 12 is element 2, the sample's value
+// is 10.
 func firstIndexes(commands variable, sent []entrySample) (firsts []sample) {
 	for _, e := range sent {
 		if place := slices.Index(e.Version(e.server, commands, e.at).Value, e.command); place >= 0 {
@@ -94,7 +107,8 @@ func firstIndexes(commands variable, sent []entrySample) (firsts []sample) {
 	return firsts
 }
 
-// fitOffsets returns a layout with its offsets, and reports whether the samples allow it.
+// fitOffsets completes a candidate layout with the offsets that match the samples from firstIndexes. It reports false
+// if there are samples from before the first snapshot and no offset matches them.
 func fitOffsets(l Layout, firsts []sample) (Layout, bool) {
 	f := firsts[0]
 	initial := f.Versions(f.server, l.commands, f.at)[0]
@@ -103,11 +117,13 @@ func fitOffsets(l Layout, firsts []sample) (Layout, bool) {
 	if h := f.Versions(f.server, l.Base, f.at); len(h) > 0 {
 		l.initialBase = h[0].Element(0)
 	}
+
 	groups := map[bool][]sample{}
 	for _, s := range firsts {
 		compacted := s.valueOf(l.Base) != l.initialBase
 		groups[compacted] = append(groups[compacted], s)
 	}
+
 	for compacted, group := range groups {
 		for offset := range int64(2) {
 			if agree(group, minBaseAgreement, func(s sample) bool { return s.valueOf(l.Base)+offset == s.value }) {
@@ -115,23 +131,25 @@ func fitOffsets(l Layout, firsts []sample) (Layout, bool) {
 			}
 		}
 	}
+
 	_, ok := l.offsets[false]
 	return l, ok || len(groups[false]) == 0
 }
 
-// Read returns a server's log at a position. compacted says that the server may have dropped entries for a
-// snapshot.
+// Read returns a server's log at a position of the trace. The caller sets compacted if the server may have discarded
+// entries for a snapshot.
 func (l *Layout) Read(t *exectrace.Trace, server, at int, compacted bool) Log {
 	terms, commands := t.Version(server, l.terms, at).Value, t.Version(server, l.commands, at).Value
 	base := t.Number(server, l.Base, at)
 	offset, confirmed := l.offsets[base != l.initialBase]
 	_, followsSnapshots := l.offsets[true]
+
 	switch {
 	case !confirmed, compacted && !followsSnapshots:
 		return Log{}
 	case len(terms) != len(commands): // the server is in the middle of a change
 		return Log{}
-	case len(terms) == 0 && l.Base.IsList():
+	case len(terms) == 0 && l.Base.IsList(): // there is no first element to read the base from
 		return Log{}
 	case len(terms) > 0 && l.isPlaceholder(offset, terms[0], commands[0]):
 		return Log{true, base + offset, terms[1:], commands[1:]}
@@ -139,7 +157,8 @@ func (l *Layout) Read(t *exectrace.Trace, server, at int, compacted bool) Log {
 	return Log{true, base + offset - 1, terms, commands}
 }
 
-// isPlaceholder reports whether the first element of the slice only stands for the snapshot.
+// isPlaceholder reports whether the slice's first element, which has the given term and command, is a dummy entry for
+// index 0 or for the snapshot.
 func (l *Layout) isPlaceholder(offset, term, command int64) bool {
 	empty := command == 0 && term <= 0
 	return empty || (l.placeholder && offset == 0)

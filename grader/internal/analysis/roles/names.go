@@ -5,10 +5,11 @@ import (
 	"strings"
 )
 
-// Names has the usual names of the variables with one role.
+// Names describes the names that students usually give to the variable with one role, such as commitIndex.
 type Names struct {
-	// sure matches a name that leaves no doubt. likely has patterns for candidates, the best one first.
-	sure   *regexp.Regexp
+	// sure matches names that identify the role without any other evidence.
+	sure *regexp.Regexp
+	// likely lists looser patterns, best first. Infer uses them to choose candidates.
 	likely []string
 }
 
@@ -19,12 +20,13 @@ func newNames(sure string, likely ...string) Names {
 // Match reports whether the path of a variable, such as "state.votedFor", leaves no doubt about its role.
 func (n Names) Match(path string) bool { return n.sure.MatchString(path) }
 
+// Patterns for the variable that holds the index at which a compacted log begins, such as lastIncludedIndex.
 const (
 	baseIndex = `(base|includ|snap|offset|first|start|zero|compact|trim).*(index|idx)$`
 	baseName  = `base$|offset$|index0|^x$|first$|start$|included?$`
 )
 
-// The names of each role. The live cluster draws these ones.
+// The names for the roles that the website's live cluster displays.
 var (
 	LogNames        = newNames(`logs?|(log_?)?entries`, `(log|entries).*term`)
 	EntryTermNames  = newNames(`\w*term\w*`, `log.*\[\].*term`, `\[\].*term`)
@@ -33,9 +35,9 @@ var (
 	CommitNames     = newNames(`(last)?commit(t?ed)?(_?(index|idx))?`, `(^|\.)commit(t?ed)?_?(index|idx)?$`, `commit`)
 	BaseNames       = newNames(`(last_?included?|(last)?_?snap(shot)?(last)?|base)_?(index|idx)`, baseIndex, baseName)
 	TimerNames      = newNames(`(election)?_?deadline|next_?election\w*|election_?(due|timeout)`)
-	// CandidateNames matches an option such as `state = Candidate`.
+	// CandidateNames matches a variable together with the value that marks a candidate, such as `state = Candidate`.
 	CandidateNames = Names{sure: regexp.MustCompile(`(?i)= "?(state|role|status)?_?candidate_?(state|role)?"?$`)}
-	// OtherNames matches numbers that are neither the vote, the commit index nor the base of the log.
+	// OtherNames matches integer variables that are clearly not the vote, the commit index or the base of the log.
 	OtherNames = newNames(`me|id|dead|killed|\w*term|\w*applied\w*|role|state|status|leader\w*|\w*votes\w*|\w*count`)
 )
 

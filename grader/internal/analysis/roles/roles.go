@@ -1,7 +1,15 @@
-// Package roles says what the variables of a student's server stand for. It is the only package that does.
+// Package roles identifies the variables of a student's server that hold Raft's state: the term, the vote, the log and
+// so on. The meaning of a variable is called its role. Students choose their own names and data structures, and no
+// other package interprets them.
 //
-// A name only makes a variable a candidate. Its role is established if its values agree with what the server has
-// shown to the outside in several runs. Only such a variable may be the basis of an accusation.
+// Mistaking one variable for another would put false statements into a report, so a name only makes a variable a
+// candidate. [Infer] confirms the role if the variable's values agree with the server's visible behavior in at least
+// two runs. For example, votedFor is accepted as the vote only if it matches the votes that the server's replies
+// grant. Only a confirmed variable may be the basis for reporting a bug. Checks that need an unconfirmed variable are
+// skipped.
+//
+// [Roles] is the result, and its [Layout] reads a server's [Log] from an execution trace. [Names] holds the patterns
+// for the usual names.
 package roles
 
 import (
@@ -14,23 +22,25 @@ import (
 
 type variable = exectrace.Variable
 
-// Roles has the variables of one program. The zero value knows none.
+// Roles identifies the variables that hold Raft's state in one program. In the zero value, all are unknown.
 type Roles struct {
-	// The runs have confirmed these variables. Each is "" if none agrees with them.
+	// The confirmed variables for currentTerm, votedFor, the role (leader or not), commitIndex and matchIndex. Each is
+	// "" if no variable agrees with the runs.
 	Term, Vote, Role, Commit, Match variable
-	Leader                          int64 // the value of Role
+	Leader                          int64 // the value that Role has on a leader
 	Layout                          Layout
-	// SameIndexes means that messages number the entries as Start does.
+	// SameIndexes is set if log indexes in messages equal the indexes that Start returns.
 	SameIndexes bool
 
-	// Named has the confirmed variables, or else those with the usual names. They only lead to lines.
+	// Named holds the confirmed variable for each role or, failing that, the variable with the most likely name. Use
+	// these only to find relevant source lines, never as evidence of a bug.
 	Named struct{ Term, Vote, Role, Commit, Applied, Match, Next, Log, Base, Snapshot, SnapshotTerm variable }
 
-	anyAccepted bool // Start has accepted one, so the runs can show the log
-	logKnown    bool // also after the snapshots that the runs have
+	anyAccepted bool // Start accepted a command, so the runs can reveal the log
+	logKnown    bool // Layout is confirmed, including after snapshots if the runs take any
 }
 
-// Complete reports whether further runs are unlikely to confirm more.
+// Complete reports whether so many roles are confirmed that tracing more runs is unlikely to help.
 func (r *Roles) Complete() bool {
 	elections := r.Term != "" && r.Role != ""
 	replication := r.logKnown && r.Commit != "" && r.Match != ""
@@ -49,24 +59,26 @@ func (r *Roles) StateStruct() string {
 	return ""
 }
 
-// Persistent reports whether a restart must bring a variable back (Figure 2 and §7).
+// Persistent reports whether a variable must survive a restart (Figure 2 and §7).
 func (r *Roles) Persistent(v variable) bool {
 	n := r.Named
 	return slices.Contains([]variable{n.Term, n.Vote, n.Log, n.Base, n.Snapshot, n.SnapshotTerm}, v)
 }
 
-// Gaps returns a sentence for each variable that the runs have not confirmed, with the checks that need it.
+// Gaps returns a sentence for each unconfirmed role. It tells the student which checks were skipped as a result.
 func (r *Roles) Gaps() (notes []i18n.Text) {
 	add := func(missing bool, en, zh string) {
 		if missing {
 			notes = append(notes, i18n.New(en, zh))
 		}
 	}
+
 	add(r.Term == "", "No variable was recognized as the current term, so changes of variables were not checked.",
 		"没有识别出表示当前任期的变量，因此没有检查变量的变化。")
 	if r.Term == "" {
 		return notes
 	}
+
 	add(r.Role == "", "No variable was recognized as the role, so a leader's log and commits were not checked.",
 		"没有识别出表示角色的变量，因此没有检查领导者的日志和提交。")
 	add(r.Vote == "", "No variable was recognized as votedFor, so votes were not compared before and after a restart.",
@@ -82,7 +94,7 @@ func (r *Roles) Gaps() (notes []i18n.Text) {
 	return notes
 }
 
-// HasSnapshots reports whether a server of a run takes a snapshot.
+// HasSnapshots reports whether any server takes a snapshot during the run.
 func HasSnapshots(t *exectrace.Trace) bool {
 	for at := range t.Marks {
 		if rec := t.Record(at); rec != nil && len(rec.More) > 0 {

@@ -1,37 +1,42 @@
 package roles
 
+// This file collects the values that servers reveal through GetState, applyCh and their messages. Infer compares these
+// samples with the servers' variables.
+
 import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
 	"github.com/raftlab/raftlab/grader/internal/protocol/schema"
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// A sample is a number that a server has shown to the outside. index is its place in a list.
+// A sample is a value that a server revealed at one point of a run, such as the term that GetState returned.
 type sample struct {
 	*exectrace.Trace
-	server, at int
-	index      int
+	server, at int // at is a position in the Trace
+	index      int // the element to compare in a list such as matchIndex; otherwise 0
 	value      int64
 }
 
-// valueOf returns what a variable held at that moment.
+// valueOf returns the value that v had when the sample was taken.
 func (s sample) valueOf(v variable) int64 { return s.Version(s.server, v, s.at).Element(s.index) }
 
-// An entrySample is a command that a server has sent. The sample's value is its index.
+// An entrySample is a log entry that a server sent. The sample's value is the entry's log index.
 type entrySample struct {
 	sample
 	command int64
 }
 
-// samples are what some runs show about each role.
+// samples holds the samples of several runs, grouped by their source.
 type samples struct {
 	terms, roles, votes, leaderCommits, applied, matches []sample
 	entries                                              []entrySample
-	sameIndexes, otherIndexes                            int
-	anyAccepted                                          bool // Start has accepted one
+
+	// The numbers of entries whose index in a message equals, or differs from, the index that Start returned.
+	sameIndexes, otherIndexes int
+	anyAccepted               bool // Start accepted at least one command
 }
 
-// collect adds the samples of a run. Of those that repeat an earlier one, it takes only the first.
+// collect adds the samples of one run. Each term or index is sampled only the first time that a server reveals it.
 func (all *samples) collect(t *exectrace.Trace, messageSchema *schema.Schema) {
 	type sampleKey struct {
 		list          *[]sample
@@ -44,6 +49,7 @@ func (all *samples) collect(t *exectrace.Trace, messageSchema *schema.Schema) {
 			known[n], *list = true, append(*list, s)
 		}
 	}
+
 	calls := schema.NewCalls(messageSchema)
 	starts := NewStarts()
 	for at := range t.Marks {
@@ -51,6 +57,7 @@ func (all *samples) collect(t *exectrace.Trace, messageSchema *schema.Schema) {
 		if rec == nil {
 			continue
 		}
+
 		sampleNow := func(value int64) sample { return sample{t, rec.Node, at, 0, value} }
 		starts.Watch(rec, at)
 		switch c := calls.Watch(rec, at); {
@@ -66,23 +73,28 @@ func (all *samples) collect(t *exectrace.Trace, messageSchema *schema.Schema) {
 		case at == c.Answered && c.Request().Kind == schema.Vote && c.Accepted():
 			all.votes = append(all.votes, sampleNow(int64(c.From)))
 		case at == c.Returned && len(c.Request().Entries) > 0 && c.Accepted():
+			// The leader updates matchIndex while it handles the reply, so compare at the end of that step.
 			add(&all.matches, sample{t, c.From, t.StepEnd(at), c.To, c.Request().End().Or(0)})
 		}
 	}
+
 	all.anyAccepted = all.anyAccepted || starts.AnyAccepted()
 }
 
-// addEntry adds the last entry of a request.
+// addEntry adds a sample for the last entry of an AppendEntries request. It skips commands that Start accepted more
+// than once, because their index is ambiguous.
 func (all *samples) addEntry(s sample, q *schema.Request, starts *Starts) {
 	if len(q.Entries) == 0 || !q.Index.Known() {
 		return
 	}
+
 	start := starts.accepted[q.Entries[len(q.Entries)-1].Command]
 	n := len(all.entries)
 	sentBefore := n > 0 && all.entries[n-1].Trace == s.Trace && all.entries[n-1].value == s.value
 	if start == nil || start.Repeated || sentBefore {
 		return
 	}
+
 	all.entries = append(all.entries, entrySample{s, start.Command})
 	if start.Index == s.value {
 		all.sameIndexes++

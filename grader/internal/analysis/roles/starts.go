@@ -8,22 +8,23 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// A Start is a call of Start.
+// A Start describes one call of Raft's Start method.
 type Start struct {
-	Server, Called, Returned int
-	Command                  int64 // see CommandNumber
-	Index, Term              int64
-	Repeated                 bool // a leader had accepted the command before
+	Server, Called, Returned int   // Called and Returned are positions in the execution trace
+	Command                  int64 // encoded by CommandNumber
+	Index, Term              int64 // the results, if the command was accepted
+	Repeated                 bool  // a leader had accepted the command before
 
 	key schema.Command
 }
 
-// Starts follows the calls of Start in a run, by which a command can be found among the variables.
+// Starts collects the calls of Start in a run. They link a command in a message to the same command in a server's
+// variables.
 type Starts struct {
 	All []*Start
 
-	byID     map[uint64]*Start
-	accepted map[schema.Command]*Start
+	byID     map[uint64]*Start         // by request ID
+	accepted map[schema.Command]*Start // the latest call that accepted each command
 }
 
 // NewStarts returns an empty Starts.
@@ -31,20 +32,23 @@ func NewStarts() *Starts {
 	return &Starts{byID: map[uint64]*Start{}, accepted: map[schema.Command]*Start{}}
 }
 
-// Watch takes the next record and its position. It returns the call whose command the record accepts, or nil.
+// Watch processes the next record of the run, which is at position at. If the record is the return of a Start that
+// accepted its command, Watch returns that call. Otherwise it returns nil.
 func (all *Starts) Watch(rec *sim.Record, at int) *Start {
 	if rec.Kind == sim.RecRequest && request.Start.Is(rec.Name) {
 		all.byID[rec.ID] = &Start{Server: rec.Node, Called: at, Command: CommandNumber(rec.Data), key: schema.CommandOf(rec.Data)}
 		all.All = append(all.All, all.byID[rec.ID])
 	}
+
 	s := all.byID[rec.ID]
 	if rec.Kind != sim.RecRespond || s == nil {
 		return nil
 	}
 	s.Returned = at
 	if !rec.Flag {
-		return nil
+		return nil // isLeader was false
 	}
+
 	s.Index = int64(rec.Index)
 	s.Term = int64(rec.Term)
 	s.Repeated = all.accepted[s.key] != nil
@@ -55,7 +59,8 @@ func (all *Starts) Watch(rec *sim.Record, at int) *Start {
 // AnyAccepted reports whether a leader has accepted a command.
 func (all *Starts) AnyAccepted() bool { return len(all.accepted) > 0 }
 
-// CommandNumber returns the command in a record's data as a exectrace.Variable has it.
+// CommandNumber converts an encoded command to the number that represents it in an execution trace: the value of an
+// int, the checksum of a string, or 0 for other types.
 func CommandNumber(data []byte) int64 {
 	switch v, _ := wire.ParseCommand(data); v := v.(type) {
 	case int:

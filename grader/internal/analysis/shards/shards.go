@@ -1,4 +1,9 @@
-// Package shards reads from a trace which group serves each shard.
+// Package shards reconstructs which replica group serves each shard during a run of a sharded key/value service.
+// [Steps] reads the run's trace, and the HTML replay displays the result.
+//
+// The package supports both designs of the lab. Before 2025, groups fetch configurations from the controller and send
+// shards to each other. Since 2025, the controller's group only stores configurations, as JSON, and a client moves the
+// shards.
 package shards
 
 import (
@@ -14,38 +19,39 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// ShardStep says where each shard of a sharded key/value service is after a record of a run, until the
-// next step.
+// ShardStep describes the location of every shard of a sharded key/value service. It is valid from one record of a run
+// until the next ShardStep.
 //
-// No record says this directly, and students name their RPCs and fields as they like. But the course
-// fixes what a configuration contains, and these messages show the rest:
+// No record states the locations, and students choose their own names for RPCs and fields. But the course defines the
+// format of a configuration, and the rest is inferred from messages:
 //
-//   - A server that gets a configuration from the controller stops serving the shards that its group has
-//     lost. The group has started to serve those that no group had before when it asks for the next one.
-//   - A message with a shard's data takes the shard from the sender's group to the receiver's.
-//   - A group that answers a client's operation serves the key's shard. A leader that turns the
-//     client away doesn't.
+//   - A group that receives a configuration stops serving the shards that it lost. It starts serving previously
+//     unassigned shards when it next contacts the controller.
+//   - A message with a shard's data moves the shard from the sender's group to the receiver's.
+//   - A group that answers a client's operation serves the key's shard. A group whose leader rejects the operation
+//     doesn't.
 type ShardStep struct {
 	At     int `json:"at"`     // number of the record
 	Config int `json:"config"` // number of the newest configuration that the controller has sent
-	// Groups has, for each shard, the number of the group to which that configuration gives it, or 0.
+	// Groups lists the group to which that configuration assigns each shard, or 0 for an unassigned shard.
 	Groups []int `json:"groups"`
-	// Serving has the groups that serve each shard: none or two during a move or because of a bug.
+	// Serving lists the groups that actually serve each shard. There is normally one, but there can be none or two
+	// during a move or because of a bug.
 	Serving [][]int `json:"serving"`
 }
 
-// firstGroup is the number of the first group with shards, as in the messages of the lab's tests. The
-// controller is group 0.
+// firstGroup is the number of the first replica group. It matches the numbering in the failure messages of the lab's
+// tests. The controller is group 0.
 const firstGroup = 100
 
-// clientGroup stands for the group of a node that is no server.
+// clientGroup is the group number used for clients.
 const clientGroup = -1
 
-// shardConfig is a configuration, with our numbers of the groups.
+// shardConfig is a configuration whose group IDs were converted by groupNumber.
 type shardConfig struct {
 	num       int
-	groups    []int // by shard
-	since2025 bool  // since 2025, the controller stores configurations, and groups don't read them
+	groups    []int // the owner of each shard
+	since2025 bool  // the configuration was JSON, as in the labs since 2025
 }
 
 // shardTracker follows the shards through a run.
@@ -53,47 +59,49 @@ type shardTracker struct {
 	servers, groupSize int
 	types              *payload.Types
 
-	contents      map[string]*shardContent // of messages, by their bytes
+	contents      map[string]*shardContent // cache of decoded messages, by their bytes
 	sent          map[uint64]*shardMessage // messages between groups, by ID
-	configs       map[int]*shardConfig
+	configs       map[int]*shardConfig     // by configuration number
 	newest        *shardConfig
-	pendingShards map[int][]int         // by group: shards that no group had before, and that it doesn't serve yet
-	configNums    map[int]int           // the number of the newest configuration that a group got
+	pendingShards map[int][]int         // by group: previously unassigned shards that it will start serving
+	configNums    map[int]int           // by group: the number of the newest configuration it received
 	isLeader      map[int]bool          // by server
-	requests      map[int]*shardRequest // by client: the request for a key that it works on
+	requests      map[int]*shardRequest // by client: its current operation on a key
 
-	serving   [][]int        // by shard; also by groups that have no leader at the moment
+	serving   [][]int        // the groups that serve each shard, including groups without a leader
 	changedAt map[[2]int]int // by group and shard: the last record at which the group started or stopped serving
-	dirty     bool           // something has changed since the last step
+	dirty     bool           // something changed since the last ShardStep
 	steps     []ShardStep
 }
 
 // shardMessage is a message from one group to another, or from or to a client.
 type shardMessage struct {
 	*shardContent
-	sent, arrived int           // numbers of the records
-	call          *shardMessage // that it answers, or nil
+	sent, arrived int           // record numbers; arrived is 0 until the message arrives
+	call          *shardMessage // for a reply, the request that it answers
 }
 
-// shardRequest is what a client is asked to do with a key.
+// shardRequest is a client's operation on a key, such as a Get.
 type shardRequest struct {
 	key        string
-	reply      *shardMessage // the last answer of a group, or nil
-	group      int           // that gave this answer
-	fromLeader bool          // the answer came from a leader
+	reply      *shardMessage // the latest reply from a replica group, or nil
+	group      int           // the group that sent the reply
+	fromLeader bool          // the reply came from a leader
 }
 
-// Steps returns the steps of a run, or nil if no configuration was sent.
+// Steps returns a ShardStep for each change in the shards' locations, or nil if no configuration was sent.
 func Steps(t *sim.Trace, types *payload.Types) []ShardStep {
 	if t.Header.GroupSize == 0 && !bytes.Contains(t.Header.Types, []byte(`"Groups"`)) {
 		return nil // the run has no shards
 	}
+
 	s := &shardTracker{
 		servers: t.Header.Servers, groupSize: t.Header.GroupSize, types: types,
 		contents: make(map[string]*shardContent), sent: make(map[uint64]*shardMessage),
 		configs: make(map[int]*shardConfig), pendingShards: make(map[int][]int), configNums: make(map[int]int), isLeader: make(map[int]bool),
 		requests: make(map[int]*shardRequest), changedAt: make(map[[2]int]int),
 	}
+
 	for at := range t.Records {
 		s.watch(at, &t.Records[at])
 		s.emitIfChanged(at)
@@ -112,6 +120,7 @@ func (s *shardTracker) groupOf(node int) int {
 	return firstGroup - 1 + node/s.groupSize
 }
 
+// watch processes the record with the number at.
 func (s *shardTracker) watch(at int, r *sim.Record) {
 	switch r.Kind {
 	case sim.RecObserve:
@@ -128,6 +137,8 @@ func (s *shardTracker) watch(at int, r *sim.Record) {
 			s.handleReceive(at, r, m)
 		}
 	case sim.RecInvoke:
+		// The key is the first argument of an operation such as Get("k"). Operations named "ask" are defined by the
+		// lab and have no key.
 		delete(s.requests, r.Peer)
 		if _, args, ok := strings.Cut(string(r.Data), "("); ok && r.Name != "ask" {
 			if quoted, err := strconv.QuotedPrefix(args); err == nil {
@@ -142,38 +153,43 @@ func (s *shardTracker) watch(at int, r *sim.Record) {
 	}
 }
 
-// setLeader notes whether a server is the leader of its group.
+// setLeader records whether a server is the leader of its group.
 func (s *shardTracker) setLeader(server int, leads bool) {
 	s.dirty = s.dirty || s.isLeader[server] != leads
 	s.isLeader[server] = leads
 }
 
-// handleSend follows a message that leaves a group or a client.
+// handleSend processes a message that leaves a group or a client.
 func (s *shardTracker) handleSend(at int, r *sim.Record) {
 	from := s.groupOf(r.Node)
 	m := &shardMessage{shardContent: s.decode(r.Data), sent: at, call: s.sent[r.Call]}
 	s.sent[r.ID] = m
+
+	// A group that contacts the controller again is assumed to have applied its previous configuration.
 	if s.groupOf(r.Peer) == 0 {
 		for _, shard := range s.pendingShards[from] {
 			s.setServing(at, from, shard, true)
 		}
 		delete(s.pendingShards, from)
 	}
+
 	switch {
 	case from == 0 && m.config != nil:
 		s.addConfig(at, m.config)
 	case from >= firstGroup && s.groupOf(r.Peer) != 0 && m.hasData && s.requests[r.Peer] == nil:
+		// The group hands over shard data.
 		for _, shard := range m.shardNumbers() {
 			s.setServing(at, from, shard, false)
 		}
 	case from == clientGroup:
 		if request := s.requests[r.Node]; request != nil && request.reply != nil && request.fromLeader {
-			s.resolveReply(at, request, false) // it asks again
+			// The client sends another request after a leader's reply, so that reply was a rejection.
+			s.resolveReply(at, request, false)
 		}
 	}
 }
 
-// handleReceive follows the first copy of a message that arrives.
+// handleReceive processes the arrival of a message. It isn't called for duplicates.
 func (s *shardTracker) handleReceive(at int, r *sim.Record, m *shardMessage) {
 	from := s.groupOf(r.Peer)
 	to := s.groupOf(r.Node)
@@ -181,6 +197,7 @@ func (s *shardTracker) handleReceive(at int, r *sim.Record, m *shardMessage) {
 	case to >= firstGroup && from == 0 && m.config != nil:
 		s.applyConfig(at, to, s.configs[m.config.num])
 	case to >= firstGroup && from != 0 && m.hasData && s.requests[r.Peer] == nil:
+		// The group receives shard data. Ignore data that was sent before the group last gained or lost the shard.
 		for _, shard := range m.shardNumbers() {
 			if m.sent >= s.changedAt[[2]int{to, shard}] {
 				s.setServing(at, to, shard, true)
@@ -195,11 +212,12 @@ func (s *shardTracker) handleReceive(at int, r *sim.Record, m *shardMessage) {
 	}
 }
 
-// addConfig adds a configuration that the controller has sent.
+// addConfig records a configuration that the controller sent, unless it is already known or malformed.
 func (s *shardTracker) addConfig(at int, c *shardConfig) {
 	if s.configs[c.num] != nil || len(c.groups) == 0 || (s.newest != nil && len(c.groups) != len(s.newest.groups)) {
 		return
 	}
+
 	s.configs[c.num] = c
 	if s.newest == nil || c.num > s.newest.num {
 		s.newest, s.dirty = c, true
@@ -207,6 +225,8 @@ func (s *shardTracker) addConfig(at int, c *shardConfig) {
 	if s.serving == nil {
 		s.serving = make([][]int, len(c.groups))
 	}
+
+	// Since 2025, groups don't fetch configurations, so previously unassigned shards count as served at once.
 	if c.since2025 {
 		for shard, group := range c.groups {
 			if s.previousOwner(c, shard) == 0 {
@@ -230,11 +250,12 @@ func (s *shardTracker) previousOwner(c *shardConfig, shard int) int {
 	return last.groups[shard]
 }
 
-// applyConfig notes that a group has got a configuration.
+// applyConfig updates the shards of a group that received the configuration c.
 func (s *shardTracker) applyConfig(at, group int, c *shardConfig) {
 	if c == nil || c.num <= s.configNums[group] {
 		return
 	}
+
 	s.configNums[group] = c.num
 	delete(s.pendingShards, group)
 	for shard, owner := range c.groups {
@@ -246,15 +267,18 @@ func (s *shardTracker) applyConfig(at, group int, c *shardConfig) {
 	}
 }
 
-// resolveReply notes what the end of a request says about the group that answered last.
+// resolveReply records whether the group that last replied to a request serves the key's shard. served is true if the
+// client's operation returned after the reply, and false if the client retried.
 func (s *shardTracker) resolveReply(at int, request *shardRequest, served bool) {
 	m, group := request.reply, request.group
 	request.reply = nil
 	if s.newest == nil {
 		return
 	}
+
 	shard := s.newest.shardOf(request.key)
-	if m.call.arrived >= s.changedAt[[2]int{group, shard}] { // else the answer is older than what is known
+	// The reply is outdated if the group gained or lost the shard after the request arrived.
+	if m.call.arrived >= s.changedAt[[2]int{group, shard}] {
 		s.setServing(at, group, shard, served)
 	}
 }
@@ -272,11 +296,12 @@ func (c *shardConfig) shardOf(key string) int {
 	return int(key[0]) % len(c.groups)
 }
 
-// setServing notes that a group starts or stops serving a shard.
+// setServing records that a group starts or stops serving a shard.
 func (s *shardTracker) setServing(at, group, shard int, serves bool) {
 	if group < firstGroup || shard < 0 || shard >= len(s.serving) || slices.Contains(s.serving[shard], group) == serves {
 		return
 	}
+
 	s.changedAt[[2]int{group, shard}] = at
 	now := slices.DeleteFunc(slices.Clone(s.serving[shard]), func(g int) bool { return g == group })
 	if serves {
@@ -287,12 +312,13 @@ func (s *shardTracker) setServing(at, group, shard int, serves bool) {
 	s.dirty = true
 }
 
-// emitIfChanged adds a step if something has changed.
+// emitIfChanged appends a ShardStep if the configuration or the serving groups differ from the last one.
 func (s *shardTracker) emitIfChanged(at int) {
 	if !s.dirty || s.newest == nil {
 		return
 	}
 	s.dirty = false
+
 	serving := make([][]int, len(s.serving))
 	for shard, groups := range s.serving {
 		serving[shard] = []int{} // JSON needs [] instead of null
@@ -302,6 +328,7 @@ func (s *shardTracker) emitIfChanged(at int) {
 			}
 		}
 	}
+
 	if n := len(s.steps); n > 0 && s.steps[n-1].Config == s.newest.num &&
 		slices.EqualFunc(s.steps[n-1].Serving, serving, slices.Equal[[]int]) {
 		return
@@ -319,7 +346,7 @@ func (s *shardTracker) hasLeader(group int) bool {
 	return false
 }
 
-// shardNumbers returns the shards that a message is about. Those of a reply can be in the call.
+// shardNumbers returns the shards that a message names. If a reply names none, it returns the shards of its request.
 func (m *shardMessage) shardNumbers() []int {
 	if m.call != nil && len(m.shards) == 0 {
 		return m.call.shards
@@ -327,18 +354,19 @@ func (m *shardMessage) shardNumbers() []int {
 	return m.shards
 }
 
-// shardContent is what a message says about shards.
+// shardContent is the information about shards in one message.
 type shardContent struct {
 	config  *shardConfig
-	shards  []int // numbers in fields that are named after shards
-	hasData bool  // contains a map or bytes
+	shards  []int // the numbers in fields whose names contain "shard"
+	hasData bool  // the message contains a map or a byte slice, which may be a shard's data
 }
 
-// decode decodes a message.
+// decode extracts the information about shards from an encoded message.
 func (s *shardTracker) decode(data []byte) *shardContent {
 	if c := s.contents[string(data)]; c != nil {
 		return c
 	}
+
 	c := &shardContent{config: parseJSONConfig(data)}
 	s.contents[string(data)] = c
 	values, _ := s.types.Values(data)
@@ -348,6 +376,7 @@ func (s *shardTracker) decode(data []byte) *shardContent {
 	return c
 }
 
+// add collects the information in v, which is the value of the field with the given name.
 func (c *shardContent) add(name string, v payload.Value) {
 	isShardField := strings.Contains(strings.ToLower(name), "shard")
 	switch v.Kind {
@@ -379,7 +408,8 @@ func (c *shardContent) add(name string, v payload.Value) {
 	}
 }
 
-// parseConfig returns the configuration that v is, or nil.
+// parseConfig converts a struct with the fields Num, Shards and Groups to a configuration. It returns nil for any
+// other struct.
 func parseConfig(v payload.Value) *shardConfig {
 	fields := make(map[string]payload.Value)
 	for _, f := range v.Fields {
@@ -391,6 +421,7 @@ func parseConfig(v payload.Value) *shardConfig {
 	if num.Kind != "int" || shards.Kind != "array" || groups.Kind != "map" {
 		return nil
 	}
+
 	c := &shardConfig{}
 	c.num, _ = strconv.Atoi(num.Text)
 	names := make(map[int]string)
@@ -399,6 +430,7 @@ func parseConfig(v payload.Value) *shardConfig {
 			names[gid], _ = strconv.Unquote(e.Value.Elems[0].Text)
 		}
 	}
+
 	for _, e := range shards.Elems {
 		gid, _ := strconv.Atoi(e.Text)
 		c.groups = append(c.groups, groupNumber(gid, names[gid]))
@@ -406,13 +438,14 @@ func parseConfig(v payload.Value) *shardConfig {
 	return c
 }
 
-// parseJSONConfig returns the configuration in a message to or from the controller since 2025, or nil. It is
-// JSON there.
+// parseJSONConfig returns the configuration that a message contains as JSON, or nil. The labs use this format since
+// 2025.
 func parseJSONConfig(data []byte) *shardConfig {
 	i := bytes.Index(data, []byte(`{"Num":`))
 	if i < 0 {
 		return nil
 	}
+
 	var v struct {
 		Num    int
 		Shards []int
@@ -421,6 +454,7 @@ func parseJSONConfig(data []byte) *shardConfig {
 	if json.NewDecoder(bytes.NewReader(data[i:])).Decode(&v) != nil {
 		return nil
 	}
+
 	c := &shardConfig{num: v.Num, since2025: true}
 	for _, gid := range v.Shards {
 		name := ""
@@ -432,8 +466,9 @@ func parseJSONConfig(data []byte) *shardConfig {
 	return c
 }
 
-// groupNumber returns our number of the group that a configuration calls gid. It takes it from the name
-// of the group's first server, as package tester writes it.
+// groupNumber converts a configuration's group ID to the numbering that starts at firstGroup. server is the name of
+// the group's first server, which package tester formats as "server-GROUP-INDEX". For any other name, groupNumber
+// returns gid.
 func groupNumber(gid int, server string) int {
 	var group, i int
 	if n, _ := fmt.Sscanf(server, "server-%d-%d", &group, &i); n == 2 && group > 0 {

@@ -1,5 +1,8 @@
 package timeline
 
+// This file contains the hints that Explain chooses based on the events of a run. A list replaces the general hints
+// for the violated property. A single text is shown before them.
+
 import "github.com/raftlab/raftlab/grader/i18n"
 
 var (

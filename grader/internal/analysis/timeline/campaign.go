@@ -1,5 +1,8 @@
 package timeline
 
+// This file reconstructs elections from the messages of a run, so that an explanation can show how a server became
+// leader. A position is an index into the run's events.
+
 import (
 	"slices"
 
@@ -17,9 +20,11 @@ type campaign struct {
 	earlierVotes []*schema.Call // votes for earlier terms that it got during this election
 }
 
-// eachCall calls f for each of the four moments of each call.
+// eachCall calls f up to four times per RPC: when the request is sent, when it arrives, when the reply is sent, and
+// when the reply arrives.
 func eachCall(events []event, messageSchema *schema.Schema, f func(at int, c *schema.Call)) {
 	calls := schema.NewCalls(messageSchema)
+	// Skip position 0, which means "not yet" in a schema.Call.
 	for at := 1; at < len(events); at++ {
 		e := &events[at]
 		rec := sim.Record{Kind: e.kind, Node: e.node, Peer: e.peer, ID: e.id, Call: e.call, Term: e.term, Name: e.name, Data: e.data}
@@ -39,12 +44,14 @@ func (x *explainer) findCampaign(server int, term uint64, end int) *campaign {
 	if c.wonAt < 0 {
 		return nil
 	}
+
 	add := func(list []*schema.Call, vote *schema.Call) []*schema.Call {
 		if slices.ContainsFunc(list, func(o *schema.Call) bool { return o.To == vote.To }) {
 			return list
 		}
 		return append(list, vote)
 	}
+
 	eachCall(x.events[:c.wonAt], x.schema, func(at int, call *schema.Call) {
 		if call.From != server || call.Request().Kind != schema.Vote {
 			return
@@ -62,7 +69,7 @@ func (x *explainer) findCampaign(server int, term uint64, end int) *campaign {
 	return c
 }
 
-// addCampaign adds the steps of an election.
+// addCampaign adds an election to the explanation: the first request, the replies and the win.
 func (x *explainer) addCampaign(c *campaign) {
 	if c.askedAt >= 0 {
 		x.addRow(c.askedAt, "%v asks for votes in term %d", "%v 在任期 %d 请求投票", x.node(c.server), c.term)
@@ -77,12 +84,14 @@ func (x *explainer) addCampaign(c *campaign) {
 	x.addRow(c.wonAt, "%v becomes leader of term %d", "%v 成为任期 %d 的领导者", x.node(c.server), c.term)
 }
 
-// explainTwoLeaders adds the elections of a term's leaders, and the crashes of their voters.
+// explainTwoLeaders shows the elections of two leaders in the same term, and any crashes of these leaders and their
+// voters.
 func (x *explainer) explainTwoLeaders() {
 	i := x.lastOf(sim.RecObserve, sim.RecRespond)
 	if i < 0 {
 		return
 	}
+
 	term := x.events[i].term
 	for _, c := range []*campaign{x.findCampaign(x.violation.Peer, term, i), x.findCampaign(x.violation.Server, term, i+1)} {
 		if c == nil {

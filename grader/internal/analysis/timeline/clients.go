@@ -1,5 +1,8 @@
 package timeline
 
+// This file explains the failures of a service by showing its clients' operations, such as Get and Put, and the RPCs
+// that they made. A position is an index into the run's events.
+
 import (
 	"regexp"
 	"slices"
@@ -9,22 +12,23 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// This file follows the operations of a service's clients.
-
-// findStalledOperation returns the operation that the violation names, or the first one that is still open, or else the last one.
+// findStalledOperation chooses the operation to show for a stall. It prefers the pending operation that the violation
+// names, then the oldest pending operation. If none is pending, it returns the last operation.
 func (x *explainer) findStalledOperation(ops []operation) operation {
-	crashed := map[int]int{} // the last position, by node
+	crashed := map[int]int{} // the position of each node's last crash
 	for i := range x.events {
 		if e := &x.events[i]; e.kind == sim.RecCrash {
 			crashed[e.node] = i
 		}
 	}
+
 	open := slices.DeleteFunc(slices.Clone(ops), func(o operation) bool {
 		return o.returned >= 0 || crashed[x.events[o.invoked].node] > o.invoked
 	})
 	if len(open) == 0 {
 		return ops[len(ops)-1]
 	}
+
 	named := slices.IndexFunc(open, func(o operation) bool {
 		e := &x.events[o.invoked]
 		return e.node == x.violation.Server || e.id == x.violation.OperationID
@@ -32,7 +36,7 @@ func (x *explainer) findStalledOperation(ops []operation) operation {
 	return open[max(0, named)]
 }
 
-// triesOf returns the calls that an operation makes.
+// triesOf returns the RPCs that a client sent during an operation.
 func (x *explainer) triesOf(o operation) []exchange {
 	end := o.returned
 	if end < 0 {
@@ -54,7 +58,8 @@ func (x *explainer) addOperation(o operation) {
 // firstQuoted matches the key in an operation such as Get("a").
 var firstQuoted = regexp.MustCompile(`"[^"]*"`)
 
-// explainHistory shows who has answered the operations of a wrong history, and how their key has moved between groups.
+// explainHistory explains a wrong result of a service. It shows the servers' replies to the operations in the
+// violation, and the moves of their key between groups.
 func (x *explainer) explainHistory() {
 	ops := slices.DeleteFunc(x.operations(), func(o operation) bool {
 		return !slices.ContainsFunc(x.violation.History, func(h check.Operation) bool { return h.ID == x.events[o.invoked].id })
@@ -62,6 +67,7 @@ func (x *explainer) explainHistory() {
 	if len(ops) == 0 {
 		return
 	}
+
 	key := string(firstQuoted.Find(x.events[ops[0].invoked].data))
 	x.addMoves(key, ops[0].invoked)
 	for _, o := range slices.Backward(ops) {
@@ -70,9 +76,11 @@ func (x *explainer) explainHistory() {
 			toController := x.GroupSize > 0 && x.groupOf(call.peer) == 0
 			return c.arrived < 0 || toController || call.node < x.servers
 		})
-		if slices.ContainsFunc(tries, x.reachesLeader) { // then the others have only refused
+		// If a request reached a leader, omit the requests to other servers, which only rejected them.
+		if slices.ContainsFunc(tries, x.reachesLeader) {
 			tries = slices.DeleteFunc(tries, func(c exchange) bool { return !x.reachesLeader(c) })
 		}
+
 		patterns := x.groupSimilar(tries)
 		room := screenRows - len(x.rows) - 1
 		if room < 1 {
@@ -86,7 +94,7 @@ func (x *explainer) explainHistory() {
 	}
 }
 
-// addMoves adds the last messages from a position on that take a key from one group to another.
+// addMoves shows the last messages at or after position from that carried a key into or out of a replica group.
 func (x *explainer) addMoves(key string, from int) {
 	const maxMoves = 2
 	var moves []int
@@ -96,17 +104,22 @@ func (x *explainer) addMoves(key string, from int) {
 		if e.kind != sim.RecSend || e.flag || x.isHidden(e) {
 			continue
 		}
+
 		groups := [2]int{x.groupOf(e.node), x.groupOf(e.peer)}
-		// Since 2025, a client carries the shard. Group 0 is the controller's.
+		// Ignore group 0, which is the controller. Messages to and from clients count, because a client moves the
+		// shards in the labs since 2025.
 		if crosses := groups[0] != groups[1] && groups[0] != 0 && groups[1] != 0; !crosses || !x.messages.hasKey(e, key) {
 			continue
 		}
-		if groups == route { // the earlier one may have been refused
+
+		// Keep only the last of consecutive messages on one route, because the earlier ones may have been rejected.
+		if groups == route {
 			moves = moves[:len(moves)-1]
 		}
 		moves = append(moves, i)
 		route = groups
 	}
+
 	for _, at := range moves[max(0, len(moves)-maxMoves):] {
 		x.addSend(at)
 		added := &x.rows[len(x.rows)-1]

@@ -1,5 +1,8 @@
 package timeline
 
+// This file builds the event log, which is the table of the last events before a violation. A position is an index
+// into the run's events.
+
 import (
 	"slices"
 
@@ -9,7 +12,7 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// TimelineEvent is a row of the event log or a step of an explanation.
+// TimelineEvent describes one event of a run, in the event log or in the explanation of a failure.
 type TimelineEvent struct {
 	Time   sim.Time  `json:"time"`
 	Server int       `json:"server"` // -1: the test or the network
@@ -20,21 +23,24 @@ type TimelineEvent struct {
 	// Violation marks the event that violated the property.
 	Violation bool `json:"violation,omitempty"`
 
-	// Record is the number of a step's record in the trace, or 0. With it, the search for causes adds the rest.
+	// Record is the number of the event's record in the trace, or 0 if it isn't set. The search for the failure's
+	// cause uses it to fill in the fields below.
 	Record int `json:"record,omitempty"`
-	// Code is the line that has made a call, or the last one of a handler that has returned or stored something.
-	// For a handler that never replies, it is the last one that it has reached.
+	// Code is the source location of the event. For a request, it is the line that made the call. For a reply, it is
+	// the handler's last return or write. For a request that is never answered, it is the last line that the handler
+	// reached.
 	Code string `json:"code,omitempty"`
-	// Built is the line that has made the arguments of a call.
+	// Built is the line that constructed the arguments of a call.
 	Built string `json:"built,omitempty"`
-	// Changes lists variables with their old and new values. For a reply, it includes those of the caller.
+	// Changes lists the changed variables with their old and new values. For a reply, it covers both the handler's
+	// server and the caller.
 	Changes string `json:"changes,omitempty"`
 }
 
 // Size of the event log.
 const (
-	logRows     = 14
-	logMessages = 7
+	logRows     = 14 // rows for the latest events other than messages
+	logMessages = 7  // additional rows for the latest messages
 )
 
 // row is a TimelineEvent with the position of its event.
@@ -46,6 +52,8 @@ type row struct {
 // Log returns the last events before v, followed by the violation itself.
 func (tl *Timeline) Log(v *check.Violation, m *Messages) []TimelineEvent {
 	events := tl.events[:tl.endOf(v.Time)]
+
+	// Collect more events than there are rows, because several events can share a row.
 	var at []int
 	for i := len(events) - 1; i >= 0 && len(at) < 8*logRows; i-- {
 		if events[i].isLogged() {
@@ -66,7 +74,9 @@ func (tl *Timeline) Log(v *check.Violation, m *Messages) []TimelineEvent {
 				n++
 			}
 		}
-		// What a server's present state comes from: its restart, and a service that doesn't read.
+
+		// Include older events that still affect the current state: the violating server's last restart, and any
+		// service that stopped reading applyCh.
 		if boot := lastBoot(events, v.Server); boot >= 0 && boot < first {
 			rows = append(rows, row{tl.logRow(&events[boot]), boot})
 		}
@@ -87,8 +97,8 @@ func (tl *Timeline) Log(v *check.Violation, m *Messages) []TimelineEvent {
 		"违反 %s", v.Property), Violation: true})
 }
 
-// Since returns a row for each event from position on that is worth showing, with all
-// messages and saves, and the position to continue from. The first position is 0.
+// Since returns the log rows from position on, including all messages and saves. To read the log incrementally, pass 0
+// in the first call and next in each following call.
 func (tl *Timeline) Since(position int, m *Messages) (rows []TimelineEvent, next int) {
 	for i := max(0, position-tl.dropped); i < len(tl.events); i++ {
 		e := &tl.events[i]
@@ -109,8 +119,8 @@ func lastBoot(events []event, server int) int {
 	return findLast(events, func(e *event) bool { return e.node == server && e.kind == sim.RecBoot && e.incarnation > 1 })
 }
 
-// unreadSince returns the position at which a server's service stopped reading applyCh, or -1 if it
-// reads.
+// unreadSince returns the position at which a server's service stopped reading applyCh, or -1 if it is currently
+// reading.
 func unreadSince(events []event, server int) int {
 	at := findLast(events, func(e *event) bool {
 		return e.node == server && (e.kind == sim.RecBoot || (e.kind == sim.RecRequest && (request.Pause.Is(e.name) || request.Resume.Is(e.name))))
@@ -139,9 +149,9 @@ func (e *event) isLogged() bool {
 	return false
 }
 
-// mergeRows creates the rows of the log. Links that were cut at the same time share a row. So do
-// consecutive commands that a server applied. The last event always has its own row, because it
-// may be the one that violated the property.
+// mergeRows creates the log rows for the events at the given positions. Links that were cut or restored at the same
+// time share a row, and so do consecutive commands that a server applied at the same time. If the last event applies a
+// command, it gets a separate row, because it may be the event that violated the property.
 func (tl *Timeline) mergeRows(events []event, at []int) []row {
 	var rows []row
 	applied := 0 // commands in the last row
@@ -164,6 +174,7 @@ func (tl *Timeline) mergeRows(events []event, at []int) []row {
 				continue
 			}
 		}
+
 		applied = 1
 		rows = append(rows, row{tl.logRow(e), i})
 	}

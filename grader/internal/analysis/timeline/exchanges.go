@@ -1,5 +1,9 @@
 package timeline
 
+// This file shows the RPCs of a period, such as a stall, without judging them. A period can contain thousands of
+// calls, so similar calls are grouped, and the explanation shows an example from each group. A position is an index
+// into the run's events.
+
 import (
 	"cmp"
 	"regexp"
@@ -10,17 +14,17 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// This file shows a part of the run as it was: calls with their fields, and what became of them. It judges nothing.
-
-// screenRows is how many steps fit on a screen with the rest of a report.
+// screenRows is the number of explanation rows that fit on one screen together with the rest of a report.
 const screenRows = 8
 
-// An exchange has the positions of a call, its arrival and its reply. Those that haven't happened are -1.
+// An exchange is one RPC. It holds the positions at which the request was sent, the request arrived, and the reply was
+// sent. A position is -1 if that event didn't happen.
 type exchange struct{ sent, arrived, replied int }
 
 func (c exchange) end() int { return max(c.sent, c.arrived, c.replied) }
 
-// exchanges returns the calls between two positions that ok accepts. It leaves out those that may still get a reply.
+// exchanges returns the RPCs that were sent at the positions [from, to) and satisfy ok. It omits RPCs whose outcome is
+// still open: requests in flight, and unanswered requests that arrived less than a second before the violation.
 func (x *explainer) exchanges(from, to int, ok func(call *event) bool) (list []exchange) {
 	byID := map[uint64]int{}
 	for i := from; i < len(x.events); i++ {
@@ -40,6 +44,7 @@ func (x *explainer) exchanges(from, to int, ok func(call *event) bool) (list []e
 			}
 		}
 	}
+
 	return slices.DeleteFunc(list, func(c exchange) bool {
 		if c.arrived < 0 {
 			return !x.events[c.sent].flag
@@ -48,23 +53,27 @@ func (x *explainer) exchanges(from, to int, ok func(call *event) bool) (list []e
 	})
 }
 
-// A pattern stands for exchanges that differ only in their servers, in numbers other than 0, and in lists that
-// aren't empty.
+// A pattern is a group of similar exchanges. They may differ only in their servers, in the values of non-zero numbers,
+// and in the contents of non-empty lists. For example, rejected RequestVotes for terms 1 to 5 form one pattern.
 type pattern struct {
 	first, last exchange
 	count       int
 }
 
+// nonZero matches a non-zero number or a non-empty list in a formatted message.
 var nonZero = regexp.MustCompile(`[1-9]\d*|\[[^\]]+\]`)
 
-// maxGrouped limits how many exchanges are decoded. A flood of calls can have hundreds of thousands.
+// maxGrouped limits the number of exchanges that groupSimilar decodes. A buggy program can make hundreds of thousands
+// of calls.
 const maxGrouped = 400
 
-// groupSimilar returns the patterns of some exchanges, in the order in which they begin.
+// groupSimilar groups exchanges into patterns, in the order of their first occurrence. Of a very long list, it uses
+// only the beginning and the end.
 func (x *explainer) groupSimilar(list []exchange) (patterns []*pattern) {
 	if len(list) > maxGrouped {
 		list = slices.Concat(list[:maxGrouped/2], list[len(list)-maxGrouped/2:])
 	}
+
 	type shape struct {
 		method, fields  string
 		group           int
@@ -101,7 +110,7 @@ func (x *explainer) reachesLeader(c exchange) bool {
 	return x.events[c.sent].node >= x.servers && c.arrived >= 0 && x.events[c.arrived].leads
 }
 
-// groupOf returns the number of a server's group. Clients are in none.
+// groupOf returns the number of a server's Raft group, or -1 for a client.
 func (tl *Timeline) groupOf(node int) int {
 	if node >= tl.servers {
 		return -1
@@ -109,13 +118,15 @@ func (tl *Timeline) groupOf(node int) int {
 	return node / cmp.Or(tl.GroupSize, tl.servers)
 }
 
-// addTypicalExchanges adds the first exchange of each pattern, as far as there is room. Those that go on longest come first, and
-// for a client those with a leader. If room is left, it shows what has become of the numbers.
+// addTypicalExchanges shows the first exchange of each pattern in list, until the screen is full. It prefers client
+// requests that reach a leader, and then the patterns that occurred most recently. If room is left, it also shows the
+// last exchange of each pattern, so that the reader sees how the numbers changed.
 func (x *explainer) addTypicalExchanges(list []exchange) {
-	// Lost calls say little, unless all are lost.
+	// Omit lost requests, unless all requests were lost.
 	if arrived := slices.DeleteFunc(slices.Clone(list), func(c exchange) bool { return c.arrived < 0 }); len(arrived) > 0 {
 		list = arrived
 	}
+
 	rank := func(p *pattern) int {
 		if x.reachesLeader(p.first) {
 			return len(x.events) + p.last.sent
@@ -124,6 +135,7 @@ func (x *explainer) addTypicalExchanges(list []exchange) {
 	}
 	patterns := x.groupSimilar(list)
 	slices.SortStableFunc(patterns, func(a, b *pattern) int { return rank(b) - rank(a) })
+
 	hasRoom := func() bool { return len(x.rows)+2 <= screenRows }
 	for _, p := range patterns {
 		if hasRoom() {
@@ -143,7 +155,7 @@ func (x *explainer) addExchange(c exchange) {
 	x.addOutcome(c)
 }
 
-// addOutcome adds the reply to a call, or says that the call gets no reply.
+// addOutcome adds a row for the reply to a request, or for the fact that the request arrived but was never answered.
 func (x *explainer) addOutcome(c exchange) {
 	switch call := &x.events[c.sent]; {
 	case c.replied >= 0:
@@ -153,7 +165,8 @@ func (x *explainer) addOutcome(c exchange) {
 	}
 }
 
-// addRepeats tells the last step of a pattern's first exchange for how many others it stands.
+// addRepeats appends "similar calls: N more" to the last row of the pattern's first exchange. uncounted means that
+// some exchanges were skipped, so that N is a lower bound.
 func (x *explainer) addRepeats(p *pattern, uncounted bool) {
 	i := slices.IndexFunc(x.rows, func(r row) bool { return r.position == p.first.end() })
 	switch last, n := &x.rows[i], p.count-1; {
@@ -165,7 +178,8 @@ func (x *explainer) addRepeats(p *pattern, uncounted bool) {
 	}
 }
 
-// explainStall follows the first request that is never served or, without one, the servers since the last fault.
+// explainStall explains a liveness violation. If a client is stuck, it shows the RPCs of that client's operation.
+// Otherwise it shows the servers' RPCs since the last injected fault.
 func (x *explainer) explainStall() {
 	if ops := x.operations(); x.violation.Property == check.ClientProgress && len(ops) > 0 {
 		o := x.findStalledOperation(ops)
@@ -173,10 +187,13 @@ func (x *explainer) explainStall() {
 		x.addOperation(o)
 		return
 	}
+
 	isFault := func(e *event) bool {
 		return slices.Contains([]sim.RecordKind{sim.RecCut, sim.RecHeal, sim.RecCrash, sim.RecBoot}, e.kind)
 	}
-	from := min(findLast(x.events, isFault)+1, x.startOfLast(2*sim.Second)) // faults may go on to the end
+	// Cover at least two seconds, because the test may inject faults until the very end.
+	from := min(findLast(x.events, isFault)+1, x.startOfLast(2*sim.Second))
+
 	aboutLeaders := x.violation.Property == check.LeaderElected || x.violation.Property == check.LeaderStability
 	server, leader := -1, -1
 	if start, behind := x.findUnappliedCommand(from); start >= 0 && !aboutLeaders {
@@ -185,14 +202,17 @@ func (x *explainer) explainStall() {
 		server = behind
 		leader = x.events[start].node
 	}
+
 	if won := findLast(x.events, func(e *event) bool { return e.kind == sim.RecObserve && e.flag }); won >= from {
 		x.addRow(won, "%v becomes leader of term %d", "%v 成为任期 %d 的领导者", x.node(x.events[won].node), x.events[won].term)
 	}
+
 	x.out.Stuck = x.stuckServer(leader, server, from)
 	x.addServerCalls(server, from)
 }
 
-// addServerCalls follows the calls to and from a server, or those of all nodes for -1.
+// addServerCalls shows the RPCs to and from a server, starting at position from. If server is -1, it shows the RPCs of
+// all nodes.
 func (x *explainer) addServerCalls(server, from int) {
 	list := x.exchanges(from, len(x.events), func(e *event) bool { return server < 0 || e.node == server || e.peer == server })
 	if len(list) == 0 || findLast(x.events[x.startOfLast(sim.Second):], (*event).isCall) < 0 {
@@ -201,9 +221,11 @@ func (x *explainer) addServerCalls(server, from int) {
 	x.addTypicalExchanges(list)
 }
 
-// addSilence adds the last call of the run, and says so if that was long ago.
+// addSilence shows the last request of the run. If no request was sent in the last second, it adds a row that points
+// this out.
 func (x *explainer) addSilence() {
-	oneGroup := x.GroupSize > 0 && x.violation.Server >= 0 // the events of the others may be left out
+	// If x.events covers only one group, other groups may have sent RPCs, so silence can't be claimed.
+	oneGroup := x.GroupSize > 0 && x.violation.Server >= 0
 	if at := findLast(x.events, (*event).isCall); at >= 0 {
 		x.addSend(at)
 		if x.violation.Time-x.events[at].t < sim.Second || oneGroup {
@@ -215,8 +237,11 @@ func (x *explainer) addSilence() {
 	}
 }
 
-// findUnappliedCommand returns the follower that has applied least among those that the leader reaches from a position on, and
-// the first Start since then whose index it lacks. That may also be the last Start before. Either can be -1.
+// findUnappliedCommand looks for a command that the latest leader accepted but that isn't applied everywhere.
+//
+// behind is the follower with the lowest applied index among those that heard from the leader since position from, or
+// -1. start is the position of the first Start since from whose command that follower or the leader didn't apply. If
+// there was no Start since from, the last earlier one is considered. Both results are -1 if there is no such command.
 func (x *explainer) findUnappliedCommand(from int) (start, behind int) {
 	accepts := func(e *event) bool { return e.kind == sim.RecRespond && e.leads }
 	start = findLast(x.events, accepts)
@@ -224,6 +249,7 @@ func (x *explainer) findUnappliedCommand(from int) (start, behind int) {
 	if start < 0 {
 		return -1, -1
 	}
+
 	leader := x.events[start].node
 	applied := make([]uint64, len(x.nodes))
 	for i := range x.events {
@@ -231,6 +257,7 @@ func (x *explainer) findUnappliedCommand(from int) (start, behind int) {
 			applied[e.node] = e.index
 		}
 	}
+
 	least := applied[leader]
 	for _, e := range x.events[from:] {
 		if e.kind == sim.RecReceive && e.peer == leader && (behind < 0 || applied[e.node] < applied[behind]) {
@@ -238,6 +265,7 @@ func (x *explainer) findUnappliedCommand(from int) (start, behind int) {
 			least = min(least, applied[e.node])
 		}
 	}
+
 	for i := min(from, start); i <= start; i++ {
 		if e := &x.events[i]; accepts(e) && e.node == leader && e.index > least {
 			return i, behind

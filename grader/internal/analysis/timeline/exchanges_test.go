@@ -20,6 +20,7 @@ func TestAStallFoldsItsCalls(t *testing.T) {
 	}
 	r.receive(2, r.send(0, 2, "Raft.RequestVote", 0, requestVote{Term: 5}))
 	r.at(7000).send(0, 1, "Raft.RequestVote", 0, requestVote{Term: 6}) // still in flight
+
 	var got []string
 	for _, s := range r.tl.Explain(r.violate(check.LeaderElected, -1, -1), NewMessages(nil), nil).Steps {
 		got = append(got, s.What.En)
@@ -37,12 +38,13 @@ func TestAStallFoldsItsCalls(t *testing.T) {
 	}
 }
 
-// A trace may come from anybody, so its records need not make sense.
+// Trace files are untrusted, so Explain must cope with any sequence of records.
 func TestAnyRunHasAFewStepsInOrder(t *testing.T) {
 	kinds := []sim.RecordKind{
 		sim.RecSend, sim.RecSend, sim.RecReceive, sim.RecDrop, sim.RecInvoke, sim.RecReturn, sim.RecApply, sim.RecCrash, sim.RecRequest, sim.RecRespond,
 	}
 	properties := []check.Property{check.Agreement, check.LeaderElected, check.ClientProgress, check.StaleRead, check.RPCBudget}
+
 	for seed := range uint64(2000) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		r := newRun(t, 6, 2)
@@ -53,6 +55,7 @@ func TestAnyRunHasAFewStepsInOrder(t *testing.T) {
 				Index: random.Uint64N(3), Term: random.Uint64N(3), Flag: random.IntN(2) == 0, Name: []string{"start", "a", "b"}[random.IntN(3)],
 			})
 		}
+
 		v := r.violate(properties[seed%5], -1, -1)
 		if v.Property == check.StaleRead {
 			v.History = []check.Operation{{ID: 1}, {ID: 2}}

@@ -1,5 +1,9 @@
 package timeline
 
+// This file selects the events that explain a violation. Explain calls a different method for each kind of violation,
+// and that method adds one row to the explanation for each relevant event. A position is an index into the run's
+// events, and -1 means "none".
+
 import (
 	"fmt"
 	"regexp"
@@ -12,11 +16,11 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// Explanation says why a property was violated.
+// An Explanation describes how a run came to violate a property.
 type Explanation struct {
 	// Steps lists the events that led to the violation, in order.
 	Steps []TimelineEvent
-	// Conclusion is a sentence about what the steps prove. It may be empty.
+	// Conclusion is a sentence that states the mistake that these events prove. It may be empty.
 	Conclusion i18n.Text
 	// Method is the RPC to which the conclusion refers, or empty. Caller is true if it refers to
 	// the code that makes the call, and false for the handler.
@@ -25,17 +29,17 @@ type Explanation struct {
 	// Advice replaces the property's hints, unless it is nil. An empty list means that no hint
 	// fits.
 	Advice []i18n.Text
-	// First is about a warning of labgob. It comes before the property's hints, and may be empty.
+	// First is a hint about a labgob warning. It is shown before the property's hints, and may be empty.
 	First i18n.Text
 	// Missing is the part of Raft that is not written yet, or 0. Package diagnosis sets it.
 	Missing Parts
 	// Evidence lists suspicious observations that need not be related to this failure.
 	Evidence []i18n.Text
-	// Stuck is set only for a liveness violation.
+	// Stuck identifies the nodes that make no progress. It is set only for a liveness violation.
 	Stuck Stuck
 }
 
-// maxRows limits the number of steps in an Explanation. The last ones are kept.
+// maxRows limits the length of Explanation.Steps. The latest events are kept.
 const maxRows = 12
 
 // Explain explains a violation. m decodes the servers' messages and may be nil.
@@ -43,6 +47,7 @@ func (tl *Timeline) Explain(v *check.Violation, m *Messages, messageSchema *sche
 	events := tl.keepGroupOf(v.Server, tl.events[:tl.endOf(v.Time)])
 	x := &explainer{Timeline: tl, events: events, violation: v, messages: m, schema: messageSchema, out: &Explanation{}}
 	x.collectEvidence()
+
 	kind := check.KindOf(v.Property)
 	switch {
 	case kind == check.Liveness:
@@ -68,18 +73,21 @@ func (tl *Timeline) Explain(v *check.Violation, m *Messages, messageSchema *sche
 	default:
 		x.addLastApplies()
 	}
-	if len(x.rows) == 0 && kind != check.Fault { // a fault has its stack
+
+	if len(x.rows) == 0 && kind != check.Fault { // a crash of the program is explained by its stack trace
 		x.addRecentCalls()
 	}
-	if x.restartedWithoutState() { // then any other advice is about a consequence
+	// If persistence is missing entirely, specific hints would only address its consequences.
+	if x.restartedWithoutState() {
 		x.out.Advice = nil
 		x.out.First = i18n.Text{}
 	}
+
 	x.out.Steps = x.sortedRows()
 	return x.out
 }
 
-// sortedRows returns the last steps, in the order of the run.
+// sortedRows returns the last maxRows rows in chronological order.
 func (x *explainer) sortedRows() (list []TimelineEvent) {
 	slices.SortStableFunc(x.rows, func(a, b row) int { return a.position - b.position })
 	for _, s := range x.rows[max(0, len(x.rows)-maxRows):] {
@@ -88,18 +96,21 @@ func (x *explainer) sortedRows() (list []TimelineEvent) {
 	return list
 }
 
-// restartedWithoutState reports whether a restart with an empty disk has preceded a safety violation of Raft.
+// restartedWithoutState reports whether missing persistence can explain the violation: a node restarted, no server
+// ever saved its state, and the violated property depends on saved state.
 func (x *explainer) restartedWithoutState() bool {
 	lost := []check.Property{check.DurableTerm, check.ElectionSafety, check.LeaderCompleteness, check.StateMachineSafety}
 	return !x.savedState && x.Restarted() && slices.Contains(lost, x.violation.Property)
 }
 
-// isHidden reports whether a message is one of the reference Raft, whose fields the student has never seen.
+// isHidden reports whether a message belongs to the reference Raft. Explanations omit these messages, because the
+// student doesn't know their fields.
 func (x *explainer) isHidden(message *event) bool {
 	return x.OnReference && strings.HasPrefix(message.name, "Raft.")
 }
 
-// addRecentCalls shows what has happened just before the violation.
+// addRecentCalls is the fallback for an explanation without rows. It shows the client operation that returned last or,
+// if there are no operations, the RPCs of the last second.
 func (x *explainer) addRecentCalls() {
 	if ops := x.operations(); len(ops) > 0 {
 		x.addOperation(slices.MaxFunc(ops, func(a, b operation) int { return a.returned - b.returned }))
@@ -108,8 +119,8 @@ func (x *explainer) addRecentCalls() {
 	x.addServerCalls(x.violation.Server, x.startOfLast(sim.Second))
 }
 
-// keepGroupOf returns the events without those of the servers in other groups than this one. The others
-// keep their positions.
+// keepGroupOf returns the events with those of other Raft groups than server's blanked out. They are not removed, so
+// that all positions stay valid.
 func (tl *Timeline) keepGroupOf(server int, events []event) []event {
 	if tl.GroupSize == 0 || server < 0 || server >= tl.servers {
 		return events
@@ -123,6 +134,7 @@ func (tl *Timeline) keepGroupOf(server int, events []event) []event {
 	return events
 }
 
+// An explainer builds the Explanation of one violation.
 type explainer struct {
 	*Timeline
 	events    []event // up to the violation
@@ -133,7 +145,8 @@ type explainer struct {
 	out       *Explanation
 }
 
-// addRow adds a step for the event at a position, unless there is one already.
+// addRow adds a row for the event at a position, unless the event already has one. en and zh are the English and
+// Chinese format strings.
 func (x *explainer) addRow(at int, en, zh string, args ...any) {
 	e := &x.events[at]
 	if !slices.ContainsFunc(x.rows, func(r row) bool { return r.position == at }) {
@@ -142,14 +155,13 @@ func (x *explainer) addRow(at int, en, zh string, args ...any) {
 	}
 }
 
-// addSummary adds a step that summarises what a node did.
+// addSummary adds a final row that describes no single event, such as a count of calls.
 func (x *explainer) addSummary(node int, en, zh string, args ...any) {
 	entry := TimelineEvent{Time: x.violation.Time, Server: node, Peer: -1, What: i18n.Sprintf(en, zh, args...)}
 	x.rows = append(x.rows, row{entry, len(x.events)})
 }
 
-// conclusionInfo says which code a conclusion concerns, and which hints fit it: the fields of
-// an Explanation. The zero value names none.
+// conclusionInfo holds the values of Explanation.Method, Caller and Advice that accompany a conclusion.
 type conclusionInfo struct {
 	method string
 	caller bool
@@ -200,7 +212,7 @@ func durationText(t sim.Time) string {
 	return formatMillis(t)
 }
 
-// collectEvidence collects observations that are suspicious in any run.
+// collectEvidence adds labgob's warnings to the explanation if they show that data was lost or stale.
 func (x *explainer) collectEvidence() {
 	for _, w := range x.Warnings(x.violation.Time) {
 		if strings.HasPrefix(w.Text, lowerCaseWarning) {
@@ -238,13 +250,16 @@ func (x *explainer) addSend(i int) {
 	if x.isHidden(e) {
 		return
 	}
+
 	en := "%v sends %v its %s%s"
 	zh := "%v 向%v 发送 %s%s"
 	if e.msg == sim.MsgReply {
 		en = "%v replies to %v's %s%s"
 		zh = "%v 回复%v 的 %s%s"
 	}
-	arrives := func(r event) bool { return r.kind == sim.RecReceive && r.id == e.id } // perhaps as a duplicate
+
+	// A dropped message doesn't count as lost if a duplicate of it arrived.
+	arrives := func(r event) bool { return r.kind == sim.RecReceive && r.id == e.id }
 	if e.flag && !slices.ContainsFunc(x.events[i:], arrives) {
 		en = en + ", which gets lost"
 		zh = zh + "，消息丢失"
@@ -252,20 +267,23 @@ func (x *explainer) addSend(i int) {
 	x.addRow(i, en, zh, x.node(e.node), x.node(e.peer), e.name, x.messageText(e))
 }
 
-// oldMessage is the age from which steps mention how old a message is.
+// oldMessage is the minimum age at which a row mentions the age of a message.
 const oldMessage = 100 * sim.Millisecond
 
-// addTrigger adds the message that started the step in which event i happened, if there is exactly one.
+// addTrigger adds a row for the message that the node was handling when event i happened. It adds nothing unless the
+// node was handling exactly one message.
 func (x *explainer) addTrigger(i int) {
 	k := stepStart(x.events, i)
 	if k < 0 || x.events[k].kind != sim.RecReceive {
 		return
 	}
+
 	e := &x.events[k]
 	followsAnother := k > 0 && x.events[k-1].node == e.node && x.events[k-1].t == e.t
 	if followsAnother && stepStart(x.events, k-1) == k-1 {
-		return // the step has handled several events
+		return // the node handled several inputs in one step, so the trigger is ambiguous
 	}
+
 	m := x.sendEvent(e.id)
 	switch {
 	case m == nil, x.isHidden(m):
@@ -298,8 +316,8 @@ func (x *explainer) addApply(i int) {
 	x.addRow(i, "%v applies %s at index %d", "%v 在索引 %[3]d 应用 %[2]s", x.node(e.node), formatCommand(e.data), int64(e.index))
 }
 
-// addAccepted adds the last Start before position end that returned this index for a command. It
-// returns its position, or -1.
+// addAccepted adds a row for the last call of Start before position end that assigned index to cmd. It returns the
+// position of that call's return, or -1.
 func (x *explainer) addAccepted(cmd []byte, index uint64, end int) int {
 	i := findLast(x.events[:end], func(e *event) bool {
 		return e.kind == sim.RecRespond && e.leads && e.index == index && string(e.data) == string(cmd)
@@ -313,7 +331,7 @@ func (x *explainer) addAccepted(cmd []byte, index uint64, end int) int {
 	return i
 }
 
-// explainLostEntry explains why an index got a second command after a first one had been applied there.
+// explainLostEntry shows how a log index got a second command after a different command was applied there.
 func (x *explainer) explainLostEntry() {
 	i := x.lastOf(sim.RecApply, sim.RecRespond)
 	if i < 0 {
@@ -339,8 +357,9 @@ func (x *explainer) explainLostEntry() {
 	}
 }
 
-// addElectionWithoutEntry explains how the leader that accepted the second command at position again was
-// elected without the first one, which had been accepted at position took.
+// addElectionWithoutEntry shows the election of a leader that lacked an applied entry, and which of its voters had
+// applied that entry. firstStart is the position at which Start accepted the lost entry. secondStart is the position
+// at which the new leader accepted another command for the same index.
 func (x *explainer) addElectionWithoutEntry(secondStart, firstStart int) {
 	lead := &x.events[secondStart]
 	c := x.findCampaign(lead.node, lead.term, secondStart+1)
@@ -348,6 +367,7 @@ func (x *explainer) addElectionWithoutEntry(secondStart, firstStart int) {
 		return
 	}
 	x.addCampaign(c)
+
 	addEarlierApply := func(voter, votedAt int) {
 		if at := x.findApply(voter, firstStart, votedAt); at >= 0 {
 			x.addApply(at)
@@ -362,8 +382,8 @@ func (x *explainer) addElectionWithoutEntry(secondStart, firstStart int) {
 	}
 }
 
-// findApply returns the position at which a server applied the command that was accepted at
-// position took, if that was before end, or -1.
+// findApply returns the last position before end at which server applied a command, or -1. start is the position at
+// which Start accepted the command.
 func (x *explainer) findApply(server, start, end int) int {
 	cmd := &x.events[start]
 	return findLast(x.events[:end], func(e *event) bool {
@@ -371,7 +391,7 @@ func (x *explainer) findApply(server, start, end int) int {
 	})
 }
 
-// explainEarlyApply explains why a server applied an entry before it could know that a majority has it.
+// explainEarlyApply shows how a server applied an entry before it could know that a majority stores it.
 func (x *explainer) explainEarlyApply() {
 	i := x.lastOf(sim.RecApply)
 	if i < 0 {
@@ -382,13 +402,14 @@ func (x *explainer) explainEarlyApply() {
 	x.addApply(i)
 }
 
-// explainLostTerm explains why a server restarted with an earlier term.
+// explainLostTerm shows how a server restarted with a lower term than it had before the crash.
 func (x *explainer) explainLostTerm() {
 	i := x.lastOf(sim.RecObserve)
 	boot := lastBoot(x.events, x.violation.Server)
 	if i < 0 || boot < 0 {
 		return
 	}
+
 	now := &x.events[i]
 	// Find the highest term before the crash.
 	highest := -1
@@ -402,6 +423,7 @@ func (x *explainer) explainLostTerm() {
 	if highest < 0 || x.events[highest].term <= now.term {
 		return
 	}
+
 	term := x.events[highest].term
 	x.addTrigger(highest)
 	x.addRow(highest, "%v is in term %d", "%v 处于任期 %d", x.node(now.node), term)
@@ -415,7 +437,7 @@ func (x *explainer) explainLostTerm() {
 	x.addRow(i, "%v is in term %d", "%v 处于任期 %d", x.node(now.node), now.term)
 }
 
-// explainDecreasedTerm finds the message after which a server's term decreased.
+// explainDecreasedTerm shows a server's term before and after it decreased, and the message that it was handling.
 func (x *explainer) explainDecreasedTerm() {
 	i := x.lastOf(sim.RecObserve)
 	if i < 0 {
@@ -429,13 +451,14 @@ func (x *explainer) explainDecreasedTerm() {
 	x.addRow(i, "%v is in term %d", "%v 处于任期 %d", x.node(x.violation.Server), x.events[i].term)
 }
 
-// addLastApplies adds what the server applied last since its restart, and the message that caused
-// it.
+// addLastApplies shows the violating server's last restart, the last three commands or snapshots that it applied since
+// then, and the message that triggered its last event.
 func (x *explainer) addLastApplies() {
 	boot := lastBoot(x.events, x.violation.Server)
 	if boot >= 0 {
 		x.addRow(boot, "%v restarts", "%v 重启", x.node(x.violation.Server))
 	}
+
 	n := 0
 	for i := len(x.events) - 1; i > boot && n < 3; i-- {
 		if e := &x.events[i]; e.node == x.violation.Server && (e.kind == sim.RecApply || e.kind == sim.RecApplySnapshot) {
@@ -457,8 +480,8 @@ var (
 // usedVariableWarning matches labgob's warning about a field that already held a value.
 var usedVariableWarning = regexp.MustCompile(`non-default variable/field (\w+) may not work`)
 
-// keptOldValue reports whether a server that decoded into a used variable has got a reply without that
-// field. Only then does the old value stay. Values that aren't fields are always sent.
+// keptOldValue reports whether w warns about decoding into a non-zero field, and the node then received a reply that
+// omitted this field. Only in that case does the stale value survive. Values other than struct fields are always sent.
 func (x *explainer) keptOldValue(w Print) bool {
 	m := usedVariableWarning.FindStringSubmatch(w.Text)
 	return m != nil && slices.ContainsFunc(x.events, func(e event) bool {
@@ -480,11 +503,13 @@ func (x *explainer) explainFault() {
 	if i < 0 {
 		return
 	}
+
 	x.addTrigger(i)
 	switch reason := x.violation.Found; {
 	case x.events[i].name == sim.FaultProtocol:
-		x.out.Advice = []i18n.Text{} // the message says what is wrong
+		x.out.Advice = []i18n.Text{} // the failure's message already explains the mistake
 	case x.events[i].name != sim.FaultPanic || outOfRange.MatchString(reason.En):
+		// Keep the property's general hints.
 	case nilAccess.MatchString(reason.En):
 		x.out.Advice = adviceNil
 	default:

@@ -10,18 +10,19 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/labgob"
 )
 
-// runBuilder generates the records of a run.
+// A runBuilder feeds handwritten records to a Timeline.
 type runBuilder struct {
 	t      *testing.T
 	tl     *Timeline
 	now    sim.Time
-	lastID uint64 // message
+	lastID uint64 // ID of the last message sent
 }
 
 func newRun(t *testing.T, servers, clients int) *runBuilder {
 	return &runBuilder{t: t, tl: New(servers, clients)}
 }
 
+// at sets the time of the following records.
 func (r *runBuilder) at(ms int) *runBuilder {
 	r.now = sim.Time(ms) * sim.Millisecond
 	return r
@@ -107,6 +108,7 @@ func TestStepsShowBothElections(t *testing.T) {
 			r.observe(candidate, 1, sim.Leader)
 			r.record(sim.Record{Kind: sim.RecCrash, Node: 2})
 		}
+
 		want := []string{
 			"server 0 asks for votes in term 1", "server 2 votes for server 0 in term 1", "server 0 becomes leader of term 1",
 			"server 2 crashes",
@@ -141,7 +143,8 @@ func TestEveryCallGoesToOnePeer(t *testing.T) {
 	}
 }
 
-// Later events of the same step are left out. The server's last restart is always included.
+// The log omits events after the violation, even within the same step. It always includes the violating server's last
+// restart.
 func TestLogEndsWithViolation(t *testing.T) {
 	r := newRun(t, 3, 0)
 	r.at(1).record(sim.Record{Kind: sim.RecBoot, Node: 1, ID: 2})
@@ -168,6 +171,7 @@ func TestLogEndsWithViolation(t *testing.T) {
 	if !slices.Equal(what[len(what)-4:], want) || !log[len(log)-1].Violation {
 		t.Errorf("the log ends with %q, want %q", what[len(what)-4:], want)
 	}
+
 	x := r.tl.Explain(v, NewMessages(nil), nil)
 	want = []string{
 		"server 1 restarts",
@@ -233,12 +237,12 @@ func TestTimelineKeepsEndOfLongRun(t *testing.T) {
 	}
 }
 
-// The log says that a service doesn't read applyCh, however long ago it stopped.
+// The log shows that a service stopped reading applyCh, no matter how long ago that happened.
 func TestLogShowsUnreadChannel(t *testing.T) {
 	r := newRun(t, 3, 0)
 	control := func(op string) { r.record(sim.Record{Kind: sim.RecRequest, Node: 2, Name: op}) }
 	r.at(1)
-	control("resume") // it reads already
+	control("resume") // has no effect, because the service is already reading
 	r.at(2)
 	control("pause")
 	for i := range 30 {
@@ -248,6 +252,7 @@ func TestLogShowsUnreadChannel(t *testing.T) {
 	if log := r.tl.Log(v, nil); log[0].What.En != "its service stops reading applyCh" || log[0].Server != 2 {
 		t.Errorf("the log begins with %+v", log[0])
 	}
+
 	control("resume")
 	for i := range 30 {
 		r.at(40+i).observe(0, uint64(i+40), sim.Follower)

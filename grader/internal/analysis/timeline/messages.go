@@ -6,9 +6,8 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/protocol/payload"
 )
 
-// Messages decodes the messages of a module for display. Package facts says what they mean.
-// A nil *Messages decodes nothing: the reference Raft
-// uses another encoding.
+// Messages decodes a program's RPC messages for display. It doesn't interpret them; package schema does that. A nil
+// *Messages decodes nothing. It is used for the reference Raft, which has a different encoding.
 type Messages struct{ types *payload.Types }
 
 // NewMessages returns a decoder for the messages of a module with these types.
@@ -17,9 +16,10 @@ func NewMessages(types *payload.Types) *Messages { return &Messages{types: types
 // Limits for the fields of a message, in characters.
 const (
 	maxDetail = 64  // in a row of the event log
-	maxFields = 120 // in a step
+	maxFields = 120 // in a row of an explanation
 )
 
+// decode returns the message that e sends, or nil if it can't be decoded.
 func (m *Messages) decode(e *event) *payload.Value {
 	if m == nil || e == nil {
 		return nil
@@ -62,7 +62,7 @@ func (m *Messages) omits(e *event, name string) bool {
 	return v != nil && slices.ContainsFunc(v.Fields, func(f payload.Field) bool { return f.Name == name && f.Value.Omitted })
 }
 
-// hasKey reports whether a message contains a map with a key, which is in quotes.
+// hasKey reports whether any map in a message contains key. key must include its quotation marks.
 func (m *Messages) hasKey(e *event, key string) bool {
 	var has func(payload.Value) bool
 	has = func(v payload.Value) bool {

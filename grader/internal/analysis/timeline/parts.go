@@ -2,22 +2,25 @@ package timeline
 
 import "github.com/raftlab/raftlab/grader/sim"
 
-// Parts is a set of the parts of Raft, in the order in which students write them.
+// Parts is a bit set of Raft's features. It helps to tell how much of Raft an unfinished program implements.
 type Parts uint8
 
+// The features, in the order in which students write them, and the evidence that Seen requires for each.
 const (
-	Elections Parts = 1 << iota
-	Voting
-	Commands
-	Persistence
-	Compaction
+	Elections   Parts = 1 << iota // a server sent a request
+	Voting                        // a server became leader
+	Commands                      // Start accepted a command
+	Persistence                   // a server saved its state
+	Compaction                    // a server saved a snapshot
 )
 
-// Seen returns the parts of Raft that the run shows at work.
+// Seen returns the features of Raft that the program used during the run.
 func (tl *Timeline) Seen() (seen Parts) {
 	if tl.dropped > 0 {
+		// The evidence may have been among the dropped events, so assume that it was.
 		seen = Elections | Voting | Commands
 	}
+
 	see := func(p Parts, shown bool) {
 		if shown {
 			seen |= p
@@ -33,6 +36,7 @@ func (tl *Timeline) Seen() (seen Parts) {
 			see(Voting, e.showsLeader())
 		}
 	}
+
 	see(Persistence, tl.savedState)
 	see(Compaction, tl.savedSnapshot)
 	return seen

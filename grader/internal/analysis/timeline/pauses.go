@@ -1,5 +1,8 @@
 package timeline
 
+// Some tests pause single goroutines of the student's program to expose concurrency bugs. This file tracks these
+// pauses, so that a report can list the last ones before a violation.
+
 import (
 	"cmp"
 	"slices"
@@ -13,20 +16,21 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// A pause is a time in which the kit lets a goroutine wait.
+// A pause is a period during which the grader suspends one goroutine.
 type pause struct {
 	server   int
 	from, to sim.Time
-	stack    string
+	stack    string // the goroutine's innermost frames, such as "raft/raft.go:42 raft/raft.go:17"
 }
 
 const (
-	keptPauses  = 256 // the latest ones, which limits the memory
+	keptPauses  = 256 // older pauses are dropped to limit memory use
 	shownPauses = 4
 )
 
-// watchPauses notes when holds begin and end. It reports whether the record begins one.
+// watchPauses tracks the beginning and the end of pauses. It reports whether r begins a pause.
 func (tl *Timeline) watchPauses(r *sim.Record) bool {
+	// A crash or a request from the test ends all pauses of a server early.
 	if r.Kind == sim.RecCrash || (r.Kind == sim.RecRequest && request.EndHolds.Is(r.Name)) {
 		for i := range tl.pauses {
 			if p := &tl.pauses[i]; p.server == r.Node {
@@ -34,6 +38,7 @@ func (tl *Timeline) watchPauses(r *sim.Record) bool {
 			}
 		}
 	}
+
 	if r.Kind != sim.RecNote || r.Name != wire.NoteHold {
 		return false
 	}
@@ -44,18 +49,21 @@ func (tl *Timeline) watchPauses(r *sim.Record) bool {
 	return true
 }
 
-// Holds describes the last holds before a violation, beginning with those of its server. place returns the
-// student's line among those of a stack, or "".
+// Holds returns a sentence for each of the last pauses before a violation. Pauses on the violating server come first.
+// place must return the location in a stack that belongs to the student's code, or "" if there is none.
 func (tl *Timeline) Holds(v *check.Violation, place func(stack string) string) (list []i18n.Text) {
-	// A goroutine that has just continued is more suspect than one that still waits.
+	// Rank a finished pause by its end and an ongoing pause by its beginning. A goroutine that just resumed is a more
+	// likely cause than one that is still paused.
 	lastChange := func(p pause) sim.Time {
 		if p.to > v.Time {
 			return p.from
 		}
 		return p.to
 	}
+
 	pauses := slices.DeleteFunc(slices.Clone(tl.pauses), func(p pause) bool { return p.from > v.Time || place(p.stack) == "" })
 	slices.SortStableFunc(pauses, func(a, b pause) int { return cmp.Compare(lastChange(b), lastChange(a)) })
+
 	for _, onViolatingServer := range []bool{true, false} {
 		for _, p := range pauses {
 			if onViolatingServer == (p.server == v.Server) && len(list) < shownPauses {

@@ -1,5 +1,8 @@
 package timeline
 
+// This file keeps the latest output of each node for the report, and extracts the warnings that the labgob encoder
+// prints.
+
 import (
 	"bytes"
 	"cmp"
@@ -12,14 +15,14 @@ import (
 // Print is a line that a node printed.
 type Print struct {
 	Time   sim.Time `json:"time"`
-	Server int      `json:"server"` // the nodes after the servers are clients
+	Server int      `json:"server"` // the node ID; clients are numbered after the servers
 	Text   string   `json:"text"`
 }
 
 // maxPrints limits the output that is kept for each node, in bytes. Older output is dropped.
 const maxPrints = 2000
 
-// outputChunk is the output of one call. It may be part of a line.
+// An outputChunk is the data of one write to stdout or stderr. It need not be a whole line.
 type outputChunk struct {
 	t    sim.Time
 	data []byte
@@ -106,11 +109,13 @@ func (tl *Timeline) watchPrint(r *sim.Record) {
 	}
 }
 
-// recordWarning reports whether a line is a labgob warning. If so, it records it.
+// recordWarning stores line if it is a new labgob warning and there is room for it. It reports whether the line is now
+// among the stored warnings.
 func (tl *Timeline) recordWarning(t sim.Time, server int, line []byte) bool {
 	if !bytes.HasPrefix(line, []byte("labgob ")) {
 		return false
 	}
+
 	text := strings.TrimSpace(string(line))
 	known := slices.ContainsFunc(tl.warnings, func(p Print) bool { return p.Text == text })
 	if !known && len(tl.warnings) < maxWarnings {

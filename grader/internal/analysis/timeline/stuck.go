@@ -1,32 +1,38 @@
 package timeline
 
+// This file guesses which nodes are stuck when a run makes no progress. The report then shows the code that these
+// nodes run (package activity).
+
 import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// Stuck names the nodes to look at in a stall.
+// Stuck identifies the nodes to examine after a liveness violation.
 type Stuck struct {
-	Server, Client int // or -1
-	Peer           int // the client or the follower that waits for Server, or -1
-	Since          sim.Time
-	// Leader is nil unless Server is a follower in a group that serves shards. Such a follower can refuse a request
-	// because its leader doesn't get a configuration or a shard.
+	Server, Client int      // node IDs; each is -1 if there is no such node
+	Peer           int      // the client or the follower that waits for Server, or -1
+	Since          sim.Time // the beginning of the period to examine
+	// Leader is the leader of Server's group. It is set only if Server is a follower in a group that serves shards.
+	// Such a follower may reject requests because its leader is missing a configuration or a shard.
 	Leader *int
 }
 
-// stallWindow is long enough for a few elections or retries. A longer time would add paths from before the stall.
+// stallWindow is the period to examine at the end of a stalled operation. It is long enough for a few elections or
+// retries. A longer period would include activity from before the stall.
 const stallWindow = 2 * sim.Second
 
-// stuckOperation returns the client of an operation, and the server that should serve it. That is the last one that
-// it has reached, with a preference for leaders, and for other groups than the shard controller.
+// stuckOperation returns the client of a stalled operation and the server that should serve it. It picks the last
+// server that the client reached, preferring replica groups to the shard controller, and leaders to followers.
 func (x *explainer) stuckOperation(o operation) Stuck {
 	invoke := &x.events[o.invoked]
 	stuck := Stuck{Server: -1, Client: invoke.node, Peer: invoke.node, Since: max(invoke.t, x.violation.Time-stallWindow)}
-	if invoke.node < x.servers { // a test of rsm calls the server itself
+	if invoke.node < x.servers {
+		// Tests of the replicated state machine (rsm) call the server directly, without a client.
 		return Stuck{Server: invoke.node, Client: -1, Peer: -1, Since: invoke.t}
 	}
+
 	tries := slices.DeleteFunc(x.triesOf(o), func(c exchange) bool { return c.arrived < 0 })
 	if len(tries) == 0 {
 		stuck.Since = invoke.t
@@ -57,7 +63,7 @@ func (x *explainer) finalLeader(group int) (leader *int) {
 	return leader
 }
 
-// prefer returns the exchanges that ok accepts, or all if it accepts none.
+// prefer returns the exchanges that satisfy ok, or the whole list if none does. It may modify list.
 func prefer(list []exchange, ok func(exchange) bool) []exchange {
 	if !slices.ContainsFunc(list, ok) {
 		return list
@@ -65,9 +71,11 @@ func prefer(list []exchange, ok func(exchange) bool) []exchange {
 	return slices.DeleteFunc(list, func(c exchange) bool { return !ok(c) })
 }
 
-// stuckServer returns the leader of a command that isn't applied, because its paths also have the replies of the
-// follower that is behind. If leader is -1, it returns the violation's server, or else the last one that has made a
-// call. The stall has begun at the position from.
+// stuckServer chooses the server to examine for a stall that began at the event with index from.
+//
+// If a command was never applied, leader is the server that accepted it and behind is the lagging follower. The leader
+// is chosen then, because its activity includes the follower's replies. If leader is -1, the choice is the violation's
+// server, or else the last server that sent a request.
 func (x *explainer) stuckServer(leader, behind, from int) Stuck {
 	stuck := Stuck{Client: -1, Peer: behind}
 	if len(x.events) > 0 {

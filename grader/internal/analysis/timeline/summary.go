@@ -11,34 +11,37 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// A Summary says what the servers and clients have done up to a violation. Package diagnosis uses it to tell which
-// code the run has needed, and which hints fit.
+// A Summary describes the behavior of the servers and clients up to a violation. Package diagnosis uses it to choose
+// hints, and to decide whether the run needed code that the student hasn't written yet.
 type Summary struct {
 	Seen       Parts
-	Routes     []Route // each one once
+	Routes     []Route // without duplicates
 	Operations []*Operation
 
-	Started bool // the test has called Start
-	Applied bool // a server has delivered a command to the test
-	Faults  bool // a node has crashed or was cut off
-	// Compacted means that a server has saved a snapshot, or that its saved state has shrunk as it does with one.
+	Started bool // the test called Start
+	Applied bool // a server applied a command
+	Faults  bool // a node crashed or a link was cut
+	// Compacted is set if a server saved a snapshot, or if its saved state shrank to less than half, which suggests
+	// that it trimmed its log.
 	Compacted bool
-	// LeftBehind means that a server lacks an entry, and has heard nothing while the leader had it in its log.
+	// LeftBehind is set if a server needs a snapshot to catch up: it received no message between the time a leader
+	// accepted an entry and the time the leader compacted that entry, and it still hasn't applied the entry.
 	LeftBehind bool
 	// Restart is the last restart of a server, or nil.
 	Restart *TimelineEvent
 }
 
-// A Route is a kind of request that the run has sent.
+// A Route is a combination of RPC method, sending group and receiving group that occurred in the run.
 type Route struct {
 	Method   string // such as "KVServer.Put"
-	From, To int    // groups, or Clients
+	From, To int    // group numbers, or Clients
 }
 
-// Clients stands for the group of a node that isn't a server.
+// Clients is the group number used for clients.
 const Clients = -1
 
-// An Operation is a call of a clerk, a lock or a controller, or the test's own call of Submit.
+// An Operation is a call that the test makes to a service: to a method of a clerk, a lock or a shard controller, or
+// directly to a server's Submit.
 type Operation struct {
 	ID   uint64
 	Node int
@@ -48,22 +51,23 @@ type Operation struct {
 	Version    uint64
 	Err        string
 	Begin, End sim.Time // End is sim.Never if it has not returned
-	// Interrupted means that its node has crashed or was cut off meanwhile, and Deposed that it has stopped leading.
+	// Interrupted is set if Node crashed or lost a link during the operation. Deposed is set if Node lost its
+	// leadership during the operation.
 	Interrupted, Deposed bool
 	Tries                []*Try
 
 	positions operation
 }
 
-// Returned reports whether the operation has ended before the violation.
+// Returned reports whether the operation returned before the violation.
 func (o *Operation) Returned() bool { return o.End != sim.Never }
 
-// A Try is one request of a client's operation.
+// A Try is one RPC that a client sent during an Operation.
 type Try struct {
 	Method        string
 	Server, Group int
 	AtLeader      bool // the server was a leader when the request arrived
-	Heard         bool // the reply has reached the client
+	Heard         bool // the reply reached the client
 
 	positions exchange
 	reply     *event
@@ -114,9 +118,10 @@ func (tl *Timeline) Summarize(v *check.Violation, m *Messages) *Summary {
 }
 
 func (tl *Timeline) summarizeOperations(events []event, m *Messages) (list []*Operation) {
-	open := map[int][]*Operation{} // by node; only a server has several
-	requests := map[uint64]*Try{}
-	replies := map[uint64]*Try{}
+	open := map[int][]*Operation{} // pending operations by node; a client has at most one
+	requests := map[uint64]*Try{}  // by the request's message ID
+	replies := map[uint64]*Try{}   // by the reply's message ID
+
 	for i := range events {
 		e := &events[i]
 		current := open[e.node]
@@ -137,7 +142,7 @@ func (tl *Timeline) summarizeOperations(events []event, m *Messages) (list []*Op
 			if e.kind == sim.RecCrash {
 				delete(open, e.node)
 			}
-		case e.kind == sim.RecObserve && e.index != 0:
+		case e.kind == sim.RecObserve && e.index != 0: // the node stepped down as leader
 			for _, o := range current {
 				o.Deposed = true
 			}
@@ -163,7 +168,7 @@ func (tl *Timeline) summarizeOperations(events []event, m *Messages) (list []*Op
 	return list
 }
 
-// newOperation reads a call as the trace has it, such as Put("k", "v", 3). Arguments that it lacks stay zero.
+// newOperation parses an invocation such as Put("k", "v", 3). The fields for missing arguments stay zero.
 func newOperation(e *event, at int) *Operation {
 	name, args, _ := strings.Cut(string(e.data), "(")
 	o := &Operation{ID: e.id, Node: e.node, Name: name, Begin: e.t, End: sim.Never, positions: operation{at, -1}}
@@ -183,11 +188,11 @@ func (o *Operation) finish(e *event, at int) {
 
 // isAnyServerLeftBehind computes Summary.LeftBehind.
 func (tl *Timeline) isAnyServerLeftBehind(events []event) bool {
-	accepted := map[uint64]int{}            // by index: the position at which Start has last returned it
-	heard := make([]int, len(tl.nodes))     // the position of the last message
-	isolated := make([]bool, len(tl.nodes)) // at some time; otherwise the entry may just be in flight
-	applied := make([]uint64, len(tl.nodes))
-	missed := make([]uint64, len(tl.nodes))
+	accepted := map[uint64]int{}             // by log index: the last position at which Start returned that index
+	heard := make([]int, len(tl.nodes))      // by node: the position of the last message that it received
+	isolated := make([]bool, len(tl.nodes))  // by node: whether it ever crashed or lost a link
+	applied := make([]uint64, len(tl.nodes)) // by node: the last applied index
+	missed := make([]uint64, len(tl.nodes))  // by node: a compacted index that it still lacks, or 0
 
 	for i := range events {
 		switch e := &events[i]; {
@@ -200,7 +205,9 @@ func (tl *Timeline) isAnyServerLeftBehind(events []event) bool {
 			if e.index >= missed[e.node] {
 				missed[e.node] = 0
 			}
-		case e.kind == sim.RecSave && e.flag && e.leads: // a new snapshot ends at the last applied entry
+		case e.kind == sim.RecSave && e.flag && e.leads:
+			// A leader saved a new snapshot, which ends at its last applied entry. Servers that were never isolated
+			// don't count, because the entry may still be on its way to them.
 			for server := range tl.servers {
 				if server != e.node && heard[server] < accepted[applied[e.node]] && isolated[server] {
 					missed[server] = applied[e.node]
@@ -213,7 +220,8 @@ func (tl *Timeline) isAnyServerLeftBehind(events []event) bool {
 	return slices.Max(missed) > 0
 }
 
-// Follow returns the steps of an operation from a Summary, with some of its tries.
+// Follow returns the events that show an operation from a Summary: its invocation, and the request and reply of each
+// of the given tries.
 func (tl *Timeline) Follow(v *check.Violation, m *Messages, o *Operation, tries ...*Try) []TimelineEvent {
 	x := &explainer{Timeline: tl, events: tl.events[:tl.endOf(v.Time)], violation: v, messages: m}
 	x.addInvoke(o.positions)

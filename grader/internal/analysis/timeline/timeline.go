@@ -1,7 +1,15 @@
-// Package timeline says what has happened in a run. It reads only the records, and needs no probes.
+// Package timeline selects and describes the events of a failed run for its report. It reads only the simulator's
+// records, so it needs neither a second run nor an instrumented program.
 //
-// A [Timeline] watches each run. It gives the event log, and [Timeline.Explain] the events that led to a violation.
-// Package diagnosis says why they happened. No verdict may depend on either.
+// A [Timeline] watches every run. After a violation, [Timeline.Log] returns the last events, [Timeline.Explain]
+// returns the events that led to the violation, and [Timeline.Summarize] returns an overview of the run. Package
+// diagnosis builds on these to find the cause in the student's code. No verdict may depend on either package.
+//
+// A wrong guess about the cause leads students away from their bug. So an explanation mostly shows the run as it
+// happened, and draws a conclusion only in the few cases in traffic.go.
+//
+// Within the package, an event is identified by its position, which is its index in the Timeline's list of events. The
+// position -1 means "none".
 package timeline
 
 import (
@@ -16,68 +24,74 @@ import (
 // Timeline records what happens in a run. Explanations, the event log and the list of prints are
 // made from it. It is a sim.Watcher.
 type Timeline struct {
-	// GroupSize divides the servers into groups with a Raft each; 0: one group.
+	// GroupSize is the number of servers in each Raft group, or 0 if all servers form one group.
 	GroupSize int
-	// OnReference is set if a service runs on the reference Raft.
+	// OnReference is set if the student's service runs on the grader's reference Raft instead of the student's.
 	OnReference bool
 
-	servers int // the nodes after them are clients
+	servers int // number of servers; node IDs from servers up are clients
 	nodes   []node
 	events  []event
-	records int // so far
+	records int // number of records seen so far
 	// dropped is the number of events that were removed to save memory. The positions in sends
 	// count from the start of the run, so they include dropped events.
 	dropped int
-	sends   map[uint64]int    // message -> the position of its Send
-	starts  map[uint64][]byte // request -> the command given to Start
+	sends   map[uint64]int    // by message ID: the position at which it was sent
+	starts  map[uint64][]byte // by request ID: the command passed to Start
 	// violatedAt is the position of the first violation, or -1.
 	violatedAt int
-	printed    uint64 // bytes, by all nodes
+	printed    uint64 // total bytes of output from all nodes
 	pauses     []pause
-	warnings   []Print
+	warnings   []Print // labgob's warnings, without duplicates
 
-	savedState, savedSnapshot bool // by any server
-	stateShrank               bool // a server has saved less than half as much as before
+	savedState, savedSnapshot bool // whether any server saved state or a snapshot
+	stateShrank               bool // a server's saved state shrank to less than half its size
 }
 
 // node is the current state of a server or client.
 type node struct {
-	observed    bool // GetState has answered since it started
-	applyPaused bool // its service doesn't read applyCh
+	observed    bool // GetState returned at least once in this incarnation
+	applyPaused bool // the service stopped reading applyCh
 	term        uint64
 	leads       bool
 	incarnation int
 	prints      []outputChunk
 	printed     int    // bytes in prints
-	stateSize   int    // bytes in the state that it has saved last
-	snapshot    []byte // that it has saved last
+	stateSize   int    // size of the last saved state, in bytes
+	snapshot    []byte // the last saved snapshot
 }
 
-// event is a record that can matter for an explanation.
+// An event is a copy of a sim.Record that can matter for an explanation, together with its node's state.
 type event struct {
 	t           sim.Time
 	kind        sim.RecordKind
 	msg         sim.MsgKind
 	node, peer  int
 	incarnation int
-	record      int // its number in the trace
+	record      int // number of the record in the trace
 	id, call    uint64
+
+	// For RecObserve, index is the term in which the node was leader until this event, or 0 if it wasn't leader.
 	index, term uint64
 	name        string
 	data        []byte
-	// leads means that the node leads its term. For a Respond it is the returned isLeader. For
-	// other events it is the last result of GetState.
+
+	// leads is set if the node considers itself leader. For RecRespond, it is the isLeader that Start returned. For
+	// other events, it is the latest result of GetState.
 	leads bool
-	// flag depends on kind. For Observe, the node became leader. For Crash, it happened during a
-	// step. For Send, the message was lost. The index of an Observe is the term that the node led
-	// before, or 0. For Save, the flag means that the snapshot is new.
+
+	// The meaning of flag depends on kind:
+	//   - RecObserve: the node became leader.
+	//   - RecCrash: the crash happened during a step.
+	//   - RecSend: the message was lost.
+	//   - RecSave: the snapshot is new.
 	flag bool
 }
 
 // isCall reports whether the event sends a request.
 func (e *event) isCall() bool { return e.kind == sim.RecSend && e.msg == sim.MsgCall }
 
-// showsLeader reports whether the event shows that the node leads the event's term.
+// showsLeader reports whether the event proves that the node considers itself leader of e.term.
 func (e *event) showsLeader() bool {
 	return (e.kind == sim.RecObserve && e.flag) || (e.kind == sim.RecRespond && e.leads)
 }
@@ -104,6 +118,7 @@ func (tl *Timeline) Watch(r *sim.Record) {
 		index: r.Index, term: r.Term, name: r.Name, data: r.Data, flag: r.Flag, record: tl.records,
 	}
 	tl.records++
+
 	if r.Kind == sim.RecInvoke || r.Kind == sim.RecReturn {
 		e.node, e.peer = r.Peer, -1 // the client
 	}
@@ -161,15 +176,16 @@ func (tl *Timeline) Watch(r *sim.Record) {
 		e.flag = len(r.More) > 0 && !bytes.Equal(r.More, n.snapshot)
 		n.stateSize = len(r.Data)
 		n.snapshot = r.More
-		e.data = nil // there are many, and they are large
+		e.data = nil // saves are too frequent and too large to keep
 	case sim.RecObserve:
 		if r.Status == nil {
-			return // a trace may come from anybody
+			return // a malformed record from an untrusted trace file
 		}
 		leads := r.Status.Role == sim.Leader
 		if n.observed && r.Status.Term == n.term && leads == n.leads {
 			return
 		}
+
 		n.observed = true
 		e.term = r.Status.Term
 		e.flag = leads
@@ -186,6 +202,7 @@ func (tl *Timeline) Watch(r *sim.Record) {
 	default:
 		return
 	}
+
 	e.incarnation = n.incarnation
 	if r.Kind != sim.RecRespond {
 		e.leads = n.leads
@@ -204,7 +221,9 @@ func (tl *Timeline) add(e event) {
 			}
 		}
 	}
-	// Events are large, and append would grow a long list by only a quarter, which copies them much more often.
+
+	// Triple the capacity by hand. append grows a long slice by only a quarter, so it would copy the large events much
+	// more often.
 	if n := len(tl.events); n == cap(tl.events) {
 		room := min(max(3*n, 1024), maxEvents)
 		tl.events = append(make([]event, 0, room), tl.events...)
@@ -225,15 +244,15 @@ func (tl *Timeline) Restarted() bool {
 	return slices.ContainsFunc(tl.nodes, func(n node) bool { return n.incarnation > 1 })
 }
 
-// Ended reports whether a server's program has ended since its last start.
+// Ended reports whether a server's program terminated, for example with a panic, since it was last started.
 func (tl *Timeline) Ended(server int) bool {
 	at := findLast(tl.events, func(e *event) bool { return e.node == server && (e.kind == sim.RecBoot || e.kind == sim.RecFault) })
 	return at >= 0 && tl.events[at].kind == sim.RecFault
 }
 
-// endOf returns the number of events that can have contributed to a violation at time t. Later
-// events of the same step do not count. Neither do those of the time in which the cluster
-// continues to run after a liveness violation, to find out which goroutines are stuck.
+// endOf returns the number of events that precede a violation at time t. The timeline can contain later events for two
+// reasons: the violating step runs to its end, and after a liveness violation the cluster keeps running so that the
+// grader can find the stuck goroutines.
 func (tl *Timeline) endOf(t sim.Time) int {
 	end := len(tl.events)
 	if at := tl.violatedAt - tl.dropped; tl.violatedAt >= 0 && at >= 0 {
@@ -245,7 +264,8 @@ func (tl *Timeline) endOf(t sim.Time) int {
 	return end
 }
 
-// stepStart returns the position of the event that started the step of event i, or -1.
+// stepStart returns the position of the input that the node was handling when event i happened, such as a message or a
+// timer. It returns -1 if there is none.
 func stepStart(events []event, i int) int {
 	for k := i; k >= 0 && events[k].t == events[i].t; k-- {
 		if e := &events[k]; e.node == events[i].node {
@@ -271,7 +291,7 @@ func findLast(events []event, ok func(*event) bool) int {
 // formatCommand returns a short form of a command.
 func formatCommand(b []byte) string { return shorten(wire.CommandText(b), 24) }
 
-// shorten removes the middle of a text that is longer than most characters.
+// shorten replaces the middle of t with an ellipsis if t is longer than limit characters.
 func shorten(t string, limit int) string {
 	if r := []rune(t); len(r) > limit {
 		t = string(r[:limit/4]) + "…" + string(r[len(r)-limit*3/4:])

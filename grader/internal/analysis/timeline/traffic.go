@@ -1,5 +1,8 @@
 package timeline
 
+// This file analyzes the RPC traffic of a run that made no progress or exceeded a traffic budget. It recognizes a few
+// common mistakes, and sets the explanation's conclusion and hints for them.
+
 import (
 	"bytes"
 	"cmp"
@@ -10,8 +13,7 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// slowWindow is the period before the violation that an explanation considers if something did not
-// happen.
+// slowWindow is the period before the violation in which checkSlowOperations examines operations.
 const slowWindow = 5 * sim.Second
 
 // startOfLast returns the position of the first event within d before the violation.
@@ -22,9 +24,9 @@ func (x *explainer) startOfLast(d sim.Time) int {
 	return from
 }
 
-// concludeFromTraffic looks for a conclusion about a cluster that makes no progress.
+// concludeFromTraffic checks a stalled run for common mistakes. The first match becomes the conclusion.
 func (x *explainer) concludeFromTraffic() {
-	if x.GroupSize > 0 { // each group has its own leader and log
+	if x.GroupSize > 0 { // the checks assume a single leader and log
 		return
 	}
 	if x.violation.Property == check.ClientProgress {
@@ -44,33 +46,38 @@ func (x *explainer) checkSinglePeer() {
 	type calls struct {
 		callKey
 		peer, n int
-		at      sim.Time // callKey the last call
-		repeats bool     // the peer got several at one moment
-		others  bool     // other peers got some
+		at      sim.Time // time of the last call
+		repeats bool     // peer got several calls at the same time
+		others  bool     // another peer got a call too
 	}
+
 	if x.servers <= 2 || x.dropped > 0 {
 		return
 	}
-	var all []*calls // a slice, so that the order doesn't depend on a map's
+
+	var all []*calls // not a map, so that the order is deterministic
 	for i := range x.events {
 		e := &x.events[i]
 		if !e.isCall() {
 			continue
 		}
 		if kind := x.schema.KindOf(e.name); kind != schema.Vote && kind != schema.Append {
-			continue // other calls may be for one peer only
+			continue // other RPCs may legitimately go to a single peer
 		}
+
 		k := slices.IndexFunc(all, func(c *calls) bool { return c.callKey == callKey{e.node, e.name} })
 		if k < 0 {
 			k = len(all)
 			all = append(all, &calls{callKey: callKey{e.node, e.name}, peer: e.peer, at: -1})
 		}
+
 		c := all[k]
 		c.repeats = c.repeats || (c.at == e.t && c.peer == e.peer)
 		c.others = c.others || c.peer != e.peer
 		c.at = e.t
 		c.n++
 	}
+
 	for _, c := range all {
 		if c.repeats && !c.others {
 			x.conclude(conclusionInfo{c.method, true, adviceOnePeer},
@@ -91,6 +98,7 @@ func (x *explainer) checkIgnoredReplies() {
 		if e := &x.events[o.invoked]; o.returned >= 0 || e.node < x.servers || e.mayBlock() {
 			continue
 		}
+
 		client, n, reply := x.events[o.invoked].node, 0, (*event)(nil)
 		for i := o.invoked; i < len(x.events); i++ {
 			if e := &x.events[i]; e.node == client && e.kind == sim.RecReceive {
@@ -99,9 +107,10 @@ func (x *explainer) checkIgnoredReplies() {
 				}
 			}
 		}
-		if n < 3 { // a leader may rightly refuse once or twice, while it loses its office
+		if n < 3 { // a correct leader may refuse once or twice while it is being replaced
 			continue
 		}
+
 		x.conclude(conclusionInfo{reply.name, true, adviceIgnoredReply},
 			"So %v, the leader, replied %d times to %v's %s%s, but %s did not return.",
 			"可见领导者%v 已 %d 次回复%v 的 %s%s，但 %s 仍未返回。",
@@ -111,24 +120,31 @@ func (x *explainer) checkIgnoredReplies() {
 	}
 }
 
-// checkSlowOperations finds out where the time goes if operations return, but take too long.
+// checkSlowOperations handles a run in which operations succeed but take too long. It also detects a leader that waits
+// for a timer, such as the heartbeat, before it replicates a new command.
 func (x *explainer) checkSlowOperations() {
 	ops := x.operations()
 	from := x.startOfLast(slowWindow)
 	ops = slices.DeleteFunc(ops, func(o operation) bool { return o.invoked < from })
-	const enough = 5 // for an average
+
+	const enough = 5 // operations needed for a meaningful average
 	if len(ops) < enough || slices.ContainsFunc(ops[:len(ops)-1], func(o operation) bool { return o.returned < 0 }) {
 		return
 	}
+
 	if slices.ContainsFunc(ops, func(o operation) bool {
 		refused := o.returned >= 0 && x.events[o.invoked].node < x.servers && !bytes.HasPrefix(x.events[o.returned].data, []byte("OK"))
 		return refused || x.events[o.invoked].mayBlock()
 	}) {
 		return
 	}
+
 	if x.out.Conclusion.IsZero() {
 		x.out.Advice = adviceSlow
 	}
+
+	// total sums the durations of n operations. idle sums the time from the arrival of each request until the server's
+	// next outgoing call. timers counts how many of these calls were triggered by a timer.
 	var total, idle sim.Time
 	n := 0
 	timers := 0
@@ -138,7 +154,8 @@ func (x *explainer) checkSlowOperations() {
 		if o.returned < 0 {
 			continue
 		}
-		// The call whose reply let the operation return, and when the server got it.
+
+		// Find the reply that completed the operation, and its request.
 		k := stepStart(x.events, o.returned)
 		if k < 0 || x.events[k].kind != sim.RecReceive {
 			continue
@@ -151,6 +168,8 @@ func (x *explainer) checkSlowOperations() {
 		if call < o.invoked {
 			continue
 		}
+
+		// Find the arrival of the request, and the server's first call after that.
 		arrived := -1
 		for i := call; i < reply; i++ {
 			e := &x.events[i]
@@ -163,12 +182,14 @@ func (x *explainer) checkSlowOperations() {
 				if k := stepStart(x.events, i); k >= 0 && x.events[k].kind == sim.RecTick {
 					timers++
 				}
-				i = reply
+				i = reply // ends the loop
 			}
 		}
+
 		total += x.events[o.returned].t - x.events[o.invoked].t
 		n++
 	}
+
 	if x.OnReference || timers <= n/2 || idle < total/2 {
 		return
 	}
@@ -179,8 +200,8 @@ func (x *explainer) checkSlowOperations() {
 		formatMillis(total/sim.Time(n)), formatMillis(idle/sim.Time(n)), x.node(server))
 }
 
-// explainTrafficBudget summarises who made the most calls, or sent the most bytes, while the test measured
-// them, or in the last second.
+// explainTrafficBudget shows the sender, receiver and method with the most calls or bytes. It considers the period
+// that the test measured or, by default, the last second.
 func (x *explainer) explainTrafficBudget() {
 	period := min(cmp.Or(x.violation.Period, sim.Second), x.violation.Time)
 	type route struct {
@@ -191,6 +212,7 @@ func (x *explainer) explainTrafficBudget() {
 		route
 		calls, bytes int
 	}
+
 	var all []traffic
 	calls := 0
 	for _, e := range x.events[x.startOfLast(period):] {
@@ -206,12 +228,14 @@ func (x *explainer) explainTrafficBudget() {
 		all[k].bytes += len(e.data)
 		calls++
 	}
+
 	slices.SortStableFunc(all, func(a, b traffic) int {
 		if x.violation.Property == check.ByteBudget {
 			return b.bytes - a.bytes
 		}
 		return b.calls - a.calls
 	})
+
 	byMethod := map[string]int{}
 	for i, t := range all {
 		if i == 0 {
@@ -227,6 +251,8 @@ func (x *explainer) explainTrafficBudget() {
 			x.out.Caller = true
 		}
 	}
+
+	// If most calls failed, the server probably retries them in a loop.
 	failed := 0
 	for _, e := range x.events[x.startOfLast(period):] {
 		if e.kind == sim.RecCallFailed && e.node == x.violation.Server {
