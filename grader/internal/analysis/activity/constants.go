@@ -23,7 +23,9 @@ type constant struct {
 // nameOf returns the name of the field's constant with the given value. Unless exactly one constant matches, it
 // returns the value unchanged.
 func (c constants) nameOf(field, value string) string {
-	fitting := slices.DeleteFunc(slices.Clone(c[field]), func(k constant) bool { return strconv.FormatInt(k.value, 10) != value })
+	fitting := slices.DeleteFunc(slices.Clone(c[field]), func(k constant) bool {
+		return strconv.FormatInt(k.value, 10) != value
+	})
 	if len(fitting) == 1 {
 		return fitting[0].name
 	}

@@ -127,7 +127,9 @@ func (r *reader) groupSegments() (groups []*group) {
 		}
 	}
 
-	slices.SortStableFunc(groups, func(a, b *group) int { return cmp.Or(cmp.Compare(b.count, a.count), cmp.Compare(a.at, b.at)) })
+	slices.SortStableFunc(groups, func(a, b *group) int {
+		return cmp.Or(cmp.Compare(b.count, a.count), cmp.Compare(a.at, b.at))
+	})
 	return groups
 }
 
@@ -147,7 +149,8 @@ func (r *reader) shownPositions(seg *segment, minLevel importance) (positions []
 		s := r.Statement(at)
 		// A segment can begin with the statement in which the goroutine was blocked, or with the go statement that
 		// started it. Another segment already shows that statement.
-		repeated := i == 0 && len(seg.positions) > 1 && !s.Tests && (s == seg.waitedAt || (seg.isFirst && is[*ast.GoStmt](s)))
+		continues := s == seg.waitedAt || (seg.isFirst && is[*ast.GoStmt](s))
+		repeated := i == 0 && len(seg.positions) > 1 && !s.Tests && continues
 		if !repeated && !seen[s] && r.importance[s] >= minLevel {
 			seen[s] = true
 			positions = append(positions, at)
@@ -162,7 +165,8 @@ func (r *reader) pathKey(seg *segment, shown []int) string {
 	for _, at := range shown {
 		fmt.Fprint(&b, r.Statement(at).Node.Pos(), " ")
 	}
-	fmt.Fprintln(&b, seg.involves(r.Peer), r.outcomeKey(seg.returnedCall), r.outcomeKey(seg.reply), r.outcomeKey(seg.sentMessage))
+	fmt.Fprintln(&b, seg.involves(r.Peer),
+		r.outcomeKey(seg.returnedCall), r.outcomeKey(seg.reply), r.outcomeKey(seg.sentMessage))
 	return b.String()
 }
 
@@ -185,7 +189,8 @@ func (r *reader) outcomeKey(message *sim.Record) string {
 }
 
 func (r *reader) buildPath(g *group) Path {
-	seg, minLevel := g.last, major
+	seg := g.last
+	minLevel := major
 	if r.Detailed {
 		minLevel = minor
 	}
@@ -215,7 +220,8 @@ func (r *reader) buildPath(g *group) Path {
 	case isReply(m):
 		p.Sends = i18n.Sprintf("replies%s", "回复%s", r.formatFields(m))
 	default:
-		p.Sends = i18n.Sprintf("sends %s to %v%s", "向%[2]v 发送 %[1]s%[3]s", methodName(m), r.nodeName(m.Peer), r.formatFields(m))
+		p.Sends = i18n.Sprintf("sends %s to %v%s", "向%[2]v 发送 %[1]s%[3]s",
+			methodName(m), r.nodeName(m.Peer), r.formatFields(m))
 	}
 	return p
 }
@@ -225,7 +231,8 @@ func (r *reader) buildPath(g *group) Path {
 // line of the first.
 func (r *reader) mergedWrites(seg *segment, at int) (writes []*exectrace.Statement) {
 	// A write can panic, so only a later statement or message proves that the following writes ran.
-	goesOn := seg.sentMessage != nil || slices.ContainsFunc(seg.positions, func(later int) bool { return later > at && !r.Marks[later].InBlock })
+	goesOn := seg.sentMessage != nil ||
+		slices.ContainsFunc(seg.positions, func(later int) bool { return later > at && !r.Marks[later].InBlock })
 	if !goesOn || !isPlainWrite(r.Statement(at)) {
 		return nil
 	}
@@ -270,9 +277,11 @@ func (r *reader) title(seg *segment) i18n.Text {
 		return i18n.Sprintf("%s, after a call of %s to %v has failed", "%s，对%[3]v 的 %[2]s 调用失败之后",
 			function, methodName(seg.returnedCall), r.nodeName(seg.returnedCall.Peer))
 	case seg.request != nil && seg.resumed:
-		return i18n.Sprintf("%s from %v, continued", "%[2]v 的 %[1]s（续）", methodName(seg.request), r.nodeName(seg.request.Node))
+		return i18n.Sprintf("%s from %v, continued", "%[2]v 的 %[1]s（续）",
+			methodName(seg.request), r.nodeName(seg.request.Node))
 	case seg.request != nil:
-		return i18n.Sprintf("%s from %v%s", "%[2]v 的 %[1]s%[3]s", methodName(seg.request), r.nodeName(seg.request.Node), r.formatFields(seg.request))
+		return i18n.Sprintf("%s from %v%s", "%[2]v 的 %[1]s%[3]s",
+			methodName(seg.request), r.nodeName(seg.request.Node), r.formatFields(seg.request))
 	}
 	return i18n.Verbatim(function)
 }

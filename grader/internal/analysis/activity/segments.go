@@ -95,7 +95,8 @@ func splitIntoSegments(t *exectrace.Trace, node int) []*segment {
 func (s *splitter) precedesRunningLoop(at int, inside *exectrace.Statement) bool {
 	for next := at + 1; inside != nil && next < len(s.Marks) && s.Marks[next].InBlock; next++ {
 		loop := s.Statement(next)
-		if (is[*ast.ForStmt](loop) || is[*ast.RangeStmt](loop)) && loop.Parent == s.Statement(at).Parent && isInside(inside, loop) {
+		isLoop := is[*ast.ForStmt](loop) || is[*ast.RangeStmt](loop)
+		if isLoop && loop.Parent == s.Statement(at).Parent && isInside(inside, loop) {
 			return true
 		}
 	}

@@ -92,8 +92,11 @@ func rateStatements(code *exectrace.Code) map[*exectrace.Statement]importance {
 
 		// Promote an assignment that copies server state into a variable that is then tested. For example, "if
 		// !serves" means little without "serves := kv.owns[shard]".
-		feedsCondition := slices.ContainsFunc(s.Names, func(name string) bool { return tested[localName{s.Function, name}] && s.Assigns(name) != nil })
-		if levels[s] == minor && is[*ast.AssignStmt](s) && feedsCondition && slices.Contains(s.Names, firstName(s.Function.Recv)) {
+		feedsCondition := slices.ContainsFunc(s.Names, func(name string) bool {
+			return tested[localName{s.Function, name}] && s.Assigns(name) != nil
+		})
+		isMinorAssignment := levels[s] == minor && is[*ast.AssignStmt](s)
+		if isMinorAssignment && feedsCondition && slices.Contains(s.Names, firstName(s.Function.Recv)) {
 			levels[s] = major
 		}
 	}
@@ -123,7 +126,8 @@ func importanceOf(code *exectrace.Code, s *exectrace.Statement, declared map[str
 	case *ast.AssignStmt, *ast.IncDecStmt, *ast.ReturnStmt:
 		// Hide a conditional statement without calls, because the trace can list it although it didn't run. The
 		// compiler may compute a small branch such as "if ok { n++ }" before its condition, and it merges returns.
-		if conditional := s.Parent != nil && s.Parent.Tests && !is[*ast.ForStmt](s.Parent); !conditional || s.Calls != nil {
+		conditional := s.Parent != nil && s.Parent.Tests && !is[*ast.ForStmt](s.Parent)
+		if !conditional || s.Calls != nil {
 			return minor
 		}
 	case *ast.RangeStmt:
@@ -136,7 +140,8 @@ func importanceOf(code *exectrace.Code, s *exectrace.Statement, declared map[str
 func isBoilerplate(s *exectrace.Statement) bool {
 	const namesInCall = 2 // the identifiers in rf.killed()
 	onlyKilled := s.Call("killed") != nil && len(slices.DeleteFunc(slices.Clone(s.Names), isBoolean)) <= namesInCall
-	return onlyKilled || s.Function.Name.Name == "killed" || s.InPrinter() || s.Call("Lock", "Unlock", "RLock", "RUnlock") != nil
+	return onlyKilled || s.Function.Name.Name == "killed" || s.InPrinter() ||
+		s.Call("Lock", "Unlock", "RLock", "RUnlock") != nil
 }
 
 func isBoolean(name string) bool { return name == "true" || name == "false" }

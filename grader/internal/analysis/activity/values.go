@@ -36,7 +36,8 @@ func (r *reader) formatValues(seg *segment, at int) string {
 // original value. Otherwise it returns "".
 func (r *reader) formatRequestField(seg *segment, e *ast.SelectorExpr, at int) string {
 	handler := r.Statement(at).Function
-	if seg.request == nil || seg.resumed || handler.Name.Name != methodName(seg.request) || types.ExprString(e.X) != firstName(handler.Type.Params) {
+	inHandler := seg.request != nil && !seg.resumed && handler.Name.Name == methodName(seg.request)
+	if !inHandler || types.ExprString(e.X) != firstName(handler.Type.Params) {
 		return ""
 	}
 	for _, earlier := range seg.positions {
@@ -97,10 +98,15 @@ func (r *reader) formatServerField(e *ast.SelectorExpr, at int) string {
 
 	old := r.constants.nameOf(v.Field(), r.Format(v, before))
 	now := r.constants.nameOf(v.Field(), r.Format(v, after))
-	if ofStructs := strings.Contains(string(v), "[]."); ofStructs && len(before.Value) > 0 { // a very long list reads as empty
-		name, old, now = "len("+name+")", strconv.Itoa(len(before.Value)), strconv.Itoa(len(after.Value))
-	} else if ofStructs {
-		return ""
+	if strings.Contains(string(v), "[].") {
+		// For a slice of structs, show only the length. A length of 0 is unreliable, because a very long slice is
+		// traced as empty.
+		if len(before.Value) == 0 {
+			return ""
+		}
+		name = "len(" + name + ")"
+		old = strconv.Itoa(len(before.Value))
+		now = strconv.Itoa(len(after.Value))
 	}
 
 	switch {
@@ -121,7 +127,8 @@ func (r *reader) formatServerField(e *ast.SelectorExpr, at int) string {
 func (r *reader) selects(selector string, v exectrace.Variable) bool {
 	declares := func(path string) bool {
 		first, _, _ := strings.Cut(path, ".")
-		return slices.ContainsFunc(r.Structs[r.ServerTypes[r.Node]], func(field *ast.Ident) bool { return field.Name == first })
+		fields := r.Structs[r.ServerTypes[r.Node]]
+		return slices.ContainsFunc(fields, func(field *ast.Ident) bool { return field.Name == first })
 	}
 	name := string(v.List())
 	_, promoted, _ := strings.Cut(name, ".")
@@ -140,7 +147,8 @@ func (r *reader) valuesAround(v exectrace.Variable, at int) (before, after exect
 		last++
 	}
 
-	before, after = r.Version(r.Node, v, first), r.Version(r.Node, v, last)
+	before = r.Version(r.Node, v, first)
+	after = r.Version(r.Node, v, last)
 	if before.At <= r.lastBoot(at) { // variables are unknown until Make returns
 		return before, after, false
 	}

@@ -36,7 +36,11 @@ func Waits(code *exectrace.Code, dump string) []Wait {
 
 		inner := frames[0]
 		outer := frames[len(frames)-1]
-		w := Wait{Function: shorten(outer.Function.Name.Name), At: sourceLine(code, inner.Node.Pos()), State: describeState(head[1], inner)}
+		w := Wait{
+			Function: shorten(outer.Function.Name.Name),
+			At:       sourceLine(code, inner.Node.Pos()),
+			State:    describeState(head[1], inner),
+		}
 		if counts[w] == 0 {
 			waits = append(waits, w)
 		}
@@ -47,7 +51,8 @@ func Waits(code *exectrace.Code, dump string) []Wait {
 		waits[i].Count = counts[w]
 	}
 	slices.SortStableFunc(waits, func(a, b Wait) int {
-		return cmp.Or(cmp.Compare(a.At.File, b.At.File), cmp.Compare(a.At.Line, b.At.Line), cmp.Compare(a.Function, b.Function))
+		return cmp.Or(
+			cmp.Compare(a.At.File, b.At.File), cmp.Compare(a.At.Line, b.At.Line), cmp.Compare(a.Function, b.Function))
 	})
 	return waits[:min(len(waits), maxWaits)]
 }
@@ -114,7 +119,8 @@ func findEndedGoroutines(t *exectrace.Trace, node int) (waits []Wait) {
 	ran := map[*exectrace.Statement]bool{}
 	alive := map[*exectrace.Statement]bool{}
 	for at := boot; at < len(t.Marks); at++ {
-		m, s := t.Marks[at], t.Statement(at)
+		m := t.Marks[at]
+		s := t.Statement(at)
 		if s == nil || int(m.Server) != node {
 			continue
 		}

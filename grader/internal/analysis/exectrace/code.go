@@ -52,9 +52,13 @@ type Code struct {
 // Parse parses the files. It skips files with syntax errors.
 func Parse(files []File) *Code {
 	c := &Code{
-		Globals: map[string]*ast.ValueSpec{}, Structs: map[string][]*ast.Ident{}, Channels: map[string]string{},
+		Globals:   map[string]*ast.ValueSpec{},
+		Structs:   map[string][]*ast.Ident{},
+		Channels:  map[string]string{},
 		oneLiners: map[instrument.Line]*Statement{},
-		fset:      token.NewFileSet(), text: map[string][]string{}, byLine: map[instrument.Line]*Statement{},
+		fset:      token.NewFileSet(),
+		text:      map[string][]string{},
+		byLine:    map[instrument.Line]*Statement{},
 	}
 
 	for _, f := range files {
@@ -199,7 +203,8 @@ func (sc scope) addList(list []ast.Stmt) {
 	for _, n := range list {
 		s := sc.add(n)
 		if before != nil {
-			s.prev, before.next = before, s
+			s.prev = before
+			before.next = s
 		}
 		before = s
 	}

@@ -77,7 +77,10 @@ func (l *Live) Elements(field string) []int64 {
 }
 
 func (l *Live) probe(from host.Memory, number int, goroutine, sp uint32) {
-	switch m, block := (memory{from}), number-instrument.ProbeBlock; {
+	m := memory{from}
+	block := number - instrument.ProbeBlock
+
+	switch {
 	case !l.stepping:
 	case number == instrument.ProbeExit:
 		delete(l.isObserver, goroutine)

@@ -110,7 +110,8 @@ func (s *tracedServer) watchMaps(m memory, number int, sp uint32) {
 	}
 
 	blocks := s.r.trace.blocks
-	if b := number - instrument.ProbeBlock; 0 <= b && b < len(blocks) && slices.ContainsFunc(blocks[b], (*Statement).Stores) {
+	b := number - instrument.ProbeBlock
+	if 0 <= b && b < len(blocks) && slices.ContainsFunc(blocks[b], (*Statement).Stores) {
 		// A map assignment spans two blocks: a runtime call finds the slot, and the next block fills it.
 		w.readsLeft = 2
 	}
@@ -319,7 +320,7 @@ func (r *mapReader) readGroup(t, group uint64, path string, depth int) {
 
 		r.read(r.word(t+typeList), elemAt, path+".#"+strings.ReplaceAll(name, ".", ""), depth+1, &elem)
 		if !elem.notData {
-			r.slots[Slot{path, name}] = Content{elem.text, string(elem.all) + "."}
+			r.slots[Slot{Path: path, Key: name}] = Content{Text: elem.text, All: string(elem.all) + "."}
 		}
 	}
 }

@@ -123,12 +123,16 @@ var libraryPackage = regexp.MustCompile(`(^|/)(sync|labrpc|tester1?|rand|log|slo
 func (f *cellFinder) walk(t uint64, c cell, depth int) {
 	f.visits++
 	tooMuch := f.visits > 20*maxCells || depth > maxDepth || len(f.cells) == maxCells
-	if leadsBack := depth > 0 && t == f.serverType; tooMuch || leadsBack {
+	leadsBack := depth > 0 && t == f.serverType
+	if tooMuch || leadsBack {
 		return
 	}
 
-	c.kind, c.size = f.kind(t), f.word(t)
-	switch k, inList := c.kind, c.listRoute != nil; {
+	c.kind = f.kind(t)
+	c.size = f.word(t)
+	inList := c.listRoute != nil
+
+	switch k := c.kind; {
 	case reflect.Bool <= k && k <= reflect.Uint64, k == reflect.String, k == reflect.Interface && inList:
 		f.cells = append(f.cells, &c)
 	case k == reflect.Pointer:
@@ -153,7 +157,10 @@ func (f *cellFinder) walk(t uint64, c cell, depth int) {
 		c.kind = reflect.String
 		f.cells = append(f.cells, &c)
 	case k == reflect.Slice:
-		c.name, c.listRoute, c.valueRoute, c.stride = c.name+"[]", c.valueRoute, route{0}, f.word(f.elem(t))
+		c.name += "[]"
+		c.listRoute = c.valueRoute
+		c.valueRoute = route{0}
+		c.stride = f.word(f.elem(t))
 		f.walk(f.elem(t), c, depth+1)
 	case k == reflect.Map && f.kind(f.elem(t)) == reflect.Int && f.kind(f.word(t+typeList)) == reflect.Int:
 		c.name = c.name + "[]"

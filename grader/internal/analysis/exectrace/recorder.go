@@ -118,7 +118,7 @@ func (r *Recorder) Watch(rec *sim.Record) {
 		mark.Goroutine = r.flush()
 	}
 
-	kept := record{*rec, len(t.Marks), r.recordsSeen - 1}
+	kept := record{Record: *rec, at: len(t.Marks), number: r.recordsSeen - 1}
 	if rec.Status != nil {
 		kept.Status = new(*rec.Status)
 	}
@@ -174,7 +174,7 @@ func (r *Recorder) flush() (goroutine int32) {
 		case Wrote:
 			w := r.writes[m.index]
 			key := variableKey{int(m.Server), w.name}
-			t.history[key] = append(t.history[key], Version{len(t.Marks), w.value})
+			t.history[key] = append(t.history[key], Version{At: len(t.Marks), Value: w.value})
 		}
 		t.Marks = append(t.Marks, m)
 	}
@@ -238,7 +238,8 @@ func (s *tracedServer) probe(from host.Memory, number int, goroutine, sp uint32)
 	}
 
 	// Look for changes before updating s.goroutine, because the previous block made them.
-	m, r := memory{from}, s.r
+	m := memory{from}
+	r := s.r
 	if r.Maps {
 		s.watchMaps(m, number, sp)
 	} else if s.cellsStale {
@@ -248,7 +249,8 @@ func (s *tracedServer) probe(from host.Memory, number int, goroutine, sp uint32)
 	s.goroutine = s.goroutines[goroutine]
 	if s.goroutine == 0 {
 		r.lastGoroutineID++
-		s.goroutine, s.goroutines[goroutine] = r.lastGoroutineID, r.lastGoroutineID
+		s.goroutine = r.lastGoroutineID
+		s.goroutines[goroutine] = s.goroutine
 	}
 
 	switch block := number - instrument.ProbeBlock; {

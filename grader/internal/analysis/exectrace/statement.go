@@ -74,9 +74,11 @@ func newStatement(n ast.Stmt) (s *Statement, inner []ast.Stmt) {
 		}
 		inner = n.Body.List
 	case *ast.CommClause:
-		inner, s.isNoise = n.Body, true
+		inner = n.Body
+		s.isNoise = true
 	case *ast.BlockStmt:
-		inner, s.isNoise = n.List, true
+		inner = n.List
+		s.isNoise = true
 	case *ast.EmptyStmt:
 		s.hasBody = false
 		s.isNoise = true
@@ -169,7 +171,8 @@ func Names(code ...ast.Node) (names []string) {
 	inspect(code, func(n ast.Node) {
 		switch n := n.(type) {
 		case *ast.SelectorExpr:
-			selected[n.Sel], names = true, append(names, Name(n))
+			selected[n.Sel] = true
+			names = append(names, Name(n))
 		case *ast.Ident:
 			if !selected[n] {
 				names = append(names, n.Name)

@@ -59,7 +59,8 @@ func TestCrashCutsOffTheRestOfAStep(t *testing.T) {
 	r.Watch(&sim.Record{Kind: sim.RecCrash, Flag: true})
 	r.Watch(&sim.Record{Kind: sim.RecViolation})
 
-	if want := []Mark{{Kind: Ran}, {Kind: Recorded, Goroutine: 7}, {Kind: Recorded, index: 1}}; !slices.Equal(r.Tape().Marks, want) {
+	want := []Mark{{Kind: Ran}, {Kind: Recorded, Goroutine: 7}, {Kind: Recorded, index: 1}}
+	if !slices.Equal(r.Tape().Marks, want) {
 		t.Errorf("got %v, want %v", r.Tape().Marks, want)
 	}
 }

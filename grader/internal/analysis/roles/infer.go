@@ -36,7 +36,8 @@ func Infer(traces []*exectrace.Trace, messageSchema *schema.Schema) *Roles {
 	}
 
 	r := &Roles{
-		Layout: inferLayout(all, seen.entries, messageSchema.EntryTerm()), SameIndexes: seen.sameIndexes > 0 && seen.otherIndexes == 0,
+		Layout:      inferLayout(all, seen.entries, messageSchema.EntryTerm()),
+		SameIndexes: seen.sameIndexes > 0 && seen.otherIndexes == 0,
 		anyAccepted: seen.anyAccepted,
 	}
 
@@ -73,7 +74,9 @@ func (r *Roles) inferRole(candidates variables, roles []sample) {
 	for _, v := range candidates {
 		leader := roles[i].valueOf(v)
 		if agree(roles, minRoleAgreement, func(s sample) bool { return (s.valueOf(v) == leader) == leads(s) }) {
-			r.Role, r.Named.Role, r.Leader = v, v, leader
+			r.Role = v
+			r.Named.Role = v
+			r.Leader = leader
 			return
 		}
 	}
@@ -127,7 +130,8 @@ func agree(list []sample, percent int, holds func(sample) bool) bool {
 	runs := map[*exectrace.Trace]bool{}
 	for _, s := range list {
 		if holds(s) {
-			n, runs[s.Trace] = n+1, true
+			n++
+			runs[s.Trace] = true
 		}
 	}
 	return len(runs) >= 2 && 100*n >= percent*len(list)

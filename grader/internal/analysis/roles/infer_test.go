@@ -12,7 +12,9 @@ func TestOneRunConfirmsNoRole(t *testing.T) {
 	a := sample{Trace: new(exectrace.Trace)}
 	b := sample{Trace: new(exectrace.Trace)}
 	holds := func(s sample) bool { return s.value == 0 }
-	if agree([]sample{a, a, a}, 90, holds) || !agree([]sample{a, b}, 90, holds) || agree([]sample{a, b, {value: 1}}, 90, holds) {
+	if agree([]sample{a, a, a}, 90, holds) ||
+		!agree([]sample{a, b}, 90, holds) ||
+		agree([]sample{a, b, {value: 1}}, 90, holds) {
 		t.Error("a role needs two runs, and most of their samples")
 	}
 }

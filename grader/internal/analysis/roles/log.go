@@ -76,7 +76,8 @@ func inferLayout(all variables, sent []entrySample, termField string) (best Layo
 
 	for _, terms := range all.lists(patterns...) {
 		element := "^" + regexp.QuoteMeta(string(terms.List())) + `\[\]`
-		bases := slices.Concat(all.numbers(baseIndex), all.lists(element+`.*(index|idx)$`), all.numbers(baseName), variables{""})
+		bases := slices.Concat(
+			all.numbers(baseIndex), all.lists(element+`.*(index|idx)$`), all.numbers(baseName), variables{""})
 		for _, commands := range all.lists(element) {
 			firsts := firstIndexes(commands, sent)
 			if 2*len(firsts) <= len(sent) {
@@ -139,7 +140,8 @@ func fitOffsets(l Layout, firsts []sample) (Layout, bool) {
 // Read returns a server's log at a position of the trace. The caller sets compacted if the server may have discarded
 // entries for a snapshot.
 func (l *Layout) Read(t *exectrace.Trace, server, at int, compacted bool) Log {
-	terms, commands := t.Version(server, l.terms, at).Value, t.Version(server, l.commands, at).Value
+	terms := t.Version(server, l.terms, at).Value
+	commands := t.Version(server, l.commands, at).Value
 	base := t.Number(server, l.Base, at)
 	offset, confirmed := l.offsets[base != l.initialBase]
 	_, followsSnapshots := l.offsets[true]
@@ -152,9 +154,9 @@ func (l *Layout) Read(t *exectrace.Trace, server, at int, compacted bool) Log {
 	case len(terms) == 0 && l.Base.IsList(): // there is no first element to read the base from
 		return Log{}
 	case len(terms) > 0 && l.isPlaceholder(offset, terms[0], commands[0]):
-		return Log{true, base + offset, terms[1:], commands[1:]}
+		return Log{Known: true, Base: base + offset, Terms: terms[1:], commands: commands[1:]}
 	}
-	return Log{true, base + offset - 1, terms, commands}
+	return Log{Known: true, Base: base + offset - 1, Terms: terms, commands: commands}
 }
 
 // isPlaceholder reports whether the slice's first element, which has the given term and command, is a dummy entry for

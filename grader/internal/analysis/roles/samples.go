@@ -28,8 +28,12 @@ type entrySample struct {
 
 // samples holds the samples of several runs, grouped by their source.
 type samples struct {
-	terms, roles, votes, leaderCommits, applied, matches []sample
-	entries                                              []entrySample
+	terms, roles  []sample // the results of GetState
+	votes         []sample // the candidates that were granted a vote
+	leaderCommits []sample // the commit indexes in AppendEntries requests
+	applied       []sample // the indexes delivered on applyCh
+	matches       []sample // the last indexes of successful AppendEntries requests
+	entries       []entrySample
 
 	// The numbers of entries whose index in a message equals, or differs from, the index that Start returned.
 	sameIndexes, otherIndexes int
@@ -45,8 +49,11 @@ func (all *samples) collect(t *exectrace.Trace, messageSchema *schema.Schema) {
 	}
 	known := map[sampleKey]bool{}
 	add := func(list *[]sample, s sample) {
-		if n := (sampleKey{list, s.server, s.index, s.value}); s.value > 0 && !known[n] { // a new variable is 0 anyway
-			known[n], *list = true, append(*list, s)
+		key := sampleKey{list, s.server, s.index, s.value}
+		// The value 0 proves nothing, because every variable starts as 0.
+		if s.value > 0 && !known[key] {
+			known[key] = true
+			*list = append(*list, s)
 		}
 	}
 
@@ -58,7 +65,7 @@ func (all *samples) collect(t *exectrace.Trace, messageSchema *schema.Schema) {
 			continue
 		}
 
-		sampleNow := func(value int64) sample { return sample{t, rec.Node, at, 0, value} }
+		sampleNow := func(value int64) sample { return sample{Trace: t, server: rec.Node, at: at, value: value} }
 		starts.Watch(rec, at)
 		switch c := calls.Watch(rec, at); {
 		case rec.Kind == sim.RecObserve:
@@ -74,7 +81,8 @@ func (all *samples) collect(t *exectrace.Trace, messageSchema *schema.Schema) {
 			all.votes = append(all.votes, sampleNow(int64(c.From)))
 		case at == c.Returned && len(c.Request().Entries) > 0 && c.Accepted():
 			// The leader updates matchIndex while it handles the reply, so compare at the end of that step.
-			add(&all.matches, sample{t, c.From, t.StepEnd(at), c.To, c.Request().End().Or(0)})
+			match := sample{Trace: t, server: c.From, at: t.StepEnd(at), index: c.To, value: c.Request().End().Or(0)}
+			add(&all.matches, match)
 		}
 	}
 

@@ -36,7 +36,9 @@ func NewStarts() *Starts {
 // accepted its command, Watch returns that call. Otherwise it returns nil.
 func (all *Starts) Watch(rec *sim.Record, at int) *Start {
 	if rec.Kind == sim.RecRequest && request.Start.Is(rec.Name) {
-		all.byID[rec.ID] = &Start{Server: rec.Node, Called: at, Command: CommandNumber(rec.Data), key: schema.CommandOf(rec.Data)}
+		all.byID[rec.ID] = &Start{
+			Server: rec.Node, Called: at, Command: CommandNumber(rec.Data), key: schema.CommandOf(rec.Data),
+		}
 		all.All = append(all.All, all.byID[rec.ID])
 	}
 

@@ -97,9 +97,14 @@ func Steps(t *sim.Trace, types *payload.Types) []ShardStep {
 
 	s := &shardTracker{
 		servers: t.Header.Servers, groupSize: t.Header.GroupSize, types: types,
-		contents: make(map[string]*shardContent), sent: make(map[uint64]*shardMessage),
-		configs: make(map[int]*shardConfig), pendingShards: make(map[int][]int), configNums: make(map[int]int), isLeader: make(map[int]bool),
-		requests: make(map[int]*shardRequest), changedAt: make(map[[2]int]int),
+		contents:      make(map[string]*shardContent),
+		sent:          make(map[uint64]*shardMessage),
+		configs:       make(map[int]*shardConfig),
+		pendingShards: make(map[int][]int),
+		configNums:    make(map[int]int),
+		isLeader:      make(map[int]bool),
+		requests:      make(map[int]*shardRequest),
+		changedAt:     make(map[[2]int]int),
 	}
 
 	for at := range t.Records {

@@ -27,7 +27,9 @@ func eachCall(events []event, messageSchema *schema.Schema, f func(at int, c *sc
 	// Skip position 0, which means "not yet" in a schema.Call.
 	for at := 1; at < len(events); at++ {
 		e := &events[at]
-		rec := sim.Record{Kind: e.kind, Node: e.node, Peer: e.peer, ID: e.id, Call: e.call, Term: e.term, Name: e.name, Data: e.data}
+		rec := sim.Record{
+			Kind: e.kind, Node: e.node, Peer: e.peer, ID: e.id, Call: e.call, Term: e.term, Name: e.name, Data: e.data,
+		}
 		if c := calls.Watch(&rec, at); c != nil {
 			f(at, c)
 		}
@@ -93,7 +95,9 @@ func (x *explainer) explainTwoLeaders() {
 	}
 
 	term := x.events[i].term
-	for _, c := range []*campaign{x.findCampaign(x.violation.Peer, term, i), x.findCampaign(x.violation.Server, term, i+1)} {
+	first := x.findCampaign(x.violation.Peer, term, i)
+	second := x.findCampaign(x.violation.Server, term, i+1)
+	for _, c := range []*campaign{first, second} {
 		if c == nil {
 			continue
 		}

@@ -62,7 +62,8 @@ var firstQuoted = regexp.MustCompile(`"[^"]*"`)
 // violation, and the moves of their key between groups.
 func (x *explainer) explainHistory() {
 	ops := slices.DeleteFunc(x.operations(), func(o operation) bool {
-		return !slices.ContainsFunc(x.violation.History, func(h check.Operation) bool { return h.ID == x.events[o.invoked].id })
+		id := x.events[o.invoked].id
+		return !slices.ContainsFunc(x.violation.History, func(h check.Operation) bool { return h.ID == id })
 	})
 	if len(ops) == 0 {
 		return
@@ -108,7 +109,8 @@ func (x *explainer) addMoves(key string, from int) {
 		groups := [2]int{x.groupOf(e.node), x.groupOf(e.peer)}
 		// Ignore group 0, which is the controller. Messages to and from clients count, because a client moves the
 		// shards in the labs since 2025.
-		if crosses := groups[0] != groups[1] && groups[0] != 0 && groups[1] != 0; !crosses || !x.messages.hasKey(e, key) {
+		crosses := groups[0] != groups[1] && groups[0] != 0 && groups[1] != 0
+		if !crosses || !x.messages.hasKey(e, key) {
 			continue
 		}
 
@@ -138,7 +140,7 @@ func (x *explainer) operations() []operation {
 		switch e := &x.events[i]; e.kind {
 		case sim.RecInvoke:
 			open[e.id] = len(out)
-			out = append(out, operation{i, -1})
+			out = append(out, operation{invoked: i, returned: -1})
 		case sim.RecReturn:
 			if k, ok := open[e.id]; ok {
 				out[k].returned = i

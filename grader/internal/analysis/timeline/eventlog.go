@@ -123,7 +123,11 @@ func lastBoot(events []event, server int) int {
 // reading.
 func unreadSince(events []event, server int) int {
 	at := findLast(events, func(e *event) bool {
-		return e.node == server && (e.kind == sim.RecBoot || (e.kind == sim.RecRequest && (request.Pause.Is(e.name) || request.Resume.Is(e.name))))
+		if e.node != server {
+			return false
+		}
+		pausesOrResumes := e.kind == sim.RecRequest && (request.Pause.Is(e.name) || request.Resume.Is(e.name))
+		return e.kind == sim.RecBoot || pausesOrResumes
 	})
 	if at < 0 || !request.Pause.Is(events[at].name) {
 		return -1

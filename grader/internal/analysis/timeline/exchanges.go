@@ -32,7 +32,7 @@ func (x *explainer) exchanges(from, to int, ok func(call *event) bool) (list []e
 		case e.isCall():
 			if i < to && ok(e) && !x.isHidden(e) {
 				byID[e.id] = len(list)
-				list = append(list, exchange{i, -1, -1})
+				list = append(list, exchange{sent: i, arrived: -1, replied: -1})
 			}
 		case e.kind == sim.RecReceive:
 			if k, ok := byID[e.id]; ok && list[k].arrived < 0 {
@@ -123,7 +123,8 @@ func (tl *Timeline) groupOf(node int) int {
 // last exchange of each pattern, so that the reader sees how the numbers changed.
 func (x *explainer) addTypicalExchanges(list []exchange) {
 	// Omit lost requests, unless all requests were lost.
-	if arrived := slices.DeleteFunc(slices.Clone(list), func(c exchange) bool { return c.arrived < 0 }); len(arrived) > 0 {
+	arrived := slices.DeleteFunc(slices.Clone(list), func(c exchange) bool { return c.arrived < 0 })
+	if len(arrived) > 0 {
 		list = arrived
 	}
 
@@ -161,7 +162,8 @@ func (x *explainer) addOutcome(c exchange) {
 	case c.replied >= 0:
 		x.addSend(c.replied)
 	case c.arrived >= 0:
-		x.addRow(c.arrived, "%v gets %v's %s, and never replies", "%v 收到%v 的 %s，但始终没有回复", x.node(call.peer), x.node(call.node), call.name)
+		x.addRow(c.arrived, "%v gets %v's %s, and never replies", "%v 收到%v 的 %s，但始终没有回复",
+			x.node(call.peer), x.node(call.node), call.name)
 	}
 }
 
@@ -169,7 +171,8 @@ func (x *explainer) addOutcome(c exchange) {
 // some exchanges were skipped, so that N is a lower bound.
 func (x *explainer) addRepeats(p *pattern, uncounted bool) {
 	i := slices.IndexFunc(x.rows, func(r row) bool { return r.position == p.first.end() })
-	switch last, n := &x.rows[i], p.count-1; {
+	last := &x.rows[i]
+	switch n := p.count - 1; {
 	case n == 0:
 	case uncounted:
 		last.What = i18n.Sprintf("%v; similar calls: at least %d more", "%v；结果类似的调用至少还有 %d 次", last.What, n)
@@ -214,7 +217,8 @@ func (x *explainer) explainStall() {
 // addServerCalls shows the RPCs to and from a server, starting at position from. If server is -1, it shows the RPCs of
 // all nodes.
 func (x *explainer) addServerCalls(server, from int) {
-	list := x.exchanges(from, len(x.events), func(e *event) bool { return server < 0 || e.node == server || e.peer == server })
+	involvesServer := func(e *event) bool { return server < 0 || e.node == server || e.peer == server }
+	list := x.exchanges(from, len(x.events), involvesServer)
 	if len(list) == 0 || findLast(x.events[x.startOfLast(sim.Second):], (*event).isCall) < 0 {
 		x.addSilence()
 	}

@@ -41,9 +41,12 @@ func TestAStallFoldsItsCalls(t *testing.T) {
 // Trace files are untrusted, so Explain must cope with any sequence of records.
 func TestAnyRunHasAFewStepsInOrder(t *testing.T) {
 	kinds := []sim.RecordKind{
-		sim.RecSend, sim.RecSend, sim.RecReceive, sim.RecDrop, sim.RecInvoke, sim.RecReturn, sim.RecApply, sim.RecCrash, sim.RecRequest, sim.RecRespond,
+		sim.RecSend, sim.RecSend, sim.RecReceive, sim.RecDrop, sim.RecInvoke, sim.RecReturn,
+		sim.RecApply, sim.RecCrash, sim.RecRequest, sim.RecRespond,
 	}
-	properties := []check.Property{check.Agreement, check.LeaderElected, check.ClientProgress, check.StaleRead, check.RPCBudget}
+	properties := []check.Property{
+		check.Agreement, check.LeaderElected, check.ClientProgress, check.StaleRead, check.RPCBudget,
+	}
 
 	for seed := range uint64(2000) {
 		random := rand.New(rand.NewPCG(seed, 0))
@@ -51,8 +54,9 @@ func TestAnyRunHasAFewStepsInOrder(t *testing.T) {
 		r.tl.GroupSize = 2 * random.IntN(2)
 		for i := range random.IntN(100) {
 			r.at(100 * i).record(sim.Record{
-				Kind: kinds[random.IntN(len(kinds))], Node: random.IntN(8), Peer: random.IntN(8), ID: random.Uint64N(9), Call: random.Uint64N(9),
-				Index: random.Uint64N(3), Term: random.Uint64N(3), Flag: random.IntN(2) == 0, Name: []string{"start", "a", "b"}[random.IntN(3)],
+				Kind: kinds[random.IntN(len(kinds))], Node: random.IntN(8), Peer: random.IntN(8),
+				ID: random.Uint64N(9), Call: random.Uint64N(9), Index: random.Uint64N(3), Term: random.Uint64N(3),
+				Flag: random.IntN(2) == 0, Name: []string{"start", "a", "b"}[random.IntN(3)],
 			})
 		}
 

@@ -291,7 +291,8 @@ func (x *explainer) addTrigger(i int) {
 		if call := x.sendEvent(m.call); call != nil && e.t-call.t >= oldMessage {
 			x.addRow(k,
 				"%v gets %v's reply to its %s%s, a request that is %s old",
-				"%v 收到%v 的回复：%s%s，请求是 %s 前发出的", x.node(e.node), x.node(m.node), m.name, x.messageText(m), formatMillis(e.t-call.t))
+				"%v 收到%v 的回复：%s%s，请求是 %s 前发出的",
+				x.node(e.node), x.node(m.node), m.name, x.messageText(m), formatMillis(e.t-call.t))
 		} else {
 			x.addRow(k,
 				"%v gets %v's reply to its %s%s",

@@ -114,7 +114,8 @@ func TestStepsShowBothElections(t *testing.T) {
 			"server 2 crashes",
 			"server 1 asks for votes in term 1", "server 2 votes for server 1 in term 1", "server 1 becomes leader of term 1",
 		}
-		if got := stepsOf(r.tl.Explain(r.violate(check.ElectionSafety, 1, 0), NewMessages(nil), nil)); !slices.Equal(got, want) {
+		got := stepsOf(r.tl.Explain(r.violate(check.ElectionSafety, 1, 0), NewMessages(nil), nil))
+		if !slices.Equal(got, want) {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

@@ -59,7 +59,9 @@ func (m *Messages) Fields(body []byte) string {
 // omits reports whether a message has a field that was not sent because it is zero.
 func (m *Messages) omits(e *event, name string) bool {
 	v := m.decode(e)
-	return v != nil && slices.ContainsFunc(v.Fields, func(f payload.Field) bool { return f.Name == name && f.Value.Omitted })
+	return v != nil && slices.ContainsFunc(v.Fields, func(f payload.Field) bool {
+		return f.Name == name && f.Value.Omitted
+	})
 }
 
 // hasKey reports whether any map in a message contains key. key must include its quotation marks.

@@ -44,7 +44,8 @@ func (tl *Timeline) watchPauses(r *sim.Record) bool {
 	}
 	length, stack, _ := strings.Cut(string(r.Data), " ")
 	if d, err := time.ParseDuration(length); err == nil {
-		tl.pauses = append(tl.pauses[max(0, len(tl.pauses)-keptPauses):], pause{r.Node, r.T, r.T + sim.Time(d), stack})
+		p := pause{server: r.Node, from: r.T, to: r.T + sim.Time(d), stack: stack}
+		tl.pauses = append(tl.pauses[max(0, len(tl.pauses)-keptPauses):], p)
 	}
 	return true
 }
@@ -61,7 +62,9 @@ func (tl *Timeline) Holds(v *check.Violation, place func(stack string) string) (
 		return p.to
 	}
 
-	pauses := slices.DeleteFunc(slices.Clone(tl.pauses), func(p pause) bool { return p.from > v.Time || place(p.stack) == "" })
+	pauses := slices.DeleteFunc(slices.Clone(tl.pauses), func(p pause) bool {
+		return p.from > v.Time || place(p.stack) == ""
+	})
 	slices.SortStableFunc(pauses, func(a, b pause) int { return cmp.Compare(lastChange(b), lastChange(a)) })
 
 	for _, onViolatingServer := range []bool{true, false} {

@@ -148,7 +148,10 @@ func (tl *Timeline) summarizeOperations(events []event, m *Messages) (list []*Op
 			}
 
 		case e.isCall() && e.node >= tl.servers && len(current) > 0:
-			t := &Try{Method: e.name, Server: e.peer, Group: tl.groupOf(e.peer), positions: exchange{i, -1, -1}, messages: m}
+			t := &Try{
+				Method: e.name, Server: e.peer, Group: tl.groupOf(e.peer),
+				positions: exchange{sent: i, arrived: -1, replied: -1}, messages: m,
+			}
 			requests[e.id] = t
 			current[0].Tries = append(current[0].Tries, t)
 		case e.kind == sim.RecReceive && requests[e.id] != nil && requests[e.id].positions.arrived < 0:

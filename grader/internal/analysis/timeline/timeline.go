@@ -144,11 +144,11 @@ func (tl *Timeline) Watch(r *sim.Record) {
 		case request.Start:
 			tl.starts[r.ID] = r.Data
 		case request.Pause, request.Resume:
-			if pause := request.Pause.Is(r.Name); pause != n.applyPaused {
-				n.applyPaused = pause
-				break
+			paused := request.Pause.Is(r.Name)
+			if paused == n.applyPaused {
+				return
 			}
-			return
+			n.applyPaused = paused
 		case request.Snapshot:
 		case request.Dump, request.Kill, request.BeginHolds, request.EndHolds:
 			return
@@ -160,7 +160,8 @@ func (tl *Timeline) Watch(r *sim.Record) {
 		if !ok {
 			return
 		}
-		e.leads, e.data = r.Flag, start
+		e.leads = r.Flag
+		e.data = start
 	case sim.RecSend:
 		e.msg = sim.MsgKind(r.Term)
 		tl.sends[r.ID] = tl.dropped + len(tl.events)
@@ -197,8 +198,8 @@ func (tl *Timeline) Watch(r *sim.Record) {
 	case sim.RecPrint:
 		tl.watchPrint(r)
 		return
-	case sim.RecApply, sim.RecApplySnapshot, sim.RecWriteAhead, sim.RecTick, sim.RecReceive, sim.RecCallFailed, sim.RecCrash, sim.RecFault, sim.RecCut, sim.RecHeal,
-		sim.RecInvoke, sim.RecReturn, sim.RecNote:
+	case sim.RecApply, sim.RecApplySnapshot, sim.RecWriteAhead, sim.RecTick, sim.RecReceive, sim.RecCallFailed,
+		sim.RecCrash, sim.RecFault, sim.RecCut, sim.RecHeal, sim.RecInvoke, sim.RecReturn, sim.RecNote:
 	default:
 		return
 	}
@@ -246,7 +247,9 @@ func (tl *Timeline) Restarted() bool {
 
 // Ended reports whether a server's program terminated, for example with a panic, since it was last started.
 func (tl *Timeline) Ended(server int) bool {
-	at := findLast(tl.events, func(e *event) bool { return e.node == server && (e.kind == sim.RecBoot || e.kind == sim.RecFault) })
+	at := findLast(tl.events, func(e *event) bool {
+		return e.node == server && (e.kind == sim.RecBoot || e.kind == sim.RecFault)
+	})
 	return at >= 0 && tl.events[at].kind == sim.RecFault
 }
 

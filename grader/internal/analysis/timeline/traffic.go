@@ -80,7 +80,7 @@ func (x *explainer) checkSinglePeer() {
 
 	for _, c := range all {
 		if c.repeats && !c.others {
-			x.conclude(conclusionInfo{c.method, true, adviceOnePeer},
+			x.conclude(conclusionInfo{method: c.method, caller: true, advice: adviceOnePeer},
 				"So %v sent all its %d calls of %s to %v, and none to the others.",
 				"可见%v 的 %d 次 %s 调用全部发给了%v，其他服务器一次也没有收到。", x.node(c.node), c.n, c.method, x.node(c.peer))
 			return
@@ -99,11 +99,14 @@ func (x *explainer) checkIgnoredReplies() {
 			continue
 		}
 
-		client, n, reply := x.events[o.invoked].node, 0, (*event)(nil)
+		client := x.events[o.invoked].node
+		n := 0
+		var reply *event
 		for i := o.invoked; i < len(x.events); i++ {
 			if e := &x.events[i]; e.node == client && e.kind == sim.RecReceive {
 				if m := x.sendEvent(e.id); m != nil && m.msg == sim.MsgReply && m.leads {
-					n, reply = n+1, m
+					n++
+					reply = m
 				}
 			}
 		}
@@ -111,7 +114,7 @@ func (x *explainer) checkIgnoredReplies() {
 			continue
 		}
 
-		x.conclude(conclusionInfo{reply.name, true, adviceIgnoredReply},
+		x.conclude(conclusionInfo{method: reply.name, caller: true, advice: adviceIgnoredReply},
 			"So %v, the leader, replied %d times to %v's %s%s, but %s did not return.",
 			"可见领导者%v 已 %d 次回复%v 的 %s%s，但 %s 仍未返回。",
 			x.node(reply.node), n, x.node(client), reply.name, x.messageText(reply),
@@ -132,10 +135,12 @@ func (x *explainer) checkSlowOperations() {
 		return
 	}
 
-	if slices.ContainsFunc(ops, func(o operation) bool {
-		refused := o.returned >= 0 && x.events[o.invoked].node < x.servers && !bytes.HasPrefix(x.events[o.returned].data, []byte("OK"))
+	isRefusedOrBlocking := func(o operation) bool {
+		refused := o.returned >= 0 && x.events[o.invoked].node < x.servers &&
+			!bytes.HasPrefix(x.events[o.returned].data, []byte("OK"))
 		return refused || x.events[o.invoked].mayBlock()
-	}) {
+	}
+	if slices.ContainsFunc(ops, isRefusedOrBlocking) {
 		return
 	}
 
@@ -193,7 +198,7 @@ func (x *explainer) checkSlowOperations() {
 	if x.OnReference || timers <= n/2 || idle < total/2 {
 		return
 	}
-	x.conclude(conclusionInfo{method, true, adviceLateSend},
+	x.conclude(conclusionInfo{method: method, caller: true, advice: adviceLateSend},
 		"So an operation took %s on average. For %s of that, %v had the operation but sent nothing to the other "+
 			"servers until a timer fired.",
 		"可见一次操作平均用时 %s。其中有 %s，%v 已经收到操作，却直到定时器触发才向其他服务器发送消息。",
@@ -243,7 +248,8 @@ func (x *explainer) explainTrafficBudget() {
 				"in the last %s %v made %d calls of %s to %v, with %d bytes",
 				"最近 %s 内，%v 向%[5]v 发起 %[3]d 次 %[4]s 调用，共 %[6]d 字节",
 				durationText(period), x.node(t.node), t.calls, t.method, x.node(t.peer), t.bytes)
-			x.addTypicalExchanges(x.exchanges(x.startOfLast(period), len(x.events), func(e *event) bool { return t.route == route{e.node, e.peer, e.name} }))
+			onRoute := func(e *event) bool { return t.route == route{e.node, e.peer, e.name} }
+			x.addTypicalExchanges(x.exchanges(x.startOfLast(period), len(x.events), onRoute))
 		}
 		byMethod[t.method] += t.calls
 		if byMethod[t.method] > calls/2 {
