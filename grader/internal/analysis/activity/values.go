@@ -1,7 +1,8 @@
 package activity
 
-// This file finds the values in a statement. The tape has the fields of the server and of its messages, but no
-// local variables. A value that isn't certain is left out.
+// This file finds the values that a report shows next to a statement, such as "args.Term=2 rf.term: 1→2". The
+// execution trace contains the fields of the server and of its messages, but no local variables. Uncertain values
+// are omitted.
 
 import (
 	"go/ast"
@@ -14,15 +15,15 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// values returns the operands of the statement at a position, and the changes that it makes.
-func (r *reader) values(u *turn, at int) string {
+// formatValues returns the operands of the statement at a position, and the changes that it makes.
+func (r *reader) formatValues(seg *segment, at int) string {
 	var texts []string
 	r.Statement(at).Inspect(func(n ast.Node) {
 		e, ok := n.(*ast.SelectorExpr)
 		if !ok {
 			return
 		}
-		for _, text := range []string{r.serverField(e, at), r.requestField(u, e, at)} {
+		for _, text := range []string{r.formatServerField(e, at), r.formatRequestField(seg, e, at)} {
 			if text != "" && !slices.Contains(texts, text) {
 				texts = append(texts, text)
 			}
@@ -31,20 +32,22 @@ func (r *reader) values(u *turn, at int) string {
 	return strings.Join(texts, " ")
 }
 
-// requestField describes an expression such as args.Term in a handler, or returns "".
-func (r *reader) requestField(u *turn, e *ast.SelectorExpr, at int) string {
+// formatRequestField returns a text such as "args.Term=2" if e is a field of a handler's request and still has its
+// original value. Otherwise it returns "".
+func (r *reader) formatRequestField(seg *segment, e *ast.SelectorExpr, at int) string {
 	handler := r.Statement(at).Function
-	if u.request == nil || u.resumed || handler.Name.Name != method(u.request) || types.ExprString(e.X) != firstName(handler.Type.Params) {
+	inHandler := seg.request != nil && !seg.resumed && handler.Name.Name == methodName(seg.request)
+	if !inHandler || types.ExprString(e.X) != firstName(handler.Type.Params) {
 		return ""
 	}
-	for _, earlier := range u.positions {
+	for _, earlier := range seg.positions {
 		if earlier <= at && overwrites(r.Statement(earlier), e, handler) {
 			return ""
 		}
 	}
 
 	const room = 24 // characters
-	for _, f := range r.decode(u.request).Fields {
+	for _, f := range r.decode(seg.request).Fields {
 		if f.Name == e.Sel.Name && f.Value.Kind != "struct" {
 			return types.ExprString(e) + "=" + f.Value.Brief(room)
 		}
@@ -52,8 +55,8 @@ func (r *reader) requestField(u *turn, e *ast.SelectorExpr, at int) string {
 	return ""
 }
 
-// overwrites reports whether a statement may change a field of a handler's request. Other functions can have any name
-// for the request.
+// overwrites reports whether s may change a field of a handler's request. Outside the handler, the request can have
+// any name, so every assignment to a field of that name counts.
 func overwrites(s *exectrace.Statement, field *ast.SelectorExpr, handler *ast.FuncDecl) bool {
 	if s.Assigns(exectrace.Name(field)) == nil {
 		return s.Assigns(exectrace.Name(field.X)) != nil
@@ -64,6 +67,7 @@ func overwrites(s *exectrace.Statement, field *ast.SelectorExpr, handler *ast.Fu
 	})
 }
 
+// firstName returns the name of the first parameter or of the receiver, or "" if there is none.
 func firstName(fields *ast.FieldList) string {
 	if fields.NumFields() == 0 || len(fields.List[0].Names) == 0 {
 		return ""
@@ -71,8 +75,9 @@ func firstName(fields *ast.FieldList) string {
 	return fields.List[0].Names[0].Name
 }
 
-// serverField describes an expression such as rf.role in a method of the server, or returns "".
-func (r *reader) serverField(e *ast.SelectorExpr, at int) string {
+// formatServerField returns a text such as "rf.term=1" or "rf.term: 1→2" if e is a field of the server with a known
+// value. Otherwise it returns "".
+func (r *reader) formatServerField(e *ast.SelectorExpr, at int) string {
 	s := r.Statement(at)
 	name := types.ExprString(e)
 	receiver := s.Function.Recv
@@ -86,16 +91,22 @@ func (r *reader) serverField(e *ast.SelectorExpr, at int) string {
 	}
 
 	v := r.Variables[i]
-	before, after, certain := r.around(v, at)
+	before, after, certain := r.valuesAround(v, at)
 	if !certain {
 		return ""
 	}
-	old := r.constants.name(v.Field(), r.Format(v, before))
-	now := r.constants.name(v.Field(), r.Format(v, after))
-	if ofStructs := strings.Contains(string(v), "[]."); ofStructs && len(before.Value) > 0 { // a very long list reads as empty
-		name, old, now = "len("+name+")", strconv.Itoa(len(before.Value)), strconv.Itoa(len(after.Value))
-	} else if ofStructs {
-		return ""
+
+	old := r.constants.nameOf(v.Field(), r.Format(v, before))
+	now := r.constants.nameOf(v.Field(), r.Format(v, after))
+	if strings.Contains(string(v), "[].") {
+		// For a slice of structs, show only the length. A length of 0 is unreliable, because a very long slice is
+		// traced as empty.
+		if len(before.Value) == 0 {
+			return ""
+		}
+		name = "len(" + name + ")"
+		old = strconv.Itoa(len(before.Value))
+		now = strconv.Itoa(len(after.Value))
 	}
 
 	switch {
@@ -103,27 +114,31 @@ func (r *reader) serverField(e *ast.SelectorExpr, at int) string {
 		return ""
 	case old != now:
 		return name + ": " + old + "→" + now
-	case s.Sets(v) != nil: // the old value would look like the result, which may still be to come
+	case s.Sets(v) != nil:
+		// The assignment may take effect only in a later block. Showing the old value would make it look like the
+		// result.
 		return ""
 	}
 	return name + "=" + old
 }
 
-// selects reports whether a selector such as config.Num leads from the server to a variable, perhaps through an
-// embedded struct.
+// selects reports whether a selector relative to the server, such as "config.Num", refers to v. The selector may omit
+// the name of an embedded struct.
 func (r *reader) selects(selector string, v exectrace.Variable) bool {
 	declares := func(path string) bool {
 		first, _, _ := strings.Cut(path, ".")
-		return slices.ContainsFunc(r.Structs[r.ServerTypes[r.Node]], func(field *ast.Ident) bool { return field.Name == first })
+		fields := r.Structs[r.ServerTypes[r.Node]]
+		return slices.ContainsFunc(fields, func(field *ast.Ident) bool { return field.Name == first })
 	}
 	name := string(v.List())
 	_, promoted, _ := strings.Cut(name, ".")
 	return name == selector || (promoted == selector && !declares(name) && !declares(selector))
 }
 
-// around returns a variable before and after the statement at a position. The tape reads the variables only between
-// blocks of several statements, so a change must be attributed to one of them.
-func (r *reader) around(v exectrace.Variable, at int) (before, after exectrace.Version, certain bool) {
+// valuesAround returns the value of v before and after the statement at a position. Variables are read only between
+// basic blocks, so a change must be attributed to one of the block's statements. certain is false if that isn't
+// possible.
+func (r *reader) valuesAround(v exectrace.Variable, at int) (before, after exectrace.Version, certain bool) {
 	first, last := at, at
 	for r.Marks[first].InBlock {
 		first--
@@ -131,8 +146,10 @@ func (r *reader) around(v exectrace.Variable, at int) (before, after exectrace.V
 	for last+1 < len(r.Marks) && (r.Marks[last+1].InBlock || r.Marks[last+1].Kind == exectrace.Wrote) {
 		last++
 	}
-	before, after = r.Version(r.Node, v, first), r.Version(r.Node, v, last)
-	if before.At <= r.lastBoot(at) { // Make has not returned yet
+
+	before = r.Version(r.Node, v, first)
+	after = r.Version(r.Node, v, last)
+	if before.At <= r.lastBoot(at) { // variables are unknown until Make returns
 		return before, after, false
 	}
 
@@ -146,14 +163,16 @@ func (r *reader) around(v exectrace.Variable, at int) (before, after exectrace.V
 	case len(writers) != 1:
 		return before, after, writers == nil && before.At == after.At
 	case writers[0] < at:
-		return after, after, before.At != after.At // else the compiler may have put the write into the next block
+		// An earlier statement assigned to v. If v didn't change, the compiler may have moved the store to the next
+		// block.
+		return after, after, before.At != after.At
 	case writers[0] > at:
 		return before, before, true
 	}
 	return before, after, true
 }
 
-// lastBoot returns the position at which the node has last started before another position.
+// lastBoot returns the position of the node's last start or restart before at, or 0.
 func (r *reader) lastBoot(at int) int {
 	i, _ := slices.BinarySearch(r.boots, at)
 	if i == 0 {

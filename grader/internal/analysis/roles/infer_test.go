@@ -6,13 +6,15 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
 )
 
-// Package diagnosis infers all roles from written tapes, for the tests of its rules.
+// Infer is also covered by the tests of package diagnosis, which infer all roles from handwritten execution traces.
 
 func TestOneRunConfirmsNoRole(t *testing.T) {
 	a := sample{Trace: new(exectrace.Trace)}
 	b := sample{Trace: new(exectrace.Trace)}
 	holds := func(s sample) bool { return s.value == 0 }
-	if agree([]sample{a, a, a}, 90, holds) || !agree([]sample{a, b}, 90, holds) || agree([]sample{a, b, {value: 1}}, 90, holds) {
+	if agree([]sample{a, a, a}, 90, holds) ||
+		!agree([]sample{a, b}, 90, holds) ||
+		agree([]sample{a, b, {value: 1}}, 90, holds) {
 		t.Error("a role needs two runs, and most of their samples")
 	}
 }

@@ -5,42 +5,44 @@ import (
 	"strings"
 )
 
-// Names has the usual names of the variables with one role.
+// Names describes the names that students usually give to the variable with one role, such as commitIndex.
 type Names struct {
-	// sure matches a name that leaves no doubt. likely has patterns for candidates, the best one first.
-	sure   *regexp.Regexp
+	// sure matches names that identify the role without any other evidence.
+	sure *regexp.Regexp
+	// likely lists looser patterns, best first. Infer uses them to choose candidates.
 	likely []string
 }
 
-func names(sure string, likely ...string) Names {
+func newNames(sure string, likely ...string) Names {
 	return Names{regexp.MustCompile(`(?i)(^|\.)(` + sure + `)$`), likely}
 }
 
 // Match reports whether the path of a variable, such as "state.votedFor", leaves no doubt about its role.
 func (n Names) Match(path string) bool { return n.sure.MatchString(path) }
 
+// Patterns for the variable that holds the index at which a compacted log begins, such as lastIncludedIndex.
 const (
 	baseIndex = `(base|includ|snap|offset|first|start|zero|compact|trim).*(index|idx)$`
 	baseName  = `base$|offset$|index0|^x$|first$|start$|included?$`
 )
 
-// The names of each role. The live cluster draws these ones.
+// The names for the roles that the website's live cluster displays.
 var (
-	LogNames        = names(`logs?|(log_?)?entries`, `(log|entries).*term`)
-	EntryTermNames  = names(`\w*term\w*`, `log.*\[\].*term`, `\[\].*term`)
-	EntryIndexNames = names(`index|idx|logindex`)
-	VoteNames       = names(`voted?(_?for)?(_?id)?`, `voted?_?(for|to)`, `(^|\.)voted?$`)
-	CommitNames     = names(`(last)?commit(t?ed)?(_?(index|idx))?`, `(^|\.)commit(t?ed)?_?(index|idx)?$`, `commit`)
-	BaseNames       = names(`(last_?included?|(last)?_?snap(shot)?(last)?|base)_?(index|idx)`, baseIndex, baseName)
-	TimerNames      = names(`(election)?_?deadline|next_?election\w*|election_?(due|timeout)`)
-	// CandidateNames matches an option such as `state = Candidate`.
+	LogNames        = newNames(`logs?|(log_?)?entries`, `(log|entries).*term`)
+	EntryTermNames  = newNames(`\w*term\w*`, `log.*\[\].*term`, `\[\].*term`)
+	EntryIndexNames = newNames(`index|idx|logindex`)
+	VoteNames       = newNames(`voted?(_?for)?(_?id)?`, `voted?_?(for|to)`, `(^|\.)voted?$`)
+	CommitNames     = newNames(`(last)?commit(t?ed)?(_?(index|idx))?`, `(^|\.)commit(t?ed)?_?(index|idx)?$`, `commit`)
+	BaseNames       = newNames(`(last_?included?|(last)?_?snap(shot)?(last)?|base)_?(index|idx)`, baseIndex, baseName)
+	TimerNames      = newNames(`(election)?_?deadline|next_?election\w*|election_?(due|timeout)`)
+	// CandidateNames matches a variable together with the value that marks a candidate, such as `state = Candidate`.
 	CandidateNames = Names{sure: regexp.MustCompile(`(?i)= "?(state|role|status)?_?candidate_?(state|role)?"?$`)}
-	// OtherNames matches numbers that are neither the vote, the commit index nor the base of the log.
-	OtherNames = names(`me|id|dead|killed|\w*term|\w*applied\w*|role|state|status|leader\w*|\w*votes\w*|\w*count`)
+	// OtherNames matches integer variables that are clearly not the vote, the commit index or the base of the log.
+	OtherNames = newNames(`me|id|dead|killed|\w*term|\w*applied\w*|role|state|status|leader\w*|\w*votes\w*|\w*count`)
 )
 
 var (
-	termNames         = names(`(cur\w*)?term`, `(^|cur.*)term$`, `term|epoch`)
+	termNames         = newNames(`(cur\w*)?term`, `(^|cur.*)term$`, `term|epoch`)
 	roleNames         = Names{likely: []string{`role|state$|status$|isleader`, `ident|mode|type|stat`}}
 	matchNames        = Names{likely: []string{`match`}}
 	nextNames         = Names{likely: []string{`next`}}

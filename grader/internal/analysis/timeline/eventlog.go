@@ -1,5 +1,8 @@
 package timeline
 
+// This file builds the event log, which is the table of the last events before a violation. A position is an index
+// into the run's events.
+
 import (
 	"slices"
 
@@ -9,7 +12,7 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// TimelineEvent is a row of the event log or a step of an explanation.
+// TimelineEvent describes one event of a run, in the event log or in the explanation of a failure.
 type TimelineEvent struct {
 	Time   sim.Time  `json:"time"`
 	Server int       `json:"server"` // -1: the test or the network
@@ -20,21 +23,24 @@ type TimelineEvent struct {
 	// Violation marks the event that violated the property.
 	Violation bool `json:"violation,omitempty"`
 
-	// Record is the number of a step's record in the trace, or 0. With it, the search for causes adds the rest.
+	// Record is the number of the event's record in the trace, or 0 if it isn't set. The search for the failure's
+	// cause uses it to fill in the fields below.
 	Record int `json:"record,omitempty"`
-	// Code is the line that has made a call, or the last one of a handler that has returned or stored something.
-	// For a handler that never replies, it is the last one that it has reached.
+	// Code is the source location of the event. For a request, it is the line that made the call. For a reply, it is
+	// the handler's last return or write. For a request that is never answered, it is the last line that the handler
+	// reached.
 	Code string `json:"code,omitempty"`
-	// Built is the line that has made the arguments of a call.
+	// Built is the line that constructed the arguments of a call.
 	Built string `json:"built,omitempty"`
-	// Changes lists variables with their old and new values. For a reply, it includes those of the caller.
+	// Changes lists the changed variables with their old and new values. For a reply, it covers both the handler's
+	// server and the caller.
 	Changes string `json:"changes,omitempty"`
 }
 
 // Size of the event log.
 const (
-	logRows     = 14
-	logMessages = 7
+	logRows     = 14 // rows for the latest events other than messages
+	logMessages = 7  // additional rows for the latest messages
 )
 
 // row is a TimelineEvent with the position of its event.
@@ -46,33 +52,37 @@ type row struct {
 // Log returns the last events before v, followed by the violation itself.
 func (tl *Timeline) Log(v *check.Violation, m *Messages) []TimelineEvent {
 	events := tl.events[:tl.endOf(v.Time)]
+
+	// Collect more events than there are rows, because several events can share a row.
 	var at []int
 	for i := len(events) - 1; i >= 0 && len(at) < 8*logRows; i-- {
-		if events[i].logged() {
+		if events[i].isLogged() {
 			at = append(at, i)
 		}
 	}
 	slices.Reverse(at)
-	rows := tl.merge(events, at)
+	rows := tl.mergeRows(events, at)
 	rows = rows[max(0, len(rows)-logRows):]
 
 	if len(rows) > 0 {
 		first := rows[0].position
 		for i, n := len(events)-1, 0; i > first && n < logMessages; i-- {
 			if e := &events[i]; e.kind == sim.RecSend {
-				r := row{tl.row(e), i}
-				r.Detail = m.fields(e)
+				r := row{tl.logRow(e), i}
+				r.Detail = m.briefFields(e)
 				rows = append(rows, r)
 				n++
 			}
 		}
-		// What a server's present state comes from: its restart, and a service that doesn't read.
+
+		// Include older events that still affect the current state: the violating server's last restart, and any
+		// service that stopped reading applyCh.
 		if boot := lastBoot(events, v.Server); boot >= 0 && boot < first {
-			rows = append(rows, row{tl.row(&events[boot]), boot})
+			rows = append(rows, row{tl.logRow(&events[boot]), boot})
 		}
 		for server := range tl.servers {
 			if at := unreadSince(events, server); at >= 0 && at < first {
-				rows = append(rows, row{tl.row(&events[at]), at})
+				rows = append(rows, row{tl.logRow(&events[at]), at})
 			}
 		}
 	}
@@ -87,15 +97,15 @@ func (tl *Timeline) Log(v *check.Violation, m *Messages) []TimelineEvent {
 		"违反 %s", v.Property), Violation: true})
 }
 
-// Since returns a row for each event from position on that is worth showing, with all
-// messages and saves, and the position to continue from. The first position is 0.
+// Since returns the log rows from position on, including all messages and saves. To read the log incrementally, pass 0
+// in the first call and next in each following call.
 func (tl *Timeline) Since(position int, m *Messages) (rows []TimelineEvent, next int) {
 	for i := max(0, position-tl.dropped); i < len(tl.events); i++ {
 		e := &tl.events[i]
-		if !e.logged() && e.kind != sim.RecSend && e.kind != sim.RecSave {
+		if !e.isLogged() && e.kind != sim.RecSend && e.kind != sim.RecSave {
 			continue
 		}
-		r := tl.row(e)
+		r := tl.logRow(e)
 		if e.kind == sim.RecSend {
 			r.Detail = m.Fields(e.data)
 		}
@@ -106,14 +116,18 @@ func (tl *Timeline) Since(position int, m *Messages) (rows []TimelineEvent, next
 
 // lastBoot returns the position of a server's last restart, or -1.
 func lastBoot(events []event, server int) int {
-	return last(events, func(e *event) bool { return e.node == server && e.kind == sim.RecBoot && e.incarnation > 1 })
+	return findLast(events, func(e *event) bool { return e.node == server && e.kind == sim.RecBoot && e.incarnation > 1 })
 }
 
-// unreadSince returns the position at which a server's service stopped reading applyCh, or -1 if it
-// reads.
+// unreadSince returns the position at which a server's service stopped reading applyCh, or -1 if it is currently
+// reading.
 func unreadSince(events []event, server int) int {
-	at := last(events, func(e *event) bool {
-		return e.node == server && (e.kind == sim.RecBoot || (e.kind == sim.RecRequest && (request.Pause.Is(e.name) || request.Resume.Is(e.name))))
+	at := findLast(events, func(e *event) bool {
+		if e.node != server {
+			return false
+		}
+		pausesOrResumes := e.kind == sim.RecRequest && (request.Pause.Is(e.name) || request.Resume.Is(e.name))
+		return e.kind == sim.RecBoot || pausesOrResumes
 	})
 	if at < 0 || !request.Pause.Is(events[at].name) {
 		return -1
@@ -121,8 +135,8 @@ func unreadSince(events []event, server int) int {
 	return at
 }
 
-// logged reports whether the event gets a row in the log. Messages are chosen separately.
-func (e *event) logged() bool {
+// isLogged reports whether the event gets a row in the log. Messages are chosen separately.
+func (e *event) isLogged() bool {
 	switch e.kind {
 	case sim.RecBoot:
 		return e.incarnation > 1
@@ -139,10 +153,10 @@ func (e *event) logged() bool {
 	return false
 }
 
-// merge creates the rows of the log. Links that were cut at the same time share a row. So do
-// consecutive commands that a server applied. The last event always has its own row, because it
-// may be the one that violated the property.
-func (tl *Timeline) merge(events []event, at []int) []row {
+// mergeRows creates the log rows for the events at the given positions. Links that were cut or restored at the same
+// time share a row, and so do consecutive commands that a server applied at the same time. If the last event applies a
+// command, it gets a separate row, because it may be the event that violated the property.
+func (tl *Timeline) mergeRows(events []event, at []int) []row {
 	var rows []row
 	applied := 0 // commands in the last row
 	for k, i := range at {
@@ -154,7 +168,7 @@ func (tl *Timeline) merge(events []event, at []int) []row {
 			appliesNext := e.kind == sim.RecApply && e.node == prev.node && e.index == prev.index+1
 			switch {
 			case same && (e.kind == sim.RecCut || e.kind == sim.RecHeal):
-				r.What = r.What.Add(i18n.Verbatim(", " + tl.link(e)))
+				r.What = r.What.Add(i18n.Verbatim(", " + tl.formatLink(e)))
 				continue
 			case same && appliesNext && i != at[len(at)-1]:
 				applied++
@@ -164,19 +178,20 @@ func (tl *Timeline) merge(events []event, at []int) []row {
 				continue
 			}
 		}
+
 		applied = 1
-		rows = append(rows, row{tl.row(e), i})
+		rows = append(rows, row{tl.logRow(e), i})
 	}
 	return rows
 }
 
-// link returns the ends of a link, such as S1→C0.
-func (tl *Timeline) link(e *event) string {
+// formatLink returns the ends of a link, such as S1→C0.
+func (tl *Timeline) formatLink(e *event) string {
 	return check.ShortName(e.node, tl.servers) + "→" + check.ShortName(e.peer, tl.servers)
 }
 
-// row returns the log row for an event. It does not name the server, which has its own column.
-func (tl *Timeline) row(e *event) TimelineEvent {
+// logRow returns the log row for an event. It does not name the server, which has its own column.
+func (tl *Timeline) logRow(e *event) TimelineEvent {
 	r := TimelineEvent{Time: e.t, Server: e.node, Peer: -1}
 	switch e.kind {
 	case sim.RecCut, sim.RecHeal:
@@ -205,7 +220,7 @@ func (tl *Timeline) describe(e *event) i18n.Text {
 	case sim.RecRespond:
 		return i18n.Sprintf(
 			"Start(%s) returns index %d, term %d",
-			"Start(%s) 返回索引 %d、任期 %d", command(e.data), int64(e.index), int64(e.term))
+			"Start(%s) 返回索引 %d、任期 %d", formatCommand(e.data), int64(e.index), int64(e.term))
 	case sim.RecObserve:
 		switch {
 		case e.flag:
@@ -215,7 +230,7 @@ func (tl *Timeline) describe(e *event) i18n.Text {
 		}
 		return i18n.Sprintf("enters term %d", "进入任期 %d", e.term)
 	case sim.RecApply:
-		return i18n.Sprintf("applies %s at index %d", "在索引 %[2]d 处应用 %[1]s", command(e.data), int64(e.index))
+		return i18n.Sprintf("applies %s at index %d", "在索引 %[2]d 处应用 %[1]s", formatCommand(e.data), int64(e.index))
 	case sim.RecApplySnapshot:
 		return i18n.Sprintf("applies the snapshot up to index %d", "应用截至索引 %d 的快照", int64(e.index))
 	case sim.RecCrash:
@@ -226,15 +241,15 @@ func (tl *Timeline) describe(e *event) i18n.Text {
 	case sim.RecFault:
 		return i18n.New("the program ends", "程序结束")
 	case sim.RecCut:
-		return i18n.Sprintf("link cut: %s", "链路断开：%s", tl.link(e))
+		return i18n.Sprintf("link cut: %s", "链路断开：%s", tl.formatLink(e))
 	case sim.RecHeal:
-		return i18n.Sprintf("link restored: %s", "链路恢复：%s", tl.link(e))
+		return i18n.Sprintf("link restored: %s", "链路恢复：%s", tl.formatLink(e))
 	case sim.RecInvoke:
 		return i18n.Sprintf("calls %s", "调用 %s", shorten(string(e.data), maxDetail))
 	case sim.RecReturn:
 		return i18n.Sprintf("gets %s", "得到 %s", shorten(string(e.data), maxDetail))
 	case sim.RecNote:
-		return i18n.Sprintf("note: %s %s", "标注：%s %s", e.name, command(e.data))
+		return i18n.Sprintf("note: %s %s", "标注：%s %s", e.name, formatCommand(e.data))
 	case sim.RecSave:
 		return i18n.New("saves its state", "保存状态")
 	case sim.RecSend:

@@ -10,30 +10,31 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/labgob"
 )
 
-// run generates the records of a run.
-type run struct {
-	t    *testing.T
-	tl   *Timeline
-	now  sim.Time
-	last uint64 // message
+// A runBuilder feeds handwritten records to a Timeline.
+type runBuilder struct {
+	t      *testing.T
+	tl     *Timeline
+	now    sim.Time
+	lastID uint64 // ID of the last message sent
 }
 
-func newRun(t *testing.T, servers, clients int) *run {
-	return &run{t: t, tl: New(servers, clients)}
+func newRun(t *testing.T, servers, clients int) *runBuilder {
+	return &runBuilder{t: t, tl: New(servers, clients)}
 }
 
-func (r *run) at(ms int) *run {
+// at sets the time of the following records.
+func (r *runBuilder) at(ms int) *runBuilder {
 	r.now = sim.Time(ms) * sim.Millisecond
 	return r
 }
 
-func (r *run) rec(rec sim.Record) {
+func (r *runBuilder) record(rec sim.Record) {
 	rec.T = r.now
 	r.tl.Watch(&rec)
 }
 
 // send sends a message and returns its ID. For a reply, call is the ID of the request.
-func (r *run) send(from, to int, method string, call uint64, fields any) uint64 {
+func (r *runBuilder) send(from, to int, method string, call uint64, fields any) uint64 {
 	body, err := labgob.Marshal(fields)
 	if err != nil {
 		r.t.Fatal(err)
@@ -42,29 +43,29 @@ func (r *run) send(from, to int, method string, call uint64, fields any) uint64 
 	if call != 0 {
 		kind = sim.MsgReply
 	}
-	r.last++
-	r.rec(sim.Record{
-		Kind: sim.RecSend, Node: from, Peer: to, ID: r.last, Call: call,
+	r.lastID++
+	r.record(sim.Record{
+		Kind: sim.RecSend, Node: from, Peer: to, ID: r.lastID, Call: call,
 		Term: uint64(kind), Name: method, Data: body,
 	})
-	return r.last
+	return r.lastID
 }
 
-func (r *run) receive(node int, message uint64) {
-	r.rec(sim.Record{Kind: sim.RecReceive, Node: node, ID: message})
+func (r *runBuilder) receive(node int, message uint64) {
+	r.record(sim.Record{Kind: sim.RecReceive, Node: node, ID: message})
 }
 
-func (r *run) observe(node int, term uint64, role sim.Role) {
-	r.rec(sim.Record{Kind: sim.RecObserve, Node: node, Status: &sim.Status{Term: term, Role: role}})
+func (r *runBuilder) observe(node int, term uint64, role sim.Role) {
+	r.record(sim.Record{Kind: sim.RecObserve, Node: node, Status: &sim.Status{Term: term, Role: role}})
 }
 
-func (r *run) apply(node int, index uint64, command string) {
-	r.rec(sim.Record{Kind: sim.RecApply, Node: node, Index: index, Data: []byte(command)})
+func (r *runBuilder) apply(node int, index uint64, command string) {
+	r.record(sim.Record{Kind: sim.RecApply, Node: node, Index: index, Data: []byte(command)})
 }
 
 // violate records a violation and returns it.
-func (r *run) violate(p check.Property, server, peer int) *check.Violation {
-	r.rec(sim.Record{Kind: sim.RecViolation, Node: server, Peer: peer, Name: string(p)})
+func (r *runBuilder) violate(p check.Property, server, peer int) *check.Violation {
+	r.record(sim.Record{Kind: sim.RecViolation, Node: server, Peer: peer, Name: string(p)})
 	return &check.Violation{Property: p, Time: r.now, Server: server, Peer: peer}
 }
 
@@ -77,16 +78,16 @@ type (
 	appendEntries struct{ Term, PrevLogIndex int }
 )
 
-// ask makes a candidate enter a term and request a vote. It returns the message's ID.
-func (r *run) ask(candidate, voter, term int) uint64 {
-	r.rec(sim.Record{Kind: sim.RecTick, Node: candidate})
+// requestVote makes a candidate enter a term and request a vote. It returns the message's ID.
+func (r *runBuilder) requestVote(candidate, voter, term int) uint64 {
+	r.record(sim.Record{Kind: sim.RecTick, Node: candidate})
 	id := r.send(candidate, voter, "Raft.RequestVote", 0, requestVote{Term: term})
 	r.observe(candidate, uint64(term), sim.Candidate)
 	return id
 }
 
 // grant makes the voter grant the request, and returns the ID of the reply.
-func (r *run) grant(voter, candidate int, ask uint64, term int) uint64 {
+func (r *runBuilder) grant(voter, candidate int, ask uint64, term int) uint64 {
 	r.receive(voter, ask)
 	return r.send(voter, candidate, "Raft.RequestVote", ask, requestVoteReply{term, true})
 }
@@ -103,16 +104,18 @@ func TestStepsShowBothElections(t *testing.T) {
 		r := newRun(t, servers, 0)
 		r.tl.GroupSize = 3
 		for candidate := range 2 {
-			r.receive(candidate, r.grant(2, candidate, r.at(candidate).ask(candidate, 2, 1), 1))
+			r.receive(candidate, r.grant(2, candidate, r.at(candidate).requestVote(candidate, 2, 1), 1))
 			r.observe(candidate, 1, sim.Leader)
-			r.rec(sim.Record{Kind: sim.RecCrash, Node: 2})
+			r.record(sim.Record{Kind: sim.RecCrash, Node: 2})
 		}
+
 		want := []string{
 			"server 0 asks for votes in term 1", "server 2 votes for server 0 in term 1", "server 0 becomes leader of term 1",
 			"server 2 crashes",
 			"server 1 asks for votes in term 1", "server 2 votes for server 1 in term 1", "server 1 becomes leader of term 1",
 		}
-		if got := stepsOf(r.tl.Explain(r.violate(check.ElectionSafety, 1, 0), NewMessages(nil), nil)); !slices.Equal(got, want) {
+		got := stepsOf(r.tl.Explain(r.violate(check.ElectionSafety, 1, 0), NewMessages(nil), nil))
+		if !slices.Equal(got, want) {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
@@ -120,7 +123,7 @@ func TestStepsShowBothElections(t *testing.T) {
 
 func TestStepWithTwoMessagesCitesNeither(t *testing.T) {
 	r := newRun(t, 3, 0)
-	a := r.ask(0, 2, 1)
+	a := r.requestVote(0, 2, 1)
 	b := r.send(1, 2, "Raft.AppendEntries", 0, appendEntries{Term: 1})
 	r.at(1).receive(2, a)
 	r.receive(2, b)
@@ -141,10 +144,11 @@ func TestEveryCallGoesToOnePeer(t *testing.T) {
 	}
 }
 
-// Later events of the same step are left out. The server's last restart is always included.
+// The log omits events after the violation, even within the same step. It always includes the violating server's last
+// restart.
 func TestLogEndsWithViolation(t *testing.T) {
 	r := newRun(t, 3, 0)
-	r.at(1).rec(sim.Record{Kind: sim.RecBoot, Node: 1, ID: 2})
+	r.at(1).record(sim.Record{Kind: sim.RecBoot, Node: 1, ID: 2})
 	for i := range 30 {
 		r.at(2+i).observe(0, uint64(i+1), map[bool]sim.Role{true: sim.Leader, false: sim.Follower}[i == 8])
 	}
@@ -168,6 +172,7 @@ func TestLogEndsWithViolation(t *testing.T) {
 	if !slices.Equal(what[len(what)-4:], want) || !log[len(log)-1].Violation {
 		t.Errorf("the log ends with %q, want %q", what[len(what)-4:], want)
 	}
+
 	x := r.tl.Explain(v, NewMessages(nil), nil)
 	want = []string{
 		"server 1 restarts",
@@ -186,7 +191,7 @@ func TestLogEndsWithViolation(t *testing.T) {
 func TestPrintsKeepsLastLines(t *testing.T) {
 	r := newRun(t, 2, 1)
 	print := func(node int, text string) {
-		r.rec(sim.Record{Kind: sim.RecPrint, Node: node, Data: []byte(text)})
+		r.record(sim.Record{Kind: sim.RecPrint, Node: node, Data: []byte(text)})
 	}
 	r.at(1)
 	print(0, "one li")
@@ -233,12 +238,12 @@ func TestTimelineKeepsEndOfLongRun(t *testing.T) {
 	}
 }
 
-// The log says that a service doesn't read applyCh, however long ago it stopped.
+// The log shows that a service stopped reading applyCh, no matter how long ago that happened.
 func TestLogShowsUnreadChannel(t *testing.T) {
 	r := newRun(t, 3, 0)
-	control := func(op string) { r.rec(sim.Record{Kind: sim.RecRequest, Node: 2, Name: op}) }
+	control := func(op string) { r.record(sim.Record{Kind: sim.RecRequest, Node: 2, Name: op}) }
 	r.at(1)
-	control("resume") // it reads already
+	control("resume") // has no effect, because the service is already reading
 	r.at(2)
 	control("pause")
 	for i := range 30 {
@@ -248,6 +253,7 @@ func TestLogShowsUnreadChannel(t *testing.T) {
 	if log := r.tl.Log(v, nil); log[0].What.En != "its service stops reading applyCh" || log[0].Server != 2 {
 		t.Errorf("the log begins with %+v", log[0])
 	}
+
 	control("resume")
 	for i := range 30 {
 		r.at(40+i).observe(0, uint64(i+40), sim.Follower)

@@ -6,9 +6,8 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/protocol/payload"
 )
 
-// Messages decodes the messages of a module for display. Package facts says what they mean.
-// A nil *Messages decodes nothing: the reference Raft
-// uses another encoding.
+// Messages decodes a program's RPC messages for display. It doesn't interpret them; package schema does that. A nil
+// *Messages decodes nothing. It is used for the reference Raft, which has a different encoding.
 type Messages struct{ types *payload.Types }
 
 // NewMessages returns a decoder for the messages of a module with these types.
@@ -17,10 +16,11 @@ func NewMessages(types *payload.Types) *Messages { return &Messages{types: types
 // Limits for the fields of a message, in characters.
 const (
 	maxDetail = 64  // in a row of the event log
-	maxFields = 120 // in a step
+	maxFields = 120 // in a row of an explanation
 )
 
-func (m *Messages) value(e *event) *payload.Value {
+// decode returns the message that e sends, or nil if it can't be decoded.
+func (m *Messages) decode(e *event) *payload.Value {
 	if m == nil || e == nil {
 		return nil
 	}
@@ -31,9 +31,9 @@ func (m *Messages) value(e *event) *payload.Value {
 	return &vs[0]
 }
 
-// fields returns a message's fields in a short form, or "".
-func (m *Messages) fields(e *event) string {
-	if v := m.value(e); v != nil {
+// briefFields returns a message's fields in a short form, or "".
+func (m *Messages) briefFields(e *event) string {
+	if v := m.decode(e); v != nil {
 		return v.Brief(maxDetail)
 	}
 	return ""
@@ -50,7 +50,7 @@ func (m *Messages) Values(data []byte) []payload.Value {
 
 // Fields returns all fields of an encoded message, or "".
 func (m *Messages) Fields(body []byte) string {
-	if v := m.value(&event{data: body}); v != nil {
+	if v := m.decode(&event{data: body}); v != nil {
 		return v.WithLongStrings()
 	}
 	return ""
@@ -58,11 +58,13 @@ func (m *Messages) Fields(body []byte) string {
 
 // omits reports whether a message has a field that was not sent because it is zero.
 func (m *Messages) omits(e *event, name string) bool {
-	v := m.value(e)
-	return v != nil && slices.ContainsFunc(v.Fields, func(f payload.Field) bool { return f.Name == name && f.Value.Omitted })
+	v := m.decode(e)
+	return v != nil && slices.ContainsFunc(v.Fields, func(f payload.Field) bool {
+		return f.Name == name && f.Value.Omitted
+	})
 }
 
-// hasKey reports whether a message contains a map with a key, which is in quotes.
+// hasKey reports whether any map in a message contains key. key must include its quotation marks.
 func (m *Messages) hasKey(e *event, key string) bool {
 	var has func(payload.Value) bool
 	has = func(v payload.Value) bool {
@@ -70,6 +72,6 @@ func (m *Messages) hasKey(e *event, key string) bool {
 			slices.ContainsFunc(v.Fields, func(f payload.Field) bool { return has(f.Value) }) ||
 			slices.ContainsFunc(v.Entries, func(e payload.Entry) bool { return e.Key.Text == key || has(e.Value) })
 	}
-	v := m.value(e)
+	v := m.decode(e)
 	return v != nil && has(*v)
 }

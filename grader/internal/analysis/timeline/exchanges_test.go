@@ -20,6 +20,7 @@ func TestAStallFoldsItsCalls(t *testing.T) {
 	}
 	r.receive(2, r.send(0, 2, "Raft.RequestVote", 0, requestVote{Term: 5}))
 	r.at(7000).send(0, 1, "Raft.RequestVote", 0, requestVote{Term: 6}) // still in flight
+
 	var got []string
 	for _, s := range r.tl.Explain(r.violate(check.LeaderElected, -1, -1), NewMessages(nil), nil).Steps {
 		got = append(got, s.What.En)
@@ -37,29 +38,35 @@ func TestAStallFoldsItsCalls(t *testing.T) {
 	}
 }
 
-// A trace may come from anybody, so its records need not make sense.
+// Trace files are untrusted, so Explain must cope with any sequence of records.
 func TestAnyRunHasAFewStepsInOrder(t *testing.T) {
 	kinds := []sim.RecordKind{
-		sim.RecSend, sim.RecSend, sim.RecReceive, sim.RecDrop, sim.RecInvoke, sim.RecReturn, sim.RecApply, sim.RecCrash, sim.RecRequest, sim.RecRespond,
+		sim.RecSend, sim.RecSend, sim.RecReceive, sim.RecDrop, sim.RecInvoke, sim.RecReturn,
+		sim.RecApply, sim.RecCrash, sim.RecRequest, sim.RecRespond,
 	}
-	properties := []check.Property{check.Agreement, check.LeaderElected, check.ClientProgress, check.StaleRead, check.RPCBudget}
+	properties := []check.Property{
+		check.Agreement, check.LeaderElected, check.ClientProgress, check.StaleRead, check.RPCBudget,
+	}
+
 	for seed := range uint64(2000) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		r := newRun(t, 6, 2)
 		r.tl.GroupSize = 2 * random.IntN(2)
 		for i := range random.IntN(100) {
-			r.at(100 * i).rec(sim.Record{
-				Kind: kinds[random.IntN(len(kinds))], Node: random.IntN(8), Peer: random.IntN(8), ID: random.Uint64N(9), Call: random.Uint64N(9),
-				Index: random.Uint64N(3), Term: random.Uint64N(3), Flag: random.IntN(2) == 0, Name: []string{"start", "a", "b"}[random.IntN(3)],
+			r.at(100 * i).record(sim.Record{
+				Kind: kinds[random.IntN(len(kinds))], Node: random.IntN(8), Peer: random.IntN(8),
+				ID: random.Uint64N(9), Call: random.Uint64N(9), Index: random.Uint64N(3), Term: random.Uint64N(3),
+				Flag: random.IntN(2) == 0, Name: []string{"start", "a", "b"}[random.IntN(3)],
 			})
 		}
+
 		v := r.violate(properties[seed%5], -1, -1)
 		if v.Property == check.StaleRead {
 			v.History = []check.Operation{{ID: 1}, {ID: 2}}
 		}
 		steps := r.tl.Explain(v, nil, nil).Steps
 		inOrder := slices.IsSortedFunc(steps, func(a, b TimelineEvent) int { return cmp.Compare(a.Time, b.Time) })
-		if len(steps) == 0 || len(steps) > shownSteps || !inOrder {
+		if len(steps) == 0 || len(steps) > screenRows || !inOrder {
 			t.Fatalf("seed %d: %+v", seed, steps)
 		}
 	}

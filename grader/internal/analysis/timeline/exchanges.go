@@ -1,0 +1,279 @@
+package timeline
+
+// This file shows the RPCs of a period, such as a stall, without judging them. A period can contain thousands of
+// calls, so similar calls are grouped, and the explanation shows an example from each group. A position is an index
+// into the run's events.
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// screenRows is the number of explanation rows that fit on one screen together with the rest of a report.
+const screenRows = 8
+
+// An exchange is one RPC. It holds the positions at which the request was sent, the request arrived, and the reply was
+// sent. A position is -1 if that event didn't happen.
+type exchange struct{ sent, arrived, replied int }
+
+func (c exchange) end() int { return max(c.sent, c.arrived, c.replied) }
+
+// exchanges returns the RPCs that were sent at the positions [from, to) and satisfy ok. It omits RPCs whose outcome is
+// still open: requests in flight, and unanswered requests that arrived less than a second before the violation.
+func (x *explainer) exchanges(from, to int, ok func(call *event) bool) (list []exchange) {
+	byID := map[uint64]int{}
+	for i := from; i < len(x.events); i++ {
+		switch e := &x.events[i]; {
+		case e.isCall():
+			if i < to && ok(e) && !x.isHidden(e) {
+				byID[e.id] = len(list)
+				list = append(list, exchange{sent: i, arrived: -1, replied: -1})
+			}
+		case e.kind == sim.RecReceive:
+			if k, ok := byID[e.id]; ok && list[k].arrived < 0 {
+				list[k].arrived = i
+			}
+		case e.kind == sim.RecSend && e.msg == sim.MsgReply:
+			if k, ok := byID[e.call]; ok && list[k].arrived >= 0 && list[k].replied < 0 {
+				list[k].replied = i
+			}
+		}
+	}
+
+	return slices.DeleteFunc(list, func(c exchange) bool {
+		if c.arrived < 0 {
+			return !x.events[c.sent].flag
+		}
+		return c.replied < 0 && x.violation.Time-x.events[c.arrived].t < sim.Second
+	})
+}
+
+// A pattern is a group of similar exchanges. They may differ only in their servers, in the values of non-zero numbers,
+// and in the contents of non-empty lists. For example, rejected RequestVotes for terms 1 to 5 form one pattern.
+type pattern struct {
+	first, last exchange
+	count       int
+}
+
+// nonZero matches a non-zero number or a non-empty list in a formatted message.
+var nonZero = regexp.MustCompile(`[1-9]\d*|\[[^\]]+\]`)
+
+// maxGrouped limits the number of exchanges that groupSimilar decodes. A buggy program can make hundreds of thousands
+// of calls.
+const maxGrouped = 400
+
+// groupSimilar groups exchanges into patterns, in the order of their first occurrence. Of a very long list, it uses
+// only the beginning and the end.
+func (x *explainer) groupSimilar(list []exchange) (patterns []*pattern) {
+	if len(list) > maxGrouped {
+		list = slices.Concat(list[:maxGrouped/2], list[len(list)-maxGrouped/2:])
+	}
+
+	type shape struct {
+		method, fields  string
+		group           int
+		arrived, leader bool
+	}
+	known := map[shape]*pattern{}
+	for _, c := range list {
+		call := &x.events[c.sent]
+		key := shape{
+			method: call.name, fields: nonZero.ReplaceAllString(x.fieldsOf(c), "1"), group: x.groupOf(call.peer),
+			arrived: c.arrived >= 0, leader: x.reachesLeader(c),
+		}
+		if known[key] == nil {
+			known[key] = &pattern{first: c}
+			patterns = append(patterns, known[key])
+		}
+		known[key].last = c
+		known[key].count++
+	}
+	return patterns
+}
+
+// fieldsOf returns the fields of a call and of its reply.
+func (x *explainer) fieldsOf(c exchange) string {
+	fields := x.messageText(&x.events[c.sent])
+	if c.replied >= 0 {
+		fields += "→" + x.messageText(&x.events[c.replied])
+	}
+	return fields
+}
+
+// reachesLeader reports whether a client's call arrives at a leader.
+func (x *explainer) reachesLeader(c exchange) bool {
+	return x.events[c.sent].node >= x.servers && c.arrived >= 0 && x.events[c.arrived].leads
+}
+
+// groupOf returns the number of a server's Raft group, or -1 for a client.
+func (tl *Timeline) groupOf(node int) int {
+	if node >= tl.servers {
+		return -1
+	}
+	return node / cmp.Or(tl.GroupSize, tl.servers)
+}
+
+// addTypicalExchanges shows the first exchange of each pattern in list, until the screen is full. It prefers client
+// requests that reach a leader, and then the patterns that occurred most recently. If room is left, it also shows the
+// last exchange of each pattern, so that the reader sees how the numbers changed.
+func (x *explainer) addTypicalExchanges(list []exchange) {
+	// Omit lost requests, unless all requests were lost.
+	arrived := slices.DeleteFunc(slices.Clone(list), func(c exchange) bool { return c.arrived < 0 })
+	if len(arrived) > 0 {
+		list = arrived
+	}
+
+	rank := func(p *pattern) int {
+		if x.reachesLeader(p.first) {
+			return len(x.events) + p.last.sent
+		}
+		return p.last.sent
+	}
+	patterns := x.groupSimilar(list)
+	slices.SortStableFunc(patterns, func(a, b *pattern) int { return rank(b) - rank(a) })
+
+	hasRoom := func() bool { return len(x.rows)+2 <= screenRows }
+	for _, p := range patterns {
+		if hasRoom() {
+			x.addExchange(p.first)
+			x.addRepeats(p, len(list) > maxGrouped)
+		}
+	}
+	for _, p := range patterns {
+		if hasRoom() && x.fieldsOf(p.first) != x.fieldsOf(p.last) {
+			x.addExchange(p.last)
+		}
+	}
+}
+
+func (x *explainer) addExchange(c exchange) {
+	x.addSend(c.sent)
+	x.addOutcome(c)
+}
+
+// addOutcome adds a row for the reply to a request, or for the fact that the request arrived but was never answered.
+func (x *explainer) addOutcome(c exchange) {
+	switch call := &x.events[c.sent]; {
+	case c.replied >= 0:
+		x.addSend(c.replied)
+	case c.arrived >= 0:
+		x.addRow(c.arrived, "%v gets %v's %s, and never replies", "%v 收到%v 的 %s，但始终没有回复",
+			x.node(call.peer), x.node(call.node), call.name)
+	}
+}
+
+// addRepeats appends "similar calls: N more" to the last row of the pattern's first exchange. uncounted means that
+// some exchanges were skipped, so that N is a lower bound.
+func (x *explainer) addRepeats(p *pattern, uncounted bool) {
+	i := slices.IndexFunc(x.rows, func(r row) bool { return r.position == p.first.end() })
+	last := &x.rows[i]
+	switch n := p.count - 1; {
+	case n == 0:
+	case uncounted:
+		last.What = i18n.Sprintf("%v; similar calls: at least %d more", "%v；结果类似的调用至少还有 %d 次", last.What, n)
+	default:
+		last.What = i18n.Sprintf("%v; similar calls: %d more", "%v；结果类似的调用还有 %d 次", last.What, n)
+	}
+}
+
+// explainStall explains a liveness violation. If a client is stuck, it shows the RPCs of that client's operation.
+// Otherwise it shows the servers' RPCs since the last injected fault.
+func (x *explainer) explainStall() {
+	if ops := x.operations(); x.violation.Property == check.ClientProgress && len(ops) > 0 {
+		o := x.findStalledOperation(ops)
+		x.out.Stuck = x.stuckOperation(o)
+		x.addOperation(o)
+		return
+	}
+
+	isFault := func(e *event) bool {
+		return slices.Contains([]sim.RecordKind{sim.RecCut, sim.RecHeal, sim.RecCrash, sim.RecBoot}, e.kind)
+	}
+	// Cover at least two seconds, because the test may inject faults until the very end.
+	from := min(findLast(x.events, isFault)+1, x.startOfLast(2*sim.Second))
+
+	aboutLeaders := x.violation.Property == check.LeaderElected || x.violation.Property == check.LeaderStability
+	server, leader := -1, -1
+	if start, behind := x.findUnappliedCommand(from); start >= 0 && !aboutLeaders {
+		x.addAccepted(x.events[start].data, x.events[start].index, start+1)
+		from = max(from, start)
+		server = behind
+		leader = x.events[start].node
+	}
+
+	if won := findLast(x.events, func(e *event) bool { return e.kind == sim.RecObserve && e.flag }); won >= from {
+		x.addRow(won, "%v becomes leader of term %d", "%v 成为任期 %d 的领导者", x.node(x.events[won].node), x.events[won].term)
+	}
+
+	x.out.Stuck = x.stuckServer(leader, server, from)
+	x.addServerCalls(server, from)
+}
+
+// addServerCalls shows the RPCs to and from a server, starting at position from. If server is -1, it shows the RPCs of
+// all nodes.
+func (x *explainer) addServerCalls(server, from int) {
+	involvesServer := func(e *event) bool { return server < 0 || e.node == server || e.peer == server }
+	list := x.exchanges(from, len(x.events), involvesServer)
+	if len(list) == 0 || findLast(x.events[x.startOfLast(sim.Second):], (*event).isCall) < 0 {
+		x.addSilence()
+	}
+	x.addTypicalExchanges(list)
+}
+
+// addSilence shows the last request of the run. If no request was sent in the last second, it adds a row that points
+// this out.
+func (x *explainer) addSilence() {
+	// If x.events covers only one group, other groups may have sent RPCs, so silence can't be claimed.
+	oneGroup := x.GroupSize > 0 && x.violation.Server >= 0
+	if at := findLast(x.events, (*event).isCall); at >= 0 {
+		x.addSend(at)
+		if x.violation.Time-x.events[at].t < sim.Second || oneGroup {
+			return
+		}
+		x.addSummary(-1, "no RPC was sent after %.3f s", "%.3f s 之后没有再发送 RPC", float64(x.events[at].t)/float64(sim.Second))
+	} else if x.dropped == 0 && !oneGroup {
+		x.addSummary(-1, "no RPC was sent", "没有发送过任何 RPC")
+	}
+}
+
+// findUnappliedCommand looks for a command that the latest leader accepted but that isn't applied everywhere.
+//
+// behind is the follower with the lowest applied index among those that heard from the leader since position from, or
+// -1. start is the position of the first Start since from whose command that follower or the leader didn't apply. If
+// there was no Start since from, the last earlier one is considered. Both results are -1 if there is no such command.
+func (x *explainer) findUnappliedCommand(from int) (start, behind int) {
+	accepts := func(e *event) bool { return e.kind == sim.RecRespond && e.leads }
+	start = findLast(x.events, accepts)
+	behind = -1
+	if start < 0 {
+		return -1, -1
+	}
+
+	leader := x.events[start].node
+	applied := make([]uint64, len(x.nodes))
+	for i := range x.events {
+		if e := &x.events[i]; e.kind == sim.RecApply || e.kind == sim.RecApplySnapshot {
+			applied[e.node] = e.index
+		}
+	}
+
+	least := applied[leader]
+	for _, e := range x.events[from:] {
+		if e.kind == sim.RecReceive && e.peer == leader && (behind < 0 || applied[e.node] < applied[behind]) {
+			behind = e.node
+			least = min(least, applied[e.node])
+		}
+	}
+
+	for i := min(from, start); i <= start; i++ {
+		if e := &x.events[i]; accepts(e) && e.node == leader && e.index > least {
+			return i, behind
+		}
+	}
+	return -1, -1
+}

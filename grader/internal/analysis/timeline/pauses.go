@@ -1,0 +1,81 @@
+package timeline
+
+// Some tests pause single goroutines of the student's program to expose concurrency bugs. This file tracks these
+// pauses, so that a report can list the last ones before a violation.
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/protocol/request"
+	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/labs/kit/wire"
+)
+
+// A pause is a period during which the grader suspends one goroutine.
+type pause struct {
+	server   int
+	from, to sim.Time
+	stack    string // the goroutine's innermost frames, such as "raft/raft.go:42 raft/raft.go:17"
+}
+
+const (
+	keptPauses  = 256 // older pauses are dropped to limit memory use
+	shownPauses = 4
+)
+
+// watchPauses tracks the beginning and the end of pauses. It reports whether r begins a pause.
+func (tl *Timeline) watchPauses(r *sim.Record) bool {
+	// A crash or a request from the test ends all pauses of a server early.
+	if r.Kind == sim.RecCrash || (r.Kind == sim.RecRequest && request.EndHolds.Is(r.Name)) {
+		for i := range tl.pauses {
+			if p := &tl.pauses[i]; p.server == r.Node {
+				p.to = min(p.to, r.T)
+			}
+		}
+	}
+
+	if r.Kind != sim.RecNote || r.Name != wire.NoteHold {
+		return false
+	}
+	length, stack, _ := strings.Cut(string(r.Data), " ")
+	if d, err := time.ParseDuration(length); err == nil {
+		p := pause{server: r.Node, from: r.T, to: r.T + sim.Time(d), stack: stack}
+		tl.pauses = append(tl.pauses[max(0, len(tl.pauses)-keptPauses):], p)
+	}
+	return true
+}
+
+// Holds returns a sentence for each of the last pauses before a violation. Pauses on the violating server come first.
+// place must return the location in a stack that belongs to the student's code, or "" if there is none.
+func (tl *Timeline) Holds(v *check.Violation, place func(stack string) string) (list []i18n.Text) {
+	// Rank a finished pause by its end and an ongoing pause by its beginning. A goroutine that just resumed is a more
+	// likely cause than one that is still paused.
+	lastChange := func(p pause) sim.Time {
+		if p.to > v.Time {
+			return p.from
+		}
+		return p.to
+	}
+
+	pauses := slices.DeleteFunc(slices.Clone(tl.pauses), func(p pause) bool {
+		return p.from > v.Time || place(p.stack) == ""
+	})
+	slices.SortStableFunc(pauses, func(a, b pause) int { return cmp.Compare(lastChange(b), lastChange(a)) })
+
+	for _, onViolatingServer := range []bool{true, false} {
+		for _, p := range pauses {
+			if onViolatingServer == (p.server == v.Server) && len(list) < shownPauses {
+				list = append(list, i18n.Sprintf(
+					"grade held a goroutine of server %d at %s, from %.3f s to %.3f s.",
+					"grade 让服务器 %d 的一个 goroutine 停在 %s，从 %.3f 秒到 %.3f 秒。",
+					p.server, place(p.stack), float64(p.from)/float64(sim.Second), float64(min(p.to, v.Time))/float64(sim.Second)))
+			}
+		}
+	}
+	return list
+}

@@ -1,0 +1,271 @@
+package timeline
+
+// This file analyzes the RPC traffic of a run that made no progress or exceeded a traffic budget. It recognizes a few
+// common mistakes, and sets the explanation's conclusion and hints for them.
+
+import (
+	"bytes"
+	"cmp"
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/internal/protocol/schema"
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// slowWindow is the period before the violation in which checkSlowOperations examines operations.
+const slowWindow = 5 * sim.Second
+
+// startOfLast returns the position of the first event within d before the violation.
+func (x *explainer) startOfLast(d sim.Time) int {
+	from, _ := slices.BinarySearchFunc(x.events, x.violation.Time-d, func(e event, t sim.Time) int {
+		return cmp.Compare(e.t, t)
+	})
+	return from
+}
+
+// concludeFromTraffic checks a stalled run for common mistakes. The first match becomes the conclusion.
+func (x *explainer) concludeFromTraffic() {
+	if x.GroupSize > 0 { // the checks assume a single leader and log
+		return
+	}
+	if x.violation.Property == check.ClientProgress {
+		x.checkIgnoredReplies()
+		x.checkSlowOperations()
+	}
+	x.checkSinglePeer()
+}
+
+// checkSinglePeer looks for a server that calls the same peer several times at once and never calls
+// the others. This happens if all its goroutines use the same loop variable.
+func (x *explainer) checkSinglePeer() {
+	type callKey struct {
+		node   int
+		method string
+	}
+	type calls struct {
+		callKey
+		peer, n int
+		at      sim.Time // time of the last call
+		repeats bool     // peer got several calls at the same time
+		others  bool     // another peer got a call too
+	}
+
+	if x.servers <= 2 || x.dropped > 0 {
+		return
+	}
+
+	var all []*calls // not a map, so that the order is deterministic
+	for i := range x.events {
+		e := &x.events[i]
+		if !e.isCall() {
+			continue
+		}
+		if kind := x.schema.KindOf(e.name); kind != schema.Vote && kind != schema.Append {
+			continue // other RPCs may legitimately go to a single peer
+		}
+
+		k := slices.IndexFunc(all, func(c *calls) bool { return c.callKey == callKey{e.node, e.name} })
+		if k < 0 {
+			k = len(all)
+			all = append(all, &calls{callKey: callKey{e.node, e.name}, peer: e.peer, at: -1})
+		}
+
+		c := all[k]
+		c.repeats = c.repeats || (c.at == e.t && c.peer == e.peer)
+		c.others = c.others || c.peer != e.peer
+		c.at = e.t
+		c.n++
+	}
+
+	for _, c := range all {
+		if c.repeats && !c.others {
+			x.conclude(conclusionInfo{method: c.method, caller: true, advice: adviceOnePeer},
+				"So %v sent all its %d calls of %s to %v, and none to the others.",
+				"可见%v 的 %d 次 %s 调用全部发给了%v，其他服务器一次也没有收到。", x.node(c.node), c.n, c.method, x.node(c.peer))
+			return
+		}
+	}
+}
+
+// mayBlock reports whether an operation may wait for other clients, as operations on locks do.
+func (e *event) mayBlock() bool { return e.name == "acquire" || e.name == "release" }
+
+// checkIgnoredReplies looks for a client that gets replies from the leader while its operation does
+// not return.
+func (x *explainer) checkIgnoredReplies() {
+	for _, o := range x.operations() {
+		if e := &x.events[o.invoked]; o.returned >= 0 || e.node < x.servers || e.mayBlock() {
+			continue
+		}
+
+		client := x.events[o.invoked].node
+		n := 0
+		var reply *event
+		for i := o.invoked; i < len(x.events); i++ {
+			if e := &x.events[i]; e.node == client && e.kind == sim.RecReceive {
+				if m := x.sendEvent(e.id); m != nil && m.msg == sim.MsgReply && m.leads {
+					n++
+					reply = m
+				}
+			}
+		}
+		if n < 3 { // a correct leader may refuse once or twice while it is being replaced
+			continue
+		}
+
+		x.conclude(conclusionInfo{method: reply.name, caller: true, advice: adviceIgnoredReply},
+			"So %v, the leader, replied %d times to %v's %s%s, but %s did not return.",
+			"可见领导者%v 已 %d 次回复%v 的 %s%s，但 %s 仍未返回。",
+			x.node(reply.node), n, x.node(client), reply.name, x.messageText(reply),
+			shorten(string(x.events[o.invoked].data), maxDetail))
+		return
+	}
+}
+
+// checkSlowOperations handles a run in which operations succeed but take too long. It also detects a leader that waits
+// for a timer, such as the heartbeat, before it replicates a new command.
+func (x *explainer) checkSlowOperations() {
+	ops := x.operations()
+	from := x.startOfLast(slowWindow)
+	ops = slices.DeleteFunc(ops, func(o operation) bool { return o.invoked < from })
+
+	const enough = 5 // operations needed for a meaningful average
+	if len(ops) < enough || slices.ContainsFunc(ops[:len(ops)-1], func(o operation) bool { return o.returned < 0 }) {
+		return
+	}
+
+	isRefusedOrBlocking := func(o operation) bool {
+		refused := o.returned >= 0 && x.events[o.invoked].node < x.servers &&
+			!bytes.HasPrefix(x.events[o.returned].data, []byte("OK"))
+		return refused || x.events[o.invoked].mayBlock()
+	}
+	if slices.ContainsFunc(ops, isRefusedOrBlocking) {
+		return
+	}
+
+	if x.out.Conclusion.IsZero() {
+		x.out.Advice = adviceSlow
+	}
+
+	// total sums the durations of n operations. idle sums the time from the arrival of each request until the server's
+	// next outgoing call. timers counts how many of these calls were triggered by a timer.
+	var total, idle sim.Time
+	n := 0
+	timers := 0
+	server := -1
+	method := ""
+	for _, o := range ops {
+		if o.returned < 0 {
+			continue
+		}
+
+		// Find the reply that completed the operation, and its request.
+		k := stepStart(x.events, o.returned)
+		if k < 0 || x.events[k].kind != sim.RecReceive {
+			continue
+		}
+		reply := x.sendPosition(x.events[k].id)
+		if reply < 0 || x.events[reply].msg != sim.MsgReply {
+			continue
+		}
+		call := x.sendPosition(x.events[reply].call)
+		if call < o.invoked {
+			continue
+		}
+
+		// Find the arrival of the request, and the server's first call after that.
+		arrived := -1
+		for i := call; i < reply; i++ {
+			e := &x.events[i]
+			switch {
+			case arrived < 0 && e.kind == sim.RecReceive && e.id == x.events[call].id:
+				arrived = i
+			case arrived >= 0 && e.node == x.events[reply].node && e.isCall():
+				idle += e.t - x.events[arrived].t
+				server, method = e.node, e.name
+				if k := stepStart(x.events, i); k >= 0 && x.events[k].kind == sim.RecTick {
+					timers++
+				}
+				i = reply // ends the loop
+			}
+		}
+
+		total += x.events[o.returned].t - x.events[o.invoked].t
+		n++
+	}
+
+	if x.OnReference || timers <= n/2 || idle < total/2 {
+		return
+	}
+	x.conclude(conclusionInfo{method: method, caller: true, advice: adviceLateSend},
+		"So an operation took %s on average. For %s of that, %v had the operation but sent nothing to the other "+
+			"servers until a timer fired.",
+		"可见一次操作平均用时 %s。其中有 %s，%v 已经收到操作，却直到定时器触发才向其他服务器发送消息。",
+		formatMillis(total/sim.Time(n)), formatMillis(idle/sim.Time(n)), x.node(server))
+}
+
+// explainTrafficBudget shows the sender, receiver and method with the most calls or bytes. It considers the period
+// that the test measured or, by default, the last second.
+func (x *explainer) explainTrafficBudget() {
+	period := min(cmp.Or(x.violation.Period, sim.Second), x.violation.Time)
+	type route struct {
+		node, peer int
+		method     string
+	}
+	type traffic struct {
+		route
+		calls, bytes int
+	}
+
+	var all []traffic
+	calls := 0
+	for _, e := range x.events[x.startOfLast(period):] {
+		if !e.isCall() {
+			continue
+		}
+		k := slices.IndexFunc(all, func(t traffic) bool { return t.route == route{e.node, e.peer, e.name} })
+		if k < 0 {
+			k = len(all)
+			all = append(all, traffic{route: route{e.node, e.peer, e.name}})
+		}
+		all[k].calls++
+		all[k].bytes += len(e.data)
+		calls++
+	}
+
+	slices.SortStableFunc(all, func(a, b traffic) int {
+		if x.violation.Property == check.ByteBudget {
+			return b.bytes - a.bytes
+		}
+		return b.calls - a.calls
+	})
+
+	byMethod := map[string]int{}
+	for i, t := range all {
+		if i == 0 {
+			x.addSummary(t.node,
+				"in the last %s %v made %d calls of %s to %v, with %d bytes",
+				"最近 %s 内，%v 向%[5]v 发起 %[3]d 次 %[4]s 调用，共 %[6]d 字节",
+				durationText(period), x.node(t.node), t.calls, t.method, x.node(t.peer), t.bytes)
+			onRoute := func(e *event) bool { return t.route == route{e.node, e.peer, e.name} }
+			x.addTypicalExchanges(x.exchanges(x.startOfLast(period), len(x.events), onRoute))
+		}
+		byMethod[t.method] += t.calls
+		if byMethod[t.method] > calls/2 {
+			x.out.Method = t.method
+			x.out.Caller = true
+		}
+	}
+
+	// If most calls failed, the server probably retries them in a loop.
+	failed := 0
+	for _, e := range x.events[x.startOfLast(period):] {
+		if e.kind == sim.RecCallFailed && e.node == x.violation.Server {
+			failed++
+		}
+	}
+	if x.violation.Server < x.servers && 2*failed > calls {
+		x.out.Advice = adviceRetries
+	}
+}
