@@ -81,15 +81,15 @@ func (v variable) value(state [][]host.Field) string {
 		if v.index < 0 {
 			return f.Value
 		}
-		if elems := elements(f.Value); v.index < len(elems) {
+		if elems := splitElements(f.Value); v.index < len(elems) {
 			return elems[v.index]
 		}
 	}
 	return ""
 }
 
-// elements splits a list such as [1 {2 "a b"}] at its top level.
-func elements(list string) []string {
+// splitElements splits a list such as [1 {2 "a b"}] at its top level.
+func splitElements(list string) []string {
 	list = strings.TrimSuffix(strings.TrimPrefix(list, "["), "]")
 	var out []string
 	depth := 0
@@ -118,9 +118,9 @@ func elements(list string) []string {
 // A condition compares a variable with a value, or waits until it changes.
 type condition struct {
 	variable
-	op   string // "changed" or a comparison
-	want string
-	from string // the value that must change
+	op      string // "changed" or a comparison
+	want    string
+	initial string // the value that must change
 }
 
 var operators = []string{"==", "!=", "<=", ">=", "<", ">", "="}
@@ -128,7 +128,7 @@ var operators = []string{"==", "!=", "<=", ">=", "<", ">", "="}
 func parseCondition(text string, state [][]host.Field) (condition, *i18n.Text) {
 	if name, ok := strings.CutSuffix(strings.TrimSpace(text), " changed"); ok {
 		v, err := parseVariable(name, state)
-		return condition{variable: v, op: "changed", from: v.valueOr(err, state)}, err
+		return condition{variable: v, op: "changed", initial: v.valueUnlessError(err, state)}, err
 	}
 	for _, op := range operators {
 		if left, right, ok := strings.Cut(text, op); ok {
@@ -142,7 +142,7 @@ func parseCondition(text string, state [][]host.Field) (condition, *i18n.Text) {
 	return condition{}, &t
 }
 
-func (v variable) valueOr(err *i18n.Text, state [][]host.Field) string {
+func (v variable) valueUnlessError(err *i18n.Text, state [][]host.Field) string {
 	if err != nil {
 		return ""
 	}
@@ -153,7 +153,7 @@ func (v variable) valueOr(err *i18n.Text, state [][]host.Field) string {
 func (c condition) holds(state [][]host.Field) bool {
 	got := c.value(state)
 	if c.op == "changed" {
-		return got != c.from
+		return got != c.initial
 	}
 	if got == "" {
 		return false // the server isn't running

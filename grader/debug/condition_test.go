@@ -7,7 +7,7 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/sandbox/host"
 )
 
-func state() [][]host.Field {
+func sampleState() [][]host.Field {
 	return [][]host.Field{
 		{{Name: "role", Value: "2"}, {Name: "log", Value: `[{0 nil} {1 "a ] b"}]`}, {Name: "nextIndex", Value: "[1 12 3]"}},
 		nil, // stopped
@@ -26,17 +26,17 @@ func TestConditions(t *testing.T) {
 		"S0.role changed":          false,
 		`S0.log[1] == {1 "a ] b"}`: true,
 	} {
-		c, problem := parseCondition(text, state())
+		c, problem := parseCondition(text, sampleState())
 		if problem != nil {
 			t.Errorf("%s: %s", text, problem.En)
 			continue
 		}
-		if got := c.holds(state()); got != want {
+		if got := c.holds(sampleState()); got != want {
 			t.Errorf("%s: found %v, expected %v", text, got, want)
 		}
 	}
 	for _, text := range []string{"", "role", "S9.role == 1", "S0.nothing == 1", "S0.role", "S0.log[x] == 1"} {
-		if _, problem := parseCondition(text, state()); problem == nil || problem.Zh == "" {
+		if _, problem := parseCondition(text, sampleState()); problem == nil || problem.Zh == "" {
 			t.Errorf("%q is taken for a condition", text)
 		}
 	}
@@ -45,11 +45,11 @@ func TestConditions(t *testing.T) {
 func FuzzElements(f *testing.F) {
 	f.Add("[1 2 3]")
 	f.Add(`[{1 "]"} {2 nil}]`)
-	f.Fuzz(func(t *testing.T, list string) { elements(list) })
+	f.Fuzz(func(t *testing.T, list string) { splitElements(list) })
 }
 
 func TestElements(t *testing.T) {
-	if got := elements(`[{0 nil} {1 "a ] b"} 7]`); !slices.Equal(got, []string{"{0 nil}", `{1 "a ] b"}`, "7"}) {
+	if got := splitElements(`[{0 nil} {1 "a ] b"} 7]`); !slices.Equal(got, []string{"{0 nil}", `{1 "a ] b"}`, "7"}) {
 		t.Errorf("found %q", got)
 	}
 }

@@ -17,25 +17,25 @@ import (
 
 // A Debugger is at one step of a recording.
 type Debugger struct {
-	rec    *grader.Recording
-	lang   string
-	at     int              // steps that have happened
-	states [][][]host.Field // after each number of steps; filled when needed
+	rec     *grader.Recording
+	lang    string
+	current int              // steps that have happened
+	states  [][][]host.Field // after each number of steps; filled when needed
 	// goroutines returns the locks and goroutines of a server after a step.
-	goroutines func(step, server int) (string, error)
-	// asked is the last answer of when.
-	asked found
+	goroutines func(formatStep, parseServer int) (string, error)
+	// lastWhen is the last answer of when.
+	lastWhen whenResult
 }
 
-// found is a step that set a variable.
-type found struct {
+// whenResult is a step that set a variable.
+type whenResult struct {
 	variable variable
 	step     int
 }
 
 // New returns a Debugger after the last step, where the property broke.
 func New(rec *grader.Recording, lang string, goroutines func(step, server int) (string, error)) *Debugger {
-	return &Debugger{rec: rec, lang: lang, at: len(rec.Steps), goroutines: goroutines}
+	return &Debugger{rec: rec, lang: lang, current: len(rec.Steps), goroutines: goroutines}
 }
 
 // A command of the debugger.
@@ -89,12 +89,12 @@ func (d *Debugger) doOne(line string) (out string, quit bool) {
 			return c.run(d, strings.TrimSpace(args)), false
 		}
 	}
-	return d.say("there is no command %q; help lists them", "没有命令 %q；help 会列出命令", name), false
+	return d.formatLine("there is no command %q; help lists them", "没有命令 %q；help 会列出命令", name), false
 }
 
 // Prompt says where the debugger is.
 func (d *Debugger) Prompt() string {
-	return fmt.Sprintf("%d/%d %s> ", d.at, len(d.rec.Steps), clock(d.now()))
+	return fmt.Sprintf("%d/%d %s> ", d.current, len(d.rec.Steps), formatTime(d.now()))
 }
 
 // Complete returns the ways in which the last word of a line can go on.
@@ -121,19 +121,19 @@ func (d *Debugger) Complete(line string) []string {
 	return out
 }
 
-func (d *Debugger) say(en, zh string, args ...any) string {
+func (d *Debugger) formatLine(en, zh string, args ...any) string {
 	return i18n.Sprintf(en, zh, args...).In(d.lang) + "\n"
 }
 
 func (d *Debugger) now() sim.Time {
-	if d.at == 0 {
+	if d.current == 0 {
 		return 0
 	}
-	return d.rec.Steps[d.at-1].Time
+	return d.rec.Steps[d.current-1].Time
 }
 
 // values returns the variables of all servers at this step.
-func (d *Debugger) values() [][]host.Field { return d.valuesAt(d.at) }
+func (d *Debugger) values() [][]host.Field { return d.valuesAt(d.current) }
 
 func (d *Debugger) valuesAt(n int) [][]host.Field {
 	if d.states == nil {
@@ -149,21 +149,21 @@ func (d *Debugger) valuesAt(n int) [][]host.Field {
 	return d.states[n]
 }
 
-func (d *Debugger) move(arg string, by int) string {
+func (d *Debugger) move(arg string, direction int) string {
 	n := 1
 	if arg != "" {
 		var err error
 		n, err = strconv.Atoi(arg)
 		if err != nil || n < 1 {
-			return d.say("expected a number of steps, found %q", "应为步数，实为 %q", arg)
+			return d.formatLine("expected a number of steps, found %q", "应为步数，实为 %q", arg)
 		}
 	}
-	return d.goTo(d.at + by*n)
+	return d.goTo(d.current + direction*n)
 }
 
 // goTo moves to the state after n steps and shows the last of them.
 func (d *Debugger) goTo(n int) string {
-	d.at = min(max(n, 0), len(d.rec.Steps))
+	d.current = min(max(n, 0), len(d.rec.Steps))
 	return d.Here()
 }
 
@@ -179,7 +179,7 @@ func (d *Debugger) jump(arg string) string {
 	}
 	n, err := strconv.Atoi(strings.TrimPrefix(arg, "#"))
 	if err != nil {
-		return d.say("expected a step, a time such as 1.2s, cause or failure, found %q", "应为步号、时间（如 1.2s）、cause 或 failure，实为 %q", arg)
+		return d.formatLine("expected a step, a time such as 1.2s, cause or failure, found %q", "应为步号、时间（如 1.2s）、cause 或 failure，实为 %q", arg)
 	}
 	return d.goTo(n)
 }
@@ -189,12 +189,12 @@ func (d *Debugger) until(arg string) string {
 	if problem != nil {
 		return problem.In(d.lang) + "\n"
 	}
-	for n := d.at + 1; n <= len(d.rec.Steps); n++ {
+	for n := d.current + 1; n <= len(d.rec.Steps); n++ {
 		if c.holds(d.valuesAt(n)) {
 			return d.goTo(n)
 		}
 	}
-	return d.say("%s does not happen after this step", "这一步之后不会出现 %s", arg)
+	return d.formatLine("%s does not happen after this step", "这一步之后不会出现 %s", arg)
 }
 
 func (d *Debugger) print(arg string) string {
@@ -216,20 +216,20 @@ func (d *Debugger) orStopped(value string) string {
 	return value
 }
 
-// server reads the number of a server.
-func (d *Debugger) server(arg string) (int, bool) {
+// parseServer reads the number of a server.
+func (d *Debugger) parseServer(arg string) (int, bool) {
 	n, err := strconv.Atoi(strings.TrimLeft(arg, "Ss"))
 	return n, err == nil && n >= 0 && n < d.rec.Servers()
 }
 
-func (d *Debugger) noServer(arg string) string {
-	return d.say("expected a server from S0 to S%d, found %q", "应为 S0 到 S%d 中的服务器，实为 %q", d.rec.Servers()-1, arg)
+func (d *Debugger) badServerMessage(arg string) string {
+	return d.formatLine("expected a server from S0 to S%d, found %q", "应为 S0 到 S%d 中的服务器，实为 %q", d.rec.Servers()-1, arg)
 }
 
 func (d *Debugger) state(arg string) string {
-	only, ok := d.server(arg)
+	only, ok := d.parseServer(arg)
 	if arg != "" && !ok {
-		return d.noServer(arg)
+		return d.badServerMessage(arg)
 	}
 	var b strings.Builder
 	for server, fields := range d.values() {
@@ -240,35 +240,35 @@ func (d *Debugger) state(arg string) string {
 		if fields == nil {
 			fmt.Fprintf(&b, "  %s\n", d.orStopped(""))
 		}
-		wide := 0
+		nameWidth := 0
 		for _, f := range fields {
-			wide = max(wide, len(f.Name))
+			nameWidth = max(nameWidth, len(f.Name))
 		}
 		for _, f := range fields {
-			fmt.Fprintf(&b, "  %-*s  %s\n", wide, f.Name, f.Value)
+			fmt.Fprintf(&b, "  %-*s  %s\n", nameWidth, f.Name, f.Value)
 		}
 	}
 	return b.String()
 }
 
 func (d *Debugger) messages() string {
-	all := d.rec.InFlight(d.at)
+	all := d.rec.InFlight(d.current)
 	if len(all) == 0 {
-		return d.say("no message is on its way", "没有在途消息")
+		return d.formatLine("no message is on its way", "没有在途消息")
 	}
 	var b strings.Builder
 	for _, m := range all {
-		fmt.Fprintf(&b, "%s  %s → %s  %s  %s\n", clock(m.Sent), d.name(m.From), d.name(m.To), m.What.In(d.lang), m.Detail)
+		fmt.Fprintf(&b, "%s  %s → %s  %s  %s\n", formatTime(m.Sent), d.nodeName(m.From), d.nodeName(m.To), m.What.In(d.lang), m.Detail)
 	}
 	return b.String()
 }
 
 func (d *Debugger) stacks(arg string) string {
-	server, ok := d.server(arg)
+	server, ok := d.parseServer(arg)
 	if !ok {
-		return d.noServer(arg)
+		return d.badServerMessage(arg)
 	}
-	text, err := d.goroutines(d.at, server)
+	text, err := d.goroutines(d.current, server)
 	if err != nil {
 		return err.Error() + "\n"
 	}
@@ -279,14 +279,14 @@ func (d *Debugger) stacks(arg string) string {
 	blocks := slices.DeleteFunc(strings.Split(strings.TrimSpace(text), "\n\n"), func(s string) bool {
 		return strings.Contains(s, "guest.(*server).dump(")
 	})
-	return strings.Join(d.fold(blocks), "\n\n") + "\n"
+	return strings.Join(d.mergeEqualStacks(blocks), "\n\n") + "\n"
 }
 
 // stackIdentity matches the parts of a stack in which goroutines at the same place differ.
 var stackIdentity = regexp.MustCompile(`goroutine \d+|, \d+ minutes`)
 
-// fold keeps the first one of equal stacks, and counts the others.
-func (d *Debugger) fold(stacks []string) (folded []string) {
+// mergeEqualStacks keeps the first one of equal stacks, and counts the others.
+func (d *Debugger) mergeEqualStacks(stacks []string) (folded []string) {
 	counts := map[string]int{}
 	for _, stack := range stacks {
 		key := stackIdentity.ReplaceAllString(stack, "")
@@ -297,7 +297,7 @@ func (d *Debugger) fold(stacks []string) (folded []string) {
 	}
 	for i, stack := range folded {
 		if n := counts[stackIdentity.ReplaceAllString(stack, "")]; n > 1 {
-			folded[i] = d.say("%d goroutines like this one:", "%d 个这样的 goroutine：", n) + stack
+			folded[i] = d.formatLine("%d goroutines like this one:", "%d 个这样的 goroutine：", n) + stack
 		}
 	}
 	return folded
@@ -308,40 +308,40 @@ func (d *Debugger) help() string {
 	for _, c := range commands {
 		fmt.Fprintf(&b, "  %-32s %s\n", c.name+", "+c.short+" "+c.args, c.help.In(d.lang))
 	}
-	b.WriteString("\n" + d.say("An empty line is next. A semicolon separates commands. The Tab key completes commands and variables.", "空行等于 next。多条命令用分号分隔。Tab 键补全命令和变量。"))
+	b.WriteString("\n" + d.formatLine("An empty line is next. A semicolon separates commands. The Tab key completes commands and variables.", "空行等于 next。多条命令用分号分隔。Tab 键补全命令和变量。"))
 	return b.String()
 }
 
-func (d *Debugger) name(node int) string { return check.ShortName(node, d.rec.Servers()) }
+func (d *Debugger) nodeName(node int) string { return check.ShortName(node, d.rec.Servers()) }
 
 // Here shows the step that led to this state: its cause, what it changed, and what followed.
-func (d *Debugger) Here() string { return d.step() + d.verdict() }
+func (d *Debugger) Here() string { return d.formatStep() + d.formatVerdict() }
 
-// verdict returns the failure or its cause, if this is their step.
-func (d *Debugger) verdict() (text string) {
+// formatVerdict returns the failure or its cause, if this is their step.
+func (d *Debugger) formatVerdict() (text string) {
 	f := d.rec.Test.Failure
-	if f == nil || d.at == 0 {
+	if f == nil || d.current == 0 {
 		return ""
 	}
 
-	failed := d.at == d.failingStep() || d.at == len(d.rec.Steps)
+	failed := d.current == d.failingStep() || d.current == len(d.rec.Steps)
 	if failed {
-		text += d.failure()
+		text += d.formatFailure()
 	}
-	if f.Cause != nil && !f.Cause.What.IsZero() && (failed || d.at == d.causeStep()) {
-		text += d.cause()
+	if f.Cause != nil && !f.Cause.What.IsZero() && (failed || d.current == d.causeStep()) {
+		text += d.formatCause()
 	}
 	return text
 }
 
-func (d *Debugger) step() string {
-	if d.at == 0 {
-		return d.say("the start of the run", "运行的开始")
+func (d *Debugger) formatStep() string {
+	if d.current == 0 {
+		return d.formatLine("the start of the run", "运行的开始")
 	}
 	d.values() // the step may not have its changes yet
-	s := &d.rec.Steps[d.at-1]
+	s := &d.rec.Steps[d.current-1]
 	var b strings.Builder
-	fmt.Fprintf(&b, "#%d  %s  %s  %s", d.at, clock(s.Time), d.name(s.Server), s.Cause.In(d.lang))
+	fmt.Fprintf(&b, "#%d  %s  %s  %s", d.current, formatTime(s.Time), d.nodeName(s.Server), s.Cause.In(d.lang))
 	if s.Detail != "" {
 		b.WriteString("  " + s.Detail)
 	}
@@ -356,22 +356,22 @@ func (d *Debugger) step() string {
 		text := fmt.Sprintf("%s: %s → %s", c.Field, c.Before, c.After)
 		if c.Before == "" { // the server has just started
 			text = c.Field + " = " + c.After
-			if slices.Contains(empty, c.After) {
+			if slices.Contains(zeroValues, c.After) {
 				continue
 			}
 		}
 		if c.Code != "" {
-			text = fmt.Sprintf("%-24s  %s  %s", text, c.Code, strings.Map(printable, c.Source))
+			text = fmt.Sprintf("%-24s  %s  %s", text, c.Code, strings.Map(spaceIfUnprintable, c.Source))
 		}
 		fmt.Fprintf(&b, "    %s\n", text)
 	}
 	for _, e := range s.Events {
 		what := e.What.In(d.lang)
 		if e.Peer >= 0 {
-			what = i18n.Sprintf("sends %v to %s", "向 %[2]s 发送 %[1]v", e.What, d.name(e.Peer)).In(d.lang)
+			what = i18n.Sprintf("sends %v to %s", "向 %[2]s 发送 %[1]v", e.What, d.nodeName(e.Peer)).In(d.lang)
 		}
 		if e.Server >= 0 && e.Server != s.Server {
-			what = d.name(e.Server) + " " + what
+			what = d.nodeName(e.Server) + " " + what
 		}
 		b.WriteString(strings.TrimRight("    "+what+"  "+e.Detail, " ") + "\n")
 	}
@@ -392,14 +392,14 @@ func repeatsRaft(c grader.Change, all []grader.Change) bool {
 	})
 }
 
-func printable(r rune) rune {
+func spaceIfUnprintable(r rune) rune {
 	if !unicode.IsPrint(r) {
 		return ' '
 	}
 	return r
 }
 
-// empty are values that say nothing when a server starts.
-var empty = []string{"0", "false", "nil", `""`, "[]", "{}", "free", "holds 0", "never"}
+// zeroValues are values that say nothing when a server starts.
+var zeroValues = []string{"0", "false", "nil", `""`, "[]", "{}", "free", "holds 0", "never"}
 
-func clock(t sim.Time) string { return fmt.Sprintf("%.6f s", float64(t)/1e9) }
+func formatTime(t sim.Time) string { return fmt.Sprintf("%.6f s", float64(t)/1e9) }

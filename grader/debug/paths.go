@@ -12,8 +12,8 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// pathLines is the number of lines after which further paths get only their titles. A busy leader has several hundred.
-const pathLines = 120
+// maxPathLines is the number of lines after which further paths get only their titles. A busy leader has several hundred.
+const maxPathLines = 120
 
 // paths shows the paths of a node up to the failure, or without arguments those of this step.
 func (d *Debugger) paths(args string) string {
@@ -21,19 +21,19 @@ func (d *Debugger) paths(args string) string {
 	if len(words) == 0 {
 		return d.pathsOfStep()
 	}
-	node, ok := d.node(words[0])
+	node, ok := d.parseNode(words[0])
 	if !ok {
-		return d.noServer(words[0])
+		return d.badServerMessage(words[0])
 	}
 
-	from, to := d.lastPeriod()
+	from, to := d.defaultPeriod()
 	all := slices.Contains(words, "all")
 	words = slices.DeleteFunc(words, func(word string) bool { return word == "all" })
 	if len(words) > 1 {
 		text := strings.Join(words[1:], " ") // a report writes a space before the unit
 		t, precision, ok := parseTime(text)
 		if !ok {
-			return d.say("expected a time such as 1.2s, or all, found %q", "应为时间（如 1.2s）或 all，实为 %q", text)
+			return d.formatLine("expected a time such as 1.2s, or all, found %q", "应为时间（如 1.2s）或 all，实为 %q", text)
 		}
 		from = t
 		if precision <= sim.Millisecond { // a report may have rounded it up
@@ -43,38 +43,38 @@ func (d *Debugger) paths(args string) string {
 
 	a, end := d.rec.Activity(node, from, to)
 	if a == nil {
-		return d.notFollowed(end)
+		return d.notTracedMessage(end)
 	}
 	paths, complete := d.listPaths(a.Paths, all)
 	if !complete {
-		paths += d.say("paths %s all shows the statements of every path.", "paths %s all 会显示每条路径的语句。", args)
+		paths += d.formatLine("paths %s all shows the statements of every path.", "paths %s all 会显示每条路径的语句。", args)
 	}
 	return a.PathsTitle(d.rec.Servers()).In(d.lang) + "\n" + paths + d.listWaits(a)
 }
 
 func (d *Debugger) pathsOfStep() string {
-	if d.at == 0 {
+	if d.current == 0 {
 		return d.Here()
 	}
-	step := &d.rec.Steps[d.at-1]
+	step := &d.rec.Steps[d.current-1]
 	a, end := d.rec.Activity(step.Server, step.Time, step.Time)
 	if a == nil {
-		return d.notFollowed(end)
+		return d.notTracedMessage(end)
 	}
 	paths, _ := d.listPaths(a.Paths, true)
 	return paths
 }
 
-func (d *Debugger) notFollowed(end sim.Time) string {
+func (d *Debugger) notTracedMessage(end sim.Time) string {
 	if end > 0 {
-		return d.say("the recording of these statements is full at %s; jump to an earlier step, and type paths",
-			"这些语句的记录在 %s 已满；请用 jump 跳到更早的步骤，再输入 paths", clock(end))
+		return d.formatLine("the recording of these statements is full at %s; jump to an earlier step, and type paths",
+			"这些语句的记录在 %s 已满；请用 jump 跳到更早的步骤，再输入 paths", formatTime(end))
 	}
-	return d.say("this run can't be followed line by line that far", "无法逐行跟踪这次运行到那么远")
+	return d.formatLine("this run can't be followed line by line that far", "无法逐行跟踪这次运行到那么远")
 }
 
-// lastPeriod returns the time of the stall, or else that from a second before this step to the end.
-func (d *Debugger) lastPeriod() (from, to sim.Time) {
+// defaultPeriod returns the time of the stall, or else that from a second before this step to the end.
+func (d *Debugger) defaultPeriod() (from, to sim.Time) {
 	f := d.rec.Test.Failure
 	from = max(0, d.now()-sim.Second)
 	switch {
@@ -86,11 +86,11 @@ func (d *Debugger) lastPeriod() (from, to sim.Time) {
 	return from, f.Time
 }
 
-// node reads the name of a server, or that of a client such as C0.
-func (d *Debugger) node(arg string) (int, bool) {
+// parseNode reads the name of a server, or that of a client such as C0.
+func (d *Debugger) parseNode(arg string) (int, bool) {
 	number, isClient := strings.CutPrefix(strings.ToUpper(arg), "C")
 	if !isClient {
-		return d.server(arg)
+		return d.parseServer(arg)
 	}
 	n, err := strconv.Atoi(number)
 	return d.rec.Servers() + n, err == nil && 0 <= n && n < d.rec.Clients()
@@ -98,7 +98,7 @@ func (d *Debugger) node(arg string) (int, bool) {
 
 func (d *Debugger) listPaths(paths []activity.Path, all bool) (text string, complete bool) {
 	if len(paths) == 0 {
-		return "  " + d.say("no statement was recorded in that time", "这段时间里没有记录到语句"), true
+		return "  " + d.formatLine("no statement was recorded in that time", "这段时间里没有记录到语句"), true
 	}
 
 	var b strings.Builder
@@ -109,8 +109,8 @@ func (d *Debugger) listPaths(paths []activity.Path, all bool) (text string, comp
 		if p.Count == 0 {
 			count = i18n.New("earlier:", "更早：")
 		}
-		writeLine(&b, "  %s  %s  [%s]", count.In(d.lang), p.Title.In(d.lang), clock(p.Time))
-		if height > pathLines && !all {
+		writeLine(&b, "  %s  %s  [%s]", count.In(d.lang), p.Title.In(d.lang), formatTime(p.Time))
+		if height > maxPathLines && !all {
 			complete = false
 			continue
 		}
@@ -121,7 +121,7 @@ func (d *Debugger) listPaths(paths []activity.Path, all bool) (text string, comp
 			column = max(column, len(l.Place()))
 		}
 		for _, l := range p.Lines {
-			writeLine(&b, "    %-*s  %s%s", column, l.Place(), l.Text, comment(l.Values))
+			writeLine(&b, "    %-*s  %s%s", column, l.Place(), l.Text, formatComment(l.Values))
 		}
 		if !p.Sends.IsZero() {
 			writeLine(&b, "    %s", p.Sends.In(d.lang))
@@ -145,12 +145,12 @@ func (d *Debugger) listWaits(a *activity.Activity) string {
 	writeLine(&b, "%s", a.WaitsTitle(d.rec.Servers()).In(d.lang))
 	for _, w := range a.Waits {
 		writeLine(&b, "  %*d×  %-*s  %-*s  %s%s",
-			counts, w.Count, functions, w.Function, places, w.At.Place(), w.At.Text, comment(w.State.In(d.lang)))
+			counts, w.Count, functions, w.Function, places, w.At.Place(), w.At.Text, formatComment(w.State.In(d.lang)))
 	}
 	return b.String()
 }
 
-func comment(text string) string {
+func formatComment(text string) string {
 	if text == "" {
 		return ""
 	}
@@ -159,5 +159,5 @@ func comment(text string) string {
 
 // writeLine writes a line that may contain text from the student's program.
 func writeLine(b *strings.Builder, format string, args ...any) {
-	b.WriteString(strings.TrimRight(strings.Map(printable, fmt.Sprintf(format, args...)), " ") + "\n")
+	b.WriteString(strings.TrimRight(strings.Map(spaceIfUnprintable, fmt.Sprintf(format, args...)), " ") + "\n")
 }

@@ -21,8 +21,8 @@ import (
 // A message is a text of the code or of a lab, as formats in both languages.
 type message struct{ pos, en, zh string }
 
-// messages returns every message, and every regular expression with at least two words.
-func messages(t *testing.T) (all []message, patterns map[string]string) {
+// findMessages returns every message, and every regular expression with at least two words.
+func findMessages(t *testing.T) (all []message, patterns map[string]string) {
 	t.Helper()
 	patterns = make(map[string]string)
 	found := func(pos any, en, zh string) { all = append(all, message{fmt.Sprint(pos), en, zh}) }
@@ -55,12 +55,12 @@ func messages(t *testing.T) (all []message, patterns map[string]string) {
 
 // Every message has a Chinese text that uses the same arguments as the English one.
 func TestBothTextsUseTheSameArguments(t *testing.T) {
-	all, _ := messages(t)
+	all, _ := findMessages(t)
 	for _, m := range all {
 		if !slices.Equal(arguments(m.en), arguments(m.zh)) {
 			t.Errorf("%s: the arguments of %q and %q differ", m.pos, m.en, m.zh)
 		}
-		if !chinese(m.zh) && letters.MatchString(verb.ReplaceAllString(m.en, "")) {
+		if !containsChinese(m.zh) && letters.MatchString(verb.ReplaceAllString(m.en, "")) {
 			t.Errorf("%s: %q has no Chinese text", m.pos, m.en)
 		}
 	}
@@ -68,7 +68,7 @@ func TestBothTextsUseTheSameArguments(t *testing.T) {
 
 // Messages are for people. Code that needs what a message says gets it as data.
 func TestNoPatternMatchesOurMessages(t *testing.T) {
-	all, patterns := messages(t)
+	all, patterns := findMessages(t)
 	for pattern, pos := range patterns {
 		re, err := regexp.Compile(pattern)
 		if err != nil {
@@ -109,7 +109,7 @@ func goTexts(name string, found func(pos any, en, zh string), patterns map[strin
 			return true
 		}
 		if sel, ok := call.Fun.(*ast.SelectorExpr); ok && strings.HasSuffix(sel.Sel.Name, "Compile") && len(call.Args) == 1 {
-			if pattern := text(call.Args[0]); words.MatchString(pattern) {
+			if pattern := text(call.Args[0]); twoWords.MatchString(pattern) {
 				patterns[pattern] = fset.Position(call.Pos()).String()
 			}
 		}
@@ -122,7 +122,7 @@ func goTexts(name string, found func(pos any, en, zh string), patterns map[strin
 					return true
 				}
 			}
-			if en != "" && chinese(zh) && !chinese(en) {
+			if en != "" && containsChinese(zh) && !containsChinese(en) {
 				found(fset.Position(call.Pos()), en, zh)
 			}
 		}
@@ -154,7 +154,7 @@ func starTexts(name string, found func(pos any, en, zh string)) error {
 	return nil
 }
 
-var words = regexp.MustCompile("[a-z]{2,} [a-z]{2,}")
+var twoWords = regexp.MustCompile("[a-z]{2,} [a-z]{2,}")
 
 var letters = regexp.MustCompile("[a-z]")
 
@@ -178,6 +178,6 @@ func arguments(format string) []string {
 	return out
 }
 
-func chinese(s string) bool {
+func containsChinese(s string) bool {
 	return strings.ContainsFunc(s, func(r rune) bool { return unicode.Is(unicode.Han, r) })
 }

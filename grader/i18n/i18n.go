@@ -46,7 +46,7 @@ func Verbatim(s string) Text { return Text{s, s} }
 // Sprintf formats a text as [fmt.Sprintf] does. An argument that is itself a Text
 // appears in the language of the format around it.
 func Sprintf(en, zh string, args ...any) Text {
-	return New(fmt.Sprintf(en, in("en", args)...), fmt.Sprintf(zh, in("zh", args)...))
+	return New(fmt.Sprintf(en, localizeArgs("en", args)...), fmt.Sprintf(zh, localizeArgs("zh", args)...))
 }
 
 // Renamed returns a hint for a user who wrote an old name. at is its place, such as "grade.toml:2",
@@ -59,7 +59,7 @@ func Renamed(at, old, current string) Text {
 	return Text{at + ": ", at + "："}.Add(hint)
 }
 
-func in(lang string, args []any) []any {
+func localizeArgs(lang string, args []any) []any {
 	out := make([]any, len(args))
 	for i, a := range args {
 		if t, ok := a.(Text); ok {

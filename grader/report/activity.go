@@ -25,8 +25,8 @@ func hasPaths(f *grader.Failure) bool {
 	return slices.ContainsFunc(f.Activity, func(a grader.Activity) bool { return len(a.Paths) > 0 })
 }
 
-// inPaths reports whether the paths of a failure show a line.
-func inPaths(f *grader.Failure, line diagnosis.Line) bool {
+// isShownInPaths reports whether the paths of a failure show a line.
+func isShownInPaths(f *grader.Failure, line diagnosis.Line) bool {
 	for _, a := range f.Activity {
 		for _, p := range a.Paths {
 			if p.Shows(line.Place()) {
@@ -37,7 +37,7 @@ func inPaths(f *grader.Failure, line diagnosis.Line) bool {
 	return false
 }
 
-func (r *Report) paths(f *grader.Failure) {
+func (r *Report) writePaths(f *grader.Failure) {
 	for _, a := range f.Activity {
 		if len(a.Paths) == 0 {
 			continue
@@ -47,9 +47,9 @@ func (r *Report) paths(f *grader.Failure) {
 			title = i18n.Sprintf("%v (%d of %d paths)", "%v（%[3]d 条路径中的 %[2]d 条）", title, len(a.Paths), len(a.Paths)+a.MorePaths)
 		}
 		r.printf("\n")
-		r.text("  ", r.in(title), r.p.bold)
+		r.writeText("  ", r.localize(title), r.style.bold)
 		for _, p := range a.Paths {
-			r.path(p, commonFolder(f))
+			r.writePath(p, commonFolder(f))
 		}
 	}
 }
@@ -75,68 +75,68 @@ func commonFolder(f *grader.Failure) string {
 	return folder
 }
 
-func (r *Report) path(p activity.Path, folder string) {
-	place := func(l activity.SourceLine) string { return clean(strings.TrimPrefix(l.Place(), folder)) }
-	r.labeled(r.times(p.Count), r.in(p.Title))
+func (r *Report) writePath(p activity.Path, folder string) {
+	place := func(l activity.SourceLine) string { return sanitize(strings.TrimPrefix(l.Place(), folder)) }
+	r.writeLabeled(r.formatCount(p.Count), r.localize(p.Title))
 	column := 0
 	for _, l := range p.Lines {
 		column = max(column, width(place(l)))
 	}
 	for _, l := range p.Lines {
-		values := clean(strings.ReplaceAll(l.Values, "→", r.g.becomes))
-		r.sourceLine("  "+pad(place(l), column), clean(l.Text), values, true)
+		values := sanitize(strings.ReplaceAll(l.Values, "→", r.glyph.arrow))
+		r.writeSourceLine("  "+pad(place(l), column), sanitize(l.Text), values, true)
 	}
 	if !p.Sends.IsZero() {
-		r.text("      ", r.in(p.Sends), r.p.plain)
+		r.writeText("      ", r.localize(p.Sends), r.style.plain)
 	}
 }
 
-func (r *Report) times(n int) string {
-	if r.o.ASCII {
+func (r *Report) formatCount(n int) string {
+	if r.opts.ASCII {
 		return fmt.Sprintf("%dx", n)
 	}
 	return fmt.Sprintf("%d×", n)
 }
 
-func (r *Report) waits(f *grader.Failure) {
+func (r *Report) writeWaits(f *grader.Failure) {
 	for _, a := range f.Activity {
 		if len(a.Waits) == 0 {
 			continue
 		}
-		r.section(r.in(a.WaitsTitle(f.Servers)), "")
-		var counts, functions, places int
+		r.writeSection(r.localize(a.WaitsTitle(f.Servers)), "")
+		var countWidth, functionWidth, placeWidth int
 		for _, w := range a.Waits {
-			counts = max(counts, width(r.times(w.Count)))
-			functions = max(functions, width(clean(w.Function)))
-			places = max(places, width(clean(w.At.Place())))
+			countWidth = max(countWidth, width(r.formatCount(w.Count)))
+			functionWidth = max(functionWidth, width(sanitize(w.Function)))
+			placeWidth = max(placeWidth, width(sanitize(w.At.Place())))
 		}
 		for _, w := range a.Waits {
-			columns := []string{pad(clean(w.Function), functions), pad(clean(w.At.Place()), places), r.in(w.State)}
-			r.labeled(pad(r.times(w.Count), counts), strings.Join(columns, "  "))
+			columns := []string{pad(sanitize(w.Function), functionWidth), pad(sanitize(w.At.Place()), placeWidth), r.localize(w.State)}
+			r.writeLabeled(pad(r.formatCount(w.Count), countWidth), strings.Join(columns, "  "))
 		}
 	}
 }
 
-// nextStep writes the command that asks the debugger the next question. shown says that the reader has seen the
+// writeDebugCommand writes the command that asks the debugger the next question. shown says that the reader has seen the
 // failure's paths.
-func (r *Report) nextStep(t *grader.TestResult, shown bool) {
-	question := nextQuestion(t.Failure, shown)
-	debugger := debugCommand(r.replay(t))
-	if question == "" || debugger == "" {
+func (r *Report) writeDebugCommand(t *grader.TestResult, pathsShown bool) {
+	query := suggestQuery(t.Failure, pathsShown)
+	debugger := debugCommand(r.replayCommand(t))
+	if query == "" || debugger == "" {
 		return
 	}
 
 	// Piped commands begin at the end of the run. Only the paths of a stall are the same from every step.
 	if !isStall(t.Failure) {
-		question = "'jump cause; " + question + "'"
+		query = "'jump cause; " + query + "'"
 	}
-	label := r.in(i18n.New("Next:", "下一步："))
-	echo := "echo " + question + " |"
-	gap := " "
-	if width("  "+label+" "+echo+gap+debugger) > r.o.Width {
-		gap = "\n    " // a shell continues a line that ends with a pipe
+	label := r.localize(i18n.New("Next:", "下一步："))
+	echo := "echo " + query + " |"
+	separator := " "
+	if width("  "+label+" "+echo+separator+debugger) > r.opts.Width {
+		separator = "\n    " // a shell continues a line that ends with a pipe
 	}
-	r.printf("  %s %s%s%s\n", r.p.dim(label), r.p.command(echo), gap, r.p.command(debugger))
+	r.printf("  %s %s%s%s\n", r.style.dim(label), r.style.command(echo), separator, r.style.command(debugger))
 }
 
 // debugCommand turns the command that repeats a run into the one that debugs it. It returns "" for a command such as
@@ -155,14 +155,14 @@ func debugCommand(replay string) string {
 // program, or from a stored result, so it can be any text.
 var fieldPath = regexp.MustCompile(`^[\pL\p{Nd}_.]+$`)
 
-// nextQuestion returns a command of the debugger, or "" if it has nothing to add.
-func nextQuestion(f *grader.Failure, shown bool) string {
+// suggestQuery returns a command of the debugger, or "" if it has nothing to add.
+func suggestQuery(f *grader.Failure, pathsShown bool) string {
 	name := func(node int) string { return check.ShortName(node, f.Servers) }
 	switch c := f.Cause; {
 	case f.Unfinished || f.Time == 0:
 		return ""
 	case isStall(f):
-		return "paths " + name(nextStuck(f, shown))
+		return "paths " + name(chooseNodeToInspect(f, pathsShown))
 	case f.Property == string(check.NoDeadlock) && f.Server >= 0:
 		return "paths " + name(f.Server)
 	case hasLines(f) && fieldPath.MatchString(c.Variable):
@@ -175,22 +175,22 @@ func nextQuestion(f *grader.Failure, shown bool) string {
 	return ""
 }
 
-// nextStuck returns the stuck node. Once the reader has seen its paths, a peer comes first if it is a client
+// chooseNodeToInspect returns the stuck node. Once the reader has seen its paths, a peer comes first if it is a client
 // whose paths had no room, or a server with a line of the cause. The leader of a stuck follower always does.
-func nextStuck(f *grader.Failure, shown bool) int {
-	a := f.Activity[0]
+func chooseNodeToInspect(f *grader.Failure, pathsShown bool) int {
+	first := f.Activity[0]
 	last := f.Activity[len(f.Activity)-1]
 	switch {
-	case last.Node != a.Node && last.Node < f.Servers: // its leader
+	case last.Node != first.Node && last.Node < f.Servers: // its leader
 		return last.Node
-	case !shown || len(a.Paths) == 0:
-		return a.Node
-	case last.Node != a.Node: // its client
+	case !pathsShown || len(first.Paths) == 0:
+		return first.Node
+	case last.Node != first.Node: // its client
 		if len(last.Paths) == 0 {
 			return last.Node
 		}
-	case hasLines(f) && slices.ContainsFunc(f.Cause.Lines, func(l diagnosis.Line) bool { return l.Server == a.Peer }):
-		return a.Peer
+	case hasLines(f) && slices.ContainsFunc(f.Cause.Lines, func(l diagnosis.Line) bool { return l.Server == first.Peer }):
+		return first.Peer
 	}
-	return a.Node
+	return first.Node
 }

@@ -14,7 +14,7 @@ import (
 
 func TestSummaryHasPathsOnlyIfTheyFit(t *testing.T) {
 	for lines, fits := range map[int]bool{10: true, 50: false} {
-		res := sample()
+		res := sampleResult()
 		f := report.FixFirst(res).Failure
 		line := activity.SourceLine{File: "raft/a.go", Line: 1, Text: "if stuck {\x1b[2J"}
 		f.Cause = &grader.Cause{Kind: "stall"}
@@ -23,14 +23,14 @@ func TestSummaryHasPathsOnlyIfTheyFit(t *testing.T) {
 			Waits: []activity.Wait{{Count: 3, Function: "ticker", At: line, State: i18n.Verbatim("sleeps")}},
 		}}
 
-		out := unwrapped(report.Options{}, res)
+		out := renderUnwrapped(report.Options{}, res)
 		if strings.Contains(out, "if stuck") != fits || strings.Contains(out, "\x1b") {
 			t.Errorf("%d lines: want paths %v, and no escape sequence:\n%s", lines, fits, out)
 		}
 		if !strings.Contains(out, "3× ticker raft/a.go:1 sleeps") || !strings.Contains(out, "echo paths S2 | grade debug --run") {
 			t.Errorf("%d lines: want the waits and the command:\n%s", lines, out)
 		}
-		if out := unwrapped(report.Options{HideSeeds: true}, res); strings.Contains(out, "grade debug") {
+		if out := renderUnwrapped(report.Options{HideSeeds: true}, res); strings.Contains(out, "grade debug") {
 			t.Errorf("the command gives a hidden seed away:\n%s", out)
 		}
 	}
@@ -38,12 +38,12 @@ func TestSummaryHasPathsOnlyIfTheyFit(t *testing.T) {
 
 func TestNextCommandHasOnlyPlainNames(t *testing.T) {
 	for variable, question := range map[string]string{"saved.term": "when S1.saved.term", "x'; date; '.term": "paths", "": "paths"} {
-		res := sample()
+		res := sampleResult()
 		report.FixFirst(res).Failure.Cause = &grader.Cause{
 			Server: 1, Variable: variable, Lines: []diagnosis.Line{{File: "raft/a.go", Line: 1}},
 		}
 
-		out := unwrapped(report.Options{}, res)
+		out := renderUnwrapped(report.Options{}, res)
 		want := "echo 'jump cause; " + question + "' | grade debug"
 		if !strings.Contains(out, want) {
 			t.Errorf("want %s in:\n%s", want, out)
@@ -52,12 +52,12 @@ func TestNextCommandHasOnlyPlainNames(t *testing.T) {
 }
 
 func TestNextCommandAsksForTheLeaderOfAFollower(t *testing.T) {
-	res := sample()
+	res := sampleResult()
 	f := report.FixFirst(res).Failure
 	f.Cause, f.Servers = nil, 9
 	f.Activity = []grader.Activity{{Node: 6, Peer: 9}, {Node: 9, Peer: 6}, {Node: 8, Peer: -1}}
 
-	if out := unwrapped(report.Options{}, res); !strings.Contains(out, "echo paths S8 |") {
+	if out := renderUnwrapped(report.Options{}, res); !strings.Contains(out, "echo paths S8 |") {
 		t.Errorf("want the paths of server 8 as the next step:\n%s", out)
 	}
 }
@@ -65,13 +65,13 @@ func TestNextCommandAsksForTheLeaderOfAFollower(t *testing.T) {
 func TestSummaryHasWaitsWhateverTheCause(t *testing.T) {
 	for _, property := range []string{"Agreement", "No Deadlock"} {
 		for _, cause := range []*grader.Cause{nil, {Kind: "stall"}, {Kind: "wrong", What: i18n.Verbatim("It errs.")}} {
-			res := sample()
+			res := sampleResult()
 			f := report.FixFirst(res).Failure
 			f.Property = property
 			f.Cause = cause
 			f.Activity = []grader.Activity{{Node: 2, Peer: -1, Waits: []activity.Wait{{Count: 3, Function: "ticker"}}}}
 
-			if out := unwrapped(report.Options{}, res); !strings.Contains(out, "3× ticker") {
+			if out := renderUnwrapped(report.Options{}, res); !strings.Contains(out, "3× ticker") {
 				t.Errorf("%s, %+v: want the waits in:\n%s", property, cause, out)
 			}
 		}

@@ -9,19 +9,19 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// advice lists the waste that passing tests have measured, and each kind of wrong step and of harmless violation
+// writeAdvice lists the waste that passing tests have measured, and each kind of wrong step and of harmless violation
 // that no failure shows. It ends with the failures that cost no points.
-func (r *Report) advice(res *grader.Result) {
+func (r *Report) writeAdvice(res *grader.Result) {
 	tests := allTests(res)
-	a := newAdviser(r.o.Lang, tests...)
+	a := newAdviser(r.opts.Lang, tests...)
 	for _, t := range tests {
 		if t.Failure != nil {
-			a.said[t.Failure.Property] = true
+			a.reported[t.Failure.Property] = true
 		}
 		for _, run := range t.Runs {
 			for _, step := range run.WrongSteps {
 				if run.Status == grader.Failed {
-					a.said[string(step.Rule)] = true
+					a.reported[string(step.Rule)] = true
 				}
 			}
 		}
@@ -30,30 +30,30 @@ func (r *Report) advice(res *grader.Result) {
 	for _, t := range tests {
 		for _, line := range a.advise(&t) {
 			if first {
-				r.section(r.m.adviceHead, "")
+				r.writeSection(r.msg.adviceHead, "")
 				first = false
 			}
-			r.text("    ", t.Part+"/"+t.Name+": "+line, r.p.plain)
+			r.writeText("    ", t.Part+"/"+t.Name+": "+line, r.style.plain)
 		}
 	}
-	r.further(res)
+	r.writeExtraFailures(res)
 }
 
-// sameMistakes counts the tests that keep their points because another test has lost points for their mistake.
-func (r *Report) sameMistakes(res *grader.Result) {
+// writeSameMistakes counts the tests that keep their points because another test has lost points for their mistake.
+func (r *Report) writeSameMistakes(res *grader.Result) {
 	count := 0
-	var paidBy []string
+	var penalized []string
 	for _, t := range allTests(res) {
 		if t.SameMistakeAs == "" {
 			continue
 		}
 		count++
-		if !slices.Contains(paidBy, t.SameMistakeAs) {
-			paidBy = append(paidBy, t.SameMistakeAs)
+		if !slices.Contains(penalized, t.SameMistakeAs) {
+			penalized = append(penalized, t.SameMistakeAs)
 		}
 	}
 	if count > 0 {
-		r.text("  ", clean(fmt.Sprintf(r.m.sameMistakeCount, strings.Join(paidBy, r.m.comma), count)), r.p.plain)
+		r.writeText("  ", sanitize(fmt.Sprintf(r.msg.sameMistakeCount, strings.Join(penalized, r.msg.comma), count)), r.style.plain)
 	}
 }
 
@@ -71,15 +71,15 @@ func allTests(res *grader.Result) []grader.TestResult {
 func Advice(t *grader.TestResult, lang string) []string {
 	lines := newAdviser(lang, *t).advise(t)
 	if t.SameMistakeAs != "" {
-		lines = append(lines, clean(fmt.Sprintf(messagesIn(lang).sameMistake, t.SameMistakeAs)))
+		lines = append(lines, sanitize(fmt.Sprintf(messagesIn(lang).sameMistake, t.SameMistakeAs)))
 	}
 	return lines
 }
 
 // An adviser mentions each kind of step once, with the run that has its lines if there is one.
 type adviser struct {
-	lang          string
-	said, located map[string]bool // by rule or property
+	lang                  string
+	reported, hasLocation map[string]bool // by rule or property
 }
 
 func newAdviser(lang string, tests ...grader.TestResult) *adviser {
@@ -87,11 +87,11 @@ func newAdviser(lang string, tests ...grader.TestResult) *adviser {
 	for _, t := range tests {
 		for _, run := range t.Runs {
 			for _, c := range run.Causes {
-				a.located[c.Rule] = a.located[c.Rule] || t.Status == grader.Passed
+				a.hasLocation[c.Rule] = a.hasLocation[c.Rule] || t.Status == grader.Passed
 			}
 			for _, v := range run.Harmless {
 				if v.Cause != nil && t.Status == grader.Passed {
-					a.located[string(v.Property)] = true
+					a.hasLocation[string(v.Property)] = true
 				}
 			}
 		}
@@ -105,37 +105,37 @@ func (a *adviser) advise(t *grader.TestResult) (lines []string) {
 	}
 	m := messagesIn(a.lang)
 	for _, b := range t.Advice() {
-		lines = append(lines, clean(fmt.Sprintf(m.adviceLine, b.Name.In(a.lang), number(b.Used), b.Unit.In(a.lang), number(b.Limit))))
+		lines = append(lines, sanitize(fmt.Sprintf(m.adviceLine, b.Name.In(a.lang), formatNumber(b.Used), b.Unit.In(a.lang), formatNumber(b.Limit))))
 	}
-	say := func(rule, text string) {
-		if !a.said[rule] {
-			a.said[rule], lines = true, append(lines, clean(text))
+	addOnce := func(rule, text string) {
+		if !a.reported[rule] {
+			a.reported[rule], lines = true, append(lines, sanitize(text))
 		}
 	}
 	for _, run := range t.Runs {
 		for _, v := range run.Harmless {
-			if v.Cause != nil || !a.located[string(v.Property)] {
-				say(string(v.Property), m.harmless(v, a.lang))
+			if v.Cause != nil || !a.hasLocation[string(v.Property)] {
+				addOnce(string(v.Property), m.describeHarmless(v, a.lang))
 			}
 		}
 		for _, step := range run.WrongSteps {
-			rule, text := string(step.Rule), fmt.Sprintf(m.harmlessStep, step.What.In(a.lang), clock(step.Time))
+			rule, text := string(step.Rule), fmt.Sprintf(m.harmlessStep, step.What.In(a.lang), formatTime(step.Time))
 			if i := slices.IndexFunc(run.Causes, func(c grader.Cause) bool { return c.Rule == rule }); i >= 0 {
-				say(rule, text+m.see(run.Causes[i]))
-			} else if !a.located[rule] {
-				say(rule, text)
+				addOnce(rule, text+m.formatSeeLine(run.Causes[i]))
+			} else if !a.hasLocation[rule] {
+				addOnce(rule, text)
 			}
 		}
 		for _, c := range run.Causes { // the others are about waste
-			say(c.Rule, c.What.In(a.lang)+m.see(c))
+			addOnce(c.Rule, c.What.In(a.lang)+m.formatSeeLine(c))
 		}
 	}
 	return lines
 }
 
-// harmless says what has happened, what was expected, and where to look.
-func (m *messages) harmless(v grader.HarmlessViolation, lang string) string {
-	text := fmt.Sprintf(m.harmlessAt, v.Message.In(lang), clock(v.Time))
+// describeHarmless says what has happened, what was expected, and where to look.
+func (m *messages) describeHarmless(v grader.HarmlessViolation, lang string) string {
+	text := fmt.Sprintf(m.harmlessAt, v.Message.In(lang), formatTime(v.Time))
 	if !v.Expected.IsZero() {
 		text += fmt.Sprintf(m.harmlessExpected, v.Expected.In(lang))
 	}
@@ -144,18 +144,18 @@ func (m *messages) harmless(v grader.HarmlessViolation, lang string) string {
 		return text
 	}
 	if !c.What.IsZero() {
-		return text + fmt.Sprintf(m.nextSentence, c.What.In(lang)) + m.see(*c)
+		return text + fmt.Sprintf(m.nextSentence, c.What.In(lang)) + m.formatSeeLine(*c)
 	}
 	// The lines come from a stack. The loop, or the call of Lock, can be any of them.
-	text += m.see(*c)
+	text += m.formatSeeLine(*c)
 	for _, line := range c.Lines[min(1, len(c.Lines)):] {
 		text += fmt.Sprintf(m.alsoSee, line.Place(), line.Function, line.Role.In(lang))
 	}
 	return text
 }
 
-// see returns a sentence with the first line of a cause, to follow another sentence.
-func (m *messages) see(c grader.Cause) string {
+// formatSeeLine returns a sentence with the first line of a cause, to follow another sentence.
+func (m *messages) formatSeeLine(c grader.Cause) string {
 	if len(c.Lines) == 0 {
 		return ""
 	}

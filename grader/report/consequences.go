@@ -6,8 +6,8 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/diagnosis"
 )
 
-// causesFirst moves groups of failures ahead of the faults that they may explain.
-func causesFirst(groups [][]*grader.TestResult) [][]*grader.TestResult {
+// moveCausesBeforeFaults moves groups of failures ahead of the faults that they may explain.
+func moveCausesBeforeFaults(groups [][]*grader.TestResult) [][]*grader.TestResult {
 	for i := range groups {
 		if next := groups[i][0]; !next.Failure.Unfinished {
 			moveToFront(groups[i:], func(g []*grader.TestResult) bool {

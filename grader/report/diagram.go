@@ -11,38 +11,38 @@ import (
 // laneWidth is the distance between the lanes of two servers, in columns.
 const laneWidth = 4
 
-// spaceTimeDiagram draws events as a space-time diagram. Time runs down, each server and client has a
+// writeSpaceTimeDiagram draws events as a space-time diagram. Time runs down, each server and client has a
 // lane, and messages are arrows between lanes. The event that broke the property is marked.
-func (r *Report) spaceTimeDiagram(f *grader.Failure) {
-	events, nodes := lanes(f.Events)
+func (r *Report) writeSpaceTimeDiagram(f *grader.Failure) {
+	events, nodes := assignLanes(f.Events)
 	n, digits := len(nodes), 0
 	for _, e := range events {
-		digits = max(digits, len(clock(e.Time)))
+		digits = max(digits, len(formatTime(e.Time)))
 	}
 	left := 4 + digits + 2
-	room := r.o.Width - left - n*laneWidth
+	room := r.opts.Width - left - n*laneWidth
 
-	r.laneHeads(left, nodes, f.Servers)
+	r.writeLaneHeadings(left, nodes, f.Servers)
 
-	empty := r.row(n, grader.TimelineEvent{Server: -1, Peer: -1})
+	empty := r.drawRow(n, grader.TimelineEvent{Server: -1, Peer: -1})
 	for _, e := range events {
-		gutter, style := " ", r.p.plain
+		gutter, style := " ", r.style.plain
 		if e.Violation {
-			gutter = r.g.mark
-			style = r.p.bad
+			gutter = r.glyph.mark
+			style = r.style.bad
 		} else if e.Server < 0 || e.Peer >= 0 {
-			style = r.p.dim
+			style = r.style.dim
 		}
-		what := r.in(e.What)
+		what := r.localize(e.What)
 		if e.Server < 0 {
-			what = r.spellOut(what)
+			what = r.expandNodeNames(what)
 		}
 		if e.Detail != "" {
-			what += " " + clean(e.Detail)
+			what += " " + sanitize(e.Detail)
 		}
 		for i, l := range wrap(what, room) {
 			if i == 0 {
-				r.printf("  %s %s  %s%s\n", r.p.bad(gutter), r.p.dim(padLeft(clock(e.Time), digits)), r.row(n, e), style(l))
+				r.printf("  %s %s  %s%s\n", r.style.bad(gutter), r.style.dim(padLeft(formatTime(e.Time), digits)), r.drawRow(n, e), style(l))
 			} else {
 				r.printf("%s%s%s\n", strings.Repeat(" ", left), empty, style(l))
 			}
@@ -50,9 +50,9 @@ func (r *Report) spaceTimeDiagram(f *grader.Failure) {
 	}
 }
 
-// laneHeads writes the number of each lane's node, from the column left on. The line above says where the servers
+// writeLaneHeadings writes the number of each lane's node, from the column left on. The line above says where the servers
 // and the clients begin.
-func (r *Report) laneHeads(left int, nodes []int, servers int) {
+func (r *Report) writeLaneHeadings(left int, nodes []int, servers int) {
 	numbers := strings.Repeat(" ", left)
 	serverLanes := 0
 	for _, n := range nodes {
@@ -66,20 +66,20 @@ func (r *Report) laneHeads(left int, nodes []int, servers int) {
 
 	kinds := ""
 	if serverLanes > 0 {
-		kinds = pad(r.m.server+" ", serverLanes*laneWidth)
+		kinds = pad(r.msg.server+" ", serverLanes*laneWidth)
 	}
 	kinds = padLeft(kinds, left+serverLanes*laneWidth) // the word is wider than a single lane
 	if serverLanes < len(nodes) {
-		kinds += r.m.client
+		kinds += r.msg.client
 	}
-	r.printf("%s\n%s\n", r.p.dim(strings.TrimRight(kinds, " ")), r.p.dim(strings.TrimRight(numbers, " ")))
+	r.printf("%s\n%s\n", r.style.dim(strings.TrimRight(kinds, " ")), r.style.dim(strings.TrimRight(numbers, " ")))
 }
 
 // maxIdleLanes is the size of a cluster up to which nodes without events have a lane too.
 const maxIdleLanes = 8
 
-// lanes returns the events with the numbers of lanes instead of nodes, and the node of each lane.
-func lanes(events []grader.TimelineEvent) (_ []grader.TimelineEvent, nodes []int) {
+// assignLanes returns the events with the numbers of lanes instead of nodes, and the node of each lane.
+func assignLanes(events []grader.TimelineEvent) (_ []grader.TimelineEvent, nodes []int) {
 	n := 1
 	for _, e := range events {
 		n = max(n, e.Server+1, e.Peer+1)
@@ -96,8 +96,8 @@ func lanes(events []grader.TimelineEvent) (_ []grader.TimelineEvent, nodes []int
 	return events, nodes
 }
 
-// row draws one event across n lanes.
-func (r *Report) row(n int, e grader.TimelineEvent) string {
+// drawRow draws one event across n lanes.
+func (r *Report) drawRow(n int, e grader.TimelineEvent) string {
 	from, to := e.Server, e.Peer
 	cells := make([]string, n*laneWidth)
 	arrow := from >= 0 && to >= 0 && from != to && !e.Violation
@@ -106,27 +106,27 @@ func (r *Report) row(n int, e grader.TimelineEvent) string {
 	for c := range cells {
 		switch {
 		case arrow && c > lo && c < hi:
-			cells[c] = r.g.dash
+			cells[c] = r.glyph.dash
 		case c%laneWidth == 0:
-			cells[c] = r.p.dim(r.g.lane)
+			cells[c] = r.style.dim(r.glyph.lane)
 		default:
 			cells[c] = " "
 		}
 	}
-	style := r.p.accent
+	style := r.style.accent
 	if e.Violation {
-		style = r.p.bad
+		style = r.style.bad
 	}
 	if from >= 0 {
-		cells[from*laneWidth] = style(r.g.dot)
+		cells[from*laneWidth] = style(r.glyph.dot)
 	}
 	if to >= 0 && to != from {
-		cells[to*laneWidth] = style(r.g.dot)
+		cells[to*laneWidth] = style(r.glyph.dot)
 	}
 	if arrow {
-		head := r.g.right
+		head := r.glyph.right
 		if to < from {
-			head = r.g.left
+			head = r.glyph.left
 		}
 		cells[to*laneWidth] = style(head)
 	}

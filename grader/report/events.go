@@ -11,16 +11,16 @@ import (
 // raftRPC matches the name of one of Raft's RPCs, such as Raft.AppendEntries, which is the same in all languages.
 var raftRPC = regexp.MustCompile(`\bRaft\.[A-Z]`)
 
-// withTellingEvents returns a copy of a failure without the events that only a verbose report shows.
-func (r *Report) withTellingEvents(failure *grader.Failure) *grader.Failure {
+// withRelevantEvents returns a copy of a failure without the events that only a verbose report shows.
+func (r *Report) withRelevantEvents(failure *grader.Failure) *grader.Failure {
 	f := new(*failure)
-	if r.o.Verbose {
+	if r.opts.Verbose {
 		return f
 	}
 
 	// The student has never seen the messages of the reference Raft.
 	if strings.Contains(f.Replay, grader.ReferenceRaft.Flag()) {
-		isRafts := func(e grader.TimelineEvent) bool { return raftRPC.MatchString(e.What.In(r.o.Lang)) }
+		isRafts := func(e grader.TimelineEvent) bool { return raftRPC.MatchString(e.What.In(r.opts.Lang)) }
 		f.Steps = slices.DeleteFunc(slices.Clone(f.Steps), isRafts)
 		f.Events = slices.DeleteFunc(slices.Clone(f.Events), isRafts)
 	}

@@ -16,190 +16,190 @@ import (
 
 // Lines of each section that are shown without Verbose.
 const (
-	maxStack   = 14
-	wholeStack = 60 // only a recursion has more
-	maxOutput  = 12
+	maxStackLines     = 14
+	maxFullStackLines = 60 // only a recursion has more
+	maxOutputLines    = 12
 )
 
 // Failure writes a test's failure in detail. A verbose report has everything that is known about it.
 func (r *Report) Failure(t *grader.TestResult) {
-	f := r.withTellingEvents(t.Failure)
-	r.failureHead(t)
-	if r.o.Verbose {
-		r.failedRuns(t)
+	f := r.withRelevantEvents(t.Failure)
+	r.writeFailureHeading(t)
+	if r.opts.Verbose {
+		r.writeFailedRuns(t)
 	}
-	r.cause(f)
+	r.writeCause(f)
 	if isStall(f) {
-		r.paths(f)
+		r.writePaths(f)
 	}
-	r.waits(f)
-	r.why(f)
-	r.variables(f)
+	r.writeWaits(f)
+	r.writeExplanation(f)
+	r.writeVariables(f)
 	if len(f.Events) > 0 {
-		r.section(r.m.events, "")
-		r.spaceTimeDiagram(f)
+		r.writeSection(r.msg.events, "")
+		r.writeSpaceTimeDiagram(f)
 	}
 	if f.Test != "" {
-		r.section(r.m.testLine, f.Test)
-		if f.Source != "" && r.o.Verbose {
-			r.quote(lineOf(f.Test), clean(f.Source))
+		r.writeSection(r.msg.testLine, f.Test)
+		if f.Source != "" && r.opts.Verbose {
+			r.writeNumberedLine(lineOf(f.Test), sanitize(f.Source))
 		}
 	}
-	r.code(f)
-	r.stack(f)
-	r.output(f, maxOutput)
-	r.evidence(f)
-	r.hints(f)
-	if again := r.replay(t); again != "" {
-		r.section(r.m.again, "")
-		r.printf("    %s\n", r.p.command(again))
+	r.writeCode(f)
+	r.writeStack(f)
+	r.writeOutput(f, maxOutputLines)
+	r.writeEvidence(f)
+	r.writeHints(f)
+	if again := r.replayCommand(t); again != "" {
+		r.writeSection(r.msg.reproduce, "")
+		r.printf("    %s\n", r.style.command(again))
 	}
-	r.nextStep(t, true)
+	r.writeDebugCommand(t, true)
 }
 
-func (r *Report) stack(f *grader.Failure) {
-	lines := maxStack
+func (r *Report) writeStack(f *grader.Failure) {
+	lines := maxStackLines
 	if f.Property == string(check.NoPanic) {
-		lines = wholeStack
+		lines = maxFullStackLines
 	}
 	if f.Stack != "" {
-		r.section(r.m.stack, "")
-		r.block(f.Stack, lines, false)
+		r.writeSection(r.msg.stack, "")
+		r.writeBlock(f.Stack, lines, false)
 	}
 }
 
-func (r *Report) evidence(f *grader.Failure) {
+func (r *Report) writeEvidence(f *grader.Failure) {
 	if len(f.Evidence) > 0 {
-		r.section(r.m.evidence, "")
+		r.writeSection(r.msg.evidence, "")
 	}
 	for _, e := range f.Evidence {
-		r.text("    ", r.in(e), r.p.plain)
+		r.writeText("    ", r.localize(e), r.style.plain)
 	}
 }
 
-// failureHead writes which test failed and which property broke.
-func (r *Report) failureHead(t *grader.TestResult) {
+// writeFailureHeading writes which test failed and which property broke.
+func (r *Report) writeFailureHeading(t *grader.TestResult) {
 	f := t.Failure
-	kind, means, style := r.kind(f.Kind)
+	kind, meaning, style := r.describeKind(f.Kind)
 	head := " " + t.Part + "/" + t.Name + " "
 	tail := ""
-	if r.o.Verbose {
+	if r.opts.Verbose {
 		tail = " " + kind + " "
 	}
-	fill := r.o.Width - 2 - width(head) - width(tail) - 2
-	r.printf("\n%s%s%s%s%s\n\n", r.p.dim(strings.Repeat(r.g.rule, 2)), r.p.bold(head),
-		r.p.dim(strings.Repeat(r.g.rule, max(2, fill))), style(tail), r.p.dim(strings.Repeat(r.g.rule, 2)))
+	fill := r.opts.Width - 2 - width(head) - width(tail) - 2
+	r.printf("\n%s%s%s%s%s\n\n", r.style.dim(strings.Repeat(r.glyph.rule, 2)), r.style.bold(head),
+		r.style.dim(strings.Repeat(r.glyph.rule, max(2, fill))), style(tail), r.style.dim(strings.Repeat(r.glyph.rule, 2)))
 
 	if f.Property == string(check.NoSharedVariable) { // it is a limit of the sandbox, and not of a cost
-		means = r.m.unprovenMeans
+		meaning = r.msg.unprovenMeans
 	}
-	r.printf("  %s  %s\n", style(property(f)), r.p.dim("("+means+")"))
-	r.text("  ", r.in(f.Message), r.p.plain)
+	r.printf("  %s  %s\n", style(formatProperty(f)), r.style.dim("("+meaning+")"))
+	r.writeText("  ", r.localize(f.Message), r.style.plain)
 }
 
-// failedRuns writes when and where a test failed.
-func (r *Report) failedRuns(t *grader.TestResult) {
+// writeFailedRuns writes when and where a test failed.
+func (r *Report) writeFailedRuns(t *grader.TestResult) {
 	f := t.Failure
-	where := fmt.Sprintf(r.m.seedAt, f.Seed, clock(f.Time))
-	if r.o.HideSeeds {
-		where = fmt.Sprintf(r.m.at, clock(f.Time))
+	where := fmt.Sprintf(r.msg.seedAt, f.Seed, formatTime(f.Time))
+	if r.opts.HideSeeds {
+		where = fmt.Sprintf(r.msg.at, formatTime(f.Time))
 	}
 	if f.Server >= 0 {
-		where += r.m.comma + fmt.Sprintf(r.m.onNode, r.node(f.Server, f.Servers))
+		where += r.msg.comma + fmt.Sprintf(r.msg.onNode, r.nodeName(f.Server, f.Servers))
 	}
 	if f.Time > 0 || f.Property != string(check.Work) { // else it wasn't run
-		r.printf("  %s\n", r.p.dim(where))
+		r.printf("  %s\n", r.style.dim(where))
 	}
-	if s := r.seeds(t); s != "" {
-		r.printf("  %s\n", r.p.dim(s))
+	if s := r.formatFailingSeeds(t); s != "" {
+		r.printf("  %s\n", r.style.dim(s))
 	}
 }
 
-// why writes what was expected and found, and what led to the failure.
-func (r *Report) why(f *grader.Failure) {
-	r.difference(f)
-	r.story(f)
+// writeExplanation writes what was expected and found, and what led to the failure.
+func (r *Report) writeExplanation(f *grader.Failure) {
+	r.writeDifference(f)
+	r.writeTimelineSection(f)
 }
 
-func (r *Report) difference(f *grader.Failure) {
+func (r *Report) writeDifference(f *grader.Failure) {
 	if len(f.History) > 0 {
-		r.history(f)
+		r.writeHistory(f)
 	} else if !(f.Expected.IsZero() && f.Found.IsZero()) && !(f.Kind == check.Fault && strings.HasPrefix(f.Stack, f.Found.En)) {
 		r.printf("\n")
-		w := max(width(r.m.expected), width(r.m.found)) + 2
-		r.pair(r.m.expected, r.in(f.Expected), w, r.p.add)
-		r.pair(r.m.found, r.found(f), w, r.p.del)
+		w := max(width(r.msg.expected), width(r.msg.found)) + 2
+		r.writePair(r.msg.expected, r.localize(f.Expected), w, r.style.expected)
+		r.writePair(r.msg.found, r.formatFound(f), w, r.style.found)
 	}
 }
 
-// found returns what the test has found. For a fault, that is the program's own text.
-func (r *Report) found(f *grader.Failure) string {
+// formatFound returns what the test has found. For a fault, that is the program's own text.
+func (r *Report) formatFound(f *grader.Failure) string {
 	if f.Kind == check.Fault {
-		return r.in(f.Found)
+		return r.localize(f.Found)
 	}
-	return r.spellOut(r.in(f.Found))
+	return r.expandNodeNames(r.localize(f.Found))
 }
 
-func (r *Report) story(f *grader.Failure) {
+func (r *Report) writeTimelineSection(f *grader.Failure) {
 	if len(f.Steps) > 0 || (f.Cause == nil && !f.Conclusion.IsZero()) || f.PointOfNoReturn != nil {
-		r.section(r.m.chain, "")
-		r.chain(f)
+		r.writeSection(r.msg.timeline, "")
+		r.writeTimeline(f)
 	}
 }
 
-// code quotes the student's line that the evidence points to.
-func (r *Report) code(f *grader.Failure) {
+// writeCode quotes the student's line that the evidence points to.
+func (r *Report) writeCode(f *grader.Failure) {
 	if f.Code != "" {
-		r.section(r.m.yourCode, f.Code)
-		r.excerpt(f.Code)
+		r.writeSection(r.msg.yourCode, f.Code)
+		r.writeExcerpt(f.Code)
 	}
 }
 
-// output shows the last lines that the servers printed.
-func (r *Report) output(f *grader.Failure, lines int) {
-	if out := r.prints(f); out != "" {
-		r.section(r.m.output, "")
-		r.block(out, lines, true)
+// writeOutput shows the last lines that the servers printed.
+func (r *Report) writeOutput(f *grader.Failure, lines int) {
+	if out := r.formatPrints(f); out != "" {
+		r.writeSection(r.msg.output, "")
+		r.writeBlock(out, lines, true)
 	}
 }
 
 // barWidth is the width of a history's time bars in columns.
 const barWidth = 24
 
-// history draws the client operations that no order explains, each with the time it took.
-func (r *Report) history(f *grader.Failure) {
+// writeHistory draws the client operations that no order explains, each with the time it took.
+func (r *Report) writeHistory(f *grader.Failure) {
 	r.printf("\n")
-	r.pair(r.m.expected, r.in(f.Expected), width(r.m.expected)+2, r.p.add)
-	r.section(r.m.history, "")
+	r.writePair(r.msg.expected, r.localize(f.Expected), width(r.msg.expected)+2, r.style.expected)
+	r.writeSection(r.msg.history, "")
 	from := f.History[0].Call
 	to := f.History[0].Call
-	who := 0
+	nameWidth := 0
 	for _, o := range f.History {
 		to = max(to, o.Call, o.Return)
-		who = max(who, width(r.spellOut(o.Client)))
+		nameWidth = max(nameWidth, width(r.expandNodeNames(o.Client)))
 	}
 	column := func(t sim.Time) int { return int(int64(barWidth-1) * int64(t-from) / max(1, int64(to-from))) }
 	for i, o := range f.History {
-		a := column(o.Call)
-		b := barWidth - 1
-		end := r.g.right
+		firstColumn := column(o.Call)
+		lastColumn := barWidth - 1
+		end := r.glyph.right
 		if o.Return >= 0 {
-			b = column(o.Return)
-			end = r.g.barEnd
+			lastColumn = column(o.Return)
+			end = r.glyph.barEnd
 		}
-		bar := strings.Repeat(" ", a) + r.g.barBegin + strings.Repeat(r.g.dash, max(0, b-a-1))
-		if b > a {
+		bar := strings.Repeat(" ", firstColumn) + r.glyph.barBegin + strings.Repeat(r.glyph.dash, max(0, lastColumn-firstColumn-1))
+		if lastColumn > firstColumn {
 			bar += end
 		}
-		style := r.p.plain
-		if i == r.last(f) {
-			style = r.p.del
+		style := r.style.plain
+		if i == r.lastOperationIndex(f) {
+			style = r.style.found
 		}
-		head := "    " + pad(r.spellOut(o.Client), who) + "  " + pad(bar, barWidth) + "  "
-		room := r.o.Width - width(head)
-		text := clean(o.Operation + " = " + o.Result)
-		if !r.o.Verbose {
-			text = shortMiddle(text, 2*room)
+		head := "    " + pad(r.expandNodeNames(o.Client), nameWidth) + "  " + pad(bar, barWidth) + "  "
+		room := r.opts.Width - width(head)
+		text := sanitize(o.Operation + " = " + o.Result)
+		if !r.opts.Verbose {
+			text = truncateMiddle(text, 2*room)
 		}
 		for k, l := range wrap(text, room) {
 			if k > 0 {
@@ -208,11 +208,11 @@ func (r *Report) history(f *grader.Failure) {
 			r.printf("%s%s\n", head, style(l))
 		}
 	}
-	r.printf("    %s\n", r.p.dim(pad("", who)+"  "+pad(clock(from), barWidth-len(clock(to)))+clock(to)))
+	r.printf("    %s\n", r.style.dim(pad("", nameWidth)+"  "+pad(formatTime(from), barWidth-len(formatTime(to)))+formatTime(to)))
 }
 
-// last returns the index of the operation that returned last. It is the one that doesn't fit.
-func (r *Report) last(f *grader.Failure) int {
+// lastOperationIndex returns the index of the operation that returned last. It is the one that doesn't fit.
+func (r *Report) lastOperationIndex(f *grader.Failure) int {
 	last := 0
 	for i, o := range f.History {
 		if o.Return > f.History[last].Return {
@@ -222,141 +222,141 @@ func (r *Report) last(f *grader.Failure) int {
 	return last
 }
 
-// chain writes what led to the failure, one line per event.
-func (r *Report) chain(f *grader.Failure) {
+// writeTimeline writes what led to the failure, one line per event.
+func (r *Report) writeTimeline(f *grader.Failure) {
 	digits := 0
 	for _, e := range f.Steps {
-		digits = max(digits, len(clock(e.Time)))
+		digits = max(digits, len(formatTime(e.Time)))
 	}
-	room := r.o.Width - 4 - digits - 2
+	room := r.opts.Width - 4 - digits - 2
 	for _, e := range f.Steps {
-		at := clock(e.Time)
-		what := strings.TrimSpace(r.in(e.What) + "  " + clean(e.Code))
+		at := formatTime(e.Time)
+		what := strings.TrimSpace(r.localize(e.What) + "  " + sanitize(e.Code))
 		if e.Built != "" {
-			what += fmt.Sprintf(r.m.builtAt, clean(path.Base(e.Built)))
+			what += fmt.Sprintf(r.msg.builtAt, sanitize(path.Base(e.Built)))
 		}
 		for _, l := range wrap(what, room) {
 			if e.Code != "" {
-				l = strings.Replace(l, e.Code, r.p.accent(e.Code), 1)
+				l = strings.Replace(l, e.Code, r.style.accent(e.Code), 1)
 			}
-			r.printf("    %s  %s\n", r.p.dim(padLeft(at, digits)), l)
+			r.printf("    %s  %s\n", r.style.dim(padLeft(at, digits)), l)
 			at = ""
 		}
 		if e.Changes != "" {
-			r.text(strings.Repeat(" ", digits+8), clean(strings.ReplaceAll(r.spellOut(e.Changes), "→", r.g.becomes)), r.p.dim)
+			r.writeText(strings.Repeat(" ", digits+8), sanitize(strings.ReplaceAll(r.expandNodeNames(e.Changes), "→", r.glyph.arrow)), r.style.dim)
 		}
 	}
 	if f.Cause == nil && !f.Conclusion.IsZero() {
-		r.text("    ", r.in(f.Conclusion), r.p.bold)
+		r.writeText("    ", r.localize(f.Conclusion), r.style.bold)
 	}
 	switch c := f.PointOfNoReturn; {
 	case c == nil:
 	case c.Time == 0:
-		r.text("    ", fmt.Sprintf(r.m.certainAlways, c.Tried), r.p.plain)
+		r.writeText("    ", fmt.Sprintf(r.msg.certainAlways, c.Tried), r.style.plain)
 	case c.Time == f.Time:
-		r.text("    ", fmt.Sprintf(r.m.certainLate, clock(c.Before), c.Some, c.Tried), r.p.plain)
+		r.writeText("    ", fmt.Sprintf(r.msg.certainLate, formatTime(c.Before), c.Some, c.Tried), r.style.plain)
 	default:
-		r.text("    ", fmt.Sprintf(r.m.certain, clock(c.Time), c.Tried, clock(c.Before), c.Some), r.p.plain)
+		r.writeText("    ", fmt.Sprintf(r.msg.certain, formatTime(c.Time), c.Tried, formatTime(c.Before), c.Some), r.style.plain)
 	}
 }
 
-// prints returns what the servers and clients printed, with times and names. Without Verbose,
+// formatPrints returns what the servers and clients printed, with times and names. Without Verbose,
 // the failure of one server shows only the lines of that server, if there are any.
-func (r *Report) prints(f *grader.Failure) string {
+func (r *Report) formatPrints(f *grader.Failure) string {
 	server := f.Server
 	if f.Cause != nil {
 		server = f.Cause.Server
 	}
-	one := !r.o.Verbose && slices.ContainsFunc(f.Prints, func(p grader.Print) bool { return p.Server == server })
+	onlyServer := !r.opts.Verbose && slices.ContainsFunc(f.Prints, func(p grader.Print) bool { return p.Server == server })
 	var b strings.Builder
 	for _, p := range f.Prints {
-		if !one || p.Server == server {
-			fmt.Fprintf(&b, "%s  %s  %s\n", clock(p.Time), r.node(p.Server, f.Servers), p.Text)
+		if !onlyServer || p.Server == server {
+			fmt.Fprintf(&b, "%s  %s  %s\n", formatTime(p.Time), r.nodeName(p.Server, f.Servers), p.Text)
 		}
 	}
 	return b.String()
 }
 
-// replay returns the command that repeats a failing run, or "" if seeds are hidden.
-func (r *Report) replay(t *grader.TestResult) string {
+// replayCommand returns the command that repeats a failing run, or "" if seeds are hidden.
+func (r *Report) replayCommand(t *grader.TestResult) string {
 	switch {
-	case r.o.HideSeeds:
+	case r.opts.HideSeeds:
 		return ""
-	case r.o.Replay != nil:
-		return r.o.Replay(t)
+	case r.opts.Replay != nil:
+		return r.opts.Replay(t)
 	}
 	return t.Failure.Replay
 }
 
-// seeds returns which of several runs failed.
-func (r *Report) seeds(t *grader.TestResult) string {
-	var bad []string
+// formatFailingSeeds returns which of several runs failed.
+func (r *Report) formatFailingSeeds(t *grader.TestResult) string {
+	var failing []string
 	for _, run := range t.Runs {
 		if run.Status == grader.Failed {
-			bad = append(bad, strconv.FormatUint(run.Seed, 10))
+			failing = append(failing, strconv.FormatUint(run.Seed, 10))
 		}
 	}
-	if len(t.Runs)+t.SkippedRuns < 2 || len(bad) == 0 {
+	if len(t.Runs)+t.SkippedRuns < 2 || len(failing) == 0 {
 		return ""
 	}
-	n := len(bad)
-	left := ""
+	n := len(failing)
+	skippedNote := ""
 	if t.SkippedRuns > 0 {
-		left = fmt.Sprintf(r.m.runsLeft, t.SkippedRuns)
+		skippedNote = fmt.Sprintf(r.msg.skippedRuns, t.SkippedRuns)
 	}
-	if r.o.HideSeeds {
-		return fmt.Sprintf(r.m.runsFail, n, len(t.Runs)) + left
+	if r.opts.HideSeeds {
+		return fmt.Sprintf(r.msg.runsFail, n, len(t.Runs)) + skippedNote
 	}
 	if n > 8 {
-		bad = append(bad[:8], "…")
+		failing = append(failing[:8], "…")
 	}
-	return fmt.Sprintf(r.m.seedsFail, n, len(t.Runs), strings.Join(bad, ", ")) + left
+	return fmt.Sprintf(r.msg.seedsFail, n, len(t.Runs), strings.Join(failing, ", ")) + skippedNote
 }
 
-func (r *Report) section(title, place string) {
+func (r *Report) writeSection(title, place string) {
 	if place != "" {
-		place = "  " + r.p.accent(clean(place))
+		place = "  " + r.style.accent(sanitize(place))
 	}
-	r.printf("\n  %s%s\n", r.p.bold(title), place)
+	r.printf("\n  %s%s\n", r.style.bold(title), place)
 }
 
-// pair writes a label, padded to w columns, and a text next to it.
-func (r *Report) pair(label, s string, w int, style func(...any) string) {
+// writePair writes a label, padded to w columns, and a text next to it.
+func (r *Report) writePair(label, s string, w int, style func(...any) string) {
 	if s == "" {
-		s = r.m.nothingPrinted
+		s = r.msg.nothingPrinted
 	}
-	for i, l := range wrap(clean(s), r.o.Width-2-w) {
+	for i, l := range wrap(sanitize(s), r.opts.Width-2-w) {
 		if i > 0 {
 			label = ""
 		}
-		r.printf("  %s%s\n", r.p.bold(pad(label, w)), style(l))
+		r.printf("  %s%s\n", r.style.bold(pad(label, w)), style(l))
 	}
 }
 
-// block writes lines behind a bar, so that a program's output can't pass for the report's own
+// writeBlock writes lines behind a bar, so that a program's output can't pass for the report's own
 // text. It wraps long lines and shows the first n lines, or the last n with tail.
-func (r *Report) block(s string, n int, tail bool) {
-	all := strings.Split(strings.TrimRight(clean(s), "\n"), "\n")
-	left := 0
-	if !r.o.Verbose && len(all) > n {
-		left = len(all) - n
+func (r *Report) writeBlock(s string, n int, tail bool) {
+	all := strings.Split(strings.TrimRight(sanitize(s), "\n"), "\n")
+	omitted := 0
+	if !r.opts.Verbose && len(all) > n {
+		omitted = len(all) - n
 		if tail {
-			all = all[left:]
+			all = all[omitted:]
 		} else {
 			all = all[:n]
 		}
 	}
 	note := func() {
-		if left > 0 {
-			r.printf("    %s %s\n", r.p.dim(r.g.bar), r.p.dim(fmt.Sprintf(r.m.moreLines, left)))
+		if omitted > 0 {
+			r.printf("    %s %s\n", r.style.dim(r.glyph.bar), r.style.dim(fmt.Sprintf(r.msg.moreLines, omitted)))
 		}
 	}
 	if tail {
 		note()
 	}
 	for _, whole := range all {
-		for _, l := range wrap(whole, max(r.o.Width-6, 20)) {
-			r.printf("    %s %s\n", r.p.dim(r.g.bar), l)
+		for _, l := range wrap(whole, max(r.opts.Width-6, 20)) {
+			r.printf("    %s %s\n", r.style.dim(r.glyph.bar), l)
 		}
 	}
 	if !tail {
@@ -372,29 +372,29 @@ func lineOf(pos string) int {
 	return n
 }
 
-// quote writes a line of source code with its number.
-func (r *Report) quote(n int, source string) {
+// writeNumberedLine writes a line of source code with its number.
+func (r *Report) writeNumberedLine(n int, source string) {
 	num := ""
 	if n > 0 {
 		num = strconv.Itoa(n)
 	}
-	for i, l := range wrap(source, max(r.o.Width-11, 20)) {
+	for i, l := range wrap(source, max(r.opts.Width-11, 20)) {
 		if i > 0 {
 			num = ""
 		}
-		r.printf("    %s %s %s\n", r.p.dim(padLeft(num, 4)), r.p.dim(r.g.bar), l)
+		r.printf("    %s %s %s\n", r.style.dim(padLeft(num, 4)), r.style.dim(r.glyph.bar), l)
 	}
 }
 
-// excerpt writes the student's source line at pos, "file:line[:col]", with the lines around it.
+// writeExcerpt writes the student's source line at pos, "file:line[:col]", with the lines around it.
 // It writes nothing if it can't read the file.
-func (r *Report) excerpt(pos string) {
+func (r *Report) writeExcerpt(pos string) {
 	file, _, _ := strings.Cut(pos, ":")
 	at := lineOf(pos)
-	if r.o.Code == nil || at < 1 || path.Ext(file) != ".go" || !fs.ValidPath(file) {
+	if r.opts.Code == nil || at < 1 || path.Ext(file) != ".go" || !fs.ValidPath(file) {
 		return
 	}
-	f, err := r.o.Code.Open(file)
+	f, err := r.opts.Code.Open(file)
 	if err != nil {
 		return
 	}
@@ -407,35 +407,35 @@ func (r *Report) excerpt(pos string) {
 		if n < at-1 {
 			continue
 		}
-		mark := r.p.bad(r.g.mark)
+		mark := r.style.bad(r.glyph.mark)
 		num := strconv.Itoa(n)
-		for _, l := range wrapSome(strings.TrimRight(clean(scan.Text()), " "), max(r.o.Width-11, 20)) {
+		for _, l := range wrapTruncated(strings.TrimRight(sanitize(scan.Text()), " "), max(r.opts.Width-11, 20)) {
 			if n == at {
-				r.printf("  %s %s %s %s\n", mark, padLeft(num, 4), r.p.dim(r.g.bar), r.p.bold(l))
+				r.printf("  %s %s %s %s\n", mark, padLeft(num, 4), r.style.dim(r.glyph.bar), r.style.bold(l))
 			} else {
-				r.printf("    %s %s %s\n", r.p.dim(padLeft(num, 4)), r.p.dim(r.g.bar), r.p.dim(l))
+				r.printf("    %s %s %s\n", r.style.dim(padLeft(num, 4)), r.style.dim(r.glyph.bar), r.style.dim(l))
 			}
 			mark, num = " ", ""
 		}
 	}
 }
 
-func (r *Report) hints(f *grader.Failure) {
-	n := min(max(r.o.Hints, 0), len(f.Hints))
+func (r *Report) writeHints(f *grader.Failure) {
+	n := min(max(r.opts.Hints, 0), len(f.Hints))
 	if len(f.Hints) == 0 {
 		return
 	}
 	r.printf("\n")
 	for i, h := range f.Hints[:n] {
-		label := fmt.Sprintf(r.m.hint, i+1)
-		for k, l := range wrap(h.In(r.o.Lang), r.o.Width-4-width(label)) {
+		label := fmt.Sprintf(r.msg.hint, i+1)
+		for k, l := range wrap(h.In(r.opts.Lang), r.opts.Width-4-width(label)) {
 			if k > 0 {
 				label = strings.Repeat(" ", width(label))
 			}
-			r.printf("  %s  %s\n", r.p.hint(label), l)
+			r.printf("  %s  %s\n", r.style.hint(label), l)
 		}
 	}
 	if n < len(f.Hints) {
-		r.printf("  %s\n", r.p.dim(fmt.Sprintf(r.m.moreHints, n+1)))
+		r.printf("  %s\n", r.style.dim(fmt.Sprintf(r.msg.moreHints, n+1)))
 	}
 }

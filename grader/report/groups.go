@@ -65,32 +65,32 @@ func groupFailures(res *grader.Result) [][]*grader.TestResult {
 		return t.Part, t.Failure.Kind, cmp.Or(reasons[Reason(t.Failure)], Reason(t.Failure))
 	})
 	// Within a part, a failure with a line is the better start.
-	located := func(t *grader.TestResult) bool { return Place(t.Failure) != "" }
+	hasPlace := func(t *grader.TestResult) bool { return Place(t.Failure) != "" }
 	for _, g := range groups {
 		if g[0].Failure.Unfinished { // it says what to write, with or without a line
 			continue
 		}
-		moveToFront(g, located)
+		moveToFront(g, hasPlace)
 		if g[0].Failure.Kind == check.Fault && hasWrongStep(g[0].Failure) { // other tests show the step more directly
 			moveToFront(g, func(t *grader.TestResult) bool {
-				return located(t) && t.Part == g[0].Part && t.Failure.Kind == check.Safety
+				return hasPlace(t) && t.Part == g[0].Part && t.Failure.Kind == check.Safety
 			})
 		}
 	}
-	moveToFront(groups, func(g []*grader.TestResult) bool { return located(g[0]) && g[0].Part == failing[0].Part })
+	moveToFront(groups, func(g []*grader.TestResult) bool { return hasPlace(g[0]) && g[0].Part == failing[0].Part })
 	// In the first part that fails, missing code matters more than anything else.
 	unfinished := func(g []*grader.TestResult) bool { return g[0].Failure.Unfinished && g[0].Part == groups[0][0].Part }
 	moveToFront(groups, unfinished)
 	for _, g := range groups { // in the earliest part, the shortest history is the easiest to understand
 		n := 1
-		for n < len(g) && g[n].Part == g[0].Part && located(g[n]) == located(g[0]) {
+		for n < len(g) && g[n].Part == g[0].Part && hasPlace(g[n]) == hasPlace(g[0]) {
 			n++
 		}
 		slices.SortStableFunc(g[:n], func(a, b *grader.TestResult) int {
 			return cmp.Compare(len(a.Failure.History), len(b.Failure.History))
 		})
 	}
-	return causesFirst(groups)
+	return moveCausesBeforeFaults(groups)
 }
 
 // moveToFront moves the first element that ok accepts to the front.

@@ -9,25 +9,25 @@ import (
 
 // Lab writes a lab's parts and tests with their points.
 func (r *Report) Lab(lab *grader.Lab) {
-	tests, points := size(lab)
-	r.printf("%s\n", r.p.bold(fmt.Sprintf(r.m.listHead, lab.Name, len(lab.Parts), tests, number(points))))
+	tests, points := labTotals(lab)
+	r.printf("%s\n", r.style.bold(fmt.Sprintf(r.msg.listHead, lab.Name, len(lab.Parts), tests, formatNumber(points))))
 	for _, p := range lab.Parts {
 		also := ""
 		for _, a := range p.Aliases {
 			also += " " + a
 		}
-		left := pad(p.Name, 26) + " " + p.Title.In(r.o.Lang)
-		r.printf("\n%s%s%s\n", r.p.bold(pad(left, max(r.o.Width-20, width(left)+1))), r.p.dim(pad(also, 12)), r.p.bold(padLeft(number(p.Points), 6)))
+		left := pad(p.Name, 26) + " " + p.Title.In(r.opts.Lang)
+		r.printf("\n%s%s%s\n", r.style.bold(pad(left, max(r.opts.Width-20, width(left)+1))), r.style.dim(pad(also, 12)), r.style.bold(padLeft(formatNumber(p.Points), 6)))
 		for _, t := range p.Tests {
 			name := pad(t.Name+" ", 25)
-			title := t.Title.In(r.o.Lang)
-			room := max(r.o.Width-2-width(name)-6, 10)
-			r.printf("  %s%s%s\n", name, pad(cut(title, room-1), room), r.p.dim(padLeft(number(t.Points), 6)))
+			title := t.Title.In(r.opts.Lang)
+			room := max(r.opts.Width-2-width(name)-6, 10)
+			r.printf("  %s%s%s\n", name, pad(truncate(title, room-1), room), r.style.dim(padLeft(formatNumber(t.Points), 6)))
 		}
 	}
 }
 
-func size(lab *grader.Lab) (tests int, points float64) {
+func labTotals(lab *grader.Lab) (tests int, points float64) {
 	for _, p := range lab.Parts {
 		tests += len(p.Tests)
 		points += p.Points
@@ -70,5 +70,5 @@ func LabJSON(lab *grader.Lab) []byte {
 		}
 		out.Parts = append(out.Parts, q)
 	}
-	return encode(out)
+	return encodeJSON(out)
 }

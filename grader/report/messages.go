@@ -20,25 +20,25 @@ type messages struct {
 	runs                     func(n int) string
 	seedsFail                string // failing, all, the seeds
 	runsFail                 string // failing, all
-	runsLeft                 string // number
+	skippedRuns              string // number
 
 	// Kinds of failure and what they mean.
 	safety, liveness, budget, fault, engine                          string
 	safetyMeans, livenessMeans, budgetMeans, faultMeans, engineMeans string
 
 	// A failure.
-	at                                                                                 string // time
-	seedAt, onNode                                                                     string // seed, time; its name
-	expected, found                                                                    string
-	certain, certainAlways, certainLate                                                string // times and numbers of network schedules
-	chain, history, events, testLine, yourCode, stack, output, evidence, unread, again string
-	hint, moreHints                                                                    string // number; how many
-	moreLines                                                                          string // count
-	nothingPrinted                                                                     string
+	at                                                                                        string // time
+	seedAt, onNode                                                                            string // seed, time; its name
+	expected, found                                                                           string
+	certain, certainAlways, certainLate                                                       string // times and numbers of network schedules
+	timeline, history, events, testLine, yourCode, stack, output, evidence, unread, reproduce string
+	hint, moreHints                                                                           string // number; how many
+	moreLines                                                                                 string // count
+	nothingPrinted                                                                            string
 
 	// A cause.
 	causeAt    string // title, time
-	holder     string
+	lockHolder string
 	builtAt    string // place
 	inFunction string // place, function, role
 	printedBy  string // server
@@ -49,37 +49,37 @@ type messages struct {
 	phaseCause string // the verdict
 
 	// Points.
-	part, tests, points, total    string
-	allPassed, someFailed, notSet string // points, of
-	counts                        string // failed tests, all, their kinds
-	courseTests, furtherTests     string // tests that passed, all
-	furtherHead                   string
-	furtherLine                   string // tests, property, message
-	tookParts                     string
-	known                         string // runs that were not repeated
-	showAll                       string // failed tests, all
-	labOf                         string // lab, edition
-	stopped, leftOver             string // tests that ran, all; instead of a part's tests
-	stoppedWhy, firstCause        string // -; test
-	sameReason                    string // failing tests, their names
-	andMore                       string // names, how many more
-	closer, others, variables     string
-	ended                         string
-	interrupted                   string // runs done, all
-	recognised, leftOut           string // profile; file, reason
-	onCore                        string
-	absent                        string // instead of the number of tests
-	early                         string // tests left out, part
-	undecided                     string // runs, the first of them with its keys
-	busy                          string // lines
-	adviceHead, harmlessStep      string
-	unprovenMeans                 string
-	sameMistake, sameMistakeCount string
-	harmlessAt, harmlessExpected  string
-	nextSentence, alsoSee         string
-	adviceLine                    string // what was measured, value, unit, limit
-	partsDone                     string // parts that are done, next part
-	moduleIs, traceIs             string
+	part, tests, points, total       string
+	allPassed, someFailed, notGraded string // points, of
+	counts                           string // failed tests, all, their kinds
+	courseTests, extraTests          string // tests that passed, all
+	extraHead                        string
+	extraLine                        string // tests, property, message
+	timings                          string
+	cachedRuns                       string // runs that were not repeated
+	showAll                          string // failed tests, all
+	labOf                            string // lab, edition
+	stopped, skippedTests            string // tests that ran, all; instead of a part's tests
+	stoppedWhy, firstCause           string // -; test
+	sameReason                       string // failing tests, their names
+	andMore                          string // names, how many more
+	moreDetails, others, variables   string
+	ended                            string
+	interrupted                      string // runs done, all
+	detected, skippedFile            string // profile; file, reason
+	onReference                      string
+	absent                           string // instead of the number of tests
+	postponed                        string // tests left out, part
+	undecided                        string // runs, the first of them with its keys
+	busyLoop                         string // lines
+	adviceHead, harmlessStep         string
+	unprovenMeans                    string
+	sameMistake, sameMistakeCount    string
+	harmlessAt, harmlessExpected     string
+	nextSentence, alsoSee            string
+	adviceLine                       string // what was measured, value, unit, limit
+	partsDone                        string // parts that are done, next part
+	builtWith, seedAndHashes         string
 
 	// Budgets.
 	budgets, budgetName, used, limit, noBudgets string
@@ -113,11 +113,11 @@ var english = messages{
 		if n == 1 {
 			return "1 run"
 		}
-		return number(float64(n)) + " runs"
+		return formatNumber(float64(n)) + " runs"
 	},
-	seedsFail: "failing seeds: %[3]s (%[1]d of %[2]d runs)",
-	runsFail:  "%d of %d runs failed",
-	runsLeft:  "; %d more were skipped, because they can't change the result",
+	seedsFail:   "failing seeds: %[3]s (%[1]d of %[2]d runs)",
+	runsFail:    "%d of %d runs failed",
+	skippedRuns: "; %d more were skipped, because they can't change the result",
 
 	safety: "safety", liveness: "liveness", budget: "budget", fault: "fault", engine: "grader",
 	safetyMeans:   "safety violation",
@@ -129,13 +129,13 @@ var english = messages{
 	at:     "at %s of virtual time",
 	seedAt: "seed %d, at %s of virtual time", onNode: "on %s",
 	expected: "Expected", found: "Found",
-	events: "Event log", testLine: "Test", yourCode: "Your code", stack: "Stack", holder: "The goroutine that holds the lock",
+	events: "Event log", testLine: "Test", yourCode: "Your code", stack: "Stack", lockHolder: "The goroutine that holds the lock",
 	builtAt: ", built at %s",
-	output:  "Output", evidence: "Also seen", unread: "What the analysis could not read (this affects no points)", chain: "What happened",
+	output:  "Output", evidence: "Also seen", unread: "What the analysis could not read (this affects no points)", timeline: "What happened",
 	history:       "Client operations that show the failure",
 	certain:       "The failure became certain at %s. With %d other network schedules after that, it always happens. After %s, it happens with only %d of them.",
 	certainAlways: "The failure was certain from the start: it also happens with %d other network schedules.",
-	certainLate:   "The failure was not certain until the end: after %s, it happens with only %d of %d other network schedules.", again: "Reproduce",
+	certainLate:   "The failure was not certain until the end: after %s, it happens with only %d of %d other network schedules.", reproduce: "Reproduce",
 	hint: "Hint %d", moreHints: "For another hint, add --hints %d", moreLines: "… lines left out: %d (--verbose shows them)",
 	nothingPrinted: "nothing",
 
@@ -148,26 +148,26 @@ var english = messages{
 	part: "part", tests: "tests", points: "points", total: "total",
 	allPassed:        "PASSED  %s of %s points",
 	someFailed:       "FAILED  %s of %s points",
-	notSet:           "NOT GRADED  Try again. You lose no points.",
+	notGraded:        "NOT GRADED  Try again. You lose no points.",
 	counts:           "%d of %d tests failed (%s)",
-	tookParts:        "build %s, compile %s, run %s",
-	known:            " (runs that passed before with the same code: %d)",
+	timings:          "build %s, compile %s, run %s",
+	cachedRuns:       " (runs that passed before with the same code: %d)",
 	stopped:          "FAILED  stopped after %d of %d tests",
 	stoppedWhy:       "The tests so far took a lot of work. Add --all to run the rest and see your points.",
-	leftOver:         "%d left out",
+	skippedTests:     "%d left out",
 	firstCause:       "%s fails. The other tests go on.",
 	showAll:          "%d of %d tests failed. Run with --verbose to see every failure.",
 	labOf:            "Lab %s of %s",
 	sameReason:       "%d tests have this cause or break the same property: %s",
 	andMore:          "%s and %d more",
-	closer:           "More details:",
+	moreDetails:      "More details:",
 	others:           "Other failures",
 	variables:        "Your variables",
 	ended:            "%s as it was before its last step, because its program has ended",
 	interrupted:      "Interrupted after %d of %d runs, so there is no result.",
-	recognised:       "Detected %s",
-	onCore:           "Graded on the reference Raft, not on the submitted one",
-	leftOut:          "Skipped %s: %s",
+	detected:         "Detected %s",
+	onReference:      "Graded on the reference Raft, not on the submitted one",
+	skippedFile:      "Skipped %s: %s",
 	absent:           "not part of this year's lab",
 	adviceHead:       "Advice (costs no points)",
 	sameMistake:      "This test shows the same mistake as %s, which has lost points for it.",
@@ -180,16 +180,16 @@ var english = messages{
 	nextSentence:     " %s",
 	alsoSee:          " Also see %s, in %s (%s).",
 	courseTests:      "Tests that your course has too: %d of %d. ",
-	furtherTests:     "Further tests: %d of %d.",
-	furtherHead:      "Advice from further tests (costs no points)",
-	furtherLine:      "%s: %s: %s.",
+	extraTests:       "Further tests: %d of %d.",
+	extraHead:        "Advice from further tests (costs no points)",
+	extraLine:        "%s: %s: %s.",
 	partsDone:        "Done: %s. Next: %s.",
-	busy: "Busy loop: %s. It runs again and again without waiting, and takes a whole processor core. " +
+	busyLoop: "Busy loop: %s. It runs again and again without waiting, and takes a whole processor core. " +
 		"Wait with time.Sleep, a channel or a sync.Cond.",
-	undecided: "Linearizability was not checked in %d runs, because a history was too long. The first one: %s",
-	early:     "%d tests were skipped, because they need code from part 2C or 3C. To run them: grade %s",
-	moduleIs:  "Built with %s, module %s",
-	traceIs:   "Seed %d, tests %s, all runs %s",
+	undecided:     "Linearizability was not checked in %d runs, because a history was too long. The first one: %s",
+	postponed:     "%d tests were skipped, because they need code from part 2C or 3C. To run them: grade %s",
+	builtWith:     "Built with %s, module %s",
+	seedAndHashes: "Seed %d, tests %s, all runs %s",
 
 	budgets: "Limits", budgetName: "what is measured", used: "used", limit: "limit", noBudgets: "no limits were measured",
 
@@ -226,10 +226,10 @@ var chinese = messages{
 	failedSoFar:   "%d 项失败",
 
 	ok: "通过", fail: "失败", skip: "跳过", ungraded: "未评",
-	runs:      func(n int) string { return number(float64(n)) + " 次" },
-	seedsFail: "失败的种子：%[3]s（%[2]d 次运行中 %[1]d 次失败）",
-	runsFail:  "%[2]d 次运行中 %[1]d 次失败",
-	runsLeft:  "；其余 %d 次不影响结果，没有运行",
+	runs:        func(n int) string { return formatNumber(float64(n)) + " 次" },
+	seedsFail:   "失败的种子：%[3]s（%[2]d 次运行中 %[1]d 次失败）",
+	runsFail:    "%[2]d 次运行中 %[1]d 次失败",
+	skippedRuns: "；其余 %d 次不影响结果，没有运行",
 
 	safety: "安全性", liveness: "活性", budget: "限额", fault: "故障", engine: "评分器",
 	safetyMeans:   "违反安全性",
@@ -241,13 +241,13 @@ var chinese = messages{
 	at:     "虚拟时间 %s",
 	seedAt: "种子 %d，虚拟时间 %s", onNode: "位于%s",
 	expected: "应为", found: "实为",
-	events: "事件日志", testLine: "测试所在行", yourCode: "你的代码", stack: "调用栈", holder: "持有锁的 goroutine",
+	events: "事件日志", testLine: "测试所在行", yourCode: "你的代码", stack: "调用栈", lockHolder: "持有锁的 goroutine",
 	builtAt: "，构造于 %s",
-	output:  "输出", evidence: "另外看到", unread: "分析时未能读懂的内容（不影响得分）", chain: "事情经过",
+	output:  "输出", evidence: "另外看到", unread: "分析时未能读懂的内容（不影响得分）", timeline: "事情经过",
 	history:       "能说明问题的客户端操作",
 	certain:       "失败在 %s 已成定局：此后换用另外 %d 种网络调度，每次都失败。从 %s 起换用，只有 %d 种失败。",
 	certainAlways: "失败从一开始就已成定局：换用另外 %d 种网络调度，每次都失败。",
-	certainLate:   "直到最后，失败都未成定局：从 %s 起换用另外 %[3]d 种网络调度，只有 %[2]d 种失败。", again: "重现",
+	certainLate:   "直到最后，失败都未成定局：从 %s 起换用另外 %[3]d 种网络调度，只有 %[2]d 种失败。", reproduce: "重现",
 	hint: "提示 %d", moreHints: "再看一条提示：--hints %d", moreLines: "…… 省略 %d 行（--verbose 可显示）",
 	nothingPrinted: "无",
 
@@ -260,26 +260,26 @@ var chinese = messages{
 	part: "部分", tests: "测试", points: "得分", total: "合计",
 	allPassed:        "通过  %s 分（满分 %s）",
 	someFailed:       "未通过  %s 分（满分 %s）",
-	notSet:           "未能评分  请重试，不扣分。",
+	notGraded:        "未能评分  请重试，不扣分。",
 	counts:           "%[2]d 项测试中 %[1]d 项失败（%[3]s）",
-	tookParts:        "构建 %s，编译成机器码 %s，运行 %s",
-	known:            "（用同样的代码之前已通过的运行：%d 次）",
+	timings:          "构建 %s，编译成机器码 %s，运行 %s",
+	cachedRuns:       "（用同样的代码之前已通过的运行：%d 次）",
 	stopped:          "未通过  共 %[2]d 项测试，运行 %[1]d 项后停止",
 	stoppedWhy:       "到目前为止的测试计算量很大。加上 --all 可以运行其余测试并查看得分。",
-	leftOver:         "略过 %d 项",
+	skippedTests:     "略过 %d 项",
 	firstCause:       "%s 未通过。其他测试仍在运行。",
 	showAll:          "%[2]d 项测试中 %[1]d 项失败。查看所有失败：加上 --verbose",
 	labOf:            "%[2]s 的实验 %[1]s",
 	sameReason:       "%d 项测试的原因或性质与此相同：%s",
 	andMore:          "%s，另有 %d 项",
-	closer:           "查看详情：",
+	moreDetails:      "查看详情：",
 	others:           "其他失败",
 	variables:        "你的变量",
 	ended:            "%s 的程序已结束，这里显示的是它最后一步之前的值",
 	interrupted:      "已中断：共 %[2]d 次运行，只完成 %[1]d 次，没有结果。",
-	recognised:       "识别为 %s",
-	onCore:           "使用参考 Raft 评分，而不是提交的 Raft",
-	leftOut:          "跳过 %s：%s",
+	detected:         "识别为 %s",
+	onReference:      "使用参考 Raft 评分，而不是提交的 Raft",
+	skippedFile:      "跳过 %s：%s",
 	absent:           "不属于这一年的实验",
 	adviceHead:       "建议（不扣分）",
 	sameMistake:      "这个测试暴露的错误与 %s 相同，那个测试已经为此扣分。",
@@ -292,15 +292,15 @@ var chinese = messages{
 	nextSentence:     "%s",
 	alsoSee:          "另见 %s（%s 中，%s）。",
 	courseTests:      "你的课程也有的测试：通过 %d/%d 项。",
-	furtherTests:     "额外的测试：通过 %d/%d 项。",
-	furtherHead:      "来自额外测试的建议（不扣分）",
-	furtherLine:      "%s：%s：%s。",
+	extraTests:       "额外的测试：通过 %d/%d 项。",
+	extraHead:        "来自额外测试的建议（不扣分）",
+	extraLine:        "%s：%s：%s。",
 	partsDone:        "已完成：%s。下一部分：%s。",
-	busy:             "忙循环：%s。它反复运行，从不等待，占满一个处理器核心。请用 time.Sleep、通道或 sync.Cond 等待。",
+	busyLoop:         "忙循环：%s。它反复运行，从不等待，占满一个处理器核心。请用 time.Sleep、通道或 sync.Cond 等待。",
 	undecided:        "有 %d 次运行没有检查线性一致性，因为操作历史太长。第一次：%s",
-	early:            "跳过了 %d 项测试，因为它们需要 2C 或 3C 部分的代码。要运行它们：grade %s",
-	moduleIs:         "由 %s 构建，模块 %s",
-	traceIs:          "种子 %d，测试 %s，全部运行 %s",
+	postponed:        "跳过了 %d 项测试，因为它们需要 2C 或 3C 部分的代码。要运行它们：grade %s",
+	builtWith:        "由 %s 构建，模块 %s",
+	seedAndHashes:    "种子 %d，测试 %s，全部运行 %s",
 
 	budgets: "限额", budgetName: "度量", used: "实际", limit: "上限", noBudgets: "没有测试度量限额",
 

@@ -19,68 +19,68 @@ func (r *Report) Result(res *grader.Result) {
 	for i := range res.Parts {
 		for k := range res.Parts[i].Tests {
 			tests++
-			if r.o.Verbose {
+			if r.opts.Verbose {
 				r.Test(&res.Parts[i].Tests[k])
 			}
 		}
 	}
 	groups := groupFailures(res)
-	if !r.o.Verbose && tests > 1 && len(groups) > 0 {
-		r.summary(res, groups)
+	if !r.opts.Verbose && tests > 1 && len(groups) > 0 {
+		r.writeSummary(res, groups)
 		return
 	}
 	for _, t := range slices.Concat(groups...) {
 		r.Failure(t)
 	}
-	if r.o.Budgets || r.o.Verbose {
-		r.budgets(res)
+	if r.opts.Budgets || r.opts.Verbose {
+		r.writeBudgets(res)
 	}
-	if r.o.Verbose {
-		r.unread(res, groups)
+	if r.opts.Verbose {
+		r.writeUnread(res, groups)
 	}
-	r.warnings(res)
-	r.advice(res)
-	r.points(res)
-	r.remarks(res)
-	if r.o.Verbose {
-		r.origin(res)
+	r.writeRacesAndVet(res)
+	r.writeAdvice(res)
+	r.writePoints(res)
+	r.writeRemarks(res)
+	if r.opts.Verbose {
+		r.writeOrigin(res)
 	}
-	r.verdict(res)
-	r.release(res)
+	r.writeVerdict(res)
+	r.writeGoRelease(res)
 }
 
-// unread says what could not be read in the program, and which checks were therefore off.
-func (r *Report) unread(res *grader.Result, groups [][]*grader.TestResult) {
+// writeUnread says what could not be read in the program, and which checks were therefore off.
+func (r *Report) writeUnread(res *grader.Result, groups [][]*grader.TestResult) {
 	all := slices.Clone(res.Unread)
 	for _, t := range slices.Concat(groups...) {
-		for _, gap := range t.Failure.Unread {
-			if !slices.Contains(all, gap) {
-				all = append(all, gap)
+		for _, note := range t.Failure.Unread {
+			if !slices.Contains(all, note) {
+				all = append(all, note)
 			}
 		}
 	}
 	if len(all) > 0 {
-		r.section(r.m.unread, "")
+		r.writeSection(r.msg.unread, "")
 	}
-	for _, gap := range all {
-		r.text("    ", r.in(gap), r.p.plain)
+	for _, note := range all {
+		r.writeText("    ", r.localize(note), r.style.plain)
 	}
 }
 
-// remarks writes what else a reader has to know about the points.
-func (r *Report) remarks(res *grader.Result) {
+// writeRemarks writes what else a reader has to know about the points.
+func (r *Report) writeRemarks(res *grader.Result) {
 	for _, mistake := range res.Undeclared() {
 		r.printf("\n")
-		r.text("  ", r.in(mistake), r.p.engine)
+		r.writeText("  ", r.localize(mistake), r.style.engine)
 	}
-	r.sameMistakes(res)
-	r.early(res)
-	r.undecided(res)
-	r.busyLoops(res)
+	r.writeSameMistakes(res)
+	r.writePostponedTests(res)
+	r.writeUndecided(res)
+	r.writeBusyLoops(res)
 }
 
-// partsDone names the first part that fails, and the parts before it.
-func (r *Report) partsDone(res *grader.Result) {
+// writePartsDone names the first part that fails, and the parts before it.
+func (r *Report) writePartsDone(res *grader.Result) {
 	var done []string
 	for _, p := range res.Parts {
 		switch p.Status {
@@ -88,59 +88,59 @@ func (r *Report) partsDone(res *grader.Result) {
 			done = append(done, p.Name)
 		case grader.Failed:
 			if len(done) > 0 {
-				r.text("  ", fmt.Sprintf(r.m.partsDone, strings.Join(done, r.m.comma), p.Name), r.p.bold)
+				r.writeText("  ", fmt.Sprintf(r.msg.partsDone, strings.Join(done, r.msg.comma), p.Name), r.style.bold)
 			}
 			return
 		}
 	}
 }
 
-// points writes the table of the parts.
-func (r *Report) points(res *grader.Result) {
+// writePoints writes the table of the parts.
+func (r *Report) writePoints(res *grader.Result) {
 	if len(res.Parts) == 0 && len(res.Further) > 0 {
 		r.printf("\n")
-		r.tally(res)
+		r.writeTally(res)
 		return
 	}
-	rows := [][]string{{r.m.part, "", r.m.tests, r.m.points}}
+	rows := [][]string{{r.msg.part, "", r.msg.tests, r.msg.points}}
 	parts := slices.DeleteFunc(slices.Clone(res.Parts), func(p grader.PartResult) bool {
-		return p.Status == grader.Absent && !r.o.Verbose
+		return p.Status == grader.Absent && !r.opts.Verbose
 	})
 	for _, p := range parts {
 		if p.Status == grader.Absent {
-			rows = append(rows, []string{p.Name, p.Title.In(r.o.Lang), r.m.absent, ""})
+			rows = append(rows, []string{p.Name, p.Title.In(r.opts.Lang), r.msg.absent, ""})
 			continue
 		}
 		name := p.Name
 		if p.Course != "" {
 			name += " " + p.Course
 		}
-		tests, points := r.score(countTests(p), p.Points, p.Max)
-		rows = append(rows, []string{name, p.Title.In(r.o.Lang), tests, points})
+		tests, points := r.formatScore(countTests(p), p.Points, p.Max)
+		rows = append(rows, []string{name, p.Title.In(r.opts.Lang), tests, points})
 	}
 	if len(parts) > 1 {
-		tests, points := r.score(countTests(res.Parts...), res.Points, res.Max)
-		rows = append(rows, []string{r.m.total, "", tests, points})
+		tests, points := r.formatScore(countTests(res.Parts...), res.Points, res.Max)
+		rows = append(rows, []string{r.msg.total, "", tests, points})
 	}
-	w := columns(rows)
+	w := columnWidths(rows)
 	r.printf("\n")
 	for i, row := range rows {
-		style := r.p.plain
+		style := r.style.plain
 		switch {
 		case i == 0:
-			style = r.p.dim
+			style = r.style.dim
 		case i > len(parts):
-			style = r.p.bold
+			style = r.style.bold
 		case parts[i-1].Status == grader.Absent, parts[i-1].Status == grader.Skipped:
-			style = r.p.dim
+			style = r.style.dim
 		case parts[i-1].Status == grader.Passed:
-			style = r.p.good
+			style = r.style.good
 		case parts[i-1].Status == grader.Failed:
-			style = r.p.bad
+			style = r.style.bad
 		}
-		r.printf("  %s  %s  %s  %s\n", style(pad(row[0], w[0])), r.p.dim(pad(row[1], w[1])), padLeft(row[2], w[2]), style(padLeft(row[3], w[3])))
+		r.printf("  %s  %s  %s  %s\n", style(pad(row[0], w[0])), r.style.dim(pad(row[1], w[1])), padLeft(row[2], w[2]), style(padLeft(row[3], w[3])))
 	}
-	r.tally(res)
+	r.writeTally(res)
 }
 
 // testCount counts tests.
@@ -162,38 +162,38 @@ func countTests(parts ...grader.PartResult) (c testCount) {
 	return c
 }
 
-// score returns the last two cells of a row in the table. Points are unknown if tests were skipped.
-func (r *Report) score(c testCount, points, most float64) (string, string) {
+// formatScore returns the last two cells of a row in the table. Points are unknown if tests were skipped.
+func (r *Report) formatScore(c testCount, points, maxPoints float64) (string, string) {
 	tests := fmt.Sprintf("%d/%d", c.passed, c.ran)
 	if c.skipped == 0 {
-		return tests, number(points) + "/" + number(most)
+		return tests, formatNumber(points) + "/" + formatNumber(maxPoints)
 	}
 	if c.ran == 0 {
 		tests = ""
 	}
-	return tests, fmt.Sprintf(r.m.leftOver, c.skipped)
+	return tests, fmt.Sprintf(r.msg.skippedTests, c.skipped)
 }
 
-// failed returns the headline of a failing grading.
-func (r *Report) failed(res *grader.Result) string {
+// failedHeadline returns the headline of a failing grading.
+func (r *Report) failedHeadline(res *grader.Result) string {
 	if c := countTests(res.Parts...); c.skipped > 0 {
-		return fmt.Sprintf(r.m.stopped, c.ran, c.ran+c.skipped)
+		return fmt.Sprintf(r.msg.stopped, c.ran, c.ran+c.skipped)
 	}
-	return fmt.Sprintf(r.m.someFailed, number(res.Points), number(res.Max))
+	return fmt.Sprintf(r.msg.someFailed, formatNumber(res.Points), formatNumber(res.Max))
 }
 
-// early says which tests were skipped because they need code from a later part.
-func (r *Report) early(res *grader.Result) {
+// writePostponedTests says which tests were skipped because they need code from a later part.
+func (r *Report) writePostponedTests(res *grader.Result) {
 	for _, p := range res.Parts {
 		if p.SkippedTests > 0 {
 			r.printf("\n")
-			r.text("  ", fmt.Sprintf(r.m.early, p.SkippedTests, p.Name), r.p.dim)
+			r.writeText("  ", fmt.Sprintf(r.msg.postponed, p.SkippedTests, p.Name), r.style.dim)
 		}
 	}
 }
 
-// undecided names the runs where a history was too long to check for linearizability.
-func (r *Report) undecided(res *grader.Result) {
+// writeUndecided names the runs where a history was too long to check for linearizability.
+func (r *Report) writeUndecided(res *grader.Result) {
 	runs := 0
 	first := ""
 	for _, p := range res.Parts {
@@ -211,7 +211,7 @@ func (r *Report) undecided(res *grader.Result) {
 	}
 	if runs > 0 {
 		r.printf("\n")
-		r.text("  ", fmt.Sprintf(r.m.undecided, runs, first), r.p.engine)
+		r.writeText("  ", fmt.Sprintf(r.msg.undecided, runs, first), r.style.engine)
 	}
 }
 
@@ -219,8 +219,8 @@ func namesBusyLoop(v grader.HarmlessViolation) bool {
 	return v.Property == check.NoBusyLoop && v.Cause != nil
 }
 
-// busyLoops names the lines of busy loops, unless a failure or advice already does.
-func (r *Report) busyLoops(res *grader.Result) {
+// writeBusyLoops names the lines of busy loops, unless a failure or advice already does.
+func (r *Report) writeBusyLoops(res *grader.Result) {
 	var lines []string
 	for _, p := range res.Parts {
 		for _, t := range p.Tests {
@@ -241,11 +241,11 @@ func (r *Report) busyLoops(res *grader.Result) {
 	}
 	if len(lines) > 0 {
 		r.printf("\n")
-		r.text("  ", fmt.Sprintf(r.m.busy, strings.Join(lines, ", ")), r.p.engine)
+		r.writeText("  ", fmt.Sprintf(r.msg.busyLoop, strings.Join(lines, ", ")), r.style.engine)
 	}
 }
 
-func columns(rows [][]string) []int {
+func columnWidths(rows [][]string) []int {
 	w := make([]int, len(rows[0]))
 	for _, row := range rows {
 		for i, c := range row {
@@ -255,74 +255,74 @@ func columns(rows [][]string) []int {
 	return w
 }
 
-// origin says how the code was recognized and built, for a verbose report.
-func (r *Report) origin(res *grader.Result) {
+// writeOrigin says how the code was recognized and built, for a verbose report.
+func (r *Report) writeOrigin(res *grader.Result) {
 	r.printf("\n")
 	if res.Edition != "" {
-		r.text("  ", fmt.Sprintf(r.m.recognised, clean(res.Edition)+": "+r.in(res.EditionReason)), r.p.dim)
+		r.writeText("  ", fmt.Sprintf(r.msg.detected, sanitize(res.Edition)+": "+r.localize(res.EditionReason)), r.style.dim)
 	}
 	for _, f := range res.SkippedFiles {
-		r.text("  ", fmt.Sprintf(r.m.leftOut, clean(f.File), r.in(f.Reason)), r.p.dim)
+		r.writeText("  ", fmt.Sprintf(r.msg.skippedFile, sanitize(f.File), r.localize(f.Reason)), r.style.dim)
 	}
 	if res.Module != "" {
-		r.text("  ", fmt.Sprintf(r.m.moduleIs, res.Go, brief(res.Module)), r.p.dim)
+		r.writeText("  ", fmt.Sprintf(r.msg.builtWith, res.Go, shortHash(res.Module)), r.style.dim)
 	}
-	if !r.o.HideSeeds {
-		r.text("  ", fmt.Sprintf(r.m.traceIs, res.Seed, brief(res.LabHash), brief(res.Hash)), r.p.dim)
+	if !r.opts.HideSeeds {
+		r.writeText("  ", fmt.Sprintf(r.msg.seedAndHashes, res.Seed, shortHash(res.LabHash), shortHash(res.Hash)), r.style.dim)
 	}
 	if res.Timing.Total > 0 {
-		r.text("  ", fmt.Sprintf(r.m.tookParts, seconds(res.Timing.Build), seconds(res.Timing.Compile), seconds(res.Timing.Run)), r.p.dim)
+		r.writeText("  ", fmt.Sprintf(r.msg.timings, formatSeconds(res.Timing.Build), formatSeconds(res.Timing.Compile), formatSeconds(res.Timing.Run)), r.style.dim)
 	}
 }
 
-// verdict writes the last lines. They are the first ones that a tired reader sees.
-func (r *Report) verdict(res *grader.Result) {
+// writeVerdict writes the last lines. They are the first ones that a tired reader sees.
+func (r *Report) writeVerdict(res *grader.Result) {
 	r.printf("\n")
 	if res.Edition != "" && res.Edition != "raftlab" {
-		r.text("  ", clean(fmt.Sprintf(r.m.labOf, res.Lab, res.Edition)), r.p.dim)
+		r.writeText("  ", sanitize(fmt.Sprintf(r.msg.labOf, res.Lab, res.Edition)), r.style.dim)
 	}
 	if res.Raft.IsReference() {
-		r.text("  ", r.m.onCore, r.p.dim)
+		r.writeText("  ", r.msg.onReference, r.style.dim)
 	}
 
 	took := ""
 	if !isStored(res) {
-		took = "  " + seconds(res.Timing.Total)
-		if n := res.Timing.Known; n > 0 && r.o.Verbose {
-			took += fmt.Sprintf(r.m.known, n)
+		took = "  " + formatSeconds(res.Timing.Total)
+		if n := res.Timing.Known; n > 0 && r.opts.Verbose {
+			took += fmt.Sprintf(r.msg.cachedRuns, n)
 		}
-		took = r.p.dim(took)
+		took = r.style.dim(took)
 	}
 	switch res.Status {
 	case grader.Passed:
-		r.printf("  %s%s\n", r.p.good(fmt.Sprintf(r.m.allPassed, number(res.Points), number(res.Max))), took)
-		r.raceReminder(res)
+		r.printf("  %s%s\n", r.style.good(fmt.Sprintf(r.msg.allPassed, formatNumber(res.Points), formatNumber(res.Max))), took)
+		r.writeRaceReminder(res)
 		return
 	case grader.Failed:
-		r.printf("  %s%s\n", r.p.bad(r.failed(res)), took)
+		r.printf("  %s%s\n", r.style.bad(r.failedHeadline(res)), took)
 	default:
-		r.printf("  %s%s\n", r.p.engine(r.m.notSet), took)
+		r.printf("  %s%s\n", r.style.engine(r.msg.notGraded), took)
 	}
 	tests := countTests(res.Parts...)
 	if tests.skipped > 0 {
-		r.text("  ", r.m.stoppedWhy, r.p.plain)
+		r.writeText("  ", r.msg.stoppedWhy, r.style.plain)
 	}
 	failed := failingTests(res)
 	if len(failed) == 0 || tests.ran == 1 {
 		return
 	}
-	if r.o.WholeParts {
-		r.partsDone(res)
+	if r.opts.WholeParts {
+		r.writePartsDone(res)
 	}
-	if r.o.Verbose {
-		r.text("  ", fmt.Sprintf(r.m.counts, len(failed), tests.ran, r.kinds(failed)), r.p.plain)
+	if r.opts.Verbose {
+		r.writeText("  ", fmt.Sprintf(r.msg.counts, len(failed), tests.ran, r.formatKindCounts(failed)), r.style.plain)
 	} else {
-		r.text("  ", fmt.Sprintf(r.m.showAll, len(failed), tests.ran), r.p.plain)
+		r.writeText("  ", fmt.Sprintf(r.msg.showAll, len(failed), tests.ran), r.style.plain)
 	}
 }
 
-// kinds counts failures by kind, the most serious first.
-func (r *Report) kinds(failed []*grader.TestResult) string {
+// formatKindCounts counts failures by kind, the most serious first.
+func (r *Report) formatKindCounts(failed []*grader.TestResult) string {
 	order := []check.Kind{check.Safety, check.Liveness, check.Budget, check.Fault, check.Engine}
 	count := map[check.Kind]int{}
 	for _, t := range failed {
@@ -331,21 +331,21 @@ func (r *Report) kinds(failed []*grader.TestResult) string {
 	var out []string
 	for _, k := range order {
 		if count[k] > 0 {
-			word, _, _ := r.kind(k)
+			word, _, _ := r.describeKind(k)
 			out = append(out, fmt.Sprintf("%d %s", count[k], word))
 		}
 	}
-	return strings.Join(out, r.m.comma)
+	return strings.Join(out, r.msg.comma)
 }
 
-func brief(hash string) string { return hash[:min(12, len(hash))] }
+func shortHash(hash string) string { return hash[:min(12, len(hash))] }
 
-func seconds(d time.Duration) string { return fmt.Sprintf("%.1f s", d.Seconds()) }
+func formatSeconds(d time.Duration) string { return fmt.Sprintf("%.1f s", d.Seconds()) }
 
-// budgets writes the highest use of each limit, over all runs of a test.
-func (r *Report) budgets(res *grader.Result) {
-	r.printf("\n  %s\n", r.p.bold(r.m.budgets))
-	rows := [][]string{{r.m.tests, r.m.budgetName, r.m.used, r.m.limit}}
+// writeBudgets writes the highest use of each limit, over all runs of a test.
+func (r *Report) writeBudgets(res *grader.Result) {
+	r.printf("\n  %s\n", r.style.bold(r.msg.budgets))
+	rows := [][]string{{r.msg.tests, r.msg.budgetName, r.msg.used, r.msg.limit}}
 	var share []float64
 	for _, p := range res.Parts {
 		for _, t := range p.Tests {
@@ -362,25 +362,25 @@ func (r *Report) budgets(res *grader.Result) {
 				}
 			}
 			for _, b := range worst {
-				rows = append(rows, []string{t.Part + "/" + t.Name, r.in(b.Name), number(b.Used), number(b.Limit) + " " + r.in(b.Unit)})
+				rows = append(rows, []string{t.Part + "/" + t.Name, r.localize(b.Name), formatNumber(b.Used), formatNumber(b.Limit) + " " + r.localize(b.Unit)})
 				share = append(share, b.Used/b.Limit)
 			}
 		}
 	}
 	if len(share) == 0 {
-		r.printf("    %s\n", r.p.dim(r.m.noBudgets))
+		r.printf("    %s\n", r.style.dim(r.msg.noBudgets))
 		return
 	}
-	w := columns(rows)
-	room := max(12, r.o.Width-4-w[0]-2-2-w[2]-2-w[3])
+	w := columnWidths(rows)
+	room := max(12, r.opts.Width-4-w[0]-2-2-w[2]-2-w[3])
 	for i, row := range rows {
-		style := r.p.plain
+		style := r.style.plain
 		switch {
 		case i == 0:
-			style = r.p.dim
+			style = r.style.dim
 		case share[i-1] > 1:
-			style = r.p.budget
+			style = r.style.budget
 		}
-		r.printf("    %s  %s  %s  %s\n", pad(row[0], w[0]), pad(cut(row[1], room), min(w[1], room)), style(padLeft(row[2], w[2])), r.p.dim(row[3]))
+		r.printf("    %s  %s  %s  %s\n", pad(row[0], w[0]), pad(truncate(row[1], room), min(w[1], room)), style(padLeft(row[2], w[2])), r.style.dim(row[3]))
 	}
 }

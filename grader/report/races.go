@@ -12,77 +12,77 @@ import (
 
 // How much a report shows unless it is verbose.
 const (
-	shownRaces    = 3
-	shownFindings = 3
-	shownOthers   = 4
+	shownRaces     = 3
+	shownFindings  = 3
+	shownListItems = 4
 )
 
 // Races writes an entry for each data race. A verbose report has all of them, with their stacks.
 func (r *Report) Races(list []grader.Race) {
 	shown := len(list)
-	if !r.o.Verbose {
+	if !r.opts.Verbose {
 		shown = min(shown, shownRaces)
 	}
 	for _, race := range list[:shown] {
-		r.race(race)
+		r.writeRace(race)
 	}
 	if rest := list[shown:]; len(rest) > 0 {
 		r.printf("\n")
-		r.text("  ", r.in(i18n.Sprintf("More data races: %s.", "其他数据竞争：%s。", r.variablesOf(rest))), r.p.plain)
-		r.raceCommand("  ", i18n.New("See all", "查看全部"), "grade race")
+		r.writeText("  ", r.localize(i18n.Sprintf("More data races: %s.", "其他数据竞争：%s。", r.formatRaceVariables(rest))), r.style.plain)
+		r.writeRaceCommand("  ", i18n.New("See all", "查看全部"), "grade race")
 	}
 }
 
-func (r *Report) race(race grader.Race) {
-	r.section(r.in(race.Title()), "")
+func (r *Report) writeRace(race grader.Race) {
+	r.writeSection(r.localize(race.Title()), "")
 	for _, a := range race.Sides() {
-		r.sourceLine(r.in(a.Where()), clean(a.Text), "", false)
-		r.text("      ", r.in(a.What), r.p.plain)
+		r.writeSourceLine(r.localize(a.Where()), sanitize(a.Text), "", false)
+		r.writeText("      ", r.localize(a.What), r.style.plain)
 		// The caller of a helper is often the one that lacks the lock.
-		if len(a.Stack) > 1 && (r.o.Verbose || a.Locks == nil) {
-			r.text("      ", r.in(i18n.Sprintf("Called from %s.", "调用自 %s。", r.places(a.Stack[1:]))), r.p.dim)
+		if len(a.Stack) > 1 && (r.opts.Verbose || a.Locks == nil) {
+			r.writeText("      ", r.localize(i18n.Sprintf("Called from %s.", "调用自 %s。", r.formatPlaces(a.Stack[1:]))), r.style.dim)
 		}
 	}
 	if len(race.Others) > 0 {
-		r.text("    ", r.in(i18n.Sprintf("Also without a lock: %s.", "同样没有持有锁的还有：%s。", r.places(race.Others))), r.p.plain)
+		r.writeText("    ", r.localize(i18n.Sprintf("Also without a lock: %s.", "同样没有持有锁的还有：%s。", r.formatPlaces(race.Others))), r.style.plain)
 	}
-	r.text("    ", r.in(race.FullAdvice()), r.p.plain)
-	if !r.o.HideSeeds {
-		r.raceCommand("    ", i18n.New("Reproduce", "重现"), race.Command())
+	r.writeText("    ", r.localize(race.FullAdvice()), r.style.plain)
+	if !r.opts.HideSeeds {
+		r.writeRaceCommand("    ", i18n.New("Reproduce", "重现"), race.Command())
 	}
 }
 
-func (r *Report) raceCommand(indent string, label i18n.Text, command string) {
-	if r.o.WithFlags != nil {
-		command = r.o.WithFlags(command)
+func (r *Report) writeRaceCommand(indent string, label i18n.Text, command string) {
+	if r.opts.WithFlags != nil {
+		command = r.opts.WithFlags(command)
 	}
-	r.printf("%s%s  %s\n", indent, r.p.dim(r.in(label)), r.p.command(clean(command)))
+	r.printf("%s%s  %s\n", indent, r.style.dim(r.localize(label)), r.style.command(sanitize(command)))
 }
 
-func (r *Report) places(list []racedetector.Place) string {
+func (r *Report) formatPlaces(list []racedetector.Place) string {
 	var texts []string
 	for _, p := range list {
 		texts = append(texts, p.String())
 	}
-	return r.some(texts)
+	return r.joinFirstFew(texts)
 }
 
-func (r *Report) variablesOf(list []grader.Race) string {
+func (r *Report) formatRaceVariables(list []grader.Race) string {
 	var names []string
 	for _, race := range list {
 		if race.Variable == "" && race.Sides() != nil {
 			race.Variable = race.Accesses[0].At.String()
 		}
-		names = append(names, cmp.Or(race.Variable, r.in(i18n.New("an unnamed variable", "某个未命名的变量"))))
+		names = append(names, cmp.Or(race.Variable, r.localize(i18n.New("an unnamed variable", "某个未命名的变量"))))
 	}
-	return r.some(names)
+	return r.joinFirstFew(names)
 }
 
-// some joins the first few texts, or all of them in a verbose report.
-func (r *Report) some(texts []string) string {
-	comma := i18n.New(", ", "、").In(r.o.Lang)
-	if more := len(texts) - shownOthers; more > 0 && !r.o.Verbose {
-		return r.in(i18n.Sprintf("%s and %d more", "%s，另有 %d 个", strings.Join(texts[:shownOthers], comma), more))
+// joinFirstFew joins the first few texts, or all of them in a verbose report.
+func (r *Report) joinFirstFew(texts []string) string {
+	comma := i18n.New(", ", "、").In(r.opts.Lang)
+	if more := len(texts) - shownListItems; more > 0 && !r.opts.Verbose {
+		return r.localize(i18n.Sprintf("%s and %d more", "%s，另有 %d 个", strings.Join(texts[:shownListItems], comma), more))
 	}
 	return strings.Join(texts, comma)
 }
@@ -94,12 +94,12 @@ func (r *Report) RaceNote(res *grader.Result) {
 	if len(list) == 0 || r.showsRaces(res) {
 		return
 	}
-	r.text("  ", r.in(i18n.Sprintf("Your code has data races on %s.", "你的代码在 %s 上有数据竞争。", r.variablesOf(list))), r.p.bold)
+	r.writeText("  ", r.localize(i18n.Sprintf("Your code has data races on %s.", "你的代码在 %s 上有数据竞争。", r.formatRaceVariables(list))), r.style.bold)
 	command := "grade race"
-	if !r.o.HideSeeds && !seenInSeveralTests(list) {
+	if !r.opts.HideSeeds && !seenInSeveralTests(list) {
 		command = list[0].Command()
 	}
-	r.raceCommand("  ", i18n.New("See their lines", "查看代码行"), command)
+	r.writeRaceCommand("  ", i18n.New("See their lines", "查看代码行"), command)
 }
 
 func seenInSeveralTests(list []grader.Race) bool {
@@ -112,36 +112,36 @@ func seenInSeveralTests(list []grader.Race) bool {
 }
 
 func (r *Report) showsRaces(res *grader.Result) bool {
-	return r.o.Verbose || res.Status != grader.Failed
+	return r.opts.Verbose || res.Status != grader.Failed
 }
 
-// warnings writes the data races and the findings of vet.
-func (r *Report) warnings(res *grader.Result) {
+// writeRacesAndVet writes the data races and the findings of vet.
+func (r *Report) writeRacesAndVet(res *grader.Result) {
 	if !r.showsRaces(res) {
 		return
 	}
 	r.Races(res.Races())
 	if !res.RacesUnchecked.IsZero() {
 		r.printf("\n")
-		r.text("  ", r.in(res.RacesUnchecked), r.p.dim)
+		r.writeText("  ", r.localize(res.RacesUnchecked), r.style.dim)
 	}
 	if len(res.Vet) == 0 {
 		return
 	}
-	r.section(r.in(i18n.New("Found by grade vet (costs no points)", "grade vet 的发现（不扣分）")), "")
+	r.writeSection(r.localize(i18n.New("Found by grade vet (costs no points)", "grade vet 的发现（不扣分）")), "")
 	for i, f := range res.Vet {
-		if i == shownFindings && !r.o.Verbose {
-			r.text("    ", r.in(i18n.Sprintf("Run grade vet to see %d more.", "另有 %d 处，请运行 grade vet 查看。", len(res.Vet)-i)), r.p.dim)
+		if i == shownFindings && !r.opts.Verbose {
+			r.writeText("    ", r.localize(i18n.Sprintf("Run grade vet to see %d more.", "另有 %d 处，请运行 grade vet 查看。", len(res.Vet)-i)), r.style.dim)
 			break
 		}
-		r.text("    ", cut(clean(fmt.Sprintf("%s:%d: %s (%s)", f.File, f.Line, f.Message.In(r.o.Lang), f.Check)), longestText), r.p.plain)
+		r.writeText("    ", truncate(sanitize(fmt.Sprintf("%s:%d: %s (%s)", f.File, f.Line, f.Message.In(r.opts.Lang), f.Check)), maxTextWidth), r.style.plain)
 	}
 }
 
-// raceReminder follows the verdict of a passing grading, whose races may have scrolled away.
-func (r *Report) raceReminder(res *grader.Result) {
+// writeRaceReminder follows the verdict of a passing grading, whose races may have scrolled away.
+func (r *Report) writeRaceReminder(res *grader.Result) {
 	if len(res.Races()) > 0 {
-		r.text("  ", r.in(i18n.New("The data races above cost no points here, but can break a real server.",
-			"上面的数据竞争在这里不扣分，但可能让真实的服务器出错。")), r.p.plain)
+		r.writeText("  ", r.localize(i18n.New("The data races above cost no points here, but can break a real server.",
+			"上面的数据竞争在这里不扣分，但可能让真实的服务器出错。")), r.style.plain)
 	}
 }

@@ -55,7 +55,7 @@ func WriteReplayPage(w io.Writer, p *ReplayPage) error {
 	if err != nil {
 		return err
 	}
-	about, err := json.Marshal(p.about(t))
+	info, err := json.Marshal(p.buildRunInfo(t))
 	if err != nil {
 		return err
 	}
@@ -66,9 +66,9 @@ func WriteReplayPage(w io.Writer, p *ReplayPage) error {
 	page := player
 	for _, r := range [][2]string{
 		{`<html lang="en">`, `<html lang="` + lang + `" data-lang="` + lang + `">`},
-		{`<title>raftlab</title>`, `<title>` + escape(p.name()) + ` · raftlab</title>`},
-		{`id="raftlab-trace"></script>`, `id="raftlab-trace">` + packed(p.Trace) + `</script>`},
-		{`id="raftlab-run"></script>`, `id="raftlab-run">` + packed(about) + `</script>`},
+		{`<title>raftlab</title>`, `<title>` + escapeHTML(p.name()) + ` · raftlab</title>`},
+		{`id="raftlab-trace"></script>`, `id="raftlab-trace">` + gzipBase64(p.Trace) + `</script>`},
+		{`id="raftlab-run"></script>`, `id="raftlab-run">` + gzipBase64(info) + `</script>`},
 	} {
 		if strings.Count(page, r[0]) != 1 {
 			return fmt.Errorf("report: the player has no place for %s: build it again with make player", r[0])
@@ -87,16 +87,16 @@ func (p *ReplayPage) WriteJSON(w io.Writer) error {
 		return err
 	}
 	return json.NewEncoder(w).Encode(struct {
-		*about
+		*runInfo
 		Trace []byte `json:"trace"`
-	}{p.about(t), p.Trace})
+	}{p.buildRunInfo(t), p.Trace})
 }
 
 // name returns the test's full name. A lesson's test has no part.
 func (p *ReplayPage) name() string { return strings.Trim(p.Test.Part+"/"+p.Test.Name, "/") }
 
-// packed returns b, compressed and in base64.
-func packed(b []byte) string {
+// gzipBase64 returns b, compressed and in base64.
+func gzipBase64(b []byte) string {
 	var buf bytes.Buffer
 	z := gzip.NewWriter(&buf)
 	z.Write(b)
@@ -104,12 +104,12 @@ func packed(b []byte) string {
 	return base64.StdEncoding.EncodeToString(buf.Bytes())
 }
 
-func escape(s string) string {
+func escapeHTML(s string) string {
 	return strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;", `"`, "&quot;").Replace(s)
 }
 
-// about is what the player shows next to the trace: RunInfo in site/src/base/go.d.ts.
-type about struct {
+// runInfo is what the player shows next to the trace: RunInfo in site/src/base/go.d.ts.
+type runInfo struct {
 	Test   string    `json:"test"`
 	Title  i18n.Text `json:"title"`
 	Seed   uint64    `json:"seed"`
@@ -136,8 +136,8 @@ type Decoded struct {
 	Shards []ShardStep `json:"shards,omitempty"`
 }
 
-func (p *ReplayPage) about(t *sim.Trace) *about {
-	a := &about{
+func (p *ReplayPage) buildRunInfo(t *sim.Trace) *runInfo {
+	a := &runInfo{
 		Test: p.name(), Title: p.Test.Title, Seed: p.Run.Seed, Passed: p.Run.Status == grader.Passed,
 		Hash: p.Run.Hash, Grader: t.Header.Engine, Again: p.Again,
 		Sources: make(map[string]string), Variables: p.Variables, Questions: p.Questions, Decoded: Decode(t),
@@ -196,10 +196,10 @@ func Decode(t *sim.Trace) *Decoded {
 				continue
 			}
 			if kind == "command" {
-				ids = []int{d.value(wire.CommandText(data))}
+				ids = []int{d.addValue(wire.CommandText(data))}
 			} else if vs, err := types.Values(data); err == nil {
 				for _, v := range vs {
-					ids = append(ids, d.value(plain(v)))
+					ids = append(ids, d.addValue(compactValue(v)))
 				}
 			}
 			known[key] = ids
@@ -211,15 +211,15 @@ func Decode(t *sim.Trace) *Decoded {
 	return d
 }
 
-func (d *Decoded) value(v any) int {
+func (d *Decoded) addValue(v any) int {
 	d.Values = append(d.Values, v)
 	return len(d.Values) - 1
 }
 
-// plain returns a Value in a compact form: a scalar is its text, a struct is {"t": type, "f":
+// compactValue returns a Value in a compact form: a scalar is its text, a struct is {"t": type, "f":
 // [[name, value], ...]}, a list {"t", "n": length, "e": its last elements}, and a map {"t",
 // "m": [[key, value], ...]}.
-func plain(v payload.Value) any {
+func compactValue(v payload.Value) any {
 	type obj = map[string]any
 	named := func(o obj) obj {
 		if v.Type != "" {
@@ -231,20 +231,20 @@ func plain(v payload.Value) any {
 	case "struct":
 		fields := make([][2]any, len(v.Fields))
 		for i, f := range v.Fields {
-			fields[i] = [2]any{f.Name, plain(f.Value)}
+			fields[i] = [2]any{f.Name, compactValue(f.Value)}
 		}
 		return named(obj{"f": fields})
 	case "slice", "array":
 		elems := v.Elems[max(0, len(v.Elems)-shownElems):]
 		list := make([]any, len(elems))
 		for i, e := range elems {
-			list[i] = plain(e)
+			list[i] = compactValue(e)
 		}
 		return named(obj{"n": len(v.Elems), "e": list})
 	case "map":
 		entries := make([][2]any, len(v.Entries))
 		for i, e := range v.Entries {
-			entries[i] = [2]any{plain(e.Key), plain(e.Value)}
+			entries[i] = [2]any{compactValue(e.Key), compactValue(e.Value)}
 		}
 		return named(obj{"m": entries})
 	}

@@ -74,7 +74,7 @@ func samplePage(t *testing.T) *ReplayPage {
 	}
 }
 
-func unpacked(t *testing.T, page, id string) []byte {
+func unpackScript(t *testing.T, page, id string) []byte {
 	t.Helper()
 	m := regexp.MustCompile(`id="` + id + `">([^<]+)</script>`).FindStringSubmatch(page)
 	if m == nil {
@@ -102,11 +102,11 @@ func TestPictureHoldsTheTraceAndWhatItSays(t *testing.T) {
 		t.Fatal(err)
 	}
 	page := b.String()
-	if got := unpacked(t, page, "raftlab-trace"); !bytes.Equal(got, p.Trace) {
+	if got := unpackScript(t, page, "raftlab-trace"); !bytes.Equal(got, p.Trace) {
 		t.Errorf("the page's trace has %d bytes, the run's %d", len(got), len(p.Trace))
 	}
-	var a about
-	if err := json.Unmarshal(unpacked(t, page, "raftlab-run"), &a); err != nil {
+	var a runInfo
+	if err := json.Unmarshal(unpackScript(t, page, "raftlab-run"), &a); err != nil {
 		t.Fatal(err)
 	}
 	told := func(at int) string {

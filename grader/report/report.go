@@ -42,23 +42,23 @@ type Options struct {
 
 // A Report writes to one place, in one language and style.
 type Report struct {
-	w io.Writer
-	o Options
-	m *messages
-	p palette
-	g glyphs
+	w     io.Writer
+	opts  Options
+	msg   *messages
+	style palette
+	glyph glyphs
 }
 
 // WithCode returns a Report that quotes source code from files. If files is nil, it quotes
 // nothing.
 func (r *Report) WithCode(files fs.FS) *Report {
-	o := *r
-	o.o.Code = files
-	return &o
+	clone := *r
+	clone.opts.Code = files
+	return &clone
 }
 
-// in returns a text in the report's language, safe to print.
-func (r *Report) in(t i18n.Text) string { return clean(t.In(r.o.Lang)) }
+// localize returns a text in the report's language, safe to print.
+func (r *Report) localize(t i18n.Text) string { return sanitize(t.In(r.opts.Lang)) }
 
 // New returns a Report that writes to w.
 func New(w io.Writer, o Options) *Report {
@@ -66,18 +66,18 @@ func New(w io.Writer, o Options) *Report {
 		o.Width = 80
 	}
 	o.Width = min(max(o.Width, 40), 120)
-	g := lines
+	g := unicodeGlyphs
 	if o.ASCII {
-		g = ascii
+		g = asciiGlyphs
 	}
-	return &Report{w: w, o: o, m: messagesIn(o.Lang), p: newPalette(o.Color), g: g}
+	return &Report{w: w, opts: o, msg: messagesIn(o.Lang), style: newPalette(o.Color), glyph: g}
 }
 
 func (r *Report) printf(format string, args ...any) { fmt.Fprintf(r.w, format, args...) }
 
 // Text writes a paragraph, wrapped, with label before its first line.
 func (r *Report) Text(label, s string) {
-	for i, l := range wrap(clean(s), r.o.Width-width(label)) {
+	for i, l := range wrap(sanitize(s), r.opts.Width-width(label)) {
 		if i > 0 {
 			label = strings.Repeat(" ", width(label))
 		}
@@ -85,16 +85,16 @@ func (r *Report) Text(label, s string) {
 	}
 }
 
-// text writes s, wrapped and indented.
-func (r *Report) text(indent, s string, style func(...any) string) {
-	for _, l := range wrap(s, r.o.Width-width(indent)) {
+// writeText writes s, wrapped and indented.
+func (r *Report) writeText(indent, s string, style func(...any) string) {
+	for _, l := range wrap(s, r.opts.Width-width(indent)) {
 		r.printf("%s%s\n", indent, style(l))
 	}
 }
 
 // palette colors text. Colors never carry meaning alone.
 type palette struct {
-	plain, bold, dim, good, bad, accent, add, del          func(...any) string
+	plain, bold, dim, good, bad, accent, expected, found   func(...any) string
 	safety, liveness, budget, fault, engine, hint, command func(...any) string
 }
 
@@ -111,7 +111,7 @@ func newPalette(on bool) palette {
 	return palette{
 		plain: fmt.Sprint, bold: style(color.Bold), dim: style(color.Faint),
 		good: style(color.FgGreen), bad: style(color.FgRed, color.Bold), accent: style(color.FgCyan),
-		add: style(color.FgGreen), del: style(color.FgRed),
+		expected: style(color.FgGreen), found: style(color.FgRed),
 		safety: style(color.FgRed, color.Bold), liveness: style(color.FgYellow, color.Bold),
 		budget: style(color.FgMagenta, color.Bold), fault: style(color.FgRed, color.ReverseVideo), engine: style(color.FgBlue, color.Bold),
 		hint: style(color.FgCyan, color.Bold), command: style(color.Bold),
@@ -120,31 +120,31 @@ func newPalette(on bool) palette {
 
 // glyphs are the characters that diagrams are drawn with.
 type glyphs struct {
-	rule, lane, dot, dash, right, left, mark, bar, barBegin, barEnd, becomes string
+	rule, lane, dot, dash, right, left, mark, bar, barBegin, barEnd, arrow string
 }
 
 var (
-	lines = glyphs{rule: "─", lane: "│", dot: "●", dash: "─", right: "▶", left: "◀", mark: "▶", bar: "│", barBegin: "├", barEnd: "┤", becomes: "→"}
-	ascii = glyphs{rule: "-", lane: ".", dot: "o", dash: "-", right: ">", left: "<", mark: ">", bar: "|", barBegin: "[", barEnd: "]", becomes: "->"}
+	unicodeGlyphs = glyphs{rule: "─", lane: "│", dot: "●", dash: "─", right: "▶", left: "◀", mark: "▶", bar: "│", barBegin: "├", barEnd: "┤", arrow: "→"}
+	asciiGlyphs   = glyphs{rule: "-", lane: ".", dot: "o", dash: "-", right: ">", left: "<", mark: ">", bar: "|", barBegin: "[", barEnd: "]", arrow: "->"}
 )
 
-// kind returns the word, the meaning and the style of a kind of failure.
-func (r *Report) kind(k check.Kind) (word, means string, style func(...any) string) {
+// describeKind returns the word, the meaning and the style of a kind of failure.
+func (r *Report) describeKind(k check.Kind) (word, meaning string, style func(...any) string) {
 	switch k {
 	case check.Safety:
-		return r.m.safety, r.m.safetyMeans, r.p.safety
+		return r.msg.safety, r.msg.safetyMeans, r.style.safety
 	case check.Liveness:
-		return r.m.liveness, r.m.livenessMeans, r.p.liveness
+		return r.msg.liveness, r.msg.livenessMeans, r.style.liveness
 	case check.Budget:
-		return r.m.budget, r.m.budgetMeans, r.p.budget
+		return r.msg.budget, r.msg.budgetMeans, r.style.budget
 	case check.Fault:
-		return r.m.fault, r.m.faultMeans, r.p.fault
+		return r.msg.fault, r.msg.faultMeans, r.style.fault
 	}
-	return r.m.engine, r.m.engineMeans, r.p.engine
+	return r.msg.engine, r.msg.engineMeans, r.style.engine
 }
 
-// property returns the name of the broken property with its section in the paper.
-func property(f *grader.Failure) string {
+// formatProperty returns the name of the broken property with its section in the paper.
+func formatProperty(f *grader.Failure) string {
 	if f.Section == "" {
 		return f.Property
 	}
@@ -153,37 +153,37 @@ func property(f *grader.Failure) string {
 
 // Test writes the line of a test that has ended, and a second one if it failed.
 func (r *Report) Test(t *grader.TestResult) {
-	word, style := r.m.ok, r.p.good
+	word, style := r.msg.ok, r.style.good
 	switch t.Status {
 	case grader.Failed:
-		word, style = r.m.fail, r.p.bad
+		word, style = r.msg.fail, r.style.bad
 	case grader.Skipped:
-		word, style = r.m.skip, r.p.dim
+		word, style = r.msg.skip, r.style.dim
 	case grader.NotGraded:
-		word = r.m.ungraded
-		style = r.p.engine
+		word = r.msg.ungraded
+		style = r.style.engine
 	}
-	points := number(t.Points) + "/" + number(t.Max)
+	points := formatNumber(t.Points) + "/" + formatNumber(t.Max)
 	if t.Status == grader.Skipped {
-		points = "-/" + number(t.Max)
+		points = "-/" + formatNumber(t.Max)
 	}
 	name := pad(t.Part+"/"+t.Name, 35)
-	room := r.o.Width - 2 - 6 - width(name) - 1 - 1 - width(points)
+	room := r.opts.Width - 2 - 6 - width(name) - 1 - 1 - width(points)
 	title := ""
 	if room >= 12 {
-		title = pad(cut(t.Title.In(r.o.Lang), room), room) + " "
+		title = pad(truncate(t.Title.In(r.opts.Lang), room), room) + " "
 	}
-	r.printf("  %s%s %s%s\n", style(pad(word, 6)), r.p.plain(name), r.p.dim(title), points)
+	r.printf("  %s%s %s%s\n", style(pad(word, 6)), r.style.plain(name), r.style.dim(title), points)
 	if f := t.Failure; f != nil {
-		kind, _, kindStyle := r.kind(f.Kind)
-		head := kind + "  " + property(f)
-		message := strings.ReplaceAll(r.in(f.Message), "\n", " ")
-		r.printf("        %s  %s", kindStyle(kind), r.p.bold(property(f)))
-		if 8+width(head)+2+width(message) <= r.o.Width {
+		kind, _, kindStyle := r.describeKind(f.Kind)
+		head := kind + "  " + formatProperty(f)
+		message := strings.ReplaceAll(r.localize(f.Message), "\n", " ")
+		r.printf("        %s  %s", kindStyle(kind), r.style.bold(formatProperty(f)))
+		if 8+width(head)+2+width(message) <= r.opts.Width {
 			r.printf("  %s\n", message)
 			return
 		}
 		r.printf("\n") // it needs separate lines
-		r.text(strings.Repeat(" ", 8+width(kind)+2), message, r.p.plain)
+		r.writeText(strings.Repeat(" ", 8+width(kind)+2), message, r.style.plain)
 	}
 }

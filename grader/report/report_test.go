@@ -25,7 +25,7 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the golden files")
 
-func golden(t *testing.T, name string, got []byte) {
+func checkGolden(t *testing.T, name string, got []byte) {
 	t.Helper()
 	file := filepath.Join("testdata", name)
 	if *update {
@@ -43,8 +43,8 @@ func golden(t *testing.T, name string, got []byte) {
 	}
 }
 
-// sample is a result with a failure of every kind, and everything that one can hold.
-func sample() *grader.Result {
+// sampleResult is a result with a failure of every kind, and everything that one can hold.
+func sampleResult() *grader.Result {
 	text := i18n.New
 	same := i18n.Verbatim
 	test := func(part, name, en, zh string, f *grader.Failure) grader.TestResult {
@@ -116,23 +116,23 @@ func sample() *grader.Result {
 	}
 }
 
-var code = fstest.MapFS{"raft/apply.go": {Data: []byte("package raft\n\n\tif rf.lastApplied < n { // \x1b[31m\n\t}\n")}}
+var sampleCode = fstest.MapFS{"raft/apply.go": {Data: []byte("package raft\n\n\tif rf.lastApplied < n { // \x1b[31m\n\t}\n")}}
 
-func show(o report.Options, res *grader.Result) []byte {
+func render(o report.Options, res *grader.Result) []byte {
 	var out, status bytes.Buffer
-	o.Code = code
+	o.Code = sampleCode
 	run := report.New(&out, o).Start(&status, false)
 	run.Result(res)
 	return append(out.Bytes(), status.Bytes()...)
 }
 
 func TestReport(t *testing.T) {
-	passed := sample()
+	passed := sampleResult()
 	passed.Status = grader.Passed
 	passed.Points = 5
 	passed.Max = 5
 	passed.Parts = passed.Parts[:1]
-	lost := sample()
+	lost := sampleResult()
 	lost.Status = grader.NotGraded
 	lost.Parts = lost.Parts[:1]
 	for _, c := range []struct {
@@ -142,21 +142,21 @@ func TestReport(t *testing.T) {
 	}{
 		{"passed.txt", report.Options{}, passed},
 		{"notgraded.txt", report.Options{}, lost},
-		{"failed.txt", report.Options{Hints: 2}, sample()},
-		{"failed.zh.txt", report.Options{Hints: 2, Lang: "zh"}, sample()},
-		{"failed.ascii.txt", report.Options{ASCII: true, Width: 60}, sample()},
-		{"failed.color.txt", report.Options{Hints: 9, Color: true}, sample()},
-		{"verbose.txt", report.Options{Hints: 9, Verbose: true, Width: 100}, sample()},
-		{"budgets.zh.txt", report.Options{Budgets: true, Lang: "zh"}, sample()},
+		{"failed.txt", report.Options{Hints: 2}, sampleResult()},
+		{"failed.zh.txt", report.Options{Hints: 2, Lang: "zh"}, sampleResult()},
+		{"failed.ascii.txt", report.Options{ASCII: true, Width: 60}, sampleResult()},
+		{"failed.color.txt", report.Options{Hints: 9, Color: true}, sampleResult()},
+		{"verbose.txt", report.Options{Hints: 9, Verbose: true, Width: 100}, sampleResult()},
+		{"budgets.zh.txt", report.Options{Budgets: true, Lang: "zh"}, sampleResult()},
 	} {
-		t.Run(c.name, func(t *testing.T) { golden(t, c.name, show(c.o, c.res)) })
+		t.Run(c.name, func(t *testing.T) { checkGolden(t, c.name, render(c.o, c.res)) })
 	}
 }
 
 // Nothing that a student's program prints may look like the report's own words,
 // or reach the terminal as a command.
 func TestOutputOfProgramsIsTamed(t *testing.T) {
-	out := string(show(report.Options{Verbose: true}, sample()))
+	out := string(render(report.Options{Verbose: true}, sampleResult()))
 	for _, bad := range []string{"\x1b", "\u202e"} {
 		if strings.Contains(out, bad) {
 			t.Errorf("the report holds %q", bad)
@@ -195,11 +195,11 @@ func TestErrors(t *testing.T) {
 			}
 			var b bytes.Buffer
 			for _, lang := range []string{"en", "zh"} {
-				report.New(&b, report.Options{Lang: lang, Code: code}).Error(c.err)
+				report.New(&b, report.Options{Lang: lang, Code: sampleCode}).Error(c.err)
 				b.WriteString("\n")
 			}
 			b.Write(report.ErrorJSON(c.err))
-			golden(t, "error."+c.name+".txt", b.Bytes())
+			checkGolden(t, "error."+c.name+".txt", b.Bytes())
 		})
 	}
 }
@@ -211,7 +211,7 @@ func TestLiveLine(t *testing.T) {
 	run.Progress(grader.Progress{Stage: "standard library"})
 	run.Progress(grader.Progress{Stage: "go build"})
 	run.Progress(grader.Progress{Stage: "test", Total: 12})
-	res := sample()
+	res := sampleResult()
 	run.Progress(grader.Progress{Stage: "test", Done: 2, Total: 12, Failed: &res.Parts[1].Tests[1]})
 	run.Interrupted()
 	run.Stop()

@@ -44,14 +44,14 @@ func newShardRun(t *testing.T) *shardRun {
 	r := &shardRun{t: t}
 	r.trace.Header = sim.Header{Servers: 9, Clients: 1, GroupSize: 3, Module: "m"}
 	for _, leader := range []int{0, 3, 6} {
-		r.lead(leader)
+		r.becomeLeader(leader)
 	}
 	return r
 }
 
 func (r *shardRun) add(rec sim.Record) { r.trace.Records = append(r.trace.Records, rec) }
 
-func (r *shardRun) lead(server int) {
+func (r *shardRun) becomeLeader(server int) {
 	r.add(sim.Record{Kind: sim.RecObserve, Node: server, Peer: -1, Status: &sim.Status{Term: 1, Role: sim.Leader}})
 }
 
@@ -190,7 +190,7 @@ func TestShardsOfGroupWithoutLeader(t *testing.T) {
 	r.start()
 	r.add(sim.Record{Kind: sim.RecCrash, Node: 3, Peer: -1})
 	r.want("1 100[] 100[] 100[] 100[]")
-	r.lead(4)
+	r.becomeLeader(4)
 	r.want("1 100 100 100 100")
 }
 

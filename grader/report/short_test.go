@@ -13,13 +13,13 @@ import (
 )
 
 // alone returns a result with only the failure to fix first.
-func alone(res *grader.Result) *grader.Result {
+func onlyFirstFailure(res *grader.Result) *grader.Result {
 	first := report.FixFirst(res)
 	return res.Only(func(t *grader.TestResult) bool { return t.Failure == first.Failure })
 }
 
 func TestOnlyAVerboseReportHasTheDetails(t *testing.T) {
-	res := sample()
+	res := sampleResult()
 	res.Edition, res.EditionReason = "6.5840-2026", i18n.Verbatim("Raft has no method Kill")
 	res.Timing.Known = 21
 	res.Parts = append(res.Parts, grader.PartResult{Name: "controller", Status: grader.Absent})
@@ -31,8 +31,8 @@ func TestOnlyAVerboseReportHasTheDetails(t *testing.T) {
 		{Record: 2, What: i18n.Verbatim("server 0 sends server 1 its Raft.AppendEntries (Round:1)")},
 	}
 
-	verbose := unwrapped(report.Options{Verbose: true}, res)
-	short := unwrapped(report.Options{}, res) + unwrapped(report.Options{}, alone(res))
+	verbose := renderUnwrapped(report.Options{Verbose: true}, res)
+	short := renderUnwrapped(report.Options{}, res) + renderUnwrapped(report.Options{}, onlyFirstFailure(res))
 	for _, text := range []string{
 		"no method Kill", "passed before", "controller", "of virtual time", "failing seeds", "1 safety", "safety ──",
 		"ofTwelveServers", "calls Get", "Round:1", f.Source,
@@ -47,11 +47,11 @@ func TestOnlyAVerboseReportHasTheDetails(t *testing.T) {
 }
 
 func TestEventsNeverDisplaceTheHintOrTheTable(t *testing.T) {
-	res := sample()
+	res := sampleResult()
 	step := grader.TimelineEvent{What: i18n.Verbatim(strings.Repeat("a long event ", 10))}
 	report.FixFirst(res).Failure.Steps = slices.Repeat([]grader.TimelineEvent{step}, 12)
 
-	out := unwrapped(report.Options{Hints: 1}, res)
+	out := renderUnwrapped(report.Options{Hints: 1}, res)
 	if !strings.Contains(out, "Hint 1") || !strings.Contains(out, "total 2/6") || strings.Contains(out, "Other failures and") {
 		t.Errorf("want the hint, the table, and no list that begins with \"and\":\n%s", out)
 	}
@@ -59,12 +59,12 @@ func TestEventsNeverDisplaceTheHintOrTheTable(t *testing.T) {
 
 func TestLaterPartsAppearOnlyInStoredResults(t *testing.T) {
 	res := withCauses(1, 2)
-	if out := unwrapped(report.Options{}, res); strings.Contains(out, "a.go:2") {
+	if out := renderUnwrapped(report.Options{}, res); strings.Contains(out, "a.go:2") {
 		t.Errorf("want nothing about the later part:\n%s", out)
 	}
 
 	res.Timing = grader.Timing{}
-	if out := unwrapped(report.Options{}, res); !strings.Contains(out, "a.go:2") {
+	if out := renderUnwrapped(report.Options{}, res); !strings.Contains(out, "a.go:2") {
 		t.Errorf("want every cause in a batch's feedback:\n%s", out)
 	}
 }
@@ -81,14 +81,14 @@ func TestUnwrittenCodeComesBeforeALaterPartsLine(t *testing.T) {
 
 func TestSummaryRepeatsTheEarlyFailure(t *testing.T) {
 	res := withCauses(7, 7)
-	out := unwrapped(report.Options{First: &res.Parts[1].Tests[0]}, res)
+	out := renderUnwrapped(report.Options{First: &res.Parts[1].Tests[0]}, res)
 	if !strings.HasPrefix(out, "── part1/") || !strings.Contains(out, "2 of 2 tests failed") {
 		t.Errorf("want the failure in part1, counted once:\n%s", out)
 	}
 }
 
 func TestNodesHaveOneName(t *testing.T) {
-	res := sample()
+	res := sampleResult()
 	res.Parts[1].Tests[2].Failure.Found = i18n.Verbatim("S0: 1, S1: 2")
 	f := report.FixFirst(res).Failure
 	f.Prints = []grader.Print{{Text: "S8 sends"}}
@@ -97,7 +97,7 @@ func TestNodesHaveOneName(t *testing.T) {
 	f.Events = append(f.Events, grader.TimelineEvent{Server: -1, Peer: -1, What: i18n.Verbatim("S0→S1, S0→C0")})
 
 	for _, lang := range []string{"en", "zh"} {
-		out := unwrapped(report.Options{Lang: lang, Verbose: true, State: true}, res)
+		out := renderUnwrapped(report.Options{Lang: lang, Verbose: true, State: true}, res)
 		if found := regexp.MustCompile(`\b[SC]\d\b`).FindAllString(out, -1); !slices.Equal(found, []string{"S7", "S8"}) {
 			t.Errorf("want only the student's key and print, got %q:\n%s", found, out)
 		}

@@ -8,40 +8,40 @@ import (
 	"github.com/raftlab/raftlab/grader/check"
 )
 
-// screen is the number of lines that the default report of a failing grading aims to fit in.
-const screen = 35
+// screenLines is the number of lines that the default report of a failing grading aims to fit in.
+const screenLines = 35
 
-// pathsRoom is how many lines longer it may get for the paths of a stall, which replace its lines and events.
-const pathsRoom = 20
+// extraLinesForPaths is how many lines longer it may get for the paths of a stall, which replace its lines and events.
+const extraLinesForPaths = 20
 
 // raceNoteLines are kept free for RaceNote, because the report doesn't wait for the search for data races.
 const raceNoteLines = 2
 
-// fittedHints is the largest number of hints that a summary may reduce to fit on a screen.
-const fittedHints = 2
+// maxReducibleHints is the largest number of hints that a summary may reduce to fit on a screen.
+const maxReducibleHints = 2
 
-// fewSteps are a request, a call and its reply.
-const fewSteps = 3
+// oneRPCEvents are a request, a call and its reply.
+const oneRPCEvents = 3
 
-// twoExchanges are the steps of a request, and of two calls with their replies. They show how a stall develops.
-const twoExchanges = 5
+// twoRPCEvents are the steps of a request, and of two calls with their replies. They show how a stall develops.
+const twoRPCEvents = 5
 
-// mostOthers is the number of further causes that a summary names.
-const mostOthers = 3
+// maxOtherCauses is the number of further causes that a summary names.
+const maxOtherCauses = 3
 
 // detail says how much a summary shows. It always has the message, the cause, a hint, the command and the points.
 type detail struct {
 	names bool // of the tests with the same cause
 
-	variables, advice, difference, prints, evidence, stack, paths, waits, next bool
+	variables, advice, difference, prints, evidence, stack, paths, waits, debugCommand bool
 	// roles adds the role of a cause's line even if that takes another line. sources quotes a line of each other cause.
-	roles, sources              bool
-	steps, hints, others, lines int
+	roles, sources               bool
+	events, hints, others, lines int
 }
 
-// aroundPaths returns the detail without the sections that paths replace.
-func (d detail) aroundPaths() detail {
-	d.steps = 0
+// withRoomForPaths returns the detail without the sections that paths replace.
+func (d detail) withRoomForPaths() detail {
+	d.events = 0
 	d.variables = false
 	d.difference = false
 	return d
@@ -49,9 +49,9 @@ func (d detail) aroundPaths() detail {
 
 func hasLines(f *grader.Failure) bool { return f.Cause != nil && len(f.Cause.Lines) > 0 }
 
-// needsSteps reports whether a summary shows the events. Without a line, they are all that the reader has. The
+// needsEvents reports whether a summary shows the events. Without a line, they are all that the reader has. The
 // lines of a stall or a panic are often not those of its cause, and in a service only the steps have the values.
-func needsSteps(f *grader.Failure) bool {
+func needsEvents(f *grader.Failure) bool {
 	return !f.Unfinished && (!hasLines(f) || f.Kind == check.Liveness || f.Kind == check.Fault || f.Servers > 0)
 }
 
@@ -68,8 +68,8 @@ func needsDifference(f *grader.Failure) bool {
 	return !hasReason || len(f.History) > 0 || f.Kind == check.Budget
 }
 
-// cuts returns the ways to shorten a summary, the least painful one first.
-func cuts(d *detail, f *grader.Failure) []func() {
+// listCuts returns the ways to shorten a summary, the least painful one first.
+func listCuts(d *detail, f *grader.Failure) []func() {
 	list := []func(){
 		func() { d.variables = false },
 		func() { d.advice = false },
@@ -77,10 +77,10 @@ func cuts(d *detail, f *grader.Failure) []func() {
 		func() { d.hints = min(d.hints, 1) },
 		func() { d.prints = false },
 		func() { d.sources = false },
-		func() { d.difference = d.difference && d.steps == 0 }, // the steps have the same operations
+		func() { d.difference = d.difference && d.events == 0 }, // the steps have the same operations
 		func() {
 			if hasLines(f) && len(f.History) == 0 {
-				d.steps = min(d.steps, fewSteps)
+				d.events = min(d.events, oneRPCEvents)
 			}
 		},
 	}
@@ -90,7 +90,7 @@ func cuts(d *detail, f *grader.Failure) []func() {
 	list = append(list,
 		func() {
 			if hasLines(f) && len(f.History) == 0 {
-				d.steps = 0
+				d.events = 0
 			}
 		},
 		func() { d.others = 0 },
@@ -100,17 +100,17 @@ func cuts(d *detail, f *grader.Failure) []func() {
 		// A wrong answer can only be understood with the earlier operations, and the timeline keeps them few.
 		return list
 	}
-	for n := d.steps - 1; n > 1; n-- {
-		if d.waits && n < twoExchanges {
+	for n := d.events - 1; n > 1; n-- {
+		if d.waits && n < twoRPCEvents {
 			break
 		}
-		list = append(list, func() { d.steps = min(d.steps, n) })
+		list = append(list, func() { d.events = min(d.events, n) })
 	}
 	if d.waits { // they must not displace the lines of a stall, or the last events of one without lines
 		return list
 	}
 	return append(list,
-		func() { d.steps = 0 }, // a single step tells no story
+		func() { d.events = 0 }, // a single step tells no story
 		func() { d.evidence = false },
 		func() { d.lines = min(d.lines, 1) },
 	)
@@ -120,8 +120,8 @@ func cuts(d *detail, f *grader.Failure) []func() {
 func (r *Report) fullDetail(f *grader.Failure) detail {
 	d := detail{
 		variables: true, advice: true, difference: true, prints: true, evidence: true, stack: true,
-		roles: true, sources: true, steps: len(f.Steps), hints: r.o.Hints,
-		paths: needsPaths(f), waits: true, next: true,
+		roles: true, sources: true, events: len(f.Steps), hints: r.opts.Hints,
+		paths: needsPaths(f), waits: true, debugCommand: true,
 	}
 	if f.Cause != nil {
 		d.lines = len(f.Cause.Lines)
@@ -129,61 +129,61 @@ func (r *Report) fullDetail(f *grader.Failure) detail {
 	return d
 }
 
-// summary writes the default report of a failing grading. It says what has failed, why, where, and which command
+// writeSummary writes the default report of a failing grading. It says what has failed, why, where, and which command
 // shows more. It leaves out details until that fits on a screen. A stack, the waits after a deadlock or a wrong step,
 // the debugger's command, and what the reader has asked for come on top.
-func (r *Report) summary(res *grader.Result, groups [][]*grader.TestResult) {
+func (r *Report) writeSummary(res *grader.Result, groups [][]*grader.TestResult) {
 	if !isStored(res) {
-		groups = inFirstPart(res, groups)
+		groups = groupsInFirstPart(res, groups)
 	}
-	if r.o.First != nil {
-		groups[0] = append([]*grader.TestResult{r.o.First}, groups[0]...)
+	if r.opts.First != nil {
+		groups[0] = append([]*grader.TestResult{r.opts.First}, groups[0]...)
 	}
-	f := r.withTellingEvents(groups[0][0].Failure)
+	f := r.withRelevantEvents(groups[0][0].Failure)
 
 	draft := *r
-	draft.o.Budgets = false
-	draft.o.State = false
-	draft.o.Hints = min(r.o.Hints, fittedHints)
+	draft.opts.Budgets = false
+	draft.opts.State = false
+	draft.opts.Hints = min(r.opts.Hints, maxReducibleHints)
 
 	d := draft.fullDetail(f)
 	d.stack = false
-	d.next = false
+	d.debugCommand = false
 	d.waits = false
 	d.variables = !hasLines(f) && !f.Unfinished
 	d.difference = needsDifference(f)
-	d.others = min(len(groups)-1, mostOthers)
-	if !needsSteps(f) {
-		d.steps = 0
+	d.others = min(len(groups)-1, maxOtherCauses)
+	if !needsEvents(f) {
+		d.events = 0
 	}
 
-	withPaths := d.aroundPaths()
+	withPaths := d.withRoomForPaths()
 	withPaths.waits = true
-	withPaths.next = true
+	withPaths.debugCommand = true
 	withPaths.hints = min(d.hints, 1)
-	if d.paths && draft.shorten(res, groups, &withPaths, cuts(&withPaths, f), screen+pathsRoom) {
+	if d.paths && draft.shorten(res, groups, &withPaths, listCuts(&withPaths, f), screenLines+extraLinesForPaths) {
 		d = withPaths
 	} else {
 		d.paths = false
-		draft.shorten(res, groups, &d, cuts(&d, f), screen)
+		draft.shorten(res, groups, &d, listCuts(&d, f), screenLines)
 		if isStall(f) { // make room for the waits, which allow fewer cuts
 			d.waits = true
-			draft.shorten(res, groups, &d, cuts(&d, f), screen)
+			draft.shorten(res, groups, &d, listCuts(&d, f), screenLines)
 		}
 	}
 
 	d.stack = true
-	d.next = true
+	d.debugCommand = true
 	d.waits = true
-	d.variables = d.variables || r.o.State
-	if r.o.Hints > fittedHints {
-		d.hints = r.o.Hints
+	d.variables = d.variables || r.opts.State
+	if r.opts.Hints > maxReducibleHints {
+		d.hints = r.opts.Hints
 	}
 	if isStored(res) { // its reader has lost points for each cause, and can't ask for a verbose report
 		d.others = len(groups) - 1
 		d.names = true
 	}
-	r.summarise(res, groups, d)
+	r.writeSummaryAt(res, groups, d)
 }
 
 // shorten cuts details from a summary until it has at most a number of lines, and reports whether it has succeeded.
@@ -192,7 +192,7 @@ func (r *Report) shorten(res *grader.Result, groups [][]*grader.TestResult, d *d
 		var b strings.Builder
 		draft := *r
 		draft.w = &b
-		draft.summarise(res, groups, *d)
+		draft.writeSummaryAt(res, groups, *d)
 		return strings.Count(b.String(), "\n") <= lines-raceNoteLines
 	}
 	for _, cut := range cuts {
@@ -204,9 +204,9 @@ func (r *Report) shorten(res *grader.Result, groups [][]*grader.TestResult, d *d
 	return fits()
 }
 
-// inFirstPart returns the first group, and the others that have a test in the first failing part. Later parts
+// groupsInFirstPart returns the first group, and the others that have a test in the first failing part. Later parts
 // mostly fail as a consequence, or because the student hasn't begun them.
-func inFirstPart(res *grader.Result, groups [][]*grader.TestResult) [][]*grader.TestResult {
+func groupsInFirstPart(res *grader.Result, groups [][]*grader.TestResult) [][]*grader.TestResult {
 	part := failingTests(res)[0].Part
 	kept := [][]*grader.TestResult{groups[0]}
 	for _, tests := range groups[1:] {
@@ -217,85 +217,85 @@ func inFirstPart(res *grader.Result, groups [][]*grader.TestResult) [][]*grader.
 	return kept
 }
 
-func (r *Report) summarise(res *grader.Result, groups [][]*grader.TestResult, d detail) {
-	r.brief(groups[0], d)
-	r.otherCauses(groups, d)
-	if r.o.Budgets {
-		r.budgets(res)
+func (r *Report) writeSummaryAt(res *grader.Result, groups [][]*grader.TestResult, d detail) {
+	r.writeBrief(groups[0], d)
+	r.writeOtherCauses(groups, d)
+	if r.opts.Budgets {
+		r.writeBudgets(res)
 	}
 	if d.advice {
-		r.advice(res)
+		r.writeAdvice(res)
 	}
-	r.points(res)
-	r.remarks(res)
-	r.verdict(res)
-	r.release(res)
+	r.writePoints(res)
+	r.writeRemarks(res)
+	r.writeVerdict(res)
+	r.writeGoRelease(res)
 }
 
 // Brief writes what matters most about a test's failure, in about a screen.
 func (r *Report) Brief(t *grader.TestResult) {
 	d := r.fullDetail(t.Failure)
 	if d.paths {
-		d = d.aroundPaths()
+		d = d.withRoomForPaths()
 	}
-	r.brief([]*grader.TestResult{t}, d)
+	r.writeBrief([]*grader.TestResult{t}, d)
 }
 
-// brief writes the first one of some failures with the same cause.
-func (r *Report) brief(tests []*grader.TestResult, d detail) {
-	t, f := tests[0], r.withTellingEvents(tests[0].Failure)
-	r.failureHead(t)
+// writeBrief writes the first one of some failures with the same cause.
+func (r *Report) writeBrief(tests []*grader.TestResult, d detail) {
+	t, f := tests[0], r.withRelevantEvents(tests[0].Failure)
+	r.writeFailureHeading(t)
 	if d.names && len(tests) > 1 {
-		r.text("  ", SameReason(fullNames(tests), r.o.Lang), r.p.plain)
+		r.writeText("  ", SameReason(fullNames(tests), r.opts.Lang), r.style.plain)
 	}
-	if again := r.replay(t); again != "" {
-		r.printf("  %s %s\n", r.p.dim(r.m.closer), r.p.command(again))
+	if again := r.replayCommand(t); again != "" {
+		r.printf("  %s %s\n", r.style.dim(r.msg.moreDetails), r.style.command(again))
 	}
 	if d.stack {
-		r.holder(f.Cause)
+		r.writeLockHolder(f.Cause)
 	}
-	r.briefCause(f, d)
+	r.writeBriefCause(f, d)
 	if d.paths {
-		r.paths(f)
+		r.writePaths(f)
 	}
 	if d.waits {
-		r.waits(f)
+		r.writeWaits(f)
 	}
-	r.panicAfter(tests)
+	r.writeFollowingPanic(tests)
 	if d.stack && f.Property == string(check.NoPanic) {
-		r.stack(f)
+		r.writeStack(f)
 	}
 	if d.difference {
-		r.difference(f)
+		r.writeDifference(f)
 	}
-	d.steps = min(d.steps, len(f.Steps))
+	d.events = min(d.events, len(f.Steps))
 	if f.Kind == check.Liveness { // a stall begins with its request
-		f.Steps = f.Steps[:d.steps]
+		f.Steps = f.Steps[:d.events]
 	} else {
-		f.Steps = f.Steps[len(f.Steps)-d.steps:]
+		f.Steps = f.Steps[len(f.Steps)-d.events:]
 	}
-	r.story(f)
+	r.writeTimelineSection(f)
 	if f.Cause == nil {
-		r.code(f)
+		r.writeCode(f)
 	}
 	if d.variables {
-		r.variables(f)
+		r.writeVariables(f)
 	}
-	if d.prints && !r.causePrints(f) {
-		r.output(f, 4)
+	if d.prints && !r.writeCausePrints(f) {
+		r.writeOutput(f, 4)
 	}
 	if d.evidence {
 		f.Evidence = f.Evidence[:min(1, len(f.Evidence))]
-		r.evidence(f)
+		r.writeEvidence(f)
 	}
 
 	fewer := *r
-	fewer.o.Hints = d.hints
-	if d.hints < r.o.Hints { // don't offer a hint that the reader has already asked for
+	fewer.opts.Hints = d.hints
+	if d.hints < r.opts.Hints { // don't offer a hint that the reader has already asked for
 		f.Hints = f.Hints[:min(d.hints, len(f.Hints))]
 	}
-	fewer.hints(f)
-	if d.next {
-		r.nextStep(t, d.paths)
+	fewer.writeHints(f)
+	if d.debugCommand {
+		r.writeDebugCommand(t, d.paths)
 	}
 }

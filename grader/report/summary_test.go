@@ -16,7 +16,7 @@ import (
 // withCauses returns a result with a part for each number. Its only test fails with a cause in that line, or
 // without a cause for 0.
 func withCauses(lines ...int) *grader.Result {
-	res := sample()
+	res := sampleResult()
 	part := res.Parts[1]
 	test := part.Tests[1]
 	res.Parts = nil
@@ -56,9 +56,9 @@ func TestDefaultReportFitsOnAScreen(t *testing.T) {
 		}
 	}
 	many := withCauses(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20)
-	for _, res := range []*grader.Result{sample(), withCauses(0, 0), withCauses(1, 2, 3, 4, 5), inOnePart(many), inOnePart(long)} {
+	for _, res := range []*grader.Result{sampleResult(), withCauses(0, 0), withCauses(1, 2, 3, 4, 5), inOnePart(many), inOnePart(long)} {
 		for _, lang := range []string{"en", "zh"} {
-			out := string(show(report.Options{Lang: lang, Hints: 2}, res))
+			out := string(render(report.Options{Lang: lang, Hints: 2}, res))
 			if n := strings.Count(out, "\n"); n > 35 || strings.Contains(out, "\x1b") {
 				t.Errorf("want at most 35 lines of plain text, got %d:\n%s", n, out)
 			}
@@ -67,7 +67,7 @@ func TestDefaultReportFitsOnAScreen(t *testing.T) {
 }
 
 func TestFailuresAreGroupedByCause(t *testing.T) {
-	out := string(show(report.Options{}, inOnePart(withCauses(7, 8, 7, 0, 8))))
+	out := string(render(report.Options{}, inOnePart(withCauses(7, 8, 7, 0, 8))))
 	first, others, _ := strings.Cut(out, "Other failures\n")
 	if !strings.Contains(first, "raft/a.go:7  rf.commit = n") || !strings.HasPrefix(others, "    raft/a.go:8  ") || strings.Count(others, "raft/a.go") != 1 {
 		t.Errorf("want line 7 in full, and line 8 once:\n%s", out)
@@ -75,20 +75,20 @@ func TestFailuresAreGroupedByCause(t *testing.T) {
 }
 
 // unwrapped returns a report's words, with one space between them.
-func unwrapped(o report.Options, res *grader.Result) string {
-	return strings.Join(strings.Fields(string(show(o, res))), " ")
+func renderUnwrapped(o report.Options, res *grader.Result) string {
+	return strings.Join(strings.Fields(string(render(o, res))), " ")
 }
 
 func TestTextIsWrappedAndNotCut(t *testing.T) {
 	const condition = "if args.PrevLogIndex > rf.lastIndex() || rf.entry(args.PrevLogIndex).Term != args.PrevLogTerm {"
 	res := inOnePart(withCauses(1, 2, 3))
 	res.Parts[0].Tests[0].Failure.Cause.Lines[0].Text = condition
-	out := unwrapped(report.Options{Hints: 2}, res)
+	out := renderUnwrapped(report.Options{Hints: 2}, res)
 	sentence := strings.TrimSpace(strings.Repeat("It commits. ", 10))
 	if !strings.Contains(out, condition) || strings.Count(out, sentence) != 3 {
 		t.Errorf("want the whole condition and three whole sentences:\n%s", out)
 	}
-	for line := range strings.Lines(string(show(report.Options{Hints: 2}, res))) {
+	for line := range strings.Lines(string(render(report.Options{Hints: 2}, res))) {
 		if len([]rune(line)) > 81 {
 			t.Errorf("wider than 80 columns: %s", line)
 		}
@@ -97,8 +97,8 @@ func TestTextIsWrappedAndNotCut(t *testing.T) {
 
 func TestMoreHintsHideNoCause(t *testing.T) {
 	res := inOnePart(withCauses(1, 2, 3, 4, 5))
-	_, want, _ := strings.Cut(unwrapped(report.Options{Hints: 2}, res), "Other failures")
-	first, got, _ := strings.Cut(unwrapped(report.Options{Hints: 3}, res), "Other failures")
+	_, want, _ := strings.Cut(renderUnwrapped(report.Options{Hints: 2}, res), "Other failures")
+	first, got, _ := strings.Cut(renderUnwrapped(report.Options{Hints: 3}, res), "Other failures")
 	if got != want || !strings.Contains(first, "Hint 3") {
 		t.Errorf("want three hints and then %q, got:\n%s\n%s", want, first, got)
 	}
@@ -131,7 +131,7 @@ func TestPanicWithTheSameCauseKeepsItsPlace(t *testing.T) {
 	f := res.Parts[0].Tests[0].Failure
 	f.Kind = check.Fault
 	f.Property = string(check.NoPanic)
-	out := unwrapped(report.Options{}, res)
+	out := renderUnwrapped(report.Options{}, res)
 	if report.FixFirst(res).Failure == f || !strings.Contains(out, "a panic at raft/apply.go:3 follows") {
 		t.Errorf("want the safety failure, and then the place of the panic:\n%s", out)
 	}
@@ -141,7 +141,7 @@ func TestStoppedGradingShowsNoTotals(t *testing.T) {
 	res := withCauses(7, 8)
 	res.Parts[0].Tests[0].InCourse = new(true)
 	res.Parts[1].Status, res.Parts[1].Tests = grader.Skipped, []grader.TestResult{{Status: grader.Skipped, InCourse: new(true)}}
-	out := string(show(report.Options{}, res))
+	out := string(render(report.Options{}, res))
 	if !strings.Contains(out, "FAILED  stopped after 1 of 2 tests") || strings.Contains(out, "your course") {
 		t.Errorf("want the number of tests that ran, and no count of the course's tests:\n%s", out)
 	}

@@ -10,8 +10,8 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// wide holds the ranges of runes that take two columns in a terminal.
-var wide = &unicode.RangeTable{
+// wideRunes holds the ranges of runes that take two columns in a terminal.
+var wideRunes = &unicode.RangeTable{
 	R16: []unicode.Range16{
 		{0x1100, 0x115f, 1}, {0x2e80, 0x303e, 1}, {0x3041, 0x33ff, 1}, {0x3400, 0x4dbf, 1}, {0x4e00, 0x9fff, 1},
 		{0xa000, 0xa4cf, 1}, {0xac00, 0xd7a3, 1}, {0xf900, 0xfaff, 1}, {0xfe30, 0xfe6f, 1}, {0xff00, 0xff60, 1}, {0xffe0, 0xffe6, 1},
@@ -23,7 +23,7 @@ func runeWidth(r rune) int {
 	switch {
 	case unicode.In(r, unicode.Mn, unicode.Me):
 		return 0
-	case unicode.Is(wide, r):
+	case unicode.Is(wideRunes, r):
 		return 2
 	}
 	return 1
@@ -48,8 +48,8 @@ func padLeft(s string, n int) string {
 	return strings.Repeat(" ", max(0, n-width(s))) + s
 }
 
-// cut shortens s to n columns and marks the cut with an ellipsis.
-func cut(s string, n int) string {
+// truncate shortens s to n columns and marks the cut with an ellipsis.
+func truncate(s string, n int) string {
 	if width(s) <= n {
 		return s
 	}
@@ -73,14 +73,14 @@ func wrap(s string, n int) []string {
 	var lines []string
 	for _, para := range strings.Split(s, "\n") {
 		line, w := "", 0
-		for _, word := range words(para) {
+		for _, word := range splitWords(para) {
 			ww := width(word)
 			if w > 0 && w+width(strings.TrimRight(word, " ")) > n {
 				lines = append(lines, strings.TrimRight(line, " "))
 				line, w = "", 0
 			}
 			for ww > n { // one word longer than a line
-				head := strings.TrimSuffix(cut(word, n+1), "…")
+				head := strings.TrimSuffix(truncate(word, n+1), "…")
 				lines = append(lines, head)
 				word = word[len(head):]
 				ww = width(word)
@@ -93,22 +93,22 @@ func wrap(s string, n int) []string {
 	return lines
 }
 
-// longestText limits a text from the student's program, in columns. No sentence or line of code should need more.
-const longestText = 400
+// maxTextWidth limits a text from the student's program, in columns. No sentence or line of code should need more.
+const maxTextWidth = 400
 
-// wrapSome is wrap for a text from the student's program, which can have any length.
-func wrapSome(s string, n int) []string { return wrap(cut(s, longestText), n) }
+// wrapTruncated is wrap for a text from the student's program, which can have any length.
+func wrapTruncated(s string, n int) []string { return wrap(truncate(s, maxTextWidth), n) }
 
-// words splits a line into the pieces that wrap keeps together: a word with its spaces, or a
+// splitWords splits a line into the pieces that wrap keeps together: a word with its spaces, or a
 // wide rune with the punctuation after it.
-func words(s string) []string {
+func splitWords(s string) []string {
 	var out []string
 	start, space := 0, false
 	var last rune
 	for i, r := range s {
 		breaks := space && r != ' '
-		if isWide, wasWide := unicode.Is(wide, r), unicode.Is(wide, last); (isWide || wasWide) && last != 0 && r != ' ' {
-			breaks = breaks || (!closing(r) && !opening(last))
+		if isWide, wasWide := unicode.Is(wideRunes, r), unicode.Is(wideRunes, last); (isWide || wasWide) && last != 0 && r != ' ' {
+			breaks = breaks || (!isClosingPunctuation(r) && !isOpeningPunctuation(last))
 		}
 		if breaks && i > start {
 			out = append(out, s[start:i])
@@ -122,14 +122,14 @@ func words(s string) []string {
 	return out
 }
 
-func closing(r rune) bool {
+func isClosingPunctuation(r rune) bool {
 	return strings.ContainsRune("，。、；：？！）》」』”’.,;:?!)]}", r)
 }
-func opening(r rune) bool { return strings.ContainsRune("（《「『“‘([{", r) }
+func isOpeningPunctuation(r rune) bool { return strings.ContainsRune("（《「『“‘([{", r) }
 
-// clean makes untrusted text safe to print. It can't move the cursor, change colors, or reverse
+// sanitize makes untrusted text safe to print. It can't move the cursor, change colors, or reverse
 // the writing direction.
-func clean(s string) string {
+func sanitize(s string) string {
 	var b strings.Builder
 	for i := 0; i < len(s); {
 		r, n := utf8.DecodeRuneInString(s[i:])
@@ -154,19 +154,19 @@ func clean(s string) string {
 	return b.String()
 }
 
-// clock formats a virtual time in seconds.
-func clock(t sim.Time) string {
+// formatTime formats a virtual time in seconds.
+func formatTime(t sim.Time) string {
 	return fmt.Sprintf("%d.%06d s", t/sim.Second, t%sim.Second/sim.Microsecond)
 }
 
-// number formats a number with at most two decimals.
-func number(f float64) string {
+// formatNumber formats a number with at most two decimals.
+func formatNumber(f float64) string {
 	s := strconv.FormatFloat(f, 'f', 2, 64)
 	return strings.TrimSuffix(strings.TrimRight(s, "0"), ".")
 }
 
-// shortMiddle removes the middle of a text that is wider than room.
-func shortMiddle(s string, room int) string {
+// truncateMiddle removes the middle of a text that is wider than room.
+func truncateMiddle(s string, room int) string {
 	if width(s) <= room {
 		return s
 	}

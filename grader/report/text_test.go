@@ -22,7 +22,7 @@ func TestMessagesAreComplete(t *testing.T) {
 		if en.Field(i).Kind() != reflect.String {
 			continue
 		}
-		if a, b := verbs(en.Field(i).String()), verbs(zh.Field(i).String()); !slices.Equal(a, b) {
+		if a, b := formatVerbs(en.Field(i).String()), formatVerbs(zh.Field(i).String()); !slices.Equal(a, b) {
 			t.Errorf("%s takes %v in English, %v in Chinese", name, a, b)
 		}
 	}
@@ -30,8 +30,8 @@ func TestMessagesAreComplete(t *testing.T) {
 
 var verb = regexp.MustCompile(`%(?:\[(\d+)\])?([a-z])`)
 
-// verbs returns the verbs of a format in the order of its arguments.
-func verbs(format string) []string {
+// formatVerbs returns the verbs of a format in the order of its arguments.
+func formatVerbs(format string) []string {
 	var out []string
 	for i, m := range verb.FindAllStringSubmatch(format, -1) {
 		n := i
@@ -62,7 +62,7 @@ func TestCut(t *testing.T) {
 	}{
 		{"abc", 3, "abc"}, {"abcd", 3, "ab…"}, {"领导者", 5, "领导…"}, {"领导者", 4, "领…"}, {"abc", 1, "…"}, {"abc", 0, ""}, {"abc", -1, ""},
 	} {
-		if got := cut(c.s, c.n); got != c.want {
+		if got := truncate(c.s, c.n); got != c.want {
 			t.Errorf("cut(%q, %d) = %q, expected %q", c.s, c.n, got, c.want)
 		}
 	}
@@ -86,7 +86,7 @@ func TestWrap(t *testing.T) {
 	}
 	// No line is too long, and nothing but spaces is lost.
 	err := quick.Check(func(s string, n uint8) bool {
-		s = clean(s)
+		s = sanitize(s)
 		w := int(n%60) + 10
 		var b strings.Builder
 		for _, l := range wrap(s, w) {
@@ -108,7 +108,7 @@ func TestClean(t *testing.T) {
 	for s, want := range map[string]string{
 		"a\tb\r\nc": "a    b\nc", "\x1b[31m": `\x1b[31m`, "\u202e": `\u202e`, "\xff": `\xff`, "a\u00a0b": "a b", "领导者": "领导者", "\r": `\r`,
 	} {
-		if got := clean(s); got != want {
+		if got := sanitize(s); got != want {
 			t.Errorf("clean(%q) = %q, expected %q", s, got, want)
 		}
 	}
@@ -116,7 +116,7 @@ func TestClean(t *testing.T) {
 
 func TestNumber(t *testing.T) {
 	for f, want := range map[float64]string{0: "0", 2: "2", 100: "100", 2.5: "2.5", 1.6666: "1.67", 0.10: "0.1"} {
-		if got := number(f); got != want {
+		if got := formatNumber(f); got != want {
 			t.Errorf("number(%v) = %q, expected %q", f, got, want)
 		}
 	}
@@ -127,7 +127,7 @@ func TestShortMiddleCountsColumns(t *testing.T) {
 		"abcdefghijklmnopq": "abcde...klmnopq",
 		"一二三四五六七八":          "一二...六七八",
 	} {
-		if got := shortMiddle(text, 15); got != want {
+		if got := truncateMiddle(text, 15); got != want {
 			t.Errorf("shortMiddle(%q, 15) = %q, want %q", text, got, want)
 		}
 	}

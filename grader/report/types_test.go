@@ -36,7 +36,7 @@ export type Plain =
 func TestPageTypes(t *testing.T) {
 	w := typeWriter{
 		names: map[reflect.Type]string{
-			reflect.TypeFor[about]():              "RunInfo",
+			reflect.TypeFor[runInfo]():            "RunInfo",
 			reflect.TypeFor[editor.Place]():       "CodePlace",
 			reflect.TypeFor[check.Operation]():    "ClientOperation",
 			reflect.TypeFor[diagnosis.Line]():     "CauseLine",
@@ -56,7 +56,7 @@ func TestPageTypes(t *testing.T) {
 	}
 	w.WriteString(typesHead)
 	for _, root := range []reflect.Type{
-		reflect.TypeFor[Decoded](), reflect.TypeFor[about](), reflect.TypeFor[grader.Result](), reflect.TypeFor[grader.Run](), reflect.TypeFor[grader.Outcome](),
+		reflect.TypeFor[Decoded](), reflect.TypeFor[runInfo](), reflect.TypeFor[grader.Result](), reflect.TypeFor[grader.Run](), reflect.TypeFor[grader.Outcome](),
 		reflect.TypeFor[grader.HuntResult](), reflect.TypeFor[labList](),
 		reflect.TypeFor[submission.Problem](), reflect.TypeFor[vet.Finding](), reflect.TypeFor[editor.Item](),
 		reflect.TypeFor[editor.Hover](), reflect.TypeFor[editor.Place](), reflect.TypeFor[editor.Fix](),

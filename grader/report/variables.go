@@ -8,31 +8,31 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// variables shows the student's variables at the moment of the failure: the few that say most, or all of them.
+// writeVariables shows the student's variables at the moment of the failure: the few that say most, or all of them.
 // Those that don't fit into a table with a column for each server appear only if the reader asks for them.
-func (r *Report) variables(f *grader.Failure) {
+func (r *Report) writeVariables(f *grader.Failure) {
 	if len(f.State) == 0 {
 		return
 	}
 	head := []string{""}
 	for i := range f.State[0].Values {
-		head = append(head, r.node(i, 0))
+		head = append(head, r.nodeName(i, 0))
 	}
 
 	table := [][]string{head}
 	var wide []grader.StateRow
 	for _, row := range f.State {
-		if !row.Relevant && !r.o.State {
+		if !row.Relevant && !r.opts.State {
 			continue
 		}
-		cells := []string{clean(row.Field)}
+		cells := []string{sanitize(row.Field)}
 		for _, v := range row.Values {
-			cells = append(cells, clean(v))
+			cells = append(cells, sanitize(v))
 		}
 
-		if longer := append(slices.Clip(table), cells); len(cells) == len(head) && r.fits(longer) {
+		if longer := append(slices.Clip(table), cells); len(cells) == len(head) && r.tableFits(longer) {
 			table = longer
-		} else if r.o.State || r.o.Verbose {
+		} else if r.opts.State || r.opts.Verbose {
 			wide = append(wide, row)
 		}
 	}
@@ -40,33 +40,33 @@ func (r *Report) variables(f *grader.Failure) {
 		return
 	}
 
-	r.section(r.m.variables, "")
+	r.writeSection(r.msg.variables, "")
 	if len(table) > 1 {
-		r.variableTable(table)
+		r.writeVariableTable(table)
 	}
 	for _, row := range wide {
-		r.wideVariable(row)
+		r.writeWideVariable(row)
 	}
 	if f.Ended {
-		r.text("    ", fmt.Sprintf(r.m.ended, r.node(f.Server, len(head)-1)), r.p.dim)
+		r.writeText("    ", fmt.Sprintf(r.msg.ended, r.nodeName(f.Server, len(head)-1)), r.style.dim)
 	}
 }
 
-// fits reports whether variableTable can write some rows without exceeding the report's width.
-func (r *Report) fits(rows [][]string) bool {
+// tableFits reports whether writeVariableTable can write some rows without exceeding the report's width.
+func (r *Report) tableFits(rows [][]string) bool {
 	total := 2
-	for _, w := range columns(rows) {
+	for _, w := range columnWidths(rows) {
 		total += 2 + w
 	}
-	return total <= r.o.Width
+	return total <= r.opts.Width
 }
 
-func (r *Report) variableTable(rows [][]string) {
-	w := columns(rows)
+func (r *Report) writeVariableTable(rows [][]string) {
+	w := columnWidths(rows)
 	for i, row := range rows {
-		style := r.p.plain
+		style := r.style.plain
 		if i == 0 {
-			style = r.p.dim
+			style = r.style.dim
 		}
 		line := ""
 		for k, cell := range row {
@@ -76,24 +76,24 @@ func (r *Report) variableTable(rows [][]string) {
 	}
 }
 
-// wideVariable writes each server's value on a separate line. Only Options.State shows long values in full.
-func (r *Report) wideVariable(row grader.StateRow) {
-	name := clean(row.Field)
+// writeWideVariable writes each server's value on a separate line. Only Options.State shows long values in full.
+func (r *Report) writeWideVariable(row grader.StateRow) {
+	name := sanitize(row.Field)
 	nameWidth := width(name)
-	nodeWidth := width(r.node(len(row.Values)-1, 0))
+	nodeWidth := width(r.nodeName(len(row.Values)-1, 0))
 	indent := 4 + nameWidth + 2 + nodeWidth + 2
-	room := max(r.o.Width-indent, 20)
+	room := max(r.opts.Width-indent, 20)
 
 	for i, v := range row.Values {
 		if v == "" {
 			continue
 		}
-		lines := []string{shortMiddle(clean(v), room)}
-		if r.o.State {
-			lines = wrap(clean(v), room)
+		lines := []string{truncateMiddle(sanitize(v), room)}
+		if r.opts.State {
+			lines = wrap(sanitize(v), room)
 		}
 
-		head := "    " + pad(name, nameWidth) + "  " + r.p.dim(pad(r.node(i, 0), nodeWidth)) + "  "
+		head := "    " + pad(name, nameWidth) + "  " + r.style.dim(pad(r.nodeName(i, 0), nodeWidth)) + "  "
 		for _, l := range lines {
 			r.printf("%s%s\n", head, l)
 			head = strings.Repeat(" ", indent)

@@ -73,8 +73,8 @@ func (c *Class) AddSimilar(students, evidence []string) {
 	c.Similar = append(c.Similar, s)
 }
 
-// fewPoints is the share of the points below which a student needs help.
-const fewPoints = 0.5
+// helpThreshold is the share of the points below which a student needs help.
+const helpThreshold = 0.5
 
 // ClassOf evaluates the sheets of a class.
 func ClassOf(title string, sheets []*Sheet) *Class {
@@ -89,11 +89,11 @@ func ClassOf(title string, sheets []*Sheet) *Class {
 		c.Scores[i] = Bar{Name: fmt.Sprintf("%d–%d %%", 10*i, 10*i+10)}
 	}
 	var points []float64
-	tests := make(map[string]int)
-	mistakes := make(map[string]int)
+	testIndex := make(map[string]int)
+	mistakeIndex := make(map[string]int)
 	for _, s := range sheets {
 		r := Row{Student: s.Student, Name: s.Name, Page: s.Page, Interview: s.Interview, Points: round(s.Final), Max: s.Max,
-			Verdict: s.Verdict, Reason: s.reason(), Ungraded: s.State == Ungraded}
+			Verdict: s.Verdict, Reason: s.explainPoints(), Ungraded: s.State == Ungraded}
 		c.Students = append(c.Students, r)
 		if s.Before != nil && !r.Ungraded {
 			r.Before = *s.Before
@@ -105,7 +105,7 @@ func ClassOf(title string, sheets []*Sheet) *Class {
 			}
 		}
 		// A penalty says nothing about what the student can do.
-		if s.State != Graded || max(s.Points, s.Final) < fewPoints*s.Max {
+		if s.State != Graded || max(s.Points, s.Final) < helpThreshold*s.Max {
 			c.Help = append(c.Help, r)
 		}
 		if s.State == Ungraded {
@@ -123,10 +123,10 @@ func ClassOf(title string, sheets []*Sheet) *Class {
 		keys := make(map[string]string) // of the student's mistakes, by cause
 		for i := range s.Tests {
 			t := &s.Tests[i]
-			k, ok := tests[t.ID()]
+			k, ok := testIndex[t.ID()]
 			if !ok {
 				k = len(c.Tests)
-				tests[t.ID()] = k
+				testIndex[t.ID()] = k
 				c.Tests = append(c.Tests, Bar{Name: t.ID(), Title: t.Title})
 			}
 			c.Tests[k].Of++
@@ -145,10 +145,10 @@ func ClassOf(title string, sheets []*Sheet) *Class {
 				}
 				keys[t.Cause] = key
 			}
-			k, ok = mistakes[key]
+			k, ok = mistakeIndex[key]
 			if !ok {
 				k = len(c.Mistakes)
-				mistakes[key] = k
+				mistakeIndex[key] = k
 				c.Mistakes = append(c.Mistakes, Mistake{Property: t.Property, Message: t.Message,
 					Explain: t.Hints[:min(2, len(t.Hints))]})
 			}
@@ -172,10 +172,10 @@ func ClassOf(title string, sheets []*Sheet) *Class {
 	return c
 }
 
-// reason explains the points in a line: the first problem, then the penalties and exceptions.
-func (s *Sheet) reason() string {
+// explainPoints explains the points in a line: the first problem, then the penalties and exceptions.
+func (s *Sheet) explainPoints() string {
 	var all []string
-	if problem := s.problem(); problem != "" {
+	if problem := s.firstProblem(); problem != "" {
 		all = append(all, problem)
 	}
 	if s.Final != s.Points {
@@ -187,11 +187,11 @@ func (s *Sheet) reason() string {
 	return strings.Join(all, "; ")
 }
 
-// problem returns what is wrong with a submission in a line.
-func (s *Sheet) problem() string {
+// firstProblem returns what is wrong with a submission in a line.
+func (s *Sheet) firstProblem() string {
 	if s.State != Graded {
-		say, _, _ := strings.Cut(s.brief(), "\n")
-		return short(line(say), 200)
+		firstLine, _, _ := strings.Cut(s.briefError(), "\n")
+		return truncate(safeLine(firstLine), 200)
 	}
 	for i := range s.Tests {
 		if t := &s.Tests[i]; t.Status == grader.Failed {
@@ -223,8 +223,8 @@ func (c *Class) Lecture() []Mistake {
 //go:embed class.html
 var classPage string
 
-var classTemplate = template.Must(template.New("class").Funcs(template.FuncMap{"number": number,
-	"line": line}).Parse(classPage))
+var classTemplate = template.Must(template.New("class").Funcs(template.FuncMap{"number": formatPoints,
+	"line": safeLine}).Parse(classPage))
 
 // WriteClass writes the class report as one HTML file that works offline.
 func WriteClass(w io.Writer, c *Class) error {
@@ -238,30 +238,30 @@ func WriteClass(w io.Writer, c *Class) error {
 func (c *Class) overview() string {
 	t := classTextsIn(c.Lang)
 	var b strings.Builder
-	fmt.Fprintf(&b, "%s: %s / %s. %s: %d.\n", t.Median, number(c.Median), number(c.Max), t.Full, c.Full)
+	fmt.Fprintf(&b, "%s: %s / %s. %s: %d.\n", t.Median, formatPoints(c.Median), formatPoints(c.Max), t.Full, c.Full)
 	if lecture := c.Lecture(); len(lecture) > 0 {
 		fmt.Fprintf(&b, "\n## %s\n\n", t.Lecture)
 		for _, m := range lecture {
-			fmt.Fprintf(&b, "- **%s** (%d): %s\n", inline(m.Property), len(m.Students),
-				inline(strings.Join(m.Explain, " ")))
+			fmt.Fprintf(&b, "- **%s** (%d): %s\n", escapeMarkdown(m.Property), len(m.Students),
+				escapeMarkdown(strings.Join(m.Explain, " ")))
 		}
 	}
 	if len(c.Mistakes) > 0 {
 		fmt.Fprintf(&b, "\n## %s\n\n", t.Mistakes)
-		b.WriteString(row(t.Mistake, t.Students) + row(":--", ":--"))
+		b.WriteString(tableRow(t.Mistake, t.Students) + tableRow(":--", ":--"))
 		for _, m := range c.Mistakes[:min(10, len(c.Mistakes))] {
-			b.WriteString(row(inline(m.Property+": "+short(line(m.Message), 150)), fmt.Sprintf("%d: %s",
-				len(m.Students), inline(who(m.Students)))))
+			b.WriteString(tableRow(escapeMarkdown(m.Property+": "+truncate(safeLine(m.Message), 150)), fmt.Sprintf("%d: %s",
+				len(m.Students), escapeMarkdown(listStudents(m.Students)))))
 		}
 	}
 	if len(c.Help) > 0 {
-		fmt.Fprintf(&b, "\n## %s\n\n%s\n", t.Help, inline(who(c.Help)))
+		fmt.Fprintf(&b, "\n## %s\n\n%s\n", t.Help, escapeMarkdown(listStudents(c.Help)))
 	}
 	if len(c.Similar) > 0 {
 		fmt.Fprintf(&b, "\n## %s\n\n%s\n\n", t.Similar, t.SimilarWhy)
 		for _, s := range c.Similar {
 			for _, e := range s.Evidence {
-				b.WriteString("- " + inline(e) + "\n")
+				b.WriteString("- " + escapeMarkdown(e) + "\n")
 			}
 		}
 	}
@@ -270,16 +270,16 @@ func (c *Class) overview() string {
 	}
 	if len(c.Tests) > 0 {
 		fmt.Fprintf(&b, "\n## %s\n\n", t.Tests)
-		b.WriteString(row(t.Test, t.Passed) + row(":--", "--:"))
+		b.WriteString(tableRow(t.Test, t.Passed) + tableRow(":--", "--:"))
 		for _, x := range c.Tests {
-			b.WriteString(row(inline(x.Name), fmt.Sprintf("%d/%d", x.N, x.Of)))
+			b.WriteString(tableRow(escapeMarkdown(x.Name), fmt.Sprintf("%d/%d", x.N, x.Of)))
 		}
 	}
 	return b.String()
 }
 
-// who lists at most ten students.
-func who(rows []Row) string {
+// listStudents lists at most ten students.
+func listStudents(rows []Row) string {
 	var names []string
 	for _, r := range rows[:min(10, len(rows))] {
 		names = append(names, r.Student)

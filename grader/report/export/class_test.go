@@ -10,9 +10,9 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// class returns sheets of 20 students: every fourth breaks the same property, one another, one
+// sampleClass returns sheets of 20 students: every fourth breaks the same property, one another, one
 // handed in nothing.
-func class(lang string) []*Sheet {
+func sampleClass(lang string) []*Sheet {
 	var sheets []*Sheet
 	for i := range 20 {
 		s := &Sheet{Student: fmt.Sprintf("s%02d", i), Lang: lang, Verdict: "graded", Points: 10, Max: 10,
@@ -48,7 +48,7 @@ func class(lang string) []*Sheet {
 }
 
 func TestClassReport(t *testing.T) {
-	c := ClassOf("Raft", class("en"))
+	c := ClassOf("Raft", sampleClass("en"))
 	if c.Graded != 19 || c.Full != 13 || c.Median != 10 || len(c.Mistakes) != 2 || len(c.Help) != 6 || c.Help[0].Student != "s19" {
 		t.Errorf("%+v", c)
 	}
@@ -65,9 +65,9 @@ func TestClassReport(t *testing.T) {
 		t.Errorf("%+v", c.Tests)
 	}
 	var b bytes.Buffer
-	zh := ClassOf("Raft", class("zh"))
+	zh := ClassOf("Raft", sampleClass("zh"))
 	zh.AddSimilar([]string{"s01", "s02"}, []string{"s01, s02: <same>"})
-	if err := WriteSummary(&b, zh, class("zh"), MaxSummary); err != nil {
+	if err := WriteSummary(&b, zh, sampleClass("zh"), MaxSummary); err != nil {
 		t.Fatal(err)
 	}
 	for _, want := range []string{"## 下次课值得讲解", "| p/vote | 14/19 |",
@@ -79,7 +79,7 @@ func TestClassReport(t *testing.T) {
 }
 
 func TestClassReportAfterSeveralDeadlines(t *testing.T) {
-	sheets := class("en")
+	sheets := sampleClass("en")
 	sheets[1].Final = 8
 	sheets[0].Student, sheets[4].Student = "Alves, Ana", "Brown, Ben"
 	sheets[0].Tests[0].Part, sheets[4].Tests[0].Part = "q", "q"
@@ -98,11 +98,11 @@ func checkClass(sheets ...*Sheet) error {
 	if err := WriteClass(&b, ClassOf(sheets[0].Title, sheets)); err != nil {
 		return err
 	}
-	if bad := foreign.Find(b.Bytes()); bad != nil {
+	if bad := injectedHTML.Find(b.Bytes()); bad != nil {
 		return fmt.Errorf("class report: %s", bad)
 	}
 	return nil
 }
 
-// foreign matches tags and links that the page itself doesn't have. In texts, < is escaped.
-var foreign = regexp.MustCompile(`(?i)<(script|img|iframe|link|form|object|svg|details|testcase|h1>out)|<[a-z]+ ([^>]* )?(on[a-z]+=|src=|href="https?:)`)
+// injectedHTML matches tags and links that the page itself doesn't have. In texts, < is escaped.
+var injectedHTML = regexp.MustCompile(`(?i)<(script|img|iframe|link|form|object|svg|details|testcase|h1>out)|<[a-z]+ ([^>]* )?(on[a-z]+=|src=|href="https?:)`)

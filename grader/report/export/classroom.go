@@ -42,8 +42,8 @@ func WriteClassroom(w io.Writer, s *Sheet) error {
 	hidden := 0
 	for i := range s.Tests {
 		t := &s.Tests[i]
-		x := classroomTest{Name: line(t.ID()), Status: "fail", Message: block(t.Story), Filename: line(t.File), LineNo: t.Line, Duration: t.Virtual.Milliseconds(),
-			TestCode: line("grade --run " + t.ID())}
+		x := classroomTest{Name: safeLine(t.ID()), Status: "fail", Message: safeBlock(t.Story), Filename: safeLine(t.File), LineNo: t.Line, Duration: t.Virtual.Milliseconds(),
+			TestCode: safeLine("grade --run " + t.ID())}
 		switch {
 		case t.Status == grader.Passed:
 			x.Status = "pass"
@@ -59,7 +59,7 @@ func WriteClassroom(w io.Writer, s *Sheet) error {
 			c.Status = "error"
 		}
 		if i == 0 && s.Why != "" {
-			x.Message = block(s.Why)
+			x.Message = safeBlock(s.Why)
 		}
 		if t.Hidden && s.Secret {
 			hidden++

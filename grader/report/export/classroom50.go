@@ -72,8 +72,8 @@ func WriteClassroom50(w io.Writer, s *Sheet, getenv func(string) string, committ
 	for i := range s.Tests {
 		t := &s.Tests[i]
 		sum += t.Max
-		x := classroom50Test{Name: line(t.ID()), Passed: t.Status == grader.Passed,
-			MaxScore: int(math.Round(sum)) - c.MaxScore, Output: block(t.Story)}
+		x := classroom50Test{Name: safeLine(t.ID()), Passed: t.Status == grader.Passed,
+			MaxScore: int(math.Round(sum)) - c.MaxScore, Output: safeBlock(t.Story)}
 		if x.Passed {
 			x.Score = x.MaxScore
 			x.Output = ""
@@ -81,7 +81,7 @@ func WriteClassroom50(w io.Writer, s *Sheet, getenv func(string) string, committ
 			x.Score = min(int(t.Points), x.MaxScore)
 		}
 		if i == 0 && s.Why != "" {
-			x.Output = block(s.Why)
+			x.Output = safeBlock(s.Why)
 		}
 		c.Score += x.Score
 		c.MaxScore += x.MaxScore

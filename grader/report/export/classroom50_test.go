@@ -13,17 +13,17 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-var runner50 = map[string]string{
+var classroom50Env = map[string]string{
 	"CLASSROOM": "cs101", "ASSIGNMENT": "raft", "USERNAME": "ada", "SUBMISSION_TAG": "submit/20261001T194000Z-4f2a91c",
 	"COMMIT_URL": "https://github.com/o/r/commit/4f2a91c", "RELEASE_URL": "https://github.com/o/r/releases/tag/x",
 }
 
-func get50(name string) string { return runner50[name] }
+func getClassroom50Env(name string) string { return classroom50Env[name] }
 
 // The rules of classroom50/result/v1, also those that its JSON schema can't express.
 func checkClassroom50(s *Sheet) error {
 	var b bytes.Buffer
-	err := WriteClassroom50(&b, s, get50, time.Date(2026, 10, 1, 21, 40, 0, 0, time.FixedZone("", 7200)))
+	err := WriteClassroom50(&b, s, getClassroom50Env, time.Date(2026, 10, 1, 21, 40, 0, 0, time.FixedZone("", 7200)))
 	if s.State == Ungraded {
 		if !errors.Is(err, ErrUngraded) || b.Len() > 0 {
 			return fmt.Errorf("classroom50: %v, %s", err, b.String())
@@ -49,7 +49,7 @@ func checkClassroom50(s *Sheet) error {
 	if err := json.Unmarshal(b.Bytes(), &r); err != nil { // a fraction is an error too
 		return fmt.Errorf("classroom50: %w\n%.500s", err, b.String())
 	}
-	if r.Schema != "classroom50/result/v1" || r.Datetime != "2026-10-01T19:40:00Z" || r.Type != "individual" || r.Review != runner50["COMMIT_URL"] {
+	if r.Schema != "classroom50/result/v1" || r.Datetime != "2026-10-01T19:40:00Z" || r.Type != "individual" || r.Review != classroom50Env["COMMIT_URL"] {
 		return fmt.Errorf("classroom50: %.500s", b.String())
 	}
 	if r.Score > r.MaxScore || float64(r.MaxScore) != s.Max || len(r.Tests) != len(s.Tests) {
@@ -74,7 +74,7 @@ func TestClassroom50Scores(t *testing.T) {
 		s.Tests = append(s.Tests, x)
 	}
 	var b bytes.Buffer
-	if err := WriteClassroom50(&b, s, get50, time.Time{}); err != nil {
+	if err := WriteClassroom50(&b, s, getClassroom50Env, time.Time{}); err != nil {
 		t.Fatal(err)
 	}
 	if !regexp.MustCompile(`"score": 3,\s+"max-score": 5,\s+"tests"`).Match(b.Bytes()) {

@@ -30,8 +30,8 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// hostile are texts that a submission may bring into a report.
-var hostile = []string{
+// hostileTexts are texts that a submission may bring into a report.
+var hostileTexts = []string{
 	"plain", "", "\x00\x01\x1b[31mred", "a\r\nb\nc", "::error file=x::forged", "\n::set-output name=a::b", "##[error]old", "%0A::error::x",
 	"]]>", "<script>alert(1)</script>", "</failure><testcase/>", "&amp;&#0;", "a|b||c\\|d", "`x` ```\n# heading\n``````", "~~~", "</details><h1>out",
 	"[link](https://evil.example) <https://evil.example> https://evil.example www.evil.example a@evil.example", "![x](https://evil.example/x.png)",
@@ -69,9 +69,9 @@ func sheetOf(s string, state State) *Sheet {
 // says just what the sheet says.
 func TestFormatsHoldHostileTexts(t *testing.T) {
 	c := newChecker(t)
-	for _, s := range hostile {
+	for _, s := range hostileTexts {
 		for _, state := range []State{Graded, Rejected, Ungraded} {
-			if err := c.all(sheetOf(s, state)); err != nil {
+			if err := c.checkAllFormats(sheetOf(s, state)); err != nil {
 				t.Errorf("%.60q, state %d: %v", s, state, err)
 			}
 		}
@@ -79,7 +79,7 @@ func TestFormatsHoldHostileTexts(t *testing.T) {
 }
 
 func FuzzFormats(f *testing.F) {
-	for _, s := range hostile {
+	for _, s := range hostileTexts {
 		if len(s) < 1000 {
 			f.Add(s)
 		}
@@ -87,7 +87,7 @@ func FuzzFormats(f *testing.F) {
 	c := newChecker(f)
 	f.Fuzz(func(t *testing.T, s string) {
 		for _, state := range []State{Graded, Rejected} {
-			if err := c.all(sheetOf(s, state)); err != nil {
+			if err := c.checkAllFormats(sheetOf(s, state)); err != nil {
 				t.Fatalf("state %d: %v", state, err)
 			}
 		}
@@ -98,7 +98,7 @@ type checker struct{ junit *schema }
 
 func newChecker(t testing.TB) *checker { return &checker{readSchema(t)} }
 
-func (c *checker) all(s *Sheet) error {
+func (c *checker) checkAllFormats(s *Sheet) error {
 	student := *s
 	student.Student = "ann " + s.Title
 	for _, check := range []func() error{
@@ -187,17 +187,17 @@ func checkGradescope(s *Sheet) error {
 		return fmt.Errorf("gradescope: %w", err)
 	}
 	rule := map[string]func(any) bool{
-		"score": isNumber, "execution_time": isNumber, "output": isText, "output_format": in("text", "html", "simple_format", "md", "ansi"),
-		"test_output_format": in("text", "html", "simple_format", "md", "ansi"), "test_name_format": in("text", "html", "simple_format", "md", "ansi"),
-		"visibility": in("hidden", "after_due_date", "after_published", "visible"), "stdout_visibility": in("hidden", "after_due_date", "after_published", "visible"),
+		"score": isNumber, "execution_time": isNumber, "output": isText, "output_format": isOneOf("text", "html", "simple_format", "md", "ansi"),
+		"test_output_format": isOneOf("text", "html", "simple_format", "md", "ansi"), "test_name_format": isOneOf("text", "html", "simple_format", "md", "ansi"),
+		"visibility": isOneOf("hidden", "after_due_date", "after_published", "visible"), "stdout_visibility": isOneOf("hidden", "after_due_date", "after_published", "visible"),
 		"extra_data": isObject, "tests": isList, "leaderboard": isList,
 	}
-	if err := obeys(got, rule, "score"); err != nil {
+	if err := checkFields(got, rule, "score"); err != nil {
 		return fmt.Errorf("gradescope: %w", err)
 	}
 	testRule := map[string]func(any) bool{
-		"score": isNumber, "max_score": isNumber, "status": in("passed", "failed"), "name": isText, "name_format": in("text"), "number": isText, "output": isText,
-		"output_format": in("text"), "tags": isList, "visibility": in("hidden", "after_due_date", "after_published", "visible"), "extra_data": isObject,
+		"score": isNumber, "max_score": isNumber, "status": isOneOf("passed", "failed"), "name": isText, "name_format": isOneOf("text"), "number": isText, "output": isText,
+		"output_format": isOneOf("text"), "tags": isList, "visibility": isOneOf("hidden", "after_due_date", "after_published", "visible"), "extra_data": isObject,
 	}
 	tests := got["tests"].([]any)
 	if len(tests) != len(s.Tests) {
@@ -205,7 +205,7 @@ func checkGradescope(s *Sheet) error {
 	}
 	for i, x := range tests {
 		m := x.(map[string]any)
-		if err := obeys(m, testRule, "score", "max_score", "status", "name", "number", "visibility"); err != nil {
+		if err := checkFields(m, testRule, "score", "max_score", "status", "name", "number", "visibility"); err != nil {
 			return fmt.Errorf("gradescope: test %d: %w", i, err)
 		}
 		if later := m["visibility"] == "after_due_date"; later != s.Tests[i].Hidden {
@@ -225,12 +225,12 @@ func isNumber(v any) bool { f, ok := v.(float64); return ok && !math.IsNaN(f) &&
 func isText(v any) bool   { _, ok := v.(string); return ok }
 func isObject(v any) bool { _, ok := v.(map[string]any); return ok }
 func isList(v any) bool   { _, ok := v.([]any); return ok }
-func in(words ...string) func(any) bool {
+func isOneOf(words ...string) func(any) bool {
 	return func(v any) bool { s, ok := v.(string); return ok && slices.Contains(words, s) }
 }
 
-// obeys checks an object's fields: none unknown, each of its kind, the needed there.
-func obeys(m map[string]any, rule map[string]func(any) bool, need ...string) error {
+// checkFields checks an object's fields: none unknown, each of its kind, the needed there.
+func checkFields(m map[string]any, rule map[string]func(any) bool, need ...string) error {
 	for k, v := range m {
 		if rule[k] == nil {
 			return fmt.Errorf("there is no field %q", k)
@@ -262,7 +262,7 @@ func checkClassroom(s *Sheet) error {
 	if err := json.Unmarshal(b, &got); err != nil {
 		return fmt.Errorf("classroom: %w", err)
 	}
-	if err := obeys(got, map[string]func(any) bool{"version": isNumber, "status": in("pass", "fail", "error"), "max_score": isNumber, "tests": isList},
+	if err := checkFields(got, map[string]func(any) bool{"version": isNumber, "status": isOneOf("pass", "fail", "error"), "max_score": isNumber, "tests": isList},
 		"version", "status", "max_score", "tests"); err != nil {
 		return fmt.Errorf("classroom: %w", err)
 	}
@@ -270,8 +270,8 @@ func checkClassroom(s *Sheet) error {
 	passed, sum := 0.0, 0.0
 	for _, x := range tests {
 		m := x.(map[string]any)
-		if err := obeys(m, map[string]func(any) bool{
-			"name": isText, "status": in("pass", "fail", "error"), "score": isNumber, "message": isText, "test_code": isText, "filename": isText, "line_no": isNumber, "duration": isNumber,
+		if err := checkFields(m, map[string]func(any) bool{
+			"name": isText, "status": isOneOf("pass", "fail", "error"), "score": isNumber, "message": isText, "test_code": isText, "filename": isText, "line_no": isNumber, "duration": isNumber,
 		}, "name", "status", "score", "message", "test_code", "filename", "line_no", "duration"); err != nil {
 			return fmt.Errorf("classroom: %w", err)
 		}
@@ -369,13 +369,13 @@ func readCommand(l string) (*command, bool) {
 
 // What is escaped comes back whole.
 func TestAnnotationsComeBack(t *testing.T) {
-	for _, s := range hostile {
+	for _, s := range hostileTexts {
 		if len(s) > 150 {
 			continue
 		}
 		a := annotation{level: "error", title: s, message: s, file: "lab/" + s, line: 3}
 		c, ok := readCommand(strings.TrimSuffix(a.command(), "\n"))
-		if !ok || c.data != plain(s) || c.props["file"] != line("lab/"+s) || c.props["title"] != line(s) {
+		if !ok || c.data != sanitize(s) || c.props["file"] != safeLine("lab/"+s) || c.props["title"] != safeLine(s) {
 			t.Errorf("%q came back as %+v", s, c)
 		}
 	}
@@ -541,7 +541,7 @@ func TestJUnitByXmllint(t *testing.T) {
 	if err != nil {
 		t.Skip("no xmllint here")
 	}
-	for _, s := range hostile {
+	for _, s := range hostileTexts {
 		var b bytes.Buffer
 		if err := WriteJUnit(&b, s, []*Sheet{sheetOf(s, Graded), sheetOf(s, Rejected)}); err != nil {
 			t.Fatal(err)

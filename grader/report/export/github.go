@@ -21,7 +21,7 @@ func WriteAnnotations(w io.Writer, dir string, sheets []*Sheet) error {
 		if len(sheets) == 1 && s.Student == "" {
 			list = append(list, s.annotations(dir)...)
 		} else if s.State != Graded {
-			a := annotation{level: "warning", title: s.Student + ": " + s.Verdict, message: s.brief()}
+			a := annotation{level: "warning", title: s.Student + ": " + s.Verdict, message: s.briefError()}
 			if s.State == Ungraded {
 				a.level = "error"
 			}
@@ -30,17 +30,17 @@ func WriteAnnotations(w io.Writer, dir string, sheets []*Sheet) error {
 	}
 	var b strings.Builder
 	for _, level := range []string{"error", "warning", "notice"} {
-		var of []annotation
+		var ofLevel []annotation
 		for _, a := range list {
 			if a.level == level {
-				of = append(of, a)
+				ofLevel = append(ofLevel, a)
 			}
 		}
-		if n := len(of); n > maxAnnotations {
+		if n := len(ofLevel); n > maxAnnotations {
 			more := fmt.Sprintf(messagesIn(sheets[0].Lang).annotationsMore, n-maxAnnotations+1)
-			of = append(of[:maxAnnotations-1:maxAnnotations-1], annotation{level: level, message: more})
+			ofLevel = append(ofLevel[:maxAnnotations-1:maxAnnotations-1], annotation{level: level, message: more})
 		}
-		for _, a := range of {
+		for _, a := range ofLevel {
 			b.WriteString(a.command())
 		}
 	}
@@ -84,7 +84,7 @@ func (s *Sheet) annotations(dir string) []annotation {
 		list = append(list, a)
 	}
 	for _, advice := range s.Further {
-		list = append(list, annotation{level: "warning", title: messagesIn(s.Lang).further, message: advice})
+		list = append(list, annotation{level: "warning", title: messagesIn(s.Lang).extraHead, message: advice})
 	}
 	heading, _, _ := strings.Cut(s.heading(), "\n")
 	if s.Tally != "" {
@@ -109,15 +109,15 @@ func (a *annotation) command() string {
 			props = append(props, name+"="+escapeProperty(value))
 		}
 	}
-	add("file", line(a.file))
+	add("file", safeLine(a.file))
 	if a.file != "" && a.line > 0 {
 		add("line", fmt.Sprint(a.line))
 		if a.column > 0 {
 			add("col", fmt.Sprint(a.column))
 		}
 	}
-	add("title", short(line(a.title), 200))
-	return "::" + a.level + " " + strings.Join(props, ",") + "::" + escapeData(short(plain(a.message), 4<<10)) + "\n"
+	add("title", truncate(safeLine(a.title), 200))
+	return "::" + a.level + " " + strings.Join(props, ",") + "::" + escapeData(truncate(sanitize(a.message), 4<<10)) + "\n"
 }
 
 var (
@@ -138,16 +138,16 @@ func WriteSummary(w io.Writer, c *Class, sheets []*Sheet, room int) error {
 		return sheets[0].writeMarkdown(w, room)
 	}
 	m := messagesIn(c.Lang)
-	p := &page{room: room, tail: "\n" + m.tooLong + "\n"}
-	p.put("# " + inline(c.Title) + "\n\n" + fmt.Sprintf(m.students, len(sheets)) + "\n\n")
+	p := &limitedPage{maxBytes: room, truncationNote: "\n" + m.tooLong + "\n"}
+	p.put("# " + escapeMarkdown(c.Title) + "\n\n" + fmt.Sprintf(m.students, len(sheets)) + "\n\n")
 	p.put(c.overview() + "\n## " + classTextsIn(c.Lang).All + "\n\n")
-	p.put(row(m.student, m.verdict, m.pointsHead, m.result) + row(":--", ":--", "--:", ":--"))
+	p.put(tableRow(m.student, m.verdict, m.pointsHead, m.result) + tableRow(":--", ":--", "--:", ":--"))
 	for _, s := range sheets {
-		points := number(s.Final) + " / " + number(s.Max)
+		points := formatPoints(s.Final) + " / " + formatPoints(s.Max)
 		if s.State == Ungraded {
 			points = ""
 		}
-		p.put(row(inline(s.Student), inline(s.Verdict), points, inline(s.reason())))
+		p.put(tableRow(escapeMarkdown(s.Student), escapeMarkdown(s.Verdict), points, escapeMarkdown(s.explainPoints())))
 	}
 	return p.write(w)
 }

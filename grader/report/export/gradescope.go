@@ -48,26 +48,26 @@ func WriteGradescope(w io.Writer, s *Sheet) error {
 	}
 	m := messagesIn(s.Lang)
 	g := gradescope{
-		Score: s.Final, Output: block(s.heading() + s.furtherAdvice() + strings.TrimRight("\n"+s.races(), "\n")), OutputFormat: "text", TestOutputFormat: "text", TestNameFormat: "text",
+		Score: s.Final, Output: safeBlock(s.heading() + s.extraTestAdvice() + strings.TrimRight("\n"+s.formatRaces(), "\n")), OutputFormat: "text", TestOutputFormat: "text", TestNameFormat: "text",
 		Visibility: "visible", StdoutVisibility: "hidden", ExtraData: map[string]string{}, Tests: []gradescopeTest{},
 	}
 	for _, f := range s.Facts {
-		g.ExtraData[line(f.Name)] = line(f.Value)
+		g.ExtraData[safeLine(f.Name)] = safeLine(f.Value)
 	}
-	part, i, k := "", 0, 0
+	part, partNumber, testNumber := "", 0, 0
 	for n := range s.Tests {
 		t := &s.Tests[n]
 		if t.Part != part {
-			part, i, k = t.Part, i+1, 0
+			part, partNumber, testNumber = t.Part, partNumber+1, 0
 		}
-		k++
-		x := gradescopeTest{Score: t.Points, MaxScore: t.Max, Status: "failed", Name: line(t.ID() + ": " + t.Title),
-			Number: fmt.Sprintf("%d.%d", i, k), Output: block(t.Story), Tags: []string{line(t.Part)}, Visibility: "visible"}
+		testNumber++
+		x := gradescopeTest{Score: t.Points, MaxScore: t.Max, Status: "failed", Name: safeLine(t.ID() + ": " + t.Title),
+			Number: fmt.Sprintf("%d.%d", partNumber, testNumber), Output: safeBlock(t.Story), Tags: []string{safeLine(t.Part)}, Visibility: "visible"}
 		switch {
 		case t.Status == grader.Passed:
-			x.Status, x.Output = "passed", strings.TrimSpace(block(m.ok+"\n"+strings.Join(t.Advice, "\n")))
+			x.Status, x.Output = "passed", strings.TrimSpace(safeBlock(m.ok+"\n"+strings.Join(t.Advice, "\n")))
 		case t.Story == "":
-			x.Output = line(s.Verdict)
+			x.Output = safeLine(s.Verdict)
 		}
 		if t.Hidden && s.Secret {
 			x.Visibility = "after_due_date"
@@ -85,7 +85,7 @@ func (s *Sheet) heading() string {
 	out := s.Verdict
 	hidden := 0
 	if s.Secret {
-		hidden = s.hidden()
+		hidden = s.countHidden()
 	}
 	switch {
 	case s.State == Graded && hidden > 0: // any sum would tell how the hidden tests ended
@@ -97,12 +97,12 @@ func (s *Sheet) heading() string {
 		}
 		return strings.TrimSpace(fmt.Sprintf(m.someHidden, passed, len(s.Tests)-hidden, hidden) + "\n" + s.Tally)
 	case s.LateDays > 0:
-		out = fmt.Sprintf(m.points, number(s.Final), number(s.Max)) + " (" + LateDeduction(s.Points, s.LateDays).In(s.Lang) + ")"
+		out = fmt.Sprintf(m.points, formatPoints(s.Final), formatPoints(s.Max)) + " (" + LateDeduction(s.Points, s.LateDays).In(s.Lang) + ")"
 	case s.State == Graded:
 		if n := s.Passed(); n == len(s.Tests) {
-			out = fmt.Sprintf(m.allPassed, n, number(s.Points), number(s.Max))
+			out = fmt.Sprintf(m.allPassed, n, formatPoints(s.Points), formatPoints(s.Max))
 		} else {
-			out = fmt.Sprintf(m.someFailed, len(s.Tests)-n, len(s.Tests), number(s.Points), number(s.Max))
+			out = fmt.Sprintf(m.someFailed, len(s.Tests)-n, len(s.Tests), formatPoints(s.Points), formatPoints(s.Max))
 		}
 	}
 	out = strings.Join(append([]string{out}, s.Steps...), "\n")
@@ -115,16 +115,16 @@ func (s *Sheet) heading() string {
 	return out
 }
 
-// furtherAdvice returns a paragraph with s.Further, or "".
-func (s *Sheet) furtherAdvice() string {
+// extraTestAdvice returns a paragraph with s.Further, or "".
+func (s *Sheet) extraTestAdvice() string {
 	if len(s.Further) == 0 {
 		return ""
 	}
-	return "\n\n" + messagesIn(s.Lang).further + "\n" + strings.Join(s.Further, "\n")
+	return "\n\n" + messagesIn(s.Lang).extraHead + "\n" + strings.Join(s.Further, "\n")
 }
 
-// hidden returns how many tests students can't see before the deadline.
-func (s *Sheet) hidden() int {
+// countHidden returns how many tests students can't see before the deadline.
+func (s *Sheet) countHidden() int {
 	n := 0
 	for i := range s.Tests {
 		if s.Tests[i].Hidden {

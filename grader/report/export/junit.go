@@ -64,7 +64,7 @@ type (
 // Otherwise, each student is a suite. The file contains hidden tests, because it is for the
 // instructor.
 func WriteJUnit(w io.Writer, name string, sheets []*Sheet) error {
-	all := &suites{Name: line(name)}
+	all := &suites{Name: safeLine(name)}
 	for _, s := range sheets {
 		for _, one := range s.suites() {
 			all.Tests += one.Tests
@@ -78,7 +78,7 @@ func WriteJUnit(w io.Writer, name string, sheets []*Sheet) error {
 	for _, one := range all.Suites {
 		total += one.seconds
 	}
-	all.Time = inSeconds(total)
+	all.Time = formatSeconds(total)
 	if _, err := io.WriteString(w, xml.Header); err != nil {
 		return err
 	}
@@ -91,27 +91,27 @@ func WriteJUnit(w io.Writer, name string, sheets []*Sheet) error {
 	return err
 }
 
-func inSeconds(f float64) string { return fmt.Sprintf("%.3f", f) }
+func formatSeconds(f float64) string { return fmt.Sprintf("%.3f", f) }
 
 func (s *Sheet) suites() []*suite {
 	var out []*suite
-	var at *suite
+	var current *suite
 	begin := func(name string) {
-		at = &suite{Name: line(name), Time: inSeconds(0)}
+		current = &suite{Name: safeLine(name), Time: formatSeconds(0)}
 		if len(out) == 0 {
-			at.Properties = s.properties()
+			current.Properties = s.properties()
 		}
-		out = append(out, at)
+		out = append(out, current)
 	}
 	if (s.State != Graded && len(s.Tests) == 0) || s.Student != "" {
 		begin(s.name())
 	}
 	if s.State != Graded { // one case says why, the tests are skipped
-		if at == nil {
+		if current == nil {
 			begin(s.name())
 		}
-		at.add(testcase{Name: line(s.Verdict), Class: line(s.name()), Time: inSeconds(0),
-			Error: &problem{line(s.brief()), line(s.Verdict), block(s.Why)}})
+		current.add(testcase{Name: safeLine(s.Verdict), Class: safeLine(s.name()), Time: formatSeconds(0),
+			Error: &problem{safeLine(s.briefError()), safeLine(s.Verdict), safeBlock(s.Why)}})
 	}
 	part := ""
 	for i := range s.Tests {
@@ -124,18 +124,18 @@ func (s *Sheet) suites() []*suite {
 		if s.Student != "" {
 			class = s.Student + "." + t.Part
 		}
-		c := testcase{Name: line(t.Name), Class: line(class), Time: inSeconds(t.Virtual.Seconds()), File: line(t.File), Line: t.Line}
+		c := testcase{Name: safeLine(t.Name), Class: safeLine(class), Time: formatSeconds(t.Virtual.Seconds()), File: safeLine(t.File), Line: t.Line}
 		switch {
 		case t.Status == grader.Passed:
 		case s.State != Graded && t.Story == "", t.Status == grader.Skipped:
-			c.Skipped = &skipped{line(s.Verdict)}
+			c.Skipped = &skipped{safeLine(s.Verdict)}
 		case t.Kind == check.Engine || t.Status == grader.NotGraded:
-			c.Error = &problem{line(t.Message), line(t.Property), block(t.Story)}
+			c.Error = &problem{safeLine(t.Message), safeLine(t.Property), safeBlock(t.Story)}
 		default:
-			c.Failure = &problem{line(t.Message), line(t.Property), block(t.Story)}
+			c.Failure = &problem{safeLine(t.Message), safeLine(t.Property), safeBlock(t.Story)}
 		}
-		at.seconds += t.Virtual.Seconds()
-		at.add(c)
+		current.seconds += t.Virtual.Seconds()
+		current.add(c)
 	}
 	return out
 }
@@ -151,7 +151,7 @@ func (x *suite) add(c testcase) {
 	case c.Skipped != nil:
 		x.Skipped++
 	}
-	x.Time = inSeconds(x.seconds)
+	x.Time = formatSeconds(x.seconds)
 }
 
 // name returns the student, or the title if there is none.
@@ -162,8 +162,8 @@ func (s *Sheet) name() string {
 	return s.Title
 }
 
-// brief returns in one line why there is no result.
-func (s *Sheet) brief() string {
+// briefError returns in one line why there is no result.
+func (s *Sheet) briefError() string {
 	if len(s.Where) > 0 {
 		return s.Where[0].Message
 	}
@@ -171,12 +171,12 @@ func (s *Sheet) brief() string {
 }
 
 func (s *Sheet) properties() *properties {
-	p := &properties{[]property{{"points", number(s.Points)}, {"max", number(s.Max)}}}
+	p := &properties{[]property{{"points", formatPoints(s.Points)}, {"max", formatPoints(s.Max)}}}
 	if s.LateDays > 0 {
-		p.Property = append(p.Property, property{"lateDays", fmt.Sprint(s.LateDays)}, property{"final", number(s.Final)})
+		p.Property = append(p.Property, property{"lateDays", fmt.Sprint(s.LateDays)}, property{"final", formatPoints(s.Final)})
 	}
 	for _, f := range s.Facts {
-		p.Property = append(p.Property, property{line(f.Name), line(f.Value)})
+		p.Property = append(p.Property, property{safeLine(f.Name), safeLine(f.Value)})
 	}
 	return p
 }

@@ -19,73 +19,73 @@ func WriteMarkdown(w io.Writer, s *Sheet) error { return s.writeMarkdown(w, maxM
 
 func (s *Sheet) writeMarkdown(w io.Writer, room int) error {
 	m := messagesIn(s.Lang)
-	p := &page{room: room, tail: "\n" + m.tooLong + "\n"}
+	p := &limitedPage{maxBytes: room, truncationNote: "\n" + m.tooLong + "\n"}
 	head := m.feedback
 	if s.Student != "" {
-		head = fmt.Sprintf(m.of, s.Student)
+		head = fmt.Sprintf(m.feedbackFor, s.Student)
 	}
-	p.put("# " + inline(head) + "\n\n")
+	p.put("# " + escapeMarkdown(head) + "\n\n")
 	if s.State != Ungraded {
-		p.put("**" + fmt.Sprintf(m.points, number(s.Final), number(s.Max)) + "**")
+		p.put("**" + fmt.Sprintf(m.points, formatPoints(s.Final), formatPoints(s.Max)) + "**")
 		if s.LateDays > 0 {
 			p.put(" (" + LateDeduction(s.Points, s.LateDays).In(s.Lang) + ")")
 		}
 		p.put("\n\n")
 		for _, step := range s.Steps {
-			p.put(inline(step) + "\n\n")
+			p.put(escapeMarkdown(step) + "\n\n")
 		}
 	}
 	if s.State != Graded {
-		p.put("**" + inline(s.Verdict) + "**\n\n" + fence(s.Why))
+		p.put("**" + escapeMarkdown(s.Verdict) + "**\n\n" + codeBlock(s.Why))
 		return p.write(w)
 	}
-	s.parts(p, m)
+	s.writeParts(p, m)
 	failures := s.failures()
 	if len(failures) > 0 {
 		first := failures[0][0]
-		p.put("\n## " + inline(first.ID()+": "+first.Property) + "\n\n")
-		if names := ids(failures[0]); len(names) > 1 {
-			p.put(inline(report.SameReason(names, s.Lang)) + "\n\n")
+		p.put("\n## " + escapeMarkdown(first.ID()+": "+first.Property) + "\n\n")
+		if names := testIDs(failures[0]); len(names) > 1 {
+			p.put(escapeMarkdown(report.SameReason(names, s.Lang)) + "\n\n")
 		}
-		p.put(first.tell())
+		p.put(first.formatFailure())
 	}
 	if len(failures) > 1 {
-		p.put("\n## " + m.others + "\n\n" + row(m.failure, m.tests) + row(":--", ":--"))
+		p.put("\n## " + m.others + "\n\n" + tableRow(m.failure, m.tests) + tableRow(":--", ":--"))
 		for _, tests := range failures[1:] {
-			say := line(tests[0].Property + ": " + tests[0].Message)
-			p.put(row(inline(short(say, 200)), inline(report.TestNames(ids(tests), s.Lang))))
+			summary := safeLine(tests[0].Property + ": " + tests[0].Message)
+			p.put(tableRow(escapeMarkdown(truncate(summary, 200)), escapeMarkdown(report.TestNames(testIDs(tests), s.Lang))))
 		}
 	}
 	if len(s.Further) > 0 {
-		p.put("\n## " + m.further + "\n\n")
+		p.put("\n## " + m.extraHead + "\n\n")
 		for _, advice := range s.Further {
-			p.put("- " + inline(advice) + "\n")
+			p.put("- " + escapeMarkdown(advice) + "\n")
 		}
 	}
 	if len(s.Facts) > 0 {
-		facts := "\n<details><summary>" + html.EscapeString(m.repeat) + "</summary>\n\n" + row("", "") + row(":--", ":--")
+		facts := "\n<details><summary>" + html.EscapeString(m.repeat) + "</summary>\n\n" + tableRow("", "") + tableRow(":--", ":--")
 		for _, f := range s.Facts {
-			facts += row(inline(f.Name), inline(f.Value))
+			facts += tableRow(escapeMarkdown(f.Name), escapeMarkdown(f.Value))
 		}
 		p.put(facts + "\n</details>\n")
 	}
 	return p.write(w)
 }
 
-// tell writes a failure under its own heading, without repeating what the heading says.
-func (t *Test) tell() string {
+// formatFailure writes a failure under its own heading, without repeating what the heading says.
+func (t *Test) formatFailure() string {
 	story := strings.TrimLeft(t.Story, "\n")
 	if head, rest, _ := strings.Cut(story, "\n"); strings.Contains(head, " "+t.ID()+" ") {
 		story = strings.TrimLeft(rest, "\n")
 	}
 	if strings.Contains(strings.Join(strings.Fields(story), " "), strings.Join(strings.Fields(t.Message), " ")) {
-		return fence(story)
+		return codeBlock(story)
 	}
-	return inline(t.Message) + "\n\n" + fence(story)
+	return escapeMarkdown(t.Message) + "\n\n" + codeBlock(story)
 }
 
-// parts writes the table of parts.
-func (s *Sheet) parts(p *page, m *messages) {
+// writeParts writes the table of parts.
+func (s *Sheet) writeParts(p *limitedPage, m *messages) {
 	type sum struct {
 		name            string
 		good, all, hide int
@@ -108,29 +108,29 @@ func (s *Sheet) parts(p *page, m *messages) {
 		}
 		x.points, x.max = round(x.points+t.Points), round(x.max+t.Max)
 	}
-	p.put(row(m.part, m.tests, m.pointsHead) + row(":--", "--:", "--:"))
+	p.put(tableRow(m.part, m.tests, m.pointsHead) + tableRow(":--", "--:", "--:"))
 	for _, x := range parts {
 		if x.all > 0 {
-			p.put(row(inline(x.name), fmt.Sprintf("%d/%d", x.good, x.all), number(x.points)+"/"+number(x.max)))
+			p.put(tableRow(escapeMarkdown(x.name), fmt.Sprintf("%d/%d", x.good, x.all), formatPoints(x.points)+"/"+formatPoints(x.max)))
 		}
 	}
 	if s.Tally != "" {
-		p.put("\n" + inline(s.Tally) + "\n")
+		p.put("\n" + escapeMarkdown(s.Tally) + "\n")
 	}
 	for _, t := range s.Tests {
 		if len(t.Advice) > 0 && !(t.Hidden && s.Secret) {
-			p.put("\n" + inline(t.ID()+": "+strings.Join(t.Advice, " ")) + "\n")
+			p.put("\n" + escapeMarkdown(t.ID()+": "+strings.Join(t.Advice, " ")) + "\n")
 		}
 	}
-	if races := s.races(); races != "" {
-		p.put("\n" + fence(strings.Trim(races, "\n")))
+	if races := s.formatRaces(); races != "" {
+		p.put("\n" + codeBlock(strings.Trim(races, "\n")))
 	}
-	if n := s.hidden(); n > 0 && s.Secret {
+	if n := s.countHidden(); n > 0 && s.Secret {
 		p.put("\n" + fmt.Sprintf(m.hidden, n) + "\n")
 	}
 }
 
-func ids(tests []*Test) []string {
+func testIDs(tests []*Test) []string {
 	out := make([]string, len(tests))
 	for i, t := range tests {
 		out[i] = t.ID()
@@ -138,13 +138,13 @@ func ids(tests []*Test) []string {
 	return out
 }
 
-// row returns a table row. Its cells are already Markdown.
-func row(cells ...string) string { return "| " + strings.Join(cells, " | ") + " |\n" }
+// tableRow returns a table row. Its cells are already Markdown.
+func tableRow(cells ...string) string { return "| " + strings.Join(cells, " | ") + " |\n" }
 
-// inline escapes text for a line of Markdown. Each character stands for itself, and nothing
+// escapeMarkdown escapes text for a line of Markdown. Each character stands for itself, and nothing
 // becomes a link.
-func inline(s string) string {
-	s = line(s)
+func escapeMarkdown(s string) string {
+	s = safeLine(s)
 	var b strings.Builder
 	digits := true // so far: "1." would begin a list
 	for i, r := range s {
@@ -162,9 +162,9 @@ func inline(s string) string {
 	return b.String()
 }
 
-// fence returns text in a code block that the text can't close.
-func fence(s string) string {
-	s = strings.TrimRight(block(s), "\n")
+// codeBlock returns text in a code block that the text can't close.
+func codeBlock(s string) string {
+	s = strings.TrimRight(safeBlock(s), "\n")
 	run, longest := 0, 2
 	for i := range len(s) {
 		if s[i] == '`' {
@@ -178,26 +178,26 @@ func fence(s string) string {
 	return f + "text\n" + s + "\n" + f + "\n"
 }
 
-// page collects pieces of Markdown up to a number of bytes. It leaves out what doesn't fit, and
+// limitedPage collects pieces of Markdown up to a number of bytes. It leaves out what doesn't fit, and
 // adds a note.
-type page struct {
-	b    strings.Builder
-	room int
-	tail string
-	full bool
+type limitedPage struct {
+	b              strings.Builder
+	maxBytes       int
+	truncationNote string
+	full           bool
 }
 
-func (p *page) put(piece string) {
-	if p.full || p.b.Len()+len(piece)+len(p.tail) > p.room {
+func (p *limitedPage) put(piece string) {
+	if p.full || p.b.Len()+len(piece)+len(p.truncationNote) > p.maxBytes {
 		p.full = true
 		return
 	}
 	p.b.WriteString(piece)
 }
 
-func (p *page) write(w io.Writer) error {
-	if p.full && len(p.tail) <= p.room {
-		p.b.WriteString(p.tail)
+func (p *limitedPage) write(w io.Writer) error {
+	if p.full && len(p.truncationNote) <= p.maxBytes {
+		p.b.WriteString(p.truncationNote)
 	}
 	_, err := io.WriteString(w, p.b.String())
 	return err

@@ -4,11 +4,11 @@ package export
 type messages struct {
 	graded, notGraded, notGradedWhy, notBuilt string
 
-	feedback, of                string // -; student
+	feedback, feedbackFor       string // -; student
 	points                      string // final, max
 	someHidden                  string // visible tests that passed, visible, hidden
 	part, tests, pointsHead, ok string
-	further                     string
+	extraHead                   string
 	others, failure             string
 	hidden                      string // number of tests
 	hiddenTest                  string // number
@@ -25,10 +25,10 @@ var english = messages{
 	graded: "graded", notGraded: "not graded", notBuilt: "does not build",
 	notGradedWhy: "The grader failed, not the submission. No points are lost. Grade again. If it happens again, tell your instructor.",
 
-	feedback: "Feedback", of: "Feedback for %s", points: "%s / %s points",
+	feedback: "Feedback", feedbackFor: "Feedback for %s", points: "%s / %s points",
 	part: "Part", tests: "Tests", pointsHead: "Points", ok: "ok",
 	others: "Other failures", failure: "Failure",
-	further:    "Advice from further tests (costs no points)",
+	extraHead:  "Advice from further tests (costs no points)",
 	hidden:     "%d tests are hidden until the deadline. Their points are already included.",
 	hiddenTest: "hidden test %d",
 	someHidden: "%d of %d visible tests passed. %d more tests are hidden until the deadline.",
@@ -44,10 +44,10 @@ var chinese = messages{
 	graded: "已评分", notGraded: "未评分", notBuilt: "无法编译",
 	notGradedWhy: "评分器出错，不是提交的问题，不扣分。请重新评分；如果再次出现，请告诉教师。",
 
-	feedback: "评分反馈", of: "%s 的评分反馈", points: "%s / %s 分",
+	feedback: "评分反馈", feedbackFor: "%s 的评分反馈", points: "%s / %s 分",
 	part: "部分", tests: "测试", pointsHead: "分数", ok: "通过",
 	others: "其他失败", failure: "失败",
-	further:    "来自额外测试的建议（不扣分）",
+	extraHead:  "来自额外测试的建议（不扣分）",
 	hidden:     "有 %d 项测试在截止时间之后才显示，分数已计入。",
 	hiddenTest: "隐藏的测试 %d",
 	someHidden: "%[2]d 项可见的测试中通过了 %[1]d 项。另有 %[3]d 项在截止时间之后才显示。",

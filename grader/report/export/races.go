@@ -7,8 +7,8 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
-// races returns the report on the data races in the tests that the student may see, or "".
-func (s *Sheet) races() string {
+// formatRaces returns the report on the data races in the tests that the student may see, or "".
+func (s *Sheet) formatRaces() string {
 	var seen grader.TestResult
 	for _, t := range s.Tests {
 		if !(t.Hidden && s.Secret) {

@@ -28,7 +28,7 @@ type child struct {
 }
 
 type attr struct {
-	is       *regexp.Regexp
+	pattern  *regexp.Regexp
 	required bool
 }
 
@@ -130,7 +130,7 @@ func (s *schema) checkNode(n *node) error {
 		switch {
 		case !ok:
 			return fmt.Errorf("%s has no attribute %s", name, a.Name.Local)
-		case !x.is.MatchString(a.Value):
+		case !x.pattern.MatchString(a.Value):
 			return fmt.Errorf("%s: the attribute %s cannot be %q", name, a.Name.Local, a.Value)
 		}
 		seen[a.Name.Local] = true

@@ -101,7 +101,7 @@ func LateDeduction(points float64, days int) i18n.Text {
 	if days == 1 {
 		en = "%s before the deduction for %d late day"
 	}
-	return i18n.Sprintf(en, "扣除迟交 %[2]d 天之前为 %[1]s 分", number(points), days)
+	return i18n.Sprintf(en, "扣除迟交 %[2]d 天之前为 %[1]s 分", formatPoints(points), days)
 }
 
 // A Test is one test of a Sheet.
@@ -224,15 +224,15 @@ func TestOf(t *grader.TestResult, o report.Options) Test {
 	var b bytes.Buffer
 	report.New(&b, o).Brief(t)
 	x.Story = strings.TrimLeft(b.String(), "\n")
-	x.File, x.Line = place(report.Place(f))
+	x.File, x.Line = parsePosition(report.Place(f))
 	if c := f.Cause; c != nil && !c.What.IsZero() {
 		x.WrongStep = i18n.Sprintf("%v: %v", "%v：%v", c.Title, c.What).In(o.Lang)
 	}
 	return x
 }
 
-// place parses "file:line" or "file:line:column".
-func place(pos string) (file string, line int) {
+// parsePosition parses "file:line" or "file:line:column".
+func parsePosition(pos string) (file string, line int) {
 	file, rest, ok := strings.Cut(pos, ":")
 	n, _, _ := strings.Cut(rest, ":")
 	line, err := strconv.Atoi(n)

@@ -12,21 +12,21 @@ import (
 // Limits on texts, in bytes. Longer texts are cut, with a note.
 const (
 	maxLine  = 1 << 10  // a sentence in a table, an attribute, a title
-	maxStory = 64 << 10 // a long text
+	maxBlock = 64 << 10 // a long text
 )
 
-// line returns text as a single line without control characters.
-func line(s string) string {
-	s = plain(s)
-	return strings.Join(strings.Fields(short(s, maxLine)), " ")
+// safeLine returns text as a single line without control characters.
+func safeLine(s string) string {
+	s = sanitize(s)
+	return strings.Join(strings.Fields(truncate(s, maxLine)), " ")
 }
 
-// block returns text with line breaks, but without other control characters.
-func block(s string) string { return short(plain(s), maxStory) }
+// safeBlock returns text with line breaks, but without other control characters.
+func safeBlock(s string) string { return truncate(sanitize(s), maxBlock) }
 
-// plain replaces invalid bytes and characters that would move a cursor, reverse the writing
+// sanitize replaces invalid bytes and characters that would move a cursor, reverse the writing
 // direction, or be invalid in XML.
-func plain(s string) string {
+func sanitize(s string) string {
 	s = strings.ReplaceAll(strings.ToValidUTF8(s, "\ufffd"), "\r\n", "\n")
 	return strings.Map(func(r rune) rune {
 		switch {
@@ -39,8 +39,8 @@ func plain(s string) string {
 	}, s)
 }
 
-// short cuts valid text to n bytes.
-func short(s string, n int) string {
+// truncate cuts valid text to n bytes.
+func truncate(s string, n int) string {
 	if len(s) <= n {
 		return s
 	}
@@ -51,8 +51,8 @@ func short(s string, n int) string {
 	return fmt.Sprintf("%s … (+%d bytes)", s[:at], len(s)-at)
 }
 
-// number formats points with at most two decimals.
-func number(f float64) string { return strconv.FormatFloat(math.Round(f*100)/100, 'f', -1, 64) }
+// formatPoints formats points with at most two decimals.
+func formatPoints(f float64) string { return strconv.FormatFloat(math.Round(f*100)/100, 'f', -1, 64) }
 
 // round removes the errors of adding fractions. Points have four decimals.
 func round(f float64) float64 { return math.Round(f*1e4) / 1e4 }

@@ -45,49 +45,49 @@ func (r *Report) Error(err error) {
 	var se *script.Error
 	switch {
 	case errors.Is(err, context.Canceled):
-		r.headline(r.m.cancelled)
+		r.writeHeadline(r.msg.cancelled)
 	case errors.As(err, &be):
-		r.buildError(be)
+		r.writeBuildError(be)
 	case errors.As(err, &se):
-		r.headline(r.m.labBroken)
-		r.printf("\n  %s\n", r.p.accent(clean(se.Pos)))
-		r.text("    ", clean(se.Msg), r.p.plain)
+		r.writeHeadline(r.msg.labBroken)
+		r.printf("\n  %s\n", r.style.accent(sanitize(se.Pos)))
+		r.writeText("    ", sanitize(se.Msg), r.style.plain)
 	case errors.Is(err, grader.ErrNoTests):
-		r.headline(r.m.noTests)
-		r.text("  ", clean(strings.TrimPrefix(err.Error(), grader.ErrNoTests.Error()+": ")), r.p.plain)
+		r.writeHeadline(r.msg.noTests)
+		r.writeText("  ", sanitize(strings.TrimPrefix(err.Error(), grader.ErrNoTests.Error()+": ")), r.style.plain)
 	default:
-		r.headline(r.m.engineFailed)
-		r.text("  ", strings.TrimPrefix(r.in(i18n.Message(err)), grader.ErrEngine.Error()+": "), r.p.plain)
+		r.writeHeadline(r.msg.engineFailed)
+		r.writeText("  ", strings.TrimPrefix(r.localize(i18n.Message(err)), grader.ErrEngine.Error()+": "), r.style.plain)
 		r.printf("\n")
-		r.text("  ", r.m.engineAdvice, r.p.plain)
+		r.writeText("  ", r.msg.engineAdvice, r.style.plain)
 	}
 }
 
-func (r *Report) headline(s string) { r.printf("%s\n", r.p.bad(s)) }
+func (r *Report) writeHeadline(s string) { r.printf("%s\n", r.style.bad(s)) }
 
-func (r *Report) buildError(e *submission.Error) {
+func (r *Report) writeBuildError(e *submission.Error) {
 	head := map[submission.Kind]string{
-		submission.Usage: r.m.buildUsage, submission.Refused: r.m.buildRefused, submission.Compile: r.m.buildCompile,
-		submission.TooSlow: r.m.buildSlow, submission.Toolchain: r.m.buildToolchain, submission.Detector: r.m.buildDetector, submission.Internal: r.m.buildInternal,
+		submission.Usage: r.msg.buildUsage, submission.Refused: r.msg.buildRefused, submission.Compile: r.msg.buildCompile,
+		submission.TooSlow: r.msg.buildSlow, submission.Toolchain: r.msg.buildToolchain, submission.Detector: r.msg.buildDetector, submission.Internal: r.msg.buildInternal,
 	}[e.Kind]
-	r.headline(head)
+	r.writeHeadline(head)
 	for _, p := range e.Problems {
 		r.printf("\n")
 		if pos := p.Pos(); pos != "" {
-			r.printf("  %s\n", r.p.accent(clean(pos)))
-			r.excerpt(pos)
+			r.printf("  %s\n", r.style.accent(sanitize(pos)))
+			r.writeExcerpt(pos)
 		}
-		r.text("    ", r.in(p.Reason), r.p.bold)
+		r.writeText("    ", r.localize(p.Reason), r.style.bold)
 		if !p.Advice.IsZero() {
-			r.text("    ", r.in(p.Advice), r.p.plain)
+			r.writeText("    ", r.localize(p.Advice), r.style.plain)
 		}
 	}
 	if e.More > 0 {
-		r.printf("\n  %s\n", r.p.dim(fmt.Sprintf(r.m.moreProblems, e.More)))
+		r.printf("\n  %s\n", r.style.dim(fmt.Sprintf(r.msg.moreProblems, e.More)))
 	}
 	if e.Kind == submission.Internal {
 		r.printf("\n")
-		r.text("  ", r.m.engineAdvice, r.p.plain)
+		r.writeText("  ", r.msg.engineAdvice, r.style.plain)
 	}
 }
 
@@ -122,14 +122,14 @@ type errorBody struct {
 }
 
 func (b *errorBody) json() []byte {
-	return encode(struct {
+	return encodeJSON(struct {
 		Format int        `json:"format"`
 		Error  *errorBody `json:"error"`
 	}{grader.ResultFormat, b})
 }
 
-// encode returns indented JSON. It panics if v can't be encoded.
-func encode(v any) []byte {
+// encodeJSON returns indented JSON. It panics if v can't be encoded.
+func encodeJSON(v any) []byte {
 	out, err := json.MarshalIndent(v, "", "  ")
 	if err != nil {
 		panic(err)

@@ -17,39 +17,39 @@ import (
 func (d *Debugger) Open() string {
 	f := d.rec.Test.Failure
 	if f == nil {
-		return d.say("%d steps. This is the last one. Type help for the commands, or back to see what happened before.\n",
+		return d.formatLine("%d steps. This is the last one. Type help for the commands, or back to see what happened before.\n",
 			"共 %d 步，这是最后一步。输入 help 查看命令，输入 back 查看之前发生了什么。\n", len(d.rec.Steps)) + d.Here()
 	}
 
 	var b strings.Builder
-	b.WriteString(d.failure())
+	b.WriteString(d.formatFailure())
 	for _, e := range f.Steps {
 		number := ""
 		if n := d.stepOf(e); n > 0 {
 			number = "#" + strconv.Itoa(n)
 		}
-		writeLine(&b, "  %-6s %s  %s  %s", number, clock(e.Time), e.What.In(d.lang), e.Code)
+		writeLine(&b, "  %-6s %s  %s  %s", number, formatTime(e.Time), e.What.In(d.lang), e.Code)
 	}
-	b.WriteString(d.cause())
+	b.WriteString(d.formatCause())
 	if f.Cause != nil {
 		for _, l := range f.Cause.Lines {
-			writeLine(&b, "  %s  %s%s", l.Place(), l.Text, comment(l.Role.In(d.lang)))
+			writeLine(&b, "  %s  %s%s", l.Place(), l.Text, formatComment(l.Role.In(d.lang)))
 		}
 	}
 
-	d.at = d.openingStep()
-	b.WriteString(d.say("\n%d steps. Type paths for the statements of this one, or help for all commands.\n",
+	d.current = d.openingStep()
+	b.WriteString(d.formatLine("\n%d steps. Type paths for the statements of this one, or help for all commands.\n",
 		"\n共 %d 步。输入 paths 查看这一步的语句，输入 help 查看所有命令。\n", len(d.rec.Steps)))
-	return b.String() + d.step()
+	return b.String() + d.formatStep()
 }
 
-func (d *Debugger) failure() string {
+func (d *Debugger) formatFailure() string {
 	f := d.rec.Test.Failure
-	return f.Property + ": " + strings.Map(printable, f.Message.In(d.lang)) + "\n"
+	return f.Property + ": " + strings.Map(spaceIfUnprintable, f.Message.In(d.lang)) + "\n"
 }
 
-// cause returns a line about the failure's cause, or "".
-func (d *Debugger) cause() string {
+// formatCause returns a line about the failure's cause, or "".
+func (d *Debugger) formatCause() string {
 	c, n := d.rec.Test.Failure.Cause, d.causeStep()
 	if c == nil {
 		return ""
@@ -61,7 +61,7 @@ func (d *Debugger) cause() string {
 	if !c.What.IsZero() {
 		text = i18n.Sprintf("%v: %v", "%v：%v", text, c.What)
 	}
-	return strings.Map(printable, text.In(d.lang)) + "\n"
+	return strings.Map(spaceIfUnprintable, text.In(d.lang)) + "\n"
 }
 
 // openingStep returns the step of the cause. Without one, a stall or a service opens at the report's last event on a

@@ -1,0 +1,115 @@
+package report
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader"
+)
+
+// Tally says how many of the tests that the student's course has too have passed, and how many of the
+// further ones. It returns "" outside a checkout of a course, and if the grading has stopped early.
+func Tally(res *grader.Result, lang string) string {
+	if countTests(res.Parts...).skipped > 0 {
+		return ""
+	}
+	type count struct{ passed, all int }
+	var course, extra count
+	add := func(tests []grader.TestResult) {
+		for _, t := range tests {
+			if t.InCourse == nil {
+				continue
+			}
+			c := &extra
+			if *t.InCourse {
+				c = &course
+			}
+			c.all++
+			if t.Status == grader.Passed {
+				c.passed++
+			}
+		}
+	}
+	for _, p := range res.Parts {
+		add(p.Tests)
+	}
+	add(res.Further)
+
+	m := messagesIn(lang)
+	var b strings.Builder
+	if course.all > 0 {
+		fmt.Fprintf(&b, m.courseTests, course.passed, course.all)
+	}
+	if extra.all > 0 {
+		fmt.Fprintf(&b, m.extraTests, extra.passed, extra.all)
+	}
+	return strings.TrimSpace(b.String())
+}
+
+// writeTally writes the Tally, if there is one.
+func (r *Report) writeTally(res *grader.Result) {
+	if s := Tally(res, r.opts.Lang); s != "" {
+		r.writeText("  ", s, r.style.plain)
+	}
+}
+
+// groupExtraFailures groups the failures in res.Further by their reason.
+func groupExtraFailures(res *grader.Result) [][]*grader.TestResult {
+	return groupFailures(&grader.Result{Parts: []grader.PartResult{{Tests: res.Further}}})
+}
+
+// FurtherAdvice returns a line for each reason why tests in res.Further fail. It names the tests, the failure
+// and, unless o hides seeds, the command that repeats it.
+func FurtherAdvice(res *grader.Result, o Options) []string {
+	r := New(io.Discard, o)
+	var lines []string
+	for _, tests := range groupExtraFailures(res) {
+		line := r.describeExtraFailure(tests)
+		if again := r.replayCommand(tests[0]); again != "" {
+			line += " " + r.msg.moreDetails + " " + again
+		}
+		lines = append(lines, line)
+	}
+	return lines
+}
+
+// extraLine describes some further tests that fail for the same reason.
+func (r *Report) describeExtraFailure(tests []*grader.TestResult) string {
+	f := tests[0].Failure
+	message := strings.TrimRight(strings.Join(strings.Fields(r.localize(f.Message)), " "), ".。")
+	if place := Place(f); place != "" {
+		message += " (" + place + ")"
+	}
+	return sanitize(fmt.Sprintf(r.msg.extraLine, TestNames(fullNames(tests), r.opts.Lang), formatProperty(f), message))
+}
+
+// maxExtraFailures is the number of reasons that a report lists, unless it is verbose.
+const maxExtraFailures = 5
+
+// writeExtraFailures writes why further tests that cost no points fail. It shows all details if the reader has
+// asked for them, or for a single test.
+func (r *Report) writeExtraFailures(res *grader.Result) {
+	groups := groupExtraFailures(res)
+	if len(groups) == 0 {
+		return
+	}
+	r.writeSection(r.msg.extraHead, "")
+	if r.opts.Verbose || (len(res.Further) == 1 && len(res.Parts) == 0) {
+		for _, t := range slices.Concat(groups...) {
+			r.Failure(t)
+		}
+		return
+	}
+	shown := groups[:min(len(groups), maxExtraFailures)]
+	for _, tests := range shown {
+		r.writeText("    ", r.describeExtraFailure(tests), r.style.plain)
+		if again := r.replayCommand(tests[0]); again != "" {
+			r.printf("      %s\n", r.style.command(again))
+		}
+	}
+	if more := len(groups) - len(shown); more > 0 {
+		r.printf("    %s\n", r.style.dim(fmt.Sprintf(r.msg.moreCauses, more)))
+	}
+}
