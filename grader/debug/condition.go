@@ -1,5 +1,9 @@
 package debug
 
+// This file parses and evaluates the variables and conditions in debugger commands, such as "S1.commitIndex > 3". The
+// parameter state holds the fields of each server, indexed by server ID, and is nil for a stopped server. All values
+// are formatted text.
+
 import (
 	"slices"
 	"strconv"
@@ -13,7 +17,7 @@ import (
 type variable struct {
 	server int
 	field  string
-	index  int // -1: the whole value
+	index  int // the index of a list element, or -1 for the whole field
 }
 
 func (v variable) String() string {
@@ -24,10 +28,12 @@ func (v variable) String() string {
 	return s
 }
 
-// parseVariable finds a variable in the state of the servers. Case doesn't matter.
+// parseVariable parses a name such as "S1.commitIndex" and looks it up in state, ignoring case. On failure, it returns
+// a message for the user.
 func parseVariable(text string, state [][]host.Field) (variable, *i18n.Text) {
 	text = strings.TrimSpace(text)
 	fail := func(t i18n.Text) (variable, *i18n.Text) { return variable{}, &t }
+
 	head, field, ok := strings.Cut(text, ".")
 	n, err := strconv.Atoi(strings.TrimLeft(head, "Ss"))
 	if !ok || err != nil {
@@ -36,6 +42,7 @@ func parseVariable(text string, state [][]host.Field) (variable, *i18n.Text) {
 	if n < 0 || n >= len(state) {
 		return fail(i18n.Sprintf("there is no server %d; the servers are S0 to S%d", "没有服务器 %d，服务器是 S0 到 S%d", n, len(state)-1))
 	}
+
 	v := variable{server: n, index: -1}
 	if name, rest, ok := strings.Cut(field, "["); ok {
 		i, err := strconv.Atoi(strings.TrimSuffix(rest, "]"))
@@ -44,7 +51,9 @@ func parseVariable(text string, state [][]host.Field) (variable, *i18n.Text) {
 		}
 		field, v.index = name, i
 	}
-	for _, fields := range state { // a stopped server has no fields
+
+	// Search all servers for the field, because the named server has no fields while it is stopped.
+	for _, fields := range state {
 		for _, f := range fields {
 			if strings.EqualFold(f.Name, field) {
 				v.field = f.Name
@@ -52,6 +61,7 @@ func parseVariable(text string, state [][]host.Field) (variable, *i18n.Text) {
 			}
 		}
 	}
+
 	v.field = closestField(field, state)
 	if v.field != "" {
 		return v, nil
@@ -59,8 +69,9 @@ func parseVariable(text string, state [][]host.Field) (variable, *i18n.Text) {
 	return fail(i18n.Sprintf("no server has a variable %q; state lists them", "没有服务器有变量 %q；state 会列出变量", field))
 }
 
-// closestField returns the shortest field that differs from a name only in the structs around it, or that contains it.
-// A report names a variable as Raft's code does, while the state may call it Raft.log, or show a struct as one value.
+// closestField resolves a name that matches no field exactly. Reports name a variable as the source code does, which
+// may differ from its name in state. For example, "log" matches the field "Raft.log", and "log.entries" matches a
+// field "log" whose value is a whole struct. It returns the shortest matching field name, or "".
 func closestField(name string, state [][]host.Field) (closest string) {
 	for _, f := range slices.Concat(state...) {
 		fits := strings.HasSuffix(f.Name, "."+name) || strings.HasSuffix(name, "."+f.Name) ||
@@ -72,7 +83,7 @@ func closestField(name string, state [][]host.Field) (closest string) {
 	return closest
 }
 
-// value returns the variable's value; "" while the server isn't running.
+// value returns the variable's value. It returns "" if the server is stopped or the index is out of range.
 func (v variable) value(state [][]host.Field) string {
 	for _, f := range state[v.server] {
 		if f.Name != v.field {
@@ -88,13 +99,15 @@ func (v variable) value(state [][]host.Field) string {
 	return ""
 }
 
-// splitElements splits a list such as [1 {2 "a b"}] at its top level.
+// splitElements splits a formatted list into its elements. For example, [1 {2 "a b"}] has the elements 1 and {2 "a
+// b"}.
 func splitElements(list string) []string {
 	list = strings.TrimSuffix(strings.TrimPrefix(list, "["), "]")
 	var out []string
 	depth := 0
 	quoted := false
 	from := 0
+
 	for i, r := range list {
 		switch {
 		case r == '"' && (i == 0 || list[i-1] != '\\'):
@@ -109,33 +122,39 @@ func splitElements(list string) []string {
 			from = i + 1
 		}
 	}
+
 	if from < len(list) {
 		out = append(out, list[from:])
 	}
 	return out
 }
 
-// A condition compares a variable with a value, or waits until it changes.
+// A condition is the argument of the until command. It compares a variable with a value, or tests whether it changed.
 type condition struct {
 	variable
-	op      string // "changed" or a comparison
-	want    string
-	initial string // the value that must change
+	op      string // "changed", or a comparison such as "<="
+	want    string // the right side of a comparison
+	initial string // for "changed", the variable's value when the condition was parsed
 }
 
+// operators lists the comparisons. Longer ones come first, so that "<=" is not parsed as "<".
 var operators = []string{"==", "!=", "<=", ">=", "<", ">", "="}
 
+// parseCondition parses a text such as "S1.commitIndex > 3" or "S2.role changed". On failure, it returns a message for
+// the user.
 func parseCondition(text string, state [][]host.Field) (condition, *i18n.Text) {
 	if name, ok := strings.CutSuffix(strings.TrimSpace(text), " changed"); ok {
 		v, err := parseVariable(name, state)
 		return condition{variable: v, op: "changed", initial: v.valueUnlessError(err, state)}, err
 	}
+
 	for _, op := range operators {
 		if left, right, ok := strings.Cut(text, op); ok {
 			v, err := parseVariable(left, state)
 			return condition{variable: v, op: op, want: strings.TrimSpace(right)}, err
 		}
 	}
+
 	t := i18n.Sprintf(
 		"%q is not a condition; write it like S1.commitIndex > 3 or S2.role changed",
 		"%q 不是条件，写法如 S1.commitIndex > 3 或 S2.role changed", text)
@@ -149,7 +168,8 @@ func (v variable) valueUnlessError(err *i18n.Text, state [][]host.Field) string 
 	return v.value(state)
 }
 
-// holds reports whether the condition is true. Numbers are compared as numbers.
+// holds reports whether the condition is true in state. It compares numerically if both sides are numbers, and as
+// strings otherwise.
 func (c condition) holds(state [][]host.Field) bool {
 	got := c.value(state)
 	if c.op == "changed" {
@@ -158,6 +178,7 @@ func (c condition) holds(state [][]host.Field) bool {
 	if got == "" {
 		return false // the server isn't running
 	}
+
 	order := strings.Compare(strings.Trim(got, `"`), strings.Trim(c.want, `"`))
 	a, errA := strconv.ParseFloat(got, 64)
 	b, errB := strconv.ParseFloat(c.want, 64)
@@ -169,6 +190,7 @@ func (c condition) holds(state [][]host.Field) bool {
 			order = 1
 		}
 	}
+
 	switch c.op {
 	case "!=":
 		return order != 0

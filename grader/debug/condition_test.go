@@ -10,7 +10,7 @@ import (
 func sampleState() [][]host.Field {
 	return [][]host.Field{
 		{{Name: "role", Value: "2"}, {Name: "log", Value: `[{0 nil} {1 "a ] b"}]`}, {Name: "nextIndex", Value: "[1 12 3]"}},
-		nil, // stopped
+		nil, // server 1 is stopped
 	}
 }
 
@@ -19,7 +19,7 @@ func TestConditions(t *testing.T) {
 		"S0.role == 2":             true,
 		"S0.role = 2":              true,
 		"s0.ROLE != 2":             false,
-		"S0.nextIndex[1] > 3":      true, // as numbers
+		"S0.nextIndex[1] > 3":      true, // 12 > 3 holds for numbers, but not for strings
 		"S0.nextIndex[1] <= 3":     false,
 		"S0.nextIndex[9] == 3":     false,
 		"S1.role == 2":             false,

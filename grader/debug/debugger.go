@@ -15,36 +15,43 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// A Debugger is at one step of a recording.
+// A Debugger is a position in a recorded run, with commands that move and inspect it. The run consists of steps, in
+// each of which one server handles one event.
 type Debugger struct {
-	rec     *grader.Recording
-	lang    string
-	current int              // steps that have happened
-	states  [][][]host.Field // after each number of steps; filled when needed
+	rec  *grader.Recording
+	lang string
+
+	// current is the number of steps executed so far. The current step is rec.Steps[current-1], and 0 means the start
+	// of the run.
+	current int
+	// states[n][server] caches the variables of a server after n steps.
+	states [][][]host.Field
 	// goroutines returns the locks and goroutines of a server after a step.
 	goroutines func(formatStep, parseServer int) (string, error)
-	// lastWhen is the last answer of when.
+	// lastWhen is the result of the last when command. Repeating the command continues the search from there.
 	lastWhen whenResult
 }
 
-// whenResult is a step that set a variable.
+// A whenResult is a variable and the number of a step that set it.
 type whenResult struct {
 	variable variable
 	step     int
 }
 
-// New returns a Debugger after the last step, where the property broke.
+// New returns a Debugger positioned after the last step of rec. The function goroutines must return the locks and
+// goroutine stacks of a server after the given number of steps.
 func New(rec *grader.Recording, lang string, goroutines func(step, server int) (string, error)) *Debugger {
 	return &Debugger{rec: rec, lang: lang, current: len(rec.Steps), goroutines: goroutines}
 }
 
-// A command of the debugger.
+// A command describes one of the debugger's commands.
 type command struct {
-	name, short, args string
+	name, short, args string // the name, its abbreviation, and the syntax of the arguments
 	help              i18n.Text
-	run               func(d *Debugger, args string) string
+	run               func(d *Debugger, args string) string // returns the output; nil for quit
 }
 
+// commands is filled in init, because the help command refers to it, which would be an initialization cycle.
 var commands []command
 
 func init() {
@@ -64,8 +71,8 @@ func init() {
 	}
 }
 
-// Do runs a command, or several with semicolons between them, and returns what to show. quit is true if a command
-// ends the session.
+// Do runs one or more commands, separated by semicolons, and returns their output. quit is true if a command ends the
+// session.
 func (d *Debugger) Do(line string) (out string, quit bool) {
 	first, rest := cutCommand(line, d.values)
 	out, quit = d.doOne(first)
@@ -81,6 +88,7 @@ func (d *Debugger) doOne(line string) (out string, quit bool) {
 	if name == "" {
 		name = "next"
 	}
+
 	for _, c := range commands {
 		if strings.EqualFold(name, c.name) || strings.EqualFold(name, c.short) {
 			if c.run == nil {
@@ -92,15 +100,16 @@ func (d *Debugger) doOne(line string) (out string, quit bool) {
 	return d.formatLine("there is no command %q; help lists them", "没有命令 %q；help 会列出命令", name), false
 }
 
-// Prompt says where the debugger is.
+// Prompt returns the input prompt, which shows the current step, the number of steps and the virtual time.
 func (d *Debugger) Prompt() string {
 	return fmt.Sprintf("%d/%d %s> ", d.current, len(d.rec.Steps), formatTime(d.now()))
 }
 
-// Complete returns the ways in which the last word of a line can go on.
+// Complete completes the last word of line to a command or a variable. It returns the whole line for each candidate.
 func (d *Debugger) Complete(line string) []string {
 	i := strings.LastIndexAny(line, " ,") + 1
 	word, head := line[i:], line[:i]
+
 	var words []string
 	if strings.TrimSpace(head) == "" {
 		for _, c := range commands {
@@ -112,6 +121,7 @@ func (d *Debugger) Complete(line string) []string {
 			words = append(words, fmt.Sprintf("S%d.%s", server, f.Name))
 		}
 	}
+
 	var out []string
 	for _, w := range words {
 		if word != "" && len(w) > len(word) && strings.EqualFold(w[:len(word)], word) {
@@ -121,6 +131,7 @@ func (d *Debugger) Complete(line string) []string {
 	return out
 }
 
+// formatLine formats a message in the debugger's language, and appends a newline.
 func (d *Debugger) formatLine(en, zh string, args ...any) string {
 	return i18n.Sprintf(en, zh, args...).In(d.lang) + "\n"
 }
@@ -132,9 +143,10 @@ func (d *Debugger) now() sim.Time {
 	return d.rec.Steps[d.current-1].Time
 }
 
-// values returns the variables of all servers at this step.
+// values returns the variables of all servers after the current step.
 func (d *Debugger) values() [][]host.Field { return d.valuesAt(d.current) }
 
+// valuesAt returns the variables of all servers after n steps.
 func (d *Debugger) valuesAt(n int) [][]host.Field {
 	if d.states == nil {
 		d.states = make([][][]host.Field, len(d.rec.Steps)+1)
@@ -149,6 +161,7 @@ func (d *Debugger) valuesAt(n int) [][]host.Field {
 	return d.states[n]
 }
 
+// move implements the commands next (direction 1) and back (direction -1). arg is an optional number of steps.
 func (d *Debugger) move(arg string, direction int) string {
 	n := 1
 	if arg != "" {
@@ -161,7 +174,7 @@ func (d *Debugger) move(arg string, direction int) string {
 	return d.goTo(d.current + direction*n)
 }
 
-// goTo moves to the state after n steps and shows the last of them.
+// goTo moves to step n, limited to the range of the run, and returns that step's description.
 func (d *Debugger) goTo(n int) string {
 	d.current = min(max(n, 0), len(d.rec.Steps))
 	return d.Here()
@@ -174,6 +187,7 @@ func (d *Debugger) jump(arg string) string {
 	if strings.EqualFold(arg, "cause") {
 		return d.goTo(d.openingStep())
 	}
+
 	if t, precision, ok := parseTime(arg); ok {
 		return d.goTo(d.stepAt(t, precision))
 	}
@@ -189,6 +203,7 @@ func (d *Debugger) until(arg string) string {
 	if problem != nil {
 		return problem.In(d.lang) + "\n"
 	}
+
 	for n := d.current + 1; n <= len(d.rec.Steps); n++ {
 		if c.holds(d.valuesAt(n)) {
 			return d.goTo(n)
@@ -216,7 +231,7 @@ func (d *Debugger) orStopped(value string) string {
 	return value
 }
 
-// parseServer reads the number of a server.
+// parseServer parses "S1" or "1", and reports whether that server exists.
 func (d *Debugger) parseServer(arg string) (int, bool) {
 	n, err := strconv.Atoi(strings.TrimLeft(arg, "Ss"))
 	return n, err == nil && n >= 0 && n < d.rec.Servers()
@@ -231,6 +246,7 @@ func (d *Debugger) state(arg string) string {
 	if arg != "" && !ok {
 		return d.badServerMessage(arg)
 	}
+
 	var b strings.Builder
 	for server, fields := range d.values() {
 		if arg != "" && server != only {
@@ -240,6 +256,7 @@ func (d *Debugger) state(arg string) string {
 		if fields == nil {
 			fmt.Fprintf(&b, "  %s\n", d.orStopped(""))
 		}
+
 		nameWidth := 0
 		for _, f := range fields {
 			nameWidth = max(nameWidth, len(f.Name))
@@ -263,11 +280,13 @@ func (d *Debugger) messages() string {
 	return b.String()
 }
 
+// stacks implements the goroutines command.
 func (d *Debugger) stacks(arg string) string {
 	server, ok := d.parseServer(arg)
 	if !ok {
 		return d.badServerMessage(arg)
 	}
+
 	text, err := d.goroutines(d.current, server)
 	if err != nil {
 		return err.Error() + "\n"
@@ -275,17 +294,20 @@ func (d *Debugger) stacks(arg string) string {
 	if text == "" {
 		return d.orStopped("") + "\n"
 	}
-	// One goroutine is only there to answer.
+
+	// Hide the goroutine that produced the stack dump, since it is not part of the student's program.
 	blocks := slices.DeleteFunc(strings.Split(strings.TrimSpace(text), "\n\n"), func(s string) bool {
 		return strings.Contains(s, "guest.(*server).dump(")
 	})
 	return strings.Join(d.mergeEqualStacks(blocks), "\n\n") + "\n"
 }
 
-// stackIdentity matches the parts of a stack in which goroutines at the same place differ.
+// stackIdentity matches the goroutine IDs and waiting times in a stack trace. They are ignored when stacks are
+// compared.
 var stackIdentity = regexp.MustCompile(`goroutine \d+|, \d+ minutes`)
 
-// mergeEqualStacks keeps the first one of equal stacks, and counts the others.
+// mergeEqualStacks removes duplicate stack traces, and puts the number of goroutines above each trace that had
+// duplicates.
 func (d *Debugger) mergeEqualStacks(stacks []string) (folded []string) {
 	counts := map[string]int{}
 	for _, stack := range stacks {
@@ -295,6 +317,7 @@ func (d *Debugger) mergeEqualStacks(stacks []string) (folded []string) {
 		}
 		counts[key]++
 	}
+
 	for i, stack := range folded {
 		if n := counts[stackIdentity.ReplaceAllString(stack, "")]; n > 1 {
 			folded[i] = d.formatLine("%d goroutines like this one:", "%d 个这样的 goroutine：", n) + stack
@@ -314,10 +337,11 @@ func (d *Debugger) help() string {
 
 func (d *Debugger) nodeName(node int) string { return check.ShortName(node, d.rec.Servers()) }
 
-// Here shows the step that led to this state: its cause, what it changed, and what followed.
+// Here describes the current step: the event that triggered it, the variables that it changed, and its effects.
 func (d *Debugger) Here() string { return d.formatStep() + d.formatVerdict() }
 
-// formatVerdict returns the failure or its cause, if this is their step.
+// formatVerdict describes the failure if it happens in the current step or if the run ends there. It describes the
+// cause at those steps and at the cause's own step. Elsewhere, it returns "".
 func (d *Debugger) formatVerdict() (text string) {
 	f := d.rec.Test.Failure
 	if f == nil || d.current == 0 {
@@ -338,8 +362,11 @@ func (d *Debugger) formatStep() string {
 	if d.current == 0 {
 		return d.formatLine("the start of the run", "运行的开始")
 	}
-	d.values() // the step may not have its changes yet
+
+	// The recording loads a step's Changes lazily, and reading the variables triggers that.
+	d.values()
 	s := &d.rec.Steps[d.current-1]
+
 	var b strings.Builder
 	fmt.Fprintf(&b, "#%d  %s  %s  %s", d.current, formatTime(s.Time), d.nodeName(s.Server), s.Cause.In(d.lang))
 	if s.Detail != "" {
@@ -349,6 +376,7 @@ func (d *Debugger) formatStep() string {
 	if s.Code != "" {
 		fmt.Fprintf(&b, "    %s\n", s.Code)
 	}
+
 	for _, c := range s.Changes {
 		if repeatsRaft(c, s.Changes) {
 			continue
@@ -365,6 +393,7 @@ func (d *Debugger) formatStep() string {
 		}
 		fmt.Fprintf(&b, "    %s\n", text)
 	}
+
 	for _, e := range s.Events {
 		what := e.What.In(d.lang)
 		if e.Peer >= 0 {
@@ -378,11 +407,13 @@ func (d *Debugger) formatStep() string {
 	return b.String()
 }
 
-// repeatsRaft reports whether a change is also listed under Raft's own name. In every skeleton, a service keeps its
-// Raft in a field rf, so KVServer.rf.commitIndex is the same variable as commitIndex or Raft.commitIndex.
+// repeatsRaft reports whether the change c is a duplicate that is seen through a service's reference to its Raft. In
+// the starter code of every lab, that field is named rf. So KVServer.rf.commitIndex is the same variable as
+// commitIndex or Raft.commitIndex.
 func repeatsRaft(c grader.Change, all []grader.Change) bool {
 	path := "." + c.Field
-	if strings.HasSuffix(path, ".rf") { // an interface, which shows the whole Raft as one value
+	if strings.HasSuffix(path, ".rf") {
+		// If rf has an interface type, the whole Raft struct appears as a single value.
 		return strings.HasPrefix(c.After, "{")
 	}
 
@@ -399,7 +430,8 @@ func spaceIfUnprintable(r rune) rune {
 	return r
 }
 
-// zeroValues are values that say nothing when a server starts.
+// zeroValues are the formatted values of variables that were not set yet. They are omitted from the step that starts a
+// server.
 var zeroValues = []string{"0", "false", "nil", `""`, "[]", "{}", "free", "holds 0", "never"}
 
 func formatTime(t sim.Time) string { return fmt.Sprintf("%.6f s", float64(t)/1e9) }

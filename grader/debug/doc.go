@@ -1,6 +1,9 @@
-// Package debug lets people walk through a recorded run: forward, backward, to a condition,
-// or to the step that set a variable.
+// Package debug implements the commands of "grade debug", a debugger that moves forward and backward through a
+// recorded run. It serves raftlab itself and is not meant for use by other modules.
 //
-// It knows recordings and their text form. It must not know how a run is made, nor the
-// terminal.
+// A [grader.Recording] divides a run into steps. A step is one server's handling of one event, such as a message or a
+// timer. A [Debugger] is a position between two steps. Its commands move that position, for example to the step that
+// set a variable, and show the variables, messages and goroutines there.
+//
+// [Debugger.Do] takes a command line and returns text. The caller makes the recording and handles the terminal.
 package debug

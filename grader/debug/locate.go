@@ -1,6 +1,7 @@
 package debug
 
-// This file finds the steps that a report talks about.
+// This file finds the steps of a recording that correspond to the failure, the cause and the times in a report. A step
+// is one server's handling of one event. Steps are numbered from 1, and 0 means that there is no such step.
 
 import (
 	"math"
@@ -13,7 +14,8 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// Open goes to the cause of the failure, and returns the first screen: the report's steps and lines, and that step.
+// Open moves to the cause of the failure and returns the debugger's opening text: the failure, its timeline, the
+// source lines of its cause, and the current step. If the run passed, the position doesn't change.
 func (d *Debugger) Open() string {
 	f := d.rec.Test.Failure
 	if f == nil {
@@ -54,6 +56,7 @@ func (d *Debugger) formatCause() string {
 	if c == nil {
 		return ""
 	}
+
 	text := c.Title
 	if n > 0 {
 		text = i18n.Sprintf("%v (#%d)", "%v（#%d）", text, n)
@@ -64,12 +67,15 @@ func (d *Debugger) formatCause() string {
 	return strings.Map(spaceIfUnprintable, text.In(d.lang)) + "\n"
 }
 
-// openingStep returns the step of the cause. Without one, a stall or a service opens at the report's last event on a
-// server, because the run's last step is nearly always an unrelated heartbeat.
+// openingStep returns the number of the step at which the debugger opens: the step of the cause if it is known, and
+// otherwise usually the step of the failure.
 func (d *Debugger) openingStep() int {
 	if n := d.causeStep(); n > 0 {
 		return n
 	}
+
+	// If the test has clients or the run got stuck, the last step is nearly always an unrelated heartbeat. Use the
+	// last event of the failure's timeline that happened on a server.
 	if f := d.rec.Test.Failure; f != nil && (f.Servers > 0 || len(f.Activity) > 0) {
 		for _, e := range slices.Backward(f.Steps) {
 			if n := d.stepOf(e); n > 0 {
@@ -92,8 +98,8 @@ func (d *Debugger) causeStep() int {
 	return 0
 }
 
-// failingStep returns the number of the last step up to the failure. After a stall, the run goes on for a moment to
-// look for a deadlock.
+// failingStep returns the number of the last step at or before the time of the failure. Later steps can exist, because
+// a stuck run continues briefly while the grader checks for a deadlock.
 func (d *Debugger) failingStep() int {
 	n := len(d.rec.Steps)
 	f := d.rec.Test.Failure
@@ -108,8 +114,11 @@ func (d *Debugger) stepOf(e grader.TimelineEvent) int {
 	return 1 + slices.IndexFunc(d.rec.Steps, func(s grader.Step) bool { return s.Server == e.Server && s.Time == e.Time })
 }
 
-// stepAt returns the number of the first step from a time on. A report rounds its times, and several steps can share
-// one, so the report's own steps take precedence.
+// stepAt returns the number of the first step at or after time t, or of the last step if there is none. precision is
+// the value of the last digit that the user typed.
+//
+// Users copy times from a report, where they are rounded and can match several steps. So if t matches an event in the
+// report, stepAt returns the step of that event.
 func (d *Debugger) stepAt(t, precision sim.Time) int {
 	matches := func(exact sim.Time) bool {
 		return precision <= sim.Millisecond && t-precision/2 <= exact && exact < t+precision
@@ -134,7 +143,8 @@ func (d *Debugger) stepAt(t, precision sim.Time) int {
 	return len(d.rec.Steps)
 }
 
-// parseTime reads a time such as "2s", "1.698 s", "1.698" or "1698 ms". precision is the value of its last digit.
+// parseTime parses a time such as "2s", "1.698 s", "1.698" or "1698 ms". precision is the value of the last digit, for
+// example 1 ms for "1.698". A plain integer is rejected, because it denotes a step number.
 func parseTime(text string) (t, precision sim.Time, ok bool) {
 	number, unit := text, sim.Second
 	if rest, ok := strings.CutSuffix(text, "ms"); ok {
@@ -148,7 +158,8 @@ func parseTime(text string) (t, precision sim.Time, ok bool) {
 	if isStep := number == text && !hasPoint; err != nil || isStep || math.IsNaN(value) {
 		return 0, 0, false
 	}
-	const longest = 1e18 // ns, so that nothing overflows
+
+	const longest = 1e18 // in nanoseconds; the limit keeps sim.Time from overflowing
 	t = sim.Time(math.Round(min(max(value*float64(unit), 0), longest)))
 	return t, max(1, sim.Time(float64(unit)/math.Pow10(len(decimals)))), true
 }

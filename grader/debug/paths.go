@@ -1,5 +1,9 @@
 package debug
 
+// This file implements the paths command, which shows the statements that a server or a client executed. A path is the
+// sequence of statements that a goroutine executes between two blocking operations. A path that ran many times is
+// listed once, with a count.
+
 import (
 	"fmt"
 	"slices"
@@ -12,10 +16,12 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// maxPathLines is the number of lines after which further paths get only their titles. A busy leader has several hundred.
+// maxPathLines is the length of the output after which the paths command prints only the titles of the remaining
+// paths. The full output for a busy leader has several hundred lines.
 const maxPathLines = 120
 
-// paths shows the paths of a node up to the failure, or without arguments those of this step.
+// paths implements "paths [NODE [TIME] [all]]". It shows the code paths of the node from TIME up to the failure.
+// Without arguments, it shows the paths of the current step.
 func (d *Debugger) paths(args string) string {
 	words := strings.Fields(args)
 	if len(words) == 0 {
@@ -30,13 +36,14 @@ func (d *Debugger) paths(args string) string {
 	all := slices.Contains(words, "all")
 	words = slices.DeleteFunc(words, func(word string) bool { return word == "all" })
 	if len(words) > 1 {
-		text := strings.Join(words[1:], " ") // a report writes a space before the unit
+		text := strings.Join(words[1:], " ") // the time may be two words, as in "1.698 s"
 		t, precision, ok := parseTime(text)
 		if !ok {
 			return d.formatLine("expected a time such as 1.2s, or all, found %q", "应为时间（如 1.2s）或 all，实为 %q", text)
 		}
 		from = t
-		if precision <= sim.Millisecond { // a report may have rounded it up
+		if precision <= sim.Millisecond {
+			// The time may be copied from a report that rounded it up, so start slightly earlier.
 			from = max(0, t-precision/2)
 		}
 	}
@@ -65,6 +72,8 @@ func (d *Debugger) pathsOfStep() string {
 	return paths
 }
 
+// notTracedMessage explains that no statements are available for the requested time. end is the time at which the
+// execution trace reached its size limit, or 0 if there is no trace.
 func (d *Debugger) notTracedMessage(end sim.Time) string {
 	if end > 0 {
 		return d.formatLine("the recording of these statements is full at %s; jump to an earlier step, and type paths",
@@ -73,7 +82,9 @@ func (d *Debugger) notTracedMessage(end sim.Time) string {
 	return d.formatLine("this run can't be followed line by line that far", "无法逐行跟踪这次运行到那么远")
 }
 
-// defaultPeriod returns the time of the stall, or else that from a second before this step to the end.
+// defaultPeriod returns the interval that the paths command covers if the user gives no time. For a liveness failure,
+// it is the period without progress. Otherwise, it lasts from one second before the current step until the failure or
+// the end of the run.
 func (d *Debugger) defaultPeriod() (from, to sim.Time) {
 	f := d.rec.Test.Failure
 	from = max(0, d.now()-sim.Second)
@@ -86,7 +97,7 @@ func (d *Debugger) defaultPeriod() (from, to sim.Time) {
 	return from, f.Time
 }
 
-// parseNode reads the name of a server, or that of a client such as C0.
+// parseNode parses the name of a server (S1) or a client (C0). It returns the node ID, and whether the node exists.
 func (d *Debugger) parseNode(arg string) (int, bool) {
 	number, isClient := strings.CutPrefix(strings.ToUpper(arg), "C")
 	if !isClient {
@@ -96,6 +107,8 @@ func (d *Debugger) parseNode(arg string) (int, bool) {
 	return d.rec.Servers() + n, err == nil && 0 <= n && n < d.rec.Clients()
 }
 
+// listPaths formats paths with their statements. Unless all is set, it omits the statements after about maxPathLines
+// lines, and then complete is false.
 func (d *Debugger) listPaths(paths []activity.Path, all bool) (text string, complete bool) {
 	if len(paths) == 0 {
 		return "  " + d.formatLine("no statement was recorded in that time", "这段时间里没有记录到语句"), true
@@ -107,6 +120,7 @@ func (d *Debugger) listPaths(paths []activity.Path, all bool) (text string, comp
 	for _, p := range paths {
 		count := i18n.Verbatim(fmt.Sprintf("%d×", p.Count))
 		if p.Count == 0 {
+			// The path ran before the period began, and its goroutine is still blocked.
 			count = i18n.New("earlier:", "更早：")
 		}
 		writeLine(&b, "  %s  %s  [%s]", count.In(d.lang), p.Title.In(d.lang), formatTime(p.Time))
@@ -130,10 +144,12 @@ func (d *Debugger) listPaths(paths []activity.Path, all bool) (text string, comp
 	return b.String(), complete
 }
 
+// listWaits formats a table of the source lines at which a node's goroutines are blocked.
 func (d *Debugger) listWaits(a *activity.Activity) string {
 	if len(a.Waits) == 0 {
 		return ""
 	}
+
 	var counts, functions, places int
 	for _, w := range a.Waits {
 		counts = max(counts, len(strconv.Itoa(w.Count)))
@@ -157,7 +173,8 @@ func formatComment(text string) string {
 	return "  // " + text
 }
 
-// writeLine writes a line that may contain text from the student's program.
+// writeLine writes a formatted line to b. It replaces unprintable characters, because the arguments may come from the
+// student's program.
 func writeLine(b *strings.Builder, format string, args ...any) {
 	b.WriteString(strings.TrimRight(strings.Map(spaceIfUnprintable, fmt.Sprintf(format, args...)), " ") + "\n")
 }

@@ -1,6 +1,6 @@
 package debug
 
-// This file splits a line into commands.
+// This file splits a line of debugger input into commands, which are separated by semicolons.
 
 import (
 	"regexp"
@@ -12,7 +12,8 @@ import (
 // beforeSemicolon matches a line up to its first semicolon outside of quotes.
 var beforeSemicolon = regexp.MustCompile(`^((?:[^";]|"(?:[^"\\]|\\.)*")*);`)
 
-// cutCommand splits a line after its first command. It calls state only for a condition, because that can repeat the run.
+// cutCommand splits a line after its first command. state returns the servers' variables. It is called only for an
+// until command, because loading the variables may require repeating the run.
 func cutCommand(line string, state func() [][]host.Field) (first, rest string) {
 	m := beforeSemicolon.FindStringSubmatch(line)
 	if m == nil {
@@ -27,8 +28,8 @@ func cutCommand(line string, state func() [][]host.Field) (first, rest string) {
 	return m[1], line[len(m[0]):]
 }
 
-// endsInBareString reports whether a condition may compare with a string that has no quotes. Such a string takes the
-// rest of the line, as in S0.name == a;b.
+// endsInBareString reports whether the right side of a condition may be an unquoted string. Such a string extends to
+// the end of the line, so the semicolon in "S0.name == a;b" doesn't start a new command.
 func endsInBareString(text string, state [][]host.Field) bool {
 	c, problem := parseCondition(text, state)
 	if problem != nil || c.op == "changed" || strings.HasPrefix(c.want, `"`) {

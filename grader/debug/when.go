@@ -7,22 +7,26 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// when goes back to the last step that has changed a variable, or has assigned it the value that it already had.
+// when implements the when command. It moves back to the most recent step that changed a variable or assigned to it,
+// even if the assignment kept the value.
 func (d *Debugger) when(arg string) string {
 	v, problem := parseVariable(arg, d.values())
 	if problem != nil {
 		return problem.In(d.lang) + "\n"
 	}
+
 	from := d.current
 	if d.lastWhen == (whenResult{v, from}) && from > 0 {
-		from-- // asked again, so look for the value before
+		// The user repeated the command, so skip the step that it found last time.
+		from--
 	}
 
 	now := v.value(d.valuesAt(from))
 	for n := from; n > 0; n-- {
 		note := ""
 		if v.value(d.valuesAt(n-1)) == now {
-			// The index in an assignment is unknown, so a single element stops only where it changes.
+			// Step n didn't change the value, but it may have assigned the same value again. That can't be detected
+			// for a list element such as nextIndex[2], because the index of an assignment is not recorded.
 			all := d.assignments(n, v)
 			if all == nil || v.index >= 0 {
 				continue
@@ -31,6 +35,7 @@ func (d *Debugger) when(arg string) string {
 				v.field, now, all[0].Code, strings.Map(spaceIfUnprintable, all[0].Source))
 			note += d.formatLastChange(v, n)
 		}
+
 		d.lastWhen = whenResult{v, n}
 		d.current = n
 		return d.formatStep() + note + d.formatVerdict() + d.formatEarlierAssignments(v)
@@ -38,8 +43,8 @@ func (d *Debugger) when(arg string) string {
 	return d.formatLine("%v has been %s from the start", "%v 从一开始就是 %s", v, now)
 }
 
-// formatLastChange names the last step before step n that has changed a variable. A follower may assign its role for each
-// heartbeat, and then repeating when would hardly get there.
+// formatLastChange returns a line that names the last step up to n that changed v, or "" if none did. Repeating the
+// when command could take very long to reach that step: a follower may reassign its role at every heartbeat.
 func (d *Debugger) formatLastChange(v variable, n int) string {
 	now := v.value(d.valuesAt(n))
 	for ; n > 0; n-- {
@@ -58,8 +63,9 @@ func (d *Debugger) assignments(n int, v variable) []grader.Change {
 	return d.rec.Assignments(n-1, v.field)
 }
 
-// formatEarlierAssignments lists each line that has assigned to a variable before the one shown, with the last step in which
-// it did. A line that runs for each heartbeat would otherwise hide the rest.
+// formatEarlierAssignments lists the assignments to v before the one that the when command shows. Each source line
+// appears only once, with the last step that executed it. Otherwise, a line that runs at every heartbeat would flood
+// the list.
 func (d *Debugger) formatEarlierAssignments(v variable) string {
 	var b strings.Builder
 	var places []string
@@ -71,6 +77,7 @@ func (d *Debugger) formatEarlierAssignments(v variable) string {
 			}
 		}
 	}
+
 	if places == nil {
 		return ""
 	}

@@ -2,8 +2,8 @@ package i18n
 
 import "errors"
 
-// Errorf returns an error with a message in both languages, formatted as [Sprintf] does. An
-// argument that is an error appears in the language around it, and is what the error wraps.
+// Errorf returns an error with a message in both languages, formatted like [Sprintf]. An argument that is an error is
+// inserted in the language of each format. The result wraps the last such argument.
 func Errorf(en, zh string, args ...any) error {
 	e := &textError{}
 	texts := make([]any, len(args))
@@ -26,10 +26,11 @@ func (e *textError) Error() string { return e.text.En }
 func (e *textError) Message() Text { return e.text }
 func (e *textError) Unwrap() error { return e.cause }
 
-// Message returns what an error says, in both languages if it has a Chinese text.
+// Message returns the message of err in both languages. If err has no translation, both texts are err.Error().
 func Message(err error) Text {
 	var e interface{ Message() Text }
-	if errors.As(err, &e) && e.Message().En == err.Error() { // nothing was added around it
+	// If a wrapper such as fmt.Errorf added text, the inner error's translation is incomplete and can't be used.
+	if errors.As(err, &e) && e.Message().En == err.Error() {
 		return e.Message()
 	}
 	return Verbatim(err.Error())

@@ -1,5 +1,7 @@
 package i18n_test
 
+// This file checks the bilingual messages in all Go and Starlark files of the repository.
+
 import (
 	"fmt"
 	"go/ast"
@@ -18,10 +20,11 @@ import (
 	"go.starlark.net/syntax"
 )
 
-// A message is a text of the code or of a lab, as formats in both languages.
+// A message is a pair of English and Chinese format strings, with its source position.
 type message struct{ pos, en, zh string }
 
-// findMessages returns every message, and every regular expression with at least two words.
+// findMessages scans the repository, except for tests. It returns all messages, and all regular expressions that
+// contain at least two words.
 func findMessages(t *testing.T) (all []message, patterns map[string]string) {
 	t.Helper()
 	patterns = make(map[string]string)
@@ -66,7 +69,7 @@ func TestBothTextsUseTheSameArguments(t *testing.T) {
 	}
 }
 
-// Messages are for people. Code that needs what a message says gets it as data.
+// No regular expression may match one of our messages, because rewording the message would then break the code.
 func TestNoPatternMatchesOurMessages(t *testing.T) {
 	all, patterns := findMessages(t)
 	for pattern, pos := range patterns {
@@ -83,8 +86,8 @@ func TestNoPatternMatchesOurMessages(t *testing.T) {
 	}
 }
 
-// goTexts finds the calls with an English text followed by a Chinese one, and adds the
-// regular expressions with at least two words to patterns.
+// goTexts calls found for each function call in a Go file that has an English argument followed by a Chinese one. It
+// also adds the file's regular expressions with at least two words to patterns.
 func goTexts(name string, found func(pos any, en, zh string), patterns map[string]string) error {
 	fset := token.NewFileSet()
 	f, err := parser.ParseFile(fset, filepath.Join("../..", name), nil, parser.SkipObjectResolution)
@@ -93,7 +96,7 @@ func goTexts(name string, found func(pos any, en, zh string), patterns map[strin
 	}
 	var text func(e ast.Expr) string
 	text = func(e ast.Expr) string {
-		if sum, ok := e.(*ast.BinaryExpr); ok && sum.Op == token.ADD { // a long literal on several lines
+		if sum, ok := e.(*ast.BinaryExpr); ok && sum.Op == token.ADD { // string literals joined with +
 			return text(sum.X) + text(sum.Y)
 		}
 		lit, ok := e.(*ast.BasicLit)
@@ -131,7 +134,7 @@ func goTexts(name string, found func(pos any, en, zh string), patterns map[strin
 	return nil
 }
 
-// starTexts finds the calls of text(en, zh, ...) in a lab's file.
+// starTexts calls found for each call of text(en, zh, ...) in a Starlark file.
 func starTexts(name string, found func(pos any, en, zh string)) error {
 	f, err := new(syntax.FileOptions).Parse(filepath.Join("../..", name), nil, 0)
 	if err != nil {

@@ -1,7 +1,11 @@
-// Package i18n holds text in English and Chinese.
+// Package i18n holds text in English and Chinese. It serves raftlab itself and is not meant for use by other modules.
 //
-// A message is written in both languages where it is made, and a report picks one
-// with [Text.In]. So nothing ever has to be translated afterwards.
+// The code that detects a problem writes its message in both languages, as a [Text]. A report later picks one language
+// with [Text.In]. There is no catalog of message keys, because a lookup would only add a way to fail. Formatting uses
+// package fmt, because golang.org/x/text/message would print term 1001 as "1,001".
+//
+// Messages are only for people. Code must not match their wording, and rewording a message never changes the hash of a
+// run.
 package i18n
 
 import (
@@ -15,7 +19,8 @@ type Text struct {
 	Zh string `json:"zh"`
 }
 
-// UnmarshalJSON also reads a plain string, as files of format 1 have it.
+// UnmarshalJSON accepts an object with both languages, or a plain string. Results in the older JSON format 1 contain
+// plain strings.
 func (t *Text) UnmarshalJSON(b []byte) error {
 	if len(b) > 0 && b[0] == '"' {
 		var s string
@@ -27,11 +32,11 @@ func (t *Text) UnmarshalJSON(b []byte) error {
 	return json.Unmarshal(b, (*plain)(t))
 }
 
-// Reword, if not nil, changes each text as it is made. Only a test sets it: whatever the
-// words are, a run must have the same hash.
+// Reword, if not nil, is applied to each text that [New] or [Sprintf] creates. Only tests set it, to check that run
+// hashes and stored data don't depend on the wording of messages.
 var Reword func(string) string
 
-// New returns a text without arguments.
+// New returns the Text with the given English and Chinese versions.
 func New(en, zh string) Text {
 	if Reword != nil {
 		en, zh = Reword(en), Reword(zh)
@@ -43,14 +48,14 @@ func New(en, zh string) Text {
 // compiler's output or what a student's program printed.
 func Verbatim(s string) Text { return Text{s, s} }
 
-// Sprintf formats a text as [fmt.Sprintf] does. An argument that is itself a Text
-// appears in the language of the format around it.
+// Sprintf formats the English and the Chinese text like [fmt.Sprintf]. An argument of type Text is inserted in the
+// language of each format.
 func Sprintf(en, zh string, args ...any) Text {
 	return New(fmt.Sprintf(en, localizeArgs("en", args)...), fmt.Sprintf(zh, localizeArgs("zh", args)...))
 }
 
-// Renamed returns a hint for a user who wrote an old name. at is its place, such as "grade.toml:2",
-// or "".
+// Renamed returns the hint "old is now current" for a user who wrote an outdated name. at is the position of that
+// name, such as "grade.toml:2", or "" if it has none.
 func Renamed(at, old, current string) Text {
 	hint := Sprintf("%s is now %s", "%s 现在写作 %s", old, current)
 	if at == "" {
@@ -59,6 +64,7 @@ func Renamed(at, old, current string) Text {
 	return Text{at + ": ", at + "："}.Add(hint)
 }
 
+// localizeArgs returns a copy of args in which each Text is replaced by its string in the language lang.
 func localizeArgs(lang string, args []any) []any {
 	out := make([]any, len(args))
 	for i, a := range args {
@@ -70,7 +76,7 @@ func localizeArgs(lang string, args []any) []any {
 	return out
 }
 
-// In returns the text in a language, "en" or "zh". Without a Chinese text it is English.
+// In returns the text in the language lang, "en" or "zh". It falls back to English if there is no Chinese text.
 func (t Text) In(lang string) string {
 	if lang == "zh" && t.Zh != "" {
 		return t.Zh
@@ -87,7 +93,7 @@ func (t Text) IsZero() bool { return t == Text{} }
 // Add returns t followed by u.
 func (t Text) Add(u Text) Text { return Text{t.En + u.En, t.Zh + u.Zh} }
 
-// Join puts a separator between texts.
+// Join concatenates parts with separator between them, like strings.Join.
 func Join(parts []Text, separator Text) Text {
 	var out Text
 	for i, p := range parts {

@@ -1,6 +1,10 @@
 package report
 
-// This file writes what the stuck nodes of a stall do, and the debugger's command that shows more.
+// This file explains a stall, which is a run that stops making progress. For each stuck server or client, a
+// grader.Activity has paths and waits. A path is a sequence of statements that a goroutine executes between two
+// blocking operations. A wait is a source line at which goroutines are blocked at the end of the run.
+//
+// The file also suggests the debugger command with which the student can investigate a failure further.
 
 import (
 	"fmt"
@@ -16,7 +20,7 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/diagnosis"
 )
 
-// isStall reports whether a failure is a lack of progress that neither a wrong step nor a deadlock explains.
+// isStall reports whether f is a lack of progress that was not traced to a deadlock or to a violation of Raft's rules.
 func isStall(f *grader.Failure) bool {
 	return len(f.Activity) > 0 && !hasWrongStep(f) && f.Property != string(check.NoDeadlock)
 }
@@ -25,7 +29,7 @@ func hasPaths(f *grader.Failure) bool {
 	return slices.ContainsFunc(f.Activity, func(a grader.Activity) bool { return len(a.Paths) > 0 })
 }
 
-// isShownInPaths reports whether the paths of a failure show a line.
+// isShownInPaths reports whether a source line appears in any of the code paths in f.Activity.
 func isShownInPaths(f *grader.Failure, line diagnosis.Line) bool {
 	for _, a := range f.Activity {
 		for _, p := range a.Paths {
@@ -37,15 +41,18 @@ func isShownInPaths(f *grader.Failure, line diagnosis.Line) bool {
 	return false
 }
 
+// writePaths writes a section for each stuck node, with the code paths that the node executed.
 func (r *Report) writePaths(f *grader.Failure) {
 	for _, a := range f.Activity {
 		if len(a.Paths) == 0 {
 			continue
 		}
+
 		title := a.PathsTitle(f.Servers)
 		if a.MorePaths > 0 {
 			title = i18n.Sprintf("%v (%d of %d paths)", "%v（%[3]d 条路径中的 %[2]d 条）", title, len(a.Paths), len(a.Paths)+a.MorePaths)
 		}
+
 		r.printf("\n")
 		r.writeText("  ", r.localize(title), r.style.bold)
 		for _, p := range a.Paths {
@@ -54,7 +61,8 @@ func (r *Report) writePaths(f *grader.Failure) {
 	}
 }
 
-// commonFolder returns the folder that has all lines of a failure's paths, with a slash at its end, or "".
+// commonFolder returns the deepest folder that contains all source files in f's code paths, such as "src/raft/". It
+// returns "" if there is none.
 func commonFolder(f *grader.Failure) string {
 	var files []string
 	for _, a := range f.Activity {
@@ -68,6 +76,7 @@ func commonFolder(f *grader.Failure) string {
 		return ""
 	}
 
+	// A prefix of the first and the last name in sorted order is a prefix of all names.
 	folder, _ := path.Split(slices.Min(files))
 	for !strings.HasPrefix(slices.Max(files), folder) {
 		folder, _ = path.Split(strings.TrimSuffix(folder, "/"))
@@ -75,9 +84,12 @@ func commonFolder(f *grader.Failure) string {
 	return folder
 }
 
+// writePath writes how often a code path ran, its statements, and the message that it sent. It removes the prefix
+// folder from file names.
 func (r *Report) writePath(p activity.Path, folder string) {
 	place := func(l activity.SourceLine) string { return sanitize(strings.TrimPrefix(l.Place(), folder)) }
 	r.writeLabeled(r.formatCount(p.Count), r.localize(p.Title))
+
 	column := 0
 	for _, l := range p.Lines {
 		column = max(column, width(place(l)))
@@ -86,6 +98,7 @@ func (r *Report) writePath(p activity.Path, folder string) {
 		values := sanitize(strings.ReplaceAll(l.Values, "→", r.glyph.arrow))
 		r.writeSourceLine("  "+pad(place(l), column), sanitize(l.Text), values, true)
 	}
+
 	if !p.Sends.IsZero() {
 		r.writeText("      ", r.localize(p.Sends), r.style.plain)
 	}
@@ -98,11 +111,13 @@ func (r *Report) formatCount(n int) string {
 	return fmt.Sprintf("%d×", n)
 }
 
+// writeWaits writes a table for each stuck node, with the lines at which its goroutines are blocked.
 func (r *Report) writeWaits(f *grader.Failure) {
 	for _, a := range f.Activity {
 		if len(a.Waits) == 0 {
 			continue
 		}
+
 		r.writeSection(r.localize(a.WaitsTitle(f.Servers)), "")
 		var countWidth, functionWidth, placeWidth int
 		for _, w := range a.Waits {
@@ -110,6 +125,7 @@ func (r *Report) writeWaits(f *grader.Failure) {
 			functionWidth = max(functionWidth, width(sanitize(w.Function)))
 			placeWidth = max(placeWidth, width(sanitize(w.At.Place())))
 		}
+
 		for _, w := range a.Waits {
 			columns := []string{pad(sanitize(w.Function), functionWidth), pad(sanitize(w.At.Place()), placeWidth), r.localize(w.State)}
 			r.writeLabeled(pad(r.formatCount(w.Count), countWidth), strings.Join(columns, "  "))
@@ -117,8 +133,8 @@ func (r *Report) writeWaits(f *grader.Failure) {
 	}
 }
 
-// writeDebugCommand writes the command that asks the debugger the next question. shown says that the reader has seen the
-// failure's paths.
+// writeDebugCommand suggests a shell command that pipes a query into the debugger, such as "echo paths S1 | grade
+// debug ...". pathsShown is true if the report already showed the failure's code paths.
 func (r *Report) writeDebugCommand(t *grader.TestResult, pathsShown bool) {
 	query := suggestQuery(t.Failure, pathsShown)
 	debugger := debugCommand(r.replayCommand(t))
@@ -126,10 +142,12 @@ func (r *Report) writeDebugCommand(t *grader.TestResult, pathsShown bool) {
 		return
 	}
 
-	// Piped commands begin at the end of the run. Only the paths of a stall are the same from every step.
+	// With piped input, the debugger starts at the end of the run, so it must first jump to the cause. A stall needs
+	// no jump, because its paths don't depend on the debugger's position.
 	if !isStall(t.Failure) {
 		query = "'jump cause; " + query + "'"
 	}
+
 	label := r.localize(i18n.New("Next:", "下一步："))
 	echo := "echo " + query + " |"
 	separator := " "
@@ -155,7 +173,8 @@ func debugCommand(replay string) string {
 // program, or from a stored result, so it can be any text.
 var fieldPath = regexp.MustCompile(`^[\pL\p{Nd}_.]+$`)
 
-// suggestQuery returns a command of the debugger, or "" if it has nothing to add.
+// suggestQuery returns the debugger command that is most useful for f, such as "when S1.votedFor". It returns "" if
+// the debugger would add nothing to the report.
 func suggestQuery(f *grader.Failure, pathsShown bool) string {
 	name := func(node int) string { return check.ShortName(node, f.Servers) }
 	switch c := f.Cause; {
@@ -167,7 +186,8 @@ func suggestQuery(f *grader.Failure, pathsShown bool) string {
 		return "paths " + name(f.Server)
 	case hasLines(f) && fieldPath.MatchString(c.Variable):
 		return "when " + name(c.Server) + "." + c.Variable
-	case hasLines(f) && f.Servers > 0 && c.Server >= f.Servers: // the debugger has no steps of clients
+	case hasLines(f) && f.Servers > 0 && c.Server >= f.Servers:
+		// The cause is in a client. The debugger only stops at steps of servers, so the query must name the client.
 		return "paths " + name(c.Server)
 	case hasLines(f), len(f.History) > 0:
 		return "paths"
@@ -175,21 +195,24 @@ func suggestQuery(f *grader.Failure, pathsShown bool) string {
 	return ""
 }
 
-// chooseNodeToInspect returns the stuck node. Once the reader has seen its paths, a peer comes first if it is a client
-// whose paths had no room, or a server with a line of the cause. The leader of a stuck follower always does.
+// chooseNodeToInspect returns the node whose code paths the student should look at next after a stall. By default,
+// this is the first stuck node. pathsShown is true if the report already showed the paths in f.
 func chooseNodeToInspect(f *grader.Failure, pathsShown bool) int {
 	first := f.Activity[0]
 	last := f.Activity[len(f.Activity)-1]
 	switch {
-	case last.Node != first.Node && last.Node < f.Servers: // its leader
+	case last.Node != first.Node && last.Node < f.Servers:
+		// The stuck server is a follower, and last describes its leader.
 		return last.Node
 	case !pathsShown || len(first.Paths) == 0:
 		return first.Node
-	case last.Node != first.Node: // its client
+	case last.Node != first.Node:
+		// last describes a stuck client. Suggest it if the report had no room for its paths.
 		if len(last.Paths) == 0 {
 			return last.Node
 		}
 	case hasLines(f) && slices.ContainsFunc(f.Cause.Lines, func(l diagnosis.Line) bool { return l.Server == first.Peer }):
+		// The student saw the stuck server's paths, and a line of the cause ran on its peer.
 		return first.Peer
 	}
 	return first.Node

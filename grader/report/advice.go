@@ -1,5 +1,8 @@
 package report
 
+// This file writes advice: remarks about passing tests that cost no points. Advice covers exceeded efficiency limits,
+// wrong steps (actions that Raft forbids) without consequences, and other violations that didn't fail the run.
+
 import (
 	"cmp"
 	"fmt"
@@ -9,11 +12,12 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// writeAdvice lists the waste that passing tests have measured, and each kind of wrong step and of harmless violation
-// that no failure shows. It ends with the failures that cost no points.
+// writeAdvice writes the advice for all passing tests, followed by the failures of extra tests that cost no points.
 func (r *Report) writeAdvice(res *grader.Result) {
 	tests := allTests(res)
 	a := newAdviser(r.opts.Lang, tests...)
+
+	// A mistake that also appears in a failing run needs no advice.
 	for _, t := range tests {
 		if t.Failure != nil {
 			a.reported[t.Failure.Property] = true
@@ -26,6 +30,7 @@ func (r *Report) writeAdvice(res *grader.Result) {
 			}
 		}
 	}
+
 	first := true
 	for _, t := range tests {
 		for _, line := range a.advise(&t) {
@@ -36,10 +41,12 @@ func (r *Report) writeAdvice(res *grader.Result) {
 			r.writeText("    ", t.Part+"/"+t.Name+": "+line, r.style.plain)
 		}
 	}
+
 	r.writeExtraFailures(res)
 }
 
-// writeSameMistakes counts the tests that keep their points because another test has lost points for their mistake.
+// writeSameMistakes writes how many tests kept their points because another test already lost points for the same
+// mistake.
 func (r *Report) writeSameMistakes(res *grader.Result) {
 	count := 0
 	var penalized []string
@@ -52,12 +59,13 @@ func (r *Report) writeSameMistakes(res *grader.Result) {
 			penalized = append(penalized, t.SameMistakeAs)
 		}
 	}
+
 	if count > 0 {
 		r.writeText("  ", sanitize(fmt.Sprintf(r.msg.sameMistakeCount, strings.Join(penalized, r.msg.comma), count)), r.style.plain)
 	}
 }
 
-// allTests returns the tests of all parts, and then those that have no points.
+// allTests returns the tests of all parts, followed by the extra tests that carry no points.
 func allTests(res *grader.Result) []grader.TestResult {
 	var tests []grader.TestResult
 	for _, p := range res.Parts {
@@ -66,8 +74,8 @@ func allTests(res *grader.Result) []grader.TestResult {
 	return append(tests, res.Further...)
 }
 
-// Advice returns a sentence for each limit that a test has exceeded although it has passed, and for
-// each kind of wrong step and of harmless violation in its runs.
+// Advice returns remarks about a passing test that cost no points. There is one for each limit that the test exceeded,
+// and one for each rule or property that the program broke without failing the test.
 func Advice(t *grader.TestResult, lang string) []string {
 	lines := newAdviser(lang, *t).advise(t)
 	if t.SameMistakeAs != "" {
@@ -76,9 +84,12 @@ func Advice(t *grader.TestResult, lang string) []string {
 	return lines
 }
 
-// An adviser mentions each kind of step once, with the run that has its lines if there is one.
+// An adviser produces the advice for a set of tests. It mentions each kind of mistake only once, and prefers a run in
+// which the source lines of the mistake are known.
 type adviser struct {
-	lang                  string
+	lang string
+
+	// Both maps are keyed by the name of a rule or a property.
 	reported, hasLocation map[string]bool // by rule or property
 }
 
@@ -99,14 +110,17 @@ func newAdviser(lang string, tests ...grader.TestResult) *adviser {
 	return a
 }
 
+// advise returns the advice for t, except for mistakes that were already mentioned. It returns nil unless t passed.
 func (a *adviser) advise(t *grader.TestResult) (lines []string) {
 	if t.Status != grader.Passed {
 		return nil
 	}
+
 	m := messagesIn(a.lang)
 	for _, b := range t.Advice() {
 		lines = append(lines, sanitize(fmt.Sprintf(m.adviceLine, b.Name.In(a.lang), formatNumber(b.Used), b.Unit.In(a.lang), formatNumber(b.Limit))))
 	}
+
 	addOnce := func(rule, text string) {
 		if !a.reported[rule] {
 			a.reported[rule], lines = true, append(lines, sanitize(text))
@@ -118,6 +132,7 @@ func (a *adviser) advise(t *grader.TestResult) (lines []string) {
 				addOnce(string(v.Property), m.describeHarmless(v, a.lang))
 			}
 		}
+
 		for _, step := range run.WrongSteps {
 			rule, text := string(step.Rule), fmt.Sprintf(m.harmlessStep, step.What.In(a.lang), formatTime(step.Time))
 			if i := slices.IndexFunc(run.Causes, func(c grader.Cause) bool { return c.Rule == rule }); i >= 0 {
@@ -126,19 +141,23 @@ func (a *adviser) advise(t *grader.TestResult) (lines []string) {
 				addOnce(rule, text)
 			}
 		}
-		for _, c := range run.Causes { // the others are about waste
+
+		// The causes of wrong steps were added above. The remaining causes describe wasted messages.
+		for _, c := range run.Causes {
 			addOnce(c.Rule, c.What.In(a.lang)+m.formatSeeLine(c))
 		}
 	}
 	return lines
 }
 
-// describeHarmless says what has happened, what was expected, and where to look.
+// describeHarmless describes a violation that didn't fail its run: the event, the expected behavior, and the source
+// lines if they are known.
 func (m *messages) describeHarmless(v grader.HarmlessViolation, lang string) string {
 	text := fmt.Sprintf(m.harmlessAt, v.Message.In(lang), formatTime(v.Time))
 	if !v.Expected.IsZero() {
 		text += fmt.Sprintf(m.harmlessExpected, v.Expected.In(lang))
 	}
+
 	c := v.Cause
 	if c == nil {
 		return text
@@ -146,7 +165,9 @@ func (m *messages) describeHarmless(v grader.HarmlessViolation, lang string) str
 	if !c.What.IsZero() {
 		return text + fmt.Sprintf(m.nextSentence, c.What.In(lang)) + m.formatSeeLine(*c)
 	}
-	// The lines come from a stack. The loop, or the call of Lock, can be any of them.
+
+	// A cause without a description takes its lines from a stack trace. The faulty loop or call of Lock can be in any
+	// frame, so list them all.
 	text += m.formatSeeLine(*c)
 	for _, line := range c.Lines[min(1, len(c.Lines)):] {
 		text += fmt.Sprintf(m.alsoSee, line.Place(), line.Function, line.Role.In(lang))
@@ -154,7 +175,8 @@ func (m *messages) describeHarmless(v grader.HarmlessViolation, lang string) str
 	return text
 }
 
-// formatSeeLine returns a sentence with the first line of a cause, to follow another sentence.
+// formatSeeLine returns a sentence such as " See raft.go:42, in Start." for the first source line of c, or "" if c has
+// no lines. The result can be appended directly to another sentence.
 func (m *messages) formatSeeLine(c grader.Cause) string {
 	if len(c.Lines) == 0 {
 		return ""

@@ -1,5 +1,9 @@
 package report
 
+// This file writes the cause of a failure (grader.Cause): a description of the mistake, and the student's source lines
+// that are involved. Each line has a place, such as raft/raft.go:42, and a role, which is a short phrase about the
+// line's part in the mistake.
+
 import (
 	"cmp"
 	"fmt"
@@ -11,11 +15,13 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/diagnosis"
 )
 
-// writeCause writes the wrong step, its lines with their functions, and what the server had printed.
+// writeCause writes the cause of f in full: its description, its source lines with their functions, and the server's
+// output up to that point.
 func (r *Report) writeCause(f *grader.Failure) {
 	if f.Cause == nil {
 		return
 	}
+
 	r.writeLockHolder(f.Cause)
 	r.writeCauseHeading(f.Cause)
 	for _, l := range f.Cause.Lines {
@@ -35,7 +41,7 @@ func (r *Report) writeLockHolder(c *grader.Cause) {
 	}
 }
 
-// writeOtherPlaces names the other lines at which a run shows the mistake of its cause.
+// writeOtherPlaces lists the other source lines that made the same mistake as c in the same run.
 func (r *Report) writeOtherPlaces(c *grader.Cause) {
 	var places []string
 	for _, other := range c.Others {
@@ -55,11 +61,13 @@ func (r *Report) writeCauseHeading(c *grader.Cause) {
 	}
 }
 
-// writeBriefCause writes the wrong step, and each of its lines next to its place.
+// writeBriefCause writes the cause of f compactly, with at most d.lines source lines. It omits lines that also appear
+// in the section with the code paths.
 func (r *Report) writeBriefCause(f *grader.Failure, d detail) {
 	if f.Cause == nil {
 		return
 	}
+
 	lines := f.Cause.Lines[:d.lines]
 	placeWidth := 0
 	if d.paths {
@@ -68,6 +76,7 @@ func (r *Report) writeBriefCause(f *grader.Failure, d detail) {
 	if len(lines) > 0 || !f.Cause.What.IsZero() || !d.paths {
 		r.writeCauseHeading(f.Cause)
 	}
+
 	for _, l := range lines {
 		placeWidth = max(placeWidth, width(sanitize(l.Place())))
 	}
@@ -77,26 +86,30 @@ func (r *Report) writeBriefCause(f *grader.Failure, d detail) {
 	r.writeOtherPlaces(f.Cause)
 }
 
-// FirstCause writes the cause of a failure in a few lines, for a reader who waits for the other tests.
+// FirstCause briefly writes the cause of t's failure, so that the student can read it while other tests still run.
 func (r *Report) FirstCause(t *grader.TestResult) {
 	r.writeText("", fmt.Sprintf(r.msg.firstCause, t.Part+"/"+t.Name), r.style.bad)
 	if c := t.Failure.Cause; c == nil || c.What.IsZero() {
 		r.writeText("  ", r.describeFailure(t), r.style.plain)
 	}
+
 	d := r.fullDetail(t.Failure)
 	d.paths = false
 	r.writeBriefCause(t.Failure, d)
 	r.printf("\n")
 }
 
-// writeSourceLine writes a place and its code. The role follows as a comment if it fits on the last line, or with always.
+// writeSourceLine writes a source position and its code. It appends note as a // comment if that fits on the last
+// line. Otherwise, the note gets its own line if forceNote is set, and is dropped if not.
 func (r *Report) writeSourceLine(place, code, note string, forceNote bool) {
 	head, indent := "    "+r.style.accent(place)+"  ", strings.Repeat(" ", 6+width(place))
-	if r.opts.Width-len(indent) < 20 { // the place leaves no room
+	if r.opts.Width-len(indent) < 20 {
+		// The position is too long to share a line with the code.
 		r.printf("    %s\n", r.style.accent(place))
 		head = "      "
 		indent = "      "
 	}
+
 	room := r.opts.Width - len(indent)
 	lines := wrapTruncated(code, room)
 	for i, l := range lines {
@@ -107,12 +120,14 @@ func (r *Report) writeSourceLine(place, code, note string, forceNote bool) {
 		r.printf("%s%s%s\n", head, r.style.bold(l), comment)
 		head = indent
 	}
+
 	if note != "" && forceNote {
 		r.writeText(indent, "// "+note, r.style.dim)
 	}
 }
 
-// writeCausePrints writes what a server had printed at its wrong step, and reports whether there was anything.
+// writeCausePrints writes the last lines that the server printed up to the cause of f. It reports whether there were
+// any.
 func (r *Report) writeCausePrints(f *grader.Failure) bool {
 	c := f.Cause
 	if c == nil || len(c.Prints) == 0 {
@@ -123,7 +138,8 @@ func (r *Report) writeCausePrints(f *grader.Failure) bool {
 	return true
 }
 
-// writeFollowingPanic names the first panic among tests with the same cause, if the cause of its own run is that wrong step.
+// writeFollowingPanic takes tests with the same cause, and mentions the first test in which that cause was followed by
+// a panic at a different line. It does so only for a cause that breaks a rule of Raft.
 func (r *Report) writeFollowingPanic(tests []*grader.TestResult) {
 	for _, t := range tests {
 		if f := t.Failure; f.Property == string(check.NoPanic) && hasWrongStep(f) && f.Code != "" && f.Code != Place(f) {
@@ -133,18 +149,20 @@ func (r *Report) writeFollowingPanic(tests []*grader.TestResult) {
 	}
 }
 
-// writeOtherCauses writes a place and a sentence for each group of failures after the first. It only counts those
-// that d leaves out.
+// writeOtherCauses briefly describes the d.others groups of failures that follow the first group, and then writes the
+// number of remaining groups.
 func (r *Report) writeOtherCauses(groups [][]*grader.TestResult, d detail) {
 	if d.others == 0 {
 		return
 	}
+
 	r.writeSection(r.msg.others, "")
 	shown := groups[1 : 1+d.others]
 	column := 0
 	for _, tests := range shown {
 		column = max(column, width(placeOrName(tests)))
 	}
+
 	for _, tests := range shown {
 		f, place, what := tests[0].Failure, placeOrName(tests), r.describeFailure(tests[0])
 		if d.sources && f.Cause != nil && len(f.Cause.Lines) > 0 {
@@ -154,17 +172,19 @@ func (r *Report) writeOtherCauses(groups [][]*grader.TestResult, d detail) {
 			r.writeLabeled(pad(place, column), what)
 		}
 	}
+
 	if more := len(groups) - 1 - d.others; more > 0 {
 		r.writeText("    ", fmt.Sprintf(r.msg.moreCauses, more), r.style.dim)
 	}
 }
 
-// placeOrName returns the place of a group's cause, or else its first test.
+// placeOrName returns the label for a group of failing tests: the source position of their cause or, if that is
+// unknown, the name of the first test.
 func placeOrName(tests []*grader.TestResult) string {
 	return sanitize(cmp.Or(Place(tests[0].Failure), fullNames(tests)[0]))
 }
 
-// describeFailure says why a test fails.
+// describeFailure returns the description of the cause of t's failure or, without one, the property and the message.
 func (r *Report) describeFailure(t *grader.TestResult) string {
 	f := t.Failure
 	if f.Cause != nil && !f.Cause.What.IsZero() {
@@ -173,7 +193,7 @@ func (r *Report) describeFailure(t *grader.TestResult) string {
 	return f.Property + ": " + truncate(strings.ReplaceAll(r.localize(f.Message), "\n", " "), maxTextWidth)
 }
 
-// writeLabeled writes a paragraph that begins with a label. Its further lines are indented.
+// writeLabeled writes a paragraph that begins with a highlighted label. Continuation lines are indented.
 func (r *Report) writeLabeled(label, s string) {
 	for i, l := range wrap(label+"  "+s, r.opts.Width-6) {
 		if rest, ok := strings.CutPrefix(l, label); ok && i == 0 {

@@ -1,12 +1,16 @@
 package report
 
+// This file ranks faults, which are failures of kind check.Fault such as panics and deadlocks. A fault is often the
+// consequence of a mistake that another test shows more directly, and then the report should start with that test.
+
 import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/internal/analysis/diagnosis"
 )
 
-// moveCausesBeforeFaults moves groups of failures ahead of the faults that they may explain.
+// moveCausesBeforeFaults reorders groups in place, so that a panic or a deadlock comes after the failures in the same
+// lab part that may explain it. A failure due to unwritten code is not overtaken.
 func moveCausesBeforeFaults(groups [][]*grader.TestResult) [][]*grader.TestResult {
 	for i := range groups {
 		if next := groups[i][0]; !next.Failure.Unfinished {
@@ -18,8 +22,8 @@ func moveCausesBeforeFaults(groups [][]*grader.TestResult) [][]*grader.TestResul
 	return groups
 }
 
-// outranks reports whether to fix f before a fault in the same part, although nothing links them. A wrong step can
-// lead to a panic, and a broken safety property is worse than a server that is stuck.
+// outranks reports whether the student should fix f before fault, even though no evidence connects the two. Breaking a
+// rule of Raft can lead to a panic, and a safety violation is more serious than a deadlock.
 func outranks(f, fault *grader.Failure) bool {
 	switch {
 	case fault.Kind != check.Fault || f.Kind == check.Fault:
@@ -30,7 +34,7 @@ func outranks(f, fault *grader.Failure) bool {
 	return !hasWrongStep(fault) && (hasWrongStep(f) || (f.Kind == check.Safety && f.Cause != nil))
 }
 
-// hasWrongStep reports whether a failure's cause is a step that Raft forbids, and that has done harm in its run.
+// hasWrongStep reports whether the analysis traced f to a server's action that Raft forbids.
 func hasWrongStep(f *grader.Failure) bool {
 	return f.Cause != nil && diagnosis.IsWrongStep(f.Cause)
 }

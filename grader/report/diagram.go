@@ -11,8 +11,13 @@ import (
 // laneWidth is the distance between the lanes of two servers, in columns.
 const laneWidth = 4
 
-// writeSpaceTimeDiagram draws events as a space-time diagram. Time runs down, each server and client has a
-// lane, and messages are arrows between lanes. The event that broke the property is marked.
+// writeSpaceTimeDiagram draws the events of f. Time runs down, each server and client has a vertical lane, and
+// messages are arrows between lanes. The event that broke the property is marked:
+//
+//	              server
+//	              0   1   2
+//	  1.204000 s  ●───▶   │   Raft.AppendEntries
+//	▶ 2.384012 s  │   │   ●   applies "x7" at index 5
 func (r *Report) writeSpaceTimeDiagram(f *grader.Failure) {
 	events, nodes := assignLanes(f.Events)
 	n, digits := len(nodes), 0
@@ -33,6 +38,7 @@ func (r *Report) writeSpaceTimeDiagram(f *grader.Failure) {
 		} else if e.Server < 0 || e.Peer >= 0 {
 			style = r.style.dim
 		}
+
 		what := r.localize(e.What)
 		if e.Server < 0 {
 			what = r.expandNodeNames(what)
@@ -40,6 +46,7 @@ func (r *Report) writeSpaceTimeDiagram(f *grader.Failure) {
 		if e.Detail != "" {
 			what += " " + sanitize(e.Detail)
 		}
+
 		for i, l := range wrap(what, room) {
 			if i == 0 {
 				r.printf("  %s %s  %s%s\n", r.style.bad(gutter), r.style.dim(padLeft(formatTime(e.Time), digits)), r.drawRow(n, e), style(l))
@@ -50,8 +57,8 @@ func (r *Report) writeSpaceTimeDiagram(f *grader.Failure) {
 	}
 }
 
-// writeLaneHeadings writes the number of each lane's node, from the column left on. The line above says where the servers
-// and the clients begin.
+// writeLaneHeadings writes the two header lines of the diagram: the words "server" and "client", and below them each
+// lane's node number. left is the column of the first lane. Nodes from servers up are clients, unless servers is 0.
 func (r *Report) writeLaneHeadings(left int, nodes []int, servers int) {
 	numbers := strings.Repeat(" ", left)
 	serverLanes := 0
@@ -68,27 +75,31 @@ func (r *Report) writeLaneHeadings(left int, nodes []int, servers int) {
 	if serverLanes > 0 {
 		kinds = pad(r.msg.server+" ", serverLanes*laneWidth)
 	}
-	kinds = padLeft(kinds, left+serverLanes*laneWidth) // the word is wider than a single lane
+	// If there is only one server lane, the word "server" is wider than the lane and extends to the left.
+	kinds = padLeft(kinds, left+serverLanes*laneWidth)
 	if serverLanes < len(nodes) {
 		kinds += r.msg.client
 	}
 	r.printf("%s\n%s\n", r.style.dim(strings.TrimRight(kinds, " ")), r.style.dim(strings.TrimRight(numbers, " ")))
 }
 
-// maxIdleLanes is the size of a cluster up to which nodes without events have a lane too.
+// maxIdleLanes is the largest number of nodes for which the diagram also draws the lanes that have no events.
 const maxIdleLanes = 8
 
-// assignLanes returns the events with the numbers of lanes instead of nodes, and the node of each lane.
+// assignLanes chooses the lanes of the diagram. It returns a copy of events in which Server and Peer are lane indexes,
+// and the node ID of each lane.
 func assignLanes(events []grader.TimelineEvent) (_ []grader.TimelineEvent, nodes []int) {
 	n := 1
 	for _, e := range events {
 		n = max(n, e.Server+1, e.Peer+1)
 	}
+
 	for node := range n {
 		if n <= maxIdleLanes || slices.ContainsFunc(events, func(e grader.TimelineEvent) bool { return e.Server == node || e.Peer == node }) {
 			nodes = append(nodes, node)
 		}
 	}
+
 	events = slices.Clone(events)
 	for i, e := range events {
 		events[i].Server, events[i].Peer = slices.Index(nodes, e.Server), slices.Index(nodes, e.Peer)
@@ -96,7 +107,7 @@ func assignLanes(events []grader.TimelineEvent) (_ []grader.TimelineEvent, nodes
 	return events, nodes
 }
 
-// drawRow draws one event across n lanes.
+// drawRow returns one row of n lanes that shows e. e.Server and e.Peer are lane indexes, or -1 for none.
 func (r *Report) drawRow(n int, e grader.TimelineEvent) string {
 	from, to := e.Server, e.Peer
 	cells := make([]string, n*laneWidth)
@@ -113,6 +124,7 @@ func (r *Report) drawRow(n int, e grader.TimelineEvent) string {
 			cells[c] = " "
 		}
 	}
+
 	style := r.style.accent
 	if e.Violation {
 		style = r.style.bad

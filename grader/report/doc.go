@@ -1,9 +1,23 @@
-// Package report renders results: the progress of a grading, points, explained failures, and
-// errors.
+// Package report renders a grading as text for students: its progress, its points, the explanations of its failures,
+// and errors. It also writes the HTML replay of a run ([WriteReplayPage]).
 //
-// It knows grader.Result and the errors of package grader, and writes English or Chinese to an
-// io.Writer. It must not know about terminals, files or flags: its caller passes the width and
-// whether to use colors.
+// [New] returns a [Report], which writes English or Chinese to an io.Writer. [Report.Result] writes a [grader.Result],
+// and [Report.Error] explains why there is none. While the tests run, a [LiveProgress] shows a status line. The
+// package does not inspect the terminal or read flags. The caller passes the width and the use of colors in [Options].
 //
-// Start with [New].
+// # What a report shows
+//
+// Real code has several bugs, and students fix one at a time. The default report therefore groups the failing tests by
+// cause, explains the failure to fix first in about one screen, and only lists the others. A verbose report explains
+// every failure.
+//
+// The symptom of a bug often appears seconds after the mistake, so a report points to the first wrong step, which is
+// the first time that a server did something that Raft forbids. Hints that name a likely cause can mislead students. A
+// report therefore relies on the events of the run, and the grade command shows only one hint by default.
+//
+// # Untrusted text
+//
+// The student's program controls some of the text in a result, such as its output and its values. Control characters
+// in that text are escaped, and output is quoted behind a vertical bar. So a program can neither fake a verdict nor
+// control the terminal. Colors never carry information that the text lacks.
 package report

@@ -1,5 +1,7 @@
 package report
 
+// This file explains errors that prevent a result, such as code that doesn't compile, as text and as JSON.
+
 import (
 	"context"
 	"encoding/json"
@@ -13,15 +15,15 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// Cause says who has to act on an error.
+// Cause classifies an error that prevented a result. It is unrelated to [grader.Cause], which explains a failed test.
 type Cause string
 
-// The causes, as in the JSON.
+// The values of Cause. They appear in the output of [ErrorJSON].
 const (
-	Usage     Cause = "usage"     // wrong folder, part or lab
+	Usage     Cause = "usage"     // the user named a wrong folder, part or lab
 	Build     Cause = "build"     // the code is refused or does not compile
-	Internal  Cause = "internal"  // the grader's or the machine's own failure
-	Interrupt Cause = "interrupt" // the user broke it off
+	Internal  Cause = "internal"  // the grader or the machine failed
+	Interrupt Cause = "interrupt" // the user canceled the grading
 )
 
 // CauseOf returns the cause of an error.
@@ -39,7 +41,7 @@ func CauseOf(err error) Cause {
 	return Internal
 }
 
-// Error explains why there is no verdict.
+// Error writes an explanation of an error that prevented a result.
 func (r *Report) Error(err error) {
 	var be *submission.Error
 	var se *script.Error
@@ -71,6 +73,7 @@ func (r *Report) writeBuildError(e *submission.Error) {
 		submission.TooSlow: r.msg.buildSlow, submission.Toolchain: r.msg.buildToolchain, submission.Detector: r.msg.buildDetector, submission.Internal: r.msg.buildInternal,
 	}[e.Kind]
 	r.writeHeadline(head)
+
 	for _, p := range e.Problems {
 		r.printf("\n")
 		if pos := p.Pos(); pos != "" {
@@ -82,6 +85,7 @@ func (r *Report) writeBuildError(e *submission.Error) {
 			r.writeText("    ", r.localize(p.Advice), r.style.plain)
 		}
 	}
+
 	if e.More > 0 {
 		r.printf("\n  %s\n", r.style.dim(fmt.Sprintf(r.msg.moreProblems, e.More)))
 	}
@@ -107,7 +111,7 @@ func ErrorJSON(err error) []byte {
 	return b.json()
 }
 
-// UsageJSON does the same for an error on the command line.
+// UsageJSON is like [ErrorJSON] for a mistake on the command line. The cause is always [Usage].
 func UsageJSON(err error) []byte {
 	b := errorBody{Cause: Usage, Message: err.Error()}
 	return b.json()
@@ -118,7 +122,7 @@ type errorBody struct {
 	Kind     submission.Kind      `json:"kind,omitempty"`
 	Message  string               `json:"message"`
 	Problems []submission.Problem `json:"problems,omitempty"`
-	More     int                  `json:"more,omitempty"`
+	More     int                  `json:"more,omitempty"` // the number of problems omitted from Problems
 }
 
 func (b *errorBody) json() []byte {

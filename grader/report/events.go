@@ -1,5 +1,8 @@
 package report
 
+// This file removes unhelpful events from a failure before it is shown. A failure has two lists of events: Steps is
+// the short timeline under "What happened", and Events is the log that is drawn as a diagram.
+
 import (
 	"regexp"
 	"slices"
@@ -11,14 +14,15 @@ import (
 // raftRPC matches the name of one of Raft's RPCs, such as Raft.AppendEntries, which is the same in all languages.
 var raftRPC = regexp.MustCompile(`\bRaft\.[A-Z]`)
 
-// withRelevantEvents returns a copy of a failure without the events that only a verbose report shows.
+// withRelevantEvents returns a shallow copy of failure. Unless the report is verbose, the copy omits events that would
+// not help the student.
 func (r *Report) withRelevantEvents(failure *grader.Failure) *grader.Failure {
 	f := new(*failure)
 	if r.opts.Verbose {
 		return f
 	}
 
-	// The student has never seen the messages of the reference Raft.
+	// If the student's service ran on our reference Raft, the Raft RPCs are not the student's and would only confuse.
 	if strings.Contains(f.Replay, grader.ReferenceRaft.Flag()) {
 		isRafts := func(e grader.TimelineEvent) bool { return raftRPC.MatchString(e.What.In(r.opts.Lang)) }
 		f.Steps = slices.DeleteFunc(slices.Clone(f.Steps), isRafts)
@@ -31,8 +35,8 @@ func (r *Report) withRelevantEvents(failure *grader.Failure) *grader.Failure {
 	return f
 }
 
-// repeatsMessage reports whether the only step of a failure adds nothing to its message. Such a step is the
-// failing call, or says that no node has done anything.
+// repeatsMessage reports whether the only event of a timeline adds nothing to the failure's message. That is the case
+// if the event is the failing call without a source line or changes, or if it only states that no node did anything.
 func repeatsMessage(step grader.TimelineEvent) bool {
 	isBareEvent := step.Record > 0 && step.Code == "" && step.Changes == ""
 	return step.Server < 0 || isBareEvent

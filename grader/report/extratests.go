@@ -1,5 +1,8 @@
 package report
 
+// This file reports on extra tests, which are the tests that raftlab has but the student's MIT course does not. If the
+// instructor counts only the course's tests, the extra tests are in Result.Further and cost no points.
+
 import (
 	"fmt"
 	"io"
@@ -9,12 +12,13 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// Tally says how many of the tests that the student's course has too have passed, and how many of the
-// further ones. It returns "" outside a checkout of a course, and if the grading has stopped early.
+// Tally returns two counts of passed tests as text: one for the tests that the student's course also has, and one for
+// the extra tests. It returns "" if the code is not a checkout of a course's repository, or if tests were skipped.
 func Tally(res *grader.Result, lang string) string {
 	if countTests(res.Parts...).skipped > 0 {
 		return ""
 	}
+
 	type count struct{ passed, all int }
 	var course, extra count
 	add := func(tests []grader.TestResult) {
@@ -48,7 +52,7 @@ func Tally(res *grader.Result, lang string) string {
 	return strings.TrimSpace(b.String())
 }
 
-// writeTally writes the Tally, if there is one.
+// writeTally writes the text that Tally returns, unless it is empty.
 func (r *Report) writeTally(res *grader.Result) {
 	if s := Tally(res, r.opts.Lang); s != "" {
 		r.writeText("  ", s, r.style.plain)
@@ -60,8 +64,8 @@ func groupExtraFailures(res *grader.Result) [][]*grader.TestResult {
 	return groupFailures(&grader.Result{Parts: []grader.PartResult{{Tests: res.Further}}})
 }
 
-// FurtherAdvice returns a line for each reason why tests in res.Further fail. It names the tests, the failure
-// and, unless o hides seeds, the command that repeats it.
+// FurtherAdvice describes the failing extra tests in res.Further, with one line for each cause. A line has the names
+// of the tests, the failure and, unless o hides seeds, the command that repeats the run.
 func FurtherAdvice(res *grader.Result, o Options) []string {
 	r := New(io.Discard, o)
 	var lines []string
@@ -75,7 +79,7 @@ func FurtherAdvice(res *grader.Result, o Options) []string {
 	return lines
 }
 
-// extraLine describes some further tests that fail for the same reason.
+// describeExtraFailure returns one line about a group of extra tests that fail for the same reason.
 func (r *Report) describeExtraFailure(tests []*grader.TestResult) string {
 	f := tests[0].Failure
 	message := strings.TrimRight(strings.Join(strings.Fields(r.localize(f.Message)), " "), ".。")
@@ -85,16 +89,17 @@ func (r *Report) describeExtraFailure(tests []*grader.TestResult) string {
 	return sanitize(fmt.Sprintf(r.msg.extraLine, TestNames(fullNames(tests), r.opts.Lang), formatProperty(f), message))
 }
 
-// maxExtraFailures is the number of reasons that a report lists, unless it is verbose.
+// maxExtraFailures is the number of groups of failing extra tests that a report lists, unless it is verbose.
 const maxExtraFailures = 5
 
-// writeExtraFailures writes why further tests that cost no points fail. It shows all details if the reader has
-// asked for them, or for a single test.
+// writeExtraFailures lists the failures of the extra tests that cost no points. It explains them in full if the report
+// is verbose, or if only one test ran.
 func (r *Report) writeExtraFailures(res *grader.Result) {
 	groups := groupExtraFailures(res)
 	if len(groups) == 0 {
 		return
 	}
+
 	r.writeSection(r.msg.extraHead, "")
 	if r.opts.Verbose || (len(res.Further) == 1 && len(res.Parts) == 0) {
 		for _, t := range slices.Concat(groups...) {
@@ -102,6 +107,7 @@ func (r *Report) writeExtraFailures(res *grader.Result) {
 		}
 		return
 	}
+
 	shown := groups[:min(len(groups), maxExtraFailures)]
 	for _, tests := range shown {
 		r.writeText("    ", r.describeExtraFailure(tests), r.style.plain)

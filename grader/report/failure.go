@@ -1,5 +1,8 @@
 package report
 
+// This file writes the sections that explain one failure. Report.Failure writes all of them, and summary.go selects a
+// few for the short report. A section with no content writes nothing.
+
 import (
 	"bufio"
 	"fmt"
@@ -14,10 +17,10 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// Lines of each section that are shown without Verbose.
+// The maximum number of lines of a stack trace or of program output, unless the report is verbose.
 const (
 	maxStackLines     = 14
-	maxFullStackLines = 60 // only a recursion has more
+	maxFullStackLines = 60 // for panics and lock holders; only deep recursion exceeds it
 	maxOutputLines    = 12
 )
 
@@ -28,6 +31,7 @@ func (r *Report) Failure(t *grader.TestResult) {
 	if r.opts.Verbose {
 		r.writeFailedRuns(t)
 	}
+
 	r.writeCause(f)
 	if isStall(f) {
 		r.writePaths(f)
@@ -35,10 +39,12 @@ func (r *Report) Failure(t *grader.TestResult) {
 	r.writeWaits(f)
 	r.writeExplanation(f)
 	r.writeVariables(f)
+
 	if len(f.Events) > 0 {
 		r.writeSection(r.msg.events, "")
 		r.writeSpaceTimeDiagram(f)
 	}
+
 	if f.Test != "" {
 		r.writeSection(r.msg.testLine, f.Test)
 		if f.Source != "" && r.opts.Verbose {
@@ -48,6 +54,7 @@ func (r *Report) Failure(t *grader.TestResult) {
 	r.writeCode(f)
 	r.writeStack(f)
 	r.writeOutput(f, maxOutputLines)
+
 	r.writeEvidence(f)
 	r.writeHints(f)
 	if again := r.replayCommand(t); again != "" {
@@ -77,7 +84,7 @@ func (r *Report) writeEvidence(f *grader.Failure) {
 	}
 }
 
-// writeFailureHeading writes which test failed and which property broke.
+// writeFailureHeading writes the name of the test, the violated property and the failure's message.
 func (r *Report) writeFailureHeading(t *grader.TestResult) {
 	f := t.Failure
 	kind, meaning, style := r.describeKind(f.Kind)
@@ -90,14 +97,16 @@ func (r *Report) writeFailureHeading(t *grader.TestResult) {
 	r.printf("\n%s%s%s%s%s\n\n", r.style.dim(strings.Repeat(r.glyph.rule, 2)), r.style.bold(head),
 		r.style.dim(strings.Repeat(r.glyph.rule, max(2, fill))), style(tail), r.style.dim(strings.Repeat(r.glyph.rule, 2)))
 
-	if f.Property == string(check.NoSharedVariable) { // it is a limit of the sandbox, and not of a cost
+	if f.Property == string(check.NoSharedVariable) {
+		// This failure comes from a limitation of the sandbox, in which nodes don't share package variables. The usual
+		// text of its kind, about an exceeded limit, would mislead.
 		meaning = r.msg.unprovenMeans
 	}
 	r.printf("  %s  %s\n", style(formatProperty(f)), r.style.dim("("+meaning+")"))
 	r.writeText("  ", r.localize(f.Message), r.style.plain)
 }
 
-// writeFailedRuns writes when and where a test failed.
+// writeFailedRuns writes the seed, the time and the node of t's failure, and lists the failing seeds.
 func (r *Report) writeFailedRuns(t *grader.TestResult) {
 	f := t.Failure
 	where := fmt.Sprintf(r.msg.seedAt, f.Seed, formatTime(f.Time))
@@ -107,7 +116,9 @@ func (r *Report) writeFailedRuns(t *grader.TestResult) {
 	if f.Server >= 0 {
 		where += r.msg.comma + fmt.Sprintf(r.msg.onNode, r.nodeName(f.Server, f.Servers))
 	}
-	if f.Time > 0 || f.Property != string(check.Work) { // else it wasn't run
+
+	// A check.Work failure at time 0 means that the test never ran, so it has no time or node to show.
+	if f.Time > 0 || f.Property != string(check.Work) {
 		r.printf("  %s\n", r.style.dim(where))
 	}
 	if s := r.formatFailingSeeds(t); s != "" {
@@ -115,12 +126,14 @@ func (r *Report) writeFailedRuns(t *grader.TestResult) {
 	}
 }
 
-// writeExplanation writes what was expected and found, and what led to the failure.
+// writeExplanation writes the expected and the actual outcome, and the events that led to the failure.
 func (r *Report) writeExplanation(f *grader.Failure) {
 	r.writeDifference(f)
 	r.writeTimelineSection(f)
 }
 
+// writeDifference writes the expected and the actual outcome. If f has a history of client operations, that history is
+// the actual outcome.
 func (r *Report) writeDifference(f *grader.Failure) {
 	if len(f.History) > 0 {
 		r.writeHistory(f)
@@ -132,7 +145,8 @@ func (r *Report) writeDifference(f *grader.Failure) {
 	}
 }
 
-// formatFound returns what the test has found. For a fault, that is the program's own text.
+// formatFound returns f.Found with node names such as S1 spelled out. After a panic or a similar fault, the text comes
+// from the student's program, so its words are left unchanged.
 func (r *Report) formatFound(f *grader.Failure) string {
 	if f.Kind == check.Fault {
 		return r.localize(f.Found)
@@ -140,6 +154,7 @@ func (r *Report) formatFound(f *grader.Failure) string {
 	return r.expandNodeNames(r.localize(f.Found))
 }
 
+// writeTimelineSection writes the section "What happened", unless it would be empty.
 func (r *Report) writeTimelineSection(f *grader.Failure) {
 	if len(f.Steps) > 0 || (f.Cause == nil && !f.Conclusion.IsZero()) || f.PointOfNoReturn != nil {
 		r.writeSection(r.msg.timeline, "")
@@ -147,7 +162,7 @@ func (r *Report) writeTimelineSection(f *grader.Failure) {
 	}
 }
 
-// writeCode quotes the student's line that the evidence points to.
+// writeCode quotes the student's source code around the position f.Code.
 func (r *Report) writeCode(f *grader.Failure) {
 	if f.Code != "" {
 		r.writeSection(r.msg.yourCode, f.Code)
@@ -155,7 +170,7 @@ func (r *Report) writeCode(f *grader.Failure) {
 	}
 }
 
-// writeOutput shows the last lines that the servers printed.
+// writeOutput writes the last lines that the servers and clients printed.
 func (r *Report) writeOutput(f *grader.Failure, lines int) {
 	if out := r.formatPrints(f); out != "" {
 		r.writeSection(r.msg.output, "")
@@ -166,11 +181,13 @@ func (r *Report) writeOutput(f *grader.Failure, lines int) {
 // barWidth is the width of a history's time bars in columns.
 const barWidth = 24
 
-// writeHistory draws the client operations that no order explains, each with the time it took.
+// writeHistory draws the client operations that show the failure, such as a set that is not linearizable. Each
+// operation is a bar from its call to its return. The bar ends in an arrow if the operation never returned.
 func (r *Report) writeHistory(f *grader.Failure) {
 	r.printf("\n")
 	r.writePair(r.msg.expected, r.localize(f.Expected), width(r.msg.expected)+2, r.style.expected)
 	r.writeSection(r.msg.history, "")
+
 	from := f.History[0].Call
 	to := f.History[0].Call
 	nameWidth := 0
@@ -179,6 +196,7 @@ func (r *Report) writeHistory(f *grader.Failure) {
 		nameWidth = max(nameWidth, width(r.expandNodeNames(o.Client)))
 	}
 	column := func(t sim.Time) int { return int(int64(barWidth-1) * int64(t-from) / max(1, int64(to-from))) }
+
 	for i, o := range f.History {
 		firstColumn := column(o.Call)
 		lastColumn := barWidth - 1
@@ -191,6 +209,7 @@ func (r *Report) writeHistory(f *grader.Failure) {
 		if lastColumn > firstColumn {
 			bar += end
 		}
+
 		style := r.style.plain
 		if i == r.lastOperationIndex(f) {
 			style = r.style.found
@@ -208,10 +227,12 @@ func (r *Report) writeHistory(f *grader.Failure) {
 			r.printf("%s%s\n", head, style(l))
 		}
 	}
+
 	r.printf("    %s\n", r.style.dim(pad("", nameWidth)+"  "+pad(formatTime(from), barWidth-len(formatTime(to)))+formatTime(to)))
 }
 
-// lastOperationIndex returns the index of the operation that returned last. It is the one that doesn't fit.
+// lastOperationIndex returns the index in f.History of the operation that returned last. This operation contradicts
+// the earlier ones.
 func (r *Report) lastOperationIndex(f *grader.Failure) int {
 	last := 0
 	for i, o := range f.History {
@@ -222,13 +243,15 @@ func (r *Report) lastOperationIndex(f *grader.Failure) int {
 	return last
 }
 
-// writeTimeline writes what led to the failure, one line per event.
+// writeTimeline writes the events that led to the failure and, if it is known, the time at which the failure became
+// inevitable.
 func (r *Report) writeTimeline(f *grader.Failure) {
 	digits := 0
 	for _, e := range f.Steps {
 		digits = max(digits, len(formatTime(e.Time)))
 	}
 	room := r.opts.Width - 4 - digits - 2
+
 	for _, e := range f.Steps {
 		at := formatTime(e.Time)
 		what := strings.TrimSpace(r.localize(e.What) + "  " + sanitize(e.Code))
@@ -246,6 +269,7 @@ func (r *Report) writeTimeline(f *grader.Failure) {
 			r.writeText(strings.Repeat(" ", digits+8), sanitize(strings.ReplaceAll(r.expandNodeNames(e.Changes), "→", r.glyph.arrow)), r.style.dim)
 		}
 	}
+
 	if f.Cause == nil && !f.Conclusion.IsZero() {
 		r.writeText("    ", r.localize(f.Conclusion), r.style.bold)
 	}
@@ -260,14 +284,15 @@ func (r *Report) writeTimeline(f *grader.Failure) {
 	}
 }
 
-// formatPrints returns what the servers and clients printed, with times and names. Without Verbose,
-// the failure of one server shows only the lines of that server, if there are any.
+// formatPrints returns the output of the servers and clients, with the time and the node before each line. If the
+// server at fault printed anything, only its lines are included, unless the report is verbose.
 func (r *Report) formatPrints(f *grader.Failure) string {
 	server := f.Server
 	if f.Cause != nil {
 		server = f.Cause.Server
 	}
 	onlyServer := !r.opts.Verbose && slices.ContainsFunc(f.Prints, func(p grader.Print) bool { return p.Server == server })
+
 	var b strings.Builder
 	for _, p := range f.Prints {
 		if !onlyServer || p.Server == server {
@@ -288,7 +313,8 @@ func (r *Report) replayCommand(t *grader.TestResult) string {
 	return t.Failure.Replay
 }
 
-// formatFailingSeeds returns which of several runs failed.
+// formatFailingSeeds returns a text such as "failing seeds: 4 (1 of 2 runs)". It returns "" if the test has only one
+// run, or if no run failed.
 func (r *Report) formatFailingSeeds(t *grader.TestResult) string {
 	var failing []string
 	for _, run := range t.Runs {
@@ -299,6 +325,7 @@ func (r *Report) formatFailingSeeds(t *grader.TestResult) string {
 	if len(t.Runs)+t.SkippedRuns < 2 || len(failing) == 0 {
 		return ""
 	}
+
 	n := len(failing)
 	skippedNote := ""
 	if t.SkippedRuns > 0 {
@@ -313,6 +340,7 @@ func (r *Report) formatFailingSeeds(t *grader.TestResult) string {
 	return fmt.Sprintf(r.msg.seedsFail, n, len(t.Runs), strings.Join(failing, ", ")) + skippedNote
 }
 
+// writeSection starts a section with a title and an optional source position.
 func (r *Report) writeSection(title, place string) {
 	if place != "" {
 		place = "  " + r.style.accent(sanitize(place))
@@ -333,8 +361,8 @@ func (r *Report) writePair(label, s string, w int, style func(...any) string) {
 	}
 }
 
-// writeBlock writes lines behind a bar, so that a program's output can't pass for the report's own
-// text. It wraps long lines and shows the first n lines, or the last n with tail.
+// writeBlock quotes s behind a vertical bar, so that a program's output can't be mistaken for the report's own text.
+// Unless the report is verbose, it shows only the first n lines, or the last n if tail is set.
 func (r *Report) writeBlock(s string, n int, tail bool) {
 	all := strings.Split(strings.TrimRight(sanitize(s), "\n"), "\n")
 	omitted := 0
@@ -346,6 +374,7 @@ func (r *Report) writeBlock(s string, n int, tail bool) {
 			all = all[:n]
 		}
 	}
+
 	note := func() {
 		if omitted > 0 {
 			r.printf("    %s %s\n", r.style.dim(r.glyph.bar), r.style.dim(fmt.Sprintf(r.msg.moreLines, omitted)))
@@ -394,6 +423,7 @@ func (r *Report) writeExcerpt(pos string) {
 	if r.opts.Code == nil || at < 1 || path.Ext(file) != ".go" || !fs.ValidPath(file) {
 		return
 	}
+
 	f, err := r.opts.Code.Open(file)
 	if err != nil {
 		return
@@ -402,6 +432,7 @@ func (r *Report) writeExcerpt(pos string) {
 	if info, err := f.Stat(); err != nil || !info.Mode().IsRegular() {
 		return
 	}
+
 	scan := bufio.NewScanner(f)
 	for n := 1; scan.Scan() && n <= at+1; n++ {
 		if n < at-1 {
@@ -420,11 +451,13 @@ func (r *Report) writeExcerpt(pos string) {
 	}
 }
 
+// writeHints writes the first Options.Hints hints of f. If there are more, it explains how to get the next one.
 func (r *Report) writeHints(f *grader.Failure) {
 	n := min(max(r.opts.Hints, 0), len(f.Hints))
 	if len(f.Hints) == 0 {
 		return
 	}
+
 	r.printf("\n")
 	for i, h := range f.Hints[:n] {
 		label := fmt.Sprintf(r.msg.hint, i+1)
@@ -435,6 +468,7 @@ func (r *Report) writeHints(f *grader.Failure) {
 			r.printf("  %s  %s\n", r.style.hint(label), l)
 		}
 	}
+
 	if n < len(f.Hints) {
 		r.printf("  %s\n", r.style.dim(fmt.Sprintf(r.msg.moreHints, n+1)))
 	}

@@ -1,5 +1,7 @@
 package report
 
+// This file groups failing tests by cause, and decides which failure the student should fix first.
+
 import (
 	"cmp"
 	"fmt"
@@ -10,14 +12,16 @@ import (
 	"github.com/raftlab/raftlab/grader/check"
 )
 
-// GroupFailures groups failing tests by their reason. Reasons are sorted in the order in which
-// to fix them: later parts build on earlier ones, and a broken safety property often explains
-// why a program panics, or why something takes too long.
+// GroupFailures groups failing tests that have the same reason. The function about returns a test's lab part, its kind
+// of failure, and its reason (see [Reason]).
+//
+// The groups are in the order in which to fix them. They are sorted by part, because later parts build on earlier
+// ones. Within a part, safety violations come first, because they often explain a panic or a timeout.
 func GroupFailures[T any](tests []T, about func(T) (part string, kind check.Kind, reason string)) [][]T {
 	urgency := []check.Kind{check.Safety, check.Fault, check.Liveness, check.Budget, check.Engine}
 	var groups [][]T
-	index := make(map[string]int) // of a group, by its reason
-	parts := make(map[string]int) // their order
+	index := make(map[string]int) // maps a reason to its index in groups
+	parts := make(map[string]int) // numbers the parts in order of appearance
 	for _, t := range tests {
 		part, _, reason := about(t)
 		if _, ok := parts[part]; !ok {
@@ -31,6 +35,7 @@ func GroupFailures[T any](tests []T, about func(T) (part string, kind check.Kind
 		}
 		groups[k] = append(groups[k], t)
 	}
+
 	slices.SortStableFunc(groups, func(a, b []T) int {
 		partA, kindA, _ := about(a[0])
 		partB, kindB, _ := about(b[0])
@@ -52,9 +57,13 @@ func failingTests(res *grader.Result) []*grader.TestResult {
 	return failing
 }
 
+// groupFailures groups the failing tests of res by cause. The first group is the one to fix first, and the first test
+// of each group is the best one to explain.
 func groupFailures(res *grader.Result) [][]*grader.TestResult {
 	failing := failingTests(res)
-	// Not every failure gets lines. One without them goes with the first one that looks the same.
+
+	// The analysis doesn't find source lines for every failure. A failure without lines joins the first failure with
+	// lines that has the same property or diagnosis rule. reasons maps the property or rule to that failure's reason.
 	reasons := map[string]string{}
 	for _, t := range slices.Backward(failing) {
 		if Place(t.Failure) != t.Failure.Code {
@@ -64,24 +73,32 @@ func groupFailures(res *grader.Result) [][]*grader.TestResult {
 	groups := GroupFailures(failing, func(t *grader.TestResult) (string, check.Kind, string) {
 		return t.Part, t.Failure.Kind, cmp.Or(reasons[Reason(t.Failure)], Reason(t.Failure))
 	})
-	// Within a part, a failure with a line is the better start.
+
+	// A failure with a source position is the better starting point. Prefer it within each group, and among the groups
+	// of the first failing part.
 	hasPlace := func(t *grader.TestResult) bool { return Place(t.Failure) != "" }
 	for _, g := range groups {
-		if g[0].Failure.Unfinished { // it says what to write, with or without a line
+		if g[0].Failure.Unfinished {
+			// A failure due to unwritten code tells the student what to write, even without a position.
 			continue
 		}
 		moveToFront(g, hasPlace)
-		if g[0].Failure.Kind == check.Fault && hasWrongStep(g[0].Failure) { // other tests show the step more directly
+		if g[0].Failure.Kind == check.Fault && hasWrongStep(g[0].Failure) {
+			// A safety violation shows the mistake more directly than a panic that follows from it.
 			moveToFront(g, func(t *grader.TestResult) bool {
 				return hasPlace(t) && t.Part == g[0].Part && t.Failure.Kind == check.Safety
 			})
 		}
 	}
 	moveToFront(groups, func(g []*grader.TestResult) bool { return hasPlace(g[0]) && g[0].Part == failing[0].Part })
+
 	// In the first part that fails, missing code matters more than anything else.
 	unfinished := func(g []*grader.TestResult) bool { return g[0].Failure.Unfinished && g[0].Part == groups[0][0].Part }
 	moveToFront(groups, unfinished)
-	for _, g := range groups { // in the earliest part, the shortest history is the easiest to understand
+
+	// The shortest history of client operations is the easiest to understand. Sort by its length, but only among the
+	// leading tests of a group that are equally good by part and source position.
+	for _, g := range groups {
 		n := 1
 		for n < len(g) && g[n].Part == g[0].Part && hasPlace(g[n]) == hasPlace(g[0]) {
 			n++
@@ -90,6 +107,7 @@ func groupFailures(res *grader.Result) [][]*grader.TestResult {
 			return cmp.Compare(len(a.Failure.History), len(b.Failure.History))
 		})
 	}
+
 	return moveCausesBeforeFaults(groups)
 }
 
@@ -102,7 +120,8 @@ func moveToFront[T any](list []T, ok func(T) bool) {
 	}
 }
 
-// Place returns the student's line that says most about a failure, such as raft/raft.go:42, or "".
+// Place returns the most relevant position in the student's code for a failure, such as "raft/raft.go:42". It returns
+// "" if none is known.
 func Place(f *grader.Failure) string {
 	if f.Cause != nil && len(f.Cause.Lines) > 0 {
 		return f.Cause.Lines[0].Place()
@@ -117,16 +136,18 @@ func Reason(f *grader.Failure) string {
 		return symptom(f)
 	case len(c.Lines) == 0:
 		return c.Rule
-	case c.What.IsZero() && len(c.Lines) > 1: // a helper can fail for several callers
+	case c.What.IsZero() && len(c.Lines) > 1:
+		// The lines come from a stack trace. Include the caller, because different bugs can fail in the same helper.
 		return Place(f) + " " + c.Lines[1].Place()
 	}
 	return Place(f)
 }
 
-// symptom doesn't read the message, because rewording that must not regroup failures.
+// symptom returns the grouping key for a failure whose cause is unknown. It ignores the failure's message, so that
+// rewording a message can't change the groups.
 func symptom(f *grader.Failure) string { return f.Property }
 
-// FixFirst returns the failing test that a report shows in detail; nil if all pass.
+// FixFirst returns the failing test that a report explains in detail, or nil if no test failed.
 func FixFirst(res *grader.Result) *grader.TestResult {
 	if groups := groupFailures(res); len(groups) > 0 {
 		return groups[0][0]
@@ -134,7 +155,7 @@ func FixFirst(res *grader.Result) *grader.TestResult {
 	return nil
 }
 
-// TestNames lists the first of some tests, and says how many there are more.
+// TestNames joins up to three test names and counts the rest, as in "a, b, c and 2 more".
 func TestNames(names []string, lang string) string {
 	const most = 3
 	m := messagesIn(lang)
@@ -145,7 +166,7 @@ func TestNames(names []string, lang string) string {
 	return s
 }
 
-// SameReason says which tests fail for one reason.
+// SameReason returns a sentence that states that the named tests fail for the same reason.
 func SameReason(names []string, lang string) string {
 	return fmt.Sprintf(messagesIn(lang).sameReason, len(names), TestNames(names, lang))
 }

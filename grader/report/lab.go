@@ -11,6 +11,7 @@ import (
 func (r *Report) Lab(lab *grader.Lab) {
 	tests, points := labTotals(lab)
 	r.printf("%s\n", r.style.bold(fmt.Sprintf(r.msg.listHead, lab.Name, len(lab.Parts), tests, formatNumber(points))))
+
 	for _, p := range lab.Parts {
 		also := ""
 		for _, a := range p.Aliases {
@@ -18,6 +19,7 @@ func (r *Report) Lab(lab *grader.Lab) {
 		}
 		left := pad(p.Name, 26) + " " + p.Title.In(r.opts.Lang)
 		r.printf("\n%s%s%s\n", r.style.bold(pad(left, max(r.opts.Width-20, width(left)+1))), r.style.dim(pad(also, 12)), r.style.bold(padLeft(formatNumber(p.Points), 6)))
+
 		for _, t := range p.Tests {
 			name := pad(t.Name+" ", 25)
 			title := t.Title.In(r.opts.Lang)
@@ -35,7 +37,7 @@ func labTotals(lab *grader.Lab) (tests int, points float64) {
 	return tests, points
 }
 
-// labList is what Lab lists, as JSON.
+// labList is the JSON form of a lab's list of parts and tests.
 type labList struct {
 	Format int       `json:"format"`
 	Lab    string    `json:"lab"`
@@ -60,7 +62,7 @@ type labTest struct {
 	Seeds   int       `json:"seeds"`
 }
 
-// LabJSON returns what Lab lists as JSON.
+// LabJSON returns a lab's parts and tests as JSON. [Report.Lab] writes the same list as text.
 func LabJSON(lab *grader.Lab) []byte {
 	out := labList{Format: grader.ResultFormat, Lab: lab.Name, Title: lab.Title, Hash: lab.Hash}
 	for _, p := range lab.Parts {

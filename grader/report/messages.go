@@ -1,51 +1,52 @@
 package report
 
-// messages holds all texts of this package in one language. A test checks that no text is
-// missing and that both languages use the same arguments.
+// messages holds the texts of this package in one language. For a format string, the comment lists its arguments after
+// "args:". A test checks that no text is missing and that both languages use the same arguments.
 type messages struct {
-	comma  string // between two things of one line
-	period string // between two sentences
+	comma  string // separates the items of a list
+	period string // separates sentences
 
-	server, client string // before a number
-	possessive     string // between a node and its variable
+	server, client string // the word before a node's number, as in "server 1"
+	possessive     string // joins a node and its variable, as in "server 1's log"
 
-	// Progress.
+	// The status line during a grading.
 	phaseCheck, phaseLibrary, phaseSelfTest, phaseBuild, phaseCompile, phaseTest, phaseHunt string
-	phaseShrink                                                                             string // %d: actions left
-	libraryNote                                                                             string
-	failedSoFar                                                                             string // count
 
-	// A test's line.
+	phaseShrink string // args: number of actions left in the scenario
+	libraryNote string
+	failedSoFar string // args: number of failed tests
+
+	// The status of a test and its runs.
 	ok, fail, skip, ungraded string
 	runs                     func(n int) string
-	seedsFail                string // failing, all, the seeds
-	runsFail                 string // failing, all
-	skippedRuns              string // number
+	seedsFail                string // args: failed runs, total runs, list of failing seeds
+	runsFail                 string // args: failed runs, total runs
+	skippedRuns              string // args: number of skipped runs
 
-	// Kinds of failure and what they mean.
+	// The name of each kind of failure, and a short explanation of it.
 	safety, liveness, budget, fault, engine                          string
 	safetyMeans, livenessMeans, budgetMeans, faultMeans, engineMeans string
 
-	// A failure.
-	at                                                                                        string // time
+	// The details of a failure.
+	at                                                                                        string // args: time
 	seedAt, onNode                                                                            string // seed, time; its name
 	expected, found                                                                           string
 	certain, certainAlways, certainLate                                                       string // times and numbers of network schedules
 	timeline, history, events, testLine, yourCode, stack, output, evidence, unread, reproduce string
-	hint, moreHints                                                                           string // number; how many
-	moreLines                                                                                 string // count
+	hint, moreHints                                                                           string // args: number of the hint
+	moreLines                                                                                 string // args: number of omitted lines
 	nothingPrinted                                                                            string
 
-	// A cause.
-	causeAt    string // title, time
+	// The cause of a failure.
+	causeAt    string // args: title, time in seconds
 	lockHolder string
-	builtAt    string // place
-	inFunction string // place, function, role
-	printedBy  string // server
-	moreCauses string // count
-	panicAfter string // test, place
-	seeLine    string // place, function
-	sameStep   string // places
+	builtAt    string // args: source position
+	inFunction string // args: source position, function, the line's role in the mistake
+	printedBy  string // args: node name
+	moreCauses string // args: number of omitted causes
+	panicAfter string // args: test name, source position
+	seeLine    string // args: source position, function
+	sameStep   string // args: list of source positions
 	phaseCause string // the verdict
 
 	// Points.
@@ -61,33 +62,39 @@ type messages struct {
 	labOf                            string // lab, edition
 	stopped, skippedTests            string // tests that ran, all; instead of a part's tests
 	stoppedWhy, firstCause           string // -; test
-	sameReason                       string // failing tests, their names
-	andMore                          string // names, how many more
-	moreDetails, others, variables   string
-	ended                            string
-	interrupted                      string // runs done, all
-	detected, skippedFile            string // profile; file, reason
-	onReference                      string
-	absent                           string // instead of the number of tests
-	postponed                        string // tests left out, part
-	undecided                        string // runs, the first of them with its keys
-	busyLoop                         string // lines
-	adviceHead, harmlessStep         string
-	unprovenMeans                    string
-	sameMistake, sameMistakeCount    string
-	harmlessAt, harmlessExpected     string
-	nextSentence, alsoSee            string
-	adviceLine                       string // what was measured, value, unit, limit
-	partsDone                        string // parts that are done, next part
-	builtWith, seedAndHashes         string
+	sameReason                       string // args: number of tests, list of their names
+	andMore                          string // args: list of test names, number of omitted names
 
-	// Budgets.
+	// The table of points and the verdict.
+	moreDetails, others, variables string
+	ended                          string
+	interrupted                    string // runs done, all
+	detected, skippedFile          string // profile; file, reason
+	onReference                    string
+
+	// Advice and other remarks that cost no points.
+	absent    string // instead of the number of tests
+	postponed string // args: number of skipped tests, part
+	undecided string // args: number of runs, description of the first run
+	busyLoop  string // args: list of source positions
+
+	// The details of the build and the runs, in a verbose report.
+	adviceHead, harmlessStep      string
+	unprovenMeans                 string
+	sameMistake, sameMistakeCount string
+	harmlessAt, harmlessExpected  string
+	nextSentence, alsoSee         string
+	adviceLine                    string // what was measured, value, unit, limit
+	partsDone                     string // parts that are done, next part
+	builtWith, seedAndHashes      string
+
+	// The table of limits, such as the number of RPCs.
 	budgets, budgetName, used, limit, noBudgets string
 
-	// The lab's tests.
-	listHead string // lab, parts, tests, points
+	// The list of a lab's tests.
+	listHead string // args: lab, number of parts, number of tests, points
 
-	// Errors.
+	// Errors that prevent a result.
 	buildUsage, buildRefused, buildCompile, buildSlow, buildToolchain, buildDetector, buildInternal string
 	labBroken, noTests, engineFailed, cancelled, moreProblems                                       string
 	engineAdvice                                                                                    string

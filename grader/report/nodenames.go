@@ -7,31 +7,35 @@ import (
 	"github.com/raftlab/raftlab/grader/check"
 )
 
-// A report calls a node "server 1" or "client 0", as the sentences of a result do. Some of the result's other
-// fields have the IDs from check.ShortName, which the debugger and the website use too.
+// This file gives nodes consistent names in a report. The sentences in a result say "server 1" or "client 0", but some
+// other fields use the short names S1 and C0, like the debugger and the website. A report expands the short names.
 
-// nodeName returns the name of a server or a client.
+// nodeName returns a name such as "server 1" or "client 0". Nodes from servers up are clients, unless servers is 0.
 func (r *Report) nodeName(n, servers int) string { return r.localize(check.NodeName(n, servers)) }
 
-// shortName matches a link between servers (S0→S1), the owner of a variable (S1.v), or a node (C0). It also
-// matches quoted values, so that nothing inside of them is taken for a node.
+// shortName matches a link between servers (S0→S1), a node with the first letter of a variable (S1.v), or a node (C0).
+// It also matches whole quoted strings, so that their contents are not mistaken for node names.
 var shortName = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|\bS(\d+)→S(\d+)\b|\b([SC])(\d+)\b(?:\.(\pL))?`)
 
-// expandNodeNames replaces the short names of nodes in a text that the grader has written.
+// expandNodeNames replaces short node names in a text that the grader wrote. For example, "S1.log" becomes "server 1's
+// log".
 func (r *Report) expandNodeNames(text string) string {
-	owner := "" // of the last variable, so that a list of changes names its server once
+	// owner is the node of the previous variable. A list of one server's variables names the server only once.
+	owner := ""
 	return shortName.ReplaceAllStringFunc(text, func(found string) string {
 		m := shortName.FindStringSubmatch(found)
 		from := m[1]
 		to := m[2]
 		letter := m[3]
 		variable := m[5]
+
 		if from != "" {
-			return from + r.glyph.arrow + to // the lanes of the event log have these numbers
+			// A link keeps only the numbers, which match the column headings of the event diagram.
+			return from + r.glyph.arrow + to
 		}
 		n, err := strconv.Atoi(m[4])
 		if err != nil {
-			return found
+			return found // the match is a quoted string, or its number is too large
 		}
 
 		name := r.msg.server

@@ -1,5 +1,8 @@
 package report
 
+// This file writes the report of a whole grading, and the sections at its end: the table of points, the remarks and
+// the verdict.
+
 import (
 	"cmp"
 	"fmt"
@@ -12,8 +15,8 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 )
 
-// Result writes the report of a grading. It shows in detail what to fix first, and a line
-// for each other reason why tests fail. A verbose report shows all tests and all failures.
+// Result writes the report of a grading. It explains the failure to fix first, and briefly lists other causes of
+// failure. A verbose report lists all tests and explains all failures.
 func (r *Report) Result(res *grader.Result) {
 	tests := 0
 	for i := range res.Parts {
@@ -24,11 +27,13 @@ func (r *Report) Result(res *grader.Result) {
 			}
 		}
 	}
+
 	groups := groupFailures(res)
 	if !r.opts.Verbose && tests > 1 && len(groups) > 0 {
 		r.writeSummary(res, groups)
 		return
 	}
+
 	for _, t := range slices.Concat(groups...) {
 		r.Failure(t)
 	}
@@ -38,6 +43,7 @@ func (r *Report) Result(res *grader.Result) {
 	if r.opts.Verbose {
 		r.writeUnread(res, groups)
 	}
+
 	r.writeRacesAndVet(res)
 	r.writeAdvice(res)
 	r.writePoints(res)
@@ -49,7 +55,8 @@ func (r *Report) Result(res *grader.Result) {
 	r.writeGoRelease(res)
 }
 
-// writeUnread says what could not be read in the program, and which checks were therefore off.
+// writeUnread lists the messages and variables of the student's program that the analysis could not interpret, and the
+// checks that were disabled as a result.
 func (r *Report) writeUnread(res *grader.Result, groups [][]*grader.TestResult) {
 	all := slices.Clone(res.Unread)
 	for _, t := range slices.Concat(groups...) {
@@ -59,6 +66,7 @@ func (r *Report) writeUnread(res *grader.Result, groups [][]*grader.TestResult) 
 			}
 		}
 	}
+
 	if len(all) > 0 {
 		r.writeSection(r.msg.unread, "")
 	}
@@ -67,7 +75,7 @@ func (r *Report) writeUnread(res *grader.Result, groups [][]*grader.TestResult) 
 	}
 }
 
-// writeRemarks writes what else a reader has to know about the points.
+// writeRemarks writes the notes below the table of points, for example about skipped tests or mistakes in the lab.
 func (r *Report) writeRemarks(res *grader.Result) {
 	for _, mistake := range res.Undeclared() {
 		r.printf("\n")
@@ -79,7 +87,8 @@ func (r *Report) writeRemarks(res *grader.Result) {
 	r.writeBusyLoops(res)
 }
 
-// writePartsDone names the first part that fails, and the parts before it.
+// writePartsDone writes a line such as "Done: election. Next: agreement." if any part passed before the first failing
+// part.
 func (r *Report) writePartsDone(res *grader.Result) {
 	var done []string
 	for _, p := range res.Parts {
@@ -95,13 +104,15 @@ func (r *Report) writePartsDone(res *grader.Result) {
 	}
 }
 
-// writePoints writes the table of the parts.
+// writePoints writes a table with the passed tests and the points of each part of the lab.
 func (r *Report) writePoints(res *grader.Result) {
 	if len(res.Parts) == 0 && len(res.Further) > 0 {
+		// Only extra tests ran, and they carry no points.
 		r.printf("\n")
 		r.writeTally(res)
 		return
 	}
+
 	rows := [][]string{{r.msg.part, "", r.msg.tests, r.msg.points}}
 	parts := slices.DeleteFunc(slices.Clone(res.Parts), func(p grader.PartResult) bool {
 		return p.Status == grader.Absent && !r.opts.Verbose
@@ -122,6 +133,7 @@ func (r *Report) writePoints(res *grader.Result) {
 		tests, points := r.formatScore(countTests(res.Parts...), res.Points, res.Max)
 		rows = append(rows, []string{r.msg.total, "", tests, points})
 	}
+
 	w := columnWidths(rows)
 	r.printf("\n")
 	for i, row := range rows {
@@ -140,10 +152,11 @@ func (r *Report) writePoints(res *grader.Result) {
 		}
 		r.printf("  %s  %s  %s  %s\n", style(pad(row[0], w[0])), r.style.dim(pad(row[1], w[1])), padLeft(row[2], w[2]), style(padLeft(row[3], w[3])))
 	}
+
 	r.writeTally(res)
 }
 
-// testCount counts tests.
+// testCount holds numbers of tests. ran includes the passed tests, but not the skipped ones.
 type testCount struct{ passed, ran, skipped int }
 
 func countTests(parts ...grader.PartResult) (c testCount) {
@@ -162,7 +175,8 @@ func countTests(parts ...grader.PartResult) (c testCount) {
 	return c
 }
 
-// formatScore returns the last two cells of a row in the table. Points are unknown if tests were skipped.
+// formatScore returns the "tests" and "points" cells of a row in the table of points. If tests were skipped, the
+// points are unknown, and their cell has the number of skipped tests instead.
 func (r *Report) formatScore(c testCount, points, maxPoints float64) (string, string) {
 	tests := fmt.Sprintf("%d/%d", c.passed, c.ran)
 	if c.skipped == 0 {
@@ -182,7 +196,7 @@ func (r *Report) failedHeadline(res *grader.Result) string {
 	return fmt.Sprintf(r.msg.someFailed, formatNumber(res.Points), formatNumber(res.Max))
 }
 
-// writePostponedTests says which tests were skipped because they need code from a later part.
+// writePostponedTests writes how many tests of each part were skipped because they need code from a later part.
 func (r *Report) writePostponedTests(res *grader.Result) {
 	for _, p := range res.Parts {
 		if p.SkippedTests > 0 {
@@ -192,7 +206,8 @@ func (r *Report) writePostponedTests(res *grader.Result) {
 	}
 }
 
-// writeUndecided names the runs where a history was too long to check for linearizability.
+// writeUndecided writes the number of runs whose client history was too long to check for linearizability, and names
+// the first such run.
 func (r *Report) writeUndecided(res *grader.Result) {
 	runs := 0
 	first := ""
@@ -209,17 +224,19 @@ func (r *Report) writeUndecided(res *grader.Result) {
 			}
 		}
 	}
+
 	if runs > 0 {
 		r.printf("\n")
 		r.writeText("  ", fmt.Sprintf(r.msg.undecided, runs, first), r.style.engine)
 	}
 }
 
+// namesBusyLoop reports whether v is advice about a busy loop whose location is known.
 func namesBusyLoop(v grader.HarmlessViolation) bool {
 	return v.Property == check.NoBusyLoop && v.Cause != nil
 }
 
-// writeBusyLoops names the lines of busy loops, unless a failure or advice already does.
+// writeBusyLoops lists the source positions of busy loops, unless a failure or the advice already reports a busy loop.
 func (r *Report) writeBusyLoops(res *grader.Result) {
 	var lines []string
 	for _, p := range res.Parts {
@@ -239,6 +256,7 @@ func (r *Report) writeBusyLoops(res *grader.Result) {
 			}
 		}
 	}
+
 	if len(lines) > 0 {
 		r.printf("\n")
 		r.writeText("  ", fmt.Sprintf(r.msg.busyLoop, strings.Join(lines, ", ")), r.style.engine)
@@ -255,7 +273,8 @@ func columnWidths(rows [][]string) []int {
 	return w
 }
 
-// writeOrigin says how the code was recognized and built, for a verbose report.
+// writeOrigin writes how the result was produced: the detected course year, the ignored files, the Go release, the
+// seed, the hashes and the durations.
 func (r *Report) writeOrigin(res *grader.Result) {
 	r.printf("\n")
 	if res.Edition != "" {
@@ -275,7 +294,8 @@ func (r *Report) writeOrigin(res *grader.Result) {
 	}
 }
 
-// writeVerdict writes the last lines. They are the first ones that a tired reader sees.
+// writeVerdict writes PASSED or FAILED with the points. It belongs at the end of a report, because the last lines in a
+// terminal are read first.
 func (r *Report) writeVerdict(res *grader.Result) {
 	r.printf("\n")
 	if res.Edition != "" && res.Edition != "raftlab" {
@@ -293,6 +313,7 @@ func (r *Report) writeVerdict(res *grader.Result) {
 		}
 		took = r.style.dim(took)
 	}
+
 	switch res.Status {
 	case grader.Passed:
 		r.printf("  %s%s\n", r.style.good(fmt.Sprintf(r.msg.allPassed, formatNumber(res.Points), formatNumber(res.Max))), took)
@@ -303,10 +324,12 @@ func (r *Report) writeVerdict(res *grader.Result) {
 	default:
 		r.printf("  %s%s\n", r.style.engine(r.msg.notGraded), took)
 	}
+
 	tests := countTests(res.Parts...)
 	if tests.skipped > 0 {
 		r.writeText("  ", r.msg.stoppedWhy, r.style.plain)
 	}
+
 	failed := failingTests(res)
 	if len(failed) == 0 || tests.ran == 1 {
 		return
@@ -321,13 +344,14 @@ func (r *Report) writeVerdict(res *grader.Result) {
 	}
 }
 
-// formatKindCounts counts failures by kind, the most serious first.
+// formatKindCounts counts failures by kind, as in "2 safety, 1 liveness". The most serious kind comes first.
 func (r *Report) formatKindCounts(failed []*grader.TestResult) string {
 	order := []check.Kind{check.Safety, check.Liveness, check.Budget, check.Fault, check.Engine}
 	count := map[check.Kind]int{}
 	for _, t := range failed {
 		count[t.Failure.Kind]++
 	}
+
 	var out []string
 	for _, k := range order {
 		if count[k] > 0 {
@@ -342,11 +366,13 @@ func shortHash(hash string) string { return hash[:min(12, len(hash))] }
 
 func formatSeconds(d time.Duration) string { return fmt.Sprintf("%.1f s", d.Seconds()) }
 
-// writeBudgets writes the highest use of each limit, over all runs of a test.
+// writeBudgets writes a table of each test's limits, such as the number of RPCs. For each limit, it shows the run that
+// used the largest fraction of it.
 func (r *Report) writeBudgets(res *grader.Result) {
 	r.printf("\n  %s\n", r.style.bold(r.msg.budgets))
+
 	rows := [][]string{{r.msg.tests, r.msg.budgetName, r.msg.used, r.msg.limit}}
-	var share []float64
+	var share []float64 // Used/Limit for each row below the header
 	for _, p := range res.Parts {
 		for _, t := range p.Tests {
 			var worst []script.Measurement
@@ -371,6 +397,7 @@ func (r *Report) writeBudgets(res *grader.Result) {
 		r.printf("    %s\n", r.style.dim(r.msg.noBudgets))
 		return
 	}
+
 	w := columnWidths(rows)
 	room := max(12, r.opts.Width-4-w[0]-2-2-w[2]-2-w[3])
 	for i, row := range rows {

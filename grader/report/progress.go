@@ -16,23 +16,24 @@ import (
 type LiveProgress struct {
 	report  *Report
 	status  io.Writer
-	redraws bool
+	redraws bool // status is a terminal, and Stop was not called yet
 	begin   time.Time
-	stopped chan struct{}
+	stopped chan struct{} // closed by Stop
 	once    sync.Once
 
-	mu           sync.Mutex
+	mu           sync.Mutex // guards redraws and the fields below
 	current      grader.Progress
-	phaseStart   time.Time // when the phase began
-	failed       int
-	failureShown bool // a failure has been printed
-	lineVisible  bool // a line stands on the terminal and must be erased
-	tick         int
-	logging      bool      // see Log
-	lastLog      time.Time // when Log wrote its last line, or the phase began
+	phaseStart   time.Time // when the current phase (current.Stage) began
+	failed       int       // the number of tests that failed so far
+	failureShown bool      // a failure was already printed above the status line
+	lineVisible  bool      // the status line is on the terminal, and must be erased before other output
+	tick         int       // the frame number of the spinner
+	logging      bool      // print a new line every logInterval instead of redrawing
+	lastLog      time.Time // when the last line was logged, or when the phase began
 }
 
-// Start starts to show a grading's progress. live says that status is a terminal.
+// Start begins to show a grading's progress on status. If live is true, status must be a terminal, and the status line
+// is redrawn in place.
 func (r *Report) Start(status io.Writer, live bool) *LiveProgress {
 	u := &LiveProgress{report: r, status: status, redraws: live, begin: time.Now(), stopped: make(chan struct{})}
 	u.phaseStart = u.begin
@@ -42,6 +43,7 @@ func (r *Report) Start(status io.Writer, live bool) *LiveProgress {
 	return u
 }
 
+// animate advances the spinner until Stop is called.
 func (u *LiveProgress) animate() {
 	t := time.NewTicker(100 * time.Millisecond)
 	defer t.Stop()
@@ -58,20 +60,22 @@ func (u *LiveProgress) animate() {
 	}
 }
 
-// logInterval is the time between the lines of Log.
+// logInterval is the minimum time between two progress lines when the output is not a terminal.
 const logInterval = 5 * time.Second
 
-// Log shows the progress of the tests also if status is no terminal, as a new line every few seconds.
+// Log enables progress output for a writer that is not a terminal, as a new line every few seconds. It has no effect
+// on a terminal.
 func (u *LiveProgress) Log() {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	u.logging = !u.redraws
 }
 
-// Progress updates the line.
+// Progress updates the status line.
 func (u *LiveProgress) Progress(p grader.Progress) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
+
 	if p.Stage != u.current.Stage {
 		u.phaseStart, u.lastLog = time.Now(), time.Now()
 		if p.Stage == string(build.StageLibrary) {
@@ -79,10 +83,12 @@ func (u *LiveProgress) Progress(p grader.Progress) {
 			fmt.Fprintln(u.status, strings.Join(wrap(u.report.msg.libraryNote, u.report.opts.Width), "\n"))
 		}
 	}
+
 	u.current = p
 	if t := p.Failed; t != nil {
 		u.failed++
-		// The full report may take seconds more. Tests of parts that aren't written yet may fail first.
+		// Show the first failure right away, because the full report may take several more seconds. Skip failures due
+		// to unwritten code: the tests of parts that the student hasn't begun may be the first to fail.
 		if u.redraws && !u.failureShown && !t.Failure.Unfinished {
 			u.failureShown = true
 			u.erase()
@@ -91,6 +97,7 @@ func (u *LiveProgress) Progress(p grader.Progress) {
 			fmt.Fprintln(u.status, truncate(line, u.report.opts.Width-2))
 		}
 	}
+
 	if u.logging && p.Done < p.Total && time.Since(u.lastLog) >= logInterval {
 		u.lastLog = time.Now()
 		fmt.Fprintln(u.status, u.formatLine())
@@ -98,10 +105,11 @@ func (u *LiveProgress) Progress(p grader.Progress) {
 	u.draw()
 }
 
-// FirstCause shows the cause of a failure above the line. See Report.FirstCause.
+// FirstCause writes the cause of t's failure above the status line, in the format of [Report.FirstCause].
 func (u *LiveProgress) FirstCause(t *grader.TestResult) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
+
 	o := u.report.opts
 	o.Color = o.Color && u.redraws
 	u.erase()
@@ -121,6 +129,7 @@ func (u *LiveProgress) draw() {
 	if !u.redraws || u.current.Stage == "" {
 		return
 	}
+
 	spin := []string{"⠋", "⠙", "⠹", "⠸", "⠼", "⠴", "⠦", "⠧", "⠇", "⠏"}
 	if u.report.opts.ASCII {
 		spin = []string{"|", "/", "-", "\\"}
@@ -130,7 +139,7 @@ func (u *LiveProgress) draw() {
 	u.lineVisible = true
 }
 
-// formatLine says how far the work is.
+// formatLine returns the text of the status line, such as "testing  12/40  1 failed  3 s".
 func (u *LiveProgress) formatLine() string {
 	line := u.report.phaseName(u.current)
 	switch {
@@ -139,6 +148,7 @@ func (u *LiveProgress) formatLine() string {
 	case u.current.Done > 0:
 		line += fmt.Sprintf("  %d", u.current.Done)
 	}
+
 	if u.failed > 0 {
 		line += "  " + fmt.Sprintf(u.report.msg.failedSoFar, u.failed)
 	}
@@ -173,12 +183,12 @@ func (r *Report) phaseName(p grader.Progress) string {
 	return p.Stage
 }
 
-// FindingCauses shows the verdict while grader.FindCauses runs, so that nobody has to wait for it.
+// FindingCauses puts the verdict into the status line, so that the student sees it during the search for causes.
 func (u *LiveProgress) FindingCauses(res *grader.Result) {
 	u.Progress(grader.Progress{Stage: fmt.Sprintf(u.report.msg.phaseCause, u.report.failedHeadline(res))})
 }
 
-// Stop erases the line. It may be called more than once.
+// Stop erases the status line and stops redrawing it. It may be called more than once.
 func (u *LiveProgress) Stop() {
 	u.once.Do(func() { close(u.stopped) })
 	u.mu.Lock()
@@ -187,13 +197,13 @@ func (u *LiveProgress) Stop() {
 	u.redraws = false
 }
 
-// Result ends the progress and writes the report.
+// Result stops the progress display and writes the report.
 func (u *LiveProgress) Result(res *grader.Result) {
 	u.Stop()
 	u.report.Result(res)
 }
 
-// Interrupted ends the progress of a grading that was interrupted.
+// Interrupted stops the progress display, and writes how many runs finished before the user interrupted the grading.
 func (u *LiveProgress) Interrupted() {
 	u.Stop()
 	fmt.Fprintln(u.status, fmt.Sprintf(u.report.msg.interrupted, u.current.Done, u.current.Total))

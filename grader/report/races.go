@@ -1,5 +1,7 @@
 package report
 
+// This file writes data races and the findings of the static checks (grade vet).
+
 import (
 	"cmp"
 	"fmt"
@@ -10,14 +12,15 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/racedetector"
 )
 
-// How much a report shows unless it is verbose.
+// The maximum numbers of races, vet findings and items of an inline list that a report shows, unless it is verbose.
 const (
 	shownRaces     = 3
 	shownFindings  = 3
 	shownListItems = 4
 )
 
-// Races writes an entry for each data race. A verbose report has all of them, with their stacks.
+// Races describes the first few data races in list, and names the variables of the rest. A verbose report describes
+// all races, with their stacks.
 func (r *Report) Races(list []grader.Race) {
 	shown := len(list)
 	if !r.opts.Verbose {
@@ -26,6 +29,7 @@ func (r *Report) Races(list []grader.Race) {
 	for _, race := range list[:shown] {
 		r.writeRace(race)
 	}
+
 	if rest := list[shown:]; len(rest) > 0 {
 		r.printf("\n")
 		r.writeText("  ", r.localize(i18n.Sprintf("More data races: %s.", "其他数据竞争：%s。", r.formatRaceVariables(rest))), r.style.plain)
@@ -38,11 +42,12 @@ func (r *Report) writeRace(race grader.Race) {
 	for _, a := range race.Sides() {
 		r.writeSourceLine(r.localize(a.Where()), sanitize(a.Text), "", false)
 		r.writeText("      ", r.localize(a.What), r.style.plain)
-		// The caller of a helper is often the one that lacks the lock.
+		// Show the callers of an access without a lock, because the missing Lock call often belongs in a caller.
 		if len(a.Stack) > 1 && (r.opts.Verbose || a.Locks == nil) {
 			r.writeText("      ", r.localize(i18n.Sprintf("Called from %s.", "调用自 %s。", r.formatPlaces(a.Stack[1:]))), r.style.dim)
 		}
 	}
+
 	if len(race.Others) > 0 {
 		r.writeText("    ", r.localize(i18n.Sprintf("Also without a lock: %s.", "同样没有持有锁的还有：%s。", r.formatPlaces(race.Others))), r.style.plain)
 	}
@@ -67,6 +72,8 @@ func (r *Report) formatPlaces(list []racedetector.Place) string {
 	return r.joinFirstFew(texts)
 }
 
+// formatRaceVariables lists the variables of some races. If a variable's name is unknown, it uses the source position
+// of the first access.
 func (r *Report) formatRaceVariables(list []grader.Race) string {
 	var names []string
 	for _, race := range list {
@@ -87,13 +94,14 @@ func (r *Report) joinFirstFew(texts []string) string {
 	return strings.Join(texts, comma)
 }
 
-// RaceNote names a result's data races in two lines. Result leaves them out of a failing report, unless that is verbose,
-// so that a caller can look for them while the reader studies the failure.
+// RaceNote names a result's data races in two lines, if [Report.Result] omits them. Result omits races from a failing
+// report that is not verbose, so that the caller can search for races while the student reads about the failure.
 func (r *Report) RaceNote(res *grader.Result) {
 	list := res.Races()
 	if len(list) == 0 || r.showsRaces(res) {
 		return
 	}
+
 	r.writeText("  ", r.localize(i18n.Sprintf("Your code has data races on %s.", "你的代码在 %s 上有数据竞争。", r.formatRaceVariables(list))), r.style.bold)
 	command := "grade race"
 	if !r.opts.HideSeeds && !seenInSeveralTests(list) {
@@ -111,6 +119,7 @@ func seenInSeveralTests(list []grader.Race) bool {
 	return false
 }
 
+// showsRaces reports whether Report.Result includes the data races of res.
 func (r *Report) showsRaces(res *grader.Result) bool {
 	return r.opts.Verbose || res.Status != grader.Failed
 }
@@ -120,11 +129,13 @@ func (r *Report) writeRacesAndVet(res *grader.Result) {
 	if !r.showsRaces(res) {
 		return
 	}
+
 	r.Races(res.Races())
 	if !res.RacesUnchecked.IsZero() {
 		r.printf("\n")
 		r.writeText("  ", r.localize(res.RacesUnchecked), r.style.dim)
 	}
+
 	if len(res.Vet) == 0 {
 		return
 	}
@@ -138,7 +149,8 @@ func (r *Report) writeRacesAndVet(res *grader.Result) {
 	}
 }
 
-// writeRaceReminder follows the verdict of a passing grading, whose races may have scrolled away.
+// writeRaceReminder mentions data races again below the verdict of a passing grading, because their descriptions may
+// have scrolled off the screen.
 func (r *Report) writeRaceReminder(res *grader.Result) {
 	if len(res.Races()) > 0 {
 		r.writeText("  ", r.localize(i18n.New("The data races above cost no points here, but can break a real server.",

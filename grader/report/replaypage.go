@@ -1,5 +1,8 @@
 package report
 
+// This file writes the HTML replay: a single file in which a browser animates one run. It consists of the website's
+// player, the simulator's trace, and JSON with the failure and the decoded messages.
+
 import (
 	"bytes"
 	"compress/gzip"
@@ -19,33 +22,34 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// player is the page's player as one HTML file. `make player` builds it from site/src/player,
-// and a test there checks that it is up to date.
+// player is the website's trace player as a self-contained HTML file. `make player` builds it from site/src/player,
+// and a test of the website checks that it is up to date.
 //
 //go:embed player/player.html
 var player string
 
-// ReplayPage is one run of a test, for a browser.
+// ReplayPage holds the data that a browser needs to replay one run of a test.
 type ReplayPage struct {
-	Lang  string // "en" or "zh": the language it opens in
+	Lang  string // the initial language, "en" or "zh"
 	Lab   *grader.Lab
 	Test  *grader.TestResult
 	Run   *grader.RunResult
-	Trace []byte // the trace file
-	// Variables is nil if there is only a trace, and no program to repeat it with.
+	Trace []byte // the contents of the trace file
+	// Variables has the servers' variables during the run. Reading them requires running the program again, so it is
+	// nil if only the trace is available.
 	Variables *grader.Variables
 	// Again is the command that repeats the run. Hints is the number of hints to show.
 	Again string
 	Hints int
-	// Questions are for an examiner. They are shown with their answers.
+	// Questions are interview questions about the run, for an examiner. They are shown with their answers.
 	Questions []grader.Question
 }
 
-// decodedBudget limits the bytes of messages and disks that are decoded. Beyond it, the oldest
-// ones are shown as bytes.
+// decodedBudget is the total number of bytes of messages, saved state and commands that Decode decodes. The player
+// shows older data as raw bytes.
 const decodedBudget = 6 << 20
 
-// shownElems limits how many elements of a saved list are shown. They are the last ones.
+// shownElems is the maximum number of elements shown of a decoded slice or array. The last elements are kept.
 const shownElems = 40
 
 // WriteReplayPage writes the run as one HTML file that works offline. It contains the player, the
@@ -59,6 +63,7 @@ func WriteReplayPage(w io.Writer, p *ReplayPage) error {
 	if err != nil {
 		return err
 	}
+
 	lang := p.Lang
 	if lang != "zh" {
 		lang = "en"
@@ -75,12 +80,13 @@ func WriteReplayPage(w io.Writer, p *ReplayPage) error {
 		}
 		page = strings.Replace(page, r[0], r[1], 1)
 	}
+
 	_, err = io.WriteString(w, page)
 	return err
 }
 
-// WriteJSON writes the run for a page that has the player already: what a replay page says next to
-// the trace, and the trace file as trace.
+// WriteJSON writes the run as JSON, for a web page that already contains the player. The object has the same data as
+// the HTML replay, with the trace file under the key "trace".
 func (p *ReplayPage) WriteJSON(w io.Writer) error {
 	t, err := sim.DecodeTrace(p.Trace)
 	if err != nil {
@@ -92,7 +98,7 @@ func (p *ReplayPage) WriteJSON(w io.Writer) error {
 	}{p.buildRunInfo(t), p.Trace})
 }
 
-// name returns the test's full name. A lesson's test has no part.
+// name returns "part/test", or only the test's name if it belongs to no part, as in a lesson.
 func (p *ReplayPage) name() string { return strings.Trim(p.Test.Part+"/"+p.Test.Name, "/") }
 
 // gzipBase64 returns b, compressed and in base64.
@@ -108,7 +114,8 @@ func escapeHTML(s string) string {
 	return strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;", `"`, "&quot;").Replace(s)
 }
 
-// runInfo is what the player shows next to the trace: RunInfo in site/src/base/go.d.ts.
+// runInfo is the information that the player shows next to the trace. Its TypeScript type is RunInfo in
+// site/src/base/go.d.ts.
 type runInfo struct {
 	Test   string    `json:"test"`
 	Title  i18n.Text `json:"title"`
@@ -116,23 +123,24 @@ type runInfo struct {
 	Passed bool      `json:"passed"`
 	Hash   string    `json:"hash"`
 	Grader string    `json:"grader"`
-	// Failure has only the hints that are shown. MoreHints is the number of the others.
+	// Failure contains only the hints to show. MoreHints is the number of omitted hints.
 	Failure   *grader.Failure `json:"failure,omitempty"`
 	MoreHints int             `json:"moreHints,omitempty"`
-	Again     string          `json:"again,omitempty"`
+	Again     string          `json:"again,omitempty"` // the command that repeats the run
 
-	Sources   map[string]string `json:"sources"` // the test's files
+	Sources   map[string]string `json:"sources"` // the source code of the test, by file name
 	Variables *grader.Variables `json:"variables,omitempty"`
 	Questions []grader.Question `json:"questions,omitempty"`
 	*Decoded
 }
 
-// Decoded holds what a student's servers sent, saved and applied, in readable form.
+// Decoded holds the messages, saved state and commands of a student's servers, in readable form.
 type Decoded struct {
-	// Values are distinct. At maps a record's number to its values.
+	// Values holds the decoded values. At maps the index of a trace record to the indexes of its values in Values.
+	// Records with the same data share their values.
 	Values []any         `json:"values"`
 	At     map[int][]int `json:"at"`
-	// Shards is empty if the run has no shards.
+	// Shards lists the changes in the placement of shards. It is empty unless the run is of a sharded service.
 	Shards []ShardStep `json:"shards,omitempty"`
 }
 
@@ -142,12 +150,14 @@ func (p *ReplayPage) buildRunInfo(t *sim.Trace) *runInfo {
 		Hash: p.Run.Hash, Grader: t.Header.Engine, Again: p.Again,
 		Sources: make(map[string]string), Variables: p.Variables, Questions: p.Questions, Decoded: Decode(t),
 	}
+
 	if f := p.Test.Failure; f != nil && f.Seed == p.Run.Seed && !a.Passed {
 		shown := *f
 		n := min(max(p.Hints, 0), len(f.Hints))
 		shown.Hints, a.MoreHints = f.Hints[:n], len(f.Hints)-n
 		a.Failure = &shown
 	}
+
 	for i := range t.Records {
 		if r := &t.Records[i]; r.Kind == sim.RecLine {
 			if file, _, _ := strings.Cut(r.Name, ":"); a.Sources[file] == "" && p.Lab != nil {
@@ -158,19 +168,22 @@ func (p *ReplayPage) buildRunInfo(t *sim.Trace) *runInfo {
 	return a
 }
 
-// Decode decodes a run's messages, disks and commands, starting with the newest, up to
-// decodedBudget. It skips the reference Raft's, which the player decodes itself.
+// Decode decodes the messages, saved state and commands in a trace. It starts with the newest record and decodes at
+// most 6 MiB. For a run of the reference Raft, the result is empty, because the player decodes that data itself.
 func Decode(t *sim.Trace) *Decoded {
 	d := &Decoded{Values: []any{}, At: make(map[int][]int)}
 	if t.Header.Module == "" {
 		return d
 	}
+
 	types, _, err := payload.ParseModule(t.Header.Types)
 	if err != nil {
-		types = nil // fields are then shown by the names that the bytes carry
+		// Without the program's type descriptions, the decoder uses the field names in the encoded data.
+		types = nil
 	}
 	d.Shards = shards.Steps(t, types)
-	known := make(map[string][]int)
+
+	known := make(map[string][]int) // maps data that was already decoded to its indexes in d.Values
 	left := decodedBudget
 	for at := len(t.Records) - 1; at >= 0; at-- {
 		r := &t.Records[at]
@@ -188,6 +201,7 @@ func Decode(t *sim.Trace) *Decoded {
 		if kind == "" || len(data) == 0 {
 			continue
 		}
+
 		key := kind + string(data)
 		ids, ok := known[key]
 		if !ok {
@@ -211,14 +225,18 @@ func Decode(t *sim.Trace) *Decoded {
 	return d
 }
 
+// addValue appends v to d.Values and returns its index.
 func (d *Decoded) addValue(v any) int {
 	d.Values = append(d.Values, v)
 	return len(d.Values) - 1
 }
 
-// compactValue returns a Value in a compact form: a scalar is its text, a struct is {"t": type, "f":
-// [[name, value], ...]}, a list {"t", "n": length, "e": its last elements}, and a map {"t",
-// "m": [[key, value], ...]}.
+// compactValue converts v to the compact JSON form that the player reads:
+//
+//	scalar          its text
+//	struct          {"t": type, "f": [[name, value], ...]}
+//	slice or array  {"t": type, "n": length, "e": [the last shownElems elements]}
+//	map             {"t": type, "m": [[key, value], ...]}
 func compactValue(v payload.Value) any {
 	type obj = map[string]any
 	named := func(o obj) obj {
@@ -227,6 +245,7 @@ func compactValue(v payload.Value) any {
 		}
 		return o
 	}
+
 	switch v.Kind {
 	case "struct":
 		fields := make([][2]any, len(v.Fields))
@@ -251,5 +270,5 @@ func compactValue(v payload.Value) any {
 	return v.Text
 }
 
-// ShardStep says where each shard of a sharded key/value service is after a record of a run.
+// ShardStep describes which group holds each shard of a sharded key/value service at one point of a run.
 type ShardStep = shards.ShardStep

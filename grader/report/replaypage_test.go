@@ -25,7 +25,7 @@ type logged struct {
 	Command interface{}
 }
 
-// A run in which server 0 saves, asks server 1 for its vote, and is broken.
+// samplePage returns a run in which server 0 saves its state, requests votes, and then violates Election Safety.
 func samplePage(t *testing.T) *ReplayPage {
 	t.Helper()
 	gob := func(vs ...interface{}) []byte {
@@ -74,6 +74,7 @@ func samplePage(t *testing.T) *ReplayPage {
 	}
 }
 
+// unpackScript returns the decompressed contents of the script element with the given ID in an HTML replay.
 func unpackScript(t *testing.T, page, id string) []byte {
 	t.Helper()
 	m := regexp.MustCompile(`id="` + id + `">([^<]+)</script>`).FindStringSubmatch(page)
@@ -137,7 +138,7 @@ func TestPictureHoldsTheTraceAndWhatItSays(t *testing.T) {
 	}
 }
 
-// The page may be read where there is no network: it must name no other file.
+// The HTML replay must work offline, so it must not refer to any other file.
 func TestPictureNeedsNoOtherFile(t *testing.T) {
 	var b strings.Builder
 	if err := WriteReplayPage(&b, samplePage(t)); err != nil {

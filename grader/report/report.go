@@ -16,17 +16,18 @@ import (
 // Options control how a report looks.
 type Options struct {
 	Lang    string // "en" or "zh"
-	Width   int    // columns of the terminal; 0 is 80
+	Width   int    // in terminal columns, limited to 40–120; 0 means 80
 	Color   bool
-	ASCII   bool // no line-drawing characters
+	ASCII   bool // draw with ASCII instead of line-drawing characters
 	Verbose bool // show all failures in full
-	Budgets bool // a table of what was used and allowed
-	State   bool // show all variables of the servers, not only the most telling
+	Budgets bool // add a table of the tests' limits, such as RPC counts, and the measured values
+	State   bool // show all variables of the servers, not only the most relevant ones
 	Hints   int  // how many hints to show
-	// WholeParts says that the result has all tests of its parts, so a part that passes is done.
+
+	// WholeParts means that every test of the graded parts was selected, so the report may call a passing part done.
 	WholeParts bool
-	// First, if not nil, is a failure with the same cause as FixFirst that the reader has already seen. A summary
-	// shows it instead.
+	// First, if not nil, is a failing test that the student already saw during the grading. It must have the same
+	// cause as the test that [FixFirst] returns, and the short report explains it instead of that test.
 	First *grader.TestResult
 	// HideSeeds leaves out everything that would let a reader repeat the run: seeds,
 	// hashes, and the command.
@@ -36,11 +37,12 @@ type Options struct {
 	// Replay, if not nil, returns the command that repeats a test's first failing run.
 	// Otherwise, the report shows the command in the Failure.
 	Replay func(*grader.TestResult) string
-	// WithFlags, if not nil, adds the lab and the folder to a command such as grade race.
+	// WithFlags, if not nil, completes a suggested command such as "grade race" with the arguments that select the
+	// student's lab and folder.
 	WithFlags func(command string) string
 }
 
-// A Report writes to one place, in one language and style.
+// A Report renders results and errors to an io.Writer, with fixed [Options].
 type Report struct {
 	w     io.Writer
 	opts  Options
@@ -66,6 +68,7 @@ func New(w io.Writer, o Options) *Report {
 		o.Width = 80
 	}
 	o.Width = min(max(o.Width, 40), 120)
+
 	g := unicodeGlyphs
 	if o.ASCII {
 		g = asciiGlyphs
@@ -92,7 +95,7 @@ func (r *Report) writeText(indent, s string, style func(...any) string) {
 	}
 }
 
-// palette colors text. Colors never carry meaning alone.
+// A palette has a function for each text style. Colors only add emphasis, so a report is complete without them.
 type palette struct {
 	plain, bold, dim, good, bad, accent, expected, found   func(...any) string
 	safety, liveness, budget, fault, engine, hint, command func(...any) string
@@ -108,6 +111,7 @@ func newPalette(on bool) palette {
 		}
 		return c.SprintFunc()
 	}
+
 	return palette{
 		plain: fmt.Sprint, bold: style(color.Bold), dim: style(color.Faint),
 		good: style(color.FgGreen), bad: style(color.FgRed, color.Bold), accent: style(color.FgCyan),
@@ -128,7 +132,7 @@ var (
 	asciiGlyphs   = glyphs{rule: "-", lane: ".", dot: "o", dash: "-", right: ">", left: "<", mark: ">", bar: "|", barBegin: "[", barEnd: "]", arrow: "->"}
 )
 
-// describeKind returns the word, the meaning and the style of a kind of failure.
+// describeKind returns the name of a kind of failure ("liveness"), its explanation ("took too long") and its style.
 func (r *Report) describeKind(k check.Kind) (word, meaning string, style func(...any) string) {
 	switch k {
 	case check.Safety:
@@ -143,7 +147,7 @@ func (r *Report) describeKind(k check.Kind) (word, meaning string, style func(..
 	return r.msg.engine, r.msg.engineMeans, r.style.engine
 }
 
-// formatProperty returns the name of the broken property with its section in the paper.
+// formatProperty returns the name of the violated property with its section in the Raft paper, if it has one.
 func formatProperty(f *grader.Failure) string {
 	if f.Section == "" {
 		return f.Property
@@ -151,7 +155,8 @@ func formatProperty(f *grader.Failure) string {
 	return f.Property + ", " + f.Section
 }
 
-// Test writes the line of a test that has ended, and a second one if it failed.
+// Test writes a line with the status, name and points of a finished test. If the test failed, the violated property
+// and the message follow.
 func (r *Report) Test(t *grader.TestResult) {
 	word, style := r.msg.ok, r.style.good
 	switch t.Status {
@@ -163,6 +168,7 @@ func (r *Report) Test(t *grader.TestResult) {
 		word = r.msg.ungraded
 		style = r.style.engine
 	}
+
 	points := formatNumber(t.Points) + "/" + formatNumber(t.Max)
 	if t.Status == grader.Skipped {
 		points = "-/" + formatNumber(t.Max)
@@ -174,6 +180,7 @@ func (r *Report) Test(t *grader.TestResult) {
 		title = pad(truncate(t.Title.In(r.opts.Lang), room), room) + " "
 	}
 	r.printf("  %s%s %s%s\n", style(pad(word, 6)), r.style.plain(name), r.style.dim(title), points)
+
 	if f := t.Failure; f != nil {
 		kind, _, kindStyle := r.describeKind(f.Kind)
 		head := kind + "  " + formatProperty(f)
@@ -183,7 +190,9 @@ func (r *Report) Test(t *grader.TestResult) {
 			r.printf("  %s\n", message)
 			return
 		}
-		r.printf("\n") // it needs separate lines
+
+		// The message doesn't fit next to the property, so it starts on a new line.
+		r.printf("\n")
 		r.writeText(strings.Repeat(" ", 8+width(kind)+2), message, r.style.plain)
 	}
 }

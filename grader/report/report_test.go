@@ -25,6 +25,7 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the golden files")
 
+// checkGolden compares got with the file testdata/name. With -update, it rewrites the file.
 func checkGolden(t *testing.T, name string, got []byte) {
 	t.Helper()
 	file := filepath.Join("testdata", name)
@@ -43,7 +44,8 @@ func checkGolden(t *testing.T, name string, got []byte) {
 	}
 }
 
-// sampleResult is a result with a failure of every kind, and everything that one can hold.
+// sampleResult returns a result with safety, liveness, budget and fault failures, which fill most sections of a
+// report.
 func sampleResult() *grader.Result {
 	text := i18n.New
 	same := i18n.Verbatim
@@ -118,6 +120,7 @@ func sampleResult() *grader.Result {
 
 var sampleCode = fstest.MapFS{"raft/apply.go": {Data: []byte("package raft\n\n\tif rf.lastApplied < n { // \x1b[31m\n\t}\n")}}
 
+// render returns the report of res, followed by any progress output.
 func render(o report.Options, res *grader.Result) []byte {
 	var out, status bytes.Buffer
 	o.Code = sampleCode
@@ -153,8 +156,8 @@ func TestReport(t *testing.T) {
 	}
 }
 
-// Nothing that a student's program prints may look like the report's own words,
-// or reach the terminal as a command.
+// The output of a student's program must not look like the report's own text, and its escape sequences must not reach
+// the terminal.
 func TestOutputOfProgramsIsTamed(t *testing.T) {
 	out := string(render(report.Options{Verbose: true}, sampleResult()))
 	for _, bad := range []string{"\x1b", "\u202e"} {
@@ -204,9 +207,9 @@ func TestErrors(t *testing.T) {
 	}
 }
 
-// On a terminal a line is redrawn, and erased before anything else is written.
+// On a terminal, the status line is redrawn in place, and erased before anything else is written.
 func TestLiveLine(t *testing.T) {
-	var out bytes.Buffer // stdout and stderr are one terminal
+	var out bytes.Buffer // receives both stdout and stderr, like a terminal
 	run := report.New(&out, report.Options{}).Start(&out, true)
 	run.Progress(grader.Progress{Stage: "standard library"})
 	run.Progress(grader.Progress{Stage: "go build"})

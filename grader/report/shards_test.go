@@ -1,5 +1,8 @@
 package report
 
+// This file tests how Decode infers the placement of shards from the messages of a sharded key/value service. The
+// tests build traces by hand. Nodes 0–2 are the controller, 3–5 are group 100, 6–8 are group 101, and 9 is the client.
+
 import (
 	"fmt"
 	"strings"
@@ -9,7 +12,7 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/labgob"
 )
 
-// Messages as a student might write them. Only Config has names that the course fixes.
+// These are message types as a student might define them. The course prescribes only the field names of Config.
 type (
 	Config struct {
 		Num    int
@@ -55,7 +58,7 @@ func (r *shardRun) becomeLeader(server int) {
 	r.add(sim.Record{Kind: sim.RecObserve, Node: server, Peer: -1, Status: &sim.Status{Term: 1, Role: sim.Leader}})
 }
 
-// send sends a message and returns its ID. If it answers a call, call is that one's ID.
+// send records a message and returns its ID. For a reply, call is the ID of the request. Otherwise it is 0.
 func (r *shardRun) send(from, to int, call uint64, v any) uint64 {
 	b, err := labgob.Marshal(v)
 	if err != nil {
@@ -70,7 +73,7 @@ func (r *shardRun) arrive(from, to int, id uint64) {
 	r.add(sim.Record{Kind: sim.RecReceive, Node: to, Peer: from, ID: id})
 }
 
-// call sends a message, and its answer. Both arrive.
+// call records a request and its reply, both of which are delivered.
 func (r *shardRun) call(from, to int, args, answer any) {
 	id := r.send(from, to, 0, args)
 	r.arrive(from, to, id)
@@ -79,12 +82,13 @@ func (r *shardRun) call(from, to int, args, answer any) {
 
 // start gives all shards to group 100.
 func (r *shardRun) start() {
-	for range 2 { // when it asks again, it serves them
+	// A group counts as serving its shards once it queries the controller a second time.
+	for range 2 {
 		r.call(3, 0, ask{}, query{true, config(1, 7, 7, 7, 7)})
 	}
 }
 
-// get lets the client read a key from a server, which serves it or not.
+// get records the client's Get of a key at a server. served is false if the server refuses the request.
 func (r *shardRun) get(server int, key string, served bool) {
 	r.add(sim.Record{Kind: sim.RecInvoke, Node: -1, Peer: 9, Name: "get", Data: fmt.Appendf(nil, "Get(%q)", key)})
 	r.call(9, server, ask{"Get", key}, reply{served})
@@ -95,8 +99,9 @@ func (r *shardRun) get(server int, key string, served bool) {
 	}
 }
 
-// want compares the last step: the configuration's number, the group of each shard, and in brackets
-// the groups that serve it if they are others.
+// want checks the latest placement of the shards. The string has the configuration's number, and then each shard's
+// assigned group. If the groups that serve a shard differ from that group, they follow in brackets. For example, "2
+// 100 101[]" means that in configuration 2, shard 1 belongs to group 101 but is not served.
 func (r *shardRun) want(want string) {
 	r.t.Helper()
 	steps := Decode(&r.trace).Shards
@@ -132,7 +137,7 @@ func TestShardsMove(t *testing.T) {
 	r.want("1 100[] 100[] 100[] 100[]")
 	r.call(3, 0, ask{}, first)
 	r.want("1 100[] 100[] 100[] 100[]")
-	r.call(3, 0, ask{}, first) // it is done with the first one
+	r.call(3, 0, ask{}, first) // a second query shows that the group applied configuration 1
 	r.want("1 100 100 100 100")
 
 	second := query{true, config(2, 7, 7, 8, 8)}
@@ -141,7 +146,7 @@ func TestShardsMove(t *testing.T) {
 	r.call(3, 0, ask{}, second)
 	r.want("2 100 100 101[] 101[]")
 	r.call(6, 3, fetch{2}, piece{})
-	r.want("2 100 100 101[] 101[]") // the data is not there yet
+	r.want("2 100 100 101[] 101[]") // group 101 doesn't have the data of its shards yet
 	r.call(6, 3, fetch{2}, piece{map[string]string{}})
 	r.want("2 100 100 101 101[]")
 	r.get(6, "c", false)
@@ -175,7 +180,7 @@ func TestShardsAnswerFromBeforeTheMove(t *testing.T) {
 	r.want("2 100 101[] 100 100")
 }
 
-// What a client writes and reads is no shard's data, whatever the fields are called.
+// A client's reads and writes must not be mistaken for the transfer of a shard, whatever their fields are called.
 func TestShardsStayWhenClientsUseThem(t *testing.T) {
 	r := newShardRun(t)
 	r.start()
@@ -194,7 +199,7 @@ func TestShardsOfGroupWithoutLeader(t *testing.T) {
 	r.want("1 100 100 100 100")
 }
 
-// Since 2025, the client moves the shards and stores the configuration as JSON.
+// In the course years since 2025, a client moves the shards and stores the configuration as JSON.
 func TestShardsMovedByClient(t *testing.T) {
 	r := newShardRun(t)
 	stored := func(num int, shards string) string {
@@ -219,7 +224,7 @@ func TestShardsOnlyWhereThereAreSome(t *testing.T) {
 	}
 }
 
-// A trace is untrusted.
+// A trace is untrusted input, so Decode must tolerate an invalid shard configuration.
 func TestShardsOfDamagedConfiguration(t *testing.T) {
 	r := newShardRun(t)
 	r.trace.Header.Servers = 1 << 50

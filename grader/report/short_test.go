@@ -12,7 +12,7 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
-// alone returns a result with only the failure to fix first.
+// onlyFirstFailure returns a copy of res with only the test that report.FixFirst selects.
 func onlyFirstFailure(res *grader.Result) *grader.Result {
 	first := report.FixFirst(res)
 	return res.Only(func(t *grader.TestResult) bool { return t.Failure == first.Failure })

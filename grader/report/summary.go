@@ -1,5 +1,11 @@
 package report
 
+// This file writes the summary, which is the default report of a failing grading. The summary should fit on one
+// screen. It is therefore rendered into a buffer repeatedly, each time with less detail, until it is short enough.
+//
+// A stall is a run that stops making progress. Its explanation can include paths (the statements that the stuck nodes
+// execute) and waits (the lines at which their goroutines are blocked).
+
 import (
 	"slices"
 	"strings"
@@ -8,38 +14,42 @@ import (
 	"github.com/raftlab/raftlab/grader/check"
 )
 
-// screenLines is the number of lines that the default report of a failing grading aims to fit in.
+// screenLines is the target length of a summary, in lines.
 const screenLines = 35
 
-// extraLinesForPaths is how many lines longer it may get for the paths of a stall, which replace its lines and events.
+// extraLinesForPaths is added to the target length if the summary shows the code paths of stuck nodes. The paths
+// replace the timeline and the cause's source lines.
 const extraLinesForPaths = 20
 
-// raceNoteLines are kept free for RaceNote, because the report doesn't wait for the search for data races.
+// raceNoteLines is the number of lines reserved for RaceNote. The summary is written before the search for data races
+// ends, so it can't know whether that note will follow.
 const raceNoteLines = 2
 
-// maxReducibleHints is the largest number of hints that a summary may reduce to fit on a screen.
+// maxReducibleHints is the largest value of Options.Hints for which a summary may drop hints to save space. A student
+// who asks for more hints gets all that were asked for.
 const maxReducibleHints = 2
 
-// oneRPCEvents are a request, a call and its reply.
+// oneRPCEvents is the number of timeline events that show a request, one RPC and its reply.
 const oneRPCEvents = 3
 
-// twoRPCEvents are the steps of a request, and of two calls with their replies. They show how a stall develops.
+// twoRPCEvents is the number of timeline events that show a request and two RPCs with their replies. That is enough to
+// see how a run gets stuck.
 const twoRPCEvents = 5
 
-// maxOtherCauses is the number of further causes that a summary names.
+// maxOtherCauses is the number of causes that a summary lists after the one that it explains.
 const maxOtherCauses = 3
 
-// detail says how much a summary shows. It always has the message, the cause, a hint, the command and the points.
+// detail selects the optional contents of a summary. The failure's message, the description of its cause, the command
+// that repeats it, and the points are always shown.
 type detail struct {
-	names bool // of the tests with the same cause
-
+	names                                                                              bool // list the tests that have the same cause
 	variables, advice, difference, prints, evidence, stack, paths, waits, debugCommand bool
 	// roles adds the role of a cause's line even if that takes another line. sources quotes a line of each other cause.
 	roles, sources               bool
 	events, hints, others, lines int
 }
 
-// withRoomForPaths returns the detail without the sections that paths replace.
+// withRoomForPaths returns a copy of d without the sections that the code paths of stuck nodes replace.
 func (d detail) withRoomForPaths() detail {
 	d.events = 0
 	d.variables = false
@@ -47,28 +57,32 @@ func (d detail) withRoomForPaths() detail {
 	return d
 }
 
+// hasLines reports whether the analysis found the source lines of f's cause.
 func hasLines(f *grader.Failure) bool { return f.Cause != nil && len(f.Cause.Lines) > 0 }
 
-// needsEvents reports whether a summary shows the events. Without a line, they are all that the reader has. The
-// lines of a stall or a panic are often not those of its cause, and in a service only the steps have the values.
+// needsEvents reports whether the summary of f should include the timeline. The timeline is needed in three cases:
+//   - No source lines are known, so the events are the only clue.
+//   - The run got stuck or panicked, which often happens at other lines than the mistake.
+//   - The test has clients (f.Servers > 0), and only the events show their values.
 func needsEvents(f *grader.Failure) bool {
 	return !f.Unfinished && (!hasLines(f) || f.Kind == check.Liveness || f.Kind == check.Fault || f.Servers > 0)
 }
 
-// needsPaths reports whether a summary shows paths instead of events. In a Raft without a cause, the stuck server is
-// only a guess, and the events say more.
+// needsPaths reports whether the summary of f should show the code paths of stuck nodes instead of the timeline. If a
+// test of Raft alone fails without a known cause, the grader can only guess which server is stuck, so the timeline is
+// more useful.
 func needsPaths(f *grader.Failure) bool {
 	return isStall(f) && hasPaths(f) && (f.Cause != nil || f.Servers > 0)
 }
 
-// needsDifference reports whether a summary shows what was expected and found. Once the reason is known, that
-// only restates the symptom, unless it has the clients' operations or the numbers of a limit.
+// needsDifference reports whether the summary of f should show the expected and the actual outcome. If the cause is
+// known, they only restate the symptom. Client operations and the numbers of an exceeded limit are still useful.
 func needsDifference(f *grader.Failure) bool {
 	hasReason := f.Unfinished || (hasLines(f) && !f.Cause.What.IsZero())
 	return !hasReason || len(f.History) > 0 || f.Kind == check.Budget
 }
 
-// listCuts returns the ways to shorten a summary, the least painful one first.
+// listCuts returns functions that each remove some detail from d. The least important detail is removed first.
 func listCuts(d *detail, f *grader.Failure) []func() {
 	list := []func(){
 		func() { d.variables = false },
@@ -77,13 +91,14 @@ func listCuts(d *detail, f *grader.Failure) []func() {
 		func() { d.hints = min(d.hints, 1) },
 		func() { d.prints = false },
 		func() { d.sources = false },
-		func() { d.difference = d.difference && d.events == 0 }, // the steps have the same operations
+		func() { d.difference = d.difference && d.events == 0 }, // the timeline shows the same client operations
 		func() {
 			if hasLines(f) && len(f.History) == 0 {
 				d.events = min(d.events, oneRPCEvents)
 			}
 		},
 	}
+
 	for n := d.others - 1; n > 0; n-- {
 		list = append(list, func() { d.others = n })
 	}
@@ -96,27 +111,32 @@ func listCuts(d *detail, f *grader.Failure) []func() {
 		func() { d.others = 0 },
 		func() { d.roles = false },
 	)
+
 	if len(f.History) > 0 {
-		// A wrong answer can only be understood with the earlier operations, and the timeline keeps them few.
+		// A client's wrong result only makes sense together with the earlier operations, so keep all events. Such
+		// timelines are short anyway.
 		return list
 	}
+
 	for n := d.events - 1; n > 1; n-- {
 		if d.waits && n < twoRPCEvents {
 			break
 		}
 		list = append(list, func() { d.events = min(d.events, n) })
 	}
-	if d.waits { // they must not displace the lines of a stall, or the last events of one without lines
+
+	if d.waits {
+		// The table of blocked goroutines is not worth losing the cause's source lines or the remaining events.
 		return list
 	}
 	return append(list,
-		func() { d.events = 0 }, // a single step tells no story
+		func() { d.events = 0 }, // a single event would explain nothing
 		func() { d.evidence = false },
 		func() { d.lines = min(d.lines, 1) },
 	)
 }
 
-// fullDetail leaves nothing of a failure out.
+// fullDetail returns a detail that shows every section that applies to f.
 func (r *Report) fullDetail(f *grader.Failure) detail {
 	d := detail{
 		variables: true, advice: true, difference: true, prints: true, evidence: true, stack: true,
@@ -129,9 +149,11 @@ func (r *Report) fullDetail(f *grader.Failure) detail {
 	return d
 }
 
-// writeSummary writes the default report of a failing grading. It says what has failed, why, where, and which command
-// shows more. It leaves out details until that fits on a screen. A stack, the waits after a deadlock or a wrong step,
-// the debugger's command, and what the reader has asked for come on top.
+// writeSummary writes the default report of a failing grading. It explains the first group of failures, and omits
+// details until the report fits on a screen.
+//
+// Some sections are added afterwards and may exceed the screen: a stack trace, the blocked goroutines after a deadlock
+// or a wrong step, the debugger command, and the sections that the student requested with options.
 func (r *Report) writeSummary(res *grader.Result, groups [][]*grader.TestResult) {
 	if !isStored(res) {
 		groups = groupsInFirstPart(res, groups)
@@ -141,6 +163,7 @@ func (r *Report) writeSummary(res *grader.Result, groups [][]*grader.TestResult)
 	}
 	f := r.withRelevantEvents(groups[0][0].Failure)
 
+	// Measure the length without the sections that are added afterwards.
 	draft := *r
 	draft.opts.Budgets = false
 	draft.opts.State = false
@@ -157,6 +180,7 @@ func (r *Report) writeSummary(res *grader.Result, groups [][]*grader.TestResult)
 		d.events = 0
 	}
 
+	// Prefer the layout with code paths if it applies and fits. Otherwise, use the layout with the timeline.
 	withPaths := d.withRoomForPaths()
 	withPaths.waits = true
 	withPaths.debugCommand = true
@@ -166,7 +190,8 @@ func (r *Report) writeSummary(res *grader.Result, groups [][]*grader.TestResult)
 	} else {
 		d.paths = false
 		draft.shorten(res, groups, &d, listCuts(&d, f), screenLines)
-		if isStall(f) { // make room for the waits, which allow fewer cuts
+		if isStall(f) {
+			// Shorten again to make room for the blocked goroutines. listCuts gives up fewer details for them.
 			d.waits = true
 			draft.shorten(res, groups, &d, listCuts(&d, f), screenLines)
 		}
@@ -179,14 +204,17 @@ func (r *Report) writeSummary(res *grader.Result, groups [][]*grader.TestResult)
 	if r.opts.Hints > maxReducibleHints {
 		d.hints = r.opts.Hints
 	}
-	if isStored(res) { // its reader has lost points for each cause, and can't ask for a verbose report
+	if isStored(res) {
+		// In feedback from an instructor's batch, every cause cost points, and the student can't request a verbose
+		// report. So list all causes.
 		d.others = len(groups) - 1
 		d.names = true
 	}
 	r.writeSummaryAt(res, groups, d)
 }
 
-// shorten cuts details from a summary until it has at most a number of lines, and reports whether it has succeeded.
+// shorten applies cuts to d in order until the summary fits into the given number of lines. It reports whether the
+// summary fits in the end.
 func (r *Report) shorten(res *grader.Result, groups [][]*grader.TestResult, d *detail, cuts []func(), lines int) bool {
 	fits := func() bool {
 		var b strings.Builder
@@ -195,6 +223,7 @@ func (r *Report) shorten(res *grader.Result, groups [][]*grader.TestResult, d *d
 		draft.writeSummaryAt(res, groups, *d)
 		return strings.Count(b.String(), "\n") <= lines-raceNoteLines
 	}
+
 	for _, cut := range cuts {
 		if fits() {
 			return true
@@ -204,8 +233,8 @@ func (r *Report) shorten(res *grader.Result, groups [][]*grader.TestResult, d *d
 	return fits()
 }
 
-// groupsInFirstPart returns the first group, and the others that have a test in the first failing part. Later parts
-// mostly fail as a consequence, or because the student hasn't begun them.
+// groupsInFirstPart returns the first group, and all other groups with a test in the lab's first failing part. Later
+// parts mostly fail as a consequence, or because the student hasn't begun them.
 func groupsInFirstPart(res *grader.Result, groups [][]*grader.TestResult) [][]*grader.TestResult {
 	part := failingTests(res)[0].Part
 	kept := [][]*grader.TestResult{groups[0]}
@@ -217,6 +246,7 @@ func groupsInFirstPart(res *grader.Result, groups [][]*grader.TestResult) [][]*g
 	return kept
 }
 
+// writeSummaryAt writes the summary at the level of detail d, regardless of its length.
 func (r *Report) writeSummaryAt(res *grader.Result, groups [][]*grader.TestResult, d detail) {
 	r.writeBrief(groups[0], d)
 	r.writeOtherCauses(groups, d)
@@ -232,7 +262,7 @@ func (r *Report) writeSummaryAt(res *grader.Result, groups [][]*grader.TestResul
 	r.writeGoRelease(res)
 }
 
-// Brief writes what matters most about a test's failure, in about a screen.
+// Brief writes a short explanation of a test's failure, about one screen long.
 func (r *Report) Brief(t *grader.TestResult) {
 	d := r.fullDetail(t.Failure)
 	if d.paths {
@@ -241,9 +271,10 @@ func (r *Report) Brief(t *grader.TestResult) {
 	r.writeBrief([]*grader.TestResult{t}, d)
 }
 
-// writeBrief writes the first one of some failures with the same cause.
+// writeBrief explains the failure of tests[0] at the level of detail d. All tests must have the same cause.
 func (r *Report) writeBrief(tests []*grader.TestResult, d detail) {
 	t, f := tests[0], r.withRelevantEvents(tests[0].Failure)
+
 	r.writeFailureHeading(t)
 	if d.names && len(tests) > 1 {
 		r.writeText("  ", SameReason(fullNames(tests), r.opts.Lang), r.style.plain)
@@ -251,6 +282,7 @@ func (r *Report) writeBrief(tests []*grader.TestResult, d detail) {
 	if again := r.replayCommand(t); again != "" {
 		r.printf("  %s %s\n", r.style.dim(r.msg.moreDetails), r.style.command(again))
 	}
+
 	if d.stack {
 		r.writeLockHolder(f.Cause)
 	}
@@ -268,13 +300,17 @@ func (r *Report) writeBrief(tests []*grader.TestResult, d detail) {
 	if d.difference {
 		r.writeDifference(f)
 	}
+
 	d.events = min(d.events, len(f.Steps))
-	if f.Kind == check.Liveness { // a stall begins with its request
+	// For a liveness failure, keep the first events, which start with the request that got stuck. For other failures,
+	// keep the last events.
+	if f.Kind == check.Liveness {
 		f.Steps = f.Steps[:d.events]
 	} else {
 		f.Steps = f.Steps[len(f.Steps)-d.events:]
 	}
 	r.writeTimelineSection(f)
+
 	if f.Cause == nil {
 		r.writeCode(f)
 	}
@@ -291,7 +327,9 @@ func (r *Report) writeBrief(tests []*grader.TestResult, d detail) {
 
 	fewer := *r
 	fewer.opts.Hints = d.hints
-	if d.hints < r.opts.Hints { // don't offer a hint that the reader has already asked for
+	if d.hints < r.opts.Hints {
+		// Hints were dropped to save space. Remove them from f too, or writeHints would suggest a value of --hints
+		// that the student already used.
 		f.Hints = f.Hints[:min(d.hints, len(f.Hints))]
 	}
 	fewer.writeHints(f)

@@ -13,8 +13,8 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
-// withCauses returns a result with a part for each number. Its only test fails with a cause in that line, or
-// without a cause for 0.
+// withCauses returns a result with one part for each line number. Each part has one failing test, whose cause is at
+// that source line. The number 0 gives a failure without a cause.
 func withCauses(lines ...int) *grader.Result {
 	res := sampleResult()
 	part := res.Parts[1]
@@ -74,7 +74,7 @@ func TestFailuresAreGroupedByCause(t *testing.T) {
 	}
 }
 
-// unwrapped returns a report's words, with one space between them.
+// renderUnwrapped returns the report of res with all whitespace collapsed, so that tests don't depend on line breaks.
 func renderUnwrapped(o report.Options, res *grader.Result) string {
 	return strings.Join(strings.Fields(string(render(o, res))), " ")
 }
@@ -104,7 +104,8 @@ func TestMoreHintsHideNoCause(t *testing.T) {
 	}
 }
 
-// A wrong step in the panic's run need not have caused the panic, so only the part decides the order.
+// A wrong step is reported before a panic only if both are in the same lab part. It doesn't matter whether the run
+// that panicked also has the wrong step, because that step need not have caused the panic.
 func TestAWrongStepComesBeforeAPanicOfItsPart(t *testing.T) {
 	for part, stepFirst := range map[string]bool{"part0": false, "part1": true} {
 		res := withCauses(1, 2)

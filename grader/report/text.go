@@ -1,5 +1,8 @@
 package report
 
+// This file measures, pads, wraps and sanitizes text for a terminal. Widths are in columns, and a Chinese character
+// takes two.
+
 import (
 	"fmt"
 	"strconv"
@@ -56,6 +59,7 @@ func truncate(s string, n int) string {
 	if n < 2 {
 		return strings.Repeat("…", max(0, n))
 	}
+
 	w := 0
 	for i, r := range s {
 		w += runeWidth(r)
@@ -79,12 +83,15 @@ func wrap(s string, n int) []string {
 				lines = append(lines, strings.TrimRight(line, " "))
 				line, w = "", 0
 			}
-			for ww > n { // one word longer than a line
+
+			// Split a word that is longer than a whole line.
+			for ww > n {
 				head := strings.TrimSuffix(truncate(word, n+1), "…")
 				lines = append(lines, head)
 				word = word[len(head):]
 				ww = width(word)
 			}
+
 			line += word
 			w += ww
 		}
@@ -93,10 +100,12 @@ func wrap(s string, n int) []string {
 	return lines
 }
 
-// maxTextWidth limits a text from the student's program, in columns. No sentence or line of code should need more.
+// maxTextWidth is the number of columns after which a text from the student's program is truncated. No sentence or
+// line of code should need more.
 const maxTextWidth = 400
 
-// wrapTruncated is wrap for a text from the student's program, which can have any length.
+// wrapTruncated is like wrap, but first truncates s to maxTextWidth. It is for text from the student's program, which
+// can have any length.
 func wrapTruncated(s string, n int) []string { return wrap(truncate(s, maxTextWidth), n) }
 
 // splitWords splits a line into the pieces that wrap keeps together: a word with its spaces, or a
@@ -116,6 +125,7 @@ func splitWords(s string) []string {
 		}
 		space, last = r == ' ', r
 	}
+
 	if start < len(s) {
 		out = append(out, s[start:])
 	}
@@ -125,10 +135,11 @@ func splitWords(s string) []string {
 func isClosingPunctuation(r rune) bool {
 	return strings.ContainsRune("，。、；：？！）》」』”’.,;:?!)]}", r)
 }
+
 func isOpeningPunctuation(r rune) bool { return strings.ContainsRune("（《「『“‘([{", r) }
 
-// sanitize makes untrusted text safe to print. It can't move the cursor, change colors, or reverse
-// the writing direction.
+// sanitize makes untrusted text safe to print by escaping invalid bytes and control characters. The result can't move
+// the cursor, change colors, or reverse the writing direction.
 func sanitize(s string) string {
 	var b strings.Builder
 	for i := 0; i < len(s); {
@@ -140,8 +151,8 @@ func sanitize(s string) string {
 			b.WriteByte('\n')
 		case r == '\t':
 			b.WriteString("    ")
-		case r == '\r' && i+1 < len(s) && s[i+1] == '\n':
-		case r == '\u00a0': // go-cmp writes it instead of a space, at random
+		case r == '\r' && i+1 < len(s) && s[i+1] == '\n': // turn CRLF into LF
+		case r == '\u00a0': // the diffs of go-cmp randomly use non-breaking spaces
 			b.WriteByte(' ')
 		case unicode.IsControl(r) || unicode.In(r, unicode.Cf, unicode.Zl, unicode.Zp, unicode.Co):
 			q := strconv.QuoteRuneToASCII(r)
@@ -165,11 +176,12 @@ func formatNumber(f float64) string {
 	return strings.TrimSuffix(strings.TrimRight(s, "0"), ".")
 }
 
-// truncateMiddle removes the middle of a text that is wider than room.
+// truncateMiddle shortens s to room columns by replacing its middle with "...".
 func truncateMiddle(s string, room int) string {
 	if width(s) <= room {
 		return s
 	}
+
 	runes := []rune(s)
 	head, tail := 0, len(runes)
 	for width(string(runes[:head+1])) <= room/3 {

@@ -9,7 +9,7 @@ import (
 	"testing/quick"
 )
 
-// Every text stands in every language, and takes the same arguments in each.
+// Every message exists in both languages, and takes the same format arguments in each.
 func TestMessagesAreComplete(t *testing.T) {
 	en := reflect.ValueOf(english)
 	zh := reflect.ValueOf(chinese)
@@ -84,13 +84,13 @@ func TestWrap(t *testing.T) {
 			t.Errorf("wrap(%q) = %q, expected %q", c.s, got, c.want)
 		}
 	}
-	// No line is too long, and nothing but spaces is lost.
+	// For random input, wrap produces no line that is too long, and drops only whitespace.
 	err := quick.Check(func(s string, n uint8) bool {
 		s = sanitize(s)
 		w := int(n%60) + 10
 		var b strings.Builder
 		for _, l := range wrap(s, w) {
-			if width(l) > w+2 { // a closing mark may hang over
+			if width(l) > w+2 { // closing punctuation may exceed the width
 				t.Logf("%q is wider than %d", l, w)
 				return false
 			}

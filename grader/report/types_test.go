@@ -32,7 +32,8 @@ export type Plain =
   | { t?: string; m: [Plain, Plain][] };
 `
 
-// The page declares no type of what Go sends: they are written from the Go types.
+// The website's TypeScript types for the JSON that Go sends are generated from the Go types. This test checks that
+// site/src/base/go.d.ts is up to date, and rewrites it with -update.
 func TestPageTypes(t *testing.T) {
 	w := typeWriter{
 		names: map[reflect.Type]string{
@@ -86,11 +87,12 @@ func union[T ~string](values ...T) string {
 // typeWriter writes Go types as TypeScript.
 type typeWriter struct {
 	strings.Builder
-	names map[reflect.Type]string // types with another name there
-	done  map[string]bool
+	names map[reflect.Type]string // overrides the TypeScript name of a Go type
+	done  map[string]bool         // the names of the interfaces that were already written
 }
 
-// typeOf returns the TypeScript type of t's JSON. It first writes the interfaces that this needs.
+// typeOf returns the TypeScript type of t's JSON encoding. It also writes the declarations of any interfaces that the
+// type refers to.
 func (w *typeWriter) typeOf(t reflect.Type) string {
 	name := w.names[t]
 	switch kind := t.Kind(); {
@@ -126,7 +128,7 @@ func (w *typeWriter) typeOf(t reflect.Type) string {
 	return "unknown"
 }
 
-// fields returns a line for each field of a struct.
+// fields returns the TypeScript declarations of a struct's fields, one per line.
 func (w *typeWriter) fields(t reflect.Type) string {
 	var b strings.Builder
 	for f := range t.Fields() {

@@ -7,8 +7,8 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// A pass without a judgement of Linearizability is told as such, in both
-// languages, and only where there is one.
+// If a passing run's history was too long to check for linearizability, the report mentions that in both languages.
+// Other reports don't.
 func TestUndecidedHistoriesAreTold(t *testing.T) {
 	result := func(keys ...string) *grader.Result {
 		return &grader.Result{Status: grader.Passed, Parts: []grader.PartResult{{Name: "service", Status: grader.Passed, Tests: []grader.TestResult{

@@ -8,12 +8,14 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// writeVariables shows the student's variables at the moment of the failure: the few that say most, or all of them.
-// Those that don't fit into a table with a column for each server appear only if the reader asks for them.
+// writeVariables writes the servers' variables at the time of the failure, as a table with a column for each server.
+// It shows only the relevant variables unless Options.State is set. Variables that are too wide for the table are
+// listed below it, but only with Options.State or Options.Verbose.
 func (r *Report) writeVariables(f *grader.Failure) {
 	if len(f.State) == 0 {
 		return
 	}
+
 	head := []string{""}
 	for i := range f.State[0].Values {
 		head = append(head, r.nodeName(i, 0))
@@ -52,7 +54,7 @@ func (r *Report) writeVariables(f *grader.Failure) {
 	}
 }
 
-// tableFits reports whether writeVariableTable can write some rows without exceeding the report's width.
+// tableFits reports whether writeVariableTable can write rows without exceeding the report's width.
 func (r *Report) tableFits(rows [][]string) bool {
 	total := 2
 	for _, w := range columnWidths(rows) {
@@ -76,7 +78,8 @@ func (r *Report) writeVariableTable(rows [][]string) {
 	}
 }
 
-// writeWideVariable writes each server's value on a separate line. Only Options.State shows long values in full.
+// writeWideVariable writes each server's value of a variable on a separate line. It truncates long values unless
+// Options.State is set.
 func (r *Report) writeWideVariable(row grader.StateRow) {
 	name := sanitize(row.Field)
 	nameWidth := width(name)

@@ -1,5 +1,7 @@
 package export
 
+// This file builds the class report, which shows an instructor the scores and the common mistakes of a whole class.
+
 import (
 	"cmp"
 	_ "embed"
@@ -14,46 +16,45 @@ import (
 	"github.com/raftlab/raftlab/grader/check"
 )
 
-// Class is what an instructor wants to know about a batch.
+// Class holds the contents of the class report.
 type Class struct {
 	Lang, Title   string
-	Graded, Full  int // students with a result, and with all points
-	Median, Max   float64
-	Scores        []Bar // students by tenths of the points
-	Help          []Row // students to talk to, the weakest first
-	Mistakes      []Mistake
-	Tests         []Bar // passed
+	Graded, Full  int       // the numbers of students with test results, and with full points
+	Median, Max   float64   // the median of the final points, and the points available
+	Scores        []Bar     // a histogram of the final points, in steps of 10 %
+	Help          []Row     // the students who may need help, lowest points first
+	Mistakes      []Mistake // sorted by the number of students, highest first
+	Tests         []Bar     // the number of students who passed each test
 	Students      []Row
 	Better, Worse []Row // students whose points changed since the last batch
 	Similar       []Similar
 	Notes         []string
 }
 
-// Bar is a line of a chart.
+// Bar is one bar of a chart. It represents N out of Of students.
 type Bar struct {
 	Name, Title string
 	N, Of       int
 }
 
-// Percent returns the bar's length.
+// Percent returns N as a percentage of Of.
 func (b Bar) Percent() int { return b.N * 100 / max(b.Of, 1) }
 
-// Row is a student.
+// Row is one student's entry in the class report.
 type Row struct {
-	Student, Name       string
-	Page, Interview     string
-	Points, Max, Before float64
-	Verdict, Reason     string
-	Ungraded            bool
+	Student, Name       string  // the student's ID and full name
+	Page, Interview     string  // relative links to the HTML replay and to the interview questions
+	Points, Max, Before float64 // Before is the student's points in the previous batch
+	Verdict, Reason     string  // Reason explains the points in one line
+	Ungraded            bool    // the grader failed, so there are no points
 }
 
-// Mistake is a property that several students' code breaks for the same reason.
+// Mistake lists the students whose code violates a property for the same reason.
 type Mistake struct {
 	Property, Message string
-	Explain           []string // what to tell the class
+	Explain           []string // up to two hints that the instructor can pass on to the class
 	Students          []Row
-	Player            string // a page with a run that shows it
-
+	Player            string // a link to an HTML replay that shows the mistake, or ""
 }
 
 // Similar is a group of students whose programs have too much in common to be independent.
@@ -62,7 +63,7 @@ type Similar struct {
 	Evidence []string
 }
 
-// AddSimilar adds a group of students with the evidence.
+// AddSimilar records that the students with the given IDs have similar programs. evidence describes the similarities.
 func (c *Class) AddSimilar(students, evidence []string) {
 	s := Similar{Evidence: evidence}
 	for _, r := range c.Students {
@@ -73,28 +74,31 @@ func (c *Class) AddSimilar(students, evidence []string) {
 	c.Similar = append(c.Similar, s)
 }
 
-// helpThreshold is the share of the points below which a student needs help.
+// helpThreshold is the fraction of the points below which a student is listed as needing help.
 const helpThreshold = 0.5
 
-// ClassOf evaluates the sheets of a class.
+// ClassOf computes the class report from the sheets of all students.
 func ClassOf(title string, sheets []*Sheet) *Class {
 	c := &Class{Title: title, Lang: "en"}
 	if len(sheets) == 0 {
 		return c
 	}
+
 	c.Lang = sheets[0].Lang
 	c.Max = sheets[0].Max
 	c.Scores = make([]Bar, 10)
 	for i := range c.Scores {
 		c.Scores[i] = Bar{Name: fmt.Sprintf("%d–%d %%", 10*i, 10*i+10)}
 	}
+
 	var points []float64
-	testIndex := make(map[string]int)
-	mistakeIndex := make(map[string]int)
+	testIndex := make(map[string]int)    // maps a test's ID to its index in c.Tests
+	mistakeIndex := make(map[string]int) // maps a mistake's key to its index in c.Mistakes
 	for _, s := range sheets {
 		r := Row{Student: s.Student, Name: s.Name, Page: s.Page, Interview: s.Interview, Points: round(s.Final), Max: s.Max,
 			Verdict: s.Verdict, Reason: s.explainPoints(), Ungraded: s.State == Ungraded}
 		c.Students = append(c.Students, r)
+
 		if s.Before != nil && !r.Ungraded {
 			r.Before = *s.Before
 			switch {
@@ -104,10 +108,12 @@ func ClassOf(title string, sheets []*Sheet) *Class {
 				c.Worse = append(c.Worse, r)
 			}
 		}
-		// A penalty says nothing about what the student can do.
+
+		// Ignore penalties here, because a late submission doesn't mean that the student needs help.
 		if s.State != Graded || max(s.Points, s.Final) < helpThreshold*s.Max {
 			c.Help = append(c.Help, r)
 		}
+
 		if s.State == Ungraded {
 			continue
 		}
@@ -116,11 +122,12 @@ func ClassOf(title string, sheets []*Sheet) *Class {
 		if s.Final >= s.Max {
 			c.Full++
 		}
+
 		if s.State != Graded {
 			continue
 		}
 		c.Graded++
-		keys := make(map[string]string) // of the student's mistakes, by cause
+		keys := make(map[string]string) // maps each Test.Cause of this student to its key in mistakeIndex
 		for i := range s.Tests {
 			t := &s.Tests[i]
 			k, ok := testIndex[t.ID()]
@@ -133,18 +140,21 @@ func ClassOf(title string, sheets []*Sheet) *Class {
 			if t.Status == grader.Passed {
 				c.Tests[k].N++
 			}
+
 			if t.Cause == "" || t.Kind == check.Engine {
 				continue
 			}
 			key, seen := keys[t.Cause]
 			if !seen {
-				// A property alone says too little about a mistake, so its first failing test counts too.
+				// If the cause is unknown, t.Cause is only the name of the property. That is too coarse to identify a
+				// mistake, so the key also includes the first test that failed this way.
 				key = t.Cause
 				if strings.HasPrefix(t.Property, t.Cause) {
 					key += " " + t.ID()
 				}
 				keys[t.Cause] = key
 			}
+
 			k, ok = mistakeIndex[key]
 			if !ok {
 				k = len(c.Mistakes)
@@ -160,6 +170,7 @@ func ClassOf(title string, sheets []*Sheet) *Class {
 			}
 		}
 	}
+
 	for i := range c.Scores {
 		c.Scores[i].Of = len(points)
 	}
@@ -167,12 +178,13 @@ func ClassOf(title string, sheets []*Sheet) *Class {
 	if n := len(points); n > 0 {
 		c.Median = round((points[(n-1)/2] + points[n/2]) / 2)
 	}
+
 	slices.SortStableFunc(c.Help, func(a, b Row) int { return cmp.Compare(a.Points, b.Points) })
 	slices.SortStableFunc(c.Mistakes, func(a, b Mistake) int { return len(b.Students) - len(a.Students) })
 	return c
 }
 
-// explainPoints explains the points in a line: the first problem, then the penalties and exceptions.
+// explainPoints returns one line with the submission's first problem, followed by its penalties and adjustments.
 func (s *Sheet) explainPoints() string {
 	var all []string
 	if problem := s.firstProblem(); problem != "" {
@@ -187,7 +199,8 @@ func (s *Sheet) explainPoints() string {
 	return strings.Join(all, "; ")
 }
 
-// firstProblem returns what is wrong with a submission in a line.
+// firstProblem returns one line with the reason why there is no result, or with the first failing test. It returns ""
+// if nothing failed.
 func (s *Sheet) firstProblem() string {
 	if s.State != Graded {
 		firstLine, _, _ := strings.Cut(s.briefError(), "\n")
@@ -201,14 +214,16 @@ func (s *Sheet) firstProblem() string {
 	return ""
 }
 
-// Lecture returns the mistakes that are worth explaining to everyone: those of at least two
-// students and a tenth of the class, three at most. Those with the same explanation are one topic.
+// Lecture returns up to three mistakes that are worth explaining to the whole class. A mistake qualifies if it has
+// hints, and if at least two students and a tenth of the class made it. Mistakes with the same property and hints are
+// merged.
 func (c *Class) Lecture() []Mistake {
 	var out []Mistake
 	for _, m := range c.Mistakes {
 		if len(m.Students) < max(2, int(math.Ceil(float64(c.Graded)/10))) || len(m.Explain) == 0 {
 			continue
 		}
+
 		i := slices.IndexFunc(out, func(x Mistake) bool { return x.Property == m.Property && slices.Equal(x.Explain, m.Explain) })
 		if i < 0 {
 			out = append(out, m)
@@ -239,6 +254,7 @@ func (c *Class) overview() string {
 	t := classTextsIn(c.Lang)
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s: %s / %s. %s: %d.\n", t.Median, formatPoints(c.Median), formatPoints(c.Max), t.Full, c.Full)
+
 	if lecture := c.Lecture(); len(lecture) > 0 {
 		fmt.Fprintf(&b, "\n## %s\n\n", t.Lecture)
 		for _, m := range lecture {
@@ -246,6 +262,7 @@ func (c *Class) overview() string {
 				escapeMarkdown(strings.Join(m.Explain, " ")))
 		}
 	}
+
 	if len(c.Mistakes) > 0 {
 		fmt.Fprintf(&b, "\n## %s\n\n", t.Mistakes)
 		b.WriteString(tableRow(t.Mistake, t.Students) + tableRow(":--", ":--"))
@@ -254,9 +271,11 @@ func (c *Class) overview() string {
 				len(m.Students), escapeMarkdown(listStudents(m.Students)))))
 		}
 	}
+
 	if len(c.Help) > 0 {
 		fmt.Fprintf(&b, "\n## %s\n\n%s\n", t.Help, escapeMarkdown(listStudents(c.Help)))
 	}
+
 	if len(c.Similar) > 0 {
 		fmt.Fprintf(&b, "\n## %s\n\n%s\n\n", t.Similar, t.SimilarWhy)
 		for _, s := range c.Similar {
@@ -265,9 +284,11 @@ func (c *Class) overview() string {
 			}
 		}
 	}
+
 	if len(c.Better)+len(c.Worse) > 0 {
 		fmt.Fprintf(&b, "\n## %s\n\n- %s: %d\n- %s: %d\n", t.Changes, t.Better, len(c.Better), t.Worse, len(c.Worse))
 	}
+
 	if len(c.Tests) > 0 {
 		fmt.Fprintf(&b, "\n## %s\n\n", t.Tests)
 		b.WriteString(tableRow(t.Test, t.Passed) + tableRow(":--", "--:"))
@@ -278,7 +299,7 @@ func (c *Class) overview() string {
 	return b.String()
 }
 
-// listStudents lists at most ten students.
+// listStudents joins the IDs of the first ten students in rows.
 func listStudents(rows []Row) string {
 	var names []string
 	for _, r := range rows[:min(10, len(rows))] {
@@ -287,7 +308,7 @@ func listStudents(rows []Row) string {
 	if len(rows) > 10 {
 		names = append(names, "…")
 	}
-	return strings.Join(names, "; ") // a name may have a comma
+	return strings.Join(names, "; ") // not a comma, which can occur in a name
 }
 
 // classTexts holds the texts of the class report in one language.

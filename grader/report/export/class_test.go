@@ -10,8 +10,8 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// sampleClass returns sheets of 20 students: every fourth breaks the same property, one another, one
-// handed in nothing.
+// sampleClass returns the sheets of 20 students. Every fourth student violates Election Safety, one violates Log
+// Matching, and one submitted nothing.
 func sampleClass(lang string) []*Sheet {
 	var sheets []*Sheet
 	for i := range 20 {
@@ -92,7 +92,7 @@ func TestClassReportAfterSeveralDeadlines(t *testing.T) {
 	}
 }
 
-// The page loads nothing, and texts from students stay texts.
+// checkClass checks that the HTML class report loads no other resources, and that it escapes the students' texts.
 func checkClass(sheets ...*Sheet) error {
 	var b bytes.Buffer
 	if err := WriteClass(&b, ClassOf(sheets[0].Title, sheets)); err != nil {
@@ -104,5 +104,6 @@ func checkClass(sheets ...*Sheet) error {
 	return nil
 }
 
-// injectedHTML matches tags and links that the page itself doesn't have. In texts, < is escaped.
+// injectedHTML matches tags and attributes that the class report's template doesn't use. A match means that a
+// student's text was not escaped.
 var injectedHTML = regexp.MustCompile(`(?i)<(script|img|iframe|link|form|object|svg|details|testcase|h1>out)|<[a-z]+ ([^>]* )?(on[a-z]+=|src=|href="https?:)`)

@@ -11,10 +11,11 @@ import (
 	"github.com/raftlab/raftlab/grader/check"
 )
 
+// The JSON that GitHub Classroom's autograding reporter reads.
 type (
 	classroom struct {
 		Version  int             `json:"version"`
-		Status   string          `json:"status"` // pass, fail, error
+		Status   string          `json:"status"` // "pass", "fail" or "error"
 		MaxScore int             `json:"max_score"`
 		Tests    []classroomTest `json:"tests"`
 	}
@@ -39,6 +40,7 @@ func WriteClassroom(w io.Writer, s *Sheet) error {
 	if s.State != Graded {
 		c.Status = "error"
 	}
+
 	hidden := 0
 	for i := range s.Tests {
 		t := &s.Tests[i]
@@ -52,12 +54,14 @@ func WriteClassroom(w io.Writer, s *Sheet) error {
 		case s.State != Graded || t.Kind == check.Engine:
 			x.Status = "error"
 		}
+
 		if x.Status == "fail" && c.Status == "pass" {
 			c.Status = "fail"
 		}
 		if x.Status == "error" {
 			c.Status = "error"
 		}
+
 		if i == 0 && s.Why != "" {
 			x.Message = safeBlock(s.Why)
 		}
@@ -72,17 +76,18 @@ func WriteClassroom(w io.Writer, s *Sheet) error {
 		}
 		c.Tests = append(c.Tests, x)
 	}
+
 	enc := json.NewEncoder(w)
 	enc.SetIndent("", "  ")
 	return enc.Encode(&c)
 }
 
-// ClassroomOutput returns the line for the file in GITHUB_OUTPUT, which passes the result to
-// the reporter's step.
+// ClassroomOutput returns the line to append to the file $GITHUB_OUTPUT. It passes the result to the workflow step
+// that runs GitHub Classroom's reporter.
 func ClassroomOutput(s *Sheet) string {
 	var b bytes.Buffer
 	if err := WriteClassroom(&b, s); err != nil {
-		panic(err) // a buffer takes everything, and a sheet can be encoded
+		panic(err) // unreachable: neither the encoding nor a write to a buffer can fail
 	}
 	return "result=" + base64.StdEncoding.EncodeToString(b.Bytes()) + "\n"
 }

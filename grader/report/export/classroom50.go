@@ -10,6 +10,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
+// The structure of result.json in Classroom 50, an autograding service.
 type (
 	classroom50 struct {
 		Schema     string            `json:"schema"`
@@ -35,17 +36,18 @@ type (
 	}
 )
 
-// WriteClassroom50 writes a sheet as the result.json of Classroom 50. Its runner passes the
-// student and the assignment in environment variables, which getenv looks up. committed is the
-// time of the graded commit. If the submission was not graded, it writes nothing and returns
-// ErrUngraded, and the runner reports an error.
+// WriteClassroom50 writes a sheet as the result.json of Classroom 50. Classroom 50's runner passes the student and the
+// assignment in environment variables, which getenv looks up. committed is the time of the graded commit. If the
+// submission was not graded, WriteClassroom50 writes nothing and returns [ErrUngraded], so that the runner reports an
+// error.
 //
-// Scores are whole numbers there. The tests' maximums are rounded so that their sum is right,
-// and only a test that passes gets all of it.
+// Classroom 50 accepts only whole numbers as scores. Each test's maximum is rounded up or down so that the maximums
+// add up to the rounded total. A passing test gets its maximum, and the points of other tests are rounded down.
 func WriteClassroom50(w io.Writer, s *Sheet, getenv func(string) string, committed time.Time) error {
 	if s.State == Ungraded {
 		return ErrUngraded
 	}
+
 	c := classroom50{Schema: "classroom50/result/v1",
 		Datetime: committed.UTC().Format("2006-01-02T15:04:05Z"), Tests: []classroom50Test{}}
 	for _, v := range []struct {
@@ -60,6 +62,7 @@ func WriteClassroom50(w io.Writer, s *Sheet, getenv func(string) string, committ
 			return fmt.Errorf("%s is not set. Run this in an autograder of Classroom 50", v.name)
 		}
 	}
+
 	c.Review = getenv("REVIEW_URL")
 	if c.Review == "" {
 		c.Review = c.Commit
@@ -68,6 +71,7 @@ func WriteClassroom50(w io.Writer, s *Sheet, getenv func(string) string, committ
 	if c.Type == "" {
 		c.Type = "individual"
 	}
+
 	sum := 0.0
 	for i := range s.Tests {
 		t := &s.Tests[i]
@@ -83,10 +87,12 @@ func WriteClassroom50(w io.Writer, s *Sheet, getenv func(string) string, committ
 		if i == 0 && s.Why != "" {
 			x.Output = safeBlock(s.Why)
 		}
+
 		c.Score += x.Score
 		c.MaxScore += x.MaxScore
 		c.Tests = append(c.Tests, x)
 	}
+
 	enc := json.NewEncoder(w)
 	enc.SetIndent("", "  ")
 	return enc.Encode(&c)

@@ -20,7 +20,8 @@ var classroom50Env = map[string]string{
 
 func getClassroom50Env(name string) string { return classroom50Env[name] }
 
-// The rules of classroom50/result/v1, also those that its JSON schema can't express.
+// checkClassroom50 checks the output for s against the format classroom50/result/v1, including the requirements that
+// its JSON schema can't express.
 func checkClassroom50(s *Sheet) error {
 	var b bytes.Buffer
 	err := WriteClassroom50(&b, s, getClassroom50Env, time.Date(2026, 10, 1, 21, 40, 0, 0, time.FixedZone("", 7200)))
@@ -46,7 +47,7 @@ func checkClassroom50(s *Sheet) error {
 			MaxScore uint `json:"max-score"`
 		}
 	}
-	if err := json.Unmarshal(b.Bytes(), &r); err != nil { // a fraction is an error too
+	if err := json.Unmarshal(b.Bytes(), &r); err != nil { // also fails if a score is not an integer
 		return fmt.Errorf("classroom50: %w\n%.500s", err, b.String())
 	}
 	if r.Schema != "classroom50/result/v1" || r.Datetime != "2026-10-01T19:40:00Z" || r.Type != "individual" || r.Review != classroom50Env["COMMIT_URL"] {
@@ -65,7 +66,7 @@ func checkClassroom50(s *Sheet) error {
 
 func TestClassroom50Scores(t *testing.T) {
 	s := &Sheet{Lang: "en", Points: 2.5, Max: 5}
-	for i := range 10 { // of half a point each
+	for i := range 10 { // ten tests worth half a point each
 		x := Test{Part: "p", Name: fmt.Sprint(i), Status: grader.Passed, Points: 0.5, Max: 0.5}
 		if i >= 5 {
 			x.Status = grader.Failed

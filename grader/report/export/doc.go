@@ -1,10 +1,11 @@
-// Package export writes gradings in the formats of other tools: JUnit XML, Gradescope, GitHub
-// Classroom, GitHub Actions' annotations and job summary, and Markdown.
+// Package export writes gradings in the formats of other tools: JUnit XML, Gradescope, GitHub Classroom, Classroom 50,
+// the annotations and job summary of GitHub Actions, and Markdown. It also writes the instructor's class report. It
+// serves raftlab itself and is not meant for use by other modules.
 //
-// It knows the Sheet, which holds one submission's grading, and the rules of each format.
-// docs/instructors/results.md links to their specifications. It must not know how a verdict is
-// reached, nor where files go.
+// [Of] converts a result to a [Sheet], which holds the grading of one submission as plain strings and numbers. Every
+// format is written from sheets, so the writers don't need to know how a verdict is reached. [ClassOf] summarizes the
+// sheets of a whole class. The caller decides where the output goes.
 //
-// Every text in a Sheet may be untrusted. It can neither break a format nor fake a result.
-// Start with [Of].
+// Any text in a Sheet may come from a student's program. Each writer escapes such text, so that it can neither break
+// the format nor fake a result. The tests check this with hostile text in every field.
 package export

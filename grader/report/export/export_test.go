@@ -1,5 +1,8 @@
 package export
 
+// This file fills sheets with hostile text and writes them in every format. Each check function parses one format like
+// the tool that consumes it, and compares the contents with the sheet.
+
 import (
 	"bytes"
 	"encoding/base64"
@@ -30,7 +33,7 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// hostileTexts are texts that a submission may bring into a report.
+// hostileTexts are strings with which a submission could try to break a format or fake a result.
 var hostileTexts = []string{
 	"plain", "", "\x00\x01\x1b[31mred", "a\r\nb\nc", "::error file=x::forged", "\n::set-output name=a::b", "##[error]old", "%0A::error::x",
 	"]]>", "<script>alert(1)</script>", "</failure><testcase/>", "&amp;&#0;", "a|b||c\\|d", "`x` ```\n# heading\n``````", "~~~", "</details><h1>out",
@@ -40,7 +43,7 @@ var hostileTexts = []string{
 	"任期 2 有两个领导者", "<!-- ", "-->", "<![CDATA[", "\t tab", "#1 @user :smile: GH-1",
 }
 
-// sheetOf is a Sheet in each of whose texts s stands.
+// sheetOf returns a Sheet with s in its text fields.
 func sheetOf(s string, state State) *Sheet {
 	x := &Sheet{
 		Student: "", Title: s, Lang: "en", State: state, Verdict: "does not build", Why: s, Points: 1, Max: 4, Final: 0.9, LateDays: 1, Secret: true,
@@ -65,8 +68,7 @@ func sheetOf(s string, state State) *Sheet {
 	return x
 }
 
-// Whatever texts say, each format stays what its specification asks for, and
-// says just what the sheet says.
+// Even with hostile text in a sheet, each format follows its specification and reports the sheet's true results.
 func TestFormatsHoldHostileTexts(t *testing.T) {
 	c := newChecker(t)
 	for _, s := range hostileTexts {
@@ -122,7 +124,7 @@ func (c *checker) checkAllFormats(s *Sheet) error {
 	return nil
 }
 
-// JUnit XML: testdata/junit.xsd, and the counts are those of the cases.
+// checkJUnit checks that the JUnit output conforms to testdata/junit.xsd, and that its totals match its test cases.
 func (c *checker) checkJUnit(sheets ...*Sheet) error {
 	var b bytes.Buffer
 	if err := WriteJUnit(&b, "name", sheets); err != nil {
@@ -157,7 +159,7 @@ func (c *checker) checkJUnit(sheets ...*Sheet) error {
 	for _, s := range sheets {
 		want += len(s.Tests)
 		if s.State != Graded {
-			want++ // the case that says why
+			want++ // an additional test case explains why there is no result
 		}
 	}
 	if tests != want {
@@ -166,7 +168,7 @@ func (c *checker) checkJUnit(sheets ...*Sheet) error {
 	return nil
 }
 
-// Gradescope: https://gradescope-autograders.readthedocs.io/en/latest/specs/
+// checkGradescope checks the output for s against https://gradescope-autograders.readthedocs.io/en/latest/specs/.
 func checkGradescope(s *Sheet) error {
 	var b bytes.Buffer
 	err := WriteGradescope(&b, s)
@@ -229,7 +231,8 @@ func isOneOf(words ...string) func(any) bool {
 	return func(v any) bool { s, ok := v.(string); return ok && slices.Contains(words, s) }
 }
 
-// checkFields checks an object's fields: none unknown, each of its kind, the needed there.
+// checkFields checks that each field of the JSON object m has a validator in rule and passes it, and that all fields
+// in need are present.
 func checkFields(m map[string]any, rule map[string]func(any) bool, need ...string) error {
 	for k, v := range m {
 		if rule[k] == nil {
@@ -247,8 +250,9 @@ func checkFields(m map[string]any, rule map[string]func(any) bool, need ...strin
 	return nil
 }
 
-// GitHub Classroom: what the reporter reads, and its two scores agree.
-// https://github.com/classroom-resources/autograding-grading-reporter
+// checkClassroom checks that GitHub Classroom's reporter can read the output for s, and that counting passed tests
+// gives the same score as adding up points. The reporter is at
+// https://github.com/classroom-resources/autograding-grading-reporter.
 func checkClassroom(s *Sheet) error {
 	name, value, _ := strings.Cut(ClassroomOutput(s), "=")
 	if name != "result" || strings.Count(value, "\n") != 1 {
@@ -292,10 +296,11 @@ func checkClassroom(s *Sheet) error {
 	return nil
 }
 
-// GitHub Actions: each line is one command as the runner reads it, of at most ten
-// of a kind, and says what the sheet says.
-// https://docs.github.com/actions/reference/workflow-commands-for-github-actions
-// https://github.com/actions/runner/blob/main/src/Runner.Common/ActionCommand.cs
+// checkAnnotations checks that each output line is one valid workflow command of GitHub Actions, that no level has
+// more than ten commands, and that the commands match the sheets. The syntax is defined by:
+//
+//	https://docs.github.com/actions/reference/workflow-commands-for-github-actions
+//	https://github.com/actions/runner/blob/main/src/Runner.Common/ActionCommand.cs
 func checkAnnotations(sheets ...*Sheet) error {
 	var b bytes.Buffer
 	if err := WriteAnnotations(&b, "lab", sheets); err != nil {
@@ -337,8 +342,8 @@ type command struct {
 	data  string
 }
 
-// readCommand reads a workflow command by the runner's rules: leading spaces go,
-// the second :: ends the properties, which stand between commas.
+// readCommand parses "::name key=value,key=value::message" like the runner of GitHub Actions, which ignores leading
+// whitespace.
 func readCommand(l string) (*command, bool) {
 	rest, ok := strings.CutPrefix(strings.TrimLeft(l, " \t"), "::")
 	if !ok {
@@ -367,7 +372,7 @@ func readCommand(l string) (*command, bool) {
 	return c, true
 }
 
-// What is escaped comes back whole.
+// Escaping an annotation and parsing it again returns the original text.
 func TestAnnotationsComeBack(t *testing.T) {
 	for _, s := range hostileTexts {
 		if len(s) > 150 {
@@ -383,8 +388,8 @@ func TestAnnotationsComeBack(t *testing.T) {
 
 var gfm = goldmark.New(goldmark.WithExtensions(extension.GFM))
 
-// Markdown: it has the headings, tables, blocks and rows that the sheet asks for,
-// no link, no picture, and no HTML but our own.
+// checkMarkdown checks that the Markdown for s has the expected numbers of headings and table rows, and that the
+// sheet's texts add no links, images or HTML.
 func checkMarkdown(s *Sheet) error {
 	var b bytes.Buffer
 	if err := WriteMarkdown(&b, s); err != nil {
@@ -394,16 +399,16 @@ func checkMarkdown(s *Sheet) error {
 	if err != nil {
 		return fmt.Errorf("markdown: %w\n%.3000s", err, b.String())
 	}
-	// The student, the first failure, and the others.
+	// Expect one heading each for the title, the first failure, and the list of other failures.
 	failures := s.failures()
 	want := 1 + min(2, len(failures))
 	if headings != want {
 		return fmt.Errorf("markdown: expected %d headings, found %d\n%.3000s", want, headings, b.String())
 	}
-	// Parts, other failures, facts; each table has a row of heads.
+	// Count the rows of three tables, including their header rows: the parts, the other failures, and s.Facts.
 	want = 1 + 2 + 1 + len(s.Facts)
 	if len(failures) > 1 {
-		want += len(failures) // one row less, and the heads
+		want += len(failures) // a header row, and a row for each failure except the first
 	}
 	if s.State == Graded && rows != want {
 		return fmt.Errorf("markdown: expected %d rows, found %d\n%.3000s", want, rows, b.String())
@@ -453,7 +458,7 @@ func readMarkdown(src []byte) (headings, rows int, err error) {
 	return headings, rows, err
 }
 
-// The summary stays within what GitHub takes, however much there is.
+// checkSummary checks that the job summary stays within its size limit, for several limits.
 func checkSummary(sheets ...*Sheet) error {
 	for _, room := range []int{MaxSummary, 3000, 100, 0} {
 		var b bytes.Buffer
@@ -477,7 +482,7 @@ func checkSummary(sheets ...*Sheet) error {
 	return nil
 }
 
-// A course of 5000 does not fit: what there is room for is there, and it says so.
+// The summary of 5000 students exceeds GitHub's limit. It must contain the rows that fit, and a note about the rest.
 func TestSummaryIsBounded(t *testing.T) {
 	var sheets []*Sheet
 	for i := range 5000 {
@@ -494,7 +499,7 @@ func TestSummaryIsBounded(t *testing.T) {
 	}
 }
 
-// A build that fails is annotated where it fails, and counts as nothing.
+// A compiler error gets an annotation at its source position, and the submission gets no points.
 func TestBuildErrorsAreAnnotated(t *testing.T) {
 	err := &submission.Error{Kind: submission.Compile, Problems: []submission.Problem{{File: "raft/raft.go", Line: 7, Col: 3, Reason: i18n.Verbatim("undefined: x")}}}
 	lab, e := grader.OpenLab("raft")
@@ -521,7 +526,7 @@ func TestBuildErrorsAreAnnotated(t *testing.T) {
 	}
 }
 
-// Both languages have every word, with the same arguments.
+// Every message exists in both languages, and takes the same format arguments in each.
 func TestMessagesAreComplete(t *testing.T) {
 	en := fields(english)
 	zh := fields(chinese)
@@ -535,7 +540,7 @@ func TestMessagesAreComplete(t *testing.T) {
 	}
 }
 
-// libxml2 reads our schema, and the JUnit files, as we do, where it is there.
+// If xmllint is installed, it validates the JUnit output too, as a cross-check of the validator in schema_test.go.
 func TestJUnitByXmllint(t *testing.T) {
 	lint, err := exec.LookPath("xmllint")
 	if err != nil {
@@ -563,8 +568,8 @@ func fields(m messages) map[string]string {
 	return out
 }
 
-// A student's page has fewer than 100 lines, however much fails. It explains the first failure,
-// and only names the tests that fail for the same reason.
+// A student's Markdown feedback has fewer than 100 lines, however many tests fail. It explains the first failure, and
+// only names the tests that fail for the same reason.
 func TestMarkdownIsShort(t *testing.T) {
 	const message = "two leaders in term 2: server 1, and now server 2 says so"
 	s := &Sheet{Student: "ann", Lang: "en", Verdict: "graded", Max: 70, Tests: []Test{

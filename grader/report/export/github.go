@@ -1,5 +1,8 @@
 package export
 
+// This file writes the output for GitHub Actions: annotations, which GitHub shows next to source lines, and the job
+// summary.
+
 import (
 	"fmt"
 	"io"
@@ -9,12 +12,12 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// maxAnnotations is how many annotations of each kind GitHub shows per step.
+// maxAnnotations is the number of annotations of each level that GitHub shows for one workflow step.
 const maxAnnotations = 10
 
-// WriteAnnotations writes workflow commands that show problems in the code on GitHub. dir is
-// the submission's folder in the repository. In a batch, each student without a result gets one
-// annotation, without a place.
+// WriteAnnotations writes workflow commands that make GitHub show problems next to the code. dir is the submission's
+// folder in the repository. For a class, it only writes one annotation for each student without a result, and these
+// annotations have no source position.
 func WriteAnnotations(w io.Writer, dir string, sheets []*Sheet) error {
 	var list []annotation
 	for _, s := range sheets {
@@ -28,6 +31,7 @@ func WriteAnnotations(w io.Writer, dir string, sheets []*Sheet) error {
 			list = append(list, a)
 		}
 	}
+
 	var b strings.Builder
 	for _, level := range []string{"error", "warning", "notice"} {
 		var ofLevel []annotation
@@ -44,10 +48,13 @@ func WriteAnnotations(w io.Writer, dir string, sheets []*Sheet) error {
 			b.WriteString(a.command())
 		}
 	}
+
 	_, err := io.WriteString(w, b.String())
 	return err
 }
 
+// annotations returns the annotations for a single submission: errors for build problems and visible failures,
+// warnings for failing extra tests, and a notice with the score.
 func (s *Sheet) annotations(dir string) []annotation {
 	var list []annotation
 	for _, p := range s.Where {
@@ -65,6 +72,7 @@ func (s *Sheet) annotations(dir string) []annotation {
 		}
 		return list
 	}
+
 	for i := range s.Tests {
 		t := &s.Tests[i]
 		if t.Status == grader.Passed || t.Status == grader.Skipped || (t.Hidden && s.Secret) {
@@ -83,9 +91,11 @@ func (s *Sheet) annotations(dir string) []annotation {
 		}
 		list = append(list, a)
 	}
+
 	for _, advice := range s.Further {
 		list = append(list, annotation{level: "warning", title: messagesIn(s.Lang).extraHead, message: advice})
 	}
+
 	heading, _, _ := strings.Cut(s.heading(), "\n")
 	if s.Tally != "" {
 		heading += "\n" + s.Tally
@@ -93,15 +103,16 @@ func (s *Sheet) annotations(dir string) []annotation {
 	return append(list, annotation{level: "notice", title: s.Title, message: heading})
 }
 
-// annotation is one workflow command.
+// An annotation is a message that GitHub Actions shows for a workflow run, optionally at a source position.
 type annotation struct {
-	level        string // error, warning, notice
+	level        string // "error", "warning" or "notice"
 	title        string
 	message      string
 	file         string
 	line, column int
 }
 
+// command returns the workflow command that creates a, such as "::error file=raft.go,line=7::message".
 func (a *annotation) command() string {
 	var props []string
 	add := func(name, value string) {
@@ -109,6 +120,7 @@ func (a *annotation) command() string {
 			props = append(props, name+"="+escapeProperty(value))
 		}
 	}
+
 	add("file", safeLine(a.file))
 	if a.file != "" && a.line > 0 {
 		add("line", fmt.Sprint(a.line))
@@ -131,16 +143,18 @@ func escapeProperty(s string) string { return propertyEscaper.Replace(s) }
 // MaxSummary is the number of bytes that GitHub accepts as the summary of a step.
 const MaxSummary = 1 << 20
 
-// WriteSummary writes a job summary of at most room bytes: the feedback for one submission, or
-// the class report. The sheets are those of the class.
+// WriteSummary writes a job summary of at most room bytes. For a single sheet without a student ID, it writes that
+// submission's feedback. Otherwise, it writes the class report c, followed by a row for each sheet.
 func WriteSummary(w io.Writer, c *Class, sheets []*Sheet, room int) error {
 	if len(sheets) == 1 && sheets[0].Student == "" {
 		return sheets[0].writeMarkdown(w, room)
 	}
+
 	m := messagesIn(c.Lang)
 	p := &limitedPage{maxBytes: room, truncationNote: "\n" + m.tooLong + "\n"}
 	p.put("# " + escapeMarkdown(c.Title) + "\n\n" + fmt.Sprintf(m.students, len(sheets)) + "\n\n")
 	p.put(c.overview() + "\n## " + classTextsIn(c.Lang).All + "\n\n")
+
 	p.put(tableRow(m.student, m.verdict, m.pointsHead, m.result) + tableRow(":--", ":--", "--:", ":--"))
 	for _, s := range sheets {
 		points := formatPoints(s.Final) + " / " + formatPoints(s.Max)

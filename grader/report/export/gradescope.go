@@ -10,10 +10,11 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// ErrUngraded says that a submission was not graded, so there is no score to report. Without a
-// file, Gradescope reports a failed autograder and leaves the score open.
+// ErrUngraded means that a submission was not graded, so there is no score to report. If no results file is written,
+// Gradescope reports a failed autograder and leaves the score open.
 var ErrUngraded = errors.New("not graded: there is no score to write")
 
+// The structure of Gradescope's results.json.
 type (
 	gradescope struct {
 		Score            float64           `json:"score"`
@@ -38,14 +39,14 @@ type (
 	}
 )
 
-// WriteGradescope writes a sheet as Gradescope's results.json. Tests are numbered by part. The
-// score includes the late penalty. Hidden tests become visible after the due date, which
-// Gradescope knows. If the submission was not graded, it writes nothing and returns
-// ErrUngraded.
+// WriteGradescope writes a sheet as Gradescope's results.json. Tests are numbered by part, as in 2.1. The score
+// includes the late penalty. Hidden tests are marked so that Gradescope reveals them after its due date. If the
+// submission was not graded, WriteGradescope writes nothing and returns [ErrUngraded].
 func WriteGradescope(w io.Writer, s *Sheet) error {
 	if s.State == Ungraded {
 		return ErrUngraded
 	}
+
 	m := messagesIn(s.Lang)
 	g := gradescope{
 		Score: s.Final, Output: safeBlock(s.heading() + s.extraTestAdvice() + strings.TrimRight("\n"+s.formatRaces(), "\n")), OutputFormat: "text", TestOutputFormat: "text", TestNameFormat: "text",
@@ -54,6 +55,7 @@ func WriteGradescope(w io.Writer, s *Sheet) error {
 	for _, f := range s.Facts {
 		g.ExtraData[safeLine(f.Name)] = safeLine(f.Value)
 	}
+
 	part, partNumber, testNumber := "", 0, 0
 	for n := range s.Tests {
 		t := &s.Tests[n]
@@ -61,6 +63,7 @@ func WriteGradescope(w io.Writer, s *Sheet) error {
 			part, partNumber, testNumber = t.Part, partNumber+1, 0
 		}
 		testNumber++
+
 		x := gradescopeTest{Score: t.Points, MaxScore: t.Max, Status: "failed", Name: safeLine(t.ID() + ": " + t.Title),
 			Number: fmt.Sprintf("%d.%d", partNumber, testNumber), Output: safeBlock(t.Story), Tags: []string{safeLine(t.Part)}, Visibility: "visible"}
 		switch {
@@ -74,12 +77,14 @@ func WriteGradescope(w io.Writer, s *Sheet) error {
 		}
 		g.Tests = append(g.Tests, x)
 	}
+
 	enc := json.NewEncoder(w)
 	enc.SetIndent("", "  ")
 	return enc.Encode(&g)
 }
 
-// heading returns the text about the whole submission.
+// heading returns the text above the individual tests. Its first line is the score or the verdict, and the other lines
+// explain it.
 func (s *Sheet) heading() string {
 	m := messagesIn(s.Lang)
 	out := s.Verdict
@@ -87,8 +92,10 @@ func (s *Sheet) heading() string {
 	if s.Secret {
 		hidden = s.countHidden()
 	}
+
 	switch {
-	case s.State == Graded && hidden > 0: // any sum would tell how the hidden tests ended
+	case s.State == Graded && hidden > 0:
+		// Show no points, because the total would reveal the results of the hidden tests.
 		passed := 0
 		for i := range s.Tests {
 			if t := &s.Tests[i]; !t.Hidden && t.Status == grader.Passed {
@@ -105,6 +112,7 @@ func (s *Sheet) heading() string {
 			out = fmt.Sprintf(m.someFailed, len(s.Tests)-n, len(s.Tests), formatPoints(s.Points), formatPoints(s.Max))
 		}
 	}
+
 	out = strings.Join(append([]string{out}, s.Steps...), "\n")
 	if s.Tally != "" {
 		out += "\n" + s.Tally
@@ -115,7 +123,7 @@ func (s *Sheet) heading() string {
 	return out
 }
 
-// extraTestAdvice returns a paragraph with s.Further, or "".
+// extraTestAdvice returns a paragraph about the failing extra tests that cost no points, or "" if there are none.
 func (s *Sheet) extraTestAdvice() string {
 	if len(s.Further) == 0 {
 		return ""

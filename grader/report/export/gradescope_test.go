@@ -6,8 +6,8 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// The first line that a student reads on Gradescope. Before the deadline, it must not tell how
-// the hidden tests ended.
+// This test checks the first line that a student sees on Gradescope. Before the deadline, that line must not reveal
+// the results of hidden tests.
 func TestGradescopeHeading(t *testing.T) {
 	test := func(s grader.Status, hidden bool) Test { return Test{Part: "p", Name: "t", Status: s, Hidden: hidden} }
 	all := []Test{test(grader.Passed, false), test(grader.Failed, false), test(grader.Passed, true)}

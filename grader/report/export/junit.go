@@ -29,7 +29,7 @@ type (
 		Errors     int         `xml:"errors,attr"`
 		Skipped    int         `xml:"skipped,attr"`
 		Time       string      `xml:"time,attr"`
-		Properties *properties `xml:"properties"` // nil: none
+		Properties *properties `xml:"properties"` // nil omits the element
 		Cases      []testcase  `xml:"testcase"`
 		seconds    float64
 	}
@@ -74,11 +74,13 @@ func WriteJUnit(w io.Writer, name string, sheets []*Sheet) error {
 			all.Suites = append(all.Suites, one)
 		}
 	}
+
 	total := 0.0
 	for _, one := range all.Suites {
 		total += one.seconds
 	}
 	all.Time = formatSeconds(total)
+
 	if _, err := io.WriteString(w, xml.Header); err != nil {
 		return err
 	}
@@ -93,6 +95,7 @@ func WriteJUnit(w io.Writer, name string, sheets []*Sheet) error {
 
 func formatSeconds(f float64) string { return fmt.Sprintf("%.3f", f) }
 
+// suites converts s to JUnit test suites: a single suite if s has a student ID, and otherwise one for each part.
 func (s *Sheet) suites() []*suite {
 	var out []*suite
 	var current *suite
@@ -103,16 +106,19 @@ func (s *Sheet) suites() []*suite {
 		}
 		out = append(out, current)
 	}
+
 	if (s.State != Graded && len(s.Tests) == 0) || s.Student != "" {
 		begin(s.name())
 	}
-	if s.State != Graded { // one case says why, the tests are skipped
+	if s.State != Graded {
+		// There is no result. Add an artificial test case whose error gives the reason.
 		if current == nil {
 			begin(s.name())
 		}
 		current.add(testcase{Name: safeLine(s.Verdict), Class: safeLine(s.name()), Time: formatSeconds(0),
 			Error: &problem{safeLine(s.briefError()), safeLine(s.Verdict), safeBlock(s.Why)}})
 	}
+
 	part := ""
 	for i := range s.Tests {
 		t := &s.Tests[i]
@@ -120,6 +126,7 @@ func (s *Sheet) suites() []*suite {
 			begin(t.Part)
 			part = t.Part
 		}
+
 		class := t.Part
 		if s.Student != "" {
 			class = s.Student + "." + t.Part
@@ -140,6 +147,7 @@ func (s *Sheet) suites() []*suite {
 	return out
 }
 
+// add appends a test case to the suite and updates the suite's totals.
 func (x *suite) add(c testcase) {
 	x.Cases = append(x.Cases, c)
 	x.Tests++
@@ -154,7 +162,7 @@ func (x *suite) add(c testcase) {
 	x.Time = formatSeconds(x.seconds)
 }
 
-// name returns the student, or the title if there is none.
+// name returns the student's ID, or the sheet's title if it has no student.
 func (s *Sheet) name() string {
 	if s.Student != "" {
 		return s.Student
@@ -162,7 +170,7 @@ func (s *Sheet) name() string {
 	return s.Title
 }
 
-// briefError returns in one line why there is no result.
+// briefError returns the reason why s has no result. If the build failed, it returns only the first problem.
 func (s *Sheet) briefError() string {
 	if len(s.Where) > 0 {
 		return s.Where[0].Message

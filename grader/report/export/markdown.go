@@ -10,13 +10,14 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
-// maxMarkdown limits the size of a student's page.
+// maxMarkdown is the maximum size of one student's feedback, in bytes.
 const maxMarkdown = 4 << 20
 
 // WriteMarkdown writes a sheet as feedback for the student, in the Markdown of GitHub and
 // GitLab. It counts hidden tests but doesn't name them.
 func WriteMarkdown(w io.Writer, s *Sheet) error { return s.writeMarkdown(w, maxMarkdown) }
 
+// writeMarkdown is like WriteMarkdown, but writes at most room bytes.
 func (s *Sheet) writeMarkdown(w io.Writer, room int) error {
 	m := messagesIn(s.Lang)
 	p := &limitedPage{maxBytes: room, truncationNote: "\n" + m.tooLong + "\n"}
@@ -25,6 +26,7 @@ func (s *Sheet) writeMarkdown(w io.Writer, room int) error {
 		head = fmt.Sprintf(m.feedbackFor, s.Student)
 	}
 	p.put("# " + escapeMarkdown(head) + "\n\n")
+
 	if s.State != Ungraded {
 		p.put("**" + fmt.Sprintf(m.points, formatPoints(s.Final), formatPoints(s.Max)) + "**")
 		if s.LateDays > 0 {
@@ -39,7 +41,9 @@ func (s *Sheet) writeMarkdown(w io.Writer, room int) error {
 		p.put("**" + escapeMarkdown(s.Verdict) + "**\n\n" + codeBlock(s.Why))
 		return p.write(w)
 	}
+
 	s.writeParts(p, m)
+
 	failures := s.failures()
 	if len(failures) > 0 {
 		first := failures[0][0]
@@ -56,12 +60,14 @@ func (s *Sheet) writeMarkdown(w io.Writer, room int) error {
 			p.put(tableRow(escapeMarkdown(truncate(summary, 200)), escapeMarkdown(report.TestNames(testIDs(tests), s.Lang))))
 		}
 	}
+
 	if len(s.Further) > 0 {
 		p.put("\n## " + m.extraHead + "\n\n")
 		for _, advice := range s.Further {
 			p.put("- " + escapeMarkdown(advice) + "\n")
 		}
 	}
+
 	if len(s.Facts) > 0 {
 		facts := "\n<details><summary>" + html.EscapeString(m.repeat) + "</summary>\n\n" + tableRow("", "") + tableRow(":--", ":--")
 		for _, f := range s.Facts {
@@ -72,7 +78,8 @@ func (s *Sheet) writeMarkdown(w io.Writer, room int) error {
 	return p.write(w)
 }
 
-// formatFailure writes a failure under its own heading, without repeating what the heading says.
+// formatFailure returns the explanation of t's failure as Markdown. It drops the title line of t.Story, because the
+// caller writes a heading. It adds t.Message only if t.Story doesn't contain it.
 func (t *Test) formatFailure() string {
 	story := strings.TrimLeft(t.Story, "\n")
 	if head, rest, _ := strings.Cut(story, "\n"); strings.Contains(head, " "+t.ID()+" ") {
@@ -84,7 +91,8 @@ func (t *Test) formatFailure() string {
 	return escapeMarkdown(t.Message) + "\n\n" + codeBlock(story)
 }
 
-// writeParts writes the table of parts.
+// writeParts writes the table of points by part, followed by the advice, the data races and the number of hidden
+// tests.
 func (s *Sheet) writeParts(p *limitedPage, m *messages) {
 	type sum struct {
 		name            string
@@ -108,12 +116,14 @@ func (s *Sheet) writeParts(p *limitedPage, m *messages) {
 		}
 		x.points, x.max = round(x.points+t.Points), round(x.max+t.Max)
 	}
+
 	p.put(tableRow(m.part, m.tests, m.pointsHead) + tableRow(":--", "--:", "--:"))
 	for _, x := range parts {
 		if x.all > 0 {
 			p.put(tableRow(escapeMarkdown(x.name), fmt.Sprintf("%d/%d", x.good, x.all), formatPoints(x.points)+"/"+formatPoints(x.max)))
 		}
 	}
+
 	if s.Tally != "" {
 		p.put("\n" + escapeMarkdown(s.Tally) + "\n")
 	}
@@ -141,19 +151,19 @@ func testIDs(tests []*Test) []string {
 // tableRow returns a table row. Its cells are already Markdown.
 func tableRow(cells ...string) string { return "| " + strings.Join(cells, " | ") + " |\n" }
 
-// escapeMarkdown escapes text for a line of Markdown. Each character stands for itself, and nothing
-// becomes a link.
+// escapeMarkdown returns s as a single line that Markdown renders literally, without formatting or automatic links.
 func escapeMarkdown(s string) string {
 	s = safeLine(s)
 	var b strings.Builder
-	digits := true // so far: "1." would begin a list
+	// digits is true while all previous characters are digits. A prefix such as "1." would start a numbered list.
+	digits := true
 	for i, r := range s {
 		switch {
 		case strings.ContainsRune("\\`*_[]<>#|~&@$!", r),
 			i == 0 && strings.ContainsRune("-+=", r),
 			i > 0 && digits && (r == '.' || r == ')'),
-			r == ':' && strings.HasPrefix(s[i:], ":/"),
-			r == '.' && i > 0 && (s[i-1] == 'w' || s[i-1] == 'W'):
+			r == ':' && strings.HasPrefix(s[i:], ":/"),            // as in "https://"
+			r == '.' && i > 0 && (s[i-1] == 'w' || s[i-1] == 'W'): // as in "www."
 			b.WriteByte('\\')
 		}
 		b.WriteRune(r)
@@ -162,7 +172,8 @@ func escapeMarkdown(s string) string {
 	return b.String()
 }
 
-// codeBlock returns text in a code block that the text can't close.
+// codeBlock returns s in a fenced code block. The fence is longer than any run of backticks in s, so s can't end the
+// block.
 func codeBlock(s string) string {
 	s = strings.TrimRight(safeBlock(s), "\n")
 	run, longest := 0, 2
@@ -174,12 +185,13 @@ func codeBlock(s string) string {
 			run = 0
 		}
 	}
+
 	f := strings.Repeat("`", longest+1)
 	return f + "text\n" + s + "\n" + f + "\n"
 }
 
-// limitedPage collects pieces of Markdown up to a number of bytes. It leaves out what doesn't fit, and
-// adds a note.
+// A limitedPage collects pieces of Markdown up to maxBytes. Once a piece doesn't fit, that piece and all later ones
+// are dropped, and the page ends with truncationNote.
 type limitedPage struct {
 	b              strings.Builder
 	maxBytes       int

@@ -1,24 +1,25 @@
 package export
 
-// messages holds the texts of this package in one language.
+// messages holds the texts of this package in one language. For a format string, the comment lists its arguments after
+// "args:".
 type messages struct {
 	graded, notGraded, notGradedWhy, notBuilt string
 
 	feedback, feedbackFor       string // -; student
-	points                      string // final, max
-	someHidden                  string // visible tests that passed, visible, hidden
+	points                      string // args: final points, maximum points
+	someHidden                  string // args: passed visible tests, all visible tests, hidden tests
 	part, tests, pointsHead, ok string
 	extraHead                   string
 	others, failure             string
-	hidden                      string // number of tests
-	hiddenTest                  string // number
-	allPassed                   string // tests, points, max
-	someFailed                  string // failed, tests, points, max
+	hidden                      string // args: number of hidden tests
+	hiddenTest                  string // args: the test's position among the hidden tests
+	allPassed                   string // args: number of tests, points, maximum points
+	someFailed                  string // args: failed tests, total tests, points, maximum points
 	repeat                      string
 	students, student, verdict  string // number; -; -
 	result                      string
 	tooLong                     string
-	annotationsMore             string // number
+	annotationsMore             string // args: number of omitted annotations
 }
 
 var english = messages{

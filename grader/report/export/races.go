@@ -7,7 +7,7 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
-// formatRaces returns the report on the data races in the tests that the student may see, or "".
+// formatRaces describes the data races found by the tests that the student may see. It returns "" if there are none.
 func (s *Sheet) formatRaces() string {
 	var seen grader.TestResult
 	for _, t := range s.Tests {
@@ -15,6 +15,8 @@ func (s *Sheet) formatRaces() string {
 			seen.Races = append(seen.Races, t.Races...)
 		}
 	}
+
+	// Wrap the races in a Result, because Result.Races removes duplicates.
 	res := grader.Result{Further: []grader.TestResult{seen}}
 	var b strings.Builder
 	report.New(&b, report.Options{Lang: s.Lang, HideSeeds: true}).Races(res.Races())

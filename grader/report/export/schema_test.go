@@ -1,5 +1,7 @@
 package export
 
+// This file is a small XML Schema validator, with which the tests check the JUnit output.
+
 import (
 	"encoding/xml"
 	"fmt"
@@ -9,8 +11,8 @@ import (
 	"testing"
 )
 
-// schema is the part of XML Schema that testdata/junit.xsd is written in. What
-// of the file is not in it fails the reading, so that no rule goes unchecked.
+// schema is the parsed form of testdata/junit.xsd. Only a subset of XML Schema is supported. readSchema fails the test
+// on any other construct, so that no constraint is silently ignored.
 type schema struct {
 	types    map[string]*regexp.Regexp
 	elements map[string]*element
@@ -24,7 +26,7 @@ type element struct {
 
 type child struct {
 	name     string
-	min, max int // max -1: unbounded
+	min, max int // the allowed number of occurrences; a max of -1 means unbounded
 }
 
 type attr struct {
@@ -32,7 +34,7 @@ type attr struct {
 	required bool
 }
 
-// node is an element of any XML.
+// node is a generic XML element.
 type node struct {
 	XMLName xml.Name
 	Attrs   []xml.Attr `xml:",any,attr"`
@@ -163,7 +165,7 @@ func (s *schema) checkNode(n *node) error {
 	return nil
 }
 
-// The reading of the schema refuses what the schema refuses.
+// The validator rejects documents that violate the schema.
 func TestSchemaRefuses(t *testing.T) {
 	s := readSchema(t)
 	const head = `<testsuites name="x" tests="0" failures="0" errors="0" skipped="0" time="0.000">`

@@ -16,17 +16,17 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// Format is the name of a format.
+// Format is the name of an export format.
 type Format string
 
 const (
 	JUnit       Format = "junit"
 	Gradescope  Format = "gradescope"
 	Classroom   Format = "classroom"
-	Annotations Format = "annotations" // of GitHub Actions
+	Annotations Format = "annotations" // GitHub Actions' annotations
 	Summary     Format = "summary"     // GitHub Actions' job summary
 	Markdown    Format = "markdown"
-	// Classroom50 is only for single gradings: its runner says whose submission it is.
+	// Classroom50 can't be used for a whole class, because it takes the student's identity from the environment.
 	Classroom50 Format = "classroom50"
 )
 
@@ -35,7 +35,7 @@ func Formats() []Format {
 	return []Format{JUnit, Gradescope, Classroom, Annotations, Summary, Markdown, Classroom50}
 }
 
-// Names lists formats, for messages.
+// Names returns the names of formats, separated by commas.
 func Names(formats []Format) string {
 	var names []string
 	for _, f := range formats {
@@ -44,7 +44,7 @@ func Names(formats []Format) string {
 	return strings.Join(names, ", ")
 }
 
-// Parse returns the format with a name.
+// Parse returns the format with the given name, or an error that lists the valid names.
 func Parse(name string) (Format, error) {
 	if f := Format(name); slices.Contains(Formats(), f) {
 		return f, nil
@@ -52,50 +52,51 @@ func Parse(name string) (Format, error) {
 	return "", fmt.Errorf("expected one of %s, found %q", Names(Formats()), name)
 }
 
-// State says whether a Sheet has a result.
+// State indicates whether a Sheet has test results, and if not, whose fault that is.
 type State int
 
 const (
 	Graded   State = iota // each test has a status
-	Rejected              // the submission can't be graded
+	Rejected              // the submission is at fault, for example because it doesn't compile
 	Ungraded              // the grader or the machine failed; no points are lost
 )
 
-// A Sheet is the grading of one submission.
+// A Sheet holds the grading of one submission as plain values, from which every format is written.
 type Sheet struct {
-	Student string // "" if a folder is graded for itself
-	Name    string // in full, if known
-	Title   string // the course's or the lab's
+	Student string // the student's ID, or "" if a single folder was graded outside a batch
+	Name    string // the student's full name, if known
+	Title   string // the name of the course or the lab
 	Lang    string // "en" or "zh"
 	State   State
-	Verdict string // in a few words, in Lang
-	// Why explains why there is no result, and Where lists the places in the code.
+	Verdict string // a few words in the language Lang, such as "does not build"
+	// If State is not Graded, Why explains the reason, and Where lists any problems in the code.
 	Why   string
 	Where []Place
 
-	Points   float64 // of the tests
+	Points   float64 // the points earned in the tests
 	Max      float64
-	Final    float64 // what is left of Points after LateDays
-	LateDays int     // that cost points
+	Final    float64 // the points after late penalties and other adjustments
+	LateDays int     // the number of late days that cost points
 	Tests    []Test
-	// Tally counts the course's tests and the further ones, in Lang. See report.Tally.
+	// Tally is the text of [report.Tally]: the numbers of passed course tests and extra tests.
 	Tally string
-	// Further says why tests that are only advice fail. They aren't in Tests. See report.FurtherAdvice.
+	// Further describes the failures of extra tests that cost no points, as [report.FurtherAdvice] does. These tests
+	// are not in Tests.
 	Further []string
-	// Steps lead from Points to Final, in Lang.
+	// Steps are the lines of the calculation that leads from Points to Final, in the language Lang.
 	Steps []string
-	// Secret says that students can't see hidden tests yet.
+	// Secret is true while students must not see the tests that are marked Hidden.
 	Secret bool
-	Facts  []Fact // by which the grading can be repeated
+	Facts  []Fact // the versions, hashes and seeds needed to repeat the grading
 
-	// For the class report: the student's page with a run, the test in it, and the points in
-	// the last batch. Interview is the page with questions for the examiner. Pages are relative
-	// to the report.
+	// These fields are for the class report, and links are relative to that report. Page links to an HTML replay of
+	// one of the student's runs, and Player is the ID of the test in that replay. Interview links to the questions for
+	// an examiner.
 	Page, Player, Interview string
-	Before                  *float64
+	Before                  *float64 // the student's points in the previous batch, or nil
 }
 
-// LateDeduction explains how late days reduced the points.
+// LateDeduction returns a text such as "80 before the deduction for 2 late days".
 func LateDeduction(points float64, days int) i18n.Text {
 	en := "%s before the deduction for %d late days"
 	if days == 1 {
@@ -111,36 +112,36 @@ type Test struct {
 	Status     grader.Status
 	Points     float64
 	Max        float64
-	Hidden     bool          // from students, until the deadline
-	Virtual    time.Duration // virtual time of all its runs
-	Advice     []string      // about waste that costs no points
+	Hidden     bool          // students can't see the test until the deadline
+	Virtual    time.Duration // the total virtual time of the test's runs
+	Advice     []string      // remarks that cost no points
 	Races      []grader.Race
 
-	// For a failing test.
-	Kind     check.Kind // an Engine failure is the grader's, not the submission's
-	Property string     // what broke
-	Message  string     // in a sentence
-	Cause    string     // equal for failures with the same reason
+	// The remaining fields are set only if the test failed.
+	Kind     check.Kind // check.Engine means that the grader failed, not the submission
+	Property string     // the violated property, such as "Election Safety, §5.2"
+	Message  string     // the failure in one sentence
+	Cause    string     // a grouping key that is equal for failures with the same reason
 	Hints    []string
-	Again    string // the command that repeats it
-	Story    string // in about a screen
-	File     string // the line of the submission that the evidence points to
+	Again    string // the command that repeats the failing run
+	Story    string // the explanation of the failure, as written by report.Report.Brief
+	File     string // File and Line are the most relevant position in the student's code, if known
 	Line     int
-	// WrongStep says what has gone wrong there. It may be empty.
+	// WrongStep describes the cause of the failure. It is empty if the analysis has no description.
 	WrongStep string
 }
 
-// ID returns the test's name within its lab.
+// ID returns "part/name", which identifies the test within its lab.
 func (t *Test) ID() string { return t.Part + "/" + t.Name }
 
-// A Place is a problem at a place in the submission.
+// A Place is a build problem, such as a compiler error, with its source position.
 type Place struct {
 	File         string
 	Line, Column int
 	Message      string
 }
 
-// A Fact is a name with a value.
+// A Fact is a named value that is needed to repeat a grading, such as the seed or the Go release.
 type Fact struct{ Name, Value string }
 
 // Passed returns how many tests passed.
@@ -175,6 +176,7 @@ func Of(res *grader.Result, o report.Options) *Sheet {
 		s.Verdict = m.notGraded
 		s.Why = m.notGradedWhy
 	}
+
 	for i := range res.Parts {
 		for k := range res.Parts[i].Tests {
 			s.Tests = append(s.Tests, TestOf(&res.Parts[i].Tests[k], o))
@@ -183,7 +185,8 @@ func Of(res *grader.Result, o report.Options) *Sheet {
 	return s
 }
 
-// FactsOf returns what is needed to repeat a result.
+// FactsOf returns the versions, hashes and seeds that are needed to repeat a grading. With hideSeeds, it omits the
+// seeds and the hash of the runs.
 func FactsOf(res *grader.Result, hideSeeds bool) []Fact {
 	facts := []Fact{{"grader", res.Grader}, {"lab", res.Lab}, {"labHash", res.LabHash}, {"go", res.Go}, {"module", res.Module}, {"edition", res.Edition}, {"raft", string(res.Raft)}}
 	if !hideSeeds {
@@ -192,7 +195,7 @@ func FactsOf(res *grader.Result, hideSeeds bool) []Fact {
 	return slices.DeleteFunc(facts, func(f Fact) bool { return f.Value == "" })
 }
 
-// TestOf returns one test of a Sheet.
+// TestOf converts the result of one test to its entry in a Sheet.
 func TestOf(t *grader.TestResult, o report.Options) Test {
 	x := Test{Part: t.Part, Name: t.Name, Title: t.Title.In(o.Lang), Status: t.Status, Points: round(t.Points), Max: round(t.Max)}
 	for _, run := range t.Runs {
@@ -200,10 +203,12 @@ func TestOf(t *grader.TestResult, o report.Options) Test {
 	}
 	x.Advice = report.Advice(t, o.Lang)
 	x.Races = t.Races
+
 	f := t.Failure
 	if f == nil {
 		return x
 	}
+
 	x.Kind = f.Kind
 	x.Property = f.Property
 	if f.Section != "" {
@@ -214,6 +219,7 @@ func TestOf(t *grader.TestResult, o report.Options) Test {
 	for _, h := range f.Hints {
 		x.Hints = append(x.Hints, h.In(o.Lang))
 	}
+
 	switch {
 	case o.HideSeeds:
 	case o.Replay != nil:
@@ -221,6 +227,7 @@ func TestOf(t *grader.TestResult, o report.Options) Test {
 	default:
 		x.Again = f.Replay
 	}
+
 	var b bytes.Buffer
 	report.New(&b, o).Brief(t)
 	x.Story = strings.TrimLeft(b.String(), "\n")
@@ -231,7 +238,7 @@ func TestOf(t *grader.TestResult, o report.Options) Test {
 	return x
 }
 
-// parsePosition parses "file:line" or "file:line:column".
+// parsePosition parses "file:line" or "file:line:column". It returns "" and 0 if pos has no valid line number.
 func parsePosition(pos string) (file string, line int) {
 	file, rest, ok := strings.Cut(pos, ":")
 	n, _, _ := strings.Cut(rest, ":")
@@ -242,8 +249,8 @@ func parsePosition(pos string) (file string, line int) {
 	return file, line
 }
 
-// OfError returns the Sheet of a submission that can't be graded. The lab determines the points
-// that it could have had.
+// OfError returns the Sheet of a submission whose grading ended with err. The sheet lists all tests of lab as skipped,
+// so that it has the right maximum of points.
 func OfError(err error, lab *grader.Lab, o report.Options) *Sheet {
 	m := messagesIn(o.Lang)
 	s := &Sheet{Title: lab.Name, Lang: o.Lang, State: Ungraded, Verdict: m.notGraded}
@@ -255,9 +262,11 @@ func OfError(err error, lab *grader.Lab, o report.Options) *Sheet {
 			s.Verdict = m.notBuilt
 		}
 	}
+
 	var b bytes.Buffer
 	report.New(&b, o).Error(err)
 	s.Why = b.String()
+
 	for _, p := range lab.Parts {
 		for _, t := range p.Tests {
 			s.Tests = append(s.Tests, Test{Part: p.Name, Name: t.Name, Title: t.Title.In(o.Lang), Status: grader.Skipped, Max: round(t.Points)})
@@ -268,7 +277,7 @@ func OfError(err error, lab *grader.Lab, o report.Options) *Sheet {
 	return s
 }
 
-// Places returns the places of the problems in a build.
+// Places converts build problems to Places with messages in the language lang.
 func Places(problems []submission.Problem, lang string) []Place {
 	var out []Place
 	for _, p := range problems {

@@ -9,19 +9,19 @@ import (
 	"unicode/utf8"
 )
 
-// Limits on texts, in bytes. Longer texts are cut, with a note.
+// The lengths in bytes at which texts are truncated.
 const (
-	maxLine  = 1 << 10  // a sentence in a table, an attribute, a title
-	maxBlock = 64 << 10 // a long text
+	maxLine  = 1 << 10  // for single lines, such as table cells, XML attributes and titles
+	maxBlock = 64 << 10 // for texts with several lines
 )
 
-// safeLine returns text as a single line without control characters.
+// safeLine returns untrusted text as a single line of limited length, without control characters.
 func safeLine(s string) string {
 	s = sanitize(s)
 	return strings.Join(strings.Fields(truncate(s, maxLine)), " ")
 }
 
-// safeBlock returns text with line breaks, but without other control characters.
+// safeBlock limits the length of untrusted text, and replaces all control characters except newlines and tabs.
 func safeBlock(s string) string { return truncate(sanitize(s), maxBlock) }
 
 // sanitize replaces invalid bytes and characters that would move a cursor, reverse the writing
@@ -39,7 +39,7 @@ func sanitize(s string) string {
 	}, s)
 }
 
-// truncate cuts valid text to n bytes.
+// truncate cuts s, which must be valid UTF-8, to at most n bytes. If it cuts, it appends the number of omitted bytes.
 func truncate(s string, n int) string {
 	if len(s) <= n {
 		return s
@@ -54,5 +54,5 @@ func truncate(s string, n int) string {
 // formatPoints formats points with at most two decimals.
 func formatPoints(f float64) string { return strconv.FormatFloat(math.Round(f*100)/100, 'f', -1, 64) }
 
-// round removes the errors of adding fractions. Points have four decimals.
+// round rounds points to four decimals, which removes the floating-point errors of sums.
 func round(f float64) float64 { return math.Round(f*1e4) / 1e4 }
