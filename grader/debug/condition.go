@@ -49,7 +49,8 @@ func parseVariable(text string, state [][]host.Field) (variable, *i18n.Text) {
 		if err != nil || i < 0 {
 			return fail(i18n.Sprintf("%q has no number between the brackets", "%q 的方括号里不是数字", text))
 		}
-		field, v.index = name, i
+		field = name
+		v.index = i
 	}
 
 	// Search all servers for the field, because the named server has no fields while it is stopped.

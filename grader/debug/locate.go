@@ -52,7 +52,8 @@ func (d *Debugger) formatFailure() string {
 
 // formatCause returns a line about the failure's cause, or "".
 func (d *Debugger) formatCause() string {
-	c, n := d.rec.Test.Failure.Cause, d.causeStep()
+	c := d.rec.Test.Failure.Cause
+	n := d.causeStep()
 	if c == nil {
 		return ""
 	}
@@ -155,7 +156,8 @@ func parseTime(text string) (t, precision sim.Time, ok bool) {
 	_, decimals, hasPoint := strings.Cut(number, ".")
 
 	value, err := strconv.ParseFloat(number, 64)
-	if isStep := number == text && !hasPoint; err != nil || isStep || math.IsNaN(value) {
+	isStep := number == text && !hasPoint
+	if err != nil || isStep || math.IsNaN(value) {
 		return 0, 0, false
 	}
 

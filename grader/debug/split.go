@@ -38,7 +38,7 @@ func endsInBareString(text string, state [][]host.Field) bool {
 
 	// The condition's server may be stopped, but the variable has the same type on the others.
 	for server := range state {
-		value := variable{server, c.field, c.index}.value(state)
+		value := variable{server: server, field: c.field, index: c.index}.value(state)
 		if value != "" && value != "nil" {
 			return strings.HasPrefix(value, `"`)
 		}

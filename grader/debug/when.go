@@ -71,7 +71,8 @@ func (d *Debugger) formatEarlierAssignments(v variable) string {
 	var places []string
 	for n := d.current; n > 0; n-- {
 		for i, a := range d.assignments(n, v) {
-			if shown := n == d.current && i == 0; !shown && !slices.Contains(places, a.Code) {
+			alreadyShown := n == d.current && i == 0
+			if !alreadyShown && !slices.Contains(places, a.Code) {
 				places = append(places, a.Code)
 				writeLine(&b, "  #%-5d %s  %s  %s", n, formatTime(d.rec.Steps[n-1].Time), a.Code, a.Source)
 			}

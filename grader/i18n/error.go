@@ -9,7 +9,8 @@ func Errorf(en, zh string, args ...any) error {
 	texts := make([]any, len(args))
 	for i, a := range args {
 		if err, ok := a.(error); ok {
-			e.cause, a = err, Message(err)
+			e.cause = err
+			a = Message(err)
 		}
 		texts[i] = a
 	}

@@ -90,11 +90,12 @@ type adviser struct {
 	lang string
 
 	// Both maps are keyed by the name of a rule or a property.
-	reported, hasLocation map[string]bool // by rule or property
+	reported    map[string]bool // the mistake was already mentioned
+	hasLocation map[string]bool // a passing test has the source lines of the mistake
 }
 
 func newAdviser(lang string, tests ...grader.TestResult) *adviser {
-	a := &adviser{lang, map[string]bool{}, map[string]bool{}}
+	a := &adviser{lang: lang, reported: map[string]bool{}, hasLocation: map[string]bool{}}
 	for _, t := range tests {
 		for _, run := range t.Runs {
 			for _, c := range run.Causes {
@@ -123,7 +124,8 @@ func (a *adviser) advise(t *grader.TestResult) (lines []string) {
 
 	addOnce := func(rule, text string) {
 		if !a.reported[rule] {
-			a.reported[rule], lines = true, append(lines, sanitize(text))
+			a.reported[rule] = true
+			lines = append(lines, sanitize(text))
 		}
 	}
 	for _, run := range t.Runs {
@@ -134,7 +136,8 @@ func (a *adviser) advise(t *grader.TestResult) (lines []string) {
 		}
 
 		for _, step := range run.WrongSteps {
-			rule, text := string(step.Rule), fmt.Sprintf(m.harmlessStep, step.What.In(a.lang), formatTime(step.Time))
+			rule := string(step.Rule)
+			text := fmt.Sprintf(m.harmlessStep, step.What.In(a.lang), formatTime(step.Time))
 			if i := slices.IndexFunc(run.Causes, func(c grader.Cause) bool { return c.Rule == rule }); i >= 0 {
 				addOnce(rule, text+m.formatSeeLine(run.Causes[i]))
 			} else if !a.hasLocation[rule] {

@@ -102,7 +102,8 @@ func (r *Report) FirstCause(t *grader.TestResult) {
 // writeSourceLine writes a source position and its code. It appends note as a // comment if that fits on the last
 // line. Otherwise, the note gets its own line if forceNote is set, and is dropped if not.
 func (r *Report) writeSourceLine(place, code, note string, forceNote bool) {
-	head, indent := "    "+r.style.accent(place)+"  ", strings.Repeat(" ", 6+width(place))
+	head := "    " + r.style.accent(place) + "  "
+	indent := strings.Repeat(" ", 6+width(place))
 	if r.opts.Width-len(indent) < 20 {
 		// The position is too long to share a line with the code.
 		r.printf("    %s\n", r.style.accent(place))
@@ -115,7 +116,8 @@ func (r *Report) writeSourceLine(place, code, note string, forceNote bool) {
 	for i, l := range lines {
 		comment := ""
 		if i == len(lines)-1 && note != "" && width(l+"  // "+note) <= room {
-			comment, note = r.style.dim("  // "+note), ""
+			comment = r.style.dim("  // " + note)
+			note = ""
 		}
 		r.printf("%s%s%s\n", head, r.style.bold(l), comment)
 		head = indent
@@ -142,7 +144,9 @@ func (r *Report) writeCausePrints(f *grader.Failure) bool {
 // a panic at a different line. It does so only for a cause that breaks a rule of Raft.
 func (r *Report) writeFollowingPanic(tests []*grader.TestResult) {
 	for _, t := range tests {
-		if f := t.Failure; f.Property == string(check.NoPanic) && hasWrongStep(f) && f.Code != "" && f.Code != Place(f) {
+		f := t.Failure
+		isPanic := f.Property == string(check.NoPanic)
+		if isPanic && hasWrongStep(f) && f.Code != "" && f.Code != Place(f) {
 			r.writeText("    ", sanitize(fmt.Sprintf(r.msg.panicAfter, t.Part+"/"+t.Name, f.Code)), r.style.plain)
 			return
 		}
@@ -164,7 +168,9 @@ func (r *Report) writeOtherCauses(groups [][]*grader.TestResult, d detail) {
 	}
 
 	for _, tests := range shown {
-		f, place, what := tests[0].Failure, placeOrName(tests), r.describeFailure(tests[0])
+		f := tests[0].Failure
+		place := placeOrName(tests)
+		what := r.describeFailure(tests[0])
 		if d.sources && f.Cause != nil && len(f.Cause.Lines) > 0 {
 			r.writeSourceLine(place, sanitize(f.Cause.Lines[0].Text), "", false)
 			r.writeText("      ", what, r.style.plain)

@@ -95,14 +95,16 @@ func assignLanes(events []grader.TimelineEvent) (_ []grader.TimelineEvent, nodes
 	}
 
 	for node := range n {
-		if n <= maxIdleLanes || slices.ContainsFunc(events, func(e grader.TimelineEvent) bool { return e.Server == node || e.Peer == node }) {
+		involvesNode := func(e grader.TimelineEvent) bool { return e.Server == node || e.Peer == node }
+		if n <= maxIdleLanes || slices.ContainsFunc(events, involvesNode) {
 			nodes = append(nodes, node)
 		}
 	}
 
 	events = slices.Clone(events)
 	for i, e := range events {
-		events[i].Server, events[i].Peer = slices.Index(nodes, e.Server), slices.Index(nodes, e.Peer)
+		events[i].Server = slices.Index(nodes, e.Server)
+		events[i].Peer = slices.Index(nodes, e.Peer)
 	}
 	return events, nodes
 }

@@ -69,8 +69,13 @@ func (r *Report) writeHeadline(s string) { r.printf("%s\n", r.style.bad(s)) }
 
 func (r *Report) writeBuildError(e *submission.Error) {
 	head := map[submission.Kind]string{
-		submission.Usage: r.msg.buildUsage, submission.Refused: r.msg.buildRefused, submission.Compile: r.msg.buildCompile,
-		submission.TooSlow: r.msg.buildSlow, submission.Toolchain: r.msg.buildToolchain, submission.Detector: r.msg.buildDetector, submission.Internal: r.msg.buildInternal,
+		submission.Usage:     r.msg.buildUsage,
+		submission.Refused:   r.msg.buildRefused,
+		submission.Compile:   r.msg.buildCompile,
+		submission.TooSlow:   r.msg.buildSlow,
+		submission.Toolchain: r.msg.buildToolchain,
+		submission.Detector:  r.msg.buildDetector,
+		submission.Internal:  r.msg.buildInternal,
 	}[e.Kind]
 	r.writeHeadline(head)
 

@@ -137,7 +137,12 @@ func (r *Report) writeExplanation(f *grader.Failure) {
 func (r *Report) writeDifference(f *grader.Failure) {
 	if len(f.History) > 0 {
 		r.writeHistory(f)
-	} else if !(f.Expected.IsZero() && f.Found.IsZero()) && !(f.Kind == check.Fault && strings.HasPrefix(f.Stack, f.Found.En)) {
+		return
+	}
+
+	isEmpty := f.Expected.IsZero() && f.Found.IsZero()
+	repeatsStack := f.Kind == check.Fault && strings.HasPrefix(f.Stack, f.Found.En)
+	if !isEmpty && !repeatsStack {
 		r.printf("\n")
 		w := max(width(r.msg.expected), width(r.msg.found)) + 2
 		r.writePair(r.msg.expected, r.localize(f.Expected), w, r.style.expected)

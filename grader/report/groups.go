@@ -67,7 +67,9 @@ func groupFailures(res *grader.Result) [][]*grader.TestResult {
 	reasons := map[string]string{}
 	for _, t := range slices.Backward(failing) {
 		if Place(t.Failure) != t.Failure.Code {
-			reasons[symptom(t.Failure)], reasons[t.Failure.Cause.Rule] = Reason(t.Failure), Reason(t.Failure)
+			reason := Reason(t.Failure)
+			reasons[symptom(t.Failure)] = reason
+			reasons[t.Failure.Cause.Rule] = reason
 		}
 	}
 	groups := GroupFailures(failing, func(t *grader.TestResult) (string, check.Kind, string) {

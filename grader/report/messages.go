@@ -13,8 +13,10 @@ type messages struct {
 	phaseCheck, phaseLibrary, phaseSelfTest, phaseBuild, phaseCompile, phaseTest, phaseHunt string
 
 	phaseShrink string // args: number of actions left in the scenario
+	phaseCause  string // args: verdict
 	libraryNote string
 	failedSoFar string // args: number of failed tests
+	interrupted string // args: finished runs, total runs
 
 	// The status of a test and its runs.
 	ok, fail, skip, ungraded string
@@ -26,20 +28,28 @@ type messages struct {
 	// The name of each kind of failure, and a short explanation of it.
 	safety, liveness, budget, fault, engine                          string
 	safetyMeans, livenessMeans, budgetMeans, faultMeans, engineMeans string
+	unprovenMeans                                                    string
+
+	// The titles of a failure's sections.
+	timeline, history, events, testLine, yourCode, stack, output string
+	evidence, unread, reproduce, lockHolder, others, variables   string
 
 	// The details of a failure.
-	at                                                                                        string // args: time
-	seedAt, onNode                                                                            string // seed, time; its name
-	expected, found                                                                           string
-	certain, certainAlways, certainLate                                                       string // times and numbers of network schedules
-	timeline, history, events, testLine, yourCode, stack, output, evidence, unread, reproduce string
-	hint, moreHints                                                                           string // args: number of the hint
-	moreLines                                                                                 string // args: number of omitted lines
-	nothingPrinted                                                                            string
+	at              string // args: time
+	seedAt          string // args: seed, time
+	onNode          string // args: node name
+	expected, found string
+	nothingPrinted  string // stands in for an empty expected or actual value
+	hint, moreHints string // args: number of the hint
+	moreLines       string // args: number of omitted lines
+	moreDetails     string
+	ended           string // args: node name
+
+	// The time at which a failure became inevitable. The arguments are fields of grader.PointOfNoReturn.
+	certain, certainAlways, certainLate string
 
 	// The cause of a failure.
 	causeAt    string // args: title, time in seconds
-	lockHolder string
 	builtAt    string // args: source position
 	inFunction string // args: source position, function, the line's role in the mistake
 	printedBy  string // args: node name
@@ -47,46 +57,46 @@ type messages struct {
 	panicAfter string // args: test name, source position
 	seeLine    string // args: source position, function
 	sameStep   string // args: list of source positions
-	phaseCause string // the verdict
-
-	// Points.
-	part, tests, points, total       string
-	allPassed, someFailed, notGraded string // points, of
-	counts                           string // failed tests, all, their kinds
-	courseTests, extraTests          string // tests that passed, all
-	extraHead                        string
-	extraLine                        string // tests, property, message
-	timings                          string
-	cachedRuns                       string // runs that were not repeated
-	showAll                          string // failed tests, all
-	labOf                            string // lab, edition
-	stopped, skippedTests            string // tests that ran, all; instead of a part's tests
-	stoppedWhy, firstCause           string // -; test
-	sameReason                       string // args: number of tests, list of their names
-	andMore                          string // args: list of test names, number of omitted names
+	firstCause string // args: test name
+	sameReason string // args: number of tests, list of their names
+	andMore    string // args: list of test names, number of omitted names
 
 	// The table of points and the verdict.
-	moreDetails, others, variables string
-	ended                          string
-	interrupted                    string // runs done, all
-	detected, skippedFile          string // profile; file, reason
-	onReference                    string
+	part, tests, points, total string
+	absent                     string // replaces the test count of a part that the course year lacks
+	skippedTests               string // args: number of skipped tests
+	allPassed, someFailed      string // args: points, maximum points
+	notGraded                  string
+	counts                     string // args: failed tests, total tests, counts by kind of failure
+	showAll                    string // args: failed tests, total tests
+	courseTests, extraTests    string // args: passed tests, total tests
+	stopped                    string // args: tests that ran, total tests
+	stoppedWhy                 string
+	partsDone                  string // args: list of passed parts, next part
+	labOf                      string // args: lab, course year
+	onReference                string
 
 	// Advice and other remarks that cost no points.
-	absent    string // instead of the number of tests
-	postponed string // args: number of skipped tests, part
-	undecided string // args: number of runs, description of the first run
-	busyLoop  string // args: list of source positions
+	adviceHead, extraHead    string
+	adviceLine               string // args: name of the measurement, value, unit, limit
+	extraLine                string // args: list of test names, property, message
+	harmlessStep, harmlessAt string // args: description, time
+	harmlessExpected         string // args: expected behavior
+	nextSentence             string // args: a sentence to append to another
+	alsoSee                  string // args: source position, function, the line's role in the mistake
+	sameMistake              string // args: name of the test that lost points
+	sameMistakeCount         string // args: names of the tests that lost points, number of tests that kept theirs
+	postponed                string // args: number of skipped tests, part
+	undecided                string // args: number of runs, description of the first run
+	busyLoop                 string // args: list of source positions
 
 	// The details of the build and the runs, in a verbose report.
-	adviceHead, harmlessStep      string
-	unprovenMeans                 string
-	sameMistake, sameMistakeCount string
-	harmlessAt, harmlessExpected  string
-	nextSentence, alsoSee         string
-	adviceLine                    string // what was measured, value, unit, limit
-	partsDone                     string // parts that are done, next part
-	builtWith, seedAndHashes      string
+	detected      string // args: course year and the evidence for it
+	skippedFile   string // args: file, reason
+	builtWith     string // args: Go release, hash of the module
+	seedAndHashes string // args: seed, hash of the tests, hash of all runs
+	timings       string // args: durations of building, compiling and running
+	cachedRuns    string // args: number of runs whose result came from the cache
 
 	// The table of limits, such as the number of RPCs.
 	budgets, budgetName, used, limit, noBudgets string
@@ -96,8 +106,7 @@ type messages struct {
 
 	// Errors that prevent a result.
 	buildUsage, buildRefused, buildCompile, buildSlow, buildToolchain, buildDetector, buildInternal string
-	labBroken, noTests, engineFailed, cancelled, moreProblems                                       string
-	engineAdvice                                                                                    string
+	labBroken, noTests, engineFailed, cancelled, moreProblems, engineAdvice                         string
 }
 
 var english = messages{

@@ -77,7 +77,8 @@ func (u *LiveProgress) Progress(p grader.Progress) {
 	defer u.mu.Unlock()
 
 	if p.Stage != u.current.Stage {
-		u.phaseStart, u.lastLog = time.Now(), time.Now()
+		u.phaseStart = time.Now()
+		u.lastLog = time.Now()
 		if p.Stage == string(build.StageLibrary) {
 			u.erase()
 			fmt.Fprintln(u.status, strings.Join(wrap(u.report.msg.libraryNote, u.report.opts.Width), "\n"))

@@ -154,7 +154,8 @@ func (p *ReplayPage) buildRunInfo(t *sim.Trace) *runInfo {
 	if f := p.Test.Failure; f != nil && f.Seed == p.Run.Seed && !a.Passed {
 		shown := *f
 		n := min(max(p.Hints, 0), len(f.Hints))
-		shown.Hints, a.MoreHints = f.Hints[:n], len(f.Hints)-n
+		shown.Hints = f.Hints[:n]
+		a.MoreHints = len(f.Hints) - n
 		a.Failure = &shown
 	}
 

@@ -113,12 +113,21 @@ func newPalette(on bool) palette {
 	}
 
 	return palette{
-		plain: fmt.Sprint, bold: style(color.Bold), dim: style(color.Faint),
-		good: style(color.FgGreen), bad: style(color.FgRed, color.Bold), accent: style(color.FgCyan),
-		expected: style(color.FgGreen), found: style(color.FgRed),
-		safety: style(color.FgRed, color.Bold), liveness: style(color.FgYellow, color.Bold),
-		budget: style(color.FgMagenta, color.Bold), fault: style(color.FgRed, color.ReverseVideo), engine: style(color.FgBlue, color.Bold),
-		hint: style(color.FgCyan, color.Bold), command: style(color.Bold),
+		plain:    fmt.Sprint,
+		bold:     style(color.Bold),
+		dim:      style(color.Faint),
+		good:     style(color.FgGreen),
+		bad:      style(color.FgRed, color.Bold),
+		accent:   style(color.FgCyan),
+		expected: style(color.FgGreen),
+		found:    style(color.FgRed),
+		safety:   style(color.FgRed, color.Bold),
+		liveness: style(color.FgYellow, color.Bold),
+		budget:   style(color.FgMagenta, color.Bold),
+		fault:    style(color.FgRed, color.ReverseVideo),
+		engine:   style(color.FgBlue, color.Bold),
+		hint:     style(color.FgCyan, color.Bold),
+		command:  style(color.Bold),
 	}
 }
 
@@ -128,8 +137,14 @@ type glyphs struct {
 }
 
 var (
-	unicodeGlyphs = glyphs{rule: "─", lane: "│", dot: "●", dash: "─", right: "▶", left: "◀", mark: "▶", bar: "│", barBegin: "├", barEnd: "┤", arrow: "→"}
-	asciiGlyphs   = glyphs{rule: "-", lane: ".", dot: "o", dash: "-", right: ">", left: "<", mark: ">", bar: "|", barBegin: "[", barEnd: "]", arrow: "->"}
+	unicodeGlyphs = glyphs{
+		rule: "─", lane: "│", dot: "●", dash: "─", right: "▶", left: "◀",
+		mark: "▶", bar: "│", barBegin: "├", barEnd: "┤", arrow: "→",
+	}
+	asciiGlyphs = glyphs{
+		rule: "-", lane: ".", dot: "o", dash: "-", right: ">", left: "<",
+		mark: ">", bar: "|", barBegin: "[", barEnd: "]", arrow: "->",
+	}
 )
 
 // describeKind returns the name of a kind of failure ("liveness"), its explanation ("took too long") and its style.

@@ -42,11 +42,23 @@ const maxOtherCauses = 3
 // detail selects the optional contents of a summary. The failure's message, the description of its cause, the command
 // that repeats it, and the points are always shown.
 type detail struct {
-	names                                                                              bool // list the tests that have the same cause
-	variables, advice, difference, prints, evidence, stack, paths, waits, debugCommand bool
-	// roles adds the role of a cause's line even if that takes another line. sources quotes a line of each other cause.
-	roles, sources               bool
-	events, hints, others, lines int
+	names        bool // list the tests that have the same cause
+	variables    bool // show the servers' variables
+	advice       bool // show the remarks that cost no points
+	difference   bool // show the expected and the actual outcome
+	prints       bool // show the program's output
+	evidence     bool // show the first item of Failure.Evidence
+	stack        bool // show the stack of a panic, or of the lock holder in a deadlock
+	paths        bool // show the statements that stuck nodes execute
+	waits        bool // show where the goroutines of stuck nodes are blocked
+	debugCommand bool // suggest a debugger command
+	roles        bool // annotate each source line of the cause, even if that takes an extra line
+	sources      bool // quote a source line for each of the other causes
+
+	events int // the number of timeline events to show from Failure.Steps
+	hints  int // the number of hints to show
+	others int // the number of other causes to list
+	lines  int // the number of the cause's source lines to show
 }
 
 // withRoomForPaths returns a copy of d without the sections that the code paths of stuck nodes replace.
@@ -273,7 +285,8 @@ func (r *Report) Brief(t *grader.TestResult) {
 
 // writeBrief explains the failure of tests[0] at the level of detail d. All tests must have the same cause.
 func (r *Report) writeBrief(tests []*grader.TestResult, d detail) {
-	t, f := tests[0], r.withRelevantEvents(tests[0].Failure)
+	t := tests[0]
+	f := r.withRelevantEvents(t.Failure)
 
 	r.writeFailureHeading(t)
 	if d.names && len(tests) > 1 {

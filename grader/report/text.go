@@ -16,8 +16,9 @@ import (
 // wideRunes holds the ranges of runes that take two columns in a terminal.
 var wideRunes = &unicode.RangeTable{
 	R16: []unicode.Range16{
-		{0x1100, 0x115f, 1}, {0x2e80, 0x303e, 1}, {0x3041, 0x33ff, 1}, {0x3400, 0x4dbf, 1}, {0x4e00, 0x9fff, 1},
-		{0xa000, 0xa4cf, 1}, {0xac00, 0xd7a3, 1}, {0xf900, 0xfaff, 1}, {0xfe30, 0xfe6f, 1}, {0xff00, 0xff60, 1}, {0xffe0, 0xffe6, 1},
+		{0x1100, 0x115f, 1}, {0x2e80, 0x303e, 1}, {0x3041, 0x33ff, 1}, {0x3400, 0x4dbf, 1},
+		{0x4e00, 0x9fff, 1}, {0xa000, 0xa4cf, 1}, {0xac00, 0xd7a3, 1}, {0xf900, 0xfaff, 1},
+		{0xfe30, 0xfe6f, 1}, {0xff00, 0xff60, 1}, {0xffe0, 0xffe6, 1},
 	},
 	R32: []unicode.Range32{{0x1f300, 0x1f64f, 1}, {0x1f900, 0x1f9ff, 1}, {0x20000, 0x3fffd, 1}},
 }
@@ -116,14 +117,16 @@ func splitWords(s string) []string {
 	var last rune
 	for i, r := range s {
 		breaks := space && r != ' '
-		if isWide, wasWide := unicode.Is(wideRunes, r), unicode.Is(wideRunes, last); (isWide || wasWide) && last != 0 && r != ' ' {
+		nextToWide := unicode.Is(wideRunes, r) || unicode.Is(wideRunes, last)
+		if nextToWide && last != 0 && r != ' ' {
 			breaks = breaks || (!isClosingPunctuation(r) && !isOpeningPunctuation(last))
 		}
 		if breaks && i > start {
 			out = append(out, s[start:i])
 			start = i
 		}
-		space, last = r == ' ', r
+		space = r == ' '
+		last = r
 	}
 
 	if start < len(s) {

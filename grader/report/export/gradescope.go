@@ -49,18 +49,28 @@ func WriteGradescope(w io.Writer, s *Sheet) error {
 
 	m := messagesIn(s.Lang)
 	g := gradescope{
-		Score: s.Final, Output: safeBlock(s.heading() + s.extraTestAdvice() + strings.TrimRight("\n"+s.formatRaces(), "\n")), OutputFormat: "text", TestOutputFormat: "text", TestNameFormat: "text",
-		Visibility: "visible", StdoutVisibility: "hidden", ExtraData: map[string]string{}, Tests: []gradescopeTest{},
+		Score:            s.Final,
+		Output:           safeBlock(s.heading() + s.extraTestAdvice() + strings.TrimRight("\n"+s.formatRaces(), "\n")),
+		OutputFormat:     "text",
+		TestOutputFormat: "text",
+		TestNameFormat:   "text",
+		Visibility:       "visible",
+		StdoutVisibility: "hidden",
+		ExtraData:        map[string]string{},
+		Tests:            []gradescopeTest{},
 	}
 	for _, f := range s.Facts {
 		g.ExtraData[safeLine(f.Name)] = safeLine(f.Value)
 	}
 
-	part, partNumber, testNumber := "", 0, 0
+	part := ""
+	partNumber, testNumber := 0, 0
 	for n := range s.Tests {
 		t := &s.Tests[n]
 		if t.Part != part {
-			part, partNumber, testNumber = t.Part, partNumber+1, 0
+			part = t.Part
+			partNumber++
+			testNumber = 0
 		}
 		testNumber++
 
@@ -68,7 +78,8 @@ func WriteGradescope(w io.Writer, s *Sheet) error {
 			Number: fmt.Sprintf("%d.%d", partNumber, testNumber), Output: safeBlock(t.Story), Tags: []string{safeLine(t.Part)}, Visibility: "visible"}
 		switch {
 		case t.Status == grader.Passed:
-			x.Status, x.Output = "passed", strings.TrimSpace(safeBlock(m.ok+"\n"+strings.Join(t.Advice, "\n")))
+			x.Status = "passed"
+			x.Output = strings.TrimSpace(safeBlock(m.ok + "\n" + strings.Join(t.Advice, "\n")))
 		case t.Story == "":
 			x.Output = safeLine(s.Verdict)
 		}

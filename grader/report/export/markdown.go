@@ -114,7 +114,8 @@ func (s *Sheet) writeParts(p *limitedPage, m *messages) {
 		if t.Status == grader.Passed {
 			x.good++
 		}
-		x.points, x.max = round(x.points+t.Points), round(x.max+t.Max)
+		x.points = round(x.points + t.Points)
+		x.max = round(x.max + t.Max)
 	}
 
 	p.put(tableRow(m.part, m.tests, m.pointsHead) + tableRow(":--", "--:", "--:"))

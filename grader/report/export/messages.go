@@ -5,7 +5,8 @@ package export
 type messages struct {
 	graded, notGraded, notGradedWhy, notBuilt string
 
-	feedback, feedbackFor       string // -; student
+	feedback                    string
+	feedbackFor                 string // args: student ID
 	points                      string // args: final points, maximum points
 	someHidden                  string // args: passed visible tests, all visible tests, hidden tests
 	part, tests, pointsHead, ok string
@@ -16,7 +17,8 @@ type messages struct {
 	allPassed                   string // args: number of tests, points, maximum points
 	someFailed                  string // args: failed tests, total tests, points, maximum points
 	repeat                      string
-	students, student, verdict  string // number; -; -
+	students                    string // args: number of submissions
+	student, verdict            string
 	result                      string
 	tooLong                     string
 	annotationsMore             string // args: number of omitted annotations

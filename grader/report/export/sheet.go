@@ -170,7 +170,8 @@ func (s *Sheet) failures() [][]*Test {
 func Of(res *grader.Result, o report.Options) *Sheet {
 	m := messagesIn(o.Lang)
 	s := &Sheet{Title: res.Lab, Lang: o.Lang, Verdict: m.graded, Points: round(res.Points), Max: round(res.Max), Final: round(res.Points), Facts: FactsOf(res, o.HideSeeds)}
-	s.Tally, s.Further = report.Tally(res, o.Lang), report.FurtherAdvice(res, o)
+	s.Tally = report.Tally(res, o.Lang)
+	s.Further = report.FurtherAdvice(res, o)
 	if res.Status == grader.NotGraded {
 		s.State = Ungraded
 		s.Verdict = m.notGraded
