@@ -37,10 +37,12 @@ func parseVariable(text string, state [][]host.Field) (variable, *i18n.Text) {
 	head, field, ok := strings.Cut(text, ".")
 	n, err := strconv.Atoi(strings.TrimLeft(head, "Ss"))
 	if !ok || err != nil {
-		return fail(i18n.Sprintf("%q is not a variable; write it like S1.commitIndex", "%q 不是变量，写法如 S1.commitIndex", text))
+		return fail(i18n.Sprintf("%q is not a variable; write it like S1.commitIndex",
+			"%q 不是变量，写法如 S1.commitIndex", text))
 	}
 	if n < 0 || n >= len(state) {
-		return fail(i18n.Sprintf("there is no server %d; the servers are S0 to S%d", "没有服务器 %d，服务器是 S0 到 S%d", n, len(state)-1))
+		return fail(i18n.Sprintf("there is no server %d; the servers are S0 to S%d",
+			"没有服务器 %d，服务器是 S0 到 S%d", n, len(state)-1))
 	}
 
 	v := variable{server: n, index: -1}
@@ -67,7 +69,8 @@ func parseVariable(text string, state [][]host.Field) (variable, *i18n.Text) {
 	if v.field != "" {
 		return v, nil
 	}
-	return fail(i18n.Sprintf("no server has a variable %q; state lists them", "没有服务器有变量 %q；state 会列出变量", field))
+	return fail(i18n.Sprintf("no server has a variable %q; state lists them",
+		"没有服务器有变量 %q；state 会列出变量", field))
 }
 
 // closestField resolves a name that matches no field exactly. Reports name a variable as the source code does, which

@@ -56,18 +56,71 @@ var commands []command
 
 func init() {
 	commands = []command{
-		{"next", "n", "[N]", i18n.New("go N steps forward", "前进 N 步"), func(d *Debugger, a string) string { return d.move(a, 1) }},
-		{"back", "b", "[N]", i18n.New("go N steps back", "后退 N 步"), func(d *Debugger, a string) string { return d.move(a, -1) }},
-		{"jump", "j", "STEP|TIME|cause|failure", i18n.New("go to a step, to a time such as 1.2s, to the cause, or to the failure", "跳到某一步、某个时间（如 1.2s）、原因处或失败处"), (*Debugger).jump},
-		{"until", "u", "COND", i18n.New("go forward until a condition holds, such as S1.commitIndex > 3 or S2.role changed", "前进到条件成立，如 S1.commitIndex > 3 或 S2.role changed"), (*Debugger).until},
-		{"when", "w", "VAR", i18n.New("go back to the step that set a variable; again: to the one before", "回到给变量赋值的那一步；重复则继续往前"), (*Debugger).when},
-		{"print", "p", "VAR,...", i18n.New("show variables, such as S1.currentTerm", "显示变量，如 S1.currentTerm"), (*Debugger).print},
-		{"state", "s", "[SERVER]", i18n.New("show all variables", "显示所有变量"), (*Debugger).state},
-		{"messages", "m", "", i18n.New("list the messages that are on their way", "列出在途消息"), func(d *Debugger, _ string) string { return d.messages() }},
-		{"goroutines", "g", "SERVER", i18n.New("show what each goroutine waits for, and who holds locks", "显示每个 goroutine 在等什么，以及谁持有锁"), (*Debugger).stacks},
-		{"paths", "pa", "[SERVER [TIME] [all]]", i18n.New("show the statements of this step, or what a server or a client (C0) keeps doing", "显示这一步的语句，或某台服务器、某个客户端（C0）反复做的事"), (*Debugger).paths},
-		{"help", "h", "", i18n.New("list the commands", "列出命令"), func(d *Debugger, _ string) string { return d.help() }},
-		{"quit", "q", "", i18n.New("leave", "退出"), nil},
+		{
+			name: "next", short: "n", args: "[N]",
+			help: i18n.New("go N steps forward", "前进 N 步"),
+			run:  func(d *Debugger, a string) string { return d.move(a, 1) },
+		},
+		{
+			name: "back", short: "b", args: "[N]",
+			help: i18n.New("go N steps back", "后退 N 步"),
+			run:  func(d *Debugger, a string) string { return d.move(a, -1) },
+		},
+		{
+			name: "jump", short: "j", args: "STEP|TIME|cause|failure",
+			help: i18n.New("go to a step, to a time such as 1.2s, to the cause, or to the failure",
+				"跳到某一步、某个时间（如 1.2s）、原因处或失败处"),
+			run: (*Debugger).jump,
+		},
+		{
+			name: "until", short: "u", args: "COND",
+			help: i18n.New("go forward until a condition holds, such as S1.commitIndex > 3 or S2.role changed",
+				"前进到条件成立，如 S1.commitIndex > 3 或 S2.role changed"),
+			run: (*Debugger).until,
+		},
+		{
+			name: "when", short: "w", args: "VAR",
+			help: i18n.New("go back to the step that set a variable; again: to the one before",
+				"回到给变量赋值的那一步；重复则继续往前"),
+			run: (*Debugger).when,
+		},
+		{
+			name: "print", short: "p", args: "VAR,...",
+			help: i18n.New("show variables, such as S1.currentTerm", "显示变量，如 S1.currentTerm"),
+			run:  (*Debugger).print,
+		},
+		{
+			name: "state", short: "s", args: "[SERVER]",
+			help: i18n.New("show all variables", "显示所有变量"),
+			run:  (*Debugger).state,
+		},
+		{
+			name: "messages", short: "m", args: "",
+			help: i18n.New("list the messages that are on their way", "列出在途消息"),
+			run:  func(d *Debugger, _ string) string { return d.messages() },
+		},
+		{
+			name: "goroutines", short: "g", args: "SERVER",
+			help: i18n.New("show what each goroutine waits for, and who holds locks",
+				"显示每个 goroutine 在等什么，以及谁持有锁"),
+			run: (*Debugger).stacks,
+		},
+		{
+			name: "paths", short: "pa", args: "[SERVER [TIME] [all]]",
+			help: i18n.New("show the statements of this step, or what a server or a client (C0) keeps doing",
+				"显示这一步的语句，或某台服务器、某个客户端（C0）反复做的事"),
+			run: (*Debugger).paths,
+		},
+		{
+			name: "help", short: "h", args: "",
+			help: i18n.New("list the commands", "列出命令"),
+			run:  func(d *Debugger, _ string) string { return d.help() },
+		},
+		{
+			name: "quit", short: "q", args: "",
+			help: i18n.New("leave", "退出"),
+			run:  nil,
+		},
 	}
 }
 
@@ -193,7 +246,8 @@ func (d *Debugger) jump(arg string) string {
 	}
 	n, err := strconv.Atoi(strings.TrimPrefix(arg, "#"))
 	if err != nil {
-		return d.formatLine("expected a step, a time such as 1.2s, cause or failure, found %q", "应为步号、时间（如 1.2s）、cause 或 failure，实为 %q", arg)
+		return d.formatLine("expected a step, a time such as 1.2s, cause or failure, found %q",
+			"应为步号、时间（如 1.2s）、cause 或 failure，实为 %q", arg)
 	}
 	return d.goTo(n)
 }
@@ -238,7 +292,8 @@ func (d *Debugger) parseServer(arg string) (int, bool) {
 }
 
 func (d *Debugger) badServerMessage(arg string) string {
-	return d.formatLine("expected a server from S0 to S%d, found %q", "应为 S0 到 S%d 中的服务器，实为 %q", d.rec.Servers()-1, arg)
+	return d.formatLine("expected a server from S0 to S%d, found %q",
+		"应为 S0 到 S%d 中的服务器，实为 %q", d.rec.Servers()-1, arg)
 }
 
 func (d *Debugger) state(arg string) string {
@@ -275,7 +330,8 @@ func (d *Debugger) messages() string {
 	}
 	var b strings.Builder
 	for _, m := range all {
-		fmt.Fprintf(&b, "%s  %s → %s  %s  %s\n", formatTime(m.Sent), d.nodeName(m.From), d.nodeName(m.To), m.What.In(d.lang), m.Detail)
+		fmt.Fprintf(&b, "%s  %s → %s  %s  %s\n",
+			formatTime(m.Sent), d.nodeName(m.From), d.nodeName(m.To), m.What.In(d.lang), m.Detail)
 	}
 	return b.String()
 }

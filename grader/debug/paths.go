@@ -39,7 +39,8 @@ func (d *Debugger) paths(args string) string {
 		text := strings.Join(words[1:], " ") // the time may be two words, as in "1.698 s"
 		t, precision, ok := parseTime(text)
 		if !ok {
-			return d.formatLine("expected a time such as 1.2s, or all, found %q", "应为时间（如 1.2s）或 all，实为 %q", text)
+			return d.formatLine("expected a time such as 1.2s, or all, found %q",
+				"应为时间（如 1.2s）或 all，实为 %q", text)
 		}
 		from = t
 		if precision <= sim.Millisecond {
@@ -54,7 +55,8 @@ func (d *Debugger) paths(args string) string {
 	}
 	paths, complete := d.listPaths(a.Paths, all)
 	if !complete {
-		paths += d.formatLine("paths %s all shows the statements of every path.", "paths %s all 会显示每条路径的语句。", args)
+		paths += d.formatLine("paths %s all shows the statements of every path.",
+			"paths %s all 会显示每条路径的语句。", args)
 	}
 	return a.PathsTitle(d.rec.Servers()).In(d.lang) + "\n" + paths + d.listWaits(a)
 }

@@ -50,7 +50,8 @@ func (r *Report) writePaths(f *grader.Failure) {
 
 		title := a.PathsTitle(f.Servers)
 		if a.MorePaths > 0 {
-			title = i18n.Sprintf("%v (%d of %d paths)", "%v（%[3]d 条路径中的 %[2]d 条）", title, len(a.Paths), len(a.Paths)+a.MorePaths)
+			title = i18n.Sprintf("%v (%d of %d paths)", "%v（%[3]d 条路径中的 %[2]d 条）",
+				title, len(a.Paths), len(a.Paths)+a.MorePaths)
 		}
 
 		r.printf("\n")
@@ -127,7 +128,11 @@ func (r *Report) writeWaits(f *grader.Failure) {
 		}
 
 		for _, w := range a.Waits {
-			columns := []string{pad(sanitize(w.Function), functionWidth), pad(sanitize(w.At.Place()), placeWidth), r.localize(w.State)}
+			columns := []string{
+				pad(sanitize(w.Function), functionWidth),
+				pad(sanitize(w.At.Place()), placeWidth),
+				r.localize(w.State),
+			}
 			r.writeLabeled(pad(r.formatCount(w.Count), countWidth), strings.Join(columns, "  "))
 		}
 	}

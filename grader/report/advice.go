@@ -61,7 +61,8 @@ func (r *Report) writeSameMistakes(res *grader.Result) {
 	}
 
 	if count > 0 {
-		r.writeText("  ", sanitize(fmt.Sprintf(r.msg.sameMistakeCount, strings.Join(penalized, r.msg.comma), count)), r.style.plain)
+		text := fmt.Sprintf(r.msg.sameMistakeCount, strings.Join(penalized, r.msg.comma), count)
+		r.writeText("  ", sanitize(text), r.style.plain)
 	}
 }
 
@@ -119,7 +120,8 @@ func (a *adviser) advise(t *grader.TestResult) (lines []string) {
 
 	m := messagesIn(a.lang)
 	for _, b := range t.Advice() {
-		lines = append(lines, sanitize(fmt.Sprintf(m.adviceLine, b.Name.In(a.lang), formatNumber(b.Used), b.Unit.In(a.lang), formatNumber(b.Limit))))
+		text := fmt.Sprintf(m.adviceLine, b.Name.In(a.lang), formatNumber(b.Used), b.Unit.In(a.lang), formatNumber(b.Limit))
+		lines = append(lines, sanitize(text))
 	}
 
 	addOnce := func(rule, text string) {

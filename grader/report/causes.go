@@ -25,7 +25,8 @@ func (r *Report) writeCause(f *grader.Failure) {
 	r.writeLockHolder(f.Cause)
 	r.writeCauseHeading(f.Cause)
 	for _, l := range f.Cause.Lines {
-		head := fmt.Sprintf(r.msg.inFunction, sanitize(l.Place()), cmp.Or(sanitize(l.Function), "package"), r.localize(l.Role))
+		function := cmp.Or(sanitize(l.Function), "package")
+		head := fmt.Sprintf(r.msg.inFunction, sanitize(l.Place()), function, r.localize(l.Role))
 		r.writeText("    ", strings.TrimRight(head, ":： "), r.style.accent) // the role may be empty
 		r.writeNumberedLine(l.Line, sanitize(l.Text))
 	}

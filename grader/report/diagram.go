@@ -49,7 +49,8 @@ func (r *Report) writeSpaceTimeDiagram(f *grader.Failure) {
 
 		for i, l := range wrap(what, room) {
 			if i == 0 {
-				r.printf("  %s %s  %s%s\n", r.style.bad(gutter), r.style.dim(padLeft(formatTime(e.Time), digits)), r.drawRow(n, e), style(l))
+				timestamp := padLeft(formatTime(e.Time), digits)
+				r.printf("  %s %s  %s%s\n", r.style.bad(gutter), r.style.dim(timestamp), r.drawRow(n, e), style(l))
 			} else {
 				r.printf("%s%s%s\n", strings.Repeat(" ", left), empty, style(l))
 			}

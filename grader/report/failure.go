@@ -210,7 +210,8 @@ func (r *Report) writeHistory(f *grader.Failure) {
 			lastColumn = column(o.Return)
 			end = r.glyph.barEnd
 		}
-		bar := strings.Repeat(" ", firstColumn) + r.glyph.barBegin + strings.Repeat(r.glyph.dash, max(0, lastColumn-firstColumn-1))
+		bar := strings.Repeat(" ", firstColumn) + r.glyph.barBegin +
+			strings.Repeat(r.glyph.dash, max(0, lastColumn-firstColumn-1))
 		if lastColumn > firstColumn {
 			bar += end
 		}
@@ -233,7 +234,8 @@ func (r *Report) writeHistory(f *grader.Failure) {
 		}
 	}
 
-	r.printf("    %s\n", r.style.dim(pad("", nameWidth)+"  "+pad(formatTime(from), barWidth-len(formatTime(to)))+formatTime(to)))
+	r.printf("    %s\n",
+		r.style.dim(pad("", nameWidth)+"  "+pad(formatTime(from), barWidth-len(formatTime(to)))+formatTime(to)))
 }
 
 // lastOperationIndex returns the index in f.History of the operation that returned last. This operation contradicts
@@ -271,7 +273,8 @@ func (r *Report) writeTimeline(f *grader.Failure) {
 			at = ""
 		}
 		if e.Changes != "" {
-			r.writeText(strings.Repeat(" ", digits+8), sanitize(strings.ReplaceAll(r.expandNodeNames(e.Changes), "→", r.glyph.arrow)), r.style.dim)
+			changes := strings.ReplaceAll(r.expandNodeNames(e.Changes), "→", r.glyph.arrow)
+			r.writeText(strings.Repeat(" ", digits+8), sanitize(changes), r.style.dim)
 		}
 	}
 
@@ -285,7 +288,8 @@ func (r *Report) writeTimeline(f *grader.Failure) {
 	case c.Time == f.Time:
 		r.writeText("    ", fmt.Sprintf(r.msg.certainLate, formatTime(c.Before), c.Some, c.Tried), r.style.plain)
 	default:
-		r.writeText("    ", fmt.Sprintf(r.msg.certain, formatTime(c.Time), c.Tried, formatTime(c.Before), c.Some), r.style.plain)
+		text := fmt.Sprintf(r.msg.certain, formatTime(c.Time), c.Tried, formatTime(c.Before), c.Some)
+		r.writeText("    ", text, r.style.plain)
 	}
 }
 

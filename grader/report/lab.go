@@ -18,13 +18,16 @@ func (r *Report) Lab(lab *grader.Lab) {
 			also += " " + a
 		}
 		left := pad(p.Name, 26) + " " + p.Title.In(r.opts.Lang)
-		r.printf("\n%s%s%s\n", r.style.bold(pad(left, max(r.opts.Width-20, width(left)+1))), r.style.dim(pad(also, 12)), r.style.bold(padLeft(formatNumber(p.Points), 6)))
+		pointsCell := padLeft(formatNumber(p.Points), 6)
+		r.printf("\n%s%s%s\n", r.style.bold(pad(left, max(r.opts.Width-20, width(left)+1))),
+			r.style.dim(pad(also, 12)), r.style.bold(pointsCell))
 
 		for _, t := range p.Tests {
 			name := pad(t.Name+" ", 25)
 			title := t.Title.In(r.opts.Lang)
 			room := max(r.opts.Width-2-width(name)-6, 10)
-			r.printf("  %s%s%s\n", name, pad(truncate(title, room-1), room), r.style.dim(padLeft(formatNumber(t.Points), 6)))
+			pointsCell := padLeft(formatNumber(t.Points), 6)
+			r.printf("  %s%s%s\n", name, pad(truncate(title, room-1), room), r.style.dim(pointsCell))
 		}
 	}
 }

@@ -150,7 +150,8 @@ func (r *Report) writePoints(res *grader.Result) {
 		case parts[i-1].Status == grader.Failed:
 			style = r.style.bad
 		}
-		r.printf("  %s  %s  %s  %s\n", style(pad(row[0], w[0])), r.style.dim(pad(row[1], w[1])), padLeft(row[2], w[2]), style(padLeft(row[3], w[3])))
+		r.printf("  %s  %s  %s  %s\n", style(pad(row[0], w[0])),
+			r.style.dim(pad(row[1], w[1])), padLeft(row[2], w[2]), style(padLeft(row[3], w[3])))
 	}
 
 	r.writeTally(res)
@@ -278,7 +279,8 @@ func columnWidths(rows [][]string) []int {
 func (r *Report) writeOrigin(res *grader.Result) {
 	r.printf("\n")
 	if res.Edition != "" {
-		r.writeText("  ", fmt.Sprintf(r.msg.detected, sanitize(res.Edition)+": "+r.localize(res.EditionReason)), r.style.dim)
+		text := fmt.Sprintf(r.msg.detected, sanitize(res.Edition)+": "+r.localize(res.EditionReason))
+		r.writeText("  ", text, r.style.dim)
 	}
 	for _, f := range res.SkippedFiles {
 		r.writeText("  ", fmt.Sprintf(r.msg.skippedFile, sanitize(f.File), r.localize(f.Reason)), r.style.dim)
@@ -287,10 +289,13 @@ func (r *Report) writeOrigin(res *grader.Result) {
 		r.writeText("  ", fmt.Sprintf(r.msg.builtWith, res.Go, shortHash(res.Module)), r.style.dim)
 	}
 	if !r.opts.HideSeeds {
-		r.writeText("  ", fmt.Sprintf(r.msg.seedAndHashes, res.Seed, shortHash(res.LabHash), shortHash(res.Hash)), r.style.dim)
+		text := fmt.Sprintf(r.msg.seedAndHashes, res.Seed, shortHash(res.LabHash), shortHash(res.Hash))
+		r.writeText("  ", text, r.style.dim)
 	}
 	if res.Timing.Total > 0 {
-		r.writeText("  ", fmt.Sprintf(r.msg.timings, formatSeconds(res.Timing.Build), formatSeconds(res.Timing.Compile), formatSeconds(res.Timing.Run)), r.style.dim)
+		text := fmt.Sprintf(r.msg.timings, formatSeconds(res.Timing.Build),
+			formatSeconds(res.Timing.Compile), formatSeconds(res.Timing.Run))
+		r.writeText("  ", text, r.style.dim)
 	}
 }
 
@@ -316,7 +321,8 @@ func (r *Report) writeVerdict(res *grader.Result) {
 
 	switch res.Status {
 	case grader.Passed:
-		r.printf("  %s%s\n", r.style.good(fmt.Sprintf(r.msg.allPassed, formatNumber(res.Points), formatNumber(res.Max))), took)
+		text := fmt.Sprintf(r.msg.allPassed, formatNumber(res.Points), formatNumber(res.Max))
+		r.printf("  %s%s\n", r.style.good(text), took)
 		r.writeRaceReminder(res)
 		return
 	case grader.Failed:
@@ -388,7 +394,12 @@ func (r *Report) writeBudgets(res *grader.Result) {
 				}
 			}
 			for _, b := range worst {
-				rows = append(rows, []string{t.Part + "/" + t.Name, r.localize(b.Name), formatNumber(b.Used), formatNumber(b.Limit) + " " + r.localize(b.Unit)})
+				rows = append(rows, []string{
+					t.Part + "/" + t.Name,
+					r.localize(b.Name),
+					formatNumber(b.Used),
+					formatNumber(b.Limit) + " " + r.localize(b.Unit),
+				})
 				share = append(share, b.Used/b.Limit)
 			}
 		}
@@ -408,6 +419,7 @@ func (r *Report) writeBudgets(res *grader.Result) {
 		case share[i-1] > 1:
 			style = r.style.budget
 		}
-		r.printf("    %s  %s  %s  %s\n", pad(row[0], w[0]), pad(truncate(row[1], room), min(w[1], room)), style(padLeft(row[2], w[2])), r.style.dim(row[3]))
+		r.printf("    %s  %s  %s  %s\n", pad(row[0], w[0]),
+			pad(truncate(row[1], room), min(w[1], room)), style(padLeft(row[2], w[2])), r.style.dim(row[3]))
 	}
 }

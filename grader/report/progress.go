@@ -136,7 +136,8 @@ func (u *LiveProgress) draw() {
 		spin = []string{"|", "/", "-", "\\"}
 	}
 	u.erase()
-	fmt.Fprintf(u.status, "%s %s", u.report.style.accent(spin[u.tick%len(spin)]), truncate(u.formatLine(), u.report.opts.Width-4))
+	spinner := u.report.style.accent(spin[u.tick%len(spin)])
+	fmt.Fprintf(u.status, "%s %s", spinner, truncate(u.formatLine(), u.report.opts.Width-4))
 	u.lineVisible = true
 }
 

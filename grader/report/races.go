@@ -32,7 +32,8 @@ func (r *Report) Races(list []grader.Race) {
 
 	if rest := list[shown:]; len(rest) > 0 {
 		r.printf("\n")
-		r.writeText("  ", r.localize(i18n.Sprintf("More data races: %s.", "其他数据竞争：%s。", r.formatRaceVariables(rest))), r.style.plain)
+		text := i18n.Sprintf("More data races: %s.", "其他数据竞争：%s。", r.formatRaceVariables(rest))
+		r.writeText("  ", r.localize(text), r.style.plain)
 		r.writeRaceCommand("  ", i18n.New("See all", "查看全部"), "grade race")
 	}
 }
@@ -44,12 +45,14 @@ func (r *Report) writeRace(race grader.Race) {
 		r.writeText("      ", r.localize(a.What), r.style.plain)
 		// Show the callers of an access without a lock, because the missing Lock call often belongs in a caller.
 		if len(a.Stack) > 1 && (r.opts.Verbose || a.Locks == nil) {
-			r.writeText("      ", r.localize(i18n.Sprintf("Called from %s.", "调用自 %s。", r.formatPlaces(a.Stack[1:]))), r.style.dim)
+			text := i18n.Sprintf("Called from %s.", "调用自 %s。", r.formatPlaces(a.Stack[1:]))
+			r.writeText("      ", r.localize(text), r.style.dim)
 		}
 	}
 
 	if len(race.Others) > 0 {
-		r.writeText("    ", r.localize(i18n.Sprintf("Also without a lock: %s.", "同样没有持有锁的还有：%s。", r.formatPlaces(race.Others))), r.style.plain)
+		text := i18n.Sprintf("Also without a lock: %s.", "同样没有持有锁的还有：%s。", r.formatPlaces(race.Others))
+		r.writeText("    ", r.localize(text), r.style.plain)
 	}
 	r.writeText("    ", r.localize(race.FullAdvice()), r.style.plain)
 	if !r.opts.HideSeeds {
@@ -89,7 +92,8 @@ func (r *Report) formatRaceVariables(list []grader.Race) string {
 func (r *Report) joinFirstFew(texts []string) string {
 	comma := i18n.New(", ", "、").In(r.opts.Lang)
 	if more := len(texts) - shownListItems; more > 0 && !r.opts.Verbose {
-		return r.localize(i18n.Sprintf("%s and %d more", "%s，另有 %d 个", strings.Join(texts[:shownListItems], comma), more))
+		return r.localize(i18n.Sprintf("%s and %d more", "%s，另有 %d 个",
+			strings.Join(texts[:shownListItems], comma), more))
 	}
 	return strings.Join(texts, comma)
 }
@@ -102,7 +106,8 @@ func (r *Report) RaceNote(res *grader.Result) {
 		return
 	}
 
-	r.writeText("  ", r.localize(i18n.Sprintf("Your code has data races on %s.", "你的代码在 %s 上有数据竞争。", r.formatRaceVariables(list))), r.style.bold)
+	text := i18n.Sprintf("Your code has data races on %s.", "你的代码在 %s 上有数据竞争。", r.formatRaceVariables(list))
+	r.writeText("  ", r.localize(text), r.style.bold)
 	command := "grade race"
 	if !r.opts.HideSeeds && !seenInSeveralTests(list) {
 		command = list[0].Command()
@@ -142,10 +147,12 @@ func (r *Report) writeRacesAndVet(res *grader.Result) {
 	r.writeSection(r.localize(i18n.New("Found by grade vet (costs no points)", "grade vet 的发现（不扣分）")), "")
 	for i, f := range res.Vet {
 		if i == shownFindings && !r.opts.Verbose {
-			r.writeText("    ", r.localize(i18n.Sprintf("Run grade vet to see %d more.", "另有 %d 处，请运行 grade vet 查看。", len(res.Vet)-i)), r.style.dim)
+			text := i18n.Sprintf("Run grade vet to see %d more.", "另有 %d 处，请运行 grade vet 查看。", len(res.Vet)-i)
+			r.writeText("    ", r.localize(text), r.style.dim)
 			break
 		}
-		r.writeText("    ", truncate(sanitize(fmt.Sprintf("%s:%d: %s (%s)", f.File, f.Line, f.Message.In(r.opts.Lang), f.Check)), maxTextWidth), r.style.plain)
+		finding := fmt.Sprintf("%s:%d: %s (%s)", f.File, f.Line, f.Message.In(r.opts.Lang), f.Check)
+		r.writeText("    ", truncate(sanitize(finding), maxTextWidth), r.style.plain)
 	}
 }
 

@@ -104,7 +104,7 @@ func TestMoreHintsHideNoCause(t *testing.T) {
 	}
 }
 
-// A wrong step is reported before a panic only if both are in the same lab part. It doesn't matter whether the run
+// A wrong step moves ahead of a panic only if both are in the same lab part. It does not matter whether the run
 // that panicked also has the wrong step, because that step need not have caused the panic.
 func TestAWrongStepComesBeforeAPanicOfItsPart(t *testing.T) {
 	for part, stepFirst := range map[string]bool{"part0": false, "part1": true} {

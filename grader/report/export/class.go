@@ -95,8 +95,17 @@ func ClassOf(title string, sheets []*Sheet) *Class {
 	testIndex := make(map[string]int)    // maps a test's ID to its index in c.Tests
 	mistakeIndex := make(map[string]int) // maps a mistake's key to its index in c.Mistakes
 	for _, s := range sheets {
-		r := Row{Student: s.Student, Name: s.Name, Page: s.Page, Interview: s.Interview, Points: round(s.Final), Max: s.Max,
-			Verdict: s.Verdict, Reason: s.explainPoints(), Ungraded: s.State == Ungraded}
+		r := Row{
+			Student:   s.Student,
+			Name:      s.Name,
+			Page:      s.Page,
+			Interview: s.Interview,
+			Points:    round(s.Final),
+			Max:       s.Max,
+			Verdict:   s.Verdict,
+			Reason:    s.explainPoints(),
+			Ungraded:  s.State == Ungraded,
+		}
 		c.Students = append(c.Students, r)
 
 		if s.Before != nil && !r.Ungraded {
@@ -224,12 +233,14 @@ func (c *Class) Lecture() []Mistake {
 			continue
 		}
 
-		i := slices.IndexFunc(out, func(x Mistake) bool { return x.Property == m.Property && slices.Equal(x.Explain, m.Explain) })
+		sameTopic := func(x Mistake) bool { return x.Property == m.Property && slices.Equal(x.Explain, m.Explain) }
+		i := slices.IndexFunc(out, sameTopic)
 		if i < 0 {
 			out = append(out, m)
 			continue
 		}
-		others := slices.DeleteFunc(slices.Clone(m.Students), func(r Row) bool { return slices.Contains(out[i].Students, r) })
+		isListed := func(r Row) bool { return slices.Contains(out[i].Students, r) }
+		others := slices.DeleteFunc(slices.Clone(m.Students), isListed)
 		out[i].Students = slices.Concat(out[i].Students, others)
 	}
 	return out[:min(3, len(out))]
@@ -267,8 +278,9 @@ func (c *Class) overview() string {
 		fmt.Fprintf(&b, "\n## %s\n\n", t.Mistakes)
 		b.WriteString(tableRow(t.Mistake, t.Students) + tableRow(":--", ":--"))
 		for _, m := range c.Mistakes[:min(10, len(c.Mistakes))] {
-			b.WriteString(tableRow(escapeMarkdown(m.Property+": "+truncate(safeLine(m.Message), 150)), fmt.Sprintf("%d: %s",
-				len(m.Students), escapeMarkdown(listStudents(m.Students)))))
+			mistake := escapeMarkdown(m.Property + ": " + truncate(safeLine(m.Message), 150))
+			b.WriteString(tableRow(mistake,
+				fmt.Sprintf("%d: %s", len(m.Students), escapeMarkdown(listStudents(m.Students)))))
 		}
 	}
 

@@ -44,8 +44,15 @@ func WriteClassroom(w io.Writer, s *Sheet) error {
 	hidden := 0
 	for i := range s.Tests {
 		t := &s.Tests[i]
-		x := classroomTest{Name: safeLine(t.ID()), Status: "fail", Message: safeBlock(t.Story), Filename: safeLine(t.File), LineNo: t.Line, Duration: t.Virtual.Milliseconds(),
-			TestCode: safeLine("grade --run " + t.ID())}
+		x := classroomTest{
+			Name:     safeLine(t.ID()),
+			Status:   "fail",
+			Message:  safeBlock(t.Story),
+			Filename: safeLine(t.File),
+			LineNo:   t.Line,
+			Duration: t.Virtual.Milliseconds(),
+			TestCode: safeLine("grade --run " + t.ID()),
+		}
 		switch {
 		case t.Status == grader.Passed:
 			x.Status = "pass"

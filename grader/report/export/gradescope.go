@@ -74,8 +74,16 @@ func WriteGradescope(w io.Writer, s *Sheet) error {
 		}
 		testNumber++
 
-		x := gradescopeTest{Score: t.Points, MaxScore: t.Max, Status: "failed", Name: safeLine(t.ID() + ": " + t.Title),
-			Number: fmt.Sprintf("%d.%d", partNumber, testNumber), Output: safeBlock(t.Story), Tags: []string{safeLine(t.Part)}, Visibility: "visible"}
+		x := gradescopeTest{
+			Score:      t.Points,
+			MaxScore:   t.Max,
+			Status:     "failed",
+			Name:       safeLine(t.ID() + ": " + t.Title),
+			Number:     fmt.Sprintf("%d.%d", partNumber, testNumber),
+			Output:     safeBlock(t.Story),
+			Tags:       []string{safeLine(t.Part)},
+			Visibility: "visible",
+		}
 		switch {
 		case t.Status == grader.Passed:
 			x.Status = "passed"
@@ -115,7 +123,8 @@ func (s *Sheet) heading() string {
 		}
 		return strings.TrimSpace(fmt.Sprintf(m.someHidden, passed, len(s.Tests)-hidden, hidden) + "\n" + s.Tally)
 	case s.LateDays > 0:
-		out = fmt.Sprintf(m.points, formatPoints(s.Final), formatPoints(s.Max)) + " (" + LateDeduction(s.Points, s.LateDays).In(s.Lang) + ")"
+		out = fmt.Sprintf(m.points, formatPoints(s.Final), formatPoints(s.Max)) +
+			" (" + LateDeduction(s.Points, s.LateDays).In(s.Lang) + ")"
 	case s.State == Graded:
 		if n := s.Passed(); n == len(s.Tests) {
 			out = fmt.Sprintf(m.allPassed, n, formatPoints(s.Points), formatPoints(s.Max))

@@ -131,7 +131,13 @@ func (s *Sheet) suites() []*suite {
 		if s.Student != "" {
 			class = s.Student + "." + t.Part
 		}
-		c := testcase{Name: safeLine(t.Name), Class: safeLine(class), Time: formatSeconds(t.Virtual.Seconds()), File: safeLine(t.File), Line: t.Line}
+		c := testcase{
+			Name:  safeLine(t.Name),
+			Class: safeLine(class),
+			Time:  formatSeconds(t.Virtual.Seconds()),
+			File:  safeLine(t.File),
+			Line:  t.Line,
+		}
 		switch {
 		case t.Status == grader.Passed:
 		case s.State != Graded && t.Story == "", t.Status == grader.Skipped:
@@ -181,7 +187,8 @@ func (s *Sheet) briefError() string {
 func (s *Sheet) properties() *properties {
 	p := &properties{[]property{{"points", formatPoints(s.Points)}, {"max", formatPoints(s.Max)}}}
 	if s.LateDays > 0 {
-		p.Property = append(p.Property, property{"lateDays", fmt.Sprint(s.LateDays)}, property{"final", formatPoints(s.Final)})
+		p.Property = append(p.Property, property{"lateDays", fmt.Sprint(s.LateDays)},
+			property{"final", formatPoints(s.Final)})
 	}
 	for _, f := range s.Facts {
 		p.Property = append(p.Property, property{safeLine(f.Name), safeLine(f.Value)})

@@ -57,7 +57,8 @@ func (s *Sheet) writeMarkdown(w io.Writer, room int) error {
 		p.put("\n## " + m.others + "\n\n" + tableRow(m.failure, m.tests) + tableRow(":--", ":--"))
 		for _, tests := range failures[1:] {
 			summary := safeLine(tests[0].Property + ": " + tests[0].Message)
-			p.put(tableRow(escapeMarkdown(truncate(summary, 200)), escapeMarkdown(report.TestNames(testIDs(tests), s.Lang))))
+			names := report.TestNames(testIDs(tests), s.Lang)
+			p.put(tableRow(escapeMarkdown(truncate(summary, 200)), escapeMarkdown(names)))
 		}
 	}
 
@@ -69,7 +70,8 @@ func (s *Sheet) writeMarkdown(w io.Writer, room int) error {
 	}
 
 	if len(s.Facts) > 0 {
-		facts := "\n<details><summary>" + html.EscapeString(m.repeat) + "</summary>\n\n" + tableRow("", "") + tableRow(":--", ":--")
+		facts := "\n<details><summary>" + html.EscapeString(m.repeat) + "</summary>\n\n" +
+			tableRow("", "") + tableRow(":--", ":--")
 		for _, f := range s.Facts {
 			facts += tableRow(escapeMarkdown(f.Name), escapeMarkdown(f.Value))
 		}
@@ -121,7 +123,8 @@ func (s *Sheet) writeParts(p *limitedPage, m *messages) {
 	p.put(tableRow(m.part, m.tests, m.pointsHead) + tableRow(":--", "--:", "--:"))
 	for _, x := range parts {
 		if x.all > 0 {
-			p.put(tableRow(escapeMarkdown(x.name), fmt.Sprintf("%d/%d", x.good, x.all), formatPoints(x.points)+"/"+formatPoints(x.max)))
+			p.put(tableRow(escapeMarkdown(x.name), fmt.Sprintf("%d/%d", x.good, x.all),
+				formatPoints(x.points)+"/"+formatPoints(x.max)))
 		}
 	}
 

@@ -169,7 +169,15 @@ func (s *Sheet) failures() [][]*Test {
 // Of returns the Sheet of a result. o controls how failures are explained.
 func Of(res *grader.Result, o report.Options) *Sheet {
 	m := messagesIn(o.Lang)
-	s := &Sheet{Title: res.Lab, Lang: o.Lang, Verdict: m.graded, Points: round(res.Points), Max: round(res.Max), Final: round(res.Points), Facts: FactsOf(res, o.HideSeeds)}
+	s := &Sheet{
+		Title:   res.Lab,
+		Lang:    o.Lang,
+		Verdict: m.graded,
+		Points:  round(res.Points),
+		Max:     round(res.Max),
+		Final:   round(res.Points),
+		Facts:   FactsOf(res, o.HideSeeds),
+	}
 	s.Tally = report.Tally(res, o.Lang)
 	s.Further = report.FurtherAdvice(res, o)
 	if res.Status == grader.NotGraded {
@@ -189,16 +197,32 @@ func Of(res *grader.Result, o report.Options) *Sheet {
 // FactsOf returns the versions, hashes and seeds that are needed to repeat a grading. With hideSeeds, it omits the
 // seeds and the hash of the runs.
 func FactsOf(res *grader.Result, hideSeeds bool) []Fact {
-	facts := []Fact{{"grader", res.Grader}, {"lab", res.Lab}, {"labHash", res.LabHash}, {"go", res.Go}, {"module", res.Module}, {"edition", res.Edition}, {"raft", string(res.Raft)}}
+	facts := []Fact{
+		{"grader", res.Grader},
+		{"lab", res.Lab},
+		{"labHash", res.LabHash},
+		{"go", res.Go},
+		{"module", res.Module},
+		{"edition", res.Edition},
+		{"raft", string(res.Raft)},
+	}
 	if !hideSeeds {
-		facts = append(facts, Fact{"seed", strconv.FormatUint(res.Seed, 10)}, Fact{"seeds", strconv.Itoa(res.Seeds)}, Fact{"hash", res.Hash})
+		facts = append(facts, Fact{"seed", strconv.FormatUint(res.Seed, 10)},
+			Fact{"seeds", strconv.Itoa(res.Seeds)}, Fact{"hash", res.Hash})
 	}
 	return slices.DeleteFunc(facts, func(f Fact) bool { return f.Value == "" })
 }
 
 // TestOf converts the result of one test to its entry in a Sheet.
 func TestOf(t *grader.TestResult, o report.Options) Test {
-	x := Test{Part: t.Part, Name: t.Name, Title: t.Title.In(o.Lang), Status: t.Status, Points: round(t.Points), Max: round(t.Max)}
+	x := Test{
+		Part:   t.Part,
+		Name:   t.Name,
+		Title:  t.Title.In(o.Lang),
+		Status: t.Status,
+		Points: round(t.Points),
+		Max:    round(t.Max),
+	}
 	for _, run := range t.Runs {
 		x.Virtual += time.Duration(run.Virtual)
 	}
@@ -270,7 +294,13 @@ func OfError(err error, lab *grader.Lab, o report.Options) *Sheet {
 
 	for _, p := range lab.Parts {
 		for _, t := range p.Tests {
-			s.Tests = append(s.Tests, Test{Part: p.Name, Name: t.Name, Title: t.Title.In(o.Lang), Status: grader.Skipped, Max: round(t.Points)})
+			s.Tests = append(s.Tests, Test{
+				Part:   p.Name,
+				Name:   t.Name,
+				Title:  t.Title.In(o.Lang),
+				Status: grader.Skipped,
+				Max:    round(t.Points),
+			})
 			s.Max += t.Points
 		}
 	}
