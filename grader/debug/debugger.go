@@ -15,57 +15,117 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// A Debugger is at one step of a recording.
+// A Debugger is a position in a recorded run, with commands that move and inspect it. The run consists of steps, in
+// each of which one server handles one event.
 type Debugger struct {
-	rec    *grader.Recording
-	lang   string
-	at     int              // steps that have happened
-	states [][][]host.Field // after each number of steps; filled when needed
+	rec  *grader.Recording
+	lang string
+
+	// current is the number of steps executed so far. The current step is rec.Steps[current-1], and 0 means the start
+	// of the run.
+	current int
+	// states[n][server] caches the variables of a server after n steps.
+	states [][][]host.Field
 	// goroutines returns the locks and goroutines of a server after a step.
-	goroutines func(step, server int) (string, error)
-	// asked is the last answer of when.
-	asked found
+	goroutines func(formatStep, parseServer int) (string, error)
+	// lastWhen is the result of the last when command. Repeating the command continues the search from there.
+	lastWhen whenResult
 }
 
-// found is a step that set a variable.
-type found struct {
+// A whenResult is a variable and the number of a step that set it.
+type whenResult struct {
 	variable variable
 	step     int
 }
 
-// New returns a Debugger after the last step, where the property broke.
+// New returns a Debugger positioned after the last step of rec. The function goroutines must return the locks and
+// goroutine stacks of a server after the given number of steps.
 func New(rec *grader.Recording, lang string, goroutines func(step, server int) (string, error)) *Debugger {
-	return &Debugger{rec: rec, lang: lang, at: len(rec.Steps), goroutines: goroutines}
+	return &Debugger{rec: rec, lang: lang, current: len(rec.Steps), goroutines: goroutines}
 }
 
-// A command of the debugger.
+// A command describes one of the debugger's commands.
 type command struct {
-	name, short, args string
+	name, short, args string // the name, its abbreviation, and the syntax of the arguments
 	help              i18n.Text
-	run               func(d *Debugger, args string) string
+	run               func(d *Debugger, args string) string // returns the output; nil for quit
 }
 
+// commands is filled in init, because the help command refers to it, which would be an initialization cycle.
 var commands []command
 
 func init() {
 	commands = []command{
-		{"next", "n", "[N]", i18n.New("go N steps forward", "前进 N 步"), func(d *Debugger, a string) string { return d.move(a, 1) }},
-		{"back", "b", "[N]", i18n.New("go N steps back", "后退 N 步"), func(d *Debugger, a string) string { return d.move(a, -1) }},
-		{"jump", "j", "STEP|TIME|cause|failure", i18n.New("go to a step, to a time such as 1.2s, to the cause, or to the failure", "跳到某一步、某个时间（如 1.2s）、原因处或失败处"), (*Debugger).jump},
-		{"until", "u", "COND", i18n.New("go forward until a condition holds, such as S1.commitIndex > 3 or S2.role changed", "前进到条件成立，如 S1.commitIndex > 3 或 S2.role changed"), (*Debugger).until},
-		{"when", "w", "VAR", i18n.New("go back to the step that set a variable; again: to the one before", "回到给变量赋值的那一步；重复则继续往前"), (*Debugger).when},
-		{"print", "p", "VAR,...", i18n.New("show variables, such as S1.currentTerm", "显示变量，如 S1.currentTerm"), (*Debugger).print},
-		{"state", "s", "[SERVER]", i18n.New("show all variables", "显示所有变量"), (*Debugger).state},
-		{"messages", "m", "", i18n.New("list the messages that are on their way", "列出在途消息"), func(d *Debugger, _ string) string { return d.messages() }},
-		{"goroutines", "g", "SERVER", i18n.New("show what each goroutine waits for, and who holds locks", "显示每个 goroutine 在等什么，以及谁持有锁"), (*Debugger).stacks},
-		{"paths", "pa", "[SERVER [TIME] [all]]", i18n.New("show the statements of this step, or what a server or a client (C0) keeps doing", "显示这一步的语句，或某台服务器、某个客户端（C0）反复做的事"), (*Debugger).paths},
-		{"help", "h", "", i18n.New("list the commands", "列出命令"), func(d *Debugger, _ string) string { return d.help() }},
-		{"quit", "q", "", i18n.New("leave", "退出"), nil},
+		{
+			name: "next", short: "n", args: "[N]",
+			help: i18n.New("go N steps forward", "前进 N 步"),
+			run:  func(d *Debugger, a string) string { return d.move(a, 1) },
+		},
+		{
+			name: "back", short: "b", args: "[N]",
+			help: i18n.New("go N steps back", "后退 N 步"),
+			run:  func(d *Debugger, a string) string { return d.move(a, -1) },
+		},
+		{
+			name: "jump", short: "j", args: "STEP|TIME|cause|failure",
+			help: i18n.New("go to a step, to a time such as 1.2s, to the cause, or to the failure",
+				"跳到某一步、某个时间（如 1.2s）、原因处或失败处"),
+			run: (*Debugger).jump,
+		},
+		{
+			name: "until", short: "u", args: "COND",
+			help: i18n.New("go forward until a condition holds, such as S1.commitIndex > 3 or S2.role changed",
+				"前进到条件成立，如 S1.commitIndex > 3 或 S2.role changed"),
+			run: (*Debugger).until,
+		},
+		{
+			name: "when", short: "w", args: "VAR",
+			help: i18n.New("go back to the step that set a variable; again: to the one before",
+				"回到给变量赋值的那一步；重复则继续往前"),
+			run: (*Debugger).when,
+		},
+		{
+			name: "print", short: "p", args: "VAR,...",
+			help: i18n.New("show variables, such as S1.currentTerm", "显示变量，如 S1.currentTerm"),
+			run:  (*Debugger).print,
+		},
+		{
+			name: "state", short: "s", args: "[SERVER]",
+			help: i18n.New("show all variables", "显示所有变量"),
+			run:  (*Debugger).state,
+		},
+		{
+			name: "messages", short: "m", args: "",
+			help: i18n.New("list the messages that are on their way", "列出在途消息"),
+			run:  func(d *Debugger, _ string) string { return d.messages() },
+		},
+		{
+			name: "goroutines", short: "g", args: "SERVER",
+			help: i18n.New("show what each goroutine waits for, and who holds locks",
+				"显示每个 goroutine 在等什么，以及谁持有锁"),
+			run: (*Debugger).stacks,
+		},
+		{
+			name: "paths", short: "pa", args: "[SERVER [TIME] [all]]",
+			help: i18n.New("show the statements of this step, or what a server or a client (C0) keeps doing",
+				"显示这一步的语句，或某台服务器、某个客户端（C0）反复做的事"),
+			run: (*Debugger).paths,
+		},
+		{
+			name: "help", short: "h", args: "",
+			help: i18n.New("list the commands", "列出命令"),
+			run:  func(d *Debugger, _ string) string { return d.help() },
+		},
+		{
+			name: "quit", short: "q", args: "",
+			help: i18n.New("leave", "退出"),
+			run:  nil,
+		},
 	}
 }
 
-// Do runs a command, or several with semicolons between them, and returns what to show. quit is true if a command
-// ends the session.
+// Do runs one or more commands, separated by semicolons, and returns their output. quit is true if a command ends the
+// session.
 func (d *Debugger) Do(line string) (out string, quit bool) {
 	first, rest := cutCommand(line, d.values)
 	out, quit = d.doOne(first)
@@ -81,6 +141,7 @@ func (d *Debugger) doOne(line string) (out string, quit bool) {
 	if name == "" {
 		name = "next"
 	}
+
 	for _, c := range commands {
 		if strings.EqualFold(name, c.name) || strings.EqualFold(name, c.short) {
 			if c.run == nil {
@@ -89,18 +150,19 @@ func (d *Debugger) doOne(line string) (out string, quit bool) {
 			return c.run(d, strings.TrimSpace(args)), false
 		}
 	}
-	return d.say("there is no command %q; help lists them", "没有命令 %q；help 会列出命令", name), false
+	return d.formatLine("there is no command %q; help lists them", "没有命令 %q；help 会列出命令", name), false
 }
 
-// Prompt says where the debugger is.
+// Prompt returns the input prompt, which shows the current step, the number of steps and the virtual time.
 func (d *Debugger) Prompt() string {
-	return fmt.Sprintf("%d/%d %s> ", d.at, len(d.rec.Steps), clock(d.now()))
+	return fmt.Sprintf("%d/%d %s> ", d.current, len(d.rec.Steps), formatTime(d.now()))
 }
 
-// Complete returns the ways in which the last word of a line can go on.
+// Complete completes the last word of line to a command or a variable. It returns the whole line for each candidate.
 func (d *Debugger) Complete(line string) []string {
 	i := strings.LastIndexAny(line, " ,") + 1
 	word, head := line[i:], line[:i]
+
 	var words []string
 	if strings.TrimSpace(head) == "" {
 		for _, c := range commands {
@@ -112,6 +174,7 @@ func (d *Debugger) Complete(line string) []string {
 			words = append(words, fmt.Sprintf("S%d.%s", server, f.Name))
 		}
 	}
+
 	var out []string
 	for _, w := range words {
 		if word != "" && len(w) > len(word) && strings.EqualFold(w[:len(word)], word) {
@@ -121,20 +184,22 @@ func (d *Debugger) Complete(line string) []string {
 	return out
 }
 
-func (d *Debugger) say(en, zh string, args ...any) string {
+// formatLine formats a message in the debugger's language, and appends a newline.
+func (d *Debugger) formatLine(en, zh string, args ...any) string {
 	return i18n.Sprintf(en, zh, args...).In(d.lang) + "\n"
 }
 
 func (d *Debugger) now() sim.Time {
-	if d.at == 0 {
+	if d.current == 0 {
 		return 0
 	}
-	return d.rec.Steps[d.at-1].Time
+	return d.rec.Steps[d.current-1].Time
 }
 
-// values returns the variables of all servers at this step.
-func (d *Debugger) values() [][]host.Field { return d.valuesAt(d.at) }
+// values returns the variables of all servers after the current step.
+func (d *Debugger) values() [][]host.Field { return d.valuesAt(d.current) }
 
+// valuesAt returns the variables of all servers after n steps.
 func (d *Debugger) valuesAt(n int) [][]host.Field {
 	if d.states == nil {
 		d.states = make([][][]host.Field, len(d.rec.Steps)+1)
@@ -149,21 +214,22 @@ func (d *Debugger) valuesAt(n int) [][]host.Field {
 	return d.states[n]
 }
 
-func (d *Debugger) move(arg string, by int) string {
+// move implements the commands next (direction 1) and back (direction -1). arg is an optional number of steps.
+func (d *Debugger) move(arg string, direction int) string {
 	n := 1
 	if arg != "" {
 		var err error
 		n, err = strconv.Atoi(arg)
 		if err != nil || n < 1 {
-			return d.say("expected a number of steps, found %q", "应为步数，实为 %q", arg)
+			return d.formatLine("expected a number of steps, found %q", "应为步数，实为 %q", arg)
 		}
 	}
-	return d.goTo(d.at + by*n)
+	return d.goTo(d.current + direction*n)
 }
 
-// goTo moves to the state after n steps and shows the last of them.
+// goTo moves to step n, limited to the range of the run, and returns that step's description.
 func (d *Debugger) goTo(n int) string {
-	d.at = min(max(n, 0), len(d.rec.Steps))
+	d.current = min(max(n, 0), len(d.rec.Steps))
 	return d.Here()
 }
 
@@ -174,12 +240,14 @@ func (d *Debugger) jump(arg string) string {
 	if strings.EqualFold(arg, "cause") {
 		return d.goTo(d.openingStep())
 	}
+
 	if t, precision, ok := parseTime(arg); ok {
 		return d.goTo(d.stepAt(t, precision))
 	}
 	n, err := strconv.Atoi(strings.TrimPrefix(arg, "#"))
 	if err != nil {
-		return d.say("expected a step, a time such as 1.2s, cause or failure, found %q", "应为步号、时间（如 1.2s）、cause 或 failure，实为 %q", arg)
+		return d.formatLine("expected a step, a time such as 1.2s, cause or failure, found %q",
+			"应为步号、时间（如 1.2s）、cause 或 failure，实为 %q", arg)
 	}
 	return d.goTo(n)
 }
@@ -189,12 +257,13 @@ func (d *Debugger) until(arg string) string {
 	if problem != nil {
 		return problem.In(d.lang) + "\n"
 	}
-	for n := d.at + 1; n <= len(d.rec.Steps); n++ {
+
+	for n := d.current + 1; n <= len(d.rec.Steps); n++ {
 		if c.holds(d.valuesAt(n)) {
 			return d.goTo(n)
 		}
 	}
-	return d.say("%s does not happen after this step", "这一步之后不会出现 %s", arg)
+	return d.formatLine("%s does not happen after this step", "这一步之后不会出现 %s", arg)
 }
 
 func (d *Debugger) print(arg string) string {
@@ -216,21 +285,23 @@ func (d *Debugger) orStopped(value string) string {
 	return value
 }
 
-// server reads the number of a server.
-func (d *Debugger) server(arg string) (int, bool) {
+// parseServer parses "S1" or "1", and reports whether that server exists.
+func (d *Debugger) parseServer(arg string) (int, bool) {
 	n, err := strconv.Atoi(strings.TrimLeft(arg, "Ss"))
 	return n, err == nil && n >= 0 && n < d.rec.Servers()
 }
 
-func (d *Debugger) noServer(arg string) string {
-	return d.say("expected a server from S0 to S%d, found %q", "应为 S0 到 S%d 中的服务器，实为 %q", d.rec.Servers()-1, arg)
+func (d *Debugger) badServerMessage(arg string) string {
+	return d.formatLine("expected a server from S0 to S%d, found %q",
+		"应为 S0 到 S%d 中的服务器，实为 %q", d.rec.Servers()-1, arg)
 }
 
 func (d *Debugger) state(arg string) string {
-	only, ok := d.server(arg)
+	only, ok := d.parseServer(arg)
 	if arg != "" && !ok {
-		return d.noServer(arg)
+		return d.badServerMessage(arg)
 	}
+
 	var b strings.Builder
 	for server, fields := range d.values() {
 		if arg != "" && server != only {
@@ -240,53 +311,60 @@ func (d *Debugger) state(arg string) string {
 		if fields == nil {
 			fmt.Fprintf(&b, "  %s\n", d.orStopped(""))
 		}
-		wide := 0
+
+		nameWidth := 0
 		for _, f := range fields {
-			wide = max(wide, len(f.Name))
+			nameWidth = max(nameWidth, len(f.Name))
 		}
 		for _, f := range fields {
-			fmt.Fprintf(&b, "  %-*s  %s\n", wide, f.Name, f.Value)
+			fmt.Fprintf(&b, "  %-*s  %s\n", nameWidth, f.Name, f.Value)
 		}
 	}
 	return b.String()
 }
 
 func (d *Debugger) messages() string {
-	all := d.rec.InFlight(d.at)
+	all := d.rec.InFlight(d.current)
 	if len(all) == 0 {
-		return d.say("no message is on its way", "没有在途消息")
+		return d.formatLine("no message is on its way", "没有在途消息")
 	}
 	var b strings.Builder
 	for _, m := range all {
-		fmt.Fprintf(&b, "%s  %s → %s  %s  %s\n", clock(m.Sent), d.name(m.From), d.name(m.To), m.What.In(d.lang), m.Detail)
+		fmt.Fprintf(&b, "%s  %s → %s  %s  %s\n",
+			formatTime(m.Sent), d.nodeName(m.From), d.nodeName(m.To), m.What.In(d.lang), m.Detail)
 	}
 	return b.String()
 }
 
+// stacks implements the goroutines command.
 func (d *Debugger) stacks(arg string) string {
-	server, ok := d.server(arg)
+	server, ok := d.parseServer(arg)
 	if !ok {
-		return d.noServer(arg)
+		return d.badServerMessage(arg)
 	}
-	text, err := d.goroutines(d.at, server)
+
+	text, err := d.goroutines(d.current, server)
 	if err != nil {
 		return err.Error() + "\n"
 	}
 	if text == "" {
 		return d.orStopped("") + "\n"
 	}
-	// One goroutine is only there to answer.
+
+	// Hide the goroutine that produced the stack dump, since it is not part of the student's program.
 	blocks := slices.DeleteFunc(strings.Split(strings.TrimSpace(text), "\n\n"), func(s string) bool {
 		return strings.Contains(s, "guest.(*server).dump(")
 	})
-	return strings.Join(d.fold(blocks), "\n\n") + "\n"
+	return strings.Join(d.mergeEqualStacks(blocks), "\n\n") + "\n"
 }
 
-// stackIdentity matches the parts of a stack in which goroutines at the same place differ.
+// stackIdentity matches the goroutine IDs and waiting times in a stack trace. They are ignored when stacks are
+// compared.
 var stackIdentity = regexp.MustCompile(`goroutine \d+|, \d+ minutes`)
 
-// fold keeps the first one of equal stacks, and counts the others.
-func (d *Debugger) fold(stacks []string) (folded []string) {
+// mergeEqualStacks removes duplicate stack traces, and puts the number of goroutines above each trace that had
+// duplicates.
+func (d *Debugger) mergeEqualStacks(stacks []string) (folded []string) {
 	counts := map[string]int{}
 	for _, stack := range stacks {
 		key := stackIdentity.ReplaceAllString(stack, "")
@@ -295,9 +373,10 @@ func (d *Debugger) fold(stacks []string) (folded []string) {
 		}
 		counts[key]++
 	}
+
 	for i, stack := range folded {
 		if n := counts[stackIdentity.ReplaceAllString(stack, "")]; n > 1 {
-			folded[i] = d.say("%d goroutines like this one:", "%d 个这样的 goroutine：", n) + stack
+			folded[i] = d.formatLine("%d goroutines like this one:", "%d 个这样的 goroutine：", n) + stack
 		}
 	}
 	return folded
@@ -308,40 +387,44 @@ func (d *Debugger) help() string {
 	for _, c := range commands {
 		fmt.Fprintf(&b, "  %-32s %s\n", c.name+", "+c.short+" "+c.args, c.help.In(d.lang))
 	}
-	b.WriteString("\n" + d.say("An empty line is next. A semicolon separates commands. The Tab key completes commands and variables.", "空行等于 next。多条命令用分号分隔。Tab 键补全命令和变量。"))
+	b.WriteString("\n" + d.formatLine("An empty line is next. A semicolon separates commands. The Tab key completes commands and variables.", "空行等于 next。多条命令用分号分隔。Tab 键补全命令和变量。"))
 	return b.String()
 }
 
-func (d *Debugger) name(node int) string { return check.ShortName(node, d.rec.Servers()) }
+func (d *Debugger) nodeName(node int) string { return check.ShortName(node, d.rec.Servers()) }
 
-// Here shows the step that led to this state: its cause, what it changed, and what followed.
-func (d *Debugger) Here() string { return d.step() + d.verdict() }
+// Here describes the current step: the event that triggered it, the variables that it changed, and its effects.
+func (d *Debugger) Here() string { return d.formatStep() + d.formatVerdict() }
 
-// verdict returns the failure or its cause, if this is their step.
-func (d *Debugger) verdict() (text string) {
+// formatVerdict describes the failure if it happens in the current step or if the run ends there. It describes the
+// cause at those steps and at the cause's own step. Elsewhere, it returns "".
+func (d *Debugger) formatVerdict() (text string) {
 	f := d.rec.Test.Failure
-	if f == nil || d.at == 0 {
+	if f == nil || d.current == 0 {
 		return ""
 	}
 
-	failed := d.at == d.failingStep() || d.at == len(d.rec.Steps)
+	failed := d.current == d.failingStep() || d.current == len(d.rec.Steps)
 	if failed {
-		text += d.failure()
+		text += d.formatFailure()
 	}
-	if f.Cause != nil && !f.Cause.What.IsZero() && (failed || d.at == d.causeStep()) {
-		text += d.cause()
+	if f.Cause != nil && !f.Cause.What.IsZero() && (failed || d.current == d.causeStep()) {
+		text += d.formatCause()
 	}
 	return text
 }
 
-func (d *Debugger) step() string {
-	if d.at == 0 {
-		return d.say("the start of the run", "运行的开始")
+func (d *Debugger) formatStep() string {
+	if d.current == 0 {
+		return d.formatLine("the start of the run", "运行的开始")
 	}
-	d.values() // the step may not have its changes yet
-	s := &d.rec.Steps[d.at-1]
+
+	// The recording loads a step's Changes lazily, and reading the variables triggers that.
+	d.values()
+	s := &d.rec.Steps[d.current-1]
+
 	var b strings.Builder
-	fmt.Fprintf(&b, "#%d  %s  %s  %s", d.at, clock(s.Time), d.name(s.Server), s.Cause.In(d.lang))
+	fmt.Fprintf(&b, "#%d  %s  %s  %s", d.current, formatTime(s.Time), d.nodeName(s.Server), s.Cause.In(d.lang))
 	if s.Detail != "" {
 		b.WriteString("  " + s.Detail)
 	}
@@ -349,6 +432,7 @@ func (d *Debugger) step() string {
 	if s.Code != "" {
 		fmt.Fprintf(&b, "    %s\n", s.Code)
 	}
+
 	for _, c := range s.Changes {
 		if repeatsRaft(c, s.Changes) {
 			continue
@@ -356,33 +440,36 @@ func (d *Debugger) step() string {
 		text := fmt.Sprintf("%s: %s → %s", c.Field, c.Before, c.After)
 		if c.Before == "" { // the server has just started
 			text = c.Field + " = " + c.After
-			if slices.Contains(empty, c.After) {
+			if slices.Contains(zeroValues, c.After) {
 				continue
 			}
 		}
 		if c.Code != "" {
-			text = fmt.Sprintf("%-24s  %s  %s", text, c.Code, strings.Map(printable, c.Source))
+			text = fmt.Sprintf("%-24s  %s  %s", text, c.Code, strings.Map(spaceIfUnprintable, c.Source))
 		}
 		fmt.Fprintf(&b, "    %s\n", text)
 	}
+
 	for _, e := range s.Events {
 		what := e.What.In(d.lang)
 		if e.Peer >= 0 {
-			what = i18n.Sprintf("sends %v to %s", "向 %[2]s 发送 %[1]v", e.What, d.name(e.Peer)).In(d.lang)
+			what = i18n.Sprintf("sends %v to %s", "向 %[2]s 发送 %[1]v", e.What, d.nodeName(e.Peer)).In(d.lang)
 		}
 		if e.Server >= 0 && e.Server != s.Server {
-			what = d.name(e.Server) + " " + what
+			what = d.nodeName(e.Server) + " " + what
 		}
 		b.WriteString(strings.TrimRight("    "+what+"  "+e.Detail, " ") + "\n")
 	}
 	return b.String()
 }
 
-// repeatsRaft reports whether a change is also listed under Raft's own name. In every skeleton, a service keeps its
-// Raft in a field rf, so KVServer.rf.commitIndex is the same variable as commitIndex or Raft.commitIndex.
+// repeatsRaft reports whether the change c is a duplicate that is seen through a service's reference to its Raft. In
+// the starter code of every lab, that field is named rf. So KVServer.rf.commitIndex is the same variable as
+// commitIndex or Raft.commitIndex.
 func repeatsRaft(c grader.Change, all []grader.Change) bool {
 	path := "." + c.Field
-	if strings.HasSuffix(path, ".rf") { // an interface, which shows the whole Raft as one value
+	if strings.HasSuffix(path, ".rf") {
+		// If rf has an interface type, the whole Raft struct appears as a single value.
 		return strings.HasPrefix(c.After, "{")
 	}
 
@@ -392,14 +479,15 @@ func repeatsRaft(c grader.Change, all []grader.Change) bool {
 	})
 }
 
-func printable(r rune) rune {
+func spaceIfUnprintable(r rune) rune {
 	if !unicode.IsPrint(r) {
 		return ' '
 	}
 	return r
 }
 
-// empty are values that say nothing when a server starts.
-var empty = []string{"0", "false", "nil", `""`, "[]", "{}", "free", "holds 0", "never"}
+// zeroValues are the formatted values of variables that were not set yet. They are omitted from the step that starts a
+// server.
+var zeroValues = []string{"0", "false", "nil", `""`, "[]", "{}", "free", "holds 0", "never"}
 
-func clock(t sim.Time) string { return fmt.Sprintf("%.6f s", float64(t)/1e9) }
+func formatTime(t sim.Time) string { return fmt.Sprintf("%.6f s", float64(t)/1e9) }

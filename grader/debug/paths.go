@@ -1,5 +1,9 @@
 package debug
 
+// This file implements the paths command, which shows the statements that a server or a client executed. A path is the
+// sequence of statements that a goroutine executes between two blocking operations. A path that ran many times is
+// listed once, with a count.
+
 import (
 	"fmt"
 	"slices"
@@ -12,69 +16,78 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// pathLines is the number of lines after which further paths get only their titles. A busy leader has several hundred.
-const pathLines = 120
+// maxPathLines is the length of the output after which the paths command prints only the titles of the remaining
+// paths. The full output for a busy leader has several hundred lines.
+const maxPathLines = 120
 
-// paths shows the paths of a node up to the failure, or without arguments those of this step.
+// paths implements "paths [NODE [TIME] [all]]". It shows the code paths of the node from TIME up to the failure.
+// Without arguments, it shows the paths of the current step.
 func (d *Debugger) paths(args string) string {
 	words := strings.Fields(args)
 	if len(words) == 0 {
 		return d.pathsOfStep()
 	}
-	node, ok := d.node(words[0])
+	node, ok := d.parseNode(words[0])
 	if !ok {
-		return d.noServer(words[0])
+		return d.badServerMessage(words[0])
 	}
 
-	from, to := d.lastPeriod()
+	from, to := d.defaultPeriod()
 	all := slices.Contains(words, "all")
 	words = slices.DeleteFunc(words, func(word string) bool { return word == "all" })
 	if len(words) > 1 {
-		text := strings.Join(words[1:], " ") // a report writes a space before the unit
+		text := strings.Join(words[1:], " ") // the time may be two words, as in "1.698 s"
 		t, precision, ok := parseTime(text)
 		if !ok {
-			return d.say("expected a time such as 1.2s, or all, found %q", "应为时间（如 1.2s）或 all，实为 %q", text)
+			return d.formatLine("expected a time such as 1.2s, or all, found %q",
+				"应为时间（如 1.2s）或 all，实为 %q", text)
 		}
 		from = t
-		if precision <= sim.Millisecond { // a report may have rounded it up
+		if precision <= sim.Millisecond {
+			// The time may be copied from a report that rounded it up, so start slightly earlier.
 			from = max(0, t-precision/2)
 		}
 	}
 
 	a, end := d.rec.Activity(node, from, to)
 	if a == nil {
-		return d.notFollowed(end)
+		return d.notTracedMessage(end)
 	}
 	paths, complete := d.listPaths(a.Paths, all)
 	if !complete {
-		paths += d.say("paths %s all shows the statements of every path.", "paths %s all 会显示每条路径的语句。", args)
+		paths += d.formatLine("paths %s all shows the statements of every path.",
+			"paths %s all 会显示每条路径的语句。", args)
 	}
 	return a.PathsTitle(d.rec.Servers()).In(d.lang) + "\n" + paths + d.listWaits(a)
 }
 
 func (d *Debugger) pathsOfStep() string {
-	if d.at == 0 {
+	if d.current == 0 {
 		return d.Here()
 	}
-	step := &d.rec.Steps[d.at-1]
+	step := &d.rec.Steps[d.current-1]
 	a, end := d.rec.Activity(step.Server, step.Time, step.Time)
 	if a == nil {
-		return d.notFollowed(end)
+		return d.notTracedMessage(end)
 	}
 	paths, _ := d.listPaths(a.Paths, true)
 	return paths
 }
 
-func (d *Debugger) notFollowed(end sim.Time) string {
+// notTracedMessage explains that no statements are available for the requested time. end is the time at which the
+// execution trace reached its size limit, or 0 if there is no trace.
+func (d *Debugger) notTracedMessage(end sim.Time) string {
 	if end > 0 {
-		return d.say("the recording of these statements is full at %s; jump to an earlier step, and type paths",
-			"这些语句的记录在 %s 已满；请用 jump 跳到更早的步骤，再输入 paths", clock(end))
+		return d.formatLine("the recording of these statements is full at %s; jump to an earlier step, and type paths",
+			"这些语句的记录在 %s 已满；请用 jump 跳到更早的步骤，再输入 paths", formatTime(end))
 	}
-	return d.say("this run can't be followed line by line that far", "无法逐行跟踪这次运行到那么远")
+	return d.formatLine("this run can't be followed line by line that far", "无法逐行跟踪这次运行到那么远")
 }
 
-// lastPeriod returns the time of the stall, or else that from a second before this step to the end.
-func (d *Debugger) lastPeriod() (from, to sim.Time) {
+// defaultPeriod returns the interval that the paths command covers if the user gives no time. For a liveness failure,
+// it is the period without progress. Otherwise, it lasts from one second before the current step until the failure or
+// the end of the run.
+func (d *Debugger) defaultPeriod() (from, to sim.Time) {
 	f := d.rec.Test.Failure
 	from = max(0, d.now()-sim.Second)
 	switch {
@@ -86,19 +99,21 @@ func (d *Debugger) lastPeriod() (from, to sim.Time) {
 	return from, f.Time
 }
 
-// node reads the name of a server, or that of a client such as C0.
-func (d *Debugger) node(arg string) (int, bool) {
+// parseNode parses the name of a server (S1) or a client (C0). It returns the node ID, and whether the node exists.
+func (d *Debugger) parseNode(arg string) (int, bool) {
 	number, isClient := strings.CutPrefix(strings.ToUpper(arg), "C")
 	if !isClient {
-		return d.server(arg)
+		return d.parseServer(arg)
 	}
 	n, err := strconv.Atoi(number)
 	return d.rec.Servers() + n, err == nil && 0 <= n && n < d.rec.Clients()
 }
 
+// listPaths formats paths with their statements. Unless all is set, it omits the statements after about maxPathLines
+// lines, and then complete is false.
 func (d *Debugger) listPaths(paths []activity.Path, all bool) (text string, complete bool) {
 	if len(paths) == 0 {
-		return "  " + d.say("no statement was recorded in that time", "这段时间里没有记录到语句"), true
+		return "  " + d.formatLine("no statement was recorded in that time", "这段时间里没有记录到语句"), true
 	}
 
 	var b strings.Builder
@@ -107,10 +122,11 @@ func (d *Debugger) listPaths(paths []activity.Path, all bool) (text string, comp
 	for _, p := range paths {
 		count := i18n.Verbatim(fmt.Sprintf("%d×", p.Count))
 		if p.Count == 0 {
+			// The path ran before the period began, and its goroutine is still blocked.
 			count = i18n.New("earlier:", "更早：")
 		}
-		writeLine(&b, "  %s  %s  [%s]", count.In(d.lang), p.Title.In(d.lang), clock(p.Time))
-		if height > pathLines && !all {
+		writeLine(&b, "  %s  %s  [%s]", count.In(d.lang), p.Title.In(d.lang), formatTime(p.Time))
+		if height > maxPathLines && !all {
 			complete = false
 			continue
 		}
@@ -121,7 +137,7 @@ func (d *Debugger) listPaths(paths []activity.Path, all bool) (text string, comp
 			column = max(column, len(l.Place()))
 		}
 		for _, l := range p.Lines {
-			writeLine(&b, "    %-*s  %s%s", column, l.Place(), l.Text, comment(l.Values))
+			writeLine(&b, "    %-*s  %s%s", column, l.Place(), l.Text, formatComment(l.Values))
 		}
 		if !p.Sends.IsZero() {
 			writeLine(&b, "    %s", p.Sends.In(d.lang))
@@ -130,10 +146,12 @@ func (d *Debugger) listPaths(paths []activity.Path, all bool) (text string, comp
 	return b.String(), complete
 }
 
+// listWaits formats a table of the source lines at which a node's goroutines are blocked.
 func (d *Debugger) listWaits(a *activity.Activity) string {
 	if len(a.Waits) == 0 {
 		return ""
 	}
+
 	var counts, functions, places int
 	for _, w := range a.Waits {
 		counts = max(counts, len(strconv.Itoa(w.Count)))
@@ -145,19 +163,20 @@ func (d *Debugger) listWaits(a *activity.Activity) string {
 	writeLine(&b, "%s", a.WaitsTitle(d.rec.Servers()).In(d.lang))
 	for _, w := range a.Waits {
 		writeLine(&b, "  %*d×  %-*s  %-*s  %s%s",
-			counts, w.Count, functions, w.Function, places, w.At.Place(), w.At.Text, comment(w.State.In(d.lang)))
+			counts, w.Count, functions, w.Function, places, w.At.Place(), w.At.Text, formatComment(w.State.In(d.lang)))
 	}
 	return b.String()
 }
 
-func comment(text string) string {
+func formatComment(text string) string {
 	if text == "" {
 		return ""
 	}
 	return "  // " + text
 }
 
-// writeLine writes a line that may contain text from the student's program.
+// writeLine writes a formatted line to b. It replaces unprintable characters, because the arguments may come from the
+// student's program.
 func writeLine(b *strings.Builder, format string, args ...any) {
-	b.WriteString(strings.TrimRight(strings.Map(printable, fmt.Sprintf(format, args...)), " ") + "\n")
+	b.WriteString(strings.TrimRight(strings.Map(spaceIfUnprintable, fmt.Sprintf(format, args...)), " ") + "\n")
 }

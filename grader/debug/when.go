@@ -7,44 +7,49 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// when goes back to the last step that has changed a variable, or has assigned it the value that it already had.
+// when implements the when command. It moves back to the most recent step that changed a variable or assigned to it,
+// even if the assignment kept the value.
 func (d *Debugger) when(arg string) string {
 	v, problem := parseVariable(arg, d.values())
 	if problem != nil {
 		return problem.In(d.lang) + "\n"
 	}
-	from := d.at
-	if d.asked == (found{v, from}) && from > 0 {
-		from-- // asked again, so look for the value before
+
+	from := d.current
+	if d.lastWhen == (whenResult{v, from}) && from > 0 {
+		// The user repeated the command, so skip the step that it found last time.
+		from--
 	}
 
 	now := v.value(d.valuesAt(from))
 	for n := from; n > 0; n-- {
 		note := ""
 		if v.value(d.valuesAt(n-1)) == now {
-			// The index in an assignment is unknown, so a single element stops only where it changes.
+			// Step n didn't change the value, but it may have assigned the same value again. That can't be detected
+			// for a list element such as nextIndex[2], because the index of an assignment is not recorded.
 			all := d.assignments(n, v)
 			if all == nil || v.index >= 0 {
 				continue
 			}
-			note = d.say("    assigns to %s, which was %s  %s  %s", "    给 %s 赋值，此前为 %s  %s  %s",
-				v.field, now, all[0].Code, strings.Map(printable, all[0].Source))
-			note += d.lastChange(v, n)
+			note = d.formatLine("    assigns to %s, which was %s  %s  %s", "    给 %s 赋值，此前为 %s  %s  %s",
+				v.field, now, all[0].Code, strings.Map(spaceIfUnprintable, all[0].Source))
+			note += d.formatLastChange(v, n)
 		}
-		d.asked = found{v, n}
-		d.at = n
-		return d.step() + note + d.verdict() + d.earlierAssignments(v)
+
+		d.lastWhen = whenResult{v, n}
+		d.current = n
+		return d.formatStep() + note + d.formatVerdict() + d.formatEarlierAssignments(v)
 	}
-	return d.say("%v has been %s from the start", "%v 从一开始就是 %s", v, now)
+	return d.formatLine("%v has been %s from the start", "%v 从一开始就是 %s", v, now)
 }
 
-// lastChange names the last step before step n that has changed a variable. A follower may assign its role for each
-// heartbeat, and then repeating when would hardly get there.
-func (d *Debugger) lastChange(v variable, n int) string {
+// formatLastChange returns a line that names the last step up to n that changed v, or "" if none did. Repeating the
+// when command could take very long to reach that step: a follower may reassign its role at every heartbeat.
+func (d *Debugger) formatLastChange(v variable, n int) string {
 	now := v.value(d.valuesAt(n))
 	for ; n > 0; n-- {
 		if v.value(d.valuesAt(n-1)) != now {
-			return d.say("    it has had this value since #%d", "    从 #%d 起一直是这个值", n)
+			return d.formatLine("    it has had this value since #%d", "    从 #%d 起一直是这个值", n)
 		}
 	}
 	return ""
@@ -58,21 +63,25 @@ func (d *Debugger) assignments(n int, v variable) []grader.Change {
 	return d.rec.Assignments(n-1, v.field)
 }
 
-// earlierAssignments lists each line that has assigned to a variable before the one shown, with the last step in which
-// it did. A line that runs for each heartbeat would otherwise hide the rest.
-func (d *Debugger) earlierAssignments(v variable) string {
+// formatEarlierAssignments lists the assignments to v before the one that the when command shows. Each source line
+// appears only once, with the last step that executed it. Otherwise, a line that runs at every heartbeat would flood
+// the list.
+func (d *Debugger) formatEarlierAssignments(v variable) string {
 	var b strings.Builder
 	var places []string
-	for n := d.at; n > 0; n-- {
+	for n := d.current; n > 0; n-- {
 		for i, a := range d.assignments(n, v) {
-			if shown := n == d.at && i == 0; !shown && !slices.Contains(places, a.Code) {
+			alreadyShown := n == d.current && i == 0
+			if !alreadyShown && !slices.Contains(places, a.Code) {
 				places = append(places, a.Code)
-				writeLine(&b, "  #%-5d %s  %s  %s", n, clock(d.rec.Steps[n-1].Time), a.Code, a.Source)
+				writeLine(&b, "  #%-5d %s  %s  %s", n, formatTime(d.rec.Steps[n-1].Time), a.Code, a.Source)
 			}
 		}
 	}
+
 	if places == nil {
 		return ""
 	}
-	return d.say("Earlier assignments to %s, the last one of each line:", "此前对 %s 的赋值（每行只列最后一次）：", v.field) + b.String()
+	return d.formatLine("Earlier assignments to %s, the last one of each line:",
+		"此前对 %s 的赋值（每行只列最后一次）：", v.field) + b.String()
 }

@@ -9,25 +9,30 @@ import (
 
 // Lab writes a lab's parts and tests with their points.
 func (r *Report) Lab(lab *grader.Lab) {
-	tests, points := size(lab)
-	r.printf("%s\n", r.p.bold(fmt.Sprintf(r.m.listHead, lab.Name, len(lab.Parts), tests, number(points))))
+	tests, points := labTotals(lab)
+	r.printf("%s\n", r.style.bold(fmt.Sprintf(r.msg.listHead, lab.Name, len(lab.Parts), tests, formatNumber(points))))
+
 	for _, p := range lab.Parts {
 		also := ""
 		for _, a := range p.Aliases {
 			also += " " + a
 		}
-		left := pad(p.Name, 26) + " " + p.Title.In(r.o.Lang)
-		r.printf("\n%s%s%s\n", r.p.bold(pad(left, max(r.o.Width-20, width(left)+1))), r.p.dim(pad(also, 12)), r.p.bold(padLeft(number(p.Points), 6)))
+		left := pad(p.Name, 26) + " " + p.Title.In(r.opts.Lang)
+		pointsCell := padLeft(formatNumber(p.Points), 6)
+		r.printf("\n%s%s%s\n", r.style.bold(pad(left, max(r.opts.Width-20, width(left)+1))),
+			r.style.dim(pad(also, 12)), r.style.bold(pointsCell))
+
 		for _, t := range p.Tests {
 			name := pad(t.Name+" ", 25)
-			title := t.Title.In(r.o.Lang)
-			room := max(r.o.Width-2-width(name)-6, 10)
-			r.printf("  %s%s%s\n", name, pad(cut(title, room-1), room), r.p.dim(padLeft(number(t.Points), 6)))
+			title := t.Title.In(r.opts.Lang)
+			room := max(r.opts.Width-2-width(name)-6, 10)
+			pointsCell := padLeft(formatNumber(t.Points), 6)
+			r.printf("  %s%s%s\n", name, pad(truncate(title, room-1), room), r.style.dim(pointsCell))
 		}
 	}
 }
 
-func size(lab *grader.Lab) (tests int, points float64) {
+func labTotals(lab *grader.Lab) (tests int, points float64) {
 	for _, p := range lab.Parts {
 		tests += len(p.Tests)
 		points += p.Points
@@ -35,7 +40,7 @@ func size(lab *grader.Lab) (tests int, points float64) {
 	return tests, points
 }
 
-// labList is what Lab lists, as JSON.
+// labList is the JSON form of a lab's list of parts and tests.
 type labList struct {
 	Format int       `json:"format"`
 	Lab    string    `json:"lab"`
@@ -60,7 +65,7 @@ type labTest struct {
 	Seeds   int       `json:"seeds"`
 }
 
-// LabJSON returns what Lab lists as JSON.
+// LabJSON returns a lab's parts and tests as JSON. [Report.Lab] writes the same list as text.
 func LabJSON(lab *grader.Lab) []byte {
 	out := labList{Format: grader.ResultFormat, Lab: lab.Name, Title: lab.Title, Hash: lab.Hash}
 	for _, p := range lab.Parts {
@@ -70,5 +75,5 @@ func LabJSON(lab *grader.Lab) []byte {
 		}
 		out.Parts = append(out.Parts, q)
 	}
-	return encode(out)
+	return encodeJSON(out)
 }

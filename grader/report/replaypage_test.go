@@ -25,7 +25,7 @@ type logged struct {
 	Command interface{}
 }
 
-// A run in which server 0 saves, asks server 1 for its vote, and is broken.
+// samplePage returns a run in which server 0 saves its state, requests votes, and then violates Election Safety.
 func samplePage(t *testing.T) *ReplayPage {
 	t.Helper()
 	gob := func(vs ...interface{}) []byte {
@@ -74,7 +74,8 @@ func samplePage(t *testing.T) *ReplayPage {
 	}
 }
 
-func unpacked(t *testing.T, page, id string) []byte {
+// unpackScript returns the decompressed contents of the script element with the given ID in an HTML replay.
+func unpackScript(t *testing.T, page, id string) []byte {
 	t.Helper()
 	m := regexp.MustCompile(`id="` + id + `">([^<]+)</script>`).FindStringSubmatch(page)
 	if m == nil {
@@ -102,11 +103,11 @@ func TestPictureHoldsTheTraceAndWhatItSays(t *testing.T) {
 		t.Fatal(err)
 	}
 	page := b.String()
-	if got := unpacked(t, page, "raftlab-trace"); !bytes.Equal(got, p.Trace) {
+	if got := unpackScript(t, page, "raftlab-trace"); !bytes.Equal(got, p.Trace) {
 		t.Errorf("the page's trace has %d bytes, the run's %d", len(got), len(p.Trace))
 	}
-	var a about
-	if err := json.Unmarshal(unpacked(t, page, "raftlab-run"), &a); err != nil {
+	var a runInfo
+	if err := json.Unmarshal(unpackScript(t, page, "raftlab-run"), &a); err != nil {
 		t.Fatal(err)
 	}
 	told := func(at int) string {
@@ -137,7 +138,7 @@ func TestPictureHoldsTheTraceAndWhatItSays(t *testing.T) {
 	}
 }
 
-// The page may be read where there is no network: it must name no other file.
+// The HTML replay must work offline, so it must not refer to any other file.
 func TestPictureNeedsNoOtherFile(t *testing.T) {
 	var b strings.Builder
 	if err := WriteReplayPage(&b, samplePage(t)); err != nil {

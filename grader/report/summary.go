@@ -1,5 +1,11 @@
 package report
 
+// This file writes the summary, which is the default report of a failing grading. The summary should fit on one
+// screen. It is therefore rendered into a buffer repeatedly, each time with less detail, until it is short enough.
+//
+// A stall is a run that stops making progress. Its explanation can include paths (the statements that the stuck nodes
+// execute) and waits (the lines at which their goroutines are blocked).
+
 import (
 	"slices"
 	"strings"
@@ -8,68 +14,88 @@ import (
 	"github.com/raftlab/raftlab/grader/check"
 )
 
-// screen is the number of lines that the default report of a failing grading aims to fit in.
-const screen = 35
+// screenLines is the target length of a summary, in lines.
+const screenLines = 35
 
-// pathsRoom is how many lines longer it may get for the paths of a stall, which replace its lines and events.
-const pathsRoom = 20
+// extraLinesForPaths is added to the target length if the summary shows the code paths of stuck nodes. The paths
+// replace the timeline and the cause's source lines.
+const extraLinesForPaths = 20
 
-// raceNoteLines are kept free for RaceNote, because the report doesn't wait for the search for data races.
+// raceNoteLines is the number of lines reserved for RaceNote. The summary is written before the search for data races
+// ends, so it can't know whether that note will follow.
 const raceNoteLines = 2
 
-// fittedHints is the largest number of hints that a summary may reduce to fit on a screen.
-const fittedHints = 2
+// maxReducibleHints is the largest value of Options.Hints for which a summary may drop hints to save space. A student
+// who asks for more hints gets all that were asked for.
+const maxReducibleHints = 2
 
-// fewSteps are a request, a call and its reply.
-const fewSteps = 3
+// oneRPCEvents is the number of timeline events that show a request, one RPC and its reply.
+const oneRPCEvents = 3
 
-// twoExchanges are the steps of a request, and of two calls with their replies. They show how a stall develops.
-const twoExchanges = 5
+// twoRPCEvents is the number of timeline events that show a request and two RPCs with their replies. That is enough to
+// see how a run gets stuck.
+const twoRPCEvents = 5
 
-// mostOthers is the number of further causes that a summary names.
-const mostOthers = 3
+// maxOtherCauses is the number of causes that a summary lists after the one that it explains.
+const maxOtherCauses = 3
 
-// detail says how much a summary shows. It always has the message, the cause, a hint, the command and the points.
+// detail selects the optional contents of a summary. The failure's message, the description of its cause, the command
+// that repeats it, and the points are always shown.
 type detail struct {
-	names bool // of the tests with the same cause
+	names        bool // list the tests that have the same cause
+	variables    bool // show the servers' variables
+	advice       bool // show the remarks that cost no points
+	difference   bool // show the expected and the actual outcome
+	prints       bool // show the program's output
+	evidence     bool // show the first item of Failure.Evidence
+	stack        bool // show the stack of a panic, or of the lock holder in a deadlock
+	paths        bool // show the statements that stuck nodes execute
+	waits        bool // show where the goroutines of stuck nodes are blocked
+	debugCommand bool // suggest a debugger command
+	roles        bool // annotate each source line of the cause, even if that takes an extra line
+	sources      bool // quote a source line for each of the other causes
 
-	variables, advice, difference, prints, evidence, stack, paths, waits, next bool
-	// roles adds the role of a cause's line even if that takes another line. sources quotes a line of each other cause.
-	roles, sources              bool
-	steps, hints, others, lines int
+	events int // the number of timeline events to show from Failure.Steps
+	hints  int // the number of hints to show
+	others int // the number of other causes to list
+	lines  int // the number of the cause's source lines to show
 }
 
-// aroundPaths returns the detail without the sections that paths replace.
-func (d detail) aroundPaths() detail {
-	d.steps = 0
+// withRoomForPaths returns a copy of d without the sections that the code paths of stuck nodes replace.
+func (d detail) withRoomForPaths() detail {
+	d.events = 0
 	d.variables = false
 	d.difference = false
 	return d
 }
 
+// hasLines reports whether the analysis found the source lines of f's cause.
 func hasLines(f *grader.Failure) bool { return f.Cause != nil && len(f.Cause.Lines) > 0 }
 
-// needsSteps reports whether a summary shows the events. Without a line, they are all that the reader has. The
-// lines of a stall or a panic are often not those of its cause, and in a service only the steps have the values.
-func needsSteps(f *grader.Failure) bool {
+// needsEvents reports whether the summary of f should include the timeline. The timeline is needed in three cases:
+//   - No source lines are known, so the events are the only clue.
+//   - The run got stuck or panicked, which often happens at other lines than the mistake.
+//   - The test has clients (f.Servers > 0), and only the events show their values.
+func needsEvents(f *grader.Failure) bool {
 	return !f.Unfinished && (!hasLines(f) || f.Kind == check.Liveness || f.Kind == check.Fault || f.Servers > 0)
 }
 
-// needsPaths reports whether a summary shows paths instead of events. In a Raft without a cause, the stuck server is
-// only a guess, and the events say more.
+// needsPaths reports whether the summary of f should show the code paths of stuck nodes instead of the timeline. If a
+// test of Raft alone fails without a known cause, the grader can only guess which server is stuck, so the timeline is
+// more useful.
 func needsPaths(f *grader.Failure) bool {
 	return isStall(f) && hasPaths(f) && (f.Cause != nil || f.Servers > 0)
 }
 
-// needsDifference reports whether a summary shows what was expected and found. Once the reason is known, that
-// only restates the symptom, unless it has the clients' operations or the numbers of a limit.
+// needsDifference reports whether the summary of f should show the expected and the actual outcome. If the cause is
+// known, they only restate the symptom. Client operations and the numbers of an exceeded limit are still useful.
 func needsDifference(f *grader.Failure) bool {
 	hasReason := f.Unfinished || (hasLines(f) && !f.Cause.What.IsZero())
 	return !hasReason || len(f.History) > 0 || f.Kind == check.Budget
 }
 
-// cuts returns the ways to shorten a summary, the least painful one first.
-func cuts(d *detail, f *grader.Failure) []func() {
+// listCuts returns functions that each remove some detail from d. The least important detail is removed first.
+func listCuts(d *detail, f *grader.Failure) []func() {
 	list := []func(){
 		func() { d.variables = false },
 		func() { d.advice = false },
@@ -77,51 +103,57 @@ func cuts(d *detail, f *grader.Failure) []func() {
 		func() { d.hints = min(d.hints, 1) },
 		func() { d.prints = false },
 		func() { d.sources = false },
-		func() { d.difference = d.difference && d.steps == 0 }, // the steps have the same operations
+		func() { d.difference = d.difference && d.events == 0 }, // the timeline shows the same client operations
 		func() {
 			if hasLines(f) && len(f.History) == 0 {
-				d.steps = min(d.steps, fewSteps)
+				d.events = min(d.events, oneRPCEvents)
 			}
 		},
 	}
+
 	for n := d.others - 1; n > 0; n-- {
 		list = append(list, func() { d.others = n })
 	}
 	list = append(list,
 		func() {
 			if hasLines(f) && len(f.History) == 0 {
-				d.steps = 0
+				d.events = 0
 			}
 		},
 		func() { d.others = 0 },
 		func() { d.roles = false },
 	)
+
 	if len(f.History) > 0 {
-		// A wrong answer can only be understood with the earlier operations, and the timeline keeps them few.
+		// A client's wrong result only makes sense together with the earlier operations, so keep all events. Such
+		// timelines are short anyway.
 		return list
 	}
-	for n := d.steps - 1; n > 1; n-- {
-		if d.waits && n < twoExchanges {
+
+	for n := d.events - 1; n > 1; n-- {
+		if d.waits && n < twoRPCEvents {
 			break
 		}
-		list = append(list, func() { d.steps = min(d.steps, n) })
+		list = append(list, func() { d.events = min(d.events, n) })
 	}
-	if d.waits { // they must not displace the lines of a stall, or the last events of one without lines
+
+	if d.waits {
+		// The table of blocked goroutines is not worth losing the cause's source lines or the remaining events.
 		return list
 	}
 	return append(list,
-		func() { d.steps = 0 }, // a single step tells no story
+		func() { d.events = 0 }, // a single event would explain nothing
 		func() { d.evidence = false },
 		func() { d.lines = min(d.lines, 1) },
 	)
 }
 
-// fullDetail leaves nothing of a failure out.
+// fullDetail returns a detail that shows every section that applies to f.
 func (r *Report) fullDetail(f *grader.Failure) detail {
 	d := detail{
 		variables: true, advice: true, difference: true, prints: true, evidence: true, stack: true,
-		roles: true, sources: true, steps: len(f.Steps), hints: r.o.Hints,
-		paths: needsPaths(f), waits: true, next: true,
+		roles: true, sources: true, events: len(f.Steps), hints: r.opts.Hints,
+		paths: needsPaths(f), waits: true, debugCommand: true,
 	}
 	if f.Cause != nil {
 		d.lines = len(f.Cause.Lines)
@@ -129,72 +161,81 @@ func (r *Report) fullDetail(f *grader.Failure) detail {
 	return d
 }
 
-// summary writes the default report of a failing grading. It says what has failed, why, where, and which command
-// shows more. It leaves out details until that fits on a screen. A stack, the waits after a deadlock or a wrong step,
-// the debugger's command, and what the reader has asked for come on top.
-func (r *Report) summary(res *grader.Result, groups [][]*grader.TestResult) {
+// writeSummary writes the default report of a failing grading. It explains the first group of failures, and omits
+// details until the report fits on a screen.
+//
+// Some sections are added afterwards and may exceed the screen: a stack trace, the blocked goroutines after a deadlock
+// or a wrong step, the debugger command, and the sections that the student requested with options.
+func (r *Report) writeSummary(res *grader.Result, groups [][]*grader.TestResult) {
 	if !isStored(res) {
-		groups = inFirstPart(res, groups)
+		groups = groupsInFirstPart(res, groups)
 	}
-	if r.o.First != nil {
-		groups[0] = append([]*grader.TestResult{r.o.First}, groups[0]...)
+	if r.opts.First != nil {
+		groups[0] = append([]*grader.TestResult{r.opts.First}, groups[0]...)
 	}
-	f := r.withTellingEvents(groups[0][0].Failure)
+	f := r.withRelevantEvents(groups[0][0].Failure)
 
+	// Measure the length without the sections that are added afterwards.
 	draft := *r
-	draft.o.Budgets = false
-	draft.o.State = false
-	draft.o.Hints = min(r.o.Hints, fittedHints)
+	draft.opts.Budgets = false
+	draft.opts.State = false
+	draft.opts.Hints = min(r.opts.Hints, maxReducibleHints)
 
 	d := draft.fullDetail(f)
 	d.stack = false
-	d.next = false
+	d.debugCommand = false
 	d.waits = false
 	d.variables = !hasLines(f) && !f.Unfinished
 	d.difference = needsDifference(f)
-	d.others = min(len(groups)-1, mostOthers)
-	if !needsSteps(f) {
-		d.steps = 0
+	d.others = min(len(groups)-1, maxOtherCauses)
+	if !needsEvents(f) {
+		d.events = 0
 	}
 
-	withPaths := d.aroundPaths()
+	// Prefer the layout with code paths if it applies and fits. Otherwise, use the layout with the timeline.
+	withPaths := d.withRoomForPaths()
 	withPaths.waits = true
-	withPaths.next = true
+	withPaths.debugCommand = true
 	withPaths.hints = min(d.hints, 1)
-	if d.paths && draft.shorten(res, groups, &withPaths, cuts(&withPaths, f), screen+pathsRoom) {
+	if d.paths && draft.shorten(res, groups, &withPaths, listCuts(&withPaths, f), screenLines+extraLinesForPaths) {
 		d = withPaths
 	} else {
 		d.paths = false
-		draft.shorten(res, groups, &d, cuts(&d, f), screen)
-		if isStall(f) { // make room for the waits, which allow fewer cuts
+		draft.shorten(res, groups, &d, listCuts(&d, f), screenLines)
+		if isStall(f) {
+			// Shorten again to make room for the blocked goroutines. listCuts gives up fewer details for them.
 			d.waits = true
-			draft.shorten(res, groups, &d, cuts(&d, f), screen)
+			draft.shorten(res, groups, &d, listCuts(&d, f), screenLines)
 		}
 	}
 
 	d.stack = true
-	d.next = true
+	d.debugCommand = true
 	d.waits = true
-	d.variables = d.variables || r.o.State
-	if r.o.Hints > fittedHints {
-		d.hints = r.o.Hints
+	d.variables = d.variables || r.opts.State
+	if r.opts.Hints > maxReducibleHints {
+		d.hints = r.opts.Hints
 	}
-	if isStored(res) { // its reader has lost points for each cause, and can't ask for a verbose report
+	if isStored(res) {
+		// In feedback from an instructor's batch, every cause cost points, and the student can't request a verbose
+		// report. So list all causes.
 		d.others = len(groups) - 1
 		d.names = true
 	}
-	r.summarise(res, groups, d)
+	r.writeSummaryAt(res, groups, d)
 }
 
-// shorten cuts details from a summary until it has at most a number of lines, and reports whether it has succeeded.
+// shorten applies cuts to d in order until the summary fits into the given number of lines. It reports whether the
+// summary fits in the end.
 func (r *Report) shorten(res *grader.Result, groups [][]*grader.TestResult, d *detail, cuts []func(), lines int) bool {
 	fits := func() bool {
 		var b strings.Builder
 		draft := *r
 		draft.w = &b
-		draft.summarise(res, groups, *d)
+		draft.writeSummaryAt(res, groups, *d)
 		return strings.Count(b.String(), "\n") <= lines-raceNoteLines
 	}
+
 	for _, cut := range cuts {
 		if fits() {
 			return true
@@ -204,9 +245,9 @@ func (r *Report) shorten(res *grader.Result, groups [][]*grader.TestResult, d *d
 	return fits()
 }
 
-// inFirstPart returns the first group, and the others that have a test in the first failing part. Later parts
-// mostly fail as a consequence, or because the student hasn't begun them.
-func inFirstPart(res *grader.Result, groups [][]*grader.TestResult) [][]*grader.TestResult {
+// groupsInFirstPart returns the first group, and all other groups with a test in the lab's first failing part. Later
+// parts mostly fail as a consequence, or because the student hasn't begun them.
+func groupsInFirstPart(res *grader.Result, groups [][]*grader.TestResult) [][]*grader.TestResult {
 	part := failingTests(res)[0].Part
 	kept := [][]*grader.TestResult{groups[0]}
 	for _, tests := range groups[1:] {
@@ -217,85 +258,95 @@ func inFirstPart(res *grader.Result, groups [][]*grader.TestResult) [][]*grader.
 	return kept
 }
 
-func (r *Report) summarise(res *grader.Result, groups [][]*grader.TestResult, d detail) {
-	r.brief(groups[0], d)
-	r.otherCauses(groups, d)
-	if r.o.Budgets {
-		r.budgets(res)
+// writeSummaryAt writes the summary at the level of detail d, regardless of its length.
+func (r *Report) writeSummaryAt(res *grader.Result, groups [][]*grader.TestResult, d detail) {
+	r.writeBrief(groups[0], d)
+	r.writeOtherCauses(groups, d)
+	if r.opts.Budgets {
+		r.writeBudgets(res)
 	}
 	if d.advice {
-		r.advice(res)
+		r.writeAdvice(res)
 	}
-	r.points(res)
-	r.remarks(res)
-	r.verdict(res)
-	r.release(res)
+	r.writePoints(res)
+	r.writeRemarks(res)
+	r.writeVerdict(res)
+	r.writeGoRelease(res)
 }
 
-// Brief writes what matters most about a test's failure, in about a screen.
+// Brief writes a short explanation of a test's failure, about one screen long.
 func (r *Report) Brief(t *grader.TestResult) {
 	d := r.fullDetail(t.Failure)
 	if d.paths {
-		d = d.aroundPaths()
+		d = d.withRoomForPaths()
 	}
-	r.brief([]*grader.TestResult{t}, d)
+	r.writeBrief([]*grader.TestResult{t}, d)
 }
 
-// brief writes the first one of some failures with the same cause.
-func (r *Report) brief(tests []*grader.TestResult, d detail) {
-	t, f := tests[0], r.withTellingEvents(tests[0].Failure)
-	r.failureHead(t)
+// writeBrief explains the failure of tests[0] at the level of detail d. All tests must have the same cause.
+func (r *Report) writeBrief(tests []*grader.TestResult, d detail) {
+	t := tests[0]
+	f := r.withRelevantEvents(t.Failure)
+
+	r.writeFailureHeading(t)
 	if d.names && len(tests) > 1 {
-		r.text("  ", SameReason(fullNames(tests), r.o.Lang), r.p.plain)
+		r.writeText("  ", SameReason(fullNames(tests), r.opts.Lang), r.style.plain)
 	}
-	if again := r.replay(t); again != "" {
-		r.printf("  %s %s\n", r.p.dim(r.m.closer), r.p.command(again))
+	if again := r.replayCommand(t); again != "" {
+		r.printf("  %s %s\n", r.style.dim(r.msg.moreDetails), r.style.command(again))
 	}
+
 	if d.stack {
-		r.holder(f.Cause)
+		r.writeLockHolder(f.Cause)
 	}
-	r.briefCause(f, d)
+	r.writeBriefCause(f, d)
 	if d.paths {
-		r.paths(f)
+		r.writePaths(f)
 	}
 	if d.waits {
-		r.waits(f)
+		r.writeWaits(f)
 	}
-	r.panicAfter(tests)
+	r.writeFollowingPanic(tests)
 	if d.stack && f.Property == string(check.NoPanic) {
-		r.stack(f)
+		r.writeStack(f)
 	}
 	if d.difference {
-		r.difference(f)
+		r.writeDifference(f)
 	}
-	d.steps = min(d.steps, len(f.Steps))
-	if f.Kind == check.Liveness { // a stall begins with its request
-		f.Steps = f.Steps[:d.steps]
+
+	d.events = min(d.events, len(f.Steps))
+	// For a liveness failure, keep the first events, which start with the request that got stuck. For other failures,
+	// keep the last events.
+	if f.Kind == check.Liveness {
+		f.Steps = f.Steps[:d.events]
 	} else {
-		f.Steps = f.Steps[len(f.Steps)-d.steps:]
+		f.Steps = f.Steps[len(f.Steps)-d.events:]
 	}
-	r.story(f)
+	r.writeTimelineSection(f)
+
 	if f.Cause == nil {
-		r.code(f)
+		r.writeCode(f)
 	}
 	if d.variables {
-		r.variables(f)
+		r.writeVariables(f)
 	}
-	if d.prints && !r.causePrints(f) {
-		r.output(f, 4)
+	if d.prints && !r.writeCausePrints(f) {
+		r.writeOutput(f, 4)
 	}
 	if d.evidence {
 		f.Evidence = f.Evidence[:min(1, len(f.Evidence))]
-		r.evidence(f)
+		r.writeEvidence(f)
 	}
 
 	fewer := *r
-	fewer.o.Hints = d.hints
-	if d.hints < r.o.Hints { // don't offer a hint that the reader has already asked for
+	fewer.opts.Hints = d.hints
+	if d.hints < r.opts.Hints {
+		// Hints were dropped to save space. Remove them from f too, or writeHints would suggest a value of --hints
+		// that the student already used.
 		f.Hints = f.Hints[:min(d.hints, len(f.Hints))]
 	}
-	fewer.hints(f)
-	if d.next {
-		r.nextStep(t, d.paths)
+	fewer.writeHints(f)
+	if d.debugCommand {
+		r.writeDebugCommand(t, d.paths)
 	}
 }

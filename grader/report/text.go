@@ -1,5 +1,8 @@
 package report
 
+// This file measures, pads, wraps and sanitizes text for a terminal. Widths are in columns, and a Chinese character
+// takes two.
+
 import (
 	"fmt"
 	"strconv"
@@ -10,11 +13,12 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// wide holds the ranges of runes that take two columns in a terminal.
-var wide = &unicode.RangeTable{
+// wideRunes holds the ranges of runes that take two columns in a terminal.
+var wideRunes = &unicode.RangeTable{
 	R16: []unicode.Range16{
-		{0x1100, 0x115f, 1}, {0x2e80, 0x303e, 1}, {0x3041, 0x33ff, 1}, {0x3400, 0x4dbf, 1}, {0x4e00, 0x9fff, 1},
-		{0xa000, 0xa4cf, 1}, {0xac00, 0xd7a3, 1}, {0xf900, 0xfaff, 1}, {0xfe30, 0xfe6f, 1}, {0xff00, 0xff60, 1}, {0xffe0, 0xffe6, 1},
+		{0x1100, 0x115f, 1}, {0x2e80, 0x303e, 1}, {0x3041, 0x33ff, 1}, {0x3400, 0x4dbf, 1},
+		{0x4e00, 0x9fff, 1}, {0xa000, 0xa4cf, 1}, {0xac00, 0xd7a3, 1}, {0xf900, 0xfaff, 1},
+		{0xfe30, 0xfe6f, 1}, {0xff00, 0xff60, 1}, {0xffe0, 0xffe6, 1},
 	},
 	R32: []unicode.Range32{{0x1f300, 0x1f64f, 1}, {0x1f900, 0x1f9ff, 1}, {0x20000, 0x3fffd, 1}},
 }
@@ -23,7 +27,7 @@ func runeWidth(r rune) int {
 	switch {
 	case unicode.In(r, unicode.Mn, unicode.Me):
 		return 0
-	case unicode.Is(wide, r):
+	case unicode.Is(wideRunes, r):
 		return 2
 	}
 	return 1
@@ -48,14 +52,15 @@ func padLeft(s string, n int) string {
 	return strings.Repeat(" ", max(0, n-width(s))) + s
 }
 
-// cut shortens s to n columns and marks the cut with an ellipsis.
-func cut(s string, n int) string {
+// truncate shortens s to n columns and marks the cut with an ellipsis.
+func truncate(s string, n int) string {
 	if width(s) <= n {
 		return s
 	}
 	if n < 2 {
 		return strings.Repeat("…", max(0, n))
 	}
+
 	w := 0
 	for i, r := range s {
 		w += runeWidth(r)
@@ -73,18 +78,21 @@ func wrap(s string, n int) []string {
 	var lines []string
 	for _, para := range strings.Split(s, "\n") {
 		line, w := "", 0
-		for _, word := range words(para) {
+		for _, word := range splitWords(para) {
 			ww := width(word)
 			if w > 0 && w+width(strings.TrimRight(word, " ")) > n {
 				lines = append(lines, strings.TrimRight(line, " "))
 				line, w = "", 0
 			}
-			for ww > n { // one word longer than a line
-				head := strings.TrimSuffix(cut(word, n+1), "…")
+
+			// Split a word that is longer than a whole line.
+			for ww > n {
+				head := strings.TrimSuffix(truncate(word, n+1), "…")
 				lines = append(lines, head)
 				word = word[len(head):]
 				ww = width(word)
 			}
+
 			line += word
 			w += ww
 		}
@@ -93,43 +101,49 @@ func wrap(s string, n int) []string {
 	return lines
 }
 
-// longestText limits a text from the student's program, in columns. No sentence or line of code should need more.
-const longestText = 400
+// maxTextWidth is the number of columns after which a text from the student's program is truncated. No sentence or
+// line of code should need more.
+const maxTextWidth = 400
 
-// wrapSome is wrap for a text from the student's program, which can have any length.
-func wrapSome(s string, n int) []string { return wrap(cut(s, longestText), n) }
+// wrapTruncated is like wrap, but first truncates s to maxTextWidth. It is for text from the student's program, which
+// can have any length.
+func wrapTruncated(s string, n int) []string { return wrap(truncate(s, maxTextWidth), n) }
 
-// words splits a line into the pieces that wrap keeps together: a word with its spaces, or a
+// splitWords splits a line into the pieces that wrap keeps together: a word with its spaces, or a
 // wide rune with the punctuation after it.
-func words(s string) []string {
+func splitWords(s string) []string {
 	var out []string
 	start, space := 0, false
 	var last rune
 	for i, r := range s {
 		breaks := space && r != ' '
-		if isWide, wasWide := unicode.Is(wide, r), unicode.Is(wide, last); (isWide || wasWide) && last != 0 && r != ' ' {
-			breaks = breaks || (!closing(r) && !opening(last))
+		nextToWide := unicode.Is(wideRunes, r) || unicode.Is(wideRunes, last)
+		if nextToWide && last != 0 && r != ' ' {
+			breaks = breaks || (!isClosingPunctuation(r) && !isOpeningPunctuation(last))
 		}
 		if breaks && i > start {
 			out = append(out, s[start:i])
 			start = i
 		}
-		space, last = r == ' ', r
+		space = r == ' '
+		last = r
 	}
+
 	if start < len(s) {
 		out = append(out, s[start:])
 	}
 	return out
 }
 
-func closing(r rune) bool {
+func isClosingPunctuation(r rune) bool {
 	return strings.ContainsRune("，。、；：？！）》」』”’.,;:?!)]}", r)
 }
-func opening(r rune) bool { return strings.ContainsRune("（《「『“‘([{", r) }
 
-// clean makes untrusted text safe to print. It can't move the cursor, change colors, or reverse
-// the writing direction.
-func clean(s string) string {
+func isOpeningPunctuation(r rune) bool { return strings.ContainsRune("（《「『“‘([{", r) }
+
+// sanitize makes untrusted text safe to print by escaping invalid bytes and control characters. The result can't move
+// the cursor, change colors, or reverse the writing direction.
+func sanitize(s string) string {
 	var b strings.Builder
 	for i := 0; i < len(s); {
 		r, n := utf8.DecodeRuneInString(s[i:])
@@ -140,8 +154,8 @@ func clean(s string) string {
 			b.WriteByte('\n')
 		case r == '\t':
 			b.WriteString("    ")
-		case r == '\r' && i+1 < len(s) && s[i+1] == '\n':
-		case r == '\u00a0': // go-cmp writes it instead of a space, at random
+		case r == '\r' && i+1 < len(s) && s[i+1] == '\n': // turn CRLF into LF
+		case r == '\u00a0': // the diffs of go-cmp randomly use non-breaking spaces
 			b.WriteByte(' ')
 		case unicode.IsControl(r) || unicode.In(r, unicode.Cf, unicode.Zl, unicode.Zp, unicode.Co):
 			q := strconv.QuoteRuneToASCII(r)
@@ -154,22 +168,23 @@ func clean(s string) string {
 	return b.String()
 }
 
-// clock formats a virtual time in seconds.
-func clock(t sim.Time) string {
+// formatTime formats a virtual time in seconds.
+func formatTime(t sim.Time) string {
 	return fmt.Sprintf("%d.%06d s", t/sim.Second, t%sim.Second/sim.Microsecond)
 }
 
-// number formats a number with at most two decimals.
-func number(f float64) string {
+// formatNumber formats a number with at most two decimals.
+func formatNumber(f float64) string {
 	s := strconv.FormatFloat(f, 'f', 2, 64)
 	return strings.TrimSuffix(strings.TrimRight(s, "0"), ".")
 }
 
-// shortMiddle removes the middle of a text that is wider than room.
-func shortMiddle(s string, room int) string {
+// truncateMiddle shortens s to room columns by replacing its middle with "...".
+func truncateMiddle(s string, room int) string {
 	if width(s) <= room {
 		return s
 	}
+
 	runes := []rune(s)
 	head, tail := 0, len(runes)
 	for width(string(runes[:head+1])) <= room/3 {

@@ -10,10 +10,11 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// ErrUngraded says that a submission was not graded, so there is no score to report. Without a
-// file, Gradescope reports a failed autograder and leaves the score open.
+// ErrUngraded means that a submission was not graded, so there is no score to report. If no results file is written,
+// Gradescope reports a failed autograder and leaves the score open.
 var ErrUngraded = errors.New("not graded: there is no score to write")
 
+// The structure of Gradescope's results.json.
 type (
 	gradescope struct {
 		Score            float64           `json:"score"`
@@ -38,57 +39,82 @@ type (
 	}
 )
 
-// WriteGradescope writes a sheet as Gradescope's results.json. Tests are numbered by part. The
-// score includes the late penalty. Hidden tests become visible after the due date, which
-// Gradescope knows. If the submission was not graded, it writes nothing and returns
-// ErrUngraded.
+// WriteGradescope writes a sheet as Gradescope's results.json. Tests are numbered by part, as in 2.1. The score
+// includes the late penalty. Hidden tests are marked so that Gradescope reveals them after its due date. If the
+// submission was not graded, WriteGradescope writes nothing and returns [ErrUngraded].
 func WriteGradescope(w io.Writer, s *Sheet) error {
 	if s.State == Ungraded {
 		return ErrUngraded
 	}
+
 	m := messagesIn(s.Lang)
 	g := gradescope{
-		Score: s.Final, Output: block(s.heading() + s.furtherAdvice() + strings.TrimRight("\n"+s.races(), "\n")), OutputFormat: "text", TestOutputFormat: "text", TestNameFormat: "text",
-		Visibility: "visible", StdoutVisibility: "hidden", ExtraData: map[string]string{}, Tests: []gradescopeTest{},
+		Score:            s.Final,
+		Output:           safeBlock(s.heading() + s.extraTestAdvice() + strings.TrimRight("\n"+s.formatRaces(), "\n")),
+		OutputFormat:     "text",
+		TestOutputFormat: "text",
+		TestNameFormat:   "text",
+		Visibility:       "visible",
+		StdoutVisibility: "hidden",
+		ExtraData:        map[string]string{},
+		Tests:            []gradescopeTest{},
 	}
 	for _, f := range s.Facts {
-		g.ExtraData[line(f.Name)] = line(f.Value)
+		g.ExtraData[safeLine(f.Name)] = safeLine(f.Value)
 	}
-	part, i, k := "", 0, 0
+
+	part := ""
+	partNumber, testNumber := 0, 0
 	for n := range s.Tests {
 		t := &s.Tests[n]
 		if t.Part != part {
-			part, i, k = t.Part, i+1, 0
+			part = t.Part
+			partNumber++
+			testNumber = 0
 		}
-		k++
-		x := gradescopeTest{Score: t.Points, MaxScore: t.Max, Status: "failed", Name: line(t.ID() + ": " + t.Title),
-			Number: fmt.Sprintf("%d.%d", i, k), Output: block(t.Story), Tags: []string{line(t.Part)}, Visibility: "visible"}
+		testNumber++
+
+		x := gradescopeTest{
+			Score:      t.Points,
+			MaxScore:   t.Max,
+			Status:     "failed",
+			Name:       safeLine(t.ID() + ": " + t.Title),
+			Number:     fmt.Sprintf("%d.%d", partNumber, testNumber),
+			Output:     safeBlock(t.Story),
+			Tags:       []string{safeLine(t.Part)},
+			Visibility: "visible",
+		}
 		switch {
 		case t.Status == grader.Passed:
-			x.Status, x.Output = "passed", strings.TrimSpace(block(m.ok+"\n"+strings.Join(t.Advice, "\n")))
+			x.Status = "passed"
+			x.Output = strings.TrimSpace(safeBlock(m.ok + "\n" + strings.Join(t.Advice, "\n")))
 		case t.Story == "":
-			x.Output = line(s.Verdict)
+			x.Output = safeLine(s.Verdict)
 		}
 		if t.Hidden && s.Secret {
 			x.Visibility = "after_due_date"
 		}
 		g.Tests = append(g.Tests, x)
 	}
+
 	enc := json.NewEncoder(w)
 	enc.SetIndent("", "  ")
 	return enc.Encode(&g)
 }
 
-// heading returns the text about the whole submission.
+// heading returns the text above the individual tests. Its first line is the score or the verdict, and the other lines
+// explain it.
 func (s *Sheet) heading() string {
 	m := messagesIn(s.Lang)
 	out := s.Verdict
 	hidden := 0
 	if s.Secret {
-		hidden = s.hidden()
+		hidden = s.countHidden()
 	}
+
 	switch {
-	case s.State == Graded && hidden > 0: // any sum would tell how the hidden tests ended
+	case s.State == Graded && hidden > 0:
+		// Show no points, because the total would reveal the results of the hidden tests.
 		passed := 0
 		for i := range s.Tests {
 			if t := &s.Tests[i]; !t.Hidden && t.Status == grader.Passed {
@@ -97,14 +123,16 @@ func (s *Sheet) heading() string {
 		}
 		return strings.TrimSpace(fmt.Sprintf(m.someHidden, passed, len(s.Tests)-hidden, hidden) + "\n" + s.Tally)
 	case s.LateDays > 0:
-		out = fmt.Sprintf(m.points, number(s.Final), number(s.Max)) + " (" + LateDeduction(s.Points, s.LateDays).In(s.Lang) + ")"
+		out = fmt.Sprintf(m.points, formatPoints(s.Final), formatPoints(s.Max)) +
+			" (" + LateDeduction(s.Points, s.LateDays).In(s.Lang) + ")"
 	case s.State == Graded:
 		if n := s.Passed(); n == len(s.Tests) {
-			out = fmt.Sprintf(m.allPassed, n, number(s.Points), number(s.Max))
+			out = fmt.Sprintf(m.allPassed, n, formatPoints(s.Points), formatPoints(s.Max))
 		} else {
-			out = fmt.Sprintf(m.someFailed, len(s.Tests)-n, len(s.Tests), number(s.Points), number(s.Max))
+			out = fmt.Sprintf(m.someFailed, len(s.Tests)-n, len(s.Tests), formatPoints(s.Points), formatPoints(s.Max))
 		}
 	}
+
 	out = strings.Join(append([]string{out}, s.Steps...), "\n")
 	if s.Tally != "" {
 		out += "\n" + s.Tally
@@ -115,16 +143,16 @@ func (s *Sheet) heading() string {
 	return out
 }
 
-// furtherAdvice returns a paragraph with s.Further, or "".
-func (s *Sheet) furtherAdvice() string {
+// extraTestAdvice returns a paragraph about the failing extra tests that cost no points, or "" if there are none.
+func (s *Sheet) extraTestAdvice() string {
 	if len(s.Further) == 0 {
 		return ""
 	}
-	return "\n\n" + messagesIn(s.Lang).further + "\n" + strings.Join(s.Further, "\n")
+	return "\n\n" + messagesIn(s.Lang).extraHead + "\n" + strings.Join(s.Further, "\n")
 }
 
-// hidden returns how many tests students can't see before the deadline.
-func (s *Sheet) hidden() int {
+// countHidden returns how many tests students can't see before the deadline.
+func (s *Sheet) countHidden() int {
 	n := 0
 	for i := range s.Tests {
 		if s.Tests[i].Hidden {

@@ -9,38 +9,39 @@ import (
 	"unicode/utf8"
 )
 
-// Limits on texts, in bytes. Longer texts are cut, with a note.
+// The lengths in bytes at which texts are truncated.
 const (
-	maxLine  = 1 << 10  // a sentence in a table, an attribute, a title
-	maxStory = 64 << 10 // a long text
+	maxLine  = 1 << 10  // for single lines, such as table cells, XML attributes and titles
+	maxBlock = 64 << 10 // for texts with several lines
 )
 
-// line returns text as a single line without control characters.
-func line(s string) string {
-	s = plain(s)
-	return strings.Join(strings.Fields(short(s, maxLine)), " ")
+// safeLine returns untrusted text as a single line of limited length, without control characters.
+func safeLine(s string) string {
+	s = sanitize(s)
+	return strings.Join(strings.Fields(truncate(s, maxLine)), " ")
 }
 
-// block returns text with line breaks, but without other control characters.
-func block(s string) string { return short(plain(s), maxStory) }
+// safeBlock limits the length of untrusted text, and replaces all control characters except newlines and tabs.
+func safeBlock(s string) string { return truncate(sanitize(s), maxBlock) }
 
-// plain replaces invalid bytes and characters that would move a cursor, reverse the writing
+// sanitize replaces invalid bytes and characters that would move a cursor, reverse the writing
 // direction, or be invalid in XML.
-func plain(s string) string {
+func sanitize(s string) string {
 	s = strings.ReplaceAll(strings.ToValidUTF8(s, "\ufffd"), "\r\n", "\n")
 	return strings.Map(func(r rune) rune {
 		switch {
 		case r == '\n' || r == '\t':
 			return r
-		case unicode.IsControl(r), unicode.In(r, unicode.Cf, unicode.Zl, unicode.Zp, unicode.Co, unicode.Noncharacter_Code_Point):
+		case unicode.IsControl(r),
+			unicode.In(r, unicode.Cf, unicode.Zl, unicode.Zp, unicode.Co, unicode.Noncharacter_Code_Point):
 			return utf8.RuneError
 		}
 		return r
 	}, s)
 }
 
-// short cuts valid text to n bytes.
-func short(s string, n int) string {
+// truncate cuts s, which must be valid UTF-8, to at most n bytes. If it cuts, it appends the number of omitted bytes.
+func truncate(s string, n int) string {
 	if len(s) <= n {
 		return s
 	}
@@ -51,8 +52,8 @@ func short(s string, n int) string {
 	return fmt.Sprintf("%s … (+%d bytes)", s[:at], len(s)-at)
 }
 
-// number formats points with at most two decimals.
-func number(f float64) string { return strconv.FormatFloat(math.Round(f*100)/100, 'f', -1, 64) }
+// formatPoints formats points with at most two decimals.
+func formatPoints(f float64) string { return strconv.FormatFloat(math.Round(f*100)/100, 'f', -1, 64) }
 
-// round removes the errors of adding fractions. Points have four decimals.
+// round rounds points to four decimals, which removes the floating-point errors of sums.
 func round(f float64) float64 { return math.Round(f*1e4) / 1e4 }

@@ -1,0 +1,212 @@
+package report
+
+import (
+	"fmt"
+	"io"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// LiveProgress shows the progress of a grading in one line, which it redraws on a terminal.
+type LiveProgress struct {
+	report  *Report
+	status  io.Writer
+	redraws bool // status is a terminal, and Stop was not called yet
+	begin   time.Time
+	stopped chan struct{} // closed by Stop
+	once    sync.Once
+
+	mu           sync.Mutex // guards redraws and the fields below
+	current      grader.Progress
+	phaseStart   time.Time // when the current phase (current.Stage) began
+	failed       int       // the number of tests that failed so far
+	failureShown bool      // a failure was already printed above the status line
+	lineVisible  bool      // the status line is on the terminal, and must be erased before other output
+	tick         int       // the frame number of the spinner
+	logging      bool      // print a new line every logInterval instead of redrawing
+	lastLog      time.Time // when the last line was logged, or when the phase began
+}
+
+// Start begins to show a grading's progress on status. If live is true, status must be a terminal, and the status line
+// is redrawn in place.
+func (r *Report) Start(status io.Writer, live bool) *LiveProgress {
+	u := &LiveProgress{report: r, status: status, redraws: live, begin: time.Now(), stopped: make(chan struct{})}
+	u.phaseStart = u.begin
+	if live {
+		go u.animate()
+	}
+	return u
+}
+
+// animate advances the spinner until Stop is called.
+func (u *LiveProgress) animate() {
+	t := time.NewTicker(100 * time.Millisecond)
+	defer t.Stop()
+	for {
+		select {
+		case <-u.stopped:
+			return
+		case <-t.C:
+			u.mu.Lock()
+			u.tick++
+			u.draw()
+			u.mu.Unlock()
+		}
+	}
+}
+
+// logInterval is the minimum time between two progress lines when the output is not a terminal.
+const logInterval = 5 * time.Second
+
+// Log enables progress output for a writer that is not a terminal, as a new line every few seconds. It has no effect
+// on a terminal.
+func (u *LiveProgress) Log() {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	u.logging = !u.redraws
+}
+
+// Progress updates the status line.
+func (u *LiveProgress) Progress(p grader.Progress) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+
+	if p.Stage != u.current.Stage {
+		u.phaseStart = time.Now()
+		u.lastLog = time.Now()
+		if p.Stage == string(build.StageLibrary) {
+			u.erase()
+			fmt.Fprintln(u.status, strings.Join(wrap(u.report.msg.libraryNote, u.report.opts.Width), "\n"))
+		}
+	}
+
+	u.current = p
+	if t := p.Failed; t != nil {
+		u.failed++
+		// Show the first failure right away, because the full report may take several more seconds. Skip failures due
+		// to unwritten code: the tests of parts that the student hasn't begun may be the first to fail.
+		if u.redraws && !u.failureShown && !t.Failure.Unfinished {
+			u.failureShown = true
+			u.erase()
+			message := strings.Join(strings.Fields(u.report.localize(t.Failure.Message)), " ")
+			line := fmt.Sprintf("%s  %s/%s  %s: %s", u.report.msg.fail, t.Part, t.Name, t.Failure.Property, message)
+			fmt.Fprintln(u.status, truncate(line, u.report.opts.Width-2))
+		}
+	}
+
+	if u.logging && p.Done < p.Total && time.Since(u.lastLog) >= logInterval {
+		u.lastLog = time.Now()
+		fmt.Fprintln(u.status, u.formatLine())
+	}
+	u.draw()
+}
+
+// FirstCause writes the cause of t's failure above the status line, in the format of [Report.FirstCause].
+func (u *LiveProgress) FirstCause(t *grader.TestResult) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+
+	o := u.report.opts
+	o.Color = o.Color && u.redraws
+	u.erase()
+	New(u.status, o).FirstCause(t)
+	u.failureShown = true
+	u.draw()
+}
+
+func (u *LiveProgress) erase() {
+	if u.lineVisible {
+		fmt.Fprint(u.status, "\r\x1b[K")
+		u.lineVisible = false
+	}
+}
+
+func (u *LiveProgress) draw() {
+	if !u.redraws || u.current.Stage == "" {
+		return
+	}
+
+	spin := []string{"⠋", "⠙", "⠹", "⠸", "⠼", "⠴", "⠦", "⠧", "⠇", "⠏"}
+	if u.report.opts.ASCII {
+		spin = []string{"|", "/", "-", "\\"}
+	}
+	u.erase()
+	spinner := u.report.style.accent(spin[u.tick%len(spin)])
+	fmt.Fprintf(u.status, "%s %s", spinner, truncate(u.formatLine(), u.report.opts.Width-4))
+	u.lineVisible = true
+}
+
+// formatLine returns the text of the status line, such as "testing  12/40  1 failed  3 s".
+func (u *LiveProgress) formatLine() string {
+	line := u.report.phaseName(u.current)
+	switch {
+	case u.current.Total > 0:
+		line += fmt.Sprintf("  %d/%d", u.current.Done, u.current.Total)
+	case u.current.Done > 0:
+		line += fmt.Sprintf("  %d", u.current.Done)
+	}
+
+	if u.failed > 0 {
+		line += "  " + fmt.Sprintf(u.report.msg.failedSoFar, u.failed)
+	}
+	if d := time.Since(u.phaseStart); d >= time.Second {
+		line += fmt.Sprintf("  %.0f s", d.Seconds())
+	}
+	return line
+}
+
+// phaseName returns a phase's name in the report's language.
+func (r *Report) phaseName(p grader.Progress) string {
+	switch p.Stage {
+	case string(build.StageCheck):
+		return r.msg.phaseCheck
+	case string(build.StageLibrary), string(build.StageDebugLibrary):
+		return r.msg.phaseLibrary
+	case string(build.StageSelfTest):
+		return r.msg.phaseSelfTest
+	case string(build.StageBuild):
+		return r.msg.phaseBuild
+	case string(build.StageCompile):
+		return r.msg.phaseCompile
+	case grader.StageTest:
+		return r.msg.phaseTest
+	case grader.StageRaces:
+		return r.localize(i18n.New("looking for data races", "查找数据竞争"))
+	case grader.StageHunt:
+		return r.msg.phaseHunt
+	case grader.StageShrink:
+		return fmt.Sprintf(r.msg.phaseShrink, p.Actions)
+	}
+	return p.Stage
+}
+
+// FindingCauses puts the verdict into the status line, so that the student sees it during the search for causes.
+func (u *LiveProgress) FindingCauses(res *grader.Result) {
+	u.Progress(grader.Progress{Stage: fmt.Sprintf(u.report.msg.phaseCause, u.report.failedHeadline(res))})
+}
+
+// Stop erases the status line and stops redrawing it. It may be called more than once.
+func (u *LiveProgress) Stop() {
+	u.once.Do(func() { close(u.stopped) })
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	u.erase()
+	u.redraws = false
+}
+
+// Result stops the progress display and writes the report.
+func (u *LiveProgress) Result(res *grader.Result) {
+	u.Stop()
+	u.report.Result(res)
+}
+
+// Interrupted stops the progress display, and writes how many runs finished before the user interrupted the grading.
+func (u *LiveProgress) Interrupted() {
+	u.Stop()
+	fmt.Fprintln(u.status, fmt.Sprintf(u.report.msg.interrupted, u.current.Done, u.current.Total))
+}
