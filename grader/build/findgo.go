@@ -18,8 +18,8 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// install names a release with which every command works, although some need less.
-var install = i18n.New(
+// installAdvice names a release with which every command works, although some need less.
+var installAdvice = i18n.New(
 	"Install Go 1.26 or newer from https://go.dev/dl/ and open a new terminal.",
 	"请从 https://go.dev/dl/ 安装 Go 1.26 或更新的版本，并打开新的终端。")
 
@@ -33,7 +33,7 @@ func findGo(ctx context.Context, o *Options) (*toolchain, error) {
 	if o.GoCmd == "" {
 		commands, tried = goCommands(), "PATH, GOROOT, "+strings.Join(usualRoots(), ", ")
 	}
-	var first error
+	var firstErr error
 	for _, name := range commands {
 		cmd, err := exec.LookPath(name)
 		if err == nil {
@@ -42,16 +42,16 @@ func findGo(ctx context.Context, o *Options) (*toolchain, error) {
 		if err != nil {
 			continue
 		}
-		tc, err := useGo(ctx, cmd, o)
-		if (first == nil && !errors.Is(err, errOld)) || err == nil {
+		tc, err := newToolchain(ctx, cmd, o)
+		if (firstErr == nil && !errors.Is(err, errOld)) || err == nil {
 			return tc, err // a broken Go must not silently lead to another release
 		}
-		first = cmp.Or(first, err)
+		firstErr = cmp.Or(firstErr, err)
 	}
-	if first != nil {
-		return nil, first
+	if firstErr != nil {
+		return nil, firstErr
 	}
-	return nil, fail(submission.Toolchain, nil, i18n.Sprintf("can't find Go: tried %s", "找不到 Go：试过 %s", tried), install)
+	return nil, fail(submission.Toolchain, nil, i18n.Sprintf("can't find Go: tried %s", "找不到 Go：试过 %s", tried), installAdvice)
 }
 
 // goCommands returns where a go command may be, the best place first: the release that GOTOOLCHAIN

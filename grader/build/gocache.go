@@ -22,29 +22,29 @@ var errDamaged = errors.New("a package in Go's build cache is damaged")
 // compile returns the module, whatever the state of Go's build cache. record is Options.Record.
 func (tc *toolchain) compile(ctx context.Context, t *submission.Tree, record bool) ([]byte, error) {
 	wasm, err := tc.compileOnce(ctx, t, record)
-	again := *tc
-	again.lim.Time = libraryTime
+	retry := *tc
+	retry.limits.Time = libraryTime
 	if errors.Is(err, errDamaged) {
 		// Other packages may have been compiled from the damaged one.
-		wasm, err = again.compileOnce(ctx, t, record, "-a")
+		wasm, err = retry.compileOnce(ctx, t, record, "-a")
 	}
 	var e *submission.Error
 	if errors.As(err, &e) && e.Kind == submission.Internal && strings.Contains(e.Error(), tc.cache) {
-		if *tc.spare == "" {
-			*tc.spare, err = os.MkdirTemp("", "raftlab-cache-")
+		if *tc.tempCache == "" {
+			*tc.tempCache, err = os.MkdirTemp("", "raftlab-cache-")
 			if err != nil {
 				return nil, e
 			}
 		}
-		again.cache = *tc.spare
-		again.server = ""
-		return again.compileOnce(ctx, t, record)
+		retry.cache = *tc.tempCache
+		retry.cacheServer = ""
+		return retry.compileOnce(ctx, t, record)
 	}
 	return wasm, err
 }
 
 // close deletes the temporary cache, if compile has needed one.
-func (tc *toolchain) close() { os.RemoveAll(*tc.spare) }
+func (tc *toolchain) close() { os.RemoveAll(*tc.tempCache) }
 
 // removeDamaged verifies the cached packages that a build with -work has read, and reports whether
 // any was damaged. The name of such a file is its hash.
@@ -68,10 +68,10 @@ func (tc *toolchain) removeDamaged(work string) (found bool) {
 		}
 	}
 	if found { // a build with the read-only cache can't put the packages back
-		marks, _ := os.ReadDir(tc.marks)
+		marks, _ := os.ReadDir(tc.markerDir)
 		for _, m := range marks {
 			if ext := filepath.Ext(m.Name()); ext == ".warm" || ext == ".kit" {
-				os.Remove(filepath.Join(tc.marks, m.Name()))
+				os.Remove(filepath.Join(tc.markerDir, m.Name()))
 			}
 		}
 	}

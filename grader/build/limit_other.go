@@ -7,8 +7,8 @@ import (
 	"strconv"
 )
 
-// limited has no limits on this system except GOMEMLIMIT.
-func limited(_ Limits, cmd string, args []string) (string, []string) { return cmd, args }
+// withLimits has no limits on this system except GOMEMLIMIT.
+func withLimits(_ Limits, cmd string, args []string) (string, []string) { return cmd, args }
 
 // dieWithParent stops the compilers too when c's context ends. Windows would kill only the go command.
 func dieWithParent(c *exec.Cmd) (release func(), err error) {

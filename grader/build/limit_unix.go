@@ -22,9 +22,9 @@ wait $command; code=$?
 kill $watcher; wait $watcher 2>/dev/null
 exit $code`
 
-// limited adds limits on memory, processor time and file size to a command, if there is
+// withLimits adds limits on memory, processor time and file size to a command, if there is
 // a shell.
-func limited(lim Limits, cmd string, args []string) (string, []string) {
+func withLimits(lim Limits, cmd string, args []string) (string, []string) {
 	const shell = "/bin/sh"
 	if !isExecutable(shell) {
 		return cmd, args

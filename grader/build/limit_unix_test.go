@@ -28,8 +28,8 @@ func TestMain(m *testing.M) {
 	if len(os.Args) == 3 && os.Args[1] == "run-go" {
 		tc := &toolchain{cmd: os.Args[2], cache: os.TempDir()}
 		var o Options
-		o.defaults()
-		tc.lim = o.Limits
+		o.setDefaults()
+		tc.limits = o.Limits
 		out, _, err := tc.run(context.Background(), os.TempDir(), os.TempDir(), "build")
 		fmt.Println(out, err)
 		os.Exit(0)
@@ -37,9 +37,9 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// deep is a go command whose compiler, a grandchild, runs for ever. All hold the
+// endlessGoScript is a go command whose compiler, a grandchild, runs for ever. All hold the
 // fifo at $0.fifo open, so its reader learns when the last of them has ended.
-const deep = `#!/bin/sh
+const endlessGoScript = `#!/bin/sh
 exec 9>"$0.fifo"
 sh -c 'echo compiling >&9; while :; do sleep 1; done' &
 wait
@@ -54,7 +54,7 @@ func TestCompilersEndWithTheirParent(t *testing.T) {
 	}
 	dir := t.TempDir()
 	fake := filepath.Join(dir, "go")
-	if err := os.WriteFile(fake, []byte(deep), 0o777); err != nil {
+	if err := os.WriteFile(fake, []byte(endlessGoScript), 0o777); err != nil {
 		t.Fatal(err)
 	}
 	if err := syscall.Mkfifo(fake+".fifo", 0o600); err != nil {
@@ -96,8 +96,8 @@ func TestLimitedIsTransparent(t *testing.T) {
 		t.Fatal(err)
 	}
 	var o Options
-	o.defaults()
-	tc := &toolchain{cmd: fake, cache: dir, lim: o.Limits}
+	o.setDefaults()
+	tc := &toolchain{cmd: fake, cache: dir, limits: o.Limits}
 	out, _, err := tc.run(t.Context(), dir, dir, "a b", "$x", "*")
 	if err == nil || err.Error() != "exit status 7" || !strings.Contains(out, "<a b><$x><*>") || !strings.Contains(out, "oops") || len(out) != len("<a b><$x><*>oops\n") {
 		t.Errorf("%q %v", out, err)

@@ -110,7 +110,7 @@ func TestModuleCache(t *testing.T) {
 			"module example.org/log@v1.5.0 is not on this machine"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			files := lab(t, map[string]string{"go.mod": c.goMod, "raft/log.go": c.code})
+			files := labFiles(t, map[string]string{"go.mod": c.goMod, "raft/log.go": c.code})
 			_, err := Build(t.Context(), submission.Source{Lab: selfTestLab(), Files: files, ModCache: cache, Modules: c.modules}, Options{})
 			if c.kind == "" {
 				if err != nil {
@@ -130,10 +130,10 @@ func TestModuleCache(t *testing.T) {
 
 // Modules that a course names are compiled once, not for each submission.
 func TestCourseModulesAreCached(t *testing.T) {
-	o := served(t)
+	o := cacheServerOptions(t)
 	src := submission.Source{
 		Lab:      selfTestLab(),
-		Files:    lab(t, map[string]string{"raft/log.go": usesLog}),
+		Files:    labFiles(t, map[string]string{"raft/log.go": usesLog}),
 		ModCache: moduleCache(t, loggers), Modules: []string{"example.org/log@v1.2.0"},
 	}
 	if _, err := Build(t.Context(), src, o); err != nil {
@@ -148,11 +148,11 @@ func TestCourseModulesAreCached(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	files, packages := reusable(tree, tc.version)
+	files, packages := findReusable(tree, tc.version)
 	if !slices.Contains(packages, "example.org/log") || !slices.Contains(packages, "example.com/lab/raftlabkit/guest") || slices.Contains(packages, "example.com/lab/raft") {
 		t.Errorf("reusable are %q", packages)
 	}
-	if !tc.marked(tc.kitMark(tree, files)) {
+	if !tc.hasMarker(tc.kitMarker(tree, files)) {
 		t.Error("they are not in the cache")
 	}
 }

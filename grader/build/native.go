@@ -34,7 +34,7 @@ func newNative(t *submission.Tree, program string) (*Native, error) {
 	if err != nil {
 		return nil, fail(submission.Internal, err, i18n.Sprintf(
 			"can't create a temporary folder: %s",
-			"无法创建临时文件夹：%s", err.Error()), freeSpace)
+			"无法创建临时文件夹：%s", err.Error()), freeSpaceAdvice)
 	}
 	n := &Native{
 		Path: filepath.Join(dir, exe(program)), SourceMap: make(map[string]string),
@@ -52,15 +52,15 @@ func (tc *toolchain) nativeBuild(ctx context.Context, t *submission.Tree, n *Nat
 	src := filepath.Join(n.dir, "src")
 	for name, data := range t.Files {
 		if err := writeFile(filepath.Join(src, filepath.FromSlash(name)), data); err != nil {
-			return "", cannotWrite(err)
+			return "", writeError(err)
 		}
 	}
 	// Functions without a body are only allowed if there is an assembly file.
 	empty := filepath.Join(src, submission.KitFolder, "guest", "empty.s")
 	if err := writeFile(empty, []byte("// The bodies are in package runtime.\n")); err != nil {
-		return "", cannotWrite(err)
+		return "", writeError(err)
 	}
-	list, err := tc.overlay(n.dir, ps)
+	list, err := tc.writeOverlay(n.dir, ps)
 	if err != nil {
 		return "", err
 	}
@@ -71,22 +71,22 @@ func (tc *toolchain) nativeBuild(ctx context.Context, t *submission.Tree, n *Nat
 	c.Env = append(c.Env, "GOOS="+runtime.GOOS, "GOARCH="+runtime.GOARCH, "CGO_ENABLED="+cgo, "PWD="+src)
 	// Go refuses an overlay for files in the module cache, where a downloaded release is.
 	c.Env = append(c.Env, "GOMODCACHE="+filepath.Join(n.dir, "modules"))
-	out := &clipped{max: 1 << 20}
+	out := &cappedBuffer{max: 1 << 20}
 	c.Stdout, c.Stderr = out, out
 	if err = c.Run(); ctx.Err() != nil {
-		err = stopped(ctx)
+		err = stoppedError(ctx)
 	}
 	return out.String(), err
 }
 
-func cannotWrite(err error) error {
+func writeError(err error) error {
 	return fail(submission.Internal, err, i18n.Sprintf(
 		"can't write temporary files: %s",
-		"无法写入临时文件：%s", err.Error()), freeSpace)
+		"无法写入临时文件：%s", err.Error()), freeSpaceAdvice)
 }
 
-// overlay writes the patched files to dir, and returns the name of the list for -overlay.
-func (tc *toolchain) overlay(dir string, ps []goruntime.Patch) (string, error) {
+// writeOverlay writes the patched files to dir, and returns the name of the list for -overlay.
+func (tc *toolchain) writeOverlay(dir string, ps []goruntime.Patch) (string, error) {
 	std := filepath.Join(filepath.Dir(filepath.Dir(tc.cmd)), "src")
 	files := make(map[string]string)
 	for _, p := range ps {
@@ -95,13 +95,13 @@ func (tc *toolchain) overlay(dir string, ps []goruntime.Patch) (string, error) {
 		if !ok {
 			src, err := os.ReadFile(name)
 			if err != nil {
-				return "", tc.unknown(p.File)
+				return "", tc.patchError(p.File)
 			}
 			text = string(src)
 		}
 		files[name], ok = p.Apply(text)
 		if !ok {
-			return "", tc.unknown(p.File)
+			return "", tc.patchError(p.File)
 		}
 	}
 
@@ -110,7 +110,7 @@ func (tc *toolchain) overlay(dir string, ps []goruntime.Patch) (string, error) {
 		rel, _ := filepath.Rel(std, name)
 		replace[name] = filepath.Join(dir, "overlay", rel)
 		if err := writeFile(replace[name], []byte(text)); err != nil {
-			return "", cannotWrite(err)
+			return "", writeError(err)
 		}
 	}
 	list := filepath.Join(dir, "overlay.json")
@@ -119,25 +119,25 @@ func (tc *toolchain) overlay(dir string, ps []goruntime.Patch) (string, error) {
 		err = os.WriteFile(list, b, 0o666)
 	}
 	if err != nil {
-		return "", cannotWrite(err)
+		return "", writeError(err)
 	}
 	return list, nil
 }
 
-// patched reports StageDebugLibrary if this kind of build first has to compile a patched standard library. Call
+// announcePatchedBuild reports StageDebugLibrary if this kind of build first has to compile a patched standard library. Call
 // the result after the build.
-func (tc *toolchain) patched(kind string, o *Options) (done func()) {
-	mark := filepath.Join(tc.marks, strings.ReplaceAll(tc.version, " ", "-")+"."+kind)
-	if tc.marked(mark) {
+func (tc *toolchain) announcePatchedBuild(kind string, o *Options) (done func()) {
+	mark := filepath.Join(tc.markerDir, strings.ReplaceAll(tc.version, " ", "-")+"."+kind)
+	if tc.hasMarker(mark) {
 		o.progress(StageBuild)
 	} else {
 		o.progress(StageDebugLibrary)
 	}
-	return func() { tc.mark(mark) }
+	return func() { tc.writeMarkers(mark) }
 }
 
-// unknown is the error for a release that the patches don't fit.
-func (tc *toolchain) unknown(file string) error {
+// patchError is the error for a release that the patches don't fit.
+func (tc *toolchain) patchError(file string) error {
 	return fail(submission.Toolchain, nil, i18n.Sprintf(
 		"%s of %s has an unexpected form, so the servers can't run natively",
 		"%[2]s 的 %[1]s 形式与预期不符，服务器无法以本机程序运行", file, tc.version), i18n.New(

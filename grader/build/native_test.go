@@ -23,7 +23,7 @@ func TestPatchesFitTheRelease(t *testing.T) {
 	all := goruntime.Debug()
 	for _, dir := range append(strings.FieldsFunc(*goFlag, func(r rune) bool { return r == ',' }), root) {
 		tc := &toolchain{cmd: filepath.Join(dir, "bin", "go"), version: release}
-		if _, err := tc.overlay(t.TempDir(), all); err != nil {
+		if _, err := tc.writeOverlay(t.TempDir(), all); err != nil {
 			t.Errorf("%s: %v", dir, err)
 		}
 	}
@@ -36,11 +36,11 @@ func TestPatchesFitTheRelease(t *testing.T) {
 		t.Fatal(err)
 	}
 	old := &toolchain{version: "go1.24.13"}
-	if err := old.canDebug(); err == nil || !strings.Contains(err.Error(), "go1.24.13 is too old") {
+	if err := old.checkDebugSupport(); err == nil || !strings.Contains(err.Error(), "go1.24.13 is too old") {
 		t.Errorf("want the release in the message, got %v", err)
 	}
 	tc := &toolchain{cmd: filepath.Join(unknown, "bin", "go"), version: "go1.99"}
-	_, err = tc.overlay(t.TempDir(), all)
+	_, err = tc.writeOverlay(t.TempDir(), all)
 	var e *submission.Error
 	if !errors.As(err, &e) || !strings.Contains(e.Error(), "runtime/runtime2.go of go1.99 has an unexpected form") {
 		t.Errorf("want the release in the message, got %v", err)

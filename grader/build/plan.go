@@ -55,7 +55,7 @@ func Commands(t *submission.Tree, lib *Library) ([]Command, error) {
 		return nil, fail(submission.Internal, err, i18n.Sprintf("planning the build: %s", "规划构建：%s", err.Error()), i18n.Text{})
 	}
 	p := planner{
-		t: t, lib: lib, packages: packages, begun: make(map[string]bool),
+		t: t, lib: lib, packages: packages, visited: make(map[string]bool),
 		keys: make(map[string]string), std: map[string]bool{"runtime": true},
 	}
 	main := t.Module + "/" + t.Main
@@ -76,7 +76,7 @@ type planner struct {
 	t        *submission.Tree
 	lib      *Library
 	packages map[string]*submission.Package
-	begun    map[string]bool
+	visited  map[string]bool
 	commands []Command
 	keys     map[string]string // of compiled packages
 	std      map[string]bool   // imported packages of the standard library
@@ -91,10 +91,10 @@ func (p *planner) visit(importPath string) error {
 		return nil
 	case p.keys[importPath] != "":
 		return nil
-	case p.begun[importPath]:
+	case p.visited[importPath]:
 		return fmt.Errorf("package %s imports itself by way of others", importPath)
 	}
-	p.begun[importPath] = true
+	p.visited[importPath] = true
 	for _, imp := range pkg.Imports {
 		if err := p.visit(imp); err != nil {
 			return err

@@ -15,11 +15,11 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-var raceMemory = i18n.New(
+var raceMemoryAdvice = i18n.New(
 	"It needs memory at fixed addresses. Outside of a container, try: setarch -R COMMAND",
 	"它需要固定地址的内存。在容器之外，请试试：setarch -R COMMAND")
 
-var raceNeeds = i18n.New(
+var cCompilerAdvice = i18n.New(
 	"Go's race detector needs a C compiler for cgo: on Debian and Ubuntu apt install gcc, "+
 		"on Fedora dnf install gcc, on macOS xcode-select --install.",
 	"Go 的竞争检测器需要供 cgo 使用的 C 编译器：Debian 和 Ubuntu 用 apt install gcc，"+
@@ -32,7 +32,7 @@ var raceNeeds = i18n.New(
 //
 // grade itself finds races in the sandbox, and doesn't use this build.
 func Race(ctx context.Context, src submission.Source, o Options) (*Native, error) {
-	o.defaults()
+	o.setDefaults()
 	tc, err := findGo(ctx, &o)
 	if err != nil {
 		return nil, err
@@ -47,7 +47,7 @@ func Race(ctx context.Context, src submission.Source, o Options) (*Native, error
 	if submission.GoMinor(tc.version) < 25 {
 		return nil, fail(submission.Detector, nil, i18n.Sprintf(
 			"%s is too old for a native build with the race detector",
-			"%s 版本过旧，无法构建带竞争检测器的本机程序", tc.version), install)
+			"%s 版本过旧，无法构建带竞争检测器的本机程序", tc.version), installAdvice)
 	}
 	cc := strings.Fields(os.Getenv("CC"))
 	if len(cc) == 0 {
@@ -56,7 +56,7 @@ func Race(ctx context.Context, src submission.Source, o Options) (*Native, error
 	if _, err := exec.LookPath(cc[0]); err != nil {
 		return nil, fail(submission.Detector, err, i18n.Sprintf(
 			"can't find a C compiler: tried %s",
-			"找不到 C 编译器：试过 %s", cc[0]), raceNeeds)
+			"找不到 C 编译器：试过 %s", cc[0]), cCompilerAdvice)
 	}
 	if os.Getenv("CGO_ENABLED") == "0" {
 		return nil, fail(submission.Detector, nil, i18n.New(
@@ -79,27 +79,27 @@ func Race(ctx context.Context, src submission.Source, o Options) (*Native, error
 		n.Close()
 		return nil, err
 	}
-	if err := n.begins(ctx); err != nil {
+	if err := n.checkDetectorStarts(ctx); err != nil {
 		n.Close()
 		return nil, err
 	}
 	return n, nil
 }
 
-// beginLimit is how long a program without work may run.
-const beginLimit = 10 * time.Second
+// startTimeout is how long a program without work may run.
+const startTimeout = 10 * time.Second
 
-// begins checks that the race detector can start. It needs memory at fixed addresses,
+// checkDetectorStarts checks that the race detector can start. It needs memory at fixed addresses,
 // which some containers and kernels don't allow. It ignores everything else that the
 // program does.
-func (n *Native) begins(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, beginLimit)
+func (n *Native) checkDetectorStarts(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, startTimeout)
 	defer cancel()
 	c := exec.CommandContext(ctx, n.Path)
 	c.Dir = n.dir
 	c.Env = []string{"PATH=" + os.Getenv("PATH"), "TMPDIR=" + os.TempDir(), "GORACE=atexit_sleep_ms=0"}
 	c.WaitDelay = time.Second
-	out := &clipped{max: 1 << 16}
+	out := &cappedBuffer{max: 1 << 16}
 	c.Stderr = out
 	err := c.Run()
 	text := out.String()
@@ -108,7 +108,7 @@ func (n *Native) begins(ctx context.Context) error {
 	}
 	return fail(submission.Detector, err, i18n.Sprintf(
 		"the race detector can't start:\n%s",
-		"竞争检测器无法启动：\n%s", strings.TrimSpace(text)), raceMemory)
+		"竞争检测器无法启动：\n%s", strings.TrimSpace(text)), raceMemoryAdvice)
 }
 
 func defaultCC() string {
@@ -140,7 +140,7 @@ func (tc *toolchain) raceBuild(ctx context.Context, t *submission.Tree, n *Nativ
 	case noDetector.MatchString(output):
 		return fail(submission.Detector, err, i18n.Sprintf(
 			"this machine can't build programs with the race detector:\n%s",
-			"这台机器无法构建带竞争检测器的程序：\n%s", strings.TrimSpace(output)), raceNeeds)
+			"这台机器无法构建带竞争检测器的程序：\n%s", strings.TrimSpace(output)), cCompilerAdvice)
 	}
 	return t.Explain(tc.version, output, err)
 }

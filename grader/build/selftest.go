@@ -10,9 +10,9 @@ import (
 //go:embed selftest/raft.go selftest/adapter
 var selfTestFiles embed.FS
 
-// selfTest returns the tree of the server in package selftest. Compiling it also
+// prepareSelfTest returns the tree of the server in package selftest. Compiling it also
 // compiles the standard library.
-func selfTest(goVersion string) (*submission.Tree, error) {
+func prepareSelfTest(goVersion string) (*submission.Tree, error) {
 	lab := selfTestLab()
 	return submission.Prepare(submission.Source{Files: lab.Files, Dir: ".", Lab: lab, GoVersion: goVersion})
 }

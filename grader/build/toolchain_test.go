@@ -20,8 +20,8 @@ import (
 	"github.com/raftlab/raftlab/internal/tier"
 )
 
-// lab returns the files of ../submission/testdata/lab.txt, those in more added or replaced.
-func lab(t testing.TB, more map[string]string) fstest.MapFS {
+// labFiles returns the files of ../submission/testdata/lab.txt, those in more added or replaced.
+func labFiles(t testing.TB, more map[string]string) fstest.MapFS {
 	tier.Long(t)
 	archive, err := txtar.ParseFile("../submission/testdata/lab.txt")
 	if err != nil {
@@ -50,7 +50,7 @@ func kindOf(t *testing.T, err error) (submission.Kind, string) {
 // The same sources give the same bytes, whatever the folder and the temporary
 // folder are called and however many builds run at the same time.
 func TestReproducible(t *testing.T) {
-	files := lab(t, nil)
+	files := labFiles(t, nil)
 	ctx := context.Background()
 	if err := Warm(ctx, Options{}); err != nil {
 		t.Fatal(err)
@@ -98,7 +98,7 @@ func TestReproducible(t *testing.T) {
 
 func TestStages(t *testing.T) {
 	var stages []Stage
-	src, o := submission.Source{Lab: selfTestLab(), Files: lab(t, nil)}, Options{Progress: func(s Stage) { stages = append(stages, s) }}
+	src, o := submission.Source{Lab: selfTestLab(), Files: labFiles(t, nil)}, Options{Progress: func(s Stage) { stages = append(stages, s) }}
 	if _, err := Build(context.Background(), src, o); err != nil {
 		t.Fatal(err)
 	}
@@ -115,7 +115,7 @@ func TestStages(t *testing.T) {
 func TestColdCache(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var stages []Stage
-	_, err := Build(ctx, submission.Source{Lab: selfTestLab(), Files: lab(t, nil)}, Options{CacheDir: t.TempDir(), Progress: func(s Stage) {
+	_, err := Build(ctx, submission.Source{Lab: selfTestLab(), Files: labFiles(t, nil)}, Options{CacheDir: t.TempDir(), Progress: func(s Stage) {
 		stages = append(stages, s)
 		if s == StageLibrary {
 			cancel()
@@ -151,10 +151,10 @@ func TestLimits(t *testing.T) {
 		{"shift", "package raft\n\nconst c = 1 << (1 << 40)\n", Limits{}, submission.Compile, "raft/more.go:3"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			src := submission.Source{Lab: selfTestLab(), Files: lab(t, nil)}
+			src := submission.Source{Lab: selfTestLab(), Files: labFiles(t, nil)}
 			o := Options{Limits: test.limits}
 			if test.file != "" {
-				src.Files = lab(t, map[string]string{"raft/more.go": test.file})
+				src.Files = labFiles(t, map[string]string{"raft/more.go": test.file})
 			}
 			begin := time.Now()
 			_, err := Build(context.Background(), src, o)

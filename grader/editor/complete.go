@@ -36,32 +36,32 @@ const (
 	rankImport   = -2 // packages that are not imported yet
 )
 
-// hole stands for the name that is being written, so that the code around it parses.
-const hole = "_hole_"
+// cursorMarker stands for the name that is being written, so that the code around it parses.
+const cursorMarker = "_hole_"
 
 // Complete returns what can be written at a position. It replaces the text that starts at from.
 func (w *Workspace) Complete(texts Files, name string, at int) (from int, items []Item) {
 	text := texts[name]
 	at = min(max(at, 0), len(text))
 	texts = maps.Clone(texts)
-	texts[name] = text[:at] + hole + text[at:]
+	texts[name] = text[:at] + cursorMarker + text[at:]
 	f := w.open(texts)
 	x, p, ok := f.file(name)
 	if !ok {
 		return at, nil
 	}
 	c := completion{f, x, p, nil}
-	if lit, around := leaf[*ast.BasicLit](x, at); lit != nil {
-		if _, isImport := around[0].(*ast.ImportSpec); isImport {
-			c.importPaths()
+	if lit, parents := findLeaf[*ast.BasicLit](x, at); lit != nil {
+		if _, isImport := parents[0].(*ast.ImportSpec); isImport {
+			c.addImportPaths()
 		}
 		return x.offset(lit.Pos()) + 1, c.items
 	}
-	id, around := leaf[*ast.Ident](x, at)
+	id, parents := findLeaf[*ast.Ident](x, at)
 	if id == nil {
 		start := strings.LastIndexByte(text[:at], '\n') + 1
-		if declaration.MatchString(text[start:at]) {
-			c.keywords("const", "func", "import", "type", "var")
+		if keywordPrefix.MatchString(text[start:at]) {
+			c.addKeywords("const", "func", "import", "type", "var")
 		}
 		return start, c.items
 	}
@@ -69,48 +69,48 @@ func (w *Workspace) Complete(texts Files, name string, at int) (from int, items 
 		return at, nil // a new name is the learner's choice
 	}
 	from = x.offset(id.Pos())
-	if sel, ok := around[0].(*ast.SelectorExpr); ok && sel.Sel == id {
-		c.members(sel.X)
+	if sel, ok := parents[0].(*ast.SelectorExpr); ok && sel.Sel == id {
+		c.addMembers(sel.X)
 	} else {
-		c.names(id, around)
+		c.addNamesInScope(id, parents)
 	}
 	for i := range c.items { // the hole has moved what follows it
 		if e := c.items[i].Import; e != nil && e.From > at {
-			e.From = e.From - len(hole)
-			e.To = e.To - len(hole)
+			e.From = e.From - len(cursorMarker)
+			e.To = e.To - len(cursorMarker)
 		}
 	}
 	return from, c.items
 }
 
-// declaration matches the beginning of a line on which a declaration begins.
-var declaration = regexp.MustCompile(`^[a-z]*$`)
+// keywordPrefix matches the beginning of a line on which a declaration begins.
+var keywordPrefix = regexp.MustCompile(`^[a-z]*$`)
 
 type completion struct {
-	f     *folder
-	x     *file
-	p     *pkg
-	items []Item
+	folder *folder
+	file   *file
+	pkg    *pkg
+	items  []Item
 }
 
-func (c *completion) keywords(names ...string) {
+func (c *completion) addKeywords(names ...string) {
 	for _, k := range names {
 		c.items = append(c.items, Item{Name: k, Kind: "keyword", Rank: rankKeyword})
 	}
 }
 
 func (c *completion) add(o types.Object, rank int) {
-	i := Item{Name: o.Name(), Rank: rank, Doc: c.f.doc(o)}
+	i := Item{Name: o.Name(), Rank: rank, Doc: c.folder.doc(o)}
 	switch o := o.(type) {
 	case *types.Var:
-		i.Kind, i.Type = "variable", types.TypeString(o.Type(), c.p.qualify)
+		i.Kind, i.Type = "variable", types.TypeString(o.Type(), c.pkg.qualify)
 		if o.IsField() {
 			i.Kind = "field"
 		}
 	case *types.Const:
-		i.Kind, i.Type = "constant", value(o)
+		i.Kind, i.Type = "constant", formatConstant(o)
 	case *types.Func:
-		i.Kind, i.Type = "function", strings.TrimPrefix(types.TypeString(o.Type(), c.p.qualify), "func")
+		i.Kind, i.Type = "function", strings.TrimPrefix(types.TypeString(o.Type(), c.pkg.qualify), "func")
 		if o.Signature().Recv() != nil {
 			i.Kind = "method"
 		}
@@ -128,33 +128,33 @@ func (c *completion) add(o types.Object, rank int) {
 	c.items = append(c.items, i)
 }
 
-// members adds what can follow a dot.
-func (c *completion) members(of ast.Expr) {
-	if id, ok := of.(*ast.Ident); ok {
-		switch o := c.p.info.Uses[id].(type) {
+// addMembers adds what can follow a dot.
+func (c *completion) addMembers(operand ast.Expr) {
+	if id, ok := operand.(*ast.Ident); ok {
+		switch o := c.pkg.info.Uses[id].(type) {
 		case *types.PkgName:
-			c.exported(o.Imported(), nil)
+			c.addExported(o.Imported(), nil)
 			return
 		case nil:
-			for _, imp := range c.f.packagesNamed(id.Name) {
-				if p := c.f.imported(imp, path.Dir(c.x.name)); p != nil {
-					c.exported(p, c.x.addImport(imp))
+			for _, imp := range c.folder.packagesNamed(id.Name) {
+				if p := c.folder.importPackage(imp, path.Dir(c.file.name)); p != nil {
+					c.addExported(p, c.file.addImport(imp))
 				}
 			}
 			return
 		}
 	}
-	t := c.p.info.Types[of].Type
+	t := c.pkg.info.Types[operand].Type
 	if t == nil {
 		return
 	}
 	seen := make(map[string]bool)
 	visible := func(o types.Object) bool {
-		ok := !seen[o.Name()] && o.Name() != "_" && (o.Exported() || o.Pkg() == c.p.types)
+		ok := !seen[o.Name()] && o.Name() != "_" && (o.Exported() || o.Pkg() == c.pkg.types)
 		seen[o.Name()] = seen[o.Name()] || ok
 		return ok
 	}
-	for _, field := range fields(t) {
+	for _, field := range collectFields(t) {
 		if visible(field) {
 			c.add(field, rankNear)
 		}
@@ -166,18 +166,18 @@ func (c *completion) members(of ast.Expr) {
 	}
 }
 
-func (c *completion) exported(p *types.Package, add *Edit) {
+func (c *completion) addExported(p *types.Package, importEdit *Edit) {
 	for _, name := range p.Scope().Names() {
 		if o := p.Scope().Lookup(name); o.Exported() {
 			c.add(o, rankPackage)
-			c.items[len(c.items)-1].Import = add
+			c.items[len(c.items)-1].Import = importEdit
 		}
 	}
 }
 
-// fields returns the fields of a struct or of what points to it, with those of embedded
+// collectFields returns the fields of a struct or of what points to it, with those of embedded
 // structs after them.
-func fields(t types.Type) []*types.Var {
+func collectFields(t types.Type) []*types.Var {
 	var all []*types.Var
 	seen := make(map[types.Type]bool)
 	for queue := []types.Type{t}; len(queue) > 0; queue = queue[1:] {
@@ -200,22 +200,22 @@ func fields(t types.Type) []*types.Var {
 	return all
 }
 
-// names adds what can stand on its own.
-func (c *completion) names(id *ast.Ident, around []ast.Node) {
-	c.literalFields(id, around)
-	scope := c.p.info.Scopes[c.x.ast]
+// addNamesInScope adds what can stand on its own.
+func (c *completion) addNamesInScope(id *ast.Ident, parents []ast.Node) {
+	c.addLiteralFields(id, parents)
+	scope := c.pkg.info.Scopes[c.file.ast]
 	if scope == nil {
 		return
 	}
 	if inner := scope.Innermost(id.Pos()); inner != nil {
 		scope = inner
 	}
-	onlyTypes := isType(id, around[0])
+	onlyTypes := expectsType(id, parents[0])
 	inScope := make(map[string]bool)
 	for s := scope; s != nil; s = s.Parent() {
 		rank := rankNear
 		switch s {
-		case c.p.types.Scope(), c.p.info.Scopes[c.x.ast]:
+		case c.pkg.types.Scope(), c.pkg.info.Scopes[c.file.ast]:
 			rank = rankPackage
 		case types.Universe:
 			rank = rankUniverse
@@ -233,28 +233,28 @@ func (c *completion) names(id *ast.Ident, around []ast.Node) {
 		}
 	}
 	if onlyTypes {
-		c.keywords("chan", "func", "interface", "map", "struct")
+		c.addKeywords("chan", "func", "interface", "map", "struct")
 	} else {
-		c.keywords("break", "case", "chan", "const", "continue", "default", "defer", "else", "for", "func", "go",
+		c.addKeywords("break", "case", "chan", "const", "continue", "default", "defer", "else", "for", "func", "go",
 			"if", "interface", "map", "range", "return", "select", "struct", "switch", "type", "var")
 	}
-	for _, imp := range c.f.Importable {
+	for _, imp := range c.folder.Importable {
 		if name := packageName(imp); !inScope[name] {
-			c.items = append(c.items, Item{Name: name, Kind: "package", Type: imp, Rank: rankImport, Import: c.x.addImport(imp)})
+			c.items = append(c.items, Item{Name: name, Kind: "package", Type: imp, Rank: rankImport, Import: c.file.addImport(imp)})
 		}
 	}
 }
 
-// literalFields adds the fields that a struct literal doesn't have yet.
-func (c *completion) literalFields(id *ast.Ident, around []ast.Node) {
-	if kv, ok := around[0].(*ast.KeyValueExpr); ok && kv.Key == id {
-		around = around[1:]
+// addLiteralFields adds the fields that a struct literal doesn't have yet.
+func (c *completion) addLiteralFields(id *ast.Ident, parents []ast.Node) {
+	if kv, ok := parents[0].(*ast.KeyValueExpr); ok && kv.Key == id {
+		parents = parents[1:]
 	}
-	lit, ok := around[0].(*ast.CompositeLit)
+	lit, ok := parents[0].(*ast.CompositeLit)
 	if !ok || lit.Type == id {
 		return
 	}
-	t := c.p.info.Types[lit].Type
+	t := c.pkg.info.Types[lit].Type
 	if t == nil {
 		return
 	}
@@ -265,23 +265,23 @@ func (c *completion) literalFields(id *ast.Ident, around []ast.Node) {
 	if !ok {
 		return
 	}
-	has := make(map[string]bool)
+	present := make(map[string]bool)
 	for _, e := range lit.Elts {
 		if kv, ok := e.(*ast.KeyValueExpr); ok {
 			if key, ok := kv.Key.(*ast.Ident); ok {
-				has[key.Name] = true
+				present[key.Name] = true
 			}
 		}
 	}
 	for f := range s.Fields() {
-		if !has[f.Name()] && (f.Exported() || f.Pkg() == c.p.types) {
+		if !present[f.Name()] && (f.Exported() || f.Pkg() == c.pkg.types) {
 			c.add(f, rankNear+1)
 		}
 	}
 }
 
-// isType reports whether only a type can stand in the place of id.
-func isType(id *ast.Ident, parent ast.Node) bool {
+// expectsType reports whether only a type can stand in the place of id.
+func expectsType(id *ast.Ident, parent ast.Node) bool {
 	switch n := parent.(type) {
 	case *ast.Field:
 		return n.Type == id
@@ -299,13 +299,13 @@ func isType(id *ast.Ident, parent ast.Node) bool {
 	return false
 }
 
-// importPaths adds what can stand in an import.
-func (c *completion) importPaths() {
-	paths := slices.Clone(c.f.Importable)
-	if _, module := c.f.module(path.Dir(c.x.name)); module != "" {
-		for _, dir := range slices.Sorted(maps.Keys(c.f.dirs)) {
-			if dir[0] != '/' && dir != path.Dir(c.x.name) {
-				paths = append(paths, c.f.importPath(dir))
+// addImportPaths adds what can stand in an import.
+func (c *completion) addImportPaths() {
+	paths := slices.Clone(c.folder.Importable)
+	if _, module := c.folder.findModule(path.Dir(c.file.name)); module != "" {
+		for _, dir := range slices.Sorted(maps.Keys(c.folder.dirs)) {
+			if dir[0] != '/' && dir != path.Dir(c.file.name) {
+				paths = append(paths, c.folder.importPath(dir))
 			}
 		}
 	}

@@ -22,18 +22,18 @@ func AddDocs(docs map[string]string, prefix string, f *ast.File) {
 		case *ast.FuncDecl:
 			name := d.Name.Name
 			if d.Recv != nil && len(d.Recv.List) > 0 {
-				name = typeName(d.Recv.List[0].Type) + "." + name
+				name = receiverTypeName(d.Recv.List[0].Type) + "." + name
 			}
 			add(name, d.Doc)
 		case *ast.GenDecl:
 			for _, spec := range d.Specs {
-				whole := d.Doc
+				groupDoc := d.Doc
 				if len(d.Specs) > 1 {
-					whole = nil // it is about all of them
+					groupDoc = nil // it is about all of them
 				}
 				switch spec := spec.(type) {
 				case *ast.TypeSpec:
-					add(spec.Name.Name, spec.Doc, whole, spec.Comment)
+					add(spec.Name.Name, spec.Doc, groupDoc, spec.Comment)
 					for _, m := range members(spec.Type) {
 						for _, id := range m.Names {
 							add(spec.Name.Name+"."+id.Name, m.Doc, m.Comment)
@@ -41,7 +41,7 @@ func AddDocs(docs map[string]string, prefix string, f *ast.File) {
 					}
 				case *ast.ValueSpec:
 					for _, id := range spec.Names {
-						add(id.Name, spec.Doc, whole, spec.Comment)
+						add(id.Name, spec.Doc, groupDoc, spec.Comment)
 					}
 				}
 			}
@@ -63,19 +63,19 @@ func members(t ast.Expr) []*ast.Field {
 	return list.List
 }
 
-// typeName returns the name of a receiver's type.
-func typeName(t ast.Expr) string {
+// receiverTypeName returns the name of a receiver's type.
+func receiverTypeName(t ast.Expr) string {
 	switch t := t.(type) {
 	case *ast.Ident:
 		return t.Name
 	case *ast.StarExpr:
-		return typeName(t.X)
+		return receiverTypeName(t.X)
 	case *ast.ParenExpr:
-		return typeName(t.X)
+		return receiverTypeName(t.X)
 	case *ast.IndexExpr:
-		return typeName(t.X)
+		return receiverTypeName(t.X)
 	case *ast.IndexListExpr:
-		return typeName(t.X)
+		return receiverTypeName(t.X)
 	}
 	return ""
 }
@@ -89,25 +89,25 @@ func (f *folder) doc(o types.Object) string {
 	switch o := o.(type) {
 	case *types.Func:
 		if recv := o.Signature().Recv(); recv != nil {
-			name = named(recv.Type()) + "." + name
+			name = baseTypeName(recv.Type()) + "." + name
 		}
 	case *types.Var:
 		if o.IsField() {
-			name = owner(o) + "." + name
+			name = findOwnerName(o) + "." + name
 		} else if o.Parent() != o.Pkg().Scope() {
 			return ""
 		}
 	case *types.PkgName:
 		return ""
 	}
-	if p := f.source(o.Pkg()); p != nil {
+	if p := f.findPackage(o.Pkg()); p != nil {
 		return p.docs[name]
 	}
 	return f.Docs[o.Pkg().Path()+"."+name]
 }
 
-// named returns the name of a type or of what it points to.
-func named(t types.Type) string {
+// baseTypeName returns the name of a type or of what it points to.
+func baseTypeName(t types.Type) string {
 	if p, ok := types.Unalias(t).(*types.Pointer); ok {
 		t = p.Elem()
 	}
@@ -117,8 +117,8 @@ func named(t types.Type) string {
 	return ""
 }
 
-// owner returns the name of the type that declares a field.
-func owner(field *types.Var) string {
+// findOwnerName returns the name of the type that declares a field.
+func findOwnerName(field *types.Var) string {
 	scope := field.Pkg().Scope()
 	for _, name := range scope.Names() {
 		if s, ok := scope.Lookup(name).Type().Underlying().(*types.Struct); ok {

@@ -253,8 +253,8 @@ func TestFixes(t *testing.T) {
 	}
 }
 
-// ask puts every question about a position.
-func ask(w *editor.Workspace, files editor.Files, name string, at int) {
+// runAllQueries puts every question about a position.
+func runAllQueries(w *editor.Workspace, files editor.Files, name string, at int) {
 	w.Complete(files, name, at)
 	w.Hover(files, name, at)
 	w.Definition(files, name, at)
@@ -273,11 +273,11 @@ func TestEveryPosition(t *testing.T) {
 	}
 	for name, text := range files {
 		for at := 0; at <= len(text); at += step {
-			ask(w, files, name, at)
+			runAllQueries(w, files, name, at)
 			// The same while the rest is not yet written, and with a piece missing.
 			for _, broken := range []string{text[:at], text[:at] + text[min(len(text), at+7):]} {
 				some := editor.Apply(files, []editor.Edit{{File: name, To: len(text), Text: broken}})
-				ask(w, some, name, at)
+				runAllQueries(w, some, name, at)
 			}
 		}
 	}
@@ -288,6 +288,6 @@ func FuzzPositions(f *testing.F) {
 	f.Add(files["raft/raft.go"], at)
 	f.Add("package raft\n\nimport \"sync\"\n\nfunc f[T any](x T) { switch y := any(x).(type) { case int: } }", 60)
 	f.Fuzz(func(t *testing.T, text string, at int) {
-		ask(workspace(), editor.Files{"go.mod": "module m\n", "raft/raft.go": text}, "raft/raft.go", at)
+		runAllQueries(workspace(), editor.Files{"go.mod": "module m\n", "raft/raft.go": text}, "raft/raft.go", at)
 	})
 }

@@ -26,7 +26,7 @@ func (w *Workspace) Hover(texts Files, name string, at int) *Hover {
 	if !ok {
 		return nil
 	}
-	id, _ := leaf[*ast.Ident](x, at)
+	id, _ := findLeaf[*ast.Ident](x, at)
 	if id == nil {
 		return nil
 	}
@@ -42,7 +42,7 @@ func (p *pkg) describe(o types.Object) string {
 	text := types.ObjectString(o, p.qualify)
 	switch o := o.(type) {
 	case *types.Const:
-		return fmt.Sprintf("%s = %s", text, value(o))
+		return fmt.Sprintf("%s = %s", text, formatConstant(o))
 	case *types.TypeName:
 		if src, err := format.Source([]byte(text)); err == nil { // fields stand below one another
 			return string(src)
@@ -51,7 +51,7 @@ func (p *pkg) describe(o types.Object) string {
 	return text
 }
 
-func value(c *types.Const) string {
+func formatConstant(c *types.Const) string {
 	if c.Type().String() == "time.Duration" && c.Val().Kind() == constant.Int {
 		n, _ := constant.Int64Val(c.Val())
 		return time.Duration(n).String()
@@ -77,22 +77,22 @@ type Place struct {
 // the folder.
 func (w *Workspace) Definition(texts Files, name string, at int) *Place {
 	f := w.open(texts)
-	_, _, _, decl := f.declaration(name, at)
+	_, _, _, decl := f.resolveAt(name, at)
 	return f.place(decl)
 }
 
-// declaration returns the name at a position, and where it is declared: NoPos if there is
+// resolveAt returns the name at a position, and where it is declared: NoPos if there is
 // no name.
-func (f *folder) declaration(name string, at int) (*file, *pkg, *ast.Ident, token.Pos) {
+func (f *folder) resolveAt(name string, at int) (*file, *pkg, *ast.Ident, token.Pos) {
 	x, p, ok := f.file(name)
 	if !ok {
 		return nil, nil, nil, token.NoPos
 	}
-	id, around := leaf[*ast.Ident](x, at)
+	id, parents := findLeaf[*ast.Ident](x, at)
 	if id == nil {
 		return x, p, nil, token.NoPos
 	}
-	return x, p, id, f.declared(p, id, around)
+	return x, p, id, f.declarationPos(p, id, parents)
 }
 
 // place returns the line of a position in the student's files, or nil.
@@ -104,27 +104,27 @@ func (f *folder) place(pos token.Pos) *Place {
 	return &Place{tok.Name(), tok.PositionFor(pos, false).Line}
 }
 
-// declared returns where a name is declared, or NoPos if that is not in the folder or the
+// declarationPos returns where a name is declared, or NoPos if that is not in the folder or the
 // stubs. The place identifies what the name means. In a type switch, each case has another
 // object for the same variable.
-func (f *folder) declared(p *pkg, id *ast.Ident, around []ast.Node) token.Pos {
+func (f *folder) declarationPos(p *pkg, id *ast.Ident, parents []ast.Node) token.Pos {
 	if o := p.info.ObjectOf(id); o != nil {
-		if f.source(o.Pkg()) == nil {
+		if f.findPackage(o.Pkg()) == nil {
 			return token.NoPos
 		}
 		return o.Pos()
 	}
-	if _, isSwitch := p.info.Defs[id]; isSwitch && len(around) > 0 {
-		if _, ok := around[0].(*ast.AssignStmt); ok {
+	if _, isSwitch := p.info.Defs[id]; isSwitch && len(parents) > 0 {
+		if _, ok := parents[0].(*ast.AssignStmt); ok {
 			return id.Pos()
 		}
 	}
 	return token.NoPos
 }
 
-// source returns a package of the folder or the stubs, or nil if it is the library's.
-func (f *folder) source(t *types.Package) *pkg {
-	for _, p := range f.done {
+// findPackage returns a package of the folder or the stubs, or nil if it is the library's.
+func (f *folder) findPackage(t *types.Package) *pkg {
+	for _, p := range f.loaded {
 		if p != nil && p.types == t {
 			return p
 		}
@@ -132,28 +132,28 @@ func (f *folder) source(t *types.Package) *pkg {
 	return nil
 }
 
-// leaf returns the identifier or literal that touches a position, and the nodes around it
+// findLeaf returns the identifier or literal that touches a position, and the nodes around it
 // from the inside out.
-func leaf[T interface {
+func findLeaf[T interface {
 	comparable
 	ast.Node
 }](x *file, at int) (T, []ast.Node) {
 	var found T
-	var around, stack []ast.Node
+	var parents, stack []ast.Node
 	pos := x.pos(at)
 	ast.Inspect(x.ast, func(n ast.Node) bool {
 		if n == nil {
 			stack = stack[:len(stack)-1]
 			return true
 		}
-		if t, ok := n.(T); ok && t.Pos() <= pos && pos <= t.End() && around == nil {
-			found, around = t, slices.Clone(stack)
-			slices.Reverse(around)
+		if t, ok := n.(T); ok && t.Pos() <= pos && pos <= t.End() && parents == nil {
+			found, parents = t, slices.Clone(stack)
+			slices.Reverse(parents)
 		}
 		stack = append(stack, n)
 		return true
 	})
-	return found, around
+	return found, parents
 }
 
 // isName reports whether s can be the name of something.

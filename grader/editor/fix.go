@@ -22,7 +22,7 @@ type Fix struct {
 func (w *Workspace) Fixes(texts Files) []Fix {
 	f := w.open(texts)
 	fixes := []Fix{}
-	for _, p := range f.all() {
+	for _, p := range f.loadAll() {
 		for _, e := range p.errors {
 			at := f.fset.PositionFor(e.Pos, false)
 			x := f.parsed[at.Filename]
@@ -53,17 +53,17 @@ func (w *Workspace) Fixes(texts Files) []Fix {
 // missingImports returns the packages that have a member x.Member, where x is the undefined
 // name at pos.
 func (f *folder) missingImports(x *file, pos token.Pos) []string {
-	id, around := leaf[*ast.Ident](x, x.offset(pos))
+	id, parents := findLeaf[*ast.Ident](x, x.offset(pos))
 	if id == nil {
 		return nil
 	}
-	sel, ok := around[0].(*ast.SelectorExpr)
+	sel, ok := parents[0].(*ast.SelectorExpr)
 	if !ok || sel.X != id {
 		return nil
 	}
 	var found []string
 	for _, imp := range f.packagesNamed(id.Name) {
-		p := f.imported(imp, path.Dir(x.name))
+		p := f.importPackage(imp, path.Dir(x.name))
 		if p != nil && sel.Sel.IsExported() && p.Scope().Lookup(sel.Sel.Name) != nil {
 			found = append(found, imp)
 		}
@@ -79,19 +79,19 @@ func (x *file) removeImport(pos token.Pos) (Edit, bool) {
 			continue
 		}
 		if len(g.Specs) == 1 {
-			return x.lines(g), true
+			return x.removeNode(g), true
 		}
 		for _, s := range g.Specs {
 			if s.Pos() <= pos && pos <= s.End() {
-				return x.lines(s), true
+				return x.removeNode(s), true
 			}
 		}
 	}
 	return Edit{}, false
 }
 
-// lines removes a node. If nothing else is on its lines, they go too.
-func (x *file) lines(n ast.Node) Edit {
+// removeNode removes a node. If nothing else is on its lines, they go too.
+func (x *file) removeNode(n ast.Node) Edit {
 	from := x.offset(n.Pos())
 	to := x.offset(n.End())
 	start := strings.LastIndexByte(x.text[:from], '\n') + 1
@@ -108,28 +108,28 @@ func (x *file) lines(n ast.Node) Edit {
 // removeVariable removes a variable that is declared and never used. What is computed for
 // it stays if it may do something.
 func (f *folder) removeVariable(x *file, pos token.Pos) (Edit, bool) {
-	id, around := leaf[*ast.Ident](x, x.offset(pos))
-	if id == nil || len(f.uses(pos)) != 1 { // else it is assigned somewhere
+	id, parents := findLeaf[*ast.Ident](x, x.offset(pos))
+	if id == nil || len(f.findUses(pos)) != 1 { // else it is assigned somewhere
 		return Edit{}, false
 	}
 	blank := x.edit(id.Pos(), id.End(), "_")
-	switch n := around[0].(type) {
+	switch n := parents[0].(type) {
 	case *ast.AssignStmt:
-		if _, ok := around[1].(*ast.TypeSwitchStmt); ok { // switch x := v.(type)
+		if _, ok := parents[1].(*ast.TypeSwitchStmt); ok { // switch x := v.(type)
 			return x.edit(id.Pos(), n.Rhs[0].Pos(), ""), true
 		}
 		if len(n.Lhs) == 1 {
-			if _, inBlock := around[1].(*ast.BlockStmt); inBlock && isPure(n.Rhs[0]) {
-				return x.lines(n), true
+			if _, inBlock := parents[1].(*ast.BlockStmt); inBlock && isPure(n.Rhs[0]) {
+				return x.removeNode(n), true
 			}
 			return x.edit(id.Pos(), n.TokPos+token.Pos(len(":=")), "_ ="), true
 		}
-		others := false
+		declaresOthers := false
 		for _, l := range n.Lhs {
 			other, ok := l.(*ast.Ident)
-			others = others || (ok && other != id && other.Name != "_" && f.isNew(x, other))
+			declaresOthers = declaresOthers || (ok && other != id && other.Name != "_" && f.isDefinition(x, other))
 		}
-		if !others { // := needs a new name
+		if !declaresOthers { // := needs a new name
 			text := x.text[x.offset(id.End()):x.offset(n.TokPos)]
 			return x.edit(id.Pos(), n.TokPos+token.Pos(len(":=")), "_"+text+"="), true
 		}
@@ -143,17 +143,17 @@ func (f *folder) removeVariable(x *file, pos token.Pos) (Edit, bool) {
 		}
 		return blank, true
 	case *ast.ValueSpec:
-		decl, ok := around[1].(*ast.GenDecl)
+		decl, ok := parents[1].(*ast.GenDecl)
 		if ok && len(n.Names) == 1 && len(decl.Specs) == 1 && (len(n.Values) == 0 || isPure(n.Values[0])) {
-			return x.lines(decl), true
+			return x.removeNode(decl), true
 		}
 		return blank, true
 	}
 	return Edit{}, false
 }
 
-// isNew reports whether a name is declared where it stands.
-func (f *folder) isNew(x *file, id *ast.Ident) bool {
+// isDefinition reports whether a name is declared where it stands.
+func (f *folder) isDefinition(x *file, id *ast.Ident) bool {
 	p := f.load(path.Dir(x.name))
 	return p.info.Defs[id] != nil
 }

@@ -20,7 +20,7 @@ func (w *Workspace) Rename(texts Files, name string, at int, to string) (edits [
 			"%q 不能用作名字。请使用字母、数字和 _，不要用 Go 的关键字。", to)
 	}
 	f := w.open(texts)
-	x, p, id, decl := f.declaration(name, at)
+	x, p, id, decl := f.resolveAt(name, at)
 	if f.place(decl) == nil {
 		return nil, i18n.New(
 			"Only names that are declared in your folder can be changed.",
@@ -30,12 +30,12 @@ func (w *Workspace) Rename(texts Files, name string, at int, to string) (edits [
 		return nil, i18n.New("To change a package's name, edit its import.", "要改变包的名字，请编辑它的 import。")
 	}
 	old, start := id.Name, x.offset(id.Pos())
-	uses := f.uses(decl)
+	uses := f.findUses(decl)
 	edits = slices.Clone(uses)
 	if m, ok := p.info.ObjectOf(id).(*types.Func); ok && m.Signature().Recv() != nil {
 		// labrpc calls methods by their names.
-		method := named(m.Signature().Recv().Type()) + "."
-		edits = append(edits, f.literals(strconv.Quote(method+old), strconv.Quote(method+to))...)
+		method := baseTypeName(m.Signature().Recv().Type()) + "."
+		edits = append(edits, f.replaceLiterals(strconv.Quote(method+old), strconv.Quote(method+to))...)
 	}
 	for i := range uses {
 		edits[i].Text = to
@@ -55,7 +55,7 @@ func (w *Workspace) Rename(texts Files, name string, at int, to string) (edits [
 			start += len(e.Text) - (e.To - e.From)
 		}
 	}
-	if _, _, _, decl := changed.declaration(name, start); len(changed.uses(decl)) != len(uses) {
+	if _, _, _, decl := changed.resolveAt(name, start); len(changed.findUses(decl)) != len(uses) {
 		return nil, i18n.Sprintf(
 			"%s can't be called %s: some of its uses would mean another %[2]s.",
 			"%s 不能改名为 %s：有些地方会指向另一个 %[2]s。", old, to)
@@ -74,21 +74,21 @@ func Apply(texts Files, edits []Edit) Files {
 	return texts
 }
 
-// uses returns an edit for each name that means what is declared at a position.
-func (f *folder) uses(decl token.Pos) []Edit {
+// findUses returns an edit for each name that means what is declared at a position.
+func (f *folder) findUses(decl token.Pos) []Edit {
 	var uses []Edit
-	for _, p := range f.all() {
+	for _, p := range f.loadAll() {
 		for _, x := range p.files {
-			var around []ast.Node
+			var parents []ast.Node
 			ast.Inspect(x.ast, func(n ast.Node) bool {
 				if n == nil {
-					around = around[1:]
+					parents = parents[1:]
 					return true
 				}
-				if id, ok := n.(*ast.Ident); ok && decl.IsValid() && f.declared(p, id, around) == decl {
+				if id, ok := n.(*ast.Ident); ok && decl.IsValid() && f.declarationPos(p, id, parents) == decl {
 					uses = append(uses, x.edit(id.Pos(), id.End(), ""))
 				}
-				around = append([]ast.Node{n}, around...)
+				parents = append([]ast.Node{n}, parents...)
 				return true
 			})
 		}
@@ -96,10 +96,10 @@ func (f *folder) uses(decl token.Pos) []Edit {
 	return uses
 }
 
-// literals returns the edits that replace a literal.
-func (f *folder) literals(old, new string) []Edit {
+// replaceLiterals returns the edits that replace a literal.
+func (f *folder) replaceLiterals(old, new string) []Edit {
 	var edits []Edit
-	for _, p := range f.all() {
+	for _, p := range f.loadAll() {
 		for _, x := range p.files {
 			ast.Inspect(x.ast, func(n ast.Node) bool {
 				if lit, ok := n.(*ast.BasicLit); ok && lit.Value == old {
@@ -114,7 +114,7 @@ func (f *folder) literals(old, new string) []Edit {
 
 func (f *folder) errors() []string {
 	var all []string
-	for _, p := range f.all() {
+	for _, p := range f.loadAll() {
 		for _, e := range p.errors {
 			all = append(all, e.Msg)
 		}

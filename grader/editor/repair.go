@@ -33,7 +33,7 @@ func repairDeclaration(lines []string) {
 		bestCount := count
 		bestLine := 0
 		for _, i := range []int{line, line - 1} {
-			if i < 1 || i >= len(lines) || strings.Contains(lines[i], hole) {
+			if i < 1 || i >= len(lines) || strings.Contains(lines[i], cursorMarker) {
 				continue
 			}
 			old := lines[i]
@@ -52,7 +52,7 @@ func repairDeclaration(lines []string) {
 		count = bestCount
 		line = bestLine
 	}
-	if count > 0 && !strings.Contains(strings.Join(lines, ""), hole) {
+	if count > 0 && !strings.Contains(strings.Join(lines, ""), cursorMarker) {
 		for i := range lines {
 			lines[i] = blank(lines[i])
 		}

@@ -71,9 +71,9 @@ type pkg struct {
 // folder is a Workspace with the files of one question. Stubs are below "/".
 type folder struct {
 	*Workspace
-	texts Files
-	dirs  map[string][]string // names of Go files
-	done  map[string]*pkg     // nil: its types are being checked
+	texts  Files
+	dirs   map[string][]string // names of Go files
+	loaded map[string]*pkg     // nil: its types are being checked
 }
 
 func (w *Workspace) open(texts Files) *folder {
@@ -82,7 +82,7 @@ func (w *Workspace) open(texts Files) *folder {
 		w.parsed = make(map[string]*file)
 		w.packages = make(map[string]*pkg)
 	}
-	f := &folder{Workspace: w, texts: maps.Clone(texts), dirs: make(map[string][]string), done: make(map[string]*pkg)}
+	f := &folder{Workspace: w, texts: maps.Clone(texts), dirs: make(map[string][]string), loaded: make(map[string]*pkg)}
 	for name, text := range w.Stubs {
 		f.texts["/"+name] = text
 	}
@@ -107,8 +107,8 @@ func (f *folder) file(name string) (*file, *pkg, bool) {
 	return p.files[i], p, true
 }
 
-// all returns the packages of the student's folder.
-func (f *folder) all() []*pkg {
+// loadAll returns the packages of the student's folder.
+func (f *folder) loadAll() []*pkg {
 	var all []*pkg
 	for _, dir := range slices.Sorted(maps.Keys(f.dirs)) {
 		if dir[0] != '/' {
@@ -145,13 +145,13 @@ func parse(fset *token.FileSet, name, text string) (*file, error) {
 
 // load checks the types of the package in a folder, unless nothing has changed.
 func (f *folder) load(dir string) *pkg {
-	if p, ok := f.done[dir]; ok {
+	if p, ok := f.loaded[dir]; ok {
 		return p
 	}
-	f.done[dir] = nil
+	f.loaded[dir] = nil
 	p := &pkg{deps: make(map[string]*types.Package)}
 	names := f.dirs[dir]
-	slices.SortStableFunc(names, func(a, b string) int { return isTest(a) - isTest(b) })
+	slices.SortStableFunc(names, func(a, b string) int { return testFileRank(a) - testFileRank(b) })
 	for _, name := range names {
 		// Tests in a package of their own are left out.
 		x := f.parse(name)
@@ -162,7 +162,7 @@ func (f *folder) load(dir string) *pkg {
 	for _, x := range p.files {
 		for _, spec := range x.ast.Imports {
 			if imp, err := strconv.Unquote(spec.Path.Value); err == nil && p.deps[imp] == nil {
-				p.deps[imp] = f.imported(imp, dir)
+				p.deps[imp] = f.importPackage(imp, dir)
 			}
 		}
 	}
@@ -172,7 +172,7 @@ func (f *folder) load(dir string) *pkg {
 		p.check(f.fset, f.importPath(dir))
 		f.packages[dir] = p
 	}
-	f.done[dir] = p
+	f.loaded[dir] = p
 	return p
 }
 
@@ -205,19 +205,19 @@ func (p *pkg) Import(imp string) (*types.Package, error) {
 	return nil, errors.New("package not found")
 }
 
-func isTest(name string) int {
+func testFileRank(name string) int {
 	if strings.HasSuffix(name, "_test.go") {
 		return 1
 	}
 	return 0
 }
 
-// imported returns the package that a file in dir imports, or nil.
-func (f *folder) imported(imp, dir string) *types.Package {
+// importPackage returns the package that a file in dir imports, or nil.
+func (f *folder) importPackage(imp, dir string) *types.Package {
 	if imp == "unsafe" {
 		return types.Unsafe
 	}
-	if d := f.find(imp, dir); d != "" {
+	if d := f.findImportDir(imp, dir); d != "" {
 		if p := f.load(d); p != nil {
 			return p.types
 		}
@@ -229,18 +229,18 @@ func (f *folder) imported(imp, dir string) *types.Package {
 	return nil
 }
 
-// find returns the folder of an import that the folder or the stubs have, or "".
-func (f *folder) find(imp, dir string) string {
-	root, module := f.module(dir)
-	tries := []string{imp, "src/" + imp} // without modules
+// findImportDir returns the folder of an import that the folder or the stubs have, or "".
+func (f *folder) findImportDir(imp, dir string) string {
+	root, module := f.findModule(dir)
+	candidates := []string{imp, "src/" + imp} // without modules
 	if rest, ok := strings.CutPrefix(imp, module+"/"); ok && module != "" {
-		tries = []string{path.Join(root, rest)}
+		candidates = []string{path.Join(root, rest)}
 	} else if strings.HasPrefix(imp, ".") {
-		tries = []string{path.Join(dir, imp)}
+		candidates = []string{path.Join(dir, imp)}
 	}
 	// The course has called some packages tester1 or raft1.
-	tries = append(tries, "/"+strings.TrimRight(path.Base(imp), "0123456789"))
-	for _, d := range tries {
+	candidates = append(candidates, "/"+strings.TrimRight(path.Base(imp), "0123456789"))
+	for _, d := range candidates {
 		if len(f.dirs[d]) > 0 {
 			return d
 		}
@@ -248,8 +248,8 @@ func (f *folder) find(imp, dir string) string {
 	return ""
 }
 
-// module returns the folder of the nearest go.mod and its module path, or "".
-func (f *folder) module(dir string) (root, module string) {
+// findModule returns the folder of the nearest go.mod and its module path, or "".
+func (f *folder) findModule(dir string) (root, module string) {
 	for at := dir; ; at = path.Dir(at) {
 		for line := range strings.Lines(f.texts[path.Join(at, "go.mod")]) {
 			if name, ok := strings.CutPrefix(strings.TrimSpace(line), "module "); ok {
@@ -263,6 +263,6 @@ func (f *folder) module(dir string) (root, module string) {
 }
 
 func (f *folder) importPath(dir string) string {
-	root, module := f.module(dir)
+	root, module := f.findModule(dir)
 	return path.Join(module, strings.TrimPrefix(dir, root))
 }

@@ -25,12 +25,12 @@ func Explain(lang, name string) string {
 		return ""
 	}
 	if lang == "zh" {
-		_, rest, _ := strings.Cut("\n"+string(explanation("explain.zh.txt")), "\n== "+name+"\n")
+		_, rest, _ := strings.Cut("\n"+string(readExplanation("explain.zh.txt")), "\n== "+name+"\n")
 		text, _, _ := strings.Cut(rest, "\n== ")
 		return strings.Trim(text, "\n") + "\n"
 	}
 
-	src := explanation(name + "/doc.go")
+	src := readExplanation(name + "/doc.go")
 	f, err := parser.ParseFile(token.NewFileSet(), name, src, parser.ParseComments|parser.PackageClauseOnly)
 	if err != nil {
 		panic(err)
@@ -41,7 +41,7 @@ func Explain(lang, name string) string {
 	return strings.ReplaceAll(string(text), "\t", "    ")
 }
 
-func explanation(file string) []byte {
+func readExplanation(file string) []byte {
 	b, err := explanations.ReadFile(file)
 	if err != nil {
 		panic(err) // it is embedded

@@ -94,18 +94,18 @@ func checkPackage(t *submission.Tree, p submission.Typed) ([]Finding, error) {
 	}
 
 	var found []Finding
-	ignores := ignoreComments(p.Fset, p.Files)
+	ignores := findIgnoreComments(p.Fset, p.Files)
 	for _, act := range graph.Roots {
 		if act.Err != nil {
 			return nil, fmt.Errorf("vet: %s: %w", act.Analyzer.Name, act.Err)
 		}
 		name := act.Analyzer.Name
 		for _, d := range act.Diagnostics {
-			if isService && allowedInServices(d) {
+			if isService && isAllowedInServices(d) {
 				continue
 			}
 			at := p.Fset.PositionFor(d.Pos, false)
-			if ignores[ignore{at.Filename, at.Line, name}] || ignores[ignore{at.Filename, at.Line - 1, name}] {
+			if ignores[ignoreKey{at.Filename, at.Line, name}] || ignores[ignoreKey{at.Filename, at.Line - 1, name}] {
 				continue
 			}
 			if file, line, col, ok := t.Original(at); ok {
@@ -116,22 +116,22 @@ func checkPackage(t *submission.Tree, p submission.Typed) ([]Finding, error) {
 	return found, nil
 }
 
-// allowedInServices reports whether a finding is correct code in a service. A clerk makes one RPC
+// isAllowedInServices reports whether a finding is correct code in a service. A clerk makes one RPC
 // after another, so it can hold its lock during an RPC. A server often sends the result of an
 // operation on a channel from a map, and such channels usually are buffered.
-func allowedInServices(d analysis.Diagnostic) bool {
+func isAllowedInServices(d analysis.Diagnostic) bool {
 	return d.Category == lockacross.RPC || d.Category == lockacross.UnknownChannel
 }
 
-type ignore struct {
+type ignoreKey struct {
 	file  string
 	line  int
 	check string
 }
 
-// ignoreComments returns the lines with comments such as `// grade:ignore busyloop, timeafter`.
-func ignoreComments(fset *token.FileSet, files []*ast.File) map[ignore]bool {
-	ignores := make(map[ignore]bool)
+// findIgnoreComments returns the lines with comments such as `// grade:ignore busyloop, timeafter`.
+func findIgnoreComments(fset *token.FileSet, files []*ast.File) map[ignoreKey]bool {
+	ignores := make(map[ignoreKey]bool)
 	for _, f := range files {
 		for _, g := range f.Comments {
 			for _, c := range g.List {
@@ -141,7 +141,7 @@ func ignoreComments(fset *token.FileSet, files []*ast.File) map[ignore]bool {
 				}
 				at := fset.PositionFor(c.Pos(), false)
 				for _, name := range strings.Fields(names) {
-					ignores[ignore{at.Filename, at.Line, strings.Trim(name, ",*/")}] = true
+					ignores[ignoreKey{at.Filename, at.Line, strings.Trim(name, ",*/")}] = true
 				}
 			}
 		}

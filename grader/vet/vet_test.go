@@ -138,8 +138,8 @@ func TestPlantedBugsAreFound(t *testing.T) {
 	}
 }
 
-// edited returns the correct server with one text replaced in raft/replication.go.
-func edited(t *testing.T, old, new string) fs.FS {
+// editCorrectServer returns the correct server with one text replaced in raft/replication.go.
+func editCorrectServer(t *testing.T, old, new string) fs.FS {
 	t.Helper()
 	b := corpus.Bug{Name: "edit", Edits: []corpus.Edit{{File: "raft/replication.go", Old: old, New: new}}}
 	files, err := b.Apply(os.DirFS(correct))
@@ -154,7 +154,7 @@ func TestIgnoreCommentSuppressesOneCheck(t *testing.T) {
 	const sender = "func (rf *Raft) sender() {"
 	for comment, want := range map[string]int{"": 1, " // grade:ignore busyloop": 0, " // grade:ignore timeafter": 1} {
 		busy := "func (rf *Raft) spin() {\n\tfor !rf.killed() {" + comment + "\n\t}\n}\n\n"
-		found, err := check(t, lib, version, edited(t, sender, busy+sender))
+		found, err := check(t, lib, version, editCorrectServer(t, sender, busy+sender))
 		if err != nil || len(found) != want {
 			t.Errorf("with %q: %v, %v, want %d", comment, found, err, want)
 		}
@@ -213,7 +213,7 @@ func TestServicesHaveOtherRules(t *testing.T) {
 func TestCompileErrorIsReturned(t *testing.T) {
 	lib, version := library(t)
 	const sender = "func (rf *Raft) sender() {"
-	_, err := check(t, lib, version, edited(t, sender, sender+"\n\tundefined()"))
+	_, err := check(t, lib, version, editCorrectServer(t, sender, sender+"\n\tundefined()"))
 	e, ok := err.(*submission.Error)
 	if !ok || e.Kind != submission.Compile || !strings.Contains(err.Error(), "undefined: undefined") {
 		t.Errorf("got %v", err)

@@ -29,27 +29,27 @@ var Analyzer = &analysis.Analyzer{
 type variables map[types.Object]bool
 
 type checker struct {
-	pass  *analysis.Pass
-	calls *rpc.Calls
-	waits map[*types.Func]bool // functions that may wait
-	// assigns contains what functions assign, also in functions that they call.
-	assigns map[*types.Func]variables
-	// attempts contains the sends and receives in selects with a default case. They do not wait.
-	attempts map[token.Pos]bool
+	pass         *analysis.Pass
+	calls        *rpc.Calls
+	waitingFuncs map[*types.Func]bool // functions that may wait
+	// assignments contains what functions assign, also in functions that they call.
+	assignments map[*types.Func]variables
+	// nonBlockingOps contains the sends and receives in selects with a default case. They do not wait.
+	nonBlockingOps map[token.Pos]bool
 }
 
 func run(pass *analysis.Pass) (any, error) {
 	c := &checker{
-		pass:     pass,
-		calls:    pass.ResultOf[rpc.Analyzer].(*rpc.Calls),
-		waits:    make(map[*types.Func]bool),
-		assigns:  make(map[*types.Func]variables),
-		attempts: make(map[token.Pos]bool),
+		pass:           pass,
+		calls:          pass.ResultOf[rpc.Analyzer].(*rpc.Calls),
+		waitingFuncs:   make(map[*types.Func]bool),
+		assignments:    make(map[*types.Func]variables),
+		nonBlockingOps: make(map[token.Pos]bool),
 	}
 	for _, f := range pass.Files {
 		ast.Inspect(f, func(n ast.Node) bool {
 			if sel, ok := n.(*ast.SelectStmt); ok {
-				c.findAttempts(sel)
+				c.findNonBlockingOps(sel)
 			}
 			return true
 		})
@@ -59,7 +59,7 @@ func run(pass *analysis.Pass) (any, error) {
 
 	for _, f := range funcs {
 		rpc.InspectImmediate(f.Body, func(n ast.Node) {
-			if stmt, ok := n.(*ast.ForStmt); ok && !c.endsItself(stmt) && c.newLoop(stmt).canSpin(f.CFG) {
+			if stmt, ok := n.(*ast.ForStmt); ok && !c.canEndItself(stmt) && c.newLoop(stmt).canSpin(f.CFG) {
 				finding.Report(pass, stmt.Pos(), i18n.New(
 					"this loop can run without ever waiting: "+
 						"make every iteration sleep, or wait for a channel or a condition",
@@ -79,19 +79,19 @@ func (c *checker) summarize(funcs []*lock.Func) {
 			if f.Obj == nil {
 				continue
 			}
-			if !c.waits[f.Obj] && c.mayWait(f.Body) {
-				c.waits[f.Obj] = true
+			if !c.waitingFuncs[f.Obj] && c.mayWait(f.Body) {
+				c.waitingFuncs[f.Obj] = true
 				again = true
 			}
-			if now := c.assigned(f.Body); len(now) > len(c.assigns[f.Obj]) {
-				c.assigns[f.Obj] = now
+			if now := c.findAssigned(f.Body); len(now) > len(c.assignments[f.Obj]) {
+				c.assignments[f.Obj] = now
 				again = true
 			}
 		}
 	}
 }
 
-func (c *checker) findAttempts(sel *ast.SelectStmt) {
+func (c *checker) findNonBlockingOps(sel *ast.SelectStmt) {
 	hasDefault := false
 	for _, s := range sel.Body.List {
 		hasDefault = hasDefault || s.(*ast.CommClause).Comm == nil
@@ -107,9 +107,9 @@ func (c *checker) findAttempts(sel *ast.SelectStmt) {
 		ast.Inspect(comm, func(n ast.Node) bool {
 			switch n := n.(type) {
 			case *ast.SendStmt:
-				c.attempts[n.Arrow] = true
+				c.nonBlockingOps[n.Arrow] = true
 			case *ast.UnaryExpr:
-				c.attempts[n.OpPos] = true
+				c.nonBlockingOps[n.OpPos] = true
 			}
 			return true
 		})
@@ -122,9 +122,9 @@ func (c *checker) mayWait(n ast.Node) bool {
 	rpc.InspectImmediate(n, func(n ast.Node) {
 		switch n := n.(type) {
 		case *ast.SendStmt:
-			found = found || !c.attempts[n.Arrow]
+			found = found || !c.nonBlockingOps[n.Arrow]
 		case *ast.UnaryExpr:
-			found = found || (n.Op == token.ARROW && !c.attempts[n.OpPos])
+			found = found || (n.Op == token.ARROW && !c.nonBlockingOps[n.OpPos])
 		case *ast.RangeStmt:
 			found = found || c.isChannel(n.X)
 		case *ast.SelectStmt:
@@ -164,7 +164,7 @@ func (c *checker) callMayWait(call *ast.CallExpr) bool {
 
 	if fn.Pkg() == c.pass.Pkg {
 		recv := fn.Signature().Recv()
-		return (recv != nil && types.IsInterface(recv.Type())) || c.waits[fn]
+		return (recv != nil && types.IsInterface(recv.Type())) || c.waitingFuncs[fn]
 	}
 	if fn.Pkg() == nil {
 		return false
@@ -179,8 +179,8 @@ func (c *checker) callMayWait(call *ast.CallExpr) bool {
 	}
 }
 
-// assigned returns what n assigns, also in functions that it calls.
-func (c *checker) assigned(n ast.Node) variables {
+// findAssigned returns what n assigns, also in functions that it calls.
+func (c *checker) findAssigned(n ast.Node) variables {
 	found := make(variables)
 	rpc.InspectImmediate(n, func(n ast.Node) {
 		switch n := n.(type) {
@@ -192,7 +192,7 @@ func (c *checker) assigned(n ast.Node) variables {
 			found[c.target(n.X)] = true
 		case *ast.CallExpr:
 			if fn, ok := typeutil.Callee(c.pass.TypesInfo, n).(*types.Func); ok {
-				maps.Copy(found, c.assigns[fn])
+				maps.Copy(found, c.assignments[fn])
 			}
 		}
 	})

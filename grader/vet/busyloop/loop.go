@@ -9,9 +9,9 @@ import (
 	"github.com/raftlab/raftlab/grader/vet/rpc"
 )
 
-// endsItself reports whether the loop does something towards its own end: it changes a variable on
+// canEndItself reports whether the loop does something towards its own end: it changes a variable on
 // which leaving the loop depends, or always leaves it.
-func (c *checker) endsItself(loop *ast.ForStmt) bool {
+func (c *checker) canEndItself(loop *ast.ForStmt) bool {
 	exits, always := c.exitConditions(loop)
 	if always {
 		return true
@@ -76,13 +76,13 @@ func leavesLoop(n ast.Node, parents []ast.Node) bool {
 	case *ast.ReturnStmt:
 		return true
 	case *ast.BranchStmt:
-		return n.Tok == token.GOTO || (n.Tok == token.BREAK && (n.Label != nil || !inInnerStatement(parents)))
+		return n.Tok == token.GOTO || (n.Tok == token.BREAK && (n.Label != nil || !hasBreakTarget(parents)))
 	}
 	return false
 }
 
-// inInnerStatement reports whether a break inside parents leaves one of them instead of the loop.
-func inInnerStatement(parents []ast.Node) bool {
+// hasBreakTarget reports whether a break inside parents leaves one of them instead of the loop.
+func hasBreakTarget(parents []ast.Node) bool {
 	for _, n := range parents {
 		switch n.(type) {
 		case *ast.ForStmt, *ast.RangeStmt, *ast.SwitchStmt, *ast.TypeSwitchStmt, *ast.SelectStmt:
@@ -114,45 +114,45 @@ func (c *checker) addGuards(exits variables, parents []ast.Node) (guarded bool) 
 type loop struct {
 	*checker
 	stmt *ast.ForStmt
-	// conditions contains the variables in conditions inside the loop, except those declared in its
+	// conditionVars contains the variables in conditions inside the loop, except those declared in its
 	// body. A round that changes one makes progress, because the next round may take another path.
-	conditions variables
-	// decisions contains the conditions of ifs that may wait, if they depend on what the loop has
+	conditionVars variables
+	// waitGuards contains the conditions of ifs that may wait, if they depend on what the loop has
 	// just found out. The check assumes that the loop makes progress if such an if does not wait.
-	decisions map[ast.Node]bool
+	waitGuards map[ast.Node]bool
 }
 
 func (c *checker) newLoop(stmt *ast.ForStmt) *loop {
-	l := &loop{checker: c, stmt: stmt, conditions: make(variables), decisions: make(map[ast.Node]bool)}
-	l.findConditions()
-	l.findDecisions()
+	l := &loop{checker: c, stmt: stmt, conditionVars: make(variables), waitGuards: make(map[ast.Node]bool)}
+	l.findConditionVars()
+	l.findWaitGuards()
 	return l
 }
 
-func (l *loop) findConditions() {
-	l.addVariables(l.conditions, l.stmt.Cond)
+func (l *loop) findConditionVars() {
+	l.addVariables(l.conditionVars, l.stmt.Cond)
 	rpc.InspectImmediate(l.stmt.Body, func(n ast.Node) {
 		switch n := n.(type) {
 		case *ast.IfStmt:
-			l.addVariables(l.conditions, n.Cond)
+			l.addVariables(l.conditionVars, n.Cond)
 		case *ast.ForStmt:
-			l.addVariables(l.conditions, n.Cond)
+			l.addVariables(l.conditionVars, n.Cond)
 		case *ast.SwitchStmt:
-			l.addVariables(l.conditions, n.Tag)
+			l.addVariables(l.conditionVars, n.Tag)
 		case *ast.CaseClause:
 			for _, e := range n.List {
-				l.addVariables(l.conditions, e)
+				l.addVariables(l.conditionVars, e)
 			}
 		}
 	})
-	for v := range l.conditions {
+	for v := range l.conditionVars {
 		if l.stmt.Body.Pos() <= v.Pos() && v.Pos() <= l.stmt.Body.End() {
-			delete(l.conditions, v)
+			delete(l.conditionVars, v)
 		}
 	}
 }
 
-func (l *loop) findDecisions() {
+func (l *loop) findWaitGuards() {
 	assigned := make(variables)
 	rpc.InspectImmediate(l.stmt.Body, func(n ast.Node) {
 		if as, ok := n.(*ast.AssignStmt); ok {
@@ -171,7 +171,7 @@ func (l *loop) findDecisions() {
 		}
 		ast.Inspect(s.Cond, func(n ast.Node) bool {
 			if id, ok := n.(*ast.Ident); ok && assigned[l.pass.TypesInfo.ObjectOf(id)] {
-				l.decisions[s.Cond] = true
+				l.waitGuards[s.Cond] = true
 			}
 			return true
 		})
@@ -197,14 +197,14 @@ func (l *loop) canSpin(g *cfg.CFG) bool {
 	}
 	if head == nil { // no condition
 		head = body
-	} else if l.blockMoves(head) {
+	} else if l.blockWaitsOrProgresses(head) {
 		return false
 	}
 
 	seen := make(map[*cfg.Block]bool)
 	var reachesHead func(b *cfg.Block) bool
 	reachesHead = func(b *cfg.Block) bool {
-		if seen[b] || l.blockMoves(b) {
+		if seen[b] || l.blockWaitsOrProgresses(b) {
 			return false
 		}
 		seen[b] = true
@@ -212,7 +212,7 @@ func (l *loop) canSpin(g *cfg.CFG) bool {
 			if next == head {
 				return true
 			}
-			if !l.ignored(b, next) && reachesHead(next) {
+			if !l.skipsEdge(b, next) && reachesHead(next) {
 				return true
 			}
 		}
@@ -221,9 +221,9 @@ func (l *loop) canSpin(g *cfg.CFG) bool {
 	return reachesHead(body)
 }
 
-// ignored reports whether the path from b to next needs no search: it leaves the loop, or belongs
+// skipsEdge reports whether the path from b to next needs no search: it leaves the loop, or belongs
 // to a switch without a matching case. A switch usually has a case for each role of a server.
-func (l *loop) ignored(b, next *cfg.Block) bool {
+func (l *loop) skipsEdge(b, next *cfg.Block) bool {
 	if next.Stmt == l.stmt && next.Kind == cfg.KindForDone {
 		return true
 	}
@@ -231,28 +231,28 @@ func (l *loop) ignored(b, next *cfg.Block) bool {
 	return ok && s.Tag != nil && next.Kind == cfg.KindSwitchDone && b.Kind == cfg.KindSwitchNextCase
 }
 
-// moves reports whether n may wait or makes progress.
-func (l *loop) moves(n ast.Node) bool {
+// waitsOrProgresses reports whether n may wait or makes progress.
+func (l *loop) waitsOrProgresses(n ast.Node) bool {
 	if l.mayWait(n) {
 		return true
 	}
-	for v := range l.assigned(n) {
-		if l.conditions[v] {
+	for v := range l.findAssigned(n) {
+		if l.conditionVars[v] {
 			return true
 		}
 	}
 	return false
 }
 
-// blockMoves reports whether a block may wait or makes progress. An inner loop that does so counts,
+// blockWaitsOrProgresses reports whether a block may wait or makes progress. An inner loop that does so counts,
 // although it may have no rounds.
-func (l *loop) blockMoves(b *cfg.Block) bool {
+func (l *loop) blockWaitsOrProgresses(b *cfg.Block) bool {
 	for _, n := range b.Nodes {
-		if l.moves(n) {
+		if l.waitsOrProgresses(n) {
 			return true
 		}
 	}
-	if n := len(b.Nodes); n > 0 && l.decisions[b.Nodes[n-1]] {
+	if n := len(b.Nodes); n > 0 && l.waitGuards[b.Nodes[n-1]] {
 		return true
 	}
 	if b.Kind == cfg.KindSelectCaseBody {
@@ -260,10 +260,10 @@ func (l *loop) blockMoves(b *cfg.Block) bool {
 	}
 	switch s := b.Stmt.(type) {
 	case *ast.RangeStmt:
-		return l.isChannel(s.X) || l.moves(s.Body)
+		return l.isChannel(s.X) || l.waitsOrProgresses(s.Body)
 	case *ast.ForStmt:
 		inside := s != l.stmt && s.Pos() >= l.stmt.Pos() && s.End() <= l.stmt.End()
-		return inside && l.moves(s.Body)
+		return inside && l.waitsOrProgresses(s.Body)
 	}
 	return false
 }

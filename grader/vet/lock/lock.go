@@ -43,9 +43,9 @@ type Func struct {
 type operation int
 
 const (
-	none operation = iota
-	locks
-	unlocks
+	opNone operation = iota
+	opLock
+	opUnlock
 )
 
 // effect is what a helper method does to a lock of its receiver.
@@ -76,14 +76,14 @@ func run(pass *analysis.Pass) (any, error) {
 		})
 	}
 	for _, f := range r.Funcs {
-		r.addHandover(f)
+		r.addUnlockingHelper(f)
 	}
 
 	for _, f := range r.Funcs {
 		f.Releases = make(map[string]bool)
 		ast.Inspect(f.Body, func(n ast.Node) bool { // with function literals, which may be deferred
 			if call, ok := n.(*ast.CallExpr); ok {
-				if name, op := r.operation(call); op == unlocks {
+				if name, op := r.lockOperation(call); op == opUnlock {
 					f.Releases[name] = true
 				}
 			}
@@ -115,7 +115,7 @@ func (r *Result) addHelper(f *Func) {
 		case *ast.DeferStmt:
 			deferred = true
 		case *ast.CallExpr:
-			if name, op := r.mutexOperation(n); op != none {
+			if name, op := r.mutexOperation(n); op != opNone {
 				found = append(found, effect{op, name})
 			}
 		}
@@ -131,11 +131,11 @@ func (r *Result) addHelper(f *Func) {
 	}
 }
 
-// addHandover records f as a helper that unlocks, if it is a method that is called with a lock of
+// addUnlockingHelper records f as a helper that unlocks, if it is a method that is called with a lock of
 // its receiver held and always returns without it.
-func (r *Result) addHandover(f *Func) {
+func (r *Result) addUnlockingHelper(f *Func) {
 	recv, ok := f.receiver()
-	if !ok || r.helpers[f.Obj].op != none {
+	if !ok || r.helpers[f.Obj].op != opNone {
 		return
 	}
 	first, released := true, ""
@@ -159,7 +159,7 @@ func (r *Result) addHandover(f *Func) {
 		}
 	})
 	if released != "" {
-		r.helpers[f.Obj] = effect{unlocks, released}
+		r.helpers[f.Obj] = effect{opUnlock, released}
 	}
 }
 
@@ -168,40 +168,40 @@ func (r *Result) mutexOperation(call *ast.CallExpr) (string, operation) {
 	fn, _ := typeutil.Callee(r.info, call).(*types.Func)
 	sel, ok := ast.Unparen(call.Fun).(*ast.SelectorExpr)
 	if fn == nil || !ok || fn.Pkg() == nil {
-		return "", none
+		return "", opNone
 	}
 	if path := fn.Pkg().Path(); path != "sync" && !strings.HasSuffix(path, "/sync") {
-		return "", none
+		return "", opNone
 	}
 
 	name := types.ExprString(sel.X)
 	switch fn.Name() {
 	case "Lock":
-		return name, locks
+		return name, opLock
 	case "RLock":
-		return name + " (read)", locks
+		return name + " (read)", opLock
 	case "Unlock":
-		return name, unlocks
+		return name, opUnlock
 	case "RUnlock":
-		return name + " (read)", unlocks
+		return name + " (read)", opUnlock
 	}
-	return "", none
+	return "", opNone
 }
 
-// operation is like mutexOperation, but also knows calls of helpers.
-func (r *Result) operation(call *ast.CallExpr) (string, operation) {
-	if name, op := r.mutexOperation(call); op != none {
+// lockOperation is like mutexOperation, but also knows calls of helpers.
+func (r *Result) lockOperation(call *ast.CallExpr) (string, operation) {
+	if name, op := r.mutexOperation(call); op != opNone {
 		return name, op
 	}
 	fn, _ := typeutil.Callee(r.info, call).(*types.Func)
 	sel, ok := ast.Unparen(call.Fun).(*ast.SelectorExpr)
 	if fn == nil || !ok {
-		return "", none
+		return "", opNone
 	}
-	if e := r.helpers[fn]; e.op != none {
+	if e := r.helpers[fn]; e.op != opNone {
 		return types.ExprString(sel.X) + e.path, e.op
 	}
-	return "", none
+	return "", opNone
 }
 
 // HasMutex reports whether a struct contains a mutex. Then its fields are probably shared by

@@ -109,11 +109,11 @@ func successor(b *cfg.Block, i int) *cfg.Block {
 	}
 	first, ok := b.Nodes[len(b.Nodes)-1].(ast.Expr)
 	second, alsoExpr := next.Nodes[0].(ast.Expr)
-	if !ok || !alsoExpr || !repeatable(first) {
+	if !ok || !alsoExpr || !isRepeatable(first) {
 		return next
 	}
-	first, firstPositive := withoutNot(first)
-	second, secondPositive := withoutNot(second)
+	first, firstPositive := stripNegations(first)
+	second, secondPositive := stripNegations(second)
 	if types.ExprString(first) != types.ExprString(second) {
 		return next
 	}
@@ -125,8 +125,8 @@ func successor(b *cfg.Block, i int) *cfg.Block {
 	return next.Succs[1]
 }
 
-// withoutNot removes the negations from a condition. positive is false if their number is odd.
-func withoutNot(e ast.Expr) (_ ast.Expr, positive bool) {
+// stripNegations removes the negations from a condition. positive is false if their number is odd.
+func stripNegations(e ast.Expr) (_ ast.Expr, positive bool) {
 	positive = true
 	for {
 		e = ast.Unparen(e)
@@ -138,9 +138,9 @@ func withoutNot(e ast.Expr) (_ ast.Expr, positive bool) {
 	}
 }
 
-// repeatable reports whether a condition gives the same result when it is evaluated again
+// isRepeatable reports whether a condition gives the same result when it is evaluated again
 // immediately. Calls and receives may not.
-func repeatable(e ast.Expr) bool {
+func isRepeatable(e ast.Expr) bool {
 	ok := true
 	ast.Inspect(e, func(n ast.Node) bool {
 		switch n := n.(type) {
@@ -194,7 +194,7 @@ func (r *Result) walkBlock(b *cfg.Block, s *State, visit func(ast.Node, *State))
 func (r *Result) walkDefer(d *ast.DeferStmt, s *State) {
 	ast.Inspect(d.Call, func(n ast.Node) bool {
 		if call, ok := n.(*ast.CallExpr); ok {
-			if name, op := r.operation(call); op == unlocks {
+			if name, op := r.lockOperation(call); op == opUnlock {
 				s.Deferred[name] = true
 			}
 		}
@@ -203,14 +203,14 @@ func (r *Result) walkDefer(d *ast.DeferStmt, s *State) {
 }
 
 func (r *Result) applyCall(call *ast.CallExpr, s *State) {
-	switch name, op := r.operation(call); op {
-	case locks:
+	switch name, op := r.lockOperation(call); op {
+	case opLock:
 		s.Must[name], s.May[name] = call.Pos(), call.Pos()
 		if s.Released[name] {
 			delete(s.Released, name)
 			s.Reacquired[name] = true
 		}
-	case unlocks:
+	case opUnlock:
 		if _, ok := s.May[name]; !ok || s.Reacquired[name] {
 			s.Released[name] = true
 		}

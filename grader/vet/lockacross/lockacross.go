@@ -36,29 +36,29 @@ type checker struct {
 	pass  *analysis.Pass
 	locks *lock.Result
 	calls *rpc.Calls
-	// waits contains the functions that wait for an RPC without releasing their caller's lock.
-	waits map[*types.Func]bool
+	// waitingFuncs contains the functions that wait for an RPC without releasing their caller's lock.
+	waitingFuncs map[*types.Func]bool
 
 	buffered, unbuffered map[types.Object]bool // channels
-	canSkip              map[ast.Stmt]bool     // sends in a select with another case
+	optionalSends        map[ast.Stmt]bool     // sends in a select with another case
 }
 
 func run(pass *analysis.Pass) (any, error) {
 	c := &checker{
-		pass:    pass,
-		locks:   pass.ResultOf[lock.Analyzer].(*lock.Result),
-		calls:   pass.ResultOf[rpc.Analyzer].(*rpc.Calls),
-		waits:   make(map[*types.Func]bool),
-		canSkip: make(map[ast.Stmt]bool),
+		pass:          pass,
+		locks:         pass.ResultOf[lock.Analyzer].(*lock.Result),
+		calls:         pass.ResultOf[rpc.Analyzer].(*rpc.Calls),
+		waitingFuncs:  make(map[*types.Func]bool),
+		optionalSends: make(map[ast.Stmt]bool),
 	}
 	c.buffered, c.unbuffered = findChannels(pass)
 	c.findBufferedParameters()
-	c.findWaits()
+	c.findWaitingFuncs()
 	for _, f := range pass.Files {
 		ast.Inspect(f, func(n ast.Node) bool {
 			if sel, ok := n.(*ast.SelectStmt); ok && len(sel.Body.List) > 1 {
 				for _, clause := range sel.Body.List {
-					c.canSkip[clause.(*ast.CommClause).Comm] = true
+					c.optionalSends[clause.(*ast.CommClause).Comm] = true
 				}
 			}
 			return true
@@ -67,7 +67,7 @@ func run(pass *analysis.Pass) (any, error) {
 
 	for _, f := range c.locks.Funcs {
 		c.locks.Walk(f, func(n ast.Node, s *lock.State) {
-			held := lockNames(s.Must)
+			held := formatLocks(s.Must)
 			if held == "" {
 				return
 			}
@@ -87,21 +87,21 @@ func (c *checker) callee(call *ast.CallExpr) *types.Func {
 	return fn
 }
 
-func (c *checker) findWaits() {
+func (c *checker) findWaitingFuncs() {
 	for again := true; again; {
 		again = false
 		for _, f := range c.locks.Funcs {
-			if f.Obj == nil || c.waits[f.Obj] {
+			if f.Obj == nil || c.waitingFuncs[f.Obj] {
 				continue
 			}
 			c.locks.Walk(f, func(n ast.Node, s *lock.State) {
 				call, ok := n.(*ast.CallExpr)
-				if !ok || c.waits[f.Obj] || len(s.Released) > 0 {
+				if !ok || c.waitingFuncs[f.Obj] || len(s.Released) > 0 {
 					return
 				}
 				fn := c.callee(call)
-				if _, isRPC := c.calls.Sites[call]; (isRPC && !c.calls.Wrappers[fn]) || c.waits[fn] {
-					c.waits[f.Obj] = true
+				if _, isRPC := c.calls.Sites[call]; (isRPC && !c.calls.Wrappers[fn]) || c.waitingFuncs[fn] {
+					c.waitingFuncs[f.Obj] = true
 					again = true
 				}
 			})
@@ -111,11 +111,11 @@ func (c *checker) findWaits() {
 
 func (c *checker) checkCall(call *ast.CallExpr, held string) {
 	fn := c.callee(call)
-	if site, ok := c.calls.Sites[call]; ok && (site.Direct || c.waits[fn]) {
+	if site, ok := c.calls.Sites[call]; ok && (site.Direct || c.waitingFuncs[fn]) {
 		c.report(call, RPC, i18n.Sprintf(
 			"%s is held while waiting for an RPC reply: unlock it before the call",
 			"等待 RPC 回复时持有 %s：请在调用之前解锁", held))
-	} else if c.waits[fn] {
+	} else if c.waitingFuncs[fn] {
 		c.report(call, RPC, i18n.Sprintf(
 			"%s is held while %s waits for an RPC reply: unlock it before the call, or start a goroutine",
 			"%[2]s 等待 RPC 回复时持有 %[1]s：请在调用之前解锁，或另起 goroutine", held, fn.Name()))
@@ -123,8 +123,8 @@ func (c *checker) checkCall(call *ast.CallExpr, held string) {
 }
 
 func (c *checker) checkSend(send *ast.SendStmt, held string) {
-	ch := channel(c.pass.TypesInfo, send.Chan)
-	if c.canSkip[send] || c.buffered[ch] {
+	ch := channelVariable(c.pass.TypesInfo, send.Chan)
+	if c.optionalSends[send] || c.buffered[ch] {
 		return
 	}
 	category := ""
@@ -142,7 +142,7 @@ func (c *checker) report(n ast.Node, category string, message i18n.Text) {
 	c.pass.Report(d)
 }
 
-func lockNames(l lock.Locks) string {
+func formatLocks(l lock.Locks) string {
 	var names []string
 	for name := range l {
 		// Often, only the goroutines that wait for a condition use the lock cond.L.
@@ -154,15 +154,15 @@ func lockNames(l lock.Locks) string {
 	return strings.Join(names, ", ")
 }
 
-// channel returns the variable or field that contains the channel e, or nil.
-func channel(info *types.Info, e ast.Expr) types.Object {
+// channelVariable returns the variable or field that contains the channel e, or nil.
+func channelVariable(info *types.Info, e ast.Expr) types.Object {
 	switch e := ast.Unparen(e).(type) {
 	case *ast.Ident:
 		return info.ObjectOf(e)
 	case *ast.SelectorExpr:
 		return info.ObjectOf(e.Sel)
 	case *ast.IndexExpr:
-		return channel(info, e.X)
+		return channelVariable(info, e.X)
 	}
 	return nil
 }
@@ -176,7 +176,7 @@ func findChannels(pass *analysis.Pass) (buffered, unbuffered map[types.Object]bo
 		if to == nil {
 			return
 		}
-		if isChan, hasBuffer := madeChannel(pass.TypesInfo, value); hasBuffer {
+		if isChan, hasBuffer := classifyMake(pass.TypesInfo, value); hasBuffer {
 			buffered[to] = true
 		} else if isChan {
 			unbuffered[to] = true
@@ -189,7 +189,7 @@ func findChannels(pass *analysis.Pass) (buffered, unbuffered map[types.Object]bo
 			case *ast.AssignStmt:
 				if len(n.Lhs) == len(n.Rhs) {
 					for i := range n.Lhs {
-						assign(channel(pass.TypesInfo, n.Lhs[i]), n.Rhs[i])
+						assign(channelVariable(pass.TypesInfo, n.Lhs[i]), n.Rhs[i])
 					}
 				}
 			case *ast.ValueSpec:
@@ -232,7 +232,7 @@ func (c *checker) findBufferedParameters() {
 			}
 			params := c.callee(call).Signature().Params()
 			for i, arg := range call.Args[:min(len(call.Args), params.Len())] {
-				if from := channel(info, arg); from != params.At(i) && !info.Types[arg].IsNil() {
+				if from := channelVariable(info, arg); from != params.At(i) && !info.Types[arg].IsNil() {
 					arguments[params.At(i)] = append(arguments[params.At(i)], from)
 				}
 			}
@@ -250,9 +250,9 @@ func (c *checker) findBufferedParameters() {
 	}
 }
 
-// madeChannel reports whether e is a call of make for a channel. A buffer whose size is not a
+// classifyMake reports whether e is a call of make for a channel. A buffer whose size is not a
 // constant counts as one.
-func madeChannel(info *types.Info, e ast.Expr) (isChan, hasBuffer bool) {
+func classifyMake(info *types.Info, e ast.Expr) (isChan, hasBuffer bool) {
 	call, ok := ast.Unparen(e).(*ast.CallExpr)
 	if !ok {
 		return false, false

@@ -26,7 +26,7 @@ func run(pass *analysis.Pass) (any, error) {
 	for _, f := range locks.Funcs {
 		locks.Walk(f, func(n ast.Node, s *lock.State) {
 			ret, ok := n.(*ast.ReturnStmt)
-			if !ok || afterKill(f.Body, ret) {
+			if !ok || isAfterKill(f.Body, ret) {
 				return
 			}
 			var held []string
@@ -49,9 +49,9 @@ func run(pass *analysis.Pass) (any, error) {
 
 var killedName = regexp.MustCompile(`(?i)kill|dead|stopped|shutdown|closed`)
 
-// afterKill reports whether a return is only reached after the server was killed. Then nobody
+// isAfterKill reports whether a return is only reached after the server was killed. Then nobody
 // needs its lock any more.
-func afterKill(body *ast.BlockStmt, ret *ast.ReturnStmt) bool {
+func isAfterKill(body *ast.BlockStmt, ret *ast.ReturnStmt) bool {
 	// The end of a function counts as a return. It may follow a loop such as for !rf.killed().
 	if n := len(body.List); n > 0 && ret.Pos() >= body.List[n-1].End() {
 		loop, ok := body.List[n-1].(*ast.ForStmt)

@@ -62,7 +62,7 @@ func check(pass *analysis.Pass, call *ast.CallExpr, site rpc.Site, parents []ast
 			continue
 		case *ast.ForStmt:
 			body = n.Body
-			if !async && untilAnswered(pass.TypesInfo, n, call) {
+			if !async && retriesUntilSuccess(pass.TypesInfo, n, call) {
 				return
 			}
 		case *ast.RangeStmt:
@@ -117,9 +117,9 @@ func isAssigned(info *types.Info, body *ast.BlockStmt, v *types.Var) bool {
 	return found
 }
 
-// untilAnswered reports whether a loop ends with the first call that succeeds. A call that fails writes
+// retriesUntilSuccess reports whether a loop ends with the first call that succeeds. A call that fails writes
 // nothing into its reply.
-func untilAnswered(info *types.Info, loop *ast.ForStmt, call *ast.CallExpr) bool {
+func retriesUntilSuccess(info *types.Info, loop *ast.ForStmt, call *ast.CallExpr) bool {
 	var ok types.Object // what the call returns
 	succeeded := func(e ast.Expr) bool {
 		id, isIdent := ast.Unparen(e).(*ast.Ident)

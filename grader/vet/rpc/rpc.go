@@ -105,7 +105,7 @@ func (c *Calls) findWrappers(pass *analysis.Pass, functions []function) {
 		again = false
 		for _, f := range functions {
 			if !c.Wrappers[f.obj] {
-				if indexes, ok := c.passedParams(pass, f.decl); ok {
+				if indexes, ok := c.findForwardedParams(pass, f.decl); ok {
 					c.Wrappers[f.obj] = true
 					params[f.obj] = indexes
 					again = true
@@ -127,9 +127,9 @@ func (c *Calls) findWrappers(pass *analysis.Pass, functions []function) {
 	}
 }
 
-// passedParams returns the indexes of the parameters that fd passes on as the arguments and the
+// findForwardedParams returns the indexes of the parameters that fd passes on as the arguments and the
 // reply of an RPC.
-func (c *Calls) passedParams(pass *analysis.Pass, fd *ast.FuncDecl) (indexes [2]int, ok bool) {
+func (c *Calls) findForwardedParams(pass *analysis.Pass, fd *ast.FuncDecl) (indexes [2]int, ok bool) {
 	params := make(map[types.Object]int)
 	n := 0
 	for _, f := range fd.Type.Params.List {

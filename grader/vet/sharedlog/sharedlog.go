@@ -22,19 +22,19 @@ var Analyzer = &analysis.Analyzer{
 }
 
 type checker struct {
-	pass *analysis.Pass
-	sent map[*types.Struct]bool // structs that are arguments or replies of RPCs
+	pass         *analysis.Pass
+	messageTypes map[*types.Struct]bool // structs that are arguments or replies of RPCs
 	// aliases maps local variables to the part of the server's state that they contain.
 	aliases map[types.Object]ast.Expr
 }
 
 func run(pass *analysis.Pass) (any, error) {
 	calls := pass.ResultOf[rpc.Analyzer].(*rpc.Calls)
-	sent := make(map[*types.Struct]bool)
+	messageTypes := make(map[*types.Struct]bool)
 	for _, s := range calls.Sites {
 		for _, e := range []ast.Expr{s.Args, s.Reply} {
 			if t := rpc.Struct(pass.TypesInfo, e); t != nil {
-				sent[t] = true
+				messageTypes[t] = true
 			}
 		}
 	}
@@ -42,7 +42,7 @@ func run(pass *analysis.Pass) (any, error) {
 	for _, f := range pass.Files {
 		for _, d := range f.Decls {
 			if fd, ok := d.(*ast.FuncDecl); ok && fd.Body != nil {
-				c := &checker{pass: pass, sent: sent, aliases: make(map[types.Object]ast.Expr)}
+				c := &checker{pass: pass, messageTypes: messageTypes, aliases: make(map[types.Object]ast.Expr)}
 				c.findAliases(fd.Body)
 				c.checkMessages(fd.Body)
 			}
@@ -63,7 +63,7 @@ func (c *checker) findAliases(body *ast.BlockStmt) {
 			if id, ok := l.(*ast.Ident); ok {
 				o := c.pass.TypesInfo.ObjectOf(id)
 				assignments[o]++
-				if part := c.serverState(as.Rhs[i]); part != nil {
+				if part := c.findSharedSlice(as.Rhs[i]); part != nil {
 					c.aliases[o] = part
 				}
 			}
@@ -77,9 +77,9 @@ func (c *checker) findAliases(body *ast.BlockStmt) {
 	}
 }
 
-// serverState returns the slice field of the server with which e shares memory, as the code
+// findSharedSlice returns the slice field of the server with which e shares memory, as the code
 // writes it, or nil.
-func (c *checker) serverState(e ast.Expr) ast.Expr {
+func (c *checker) findSharedSlice(e ast.Expr) ast.Expr {
 	e = ast.Unparen(e)
 	if id, ok := e.(*ast.Ident); ok {
 		return c.aliases[c.pass.TypesInfo.ObjectOf(id)]
@@ -110,7 +110,7 @@ func (c *checker) serverState(e ast.Expr) ast.Expr {
 
 	// Without a mutex, the struct is not shared by goroutines.
 	owner := rpc.Struct(c.pass.TypesInfo, sel.X)
-	if owner == nil || c.sent[owner] || !lock.HasMutex(owner) {
+	if owner == nil || c.messageTypes[owner] || !lock.HasMutex(owner) {
 		return nil
 	}
 	return e
@@ -126,14 +126,14 @@ func (c *checker) checkMessages(body *ast.BlockStmt) {
 			}
 			for i, l := range n.Lhs {
 				if sel, ok := ast.Unparen(l).(*ast.SelectorExpr); ok {
-					if t := rpc.Struct(c.pass.TypesInfo, sel.X); t != nil && c.sent[t] {
+					if t := rpc.Struct(c.pass.TypesInfo, sel.X); t != nil && c.messageTypes[t] {
 						c.checkField(n.Rhs[i], sel.Sel.Name)
 					}
 				}
 			}
 		case *ast.CompositeLit:
 			t := rpc.Struct(c.pass.TypesInfo, n)
-			if t == nil || !c.sent[t] {
+			if t == nil || !c.messageTypes[t] {
 				return true
 			}
 			for i, e := range n.Elts {
@@ -151,7 +151,7 @@ func (c *checker) checkMessages(body *ast.BlockStmt) {
 }
 
 func (c *checker) checkField(value ast.Expr, field string) {
-	if part := c.serverState(value); part != nil {
+	if part := c.findSharedSlice(value); part != nil {
 		finding.Report(c.pass, value.Pos(), i18n.Sprintf(
 			"%s shares memory with %s, which may change while the message is encoded: copy it",
 			"%s 与 %s 共用内存，编码消息时后者可能变化：请复制一份", field, types.ExprString(part)))

@@ -31,7 +31,7 @@ func (c *checker) comparesTerms(body ast.Node, reply types.Object, depth int) bo
 }
 
 func (c *checker) passesReply(call *ast.CallExpr, reply types.Object) bool {
-	return reply != nil && slices.ContainsFunc(call.Args, func(a ast.Expr) bool { return c.variable(a) == reply })
+	return reply != nil && slices.ContainsFunc(call.Args, func(a ast.Expr) bool { return c.rootVariable(a) == reply })
 }
 
 // isTermComparison reports whether b compares two terms. A comparison with the reply's term does not
@@ -45,7 +45,7 @@ func (c *checker) isTermComparison(b *ast.BinaryExpr, reply types.Object) bool {
 }
 
 func (c *checker) isTerm(e ast.Expr, reply types.Object) bool {
-	if reply != nil && c.variable(e) == reply {
+	if reply != nil && c.rootVariable(e) == reply {
 		return false
 	}
 	switch e := ast.Unparen(e).(type) {
@@ -61,15 +61,15 @@ func (c *checker) isTerm(e ast.Expr, reply types.Object) bool {
 
 func isTermName(name string) bool { return strings.Contains(strings.ToLower(name), "term") }
 
-// independent reports whether n needs no check, because it only runs if the reply has a newer term
+// needsNoTermCheck reports whether n needs no check, because it only runs if the reply has a newer term
 // or if there was no reply. The condition for that may be in an if or a case around n, or in an
 // earlier if that leaves the function.
-func (s *search) independent(n ast.Node) bool {
+func (s *search) needsNoTermCheck(n ast.Node) bool {
 	for i, p := range s.parents {
 		switch p := p.(type) {
 		case *ast.IfStmt:
 			inBody := i+1 < len(s.parents) && s.parents[i+1] == p.Body
-			if inBody && (s.meansNoReply(p.Cond) || s.usesReplyTerm(p.Cond, s.reply)) {
+			if inBody && (s.testsForNoReply(p.Cond) || s.usesReplyTerm(p.Cond, s.reply)) {
 				return true
 			}
 		case *ast.CaseClause:
@@ -80,7 +80,7 @@ func (s *search) independent(n ast.Node) bool {
 			for _, before := range p.List {
 				before, ok := before.(*ast.IfStmt)
 				if ok && before.End() <= n.Pos() && before.Else == nil &&
-					leaves(before.Body) && s.excludesNewerTerm(before.Cond, s.reply) {
+					endsWithJump(before.Body) && s.holdsUnlessNewerTerm(before.Cond, s.reply) {
 					return true
 				}
 			}
@@ -101,9 +101,9 @@ func (c *checker) usesReplyTerm(cond ast.Expr, reply types.Object) bool {
 	return found
 }
 
-// excludesNewerTerm reports whether a condition holds whenever the reply's term is not newer than
+// holdsUnlessNewerTerm reports whether a condition holds whenever the reply's term is not newer than
 // another term. Code after an if that leaves the function then only runs for newer terms.
-func (c *checker) excludesNewerTerm(cond ast.Expr, reply types.Object) bool {
+func (c *checker) holdsUnlessNewerTerm(cond ast.Expr, reply types.Object) bool {
 	b, ok := ast.Unparen(cond).(*ast.BinaryExpr)
 	if !ok {
 		return false
@@ -114,14 +114,14 @@ func (c *checker) excludesNewerTerm(cond ast.Expr, reply types.Object) bool {
 	case token.GEQ:
 		return c.isReplyTerm(b.Y, reply)
 	case token.LOR:
-		return c.excludesNewerTerm(b.X, reply) || c.excludesNewerTerm(b.Y, reply)
+		return c.holdsUnlessNewerTerm(b.X, reply) || c.holdsUnlessNewerTerm(b.Y, reply)
 	}
 	return false
 }
 
 // isReplyTerm reports whether e is the reply's term, or a parameter that contains it.
 func (c *checker) isReplyTerm(e ast.Expr, reply types.Object) bool {
-	if reply == nil || c.variable(e) != reply {
+	if reply == nil || c.rootVariable(e) != reply {
 		return false
 	}
 	switch e := ast.Unparen(e).(type) {
@@ -133,8 +133,8 @@ func (c *checker) isReplyTerm(e ast.Expr, reply types.Object) bool {
 	return false
 }
 
-// leaves reports whether a block ends by leaving the function or the round of a loop.
-func leaves(b *ast.BlockStmt) bool {
+// endsWithJump reports whether a block ends by leaving the function or the round of a loop.
+func endsWithJump(b *ast.BlockStmt) bool {
 	if len(b.List) == 0 {
 		return false
 	}
@@ -147,9 +147,9 @@ func leaves(b *ast.BlockStmt) bool {
 	return false
 }
 
-// isReachability reports whether e is a flag that the body also sets when there is no reply. Such a
+// isReachabilityFlag reports whether e is a flag that the body also sets when there is no reply. Such a
 // flag tells whether a peer is reachable, which does not depend on the term.
-func (c *checker) isReachability(body ast.Node, e ast.Expr) bool {
+func (c *checker) isReachabilityFlag(body ast.Node, e ast.Expr) bool {
 	name := c.stateField(e)
 	if name == "" {
 		return false
@@ -161,7 +161,7 @@ func (c *checker) isReachability(body ast.Node, e ast.Expr) bool {
 	found := false
 	ast.Inspect(body, func(n ast.Node) bool {
 		s, ok := n.(*ast.IfStmt)
-		if !ok || !c.meansNoReply(s.Cond) {
+		if !ok || !c.testsForNoReply(s.Cond) {
 			return true
 		}
 		ast.Inspect(s.Body, func(n ast.Node) bool {
@@ -175,8 +175,8 @@ func (c *checker) isReachability(body ast.Node, e ast.Expr) bool {
 	return found
 }
 
-// meansNoReply reports whether a condition contains the negated result of an RPC.
-func (c *checker) meansNoReply(cond ast.Expr) bool {
+// testsForNoReply reports whether a condition contains the negated result of an RPC.
+func (c *checker) testsForNoReply(cond ast.Expr) bool {
 	found := false
 	ast.Inspect(cond, func(n ast.Node) bool {
 		if u, ok := n.(*ast.UnaryExpr); ok && u.Op == token.NOT {
@@ -185,7 +185,7 @@ func (c *checker) meansNoReply(cond ast.Expr) bool {
 				_, isRPC := c.calls.Sites[x]
 				found = found || isRPC
 			case *ast.Ident:
-				found = found || c.results[c.pass.TypesInfo.ObjectOf(x)]
+				found = found || c.okVariables[c.pass.TypesInfo.ObjectOf(x)]
 			}
 		}
 		return true

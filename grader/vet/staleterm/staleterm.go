@@ -30,23 +30,23 @@ type checker struct {
 	pass      *analysis.Pass
 	calls     *rpc.Calls
 	functions map[*types.Func]*ast.FuncDecl
-	// results contains the variables that tell whether an RPC got a reply.
-	results map[types.Object]bool
+	// okVariables contains the variables that tell whether an RPC got a reply.
+	okVariables map[types.Object]bool
 }
 
 func run(pass *analysis.Pass) (any, error) {
 	c := &checker{
-		pass:      pass,
-		calls:     pass.ResultOf[rpc.Analyzer].(*rpc.Calls),
-		functions: make(map[*types.Func]*ast.FuncDecl),
-		results:   make(map[types.Object]bool),
+		pass:        pass,
+		calls:       pass.ResultOf[rpc.Analyzer].(*rpc.Calls),
+		functions:   make(map[*types.Func]*ast.FuncDecl),
+		okVariables: make(map[types.Object]bool),
 	}
 	for _, f := range pass.Files {
 		ast.Inspect(f, func(n ast.Node) bool {
 			if as, ok := n.(*ast.AssignStmt); ok && len(as.Lhs) == 1 && len(as.Rhs) == 1 {
 				if call, ok := as.Rhs[0].(*ast.CallExpr); ok {
 					if _, isRPC := c.calls.Sites[call]; isRPC {
-						c.results[c.variable(as.Lhs[0])] = true
+						c.okVariables[c.rootVariable(as.Lhs[0])] = true
 					}
 				}
 			}
@@ -65,12 +65,12 @@ func run(pass *analysis.Pass) (any, error) {
 		if call == nil {
 			continue
 		}
-		reply := c.variable(c.calls.Sites[call].Reply)
+		reply := c.rootVariable(c.calls.Sites[call].Reply)
 		if change := c.findChange(f.Body, call.End(), reply, 0); change != nil {
 			finding.Report(pass, change.pos, i18n.Sprintf(
 				"%v after the RPC at line %d without checking that the term is still the same as before the call",
 				"第 %[2]d 行的 RPC 之后，%[1]v，却没有检查任期是否仍与调用之前相同",
-				change.what, pass.Fset.Position(call.Pos()).Line))
+				change.description, pass.Fset.Position(call.Pos()).Line))
 		}
 	}
 	return nil, nil
@@ -90,25 +90,25 @@ func (c *checker) firstRPC(body ast.Node) *ast.CallExpr {
 
 // change is a change of the server's state.
 type change struct {
-	pos  token.Pos
-	what i18n.Text // such as "rf.votes is changed"
+	pos         token.Pos
+	description i18n.Text // such as "rf.votes is changed"
 }
 
 // search looks for the first change after a position that comes before any comparison of terms.
 type search struct {
 	*checker
 	body    ast.Node
-	after   token.Pos
+	start   token.Pos
 	reply   types.Object // the variable that contains the reply, or nil
 	depth   int
 	parents []ast.Node
 
-	checked bool // a comparison came first
-	found   *change
+	termChecked bool // a comparison came first
+	found       *change
 }
 
-func (c *checker) findChange(body ast.Node, after token.Pos, reply types.Object, depth int) *change {
-	s := &search{checker: c, body: body, after: after, reply: reply, depth: depth}
+func (c *checker) findChange(body ast.Node, start token.Pos, reply types.Object, depth int) *change {
+	s := &search{checker: c, body: body, start: start, reply: reply, depth: depth}
 	ast.Inspect(body, s.visit)
 	return s.found
 }
@@ -118,22 +118,22 @@ func (s *search) visit(n ast.Node) bool {
 		s.parents = s.parents[:len(s.parents)-1]
 		return true
 	}
-	if s.checked || s.found != nil {
+	if s.termChecked || s.found != nil {
 		return false
 	}
 	if _, ok := n.(*ast.FuncLit); ok {
 		return false
 	}
 
-	if n.Pos() > s.after {
+	if n.Pos() > s.start {
 		switch n := n.(type) {
 		case *ast.BinaryExpr:
-			s.checked = s.isTermComparison(n, s.reply)
+			s.termChecked = s.isTermComparison(n, s.reply)
 		case *ast.AssignStmt:
 			s.visitAssign(n)
 		case *ast.IncDecStmt:
-			if name := s.stateField(n.X); name != "" && !s.independent(n) {
-				s.found = changeOf(n, name)
+			if name := s.stateField(n.X); name != "" && !s.needsNoTermCheck(n) {
+				s.found = newChange(n, name)
 			}
 		case *ast.CallExpr:
 			s.visitCall(n)
@@ -143,21 +143,21 @@ func (s *search) visit(n ast.Node) bool {
 	return true
 }
 
-func changeOf(n ast.Node, field string) *change {
+func newChange(n ast.Node, field string) *change {
 	return &change{n.Pos(), i18n.Sprintf("%s is changed", "%s 被修改", field)}
 }
 
 func (s *search) visitAssign(n *ast.AssignStmt) {
 	for _, r := range n.Rhs {
 		if s.comparesTerms(r, s.reply, maxDepth) {
-			s.checked = true
+			s.termChecked = true
 			return
 		}
 	}
 	for _, l := range n.Lhs {
 		name := s.stateField(l)
-		if name != "" && !s.independent(n) && !s.isReachability(s.body, l) {
-			s.found = changeOf(l, name)
+		if name != "" && !s.needsNoTermCheck(n) && !s.isReachabilityFlag(s.body, l) {
+			s.found = newChange(l, name)
 			return
 		}
 	}
@@ -167,7 +167,7 @@ func (s *search) visitAssign(n *ast.AssignStmt) {
 func (s *search) visitCall(call *ast.CallExpr) {
 	fn, _ := typeutil.Callee(s.pass.TypesInfo, call).(*types.Func)
 	decl := s.functions[fn]
-	if decl == nil || s.depth == maxDepth || s.calls.Wrappers[fn] || s.independent(call) {
+	if decl == nil || s.depth == maxDepth || s.calls.Wrappers[fn] || s.needsNoTermCheck(call) {
 		return
 	}
 
@@ -175,30 +175,30 @@ func (s *search) visitCall(call *ast.CallExpr) {
 	i := 0
 	for _, p := range decl.Type.Params.List {
 		for _, name := range p.Names {
-			if i < len(call.Args) && s.reply != nil && s.variable(call.Args[i]) == s.reply {
+			if i < len(call.Args) && s.reply != nil && s.rootVariable(call.Args[i]) == s.reply {
 				reply = s.pass.TypesInfo.Defs[name]
 			}
 			i++
 		}
 	}
 	if s.comparesTerms(decl.Body, reply, s.depth) {
-		s.checked = true
+		s.termChecked = true
 	} else if inner := s.findChange(decl.Body, token.NoPos, reply, s.depth+1); inner != nil {
-		s.found = &change{call.Pos(), i18n.Sprintf("%v in %s", "%[2]s 里 %[1]v", inner.what, fn.Name())}
+		s.found = &change{call.Pos(), i18n.Sprintf("%v in %s", "%[2]s 里 %[1]v", inner.description, fn.Name())}
 	}
 }
 
-// variable returns the variable that e is, points to or belongs to, or nil.
-func (c *checker) variable(e ast.Expr) types.Object {
+// rootVariable returns the variable that e is, points to or belongs to, or nil.
+func (c *checker) rootVariable(e ast.Expr) types.Object {
 	switch e := ast.Unparen(e).(type) {
 	case *ast.Ident:
 		return c.pass.TypesInfo.ObjectOf(e)
 	case *ast.UnaryExpr:
-		return c.variable(e.X)
+		return c.rootVariable(e.X)
 	case *ast.SelectorExpr:
-		return c.variable(e.X)
+		return c.rootVariable(e.X)
 	case *ast.StarExpr:
-		return c.variable(e.X)
+		return c.rootVariable(e.X)
 	}
 	return nil
 }

@@ -52,7 +52,7 @@ func checkLoop(pass *analysis.Pass, body ast.Node) {
 			}
 			return false
 		case *ast.UnaryExpr:
-			if t, ok := received(pass, n); ok && t.isShort() {
+			if t, ok := findTimer(pass, n); ok && t.isShort() {
 				reportShort(pass, t)
 			}
 		}
@@ -62,14 +62,14 @@ func checkLoop(pass *analysis.Pass, body ast.Node) {
 
 // timer is a call of time.After whose channel is received from.
 type timer struct {
-	call  *ast.CallExpr
-	after time.Duration // -1 if it is not a constant
+	call     *ast.CallExpr
+	duration time.Duration // -1 if it is not a constant
 }
 
-func (t timer) isShort() bool { return t.after >= 0 && t.after < time.Millisecond }
+func (t timer) isShort() bool { return t.duration >= 0 && t.duration < time.Millisecond }
 
-// received returns the timer that u receives from.
-func received(pass *analysis.Pass, u *ast.UnaryExpr) (timer, bool) {
+// findTimer returns the timer that u receives from.
+func findTimer(pass *analysis.Pass, u *ast.UnaryExpr) (timer, bool) {
 	call, ok := ast.Unparen(u.X).(*ast.CallExpr)
 	if !ok || u.Op != token.ARROW || len(call.Args) != 1 {
 		return timer{}, false
@@ -95,8 +95,8 @@ func checkSelect(pass *analysis.Pass, sel *ast.SelectStmt) {
 			hasDefault = true
 			continue
 		}
-		if u := receive(comm); u != nil {
-			if t, ok := received(pass, u); ok {
+		if u := findReceive(comm); u != nil {
+			if t, ok := findTimer(pass, u); ok {
 				timers = append(timers, t)
 			}
 		}
@@ -109,7 +109,7 @@ func checkSelect(pass *analysis.Pass, sel *ast.SelectStmt) {
 				"这个定时器永远不会触发：select 有 default 分支，循环会立刻换一个新的定时器"))
 		} else if t.isShort() {
 			reportShort(pass, t)
-		} else if first, ok := shortest(timers); ok && first < t.after {
+		} else if first, ok := shortestDuration(timers); ok && first < t.duration {
 			finding.Report(pass, t.call.Pos(), i18n.Sprintf(
 				"this timer never fires: another timer in the same select fires after %s, and the loop then replaces both",
 				"这个定时器永远不会触发：同一个 select 里的另一个定时器在 %s 后触发，循环随后会把两个都换掉", first))
@@ -117,8 +117,8 @@ func checkSelect(pass *analysis.Pass, sel *ast.SelectStmt) {
 	}
 }
 
-// receive returns the first receive operation in s, or nil.
-func receive(s ast.Stmt) *ast.UnaryExpr {
+// findReceive returns the first receive operation in s, or nil.
+func findReceive(s ast.Stmt) *ast.UnaryExpr {
 	var found *ast.UnaryExpr
 	ast.Inspect(s, func(n ast.Node) bool {
 		if u, ok := n.(*ast.UnaryExpr); ok && u.Op == token.ARROW && found == nil {
@@ -129,12 +129,12 @@ func receive(s ast.Stmt) *ast.UnaryExpr {
 	return found
 }
 
-// shortest returns the shortest constant time in timers.
-func shortest(timers []timer) (time.Duration, bool) {
+// shortestDuration returns the shortest constant time in timers.
+func shortestDuration(timers []timer) (time.Duration, bool) {
 	first := time.Duration(-1)
 	for _, t := range timers {
-		if t.after >= 0 && (first < 0 || t.after < first) {
-			first = t.after
+		if t.duration >= 0 && (first < 0 || t.duration < first) {
+			first = t.duration
 		}
 	}
 	return first, first >= 0
@@ -143,5 +143,5 @@ func shortest(timers []timer) (time.Duration, bool) {
 func reportShort(pass *analysis.Pass, t timer) {
 	finding.Report(pass, t.call.Pos(), i18n.Sprintf(
 		"this loop waits only %s at a time, so it spends its time creating timers",
-		"这个循环每次只等待 %s，时间都花在创建定时器上", t.after))
+		"这个循环每次只等待 %s，时间都花在创建定时器上", t.duration))
 }

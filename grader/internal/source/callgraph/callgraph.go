@@ -25,29 +25,29 @@ type Decl struct {
 	Receiver      string        // the name of a method's type
 	Func          *ast.FuncDecl // nil for a constant or variable
 
-	graph    *Graph
-	body     ast.Node
-	variable bool
-	names    []string // the identifiers in body, sorted
+	graph      *Graph
+	body       ast.Node
+	isVariable bool
+	names      []string // the identifiers in body, sorted
 }
 
 // A Graph has the declarations of a program.
 type Graph struct {
 	all     Set
-	byName  map[qualified]Set
-	structs map[qualified]*ast.StructType
+	byName  map[qualifiedName]Set
+	structs map[qualifiedName]*ast.StructType
 	fset    *token.FileSet
 	lines   map[string][]string // by path
 }
 
-type qualified struct{ layer, name string }
+type qualifiedName struct{ layer, name string }
 
 // Parse reads a program, and skips the files with errors. layers names the packages that the lab prescribes. No edge
 // leads into a layer from another package, because each layer has its own Get and Put. All other packages are helpers,
 // which any code can reach.
 func Parse(files []File, layers []string) *Graph {
 	g := &Graph{
-		byName: map[qualified]Set{}, structs: map[qualified]*ast.StructType{},
+		byName: map[qualifiedName]Set{}, structs: map[qualifiedName]*ast.StructType{},
 		fset: token.NewFileSet(), lines: map[string][]string{},
 	}
 	for _, f := range files {
@@ -59,7 +59,7 @@ func Parse(files []File, layers []string) *Graph {
 	}
 
 	for _, d := range g.all {
-		key := qualified{name: d.Name}
+		key := qualifiedName{name: d.Name}
 		if slices.Contains(layers, d.Package) {
 			key.layer = d.Package
 		}
@@ -76,10 +76,10 @@ func (g *Graph) addFile(file *ast.File) {
 		case *ast.GenDecl:
 			variable = n.Tok == token.VAR
 		case *ast.TypeSpec:
-			g.structs[qualified{pkg, n.Name.Name}], _ = n.Type.(*ast.StructType)
+			g.structs[qualifiedName{pkg, n.Name.Name}], _ = n.Type.(*ast.StructType)
 		case *ast.ValueSpec:
 			for i, name := range n.Names {
-				d := &Decl{Package: pkg, Name: name.Name, body: name, variable: variable}
+				d := &Decl{Package: pkg, Name: name.Name, body: name, isVariable: variable}
 				if i < len(n.Values) {
 					d.body = n.Values[i]
 				}
@@ -125,7 +125,7 @@ func (g *Graph) Package(names ...string) Set {
 }
 
 // Struct returns the struct type with this name in a package, or nil.
-func (g *Graph) Struct(pkg, name string) *ast.StructType { return g.structs[qualified{pkg, name}] }
+func (g *Graph) Struct(pkg, name string) *ast.StructType { return g.structs[qualifiedName{pkg, name}] }
 
 // Line returns the line in which a node begins, without its indentation.
 func (g *Graph) Line(n ast.Node) (path string, line int, text string) {
@@ -197,11 +197,11 @@ func (s Set) Of(receiver string) Set {
 func (s Set) Reach() Set {
 	reached := slices.Clone(s)
 	seen := map[*Decl]bool{}
-	followed := map[qualified]bool{}
+	followed := map[qualifiedName]bool{}
 	for _, d := range s {
 		seen[d] = true
 	}
-	follow := func(g *Graph, name qualified) {
+	follow := func(g *Graph, name qualifiedName) {
 		if followed[name] {
 			return
 		}
@@ -217,8 +217,8 @@ func (s Set) Reach() Set {
 	for i := 0; i < len(reached); i++ {
 		d := reached[i]
 		for _, name := range d.names {
-			follow(d.graph, qualified{d.Package, name})
-			follow(d.graph, qualified{"", name})
+			follow(d.graph, qualifiedName{d.Package, name})
+			follow(d.graph, qualifiedName{"", name})
 		}
 	}
 	return reached
@@ -226,7 +226,9 @@ func (s Set) Reach() Set {
 
 // Live returns the code of a package that can run: all that its exported functions and its initialization reach.
 func (s Set) Live() Set {
-	isRoot := func(d *Decl) bool { return d.variable || d.Name == "init" || (d.Func != nil && ast.IsExported(d.Name)) }
+	isRoot := func(d *Decl) bool {
+		return d.isVariable || d.Name == "init" || (d.Func != nil && ast.IsExported(d.Name))
+	}
 	return s.Where(isRoot).Reach()
 }
 

@@ -7,8 +7,8 @@ import (
 	"slices"
 )
 
-// idleCall matches the functions that do none of a lab's work.
-var idleCall = regexp.MustCompile(`(?i)print|debug|^(r?lock|r?unlock|killed|sleep|len)$`)
+// trivialCall matches the functions that do none of a lab's work.
+var trivialCall = regexp.MustCompile(`(?i)print|debug|^(r?lock|r?unlock|killed|sleep|len)$`)
 
 // IsStub reports whether a function does no work: it uses neither its receiver nor a package variable, and calls
 // nothing. It may lock, print, and put constants into its results or its reply.
@@ -25,12 +25,12 @@ func (d *Decl) IsStub() bool {
 	ast.Inspect(d.body, func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.CallExpr:
-			works = works || !idleCall.MatchString(Name(n.Fun))
+			works = works || !trivialCall.MatchString(Name(n.Fun))
 			return false
 		case *ast.SendStmt:
 			works = true
 		case *ast.Ident:
-			global := slices.ContainsFunc(d.graph.byName[qualified{d.Package, n.Name}], func(v *Decl) bool { return v.variable })
+			global := slices.ContainsFunc(d.graph.byName[qualifiedName{d.Package, n.Name}], func(v *Decl) bool { return v.isVariable })
 			works = works || global || n.Name == receiver
 		}
 		return !works

@@ -81,7 +81,7 @@ func (f *finder) classify(v *types.Var, found Variable) {
 		f.classifyFields(u, t, found)
 	case u&incremented != 0 && u&(assigned|compared) == 0 && mayBeInteger(t):
 		f.counters = append(f.counters, found)
-	case u&read != 0 && (u&generates != 0 || (u&(incremented|assigned) != 0 && mayHoldIDs(t))):
+	case u&read != 0 && (u&generator != 0 || (u&(incremented|assigned) != 0 && mayHoldIDs(t))):
 		f.unshared = append(f.unshared, found)
 	}
 }
@@ -91,7 +91,7 @@ func (f *finder) classifyFields(u use, t types.Type, found Variable) {
 	// What the code does to a field is known only for all values of the struct's type together. If the code can only
 	// copy this value, it is a constant, such as an empty configuration, and the changes are made to other values.
 	_, isPointer := t.Underlying().(*types.Pointer)
-	mayChange := u&entered != 0 || (isPointer && u&read != 0)
+	mayChange := u&changedInside != 0 || (isPointer && u&read != 0)
 	if !mayChange || len(found.Fields) == maxDepth {
 		return
 	}
@@ -186,22 +186,22 @@ func (p *program) hasVariables() bool {
 	return false
 }
 
-// standIns describe the types of the standard library that can hold IDs, as simpler types that hold the same.
-var standIns = map[string]string{
+// stubPackages describe the types of the standard library that can hold IDs, as simpler types that hold the same.
+var stubPackages = map[string]string{
 	"sync/atomic": "package atomic; type (Int32 int32; Int64 int64; Uint32 uint32; Uint64 uint64)",
 	"sync":        "package sync; type Map map[any]any",
 }
 
 // Import implements types.Importer. It checks one of the student's packages, and ignores all errors. Any other
-// package is empty except for its standIns, so most of what the code takes from it has an invalid type.
+// package is empty except for its stubPackages, so most of what the code takes from it has an invalid type.
 func (p *program) Import(path string) (*types.Package, error) {
 	if pkg := p.packages[path]; pkg != nil {
 		return pkg, nil
 	}
 	name := path[strings.LastIndexByte(path, '/')+1:]
 	files := p.files[path]
-	if standIn, err := parser.ParseFile(p.fset, path, standIns[path], 0); err == nil {
-		files = []*ast.File{standIn}
+	if stub, err := parser.ParseFile(p.fset, path, stubPackages[path], 0); err == nil {
+		files = []*ast.File{stub}
 	}
 	if len(files) > 0 {
 		name = files[0].Name.Name

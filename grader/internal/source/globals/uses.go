@@ -12,12 +12,12 @@ import (
 type use int
 
 const (
-	incremented use = 1 << iota // as in x++, x = x + n or x.Add(n), or through a pointer, as in next(&x)
-	assigned                    // any other change, also to an element
-	compared                    // with a constant, as in "if calls == 1", so each process needs its own
-	read                        // other than for printing it or comparing it with a constant
-	entered                     // one of its fields is changed, or one of its methods is called
-	generates                   // it starts as a closure, or as a random number generator with a fixed seed
+	incremented   use = 1 << iota // as in x++, x = x + n or x.Add(n), or through a pointer, as in next(&x)
+	assigned                      // any other change, also to an element
+	compared                      // with a constant, as in "if calls == 1", so each process needs its own
+	read                          // other than for printing it or comparing it with a constant
+	changedInside                 // one of its fields is changed, or one of its methods is called
+	generator                     // it starts as a closure, or as a random number generator with a fixed seed
 )
 
 // A usage describes how the code uses its variables and fields.
@@ -31,24 +31,24 @@ type usage struct {
 type collector struct {
 	usage
 	info *types.Info
-	// unread has the expressions that name a variable without reading it, such as the target of an assignment.
-	unread map[ast.Expr]bool
+	// nonReads has the expressions that name a variable without reading it, such as the target of an assignment.
+	nonReads map[ast.Expr]bool
 }
 
 func (p *program) collectUses() usage {
-	c := &collector{info: p.info, unread: map[ast.Expr]bool{}}
+	c := &collector{info: p.info, nonReads: map[ast.Expr]bool{}}
 	c.usage = usage{uses: map[*types.Var]use{}, initialTypes: map[*types.Var]types.Type{}}
 	for _, files := range p.files {
 		for _, file := range files {
 			for _, decl := range file.Decls {
-				c.declaration(decl)
+				c.visitDeclaration(decl)
 			}
 		}
 	}
 	return c.usage
 }
 
-func (c *collector) declaration(decl ast.Decl) {
+func (c *collector) visitDeclaration(decl ast.Decl) {
 	switch decl := decl.(type) {
 	case *ast.FuncDecl:
 		// Each process runs init once, and so begins with the same values.
@@ -58,13 +58,13 @@ func (c *collector) declaration(decl ast.Decl) {
 	case *ast.GenDecl:
 		for _, spec := range decl.Specs {
 			if spec, ok := spec.(*ast.ValueSpec); ok && len(spec.Values) == len(spec.Names) {
-				c.initializers(spec)
+				c.visitInitializers(spec)
 			}
 		}
 	}
 }
 
-func (c *collector) initializers(spec *ast.ValueSpec) {
+func (c *collector) visitInitializers(spec *ast.ValueSpec) {
 	for i, value := range spec.Values {
 		ast.Inspect(value, c.visit)
 		v, isVariable := c.info.Defs[spec.Names[i]].(*types.Var)
@@ -75,7 +75,7 @@ func (c *collector) initializers(spec *ast.ValueSpec) {
 			c.initialTypes[v] = c.info.TypeOf(value)
 		}
 		if call, ok := value.(*ast.CallExpr); ok && (returnsValue(v.Type()) || hasFixedSeed(call)) {
-			c.uses[v] |= generates
+			c.uses[v] |= generator
 		}
 	}
 }
@@ -95,34 +95,34 @@ func hasFixedSeed(call *ast.CallExpr) bool {
 	return ok && nameOf(source.Fun) == "NewSource" && len(source.Args) == 1 && isLiteral(source.Args[0])
 }
 
-// printing matches the names of functions that write a log, such as DPrintf.
-var printing = regexp.MustCompile(`(?i)print|debug|^d?logf?$`)
+// logFunction matches the names of functions that write a log, such as DPrintf.
+var logFunction = regexp.MustCompile(`(?i)print|debug|^d?logf?$`)
 
 func (c *collector) visit(n ast.Node) bool {
 	switch n := n.(type) {
 	case *ast.IncDecStmt:
-		c.change(n.X, n.Tok == token.INC)
+		c.markChange(n.X, n.Tok == token.INC)
 	case *ast.AssignStmt:
-		c.assignment(n)
+		c.visitAssignment(n)
 	case *ast.CallExpr:
-		c.call(n)
+		c.visitCall(n)
 	case *ast.UnaryExpr:
-		c.unary(n)
+		c.visitUnary(n)
 	case *ast.BinaryExpr:
-		c.comparison(n)
+		c.visitComparison(n)
 	case *ast.SelectorExpr:
-		c.unread[n.Sel] = c.unread[n]
+		c.nonReads[n.Sel] = c.nonReads[n]
 	case *ast.IndexExpr:
-		c.unread[n.X] = c.unread[n]
+		c.nonReads[n.X] = c.nonReads[n]
 	case *ast.Ident:
-		if !c.unread[n] {
+		if !c.nonReads[n] {
 			c.mark(n, read)
 		}
 	}
 	return true
 }
 
-func (c *collector) assignment(s *ast.AssignStmt) {
+func (c *collector) visitAssignment(s *ast.AssignStmt) {
 	if s.Tok == token.DEFINE {
 		return
 	}
@@ -132,43 +132,43 @@ func (c *collector) assignment(s *ast.AssignStmt) {
 			sum, ok := s.Rhs[i].(*ast.BinaryExpr)
 			adds = ok && sum.Op == token.ADD && types.ExprString(sum.X) == types.ExprString(target)
 		}
-		c.change(target, adds)
+		c.markChange(target, adds)
 	}
 }
 
-func (c *collector) call(call *ast.CallExpr) {
+func (c *collector) visitCall(call *ast.CallExpr) {
 	name := nameOf(call.Fun)
 	if target := atomicTarget(call); target != nil {
-		c.atomicCall(call, target)
+		c.visitAtomicCall(call, target)
 	}
 	if method, ok := call.Fun.(*ast.SelectorExpr); ok {
-		c.enter(method.X)
+		c.markChangedInside(method.X)
 		if c.takesPointer(method) { // as in ids.Next(), where ids is an integer with methods
 			c.mark(method.X, incremented)
 		}
 	}
 	if name == "delete" && len(call.Args) > 0 {
-		c.change(call.Args[0], false)
+		c.markChange(call.Args[0], false)
 	}
-	if printing.MatchString(name) && !strings.HasPrefix(name, "Sprint") {
+	if logFunction.MatchString(name) && !strings.HasPrefix(name, "Sprint") {
 		for _, arg := range call.Args {
-			c.unread[arg] = true
+			c.nonReads[arg] = true
 		}
 	}
 }
 
-func (c *collector) atomicCall(call *ast.CallExpr, target ast.Expr) {
+func (c *collector) visitAtomicCall(call *ast.CallExpr, target ast.Expr) {
 	if name := nameOf(call.Fun); !strings.HasPrefix(name, "Load") || strings.HasPrefix(name, "LoadOr") {
 		last := call.Args[len(call.Args)-1]
 		adds := strings.HasPrefix(name, "Add") && !isNegative(last)
 		swapsForSum := strings.HasPrefix(name, "CompareAndSwap") && isSum(last)
-		c.change(target, adds || swapsForSum)
+		c.markChange(target, adds || swapsForSum)
 	}
-	if !c.unread[call] {
+	if !c.nonReads[call] {
 		c.mark(target, read)
 	}
 	if len(call.Args) > 0 {
-		c.unread[call.Args[0]] = true // so that unary doesn't take &x for another change
+		c.nonReads[call.Args[0]] = true // so that unary doesn't take &x for another change
 	}
 }
 
@@ -208,24 +208,24 @@ func atomicTarget(call *ast.CallExpr) ast.Expr {
 	return nil
 }
 
-func (c *collector) unary(e *ast.UnaryExpr) {
+func (c *collector) visitUnary(e *ast.UnaryExpr) {
 	switch {
 	case e.Op == token.ARROW:
 		c.mark(e.X, assigned)
-	case e.Op == token.AND && !c.unread[e]:
+	case e.Op == token.AND && !c.nonReads[e]:
 		// Code that gets the address may do anything with it. An integer is probably counted up, and for a struct, the
 		// uses of its fields tell.
 		c.mark(e.X, incremented)
-		c.enter(e.X)
+		c.markChangedInside(e.X)
 	}
 }
 
-func (c *collector) comparison(e *ast.BinaryExpr) {
+func (c *collector) visitComparison(e *ast.BinaryExpr) {
 	isComparison := e.Op.Precedence() == token.EQL.Precedence()
 	if !isComparison || !isLiteral(e.Y) {
 		return
 	}
-	c.unread[e.X] = true
+	c.nonReads[e.X] = true
 	if e.Op != token.EQL && e.Op != token.NEQ {
 		return
 	}
@@ -236,9 +236,9 @@ func (c *collector) comparison(e *ast.BinaryExpr) {
 	c.mark(operand, compared)
 }
 
-// change records a change to target, such as ids.next or used[id].
-func (c *collector) change(target ast.Expr, adds bool) {
-	c.unread[target] = true
+// markChange records a change to target, such as ids.next or used[id].
+func (c *collector) markChange(target ast.Expr, adds bool) {
+	c.nonReads[target] = true
 	for {
 		element, ok := target.(*ast.IndexExpr)
 		if !ok {
@@ -256,15 +256,15 @@ func (c *collector) change(target ast.Expr, adds bool) {
 		c.mark(target, assigned)
 	}
 	if field, ok := target.(*ast.SelectorExpr); ok {
-		c.enter(field.X)
+		c.markChangedInside(field.X)
 	}
 }
 
-// enter marks each variable and field in a chain such as a.b.c.
-func (c *collector) enter(e ast.Expr) {
-	c.mark(e, entered)
+// markChangedInside marks each variable and field in a chain such as a.b.c.
+func (c *collector) markChangedInside(e ast.Expr) {
+	c.mark(e, changedInside)
 	if field, ok := e.(*ast.SelectorExpr); ok {
-		c.enter(field.X)
+		c.markChangedInside(field.X)
 	}
 }
 

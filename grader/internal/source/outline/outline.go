@@ -10,27 +10,27 @@ import (
 	"strings"
 )
 
-// names calls see with each name in a node, except for those in the bodies of declared functions.
-func names(n ast.Node, see func(string)) {
+// visitNames calls see with each name in a node, except for those in the bodies of declared functions.
+func visitNames(n ast.Node, visit func(string)) {
 	if f, ok := n.(*ast.FuncDecl); ok {
 		n = &ast.FuncDecl{Recv: f.Recv, Name: f.Name, Type: f.Type}
 	}
 	for n := range ast.Preorder(n) {
 		if name, ok := n.(*ast.Ident); ok {
-			see(name.Name)
+			visit(name.Name)
 		}
 	}
 }
 
-// declared returns the names that a declaration is needed for. For a method, that is its type.
-func declared(d ast.Decl) (list []string) {
+// declaredNames returns the names that a declaration is needed for. For a method, that is its type.
+func declaredNames(d ast.Decl) (list []string) {
 	add := func(name string) { list = append(list, name) }
 	switch d := d.(type) {
 	case *ast.FuncDecl:
 		if d.Recv.NumFields() == 0 {
 			return []string{d.Name.Name}
 		}
-		names(d.Recv.List[0].Type, add)
+		visitNames(d.Recv.List[0].Type, add)
 	case *ast.GenDecl:
 		for _, spec := range d.Specs {
 			switch spec := spec.(type) {
@@ -52,7 +52,7 @@ func DropHidden(files []*ast.File) {
 	needed := map[ast.Decl]bool{}
 	for _, f := range files {
 		for _, d := range f.Decls {
-			for _, name := range declared(d) {
+			for _, name := range declaredNames(d) {
 				byName[name] = append(byName[name], d)
 			}
 		}
@@ -64,7 +64,7 @@ func DropHidden(files []*ast.File) {
 		for _, d := range list {
 			if !needed[d] {
 				needed[d] = true
-				names(d, need)
+				visitNames(d, need)
 			}
 		}
 	}
@@ -88,7 +88,7 @@ func DropImports(f *ast.File, isStandard func(path string) bool) {
 	used := map[string]bool{".": true}
 	for _, d := range f.Decls {
 		if !isImport(d) {
-			names(d, func(name string) { used[name] = true })
+			visitNames(d, func(name string) { used[name] = true })
 		}
 	}
 	unused := func(s ast.Spec) bool {

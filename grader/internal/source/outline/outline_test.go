@@ -31,7 +31,7 @@ func newError() t.Time
 		left = append(left, spec.(*ast.ImportSpec).Path.Value)
 	}
 	for _, d := range f.Decls {
-		left = append(left, declared(d)...)
+		left = append(left, declaredNames(d)...)
 	}
 	const want = `"io" "math/rand/v2" "time" "lab/raft" first Second Err state Logger state newError`
 	if got := strings.Join(left, " "); got != want {

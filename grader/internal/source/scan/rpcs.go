@@ -29,7 +29,7 @@ func RPCLines(files []submission.SourceFile) map[string]string {
 			switch n := n.(type) {
 			case *ast.FuncDecl:
 				if n.Recv != nil && len(n.Recv.List) == 1 && n.Name.IsExported() {
-					note(receiver(n.Recv.List[0].Type)+"."+n.Name.Name, f, fset, n.Name.Pos())
+					note(receiverTypeName(n.Recv.List[0].Type)+"."+n.Name.Name, f, fset, n.Name.Pos())
 				}
 			case *ast.CallExpr:
 				for _, a := range n.Args {
@@ -46,11 +46,11 @@ func RPCLines(files []submission.SourceFile) map[string]string {
 	return lines
 }
 
-// receiver is the name of a method's type, without the star.
-func receiver(t ast.Expr) string {
+// receiverTypeName is the name of a method's type, without the star.
+func receiverTypeName(t ast.Expr) string {
 	switch t := t.(type) {
 	case *ast.StarExpr:
-		return receiver(t.X)
+		return receiverTypeName(t.X)
 	case *ast.Ident:
 		return t.Name
 	}

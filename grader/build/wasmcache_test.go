@@ -57,7 +57,7 @@ func TestModulesAreKept(t *testing.T) {
 		t.Error("half a module was used")
 	}
 	for n := range first.Wasm {
-		if isWhole(first.Wasm[:n]) {
+		if isComplete(first.Wasm[:n]) {
 			t.Fatalf("%d of %d bytes count as a whole module", n, len(first.Wasm))
 		}
 	}

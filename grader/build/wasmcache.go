@@ -25,18 +25,18 @@ func ReadKept(file string) []byte { return cache.Read(file) }
 // Keep writes data and its hash to a file. This only saves time later, so errors are ignored.
 func Keep(file string, data []byte) { cache.Write(file, data) }
 
-// isWhole reports whether a module has all its sections. On a full disk, the linker cuts it off and
+// isComplete reports whether a module has all its sections. On a full disk, the linker cuts it off and
 // reports success. It writes the names of the functions last.
-func isWhole(wasm []byte) bool {
+func isComplete(wasm []byte) bool {
 	const header = 8
-	named := false
+	hasNameSection := false
 	for rest := wasm[min(header, len(wasm)):]; len(rest) > 0; {
 		size, n := binary.Uvarint(rest[1:])
 		if n <= 0 || size > uint64(len(rest)-1-n) {
 			return false
 		}
-		named = named || (rest[0] == 0 && bytes.HasPrefix(rest[1+n:], []byte("\x04name")))
+		hasNameSection = hasNameSection || (rest[0] == 0 && bytes.HasPrefix(rest[1+n:], []byte("\x04name")))
 		rest = rest[1+n+int(size):]
 	}
-	return named
+	return hasNameSection
 }

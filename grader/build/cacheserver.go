@@ -36,8 +36,8 @@ const cacheVariable = "RAFTLAB_BUILD_CACHE"
 // the process must call [ServeCache] and exit.
 func CacheAsked() bool { return os.Getenv(cacheVariable) != "" }
 
-// readOnly makes builds use the read-only cache.
-func (tc *toolchain) readOnly(server []string) error {
+// useReadOnlyCache makes builds use the read-only cache.
+func (tc *toolchain) useReadOnlyCache(server []string) error {
 	var words []string
 	for _, w := range server {
 		quote := `"`
@@ -53,42 +53,42 @@ func (tc *toolchain) readOnly(server []string) error {
 		}
 		words = append(words, quote+w+quote)
 	}
-	tc.server = strings.Join(words, " ")
-	tc.marks = filepath.Join(tc.marks, "own")
-	tc.cache = filepath.Join(tc.marks, strings.ReplaceAll(tc.version, " ", "-"))
+	tc.cacheServer = strings.Join(words, " ")
+	tc.markerDir = filepath.Join(tc.markerDir, "own")
+	tc.cache = filepath.Join(tc.markerDir, strings.ReplaceAll(tc.version, " ", "-"))
 	return nil
 }
 
-// asksServer returns the settings for a build with the read-only cache.
-func (tc *toolchain) asksServer(tmp string) []string {
-	return []string{"GOCACHEPROG=" + tc.server, cacheVariable + "=" + tc.cache, "GOCACHE=" + filepath.Join(tmp, "cache")}
+// cacheServerEnv returns the settings for a build with the read-only cache.
+func (tc *toolchain) cacheServerEnv(tmp string) []string {
+	return []string{"GOCACHEPROG=" + tc.cacheServer, cacheVariable + "=" + tc.cache, "GOCACHE=" + filepath.Join(tmp, "cache")}
 }
 
-// reusable returns the packages that neither contain nor import code of the student:
+// findReusable returns the packages that neither contain nor import code of the student:
 // the kit, and modules that the course lists. files are their files, and importPaths
 // are their import paths.
-func reusable(t *submission.Tree, goVersion string) (files, importPaths []string) {
+func findReusable(t *submission.Tree, goVersion string) (files, importPaths []string) {
 	packages, err := t.Packages(goVersion)
 	if err != nil {
 		return nil, nil
 	}
 	known := make(map[string]bool)
-	var ours func(importPath string) bool
-	ours = func(importPath string) bool {
+	var isReusable func(importPath string) bool
+	isReusable = func(importPath string) bool {
 		p := packages[importPath]
 		if p == nil { // of the standard library
 			return true
 		}
 		if _, ok := known[importPath]; !ok {
 			known[importPath] = false // in case it imports itself
-			known[importPath] = !p.Submitted && !slices.ContainsFunc(p.Imports, func(imp string) bool { return !ours(imp) })
+			known[importPath] = !p.Submitted && !slices.ContainsFunc(p.Imports, func(imp string) bool { return !isReusable(imp) })
 		}
 		return known[importPath]
 	}
 	vendored := false
 	for _, imp := range slices.Sorted(maps.Keys(packages)) {
 		vendored = vendored || packages[imp].Module != nil
-		if ours(imp) {
+		if isReusable(imp) {
 			files = append(files, packages[imp].Files...)
 			importPaths = append(importPaths, imp)
 		}
@@ -102,9 +102,9 @@ func reusable(t *submission.Tree, goVersion string) (files, importPaths []string
 // compileKit compiles the reusable packages into the cache, if necessary. It only saves
 // time, so errors are ignored.
 func (tc *toolchain) compileKit(ctx context.Context, t *submission.Tree, tmp string) {
-	kit, packages := reusable(t, tc.version)
-	mark := tc.kitMark(t, kit)
-	if tc.marked(mark) {
+	kit, packages := findReusable(t, tc.version)
+	mark := tc.kitMarker(t, kit)
+	if tc.hasMarker(mark) {
 		return
 	}
 	src := filepath.Join(tmp, "kit")
@@ -119,21 +119,21 @@ func (tc *toolchain) compileKit(ctx context.Context, t *submission.Tree, tmp str
 	if os.Mkdir(work, 0o777) != nil {
 		return
 	}
-	own := *tc
-	own.server = ""
+	writable := *tc
+	writable.cacheServer = ""
 	args := append([]string{"build", "-trimpath", "-buildvcs=false", modFlag(t)}, packages...)
-	if _, _, err := own.run(ctx, src, work, args...); err == nil {
-		tc.mark(mark)
+	if _, _, err := writable.run(ctx, src, work, args...); err == nil {
+		tc.writeMarkers(mark)
 	}
 }
 
-// kitMark returns the name of the file that says that the cache has these packages.
-func (tc *toolchain) kitMark(t *submission.Tree, files []string) string {
+// kitMarker returns the name of the file that says that the cache has these packages.
+func (tc *toolchain) kitMarker(t *submission.Tree, files []string) string {
 	h := sha256.New()
 	for _, name := range files {
 		fmt.Fprintf(h, "%q %d\n%s", name, len(t.Files[name]), t.Files[name])
 	}
-	return filepath.Join(tc.marks, filepath.Base(tc.cache)+"-"+hex.EncodeToString(h.Sum(nil))[:32]+".kit")
+	return filepath.Join(tc.markerDir, filepath.Base(tc.cache)+"-"+hex.EncodeToString(h.Sum(nil))[:32]+".kit")
 }
 
 func writeFile(name string, data []byte) error {
@@ -164,20 +164,20 @@ func ServeCache(r io.Reader, w io.Writer) error {
 	}
 	in := json.NewDecoder(bufio.NewReader(r))
 	for {
-		var ask struct {
+		var request struct {
 			ID       int64
 			Command  string
 			ActionID []byte
 		}
-		if err := in.Decode(&ask); err == io.EOF {
+		if err := in.Decode(&request); err == io.EOF {
 			return nil
 		} else if err != nil {
 			return fmt.Errorf("the go command's request for its cache: %w", err)
 		}
-		answer := response{ID: ask.ID}
-		switch ask.Command {
+		answer := response{ID: request.ID}
+		switch request.Command {
 		case "get":
-			e, ok := look(dir, ask.ActionID)
+			e, ok := lookUpEntry(dir, request.ActionID)
 			answer.Miss = !ok
 			if ok {
 				answer.OutputID = e.output
@@ -188,30 +188,30 @@ func ServeCache(r io.Reader, w io.Writer) error {
 		default:
 			answer.Err = errors.ErrUnsupported.Error()
 		}
-		if err := out.Encode(answer); err != nil || ask.Command == "close" {
+		if err := out.Encode(answer); err != nil || request.Command == "close" {
 			return err
 		}
 	}
 }
 
-// cached is an entry of the go command's cache.
-type cached struct {
+// cacheEntry is an entry of the go command's cache.
+type cacheEntry struct {
 	output []byte // SHA-256 of the contents
 	size   int64
 	path   string // of the file with the contents
 }
 
-// look finds an entry in a cache's folder. The file XX/ID-a has the result of the
+// lookUpEntry finds an entry in a cache's folder. The file XX/ID-a has the result of the
 // action with this ID, and XX/OUTPUT-d has the contents.
-func look(dir string, action []byte) (e cached, ok bool) {
+func lookUpEntry(dir string, action []byte) (e cacheEntry, ok bool) {
 	if len(action) != sha256.Size {
 		return e, false
 	}
-	place := func(id []byte, kind string) string {
+	pathOf := func(id []byte, kind string) string {
 		name := hex.EncodeToString(id)
 		return filepath.Join(dir, name[:2], name+kind)
 	}
-	name := place(action, "-a")
+	name := pathOf(action, "-a")
 	line, err := os.ReadFile(name)
 	words := strings.Fields(string(line))
 	if err != nil || len(words) != 5 || words[0] != "v1" || words[1] != hex.EncodeToString(action) {
@@ -225,7 +225,7 @@ func look(dir string, action []byte) (e cached, ok bool) {
 	if err != nil {
 		return e, false
 	}
-	e.path = place(e.output, "-d")
+	e.path = pathOf(e.output, "-d")
 	info, err := os.Stat(e.path)
 	if err != nil || info.Size() != e.size {
 		return e, false
@@ -238,9 +238,9 @@ func look(dir string, action []byte) (e cached, ok bool) {
 	return e, true
 }
 
-// bounded returns a context that is cancelled with errDisk when the files in dir have
+// withDiskLimit returns a context that is cancelled with errDisk when the files in dir have
 // grown by more than max bytes. Call stop to end the check.
-func bounded(ctx context.Context, dir string, max int64) (_ context.Context, stop func()) {
+func withDiskLimit(ctx context.Context, dir string, max int64) (_ context.Context, stop func()) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	max += sizeOf(dir)
 	ended := make(chan struct{})

@@ -15,8 +15,8 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// served are options for a build that reads the cache by way of this program.
-func served(t *testing.T) Options {
+// cacheServerOptions are options for a build that reads the cache by way of this program.
+func cacheServerOptions(t *testing.T) Options {
 	t.Helper()
 	self, err := os.Executable()
 	if err != nil {
@@ -29,8 +29,8 @@ func served(t *testing.T) Options {
 // the next build reads, and makes the same module as one without.
 func TestBuildWritesIntoNoCache(t *testing.T) {
 	const word = "a sentence of this student alone"
-	o := served(t)
-	src := submission.Source{Lab: selfTestLab(), Files: lab(t, map[string]string{"raft/words.go": "package raft\n\nvar Words = \"" + word + "\"\n\nfunc init() { println(Words) }\n"})}
+	o := cacheServerOptions(t)
+	src := submission.Source{Lab: selfTestLab(), Files: labFiles(t, map[string]string{"raft/words.go": "package raft\n\nvar Words = \"" + word + "\"\n\nfunc init() { println(Words) }\n"})}
 	if err := Warm(t.Context(), o); err != nil {
 		t.Fatal(err)
 	}
@@ -115,7 +115,7 @@ func TestServeCache(t *testing.T) {
 	}
 	// Half a file is none.
 	write(t, filepath.Join(dir, "cd", output+"-d"), []byte("hel"))
-	if _, ok := look(dir, bytes.Repeat([]byte{0xab}, 32)); ok {
+	if _, ok := lookUpEntry(dir, bytes.Repeat([]byte{0xab}, 32)); ok {
 		t.Error("half a file was served")
 	}
 	if err := ServeCache(strings.NewReader("nonsense"), &out); err == nil {
@@ -139,11 +139,11 @@ func TestLimitsOfCompiling(t *testing.T) {
 		{"disk", "var X = [48 << 20]byte{48<<20 - 1: 1}\n\nfunc init() { println(X[len(X)-1]) }\n", Limits{Disk: 16 << 20}, submission.Compile, "the compiler wrote more than 16 MiB"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			o := served(t)
+			o := cacheServerOptions(t)
 			o.Limits = c.lim
 			src := submission.Source{
 				Lab:    selfTestLab(),
-				Files:  lab(t, map[string]string{"raft/more.go": "package raft\n\n" + c.code}),
+				Files:  labFiles(t, map[string]string{"raft/more.go": "package raft\n\n" + c.code}),
 				Limits: submission.Limits{SourceSize: 64 << 20, FileSize: 64 << 20},
 			}
 			_, err := Build(t.Context(), src, o)
@@ -158,7 +158,7 @@ func TestLimitsOfCompiling(t *testing.T) {
 func TestBounded(t *testing.T) {
 	dir := t.TempDir()
 	write(t, filepath.Join(dir, "before"), make([]byte, 100))
-	ctx, stop := bounded(t.Context(), dir, 50)
+	ctx, stop := withDiskLimit(t.Context(), dir, 50)
 	defer stop()
 	write(t, filepath.Join(dir, "sub", "more"), make([]byte, 51))
 	<-ctx.Done()
