@@ -14,51 +14,59 @@ import (
 	"golang.org/x/tools/go/types/typeutil"
 )
 
-// An Item is something that can be written at a position.
+// An Item is one completion candidate.
 type Item struct {
 	Name string `json:"name"`
 	// Kind is field, method, function, variable, constant, type, package or keyword.
 	Kind string `json:"kind"`
-	// Type is what a reader wants to know next to the name: a signature, or a path.
+	// Type is the detail that is shown next to the name: a variable's type, a function's signature, a constant's value
+	// or a package's import path.
 	Type string `json:"type,omitempty"`
 	Doc  string `json:"doc,omitempty"`
-	// Rank is higher for what is declared closer.
+	// Rank orders the candidates, highest first. For example, local variables rank above package-level names.
 	Rank int `json:"rank,omitempty"`
-	// Import adds the package that the name needs.
+	// Import is the edit that adds the import that the candidate needs, or nil if no import is missing.
 	Import *Edit `json:"import,omitempty"`
 }
 
+// Values of Item.Rank.
 const (
-	rankNear     = 2 // locals, and the fields of a literal
-	rankPackage  = 1
-	rankUniverse = 0
+	rankNear     = 2 // local names and struct fields
+	rankPackage  = 1 // package-level names, imported packages and methods
+	rankUniverse = 0 // predeclared names, such as len
 	rankKeyword  = -1
 	rankImport   = -2 // packages that are not imported yet
 )
 
-// cursorMarker stands for the name that is being written, so that the code around it parses.
+// cursorMarker is an identifier that Complete inserts at the cursor, so that unfinished code such as "rf." parses.
 const cursorMarker = "_hole_"
 
-// Complete returns what can be written at a position. It replaces the text that starts at from.
+// Complete returns the completion candidates for a cursor at the byte offset at in the named file. The chosen
+// candidate replaces the text between the offset from and the cursor.
 func (w *Workspace) Complete(texts Files, name string, at int) (from int, items []Item) {
 	text := texts[name]
 	at = min(max(at, 0), len(text))
 	texts = maps.Clone(texts)
 	texts[name] = text[:at] + cursorMarker + text[at:]
+
 	f := w.open(texts)
 	x, p, ok := f.file(name)
 	if !ok {
 		return at, nil
 	}
 	c := completion{f, x, p, nil}
+
+	// Inside a literal, only import paths are completed. They start after the opening quote.
 	if lit, parents := findLeaf[*ast.BasicLit](x, at); lit != nil {
 		if _, isImport := parents[0].(*ast.ImportSpec); isImport {
 			c.addImportPaths()
 		}
 		return x.offset(lit.Pos()) + 1, c.items
 	}
+
 	id, parents := findLeaf[*ast.Ident](x, at)
 	if id == nil {
+		// The marker didn't parse as an identifier, for example in a comment or between declarations.
 		start := strings.LastIndexByte(text[:at], '\n') + 1
 		if keywordPrefix.MatchString(text[start:at]) {
 			c.addKeywords("const", "func", "import", "type", "var")
@@ -66,15 +74,18 @@ func (w *Workspace) Complete(texts Files, name string, at int) (from int, items 
 		return start, c.items
 	}
 	if _, isNew := p.info.Defs[id]; isNew {
-		return at, nil // a new name is the learner's choice
+		return at, nil // the user is declaring a new name, so there is nothing to suggest
 	}
+
 	from = x.offset(id.Pos())
 	if sel, ok := parents[0].(*ast.SelectorExpr); ok && sel.Sel == id {
 		c.addMembers(sel.X)
 	} else {
 		c.addNamesInScope(id, parents)
 	}
-	for i := range c.items { // the hole has moved what follows it
+
+	// Offsets after the cursor include the marker. Convert them back to offsets in the caller's text.
+	for i := range c.items {
 		if e := c.items[i].Import; e != nil && e.From > at {
 			e.From = e.From - len(cursorMarker)
 			e.To = e.To - len(cursorMarker)
@@ -83,9 +94,10 @@ func (w *Workspace) Complete(texts Files, name string, at int) (from int, items 
 	return from, c.items
 }
 
-// keywordPrefix matches the beginning of a line on which a declaration begins.
+// keywordPrefix matches an unindented line that may be the start of a declaration's keyword, such as "fu".
 var keywordPrefix = regexp.MustCompile(`^[a-z]*$`)
 
+// A completion collects the candidates for one cursor position. file and pkg contain the cursor.
 type completion struct {
 	folder *folder
 	file   *file
@@ -123,12 +135,13 @@ func (c *completion) add(o types.Object, rank int) {
 	case *types.Nil:
 		i.Kind = "constant"
 	default:
-		return // labels
+		return // labels are not suggested
 	}
 	c.items = append(c.items, i)
 }
 
-// addMembers adds what can follow a dot.
+// addMembers adds the names that can follow operand and a dot: the exported names of a package, or the fields and
+// methods of a value.
 func (c *completion) addMembers(operand ast.Expr) {
 	if id, ok := operand.(*ast.Ident); ok {
 		switch o := c.pkg.info.Uses[id].(type) {
@@ -136,6 +149,7 @@ func (c *completion) addMembers(operand ast.Expr) {
 			c.addExported(o.Imported(), nil)
 			return
 		case nil:
+			// The name is undefined, so it may be a package that the file doesn't import yet.
 			for _, imp := range c.folder.packagesNamed(id.Name) {
 				if p := c.folder.importPackage(imp, path.Dir(c.file.name)); p != nil {
 					c.addExported(p, c.file.addImport(imp))
@@ -144,10 +158,13 @@ func (c *completion) addMembers(operand ast.Expr) {
 			return
 		}
 	}
+
 	t := c.pkg.info.Types[operand].Type
 	if t == nil {
 		return
 	}
+
+	// visible accepts each name only once, so that a field hides an embedded field of the same name.
 	seen := make(map[string]bool)
 	visible := func(o types.Object) bool {
 		ok := !seen[o.Name()] && o.Name() != "_" && (o.Exported() || o.Pkg() == c.pkg.types)
@@ -166,6 +183,7 @@ func (c *completion) addMembers(operand ast.Expr) {
 	}
 }
 
+// addExported adds the exported names of p. importEdit imports p, and is nil if the file already does.
 func (c *completion) addExported(p *types.Package, importEdit *Edit) {
 	for _, name := range p.Scope().Names() {
 		if o := p.Scope().Lookup(name); o.Exported() {
@@ -175,8 +193,8 @@ func (c *completion) addExported(p *types.Package, importEdit *Edit) {
 	}
 }
 
-// collectFields returns the fields of a struct or of what points to it, with those of embedded
-// structs after them.
+// collectFields returns the fields of t, which is a struct or a pointer to a struct. The fields of embedded structs
+// follow in breadth-first order.
 func collectFields(t types.Type) []*types.Var {
 	var all []*types.Var
 	seen := make(map[types.Type]bool)
@@ -200,9 +218,11 @@ func collectFields(t types.Type) []*types.Var {
 	return all
 }
 
-// addNamesInScope adds what can stand on its own.
+// addNamesInScope adds the candidates for an identifier that doesn't follow a dot: the names in scope, keywords, and
+// packages that could be imported. parents are the nodes that enclose id, innermost first.
 func (c *completion) addNamesInScope(id *ast.Ident, parents []ast.Node) {
 	c.addLiteralFields(id, parents)
+
 	scope := c.pkg.info.Scopes[c.file.ast]
 	if scope == nil {
 		return
@@ -210,6 +230,7 @@ func (c *completion) addNamesInScope(id *ast.Ident, parents []ast.Node) {
 	if inner := scope.Innermost(id.Pos()); inner != nil {
 		scope = inner
 	}
+
 	onlyTypes := expectsType(id, parents[0])
 	inScope := make(map[string]bool)
 	for s := scope; s != nil; s = s.Parent() {
@@ -221,7 +242,7 @@ func (c *completion) addNamesInScope(id *ast.Ident, parents []ast.Node) {
 			rank = rankUniverse
 		}
 		for _, name := range s.Names() {
-			// This skips what is declared below, or hidden by a closer declaration.
+			// Skip local names that are declared after the cursor, and names that an inner scope shadows.
 			if _, o := scope.LookupParent(name, id.Pos()); o != nil && o == s.Lookup(name) && !inScope[name] {
 				inScope[name] = true
 				_, isTypeName := o.(*types.TypeName)
@@ -232,12 +253,14 @@ func (c *completion) addNamesInScope(id *ast.Ident, parents []ast.Node) {
 			}
 		}
 	}
+
 	if onlyTypes {
 		c.addKeywords("chan", "func", "interface", "map", "struct")
 	} else {
 		c.addKeywords("break", "case", "chan", "const", "continue", "default", "defer", "else", "for", "func", "go",
 			"if", "interface", "map", "range", "return", "select", "struct", "switch", "type", "var")
 	}
+
 	for _, imp := range c.folder.Importable {
 		if name := packageName(imp); !inScope[name] {
 			c.items = append(c.items, Item{Name: name, Kind: "package", Type: imp, Rank: rankImport, Import: c.file.addImport(imp)})
@@ -245,7 +268,7 @@ func (c *completion) addNamesInScope(id *ast.Ident, parents []ast.Node) {
 	}
 }
 
-// addLiteralFields adds the fields that a struct literal doesn't have yet.
+// addLiteralFields adds the fields that are not yet set if id is in the place of a struct literal's key.
 func (c *completion) addLiteralFields(id *ast.Ident, parents []ast.Node) {
 	if kv, ok := parents[0].(*ast.KeyValueExpr); ok && kv.Key == id {
 		parents = parents[1:]
@@ -254,17 +277,20 @@ func (c *completion) addLiteralFields(id *ast.Ident, parents []ast.Node) {
 	if !ok || lit.Type == id {
 		return
 	}
+
 	t := c.pkg.info.Types[lit].Type
 	if t == nil {
 		return
 	}
-	if p, ok := t.Underlying().(*types.Pointer); ok { // []*T{{…}}
+	// In []*T{{...}}, the type of the inner literal is *T.
+	if p, ok := t.Underlying().(*types.Pointer); ok {
 		t = p.Elem()
 	}
 	s, ok := t.Underlying().(*types.Struct)
 	if !ok {
 		return
 	}
+
 	present := make(map[string]bool)
 	for _, e := range lit.Elts {
 		if kv, ok := e.(*ast.KeyValueExpr); ok {
@@ -280,7 +306,7 @@ func (c *completion) addLiteralFields(id *ast.Ident, parents []ast.Node) {
 	}
 }
 
-// expectsType reports whether only a type can stand in the place of id.
+// expectsType reports whether the syntax requires id to be a type.
 func expectsType(id *ast.Ident, parent ast.Node) bool {
 	switch n := parent.(type) {
 	case *ast.Field:
@@ -299,7 +325,8 @@ func expectsType(id *ast.Ident, parent ast.Node) bool {
 	return false
 }
 
-// addImportPaths adds what can stand in an import.
+// addImportPaths adds the paths that the file can import: the allowed standard packages, and the other packages of the
+// student's module.
 func (c *completion) addImportPaths() {
 	paths := slices.Clone(c.folder.Importable)
 	if _, module := c.folder.findModule(path.Dir(c.file.name)); module != "" {
@@ -314,18 +341,20 @@ func (c *completion) addImportPaths() {
 	}
 }
 
-// packageName guesses the name of a package by its path.
+// packageName guesses a package's name from its import path. For example, it returns rand for math/rand/v2, and raft
+// for 6.5840/raft1.
 func packageName(imp string) string {
 	name := path.Base(imp)
 	if v, ok := strings.CutPrefix(name, "v"); ok && path.Dir(imp) != "." {
-		if _, err := strconv.Atoi(v); err == nil { // math/rand/v2
+		if _, err := strconv.Atoi(v); err == nil {
 			name = path.Base(path.Dir(imp))
 		}
 	}
 	return strings.TrimRight(name, "0123456789")
 }
 
-// packagesNamed returns the paths of packages that can be imported and have a name.
+// packagesNamed returns the import paths of the allowed standard packages and the student's packages that are called
+// name.
 func (f *folder) packagesNamed(name string) []string {
 	var found []string
 	for _, imp := range f.Importable {
@@ -341,7 +370,8 @@ func (f *folder) packagesNamed(name string) []string {
 	return found
 }
 
-// addImport returns the edit that imports a package, or nil if the file imports it.
+// addImport returns the edit that adds an import of imp to the file. It returns nil if the file's first group of
+// imports already contains imp.
 func (x *file) addImport(imp string) *Edit {
 	quoted := strconv.Quote(imp)
 	insert := func(at token.Pos, text string) *Edit { e := x.edit(at, at, text); return &e }
@@ -353,7 +383,8 @@ func (x *file) addImport(imp string) *Edit {
 		if !g.Lparen.IsValid() {
 			return insert(g.Pos(), "import "+quoted+"\n")
 		}
-		// The first block has the standard library. It stays sorted.
+
+		// Insert the path in sorted order into the first group, which by convention lists the standard library.
 		last := g.Specs[0].(*ast.ImportSpec)
 		for _, s := range g.Specs {
 			spec := s.(*ast.ImportSpec)
@@ -364,7 +395,7 @@ func (x *file) addImport(imp string) *Edit {
 				return insert(spec.Pos(), quoted+"\n\t")
 			}
 			if x.line(spec.Pos()) > x.line(last.End())+1 {
-				break // the next block
+				break // a blank line ends the first group
 			}
 			last = spec
 		}

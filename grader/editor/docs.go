@@ -1,22 +1,25 @@
 package editor
 
+// This file finds the doc comments that the editor shows in completions and on hover.
+
 import (
 	"go/ast"
 	"go/types"
 	"strings"
 )
 
-// AddDocs adds the first paragraph of each comment on a declaration: as prefix+"Raft" for
-// a type, and prefix+"Raft.Start" for its methods and fields.
+// AddDocs stores in docs the first paragraph of the comment on each declaration in f. The key is prefix followed by
+// the declared name, such as "Raft" for a type, or "Raft.Start" for one of its methods or fields.
 func AddDocs(docs map[string]string, prefix string, f *ast.File) {
 	add := func(name string, comments ...*ast.CommentGroup) {
 		for _, c := range comments {
-			if first, _, _ := strings.Cut(c.Text(), "\n\n"); first != "" { // Text works on nil
+			if first, _, _ := strings.Cut(c.Text(), "\n\n"); first != "" { // Text returns "" if c is nil
 				docs[prefix+name] = strings.TrimSpace(first)
 				return
 			}
 		}
 	}
+
 	for _, d := range f.Decls {
 		switch d := d.(type) {
 		case *ast.FuncDecl:
@@ -29,7 +32,7 @@ func AddDocs(docs map[string]string, prefix string, f *ast.File) {
 			for _, spec := range d.Specs {
 				groupDoc := d.Doc
 				if len(d.Specs) > 1 {
-					groupDoc = nil // it is about all of them
+					groupDoc = nil // the comment describes the whole group, not this declaration
 				}
 				switch spec := spec.(type) {
 				case *ast.TypeSpec:
@@ -49,6 +52,7 @@ func AddDocs(docs map[string]string, prefix string, f *ast.File) {
 	}
 }
 
+// members returns the fields of a struct type or the methods of an interface type, and nil for other types.
 func members(t ast.Expr) []*ast.Field {
 	var list *ast.FieldList
 	switch t := t.(type) {
@@ -85,6 +89,7 @@ func (f *folder) doc(o types.Object) string {
 	if o == nil || o.Pkg() == nil {
 		return ""
 	}
+
 	name := o.Name()
 	switch o := o.(type) {
 	case *types.Func:
@@ -100,13 +105,14 @@ func (f *folder) doc(o types.Object) string {
 	case *types.PkgName:
 		return ""
 	}
+
 	if p := f.findPackage(o.Pkg()); p != nil {
 		return p.docs[name]
 	}
 	return f.Docs[o.Pkg().Path()+"."+name]
 }
 
-// baseTypeName returns the name of a type or of what it points to.
+// baseTypeName returns "T" for a named type T or for *T, and "" for any other type.
 func baseTypeName(t types.Type) string {
 	if p, ok := types.Unalias(t).(*types.Pointer); ok {
 		t = p.Elem()

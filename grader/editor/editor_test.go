@@ -1,5 +1,7 @@
 package editor_test
 
+// In the source code of these tests, the character ‸ marks the cursor.
+
 import (
 	"errors"
 	"fmt"
@@ -20,13 +22,14 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// library has just enough for the tests, so that they need no installed packages.
+// library is a minimal standard library, so that the tests need no installed packages.
 var library = source{
 	"sync":      "package sync\n\ntype Mutex struct{ _ int }\n\nfunc (m *Mutex) Lock() {}\nfunc (m *Mutex) Unlock() {}\n",
 	"time":      "package time\n\ntype Duration int64\n\nconst Millisecond Duration = 1000000\n\nfunc Sleep(d Duration) {}\n",
 	"math/rand": "package rand\n\nfunc Intn(n int) int { return n }\n",
 }
 
+// source is a types.Importer that maps each import path to the source code of the package's only file.
 type source map[string]string
 
 func (s source) Import(name string) (*types.Package, error) {
@@ -95,7 +98,8 @@ func (rf *Raft) Vote(args *VoteArgs, reply *VoteReply) {}
 
 `
 
-// folder returns the skeleton with a server that ends in src, and the position of the ‸ in it.
+// folder returns the lab's starter files, with server + src as raft/raft.go. It removes the cursor mark ‸ from that
+// file, and also returns the mark's offset.
 func folder(t testing.TB, src string) (editor.Files, int) {
 	t.Helper()
 	files := skeleton(t)
@@ -112,8 +116,8 @@ func workspace() *editor.Workspace {
 func TestComplete(t *testing.T) {
 	for _, c := range []struct {
 		name, src string
-		want      string // these must come first
-		not       string
+		want      string // the names that must rank highest, in any order
+		not       string // the names that must not be suggested
 	}{
 		{"fields and methods", "func (rf *Raft) f() {\n\trf.‸\n}", "mu peers persister term Vote f", "Lock rand"},
 		{"before more code", "func (rf *Raft) f() {\n\trf.per‸\n\trf.mu.Lock()\n}", "mu peers persister", ""},
@@ -253,7 +257,7 @@ func TestFixes(t *testing.T) {
 	}
 }
 
-// runAllQueries puts every question about a position.
+// runAllQueries runs each kind of query at one position, and discards the results.
 func runAllQueries(w *editor.Workspace, files editor.Files, name string, at int) {
 	w.Complete(files, name, at)
 	w.Hover(files, name, at)
@@ -262,7 +266,8 @@ func runAllQueries(w *editor.Workspace, files editor.Files, name string, at int)
 	w.Fixes(files)
 }
 
-// Nobody waits for an answer about every position, so the quick tests ask about some.
+// No query may panic, wherever the cursor is. Trying all offsets would take too long, so the test samples them, and
+// takes fewer samples with -short.
 func TestEveryPosition(t *testing.T) {
 	w := workspace()
 	w.Stubs = skeleton(t)
@@ -274,7 +279,7 @@ func TestEveryPosition(t *testing.T) {
 	for name, text := range files {
 		for at := 0; at <= len(text); at += step {
 			runAllQueries(w, files, name, at)
-			// The same while the rest is not yet written, and with a piece missing.
+			// Repeat the queries with the file cut off at the cursor, and with seven bytes deleted there.
 			for _, broken := range []string{text[:at], text[:at] + text[min(len(text), at+7):]} {
 				some := editor.Apply(files, []editor.Edit{{File: name, To: len(text), Text: broken}})
 				runAllQueries(w, some, name, at)

@@ -1,5 +1,7 @@
 package editor
 
+// This file resolves the identifier at the cursor, and implements hover and go to definition.
+
 import (
 	"fmt"
 	"go/ast"
@@ -11,21 +13,23 @@ import (
 	"time"
 )
 
-// Hover says what a name means.
+// Hover is the content of the tooltip for an identifier.
 type Hover struct {
-	From int    `json:"from"` // of the name
+	From int    `json:"from"` // From and To are the byte offsets of the identifier
 	To   int    `json:"to"`
-	Code string `json:"code"` // its declaration, without a body
+	Code string `json:"code"` // the identifier's declaration, without a function body
 	Doc  string `json:"doc,omitempty"`
 }
 
-// Hover returns what the name at a position means, or nil.
+// Hover describes the identifier at the byte offset at in the named file. It returns nil if there is no identifier, or
+// if the identifier is undefined.
 func (w *Workspace) Hover(texts Files, name string, at int) *Hover {
 	f := w.open(texts)
 	x, p, ok := f.file(name)
 	if !ok {
 		return nil
 	}
+
 	id, _ := findLeaf[*ast.Ident](x, at)
 	if id == nil {
 		return nil
@@ -37,20 +41,22 @@ func (w *Workspace) Hover(texts Files, name string, at int) *Hover {
 	return &Hover{x.offset(id.Pos()), x.offset(id.End()), p.describe(o), f.doc(o)}
 }
 
-// describe returns an object's declaration as a reader of the package writes it.
+// describe formats the declaration of o for a tooltip, such as "const pause untyped int = 3".
 func (p *pkg) describe(o types.Object) string {
 	text := types.ObjectString(o, p.qualify)
 	switch o := o.(type) {
 	case *types.Const:
 		return fmt.Sprintf("%s = %s", text, formatConstant(o))
 	case *types.TypeName:
-		if src, err := format.Source([]byte(text)); err == nil { // fields stand below one another
+		// gofmt puts each field of a struct on a separate line.
+		if src, err := format.Source([]byte(text)); err == nil {
 			return string(src)
 		}
 	}
 	return text
 }
 
+// formatConstant formats the value of c. A time.Duration is shown with its unit, such as "150ms".
 func formatConstant(c *types.Const) string {
 	if c.Type().String() == "time.Duration" && c.Val().Kind() == constant.Int {
 		n, _ := constant.Int64Val(c.Val())
@@ -59,7 +65,7 @@ func formatConstant(c *types.Const) string {
 	return c.Val().String()
 }
 
-// qualify names other packages by their names.
+// qualify is a types.Qualifier that prefixes names from other packages with the package's name, as in sync.Mutex.
 func (p *pkg) qualify(other *types.Package) string {
 	if other == p.types {
 		return ""
@@ -67,22 +73,22 @@ func (p *pkg) qualify(other *types.Package) string {
 	return other.Name()
 }
 
-// A Place is a line of a file, from 1.
+// A Place is a line in one of the student's files. Lines are numbered from 1.
 type Place struct {
 	File string `json:"file"`
 	Line int    `json:"line"`
 }
 
-// Definition returns where the name at a position is declared, or nil if that is not in
-// the folder.
+// Definition returns the line that declares the identifier at the byte offset at in the named file. It returns nil if
+// the declaration is not in the student's files.
 func (w *Workspace) Definition(texts Files, name string, at int) *Place {
 	f := w.open(texts)
 	_, _, _, decl := f.resolveAt(name, at)
 	return f.place(decl)
 }
 
-// resolveAt returns the name at a position, and where it is declared: NoPos if there is
-// no name.
+// resolveAt returns the named file, its package, the identifier at the byte offset at, and the position of that
+// identifier's declaration. Results that don't exist are nil or token.NoPos.
 func (f *folder) resolveAt(name string, at int) (*file, *pkg, *ast.Ident, token.Pos) {
 	x, p, ok := f.file(name)
 	if !ok {
@@ -95,7 +101,7 @@ func (f *folder) resolveAt(name string, at int) (*file, *pkg, *ast.Ident, token.
 	return x, p, id, f.declarationPos(p, id, parents)
 }
 
-// place returns the line of a position in the student's files, or nil.
+// place converts pos to a file name and line. It returns nil if pos is not in one of the student's files.
 func (f *folder) place(pos token.Pos) *Place {
 	tok := f.fset.File(pos)
 	if tok == nil || tok.Name()[0] == '/' || f.parsed[tok.Name()].tok != tok {
@@ -104,9 +110,11 @@ func (f *folder) place(pos token.Pos) *Place {
 	return &Place{tok.Name(), tok.PositionFor(pos, false).Line}
 }
 
-// declarationPos returns where a name is declared, or NoPos if that is not in the folder or the
-// stubs. The place identifies what the name means. In a type switch, each case has another
-// object for the same variable.
+// declarationPos returns the position of id's declaration, or token.NoPos if that is neither in the student's files
+// nor in Workspace.Stubs. parents are the nodes that enclose id, innermost first.
+//
+// Callers compare these positions instead of objects, because go/types creates a separate object for the variable of a
+// type switch in each case.
 func (f *folder) declarationPos(p *pkg, id *ast.Ident, parents []ast.Node) token.Pos {
 	if o := p.info.ObjectOf(id); o != nil {
 		if f.findPackage(o.Pkg()) == nil {
@@ -114,6 +122,8 @@ func (f *folder) declarationPos(p *pkg, id *ast.Ident, parents []ast.Node) token
 		}
 		return o.Pos()
 	}
+
+	// The x in "switch x := v.(type)" is a definition without an object.
 	if _, isSwitch := p.info.Defs[id]; isSwitch && len(parents) > 0 {
 		if _, ok := parents[0].(*ast.AssignStmt); ok {
 			return id.Pos()
@@ -122,7 +132,8 @@ func (f *folder) declarationPos(p *pkg, id *ast.Ident, parents []ast.Node) token
 	return token.NoPos
 }
 
-// findPackage returns a package of the folder or the stubs, or nil if it is the library's.
+// findPackage returns the package of the student or of Workspace.Stubs whose type information is t. It returns nil for
+// a package of the standard library.
 func (f *folder) findPackage(t *types.Package) *pkg {
 	for _, p := range f.loaded {
 		if p != nil && p.types == t {
@@ -132,8 +143,8 @@ func (f *folder) findPackage(t *types.Package) *pkg {
 	return nil
 }
 
-// findLeaf returns the identifier or literal that touches a position, and the nodes around it
-// from the inside out.
+// findLeaf returns the node of type T, an identifier or a literal, that contains the byte offset at or ends there. It
+// also returns the enclosing nodes, innermost first. Both results are nil if there is no such node.
 func findLeaf[T interface {
 	comparable
 	ast.Node
@@ -156,5 +167,5 @@ func findLeaf[T interface {
 	return found, parents
 }
 
-// isName reports whether s can be the name of something.
+// isName reports whether s is a valid identifier other than the blank identifier.
 func isName(s string) bool { return token.IsIdentifier(s) && s != "_" }

@@ -9,11 +9,11 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// A Fix removes an error.
+// A Fix is a quick fix: a list of edits that resolves the compile error at File, Line and Col.
 type Fix struct {
 	File  string    `json:"file"`
-	Line  int       `json:"line"` // of the error, from 1
-	Col   int       `json:"col"`  // in bytes, from 1
+	Line  int       `json:"line"` // starts at 1
+	Col   int       `json:"col"`  // counts bytes, and starts at 1
 	Title i18n.Text `json:"title"`
 	Edits []Edit    `json:"edits"`
 }
@@ -29,6 +29,7 @@ func (w *Workspace) Fixes(texts Files) []Fix {
 			add := func(title i18n.Text, edit Edit) {
 				fixes = append(fixes, Fix{at.Filename, at.Line, at.Column, title, []Edit{edit}})
 			}
+
 			switch {
 			case strings.HasSuffix(e.Msg, "imported and not used"):
 				if edit, ok := x.removeImport(e.Pos); ok {
@@ -50,8 +51,8 @@ func (w *Workspace) Fixes(texts Files) []Fix {
 	return fixes
 }
 
-// missingImports returns the packages that have a member x.Member, where x is the undefined
-// name at pos.
+// missingImports returns the import paths that would resolve the undefined name at pos. For rand.Intn, these are the
+// packages called rand that export Intn.
 func (f *folder) missingImports(x *file, pos token.Pos) []string {
 	id, parents := findLeaf[*ast.Ident](x, x.offset(pos))
 	if id == nil {
@@ -61,6 +62,7 @@ func (f *folder) missingImports(x *file, pos token.Pos) []string {
 	if !ok || sel.X != id {
 		return nil
 	}
+
 	var found []string
 	for _, imp := range f.packagesNamed(id.Name) {
 		p := f.importPackage(imp, path.Dir(x.name))
@@ -71,7 +73,7 @@ func (f *folder) missingImports(x *file, pos token.Pos) []string {
 	return found
 }
 
-// removeImport removes the import at a position, with its line.
+// removeImport returns the edit that deletes the import at pos.
 func (x *file) removeImport(pos token.Pos) (Edit, bool) {
 	for _, d := range x.ast.Decls {
 		g, ok := d.(*ast.GenDecl)
@@ -90,10 +92,11 @@ func (x *file) removeImport(pos token.Pos) (Edit, bool) {
 	return Edit{}, false
 }
 
-// removeNode removes a node. If nothing else is on its lines, they go too.
+// removeNode returns the edit that deletes n. If n is alone on its lines, the edit deletes the whole lines.
 func (x *file) removeNode(n ast.Node) Edit {
 	from := x.offset(n.Pos())
 	to := x.offset(n.End())
+
 	start := strings.LastIndexByte(x.text[:from], '\n') + 1
 	end := len(x.text)
 	if i := strings.IndexByte(x.text[to:], '\n'); i >= 0 {
@@ -105,17 +108,20 @@ func (x *file) removeNode(n ast.Node) Edit {
 	return Edit{File: x.name, From: from, To: to}
 }
 
-// removeVariable removes a variable that is declared and never used. What is computed for
-// it stays if it may do something.
+// removeVariable returns the edit that removes the unused variable declared at pos. The initializer stays if it may
+// have side effects: "x := f()" becomes "_ = f()".
 func (f *folder) removeVariable(x *file, pos token.Pos) (Edit, bool) {
 	id, parents := findLeaf[*ast.Ident](x, x.offset(pos))
-	if id == nil || len(f.findUses(pos)) != 1 { // else it is assigned somewhere
+	// The declaration must be the variable's only occurrence, because a later assignment would no longer compile.
+	if id == nil || len(f.findUses(pos)) != 1 {
 		return Edit{}, false
 	}
+
 	blank := x.edit(id.Pos(), id.End(), "_")
 	switch n := parents[0].(type) {
 	case *ast.AssignStmt:
-		if _, ok := parents[1].(*ast.TypeSwitchStmt); ok { // switch x := v.(type)
+		// "switch x := v.(type)" becomes "switch v.(type)".
+		if _, ok := parents[1].(*ast.TypeSwitchStmt); ok {
 			return x.edit(id.Pos(), n.Rhs[0].Pos(), ""), true
 		}
 		if len(n.Lhs) == 1 {
@@ -124,12 +130,14 @@ func (f *folder) removeVariable(x *file, pos token.Pos) (Edit, bool) {
 			}
 			return x.edit(id.Pos(), n.TokPos+token.Pos(len(":=")), "_ ="), true
 		}
+
 		declaresOthers := false
 		for _, l := range n.Lhs {
 			other, ok := l.(*ast.Ident)
 			declaresOthers = declaresOthers || (ok && other != id && other.Name != "_" && f.isDefinition(x, other))
 		}
-		if !declaresOthers { // := needs a new name
+		if !declaresOthers {
+			// := needs at least one new variable, so "x, err := f()" becomes "_, err = f()".
 			text := x.text[x.offset(id.End()):x.offset(n.TokPos)]
 			return x.edit(id.Pos(), n.TokPos+token.Pos(len(":=")), "_"+text+"="), true
 		}
@@ -137,8 +145,10 @@ func (f *folder) removeVariable(x *file, pos token.Pos) (Edit, bool) {
 	case *ast.RangeStmt:
 		switch {
 		case n.Value == id && isBlank(n.Key), n.Key == id && (n.Value == nil || isBlank(n.Value)):
+			// "for _, x := range s" and "for x := range s" become "for range s".
 			return x.edit(n.Key.Pos(), n.Range, ""), true
 		case n.Value == id:
+			// "for i, x := range s" becomes "for i := range s".
 			return x.edit(n.Key.End(), id.End(), ""), true
 		}
 		return blank, true
@@ -152,7 +162,7 @@ func (f *folder) removeVariable(x *file, pos token.Pos) (Edit, bool) {
 	return Edit{}, false
 }
 
-// isDefinition reports whether a name is declared where it stands.
+// isDefinition reports whether id declares a new name instead of referring to an existing one.
 func (f *folder) isDefinition(x *file, id *ast.Ident) bool {
 	p := f.load(path.Dir(x.name))
 	return p.info.Defs[id] != nil
@@ -163,7 +173,8 @@ func isBlank(e ast.Expr) bool {
 	return ok && id.Name == "_"
 }
 
-// isPure reports whether computing an expression can do nothing else.
+// isPure reports whether e is safe to delete: it contains no call or receive, and no index, slice, * or type assertion
+// expression, which could panic.
 func isPure(e ast.Expr) bool {
 	pure := true
 	ast.Inspect(e, func(n ast.Node) bool {

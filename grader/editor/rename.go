@@ -11,14 +11,19 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// Rename returns the edits that give the thing at a position another name, everywhere in
-// the folder. If the new name would change what other code means, it says why instead.
+// Rename returns the edits that rename an identifier in all of the student's files. The identifier is at the byte
+// offset at in the named file, and to is its new name. If the rename is invalid, Rename returns no edits, and problem
+// explains the reason to the user.
+//
+// Rename validates the edits by applying them to a copy and checking its types. That catches shadowing and broken
+// interfaces without a special case for each.
 func (w *Workspace) Rename(texts Files, name string, at int, to string) (edits []Edit, problem i18n.Text) {
 	if !isName(to) {
 		return nil, i18n.Sprintf(
 			"%q can't be a name. Use letters, digits and _, and none of Go's keywords.",
 			"%q 不能用作名字。请使用字母、数字和 _，不要用 Go 的关键字。", to)
 	}
+
 	f := w.open(texts)
 	x, p, id, decl := f.resolveAt(name, at)
 	if f.place(decl) == nil {
@@ -29,11 +34,12 @@ func (w *Workspace) Rename(texts Files, name string, at int, to string) (edits [
 	if _, isImport := p.info.ObjectOf(id).(*types.PkgName); isImport {
 		return nil, i18n.New("To change a package's name, edit its import.", "要改变包的名字，请编辑它的 import。")
 	}
+
 	old, start := id.Name, x.offset(id.Pos())
 	uses := f.findUses(decl)
 	edits = slices.Clone(uses)
 	if m, ok := p.info.ObjectOf(id).(*types.Func); ok && m.Signature().Recv() != nil {
-		// labrpc calls methods by their names.
+		// An RPC names its handler in a string such as "Raft.RequestVote", so these strings must change too.
 		method := baseTypeName(m.Signature().Recv().Type()) + "."
 		edits = append(edits, f.replaceLiterals(strconv.Quote(method+old), strconv.Quote(method+to))...)
 	}
@@ -41,7 +47,7 @@ func (w *Workspace) Rename(texts Files, name string, at int, to string) (edits [
 		edits[i].Text = to
 	}
 
-	// There must be no new error, and the new name must mean the same in the same places.
+	// The rename must not add compile errors.
 	before := f.errors()
 	changed := w.open(Apply(texts, edits))
 	after := changed.errors()
@@ -50,6 +56,9 @@ func (w *Workspace) Rename(texts Files, name string, at int, to string) (edits [
 		return nil, i18n.Sprintf("%s can't be called %s: %s", "%s 不能改名为 %s：%s",
 			old, to, after[max(0, slices.IndexFunc(after, isNew))])
 	}
+
+	// The declaration must keep its number of uses. Otherwise, the new name shadows another one or is shadowed. To
+	// find the identifier in the edited file, shift its offset by the edits that precede it.
 	for _, e := range edits {
 		if e.File == name && e.From < x.offset(id.Pos()) {
 			start += len(e.Text) - (e.To - e.From)
@@ -63,9 +72,10 @@ func (w *Workspace) Rename(texts Files, name string, at int, to string) (edits [
 	return edits, i18n.Text{}
 }
 
-// Apply returns the folder after edits that don't overlap.
+// Apply returns a copy of texts with the edits applied. The edits must not overlap.
 func Apply(texts Files, edits []Edit) Files {
 	texts = maps.Clone(texts)
+	// Apply the last edit first, so that the offsets of the earlier edits stay valid.
 	edits = slices.SortedFunc(slices.Values(edits), func(a, b Edit) int { return b.From - a.From })
 	for _, e := range edits {
 		t := texts[e.File]
@@ -74,7 +84,8 @@ func Apply(texts Files, edits []Edit) Files {
 	return texts
 }
 
-// findUses returns an edit for each name that means what is declared at a position.
+// findUses returns an Edit with empty Text for each identifier that refers to the declaration at decl, including the
+// declaration itself.
 func (f *folder) findUses(decl token.Pos) []Edit {
 	var uses []Edit
 	for _, p := range f.loadAll() {
@@ -96,7 +107,7 @@ func (f *folder) findUses(decl token.Pos) []Edit {
 	return uses
 }
 
-// replaceLiterals returns the edits that replace a literal.
+// replaceLiterals returns the edits that replace each literal old with new. Both are source text, including quotes.
 func (f *folder) replaceLiterals(old, new string) []Edit {
 	var edits []Edit
 	for _, p := range f.loadAll() {
@@ -112,6 +123,7 @@ func (f *folder) replaceLiterals(old, new string) []Edit {
 	return edits
 }
 
+// errors returns the messages of all type errors in the student's packages.
 func (f *folder) errors() []string {
 	var all []string
 	for _, p := range f.loadAll() {

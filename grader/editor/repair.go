@@ -8,9 +8,9 @@ import (
 	"strings"
 )
 
-// After a syntax error, Go's parser often skips the functions that follow. repair blanks
-// the lines of a file that cause errors, or else the declaration that has them. The line
-// with the hole stays. Positions stay the same.
+// repair overwrites the lines of a Go file that cause syntax errors with spaces, so all byte offsets stay the same.
+// Without that, Go's parser would often skip the functions after an error, and the editor couldn't find them. Each
+// top-level declaration is repaired separately.
 func repair(text string) string {
 	lines := strings.SplitAfter(text, "\n")
 	start := 0
@@ -25,10 +25,14 @@ func repair(text string) string {
 
 var declarationStart = regexp.MustCompile(`^(const|func|import|type|var)\b`)
 
+// repairDeclaration blanks lines of one declaration in place, as long as that reduces the number of syntax errors. If
+// errors remain, it blanks the whole declaration, unless the cursor is inside. The line with the cursor is never
+// blanked.
 func repairDeclaration(lines []string) {
 	count, line := syntaxErrors(lines)
 	for count > 0 {
-		// An unfinished line is often noticed on the next one.
+		// Try blanking the line of the first error, and also the previous line, because the parser often notices an
+		// unfinished statement only on the next line.
 		best := -1
 		bestCount := count
 		bestLine := 0
@@ -48,10 +52,12 @@ func repairDeclaration(lines []string) {
 		if best < 0 {
 			break
 		}
+
 		lines[best] = blank(lines[best])
 		count = bestCount
 		line = bestLine
 	}
+
 	if count > 0 && !strings.Contains(strings.Join(lines, ""), cursorMarker) {
 		for i := range lines {
 			lines[i] = blank(lines[i])
@@ -59,7 +65,8 @@ func repairDeclaration(lines []string) {
 	}
 }
 
-// syntaxErrors returns the number of errors in declarations, and the line of the first, from 0.
+// syntaxErrors parses a part of a file, adding a package clause if necessary. It returns the number of errors, and the
+// index in lines of the first error.
 func syntaxErrors(lines []string) (count, line int) {
 	text := strings.Join(lines, "")
 	if !strings.HasPrefix(strings.TrimSpace(text), "package ") && !strings.Contains(text, "\npackage ") {
@@ -73,7 +80,7 @@ func syntaxErrors(lines []string) (count, line int) {
 	return len(list), list[0].Pos.Line - 1
 }
 
-// blank replaces everything but line ends by spaces.
+// blank replaces each byte of line, except for newlines, with a space.
 func blank(line string) string {
 	out := []byte(line)
 	for i, c := range out {

@@ -13,27 +13,30 @@ import (
 	"strings"
 )
 
-// Files is a folder: paths with slashes and their texts. Positions in it are byte offsets.
+// Files maps the slash-separated paths in a student's folder to the files' contents. Positions in the files are byte
+// offsets.
 type Files = map[string]string
 
-// A Workspace keeps what it has learned about a folder between two questions. The zero
-// value with a Library is ready to use.
+// A Workspace answers an editor's queries about a student's folder. It caches parsed files and type-checked packages
+// between queries. Only Library must be set before use.
 type Workspace struct {
 	// Library imports packages of the standard library.
 	Library types.Importer
-	// Importable lists the packages of the library that code may import.
+	// Importable lists the import paths of the standard packages that the student's code may use.
 	Importable []string
-	// Docs are the comments of these packages, see AddDocs.
+	// Docs contains the doc comments of the standard library, under keys such as "sync.Mutex.Lock". [AddDocs] collects
+	// them.
 	Docs map[string]string
-	// Stubs are the framework's packages, such as labrpc/labrpc.go, for folders without them.
+	// Stubs contains the source files of the lab's support packages, such as labrpc/labrpc.go. They are used if the
+	// student's folder lacks these packages.
 	Stubs Files
 
 	fset     *token.FileSet
-	parsed   map[string]*file
-	packages map[string]*pkg // by folder
+	parsed   map[string]*file // the latest version of each file, by path
+	packages map[string]*pkg  // the latest version of each package, by directory
 }
 
-// An Edit replaces a part of a file.
+// An Edit replaces the bytes [From, To) of a file with Text.
 type Edit struct {
 	File string `json:"file"`
 	From int    `json:"from"`
@@ -41,15 +44,17 @@ type Edit struct {
 	Text string `json:"text"`
 }
 
+// A file is a parsed Go file. If text has syntax errors, ast was parsed from a copy with the faulty lines blanked.
 type file struct {
 	name, text string
 	ast        *ast.File
 	tok        *token.File
 }
 
+// pos converts a byte offset to a position. Offsets outside of the file are clamped.
 func (f *file) pos(at int) token.Pos { return token.Pos(f.tok.Base() + min(max(at, 0), f.tok.Size())) }
 
-// offset ignores //line comments, as everything here does.
+// offset converts a position to a byte offset. Like the rest of the package, it ignores //line directives.
 func (f *file) offset(p token.Pos) int { return int(p) - f.tok.Base() }
 
 func (f *file) line(p token.Pos) int { return f.tok.PositionFor(p, false).Line }
@@ -61,27 +66,33 @@ func (f *file) edit(from, to token.Pos, text string) Edit {
 // pkg is a type-checked package.
 type pkg struct {
 	files  []*file
-	deps   map[string]*types.Package // by import path as written
+	deps   map[string]*types.Package // the imported packages by import path; nil if an import failed
 	types  *types.Package
 	info   *types.Info
 	errors []types.Error
-	docs   map[string]string
+	docs   map[string]string // doc comments, under keys such as "Raft.Start"
 }
 
-// folder is a Workspace with the files of one question. Stubs are below "/".
+// A folder holds the state of one query: the Workspace, and the current text of the files.
 type folder struct {
 	*Workspace
-	texts  Files
-	dirs   map[string][]string // names of Go files
-	loaded map[string]*pkg     // nil: its types are being checked
+	// texts contains the student's files and the stubs. Only the paths of stubs start with "/".
+	texts Files
+	// dirs maps each directory to the paths of its Go files.
+	dirs map[string][]string
+	// loaded contains the packages that this query loaded, by directory. The value is nil while a package is being
+	// loaded, which reveals import cycles.
+	loaded map[string]*pkg
 }
 
+// open starts a query about texts. Files are parsed and type-checked later, on demand.
 func (w *Workspace) open(texts Files) *folder {
 	if w.fset == nil {
 		w.fset = token.NewFileSet()
 		w.parsed = make(map[string]*file)
 		w.packages = make(map[string]*pkg)
 	}
+
 	f := &folder{Workspace: w, texts: maps.Clone(texts), dirs: make(map[string][]string), loaded: make(map[string]*pkg)}
 	for name, text := range w.Stubs {
 		f.texts["/"+name] = text
@@ -94,7 +105,8 @@ func (w *Workspace) open(texts Files) *folder {
 	return f
 }
 
-// file returns a file of the folder and its package. ok is false if it is not part of one.
+// file returns the named Go file and its type-checked package. The last result is false if the file doesn't exist or
+// doesn't belong to its directory's package.
 func (f *folder) file(name string) (*file, *pkg, bool) {
 	if _, ok := f.texts[name]; !ok || path.Ext(name) != ".go" {
 		return nil, nil, false
@@ -107,7 +119,7 @@ func (f *folder) file(name string) (*file, *pkg, bool) {
 	return p.files[i], p, true
 }
 
-// loadAll returns the packages of the student's folder.
+// loadAll returns all of the student's packages, type-checked and sorted by directory. It leaves out the stubs.
 func (f *folder) loadAll() []*pkg {
 	var all []*pkg
 	for _, dir := range slices.Sorted(maps.Keys(f.dirs)) {
@@ -118,6 +130,7 @@ func (f *folder) loadAll() []*pkg {
 	return all
 }
 
+// parse returns the named file, from the cache if its text is unchanged.
 func (f *folder) parse(name string) *file {
 	text := f.texts[name]
 	old := f.parsed[name]
@@ -127,6 +140,7 @@ func (f *folder) parse(name string) *file {
 	if old != nil {
 		f.fset.RemoveFile(old.tok)
 	}
+
 	n, err := parse(f.fset, name, text)
 	if err != nil {
 		f.fset.RemoveFile(n.tok)
@@ -143,22 +157,26 @@ func parse(fset *token.FileSet, name, text string) (*file, error) {
 	return &file{name, text, tree, fset.File(token.Pos(base))}, err
 }
 
-// load checks the types of the package in a folder, unless nothing has changed.
+// load returns the type-checked package in dir. It reuses the cached package if its files and dependencies are
+// unchanged. It returns nil if dir is already being loaded, as in an import cycle.
 func (f *folder) load(dir string) *pkg {
 	if p, ok := f.loaded[dir]; ok {
 		return p
 	}
 	f.loaded[dir] = nil
+
+	// The first file that isn't a test determines the package's name. Files of another package, such as raft_test, are
+	// left out.
 	p := &pkg{deps: make(map[string]*types.Package)}
 	names := f.dirs[dir]
 	slices.SortStableFunc(names, func(a, b string) int { return testFileRank(a) - testFileRank(b) })
 	for _, name := range names {
-		// Tests in a package of their own are left out.
 		x := f.parse(name)
 		if len(p.files) == 0 || x.ast.Name.Name == p.files[0].ast.Name.Name {
 			p.files = append(p.files, x)
 		}
 	}
+
 	for _, x := range p.files {
 		for _, spec := range x.ast.Imports {
 			if imp, err := strconv.Unquote(spec.Path.Value); err == nil && p.deps[imp] == nil {
@@ -166,6 +184,7 @@ func (f *folder) load(dir string) *pkg {
 			}
 		}
 	}
+
 	if old := f.packages[dir]; old != nil && slices.Equal(old.files, p.files) && maps.Equal(old.deps, p.deps) {
 		p = old
 	} else {
@@ -184,17 +203,19 @@ func (p *pkg) check(fset *token.FileSet, importPath string) {
 	}
 	conf := types.Config{Importer: p, Error: func(err error) {
 		var e types.Error
-		if errors.As(err, &e) && !strings.HasPrefix(e.Msg, "\t") { // that is a detail of the last one
+		// A message that starts with a tab continues the previous error.
+		if errors.As(err, &e) && !strings.HasPrefix(e.Msg, "\t") {
 			p.errors = append(p.errors, e)
 		}
 	}}
+
 	var trees []*ast.File
 	p.docs = make(map[string]string)
 	for _, x := range p.files {
 		trees = append(trees, x.ast)
 		AddDocs(p.docs, "", x.ast)
 	}
-	p.types, _ = conf.Check(importPath, fset, trees, p.info) // errors go to the function Error
+	p.types, _ = conf.Check(importPath, fset, trees, p.info) // conf.Error collects the errors
 }
 
 // Import implements types.Importer.
@@ -205,6 +226,7 @@ func (p *pkg) Import(imp string) (*types.Package, error) {
 	return nil, errors.New("package not found")
 }
 
+// testFileRank is a sort key that puts test files after all other files.
 func testFileRank(name string) int {
 	if strings.HasSuffix(name, "_test.go") {
 		return 1
@@ -212,7 +234,7 @@ func testFileRank(name string) int {
 	return 0
 }
 
-// importPackage returns the package that a file in dir imports, or nil.
+// importPackage resolves the import path imp for a file in dir. It returns nil if the import fails.
 func (f *folder) importPackage(imp, dir string) *types.Package {
 	if imp == "unsafe" {
 		return types.Unsafe
@@ -229,16 +251,18 @@ func (f *folder) importPackage(imp, dir string) *types.Package {
 	return nil
 }
 
-// findImportDir returns the folder of an import that the folder or the stubs have, or "".
+// findImportDir returns the directory, among the student's files or the stubs, that the import path imp refers to from
+// dir. It returns "" if there is none.
 func (f *folder) findImportDir(imp, dir string) string {
 	root, module := f.findModule(dir)
-	candidates := []string{imp, "src/" + imp} // without modules
+	candidates := []string{imp, "src/" + imp} // the layout of GOPATH, for code without a go.mod
 	if rest, ok := strings.CutPrefix(imp, module+"/"); ok && module != "" {
 		candidates = []string{path.Join(root, rest)}
 	} else if strings.HasPrefix(imp, ".") {
 		candidates = []string{path.Join(dir, imp)}
 	}
-	// The course has called some packages tester1 or raft1.
+
+	// Fall back on the stubs. Trailing digits are dropped, because the course has directories such as tester1.
 	candidates = append(candidates, "/"+strings.TrimRight(path.Base(imp), "0123456789"))
 	for _, d := range candidates {
 		if len(f.dirs[d]) > 0 {
@@ -248,7 +272,8 @@ func (f *folder) findImportDir(imp, dir string) string {
 	return ""
 }
 
-// findModule returns the folder of the nearest go.mod and its module path, or "".
+// findModule returns the directory and the module path of the nearest go.mod in or above dir. Without a go.mod, it
+// returns "." and "".
 func (f *folder) findModule(dir string) (root, module string) {
 	for at := dir; ; at = path.Dir(at) {
 		for line := range strings.Lines(f.texts[path.Join(at, "go.mod")]) {

@@ -11,19 +11,20 @@ import (
 	"golang.org/x/tools/go/analysis"
 )
 
-// explanations contains the documentation of the checks. The English one is the documentation of
-// their packages. The Chinese one is a file with a section for each check.
+// explanations contains the documentation of the checks. The English text of a check is its package comment. The
+// Chinese texts are in explain.zh.txt, where a line "== NAME" starts the section of each check.
 //
 //go:embed busyloop/doc.go lockacross/doc.go loopclosure/doc.go missingunlock/doc.go replyreuse/doc.go rpcfields/doc.go
 //go:embed sharedlog/doc.go staleterm/doc.go timeafter/doc.go explain.zh.txt
 var explanations embed.FS
 
-// Explain returns an explanation of a check as plain text in a language, "en" or "zh". It returns ""
-// if the check does not exist.
+// Explain returns the explanation of the named check as plain text. lang is "en" or "zh". The result is "" if the
+// check does not exist.
 func Explain(lang, name string) string {
 	if !slices.ContainsFunc(Analyzers(), func(a *analysis.Analyzer) bool { return a.Name == name }) {
 		return ""
 	}
+
 	if lang == "zh" {
 		_, rest, _ := strings.Cut("\n"+string(readExplanation("explain.zh.txt")), "\n== "+name+"\n")
 		text, _, _ := strings.Cut(rest, "\n== ")
@@ -35,6 +36,7 @@ func Explain(lang, name string) string {
 	if err != nil {
 		panic(err)
 	}
+
 	var p comment.Parser
 	doc := p.Parse(strings.TrimPrefix(f.Doc.Text(), "Package "))
 	text := (&comment.Printer{TextWidth: 80}).Text(doc)
@@ -44,7 +46,7 @@ func Explain(lang, name string) string {
 func readExplanation(file string) []byte {
 	b, err := explanations.ReadFile(file)
 	if err != nil {
-		panic(err) // it is embedded
+		panic(err) // each check's file is embedded, so it can't be missing
 	}
 	return b
 }

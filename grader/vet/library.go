@@ -16,14 +16,14 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/source/outline"
 )
 
-// Library reads the types of the standard library from its source code, without the go command. It
-// keeps the packages in memory. It can be used concurrently.
+// Library is a types.Importer that loads the standard library from its source code, without the go command. It caches
+// the packages in memory, and is safe for concurrent use.
 type Library struct {
 	src fs.FS // GOROOT/src
 	ctx build.Context
 
 	mu   sync.Mutex
-	pkgs map[string]*types.Package // nil while a package is loaded
+	pkgs map[string]*types.Package // by import path; the value is nil while the package is being loaded
 }
 
 // NewLibrary returns a Library for the folder GOROOT/src of a Go release.
@@ -42,11 +42,13 @@ func (l *Library) Import(importPath string) (*types.Package, error) {
 	return l.load(importPath)
 }
 
-// loader imports packages while Library.mu is held.
+// loader is the importer for a package's dependencies. It doesn't lock Library.mu, because the outer call of
+// Library.Import already holds it.
 type loader struct{ *Library }
 
 func (l loader) Import(importPath string) (*types.Package, error) { return l.load(importPath) }
 
+// load returns a package from the cache, or parses and type-checks it. The caller must hold l.mu.
 func (l *Library) load(importPath string) (*types.Package, error) {
 	if importPath == "unsafe" {
 		return types.Unsafe, nil
@@ -65,13 +67,17 @@ func (l *Library) load(importPath string) (*types.Package, error) {
 		delete(l.pkgs, importPath)
 		return nil, err
 	}
+
+	// Keep only the package's API, so that far fewer dependencies have to be loaded.
 	outline.DropHidden(files)
 	for _, f := range files {
 		outline.DropImports(f, func(string) bool { return true })
 	}
+
 	conf := types.Config{
 		Importer: loader{l}, IgnoreFuncBodies: true, FakeImportC: true, Sizes: types.SizesFor("gc", "wasm"),
-		Error: func(error) {}, // such as functions without a body; the rest of the package is usable
+		// Ignore errors, such as a function without a body. The rest of the package is still usable.
+		Error: func(error) {},
 	}
 	p, _ := conf.Check(importPath, fset, files, nil)
 	if p == nil {

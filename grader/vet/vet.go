@@ -35,10 +35,10 @@ func Analyzers() []*analysis.Analyzer {
 	}
 }
 
-// Finding is a probable mistake that a check has found.
+// Finding is a probable mistake in the student's code, reported by one of the checks.
 type Finding struct {
 	Check   string    `json:"check"` // the name of the check and its package
-	File    string    `json:"file"`  // in the student's folder
+	File    string    `json:"file"`  // relative to the student's folder
 	Line    int       `json:"line"`
 	Col     int       `json:"col"`
 	Message i18n.Text `json:"message"`
@@ -46,16 +46,15 @@ type Finding struct {
 
 func (f Finding) String() string { return f.In("en") }
 
-// In formats the finding in a language, on one line.
+// In formats the finding as one line in the language lang, "en" or "zh".
 func (f Finding) In(lang string) string {
 	return fmt.Sprintf("%s:%d:%d: %s (%s)", f.File, f.Line, f.Col, f.Message.In(lang), f.Check)
 }
 
-// Check runs the checks on the student's packages in a tree. lib imports the standard library. The
-// findings are sorted by file and line. If the code does not compile, the error is a
-// *submission.Error.
+// Check runs the checks on the student's packages in t, and returns the findings sorted by file and line. lib imports
+// the standard library of the Go release goVersion. If the code does not compile, the error is a *submission.Error.
 //
-// A comment `// grade:ignore NAME` suppresses the findings of a check on the same and the next line.
+// A comment `// grade:ignore NAME` suppresses the findings of the named check on its own line and on the next line.
 func Check(t *submission.Tree, lib types.Importer, goVersion string) ([]Finding, error) {
 	c := &submission.TypeChecker{Library: lib, GoVersion: goVersion}
 	typed, err := c.Types(t)
@@ -71,6 +70,7 @@ func Check(t *submission.Tree, lib types.Importer, goVersion string) ([]Finding,
 		}
 		found = append(found, inPackage...)
 	}
+
 	slices.SortFunc(found, func(a, b Finding) int {
 		return cmp.Or(strings.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line), cmp.Compare(a.Col, b.Col),
 			strings.Compare(a.Check, b.Check), strings.Compare(a.Message.En, b.Message.En))
@@ -78,16 +78,21 @@ func Check(t *submission.Tree, lib types.Importer, goVersion string) ([]Finding,
 	return slices.Compact(found), nil
 }
 
+// checkPackage returns the findings in one package. It drops findings that a grade:ignore comment suppresses, and
+// findings in generated code.
 func checkPackage(t *submission.Tree, p submission.Typed) ([]Finding, error) {
 	pkg := &packages.Package{
 		ID: p.Pkg.Path(), Name: p.Pkg.Name(), PkgPath: p.Pkg.Path(), Fset: p.Fset, Syntax: p.Files,
 		Types: p.Pkg, TypesInfo: p.Info, TypesSizes: types.SizesFor("gc", "wasm"),
 	}
+
 	checks := Analyzers()
+	// Every package other than raft counts as a service, such as a key/value server. Services don't use terms.
 	isService := p.Pkg.Name() != "raft"
-	if isService { // services do not use terms
+	if isService {
 		checks = slices.DeleteFunc(checks, func(a *analysis.Analyzer) bool { return a == staleterm.Analyzer })
 	}
+
 	graph, err := checker.Analyze(checks, []*packages.Package{pkg}, &checker.Options{Sequential: true})
 	if err != nil {
 		return nil, fmt.Errorf("vet: %w", err)
@@ -104,6 +109,7 @@ func checkPackage(t *submission.Tree, p submission.Typed) ([]Finding, error) {
 			if isService && isAllowedInServices(d) {
 				continue
 			}
+
 			at := p.Fset.PositionFor(d.Pos, false)
 			if ignores[ignoreKey{at.Filename, at.Line, name}] || ignores[ignoreKey{at.Filename, at.Line - 1, name}] {
 				continue
@@ -116,13 +122,15 @@ func checkPackage(t *submission.Tree, p submission.Typed) ([]Finding, error) {
 	return found, nil
 }
 
-// isAllowedInServices reports whether a finding is correct code in a service. A clerk makes one RPC
-// after another, so it can hold its lock during an RPC. A server often sends the result of an
-// operation on a channel from a map, and such channels usually are buffered.
+// isAllowedInServices reports whether d describes a pattern that is a mistake in Raft, but is fine in a service. There
+// are two such patterns. A clerk (the service's client) makes one RPC at a time, so it may hold its lock during an
+// RPC. A server often holds its lock while it sends an operation's result on a channel from a map, and such channels
+// are usually buffered.
 func isAllowedInServices(d analysis.Diagnostic) bool {
 	return d.Category == lockacross.RPC || d.Category == lockacross.UnknownChannel
 }
 
+// An ignoreKey is the position of a grade:ignore comment, and one check that the comment names.
 type ignoreKey struct {
 	file  string
 	line  int

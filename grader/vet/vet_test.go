@@ -19,12 +19,13 @@ import (
 
 const correct = "../testdata/correct"
 
-// check runs the checks on the files of a Raft.
+// check runs the checks on a solution of the Raft lab.
 func check(t *testing.T, lib *vet.Library, version string, files fs.FS) ([]vet.Finding, error) {
 	t.Helper()
 	return checkLab(t, lib, version, files, "")
 }
 
+// checkLab runs the checks on a solution of the named lab.
 func checkLab(t *testing.T, lib *vet.Library, version string, files fs.FS, name string) ([]vet.Finding, error) {
 	t.Helper()
 	lab, err := grader.OpenLab(name)
@@ -50,7 +51,7 @@ func library(t *testing.T) (*vet.Library, string) {
 	return vet.NewLibrary(os.DirFS(root + "/src")), version
 }
 
-// TestChecksFindTheirExamples checks the comments `// want "..."` in testdata/src.
+// TestChecksFindTheirExamples compares each check's findings with the `// want "..."` comments in testdata/src.
 func TestChecksFindTheirExamples(t *testing.T) {
 	dir, err := filepath.Abs("testdata")
 	if err != nil {
@@ -96,6 +97,7 @@ func TestPlantedBugsAreFound(t *testing.T) {
 		"answers-not-in-snapshot":        "rpcfields",
 		"applier-waits-for-gone-handler": "lockacross lockacross",
 	}
+
 	lib, version := library(t)
 	solution, err := corpus.Solution(os.DirFS(correct), os.DirFS(correct+"-kv"))
 	if err != nil {
@@ -109,6 +111,7 @@ func TestPlantedBugsAreFound(t *testing.T) {
 		}
 		bugs = append(bugs, some...)
 	}
+
 	seen := 0
 	for i, b := range bugs {
 		if testing.Short() && want[b.Name] == "" && i%10 != 0 {
@@ -133,12 +136,13 @@ func TestPlantedBugsAreFound(t *testing.T) {
 			seen++
 		}
 	}
+
 	if seen != len(want) {
 		t.Errorf("%d of the %d bugs listed here are in the corpus", seen, len(want))
 	}
 }
 
-// editCorrectServer returns the correct server with one text replaced in raft/replication.go.
+// editCorrectServer returns the files of the correct Raft, with old replaced by new in raft/replication.go.
 func editCorrectServer(t *testing.T, old, new string) fs.FS {
 	t.Helper()
 	b := corpus.Bug{Name: "edit", Edits: []corpus.Edit{{File: "raft/replication.go", Old: old, New: new}}}
@@ -169,7 +173,7 @@ func TestServicesHaveOtherRules(t *testing.T) {
 	}
 	for _, x := range []struct {
 		name, file, old, new string
-		check                string // the check that finds something, or empty
+		check                string // the check that must report a finding, or "" if none may
 	}{
 		{
 			"a clerk may hold its lock during an RPC", "kv/client.go",

@@ -16,7 +16,7 @@ import (
 	"github.com/raftlab/raftlab/grader/vet/rpc"
 )
 
-// Analyzer is the check.
+// Analyzer reports a for loop that can repeat forever without waiting.
 var Analyzer = &analysis.Analyzer{
 	Name: "busyloop",
 	Doc: "loop that never waits\n\n" +
@@ -25,16 +25,18 @@ var Analyzer = &analysis.Analyzer{
 	Run:      run,
 }
 
-// variables is a set of variables and fields. It ignores which struct a field belongs to.
+// variables is a set of variables and fields. Values of the same struct type are not distinguished, so a.term and
+// b.term are the same element.
 type variables map[types.Object]bool
 
 type checker struct {
 	pass         *analysis.Pass
 	calls        *rpc.Calls
-	waitingFuncs map[*types.Func]bool // functions that may wait
-	// assignments contains what functions assign, also in functions that they call.
+	waitingFuncs map[*types.Func]bool // the package's functions that may wait
+	// assignments maps each function to the variables that it assigns, directly or through the functions it calls.
 	assignments map[*types.Func]variables
-	// nonBlockingOps contains the sends and receives in selects with a default case. They do not wait.
+	// nonBlockingOps contains the position of the <- of each case in a select with a default case. These sends and
+	// receives never wait.
 	nonBlockingOps map[token.Pos]bool
 }
 
@@ -54,6 +56,7 @@ func run(pass *analysis.Pass) (any, error) {
 			return true
 		})
 	}
+
 	funcs := pass.ResultOf[lock.Analyzer].(*lock.Result).Funcs
 	c.summarize(funcs)
 
@@ -70,8 +73,8 @@ func run(pass *analysis.Pass) (any, error) {
 	return nil, nil
 }
 
-// summarize finds out which functions wait and what they assign. It repeats this until nothing
-// changes, because functions call each other.
+// summarize fills c.waitingFuncs and c.assignments. A function's entries depend on the functions that it calls, so
+// summarize repeats until nothing changes.
 func (c *checker) summarize(funcs []*lock.Func) {
 	for again := true; again; {
 		again = false
@@ -91,6 +94,7 @@ func (c *checker) summarize(funcs []*lock.Func) {
 	}
 }
 
+// findNonBlockingOps adds the sends and receives of sel to c.nonBlockingOps if sel has a default case.
 func (c *checker) findNonBlockingOps(sel *ast.SelectStmt) {
 	hasDefault := false
 	for _, s := range sel.Body.List {
@@ -99,6 +103,7 @@ func (c *checker) findNonBlockingOps(sel *ast.SelectStmt) {
 	if !hasDefault {
 		return
 	}
+
 	for _, s := range sel.Body.List {
 		comm := s.(*ast.CommClause).Comm
 		if comm == nil {
@@ -116,7 +121,8 @@ func (c *checker) findNonBlockingOps(sel *ast.SelectStmt) {
 	}
 }
 
-// mayWait reports whether n contains anything that may wait.
+// mayWait reports whether n contains an operation that may block, such as a receive, a sleep or an RPC. Locking a
+// mutex doesn't count.
 func (c *checker) mayWait(n ast.Node) bool {
 	found := false
 	rpc.InspectImmediate(n, func(n ast.Node) {
@@ -145,8 +151,8 @@ func (c *checker) isChannel(e ast.Expr) bool {
 	return ok
 }
 
-// callMayWait reports whether a call may wait. The functions behind variables and interfaces are
-// unknown, so they may.
+// callMayWait reports whether a call may block. A call through a function value or through one of the package's
+// interfaces has an unknown target, so it is assumed to block.
 func (c *checker) callMayWait(call *ast.CallExpr) bool {
 	if tv, ok := c.pass.TypesInfo.Types[call.Fun]; ok && (tv.IsType() || tv.IsBuiltin()) {
 		return false
@@ -174,12 +180,13 @@ func (c *checker) callMayWait(call *ast.CallExpr) bool {
 		return fn.Name() == "Sleep"
 	case path == "sync" || strings.HasSuffix(path, "/sync"):
 		return fn.Name() == "Wait"
-	default: // packages outside the standard library may wait
+	default:
+		// A path with a dot is outside the standard library. Any function there may block, except for Killed.
 		return strings.Contains(path, ".") && fn.Name() != "Killed"
 	}
 }
 
-// findAssigned returns what n assigns, also in functions that it calls.
+// findAssigned returns the variables and fields that n assigns, directly or through the functions it calls.
 func (c *checker) findAssigned(n ast.Node) variables {
 	found := make(variables)
 	rpc.InspectImmediate(n, func(n ast.Node) {
@@ -215,7 +222,7 @@ func (c *checker) target(e ast.Expr) types.Object {
 	return nil
 }
 
-// addVariables adds the variables and fields that an expression uses.
+// addVariables adds each variable and field that e mentions to the given set. e may be nil.
 func (c *checker) addVariables(to variables, e ast.Expr) {
 	if e == nil {
 		return

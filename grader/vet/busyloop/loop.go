@@ -1,5 +1,9 @@
 package busyloop
 
+// This file decides whether one for loop is a busy loop. canEndItself first rules out ordinary loops, such as a loop
+// that counts. canSpin then searches the control-flow graph for an iteration that neither waits nor makes progress. An
+// iteration makes progress if it changes a variable that one of the loop's conditions tests.
+
 import (
 	"go/ast"
 	"go/token"
@@ -9,8 +13,8 @@ import (
 	"github.com/raftlab/raftlab/grader/vet/rpc"
 )
 
-// canEndItself reports whether the loop does something towards its own end: it changes a variable on
-// which leaving the loop depends, or always leaves it.
+// canEndItself reports whether the loop can end without help from another goroutine: it changes a variable in one of
+// its exit conditions, or it has an unconditional exit.
 func (c *checker) canEndItself(loop *ast.ForStmt) bool {
 	exits, always := c.exitConditions(loop)
 	if always {
@@ -36,11 +40,12 @@ func (c *checker) canEndItself(loop *ast.ForStmt) bool {
 			change(n.Value)
 		case *ast.UnaryExpr:
 			if n.Op == token.AND {
-				change(n.X) // it may be changed through the pointer
+				change(n.X) // after &x, the loop may change x through the pointer
 			}
 		}
 		return true
 	}
+
 	ast.Inspect(loop.Body, inspect)
 	if loop.Post != nil {
 		ast.Inspect(loop.Post, inspect)
@@ -48,11 +53,12 @@ func (c *checker) canEndItself(loop *ast.ForStmt) bool {
 	return changes
 }
 
-// exitConditions returns the variables in the conditions under which the loop ends. always reports
-// that it leaves the loop without a condition.
+// exitConditions returns the variables in the loop's condition and in the conditions around each statement that leaves
+// the loop. always is true if one of these statements is unconditional.
 func (c *checker) exitConditions(loop *ast.ForStmt) (exits variables, always bool) {
 	exits = make(variables)
 	c.addVariables(exits, loop.Cond)
+
 	var parents []ast.Node
 	ast.Inspect(loop.Body, func(n ast.Node) bool {
 		if n == nil {
@@ -71,6 +77,8 @@ func (c *checker) exitConditions(loop *ast.ForStmt) (exits variables, always boo
 	return exits, always
 }
 
+// leavesLoop reports whether n is a return, goto or break that may leave the loop. parents are the nodes that enclose
+// n within the loop's body.
 func leavesLoop(n ast.Node, parents []ast.Node) bool {
 	switch n := n.(type) {
 	case *ast.ReturnStmt:
@@ -81,7 +89,8 @@ func leavesLoop(n ast.Node, parents []ast.Node) bool {
 	return false
 }
 
-// hasBreakTarget reports whether a break inside parents leaves one of them instead of the loop.
+// hasBreakTarget reports whether parents contains a for, switch or select statement. An unlabeled break then leaves
+// that inner statement, and not the loop that is being checked.
 func hasBreakTarget(parents []ast.Node) bool {
 	for _, n := range parents {
 		switch n.(type) {
@@ -92,8 +101,8 @@ func hasBreakTarget(parents []ast.Node) bool {
 	return false
 }
 
-// addGuards adds the variables in the conditions of parents, and reports whether there are any
-// conditions.
+// addGuards adds to exits the variables that the if and switch statements in parents test. It reports whether any of
+// the parents runs its body conditionally.
 func (c *checker) addGuards(exits variables, parents []ast.Node) (guarded bool) {
 	for _, p := range parents {
 		switch p := p.(type) {
@@ -110,15 +119,23 @@ func (c *checker) addGuards(exits variables, parents []ast.Node) (guarded bool) 
 	return guarded
 }
 
-// loop is a loop that is searched for a path that never waits.
+// A loop holds the state for searching one for statement for an iteration that never waits.
 type loop struct {
 	*checker
 	stmt *ast.ForStmt
-	// conditionVars contains the variables in conditions inside the loop, except those declared in its
-	// body. A round that changes one makes progress, because the next round may take another path.
+	// conditionVars contains the variables that the loop and the branches in its body test, except for variables
+	// declared in the body. An iteration that changes one of them makes progress, because the next iteration may take
+	// another path.
 	conditionVars variables
-	// waitGuards contains the conditions of ifs that may wait, if they depend on what the loop has
-	// just found out. The check assumes that the loop makes progress if such an if does not wait.
+	// waitGuards contains the conditions with which the loop decides whether to wait. Such a condition tests a
+	// variable that the loop assigns, and its if statement has a branch that may wait:
+	//
+	//	n := applyEntries()
+	//	if n == 0 {
+	//		time.Sleep(interval)
+	//	}
+	//
+	// The check assumes that an iteration that skips the wait did useful work.
 	waitGuards map[ast.Node]bool
 }
 
@@ -145,6 +162,7 @@ func (l *loop) findConditionVars() {
 			}
 		}
 	})
+
 	for v := range l.conditionVars {
 		if l.stmt.Body.Pos() <= v.Pos() && v.Pos() <= l.stmt.Body.End() {
 			delete(l.conditionVars, v)
@@ -195,7 +213,8 @@ func (l *loop) canSpin(g *cfg.CFG) bool {
 	if body == nil {
 		return false
 	}
-	if head == nil { // no condition
+	if head == nil {
+		// A loop without a condition has no separate head block.
 		head = body
 	} else if l.blockWaitsOrProgresses(head) {
 		return false
@@ -221,8 +240,9 @@ func (l *loop) canSpin(g *cfg.CFG) bool {
 	return reachesHead(body)
 }
 
-// skipsEdge reports whether the path from b to next needs no search: it leaves the loop, or belongs
-// to a switch without a matching case. A switch usually has a case for each role of a server.
+// skipsEdge reports whether canSpin ignores the edge from b to next. It ignores the edge that leaves the loop. It also
+// ignores the edge that a switch on a value takes when no case matches, because a switch such as "switch rf.role"
+// usually covers all values.
 func (l *loop) skipsEdge(b, next *cfg.Block) bool {
 	if next.Stmt == l.stmt && next.Kind == cfg.KindForDone {
 		return true
@@ -231,7 +251,7 @@ func (l *loop) skipsEdge(b, next *cfg.Block) bool {
 	return ok && s.Tag != nil && next.Kind == cfg.KindSwitchDone && b.Kind == cfg.KindSwitchNextCase
 }
 
-// waitsOrProgresses reports whether n may wait or makes progress.
+// waitsOrProgresses reports whether n may wait, or assigns a variable in l.conditionVars.
 func (l *loop) waitsOrProgresses(n ast.Node) bool {
 	if l.mayWait(n) {
 		return true
@@ -244,8 +264,8 @@ func (l *loop) waitsOrProgresses(n ast.Node) bool {
 	return false
 }
 
-// blockWaitsOrProgresses reports whether a block may wait or makes progress. An inner loop that does so counts,
-// although it may have no rounds.
+// blockWaitsOrProgresses reports whether a basic block may wait or makes progress. The body of an inner loop is
+// assumed to run at least once.
 func (l *loop) blockWaitsOrProgresses(b *cfg.Block) bool {
 	for _, n := range b.Nodes {
 		if l.waitsOrProgresses(n) {
@@ -256,8 +276,9 @@ func (l *loop) blockWaitsOrProgresses(b *cfg.Block) bool {
 		return true
 	}
 	if b.Kind == cfg.KindSelectCaseBody {
-		return true // a send or receive has succeeded
+		return true // a select case runs only after its send or receive succeeded
 	}
+
 	switch s := b.Stmt.(type) {
 	case *ast.RangeStmt:
 		return l.isChannel(s.X) || l.waitsOrProgresses(s.Body)

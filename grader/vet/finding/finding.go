@@ -1,5 +1,7 @@
-// Package finding reports the findings of checks in English and Chinese. An analysis.Diagnostic has
-// only one message, so the Chinese text is stored as related information.
+// Package finding lets the checks of package vet report a message in both English and Chinese. It serves raftlab
+// itself, and is not meant for use by other modules.
+//
+// An analysis.Diagnostic has only one message, so the Chinese text is stored in its Related field.
 package finding
 
 import (
@@ -15,7 +17,7 @@ func Report(pass *analysis.Pass, at token.Pos, message i18n.Text) {
 	pass.Report(New(at, message))
 }
 
-// New returns a diagnostic with a message.
+// New returns a diagnostic that carries both languages of message. [Text] extracts them again.
 func New(at token.Pos, message i18n.Text) analysis.Diagnostic {
 	return analysis.Diagnostic{
 		Pos: at, Message: message.En,

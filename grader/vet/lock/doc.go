@@ -1,6 +1,12 @@
-// Package lock tells which mutexes a function holds at each point.
+// Package lock computes the mutexes that a function holds at each point. It serves raftlab's own checks in package
+// vet, and is not meant for use by other modules.
 //
-// It knows sync.Mutex, sync.RWMutex and helper methods that only lock or unlock one. It follows
-// the control flow, so it distinguishes mutexes that are held on every path from those that are
-// held on some path. The checks built on it decide what is a mistake.
+// [Analyzer] lists a package's functions in a [Result]. [Result.Walk] follows the control flow of one function, and
+// passes each node to a visitor together with the [State] of the locks. The state distinguishes mutexes that are held
+// on every path from mutexes that are held on some path. The checks decide which states are mistakes.
+//
+// A mutex is identified by its source text, such as "rf.mu". The read lock of a sync.RWMutex counts as a separate
+// mutex, "rf.mu (read)". The analysis also recognizes helper methods that lock or unlock for their caller:
+//
+//	func (rf *Raft) lock() { rf.mu.Lock() }
 package lock

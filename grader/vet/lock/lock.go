@@ -13,7 +13,7 @@ import (
 	"golang.org/x/tools/go/types/typeutil"
 )
 
-// Analyzer finds the functions of a package. Its result is a *Result.
+// Analyzer collects the functions of a package, and prepares them for [Result.Walk]. Its result is a *Result.
 var Analyzer = &analysis.Analyzer{
 	Name:       "lock",
 	Doc:        "find out which mutexes are held at each point",
@@ -27,7 +27,7 @@ type Result struct {
 	Funcs []*Func
 
 	info    *types.Info
-	helpers map[*types.Func]effect
+	helpers map[*types.Func]effect // the methods that lock or unlock a mutex for their caller
 }
 
 // Func is a function with a body.
@@ -36,10 +36,11 @@ type Func struct {
 	Obj  *types.Func   // nil for a function literal
 	Body *ast.BlockStmt
 	CFG  *cfg.CFG
-	// Releases contains the locks that the body unlocks anywhere, also in a deferred call.
+	// Releases is the set of mutexes, such as "rf.mu", that Body unlocks anywhere, including in deferred calls.
 	Releases map[string]bool
 }
 
+// An operation classifies a call as locking a mutex, unlocking it, or neither.
 type operation int
 
 const (
@@ -48,10 +49,10 @@ const (
 	opUnlock
 )
 
-// effect is what a helper method does to a lock of its receiver.
+// An effect is the operation that a helper method performs on a mutex of its receiver.
 type effect struct {
 	op   operation
-	path string // from the receiver to the lock, such as ".mu", or empty for an embedded mutex
+	path string // the selector from the receiver to the mutex, such as ".mu"; "" for an embedded mutex
 }
 
 func run(pass *analysis.Pass) (any, error) {
@@ -75,13 +76,15 @@ func run(pass *analysis.Pass) (any, error) {
 			return true
 		})
 	}
+
 	for _, f := range r.Funcs {
 		r.addUnlockingHelper(f)
 	}
 
 	for _, f := range r.Funcs {
 		f.Releases = make(map[string]bool)
-		ast.Inspect(f.Body, func(n ast.Node) bool { // with function literals, which may be deferred
+		// The search includes function literals, because a deferred literal may unlock.
+		ast.Inspect(f.Body, func(n ast.Node) bool {
 			if call, ok := n.(*ast.CallExpr); ok {
 				if name, op := r.lockOperation(call); op == opUnlock {
 					f.Releases[name] = true
@@ -101,13 +104,14 @@ func (f *Func) receiver() (string, bool) {
 	return f.Decl.Recv.List[0].Names[0].Name, true
 }
 
-// addHelper records f as a helper if it is a method that contains exactly one operation on a lock
-// of its receiver.
+// addHelper records f as a helper if it is a method whose only lock operation is on a mutex of its receiver, as in
+// func (rf *Raft) lock() { rf.mu.Lock() }. A method with a defer statement doesn't qualify.
 func (r *Result) addHelper(f *Func) {
 	recv, ok := f.receiver()
 	if !ok {
 		return
 	}
+
 	var found []effect
 	deferred := false
 	ast.Inspect(f.Body, func(n ast.Node) bool {
@@ -131,19 +135,22 @@ func (r *Result) addHelper(f *Func) {
 	}
 }
 
-// addUnlockingHelper records f as a helper that unlocks, if it is a method that is called with a lock of
-// its receiver held and always returns without it.
+// addUnlockingHelper records f as a helper if it is a method that releases its caller's lock: f expects a mutex of its
+// receiver to be held on entry, and leaves it unlocked at every return.
 func (r *Result) addUnlockingHelper(f *Func) {
 	recv, ok := f.receiver()
 	if !ok || r.helpers[f.Obj].op != opNone {
 		return
 	}
+
+	// released is the selector, such as ".mu", of the mutex that all returns so far leave unlocked, or "".
 	first, released := true, ""
 	r.Walk(f, func(n ast.Node, s *State) {
 		if _, ok := n.(*ast.ReturnStmt); !ok {
 			return
 		}
-		here := ""
+
+		here := "" // the selector of the mutex that this return leaves unlocked
 		for _, m := range []map[string]bool{s.Released, s.Reacquired} {
 			for name := range m {
 				path, ok := strings.CutPrefix(name, recv+".")
@@ -152,24 +159,28 @@ func (r *Result) addUnlockingHelper(f *Func) {
 				}
 			}
 		}
+
 		if first {
 			first, released = false, here
 		} else if released != here {
 			released = ""
 		}
 	})
+
 	if released != "" {
 		r.helpers[f.Obj] = effect{opUnlock, released}
 	}
 }
 
-// mutexOperation returns what a call of a mutex's own method does, and the name of the mutex.
+// mutexOperation returns the mutex's name and the operation for a direct call such as rf.mu.Lock(). It returns opNone
+// for any other call.
 func (r *Result) mutexOperation(call *ast.CallExpr) (string, operation) {
 	fn, _ := typeutil.Callee(r.info, call).(*types.Func)
 	sel, ok := ast.Unparen(call.Fun).(*ast.SelectorExpr)
 	if fn == nil || !ok || fn.Pkg() == nil {
 		return "", opNone
 	}
+	// The grader replaces the student's package sync with its own version, whose path ends in /sync.
 	if path := fn.Pkg().Path(); path != "sync" && !strings.HasSuffix(path, "/sync") {
 		return "", opNone
 	}
@@ -188,11 +199,12 @@ func (r *Result) mutexOperation(call *ast.CallExpr) (string, operation) {
 	return "", opNone
 }
 
-// lockOperation is like mutexOperation, but also knows calls of helpers.
+// lockOperation is like mutexOperation, but also recognizes calls of helper methods, such as rf.lock().
 func (r *Result) lockOperation(call *ast.CallExpr) (string, operation) {
 	if name, op := r.mutexOperation(call); op != opNone {
 		return name, op
 	}
+
 	fn, _ := typeutil.Callee(r.info, call).(*types.Func)
 	sel, ok := ast.Unparen(call.Fun).(*ast.SelectorExpr)
 	if fn == nil || !ok {
@@ -204,8 +216,8 @@ func (r *Result) lockOperation(call *ast.CallExpr) (string, operation) {
 	return "", opNone
 }
 
-// HasMutex reports whether a struct contains a mutex. Then its fields are probably shared by
-// goroutines.
+// HasMutex reports whether s has a field that is a mutex or points to one. The checks assume that goroutines share
+// such a struct.
 func HasMutex(s *types.Struct) bool {
 	for i := range s.NumFields() {
 		t := s.Field(i).Type()
@@ -220,5 +232,5 @@ func HasMutex(s *types.Struct) bool {
 	return false
 }
 
-// Locks maps mutexes, named as in the code ("rf.mu"), to the places where they were locked.
+// Locks maps the source text of each held mutex, such as "rf.mu", to the position of the call that locked it.
 type Locks map[string]token.Pos

@@ -1,5 +1,7 @@
 package lock
 
+// This file implements the data-flow analysis that tracks mutexes through a function's control-flow graph.
+
 import (
 	"go/ast"
 	"go/token"
@@ -11,18 +13,20 @@ import (
 	"github.com/raftlab/raftlab/grader/vet/rpc"
 )
 
-// State contains what is known about locks at a point of a function. It is only valid during the
-// call of a visitor.
+// State describes the mutexes at one point of a function. All its maps are keyed by the source text of the mutex, such
+// as "rf.mu". A State is valid only until the visitor that receives it returns.
 type State struct {
 	Must Locks // held on every path
 	May  Locks // held on some path
 
-	// The caller of the function may have locked mutexes before. On some path, the function has
-	// unlocked those in Released, and unlocked and locked again those in Reacquired.
-	Released   map[string]bool
+	// Released contains the mutexes that, on some path, the function unlocked without locking them first. They are
+	// assumed to be locked by the function's caller.
+	Released map[string]bool
+	// Reacquired contains the caller's mutexes that, on some path, the function unlocked and then locked again.
 	Reacquired map[string]bool
 
-	Deferred map[string]bool // unlocked by a defer statement on some path
+	// Deferred contains the mutexes that, on some path, a defer statement will unlock.
+	Deferred map[string]bool
 }
 
 func newState() *State {
@@ -39,7 +43,8 @@ func (s *State) clone() *State {
 	}
 }
 
-// merge adds what is known on another path to the same point, and reports whether s has changed.
+// merge combines s with t, the state on another path to the same point. Must becomes the intersection, and the other
+// sets become unions. merge reports whether s changed.
 func (s *State) merge(t *State) (changed bool) {
 	for name := range s.Must {
 		if _, ok := t.Must[name]; !ok {
@@ -47,12 +52,14 @@ func (s *State) merge(t *State) (changed bool) {
 			changed = true
 		}
 	}
+
 	for name, pos := range t.May {
 		if _, ok := s.May[name]; !ok {
 			s.May[name] = pos
 			changed = true
 		}
 	}
+
 	for _, m := range [][2]map[string]bool{
 		{s.Released, t.Released}, {s.Reacquired, t.Reacquired}, {s.Deferred, t.Deferred},
 	} {
@@ -65,15 +72,15 @@ func (s *State) merge(t *State) (changed bool) {
 	return changed
 }
 
-// Walk calls visit once for each node that f evaluates, with the state before it. Within a block,
-// it visits them in the order of evaluation.
+// Walk calls visit once for each reachable node of f, with the state of the locks just before that node. The nodes of
+// a basic block are visited in the order of evaluation.
 func (r *Result) Walk(f *Func, visit func(n ast.Node, s *State)) {
-	before := make([]*State, len(f.CFG.Blocks))
+	before := make([]*State, len(f.CFG.Blocks)) // the state on entry to each block; nil if not reached
 	if len(before) == 0 {
 		return
 	}
 
-	// Repeat blocks until their states no longer change, and only then visit them.
+	// First propagate the states until they no longer change, so that visit sees only final states.
 	before[0] = newState()
 	work := []int32{0}
 	for len(work) > 0 {
@@ -100,32 +107,37 @@ func (r *Result) Walk(f *Func, visit func(n ast.Node, s *State)) {
 	}
 }
 
-// successor returns the i-th successor of b. If that block only tests the condition of b again, or
-// its opposite, the result is known, so successor returns the block after it.
+// successor returns the i-th successor of b, but skips a block that only repeats or negates b's condition. The outcome
+// of that second test is already known. In this example, no path skips both bodies:
+//
+//	if ok { mu.Unlock(); return }
+//	if !ok { mu.Unlock() }
 func successor(b *cfg.Block, i int) *cfg.Block {
 	next := b.Succs[i]
 	if len(b.Nodes) == 0 || len(b.Succs) != 2 || len(next.Succs) != 2 || len(next.Nodes) != 1 {
 		return next
 	}
+
 	first, ok := b.Nodes[len(b.Nodes)-1].(ast.Expr)
 	second, alsoExpr := next.Nodes[0].(ast.Expr)
 	if !ok || !alsoExpr || !isRepeatable(first) {
 		return next
 	}
+
 	first, firstPositive := stripNegations(first)
 	second, secondPositive := stripNegations(second)
 	if types.ExprString(first) != types.ExprString(second) {
 		return next
 	}
 
-	// The first successor is for a true condition.
+	// Succs[0] is the branch for a true condition. holds is the value of the condition without its negations.
 	if holds := (i == 0) == firstPositive; holds == secondPositive {
 		return next.Succs[0]
 	}
 	return next.Succs[1]
 }
 
-// stripNegations removes the negations from a condition. positive is false if their number is odd.
+// stripNegations removes the leading ! operators from a condition. positive is false if their number is odd.
 func stripNegations(e ast.Expr) (_ ast.Expr, positive bool) {
 	positive = true
 	for {
@@ -138,8 +150,8 @@ func stripNegations(e ast.Expr) (_ ast.Expr, positive bool) {
 	}
 }
 
-// isRepeatable reports whether a condition gives the same result when it is evaluated again
-// immediately. Calls and receives may not.
+// isRepeatable reports whether a condition is free of calls and channel receives, so that evaluating it twice in a row
+// gives the same result.
 func isRepeatable(e ast.Expr) bool {
 	ok := true
 	ast.Inspect(e, func(n ast.Node) bool {
@@ -154,7 +166,7 @@ func isRepeatable(e ast.Expr) bool {
 	return ok
 }
 
-// walkBlock applies a block to s. It calls visit, if not nil, for each node.
+// walkBlock updates s with the lock operations in b. If visit is not nil, it is called for each node.
 func (r *Result) walkBlock(b *cfg.Block, s *State, visit func(ast.Node, *State)) {
 	if visit == nil {
 		visit = func(ast.Node, *State) {}
@@ -165,7 +177,8 @@ func (r *Result) walkBlock(b *cfg.Block, s *State, visit func(ast.Node, *State))
 			continue
 		}
 
-		// A call comes after the calls in its arguments, so it waits here until they are done.
+		// The traversal reaches a call before its arguments, but the arguments are evaluated first. So each call stays
+		// on this stack until the traversal has passed its end. flush(token.NoPos) empties the stack.
 		var calls []*ast.CallExpr
 		flush := func(end token.Pos) {
 			for len(calls) > 0 && (end == token.NoPos || calls[len(calls)-1].End() <= end) {
@@ -185,6 +198,7 @@ func (r *Result) walkBlock(b *cfg.Block, s *State, visit func(ast.Node, *State))
 		})
 		flush(token.NoPos)
 
+		// A return statement takes effect after its results are evaluated, so it is visited last.
 		if ret, ok := n.(*ast.ReturnStmt); ok {
 			visit(ret, s)
 		}
@@ -202,6 +216,7 @@ func (r *Result) walkDefer(d *ast.DeferStmt, s *State) {
 	})
 }
 
+// applyCall updates s if call locks or unlocks a mutex.
 func (r *Result) applyCall(call *ast.CallExpr, s *State) {
 	switch name, op := r.lockOperation(call); op {
 	case opLock:
@@ -211,6 +226,7 @@ func (r *Result) applyCall(call *ast.CallExpr, s *State) {
 			s.Reacquired[name] = true
 		}
 	case opUnlock:
+		// If the function didn't lock the mutex, or only locked it again, it is releasing its caller's lock.
 		if _, ok := s.May[name]; !ok || s.Reacquired[name] {
 			s.Released[name] = true
 		}

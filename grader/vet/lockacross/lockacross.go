@@ -17,7 +17,7 @@ import (
 	"github.com/raftlab/raftlab/grader/vet/rpc"
 )
 
-// Analyzer is the check.
+// Analyzer reports an RPC or a send on a channel that can block while a mutex is held.
 var Analyzer = &analysis.Analyzer{
 	Name: "lockacross",
 	Doc: "lock held during an RPC or a send on a channel\n\n" +
@@ -26,21 +26,26 @@ var Analyzer = &analysis.Analyzer{
 	Run:      run,
 }
 
-// Categories of findings. A finding about a channel that is surely unbuffered has none.
+// Values of analysis.Diagnostic.Category. The category is empty for a send on a channel that is known to be
+// unbuffered.
 const (
-	RPC            = "rpc"
-	UnknownChannel = "unknown channel" // it is not known whether the channel is buffered
+	RPC            = "rpc"             // the mutex is held during an RPC
+	UnknownChannel = "unknown channel" // the mutex is held during a send on a channel that may be buffered
 )
 
 type checker struct {
 	pass  *analysis.Pass
 	locks *lock.Result
 	calls *rpc.Calls
-	// waitingFuncs contains the functions that wait for an RPC without releasing their caller's lock.
+	// waitingFuncs is the set of functions that wait for an RPC reply without first releasing their caller's lock.
 	waitingFuncs map[*types.Func]bool
 
-	buffered, unbuffered map[types.Object]bool // channels
-	optionalSends        map[ast.Stmt]bool     // sends in a select with another case
+	// buffered and unbuffered contain the variables, fields and parameters that hold each kind of channel. A channel
+	// of unknown capacity is in neither set.
+	buffered, unbuffered map[types.Object]bool
+	// optionalSends contains the send and receive statements of each select with more than one case. Such a send is
+	// not reported, because the select can take another case.
+	optionalSends map[ast.Stmt]bool
 }
 
 func run(pass *analysis.Pass) (any, error) {
@@ -54,6 +59,7 @@ func run(pass *analysis.Pass) (any, error) {
 	c.buffered, c.unbuffered = findChannels(pass)
 	c.findBufferedParameters()
 	c.findWaitingFuncs()
+
 	for _, f := range pass.Files {
 		ast.Inspect(f, func(n ast.Node) bool {
 			if sel, ok := n.(*ast.SelectStmt); ok && len(sel.Body.List) > 1 {
@@ -87,6 +93,8 @@ func (c *checker) callee(call *ast.CallExpr) *types.Func {
 	return fn
 }
 
+// findWaitingFuncs fills c.waitingFuncs. A function also waits if it calls a waiting function, so the search repeats
+// until it finds no new one.
 func (c *checker) findWaitingFuncs() {
 	for again := true; again; {
 		again = false
@@ -99,6 +107,7 @@ func (c *checker) findWaitingFuncs() {
 				if !ok || c.waitingFuncs[f.Obj] || len(s.Released) > 0 {
 					return
 				}
+
 				fn := c.callee(call)
 				if _, isRPC := c.calls.Sites[call]; (isRPC && !c.calls.Wrappers[fn]) || c.waitingFuncs[fn] {
 					c.waitingFuncs[f.Obj] = true
@@ -109,6 +118,7 @@ func (c *checker) findWaitingFuncs() {
 	}
 }
 
+// checkCall reports a call that waits for an RPC reply. held lists the locked mutexes for the message.
 func (c *checker) checkCall(call *ast.CallExpr, held string) {
 	fn := c.callee(call)
 	if site, ok := c.calls.Sites[call]; ok && (site.Direct || c.waitingFuncs[fn]) {
@@ -122,11 +132,13 @@ func (c *checker) checkCall(call *ast.CallExpr, held string) {
 	}
 }
 
+// checkSend reports a send that may block. held lists the locked mutexes for the message.
 func (c *checker) checkSend(send *ast.SendStmt, held string) {
 	ch := channelVariable(c.pass.TypesInfo, send.Chan)
 	if c.optionalSends[send] || c.buffered[ch] {
 		return
 	}
+
 	category := ""
 	if !c.unbuffered[ch] {
 		category = UnknownChannel
@@ -145,7 +157,7 @@ func (c *checker) report(n ast.Node, category string, message i18n.Text) {
 func formatLocks(l lock.Locks) string {
 	var names []string
 	for name := range l {
-		// Often, only the goroutines that wait for a condition use the lock cond.L.
+		// Skip the lock of a sync.Cond, such as cond.L. Often, only the goroutines that wait on the Cond use it.
 		if !strings.HasSuffix(name, ".L") {
 			names = append(names, name)
 		}
@@ -154,7 +166,8 @@ func formatLocks(l lock.Locks) string {
 	return strings.Join(names, ", ")
 }
 
-// channelVariable returns the variable or field that contains the channel e, or nil.
+// channelVariable returns the variable or field that holds the channel e, or nil. For rf.wake[i], it returns the field
+// wake.
 func channelVariable(info *types.Info, e ast.Expr) types.Object {
 	switch e := ast.Unparen(e).(type) {
 	case *ast.Ident:
@@ -167,8 +180,8 @@ func channelVariable(info *types.Info, e ast.Expr) types.Object {
 	return nil
 }
 
-// findChannels returns the variables and fields to which the package assigns channels that it
-// makes. Those with both kinds of channels are in unbuffered.
+// findChannels returns the variables and fields that are assigned the result of make(chan ...), divided by whether the
+// channel has a buffer. A variable that is assigned both kinds counts as unbuffered.
 func findChannels(pass *analysis.Pass) (buffered, unbuffered map[types.Object]bool) {
 	buffered = make(map[types.Object]bool)
 	unbuffered = make(map[types.Object]bool)
@@ -198,7 +211,9 @@ func findChannels(pass *analysis.Pass) (buffered, unbuffered map[types.Object]bo
 						assign(pass.TypesInfo.ObjectOf(n.Names[i]), n.Values[i])
 					}
 				}
-			case *ast.CompositeLit: // Raft{make(chan bool)}; a KeyValueExpr follows below
+			case *ast.CompositeLit:
+				// This handles a literal without field names, such as Raft{make(chan bool)}. The next case handles
+				// named fields.
 				s, ok := pass.TypesInfo.TypeOf(n).Underlying().(*types.Struct)
 				if ok && len(n.Elts) == s.NumFields() {
 					for i, v := range n.Elts {
@@ -213,17 +228,21 @@ func findChannels(pass *analysis.Pass) (buffered, unbuffered map[types.Object]bo
 			return true
 		})
 	}
+
 	for o := range unbuffered {
 		delete(buffered, o)
 	}
 	return buffered, unbuffered
 }
 
-// findBufferedParameters adds the parameters that get only buffered channels. A function may pass its
-// own parameter on, also to itself.
+// findBufferedParameters adds a parameter to c.buffered if every call passes a buffered channel for it. Arguments that
+// are nil are ignored, and so is a recursive call that passes the parameter itself.
 func (c *checker) findBufferedParameters() {
 	info := c.pass.TypesInfo
-	arguments := make(map[types.Object][]types.Object) // by parameter; nil is an unknown channel
+
+	// arguments maps each parameter to the variables that are passed for it. A nil element stands for any other
+	// expression, such as the result of a call.
+	arguments := make(map[types.Object][]types.Object)
 	for _, f := range c.pass.Files {
 		for n := range ast.Preorder(f) {
 			call, ok := n.(*ast.CallExpr)
@@ -238,6 +257,8 @@ func (c *checker) findBufferedParameters() {
 			}
 		}
 	}
+
+	// An argument may itself be a parameter of the caller, so repeat until nothing changes.
 	mayWait := func(ch types.Object) bool { return !c.buffered[ch] }
 	for again := true; again; {
 		again = false
@@ -250,8 +271,8 @@ func (c *checker) findBufferedParameters() {
 	}
 }
 
-// classifyMake reports whether e is a call of make for a channel. A buffer whose size is not a
-// constant counts as one.
+// classifyMake reports whether e is a call of make that creates a channel, and whether that channel has a buffer. A
+// size that is not a constant is assumed to be positive.
 func classifyMake(info *types.Info, e ast.Expr) (isChan, hasBuffer bool) {
 	call, ok := ast.Unparen(e).(*ast.CallExpr)
 	if !ok {
@@ -263,6 +284,7 @@ func classifyMake(info *types.Info, e ast.Expr) (isChan, hasBuffer bool) {
 	if _, ok := info.TypeOf(call).Underlying().(*types.Chan); !ok {
 		return false, false
 	}
+
 	if len(call.Args) < 2 {
 		return true, false
 	}

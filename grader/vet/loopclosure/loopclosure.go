@@ -10,7 +10,7 @@ import (
 	"github.com/raftlab/raftlab/grader/vet/finding"
 )
 
-// Analyzer is the check of the same name in go vet, with our messages.
+// Analyzer runs go vet's loopclosure check, and rewords its messages for students.
 var Analyzer = &analysis.Analyzer{
 	Name: "loopclosure",
 	Doc: "goroutine that uses a loop variable\n\n" +

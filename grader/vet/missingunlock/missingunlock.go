@@ -12,7 +12,7 @@ import (
 	"github.com/raftlab/raftlab/grader/vet/lock"
 )
 
-// Analyzer is the check.
+// Analyzer reports a return statement that may leave a mutex locked.
 var Analyzer = &analysis.Analyzer{
 	Name: "missingunlock",
 	Doc: "return that leaves a lock locked\n\n" +
@@ -29,12 +29,16 @@ func run(pass *analysis.Pass) (any, error) {
 			if !ok || isAfterKill(f.Body, ret) {
 				return
 			}
+
+			// A mutex may stay locked on purpose if the function never unlocks it, or if the caller held it on entry
+			// (Reacquired).
 			var held []string
 			for name := range s.May {
 				if f.Releases[name] && !s.Deferred[name] && !s.Reacquired[name] {
 					held = append(held, name)
 				}
 			}
+
 			slices.Sort(held)
 			for _, name := range held {
 				finding.Report(pass, ret.Pos(), i18n.Sprintf(
@@ -47,12 +51,14 @@ func run(pass *analysis.Pass) (any, error) {
 	return nil, nil
 }
 
+// killedName matches identifiers that refer to a server's shutdown, as in rf.killed() or rf.dead.
 var killedName = regexp.MustCompile(`(?i)kill|dead|stopped|shutdown|closed`)
 
-// isAfterKill reports whether a return is only reached after the server was killed. Then nobody
-// needs its lock any more.
+// isAfterKill reports whether ret is guarded by a condition that mentions the server's shutdown, as in "if rf.killed()
+// { return }". A killed server no longer needs its lock, so such a return is not a mistake.
 func isAfterKill(body *ast.BlockStmt, ret *ast.ReturnStmt) bool {
-	// The end of a function counts as a return. It may follow a loop such as for !rf.killed().
+	// The control-flow graph has an implicit return at the end of the body. If the last statement is a loop such as
+	// "for !rf.killed()", that return follows the shutdown.
 	if n := len(body.List); n > 0 && ret.Pos() >= body.List[n-1].End() {
 		loop, ok := body.List[n-1].(*ast.ForStmt)
 		return ok && loop.Cond != nil && mentionsKilled(loop.Cond)

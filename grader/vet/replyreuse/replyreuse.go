@@ -13,7 +13,7 @@ import (
 	"github.com/raftlab/raftlab/grader/vet/rpc"
 )
 
-// Analyzer is the check.
+// Analyzer reports an RPC in a loop whose iterations share one reply variable.
 var Analyzer = &analysis.Analyzer{
 	Name: "replyreuse",
 	Doc: "one reply variable for several RPCs\n\n" +
@@ -43,18 +43,22 @@ func run(pass *analysis.Pass) (any, error) {
 	return nil, nil
 }
 
-// check reports a call in a loop if several rounds of the loop use the same reply variable.
+// check reports an RPC if all iterations of the innermost loop around it share its reply variable. parents are the
+// nodes that enclose call, outermost first.
 func check(pass *analysis.Pass, call *ast.CallExpr, site rpc.Site, parents []ast.Node) {
 	reply := localVariable(pass, site.Reply)
 	if reply == nil {
 		return
 	}
-	async := false // another function makes the call, maybe while the loop goes on
+
+	// async is true if the call is in a function literal, so it may run in parallel with later iterations.
+	async := false
 	for i := len(parents) - 1; i >= 0; i-- {
 		n := parents[i]
 		if n.Pos() <= reply.Pos() && reply.Pos() < n.End() {
-			return // declared inside the innermost loop
+			return // no loop lies between the reply's declaration and the call
 		}
+
 		var body *ast.BlockStmt
 		switch n := n.(type) {
 		case *ast.FuncLit:
@@ -80,7 +84,7 @@ func check(pass *analysis.Pass, call *ast.CallExpr, site rpc.Site, parents []ast
 	}
 }
 
-// localVariable returns the local variable that e is or points to, or nil.
+// localVariable returns the variable x if e is x or &x and x is local, and nil otherwise.
 func localVariable(pass *analysis.Pass, e ast.Expr) *types.Var {
 	e = ast.Unparen(e)
 	if u, ok := e.(*ast.UnaryExpr); ok && u.Op == token.AND {
@@ -97,7 +101,7 @@ func localVariable(pass *analysis.Pass, e ast.Expr) *types.Var {
 	return v
 }
 
-// isAssigned reports whether the body assigns a new value to v, or to what v points to.
+// isAssigned reports whether body contains an assignment to v or *v.
 func isAssigned(info *types.Info, body *ast.BlockStmt, v *types.Var) bool {
 	found := false
 	ast.Inspect(body, func(n ast.Node) bool {
@@ -117,14 +121,16 @@ func isAssigned(info *types.Info, body *ast.BlockStmt, v *types.Var) bool {
 	return found
 }
 
-// retriesUntilSuccess reports whether a loop ends with the first call that succeeds. A call that fails writes
-// nothing into its reply.
+// retriesUntilSuccess reports whether the loop ends as soon as the RPC returns true. Such a loop may reuse its reply,
+// because a failed RPC leaves the reply unchanged.
 func retriesUntilSuccess(info *types.Info, loop *ast.ForStmt, call *ast.CallExpr) bool {
-	var ok types.Object // what the call returns
+	var ok types.Object // the variable that receives the RPC's result
 	succeeded := func(e ast.Expr) bool {
 		id, isIdent := ast.Unparen(e).(*ast.Ident)
 		return ast.Unparen(e) == call || (isIdent && ok != nil && info.ObjectOf(id) == ok)
 	}
+
+	// Look for a statement such as "if ok { break }" in the body.
 	ends := false
 	ast.Inspect(loop.Body, func(n ast.Node) bool {
 		switch n := n.(type) {
@@ -144,13 +150,15 @@ func retriesUntilSuccess(info *types.Info, loop *ast.ForStmt, call *ast.CallExpr
 		}
 		return true
 	})
+
+	// The test may also be in the loop's condition, as in "for !ok && !rf.killed()".
 	return ends || (loop.Cond != nil && slices.ContainsFunc(conjuncts(loop.Cond), func(e ast.Expr) bool {
 		not, isNot := e.(*ast.UnaryExpr)
 		return isNot && not.Op == token.NOT && succeeded(not.X)
 	}))
 }
 
-// conjuncts returns the parts of a && b && c.
+// conjuncts splits a condition such as a && b && c into a, b and c.
 func conjuncts(e ast.Expr) []ast.Expr {
 	e = ast.Unparen(e)
 	if and, ok := e.(*ast.BinaryExpr); ok && and.Op == token.LAND {
@@ -159,8 +167,8 @@ func conjuncts(e ast.Expr) []ast.Expr {
 	return []ast.Expr{e}
 }
 
-// endsLoop reports whether a body ends with a return or break. If it contains the call, unless that is nil,
-// the loop makes the call at most once.
+// endsLoop reports whether the last statement of body is a return or an unlabeled break. If call is not nil, body must
+// also contain call, which the loop is then assumed to make only once.
 func endsLoop(body *ast.BlockStmt, call *ast.CallExpr) bool {
 	if len(body.List) == 0 || (call != nil && (call.Pos() < body.Pos() || body.End() < call.End())) {
 		return false

@@ -1,5 +1,12 @@
-// Package rpc finds the RPCs in a package, and the arguments and replies that they use.
+// Package rpc finds the RPCs in a student's package, with their arguments and replies. It serves raftlab's own checks
+// in package vet, and is not meant for use by other modules.
 //
-// An RPC is a call of a method like Call in the course's labrpc, or of a function that only passes
-// its parameters on to one. The checks built on this package decide which calls are mistakes.
+// A direct RPC is a call of the method Call of labrpc, the course's RPC library. A wrapper is a function that passes
+// two of its parameters to an RPC as the arguments and the reply:
+//
+//	func (rf *Raft) sendRequestVote(peer int, args *Args, reply *Reply) bool {
+//		return rf.peers[peer].Call("Raft.RequestVote", args, reply)
+//	}
+//
+// A call of a wrapper counts as an RPC too. The checks that use this package decide which RPCs are mistakes.
 package rpc

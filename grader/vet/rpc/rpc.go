@@ -21,17 +21,20 @@ var Analyzer = &analysis.Analyzer{
 type Calls struct {
 	// Sites contains all RPCs, including calls of wrappers.
 	Sites map[*ast.CallExpr]Site
-	// Wrappers contains the functions that pass two of their parameters on to an RPC.
+	// Wrappers is the set of functions, such as sendRequestVote, that pass two of their parameters to an RPC as its
+	// arguments and reply.
 	Wrappers map[*types.Func]bool
 }
 
-// Site is the place of an RPC.
+// Site describes the call site of an RPC.
 type Site struct {
 	Args, Reply ast.Expr
-	Direct      bool // false for the call of a wrapper
+	Direct      bool // true for a call of labrpc's Call, false for a call of a wrapper
 }
 
-// IsCall reports whether fn is labrpc's Call or a method with the same signature.
+// IsCall reports whether fn is a method with the name and signature of labrpc's Call:
+//
+//	Call(method string, args, reply any) bool
 func IsCall(fn *types.Func) bool {
 	if fn == nil || fn.Name() != "Call" {
 		return false
@@ -62,6 +65,7 @@ func run(pass *analysis.Pass) (any, error) {
 		Sites:    make(map[*ast.CallExpr]Site),
 		Wrappers: make(map[*types.Func]bool),
 	}
+
 	var functions []function
 	for _, f := range pass.Files {
 		for _, d := range f.Decls {
@@ -98,9 +102,11 @@ func callee(pass *analysis.Pass, call *ast.CallExpr) *types.Func {
 	return fn
 }
 
-// findWrappers adds the wrappers and their calls. It repeats this to find wrappers of wrappers.
+// findWrappers fills c.Wrappers, and adds the calls of wrappers to c.Sites. A wrapper may call another wrapper, so the
+// search repeats until it finds no new one.
 func (c *Calls) findWrappers(pass *analysis.Pass, functions []function) {
-	params := make(map[*types.Func][2]int) // the indexes of a wrapper's arguments and reply
+	// params maps each wrapper to the indexes of its args parameter and its reply parameter.
+	params := make(map[*types.Func][2]int)
 	for again := true; again; {
 		again = false
 		for _, f := range functions {
@@ -127,8 +133,8 @@ func (c *Calls) findWrappers(pass *analysis.Pass, functions []function) {
 	}
 }
 
-// findForwardedParams returns the indexes of the parameters that fd passes on as the arguments and the
-// reply of an RPC.
+// findForwardedParams returns the indexes of the two parameters that fd passes to an RPC as its arguments and reply.
+// ok is false if fd makes no such RPC.
 func (c *Calls) findForwardedParams(pass *analysis.Pass, fd *ast.FuncDecl) (indexes [2]int, ok bool) {
 	params := make(map[types.Object]int)
 	n := 0
@@ -141,9 +147,10 @@ func (c *Calls) findForwardedParams(pass *analysis.Pass, fd *ast.FuncDecl) (inde
 			n++
 		}
 	}
+
 	indexOf := func(e ast.Expr) (int, bool) {
 		if u, isUnary := e.(*ast.UnaryExpr); isUnary {
-			e = u.X // &args
+			e = u.X // treat &args like args
 		}
 		id, isName := e.(*ast.Ident)
 		if !isName {
@@ -170,8 +177,8 @@ func (c *Calls) findForwardedParams(pass *analysis.Pass, fd *ast.FuncDecl) (inde
 	return indexes, ok
 }
 
-// InspectImmediate calls f with the nodes below n that are evaluated together with n. It skips the
-// bodies of function literals and the calls of go statements.
+// InspectImmediate calls f for n and its descendants, but skips code that may run later or in another goroutine:
+// function literals, and go statements apart from the arguments of their calls.
 func InspectImmediate(n ast.Node, f func(ast.Node)) {
 	ast.Inspect(n, func(n ast.Node) bool {
 		switch n := n.(type) {
@@ -190,7 +197,7 @@ func InspectImmediate(n ast.Node, f func(ast.Node)) {
 	})
 }
 
-// Struct returns the struct type that e has or points to, or nil.
+// Struct returns the struct type of e if e is a struct or a pointer to a struct, and nil otherwise.
 func Struct(info *types.Info, e ast.Expr) *types.Struct {
 	t := info.TypeOf(e)
 	if t == nil {

@@ -13,7 +13,7 @@ import (
 	"github.com/raftlab/raftlab/grader/vet/rpc"
 )
 
-// Analyzer is the check.
+// Analyzer reports unexported fields of types that are sent in an RPC or encoded with gob.
 var Analyzer = &analysis.Analyzer{
 	Name: "rpcfields",
 	Doc: "field that isn't sent or saved\n\n" +
@@ -24,8 +24,8 @@ var Analyzer = &analysis.Analyzer{
 
 type checker struct {
 	pass     *analysis.Pass
-	reported map[types.Object]bool
-	checked  map[types.Type]bool
+	reported map[types.Object]bool // the fields that already have a finding
+	checked  map[types.Type]bool   // the types already visited, which ends the search in recursive types
 }
 
 func run(pass *analysis.Pass) (any, error) {
@@ -49,7 +49,8 @@ func run(pass *analysis.Pass) (any, error) {
 	return nil, nil
 }
 
-// checkEncoding checks the argument of a function of labgob or encoding/gob.
+// checkEncoding checks the argument of call if it calls Encode, Decode or Register of encoding/gob or of labgob, the
+// course's version of that package.
 func (c *checker) checkEncoding(call *ast.CallExpr) {
 	fn, _ := typeutil.Callee(c.pass.TypesInfo, call).(*types.Func)
 	if fn == nil || fn.Pkg() == nil || len(call.Args) != 1 {
@@ -58,6 +59,7 @@ func (c *checker) checkEncoding(call *ast.CallExpr) {
 	if p := fn.Pkg().Path(); p != "encoding/gob" && p != "labgob" && !strings.HasSuffix(p, "/labgob") {
 		return
 	}
+
 	switch fn.Name() {
 	case "Encode", "Decode":
 		c.checkValue(call, call.Args[0], i18n.New("is saved", "会被保存"))
@@ -72,7 +74,8 @@ func (c *checker) checkValue(call *ast.CallExpr, value ast.Expr, use i18n.Text) 
 	}
 }
 
-// checkType reports the unexported fields of t and of the types that it contains.
+// checkType reports the unexported fields of t and of the types that t contains. use is a phrase for the message, such
+// as "is sent".
 func (c *checker) checkType(call *ast.CallExpr, t types.Type, use i18n.Text) {
 	if c.checked[t] {
 		return
@@ -81,6 +84,7 @@ func (c *checker) checkType(call *ast.CallExpr, t types.Type, use i18n.Text) {
 	if encodesItself(t) {
 		return
 	}
+
 	switch u := t.Underlying().(type) {
 	case *types.Pointer:
 		c.checkType(call, u.Elem(), use)
@@ -108,6 +112,7 @@ func (c *checker) report(call *ast.CallExpr, owner types.Type, field *types.Var,
 	}
 	c.reported[field] = true
 
+	// Point at the field's declaration, or at the call if another package declares the field.
 	pos := field.Pos()
 	if field.Pkg() != c.pass.Pkg {
 		pos = call.Pos()

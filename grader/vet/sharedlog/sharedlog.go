@@ -12,7 +12,7 @@ import (
 	"github.com/raftlab/raftlab/grader/vet/rpc"
 )
 
-// Analyzer is the check.
+// Analyzer reports a field of an RPC message that is set to one of the server's slices instead of a copy.
 var Analyzer = &analysis.Analyzer{
 	Name: "sharedlog",
 	Doc: "message that shares memory with the log\n\n" +
@@ -21,10 +21,12 @@ var Analyzer = &analysis.Analyzer{
 	Run:      run,
 }
 
+// A checker checks one function.
 type checker struct {
 	pass         *analysis.Pass
 	messageTypes map[*types.Struct]bool // structs that are arguments or replies of RPCs
-	// aliases maps local variables to the part of the server's state that they contain.
+	// aliases maps local variables to the server's slice that they share memory with. For example, after "entries :=
+	// rf.log[next:]", it maps entries to the expression rf.log[next:].
 	aliases map[types.Object]ast.Expr
 }
 
@@ -51,7 +53,8 @@ func run(pass *analysis.Pass) (any, error) {
 	return nil, nil
 }
 
-// findAliases finds the variables that are assigned once, a part of the server's state.
+// findAliases fills c.aliases. It leaves out variables that are assigned more than once, because their value at the
+// time of the RPC is unknown.
 func (c *checker) findAliases(body *ast.BlockStmt) {
 	assignments := make(map[types.Object]int)
 	ast.Inspect(body, func(n ast.Node) bool {
@@ -70,6 +73,7 @@ func (c *checker) findAliases(body *ast.BlockStmt) {
 		}
 		return true
 	})
+
 	for o, n := range assignments {
 		if n > 1 {
 			delete(c.aliases, o)
@@ -77,17 +81,18 @@ func (c *checker) findAliases(body *ast.BlockStmt) {
 	}
 }
 
-// findSharedSlice returns the slice field of the server with which e shares memory, as the code
-// writes it, or nil.
+// findSharedSlice returns an expression such as rf.log[next:] if e shares memory with a slice field of the server, and
+// nil otherwise. The result is e itself, or the expression that was assigned to the variable e.
 func (c *checker) findSharedSlice(e ast.Expr) ast.Expr {
 	e = ast.Unparen(e)
 	if id, ok := e.(*ast.Ident); ok {
 		return c.aliases[c.pass.TypesInfo.ObjectOf(id)]
 	}
+
 	x := e
 	if s, ok := x.(*ast.SliceExpr); ok {
 		if s.Low != nil && s.High != nil && types.ExprString(s.Low) == types.ExprString(s.High) {
-			return nil // empty
+			return nil // an empty slice such as rf.log[n:n] has no entries to share
 		}
 		x = ast.Unparen(s.X)
 	}
@@ -105,10 +110,12 @@ func (c *checker) findSharedSlice(e ast.Expr) ast.Expr {
 		return nil
 	}
 	if b, ok := slice.Elem().Underlying().(*types.Basic); ok && b.Kind() == types.Byte {
-		return nil // servers replace the bytes of a snapshot, but do not change them
+		// A []byte is usually a snapshot, which servers replace as a whole and don't modify in place.
+		return nil
 	}
 
-	// Without a mutex, the struct is not shared by goroutines.
+	// The field must belong to the server, which is recognized as a struct with a mutex. Other structs are assumed not
+	// to be shared between goroutines.
 	owner := rpc.Struct(c.pass.TypesInfo, sel.X)
 	if owner == nil || c.messageTypes[owner] || !lock.HasMutex(owner) {
 		return nil

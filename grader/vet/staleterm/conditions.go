@@ -1,5 +1,9 @@
 package staleterm
 
+// This file recognizes the patterns that the check looks for after an RPC: comparisons of terms, fields of the
+// server's state, and changes that are safe in any term. A term is recognized by a name that contains "term". A
+// parameter called reply is always the variable that holds the RPC's reply, or nil if that is unknown.
+
 import (
 	"go/ast"
 	"go/token"
@@ -13,7 +17,8 @@ import (
 	"github.com/raftlab/raftlab/grader/vet/rpc"
 )
 
-// comparesTerms reports whether a body, or a function that it calls, compares terms.
+// comparesTerms reports whether body, or a function that it calls, compares two terms. depth is the number of calls
+// that were already followed. Calls that pass the reply are not followed.
 func (c *checker) comparesTerms(body ast.Node, reply types.Object, depth int) bool {
 	found := false
 	rpc.InspectImmediate(body, func(n ast.Node) {
@@ -44,6 +49,7 @@ func (c *checker) isTermComparison(b *ast.BinaryExpr, reply types.Object) bool {
 	return false
 }
 
+// isTerm reports whether e looks like a term, and is not a part of the reply.
 func (c *checker) isTerm(e ast.Expr, reply types.Object) bool {
 	if reply != nil && c.rootVariable(e) == reply {
 		return false
@@ -53,7 +59,7 @@ func (c *checker) isTerm(e ast.Expr, reply types.Object) bool {
 		return isTermName(e.Name)
 	case *ast.SelectorExpr:
 		return isTermName(e.Sel.Name)
-	case *ast.CallExpr: // a getter or an atomic variable
+	case *ast.CallExpr: // such as rf.getTerm() or rf.term.Load()
 		return isTermName(types.ExprString(e))
 	}
 	return false
@@ -61,9 +67,8 @@ func (c *checker) isTerm(e ast.Expr, reply types.Object) bool {
 
 func isTermName(name string) bool { return strings.Contains(strings.ToLower(name), "term") }
 
-// needsNoTermCheck reports whether n needs no check, because it only runs if the reply has a newer term
-// or if there was no reply. The condition for that may be in an if or a case around n, or in an
-// earlier if that leaves the function.
+// needsNoTermCheck reports whether n appears to run only if the RPC failed or the reply has a newer term. For example,
+// a server must step down for a newer term no matter when it sent the request.
 func (s *search) needsNoTermCheck(n ast.Node) bool {
 	for i, p := range s.parents {
 		switch p := p.(type) {
@@ -77,6 +82,7 @@ func (s *search) needsNoTermCheck(n ast.Node) bool {
 				return true
 			}
 		case *ast.BlockStmt:
+			// Look for an earlier statement such as "if reply.Term <= rf.currentTerm { return }".
 			for _, before := range p.List {
 				before, ok := before.(*ast.IfStmt)
 				if ok && before.End() <= n.Pos() && before.Else == nil &&
@@ -101,8 +107,8 @@ func (c *checker) usesReplyTerm(cond ast.Expr, reply types.Object) bool {
 	return found
 }
 
-// holdsUnlessNewerTerm reports whether a condition holds whenever the reply's term is not newer than
-// another term. Code after an if that leaves the function then only runs for newer terms.
+// holdsUnlessNewerTerm reports whether cond has a form such as reply.Term <= rf.currentTerm, alone or as an operand of
+// ||. Such a condition can be false only if the reply has a newer term.
 func (c *checker) holdsUnlessNewerTerm(cond ast.Expr, reply types.Object) bool {
 	b, ok := ast.Unparen(cond).(*ast.BinaryExpr)
 	if !ok {
@@ -119,7 +125,8 @@ func (c *checker) holdsUnlessNewerTerm(cond ast.Expr, reply types.Object) bool {
 	return false
 }
 
-// isReplyTerm reports whether e is the reply's term, or a parameter that contains it.
+// isReplyTerm reports whether e is an expression such as reply.Term. The reply variable itself counts too, because in
+// a call such as rf.stepDown(reply.Term), the search treats the callee's parameter as the reply.
 func (c *checker) isReplyTerm(e ast.Expr, reply types.Object) bool {
 	if reply == nil || c.rootVariable(e) != reply {
 		return false
@@ -133,7 +140,7 @@ func (c *checker) isReplyTerm(e ast.Expr, reply types.Object) bool {
 	return false
 }
 
-// endsWithJump reports whether a block ends by leaving the function or the round of a loop.
+// endsWithJump reports whether the last statement of b is a return, continue, break or goto.
 func endsWithJump(b *ast.BlockStmt) bool {
 	if len(b.List) == 0 {
 		return false
@@ -147,8 +154,8 @@ func endsWithJump(b *ast.BlockStmt) bool {
 	return false
 }
 
-// isReachabilityFlag reports whether e is a flag that the body also sets when there is no reply. Such a
-// flag tells whether a peer is reachable, which does not depend on the term.
+// isReachabilityFlag reports whether e is a boolean field that body also assigns when an RPC fails, as in "if !ok {
+// rf.alive[peer] = false }". Such a flag records whether a peer is reachable, which doesn't depend on the term.
 func (c *checker) isReachabilityFlag(body ast.Node, e ast.Expr) bool {
 	name := c.stateField(e)
 	if name == "" {
@@ -175,7 +182,7 @@ func (c *checker) isReachabilityFlag(body ast.Node, e ast.Expr) bool {
 	return found
 }
 
-// testsForNoReply reports whether a condition contains the negated result of an RPC.
+// testsForNoReply reports whether cond contains the negated result of an RPC, such as !ok or !peer.Call(...).
 func (c *checker) testsForNoReply(cond ast.Expr) bool {
 	found := false
 	ast.Inspect(cond, func(n ast.Node) bool {
@@ -193,9 +200,8 @@ func (c *checker) testsForNoReply(cond ast.Expr) bool {
 	return found
 }
 
-// stateField returns the field that e is, or is an element of, as the code writes it. It returns ""
-// if the field's struct has no mutex, or if the field contains a time, which belongs to no term. The
-// Persister doesn't count either, because saving the current state is right in every term.
+// stateField returns the source text of the server's field that e refers to, such as "rf.matchIndex" for
+// rf.matchIndex[i]. It returns "" if e is not such a field, or if the field may change in any term.
 func (c *checker) stateField(e ast.Expr) string {
 	e = ast.Unparen(e)
 	if ix, ok := e.(*ast.IndexExpr); ok {
@@ -209,11 +215,15 @@ func (c *checker) stateField(e ast.Expr) string {
 	if !ok || !v.IsField() {
 		return ""
 	}
+
+	// Times and timers don't belong to a term.
 	t := v.Type().String()
 	if t == "time.Time" || t == "time.Duration" || strings.HasPrefix(t, "*time.") || strings.HasPrefix(t, "[]time.") {
 		return ""
 	}
 
+	// The server is recognized as a struct with a mutex. The Persister, which stores the server's state, is excluded,
+	// because saving the current state is correct in every term.
 	owner := rpc.Struct(c.pass.TypesInfo, sel.X)
 	if owner == nil || !lock.HasMutex(owner) || strings.HasSuffix(c.pass.TypesInfo.TypeOf(sel.X).String(), ".Persister") {
 		return ""

@@ -14,7 +14,8 @@ import (
 	"github.com/raftlab/raftlab/grader/vet/rpc"
 )
 
-// Analyzer is the check.
+// Analyzer reports a function that changes the server's state after an RPC, without first checking that the term is
+// unchanged. It examines the code after each function's first RPC, in source order.
 var Analyzer = &analysis.Analyzer{
 	Name: "staleterm",
 	Doc: "state that changes after an RPC without a check of the term\n\n" +
@@ -30,7 +31,7 @@ type checker struct {
 	pass      *analysis.Pass
 	calls     *rpc.Calls
 	functions map[*types.Func]*ast.FuncDecl
-	// okVariables contains the variables that tell whether an RPC got a reply.
+	// okVariables contains the variables that are assigned an RPC's boolean result, as in ok := peer.Call(...).
 	okVariables map[types.Object]bool
 }
 
@@ -53,6 +54,7 @@ func run(pass *analysis.Pass) (any, error) {
 			return true
 		})
 	}
+
 	funcs := pass.ResultOf[lock.Analyzer].(*lock.Result).Funcs
 	for _, f := range funcs {
 		if f.Obj != nil {
@@ -88,25 +90,28 @@ func (c *checker) firstRPC(body ast.Node) *ast.CallExpr {
 	return first
 }
 
-// change is a change of the server's state.
+// A change is an assignment to a field of the server, or a call that leads to such an assignment.
 type change struct {
 	pos         token.Pos
 	description i18n.Text // such as "rf.votes is changed"
 }
 
-// search looks for the first change after a position that comes before any comparison of terms.
+// A search scans a function body in source order. It stops at the first comparison of terms or the first change of the
+// server's state, whichever comes first.
 type search struct {
 	*checker
 	body    ast.Node
-	start   token.Pos
+	start   token.Pos    // nodes that begin at or before this position are ignored
 	reply   types.Object // the variable that contains the reply, or nil
-	depth   int
-	parents []ast.Node
+	depth   int          // the number of calls that were followed to reach body
+	parents []ast.Node   // the nodes that enclose the current node, outermost first
 
-	termChecked bool // a comparison came first
-	found       *change
+	termChecked bool    // the search stopped at a comparison of terms
+	found       *change // the change at which the search stopped, or nil
 }
 
+// findChange returns the first change of the server's state in body after start. It returns nil if there is no change,
+// or if a comparison of terms precedes it.
 func (c *checker) findChange(body ast.Node, start token.Pos, reply types.Object, depth int) *change {
 	s := &search{checker: c, body: body, start: start, reply: reply, depth: depth}
 	ast.Inspect(body, s.visit)
@@ -148,12 +153,15 @@ func newChange(n ast.Node, field string) *change {
 }
 
 func (s *search) visitAssign(n *ast.AssignStmt) {
+	// The right side is evaluated first, so a comparison there precedes the change. Passing maxDepth keeps
+	// comparesTerms from following calls.
 	for _, r := range n.Rhs {
 		if s.comparesTerms(r, s.reply, maxDepth) {
 			s.termChecked = true
 			return
 		}
 	}
+
 	for _, l := range n.Lhs {
 		name := s.stateField(l)
 		if name != "" && !s.needsNoTermCheck(n) && !s.isReachabilityFlag(s.body, l) {
@@ -163,7 +171,7 @@ func (s *search) visitAssign(n *ast.AssignStmt) {
 	}
 }
 
-// visitCall searches the called function, if it is in the package.
+// visitCall continues the search in the called function, if that function is declared in the same package.
 func (s *search) visitCall(call *ast.CallExpr) {
 	fn, _ := typeutil.Callee(s.pass.TypesInfo, call).(*types.Func)
 	decl := s.functions[fn]
@@ -171,7 +179,7 @@ func (s *search) visitCall(call *ast.CallExpr) {
 		return
 	}
 
-	var reply types.Object // the parameter that gets the reply
+	var reply types.Object // the callee's parameter that receives the reply or one of its fields
 	i := 0
 	for _, p := range decl.Type.Params.List {
 		for _, name := range p.Names {
@@ -181,6 +189,7 @@ func (s *search) visitCall(call *ast.CallExpr) {
 			i++
 		}
 	}
+
 	if s.comparesTerms(decl.Body, reply, s.depth) {
 		s.termChecked = true
 	} else if inner := s.findChange(decl.Body, token.NoPos, reply, s.depth+1); inner != nil {
@@ -188,7 +197,8 @@ func (s *search) visitCall(call *ast.CallExpr) {
 	}
 }
 
-// rootVariable returns the variable that e is, points to or belongs to, or nil.
+// rootVariable returns the variable at the root of e, or nil. For example, it returns reply for &reply, *reply and
+// reply.Term.
 func (c *checker) rootVariable(e ast.Expr) types.Object {
 	switch e := ast.Unparen(e).(type) {
 	case *ast.Ident:

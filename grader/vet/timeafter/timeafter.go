@@ -14,7 +14,7 @@ import (
 	"github.com/raftlab/raftlab/grader/vet/finding"
 )
 
-// Analyzer is the check.
+// Analyzer reports a time.After in a loop if the timer can never fire, or lasts less than a millisecond.
 var Analyzer = &analysis.Analyzer{
 	Name: "timeafter",
 	Doc: "time.After that never fires, or is created too often\n\n" +
@@ -60,15 +60,15 @@ func checkLoop(pass *analysis.Pass, body ast.Node) {
 	})
 }
 
-// timer is a call of time.After whose channel is received from.
+// A timer describes an expression <-time.After(d).
 type timer struct {
 	call     *ast.CallExpr
-	duration time.Duration // -1 if it is not a constant
+	duration time.Duration // -1 if the duration is not a constant
 }
 
 func (t timer) isShort() bool { return t.duration >= 0 && t.duration < time.Millisecond }
 
-// findTimer returns the timer that u receives from.
+// findTimer returns the timer if u has the form <-time.After(d).
 func findTimer(pass *analysis.Pass, u *ast.UnaryExpr) (timer, bool) {
 	call, ok := ast.Unparen(u.X).(*ast.CallExpr)
 	if !ok || u.Op != token.ARROW || len(call.Args) != 1 {
@@ -78,6 +78,7 @@ func findTimer(pass *analysis.Pass, u *ast.UnaryExpr) (timer, bool) {
 	if fn == nil || fn.Pkg() == nil || fn.Pkg().Path() != "time" || fn.Name() != "After" {
 		return timer{}, false
 	}
+
 	if v := pass.TypesInfo.Types[call.Args[0]].Value; v != nil {
 		if d, ok := constant.Int64Val(constant.ToInt(v)); ok {
 			return timer{call, time.Duration(d)}, true
@@ -86,6 +87,7 @@ func findTimer(pass *analysis.Pass, u *ast.UnaryExpr) (timer, bool) {
 	return timer{call, -1}, true
 }
 
+// checkSelect checks the timers in the cases of a select statement that is inside a loop.
 func checkSelect(pass *analysis.Pass, sel *ast.SelectStmt) {
 	hasDefault := false
 	var timers []timer
@@ -129,7 +131,7 @@ func findReceive(s ast.Stmt) *ast.UnaryExpr {
 	return found
 }
 
-// shortestDuration returns the shortest constant time in timers.
+// shortestDuration returns the shortest constant duration of the timers, or false if no duration is constant.
 func shortestDuration(timers []timer) (time.Duration, bool) {
 	first := time.Duration(-1)
 	for _, t := range timers {
