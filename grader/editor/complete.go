@@ -54,7 +54,7 @@ func (w *Workspace) Complete(texts Files, name string, at int) (from int, items 
 	if !ok {
 		return at, nil
 	}
-	c := completion{f, x, p, nil}
+	c := completion{folder: f, file: x, pkg: p}
 
 	// Inside a literal, only import paths are completed. They start after the opening quote.
 	if lit, parents := findLeaf[*ast.BasicLit](x, at); lit != nil {
@@ -115,21 +115,25 @@ func (c *completion) add(o types.Object, rank int) {
 	i := Item{Name: o.Name(), Rank: rank, Doc: c.folder.doc(o)}
 	switch o := o.(type) {
 	case *types.Var:
-		i.Kind, i.Type = "variable", types.TypeString(o.Type(), c.pkg.qualify)
+		i.Kind = "variable"
+		i.Type = types.TypeString(o.Type(), c.pkg.qualify)
 		if o.IsField() {
 			i.Kind = "field"
 		}
 	case *types.Const:
-		i.Kind, i.Type = "constant", formatConstant(o)
+		i.Kind = "constant"
+		i.Type = formatConstant(o)
 	case *types.Func:
-		i.Kind, i.Type = "function", strings.TrimPrefix(types.TypeString(o.Type(), c.pkg.qualify), "func")
+		i.Kind = "function"
+		i.Type = strings.TrimPrefix(types.TypeString(o.Type(), c.pkg.qualify), "func")
 		if o.Signature().Recv() != nil {
 			i.Kind = "method"
 		}
 	case *types.Builtin:
 		i.Kind = "function"
 	case *types.PkgName:
-		i.Kind, i.Type = "package", o.Imported().Path()
+		i.Kind = "package"
+		i.Type = o.Imported().Path()
 	case *types.TypeName:
 		i.Kind = "type"
 	case *types.Nil:
@@ -263,7 +267,9 @@ func (c *completion) addNamesInScope(id *ast.Ident, parents []ast.Node) {
 
 	for _, imp := range c.folder.Importable {
 		if name := packageName(imp); !inScope[name] {
-			c.items = append(c.items, Item{Name: name, Kind: "package", Type: imp, Rank: rankImport, Import: c.file.addImport(imp)})
+			c.items = append(c.items, Item{
+				Name: name, Kind: "package", Type: imp, Rank: rankImport, Import: c.file.addImport(imp),
+			})
 		}
 	}
 }

@@ -38,7 +38,7 @@ func (w *Workspace) Hover(texts Files, name string, at int) *Hover {
 	if o == nil {
 		return nil
 	}
-	return &Hover{x.offset(id.Pos()), x.offset(id.End()), p.describe(o), f.doc(o)}
+	return &Hover{From: x.offset(id.Pos()), To: x.offset(id.End()), Code: p.describe(o), Doc: f.doc(o)}
 }
 
 // describe formats the declaration of o for a tooltip, such as "const pause untyped int = 3".
@@ -158,7 +158,8 @@ func findLeaf[T interface {
 			return true
 		}
 		if t, ok := n.(T); ok && t.Pos() <= pos && pos <= t.End() && parents == nil {
-			found, parents = t, slices.Clone(stack)
+			found = t
+			parents = slices.Clone(stack)
 			slices.Reverse(parents)
 		}
 		stack = append(stack, n)

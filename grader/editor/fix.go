@@ -27,7 +27,8 @@ func (w *Workspace) Fixes(texts Files) []Fix {
 			at := f.fset.PositionFor(e.Pos, false)
 			x := f.parsed[at.Filename]
 			add := func(title i18n.Text, edit Edit) {
-				fixes = append(fixes, Fix{at.Filename, at.Line, at.Column, title, []Edit{edit}})
+				fix := Fix{File: at.Filename, Line: at.Line, Col: at.Column, Title: title, Edits: []Edit{edit}}
+				fixes = append(fixes, fix)
 			}
 
 			switch {

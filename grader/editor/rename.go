@@ -35,7 +35,8 @@ func (w *Workspace) Rename(texts Files, name string, at int, to string) (edits [
 		return nil, i18n.New("To change a package's name, edit its import.", "要改变包的名字，请编辑它的 import。")
 	}
 
-	old, start := id.Name, x.offset(id.Pos())
+	old := id.Name
+	start := x.offset(id.Pos())
 	uses := f.findUses(decl)
 	edits = slices.Clone(uses)
 	if m, ok := p.info.ObjectOf(id).(*types.Func); ok && m.Signature().Recv() != nil {

@@ -60,7 +60,7 @@ func (f *file) offset(p token.Pos) int { return int(p) - f.tok.Base() }
 func (f *file) line(p token.Pos) int { return f.tok.PositionFor(p, false).Line }
 
 func (f *file) edit(from, to token.Pos, text string) Edit {
-	return Edit{f.name, f.offset(from), f.offset(to), text}
+	return Edit{File: f.name, From: f.offset(from), To: f.offset(to), Text: text}
 }
 
 // pkg is a type-checked package.
@@ -93,7 +93,12 @@ func (w *Workspace) open(texts Files) *folder {
 		w.packages = make(map[string]*pkg)
 	}
 
-	f := &folder{Workspace: w, texts: maps.Clone(texts), dirs: make(map[string][]string), loaded: make(map[string]*pkg)}
+	f := &folder{
+		Workspace: w,
+		texts:     maps.Clone(texts),
+		dirs:      make(map[string][]string),
+		loaded:    make(map[string]*pkg),
+	}
 	for name, text := range w.Stubs {
 		f.texts["/"+name] = text
 	}
@@ -154,7 +159,7 @@ func (f *folder) parse(name string) *file {
 func parse(fset *token.FileSet, name, text string) (*file, error) {
 	base := fset.Base()
 	tree, err := parser.ParseFile(fset, name, text, parser.ParseComments|parser.AllErrors|parser.SkipObjectResolution)
-	return &file{name, text, tree, fset.File(token.Pos(base))}, err
+	return &file{name: name, text: text, ast: tree, tok: fset.File(token.Pos(base))}, err
 }
 
 // load returns the type-checked package in dir. It reuses the cached package if its files and dependencies are

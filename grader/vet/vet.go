@@ -115,7 +115,7 @@ func checkPackage(t *submission.Tree, p submission.Typed) ([]Finding, error) {
 				continue
 			}
 			if file, line, col, ok := t.Original(at); ok {
-				found = append(found, Finding{name, file, line, col, finding.Text(d)})
+				found = append(found, Finding{Check: name, File: file, Line: line, Col: col, Message: finding.Text(d)})
 			}
 		}
 	}

@@ -68,8 +68,11 @@ func (c *checker) exitConditions(loop *ast.ForStmt) (exits variables, always boo
 		if _, ok := n.(*ast.FuncLit); ok {
 			return false
 		}
-		if leavesLoop(n, parents) && !c.addGuards(exits, parents) {
-			always = true
+		if leavesLoop(n, parents) {
+			guarded := c.addGuards(exits, parents)
+			if !guarded {
+				always = true
+			}
 		}
 		parents = append(parents, n)
 		return true

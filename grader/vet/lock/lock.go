@@ -144,7 +144,8 @@ func (r *Result) addUnlockingHelper(f *Func) {
 	}
 
 	// released is the selector, such as ".mu", of the mutex that all returns so far leave unlocked, or "".
-	first, released := true, ""
+	released := ""
+	first := true
 	r.Walk(f, func(n ast.Node, s *State) {
 		if _, ok := n.(*ast.ReturnStmt); !ok {
 			return
@@ -161,7 +162,8 @@ func (r *Result) addUnlockingHelper(f *Func) {
 		}
 
 		if first {
-			first, released = false, here
+			first = false
+			released = here
 		} else if released != here {
 			released = ""
 		}

@@ -65,7 +65,8 @@ func (s *State) merge(t *State) (changed bool) {
 	} {
 		for name := range m[1] {
 			if !m[0][name] {
-				m[0][name], changed = true, true
+				m[0][name] = true
+				changed = true
 			}
 		}
 	}
@@ -146,7 +147,8 @@ func stripNegations(e ast.Expr) (_ ast.Expr, positive bool) {
 		if !ok || u.Op != token.NOT {
 			return e, positive
 		}
-		e, positive = u.X, !positive
+		e = u.X
+		positive = !positive
 	}
 }
 
@@ -220,7 +222,8 @@ func (r *Result) walkDefer(d *ast.DeferStmt, s *State) {
 func (r *Result) applyCall(call *ast.CallExpr, s *State) {
 	switch name, op := r.lockOperation(call); op {
 	case opLock:
-		s.Must[name], s.May[name] = call.Pos(), call.Pos()
+		s.Must[name] = call.Pos()
+		s.May[name] = call.Pos()
 		if s.Released[name] {
 			delete(s.Released, name)
 			s.Reacquired[name] = true

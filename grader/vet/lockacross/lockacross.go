@@ -109,7 +109,9 @@ func (c *checker) findWaitingFuncs() {
 				}
 
 				fn := c.callee(call)
-				if _, isRPC := c.calls.Sites[call]; (isRPC && !c.calls.Wrappers[fn]) || c.waitingFuncs[fn] {
+				_, isRPC := c.calls.Sites[call]
+				isDirectRPC := isRPC && !c.calls.Wrappers[fn]
+				if isDirectRPC || c.waitingFuncs[fn] {
 					c.waitingFuncs[f.Obj] = true
 					again = true
 				}

@@ -140,7 +140,8 @@ func retriesUntilSuccess(info *types.Info, loop *ast.ForStmt, call *ast.CallExpr
 			}
 		case *ast.IfStmt:
 			if n.Init != nil {
-				if as, isAssign := n.Init.(*ast.AssignStmt); isAssign && len(as.Rhs) == 1 && ast.Unparen(as.Rhs[0]) == call {
+				as, isAssign := n.Init.(*ast.AssignStmt)
+				if isAssign && len(as.Rhs) == 1 && ast.Unparen(as.Rhs[0]) == call {
 					if id, isIdent := as.Lhs[0].(*ast.Ident); isIdent {
 						ok = info.ObjectOf(id)
 					}

@@ -79,7 +79,7 @@ func run(pass *analysis.Pass) (any, error) {
 
 	eachCall(pass, func(call *ast.CallExpr) {
 		if len(call.Args) == 3 && IsCall(callee(pass, call)) {
-			c.Sites[call] = Site{call.Args[1], call.Args[2], true}
+			c.Sites[call] = Site{Args: call.Args[1], Reply: call.Args[2], Direct: true}
 		}
 	})
 	c.findWrappers(pass, functions)
@@ -127,7 +127,7 @@ func (c *Calls) findWrappers(pass *analysis.Pass, functions []function) {
 			args := params[fn][0]
 			reply := params[fn][1]
 			if _, known := c.Sites[call]; !known && max(args, reply) < len(call.Args) {
-				c.Sites[call] = Site{call.Args[args], call.Args[reply], false}
+				c.Sites[call] = Site{Args: call.Args[args], Reply: call.Args[reply], Direct: false}
 			}
 		})
 	}

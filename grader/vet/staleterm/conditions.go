@@ -225,7 +225,8 @@ func (c *checker) stateField(e ast.Expr) string {
 	// The server is recognized as a struct with a mutex. The Persister, which stores the server's state, is excluded,
 	// because saving the current state is correct in every term.
 	owner := rpc.Struct(c.pass.TypesInfo, sel.X)
-	if owner == nil || !lock.HasMutex(owner) || strings.HasSuffix(c.pass.TypesInfo.TypeOf(sel.X).String(), ".Persister") {
+	if owner == nil || !lock.HasMutex(owner) ||
+		strings.HasSuffix(c.pass.TypesInfo.TypeOf(sel.X).String(), ".Persister") {
 		return ""
 	}
 	return types.ExprString(e)

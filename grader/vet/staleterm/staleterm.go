@@ -193,7 +193,8 @@ func (s *search) visitCall(call *ast.CallExpr) {
 	if s.comparesTerms(decl.Body, reply, s.depth) {
 		s.termChecked = true
 	} else if inner := s.findChange(decl.Body, token.NoPos, reply, s.depth+1); inner != nil {
-		s.found = &change{call.Pos(), i18n.Sprintf("%v in %s", "%[2]s 里 %[1]v", inner.description, fn.Name())}
+		description := i18n.Sprintf("%v in %s", "%[2]s 里 %[1]v", inner.description, fn.Name())
+		s.found = &change{call.Pos(), description}
 	}
 }
 
