@@ -1,5 +1,13 @@
 package build
 
+// This file isolates builds of untrusted code. It implements a read-only build cache, and the limit on disk usage.
+//
+// The go command can get its cached packages from a helper process (GOCACHEPROG, since Go 1.24). With
+// Options.CacheServer, that helper is ServeCache, which stores nothing. Separate builds fill the cache from trusted
+// sources only: the standard library, the kit (the support code that the grader adds to each server), and the modules
+// that the course allows. So a submission can't influence how another one is compiled, and all of its compiler output
+// is deleted after the build.
+
 import (
 	"bufio"
 	"context"
@@ -22,22 +30,17 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// A build with Options.CacheServer can't write to the cache. It reads a cache with
-// packages that were compiled from the grader's own sources: the standard library, and
-// the kit. So a submission can't influence how another one is compiled, and everything
-// that the compiler writes for it is deleted after the build. The go command asks a
-// helper process for cached packages (GOCACHEPROG, since Go 1.24). Our helper,
-// ServeCache, can't write.
-
-// cacheVariable tells the helper the cache's folder.
+// cacheVariable is the environment variable that passes the cache's folder to ServeCache.
 const cacheVariable = "RAFTLAB_BUILD_CACHE"
 
-// CacheAsked reports whether the go command has started this process as its cache. Then
-// the process must call [ServeCache] and exit.
+// CacheAsked reports whether the go command started this process as its cache helper. If so, the process must call
+// [ServeCache] and exit.
 func CacheAsked() bool { return os.Getenv(cacheVariable) != "" }
 
-// useReadOnlyCache makes builds use the read-only cache.
+// useReadOnlyCache switches tc to the read-only cache, which has a separate folder for each Go release. server is the
+// command line of the cache helper.
 func (tc *toolchain) useReadOnlyCache(server []string) error {
+	// GOCACHEPROG allows single or double quotes around a word, but no escapes.
 	var words []string
 	for _, w := range server {
 		quote := `"`
@@ -53,38 +56,40 @@ func (tc *toolchain) useReadOnlyCache(server []string) error {
 		}
 		words = append(words, quote+w+quote)
 	}
+
 	tc.cacheServer = strings.Join(words, " ")
 	tc.markerDir = filepath.Join(tc.markerDir, "own")
 	tc.cache = filepath.Join(tc.markerDir, strings.ReplaceAll(tc.version, " ", "-"))
 	return nil
 }
 
-// cacheServerEnv returns the settings for a build with the read-only cache.
+// cacheServerEnv returns the environment variables for a build with the read-only cache.
 func (tc *toolchain) cacheServerEnv(tmp string) []string {
 	return []string{"GOCACHEPROG=" + tc.cacheServer, cacheVariable + "=" + tc.cache, "GOCACHE=" + filepath.Join(tmp, "cache")}
 }
 
-// findReusable returns the packages that neither contain nor import code of the student:
-// the kit, and modules that the course lists. files are their files, and importPaths
-// are their import paths.
+// findReusable returns the packages of t that neither contain nor import the student's code, so that builds of other
+// submissions can reuse them. files lists the files that are needed to compile these packages, including go.mod.
 func findReusable(t *submission.Tree, goVersion string) (files, importPaths []string) {
 	packages, err := t.Packages(goVersion)
 	if err != nil {
 		return nil, nil
 	}
-	known := make(map[string]bool)
+
+	known := make(map[string]bool) // the results of isReusable, by import path
 	var isReusable func(importPath string) bool
 	isReusable = func(importPath string) bool {
 		p := packages[importPath]
-		if p == nil { // of the standard library
+		if p == nil { // a package outside of the tree belongs to the standard library
 			return true
 		}
 		if _, ok := known[importPath]; !ok {
-			known[importPath] = false // in case it imports itself
+			known[importPath] = false // ends the recursion in an import cycle
 			known[importPath] = !p.Submitted && !slices.ContainsFunc(p.Imports, func(imp string) bool { return !isReusable(imp) })
 		}
 		return known[importPath]
 	}
+
 	vendored := false
 	for _, imp := range slices.Sorted(maps.Keys(packages)) {
 		vendored = vendored || packages[imp].Module != nil
@@ -99,14 +104,15 @@ func findReusable(t *submission.Tree, goVersion string) (files, importPaths []st
 	return append(files, "go.mod"), importPaths
 }
 
-// compileKit compiles the reusable packages into the cache, if necessary. It only saves
-// time, so errors are ignored.
+// compileKit compiles the packages of t that are independent of the student's code into the shared cache, unless they
+// are already there. This is only an optimization, so errors are ignored.
 func (tc *toolchain) compileKit(ctx context.Context, t *submission.Tree, tmp string) {
 	kit, packages := findReusable(t, tc.version)
 	mark := tc.kitMarker(t, kit)
 	if tc.hasMarker(mark) {
 		return
 	}
+
 	src := filepath.Join(tmp, "kit")
 	work := filepath.Join(tmp, "kitwork")
 	defer os.RemoveAll(src)
@@ -119,6 +125,7 @@ func (tc *toolchain) compileKit(ctx context.Context, t *submission.Tree, tmp str
 	if os.Mkdir(work, 0o777) != nil {
 		return
 	}
+
 	writable := *tc
 	writable.cacheServer = ""
 	args := append([]string{"build", "-trimpath", "-buildvcs=false", modFlag(t)}, packages...)
@@ -127,7 +134,7 @@ func (tc *toolchain) compileKit(ctx context.Context, t *submission.Tree, tmp str
 	}
 }
 
-// kitMarker returns the name of the file that says that the cache has these packages.
+// kitMarker returns the path of the marker file that records that the given files of t were compiled into the cache.
 func (tc *toolchain) kitMarker(t *submission.Tree, files []string) string {
 	h := sha256.New()
 	for _, name := range files {
@@ -144,9 +151,9 @@ func writeFile(name string, data []byte) error {
 	return err
 }
 
-// ServeCache answers the go command's requests for cached packages, with the protocol
-// of GOCACHEPROG. It reads the folder of another cache, and updates only the times of
-// last use.
+// ServeCache answers the go command's requests for cached packages, using the GOCACHEPROG protocol. It serves them
+// from an existing Go build cache, and refuses to store new entries. It only updates the modification times of the
+// files that it serves.
 func ServeCache(r io.Reader, w io.Writer) error {
 	type response struct {
 		ID            int64
@@ -157,11 +164,13 @@ func ServeCache(r io.Reader, w io.Writer) error {
 		Size          int64    `json:",omitempty"`
 		DiskPath      string   `json:",omitempty"`
 	}
+
 	dir := os.Getenv(cacheVariable)
 	out := json.NewEncoder(w)
 	if err := out.Encode(response{KnownCommands: []string{"get", "close"}}); err != nil {
 		return err
 	}
+
 	in := json.NewDecoder(bufio.NewReader(r))
 	for {
 		var request struct {
@@ -174,6 +183,7 @@ func ServeCache(r io.Reader, w io.Writer) error {
 		} else if err != nil {
 			return fmt.Errorf("the go command's request for its cache: %w", err)
 		}
+
 		answer := response{ID: request.ID}
 		switch request.Command {
 		case "get":
@@ -194,15 +204,18 @@ func ServeCache(r io.Reader, w io.Writer) error {
 	}
 }
 
-// cacheEntry is an entry of the go command's cache.
+// A cacheEntry is an entry in Go's build cache.
 type cacheEntry struct {
 	output []byte // SHA-256 of the contents
 	size   int64
-	path   string // of the file with the contents
+	path   string // the file that holds the contents
 }
 
-// lookUpEntry finds an entry in a cache's folder. The file XX/ID-a has the result of the
-// action with this ID, and XX/OUTPUT-d has the contents.
+// lookUpEntry returns the entry for an action ID from the Go build cache in dir. ok is false if the entry is missing
+// or malformed.
+//
+// An entry consists of two files. ACTION-a contains the line "v1 ACTION OUTPUT SIZE TIME", and OUTPUT-d contains the
+// data. ACTION and OUTPUT are hashes in hex. Each file is in a subfolder named after its first two digits.
 func lookUpEntry(dir string, action []byte) (e cacheEntry, ok bool) {
 	if len(action) != sha256.Size {
 		return e, false
@@ -211,6 +224,7 @@ func lookUpEntry(dir string, action []byte) (e cacheEntry, ok bool) {
 		name := hex.EncodeToString(id)
 		return filepath.Join(dir, name[:2], name+kind)
 	}
+
 	name := pathOf(action, "-a")
 	line, err := os.ReadFile(name)
 	words := strings.Fields(string(line))
@@ -225,12 +239,14 @@ func lookUpEntry(dir string, action []byte) (e cacheEntry, ok bool) {
 	if err != nil {
 		return e, false
 	}
+
 	e.path = pathOf(e.output, "-d")
 	info, err := os.Stat(e.path)
 	if err != nil || info.Size() != e.size {
 		return e, false
 	}
-	// Go deletes entries that were not used for days.
+
+	// Mark the entry as used, because the go command deletes entries whose files are several days old.
 	if now := time.Now(); now.Sub(info.ModTime()) > time.Hour {
 		os.Chtimes(e.path, now, now)
 		os.Chtimes(name, now, now)
@@ -238,11 +254,12 @@ func lookUpEntry(dir string, action []byte) (e cacheEntry, ok bool) {
 	return e, true
 }
 
-// withDiskLimit returns a context that is cancelled with errDisk when the files in dir have
-// grown by more than max bytes. Call stop to end the check.
+// withDiskLimit returns a context that is canceled with the cause errDisk when the files in dir grow by more than max
+// bytes. A goroutine polls their size until the caller calls stop.
 func withDiskLimit(ctx context.Context, dir string, max int64) (_ context.Context, stop func()) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	max += sizeOf(dir)
+
 	ended := make(chan struct{})
 	go func() {
 		defer close(ended)
@@ -259,8 +276,10 @@ func withDiskLimit(ctx context.Context, dir string, max int64) (_ context.Contex
 			}
 		}
 	}()
+
 	return ctx, func() {
-		if sizeOf(dir) > max { // it grew after the last check
+		// The files may have passed the limit since the last poll.
+		if sizeOf(dir) > max {
 			cancel(errDisk)
 		}
 		cancel(nil)
@@ -268,8 +287,8 @@ func withDiskLimit(ctx context.Context, dir string, max int64) (_ context.Contex
 	}
 }
 
-// sizeOf returns the size of all files in a folder. It ignores files that are deleted
-// in the meantime.
+// sizeOf returns the total size in bytes of the files in and below dir. It ignores files that are deleted during the
+// walk.
 func sizeOf(dir string) (n int64) {
 	filepath.WalkDir(dir, func(_ string, e fs.DirEntry, err error) error {
 		if err == nil && e.Type().IsRegular() {

@@ -15,7 +15,7 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// cacheServerOptions are options for a build that reads the cache by way of this program.
+// cacheServerOptions returns options for a build with the read-only cache. The test binary is the cache helper.
 func cacheServerOptions(t *testing.T) Options {
 	t.Helper()
 	self, err := os.Executable()
@@ -25,8 +25,8 @@ func cacheServerOptions(t *testing.T) Options {
 	return Options{CacheServer: []string{self}}
 }
 
-// A build with a cache server leaves nothing of the student's in the cache that
-// the next build reads, and makes the same module as one without.
+// A build with a cache server writes none of the student's code to the shared cache. It produces the same module as a
+// build without a cache server.
 func TestBuildWritesIntoNoCache(t *testing.T) {
 	const word = "a sentence of this student alone"
 	o := cacheServerOptions(t)
@@ -41,6 +41,7 @@ func TestBuildWritesIntoNoCache(t *testing.T) {
 	if !bytes.Contains(apart.Wasm, []byte(word)) {
 		t.Fatal("the module lacks the sentence, so this test could find nothing")
 	}
+
 	tc, err := findGo(t.Context(), &o)
 	if err != nil {
 		t.Fatal(err)
@@ -60,6 +61,7 @@ func TestBuildWritesIntoNoCache(t *testing.T) {
 	if err != nil || files < 100 {
 		t.Errorf("%d files in the cache, %v", files, err)
 	}
+
 	o.CacheServer = nil
 	if err := Warm(t.Context(), o); err != nil {
 		t.Fatal(err)
@@ -70,7 +72,7 @@ func TestBuildWritesIntoNoCache(t *testing.T) {
 	}
 }
 
-// The cache answers what it has, misses what it has not, and takes nothing in.
+// ServeCache returns existing entries, reports a miss for unknown action IDs, and refuses to store entries.
 func TestServeCache(t *testing.T) {
 	dir := t.TempDir()
 	t.Setenv(cacheVariable, dir)
@@ -78,6 +80,8 @@ func TestServeCache(t *testing.T) {
 	output := strings.Repeat("cd", 32)
 	write(t, filepath.Join(dir, "ab", action+"-a"), []byte("v1 "+action+" "+output+"                    5  1700000000000000000\n"))
 	write(t, filepath.Join(dir, "cd", output+"-d"), []byte("hello"))
+
+	// JSON encodes action IDs in base64. The first ID belongs to the entry above, and the second is all zeros.
 	const there, other = "q6urq6urq6urq6urq6urq6urq6urq6urq6urq6urq6s=", "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA="
 	ask := `{"ID":1,"Command":"get","ActionID":"` + there + `"}
 {"ID":2,"Command":"get","ActionID":"` + other + `"}
@@ -89,6 +93,7 @@ func TestServeCache(t *testing.T) {
 	if err := ServeCache(strings.NewReader(ask), &out); err != nil {
 		t.Fatal(err)
 	}
+
 	type answer struct {
 		ID            int
 		Err, DiskPath string
@@ -104,6 +109,7 @@ func TestServeCache(t *testing.T) {
 		}
 		got = append(got, a)
 	}
+
 	if len(got) != 6 || strings.Join(got[0].KnownCommands, " ") != "get close" {
 		t.Fatalf("%+v", got)
 	}
@@ -113,17 +119,19 @@ func TestServeCache(t *testing.T) {
 	if !got[2].Miss || !got[3].Miss || got[4].Err == "" || got[5].ID != 5 {
 		t.Errorf("%+v", got[2:])
 	}
-	// Half a file is none.
+
+	// A truncated file counts as a miss.
 	write(t, filepath.Join(dir, "cd", output+"-d"), []byte("hel"))
 	if _, ok := lookUpEntry(dir, bytes.Repeat([]byte{0xab}, 32)); ok {
 		t.Error("half a file was served")
 	}
+
 	if err := ServeCache(strings.NewReader("nonsense"), &out); err == nil {
 		t.Error("nonsense was taken")
 	}
 }
 
-// What limits stop, is told: processor time and disk, each with its name.
+// A build that exceeds the limit on processor time or on disk usage fails with a message that names the limit.
 func TestLimitsOfCompiling(t *testing.T) {
 	slow := make([]string, 0, 4000)
 	for range cap(slow) {
@@ -154,7 +162,7 @@ func TestLimitsOfCompiling(t *testing.T) {
 	}
 }
 
-// The watch on a folder's size ends the context, and ends itself.
+// withDiskLimit cancels its context when the folder grows by more than the limit, and stop then returns.
 func TestBounded(t *testing.T) {
 	dir := t.TempDir()
 	write(t, filepath.Join(dir, "before"), make([]byte, 100))

@@ -1,20 +1,32 @@
-// Package build compiles a source tree of package submission to the WebAssembly
-// module that runs as a student's server, with the installed Go.
+// Package build compiles a student's server to a WebAssembly module, with the installed Go.
 //
-// It knows the go command, its caches and its limits. It must not know the rules
-// for submitted code, the tests or how a module is run; and it must never run
-// anything that the student wrote.
+// [Build] is the main entry point. It has package submission turn the student's folder into a source tree, runs the go
+// command on that tree within [Limits], and returns a [Module]. [Commands] plans the same build for an environment
+// without the go command, such as a browser. [Debug] and [Race] compile a [Native] executable instead. Build errors
+// have the type [*submission.Error].
 //
-// Start with [Build]. [Commands] plans the same build for a host without the go
-// command. Whatever goes wrong is a [*submission.Error].
+// The package deals with the go command, its caches and its resource limits. It must not depend on the rules for
+// submitted code, on the tests, or on how a module is run. Building a module must never run the student's code.
 //
 // # Go releases
 //
-// It needs Go 1.24 or newer, and the Module names the release. Before the first build with a
-// release, Options.SelfTest checks a small server.
+// Students use the Go that they already have, which must be Go 1.24 or newer. The grader's sandbox relies on private
+// symbols of Go's runtime, so before the first build with a release, Options.SelfTest checks a small test server that
+// this release compiled.
 //
 // # Reproducibility
 //
-// The same sources and the same Go release give the same bytes, wherever the
-// folder, the cache and the temporary files are.
+// The same sources and the same Go release give the same bytes, regardless of the paths of the student's folder, the
+// cache and the temporary files.
+//
+// # Caches
+//
+// Go's build cache holds compiled packages. Builds of untrusted code can use a read-only cache instead, so that one
+// submission can't affect another (Options.CacheServer). Finished modules can be cached too (Options.ModuleDir).
+// Cached packages and modules are verified with checksums, because damaged code could make a correct server fail.
+//
+// # Processes
+//
+// Compilers keep running when only their go command is killed. On Unix, each build of a module therefore has its own
+// process group. A watcher process kills the group when the grader exits for any reason.
 package build

@@ -1,5 +1,7 @@
 package build
 
+// This file searches the machine for a Go installation that is new enough to build modules.
+
 import (
 	"cmp"
 	"context"
@@ -18,21 +20,24 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// installAdvice names a release with which every command works, although some need less.
+// installAdvice tells the user to install Go. It names a release that works for every command of grade, although some
+// commands also accept older releases.
 var installAdvice = i18n.New(
 	"Install Go 1.26 or newer from https://go.dev/dl/ and open a new terminal.",
 	"请从 https://go.dev/dl/ 安装 Go 1.26 或更新的版本，并打开新的终端。")
 
 var errOld = errors.New("the Go release is too old")
 
-// findGo returns the first installed Go that can build modules for the grader. So students can keep
-// the old Go of their course in PATH. If there is none, the error is about the first one.
+// findGo returns the first installed Go that can build modules for the grader. It skips releases that are too old, so
+// students can keep their course's old Go in PATH. If no installation is usable, findGo returns the error of the first
+// one.
 func findGo(ctx context.Context, o *Options) (*toolchain, error) {
 	commands := []string{o.GoCmd}
 	tried := o.GoCmd
 	if o.GoCmd == "" {
 		commands, tried = goCommands(), "PATH, GOROOT, "+strings.Join(usualRoots(), ", ")
 	}
+
 	var firstErr error
 	for _, name := range commands {
 		cmd, err := exec.LookPath(name)
@@ -42,20 +47,23 @@ func findGo(ctx context.Context, o *Options) (*toolchain, error) {
 		if err != nil {
 			continue
 		}
+
 		tc, err := newToolchain(ctx, cmd, o)
+		// If the first Go is broken rather than too old, report that instead of silently using another release.
 		if (firstErr == nil && !errors.Is(err, errOld)) || err == nil {
-			return tc, err // a broken Go must not silently lead to another release
+			return tc, err
 		}
 		firstErr = cmp.Or(firstErr, err)
 	}
+
 	if firstErr != nil {
 		return nil, firstErr
 	}
 	return nil, fail(submission.Toolchain, nil, i18n.Sprintf("can't find Go: tried %s", "找不到 Go：试过 %s", tried), installAdvice)
 }
 
-// goCommands returns where a go command may be, the best place first: the release that GOTOOLCHAIN
-// names, PATH, the usual folders, and the releases that Go has downloaded.
+// goCommands returns the possible paths of a go command in order of preference: the release that GOTOOLCHAIN names,
+// PATH, GOROOT, the usual installation folders, and the downloaded releases from newest to oldest.
 func goCommands() []string {
 	downloaded := downloadedRoots()
 	named, _, _ := strings.Cut(os.Getenv("GOTOOLCHAIN"), "+")
@@ -66,9 +74,11 @@ func goCommands() []string {
 	for _, release := range slices.Backward(slices.SortedFunc(maps.Keys(downloaded), version.Compare)) {
 		dirs = append(dirs, filepath.Join(downloaded[release], "bin"))
 	}
+
 	var commands []string
 	for _, dir := range dirs {
-		if filepath.IsAbs(dir) { // never a program from the submission
+		// Skip relative paths, because they could lead to a program inside the submission.
+		if filepath.IsAbs(dir) {
 			commands = append(commands, filepath.Join(dir, "go"))
 		}
 	}
@@ -82,7 +92,7 @@ func usualRoots() []string {
 	return []string{"/usr/local/go", "/usr/lib/go", "/opt/homebrew/opt/go/libexec", "/snap/go/current"}
 }
 
-// downloadedRoots returns the folders of the releases in the module cache and in ~/sdk, by release.
+// downloadedRoots maps each Go release in the module cache or in ~/sdk, such as "go1.26.1", to its GOROOT.
 func downloadedRoots() map[string]string {
 	roots := make(map[string]string)
 	add := func(dir, prefix, suffix string) {
@@ -94,6 +104,7 @@ func downloadedRoots() map[string]string {
 			}
 		}
 	}
+
 	home, _ := os.UserHomeDir()
 	add(filepath.Join(home, "sdk"), "", "")
 	gopath, _, _ := strings.Cut(gobuild.Default.GOPATH, string(os.PathListSeparator))

@@ -1,5 +1,8 @@
 package build
 
+// This file recovers from two problems with Go's build cache. The go command checks only the size of a cached package,
+// so it can link damaged code without noticing. It also fails if it can't write to the cache.
+
 import (
 	"context"
 	"crypto/sha256"
@@ -14,20 +17,24 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// The go command checks only the size of a package in its cache, and it stops if it can't write there.
-
-// errDamaged says that a build has read a damaged package.
+// errDamaged is the cause of the error for a build that read a damaged package from the cache.
 var errDamaged = errors.New("a package in Go's build cache is damaged")
 
-// compile returns the module, whatever the state of Go's build cache. record is Options.Record.
+// compile compiles t to a module, and retries if Go's build cache turns out to be damaged or unusable. record is
+// Options.Record.
 func (tc *toolchain) compile(ctx context.Context, t *submission.Tree, record bool) ([]byte, error) {
 	wasm, err := tc.compileOnce(ctx, t, record)
+
+	// A retry compiles the standard library again, so it gets more time.
 	retry := *tc
 	retry.limits.Time = libraryTime
 	if errors.Is(err, errDamaged) {
-		// Other packages may have been compiled from the damaged one.
+		// Rebuild all packages, because other cached packages may have been compiled against the damaged one.
 		wasm, err = retry.compileOnce(ctx, t, record, "-a")
 	}
+
+	// An internal error that mentions the cache's path suggests that the cache is unusable, for example because it
+	// isn't writable. Fall back on a temporary cache.
 	var e *submission.Error
 	if errors.As(err, &e) && e.Kind == submission.Internal && strings.Contains(e.Error(), tc.cache) {
 		if *tc.tempCache == "" {
@@ -43,12 +50,14 @@ func (tc *toolchain) compile(ctx context.Context, t *submission.Tree, record boo
 	return wasm, err
 }
 
-// close deletes the temporary cache, if compile has needed one.
+// close deletes the temporary cache, if compile created one.
 func (tc *toolchain) close() { os.RemoveAll(*tc.tempCache) }
 
-// removeDamaged verifies the cached packages that a build with -work has read, and reports whether
-// any was damaged. The name of such a file is its hash.
+// removeDamaged verifies the cached packages that a build read, deletes the damaged ones, and reports whether there
+// were any. work contains the temporary files that go build -work left behind.
 func (tc *toolchain) removeDamaged(work string) (found bool) {
+	// Each importcfg file has lines of the form "packagefile fmt=CACHE/XX/HASH-d", where HASH is the SHA-256 of the
+	// cached file's contents.
 	files := os.DirFS(work)
 	lists, _ := fs.Glob(files, "go-build*/b*/importcfg*")
 	seen := make(map[string]bool)
@@ -67,7 +76,10 @@ func (tc *toolchain) removeDamaged(work string) (found bool) {
 			}
 		}
 	}
-	if found { // a build with the read-only cache can't put the packages back
+
+	// A build with the read-only cache can't restore the deleted packages. Delete the marker files too, so that the
+	// next build fills the cache again first.
+	if found {
 		marks, _ := os.ReadDir(tc.markerDir)
 		for _, m := range marks {
 			if ext := filepath.Ext(m.Name()); ext == ".warm" || ext == ".kit" {
@@ -78,7 +90,7 @@ func (tc *toolchain) removeDamaged(work string) (found bool) {
 	return found
 }
 
-// hashOfFile returns the SHA-256 of what can be read from a file, in hex.
+// hashOfFile returns the SHA-256 of a file in hex. After an error, it returns the hash of the bytes read so far.
 func hashOfFile(name string) string {
 	h := sha256.New()
 	if f, err := os.Open(name); err == nil {

@@ -7,10 +7,12 @@ import (
 	"strconv"
 )
 
-// withLimits has no limits on this system except GOMEMLIMIT.
+// withLimits returns the command unchanged, because this system has no ulimit. Only the soft limit GOMEMLIMIT, which
+// toolchain.run sets, restrains the compilers' memory.
 func withLimits(_ Limits, cmd string, args []string) (string, []string) { return cmd, args }
 
-// dieWithParent stops the compilers too when c's context ends. Windows would kill only the go command.
+// dieWithParent arranges for c and its child processes to be killed when c's context ends. By default, Windows would
+// kill only the go command, and leave its compilers running.
 func dieWithParent(c *exec.Cmd) (release func(), err error) {
 	c.Cancel = func() error {
 		if exec.Command("taskkill", "/T", "/F", "/PID", strconv.Itoa(c.Process.Pid)).Run() == nil {

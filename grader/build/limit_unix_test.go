@@ -15,8 +15,8 @@ import (
 	"testing"
 )
 
-// TestMain lets the test's own program be a process that builds and is killed,
-// and the cache of a build.
+// TestMain lets tests start the test binary as a helper process in two roles. It can be the go command's cache server.
+// With the arguments "run-go CMD", it acts as a grader that runs CMD as its go command.
 func TestMain(m *testing.M) {
 	if CacheAsked() {
 		if err := ServeCache(os.Stdin, os.Stdout); err != nil {
@@ -37,16 +37,15 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// endlessGoScript is a go command whose compiler, a grandchild, runs for ever. All hold the
-// fifo at $0.fifo open, so its reader learns when the last of them has ended.
+// endlessGoScript is a fake go command that starts a "compiler" that runs forever. All its processes keep the FIFO
+// $0.fifo open, so a reader of the FIFO gets EOF only when the last of them exits.
 const endlessGoScript = `#!/bin/sh
 exec 9>"$0.fifo"
 sh -c 'echo compiling >&9; while :; do sleep 1; done' &
 wait
 `
 
-// A process that is killed while it builds takes go and its compilers with it,
-// and so does one that is merely told to stop.
+// When the grader gets SIGKILL or SIGTERM during a build, the go command and its compilers exit too.
 func TestCompilersEndWithTheirParent(t *testing.T) {
 	self, err := os.Executable()
 	if err != nil {
@@ -60,6 +59,7 @@ func TestCompilersEndWithTheirParent(t *testing.T) {
 	if err := syscall.Mkfifo(fake+".fifo", 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	for _, c := range []struct {
 		name string
 		kill syscall.Signal
@@ -68,7 +68,7 @@ func TestCompilersEndWithTheirParent(t *testing.T) {
 		if err := parent.Start(); err != nil {
 			t.Fatal(err)
 		}
-		fifo, err := os.Open(fake + ".fifo") // when the other end is open too
+		fifo, err := os.Open(fake + ".fifo") // blocks until the script opens the FIFO for writing
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -76,19 +76,20 @@ func TestCompilersEndWithTheirParent(t *testing.T) {
 		if line, err := in.ReadString('\n'); err != nil || line != "compiling\n" {
 			t.Fatalf("%s: %q %v", c.name, line, err)
 		}
+
 		if err := parent.Process.Signal(c.kill); err != nil {
 			t.Fatal(err)
 		}
 		parent.Wait()
-		if rest, err := io.ReadAll(in); err != nil || len(rest) > 0 { // returns when nobody holds the fifo
+		// ReadAll returns only after all processes that hold the FIFO open have exited.
+		if rest, err := io.ReadAll(in); err != nil || len(rest) > 0 {
 			t.Errorf("%s: %q %v", c.name, rest, err)
 		}
 		fifo.Close()
 	}
 }
 
-// The shell around go is seen neither in its exit code nor in its output, keeps
-// words as they are, and leaves no process behind.
+// The shell script that applies the limits passes the go command's arguments, output and exit code through unchanged.
 func TestLimitedIsTransparent(t *testing.T) {
 	dir := t.TempDir()
 	fake := filepath.Join(dir, "go")

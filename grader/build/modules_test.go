@@ -9,8 +9,8 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// moduleCache writes modules as Go's module cache has them. A file is named
-// module@version/file; the go.mod of a module also stands where go reads it first.
+// moduleCache writes files to a temporary folder with the layout of Go's module cache, and returns the folder. The
+// keys have the form module@version/file. Each go.mod is also copied to cache/download, where Go looks first.
 func moduleCache(t *testing.T, files map[string]string) string {
 	t.Helper()
 	dir := t.TempDir()
@@ -24,7 +24,8 @@ func moduleCache(t *testing.T, files map[string]string) string {
 	return dir
 }
 
-// loggers are a logger with what loggers have, and the module that it needs.
+// loggers contains the files of fake third-party modules. example.org/log has the typical obstacles of a logging
+// library: cgo, assembly, an HTTP handler, and a dependency on another module.
 var loggers = map[string]string{
 	"example.org/log@v1.2.0/go.mod": "module example.org/log\n\ngo 1.21\n\nrequire example.org/text v1.1.0\n",
 	"example.org/log@v1.2.0/log.go": `package log
@@ -76,8 +77,7 @@ const (
 	requireLog = "\nrequire example.org/log v1.2.0\n"
 )
 
-// A server may use modules of others that are in the module cache, in the versions
-// that go.mod asks for.
+// A server may import third-party modules from the module cache, in the versions that its go.mod requires.
 func TestModuleCache(t *testing.T) {
 	cache := moduleCache(t, loggers)
 	for _, c := range []struct {
@@ -128,7 +128,7 @@ func TestModuleCache(t *testing.T) {
 	}
 }
 
-// Modules that a course names are compiled once, not for each submission.
+// The third-party modules that a course allows are compiled once, and not again for each submission.
 func TestCourseModulesAreCached(t *testing.T) {
 	o := cacheServerOptions(t)
 	src := submission.Source{

@@ -1,5 +1,8 @@
 package build
 
+// This file contains the code that Debug and Race share. Both compile a native executable with a patched standard
+// library. The patches are applied through go build -overlay, so the Go installation stays unchanged.
+
 import (
 	"context"
 	"encoding/json"
@@ -14,21 +17,24 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// Native is a student's server as a program for this machine.
+// Native is a student's server, compiled to an executable for this machine instead of WebAssembly.
 type Native struct {
-	Path string // of the program
-	// SourceMap maps names in stack traces to the student's files. The kit's names
-	// start with Kit.
+	// Path is the path of the executable.
+	Path string
+	// SourceMap maps file names in stack traces to paths in the student's folder.
 	SourceMap map[string]string
-	Kit       string
-	Edition   submission.Edition
+	// Kit is the import path prefix of the support code that the grader adds to the server. It ends with a slash.
+	Kit string
+	// Edition is the course year that the code was written for.
+	Edition submission.Edition
 
-	dir string
+	dir string // the temporary folder with the executable and its sources
 }
 
-// Close deletes the program.
+// Close deletes the executable and its temporary folder.
 func (n *Native) Close() error { return os.RemoveAll(n.dir) }
 
+// newNative creates the temporary folder for an executable named program. It doesn't compile anything.
 func newNative(t *submission.Tree, program string) (*Native, error) {
 	dir, err := os.MkdirTemp("", "raftlab-"+program+"-")
 	if err != nil {
@@ -36,6 +42,7 @@ func newNative(t *submission.Tree, program string) (*Native, error) {
 			"can't create a temporary folder: %s",
 			"无法创建临时文件夹：%s", err.Error()), freeSpaceAdvice)
 	}
+
 	n := &Native{
 		Path: filepath.Join(dir, exe(program)), SourceMap: make(map[string]string),
 		Kit: t.Module + "/" + submission.KitFolder + "/", Edition: t.Edition, dir: dir,
@@ -46,8 +53,9 @@ func newNative(t *submission.Tree, program string) (*Native, error) {
 	return n, nil
 }
 
-// nativeBuild compiles the tree with flags. It returns the go command's output and its error. If the
-// files can't be written, the error is a *submission.Error.
+// nativeBuild compiles t to n.Path, with the patches ps applied to the standard library. cgo is the value of
+// CGO_ENABLED, and flags are additional flags for go build. It returns the go command's output and error. If preparing
+// the files fails or ctx ends, the error is a *submission.Error instead.
 func (tc *toolchain) nativeBuild(ctx context.Context, t *submission.Tree, n *Native, ps []goruntime.Patch, cgo string, flags ...string) (string, error) {
 	src := filepath.Join(n.dir, "src")
 	for name, data := range t.Files {
@@ -55,7 +63,9 @@ func (tc *toolchain) nativeBuild(ctx context.Context, t *submission.Tree, n *Nat
 			return "", writeError(err)
 		}
 	}
-	// Functions without a body are only allowed if there is an assembly file.
+
+	// Package guest declares functions whose bodies are in the runtime. The compiler allows a function without a body
+	// only if its package has an assembly file.
 	empty := filepath.Join(src, submission.KitFolder, "guest", "empty.s")
 	if err := writeFile(empty, []byte("// The bodies are in package runtime.\n")); err != nil {
 		return "", writeError(err)
@@ -64,13 +74,16 @@ func (tc *toolchain) nativeBuild(ctx context.Context, t *submission.Tree, n *Nat
 	if err != nil {
 		return "", err
 	}
+
 	args := append([]string{"build", "-buildvcs=false", modFlag(t), "-overlay=" + list, "-o", n.Path}, flags...)
 	c := exec.CommandContext(ctx, tc.cmd, append(args, "./"+t.Main)...)
 	c.Dir = src
 	c.Env = append(os.Environ(), tc.settings()...)
 	c.Env = append(c.Env, "GOOS="+runtime.GOOS, "GOARCH="+runtime.GOARCH, "CGO_ENABLED="+cgo, "PWD="+src)
-	// Go refuses an overlay for files in the module cache, where a downloaded release is.
+	// Go refuses an overlay for files in the module cache, and a downloaded Go release is stored there. So point
+	// GOMODCACHE at another folder.
 	c.Env = append(c.Env, "GOMODCACHE="+filepath.Join(n.dir, "modules"))
+
 	out := &cappedBuffer{max: 1 << 20}
 	c.Stdout, c.Stderr = out, out
 	if err = c.Run(); ctx.Err() != nil {
@@ -85,10 +98,11 @@ func writeError(err error) error {
 		"无法写入临时文件：%s", err.Error()), freeSpaceAdvice)
 }
 
-// writeOverlay writes the patched files to dir, and returns the name of the list for -overlay.
+// writeOverlay writes patched copies of files of the standard library to dir. It returns the path of the JSON file
+// that lists them for go build -overlay.
 func (tc *toolchain) writeOverlay(dir string, ps []goruntime.Patch) (string, error) {
 	std := filepath.Join(filepath.Dir(filepath.Dir(tc.cmd)), "src")
-	files := make(map[string]string)
+	files := make(map[string]string) // the patched text, by the path of the original file
 	for _, p := range ps {
 		name := filepath.Join(std, filepath.FromSlash(p.File))
 		text, ok := files[name]
@@ -113,6 +127,7 @@ func (tc *toolchain) writeOverlay(dir string, ps []goruntime.Patch) (string, err
 			return "", writeError(err)
 		}
 	}
+
 	list := filepath.Join(dir, "overlay.json")
 	b, err := json.Marshal(map[string]any{"Replace": replace})
 	if err == nil {
@@ -124,8 +139,9 @@ func (tc *toolchain) writeOverlay(dir string, ps []goruntime.Patch) (string, err
 	return list, nil
 }
 
-// announcePatchedBuild reports StageDebugLibrary if this kind of build first has to compile a patched standard library. Call
-// the result after the build.
+// announcePatchedBuild reports the phase of a build with a patched standard library to o.Progress: StageBuild if that
+// library is cached, and StageDebugLibrary if not. kind names the set of patches, "debug" or "record". Call done after
+// the build to record that the library is cached.
 func (tc *toolchain) announcePatchedBuild(kind string, o *Options) (done func()) {
 	mark := filepath.Join(tc.markerDir, strings.ReplaceAll(tc.version, " ", "-")+"."+kind)
 	if tc.hasMarker(mark) {
@@ -136,7 +152,7 @@ func (tc *toolchain) announcePatchedBuild(kind string, o *Options) (done func())
 	return func() { tc.writeMarkers(mark) }
 }
 
-// patchError is the error for a release that the patches don't fit.
+// patchError returns the error for a file of the standard library that can't be patched in this Go release.
 func (tc *toolchain) patchError(file string) error {
 	return fail(submission.Toolchain, nil, i18n.Sprintf(
 		"%s of %s has an unexpected form, so the servers can't run natively",

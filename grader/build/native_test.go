@@ -14,7 +14,8 @@ import (
 
 var goFlag = flag.String("go", "", "also check the Go releases in these `FOLDERS`, separated by commas")
 
-// The patches for Go's runtime fit the installed release. Another release is refused with its name.
+// The patches for Go's runtime apply to the installed release. A release that is too old or can't be patched gives an
+// error that names the release.
 func TestPatchesFitTheRelease(t *testing.T) {
 	root, release, err := FindGo(t.Context(), Options{})
 	if err != nil {

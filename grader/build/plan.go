@@ -1,5 +1,8 @@
 package build
 
+// This file plans a build for the website, which can run Go's compiler and linker but not the go command. The plan
+// reproduces the go command's flags and build information, so that both ways give an identical module.
+
 import (
 	"crypto/sha256"
 	"encoding/hex"
@@ -16,13 +19,13 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// Library is what a host without the go command needs to know about a Go release.
-// Package wasm/toolchain collects it.
+// Library describes a Go release for [Commands], which can't ask the go command. Package wasm/toolchain collects this
+// information.
 type Library struct {
 	// Go is the release, such as "go1.26.1".
 	Go string `json:"go"`
-	// Debug maps N to the runtime settings that the go command links in when go.mod
-	// says go 1.N, such as "a=0,b=1".
+	// Debug maps a minor version N to the default GODEBUG settings, such as "a=0,b=1", that the go command links into
+	// a program whose go.mod has the line "go 1.N".
 	Debug map[int]string `json:"debug"`
 }
 
@@ -31,29 +34,29 @@ type Library struct {
 type Command struct {
 	// Tool is "compile" or "link".
 	Tool string `json:"tool"`
-	// Args are its arguments.
+	// Args are the tool's command-line arguments.
 	Args []string `json:"args"`
-	// Files are all files that it reads except packages, such as sources.
+	// Files contains the tool's input files by path, except for compiled packages.
 	Files map[string][]byte `json:"files"`
-	// Imports are the packages that it reads, as /pkg/PATH.a. They come from earlier
-	// commands or from the standard library. The linker also reads everything that
-	// these packages of the standard library import.
+	// Imports are the import paths of the compiled packages that the tool reads from /pkg/PATH.a. They come from
+	// earlier commands or from the standard library. The linker also needs all dependencies of the listed standard
+	// packages.
 	Imports []string `json:"imports"`
 	// Package is the import path of the result, which is written to Out.
 	Package string `json:"package"`
 	Out     string `json:"out"`
-	// Key is the SHA-256 of everything that the result depends on, in hex.
+	// Key is the SHA-256 of all inputs of the command, in hex. The result can be cached under this key.
 	Key string `json:"key"`
 }
 
-// Commands returns the commands that build the tree, in order. The last one links the
-// module. It has the same bytes as that of [Build] with the same Go release, which a
-// test checks.
+// Commands returns the compiler and linker commands that build t, in the order in which they must run. The last
+// command links the module. With the same Go release, that module is identical to the result of [Build].
 func Commands(t *submission.Tree, lib *Library) ([]Command, error) {
 	packages, err := t.Packages(lib.Go)
 	if err != nil {
 		return nil, fail(submission.Internal, err, i18n.Sprintf("planning the build: %s", "规划构建：%s", err.Error()), i18n.Text{})
 	}
+
 	p := planner{
 		t: t, lib: lib, packages: packages, visited: make(map[string]bool),
 		keys: make(map[string]string), std: map[string]bool{"runtime": true},
@@ -66,23 +69,24 @@ func Commands(t *submission.Tree, lib *Library) ([]Command, error) {
 	return p.commands, nil
 }
 
-// Explain returns an *Error with positions in the student's files for the output of a
-// [Command] that failed.
+// Explain converts the output of a failed [Command] to a *submission.Error whose positions refer to the student's
+// files.
 func Explain(t *submission.Tree, lib *Library, output string) error {
 	return t.Explain(lib.Go, strings.ReplaceAll(output, "/src/", ""), errors.New("exit status 2"))
 }
 
+// A planner collects the commands of a build in dependency order. Its maps are keyed by import path.
 type planner struct {
 	t        *submission.Tree
 	lib      *Library
 	packages map[string]*submission.Package
-	visited  map[string]bool
+	visited  map[string]bool // the packages that visit entered, for detecting import cycles
 	commands []Command
-	keys     map[string]string // of compiled packages
+	keys     map[string]string // the Command.Key of each package that is already planned
 	std      map[string]bool   // imported packages of the standard library
 }
 
-// visit plans a package after the packages that it imports.
+// visit adds the commands that compile a package's dependencies, and then the command for the package itself.
 func (p *planner) visit(importPath string) error {
 	pkg := p.packages[importPath]
 	switch {
@@ -94,6 +98,7 @@ func (p *planner) visit(importPath string) error {
 	case p.visited[importPath]:
 		return fmt.Errorf("package %s imports itself by way of others", importPath)
 	}
+
 	p.visited[importPath] = true
 	for _, imp := range pkg.Imports {
 		if err := p.visit(imp); err != nil {
@@ -104,6 +109,7 @@ func (p *planner) visit(importPath string) error {
 	return nil
 }
 
+// compile adds the command that compiles pkg.
 func (p *planner) compile(pkg *submission.Package) {
 	name := pkg.Path
 	if pkg.Dir == p.t.Main {
@@ -112,15 +118,17 @@ func (p *planner) compile(pkg *submission.Package) {
 	c := Command{Tool: "compile", Package: pkg.Path, Out: archive(pkg.Path), Files: make(map[string][]byte)}
 	c.Imports = pkg.Imports
 	if !slices.Contains(c.Imports, "runtime") {
-		c.Imports = append(slices.Clone(c.Imports), "runtime") // every package does, implicitly
+		c.Imports = append(slices.Clone(c.Imports), "runtime") // every package implicitly imports runtime
 	}
+
 	src := path.Join("/src", pkg.Dir)
-	shown := pkg.Path
+	shown := pkg.Path // replaces src in stack traces, as with go build -trimpath
 	goLine := p.t.GoLine
 	if m := pkg.Module; m != nil {
 		shown = m.String() + strings.TrimPrefix(pkg.Path, m.Path)
 		goLine = m.GoLine
 	}
+
 	c.Args = []string{
 		"-o", c.Out, "-trimpath", src + "=>" + shown, "-p", name, "-lang=go" + language(goLine),
 		"-complete", "-e", "-dwarf=false", "-goversion", p.lib.Go, "-c=1", "-nolocalimports",
@@ -133,15 +141,17 @@ func (p *planner) compile(pkg *submission.Package) {
 	p.finish(&c, c.Imports, "")
 }
 
-// link plans the last step, which links everything.
+// link adds the final command, which links all packages into the module.
 func (p *planner) link(main string) {
 	c := Command{Tool: "link", Package: main, Out: "/module.wasm", Files: make(map[string][]byte)}
 	for _, done := range p.commands {
 		c.Imports = append(c.Imports, done.Package)
 	}
+
+	// info reproduces the build information that the go command embeds for debug.ReadBuildInfo.
 	debug := p.lib.Debug[submission.GoMinor("go"+p.t.GoLine)]
 	info := fmt.Sprintf("path\t%s\nmod\t%s\t(devel)\t\n", main, p.t.Module)
-	deps := make(map[string]string) // line by module
+	deps := make(map[string]string) // the "dep" line of each dependency, by module path
 	for _, pkg := range p.packages {
 		if m := pkg.Module; m != nil {
 			deps[m.Path] = fmt.Sprintf("dep\t%s\t%s\t\n", m.Path, m.Version)
@@ -151,6 +161,7 @@ func (p *planner) link(main string) {
 		info += deps[path]
 	}
 	info += "build\t-buildmode=c-shared\nbuild\t-compiler=gc\nbuild\t-trimpath=true\n"
+
 	c.Args = []string{"-o", c.Out, "-importcfg", "/importcfg"}
 	if debug != "" {
 		info += "build\tDefaultGODEBUG=" + debug + "\n"
@@ -158,6 +169,7 @@ func (p *planner) link(main string) {
 	}
 	info += "build\tCGO_ENABLED=0\nbuild\tGOARCH=wasm\nbuild\tGOOS=wasip1\n"
 	c.Args = append(append(append(c.Args, "-buildmode=c-shared"), linkFlags...), archive(main))
+
 	std := slices.Sorted(maps.Keys(p.std))
 	c.Imports = append(c.Imports, std...)
 	p.finish(&c, c.Imports, fmt.Sprintf("modinfo %q\n", infoStart+info+infoEnd))
@@ -169,7 +181,8 @@ const (
 	infoEnd   = "\xf92C1\x86\x18 r\x00\x82B\x10A\x16\xd8\xf2"
 )
 
-// finish writes the list of imports and the key, and adds c to the plan.
+// finish generates c's importcfg file, computes c.Key, and appends c to the plan. The importcfg file tells the tool
+// where each imported package is. more is additional text for the end of that file.
 func (p *planner) finish(c *Command, imports []string, more string) {
 	var cfg strings.Builder
 	for _, imp := range imports {
@@ -177,6 +190,7 @@ func (p *planner) finish(c *Command, imports []string, more string) {
 	}
 	cfg.WriteString(more)
 	c.Files["/importcfg"] = []byte(cfg.String())
+
 	h := sha256.New()
 	fmt.Fprintf(h, "%s %s %q\n", p.lib.Go, c.Tool, c.Args)
 	for _, name := range slices.Sorted(maps.Keys(c.Files)) {
@@ -186,11 +200,12 @@ func (p *planner) finish(c *Command, imports []string, more string) {
 		fmt.Fprintf(h, "%s %s\n", imp, p.keys[imp])
 	}
 	c.Key = hex.EncodeToString(h.Sum(nil))
+
 	p.keys[c.Package] = c.Key
 	p.commands = append(p.commands, *c)
 }
 
 func archive(importPath string) string { return "/pkg/" + importPath + ".a" }
 
-// language returns the compiler's language version: 1.22 for a go line of 1.22.3.
+// language returns the version for the compiler's -lang flag, such as "1.22" if go.mod asks for go 1.22.3.
 func language(goLine string) string { return "1." + strconv.Itoa(submission.GoMinor("go"+goLine)) }

@@ -25,18 +25,21 @@ var cCompilerAdvice = i18n.New(
 	"Go 的竞争检测器需要供 cgo 使用的 C 编译器：Debian 和 Ubuntu 用 apt install gcc，"+
 		"Fedora 用 dnf install gcc，macOS 用 xcode-select --install。")
 
-// Race compiles a student's folder to a Native. That runs with all rights of the user,
-// so use it only for trusted code. The error is a *submission.Error. Its kind is
-// Toolchain if Go doesn't work on this machine, and Detector if only the race detector
-// doesn't.
+// Race compiles a student's folder to a native executable with Go's race detector. The executable runs with all rights
+// of the user, so use Race only for trusted code.
 //
-// grade itself finds races in the sandbox, and doesn't use this build.
+// The error is a *submission.Error. Its kind is Toolchain if Go doesn't work on this machine, and Detector if Go works
+// but the race detector doesn't.
+//
+// The grade command doesn't use Race. It finds races in the sandbox instead, because Go's detector needs a C compiler
+// and the user's rights, and its runs can't be repeated.
 func Race(ctx context.Context, src submission.Source, o Options) (*Native, error) {
 	o.setDefaults()
 	tc, err := findGo(ctx, &o)
 	if err != nil {
 		return nil, err
 	}
+
 	if runtime.GOOS == "windows" {
 		return nil, fail(submission.Detector, nil, i18n.New(
 			"a native build with the race detector doesn't run on Windows",
@@ -49,6 +52,7 @@ func Race(ctx context.Context, src submission.Source, o Options) (*Native, error
 			"%s is too old for a native build with the race detector",
 			"%s 版本过旧，无法构建带竞争检测器的本机程序", tc.version), installAdvice)
 	}
+
 	cc := strings.Fields(os.Getenv("CC"))
 	if len(cc) == 0 {
 		cc = []string{defaultCC()}
@@ -65,12 +69,14 @@ func Race(ctx context.Context, src submission.Source, o Options) (*Native, error
 			"Run it with CGO_ENABLED=1.",
 			"请用 CGO_ENABLED=1 运行。"))
 	}
+
 	o.progress(StageCheck)
 	src.GoVersion = tc.version
 	t, err := submission.Prepare(src)
 	if err != nil {
 		return nil, err
 	}
+
 	n, err := newNative(t, "race")
 	if err != nil {
 		return nil, err
@@ -86,12 +92,12 @@ func Race(ctx context.Context, src submission.Source, o Options) (*Native, error
 	return n, nil
 }
 
-// startTimeout is how long a program without work may run.
+// startTimeout limits the trial run in checkDetectorStarts.
 const startTimeout = 10 * time.Second
 
-// checkDetectorStarts checks that the race detector can start. It needs memory at fixed addresses,
-// which some containers and kernels don't allow. It ignores everything else that the
-// program does.
+// checkDetectorStarts runs the executable once without input, and returns an error if the race detector fails to
+// start. The detector needs memory at fixed addresses, which some containers and kernels don't allow. Other failures,
+// such as a panic or a data race, are ignored.
 func (n *Native) checkDetectorStarts(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, startTimeout)
 	defer cancel()
@@ -102,6 +108,7 @@ func (n *Native) checkDetectorStarts(ctx context.Context) error {
 	out := &cappedBuffer{max: 1 << 16}
 	c.Stderr = out
 	err := c.Run()
+
 	text := out.String()
 	if err == nil || !strings.Contains(text, "ThreadSanitizer") || strings.Contains(text, "WARNING: DATA RACE") {
 		return nil
@@ -118,22 +125,26 @@ func defaultCC() string {
 	return "gcc"
 }
 
-// noDetector matches the go command's output if this machine lacks what the race detector needs.
+// noDetector matches the go command's errors on a machine that can't build with the race detector.
 var noDetector = regexp.MustCompile(
 	`cgo: C compiler|-race requires cgo|-race is not supported|race detector runtime|runtime/cgo`)
 
 func (tc *toolchain) raceBuild(ctx context.Context, t *submission.Tree, n *Native) error {
 	flags := []string{"-race", "-trimpath", "-tags=raftlabrace"}
-	// The kit's sync keeps the detector. Without it, the linker may take its copy of the generic code behind
-	// sync.Map, whose atomics would then order nothing.
+
+	// Turn the detector off in the grader's support packages, except for its replacement of package sync. That package
+	// contains a copy of the generic code behind sync.Map, which the linker may choose. If that copy weren't
+	// instrumented, the detector would miss the synchronization by its atomic operations.
 	for _, p := range []string{"guest", "sched", "wire", "rand"} {
 		flags = append(flags, "-gcflags="+n.Kit+p+"=-race=false")
 	}
+
 	output, err := tc.nativeBuild(ctx, t, n, goruntime.Race(), "1", flags...)
 	var known *submission.Error
 	switch {
 	case errors.As(err, &known) && known.Kind == submission.Toolchain:
-		known.Kind = submission.Detector // everything else works with this Go
+		// The patches don't apply to this Go release, but the release can still build WebAssembly modules.
+		known.Kind = submission.Detector
 		return known
 	case err == nil || known != nil:
 		return err

@@ -12,8 +12,8 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// A detector that cannot begin is told before any run; what else a program does
-// when it begins is not judged here.
+// checkDetectorStarts returns an error if the race detector can't start, and ignores other failures of the executable.
+// Shell scripts stand in for the executable.
 func TestADetectorThatCannotBeginIsTold(t *testing.T) {
 	for _, c := range []struct{ name, script, want string }{
 		{"well", "exit 0", ""},

@@ -10,8 +10,8 @@ import (
 //go:embed selftest/raft.go selftest/adapter
 var selfTestFiles embed.FS
 
-// prepareSelfTest returns the tree of the server in package selftest. Compiling it also
-// compiles the standard library.
+// prepareSelfTest returns the source tree of the small server in the folder selftest, which tests whether a Go release
+// works with the grader. Compiling this tree also puts the standard library into the build cache.
 func prepareSelfTest(goVersion string) (*submission.Tree, error) {
 	lab := selfTestLab()
 	return submission.Prepare(submission.Source{Files: lab.Files, Dir: ".", Lab: lab, GoVersion: goVersion})
@@ -20,7 +20,7 @@ func prepareSelfTest(goVersion string) (*submission.Tree, error) {
 func selfTestLab() submission.Lab {
 	files, err := fs.Sub(selfTestFiles, "selftest")
 	if err != nil {
-		panic(err) // the name is a constant
+		panic(err) // fs.Sub fails only for an invalid name
 	}
 	return submission.Lab{Packages: []string{"raft"}, Files: files}
 }

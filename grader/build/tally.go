@@ -7,8 +7,9 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// tallyDir gets an empty file for each different program that Build compiles or finds in a cache. Only make test
-// sets it, with the linker's flag -X, to keep the quick tests within their budget of servers.
+// tallyDir, if not empty, is a folder in which Build creates one empty file for each distinct source tree, even if the
+// module is cached. Only "make test" sets it, with the linker's flag -X. It then counts the files, and fails if the
+// quick tests build too many different servers.
 var tallyDir string
 
 func tally(t *submission.Tree) {

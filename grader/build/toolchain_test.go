@@ -20,7 +20,8 @@ import (
 	"github.com/raftlab/raftlab/internal/tier"
 )
 
-// labFiles returns the files of ../submission/testdata/lab.txt, those in more added or replaced.
+// labFiles returns the student's folder that is stored in ../submission/testdata/lab.txt. The files in more are added
+// to it, and replace files with the same name. labFiles marks the test as a long test.
 func labFiles(t testing.TB, more map[string]string) fstest.MapFS {
 	tier.Long(t)
 	archive, err := txtar.ParseFile("../submission/testdata/lab.txt")
@@ -47,20 +48,22 @@ func kindOf(t *testing.T, err error) (submission.Kind, string) {
 	return e.Kind, e.Error()
 }
 
-// The same sources give the same bytes, whatever the folder and the temporary
-// folder are called and however many builds run at the same time.
+// The same sources give the same module, regardless of the paths of the student's folder and the temporary folder, and
+// of other builds that run at the same time.
 func TestReproducible(t *testing.T) {
 	files := labFiles(t, nil)
 	ctx := context.Background()
 	if err := Warm(ctx, Options{}); err != nil {
 		t.Fatal(err)
 	}
+
 	var wg sync.WaitGroup
 	modules := make([]*Module, 3)
 	errs := make([]error, len(modules))
 	for i := range modules {
 		src := submission.Source{Lab: selfTestLab(), Files: files}
-		if i == 1 { // from a folder, with temporary files elsewhere
+		// One build reads the sources from a folder on disk instead of from memory.
+		if i == 1 {
 			dir := filepath.Join(t.TempDir(), "Some folder", "of Ann's")
 			if err := os.CopyFS(dir, files); err != nil {
 				t.Fatal(err)
@@ -70,6 +73,7 @@ func TestReproducible(t *testing.T) {
 		wg.Go(func() { modules[i], errs[i] = Build(ctx, src, Options{}) })
 	}
 	wg.Wait()
+
 	t.Setenv("TMPDIR", filepath.Join(t.TempDir()))
 	last, err := Build(ctx, submission.Source{Lab: selfTestLab(), Files: files, Confine: true}, Options{})
 	for i, m := range append(modules, last) {
@@ -80,6 +84,7 @@ func TestReproducible(t *testing.T) {
 			t.Errorf("build %d: expected module %s, found %s", i, modules[0].Hash, m.Hash)
 		}
 	}
+
 	m := modules[0]
 	if !bytes.HasPrefix(m.Wasm, []byte("\x00asm")) {
 		t.Errorf("not a WebAssembly module: % x", m.Wasm[:8])
@@ -111,7 +116,7 @@ func TestStages(t *testing.T) {
 	}
 }
 
-// A cold cache is noticed before the time is spent.
+// With an empty cache, Build reports StageLibrary before it spends time compiling the standard library.
 func TestColdCache(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var stages []Stage

@@ -1,5 +1,7 @@
 package build
 
+// This file implements the cache of finished WebAssembly modules in Options.ModuleDir.
+
 import (
 	"bytes"
 	"crypto/sha256"
@@ -12,24 +14,28 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// moduleFile returns the name of the file that keeps the module compiled from a tree.
-// The name depends on everything that the module depends on.
+// moduleFile returns the path in dir under which the module for t is cached. The file name is a hash of the build's
+// inputs: the Go release, the flags and the sources.
 func (tc *toolchain) moduleFile(dir string, t *submission.Tree) string {
 	sum := sha256.Sum256(fmt.Appendf(nil, "%s %q %s %s %s", tc.version, linkFlags, modFlag(t), t.Main, t.Hash()))
 	return filepath.Join(dir, hex.EncodeToString(sum[:])+".wasm")
 }
 
-// ReadKept reads what Keep wrote. It returns nil if the file is missing or damaged.
+// ReadKept returns the data that [Keep] wrote to a cache file, or nil if the file is missing or damaged.
 func ReadKept(file string) []byte { return cache.Read(file) }
 
-// Keep writes data and its hash to a file. This only saves time later, so errors are ignored.
+// Keep writes data and its checksum to a cache file. Caching is only an optimization, so errors are ignored.
 func Keep(file string, data []byte) { cache.Write(file, data) }
 
-// isComplete reports whether a module has all its sections. On a full disk, the linker cuts it off and
-// reports success. It writes the names of the functions last.
+// isComplete reports whether a WebAssembly module has all its sections. On a full disk, the linker truncates the
+// module but still reports success. The linker writes the section "name" last, so a module is complete if that section
+// is present and no section is cut off.
 func isComplete(wasm []byte) bool {
-	const header = 8
+	const header = 8 // bytes of the magic number and the version
 	hasNameSection := false
+
+	// A section consists of an ID byte, a size and the contents. A custom section has the ID 0, and its contents start
+	// with its length-prefixed name.
 	for rest := wasm[min(header, len(wasm)):]; len(rest) > 0; {
 		size, n := binary.Uvarint(rest[1:])
 		if n <= 0 || size > uint64(len(rest)-1-n) {

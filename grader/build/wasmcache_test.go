@@ -10,7 +10,7 @@ import (
 	"github.com/raftlab/raftlab/internal/tier"
 )
 
-// Code that has not changed isn't compiled again; a damaged file is not used.
+// Unchanged code is not compiled again, unless its cached module is damaged.
 func TestModulesAreKept(t *testing.T) {
 	tier.Long(t)
 	o := Options{ModuleDir: t.TempDir()}
@@ -51,7 +51,8 @@ func TestModulesAreKept(t *testing.T) {
 		t.Error("a damaged module was used")
 	}
 
-	// Earlier releases kept what the linker left on a full disk.
+	// A cache from an earlier release of raftlab may contain a module that was truncated on a full disk, but has a
+	// valid checksum.
 	Keep(files[0], first.Wasm[:len(first.Wasm)/2])
 	if again := build(); !bytes.Equal(again.Wasm, first.Wasm) {
 		t.Error("half a module was used")

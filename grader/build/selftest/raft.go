@@ -1,6 +1,8 @@
-// Package raft is the server that the grader compiles and runs once for each Go
-// release it meets, before it trusts that release with anybody's points. It
-// does on request what an engine must be able to tell apart, and nothing else.
+// Package raft is a test server that the grader compiles and runs once for each Go release, before it grades with that
+// release. It serves raftlab itself, and is not meant for use by other modules.
+//
+// On request, the server sleeps, polls the clock, spins or overflows its stack. The grader checks that the sandbox
+// handles each of these cases correctly.
 package raft
 
 import (
@@ -12,14 +14,16 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/tester"
 )
 
-// Raft is no consensus server: it answers the commands that Start lists.
+// Raft has the methods of a student's Raft server, but implements no consensus. It only runs the commands that
+// [Raft.Start] documents.
 type Raft struct {
 	mu        sync.Mutex
 	persister *tester.Persister
 	ticks     int
 }
 
-// Make starts a server with one timer, so that idling and deadlines show.
+// Make starts a server whose timer fires every 10 ms. This tests that the sandbox notices when a server is idle, and
+// wakes it at the right time.
 func Make(peers []*labrpc.ClientEnd, me int, persister *tester.Persister, applyCh chan raftapi.ApplyMsg) raftapi.Raft {
 	rf := &Raft{persister: persister}
 	go func() {
@@ -33,13 +37,13 @@ func Make(peers []*labrpc.ClientEnd, me int, persister *tester.Persister, applyC
 	return rf
 }
 
-// Start does what the command says:
+// Start runs one of these commands, and returns the result as index:
 //
-//	"ticks"  index: how often the timer of 10 ms has fired
-//	"clock"  sleeps 25 ms; index: the nanoseconds that passed by the clock
-//	"busy"   looks at the clock without waiting until 25 ms have passed; index: as for "clock"
+//	"ticks"  returns the number of times that the 10 ms timer fired
+//	"clock"  sleeps for 25 ms, and returns the elapsed nanoseconds
+//	"busy"   polls the clock for 25 ms without sleeping, and returns the elapsed nanoseconds
 //	"spin"   never returns, and never yields
-//	"stack"  recurses without end
+//	"stack"  recurses until the stack overflows
 func (rf *Raft) Start(command interface{}) (index int, term int, isLeader bool) {
 	switch command {
 	case "ticks":
@@ -56,7 +60,9 @@ func (rf *Raft) Start(command interface{}) (index int, term int, isLeader bool) 
 		}
 		return int(time.Since(begin)), 0, false
 	case "spin":
-		for i := 0; i >= 0; i++ { // a loop that seems to end gets no pauses
+		// The grader inserts sleeps into loops that look endless. This loop looks like it counts to an end, so it gets
+		// none.
+		for i := 0; i >= 0; i++ {
 			index += i
 		}
 	case "stack":

@@ -1,7 +1,13 @@
-// Package callgraph answers questions such as "can Submit ever call Start?" about a student's source code.
+// Package callgraph answers questions such as "can Submit ever call Start?" about a student's source code. The grader
+// uses it to tell code that is not written yet from code that a bug keeps from running.
 //
-// It has no type information, so a name refers to every declaration that has it. The graph therefore has too many
-// edges rather than too few, and its useful answer is "no": none of the code that a function reaches does a job.
+// [Parse] returns a [Graph] with a [Decl] for each function, constant and package variable. Queries filter and extend
+// a [Set] of declarations:
+//
+//	g.Package("rsm").Named("Submit").Reach().Mentions("Start")
+//
+// The package has no type information, so an identifier refers to every declaration with that name. The graph
+// therefore has too many edges rather than too few, and only the answer "no" is reliable.
 package callgraph
 
 import (
@@ -22,29 +28,34 @@ type File struct {
 // A Decl is a function, a method, or a constant or variable of a package.
 type Decl struct {
 	Package, Name string
-	Receiver      string        // the name of a method's type
+	Receiver      string        // the name of a method's receiver type; "" if this is not a method
 	Func          *ast.FuncDecl // nil for a constant or variable
 
 	graph      *Graph
-	body       ast.Node
+	body       ast.Node // a function's body, or a value's initializer (its name if it has none)
 	isVariable bool
 	names      []string // the identifiers in body, sorted
 }
 
-// A Graph has the declarations of a program.
+// A Graph contains the declarations of a program. An edge leads from a declaration to each declaration whose name it
+// mentions.
 type Graph struct {
 	all     Set
 	byName  map[qualifiedName]Set
 	structs map[qualifiedName]*ast.StructType
 	fset    *token.FileSet
-	lines   map[string][]string // by path
+	lines   map[string][]string // the source lines of each file, by path
 }
 
+// A qualifiedName is a declared name together with the name of its package (layer). In Graph.byName, all packages that
+// are not among the layers given to Parse share the layer "".
 type qualifiedName struct{ layer, name string }
 
-// Parse reads a program, and skips the files with errors. layers names the packages that the lab prescribes. No edge
-// leads into a layer from another package, because each layer has its own Get and Put. All other packages are helpers,
-// which any code can reach.
+// Parse builds the graph of a program. It skips files with syntax errors.
+//
+// layers lists the names of the packages that the lab prescribes, such as "raft" and "kv". No edge leads into a layer
+// from another package, because several layers declare the same names, such as Get and Put. All other packages are
+// helpers, which any code can reach.
 func Parse(files []File, layers []string) *Graph {
 	g := &Graph{
 		byName: map[qualifiedName]Set{}, structs: map[qualifiedName]*ast.StructType{},
@@ -114,7 +125,8 @@ func (g *Graph) add(d *Decl) {
 	g.all = append(g.all, d)
 }
 
-// Package returns the declarations of the first of these packages that the program has.
+// Package returns the declarations of a package. It tries the names in order, and returns nil if the program contains
+// none of these packages.
 func (g *Graph) Package(names ...string) Set {
 	for _, name := range names {
 		if found := g.all.Where(func(d *Decl) bool { return d.Package == name }); found != nil {
@@ -127,7 +139,7 @@ func (g *Graph) Package(names ...string) Set {
 // Struct returns the struct type with this name in a package, or nil.
 func (g *Graph) Struct(pkg, name string) *ast.StructType { return g.structs[qualifiedName{pkg, name}] }
 
-// Line returns the line in which a node begins, without its indentation.
+// Line returns the file, the number and the text of the line on which n begins. The text is not indented.
 func (g *Graph) Line(n ast.Node) (path string, line int, text string) {
 	p := g.fset.PositionFor(n.Pos(), false)
 	return p.Filename, p.Line, strings.TrimSpace(g.lines[p.Filename][p.Line-1])
@@ -161,10 +173,10 @@ func (d *Decl) IsHandler() bool {
 	return hasReply
 }
 
-// A Set is a list of distinct declarations, in a deterministic order. An empty one is nil.
+// A Set is a list of distinct declarations, in a deterministic order. An empty Set is nil.
 type Set []*Decl
 
-// Where returns the declarations that ok accepts.
+// Where returns the declarations for which ok returns true.
 func (s Set) Where(ok func(*Decl) bool) (found Set) {
 	for _, d := range s {
 		if ok(d) {
@@ -188,12 +200,12 @@ func (s Set) Named(names ...string) Set {
 	return s.Where(func(d *Decl) bool { return d.Func != nil && slices.Contains(names, d.Name) })
 }
 
-// Of returns the methods of a type.
+// Of returns the methods whose receiver type has the given name.
 func (s Set) Of(receiver string) Set {
 	return s.Where(func(d *Decl) bool { return d.Receiver == receiver })
 }
 
-// Reach returns s and all that it refers to, directly or indirectly.
+// Reach returns the declarations in s and all declarations that they refer to, directly or indirectly.
 func (s Set) Reach() Set {
 	reached := slices.Clone(s)
 	seen := map[*Decl]bool{}
@@ -217,6 +229,7 @@ func (s Set) Reach() Set {
 	for i := 0; i < len(reached); i++ {
 		d := reached[i]
 		for _, name := range d.names {
+			// The name may be declared in d's own package or in any helper package.
 			follow(d.graph, qualifiedName{d.Package, name})
 			follow(d.graph, qualifiedName{"", name})
 		}
@@ -224,7 +237,8 @@ func (s Set) Reach() Set {
 	return reached
 }
 
-// Live returns the code of a package that can run: all that its exported functions and its initialization reach.
+// Live returns the declarations that can run, given a package s. These are the declarations that are reachable from
+// its exported functions and methods, its init functions and its variables.
 func (s Set) Live() Set {
 	isRoot := func(d *Decl) bool {
 		return d.isVariable || d.Name == "init" || (d.Func != nil && ast.IsExported(d.Name))
@@ -248,7 +262,7 @@ func (s Set) Matches(pattern *regexp.Regexp) bool {
 		Has(s, func(l *ast.BasicLit) bool { return pattern.MatchString(l.Value) })
 }
 
-// Nodes returns the nodes of one type in the bodies of s.
+// Nodes returns the syntax nodes of type T in the bodies of the declarations in s.
 func Nodes[T ast.Node](s Set) (found []T) {
 	for _, d := range s {
 		for n := range ast.Preorder(d.body) {
@@ -260,5 +274,5 @@ func Nodes[T ast.Node](s Set) (found []T) {
 	return found
 }
 
-// Has reports whether the bodies of s contain a node that ok accepts.
+// Has reports whether any declaration in s contains a syntax node of type T for which ok returns true.
 func Has[T ast.Node](s Set, ok func(T) bool) bool { return slices.ContainsFunc(Nodes[T](s), ok) }

@@ -1,5 +1,7 @@
 package callgraph
 
+// This file contains heuristics that recognize unfinished functions, such as the stubs in a lab's starter code.
+
 import (
 	"go/ast"
 	"go/token"
@@ -7,11 +9,12 @@ import (
 	"slices"
 )
 
-// trivialCall matches the functions that do none of a lab's work.
+// trivialCall matches the names of functions that even a stub may call, such as DPrintf, Lock and Sleep.
 var trivialCall = regexp.MustCompile(`(?i)print|debug|^(r?lock|r?unlock|killed|sleep|len)$`)
 
-// IsStub reports whether a function does no work: it uses neither its receiver nor a package variable, and calls
-// nothing. It may lock, print, and put constants into its results or its reply.
+// IsStub reports whether d is a function that does no real work. A stub may lock, print, and put constants into its
+// results or its reply. Apart from that, it makes no calls, sends on no channel, and uses neither its receiver nor a
+// package variable.
 func (d *Decl) IsStub() bool {
 	if d.Func == nil {
 		return false
@@ -41,8 +44,9 @@ func (d *Decl) IsStub() bool {
 // Stubs returns the functions that do no work.
 func (s Set) Stubs() Set { return s.Where((*Decl).IsStub) }
 
-// LeavesUnset reports whether a function has a single return statement, whose result i is false or a local variable
-// that is declared and never used otherwise.
+// LeavesUnset reports whether the function's result with index i is a placeholder. The function must have a single
+// return statement. That statement returns either false or an otherwise unused variable, as in "var term int; return
+// term".
 func (d *Decl) LeavesUnset(i int) bool {
 	returns := Nodes[*ast.ReturnStmt](Set{d})
 	if len(returns) != 1 || i >= len(returns[0].Results) {
@@ -59,19 +63,20 @@ func (d *Decl) LeavesUnset(i int) bool {
 	return result.Name == "false" || (declared && len(uses) == 2)
 }
 
-// Waits reports whether s has any way to wait for another goroutine.
+// Waits reports whether s contains code that could wait for another goroutine: a loop, Wait, Sleep or a receive.
 func (s Set) Waits() bool {
 	return s.Loops() || s.Mentions("Wait", "Sleep") || Has(s, func(u *ast.UnaryExpr) bool { return u.Op == token.ARROW })
 }
 
-// Loops reports whether s contains a loop, a goto, or a function that may call itself.
+// Loops reports whether s contains a loop, a label that a goto could jump to, or a function that may call itself.
 func (s Set) Loops() bool {
 	recurses := func(d *Decl) bool { return d.Func != nil && slices.Contains(d.names, d.Name) }
 	return Nodes[*ast.ForStmt](s) != nil || Nodes[*ast.RangeStmt](s) != nil || Nodes[*ast.LabeledStmt](s) != nil ||
 		slices.ContainsFunc(s, recurses)
 }
 
-// Wakes reports whether s has any way to wake another goroutine, which may then do the work for it.
+// Wakes reports whether s contains code that could wake another goroutine, such as a send or a Broadcast. Work that
+// seems to be missing from s may then be done by that goroutine.
 func (s Set) Wakes() bool {
 	return Nodes[*ast.SendStmt](s) != nil || s.Mentions("close", "Signal", "Broadcast", "Done")
 }

@@ -1,12 +1,17 @@
 // Package globals finds the package variables of a student's service that change while it runs.
 //
-// The course's tests run all clerks in one process, and until 2025 also all servers. So a package variable can hand
-// out IDs. In the sandbox, each node has its own copy of the variable, and all would hand out the same IDs.
+// The course's tests run all clerks (the service's clients) in one process, and until 2025 also all servers. So some
+// solutions take unique IDs from a package variable. In the sandbox, each node has its own copy of that variable, so
+// all nodes would get the same IDs.
 //
-// [Find] divides the changing variables into two groups. A counter is an integer that the code adds to, and never sets. The
-// kit shares counters between the nodes, as if they were in one process. Any other variable stays private to each
-// node, because sharing it would let servers talk and remember without RPCs or a disk, which the labs forbid. If such
-// a variable may be the reason for a wrong answer, the report names it.
+// [Find] divides the changing variables into two groups:
+//
+//   - A counter is an integer that the code only adds to, and never sets. It may be a field of a package variable. The
+//     kit, which is the support code that is compiled into each node, shares counters between the nodes as if they
+//     were in one process.
+//   - Any other variable is unshared: it stays private to each node. Sharing it would let servers communicate without
+//     RPCs and survive a crash without a disk, which the labs forbid. If such a variable may be the reason for a wrong
+//     answer, the report names it.
 package globals
 
 import (
@@ -23,28 +28,30 @@ import (
 // A File is one of the student's files.
 type File struct {
 	Package string // import path
-	Path    string // in the student's folder
+	Path    string // relative to the student's folder
 	Data    []byte
 }
 
 // A Variable is a package variable, or a field inside of one.
 type Variable struct {
-	Name   string
-	Fields []string // lead from the package variable to the field; empty for the variable itself
-	Path   string   // of the file that declares the package variable
+	Name   string   // the name of the package variable
+	Fields []string // the field path, such as ["next"] for ids.next; empty for the variable itself
+	Path   string   // Path and Line locate the declaration of the package variable
 	Line   int
 }
 
 // String returns the variable as it is written in the code, such as "ids.next".
 func (v Variable) String() string { return strings.Join(append([]string{v.Name}, v.Fields...), ".") }
 
-// Find returns the counters, and the other changing variables that could hand out IDs. It leaves out package raft,
-// which needs no IDs, and files with syntax errors. The order depends only on the files.
+// Find returns the counters, which the nodes should share, and the other changing variables that could be a source of
+// IDs. It skips package raft, which needs no IDs, and files with syntax errors. The order of the results is
+// deterministic.
 func Find(files []File) (counters, unshared []Variable) {
 	p := parse(files)
 	if !p.hasVariables() {
 		return nil, nil
 	}
+
 	paths := slices.Sorted(maps.Keys(p.files))
 	for _, path := range paths {
 		p.Import(path)
@@ -63,7 +70,7 @@ func Find(files []File) (counters, unshared []Variable) {
 	return f.counters, f.unshared
 }
 
-// A finder sorts variables by the way in which the code uses them.
+// A finder classifies variables as counters or as unshared, depending on how the code uses them.
 type finder struct {
 	usage
 	counters, unshared []Variable
@@ -72,7 +79,8 @@ type finder struct {
 // maxDepth limits how far classify follows fields, because a struct can point to itself.
 const maxDepth = 3
 
-// classify adds v, or the fields inside of it, to the right list. found is the name under which it is listed.
+// classify appends found, the description of v, to f.counters or f.unshared if v qualifies for either list. If v is a
+// struct, classify examines its fields instead.
 func (f *finder) classify(v *types.Var, found Variable) {
 	u := f.uses[v]
 	t := cmp.Or(f.initialTypes[v], v.Type())
@@ -88,8 +96,9 @@ func (f *finder) classify(v *types.Var, found Variable) {
 
 // classifyFields classifies the fields of a variable whose type t is a struct or points to one.
 func (f *finder) classifyFields(u use, t types.Type, found Variable) {
-	// What the code does to a field is known only for all values of the struct's type together. If the code can only
-	// copy this value, it is a constant, such as an empty configuration, and the changes are made to other values.
+	// The uses of a field are recorded for all values of the struct type together. If the code only copies this
+	// variable, such as an empty configuration, then the variable is constant and the recorded changes belong to other
+	// values.
 	_, isPointer := t.Underlying().(*types.Pointer)
 	mayChange := u&changedInside != 0 || (isPointer && u&read != 0)
 	if !mayChange || len(found.Fields) == maxDepth {
@@ -103,7 +112,8 @@ func (f *finder) classifyFields(u use, t types.Type, found Variable) {
 		inside.classify(field, inner)
 	}
 
-	// A struct that is replaced, or made on first use, starts counting anew in each process.
+	// If the code replaces the whole struct or creates it on first use, each node restarts the count. So its fields
+	// can't be shared as counters.
 	if u&assigned != 0 && len(inside.counters)+len(inside.unshared) > 0 {
 		f.unshared = append(f.unshared, found)
 		return
@@ -121,8 +131,9 @@ func structOf(t types.Type) *types.Struct {
 	return s
 }
 
-// mayBeInteger reports whether t is an integer or points to one. That includes the types that come from the standard
-// library, which we don't load, as in "var n = rand.Int63()". The kit sees the real type, and shares only integers.
+// mayBeInteger reports whether t could be an integer or a pointer to an integer. An unknown type qualifies too: the
+// standard library is not loaded, so the type in "var n = rand.Int63()" is unknown. A wrong guess is harmless, because
+// the code that shares counters checks the real type at run time.
 func mayBeInteger(t types.Type) bool {
 	if pointer, ok := t.Underlying().(*types.Pointer); ok {
 		t = pointer.Elem()
@@ -131,7 +142,8 @@ func mayBeInteger(t types.Type) bool {
 	return ok && (basic.Info()&types.IsInteger != 0 || basic.Kind() == types.Invalid)
 }
 
-// mayHoldIDs excludes the changing variables that are common in code for debugging: flags, texts, times and files.
+// mayHoldIDs reports whether t is an integer, a pointer to an integer, a collection or a channel. This excludes the
+// variables that debugging code commonly changes: booleans, strings, times and files.
 func mayHoldIDs(t types.Type) bool {
 	switch t := t.Underlying().(type) {
 	case *types.Pointer:
@@ -145,7 +157,7 @@ func mayHoldIDs(t types.Type) bool {
 	return false
 }
 
-// A program is the student's packages with their types.
+// A program holds the syntax trees and the type information of the student's packages.
 type program struct {
 	fset     *token.FileSet
 	files    map[string][]*ast.File // by import path
@@ -186,18 +198,20 @@ func (p *program) hasVariables() bool {
 	return false
 }
 
-// stubPackages describe the types of the standard library that can hold IDs, as simpler types that hold the same.
+// stubPackages contains source code that replaces two standard packages during the type check, by import path. It
+// declares only the types that can hold IDs, in a simplified form: atomic.Int64 becomes a plain integer.
 var stubPackages = map[string]string{
 	"sync/atomic": "package atomic; type (Int32 int32; Int64 int64; Uint32 uint32; Uint64 uint64)",
 	"sync":        "package sync; type Map map[any]any",
 }
 
-// Import implements types.Importer. It checks one of the student's packages, and ignores all errors. Any other
-// package is empty except for its stubPackages, so most of what the code takes from it has an invalid type.
+// Import implements types.Importer. It type-checks one of the student's packages or one of the stubPackages, and
+// ignores all errors. Any other package is empty, so expressions that use it have an invalid type.
 func (p *program) Import(path string) (*types.Package, error) {
 	if pkg := p.packages[path]; pkg != nil {
 		return pkg, nil
 	}
+
 	name := path[strings.LastIndexByte(path, '/')+1:]
 	files := p.files[path]
 	if stub, err := parser.ParseFile(p.fset, path, stubPackages[path], 0); err == nil {
@@ -206,8 +220,10 @@ func (p *program) Import(path string) (*types.Package, error) {
 	if len(files) > 0 {
 		name = files[0].Name.Name
 	}
+
 	pkg := types.NewPackage(path, name)
-	p.packages[path] = pkg // before the check, so that an import cycle ends
+	// Register the package before checking it, so that an import cycle doesn't recurse forever.
+	p.packages[path] = pkg
 
 	config := &types.Config{Importer: p, Error: func(error) {}}
 	types.NewChecker(config, p.fset, pkg, p.info).Files(files)

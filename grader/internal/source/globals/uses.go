@@ -1,5 +1,8 @@
 package globals
 
+// This file walks the student's code, and records how each variable and field is used: whether it is incremented,
+// assigned, read and so on. Find uses the result to recognize the package variables that generate IDs.
+
 import (
 	"go/ast"
 	"go/token"
@@ -8,30 +11,41 @@ import (
 	"strings"
 )
 
-// A use is a set of things that the code does to a variable or to a field.
+// A use is a bit set of the ways in which the code uses a variable or a field.
 type use int
 
 const (
-	incremented   use = 1 << iota // as in x++, x = x + n or x.Add(n), or through a pointer, as in next(&x)
-	assigned                      // any other change, also to an element
-	compared                      // with a constant, as in "if calls == 1", so each process needs its own
-	read                          // other than for printing it or comparing it with a constant
-	changedInside                 // one of its fields is changed, or one of its methods is called
-	generator                     // it starts as a closure, or as a random number generator with a fixed seed
+	// incremented means that the code adds to the variable, as in x++, x = x + n or x.Add(n). Passing its address, as
+	// in next(&x), counts too.
+	incremented use = 1 << iota
+	// assigned means that the variable changes in any other way, or that one of its elements changes.
+	assigned
+	// compared means that the variable is tested for equality with a literal, as in "if calls == 1". Such code detects
+	// an event like the first call in a process, so each node needs its own copy.
+	compared
+	// read means that the value is used, other than for logging or for a comparison with a literal.
+	read
+	// changedInside means that the variable's fields may change: the code assigns a field, calls a method, or takes
+	// the variable's address.
+	changedInside
+	// generator means that the variable is initialized with a closure that returns values, or with a random number
+	// generator that has a fixed seed.
+	generator
 )
 
 // A usage describes how the code uses its variables and fields.
 type usage struct {
 	uses map[*types.Var]use
-	// initialTypes has the type of the value with which a package variable of an interface type starts.
+	// initialTypes maps each package variable of an interface type to the type of its initial value.
 	initialTypes map[*types.Var]types.Type
 }
 
-// A collector records a usage.
+// A collector walks syntax trees, and records the uses of variables in its usage.
 type collector struct {
 	usage
 	info *types.Info
-	// nonReads has the expressions that name a variable without reading it, such as the target of an assignment.
+	// nonReads marks the expressions that don't count as reading a variable, such as the target of an assignment. The
+	// walk marks an expression when it visits the expression's parent.
 	nonReads map[ast.Expr]bool
 }
 
@@ -51,7 +65,7 @@ func (p *program) collectUses() usage {
 func (c *collector) visitDeclaration(decl ast.Decl) {
 	switch decl := decl.(type) {
 	case *ast.FuncDecl:
-		// Each process runs init once, and so begins with the same values.
+		// Skip init functions. Each node runs them once at its start, so their assignments only set initial values.
 		if decl.Name.Name != "init" || decl.Recv != nil {
 			ast.Inspect(decl, c.visit)
 		}
@@ -80,7 +94,8 @@ func (c *collector) visitInitializers(spec *ast.ValueSpec) {
 	}
 }
 
-// returnsValue reports whether t is a function with a result. One without, such as a logger, hands out nothing.
+// returnsValue reports whether t is a function type with a result. A function without a result, such as a logger,
+// can't generate IDs.
 func returnsValue(t types.Type) bool {
 	function, ok := t.Underlying().(*types.Signature)
 	return ok && function.Results().Len() > 0
@@ -143,7 +158,8 @@ func (c *collector) visitCall(call *ast.CallExpr) {
 	}
 	if method, ok := call.Fun.(*ast.SelectorExpr); ok {
 		c.markChangedInside(method.X)
-		if c.takesPointer(method) { // as in ids.Next(), where ids is an integer with methods
+		// A method with a pointer receiver may increment its receiver, as in ids.Next() for an integer type.
+		if c.takesPointer(method) {
 			c.mark(method.X, incremented)
 		}
 	}
@@ -157,6 +173,7 @@ func (c *collector) visitCall(call *ast.CallExpr) {
 	}
 }
 
+// visitAtomicCall records an atomic operation on target, such as atomic.AddInt64(&x, 1) or x.Load().
 func (c *collector) visitAtomicCall(call *ast.CallExpr, target ast.Expr) {
 	if name := nameOf(call.Fun); !strings.HasPrefix(name, "Load") || strings.HasPrefix(name, "LoadOr") {
 		last := call.Args[len(call.Args)-1]
@@ -164,11 +181,13 @@ func (c *collector) visitAtomicCall(call *ast.CallExpr, target ast.Expr) {
 		swapsForSum := strings.HasPrefix(name, "CompareAndSwap") && isSum(last)
 		c.markChange(target, adds || swapsForSum)
 	}
+
 	if !c.nonReads[call] {
 		c.mark(target, read)
 	}
 	if len(call.Args) > 0 {
-		c.nonReads[call.Args[0]] = true // so that unary doesn't take &x for another change
+		// Keep visitUnary from recording the argument &x as a second change.
+		c.nonReads[call.Args[0]] = true
 	}
 }
 
@@ -211,21 +230,24 @@ func atomicTarget(call *ast.CallExpr) ast.Expr {
 func (c *collector) visitUnary(e *ast.UnaryExpr) {
 	switch {
 	case e.Op == token.ARROW:
+		// A receive changes the contents of the channel.
 		c.mark(e.X, assigned)
 	case e.Op == token.AND && !c.nonReads[e]:
-		// Code that gets the address may do anything with it. An integer is probably counted up, and for a struct, the
-		// uses of its fields tell.
+		// Code that receives the address may do anything with it. Assume that an integer is incremented. A struct is
+		// classified by the uses of its fields.
 		c.mark(e.X, incremented)
 		c.markChangedInside(e.X)
 	}
 }
 
+// visitComparison handles a comparison with a literal, such as "level >= 1", which doesn't count as a read.
 func (c *collector) visitComparison(e *ast.BinaryExpr) {
 	isComparison := e.Op.Precedence() == token.EQL.Precedence()
 	if !isComparison || !isLiteral(e.Y) {
 		return
 	}
 	c.nonReads[e.X] = true
+
 	if e.Op != token.EQL && e.Op != token.NEQ {
 		return
 	}
@@ -236,9 +258,11 @@ func (c *collector) visitComparison(e *ast.BinaryExpr) {
 	c.mark(operand, compared)
 }
 
-// markChange records a change to target, such as ids.next or used[id].
+// markChange records a change to target, such as ids.next or used[id]. adds is true if the change is an addition.
 func (c *collector) markChange(target ast.Expr, adds bool) {
 	c.nonReads[target] = true
+
+	// Any change to an element, even counts[i]++, is recorded as an assignment to the map, slice or array.
 	for {
 		element, ok := target.(*ast.IndexExpr)
 		if !ok {
@@ -260,7 +284,7 @@ func (c *collector) markChange(target ast.Expr, adds bool) {
 	}
 }
 
-// markChangedInside marks each variable and field in a chain such as a.b.c.
+// markChangedInside sets the bit changedInside for each variable and field in a chain such as a.b.c.
 func (c *collector) markChangedInside(e ast.Expr) {
 	c.mark(e, changedInside)
 	if field, ok := e.(*ast.SelectorExpr); ok {

@@ -1,5 +1,8 @@
-// Package outline removes from a package's files what its importers can't see. A type checker then needs far fewer
-// other packages. Most importantly, it rarely needs package runtime.
+// Package outline reduces a package's syntax trees to the parts that its importers depend on. A type checker that
+// ignores function bodies then has far fewer dependencies to load. Most importantly, it rarely needs package runtime.
+//
+// [DropHidden] removes private declarations, and [DropImports] removes imports. Both compare identifiers by name,
+// without type information, so they may keep more than necessary.
 package outline
 
 import (
@@ -10,7 +13,7 @@ import (
 	"strings"
 )
 
-// visitNames calls see with each name in a node, except for those in the bodies of declared functions.
+// visitNames calls visit with each identifier in n. If n is a function declaration, its body is skipped.
 func visitNames(n ast.Node, visit func(string)) {
 	if f, ok := n.(*ast.FuncDecl); ok {
 		n = &ast.FuncDecl{Recv: f.Recv, Name: f.Name, Type: f.Type}
@@ -22,7 +25,8 @@ func visitNames(n ast.Node, visit func(string)) {
 	}
 }
 
-// declaredNames returns the names that a declaration is needed for. For a method, that is its type.
+// declaredNames returns the names that d declares. For a method, it returns the names in the receiver type instead,
+// because a method must be kept whenever its type is kept.
 func declaredNames(d ast.Decl) (list []string) {
 	add := func(name string) { list = append(list, name) }
 	switch d := d.(type) {
@@ -57,6 +61,8 @@ func DropHidden(files []*ast.File) {
 			}
 		}
 	}
+
+	// Mark the declarations that are reachable from the exported names.
 	var need func(name string)
 	need = func(name string) {
 		list := byName[name]
@@ -73,6 +79,7 @@ func DropHidden(files []*ast.File) {
 			need(name)
 		}
 	}
+
 	for _, f := range files {
 		f.Decls = slices.DeleteFunc(f.Decls, func(d ast.Decl) bool { return !needed[d] && !isImport(d) })
 	}
@@ -83,14 +90,16 @@ func isImport(d ast.Decl) bool {
 	return ok && g.Tok == token.IMPORT
 }
 
-// DropImports removes the imports of the standard library that only the bodies of functions use.
+// DropImports removes the imports of the standard library that f doesn't use outside of function bodies.
 func DropImports(f *ast.File, isStandard func(path string) bool) {
+	// A dot import is always kept, because its uses can't be recognized by name.
 	used := map[string]bool{".": true}
 	for _, d := range f.Decls {
 		if !isImport(d) {
 			visitNames(d, func(name string) { used[name] = true })
 		}
 	}
+
 	unused := func(s ast.Spec) bool {
 		spec := s.(*ast.ImportSpec)
 		imported := strings.Trim(spec.Path.Value, "\"`")
@@ -100,6 +109,7 @@ func DropImports(f *ast.File, isStandard func(path string) bool) {
 		}
 		return isStandard(imported) && !used[name]
 	}
+
 	f.Decls = slices.DeleteFunc(f.Decls, func(d ast.Decl) bool {
 		if !isImport(d) {
 			return false

@@ -10,7 +10,8 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// Assignments finds the lines that set a field, by its name.
+// Assignments maps field names to the lines that assign the field or one of its elements. For example,
+// "rf.nextIndex[i]--" adds a line such as "raft/raft.go:42" under the key "nextIndex".
 func Assignments(files []submission.SourceFile) map[string][]string {
 	lines := make(map[string][]string)
 	for _, f := range files {
@@ -19,6 +20,7 @@ func Assignments(files []submission.SourceFile) map[string][]string {
 		if err != nil {
 			continue
 		}
+
 		set := func(e ast.Expr) {
 			for {
 				switch x := e.(type) {
@@ -34,6 +36,7 @@ func Assignments(files []submission.SourceFile) map[string][]string {
 				return
 			}
 		}
+
 		ast.Inspect(file, func(n ast.Node) bool {
 			switch n := n.(type) {
 			case *ast.AssignStmt:

@@ -1,4 +1,5 @@
-// Package scan finds RPCs, assignments and saved variables in the student's files, by their syntax alone.
+// Package scan finds RPCs, assignments and persisted variables in the student's files, so that reports can show their
+// lines and names. It looks only at the syntax, without type information, and skips files that don't parse.
 package scan
 
 import (
@@ -11,7 +12,9 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// RPCLines returns the lines that grader.RPCLines describes.
+// RPCLines maps RPC names to source lines such as "raft/raft.go:42". The key "Raft.RequestVote" gives the line of the
+// handler. The key "call Raft.RequestVote" gives the first call that has this name as a string argument. Every
+// exported method counts as a possible handler.
 func RPCLines(files []submission.SourceFile) map[string]string {
 	lines := map[string]string{}
 	note := func(key string, f submission.SourceFile, fset *token.FileSet, pos token.Pos) {
@@ -19,12 +22,14 @@ func RPCLines(files []submission.SourceFile) map[string]string {
 			lines[key] = f.Path + ":" + strconv.Itoa(fset.Position(pos).Line)
 		}
 	}
+
 	for _, f := range files {
 		fset := token.NewFileSet()
 		file, err := parser.ParseFile(fset, f.Path, f.Data, parser.SkipObjectResolution)
 		if err != nil {
-			continue // it compiled, so another reader will do better
+			continue
 		}
+
 		ast.Inspect(file, func(n ast.Node) bool {
 			switch n := n.(type) {
 			case *ast.FuncDecl:
@@ -46,7 +51,7 @@ func RPCLines(files []submission.SourceFile) map[string]string {
 	return lines
 }
 
-// receiverTypeName is the name of a method's type, without the star.
+// receiverTypeName returns the name of a method's receiver type, such as "Raft" for *Raft.
 func receiverTypeName(t ast.Expr) string {
 	switch t := t.(type) {
 	case *ast.StarExpr:

@@ -1,5 +1,8 @@
 package scan
 
+// This file recovers the names of a server's persisted variables. The saved bytes are a sequence of unnamed values, so
+// the names are taken from the order of the Encode calls in the student's code.
+
 import (
 	"go/ast"
 	"go/parser"
@@ -12,12 +15,14 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// SavedFields has the names of the variables that a server saves together, in order. The key is
-// how many they are, which tells the variables of a service from those of its Raft.
+// SavedFields lists the names of the variables that a server saves together, in the order of encoding. The key is the
+// number of variables, as in 3: {"currentTerm", "votedFor", "log"}. That number distinguishes Raft's state from the
+// snapshot of a service.
 type SavedFields map[int][]string
 
-// Named returns those of a server's saved values that have a known name and are shown in the
-// same way as a variable: numbers and bools.
+// Named pairs the decoded values of one save with their variable names. If the server saved a single struct, Named
+// uses the struct's fields. It returns only integers and booleans, because only these are displayed in the same way as
+// the variables in memory.
 func (s SavedFields) Named(values []payload.Value) []payload.Field {
 	var fields []payload.Field
 	if names := s[len(values)]; names != nil {
@@ -28,12 +33,14 @@ func (s SavedFields) Named(values []payload.Value) []payload.Field {
 	if len(values) == 1 {
 		fields = append(fields, values[0].Fields...)
 	}
+
 	return slices.DeleteFunc(fields, func(f payload.Field) bool {
 		return f.Value.Kind != "int" && f.Value.Kind != "uint" && f.Value.Kind != "bool"
 	})
 }
 
-// FindSavedFields finds the methods that call Encode(rf.x) for each variable that they save.
+// FindSavedFields collects the variable names from the methods that save state with a series of calls such as
+// e.Encode(rf.currentTerm).
 func FindSavedFields(files []submission.SourceFile) SavedFields {
 	saved := SavedFields{}
 	for _, f := range files {
@@ -41,6 +48,7 @@ func FindSavedFields(files []submission.SourceFile) SavedFields {
 		if err != nil {
 			continue
 		}
+
 		for _, d := range file.Decls {
 			fn, ok := d.(*ast.FuncDecl)
 			if !ok || fn.Recv == nil || fn.Body == nil || len(fn.Recv.List[0].Names) == 0 {
@@ -48,7 +56,9 @@ func FindSavedFields(files []submission.SourceFile) SavedFields {
 			}
 			names := encodedFields(fn.Body, fn.Recv.List[0].Names[0].Name)
 			if old, ok := saved[len(names)]; ok && !slices.Equal(old, names) {
-				names = make([]string, len(names)) // which ones is unknown
+				// Two methods save the same number of different variables. Their saves can't be told apart, so the
+				// names stay empty.
+				names = make([]string, len(names))
 			}
 			saved[len(names)] = names
 		}
@@ -56,8 +66,8 @@ func FindSavedFields(files []submission.SourceFile) SavedFields {
 	return saved
 }
 
-// encodedFields returns what a method's body hands to Encode: the names of fields, and other
-// expressions as they are.
+// encodedFields returns the source text of the argument of each Encode call in body, without a leading & and without
+// the receiver. For example, e.Encode(&rf.log) gives "log".
 func encodedFields(body *ast.BlockStmt, receiver string) []string {
 	var names []string
 	ast.Inspect(body, func(n ast.Node) bool {
