@@ -65,7 +65,11 @@ func (tc *toolchain) useReadOnlyCache(server []string) error {
 
 // cacheServerEnv returns the environment variables for a build with the read-only cache.
 func (tc *toolchain) cacheServerEnv(tmp string) []string {
-	return []string{"GOCACHEPROG=" + tc.cacheServer, cacheVariable + "=" + tc.cache, "GOCACHE=" + filepath.Join(tmp, "cache")}
+	return []string{
+		"GOCACHEPROG=" + tc.cacheServer,
+		cacheVariable + "=" + tc.cache,
+		"GOCACHE=" + filepath.Join(tmp, "cache"),
+	}
 }
 
 // findReusable returns the packages of t that neither contain nor import the student's code, so that builds of other
@@ -85,7 +89,8 @@ func findReusable(t *submission.Tree, goVersion string) (files, importPaths []st
 		}
 		if _, ok := known[importPath]; !ok {
 			known[importPath] = false // ends the recursion in an import cycle
-			known[importPath] = !p.Submitted && !slices.ContainsFunc(p.Imports, func(imp string) bool { return !isReusable(imp) })
+			known[importPath] = !p.Submitted &&
+				!slices.ContainsFunc(p.Imports, func(imp string) bool { return !isReusable(imp) })
 		}
 		return known[importPath]
 	}

@@ -35,7 +35,8 @@ func findGo(ctx context.Context, o *Options) (*toolchain, error) {
 	commands := []string{o.GoCmd}
 	tried := o.GoCmd
 	if o.GoCmd == "" {
-		commands, tried = goCommands(), "PATH, GOROOT, "+strings.Join(usualRoots(), ", ")
+		commands = goCommands()
+		tried = "PATH, GOROOT, " + strings.Join(usualRoots(), ", ")
 	}
 
 	var firstErr error
@@ -50,7 +51,8 @@ func findGo(ctx context.Context, o *Options) (*toolchain, error) {
 
 		tc, err := newToolchain(ctx, cmd, o)
 		// If the first Go is broken rather than too old, report that instead of silently using another release.
-		if (firstErr == nil && !errors.Is(err, errOld)) || err == nil {
+		firstIsBroken := firstErr == nil && !errors.Is(err, errOld)
+		if err == nil || firstIsBroken {
 			return tc, err
 		}
 		firstErr = cmp.Or(firstErr, err)
@@ -59,7 +61,9 @@ func findGo(ctx context.Context, o *Options) (*toolchain, error) {
 	if firstErr != nil {
 		return nil, firstErr
 	}
-	return nil, fail(submission.Toolchain, nil, i18n.Sprintf("can't find Go: tried %s", "找不到 Go：试过 %s", tried), installAdvice)
+	return nil, fail(submission.Toolchain, nil, i18n.Sprintf(
+		"can't find Go: tried %s",
+		"找不到 Go：试过 %s", tried), installAdvice)
 }
 
 // goCommands returns the possible paths of a go command in order of preference: the release that GOTOOLCHAIN names,

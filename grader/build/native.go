@@ -56,7 +56,9 @@ func newNative(t *submission.Tree, program string) (*Native, error) {
 // nativeBuild compiles t to n.Path, with the patches ps applied to the standard library. cgo is the value of
 // CGO_ENABLED, and flags are additional flags for go build. It returns the go command's output and error. If preparing
 // the files fails or ctx ends, the error is a *submission.Error instead.
-func (tc *toolchain) nativeBuild(ctx context.Context, t *submission.Tree, n *Native, ps []goruntime.Patch, cgo string, flags ...string) (string, error) {
+func (tc *toolchain) nativeBuild(
+	ctx context.Context, t *submission.Tree, n *Native, ps []goruntime.Patch, cgo string, flags ...string,
+) (string, error) {
 	src := filepath.Join(n.dir, "src")
 	for name, data := range t.Files {
 		if err := writeFile(filepath.Join(src, filepath.FromSlash(name)), data); err != nil {
@@ -86,7 +88,8 @@ func (tc *toolchain) nativeBuild(ctx context.Context, t *submission.Tree, n *Nat
 
 	out := &cappedBuffer{max: 1 << 20}
 	c.Stdout, c.Stderr = out, out
-	if err = c.Run(); ctx.Err() != nil {
+	err = c.Run()
+	if ctx.Err() != nil {
 		err = stoppedError(ctx)
 	}
 	return out.String(), err

@@ -54,7 +54,9 @@ type Command struct {
 func Commands(t *submission.Tree, lib *Library) ([]Command, error) {
 	packages, err := t.Packages(lib.Go)
 	if err != nil {
-		return nil, fail(submission.Internal, err, i18n.Sprintf("planning the build: %s", "规划构建：%s", err.Error()), i18n.Text{})
+		return nil, fail(submission.Internal, err, i18n.Sprintf(
+			"planning the build: %s",
+			"规划构建：%s", err.Error()), i18n.Text{})
 	}
 
 	p := planner{
@@ -63,7 +65,9 @@ func Commands(t *submission.Tree, lib *Library) ([]Command, error) {
 	}
 	main := t.Module + "/" + t.Main
 	if err := p.visit(main); err != nil {
-		return nil, fail(submission.Internal, err, i18n.Sprintf("planning the build: %s", "规划构建：%s", err.Error()), i18n.Text{})
+		return nil, fail(submission.Internal, err, i18n.Sprintf(
+			"planning the build: %s",
+			"规划构建：%s", err.Error()), i18n.Text{})
 	}
 	p.link(main)
 	return p.commands, nil
@@ -168,7 +172,9 @@ func (p *planner) link(main string) {
 		c.Args = append(c.Args, "-X="+goruntime.GodebugDefault+"="+debug)
 	}
 	info += "build\tCGO_ENABLED=0\nbuild\tGOARCH=wasm\nbuild\tGOOS=wasip1\n"
-	c.Args = append(append(append(c.Args, "-buildmode=c-shared"), linkFlags...), archive(main))
+	c.Args = append(c.Args, "-buildmode=c-shared")
+	c.Args = append(c.Args, linkFlags...)
+	c.Args = append(c.Args, archive(main))
 
 	std := slices.Sorted(maps.Keys(p.std))
 	c.Imports = append(c.Imports, std...)

@@ -103,7 +103,8 @@ func TestReproducible(t *testing.T) {
 
 func TestStages(t *testing.T) {
 	var stages []Stage
-	src, o := submission.Source{Lab: selfTestLab(), Files: labFiles(t, nil)}, Options{Progress: func(s Stage) { stages = append(stages, s) }}
+	src := submission.Source{Lab: selfTestLab(), Files: labFiles(t, nil)}
+	o := Options{Progress: func(s Stage) { stages = append(stages, s) }}
 	if _, err := Build(context.Background(), src, o); err != nil {
 		t.Fatal(err)
 	}

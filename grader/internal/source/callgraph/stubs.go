@@ -33,7 +33,8 @@ func (d *Decl) IsStub() bool {
 		case *ast.SendStmt:
 			works = true
 		case *ast.Ident:
-			global := slices.ContainsFunc(d.graph.byName[qualifiedName{d.Package, n.Name}], func(v *Decl) bool { return v.isVariable })
+			decls := d.graph.byName[qualifiedName{d.Package, n.Name}]
+			global := slices.ContainsFunc(decls, func(v *Decl) bool { return v.isVariable })
 			works = works || global || n.Name == receiver
 		}
 		return !works
@@ -59,7 +60,9 @@ func (d *Decl) LeavesUnset(i int) bool {
 
 	isOther := func(id *ast.Ident) bool { return id.Name != result.Name }
 	uses := slices.DeleteFunc(Nodes[*ast.Ident](Set{d}), isOther)
-	declared := Has(Set{d}, func(v *ast.ValueSpec) bool { return v.Values == nil && slices.Contains(v.Names, uses[0]) })
+	declared := Has(Set{d}, func(v *ast.ValueSpec) bool {
+		return v.Values == nil && slices.Contains(v.Names, uses[0])
+	})
 	return result.Name == "false" || (declared && len(uses) == 2)
 }
 

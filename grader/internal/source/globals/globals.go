@@ -84,12 +84,15 @@ const maxDepth = 3
 func (f *finder) classify(v *types.Var, found Variable) {
 	u := f.uses[v]
 	t := cmp.Or(f.initialTypes[v], v.Type())
+
+	onlyIncremented := u&incremented != 0 && u&(assigned|compared) == 0
+	changed := u&(incremented|assigned) != 0
 	switch {
 	case structOf(t) != nil:
 		f.classifyFields(u, t, found)
-	case u&incremented != 0 && u&(assigned|compared) == 0 && mayBeInteger(t):
+	case onlyIncremented && mayBeInteger(t):
 		f.counters = append(f.counters, found)
-	case u&read != 0 && (u&generator != 0 || (u&(incremented|assigned) != 0 && mayHoldIDs(t))):
+	case u&read != 0 && (u&generator != 0 || (changed && mayHoldIDs(t))):
 		f.unshared = append(f.unshared, found)
 	}
 }

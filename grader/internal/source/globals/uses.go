@@ -268,7 +268,8 @@ func (c *collector) markChange(target ast.Expr, adds bool) {
 		if !ok {
 			break
 		}
-		target, adds = element.X, false
+		target = element.X
+		adds = false
 	}
 	if pointer, ok := target.(*ast.StarExpr); ok {
 		target = pointer.X
