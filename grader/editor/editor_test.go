@@ -45,7 +45,7 @@ func (s source) Import(name string) (*types.Package, error) {
 	return new(types.Config).Check(name, fset, []*ast.File{f}, nil)
 }
 
-// skeleton returns the folder with which students begin.
+// skeleton returns the starter files of the Raft lab.
 func skeleton(t testing.TB) editor.Files {
 	t.Helper()
 	fsys, err := labs.Skeleton(labs.Raft())

@@ -93,7 +93,7 @@ func TestPlantedBugsAreFound(t *testing.T) {
 		"old-votes-counted":          "staleterm",
 		"reply-shared-by-calls":      "replyreuse",
 		"return-without-unlock":      "missingunlock",
-		// Bugs of the services.
+		// Bugs in the key/value services.
 		"answers-not-in-snapshot":        "rpcfields",
 		"applier-waits-for-gone-handler": "lockacross lockacross",
 	}
