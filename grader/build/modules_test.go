@@ -9,8 +9,8 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// moduleCache writes modules as Go's module cache has them. A file is named
-// module@version/file; the go.mod of a module also stands where go reads it first.
+// moduleCache writes files to a temporary folder with the layout of Go's module cache, and returns the folder. The
+// keys have the form module@version/file. Each go.mod is also copied to cache/download, where Go looks first.
 func moduleCache(t *testing.T, files map[string]string) string {
 	t.Helper()
 	dir := t.TempDir()
@@ -24,7 +24,8 @@ func moduleCache(t *testing.T, files map[string]string) string {
 	return dir
 }
 
-// loggers are a logger with what loggers have, and the module that it needs.
+// loggers contains the files of fake third-party modules. example.org/log has the typical obstacles of a logging
+// library: cgo, assembly, an HTTP handler, and a dependency on another module.
 var loggers = map[string]string{
 	"example.org/log@v1.2.0/go.mod": "module example.org/log\n\ngo 1.21\n\nrequire example.org/text v1.1.0\n",
 	"example.org/log@v1.2.0/log.go": `package log
@@ -76,8 +77,7 @@ const (
 	requireLog = "\nrequire example.org/log v1.2.0\n"
 )
 
-// A server may use modules of others that are in the module cache, in the versions
-// that go.mod asks for.
+// A server may import third-party modules from the module cache, in the versions that its go.mod requires.
 func TestModuleCache(t *testing.T) {
 	cache := moduleCache(t, loggers)
 	for _, c := range []struct {
@@ -110,7 +110,7 @@ func TestModuleCache(t *testing.T) {
 			"module example.org/log@v1.5.0 is not on this machine"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			files := lab(t, map[string]string{"go.mod": c.goMod, "raft/log.go": c.code})
+			files := labFiles(t, map[string]string{"go.mod": c.goMod, "raft/log.go": c.code})
 			_, err := Build(t.Context(), submission.Source{Lab: selfTestLab(), Files: files, ModCache: cache, Modules: c.modules}, Options{})
 			if c.kind == "" {
 				if err != nil {
@@ -128,12 +128,12 @@ func TestModuleCache(t *testing.T) {
 	}
 }
 
-// Modules that a course names are compiled once, not for each submission.
+// The third-party modules that a course allows are compiled once, and not again for each submission.
 func TestCourseModulesAreCached(t *testing.T) {
-	o := served(t)
+	o := cacheServerOptions(t)
 	src := submission.Source{
 		Lab:      selfTestLab(),
-		Files:    lab(t, map[string]string{"raft/log.go": usesLog}),
+		Files:    labFiles(t, map[string]string{"raft/log.go": usesLog}),
 		ModCache: moduleCache(t, loggers), Modules: []string{"example.org/log@v1.2.0"},
 	}
 	if _, err := Build(t.Context(), src, o); err != nil {
@@ -148,11 +148,11 @@ func TestCourseModulesAreCached(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	files, packages := reusable(tree, tc.version)
+	files, packages := findReusable(tree, tc.version)
 	if !slices.Contains(packages, "example.org/log") || !slices.Contains(packages, "example.com/lab/raftlabkit/guest") || slices.Contains(packages, "example.com/lab/raft") {
 		t.Errorf("reusable are %q", packages)
 	}
-	if !tc.marked(tc.kitMark(tree, files)) {
+	if !tc.hasMarker(tc.kitMarker(tree, files)) {
 		t.Error("they are not in the cache")
 	}
 }

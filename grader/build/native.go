@@ -1,5 +1,8 @@
 package build
 
+// This file contains the code that Debug and Race share. Both compile a native executable with a patched standard
+// library. The patches are applied through go build -overlay, so the Go installation stays unchanged.
+
 import (
 	"context"
 	"encoding/json"
@@ -14,28 +17,32 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// Native is a student's server as a program for this machine.
+// Native is a student's server, compiled to an executable for this machine instead of WebAssembly.
 type Native struct {
-	Path string // of the program
-	// SourceMap maps names in stack traces to the student's files. The kit's names
-	// start with Kit.
+	// Path is the path of the executable.
+	Path string
+	// SourceMap maps file names in stack traces to paths in the student's folder.
 	SourceMap map[string]string
-	Kit       string
-	Edition   submission.Edition
+	// Kit is the import path prefix of the support code that the grader adds to the server. It ends with a slash.
+	Kit string
+	// Edition is the course year that the code was written for.
+	Edition submission.Edition
 
-	dir string
+	dir string // the temporary folder with the executable and its sources
 }
 
-// Close deletes the program.
+// Close deletes the executable and its temporary folder.
 func (n *Native) Close() error { return os.RemoveAll(n.dir) }
 
+// newNative creates the temporary folder for an executable named program. It doesn't compile anything.
 func newNative(t *submission.Tree, program string) (*Native, error) {
 	dir, err := os.MkdirTemp("", "raftlab-"+program+"-")
 	if err != nil {
 		return nil, fail(submission.Internal, err, i18n.Sprintf(
 			"can't create a temporary folder: %s",
-			"无法创建临时文件夹：%s", err.Error()), freeSpace)
+			"无法创建临时文件夹：%s", err.Error()), freeSpaceAdvice)
 	}
+
 	n := &Native{
 		Path: filepath.Join(dir, exe(program)), SourceMap: make(map[string]string),
 		Kit: t.Module + "/" + submission.KitFolder + "/", Edition: t.Edition, dir: dir,
@@ -46,62 +53,72 @@ func newNative(t *submission.Tree, program string) (*Native, error) {
 	return n, nil
 }
 
-// nativeBuild compiles the tree with flags. It returns the go command's output and its error. If the
-// files can't be written, the error is a *submission.Error.
-func (tc *toolchain) nativeBuild(ctx context.Context, t *submission.Tree, n *Native, ps []goruntime.Patch, cgo string, flags ...string) (string, error) {
+// nativeBuild compiles t to n.Path, with the patches ps applied to the standard library. cgo is the value of
+// CGO_ENABLED, and flags are additional flags for go build. It returns the go command's output and error. If preparing
+// the files fails or ctx ends, the error is a *submission.Error instead.
+func (tc *toolchain) nativeBuild(
+	ctx context.Context, t *submission.Tree, n *Native, ps []goruntime.Patch, cgo string, flags ...string,
+) (string, error) {
 	src := filepath.Join(n.dir, "src")
 	for name, data := range t.Files {
 		if err := writeFile(filepath.Join(src, filepath.FromSlash(name)), data); err != nil {
-			return "", cannotWrite(err)
+			return "", writeError(err)
 		}
 	}
-	// Functions without a body are only allowed if there is an assembly file.
+
+	// Package guest declares functions whose bodies are in the runtime. The compiler allows a function without a body
+	// only if its package has an assembly file.
 	empty := filepath.Join(src, submission.KitFolder, "guest", "empty.s")
 	if err := writeFile(empty, []byte("// The bodies are in package runtime.\n")); err != nil {
-		return "", cannotWrite(err)
+		return "", writeError(err)
 	}
-	list, err := tc.overlay(n.dir, ps)
+	list, err := tc.writeOverlay(n.dir, ps)
 	if err != nil {
 		return "", err
 	}
+
 	args := append([]string{"build", "-buildvcs=false", modFlag(t), "-overlay=" + list, "-o", n.Path}, flags...)
 	c := exec.CommandContext(ctx, tc.cmd, append(args, "./"+t.Main)...)
 	c.Dir = src
 	c.Env = append(os.Environ(), tc.settings()...)
 	c.Env = append(c.Env, "GOOS="+runtime.GOOS, "GOARCH="+runtime.GOARCH, "CGO_ENABLED="+cgo, "PWD="+src)
-	// Go refuses an overlay for files in the module cache, where a downloaded release is.
+	// Go refuses an overlay for files in the module cache, and a downloaded Go release is stored there. So point
+	// GOMODCACHE at another folder.
 	c.Env = append(c.Env, "GOMODCACHE="+filepath.Join(n.dir, "modules"))
-	out := &clipped{max: 1 << 20}
+
+	out := &cappedBuffer{max: 1 << 20}
 	c.Stdout, c.Stderr = out, out
-	if err = c.Run(); ctx.Err() != nil {
-		err = stopped(ctx)
+	err = c.Run()
+	if ctx.Err() != nil {
+		err = stoppedError(ctx)
 	}
 	return out.String(), err
 }
 
-func cannotWrite(err error) error {
+func writeError(err error) error {
 	return fail(submission.Internal, err, i18n.Sprintf(
 		"can't write temporary files: %s",
-		"无法写入临时文件：%s", err.Error()), freeSpace)
+		"无法写入临时文件：%s", err.Error()), freeSpaceAdvice)
 }
 
-// overlay writes the patched files to dir, and returns the name of the list for -overlay.
-func (tc *toolchain) overlay(dir string, ps []goruntime.Patch) (string, error) {
+// writeOverlay writes patched copies of files of the standard library to dir. It returns the path of the JSON file
+// that lists them for go build -overlay.
+func (tc *toolchain) writeOverlay(dir string, ps []goruntime.Patch) (string, error) {
 	std := filepath.Join(filepath.Dir(filepath.Dir(tc.cmd)), "src")
-	files := make(map[string]string)
+	files := make(map[string]string) // the patched text, by the path of the original file
 	for _, p := range ps {
 		name := filepath.Join(std, filepath.FromSlash(p.File))
 		text, ok := files[name]
 		if !ok {
 			src, err := os.ReadFile(name)
 			if err != nil {
-				return "", tc.unknown(p.File)
+				return "", tc.patchError(p.File)
 			}
 			text = string(src)
 		}
 		files[name], ok = p.Apply(text)
 		if !ok {
-			return "", tc.unknown(p.File)
+			return "", tc.patchError(p.File)
 		}
 	}
 
@@ -110,34 +127,36 @@ func (tc *toolchain) overlay(dir string, ps []goruntime.Patch) (string, error) {
 		rel, _ := filepath.Rel(std, name)
 		replace[name] = filepath.Join(dir, "overlay", rel)
 		if err := writeFile(replace[name], []byte(text)); err != nil {
-			return "", cannotWrite(err)
+			return "", writeError(err)
 		}
 	}
+
 	list := filepath.Join(dir, "overlay.json")
 	b, err := json.Marshal(map[string]any{"Replace": replace})
 	if err == nil {
 		err = os.WriteFile(list, b, 0o666)
 	}
 	if err != nil {
-		return "", cannotWrite(err)
+		return "", writeError(err)
 	}
 	return list, nil
 }
 
-// patched reports StageDebugLibrary if this kind of build first has to compile a patched standard library. Call
-// the result after the build.
-func (tc *toolchain) patched(kind string, o *Options) (done func()) {
-	mark := filepath.Join(tc.marks, strings.ReplaceAll(tc.version, " ", "-")+"."+kind)
-	if tc.marked(mark) {
+// announcePatchedBuild reports the phase of a build with a patched standard library to o.Progress: StageBuild if that
+// library is cached, and StageDebugLibrary if not. kind names the set of patches, "debug" or "record". Call done after
+// the build to record that the library is cached.
+func (tc *toolchain) announcePatchedBuild(kind string, o *Options) (done func()) {
+	mark := filepath.Join(tc.markerDir, strings.ReplaceAll(tc.version, " ", "-")+"."+kind)
+	if tc.hasMarker(mark) {
 		o.progress(StageBuild)
 	} else {
 		o.progress(StageDebugLibrary)
 	}
-	return func() { tc.mark(mark) }
+	return func() { tc.writeMarkers(mark) }
 }
 
-// unknown is the error for a release that the patches don't fit.
-func (tc *toolchain) unknown(file string) error {
+// patchError returns the error for a file of the standard library that can't be patched in this Go release.
+func (tc *toolchain) patchError(file string) error {
 	return fail(submission.Toolchain, nil, i18n.Sprintf(
 		"%s of %s has an unexpected form, so the servers can't run natively",
 		"%[2]s 的 %[1]s 形式与预期不符，服务器无法以本机程序运行", file, tc.version), i18n.New(

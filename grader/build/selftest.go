@@ -10,9 +10,9 @@ import (
 //go:embed selftest/raft.go selftest/adapter
 var selfTestFiles embed.FS
 
-// selfTest returns the tree of the server in package selftest. Compiling it also
-// compiles the standard library.
-func selfTest(goVersion string) (*submission.Tree, error) {
+// prepareSelfTest returns the source tree of the small server in the folder selftest, which tests whether a Go release
+// works with the grader. Compiling this tree also puts the standard library into the build cache.
+func prepareSelfTest(goVersion string) (*submission.Tree, error) {
 	lab := selfTestLab()
 	return submission.Prepare(submission.Source{Files: lab.Files, Dir: ".", Lab: lab, GoVersion: goVersion})
 }
@@ -20,7 +20,7 @@ func selfTest(goVersion string) (*submission.Tree, error) {
 func selfTestLab() submission.Lab {
 	files, err := fs.Sub(selfTestFiles, "selftest")
 	if err != nil {
-		panic(err) // the name is a constant
+		panic(err) // fs.Sub fails only for an invalid name
 	}
 	return submission.Lab{Packages: []string{"raft"}, Files: files}
 }

@@ -19,12 +19,13 @@ import (
 
 const correct = "../testdata/correct"
 
-// check runs the checks on the files of a Raft.
+// check runs the checks on a solution of the Raft lab.
 func check(t *testing.T, lib *vet.Library, version string, files fs.FS) ([]vet.Finding, error) {
 	t.Helper()
 	return checkLab(t, lib, version, files, "")
 }
 
+// checkLab runs the checks on a solution of the named lab.
 func checkLab(t *testing.T, lib *vet.Library, version string, files fs.FS, name string) ([]vet.Finding, error) {
 	t.Helper()
 	lab, err := grader.OpenLab(name)
@@ -50,7 +51,7 @@ func library(t *testing.T) (*vet.Library, string) {
 	return vet.NewLibrary(os.DirFS(root + "/src")), version
 }
 
-// TestChecksFindTheirExamples checks the comments `// want "..."` in testdata/src.
+// TestChecksFindTheirExamples compares each check's findings with the `// want "..."` comments in testdata/src.
 func TestChecksFindTheirExamples(t *testing.T) {
 	dir, err := filepath.Abs("testdata")
 	if err != nil {
@@ -92,10 +93,11 @@ func TestPlantedBugsAreFound(t *testing.T) {
 		"old-votes-counted":          "staleterm",
 		"reply-shared-by-calls":      "replyreuse",
 		"return-without-unlock":      "missingunlock",
-		// Bugs of the services.
+		// Bugs in the key/value services.
 		"answers-not-in-snapshot":        "rpcfields",
 		"applier-waits-for-gone-handler": "lockacross lockacross",
 	}
+
 	lib, version := library(t)
 	solution, err := corpus.Solution(os.DirFS(correct), os.DirFS(correct+"-kv"))
 	if err != nil {
@@ -109,6 +111,7 @@ func TestPlantedBugsAreFound(t *testing.T) {
 		}
 		bugs = append(bugs, some...)
 	}
+
 	seen := 0
 	for i, b := range bugs {
 		if testing.Short() && want[b.Name] == "" && i%10 != 0 {
@@ -133,13 +136,14 @@ func TestPlantedBugsAreFound(t *testing.T) {
 			seen++
 		}
 	}
+
 	if seen != len(want) {
 		t.Errorf("%d of the %d bugs listed here are in the corpus", seen, len(want))
 	}
 }
 
-// edited returns the correct server with one text replaced in raft/replication.go.
-func edited(t *testing.T, old, new string) fs.FS {
+// editCorrectServer returns the files of the correct Raft, with old replaced by new in raft/replication.go.
+func editCorrectServer(t *testing.T, old, new string) fs.FS {
 	t.Helper()
 	b := corpus.Bug{Name: "edit", Edits: []corpus.Edit{{File: "raft/replication.go", Old: old, New: new}}}
 	files, err := b.Apply(os.DirFS(correct))
@@ -154,7 +158,7 @@ func TestIgnoreCommentSuppressesOneCheck(t *testing.T) {
 	const sender = "func (rf *Raft) sender() {"
 	for comment, want := range map[string]int{"": 1, " // grade:ignore busyloop": 0, " // grade:ignore timeafter": 1} {
 		busy := "func (rf *Raft) spin() {\n\tfor !rf.killed() {" + comment + "\n\t}\n}\n\n"
-		found, err := check(t, lib, version, edited(t, sender, busy+sender))
+		found, err := check(t, lib, version, editCorrectServer(t, sender, busy+sender))
 		if err != nil || len(found) != want {
 			t.Errorf("with %q: %v, %v, want %d", comment, found, err, want)
 		}
@@ -169,7 +173,7 @@ func TestServicesHaveOtherRules(t *testing.T) {
 	}
 	for _, x := range []struct {
 		name, file, old, new string
-		check                string // the check that finds something, or empty
+		check                string // the check that must report a finding, or "" if none may
 	}{
 		{
 			"a clerk may hold its lock during an RPC", "kv/client.go",
@@ -213,7 +217,7 @@ func TestServicesHaveOtherRules(t *testing.T) {
 func TestCompileErrorIsReturned(t *testing.T) {
 	lib, version := library(t)
 	const sender = "func (rf *Raft) sender() {"
-	_, err := check(t, lib, version, edited(t, sender, sender+"\n\tundefined()"))
+	_, err := check(t, lib, version, editCorrectServer(t, sender, sender+"\n\tundefined()"))
 	e, ok := err.(*submission.Error)
 	if !ok || e.Kind != submission.Compile || !strings.Contains(err.Error(), "undefined: undefined") {
 		t.Errorf("got %v", err)

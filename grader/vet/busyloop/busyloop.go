@@ -16,7 +16,7 @@ import (
 	"github.com/raftlab/raftlab/grader/vet/rpc"
 )
 
-// Analyzer is the check.
+// Analyzer reports a for loop that can repeat forever without waiting.
 var Analyzer = &analysis.Analyzer{
 	Name: "busyloop",
 	Doc: "loop that never waits\n\n" +
@@ -25,41 +25,44 @@ var Analyzer = &analysis.Analyzer{
 	Run:      run,
 }
 
-// variables is a set of variables and fields. It ignores which struct a field belongs to.
+// variables is a set of variables and fields. Values of the same struct type are not distinguished, so a.term and
+// b.term are the same element.
 type variables map[types.Object]bool
 
 type checker struct {
-	pass  *analysis.Pass
-	calls *rpc.Calls
-	waits map[*types.Func]bool // functions that may wait
-	// assigns contains what functions assign, also in functions that they call.
-	assigns map[*types.Func]variables
-	// attempts contains the sends and receives in selects with a default case. They do not wait.
-	attempts map[token.Pos]bool
+	pass         *analysis.Pass
+	calls        *rpc.Calls
+	waitingFuncs map[*types.Func]bool // the package's functions that may wait
+	// assignments maps each function to the variables that it assigns, directly or through the functions it calls.
+	assignments map[*types.Func]variables
+	// nonBlockingOps contains the position of the <- of each case in a select with a default case. These sends and
+	// receives never wait.
+	nonBlockingOps map[token.Pos]bool
 }
 
 func run(pass *analysis.Pass) (any, error) {
 	c := &checker{
-		pass:     pass,
-		calls:    pass.ResultOf[rpc.Analyzer].(*rpc.Calls),
-		waits:    make(map[*types.Func]bool),
-		assigns:  make(map[*types.Func]variables),
-		attempts: make(map[token.Pos]bool),
+		pass:           pass,
+		calls:          pass.ResultOf[rpc.Analyzer].(*rpc.Calls),
+		waitingFuncs:   make(map[*types.Func]bool),
+		assignments:    make(map[*types.Func]variables),
+		nonBlockingOps: make(map[token.Pos]bool),
 	}
 	for _, f := range pass.Files {
 		ast.Inspect(f, func(n ast.Node) bool {
 			if sel, ok := n.(*ast.SelectStmt); ok {
-				c.findAttempts(sel)
+				c.findNonBlockingOps(sel)
 			}
 			return true
 		})
 	}
+
 	funcs := pass.ResultOf[lock.Analyzer].(*lock.Result).Funcs
 	c.summarize(funcs)
 
 	for _, f := range funcs {
 		rpc.InspectImmediate(f.Body, func(n ast.Node) {
-			if stmt, ok := n.(*ast.ForStmt); ok && !c.endsItself(stmt) && c.newLoop(stmt).canSpin(f.CFG) {
+			if stmt, ok := n.(*ast.ForStmt); ok && !c.canEndItself(stmt) && c.newLoop(stmt).canSpin(f.CFG) {
 				finding.Report(pass, stmt.Pos(), i18n.New(
 					"this loop can run without ever waiting: "+
 						"make every iteration sleep, or wait for a channel or a condition",
@@ -70,8 +73,8 @@ func run(pass *analysis.Pass) (any, error) {
 	return nil, nil
 }
 
-// summarize finds out which functions wait and what they assign. It repeats this until nothing
-// changes, because functions call each other.
+// summarize fills c.waitingFuncs and c.assignments. A function's entries depend on the functions that it calls, so
+// summarize repeats until nothing changes.
 func (c *checker) summarize(funcs []*lock.Func) {
 	for again := true; again; {
 		again = false
@@ -79,19 +82,20 @@ func (c *checker) summarize(funcs []*lock.Func) {
 			if f.Obj == nil {
 				continue
 			}
-			if !c.waits[f.Obj] && c.mayWait(f.Body) {
-				c.waits[f.Obj] = true
+			if !c.waitingFuncs[f.Obj] && c.mayWait(f.Body) {
+				c.waitingFuncs[f.Obj] = true
 				again = true
 			}
-			if now := c.assigned(f.Body); len(now) > len(c.assigns[f.Obj]) {
-				c.assigns[f.Obj] = now
+			if now := c.findAssigned(f.Body); len(now) > len(c.assignments[f.Obj]) {
+				c.assignments[f.Obj] = now
 				again = true
 			}
 		}
 	}
 }
 
-func (c *checker) findAttempts(sel *ast.SelectStmt) {
+// findNonBlockingOps adds the sends and receives of sel to c.nonBlockingOps if sel has a default case.
+func (c *checker) findNonBlockingOps(sel *ast.SelectStmt) {
 	hasDefault := false
 	for _, s := range sel.Body.List {
 		hasDefault = hasDefault || s.(*ast.CommClause).Comm == nil
@@ -99,6 +103,7 @@ func (c *checker) findAttempts(sel *ast.SelectStmt) {
 	if !hasDefault {
 		return
 	}
+
 	for _, s := range sel.Body.List {
 		comm := s.(*ast.CommClause).Comm
 		if comm == nil {
@@ -107,24 +112,25 @@ func (c *checker) findAttempts(sel *ast.SelectStmt) {
 		ast.Inspect(comm, func(n ast.Node) bool {
 			switch n := n.(type) {
 			case *ast.SendStmt:
-				c.attempts[n.Arrow] = true
+				c.nonBlockingOps[n.Arrow] = true
 			case *ast.UnaryExpr:
-				c.attempts[n.OpPos] = true
+				c.nonBlockingOps[n.OpPos] = true
 			}
 			return true
 		})
 	}
 }
 
-// mayWait reports whether n contains anything that may wait.
+// mayWait reports whether n contains an operation that may block, such as a receive, a sleep or an RPC. Locking a
+// mutex doesn't count.
 func (c *checker) mayWait(n ast.Node) bool {
 	found := false
 	rpc.InspectImmediate(n, func(n ast.Node) {
 		switch n := n.(type) {
 		case *ast.SendStmt:
-			found = found || !c.attempts[n.Arrow]
+			found = found || !c.nonBlockingOps[n.Arrow]
 		case *ast.UnaryExpr:
-			found = found || (n.Op == token.ARROW && !c.attempts[n.OpPos])
+			found = found || (n.Op == token.ARROW && !c.nonBlockingOps[n.OpPos])
 		case *ast.RangeStmt:
 			found = found || c.isChannel(n.X)
 		case *ast.SelectStmt:
@@ -145,8 +151,8 @@ func (c *checker) isChannel(e ast.Expr) bool {
 	return ok
 }
 
-// callMayWait reports whether a call may wait. The functions behind variables and interfaces are
-// unknown, so they may.
+// callMayWait reports whether a call may block. A call through a function value or through one of the package's
+// interfaces has an unknown target, so it is assumed to block.
 func (c *checker) callMayWait(call *ast.CallExpr) bool {
 	if tv, ok := c.pass.TypesInfo.Types[call.Fun]; ok && (tv.IsType() || tv.IsBuiltin()) {
 		return false
@@ -164,7 +170,7 @@ func (c *checker) callMayWait(call *ast.CallExpr) bool {
 
 	if fn.Pkg() == c.pass.Pkg {
 		recv := fn.Signature().Recv()
-		return (recv != nil && types.IsInterface(recv.Type())) || c.waits[fn]
+		return (recv != nil && types.IsInterface(recv.Type())) || c.waitingFuncs[fn]
 	}
 	if fn.Pkg() == nil {
 		return false
@@ -174,13 +180,14 @@ func (c *checker) callMayWait(call *ast.CallExpr) bool {
 		return fn.Name() == "Sleep"
 	case path == "sync" || strings.HasSuffix(path, "/sync"):
 		return fn.Name() == "Wait"
-	default: // packages outside the standard library may wait
+	default:
+		// A path with a dot is outside the standard library. Any function there may block, except for Killed.
 		return strings.Contains(path, ".") && fn.Name() != "Killed"
 	}
 }
 
-// assigned returns what n assigns, also in functions that it calls.
-func (c *checker) assigned(n ast.Node) variables {
+// findAssigned returns the variables and fields that n assigns, directly or through the functions it calls.
+func (c *checker) findAssigned(n ast.Node) variables {
 	found := make(variables)
 	rpc.InspectImmediate(n, func(n ast.Node) {
 		switch n := n.(type) {
@@ -192,7 +199,7 @@ func (c *checker) assigned(n ast.Node) variables {
 			found[c.target(n.X)] = true
 		case *ast.CallExpr:
 			if fn, ok := typeutil.Callee(c.pass.TypesInfo, n).(*types.Func); ok {
-				maps.Copy(found, c.assigns[fn])
+				maps.Copy(found, c.assignments[fn])
 			}
 		}
 	})
@@ -215,7 +222,7 @@ func (c *checker) target(e ast.Expr) types.Object {
 	return nil
 }
 
-// addVariables adds the variables and fields that an expression uses.
+// addVariables adds each variable and field that e mentions to the given set. e may be nil.
 func (c *checker) addVariables(to variables, e ast.Expr) {
 	if e == nil {
 		return

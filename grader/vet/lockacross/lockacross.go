@@ -17,7 +17,7 @@ import (
 	"github.com/raftlab/raftlab/grader/vet/rpc"
 )
 
-// Analyzer is the check.
+// Analyzer reports an RPC or a send on a channel that can block while a mutex is held.
 var Analyzer = &analysis.Analyzer{
 	Name: "lockacross",
 	Doc: "lock held during an RPC or a send on a channel\n\n" +
@@ -26,39 +26,45 @@ var Analyzer = &analysis.Analyzer{
 	Run:      run,
 }
 
-// Categories of findings. A finding about a channel that is surely unbuffered has none.
+// Values of analysis.Diagnostic.Category. The category is empty for a send on a channel that is known to be
+// unbuffered.
 const (
-	RPC            = "rpc"
-	UnknownChannel = "unknown channel" // it is not known whether the channel is buffered
+	RPC            = "rpc"             // the mutex is held during an RPC
+	UnknownChannel = "unknown channel" // the mutex is held during a send on a channel that may be buffered
 )
 
 type checker struct {
 	pass  *analysis.Pass
 	locks *lock.Result
 	calls *rpc.Calls
-	// waits contains the functions that wait for an RPC without releasing their caller's lock.
-	waits map[*types.Func]bool
+	// waitingFuncs is the set of functions that wait for an RPC reply without first releasing their caller's lock.
+	waitingFuncs map[*types.Func]bool
 
-	buffered, unbuffered map[types.Object]bool // channels
-	canSkip              map[ast.Stmt]bool     // sends in a select with another case
+	// buffered and unbuffered contain the variables, fields and parameters that hold each kind of channel. A channel
+	// of unknown capacity is in neither set.
+	buffered, unbuffered map[types.Object]bool
+	// optionalSends contains the send and receive statements of each select with more than one case. Such a send is
+	// not reported, because the select can take another case.
+	optionalSends map[ast.Stmt]bool
 }
 
 func run(pass *analysis.Pass) (any, error) {
 	c := &checker{
-		pass:    pass,
-		locks:   pass.ResultOf[lock.Analyzer].(*lock.Result),
-		calls:   pass.ResultOf[rpc.Analyzer].(*rpc.Calls),
-		waits:   make(map[*types.Func]bool),
-		canSkip: make(map[ast.Stmt]bool),
+		pass:          pass,
+		locks:         pass.ResultOf[lock.Analyzer].(*lock.Result),
+		calls:         pass.ResultOf[rpc.Analyzer].(*rpc.Calls),
+		waitingFuncs:  make(map[*types.Func]bool),
+		optionalSends: make(map[ast.Stmt]bool),
 	}
 	c.buffered, c.unbuffered = findChannels(pass)
 	c.findBufferedParameters()
-	c.findWaits()
+	c.findWaitingFuncs()
+
 	for _, f := range pass.Files {
 		ast.Inspect(f, func(n ast.Node) bool {
 			if sel, ok := n.(*ast.SelectStmt); ok && len(sel.Body.List) > 1 {
 				for _, clause := range sel.Body.List {
-					c.canSkip[clause.(*ast.CommClause).Comm] = true
+					c.optionalSends[clause.(*ast.CommClause).Comm] = true
 				}
 			}
 			return true
@@ -67,7 +73,7 @@ func run(pass *analysis.Pass) (any, error) {
 
 	for _, f := range c.locks.Funcs {
 		c.locks.Walk(f, func(n ast.Node, s *lock.State) {
-			held := lockNames(s.Must)
+			held := formatLocks(s.Must)
 			if held == "" {
 				return
 			}
@@ -87,21 +93,26 @@ func (c *checker) callee(call *ast.CallExpr) *types.Func {
 	return fn
 }
 
-func (c *checker) findWaits() {
+// findWaitingFuncs fills c.waitingFuncs. A function also waits if it calls a waiting function, so the search repeats
+// until it finds no new one.
+func (c *checker) findWaitingFuncs() {
 	for again := true; again; {
 		again = false
 		for _, f := range c.locks.Funcs {
-			if f.Obj == nil || c.waits[f.Obj] {
+			if f.Obj == nil || c.waitingFuncs[f.Obj] {
 				continue
 			}
 			c.locks.Walk(f, func(n ast.Node, s *lock.State) {
 				call, ok := n.(*ast.CallExpr)
-				if !ok || c.waits[f.Obj] || len(s.Released) > 0 {
+				if !ok || c.waitingFuncs[f.Obj] || len(s.Released) > 0 {
 					return
 				}
+
 				fn := c.callee(call)
-				if _, isRPC := c.calls.Sites[call]; (isRPC && !c.calls.Wrappers[fn]) || c.waits[fn] {
-					c.waits[f.Obj] = true
+				_, isRPC := c.calls.Sites[call]
+				isDirectRPC := isRPC && !c.calls.Wrappers[fn]
+				if isDirectRPC || c.waitingFuncs[fn] {
+					c.waitingFuncs[f.Obj] = true
 					again = true
 				}
 			})
@@ -109,24 +120,27 @@ func (c *checker) findWaits() {
 	}
 }
 
+// checkCall reports a call that waits for an RPC reply. held lists the locked mutexes for the message.
 func (c *checker) checkCall(call *ast.CallExpr, held string) {
 	fn := c.callee(call)
-	if site, ok := c.calls.Sites[call]; ok && (site.Direct || c.waits[fn]) {
+	if site, ok := c.calls.Sites[call]; ok && (site.Direct || c.waitingFuncs[fn]) {
 		c.report(call, RPC, i18n.Sprintf(
 			"%s is held while waiting for an RPC reply: unlock it before the call",
 			"等待 RPC 回复时持有 %s：请在调用之前解锁", held))
-	} else if c.waits[fn] {
+	} else if c.waitingFuncs[fn] {
 		c.report(call, RPC, i18n.Sprintf(
 			"%s is held while %s waits for an RPC reply: unlock it before the call, or start a goroutine",
 			"%[2]s 等待 RPC 回复时持有 %[1]s：请在调用之前解锁，或另起 goroutine", held, fn.Name()))
 	}
 }
 
+// checkSend reports a send that may block. held lists the locked mutexes for the message.
 func (c *checker) checkSend(send *ast.SendStmt, held string) {
-	ch := channel(c.pass.TypesInfo, send.Chan)
-	if c.canSkip[send] || c.buffered[ch] {
+	ch := channelVariable(c.pass.TypesInfo, send.Chan)
+	if c.optionalSends[send] || c.buffered[ch] {
 		return
 	}
+
 	category := ""
 	if !c.unbuffered[ch] {
 		category = UnknownChannel
@@ -142,10 +156,10 @@ func (c *checker) report(n ast.Node, category string, message i18n.Text) {
 	c.pass.Report(d)
 }
 
-func lockNames(l lock.Locks) string {
+func formatLocks(l lock.Locks) string {
 	var names []string
 	for name := range l {
-		// Often, only the goroutines that wait for a condition use the lock cond.L.
+		// Skip the lock of a sync.Cond, such as cond.L. Often, only the goroutines that wait on the Cond use it.
 		if !strings.HasSuffix(name, ".L") {
 			names = append(names, name)
 		}
@@ -154,21 +168,22 @@ func lockNames(l lock.Locks) string {
 	return strings.Join(names, ", ")
 }
 
-// channel returns the variable or field that contains the channel e, or nil.
-func channel(info *types.Info, e ast.Expr) types.Object {
+// channelVariable returns the variable or field that holds the channel e, or nil. For rf.wake[i], it returns the field
+// wake.
+func channelVariable(info *types.Info, e ast.Expr) types.Object {
 	switch e := ast.Unparen(e).(type) {
 	case *ast.Ident:
 		return info.ObjectOf(e)
 	case *ast.SelectorExpr:
 		return info.ObjectOf(e.Sel)
 	case *ast.IndexExpr:
-		return channel(info, e.X)
+		return channelVariable(info, e.X)
 	}
 	return nil
 }
 
-// findChannels returns the variables and fields to which the package assigns channels that it
-// makes. Those with both kinds of channels are in unbuffered.
+// findChannels returns the variables and fields that are assigned the result of make(chan ...), divided by whether the
+// channel has a buffer. A variable that is assigned both kinds counts as unbuffered.
 func findChannels(pass *analysis.Pass) (buffered, unbuffered map[types.Object]bool) {
 	buffered = make(map[types.Object]bool)
 	unbuffered = make(map[types.Object]bool)
@@ -176,7 +191,7 @@ func findChannels(pass *analysis.Pass) (buffered, unbuffered map[types.Object]bo
 		if to == nil {
 			return
 		}
-		if isChan, hasBuffer := madeChannel(pass.TypesInfo, value); hasBuffer {
+		if isChan, hasBuffer := classifyMake(pass.TypesInfo, value); hasBuffer {
 			buffered[to] = true
 		} else if isChan {
 			unbuffered[to] = true
@@ -189,7 +204,7 @@ func findChannels(pass *analysis.Pass) (buffered, unbuffered map[types.Object]bo
 			case *ast.AssignStmt:
 				if len(n.Lhs) == len(n.Rhs) {
 					for i := range n.Lhs {
-						assign(channel(pass.TypesInfo, n.Lhs[i]), n.Rhs[i])
+						assign(channelVariable(pass.TypesInfo, n.Lhs[i]), n.Rhs[i])
 					}
 				}
 			case *ast.ValueSpec:
@@ -198,7 +213,9 @@ func findChannels(pass *analysis.Pass) (buffered, unbuffered map[types.Object]bo
 						assign(pass.TypesInfo.ObjectOf(n.Names[i]), n.Values[i])
 					}
 				}
-			case *ast.CompositeLit: // Raft{make(chan bool)}; a KeyValueExpr follows below
+			case *ast.CompositeLit:
+				// This handles a literal without field names, such as Raft{make(chan bool)}. The next case handles
+				// named fields.
 				s, ok := pass.TypesInfo.TypeOf(n).Underlying().(*types.Struct)
 				if ok && len(n.Elts) == s.NumFields() {
 					for i, v := range n.Elts {
@@ -213,17 +230,21 @@ func findChannels(pass *analysis.Pass) (buffered, unbuffered map[types.Object]bo
 			return true
 		})
 	}
+
 	for o := range unbuffered {
 		delete(buffered, o)
 	}
 	return buffered, unbuffered
 }
 
-// findBufferedParameters adds the parameters that get only buffered channels. A function may pass its
-// own parameter on, also to itself.
+// findBufferedParameters adds a parameter to c.buffered if every call passes a buffered channel for it. Arguments that
+// are nil are ignored, and so is a recursive call that passes the parameter itself.
 func (c *checker) findBufferedParameters() {
 	info := c.pass.TypesInfo
-	arguments := make(map[types.Object][]types.Object) // by parameter; nil is an unknown channel
+
+	// arguments maps each parameter to the variables that are passed for it. A nil element stands for any other
+	// expression, such as the result of a call.
+	arguments := make(map[types.Object][]types.Object)
 	for _, f := range c.pass.Files {
 		for n := range ast.Preorder(f) {
 			call, ok := n.(*ast.CallExpr)
@@ -232,12 +253,14 @@ func (c *checker) findBufferedParameters() {
 			}
 			params := c.callee(call).Signature().Params()
 			for i, arg := range call.Args[:min(len(call.Args), params.Len())] {
-				if from := channel(info, arg); from != params.At(i) && !info.Types[arg].IsNil() {
+				if from := channelVariable(info, arg); from != params.At(i) && !info.Types[arg].IsNil() {
 					arguments[params.At(i)] = append(arguments[params.At(i)], from)
 				}
 			}
 		}
 	}
+
+	// An argument may itself be a parameter of the caller, so repeat until nothing changes.
 	mayWait := func(ch types.Object) bool { return !c.buffered[ch] }
 	for again := true; again; {
 		again = false
@@ -250,9 +273,9 @@ func (c *checker) findBufferedParameters() {
 	}
 }
 
-// madeChannel reports whether e is a call of make for a channel. A buffer whose size is not a
-// constant counts as one.
-func madeChannel(info *types.Info, e ast.Expr) (isChan, hasBuffer bool) {
+// classifyMake reports whether e is a call of make that creates a channel, and whether that channel has a buffer. A
+// size that is not a constant is assumed to be positive.
+func classifyMake(info *types.Info, e ast.Expr) (isChan, hasBuffer bool) {
 	call, ok := ast.Unparen(e).(*ast.CallExpr)
 	if !ok {
 		return false, false
@@ -263,6 +286,7 @@ func madeChannel(info *types.Info, e ast.Expr) (isChan, hasBuffer bool) {
 	if _, ok := info.TypeOf(call).Underlying().(*types.Chan); !ok {
 		return false, false
 	}
+
 	if len(call.Args) < 2 {
 		return true, false
 	}

@@ -1,5 +1,7 @@
 package callgraph
 
+// This file contains heuristics that recognize unfinished functions, such as the stubs in a lab's starter code.
+
 import (
 	"go/ast"
 	"go/token"
@@ -7,11 +9,12 @@ import (
 	"slices"
 )
 
-// idleCall matches the functions that do none of a lab's work.
-var idleCall = regexp.MustCompile(`(?i)print|debug|^(r?lock|r?unlock|killed|sleep|len)$`)
+// trivialCall matches the names of functions that even a stub may call, such as DPrintf, Lock and Sleep.
+var trivialCall = regexp.MustCompile(`(?i)print|debug|^(r?lock|r?unlock|killed|sleep|len)$`)
 
-// IsStub reports whether a function does no work: it uses neither its receiver nor a package variable, and calls
-// nothing. It may lock, print, and put constants into its results or its reply.
+// IsStub reports whether d is a function that does no real work. A stub may lock, print, and put constants into its
+// results or its reply. Apart from that, it makes no calls, sends on no channel, and uses neither its receiver nor a
+// package variable.
 func (d *Decl) IsStub() bool {
 	if d.Func == nil {
 		return false
@@ -25,12 +28,13 @@ func (d *Decl) IsStub() bool {
 	ast.Inspect(d.body, func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.CallExpr:
-			works = works || !idleCall.MatchString(Name(n.Fun))
+			works = works || !trivialCall.MatchString(Name(n.Fun))
 			return false
 		case *ast.SendStmt:
 			works = true
 		case *ast.Ident:
-			global := slices.ContainsFunc(d.graph.byName[qualified{d.Package, n.Name}], func(v *Decl) bool { return v.variable })
+			decls := d.graph.byName[qualifiedName{d.Package, n.Name}]
+			global := slices.ContainsFunc(decls, func(v *Decl) bool { return v.isVariable })
 			works = works || global || n.Name == receiver
 		}
 		return !works
@@ -41,8 +45,9 @@ func (d *Decl) IsStub() bool {
 // Stubs returns the functions that do no work.
 func (s Set) Stubs() Set { return s.Where((*Decl).IsStub) }
 
-// LeavesUnset reports whether a function has a single return statement, whose result i is false or a local variable
-// that is declared and never used otherwise.
+// LeavesUnset reports whether the function's result with index i is a placeholder. The function must have a single
+// return statement. That statement returns either false or an otherwise unused variable, as in "var term int; return
+// term".
 func (d *Decl) LeavesUnset(i int) bool {
 	returns := Nodes[*ast.ReturnStmt](Set{d})
 	if len(returns) != 1 || i >= len(returns[0].Results) {
@@ -55,23 +60,26 @@ func (d *Decl) LeavesUnset(i int) bool {
 
 	isOther := func(id *ast.Ident) bool { return id.Name != result.Name }
 	uses := slices.DeleteFunc(Nodes[*ast.Ident](Set{d}), isOther)
-	declared := Has(Set{d}, func(v *ast.ValueSpec) bool { return v.Values == nil && slices.Contains(v.Names, uses[0]) })
+	declared := Has(Set{d}, func(v *ast.ValueSpec) bool {
+		return v.Values == nil && slices.Contains(v.Names, uses[0])
+	})
 	return result.Name == "false" || (declared && len(uses) == 2)
 }
 
-// Waits reports whether s has any way to wait for another goroutine.
+// Waits reports whether s contains code that could wait for another goroutine: a loop, Wait, Sleep or a receive.
 func (s Set) Waits() bool {
 	return s.Loops() || s.Mentions("Wait", "Sleep") || Has(s, func(u *ast.UnaryExpr) bool { return u.Op == token.ARROW })
 }
 
-// Loops reports whether s contains a loop, a goto, or a function that may call itself.
+// Loops reports whether s contains a loop, a label that a goto could jump to, or a function that may call itself.
 func (s Set) Loops() bool {
 	recurses := func(d *Decl) bool { return d.Func != nil && slices.Contains(d.names, d.Name) }
 	return Nodes[*ast.ForStmt](s) != nil || Nodes[*ast.RangeStmt](s) != nil || Nodes[*ast.LabeledStmt](s) != nil ||
 		slices.ContainsFunc(s, recurses)
 }
 
-// Wakes reports whether s has any way to wake another goroutine, which may then do the work for it.
+// Wakes reports whether s contains code that could wake another goroutine, such as a send or a Broadcast. Work that
+// seems to be missing from s may then be done by that goroutine.
 func (s Set) Wakes() bool {
 	return Nodes[*ast.SendStmt](s) != nil || s.Mentions("close", "Signal", "Broadcast", "Done")
 }

@@ -1,5 +1,8 @@
 package globals
 
+// This file walks the student's code, and records how each variable and field is used: whether it is incremented,
+// assigned, read and so on. Find uses the result to recognize the package variables that generate IDs.
+
 import (
 	"go/ast"
 	"go/token"
@@ -8,63 +11,74 @@ import (
 	"strings"
 )
 
-// A use is a set of things that the code does to a variable or to a field.
+// A use is a bit set of the ways in which the code uses a variable or a field.
 type use int
 
 const (
-	incremented use = 1 << iota // as in x++, x = x + n or x.Add(n), or through a pointer, as in next(&x)
-	assigned                    // any other change, also to an element
-	compared                    // with a constant, as in "if calls == 1", so each process needs its own
-	read                        // other than for printing it or comparing it with a constant
-	entered                     // one of its fields is changed, or one of its methods is called
-	generates                   // it starts as a closure, or as a random number generator with a fixed seed
+	// incremented means that the code adds to the variable, as in x++, x = x + n or x.Add(n). Passing its address, as
+	// in next(&x), counts too.
+	incremented use = 1 << iota
+	// assigned means that the variable changes in any other way, or that one of its elements changes.
+	assigned
+	// compared means that the variable is tested for equality with a literal, as in "if calls == 1". Such code detects
+	// an event like the first call in a process, so each node needs its own copy.
+	compared
+	// read means that the value is used, other than for logging or for a comparison with a literal.
+	read
+	// changedInside means that the variable's fields may change: the code assigns a field, calls a method, or takes
+	// the variable's address.
+	changedInside
+	// generator means that the variable is initialized with a closure that returns values, or with a random number
+	// generator that has a fixed seed.
+	generator
 )
 
 // A usage describes how the code uses its variables and fields.
 type usage struct {
 	uses map[*types.Var]use
-	// initialTypes has the type of the value with which a package variable of an interface type starts.
+	// initialTypes maps each package variable of an interface type to the type of its initial value.
 	initialTypes map[*types.Var]types.Type
 }
 
-// A collector records a usage.
+// A collector walks syntax trees, and records the uses of variables in its usage.
 type collector struct {
 	usage
 	info *types.Info
-	// unread has the expressions that name a variable without reading it, such as the target of an assignment.
-	unread map[ast.Expr]bool
+	// nonReads marks the expressions that don't count as reading a variable, such as the target of an assignment. The
+	// walk marks an expression when it visits the expression's parent.
+	nonReads map[ast.Expr]bool
 }
 
 func (p *program) collectUses() usage {
-	c := &collector{info: p.info, unread: map[ast.Expr]bool{}}
+	c := &collector{info: p.info, nonReads: map[ast.Expr]bool{}}
 	c.usage = usage{uses: map[*types.Var]use{}, initialTypes: map[*types.Var]types.Type{}}
 	for _, files := range p.files {
 		for _, file := range files {
 			for _, decl := range file.Decls {
-				c.declaration(decl)
+				c.visitDeclaration(decl)
 			}
 		}
 	}
 	return c.usage
 }
 
-func (c *collector) declaration(decl ast.Decl) {
+func (c *collector) visitDeclaration(decl ast.Decl) {
 	switch decl := decl.(type) {
 	case *ast.FuncDecl:
-		// Each process runs init once, and so begins with the same values.
+		// Skip init functions. Each node runs them once at its start, so their assignments only set initial values.
 		if decl.Name.Name != "init" || decl.Recv != nil {
 			ast.Inspect(decl, c.visit)
 		}
 	case *ast.GenDecl:
 		for _, spec := range decl.Specs {
 			if spec, ok := spec.(*ast.ValueSpec); ok && len(spec.Values) == len(spec.Names) {
-				c.initializers(spec)
+				c.visitInitializers(spec)
 			}
 		}
 	}
 }
 
-func (c *collector) initializers(spec *ast.ValueSpec) {
+func (c *collector) visitInitializers(spec *ast.ValueSpec) {
 	for i, value := range spec.Values {
 		ast.Inspect(value, c.visit)
 		v, isVariable := c.info.Defs[spec.Names[i]].(*types.Var)
@@ -75,12 +89,13 @@ func (c *collector) initializers(spec *ast.ValueSpec) {
 			c.initialTypes[v] = c.info.TypeOf(value)
 		}
 		if call, ok := value.(*ast.CallExpr); ok && (returnsValue(v.Type()) || hasFixedSeed(call)) {
-			c.uses[v] |= generates
+			c.uses[v] |= generator
 		}
 	}
 }
 
-// returnsValue reports whether t is a function with a result. One without, such as a logger, hands out nothing.
+// returnsValue reports whether t is a function type with a result. A function without a result, such as a logger,
+// can't generate IDs.
 func returnsValue(t types.Type) bool {
 	function, ok := t.Underlying().(*types.Signature)
 	return ok && function.Results().Len() > 0
@@ -95,34 +110,34 @@ func hasFixedSeed(call *ast.CallExpr) bool {
 	return ok && nameOf(source.Fun) == "NewSource" && len(source.Args) == 1 && isLiteral(source.Args[0])
 }
 
-// printing matches the names of functions that write a log, such as DPrintf.
-var printing = regexp.MustCompile(`(?i)print|debug|^d?logf?$`)
+// logFunction matches the names of functions that write a log, such as DPrintf.
+var logFunction = regexp.MustCompile(`(?i)print|debug|^d?logf?$`)
 
 func (c *collector) visit(n ast.Node) bool {
 	switch n := n.(type) {
 	case *ast.IncDecStmt:
-		c.change(n.X, n.Tok == token.INC)
+		c.markChange(n.X, n.Tok == token.INC)
 	case *ast.AssignStmt:
-		c.assignment(n)
+		c.visitAssignment(n)
 	case *ast.CallExpr:
-		c.call(n)
+		c.visitCall(n)
 	case *ast.UnaryExpr:
-		c.unary(n)
+		c.visitUnary(n)
 	case *ast.BinaryExpr:
-		c.comparison(n)
+		c.visitComparison(n)
 	case *ast.SelectorExpr:
-		c.unread[n.Sel] = c.unread[n]
+		c.nonReads[n.Sel] = c.nonReads[n]
 	case *ast.IndexExpr:
-		c.unread[n.X] = c.unread[n]
+		c.nonReads[n.X] = c.nonReads[n]
 	case *ast.Ident:
-		if !c.unread[n] {
+		if !c.nonReads[n] {
 			c.mark(n, read)
 		}
 	}
 	return true
 }
 
-func (c *collector) assignment(s *ast.AssignStmt) {
+func (c *collector) visitAssignment(s *ast.AssignStmt) {
 	if s.Tok == token.DEFINE {
 		return
 	}
@@ -132,43 +147,47 @@ func (c *collector) assignment(s *ast.AssignStmt) {
 			sum, ok := s.Rhs[i].(*ast.BinaryExpr)
 			adds = ok && sum.Op == token.ADD && types.ExprString(sum.X) == types.ExprString(target)
 		}
-		c.change(target, adds)
+		c.markChange(target, adds)
 	}
 }
 
-func (c *collector) call(call *ast.CallExpr) {
+func (c *collector) visitCall(call *ast.CallExpr) {
 	name := nameOf(call.Fun)
 	if target := atomicTarget(call); target != nil {
-		c.atomicCall(call, target)
+		c.visitAtomicCall(call, target)
 	}
 	if method, ok := call.Fun.(*ast.SelectorExpr); ok {
-		c.enter(method.X)
-		if c.takesPointer(method) { // as in ids.Next(), where ids is an integer with methods
+		c.markChangedInside(method.X)
+		// A method with a pointer receiver may increment its receiver, as in ids.Next() for an integer type.
+		if c.takesPointer(method) {
 			c.mark(method.X, incremented)
 		}
 	}
 	if name == "delete" && len(call.Args) > 0 {
-		c.change(call.Args[0], false)
+		c.markChange(call.Args[0], false)
 	}
-	if printing.MatchString(name) && !strings.HasPrefix(name, "Sprint") {
+	if logFunction.MatchString(name) && !strings.HasPrefix(name, "Sprint") {
 		for _, arg := range call.Args {
-			c.unread[arg] = true
+			c.nonReads[arg] = true
 		}
 	}
 }
 
-func (c *collector) atomicCall(call *ast.CallExpr, target ast.Expr) {
+// visitAtomicCall records an atomic operation on target, such as atomic.AddInt64(&x, 1) or x.Load().
+func (c *collector) visitAtomicCall(call *ast.CallExpr, target ast.Expr) {
 	if name := nameOf(call.Fun); !strings.HasPrefix(name, "Load") || strings.HasPrefix(name, "LoadOr") {
 		last := call.Args[len(call.Args)-1]
 		adds := strings.HasPrefix(name, "Add") && !isNegative(last)
 		swapsForSum := strings.HasPrefix(name, "CompareAndSwap") && isSum(last)
-		c.change(target, adds || swapsForSum)
+		c.markChange(target, adds || swapsForSum)
 	}
-	if !c.unread[call] {
+
+	if !c.nonReads[call] {
 		c.mark(target, read)
 	}
 	if len(call.Args) > 0 {
-		c.unread[call.Args[0]] = true // so that unary doesn't take &x for another change
+		// Keep visitUnary from recording the argument &x as a second change.
+		c.nonReads[call.Args[0]] = true
 	}
 }
 
@@ -208,24 +227,27 @@ func atomicTarget(call *ast.CallExpr) ast.Expr {
 	return nil
 }
 
-func (c *collector) unary(e *ast.UnaryExpr) {
+func (c *collector) visitUnary(e *ast.UnaryExpr) {
 	switch {
 	case e.Op == token.ARROW:
+		// A receive changes the contents of the channel.
 		c.mark(e.X, assigned)
-	case e.Op == token.AND && !c.unread[e]:
-		// Code that gets the address may do anything with it. An integer is probably counted up, and for a struct, the
-		// uses of its fields tell.
+	case e.Op == token.AND && !c.nonReads[e]:
+		// Code that receives the address may do anything with it. Assume that an integer is incremented. A struct is
+		// classified by the uses of its fields.
 		c.mark(e.X, incremented)
-		c.enter(e.X)
+		c.markChangedInside(e.X)
 	}
 }
 
-func (c *collector) comparison(e *ast.BinaryExpr) {
+// visitComparison handles a comparison with a literal, such as "level >= 1", which doesn't count as a read.
+func (c *collector) visitComparison(e *ast.BinaryExpr) {
 	isComparison := e.Op.Precedence() == token.EQL.Precedence()
 	if !isComparison || !isLiteral(e.Y) {
 		return
 	}
-	c.unread[e.X] = true
+	c.nonReads[e.X] = true
+
 	if e.Op != token.EQL && e.Op != token.NEQ {
 		return
 	}
@@ -236,15 +258,18 @@ func (c *collector) comparison(e *ast.BinaryExpr) {
 	c.mark(operand, compared)
 }
 
-// change records a change to target, such as ids.next or used[id].
-func (c *collector) change(target ast.Expr, adds bool) {
-	c.unread[target] = true
+// markChange records a change to target, such as ids.next or used[id]. adds is true if the change is an addition.
+func (c *collector) markChange(target ast.Expr, adds bool) {
+	c.nonReads[target] = true
+
+	// Any change to an element, even counts[i]++, is recorded as an assignment to the map, slice or array.
 	for {
 		element, ok := target.(*ast.IndexExpr)
 		if !ok {
 			break
 		}
-		target, adds = element.X, false
+		target = element.X
+		adds = false
 	}
 	if pointer, ok := target.(*ast.StarExpr); ok {
 		target = pointer.X
@@ -256,15 +281,15 @@ func (c *collector) change(target ast.Expr, adds bool) {
 		c.mark(target, assigned)
 	}
 	if field, ok := target.(*ast.SelectorExpr); ok {
-		c.enter(field.X)
+		c.markChangedInside(field.X)
 	}
 }
 
-// enter marks each variable and field in a chain such as a.b.c.
-func (c *collector) enter(e ast.Expr) {
-	c.mark(e, entered)
+// markChangedInside sets the bit changedInside for each variable and field in a chain such as a.b.c.
+func (c *collector) markChangedInside(e ast.Expr) {
+	c.mark(e, changedInside)
 	if field, ok := e.(*ast.SelectorExpr); ok {
-		c.enter(field.X)
+		c.markChangedInside(field.X)
 	}
 }
 
