@@ -28,73 +28,74 @@
   }
   let { m, model, t, at, version, selected, onlyViolating, ongo }: Props = $props();
 
-  const MOST = 40;
+  const MAX_RECENT_OPERATIONS = 40;
   /** The last ones, and of those before them the marked ones; how many are left out before each. */
-  const shown = $derived.by(() => {
+  const rows = $derived.by(() => {
     void version;
     const list: { o: PastOperation; hidden: number }[] = [];
     let seen = 0;
     for (let i = model.history.length - 1; i >= 0; i--) {
       const o = model.history[i]!;
       if (o.from >= at || (selected >= model.servers && o.client !== selected)) continue;
-      if (model.violatingOperations.has(o.id) || (!onlyViolating && seen < MOST)) list.push({ o, hidden: 0 });
+      if (model.violatingOperations.has(o.id) || (!onlyViolating && seen < MAX_RECENT_OPERATIONS))
+        list.push({ o, hidden: 0 });
       else if (!onlyViolating && list.length > 0) list.at(-1)!.hidden++;
       seen++;
     }
     return list.reverse();
   });
-  const start = $derived(Math.min(t - 1, ...shown.map(({ o }) => o.invoked)));
-  const end = $derived(Math.max(start + 1, ...shown.map(({ o }) => (o.to >= at ? t : o.returned))));
+  const start = $derived(Math.min(t - 1, ...rows.map(({ o }) => o.invoked)));
+  const end = $derived(Math.max(start + 1, ...rows.map(({ o }) => (o.to >= at ? t : o.returned))));
   const percent = (time: number): number => (100 * (Math.min(time, end) - start)) / (end - start);
 
   /** The operation, by id, whose return broke a property. */
-  const broken = $derived.by(() => {
+  const failedOperationIds = $derived.by(() => {
     void version;
-    const bad = new Set<number>();
+    const ids = new Set<number>();
     for (const k of model.marks) {
       if (k.kind !== 'broken' || k.at >= at) continue;
       const r = model.record(k.at);
       if (r?.kind === Kind.Violation && r.node >= model.servers) {
         const o = model.history.findLast((p) => p.client === r.node && p.to < k.at);
-        if (o) bad.add(o.id);
+        if (o) ids.add(o.id);
       }
     }
-    return bad;
+    return ids;
   });
 
   let list: HTMLOListElement | undefined = $state();
   $effect(() => {
-    void shown;
+    void rows;
     if (!list) return;
     // Where the property has broken, what shows it may be long past; else the present is what counts.
-    const first =
+    const firstViolatingRow =
       at > (model.marks.find((k) => k.kind === 'broken')?.at ?? Infinity)
         ? list.querySelector<HTMLElement>('.witness')
         : null;
-    list.scrollTop = first ? first.offsetTop - 30 : list.scrollHeight;
+    list.scrollTop = firstViolatingRow ? firstViolatingRow.offsetTop - 30 : list.scrollHeight;
   });
 </script>
 
-{#if shown.length === 0}
+{#if rows.length === 0}
   <p>{m.noOperations}</p>
 {:else}
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
   <ol bind:this={list} tabindex="0" aria-label={m.history}>
-    {#each shown as { o, hidden } (o.id)}
+    {#each rows as { o, hidden } (o.id)}
       {@const open = o.to >= at}
-      {@const witness = model.violatingOperations.has(o.id)}
+      {@const violating = model.violatingOperations.has(o.id)}
       {#if hidden > 0 && model.violatingOperations.size > 0}
         <li class="hidden">⋮ {m.hidden(hidden)}</li>
       {/if}
       <li
-        class:broken={broken.has(o.id)}
-        class:witness
-        class:quiet={model.violatingOperations.size > 0 && !witness}
+        class:broken={failedOperationIds.has(o.id)}
+        class:witness={violating}
+        class:quiet={model.violatingOperations.size > 0 && !violating}
         data-operation={o.id}
       >
         <button type="button" onclick={() => ongo(open ? o.from : o.to)}>
           <span class="who"
-            >{nodeName(model, o.client)}{#if witness}
+            >{nodeName(model, o.client)}{#if violating}
               {' '}<span class="sign" role="img" aria-label={m.witnessOf} title={m.witnessOf}
                 >{VIOLATION_MARKER}</span
               >
@@ -106,7 +107,7 @@
               >{open
                 ? `… ${m.operationOpen}`
                 : `→ ${formatBytes(o.result!, MAX_OPERATION_LENGTH) || m.emptyValue}`}</b
-            >{broken.has(o.id) ? ' ✸' : ''}</span
+            >{failedOperationIds.has(o.id) ? ' ✸' : ''}</span
           >
           <time
             >{m.timeValue(

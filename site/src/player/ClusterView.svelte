@@ -66,18 +66,18 @@
 
   const uid = $props.id();
   // Measured by the browser's observers: to ask for a size at once would lay the page out at once.
-  let room = $state<DOMRectReadOnly>();
-  let popBox = $state<ResizeObserverSize[]>();
-  const width = $derived(Math.round(room?.width ?? 0));
-  const height = $derived(Math.round(room?.height ?? 0));
+  let containerRect = $state<DOMRectReadOnly>();
+  let popoverSize = $state<ResizeObserverSize[]>();
+  const width = $derived(Math.round(containerRect?.width ?? 0));
+  const height = $derived(Math.round(containerRect?.height ?? 0));
   let svg: SVGSVGElement | undefined = $state();
   const servers = $derived(model.servers);
   const cards = $derived(cluster.nodes.map((_, i) => model.card(i, cluster, t)));
 
   // The same text when nothing was cut or healed: then the layout stays.
-  const cuts = $derived(cluster.cut.join(''));
-  const l = $derived.by(() => {
-    void cuts;
+  const cutsKey = $derived(cluster.cut.join(''));
+  const layout = $derived.by(() => {
+    void cutsKey;
     return computeLayout(
       servers,
       model.clients,
@@ -92,45 +92,47 @@
   });
 
   /** The one that is reached with Tab; M leads to the others. */
-  const first = $derived(selectedMessage > 0 ? undefined : cluster.flights.values().next().value);
+  const tabbableMessage = $derived(selectedMessage > 0 ? undefined : cluster.flights.values().next().value);
 
   /** Where a message is on its way, and where it was shortly before. */
-  function place(f: InFlightMessage): { at: Point; trail: Point } {
+  function locateMessage(f: InFlightMessage): { at: Point; trail: Point } {
     void cluster; // an action may have changed when the message arrives
-    const fate = model.nextDelivery(f.id, t);
-    let part = 0.5;
+    const delivery = model.nextDelivery(f.id, t);
+    let fraction = 0.5;
     if (!reducedMotion)
-      part = fate ? (t - f.sent) / Math.max(1, fate.t - f.sent) : Math.min(0.9, (t - f.sent) / 2e7);
-    part = Math.min(1, Math.max(0, part));
-    const path = messagePath(l, f.from, f.to, servers);
-    const at = path(part);
-    const from = path(Math.max(0, part - 0.2));
+      fraction = delivery
+        ? (t - f.sent) / Math.max(1, delivery.t - f.sent)
+        : Math.min(0.9, (t - f.sent) / 2e7);
+    fraction = Math.min(1, Math.max(0, fraction));
+    const path = messagePath(layout, f.from, f.to, servers);
+    const at = path(fraction);
+    const from = path(Math.max(0, fraction - 0.2));
     return { at, trail: { x: Math.round(from.x - at.x), y: Math.round(from.y - at.y) } };
   }
 
   // A message that is lost as it is sent is never under way. Its cross marks the spot.
-  const lost = $derived.by(() => {
+  const lostMessages = $derived.by(() => {
     const list: { p: Point; from: Point; at: number }[] = [];
     for (let at = cluster.at - 1; at >= model.first && list.length < 30; at--) {
       const r = model.record(at)!;
       if (r.t < t - lostMessageNs) break;
-      if (r.kind !== Kind.Drop || !l.positions[r.node] || !l.positions[r.peer]) continue;
-      const path = messagePath(l, r.node, r.peer, servers);
+      if (r.kind !== Kind.Drop || !layout.positions[r.node] || !layout.positions[r.peer]) continue;
+      const path = messagePath(layout, r.node, r.peer, servers);
       list.push({ p: path(0.4), from: path(0), at });
     }
     return list;
   });
 
   /** A link goes around the servers in between, which would look connected otherwise. */
-  function link(from: number, to: number): string {
-    const path = messagePath(l, from, to, servers);
+  function linkPoints(from: number, to: number): string {
+    const path = messagePath(layout, from, to, servers);
     const between = Array.from({ length: 17 }, (_, i) => path(i / 16));
-    return [l.positions[from]!, ...between, l.positions[to]!].map((p) => `${p.x},${p.y}`).join(' ');
+    return [layout.positions[from]!, ...between, layout.positions[to]!].map((p) => `${p.x},${p.y}`).join(' ');
   }
 
-  function label(i: number, n: NodeState): string {
+  function describeNode(i: number, n: NodeState): string {
     const name = nodeName(model, i);
-    if (i >= servers) return `${name}: ${operation(i)}`;
+    if (i >= servers) return `${name}: ${describeLastOperation(i)}`;
     const role =
       n.incarnation === 0
         ? m.notStarted
@@ -147,7 +149,7 @@
     return parts.join(', ');
   }
 
-  function operation(client: number): string {
+  function describeLastOperation(client: number): string {
     let text = '';
     for (const o of cluster.operations.values()) {
       if (o.client !== client) continue;
@@ -156,58 +158,61 @@
     return text;
   }
 
-  function short(client: number): string {
-    const text = operation(client);
-    return text.length <= l.clientTextLength ? text : `${text.slice(0, l.clientTextLength - 1)}…`;
+  function clientCaption(client: number): string {
+    const text = describeLastOperation(client);
+    return text.length <= layout.clientTextLength ? text : `${text.slice(0, layout.clientTextLength - 1)}…`;
   }
 
   // Dragging: from a node to another one, or across the ground between them.
   let drag = $state<{ from: number; start: Point; now: Point } | null>(null);
 
-  function point(e: PointerEvent): Point {
+  function pointerPosition(e: PointerEvent): Point {
     const box = svg!.getBoundingClientRect();
     return { x: e.clientX - box.left, y: e.clientY - box.top };
   }
   const nodeAt = (p: Point): number =>
-    l.positions.findIndex((s) => Math.hypot(s.x - p.x, s.y - p.y) < l.radius + 8);
+    layout.positions.findIndex((s) => Math.hypot(s.x - p.x, s.y - p.y) < layout.radius + 8);
   /** Messages may overlap, so the nearest one counts, not the top one. */
   function messageAt(p: Point): number {
-    const far = ({ at }: { at: Point }): number => Math.hypot(at.x - p.x, at.y - p.y);
-    return [...cluster.flights.values()].sort((a, b) => far(place(a)) - far(place(b)))[0]?.id ?? 0;
+    const distance = ({ at }: { at: Point }): number => Math.hypot(at.x - p.x, at.y - p.y);
+    return (
+      [...cluster.flights.values()].sort((a, b) => distance(locateMessage(a)) - distance(locateMessage(b)))[0]
+        ?.id ?? 0
+    );
   }
   /** What was under the pointer when it went down: it may move on before the pointer is up again. */
-  let pressed: (() => void) | null = null;
+  let pendingClick: (() => void) | null = null;
   /** A press on the ground closes the actions. */
-  function release(): void {
+  function clearSelection(): void {
     if (selectedMessage > 0) onmessage(selectedMessage);
     else if (selected >= 0) onserver(selected);
   }
-  function down(e: PointerEvent): void {
+  function onPointerDown(e: PointerEvent): void {
     if (e.button !== 0) return;
     const { node, message } =
       (e.target as Element).closest<SVGElement>('[data-node], [data-message]')?.dataset ?? {};
-    const p = point(e);
+    const p = pointerPosition(e);
     const id = message ? messageAt(p) : 0;
-    pressed = node ? () => onserver(Number(node)) : message ? () => onmessage(id) : release;
+    pendingClick = node ? () => onserver(Number(node)) : message ? () => onmessage(id) : clearSelection;
     const from = nodeAt(p);
     if (from < 0 && e.pointerType === 'touch') return; // leave scrolling alone
     drag = { from, start: p, now: p };
   }
-  function move(e: PointerEvent): void {
-    if (drag) drag.now = point(e);
+  function onPointerMove(e: PointerEvent): void {
+    if (drag) drag.now = pointerPosition(e);
   }
-  function up(e: PointerEvent): void {
-    const press = pressed;
-    pressed = null;
+  function onPointerUp(e: PointerEvent): void {
+    const click = pendingClick;
+    pendingClick = null;
     if (!drag) {
-      press?.();
+      click?.();
       return;
     }
     const d = drag;
     drag = null;
-    const p = point(e);
+    const p = pointerPosition(e);
     if (Math.hypot(p.x - d.start.x, p.y - d.start.y) < 25) {
-      press?.();
+      click?.();
       return;
     }
     if (d.from >= 0) {
@@ -218,17 +223,17 @@
     // A line across the ground divides the nodes into those on either side.
     const side = (q: Point) => (p.x - d.start.x) * (q.y - d.start.y) - (p.y - d.start.y) * (q.x - d.start.x);
     const groups: [number[], number[]] = [[], []];
-    for (const [i, q] of l.positions.entries()) groups[side(q) < 0 ? 0 : 1].push(i);
+    for (const [i, q] of layout.positions.entries()) groups[side(q) < 0 ? 0 : 1].push(i);
     if (groups[0].length > 0 && groups[1].length > 0) onpartition?.(groups);
   }
 
   /** Clicks without a pointer come from tools that help people. */
-  function click(e: MouseEvent, act: () => void): void {
+  function onSyntheticClick(e: MouseEvent, act: () => void): void {
     e.stopPropagation();
     if (e.detail === 0) act();
   }
 
-  function press(e: KeyboardEvent, act: () => void): void {
+  function onActivationKey(e: KeyboardEvent, act: () => void): void {
     if (e.key === 'Enter' || e.key === ' ') {
       e.preventDefault();
       e.stopPropagation();
@@ -239,27 +244,27 @@
   /** Where the selection is. A node's place outlasts a record, so the slow search below isn't repeated. */
   const anchor = $derived.by(() => {
     const f = cluster.flights.get(selectedMessage);
-    return f ? place(f).at : l.positions[selected];
+    return f ? locateMessage(f).at : layout.positions[selected];
   });
   /** Where the actions stand: next to what is selected, inside the stage. */
-  const pop = $derived.by(() => {
+  const popoverPosition = $derived.by(() => {
     if (!anchor) return null;
-    const box = popBox?.[0];
+    const box = popoverSize?.[0];
     const size = { x: Math.min(box?.inlineSize ?? 200, width), y: box?.blockSize ?? 48 };
-    return positionPopover(l, anchor, size, model.servers);
+    return positionPopover(layout, anchor, size, model.servers);
   });
 </script>
 
 <svelte:window
-  onpointerup={up}
+  onpointerup={onPointerUp}
   onpointercancel={() => {
     drag = null;
-    pressed = null;
+    pendingClick = null;
   }}
-  onpointermove={drag ? move : undefined}
+  onpointermove={drag ? onPointerMove : undefined}
 />
 
-<div class="stage" class:still={reducedMotion} bind:contentRect={room}>
+<div class="stage" class:still={reducedMotion} bind:contentRect={containerRect}>
   {#if width > 0 && height > 0}
     <DeferredRender>
       <svg
@@ -269,7 +274,7 @@
         viewBox="0 0 {width} {height}"
         role="group"
         aria-label={m.ring}
-        onpointerdown={down}
+        onpointerdown={onPointerDown}
       >
         <defs>
           <marker
@@ -284,37 +289,38 @@
             <path d="M0 0L8 4L0 8z" class="arrow-head" />
           </marker>
         </defs>
-        {#key l.bounds}
-          {@const { x, y, width: w, height: h } = l.bounds}
-          {@const r = l.groupAreas.length > 0 ? 22 : Math.min(width < COMPACT_WIDTH ? 30 : 44, w / 2, h / 2)}
+        {#key layout.bounds}
+          {@const { x, y, width: w, height: h } = layout.bounds}
+          {@const r =
+            layout.groupAreas.length > 0 ? 22 : Math.min(width < COMPACT_WIDTH ? 30 : 44, w / 2, h / 2)}
           <clipPath id="{uid}-land"><rect {x} {y} width={w} height={h + 6} rx={r} /></clipPath>
           <rect class="lip" {x} y={y + 6} width={w} height={h} rx={r} />
           <rect class="plate" {x} {y} width={w} height={h} rx={r} />
         {/key}
-        {#each l.groupAreas as area, i (i)}
+        {#each layout.groupAreas as area, i (i)}
           <ServerGroup {m} {area} index={i} shardState={model.run?.shardsBefore(cluster.at)} />
         {/each}
-        {#if l.partitionBorders.length > 0}
+        {#if layout.partitionBorders.length > 0}
           <g clip-path="url(#{uid}-land)" style:--wide="{width < COMPACT_WIDTH ? 12 : 20}px">
             {#each ['shore', 'channel'] as kind (kind)}
-              {#each l.partitionBorders as [a, b], i (i)}
+              {#each layout.partitionBorders as [a, b], i (i)}
                 <line class={kind} x1={a.x} y1={a.y} x2={b.x} y2={b.y} />
               {/each}
             {/each}
             {#each ['pier', 'bridge'] as kind (kind)}
-              {#each l.crossBorderLinks as [i, j] (`${i}-${j}`)}
-                <polyline class={kind} points={link(i, j)} />
+              {#each layout.crossBorderLinks as [i, j] (`${i}-${j}`)}
+                <polyline class={kind} points={linkPoints(i, j)} />
               {/each}
             {/each}
           </g>
         {/if}
-        {#each l.cutLinks as [i, j] (`${i}-${j}`)}
-          {@const middle = messagePath(l, i, j, servers)(0.5)}
-          <polyline class="gap" points={link(i, j)} />
+        {#each layout.cutLinks as [i, j] (`${i}-${j}`)}
+          {@const middle = messagePath(layout, i, j, servers)(0.5)}
+          <polyline class="gap" points={linkPoints(i, j)} />
           <path class="cross" d="M{middle.x - 6} {middle.y - 6}l12 12m0 -12l-12 12" />
         {/each}
-        {#each l.oneWayLinks as [i, j] (`${i}-${j}`)}
-          {@const path = messagePath(l, i, j, servers)}
+        {#each layout.oneWayLinks as [i, j] (`${i}-${j}`)}
+          {@const path = messagePath(layout, i, j, servers)}
           <line
             class="arrow"
             x1={path(0.2).x}
@@ -326,7 +332,7 @@
         {/each}
 
         {#each cluster.nodes as n, i (i)}
-          {@const p = l.positions[i]!}
+          {@const p = layout.positions[i]!}
           <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
           <g
             class="node"
@@ -342,8 +348,8 @@
             tabindex="0"
             aria-pressed={selected === i}
             aria-describedby="{uid}-{i}"
-            onclick={(e) => click(e, () => onserver(i))}
-            onkeydown={(e) => press(e, () => onserver(i))}
+            onclick={(e) => onSyntheticClick(e, () => onserver(i))}
+            onkeydown={(e) => onActivationKey(e, () => onserver(i))}
           >
             {#if i < servers}
               <DeferredRender>
@@ -351,10 +357,10 @@
                   {m}
                   node={n}
                   name={nodeName(model, i)}
-                  radius={l.radius}
+                  radius={layout.radius}
                   timer={timerLeft(n, t)}
                   tallies={talliesOf(model, cluster, i)}
-                  capacity={l.logCells}
+                  capacity={layout.logCells}
                   note={noteText(m, model, n)}
                   {follow}
                 />
@@ -362,16 +368,16 @@
             {:else}
               <rect class="body" x="-23" y="-17" width="46" height="34" rx="8" />
               <text class="name" y="6">{nodeName(model, i)}</text>
-              <text class="say" y="33">{short(i)}</text>
+              <text class="say" y="33">{clientCaption(i)}</text>
             {/if}
           </g>
           {#if cards[i]?.length}
             <g transform="translate({p.x} {p.y})">
               <NodeCard
                 lines={cards[i]}
-                edgeDistances={[p.x - l.bounds.x, l.bounds.x + l.bounds.width - p.x]}
-                radius={i < servers ? l.radius : 21}
-                small={l.radius < 25}
+                edgeDistances={[p.x - layout.bounds.x, layout.bounds.x + layout.bounds.width - p.x]}
+                radius={i < servers ? layout.radius : 21}
+                small={layout.radius < 25}
               />
             </g>
           {/if}
@@ -379,14 +385,14 @@
 
         <!-- In their own group: when one comes or goes, the browser restyles only the group. -->
         <g>
-          {#each lost as g (g.at)}
+          {#each lostMessages as g (g.at)}
             <g class="lost" aria-hidden="true">
               <line x1={g.from.x} y1={g.from.y} x2={g.p.x} y2={g.p.y} />
               <path d="M{g.p.x - 5} {g.p.y - 5}l10 10m0 -10l-10 10" />
             </g>
           {/each}
           {#each cluster.flights.values() as f (f.id)}
-            {@const p = place(f)}
+            {@const p = locateMessage(f)}
             <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
             <g
               class="message"
@@ -394,14 +400,16 @@
               transform="translate({p.at.x} {p.at.y})"
               data-message={f.id}
               role="button"
-              tabindex={(reducedMotion || paused) && (selectedMessage === f.id || f === first) ? 0 : -1}
+              tabindex={(reducedMotion || paused) && (selectedMessage === f.id || f === tabbableMessage)
+                ? 0
+                : -1}
               aria-label="{nodeName(model, f.from)} → {nodeName(model, f.to)} {messageText(
                 f.method,
                 f.body,
                 model.run?.formatPayload(f.record),
               )}"
-              onclick={(e) => click(e, () => onmessage(f.id))}
-              onkeydown={(e) => press(e, () => onmessage(f.id))}
+              onclick={(e) => onSyntheticClick(e, () => onmessage(f.id))}
+              onkeydown={(e) => onActivationKey(e, () => onmessage(f.id))}
             >
               <circle class="hit" r="22" />
               <MessageIcon
@@ -420,9 +428,14 @@
         {/if}
       </svg>
     </DeferredRender>
-    {#if actions && pop}
+    {#if actions && popoverPosition}
       <DeferredRender>
-        <div class="pop" style:left="{pop.x}px" style:top="{pop.y}px" bind:borderBoxSize={popBox}>
+        <div
+          class="pop"
+          style:left="{popoverPosition.x}px"
+          style:top="{popoverPosition.y}px"
+          bind:borderBoxSize={popoverSize}
+        >
           {@render actions()}
         </div>
       </DeferredRender>
@@ -432,7 +445,9 @@
 <!-- What a node's signs say, for those who do not see them. -->
 <div hidden>
   {#each cluster.nodes as n, i (i)}
-    <span id="{uid}-{i}">{[label(i, n), ...cards[i]!.map((c) => `${c.label} ${c.value}`)].join(', ')}</span>
+    <span id="{uid}-{i}"
+      >{[describeNode(i, n), ...cards[i]!.map((c) => `${c.label} ${c.value}`)].join(', ')}</span
+    >
   {/each}
 </div>
 

@@ -58,7 +58,7 @@
   /** The term that can be followed: the selected server's, if it has one. */
   const termToFollow = $derived(cluster.nodes[selected]?.term || greatestTerm);
   const hasShards = $derived((model.run?.shards.length ?? 0) > 0);
-  const views = $derived([
+  const tabs = $derived([
     ['logs', panel?.label ?? m.logs],
     ...(model.hasInferredState ? [['entries', m.logs] as const] : []),
     ['spacetime', m.spaceTime],
@@ -68,7 +68,7 @@
   ] as const);
 
   /** Shows all operations of the witness in the diagram, at the moment of the last one. */
-  function fit(): void {
+  function zoomToViolatingOperations(): void {
     const all = [...model.violatingOperations.values()];
     const last = model.marks.findLast((k) => k.kind === 'witness');
     if (!last) return;
@@ -77,20 +77,20 @@
     ongo(last.at);
   }
 
-  function tabKey(e: KeyboardEvent): void {
+  function onTabKeyDown(e: KeyboardEvent): void {
     const step = e.key === 'ArrowRight' ? 1 : e.key === 'ArrowLeft' ? -1 : 0;
     if (step === 0) return;
     e.preventDefault();
     e.stopPropagation();
-    const i = views.findIndex(([id]) => id === view);
-    view = views[(i + step + views.length) % views.length]![0];
+    const i = tabs.findIndex(([id]) => id === view);
+    view = tabs[(i + step + tabs.length) % tabs.length]![0];
     root.querySelector<HTMLElement>(`[role=tab][data-view=${view}]`)?.focus();
   }
 </script>
 
 <div class="side" bind:this={root}>
   <div class="tabs" role="tablist" aria-label={m.player}>
-    {#each views as [id, label] (id)}
+    {#each tabs as [id, label] (id)}
       <button
         type="button"
         role="tab"
@@ -100,7 +100,7 @@
         aria-controls="{uid}-panel"
         tabindex={view === id ? 0 : -1}
         onclick={() => (view = id)}
-        onkeydown={tabKey}
+        onkeydown={onTabKeyDown}
       >
         {label}
       </button>
@@ -131,7 +131,7 @@
         {m.witnessOnly(model.violatingOperations.size)}
       </button>
       {#if view === 'spacetime'}
-        <button type="button" onclick={fit}>{m.witnessFit}</button>
+        <button type="button" onclick={zoomToViolatingOperations}>{m.witnessFit}</button>
       {/if}
       <button
         type="button"

@@ -19,14 +19,14 @@
   }
   let { m, model, at, version, selected, follow, followTerm, ongo }: Props = $props();
 
-  const BEFORE = 60;
-  const AFTER = 20;
+  const MAX_PAST_ROWS = 60;
+  const MAX_FUTURE_ROWS = 20;
   /** So many records are looked at, at most, to fill the list. */
-  const REACH = 5000;
+  const MAX_SCANNED_RECORDS = 5000;
 
   // svelte-ignore state_referenced_locally
   let filter = $state<'all' | 'named' | 'node' | 'told'>(model.run ? 'told' : 'named');
-  const TOLD: ReadonlySet<number> = new Set([
+  const IO_KINDS: ReadonlySet<number> = new Set([
     Kind.Send,
     Kind.Drop,
     Kind.CallFailed,
@@ -39,7 +39,7 @@
   ]);
   let list: HTMLOListElement | undefined = $state();
 
-  function wanted(i: number): boolean {
+  function matchesFilter(i: number): boolean {
     const r = model.record(i);
     if (!r) return false;
     if (follow) return touchesEntry(r, follow.index, follow.term);
@@ -48,32 +48,40 @@
     if (filter === 'told')
       return (
         model.markAt(i) !== undefined ||
-        (TOLD.has(r.kind) && !(r.kind === Kind.Respond && r.node >= model.servers))
+        (IO_KINDS.has(r.kind) && !(r.kind === Kind.Respond && r.node >= model.servers))
       );
     if (filter === 'named') return model.markAt(i) !== undefined;
     if (filter === 'node') return selected < 0 || r.node === selected || r.peer === selected;
     return true;
   }
 
-  const shown = $derived.by(() => {
+  const listedRecords = $derived.by(() => {
     void version;
     const before: number[] = [];
-    for (let i = at - 1; i >= Math.max(model.first, at - REACH) && before.length < BEFORE; i--) {
-      if (wanted(i)) before.push(i);
+    for (
+      let i = at - 1;
+      i >= Math.max(model.first, at - MAX_SCANNED_RECORDS) && before.length < MAX_PAST_ROWS;
+      i--
+    ) {
+      if (matchesFilter(i)) before.push(i);
     }
     const after: number[] = [];
-    for (let i = at; i < Math.min(model.count, at + REACH) && after.length < AFTER; i++) {
-      if (wanted(i)) after.push(i);
+    for (
+      let i = at;
+      i < Math.min(model.count, at + MAX_SCANNED_RECORDS) && after.length < MAX_FUTURE_ROWS;
+      i++
+    ) {
+      if (matchesFilter(i)) after.push(i);
     }
     return before.reverse().concat(after);
   });
 
   $effect(() => {
-    void shown;
-    const present = list?.querySelector<HTMLElement>('[aria-current]');
-    if (list && present) list.scrollTop = present.offsetTop - list.clientHeight * 0.6;
+    void listedRecords;
+    const currentRow = list?.querySelector<HTMLElement>('[aria-current]');
+    if (list && currentRow) list.scrollTop = currentRow.offsetTop - list.clientHeight * 0.6;
   });
-  const present = $derived(shown.findLast((i) => i < at));
+  const currentRecord = $derived(listedRecords.findLast((i) => i < at));
 </script>
 
 <label class="filter">
@@ -89,18 +97,18 @@
     {/if}
   </select>
 </label>
-{#if shown.length === 0}
+{#if listedRecords.length === 0}
   <p>{m.noEvents}</p>
 {:else}
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
   <ol bind:this={list} tabindex="0" aria-label={m.events}>
-    {#each shown as i (i)}
+    {#each listedRecords as i (i)}
       {@const r = model.record(i)!}
       {@const mark = model.markAt(i)}
       <li class:future={i >= at}>
         <button
           type="button"
-          aria-current={i === present ? 'step' : undefined}
+          aria-current={i === currentRecord ? 'step' : undefined}
           class={mark?.kind ?? ''}
           onclick={() => ongo(i)}
         >

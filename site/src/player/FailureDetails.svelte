@@ -43,20 +43,20 @@
     lastChangeLine,
   }: Props = $props();
 
-  const w = $derived(reportMessages(lang));
+  const texts = $derived(reportMessages(lang));
   const m = $derived(playerMessages(lang));
   const hints = $derived(f.hints ?? []);
   // svelte-ignore state_referenced_locally
-  let hinted = $state(f.unfinished ? 1 : 0); // what to write next gives nothing away
+  let revealedHints = $state(f.unfinished ? 1 : 0); // what to write next gives nothing away
 
-  const seconds = (ns: number): string => (ns / 1e9).toFixed(3);
+  const formatSeconds = (ns: number): string => (ns / 1e9).toFixed(3);
   /** The short name of a server or a client. */
-  const nodeOf = (n: number): string => (f.servers && n >= f.servers ? `C${n - f.servers}` : `S${n}`);
+  const nodeName = (n: number): string => (f.servers && n >= f.servers ? `C${n - f.servers}` : `S${n}`);
   /** The line of the student's code that was running: "raft/raft.go:12". */
-  const code = $derived(f.cause?.lines ? undefined : f.code || line || lastChangeLine);
+  const sourcePosition = $derived(f.cause?.lines ? undefined : f.code || line || lastChangeLine);
   /** The search may turn to another server. */
   const activity = $derived(searching ? [] : (f.activity ?? []).filter((a) => a.paths || a.waits));
-  const at = $derived(/^(.+):(\d+)$/.exec(code ?? ''));
+  const fileAndLine = $derived(/^(.+):(\d+)$/.exec(sourcePosition ?? ''));
 </script>
 
 <div class="failure" aria-busy={searching}>
@@ -68,11 +68,11 @@
       <p>
         <strong>{title[lang]}</strong>
         {#if onmoment}
-          <button type="button" class="link" title={w.showMoment} onclick={() => onmoment(time, server)}>
-            {seconds(time)} s
+          <button type="button" class="link" title={texts.showMoment} onclick={() => onmoment(time, server)}>
+            {formatSeconds(time)} s
           </button>
         {:else}
-          <code>{seconds(time)} s</code>
+          <code>{formatSeconds(time)} s</code>
         {/if}
         {what?.[lang]}
       </p>
@@ -85,29 +85,32 @@
       {/each}
       {#each f.cause.others ?? [] as other (other)}
         {#each other.lines?.slice(0, 1) ?? [] as l (l)}
-          <p class="line" title={other.what?.[lang]}>{w.sameStep} {@render sourceLink(l.file, l.line)}</p>
+          <p class="line" title={other.what?.[lang]}>{texts.sameStep} {@render sourceLink(l.file, l.line)}</p>
         {/each}
       {/each}
     </div>
   {/if}
   {#if f.cause?.stack}
     <details open>
-      <summary>{w.holder}</summary>
+      <summary>{texts.holder}</summary>
       <pre>{f.cause.stack}</pre>
     </details>
   {/if}
-  {#each hints.slice(0, hinted) as h, i (i)}
-    <p class="hint"><strong>{w.hint(i + 1)}.</strong> {h[lang]}</p>
+  {#each hints.slice(0, revealedHints) as h, i (i)}
+    <p class="hint"><strong>{texts.hint(i + 1)}.</strong> {h[lang]}</p>
   {/each}
   <p class="actions">
-    {#if at}
-      <span> {f.code || line ? w.code : w.lastRan}: {@render sourceLink(at[1]!, Number(at[2]))} </span>
+    {#if fileAndLine}
+      <span>
+        {f.code || line ? texts.code : texts.lastRan}:
+        {@render sourceLink(fileAndLine[1]!, Number(fileAndLine[2]))}
+      </span>
     {/if}
-    {#if hinted < hints.length}
-      <button type="button" onclick={() => hinted++}>{w.nextHint}</button>
+    {#if revealedHints < hints.length}
+      <button type="button" onclick={() => revealedHints++}>{texts.nextHint}</button>
     {/if}
     {#if searching}
-      <small class="quiet">{w.searching}</small>
+      <small class="quiet">{texts.searching}</small>
     {/if}
   </p>
   {#if f.conclusion && !f.cause?.what}
@@ -115,7 +118,9 @@
   {/if}
   <p class="kind">
     {m.violatedProperty}<b>{m.properties[f.property] ?? f.property}{f.section ? ` · ${f.section}` : ''}</b>
-    · {w.kinds[f.kind]} · {w.atTime(seconds(f.time))}{f.server >= 0 ? ` · ${nodeOf(f.server)}` : ''}
+    · {texts.kinds[f.kind]} · {texts.atTime(formatSeconds(f.time))}{f.server >= 0
+      ? ` · ${nodeName(f.server)}`
+      : ''}
   </p>
   {#if timeline || activity.length > 0}
     <div class="columns">
@@ -126,7 +131,7 @@
         <GoroutineActivity
           {lang}
           activity={a}
-          name={nodeOf(a.node)}
+          name={nodeName(a.node)}
           open={f.cause?.kind !== 'wrong'}
           {sourceLink}
         />
@@ -138,14 +143,14 @@
   {:else}
     <ol>
       {#each f.steps ?? [] as s, i (i)}
-        <li><small>{seconds(s.time)} s</small> <TimelineEventText {lang} step={s} /></li>
+        <li><small>{formatSeconds(s.time)} s</small> <TimelineEventText {lang} step={s} /></li>
       {/each}
     </ol>
     {#if f.history}
       <ViolatingOperations {m} history={f.history} />
     {/if}
     {#if f.test}
-      <p>{w.testLine}: <code>{f.test}</code> <code class="quiet">{f.source}</code></p>
+      <p>{texts.testLine}: <code>{f.test}</code> <code class="quiet">{f.source}</code></p>
     {/if}
   {/if}
 
@@ -153,35 +158,36 @@
   {#if f.expected || f.found}
     <dl>
       {#if f.expected}
-        <dt>{w.expected}</dt>
+        <dt>{texts.expected}</dt>
         <dd>{f.expected[lang]}</dd>
       {/if}
       {#if f.found && !f.history}
-        <dt>{w.found}</dt>
+        <dt>{texts.found}</dt>
         <dd>{f.found[lang]}</dd>
       {/if}
     </dl>
   {/if}
 
   {#each f.evidence ?? [] as e, i (i)}
-    <p>{w.evidence}: {e[lang]}</p>
+    <p>{texts.evidence}: {e[lang]}</p>
   {/each}
   {#if f.cause?.prints}
     <details>
-      <summary>{w.printedBy(nodeOf(f.cause.server))}</summary>
+      <summary>{texts.printedBy(nodeName(f.cause.server))}</summary>
       <pre>{f.cause.prints.join('\n')}</pre>
     </details>
   {/if}
   {#if f.stack}
     <details open={f.property === 'No Panic'}>
-      <summary>{w.stack}</summary>
+      <summary>{texts.stack}</summary>
       <pre>{f.stack}</pre>
     </details>
   {/if}
   {#if f.prints?.length}
     <details>
-      <summary>{w.prints}</summary>
-      <pre>{f.prints.map((p) => `${seconds(p.time)} s  ${nodeOf(p.server)}  ${p.text}`).join('\n')}</pre>
+      <summary>{texts.prints}</summary>
+      <pre
+      >{f.prints.map((p) => `${formatSeconds(p.time)} s  ${nodeName(p.server)}  ${p.text}`).join('\n')}</pre>
     </details>
   {/if}
 </div>

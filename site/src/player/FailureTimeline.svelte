@@ -12,13 +12,13 @@
     ongo: (step: { time: number; server: number }) => void;
   }
   let { lang, steps, time, ongo }: Props = $props();
-  const now = $derived(steps.findLastIndex((s) => s.time <= time));
+  const currentIndex = $derived(steps.findLastIndex((s) => s.time <= time));
 </script>
 
 <ol class="chain">
   {#each steps as s, i (i)}
     <li>
-      <button type="button" aria-current={i === now ? 'step' : undefined} onclick={() => ongo(s)}>
+      <button type="button" aria-current={i === currentIndex ? 'step' : undefined} onclick={() => ongo(s)}>
         <small>{(s.time / 1e9).toFixed(3)} s</small>
         <TimelineEventText {lang} step={s} />
       </button>

@@ -15,13 +15,13 @@
     sourceLink: Snippet<[string, number]>;
   }
   let { lang, activity: a, name, open, sourceLink }: Props = $props();
-  const w = $derived(reportMessages(lang));
+  const texts = $derived(reportMessages(lang));
 </script>
 
 <div class="activity">
   {#if a.paths}
     <details {open}>
-      <summary>{w.paths(name, (a.since / 1e9).toFixed(3))}</summary>
+      <summary>{texts.paths(name, (a.since / 1e9).toFixed(3))}</summary>
       {#each a.paths as path (path)}
         <p><b>{path.count}×</b> {path.title[lang]}</p>
         <ul>
@@ -37,7 +37,7 @@
   {/if}
   {#if a.waits}
     <details {open}>
-      <summary>{w.waits(name)}</summary>
+      <summary>{texts.waits(name)}</summary>
       {#each a.waits as wait (wait)}
         <p title={wait.at.text}>
           <b>{wait.count}×</b> {wait.function} {@render sourceLink(wait.at.file, wait.at.line)}
@@ -47,7 +47,7 @@
     </details>
   {/if}
   {#if a.morePaths && open}
-    <p><span>{w.morePaths(a.morePaths, name)}</span></p>
+    <p><span>{texts.morePaths(a.morePaths, name)}</span></p>
   {/if}
 </div>
 

@@ -8,7 +8,7 @@
 
   let { m, model, state: cluster }: { m: PlayerMessages; model: Model; state: ClusterState } = $props();
 
-  const groups = $derived(model.groupSize > 0);
+  const hasGroups = $derived(model.groupSize > 0);
   const names: Record<LegendItem, string | undefined> = $derived({
     follower: m.roles[Role.Follower],
     leader: m.roles[Role.Leader],
@@ -25,22 +25,22 @@
 </script>
 
 <ul class="legend t3" aria-label={m.legend}>
-  {#each visibleLegendItems(model, cluster) as sign (sign)}
+  {#each visibleLegendItems(model, cluster) as item (item)}
     <li>
       <svg viewBox="-13 -13 26 26" aria-hidden="true">
-        {#if sign === 'follower' || sign === 'down'}
-          <circle class={sign === 'down' ? 'down' : 'full'} r="9" />
-        {:else if sign === 'leader'}
+        {#if item === 'follower' || item === 'down'}
+          <circle class={item === 'down' ? 'down' : 'full'} r="9" />
+        {:else if item === 'leader'}
           <path class="full" d="M-11 -9L-5 -4L0 -11L5 -4L11 -9L9 10L-9 10Z" />
-        {:else if sign === 'candidate' || sign === 'preCandidate'}
-          <path class={sign === 'candidate' ? 'full' : 'open'} d="M0 -11L11 0L0 11L-11 0Z" />
-        {:else if sign === 'committed' || sign === 'uncommitted'}
-          <rect class={sign === 'committed' ? 'full' : 'open'} x="-8" y="-10" width="16" height="20" rx="3" />
-        {:else if sign === 'vote'}
+        {:else if item === 'candidate' || item === 'preCandidate'}
+          <path class={item === 'candidate' ? 'full' : 'open'} d="M0 -11L11 0L0 11L-11 0Z" />
+        {:else if item === 'committed' || item === 'uncommitted'}
+          <rect class={item === 'committed' ? 'full' : 'open'} x="-8" y="-10" width="16" height="20" rx="3" />
+        {:else if item === 'vote'}
           <circle class="full" r="6" />
-        {:else if sign === 'heartbeat'}
+        {:else if item === 'heartbeat'}
           <circle class="open" r="5" />
-        {:else if sign === 'ballot'}
+        {:else if item === 'ballot'}
           <circle class="open" r="9" />
           <text y="4.5">?</text>
         {:else}
@@ -48,10 +48,10 @@
           <path class="open" d="M-4 4L4 -4" />
         {/if}
       </svg>
-      {names[sign]}
+      {names[item]}
     </li>
   {/each}
-  {#if groups}
+  {#if hasGroups}
     {#each ['serves', 'waits', 'extra'] as const as part (part)}
       <li>
         <svg viewBox="-13 -13 26 26" aria-hidden="true">

@@ -18,35 +18,38 @@
 
   let width = $state(420);
   /** So many entries fit into a row. */
-  const fit = $derived(Math.min(7, Math.max(3, Math.floor((width - 95) / 54))));
+  const columnCount = $derived(Math.min(7, Math.max(3, Math.floor((width - 95) / 54))));
   const servers = $derived(cluster.nodes.slice(0, model.servers));
-  const lasts = $derived(servers.map((n) => n.base + n.log.length));
-  const last = $derived(Math.max(0, ...lasts));
+  const lastIndexes = $derived(servers.map((n) => n.base + n.log.length));
+  const highestIndex = $derived(Math.max(0, ...lastIndexes));
   /** Where the view ends; null: at the newest entries. */
-  let until = $state<number | null>(null);
+  let pageEnd = $state<number | null>(null);
   /** The newest entries, and where the logs that lag behind end. */
   const indexes = $derived.by(() => {
-    const end = Math.min(until ?? last, last);
+    const end = Math.min(pageEnd ?? highestIndex, highestIndex);
     const shown = new Set<number>();
-    if (until === null) for (const i of [...new Set(lasts)].sort((a, b) => b - a).slice(0, 4)) shown.add(i);
-    for (let i = end; i > 0 && shown.size < fit; i--) shown.add(i);
+    if (pageEnd === null)
+      for (const i of [...new Set(lastIndexes)].sort((a, b) => b - a).slice(0, 4)) shown.add(i);
+    for (let i = end; i > 0 && shown.size < columnCount; i--) shown.add(i);
     return [...shown].filter((i) => i > 0).sort((a, b) => a - b);
   });
-  const groups = $derived(findPartitions(model.servers, (a, b) => cluster.cut[a * model.nodes + b] === 1));
+  const partitions = $derived(
+    findPartitions(model.servers, (a, b) => cluster.cut[a * model.nodes + b] === 1),
+  );
 
   /** The leader that a group follows: the one with the highest term. */
-  function leaderOf(group: number[]): number {
-    const leaders = group.filter((i) => servers[i]!.up && servers[i]!.role === Role.Leader);
+  function leaderOf(partition: number[]): number {
+    const leaders = partition.filter((i) => servers[i]!.up && servers[i]!.role === Role.Leader);
     return leaders.sort((a, b) => servers[b]!.term - servers[a]!.term)[0] ?? -1;
   }
 
-  function page(by: number): void {
-    const to = (until ?? last) + by;
-    until = to >= last ? null : Math.max(fit, to);
+  function movePage(by: number): void {
+    const to = (pageEnd ?? highestIndex) + by;
+    pageEnd = to >= highestIndex ? null : Math.max(columnCount, to);
   }
 </script>
 
-{#if last === 0}
+{#if highestIndex === 0}
   <p class="none">{m.noLogs}</p>
 {:else}
   <div class="frame" bind:clientWidth={width}>
@@ -61,15 +64,15 @@
         </tr>
       </thead>
       <tbody>
-        {#each groups as group (group[0])}
-          {@const leader = leaderOf(group)}
+        {#each partitions as partition (partition[0])}
+          {@const leader = leaderOf(partition)}
           <tr>
             <td class="group" colspan={indexes.length + 2}>
-              <b>{m.groupOf(group.length, model.servers)}</b>
+              <b>{m.groupOf(partition.length, model.servers)}</b>
               {leader < 0 ? m.noLeader : m.ledBy(nodeName(model, leader), servers[leader]!.term)}
             </td>
           </tr>
-          {#each group as i (i)}
+          {#each partition as i (i)}
             {@const n = servers[i]!}
             <tr class:down={!n.up}>
               <th scope="row">{nodeName(model, i)}{n.up && n.role === Role.Leader ? ' ♛' : ''}</th>
@@ -113,12 +116,18 @@
       </tbody>
     </table>
   </div>
-  {#if last > fit}
+  {#if highestIndex > columnCount}
     <p class="pages">
-      <button type="button" disabled={(until ?? last) <= fit} onclick={() => page(-fit)}>
+      <button
+        type="button"
+        disabled={(pageEnd ?? highestIndex) <= columnCount}
+        onclick={() => movePage(-columnCount)}
+      >
         ← {m.earlier}
       </button>
-      <button type="button" disabled={until === null} onclick={() => page(fit)}>{m.later} →</button>
+      <button type="button" disabled={pageEnd === null} onclick={() => movePage(columnCount)}>
+        {m.later} →
+      </button>
     </p>
   {/if}
 {/if}

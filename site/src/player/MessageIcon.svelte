@@ -27,20 +27,20 @@
   const reply = $derived(f.kind === MsgKind.Reply || f.method.endsWith('Reply'));
   const term = $derived(body?.term ?? summary?.term ?? 0);
   const snapshot = $derived(!reply && f.method.endsWith('InstallSnapshot'));
-  const words = $derived.by(() => {
+  const label = $derived.by(() => {
     if (snapshot) return m.snapshot;
     if (body || (!client && f.body.length > 12)) return '';
     // What a student's servers send is binary.
-    const short = f.body.length > 0 && f.body.length <= 24 && f.body.every((byte) => byte >= 32);
-    const text = short ? formatBytes(f.body) : f.method;
+    const isShortText = f.body.length > 0 && f.body.length <= 24 && f.body.every((byte) => byte >= 32);
+    const text = isShortText ? formatBytes(f.body) : f.method;
 
     // The lessons' messages begin with a serial number. Numbers and names alone don't say what is asked.
     if (f.method === 'Reply') return text.replace(/^\d+ /, '').slice(0, 14);
     if (!reply && /^\d+( [SC]?\d*)*$/.test(text)) return f.method.slice(0, 14);
     return (text.replace(/( #|^0 )C\d+\.\d+$/, '') || f.method).slice(0, 14);
   });
-  const sign = $derived.by(() => {
-    if (client || snapshot || (words && !summary)) return 'word';
+  const shape = $derived.by(() => {
+    if (client || snapshot || (label && !summary)) return 'word';
     if (summary?.entryTerms) return summary.entryTerms.length > 0 ? 'entry' : 'heartbeat';
     if (summary && reply) {
       if (summary.accepted === undefined) return 'letter';
@@ -54,29 +54,29 @@
   });
 </script>
 
-<g class="t{termColourIndex(term)} {sign}">
+<g class="t{termColourIndex(term)} {shape}">
   <path class="trail" d="M0 0L{trail.x} {trail.y}" />
-  {#if sign === 'word'}
-    {@const w = Math.max(26, words.length * 7.4 + 14)}
+  {#if shape === 'word'}
+    {@const w = Math.max(26, label.length * 7.4 + 14)}
     {@const x = Math.max(0, w / 2 - edgeDistances[0]) - Math.max(0, w / 2 - edgeDistances[1])}
     <rect class="pill" x={x - w / 2} y="-11" width={w} height="22" rx="11" />
-    <text {x} y="4.5">{words || '✓'}</text>
-  {:else if sign === 'entry'}
+    <text {x} y="4.5">{label || '✓'}</text>
+  {:else if shape === 'entry'}
     <rect class="open" x="-8.5" y="-10" width="17" height="20" rx="3" />
     <text y="4.5">{summary?.letter || (body ?? summary)?.entryTerms?.at(-1) || ''}</text>
-  {:else if sign === 'vote'}
+  {:else if shape === 'vote'}
     <circle class="full" r="7" />
-  {:else if sign === 'written'}
+  {:else if shape === 'written'}
     <circle class="full" r="7" />
     <path class="tick" d="M-3 0l2.2 2.4L3.2 -2.4" />
-  {:else if sign === 'heartbeat'}
+  {:else if shape === 'heartbeat'}
     <circle class="open" r="5.2" />
   {:else}
     <circle class="open" r="9" />
-    {#if sign === 'refusal'}
+    {#if shape === 'refusal'}
       <path class="strike" d="M-4 4L4 -4" />
     {:else}
-      <text y="4.5">{sign === 'ballot' ? '?' : messageLetter(f.method, 0)}</text>
+      <text y="4.5">{shape === 'ballot' ? '?' : messageLetter(f.method, 0)}</text>
     {/if}
   {/if}
   {#if f.copies > 1}

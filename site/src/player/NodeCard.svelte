@@ -11,18 +11,19 @@
   }
   let { lines, edgeDistances, radius, small }: Props = $props();
 
-  const ROW = 36;
+  const ROW_HEIGHT = 36;
   const PADDING = 7;
   const MARGIN = 4;
 
   /** Estimates a text's width in ems. Measuring it would lay the page out in every frame. */
-  const ems = (text: string): number => [...text].reduce((sum, c) => sum + (c > '\u2100' ? 1 : 0.56), 0);
+  const estimateEms = (text: string): number =>
+    [...text].reduce((sum, c) => sum + (c > '\u2100' ? 1 : 0.56), 0);
 
   const scale = $derived(small ? 0.76 : 1);
   const width = $derived(
-    2 * PADDING + Math.max(...lines.flatMap((l) => [13 * ems(l.label), 15 * ems(l.value)])),
+    2 * PADDING + Math.max(...lines.flatMap((l) => [13 * estimateEms(l.label), 15 * estimateEms(l.value)])),
   );
-  const height = $derived(lines.length * ROW + 6);
+  const height = $derived(lines.length * ROW_HEIGHT + 6);
   const { x, y } = $derived.by(() => {
     const w = width * scale;
     const h = height * scale;
@@ -41,7 +42,7 @@
 <g class="state-card" transform="translate({x} {y}) scale({scale})" aria-hidden="true">
   <rect class="sheet" {width} {height} rx="7" />
   {#each lines as { label, value, bar }, i (i)}
-    <g transform="translate({PADDING} {i * ROW})">
+    <g transform="translate({PADDING} {i * ROW_HEIGHT})">
       {#if bar}
         <rect class="bar" y="36" width={bar * (width - 2 * PADDING)} height="3" />
       {/if}

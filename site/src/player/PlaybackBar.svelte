@@ -49,26 +49,28 @@
     onpace,
   }: Props = $props();
 
-  let room = $state<DOMRectReadOnly>();
-  const width = $derived(Math.round(room?.width ?? 0));
-  let help = $state(false);
-  let more = $state(false);
+  let timelineRect = $state<DOMRectReadOnly>();
+  const width = $derived(Math.round(timelineRect?.width ?? 0));
+  let helpOpen = $state(false);
+  let menuOpen = $state(false);
 
-  const last = $derived(keyEvents[pastEventCount - 1]);
-  const text = $derived(last ? eventCaption(m, model, last) : { what: m.begin, why: '' });
+  const currentEvent = $derived(keyEvents[pastEventCount - 1]);
+  const caption = $derived(currentEvent ? eventCaption(m, model, currentEvent) : { what: m.begin, why: '' });
 
-  const stop = $derived(/[\p{L}\p{N}”)]$/u.test(text.what) ? m.stop : '');
+  const fullStop = $derived(/[\p{L}\p{N}”)]$/u.test(caption.what) ? m.stop : '');
 
   const PACES = ['slow', 'normal', 'fast', '0.1', '1', '10'];
-  const EDGE = 10;
-  const step = $derived(Math.max(0, Math.min(110, (width - 2 * EDGE) / Math.max(1, keyEvents.length))));
-  const x = (i: number): number => EDGE + step * (i + 0.5);
+  const MARGIN = 10;
+  const eventSpacing = $derived(
+    Math.max(0, Math.min(110, (width - 2 * MARGIN) / Math.max(1, keyEvents.length))),
+  );
+  const eventX = (i: number): number => MARGIN + eventSpacing * (i + 0.5);
 
   /** A label near either end moves inwards, so that it isn't cut off. */
-  const labelX = (i: number): number => Math.max(40, Math.min(width - 40, x(i)));
+  const labelX = (i: number): number => Math.max(40, Math.min(width - 40, eventX(i)));
 
   /** The turning points of a run. Other beats have a label only while they are the current one. */
-  const LABELLED: MarkKind[] = [
+  const LABELLED_KINDS: MarkKind[] = [
     'elected',
     'crash',
     'restart',
@@ -80,20 +82,20 @@
   ];
 
   /** Labels, as many as have room; the current one first. */
-  const labels = $derived.by(() => {
-    const room = 92;
+  const labelledEvents = $derived.by(() => {
+    const labelWidth = 92;
     const shown: number[] = [];
     const order = keyEvents
-      .flatMap((k, i) => (i === pastEventCount - 1 || LABELLED.includes(k.kind) ? [i] : []))
-      .filter((i) => Math.abs(i - pastEventCount + 1) * step < width);
+      .flatMap((k, i) => (i === pastEventCount - 1 || LABELLED_KINDS.includes(k.kind) ? [i] : []))
+      .filter((i) => Math.abs(i - pastEventCount + 1) * eventSpacing < width);
     order.sort((a, b) => Math.abs(a - pastEventCount + 1) - Math.abs(b - pastEventCount + 1));
     for (const i of order.slice(0, 60)) {
-      if (shown.every((j) => Math.abs(labelX(i) - labelX(j)) >= room)) shown.push(i);
+      if (shown.every((j) => Math.abs(labelX(i) - labelX(j)) >= labelWidth)) shown.push(i);
     }
     return shown;
   });
 
-  function name(k: Mark): string {
+  function eventLabel(k: Mark): string {
     const r = model.record(k.at);
     const node = k.node >= 0 ? k.node : (r?.peer ?? -1);
     let kind: string = k.kind;
@@ -103,13 +105,13 @@
   }
 
   /** Reigns: from an election to the next one, or until the leader stops leading. Groups have a leader each: there, configurations. */
-  const reigns = $derived.by(() => {
+  const bands = $derived.by(() => {
     const list: { from: number; to: number; term: number; name: string }[] = [];
     for (const [i, k] of keyEvents.entries()) {
       if (model.groupSize > 0) {
         if (k.kind !== 'configuration') continue;
-        const last = list.at(-1);
-        if (last) last.to = i;
+        const previous = list.at(-1);
+        if (previous) previous.to = i;
         list.push({
           from: i,
           to: -1,
@@ -118,13 +120,13 @@
         });
         continue;
       }
-      const open = list.at(-1);
+      const lastBand = list.at(-1);
       if (
-        open &&
-        open.to < 0 &&
-        (k.kind === 'elected' || (model.leadershipEnds.get(keyEvents[open.from]!.at) ?? Infinity) <= k.at)
+        lastBand &&
+        lastBand.to < 0 &&
+        (k.kind === 'elected' || (model.leadershipEnds.get(keyEvents[lastBand.from]!.at) ?? Infinity) <= k.at)
       ) {
-        open.to = i;
+        lastBand.to = i;
       }
       const r = k.kind === 'elected' ? model.record(k.at) : undefined;
       if (r) list.push({ from: i, to: -1, term: r.status?.term ?? 0, name: nodeName(model, r.node) });
@@ -140,10 +142,10 @@
     <p class="caption" aria-live="polite" aria-atomic="true">
       {#if statusText}
         {statusText}
-      {:else if last?.kind === 'broken'}
-        <span class="violation"><b>{text.what}{m.stop}</b> {text.why}</span>
+      {:else if currentEvent?.kind === 'broken'}
+        <span class="violation"><b>{caption.what}{m.stop}</b> {caption.why}</span>
       {:else}
-        <b>{text.what}{stop}</b> {text.why}
+        <b>{caption.what}{fullStop}</b> {caption.why}
       {/if}
     </p>
   {/if}
@@ -166,53 +168,53 @@
       <svg viewBox="0 0 20 20" aria-hidden="true"><path d="M5 5v10l7-5zM15 5v10" /></svg>
     </button>
   </div>
-  <div class="time" bind:contentRect={room}>
+  <div class="time" bind:contentRect={timelineRect}>
     {#if width > 0}
       <DeferredRender>
         <svg {width} height="62" aria-hidden="true">
           {#if pastEventCount > 0}
             <rect
               class="now"
-              x={x(pastEventCount - 1) - Math.min(40, step / 2)}
-              width={Math.min(80, step)}
+              x={eventX(pastEventCount - 1) - Math.min(40, eventSpacing / 2)}
+              width={Math.min(80, eventSpacing)}
               height="62"
               rx="5"
             />
           {/if}
-          {#each reigns as r (r.from)}
-            {@const end = x(r.to < 0 ? keyEvents.length - 0.5 : r.to)}
-            {@const until = Math.min(end, x(pastEventCount - 1))}
+          {#each bands as r (r.from)}
+            {@const end = eventX(r.to < 0 ? keyEvents.length - 0.5 : r.to)}
+            {@const until = Math.min(end, eventX(pastEventCount - 1))}
             <g class="reign t{termColourIndex(r.term)}">
               <rect
                 class="later"
-                x={x(r.from)}
+                x={eventX(r.from)}
                 y="4"
-                width={Math.max(0, end - x(r.from))}
+                width={Math.max(0, end - eventX(r.from))}
                 height="18"
                 rx="4"
               />
-              {#if until > x(r.from)}
-                <rect x={x(r.from)} y="4" width={until - x(r.from)} height="18" rx="4" />
+              {#if until > eventX(r.from)}
+                <rect x={eventX(r.from)} y="4" width={until - eventX(r.from)} height="18" rx="4" />
               {/if}
-              {#if until - x(r.from) > 90}
-                <text x={x(r.from) + 8} y="17.5">{r.term > 0 ? m.leads(r.name, r.term) : r.name}</text>
+              {#if until - eventX(r.from) > 90}
+                <text x={eventX(r.from) + 8} y="17.5">{r.term > 0 ? m.leads(r.name, r.term) : r.name}</text>
               {/if}
             </g>
           {/each}
-          <path class="axis" d="M{EDGE} 34H{width - EDGE}" />
+          <path class="axis" d="M{MARGIN} 34H{width - MARGIN}" />
           {#each keyEvents as k, i (k.at)}
-            {#if step >= 3 || i % Math.ceil(3 / step) === 0}
+            {#if eventSpacing >= 3 || i % Math.ceil(3 / eventSpacing) === 0}
               <circle
                 class="mark {k.kind}"
                 class:ahead={i >= pastEventCount}
                 class:differs={k.differs}
-                cx={x(i)}
+                cx={eventX(i)}
                 cy="34"
-                r={step > 12 ? 4.5 : 2.5}
+                r={eventSpacing > 12 ? 4.5 : 2.5}
               />
             {/if}
           {/each}
-          {#each labels as i (i)}
+          {#each labelledEvents as i (i)}
             <text
               class="what"
               class:on={i === pastEventCount - 1}
@@ -220,7 +222,7 @@
               x={labelX(i)}
               y="54"
             >
-              {name(keyEvents[i]!)}
+              {eventLabel(keyEvents[i]!)}
             </text>
           {/each}
         </svg>
@@ -233,17 +235,17 @@
       min="0"
       max={keyEvents.length}
       value={pastEventCount}
-      style:left="{EDGE - 8 - step / 2}px"
-      style:width="{step * keyEvents.length + 16}px"
+      style:left="{MARGIN - 8 - eventSpacing / 2}px"
+      style:width="{eventSpacing * keyEvents.length + 16}px"
       oninput={(e) => ongo(Number(e.currentTarget.value) - 1)}
     >
   </div>
-  <details class="more" bind:open={more}>
+  <details class="more" bind:open={menuOpen}>
     <summary title={m.more}>
       <span class="clock">{formatMilliseconds(time)} ms</span> <span aria-hidden="true">⋯</span
       ><span class="sr">{m.more}</span>
     </summary>
-    {#if more}
+    {#if menuOpen}
       <div class="menu">
         <label>
           {m.speed}
@@ -268,8 +270,10 @@
             <option value={kind}>{m.marks[kind]}</option>
           {/each}
         </select>
-        <button type="button" aria-expanded={help} onclick={() => (help = !help)}>{m.keys}</button>
-        {#if help}
+        <button type="button" aria-expanded={helpOpen} onclick={() => (helpOpen = !helpOpen)}>
+          {m.keys}
+        </button>
+        {#if helpOpen}
           <dl class="help">
             {#each m.keysHelp as [k, what] (k)}
               <div>

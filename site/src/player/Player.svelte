@@ -102,27 +102,27 @@
   let statusText = $state('');
   /** The latest moment that was shown. */
   // svelte-ignore state_referenced_locally
-  let reached = $state(model.end);
+  let furthestTime = $state(model.end);
   const pacer = new Pacer();
   /** It has stopped by itself, after so many rounds in which nothing happened. */
-  let rested = false;
-  let rounds = 0;
+  let pausedForIdle = false;
+  let idleRounds = 0;
   /** More records can come. */
-  const grows = (): boolean => live !== undefined && !live.ended;
+  const canGrow = (): boolean => live !== undefined && !live.ended;
 
-  const rewritten = $derived.by(() => {
+  const rewriteCount = $derived.by(() => {
     void version;
     return model.rewriteCount;
   });
   /** While an action forks the history, `at` can be past the last record. */
-  const known = $derived.by(() => {
+  const clampedAt = $derived.by(() => {
     void version;
     return Math.min(at, model.count);
   });
   // A live cluster runs ahead all the time. That changes nothing about what has happened.
   const cluster = $derived.by(() => {
-    void rewritten;
-    return model.stateAfter(known);
+    void rewriteCount;
+    return model.stateAfter(clampedAt);
   });
   const keyEvents = $derived.by(() => {
     void version;
@@ -130,31 +130,35 @@
   });
   const pastEventCount = $derived(nextEventIndex(keyEvents, at));
   /** How many beats were shown. */
-  const shown = $derived(
-    live ? Math.max(pastEventCount, nextEventIndex(keyEvents, model.countAt(reached))) : keyEvents.length,
+  const revealedEventCount = $derived(
+    live
+      ? Math.max(pastEventCount, nextEventIndex(keyEvents, model.countAt(furthestTime)))
+      : keyEvents.length,
   );
-  const seen = $derived.by(() => {
-    void rewritten;
-    return untrack(() => keyEvents).slice(0, shown); // what is ahead of them may change
+  const revealedEvents = $derived.by(() => {
+    void rewriteCount;
+    return untrack(() => keyEvents).slice(0, revealedEventCount); // what is ahead of them may change
   });
   /** The moment of a failure, unless the page tells it. */
-  const broken = $derived(model.hasInferredState ? undefined : seen.find((k) => k.kind === 'broken'));
+  const violation = $derived(
+    model.hasInferredState ? undefined : revealedEvents.find((k) => k.kind === 'broken'),
+  );
 
   /** The stage's inset for one row of tools, and the greatest height of such a row, px. */
   const INSET = 30;
-  const ROW = 44;
-  let overlay = $state<DOMRectReadOnly>();
+  const TOOL_ROW_HEIGHT = 44;
+  let overlayRect = $state<DOMRectReadOnly>();
   /** The cluster moves down if the failure's banner needs further rows. */
   const inset = $derived.by(() => {
-    if (broken) return INSET + Math.max(0, Math.ceil(overlay?.height ?? 0) - ROW);
+    if (violation) return INSET + Math.max(0, Math.ceil(overlayRect?.height ?? 0) - TOOL_ROW_HEIGHT);
     return tools ? INSET : 0;
   });
 
   $effect(() => {
-    if (time > reached) reached = time;
+    if (time > furthestTime) furthestTime = time;
   });
   $effect(() => {
-    atLatest = time >= reached;
+    atLatest = time >= furthestTime;
   });
 
   export function seek(t: number): void {
@@ -175,18 +179,18 @@
     time = r.t;
     statusText = model.markAt(i) ? '' : describeRecord(m, model, r, i);
     pacer.reset();
-    rested = false;
+    pausedForIdle = false;
     onpick?.({ record: i });
   }
 
   /** The value of `at` for which the viewer has opened the failure's reason, or -1. */
-  let reasonAt = $state(-1);
+  let reasonOpenAt = $state(-1);
 
   /** Goes to a failure. If news hides the caption, this also opens or closes the reason below the banner. */
   function showFailure(failure: Mark): void {
-    const wasOpen = reasonAt === at;
+    const wasOpen = reasonOpenAt === at;
     goToRecord(failure.at);
-    reasonAt = wasOpen ? -1 : at;
+    reasonOpenAt = wasOpen ? -1 : at;
   }
 
   /** Shows the present of a model that was changed from outside. */
@@ -194,28 +198,28 @@
     version = model.version;
     at = Math.min(at, model.count);
     time = Math.min(time, model.end);
-    reached = time;
+    furthestTime = time;
     statusText = '';
     pacer.reset();
   }
 
   /** Plays on, unless the viewer has paused. */
   export function resumeIfIdle(): void {
-    if (rested) playing = true;
-    rounds = 0;
+    if (pausedForIdle) playing = true;
+    idleRounds = 0;
   }
 
   /** Goes to the next beat, also to one of a kind; a live cluster runs there. */
-  async function jump(step: 1 | -1, wanted: (k: Mark) => boolean = () => true): Promise<void> {
+  async function jumpToEvent(step: 1 | -1, matches: (k: Mark) => boolean = () => true): Promise<void> {
     playing = false;
     const find = (): Mark | undefined => {
       const all = keyEventsOf(model);
       const i = nextEventIndex(all, at);
-      return step > 0 ? all.slice(i).find(wanted) : all.slice(0, Math.max(0, i - 1)).findLast(wanted);
+      return step > 0 ? all.slice(i).find(matches) : all.slice(0, Math.max(0, i - 1)).findLast(matches);
     };
     const limit = time + (model.hasInferredState ? 5e9 : 30e9); // a student's servers take much longer
     let mark = find();
-    while (!mark && step > 0 && live && grows() && model.end < limit) {
+    while (!mark && step > 0 && live && canGrow() && model.end < limit) {
       await live.advance(model.end + 2e8);
       mark = find();
     }
@@ -226,8 +230,8 @@
   }
 
   /** One record on or back, for those who want to see everything. */
-  async function record(step: 1 | -1): Promise<void> {
-    while (step > 0 && at >= model.count && live && grows() && model.end < time + 10e9)
+  async function stepRecord(step: 1 | -1): Promise<void> {
+    while (step > 0 && at >= model.count && live && canGrow() && model.end < time + 10e9)
       await live.advance(model.end + 1e7);
     version = model.version;
     goToRecord(step > 0 ? at : Math.max(model.first, at - 2));
@@ -248,7 +252,7 @@
   }
 
   /** Selects the messages under way one after another. */
-  function nextMessage(): void {
+  function selectNextMessage(): void {
     const all = [...cluster.flights.values()];
     const f = all[(all.findIndex((g) => g.id === selectedMessage) + 1) % Math.max(1, all.length)];
     selectMessage(f?.id ?? 0);
@@ -257,10 +261,10 @@
       : m.noMessages;
   }
 
-  function play(): void {
-    if (!playing && !grows() && at >= model.count) seek(model.start);
+  function togglePlaying(): void {
+    if (!playing && !canGrow() && at >= model.count) seek(model.start);
     playing = !playing;
-    rested = false;
+    pausedForIdle = false;
     if (playing) statusText = '';
   }
 
@@ -278,37 +282,37 @@
     const tick = (now: number) => {
       handle = requestAnimationFrame(tick);
       version = model.version;
-      move(Math.min(now - last, 100));
+      advancePlayback(Math.min(now - last, 100));
       last = now;
     };
     let handle = requestAnimationFrame(tick);
     return () => cancelAnimationFrame(handle);
   });
 
-  let busy = false;
+  let simulating = false;
   /** The cluster runs ahead up to t while the clock goes on. */
-  function ahead(t: number): void {
-    if (!live || busy) return;
-    busy = true;
-    void live.advance(t).finally(() => (busy = false));
+  function simulateUpTo(t: number): void {
+    if (!live || simulating) return;
+    simulating = true;
+    void live.advance(t).finally(() => (simulating = false));
   }
 
   /** Moves the moment shown on by ms of real time. */
-  function move(ms: number): void {
-    const stop = time < until ? until : Infinity;
-    const scale = Math.max(fastForward && stop < Infinity ? 1 : 0, Number(pace) || 0);
+  function advancePlayback(ms: number): void {
+    const stopTime = time < until ? until : Infinity;
+    const scale = Math.max(fastForward && stopTime < Infinity ? 1 : 0, Number(pace) || 0);
     if (scale > 0) {
       pacer.reset();
-      const due = Math.min(time + ms * 1e6 * scale, stop);
-      if (due > model.end) ahead(due + 5e7 * scale);
-      time = Math.min(due, model.end);
+      const targetTime = Math.min(time + ms * 1e6 * scale, stopTime);
+      if (targetTime > model.end) simulateUpTo(targetTime + 5e7 * scale);
+      time = Math.min(targetTime, model.end);
       at = Math.max(at, model.countAt(time));
-      if (!grows() && time >= model.end) playing = false;
+      if (!canGrow() && time >= model.end) playing = false;
       return;
     }
     pacer.pace = { slow: 0.5, fast: 4 }[pace] ?? 1;
-    if (!pacer.planNext(model, keyEvents, at, time, grows())) {
-      if (grows()) ahead(model.end + 1e8);
+    if (!pacer.planNext(model, keyEvents, at, time, canGrow())) {
+      if (canGrow()) simulateUpTo(model.end + 1e8);
       else playing = false;
       return;
     }
@@ -316,19 +320,19 @@
     if (idle) {
       // A deposed leader may not know it yet.
       const terms = cluster.nodes.map((n) => (n.up && n.full && n.role === Role.Leader ? n.term : 0));
-      const newest = Math.max(...terms);
-      const leader = nodeName(model, terms.indexOf(newest));
-      statusText = newest === 0 ? '' : model.graded ? m.leads(leader, newest) : m.idle(leader);
+      const highestTerm = Math.max(...terms);
+      const leader = nodeName(model, terms.indexOf(highestTerm));
+      statusText = highestTerm === 0 ? '' : model.graded ? m.leads(leader, highestTerm) : m.idle(leader);
     } else {
       statusText = '';
-      rounds = 0;
+      idleRounds = 0;
     }
     const before = at;
     const next = pacer.advance(model, at, time, ms);
-    if (next.time > stop) {
+    if (next.time > stopTime) {
       pacer.reset();
-      time = stop;
-      at = Math.max(before, model.countAt(stop));
+      time = stopTime;
+      at = Math.max(before, model.countAt(stopTime));
       return;
     }
     ({ at, time } = next);
@@ -338,24 +342,24 @@
       pacer.waitForCaption(what.length + (keyEvent.kind === 'broken' ? why.length : 0));
     }
     // Without a leader, a long timeout may still run out.
-    if (pauseWhenIdle && idle && !pacer.idle && (statusText !== '' || ++rounds > 1)) {
+    if (pauseWhenIdle && idle && !pacer.idle && (statusText !== '' || ++idleRounds > 1)) {
       playing = false;
-      rested = true;
+      pausedForIdle = true;
     }
   }
 
-  function key(e: KeyboardEvent): void {
+  function onKeyDown(e: KeyboardEvent): void {
     const target = e.target as HTMLElement;
     if (e.ctrlKey || e.metaKey || e.altKey || target.closest('input:not([type=range]), select, textarea'))
       return;
     const onButton = target.closest('button, [role=button], input, summary') !== null;
     const onRange = target.closest('input') !== null;
-    const actions: Record<string, () => void> = {
+    const shortcuts: Record<string, () => void> = {
       l: () => (view = 'logs'),
       s: () => (view = 'spacetime'),
       e: () => (view = 'events'),
       ...(model.clients > 0 ? { c: () => (view = 'clients') } : {}),
-      m: nextMessage,
+      m: selectNextMessage,
       Escape: () => {
         selected = -1;
         selectedMessage = 0;
@@ -363,21 +367,21 @@
         followTerm = 0;
       },
     };
-    if (!onButton) actions[' '] = play;
+    if (!onButton) shortcuts[' '] = togglePlaying;
     if (!onRange) {
-      actions['ArrowRight'] = () => void (e.shiftKey ? record(1) : jump(1));
-      actions['ArrowLeft'] = () => void (e.shiftKey ? record(-1) : jump(-1));
-      actions['Home'] = () => seek(model.start);
-      actions['End'] = () => seek(live ? reached : model.end);
+      shortcuts['ArrowRight'] = () => void (e.shiftKey ? stepRecord(1) : jumpToEvent(1));
+      shortcuts['ArrowLeft'] = () => void (e.shiftKey ? stepRecord(-1) : jumpToEvent(-1));
+      shortcuts['Home'] = () => seek(model.start);
+      shortcuts['End'] = () => seek(live ? furthestTime : model.end);
     }
-    for (let i = 0; i < model.servers; i++) actions[String(i + model.firstServer)] = () => selectServer(i);
-    const act = actions[e.key.length === 1 ? e.key.toLowerCase() : e.key];
+    for (let i = 0; i < model.servers; i++) shortcuts[String(i + model.firstServer)] = () => selectServer(i);
+    const act = shortcuts[e.key.length === 1 ? e.key.toLowerCase() : e.key];
     if (!act) return;
     e.preventDefault();
     act();
   }
 
-  const JUMPS: MarkKind[] = [
+  const COMMON_JUMP_KINDS: MarkKind[] = [
     'elected',
     'campaign',
     'committed',
@@ -389,7 +393,7 @@
     'request',
   ];
   const jumpKinds = $derived<MarkKind[]>([
-    ...JUMPS,
+    ...COMMON_JUMP_KINDS,
     ...(model.violatingOperations.size > 0 ? ['witness' as const] : []),
     ...(model.run ? ['fault' as const, 'note' as const] : []),
     ...(model.run?.shards.length ? ['configuration' as const] : []),
@@ -405,7 +409,7 @@
     class:grouped={model.groupSize > 0}
     aria-label={m.player}
     tabindex="0"
-    onkeydown={key}
+    onkeydown={onKeyDown}
   >
     <div class="scene">
       <ClusterView
@@ -426,17 +430,17 @@
         {ondrag}
         {onpartition}
       />
-      <div class="over" bind:contentRect={overlay}>
+      <div class="over" bind:contentRect={overlayRect}>
         {@render tools?.()}
-        {#if broken}
-          {@const { what, why } = eventCaption(m, model, broken)}
+        {#if violation}
+          {@const { what, why } = eventCaption(m, model, violation)}
           <p class="broken" role="alert">
-            <button type="button" onclick={() => showFailure(broken)}>
+            <button type="button" onclick={() => showFailure(violation)}>
               ✸
-              <span>{m.brokenBanner(what, Math.round((model.failedAt ?? broken.t) / 1e6))}</span>
+              <span>{m.brokenBanner(what, Math.round((model.failedAt ?? violation.t) / 1e6))}</span>
             </button>
           </p>
-          {#if customCaption && reasonAt === at}
+          {#if customCaption && reasonOpenAt === at}
             <p class="reason" role="status"><b>{what}{m.stop}</b> {why}</p>
           {/if}
         {/if}
@@ -461,14 +465,14 @@
             playing = false;
             seek(t);
           }}
-          onjumpviolating={(step) => void jump(step, (k) => k.kind === 'witness')}
+          onjumpviolating={(step) => void jumpToEvent(step, (k) => k.kind === 'witness')}
         />
       </DeferredRender>
     {/if}
     <PlaybackBar
       {m}
       {model}
-      keyEvents={seen}
+      keyEvents={revealedEvents}
       {pastEventCount}
       {time}
       {playing}
@@ -476,14 +480,15 @@
       {statusText}
       {customCaption}
       {jumpKinds}
-      onplay={play}
-      onstep={(by) => void jump(by)}
+      onplay={togglePlaying}
+      onstep={(by) => void jumpToEvent(by)}
       ongo={(i) => {
         playing = false;
-        if (seen[i]) goToRecord(seen[i].at);
+        if (revealedEvents[i]) goToRecord(revealedEvents[i].at);
         else seek(model.start);
       }}
-      onjump={(kind) => void jump(1, (k) => k.kind === kind || (kind === 'client' && k.kind === 'witness'))}
+      onjump={(kind) =>
+        void jumpToEvent(1, (k) => k.kind === kind || (kind === 'client' && k.kind === 'witness'))}
       onpace={(p) => {
         pace = p;
         pacer.reset();

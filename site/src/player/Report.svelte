@@ -21,23 +21,23 @@
     info: RunInfo;
     lang: Lang;
   }
-  let { model, run, info, lang: first }: Props = $props();
+  let { model, run, info, lang: initialLang }: Props = $props();
 
   // svelte-ignore state_referenced_locally
-  let lang = $state(first);
-  const w = $derived(reportMessages(lang));
+  let lang = $state(initialLang);
+  const texts = $derived(reportMessages(lang));
   const m = $derived(playerMessages(lang));
   // svelte-ignore state_referenced_locally
-  const broken = model.marks.find((k) => k.kind === 'broken');
+  const violation = model.marks.find((k) => k.kind === 'broken');
   const failure = $derived(info.failure);
   // svelte-ignore state_referenced_locally
-  const asked = info.questions?.[0];
+  const firstQuestion = info.questions?.[0];
   // svelte-ignore state_referenced_locally
   const cause = failure && locateCause(model, failure);
-  let time = $state(asked?.time ?? cause?.time ?? broken?.t ?? 0);
-  let at = $state((asked?.record ?? cause?.record ?? broken?.at ?? -1) + 1);
+  let time = $state(firstQuestion?.time ?? cause?.time ?? violation?.t ?? 0);
+  let at = $state((firstQuestion?.record ?? cause?.record ?? violation?.at ?? -1) + 1);
   // svelte-ignore state_referenced_locally
-  let view = $state<PanelTab>(asked ? 'logs' : failure?.history ? 'clients' : 'events');
+  let view = $state<PanelTab>(firstQuestion ? 'logs' : failure?.history ? 'clients' : 'events');
   // svelte-ignore state_referenced_locally
   let selected = $state(cause?.server ?? failure?.server ?? -1);
   let player: StudentPlayer | undefined = $state();
@@ -50,36 +50,41 @@
     document.documentElement.lang = lang;
   });
 
-  const here = $derived(run.testLineBefore(at));
-  const source = $derived(here ? (info.sources[here.file] ?? '') : '');
-  const AROUND = 14;
-  const lines = $derived.by(() => {
-    if (!here || !source) return [];
-    const all = source.split('\n');
+  const testLine = $derived(run.testLineBefore(at));
+  const source = $derived(testLine ? (info.sources[testLine.file] ?? '') : '');
+  const CONTEXT_LINES = 14;
+  const sourceExcerpt = $derived.by(() => {
+    if (!testLine || !source) return [];
+    const sourceLines = source.split('\n');
     // The function that the line is in: from its def, or as much as fits.
-    let from = here.line - 1;
-    while (from > 0 && here.line - 1 - from < 2 * AROUND && !/^(def |@)/.test(all[from] ?? '')) from--;
-    let to = Math.min(all.length, Math.max(here.line, from) + AROUND);
-    for (let i = here.line; i < to; i++)
-      if (/^\S/.test(all[i] ?? '')) {
+    let from = testLine.line - 1;
+    while (
+      from > 0 &&
+      testLine.line - 1 - from < 2 * CONTEXT_LINES &&
+      !/^(def |@)/.test(sourceLines[from] ?? '')
+    )
+      from--;
+    let to = Math.min(sourceLines.length, Math.max(testLine.line, from) + CONTEXT_LINES);
+    for (let i = testLine.line; i < to; i++)
+      if (/^\S/.test(sourceLines[i] ?? '')) {
         to = i;
         break;
       }
-    return all.slice(from, to).map((text, i) => ({ n: from + i + 1, text }));
+    return sourceLines.slice(from, to).map((text, i) => ({ n: from + i + 1, text }));
   });
 
-  const ROWS = 12;
-  let all = $state(false);
-  const history = $derived.by(() => {
-    if (all) return run.proposals;
+  const MAX_PROPOSAL_ROWS = 12;
+  let showAllProposals = $state(false);
+  const visibleProposals = $derived.by(() => {
+    if (showAllProposals) return run.proposals;
     // Only a leader takes a command: those that were refused are for the whole list.
-    const taken = run.proposals.filter((a) => !a.refused);
-    const i = taken.findIndex((a) => a.t > time);
-    const end = i < 0 ? taken.length : Math.min(taken.length, i + ROWS / 3);
-    return taken.slice(Math.max(0, end - ROWS), end);
+    const notRefused = run.proposals.filter((a) => !a.refused);
+    const i = notRefused.findIndex((a) => a.t > time);
+    const end = i < 0 ? notRefused.length : Math.min(notRefused.length, i + MAX_PROPOSAL_ROWS / 3);
+    return notRefused.slice(Math.max(0, end - MAX_PROPOSAL_ROWS), end);
   });
 
-  async function copy(): Promise<void> {
+  async function copyCommand(): Promise<void> {
     try {
       await navigator.clipboard.writeText(info.again ?? '');
       copied = true;
@@ -92,9 +97,9 @@
 <div class="report">
   <header>
     <h1>
-      <span class:bad={!info.passed} class="verdict">{info.passed ? w.passed : w.failed}</span>
+      <span class:bad={!info.passed} class="verdict">{info.passed ? texts.passed : texts.failed}</span>
       {info.test}
-      <small>{info.title[lang]} · {w.seed} {info.seed}</small>
+      <small>{info.title[lang]} · {texts.seed} {info.seed}</small>
     </h1>
     <div class="langs">
       {#each ['en', 'zh'] as const as l (l)}
@@ -106,8 +111,8 @@
   </header>
   {#if info.questions}
     <section class="questions">
-      <h2>{w.questions}</h2>
-      <p><i>{w.questionsHelp}</i></p>
+      <h2>{texts.questions}</h2>
+      <p><i>{texts.questionsHelp}</i></p>
       <ol class="chain">
         {#each info.questions as q (q.record)}
           <li>
@@ -130,44 +135,44 @@
     <FailureDetails
       {lang}
       {failure}
-      run={play}
-      timeline={failure.steps ? story : undefined}
+      run={runPlayer}
+      timeline={failure.steps ? timeline : undefined}
       {footer}
       onmoment={(t, server) => player?.goToRecord(model.findRecordAt(t, server))}
     />
   {:else}
-    {@render play()}
+    {@render runPlayer()}
   {/if}
 
   <div class="below">
-    <section aria-label={w.test}>
-      <h2>{w.test}{here ? ` · ${here.file}:${here.line}` : ''}</h2>
+    <section aria-label={texts.test}>
+      <h2>{texts.test}{testLine ? ` · ${testLine.file}:${testLine.line}` : ''}</h2>
       <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
       <pre
         class="source"
         tabindex="0"
-      >{#each lines as l (l.n)}<span class:now={l.n === here?.line}><i>{String(l.n).padStart(4)}</i> {l.text}
+      >{#each sourceExcerpt as l (l.n)}<span class:now={l.n === testLine?.line}><i>{String(l.n).padStart(4)}</i> {l.text}
 </span>{/each}</pre>
     </section>
     {#if run.proposals.length > 0 || model.history.length === 0}
-      <section aria-label={w.history}>
-        <h2>{w.history}</h2>
+      <section aria-label={texts.history}>
+        <h2>{texts.history}</h2>
         {#if run.proposals.length === 0}
-          <p>{w.noHistory}</p>
+          <p>{texts.noHistory}</p>
         {:else}
           <div class="frame">
             <table>
               <thead>
                 <tr>
                   <th>ms</th>
-                  <th>{w.command}</th>
-                  <th>{w.asks}</th>
-                  <th>{w.answer}</th>
-                  <th>{w.appliedAt}</th>
+                  <th>{texts.command}</th>
+                  <th>{texts.asks}</th>
+                  <th>{texts.answer}</th>
+                  <th>{texts.appliedAt}</th>
                 </tr>
               </thead>
               <tbody>
-                {#each history as a (a.record)}
+                {#each visibleProposals as a (a.record)}
                   <tr class:future={a.t > time}>
                     <td>
                       <button type="button" onclick={() => player?.goToRecord(a.record)}>
@@ -178,10 +183,10 @@
                     <td>{nodeName(model, a.node)}</td>
                     <td>
                       {a.answer
-                        ? w.accepted(a.answer.index, a.answer.term)
+                        ? texts.accepted(a.answer.index, a.answer.term)
                         : a.refused
-                          ? w.refused
-                          : w.unanswered}
+                          ? texts.refused
+                          : texts.unanswered}
                     </td>
                     <td>
                       {#each a.applied as p (p.record)}
@@ -192,7 +197,7 @@
                           onclick={() => player?.goToRecord(p.record)}
                         >
                           {nodeName(model, p.node)} {formatMilliseconds(p.t)}{p.index !== a.answer?.index
-                            ? ` ${w.otherIndex(p.index)}`
+                            ? ` ${texts.otherIndex(p.index)}`
                             : ''}
                         </button>{' '}
                       {/each}
@@ -202,9 +207,12 @@
               </tbody>
             </table>
           </div>
-          {#if run.proposals.length > history.length || all}
+          {#if run.proposals.length > visibleProposals.length || showAllProposals}
             <p>
-              <label><input type="checkbox" bind:checked={all}> {w.all} ({run.proposals.length})</label>
+              <label
+                ><input type="checkbox" bind:checked={showAllProposals}> {texts.all} ({run.proposals
+                  .length})</label
+              >
             </p>
           {/if}
         {/if}
@@ -214,17 +222,17 @@
   <footer>
     {#if info.again}
       <p>
-        <b>{w.again}</b> <code>{info.again}</code>
-        <button type="button" onclick={() => void copy()}>{copied ? w.copied : w.copy}</button>
+        <b>{texts.again}</b> <code>{info.again}</code>
+        <button type="button" onclick={() => void copyCommand()}>{copied ? texts.copied : texts.copy}</button>
       </p>
     {/if}
     <p>
-      <small>{w.same} <code>{info.hash}</code> · raftlab {info.grader}</small>
+      <small>{texts.same} <code>{info.hash}</code> · raftlab {info.grader}</small>
     </p>
   </footer>
 </div>
 
-{#snippet play()}
+{#snippet runPlayer()}
   <StudentPlayer
     bind:this={player}
     {model}
@@ -246,7 +254,7 @@
   {/if}
 {/snippet}
 
-{#snippet story()}
+{#snippet timeline()}
   <FailureTimeline
     {lang}
     steps={failure!.steps!}
@@ -257,7 +265,7 @@
 
 {#snippet footer()}
   {#if info.moreHints}
-    <p><i>{w.moreHints((failure?.hints?.length ?? 0) + 1)}</i></p>
+    <p><i>{texts.moreHints((failure?.hints?.length ?? 0) + 1)}</i></p>
   {/if}
 {/snippet}
 

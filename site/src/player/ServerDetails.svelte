@@ -25,37 +25,37 @@
     ongo: (record: number, field?: string) => void;
   }
   let { model, run, lang, state, at, selected, selectedMessage, variables, ongo }: Props = $props();
-  const w = $derived(reportMessages(lang));
+  const texts = $derived(reportMessages(lang));
 
-  function sentBy(id: number): number {
+  function findSendRecord(id: number): number {
     for (let i = at - 1; i >= model.first; i--) {
       const r = model.record(i)!;
       if (r.kind === Kind.Send && r.id === id) return i;
     }
     return -1;
   }
-  const sent = $derived(selectedMessage > 0 ? sentBy(selectedMessage) : -1);
+  const sendRecord = $derived(selectedMessage > 0 ? findSendRecord(selectedMessage) : -1);
 </script>
 
 <div class="servers">
-  {#if sent >= 0}
-    {@const r = model.record(sent)!}
+  {#if sendRecord >= 0}
+    {@const r = model.record(sendRecord)!}
     <section class="card">
       <h3>
-        {w.message(nodeName(model, r.node), nodeName(model, r.peer), r.name)}{isReply(r)
-          ? ` (${w.reply})`
+        {texts.message(nodeName(model, r.node), nodeName(model, r.peer), r.name)}{isReply(r)
+          ? ` (${texts.reply})`
           : ''}
       </h3>
-      {#each run.values(sent) as v, i (i)}
+      {#each run.values(sendRecord) as v, i (i)}
         <ValueTree value={v} />
       {:else}
-        {w.raw(r.data.length)}
+        {texts.raw(r.data.length)}
       {/each}
     </section>
   {:else if variables}
     <VariablesTable {model} {variables} {lang} {at} {ongo} />
   {:else if selected < 0}
-    <p class="pick">{w.pick}</p>
+    <p class="pick">{texts.pick}</p>
   {/if}
   {#each state.nodes as node, i (i)}
     {@const client = i >= model.servers}
@@ -69,37 +69,37 @@
         <h3>
           {nodeName(model, i)}
           <small
-            >{node.up ? w.up : w.down}{node.observed
-              ? `, ${node.role === Role.Leader ? w.leader : w.term} ${node.term}`
+            >{node.up ? texts.up : texts.down}{node.observed
+              ? `, ${node.role === Role.Leader ? texts.leader : texts.term} ${node.term}`
               : ''}{model.history.length === 0 || node.applied > 0
-              ? `, ${w.applied} ${node.applied}`
+              ? `, ${texts.applied} ${node.applied}`
               : ''}</small
           >
         </h3>
         {#if !client}
           <h4>
-            {w.disk}{#if save >= 0}
-              {' '}<small>{w.diskAt(formatMilliseconds(model.record(save)!.t))}</small>
+            {texts.disk}{#if save >= 0}
+              {' '}<small>{texts.diskAt(formatMilliseconds(model.record(save)!.t))}</small>
             {/if}
           </h4>
           {#if save < 0}
-            <p>{w.noDisk}</p>
+            <p>{texts.noDisk}</p>
           {:else}
             {@const r = model.record(save)!}
             {@const values = run.values(save)}
             {#each values as v, k (k)}
               <ValueTree value={v} name={values.length > 1 ? `#${k + 1}` : ''} />
             {:else}
-              <p>{w.raw(r.data.length)}</p>
+              <p>{texts.raw(r.data.length)}</p>
             {/each}
             {#if r.more.length > 0}
-              <p>{w.snapshot(r.more.length)}</p>
+              <p>{texts.snapshot(r.more.length)}</p>
             {/if}
           {/if}
         {/if}
-        <h4>{w.output}</h4>
+        <h4>{texts.output}</h4>
         {#if printed.length === 0}
-          <p>{w.noOutput}</p>
+          <p>{texts.noOutput}</p>
         {:else}
           <pre
           >{#each printed as p (p)}{@const r = model.record(p)!}<span class:old={at - p > 2000}>{formatMilliseconds(r.t)}  {r.kind === Kind.Note ? `${r.name} ${formatBytes(r.data)}` : new TextDecoder().decode(r.data).trimEnd()}

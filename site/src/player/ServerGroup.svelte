@@ -17,19 +17,19 @@
 
   const number = $derived(groupNumber(index));
   /** px that a shard takes at most. */
-  const WIDEST = 21;
+  const MAX_SHARD_WIDTH = 21;
   /** A number of two digits needs more. */
-  const share = (shard: number): number => (shard > 9 ? 1.5 : 1);
+  const relativeWidth = (shard: number): number => (shard > 9 ? 1.5 : 1);
   const shards = $derived.by(() => {
     if (!shardState || number === 0) return [];
     // There is room for all shards in one group.
-    const all = shardState.groups.reduce((sum, _, shard) => sum + share(shard), 0);
-    const unit = (area.width - 20) / all;
+    const totalUnits = shardState.groups.reduce((sum, _, shard) => sum + relativeWidth(shard), 0);
+    const unit = (area.width - 20) / totalUnits;
     let x = 0;
     return shardsOf(shardState, number).map((s) => {
-      const wide = Math.min(WIDEST, unit * share(s.shard));
-      x += wide;
-      return { ...s, wide, x: x - wide };
+      const width = Math.min(MAX_SHARD_WIDTH, unit * relativeWidth(s.shard));
+      x += width;
+      return { ...s, width, x: x - width };
     });
   });
 </script>
@@ -41,10 +41,12 @@
     {#if number === 0 && shardState}
       <text y="36">{m.configuration(shardState.config)}</text>
     {/if}
-    {#each shards as { shard, part, x, wide } (shard)}
+    {#each shards as { shard, part, x, width } (shard)}
       <g class="shard {part}" data-shard={shard} transform="translate({x} 25)">
-        <rect x="0.75" width={wide - 2.5} height="17" rx="3" />
-        <text x={wide / 2 - 0.5} y="13" style:font-size="{wide < WIDEST ? 10.5 : 12}px">{shard}</text>
+        <rect x="0.75" width={width - 2.5} height="17" rx="3" />
+        <text x={width / 2 - 0.5} y="13" style:font-size="{width < MAX_SHARD_WIDTH ? 10.5 : 12}px">
+          {shard}
+        </text>
       </g>
     {/each}
   </g>

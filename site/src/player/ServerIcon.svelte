@@ -39,75 +39,80 @@
   }: Props = $props();
 
   /** A snapshot is as wide as this many entries. */
-  const SNAPSHOT = 3;
+  const SNAPSHOT_CELLS = 3;
   /** ns. A timer that runs longer is as good as none. */
-  const HOUR = 3.6e12;
+  const HOUR_NS = 3.6e12;
   /** A command that has room in its cell. Others are called by their terms. */
-  const NAME = /^\p{L}$/u;
+  const SINGLE_LETTER = /^\p{L}$/u;
   const CROWN =
     'M-36.7 -30.6L-18.3 -13.4L0 -39.1L18.3 -13.4L36.7 -30.6L33 26.9Q31.8 34.2 24.4 34.2L-24.4 34.2Q-31.8 34.2 -33 26.9Z';
   const DIAMOND = 'M0 -40L40 0L0 40L-40 0Z';
 
   const small = $derived(r < 25);
-  const leads = $derived(n.up && n.role === Role.Leader);
-  const stands = $derived(n.up && (n.role === Role.Candidate || n.role === Role.PreCandidate));
-  const timed = $derived(n.up && !leads && !(stands && simple) && n.deadline - n.armedAt < HOUR);
+  const isLeader = $derived(n.up && n.role === Role.Leader);
+  const isCandidate = $derived(n.up && (n.role === Role.Candidate || n.role === Role.PreCandidate));
+  const showsTimer = $derived(
+    n.up && !isLeader && !(isCandidate && simple) && n.deadline - n.armedAt < HOUR_NS,
+  );
   /** The commit index is not on the disk, so a crash loses it. */
   const commit = $derived(n.up || simple ? n.commit : 0);
   const cell = $derived(logCellSize(r));
-  const tail = $derived.by(() => {
+  const logTail = $derived.by(() => {
     const from = Math.max(0, n.log.length - capacity);
     return n.log.slice(from).map((e, i) => {
       const index = n.base + from + i + 1;
       return {
         index,
         term: e.term,
-        name: NAME.test(formatEntry(e.data)) ? formatEntry(e.data) : e.term || '?',
-        open: index > commit,
+        name: SINGLE_LETTER.test(formatEntry(e.data)) ? formatEntry(e.data) : e.term || '?',
+        uncommitted: index > commit,
         followed: follow !== null && follow.index === index && follow.term === e.term,
       };
     });
   });
   /** The cells that the snapshot takes. Like an old entry, it leaves the picture when the log grows. */
-  const covered = $derived(n.base > 0 && SNAPSHOT + tail.length <= capacity ? SNAPSHOT : 0);
-  const cells = $derived(covered + tail.length);
+  const snapshotCells = $derived(
+    n.base > 0 && SNAPSHOT_CELLS + logTail.length <= capacity ? SNAPSHOT_CELLS : 0,
+  );
+  const cells = $derived(snapshotCells + logTail.length);
   /** What its key/value store says about itself: x = 3. A crash deletes the store. */
   const value = $derived(n.up && n.note === 'value' ? formatBytes(n.noteData) : '');
-  const below = $derived(r + 10 + (tallies.length > 0 ? 14 : 0));
+  const logY = $derived(r + 10 + (tallies.length > 0 ? 14 : 0));
 
   /** Returns the width of the first tallies in dots, with a space after each. */
-  const dots = (count: number): number => tallies.slice(0, count).reduce((sum, { of }) => sum + of + 1, 0);
+  const widthInDots = (count: number): number =>
+    tallies.slice(0, count).reduce((sum, { of }) => sum + of + 1, 0);
 
-  function arc(part: number): string {
-    const a = 2 * Math.PI * Math.min(part, 0.9999);
+  function timerArc(fraction: number): string {
+    const a = 2 * Math.PI * Math.min(fraction, 0.9999);
     const R = r + 7;
-    return `M0 ${-R}A${R} ${R} 0 ${part > 0.5 ? 1 : 0} 1 ${R * Math.sin(a)} ${-R * Math.cos(a)}`;
+    return `M0 ${-R}A${R} ${R} 0 ${fraction > 0.5 ? 1 : 0} 1 ${R * Math.sin(a)} ${-R * Math.cos(a)}`;
   }
 </script>
 
 <circle class="halo" r={r + 13} />
-{#if timed}
+{#if showsTimer}
   <circle class="track" r={r + 7} />
   {#if timer > 0}
-    <path class="timer" d={arc(timer)} />
+    <path class="timer" d={timerArc(timer)} />
   {/if}
 {/if}
 <g class="token t{termColourIndex(n.up ? n.term : 0)}" class:down={!n.up} class:none={n.term === 0}>
-  {#if leads || stands}
+  {#if isLeader || isCandidate}
     <path
       class="body"
       class:pre={n.role === Role.PreCandidate}
-      d={leads ? CROWN : DIAMOND}
-      transform="scale({timed ? (r + 3) / 40 : r / 33})"
+      d={isLeader ? CROWN : DIAMOND}
+      transform="scale({showsTimer ? (r + 3) / 40 : r / 33})"
     />
   {:else}
     <circle class="body" {r} />
   {/if}
-  <text class="name" y={n.term > 0 && n.up ? (leads ? 8 : 2) : 7} style:font-size="{small ? 15 : 20}px">
+  <text class="name" y={n.term > 0 && n.up ? (isLeader ? 8 : 2) : 7} style:font-size="{small ? 15 : 20}px">
     {name}
   </text>
   {#if n.term > 0 && n.up}
-    <text class="term" y={(leads ? 8 : 2) + (small ? 12 : 15)} style:font-size="{small ? 10.5 : 13.5}px">
+    <text class="term" y={(isLeader ? 8 : 2) + (small ? 12 : 15)} style:font-size="{small ? 10.5 : 13.5}px">
       {m.termShort(n.term)}
     </text>
   {/if}
@@ -115,7 +120,8 @@
 {#each tallies as tally, k (k)}
   <g
     class="tally t{termColourIndex(n.term)}"
-    transform="translate({(dots(k) + 1 - dots(tallies.length) / 2) * 11} {r + (timed ? 15 : 13)})"
+    transform="translate({(widthInDots(k) + 1 - widthInDots(tallies.length) / 2) * 11} {r +
+      (showsTimer ? 15 : 13)})"
     aria-hidden="true"
   >
     {#each { length: tally.of } as _, i (i)}
@@ -125,21 +131,21 @@
   </g>
 {/each}
 <g class="tail" class:faded={!n.up} aria-hidden="true">
-  {#if covered > 0}
-    {@const width = (covered - 1) * cell.step + cell.w}
-    <g class="snapshot" transform="translate({((covered - cells) / 2) * cell.step} {below})">
+  {#if snapshotCells > 0}
+    {@const width = (snapshotCells - 1) * cell.step + cell.w}
+    <g class="snapshot" transform="translate({((snapshotCells - cells) / 2) * cell.step} {logY})">
       <title>{m.compacted(n.base)}</title>
       <rect x={-width / 2} {width} height={cell.h} rx="3" />
       <text y={small ? 10.5 : 14.5} class:small>{m.snapshot}</text>
     </g>
   {/if}
-  {#each tail as e, k (e.index)}
+  {#each logTail as e, k (e.index)}
     <g
       class="entry t{termColourIndex(e.term)}"
-      class:open={e.open}
+      class:open={e.uncommitted}
       class:followed={e.followed}
       data-term={e.term}
-      transform="translate({(covered + k - (cells - 1) / 2) * cell.step} {below})"
+      transform="translate({(snapshotCells + k - (cells - 1) / 2) * cell.step} {logY})"
     >
       <rect x={-cell.w / 2} width={cell.w} height={cell.h} rx="3" />
       <text y={small ? 10.5 : 14.5} class:small>{e.name}</text>
@@ -150,7 +156,7 @@
   <text class="say fault" y={-r - 6}>✸ {n.fault}</text>
 {/if}
 {#if note || value || n.crashPoint}
-  <text class="say" y={below + (cells > 0 ? cell.h + 15 : 12)}>
+  <text class="say" y={logY + (cells > 0 ? cell.h + 15 : 12)}>
     {n.crashPoint ? m.waitsToCrash : note || value}
   </text>
 {/if}

@@ -36,20 +36,20 @@
     onseek,
   }: Props = $props();
 
-  const width = $derived(10 ** zoom * 1e6);
+  const windowNs = $derived(10 ** zoom * 1e6);
   let canvas: HTMLCanvasElement | undefined = $state();
-  let size = $state(600);
-  const ROW = 46;
+  let canvasWidth = $state(600);
+  const ROW_HEIGHT = 46;
   const LEFT = 34;
   const TOP = 22;
-  const height = $derived(TOP + model.nodes * ROW);
+  const height = $derived(TOP + model.nodes * ROW_HEIGHT);
 
-  const from = $derived(Math.max(0, t - width * 0.8));
-  const x = (time: number) => LEFT + ((time - from) / width) * (size - LEFT);
-  const y = (node: number) => TOP + ROW * (node + 0.5);
+  const windowStart = $derived(Math.max(0, t - windowNs * 0.8));
+  const x = (time: number) => LEFT + ((time - windowStart) / windowNs) * (canvasWidth - LEFT);
+  const y = (node: number) => TOP + ROW_HEIGHT * (node + 0.5);
 
   /** Drawing more strokes than this helps nobody. */
-  const MOST = 6000;
+  const MAX_MESSAGES = 6000;
 
   function draw(c: CanvasRenderingContext2D, css: CSSStyleDeclaration): void {
     const colour = (name: string) => css.getPropertyValue(name).trim();
@@ -58,20 +58,20 @@
     const bad = colour('--rl-bad');
     const accent = colour('--rl-accent');
     const ground = colour('--rl-ground');
-    const until = from + width;
-    c.clearRect(0, 0, size, height);
+    const windowEnd = windowStart + windowNs;
+    c.clearRect(0, 0, canvasWidth, height);
     c.font = '12px sans-serif';
     c.textBaseline = 'middle';
 
     // Grid: a round number of ms apart.
-    const step =
+    const gridMs =
       [1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10000, 20000].find(
-        (s) => (s * 1e6 * (size - LEFT)) / width > 70,
+        (s) => (s * 1e6 * (canvasWidth - LEFT)) / windowNs > 70,
       ) ?? 50000;
     c.strokeStyle = colour('--rl-line');
     c.fillStyle = colour('--rl-quiet-text');
     c.textAlign = 'center';
-    for (let ms = Math.ceil(from / 1e6 / step) * step; ms * 1e6 <= until; ms += step) {
+    for (let ms = Math.ceil(windowStart / 1e6 / gridMs) * gridMs; ms * 1e6 <= windowEnd; ms += gridMs) {
       c.beginPath();
       c.moveTo(x(ms * 1e6), TOP - 4);
       c.lineTo(x(ms * 1e6), height);
@@ -80,17 +80,17 @@
     }
 
     // Each node's line, from the state at the window's left edge on.
-    const first = Math.max(model.first, model.countAt(from));
-    const last = model.countAt(until);
-    const skip = Math.max(1, Math.ceil((last - first) / (MOST * 6)));
+    const first = Math.max(model.first, model.countAt(windowStart));
+    const last = model.countAt(windowEnd);
+    const sampleInterval = Math.max(1, Math.ceil((last - first) / (MAX_MESSAGES * 6)));
     const start = model.stateAfter(first);
-    const rows = start.nodes.map((n) => ({ up: n.up, role: n.role, term: n.term, since: from }));
-    const flying = new Map<
+    const rows = start.nodes.map((n) => ({ up: n.up, role: n.role, term: n.term, since: windowStart }));
+    const sentMessages = new Map<
       number,
       { from: number; sent: number; method: string; body: Uint8Array; reply: boolean; term: number }
     >();
     for (const f of start.flights.values())
-      flying.set(f.id, {
+      sentMessages.set(f.id, {
         from: f.from,
         sent: f.sent,
         method: f.method,
@@ -99,7 +99,7 @@
         term: model.run?.termOf(f.record) ?? 0,
       });
 
-    const segment = (node: number, end: number) => {
+    const extendNodeLine = (node: number, end: number) => {
       const r = rows[node];
       if (!r) return;
       if (r.up) {
@@ -115,24 +115,25 @@
       }
       r.since = end;
     };
-    const stroke = (id: number, to: number, at: number, lost: boolean) => {
-      const f = flying.get(id);
+    const drawMessage = (id: number, to: number, at: number, lost: boolean) => {
+      const f = sentMessages.get(id);
       if (!f) return;
       const body = decodeRaftMessage(f.method, f.body);
-      const entry = follow && body && body.entryTerms[follow.index - body.index - 1] === follow.term;
+      const carriesFollowedEntry =
+        follow && body && body.entryTerms[follow.index - body.index - 1] === follow.term;
       const term = body?.term ?? f.term;
-      const strong = entry || (followTerm > 0 && term === followTerm);
+      const highlighted = carriesFollowedEntry || (followTerm > 0 && term === followTerm);
       const dim =
-        (follow !== null && !entry) ||
-        (followTerm > 0 && !strong) ||
+        (follow !== null && !carriesFollowedEntry) ||
+        (followTerm > 0 && !highlighted) ||
         (selected >= 0 && f.from !== selected && to !== selected);
       c.globalAlpha = dim ? 0.15 : 1;
       c.strokeStyle = lost ? bad : term > 0 ? colour(`--t${termColourIndex(term)}`) : ink;
-      c.lineWidth = strong ? 3 : 1.2;
+      c.lineWidth = highlighted ? 3 : 1.2;
       c.setLineDash(f.reply || f.method.endsWith('Reply') ? [4, 3] : []);
       let x1 = x(at);
       let y1 = y(to);
-      if (lost && at - f.sent < width / 500) {
+      if (lost && at - f.sent < windowNs / 500) {
         // lost at once: a short stub
         x1 = x(f.sent) + 8;
         y1 = y(f.from) + (y(to) - y(f.from)) * 0.3;
@@ -145,7 +146,7 @@
       if (lost) {
         c.fillStyle = bad;
         c.fillText('✕', x1, y1);
-      } else if (width < 8e7 && x1 > LEFT) {
+      } else if (windowNs < 8e7 && x1 > LEFT) {
         c.fillStyle = ink;
         c.fillText(
           messageLetter(f.method, body?.entryTerms.length ?? 0),
@@ -158,18 +159,18 @@
 
     // What each client waits for, as a bar from its request to its answer.
     for (const o of model.history) {
-      if (o.invoked > until || Math.min(o.returned, model.end) < from) continue;
-      const witness = model.violatingOperations.has(o.id);
-      if (onlyViolating && !witness) continue;
+      if (o.invoked > windowEnd || Math.min(o.returned, model.end) < windowStart) continue;
+      const violating = model.violatingOperations.has(o.id);
+      if (onlyViolating && !violating) continue;
       const x0 = Math.max(LEFT, x(o.invoked));
-      const w = Math.max(2, x(Math.min(o.returned, model.end, until)) - x0);
+      const w = Math.max(2, x(Math.min(o.returned, model.end, windowEnd)) - x0);
       const row = y(o.client);
       const otherSelected = selected >= 0 && selected !== o.client;
-      const outsideWitness = model.violatingOperations.size > 0 && !witness;
-      c.globalAlpha = otherSelected || outsideWitness ? 0.35 : 1;
+      const unrelatedToViolation = model.violatingOperations.size > 0 && !violating;
+      c.globalAlpha = otherSelected || unrelatedToViolation ? 0.35 : 1;
       c.fillStyle = colour('--rl-sunk');
-      c.strokeStyle = witness ? colour('--rl-witness') : accent;
-      c.lineWidth = witness ? 3 : 1;
+      c.strokeStyle = violating ? colour('--rl-witness') : accent;
+      c.lineWidth = violating ? 3 : 1;
       c.setLineDash(o.returned > model.end ? [4, 3] : []);
       c.fillRect(x0, row + 5, w, 16);
       c.strokeRect(x0, row + 5, w, 16);
@@ -186,7 +187,7 @@
         row + 13,
       );
       c.restore();
-      if (witness) {
+      if (violating) {
         c.fillStyle = colour('--rl-witness');
         c.font = '13px sans-serif';
         c.textAlign = 'center';
@@ -196,14 +197,14 @@
       c.globalAlpha = 1;
     }
 
-    const dots: [number, number, string][] = [];
+    const symbols: [number, number, string][] = [];
     let drawn = 0;
     for (let at = first; at < last; at++) {
       const r = model.record(at)!;
       switch (r.kind) {
         case Kind.Send:
-          if (at % skip === 0)
-            flying.set(r.id, {
+          if (at % sampleInterval === 0)
+            sentMessages.set(r.id, {
               from: r.node,
               sent: r.t,
               method: r.name,
@@ -213,10 +214,10 @@
             });
           break;
         case Kind.Receive:
-          if (drawn++ < MOST) stroke(r.id, r.node, r.t, false);
+          if (drawn++ < MAX_MESSAGES) drawMessage(r.id, r.node, r.t, false);
           break;
         case Kind.Drop:
-          if (drawn++ < MOST) stroke(r.id, r.peer, r.t, true);
+          if (drawn++ < MAX_MESSAGES) drawMessage(r.id, r.peer, r.t, true);
           break;
         case Kind.Boot:
         case Kind.Crash:
@@ -224,45 +225,45 @@
         case Kind.Observe: {
           const row = rows[r.node];
           if (!row) break;
-          segment(r.node, r.t);
+          extendNodeLine(r.node, r.t);
           if (r.kind === Kind.Observe) {
             row.role = r.status!.role;
             row.term = r.status!.term;
           } else {
             row.up = r.kind === Kind.Boot;
             row.role = Role.Unknown;
-            dots.push([r.t, r.node, row.up ? '▲' : '✖']);
+            symbols.push([r.t, r.node, row.up ? '▲' : '✖']);
           }
           break;
         }
         case Kind.Apply:
-          dots.push([r.t, r.node, '•']);
+          symbols.push([r.t, r.node, '•']);
           break;
         case Kind.Request:
-          dots.push([r.t, r.node, '▼']);
+          symbols.push([r.t, r.node, '▼']);
           break;
         case Kind.Invoke:
-          dots.push([r.t, r.peer, '▼']);
+          symbols.push([r.t, r.peer, '▼']);
           break;
         case Kind.Print:
         case Kind.Note:
-          if (model.run) dots.push([r.t, r.node, '✎']);
+          if (model.run) symbols.push([r.t, r.node, '✎']);
           break;
         case Kind.Return:
-          dots.push([r.t, r.peer, '✓']);
+          symbols.push([r.t, r.peer, '✓']);
           break;
         case Kind.Violation:
-          dots.push([r.t, Math.max(0, r.node), '✸']);
+          symbols.push([r.t, Math.max(0, r.node), '✸']);
           break;
       }
     }
-    const known = Math.min(until, model.end);
-    for (const node of rows.keys()) segment(node, known);
+    const lineEnd = Math.min(windowEnd, model.end);
+    for (const node of rows.keys()) extendNodeLine(node, lineEnd);
     // What is under way at the edge of the known has not arrived yet.
-    for (const [t2, node, sign] of dots) {
-      c.fillStyle = sign === '✖' || sign === '✸' ? bad : ink;
-      c.font = sign === '•' ? '18px sans-serif' : '13px sans-serif';
-      c.fillText(sign, x(t2), y(node) - (sign === '•' ? 0 : 11));
+    for (const [t2, node, symbol] of symbols) {
+      c.fillStyle = symbol === '✖' || symbol === '✸' ? bad : ink;
+      c.font = symbol === '•' ? '18px sans-serif' : '13px sans-serif';
+      c.fillText(symbol, x(t2), y(node) - (symbol === '•' ? 0 : 11));
     }
 
     // The present moment, and the names.
@@ -285,10 +286,10 @@
 
   $effect(() => {
     void version;
-    void [t, width, selected, follow, followTerm, onlyViolating, size, height];
+    void [t, windowNs, selected, follow, followTerm, onlyViolating, canvasWidth, height];
     if (!canvas) return;
     const scale = devicePixelRatio || 1;
-    canvas.width = size * scale;
+    canvas.width = canvasWidth * scale;
     canvas.height = height * scale;
     const c = canvas.getContext('2d');
     if (!c) return;
@@ -298,8 +299,8 @@
 
   function seek(e: MouseEvent): void {
     const box = canvas!.getBoundingClientRect();
-    const px = ((e.clientX - box.left) / box.width) * size;
-    if (px > LEFT) onseek(Math.max(0, from + ((px - LEFT) / (size - LEFT)) * width));
+    const px = ((e.clientX - box.left) / box.width) * canvasWidth;
+    if (px > LEFT) onseek(Math.max(0, windowStart + ((px - LEFT) / (canvasWidth - LEFT)) * windowNs));
   }
 </script>
 
@@ -311,11 +312,11 @@
     max="4.5"
     step="0.05"
     bind:value={zoom}
-    aria-valuetext={m.timeValue(formatMilliseconds(width))}
+    aria-valuetext={m.timeValue(formatMilliseconds(windowNs))}
   >
-  <output>{m.timeValue((width / 1e6).toFixed(0))}</output>
+  <output>{m.timeValue((windowNs / 1e6).toFixed(0))}</output>
 </label>
-<div bind:clientWidth={size}>
+<div bind:clientWidth={canvasWidth}>
   <!-- svelte-ignore a11y_click_events_have_key_events, a11y_no_noninteractive_element_interactions, a11y_no_interactive_element_to_noninteractive_role -->
   <canvas
     bind:this={canvas}

@@ -9,15 +9,15 @@
     step: NonNullable<Failure['steps']>[number];
   }
   let { lang, step }: Props = $props();
-  const code = $derived(
+  const details = $derived(
     [step.code, step.built && reportMessages(lang).builtAt(step.built), step.changes].filter(Boolean),
   );
 </script>
 
 <span>
   {step.what[lang]}
-  {#if code.length > 0}
-    <small>{code.join(' · ')}</small>
+  {#if details.length > 0}
+    <small>{details.join(' · ')}</small>
   {/if}
 </span>
 

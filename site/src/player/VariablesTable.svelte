@@ -18,28 +18,30 @@
   }
   let { model, variables, lang, at, ongo }: Props = $props();
 
-  const w = $derived(reportMessages(lang));
+  const texts = $derived(reportMessages(lang));
   const now = $derived(model.record(at - 1)?.t);
   /** A step changes its variables at once, but its Save is a later record. That is in time if no message leaves first. */
-  const settled = $derived.by(() => {
-    const within = (r: TraceRecord | undefined): boolean =>
+  const diskCheckAt = $derived.by(() => {
+    const isLocalEffect = (r: TraceRecord | undefined): boolean =>
       r !== undefined && r.t === now && r.kind > Kind.Send && r.kind < Kind.Fault;
     let end = at;
-    if (model.record(at - 1)?.kind !== Kind.Send) while (within(model.record(end))) end++;
+    if (model.record(at - 1)?.kind !== Kind.Send) while (isLocalEffect(model.record(end))) end++;
     return end;
   });
-  const { order, main } = $derived.by(() => {
+  const { orderedFields, raftFields } = $derived.by(() => {
     void at; // a live run gets more fields
-    return { order: variables.orderedFields, main: variables.raftFields };
+    return { orderedFields: variables.orderedFields, raftFields: variables.raftFields };
   });
   /** In a service, other variables matter as much as Raft's. */
-  const folds = $derived(model.clients === 0 && main.length > 0 && main.length < order.length);
-  let all = $state(false);
+  const collapsible = $derived(
+    model.clients === 0 && raftFields.length > 0 && raftFields.length < orderedFields.length,
+  );
+  let showAll = $state(false);
   const servers = $derived(Array.from({ length: model.servers }, (_, i) => i));
 </script>
 
 <div class="frame">
-  <table aria-label={w.variables}>
+  <table aria-label={texts.variables}>
     <thead>
       <tr>
         <td></td>
@@ -49,7 +51,7 @@
       </tr>
     </thead>
     <tbody>
-      {#each folds && !all ? main : order as field (field)}
+      {#each collapsible && !showAll ? raftFields : orderedFields as field (field)}
         <tr>
           <th scope="row">{variables.fields[field]}</th>
           {#each servers as s (s)}
@@ -62,7 +64,7 @@
                 {/if}
                 <button
                   type="button"
-                  title={w.whoSet}
+                  title={texts.whoSet}
                   onclick={() => ongo(cell.record, variables.fields[field])}
                 >
                   {cell.value}
@@ -70,8 +72,8 @@
               {:else if !cell.disk}
                 –
               {/if}
-              {#if cell.disk && variables.cell(s, field, settled).disk}
-                <em class:unsaved={cell.value}>{w.onDisk(cell.disk)}</em>
+              {#if cell.disk && variables.cell(s, field, diskCheckAt).disk}
+                <em class:unsaved={cell.value}>{texts.onDisk(cell.disk)}</em>
               {/if}
             </td>
           {/each}
@@ -79,8 +81,8 @@
       {/each}
     </tbody>
   </table>
-  {#if folds}
-    <label><input type="checkbox" bind:checked={all}> {w.allVariables(order.length)}</label>
+  {#if collapsible}
+    <label><input type="checkbox" bind:checked={showAll}> {texts.allVariables(orderedFields.length)}</label>
   {/if}
 </div>
 

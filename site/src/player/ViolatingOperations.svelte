@@ -19,12 +19,12 @@
   const start = $derived(Math.min(...history.map((o) => o.call)));
   const end = $derived(Math.max(start + 1, ...history.map((o) => Math.max(o.call, o.return))));
   /** The operation whose answer came last: without it nothing shows. */
-  const last = $derived(history.reduce((a, b) => (b.return > a.return ? b : a)).id);
+  const lastReturnedId = $derived(history.reduce((a, b) => (b.return > a.return ? b : a)).id);
   const percent = (t: number): number => (100 * (t - start)) / (end - start);
-  const records = $derived(new Map(model?.history.map((o) => [o.id, o])));
+  const operationsById = $derived(new Map(model?.history.map((o) => [o.id, o])));
 </script>
 
-{#snippet moment(t: number, record: number, label: string)}
+{#snippet timeLink(t: number, record: number, label: string)}
   {#if ongo && record >= 0}
     <button type="button" aria-label={label} title={label} onclick={() => ongo(record)}>
       {formatMilliseconds(t)}
@@ -38,8 +38,8 @@
   <p><b>{m.witnessTitle}</b></p>
   <ol>
     {#each history as o (o.id)}
-      {@const r = records.get(o.id)}
-      <li class:last={o.id === last} data-operation={o.id}>
+      {@const r = operationsById.get(o.id)}
+      <li class:last={o.id === lastReturnedId} data-operation={o.id}>
         <span class="who"><span class="sign" aria-hidden="true">{VIOLATION_MARKER}</span> {o.client}</span>
         <span class="what"
           >{o.operation}
@@ -47,17 +47,17 @@
             <i>… {m.noAnswer}</i>
           {:else}
             <b>→ {o.result}</b>
-          {/if}{#if o.id === last}
+          {/if}{#if o.id === lastReturnedId}
             {' '}<span class="fail" role="img" aria-label={m.witnessLast} title={m.witnessLast}>✸</span>
           {/if}</span
         >
         <span class="time"
-          >{@render moment(
+          >{@render timeLink(
             o.call,
             r?.from ?? -1,
             m.toCall(o.client, formatMilliseconds(o.call)),
           )}–{#if o.return >= 0}
-            {@render moment(
+            {@render timeLink(
               o.return,
               r && r.to < Infinity ? r.to : -1,
               m.toReturn(o.client, formatMilliseconds(o.return)),

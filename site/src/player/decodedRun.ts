@@ -15,12 +15,12 @@ export function parseViolatingOperations(header: TraceHeader): ClientOperation[]
   } catch {
     return [];
   }
-  const line = (o: Partial<ClientOperation> | null): o is ClientOperation =>
+  const isOperation = (o: Partial<ClientOperation> | null): o is ClientOperation =>
     typeof o === 'object' &&
     o !== null &&
     [o.id, o.call, o.return].every(Number.isSafeInteger) &&
     [o.client, o.operation, o.result].every((s) => typeof s === 'string');
-  return Array.isArray(list) && list.every(line) && new Set(list.map((o) => o.id)).size === list.length
+  return Array.isArray(list) && list.every(isOperation) && new Set(list.map((o) => o.id)).size === list.length
     ? list
     : [];
 }
@@ -37,21 +37,21 @@ export interface Proposal {
   applied: { node: number; t: number; record: number; index: number }[];
 }
 
-const LONGEST = 120;
+const MAX_VALUE_LENGTH = 120;
 
 /** One value on one short line. */
-export function formatValue(v: Plain, most = LONGEST): string {
-  const s = whole(v, most);
-  return s.length > most ? `${s.slice(0, most - 1)}…` : s;
+export function formatValue(v: Plain, maxLength = MAX_VALUE_LENGTH): string {
+  const s = formatUntruncated(v, maxLength);
+  return s.length > maxLength ? `${s.slice(0, maxLength - 1)}…` : s;
 }
 
-function whole(v: Plain, most: number): string {
+function formatUntruncated(v: Plain, maxLength: number): string {
   if (typeof v === 'string') return v;
-  if ('f' in v) return `{${v.f.map(([name, x]) => `${name}: ${formatValue(x, most / 2)}`).join(', ')}}`;
+  if ('f' in v) return `{${v.f.map(([name, x]) => `${name}: ${formatValue(x, maxLength / 2)}`).join(', ')}}`;
   if ('m' in v) return `{${v.m.map(([k, x]) => `${formatValue(k, 30)}: ${formatValue(x, 30)}`).join(', ')}}`;
   if (v.n === 0) return '[]';
-  const s = v.n > v.e.length ? '' : `[${v.e.map((x) => formatValue(x, most)).join(', ')}]`;
-  return s && s.length <= most ? s : `[${v.n}×]`;
+  const s = v.n > v.e.length ? '' : `[${v.e.map((x) => formatValue(x, maxLength)).join(', ')}]`;
+  return s && s.length <= maxLength ? s : `[${v.n}×]`;
 }
 
 /** Numbers of records, in order; the last one before record `at`. */
@@ -78,7 +78,7 @@ export interface MessageSummary {
   letter: string | undefined;
 }
 
-const fieldOf = (v: Plain | undefined, name: RegExp): Plain | undefined =>
+const findField = (v: Plain | undefined, name: RegExp): Plain | undefined =>
   typeof v === 'object' && 'f' in v ? v.f.find(([field]) => name.test(field))?.[1] : undefined;
 
 export class DecodedRun {
@@ -144,7 +144,7 @@ export class DecodedRun {
       case Kind.Request: {
         if (r.name !== 'start') break;
         const command = utf8.decode(r.data);
-        const a: Proposal = {
+        const proposal: Proposal = {
           record: at,
           t: r.t,
           node: r.node,
@@ -153,17 +153,17 @@ export class DecodedRun {
           refused: false,
           applied: [],
         };
-        requests.set(r.id, a);
-        this.proposals.push(a);
+        requests.set(r.id, proposal);
+        this.proposals.push(proposal);
         break;
       }
       case Kind.Respond: {
-        const a = requests.get(r.id);
-        if (!a) break;
+        const proposal = requests.get(r.id);
+        if (!proposal) break;
         if (r.flag) {
-          a.answer = { t: r.t, index: r.index, term: r.term };
-          commands.set(utf8.decode(records[a.record]!.data), a);
-        } else a.refused = true;
+          proposal.answer = { t: r.t, index: r.index, term: r.term };
+          commands.set(utf8.decode(records[proposal.record]!.data), proposal);
+        } else proposal.refused = true;
         break;
       }
       case Kind.Apply:
@@ -184,20 +184,20 @@ export class DecodedRun {
 
   /** The field called Term of a message, or 0: it only chooses a colour. */
   termOf(at: number): number {
-    return Number(fieldOf(this.values(at)[0], /^term$/i)) || 0;
+    return Number(findField(this.values(at)[0], /^term$/i)) || 0;
   }
 
   /** What a message says, as far as its fields have the paper's names. */
   summarizeMessage(at: number): MessageSummary {
     const v = this.values(at)[0];
-    const yes = fieldOf(v, /^((vote)?granted|success)$/i);
-    const list = fieldOf(v, /^entries$/i);
+    const accepted = findField(v, /^((vote)?granted|success)$/i);
+    const list = findField(v, /^entries$/i);
     const entries = typeof list === 'object' && 'e' in list ? list.e : undefined;
-    const command = fieldOf(entries?.at(-1), /^command$/i);
+    const command = findField(entries?.at(-1), /^command$/i);
     return {
       term: this.termOf(at),
-      accepted: yes === undefined ? undefined : yes === 'true',
-      entryTerms: entries?.map((e) => Number(fieldOf(e, /^term$/i)) || 0),
+      accepted: accepted === undefined ? undefined : accepted === 'true',
+      entryTerms: entries?.map((e) => Number(findField(e, /^term$/i)) || 0),
       letter: typeof command === 'string' ? /^"(\p{L})"$/u.exec(command)?.[1] : undefined,
     };
   }

@@ -8,28 +8,28 @@ import { simplifyMessage } from './simplifyMessage.ts';
 import { isReply, Kind, Role, type TraceRecord } from './trace.ts';
 
 const utf8 = new TextDecoder('utf-8', { fatal: true });
-const LONGEST = 40;
+const MAX_TEXT_LENGTH = 40;
 /** So much of a print has room below its server. */
-const PRINT = 22;
+const MAX_PRINT_LENGTH = 22;
 /** What a client asks and is told is shown at more length: the values are what matters. */
 export const MAX_OPERATION_LENGTH = 160;
 
 /** Bytes as a short text: as they are if they are text, else in hex. */
-export function formatBytes(b: Uint8Array, most = LONGEST): string {
+export function formatBytes(b: Uint8Array, maxLength = MAX_TEXT_LENGTH): string {
   let s: string;
   try {
     s = utf8.decode(b);
     if (/[\u0000-\u0008\u000e-\u001f]/.test(s)) throw new Error('binary');
   } catch {
-    s = Array.from(b.subarray(0, most / 2), (x) => x.toString(16).padStart(2, '0')).join('');
-    return b.length > most / 2 ? `${s}…` : s;
+    s = Array.from(b.subarray(0, maxLength / 2), (x) => x.toString(16).padStart(2, '0')).join('');
+    return b.length > maxLength / 2 ? `${s}…` : s;
   }
-  return s.length > most ? `${s.slice(0, most)}…` : s;
+  return s.length > maxLength ? `${s.slice(0, maxLength)}…` : s;
 }
 
 /** An entry's command, without the mark of the client that asked for it. */
-export function formatEntry(b: Uint8Array, most = LONGEST): string {
-  return formatBytes(b, most).replace(/ #C\d+\.\d+$/, '');
+export function formatEntry(b: Uint8Array, maxLength = MAX_TEXT_LENGTH): string {
+  return formatBytes(b, maxLength).replace(/ #C\d+\.\d+$/, '');
 }
 
 type Naming = Pick<Model, 'servers' | 'graded' | 'firstServer'>;
@@ -45,7 +45,7 @@ export function noteText(m: PlayerMessages, model: Naming, n: NodeState): string
   if (n.up && n.printed.length > 0) {
     const line = new TextDecoder().decode(n.printed).trim().split('\n').at(-1)!;
     const text = line.replace(/^\d{4}\/\d\d\/\d\d [\d:.]+ /, ''); // package log's prefix
-    return text.length > PRINT ? `${text.slice(0, PRINT - 1)}…` : text;
+    return text.length > MAX_PRINT_LENGTH ? `${text.slice(0, MAX_PRINT_LENGTH - 1)}…` : text;
   }
   if (!n.up || !n.note || n.role !== Role.Unknown) return '';
   return m.notes[n.note]?.(formatBytes(n.noteData), nodeName(model, 0)) ?? (model.graded ? '' : n.note);
@@ -62,11 +62,11 @@ function linkText(m: PlayerMessages, state: string): string {
 export function operationText(
   model: Pick<Model, 'graded'>,
   o: { name: string; argument: Uint8Array },
-  most = LONGEST,
+  maxLength = MAX_TEXT_LENGTH,
 ): string {
   return model.graded
-    ? formatBytes(o.argument, most)
-    : `${o.name} ${formatBytes(o.argument, most)}`.trimEnd();
+    ? formatBytes(o.argument, maxLength)
+    : `${o.name} ${formatBytes(o.argument, maxLength)}`.trimEnd();
 }
 
 export function formatMilliseconds(t: number): string {
@@ -77,21 +77,22 @@ export function formatMilliseconds(t: number): string {
 export function messageText(method: string, body: Uint8Array, fields = ''): string {
   if (fields) return `${method} ${fields}`;
   const m = decodeRaftMessage(method, body);
-  if (!m) return body.length > 0 && body.length <= LONGEST ? `${method} ${formatBytes(body)}` : method;
-  const no = m.reject ? ' ✗' : '';
+  if (!m)
+    return body.length > 0 && body.length <= MAX_TEXT_LENGTH ? `${method} ${formatBytes(body)}` : method;
+  const rejectedSuffix = m.reject ? ' ✗' : '';
   switch (method) {
     case 'AppendEntries': {
       const n = m.entryTerms.length;
-      const carried = n === 0 ? '' : n === 1 ? ` +[${m.index + 1}]` : ` +[${m.index + 1}–${m.index + n}]`;
-      return `AppendEntries(T${m.term}, prev ${m.index}/T${m.logTerm}, commit ${m.commit}${carried})`;
+      const entryRange = n === 0 ? '' : n === 1 ? ` +[${m.index + 1}]` : ` +[${m.index + 1}–${m.index + n}]`;
+      return `AppendEntries(T${m.term}, prev ${m.index}/T${m.logTerm}, commit ${m.commit}${entryRange})`;
     }
     case 'AppendEntriesReply':
-      return `AppendEntriesReply(T${m.term}, ${m.index})${no}`;
+      return `AppendEntriesReply(T${m.term}, ${m.index})${rejectedSuffix}`;
     case 'RequestVote':
     case 'PreVote':
       return `${method}(T${m.term}, last ${m.index}/T${m.logTerm})`;
     default:
-      return `${method}(T${m.term})${no}`;
+      return `${method}(T${m.term})${rejectedSuffix}`;
   }
 }
 
@@ -128,7 +129,7 @@ export function touchesEntry(r: TraceRecord, index: number, term: number): boole
 }
 
 /** A decoded value without Go's quotes, for a sentence that has its own. */
-const unquoted = (value = ''): string => value.replace(/^"(.*)"$/, '$1');
+const unquote = (value = ''): string => value.replace(/^"(.*)"$/, '$1');
 
 /** Returns the headline of a violation, and the sentence that explains it. */
 export function violationText(
@@ -169,7 +170,7 @@ export function describeRecord(m: PlayerMessages, model: Model, r: TraceRecord, 
       return say.callFailed(n, peer, r.name);
     case Kind.Request:
       return r.name === 'start'
-        ? say.propose(n, unquoted(model.run?.formatPayload(at)) || formatBytes(r.data))
+        ? say.propose(n, unquote(model.run?.formatPayload(at)) || formatBytes(r.data))
         : say.request(n, r.name, formatBytes(r.data));
     case Kind.Send:
       return say.send(
@@ -197,18 +198,20 @@ export function describeRecord(m: PlayerMessages, model: Model, r: TraceRecord, 
             ? say.accepted(n, r.index, r.term)
             : say.refused(n, formatBytes(r.data));
     case Kind.Observe: {
-      const st = r.status!;
+      const status = r.status!;
       switch (model.markAt(at)?.kind) {
         case 'elected':
-          return say.elected(n, st.term);
+          return say.elected(n, status.term);
         case 'campaign':
-          return say.campaign(n, st.term);
+          return say.campaign(n, status.term);
         case 'committed':
-          return say.committed(n, st.commit);
+          return say.committed(n, status.commit);
         case 'vote':
-          return say.votes(n, nodeName(model, st.vote), st.term);
+          return say.votes(n, nodeName(model, status.vote), status.term);
       }
-      return st.full ? say.observe(n, m.roles[st.role] ?? '', st.term, st.commit) : say.inTerm(n, st.term);
+      return status.full
+        ? say.observe(n, m.roles[status.role] ?? '', status.term, status.commit)
+        : say.inTerm(n, status.term);
     }
     case Kind.LogWrite:
       return r.entries ? say.logWrite(n, r.index, r.index + r.entries.length - 1) : say.logEmpty(n, r.index);

@@ -1,11 +1,11 @@
 // How the player names and draws things that more than one view shows.
 
-const COLOURS = 8;
-const LIGHT_TEXT_ON = new Set([1, 4, 7, 8]);
+const COLOUR_COUNT = 8;
+const DARK_COLOURS = new Set([1, 4, 7, 8]);
 
 /** The number of a term's colour: after 8 comes 1 again. 0: no term. */
 export function termColourIndex(term: number): number {
-  return term > 0 ? ((term - 1) % COLOURS) + 1 : 0;
+  return term > 0 ? ((term - 1) % COLOUR_COUNT) + 1 : 0;
 }
 
 export function termColour(term: number): string {
@@ -14,7 +14,7 @@ export function termColour(term: number): string {
 
 /** The text colour that reads best on the term's colour. */
 export function termTextColour(term: number): string {
-  return LIGHT_TEXT_ON.has(termColourIndex(term)) ? 'var(--on-dark)' : 'var(--on-light)';
+  return DARK_COLOURS.has(termColourIndex(term)) ? 'var(--on-dark)' : 'var(--on-light)';
 }
 
 /** Stands at an operation that belongs to the smallest history that shows how a property broke. */

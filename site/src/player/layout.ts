@@ -40,44 +40,45 @@ export interface Layout {
 }
 
 /** A place for each part of a way, from 0 to 1. */
-type MessagePath = (part: number) => Point;
+type MessagePath = (fraction: number) => Point;
 
 /** Below this width, px, everything is smaller. */
 export const COMPACT_WIDTH = 480;
 /** So it is below this height. */
 export const COMPACT_HEIGHT = 380;
 /** Room above a server for its crown, and below it for its log and value; for small ones, too. */
-const ABOVE = { large: 26, small: 8 };
-const BELOW = { large: 56, small: 42 };
-const CLIENT_ROW = 62;
-const CLIENT_GAP = 84;
+const SPACE_ABOVE = { large: 26, small: 8 };
+const SPACE_BELOW = { large: 56, small: 42 };
+const CLIENT_ROW_HEIGHT = 62;
+const CLIENT_SPACING = 84;
 /** Where groups need the room. */
-const CLOSE_CLIENTS = 56;
+const GROUPED_CLIENT_SPACING = 56;
 /** px; a little more than most. */
-const CHARACTER = 7.5;
-const GAP = 26;
+const CHARACTER_WIDTH = 7.5;
+const MARGIN = 26;
 /** Channels end so far outside of the plate. */
-const OUTSIDE = 40;
+const BORDER_OVERHANG = 40;
 
 /** The most entries that are drawn below a server. */
 export const MAX_LOG_CELLS = 6;
 /** The election timer's ring is this much wider than its server, px. */
-const TIMER = 7;
+const TIMER_OFFSET = 7;
 
 /** Returns the size of a log entry below a server, and the distance from one entry to the next, px. */
 export const logCellSize = (radius: number): { w: number; h: number; step: number } =>
   radius < 25 ? { w: 12, h: 14, step: 14 } : { w: 17, h: 20, step: 19 };
 
 /** Returns how far below a server another one must stand to be clear of its tally, log and value. */
-const rowHeight = (radius: number): number => 2 * radius + TIMER + BELOW[radius < 25 ? 'small' : 'large'];
+const rowHeight = (radius: number): number =>
+  2 * radius + TIMER_OFFSET + SPACE_BELOW[radius < 25 ? 'small' : 'large'];
 
 /** Returns how many entries each log can show without touching another server or its log. */
 function cellsThatFit(servers: Point[], radius: number): number {
   const widths = servers.flatMap((a, i) =>
     servers.slice(0, i).map((b) => {
       if (Math.abs(a.y - b.y) >= rowHeight(radius) - 1) return Infinity;
-      const apart = Math.abs(a.x - b.x);
-      return Math.min(apart - 2, 2 * (apart - radius - TIMER));
+      const distance = Math.abs(a.x - b.x);
+      return Math.min(distance - 2, 2 * (distance - radius - TIMER_OFFSET));
     }),
   );
   const cells = Math.floor(Math.min(...widths) / logCellSize(radius).step);
@@ -86,11 +87,11 @@ function cellsThatFit(servers: Point[], radius: number): number {
 
 /** Groups of servers that are connected, directly or not, by links that work both ways. */
 export function findPartitions(servers: number, cut: (from: number, to: number) => boolean): number[][] {
-  return groups(servers, (i, j) => !cut(i, j) && !cut(j, i));
+  return findConnectedComponents(servers, (i, j) => !cut(i, j) && !cut(j, i));
 }
 
 /** Groups of numbers below n that are joined, directly or not. */
-function groups(n: number, joined: (i: number, j: number) => boolean): number[][] {
+function findConnectedComponents(n: number, joined: (i: number, j: number) => boolean): number[][] {
   const all: number[][] = [];
   const seen = new Set<number>();
   for (let first = 0; first < n; first++) {
@@ -121,36 +122,42 @@ export function computeLayout(
   /** The servers are in groups of this size; 0: one group. */
   groupSize = 0,
 ): Layout {
-  const narrow = width < COMPACT_WIDTH || height < COMPACT_HEIGHT;
-  const radius = narrow || servers > 7 ? 21 : servers > 5 ? 27 : 33;
-  const pad = narrow ? 8 : GAP;
-  const plate = {
+  const compact = width < COMPACT_WIDTH || height < COMPACT_HEIGHT;
+  const radius = compact || servers > 7 ? 21 : servers > 5 ? 27 : 33;
+  const pad = compact ? 8 : MARGIN;
+  const bounds = {
     x: pad,
     y: pad + inset,
     width: Math.max(1, width - 2 * pad),
     height: Math.max(1, height - inset - 2 * pad - 6),
   };
   const grouped = groupSize > 0;
-  const rows = clientRows(plate, clients, grouped ? CLOSE_CLIENTS : CLIENT_GAP);
-  const places = settle(plate, radius, grouped ? 0 : servers, clients, rows);
-  const all = grouped
-    ? layOutGroups({ ...plate, height: plate.height - rows.height }, servers / groupSize)
+  const rows = layOutClientRows(bounds, clients, grouped ? GROUPED_CLIENT_SPACING : CLIENT_SPACING);
+  const positions = placeNodes(bounds, radius, grouped ? 0 : servers, clients, rows);
+  const groupAreas = grouped
+    ? layOutGroups({ ...bounds, height: bounds.height - rows.height }, servers / groupSize)
     : [];
-  if (grouped) places.unshift(...all.flatMap((area) => layOutGroupServers(area, radius, groupSize)));
-  else if (!onlyClientsCut(servers, places.length, cuts)) visit(plate, radius, servers, places, cuts);
-  const clientText = grouped ? Math.min(22, Math.floor(rows.apart / CHARACTER)) : clients > 6 ? 10 : 22;
-  const water = divide(servers, places, cuts, plate, grouped);
-  const logCells = cellsThatFit(places.slice(0, servers), radius);
+  if (grouped)
+    positions.unshift(...groupAreas.flatMap((area) => layOutGroupServers(area, radius, groupSize)));
+  else if (!onlyClientsCut(servers, positions.length, cuts))
+    moveClientsToReachableServers(bounds, radius, servers, positions, cuts);
+  const clientTextLength = grouped
+    ? Math.min(22, Math.floor(rows.spacing / CHARACTER_WIDTH))
+    : clients > 6
+      ? 10
+      : 22;
+  const partitions = layOutPartitions(servers, positions, cuts, bounds, grouped);
+  const logCells = cellsThatFit(positions.slice(0, servers), radius);
   return {
     width,
     height,
     radius,
-    bounds: plate,
-    groupAreas: all,
-    positions: places,
+    bounds,
+    groupAreas,
+    positions,
     logCells,
-    clientTextLength: clientText,
-    ...water,
+    clientTextLength,
+    ...partitions,
     pathCache: new Map(),
   };
 }
@@ -167,37 +174,47 @@ function onlyClientsCut(servers: number, nodes: number, cuts: Uint8Array): boole
 }
 
 /** Moves clients next to a server that they can talk to, if they stand near one that they can't. */
-function visit(plate: Box, radius: number, servers: number, places: Point[], cuts: Uint8Array): void {
-  const n = places.length;
-  const apart = (a: Point, b: Point): number => Math.hypot(a.x - b.x, a.y - b.y);
-  const all = places.slice(0, servers);
+function moveClientsToReachableServers(
+  bounds: Box,
+  radius: number,
+  servers: number,
+  positions: Point[],
+  cuts: Uint8Array,
+): void {
+  const n = positions.length;
+  const distance = (a: Point, b: Point): number => Math.hypot(a.x - b.x, a.y - b.y);
+  const serverPositions = positions.slice(0, servers);
   for (let c = servers; c < n; c++) {
-    const reach = all.filter((_, s) => !cuts[c * n + s] && !cuts[s * n + c]);
-    const nearest = Math.min(...all.map((s) => apart(s, places[c]!)));
-    if (reach.length === 0 || reach.some((s) => apart(s, places[c]!) < nearest + 1)) continue;
-    const far = radius < 25 ? 66 : 103;
-    const spot = reach
-      .flatMap((s) => [far, -far].map((by) => ({ x: s.x + by, y: s.y })))
+    const reachableServers = serverPositions.filter((_, s) => !cuts[c * n + s] && !cuts[s * n + c]);
+    const nearest = Math.min(...serverPositions.map((s) => distance(s, positions[c]!)));
+    if (
+      reachableServers.length === 0 ||
+      reachableServers.some((s) => distance(s, positions[c]!) < nearest + 1)
+    )
+      continue;
+    const offset = radius < 25 ? 66 : 103;
+    const spot = reachableServers
+      .flatMap((s) => [offset, -offset].map((by) => ({ x: s.x + by, y: s.y })))
       .find(
         (p) =>
-          p.x > plate.x + 40 &&
-          p.x < plate.x + plate.width - 40 &&
-          places.every((o, i) => i === c || apart(o, p) >= far - 1),
+          p.x > bounds.x + 40 &&
+          p.x < bounds.x + bounds.width - 40 &&
+          positions.every((o, i) => i === c || distance(o, p) >= offset - 1),
       );
-    if (spot) places[c] = spot;
+    if (spot) positions[c] = spot;
   }
 }
 
 /** Finds the water between nodes that can't talk, and the links over it. */
-function divide(
+function layOutPartitions(
   servers: number,
-  places: Point[],
+  positions: Point[],
   cuts: Uint8Array,
-  plate: Box,
+  bounds: Box,
   grouped: boolean,
 ): Pick<Layout, 'partitionBorders' | 'crossBorderLinks' | 'cutLinks' | 'oneWayLinks'> {
-  const n = places.length;
-  const found: ReturnType<typeof divide> = {
+  const n = positions.length;
+  const found: ReturnType<typeof layOutPartitions> = {
     partitionBorders: [],
     crossBorderLinks: [],
     cutLinks: [],
@@ -206,70 +223,79 @@ function divide(
   if (!cuts.includes(1)) return found;
   const cut = (from: number, to: number): boolean => cuts[from * n + to] === 1;
   const linked = (i: number, j: number): boolean => !cut(i, j) && !cut(j, i);
-  const home = new Map(findPartitions(servers, cut).flatMap((g, k) => g.map((i) => [i, k])));
+  const partitionOf = new Map(findPartitions(servers, cut).flatMap((g, k) => g.map((i) => [i, k])));
   /** The servers that a client can talk to. */
-  const reach = (c: number): number[] => [...home.keys()].filter((s) => linked(c, s));
-  const talk = (i: number, j: number): boolean => {
-    if (i < servers && j < servers) return home.get(i) === home.get(j);
-    return i < servers || j < servers ? linked(i, j) : String(reach(i)) === String(reach(j));
+  const reachableServers = (c: number): number[] => [...partitionOf.keys()].filter((s) => linked(c, s));
+  const onSameSide = (i: number, j: number): boolean => {
+    if (i < servers && j < servers) return partitionOf.get(i) === partitionOf.get(j);
+    return i < servers || j < servers
+      ? linked(i, j)
+      : String(reachableServers(i)) === String(reachableServers(j));
   };
 
   // Clients that can talk to all servers have no land: they stand on any, or between. Next to groups, they
   // stand so close that each needs its land.
   const crossedOut = onlyClientsCut(servers, n, cuts);
-  const needsLand = (c: number): boolean => (crossedOut ? reach(c).length === 0 : reach(c).length < servers);
-  const owners = places.flatMap((_, i) => (grouped || i < servers || needsLand(i) ? [i] : []));
+  const needsRegion = (c: number): boolean =>
+    crossedOut ? reachableServers(c).length === 0 : reachableServers(c).length < servers;
+  const regionOwners = positions.flatMap((_, i) => (grouped || i < servers || needsRegion(i) ? [i] : []));
   // A server's log stands below it. Where there is little room, the server itself matters.
-  const low = plate.height > 450 ? 18 : 0;
-  const sites = owners.map((i) => ({ x: places[i]!.x, y: places[i]!.y + (i < servers ? low : 0) }));
+  const serverOffsetY = bounds.height > 450 ? 18 : 0;
+  const sites = regionOwners.map((i) => ({
+    x: positions[i]!.x,
+    y: positions[i]!.y + (i < servers ? serverOffsetY : 0),
+  }));
   const joined = new Set<string>();
-  for (const [a, i] of owners.entries())
-    for (const [b, j] of owners.entries()) {
-      const line = a < b && border(sites, a, b, plate);
+  for (const [a, i] of regionOwners.entries())
+    for (const [b, j] of regionOwners.entries()) {
+      const line = a < b && findBorder(sites, a, b, bounds);
       if (!line) continue;
-      if (talk(i, j)) joined.add(`${a} ${b}`).add(`${b} ${a}`);
+      if (onSameSide(i, j)) joined.add(`${a} ${b}`).add(`${b} ${a}`);
       else found.partitionBorders.push(line);
     }
 
-  const far = ([i, j]: [number, number]): number =>
-    Math.hypot(places[i]!.x - places[j]!.x, places[i]!.y - places[j]!.y);
-  const lands = groups(owners.length, (a, b) => joined.has(`${a} ${b}`)).map((g) => g.map((a) => owners[a]!));
-  for (const land of lands.slice(1)) {
+  const linkLength = ([i, j]: [number, number]): number =>
+    Math.hypot(positions[i]!.x - positions[j]!.x, positions[i]!.y - positions[j]!.y);
+  const areas = findConnectedComponents(regionOwners.length, (a, b) => joined.has(`${a} ${b}`)).map((g) =>
+    g.map((a) => regionOwners[a]!),
+  );
+  for (const area of areas.slice(1)) {
     // A client needs a bridge only where it is alone.
-    const from = land.some((i) => i < servers) ? land.filter((i) => i < servers) : land;
-    const over = from.flatMap((i) =>
-      [...home.keys()].flatMap((j): [number, number][] =>
-        !land.includes(j) && linked(i, j) ? [[i, j]] : [],
+    const from = area.some((i) => i < servers) ? area.filter((i) => i < servers) : area;
+    const candidates = from.flatMap((i) =>
+      [...partitionOf.keys()].flatMap((j): [number, number][] =>
+        !area.includes(j) && linked(i, j) ? [[i, j]] : [],
       ),
     );
-    const nearest = over.sort((a, b) => far(a) - far(b))[0];
-    const built = found.crossBorderLinks.some(([i, j]) => i === nearest?.[1] && j === nearest[0]);
-    if (nearest && !built) found.crossBorderLinks.push(nearest);
+    const nearest = candidates.sort((a, b) => linkLength(a) - linkLength(b))[0];
+    const alreadyAdded = found.crossBorderLinks.some(([i, j]) => i === nearest?.[1] && j === nearest[0]);
+    if (nearest && !alreadyAdded) found.crossBorderLinks.push(nearest);
   }
 
-  const known = new Set<string>();
+  const drawnArrows = new Set<string>();
   for (let i = 0; i < n; i++)
     for (let j = 0; j < n; j++) {
       if (i === j || (i >= servers && j >= servers)) continue;
-      if (i < servers && j < servers && talk(i, j)) {
+      if (i < servers && j < servers && onSameSide(i, j)) {
         if (cut(i, j) && (i < j || !cut(j, i))) found.cutLinks.push([i, j]);
         if (!cut(i, j) && cut(j, i)) found.oneWayLinks.push([i, j]);
       } else if (i >= servers && cut(i, j) && cut(j, i)) {
         // Water can't part a client from a distant server on an island that it reaches.
-        const reachesIsland = reach(i).some((s) => talk(s, j));
-        const water = owners.includes(i) && border(sites, owners.indexOf(i), j, plate);
-        if (reachesIsland && !water && !grouped) found.cutLinks.push([i, j]);
+        const reachesPartition = reachableServers(i).some((s) => onSameSide(s, j));
+        const sharedBorder =
+          regionOwners.includes(i) && findBorder(sites, regionOwners.indexOf(i), j, bounds);
+        if (reachesPartition && !sharedBorder && !grouped) found.cutLinks.push([i, j]);
       } else if (!cut(i, j) && cut(j, i)) {
-        const link = `${home.get(i) ?? `C${i}`} ${home.get(j) ?? `C${j}`}`;
-        if (!known.has(link)) found.oneWayLinks.push([i, j]);
-        known.add(link);
+        const link = `${partitionOf.get(i) ?? `C${i}`} ${partitionOf.get(j) ?? `C${j}`}`;
+        if (!drawnArrows.has(link)) found.oneWayLinks.push([i, j]);
+        drawnArrows.add(link);
       }
     }
   return found;
 }
 
 /** The line between the land of two nodes: it is nearer to them than to any other. Null if they don't meet. */
-function border(sites: Point[], i: number, j: number, plate: Box): [Point, Point] | null {
+function findBorder(sites: Point[], i: number, j: number, bounds: Box): [Point, Point] | null {
   const a = sites[i]!;
   const b = sites[j]!;
   const middle = { x: (a.x + b.x) / 2, y: (a.y + b.y) / 2 };
@@ -277,72 +303,76 @@ function border(sites: Point[], i: number, j: number, plate: Box): [Point, Point
   let from = -Infinity;
   let to = Infinity;
   /** Keeps the part of the line where x and y, weighted, are at most `most`. */
-  const keep = (x: number, y: number, most: number): void => {
+  const clipToHalfPlane = (x: number, y: number, limit: number): void => {
     const slope = x * along.x + y * along.y;
-    const room = most - x * middle.x - y * middle.y;
+    const room = limit - x * middle.x - y * middle.y;
     if (Math.abs(slope) < 1e-9) to = room < 0 ? -Infinity : to;
     else if (slope > 0) to = Math.min(to, room / slope);
     else from = Math.max(from, room / slope);
   };
   for (const [k, o] of sites.entries())
     if (k !== i && k !== j)
-      keep(2 * (o.x - a.x), 2 * (o.y - a.y), o.x * o.x + o.y * o.y - a.x * a.x - a.y * a.y);
-  keep(1, 0, plate.x + plate.width + OUTSIDE);
-  keep(-1, 0, OUTSIDE - plate.x);
-  keep(0, 1, plate.y + plate.height + OUTSIDE);
-  keep(0, -1, OUTSIDE - plate.y);
-  const at = (part: number): Point => ({ x: middle.x + part * along.x, y: middle.y + part * along.y });
-  return (to - from) * Math.hypot(along.x, along.y) > 2 ? [at(from), at(to)] : null;
+      clipToHalfPlane(2 * (o.x - a.x), 2 * (o.y - a.y), o.x * o.x + o.y * o.y - a.x * a.x - a.y * a.y);
+  clipToHalfPlane(1, 0, bounds.x + bounds.width + BORDER_OVERHANG);
+  clipToHalfPlane(-1, 0, BORDER_OVERHANG - bounds.x);
+  clipToHalfPlane(0, 1, bounds.y + bounds.height + BORDER_OVERHANG);
+  clipToHalfPlane(0, -1, BORDER_OVERHANG - bounds.y);
+  const pointAt = (fraction: number): Point => ({
+    x: middle.x + fraction * along.x,
+    y: middle.y + fraction * along.y,
+  });
+  return (to - from) * Math.hypot(along.x, along.y) > 2 ? [pointAt(from), pointAt(to)] : null;
 }
 
 /** Rows of clients: how many stand in each, and how far apart they and the rows are. */
-interface Rows {
+interface ClientRows {
   perRow: number;
-  apart: number;
+  spacing: number;
   step: number;
   height: number;
 }
 
-function clientRows({ width, height }: Box, clients: number, gap: number): Rows {
+function layOutClientRows({ width, height }: Box, clients: number, gap: number): ClientRows {
   const perRow = Math.max(1, Math.floor((width - 20) / gap));
-  const apart = Math.min(170, (width - 20) / Math.max(1, Math.min(perRow, clients)));
-  const step = height < 240 ? 48 : CLIENT_ROW;
-  return { perRow, apart, step, height: Math.ceil(clients / perRow) * step };
+  const spacing = Math.min(170, (width - 20) / Math.max(1, Math.min(perRow, clients)));
+  const step = height < 240 ? 48 : CLIENT_ROW_HEIGHT;
+  return { perRow, spacing, step, height: Math.ceil(clients / perRow) * step };
 }
 
 /** Places the servers on a ring and the clients below them. */
-function settle(
+function placeNodes(
   { x, y, width, height }: Box,
   radius: number,
   n: number,
   clients: number,
-  { perRow, step, height: strip }: Rows,
+  { perRow, step, height: clientsHeight }: ClientRows,
 ): Point[] {
   const cx = x + width / 2;
   const size = radius < 25 ? 'small' : 'large';
-  const top = y + radius + ABOVE[size];
-  const bottom = Math.max(top, y + height - strip - radius - BELOW[size]);
+  const top = y + radius + SPACE_ABOVE[size];
+  const bottom = Math.max(top, y + height - clientsHeight - radius - SPACE_BELOW[size]);
   const cy = (top + bottom) / 2;
   const rx = Math.min(width / 2 - Math.max(radius + 24, 62), 290);
   const ry = n === 1 ? 0 : Math.min((bottom - top) / 2, 210);
   // An even ring stands with a flat side down: clients below never talk through a server.
-  const turn = n % 2 === 0 ? Math.PI / n : 0;
-  const places = Array.from({ length: n }, (_, i) => {
-    const angle = -Math.PI / 2 - turn + (2 * Math.PI * i) / n;
+  const rotation = n % 2 === 0 ? Math.PI / n : 0;
+  const positions = Array.from({ length: n }, (_, i) => {
+    const angle = -Math.PI / 2 - rotation + (2 * Math.PI * i) / n;
     return { x: cx + rx * Math.cos(angle), y: cy + ry * Math.sin(angle) };
   });
   // On a low plate, a ring's sides come too close. There, the servers stand evenly from left to right,
   // in two rows, so that nobody covers what stands below another one.
-  const close = (a: Point, b: Point): boolean => Math.hypot(a.x - b.x, a.y - b.y) < 2 * (radius + TIMER);
-  const serversTouch = n > 1 && places.some((p, i) => close(p, places[(i + 1) % n]!));
+  const touch = (a: Point, b: Point): boolean =>
+    Math.hypot(a.x - b.x, a.y - b.y) < 2 * (radius + TIMER_OFFSET);
+  const serversTouch = n > 1 && positions.some((p, i) => touch(p, positions[(i + 1) % n]!));
   // With more than five servers, two rows have no more room for the logs than a ring.
-  const logsTouch = n <= 5 && cellsThatFit(places, radius) < MAX_LOG_CELLS;
+  const logsTouch = n <= 5 && cellsThatFit(positions, radius) < MAX_LOG_CELLS;
   // In a flat triangle, the link between the lower servers crosses the value of the upper one.
-  const flat = n === 3 && places[1]!.y - places[0]!.y < rowHeight(radius);
+  const flat = n === 3 && positions[1]!.y - positions[0]!.y < rowHeight(radius);
   if (serversTouch || logsTouch || flat) {
     const lowestOfUpperRow = logsTouch ? Math.max(top, bottom - rowHeight(radius)) : top;
-    const across = places.toSorted((a, b) => a.x - b.x);
-    for (const [i, p] of across.entries()) {
+    const leftToRight = positions.toSorted((a, b) => a.x - b.x);
+    for (const [i, p] of leftToRight.entries()) {
       p.x = cx + rx * ((2 * i) / (n - 1) - 1);
       p.y = p.y <= cy ? Math.min(p.y, lowestOfUpperRow) : bottom;
     }
@@ -350,27 +380,27 @@ function settle(
   for (let i = 0; i < clients; i++) {
     const row = Math.floor(i / perRow);
     const inRow = Math.min(perRow, clients - row * perRow);
-    places.push({
+    positions.push({
       x: cx + ((i % perRow) - (inRow - 1) / 2) * Math.min(170, (width - 20) / inRow),
-      y: y + height - strip + row * step + (step < CLIENT_ROW ? 8 : 14),
+      y: y + height - clientsHeight + row * step + (step < CLIENT_ROW_HEIGHT ? 8 : 14),
     });
   }
-  return places;
+  return positions;
 }
 
 /**
  * The middle of a panel of this size next to a place: it covers as little as possible of the nodes, their
  * logs and their values. What stands at the place itself stays visible, whatever else that covers.
  */
-export function positionPopover(l: Layout, near: Point, size: Point, servers: number): Point {
+export function positionPopover(l: Layout, anchor: Point, size: Point, servers: number): Point {
   const { x: w, y: h } = size;
-  const below = BELOW[l.radius < 25 ? 'small' : 'large'];
-  const taken = l.positions.map(({ x, y }, i) =>
+  const below = SPACE_BELOW[l.radius < 25 ? 'small' : 'large'];
+  const nodeBoxes = l.positions.map(({ x, y }, i) =>
     i < servers
       ? { x, y: y + below / 2 - 4, width: 2 * l.radius + 16, height: 2 * l.radius + below + 8 }
       : { x, y: y + 8, width: 96, height: 44 },
   );
-  const common = (a: number, b: number, size: number): number => Math.max(0, size / 2 - Math.abs(a - b));
+  const overlap = (a: number, b: number, size: number): number => Math.max(0, size / 2 - Math.abs(a - b));
   let best = { x: 0, y: 0, cost: Number.POSITIVE_INFINITY };
   for (let x = w / 2 + 4; x <= Math.max(w / 2 + 4, l.width - w / 2 - 4); x += 6)
     for (
@@ -379,12 +409,13 @@ export function positionPopover(l: Layout, near: Point, size: Point, servers: nu
       y += 6
     ) {
       const gap = Math.hypot(
-        Math.max(0, Math.abs(x - near.x) - w / 2 - l.radius),
-        Math.max(0, Math.abs(y - near.y) - h / 2 - l.radius),
+        Math.max(0, Math.abs(x - anchor.x) - w / 2 - l.radius),
+        Math.max(0, Math.abs(y - anchor.y) - h / 2 - l.radius),
       );
-      const covered = taken.map((t) => common(x, t.x, w + t.width) * common(y, t.y, h + t.height));
-      const own = common(x, near.x, w + 2 * l.radius + 8) * common(y, near.y, h + 2 * l.radius + 8);
-      const cost = 1e4 * own + 4 * gap + covered.reduce((sum, area) => sum + area, 0);
+      const covered = nodeBoxes.map((t) => overlap(x, t.x, w + t.width) * overlap(y, t.y, h + t.height));
+      const anchorOverlap =
+        overlap(x, anchor.x, w + 2 * l.radius + 8) * overlap(y, anchor.y, h + 2 * l.radius + 8);
+      const cost = 1e4 * anchorOverlap + 4 * gap + covered.reduce((sum, area) => sum + area, 0);
       if (cost < best.cost) best = { x, y, cost };
     }
   return best;
@@ -396,45 +427,45 @@ const BENDS = [8, 40, -40, 72, -72, 104, -104, 136, -136, 168, -168];
 /** The way of a message from rim to rim, past the servers in between. */
 export function messagePath(l: Layout, from: number, to: number, servers: number): MessagePath {
   const key = `${from} ${to}`;
-  const known = l.pathCache.get(key) ?? findWay(l, from, to, servers);
+  const known = l.pathCache.get(key) ?? findPath(l, from, to, servers);
   l.pathCache.set(key, known);
   return known;
 }
 
-function findWay(l: Layout, from: number, to: number, servers: number): MessagePath {
+function findPath(l: Layout, from: number, to: number, servers: number): MessagePath {
   const a = l.positions[from]!;
   const b = l.positions[to]!;
   const dx = b.x - a.x;
   const dy = b.y - a.y;
   const d = Math.hypot(dx, dy) || 1;
-  const room = (node: number): number => (node < servers ? l.radius + 16 : 26);
-  const start = Math.min(room(from), d / 3) / d;
-  const end = 1 - Math.min(room(to), d / 3) / d;
-  const bent =
+  const margin = (node: number): number => (node < servers ? l.radius + 16 : 26);
+  const start = Math.min(margin(from), d / 3) / d;
+  const end = 1 - Math.min(margin(to), d / 3) / d;
+  const bentPath =
     (by: number): MessagePath =>
-    (part) => {
-      const s = start + (end - start) * part;
+    (fraction) => {
+      const s = start + (end - start) * fraction;
       const bend = Math.sin(Math.PI * s) * by;
       return { x: a.x + dx * s - (dy / d) * bend, y: a.y + dy * s + (dx / d) * bend };
     };
   const others = l.positions.slice(0, servers).filter((p) => p !== a && p !== b);
-  let best = bent(BENDS[0]!);
-  let most = -1;
+  let best = bentPath(BENDS[0]!);
+  let bestClearance = -1;
   for (const by of BENDS) {
-    const path = bent(by);
-    const free = clearance(path, others);
-    if (free > l.radius + 8) return path;
-    if (free > most) [best, most] = [path, free];
+    const path = bentPath(by);
+    const pathClearance = clearance(path, others);
+    if (pathClearance > l.radius + 8) return path;
+    if (pathClearance > bestClearance) [best, bestClearance] = [path, pathClearance];
   }
   return best;
 }
 
 /** The distance from a way to the nearest of some places. */
-function clearance(path: MessagePath, places: Point[]): number {
+function clearance(path: MessagePath, positions: Point[]): number {
   let least = Number.POSITIVE_INFINITY;
-  for (let part = 0; part <= 1; part += 1 / 16) {
-    const { x, y } = path(part);
-    for (const p of places) least = Math.min(least, Math.hypot(x - p.x, y - p.y));
+  for (let fraction = 0; fraction <= 1; fraction += 1 / 16) {
+    const { x, y } = path(fraction);
+    for (const p of positions) least = Math.min(least, Math.hypot(x - p.x, y - p.y));
   }
   return least;
 }

@@ -23,25 +23,25 @@ export type LegendItem =
 export function visibleLegendItems(model: Model, state: ClusterState): LegendItem[] {
   const servers = state.nodes.slice(0, model.servers);
   const flights = [...state.flights.values()];
-  const has = (role: number): boolean => servers.some((s) => s.up && s.role === role);
-  const refuses = (f: InFlightMessage): boolean =>
+  const hasRole = (role: number): boolean => servers.some((s) => s.up && s.role === role);
+  const isRefusal = (f: InFlightMessage): boolean =>
     model.run?.summarizeMessage(f.record)?.accepted === false ||
     decodeRaftMessage(f.method, f.body)?.reject === true;
   const election =
-    has(Role.Candidate) || has(Role.PreCandidate) || flights.some((f) => /vote/i.test(f.method));
+    hasRole(Role.Candidate) || hasRole(Role.PreCandidate) || flights.some((f) => /vote/i.test(f.method));
 
   const shown: Record<LegendItem, boolean> = {
-    follower: has(Role.Follower),
-    leader: has(Role.Leader),
+    follower: hasRole(Role.Follower),
+    leader: hasRole(Role.Leader),
     committed: servers.some((s) => s.up && s.commit > s.base),
-    heartbeat: has(Role.Leader),
+    heartbeat: hasRole(Role.Leader),
     down: servers.some((s) => !s.up),
     uncommitted: servers.some((s) => s.log.length > (s.up ? Math.max(0, s.commit - s.base) : 0)),
-    candidate: has(Role.Candidate),
-    preCandidate: has(Role.PreCandidate),
+    candidate: hasRole(Role.Candidate),
+    preCandidate: hasRole(Role.PreCandidate),
     ballot: election,
     vote: election,
-    refusal: flights.some(refuses),
+    refusal: flights.some(isRefusal),
   };
-  return (Object.keys(shown) as LegendItem[]).filter((sign) => shown[sign]);
+  return (Object.keys(shown) as LegendItem[]).filter((item) => shown[item]);
 }

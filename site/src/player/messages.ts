@@ -239,7 +239,7 @@ const en = {
     'dropped by hand': 'dropped by hand',
   } as Record<string, string>,
   say: {
-    boot: (n: string, life: number) => (life > 1 ? `${n} restarts` : `${n} starts`),
+    boot: (n: string, incarnation: number) => (incarnation > 1 ? `${n} restarts` : `${n} starts`),
     tick: (n: string) => `${n}: a timer fires`,
     receive: (n: string, from: string, m: string) => `${n} receives ${m} from ${from}`,
     callFailed: (n: string, to: string, m: string) => `${n}: no answer from ${to} to ${m}`,
@@ -516,7 +516,7 @@ const zh: PlayerMessages = {
     'dropped by hand': '被手动丢弃',
   },
   say: {
-    boot: (n, life) => (life > 1 ? `${n} 重启` : `${n} 启动`),
+    boot: (n, incarnation) => (incarnation > 1 ? `${n} 重启` : `${n} 启动`),
     tick: (n) => `${n}：定时器到期`,
     receive: (n, from, m) => `${n} 收到 ${from} 的 ${m}`,
     callFailed: (n, to, m) => `${n}：${to} 没有回答 ${m}`,

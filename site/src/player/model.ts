@@ -131,11 +131,11 @@ export interface Mark {
   differs?: boolean;
 }
 
-const KEYFRAME = 512;
+const KEYFRAME_INTERVAL = 512;
 /** Beyond so many records a live cluster's oldest ones are forgotten. */
-const MOST_RECORDS = 400_000;
+const MAX_RECORDS = 400_000;
 
-const NOTHING = new Uint8Array(0);
+const NO_BYTES = new Uint8Array(0);
 
 export function newNode(): NodeState {
   return {
@@ -156,8 +156,8 @@ export function newNode(): NodeState {
     base: 0,
     baseTerm: 0,
     note: '',
-    noteData: NOTHING,
-    printed: NOTHING,
+    noteData: NO_BYTES,
+    printed: NO_BYTES,
     crashPoint: '',
   };
 }
@@ -203,14 +203,14 @@ export function timerLeft(n: NodeState, t: number): number {
 }
 
 /** Replaces a node by one that differs. */
-function change(s: ClusterState, node: number, to: Partial<NodeState>): void {
+function updateNode(s: ClusterState, node: number, to: Partial<NodeState>): void {
   const n = s.nodes[node];
   if (n && (Object.keys(to) as (keyof NodeState)[]).some((k) => n[k] !== to[k]))
     s.nodes[node] = { ...n, ...to };
 }
 
 /** Notes what a server of the core learns from a reply that it receives. */
-function noteReply(s: ClusterState, f: InFlightMessage): void {
+function applyReply(s: ClusterState, f: InFlightMessage): void {
   if (f.method !== 'AppendEntriesReply' && f.method !== 'RequestVoteReply') return;
   const body = decodeRaftMessage(f.method, f.body);
   if (!body || body.reject || body.term !== s.nodes[f.to]!.term) return;
@@ -228,11 +228,11 @@ export function applyRecord(s: ClusterState, r: TraceRecord): void {
   switch (r.kind) {
     case Kind.Boot:
       // The boot step itself shows the log that it found on the disk.
-      change(s, r.node, { ...newNode(), up: true, incarnation: r.id });
+      updateNode(s, r.node, { ...newNode(), up: true, incarnation: r.id });
       break;
     case Kind.Crash:
     case Kind.Fault:
-      change(s, r.node, {
+      updateNode(s, r.node, {
         up: false,
         role: Role.Unknown,
         deadline: Infinity,
@@ -241,11 +241,11 @@ export function applyRecord(s: ClusterState, r: TraceRecord): void {
       });
       break;
     case Kind.Busy:
-      change(s, r.node, { fault: 'loop' });
+      updateNode(s, r.node, { fault: 'loop' });
       break;
     case Kind.Tick:
       // The flag marks one of the many timers of a student's server.
-      if (!r.flag) change(s, r.node, { deadline: Infinity });
+      if (!r.flag) updateNode(s, r.node, { deadline: Infinity });
       break;
     case Kind.Observe:
       if (n && r.status) {
@@ -253,36 +253,37 @@ export function applyRecord(s: ClusterState, r: TraceRecord): void {
         if (role === Role.Leader && n.role !== Role.Leader) {
           s.match.fill(0, r.node * s.nodes.length, (r.node + 1) * s.nodes.length);
         }
-        change(s, r.node, { observed: true, term, role, full });
-        if (full) change(s, r.node, { vote, lead, commit, applied });
-        if (full && deadline !== n.deadline) change(s, r.node, { deadline, armedAt: r.t });
+        updateNode(s, r.node, { observed: true, term, role, full });
+        if (full) updateNode(s, r.node, { vote, lead, commit, applied });
+        if (full && deadline !== n.deadline) updateNode(s, r.node, { deadline, armedAt: r.t });
       }
       break;
     case Kind.Apply:
     case Kind.ApplySnapshot:
-      change(s, r.node, { applied: r.index });
+      updateNode(s, r.node, { applied: r.index });
       break;
     case Kind.LogWrite:
-      if (n && r.index <= n.base) change(s, r.node, { base: r.index - 1, log: r.entries ?? [] });
-      else if (n) change(s, r.node, { log: n.log.slice(0, r.index - n.base - 1).concat(r.entries ?? []) });
+      if (n && r.index <= n.base) updateNode(s, r.node, { base: r.index - 1, log: r.entries ?? [] });
+      else if (n)
+        updateNode(s, r.node, { log: n.log.slice(0, r.index - n.base - 1).concat(r.entries ?? []) });
       break;
     case Kind.LogCompact:
       if (n)
-        change(s, r.node, {
+        updateNode(s, r.node, {
           log: r.index >= n.base ? n.log.slice(r.index - n.base) : [],
           base: r.index,
           baseTerm: r.term,
         });
       break;
     case Kind.Note:
-      change(s, r.node, { note: r.name, noteData: r.data });
+      updateNode(s, r.node, { note: r.name, noteData: r.data });
       break;
     case Kind.Print:
-      change(s, r.node, { printed: r.data });
+      updateNode(s, r.node, { printed: r.data });
       break;
     case Kind.Arm:
       // With a peer, it is a rule for a link.
-      if (r.peer < 0) change(s, r.node, { crashPoint: r.name });
+      if (r.peer < 0) updateNode(s, r.node, { crashPoint: r.name });
       break;
     case Kind.Cut:
     case Kind.Heal:
@@ -309,7 +310,7 @@ export function applyRecord(s: ClusterState, r: TraceRecord): void {
     case Kind.Receive:
     case Kind.Drop: {
       const f = s.flights.get(r.id);
-      if (f && r.kind === Kind.Receive) noteReply(s, f);
+      if (f && r.kind === Kind.Receive) applyReply(s, f);
       if (f && f.copies > 1) s.flights.set(r.id, { ...f, copies: f.copies - 1 });
       else s.flights.delete(r.id);
       break;
@@ -340,7 +341,7 @@ export function applyRecord(s: ClusterState, r: TraceRecord): void {
 const utf8 = new TextDecoder();
 
 /** Returns the sizes of the member lists in a command such as "members 3+5". */
-function memberSizes(command: Uint8Array): number[] | undefined {
+function parseMemberSizes(command: Uint8Array): number[] | undefined {
   const match = /^members (\d(?:\+\d)?)$/.exec(utf8.decode(command));
   return match?.[1]?.split('+').map(Number);
 }
@@ -401,12 +402,12 @@ export class Model {
   /** The operations, by ID, that show together how a property broke; set before the records come. */
   readonly violatingOperations: ReadonlyMap<number, ClientOperation>;
 
-  private frames: ClusterState[] = [];
+  private keyframes: ClusterState[] = [];
   private head: ClusterState;
   private cursor: ClusterState;
-  private fates = new Map<number, Delivery[]>();
-  private expected = new Map<number, number>();
-  private commit = 0;
+  private deliveries = new Map<number, Delivery[]>();
+  private expectedArrivals = new Map<number, number>();
+  private highestCommit = 0;
   /** The changes of the members that were applied. A snapshot hides their entries. */
   private memberChanges: { at: number; index: number; sizes: number[] }[] = [];
 
@@ -415,10 +416,10 @@ export class Model {
     clients: number,
     run?: DecodedRun,
     graded = run !== undefined,
-    witness: readonly ClientOperation[] = [],
+    violatingOperations: readonly ClientOperation[] = [],
   ) {
     this.run = run;
-    this.violatingOperations = new Map(witness.map((o) => [o.id, o]));
+    this.violatingOperations = new Map(violatingOperations.map((o) => [o.id, o]));
     this.graded = graded;
     this.firstServer = graded ? 0 : 1;
     this.servers = servers;
@@ -426,7 +427,7 @@ export class Model {
     this.clients = clients;
     this.head = newState(servers + clients);
     this.cursor = copyState(this.head);
-    this.frames.push(copyState(this.head));
+    this.keyframes.push(copyState(this.head));
   }
 
   /** The whole run of a trace. */
@@ -435,9 +436,9 @@ export class Model {
     records: readonly TraceRecord[],
     run: DecodedRun | undefined,
     graded: boolean,
-    witness?: readonly ClientOperation[],
+    violatingOperations?: readonly ClientOperation[],
   ): Model {
-    const model = new Model(header.servers, header.clients ?? 0, run, graded, witness);
+    const model = new Model(header.servers, header.clients ?? 0, run, graded, violatingOperations);
     model.lines = header.lines ?? {};
     // A trace comes from anybody.
     const size = header.groupSize ?? 0;
@@ -461,30 +462,30 @@ export class Model {
 
   append(records: readonly TraceRecord[], end = 0): void {
     for (const r of records) {
-      this.noteMark(r);
-      this.noteFate(r);
-      this.noteOperation(r);
-      this.noteMembers(r);
-      const led = this.head.nodes[r.node]?.role === Role.Leader;
+      this.addMarksFor(r);
+      this.trackDelivery(r);
+      this.trackOperation(r);
+      this.trackMembers(r);
+      const wasLeader = this.head.nodes[r.node]?.role === Role.Leader;
       this.records.push(r);
       applyRecord(this.head, r);
-      if (led && this.head.nodes[r.node]!.role !== Role.Leader) {
+      if (wasLeader && this.head.nodes[r.node]!.role !== Role.Leader) {
         const election = this.marks.findLast((k) => k.kind === 'elected' && k.node === r.node);
         if (election) this.leadershipEnds.set(election.at, this.count - 1);
       }
-      if (this.head.at % KEYFRAME === 0) this.frames.push(copyState(this.head));
+      if (this.head.at % KEYFRAME_INTERVAL === 0) this.keyframes.push(copyState(this.head));
     }
     this.end = Math.max(this.end, end, this.head.t);
-    if (this.records.length > MOST_RECORDS) this.forget();
+    if (this.records.length > MAX_RECORDS) this.discardOldRecords();
     this.version++;
   }
 
   /** Tells when messages that are under way now will arrive: [id, t, id, t, ...]. */
   setExpectedArrivals(pairs: ArrayLike<number>): void {
-    this.expected.clear();
+    this.expectedArrivals.clear();
     for (let i = 0; i + 1 < pairs.length; i += 2) {
       const id = pairs[i]!;
-      if (!this.expected.has(id)) this.expected.set(id, pairs[i + 1]!);
+      if (!this.expectedArrivals.has(id)) this.expectedArrivals.set(id, pairs[i + 1]!);
     }
   }
 
@@ -498,10 +499,10 @@ export class Model {
     this.memberChanges = [];
     this.head = newState(this.nodes);
     this.cursor = copyState(this.head);
-    this.frames = [copyState(this.head)];
-    this.fates.clear();
-    this.expected.clear();
-    this.commit = 0;
+    this.keyframes = [copyState(this.head)];
+    this.deliveries.clear();
+    this.expectedArrivals.clear();
+    this.highestCommit = 0;
     this.end = 0;
     this.rewriteCount++;
     this.version++;
@@ -517,7 +518,7 @@ export class Model {
   truncate(keep: number, end: number): void {
     const state = this.stateAfter(keep);
     this.records.length = keep - this.first;
-    this.frames = this.frames.filter((f) => f.at <= keep);
+    this.keyframes = this.keyframes.filter((f) => f.at <= keep);
     this.marks = this.marks.filter((m) => m.at < keep);
     this.memberChanges = this.memberChanges.filter((c) => c.at < keep);
     for (const [from, to] of this.leadershipEnds) if (to >= keep) this.leadershipEnds.delete(from);
@@ -526,10 +527,10 @@ export class Model {
       if (o.to >= keep) Object.assign(o, { to: Infinity, result: null, returned: Infinity });
     this.head = state;
     this.cursor = copyState(state);
-    this.fates.clear();
-    for (const r of this.records) this.noteFate(r);
-    this.expected.clear();
-    this.commit = Math.max(0, ...state.nodes.map((n) => n.commit));
+    this.deliveries.clear();
+    for (const r of this.records) this.trackDelivery(r);
+    this.expectedArrivals.clear();
+    this.highestCommit = Math.max(0, ...state.nodes.map((n) => n.commit));
     this.end = end;
     this.rewriteCount++;
     this.version++;
@@ -560,23 +561,23 @@ export class Model {
   /** The state after the first n records. */
   stateAfter(n: number): ClusterState {
     const want = Math.max(this.first, Math.min(n, this.count));
-    if (this.cursor.at > want || want - this.cursor.at > KEYFRAME) {
-      const frame = this.frameBefore(want);
+    if (this.cursor.at > want || want - this.cursor.at > KEYFRAME_INTERVAL) {
+      const frame = this.findKeyframe(want);
       if (this.cursor.at > want || frame.at > this.cursor.at) this.cursor = copyState(frame);
     }
     while (this.cursor.at < want) applyRecord(this.cursor, this.record(this.cursor.at)!);
     return copyState(this.cursor);
   }
 
-  private frameBefore(n: number): ClusterState {
+  private findKeyframe(n: number): ClusterState {
     let lo = 0;
-    let hi = this.frames.length - 1;
+    let hi = this.keyframes.length - 1;
     while (lo < hi) {
       const mid = (lo + hi + 1) >> 1;
-      if (this.frames[mid]!.at <= n) lo = mid;
+      if (this.keyframes[mid]!.at <= n) lo = mid;
       else hi = mid - 1;
     }
-    return this.frames[lo]!;
+    return this.keyframes[lo]!;
   }
 
   /**
@@ -584,9 +585,9 @@ export class Model {
    * is lost. Unknown (in a live cluster's future): null.
    */
   nextDelivery(id: number, t: number): Delivery | null {
-    const fates = this.fates.get(id);
-    if (fates) for (const f of fates) if (f.t > t) return f;
-    const e = this.expected.get(id);
+    const deliveries = this.deliveries.get(id);
+    if (deliveries) for (const f of deliveries) if (f.t > t) return f;
+    const e = this.expectedArrivals.get(id);
     return e !== undefined && e > t ? { t: e, lost: false } : null;
   }
 
@@ -615,91 +616,92 @@ export class Model {
   members(node: number, { log, base }: NodeState): number[] {
     if (this.graded) return [this.servers];
 
-    const entry = log.findLast((e) => memberSizes(e.data));
-    if (entry) return memberSizes(entry.data)!;
+    const entry = log.findLast((e) => parseMemberSizes(e.data));
+    if (entry) return parseMemberSizes(entry.data)!;
 
     const compacted = this.memberChanges.findLast((c) => c.index <= base);
     return compacted?.sizes ?? (node < this.initialMembers ? [this.initialMembers] : []);
   }
 
-  private noteMembers(r: TraceRecord): void {
+  private trackMembers(r: TraceRecord): void {
     if (this.graded || r.kind !== Kind.Apply) return;
-    const sizes = memberSizes(r.data);
+    const sizes = parseMemberSizes(r.data);
     if (sizes && r.index > (this.memberChanges.at(-1)?.index ?? 0))
       this.memberChanges.push({ at: this.count, index: r.index, sizes });
   }
 
-  private mark(kind: MarkKind, r: TraceRecord): void {
+  private addMark(kind: MarkKind, r: TraceRecord): void {
     this.marks.push({ at: this.count, t: r.t, kind, node: r.node });
   }
 
-  private noteMark(r: TraceRecord): void {
-    if (this.run?.configurationAt(this.count)) this.mark('configuration', r);
+  private addMarksFor(r: TraceRecord): void {
+    if (this.run?.configurationAt(this.count)) this.addMark('configuration', r);
     switch (r.kind) {
       case Kind.Observe: {
-        const st = r.status!;
+        const status = r.status!;
         const before = this.head.nodes[r.node];
         if (!before) break;
-        const news = !before.observed || before.role !== st.role || before.term !== st.term;
-        if (news && st.role === Role.Leader) this.mark('elected', r);
-        else if (news && st.role === Role.Candidate) this.mark('campaign', r);
+        const roleOrTermChanged =
+          !before.observed || before.role !== status.role || before.term !== status.term;
+        if (roleOrTermChanged && status.role === Role.Leader) this.addMark('elected', r);
+        else if (roleOrTermChanged && status.role === Role.Candidate) this.addMark('campaign', r);
         else if (
           (before.full || !this.hasInferredState) &&
-          st.full &&
-          st.vote >= 0 &&
-          st.vote < this.servers &&
-          st.vote !== r.node &&
-          (before.vote !== st.vote || before.term < st.term)
+          status.full &&
+          status.vote >= 0 &&
+          status.vote < this.servers &&
+          status.vote !== r.node &&
+          (before.vote !== status.vote || before.term < status.term)
         ) {
-          this.mark('vote', r);
+          this.addMark('vote', r);
         }
-        if (st.full && st.commit > this.commit) {
-          this.commit = st.commit;
-          this.mark('committed', r);
+        if (status.full && status.commit > this.highestCommit) {
+          this.highestCommit = status.commit;
+          this.addMark('committed', r);
         }
         break;
       }
       case Kind.Violation:
-        this.mark('broken', r);
+        this.addMark('broken', r);
         break;
       case Kind.Crash:
-        this.mark('crash', r);
+        this.addMark('crash', r);
         break;
       case Kind.Boot:
-        if (r.id > 1) this.mark('restart', r);
+        if (r.id > 1) this.addMark('restart', r);
         break;
       case Kind.Cut:
       case Kind.Heal:
       case Kind.Link:
-        this.mark('network', r);
+        this.addMark('network', r);
         break;
       // What a client is asked to do is its operation, which is told by itself.
       case Kind.Request:
         // New settings are told once, as a phase, and not for each server.
-        if (r.node < this.servers && r.name !== 'tune') this.mark('request', r);
+        if (r.node < this.servers && r.name !== 'tune') this.addMark('request', r);
         break;
       case Kind.Invoke:
-        this.mark(this.violatingOperations.has(r.id) ? 'witness' : 'client', r);
+        this.addMark(this.violatingOperations.has(r.id) ? 'witness' : 'client', r);
         break;
       case Kind.Return:
-        this.mark((this.violatingOperations.get(r.id)?.return ?? -1) >= 0 ? 'witness' : 'client', r);
+        this.addMark((this.violatingOperations.get(r.id)?.return ?? -1) >= 0 ? 'witness' : 'client', r);
         break;
       case Kind.Busy:
       case Kind.Fault:
-        this.mark('fault', r);
+        this.addMark('fault', r);
         break;
       case Kind.Phase:
-        this.mark('phase', r);
+        this.addMark('phase', r);
         break;
       // A lesson's toy servers note each step that they take.
       case Kind.Print:
       case Kind.Note:
-        if (this.run && !this.hasInferredState) this.mark('note', r);
+        if (this.run && !this.hasInferredState) this.addMark('note', r);
         break;
     }
   }
 
-  private noteOperation(r: TraceRecord): void {
+  private trackOperation(r: TraceRecord): void {
     if (r.kind === Kind.Request && r.name === 'start') this.startCallIds.add(r.id);
     if (r.kind === Kind.Invoke) {
       this.history.push({
@@ -719,24 +721,24 @@ export class Model {
     }
   }
 
-  private noteFate(r: TraceRecord): void {
+  private trackDelivery(r: TraceRecord): void {
     if (r.kind !== Kind.Receive && r.kind !== Kind.Drop) return;
-    const fate = { t: r.t, lost: r.kind === Kind.Drop };
-    const fates = this.fates.get(r.id);
-    if (fates) fates.push(fate);
-    else this.fates.set(r.id, [fate]);
+    const delivery = { t: r.t, lost: r.kind === Kind.Drop };
+    const deliveries = this.deliveries.get(r.id);
+    if (deliveries) deliveries.push(delivery);
+    else this.deliveries.set(r.id, [delivery]);
   }
 
   /** Forgets the older half of the records; the state before stays right. */
-  private forget(): void {
-    const frame = this.frames[this.frames.length >> 1]!;
+  private discardOldRecords(): void {
+    const frame = this.keyframes[this.keyframes.length >> 1]!;
     this.records = this.records.slice(frame.at - this.first);
     this.first = frame.at;
-    this.frames = this.frames.filter((f) => f.at >= frame.at);
+    this.keyframes = this.keyframes.filter((f) => f.at >= frame.at);
     this.marks = this.marks.filter((m) => m.at >= frame.at);
     this.history = this.history.filter((o) => o.to >= frame.at);
-    this.fates.clear();
-    for (const r of this.records) this.noteFate(r);
+    this.deliveries.clear();
+    for (const r of this.records) this.trackDelivery(r);
     if (this.cursor.at < this.first) this.cursor = copyState(frame);
     this.rewriteCount++;
   }

@@ -8,10 +8,10 @@ import type { Mark, MarkKind, Model } from './model.ts';
 import { Kind } from './trace.ts';
 
 /** ms of real time. */
-const FLIGHT = 900;
-const HOLD = 1400;
-const HOLD_PER_CHARACTER = 45;
-const SKIP = 600;
+const FLIGHT_MS = 900;
+const PAUSE_MS = 1400;
+const PAUSE_MS_PER_CHARACTER = 45;
+const MAX_SKIP_MS = 600;
 /** Virtual ns that an idle cluster runs before it is shown idling. */
 export const LOOKAHEAD_NS = 1.5e9;
 
@@ -64,9 +64,9 @@ export function eventCaption(m: PlayerMessages, model: Model, keyEvent: Mark): {
 
 interface Plan {
   /** Up to a virtual time, within ms of real time; one after another. */
-  parts: { to: number; ms: number }[];
-  beat: Mark | null;
-  hold: number;
+  segments: { to: number; ms: number }[];
+  keyEvent: Mark | null;
+  pauseMs: number;
 }
 
 /** Moves the moment that is shown through a run, beat by beat. */
@@ -74,7 +74,7 @@ export class Pacer {
   /** 1 is normal. */
   pace = 1;
   private plan: Plan | null = null;
-  private recent: MarkKind[] = [];
+  private recentKinds: MarkKind[] = [];
 
   /** Forgets where it was going: the moment shown has changed, or the run. */
   reset(): void {
@@ -83,73 +83,73 @@ export class Pacer {
 
   /** Nothing happens: what is shown passes the time. */
   get idle(): boolean {
-    return this.plan !== null && this.plan.beat === null;
+    return this.plan !== null && this.plan.keyEvent === null;
   }
 
   /** Whether it knows what comes next. Without `more`, the run ends where it is known to end. */
-  planNext(model: Model, keyEvents: readonly Mark[], at: number, time: number, more: boolean): boolean {
-    this.plan ??= this.next(model, keyEvents, at, time, more);
+  planNext(model: Model, keyEvents: readonly Mark[], at: number, time: number, canGrow: boolean): boolean {
+    this.plan ??= this.makePlan(model, keyEvents, at, time, canGrow);
     return this.plan !== null;
   }
 
   /** Moves on by ms of real time. */
   advance(model: Model, at: number, time: number, ms: number): { at: number; time: number } {
     const plan = this.plan!;
-    let left = ms * this.pace;
+    let remainingMs = ms * this.pace;
     let t = time;
-    while (plan.parts.length > 0) {
-      const part = plan.parts[0]!;
-      if (part.ms > left) {
-        t += ((part.to - t) * left) / part.ms;
-        part.ms -= left;
-        const limit = plan.beat ? plan.beat.at : Infinity;
+    while (plan.segments.length > 0) {
+      const segment = plan.segments[0]!;
+      if (segment.ms > remainingMs) {
+        t += ((segment.to - t) * remainingMs) / segment.ms;
+        segment.ms -= remainingMs;
+        const limit = plan.keyEvent ? plan.keyEvent.at : Infinity;
         return { time: t, at: Math.max(at, Math.min(limit, model.countAt(t))) };
       }
-      left -= part.ms;
-      t = part.to;
-      plan.parts.shift();
+      remainingMs -= segment.ms;
+      t = segment.to;
+      plan.segments.shift();
     }
-    const reached = plan.beat ? plan.beat.at + 1 : model.countAt(t);
-    plan.hold -= left;
-    if (plan.hold <= 0) this.plan = null;
+    const reached = plan.keyEvent ? plan.keyEvent.at + 1 : model.countAt(t);
+    plan.pauseMs -= remainingMs;
+    if (plan.pauseMs <= 0) this.plan = null;
     return { time: t, at: Math.max(at, reached) };
   }
 
-  private next(
+  private makePlan(
     model: Model,
     keyEvents: readonly Mark[],
     at: number,
     time: number,
-    more: boolean,
+    canGrow: boolean,
   ): Plan | null {
     const keyEvent = keyEvents[nextEventIndex(keyEvents, at)] ?? null;
-    if (!keyEvent) return more && model.end < time + LOOKAHEAD_NS ? null : idle(model, at, time);
+    if (!keyEvent) return canGrow && model.end < time + LOOKAHEAD_NS ? null : planIdleRound(model, at, time);
     // What happens again and again gets quicker.
-    const again = 1 + 0.6 * this.recent.filter((k) => k === keyEvent.kind).length;
-    this.recent = [...this.recent.slice(-7), keyEvent.kind];
-    const sent = cause(model, keyEvent);
-    const parts = [];
-    if (sent > time) parts.push({ to: sent, ms: skip(sent - time) });
-    const flight =
-      sent < 0 ? 0 : (FLIGHT * (keyEvent.t - Math.max(sent, time))) / Math.max(1, keyEvent.t - sent);
-    parts.push({ to: keyEvent.t, ms: sent < 0 ? skip(keyEvent.t - time) : flight / again });
-    return { parts, beat: keyEvent, hold: HOLD / again };
+    const speedup = 1 + 0.6 * this.recentKinds.filter((k) => k === keyEvent.kind).length;
+    this.recentKinds = [...this.recentKinds.slice(-7), keyEvent.kind];
+    const sent = findTriggerSendTime(model, keyEvent);
+    const segments = [];
+    if (sent > time) segments.push({ to: sent, ms: skipDurationMs(sent - time) });
+    const flightMs =
+      sent < 0 ? 0 : (FLIGHT_MS * (keyEvent.t - Math.max(sent, time))) / Math.max(1, keyEvent.t - sent);
+    segments.push({ to: keyEvent.t, ms: sent < 0 ? skipDurationMs(keyEvent.t - time) : flightMs / speedup });
+    return { segments, keyEvent, pauseMs: PAUSE_MS / speedup };
   }
 
   /** Holds a beat long enough to read its caption. */
   waitForCaption(characters: number): void {
-    if (!this.plan || this.plan.parts.length > 0) return;
-    const least = (characters * HOLD_PER_CHARACTER * this.plan.hold) / HOLD;
-    this.plan.hold = Math.max(this.plan.hold, least);
+    if (!this.plan || this.plan.segments.length > 0) return;
+    const readingMs = (characters * PAUSE_MS_PER_CHARACTER * this.plan.pauseMs) / PAUSE_MS;
+    this.plan.pauseMs = Math.max(this.plan.pauseMs, readingMs);
   }
 }
 
-function skip(virtual: number): number {
-  return Math.min(SKIP, virtual / 5e4);
+function skipDurationMs(virtualNs: number): number {
+  return Math.min(MAX_SKIP_MS, virtualNs / 5e4);
 }
 
 /** When the message was sent that made the beat happen; -1 if none did. */
-function cause(model: Model, keyEvent: Mark): number {
+function findTriggerSendTime(model: Model, keyEvent: Mark): number {
   let id = 0;
   for (let i = keyEvent.at; i >= model.first; i--) {
     const r = model.record(i)!;
@@ -162,24 +162,24 @@ function cause(model: Model, keyEvent: Mark): number {
 }
 
 /** Nothing happens: one round of messages is shown, and the rest is skipped. */
-function idle(model: Model, at: number, time: number): Plan | null {
+function planIdleRound(model: Model, at: number, time: number): Plan | null {
   if (model.end <= time) return null;
   for (let i = at; i < model.count; i++) {
     const r = model.record(i)!;
     if (r.kind !== Kind.Send || r.t <= time) continue;
     const arrives = model.nextDelivery(r.id, r.t)?.t ?? r.t;
-    const parts = [
-      { to: r.t, ms: skip(r.t - time) },
-      { to: arrives, ms: FLIGHT },
-      { to: calm(model, arrives), ms: SKIP / 2 },
+    const segments = [
+      { to: r.t, ms: skipDurationMs(r.t - time) },
+      { to: arrives, ms: FLIGHT_MS },
+      { to: findLastQuietTime(model, arrives), ms: MAX_SKIP_MS / 2 },
     ];
-    return { parts, beat: null, hold: 0 };
+    return { segments, keyEvent: null, pauseMs: 0 };
   }
-  return { parts: [{ to: model.end, ms: SKIP }], beat: null, hold: 0 };
+  return { segments: [{ to: model.end, ms: MAX_SKIP_MS }], keyEvent: null, pauseMs: 0 };
 }
 
 /** The last moment, after time t, at which no message was under way; t if there was none. */
-function calm(model: Model, t: number): number {
+function findLastQuietTime(model: Model, t: number): number {
   let last = model.end;
   for (let at = model.count; last > t; last = (model.record(at)?.t ?? 0) - 1) {
     const flights = [...model.stateAfter(at).flights.values()];

@@ -17,37 +17,37 @@ const VERSION = 1;
 /** Decodes a body, or returns null if it is none of the core's messages. */
 export function decodeRaftMessage(method: string, b: Uint8Array): RaftMessage | null {
   if (b.length < 8 || b[0] !== VERSION) return null;
-  let p = 3;
-  const num = (): number => {
+  let offset = 3;
+  const readUvarint = (): number => {
     let value = 0;
     let scale = 1;
-    while (p < b.length) {
-      const byte = b[p++]!;
+    while (offset < b.length) {
+      const byte = b[offset++]!;
       value += (byte & 0x7f) * scale;
       if (byte < 0x80) return value;
       scale *= 128;
     }
     return value;
   };
-  num(); // from
-  num(); // to
+  readUvarint(); // from
+  readUvarint(); // to
   const m: RaftMessage = {
     reject: (b[2]! & 1) !== 0,
-    term: num(),
-    index: num(),
-    logTerm: num(),
+    term: readUvarint(),
+    index: readUvarint(),
+    logTerm: readUvarint(),
     commit: 0,
     entryTerms: [],
   };
   if (method === 'AppendEntries') {
-    m.commit = num();
-    num(); // round
-    const count = num();
+    m.commit = readUvarint();
+    readUvarint(); // round
+    const count = readUvarint();
     let term = m.logTerm;
-    for (let i = 0; i < count && p < b.length; i++) {
-      term += num();
+    for (let i = 0; i < count && offset < b.length; i++) {
+      term += readUvarint();
       m.entryTerms.push(term);
-      p += Math.floor(num() / 4);
+      offset += Math.floor(readUvarint() / 4);
     }
   }
   return m;

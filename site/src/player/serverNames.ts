@@ -3,11 +3,13 @@
 import type { Lang } from '../base/lang.ts';
 
 export function shortenServerNames(sentence: string): string {
-  const named = (numbers: string): string => numbers.replace(/\d+/g, 'S$&');
+  const addPrefixes = (numbers: string): string => numbers.replace(/\d+/g, 'S$&');
   return sentence
-    .replace(/(?:servers |服务器 ?)\[([\d ]+)\]/gi, (_, list: string) => named(list).replaceAll(' ', ', '))
+    .replace(/(?:servers |服务器 ?)\[([\d ]+)\]/gi, (_, list: string) =>
+      addPrefixes(list).replaceAll(' ', ', '),
+    )
     .replace(/(?:\bservers |服务器 )(\d+(?:(?:, |、)\d+)* (?:and|和) \d+)/gi, (_, list: string) =>
-      named(list),
+      addPrefixes(list),
     )
     .replace(/(?:\bserver |服务器 )(\d+)/gi, 'S$1')
     .replace(/(\p{Script=Han})(S\d)/gu, '$1 $2');

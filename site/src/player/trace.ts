@@ -123,10 +123,10 @@ export class TraceError extends Error {
 const MAGIC = 'RAFTLAB';
 const VERSION = 1;
 const HASH_BYTES = 32;
-const NONE = new Uint8Array(0);
-const text = new TextDecoder();
+const NO_BYTES = new Uint8Array(0);
+const utf8 = new TextDecoder();
 
-const F = {
+const FieldBit = {
   flag: 1,
   node: 2,
   peer: 4,
@@ -145,26 +145,36 @@ const F = {
 /** A record with no more than a time and a kind. */
 export function newRecord(t: number, kind: number): TraceRecord {
   const numbers = { node: -1, peer: -1, id: 0, call: 0, index: 0, term: 0 };
-  return { t, kind, flag: false, ...numbers, name: '', data: NONE, more: NONE, status: null, entries: null };
+  return {
+    t,
+    kind,
+    flag: false,
+    ...numbers,
+    name: '',
+    data: NO_BYTES,
+    more: NO_BYTES,
+    status: null,
+    entries: null,
+  };
 }
 
 /** Thrown inside the reader when the available bytes end in mid-record. */
 const needMore = Symbol('need more bytes');
 
 class Reader {
-  b: Uint8Array;
-  p = 0;
+  buffer: Uint8Array;
+  offset = 0;
   constructor(b: Uint8Array) {
-    this.b = b;
+    this.buffer = b;
   }
 
   byte(): number {
-    if (this.p >= this.b.length) throw needMore;
-    return this.b[this.p++]!;
+    if (this.offset >= this.buffer.length) throw needMore;
+    return this.buffer[this.offset++]!;
   }
 
   /** A uvarint. Values beyond 2^53 lose their low bits; only Never is that big. */
-  num(): number {
+  uvarint(): number {
     let value = 0;
     let scale = 1;
     for (let i = 0; i < 10; i++) {
@@ -173,38 +183,38 @@ class Reader {
       if (byte < 0x80) return value;
       scale *= 128;
     }
-    throw new TraceError('damaged', `byte ${this.p}: a number of more than 10 bytes`);
+    throw new TraceError('damaged', `byte ${this.offset}: a number of more than 10 bytes`);
   }
 
   /** A uvarint that stands for a Go int64: a student's server may give -1 as an index or a term. */
-  int(): number {
-    const from = this.p;
-    const value = this.num();
-    if (this.p - from < 10) return value;
+  int64(): number {
+    const from = this.offset;
+    const value = this.uvarint();
+    if (this.offset - from < 10) return value;
     let bits = 0n;
-    for (let i = from; i < this.p; i++) bits |= BigInt(this.b[i]! & 0x7f) << BigInt(7 * (i - from));
+    for (let i = from; i < this.offset; i++) bits |= BigInt(this.buffer[i]! & 0x7f) << BigInt(7 * (i - from));
     return Number(BigInt.asIntN(64, bits));
   }
 
   /** A signed number in zigzag form; Infinity where Go has Never. */
-  signed(): number {
-    const u = this.num();
+  zigzag(): number {
+    const u = this.uvarint();
     if (u > Number.MAX_SAFE_INTEGER) return Infinity;
     return u % 2 === 0 ? u / 2 : -(u + 1) / 2;
   }
 
   bytes(): Uint8Array {
-    const n = this.num();
-    if (n > this.b.length - this.p) throw needMore;
-    this.p += n;
-    return n === 0 ? NONE : this.b.subarray(this.p - n, this.p);
+    const n = this.uvarint();
+    if (n > this.buffer.length - this.offset) throw needMore;
+    this.offset += n;
+    return n === 0 ? NO_BYTES : this.buffer.subarray(this.offset - n, this.offset);
   }
 }
 
 /** Reads records from bytes that arrive in pieces. */
 export class RecordDecoder {
-  private rest: Uint8Array = NONE;
-  private last = 0;
+  private pending: Uint8Array = NO_BYTES;
+  private lastTime = 0;
   private names = new Map<string, string>();
   private consumed = 0;
   /** True once the 0 byte after the last record of a trace file was seen. */
@@ -213,66 +223,69 @@ export class RecordDecoder {
   /** Takes bytes in and returns the records that are complete now. */
   push(chunk: Uint8Array): TraceRecord[] {
     let b = chunk;
-    if (this.rest.length > 0) {
-      b = new Uint8Array(this.rest.length + chunk.length);
-      b.set(this.rest);
-      b.set(chunk, this.rest.length);
+    if (this.pending.length > 0) {
+      b = new Uint8Array(this.pending.length + chunk.length);
+      b.set(this.pending);
+      b.set(chunk, this.pending.length);
     }
     const out: TraceRecord[] = [];
     const r = new Reader(b);
     let done = 0;
     try {
-      while (!this.ended && r.p < b.length) {
+      while (!this.ended && r.offset < b.length) {
         const kind = r.byte();
         if (kind === 0) {
           this.ended = true;
         } else {
-          out.push(this.record(r, kind));
+          out.push(this.readRecord(r, kind));
         }
-        done = r.p;
+        done = r.offset;
       }
     } catch (e) {
       if (e !== needMore) throw e;
     }
     this.consumed += done;
-    this.rest = b.subarray(done);
+    this.pending = b.subarray(done);
     return out;
   }
 
   /** Bytes taken in that belong to no record yet: after the end, the hash. */
   get remainingBytes(): Uint8Array {
-    return this.rest;
+    return this.pending;
   }
 
-  private record(r: Reader, kind: number): TraceRecord {
-    const t = this.last + r.num();
-    const mask = r.num();
-    if (mask >= F.end) {
-      throw new TraceError('damaged', `byte ${this.consumed + r.p}: unknown fields ${mask.toString(16)}`);
+  private readRecord(r: Reader, kind: number): TraceRecord {
+    const t = this.lastTime + r.uvarint();
+    const mask = r.uvarint();
+    if (mask >= FieldBit.end) {
+      throw new TraceError(
+        'damaged',
+        `byte ${this.consumed + r.offset}: unknown fields ${mask.toString(16)}`,
+      );
     }
     const rec: TraceRecord = {
       t,
       kind,
-      flag: (mask & F.flag) !== 0,
-      node: mask & F.node ? r.num() - 1 : -1,
-      peer: mask & F.peer ? r.num() - 1 : -1,
-      id: mask & F.id ? r.num() : 0,
-      call: mask & F.call ? r.num() : 0,
-      index: mask & F.index ? r.int() : 0,
-      term: mask & F.term ? r.int() : 0,
-      name: mask & F.name ? this.name(r.bytes()) : '',
-      data: mask & F.data ? r.bytes() : NONE,
-      more: mask & F.more ? r.bytes() : NONE,
-      status: mask & F.status ? readStatus(r) : null,
-      entries: mask & F.entries ? readEntries(r) : null,
+      flag: (mask & FieldBit.flag) !== 0,
+      node: mask & FieldBit.node ? r.uvarint() - 1 : -1,
+      peer: mask & FieldBit.peer ? r.uvarint() - 1 : -1,
+      id: mask & FieldBit.id ? r.uvarint() : 0,
+      call: mask & FieldBit.call ? r.uvarint() : 0,
+      index: mask & FieldBit.index ? r.int64() : 0,
+      term: mask & FieldBit.term ? r.int64() : 0,
+      name: mask & FieldBit.name ? this.internName(r.bytes()) : '',
+      data: mask & FieldBit.data ? r.bytes() : NO_BYTES,
+      more: mask & FieldBit.more ? r.bytes() : NO_BYTES,
+      status: mask & FieldBit.status ? readStatus(r) : null,
+      entries: mask & FieldBit.entries ? readEntries(r) : null,
     };
-    this.last = t; // only now: a record that is cut short is read again
+    this.lastTime = t; // only now: a record that is cut short is read again
     return rec;
   }
 
   /** Names repeat all the time; one string each keeps a long trace small. */
-  private name(b: Uint8Array): string {
-    const s = text.decode(b);
+  private internName(b: Uint8Array): string {
+    const s = utf8.decode(b);
     const known = this.names.get(s);
     if (known !== undefined) return known;
     this.names.set(s, s);
@@ -282,9 +295,9 @@ export class RecordDecoder {
 
 function readStatus(r: Reader): Status {
   const s: Status = {
-    term: r.num(),
-    role: r.num(),
-    full: r.num() !== 0,
+    term: r.uvarint(),
+    role: r.uvarint(),
+    full: r.uvarint() !== 0,
     vote: -1,
     lead: -1,
     commit: 0,
@@ -294,21 +307,21 @@ function readStatus(r: Reader): Status {
     deadline: Infinity,
   };
   if (s.full) {
-    s.vote = r.signed();
-    s.lead = r.signed();
-    s.commit = r.num();
-    s.applied = r.num();
-    s.first = r.num();
-    s.last = r.num();
-    s.deadline = r.signed();
+    s.vote = r.zigzag();
+    s.lead = r.zigzag();
+    s.commit = r.uvarint();
+    s.applied = r.uvarint();
+    s.first = r.uvarint();
+    s.last = r.uvarint();
+    s.deadline = r.zigzag();
   }
   return s;
 }
 
 function readEntries(r: Reader): LogEntry[] {
-  const n = r.num();
+  const n = r.uvarint();
   const entries: LogEntry[] = [];
-  for (let i = 0; i < n; i++) entries.push({ term: r.num(), data: r.bytes() });
+  for (let i = 0; i < n; i++) entries.push({ term: r.uvarint(), data: r.bytes() });
   return entries;
 }
 
@@ -321,22 +334,22 @@ export interface Trace {
 
 /** Reads a whole trace file. Throws a TraceError that says what is wrong. */
 export function decodeTrace(b: Uint8Array): Trace {
-  if (b.length < 8 || text.decode(b.subarray(0, 7)) !== MAGIC) {
+  if (b.length < 8 || utf8.decode(b.subarray(0, 7)) !== MAGIC) {
     throw new TraceError('not-a-trace', 'it does not start with RAFTLAB');
   }
   if (b[7] !== VERSION) {
     throw new TraceError('version', `format version ${b[7]}, this page reads version ${VERSION}`);
   }
-  const head = new Reader(b);
-  head.p = 8;
+  const reader = new Reader(b);
+  reader.offset = 8;
   let header: TraceHeader;
   try {
-    header = JSON.parse(text.decode(head.bytes())) as TraceHeader;
+    header = JSON.parse(utf8.decode(reader.bytes())) as TraceHeader;
   } catch {
     throw new TraceError('damaged', 'its header cannot be read');
   }
   const decoder = new RecordDecoder();
-  const records = decoder.push(b.subarray(head.p));
+  const records = decoder.push(b.subarray(reader.offset));
   if (!decoder.ended || decoder.remainingBytes.length !== HASH_BYTES) {
     throw new TraceError('cut-short', `it ends after ${records.length} records`);
   }
@@ -345,10 +358,10 @@ export function decodeTrace(b: Uint8Array): Trace {
 
 /** Says whether the records are those that the file's hash was made of. */
 export async function traceIsIntact(b: Uint8Array): Promise<boolean> {
-  const head = new Reader(b);
-  head.p = 8;
-  head.bytes();
-  const body = b.slice(head.p, b.length - HASH_BYTES - 1);
+  const reader = new Reader(b);
+  reader.offset = 8;
+  reader.bytes();
+  const body = b.slice(reader.offset, b.length - HASH_BYTES - 1);
   const sum = new Uint8Array(await crypto.subtle.digest('SHA-256', body));
   return toHex(sum) === toHex(b.subarray(b.length - HASH_BYTES));
 }

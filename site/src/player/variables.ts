@@ -15,20 +15,26 @@ export interface Cell {
 }
 
 /** The values that a variable had, and the records that set them. */
-interface Track {
+interface ValueHistory {
   records: number[];
   values: string[];
 }
 
-function add(tracks: Track[][], server: number, field: number, value: string, at: number): Track {
-  const track = ((tracks[server] ??= [])[field] ??= { records: [], values: [] });
-  track.records.push(at);
-  track.values.push(value);
-  return track;
+function appendValue(
+  histories: ValueHistory[][],
+  server: number,
+  field: number,
+  value: string,
+  at: number,
+): ValueHistory {
+  const history = ((histories[server] ??= [])[field] ??= { records: [], values: [] });
+  history.records.push(at);
+  history.values.push(value);
+  return history;
 }
 
 /** The usual names of Raft's state, in the order in which one reads a server. */
-const RAFT_STATE = [
+const RAFT_FIELD_PATTERNS = [
   /^(role|state|status)$/i,
   /^(cur\w*)?term$/i,
   /^vote/i,
@@ -40,14 +46,14 @@ const RAFT_STATE = [
   /^(snap|base|lastIncluded)/i,
 ];
 /** The number of core names at the start of RAFT_STATE, from the role to the commit index. */
-const CORE = 5;
+const ESSENTIAL_PATTERN_COUNT = 5;
 
 export class Variables {
   readonly fields: string[];
   /** By server and field. */
-  private readonly memory: Track[][] = [];
-  private readonly disk: Track[][] = [];
-  private readonly changing = new Set<number>();
+  private readonly memory: ValueHistory[][] = [];
+  private readonly disk: ValueHistory[][] = [];
+  private readonly changedFields = new Set<number>();
 
   /** `constants` has the names of a field's values from 0 on, such as those of a role. */
   constructor({ fields, values, memory, disk }: VariablesInfo, constants = new Map<string, string[]>()) {
@@ -64,12 +70,14 @@ export class Variables {
 
   /** Numbers of the fields that look like Raft's state. A core one counts even if it never changes, which may be the bug. */
   get raftFields(): number[] {
-    const changing = [...this.changing].sort((a, b) => a - b);
+    const changedFields = [...this.changedFields].sort((a, b) => a - b);
     const name = (field: number): string => this.fields[field]!.split('.').at(-1)!;
     return [
       ...new Set(
-        RAFT_STATE.flatMap((usual, i) =>
-          (i < CORE ? [...this.fields.keys()] : changing).filter((field) => usual.test(name(field))),
+        RAFT_FIELD_PATTERNS.flatMap((pattern, i) =>
+          (i < ESSENTIAL_PATTERN_COUNT ? [...this.fields.keys()] : changedFields).filter((field) =>
+            pattern.test(name(field)),
+          ),
         ),
       ),
     ];
@@ -78,20 +86,22 @@ export class Variables {
   /** Numbers of all fields: first the main ones, then the others that change. */
   get orderedFields(): number[] {
     const all = [...this.fields.keys()];
-    return [...new Set([...this.raftFields, ...all.filter((field) => this.changing.has(field)), ...all])];
+    return [
+      ...new Set([...this.raftFields, ...all.filter((field) => this.changedFields.has(field)), ...all]),
+    ];
   }
 
   /** Notes a value that holds after record `at`. */
   set(server: number, name: string, value: string, at: number): void {
     if (!this.fields.includes(name)) this.fields.push(name);
     const field = this.fields.indexOf(name);
-    const { values } = add(this.memory, server, field, value, at);
-    if (value && value !== values.find(Boolean)) this.changing.add(field);
+    const { values } = appendValue(this.memory, server, field, value, at);
+    if (value && value !== values.find(Boolean)) this.changedFields.add(field);
   }
 
   /** Notes a value on the disk. */
   setOnDisk(server: number, name: string, value: string, at: number): void {
-    if (this.fields.includes(name)) add(this.disk, server, this.fields.indexOf(name), value, at);
+    if (this.fields.includes(name)) appendValue(this.disk, server, this.fields.indexOf(name), value, at);
   }
 
   /** Notes that a server has lost its memory. */
