@@ -1,7 +1,7 @@
 <script lang="ts">
-  // The clients' operations up to the moment shown, each with the stretch of
-  // time in which it took effect, so that one sees which ones overlap. Those that
-  // show together how a property broke are marked, and the others quiet.
+  // The "Clients" tab of the details panel. It lists the clients' operations up to the playback position. A bar spans
+  // each operation from call to return, so that concurrent operations are easy to see. If some operations demonstrate
+  // a violation, they are highlighted (CSS class "witness") and the others are dimmed.
   import {
     formatBytes,
     formatMilliseconds,
@@ -15,21 +15,29 @@
   import { Kind } from './trace.ts';
 
   interface Props {
+    /** The player's texts in the user's language. */
     m: PlayerMessages;
     model: Model;
+    /** The playback position in virtual ns. */
     t: number;
-    /** Records that happened up to the moment shown. */
+    /** The number of records played so far. */
     at: number;
+    /** Changes whenever the model's records change. The model itself is not reactive. */
     version: number;
+    /** The ID of the selected node, or -1 if none is selected. */
     selected: number;
-    /** Only those that show how the property broke. */
+    /** Whether to show only the client operations that demonstrate the violation. */
     onlyViolating: boolean;
+    /** Moves the player to just after the record with the given number. */
     ongo: (record: number) => void;
   }
   let { m, model, t, at, version, selected, onlyViolating, ongo }: Props = $props();
 
   const MAX_RECENT_OPERATIONS = 40;
-  /** The last ones, and of those before them the marked ones; how many are left out before each. */
+  /**
+   * The operations to list: the most recent ones, and all older ones that demonstrate the violation. `hidden` is the
+   * number of operations omitted just before a row.
+   */
   const rows = $derived.by(() => {
     void version;
     const list: { o: PastOperation; hidden: number }[] = [];
@@ -44,11 +52,12 @@
     }
     return list.reverse();
   });
+
   const start = $derived(Math.min(t - 1, ...rows.map(({ o }) => o.invoked)));
   const end = $derived(Math.max(start + 1, ...rows.map(({ o }) => (o.to >= at ? t : o.returned))));
   const percent = (time: number): number => (100 * (Math.min(time, end) - start)) / (end - start);
 
-  /** The operation, by id, whose return broke a property. */
+  /** The IDs of the operations whose results triggered a violation. */
   const failedOperationIds = $derived.by(() => {
     void version;
     const ids = new Set<number>();
@@ -67,7 +76,7 @@
   $effect(() => {
     void rows;
     if (!list) return;
-    // Where the property has broken, what shows it may be long past; else the present is what counts.
+    // After a violation, scroll to the first operation involved, which may be old. Otherwise, scroll to the end.
     const firstViolatingRow =
       at > (model.marks.find((k) => k.kind === 'broken')?.at ?? Infinity)
         ? list.querySelector<HTMLElement>('.witness')

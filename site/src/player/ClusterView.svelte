@@ -1,6 +1,9 @@
 <script lang="ts">
-  // The cluster at one moment: its nodes on a plate, with water between those that can't
-  // talk, and the messages on their way. The stage does not know the clock.
+  // The player's picture of the cluster at one point in time: the nodes, the messages in flight and the cut links. It
+  // also handles clicks and drags on them. layout.ts computes the geometry.
+  //
+  // The picture looks like an island in water, which explains the CSS names. The nodes are on a "plate" with a darker
+  // "lip" as its edge, and "channels" of water separate the network partitions.
   import { type Snippet, untrack } from 'svelte';
   import DeferredRender from './DeferredRender.svelte';
   import { formatBytes, messageText, nodeName, noteText, operationText } from './describe.ts';
@@ -23,26 +26,34 @@
   import { Kind, Role } from './trace.ts';
 
   interface Props {
+    /** The player's texts in the user's language. */
     m: PlayerMessages;
     model: Model;
     state: ClusterState;
+    /** The playback position in virtual ns. */
     t: number;
-    /** Virtual ns during which a lost message is still shown. */
+    /** How long a lost message stays visible, in virtual ns. */
     lostMessageNs: number;
     reducedMotion: boolean;
-    /** Time stands: what is under way can be reached with the keyboard. */
+    /** Whether the playback is paused. Messages can then be focused with the keyboard. */
     paused: boolean;
+    /** The ID of the selected node, or -1 if none is selected. */
     selected: number;
+    /** The ID of the selected message, or 0 if none is selected. */
     selectedMessage: number;
+    /** The log entry that the user chose to highlight, or null. */
     follow: { index: number; term: number } | null;
+    /** Called to toggle the selection of a server or client. */
     onserver: (node: number) => void;
+    /** Called to toggle the selection of a message. */
     onmessage: (id: number) => void;
-    /** A node was dragged onto another, or a line was drawn across the ground. */
+    /** Called when the user drags one node onto another. */
     ondrag?: ((from: number, to: number) => void) | undefined;
+    /** Called when the user draws a line through the cluster, with the nodes on either side. */
     onpartition?: ((groups: [number[], number[]]) => void) | undefined;
-    /** Room at the top for what stands over the stage, px. */
+    /** The height that is reserved at the top for the toolbar and the failure banner, in px. */
     inset?: number;
-    /** What can be done to the selected node or message: shown next to it. */
+    /** The menu of actions for the selected node or message. It appears in a popover next to the selection. */
     actions?: Snippet | undefined;
   }
   let {
@@ -65,7 +76,7 @@
   }: Props = $props();
 
   const uid = $props.id();
-  // Measured by the browser's observers: to ask for a size at once would lay the page out at once.
+  // These sizes come from a ResizeObserver, because reading an element's size would force a synchronous layout.
   let containerRect = $state<DOMRectReadOnly>();
   let popoverSize = $state<ResizeObserverSize[]>();
   const width = $derived(Math.round(containerRect?.width ?? 0));
@@ -74,7 +85,8 @@
   const servers = $derived(model.servers);
   const cards = $derived(cluster.nodes.map((_, i) => model.card(i, cluster, t)));
 
-  // The same text when nothing was cut or healed: then the layout stays.
+  // Every state contains a new `cut` array. Depending on this string instead avoids recomputing the layout while the
+  // links stay the same.
   const cutsKey = $derived(cluster.cut.join(''));
   const layout = $derived.by(() => {
     void cutsKey;
@@ -91,12 +103,13 @@
     );
   });
 
-  /** The one that is reached with Tab; M leads to the others. */
+  /** The only message that the Tab key reaches while none is selected. The M key cycles through the others. */
   const tabbableMessage = $derived(selectedMessage > 0 ? undefined : cluster.flights.values().next().value);
 
-  /** Where a message is on its way, and where it was shortly before. */
+  /** Returns a message's position (`at`), and the end of the line that trails it, relative to that position. */
   function locateMessage(f: InFlightMessage): { at: Point; trail: Point } {
-    void cluster; // an action may have changed when the message arrives
+    // Depend on the cluster's state, because a user's action can change the message's arrival time.
+    void cluster;
     const delivery = model.nextDelivery(f.id, t);
     let fraction = 0.5;
     if (!reducedMotion)
@@ -104,13 +117,15 @@
         ? (t - f.sent) / Math.max(1, delivery.t - f.sent)
         : Math.min(0.9, (t - f.sent) / 2e7);
     fraction = Math.min(1, Math.max(0, fraction));
+
     const path = messagePath(layout, f.from, f.to, servers);
     const at = path(fraction);
     const from = path(Math.max(0, fraction - 0.2));
     return { at, trail: { x: Math.round(from.x - at.x), y: Math.round(from.y - at.y) } };
   }
 
-  // A message that is lost as it is sent is never under way. Its cross marks the spot.
+  // The recently lost messages, which are drawn as crosses. They are read from the records, because a message that is
+  // dropped as it is sent never appears in flight.
   const lostMessages = $derived.by(() => {
     const list: { p: Point; from: Point; at: number }[] = [];
     for (let at = cluster.at - 1; at >= model.first && list.length < 30; at--) {
@@ -123,22 +138,25 @@
     return list;
   });
 
-  /** A link goes around the servers in between, which would look connected otherwise. */
+  /** Returns the points of a link's polyline. It curves around other servers, so that they don't look connected. */
   function linkPoints(from: number, to: number): string {
     const path = messagePath(layout, from, to, servers);
     const between = Array.from({ length: 17 }, (_, i) => path(i / 16));
     return [layout.positions[from]!, ...between, layout.positions[to]!].map((p) => `${p.x},${p.y}`).join(' ');
   }
 
+  /** Returns the description of node i for screen readers. */
   function describeNode(i: number, n: NodeState): string {
     const name = nodeName(model, i);
     if (i >= servers) return `${name}: ${describeLastOperation(i)}`;
+
     const role =
       n.incarnation === 0
         ? m.notStarted
         : n.up
           ? (n.printed.length === 0 && noteText(m, model, n)) || (m.roles[n.role] ?? '') || m.running
           : m.down;
+
     const parts = [`${name}: ${role}`];
     if (model.groupSize > 0) parts.push(groupName(m, groupNumber(Math.floor(i / model.groupSize))));
     if (n.observed || n.term > 0) parts.push(`${m.term} ${n.term}`);
@@ -163,16 +181,18 @@
     return text.length <= layout.clientTextLength ? text : `${text.slice(0, layout.clientTextLength - 1)}…`;
   }
 
-  // Dragging: from a node to another one, or across the ground between them.
+  /** The drag in progress. `from` is the node at which it started, or -1 if it started on the background. */
   let drag = $state<{ from: number; start: Point; now: Point } | null>(null);
 
   function pointerPosition(e: PointerEvent): Point {
     const box = svg!.getBoundingClientRect();
     return { x: e.clientX - box.left, y: e.clientY - box.top };
   }
+
   const nodeAt = (p: Point): number =>
     layout.positions.findIndex((s) => Math.hypot(s.x - p.x, s.y - p.y) < layout.radius + 8);
-  /** Messages may overlap, so the nearest one counts, not the top one. */
+
+  /** Returns the ID of the message nearest to p. Messages can overlap, so the topmost may not be the intended one. */
   function messageAt(p: Point): number {
     const distance = ({ at }: { at: Point }): number => Math.hypot(at.x - p.x, at.y - p.y);
     return (
@@ -180,13 +200,19 @@
         ?.id ?? 0
     );
   }
-  /** What was under the pointer when it went down: it may move on before the pointer is up again. */
+
+  /**
+   * The action to run if the current press turns out to be a click. It is chosen when the pointer goes down, because a
+   * message may move away before the pointer is released.
+   */
   let pendingClick: (() => void) | null = null;
-  /** A press on the ground closes the actions. */
+
+  /** Deselects the message or node, which closes its menu. A click on the background calls this. */
   function clearSelection(): void {
     if (selectedMessage > 0) onmessage(selectedMessage);
     else if (selected >= 0) onserver(selected);
   }
+
   function onPointerDown(e: PointerEvent): void {
     if (e.button !== 0) return;
     const { node, message } =
@@ -194,13 +220,17 @@
     const p = pointerPosition(e);
     const id = message ? messageAt(p) : 0;
     pendingClick = node ? () => onserver(Number(node)) : message ? () => onmessage(id) : clearSelection;
+
     const from = nodeAt(p);
-    if (from < 0 && e.pointerType === 'touch') return; // leave scrolling alone
+    // A touch on the background scrolls the page instead of starting a drag.
+    if (from < 0 && e.pointerType === 'touch') return;
     drag = { from, start: p, now: p };
   }
+
   function onPointerMove(e: PointerEvent): void {
     if (drag) drag.now = pointerPosition(e);
   }
+
   function onPointerUp(e: PointerEvent): void {
     const click = pendingClick;
     pendingClick = null;
@@ -208,6 +238,7 @@
       click?.();
       return;
     }
+
     const d = drag;
     drag = null;
     const p = pointerPosition(e);
@@ -215,19 +246,21 @@
       click?.();
       return;
     }
+
     if (d.from >= 0) {
       const to = nodeAt(p);
       if (to >= 0 && to !== d.from) ondrag?.(d.from, to);
       return;
     }
-    // A line across the ground divides the nodes into those on either side.
+
+    // The user drew a line across the background. The sign of the cross product gives each node's side of it.
     const side = (q: Point) => (p.x - d.start.x) * (q.y - d.start.y) - (p.y - d.start.y) * (q.x - d.start.x);
     const groups: [number[], number[]] = [[], []];
     for (const [i, q] of layout.positions.entries()) groups[side(q) < 0 ? 0 : 1].push(i);
     if (groups[0].length > 0 && groups[1].length > 0) onpartition?.(groups);
   }
 
-  /** Clicks without a pointer come from tools that help people. */
+  /** Handles clicks that come from assistive technology (`detail` is 0). onPointerUp handles ordinary clicks. */
   function onSyntheticClick(e: MouseEvent, act: () => void): void {
     e.stopPropagation();
     if (e.detail === 0) act();
@@ -241,12 +274,15 @@
     }
   }
 
-  /** Where the selection is. A node's place outlasts a record, so the slow search below isn't repeated. */
+  /**
+   * The position of the selected message or node. A node's position remains the same object from record to record, so
+   * the slow search in positionPopover isn't repeated during playback.
+   */
   const anchor = $derived.by(() => {
     const f = cluster.flights.get(selectedMessage);
     return f ? locateMessage(f).at : layout.positions[selected];
   });
-  /** Where the actions stand: next to what is selected, inside the stage. */
+  /** The centre of the action menu, or null if nothing is selected. */
   const popoverPosition = $derived.by(() => {
     if (!anchor) return null;
     const box = popoverSize?.[0];
@@ -383,7 +419,7 @@
           {/if}
         {/each}
 
-        <!-- In their own group: when one comes or goes, the browser restyles only the group. -->
+        <!-- Messages have a separate group, so that adding or removing one restyles only this group. -->
         <g>
           {#each lostMessages as g (g.at)}
             <g class="lost" aria-hidden="true">
@@ -442,7 +478,7 @@
     {/if}
   {/if}
 </div>
-<!-- What a node's signs say, for those who do not see them. -->
+<!-- The descriptions of the nodes for screen readers. -->
 <div hidden>
   {#each cluster.nodes as n, i (i)}
     <span id="{uid}-{i}"
@@ -480,7 +516,7 @@
     stroke-width: var(--wide);
     stroke-linecap: round;
   }
-  /* The land's edge is seen from above, as the plate's. */
+  /* Shifting the water down reveals a strip of .shore, which matches the plate's lower edge. */
   .channel {
     stroke: var(--water);
     transform: translateY(6px);

@@ -1,5 +1,6 @@
 <script lang="ts">
-  // Draws its content in a separate task, so that the browser can react to the user first.
+  // Renders its content in a later browser task. The player wraps its expensive parts in this component, so that the
+  // browser can handle user input between them.
   import { onMount, type Snippet } from 'svelte';
 
   let { children }: { children: Snippet } = $props();

@@ -1,5 +1,6 @@
 <script lang="ts">
-  // What the stage has no room for, in tabs: logs, space-time, events, clients.
+  // The player's side panel. Its tabs show the logs, the space-time diagram, the events, the clients' operations and
+  // the shards. The legend is below them.
   import type { Snippet } from 'svelte';
   import ClientHistory from './ClientHistory.svelte';
   import EventList from './EventList.svelte';
@@ -13,21 +14,31 @@
   import type { PanelTab } from './view.ts';
 
   interface Props {
+    /** The player's texts in the user's language. */
     m: PlayerMessages;
     model: Model;
     state: ClusterState;
+    /** The playback position in virtual ns. */
     time: number;
+    /** The number of records played so far. */
     at: number;
+    /** Changes whenever the model's records change. The model itself is not reactive. */
     version: number;
+    /** The ID of the selected node, or -1 if none is selected. */
     selected: number;
+    /** The open tab of the details panel. */
     view: PanelTab;
+    /** The log entry that the user chose to highlight, or null. */
     follow: { index: number; term: number } | null;
+    /** The term that the user chose to highlight, or 0. */
     followTerm: number;
-    /** Shown instead of the logs, which a student's servers do not show. */
+    /** Replaces the log table in the first tab, because a student's servers don't report their logs. */
     panel?: { label: string; body: Snippet<[ClusterState, number]> } | undefined;
+    /** Moves the player to just after the record with the given number. */
     ongo: (record: number) => void;
+    /** Moves the player to time t, in ns. */
     onseek: (t: number) => void;
-    /** Goes to the operation that shows how a property broke, next before or after. */
+    /** Goes to the next (1) or previous (-1) of the client operations that demonstrate the violation. */
     onjumpviolating: (step: 1 | -1) => void;
   }
   let {
@@ -49,13 +60,13 @@
 
   const uid = $props.id();
   let root: HTMLElement;
-  /** Of the clients' operations only those that show how the property broke. */
+  /** Whether to show only the client operations that demonstrate the violation. */
   let onlyViolating = $state(false);
-  /** log10 of the space-time diagram's width in ms. */
+  /** The base-10 logarithm of the space-time diagram's time span in ms. For example, 3 shows one second. */
   let zoom = $state(2.8);
 
   const greatestTerm = $derived(Math.max(0, ...cluster.nodes.map((n) => n.term)));
-  /** The term that can be followed: the selected server's, if it has one. */
+  /** The term that the "Follow term" button offers: the selected server's term, or else the highest one. */
   const termToFollow = $derived(cluster.nodes[selected]?.term || greatestTerm);
   const hasShards = $derived((model.run?.shards.length ?? 0) > 0);
   const tabs = $derived([
@@ -67,11 +78,12 @@
     ...(hasShards ? [['shards', m.shards] as const] : []),
   ] as const);
 
-  /** Shows all operations of the witness in the diagram, at the moment of the last one. */
+  /** Goes to the last operation of the violation, and zooms the space-time diagram so that all of them fit. */
   function zoomToViolatingOperations(): void {
     const all = [...model.violatingOperations.values()];
     const last = model.marks.findLast((k) => k.kind === 'witness');
     if (!last) return;
+
     const from = Math.min(...all.map((o) => o.call));
     zoom = Math.min(4.5, Math.max(1, Math.log10(((last.t - from) * 1.4) / 1e6)));
     ongo(last.at);
@@ -82,6 +94,7 @@
     if (step === 0) return;
     e.preventDefault();
     e.stopPropagation();
+
     const i = tabs.findIndex(([id]) => id === view);
     view = tabs[(i + step + tabs.length) % tabs.length]![0];
     root.querySelector<HTMLElement>(`[role=tab][data-view=${view}]`)?.focus();

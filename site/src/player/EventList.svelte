@@ -1,5 +1,6 @@
 <script lang="ts">
-  // The events around the moment shown, as sentences; a click goes there.
+  // The "Events" tab of the details panel. It describes the records around the playback position, one sentence each. A
+  // click on a sentence moves the player to that record.
   import { describeRecord, formatMilliseconds, nodeName, termOf, touchesEntry } from './describe.ts';
   import { VIOLATION_MARKER } from './format.ts';
   import type { PlayerMessages } from './messages.ts';
@@ -7,23 +8,33 @@
   import { Kind } from './trace.ts';
 
   interface Props {
+    /** The player's texts in the user's language. */
     m: PlayerMessages;
     model: Model;
-    /** Records that happened up to the moment shown. */
+    /** The number of records played so far. */
     at: number;
+    /** Changes whenever the model's records change. The model itself is not reactive. */
     version: number;
+    /** The ID of the selected node, or -1 if none is selected. */
     selected: number;
+    /** The log entry that the user chose to highlight, or null. */
     follow: { index: number; term: number } | null;
+    /** The term that the user chose to highlight, or 0. */
     followTerm: number;
+    /** Moves the player to just after the record with the given number. */
     ongo: (record: number) => void;
   }
   let { m, model, at, version, selected, follow, followTerm, ongo }: Props = $props();
 
   const MAX_PAST_ROWS = 60;
   const MAX_FUTURE_ROWS = 20;
-  /** So many records are looked at, at most, to fill the list. */
+  /** The maximum number of records to examine in each direction when filling the list. */
   const MAX_SCANNED_RECORDS = 5000;
 
+  /**
+   * Selects the records to list. 'named' lists notable events, such as elections. 'told' adds the records in IO_KINDS.
+   * 'node' lists the records of the selected node.
+   */
   // svelte-ignore state_referenced_locally
   let filter = $state<'all' | 'named' | 'node' | 'told'>(model.run ? 'told' : 'named');
   const IO_KINDS: ReadonlySet<number> = new Set([
@@ -44,7 +55,8 @@
     if (!r) return false;
     if (follow) return touchesEntry(r, follow.index, follow.term);
     if (followTerm > 0) return (model.run?.termOf(i) || termOf(r)) === followTerm;
-    // What a client answers the test is told by the operation's own records.
+
+    // A client's Respond record is omitted, because the operation's Return record shows the same result.
     if (filter === 'told')
       return (
         model.markAt(i) !== undefined ||

@@ -1,6 +1,6 @@
 <script lang="ts">
-  // Why a run failed: the broken property in words, the run, and what else was seen. Reports and the
-  // coding pages show it.
+  // Explains why a run failed: the message, the diagnosed cause, hints, the run itself, and further evidence. The HTML
+  // replay and the coding pages use it.
   import type { Snippet } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import type { Failure } from './decodedRun.ts';
@@ -13,21 +13,21 @@
   interface Props {
     lang: Lang;
     failure: Failure;
-    /** The run in the player, with the steps that led to the failure. */
+    /** Renders the run in a player. Without it, the events that led to the failure appear as a plain list. */
     run?: Snippet | undefined;
-    /** The steps that led to the failure, unless `run` has them. */
+    /** Renders the events that led to the failure, if `run` doesn't include them. */
     timeline?: Snippet | undefined;
     /** Shown after the run and the hints. */
     footer?: Snippet | undefined;
     /** Opens a line of the student's code. */
     ongo?: ((file: string, line: number) => void) | undefined;
-    /** Shows what a server does at a time. */
+    /** Moves the player to a server's event at the given time, in ns. */
     onmoment?: ((time: number, server: number) => void) | undefined;
-    /** The cause may still come. */
+    /** Whether the search for the cause is still running. */
     searching?: boolean;
-    /** The line to look at, if the failure names none: "raft/raft.go:12". */
+    /** The source position to show if the failure names none, such as "raft/raft.go:12". */
     line?: string | undefined;
-    /** The line that has last changed a variable, if there is no better one. */
+    /** The source position of the last change to a variable. It is shown only if no other position is known. */
     lastChangeLine?: string | undefined;
   }
   let {
@@ -46,22 +46,28 @@
   const texts = $derived(reportMessages(lang));
   const m = $derived(playerMessages(lang));
   const hints = $derived(f.hints ?? []);
+  /**
+   * The number of visible hints. If the run failed because code is still missing, the first hint is shown at once. It
+   * only names the code to write next, so it gives nothing away.
+   */
   // svelte-ignore state_referenced_locally
-  let revealedHints = $state(f.unfinished ? 1 : 0); // what to write next gives nothing away
+  let revealedHints = $state(f.unfinished ? 1 : 0);
 
   const formatSeconds = (ns: number): string => (ns / 1e9).toFixed(3);
-  /** The short name of a server or a client. */
+  /** Returns the short name of a server or a client, such as S1 or C0. */
   const nodeName = (n: number): string => (f.servers && n >= f.servers ? `C${n - f.servers}` : `S${n}`);
-  /** The line of the student's code that was running: "raft/raft.go:12". */
+  /** The position to link to, such as "raft/raft.go:12". Undefined if the cause already lists source lines. */
   const sourcePosition = $derived(f.cause?.lines ? undefined : f.code || line || lastChangeLine);
-  /** The search may turn to another server. */
+  /**
+   * The goroutine activity of the stuck nodes. It is hidden during the search, which may settle on another server.
+   */
   const activity = $derived(searching ? [] : (f.activity ?? []).filter((a) => a.paths || a.waits));
   const fileAndLine = $derived(/^(.+):(\d+)$/.exec(sourcePosition ?? ''));
 </script>
 
 <div class="failure" aria-busy={searching}>
   <h2>{f.message[lang]}</h2>
-  <!-- The search may replace a cause that has no lines yet. -->
+  <!-- A cause without source lines stays hidden during the search, which may still replace it. -->
   {#if f.cause && (f.cause.lines || !searching)}
     {@const { title, time, server, what, lines = [] } = f.cause}
     <div class="cause">
@@ -237,7 +243,7 @@
   .line {
     font-size: var(--s1);
   }
-  /* Next to the editor, the hint needs the room. */
+  /* Next to the editor, source lines are truncated to leave room for the hint. */
   .short {
     overflow: hidden;
     text-overflow: ellipsis;

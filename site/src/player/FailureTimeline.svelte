@@ -1,14 +1,17 @@
 <script lang="ts">
-  // What led to a failure: each step leads to its moment in the player.
+  // Lists the events that led to a failure, in the HTML replay and on the coding pages. The event at the playback
+  // position is highlighted.
   import type { Lang } from '../base/lang.ts';
   import type { Failure } from './decodedRun.ts';
   import TimelineEventText from './TimelineEventText.svelte';
 
   interface Props {
     lang: Lang;
+    /** The events, in chronological order. */
     steps: NonNullable<Failure['steps']>;
-    /** The moment shown, ns. */
+    /** The playback position in virtual ns. */
     time: number;
+    /** Moves the player to the event that the user clicked. */
     ongo: (step: { time: number; server: number }) => void;
   }
   let { lang, steps, time, ongo }: Props = $props();

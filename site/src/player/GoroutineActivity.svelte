@@ -1,5 +1,6 @@
 <script lang="ts">
-  // The paths that the goroutines of a stuck server or client take, and the places where they wait.
+  // The part of FailureDetails that shows the goroutines of a stuck server or client: the code paths that they
+  // executed, and the lines at which they are blocked at the end of the run.
   import type { Snippet } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import type { Failure } from './decodedRun.ts';
@@ -10,8 +11,9 @@
     activity: NonNullable<Failure['activity']>[number];
     /** The node's short name, such as S1. */
     name: string;
+    /** Whether the sections start out expanded. */
     open: boolean;
-    /** Shows a file and a line. */
+    /** Renders a source position, given its file and line number. */
     sourceLink: Snippet<[string, number]>;
   }
   let { lang, activity: a, name, open, sourceLink }: Props = $props();

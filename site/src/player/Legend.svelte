@@ -1,5 +1,5 @@
 <script lang="ts">
-  // Explains the signs that are on the stage at the moment shown.
+  // The legend at the bottom of the details panel. It explains the symbols that the cluster view currently shows.
   import { VIOLATION_MARKER } from './format.ts';
   import { type LegendItem, visibleLegendItems } from './legendItems.ts';
   import type { PlayerMessages } from './messages.ts';

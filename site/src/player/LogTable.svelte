@@ -1,5 +1,6 @@
 <script lang="ts">
-  // The logs of all servers side by side, index by index.
+  // The "Logs" tab of the details panel: a table with one row per server and one column per log index. The rows are
+  // grouped by network partition.
   import { formatEntry, nodeName } from './describe.ts';
   import { termColour, termTextColour } from './format.ts';
   import { findPartitions } from './layout.ts';
@@ -8,23 +9,26 @@
   import { Role } from './trace.ts';
 
   interface Props {
+    /** The player's texts in the user's language. */
     m: PlayerMessages;
     model: Model;
     state: ClusterState;
+    /** The log entry that the user chose to highlight, or null. */
     follow: { index: number; term: number } | null;
+    /** Called when the user clicks an entry to highlight it, or with null when the highlight is removed. */
     onfollow: (entry: { index: number; term: number } | null) => void;
   }
   let { m, model, state: cluster, follow, onfollow }: Props = $props();
 
   let width = $state(420);
-  /** So many entries fit into a row. */
+  /** The number of entries that fit into a row. */
   const columnCount = $derived(Math.min(7, Math.max(3, Math.floor((width - 95) / 54))));
   const servers = $derived(cluster.nodes.slice(0, model.servers));
   const lastIndexes = $derived(servers.map((n) => n.base + n.log.length));
   const highestIndex = $derived(Math.max(0, ...lastIndexes));
-  /** Where the view ends; null: at the newest entries. */
+  /** The last log index on the current page of the table, or null to keep showing the newest entries. */
   let pageEnd = $state<number | null>(null);
-  /** The newest entries, and where the logs that lag behind end. */
+  /** The log indexes to show as columns. The newest page also includes the last indexes of logs that lag behind. */
   const indexes = $derived.by(() => {
     const end = Math.min(pageEnd ?? highestIndex, highestIndex);
     const shown = new Set<number>();
@@ -37,7 +41,7 @@
     findPartitions(model.servers, (a, b) => cluster.cut[a * model.nodes + b] === 1),
   );
 
-  /** The leader that a group follows: the one with the highest term. */
+  /** Returns the ID of the partition's leader with the highest term, or -1 if it has no leader. */
   function leaderOf(partition: number[]): number {
     const leaders = partition.filter((i) => servers[i]!.up && servers[i]!.role === Role.Leader);
     return leaders.sort((a, b) => servers[b]!.term - servers[a]!.term)[0] ?? -1;

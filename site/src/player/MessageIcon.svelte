@@ -1,7 +1,8 @@
 <script lang="ts">
+  // Draws a message in flight, in the cluster view and on the home page. The icon resembles the message's effect:
+  // entries look like a log cell, a vote like a dot of the vote count, and a heartbeat like the timer's ring. Messages
+  // from or to a client are drawn as text labels.
   import type { MessageSummary } from './decodedRun.ts';
-  // A message on its way looks like what it becomes when it arrives: an entry is a
-  // cell, a vote a dot, a heartbeat a ring that refills a timer. A client speaks words.
   import { formatBytes } from './describe.ts';
   import { messageLetter, termColourIndex } from './format.ts';
   import type { PlayerMessages } from './messages.ts';
@@ -10,15 +11,16 @@
   import { MsgKind } from './trace.ts';
 
   interface Props {
+    /** The player's texts in the user's language. */
     m: PlayerMessages;
     flight: InFlightMessage;
-    /** A client sends or gets it. */
+    /** Whether the sender or the receiver is a client. */
     client: boolean;
-    /** What a student's message says. */
+    /** The decoded fields, if the message comes from a student's code. */
     summary: MessageSummary | undefined;
-    /** Where it came from, relative to where it is. */
+    /** The end of the line that trails the icon, relative to the icon's position. */
     trail: { x: number; y: number };
-    /** The distances to the left and right edge of the stage, which words don't cross. */
+    /** The distances to the left and right edges of the view, in px. A label is shifted to stay between them. */
     edgeDistances: [number, number];
   }
   let { m, flight: f, client, summary, trail, edgeDistances }: Props = $props();
@@ -27,18 +29,26 @@
   const reply = $derived(f.kind === MsgKind.Reply || f.method.endsWith('Reply'));
   const term = $derived(body?.term ?? summary?.term ?? 0);
   const snapshot = $derived(!reply && f.method.endsWith('InstallSnapshot'));
+
   const label = $derived.by(() => {
     if (snapshot) return m.snapshot;
     if (body || (!client && f.body.length > 12)) return '';
-    // What a student's servers send is binary.
+
+    // Show the body only if it is short, printable text. A student's servers send binary data.
     const isShortText = f.body.length > 0 && f.body.length <= 24 && f.body.every((byte) => byte >= 32);
     const text = isShortText ? formatBytes(f.body) : f.method;
 
-    // The lessons' messages begin with a serial number. Numbers and names alone don't say what is asked.
+    // The lessons' messages start with a serial number, which is removed from replies. A request that contains only
+    // numbers and node names would be meaningless, so its method is shown instead.
     if (f.method === 'Reply') return text.replace(/^\d+ /, '').slice(0, 14);
     if (!reply && /^\d+( [SC]?\d*)*$/.test(text)) return f.method.slice(0, 14);
     return (text.replace(/( #|^0 )C\d+\.\d+$/, '') || f.method).slice(0, 14);
   });
+
+  /**
+   * The kind of icon. 'word' is a text label, 'ballot' a request for a vote, and 'written' a successful AppendEntries
+   * reply. 'letter' is the fallback, a circle with one letter for the method.
+   */
   const shape = $derived.by(() => {
     if (client || snapshot || (label && !summary)) return 'word';
     if (summary?.entryTerms) return summary.entryTerms.length > 0 ? 'entry' : 'heartbeat';

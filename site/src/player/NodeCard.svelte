@@ -1,12 +1,15 @@
 <script lang="ts">
-  // A card next to a node on the stage, with a part of the node's state, such as its vote.
+  // An info card next to a node in the cluster view. Lessons use it to show part of the node's state, such as its
+  // vote.
   import type { CardLine } from './model.ts';
 
   interface Props {
     lines: CardLine[];
-    /** The node's distance from the left and the right edge of the plate, px. */
+    /** The node's distances to the left and right edges of the drawing area, in px. */
     edgeDistances: [number, number];
+    /** The radius of the node's icon, in px. */
     radius: number;
+    /** Whether to scale the card down to match small icons. */
     small: boolean;
   }
   let { lines, edgeDistances, radius, small }: Props = $props();
@@ -15,7 +18,10 @@
   const PADDING = 7;
   const MARGIN = 4;
 
-  /** Estimates a text's width in ems. Measuring it would lay the page out in every frame. */
+  /**
+   * Estimates a text's width in ems, counting Chinese characters and symbols as wide. Measuring the text would force a
+   * layout in every frame.
+   */
   const estimateEms = (text: string): number =>
     [...text].reduce((sum, c) => sum + (c > '\u2100' ? 1 : 0.56), 0);
 
@@ -31,7 +37,8 @@
     const [left, right] = edgeDistances;
     const onLeft = left < right - 1;
 
-    // Messages fly through the middle, so the card stands on the outer side, or else above the node.
+    // Messages cross the middle of the view, so the card goes on the node's outer side. If it doesn't fit there, it
+    // goes above the node.
     if (Math.min(left, right) < gap + w + MARGIN)
       return { x: onLeft ? MARGIN - left : right - MARGIN - w, y: -gap - h };
     // A tall card grows upwards, because a log or an operation is written below the node.

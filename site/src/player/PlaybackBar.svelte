@@ -1,5 +1,7 @@
 <script lang="ts">
-  // Below the stage: what has just happened, the transport, and the run's beats.
+  // The player's bar below the cluster view: a caption, the playback buttons, a timeline and the speed menu. The
+  // timeline shows the run's key events, such as elections and crashes. They are evenly spaced, regardless of the time
+  // between them.
   import type { Snippet } from 'svelte';
   import DeferredRender from './DeferredRender.svelte';
   import { formatMilliseconds, nodeName } from './describe.ts';
@@ -10,23 +12,27 @@
   import { Kind } from './trace.ts';
 
   interface Props {
+    /** The player's texts in the user's language. */
     m: PlayerMessages;
     model: Model;
     keyEvents: readonly Mark[];
-    /** How many of them have happened. */
+    /** The number of key events up to the playback position. */
     pastEventCount: number;
+    /** The playback position in virtual ns. */
     time: number;
     playing: boolean;
+    /** The playback speed, one of PACES. */
     pace: string;
-    /** Shown instead of the last beat's caption. */
+    /** If not empty, this text replaces the caption of the latest key event. */
     statusText: string;
-    /** Shown instead of any caption. */
+    /** Replaces both the caption and statusText. */
     customCaption?: Snippet | undefined;
-    /** Kinds of beats that this run can have. */
+    /** The kinds of events that the "Jump to the next…" menu offers. */
     jumpKinds: readonly MarkKind[];
     onplay: () => void;
+    /** Goes to the next (1) or previous (-1) key event. */
     onstep: (by: 1 | -1) => void;
-    /** Goes to the beat with this number; -1: to the start. */
+    /** Goes to the key event with the given index, or to the start of the run for -1. */
     ongo: (keyEvent: number) => void;
     onjump: (kind: MarkKind) => void;
     onpace: (pace: string) => void;
@@ -59,6 +65,7 @@
 
   const fullStop = $derived(/[\p{L}\p{N}”)]$/u.test(caption.what) ? m.stop : '');
 
+  /** The named speeds play from one key event to the next. The numbers are virtual seconds per real second. */
   const PACES = ['slow', 'normal', 'fast', '0.1', '1', '10'];
   const MARGIN = 10;
   const eventSpacing = $derived(
@@ -69,7 +76,9 @@
   /** A label near either end moves inwards, so that it isn't cut off. */
   const labelX = (i: number): number => Math.max(40, Math.min(width - 40, eventX(i)));
 
-  /** The turning points of a run. Other beats have a label only while they are the current one. */
+  /**
+   * The kinds of events that get a label whenever there is room. Other events get one only while they are current.
+   */
   const LABELLED_KINDS: MarkKind[] = [
     'elected',
     'crash',
@@ -81,7 +90,9 @@
     'difference',
   ];
 
-  /** Labels, as many as have room; the current one first. */
+  /**
+   * The indexes of the events whose labels are drawn. If labels overlap, the one nearer to the current event wins.
+   */
   const labelledEvents = $derived.by(() => {
     const labelWidth = 92;
     const shown: number[] = [];
@@ -104,7 +115,11 @@
     return m.short[kind]?.(node >= 0 ? nodeName(model, node) : '') ?? m.marks[k.kind];
   }
 
-  /** Reigns: from an election to the next one, or until the leader stops leading. Groups have a leader each: there, configurations. */
+  /**
+   * The coloured bands above the timeline. Each spans a leadership, from the election until the leader stops leading
+   * or another one is elected. A run with several Raft groups has several leaders, so its bands show the shard
+   * configurations instead. `from` and `to` are indexes of key events, and `to` is -1 for an ongoing band.
+   */
   const bands = $derived.by(() => {
     const list: { from: number; to: number; term: number; name: string }[] = [];
     for (const [i, k] of keyEvents.entries()) {
@@ -120,6 +135,7 @@
         });
         continue;
       }
+
       const lastBand = list.at(-1);
       if (
         lastBand &&
@@ -128,6 +144,7 @@
       ) {
         lastBand.to = i;
       }
+
       const r = k.kind === 'elected' ? model.record(k.at) : undefined;
       if (r) list.push({ from: i, to: -1, term: r.status?.term ?? 0, name: nodeName(model, r.node) });
     }
@@ -305,7 +322,7 @@
     font-size: var(--s3);
     line-height: 1.4;
   }
-  /* A page may cut other captions off after one line, but never the reason for a failure. */
+  /* A page may truncate other captions to one line, but the explanation of a failure always wraps. */
   .violation {
     display: block;
     white-space: normal;
@@ -467,7 +484,8 @@
       display: none;
     }
     .caption {
-      min-block-size: 2.8em; /* two lines, so that the stage keeps its size */
+      /* Reserve two lines, so that a longer caption doesn't resize the cluster view. */
+      min-block-size: 2.8em;
       font-size: var(--s2);
     }
     .transport button {

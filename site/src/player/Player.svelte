@@ -1,6 +1,20 @@
 <script lang="ts">
-  // One run of a cluster, recorded or live: the stage, the dock with its clock, and
-  // the panel. The parts know one moment each; only the player knows the clock.
+  // Plays one run of a cluster, either recorded or still running. This is the main component of the folder. The
+  // playground, the lessons, the coding pages and the HTML replay of `grade view` all use it.
+  //
+  // The files of the folder fit together as follows:
+  // - trace.ts decodes the simulator's records, one for each event of the run.
+  // - model.ts reconstructs the cluster's state after any record. For a student's code, decodedRun.ts and variables.ts
+  //   add the contents of messages and variables.
+  // - playback.ts paces the playback by key events, such as elections, because messages are too fast to see.
+  // - ClusterView draws the cluster, PlaybackBar the caption and the timeline, and DetailsPanel the tabs.
+  // - StudentPlayer adds a tab with the state of a student's servers. Report and embed.ts form the HTML replay.
+  //
+  // Only this component advances the playback. Its children just draw the current position, which consists of a
+  // virtual time (`time`) and a number of records (`at`). Both are needed, because many records share one time.
+  //
+  // The folder may import only from ../base. Both folders are also bundled into the HTML replay, which is committed,
+  // so run `make player` after changing them.
   import { onMount, type Snippet, untrack } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import ClusterView from './ClusterView.svelte';
@@ -16,49 +30,60 @@
   import './tokens.css';
   import './player.css';
 
-  /** What makes a live cluster go on. Both append to the model. */
+  /** A running cluster, which appends records to the model on demand. */
   export interface LiveSource {
-    /** Runs the cluster up to virtual time t, or as far as it gets in a frame. */
+    /** Simulates up to virtual time t, in ns. It may stop earlier to fit into one animation frame. */
     advance(t: number): Promise<void>;
-    /** It goes no further. */
+    /** Whether the run is over, so that no more records will come. */
     readonly ended: boolean;
   }
 
   interface Props {
     model: Model;
     lang: Lang;
+    /** The source of further records. Absent for a recorded run. */
     live?: LiveSource | undefined;
     playing?: boolean;
-    /** Stops once nothing more happens. */
+    /** Whether to pause automatically when the cluster becomes idle. */
     pauseWhenIdle?: boolean;
-    /** Plays up to this moment, ns. */
+    /**
+     * A time, in ns, that the playback hits exactly instead of skipping over it, so that the page can pause there.
+     */
     until?: number;
-    /** On the way there, it doesn't stop at each event. */
+    /** Whether to play up to `until` at real-time speed or faster, without pausing at key events. */
     fastForward?: boolean;
-    /** The moment shown, ns. */
+    /** The playback position in virtual ns. */
     time?: number;
-    /** How many records have happened at the moment shown. */
+    /** The number of records played so far. */
     at?: number;
-    /** Nothing that was ever shown lies ahead of the moment shown. */
+    /** Set by the player: true at the furthest position played so far, and false after the user rewinds. */
     atLatest?: boolean;
+    /** The ID of the selected node, or -1 if none is selected. */
     selected?: number;
+    /** The ID of the selected message, or 0 if none is selected. */
     selectedMessage?: number;
+    /** Called when the user drags one node onto another. */
     ondrag?: ((from: number, to: number) => void) | undefined;
+    /** Called when the user draws a line through the cluster, with the nodes on either side. */
     onpartition?: ((groups: [number[], number[]]) => void) | undefined;
+    /** Called when a record or a message is selected, or the selection is cleared. */
     onpick?: ((picked: PickedItem) => void) | undefined;
-    /** What can be done to what is selected. */
+    /** The menu of actions for the selected node or message. */
     actions?: Snippet | undefined;
-    /** Shown over the stage, at its top. */
+    /** A toolbar that overlays the top of the cluster view. */
     tools?: Snippet | undefined;
-    /** Shown instead of a caption. */
+    /** Replaces the caption below the cluster view. */
     customCaption?: Snippet | undefined;
-    /** Shown instead of the logs, which a student's servers do not show: with a name, from the state after the first `at` records. */
+    /**
+     * Replaces the log table in the first tab, because a student's servers don't report their logs. `body` receives
+     * the cluster's state and the number of records played.
+     */
     panel?: { label: string; body: Snippet<[ClusterState, number]> } | undefined;
-    /** Opens with this view in the panel. */
+    /** The open tab of the details panel. */
     view?: PanelTab;
-    /** Fills its container. Otherwise the player has a height of its choice. */
+    /** Whether the player takes the height of its container instead of its default height. */
     fill?: boolean;
-    /** The panel is shown. */
+    /** Whether to show the details panel. */
     details?: boolean;
   }
   let {
@@ -86,40 +111,48 @@
     details = true,
   }: Props = $props();
 
-  // A message that is chosen is told in the panel.
+  // The custom first tab shows the contents of the selected message, so selecting a message opens that tab.
   $effect(() => {
     if (panel && selectedMessage > 0) view = 'logs';
   });
 
   const m = $derived(playerMessages(lang));
+  /** A reactive copy of model.version. The model is not reactive, so `void version` subscribes to its changes. */
   let version = $state(0);
+  /** The log entry that the views highlight, or null. */
   let follow = $state<{ index: number; term: number } | null>(null);
+  /** The term that the views highlight, or 0. */
   let followTerm = $state(0);
   let reducedMotion = $state(false);
-  /** How it plays: beat by beat, or to scale, as virtual seconds a second. */
+  /**
+   * The playback speed. 'slow', 'normal' and 'fast' play from one key event to the next. A number, such as '0.1',
+   * plays at that many virtual seconds per real second.
+   */
   let pace = $state('normal');
-  /** Said in the dock instead of the last beat. */
+  /** If not empty, this text replaces the caption of the latest key event. */
   let statusText = $state('');
-  /** The latest moment that was shown. */
+  /** The furthest playback position so far, in ns. */
   // svelte-ignore state_referenced_locally
   let furthestTime = $state(model.end);
   const pacer = new Pacer();
-  /** It has stopped by itself, after so many rounds in which nothing happened. */
+  /** Whether the player paused itself because the cluster was idle. */
   let pausedForIdle = false;
+  /** The number of consecutive idle rounds (playback without a key event) in which there was no leader. */
   let idleRounds = 0;
-  /** More records can come. */
+  /** Reports whether the cluster can still produce records. */
   const canGrow = (): boolean => live !== undefined && !live.ended;
 
   const rewriteCount = $derived.by(() => {
     void version;
     return model.rewriteCount;
   });
-  /** While an action forks the history, `at` can be past the last record. */
+  /** An action in the past removes the later records, so `at` can briefly exceed the number of records. */
   const clampedAt = $derived.by(() => {
     void version;
     return Math.min(at, model.count);
   });
-  // A live cluster runs ahead all the time. That changes nothing about what has happened.
+  // This depends on rewriteCount rather than version. A running cluster constantly appends records, but those don't
+  // affect the state at the playback position.
   const cluster = $derived.by(() => {
     void rewriteCount;
     return model.stateAfter(clampedAt);
@@ -129,7 +162,7 @@
     return keyEventsOf(model);
   });
   const pastEventCount = $derived(nextEventIndex(keyEvents, at));
-  /** How many beats were shown. */
+  /** The number of key events on the timeline. A running cluster hides events that were not played yet. */
   const revealedEventCount = $derived(
     live
       ? Math.max(pastEventCount, nextEventIndex(keyEvents, model.countAt(furthestTime)))
@@ -137,18 +170,20 @@
   );
   const revealedEvents = $derived.by(() => {
     void rewriteCount;
-    return untrack(() => keyEvents).slice(0, revealedEventCount); // what is ahead of them may change
+    // keyEvents is not tracked, because it also changes when hidden events are appended.
+    return untrack(() => keyEvents).slice(0, revealedEventCount);
   });
-  /** The moment of a failure, unless the page tells it. */
+  /** The violation for the failure banner. The live cluster has no banner, because its page reports failures. */
   const violation = $derived(
     model.hasInferredState ? undefined : revealedEvents.find((k) => k.kind === 'broken'),
   );
 
-  /** The stage's inset for one row of tools, and the greatest height of such a row, px. */
+  /** The space that the cluster view reserves at its top for one row of tools, in px. */
   const INSET = 30;
+  /** The maximum height of one row of tools, in px. */
   const TOOL_ROW_HEIGHT = 44;
   let overlayRect = $state<DOMRectReadOnly>();
-  /** The cluster moves down if the failure's banner needs further rows. */
+  /** The space reserved above the cluster, in px. It grows if the failure banner wraps into more rows. */
   const inset = $derived.by(() => {
     if (violation) return INSET + Math.max(0, Math.ceil(overlayRect?.height ?? 0) - TOOL_ROW_HEIGHT);
     return tools ? INSET : 0;
@@ -161,6 +196,7 @@
     atLatest = time >= furthestTime;
   });
 
+  /** Moves the playback position to time t, in ns. */
   export function seek(t: number): void {
     onpick?.({ message: 0 });
     time = Math.min(Math.max(t, model.start), Math.max(model.end, 0));
@@ -169,10 +205,11 @@
     pacer.reset();
   }
 
-  /** Shows the moment after record number i. */
+  /** Pauses, and shows the state just after record number i. */
   export function goToRecord(i: number): void {
     const r = model.record(i);
     if (!r) return;
+
     version = model.version;
     playing = false;
     at = i + 1;
@@ -183,17 +220,20 @@
     onpick?.({ record: i });
   }
 
-  /** The value of `at` for which the viewer has opened the failure's reason, or -1. */
+  /** The value of `at` at which the user opened the failure's explanation, or -1 if it is closed. */
   let reasonOpenAt = $state(-1);
 
-  /** Goes to a failure. If news hides the caption, this also opens or closes the reason below the banner. */
+  /**
+   * Goes to a failure. If a custom caption hides the failure's explanation, this also toggles a box with the
+   * explanation below the banner.
+   */
   function showFailure(failure: Mark): void {
     const wasOpen = reasonOpenAt === at;
     goToRecord(failure.at);
     reasonOpenAt = wasOpen ? -1 : at;
   }
 
-  /** Shows the present of a model that was changed from outside. */
+  /** Updates the player after the page changed the model. The current position becomes the furthest one. */
   export function refresh(): void {
     version = model.version;
     at = Math.min(at, model.count);
@@ -203,13 +243,16 @@
     pacer.reset();
   }
 
-  /** Plays on, unless the viewer has paused. */
+  /** Resumes the playback if it paused because the cluster was idle. A pause by the user stays in effect. */
   export function resumeIfIdle(): void {
     if (pausedForIdle) playing = true;
     idleRounds = 0;
   }
 
-  /** Goes to the next beat, also to one of a kind; a live cluster runs there. */
+  /**
+   * Goes to the next (`step` 1) or previous (`step` -1) key event that matches. If necessary, a running cluster is
+   * simulated further to find one.
+   */
   async function jumpToEvent(step: 1 | -1, matches: (k: Mark) => boolean = () => true): Promise<void> {
     playing = false;
     const find = (): Mark | undefined => {
@@ -217,19 +260,22 @@
       const i = nextEventIndex(all, at);
       return step > 0 ? all.slice(i).find(matches) : all.slice(0, Math.max(0, i - 1)).findLast(matches);
     };
-    const limit = time + (model.hasInferredState ? 5e9 : 30e9); // a student's servers take much longer
+
+    // Search at most 30 virtual seconds ahead, or 5 for a student's servers, which are much slower to simulate.
+    const limit = time + (model.hasInferredState ? 5e9 : 30e9);
     let mark = find();
     while (!mark && step > 0 && live && canGrow() && model.end < limit) {
       await live.advance(model.end + 2e8);
       mark = find();
     }
+
     version = model.version;
     if (mark) goToRecord(mark.at);
     else if (step < 0) seek(model.start);
     else if (live) seek(model.end);
   }
 
-  /** One record on or back, for those who want to see everything. */
+  /** Moves forward (`step` 1) or back (`step` -1) by a single record. */
   async function stepRecord(step: 1 | -1): Promise<void> {
     while (step > 0 && at >= model.count && live && canGrow() && model.end < time + 10e9)
       await live.advance(model.end + 1e7);
@@ -242,7 +288,7 @@
     selectedMessage = 0;
   }
 
-  /** A message is acted on while it is under way, so time stops. */
+  /** Selects a message, or none if `id` is 0. The playback pauses, so that the message stays in flight. */
   function selectMessage(id: number): void {
     selectedMessage = id;
     onpick?.({ message: id });
@@ -251,7 +297,7 @@
     playing = false;
   }
 
-  /** Selects the messages under way one after another. */
+  /** Selects the next message in flight, wrapping around after the last one. */
   function selectNextMessage(): void {
     const all = [...cluster.flights.values()];
     const f = all[(all.findIndex((g) => g.id === selectedMessage) + 1) % Math.max(1, all.length)];
@@ -290,16 +336,17 @@
   });
 
   let simulating = false;
-  /** The cluster runs ahead up to t while the clock goes on. */
+  /** Starts simulating up to time t in the background, unless a simulation is already in progress. */
   function simulateUpTo(t: number): void {
     if (!live || simulating) return;
     simulating = true;
     void live.advance(t).finally(() => (simulating = false));
   }
 
-  /** Moves the moment shown on by ms of real time. */
+  /** Advances the playback by `ms` of real time. It is called in every animation frame. */
   function advancePlayback(ms: number): void {
     const stopTime = time < until ? until : Infinity;
+    // `scale` is the number of virtual seconds per real second, or 0 if key events set the pace.
     const scale = Math.max(fastForward && stopTime < Infinity ? 1 : 0, Number(pace) || 0);
     if (scale > 0) {
       pacer.reset();
@@ -310,15 +357,17 @@
       if (!canGrow() && time >= model.end) playing = false;
       return;
     }
+
     pacer.pace = { slow: 0.5, fast: 4 }[pace] ?? 1;
     if (!pacer.planNext(model, keyEvents, at, time, canGrow())) {
       if (canGrow()) simulateUpTo(model.end + 1e8);
       else playing = false;
       return;
     }
+
     const idle = pacer.idle;
     if (idle) {
-      // A deposed leader may not know it yet.
+      // Name the leader with the highest term, because a deposed leader may still consider itself leader.
       const terms = cluster.nodes.map((n) => (n.up && n.full && n.role === Role.Leader ? n.term : 0));
       const highestTerm = Math.max(...terms);
       const leader = nodeName(model, terms.indexOf(highestTerm));
@@ -327,6 +376,7 @@
       statusText = '';
       idleRounds = 0;
     }
+
     const before = at;
     const next = pacer.advance(model, at, time, ms);
     if (next.time > stopTime) {
@@ -336,15 +386,17 @@
       return;
     }
     ({ at, time } = next);
+
     const keyEvent = keyEvents[nextEventIndex(keyEvents, at) - 1];
     if (at > before && keyEvent && keyEvent.at >= before) {
       const { what, why } = eventCaption(m, model, keyEvent);
       pacer.waitForCaption(what.length + (keyEvent.kind === 'broken' ? why.length : 0));
     }
-    // Without a leader, a long timeout may still run out.
+
+    // Without a leader, wait for a second idle round, because a long election timeout may still expire.
     if (pauseWhenIdle && idle && !pacer.idle && (statusText !== '' || ++idleRounds > 1)) {
-      playing = false;
-      pausedForIdle = true;
+        playing = false;
+        pausedForIdle = true;
     }
   }
 
@@ -352,6 +404,7 @@
     const target = e.target as HTMLElement;
     if (e.ctrlKey || e.metaKey || e.altKey || target.closest('input:not([type=range]), select, textarea'))
       return;
+
     const onButton = target.closest('button, [role=button], input, summary') !== null;
     const onRange = target.closest('input') !== null;
     const shortcuts: Record<string, () => void> = {
@@ -375,6 +428,7 @@
       shortcuts['End'] = () => seek(live ? furthestTime : model.end);
     }
     for (let i = 0; i < model.servers; i++) shortcuts[String(i + model.firstServer)] = () => selectServer(i);
+
     const act = shortcuts[e.key.length === 1 ? e.key.toLowerCase() : e.key];
     if (!act) return;
     e.preventDefault();
@@ -392,6 +446,7 @@
     'client',
     'request',
   ];
+  /** The kinds of events that the "Jump to the next…" menu offers. */
   const jumpKinds = $derived<MarkKind[]>([
     ...COMMON_JUMP_KINDS,
     ...(model.violatingOperations.size > 0 ? ['witness' as const] : []),

@@ -1,9 +1,9 @@
 <script lang="ts">
+  // The content of the HTML replay, the page that `grade view` writes for one run of a test. It shows the verdict, the
+  // failure's details, the player, the test's source, and the commands that the test submitted.
   import type { Lang } from '../base/lang.ts';
   import { locateCause } from './cause.ts';
   import type { DecodedRun, RunInfo } from './decodedRun.ts';
-  // One run of a test on a student's servers: the verdict, the player, and what
-  // the servers saved and printed, the test's source, the clients' history.
   import { formatMilliseconds, nodeName } from './describe.ts';
   import FailureDetails from './FailureDetails.svelte';
   import FailureTimeline from './FailureTimeline.svelte';
@@ -18,7 +18,9 @@
   interface Props {
     model: Model;
     run: DecodedRun;
+    /** The grader's data about the run, such as its verdict, seed and failure. */
     info: RunInfo;
+    /** The initial language. The user can switch it. */
     lang: Lang;
   }
   let { model, run, info, lang: initialLang }: Props = $props();
@@ -34,6 +36,8 @@
   const firstQuestion = info.questions?.[0];
   // svelte-ignore state_referenced_locally
   const cause = failure && locateCause(model, failure);
+
+  // The player opens at the first interview question if there is one, else at the cause, else at the violation.
   let time = $state(firstQuestion?.time ?? cause?.time ?? violation?.t ?? 0);
   let at = $state((firstQuestion?.record ?? cause?.record ?? violation?.at ?? -1) + 1);
   // svelte-ignore state_referenced_locally
@@ -52,11 +56,13 @@
 
   const testLine = $derived(run.testLineBefore(at));
   const source = $derived(testLine ? (info.sources[testLine.file] ?? '') : '');
+
   const CONTEXT_LINES = 14;
   const sourceExcerpt = $derived.by(() => {
     if (!testLine || !source) return [];
     const sourceLines = source.split('\n');
-    // The function that the line is in: from its def, or as much as fits.
+
+    // Show the Starlark function that contains the current line. A long function is cut off at both ends.
     let from = testLine.line - 1;
     while (
       from > 0 &&
@@ -77,7 +83,7 @@
   let showAllProposals = $state(false);
   const visibleProposals = $derived.by(() => {
     if (showAllProposals) return run.proposals;
-    // Only a leader takes a command: those that were refused are for the whole list.
+    // Only a leader accepts commands, so refusals are routine. They appear only in the full list.
     const notRefused = run.proposals.filter((a) => !a.refused);
     const i = notRefused.findIndex((a) => a.t > time);
     const end = i < 0 ? notRefused.length : Math.min(notRefused.length, i + MAX_PROPOSAL_ROWS / 3);
@@ -89,7 +95,8 @@
       await navigator.clipboard.writeText(info.again ?? '');
       copied = true;
     } catch {
-      copied = false; // a page from disk may not be allowed to: the text can be selected
+      // The browser may deny clipboard access to a local file. The user can still select the text.
+      copied = false;
     }
   }
 </script>

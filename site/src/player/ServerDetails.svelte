@@ -1,8 +1,8 @@
 <script lang="ts">
+  // The "Servers" tab of the details panel for a run of a student's code. It shows the selected message or the
+  // servers' variables, followed by each node's saved state and recent output at the playback position.
   import type { Lang } from '../base/lang.ts';
   import type { DecodedRun } from './decodedRun.ts';
-  // What a student's servers hold at a moment, as far as the run shows it: the
-  // message that is selected, what each server saved, and what servers and clients printed and noted.
   import { formatBytes, formatMilliseconds, nodeName } from './describe.ts';
   import type { ClusterState, Model } from './model.ts';
   import { reportMessages } from './reportMessages.ts';
@@ -16,17 +16,20 @@
     run: DecodedRun;
     lang: Lang;
     state: ClusterState;
-    /** How many records have happened. */
+    /** The number of records played so far. */
     at: number;
+    /** The ID of the selected node, or -1 if none is selected. */
     selected: number;
+    /** The ID of the selected message, or 0 if none is selected. */
     selectedMessage: number;
     variables: Variables | undefined;
-    /** Shows the moment after a record. */
+    /** Moves the player to just after a record. `field` is the variable's name if the user clicked a variable. */
     ongo: (record: number, field?: string) => void;
   }
   let { model, run, lang, state, at, selected, selectedMessage, variables, ongo }: Props = $props();
   const texts = $derived(reportMessages(lang));
 
+  /** Returns the number of the record that sent message `id`, or -1 if it is not among the records played. */
   function findSendRecord(id: number): number {
     for (let i = at - 1; i >= model.first; i--) {
       const r = model.record(i)!;

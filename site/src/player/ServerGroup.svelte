@@ -1,28 +1,29 @@
 <script lang="ts">
-  // The area of a group of servers on the stage: its name and its shards.
+  // Draws the background of one Raft group in the cluster view of a sharded run, with the group's name and shards.
   import type { ShardStep } from '../base/go.d.ts';
   import { groupName, groupNumber, groupText, shardsOf } from './groups.ts';
   import type { Box } from './layout.ts';
   import type { PlayerMessages } from './messages.ts';
 
   interface Props {
+    /** The player's texts in the user's language. */
     m: PlayerMessages;
     area: Box;
-    /** Its place among the groups. */
+    /** The group's position among all groups. The shard controller is at 0. */
     index: number;
-    /** Where the shards are, if that is known. */
+    /** The current placement of the shards, if known. */
     shardState: ShardStep | undefined;
   }
   let { m, area, index, shardState }: Props = $props();
 
   const number = $derived(groupNumber(index));
-  /** px that a shard takes at most. */
+  /** The maximum width of a shard's box, in px. */
   const MAX_SHARD_WIDTH = 21;
-  /** A number of two digits needs more. */
+  /** Returns the relative width of a shard's box. A two-digit number needs a wider box. */
   const relativeWidth = (shard: number): number => (shard > 9 ? 1.5 : 1);
   const shards = $derived.by(() => {
     if (!shardState || number === 0) return [];
-    // There is room for all shards in one group.
+    // Size the boxes so that they would fit even if this group had all shards.
     const totalUnits = shardState.groups.reduce((sum, _, shard) => sum + relativeWidth(shard), 0);
     const unit = (area.width - 20) / totalUnits;
     let x = 0;

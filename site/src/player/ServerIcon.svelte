@@ -1,6 +1,7 @@
 <script lang="ts">
-  // One server on the stage: its shape is the role, its fill the term, the arc what
-  // is left of the election timer. Below it: votes or copies, the log's end, a value.
+  // Draws one server, in the cluster view and on the home page. The shape shows the role: a crown for a leader, a
+  // diamond for a candidate, and a circle otherwise. The colour shows the term, and an arc shows the remaining
+  // election timeout. Below the shape are the progress towards a majority, the end of the log, and a line of text.
   import { formatBytes, formatEntry } from './describe.ts';
   import { termColourIndex } from './format.ts';
   import { logCellSize, MAX_LOG_CELLS } from './layout.ts';
@@ -9,20 +10,22 @@
   import { Role } from './trace.ts';
 
   interface Props {
+    /** The player's texts in the user's language. */
     m: PlayerMessages;
     node: NodeState;
     name: string;
     radius: number;
-    /** Share of the election timer that is left, 0 to 1. */
+    /** The remaining fraction of the election timeout, from 0 to 1. */
     timer: number;
-    /** Servers that said yes to this one, of how many, for each majority that it is waiting for. */
+    /** The progress towards each majority that the server is waiting for: `yes` out of `of` servers agreed. */
     tallies: { yes: number; of: number }[];
-    /** How many of the log's last entries have room. */
+    /** The number of log entries that fit below the server. */
     capacity?: number;
-    /** For the home page: a candidate has no timer, and a crash only fades the log. */
+    /** Simplifies the icon for the home page: a candidate shows no timer, and a crash only fades the log. */
     simple?: boolean;
-    /** What a server without terms says about itself. */
+    /** The text below the server, such as its last output or "primary". May be empty. */
     note: string;
+    /** The log entry that the user chose to highlight, or null. */
     follow: { index: number; term: number } | null;
   }
   let {
@@ -40,9 +43,9 @@
 
   /** A snapshot is as wide as this many entries. */
   const SNAPSHOT_CELLS = 3;
-  /** ns. A timer that runs longer is as good as none. */
+  /** A timeout of an hour or more counts as disabled, and is not drawn. */
   const HOUR_NS = 3.6e12;
-  /** A command that has room in its cell. Others are called by their terms. */
+  /** A command of a single letter fits into its log cell. Other cells show the entry's term. */
   const SINGLE_LETTER = /^\p{L}$/u;
   const CROWN =
     'M-36.7 -30.6L-18.3 -13.4L0 -39.1L18.3 -13.4L36.7 -30.6L33 26.9Q31.8 34.2 24.4 34.2L-24.4 34.2Q-31.8 34.2 -33 26.9Z';
@@ -57,6 +60,7 @@
   /** The commit index is not on the disk, so a crash loses it. */
   const commit = $derived(n.up || simple ? n.commit : 0);
   const cell = $derived(logCellSize(r));
+
   const logTail = $derived.by(() => {
     const from = Math.max(0, n.log.length - capacity);
     return n.log.slice(from).map((e, i) => {
@@ -70,16 +74,17 @@
       };
     });
   });
-  /** The cells that the snapshot takes. Like an old entry, it leaves the picture when the log grows. */
+
+  /** The number of cells for the snapshot, or 0 if there is no snapshot or the entries leave no room for it. */
   const snapshotCells = $derived(
     n.base > 0 && SNAPSHOT_CELLS + logTail.length <= capacity ? SNAPSHOT_CELLS : 0,
   );
   const cells = $derived(snapshotCells + logTail.length);
-  /** What its key/value store says about itself: x = 3. A crash deletes the store. */
+  /** The contents of the server's key/value store, such as "x = 3". Empty while the server is down. */
   const value = $derived(n.up && n.note === 'value' ? formatBytes(n.noteData) : '');
   const logY = $derived(r + 10 + (tallies.length > 0 ? 14 : 0));
 
-  /** Returns the width of the first tallies in dots, with a space after each. */
+  /** Returns the width of the first `count` tallies, measured in dots. Each is followed by a space of one dot. */
   const widthInDots = (count: number): number =>
     tallies.slice(0, count).reduce((sum, { of }) => sum + of + 1, 0);
 
@@ -194,7 +199,7 @@
   .token .name {
     font-weight: 750;
   }
-  /* Only a server that is down is hollow. */
+  /* A server without a term is filled grey, because a hollow shape would look like a crashed server. */
   .none .body {
     fill: var(--line);
     stroke: var(--edge);

@@ -1,12 +1,15 @@
 <script lang="ts">
-  // The group that each shard belongs to, and the groups that serve it at the moment shown.
+  // The "Shards" tab of the details panel. It lists the group that owns each shard, and the groups that actually serve
+  // it at the playback position. A row is highlighted if the two differ.
   import type { ShardStep } from '../base/go.d.ts';
   import type { PlayerMessages } from './messages.ts';
 
   interface Props {
+    /** The player's texts in the user's language. */
     m: PlayerMessages;
+    /** The current placement of the shards, if known. */
     shardState: ShardStep | undefined;
-    /** There are groups that could serve them. */
+    /** Whether to show the "Served by" column. It is false if the run consists of the shard controller alone. */
     served: boolean;
   }
   let { m, shardState, served }: Props = $props();

@@ -1,7 +1,7 @@
 <script lang="ts">
-  // The space-time diagram: a line for each node, time to the right, a stroke
-  // for each message. Drawn on a canvas, since there may be thousands; the
-  // event list tells the same to those who cannot see it.
+  // The "Space-time" tab of the details panel. Time runs to the right, each node is a horizontal line, and each
+  // message is a line from its sender to its receiver. The diagram uses a canvas, because there can be thousands of
+  // messages. The event list provides the same information for screen readers.
   import { formatBytes, formatMilliseconds, nodeName, operationText } from './describe.ts';
   import { messageLetter, termColourIndex, VIOLATION_MARKER } from './format.ts';
   import type { PlayerMessages } from './messages.ts';
@@ -10,17 +10,24 @@
   import { isReply, Kind, MsgKind, Role } from './trace.ts';
 
   interface Props {
+    /** The player's texts in the user's language. */
     m: PlayerMessages;
     model: Model;
+    /** The playback position in virtual ns. */
     t: number;
+    /** Changes whenever the model's records change. The model itself is not reactive. */
     version: number;
+    /** The ID of the selected node, or -1 if none is selected. */
     selected: number;
+    /** The log entry that the user chose to highlight, or null. */
     follow: { index: number; term: number } | null;
+    /** The term that the user chose to highlight, or 0. */
     followTerm: number;
-    /** Of the clients' operations only those that show how the property broke. */
+    /** Whether to show only the client operations that demonstrate the violation. */
     onlyViolating: boolean;
-    /** log10 of the width in ms. */
+    /** The base-10 logarithm of the visible time span in ms. For example, 3 shows one second. */
     zoom: number;
+    /** Moves the player to time t, in ns. */
     onseek: (t: number) => void;
   }
   let {
@@ -40,7 +47,9 @@
   let canvas: HTMLCanvasElement | undefined = $state();
   let canvasWidth = $state(600);
   const ROW_HEIGHT = 46;
+  /** The width of the left margin, which contains the nodes' names, in px. */
   const LEFT = 34;
+  /** The height of the top margin, which contains the time labels, in px. */
   const TOP = 22;
   const height = $derived(TOP + model.nodes * ROW_HEIGHT);
 
@@ -48,7 +57,7 @@
   const x = (time: number) => LEFT + ((time - windowStart) / windowNs) * (canvasWidth - LEFT);
   const y = (node: number) => TOP + ROW_HEIGHT * (node + 0.5);
 
-  /** Drawing more strokes than this helps nobody. */
+  /** The maximum number of messages to draw. More would be unreadable. */
   const MAX_MESSAGES = 6000;
 
   function draw(c: CanvasRenderingContext2D, css: CSSStyleDeclaration): void {
@@ -59,11 +68,12 @@
     const accent = colour('--rl-accent');
     const ground = colour('--rl-ground');
     const windowEnd = windowStart + windowNs;
+
     c.clearRect(0, 0, canvasWidth, height);
     c.font = '12px sans-serif';
     c.textBaseline = 'middle';
 
-    // Grid: a round number of ms apart.
+    // Draw the grid lines at the smallest round interval that keeps them more than 70 px apart.
     const gridMs =
       [1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10000, 20000].find(
         (s) => (s * 1e6 * (canvasWidth - LEFT)) / windowNs > 70,
@@ -79,7 +89,7 @@
       c.fillText(`${ms}`, x(ms * 1e6), 9);
     }
 
-    // Each node's line, from the state at the window's left edge on.
+    // Start from the state of the nodes and messages at the left edge of the visible time span.
     const first = Math.max(model.first, model.countAt(windowStart));
     const last = model.countAt(windowEnd);
     const sampleInterval = Math.max(1, Math.ceil((last - first) / (MAX_MESSAGES * 6)));
@@ -99,6 +109,7 @@
         term: model.run?.termOf(f.record) ?? 0,
       });
 
+    /** Draws a node's line up to time `end`. The colour shows the term, and the thickness shows the role. */
     const extendNodeLine = (node: number, end: number) => {
       const r = rows[node];
       if (!r) return;
@@ -115,6 +126,8 @@
       }
       r.since = end;
     };
+
+    /** Draws message `id`, which arrives at node `to` or is lost at time `at`. */
     const drawMessage = (id: number, to: number, at: number, lost: boolean) => {
       const f = sentMessages.get(id);
       if (!f) return;
@@ -127,14 +140,16 @@
         (follow !== null && !carriesFollowedEntry) ||
         (followTerm > 0 && !highlighted) ||
         (selected >= 0 && f.from !== selected && to !== selected);
+
       c.globalAlpha = dim ? 0.15 : 1;
       c.strokeStyle = lost ? bad : term > 0 ? colour(`--t${termColourIndex(term)}`) : ink;
       c.lineWidth = highlighted ? 3 : 1.2;
       c.setLineDash(f.reply || f.method.endsWith('Reply') ? [4, 3] : []);
+
       let x1 = x(at);
       let y1 = y(to);
       if (lost && at - f.sent < windowNs / 500) {
-        // lost at once: a short stub
+        // The message was lost right after it was sent, so draw only a short stub.
         x1 = x(f.sent) + 8;
         y1 = y(f.from) + (y(to) - y(f.from)) * 0.3;
       }
@@ -143,6 +158,7 @@
       c.lineTo(x1, y1);
       c.stroke();
       c.setLineDash([]);
+
       if (lost) {
         c.fillStyle = bad;
         c.fillText('✕', x1, y1);
@@ -157,7 +173,7 @@
       c.globalAlpha = 1;
     };
 
-    // What each client waits for, as a bar from its request to its answer.
+    // Draw each client operation as a bar from its call to its return.
     for (const o of model.history) {
       if (o.invoked > windowEnd || Math.min(o.returned, model.end) < windowStart) continue;
       const violating = model.violatingOperations.has(o.id);
@@ -168,6 +184,7 @@
       const otherSelected = selected >= 0 && selected !== o.client;
       const unrelatedToViolation = model.violatingOperations.size > 0 && !violating;
       c.globalAlpha = otherSelected || unrelatedToViolation ? 0.35 : 1;
+
       c.fillStyle = colour('--rl-sunk');
       c.strokeStyle = violating ? colour('--rl-witness') : accent;
       c.lineWidth = violating ? 3 : 1;
@@ -175,6 +192,7 @@
       c.fillRect(x0, row + 5, w, 16);
       c.strokeRect(x0, row + 5, w, 16);
       c.setLineDash([]);
+
       c.save();
       c.beginPath();
       c.rect(x0, row + 4, w, 18);
@@ -187,6 +205,7 @@
         row + 13,
       );
       c.restore();
+
       if (violating) {
         c.fillStyle = colour('--rl-witness');
         c.font = '13px sans-serif';
@@ -197,6 +216,7 @@
       c.globalAlpha = 1;
     }
 
+    // Replay the visible records. Their symbols are collected as [time, node, symbol], and drawn on top afterwards.
     const symbols: [number, number, string][] = [];
     let drawn = 0;
     for (let at = first; at < last; at++) {
@@ -257,16 +277,17 @@
           break;
       }
     }
+
+    // Finish the nodes' lines. Messages that are still in flight at that time are not drawn.
     const lineEnd = Math.min(windowEnd, model.end);
     for (const node of rows.keys()) extendNodeLine(node, lineEnd);
-    // What is under way at the edge of the known has not arrived yet.
     for (const [t2, node, symbol] of symbols) {
       c.fillStyle = symbol === '✖' || symbol === '✸' ? bad : ink;
       c.font = symbol === '•' ? '18px sans-serif' : '13px sans-serif';
       c.fillText(symbol, x(t2), y(node) - (symbol === '•' ? 0 : 11));
     }
 
-    // The present moment, and the names.
+    // Draw the playback position and the nodes' names.
     c.strokeStyle = accent;
     c.lineWidth = 2;
     c.beginPath();

@@ -1,6 +1,6 @@
 <script lang="ts">
-  // The player with a student's run. Its first view shows what the servers hold,
-  // once that is decoded.
+  // A Player for a recorded run of a student's code, used by the HTML replay, the lab pages and the bug clinic. Once
+  // the run's payloads are decoded, the first tab shows ServerDetails instead of the log table.
   import type { Snippet } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import type { DecodedRun } from './decodedRun.ts';
@@ -16,14 +16,19 @@
     run: DecodedRun | undefined;
     variables: Variables | undefined;
     lang: Lang;
+    /** The playback position in virtual ns. */
     time: number;
+    /** The number of records played so far. */
     at: number;
+    /** The open tab of the details panel. */
     view: PanelTab;
+    /** The ID of the selected node, or -1 if none is selected. */
     selected?: number;
-    /** Fills its container. */
+    /** Whether the player takes the height of its container. */
     fill?: boolean;
-    /** See Player for these. */
+    /** Whether to show the details panel. */
     details?: boolean;
+    /** A toolbar that overlays the top of the cluster view. */
     tools?: Snippet;
   }
   let {
@@ -43,12 +48,12 @@
   let player: Player | undefined = $state();
   let selectedMessage = $state(0);
 
-  // Only the panel says something about a selected server or message.
+  // Selecting a server or a message opens the details panel, because the information about it appears only there.
   $effect(() => {
     if (selected >= 0 || selectedMessage > 0) details = true;
   });
 
-  /** Shows the moment after a record. */
+  /** Pauses, and shows the state just after the record with the given number. */
   export function goToRecord(record: number): void {
     player?.goToRecord(record);
   }

@@ -1,5 +1,6 @@
 <script lang="ts">
-  // A step that led to a failure, with its lines and what it has changed.
+  // The text of one event in a failure's timeline: a description, and below it the source lines involved and the
+  // variables that changed. FailureTimeline and FailureDetails use it.
   import type { Lang } from '../base/lang.ts';
   import type { Failure } from './decodedRun.ts';
   import { reportMessages } from './reportMessages.ts';

@@ -1,10 +1,15 @@
 <script lang="ts">
-  // A decoded value, field by field.
+  // Shows a decoded Go value as an indented tree. ServerDetails uses it for messages and saved states.
   import { formatValue, type Plain } from './decodedRun.ts';
   import ValueTree from './ValueTree.svelte';
 
   interface Props {
+    /**
+     * A scalar's text, a struct (`f` lists the fields), a map (`m` lists the pairs), or a list (`n` is its length, and
+     * `e` its last elements). `t` is the name of the Go type.
+     */
     value: Plain;
+    /** The label before the value, such as a field name or a map key. */
     name?: string;
     depth?: number;
   }

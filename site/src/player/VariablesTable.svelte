@@ -1,6 +1,7 @@
 <script lang="ts">
+  // The table in ServerDetails that shows the student's variables at the playback position, with one column per
+  // server. A click on a value moves the player to the event that set it.
   import type { Lang } from '../base/lang.ts';
-  // The student's variables on all servers at a moment. Each leads to the event that set it.
   import { nodeName } from './describe.ts';
   import type { Model } from './model.ts';
   import { reportMessages } from './reportMessages.ts';
@@ -11,16 +12,21 @@
     model: Model;
     variables: Variables;
     lang: Lang;
-    /** How many records have happened. */
+    /** The number of records played so far. */
     at: number;
-    /** Shows the moment after a record. */
+    /** Moves the player to just after the record that set the variable `field`. */
     ongo: (record: number, field?: string) => void;
   }
   let { model, variables, lang, at, ongo }: Props = $props();
 
   const texts = $derived(reportMessages(lang));
   const now = $derived(model.record(at - 1)?.t);
-  /** A step changes its variables at once, but its Save is a later record. That is in time if no message leaves first. */
+
+  /**
+   * The number of records after which memory and disk are compared to find unsaved values. A server's step changes all
+   * its variables at once, but its Save record comes later. Saving is early enough if no message is sent first, so
+   * this skips ahead over the step's remaining records, up to the first Send.
+   */
   const diskCheckAt = $derived.by(() => {
     const isLocalEffect = (r: TraceRecord | undefined): boolean =>
       r !== undefined && r.t === now && r.kind > Kind.Send && r.kind < Kind.Fault;
@@ -28,11 +34,16 @@
     if (model.record(at - 1)?.kind !== Kind.Send) while (isLocalEffect(model.record(end))) end++;
     return end;
   });
+
   const { orderedFields, raftFields } = $derived.by(() => {
-    void at; // a live run gets more fields
+    // Depend on the playback position, because a running cluster can add fields.
+    void at;
     return { orderedFields: variables.orderedFields, raftFields: variables.raftFields };
   });
-  /** In a service, other variables matter as much as Raft's. */
+  /**
+   * Whether the table starts with only Raft's variables. A run with clients tests a service, whose variables matter as
+   * much as Raft's, so it shows all of them.
+   */
   const collapsible = $derived(
     model.clients === 0 && raftFields.length > 0 && raftFields.length < orderedFields.length,
   );

@@ -1,24 +1,28 @@
 <script lang="ts">
+  // Lists the smallest set of client operations that demonstrates a violation, such as a write and a later read that
+  // misses it. A bar spans each operation from call to return. The list appears with a failure, in the HTML replay and
+  // on the coding pages.
   import type { ClientOperation } from './decodedRun.ts';
-  // The smallest part of what clients did and were told that shows how a property
-  // broke: a row for each operation, with the stretch of time in which it took effect.
   import { formatMilliseconds } from './describe.ts';
   import { VIOLATION_MARKER } from './format.ts';
   import type { PlayerMessages } from './messages.ts';
   import type { Model } from './model.ts';
 
   interface Props {
+    /** The player's texts in the user's language. */
     m: PlayerMessages;
+    /** The operations to list. `call` and `return` are times in ns. `return` is negative if there was no answer. */
     history: readonly ClientOperation[];
-    /** With the run itself the times lead to their moments. */
+    /** The run. If it and `ongo` are given, the times become buttons that move the player. */
     model?: Model | undefined;
+    /** Moves the player to just after the record with the given number. */
     ongo?: ((record: number) => void) | undefined;
   }
   let { m, history, model, ongo }: Props = $props();
 
   const start = $derived(Math.min(...history.map((o) => o.call)));
   const end = $derived(Math.max(start + 1, ...history.map((o) => Math.max(o.call, o.return))));
-  /** The operation whose answer came last: without it nothing shows. */
+  /** The ID of the operation that returned last. Its result reveals the violation. */
   const lastReturnedId = $derived(history.reduce((a, b) => (b.return > a.return ? b : a)).id);
   const percent = (t: number): number => (100 * (t - start)) / (end - start);
   const operationsById = $derived(new Map(model?.history.map((o) => [o.id, o])));

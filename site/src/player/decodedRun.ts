@@ -1,12 +1,15 @@
-// What a student's run says beyond its trace.
+// This file gives access to the decoded payloads of a student's run. The trace stores messages, saved states and
+// commands as raw bytes. The grader decodes them in Go, and sends them as values of type Plain: a scalar's text, a
+// struct (`f` lists the fields), a map (`m` lists the pairs), or a list (`n` is its length, and `e` its last
+// elements).
 import type { ClientOperation, Decoded, Plain, ShardStep } from '../base/go.d.ts';
 import { Kind, type TraceHeader, type TraceRecord } from './trace.ts';
 
 export type { ClientOperation, Decoded, Failure, Plain, RunInfo } from '../base/go.d.ts';
 
 /**
- * The operations that a trace names as those that show what broke. A trace comes
- * from anybody: what is no such list, or tells an operation twice, is none.
+ * Returns the client operations that demonstrate the violation, as listed in a trace's header. A trace is untrusted
+ * input, so a malformed list or a duplicate ID gives an empty result.
  */
 export function parseViolatingOperations(header: TraceHeader): ClientOperation[] {
   let list: unknown;
@@ -15,6 +18,7 @@ export function parseViolatingOperations(header: TraceHeader): ClientOperation[]
   } catch {
     return [];
   }
+
   const isOperation = (o: Partial<ClientOperation> | null): o is ClientOperation =>
     typeof o === 'object' &&
     o !== null &&
@@ -25,21 +29,23 @@ export function parseViolatingOperations(header: TraceHeader): ClientOperation[]
     : [];
 }
 
-/** A command that the test asked a server to replicate, and what became of it. */
+/** A command that the test passed to a server's Start, and its outcome. Times are in ns. */
 export interface Proposal {
+  /** The number of the Request record. */
   record: number;
   t: number;
   node: number;
   command: string;
+  /** The result of Start, or null if the server refused the command or didn't answer. */
   answer: { t: number; index: number; term: number } | null;
   refused: boolean;
-  /** When each server applied it, by server. */
+  /** One element for each time that a server applied the command, in chronological order. */
   applied: { node: number; t: number; record: number; index: number }[];
 }
 
 const MAX_VALUE_LENGTH = 120;
 
-/** One value on one short line. */
+/** Formats a value on one line of at most maxLength characters. A long list shows only its length, as "[12×]". */
 export function formatValue(v: Plain, maxLength = MAX_VALUE_LENGTH): string {
   const s = formatUntruncated(v, maxLength);
   return s.length > maxLength ? `${s.slice(0, maxLength - 1)}…` : s;
@@ -54,7 +60,7 @@ function formatUntruncated(v: Plain, maxLength: number): string {
   return s && s.length <= maxLength ? s : `[${v.n}×]`;
 }
 
-/** Numbers of records, in order; the last one before record `at`. */
+/** Returns the index of the last element of a sorted list that is less than `at`, or -1 if there is none. */
 export function lastIndexBefore(list: readonly number[], at: number): number {
   let lo = 0;
   let hi = list.length;
@@ -68,31 +74,38 @@ export function lastIndexBefore(list: readonly number[], at: number): number {
 
 const utf8 = new TextDecoder();
 
-/** What the stage draws of a student's message. */
+/** The fields of a student's message that determine its icon. */
 export interface MessageSummary {
   term: number;
-  /** Whether a reply agrees. */
+  /** The Success or VoteGranted field of a reply, or undefined if the message has neither. */
   accepted: boolean | undefined;
   entryTerms: number[] | undefined;
-  /** The last entry's command, if it is one letter. A log's cell shows that instead of the term. */
+  /** The last entry's command, if it is a single letter. The icon then shows the letter instead of the term. */
   letter: string | undefined;
 }
 
 const findField = (v: Plain | undefined, name: RegExp): Plain | undefined =>
   typeof v === 'object' && 'f' in v ? v.f.find(([field]) => name.test(field))?.[1] : undefined;
 
+/** The decoded payloads of a run's records, with indexes for finding saves, output and test lines. */
 export class DecodedRun {
   readonly proposals: Proposal[] = [];
   private records: TraceRecord[] = [];
-  /** By record. */
+  /** The decoded payloads, indexed by record number. */
   private decoded: Plain[][] = [];
+  /** All proposals, keyed by request ID. */
   private requests = new Map<number, Proposal>();
+  /** The accepted proposals, keyed by their encoded command. */
   private commands = new Map<string, Proposal>();
+  /** The numbers of the Save records, keyed by node. */
   private saves = new Map<number, number[]>();
+  /** The numbers of the Print and Note records, keyed by node. */
   private prints = new Map<number, number[]>();
+  /** The numbers of the Line records, which name the line that the test is executing. */
   private lines: number[] = [];
-  /** Where the shards are, step by step; empty for a run without shards. */
+  /** The placement of the shards after each change, in chronological order. Empty for a run without shards. */
   shards: readonly ShardStep[] = [];
+  /** The record number of each element of `shards`. */
   private shardRecords: number[] = [];
 
   constructor(decoded: Decoded, records: readonly TraceRecord[]) {
@@ -109,21 +122,24 @@ export class DecodedRun {
     this.shardRecords = shards.map((s) => s.at);
   }
 
-  /** Forgets every record from number `keep` on. */
+  /** Removes all but the first `keep` records, and rebuilds the indexes. */
   truncate(keep: number): void {
     const records = this.records.splice(0).slice(0, keep);
     const decoded = this.decoded.splice(0);
+
     this.proposals.length = this.lines.length = 0;
     for (const map of [this.saves, this.prints, this.requests, this.commands]) map.clear();
     this.setShards(this.shards.filter((s) => s.at < keep));
+
     for (const [at, r] of records.entries()) this.addRecord(r, decoded[at]!);
   }
 
-  /** Adds the next record, and what it carries. */
+  /** Appends a record and its decoded payload. */
   addRecord(r: TraceRecord, values: Plain[]): void {
     const { records, requests, commands } = this;
     const at = records.push(r) - 1;
     this.decoded.push(values);
+
     const push = (map: Map<number, number[]>, node: number, at: number): void => {
       const list = map.get(node);
       if (list) list.push(at);
@@ -172,7 +188,7 @@ export class DecodedRun {
     }
   }
 
-  /** What a record carries, decoded. */
+  /** Returns the decoded payload of record number `at`. */
   values(at: number): Plain[] {
     return this.decoded[at] ?? [];
   }
@@ -182,12 +198,12 @@ export class DecodedRun {
     return formatValue(all.length === 1 ? all[0]! : { n: all.length, e: all }).replace(/^\[\]$/, '');
   }
 
-  /** The field called Term of a message, or 0: it only chooses a colour. */
+  /** Returns the Term field of the message in record `at`, or 0 if it has none. It is used only for display. */
   termOf(at: number): number {
     return Number(findField(this.values(at)[0], /^term$/i)) || 0;
   }
 
-  /** What a message says, as far as its fields have the paper's names. */
+  /** Summarizes the message in record `at`. Fields are recognized only if they are named as in the Raft paper. */
   summarizeMessage(at: number): MessageSummary {
     const v = this.values(at)[0];
     const accepted = findField(v, /^((vote)?granted|success)$/i);
@@ -202,32 +218,32 @@ export class DecodedRun {
     };
   }
 
-  /** The number of the last Save of a server before record `at`, or -1. */
+  /** Returns the number of a server's last Save record before record `at`, or -1 if there is none. */
   lastSaveBefore(node: number, at: number): number {
     const list = this.saves.get(node) ?? [];
     const i = lastIndexBefore(list, at);
     return i < 0 ? -1 : list[i]!;
   }
 
-  /** The numbers of the last `n` prints and notes of a server before record `at`. */
+  /** Returns the numbers of a node's last `n` Print and Note records before record `at`. */
   lastPrintsBefore(node: number, at: number, n: number): number[] {
     const list = this.prints.get(node) ?? [];
     const i = lastIndexBefore(list, at) + 1;
     return list.slice(Math.max(0, i - n), i);
   }
 
-  /** Where the shards are before record `at`. */
+  /** Returns the placement of the shards just before record `at`. */
   shardsBefore(at: number): ShardStep | undefined {
     return this.shards[lastIndexBefore(this.shardRecords, at)];
   }
 
-  /** The configuration that record `at` is the first to show. */
+  /** Returns the placement of the shards if record `at` introduces a new configuration, and undefined otherwise. */
   configurationAt(at: number): ShardStep | undefined {
     const step = this.shardsBefore(at + 1);
     return step?.at === at && step.config !== (this.shardsBefore(at)?.config ?? 0) ? step : undefined;
   }
 
-  /** The test's line before record `at`: its file and number. */
+  /** Returns the last line that the test reached before record `at`, or null if there is none. */
   testLineBefore(at: number): { file: string; line: number } | null {
     const i = lastIndexBefore(this.lines, at);
     if (i < 0) return null;

@@ -1,4 +1,4 @@
-// Records as sentences: for the event list and for screen readers.
+// This file turns the records of a trace into text for the captions, the event list and screen readers.
 
 import { describeShardMoves } from './groups.ts';
 import type { PlayerMessages } from './messages.ts';
@@ -9,12 +9,12 @@ import { isReply, Kind, Role, type TraceRecord } from './trace.ts';
 
 const utf8 = new TextDecoder('utf-8', { fatal: true });
 const MAX_TEXT_LENGTH = 40;
-/** So much of a print has room below its server. */
+/** The number of characters of a server's output that fit below its icon. */
 const MAX_PRINT_LENGTH = 22;
-/** What a client asks and is told is shown at more length: the values are what matters. */
+/** The length limit for a client's arguments and results. It is generous, because the exact values matter. */
 export const MAX_OPERATION_LENGTH = 160;
 
-/** Bytes as a short text: as they are if they are text, else in hex. */
+/** Formats bytes as text if they are printable UTF-8, and as hex otherwise. Long results are truncated. */
 export function formatBytes(b: Uint8Array, maxLength = MAX_TEXT_LENGTH): string {
   let s: string;
   try {
@@ -27,38 +27,46 @@ export function formatBytes(b: Uint8Array, maxLength = MAX_TEXT_LENGTH): string 
   return s.length > maxLength ? `${s.slice(0, maxLength)}…` : s;
 }
 
-/** An entry's command, without the mark of the client that asked for it. */
+/** Formats the command of a log entry, without the suffix that identifies the client's request (" #C1.2"). */
 export function formatEntry(b: Uint8Array, maxLength = MAX_TEXT_LENGTH): string {
   return formatBytes(b, maxLength).replace(/ #C\d+\.\d+$/, '');
 }
 
 type Naming = Pick<Model, 'servers' | 'graded' | 'firstServer'>;
 
-/** Returns a name such as S0 or C1. Only a test counts its clients from 0. */
+/** Returns a name such as S0 or C1. Clients count from 0 in runs of a student's code, and from 1 otherwise. */
 export function nodeName(model: Naming, node: number): string {
   if (node < model.servers) return `S${node + model.firstServer}`;
   return `C${node - model.servers + (model.graded ? 0 : 1)}`;
 }
 
-/** What a server has last printed, or what one without a role says about itself. */
+/**
+ * Returns the text below a server's icon: its last line of output, if any. Otherwise, a server without a Raft role
+ * shows its latest note, such as "primary".
+ */
 export function noteText(m: PlayerMessages, model: Naming, n: NodeState): string {
   if (n.up && n.printed.length > 0) {
     const line = new TextDecoder().decode(n.printed).trim().split('\n').at(-1)!;
-    const text = line.replace(/^\d{4}\/\d\d\/\d\d [\d:.]+ /, ''); // package log's prefix
+    // Remove the timestamp that Go's log package adds.
+    const text = line.replace(/^\d{4}\/\d\d\/\d\d [\d:.]+ /, '');
     return text.length > MAX_PRINT_LENGTH ? `${text.slice(0, MAX_PRINT_LENGTH - 1)}…` : text;
   }
+
   if (!n.up || !n.note || n.role !== Role.Unknown) return '';
   return m.notes[n.note]?.(formatBytes(n.noteData), nodeName(model, 0)) ?? (model.graded ? '' : n.note);
 }
 
-/** A link's new state, as grader/sim writes it: "delay 80000-250000us loss 0.1". */
+/** Translates a link's settings, such as "delay 80000-250000us loss 0.1", and converts the delays to ms. */
 function linkText(m: PlayerMessages, state: string): string {
   return state
     .replace(/(\d+)-(\d+)us/g, (_, lo: string, hi: string) => `${Number(lo) / 1000}–${Number(hi) / 1000} ms`)
     .replace(/[a-z]+(?= [\d.])/g, (word) => m.link[word] ?? word);
 }
 
-/** A client's operation as text: "put x 1", or as a test's client would write it. */
+/**
+ * Formats a client's operation, such as "put x 1". In a run of a student's code, the argument already contains the
+ * operation's name.
+ */
 export function operationText(
   model: Pick<Model, 'graded'>,
   o: { name: string; argument: Uint8Array },
@@ -69,16 +77,21 @@ export function operationText(
     : `${o.name} ${formatBytes(o.argument, maxLength)}`.trimEnd();
 }
 
+/** Formats a time given in ns as milliseconds, without the unit. */
 export function formatMilliseconds(t: number): string {
   return (t / 1e6).toFixed(t < 1e9 ? 2 : 1);
 }
 
-/** A message's name and its fields: the core's, or those that a report knows. */
+/**
+ * Formats a message's method and fields. For a student's message, the caller passes the formatted `fields`. Without
+ * them, the body is decoded as a message of the built-in Raft.
+ */
 export function messageText(method: string, body: Uint8Array, fields = ''): string {
   if (fields) return `${method} ${fields}`;
   const m = decodeRaftMessage(method, body);
   if (!m)
     return body.length > 0 && body.length <= MAX_TEXT_LENGTH ? `${method} ${formatBytes(body)}` : method;
+
   const rejectedSuffix = m.reject ? ' ✗' : '';
   switch (method) {
     case 'AppendEntries': {
@@ -96,7 +109,7 @@ export function messageText(method: string, body: Uint8Array, fields = ''): stri
   }
 }
 
-/** The term a record is about, or 0. */
+/** Returns the Raft term that a record refers to, or 0 if there is none. */
 export function termOf(r: TraceRecord): number {
   if (r.status) return r.status.term;
   if (r.kind === Kind.Send) return decodeRaftMessage(r.name, r.data)?.term ?? 0;
@@ -104,7 +117,7 @@ export function termOf(r: TraceRecord): number {
   return r.kind === Kind.Respond ? r.term : 0;
 }
 
-/** Whether a record has to do with one entry of the log. */
+/** Reports whether a record accepts, writes, removes, sends, acknowledges or applies the given log entry. */
 export function touchesEntry(r: TraceRecord, index: number, term: number): boolean {
   switch (r.kind) {
     case Kind.LogWrite: {
@@ -128,7 +141,7 @@ export function touchesEntry(r: TraceRecord, index: number, term: number): boole
   }
 }
 
-/** A decoded value without Go's quotes, for a sentence that has its own. */
+/** Removes the quotes around a decoded Go string, for use in a sentence that adds quotation marks itself. */
 const unquote = (value = ''): string => value.replace(/^"(.*)"$/, '$1');
 
 /** Returns the headline of a violation, and the sentence that explains it. */
@@ -138,9 +151,10 @@ export function violationText(
   r: TraceRecord,
 ): { what: string; why: string } {
   const what = m.violated(r.name);
+  // The bug clinic removes the property's name, because the learner has to find it.
   if (!r.name) return { what, why: m.whichProperty };
 
-  // In a graded run, the record has no term or index. The grader's message has the details.
+  // In a run of a student's code, the record contains no term or index, so the grader's message is used instead.
   const name = (node: number): string => (node >= 0 ? nodeName(model, node) : '');
   const reason = model.graded
     ? model.failureMessage
@@ -148,17 +162,19 @@ export function violationText(
   return { what, why: reason ? simplifyMessage(reason) : '' };
 }
 
-/** One record as a sentence. `at` is its number, for what its mark says. */
+/** Returns a sentence that describes record r. `at` is the record's number. */
 export function describeRecord(m: PlayerMessages, model: Model, r: TraceRecord, at: number): string {
   const n = r.node >= 0 ? nodeName(model, r.node) : '';
   const peer = r.peer >= 0 ? nodeName(model, r.peer) : '';
   const say = m.say;
+
   const configuration = model.run?.configurationAt(at);
   if (configuration)
     return say.configuration(
       configuration.config,
       describeShardMoves(m, configuration, model.run?.shardsBefore(at)),
     );
+
   switch (r.kind) {
     case Kind.Boot:
       return say.boot(n, r.id);

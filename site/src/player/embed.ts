@@ -1,4 +1,5 @@
-// The page that `grade view` writes: shows the run that stands in it.
+// This file is the entry point of the HTML replay, the self-contained page that `grade view` writes. It decodes the
+// run that is embedded in the page (embed.html), and shows it with Report.svelte.
 import { mount } from 'svelte';
 import { type Lang, langOf } from '../base/lang.ts';
 import { DecodedRun, type RunInfo } from './decodedRun.ts';
@@ -7,7 +8,7 @@ import Report from './Report.svelte';
 import { reportMessages } from './reportMessages.ts';
 import { decodeTrace, TraceError } from './trace.ts';
 
-/** What stands in the page under an id: base64 of gzip. */
+/** Returns the decompressed data of the element with the given ID, which contains gzip data in base64. */
 async function readEmbeddedData(id: string): Promise<Uint8Array> {
   const s = atob((document.getElementById(id)?.textContent ?? '').replace(/\s/g, ''));
   const packed = new Blob([Uint8Array.from(s, (c) => c.charCodeAt(0))]);
@@ -21,6 +22,7 @@ async function mountReport(container: HTMLElement, lang: Lang): Promise<void> {
   const { header, records } = decodeTrace(await readEmbeddedData('raftlab-trace'));
   const run = new DecodedRun(info, records);
   const model = Model.fromTrace(header, records, run, true, info.failure?.history);
+
   container.textContent = '';
   mount(Report, { target: container, props: { model, run, info, lang } });
 }
@@ -28,12 +30,14 @@ async function mountReport(container: HTMLElement, lang: Lang): Promise<void> {
 const container = document.getElementById('raftlab-player');
 if (container && document.getElementById('raftlab-trace')?.textContent?.trim()) {
   const lang = langOf(document.documentElement.lang);
+
   const darkMode = matchMedia('(prefers-color-scheme: dark)');
   const applyTheme = (): void => {
     document.documentElement.dataset['theme'] = darkMode.matches ? 'dark' : 'light';
   };
   darkMode.addEventListener('change', applyTheme);
   applyTheme();
+
   if (typeof DecompressionStream === 'undefined') {
     container.textContent = reportMessages(lang).oldBrowser;
   } else {

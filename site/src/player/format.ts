@@ -1,9 +1,10 @@
-// How the player names and draws things that more than one view shows.
+// This file defines the colours and symbols that several views of the player share.
 
 const COLOUR_COUNT = 8;
+/** The numbers of the term colours (--t1 to --t8 in tokens.css) that need light text. */
 const DARK_COLOURS = new Set([1, 4, 7, 8]);
 
-/** The number of a term's colour: after 8 comes 1 again. 0: no term. */
+/** Returns the number of a term's colour, from 1 to 8. The colours repeat after term 8. Term 0 gives 0. */
 export function termColourIndex(term: number): number {
   return term > 0 ? ((term - 1) % COLOUR_COUNT) + 1 : 0;
 }
@@ -12,15 +13,15 @@ export function termColour(term: number): string {
   return `var(--t${termColourIndex(term) || 1})`;
 }
 
-/** The text colour that reads best on the term's colour. */
+/** Returns a text colour that is readable on the term's colour. */
 export function termTextColour(term: number): string {
   return DARK_COLOURS.has(termColourIndex(term)) ? 'var(--on-dark)' : 'var(--on-light)';
 }
 
-/** Stands at an operation that belongs to the smallest history that shows how a property broke. */
+/** The symbol for a client operation in the smallest history that demonstrates a violation. */
 export const VIOLATION_MARKER = '◆';
 
-/** A message's letter in the space-time diagram. */
+/** Returns the letter that labels a message in diagrams, such as H for a heartbeat. */
 export function messageLetter(method: string, entries: number): string {
   if (method.startsWith('AppendEntries')) return entries > 0 ? 'A' : 'H';
   if (method.startsWith('RequestVote')) return 'V';

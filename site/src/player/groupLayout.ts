@@ -1,14 +1,19 @@
-// Where groups of servers stand, if there are several.
+// This file positions the servers in the cluster view when a run has several Raft groups, as in the sharded key/value
+// lab. Each group gets a rectangular area. All lengths are in px.
 import type { Box, Point } from './layout.ts';
 
 const GAP = 8;
-/** The height of a group's name and its shards. */
+/** The height of the header that shows a group's name and shards. */
 const HEADER_HEIGHT = 46;
-/** The most that servers of a group are apart, and the most that every second one is lower. */
+/** The maximum horizontal distance between neighbouring servers of a group. */
 const MAX_SERVER_SPACING = 110;
+/** The maximum distance by which every second server is moved down. */
 const MAX_STAGGER = 56;
 
-/** Divides the room above the clients: two rows, the first of which may have one area less. */
+/**
+ * Divides a box into areas for n groups. More than two groups are arranged in two rows. If n is odd, the second row
+ * gets the extra area.
+ */
 export function layOutGroups({ x, y, width, height }: Box, n: number): Box[] {
   const rows = n > 2 ? [Math.floor(n / 2), Math.ceil(n / 2)] : [n];
   const rowHeight = (height - 2 * GAP) / rows.length;
@@ -23,7 +28,7 @@ export function layOutGroups({ x, y, width, height }: Box, n: number): Box[] {
   });
 }
 
-/** Places a group's servers below its name and its shards, every second one lower if there is room. */
+/** Returns the positions of a group's n servers. They form a zigzag below the header if there is room. */
 export function layOutGroupServers({ x, y, width, height }: Box, radius: number, n: number): Point[] {
   const top = y + HEADER_HEIGHT + radius + 8;
   const stagger = Math.max(0, Math.min(y + height - radius - 8 - top, MAX_STAGGER));

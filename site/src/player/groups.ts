@@ -1,11 +1,13 @@
-// Runs with several groups of servers, each with its own Raft: a controller, and groups with shards.
+// This file names and describes the Raft groups of a sharded run: one shard controller, and several groups that store
+// shards. A ShardStep lists, at one point of the run, each shard's owner according to the configuration (`groups`),
+// and the groups that actually serve it (`serving`).
 import type { ShardStep } from '../base/go.d.ts';
 import type { PlayerMessages } from './messages.ts';
 
-/** The number of the first group with shards, as the tests' messages call it. The controller is group 0. */
+/** The number of the first group that stores shards, as in the tests' messages. The controller is group 0. */
 const FIRST_SHARD_GROUP = 100;
 
-/** The number of the group in place `index`. */
+/** Converts a group's position (0, 1, 2, ...) to its number (0, 100, 101, ...). */
 export function groupNumber(index: number): number {
   return index === 0 ? 0 : FIRST_SHARD_GROUP - 1 + index;
 }
@@ -14,10 +16,15 @@ export function groupName(m: PlayerMessages, group: number): string {
   return group === 0 ? m.controller : m.group(group);
 }
 
-/** What a group has to do with a shard: it serves it, should serve it, or serves another group's. */
+/**
+ * A group's relation to a shard:
+ * - serves: the group owns the shard and serves it.
+ * - waits: the group owns the shard, but doesn't serve it.
+ * - extra: the group serves a shard that it doesn't own.
+ */
 export type ShardStatus = 'serves' | 'waits' | 'extra';
 
-/** The shards that a group serves or should serve. */
+/** Returns the shards that a group serves or owns, each with its status. */
 export function shardsOf(shardState: ShardStep, group: number): { shard: number; part: ShardStatus }[] {
   return shardState.groups.flatMap((owner, shard): { shard: number; part: ShardStatus }[] => {
     const serves = shardState.serving[shard]!.includes(group);
@@ -26,10 +33,11 @@ export function shardsOf(shardState: ShardStep, group: number): { shard: number;
   });
 }
 
-/** A group and its shards as text. */
+/** Describes a group for screen readers, for example "group 100, serves shards 1 2". */
 export function groupText(m: PlayerMessages, group: number, shardState: ShardStep | undefined): string {
   if (group === 0)
     return [m.controller, ...(shardState ? [m.configuration(shardState.config)] : [])].join(', ');
+
   const all = shardState ? shardsOf(shardState, group) : [];
   const parts = (['serves', 'waits', 'extra'] as const).flatMap((part) => {
     const shards = all.filter((s) => s.part === part).map((s) => s.shard);
@@ -38,7 +46,7 @@ export function groupText(m: PlayerMessages, group: number, shardState: ShardSte
   return [groupName(m, group), ...parts].join(', ');
 }
 
-/** What a configuration changes: "shards 3 4 → group 101". */
+/** Describes the shards that a new configuration reassigns, for example "shards 3 4 → group 101". */
 export function describeShardMoves(
   m: PlayerMessages,
   current: ShardStep,
@@ -48,6 +56,7 @@ export function describeShardMoves(
   for (const [shard, group] of current.groups.entries())
     if (group !== (previous?.groups[shard] ?? 0))
       movedShardsByGroup.set(group, [...(movedShardsByGroup.get(group) ?? []), shard]);
+
   const all = [...movedShardsByGroup].sort(([a], [b]) => a - b);
   return all.map(([group, l]) => m.shardsTo(l, group > 0 ? m.group(group) : m.noGroup)).join('; ');
 }

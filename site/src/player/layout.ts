@@ -1,5 +1,12 @@
-// Where everything stands on the stage. All nodes stand on one plate. When links are cut, servers stay
-// in place, and water divides the land of those that can't talk.
+// This file computes the geometry of the cluster view (ClusterView.svelte): the positions of the nodes, the borders
+// between network partitions, and the paths of messages. All lengths are in px.
+//
+// The nodes are drawn on a rounded rectangle, the bounds. Servers keep their positions when links are cut. Instead,
+// the rectangle is divided into regions: a node's region is the area closer to it than to any other node (its Voronoi
+// cell). A border is drawn between adjacent regions whose nodes can't communicate.
+//
+// Nodes are numbered from 0: first the servers, then the clients. For n nodes, cuts[from * n + to] is 1 if the link is
+// cut in that direction.
 
 import { layOutGroupServers, layOutGroups } from './groupLayout.ts';
 
@@ -16,59 +23,63 @@ export interface Box extends Point {
 export interface Layout {
   width: number;
   height: number;
-  /** A server's radius, px. */
+  /** The radius of a server's icon. */
   radius: number;
+  /** The rectangle on which the nodes are drawn. */
   bounds: Box;
   /** The areas of the groups of servers, if there are several groups. */
   groupAreas: Box[];
-  /** By node: servers, then clients. */
+  /** The centres of the nodes, indexed by node ID. */
   positions: Point[];
-  /** How many log entries have room below a server. */
+  /** The number of log entries that fit below a server. */
   logCells: number;
-  /** How many characters have room below a client. */
+  /** The number of characters that fit below a client. */
   clientTextLength: number;
-  /** Water on the plate, from one place to another. */
+  /** The line segments that separate nodes that can't communicate. */
   partitionBorders: [Point, Point][];
-  /** Nodes that can talk, although others have their land between them. */
+  /** Pairs of nodes that can communicate although borders lie between them. They are drawn as bridges. */
   crossBorderLinks: [number, number][];
-  /** Links that are cut, from one node to another, although they are connected through other servers. */
+  /** Cut links, as [from, to], that no border shows because the nodes are still connected through other servers. */
   cutLinks: [number, number][];
-  /** Links that still work in one direction. */
+  /** Links, as [from, to], that work only in this direction. */
   oneWayLinks: [number, number][];
-  /** Ways of messages that were already looked for, by nodes. */
+  /** The results of messagePath, keyed by "from to". */
   pathCache: Map<string, MessagePath>;
 }
 
-/** A place for each part of a way, from 0 to 1. */
+/** A curve. It maps a message's progress, from 0 to 1, to the message's position. */
 type MessagePath = (fraction: number) => Point;
 
-/** Below this width, px, everything is smaller. */
+/** A cluster view narrower than this uses smaller icons and margins. */
 export const COMPACT_WIDTH = 480;
-/** So it is below this height. */
+/** A cluster view shorter than this uses smaller icons and margins. */
 export const COMPACT_HEIGHT = 380;
-/** Room above a server for its crown, and below it for its log and value; for small ones, too. */
+/** The space above a server for the leader's crown, by icon size. An icon with a radius below 25 is small. */
 const SPACE_ABOVE = { large: 26, small: 8 };
+/** The space below a server for its log and one line of text, by icon size. */
 const SPACE_BELOW = { large: 56, small: 42 };
 const CLIENT_ROW_HEIGHT = 62;
 const CLIENT_SPACING = 84;
-/** Where groups need the room. */
+/** The minimum distance between clients in a run with several groups, where space is scarce. */
 const GROUPED_CLIENT_SPACING = 56;
-/** px; a little more than most. */
+/** The estimated width of a character. Most characters are slightly narrower. */
 const CHARACTER_WIDTH = 7.5;
 const MARGIN = 26;
-/** Channels end so far outside of the plate. */
+/** The distance by which partition borders extend beyond the bounds. */
 const BORDER_OVERHANG = 40;
 
-/** The most entries that are drawn below a server. */
+/** The maximum number of log entries that are drawn below a server. */
 export const MAX_LOG_CELLS = 6;
-/** The election timer's ring is this much wider than its server, px. */
+/** The distance between a server's edge and the ring of its election timer. */
 const TIMER_OFFSET = 7;
 
-/** Returns the size of a log entry below a server, and the distance from one entry to the next, px. */
+/** Returns the size of a log entry below a server, and the distance (`step`) from one entry to the next. */
 export const logCellSize = (radius: number): { w: number; h: number; step: number } =>
   radius < 25 ? { w: 12, h: 14, step: 14 } : { w: 17, h: 20, step: 19 };
 
-/** Returns how far below a server another one must stand to be clear of its tally, log and value. */
+/**
+ * Returns the vertical distance that two servers need so that the lower one doesn't cover the other's log or text.
+ */
 const rowHeight = (radius: number): number =>
   2 * radius + TIMER_OFFSET + SPACE_BELOW[radius < 25 ? 'small' : 'large'];
 
@@ -85,12 +96,12 @@ function cellsThatFit(servers: Point[], radius: number): number {
   return Math.max(2, Math.min(MAX_LOG_CELLS, cells));
 }
 
-/** Groups of servers that are connected, directly or not, by links that work both ways. */
+/** Returns the sets of servers that are connected, directly or indirectly, by links that work both ways. */
 export function findPartitions(servers: number, cut: (from: number, to: number) => boolean): number[][] {
   return findConnectedComponents(servers, (i, j) => !cut(i, j) && !cut(j, i));
 }
 
-/** Groups of numbers below n that are joined, directly or not. */
+/** Returns the connected components of the graph with the vertices 0 to n - 1 and the edges given by `joined`. */
 function findConnectedComponents(n: number, joined: (i: number, j: number) => boolean): number[][] {
   const all: number[][] = [];
   const seen = new Set<number>();
@@ -110,16 +121,16 @@ function findConnectedComponents(n: number, joined: (i: number, j: number) => bo
   return all;
 }
 
-/** Lays the stage out for the room there is. */
+/** Computes the layout of a cluster view of the given size. */
 export function computeLayout(
   servers: number,
   clients: number,
   cuts: Uint8Array,
   width: number,
   height: number,
-  /** Room at the top for what stands over the stage. */
+  /** The height that is reserved at the top for the toolbar and the failure banner. */
   inset: number,
-  /** The servers are in groups of this size; 0: one group. */
+  /** The number of servers in each Raft group, or 0 if all servers form one group. */
   groupSize = 0,
 ): Layout {
   const compact = width < COMPACT_WIDTH || height < COMPACT_HEIGHT;
@@ -131,6 +142,7 @@ export function computeLayout(
     width: Math.max(1, width - 2 * pad),
     height: Math.max(1, height - inset - 2 * pad - 6),
   };
+
   const grouped = groupSize > 0;
   const rows = layOutClientRows(bounds, clients, grouped ? GROUPED_CLIENT_SPACING : CLIENT_SPACING);
   const positions = placeNodes(bounds, radius, grouped ? 0 : servers, clients, rows);
@@ -141,6 +153,7 @@ export function computeLayout(
     positions.unshift(...groupAreas.flatMap((area) => layOutGroupServers(area, radius, groupSize)));
   else if (!onlyClientsCut(servers, positions.length, cuts))
     moveClientsToReachableServers(bounds, radius, servers, positions, cuts);
+
   const clientTextLength = grouped
     ? Math.min(22, Math.floor(rows.spacing / CHARACTER_WIDTH))
     : clients > 6
@@ -163,8 +176,9 @@ export function computeLayout(
 }
 
 /**
- * Whether all servers and at least one client are still fully connected. Water around the other clients
- * would seem to cut that one off too, so their links are crossed out one by one instead.
+ * Reports whether all servers and at least one client can still reach every server. In that case, a border around a
+ * partly disconnected client would seem to cut off the connected client too. The cut links are crossed out
+ * individually instead.
  */
 function onlyClientsCut(servers: number, nodes: number, cuts: Uint8Array): boolean {
   const connected = Array.from({ length: nodes }, (_, i) =>
@@ -173,7 +187,7 @@ function onlyClientsCut(servers: number, nodes: number, cuts: Uint8Array): boole
   return !connected.slice(0, servers).includes(false) && connected.slice(servers).includes(true);
 }
 
-/** Moves clients next to a server that they can talk to, if they stand near one that they can't. */
+/** Moves each client that can't reach its nearest server next to a reachable server, if a spot is free there. */
 function moveClientsToReachableServers(
   bounds: Box,
   radius: number,
@@ -192,6 +206,7 @@ function moveClientsToReachableServers(
       reachableServers.some((s) => distance(s, positions[c]!) < nearest + 1)
     )
       continue;
+
     const offset = radius < 25 ? 66 : 103;
     const spot = reachableServers
       .flatMap((s) => [offset, -offset].map((by) => ({ x: s.x + by, y: s.y })))
@@ -205,7 +220,7 @@ function moveClientsToReachableServers(
   }
 }
 
-/** Finds the water between nodes that can't talk, and the links over it. */
+/** Computes the borders, bridges, crossed-out links and one-way arrows that show the state of the network. */
 function layOutPartitions(
   servers: number,
   positions: Point[],
@@ -221,30 +236,34 @@ function layOutPartitions(
     oneWayLinks: [],
   };
   if (!cuts.includes(1)) return found;
+
   const cut = (from: number, to: number): boolean => cuts[from * n + to] === 1;
   const linked = (i: number, j: number): boolean => !cut(i, j) && !cut(j, i);
   const partitionOf = new Map(findPartitions(servers, cut).flatMap((g, k) => g.map((i) => [i, k])));
-  /** The servers that a client can talk to. */
   const reachableServers = (c: number): number[] => [...partitionOf.keys()].filter((s) => linked(c, s));
   const onSameSide = (i: number, j: number): boolean => {
     if (i < servers && j < servers) return partitionOf.get(i) === partitionOf.get(j);
+    // Two clients are on the same side if they reach the same servers.
     return i < servers || j < servers
       ? linked(i, j)
       : String(reachableServers(i)) === String(reachableServers(j));
   };
 
-  // Clients that can talk to all servers have no land: they stand on any, or between. Next to groups, they
-  // stand so close that each needs its land.
+  // A client that reaches all servers gets no region, so it may appear on either side of a border. In a run with
+  // several groups, the clients are so close together that each one needs a region.
   const crossedOut = onlyClientsCut(servers, n, cuts);
   const needsRegion = (c: number): boolean =>
     crossedOut ? reachableServers(c).length === 0 : reachableServers(c).length < servers;
   const regionOwners = positions.flatMap((_, i) => (grouped || i < servers || needsRegion(i) ? [i] : []));
-  // A server's log stands below it. Where there is little room, the server itself matters.
+
+  // Shift each server's region down to include its log. In a short view, keep the region centred on the icon.
   const serverOffsetY = bounds.height > 450 ? 18 : 0;
   const sites = regionOwners.map((i) => ({
     x: positions[i]!.x,
     y: positions[i]!.y + (i < servers ? serverOffsetY : 0),
   }));
+
+  // Adjacent regions are either joined or separated by a border.
   const joined = new Set<string>();
   for (const [a, i] of regionOwners.entries())
     for (const [b, j] of regionOwners.entries()) {
@@ -254,13 +273,15 @@ function layOutPartitions(
       else found.partitionBorders.push(line);
     }
 
+  // Joined regions form an area. A partition may consist of several areas, so each area after the first gets a bridge
+  // to the nearest reachable server outside it.
   const linkLength = ([i, j]: [number, number]): number =>
     Math.hypot(positions[i]!.x - positions[j]!.x, positions[i]!.y - positions[j]!.y);
   const areas = findConnectedComponents(regionOwners.length, (a, b) => joined.has(`${a} ${b}`)).map((g) =>
     g.map((a) => regionOwners[a]!),
   );
   for (const area of areas.slice(1)) {
-    // A client needs a bridge only where it is alone.
+    // A bridge starts at a client only if the area contains no server.
     const from = area.some((i) => i < servers) ? area.filter((i) => i < servers) : area;
     const candidates = from.flatMap((i) =>
       [...partitionOf.keys()].flatMap((j): [number, number][] =>
@@ -272,6 +293,7 @@ function layOutPartitions(
     if (nearest && !alreadyAdded) found.crossBorderLinks.push(nearest);
   }
 
+  // Find the cuts that the borders don't show. Between two partitions, one arrow represents all one-way links.
   const drawnArrows = new Set<string>();
   for (let i = 0; i < n; i++)
     for (let j = 0; j < n; j++) {
@@ -280,7 +302,8 @@ function layOutPartitions(
         if (cut(i, j) && (i < j || !cut(j, i))) found.cutLinks.push([i, j]);
         if (!cut(i, j) && cut(j, i)) found.oneWayLinks.push([i, j]);
       } else if (i >= servers && cut(i, j) && cut(j, i)) {
-        // Water can't part a client from a distant server on an island that it reaches.
+        // Client i is cut off from server j, but may reach other servers of j's partition. Cross the link out in that
+        // case, unless a border already runs between the two nodes.
         const reachesPartition = reachableServers(i).some((s) => onSameSide(s, j));
         const sharedBorder =
           regionOwners.includes(i) && findBorder(sites, regionOwners.indexOf(i), j, bounds);
@@ -294,7 +317,11 @@ function layOutPartitions(
   return found;
 }
 
-/** The line between the land of two nodes: it is nearer to them than to any other. Null if they don't meet. */
+/**
+ * Returns the line segment between the regions of sites i and j, or null if the regions are not adjacent. It starts
+ * with the perpendicular bisector of the two sites, and removes the parts that are closer to a third site or too far
+ * outside the bounds.
+ */
 function findBorder(sites: Point[], i: number, j: number, bounds: Box): [Point, Point] | null {
   const a = sites[i]!;
   const b = sites[j]!;
@@ -302,7 +329,8 @@ function findBorder(sites: Point[], i: number, j: number, bounds: Box): [Point, 
   const along = { x: a.y - b.y, y: b.x - a.x };
   let from = -Infinity;
   let to = Infinity;
-  /** Keeps the part of the line where x and y, weighted, are at most `most`. */
+
+  /** Shortens the segment to the points p for which x * p.x + y * p.y <= limit. */
   const clipToHalfPlane = (x: number, y: number, limit: number): void => {
     const slope = x * along.x + y * along.y;
     const room = limit - x * middle.x - y * middle.y;
@@ -310,6 +338,7 @@ function findBorder(sites: Point[], i: number, j: number, bounds: Box): [Point, 
     else if (slope > 0) to = Math.min(to, room / slope);
     else from = Math.max(from, room / slope);
   };
+
   for (const [k, o] of sites.entries())
     if (k !== i && k !== j)
       clipToHalfPlane(2 * (o.x - a.x), 2 * (o.y - a.y), o.x * o.x + o.y * o.y - a.x * a.x - a.y * a.y);
@@ -317,6 +346,7 @@ function findBorder(sites: Point[], i: number, j: number, bounds: Box): [Point, 
   clipToHalfPlane(-1, 0, BORDER_OVERHANG - bounds.x);
   clipToHalfPlane(0, 1, bounds.y + bounds.height + BORDER_OVERHANG);
   clipToHalfPlane(0, -1, BORDER_OVERHANG - bounds.y);
+
   const pointAt = (fraction: number): Point => ({
     x: middle.x + fraction * along.x,
     y: middle.y + fraction * along.y,
@@ -324,11 +354,14 @@ function findBorder(sites: Point[], i: number, j: number, bounds: Box): [Point, 
   return (to - from) * Math.hypot(along.x, along.y) > 2 ? [pointAt(from), pointAt(to)] : null;
 }
 
-/** Rows of clients: how many stand in each, and how far apart they and the rows are. */
+/** The arrangement of the clients in rows below the servers. */
 interface ClientRows {
   perRow: number;
+  /** The horizontal distance between clients. */
   spacing: number;
+  /** The vertical distance between rows. */
   step: number;
+  /** The total height of all rows. */
   height: number;
 }
 
@@ -339,7 +372,7 @@ function layOutClientRows({ width, height }: Box, clients: number, gap: number):
   return { perRow, spacing, step, height: Math.ceil(clients / perRow) * step };
 }
 
-/** Places the servers on a ring and the clients below them. */
+/** Returns the positions of n servers on a ring, followed by the positions of the clients below them. */
 function placeNodes(
   { x, y, width, height }: Box,
   radius: number,
@@ -354,20 +387,23 @@ function placeNodes(
   const cy = (top + bottom) / 2;
   const rx = Math.min(width / 2 - Math.max(radius + 24, 62), 290);
   const ry = n === 1 ? 0 : Math.min((bottom - top) / 2, 210);
-  // An even ring stands with a flat side down: clients below never talk through a server.
+
+  // Rotate a ring with an even number of servers so that no server is at the very bottom. The clients' messages would
+  // have to pass through that server.
   const rotation = n % 2 === 0 ? Math.PI / n : 0;
   const positions = Array.from({ length: n }, (_, i) => {
     const angle = -Math.PI / 2 - rotation + (2 * Math.PI * i) / n;
     return { x: cx + rx * Math.cos(angle), y: cy + ry * Math.sin(angle) };
   });
-  // On a low plate, a ring's sides come too close. There, the servers stand evenly from left to right,
-  // in two rows, so that nobody covers what stands below another one.
+
+  // In a short view, the ring is so flat that servers or their logs overlap. The servers are then spread evenly from
+  // left to right, in two rows.
   const touch = (a: Point, b: Point): boolean =>
     Math.hypot(a.x - b.x, a.y - b.y) < 2 * (radius + TIMER_OFFSET);
   const serversTouch = n > 1 && positions.some((p, i) => touch(p, positions[(i + 1) % n]!));
   // With more than five servers, two rows have no more room for the logs than a ring.
   const logsTouch = n <= 5 && cellsThatFit(positions, radius) < MAX_LOG_CELLS;
-  // In a flat triangle, the link between the lower servers crosses the value of the upper one.
+  // In a flat triangle, the link between the two lower servers would cross the text below the upper one.
   const flat = n === 3 && positions[1]!.y - positions[0]!.y < rowHeight(radius);
   if (serversTouch || logsTouch || flat) {
     const lowestOfUpperRow = logsTouch ? Math.max(top, bottom - rowHeight(radius)) : top;
@@ -377,6 +413,7 @@ function placeNodes(
       p.y = p.y <= cy ? Math.min(p.y, lowestOfUpperRow) : bottom;
     }
   }
+
   for (let i = 0; i < clients; i++) {
     const row = Math.floor(i / perRow);
     const inRow = Math.min(perRow, clients - row * perRow);
@@ -389,8 +426,9 @@ function placeNodes(
 }
 
 /**
- * The middle of a panel of this size next to a place: it covers as little as possible of the nodes, their
- * logs and their values. What stands at the place itself stays visible, whatever else that covers.
+ * Returns the centre for a popover of the given size near `anchor`. It tries all positions on a 6 px grid. The first
+ * priority is to keep the anchor visible. Beyond that, the popover should be close to the anchor, and cover as little
+ * as possible of the nodes and their logs.
  */
 export function positionPopover(l: Layout, anchor: Point, size: Point, servers: number): Point {
   const { x: w, y: h } = size;
@@ -401,6 +439,7 @@ export function positionPopover(l: Layout, anchor: Point, size: Point, servers: 
       : { x, y: y + 8, width: 96, height: 44 },
   );
   const overlap = (a: number, b: number, size: number): number => Math.max(0, size / 2 - Math.abs(a - b));
+
   let best = { x: 0, y: 0, cost: Number.POSITIVE_INFINITY };
   for (let x = w / 2 + 4; x <= Math.max(w / 2 + 4, l.width - w / 2 - 4); x += 6)
     for (
@@ -421,10 +460,13 @@ export function positionPopover(l: Layout, anchor: Point, size: Point, servers: 
   return best;
 }
 
-/** How far a message's way may be bent, px; the two directions of a link run side by side. */
+/**
+ * The sideways offsets to try for the middle of a message's path, in order of preference. None is 0, so that the two
+ * directions of a link don't overlap.
+ */
 const BENDS = [8, 40, -40, 72, -72, 104, -104, 136, -136, 168, -168];
 
-/** The way of a message from rim to rim, past the servers in between. */
+/** Returns the path of a message from the sender's edge to the receiver's edge, curving around other servers. */
 export function messagePath(l: Layout, from: number, to: number, servers: number): MessagePath {
   const key = `${from} ${to}`;
   const known = l.pathCache.get(key) ?? findPath(l, from, to, servers);
@@ -432,12 +474,14 @@ export function messagePath(l: Layout, from: number, to: number, servers: number
   return known;
 }
 
+/** Returns the straightest path that avoids all other servers, or else the path that stays farthest from them. */
 function findPath(l: Layout, from: number, to: number, servers: number): MessagePath {
   const a = l.positions[from]!;
   const b = l.positions[to]!;
   const dx = b.x - a.x;
   const dy = b.y - a.y;
   const d = Math.hypot(dx, dy) || 1;
+
   const margin = (node: number): number => (node < servers ? l.radius + 16 : 26);
   const start = Math.min(margin(from), d / 3) / d;
   const end = 1 - Math.min(margin(to), d / 3) / d;
@@ -448,6 +492,7 @@ function findPath(l: Layout, from: number, to: number, servers: number): Message
       const bend = Math.sin(Math.PI * s) * by;
       return { x: a.x + dx * s - (dy / d) * bend, y: a.y + dy * s + (dx / d) * bend };
     };
+
   const others = l.positions.slice(0, servers).filter((p) => p !== a && p !== b);
   let best = bentPath(BENDS[0]!);
   let bestClearance = -1;
@@ -460,7 +505,7 @@ function findPath(l: Layout, from: number, to: number, servers: number): Message
   return best;
 }
 
-/** The distance from a way to the nearest of some places. */
+/** Returns the approximate distance between a path and the nearest of the given positions. */
 function clearance(path: MessagePath, positions: Point[]): number {
   let least = Number.POSITIVE_INFINITY;
   for (let fraction = 0; fraction <= 1; fraction += 1 / 16) {

@@ -1,8 +1,9 @@
-// Which signs the legend has to explain.
+// This file selects the symbols that the legend (Legend.svelte) explains.
 import type { ClusterState, InFlightMessage, Model } from './model.ts';
 import { decodeRaftMessage } from './raftMessage.ts';
 import { Role } from './trace.ts';
 
+/** A symbol of the cluster view. 'ballot' is a request for a vote, and 'vote' is a granted vote. */
 export type LegendItem =
   | 'follower'
   | 'leader'
@@ -17,8 +18,8 @@ export type LegendItem =
   | 'refusal';
 
 /**
- * Returns the signs on the stage, the lasting ones first. Heartbeats count as long as there is a leader,
- * and votes during the whole election, so that the legend doesn't flicker with each message.
+ * Returns the symbols that currently appear in the cluster view, long-lived ones first. Heartbeats are listed as long
+ * as there is a leader, and votes during the whole election, so that the legend doesn't flicker with each message.
  */
 export function visibleLegendItems(model: Model, state: ClusterState): LegendItem[] {
   const servers = state.nodes.slice(0, model.servers);

@@ -1,5 +1,5 @@
-// Every text of the player, in both languages. Chinese must have each key that
-// English has, with the same parameters: the compiler checks it.
+// This file contains the player's texts in English and Chinese. The compiler checks that both languages have the same
+// keys and parameters. A string parameter `n` is a node's name, such as "S1".
 
 import type { Lang } from '../base/lang.ts';
 import { SETTING_MESSAGES, settingText } from './settingMessages.ts';
@@ -34,9 +34,9 @@ const en = {
   toScale: (x: string) => `to scale, ${x}×`,
   begin: 'The cluster is ready',
   idle: (leader: string) => `${leader} leads. Its heartbeats tell the others that it is alive.`,
-  /** Ends a sentence. */
+  /** The punctuation mark that ends a sentence. */
   stop: '.',
-  /** Why a beat happened, or what follows from it. */
+  /** The second sentence of an event's caption, which gives its reason or consequence. Keyed by MarkKind. */
   why: {
     campaign: 'Its election timer ran out, so it asks for votes.',
     elected: 'A majority voted for it.',
@@ -47,7 +47,7 @@ const en = {
   divided: (groups: string) => `The network is divided: ${groups}`,
   healed: 'All links work again',
   leads: (n: string, term: number) => `${n} leads term ${term}`,
-  /** A beat in one or two words. */
+  /** The short labels of events on the timeline. */
   short: {
     elected: (n: string) => `${n} elected`,
     campaign: (n: string) => `${n}: candidate`,
@@ -78,7 +78,7 @@ const en = {
   belongsTo: 'Belongs to',
   servedBy: 'Served by',
   shardsTo: (l: readonly number[], group: string) => `${shardList(l)} → ${group}`,
-  /** What a group has to do with some shards. */
+  /** The descriptions of a group's shards, keyed by ShardStatus. */
   shardParts: {
     serves: (l: readonly number[]) => `serves ${shardList(l)}`,
     waits: (l: readonly number[]) => `should serve ${shardList(l)}`,
@@ -101,6 +101,7 @@ const en = {
   noOperations: 'No client has asked for anything yet.',
   operationOpen: 'no answer yet',
   emptyValue: '(empty)',
+  // The "witness" texts refer to the smallest set of client operations that demonstrates a violation.
   witness: 'Smallest history that shows it',
   witnessTitle: "The smallest part of the clients' history that shows it",
   fromZeroInGroup: 'In your code, the servers of each group are numbered from 0',
@@ -138,13 +139,14 @@ const en = {
   later: 'Later entries',
   snapshot: 'snapshot',
   compacted: (index: number) => `in the snapshot up to ${index}`,
+  /** The names of the roles, indexed by the Role values of trace.ts. */
   roles: ['unknown', 'follower', 'pre-candidate', 'candidate', 'leader', 'learner'],
   down: 'down',
   notStarted: 'not started',
   running: 'up',
   term: 'term',
   termShort: (term: number) => `T${term}`,
-  /** What the toy servers of the lessons note about themselves. */
+  /** The status texts of the lessons' example servers, keyed by the name of their Note record. */
   notes: {
     holder: (who: string) => (who ? `held by ${who}` : 'free'),
     decider: (who: string) => (who ? `decided: ${who}` : 'decides'),
@@ -159,13 +161,16 @@ const en = {
   votedFor: (name: string) => `vote: ${name}`,
   waitsToCrash: 'will crash',
   window: 'Width in time',
-  /** The headline for a broken property. In the clinic it has no name, because the learner has to find it. */
+  /**
+   * Returns the headline for a violated property. In the bug clinic, `name` is empty, because the learner has to
+   * identify the property.
+   */
   violated: (name: string) =>
     VIOLATION_HEADLINES[name]?.en ?? (name ? `“${name}” is violated` : 'A property is violated'),
   violatedProperty: 'Violated property: ',
   whichProperty: 'Which one?',
   brokenBanner: (headline: string, ms: number) => `${headline}, at ${ms} ms`,
-  /** The kinds of sim.Fault. */
+  /** The names of the faults that stop a server, keyed by the kind of sim.Fault. */
   faults: {
     stack: 'stack overflow',
     protocol: 'misuse of the framework',
@@ -183,6 +188,7 @@ const en = {
     'Vote Once': 'One vote a term',
     'Fresh Reads': 'Fresh reads',
   } as Record<string, string>,
+  /** The names of the kinds of events, keyed by MarkKind. */
   marks: {
     elected: 'leader elected',
     committed: 'entry committed',
@@ -201,7 +207,7 @@ const en = {
     note: 'output of the program',
     configuration: 'new configuration',
   },
-  /** What a server does to the world, by the effect's number. */
+  /** The names of the server actions at which a crash can be scheduled, indexed by sim.EffectKind. */
   effects: [
     '',
     'message',
@@ -212,7 +218,7 @@ const en = {
     'answer',
     'observation',
   ],
-  /** How a property broke in the playground. */
+  /** The explanations of violations in the playground, keyed by property. */
   broken: {
     'Election Safety': (n, peer, _, term) => `${peer} and ${n} were both leader in term ${term}`,
     'Leader Append-Only': (n, _, index, term) =>
@@ -229,8 +235,9 @@ const en = {
         : `${n} read a value that nobody wrote`,
     'Vote Once': (n, peer, _, term) => `${n} voted twice in term ${term}, the second time for ${peer}`,
   } as Record<string, (n: string, peer: string, index: number, term: number) => string>,
-  /** Words of a link's state, where it tells them in English. */
+  /** Translations of the words in a link's settings, such as "delay". The trace uses the English words. */
   link: {} as Record<string, string>,
+  /** The reasons for the loss of a message, keyed by the name of the Drop record. */
   lost: {
     lost: 'lost',
     cut: 'the link is cut',
@@ -238,6 +245,7 @@ const en = {
     'nobody waits for it': 'nobody waits for it any more',
     'dropped by hand': 'dropped by hand',
   } as Record<string, string>,
+  /** The sentences that describe the records of a trace. */
   say: {
     boot: (n: string, incarnation: number) => (incarnation > 1 ? `${n} restarts` : `${n} starts`),
     tick: (n: string) => `${n}: a timer fires`,

@@ -1,64 +1,72 @@
-// What the cluster looks like at any moment of a trace.
+// This file reconstructs the state of a cluster at any point of a run from the records of its trace. All views of the
+// player read from the resulting Model.
 //
-// Records are applied one after another to a ClusterState. Every KEYFRAME
-// records a copy is kept, so that any moment is at most KEYFRAME records away
-// and scrubbing through a long trace is instant. Servers, messages and operations
-// are replaced, never changed: copies share them, and what did not change is not
-// drawn again.
+// Records are applied in order to a ClusterState. Every KEYFRAME_INTERVAL records, the model keeps a copy of the
+// state, called a keyframe. Seeking replays only the records since the previous keyframe, so it is fast even in a long
+// trace. The nodes, messages and operations in a state are immutable: an update replaces the object. Copies of the
+// state can therefore share them, and Svelte redraws only the objects that changed.
+//
+// Times are in virtual nanoseconds. Records are numbered from 0. So are nodes: first the servers, then the clients.
 
 import type { ClientOperation, DecodedRun } from './decodedRun.ts';
 import { decodeRaftMessage } from './raftMessage.ts';
 import { Kind, type LogEntry, msgKind, Role, type TraceHeader, type TraceRecord } from './trace.ts';
 
+/** The state of one server or client. */
 export type NodeState = Readonly<{
   up: boolean;
-  /** Booted for the n-th time; 0 before the first boot. */
+  /** The number of times that the node booted so far. */
   incarnation: number;
-  /** Kind of fault that ended the last life, 'loop' for a busy loop, or ''. */
+  /** The kind of fault that stopped the node, such as 'memory', or 'loop' for a busy loop. Empty if none. */
   fault: string;
-  /** Something was observed of this life. */
+  /** Whether an Observe record reported the node's term and role since its last boot. */
   observed: boolean;
   term: number;
   role: number;
+  /** Whether the last Observe record also reported the vote, the leader, the commit index and the timer. */
   full: boolean;
+  /** The server that this one voted for in the current term, or -1. */
   vote: number;
+  /** The server that this one believes to be the leader, or -1. */
   lead: number;
   commit: number;
   applied: number;
-  /** When the timer fires, ns; Infinity: none runs. */
+  /** The time at which the timer fires, in ns, or Infinity if no timer is running. */
   deadline: number;
-  /** When that deadline was set: the timer's arc starts here. */
+  /** The time at which the timer was started, in ns. */
   armedAt: number;
-  /** The log after `base`: log[0] has index base+1. */
+  /** The entries after the snapshot. log[0] has the index base + 1. */
   log: readonly LogEntry[];
+  /** The last index that the snapshot covers, or 0 if there is no snapshot. */
   base: number;
   baseTerm: number;
-  /** The server's last Note: its name and what it says. */
+  /** The name of the node's latest Note record, such as 'primary'. noteData is that record's payload. */
   note: string;
   noteData: Uint8Array;
-  /** What it has last printed. */
+  /** The node's most recent output. */
   printed: Uint8Array;
-  /** Crash point that waits for its effect, or ''. */
+  /** Describes a scheduled crash, for example one just before the server's next disk write. Empty if none. */
   crashPoint: string;
 }>;
 
-/** A message under way. */
+/** A message that was sent, but is not yet delivered or lost. */
 export type InFlightMessage = Readonly<{
   id: number;
   from: number;
   to: number;
-  /** MsgKind. */
+  /** One of the MsgKind values. */
   kind: number;
   method: string;
   body: Uint8Array;
+  /** The time of sending, in ns. */
   sent: number;
-  /** Number of the record that tells of its sending. */
+  /** The number of the message's Send record. */
   record: number;
-  /** Copies that neither arrived nor were lost. */
+  /** The number of copies still in flight. It exceeds 1 if the network duplicated the message. */
   copies: number;
 }>;
 
-/** A client's operation. */
+/** A client's operation, such as a Put. Until it returns, `result` is null and the time `returned` is Infinity. */
 export interface Operation {
   id: number;
   client: number;
@@ -71,26 +79,30 @@ export interface Operation {
 
 /** An operation in the clients' history, with the numbers of its records. */
 export interface PastOperation extends Operation {
-  /** Number of the record that tells of its invocation. */
+  /** The number of the operation's Invoke record. */
   from: number;
-  /** Number of the record that tells of its return, or Infinity. */
+  /** The number of the operation's Return record, or Infinity if there is none. */
   to: number;
 }
 
+/** The state of all nodes and the network. `cut`, `match` and `granted` are n × n matrices for n nodes. */
 export interface ClusterState {
-  /** Records applied. */
+  /** The number of records applied so far. */
   at: number;
+  /** The time of the last applied record, in ns. */
   t: number;
   nodes: NodeState[];
-  /** cut[from * n + to] */
+  /** cut[from * n + to] is 1 if the link is cut in that direction, and 0 otherwise. */
   cut: Uint8Array;
-  /** Up to which index leaders know that others have their log: match[leader * n + other]. */
+  /** match[leader * n + peer] is the leader's matchIndex for the peer, derived from the replies it received. */
   match: Uint32Array;
-  /** The last term in which a vote has reached a candidate: granted[candidate * n + voter]. */
+  /** granted[candidate * n + voter] is the last term in which the candidate received the voter's vote. */
   granted: Uint32Array;
+  /** The messages in flight, keyed by ID. */
   flights: Map<number, InFlightMessage>;
-  /** The operations under way and the last one of each client. */
+  /** The pending operations and each client's latest operation, keyed by ID. */
   operations: Map<number, Operation>;
+  /** The number of Violation records so far. */
   violations: number;
   line: string;
 }
@@ -102,7 +114,16 @@ export interface CardLine {
   bar?: number;
 }
 
-/** Kinds of moments that have a name and can be jumped to. */
+/**
+ * The kinds of notable events. The less obvious ones are:
+ * - broken: a property is violated.
+ * - request: a server receives a request, such as a call of Start.
+ * - client: a client's operation starts or returns.
+ * - witness: like client, for an operation in the smallest history that demonstrates the violation.
+ * - phase: the scenario reaches a named point, or changes a setting.
+ * - configuration: the shard controller sends a new configuration.
+ * - difference: the run starts to differ from the run before the learner's last edit.
+ */
 export type MarkKind =
   | 'elected'
   | 'committed'
@@ -121,18 +142,19 @@ export type MarkKind =
   | 'configuration'
   | 'difference';
 
+/** A notable event, such as an election. Marks appear on the timeline, and the user can jump to them. */
 export interface Mark {
-  /** Number of the record. */
+  /** The number of the event's record. */
   at: number;
   t: number;
   kind: MarkKind;
   node: number;
-  /** From here on, the run differs from the one before an edit. */
+  /** Whether this is the first event that differs from the run before the learner's last edit. */
   differs?: boolean;
 }
 
 const KEYFRAME_INTERVAL = 512;
-/** Beyond so many records a live cluster's oldest ones are forgotten. */
+/** A model with more records than this discards the older half, so that a cluster can run indefinitely. */
 const MAX_RECORDS = 400_000;
 
 const NO_BYTES = new Uint8Array(0);
@@ -189,27 +211,28 @@ function copyState(s: ClusterState): ClusterState {
   };
 }
 
-/** The running servers that are leaders, the one with the highest term first. */
+/** Returns the IDs of the running servers that consider themselves leader, highest term first. */
 export function leadersOf({ nodes }: ClusterState, servers: number): number[] {
   const all = nodes.slice(0, servers).flatMap((n, i) => (n.up && n.role === Role.Leader ? [i] : []));
   return all.sort((a, b) => nodes[b]!.term - nodes[a]!.term);
 }
 
-/** Returns the share of a server's timer that is left at time t, from 0 to 1. */
+/** Returns the fraction of a server's timeout that remains at time t, from 0 to 1. */
 export function timerLeft(n: NodeState, t: number): number {
   if (!n.up || n.deadline === Infinity) return 0;
   const left = Math.max(0, Math.min(1, (n.deadline - t) / Math.max(1, n.deadline - n.armedAt)));
-  return Math.round(left * 200) / 200; // in steps, so that not every frame redraws it
+  // Round the result, so that the timer isn't redrawn in every frame.
+  return Math.round(left * 200) / 200;
 }
 
-/** Replaces a node by one that differs. */
+/** Replaces a node's state with an updated copy. If no field changes, the old object stays. */
 function updateNode(s: ClusterState, node: number, to: Partial<NodeState>): void {
   const n = s.nodes[node];
   if (n && (Object.keys(to) as (keyof NodeState)[]).some((k) => n[k] !== to[k]))
     s.nodes[node] = { ...n, ...to };
 }
 
-/** Notes what a server of the core learns from a reply that it receives. */
+/** Updates `granted` or `match` when a successful reply arrives. Only replies of the built-in Raft are decoded. */
 function applyReply(s: ClusterState, f: InFlightMessage): void {
   if (f.method !== 'AppendEntriesReply' && f.method !== 'RequestVoteReply') return;
   const body = decodeRaftMessage(f.method, f.body);
@@ -224,10 +247,11 @@ function applyReply(s: ClusterState, f: InFlightMessage): void {
 export function applyRecord(s: ClusterState, r: TraceRecord): void {
   s.at++;
   s.t = r.t;
+
   const n = s.nodes[r.node];
   switch (r.kind) {
     case Kind.Boot:
-      // The boot step itself shows the log that it found on the disk.
+      // The log starts out empty. The records that follow the boot restore the entries found on disk.
       updateNode(s, r.node, { ...newNode(), up: true, incarnation: r.id });
       break;
     case Kind.Crash:
@@ -244,7 +268,7 @@ export function applyRecord(s: ClusterState, r: TraceRecord): void {
       updateNode(s, r.node, { fault: 'loop' });
       break;
     case Kind.Tick:
-      // The flag marks one of the many timers of a student's server.
+      // A student's server has many timers. Their ticks have the flag set, and don't affect the displayed timer.
       if (!r.flag) updateNode(s, r.node, { deadline: Infinity });
       break;
     case Kind.Observe:
@@ -282,7 +306,7 @@ export function applyRecord(s: ClusterState, r: TraceRecord): void {
       updateNode(s, r.node, { printed: r.data });
       break;
     case Kind.Arm:
-      // With a peer, it is a rule for a link.
+      // An Arm record with a peer sets a delay rule for a link. Without a peer, it schedules a crash.
       if (r.peer < 0) updateNode(s, r.node, { crashPoint: r.name });
       break;
     case Kind.Cut:
@@ -340,75 +364,96 @@ export function applyRecord(s: ClusterState, r: TraceRecord): void {
 
 const utf8 = new TextDecoder();
 
-/** Returns the sizes of the member lists in a command such as "members 3+5". */
+/**
+ * Parses a membership change, and returns the sizes of its member lists. For example, "members 3+5" is the joint
+ * consensus of 3 and 5 servers, and gives [3, 5]. Other commands give undefined.
+ */
 function parseMemberSizes(command: Uint8Array): number[] | undefined {
   const match = /^members (\d(?:\+\d)?)$/.exec(utf8.decode(command));
   return match?.[1]?.split('+').map(Number);
 }
 
-/** When the copies of a message arrive or are lost. */
+/** The time at which one copy of a message arrives or is lost. */
 interface Delivery {
   t: number;
   lost: boolean;
 }
 
 /**
- * The records of one run and the state at every moment of it. A live cluster
- * appends to it; `version` counts the changes, for those who watch.
+ * The records of one run, with access to the cluster's state after any of them. A running cluster keeps appending
+ * records.
  */
 export class Model {
   readonly servers: number;
   readonly clients: number;
+  /** Increases whenever the records change. A model is not reactive, so views use this to detect changes. */
   version = 0;
-  /** Counts the changes to what had happened before: it went another way, or is forgotten. */
+  /** Increases whenever existing records are removed, because the run was rewound or grew too long. */
   rewriteCount = 0;
   records: TraceRecord[] = [];
   marks: Mark[] = [];
-  /** For the record of each election, the record with which that leader stopped leading. */
+  /** Maps the record number of an election to the number of the record at which that leadership ended. */
   readonly leadershipEnds = new Map<number, number>();
   /** The clients' operations, in the order of their invocation. */
   history: PastOperation[] = [];
-  /** The requests, by ID, that are calls of Start: only those can be refused. */
+  /** The IDs of the requests that are calls of Start. A server can refuse only these requests. */
   readonly startCallIds = new Set<number>();
-  /** The moment up to which the run is known; later than the last record. */
+  /** The time up to which the run was simulated, in ns. It may be later than the last record. */
   end = 0;
-  /** Number of the first record that is still kept. */
+  /** The number of the oldest record that is still stored. It is 0 until old records are discarded. */
   first = 0;
-  /** What a student's servers sent, saved and were asked for, decoded. */
+  /** The decoded messages, saved states and commands of a student's servers, if available. */
   readonly run: DecodedRun | undefined;
-  /** A test's run of a student's servers. */
+  /** Whether the servers run a student's code rather than one of raftlab's built-in implementations. */
   readonly graded: boolean;
-  /** The number in the first server's name: 0, like a program's `me`, or 1 in a script without `fromZero`. */
+  /**
+   * The number in the first server's name. Servers normally count from S0, like `rf.me`. A playground script without
+   * `fromZero` counts from S1, because links shared from earlier releases depend on those names.
+   */
   firstServer: number;
-  /** The records have the roles, votes and logs of a student's servers, as those of the core do. */
+  /**
+   * Whether the records include roles, votes and logs that were inferred from the variables of a student's servers.
+   * This is the case in the live cluster of the coding pages.
+   */
   hasInferredState = false;
-  /** Why a graded run failed, in the reader's language. */
+  /** The grader's failure message in the user's language, or '' if there is none. */
   failureMessage = '';
-  /** When the test gave up. After a stall, the run goes on for a moment to look for a deadlock. */
+  /**
+   * The time at which the test failed, in ns. The trace may end later, because a stalled run continues briefly to look
+   * for a deadlock.
+   */
   failedAt: number | undefined;
   /**
-   * Whether the usual explanation of such an event (Messages.why) is true at time t. A student's
-   * server may do anything, and in a live cluster rules can be switched off.
+   * Reports whether the standard explanation of an event (PlayerMessages.why), such as "A majority voted for it", is
+   * true at time t. It may be false because a student's server can do anything, and because the playground can switch
+   * rules of Raft off.
    */
   explanationApplies: (kind: MarkKind, t: number) => boolean = (kind) => !this.graded || kind === 'crash';
-  /** Returns the card that the stage draws next to a node at time t. Only lessons have cards. */
+  /** Returns the lines of the info card next to a node at time t. Only lessons show cards. */
   card: (node: number, state: ClusterState, t: number) => CardLine[] = () => [];
-  /** The text of the test's lines, by file:line. */
+  /** The source text of the test's lines, keyed by "file:line". */
   lines: Readonly<Record<string, string>> = {};
-  /** The servers are in groups of this size, with a Raft each; 0: one group. */
+  /** The number of servers in each Raft group, or 0 if all servers form one group. */
   groupSize = 0;
-  /** How many servers, from the first one on, are members at the start. */
+  /** The size of the initial membership. Its members are the servers with the lowest IDs. */
   initialMembers: number;
-  /** The operations, by ID, that show together how a property broke; set before the records come. */
+  /**
+   * The smallest set of client operations that demonstrates the violation, keyed by ID. It must be known before
+   * records are appended, because it determines their marks.
+   */
   readonly violatingOperations: ReadonlyMap<number, ClientOperation>;
 
   private keyframes: ClusterState[] = [];
+  /** The state after the last record. */
   private head: ClusterState;
+  /** The state that stateAfter computed last. Playback continues from it instead of from a keyframe. */
   private cursor: ClusterState;
+  /** The recorded arrivals and losses, keyed by message ID. */
   private deliveries = new Map<number, Delivery[]>();
+  /** The scheduled arrival times of the messages that are in flight after the last record, keyed by ID. */
   private expectedArrivals = new Map<number, number>();
   private highestCommit = 0;
-  /** The changes of the members that were applied. A snapshot hides their entries. */
+  /** The applied membership changes. They are needed once a snapshot replaces their log entries. */
   private memberChanges: { at: number; index: number; sizes: number[] }[] = [];
 
   constructor(
@@ -430,7 +475,7 @@ export class Model {
     this.keyframes.push(copyState(this.head));
   }
 
-  /** The whole run of a trace. */
+  /** Returns the model of a complete trace. */
   static fromTrace(
     header: TraceHeader,
     records: readonly TraceRecord[],
@@ -440,9 +485,11 @@ export class Model {
   ): Model {
     const model = new Model(header.servers, header.clients ?? 0, run, graded, violatingOperations);
     model.lines = header.lines ?? {};
-    // A trace comes from anybody.
+
+    // A trace is untrusted input, so an invalid group size is ignored.
     const size = header.groupSize ?? 0;
     if (Number.isInteger(size) && size > 0 && header.servers % size === 0) model.groupSize = size;
+
     model.append(records);
     return model;
   }
@@ -451,7 +498,7 @@ export class Model {
     return this.servers + this.clients;
   }
 
-  /** How many records there are, with those that are forgotten. */
+  /** The total number of records, including discarded ones. */
   get count(): number {
     return this.first + this.records.length;
   }
@@ -460,12 +507,14 @@ export class Model {
     return this.records[at - this.first];
   }
 
+  /** Appends records. `end` is the time that the simulation reached, if that is later than the last record. */
   append(records: readonly TraceRecord[], end = 0): void {
     for (const r of records) {
       this.addMarksFor(r);
       this.trackDelivery(r);
       this.trackOperation(r);
       this.trackMembers(r);
+
       const wasLeader = this.head.nodes[r.node]?.role === Role.Leader;
       this.records.push(r);
       applyRecord(this.head, r);
@@ -473,14 +522,16 @@ export class Model {
         const election = this.marks.findLast((k) => k.kind === 'elected' && k.node === r.node);
         if (election) this.leadershipEnds.set(election.at, this.count - 1);
       }
+
       if (this.head.at % KEYFRAME_INTERVAL === 0) this.keyframes.push(copyState(this.head));
     }
+
     this.end = Math.max(this.end, end, this.head.t);
     if (this.records.length > MAX_RECORDS) this.discardOldRecords();
     this.version++;
   }
 
-  /** Tells when messages that are under way now will arrive: [id, t, id, t, ...]. */
+  /** Sets the arrival times of the messages that are still in flight. `pairs` is [id, time, id, time, ...]. */
   setExpectedArrivals(pairs: ArrayLike<number>): void {
     this.expectedArrivals.clear();
     for (let i = 0; i + 1 < pairs.length; i += 2) {
@@ -489,7 +540,7 @@ export class Model {
     }
   }
 
-  /** Forgets everything. */
+  /** Removes all records. */
   clear(): void {
     this.first = 0;
     this.records = [];
@@ -508,15 +559,16 @@ export class Model {
     this.version++;
   }
 
-  /** Removes every record after time t: the history forks there. */
+  /** Removes the records after time t, so that the run can continue differently from there. */
   truncateAfter(t: number): void {
     const keep = this.countAt(t);
     this.truncate(keep, t);
   }
 
-  /** Removes every record from number `keep` on. */
+  /** Removes all but the first `keep` records, and sets the run's end time. */
   truncate(keep: number, end: number): void {
     const state = this.stateAfter(keep);
+
     this.records.length = keep - this.first;
     this.keyframes = this.keyframes.filter((f) => f.at <= keep);
     this.marks = this.marks.filter((m) => m.at < keep);
@@ -525,18 +577,20 @@ export class Model {
     this.history = this.history.filter((o) => o.from < keep);
     for (const o of this.history)
       if (o.to >= keep) Object.assign(o, { to: Infinity, result: null, returned: Infinity });
+
     this.head = state;
     this.cursor = copyState(state);
     this.deliveries.clear();
     for (const r of this.records) this.trackDelivery(r);
     this.expectedArrivals.clear();
     this.highestCommit = Math.max(0, ...state.nodes.map((n) => n.commit));
+
     this.end = end;
     this.rewriteCount++;
     this.version++;
   }
 
-  /** How many records happened up to and including time t. */
+  /** Returns the number of records up to and including time t. */
   countAt(t: number): number {
     let lo = 0;
     let hi = this.records.length;
@@ -548,7 +602,10 @@ export class Model {
     return this.first + lo;
   }
 
-  /** The last record of a server at a moment, or of anybody if the server is -1; -1: none. */
+  /**
+   * Returns the number of a server's last record at exactly the given time, or -1 if there is none. A `server` of -1
+   * matches any node.
+   */
   findRecordAt(time: number, server: number): number {
     for (let at = this.count - 1; at >= this.first; at--) {
       const r = this.record(at)!;
@@ -558,7 +615,7 @@ export class Model {
     return -1;
   }
 
-  /** The state after the first n records. */
+  /** Returns a copy of the state after the first n records. */
   stateAfter(n: number): ClusterState {
     const want = Math.max(this.first, Math.min(n, this.count));
     if (this.cursor.at > want || want - this.cursor.at > KEYFRAME_INTERVAL) {
@@ -569,6 +626,7 @@ export class Model {
     return copyState(this.cursor);
   }
 
+  /** Returns the latest keyframe that includes at most n records. */
   private findKeyframe(n: number): ClusterState {
     let lo = 0;
     let hi = this.keyframes.length - 1;
@@ -580,10 +638,7 @@ export class Model {
     return this.keyframes[lo]!;
   }
 
-  /**
-   * When the copy of message `id` that is next to come after time t arrives or
-   * is lost. Unknown (in a live cluster's future): null.
-   */
+  /** Returns the first arrival or loss of message `id` after time t, or null if none is known yet. */
   nextDelivery(id: number, t: number): Delivery | null {
     const deliveries = this.deliveries.get(id);
     if (deliveries) for (const f of deliveries) if (f.t > t) return f;
@@ -591,7 +646,7 @@ export class Model {
     return e !== undefined && e > t ? { t: e, lost: false } : null;
   }
 
-  /** The mark of record number `at`, if it has one. */
+  /** Returns the mark of record number `at`, if it has one. */
   markAt(at: number): Mark | undefined {
     let lo = 0;
     let hi = this.marks.length;
@@ -603,15 +658,16 @@ export class Model {
     return this.marks[lo]?.at === at ? this.marks[lo] : undefined;
   }
 
-  /** The mark of one of these kinds next before or after record `at`. */
+  /** Returns the nearest mark of one of the given kinds after (`step` 1) or before (`step` -1) record `at`. */
   nextMark(at: number, step: 1 | -1, kinds: ReadonlySet<MarkKind>): Mark | undefined {
     if (step > 0) return this.marks.find((m) => m.at > at && kinds.has(m.kind));
     return this.marks.findLast((m) => m.at < at && kinds.has(m.kind));
   }
 
   /**
-   * Returns the sizes of the member lists that a server uses: two during joint consensus, and none
-   * before it has joined. The last change in its log counts, committed or not.
+   * Returns the sizes of the member lists that a server uses. There is normally one list, two during joint consensus,
+   * and none before the server joins. The last membership change in the server's log applies, whether or not it is
+   * committed.
    */
   members(node: number, { log, base }: NodeState): number[] {
     if (this.graded) return [this.servers];
@@ -634,6 +690,7 @@ export class Model {
     this.marks.push({ at: this.count, t: r.t, kind, node: r.node });
   }
 
+  /** Adds the marks for a new record. It must be called before the record is applied to `head`. */
   private addMarksFor(r: TraceRecord): void {
     if (this.run?.configurationAt(this.count)) this.addMark('configuration', r);
     switch (r.kind) {
@@ -641,6 +698,7 @@ export class Model {
         const status = r.status!;
         const before = this.head.nodes[r.node];
         if (!before) break;
+
         const roleOrTermChanged =
           !before.observed || before.role !== status.role || before.term !== status.term;
         if (roleOrTermChanged && status.role === Role.Leader) this.addMark('elected', r);
@@ -655,6 +713,7 @@ export class Model {
         ) {
           this.addMark('vote', r);
         }
+
         if (status.full && status.commit > this.highestCommit) {
           this.highestCommit = status.commit;
           this.addMark('committed', r);
@@ -675,9 +734,9 @@ export class Model {
       case Kind.Link:
         this.addMark('network', r);
         break;
-      // What a client is asked to do is its operation, which is told by itself.
       case Kind.Request:
-        // New settings are told once, as a phase, and not for each server.
+        // A request to a client gets no mark, because its Invoke record gets one. A change of settings ('tune') goes
+        // to every server, and is marked only once, by its Phase record.
         if (r.node < this.servers && r.name !== 'tune') this.addMark('request', r);
         break;
       case Kind.Invoke:
@@ -693,7 +752,7 @@ export class Model {
       case Kind.Phase:
         this.addMark('phase', r);
         break;
-      // A lesson's toy servers note each step that they take.
+      // Only the output in a student's test run is marked. The servers of the lessons write a note at every step.
       case Kind.Print:
       case Kind.Note:
         if (this.run && !this.hasInferredState) this.addMark('note', r);
@@ -703,6 +762,7 @@ export class Model {
 
   private trackOperation(r: TraceRecord): void {
     if (r.kind === Kind.Request && r.name === 'start') this.startCallIds.add(r.id);
+
     if (r.kind === Kind.Invoke) {
       this.history.push({
         id: r.id,
@@ -729,11 +789,12 @@ export class Model {
     else this.deliveries.set(r.id, [delivery]);
   }
 
-  /** Forgets the older half of the records; the state before stays right. */
+  /** Discards the older half of the records. The cut is at a keyframe, so all later states stay correct. */
   private discardOldRecords(): void {
     const frame = this.keyframes[this.keyframes.length >> 1]!;
     this.records = this.records.slice(frame.at - this.first);
     this.first = frame.at;
+
     this.keyframes = this.keyframes.filter((f) => f.at >= frame.at);
     this.marks = this.marks.filter((m) => m.at >= frame.at);
     this.history = this.history.filter((o) => o.to >= frame.at);
@@ -743,7 +804,7 @@ export class Model {
     this.rewriteCount++;
   }
 
-  /** The first moment that can be shown. */
+  /** The earliest time that can be shown, in ns. */
   get start(): number {
     return this.first === 0 ? 0 : (this.records[0]?.t ?? 0);
   }

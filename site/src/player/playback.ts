@@ -1,5 +1,12 @@
-// Playback is paced by events, not by the clock. A beat is an event worth a sentence.
-// Its messages take a second however long they really took, and idle time is skipped.
+// This file paces the playback by events rather than by the clock, because messages are too fast to see at their true
+// speed.
+//
+// A key event is an event that gets a caption, such as an election or a crash. The playback skips the idle time before
+// each key event, shows the message that triggers it for about a second, and then pauses so that the user can read the
+// caption.
+//
+// Values named "ms" are real time. All other times are virtual ns. A parameter `at` is the number of records played so
+// far.
 
 import { describeRecord, formatEntry, nodeName, violationText } from './describe.ts';
 import { findPartitions } from './layout.ts';
@@ -7,15 +14,20 @@ import type { PlayerMessages } from './messages.ts';
 import type { Mark, MarkKind, Model } from './model.ts';
 import { Kind } from './trace.ts';
 
-/** ms of real time. */
+/** The time for which a message is shown in flight, regardless of its simulated delay. */
 const FLIGHT_MS = 900;
+/** The pause after a key event. A long caption extends it. */
 const PAUSE_MS = 1400;
 const PAUSE_MS_PER_CHARACTER = 45;
+/** The maximum time spent on fast-forwarding through an idle period. */
 const MAX_SKIP_MS = 600;
-/** Virtual ns that an idle cluster runs before it is shown idling. */
+/** A running cluster counts as idle if it is simulated this far ahead without reaching a key event. */
 export const LOOKAHEAD_NS = 1.5e9;
 
-/** The beats of a run: its marks, with those of one cause joined. */
+/**
+ * Returns the key events of a run. These are the model's marks, except that simultaneous network changes, such as the
+ * cuts of one partition, count as a single event.
+ */
 export function keyEventsOf(model: Model): Mark[] {
   const keyEvents: Mark[] = [];
   for (const k of model.marks) {
@@ -27,7 +39,7 @@ export function keyEventsOf(model: Model): Mark[] {
   return keyEvents;
 }
 
-/** Index of the first beat that has not happened after the first `at` records. */
+/** Returns the index of the first key event after the first `at` records, or keyEvents.length if there is none. */
 export function nextEventIndex(keyEvents: readonly Mark[], at: number): number {
   let lo = 0;
   let hi = keyEvents.length;
@@ -39,7 +51,7 @@ export function nextEventIndex(keyEvents: readonly Mark[], at: number): number {
   return lo;
 }
 
-/** What happened, and why, if there is a word to say about it. */
+/** Returns the caption of a key event: a description (`what`), and an explanation (`why`) that may be empty. */
 export function eventCaption(m: PlayerMessages, model: Model, keyEvent: Mark): { what: string; why: string } {
   const r = model.record(keyEvent.at);
   if (!r) return { what: '', why: '' };
@@ -53,46 +65,56 @@ export function eventCaption(m: PlayerMessages, model: Model, keyEvent: Mark): {
     if (groups.length > 1) return { what: m.divided(names.join(' | ')), why };
     if (!s.cut.includes(1)) return { what: m.healed, why: '' };
   }
+
   if (keyEvent.kind === 'committed') {
     const n = model.stateAfter(keyEvent.at + 1).nodes[r.node]!;
     const entry = n.log[n.commit - n.base - 1];
     if (entry && (entry.data.length > 0 || !model.graded))
       return { what: m.say.safe(formatEntry(entry.data)), why };
   }
+
   return { what: describeRecord(m, model, r, keyEvent.at), why };
 }
 
+/** The schedule for playing up to the next key event, or through one idle round. */
 interface Plan {
-  /** Up to a virtual time, within ms of real time; one after another. */
+  /** The remaining segments, in order. Each advances to the virtual time `to` within `ms` of real time. */
   segments: { to: number; ms: number }[];
+  /** The event at which the plan ends, or null for an idle round. */
   keyEvent: Mark | null;
+  /** The remaining pause after the last segment. */
   pauseMs: number;
 }
 
-/** Moves the moment that is shown through a run, beat by beat. */
+/** Advances the playback from one key event to the next. In each frame, call planNext and then advance. */
 export class Pacer {
-  /** 1 is normal. */
+  /** The speed factor. 1 is normal speed, and 2 is twice as fast. */
   pace = 1;
   private plan: Plan | null = null;
+  /** The kinds of the last eight key events. */
   private recentKinds: MarkKind[] = [];
 
-  /** Forgets where it was going: the moment shown has changed, or the run. */
+  /** Discards the current plan. Call it after seeking, or after the run changed. */
   reset(): void {
     this.plan = null;
   }
 
-  /** Nothing happens: what is shown passes the time. */
+  /** Whether the pacer is playing an idle round, because no key event lies ahead. */
   get idle(): boolean {
     return this.plan !== null && this.plan.keyEvent === null;
   }
 
-  /** Whether it knows what comes next. Without `more`, the run ends where it is known to end. */
+  /**
+   * Makes a plan if there is none, and reports whether there is now something to play. `canGrow` means that the
+   * cluster is still running. In that case, false asks the caller to simulate further. Otherwise, it means that the
+   * run is over.
+   */
   planNext(model: Model, keyEvents: readonly Mark[], at: number, time: number, canGrow: boolean): boolean {
     this.plan ??= this.makePlan(model, keyEvents, at, time, canGrow);
     return this.plan !== null;
   }
 
-  /** Moves on by ms of real time. */
+  /** Advances by `ms` of real time, and returns the new position. planNext must have returned true. */
   advance(model: Model, at: number, time: number, ms: number): { at: number; time: number } {
     const plan = this.plan!;
     let remainingMs = ms * this.pace;
@@ -109,6 +131,7 @@ export class Pacer {
       t = segment.to;
       plan.segments.shift();
     }
+
     const reached = plan.keyEvent ? plan.keyEvent.at + 1 : model.countAt(t);
     plan.pauseMs -= remainingMs;
     if (plan.pauseMs <= 0) this.plan = null;
@@ -124,9 +147,11 @@ export class Pacer {
   ): Plan | null {
     const keyEvent = keyEvents[nextEventIndex(keyEvents, at)] ?? null;
     if (!keyEvent) return canGrow && model.end < time + LOOKAHEAD_NS ? null : planIdleRound(model, at, time);
-    // What happens again and again gets quicker.
+
+    // An event plays faster the more often its kind occurred recently.
     const speedup = 1 + 0.6 * this.recentKinds.filter((k) => k === keyEvent.kind).length;
     this.recentKinds = [...this.recentKinds.slice(-7), keyEvent.kind];
+
     const sent = findTriggerSendTime(model, keyEvent);
     const segments = [];
     if (sent > time) segments.push({ to: sent, ms: skipDurationMs(sent - time) });
@@ -136,7 +161,7 @@ export class Pacer {
     return { segments, keyEvent, pauseMs: PAUSE_MS / speedup };
   }
 
-  /** Holds a beat long enough to read its caption. */
+  /** Extends the pause at the current key event, so that the user can read a caption of the given length. */
   waitForCaption(characters: number): void {
     if (!this.plan || this.plan.segments.length > 0) return;
     const readingMs = (characters * PAUSE_MS_PER_CHARACTER * this.plan.pauseMs) / PAUSE_MS;
@@ -148,8 +173,9 @@ function skipDurationMs(virtualNs: number): number {
   return Math.min(MAX_SKIP_MS, virtualNs / 5e4);
 }
 
-/** When the message was sent that made the beat happen; -1 if none did. */
+/** Returns the time at which the message that triggered a key event was sent, or -1 if no message triggered it. */
 function findTriggerSendTime(model: Model, keyEvent: Mark): number {
+  // Search backwards: first for the Receive record at the time of the event, and then for the matching Send.
   let id = 0;
   for (let i = keyEvent.at; i >= model.first; i--) {
     const r = model.record(i)!;
@@ -161,7 +187,10 @@ function findTriggerSendTime(model: Model, keyEvent: Mark): number {
   return -1;
 }
 
-/** Nothing happens: one round of messages is shown, and the rest is skipped. */
+/**
+ * Plans the playback when no key event lies ahead. The plan shows one round of messages, usually heartbeats, and
+ * fast-forwards through the rest. Returns null at the end of the run.
+ */
 function planIdleRound(model: Model, at: number, time: number): Plan | null {
   if (model.end <= time) return null;
   for (let i = at; i < model.count; i++) {
@@ -175,10 +204,11 @@ function planIdleRound(model: Model, at: number, time: number): Plan | null {
     ];
     return { segments, keyEvent: null, pauseMs: 0 };
   }
+
   return { segments: [{ to: model.end, ms: MAX_SKIP_MS }], keyEvent: null, pauseMs: 0 };
 }
 
-/** The last moment, after time t, at which no message was under way; t if there was none. */
+/** Returns the latest time after t at which no message is in flight, or t if there is no such time. */
 function findLastQuietTime(model: Model, t: number): number {
   let last = model.end;
   for (let at = model.count; last > t; last = (model.record(at)?.t ?? 0) - 1) {

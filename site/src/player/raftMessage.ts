@@ -1,22 +1,26 @@
-// Bodies of the consensus core's messages: the encoding, version 1, of
-// raft/codec.go. Of a student's server nothing is decoded here.
+// This file decodes the messages of raftlab's built-in Raft, which raft/codec.go encodes (version 1). The messages of
+// a student's servers are handled in decodedRun.ts.
 
 export interface RaftMessage {
   term: number;
   reject: boolean;
-  /** lastLogIndex, prevLogIndex, matched or refused index. */
+  /**
+   * lastLogIndex in a vote request, prevLogIndex in AppendEntries, and the matched or rejected index in its reply.
+   */
   index: number;
   logTerm: number;
   commit: number;
-  /** Of AppendEntries: the terms of the entries carried. */
+  /** The terms of the entries in an AppendEntries request. Empty for other messages. */
   entryTerms: number[];
 }
 
 const VERSION = 1;
 
-/** Decodes a body, or returns null if it is none of the core's messages. */
+/** Decodes a message body, or returns null if it is not in the built-in Raft's format. */
 export function decodeRaftMessage(method: string, b: Uint8Array): RaftMessage | null {
   if (b.length < 8 || b[0] !== VERSION) return null;
+
+  // The first three bytes are the version, the kind of message and the flags.
   let offset = 3;
   const readUvarint = (): number => {
     let value = 0;
@@ -29,8 +33,9 @@ export function decodeRaftMessage(method: string, b: Uint8Array): RaftMessage | 
     }
     return value;
   };
-  readUvarint(); // from
-  readUvarint(); // to
+
+  readUvarint(); // skip the sender
+  readUvarint(); // skip the receiver
   const m: RaftMessage = {
     reject: (b[2]! & 1) !== 0,
     term: readUvarint(),
@@ -39,11 +44,13 @@ export function decodeRaftMessage(method: string, b: Uint8Array): RaftMessage | 
     commit: 0,
     entryTerms: [],
   };
+
   if (method === 'AppendEntries') {
     m.commit = readUvarint();
-    readUvarint(); // round
+    readUvarint(); // skip the round number
     const count = readUvarint();
     let term = m.logTerm;
+    // An entry consists of the difference from the previous term, the number length << 2 | kind, and the data.
     for (let i = 0; i < count && offset < b.length; i++) {
       term += readUvarint();
       m.entryTerms.push(term);

@@ -1,4 +1,5 @@
-// The texts around the player where it shows a student's run.
+// This file contains the English and Chinese texts that accompany a student's run in the player: the failure's
+// details, the servers' state, and the rest of the HTML replay.
 import type { Lang } from '../base/lang.ts';
 
 const en = {

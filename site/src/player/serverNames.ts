@@ -1,7 +1,9 @@
-// The grader says "server 1", and the stage says "S1". Next to a stage, all texts use the stage's names.
+// The grader's messages say "server 1", but the cluster view labels that server "S1". This file converts messages that
+// appear next to a cluster view, so that both use the same names.
 
 import type { Lang } from '../base/lang.ts';
 
+/** Replaces "server 1" with "S1", and "servers [1 2]" with "S1, S2", in an English or Chinese sentence. */
 export function shortenServerNames(sentence: string): string {
   const addPrefixes = (numbers: string): string => numbers.replace(/\d+/g, 'S$&');
   return sentence
@@ -15,7 +17,7 @@ export function shortenServerNames(sentence: string): string {
     .replace(/(\p{Script=Han})(S\d)/gu, '$1 $2');
 }
 
-/** Returns a copy of a result of the grader, in which each text of a language has the stage's names. */
+/** Returns a deep copy of a grading result, with short server names in all texts of the given language. */
 export function shortenServerNamesDeep<T>(result: T, lang: Lang): T {
   return JSON.parse(JSON.stringify(result), (key, value) =>
     key === lang && typeof value === 'string' ? shortenServerNames(value) : value,

@@ -1,4 +1,5 @@
-// The settings of a live cluster in words, for its menu and for the captions.
+// This file contains the English and Chinese names of the playground's cluster settings and their values. The settings
+// menu and the player's captions use them.
 
 const en = {
   set: {

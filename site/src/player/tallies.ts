@@ -1,10 +1,12 @@
-// The dots below a server that waits for a majority.
+// This file computes a server's progress towards a majority. ServerIcon.svelte draws each such tally as a row of dots
+// below the server.
 import type { ClusterState, Model } from './model.ts';
 import { MsgKind, Role } from './trace.ts';
 
 /**
- * Counts the votes that have reached a candidate, or the confirmations that a leader has for its newest
- * uncommitted entry. There is one tally for each member list. A lost reply doesn't count.
+ * Counts the votes that a candidate received, or the acknowledgements that a leader received for its newest
+ * uncommitted entry. The result contains one tally, or two during joint consensus. It is empty if the server isn't
+ * waiting for a majority.
  */
 export function talliesOf(model: Model, state: ClusterState, server: number): { yes: number; of: number }[] {
   const me = state.nodes[server]!;
@@ -14,14 +16,15 @@ export function talliesOf(model: Model, state: ClusterState, server: number): { 
     model.members(server, me).map((of) => ({ yes: [...Array(of).keys()].filter(agrees).length, of }));
   const row = server * model.nodes;
 
-  // The state tracks only the core's replies. For a student's server, we look at the peer itself, and
-  // assume that its reply has arrived once none is in flight.
+  // ClusterState tracks the delivered replies only for the built-in Raft. For a student's server, we look at the
+  // peer's own state, and assume that its reply arrived once none is in flight.
   const peersWithReplyInFlight = [...state.flights.values()]
     .filter((f) => f.to === server && f.kind === MsgKind.Reply)
     .map((f) => f.from);
 
   if (me.role === Role.Candidate) {
-    if (me.vote < 0) return []; // votes are unknown
+    // A candidate votes for itself, so a missing vote means that the trace doesn't reveal the votes.
+    if (me.vote < 0) return [];
     return tally((peer) => {
       if (!model.graded) return peer === server || state.granted[row + peer] === me.term;
       const { vote, term } = state.nodes[peer]!;

@@ -1,9 +1,11 @@
-// The trace format of grader/sim/trace.go, version 1, read in the page.
+// This file decodes traces: the binary logs in which the simulator stores one record for each event of a run. It reads
+// version 1 of the format that grader/sim/trace.go writes.
 //
-// Decoding is streaming: bytes may come in pieces of any size, because a live
-// cluster appends to its trace for as long as it runs.
+// A trace file consists of "RAFTLAB", a version byte, a JSON header, the records, a 0 byte, and the SHA-256 hash of
+// the records. RecordDecoder accepts the records in chunks of any size, because a running cluster keeps appending to
+// its trace.
 
-/** What a record tells. The numbers are those of grader/sim/record.go. */
+/** The kinds of records. The numbers match grader/sim/record.go, which lists the fields that each kind uses. */
 export const Kind = {
   Boot: 1,
   Tick: 2,
@@ -37,7 +39,7 @@ export const Kind = {
   Phase: 52,
 } as const;
 
-/** A server's part in the protocol, as far as it is known. */
+/** A server's role in Raft. Unknown means that the trace doesn't reveal the role. */
 export const Role = {
   Unknown: 0,
   Follower: 1,
@@ -47,21 +49,26 @@ export const Role = {
   Learner: 5,
 } as const;
 
-/** Kinds of message: the Term field of a Send record. */
+/** The kinds of messages: a message that expects no reply, an RPC request, and an RPC reply. */
 export const MsgKind = { OneWay: 1, Call: 2, Reply: 3 } as const;
 
-/** What is seen of a server. Below `full`, fields count only if it is set. */
+/** A server's Raft state, as reported by an Observe record. */
 export interface Status {
   term: number;
   role: number;
+  /** Whether the fields below are valid. If false, only the term and the role are known. */
   full: boolean;
+  /** The server that this one voted for in the current term, or -1. */
   vote: number;
+  /** The server that this one believes to be the leader, or -1. */
   lead: number;
   commit: number;
   applied: number;
+  /** The index of the first entry in the log. */
   first: number;
+  /** The index of the last entry in the log. */
   last: number;
-  /** ns; Infinity: no timer runs. */
+  /** The time at which the election or heartbeat timer fires, in ns, or Infinity if no timer is running. */
   deadline: number;
 }
 
@@ -70,25 +77,33 @@ export interface LogEntry {
   data: Uint8Array;
 }
 
-/** One line of a trace. `kind` says which fields count. Times are ns. */
+/**
+ * One event of a run. `kind` determines which fields are used. Unused fields are zero or empty, except for `node` and
+ * `peer`, which are -1.
+ */
 export interface TraceRecord {
+  /** The virtual time since the start of the run, in ns. */
   t: number;
   kind: number;
   flag: boolean;
+  /** The node at which the event happens. Nodes are numbered from 0: first the servers, then the clients. */
   node: number;
+  /** The other node involved, such as the receiver of a Send or the client of an Invoke. */
   peer: number;
+  /** The ID of the message, request or operation. In a Boot record, the number of the server's incarnation. */
   id: number;
   call: number;
   index: number;
   term: number;
   name: string;
   data: Uint8Array;
+  /** A second payload: the snapshot of a Save record. */
   more: Uint8Array;
   status: Status | null;
   entries: LogEntry[] | null;
 }
 
-/** The MsgKind of a Send record. A send has no term, so the trace keeps the kind in that field. */
+/** Returns the MsgKind of a Send record. A Send needs no term, so the trace stores the kind in that field. */
 export const msgKind = (send: TraceRecord): number => send.term || MsgKind.OneWay;
 
 export const isReply = (send: TraceRecord): boolean => msgKind(send) === MsgKind.Reply;
@@ -100,18 +115,18 @@ export interface TraceHeader {
   seed?: number;
   servers: number;
   clients: number;
-  /** The servers are in groups of this size, with a Raft each; none: one group. */
+  /** The number of servers in each Raft group. Absent if all servers form one group. */
   groupSize?: number;
-  /** SHA-256 of the student's module; none if the servers are the core. */
+  /** The SHA-256 hash of the student's WebAssembly module. Absent if the servers run raftlab's built-in Raft. */
   module?: string;
-  /** Why the run failed, by language. */
+  /** The failure message, keyed by language. */
   failure?: Record<string, string>;
-  /** The text of the test's lines, by file:line. */
+  /** The source text of the test's lines, keyed by "file:line". */
   lines?: Record<string, string>;
   extra?: Record<string, string>;
 }
 
-/** A trace that cannot be read. `code` picks the message shown to the user. */
+/** The error for an unreadable trace. `code` selects the message that the user sees. */
 export class TraceError extends Error {
   readonly code: 'not-a-trace' | 'version' | 'damaged' | 'cut-short';
   constructor(code: TraceError['code'], detail: string) {
@@ -126,6 +141,7 @@ const HASH_BYTES = 32;
 const NO_BYTES = new Uint8Array(0);
 const utf8 = new TextDecoder();
 
+/** The bits of the mask that lists the fields present in an encoded record. `end` is the first unused bit. */
 const FieldBit = {
   flag: 1,
   node: 2,
@@ -142,7 +158,7 @@ const FieldBit = {
   end: 4096,
 } as const;
 
-/** A record with no more than a time and a kind. */
+/** Returns a record with the given time and kind, and default values in all other fields. */
 export function newRecord(t: number, kind: number): TraceRecord {
   const numbers = { node: -1, peer: -1, id: 0, call: 0, index: 0, term: 0 };
   return {
@@ -158,9 +174,10 @@ export function newRecord(t: number, kind: number): TraceRecord {
   };
 }
 
-/** Thrown inside the reader when the available bytes end in mid-record. */
+/** Thrown by Reader when the available bytes end in the middle of a record. */
 const needMore = Symbol('need more bytes');
 
+/** Reads numbers and length-prefixed byte strings from a buffer. */
 class Reader {
   buffer: Uint8Array;
   offset = 0;
@@ -173,7 +190,7 @@ class Reader {
     return this.buffer[this.offset++]!;
   }
 
-  /** A uvarint. Values beyond 2^53 lose their low bits; only Never is that big. */
+  /** Reads an unsigned varint. Values above 2^53 lose their low bits. */
   uvarint(): number {
     let value = 0;
     let scale = 1;
@@ -186,17 +203,22 @@ class Reader {
     throw new TraceError('damaged', `byte ${this.offset}: a number of more than 10 bytes`);
   }
 
-  /** A uvarint that stands for a Go int64: a student's server may give -1 as an index or a term. */
+  /**
+   * Reads an unsigned varint and interprets it as a Go int64. This is needed because a student's server may report -1
+   * as an index or a term.
+   */
   int64(): number {
     const from = this.offset;
     const value = this.uvarint();
     if (this.offset - from < 10) return value;
+
+    // A value of ten bytes has the sign bit set, and only a BigInt holds all of its 64 bits.
     let bits = 0n;
     for (let i = from; i < this.offset; i++) bits |= BigInt(this.buffer[i]! & 0x7f) << BigInt(7 * (i - from));
     return Number(BigInt.asIntN(64, bits));
   }
 
-  /** A signed number in zigzag form; Infinity where Go has Never. */
+  /** Reads a signed varint in zigzag encoding. The huge value sim.Never ("no deadline") becomes Infinity. */
   zigzag(): number {
     const u = this.uvarint();
     if (u > Number.MAX_SAFE_INTEGER) return Infinity;
@@ -211,16 +233,18 @@ class Reader {
   }
 }
 
-/** Reads records from bytes that arrive in pieces. */
+/** Decodes records from bytes that arrive in chunks. */
 export class RecordDecoder {
   private pending: Uint8Array = NO_BYTES;
+  /** The time of the previous record. Each record stores its time as a difference from this one. */
   private lastTime = 0;
   private names = new Map<string, string>();
+  /** The number of bytes decoded so far, for the positions in error messages. */
   private consumed = 0;
-  /** True once the 0 byte after the last record of a trace file was seen. */
+  /** Whether the decoder reached the 0 byte that follows the last record of a trace file. */
   ended = false;
 
-  /** Takes bytes in and returns the records that are complete now. */
+  /** Adds a chunk and returns the records that it completes. A partial record is kept for the next call. */
   push(chunk: Uint8Array): TraceRecord[] {
     let b = chunk;
     if (this.pending.length > 0) {
@@ -228,6 +252,7 @@ export class RecordDecoder {
       b.set(this.pending);
       b.set(chunk, this.pending.length);
     }
+
     const out: TraceRecord[] = [];
     const r = new Reader(b);
     let done = 0;
@@ -244,12 +269,13 @@ export class RecordDecoder {
     } catch (e) {
       if (e !== needMore) throw e;
     }
+
     this.consumed += done;
     this.pending = b.subarray(done);
     return out;
   }
 
-  /** Bytes taken in that belong to no record yet: after the end, the hash. */
+  /** The bytes that were pushed but not decoded. At the end of a trace file, these are the hash. */
   get remainingBytes(): Uint8Array {
     return this.pending;
   }
@@ -263,6 +289,7 @@ export class RecordDecoder {
         `byte ${this.consumed + r.offset}: unknown fields ${mask.toString(16)}`,
       );
     }
+
     const rec: TraceRecord = {
       t,
       kind,
@@ -279,11 +306,13 @@ export class RecordDecoder {
       status: mask & FieldBit.status ? readStatus(r) : null,
       entries: mask & FieldBit.entries ? readEntries(r) : null,
     };
-    this.lastTime = t; // only now: a record that is cut short is read again
+
+    // Update the time last, because an incomplete record throws above and is read again with the next chunk.
+    this.lastTime = t;
     return rec;
   }
 
-  /** Names repeat all the time; one string each keeps a long trace small. */
+  /** Decodes a name. Equal names share one string, which saves memory in a long trace. */
   private internName(b: Uint8Array): string {
     const s = utf8.decode(b);
     const known = this.names.get(s);
@@ -328,11 +357,11 @@ function readEntries(r: Reader): LogEntry[] {
 export interface Trace {
   header: TraceHeader;
   records: TraceRecord[];
-  /** The run's identity, as hex: SHA-256 of the records' bytes. */
+  /** The SHA-256 hash of the encoded records, in hex. It identifies the run. */
   hash: string;
 }
 
-/** Reads a whole trace file. Throws a TraceError that says what is wrong. */
+/** Decodes a whole trace file, or throws a TraceError. It doesn't verify the hash: traceIsIntact does that. */
 export function decodeTrace(b: Uint8Array): Trace {
   if (b.length < 8 || utf8.decode(b.subarray(0, 7)) !== MAGIC) {
     throw new TraceError('not-a-trace', 'it does not start with RAFTLAB');
@@ -340,6 +369,7 @@ export function decodeTrace(b: Uint8Array): Trace {
   if (b[7] !== VERSION) {
     throw new TraceError('version', `format version ${b[7]}, this page reads version ${VERSION}`);
   }
+
   const reader = new Reader(b);
   reader.offset = 8;
   let header: TraceHeader;
@@ -348,6 +378,7 @@ export function decodeTrace(b: Uint8Array): Trace {
   } catch {
     throw new TraceError('damaged', 'its header cannot be read');
   }
+
   const decoder = new RecordDecoder();
   const records = decoder.push(b.subarray(reader.offset));
   if (!decoder.ended || decoder.remainingBytes.length !== HASH_BYTES) {
@@ -356,11 +387,11 @@ export function decodeTrace(b: Uint8Array): Trace {
   return { header, records, hash: toHex(decoder.remainingBytes) };
 }
 
-/** Says whether the records are those that the file's hash was made of. */
+/** Reports whether the records of a trace file match the hash at its end. */
 export async function traceIsIntact(b: Uint8Array): Promise<boolean> {
   const reader = new Reader(b);
   reader.offset = 8;
-  reader.bytes();
+  reader.bytes(); // skip the header
   const body = b.slice(reader.offset, b.length - HASH_BYTES - 1);
   const sum = new Uint8Array(await crypto.subtle.digest('SHA-256', body));
   return toHex(sum) === toHex(b.subarray(b.length - HASH_BYTES));

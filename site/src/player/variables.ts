@@ -1,20 +1,22 @@
-// What a student's variables held during a run.
+// This file stores the values that the variables of a student's servers had during a run, in memory and on disk.
+// VariablesTable.svelte shows them. A variable is called a field, and identified by its index in Variables.fields.
 import type { VariablesInfo } from '../base/go.d.ts';
 import { lastIndexBefore } from './decodedRun.ts';
 
 export type { VariablesInfo } from '../base/go.d.ts';
 
-/** A variable of a server at a moment. */
+/** The state of one variable of one server at one point of the run. */
 export interface Cell {
   value: string;
+  /** The previous value, or '' if there is none. */
   old: string;
-  /** The record that set it, or -1. */
+  /** The number of the record that set the value, or -1 if it was never set. */
   record: number;
-  /** What the server would find after a crash, if that is something else. */
+  /** The value on disk, or '' if it is unknown or equal to the value in memory. */
   disk: string;
 }
 
-/** The values that a variable had, and the records that set them. */
+/** The successive values of a variable. values[i] was set by record number records[i]. */
 interface ValueHistory {
   records: number[];
   values: string[];
@@ -28,12 +30,13 @@ function appendValue(
   at: number,
 ): ValueHistory {
   const history = ((histories[server] ??= [])[field] ??= { records: [], values: [] });
+
   history.records.push(at);
   history.values.push(value);
   return history;
 }
 
-/** The usual names of Raft's state, in the order in which one reads a server. */
+/** Patterns for the names that students usually give to Raft's state, in display order. */
 const RAFT_FIELD_PATTERNS = [
   /^(role|state|status)$/i,
   /^(cur\w*)?term$/i,
@@ -45,17 +48,18 @@ const RAFT_FIELD_PATTERNS = [
   /^match/i,
   /^(snap|base|lastIncluded)/i,
 ];
-/** The number of core names at the start of RAFT_STATE, from the role to the commit index. */
+/** The number of patterns, from the role to the commit index, whose fields are shown even if they never change. */
 const ESSENTIAL_PATTERN_COUNT = 5;
 
 export class Variables {
   readonly fields: string[];
-  /** By server and field. */
+  /** The values in memory, indexed by server and then by field. `disk` has the same structure. */
   private readonly memory: ValueHistory[][] = [];
   private readonly disk: ValueHistory[][] = [];
+  /** The fields that had at least two different values on some server. */
   private readonly changedFields = new Set<number>();
 
-  /** `constants` has the names of a field's values from 0 on, such as those of a role. */
+  /** `constants` maps a field's name to the names of its values 0, 1, 2, ..., such as Follower and Candidate. */
   constructor({ fields, values, memory, disk }: VariablesInfo, constants = new Map<string, string[]>()) {
     const text = (field: number, value: number): string => {
       const raw = values[value] ?? '';
@@ -68,7 +72,10 @@ export class Variables {
       this.setOnDisk(server, fields[field]!, text(field, value), at);
   }
 
-  /** Numbers of the fields that look like Raft's state. A core one counts even if it never changes, which may be the bug. */
+  /**
+   * The indexes of the fields whose names look like Raft's state. An essential field, such as the term, is included
+   * even if it never changes, because that may be the bug.
+   */
   get raftFields(): number[] {
     const changedFields = [...this.changedFields].sort((a, b) => a - b);
     const name = (field: number): string => this.fields[field]!.split('.').at(-1)!;
@@ -83,7 +90,7 @@ export class Variables {
     ];
   }
 
-  /** Numbers of all fields: first the main ones, then the others that change. */
+  /** The indexes of all fields: first Raft's state, then the other fields that change, and then the rest. */
   get orderedFields(): number[] {
     const all = [...this.fields.keys()];
     return [
@@ -91,7 +98,7 @@ export class Variables {
     ];
   }
 
-  /** Notes a value that holds after record `at`. */
+  /** Stores the value that a variable has in memory after record `at`. An unknown name adds a field. */
   set(server: number, name: string, value: string, at: number): void {
     if (!this.fields.includes(name)) this.fields.push(name);
     const field = this.fields.indexOf(name);
@@ -99,23 +106,23 @@ export class Variables {
     if (value && value !== values.find(Boolean)) this.changedFields.add(field);
   }
 
-  /** Notes a value on the disk. */
+  /** Stores the value that a variable has on disk after record `at`. An unknown name is ignored. */
   setOnDisk(server: number, name: string, value: string, at: number): void {
     if (this.fields.includes(name)) appendValue(this.disk, server, this.fields.indexOf(name), value, at);
   }
 
-  /** Notes that a server has lost its memory. */
+  /** Clears all in-memory variables of a server that stopped at record `at`. */
   clearMemory(server: number, at: number): void {
     for (const name of this.fields) this.set(server, name, '', at);
   }
 
-  /** Forgets every record from number `keep` on. */
+  /** Removes the values that were set by record number `keep` or later. */
   truncate(keep: number): void {
     for (const t of [this.memory, this.disk].flat(2))
       t.values.length = t.records.length = lastIndexBefore(t.records, keep) + 1;
   }
 
-  /** A variable after the first `at` records. */
+  /** Returns the state of a variable after the first `at` records. */
   cell(server: number, field: number, at: number): Cell {
     const memory = this.memory[server]?.[field];
     const i = memory ? lastIndexBefore(memory.records, at) : -1;

@@ -1,9 +1,9 @@
-// The headline for a violation of each property in grader/check/property.go, and of the
-// playground's Fresh Reads.
+// This file contains the headline that the player shows when a property is violated. Every property in
+// grader/check/property.go needs one, and so does the playground's Fresh Reads.
 //
-// A property's name often states what should hold, so "Leader Elected" alone reads like good news. A
-// headline must be true of every way in which its property can break. That includes the labs' tests and the
-// steps' checks, which report related mistakes under the same name. The failure's message has the details.
+// A property's name often states what should hold, so "Leader Elected" alone reads like good news. A headline must be
+// true for every way in which its property can be violated. That includes the labs' tests and the exercises' checks,
+// which report related mistakes under the same name. The failure's message gives the details.
 import type { Lang } from '../base/lang.ts';
 
 export const VIOLATION_HEADLINES: Record<string, Record<Lang, string>> = {
