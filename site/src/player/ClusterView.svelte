@@ -150,12 +150,10 @@
     const name = nodeName(model, i);
     if (i >= servers) return `${name}: ${describeLastOperation(i)}`;
 
-    const role =
-      n.incarnation === 0
-        ? m.notStarted
-        : n.up
-          ? (n.printed.length === 0 && noteText(m, model, n)) || (m.roles[n.role] ?? '') || m.running
-          : m.down;
+    let role: string;
+    if (n.incarnation === 0) role = m.notStarted;
+    else if (!n.up) role = m.down;
+    else role = (n.printed.length === 0 && noteText(m, model, n)) || (m.roles[n.role] ?? '') || m.running;
 
     const parts = [`${name}: ${role}`];
     if (model.groupSize > 0) parts.push(groupName(m, groupNumber(Math.floor(i / model.groupSize))));

@@ -137,12 +137,9 @@
       }
 
       const lastBand = list.at(-1);
-      if (
-        lastBand &&
-        lastBand.to < 0 &&
-        (k.kind === 'elected' || (model.leadershipEnds.get(keyEvents[lastBand.from]!.at) ?? Infinity) <= k.at)
-      ) {
-        lastBand.to = i;
+      if (lastBand && lastBand.to < 0) {
+        const leadershipEnd = model.leadershipEnds.get(keyEvents[lastBand.from]!.at) ?? Infinity;
+        if (k.kind === 'elected' || leadershipEnd <= k.at) lastBand.to = i;
       }
 
       const r = k.kind === 'elected' ? model.record(k.at) : undefined;

@@ -385,7 +385,8 @@
       at = Math.max(before, model.countAt(stopTime));
       return;
     }
-    ({ at, time } = next);
+    at = next.at;
+    time = next.time;
 
     const keyEvent = keyEvents[nextEventIndex(keyEvents, at) - 1];
     if (at > before && keyEvent && keyEvent.at >= before) {
@@ -394,9 +395,14 @@
     }
 
     // Without a leader, wait for a second idle round, because a long election timeout may still expire.
-    if (pauseWhenIdle && idle && !pacer.idle && (statusText !== '' || ++idleRounds > 1)) {
+    const idleRoundEnded = idle && !pacer.idle;
+    if (pauseWhenIdle && idleRoundEnded) {
+      const hasLeader = statusText !== '';
+      if (!hasLeader) idleRounds++;
+      if (hasLeader || idleRounds > 1) {
         playing = false;
         pausedForIdle = true;
+      }
     }
   }
 

@@ -234,10 +234,12 @@
             });
           break;
         case Kind.Receive:
-          if (drawn++ < MAX_MESSAGES) drawMessage(r.id, r.node, r.t, false);
+          if (drawn < MAX_MESSAGES) drawMessage(r.id, r.node, r.t, false);
+          drawn++;
           break;
         case Kind.Drop:
-          if (drawn++ < MAX_MESSAGES) drawMessage(r.id, r.peer, r.t, true);
+          if (drawn < MAX_MESSAGES) drawMessage(r.id, r.peer, r.t, true);
+          drawn++;
           break;
         case Kind.Boot:
         case Kind.Crash:

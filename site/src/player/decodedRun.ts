@@ -24,9 +24,10 @@ export function parseViolatingOperations(header: TraceHeader): ClientOperation[]
     o !== null &&
     [o.id, o.call, o.return].every(Number.isSafeInteger) &&
     [o.client, o.operation, o.result].every((s) => typeof s === 'string');
-  return Array.isArray(list) && list.every(isOperation) && new Set(list.map((o) => o.id)).size === list.length
-    ? list
-    : [];
+  if (!Array.isArray(list) || !list.every(isOperation)) return [];
+
+  const idsAreUnique = new Set(list.map((o) => o.id)).size === list.length;
+  return idsAreUnique ? list : [];
 }
 
 /** A command that the test passed to a server's Start, and its outcome. Times are in ns. */
@@ -127,7 +128,8 @@ export class DecodedRun {
     const records = this.records.splice(0).slice(0, keep);
     const decoded = this.decoded.splice(0);
 
-    this.proposals.length = this.lines.length = 0;
+    this.proposals.length = 0;
+    this.lines.length = 0;
     for (const map of [this.saves, this.prints, this.requests, this.commands]) map.clear();
     this.setShards(this.shards.filter((s) => s.at < keep));
 

@@ -206,13 +206,9 @@ export function describeRecord(m: PlayerMessages, model: Model, r: TraceRecord, 
     case Kind.ApplySnapshot:
       return say.applySnapshot(n, r.index);
     case Kind.Respond:
-      return model.graded && !model.startCallIds.has(r.id)
-        ? say.answers(n)
-        : model.run && !r.flag
-          ? say.refused(n, '')
-          : r.flag
-            ? say.accepted(n, r.index, r.term)
-            : say.refused(n, formatBytes(r.data));
+      if (model.graded && !model.startCallIds.has(r.id)) return say.answers(n);
+      if (r.flag) return say.accepted(n, r.index, r.term);
+      return say.refused(n, model.run ? '' : formatBytes(r.data));
     case Kind.Observe: {
       const status = r.status!;
       switch (model.markAt(at)?.kind) {

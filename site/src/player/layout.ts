@@ -500,7 +500,10 @@ function findPath(l: Layout, from: number, to: number, servers: number): Message
     const path = bentPath(by);
     const pathClearance = clearance(path, others);
     if (pathClearance > l.radius + 8) return path;
-    if (pathClearance > bestClearance) [best, bestClearance] = [path, pathClearance];
+    if (pathClearance > bestClearance) {
+      best = path;
+      bestClearance = pathClearance;
+    }
   }
   return best;
 }

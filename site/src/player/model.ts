@@ -701,18 +701,12 @@ export class Model {
 
         const roleOrTermChanged =
           !before.observed || before.role !== status.role || before.term !== status.term;
+        const votesAreKnown = (before.full || !this.hasInferredState) && status.full;
+        const votedForPeer = status.vote >= 0 && status.vote < this.servers && status.vote !== r.node;
+        const voteIsNew = before.vote !== status.vote || before.term < status.term;
         if (roleOrTermChanged && status.role === Role.Leader) this.addMark('elected', r);
         else if (roleOrTermChanged && status.role === Role.Candidate) this.addMark('campaign', r);
-        else if (
-          (before.full || !this.hasInferredState) &&
-          status.full &&
-          status.vote >= 0 &&
-          status.vote < this.servers &&
-          status.vote !== r.node &&
-          (before.vote !== status.vote || before.term < status.term)
-        ) {
-          this.addMark('vote', r);
-        }
+        else if (votesAreKnown && votedForPeer && voteIsNew) this.addMark('vote', r);
 
         if (status.full && status.commit > this.highestCommit) {
           this.highestCommit = status.commit;

@@ -29,7 +29,10 @@ function appendValue(
   value: string,
   at: number,
 ): ValueHistory {
-  const history = ((histories[server] ??= [])[field] ??= { records: [], values: [] });
+  histories[server] ??= [];
+  const byField = histories[server];
+  byField[field] ??= { records: [], values: [] };
+  const history = byField[field];
 
   history.records.push(at);
   history.values.push(value);
@@ -118,8 +121,11 @@ export class Variables {
 
   /** Removes the values that were set by record number `keep` or later. */
   truncate(keep: number): void {
-    for (const t of [this.memory, this.disk].flat(2))
-      t.values.length = t.records.length = lastIndexBefore(t.records, keep) + 1;
+    for (const history of [this.memory, this.disk].flat(2)) {
+      const length = lastIndexBefore(history.records, keep) + 1;
+      history.records.length = length;
+      history.values.length = length;
+    }
   }
 
   /** Returns the state of a variable after the first `at` records. */
