@@ -1,5 +1,6 @@
 <script lang="ts">
-  // The events around the moment shown, as sentences; a click goes there.
+  // The "Events" tab of the details panel. It describes the records around the playback position, one sentence each. A
+  // click on a sentence moves the player to that record.
   import { describeRecord, formatMilliseconds, nodeName, termOf, touchesEntry } from './describe.ts';
   import { VIOLATION_MARKER } from './format.ts';
   import type { PlayerMessages } from './messages.ts';
@@ -7,26 +8,36 @@
   import { Kind } from './trace.ts';
 
   interface Props {
+    /** The player's texts in the user's language. */
     m: PlayerMessages;
     model: Model;
-    /** Records that happened up to the moment shown. */
+    /** The number of records played so far. */
     at: number;
+    /** Changes whenever the model's records change. The model itself is not reactive. */
     version: number;
+    /** The ID of the selected node, or -1 if none is selected. */
     selected: number;
+    /** The log entry that the user chose to highlight, or null. */
     follow: { index: number; term: number } | null;
+    /** The term that the user chose to highlight, or 0. */
     followTerm: number;
+    /** Moves the player to just after the record with the given number. */
     ongo: (record: number) => void;
   }
   let { m, model, at, version, selected, follow, followTerm, ongo }: Props = $props();
 
-  const BEFORE = 60;
-  const AFTER = 20;
-  /** So many records are looked at, at most, to fill the list. */
-  const REACH = 5000;
+  const MAX_PAST_ROWS = 60;
+  const MAX_FUTURE_ROWS = 20;
+  /** The maximum number of records to examine in each direction when filling the list. */
+  const MAX_SCANNED_RECORDS = 5000;
 
+  /**
+   * Selects the records to list. 'named' lists notable events, such as elections. 'told' adds the records in IO_KINDS.
+   * 'node' lists the records of the selected node.
+   */
   // svelte-ignore state_referenced_locally
   let filter = $state<'all' | 'named' | 'node' | 'told'>(model.run ? 'told' : 'named');
-  const TOLD: ReadonlySet<number> = new Set([
+  const IO_KINDS: ReadonlySet<number> = new Set([
     Kind.Send,
     Kind.Drop,
     Kind.CallFailed,
@@ -39,41 +50,50 @@
   ]);
   let list: HTMLOListElement | undefined = $state();
 
-  function wanted(i: number): boolean {
+  function matchesFilter(i: number): boolean {
     const r = model.record(i);
     if (!r) return false;
     if (follow) return touchesEntry(r, follow.index, follow.term);
     if (followTerm > 0) return (model.run?.termOf(i) || termOf(r)) === followTerm;
-    // What a client answers the test is told by the operation's own records.
+
+    // A client's Respond record is omitted, because the operation's Return record shows the same result.
     if (filter === 'told')
       return (
         model.markAt(i) !== undefined ||
-        (TOLD.has(r.kind) && !(r.kind === Kind.Respond && r.node >= model.servers))
+        (IO_KINDS.has(r.kind) && !(r.kind === Kind.Respond && r.node >= model.servers))
       );
     if (filter === 'named') return model.markAt(i) !== undefined;
     if (filter === 'node') return selected < 0 || r.node === selected || r.peer === selected;
     return true;
   }
 
-  const shown = $derived.by(() => {
+  const listedRecords = $derived.by(() => {
     void version;
     const before: number[] = [];
-    for (let i = at - 1; i >= Math.max(model.first, at - REACH) && before.length < BEFORE; i--) {
-      if (wanted(i)) before.push(i);
+    for (
+      let i = at - 1;
+      i >= Math.max(model.first, at - MAX_SCANNED_RECORDS) && before.length < MAX_PAST_ROWS;
+      i--
+    ) {
+      if (matchesFilter(i)) before.push(i);
     }
     const after: number[] = [];
-    for (let i = at; i < Math.min(model.count, at + REACH) && after.length < AFTER; i++) {
-      if (wanted(i)) after.push(i);
+    for (
+      let i = at;
+      i < Math.min(model.count, at + MAX_SCANNED_RECORDS) && after.length < MAX_FUTURE_ROWS;
+      i++
+    ) {
+      if (matchesFilter(i)) after.push(i);
     }
     return before.reverse().concat(after);
   });
 
   $effect(() => {
-    void shown;
-    const present = list?.querySelector<HTMLElement>('[aria-current]');
-    if (list && present) list.scrollTop = present.offsetTop - list.clientHeight * 0.6;
+    void listedRecords;
+    const currentRow = list?.querySelector<HTMLElement>('[aria-current]');
+    if (list && currentRow) list.scrollTop = currentRow.offsetTop - list.clientHeight * 0.6;
   });
-  const present = $derived(shown.findLast((i) => i < at));
+  const currentRecord = $derived(listedRecords.findLast((i) => i < at));
 </script>
 
 <label class="filter">
@@ -89,18 +109,18 @@
     {/if}
   </select>
 </label>
-{#if shown.length === 0}
+{#if listedRecords.length === 0}
   <p>{m.noEvents}</p>
 {:else}
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
   <ol bind:this={list} tabindex="0" aria-label={m.events}>
-    {#each shown as i (i)}
+    {#each listedRecords as i (i)}
       {@const r = model.record(i)!}
       {@const mark = model.markAt(i)}
       <li class:future={i >= at}>
         <button
           type="button"
-          aria-current={i === present ? 'step' : undefined}
+          aria-current={i === currentRecord ? 'step' : undefined}
           class={mark?.kind ?? ''}
           onclick={() => ongo(i)}
         >

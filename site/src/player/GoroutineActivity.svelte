@@ -1,5 +1,6 @@
 <script lang="ts">
-  // The paths that the goroutines of a stuck server or client take, and the places where they wait.
+  // The part of FailureDetails that shows the goroutines of a stuck server or client: the code paths that they
+  // executed, and the lines at which they are blocked at the end of the run.
   import type { Snippet } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import type { Failure } from './decodedRun.ts';
@@ -10,18 +11,19 @@
     activity: NonNullable<Failure['activity']>[number];
     /** The node's short name, such as S1. */
     name: string;
+    /** Whether the sections start out expanded. */
     open: boolean;
-    /** Shows a file and a line. */
+    /** Renders a source position, given its file and line number. */
     sourceLink: Snippet<[string, number]>;
   }
   let { lang, activity: a, name, open, sourceLink }: Props = $props();
-  const w = $derived(reportMessages(lang));
+  const texts = $derived(reportMessages(lang));
 </script>
 
 <div class="activity">
   {#if a.paths}
     <details {open}>
-      <summary>{w.paths(name, (a.since / 1e9).toFixed(3))}</summary>
+      <summary>{texts.paths(name, (a.since / 1e9).toFixed(3))}</summary>
       {#each a.paths as path (path)}
         <p><b>{path.count}×</b> {path.title[lang]}</p>
         <ul>
@@ -37,7 +39,7 @@
   {/if}
   {#if a.waits}
     <details {open}>
-      <summary>{w.waits(name)}</summary>
+      <summary>{texts.waits(name)}</summary>
       {#each a.waits as wait (wait)}
         <p title={wait.at.text}>
           <b>{wait.count}×</b> {wait.function} {@render sourceLink(wait.at.file, wait.at.line)}
@@ -47,7 +49,7 @@
     </details>
   {/if}
   {#if a.morePaths && open}
-    <p><span>{w.morePaths(a.morePaths, name)}</span></p>
+    <p><span>{texts.morePaths(a.morePaths, name)}</span></p>
   {/if}
 </div>
 

@@ -1,5 +1,7 @@
 <script lang="ts">
-  // Below the stage: what has just happened, the transport, and the run's beats.
+  // The player's bar below the cluster view: a caption, the playback buttons, a timeline and the speed menu. The
+  // timeline shows the run's key events, such as elections and crashes. They are evenly spaced, regardless of the time
+  // between them.
   import type { Snippet } from 'svelte';
   import DeferredRender from './DeferredRender.svelte';
   import { formatMilliseconds, nodeName } from './describe.ts';
@@ -10,23 +12,27 @@
   import { Kind } from './trace.ts';
 
   interface Props {
+    /** The player's texts in the user's language. */
     m: PlayerMessages;
     model: Model;
     keyEvents: readonly Mark[];
-    /** How many of them have happened. */
+    /** The number of key events up to the playback position. */
     pastEventCount: number;
+    /** The playback position in virtual ns. */
     time: number;
     playing: boolean;
+    /** The playback speed, one of PACES. */
     pace: string;
-    /** Shown instead of the last beat's caption. */
+    /** If not empty, this text replaces the caption of the latest key event. */
     statusText: string;
-    /** Shown instead of any caption. */
+    /** Replaces both the caption and statusText. */
     customCaption?: Snippet | undefined;
-    /** Kinds of beats that this run can have. */
+    /** The kinds of events that the "Jump to the next…" menu offers. */
     jumpKinds: readonly MarkKind[];
     onplay: () => void;
+    /** Goes to the next (1) or previous (-1) key event. */
     onstep: (by: 1 | -1) => void;
-    /** Goes to the beat with this number; -1: to the start. */
+    /** Goes to the key event with the given index, or to the start of the run for -1. */
     ongo: (keyEvent: number) => void;
     onjump: (kind: MarkKind) => void;
     onpace: (pace: string) => void;
@@ -49,26 +55,31 @@
     onpace,
   }: Props = $props();
 
-  let room = $state<DOMRectReadOnly>();
-  const width = $derived(Math.round(room?.width ?? 0));
-  let help = $state(false);
-  let more = $state(false);
+  let timelineRect = $state<DOMRectReadOnly>();
+  const width = $derived(Math.round(timelineRect?.width ?? 0));
+  let helpOpen = $state(false);
+  let menuOpen = $state(false);
 
-  const last = $derived(keyEvents[pastEventCount - 1]);
-  const text = $derived(last ? eventCaption(m, model, last) : { what: m.begin, why: '' });
+  const currentEvent = $derived(keyEvents[pastEventCount - 1]);
+  const caption = $derived(currentEvent ? eventCaption(m, model, currentEvent) : { what: m.begin, why: '' });
 
-  const stop = $derived(/[\p{L}\p{N}”)]$/u.test(text.what) ? m.stop : '');
+  const fullStop = $derived(/[\p{L}\p{N}”)]$/u.test(caption.what) ? m.stop : '');
 
+  /** The named speeds play from one key event to the next. The numbers are virtual seconds per real second. */
   const PACES = ['slow', 'normal', 'fast', '0.1', '1', '10'];
-  const EDGE = 10;
-  const step = $derived(Math.max(0, Math.min(110, (width - 2 * EDGE) / Math.max(1, keyEvents.length))));
-  const x = (i: number): number => EDGE + step * (i + 0.5);
+  const MARGIN = 10;
+  const eventSpacing = $derived(
+    Math.max(0, Math.min(110, (width - 2 * MARGIN) / Math.max(1, keyEvents.length))),
+  );
+  const eventX = (i: number): number => MARGIN + eventSpacing * (i + 0.5);
 
   /** A label near either end moves inwards, so that it isn't cut off. */
-  const labelX = (i: number): number => Math.max(40, Math.min(width - 40, x(i)));
+  const labelX = (i: number): number => Math.max(40, Math.min(width - 40, eventX(i)));
 
-  /** The turning points of a run. Other beats have a label only while they are the current one. */
-  const LABELLED: MarkKind[] = [
+  /**
+   * The kinds of events that get a label whenever there is room. Other events get one only while they are current.
+   */
+  const LABELLED_KINDS: MarkKind[] = [
     'elected',
     'crash',
     'restart',
@@ -79,21 +90,23 @@
     'difference',
   ];
 
-  /** Labels, as many as have room; the current one first. */
-  const labels = $derived.by(() => {
-    const room = 92;
+  /**
+   * The indexes of the events whose labels are drawn. If labels overlap, the one nearer to the current event wins.
+   */
+  const labelledEvents = $derived.by(() => {
+    const labelWidth = 92;
     const shown: number[] = [];
     const order = keyEvents
-      .flatMap((k, i) => (i === pastEventCount - 1 || LABELLED.includes(k.kind) ? [i] : []))
-      .filter((i) => Math.abs(i - pastEventCount + 1) * step < width);
+      .flatMap((k, i) => (i === pastEventCount - 1 || LABELLED_KINDS.includes(k.kind) ? [i] : []))
+      .filter((i) => Math.abs(i - pastEventCount + 1) * eventSpacing < width);
     order.sort((a, b) => Math.abs(a - pastEventCount + 1) - Math.abs(b - pastEventCount + 1));
     for (const i of order.slice(0, 60)) {
-      if (shown.every((j) => Math.abs(labelX(i) - labelX(j)) >= room)) shown.push(i);
+      if (shown.every((j) => Math.abs(labelX(i) - labelX(j)) >= labelWidth)) shown.push(i);
     }
     return shown;
   });
 
-  function name(k: Mark): string {
+  function eventLabel(k: Mark): string {
     const r = model.record(k.at);
     const node = k.node >= 0 ? k.node : (r?.peer ?? -1);
     let kind: string = k.kind;
@@ -102,14 +115,18 @@
     return m.short[kind]?.(node >= 0 ? nodeName(model, node) : '') ?? m.marks[k.kind];
   }
 
-  /** Reigns: from an election to the next one, or until the leader stops leading. Groups have a leader each: there, configurations. */
-  const reigns = $derived.by(() => {
+  /**
+   * The coloured bands above the timeline. Each spans a leadership, from the election until the leader stops leading
+   * or another one is elected. A run with several Raft groups has several leaders, so its bands show the shard
+   * configurations instead. `from` and `to` are indexes of key events, and `to` is -1 for an ongoing band.
+   */
+  const bands = $derived.by(() => {
     const list: { from: number; to: number; term: number; name: string }[] = [];
     for (const [i, k] of keyEvents.entries()) {
       if (model.groupSize > 0) {
         if (k.kind !== 'configuration') continue;
-        const last = list.at(-1);
-        if (last) last.to = i;
+        const previous = list.at(-1);
+        if (previous) previous.to = i;
         list.push({
           from: i,
           to: -1,
@@ -118,14 +135,13 @@
         });
         continue;
       }
-      const open = list.at(-1);
-      if (
-        open &&
-        open.to < 0 &&
-        (k.kind === 'elected' || (model.leadershipEnds.get(keyEvents[open.from]!.at) ?? Infinity) <= k.at)
-      ) {
-        open.to = i;
+
+      const lastBand = list.at(-1);
+      if (lastBand && lastBand.to < 0) {
+        const leadershipEnd = model.leadershipEnds.get(keyEvents[lastBand.from]!.at) ?? Infinity;
+        if (k.kind === 'elected' || leadershipEnd <= k.at) lastBand.to = i;
       }
+
       const r = k.kind === 'elected' ? model.record(k.at) : undefined;
       if (r) list.push({ from: i, to: -1, term: r.status?.term ?? 0, name: nodeName(model, r.node) });
     }
@@ -140,10 +156,10 @@
     <p class="caption" aria-live="polite" aria-atomic="true">
       {#if statusText}
         {statusText}
-      {:else if last?.kind === 'broken'}
-        <span class="violation"><b>{text.what}{m.stop}</b> {text.why}</span>
+      {:else if currentEvent?.kind === 'broken'}
+        <span class="violation"><b>{caption.what}{m.stop}</b> {caption.why}</span>
       {:else}
-        <b>{text.what}{stop}</b> {text.why}
+        <b>{caption.what}{fullStop}</b> {caption.why}
       {/if}
     </p>
   {/if}
@@ -166,53 +182,53 @@
       <svg viewBox="0 0 20 20" aria-hidden="true"><path d="M5 5v10l7-5zM15 5v10" /></svg>
     </button>
   </div>
-  <div class="time" bind:contentRect={room}>
+  <div class="time" bind:contentRect={timelineRect}>
     {#if width > 0}
       <DeferredRender>
         <svg {width} height="62" aria-hidden="true">
           {#if pastEventCount > 0}
             <rect
               class="now"
-              x={x(pastEventCount - 1) - Math.min(40, step / 2)}
-              width={Math.min(80, step)}
+              x={eventX(pastEventCount - 1) - Math.min(40, eventSpacing / 2)}
+              width={Math.min(80, eventSpacing)}
               height="62"
               rx="5"
             />
           {/if}
-          {#each reigns as r (r.from)}
-            {@const end = x(r.to < 0 ? keyEvents.length - 0.5 : r.to)}
-            {@const until = Math.min(end, x(pastEventCount - 1))}
+          {#each bands as r (r.from)}
+            {@const end = eventX(r.to < 0 ? keyEvents.length - 0.5 : r.to)}
+            {@const until = Math.min(end, eventX(pastEventCount - 1))}
             <g class="reign t{termColourIndex(r.term)}">
               <rect
                 class="later"
-                x={x(r.from)}
+                x={eventX(r.from)}
                 y="4"
-                width={Math.max(0, end - x(r.from))}
+                width={Math.max(0, end - eventX(r.from))}
                 height="18"
                 rx="4"
               />
-              {#if until > x(r.from)}
-                <rect x={x(r.from)} y="4" width={until - x(r.from)} height="18" rx="4" />
+              {#if until > eventX(r.from)}
+                <rect x={eventX(r.from)} y="4" width={until - eventX(r.from)} height="18" rx="4" />
               {/if}
-              {#if until - x(r.from) > 90}
-                <text x={x(r.from) + 8} y="17.5">{r.term > 0 ? m.leads(r.name, r.term) : r.name}</text>
+              {#if until - eventX(r.from) > 90}
+                <text x={eventX(r.from) + 8} y="17.5">{r.term > 0 ? m.leads(r.name, r.term) : r.name}</text>
               {/if}
             </g>
           {/each}
-          <path class="axis" d="M{EDGE} 34H{width - EDGE}" />
+          <path class="axis" d="M{MARGIN} 34H{width - MARGIN}" />
           {#each keyEvents as k, i (k.at)}
-            {#if step >= 3 || i % Math.ceil(3 / step) === 0}
+            {#if eventSpacing >= 3 || i % Math.ceil(3 / eventSpacing) === 0}
               <circle
                 class="mark {k.kind}"
                 class:ahead={i >= pastEventCount}
                 class:differs={k.differs}
-                cx={x(i)}
+                cx={eventX(i)}
                 cy="34"
-                r={step > 12 ? 4.5 : 2.5}
+                r={eventSpacing > 12 ? 4.5 : 2.5}
               />
             {/if}
           {/each}
-          {#each labels as i (i)}
+          {#each labelledEvents as i (i)}
             <text
               class="what"
               class:on={i === pastEventCount - 1}
@@ -220,7 +236,7 @@
               x={labelX(i)}
               y="54"
             >
-              {name(keyEvents[i]!)}
+              {eventLabel(keyEvents[i]!)}
             </text>
           {/each}
         </svg>
@@ -233,17 +249,17 @@
       min="0"
       max={keyEvents.length}
       value={pastEventCount}
-      style:left="{EDGE - 8 - step / 2}px"
-      style:width="{step * keyEvents.length + 16}px"
+      style:left="{MARGIN - 8 - eventSpacing / 2}px"
+      style:width="{eventSpacing * keyEvents.length + 16}px"
       oninput={(e) => ongo(Number(e.currentTarget.value) - 1)}
     >
   </div>
-  <details class="more" bind:open={more}>
+  <details class="more" bind:open={menuOpen}>
     <summary title={m.more}>
       <span class="clock">{formatMilliseconds(time)} ms</span> <span aria-hidden="true">⋯</span
       ><span class="sr">{m.more}</span>
     </summary>
-    {#if more}
+    {#if menuOpen}
       <div class="menu">
         <label>
           {m.speed}
@@ -268,8 +284,10 @@
             <option value={kind}>{m.marks[kind]}</option>
           {/each}
         </select>
-        <button type="button" aria-expanded={help} onclick={() => (help = !help)}>{m.keys}</button>
-        {#if help}
+        <button type="button" aria-expanded={helpOpen} onclick={() => (helpOpen = !helpOpen)}>
+          {m.keys}
+        </button>
+        {#if helpOpen}
           <dl class="help">
             {#each m.keysHelp as [k, what] (k)}
               <div>
@@ -301,7 +319,7 @@
     font-size: var(--s3);
     line-height: 1.4;
   }
-  /* A page may cut other captions off after one line, but never the reason for a failure. */
+  /* A page may truncate other captions to one line, but the explanation of a failure always wraps. */
   .violation {
     display: block;
     white-space: normal;
@@ -463,7 +481,8 @@
       display: none;
     }
     .caption {
-      min-block-size: 2.8em; /* two lines, so that the stage keeps its size */
+      /* Reserve two lines, so that a longer caption doesn't resize the cluster view. */
+      min-block-size: 2.8em;
       font-size: var(--s2);
     }
     .transport button {

@@ -1,8 +1,8 @@
 <script lang="ts">
+  // The "Servers" tab of the details panel for a run of a student's code. It shows the selected message or the
+  // servers' variables, followed by each node's saved state and recent output at the playback position.
   import type { Lang } from '../base/lang.ts';
   import type { DecodedRun } from './decodedRun.ts';
-  // What a student's servers hold at a moment, as far as the run shows it: the
-  // message that is selected, what each server saved, and what servers and clients printed and noted.
   import { formatBytes, formatMilliseconds, nodeName } from './describe.ts';
   import type { ClusterState, Model } from './model.ts';
   import { reportMessages } from './reportMessages.ts';
@@ -16,46 +16,49 @@
     run: DecodedRun;
     lang: Lang;
     state: ClusterState;
-    /** How many records have happened. */
+    /** The number of records played so far. */
     at: number;
+    /** The ID of the selected node, or -1 if none is selected. */
     selected: number;
+    /** The ID of the selected message, or 0 if none is selected. */
     selectedMessage: number;
     variables: Variables | undefined;
-    /** Shows the moment after a record. */
+    /** Moves the player to just after a record. `field` is the variable's name if the user clicked a variable. */
     ongo: (record: number, field?: string) => void;
   }
   let { model, run, lang, state, at, selected, selectedMessage, variables, ongo }: Props = $props();
-  const w = $derived(reportMessages(lang));
+  const texts = $derived(reportMessages(lang));
 
-  function sentBy(id: number): number {
+  /** Returns the number of the record that sent message `id`, or -1 if it is not among the records played. */
+  function findSendRecord(id: number): number {
     for (let i = at - 1; i >= model.first; i--) {
       const r = model.record(i)!;
       if (r.kind === Kind.Send && r.id === id) return i;
     }
     return -1;
   }
-  const sent = $derived(selectedMessage > 0 ? sentBy(selectedMessage) : -1);
+  const sendRecord = $derived(selectedMessage > 0 ? findSendRecord(selectedMessage) : -1);
 </script>
 
 <div class="servers">
-  {#if sent >= 0}
-    {@const r = model.record(sent)!}
+  {#if sendRecord >= 0}
+    {@const r = model.record(sendRecord)!}
     <section class="card">
       <h3>
-        {w.message(nodeName(model, r.node), nodeName(model, r.peer), r.name)}{isReply(r)
-          ? ` (${w.reply})`
+        {texts.message(nodeName(model, r.node), nodeName(model, r.peer), r.name)}{isReply(r)
+          ? ` (${texts.reply})`
           : ''}
       </h3>
-      {#each run.values(sent) as v, i (i)}
+      {#each run.values(sendRecord) as v, i (i)}
         <ValueTree value={v} />
       {:else}
-        {w.raw(r.data.length)}
+        {texts.raw(r.data.length)}
       {/each}
     </section>
   {:else if variables}
     <VariablesTable {model} {variables} {lang} {at} {ongo} />
   {:else if selected < 0}
-    <p class="pick">{w.pick}</p>
+    <p class="pick">{texts.pick}</p>
   {/if}
   {#each state.nodes as node, i (i)}
     {@const client = i >= model.servers}
@@ -69,37 +72,37 @@
         <h3>
           {nodeName(model, i)}
           <small
-            >{node.up ? w.up : w.down}{node.observed
-              ? `, ${node.role === Role.Leader ? w.leader : w.term} ${node.term}`
+            >{node.up ? texts.up : texts.down}{node.observed
+              ? `, ${node.role === Role.Leader ? texts.leader : texts.term} ${node.term}`
               : ''}{model.history.length === 0 || node.applied > 0
-              ? `, ${w.applied} ${node.applied}`
+              ? `, ${texts.applied} ${node.applied}`
               : ''}</small
           >
         </h3>
         {#if !client}
           <h4>
-            {w.disk}{#if save >= 0}
-              {' '}<small>{w.diskAt(formatMilliseconds(model.record(save)!.t))}</small>
+            {texts.disk}{#if save >= 0}
+              {' '}<small>{texts.diskAt(formatMilliseconds(model.record(save)!.t))}</small>
             {/if}
           </h4>
           {#if save < 0}
-            <p>{w.noDisk}</p>
+            <p>{texts.noDisk}</p>
           {:else}
             {@const r = model.record(save)!}
             {@const values = run.values(save)}
             {#each values as v, k (k)}
               <ValueTree value={v} name={values.length > 1 ? `#${k + 1}` : ''} />
             {:else}
-              <p>{w.raw(r.data.length)}</p>
+              <p>{texts.raw(r.data.length)}</p>
             {/each}
             {#if r.more.length > 0}
-              <p>{w.snapshot(r.more.length)}</p>
+              <p>{texts.snapshot(r.more.length)}</p>
             {/if}
           {/if}
         {/if}
-        <h4>{w.output}</h4>
+        <h4>{texts.output}</h4>
         {#if printed.length === 0}
-          <p>{w.noOutput}</p>
+          <p>{texts.noOutput}</p>
         {:else}
           <pre
           >{#each printed as p (p)}{@const r = model.record(p)!}<span class:old={at - p > 2000}>{formatMilliseconds(r.t)}  {r.kind === Kind.Note ? `${r.name} ${formatBytes(r.data)}` : new TextDecoder().decode(r.data).trimEnd()}

@@ -1,6 +1,7 @@
 <script lang="ts">
-  // One server on the stage: its shape is the role, its fill the term, the arc what
-  // is left of the election timer. Below it: votes or copies, the log's end, a value.
+  // Draws one server, in the cluster view and on the home page. The shape shows the role: a crown for a leader, a
+  // diamond for a candidate, and a circle otherwise. The colour shows the term, and an arc shows the remaining
+  // election timeout. Below the shape are the progress towards a majority, the end of the log, and a line of text.
   import { formatBytes, formatEntry } from './describe.ts';
   import { termColourIndex } from './format.ts';
   import { logCellSize, MAX_LOG_CELLS } from './layout.ts';
@@ -9,20 +10,22 @@
   import { Role } from './trace.ts';
 
   interface Props {
+    /** The player's texts in the user's language. */
     m: PlayerMessages;
     node: NodeState;
     name: string;
     radius: number;
-    /** Share of the election timer that is left, 0 to 1. */
+    /** The remaining fraction of the election timeout, from 0 to 1. */
     timer: number;
-    /** Servers that said yes to this one, of how many, for each majority that it is waiting for. */
+    /** The progress towards each majority that the server is waiting for: `yes` out of `of` servers agreed. */
     tallies: { yes: number; of: number }[];
-    /** How many of the log's last entries have room. */
+    /** The number of log entries that fit below the server. */
     capacity?: number;
-    /** For the home page: a candidate has no timer, and a crash only fades the log. */
+    /** Simplifies the icon for the home page: a candidate shows no timer, and a crash only fades the log. */
     simple?: boolean;
-    /** What a server without terms says about itself. */
+    /** The text below the server, such as its last output or "primary". May be empty. */
     note: string;
+    /** The log entry that the user chose to highlight, or null. */
     follow: { index: number; term: number } | null;
   }
   let {
@@ -39,75 +42,82 @@
   }: Props = $props();
 
   /** A snapshot is as wide as this many entries. */
-  const SNAPSHOT = 3;
-  /** ns. A timer that runs longer is as good as none. */
-  const HOUR = 3.6e12;
-  /** A command that has room in its cell. Others are called by their terms. */
-  const NAME = /^\p{L}$/u;
+  const SNAPSHOT_CELLS = 3;
+  /** A timeout of an hour or more counts as disabled, and is not drawn. */
+  const HOUR_NS = 3.6e12;
+  /** A command of a single letter fits into its log cell. Other cells show the entry's term. */
+  const SINGLE_LETTER = /^\p{L}$/u;
   const CROWN =
     'M-36.7 -30.6L-18.3 -13.4L0 -39.1L18.3 -13.4L36.7 -30.6L33 26.9Q31.8 34.2 24.4 34.2L-24.4 34.2Q-31.8 34.2 -33 26.9Z';
   const DIAMOND = 'M0 -40L40 0L0 40L-40 0Z';
 
   const small = $derived(r < 25);
-  const leads = $derived(n.up && n.role === Role.Leader);
-  const stands = $derived(n.up && (n.role === Role.Candidate || n.role === Role.PreCandidate));
-  const timed = $derived(n.up && !leads && !(stands && simple) && n.deadline - n.armedAt < HOUR);
+  const isLeader = $derived(n.up && n.role === Role.Leader);
+  const isCandidate = $derived(n.up && (n.role === Role.Candidate || n.role === Role.PreCandidate));
+  const showsTimer = $derived(
+    n.up && !isLeader && !(isCandidate && simple) && n.deadline - n.armedAt < HOUR_NS,
+  );
   /** The commit index is not on the disk, so a crash loses it. */
   const commit = $derived(n.up || simple ? n.commit : 0);
   const cell = $derived(logCellSize(r));
-  const tail = $derived.by(() => {
+
+  const logTail = $derived.by(() => {
     const from = Math.max(0, n.log.length - capacity);
     return n.log.slice(from).map((e, i) => {
       const index = n.base + from + i + 1;
       return {
         index,
         term: e.term,
-        name: NAME.test(formatEntry(e.data)) ? formatEntry(e.data) : e.term || '?',
-        open: index > commit,
+        name: SINGLE_LETTER.test(formatEntry(e.data)) ? formatEntry(e.data) : e.term || '?',
+        uncommitted: index > commit,
         followed: follow !== null && follow.index === index && follow.term === e.term,
       };
     });
   });
-  /** The cells that the snapshot takes. Like an old entry, it leaves the picture when the log grows. */
-  const covered = $derived(n.base > 0 && SNAPSHOT + tail.length <= capacity ? SNAPSHOT : 0);
-  const cells = $derived(covered + tail.length);
-  /** What its key/value store says about itself: x = 3. A crash deletes the store. */
+
+  /** The number of cells for the snapshot, or 0 if there is no snapshot or the entries leave no room for it. */
+  const snapshotCells = $derived(
+    n.base > 0 && SNAPSHOT_CELLS + logTail.length <= capacity ? SNAPSHOT_CELLS : 0,
+  );
+  const cells = $derived(snapshotCells + logTail.length);
+  /** The contents of the server's key/value store, such as "x = 3". Empty while the server is down. */
   const value = $derived(n.up && n.note === 'value' ? formatBytes(n.noteData) : '');
-  const below = $derived(r + 10 + (tallies.length > 0 ? 14 : 0));
+  const logY = $derived(r + 10 + (tallies.length > 0 ? 14 : 0));
 
-  /** Returns the width of the first tallies in dots, with a space after each. */
-  const dots = (count: number): number => tallies.slice(0, count).reduce((sum, { of }) => sum + of + 1, 0);
+  /** Returns the width of the first `count` tallies, measured in dots. Each is followed by a space of one dot. */
+  const widthInDots = (count: number): number =>
+    tallies.slice(0, count).reduce((sum, { of }) => sum + of + 1, 0);
 
-  function arc(part: number): string {
-    const a = 2 * Math.PI * Math.min(part, 0.9999);
+  function timerArc(fraction: number): string {
+    const a = 2 * Math.PI * Math.min(fraction, 0.9999);
     const R = r + 7;
-    return `M0 ${-R}A${R} ${R} 0 ${part > 0.5 ? 1 : 0} 1 ${R * Math.sin(a)} ${-R * Math.cos(a)}`;
+    return `M0 ${-R}A${R} ${R} 0 ${fraction > 0.5 ? 1 : 0} 1 ${R * Math.sin(a)} ${-R * Math.cos(a)}`;
   }
 </script>
 
 <circle class="halo" r={r + 13} />
-{#if timed}
+{#if showsTimer}
   <circle class="track" r={r + 7} />
   {#if timer > 0}
-    <path class="timer" d={arc(timer)} />
+    <path class="timer" d={timerArc(timer)} />
   {/if}
 {/if}
 <g class="token t{termColourIndex(n.up ? n.term : 0)}" class:down={!n.up} class:none={n.term === 0}>
-  {#if leads || stands}
+  {#if isLeader || isCandidate}
     <path
       class="body"
       class:pre={n.role === Role.PreCandidate}
-      d={leads ? CROWN : DIAMOND}
-      transform="scale({timed ? (r + 3) / 40 : r / 33})"
+      d={isLeader ? CROWN : DIAMOND}
+      transform="scale({showsTimer ? (r + 3) / 40 : r / 33})"
     />
   {:else}
     <circle class="body" {r} />
   {/if}
-  <text class="name" y={n.term > 0 && n.up ? (leads ? 8 : 2) : 7} style:font-size="{small ? 15 : 20}px">
+  <text class="name" y={n.term > 0 && n.up ? (isLeader ? 8 : 2) : 7} style:font-size="{small ? 15 : 20}px">
     {name}
   </text>
   {#if n.term > 0 && n.up}
-    <text class="term" y={(leads ? 8 : 2) + (small ? 12 : 15)} style:font-size="{small ? 10.5 : 13.5}px">
+    <text class="term" y={(isLeader ? 8 : 2) + (small ? 12 : 15)} style:font-size="{small ? 10.5 : 13.5}px">
       {m.termShort(n.term)}
     </text>
   {/if}
@@ -115,7 +125,8 @@
 {#each tallies as tally, k (k)}
   <g
     class="tally t{termColourIndex(n.term)}"
-    transform="translate({(dots(k) + 1 - dots(tallies.length) / 2) * 11} {r + (timed ? 15 : 13)})"
+    transform="translate({(widthInDots(k) + 1 - widthInDots(tallies.length) / 2) * 11} {r +
+      (showsTimer ? 15 : 13)})"
     aria-hidden="true"
   >
     {#each { length: tally.of } as _, i (i)}
@@ -125,21 +136,21 @@
   </g>
 {/each}
 <g class="tail" class:faded={!n.up} aria-hidden="true">
-  {#if covered > 0}
-    {@const width = (covered - 1) * cell.step + cell.w}
-    <g class="snapshot" transform="translate({((covered - cells) / 2) * cell.step} {below})">
+  {#if snapshotCells > 0}
+    {@const width = (snapshotCells - 1) * cell.step + cell.w}
+    <g class="snapshot" transform="translate({((snapshotCells - cells) / 2) * cell.step} {logY})">
       <title>{m.compacted(n.base)}</title>
       <rect x={-width / 2} {width} height={cell.h} rx="3" />
       <text y={small ? 10.5 : 14.5} class:small>{m.snapshot}</text>
     </g>
   {/if}
-  {#each tail as e, k (e.index)}
+  {#each logTail as e, k (e.index)}
     <g
       class="entry t{termColourIndex(e.term)}"
-      class:open={e.open}
+      class:open={e.uncommitted}
       class:followed={e.followed}
       data-term={e.term}
-      transform="translate({(covered + k - (cells - 1) / 2) * cell.step} {below})"
+      transform="translate({(snapshotCells + k - (cells - 1) / 2) * cell.step} {logY})"
     >
       <rect x={-cell.w / 2} width={cell.w} height={cell.h} rx="3" />
       <text y={small ? 10.5 : 14.5} class:small>{e.name}</text>
@@ -150,7 +161,7 @@
   <text class="say fault" y={-r - 6}>✸ {n.fault}</text>
 {/if}
 {#if note || value || n.crashPoint}
-  <text class="say" y={below + (cells > 0 ? cell.h + 15 : 12)}>
+  <text class="say" y={logY + (cells > 0 ? cell.h + 15 : 12)}>
     {n.crashPoint ? m.waitsToCrash : note || value}
   </text>
 {/if}
@@ -188,7 +199,7 @@
   .token .name {
     font-weight: 750;
   }
-  /* Only a server that is down is hollow. */
+  /* A server without a term is filled grey, because a hollow shape would look like a crashed server. */
   .none .body {
     fill: var(--line);
     stroke: var(--edge);

@@ -1,7 +1,7 @@
 <script lang="ts">
-  // The space-time diagram: a line for each node, time to the right, a stroke
-  // for each message. Drawn on a canvas, since there may be thousands; the
-  // event list tells the same to those who cannot see it.
+  // The "Space-time" tab of the details panel. Time runs to the right, each node is a horizontal line, and each
+  // message is a line from its sender to its receiver. The diagram uses a canvas, because there can be thousands of
+  // messages. The event list provides the same information for screen readers.
   import { formatBytes, formatMilliseconds, nodeName, operationText } from './describe.ts';
   import { messageLetter, termColourIndex, VIOLATION_MARKER } from './format.ts';
   import type { PlayerMessages } from './messages.ts';
@@ -10,17 +10,24 @@
   import { isReply, Kind, MsgKind, Role } from './trace.ts';
 
   interface Props {
+    /** The player's texts in the user's language. */
     m: PlayerMessages;
     model: Model;
+    /** The playback position in virtual ns. */
     t: number;
+    /** Changes whenever the model's records change. The model itself is not reactive. */
     version: number;
+    /** The ID of the selected node, or -1 if none is selected. */
     selected: number;
+    /** The log entry that the user chose to highlight, or null. */
     follow: { index: number; term: number } | null;
+    /** The term that the user chose to highlight, or 0. */
     followTerm: number;
-    /** Of the clients' operations only those that show how the property broke. */
+    /** Whether to show only the client operations that demonstrate the violation. */
     onlyViolating: boolean;
-    /** log10 of the width in ms. */
+    /** The base-10 logarithm of the visible time span in ms. For example, 3 shows one second. */
     zoom: number;
+    /** Moves the player to time t, in ns. */
     onseek: (t: number) => void;
   }
   let {
@@ -36,20 +43,22 @@
     onseek,
   }: Props = $props();
 
-  const width = $derived(10 ** zoom * 1e6);
+  const windowNs = $derived(10 ** zoom * 1e6);
   let canvas: HTMLCanvasElement | undefined = $state();
-  let size = $state(600);
-  const ROW = 46;
+  let canvasWidth = $state(600);
+  const ROW_HEIGHT = 46;
+  /** The width of the left margin, which contains the nodes' names, in px. */
   const LEFT = 34;
+  /** The height of the top margin, which contains the time labels, in px. */
   const TOP = 22;
-  const height = $derived(TOP + model.nodes * ROW);
+  const height = $derived(TOP + model.nodes * ROW_HEIGHT);
 
-  const from = $derived(Math.max(0, t - width * 0.8));
-  const x = (time: number) => LEFT + ((time - from) / width) * (size - LEFT);
-  const y = (node: number) => TOP + ROW * (node + 0.5);
+  const windowStart = $derived(Math.max(0, t - windowNs * 0.8));
+  const x = (time: number) => LEFT + ((time - windowStart) / windowNs) * (canvasWidth - LEFT);
+  const y = (node: number) => TOP + ROW_HEIGHT * (node + 0.5);
 
-  /** Drawing more strokes than this helps nobody. */
-  const MOST = 6000;
+  /** The maximum number of messages to draw. More would be unreadable. */
+  const MAX_MESSAGES = 6000;
 
   function draw(c: CanvasRenderingContext2D, css: CSSStyleDeclaration): void {
     const colour = (name: string) => css.getPropertyValue(name).trim();
@@ -58,20 +67,21 @@
     const bad = colour('--rl-bad');
     const accent = colour('--rl-accent');
     const ground = colour('--rl-ground');
-    const until = from + width;
-    c.clearRect(0, 0, size, height);
+    const windowEnd = windowStart + windowNs;
+
+    c.clearRect(0, 0, canvasWidth, height);
     c.font = '12px sans-serif';
     c.textBaseline = 'middle';
 
-    // Grid: a round number of ms apart.
-    const step =
+    // Draw the grid lines at the smallest round interval that keeps them more than 70 px apart.
+    const gridMs =
       [1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10000, 20000].find(
-        (s) => (s * 1e6 * (size - LEFT)) / width > 70,
+        (s) => (s * 1e6 * (canvasWidth - LEFT)) / windowNs > 70,
       ) ?? 50000;
     c.strokeStyle = colour('--rl-line');
     c.fillStyle = colour('--rl-quiet-text');
     c.textAlign = 'center';
-    for (let ms = Math.ceil(from / 1e6 / step) * step; ms * 1e6 <= until; ms += step) {
+    for (let ms = Math.ceil(windowStart / 1e6 / gridMs) * gridMs; ms * 1e6 <= windowEnd; ms += gridMs) {
       c.beginPath();
       c.moveTo(x(ms * 1e6), TOP - 4);
       c.lineTo(x(ms * 1e6), height);
@@ -79,18 +89,18 @@
       c.fillText(`${ms}`, x(ms * 1e6), 9);
     }
 
-    // Each node's line, from the state at the window's left edge on.
-    const first = Math.max(model.first, model.countAt(from));
-    const last = model.countAt(until);
-    const skip = Math.max(1, Math.ceil((last - first) / (MOST * 6)));
+    // Start from the state of the nodes and messages at the left edge of the visible time span.
+    const first = Math.max(model.first, model.countAt(windowStart));
+    const last = model.countAt(windowEnd);
+    const sampleInterval = Math.max(1, Math.ceil((last - first) / (MAX_MESSAGES * 6)));
     const start = model.stateAfter(first);
-    const rows = start.nodes.map((n) => ({ up: n.up, role: n.role, term: n.term, since: from }));
-    const flying = new Map<
+    const rows = start.nodes.map((n) => ({ up: n.up, role: n.role, term: n.term, since: windowStart }));
+    const sentMessages = new Map<
       number,
       { from: number; sent: number; method: string; body: Uint8Array; reply: boolean; term: number }
     >();
     for (const f of start.flights.values())
-      flying.set(f.id, {
+      sentMessages.set(f.id, {
         from: f.from,
         sent: f.sent,
         method: f.method,
@@ -99,7 +109,8 @@
         term: model.run?.termOf(f.record) ?? 0,
       });
 
-    const segment = (node: number, end: number) => {
+    /** Draws a node's line up to time `end`. The colour shows the term, and the thickness shows the role. */
+    const extendNodeLine = (node: number, end: number) => {
       const r = rows[node];
       if (!r) return;
       if (r.up) {
@@ -115,25 +126,30 @@
       }
       r.since = end;
     };
-    const stroke = (id: number, to: number, at: number, lost: boolean) => {
-      const f = flying.get(id);
+
+    /** Draws message `id`, which arrives at node `to` or is lost at time `at`. */
+    const drawMessage = (id: number, to: number, at: number, lost: boolean) => {
+      const f = sentMessages.get(id);
       if (!f) return;
       const body = decodeRaftMessage(f.method, f.body);
-      const entry = follow && body && body.entryTerms[follow.index - body.index - 1] === follow.term;
+      const carriesFollowedEntry =
+        follow && body && body.entryTerms[follow.index - body.index - 1] === follow.term;
       const term = body?.term ?? f.term;
-      const strong = entry || (followTerm > 0 && term === followTerm);
+      const highlighted = carriesFollowedEntry || (followTerm > 0 && term === followTerm);
       const dim =
-        (follow !== null && !entry) ||
-        (followTerm > 0 && !strong) ||
+        (follow !== null && !carriesFollowedEntry) ||
+        (followTerm > 0 && !highlighted) ||
         (selected >= 0 && f.from !== selected && to !== selected);
+
       c.globalAlpha = dim ? 0.15 : 1;
       c.strokeStyle = lost ? bad : term > 0 ? colour(`--t${termColourIndex(term)}`) : ink;
-      c.lineWidth = strong ? 3 : 1.2;
+      c.lineWidth = highlighted ? 3 : 1.2;
       c.setLineDash(f.reply || f.method.endsWith('Reply') ? [4, 3] : []);
+
       let x1 = x(at);
       let y1 = y(to);
-      if (lost && at - f.sent < width / 500) {
-        // lost at once: a short stub
+      if (lost && at - f.sent < windowNs / 500) {
+        // The message was lost right after it was sent, so draw only a short stub.
         x1 = x(f.sent) + 8;
         y1 = y(f.from) + (y(to) - y(f.from)) * 0.3;
       }
@@ -142,10 +158,11 @@
       c.lineTo(x1, y1);
       c.stroke();
       c.setLineDash([]);
+
       if (lost) {
         c.fillStyle = bad;
         c.fillText('✕', x1, y1);
-      } else if (width < 8e7 && x1 > LEFT) {
+      } else if (windowNs < 8e7 && x1 > LEFT) {
         c.fillStyle = ink;
         c.fillText(
           messageLetter(f.method, body?.entryTerms.length ?? 0),
@@ -156,24 +173,26 @@
       c.globalAlpha = 1;
     };
 
-    // What each client waits for, as a bar from its request to its answer.
+    // Draw each client operation as a bar from its call to its return.
     for (const o of model.history) {
-      if (o.invoked > until || Math.min(o.returned, model.end) < from) continue;
-      const witness = model.violatingOperations.has(o.id);
-      if (onlyViolating && !witness) continue;
+      if (o.invoked > windowEnd || Math.min(o.returned, model.end) < windowStart) continue;
+      const violating = model.violatingOperations.has(o.id);
+      if (onlyViolating && !violating) continue;
       const x0 = Math.max(LEFT, x(o.invoked));
-      const w = Math.max(2, x(Math.min(o.returned, model.end, until)) - x0);
+      const w = Math.max(2, x(Math.min(o.returned, model.end, windowEnd)) - x0);
       const row = y(o.client);
       const otherSelected = selected >= 0 && selected !== o.client;
-      const outsideWitness = model.violatingOperations.size > 0 && !witness;
-      c.globalAlpha = otherSelected || outsideWitness ? 0.35 : 1;
+      const unrelatedToViolation = model.violatingOperations.size > 0 && !violating;
+      c.globalAlpha = otherSelected || unrelatedToViolation ? 0.35 : 1;
+
       c.fillStyle = colour('--rl-sunk');
-      c.strokeStyle = witness ? colour('--rl-witness') : accent;
-      c.lineWidth = witness ? 3 : 1;
+      c.strokeStyle = violating ? colour('--rl-witness') : accent;
+      c.lineWidth = violating ? 3 : 1;
       c.setLineDash(o.returned > model.end ? [4, 3] : []);
       c.fillRect(x0, row + 5, w, 16);
       c.strokeRect(x0, row + 5, w, 16);
       c.setLineDash([]);
+
       c.save();
       c.beginPath();
       c.rect(x0, row + 4, w, 18);
@@ -186,7 +205,8 @@
         row + 13,
       );
       c.restore();
-      if (witness) {
+
+      if (violating) {
         c.fillStyle = colour('--rl-witness');
         c.font = '13px sans-serif';
         c.textAlign = 'center';
@@ -196,14 +216,15 @@
       c.globalAlpha = 1;
     }
 
-    const dots: [number, number, string][] = [];
+    // Replay the visible records. Their symbols are collected as [time, node, symbol], and drawn on top afterwards.
+    const symbols: [number, number, string][] = [];
     let drawn = 0;
     for (let at = first; at < last; at++) {
       const r = model.record(at)!;
       switch (r.kind) {
         case Kind.Send:
-          if (at % skip === 0)
-            flying.set(r.id, {
+          if (at % sampleInterval === 0)
+            sentMessages.set(r.id, {
               from: r.node,
               sent: r.t,
               method: r.name,
@@ -213,10 +234,12 @@
             });
           break;
         case Kind.Receive:
-          if (drawn++ < MOST) stroke(r.id, r.node, r.t, false);
+          if (drawn < MAX_MESSAGES) drawMessage(r.id, r.node, r.t, false);
+          drawn++;
           break;
         case Kind.Drop:
-          if (drawn++ < MOST) stroke(r.id, r.peer, r.t, true);
+          if (drawn < MAX_MESSAGES) drawMessage(r.id, r.peer, r.t, true);
+          drawn++;
           break;
         case Kind.Boot:
         case Kind.Crash:
@@ -224,48 +247,49 @@
         case Kind.Observe: {
           const row = rows[r.node];
           if (!row) break;
-          segment(r.node, r.t);
+          extendNodeLine(r.node, r.t);
           if (r.kind === Kind.Observe) {
             row.role = r.status!.role;
             row.term = r.status!.term;
           } else {
             row.up = r.kind === Kind.Boot;
             row.role = Role.Unknown;
-            dots.push([r.t, r.node, row.up ? '▲' : '✖']);
+            symbols.push([r.t, r.node, row.up ? '▲' : '✖']);
           }
           break;
         }
         case Kind.Apply:
-          dots.push([r.t, r.node, '•']);
+          symbols.push([r.t, r.node, '•']);
           break;
         case Kind.Request:
-          dots.push([r.t, r.node, '▼']);
+          symbols.push([r.t, r.node, '▼']);
           break;
         case Kind.Invoke:
-          dots.push([r.t, r.peer, '▼']);
+          symbols.push([r.t, r.peer, '▼']);
           break;
         case Kind.Print:
         case Kind.Note:
-          if (model.run) dots.push([r.t, r.node, '✎']);
+          if (model.run) symbols.push([r.t, r.node, '✎']);
           break;
         case Kind.Return:
-          dots.push([r.t, r.peer, '✓']);
+          symbols.push([r.t, r.peer, '✓']);
           break;
         case Kind.Violation:
-          dots.push([r.t, Math.max(0, r.node), '✸']);
+          symbols.push([r.t, Math.max(0, r.node), '✸']);
           break;
       }
     }
-    const known = Math.min(until, model.end);
-    for (const node of rows.keys()) segment(node, known);
-    // What is under way at the edge of the known has not arrived yet.
-    for (const [t2, node, sign] of dots) {
-      c.fillStyle = sign === '✖' || sign === '✸' ? bad : ink;
-      c.font = sign === '•' ? '18px sans-serif' : '13px sans-serif';
-      c.fillText(sign, x(t2), y(node) - (sign === '•' ? 0 : 11));
+
+    // Finish the nodes' lines. Messages that are still in flight at that time are not drawn.
+    const lineEnd = Math.min(windowEnd, model.end);
+    for (const node of rows.keys()) extendNodeLine(node, lineEnd);
+    for (const [t2, node, symbol] of symbols) {
+      c.fillStyle = symbol === '✖' || symbol === '✸' ? bad : ink;
+      c.font = symbol === '•' ? '18px sans-serif' : '13px sans-serif';
+      c.fillText(symbol, x(t2), y(node) - (symbol === '•' ? 0 : 11));
     }
 
-    // The present moment, and the names.
+    // Draw the playback position and the nodes' names.
     c.strokeStyle = accent;
     c.lineWidth = 2;
     c.beginPath();
@@ -285,10 +309,10 @@
 
   $effect(() => {
     void version;
-    void [t, width, selected, follow, followTerm, onlyViolating, size, height];
+    void [t, windowNs, selected, follow, followTerm, onlyViolating, canvasWidth, height];
     if (!canvas) return;
     const scale = devicePixelRatio || 1;
-    canvas.width = size * scale;
+    canvas.width = canvasWidth * scale;
     canvas.height = height * scale;
     const c = canvas.getContext('2d');
     if (!c) return;
@@ -298,8 +322,8 @@
 
   function seek(e: MouseEvent): void {
     const box = canvas!.getBoundingClientRect();
-    const px = ((e.clientX - box.left) / box.width) * size;
-    if (px > LEFT) onseek(Math.max(0, from + ((px - LEFT) / (size - LEFT)) * width));
+    const px = ((e.clientX - box.left) / box.width) * canvasWidth;
+    if (px > LEFT) onseek(Math.max(0, windowStart + ((px - LEFT) / (canvasWidth - LEFT)) * windowNs));
   }
 </script>
 
@@ -311,11 +335,11 @@
     max="4.5"
     step="0.05"
     bind:value={zoom}
-    aria-valuetext={m.timeValue(formatMilliseconds(width))}
+    aria-valuetext={m.timeValue(formatMilliseconds(windowNs))}
   >
-  <output>{m.timeValue((width / 1e6).toFixed(0))}</output>
+  <output>{m.timeValue((windowNs / 1e6).toFixed(0))}</output>
 </label>
-<div bind:clientWidth={size}>
+<div bind:clientWidth={canvasWidth}>
   <!-- svelte-ignore a11y_click_events_have_key_events, a11y_no_noninteractive_element_interactions, a11y_no_interactive_element_to_noninteractive_role -->
   <canvas
     bind:this={canvas}

@@ -1,5 +1,6 @@
 <script lang="ts">
-  // A step that led to a failure, with its lines and what it has changed.
+  // The text of one event in a failure's timeline: a description, and below it the source lines involved and the
+  // variables that changed. FailureTimeline and FailureDetails use it.
   import type { Lang } from '../base/lang.ts';
   import type { Failure } from './decodedRun.ts';
   import { reportMessages } from './reportMessages.ts';
@@ -9,15 +10,15 @@
     step: NonNullable<Failure['steps']>[number];
   }
   let { lang, step }: Props = $props();
-  const code = $derived(
+  const details = $derived(
     [step.code, step.built && reportMessages(lang).builtAt(step.built), step.changes].filter(Boolean),
   );
 </script>
 
 <span>
   {step.what[lang]}
-  {#if code.length > 0}
-    <small>{code.join(' · ')}</small>
+  {#if details.length > 0}
+    <small>{details.join(' · ')}</small>
   {/if}
 </span>
 

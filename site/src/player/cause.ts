@@ -1,22 +1,30 @@
+// This file finds the point in a failed run at which the HTML replay (Report.svelte) opens.
+
 import type { Failure } from './decodedRun.ts';
 import type { Model } from './model.ts';
 
-interface Moment {
+interface CauseLocation {
   time: number;
   server: number;
   record: number;
 }
 
-/** The moment of a failure's cause. For a stall without one, it is that of the report's last step. */
-export function locateCause(model: Model, f: Failure): Moment | undefined {
-  const target = f.cause ?? (f.kind === 'liveness' ? f.steps?.findLast((s) => s.server >= 0) : undefined);
-  // A wrong answer shows only once all of its operations have returned.
-  if (!target || f.history) return undefined;
+/**
+ * Returns the record at which the diagnosed cause of a failure happened. For a liveness failure without a cause, it
+ * uses the last event of a server in the failure's timeline. It returns undefined if the replay should open at the
+ * violation itself.
+ */
+export function locateCause(model: Model, failure: Failure): CauseLocation | undefined {
+  const target =
+    failure.cause ??
+    (failure.kind === 'liveness' ? failure.steps?.findLast((s) => s.server >= 0) : undefined);
+  // A violation in the clients' history is visible only at the end, after all operations involved returned.
+  if (!target || failure.history) return undefined;
 
-  // At the time of a stall's failure, the only records are the grader's requests for stacks.
-  const latest = f.kind === 'liveness' ? Math.min(target.time, f.time - 1) : target.time;
+  // Skip the records at the exact time of a liveness failure. They are only the grader's requests for stack traces.
+  const latest = failure.kind === 'liveness' ? Math.min(target.time, failure.time - 1) : target.time;
   // A cause in the failing step itself is best shown together with the violation.
-  if (latest === f.time) return undefined;
+  if (latest === failure.time) return undefined;
 
   for (let record = model.countAt(latest) - 1; record >= model.first; record--) {
     const r = model.record(record)!;

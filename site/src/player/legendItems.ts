@@ -1,8 +1,9 @@
-// Which signs the legend has to explain.
+// This file selects the symbols that the legend (Legend.svelte) explains.
 import type { ClusterState, InFlightMessage, Model } from './model.ts';
 import { decodeRaftMessage } from './raftMessage.ts';
 import { Role } from './trace.ts';
 
+/** A symbol of the cluster view. 'ballot' is a request for a vote, and 'vote' is a granted vote. */
 export type LegendItem =
   | 'follower'
   | 'leader'
@@ -17,31 +18,31 @@ export type LegendItem =
   | 'refusal';
 
 /**
- * Returns the signs on the stage, the lasting ones first. Heartbeats count as long as there is a leader,
- * and votes during the whole election, so that the legend doesn't flicker with each message.
+ * Returns the symbols that currently appear in the cluster view, long-lived ones first. Heartbeats are listed as long
+ * as there is a leader, and votes during the whole election, so that the legend doesn't flicker with each message.
  */
 export function visibleLegendItems(model: Model, state: ClusterState): LegendItem[] {
   const servers = state.nodes.slice(0, model.servers);
   const flights = [...state.flights.values()];
-  const has = (role: number): boolean => servers.some((s) => s.up && s.role === role);
-  const refuses = (f: InFlightMessage): boolean =>
+  const hasRole = (role: number): boolean => servers.some((s) => s.up && s.role === role);
+  const isRefusal = (f: InFlightMessage): boolean =>
     model.run?.summarizeMessage(f.record)?.accepted === false ||
     decodeRaftMessage(f.method, f.body)?.reject === true;
   const election =
-    has(Role.Candidate) || has(Role.PreCandidate) || flights.some((f) => /vote/i.test(f.method));
+    hasRole(Role.Candidate) || hasRole(Role.PreCandidate) || flights.some((f) => /vote/i.test(f.method));
 
   const shown: Record<LegendItem, boolean> = {
-    follower: has(Role.Follower),
-    leader: has(Role.Leader),
+    follower: hasRole(Role.Follower),
+    leader: hasRole(Role.Leader),
     committed: servers.some((s) => s.up && s.commit > s.base),
-    heartbeat: has(Role.Leader),
+    heartbeat: hasRole(Role.Leader),
     down: servers.some((s) => !s.up),
     uncommitted: servers.some((s) => s.log.length > (s.up ? Math.max(0, s.commit - s.base) : 0)),
-    candidate: has(Role.Candidate),
-    preCandidate: has(Role.PreCandidate),
+    candidate: hasRole(Role.Candidate),
+    preCandidate: hasRole(Role.PreCandidate),
     ballot: election,
     vote: election,
-    refusal: flights.some(refuses),
+    refusal: flights.some(isRefusal),
   };
-  return (Object.keys(shown) as LegendItem[]).filter((sign) => shown[sign]);
+  return (Object.keys(shown) as LegendItem[]).filter((item) => shown[item]);
 }

@@ -1,9 +1,11 @@
-// The trace format of grader/sim/trace.go, version 1, read in the page.
+// This file decodes traces: the binary logs in which the simulator stores one record for each event of a run. It reads
+// version 1 of the format that grader/sim/trace.go writes.
 //
-// Decoding is streaming: bytes may come in pieces of any size, because a live
-// cluster appends to its trace for as long as it runs.
+// A trace file consists of "RAFTLAB", a version byte, a JSON header, the records, a 0 byte, and the SHA-256 hash of
+// the records. RecordDecoder accepts the records in chunks of any size, because a running cluster keeps appending to
+// its trace.
 
-/** What a record tells. The numbers are those of grader/sim/record.go. */
+/** The kinds of records. The numbers match grader/sim/record.go, which lists the fields that each kind uses. */
 export const Kind = {
   Boot: 1,
   Tick: 2,
@@ -37,7 +39,7 @@ export const Kind = {
   Phase: 52,
 } as const;
 
-/** A server's part in the protocol, as far as it is known. */
+/** A server's role in Raft. Unknown means that the trace doesn't reveal the role. */
 export const Role = {
   Unknown: 0,
   Follower: 1,
@@ -47,21 +49,26 @@ export const Role = {
   Learner: 5,
 } as const;
 
-/** Kinds of message: the Term field of a Send record. */
+/** The kinds of messages: a message that expects no reply, an RPC request, and an RPC reply. */
 export const MsgKind = { OneWay: 1, Call: 2, Reply: 3 } as const;
 
-/** What is seen of a server. Below `full`, fields count only if it is set. */
+/** A server's Raft state, as reported by an Observe record. */
 export interface Status {
   term: number;
   role: number;
+  /** Whether the fields below are valid. If false, only the term and the role are known. */
   full: boolean;
+  /** The server that this one voted for in the current term, or -1. */
   vote: number;
+  /** The server that this one believes to be the leader, or -1. */
   lead: number;
   commit: number;
   applied: number;
+  /** The index of the first entry in the log. */
   first: number;
+  /** The index of the last entry in the log. */
   last: number;
-  /** ns; Infinity: no timer runs. */
+  /** The time at which the election or heartbeat timer fires, in ns, or Infinity if no timer is running. */
   deadline: number;
 }
 
@@ -70,25 +77,33 @@ export interface LogEntry {
   data: Uint8Array;
 }
 
-/** One line of a trace. `kind` says which fields count. Times are ns. */
+/**
+ * One event of a run. `kind` determines which fields are used. Unused fields are zero or empty, except for `node` and
+ * `peer`, which are -1.
+ */
 export interface TraceRecord {
+  /** The virtual time since the start of the run, in ns. */
   t: number;
   kind: number;
   flag: boolean;
+  /** The node at which the event happens. Nodes are numbered from 0: first the servers, then the clients. */
   node: number;
+  /** The other node involved, such as the receiver of a Send or the client of an Invoke. */
   peer: number;
+  /** The ID of the message, request or operation. In a Boot record, the number of the server's incarnation. */
   id: number;
   call: number;
   index: number;
   term: number;
   name: string;
   data: Uint8Array;
+  /** A second payload: the snapshot of a Save record. */
   more: Uint8Array;
   status: Status | null;
   entries: LogEntry[] | null;
 }
 
-/** The MsgKind of a Send record. A send has no term, so the trace keeps the kind in that field. */
+/** Returns the MsgKind of a Send record. A Send needs no term, so the trace stores the kind in that field. */
 export const msgKind = (send: TraceRecord): number => send.term || MsgKind.OneWay;
 
 export const isReply = (send: TraceRecord): boolean => msgKind(send) === MsgKind.Reply;
@@ -100,18 +115,18 @@ export interface TraceHeader {
   seed?: number;
   servers: number;
   clients: number;
-  /** The servers are in groups of this size, with a Raft each; none: one group. */
+  /** The number of servers in each Raft group. Absent if all servers form one group. */
   groupSize?: number;
-  /** SHA-256 of the student's module; none if the servers are the core. */
+  /** The SHA-256 hash of the student's WebAssembly module. Absent if the servers run raftlab's built-in Raft. */
   module?: string;
-  /** Why the run failed, by language. */
+  /** The failure message, keyed by language. */
   failure?: Record<string, string>;
-  /** The text of the test's lines, by file:line. */
+  /** The source text of the test's lines, keyed by "file:line". */
   lines?: Record<string, string>;
   extra?: Record<string, string>;
 }
 
-/** A trace that cannot be read. `code` picks the message shown to the user. */
+/** The error for an unreadable trace. `code` selects the message that the user sees. */
 export class TraceError extends Error {
   readonly code: 'not-a-trace' | 'version' | 'damaged' | 'cut-short';
   constructor(code: TraceError['code'], detail: string) {
@@ -123,10 +138,11 @@ export class TraceError extends Error {
 const MAGIC = 'RAFTLAB';
 const VERSION = 1;
 const HASH_BYTES = 32;
-const NONE = new Uint8Array(0);
-const text = new TextDecoder();
+const NO_BYTES = new Uint8Array(0);
+const utf8 = new TextDecoder();
 
-const F = {
+/** The bits of the mask that lists the fields present in an encoded record. `end` is the first unused bit. */
+const FieldBit = {
   flag: 1,
   node: 2,
   peer: 4,
@@ -142,29 +158,40 @@ const F = {
   end: 4096,
 } as const;
 
-/** A record with no more than a time and a kind. */
+/** Returns a record with the given time and kind, and default values in all other fields. */
 export function newRecord(t: number, kind: number): TraceRecord {
   const numbers = { node: -1, peer: -1, id: 0, call: 0, index: 0, term: 0 };
-  return { t, kind, flag: false, ...numbers, name: '', data: NONE, more: NONE, status: null, entries: null };
+  return {
+    t,
+    kind,
+    flag: false,
+    ...numbers,
+    name: '',
+    data: NO_BYTES,
+    more: NO_BYTES,
+    status: null,
+    entries: null,
+  };
 }
 
-/** Thrown inside the reader when the available bytes end in mid-record. */
+/** Thrown by Reader when the available bytes end in the middle of a record. */
 const needMore = Symbol('need more bytes');
 
+/** Reads numbers and length-prefixed byte strings from a buffer. */
 class Reader {
-  b: Uint8Array;
-  p = 0;
+  buffer: Uint8Array;
+  offset = 0;
   constructor(b: Uint8Array) {
-    this.b = b;
+    this.buffer = b;
   }
 
   byte(): number {
-    if (this.p >= this.b.length) throw needMore;
-    return this.b[this.p++]!;
+    if (this.offset >= this.buffer.length) throw needMore;
+    return this.buffer[this.offset++]!;
   }
 
-  /** A uvarint. Values beyond 2^53 lose their low bits; only Never is that big. */
-  num(): number {
+  /** Reads an unsigned varint. Values above 2^53 lose their low bits. */
+  uvarint(): number {
     let value = 0;
     let scale = 1;
     for (let i = 0; i < 10; i++) {
@@ -173,106 +200,121 @@ class Reader {
       if (byte < 0x80) return value;
       scale *= 128;
     }
-    throw new TraceError('damaged', `byte ${this.p}: a number of more than 10 bytes`);
+    throw new TraceError('damaged', `byte ${this.offset}: a number of more than 10 bytes`);
   }
 
-  /** A uvarint that stands for a Go int64: a student's server may give -1 as an index or a term. */
-  int(): number {
-    const from = this.p;
-    const value = this.num();
-    if (this.p - from < 10) return value;
+  /**
+   * Reads an unsigned varint and interprets it as a Go int64. This is needed because a student's server may report -1
+   * as an index or a term.
+   */
+  int64(): number {
+    const from = this.offset;
+    const value = this.uvarint();
+    if (this.offset - from < 10) return value;
+
+    // A value of ten bytes has the sign bit set, and only a BigInt holds all of its 64 bits.
     let bits = 0n;
-    for (let i = from; i < this.p; i++) bits |= BigInt(this.b[i]! & 0x7f) << BigInt(7 * (i - from));
+    for (let i = from; i < this.offset; i++) bits |= BigInt(this.buffer[i]! & 0x7f) << BigInt(7 * (i - from));
     return Number(BigInt.asIntN(64, bits));
   }
 
-  /** A signed number in zigzag form; Infinity where Go has Never. */
-  signed(): number {
-    const u = this.num();
+  /** Reads a signed varint in zigzag encoding. The huge value sim.Never ("no deadline") becomes Infinity. */
+  zigzag(): number {
+    const u = this.uvarint();
     if (u > Number.MAX_SAFE_INTEGER) return Infinity;
     return u % 2 === 0 ? u / 2 : -(u + 1) / 2;
   }
 
   bytes(): Uint8Array {
-    const n = this.num();
-    if (n > this.b.length - this.p) throw needMore;
-    this.p += n;
-    return n === 0 ? NONE : this.b.subarray(this.p - n, this.p);
+    const n = this.uvarint();
+    if (n > this.buffer.length - this.offset) throw needMore;
+    this.offset += n;
+    return n === 0 ? NO_BYTES : this.buffer.subarray(this.offset - n, this.offset);
   }
 }
 
-/** Reads records from bytes that arrive in pieces. */
+/** Decodes records from bytes that arrive in chunks. */
 export class RecordDecoder {
-  private rest: Uint8Array = NONE;
-  private last = 0;
+  private pending: Uint8Array = NO_BYTES;
+  /** The time of the previous record. Each record stores its time as a difference from this one. */
+  private lastTime = 0;
   private names = new Map<string, string>();
+  /** The number of bytes decoded so far, for the positions in error messages. */
   private consumed = 0;
-  /** True once the 0 byte after the last record of a trace file was seen. */
+  /** Whether the decoder reached the 0 byte that follows the last record of a trace file. */
   ended = false;
 
-  /** Takes bytes in and returns the records that are complete now. */
+  /** Adds a chunk and returns the records that it completes. A partial record is kept for the next call. */
   push(chunk: Uint8Array): TraceRecord[] {
     let b = chunk;
-    if (this.rest.length > 0) {
-      b = new Uint8Array(this.rest.length + chunk.length);
-      b.set(this.rest);
-      b.set(chunk, this.rest.length);
+    if (this.pending.length > 0) {
+      b = new Uint8Array(this.pending.length + chunk.length);
+      b.set(this.pending);
+      b.set(chunk, this.pending.length);
     }
+
     const out: TraceRecord[] = [];
     const r = new Reader(b);
     let done = 0;
     try {
-      while (!this.ended && r.p < b.length) {
+      while (!this.ended && r.offset < b.length) {
         const kind = r.byte();
         if (kind === 0) {
           this.ended = true;
         } else {
-          out.push(this.record(r, kind));
+          out.push(this.readRecord(r, kind));
         }
-        done = r.p;
+        done = r.offset;
       }
     } catch (e) {
       if (e !== needMore) throw e;
     }
+
     this.consumed += done;
-    this.rest = b.subarray(done);
+    this.pending = b.subarray(done);
     return out;
   }
 
-  /** Bytes taken in that belong to no record yet: after the end, the hash. */
+  /** The bytes that were pushed but not decoded. At the end of a trace file, these are the hash. */
   get remainingBytes(): Uint8Array {
-    return this.rest;
+    return this.pending;
   }
 
-  private record(r: Reader, kind: number): TraceRecord {
-    const t = this.last + r.num();
-    const mask = r.num();
-    if (mask >= F.end) {
-      throw new TraceError('damaged', `byte ${this.consumed + r.p}: unknown fields ${mask.toString(16)}`);
+  private readRecord(r: Reader, kind: number): TraceRecord {
+    const t = this.lastTime + r.uvarint();
+    const mask = r.uvarint();
+    if (mask >= FieldBit.end) {
+      throw new TraceError(
+        'damaged',
+        `byte ${this.consumed + r.offset}: unknown fields ${mask.toString(16)}`,
+      );
     }
+
     const rec: TraceRecord = {
       t,
       kind,
-      flag: (mask & F.flag) !== 0,
-      node: mask & F.node ? r.num() - 1 : -1,
-      peer: mask & F.peer ? r.num() - 1 : -1,
-      id: mask & F.id ? r.num() : 0,
-      call: mask & F.call ? r.num() : 0,
-      index: mask & F.index ? r.int() : 0,
-      term: mask & F.term ? r.int() : 0,
-      name: mask & F.name ? this.name(r.bytes()) : '',
-      data: mask & F.data ? r.bytes() : NONE,
-      more: mask & F.more ? r.bytes() : NONE,
-      status: mask & F.status ? readStatus(r) : null,
-      entries: mask & F.entries ? readEntries(r) : null,
+      flag: (mask & FieldBit.flag) !== 0,
+      node: mask & FieldBit.node ? r.uvarint() - 1 : -1,
+      peer: mask & FieldBit.peer ? r.uvarint() - 1 : -1,
+      id: mask & FieldBit.id ? r.uvarint() : 0,
+      call: mask & FieldBit.call ? r.uvarint() : 0,
+      index: mask & FieldBit.index ? r.int64() : 0,
+      term: mask & FieldBit.term ? r.int64() : 0,
+      name: mask & FieldBit.name ? this.internName(r.bytes()) : '',
+      data: mask & FieldBit.data ? r.bytes() : NO_BYTES,
+      more: mask & FieldBit.more ? r.bytes() : NO_BYTES,
+      status: mask & FieldBit.status ? readStatus(r) : null,
+      entries: mask & FieldBit.entries ? readEntries(r) : null,
     };
-    this.last = t; // only now: a record that is cut short is read again
+
+    // Update the time last, because an incomplete record throws above and is read again with the next chunk.
+    this.lastTime = t;
     return rec;
   }
 
-  /** Names repeat all the time; one string each keeps a long trace small. */
-  private name(b: Uint8Array): string {
-    const s = text.decode(b);
+  /** Decodes a name. Equal names share one string, which saves memory in a long trace. */
+  private internName(b: Uint8Array): string {
+    const s = utf8.decode(b);
     const known = this.names.get(s);
     if (known !== undefined) return known;
     this.names.set(s, s);
@@ -282,9 +324,9 @@ export class RecordDecoder {
 
 function readStatus(r: Reader): Status {
   const s: Status = {
-    term: r.num(),
-    role: r.num(),
-    full: r.num() !== 0,
+    term: r.uvarint(),
+    role: r.uvarint(),
+    full: r.uvarint() !== 0,
     vote: -1,
     lead: -1,
     commit: 0,
@@ -294,61 +336,63 @@ function readStatus(r: Reader): Status {
     deadline: Infinity,
   };
   if (s.full) {
-    s.vote = r.signed();
-    s.lead = r.signed();
-    s.commit = r.num();
-    s.applied = r.num();
-    s.first = r.num();
-    s.last = r.num();
-    s.deadline = r.signed();
+    s.vote = r.zigzag();
+    s.lead = r.zigzag();
+    s.commit = r.uvarint();
+    s.applied = r.uvarint();
+    s.first = r.uvarint();
+    s.last = r.uvarint();
+    s.deadline = r.zigzag();
   }
   return s;
 }
 
 function readEntries(r: Reader): LogEntry[] {
-  const n = r.num();
+  const n = r.uvarint();
   const entries: LogEntry[] = [];
-  for (let i = 0; i < n; i++) entries.push({ term: r.num(), data: r.bytes() });
+  for (let i = 0; i < n; i++) entries.push({ term: r.uvarint(), data: r.bytes() });
   return entries;
 }
 
 export interface Trace {
   header: TraceHeader;
   records: TraceRecord[];
-  /** The run's identity, as hex: SHA-256 of the records' bytes. */
+  /** The SHA-256 hash of the encoded records, in hex. It identifies the run. */
   hash: string;
 }
 
-/** Reads a whole trace file. Throws a TraceError that says what is wrong. */
+/** Decodes a whole trace file, or throws a TraceError. It doesn't verify the hash: traceIsIntact does that. */
 export function decodeTrace(b: Uint8Array): Trace {
-  if (b.length < 8 || text.decode(b.subarray(0, 7)) !== MAGIC) {
+  if (b.length < 8 || utf8.decode(b.subarray(0, 7)) !== MAGIC) {
     throw new TraceError('not-a-trace', 'it does not start with RAFTLAB');
   }
   if (b[7] !== VERSION) {
     throw new TraceError('version', `format version ${b[7]}, this page reads version ${VERSION}`);
   }
-  const head = new Reader(b);
-  head.p = 8;
+
+  const reader = new Reader(b);
+  reader.offset = 8;
   let header: TraceHeader;
   try {
-    header = JSON.parse(text.decode(head.bytes())) as TraceHeader;
+    header = JSON.parse(utf8.decode(reader.bytes())) as TraceHeader;
   } catch {
     throw new TraceError('damaged', 'its header cannot be read');
   }
+
   const decoder = new RecordDecoder();
-  const records = decoder.push(b.subarray(head.p));
+  const records = decoder.push(b.subarray(reader.offset));
   if (!decoder.ended || decoder.remainingBytes.length !== HASH_BYTES) {
     throw new TraceError('cut-short', `it ends after ${records.length} records`);
   }
   return { header, records, hash: toHex(decoder.remainingBytes) };
 }
 
-/** Says whether the records are those that the file's hash was made of. */
+/** Reports whether the records of a trace file match the hash at its end. */
 export async function traceIsIntact(b: Uint8Array): Promise<boolean> {
-  const head = new Reader(b);
-  head.p = 8;
-  head.bytes();
-  const body = b.slice(head.p, b.length - HASH_BYTES - 1);
+  const reader = new Reader(b);
+  reader.offset = 8;
+  reader.bytes(); // skip the header
+  const body = b.slice(reader.offset, b.length - HASH_BYTES - 1);
   const sum = new Uint8Array(await crypto.subtle.digest('SHA-256', body));
   return toHex(sum) === toHex(b.subarray(b.length - HASH_BYTES));
 }
