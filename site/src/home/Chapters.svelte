@@ -27,22 +27,22 @@
 
 <ol class="chapters" data-ready={learner.ready || undefined}>
   {#each chapters as c, i (c.title)}
-    {@const here = c.rows.some((row) => next && row.items.includes(next))}
-    {@const expanded = lessons && c.rows.find((row) => row.items[0]!.kind === 'lesson')}
-    <li class="t{i + 1}" aria-current={here ? 'step' : undefined}>
+    {@const isCurrent = c.rows.some((row) => next && row.items.includes(next))}
+    {@const cardRow = lessons && c.rows.find((row) => row.items[0]!.kind === 'lesson')}
+    <li class="t{i + 1}" aria-current={isCurrent ? 'step' : undefined}>
       <span class="cell" aria-hidden="true">{i + 1}</span>
       <div class="head">
         <h3>{c.title}</h3>
-        {#if here}
+        {#if isCurrent}
           <small>{m.here}</small>
         {/if}
       </div>
       <p>{c.about}</p>
-      {#if expanded}
-        <CardGrid {lang} cards={expanded.items.map((stop) => ({ ...stop, ...lessons![stop.name]! }))} />
+      {#if cardRow}
+        <CardGrid {lang} cards={cardRow.items.map((item) => ({ ...item, ...lessons![item.name]! }))} />
       {/if}
       <div class="rows">
-        {#each c.rows.filter((row) => row !== expanded) as { label, items, done, href } (label)}
+        {#each c.rows.filter((row) => row !== cardRow) as { label, items, done, href } (label)}
           <a href={next && items.includes(next) ? next.href : href}>
             <span class="label">{label}</span>
             {#if done > 0}

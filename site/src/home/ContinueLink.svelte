@@ -22,20 +22,20 @@
     () => curriculum,
     () => extraItems,
   );
-  const stop = $derived(learner.next);
+  const target = $derived(learner.next);
 </script>
 
 <div class="go" data-ready={learner.ready || undefined}>
-  {#if stop === 'start'}
+  {#if target === 'start'}
     <a href={curriculum[0]!.href}>{m.start} →</a>
     <small>{time}</small>
-  {:else if stop === 'end'}
+  {:else if target === 'end'}
     <a href={endHref}>{m.end} →</a>
     <small>{m.built}<a href={finaleHref}>{m.finale}</a></small>
   {:else}
-    {@const left = stop.ids.filter((id) => !learner.done.has(id)).length}
-    <a href={stop.href}>{m.go(stop.label)} →</a>
-    <small>{stop.title}{stop.kind === 'lesson' ? m.left(left, stop.ids.length) : ''}</small>
+    {@const left = target.ids.filter((id) => !learner.done.has(id)).length}
+    <a href={target.href}>{m.go(target.label)} →</a>
+    <small>{target.title}{target.kind === 'lesson' ? m.left(left, target.ids.length) : ''}</small>
   {/if}
 </div>
 

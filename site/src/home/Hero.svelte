@@ -15,7 +15,7 @@
   /** Virtual ns per real ms. */
   const SPEED = 1e6 / 28;
   /** ms. After a longer gap, the cluster doesn't catch up. */
-  const LONGEST_FRAME = 100;
+  const MAX_FRAME_MS = 100;
 
   const m = $derived(heroMessages(lang));
   const autopilot = new Autopilot();
@@ -25,10 +25,10 @@
   let frame = $state.raw(initialFrame);
   let playing = $state(false);
   let visible = $state(true);
-  let touched = $state(false);
+  let hasInteracted = $state(false);
   let failure = $state('');
   /** Servers that were pressed since the last frame. */
-  const pressed: number[] = [];
+  const pendingPresses: number[] = [];
 
   function fail(e: unknown): void {
     const { noWasm, failed } = playgroundMessages(lang);
@@ -39,48 +39,48 @@
 
   onMount(() => {
     playing = !matchMedia('(prefers-reduced-motion: reduce)').matches;
-    LiveSession.create(INITIAL_SCRIPT).then((made) => {
-      session = made;
-      frame = lastFrame(made.model);
+    LiveSession.create(INITIAL_SCRIPT).then((created) => {
+      session = created;
+      frame = lastFrame(created.model);
     }, fail);
-    const watch = new IntersectionObserver((all) => (visible = all.at(-1)!.isIntersecting));
-    watch.observe(figure);
+    const observer = new IntersectionObserver((entries) => (visible = entries.at(-1)!.isIntersecting));
+    observer.observe(figure);
     return () => {
-      watch.disconnect();
+      observer.disconnect();
       void session?.close();
     };
   });
 
   /** Does at most one action, and runs the cluster on by ms of real time. */
-  async function step(cluster: LiveSession, ms: number): Promise<void> {
-    const server = pressed.shift();
+  async function advance(cluster: LiveSession, ms: number): Promise<void> {
+    const server = pendingPresses.shift();
     const action =
       server === undefined
-        ? autopilot.nextAction(frame, touched)
+        ? autopilot.nextAction(frame, hasInteracted)
         : `${frame.servers[server]!.up ? 'crash' : 'restart'} S${server}`;
     if (action) await cluster.act(action);
     await cluster.advance(frame.t + Math.round(ms * SPEED));
     frame = lastFrame(cluster.model);
   }
 
-  let stepping = false;
+  let advancing = false;
   $effect(() => {
     const cluster = session;
     if (!cluster || !playing || !visible) return;
     let last: number | undefined;
-    let handle = requestAnimationFrame(function frame(now) {
-      handle = requestAnimationFrame(frame);
-      if (stepping) return;
-      stepping = true;
-      step(cluster, Math.min(now - (last ?? now), LONGEST_FRAME)).then(() => (stepping = false), fail);
+    let handle = requestAnimationFrame(function onFrame(now) {
+      handle = requestAnimationFrame(onFrame);
+      if (advancing) return;
+      advancing = true;
+      advance(cluster, Math.min(now - (last ?? now), MAX_FRAME_MS)).then(() => (advancing = false), fail);
       last = now;
     });
     return () => cancelAnimationFrame(handle);
   });
 
   function press(server: number): void {
-    pressed.push(server);
-    touched = playing = true;
+    pendingPresses.push(server);
+    hasInteracted = playing = true;
   }
 </script>
 
@@ -88,7 +88,7 @@
   <HeroCluster {lang} {frame} onpress={session && press} />
   <figcaption>
     <!-- A screen reader speaks only about what its user has caused. -->
-    <p class="caption" aria-live={touched ? 'polite' : 'off'}>{captionOf(m, frame)}</p>
+    <p class="caption" aria-live={hasInteracted ? 'polite' : 'off'}>{captionOf(m, frame)}</p>
     <p class="hint">
       {#if failure}
         <span role="alert">{failure}</span>

@@ -23,33 +23,33 @@
 
   /** The picture's width and height, and the radii of the ring and of a server. */
   const SIZE = 460;
-  const RING = 172;
-  const RADIUS = 33;
+  const RING_RADIUS = 172;
+  const SERVER_RADIUS = 33;
   /** Links and messages end this far from a server's middle. */
-  const RIM = 48;
+  const LINK_MARGIN = 48;
 
   const m = $derived(heroMessages(lang));
-  const pm = $derived(playerMessages(lang));
+  const playerText = $derived(playerMessages(lang));
   const { servers, leader } = $derived(frame);
   const count = $derived(servers.length);
-  const places = $derived(
+  const positions = $derived(
     Array.from({ length: count }, (_, i) => {
       const angle = (2 * Math.PI * i) / count;
-      return { x: Math.round(RING * Math.sin(angle)), y: Math.round(-RING * Math.cos(angle)) };
+      return { x: Math.round(RING_RADIUS * Math.sin(angle)), y: Math.round(-RING_RADIUS * Math.cos(angle)) };
     }),
   );
-  const links = $derived(places.flatMap((_, to) => places.slice(0, to).map((_, from) => ({ from, to }))));
+  const links = $derived(positions.flatMap((_, to) => positions.slice(0, to).map((_, from) => ({ from, to }))));
 
   /** Returns the place at a part of the way between two servers' rims. */
-  function along({ from, to }: Pick<InFlightMessage, 'from' | 'to'>, part: number): Point {
-    const [a, b] = [places[from]!, places[to]!];
-    const rim = RIM / Math.hypot(b.x - a.x, b.y - a.y);
-    const share = rim + (1 - 2 * rim) * Math.max(0, part);
+  function pointOnLink({ from, to }: Pick<InFlightMessage, 'from' | 'to'>, fraction: number): Point {
+    const [a, b] = [positions[from]!, positions[to]!];
+    const margin = LINK_MARGIN / Math.hypot(b.x - a.x, b.y - a.y);
+    const share = margin + (1 - 2 * margin) * Math.max(0, fraction);
     return { x: a.x + (b.x - a.x) * share, y: a.y + (b.y - a.y) * share };
   }
 
   /** An entry in flight shows its command, as it does in a log. */
-  function gistOf({ from, method, body }: InFlightMessage): MessageSummary | undefined {
+  function summarizeEntries({ from, method, body }: InFlightMessage): MessageSummary | undefined {
     const sent = decodeRaftMessage(method, body);
     if (!sent?.entryTerms.length) return undefined;
     const last = servers[from]!.log[sent.index + sent.entryTerms.length - 1];
@@ -61,7 +61,7 @@
   <div class="water"></div>
   <svg viewBox="{-SIZE / 2} {-SIZE / 2} {SIZE} {SIZE}" aria-hidden="true">
     {#each links as link (link)}
-      {@const [a, b] = [along(link, 0), along(link, 1)]}
+      {@const [a, b] = [pointOnLink(link, 0), pointOnLink(link, 1)]}
       <path
         class="link"
         class:busy={link.from === leader || link.to === leader}
@@ -70,12 +70,12 @@
       />
     {/each}
     {#each servers as node, i (i)}
-      <g transform="translate({places[i]!.x} {places[i]!.y})">
+      <g transform="translate({positions[i]!.x} {positions[i]!.y})">
         <ServerIcon
-          m={pm}
+          m={playerText}
           {node}
           name="S{i}"
-          radius={RADIUS}
+          radius={SERVER_RADIUS}
           timer={timerLeft(node, frame.t)}
           tallies={[]}
           simple
@@ -85,21 +85,21 @@
       </g>
     {/each}
     {#each frame.flights as { flight, part } (flight.id)}
-      {@const [at, was] = [along(flight, part), along(flight, part - 0.25)]}
-      <g transform="translate({at.x} {at.y})">
+      {@const [head, tail] = [pointOnLink(flight, part), pointOnLink(flight, part - 0.25)]}
+      <g transform="translate({head.x} {head.y})">
         <MessageIcon
-          m={pm}
+          m={playerText}
           {flight}
           client={false}
-          summary={gistOf(flight)}
-          trail={{ x: was.x - at.x, y: was.y - at.y }}
+          summary={summarizeEntries(flight)}
+          trail={{ x: tail.x - head.x, y: tail.y - head.y }}
           edgeDistances={[SIZE, SIZE]}
         />
       </g>
     {/each}
   </svg>
   {#if onpress}
-    {#each places as { x, y }, i (i)}
+    {#each positions as { x, y }, i (i)}
       {@const label = (servers[i]!.up ? m.crash : m.restart)(`S${i}`)}
       <button
         type="button"

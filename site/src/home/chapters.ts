@@ -79,23 +79,23 @@ interface Chapter {
 }
 
 /** Divides the route into chapters, and counts what is finished in each. */
-export function groupIntoChapters(route: CourseItem[], done: CompletedIds, lang: Lang): Chapter[] {
+export function groupIntoChapters(curriculum: CourseItem[], done: CompletedIds, lang: Lang): Chapter[] {
   const m = curriculumMessages(lang);
-  const over = finishedItems(route, done);
+  const finished = finishedItems(curriculum, done);
   const number = (s: CourseItem): number => s.exerciseNumber ?? Number.parseInt(s.name, 10);
-  const row = (items: CourseItem[]): Row[] => {
+  const buildRow = (items: CourseItem[]): Row[] => {
     const [first] = items;
     if (!first) return [];
     const range = first.kind === 'lesson' ? m.lessons : m.steps;
     const single = items.length === 1 || first.kind === 'exam';
-    const open = items.filter((s) => !over.has(s));
+    const unfinished = items.filter((s) => !finished.has(s));
     const label = single ? first.label : range(number(first), number(items.at(-1)!));
-    return [{ label, items, done: items.length - open.length, href: (open[0] ?? first).href }];
+    return [{ label, items, done: items.length - unfinished.length, href: (unfinished[0] ?? first).href }];
   };
-  const starts = CHAPTERS.map((c) => route.findIndex((s) => s.name === c.from));
+  const starts = CHAPTERS.map((c) => curriculum.findIndex((s) => s.name === c.from));
   return CHAPTERS.map((c, i) => {
-    const stops = route.slice(starts[i], starts[i + 1]);
-    const rows = ['lesson', 'step', 'exam'].flatMap((kind) => row(stops.filter((s) => s.kind === kind)));
+    const items = curriculum.slice(starts[i], starts[i + 1]);
+    const rows = ['lesson', 'step', 'exam'].flatMap((kind) => buildRow(items.filter((s) => s.kind === kind)));
     return { title: c.title[lang], about: c.about[lang], rows };
   });
 }

@@ -45,36 +45,36 @@ export function lastFrame(model: Model): Frame {
   return { t, servers: state.nodes, leader: leadersOf(state, model.servers)[0] ?? -1, flights };
 }
 
-const countUp = (p: Frame): number => p.servers.filter((s) => s.up).length;
-const hasMajority = (p: Frame): boolean => 2 * countUp(p) > p.servers.length;
+const countUp = (frame: Frame): number => frame.servers.filter((s) => s.up).length;
+const hasMajority = (frame: Frame): boolean => 2 * countUp(frame) > frame.servers.length;
 
 /** Says in one sentence what a picture shows. */
-export function captionOf(m: HeroMessages, p: Frame): string {
-  if (!hasMajority(p)) return m.noMajority;
-  if (p.leader < 0) return p.servers.some((s) => s.up && s.role === Role.Candidate) ? m.election : m.noLeader;
-  const up = countUp(p);
-  return up < p.servers.length ? m.enough(`S${p.leader}`, up, p.servers.length) : m.leads(`S${p.leader}`);
+export function captionOf(m: HeroMessages, frame: Frame): string {
+  if (!hasMajority(frame)) return m.noMajority;
+  if (frame.leader < 0) return frame.servers.some((s) => s.up && s.role === Role.Candidate) ? m.election : m.noLeader;
+  const up = countUp(frame);
+  return up < frame.servers.length ? m.enough(`S${frame.leader}`, up, frame.servers.length) : m.leads(`S${frame.leader}`);
 }
 
 /** Virtual ns with a leader between two moves. A command is committed everywhere in that time. */
-const PAUSE = 110e6;
-const MOVES = ['crash leader', 'propose', 'restart down1', 'propose', 'propose'];
+const ACTION_INTERVAL_NS = 110e6;
+const ACTIONS = ['crash leader', 'propose', 'restart down1', 'propose', 'propose'];
 /** They continue those of the opening. */
 const COMMANDS = 'ghijklmnopqrstuvwxyzabcdef';
 
 /** Keeps the cluster busy with commands, and crashes one leader after another. */
 export class Autopilot {
-  private moves = 0;
-  private commands = 0;
-  private due: number | undefined;
+  private actionCount = 0;
+  private commandCount = 0;
+  private nextActionTime: number | undefined;
 
   /** Returns the action to do at this moment, if any. `onlyProposes` leaves the faults to the visitor. */
-  nextAction(p: Frame, onlyProposes: boolean): string | undefined {
-    if (this.due === undefined || p.leader < 0 || !hasMajority(p)) this.due = p.t + PAUSE;
-    if (p.t < this.due) return undefined;
+  nextAction(frame: Frame, onlyProposes: boolean): string | undefined {
+    if (this.nextActionTime === undefined || frame.leader < 0 || !hasMajority(frame)) this.nextActionTime = frame.t + ACTION_INTERVAL_NS;
+    if (frame.t < this.nextActionTime) return undefined;
 
-    this.due = p.t + PAUSE;
-    const move = onlyProposes ? 'propose' : MOVES[this.moves++ % MOVES.length];
-    return move === 'propose' ? `propose leader 1 ${COMMANDS[this.commands++ % COMMANDS.length]}` : move;
+    this.nextActionTime = frame.t + ACTION_INTERVAL_NS;
+    const action = onlyProposes ? 'propose' : ACTIONS[this.actionCount++ % ACTIONS.length];
+    return action === 'propose' ? `propose leader 1 ${COMMANDS[this.commandCount++ % COMMANDS.length]}` : action;
   }
 }

@@ -6,31 +6,31 @@ import { lessonState } from '../lesson/state.svelte.ts';
 import { loadLastLocation } from './lastLocation.ts';
 
 /** Follows the learner's progress while a component is mounted. Before that, nothing is done. */
-export function useLearnerProgress(route: () => CourseItem[], others: () => CourseItem[]) {
-  let place = $state<string>();
+export function useLearnerProgress(curriculum: () => CourseItem[], extraItems: () => CourseItem[]) {
+  let lastLocation = $state<string>();
   onMount(() => {
     const read = (): void => {
-      place = loadLastLocation();
+      lastLocation = loadLastLocation();
     };
     read();
     // The browser's "back" shows this page without loading it again.
     addEventListener('pageshow', read);
     addEventListener('storage', read);
-    const forget = lessonState.watchProgress();
+    const stopWatching = lessonState.watchProgress();
     return () => {
       removeEventListener('pageshow', read);
       removeEventListener('storage', read);
-      forget();
+      stopWatching();
     };
   });
-  const kept = $derived(place === undefined ? emptyProgress() : lessonState.progressData);
-  const next = $derived(findContinueTarget(route(), others(), kept, place ?? ''));
+  const progress = $derived(lastLocation === undefined ? emptyProgress() : lessonState.progressData);
+  const next = $derived(findContinueTarget(curriculum(), extraItems(), progress, lastLocation ?? ''));
   return {
     get ready() {
-      return place !== undefined;
+      return lastLocation !== undefined;
     },
     get done() {
-      return kept.done;
+      return progress.done;
     },
     get next() {
       return next;

@@ -13,11 +13,11 @@ import { curriculumMessages } from './messages.ts';
 /** Lessons and steps keep their order, and each step comes as soon as its lesson is over. */
 export async function loadCurriculum(lang: Lang): Promise<CourseItem[]> {
   const t = curriculumMessages(lang);
-  const steps = [...(await loadExercises(lang)).steps];
+  const exercises = [...(await loadExercises(lang)).steps];
   const lessons = (await getCollection('lessons', (l) => l.data.lang === lang)).map((l) => l.data);
-  const route: CourseItem[] = [];
+  const curriculum: CourseItem[] = [];
   for (const l of lessons.sort((a, b) => (a.name < b.name ? -1 : 1))) {
-    route.push({
+    curriculum.push({
       kind: 'lesson',
       name: l.name,
       label: t.lesson(Number.parseInt(l.name, 10)),
@@ -25,30 +25,30 @@ export async function loadCurriculum(lang: Lang): Promise<CourseItem[]> {
       href: href(lang, `lessons/${l.name}/`),
       ids: requiredIds(l.lesson).map((id) => `${l.name}/${id}`),
     });
-    while (steps[0] && steps[0].lesson <= l.name) {
-      const { name, number, title, exam } = steps.shift()!;
-      const at = (hash: string) => ({
+    while (exercises[0] && exercises[0].lesson <= l.name) {
+      const { name, number, title, exam } = exercises.shift()!;
+      const commonFields = (hash: string) => ({
         name: hash,
         href: href(lang, `steps/#${hash}`),
         exerciseNumber: number,
       });
-      route.push({ kind: 'step', ...at(name), label: t.step(number), title, ids: [`steps/${name}`] });
+      curriculum.push({ kind: 'step', ...commonFields(name), label: t.step(number), title, ids: [`steps/${name}`] });
       if (exam.length > 0)
-        route.push({
+        curriculum.push({
           kind: 'exam',
-          ...at(`exam-${exam[0]}`),
+          ...commonFields(`exam-${exam[0]}`),
           label: t.exam,
           title: PART_TITLES[exam[0]!]![lang],
           ids: exam.map((part) => `code/${part}`),
         });
     }
   }
-  return route;
+  return curriculum;
 }
 
 /** Returns the places to work that are off the route: the clinic's cases and the labs' parts. */
 export function listExtraItems(lang: Lang): CourseItem[] {
-  const stop = (
+  const createItem = (
     kind: CourseItem['kind'],
     folder: string,
     name: string,
@@ -63,9 +63,9 @@ export function listExtraItems(lang: Lang): CourseItem[] {
     ids: [`${folder}/${name}`],
   });
   return [
-    ...CASES.map(([name, c]) => stop('case', 'clinic', name, clinicMessages(lang).clinic, c.title[lang])),
+    ...CASES.map(([name, c]) => createItem('case', 'clinic', name, clinicMessages(lang).clinic, c.title[lang])),
     ...Object.values(LAB_PARTS)
       .flat()
-      .map((name) => stop('part', 'code', name, curriculumMessages(lang).lab, PART_TITLES[name]![lang])),
+      .map((name) => createItem('part', 'code', name, curriculumMessages(lang).lab, PART_TITLES[name]![lang])),
   ];
 }

@@ -13,15 +13,15 @@
   onMount(() => {
     ready = true;
   });
-  const open = $derived(pages.filter((p) => p.required.some((id) => !lessonState.isDone(lesson, id))));
+  const unfinishedPages = $derived(pages.filter((p) => p.required.some((id) => !lessonState.isDone(lesson, id))));
 </script>
 
-{#if ready && open.length === 0}
+{#if ready && unfinishedPages.length === 0}
   <p class="outcome finished">✓ {m.finishedLesson}</p>
 {:else if ready}
   <p class="outcome">
     {m.stillOpen}
-    {#each open as p (p.anchors[0])}
+    {#each unfinishedPages as p (p.anchors[0])}
       <a href="#scene-{p.anchors[0]}">{p.title}</a>
     {/each}
   </p>

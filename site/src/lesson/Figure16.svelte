@@ -21,11 +21,11 @@
   let { lang }: { lang: Lang } = $props();
   const m = $derived(lessonMessages(lang));
 
-  let all = $state.raw<Series[]>(PAPER_RESULTS.map((p) => createSeries(p.min, p.max, false)));
+  let series = $state.raw<Series[]>(PAPER_RESULTS.map((p) => createSeries(p.min, p.max, false)));
   let ready = $state(false);
   let running = $state(false);
   let failure = $state('');
-  let refused = $state('');
+  let rangeError = $state('');
   let min = $state(300);
   let max = $state(600);
   let root: HTMLElement;
@@ -47,48 +47,48 @@
   const WIDTH = 640;
   const HEIGHT = 340;
   const BOX = { left: 50, right: 608, top: 14, bottom: 286 };
-  const SPAN = [50, CHART_MAX_MS] as const;
+  const X_RANGE_MS = [50, CHART_MAX_MS] as const;
   const TICKS = [100, 1000, 10_000, 100_000];
   const x = (ms: number): number =>
     BOX.left +
-    ((BOX.right - BOX.left) * Math.log(Math.max(ms, SPAN[0]) / SPAN[0])) / Math.log(SPAN[1] / SPAN[0]);
+    ((BOX.right - BOX.left) * Math.log(Math.max(ms, X_RANGE_MS[0]) / X_RANGE_MS[0])) / Math.log(X_RANGE_MS[1] / X_RANGE_MS[0]);
   const y = (share: number): number => BOX.bottom - (BOX.bottom - BOX.top) * share;
   const nameOf = (s: { min: number; max: number }): string => `${s.min}–${s.max}`;
-  const whole = (ms: number | null | undefined, limit = Infinity): string =>
+  const formatMs = (ms: number | null | undefined, limit = Infinity): string =>
     ms === null || ms === undefined ? '–' : ms >= limit ? `> ${limit}` : String(Math.round(ms));
 
-  const complete = $derived(all.every((s) => s.times.length >= s.targetTrials));
+  const complete = $derived(series.every((s) => s.times.length >= s.targetTrials));
 
   onMount(() => {
     ready = true;
-    const sight = new IntersectionObserver((seen) => {
-      if (!seen.some((s) => s.isIntersecting)) return;
-      sight.disconnect(); // it goes on while one reads elsewhere
-      void run();
+    const observer = new IntersectionObserver((entries) => {
+      if (!entries.some((s) => s.isIntersecting)) return;
+      observer.disconnect(); // it goes on while one reads elsewhere
+      void runTrials();
     });
-    sight.observe(root);
+    observer.observe(root);
     return () => {
-      sight.disconnect();
+      observer.disconnect();
       running = false;
       cluster?.close();
     };
   });
   /** The trials grow in place; only a new object shows that it changed. */
   function refresh(): void {
-    all = all.map((s) => ({ ...s }));
+    series = series.map((s) => ({ ...s }));
   }
 
   /** Runs trials, some of each range in turn, so that all curves grow together. */
-  async function run(): Promise<void> {
+  async function runTrials(): Promise<void> {
     if (running || complete || failure) return;
     running = true;
-    let shown = performance.now();
+    let lastRefresh = performance.now();
     try {
       cluster ??= ClusterWorker.start();
       while (running) {
-        const open = all.filter((s) => s.times.length < s.targetTrials);
-        if (open.length === 0) break;
-        for (const s of open) {
+        const unfinished = series.filter((s) => s.times.length < s.targetTrials);
+        if (unfinished.length === 0) break;
+        for (const s of unfinished) {
           // One trial in a hundred of each range a round.
           const until = Math.min(s.targetTrials, s.times.length + s.targetTrials / 100);
           while (running && s.times.length < until)
@@ -96,8 +96,8 @@
               s.times,
               await cluster.election(s.times.length + 1, s.min, s.max, trialTimeoutMs(s)),
             );
-          if (performance.now() - shown > 250) {
-            shown = performance.now();
+          if (performance.now() - lastRefresh > 250) {
+            lastRefresh = performance.now();
             refresh();
           }
         }
@@ -112,12 +112,12 @@
     running = false;
   }
 
-  function add(): void {
-    const [a, b] = [Math.round(Number(min)), Math.round(Number(max))];
-    refused = all.length >= MAX_SERIES ? m.tooManyRanges : canAddRange(a, b, all) ? '' : m.badRange;
-    if (refused) return;
-    all = [...all, createSeries(a, b, true)];
-    void run();
+  function addRange(): void {
+    const [minMs, maxMs] = [Math.round(Number(min)), Math.round(Number(max))];
+    rangeError = series.length >= MAX_SERIES ? m.tooManyRanges : canAddRange(minMs, maxMs, series) ? '' : m.badRange;
+    if (rangeError) return;
+    series = [...series, createSeries(minMs, maxMs, true)];
+    void runTrials();
   }
 </script>
 
@@ -142,7 +142,7 @@
       <text x={x(t)} y={BOX.bottom + 18} text-anchor="middle">{t}</text>
     {/each}
     <text x={(BOX.left + BOX.right) / 2} y={HEIGHT - 12} text-anchor="middle">{m.withoutLeader}</text>
-    {#each all as s, i (nameOf(s))}
+    {#each series as s, i (nameOf(s))}
       <path
         d={cumulativePath(s.times, trialTimeoutMs(s), x, y)}
         fill="none"
@@ -171,7 +171,7 @@
         </tr>
       </thead>
       <tbody>
-        {#each all as s, i (nameOf(s))}
+        {#each series as s, i (nameOf(s))}
           {@const f = computeStatistics(s.times)}
           {@const p = PAPER_RESULTS.find((q) => q.min === s.min && q.max === s.max)?.figures}
           <tr>
@@ -193,7 +193,7 @@
                   type="button"
                   class="small"
                   aria-label={m.remove(nameOf(s))}
-                  onclick={() => (all = all.filter((o) => o !== s))}
+                  onclick={() => (series = series.filter((o) => o !== s))}
                 >
                   ×
                 </button>
@@ -201,11 +201,11 @@
             </th>
             <td>{s.times.length}</td>
             {#each [f?.median, f?.p99, f?.largest] as ms, k (k)}
-              <td>{whole(ms, trialTimeoutMs(s))}</td>
+              <td>{formatMs(ms, trialTimeoutMs(s))}</td>
             {/each}
-            <td>{whole(p?.median)}</td>
-            <td>{whole(p?.p99)}</td>
-            <td>{whole(p?.largest)}</td>
+            <td>{formatMs(p?.median)}</td>
+            <td>{formatMs(p?.p99)}</td>
+            <td>{formatMs(p?.largest)}</td>
           </tr>
         {/each}
       </tbody>
@@ -216,7 +216,7 @@
     novalidate
     onsubmit={(e) => {
       e.preventDefault();
-      add();
+      addRange();
     }}
   >
     <button
@@ -224,7 +224,7 @@
       disabled={!ready || complete}
       onclick={() => {
         if (running) running = false;
-        else void run();
+        else void runTrials();
       }}
     >
       {running ? m.stopTrials : m.runTrials}
@@ -237,6 +237,6 @@
       <button disabled={!ready}>{m.add}</button>
     </span>
   </form>
-  <p role="alert">{refused}</p>
+  <p role="alert">{rangeError}</p>
   <p class="quiet">{m.figureNote}</p>
 </figure>

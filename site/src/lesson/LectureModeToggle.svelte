@@ -8,17 +8,17 @@
   let { lang }: { lang: Lang } = $props();
 
   const m = $derived(lessonMessages(lang));
-  let on = $state<boolean>();
+  let enabled = $state<boolean>();
   onMount(() => {
-    on = isLectureModeEnabled();
+    enabled = isLectureModeEnabled();
   });
 </script>
 
 <label>
   <input
     type="checkbox"
-    checked={on}
-    disabled={on === undefined}
+    checked={enabled}
+    disabled={enabled === undefined}
     onchange={(e) => setLectureMode(e.currentTarget.checked)}
   >
   {m.offerPresent}

@@ -25,11 +25,11 @@
   let { name, lesson, stories, lang }: Props = $props();
 
   const m = $derived(lessonMessages(lang));
-  const bm = $derived(playgroundMessages(lang));
+  const playgroundText = $derived(playgroundMessages(lang));
   let View = $state.raw<typeof InteractivePlayer | null>(null);
   let player: InteractivePlayer | undefined = $state();
   let ready = $state(false);
-  let closed = $state('');
+  let dismissedTaskId = $state('');
   let selected = $state(-1);
 
   const view = $derived(
@@ -45,9 +45,9 @@
       selected = -1;
       return;
     }
-    const draws = scenario?.draws;
-    const drawings = new NodeCards(session.model, (t) => session.settings(t), lang);
-    session.model.card = (node, state, t) => (draws ? drawings.card(draws, node, state, t) : []);
+    const cardKinds = scenario?.draws;
+    const cards = new NodeCards(session.model, (t) => session.settings(t), lang);
+    session.model.card = (node, state, t) => (cardKinds ? cards.card(cardKinds, node, state, t) : []);
   });
 
   $effect(() => {
@@ -70,38 +70,38 @@
 
   /** Goes to what follows the task in the text, or else to the next scene. */
   function readOn(task: string): void {
-    closed = task;
-    const parts = [...document.querySelectorAll<HTMLElement>(BLOCK_SELECTOR)];
-    const after = parts[parts.findIndex((part) => part.dataset['task'] === task) + 1];
-    if (!after) {
+    dismissedTaskId = task;
+    const blocks = [...document.querySelectorAll<HTMLElement>(BLOCK_SELECTOR)];
+    const nextBlock = blocks[blocks.findIndex((block) => block.dataset['task'] === task) + 1];
+    if (!nextBlock) {
       document.querySelector<HTMLElement>('.scenes .next')?.click();
       return;
     }
-    after.tabIndex = -1;
-    after.focus({ preventScroll: true });
-    after.scrollIntoView({ behavior: prefersReducedMotion() ? 'auto' : 'smooth', block: 'start' });
+    nextBlock.tabIndex = -1;
+    nextBlock.focus({ preventScroll: true });
+    nextBlock.scrollIntoView({ behavior: prefersReducedMotion() ? 'auto' : 'smooth', block: 'start' });
   }
 
   /** Where the lesson's tasks let servers time out, so do its other pages. */
-  const timeOuts = $derived(
+  const defaultQuickActions = $derived(
     lesson.tasks
       .flatMap(quickActionsFor)
       .filter((line) => line === 'timeOut *')
       .slice(0, 1),
   );
-  const won = $derived(
-    ready && lessonState.goalReached && lessonState.task && lessonState.task.id !== closed
+  const solvedTask = $derived(
+    ready && lessonState.goalReached && lessonState.task && lessonState.task.id !== dismissedTaskId
       ? lessonState.task
       : null,
   );
   $effect(() => {
-    if (!lessonState.goalReached) closed = '';
+    if (!lessonState.goalReached) dismissedTaskId = '';
   });
 
   const focus = new TaskFocus();
   /** The selector of the control that the task needs next, or ''. */
-  const needed = $derived.by(() => {
-    if (won) return READ_ON_SELECTOR;
+  const focusTarget = $derived.by(() => {
+    if (solvedTask) return READ_ON_SELECTOR;
     if (
       !ready ||
       !lessonState.session ||
@@ -115,12 +115,12 @@
   });
 
   /** How many of the checklist's actions are ticked. */
-  const acted = $derived(
+  const completedActions = $derived(
     lessonState.task?.goal.steps.slice(0, lessonState.completedSubgoals).filter((s) => s.do).length ?? 0,
   );
   // After such an action, the server's menu would only hide what follows.
   $effect(() => {
-    if (acted === 0) return;
+    if (completedActions === 0) return;
     untrack(() => {
       if (selected < 0) return;
       focus.moveTo(`.lesson-stage [data-node="${selected}"]`);
@@ -130,7 +130,7 @@
 
   $effect(() => {
     void lessonState.suggestedAction; // "Show the next action" leads there, too
-    if (needed) focus.moveTo(needed);
+    if (focusTarget) focus.moveTo(focusTarget);
     return () => focus.cancel();
   });
 </script>
@@ -145,13 +145,13 @@
 {/snippet}
 
 {#snippet success()}
-  {#if won}
+  {#if solvedTask}
     <div class="won" role="status">
       <div>
-        <h2>{won.won.title[lang]}</h2>
-        <p>{@html renderInlineMarkdown(won.won.text[lang])}</p>
+        <h2>{solvedTask.won.title[lang]}</h2>
+        <p>{@html renderInlineMarkdown(solvedTask.won.text[lang])}</p>
       </div>
-      <button type="button" class="main" onclick={() => readOn(won.id)}>{m.readOn}</button>
+      <button type="button" class="main" onclick={() => readOn(solvedTask.id)}>{m.readOn}</button>
     </div>
   {/if}
 {/snippet}
@@ -173,7 +173,7 @@
 >
   {#if ready && lessonState.clusterError !== ''}
     <p class="notice" role="alert">
-      {lessonState.clusterError === 'no-wasm' ? bm.noWasm : bm.failed(lessonState.clusterError)}
+      {lessonState.clusterError === 'no-wasm' ? playgroundText.noWasm : playgroundText.failed(lessonState.clusterError)}
     </p>
   {:else if ready && lessonState.session && View}
     {#key lessonState.session}
@@ -193,13 +193,13 @@
         suggestedAction={lessonState.suggestedAction}
         until={Math.min(lessonState.pauseTime, lessonState.waitProgress?.end ?? Infinity)}
         fastForward={lessonState.helpRequested || lessonState.waitProgress !== null}
-        quickActions={lessonState.task ? quickActionsFor(lessonState.task) : timeOuts}
-        customCaption={narrating ? subtitle : won && !lessonState.viewingBeforeGoal ? success : undefined}
+        quickActions={lessonState.task ? quickActionsFor(lessonState.task) : defaultQuickActions}
+        customCaption={narrating ? subtitle : solvedTask && !lessonState.viewingBeforeGoal ? success : undefined}
         bind:playing={lessonState.playing}
         onplayhead={(at, time) => lessonState.setPlayhead(at, time)}
       />
     {/key}
   {:else}
-    <p class="loading">{bm.loading}</p>
+    <p class="loading">{playgroundText.loading}</p>
   {/if}
 </div>

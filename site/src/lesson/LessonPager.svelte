@@ -24,14 +24,14 @@
 
   const m = $derived(lessonMessages(lang));
   let ready = $state(false);
-  let open = $state(0);
+  let pageIndex = $state(0);
   /** The pages that the learner has read to their end during this visit. */
-  let read = $state<boolean[]>([]);
-  const all = $derived(pages.flatMap((s) => s.required));
-  const done = $derived(ready ? all.filter((id) => lessonState.isDone(lesson, id)).length : 0);
+  let pagesRead = $state<boolean[]>([]);
+  const requiredIds = $derived(pages.flatMap((s) => s.required));
+  const doneCount = $derived(ready ? requiredIds.filter((id) => lessonState.isDone(lesson, id)).length : 0);
 
-  const address = (i: number): string => `#scene-${pages[i]!.anchors[0]}`;
-  const telling = $derived(ready && lessonState.story !== null && !lessonState.story.finished);
+  const pageHash = (i: number): string => `#scene-${pages[i]!.anchors[0]}`;
+  const storyUnfinished = $derived(ready && lessonState.story !== null && !lessonState.story.finished);
 
   /** A page with nothing to solve is done once it is read, or once the learner has got past it. */
   function isDone(i: number): boolean {
@@ -39,13 +39,13 @@
     const solved = (id: string): boolean => lessonState.isDone(lesson, id);
     const ids = [...pages[i]!.tasks, ...pages[i]!.questions];
     if (ids.length > 0) return ids.every(solved);
-    return read[i] === true || done === all.length || pages.slice(i).some((s) => s.required.some(solved));
+    return pagesRead[i] === true || doneCount === requiredIds.length || pages.slice(i).some((s) => s.required.some(solved));
   }
 
-  function show(i: number, atTask = false): void {
-    pointedOut.clear();
+  function showPage(i: number, atTask = false): void {
+    remindedBlocks.clear();
     reminder = null;
-    open = i;
+    pageIndex = i;
     const sections = document.querySelectorAll<HTMLElement>('[data-scene]');
     for (const [k, s] of sections.entries()) s.classList.toggle('open', k === i);
     sections[i]?.parentElement?.scrollTo(0, 0);
@@ -55,14 +55,14 @@
   /** Selects what the page still asks of the learner. A challenge is optional. */
   const UNANSWERED = '.narration fieldset, .task:not([data-over], .challenge), .question:not(.done)';
   /** "Next" stops once at each of these. */
-  const pointedOut = new Set<Element>();
+  const remindedBlocks = new Set<Element>();
   /** The one at which "Next" has just stopped. */
   let reminder = $state.raw<HTMLElement | null>(null);
   const sentence = $derived(lessonState.story?.current);
   $effect(() => {
     // Any answer or action ends the reminder.
     void [
-      done,
+      doneCount,
       sentence,
       lessonState.predictions,
       lessonState.completedSubgoals,
@@ -73,11 +73,11 @@
     reminder = null;
   });
 
-  async function reveal(part: HTMLElement): Promise<void> {
+  async function reveal(block: HTMLElement): Promise<void> {
     await tick();
-    part.tabIndex = -1;
-    part.focus({ preventScroll: true });
-    part.scrollIntoView({ block: 'nearest' });
+    block.tabIndex = -1;
+    block.focus({ preventScroll: true });
+    block.scrollIntoView({ block: 'nearest' });
   }
 
   /** Does what "Next" means at this point. Returns false at the end of the lesson. */
@@ -87,8 +87,8 @@
 
     // The text after a task explains its result, so skipping the task leads to that text.
     if (skipped?.matches('.task:not([data-over])')) {
-      const parts = [...document.querySelectorAll<HTMLElement>(BLOCK_SELECTOR)];
-      const following = parts[parts.indexOf(skipped) + 1];
+      const blocks = [...document.querySelectorAll<HTMLElement>(BLOCK_SELECTOR)];
+      const following = blocks[blocks.indexOf(skipped) + 1];
       skipped.querySelector<HTMLElement>('.skip')?.click();
       if (following) {
         void reveal(following);
@@ -99,54 +99,54 @@
     const unanswered = [
       ...document.querySelectorAll<HTMLElement>(`.lesson-scene.open :is(${UNANSWERED})`),
     ].find(
-      (part) =>
-        part.offsetParent !== null && (part.matches('.task') || !pointedOut.has(part)) && part !== skipped,
+      (block) =>
+        block.offsetParent !== null && (block.matches('.task') || !remindedBlocks.has(block)) && block !== skipped,
     );
     if (unanswered && !lessonState.story?.isReplaying) {
-      pointedOut.add(unanswered);
+      remindedBlocks.add(unanswered);
       reminder = unanswered;
       void reveal(unanswered);
       return true;
     }
 
     if (lessonState.advanceStory()) return true;
-    read[open] = true;
-    return turn(1);
+    pagesRead[pageIndex] = true;
+    return turnPage(1);
   }
 
   /** Goes back by a sentence or a page. Returns false at the beginning of the lesson. */
-  const back = (): boolean => lessonState.story?.back() || turn(-1);
+  const back = (): boolean => lessonState.story?.back() || turnPage(-1);
 
-  function turn(by: 1 | -1, atTask = false): boolean {
-    if (!pages[open + by]) return false;
-    go(open + by, atTask);
+  function turnPage(by: 1 | -1, atTask = false): boolean {
+    if (!pages[pageIndex + by]) return false;
+    goToPage(pageIndex + by, atTask);
     return true;
   }
 
   /** The task under way, while the text above it pushes it out of view. */
-  let below = $state<Element>();
+  let taskBelowView = $state<Element>();
   $effect(() => {
-    below = undefined;
+    taskBelowView = undefined;
     const task =
       ready &&
       !lessonState.goalReached &&
-      !telling &&
+      !storyUnfinished &&
       document.querySelector(`[data-task="${lessonState.task?.id}"]`);
     if (!task) return;
-    const watch = new IntersectionObserver(
-      (all) => {
-        const { boundingClientRect: whole, rootBounds } = all.at(-1)!;
-        below = whole.bottom > rootBounds!.bottom + 40 && whole.top > rootBounds!.top + 40 ? task : undefined;
+    const observer = new IntersectionObserver(
+      (entries) => {
+        const { boundingClientRect: taskBounds, rootBounds } = entries.at(-1)!;
+        taskBelowView = taskBounds.bottom > rootBounds!.bottom + 40 && taskBounds.top > rootBounds!.top + 40 ? task : undefined;
       },
       { root: task.closest('.text'), threshold: Array.from({ length: 21 }, (_, n) => n / 20) },
     );
-    watch.observe(task);
-    return () => watch.disconnect();
+    observer.observe(task);
+    return () => observer.disconnect();
   });
 
-  function go(i: number, atTask = false): void {
-    history.replaceState(null, '', address(i));
-    show(i, atTask);
+  function goToPage(i: number, atTask = false): void {
+    history.replaceState(null, '', pageHash(i));
+    showPage(i, atTask);
     focusText();
   }
 
@@ -164,23 +164,23 @@
         void lessonState.restartTask(lessonState.lesson!.tasks.find((t) => t.id === id)!, true),
       moveStory: (by) => (by > 0 ? lessonState.advanceStory() : (lessonState.story?.back() ?? false)),
       // Going back leads to the end of a page, which is after its story.
-      turnPage: (by) => turn(by, by < 0),
+      turnPage: (by) => turnPage(by, by < 0),
     });
     (document.activeElement as HTMLElement | null)?.blur();
   }
 
   /** The arrow keys act like "Next" and "Back", except where they already have a meaning. */
-  function arrow(e: KeyboardEvent): void {
+  function onArrowKey(e: KeyboardEvent): void {
     const modified = e.altKey || e.ctrlKey || e.metaKey || e.shiftKey || e.repeat;
     if (modified || (e.target as Element).closest('input, select, textarea, pre, dialog, .figure16')) return;
     if (e.key === 'ArrowRight') next();
     else if (e.key === 'ArrowLeft') back();
   }
 
-  function key(e: KeyboardEvent): void {
+  function onKey(e: KeyboardEvent): void {
     if (e.defaultPrevented) return;
     if (!presenter) {
-      arrow(e);
+      onArrowKey(e);
       return;
     }
     if (e.key === 'ArrowRight' || e.key === 'PageDown') presenter.next();
@@ -202,42 +202,42 @@
     return sections.findIndex((s) => [...s.querySelectorAll('h2, h3')].some(isLinked));
   }
 
-  function fromAddress(): void {
-    const n = linkedPage();
-    const stopped = pages.findIndex((s) => s.required.some((id) => !lessonState.isDone(lesson, id)));
-    const begun = all.some((id) => lessonState.isDone(lesson, id));
-    show(
-      pages[n] ? n : begun ? Math.max(0, stopped) : 0,
-      pages[n]?.tasks.some((id) => location.hash === `#task-${id}`),
+  function openFromUrl(): void {
+    const linked = linkedPage();
+    const firstUnfinished = pages.findIndex((s) => s.required.some((id) => !lessonState.isDone(lesson, id)));
+    const hasProgress = requiredIds.some((id) => lessonState.isDone(lesson, id));
+    showPage(
+      pages[linked] ? linked : hasProgress ? Math.max(0, firstUnfinished) : 0,
+      pages[linked]?.tasks.some((id) => location.hash === `#task-${id}`),
     );
   }
 
   function followLink(): void {
     // A link such as "Skip to content" names no page, and must not end the story or the try.
     if (location.hash !== '' && linkedPage() < 0) return;
-    fromAddress();
+    openFromUrl();
     focusText();
   }
 
   onMount(() => {
-    const forget = lessonState.watchProgress();
+    const stopWatching = lessonState.watchProgress();
     ready = true;
-    fromAddress();
+    openFromUrl();
     addEventListener('hashchange', followLink);
     return () => {
       removeEventListener('hashchange', followLink);
-      forget();
+      stopWatching();
     };
   });
 </script>
 
-<svelte:window onkeydown={key} />
+<svelte:window onkeydown={onKey} />
 
 <nav
   class="scenes not-content"
   aria-label={m.lessonProgress}
   data-pagefind-ignore
-  data-done={ready ? done : undefined}
+  data-done={ready ? doneCount : undefined}
   data-ready={ready || undefined}
 >
   <p class="reminder" role="status">
@@ -245,7 +245,7 @@
   </p>
   <a
     class="step"
-    href={open > 0 ? address(open - 1) : previousHref}
+    href={pageIndex > 0 ? pageHash(pageIndex - 1) : previousHref}
     onclick={(e) => {
       if (back()) e.preventDefault();
     }}
@@ -256,16 +256,16 @@
     {#each pages as s, i (i)}
       <li>
         <a
-          href={address(i)}
+          href={pageHash(i)}
           class:optional={s.tasks.length > 0 && s.required.length === 0}
           class:done={isDone(i)}
-          class:open={ready && open === i}
-          aria-current={ready && open === i ? 'step' : undefined}
+          class:open={ready && pageIndex === i}
+          aria-current={ready && pageIndex === i ? 'step' : undefined}
           aria-label="{s.title}{isDone(i) ? ` ✓` : ''}"
           title={s.title}
           onclick={(e) => {
             e.preventDefault();
-            go(i);
+            goToPage(i);
           }}
         ></a>
       </li>
@@ -273,23 +273,23 @@
   </ol>
   <a
     class="step next"
-    class:now={telling && !reminder}
-    href={open < pages.length - 1 ? address(open + 1) : nextHref}
+    class:now={storyUnfinished && !reminder}
+    href={pageIndex < pages.length - 1 ? pageHash(pageIndex + 1) : nextHref}
     onclick={(e) => {
       if (next()) e.preventDefault();
     }}
   >
-    <span>{reminder ? m.skip : open < pages.length - 1 ? m.next : nextLabel}</span> →
+    <span>{reminder ? m.skip : pageIndex < pages.length - 1 ? m.next : nextLabel}</span> →
   </a>
   <p class="lecture">
     {#if ready && isLectureModeEnabled()}
       <button type="button" title={m.presentTitle} onclick={present}>{m.present}</button>
     {/if}
-    {#if open === pages.length - 1}
+    {#if pageIndex === pages.length - 1}
       <button type="button" onclick={() => print()}>{m.print}</button>
     {/if}
-    {#if below}
-      <button type="button" class="below" onclick={() => below?.scrollIntoView({ block: 'start' })}>
+    {#if taskBelowView}
+      <button type="button" class="below" onclick={() => taskBelowView?.scrollIntoView({ block: 'start' })}>
         {m.toTask} ↓
       </button>
     {/if}

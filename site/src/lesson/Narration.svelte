@@ -23,15 +23,15 @@
 
   const story = $derived(ready && lessonState.story?.name === name ? lessonState.story : null);
   // If the cluster has failed, or belongs to a later task, the story is plain text.
-  const told = $derived(story ? story.finished : ready && lessonState.opened);
-  const revealed = $derived(story?.revealedCount ?? (told ? sentences.length : 1));
+  const finished = $derived(story ? story.finished : ready && lessonState.opened);
+  const revealedCount = $derived(story?.revealedCount ?? (finished ? sentences.length : 1));
   const current = $derived(story?.current ?? -1);
-  const heard = $derived(story?.playedCount ?? 0);
+  const playedCount = $derived(story?.playedCount ?? 0);
 
   let box: HTMLElement;
   $effect(() => {
     if (current < 0 || !story?.hasNavigated) return;
-    const ended = heard === sentences.length && current === heard - 1;
+    const ended = playedCount === sentences.length && current === playedCount - 1;
     void tick().then(() => {
       const following = ended ? box.parentElement!.nextElementSibling : null;
       const target = following ?? box.querySelector('fieldset') ?? box.querySelector('[aria-current]');
@@ -60,14 +60,14 @@
   bind:this={box}
   class="narration not-content"
   tabindex="-1"
-  data-told={told || undefined}
-  data-ready={(story ? story.ready : told) || undefined}
-  data-heard={heard}
+  data-told={finished || undefined}
+  data-ready={(story ? story.ready : finished) || undefined}
+  data-heard={playedCount}
 >
   <ol>
     {#each sentences as text, i (i)}
-      {@const prediction = i <= heard && !story?.interrupted ? story?.sentences[i]?.expect : undefined}
-      <li class:untold={i >= revealed && !prediction}>
+      {@const prediction = i <= playedCount && !story?.interrupted ? story?.sentences[i]?.expect : undefined}
+      <li class:untold={i >= revealedCount && !prediction}>
         {#if prediction}
           {@const chosen = story?.predictions[i]}
           <Prediction
@@ -75,14 +75,14 @@
             {lang}
             {chosen}
             seed="{name}-{i}"
-            revealed={i < (chosen === undefined ? revealed : heard)}
+            revealed={i < (chosen === undefined ? revealedCount : playedCount)}
             onchoose={(choice) => predict(i, choice)}
           />
         {/if}
         <button
           type="button"
           class="sentence"
-          class:untold={i >= revealed}
+          class:untold={i >= revealedCount}
           aria-current={i === current ? 'step' : undefined}
           onclick={() => story?.playSentence(i)}
         >
@@ -96,9 +96,9 @@
       {m.takenOver}
       <button type="button" onclick={resume}>{m.resumeStory}</button>
     </p>
-  {:else if story && !told}
+  {:else if story && !finished}
     <p class="aside">
-      {revealed === 1 ? m.howToGoOn : `${current + 1} / ${sentences.length}`}
+      {revealedCount === 1 ? m.howToGoOn : `${current + 1} / ${sentences.length}`}
       <button type="button" class="skip-story" onclick={skip}>{m.skipStory}</button>
     </p>
   {/if}

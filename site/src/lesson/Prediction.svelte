@@ -21,7 +21,7 @@
 
   const m = $derived(lessonMessages(lang));
   const { prompt, choices } = $derived(prediction);
-  const own = $derived(chosen === undefined ? undefined : choices[chosen]);
+  const chosenAnswer = $derived(chosen === undefined ? undefined : choices[chosen]);
   let box: HTMLElement;
 
   function choose(choice: number): void {
@@ -32,7 +32,7 @@
 </script>
 
 <div class="prediction" tabindex="-1" bind:this={box}>
-  {#if !own && !revealed}
+  {#if !chosenAnswer && !revealed}
     <fieldset>
       <legend>{@html renderRichText(prompt[lang])}</legend>
       {#each shuffledIndexes(choices.length, seed) as i (i)}
@@ -44,10 +44,10 @@
   {:else}
     <p class="expected" aria-live="polite">
       {@html renderRichText(prompt[lang])}
-      {#if own}
-        <br><b>{m.youExpect}</b> {@html renderRichText(own.text[lang])}
+      {#if chosenAnswer}
+        <br><b>{m.youExpect}</b> {@html renderRichText(chosenAnswer.text[lang])}
       {/if}
-      {#if revealed && own?.correct}
+      {#if revealed && chosenAnswer?.correct}
         <br><b>{m.asExpected}</b>
       {:else if revealed}
         <br><b>{m.inFact}</b> {@html renderRichText(choices.find((c) => c.correct)!.text[lang])}

@@ -11,15 +11,15 @@
 
   const m = $derived(lessonMessages(lang));
   let ready = $state(false);
-  let said = $state('');
-  let bad = $state(false);
+  let importMessage = $state('');
+  let importFailed = $state(false);
   let input: HTMLInputElement;
   onMount(() => {
     ready = true;
     return lessonState.watchProgress();
   });
 
-  function save(): void {
+  function exportFile(): void {
     const url = URL.createObjectURL(
       new Blob([encodeProgress(lessonState.progressData)], { type: 'application/json' }),
     );
@@ -30,19 +30,19 @@
     setTimeout(() => URL.revokeObjectURL(url), 10_000);
   }
 
-  async function load(): Promise<void> {
+  async function importFile(): Promise<void> {
     const file = input.files?.[0];
     if (!file) return;
-    bad = true;
+    importFailed = true;
     try {
       // One byte too many is enough for decodeProgress to refuse it.
       const n = lessonState.mergeProgress(decodeProgress(await file.slice(0, 400_001).text()));
-      said = m.imported(n);
-      bad = false;
+      importMessage = m.imported(n);
+      importFailed = false;
     } catch (e) {
-      if (!(e instanceof ProgressError)) said = m.unreadable(file.name);
+      if (!(e instanceof ProgressError)) importMessage = m.unreadable(file.name);
       else
-        said =
+        importMessage =
           e.code === 'newer'
             ? m.newer(file.name)
             : e.code === 'damaged'
@@ -57,18 +57,18 @@
   <p>{m.keptHere}</p>
   <StorageWarning {lang} />
   <div class="row">
-    <button type="button" class="btn" disabled={!ready} onclick={save}>{m.export}</button>
+    <button type="button" class="btn" disabled={!ready} onclick={exportFile}>{m.export}</button>
     <button type="button" class="btn" disabled={!ready} onclick={() => input.click()}>{m.import}</button>
     <input
       bind:this={input}
       type="file"
       accept=".json,application/json"
       hidden
-      onchange={load}
+      onchange={importFile}
       aria-label={m.import}
     >
   </div>
-  <p role="status" class:bad>{said}</p>
+  <p role="status" class:bad={importFailed}>{importMessage}</p>
 </div>
 
 <style>

@@ -23,7 +23,7 @@
   let { lesson, question, lang, choicesAreEvents = false, isReview = false, onanswer }: Props = $props();
 
   const m = $derived(lessonMessages(lang));
-  const several = $derived(!choicesAreEvents && question.choices.filter((c) => c.correct).length > 1);
+  const isMultiSelect = $derived(!choicesAreEvents && question.choices.filter((c) => c.correct).length > 1);
   const order = $derived(
     choicesAreEvents
       ? question.choices.map((_, i) => i)
@@ -36,35 +36,35 @@
   const done = $derived(ready && !isReview && lessonState.isDone(lesson, question.id));
   let picked = $state<boolean[]>([]);
   /** What was picked when it was checked last; null: not yet, or changed since. */
-  let checked = $state<boolean[] | null>(null);
-  let nothing = $state(false);
-  let last = -1;
+  let submitted = $state<boolean[] | null>(null);
+  let submittedNothing = $state(false);
+  let lastPicked = -1;
 
   const verdict = $derived.by(() => {
-    if (!checked) return '';
-    const wrong = question.choices.some((c, i) => checked![i] && !c.correct);
-    const missing = !choicesAreEvents && question.choices.some((c, i) => !checked![i] && c.correct);
+    if (!submitted) return '';
+    const wrong = question.choices.some((c, i) => submitted![i] && !c.correct);
+    const missing = !choicesAreEvents && question.choices.some((c, i) => !submitted![i] && c.correct);
     if (!wrong && !missing) return m.right;
-    if (!several) return m.wrong;
+    if (!isMultiSelect) return m.wrong;
     return wrong ? m.mixed : m.partly;
   });
 
   function pick(i: number, on: boolean): void {
-    if (several) picked[i] = on;
+    if (isMultiSelect) picked[i] = on;
     else picked = question.choices.map((_, k) => k === i);
-    checked = null;
-    nothing = false;
-    last = i;
-    if (!several) check(); // one choice: nothing to wait for
+    submitted = null;
+    submittedNothing = false;
+    lastPicked = i;
+    if (!isMultiSelect) check(); // one choice: nothing to wait for
   }
 
   function check(): void {
-    nothing = !picked.some((p) => p);
-    if (nothing) return;
-    checked = question.choices.map((_, i) => picked[i] ?? false);
+    submittedNothing = !picked.some((p) => p);
+    if (submittedNothing) return;
+    submitted = question.choices.map((_, i) => picked[i] ?? false);
     const right = verdict === m.right;
     if (right && !isReview) lessonState.markDone(lesson, question.id);
-    onanswer?.(right, last);
+    onanswer?.(right, lastPicked);
   }
 </script>
 
@@ -85,7 +85,7 @@
   >
     <fieldset>
       <legend id="question-{question.id}">{@html renderInlineMarkdown(question.prompt[lang])}</legend>
-      {#if several}
+      {#if isMultiSelect}
         <p class="quiet">{m.pickAll}</p>
       {/if}
       {#each order as i (i)}
@@ -93,12 +93,12 @@
         <div
           class="choice"
           data-correct={c.correct || undefined}
-          class:right={checked?.[i] && c.correct}
-          class:wrong={checked?.[i] && !c.correct}
+          class:right={submitted?.[i] && c.correct}
+          class:wrong={submitted?.[i] && !c.correct}
         >
           <label>
             <input
-              type={several ? 'checkbox' : 'radio'}
+              type={isMultiSelect ? 'checkbox' : 'radio'}
               name={question.id}
               disabled={!ready}
               checked={picked[i] ?? false}
@@ -106,7 +106,7 @@
             >
             <span>{@html renderInlineMarkdown(c.text[lang])}</span>
           </label>
-          {#if checked?.[i]}
+          {#if submitted?.[i]}
             <p class="why">
               <span aria-hidden="true">{c.correct ? '✓' : '✗'}</span>
               {@html renderInlineMarkdown(c.why[lang])}
@@ -116,10 +116,10 @@
       {/each}
     </fieldset>
     <div class="row">
-      {#if several}
+      {#if isMultiSelect}
         <button disabled={!ready}>{m.check}</button>
       {/if}
-      <strong class="verdict" role="status">{nothing ? m.chooseFirst : verdict}</strong>
+      <strong class="verdict" role="status">{submittedNothing ? m.chooseFirst : verdict}</strong>
     </div>
   </form>
 </section>

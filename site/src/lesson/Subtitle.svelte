@@ -9,20 +9,20 @@
 
   let { story, sentences, lang }: { story: StoryPlayer; sentences: string[]; lang: Lang } = $props();
 
-  const PAUSE = 'M7 5v10M13 5v10';
-  const PLAY = 'M6.5 4.5v11l9-5.5z';
-  const REPLAY = 'M4.5 11a5.6 5.6 0 1 0 1.2-4.6M5 3v4h4';
+  const PAUSE_ICON = 'M7 5v10M13 5v10';
+  const PLAY_ICON = 'M6.5 4.5v11l9-5.5z';
+  const REPLAY_ICON = 'M4.5 11a5.6 5.6 0 1 0 1.2-4.6M5 3v4h4';
 
   const m = $derived(lessonMessages(lang));
   const control = $derived.by(() => {
-    if (story.playing) return { label: m.pauseStory, icon: PAUSE, press: () => story.pause() };
-    if (!story.atSentenceEnd) return { label: m.playStory, icon: PLAY, press: () => story.play() };
-    if (story.time === story.end && !lessonState.task) return { label: m.runOn, icon: PLAY, press: runOn };
-    return { label: m.replay, icon: REPLAY, press: () => story.playSentence(story.current) };
+    if (story.playing) return { label: m.pauseStory, icon: PAUSE_ICON, press: () => story.pause() };
+    if (!story.atSentenceEnd) return { label: m.playStory, icon: PLAY_ICON, press: () => story.play() };
+    if (story.time === story.end && !lessonState.task) return { label: m.runOn, icon: PLAY_ICON, press: runCluster };
+    return { label: m.replay, icon: REPLAY_ICON, press: () => story.playSentence(story.current) };
   });
 
   /** The player's controls replace the subtitle, and its "Pause" takes over the focus. */
-  async function runOn(): Promise<void> {
+  async function runCluster(): Promise<void> {
     lessonState.start();
     await tick();
     document.querySelector<HTMLElement>('.lesson-stage .transport .play')?.focus();

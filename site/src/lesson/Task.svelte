@@ -21,38 +21,38 @@
   let { lesson, task, lang }: Props = $props();
 
   const m = $derived(lessonMessages(lang));
-  const bm = $derived(playgroundMessages(lang));
+  const playgroundText = $derived(playgroundMessages(lang));
   let ready = $state(false);
   onMount(() => {
     ready = true;
   });
-  const mine = $derived(ready && lessonState.task?.id === task.id);
+  const active = $derived(ready && lessonState.task?.id === task.id);
   const done = $derived(ready && lessonState.isDone(lesson, task.id));
   const revealed = $derived(done || (ready && lessonState.watchedTasks.has(task.id)));
   const skipped = $derived(ready && lessonState.skippedTasks.has(task.id));
-  const expected = $derived(ready ? lessonState.predictions.get(task.id) : undefined);
-  const begun = $derived(expected !== undefined || revealed || !task.expect || !ready);
-  const steps = $derived(mine ? lessonState.completedSubgoals : done ? task.goal.steps.length : 0);
+  const predictedChoice = $derived(ready ? lessonState.predictions.get(task.id) : undefined);
+  const unlocked = $derived(predictedChoice !== undefined || revealed || !task.expect || !ready);
+  const completed = $derived(active ? lessonState.completedSubgoals : done ? task.goal.steps.length : 0);
   const helped = $derived(ready && lessonState.helpedTasks.has(task.id));
   /** The learner's actions, and ours. */
-  const own = $derived(ready ? lessonState.solutions.get(task.id) : undefined);
-  const ours = $derived(scoreReferenceSolution(task));
-  const count = $derived(m.counts[task.counts ?? 'action']);
+  const learnerSolution = $derived(ready ? lessonState.solutions.get(task.id) : undefined);
+  const referenceSolution = $derived(scoreReferenceSolution(task));
+  const formatScore = $derived(m.counts[task.counts ?? 'action']);
   /** Its cluster is on the stage, and still waits. */
-  const fresh = $derived(mine && !lessonState.started && !lessonState.playing);
+  const awaitsStart = $derived(active && !lessonState.started && !lessonState.playing);
 
   /** The learner has solved something after lesson 0, whose stage has no gestures to explain. */
-  const knowsStage = $derived([...lessonState.done].some((id) => Number.parseInt(id, 10) > 0));
+  const knowsControls = $derived([...lessonState.done].some((id) => Number.parseInt(id, 10) > 0));
 
   const mistake = $derived(
-    mine && !lessonState.showingSolution && !lessonState.goalReached ? lessonState.mistake : null,
+    active && !lessonState.showingSolution && !lessonState.goalReached ? lessonState.mistake : null,
   );
-  const explanation = $derived(mistake ? explainMistake(mistake, task.goal.steps[steps]!, lang) : '');
+  const explanation = $derived(mistake ? explainMistake(mistake, task.goal.steps[completed]!, lang) : '');
 
   let box: HTMLElement;
   // On a phone, only a few lines of the text are in view.
   $effect(() => {
-    if (explanation || (mine && steps > 0 && !lessonState.showingSolution))
+    if (explanation || (active && completed > 0 && !lessonState.showingSolution))
       (box.querySelector('.setback') ?? box.querySelector('.next'))?.scrollIntoView({ block: 'nearest' });
   });
 
@@ -72,7 +72,7 @@
   bind:this={box}
   class="task not-content"
   class:done
-  class:mine
+  class:mine={active}
   class:challenge={task.challenge}
   aria-labelledby="task-{task.id}"
   data-task={task.id}
@@ -88,55 +88,55 @@
       prediction={task.expect}
       seed={task.id}
       {lang}
-      chosen={expected}
+      chosen={predictedChoice}
       {revealed}
       disabled={!ready}
       onchoose={choose}
     />
   {/if}
-  {#if begun}
+  {#if unlocked}
     <p>{@html renderRichText(task.text[lang])}</p>
     {#if !task.challenge}
       <ol class="steps">
         {#each task.goal.steps as s, i (i)}
           <li
-            class:on={i < steps}
-            class:next={mine && i === steps}
-            aria-current={mine && i === steps ? 'step' : undefined}
+            class:on={i < completed}
+            class:next={active && i === completed}
+            aria-current={active && i === completed ? 'step' : undefined}
           >
             <span class="sign" aria-hidden="true"
-              >{i < steps ? '✓' : mistake?.final && i === steps ? '✕' : ''}</span
+              >{i < completed ? '✓' : mistake?.final && i === completed ? '✕' : ''}</span
             >
             <span>{@html renderRichText(s.say?.[lang] ?? '')}</span>
-            {#if i < steps}
+            {#if i < completed}
               <span class="sr">({m.stepDone})</span>
             {/if}
           </li>
         {/each}
       </ol>
     {/if}
-    {#if mine && lessonState.rewound}
+    {#if active && lessonState.rewound}
       <p class="again" role="alert">{m.rewound}</p>
     {:else if mistake}
       <p class="again setback" role={mistake.final ? 'alert' : 'status'}>
         {@html renderRichText(explanation)}
         <button type="button" onclick={() => lessonState.undoMistake()}>{m.goBack}</button>
       </p>
-    {:else if mine && !lessonState.showingSolution && !lessonState.playing && task.goal.steps[steps]?.pause}
+    {:else if active && !lessonState.showingSolution && !lessonState.playing && task.goal.steps[completed]?.pause}
       <p class="quiet" role="status">{m.paused}</p>
     {/if}
-    {#if mine &&
-      steps === 0 &&
+    {#if active &&
+      completed === 0 &&
       !revealed &&
       !lessonState.showingSolution &&
       !lessonState.minimalControls &&
-      !knowsStage}
+      !knowsControls}
       <p class="quiet">{m.howTo}</p>
     {/if}
-    {#if mine && lessonState.stuck && !mistake}
+    {#if active && lessonState.stuck && !mistake}
       <p class="again" role="status">{m.stuck}</p>
     {/if}
-    {#if mine && lessonState.waitProgress}
+    {#if active && lessonState.waitProgress}
       {@const { done: waited, all } = lessonState.waitProgress}
       <p class="waiting">
         <label
@@ -145,21 +145,21 @@
         >
       </p>
     {/if}
-    {#if mine && !lessonState.showingSolution && lessonState.goalRestarted}
+    {#if active && !lessonState.showingSolution && lessonState.goalRestarted}
       <p class="again" role="status">{m.startedOver}</p>
     {/if}
   {/if}
-  {#if task.challenge && own}
+  {#if task.challenge && learnerSolution}
     <div class="solutions">
       {#each [
-        [m.yourSolution(count(own.score)), own.lines],
-        [m.ourSolution(count(ours.score)), ours.lines],
+        [m.yourSolution(formatScore(learnerSolution.score)), learnerSolution.lines],
+        [m.ourSolution(formatScore(referenceSolution.score)), referenceSolution.lines],
       ] as const as [head, lines] (head)}
         <div>
           <h4>{head}</h4>
           <ol>
             {#each lines as line, i (i)}
-              <li>{actionTextWithRoles(bm, line)}</li>
+              <li>{actionTextWithRoles(playgroundText, line)}</li>
             {/each}
           </ol>
         </div>
@@ -167,25 +167,25 @@
     </div>
   {/if}
   <div class="row" data-pagefind-ignore>
-    {#if begun && !(mine && lessonState.minimalControls && steps === 0 && !lessonState.rewound)}
+    {#if unlocked && !(active && lessonState.minimalControls && completed === 0 && !lessonState.rewound)}
       <button
         type="button"
         class="main"
         disabled={!ready}
         onclick={() =>
-          fresh && lessonState.session ? lessonState.start() : lessonState.restartTask(task, false)}
+          awaitsStart && lessonState.session ? lessonState.start() : lessonState.restartTask(task, false)}
       >
-        {revealed || (mine && !fresh) ? m.again : m.start}
+        {revealed || (active && !awaitsStart) ? m.again : m.start}
       </button>
     {/if}
     <details>
       <summary>{m.help}</summary>
       <p>{@html renderRichText(task.hint[lang])}</p>
-      {#if mine && knowsStage && !lessonState.minimalControls}
+      {#if active && knowsControls && !lessonState.minimalControls}
         <p>{m.howTo}</p>
       {/if}
       <div class="row">
-        {#if mine && begun && !lessonState.goalReached && !lessonState.rewound && !mistake?.final}
+        {#if active && unlocked && !lessonState.goalReached && !lessonState.rewound && !mistake?.final}
           <button
             type="button"
             disabled={lessonState.helpRequested}
@@ -203,10 +203,10 @@
       <button type="button" class="skip" disabled={!ready} onclick={skip}>{m.skip}</button>
     {/if}
   </div>
-  {#if mine && lessonState.showingSolution}
+  {#if active && lessonState.showingSolution}
     <p class="quiet">{m.solving}</p>
   {/if}
-  {#if mine && lessonState.solutionError}
+  {#if active && lessonState.solutionError}
     <p role="alert">{m.solutionFailed(lessonState.solutionError)}</p>
   {/if}
 </section>

@@ -5,7 +5,7 @@ import { Role } from '../player/trace.ts';
 import type { ClusterTracker } from './clusterTracker.ts';
 import type { ActionKind } from './schema.ts';
 
-const CHOICE = /\b(any|leader|staleLeader|follower|candidate|minority|majority|S\d(\|S\d)+)\b/;
+const PLACEHOLDER = /\b(any|leader|staleLeader|follower|candidate|minority|majority|S\d(\|S\d)+)\b/;
 
 /** Returns the kind of an action. For example, `partition` and `cut` both cut links. */
 export function actionKind(line: string): ActionKind {
@@ -17,13 +17,13 @@ export function actionKind(line: string): ActionKind {
 export const changesLinks = (line: string): boolean => ['cut', 'heal'].includes(actionKind(line));
 
 /** Whether an action would do nothing now, such as restarting a server that is up. */
-export function isNoOp(line: string, world: ClusterTracker): boolean {
+export function isNoOp(line: string, tracker: ClusterTracker): boolean {
   if (changesLinks(line)) {
-    const next = linksAfter(line, world.state.cut, world);
-    return linksOf('healAll', world).every((link) => next[link] === world.state.cut[link]);
+    const next = linksAfter(line, tracker.state.cut, tracker);
+    return relevantLinks('healAll', tracker).every((link) => next[link] === tracker.state.cut[link]);
   }
   const [verb, name = ''] = line.split(' ');
-  const server = world.servers[world.nodeIndex(name)];
+  const server = tracker.servers[tracker.nodeIndex(name)];
   if (verb === 'restart') return server!.up;
   if (verb === 'timeOut') return !server!.up || server!.role === Role.Leader;
   if (verb === 'crash') return !server!.up;
@@ -31,38 +31,38 @@ export function isNoOp(line: string, world: ClusterTracker): boolean {
 }
 
 /** Returns the actions that a pattern stands for now. Each class in it stands for a different server. */
-export function expandPattern(pattern: string, world: ClusterTracker): string[] {
+export function expandPattern(pattern: string, tracker: ClusterTracker): string[] {
   if (actionKind(pattern) === 'set') return [pattern];
-  const choice = CHOICE.exec(pattern)?.[0];
-  if (!choice) return [pattern];
+  const placeholder = PLACEHOLDER.exec(pattern)?.[0];
+  if (!placeholder) return [pattern];
 
-  const taken = pattern.split(/[ ,/]/);
-  return world.servers.flatMap((_, i) => {
-    const name = `S${i + world.firstServer}`;
-    const fits = choice === 'any' || choice.split('|').some((c) => world.classesOf(i).has(c));
-    return fits && !taken.includes(name) ? expandPattern(pattern.replace(CHOICE, name), world) : [];
+  const usedNames = pattern.split(/[ ,/]/);
+  return tracker.servers.flatMap((_, i) => {
+    const name = `S${i + tracker.firstServer}`;
+    const fits = placeholder === 'any' || placeholder.split('|').some((c) => tracker.classesOf(i).has(c));
+    return fits && !usedNames.includes(name) ? expandPattern(pattern.replace(PLACEHOLDER, name), tracker) : [];
   });
 }
 
 /** Whether an action that changes no links is the one that a line of expandPattern asks for. */
-export function matchesAction(done: string, wanted: string): boolean {
-  const words = done.split(' ');
-  const asked = wanted.split(' ');
-  switch (asked[0]) {
+export function matchesAction(action: string, pattern: string): boolean {
+  const words = action.split(' ');
+  const patternWords = pattern.split(' ');
+  switch (patternWords[0]) {
     case 'propose':
       // The pattern has no number of commands, and may leave the value open.
-      return done.startsWith(`propose ${asked[1]} `) && (!asked[2] || asked[2] === words.slice(3).join(' '));
+      return action.startsWith(`propose ${patternWords[1]} `) && (!patternWords[2] || patternWords[2] === words.slice(3).join(' '));
     case 'client':
-      return asked.every((word, i) => word === '-' || word === words[i]);
+      return patternWords.every((word, i) => word === '-' || word === words[i]);
     case 'set':
-      return asked.every((word, i) => {
-        const [least, most] = word.split('..').map(Number);
-        return most === undefined
+      return patternWords.every((word, i) => {
+        const [min, max] = word.split('..').map(Number);
+        return max === undefined
           ? word === words[i]
-          : Number(words[i]) >= least! && Number(words[i]) <= most;
+          : Number(words[i]) >= min! && Number(words[i]) <= max;
       });
     default:
-      return done === wanted;
+      return action === pattern;
   }
 }
 
@@ -72,30 +72,30 @@ export function matchesAction(done: string, wanted: string): boolean {
  */
 export class LinkChangeMatcher {
   private readonly pattern: string;
-  private readonly world: ClusterTracker;
+  private readonly tracker: ClusterTracker;
   /** The links before the learner's first change. */
-  private readonly start: Uint8Array;
+  private readonly initialLinks: Uint8Array;
   /** What the pattern stood for at that time. The leader may change between two drags. */
-  private readonly lines: string[];
+  private readonly initialActions: string[];
 
-  constructor(pattern: string, world: ClusterTracker) {
+  constructor(pattern: string, tracker: ClusterTracker) {
     this.pattern = pattern;
-    this.world = world;
-    this.start = world.state.cut.slice();
-    this.lines = expandPattern(pattern, world);
+    this.tracker = tracker;
+    this.initialLinks = tracker.state.cut.slice();
+    this.initialActions = expandPattern(pattern, tracker);
   }
 
   /** Returns how close an action brings the links to the pattern. */
-  match(done: string): 'done' | 'partialCut' | 'otherCut' {
-    const { world, start } = this;
-    const next = linksAfter(done, world.state.cut, world);
-    const links = linksOf(this.pattern, world);
-    const lines = [...this.lines, ...expandPattern(this.pattern, world)];
-    const targets = lines.map((line) => linksAfter(line, start, world));
+  match(action: string): 'done' | 'partialCut' | 'otherCut' {
+    const { tracker, initialLinks } = this;
+    const next = linksAfter(action, tracker.state.cut, tracker);
+    const links = relevantLinks(this.pattern, tracker);
+    const lines = [...this.initialActions, ...expandPattern(this.pattern, tracker)];
+    const targets = lines.map((line) => linksAfter(line, initialLinks, tracker));
 
     if (targets.some((target) => links.every((l) => next[l] === target[l]))) return 'done';
     const partial = targets.some((target) =>
-      links.every((l) => next[l] === target[l] || next[l] === start[l]),
+      links.every((l) => next[l] === target[l] || next[l] === initialLinks[l]),
     );
     return partial ? 'partialCut' : 'otherCut';
   }
@@ -105,41 +105,41 @@ export class LinkChangeMatcher {
  * Returns the links that matter to a pattern, as indexes of ClusterState.cut. Clients never talk to
  * each other, and a line across the stage has to leave the unnamed ones on some side.
  */
-function linksOf(pattern: string, world: ClusterTracker): number[] {
-  const nodes = world.state.nodes.length;
-  const named = (pattern.match(/C\d/g) ?? []).map((name) => world.nodeIndex(name));
-  const matters = (node: number): boolean =>
-    node < world.serverCount || pattern === 'healAll' || named.includes(node);
-  return [...world.state.cut.keys()].filter((link) => {
+function relevantLinks(pattern: string, tracker: ClusterTracker): number[] {
+  const nodes = tracker.state.nodes.length;
+  const namedClients = (pattern.match(/C\d/g) ?? []).map((name) => tracker.nodeIndex(name));
+  const isRelevant = (node: number): boolean =>
+    node < tracker.serverCount || pattern === 'healAll' || namedClients.includes(node);
+  return [...tracker.state.cut.keys()].filter((link) => {
     const ends = [Math.floor(link / nodes), link % nodes];
-    return ends.every(matters) && ends.some((node) => node < world.serverCount);
+    return ends.every(isRelevant) && ends.some((node) => node < tracker.serverCount);
   });
 }
 
 /** Returns the cut links after an action, as wasm/cluster/session/act.go executes it. */
-function linksAfter(line: string, before: Uint8Array, world: ClusterTracker): Uint8Array {
+function linksAfter(line: string, before: Uint8Array, tracker: ClusterTracker): Uint8Array {
   const [verb, first = '', second = ''] = line.split(' ');
   const cut = before.slice();
   if (verb === 'healAll') return cut.fill(0);
 
-  const servers = [...world.servers.keys()];
-  const group = (names: string): number[] =>
+  const servers = [...tracker.servers.keys()];
+  const parseGroup = (names: string): number[] =>
     names.split(',').flatMap((name) => {
-      if (name === 'rest') return servers.filter((i) => !first.includes(`S${i + world.firstServer}`));
-      return name === 'all' ? servers : [world.nodeIndex(name)];
+      if (name === 'rest') return servers.filter((i) => !first.includes(`S${i + tracker.firstServer}`));
+      return name === 'all' ? servers : [tracker.nodeIndex(name)];
     });
-  const set = (senders: number[], receivers: number[], isCut: boolean): void => {
+  const setLinks = (senders: number[], receivers: number[], isCut: boolean): void => {
     for (const from of senders)
-      for (const to of receivers) if (from !== to) cut[from * world.state.nodes.length + to] = Number(isCut);
+      for (const to of receivers) if (from !== to) cut[from * tracker.state.nodes.length + to] = Number(isCut);
   };
   if (verb !== 'partition') {
-    set(group(first), group(second), verb === 'cut');
+    setLinks(parseGroup(first), parseGroup(second), verb === 'cut');
     return cut;
   }
 
-  const sides = first.split('/').map(group);
-  const alone = servers.filter((i) => !sides.flat().includes(i));
-  sides.push(...alone.map((i) => [i]));
-  for (const a of sides) for (const b of sides) set(a, b, a !== b);
+  const sides = first.split('/').map(parseGroup);
+  const unlistedServers = servers.filter((i) => !sides.flat().includes(i));
+  sides.push(...unlistedServers.map((i) => [i]));
+  for (const a of sides) for (const b of sides) setLinks(a, b, a !== b);
   return cut;
 }

@@ -10,20 +10,20 @@ export interface Solution {
 }
 
 /** Joins the two lines that one press of "Cut off" or "Heal its links" makes. */
-const gestures = (lines: string[]): string[] =>
+const joinLinkPairs = (lines: string[]): string[] =>
   lines.join('\n').match(/^(cut|heal) (\S+) all\n\1 all \2$|^.+$/gm) ?? [];
 
 /** The learner's actions, which have solved a task within the first `at` records. */
-export function scoreLearnerSolution(task: Task, actions: string[], model: Model, at: number): Solution {
-  const lines = gestures(actions);
+export function scoreLearnerSolution(task: Task, actions: string[], model: Model, recordCount: number): Solution {
+  const lines = joinLinkPairs(actions);
   if (!task.counts) return { lines, score: lines.length };
   const kind = { crash: Kind.Crash, cut: Kind.Cut }[task.counts];
-  const hit = model.records.slice(0, at - model.first).filter((r) => r.kind === kind);
+  const faults = model.records.slice(0, recordCount - model.first).filter((r) => r.kind === kind);
   // A server counts once, and so does a link with its two directions.
-  return { lines, score: new Set(hit.map((r) => String([r.node, r.peer].sort()))).size };
+  return { lines, score: new Set(faults.map((r) => String([r.node, r.peer].sort()))).size };
 }
 
 export function scoreReferenceSolution(task: Task): Solution {
-  const lines = gestures(solutionActions(task).map((a) => a.line));
+  const lines = joinLinkPairs(solutionActions(task).map((a) => a.line));
   return { lines, score: lines.filter((line) => line.startsWith(task.counts ?? '')).length };
 }

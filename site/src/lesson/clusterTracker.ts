@@ -27,7 +27,7 @@ export interface ClusterEvent {
 
 const utf8 = new TextDecoder();
 const entryText = (data: Uint8Array): string => formatEntry(data, Infinity);
-const key = (index: number, term: number): string => `${index}/${term}`;
+const entryKey = (index: number, term: number): string => `${index}/${term}`;
 
 export class ClusterTracker {
   readonly serverCount: number;
@@ -41,19 +41,19 @@ export class ClusterTracker {
   committed = 0;
 
   /** Servers that have started, but not yet got anything to do. */
-  private readonly booting = new Set<number>();
+  private readonly bootingServers = new Set<number>();
   /** The committed entries, also those that snapshots have replaced. */
-  private readonly history: LogEntry[] = [];
+  private readonly committedLog: LogEntry[] = [];
   /** Entries that more than half of all servers once had. */
-  private readonly onMajority = new Set<string>();
-  private readonly applied = new Map<number, Set<number>>();
+  private readonly majorityEntries = new Set<string>();
+  private readonly serversByAppliedIndex = new Map<number, Set<number>>();
   /** Messages that each client has sent for its operation. */
-  private readonly requests = new Map<number, number>();
-  private readonly starts = new Map<number, string>();
+  private readonly requestCounts = new Map<number, number>();
+  private readonly proposedCommands = new Map<number, string>();
   private greatestTerm = 0;
   /** Who stood for election in the greatest term, and whether anybody won it. */
   private candidates = new Set<number>();
-  private won = false;
+  private termHasLeader = false;
 
   constructor({ servers, clients, firstServer, settings }: ParsedScript) {
     this.firstServer = firstServer;
@@ -68,71 +68,71 @@ export class ClusterTracker {
 
   /** Takes a record in and returns the events that it is. */
   applyRecord(r: TraceRecord): ClusterEvent[] {
-    const facts: ClusterEvent[] = [];
-    const fact = (event: string, more: Partial<ClusterEvent> = {}): void => {
-      facts.push({ event, server: r.node, ...more });
+    const events: ClusterEvent[] = [];
+    const emit = (event: string, details: Partial<ClusterEvent> = {}): void => {
+      events.push({ event, server: r.node, ...details });
     };
-    const was = r.node < this.serverCount ? this.state.nodes[r.node] : undefined;
-    const before = was && BEFORE.has(r.kind) ? this.classesOf(r.node) : undefined;
-    const log = was && this.fullLog(was);
+    const oldState = r.node < this.serverCount ? this.state.nodes[r.node] : undefined;
+    const oldClasses = oldState && USES_EARLIER_CLASSES.has(r.kind) ? this.classesOf(r.node) : undefined;
+    const oldLog = oldState && this.fullLog(oldState);
     applyRecord(this.state, r);
     switch (r.kind) {
       case Kind.Boot:
-        this.booting.add(r.node);
-        if (was && r.id > 1) fact('restart');
+        this.bootingServers.add(r.node);
+        if (oldState && r.id > 1) emit('restart');
         break;
       case Kind.Tick:
       case Kind.Receive:
       case Kind.CallFailed:
-        this.booting.delete(r.node);
+        this.bootingServers.delete(r.node);
         break;
       case Kind.Request:
-        this.booting.delete(r.node);
-        if (r.name === 'start') this.starts.set(r.id, entryText(r.data));
+        this.bootingServers.delete(r.node);
+        if (r.name === 'start') this.proposedCommands.set(r.id, entryText(r.data));
         break;
       case Kind.Crash:
-        if (was) fact('crash', { flag: r.flag, classes: before });
+        if (oldState) emit('crash', { flag: r.flag, classes: oldClasses });
         break;
       case Kind.Observe:
-        if (was) this.observe(r, was, before!, fact);
+        if (oldState) this.applyStatus(r, oldState, oldClasses!, emit);
         break;
       case Kind.LogWrite:
-        if (was) this.write(r, log!, before!, fact);
+        if (oldState) this.applyLogWrite(r, oldLog!, oldClasses!, emit);
         break;
       case Kind.LogCompact:
-        for (const [i, e] of log?.slice(0, r.index).entries() ?? []) this.history[i] ??= e;
-        if (!this.booting.has(r.node)) fact('compacted');
+        for (const [i, e] of oldLog?.slice(0, r.index).entries() ?? []) this.committedLog[i] ??= e;
+        if (!this.bootingServers.has(r.node)) emit('compacted');
         break;
       case Kind.ApplySnapshot:
-        fact('installed');
+        emit('installed');
         break;
       case Kind.Apply: {
-        const who = this.applied.get(r.index) ?? new Set<number>();
-        this.applied.set(r.index, who);
-        if (r.data.length === 0 || who.has(r.node)) break;
-        who.add(r.node);
-        fact('applied', { value: entryText(r.data), servers: who.size });
+        const appliedBy = this.serversByAppliedIndex.get(r.index) ?? new Set<number>();
+        this.serversByAppliedIndex.set(r.index, appliedBy);
+        if (r.data.length === 0 || appliedBy.has(r.node)) break;
+        appliedBy.add(r.node);
+        emit('applied', { value: entryText(r.data), servers: appliedBy.size });
         break;
       }
       case Kind.Respond: {
-        const value = this.starts.get(r.id);
+        const value = this.proposedCommands.get(r.id);
         if (value !== undefined)
-          fact(r.flag ? 'accepted' : was?.role === Role.Leader ? 'busy' : 'refused', { value });
+          emit(r.flag ? 'accepted' : oldState?.role === Role.Leader ? 'busy' : 'refused', { value });
         break;
       }
       case Kind.Send:
-        this.requests.set(r.node, (this.requests.get(r.node) ?? 0) + 1);
+        this.requestCounts.set(r.node, (this.requestCounts.get(r.node) ?? 0) + 1);
         break;
       case Kind.Drop:
-        if (r.name === 'dropped by hand') fact('dropped');
+        if (r.name === 'dropped by hand') emit('dropped');
         break;
       case Kind.Dup:
-        fact('duplicated');
+        emit('duplicated');
         break;
       case Kind.Invoke:
-        this.requests.set(r.peer, 0);
+        this.requestCounts.set(r.peer, 0);
         if (r.name === 'unlock') this.lockHolders.delete(r.peer);
-        fact('invoked', {
+        emit('invoked', {
           server: -1,
           client: r.peer - this.serverCount,
           op: r.name,
@@ -143,12 +143,12 @@ export class ClusterTracker {
         const op = this.state.operations.get(r.id)?.name;
         const result = utf8.decode(r.data);
         if (op === 'lock' && result.startsWith('granted')) this.lockHolders.add(r.peer); // with a lease: "granted 3"
-        const requests = this.requests.get(r.peer) ?? 0;
-        fact('returned', { server: -1, client: r.peer - this.serverCount, op, result, requests });
+        const requests = this.requestCounts.get(r.peer) ?? 0;
+        emit('returned', { server: -1, client: r.peer - this.serverCount, op, result, requests });
         break;
       }
       case Kind.Violation:
-        fact('violated', { property: r.name });
+        emit('violated', { property: r.name });
         break;
       case Kind.Phase: {
         const [verb, name = '', ...words] = r.name.split(' ');
@@ -156,53 +156,53 @@ export class ClusterTracker {
         break;
       }
     }
-    for (const f of facts)
-      if (f.server >= 0 && f.server < this.serverCount) f.classes ??= this.classesOf(f.server);
-    return facts;
+    for (const event of events)
+      if (event.server >= 0 && event.server < this.serverCount) event.classes ??= this.classesOf(event.server);
+    return events;
   }
 
-  private observe(r: TraceRecord, was: NodeState, before: ReadonlySet<string>, fact: Tell): void {
+  private applyStatus(r: TraceRecord, oldState: NodeState, oldClasses: ReadonlySet<string>, emit: EmitEvent): void {
     const { term, role, full, commit } = r.status!;
-    const news = !was.observed || was.role !== role || was.term < term;
-    if (was.role === Role.Leader && role !== Role.Leader) fact('stepDown', { classes: before });
+    const isNewRoleOrTerm = !oldState.observed || oldState.role !== role || oldState.term < term;
+    if (oldState.role === Role.Leader && role !== Role.Leader) emit('stepDown', { classes: oldClasses });
     if (term > this.greatestTerm) {
-      if (this.candidates.size >= 2 && !this.won) fact('splitVote');
+      if (this.candidates.size >= 2 && !this.termHasLeader) emit('splitVote');
       this.greatestTerm = term;
       this.candidates = new Set();
-      this.won = false;
+      this.termHasLeader = false;
     }
-    fact('termAbove', { term });
+    emit('termAbove', { term });
     if (role === Role.Candidate) {
       if (term === this.greatestTerm) this.candidates.add(r.node);
-      if (news) fact('campaign');
+      if (isNewRoleOrTerm) emit('campaign');
     }
     if (role === Role.Leader) {
-      if (term === this.greatestTerm) this.won = true;
-      if (news) fact('elected');
+      if (term === this.greatestTerm) this.termHasLeader = true;
+      if (isNewRoleOrTerm) emit('elected');
     }
     if (!full || commit <= this.committed) return;
     const log = this.fullLog(this.state.nodes[r.node]!);
     for (const e of log.slice(this.committed, commit)) {
-      this.history[this.committed++] = e;
-      if (e.data.length > 0) fact('committed', { value: entryText(e.data), flag: e.term < term });
+      this.committedLog[this.committed++] = e;
+      if (e.data.length > 0) emit('committed', { value: entryText(e.data), flag: e.term < term });
     }
     this.committed = commit;
   }
 
-  private write(r: TraceRecord, was: LogEntry[], before: ReadonlySet<string>, fact: Tell): void {
+  private applyLogWrite(r: TraceRecord, oldLog: LogEntry[], oldClasses: ReadonlySet<string>, emit: EmitEvent): void {
     const log = this.fullLog(this.state.nodes[r.node]!);
-    for (const [i, old] of was.entries()) {
+    for (const [i, old] of oldLog.entries()) {
       if (i < r.index - 1 || log[i]?.term === old.term || old.data.length === 0) continue;
-      const flag = this.onMajority.has(key(i, old.term));
-      fact('overwritten', { classes: before, value: entryText(old.data), flag });
+      const flag = this.majorityEntries.has(entryKey(i, old.term));
+      emit('overwritten', { classes: oldClasses, value: entryText(old.data), flag });
     }
     const logs = this.servers.map((s) => this.fullLog(s));
     for (const [i, e] of log.entries()) {
       if (i < r.index - 1) continue;
       if (logs.filter((l) => l[i]?.term === e.term).length * 2 > this.serverCount)
-        this.onMajority.add(key(i, e.term));
-      if (!this.booting.has(r.node) && e.data.length > 0 && was[i]?.term !== e.term)
-        fact('appended', { value: entryText(e.data) });
+        this.majorityEntries.add(entryKey(i, e.term));
+      if (!this.bootingServers.has(r.node) && e.data.length > 0 && oldLog[i]?.term !== e.term)
+        emit('appended', { value: entryText(e.data) });
     }
   }
 
@@ -210,7 +210,7 @@ export class ClusterTracker {
 
   /** A server's whole log: log[0] has index 1, also when a snapshot has replaced it. */
   fullLog(s: NodeState): LogEntry[] {
-    return this.history.slice(0, s.base).concat(s.log);
+    return this.committedLog.slice(0, s.base).concat(s.log);
   }
 
   /** Returns the node with a name such as S0 or C1: servers come first, then clients. */
@@ -230,20 +230,20 @@ export class ClusterTracker {
   /** The classes that a server belongs to now, and its name. */
   classesOf(i: number): Set<string> {
     const s = this.state.nodes[i]!;
-    const c = new Set([`S${i + this.firstServer}`]);
-    if (s.role === Role.Follower) c.add('follower');
-    if (s.role === Role.Candidate || s.role === Role.PreCandidate) c.add('candidate');
+    const classes = new Set([`S${i + this.firstServer}`]);
+    if (s.role === Role.Follower) classes.add('follower');
+    if (s.role === Role.Candidate || s.role === Role.PreCandidate) classes.add('candidate');
     if (s.role === Role.Leader) {
-      const [best] = leadersOf(this.state, this.serverCount);
-      c.add(s.term === this.state.nodes[best!]!.term ? 'leader' : 'staleLeader');
+      const [newestLeader] = leadersOf(this.state, this.serverCount);
+      classes.add(s.term === this.state.nodes[newestLeader!]!.term ? 'leader' : 'staleLeader');
     }
     const side = this.partitions().find((g) => g.includes(i))!;
-    c.add(side.length * 2 > this.serverCount ? 'majority' : 'minority');
-    return c;
+    classes.add(side.length * 2 > this.serverCount ? 'majority' : 'minority');
+    return classes;
   }
 }
 
-type Tell = (event: string, more?: Partial<ClusterEvent>) => void;
+type EmitEvent = (event: string, details?: Partial<ClusterEvent>) => void;
 
 /** Records whose events see a server's classes as they were. */
-const BEFORE: ReadonlySet<number> = new Set([Kind.Crash, Kind.Observe, Kind.LogWrite]);
+const USES_EARLIER_CLASSES: ReadonlySet<number> = new Set([Kind.Crash, Kind.Observe, Kind.LogWrite]);

@@ -43,14 +43,14 @@ export function createSeries(min: number, max: number, isCustom: boolean): Serie
 }
 
 /** Whether a learner may add this range. */
-export function canAddRange(min: number, max: number, there: readonly Series[]): boolean {
+export function canAddRange(min: number, max: number, existing: readonly Series[]): boolean {
   return (
     Number.isFinite(min) &&
     Number.isFinite(max) &&
     min >= 4 &&
     max <= 5000 &&
     min <= max &&
-    !there.some((s) => s.min === min && s.max === max)
+    !existing.some((s) => s.min === min && s.max === max)
   );
 }
 
@@ -89,10 +89,10 @@ export function cumulativePath(
   y: (share: number) => number,
 ): string {
   if (times.length === 0) return '';
-  const steps = Math.min(times.length, 200);
+  const pointCount = Math.min(times.length, 200);
   let path = `M${x(times[0]!).toFixed(1)} ${y(0).toFixed(1)}`;
-  for (let k = 1; k <= steps; k++) {
-    const share = k / steps;
+  for (let k = 1; k <= pointCount; k++) {
+    const share = k / pointCount;
     const t = quantile(times, share);
     if (t >= limit) break; // this trial was given up: its line goes no higher
     path += `L${x(t).toFixed(1)} ${y(share).toFixed(1)}`;

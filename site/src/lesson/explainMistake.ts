@@ -6,20 +6,20 @@ import { lessonMessages } from './messages.ts';
 import type { Task } from './scenarios.ts';
 
 /** Returns a few sentences about a setback at a step. */
-export function explainMistake(mistake: Mistake, step: Task['goal']['steps'][number], lang: Lang): string {
+export function explainMistake(mistake: Mistake, subgoal: Task['goal']['steps'][number], lang: Lang): string {
   const m = lessonMessages(lang);
-  const named = (line: string): string => actionText(playgroundMessages(lang), line);
+  const describeAction = (line: string): string => actionText(playgroundMessages(lang), line);
   const join = (...sentences: (string | undefined)[]): string =>
     sentences.filter(Boolean).join(lang === 'zh' ? '' : ' ');
-  const item = step.say[lang];
-  const advice = step.advice?.[lang];
-  const earlier = mistake.earlierUnlistedAction && m.earlierStray(named(mistake.earlierUnlistedAction));
+  const item = subgoal.say[lang];
+  const advice = subgoal.advice?.[lang];
+  const earlier = mistake.earlierUnlistedAction && m.earlierStray(describeAction(mistake.earlierUnlistedAction));
 
   switch (mistake.kind) {
     case 'stray':
-      return m.stray(named(mistake.line), item);
+      return m.stray(describeAction(mistake.line), item);
     case 'forbidden':
-      return m.forbidden(named(mistake.line));
+      return m.forbidden(describeAction(mistake.line));
     case 'partialCut':
       return join(m.partialCut, advice, m.linksInMenu);
     case 'otherCut':
@@ -29,8 +29,8 @@ export function explainMistake(mistake: Mistake, step: Task['goal']['steps'][num
     case 'spoiled':
       return join(m.spoiled(item), advice ?? earlier);
     case 'miss':
-      return join(step.miss!.say[lang], earlier);
+      return join(subgoal.miss!.say[lang], earlier);
     case 'result':
-      return join(m.otherResult(mistake.got, step.result!), advice ?? earlier);
+      return join(m.otherResult(mistake.got, subgoal.result!), advice ?? earlier);
   }
 }

@@ -17,17 +17,17 @@ export function selectorForAction(action: string): string {
 
 export class TaskFocus {
   /** The learner operates the controls with the keyboard. */
-  private keyboard = false;
-  private frame = 0;
+  private usesKeyboard = false;
+  private frameRequest = 0;
 
   /** Only Tab and Enter count, because mouse users also press keys to scroll or to switch windows. */
   onKey(e: KeyboardEvent): void {
     if (e.altKey || e.ctrlKey || e.metaKey) return;
-    if (e.key === 'Tab' || e.key === 'Enter') this.keyboard = true;
+    if (e.key === 'Tab' || e.key === 'Enter') this.usesKeyboard = true;
   }
 
   onPointer(): void {
-    this.keyboard = false;
+    this.usesKeyboard = false;
   }
 
   /** Focuses a control as soon as it is drawn, if the learner is working on the task with the keyboard. */
@@ -37,7 +37,7 @@ export class TaskFocus {
 
     const control = document.querySelector<HTMLElement>(selector);
     if (!control) {
-      this.frame = requestAnimationFrame(() => this.moveTo(selector));
+      this.frameRequest = requestAnimationFrame(() => this.moveTo(selector));
       return;
     }
 
@@ -48,12 +48,12 @@ export class TaskFocus {
   }
 
   cancel(): void {
-    cancelAnimationFrame(this.frame);
+    cancelAnimationFrame(this.frameRequest);
   }
 
   private mayMove(): boolean {
     // In a lecture and in the text, the arrow keys turn pages. The stage would take them for itself.
-    if (!this.keyboard || document.querySelector('.presenting')) return false;
+    if (!this.usesKeyboard || document.querySelector('.presenting')) return false;
 
     // Items also tick while the learner steps through the run or reads the details.
     const active = document.activeElement ?? document.body;

@@ -21,7 +21,7 @@ interface Lesson {
 }
 
 /** The keys of an action in the order of the words in its line. */
-const WORDS: Record<string, string> = {
+const ACTION_KEYS: Record<string, string> = {
   crash: 'server between',
   restart: 'server',
   timeOut: 'server',
@@ -36,16 +36,16 @@ const WORDS: Record<string, string> = {
   set: 'name value',
 };
 
-function lineOf(action: unknown): unknown {
+function formatAction(action: unknown): unknown {
   if (typeof action === 'string') return action;
   const a = action as Action;
   const groups = a.groups?.map((g) => g.join(',')).join('/');
-  const all: Record<string, unknown> = { server: '-', times: 1, ...a, groups };
-  const words = (WORDS[a.do] ?? '').split(' ').flatMap((key) => all[key]);
-  return [all['at'], a.do, ...words].filter((w) => w !== undefined).join(' ');
+  const fields: Record<string, unknown> = { server: '-', times: 1, ...a, groups };
+  const words = (ACTION_KEYS[a.do] ?? '').split(' ').flatMap((key) => fields[key]);
+  return [fields['at'], a.do, ...words].filter((w) => w !== undefined).join(' ');
 }
 
-function scriptOf({ kind, servers, clients, seed, exact, config = {}, load = [] }: Scenario): string[] {
+function formatScript({ kind, servers, clients, seed, exact, config = {}, load = [] }: Scenario): string[] {
   const head = Object.entries({ kind, servers, clients, seed }).filter(([, value]) => value !== undefined);
   return [
     ...head,
@@ -56,10 +56,10 @@ function scriptOf({ kind, servers, clients, seed, exact, config = {}, load = [] 
 }
 
 /** Returns a lesson in today's form. */
-export const migrateLesson = (lesson: unknown): unknown => withScripts(withLines(lesson));
+export const migrateLesson = (lesson: unknown): unknown => migratePages(migrateObjects(lesson));
 
 /** `pages` had the actions of pages without a task, by page number. They become scripts named page-N. */
-function withScripts(lesson: unknown): unknown {
+function migratePages(lesson: unknown): unknown {
   const { pages, scripts, ...rest } = lesson as { pages?: object; scripts?: object };
   if (!pages) return lesson;
   const named = Object.entries(pages).map(([number, actions]) => [`page-${number}`, { actions }]);
@@ -67,23 +67,23 @@ function withScripts(lesson: unknown): unknown {
 }
 
 /** In the first form, the cluster and its actions were objects instead of lines. */
-function withLines(lesson: unknown): unknown {
+function migrateObjects(lesson: unknown): unknown {
   const { scenario: base, tasks = [], ...rest } = lesson as Lesson;
   if (!base?.config) return lesson;
-  const lines = (s: Scenario): object => ({
-    script: scriptOf(s),
-    ...(s.actions && { actions: s.actions.map(lineOf) }),
+  const migrateScenario = (s: Scenario): object => ({
+    script: formatScript(s),
+    ...(s.actions && { actions: s.actions.map(formatAction) }),
     ...(s.logs !== undefined && { logs: s.logs }),
   });
   return {
     ...rest,
-    scenario: lines(base),
+    scenario: migrateScenario(base),
     tasks: tasks.map((t) => {
-      let own = t.scenario;
+      let override = t.scenario;
       // Another kind has none of the lesson's settings, and another load replaces the lesson's.
-      if (own?.kind && own.kind !== base.kind) own = { ...base, ...own };
-      else if (own?.load) own = { ...base, ...own, config: { ...base.config, ...own.config } };
-      return { ...t, scenario: own && lines(own), solution: t.solution?.map(lineOf) };
+      if (override?.kind && override.kind !== base.kind) override = { ...base, ...override };
+      else if (override?.load) override = { ...base, ...override, config: { ...base.config, ...override.config } };
+      return { ...t, scenario: override && migrateScenario(override), solution: t.solution?.map(formatAction) };
     }),
   };
 }

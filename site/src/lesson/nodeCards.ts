@@ -12,7 +12,7 @@ import { ServiceState } from './serviceState.ts';
 type Settings = (t: number) => ReadonlyMap<string, string[]>;
 
 /** What a server knows beyond its NodeState. */
-interface Memory {
+interface ServerDetails {
   service: ServiceState;
   /** The last snapshot that it has saved. */
   snapshot: string;
@@ -23,10 +23,10 @@ interface Memory {
 }
 
 /** How many commands of applyCh are shown. */
-const LAST = 3;
+const SHOWN_COMMANDS = 3;
 
 const decode = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
-const newMemory = (snapshot = ''): Memory => ({
+const newDetails = (snapshot = ''): ServerDetails => ({
   service: new ServiceState(),
   snapshot,
   start: null,
@@ -37,10 +37,10 @@ export class NodeCards {
   private readonly model: Model;
   private readonly settings: Settings;
   private readonly m: ReturnType<typeof lessonMessages>['cards'];
-  private memories: Memory[] = [];
+  private servers: ServerDetails[] = [];
   /** How many records were read, and of which history. */
-  private read = 0;
-  private rewritten = -1;
+  private recordsRead = 0;
+  private rewriteCount = -1;
 
   constructor(model: Model, settings: Settings, lang: Lang) {
     this.model = model;
@@ -49,36 +49,36 @@ export class NodeCards {
   }
 
   /** Returns the lines of a node's card at the moment t, which has this state. */
-  card(draws: readonly NodeCardKind[], node: number, state: ClusterState, t: number): CardLine[] {
-    if (node >= this.model.servers) return draws.includes('lease') ? this.belief(node, state) : [];
+  card(kinds: readonly NodeCardKind[], node: number, state: ClusterState, t: number): CardLine[] {
+    if (node >= this.model.servers) return kinds.includes('lease') ? this.clientLockCard(node, state) : [];
     this.readTo(state.at);
     const server = state.nodes[node]!;
-    const memory = this.memories[node]!;
+    const details = this.servers[node]!;
     if (!server.up) return [];
 
-    const draw: Record<NodeCardKind, () => CardLine[]> = {
-      start: () => this.calls(memory),
-      vote: () => this.vote(server),
-      session: () => this.sessions(memory.service, t),
-      lease: () => this.lease(memory.service, t),
-      members: () => this.members(node, server),
+    const builders: Record<NodeCardKind, () => CardLine[]> = {
+      start: () => this.startCard(details),
+      vote: () => this.voteCard(server),
+      session: () => this.sessionCard(details.service, t),
+      lease: () => this.leaseCard(details.service, t),
+      members: () => this.membersCard(node, server),
     };
-    return draws.flatMap((name) => draw[name]());
+    return kinds.flatMap((name) => builders[name]());
   }
 
-  private calls({ start, applied }: Memory): CardLine[] {
-    const commands = `${applied.length > LAST ? '… ' : ''}${applied.slice(-LAST).join(' ')}`;
+  private startCard({ start, applied }: ServerDetails): CardLine[] {
+    const commands = `${applied.length > SHOWN_COMMANDS ? '… ' : ''}${applied.slice(-SHOWN_COMMANDS).join(' ')}`;
     const channel = { label: 'applyCh', value: commands || this.m.empty };
     if (!start) return [channel];
     const value = start.index > 0 ? this.m.index(start.index) : this.m.refused;
     return [{ label: `Start(${start.command})`, value }, channel];
   }
 
-  private vote({ vote }: NodeState): CardLine[] {
+  private voteCard({ vote }: NodeState): CardLine[] {
     return [{ label: this.m.votedFor, value: vote < 0 ? this.m.nobody : nodeName(this.model, vote) }];
   }
 
-  private sessions({ sessions }: ServiceState, t: number): CardLine[] {
+  private sessionCard({ sessions }: ServiceState, t: number): CardLine[] {
     if (sessions.size === 0 || !this.deduplicates(t))
       return [{ label: this.m.sessions, value: this.m.empty }];
     return [...sessions.keys()].sort().map((client) => {
@@ -87,31 +87,31 @@ export class NodeCards {
     });
   }
 
-  private lease({ lock }: ServiceState, t: number): CardLine[] {
+  private leaseCard({ lock }: ServiceState, t: number): CardLine[] {
     const { m } = this;
     if (lock.holder === '' || lock.untilMs === 0) return [{ label: m.lock, value: lock.holder || m.free }];
 
     const leftMs = Math.max(0, lock.untilMs - t / 1e6);
     const value = leftMs > 0 ? m.seconds((Math.ceil(leftMs / 100) / 10).toFixed(1)) : m.expired;
     const bar = Math.min(1, leftMs / (Number(this.setting('leaseMs', t)) || 1));
-    return [{ label: m.lease(lock.holder), value, bar }, ...this.token(String(lock.token), t)];
+    return [{ label: m.lease(lock.holder), value, bar }, ...this.tokenLine(String(lock.token), t)];
   }
 
   /** A client isn't told when its lease ends, so it believes its last answer. */
-  private belief(client: number, { at, t }: ClusterState): CardLine[] {
+  private clientLockCard(client: number, { at, t }: ClusterState): CardLine[] {
     const last = this.model.history.findLast(
       (o) => o.client === client && o.to < at && ['lock', 'unlock'].includes(o.name),
     );
     const [result, token] = last?.result ? formatBytes(last.result).split(' ') : [];
     if (result !== 'granted') return [];
-    return [{ label: this.m.believes, value: this.m.myLock }, ...this.token(token, t)];
+    return [{ label: this.m.believes, value: this.m.myLock }, ...this.tokenLine(token, t)];
   }
 
-  private token(value: string | undefined, t: number): CardLine[] {
+  private tokenLine(value: string | undefined, t: number): CardLine[] {
     return value && this.setting('fencing', t) === 'true' ? [{ label: this.m.token, value }] : [];
   }
 
-  private members(node: number, server: NodeState): CardLine[] {
+  private membersCard(node: number, server: NodeState): CardLine[] {
     const { m, model } = this;
     const range = (size: number): string =>
       [...new Set([0, size - 1])].map((i) => nodeName(model, i)).join('–');
@@ -133,43 +133,43 @@ export class NodeCards {
 
   private readTo(count: number): void {
     const { model } = this;
-    if (count < this.read || model.rewriteCount !== this.rewritten) {
-      this.memories = Array.from({ length: model.servers }, () => newMemory());
-      this.read = model.first;
-      this.rewritten = model.rewriteCount;
+    if (count < this.recordsRead || model.rewriteCount !== this.rewriteCount) {
+      this.servers = Array.from({ length: model.servers }, () => newDetails());
+      this.recordsRead = model.first;
+      this.rewriteCount = model.rewriteCount;
     }
-    for (; this.read < Math.min(count, model.count); this.read++) this.take(model.record(this.read)!);
+    for (; this.recordsRead < Math.min(count, model.count); this.recordsRead++) this.applyRecord(model.record(this.recordsRead)!);
   }
 
-  private take(r: TraceRecord): void {
-    const memory = this.memories[r.node];
-    if (!memory) return;
+  private applyRecord(r: TraceRecord): void {
+    const details = this.servers[r.node];
+    if (!details) return;
     switch (r.kind) {
       case Kind.Boot:
-        this.memories[r.node] = newMemory(memory.snapshot);
+        this.servers[r.node] = newDetails(details.snapshot);
         break;
       case Kind.Save:
-        memory.snapshot = decode(r.more);
+        details.snapshot = decode(r.more);
         break;
       case Kind.LogCompact:
         // Before it has applied anything, a server can only have loaded the snapshot.
-        if (memory.applied.length === 0) memory.service = new ServiceState(memory.snapshot);
+        if (details.applied.length === 0) details.service = new ServiceState(details.snapshot);
         break;
       case Kind.ApplySnapshot:
-        memory.service = new ServiceState(decode(r.data));
+        details.service = new ServiceState(decode(r.data));
         break;
       case Kind.Apply:
-        memory.applied.push(formatEntry(r.data));
-        memory.service.apply(decode(r.data), this.deduplicates(r.t));
+        details.applied.push(formatEntry(r.data));
+        details.service.apply(decode(r.data), this.deduplicates(r.t));
         break;
       case Kind.Request:
-        if (r.name === 'start') memory.start = { command: formatBytes(r.data, 8), index: this.indexOf(r) };
+        if (r.name === 'start') details.start = { command: formatBytes(r.data, 8), index: this.findStartIndex(r) };
         break;
     }
   }
 
   /** Start returns at once, so its answer is shown together with the request. */
-  private indexOf(request: TraceRecord): number {
+  private findStartIndex(request: TraceRecord): number {
     const answer = this.model.records.find(
       (r) => r.kind === Kind.Respond && r.id === request.id && r.t === request.t,
     );

@@ -35,23 +35,23 @@ const LIST = /^\s*(\d+\. .*\n)+/;
 /** Returns the parts of each page of a text. A page begins at a heading. */
 export function parseSections(markdown: string): Block[][] {
   const body = markdown.replace(/^---\n[\s\S]*?\n---/, '');
-  return body.split(/^(?=## )/m).map(partsOf);
+  return body.split(/^(?=## )/m).map(parseBlocks);
 }
 
-function partsOf(section: string): Block[] {
-  const words = (text: string): Block[] =>
+function parseBlocks(section: string): Block[] {
+  const textBlock = (text: string): Block[] =>
     text.trim() ? [{ kind: 'words', id: '', text, sentences: [] }] : [];
 
   // Split keeps what the groups caught: text, directive, id, text, and so on.
   const pieces = section.split(DIRECTIVE);
-  const parts = words(pieces[0]!);
+  const blocks = textBlock(pieces[0]!);
   for (let i = 1; i < pieces.length; i += 3) {
     const [kind = '', id = '', rest = ''] = pieces.slice(i, i + 3);
     const list = kind === 'story' ? (LIST.exec(rest)?.[0] ?? '') : '';
-    parts.push({ kind, id, text: '', sentences: list.match(/(?<=^\d+\. ).*/gm) ?? [] });
-    parts.push(...words(rest.slice(list.length)));
+    blocks.push({ kind, id, text: '', sentences: list.match(/(?<=^\d+\. ).*/gm) ?? [] });
+    blocks.push(...textBlock(rest.slice(list.length)));
   }
-  return parts;
+  return blocks;
 }
 
 /** Describes the pages of a lesson. The first one has no heading, so it gets the lesson's title. */
@@ -59,33 +59,33 @@ export function buildPages(lesson: Lesson, sections: Block[][], title: string): 
   const isRequired = (id: string): boolean => !lesson.tasks.some((t) => t.id === id && t.challenge);
   const pages: Page[] = [];
 
-  for (const [i, parts] of sections.entries()) {
-    const ids = (kind: string): string[] => parts.filter((p) => p.kind === kind).map((p) => p.id);
+  for (const [i, blocks] of sections.entries()) {
+    const ids = (kind: string): string[] => blocks.filter((p) => p.kind === kind).map((p) => p.id);
     const tasks = ids('task');
     const anchors = lesson.anchors?.[i] ?? [i + 1];
 
     // The summary continues nothing, and no page shows the solution of a challenge.
-    const earlier = i === sections.length - 1 ? [] : pages;
-    const previous = earlier.at(-1);
-    const inherited = tasks.length === 0 && previous?.tasks.length === 0 ? previous.script : '';
+    const earlierPages = i === sections.length - 1 ? [] : pages;
+    const previous = earlierPages.at(-1);
+    const inheritedScript = tasks.length === 0 && previous?.tasks.length === 0 ? previous.script : '';
     // The name page-N comes from older lesson files; see legacyFormat.ts.
-    const own = [...ids('story'), ...ids('picture'), `page-${i + 1}`].find((id) => lesson.scripts?.[id]);
+    const ownScript = [...ids('story'), ...ids('picture'), `page-${i + 1}`].find((id) => lesson.scripts?.[id]);
 
     let picture: Page['picture'] = 'cluster';
     if (ids('picture').includes('none')) picture = 'none';
-    if (ids('figure16').length > 0 && tasks.length === 0 && !own) picture = 'chart';
+    if (ids('figure16').length > 0 && tasks.length === 0 && !ownScript) picture = 'chart';
 
     pages.push({
-      title: /^## (.*)/.exec(parts[0]?.text ?? '')?.[1]?.replace(/[`*]/g, '') ?? title,
+      title: /^## (.*)/.exec(blocks[0]?.text ?? '')?.[1]?.replace(/[`*]/g, '') ?? title,
       anchors,
       tasks,
       questions: ids('question'),
       required: [...tasks, ...ids('question')].filter(isRequired),
       retired: Object.entries(lesson.retired ?? {}).flatMap(([id, n]) => (anchors.includes(n) ? [id] : [])),
       picture,
-      script: own ?? inherited,
+      script: ownScript ?? inheritedScript,
       narrated: ids('story').length > 0,
-      previousTask: earlier.flatMap((p) => p.tasks).findLast(isRequired) ?? '',
+      previousTask: earlierPages.flatMap((p) => p.tasks).findLast(isRequired) ?? '',
     });
   }
   return pages;

@@ -14,44 +14,44 @@ export interface PresenterHost {
 }
 
 export class Presenter {
-  private at = 0;
+  private blockIndex = 0;
   /** Tasks and questions whose answer was shown. */
   private readonly answered = new Set<Element>();
-  private readonly slides: PresenterHost;
+  private readonly host: PresenterHost;
 
-  constructor(slides: PresenterHost) {
-    this.slides = slides;
+  constructor(host: PresenterHost) {
+    this.host = host;
     document.documentElement.classList.add('presenting');
     this.show(0);
   }
 
-  private parts(): HTMLElement[] {
+  private blocks(): HTMLElement[] {
     return [...document.querySelectorAll<HTMLElement>(BLOCK_SELECTOR)];
   }
 
   /** Shows the open scene up to a part. */
-  show(at: number): void {
-    this.at = at;
-    for (const [i, e] of this.parts().entries()) e.classList.toggle('later', i > at);
-    this.parts()[at]?.scrollIntoView({ block: 'center' });
+  show(blockIndex: number): void {
+    this.blockIndex = blockIndex;
+    for (const [i, e] of this.blocks().entries()) e.classList.toggle('later', i > blockIndex);
+    this.blocks()[blockIndex]?.scrollIntoView({ block: 'center' });
   }
 
   next(): void {
-    const part = this.parts()[this.at];
-    if (part?.matches('.narration') && this.slides.moveStory(1)) return;
-    if (part?.matches('.task, .question') && !this.answered.has(part)) {
-      this.answered.add(part);
-      if (part.dataset['task']) this.slides.showSolution(part.dataset['task']);
-      for (const input of part.querySelectorAll<HTMLElement>('[data-correct] input')) input.click();
-      part.querySelector<HTMLElement>('form button')?.click();
-    } else if (this.at + 1 < this.parts().length) this.show(this.at + 1);
-    else this.slides.turnPage(1);
+    const block = this.blocks()[this.blockIndex];
+    if (block?.matches('.narration') && this.host.moveStory(1)) return;
+    if (block?.matches('.task, .question') && !this.answered.has(block)) {
+      this.answered.add(block);
+      if (block.dataset['task']) this.host.showSolution(block.dataset['task']);
+      for (const input of block.querySelectorAll<HTMLElement>('[data-correct] input')) input.click();
+      block.querySelector<HTMLElement>('form button')?.click();
+    } else if (this.blockIndex + 1 < this.blocks().length) this.show(this.blockIndex + 1);
+    else this.host.turnPage(1);
   }
 
   back(): void {
-    if (this.parts()[this.at]?.matches('.narration') && this.slides.moveStory(-1)) return;
-    if (this.at > 0) this.show(this.at - 1);
-    else if (this.slides.turnPage(-1)) this.show(this.parts().length - 1);
+    if (this.blocks()[this.blockIndex]?.matches('.narration') && this.host.moveStory(-1)) return;
+    if (this.blockIndex > 0) this.show(this.blockIndex - 1);
+    else if (this.host.turnPage(-1)) this.show(this.blocks().length - 1);
   }
 
   end(): void {

@@ -6,12 +6,12 @@
 
 const KEY = 'raftlab-progress';
 /** A copy. The first releases write only KEY, and drop what they don't know. */
-const COPY = 'raftlab-progress-copy';
+const BACKUP_KEY = 'raftlab-progress-copy';
 /** What was stored under our keys, but could not be read. */
-const BROKEN = 'raftlab-progress-broken';
+const DAMAGED_KEY = 'raftlab-progress-broken';
 const VERSION = 1;
 /** Characters of the largest file that is read. */
-const MOST = 400_000;
+const MAX_FILE_LENGTH = 400_000;
 
 /** "lesson/task-or-question" of everything done. */
 export type CompletedIds = Set<string>;
@@ -54,7 +54,7 @@ export function today(): string {
 }
 
 /** Sorts the keys, so that equal objects become equal texts. */
-const sorted = <T>(o: Record<string, T>): Record<string, T> =>
+const sortKeys = <T>(o: Record<string, T>): Record<string, T> =>
   Object.fromEntries(Object.entries(o).sort(([a], [b]) => (a < b ? -1 : 1)));
 
 export function encodeProgress({ done, answered, quiz, more }: ProgressData): string {
@@ -63,9 +63,9 @@ export function encodeProgress({ done, answered, quiz, more }: ProgressData): st
     raftlab: 'progress',
     version: VERSION,
     done: [...done].sort(),
-    answered: sorted(answered),
-    quiz: { before, after, ...sorted(quiz) },
-    ...sorted(more),
+    answered: sortKeys(answered),
+    quiz: { before, after, ...sortKeys(quiz) },
+    ...sortKeys(more),
   };
   return `${JSON.stringify(file, null, 1)}\n`;
 }
@@ -76,7 +76,7 @@ const isDay = (s: unknown): boolean =>
 const isCount = (n: unknown): boolean => Number.isSafeInteger(n) && (n as number) >= 0;
 const isObject = (o: unknown): o is Record<string, unknown> =>
   typeof o === 'object' && o !== null && !Array.isArray(o);
-const isAnswered = (a: unknown): boolean => Array.isArray(a) && isDay(a[0]) && isCount(a[1]);
+const isReviewState = (a: unknown): boolean => Array.isArray(a) && isDay(a[0]) && isCount(a[1]);
 const isScore = (s: unknown): boolean =>
   isObject(s) &&
   isDay(s['day']) &&
@@ -85,7 +85,7 @@ const isScore = (s: unknown): boolean =>
   s['right'].every((id) => typeof id === 'string');
 
 /** Reads what is intact of a text, and says whether that is all of it. */
-function read(text: string): { kept: ProgressData; intact: boolean } {
+function parseProgress(text: string): { progress: ProgressData; intact: boolean } {
   let file: unknown;
   try {
     file = JSON.parse(text);
@@ -98,35 +98,35 @@ function read(text: string): { kept: ProgressData; intact: boolean } {
   if (typeof version !== 'number' || !(version >= 1)) throw new ProgressError('damaged');
   if (version > VERSION) throw new ProgressError('newer');
   let intact = Array.isArray(done) && isObject(answered) && isObject(quiz);
-  const only = (ok: boolean): boolean => {
+  const noteValidity = (ok: boolean): boolean => {
     intact &&= ok;
     return ok;
   };
-  const entries = (o: unknown, ok: (id: string, v: unknown) => boolean): Record<string, unknown> =>
-    Object.fromEntries(Object.entries(isObject(o) ? o : {}).filter(([id, v]) => only(ok(id, v))));
-  const kept = {
-    done: new Set(Array.isArray(done) ? done.filter((id) => only(isId(id))) : []),
-    answered: entries(answered, (id, a) => isId(id) && isAnswered(a)),
-    quiz: entries(quiz, (when, s) => (when !== 'before' && when !== 'after') || isScore(s)),
+  const validEntries = (o: unknown, ok: (id: string, v: unknown) => boolean): Record<string, unknown> =>
+    Object.fromEntries(Object.entries(isObject(o) ? o : {}).filter(([id, v]) => noteValidity(ok(id, v))));
+  const progress = {
+    done: new Set(Array.isArray(done) ? done.filter((id) => noteValidity(isId(id))) : []),
+    answered: validEntries(answered, (id, a) => isId(id) && isReviewState(a)),
+    quiz: validEntries(quiz, (when, s) => (when !== 'before' && when !== 'after') || isScore(s)),
     more,
   } as ProgressData;
-  return { kept, intact };
+  return { progress, intact };
 }
 
 /** Reads a file that was exported. */
 export function decodeProgress(text: string): ProgressData {
-  if (text.length > MOST) throw new ProgressError('foreign');
-  const { kept, intact } = read(text);
+  if (text.length > MAX_FILE_LENGTH) throw new ProgressError('foreign');
+  const { progress, intact } = parseProgress(text);
   if (!intact) throw new ProgressError('damaged');
-  return kept;
+  return progress;
 }
 
 /** Both together: the later answer counts, the first quiz before, and the last one after. In doubt, b counts. */
-function merged(a: ProgressData, b: ProgressData): ProgressData {
+function mergeData(a: ProgressData, b: ProgressData): ProgressData {
   const answered = { ...a.answered, ...b.answered };
-  for (const [id, mine] of Object.entries(a.answered)) {
-    const theirs = answered[id]!;
-    if (mine[0] > theirs[0] || (mine[0] === theirs[0] && mine[1] < theirs[1])) answered[id] = mine;
+  for (const [id, fromA] of Object.entries(a.answered)) {
+    const fromB = answered[id]!;
+    if (fromA[0] > fromB[0] || (fromA[0] === fromB[0] && fromA[1] < fromB[1])) answered[id] = fromA;
   }
   const quiz = { ...a.quiz, ...b.quiz };
   if (a.quiz.before && a.quiz.before.day < quiz.before!.day) quiz.before = a.quiz.before;
@@ -145,11 +145,11 @@ export class ProgressStore {
   all = emptyProgress();
   /** Why nothing is kept: the browser refuses to, or a newer release has written, so that this one must not. */
   storageError: '' | 'refused' | 'newer' = '';
-  private readonly keeper: () => KeyValueStorage;
+  private readonly getStorage: () => KeyValueStorage;
 
   /** The keeper is asked for each time: even to name localStorage may throw. */
-  constructor(keeper: () => KeyValueStorage) {
-    this.keeper = keeper;
+  constructor(getStorage: () => KeyValueStorage) {
+    this.getStorage = getStorage;
     this.load();
   }
 
@@ -161,29 +161,29 @@ export class ProgressStore {
   /** Adds what was done today, and keeps it; returns how much was new. */
   add(done: CompletedIds): number {
     this.load();
-    const news = [...done].filter((id) => !this.all.done.has(id));
+    const newIds = [...done].filter((id) => !this.all.done.has(id));
     return this.merge({
       ...emptyProgress(),
       done,
-      answered: Object.fromEntries(news.map((id): [string, ReviewState] => [id, [today(), 0]])),
+      answered: Object.fromEntries(newIds.map((id): [string, ReviewState] => [id, [today(), 0]])),
     });
   }
 
   /** Adds and keeps; returns how much was newly done. */
-  merge(news: ProgressData): number {
+  merge(update: ProgressData): number {
     let before = this.all;
     this.storageError = '';
     try {
-      const keeper = this.keeper();
-      const texts = [KEY, COPY].map((key) => keeper.getItem(key));
-      for (const text of texts) if (text !== null) before = merged(before, recover(text, keeper));
-      this.all = merged(before, news);
+      const storage = this.getStorage();
+      const texts = [KEY, BACKUP_KEY].map((key) => storage.getItem(key));
+      for (const text of texts) if (text !== null) before = mergeData(before, recover(text, storage));
+      this.all = mergeData(before, update);
       const text = encodeProgress(this.all);
       if (text === encodeProgress(emptyProgress())) return 0;
-      if (texts[0] !== text) keeper.setItem(KEY, text);
-      if (texts[1] !== text) keeper.setItem(COPY, text);
+      if (texts[0] !== text) storage.setItem(KEY, text);
+      if (texts[1] !== text) storage.setItem(BACKUP_KEY, text);
     } catch (e) {
-      this.all = merged(before, news);
+      this.all = mergeData(before, update);
       this.storageError = e instanceof ProgressError ? 'newer' : 'refused';
     }
     return this.all.done.size - before.done.size;
@@ -191,21 +191,21 @@ export class ProgressStore {
 
   /** Whether a storage event with this key is about progress. */
   static ownsKey(key: string | null): boolean {
-    return key === null || key === KEY || key === COPY;
+    return key === null || key === KEY || key === BACKUP_KEY;
   }
 }
 
 /** Reads what is intact of a stored text, and sets the text aside if that is not all. Throws if it is a newer one. */
-function recover(text: string, keeper: KeyValueStorage): ProgressData {
-  let kept = emptyProgress();
+function recover(text: string, storage: KeyValueStorage): ProgressData {
+  let progress = emptyProgress();
   try {
-    const found = read(text);
-    if (found.intact) return found.kept;
-    ({ kept } = found);
+    const found = parseProgress(text);
+    if (found.intact) return found.progress;
+    ({ progress } = found);
   } catch (e) {
     if (!(e instanceof ProgressError) || e.code === 'newer') throw e;
   }
-  const others = keeper.getItem(BROKEN) ?? '';
-  if (!others.includes(text)) keeper.setItem(BROKEN, `${others}${text}\n`);
-  return kept;
+  const damagedTexts = storage.getItem(DAMAGED_KEY) ?? '';
+  if (!damagedTexts.includes(text)) storage.setItem(DAMAGED_KEY, `${damagedTexts}${text}\n`);
+  return progress;
 }

@@ -10,18 +10,18 @@ export const requiredIds = ({ tasks, questions }: Lesson): string[] =>
 
 /** Returns a lesson without the other language, and without the parts that only tests read. */
 export function stripForBrowser(lesson: Lesson, lang: Lang): Lesson {
-  const dropped = [lang === 'en' ? 'zh' : 'en', 'shows', 'mistakes'];
-  return JSON.parse(JSON.stringify(lesson, (key, value) => (dropped.includes(key) ? undefined : value)));
+  const droppedKeys = [lang === 'en' ? 'zh' : 'en', 'shows', 'mistakes'];
+  return JSON.parse(JSON.stringify(lesson, (key, value) => (droppedKeys.includes(key) ? undefined : value)));
 }
 
-export const scenarioOf = (lesson: Lesson, task: Task): Scenario => varied(lesson, task.scenario ?? {});
+export const scenarioOf = (lesson: Lesson, task: Task): Scenario => applyOverride(lesson, task.scenario ?? {});
 
 /** A variation's script continues that of its base, unless it begins with a kind of cluster. */
-function varied(lesson: Lesson, { from, script = [], actions, ...stage }: ScenarioOverride): Scenario {
+function applyOverride(lesson: Lesson, { from, script = [], actions, ...viewOptions }: ScenarioOverride): Scenario {
   const base = from ? scenarioToScriptEnd(lesson, from) : lesson.scenario;
   return {
     ...base,
-    ...stage,
+    ...viewOptions,
     script: script[0]?.startsWith('kind ') ? script : [...base.script, ...script],
     actions: from ? [...base.actions!, ...(actions ?? [])] : (actions ?? base.actions ?? []),
   };
@@ -33,10 +33,10 @@ export function scenarioToScriptEnd(lesson: Lesson, reference: string): Scenario
   const script = lesson.scripts?.[name];
   if (!script) throw new Error(`lesson.json has no script "${name}"`);
 
-  const { story = [], shows: _shows, ...variation } = script;
-  const scenario = varied(lesson, variation);
-  const told = story.slice(0, Number(sentences)).flatMap((s) => [...(s.actions ?? []), `${s.until} wait`]);
-  return { ...scenario, actions: [...scenario.actions!, ...told] };
+  const { story = [], shows: _shows, ...override } = script;
+  const scenario = applyOverride(lesson, override);
+  const storyActions = story.slice(0, Number(sentences)).flatMap((s) => [...(s.actions ?? []), `${s.until} wait`]);
+  return { ...scenario, actions: [...scenario.actions!, ...storyActions] };
 }
 
 /** Returns the time, in ms, at which the first sentence of a script begins. */
@@ -62,6 +62,6 @@ export const solutionActions = (task: Task): { at: number; line: string }[] =>
  */
 export function quickActionsFor(task: Task | null): string[] {
   const lines = task ? solutionActions(task).map((a) => a.line) : [];
-  const own = lines.filter((line) => /^(timeOut|propose|client) |^crash \S+ ./.test(line));
-  return [...new Set(own.map((line) => (line.startsWith('client') ? line : line.replace(/ \S+/, ' *'))))];
+  const shortcuts = lines.filter((line) => /^(timeOut|propose|client) |^crash \S+ ./.test(line));
+  return [...new Set(shortcuts.map((line) => (line.startsWith('client') ? line : line.replace(/ \S+/, ' *'))))];
 }

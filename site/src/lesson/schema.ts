@@ -4,46 +4,46 @@
 import { z } from 'astro/zod';
 import { migrateLesson } from './legacyFormat.ts';
 
-const word = z.string().trim().min(1);
-export const textSchema = z.strictObject({ en: word, zh: word });
+const nonEmpty = z.string().trim().min(1);
+export const textSchema = z.strictObject({ en: nonEmpty, zh: nonEmpty });
 const id = z.string().regex(/^[a-z0-9]+(-[a-z0-9]+)*$/, 'expected lower-case words with dashes');
 const ms = z.number().min(0);
 
-const who = z.string().regex(/^(leader|staleLeader|follower|candidate|minority|majority|S\d)$/);
+const serverOrClass = z.string().regex(/^(leader|staleLeader|follower|candidate|minority|majority|S\d)$/);
 const node = z.string().regex(/^(S\d|C[1-9])$/);
 const number = z.number();
-const yes = z.literal(true);
+const flag = z.literal(true);
 
 /** An event or a state, and what it says about it: EVENT_KEYS and STATE_KEYS list the keys of each. */
 const predicate = z
   .strictObject({
-    event: word,
-    state: word,
-    server: who,
-    between: yes,
+    event: nonEmpty,
+    state: nonEmpty,
+    server: serverOrClass,
+    between: flag,
     term: number,
-    value: word,
+    value: nonEmpty,
     wasOn: z.literal('majority'),
-    oldTerm: yes,
-    command: yes,
+    oldTerm: flag,
+    command: flag,
     servers: z.union([z.int().min(1), z.literal('all')]),
     client: node,
-    op: word,
+    op: nonEmpty,
     result: z.string(),
     requests: number,
-    property: z.union([word, z.array(word)]),
+    property: z.union([nonEmpty, z.array(nonEmpty)]),
     atLeast: number,
     atMost: number,
     is: z.union([z.string(), number, z.boolean()]),
-    minority: who,
+    minority: serverOrClass,
     sizes: z.array(z.int()),
-    deaf: who,
-    mute: who,
+    deaf: serverOrClass,
+    mute: serverOrClass,
     from: node,
     to: node,
-    conflict: yes,
+    conflict: flag,
     entries: number,
-    name: word,
+    name: nonEmpty,
   })
   .partial();
 export type Predicate = z.infer<typeof predicate>;
@@ -97,24 +97,24 @@ export const STATE_KEYS: Record<string, string> = {
 };
 
 /** Says what is wrong with the keys of a predicate. */
-function fits(p: Predicate, context: z.RefinementCtx): void {
-  const say = (message: string): void => context.addIssue({ code: 'custom', message });
+function checkPredicateKeys(p: Predicate, context: z.RefinementCtx): void {
+  const report = (message: string): void => context.addIssue({ code: 'custom', message });
   const row =
     p.event === undefined ? STATE_KEYS[p.state ?? ''] : p.state === undefined && EVENT_KEYS[p.event];
   if (typeof row !== 'string') {
-    say(`expected an event or a state, found ${p.event ?? p.state}`);
+    report(`expected an event or a state, found ${p.event ?? p.state}`);
     return;
   }
   const keys = row.split(' ');
   const given = Object.keys(predicate.shape).filter((key) => key in p && key !== 'event' && key !== 'state');
-  for (const key of given) if (!row.match(`\\b${key}\\b`)) say(`${key} has no meaning here`);
-  for (const key of keys) if (key.endsWith('!') && !given.includes(key.slice(0, -1))) say(`expected ${key}`);
+  for (const key of given) if (!row.match(`\\b${key}\\b`)) report(`${key} has no meaning here`);
+  for (const key of keys) if (key.endsWith('!') && !given.includes(key.slice(0, -1))) report(`expected ${key}`);
 }
 
 /** Says what is wrong with the keys of a step, which is an action or a predicate. */
-function fitsStep(s: Predicate & { do?: string | undefined }, context: z.RefinementCtx): void {
+function checkSubgoalKeys(s: Predicate & { do?: string | undefined }, context: z.RefinementCtx): void {
   if (s.do === undefined) {
-    fits(s, context);
+    checkPredicateKeys(s, context);
     return;
   }
   for (const key of [...Object.keys(predicate.shape), 'forMs', 'withinMs', 'while'])
@@ -123,14 +123,14 @@ function fitsStep(s: Predicate & { do?: string | undefined }, context: z.Refinem
 
 const ACTION = /^(healAll$|(crash|restart|timeOut|cut|heal|partition|propose|client|set) \S)/;
 
-const condition = predicate.superRefine(fits);
-const step = predicate
+const condition = predicate.superRefine(checkPredicateKeys);
+const subgoal = predicate
   .extend({
     say: textSchema,
     /** The action that the learner has to do; see actionPatterns.ts. */
     do: z.string().regex(ACTION, 'expected an action').optional(),
     /** Time stands still until the action is done. */
-    pause: yes.optional(),
+    pause: flag.optional(),
     /** Advice for a learner whose try goes wrong at this step. */
     advice: textSchema.optional(),
     count: z.int().min(1).optional(),
@@ -143,10 +143,10 @@ const step = predicate
     without: z.array(condition).optional(),
     while: z.array(condition.refine((p) => p.state, 'expected a state')).optional(),
   })
-  .superRefine(fitsStep)
+  .superRefine(checkSubgoalKeys)
   .refine((s) => !(s.count && s.state) && !(s.forMs && s.event), 'count is for events, forMs for states')
   .refine((s) => !s.pause || s.do, 'pause is for actions');
-export type Subgoal = Omit<z.infer<typeof step>, 'say'>;
+export type Subgoal = Omit<z.infer<typeof subgoal>, 'say'>;
 
 const actionKind = z.enum([
   'crash',
@@ -162,28 +162,28 @@ const actionKind = z.enum([
 export type ActionKind = z.infer<typeof actionKind>;
 
 const goal = z
-  .strictObject({ steps: z.array(step).min(1), forbids: z.array(actionKind).optional() })
+  .strictObject({ steps: z.array(subgoal).min(1), forbids: z.array(actionKind).optional() })
   .refine(({ steps }) => steps[0]?.do || !steps.some((s) => s.do), 'a checklist begins with an action');
 
-const drawing = z.enum(['start', 'vote', 'session', 'lease', 'members']);
-export type NodeCardKind = z.infer<typeof drawing>;
+const nodeCardKind = z.enum(['start', 'vote', 'session', 'lease', 'members']);
+export type NodeCardKind = z.infer<typeof nodeCardKind>;
 
 const scenario = z.strictObject({
-  script: z.array(word),
-  actions: z.array(word).optional(),
+  script: z.array(nonEmpty),
+  actions: z.array(nonEmpty).optional(),
   /** The panel with the logs is open from the start, where there is room. */
   logs: z.boolean().optional(),
   /** The panel is open with this view, where there is room. */
   view: z.enum(['logs', 'spacetime', 'events', 'clients']).optional(),
   /** The cards that the nodes get; see nodeCards.ts. */
-  draws: z.array(drawing).optional(),
+  draws: z.array(nodeCardKind).optional(),
 });
 export type Scenario = z.infer<typeof scenario>;
 
 const choice = z.strictObject({ text: textSchema, correct: z.boolean().optional() });
-const choices = <T extends typeof choice>(one: T) =>
+const choices = <T extends typeof choice>(choiceSchema: T) =>
   z
-    .array(one)
+    .array(choiceSchema)
     .min(2)
     .refine((all) => all.some((c) => c.correct), 'no choice is correct');
 
@@ -191,28 +191,28 @@ const prediction = z.strictObject({ prompt: textSchema, choices: choices(choice)
 export type Prediction = z.infer<typeof prediction>;
 
 /** Changes to the lesson's scenario, or to the end of the script `from`. "name:3" ends with sentence 3. */
-const variation = scenario.extend({ from: z.string().regex(/^[a-z0-9-]+(:[1-9]\d*)?$/) }).partial();
-export type ScenarioOverride = z.infer<typeof variation>;
+const scenarioOverride = scenario.extend({ from: z.string().regex(/^[a-z0-9-]+(:[1-9]\d*)?$/) }).partial();
+export type ScenarioOverride = z.infer<typeof scenarioOverride>;
 
 /** Facts by their subjects, such as {"S1 S2": "follower, term 1"}. Only tests read them. */
-const facts = z.record(word, word);
+const assertions = z.record(nonEmpty, nonEmpty);
 
 const sentence = z.strictObject({
   /** Asked before the sentence is told. */
   expect: prediction.optional(),
-  actions: z.array(word).optional(),
+  actions: z.array(nonEmpty).optional(),
   until: z.int().min(1),
-  shows: facts.optional(),
+  shows: assertions.optional(),
 });
 export type Sentence = z.infer<typeof sentence>;
 
-const script = variation.extend({ story: z.array(sentence).min(1).optional(), shows: facts.optional() });
+const script = scenarioOverride.extend({ story: z.array(sentence).min(1).optional(), shows: assertions.optional() });
 
 /** A wrong try, and how the page must judge it. Only tests read it. */
 const mistake = z.strictObject({
-  actions: z.array(word),
+  actions: z.array(nonEmpty),
   ticks: z.int(),
-  setback: word,
+  setback: nonEmpty,
   lost: z.boolean(),
   /** How many actions remain after going back. */
   keeps: z.int(),
@@ -225,16 +225,16 @@ const task = z
     text: textSchema,
     hint: textSchema,
     /** Only its goal is told. It needs no prediction, and isn't part of the progress. */
-    challenge: yes.optional(),
+    challenge: flag.optional(),
     /** What a challenge counts, instead of all actions. */
     counts: z.enum(['crash', 'cut']).optional(),
     /** It goes on with the run in which the learner has solved the task before it. */
-    continues: yes.optional(),
+    continues: flag.optional(),
     expect: prediction.optional(),
     won: z.strictObject({ title: textSchema, text: textSchema }),
-    scenario: variation.optional(),
+    scenario: scenarioOverride.optional(),
     goal,
-    solution: z.array(word).min(1),
+    solution: z.array(nonEmpty).min(1),
     mistakes: z.array(mistake).optional(),
   })
   .refine((t) => !t.challenge !== !t.expect, 'expected a prediction, or else a challenge');
@@ -253,7 +253,7 @@ export const lessonSchema = z.preprocess(
     .strictObject({
       scenario,
       /** The stage looks like the home page, runs at once, and offers only to crash and to restart. */
-      calm: yes.optional(),
+      calm: flag.optional(),
       scripts: z.record(id, script).optional(),
       /** For each page, the numbers N for which #scene-N leads to it. By default, its position. */
       anchors: z.array(z.array(z.int().min(1)).min(1)).optional(),

@@ -33,7 +33,7 @@ export class ServiceState {
       case 'get':
         return this.values.get(key) ?? '';
       case 'add':
-        this.values.set(key, String(integer(this.values.get(key)) + integer(value)));
+        this.values.set(key, String(parseInteger(this.values.get(key)) + parseInteger(value)));
         return this.values.get(key)!;
       case 'lock':
         return this.acquire(client, key);
@@ -41,7 +41,7 @@ export class ServiceState {
         if (this.lock.holder === client) this.lock.holder = '';
         return 'released';
       case 'write':
-        if (value !== '' && integer(value) < this.lock.token) return 'refused';
+        if (value !== '' && parseInteger(value) < this.lock.token) return 'refused';
         this.values.set('file', key);
         return 'ok';
       default:
@@ -54,14 +54,14 @@ export class ServiceState {
   private acquire(client: string, lease: string): string {
     const { holder, untilMs, token } = this.lock;
     const [from, until] = lease.split('-');
-    const expired = lease !== '' && integer(from) >= untilMs;
+    const expired = lease !== '' && parseInteger(from) >= untilMs;
     if (holder !== '' && holder !== client && !expired) return 'refused';
 
     this.lock.holder = client;
     if (lease === '') return 'granted';
-    this.lock = { holder: client, untilMs: integer(until), token: token + 1 };
+    this.lock = { holder: client, untilMs: parseInteger(until), token: token + 1 };
     return `granted ${token + 1}`;
   }
 }
 
-const integer = (text = ''): number => (/^[+-]?\d+$/.test(text) ? Number(text) : 0);
+const parseInteger = (text = ''): number => (/^[+-]?\d+$/.test(text) ? Number(text) : 0);

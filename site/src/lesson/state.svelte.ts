@@ -24,13 +24,13 @@ import type { Scenario } from './schema.ts';
 import { prefersReducedMotion, StoryPlayer } from './storyPlayer.svelte.ts';
 
 /** Virtual ns after its last action in which a solution reaches its goal. */
-const PATIENCE = 15e9;
+const SOLUTION_TIMEOUT_NS = 15e9;
 
 /** Virtual ns. A longer wait has a counter, and doesn't stop at each event. */
-const LONG_WAIT = 1e9;
+const LONG_WAIT_NS = 1e9;
 
 /** Thrown inside a played solution when it is not to go on. */
-const over = Symbol('the solution is not played any more');
+const SOLUTION_CANCELED = Symbol('the solution is not played any more');
 
 class LessonState {
   name = '';
@@ -51,8 +51,8 @@ class LessonState {
   /** The story that leads up to this cluster. */
   story = $state.raw<StoryPlayer | null>(null);
   /** The moment shown: so many records have happened. */
-  private at = 0;
-  private time = 0;
+  private shownRecords = 0;
+  private shownTime = 0;
   /** The learner has set this cluster going. */
   started = $state(false);
   /** A long wait that is under way: virtual ns so far and in all, and when it ends. */
@@ -97,32 +97,32 @@ class LessonState {
   private store: ProgressStore | null = null;
   private goal: GoalChecker | null = null;
   /** How many records the goal has seen. */
-  private fed = 0;
+  private checkedRecords = 0;
   /** The page has paused the cluster, and plays on when the open step is done. */
-  private holds = false;
+  private pausedForAction = false;
   /** undoMistake is under way. A second click must not undo more. */
   private undoing = false;
-  private turn = 0;
+  private loadCount = 0;
   /** The page that is open, and whether a link has led straight to its task. */
-  private wanted: { page: Page; atTask: boolean } | undefined;
+  private currentPage: { page: Page; atTask: boolean } | undefined;
   /** Actions that belong to the cluster as it was given. */
-  private given = 0;
+  private setupActionCount = 0;
   /** When the learner got the cluster, ns. */
-  private handedAt = 0;
+  private handoverTime = 0;
   /** How many actions the learner had done when we last looked. */
-  private acted = 0;
+  private seenActionCount = 0;
   /** Time was stopped until the next action. */
-  private stands = false;
+  private pausedForHelp = false;
   /** So many records had happened when the task was solved. */
-  private wonAt = 0;
+  private recordsAtGoal = 0;
   /** So many actions had been done when the task was solved. */
-  private wonAfter = 0;
+  private actionsAtGoal = 0;
 
   /** Says which lesson the page shows. */
   open(name: string, lesson: Lesson): void {
     this.name = name;
     this.lesson = lesson;
-    if (this.wanted) void this.openPage(this.wanted.page, this.wanted.atTask);
+    if (this.currentPage) void this.openPage(this.currentPage.page, this.currentPage.atTask);
   }
 
   get opened(): boolean {
@@ -147,33 +147,33 @@ class LessonState {
 
   /** Opens a page. The learner's run stays if the text goes on from it. */
   async openPage(page: Page, atTask: boolean): Promise<void> {
-    this.wanted = { page, atTask };
+    this.currentPage = { page, atTask };
     if (!this.lesson) return;
     const unsolved = page.tasks.find((id) => !this.isDone(this.name, id));
     const task = this.lesson.tasks.find((t) => t.id === unsolved) ?? null;
-    const story = this.storyOf(task);
+    const story = this.createStory(task);
     if (task && this.task?.id === task.id && this.story?.name === story?.name) {
       if (atTask && !this.story?.finished) this.story?.skip();
       return;
     }
 
     // A story is only true of its recording, so a page with a script never keeps the learner's run.
-    const follows =
+    const followsSolvedTask =
       this.goalReached && !this.viewingBeforeGoal && this.task?.id === page.previousTask && !page.script;
-    if (follows && (page.tasks.length === 0 || (task?.continues && this.carryOn(task)))) {
+    if (followsSolvedTask && (page.tasks.length === 0 || (task?.continues && this.continueRun(task)))) {
       this.setStory(null);
       return;
     }
 
     this.setStory(story);
     if (atTask) this.story?.skip();
-    await this.load(task, false, false);
+    await this.loadCluster(task, false, false);
   }
 
   /** Returns the open page's story, unless the stage goes to a later task of that page. */
-  private storyOf(task: Task | null): StoryPlayer | null {
+  private createStory(task: Task | null): StoryPlayer | null {
     const lesson = this.lesson!;
-    const { narrated, script, tasks } = this.wanted!.page;
+    const { narrated, script, tasks } = this.currentPage!.page;
     if (!narrated || (task && task.id !== tasks[0])) return null;
     return new StoryPlayer(script, lesson.scripts![script]!.story!, storyStartMs(lesson, script));
   }
@@ -186,7 +186,7 @@ class LessonState {
   /** Moves the story on. Returns false if it has nothing left to tell. */
   advanceStory(): boolean {
     // A press that comes before the cluster must not turn the page.
-    if (!this.opened) return this.wanted?.page.narrated ?? false;
+    if (!this.opened) return this.currentPage?.page.narrated ?? false;
     if (!this.story?.interrupted) return this.story?.next() ?? false;
     void this.resumeStory();
     return true;
@@ -195,59 +195,59 @@ class LessonState {
   /** Discards the learner's actions, and returns to the sentence in which they took over. */
   resumeStory(): Promise<void> {
     this.story?.detach();
-    return this.load(this.task, false, false);
+    return this.loadCluster(this.task, false, false);
   }
 
   /** Gives the present run to the next task, unless the learner has taken it somewhere else. */
-  private carryOn(task: Task): boolean {
+  private continueRun(task: Task): boolean {
     const session = this.session!;
     const { model } = session;
-    if (this.showingSolution || session.actions.length !== this.wonAfter) return false;
-    if (targetNodeOf(solutionActions(task)[0]!.line, model.stateAfter(this.at), model) < 0) return false;
+    if (this.showingSolution || session.actions.length !== this.actionsAtGoal) return false;
+    if (targetNodeOf(solutionActions(task)[0]!.line, model.stateAfter(this.shownRecords), model) < 0) return false;
     this.reset(task, false);
     this.scenario = initialTaskScenario(this.lesson!, task);
     this.playing = false;
-    this.hand(session);
+    this.handOver(session);
     return true;
   }
 
-  private reset(task: Task | null, show: boolean): void {
+  private reset(task: Task | null, showSolution: boolean): void {
     this.task = task;
-    this.showingSolution = show;
-    this.completedSubgoals = this.acted = 0;
+    this.showingSolution = showSolution;
+    this.completedSubgoals = this.seenActionCount = 0;
     this.clusterError = this.solutionError = this.suggestedAction = this.acceptedAction = '';
     this.goalRestarted =
       this.goalReached =
       this.viewingBeforeGoal =
       this.helpRequested =
-      this.stands =
+      this.pausedForHelp =
       this.stuck =
       this.started =
         false;
     this.rewound = false;
     this.pauseTime = Infinity;
-    this.holds = !show && task?.goal.steps[0]?.pause === true;
+    this.pausedForAction = !showSolution && task?.goal.steps[0]?.pause === true;
     this.goal = this.waitProgress = this.mistake = null;
   }
 
   /** Hands a cluster to the learner: what was done so far isn't theirs. */
-  private hand(session: LiveSession): void {
+  private handOver(session: LiveSession): void {
     session.freezeActions();
-    this.given = session.actions.length;
-    this.handedAt = this.time;
-    if (this.task) this.judge(session, this.task, true);
+    this.setupActionCount = session.actions.length;
+    this.handoverTime = this.shownTime;
+    if (this.task) this.checkGoal(session, this.task, true);
   }
 
   /** Lets time run, unless it has run before: then a pause is the learner's choice. */
   start(): void {
     if (this.started) return;
     this.started = true;
-    if (!this.holds) this.playing = true;
+    if (!this.pausedForAction) this.playing = true;
   }
 
   /** The learner has done an action. A plain stage plays on, and so does a run that a replay has paused. */
   onAction(): void {
-    if ((this.minimalControls || this.story?.atBookmark) && !this.holds) this.playing = true;
+    if ((this.minimalControls || this.story?.atBookmark) && !this.pausedForAction) this.playing = true;
     this.start();
   }
 
@@ -265,77 +265,77 @@ class LessonState {
   }
 
   /** Starts a task afresh, after its story. With `show`, its solution is played. */
-  async restartTask(task: Task, show: boolean): Promise<void> {
-    if (!this.lesson || !this.wanted) return;
-    this.setStory(this.storyOf(task));
+  async restartTask(task: Task, showSolution: boolean): Promise<void> {
+    if (!this.lesson || !this.currentPage) return;
+    this.setStory(this.createStory(task));
     this.story?.skip();
-    await this.load(task, show, true);
+    await this.loadCluster(task, showSolution, true);
   }
 
   /** Starts a new cluster for a task, or else for the open page. */
-  private async load(task: Task | null, show: boolean, plays: boolean): Promise<void> {
+  private async loadCluster(task: Task | null, showSolution: boolean, autoplay: boolean): Promise<void> {
     const lesson = this.lesson!;
-    const turn = ++this.turn;
+    const loadId = ++this.loadCount;
     const scenario = task
       ? initialTaskScenario(lesson, task)
-      : initialPageScenario(lesson, this.wanted!.page);
+      : initialPageScenario(lesson, this.currentPage!.page);
     this.scenario = scenario;
     void this.session?.close();
     this.session = null;
-    this.reset(task, show);
+    this.reset(task, showSolution);
     let session: LiveSession;
-    let live: typeof import('../cluster/session.ts');
+    let sessionModule: typeof import('../cluster/session.ts');
     try {
       // The clinic and the quiz use this file too, but run no cluster.
-      live = await import('../cluster/session.ts');
-      session = await live.LiveSession.create(scriptOf(scenario));
-      if (turn !== this.turn) return session.close();
-      await live.runActions(live.asActionTarget(session), (scenario.actions ?? []).map(parseTimedAction));
+      sessionModule = await import('../cluster/session.ts');
+      session = await sessionModule.LiveSession.create(scriptOf(scenario));
+      if (loadId !== this.loadCount) return session.close();
+      await sessionModule.runActions(sessionModule.asActionTarget(session), (scenario.actions ?? []).map(parseTimedAction));
     } catch (e) {
-      if (turn !== this.turn) return;
+      if (loadId !== this.loadCount) return;
       this.setStory(null);
       this.clusterError = e instanceof NoWasmError ? 'no-wasm' : e instanceof Error ? e.message : String(e);
       return;
     }
-    if (turn !== this.turn) return session.close();
+    if (loadId !== this.loadCount) return session.close();
 
-    this.at = session.model.count;
-    this.time = session.model.end;
-    this.hand(session);
+    this.shownRecords = session.model.count;
+    this.shownTime = session.model.end;
+    this.handOver(session);
     session.subscribe((forked) => {
-      if (forked) this.forked(session);
+      if (forked) this.onFork(session);
     });
     const runsAtOnce = this.minimalControls && !this.story && !prefersReducedMotion();
-    this.started = show || runsAtOnce || (plays && this.isUnlocked(task));
-    this.playing = this.started && !this.holds;
+    this.started = showSolution || runsAtOnce || (autoplay && this.isUnlocked(task));
+    this.playing = this.started && !this.pausedForAction;
     this.session = session;
-    if (show && task) await this.show(session, task, live.runActions);
+    if (showSolution && task) await this.playSolution(session, task, sessionModule.runActions);
   }
 
   /** The run's history has changed. If a given action is gone, the task has lost its starting point. */
-  private forked(session: LiveSession): void {
+  private onFork(session: LiveSession): void {
     const { story, task } = this;
-    if (!this.rewound && session.actions.length < this.given) {
+    if (!this.rewound && session.actions.length < this.setupActionCount) {
       story?.interrupt();
       this.reset(task, false);
       this.rewound = true;
-      this.holds = false;
+      this.pausedForAction = false;
       session.freezeActions();
     }
-    if (task && !this.rewound) this.judge(session, task, true);
+    if (task && !this.rewound) this.checkGoal(session, task, true);
   }
 
   /** The player shows the moment after so many records. What it has not shown is not judged. */
-  setPlayhead(at: number, time: number): void {
+  setPlayhead(recordCount: number, time: number): void {
     const { session, task } = this;
-    this.at = at;
-    this.time = time;
+    this.shownRecords = recordCount;
+    this.shownTime = time;
     if (session) untrack(() => this.story?.setPlayhead(time));
     if (!session || !task || this.rewound) return;
-    this.judge(session, task, false);
-    this.viewingBeforeGoal = this.goalReached && at < this.wonAt;
+    this.checkGoal(session, task, false);
+    this.viewingBeforeGoal = this.goalReached && recordCount < this.recordsAtGoal;
     this.suggestedAction =
-      this.showingSolution || this.goalReached || !this.isUnlocked(task) ? '' : this.invite(session, task);
+      this.showingSolution || this.goalReached || !this.isUnlocked(task) ? '' : this.updateHelp(session, task);
   }
 
   /** The learner has said what they expect, if they are asked. One who has seen the result isn't. */
@@ -348,18 +348,18 @@ class LessonState {
   requestHelp(): void {
     this.leaveStory();
     this.helpRequested = this.started = true;
-    this.stands = false;
-    this.setPlayhead(this.at, this.time);
-    if (!this.stands) this.playing = true;
+    this.pausedForHelp = false;
+    this.setPlayhead(this.shownRecords, this.shownTime);
+    if (!this.pausedForHelp) this.playing = true;
   }
 
   /** The solution's next action, if the learner has asked for it and its time has come. There, time stands. */
-  private invite(session: LiveSession, task: Task): string {
-    const done = session.actions.slice(this.given);
-    if (done.length !== this.acted) {
-      if (this.stands) this.playing = true;
-      this.helpRequested = this.stands = false;
-      this.acted = done.length;
+  private updateHelp(session: LiveSession, task: Task): string {
+    const learnerActions = session.actions.slice(this.setupActionCount);
+    if (learnerActions.length !== this.seenActionCount) {
+      if (this.pausedForHelp) this.playing = true;
+      this.helpRequested = this.pausedForHelp = false;
+      this.seenActionCount = learnerActions.length;
     }
     this.pauseTime = Infinity;
     this.stuck = false;
@@ -367,27 +367,27 @@ class LessonState {
     if (!this.helpRequested && !this.helpedTasks.has(task.id)) return '';
     if (this.goal?.isWaiting || this.mistake?.final) return '';
     const actions = solutionActions(task);
-    const n = countCompletedActions(actions, done, session.model);
-    const a = actions[n];
-    const before = actions[n - 1];
-    const last = done.at(-1);
-    if (!a) {
-      const finalWait = (parseTimedAction(task.solution.at(-1)!).at - before!.at) * 1e6;
-      this.stuck = this.time > (last?.at ?? 0) + finalWait + PATIENCE;
+    const completed = countCompletedActions(actions, learnerActions, session.model);
+    const next = actions[completed];
+    const previous = actions[completed - 1];
+    const last = learnerActions.at(-1);
+    if (!next) {
+      const finalWait = (parseTimedAction(task.solution.at(-1)!).at - previous!.at) * 1e6;
+      this.stuck = this.shownTime > (last?.at ?? 0) + finalWait + SOLUTION_TIMEOUT_NS;
       return '';
     }
-    const due = before && last ? last.at + (a.at - before.at) * 0.9e6 : a.at * 0.9e6;
-    if (this.time < due && !this.goal?.currentSubgoal?.pause) {
+    const due = previous && last ? last.at + (next.at - previous.at) * 0.9e6 : next.at * 0.9e6;
+    if (this.shownTime < due && !this.goal?.currentSubgoal?.pause) {
       this.pauseTime = due;
       return '';
     }
-    if (!this.stands) {
-      this.stands = true;
+    if (!this.pausedForHelp) {
+      this.pausedForHelp = true;
       this.playing = false;
     }
     if (!this.helpRequested) return '';
     if (!this.helpedTasks.has(task.id)) this.helpedTasks = new Set([...this.helpedTasks, task.id]);
-    return a.line;
+    return next.line;
   }
 
   /** Undoes the learner's actions, back to before the one with which the try went wrong. */
@@ -397,10 +397,10 @@ class LessonState {
     // No undo brings back the moment for an urgent first action.
     if (mistake.actionsToKeep === 0 && task.goal.steps[0]!.pause) return this.restartTask(task, false);
 
-    this.playing = this.helpRequested = this.stands = false;
+    this.playing = this.helpRequested = this.pausedForHelp = false;
     this.undoing = true;
     try {
-      while (session === this.session && session.actions.length > this.given + mistake.actionsToKeep)
+      while (session === this.session && session.actions.length > this.setupActionCount + mistake.actionsToKeep)
         await playerControls.undo();
     } finally {
       this.undoing = false;
@@ -408,75 +408,75 @@ class LessonState {
     await tick();
     if (session !== this.session) return;
 
-    this.judge(session, task, true);
+    this.checkGoal(session, task, true);
     this.playing = this.goal!.isWaiting;
     // A challenge has no list that could tell when to play on.
-    this.holds = !this.playing && !task.challenge;
+    this.pausedForAction = !this.playing && !task.challenge;
   }
 
   /** Gives the goal the records up to number `to`, and the learner's actions between them. */
-  private feed(goal: GoalChecker, { model, actions }: LiveSession, to: number): void {
-    const upTo = (end: number): void => {
+  private feedChecker(goal: GoalChecker, { model, actions }: LiveSession, to: number): void {
+    const feedRecords = (end: number): void => {
       goal.addRecords(
-        model.records.slice(Math.max(0, this.fed - model.first), Math.max(0, end - model.first)),
+        model.records.slice(Math.max(0, this.checkedRecords - model.first), Math.max(0, end - model.first)),
       );
-      this.fed = Math.max(this.fed, end);
+      this.checkedRecords = Math.max(this.checkedRecords, end);
     };
-    for (const { at, line, record = 0 } of actions.slice(this.given + goal.actionCount)) {
+    for (const { at, line, record = 0 } of actions.slice(this.setupActionCount + goal.actionCount)) {
       // Some actions, such as a restart, have no record at the moment when they are done.
-      const shown = record < to || (at <= this.time && model.countAt(at) <= to);
+      const shown = record < to || (at <= this.shownTime && model.countAt(at) <= to);
       if (!shown) break;
-      upTo(record);
+      feedRecords(record);
       goal.addAction(line, at);
     }
-    upTo(to);
+    feedRecords(to);
   }
 
   /** A step has matched. Time stands still if the next one has to be done at this very moment. */
-  private pace(goal: GoalChecker): void {
+  private pauseOrResume(goal: GoalChecker): void {
     if (goal.currentSubgoal?.pause) {
-      this.holds = this.started = true;
+      this.pausedForAction = this.started = true;
       this.playerControls?.pauseAt(goal.subgoalStartedAt);
-    } else if (this.holds) {
-      this.holds = false;
+    } else if (this.pausedForAction) {
+      this.pausedForAction = false;
       this.playing = true;
     }
   }
 
   /** Lets the goal see what is new, or everything where history has forked. */
-  private judge(session: LiveSession, task: Task, forked: boolean): void {
+  private checkGoal(session: LiveSession, task: Task, forked: boolean): void {
     const { model } = session;
-    const anew = forked || this.time < (this.goal?.mistake?.at ?? 0);
-    if (anew || !this.goal) {
-      this.goal = new GoalChecker(task.goal, session.initialScript, this.handedAt);
-      this.fed = model.first;
+    const startOver = forked || this.shownTime < (this.goal?.mistake?.at ?? 0);
+    if (startOver || !this.goal) {
+      this.goal = new GoalChecker(task.goal, session.initialScript, this.handoverTime);
+      this.checkedRecords = model.first;
     }
-    const to = Math.min(this.at, model.count);
-    if (to < this.fed) return;
-    this.feed(this.goal, session, to);
-    this.goal.advanceTo(Math.min(this.time, model.end));
-    const steps = this.goal.completedSubgoals;
-    const advanced = steps > this.completedSubgoals;
-    if (steps !== this.completedSubgoals) this.goalRestarted = !advanced && !anew && !this.goal.isChecklist;
-    this.completedSubgoals = steps;
+    const to = Math.min(this.shownRecords, model.count);
+    if (to < this.checkedRecords) return;
+    this.feedChecker(this.goal, session, to);
+    this.goal.advanceTo(Math.min(this.shownTime, model.end));
+    const completed = this.goal.completedSubgoals;
+    const advanced = completed > this.completedSubgoals;
+    if (completed !== this.completedSubgoals) this.goalRestarted = !advanced && !startOver && !this.goal.isChecklist;
+    this.completedSubgoals = completed;
     // It stays the same as long as it is accepted, because the keyboard's focus follows it.
     const { acceptedActions } = this.goal;
     if (!acceptedActions.includes(this.acceptedAction)) this.acceptedAction = acceptedActions[0] ?? '';
     this.mistake = this.goal.mistake;
-    if (advanced && !this.showingSolution) this.pace(this.goal);
+    if (advanced && !this.showingSolution) this.pauseOrResume(this.goal);
     const { from = 0, to: end = 0 } = this.goal.waitInterval ?? {};
     this.waitProgress =
-      end - from >= LONG_WAIT ? { done: Math.max(0, this.time - from), all: end - from, end } : null;
+      end - from >= LONG_WAIT_NS ? { done: Math.max(0, this.shownTime - from), all: end - from, end } : null;
     if (!this.goal.solved || this.goalReached) return;
     this.goalReached = true;
-    this.wonAt = this.at;
-    this.wonAfter = this.given + this.goal.actionCount;
+    this.recordsAtGoal = this.shownRecords;
+    this.actionsAtGoal = this.setupActionCount + this.goal.actionCount;
     this.playing = false;
     if (this.showingSolution) {
       this.watchedTasks = new Set([...this.watchedTasks, task.id]);
       return;
     }
-    const lines = session.actions.slice(this.given).map((d) => d.line);
+    const lines = session.actions.slice(this.setupActionCount).map((d) => d.line);
     this.solutions = new Map([...this.solutions, [task.id, scoreLearnerSolution(task, lines, model, to)]]);
     // A challenge has no prediction to review.
     if (task.challenge) this.mergeProgress({ done: new Set([`${this.name}/${task.id}`]) });
@@ -487,46 +487,46 @@ class LessonState {
    * Plays the solution along with the player, which the learner may pause. It must set the session's
    * limit before it awaits anything, or else the player runs past the first actions.
    */
-  private async show(session: LiveSession, task: Task, run: typeof runActions): Promise<void> {
-    const before = session.actions.length;
-    let own = 0;
-    const mine = (): boolean => session === this.session && session.actions.length === before + own;
-    const actor: ActionTarget = {
+  private async playSolution(session: LiveSession, task: Task, run: typeof runActions): Promise<void> {
+    const initialCount = session.actions.length;
+    let playedCount = 0;
+    const isUndisturbed = (): boolean => session === this.session && session.actions.length === initialCount + playedCount;
+    const target: ActionTarget = {
       get now() {
         return session.model.end;
       },
       runTo: (t) =>
-        new Promise((done, fail) => {
+        new Promise((resolve, reject) => {
           session.timeLimit = t;
-          const look = (): boolean => {
-            if (!mine()) fail(over);
+          const trySettle = (): boolean => {
+            if (!isUndisturbed()) reject(SOLUTION_CANCELED);
             else if (session.model.end < t) return false;
-            else done();
+            else resolve();
             return true;
           };
-          if (look()) return;
-          const stop = session.subscribe(() => {
-            if (look()) stop();
+          if (trySettle()) return;
+          const unsubscribe = session.subscribe(() => {
+            if (trySettle()) unsubscribe();
           });
         }),
       act: async (line) => {
-        own++;
+        playedCount++;
         try {
           await session.act(line);
         } catch (e) {
-          own--;
+          playedCount--;
           throw e;
         }
       },
     };
     try {
-      await run(actor, task.solution.map(parseTimedAction));
+      await run(target, task.solution.map(parseTimedAction));
       // Goals are reached by then, or soon after; then the world stands still.
-      const end = session.model.end + PATIENCE;
-      while (!this.goal?.solved && session.model.end < end) await actor.runTo(session.model.end + 1e8);
+      const end = session.model.end + SOLUTION_TIMEOUT_NS;
+      while (!this.goal?.solved && session.model.end < end) await target.runTo(session.model.end + 1e8);
       this.playing = false;
     } catch (e) {
-      if (e !== over && !(e instanceof ActionError)) throw e;
+      if (e !== SOLUTION_CANCELED && !(e instanceof ActionError)) throw e;
       if (e instanceof ActionError && session === this.session) this.solutionError = e.message;
     } finally {
       session.timeLimit = Infinity;
@@ -536,13 +536,13 @@ class LessonState {
 
   // ---- what is done ----
 
-  private progress(): ProgressStore {
+  private getStore(): ProgressStore {
     this.store ??= new ProgressStore(() => localStorage);
     return this.store;
   }
 
-  private showProgress(): void {
-    const store = this.progress();
+  private publishProgress(): void {
+    const store = this.getStore();
     this.progressData = store.all;
     this.storageError = store.storageError;
   }
@@ -558,10 +558,10 @@ class LessonState {
 
   /** Reads what was kept, now that there is a browser, and goes on watching. */
   watchProgress(): () => void {
-    this.showProgress();
+    this.publishProgress();
     const load = (): void => {
-      this.progress().load();
-      this.showProgress();
+      this.getStore().load();
+      this.publishProgress();
     };
     const onstorage = (e: StorageEvent): void => {
       if (ProgressStore.ownsKey(e.key)) load();
@@ -576,15 +576,15 @@ class LessonState {
   }
 
   markDone(lesson: string, id: string): void {
-    this.progress().add(new Set([`${lesson}/${id}`]));
-    this.showProgress();
+    this.getStore().add(new Set([`${lesson}/${id}`]));
+    this.publishProgress();
     requestPersistentStorage();
   }
 
   /** Takes in more; returns how much was newly done. */
-  mergeProgress(news: Partial<ProgressData>): number {
-    const n = this.progress().merge({ ...emptyProgress(), ...news });
-    this.showProgress();
+  mergeProgress(update: Partial<ProgressData>): number {
+    const n = this.getStore().merge({ ...emptyProgress(), ...update });
+    this.publishProgress();
     requestPersistentStorage();
     return n;
   }

@@ -21,58 +21,58 @@ export class StoryPlayer {
   predictions = $state<Record<number, number>>({});
 
   /** The latest moment that was shown. */
-  private reached = $state(0);
+  private furthestTime = $state(0);
   /** When the first sentence begins, and when each sentence ends, ns. */
-  private readonly begin: number;
-  private readonly stops: number[];
-  private stage = $state.raw<{ model: Model; show(t: number): void } | null>(null);
-  private frame = 0;
+  private readonly startTime: number;
+  private readonly sentenceEnds: number[];
+  private view = $state.raw<{ model: Model; show(t: number): void } | null>(null);
+  private frameRequest = 0;
   /** Where the learner's own run was when they went back into the story, ns, or 0. */
   private bookmark = 0;
 
   constructor(name: string, sentences: readonly Sentence[], beginMs: number) {
     this.name = name;
     this.sentences = sentences;
-    this.stops = sentences.map((s) => s.until * 1e6);
-    this.begin = beginMs * 1e6;
-    this.setPlayhead(this.begin);
+    this.sentenceEnds = sentences.map((s) => s.until * 1e6);
+    this.startTime = beginMs * 1e6;
+    this.setPlayhead(this.startTime);
   }
 
   get ready(): boolean {
-    return this.stage !== null;
+    return this.view !== null;
   }
 
   get end(): number {
-    return this.stops.at(-1)!;
+    return this.sentenceEnds.at(-1)!;
   }
 
   /** The index of the current sentence, or -1 after the story. */
   get current(): number {
-    return this.stops.findIndex((t) => this.time <= t);
+    return this.sentenceEnds.findIndex((t) => this.time <= t);
   }
 
   /** How many sentences have been played to their end. */
   get playedCount(): number {
-    return this.stops.filter((t) => t <= this.reached).length;
+    return this.sentenceEnds.filter((t) => t <= this.furthestTime).length;
   }
 
   /** How many sentences have begun. The later ones would give the surprise away. */
   get revealedCount(): number {
-    return 1 + this.stops.filter((t) => t < this.reached).length;
+    return 1 + this.sentenceEnds.filter((t) => t < this.furthestTime).length;
   }
 
   get finished(): boolean {
-    return this.reached >= this.end && !this.interrupted;
+    return this.furthestTime >= this.end && !this.interrupted;
   }
 
   /** The learner has gone back to a part that they have heard. */
   get isReplaying(): boolean {
-    return this.time < (this.stops[this.playedCount - 1] ?? 0);
+    return this.time < (this.sentenceEnds[this.playedCount - 1] ?? 0);
   }
 
   /** The moment shown is the end of a sentence. */
   get atSentenceEnd(): boolean {
-    return this.stops.includes(this.time);
+    return this.sentenceEnds.includes(this.time);
   }
 
   /** A replay has returned to the learner's run, which hasn't moved since. */
@@ -82,7 +82,7 @@ export class StoryPlayer {
 
   /** Connects the story to a stage that shows its run, and finishes the current sentence. */
   attach(model: Model, show: (t: number) => void): void {
-    this.stage = { model, show };
+    this.view = { model, show };
     this.interrupted = false;
     this.bookmark = 0;
     if (this.time < this.end) this.play();
@@ -90,7 +90,7 @@ export class StoryPlayer {
 
   detach(): void {
     this.pause();
-    this.stage = null;
+    this.view = null;
   }
 
   interrupt(): void {
@@ -102,13 +102,13 @@ export class StoryPlayer {
   setPlayhead(time: number): void {
     if (this.interrupted) return;
     this.time = time;
-    this.reached = Math.max(this.reached, time);
+    this.furthestTime = Math.max(this.furthestTime, time);
   }
 
   /** Plays a sentence from its beginning. */
   playSentence(index: number): void {
     if (this.interrupted) return;
-    this.jump(index === 0 ? this.begin : this.stops[index - 1]! + 1);
+    this.jump(index === 0 ? this.startTime : this.sentenceEnds[index - 1]! + 1);
     this.play();
   }
 
@@ -119,8 +119,8 @@ export class StoryPlayer {
     const { current } = this;
     const following = this.sentences[current + 1];
     // A prediction appears when the sentence before it ends, and a hasty press must not pass it.
-    const asks = following?.expect !== undefined && this.revealedCount <= current + 1;
-    if (!following || (asks && !this.atSentenceEnd)) this.jump(this.stops[current]!);
+    const hasNewPrediction = following?.expect !== undefined && this.revealedCount <= current + 1;
+    if (!following || (hasNewPrediction && !this.atSentenceEnd)) this.jump(this.sentenceEnds[current]!);
     else this.playSentence(current + 1);
     return true;
   }
@@ -128,7 +128,7 @@ export class StoryPlayer {
   /** Shows the end of the previous sentence. Returns false if there is none. */
   back(): boolean {
     if (this.current < 1 || this.interrupted) return false;
-    this.jump(this.stops[this.current - 1]!);
+    this.jump(this.sentenceEnds[this.current - 1]!);
     return true;
   }
 
@@ -137,33 +137,33 @@ export class StoryPlayer {
   }
 
   pause(): void {
-    cancelAnimationFrame(this.frame);
+    cancelAnimationFrame(this.frameRequest);
     this.playing = false;
   }
 
   /** Plays to the end of the current sentence. */
   play(): void {
-    const stop = this.stops[this.current];
-    if (!this.stage || stop === undefined) return;
+    const sentenceEnd = this.sentenceEnds[this.current];
+    if (!this.view || sentenceEnd === undefined) return;
     this.pause();
     if (prefersReducedMotion()) {
-      this.show(stop);
+      this.show(sentenceEnd);
       return;
     }
 
-    const stretches = planSegments(this.stage.model, this.time, stop);
+    const segments = planSegments(this.view.model, this.time, sentenceEnd);
     let elapsed = 0;
     let last = Infinity;
-    const step = (now: number): void => {
+    const onFrame = (now: number): void => {
       // A hidden tab gets no frames. Cap the step, so that playback doesn't jump when it returns.
       elapsed += Math.max(0, Math.min(now - last, 100));
       last = now;
-      const t = virtualTimeAfter(stretches, elapsed);
+      const t = virtualTimeAfter(segments, elapsed);
       this.show(t);
-      this.playing = t < stop;
-      if (this.playing) this.frame = requestAnimationFrame(step);
+      this.playing = t < sentenceEnd;
+      if (this.playing) this.frameRequest = requestAnimationFrame(onFrame);
     };
-    step(performance.now());
+    onFrame(performance.now());
   }
 
   private jump(t: number): void {
@@ -175,8 +175,8 @@ export class StoryPlayer {
 
   private show(t: number): void {
     // An action at the story's end would discard the learner's run, so a replay ends where they had got to.
-    const moment = t === this.end ? Math.max(t, this.bookmark) : t;
-    this.setPlayhead(moment);
-    this.stage?.show(moment);
+    const time = t === this.end ? Math.max(t, this.bookmark) : t;
+    this.setPlayhead(time);
+    this.view?.show(time);
   }
 }

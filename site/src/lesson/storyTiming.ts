@@ -5,65 +5,65 @@ import { decodeRaftMessage } from '../player/raftMessage.ts';
 import { Kind } from '../player/trace.ts';
 
 /** Real ms for a message, for an action to be noticed, and at most for a stretch without messages. */
-const FLIGHT = 750;
-const NOTICE = 450;
-const IDLE = 900;
+const MESSAGE_MS = 750;
+const FAULT_PAUSE_MS = 450;
+const MAX_IDLE_MS = 900;
 /** Real ms that a sentence spends at most on its events, and on the routine between them. */
-const BUDGET = { event: 6000, routine: 2000 };
+const BUDGET_MS = { event: 6000, routine: 2000 };
 
-const ACTIONS: readonly MarkKind[] = ['crash', 'restart', 'network'];
+const FAULT_MARKS: readonly MarkKind[] = ['crash', 'restart', 'network'];
 
 /** Virtual time moves evenly between two moments, in ns, during `ms` of real time. */
 export interface PlaybackSegment {
   from: number;
   to: number;
   ms: number;
-  kind: keyof typeof BUDGET;
+  kind: keyof typeof BUDGET_MS;
 }
 
 /** Plans how the run between two moments is played. */
 export function planSegments(model: Model, from: number, to: number): PlaybackSegment[] {
   const records = model.records.filter((r) => r.t > from && r.t <= to);
-  const changes = new Set(
+  const changeTimes = new Set(
     [...model.marks, ...records.filter((r) => r.kind === Kind.LogWrite || r.kind === Kind.Apply)].map(
       (r) => r.t,
     ),
   );
-  const actions = new Set(model.marks.filter((k) => ACTIONS.includes(k.kind)).map((k) => k.t));
+  const faultTimes = new Set(model.marks.filter((k) => FAULT_MARKS.includes(k.kind)).map((k) => k.t));
 
-  const stretches: PlaybackSegment[] = [];
+  const segments: PlaybackSegment[] = [];
   let t = from;
   for (const next of new Set([...records.map((r) => r.t), to])) {
-    if (actions.has(t)) stretches.push({ from: t, to: t, ms: NOTICE, kind: 'event' });
+    if (faultTimes.has(t)) segments.push({ from: t, to: t, ms: FAULT_PAUSE_MS, kind: 'event' });
 
     const flights = [...model.stateAfter(model.countAt(t)).flights.values()];
     const arrival = (f: InFlightMessage): number => model.nextDelivery(f.id, t)?.t ?? to;
     const latency = Math.max(1, Math.min(...flights.map((f) => arrival(f) - f.sent)));
-    const ms = flights.length > 0 ? (FLIGHT * (next - t)) / latency : Math.min(IDLE, (next - t) / 3e5);
-    const matters = flights.some((f) => !isHeartbeat(f) || changes.has(arrival(f)));
-    stretches.push({ from: t, to: next, ms, kind: matters ? 'event' : 'routine' });
+    const ms = flights.length > 0 ? (MESSAGE_MS * (next - t)) / latency : Math.min(MAX_IDLE_MS, (next - t) / 3e5);
+    const isEvent = flights.some((f) => !isHeartbeat(f) || changeTimes.has(arrival(f)));
+    segments.push({ from: t, to: next, ms, kind: isEvent ? 'event' : 'routine' });
     t = next;
   }
 
-  for (const [kind, budget] of Object.entries(BUDGET)) {
-    const those = stretches.filter((s) => s.kind === kind);
-    const scale = Math.min(1, budget / totalDuration(those));
-    for (const s of those) s.ms *= scale;
+  for (const [kind, budget] of Object.entries(BUDGET_MS)) {
+    const ofKind = segments.filter((s) => s.kind === kind);
+    const scale = Math.min(1, budget / totalDuration(ofKind));
+    for (const s of ofKind) s.ms *= scale;
   }
-  return stretches;
+  return segments;
 }
 
-export const totalDuration = (stretches: readonly PlaybackSegment[]): number =>
-  stretches.reduce((sum, s) => sum + s.ms, 0);
+export const totalDuration = (segments: readonly PlaybackSegment[]): number =>
+  segments.reduce((sum, s) => sum + s.ms, 0);
 
 /** Returns the moment to show after so many ms of real time. */
-export function virtualTimeAfter(stretches: readonly PlaybackSegment[], ms: number): number {
+export function virtualTimeAfter(segments: readonly PlaybackSegment[], ms: number): number {
   let left = ms;
-  for (const s of stretches) {
+  for (const s of segments) {
     if (left < s.ms) return Math.floor(s.from + ((s.to - s.from) * left) / s.ms);
     left -= s.ms;
   }
-  return stretches.at(-1)!.to;
+  return segments.at(-1)!.to;
 }
 
 /** Reports whether a message is a heartbeat or a plain acknowledgement. */

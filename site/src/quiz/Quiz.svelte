@@ -24,36 +24,36 @@
   let answering = $state(false);
   let picked = $state<Record<string, number>>({});
   const quiz = $derived(lessonState.progressData.quiz);
-  const when = $derived(quiz.before ? 'after' : 'before');
+  const phase = $derived(quiz.before ? 'after' : 'before');
 
   onMount(() => {
-    const forget = lessonState.watchProgress();
+    const stopWatching = lessonState.watchProgress();
     ready = true;
     answering = !quiz.before;
-    return forget;
+    return stopWatching;
   });
 
   function finish(e: Event): void {
     e.preventDefault();
     const right = questions.filter((q) => q.choices[picked[q.id] ?? -1]?.correct).map((q) => q.id);
     lessonState.mergeProgress({
-      quiz: { [when]: { day: today(), right, of: questions.length } satisfies QuizScore },
+      quiz: { [phase]: { day: today(), right, of: questions.length } satisfies QuizScore },
     });
     answering = false;
     scrollTo(0, 0);
   }
 
-  function again(): void {
+  function retake(): void {
     picked = {};
     answering = true;
   }
 </script>
 
-<div class="quiz not-content" data-quiz={ready ? (answering ? when : 'done') : undefined}>
+<div class="quiz not-content" data-quiz={ready ? (answering ? phase : 'done') : undefined}>
   <StorageWarning {lang} />
   {#if answering}
     <form onsubmit={finish}>
-      <h2>{m[when]}</h2>
+      <h2>{m[phase]}</h2>
       <ol>
         {#each questions as q, n (q.id)}
           <li>
@@ -113,7 +113,7 @@
     <p>{m.share}</p>
     <p class="row">
       <a class="btn main" href={quiz.after ? code : lessons}>{quiz.after ? m.write : m.begin}</a>
-      <button type="button" class="btn" onclick={again}>{m.again}</button>
+      <button type="button" class="btn" onclick={retake}>{m.again}</button>
     </p>
   {/if}
 </div>

@@ -13,61 +13,61 @@
   let { lang, cards }: { lang: Lang; cards: Record<string, Card> } = $props();
 
   /** So many questions at once are enough. */
-  const ROUND = 20;
+  const ROUND_SIZE = 20;
 
   const m = $derived(reviewMessages(lang));
   /** Today's questions; they stay while they are answered. */
   let queue = $state.raw<string[]>();
-  let at = $state(0);
+  let position = $state(0);
   /** The first answer to each question. */
-  let right = $state<boolean[]>([]);
-  const id = $derived(queue?.[at]);
+  let results = $state<boolean[]>([]);
+  const id = $derived(queue?.[position]);
 
   const dueNow = (): string[] => dueCards(lessonState.progressData, Object.keys(cards), today());
-  const rest = $derived(queue ? dueNow() : []);
+  const stillDue = $derived(queue ? dueNow() : []);
 
-  function start(): void {
-    queue = dueNow().slice(0, ROUND);
-    at = 0;
-    right = [];
+  function startRound(): void {
+    queue = dueNow().slice(0, ROUND_SIZE);
+    position = 0;
+    results = [];
   }
 
   onMount(() => {
-    const forget = lessonState.watchProgress();
-    start();
-    return forget;
+    const stopWatching = lessonState.watchProgress();
+    startRound();
+    return stopWatching;
   });
 
-  function answered(correct: boolean): void {
-    if (right.length > at) return;
-    right.push(correct);
+  function recordAnswer(correct: boolean): void {
+    if (results.length > position) return;
+    results.push(correct);
     lessonState.mergeProgress({
       answered: { [id!]: nextReviewState(lessonState.progressData.answered[id!], correct, today()) },
     });
   }
 </script>
 
-<div class="review not-content" data-left={queue && queue.length - at}>
+<div class="review not-content" data-left={queue && queue.length - position}>
   <StorageWarning {lang} />
   {#if !queue}
     <p>{m.loading}</p>
   {:else if id}
     {@const card = cards[id]!}
-    <p>{m.left(queue.length - at)}</p>
+    <p>{m.left(queue.length - position)}</p>
     <h2>{card.title}</h2>
     {#key id}
-      <Question lesson={id.split('/')[0]!} question={card.question} {lang} isReview onanswer={answered} />
+      <Question lesson={id.split('/')[0]!} question={card.question} {lang} isReview onanswer={recordAnswer} />
     {/key}
-    {#if right.length > at}
+    {#if results.length > position}
       <p class="row">
-        <button type="button" class="btn main" onclick={() => at++}>{m.next}</button>
+        <button type="button" class="btn main" onclick={() => position++}>{m.next}</button>
         <a href={card.href}>{m.source}</a>
       </p>
     {/if}
   {:else}
-    <p role="status">{queue.length > 0 ? m.finished(right.filter(Boolean).length, queue.length) : m.none}</p>
-    {#if rest.length > 0}
-      <button type="button" class="btn main" onclick={start}>{m.more(rest.length)}</button>
+    <p role="status">{queue.length > 0 ? m.finished(results.filter(Boolean).length, queue.length) : m.none}</p>
+    {#if stillDue.length > 0}
+      <button type="button" class="btn main" onclick={startRound}>{m.more(stillDue.length)}</button>
     {:else if lessonState.done.size === 0}
       <p>{m.begin}</p>
     {/if}

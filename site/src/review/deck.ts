@@ -18,14 +18,14 @@ export interface Card {
 export async function buildDeck(lang: Lang): Promise<Record<string, Card>> {
   const cards: Record<string, Card> = {};
   // The page needs one language only.
-  const text = (t: Text | string): Text => {
+  const localize = (t: Text | string): Text => {
     const s = typeof t === 'string' ? t : t[lang];
     return { en: '', zh: '', [lang]: s };
   };
-  const question = (id: string, prompt: Text | string, choices: Question['choices']): Question => ({
+  const buildQuestion = (id: string, prompt: Text | string, choices: Question['choices']): Question => ({
     id,
-    prompt: text(prompt),
-    choices: choices.map((c) => ({ text: text(c.text), correct: c.correct, why: text(c.why) })),
+    prompt: localize(prompt),
+    choices: choices.map((c) => ({ text: localize(c.text), correct: c.correct, why: localize(c.why) })),
   });
 
   const lessons = await getCollection('lessons', (l) => l.data.lang === lang);
@@ -35,7 +35,7 @@ export async function buildDeck(lang: Lang): Promise<Record<string, Card>> {
       cards[`${name}/${q.id}`] = {
         title,
         href: href(lang, page),
-        question: question(q.id, q.prompt, q.choices),
+        question: buildQuestion(q.id, q.prompt, q.choices),
       };
     // Of a task, the prediction is asked again. The link leads to its cluster.
     for (const t of lesson.tasks)
@@ -43,7 +43,7 @@ export async function buildDeck(lang: Lang): Promise<Record<string, Card>> {
         cards[`${name}/${t.id}`] = {
           title: `${title}: ${t.title[lang]}`,
           href: href(lang, `${page}#task-${t.id}`),
-          question: question(
+          question: buildQuestion(
             t.id,
             t.expect.prompt,
             t.expect.choices.map((c) => ({ text: c.text, correct: c.correct ?? false, why: t.won.text })),
@@ -55,11 +55,11 @@ export async function buildDeck(lang: Lang): Promise<Record<string, Card>> {
     cards[`clinic/${name}`] = {
       title: `${m.clinic}: ${c.title[lang]}`,
       href: href(lang, `clinic/${name}/`),
-      question: question(
+      question: buildQuestion(
         name,
         `${c.story[lang]} ${m.recall}\n\`${reindent(c.broken)}\``,
         c.fixes.map((f) => ({
-          text: text(`\`${reindent(f.code)}\``),
+          text: localize(`\`${reindent(f.code)}\``),
           correct: f.correct ?? false,
           why: f.why,
         })),

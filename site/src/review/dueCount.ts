@@ -4,7 +4,7 @@ import { ProgressStore, today } from '../lesson/progress.ts';
 import { dueCards } from './schedule.ts';
 
 /** Returns the names of the review's cards, or none if they can't be loaded. */
-async function loadCards(): Promise<string[]> {
+async function loadCardIds(): Promise<string[]> {
   try {
     return (await (await fetch(href('en', 'cards.json'))).json()) as string[];
   } catch {
@@ -15,18 +15,18 @@ async function loadCards(): Promise<string[]> {
 /** Reports the count now, and whenever another page may have changed it. */
 export function watchDueCount(report: (count: number) => void): void {
   const store = new ProgressStore(() => localStorage);
-  let cards: string[] = [];
-  const count = async (): Promise<void> => {
+  let cardIds: string[] = [];
+  const update = async (): Promise<void> => {
     store.load();
     const mayBeDue = dueCards(store.all, [...store.all.done], today()).length > 0;
-    if (mayBeDue && cards.length === 0) cards = await loadCards();
-    report(dueCards(store.all, cards, today()).length);
+    if (mayBeDue && cardIds.length === 0) cardIds = await loadCardIds();
+    report(dueCards(store.all, cardIds, today()).length);
   };
-  void count();
+  void update();
   addEventListener('pageshow', (e) => {
-    if (e.persisted) void count();
+    if (e.persisted) void update();
   });
   addEventListener('storage', (e) => {
-    if (ProgressStore.ownsKey(e.key)) void count();
+    if (ProgressStore.ownsKey(e.key)) void update();
   });
 }
