@@ -2,19 +2,20 @@
   /** A lesson, a part of a lab, or a case of the clinic. */
   export interface Card {
     href: string;
-    /** Such as "Lesson 3". */
+    /** A short name for display, such as "Lesson 3". */
     label: string;
     title: string;
     about: string;
-    /** How long it takes. */
+    /** The estimated duration, such as "about 20 minutes". */
     time?: string;
-    /** Everything that must be done, as in the stored progress. */
+    /** The progress IDs that must all be completed to finish the item. */
     ids: string[];
   }
 </script>
 
 <script lang="ts">
-  // A grid of cards in the colour of the surrounding chapter. A card shows progress once there is some.
+  // A grid of links for the lists of lessons, labs and clinic cases. A card shows a progress bar once the learner has
+  // started its item. The accent color is the CSS variable --t of the surrounding element.
   import { onMount } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { lessonState } from '../lesson/state.svelte.ts';

@@ -1,5 +1,6 @@
 <script lang="ts">
-  // The route in chapters. Each links to its first open lesson and step, and counts them once one is finished.
+  // Shows the curriculum as a list of chapters, on the home page and on the list of lessons. Each chapter links to its
+  // first unfinished lesson and exercise, and shows the learner's progress.
   import type { Lang } from '../base/lang.ts';
   import type { CourseItem } from '../lesson/curriculum.ts';
   import CardGrid, { type Card } from './CardGrid.svelte';
@@ -9,9 +10,11 @@
 
   interface Props {
     lang: Lang;
+    /** The lessons, exercises and exams, in their recommended order. */
     curriculum: CourseItem[];
+    /** The labs' parts and the clinic's cases. They aren't shown, but are needed to find the learner's next item. */
     extraItems: CourseItem[];
-    /** What the lessons' cards say, by name. With it, each lesson has a card instead of a shared link. */
+    /** Descriptions by lesson name. If set, each lesson gets a card. Otherwise a chapter's lessons share one link. */
     lessons?: Record<string, Pick<Card, 'about' | 'time'>>;
   }
   let { lang, curriculum, extraItems, lessons }: Props = $props();
@@ -22,6 +25,7 @@
     () => extraItems,
   );
   const chapters = $derived(groupIntoChapters(curriculum, learner.done, lang));
+  /** The item that the learner should work on next. Its chapter is labeled "You are here". */
   const next = $derived(typeof learner.next === 'string' ? undefined : learner.next);
 </script>
 

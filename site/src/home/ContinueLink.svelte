@@ -1,5 +1,6 @@
 <script lang="ts">
-  // The way on: the first lesson, or where the learner last worked.
+  // The home page's main button. It leads a new visitor to the first lesson, and a returning learner to the item that
+  // they should work on next.
   import type { Lang } from '../base/lang.ts';
   import type { CourseItem } from '../lesson/curriculum.ts';
   import { useLearnerProgress } from './learnerProgress.svelte.ts';
@@ -7,12 +8,15 @@
 
   interface Props {
     lang: Lang;
+    /** The lessons, exercises and exams, in their recommended order. */
     curriculum: CourseItem[];
+    /** The items outside the curriculum: the labs' parts and the clinic's cases. */
     extraItems: CourseItem[];
-    /** How long the first lesson takes. */
+    /** The duration of the first lesson, as text for display. */
     time: string;
-    /** The page after the route. */
+    /** The button's target once the curriculum is finished. */
     endHref: string;
+    /** The URL of the page on which learners run and share their finished Raft. */
     finaleHref: string;
   }
   let { lang, curriculum, extraItems, time, endHref, finaleHref }: Props = $props();

@@ -1,5 +1,6 @@
 <script lang="ts">
-  // A cluster in slow motion. It starts from the still picture, and a press crashes or restarts a server.
+  // Runs the slow-motion Raft cluster at the top of the home page. It shows `initialFrame`, which the build computed,
+  // until the simulator has loaded. The visitor can then press a server to crash or restart it.
   import { onMount } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { NoWasmError } from '../cluster/api.ts';
@@ -14,7 +15,7 @@
 
   /** Virtual ns per real ms. */
   const SPEED = 1e6 / 28;
-  /** ms. After a longer gap, the cluster doesn't catch up. */
+  /** The maximum real time that one frame accounts for, so that the cluster doesn't jump after a stall. */
   const MAX_FRAME_MS = 100;
 
   const m = $derived(heroMessages(lang));
@@ -24,10 +25,12 @@
   // svelte-ignore state_referenced_locally
   let frame = $state.raw(initialFrame);
   let playing = $state(false);
+  /** Whether the figure is in the viewport. The simulation stops while it is not. */
   let visible = $state(true);
+  /** Whether the visitor ever pressed a server. The autopilot then stops crashing and restarting servers. */
   let hasInteracted = $state(false);
   let failure = $state('');
-  /** Servers that were pressed since the last frame. */
+  /** The indexes of the pressed servers that are still to be crashed or restarted, one per frame. */
   const pendingPresses: number[] = [];
 
   function fail(e: unknown): void {
@@ -43,6 +46,7 @@
       session = created;
       frame = lastFrame(created.model);
     }, fail);
+
     const observer = new IntersectionObserver((entries) => (visible = entries.at(-1)!.isIntersecting));
     observer.observe(figure);
     return () => {
@@ -51,7 +55,7 @@
     };
   });
 
-  /** Does at most one action, and runs the cluster on by ms of real time. */
+  /** Does at most one action, and advances the cluster by the equivalent of `ms` of real time. */
   async function advance(cluster: LiveSession, ms: number): Promise<void> {
     const server = pendingPresses.shift();
     const action =
@@ -59,18 +63,22 @@
         ? autopilot.nextAction(frame, hasInteracted)
         : `${frame.servers[server]!.up ? 'crash' : 'restart'} S${server}`;
     if (action) await cluster.act(action);
+
     await cluster.advance(frame.t + Math.round(ms * SPEED));
     frame = lastFrame(cluster.model);
   }
 
+  /** Whether a call to advance is waiting for the simulator. Animation frames are skipped until it returns. */
   let advancing = false;
   $effect(() => {
     const cluster = session;
     if (!cluster || !playing || !visible) return;
+
     let last: number | undefined;
     let handle = requestAnimationFrame(function onFrame(now) {
       handle = requestAnimationFrame(onFrame);
       if (advancing) return;
+
       advancing = true;
       advance(cluster, Math.min(now - (last ?? now), MAX_FRAME_MS)).then(() => (advancing = false), fail);
       last = now;
@@ -87,7 +95,7 @@
 <figure bind:this={figure} aria-label={m.cluster} data-live={session ? '' : undefined}>
   <HeroCluster {lang} {frame} onpress={session && press} />
   <figcaption>
-    <!-- A screen reader speaks only about what its user has caused. -->
+    <!-- Screen readers announce caption changes only after the visitor has pressed a server. -->
     <p class="caption" aria-live={hasInteracted ? 'polite' : 'off'}>{captionOf(m, frame)}</p>
     <p class="hint">
       {#if failure}

@@ -1,5 +1,6 @@
 <script lang="ts">
-  // Draws a picture of the cluster. Unlike the player's stage, it measures nothing, so the build can draw it too.
+  // Draws one frame of the home page's cluster for Hero.svelte. Unlike the player's cluster view, it doesn't measure
+  // the DOM, so it can also be prerendered when the site is built.
   import type { Lang } from '../base/lang.ts';
   import type { MessageSummary } from '../player/decodedRun.ts';
   import { formatEntry } from '../player/describe.ts';
@@ -16,16 +17,16 @@
   interface Props {
     lang: Lang;
     frame: Frame;
-    /** Without it, the servers can't be pressed. */
+    /** Called when the visitor presses a server. If it is undefined, the servers have no buttons. */
     onpress: ((server: number) => void) | undefined;
   }
   let { lang, frame, onpress }: Props = $props();
 
-  /** The picture's width and height, and the radii of the ring and of a server. */
+  /** The picture's width and height. All lengths are in SVG units, and the origin is the center. */
   const SIZE = 460;
   const RING_RADIUS = 172;
   const SERVER_RADIUS = 33;
-  /** Links and messages end this far from a server's middle. */
+  /** Links and messages end at this distance from a server's center. */
   const LINK_MARGIN = 48;
 
   const m = $derived(heroMessages(lang));
@@ -40,7 +41,7 @@
   );
   const links = $derived(positions.flatMap((_, to) => positions.slice(0, to).map((_, from) => ({ from, to }))));
 
-  /** Returns the place at a part of the way between two servers' rims. */
+  /** Returns a point on the link between two servers. `fraction` is 0 at the sender and 1 at the receiver. */
   function pointOnLink({ from, to }: Pick<InFlightMessage, 'from' | 'to'>, fraction: number): Point {
     const [a, b] = [positions[from]!, positions[to]!];
     const margin = LINK_MARGIN / Math.hypot(b.x - a.x, b.y - a.y);
@@ -48,7 +49,7 @@
     return { x: a.x + (b.x - a.x) * share, y: a.y + (b.y - a.y) * share };
   }
 
-  /** An entry in flight shows its command, as it does in a log. */
+  /** Returns a summary that labels a message with its last entry's command, or undefined if it has no entries. */
   function summarizeEntries({ from, method, body }: InFlightMessage): MessageSummary | undefined {
     const sent = decodeRaftMessage(method, body);
     if (!sent?.entryTerms.length) return undefined;
@@ -118,7 +119,7 @@
     position: relative;
     aspect-ratio: 1;
   }
-  /* Ripples around the raft. They glow in the colour of the leader's term. */
+  /* The ripples behind the cluster. They glow in the color of the leader's term. */
   .water {
     position: absolute;
     z-index: -1;
@@ -137,7 +138,7 @@
     display: block;
     inline-size: 100%;
     user-select: none;
-    /* In its own layer, a frame doesn't repaint the water. */
+    /* Gives the SVG a separate compositing layer, so that the ripples aren't repainted on every frame. */
     will-change: transform;
   }
   .link {

@@ -1,10 +1,11 @@
-// The course in chapters. Each starts at the lesson or step of that name.
+// Groups the curriculum's lessons, exercises and exams into the chapters that Chapters.svelte shows.
 
 import type { Lang } from '../base/lang.ts';
 import { type CourseItem, finishedItems } from '../lesson/curriculum.ts';
 import type { CompletedIds } from '../lesson/progress.ts';
 import { curriculumMessages } from './messages.ts';
 
+/** `from` is the name of a chapter's first lesson or exercise. A chapter ends where the next one begins. */
 const CHAPTERS: { from: string; title: Record<Lang, string>; about: Record<Lang, string> }[] = [
   {
     from: '00-crash-the-leader',
@@ -61,14 +62,14 @@ const CHAPTERS: { from: string; title: Record<Lang, string>; about: Record<Lang,
   },
 ];
 
-/** A chapter's lessons, its steps, or its exam. */
+/** One link in a chapter. It stands for all of the chapter's items of one kind: lessons, exercises or exams. */
 interface Row {
-  /** Such as "Steps 1–9". */
+  /** The text of the link, such as "Steps 1–9". */
   label: string;
   items: CourseItem[];
-  /** How many of them are finished. */
+  /** The number of finished items. */
   done: number;
-  /** The first one that is open, or else the first one. */
+  /** The URL of the first unfinished item, or of the first item if all are finished. */
   href: string;
 }
 
@@ -78,20 +79,23 @@ interface Chapter {
   rows: Row[];
 }
 
-/** Divides the route into chapters, and counts what is finished in each. */
+/** Divides the curriculum into chapters, and counts the finished items in each. */
 export function groupIntoChapters(curriculum: CourseItem[], done: CompletedIds, lang: Lang): Chapter[] {
   const m = curriculumMessages(lang);
   const finished = finishedItems(curriculum, done);
   const number = (s: CourseItem): number => s.exerciseNumber ?? Number.parseInt(s.name, 10);
+
   const buildRow = (items: CourseItem[]): Row[] => {
     const [first] = items;
     if (!first) return [];
+
     const range = first.kind === 'lesson' ? m.lessons : m.steps;
     const single = items.length === 1 || first.kind === 'exam';
     const unfinished = items.filter((s) => !finished.has(s));
     const label = single ? first.label : range(number(first), number(items.at(-1)!));
     return [{ label, items, done: items.length - unfinished.length, href: (unfinished[0] ?? first).href }];
   };
+
   const starts = CHAPTERS.map((c) => curriculum.findIndex((s) => s.name === c.from));
   return CHAPTERS.map((c, i) => {
     const items = curriculum.slice(starts[i], starts[i + 1]);

@@ -1,9 +1,9 @@
-// What happens in the cluster on the home page, and what is drawn of it.
+// The script, the frames and the captions of the animated cluster on the home page (Hero.svelte).
 import { type InFlightMessage, leadersOf, type Model, type NodeState } from '../player/model.ts';
 import { Role } from '../player/trace.ts';
 import type { HeroMessages } from './messages.ts';
 
-/** Leads to the first picture: logs with several terms, and a command in flight. */
+/** Sets up the first frame: logs with entries from several terms, and a command in flight. Times are in ns. */
 export const INITIAL_SCRIPT = `raftlab-cluster 1
 kind raft
 fromZero
@@ -23,18 +23,18 @@ at 1029000000 propose S0 1 f
 until 1042000000
 `;
 
-/** The cluster at one moment. It is plain data, so that the build can hand it to the page. */
+/** The cluster at one point in time. It is plain data, so that the build can serialize it into the page. */
 export interface Frame {
-  /** Virtual ns. */
+  /** The virtual time, in ns. */
   t: number;
   servers: NodeState[];
-  /** The leader of the newest term, or -1. */
+  /** The index of the leader with the highest term, or -1 if there is no leader. */
   leader: number;
-  /** `part` is how much of its way a message has covered, from 0 to 1. */
+  /** The messages in flight. `part` is the fraction of the way that a message has traveled, from 0 to 1. */
   flights: { flight: InFlightMessage; part: number }[];
 }
 
-/** Returns the last moment of a run. */
+/** Returns the frame at the current end of a run. */
 export function lastFrame(model: Model): Frame {
   const t = model.end;
   const state = model.stateAfter(model.count);
@@ -48,7 +48,7 @@ export function lastFrame(model: Model): Frame {
 const countUp = (frame: Frame): number => frame.servers.filter((s) => s.up).length;
 const hasMajority = (frame: Frame): boolean => 2 * countUp(frame) > frame.servers.length;
 
-/** Says in one sentence what a picture shows. */
+/** Returns a one-line description of a frame. */
 export function captionOf(m: HeroMessages, frame: Frame): string {
   if (!hasMajority(frame)) return m.noMajority;
   if (frame.leader < 0) return frame.servers.some((s) => s.up && s.role === Role.Candidate) ? m.election : m.noLeader;
@@ -56,10 +56,11 @@ export function captionOf(m: HeroMessages, frame: Frame): string {
   return up < frame.servers.length ? m.enough(`S${frame.leader}`, up, frame.servers.length) : m.leads(`S${frame.leader}`);
 }
 
-/** Virtual ns with a leader between two moves. A command is committed everywhere in that time. */
+/** The virtual time between two actions of the autopilot. It is enough to commit a command on all servers. */
 const ACTION_INTERVAL_NS = 110e6;
+/** The autopilot repeats these actions. "down1" means the first server that is down. */
 const ACTIONS = ['crash leader', 'propose', 'restart down1', 'propose', 'propose'];
-/** They continue those of the opening. */
+/** The one-letter commands to propose. They start at g, because INITIAL_SCRIPT uses a to f. */
 const COMMANDS = 'ghijklmnopqrstuvwxyzabcdef';
 
 /** Keeps the cluster busy with commands, and crashes one leader after another. */
@@ -68,8 +69,11 @@ export class Autopilot {
   private commandCount = 0;
   private nextActionTime: number | undefined;
 
-  /** Returns the action to do at this moment, if any. `onlyProposes` leaves the faults to the visitor. */
+  /**
+   * Returns the action that is due in this frame, if any. With `onlyProposes`, it never crashes or restarts a server.
+   */
   nextAction(frame: Frame, onlyProposes: boolean): string | undefined {
+    // The interval starts only once the cluster has a leader and a majority.
     if (this.nextActionTime === undefined || frame.leader < 0 || !hasMajority(frame)) this.nextActionTime = frame.t + ACTION_INTERVAL_NS;
     if (frame.t < this.nextActionTime) return undefined;
 

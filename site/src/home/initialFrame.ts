@@ -1,4 +1,5 @@
-// The build runs the opening in the same engine as the browser, so the still picture is the first frame.
+// Computes the first frame of the home page's cluster when the site is built. It runs the same script in the same
+// WebAssembly simulator as the browser does, so the animation starts exactly at the prerendered picture.
 
 import { loadEngine } from '../cluster/nodeLoader.ts';
 import { createModel, parseScript } from '../cluster/session.ts';

@@ -1,32 +1,40 @@
-// Where the learner last worked. It belongs to this browser, so it is not part of the exported progress.
+// Remembers the page on which the learner last worked, for the home page's "Continue" link. The location is specific
+// to this browser, so it is not part of the exported progress.
 
 const KEY = 'raftlab-last';
-/** Using one of these is work. Reading, scrolling and following links are not. */
+/** Selects the controls whose use counts as work. Reading, scrolling and following links don't count. */
 const CONTROLS = 'main :is(button, input, [role=button], [contenteditable])';
 
-/** Returns the place that an address names, as in Stop, or '' if there is nothing to continue there. */
+/**
+ * Returns the location to store for a URL, such as "lessons/03-majority/" or "steps/#start". It is a suffix of
+ * CourseItem.href. Returns '' if the URL is not an item of the course.
+ */
 function resumableLocation(path: string, hash: string): string {
-  // A learner can't continue at the finale or at someone else's code.
+  // All exercises share one page, and the fragment names the exercise. The closing screen (#finale) and links to
+  // someone else's code are not exercises.
   if (path === 'steps/') return /^#(?!finale$)[\w-]{1,40}$/.test(hash) ? path + hash : '';
   return /^(lessons|code|clinic)\/[^/]+\/$/.test(path) ? path : '';
 }
 
-/** Notes the place whenever the learner works on this page. `path` is its address without the language. */
+/** Stores the location whenever the learner uses a control. `path` is the page's path without the language. */
 export function trackLastLocation(path: string): void {
   const saveLocation = (e: Event): void => {
     const current = resumableLocation(path, location.hash);
     if (!current || !(e.target instanceof Element) || !e.target.closest(CONTROLS)) return;
+
     try {
       localStorage.setItem(KEY, current);
     } catch {
-      // The page already says that this browser stores nothing.
+      // The browser refuses storage. The page already shows a warning about that.
     }
   };
-  // Captured, because a button may change the address. The stage handles presses, not clicks.
+
+  // Listen in the capture phase, because a button's handler may change the URL. 'pointerdown' is needed because the
+  // cluster view handles pointer events rather than clicks.
   for (const type of ['pointerdown', 'click', 'input']) addEventListener(type, saveLocation, true);
 }
 
-/** Returns the place that was noted last, or ''. */
+/** Returns the stored location, or '' if there is none. */
 export function loadLastLocation(): string {
   try {
     return localStorage.getItem(KEY) ?? '';

@@ -1,11 +1,14 @@
-// What the home page knows about the learner.
+// Gives Chapters.svelte and ContinueLink.svelte a reactive view of the learner's progress.
 import { onMount } from 'svelte';
 import { type CourseItem, findContinueTarget } from '../lesson/curriculum.ts';
 import { emptyProgress } from '../lesson/progress.ts';
 import { lessonState } from '../lesson/state.svelte.ts';
 import { loadLastLocation } from './lastLocation.ts';
 
-/** Follows the learner's progress while a component is mounted. Before that, nothing is done. */
+/**
+ * Returns the completed IDs (`done`) and the item to continue with (`next`), and keeps them up to date. Call it while
+ * a component initializes. Until the component is mounted, `ready` is false and the progress is empty.
+ */
 export function useLearnerProgress(curriculum: () => CourseItem[], extraItems: () => CourseItem[]) {
   let lastLocation = $state<string>();
   onMount(() => {
@@ -13,7 +16,8 @@ export function useLearnerProgress(curriculum: () => CourseItem[], extraItems: (
       lastLocation = loadLastLocation();
     };
     read();
-    // The browser's "back" shows this page without loading it again.
+
+    // The browser's back button can restore this page without mounting the component again.
     addEventListener('pageshow', read);
     addEventListener('storage', read);
     const stopWatching = lessonState.watchProgress();
@@ -23,6 +27,7 @@ export function useLearnerProgress(curriculum: () => CourseItem[], extraItems: (
       stopWatching();
     };
   });
+
   const progress = $derived(lastLocation === undefined ? emptyProgress() : lessonState.progressData);
   const next = $derived(findContinueTarget(curriculum(), extraItems(), progress, lastLocation ?? ''));
   return {

@@ -1,4 +1,5 @@
-// The one way through the site, in which lessons, steps and exams alternate.
+// Builds the curriculum, which is the recommended order of all lessons, coding exercises and exams. It runs when the
+// site is built.
 import { getCollection } from 'astro:content';
 import { href } from '../base/i18n.ts';
 import type { Lang } from '../base/lang.ts';
@@ -10,11 +11,15 @@ import { loadExercises } from '../steps/load.ts';
 import { LAB_PARTS, PART_TITLES } from '../workbench/labs.ts';
 import { curriculumMessages } from './messages.ts';
 
-/** Lessons and steps keep their order, and each step comes as soon as its lesson is over. */
+/**
+ * Returns the curriculum. Lessons and exercises each keep their own order, and an exercise comes as early as possible
+ * after the lesson that it needs. An exam directly follows the exercise that declares it.
+ */
 export async function loadCurriculum(lang: Lang): Promise<CourseItem[]> {
   const t = curriculumMessages(lang);
   const exercises = [...(await loadExercises(lang)).steps];
   const lessons = (await getCollection('lessons', (l) => l.data.lang === lang)).map((l) => l.data);
+
   const curriculum: CourseItem[] = [];
   for (const l of lessons.sort((a, b) => (a.name < b.name ? -1 : 1))) {
     curriculum.push({
@@ -25,6 +30,7 @@ export async function loadCurriculum(lang: Lang): Promise<CourseItem[]> {
       href: href(lang, `lessons/${l.name}/`),
       ids: requiredIds(l.lesson).map((id) => `${l.name}/${id}`),
     });
+
     while (exercises[0] && exercises[0].lesson <= l.name) {
       const { name, number, title, exam } = exercises.shift()!;
       const commonFields = (hash: string) => ({
@@ -46,7 +52,7 @@ export async function loadCurriculum(lang: Lang): Promise<CourseItem[]> {
   return curriculum;
 }
 
-/** Returns the places to work that are off the route: the clinic's cases and the labs' parts. */
+/** Returns the items outside the curriculum: the bug clinic's cases and the labs' parts. */
 export function listExtraItems(lang: Lang): CourseItem[] {
   const createItem = (
     kind: CourseItem['kind'],
@@ -62,6 +68,7 @@ export function listExtraItems(lang: Lang): CourseItem[] {
     href: href(lang, `${folder}/${name}/`),
     ids: [`${folder}/${name}`],
   });
+
   return [
     ...CASES.map(([name, c]) => createItem('case', 'clinic', name, clinicMessages(lang).clinic, c.title[lang])),
     ...Object.values(LAB_PARTS)

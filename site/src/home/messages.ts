@@ -1,4 +1,4 @@
-// The texts of the route through the site, and of the home page's cluster.
+// The texts for navigating the curriculum and for the home page's cluster, in English and Chinese.
 import type { Lang } from '../base/lang.ts';
 
 const en = {
@@ -51,7 +51,7 @@ const zh: typeof en = {
 
 export const curriculumMessages = (lang: Lang): typeof en => (lang === 'zh' ? zh : en);
 
-// Each caption fits into one line on a phone, so that the page below doesn't move.
+// Each caption must fit on one line on a phone, so that the content below doesn't move when the caption changes.
 const heroEn = {
   cluster: 'A Raft cluster of five servers, in slow motion',
   leads: (leader: string) => `${leader} leads. The others copy its log.`,

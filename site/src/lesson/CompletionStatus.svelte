@@ -1,5 +1,6 @@
 <script lang="ts">
-  // Says on the last page that the lesson is finished, or which pages still have something open.
+  // Appears on a lesson's last page. It confirms that the lesson is finished, or links to the pages that still have an
+  // unsolved task or question.
   import { onMount } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { lessonMessages } from './messages.ts';
@@ -9,6 +10,7 @@
   let { lesson, pages, lang }: { lesson: string; pages: Page[]; lang: Lang } = $props();
 
   const m = $derived(lessonMessages(lang));
+  /** Whether the component is mounted. The prerendered HTML can't know the learner's progress. */
   let ready = $state(false);
   onMount(() => {
     ready = true;

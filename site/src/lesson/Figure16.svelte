@@ -1,5 +1,7 @@
 <script lang="ts">
-  // Figure 16 of the paper, computed in a worker while one waits.
+  // Repeats the experiment in Figure 16 of the Raft paper: how long is a cluster without a leader, for several ranges
+  // of election timeouts? The trials run in a web worker, and the chart and table grow as results arrive. A lesson
+  // embeds this component with the directive ::figure16.
   import { onMount } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { ClusterWorker, NoWasmError } from '../cluster/api.ts';
@@ -24,8 +26,11 @@
   let series = $state.raw<Series[]>(PAPER_RESULTS.map((p) => createSeries(p.min, p.max, false)));
   let ready = $state(false);
   let running = $state(false);
+  /** The message to show if the worker failed, or ''. */
   let failure = $state('');
+  /** The reason why the learner's range was not added, or ''. */
   let rangeError = $state('');
+  /** The two inputs of the "Add a range" form, in ms. */
   let min = $state(300);
   let max = $state(600);
   let root: HTMLElement;
@@ -46,14 +51,17 @@
   const DASHES = ['', '7 4', '2 3', '10 3 2 3', '4 2', '12 5', '1 2', '6 2 1 2', '3 5', '9 2'];
   const WIDTH = 640;
   const HEIGHT = 340;
+  /** The edges of the plot area, in SVG coordinates. */
   const BOX = { left: 50, right: 608, top: 14, bottom: 286 };
   const X_RANGE_MS = [50, CHART_MAX_MS] as const;
   const TICKS = [100, 1000, 10_000, 100_000];
+
   const x = (ms: number): number =>
     BOX.left +
     ((BOX.right - BOX.left) * Math.log(Math.max(ms, X_RANGE_MS[0]) / X_RANGE_MS[0])) / Math.log(X_RANGE_MS[1] / X_RANGE_MS[0]);
   const y = (share: number): number => BOX.bottom - (BOX.bottom - BOX.top) * share;
   const nameOf = (s: { min: number; max: number }): string => `${s.min}–${s.max}`;
+  /** Formats a table cell. A time at or above `limit` belongs to an abandoned trial. */
   const formatMs = (ms: number | null | undefined, limit = Infinity): string =>
     ms === null || ms === undefined ? '–' : ms >= limit ? `> ${limit}` : String(Math.round(ms));
 
@@ -61,19 +69,23 @@
 
   onMount(() => {
     ready = true;
+
+    // Start when the figure first scrolls into view. The trials continue if it scrolls out again.
     const observer = new IntersectionObserver((entries) => {
       if (!entries.some((s) => s.isIntersecting)) return;
-      observer.disconnect(); // it goes on while one reads elsewhere
+      observer.disconnect();
       void runTrials();
     });
     observer.observe(root);
+
     return () => {
       observer.disconnect();
       running = false;
       cluster?.close();
     };
   });
-  /** The trials grow in place; only a new object shows that it changed. */
+
+  /** Redraws the results. Svelte doesn't see the in-place changes to `times`, so this replaces the objects. */
   function refresh(): void {
     series = series.map((s) => ({ ...s }));
   }
@@ -81,6 +93,7 @@
   /** Runs trials, some of each range in turn, so that all curves grow together. */
   async function runTrials(): Promise<void> {
     if (running || complete || failure) return;
+
     running = true;
     let lastRefresh = performance.now();
     try {
@@ -89,13 +102,14 @@
         const unfinished = series.filter((s) => s.times.length < s.targetTrials);
         if (unfinished.length === 0) break;
         for (const s of unfinished) {
-          // One trial in a hundred of each range a round.
+          // Each round runs 1 % of a range's trials.
           const until = Math.min(s.targetTrials, s.times.length + s.targetTrials / 100);
           while (running && s.times.length < until)
             insertSorted(
               s.times,
               await cluster.election(s.times.length + 1, s.min, s.max, trialTimeoutMs(s)),
             );
+
           if (performance.now() - lastRefresh > 250) {
             lastRefresh = performance.now();
             refresh();
@@ -108,6 +122,7 @@
           ? playgroundMessages(lang).noWasm
           : playgroundMessages(lang).failed(e instanceof Error ? e.message : String(e));
     }
+
     refresh();
     running = false;
   }
@@ -116,6 +131,7 @@
     const [minMs, maxMs] = [Math.round(Number(min)), Math.round(Number(max))];
     rangeError = series.length >= MAX_SERIES ? m.tooManyRanges : canAddRange(minMs, maxMs, series) ? '' : m.badRange;
     if (rangeError) return;
+
     series = [...series, createSeries(minMs, maxMs, true)];
     void runTrials();
   }

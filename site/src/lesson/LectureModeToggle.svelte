@@ -1,5 +1,5 @@
 <script lang="ts">
-  // The switch for "Present".
+  // A checkbox on the list of lessons, with which teachers add a "Present" button to every lesson.
   import { onMount } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { isLectureModeEnabled, setLectureMode } from './lectureMode.ts';
@@ -8,6 +8,7 @@
   let { lang }: { lang: Lang } = $props();
 
   const m = $derived(lessonMessages(lang));
+  /** The stored setting. It is undefined until the component is mounted. */
   let enabled = $state<boolean>();
   onMount(() => {
     enabled = isLectureModeEnabled();

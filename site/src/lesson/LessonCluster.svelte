@@ -1,5 +1,7 @@
 <script lang="ts">
-  // The lesson's live cluster. It belongs to the scene that is open.
+  // The cluster view next to a lesson's text. It shows the session of `lessonState` in the playground's
+  // InteractivePlayer. It adds a story's subtitles, the nodes' cards and the message for a solved task, and it moves
+  // the keyboard focus along a task's checklist.
   import { onMount, untrack } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import type InteractivePlayer from '../playground/InteractivePlayer.svelte';
@@ -16,6 +18,7 @@
   import { prefersReducedMotion } from './storyPlayer.svelte.ts';
 
   interface Props {
+    /** The name of the lesson's folder. */
     name: string;
     lesson: Lesson;
     /** The sentences of each story, by the name of its script. */
@@ -26,25 +29,31 @@
 
   const m = $derived(lessonMessages(lang));
   const playgroundText = $derived(playgroundMessages(lang));
+  /** The player component, or null until its code is loaded. */
   let View = $state.raw<typeof InteractivePlayer | null>(null);
   let player: InteractivePlayer | undefined = $state();
   let ready = $state(false);
+  /** The ID of the task whose success message the learner closed with "Read on", or ''. */
   let dismissedTaskId = $state('');
+  /** The index of the node whose menu is open, or -1. */
   let selected = $state(-1);
 
+  /** The view that the scenario requests for the details panel, if any. */
   const view = $derived(
     ready ? (lessonState.scenario?.view ?? (lessonState.scenario?.logs ? 'logs' : undefined)) : undefined,
   );
-  /** The panel is open. The learner's choice lasts until a page asks for another view. */
+  /** Whether the details panel is open. The "Details" button overrides this value until `view` changes. */
   let details = $derived(view !== undefined && innerWidth >= 1200);
   const narrating = $derived(ready && lessonState.narrating);
 
+  // Install the nodes' cards before the player draws a new session.
   $effect.pre(() => {
     const { session, scenario } = lessonState;
     if (!session) {
       selected = -1;
       return;
     }
+
     const cardKinds = scenario?.draws;
     const cards = new NodeCards(session.model, (t) => session.settings(t), lang);
     session.model.card = (node, state, t) => (cardKinds ? cards.card(cardKinds, node, state, t) : []);
@@ -56,7 +65,7 @@
     untrack(() => story?.attach(session.model, (t) => player?.pauseAt(t)));
   });
 
-  // A story waits for a learner who opens a server's menu, or who starts the player.
+  // Pause the story when the learner opens a node's menu or starts the player.
   $effect(() => {
     if (selected >= 0 || lessonState.playing) untrack(() => lessonState.story?.pause());
   });
@@ -68,7 +77,7 @@
     void import('../playground/InteractivePlayer.svelte').then((module) => (View = module.default));
   });
 
-  /** Goes to what follows the task in the text, or else to the next scene. */
+  /** Closes the success message, and scrolls to the block after the task. If there is none, it presses "Next". */
   function readOn(task: string): void {
     dismissedTaskId = task;
     const blocks = [...document.querySelectorAll<HTMLElement>(BLOCK_SELECTOR)];
@@ -77,18 +86,21 @@
       document.querySelector<HTMLElement>('.scenes .next')?.click();
       return;
     }
+
     nextBlock.tabIndex = -1;
     nextBlock.focus({ preventScroll: true });
     nextBlock.scrollIntoView({ behavior: prefersReducedMotion() ? 'auto' : 'smooth', block: 'start' });
   }
 
-  /** Where the lesson's tasks let servers time out, so do its other pages. */
+  /** The menu shortcuts while no task is active: only the election timeout, if any task of the lesson uses it. */
   const defaultQuickActions = $derived(
     lesson.tasks
       .flatMap(quickActionsFor)
       .filter((line) => line === 'timeOut *')
       .slice(0, 1),
   );
+
+  /** The task whose success message is showing, or null. */
   const solvedTask = $derived(
     ready && lessonState.goalReached && lessonState.task && lessonState.task.id !== dismissedTaskId
       ? lessonState.task
@@ -102,6 +114,7 @@
   /** The selector of the control that the task needs next, or ''. */
   const focusTarget = $derived.by(() => {
     if (solvedTask) return READ_ON_SELECTOR;
+
     if (
       !ready ||
       !lessonState.session ||
@@ -110,15 +123,16 @@
       !lessonState.isUnlocked(lessonState.task)
     )
       return '';
+
     if (lessonState.mistake?.final) return GO_BACK_SELECTOR;
     return lessonState.acceptedAction && selectorForAction(lessonState.acceptedAction);
   });
 
-  /** How many of the checklist's actions are ticked. */
+  /** The number of completed subgoals that asked for an action. */
   const completedActions = $derived(
     lessonState.task?.goal.steps.slice(0, lessonState.completedSubgoals).filter((s) => s.do).length ?? 0,
   );
-  // After such an action, the server's menu would only hide what follows.
+  // Close the node's menu after each action of the checklist, because it would hide the action's effect.
   $effect(() => {
     if (completedActions === 0) return;
     untrack(() => {
@@ -129,7 +143,8 @@
   });
 
   $effect(() => {
-    void lessonState.suggestedAction; // "Show the next action" leads there, too
+    // This read reruns the effect after "Show the next action", which returns the focus to the control.
+    void lessonState.suggestedAction;
     if (focusTarget) focus.moveTo(focusTarget);
     return () => focus.cancel();
   });

@@ -1,6 +1,7 @@
 <script lang="ts">
-  // Turns a lesson's sections into scenes: one is open, the others are cells in a row.
-  // Without JavaScript all sections stand one below the other.
+  // The navigation bar below a lesson's text: "Back", "Next", and a marker for each page. All pages are already in the
+  // HTML, and this component chooses the visible one. Without JavaScript, they appear one below the other. CSS classes
+  // and URL fragments call a page a "scene".
   import { onMount, tick } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { isLectureModeEnabled } from './lectureMode.ts';
@@ -12,12 +13,13 @@
 
   interface Props {
     lang: Lang;
+    /** The name of the lesson's folder. */
     lesson: string;
     pages: Page[];
-    /** The pages before and after this lesson. */
+    /** The targets of "Back" on the first page and of "Next" on the last page. */
     previousHref: string;
     nextHref: string;
-    /** The text of the link to the page after it. */
+    /** The text that replaces "Next" on the last page. */
     nextLabel: string;
   }
   let { lang, lesson, pages, previousHref, nextHref, nextLabel }: Props = $props();
@@ -25,7 +27,7 @@
   const m = $derived(lessonMessages(lang));
   let ready = $state(false);
   let pageIndex = $state(0);
-  /** The pages that the learner has read to their end during this visit. */
+  /** By page index: whether the learner left the page with "Next" since the lesson was loaded. */
   let pagesRead = $state<boolean[]>([]);
   const requiredIds = $derived(pages.flatMap((s) => s.required));
   const doneCount = $derived(ready ? requiredIds.filter((id) => lessonState.isDone(lesson, id)).length : 0);
@@ -33,7 +35,10 @@
   const pageHash = (i: number): string => `#scene-${pages[i]!.anchors[0]}`;
   const storyUnfinished = $derived(ready && lessonState.story !== null && !lessonState.story.finished);
 
-  /** A page with nothing to solve is done once it is read, or once the learner has got past it. */
+  /**
+   * Reports whether page i is marked as done. A page without tasks and questions is done once the learner has read it,
+   * solved something on a later page, or finished the lesson.
+   */
   function isDone(i: number): boolean {
     if (!ready) return false;
     const solved = (id: string): boolean => lessonState.isDone(lesson, id);
@@ -42,25 +47,27 @@
     return pagesRead[i] === true || doneCount === requiredIds.length || pages.slice(i).some((s) => s.required.some(solved));
   }
 
+  /** Shows page i without changing the URL. `atTask` skips the page's story. */
   function showPage(i: number, atTask = false): void {
     remindedBlocks.clear();
     reminder = null;
     pageIndex = i;
+
     const sections = document.querySelectorAll<HTMLElement>('[data-scene]');
     for (const [k, s] of sections.entries()) s.classList.toggle('open', k === i);
     sections[i]?.parentElement?.scrollTo(0, 0);
     void lessonState.openPage(pages[i]!, atTask);
   }
 
-  /** Selects what the page still asks of the learner. A challenge is optional. */
+  /** Selects the unanswered predictions, tasks and questions. Challenges are optional, so they are left out. */
   const UNANSWERED = '.narration fieldset, .task:not([data-over], .challenge), .question:not(.done)';
-  /** "Next" stops once at each of these. */
+  /** The unanswered blocks at which "Next" already stopped. It stops only once at each question or prediction. */
   const remindedBlocks = new Set<Element>();
-  /** The one at which "Next" has just stopped. */
+  /** The unanswered block at which "Next" just stopped, or null. While it is set, the button reads "Skip". */
   let reminder = $state.raw<HTMLElement | null>(null);
   const sentence = $derived(lessonState.story?.current);
   $effect(() => {
-    // Any answer or action ends the reminder.
+    // Reading these values reruns the effect, so any progress of the learner clears the reminder.
     void [
       doneCount,
       sentence,
@@ -73,6 +80,7 @@
     reminder = null;
   });
 
+  /** Focuses a block and scrolls it into view. */
   async function reveal(block: HTMLElement): Promise<void> {
     await tick();
     block.tabIndex = -1;
@@ -80,7 +88,10 @@
     block.scrollIntoView({ block: 'nearest' });
   }
 
-  /** Does what "Next" means at this point. Returns false at the end of the lesson. */
+  /**
+   * Handles "Next": points out an unanswered block, or else advances the story, or else turns the page. Returns false
+   * at the end of the lesson.
+   */
   function next(): boolean {
     const skipped = reminder;
     reminder = null;
@@ -110,6 +121,7 @@
     }
 
     if (lessonState.advanceStory()) return true;
+
     pagesRead[pageIndex] = true;
     return turnPage(1);
   }
@@ -123,7 +135,7 @@
     return true;
   }
 
-  /** The task under way, while the text above it pushes it out of view. */
+  /** The active task's element if it extends below the visible text. The "To the task" button scrolls to it. */
   let taskBelowView = $state<Element>();
   $effect(() => {
     taskBelowView = undefined;
@@ -133,6 +145,7 @@
       !storyUnfinished &&
       document.querySelector(`[data-task="${lessonState.task?.id}"]`);
     if (!task) return;
+
     const observer = new IntersectionObserver(
       (entries) => {
         const { boundingClientRect: taskBounds, rootBounds } = entries.at(-1)!;
@@ -150,12 +163,16 @@
     focusText();
   }
 
-  /** The text comes before the links, so Tab would reach it only after the whole cluster. */
+  /**
+   * Moves the focus to the start of the page's text. The text precedes this bar in the DOM, so Tab would reach it only
+   * after all controls of the cluster view.
+   */
   function focusText(): void {
     if (presenter) presenter.show(0);
     else document.querySelector<HTMLElement>('.lesson > .text')?.focus({ preventScroll: true });
   }
 
+  /** The slide-by-slide presentation, while a teacher uses "Present". */
   let presenter = $state.raw<Presenter | null>(null);
 
   function present(): void {
@@ -163,7 +180,7 @@
       showSolution: (id) =>
         void lessonState.restartTask(lessonState.lesson!.tasks.find((t) => t.id === id)!, true),
       moveStory: (by) => (by > 0 ? lessonState.advanceStory() : (lessonState.story?.back() ?? false)),
-      // Going back leads to the end of a page, which is after its story.
+      // Going back shows the end of the previous page, so that page's story is skipped.
       turnPage: (by) => turnPage(by, by < 0),
     });
     (document.activeElement as HTMLElement | null)?.blur();
@@ -183,6 +200,7 @@
       onArrowKey(e);
       return;
     }
+
     if (e.key === 'ArrowRight' || e.key === 'PageDown') presenter.next();
     else if (e.key === 'ArrowLeft' || e.key === 'PageUp') presenter.back();
     else if (e.key === 'Escape') {
@@ -192,16 +210,18 @@
     e.preventDefault();
   }
 
-  /** Returns the page that the address names, or -1. The search links to a page's heading. */
+  /** Returns the index of the page that the URL fragment names, or -1. */
   function linkedPage(): number {
     const named = findPageByHash(pages, location.hash);
     if (named >= 0) return named;
 
+    // Search results link to the ID of a heading.
     const isLinked = (heading: Element): boolean => `#${encodeURI(heading.id)}` === location.hash;
     const sections = [...document.querySelectorAll('[data-scene]')];
     return sections.findIndex((s) => [...s.querySelectorAll('h2, h3')].some(isLinked));
   }
 
+  /** Opens the page that the URL names. If it names none, a returning learner gets their first unfinished page. */
   function openFromUrl(): void {
     const linked = linkedPage();
     const firstUnfinished = pages.findIndex((s) => s.required.some((id) => !lessonState.isDone(lesson, id)));
@@ -213,7 +233,7 @@
   }
 
   function followLink(): void {
-    // A link such as "Skip to content" names no page, and must not end the story or the try.
+    // A link such as "Skip to content" names no page, and must not reset the story or the task.
     if (location.hash !== '' && linkedPage() < 0) return;
     openFromUrl();
     focusText();

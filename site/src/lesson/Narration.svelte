@@ -1,5 +1,6 @@
 <script lang="ts">
-  // The sentences of a story. They appear one by one, and a click plays one again.
+  // Shows the sentences of a story in a lesson's text. A story is a narrated animation of the cluster. Its sentences
+  // appear one by one as they play, and a click on a sentence replays it.
   import { onMount, tick } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { renderRichText } from './mentions.ts';
@@ -21,14 +22,17 @@
     ready = true;
   });
 
+  /** The player of this story, or null if the cluster view shows something else. */
   const story = $derived(ready && lessonState.story?.name === name ? lessonState.story : null);
-  // If the cluster has failed, or belongs to a later task, the story is plain text.
+  // The story has no player if the cluster failed to start or is set up for a later task. It then counts as finished,
+  // and all sentences appear as plain text.
   const finished = $derived(story ? story.finished : ready && lessonState.opened);
   const revealedCount = $derived(story?.revealedCount ?? (finished ? sentences.length : 1));
   const current = $derived(story?.current ?? -1);
   const playedCount = $derived(story?.playedCount ?? 0);
 
   let box: HTMLElement;
+  // Scroll to the open prediction or the current sentence. When the story ends, scroll to the block after it.
   $effect(() => {
     if (current < 0 || !story?.hasNavigated) return;
     const ended = playedCount === sentences.length && current === playedCount - 1;
@@ -44,7 +48,7 @@
     story!.playSentence(sentence);
   }
 
-  // The buttons for these two go away, and the focus would be lost with them.
+  // The buttons that call resume and skip disappear when pressed, so both first move the focus to the container.
   function resume(): void {
     box.focus({ preventScroll: true });
     void lessonState.resumeStory();

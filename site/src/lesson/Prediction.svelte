@@ -1,5 +1,6 @@
 <script lang="ts">
-  // Asks what will happen, and later compares the answer with what has happened.
+  // Asks the learner to predict what the cluster will do, and later compares the answer with the outcome. Tasks and
+  // stories both use it.
   import type { Lang } from '../base/lang.ts';
   import { renderRichText } from './mentions.ts';
   import { lessonMessages } from './messages.ts';
@@ -11,8 +12,9 @@
     /** Determines the order of the choices. */
     seed: string;
     lang: Lang;
+    /** The learner's answer as an index into prediction.choices, or undefined if there is none yet. */
     chosen: number | undefined;
-    /** The learner has seen the result. */
+    /** Whether the learner has seen the outcome, so that the correct answer may be shown. */
     revealed: boolean;
     disabled?: boolean;
     onchoose: (choice: number) => void;
@@ -25,7 +27,7 @@
   let box: HTMLElement;
 
   function choose(choice: number): void {
-    // The buttons go away, and the focus would be lost with them.
+    // The pressed button is about to disappear, so move the focus to the container.
     box.focus({ preventScroll: true });
     onchoose(choice);
   }

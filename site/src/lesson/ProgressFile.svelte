@@ -1,5 +1,6 @@
 <script lang="ts">
-  // Progress as a file: out of this browser, and into it.
+  // The buttons on the list of lessons that export the learner's progress as a file, and import such a file. An import
+  // adds to the existing progress.
   import { onMount } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { lessonMessages } from './messages.ts';
@@ -33,9 +34,10 @@
   async function importFile(): Promise<void> {
     const file = input.files?.[0];
     if (!file) return;
+
     importFailed = true;
     try {
-      // One byte too many is enough for decodeProgress to refuse it.
+      // Don't load a huge file into memory. One byte more than the limit of decodeProgress is enough to reject it.
       const n = lessonState.mergeProgress(decodeProgress(await file.slice(0, 400_001).text()));
       importMessage = m.imported(n);
       importFailed = false;
@@ -49,6 +51,8 @@
               ? m.damaged(file.name)
               : m.foreign(file.name);
     }
+
+    // Clear the input, so that choosing the same file again fires another change event.
     input.value = '';
   }
 </script>

@@ -1,5 +1,6 @@
 <script lang="ts">
-  // One question: choices, and why each is right or wrong once it is picked.
+  // A multiple-choice question, used in lessons, the bug clinic and the review. After an answer, it explains why each
+  // picked choice is right or wrong.
   import { onMount } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { renderInlineMarkdown } from './inlineMarkdown.ts';
@@ -9,13 +10,13 @@
   import { lessonState } from './state.svelte.ts';
 
   interface Props {
-    /** The lesson's name. */
+    /** The prefix of the question's progress ID, usually the lesson's name. */
     lesson: string;
     question: Question;
     lang: Lang;
-    /** The choices are moments of a run: they stay in order, and one right answer is enough. */
+    /** Whether the choices are events of a run. They are then not shuffled, and any one correct choice is enough. */
     choicesAreEvents?: boolean;
-    /** The question was answered before and comes back. */
+    /** Whether the question is asked again for review. It then neither shows nor stores that it is solved. */
     isReview?: boolean;
     /** Called for each answer, with the choice that was picked last. */
     onanswer?: (right: boolean, choice: number) => void;
@@ -34,8 +35,10 @@
     ready = true;
   });
   const done = $derived(ready && !isReview && lessonState.isDone(lesson, question.id));
+
+  /** Whether each choice is selected, by its index in question.choices. */
   let picked = $state<boolean[]>([]);
-  /** What was picked when it was checked last; null: not yet, or changed since. */
+  /** A copy of `picked` from the last check. It is null before the first check and after the selection changes. */
   let submitted = $state<boolean[] | null>(null);
   let submittedNothing = $state(false);
   let lastPicked = -1;
@@ -55,12 +58,15 @@
     submitted = null;
     submittedNothing = false;
     lastPicked = i;
-    if (!isMultiSelect) check(); // one choice: nothing to wait for
+
+    // A question with a single answer has no "Check" button.
+    if (!isMultiSelect) check();
   }
 
   function check(): void {
     submittedNothing = !picked.some((p) => p);
     if (submittedNothing) return;
+
     submitted = question.choices.map((_, i) => picked[i] ?? false);
     const right = verdict === m.right;
     if (right && !isReview) lessonState.markDone(lesson, question.id);

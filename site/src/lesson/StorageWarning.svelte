@@ -1,5 +1,5 @@
 <script lang="ts">
-  // Says why progress is not kept, if it isn't.
+  // Warns the learner if their progress can't be saved in this browser. Otherwise it renders nothing.
   import type { Lang } from '../base/lang.ts';
   import { lessonMessages } from './messages.ts';
   import { lessonState } from './state.svelte.ts';

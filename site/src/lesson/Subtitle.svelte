@@ -1,5 +1,6 @@
 <script lang="ts">
-  // A story's current sentence, below the cluster. It replaces the player's caption and timeline.
+  // Shows the current sentence of a story (a lesson's narrated animation) below the cluster, with one button to pause,
+  // continue or replay it. It replaces the player's caption and timeline.
   import { tick } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { renderRichText } from './mentions.ts';
@@ -21,7 +22,7 @@
     return { label: m.replay, icon: REPLAY_ICON, press: () => story.playSentence(story.current) };
   });
 
-  /** The player's controls replace the subtitle, and its "Pause" takes over the focus. */
+  /** Lets the cluster run on after the story. That removes the subtitle, so the focus moves to the player. */
   async function runCluster(): Promise<void> {
     lessonState.start();
     await tick();

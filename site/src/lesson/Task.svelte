@@ -1,6 +1,10 @@
 <script lang="ts">
-  // One task: the learner first says what will happen, then finds out step by step. A challenge
-  // has only its goal. What comes after the task in the text appears once it is solved or watched.
+  // A task in a lesson's text. The learner first predicts an outcome, and then follows a checklist in the cluster view
+  // to find out. A challenge is a task with neither a prediction nor a checklist. This component only displays the
+  // task; `lessonState` runs and checks it.
+  //
+  // The text after a task gives away the outcome. lesson.css hides that text until the attribute data-over is set,
+  // which happens when the task is solved, watched or skipped.
   import { onMount, tick } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { actionTextWithRoles, playgroundMessages } from '../playground/messages.ts';
@@ -26,22 +30,31 @@
   onMount(() => {
     ready = true;
   });
+
+  /** Whether the cluster view is set up for this task. */
   const active = $derived(ready && lessonState.task?.id === task.id);
   const done = $derived(ready && lessonState.isDone(lesson, task.id));
+  /** Whether the learner has seen the outcome, by solving the task or by watching its solution. */
   const revealed = $derived(done || (ready && lessonState.watchedTasks.has(task.id)));
   const skipped = $derived(ready && lessonState.skippedTasks.has(task.id));
   const predictedChoice = $derived(ready ? lessonState.predictions.get(task.id) : undefined);
+  /** Whether the instructions are visible. They follow the prediction, but the prerendered HTML includes them. */
   const unlocked = $derived(predictedChoice !== undefined || revealed || !task.expect || !ready);
+  /** The number of completed subgoals, which is also the index of the current one. */
   const completed = $derived(active ? lessonState.completedSubgoals : done ? task.goal.steps.length : 0);
   const helped = $derived(ready && lessonState.helpedTasks.has(task.id));
-  /** The learner's actions, and ours. */
+
+  /** A solved challenge shows the learner's solution next to the reference solution. */
   const learnerSolution = $derived(ready ? lessonState.solutions.get(task.id) : undefined);
   const referenceSolution = $derived(scoreReferenceSolution(task));
   const formatScore = $derived(m.counts[task.counts ?? 'action']);
-  /** Its cluster is on the stage, and still waits. */
+  /** Whether the task is active, but its cluster has not started to run. */
   const awaitsStart = $derived(active && !lessonState.started && !lessonState.playing);
 
-  /** The learner has solved something after lesson 0, whose stage has no gestures to explain. */
+  /**
+   * Whether the learner has solved anything after lesson 0, and so needs no introduction to the controls. Lesson 0
+   * doesn't count, because it hides most of them.
+   */
   const knowsControls = $derived([...lessonState.done].some((id) => Number.parseInt(id, 10) > 0));
 
   const mistake = $derived(
@@ -50,7 +63,7 @@
   const explanation = $derived(mistake ? explainMistake(mistake, task.goal.steps[completed]!, lang) : '');
 
   let box: HTMLElement;
-  // On a phone, only a few lines of the text are in view.
+  // Scroll to the mistake or the current subgoal, because a phone shows only a few lines of the text.
   $effect(() => {
     if (explanation || (active && completed > 0 && !lessonState.showingSolution))
       (box.querySelector('.setback') ?? box.querySelector('.next'))?.scrollIntoView({ block: 'nearest' });
@@ -60,7 +73,7 @@
     lessonState.skippedTasks = new Set(lessonState.skippedTasks).add(task.id);
   }
 
-  /** The steps take more room than the choices. */
+  /** Records the prediction. The checklist that appears is taller than the choices, so it is scrolled into view. */
   async function choose(choice: number): Promise<void> {
     lessonState.recordPrediction(task, choice);
     await tick();

@@ -1,27 +1,33 @@
-// Compares the learner's actions with a step's `do`: labs/lessons/FORMAT.md, section 5.4. A pattern is
-// an action in which a class of servers, such as `follower`, may stand for a name.
+// Matches the learner's actions against the patterns in a task's checklist. GoalChecker in goals.ts uses it.
+//
+// An action is a line of text, such as "crash S2". A pattern is the `do` field of a subgoal. It looks like an action,
+// but a placeholder may replace a server's name: "crash follower", "restart any" or "timeOut S1|S2". Section 5.4 of
+// labs/lessons/FORMAT.md has the full syntax.
 
 import { Role } from '../player/trace.ts';
 import type { ClusterTracker } from './clusterTracker.ts';
 import type { ActionKind } from './schema.ts';
 
+/** Matches a placeholder for a server's name in a pattern. */
 const PLACEHOLDER = /\b(any|leader|staleLeader|follower|candidate|minority|majority|S\d(\|S\d)+)\b/;
 
-/** Returns the kind of an action. For example, `partition` and `cut` both cut links. */
+/** Returns the kind of an action. Several verbs can share a kind: `partition` and `cut` are both 'cut'. */
 export function actionKind(line: string): ActionKind {
   const verb = line.split(' ')[0]!;
   if (/^(drop|delay|duplicate)/.test(verb)) return 'message';
   return ({ partition: 'cut', healAll: 'heal', work: 'client' }[verb] ?? verb) as ActionKind;
 }
 
+/** Reports whether an action cuts or heals network links. */
 export const changesLinks = (line: string): boolean => ['cut', 'heal'].includes(actionKind(line));
 
-/** Whether an action would do nothing now, such as restarting a server that is up. */
+/** Reports whether an action would have no effect now, such as restarting a server that is up. */
 export function isNoOp(line: string, tracker: ClusterTracker): boolean {
   if (changesLinks(line)) {
     const next = linksAfter(line, tracker.state.cut, tracker);
     return relevantLinks('healAll', tracker).every((link) => next[link] === tracker.state.cut[link]);
   }
+
   const [verb, name = ''] = line.split(' ');
   const server = tracker.servers[tracker.nodeIndex(name)];
   if (verb === 'restart') return server!.up;
@@ -30,7 +36,10 @@ export function isNoOp(line: string, tracker: ClusterTracker): boolean {
   return verb === 'wait';
 }
 
-/** Returns the actions that a pattern stands for now. Each class in it stands for a different server. */
+/**
+ * Replaces the placeholders of a pattern with server names in every way that fits the current state. For example,
+ * "crash follower" may give "crash S1" and "crash S2". Each placeholder stands for a different server.
+ */
 export function expandPattern(pattern: string, tracker: ClusterTracker): string[] {
   if (actionKind(pattern) === 'set') return [pattern];
   const placeholder = PLACEHOLDER.exec(pattern)?.[0];
@@ -44,17 +53,23 @@ export function expandPattern(pattern: string, tracker: ClusterTracker): string[
   });
 }
 
-/** Whether an action that changes no links is the one that a line of expandPattern asks for. */
+/**
+ * Reports whether an action matches a pattern whose placeholders are already expanded. For actions that change links,
+ * use LinkChangeMatcher instead.
+ */
 export function matchesAction(action: string, pattern: string): boolean {
   const words = action.split(' ');
   const patternWords = pattern.split(' ');
+
   switch (patternWords[0]) {
     case 'propose':
-      // The pattern has no number of commands, and may leave the value open.
+      // The action is "propose SERVER TIMES VALUE", and the pattern is "propose SERVER [VALUE]".
       return action.startsWith(`propose ${patternWords[1]} `) && (!patternWords[2] || patternWords[2] === words.slice(3).join(' '));
     case 'client':
+      // A "-" in the pattern matches any word.
       return patternWords.every((word, i) => word === '-' || word === words[i]);
     case 'set':
+      // A value in the pattern can be an inclusive range, such as "101..200".
       return patternWords.every((word, i) => {
         const [min, max] = word.split('..').map(Number);
         return max === undefined
@@ -67,15 +82,18 @@ export function matchesAction(action: string, pattern: string): boolean {
 }
 
 /**
- * The links that a step asks the learner to cut or heal. Only the result counts, because one line
- * across the stage does the same as a dozen drags.
+ * Checks whether the learner cut or healed the links that a subgoal asks for. It compares the resulting network rather
+ * than the actions, because one partition has the same effect as a dozen single cuts.
  */
 export class LinkChangeMatcher {
   private readonly pattern: string;
   private readonly tracker: ClusterTracker;
-  /** The links before the learner's first change. */
+  /** A copy of ClusterState.cut from before the learner's first change. */
   private readonly initialLinks: Uint8Array;
-  /** What the pattern stood for at that time. The leader may change between two drags. */
+  /**
+   * The expansions of the pattern before the learner's first change. They remain valid, because the leader may change
+   * while the learner is still cutting its links one by one.
+   */
   private readonly initialActions: string[];
 
   constructor(pattern: string, tracker: ClusterTracker) {
@@ -85,7 +103,10 @@ export class LinkChangeMatcher {
     this.initialActions = expandPattern(pattern, tracker);
   }
 
-  /** Returns how close an action brings the links to the pattern. */
+  /**
+   * Compares the network after an action with the network that the pattern asks for. Returns 'done' if they are equal,
+   * 'partialCut' if some changes are still missing, and 'otherCut' if a wrong link was changed.
+   */
   match(action: string): 'done' | 'partialCut' | 'otherCut' {
     const { tracker, initialLinks } = this;
     const next = linksAfter(action, tracker.state.cut, tracker);
@@ -94,6 +115,7 @@ export class LinkChangeMatcher {
     const targets = lines.map((line) => linksAfter(line, initialLinks, tracker));
 
     if (targets.some((target) => links.every((l) => next[l] === target[l]))) return 'done';
+
     const partial = targets.some((target) =>
       links.every((l) => next[l] === target[l] || next[l] === initialLinks[l]),
     );
@@ -102,21 +124,25 @@ export class LinkChangeMatcher {
 }
 
 /**
- * Returns the links that matter to a pattern, as indexes of ClusterState.cut. Clients never talk to
- * each other, and a line across the stage has to leave the unnamed ones on some side.
+ * Returns the links to compare for a pattern, as indexes into ClusterState.cut.
+ *
+ * Links between two clients are left out, because clients never talk to each other. Except in "healAll", so are the
+ * links of clients that the pattern doesn't name: a learner who draws a partition has to put those clients on one side
+ * or the other.
  */
 function relevantLinks(pattern: string, tracker: ClusterTracker): number[] {
   const nodes = tracker.state.nodes.length;
   const namedClients = (pattern.match(/C\d/g) ?? []).map((name) => tracker.nodeIndex(name));
   const isRelevant = (node: number): boolean =>
     node < tracker.serverCount || pattern === 'healAll' || namedClients.includes(node);
+
   return [...tracker.state.cut.keys()].filter((link) => {
     const ends = [Math.floor(link / nodes), link % nodes];
     return ends.every(isRelevant) && ends.some((node) => node < tracker.serverCount);
   });
 }
 
-/** Returns the cut links after an action, as wasm/cluster/session/act.go executes it. */
+/** Returns a copy of ClusterState.cut with an action applied. It mirrors wasm/cluster/session/act.go. */
 function linksAfter(line: string, before: Uint8Array, tracker: ClusterTracker): Uint8Array {
   const [verb, first = '', second = ''] = line.split(' ');
   const cut = before.slice();
@@ -132,11 +158,13 @@ function linksAfter(line: string, before: Uint8Array, tracker: ClusterTracker): 
     for (const from of senders)
       for (const to of receivers) if (from !== to) cut[from * tracker.state.nodes.length + to] = Number(isCut);
   };
+
   if (verb !== 'partition') {
     setLinks(parseGroup(first), parseGroup(second), verb === 'cut');
     return cut;
   }
 
+  // A partition looks like "S0,S1/S2,S3". Each server that it doesn't list forms a side by itself.
   const sides = first.split('/').map(parseGroup);
   const unlistedServers = servers.filter((i) => !sides.flat().includes(i));
   sides.push(...unlistedServers.map((i) => [i]));

@@ -1,5 +1,6 @@
-// What happened and what is so, for goals: labs/lessons/FORMAT.md, sections 5.1 to 5.3. The cluster's
-// state is the one that the player shows.
+// Translates the records of a simulated run into the events and states that a task's goal can wait for, such as "a
+// leader is elected" or "two logs differ". GoalChecker in goals.ts feeds the records in, and predicates.ts tests the
+// results. Sections 5.1 to 5.3 of labs/lessons/FORMAT.md define the events and states.
 
 import type { ParsedScript } from '../cluster/session.ts';
 import { formatEntry } from '../player/describe.ts';
@@ -7,21 +8,34 @@ import { findPartitions } from '../player/layout.ts';
 import { applyRecord, type ClusterState, leadersOf, type NodeState, newState } from '../player/model.ts';
 import { Kind, type LogEntry, Role, type TraceRecord } from '../player/trace.ts';
 
-/** An event, read off a record. */
+/** An event derived from a trace record. The optional fields are set only for the events that use them. */
 export interface ClusterEvent {
+  /** The event's name in lesson.json, such as 'elected'. */
   event: string;
-  /** The server it happens at, -1 none. */
+  /** The node at which the event happens, or -1 for a client's operation. */
   server: number;
-  /** The server's classes as the event is to see them. */
+  /** The server's name and classes at the time of the event, such as S1, follower and majority. */
   classes?: ReadonlySet<string> | undefined;
+  /** The index of the client: 0 for C1. */
   client?: number;
+  /** The text of a command or log entry, or the arguments of a client's operation. */
   value?: string;
   term?: number;
+  /**
+   * The meaning depends on the event:
+   * - crash: the server crashed in the middle of a step.
+   * - overwritten: the entry was once stored on a majority.
+   * - committed: the entry is from an earlier term.
+   */
   flag?: boolean;
+  /** For 'applied': the number of servers that applied the entry so far. */
   servers?: number;
+  /** The name of a client's operation, such as 'put'. */
   op?: string | undefined;
   result?: string;
+  /** For 'returned': the number of messages that the client sent for the operation. */
   requests?: number;
+  /** For 'violated': the name of the property. */
   property?: string;
 }
 
@@ -29,30 +43,34 @@ const utf8 = new TextDecoder();
 const entryText = (data: Uint8Array): string => formatEntry(data, Infinity);
 const entryKey = (index: number, term: number): string => `${index}/${term}`;
 
+/** Tracks the same cluster state as the player does, plus the history that goals need. */
 export class ClusterTracker {
   readonly serverCount: number;
-  /** The number in the first server's name. */
+  /** 0 if the first server is named S0, and 1 if it is named S1. */
   readonly firstServer: number;
   readonly state: ClusterState;
-  /** Settings in force, as words. */
+  /** The current values of the settings by name. For example, electionMs may be ['150', '300']. */
   readonly config: Map<string, string[]>;
-  /** Clients that hold the lock: granted, and no unlock invoked since. */
+  /** The node indexes of the clients that were granted the lock and have not called unlock since. */
   readonly lockHolders = new Set<number>();
+  /** The highest commit index that any server reported. */
   committed = 0;
 
-  /** Servers that have started, but not yet got anything to do. */
+  /** The servers that handled no event since they started. Their log records only restore the saved log. */
   private readonly bootingServers = new Set<number>();
-  /** The committed entries, also those that snapshots have replaced. */
+  /** The committed entries, including the ones that snapshots replaced. */
   private readonly committedLog: LogEntry[] = [];
-  /** Entries that more than half of all servers once had. */
+  /** The entryKey of each entry that was ever stored on a majority of the servers. */
   private readonly majorityEntries = new Set<string>();
   private readonly serversByAppliedIndex = new Map<number, Set<number>>();
-  /** Messages that each client has sent for its operation. */
+  /** The number of messages that each client sent for its current operation, by node index. */
   private readonly requestCounts = new Map<number, number>();
+  /** The command of each call to Start, by request ID. */
   private readonly proposedCommands = new Map<number, string>();
   private greatestTerm = 0;
-  /** Who stood for election in the greatest term, and whether anybody won it. */
+  /** The servers that were candidates in greatestTerm. */
   private candidates = new Set<number>();
+  /** Whether a server won the election of greatestTerm. */
   private termHasLeader = false;
 
   constructor({ servers, clients, firstServer, settings }: ParsedScript) {
@@ -66,19 +84,23 @@ export class ClusterTracker {
     return this.state.nodes.slice(0, this.serverCount);
   }
 
-  /** Takes a record in and returns the events that it is. */
+  /** Updates the state with a record, and returns the events that the record represents. */
   applyRecord(r: TraceRecord): ClusterEvent[] {
     const events: ClusterEvent[] = [];
     const emit = (event: string, details: Partial<ClusterEvent> = {}): void => {
       events.push({ event, server: r.node, ...details });
     };
+
+    // These three are undefined if the record belongs to a client.
     const oldState = r.node < this.serverCount ? this.state.nodes[r.node] : undefined;
     const oldClasses = oldState && USES_EARLIER_CLASSES.has(r.kind) ? this.classesOf(r.node) : undefined;
     const oldLog = oldState && this.fullLog(oldState);
     applyRecord(this.state, r);
+
     switch (r.kind) {
       case Kind.Boot:
         this.bootingServers.add(r.node);
+        // The ID of a boot record is the server's incarnation, which starts at 1.
         if (oldState && r.id > 1) emit('restart');
         break;
       case Kind.Tick:
@@ -142,7 +164,8 @@ export class ClusterTracker {
       case Kind.Return: {
         const op = this.state.operations.get(r.id)?.name;
         const result = utf8.decode(r.data);
-        if (op === 'lock' && result.startsWith('granted')) this.lockHolders.add(r.peer); // with a lease: "granted 3"
+        // With leases, the result includes a fencing token, as in "granted 3".
+        if (op === 'lock' && result.startsWith('granted')) this.lockHolders.add(r.peer);
         const requests = this.requestCounts.get(r.peer) ?? 0;
         emit('returned', { server: -1, client: r.peer - this.serverCount, op, result, requests });
         break;
@@ -156,15 +179,18 @@ export class ClusterTracker {
         break;
       }
     }
+
     for (const event of events)
       if (event.server >= 0 && event.server < this.serverCount) event.classes ??= this.classesOf(event.server);
     return events;
   }
 
+  /** Emits the election and commit events for a record that reports a server's Raft status. */
   private applyStatus(r: TraceRecord, oldState: NodeState, oldClasses: ReadonlySet<string>, emit: EmitEvent): void {
     const { term, role, full, commit } = r.status!;
     const isNewRoleOrTerm = !oldState.observed || oldState.role !== role || oldState.term < term;
     if (oldState.role === Role.Leader && role !== Role.Leader) emit('stepDown', { classes: oldClasses });
+
     if (term > this.greatestTerm) {
       if (this.candidates.size >= 2 && !this.termHasLeader) emit('splitVote');
       this.greatestTerm = term;
@@ -172,6 +198,7 @@ export class ClusterTracker {
       this.termHasLeader = false;
     }
     emit('termAbove', { term });
+
     if (role === Role.Candidate) {
       if (term === this.greatestTerm) this.candidates.add(r.node);
       if (isNewRoleOrTerm) emit('campaign');
@@ -180,6 +207,8 @@ export class ClusterTracker {
       if (term === this.greatestTerm) this.termHasLeader = true;
       if (isNewRoleOrTerm) emit('elected');
     }
+
+    // Only a full status includes the commit index.
     if (!full || commit <= this.committed) return;
     const log = this.fullLog(this.state.nodes[r.node]!);
     for (const e of log.slice(this.committed, commit)) {
@@ -189,6 +218,7 @@ export class ClusterTracker {
     this.committed = commit;
   }
 
+  /** Emits an event for each entry that a write removes from a server's log or adds to it. */
   private applyLogWrite(r: TraceRecord, oldLog: LogEntry[], oldClasses: ReadonlySet<string>, emit: EmitEvent): void {
     const log = this.fullLog(this.state.nodes[r.node]!);
     for (const [i, old] of oldLog.entries()) {
@@ -196,6 +226,7 @@ export class ClusterTracker {
       const flag = this.majorityEntries.has(entryKey(i, old.term));
       emit('overwritten', { classes: oldClasses, value: entryText(old.data), flag });
     }
+
     const logs = this.servers.map((s) => this.fullLog(s));
     for (const [i, e] of log.entries()) {
       if (i < r.index - 1) continue;
@@ -206,14 +237,12 @@ export class ClusterTracker {
     }
   }
 
-  // ---- what is so ----
-
-  /** A server's whole log: log[0] has index 1, also when a snapshot has replaced it. */
+  /** Returns a server's log including the entries that a snapshot replaced. Element 0 has log index 1. */
   fullLog(s: NodeState): LogEntry[] {
     return this.committedLog.slice(0, s.base).concat(s.log);
   }
 
-  /** Returns the node with a name such as S0 or C1: servers come first, then clients. */
+  /** Returns the node index for a name such as S0 or C1. Servers come first, then clients. */
   nodeIndex(name: string): number {
     const i = Number(name.slice(1));
     return name.startsWith('C') ? this.serverCount + i - 1 : i - this.firstServer;
@@ -223,11 +252,15 @@ export class ClusterTracker {
     return this.state.cut[from * this.state.nodes.length + to] === 1;
   }
 
+  /** Returns the groups of servers that can reach each other. */
   partitions(): number[][] {
     return findPartitions(this.serverCount, (from, to) => this.isCut(from, to));
   }
 
-  /** The classes that a server belongs to now, and its name. */
+  /**
+   * Returns every word by which a goal can refer to server i now: its name, its role, and the size of its side of the
+   * network. An example is S1, follower, majority. The last two are called classes.
+   */
   classesOf(i: number): Set<string> {
     const s = this.state.nodes[i]!;
     const classes = new Set([`S${i + this.firstServer}`]);
@@ -237,6 +270,7 @@ export class ClusterTracker {
       const [newestLeader] = leadersOf(this.state, this.serverCount);
       classes.add(s.term === this.state.nodes[newestLeader!]!.term ? 'leader' : 'staleLeader');
     }
+
     const side = this.partitions().find((g) => g.includes(i))!;
     classes.add(side.length * 2 > this.serverCount ? 'majority' : 'minority');
     return classes;
@@ -245,5 +279,8 @@ export class ClusterTracker {
 
 type EmitEvent = (event: string, details?: Partial<ClusterEvent>) => void;
 
-/** Records whose events see a server's classes as they were. */
+/**
+ * The kinds of records that need the server's classes from before the record. For example, a goal that waits for the
+ * leader's crash means a server that was the leader until it crashed.
+ */
 const USES_EARLIER_CLASSES: ReadonlySet<number> = new Set([Kind.Crash, Kind.Observe, Kind.LogWrite]);

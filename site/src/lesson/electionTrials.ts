@@ -1,24 +1,26 @@
-// The numbers behind the chart of Figure 16; labs/lessons/FORMAT.md, section 7.
+// Data and statistics for Figure16.svelte, which repeats the experiment in Figure 16 of the Raft paper. Each trial
+// crashes the leader and measures the time until a new one is elected. All times are in ms.
 
-/** A range of election timeouts and the election times measured with it, ms. */
+/** One curve of the chart: the trials with election timeouts between `min` and `max`. */
 export interface Series {
   min: number;
   max: number;
-  /** Sorted. */
+  /** The time without a leader in each trial so far, in ascending order. */
   times: number[];
-  /** How many trials it is to have. */
+  /** The number of trials to run. */
   targetTrials: number;
-  /** Added by the learner. */
+  /** Whether the learner added this range, as opposed to a range from the paper. */
   isCustom: boolean;
 }
 
 export interface Statistics {
   median: number;
+  /** The 99th percentile, or null if there are too few trials. */
   p99: number | null;
   largest: number;
 }
 
-/** The ranges of the paper's upper plot with what was read off it. */
+/** The timeout ranges in the paper's upper plot, with the results that we read off that plot. */
 export const PAPER_RESULTS: readonly { min: number; max: number; figures: Statistics }[] = [
   { min: 150, max: 150, figures: { median: 41104, p99: null, largest: 527964 } },
   { min: 150, max: 151, figures: { median: 1199, p99: 6013, largest: 8231 } },
@@ -28,21 +30,25 @@ export const PAPER_RESULTS: readonly { min: number; max: number; figures: Statis
   { min: 150, max: 300, figures: { median: 171, p99: 415, largest: 603 } },
 ];
 
-/** The chart's right edge, ms. */
+/** The time at the chart's right edge. */
 export const CHART_MAX_MS = 100_000;
 
-/** After so many ms a trial is given up: timeouts below the time of a broadcast never elect. */
+/**
+ * Returns the time after which a trial is abandoned. A limit is needed because timeouts that are shorter than a
+ * broadcast never elect a leader.
+ */
 export function trialTimeoutMs(s: { max: number }): number {
   return Math.min(CHART_MAX_MS, 500 * s.max);
 }
 
 export const MAX_SERIES = 10;
 
+/** Returns an empty series. As in the paper, a range without randomness gets only 100 trials. */
 export function createSeries(min: number, max: number, isCustom: boolean): Series {
   return { min, max, times: [], targetTrials: min === max ? 100 : 1000, isCustom };
 }
 
-/** Whether a learner may add this range. */
+/** Reports whether a range of timeouts is valid and not yet in the chart. */
 export function canAddRange(min: number, max: number, existing: readonly Series[]): boolean {
   return (
     Number.isFinite(min) &&
@@ -54,7 +60,7 @@ export function canAddRange(min: number, max: number, existing: readonly Series[
   );
 }
 
-/** Puts a time in its place. */
+/** Inserts a time into an ascending array. */
 export function insertSorted(times: number[], ms: number): void {
   let lo = 0;
   let hi = times.length;
@@ -66,12 +72,12 @@ export function insertSorted(times: number[], ms: number): void {
   times.splice(lo, 0, ms);
 }
 
-/** The smallest time that a share `q` of the trials did not exceed. */
+/** Returns the q-quantile of ascending times, for q from 0 to 1, or NaN if there are none. */
 export function quantile(times: readonly number[], q: number): number {
   return times[Math.max(0, Math.ceil(q * times.length) - 1)] ?? Number.NaN;
 }
 
-/** What the table shows, or null before the first trial. */
+/** Summarizes ascending times. Returns null if there are none. */
 export function computeStatistics(times: readonly number[]): Statistics | null {
   if (times.length === 0) return null;
   return {
@@ -81,7 +87,10 @@ export function computeStatistics(times: readonly number[]): Statistics | null {
   };
 }
 
-/** The cumulative curve as an SVG path; x and y turn a time and a share into places. */
+/**
+ * Returns the cumulative distribution of ascending times as an SVG path. `limit` is the trial timeout. `x` and `y`
+ * convert a time and a fraction of the trials to SVG coordinates.
+ */
 export function cumulativePath(
   times: readonly number[],
   limit: number,
@@ -89,12 +98,14 @@ export function cumulativePath(
   y: (share: number) => number,
 ): string {
   if (times.length === 0) return '';
+
   const pointCount = Math.min(times.length, 200);
   let path = `M${x(times[0]!).toFixed(1)} ${y(0).toFixed(1)}`;
   for (let k = 1; k <= pointCount; k++) {
     const share = k / pointCount;
     const t = quantile(times, share);
-    if (t >= limit) break; // this trial was given up: its line goes no higher
+    // The remaining trials were abandoned without a leader, so the curve ends below 100 %.
+    if (t >= limit) break;
     path += `L${x(t).toFixed(1)} ${y(share).toFixed(1)}`;
   }
   return path;

@@ -1,26 +1,30 @@
-// Moves the keyboard's focus along a task, so that the next action is never a dozen Tabs away.
+// Moves the keyboard focus to the control that a task needs next, which could otherwise be a dozen presses of Tab
+// away. LessonCluster.svelte chooses the control.
 
+/** The "Read on" button, which appears when a task is solved. */
 export const READ_ON_SELECTOR = '.lesson-stage .won .main';
+/** The "Go back" button, which appears after a mistake. */
 export const GO_BACK_SELECTOR = '.task.mine .setback button';
 const MENU = '.lesson-stage .tools .menu';
 
-/** Returns the selector of the control with which an action begins, such as S2 for "timeOut S2". */
+/** Returns the selector of the first control to press for an action, such as server S2 for "timeOut S2". */
 export function selectorForAction(action: string): string {
   if (action === 'healAll') return '.lesson-stage .tools > button:has(+ .menu)';
 
-  // Settings, and links between particular nodes, are in the cluster's menu.
+  // An action on a single node starts at that node. Actions on settings or on several nodes are in the cluster's menu.
   const [verb, ...words] = action.split(/[ ,/]/);
   const nodes = words.filter((word) => /^[SC]\d$/.test(word));
   const atNode = verb === 'client' || nodes.length === 1;
   return atNode ? `.lesson-stage [data-name="${nodes[0]}"]` : `${MENU} > summary`;
 }
 
+/** Moves the focus, but only for a learner who is working on the task with the keyboard. */
 export class TaskFocus {
-  /** The learner operates the controls with the keyboard. */
+  /** Whether the learner pressed Tab or Enter since the last press of the pointer. */
   private usesKeyboard = false;
   private frameRequest = 0;
 
-  /** Only Tab and Enter count, because mouse users also press keys to scroll or to switch windows. */
+  /** Detects keyboard use. Only Tab and Enter count, because mouse users also press keys, for example to scroll. */
   onKey(e: KeyboardEvent): void {
     if (e.altKey || e.ctrlKey || e.metaKey) return;
     if (e.key === 'Tab' || e.key === 'Enter') this.usesKeyboard = true;
@@ -47,15 +51,17 @@ export class TaskFocus {
     control.focus();
   }
 
+  /** Stops waiting for a control that is not drawn yet. */
   cancel(): void {
     cancelAnimationFrame(this.frameRequest);
   }
 
   private mayMove(): boolean {
-    // In a lecture and in the text, the arrow keys turn pages. The stage would take them for itself.
+    // Mouse users and presenters turn pages with the arrow keys. The cluster view would capture those keys if it had
+    // the focus.
     if (!this.usesKeyboard || document.querySelector('.presenting')) return false;
 
-    // Items also tick while the learner steps through the run or reads the details.
+    // A subgoal can also complete while the learner uses the timeline or the details panel. Don't interrupt that.
     const active = document.activeElement ?? document.body;
     if (active.closest('.raftlab-player :is(.dock, .side)')) return false;
 

@@ -1,4 +1,11 @@
-// Decides whether a task is solved, or what has gone wrong: labs/lessons/FORMAT.md, section 5.
+// Decides whether the learner has solved a lesson's task, or has made a mistake.
+//
+// A task's goal is a list of subgoals (`steps` in lesson.json) that must complete in order. A subgoal waits for an
+// action of the learner ("crash leader"), for an event ("elected"), or for a state ("noLeader"). A goal that lists the
+// learner's actions is called a checklist, and treats any other action as a mistake. Section 5 of
+// labs/lessons/FORMAT.md is the specification.
+//
+// All times are virtual, and in ns unless the name says otherwise.
 
 import type { ParsedScript } from '../cluster/session.ts';
 import type { TraceRecord } from '../player/trace.ts';
@@ -16,62 +23,79 @@ import type { ActionKind, Predicate, Subgoal } from './schema.ts';
 
 const MS = 1e6;
 
-/** Virtual ms that a checklist waits for something to happen, unless the step has `withinMs`. */
+/** How long a subgoal of a checklist may take in addition to its `forMs`, unless it sets `withinMs`. */
 const DEFAULT_TIMEOUT_MS = 10_000;
 
 type Reason =
-  /** The learner has done an action that the open step doesn't ask for, or that the goal forbids. */
+  /** The action `line` is not the one that the checklist asks for ('stray'), or the goal forbids it. */
   | { kind: 'stray' | 'forbidden'; line: string }
-  /** The learner has changed only some of the step's links, or other ones. */
+  /** The learner changed only some of the requested links ('partialCut'), or wrong links ('otherCut'). */
   | { kind: 'partialCut' | 'otherCut' }
-  /** The step's time is over, or its `without` or its `miss` has happened. */
+  /** The subgoal timed out ('late'), or a condition in its `without` ('spoiled') or `miss` field occurred. */
   | { kind: 'late' | 'spoiled' | 'miss' }
-  /** A client got another answer than the step waits for. */
+  /** A client's operation returned `got`, but the subgoal expects a different result. */
   | { kind: 'result'; got: string };
 
-/** Something that has gone wrong at the open step. */
+/** A problem with the learner's try at the current subgoal. */
 export type Mistake = Reason & {
-  /** When it happened, ns. */
+  /** The virtual time of the mistake, in ns. */
   at: number;
-  /** The try is lost: no step matches any more. Otherwise, the setback ends when the step matches. */
+  /**
+   * If true, the try has failed, and no further subgoal can complete. If false, the learner can carry on, and the
+   * right action clears the mistake.
+   */
   final: boolean;
-  /** How many of the learner's actions remain when they go back. */
+  /** The number of the learner's actions that "Go back" keeps. It undoes the later ones. */
   actionsToKeep: number;
-  /** An earlier action that wasn't on the list, and may be the cause. */
+  /** An earlier action that the checklist didn't ask for, and that may have caused this mistake. */
   earlierUnlistedAction?: string | undefined;
 };
 
+/**
+ * Checks one run against a goal. The caller passes records and actions in the order in which they happened. The
+ * checker cannot go back in time, so a run that was rewound needs a new checker.
+ */
 export class GoalChecker {
-  /** The steps name the learner's actions. Those of a challenge, or of an older lesson file, don't. */
+  /** Whether the subgoals list the learner's actions. False for challenges and for older lesson files. */
   readonly isChecklist: boolean;
-  /** When the last step matched, or null. */
+  /** The time at which the last subgoal completed, or null if the goal is not reached yet. */
   solvedAt: number | null = null;
   mistake: Mistake | null = null;
-  /** When the step before the open one matched. */
+  /** The time at which the current subgoal began, which is when the previous one completed. */
   subgoalStartedAt = 0;
-  /** How many actions the learner has done. */
+  /** The number of actions that the learner has done. */
   actionCount = 0;
 
   private readonly subgoals: readonly Subgoal[];
   private readonly forbiddenKinds: readonly ActionKind[];
   private readonly tracker: ClusterTracker;
-  /** When the learner got the cluster, ns. */
+  /** The time at which the task's setup ended and the learner got control of the cluster. */
   private readonly handoverTime: number;
   private subgoalIndex = 0;
-  /** When the open step's time began to run. For an action, that is when it was last possible. */
+  /**
+   * The time from which the current subgoal's timeout counts. For a subgoal that asks for an action, it is the last
+   * time at which the action was possible.
+   */
   private timerStart = 0;
+  /** The number of events or commands that matched the current subgoal so far. It must reach Subgoal.count. */
   private matchCount = 0;
-  /** The state of this step has held since then, in this identity. */
+  /**
+   * Since when the state that the current subgoal waits for has been true, or null if it is false. `id` is the result
+   * of evaluateState. If it changes, for example with a new leader, the wait starts again.
+   */
   private stateSince: { t: number; id: string } | null = null;
-  /** Time of the last record or action; -1: none yet. */
+  /** The time of the last record or action, or -1 before the first one. */
   private lastInputTime = -1;
-  /** The learner's changes to the links during the open step, and how many actions came before them. */
+  /**
+   * Set once the learner starts to change links for the current subgoal, which may take several actions.
+   * `actionsBefore` is the number of actions before the first change.
+   */
   private linkChanges: { links: LinkChangeMatcher; actionsBefore: number } | null = null;
-  /** The last action that a step asked for, and how many actions came before it. */
+  /** For the last action that matched the checklist: its subgoal's index, and the number of actions before it. */
   private lastListedAction = { subgoal: -1, actionsBefore: 0 };
-  /** The first action that was tolerated although no step asked for it. */
+  /** The first action that the checklist didn't ask for, but tolerated. */
   private firstUnlistedAction: { line: string; actionsBefore: number } | null = null;
-  /** Restarts that were asked for, each with the server's life. A server needs a moment to start. */
+  /** The restarts that the learner requested, as "server/incarnation". */
   private readonly requestedRestarts = new Set<string>();
 
   constructor(
@@ -90,42 +114,45 @@ export class GoalChecker {
     return this.solvedAt !== null;
   }
 
-  /** How many steps have matched. */
   get completedSubgoals(): number {
     return this.subgoalIndex;
   }
 
-  /** The step that has to match next. */
+  /** The subgoal that must complete next, or undefined if the goal is reached. */
   get currentSubgoal(): Subgoal | undefined {
     return this.subgoals[this.subgoalIndex];
   }
 
-  /** The checklist asks the learner to wait. */
+  /** Whether the checklist is waiting for the cluster, rather than for an action of the learner. */
   get isWaiting(): boolean {
     return this.isChecklist && !this.solved && this.currentSubgoal!.do === undefined;
   }
 
-  /** The actions that the open step would accept now; see expandPattern. */
+  /** The actions that the current subgoal would accept now, such as "crash S1" and "crash S2". */
   get acceptedActions(): string[] {
     const pattern = this.currentSubgoal?.do;
     const lines = pattern ? expandPattern(pattern, this.tracker) : [];
     return lines.filter((line) => !isNoOp(line, this.tracker));
   }
 
-  /** The times between which the present state has to last, once it holds. */
+  /**
+   * For a subgoal such as "no leader for 2 s": the interval during which its state must stay true. Null if the subgoal
+   * has no duration, or if its state is false.
+   */
   get waitInterval(): { from: number; to: number } | null {
     const ms = this.currentSubgoal?.forMs;
     return this.stateSince && ms && this.isActive ? { from: this.stateSince.t, to: this.stateSince.t + ms * MS } : null;
   }
 
-  /** Steps can match. A checklist ignores what happens before the learner's first action. */
+  /** Whether subgoals can complete now. A checklist ignores everything before the learner's first action. */
   private get isActive(): boolean {
     return !this.solved && !this.mistake?.final && (!this.isChecklist || this.actionCount > 0);
   }
 
-  /** Takes records in, in order. */
+  /** Processes the next records of the run. */
   addRecords(records: readonly TraceRecord[]): void {
     for (const r of records) {
+      // States are checked only after the last of the records that have the same time.
       if (r.t > this.lastInputTime && this.lastInputTime >= 0) this.checkStates(this.lastInputTime, r.t, false);
       if (this.solved) return;
       this.lastInputTime = r.t;
@@ -133,31 +160,37 @@ export class GoalChecker {
     }
   }
 
-  /** Tells that nothing more comes at or before time `now`. */
+  /** Lets time pass until `now`. The caller must already have added all records up to and including that time. */
   advanceTo(now: number): void {
     if (this.lastInputTime >= 0) this.checkStates(this.lastInputTime, now, true);
   }
 
-  /** Takes in an action that the learner does at time t, before the records that it causes. */
+  /** Processes an action that the learner does at time t. Call it before adding the records that it causes. */
   addAction(line: string, t: number): void {
     this.advanceTo(t);
     if (this.solved) return;
+
     if (this.actionCount === 0 && this.isChecklist) this.timerStart = t;
     this.lastInputTime = t;
     const actionsBefore = this.actionCount++;
     if (isNoOp(line, this.tracker) || this.noteRestart(line)) return;
 
+    // The new value of the slider may be out of range, so its subgoal has to be checked again.
     if (this.readjustsSlider(line)) this.startSubgoal(this.lastListedAction.subgoal, t);
     if (!this.isActive) {
       this.joinLinkPair(line, t);
       return;
     }
+
     if (this.forbiddenKinds.includes(actionKind(line)))
       this.mistake = { kind: 'forbidden', line, at: t, final: true, actionsToKeep: actionsBefore };
     else if (this.isChecklist) this.checkAction(line, t, actionsBefore);
   }
 
-  /** One press of "Cut off" makes two actions. A setback names them both, as the learner knows them. */
+  /**
+   * One press of "Cut off" produces two actions, such as "cut S1 all" and "cut all S1". If the first was a mistake,
+   * this adds the second to it, so that the message can name the button that the learner pressed.
+   */
   private joinLinkPair(line: string, t: number): void {
     const { mistake } = this;
     if (mistake?.at !== t || !('line' in mistake)) return;
@@ -165,23 +198,28 @@ export class GoalChecker {
     if (/^(cut|heal) (\S+) all\n\1 all \2$/.test(both)) this.mistake = { ...mistake, line: both };
   }
 
+  /**
+   * Remembers a restart action, and reports whether the same restart was already requested. A server needs a moment to
+   * start, so isNoOp doesn't catch a second press.
+   */
   private noteRestart(line: string): boolean {
     const [verb, name = ''] = line.split(' ');
     if (verb !== 'restart') return false;
+
     const restart = `${name}/${this.tracker.servers[this.tracker.nodeIndex(name)]!.incarnation}`;
     const isRepeat = this.requestedRestarts.has(restart);
     this.requestedRestarts.add(restart);
     return isRepeat;
   }
 
-  /** Whether an action moves the sliders of the last action again. That opens its step again. */
+  /** Reports whether the last matched action chose a setting from a range, and `line` changes it again. */
   private readjustsSlider(line: string): boolean {
     const pattern = this.subgoals[this.lastListedAction.subgoal]?.do;
     if (!pattern?.includes('..') || (this.mistake?.final && this.mistake.kind === 'stray')) return false;
     return isSameSetting(line, pattern);
   }
 
-  /** Compares an action with the open step of a checklist. */
+  /** Checks an action against the checklist's current subgoal, and records either progress or a mistake. */
   private checkAction(line: string, t: number, actionsBefore: number): void {
     const { do: pattern = '', count = 1 } = this.currentSubgoal!;
     if (changesLinks(line) && changesLinks(pattern)) {
@@ -204,19 +242,25 @@ export class GoalChecker {
       return;
     }
 
-    // Another fault would make the lesson's text untrue. Another command rarely does, and a slider
-    // has to pass other values on its way.
+    // The checklist didn't ask for this action. An extra fault fails the try, because the text after the task
+    // describes the effects of the listed actions. An extra command rarely changes those effects, so it is tolerated.
+    // So is a wrong value for the requested setting, because a slider passes other values on its way.
     const final = !['propose', 'client'].includes(actionKind(line)) && !isSameSetting(line, pattern);
     this.mistake = { kind: 'stray', line, at: t, final, actionsToKeep: this.mistake?.actionsToKeep ?? actionsBefore };
     if (!final) this.firstUnlistedAction ??= { line, actionsBefore };
   }
 
+  /** Applies a record to the tracker, and checks the resulting events against the current subgoal. */
   private checkRecord(r: TraceRecord): void {
     if (this.isActive) this.expireIfLate(r.t);
+
+    // The states in `while` must be true just before the event, so evaluate them before applying the record.
     const subgoal = this.currentSubgoal!;
     const conditionsHeld = subgoal.event !== undefined && this.allHold(subgoal.while);
     const events = this.tracker.applyRecord(r);
-    // The moment for an urgent first action can pass before the learner has done anything.
+
+    // A subgoal with `pause` needs its action at one particular moment. If it is the first subgoal, the learner can
+    // miss that moment without doing any action, so check it although the checklist is not active yet.
     const isTimeCritical = subgoal.pause && !this.mistake && r.t > this.handoverTime;
     if (events.length === 0 || !(this.isActive || isTimeCritical)) return;
 
@@ -226,6 +270,7 @@ export class GoalChecker {
       this.fail({ kind: 'spoiled' }, r.t);
       return;
     }
+
     const found = eventsMatching(subgoal).length;
     if (found > 0) {
       if (conditionsHeld) this.matchCount += found;
@@ -233,12 +278,16 @@ export class GoalChecker {
       return;
     }
 
+    // The expected event didn't happen. Look for a near miss, such as the right operation with a wrong result.
     const [answer] = subgoal.result === undefined ? [] : eventsMatching({ ...subgoal, result: undefined });
     if (subgoal.miss && eventsMatching(subgoal.miss.when).length > 0) this.fail({ kind: 'miss' }, r.t);
     else if (answer) this.fail({ kind: 'result', got: answer.result! }, r.t);
   }
 
-  /** Judges states at the end of the instant t, and up to `until`. */
+  /**
+   * Checks states and timeouts for the period from t to `until`, in which the cluster doesn't change. Several subgoals
+   * may complete in it. `inclusive` is false if records at the time `until` are still to come.
+   */
   private checkStates(t: number, until: number, inclusive: boolean): void {
     let now = t;
     while (this.isActive) {
@@ -247,24 +296,30 @@ export class GoalChecker {
         this.fail({ kind: 'spoiled' }, now);
         return;
       }
-      // The learner may take any time for an action, as long as a server is there to do it to.
+
+      // An action has no time limit while it is possible. "crash leader" can time out only without a leader.
       if (subgoal.do !== undefined && this.acceptedActions.length > 0) this.timerStart = until;
 
       const matchTime = this.updateMatchTime(subgoal, now);
       const reached = matchTime === now || (inclusive ? matchTime <= until : matchTime < until);
       if (this.expireIfLate(reached ? matchTime : until) || !reached) return;
+
       this.completeSubgoal(matchTime);
       now = matchTime;
     }
   }
 
-  /** Returns when a step's state will have held long enough, or Infinity if it doesn't hold. */
+  /**
+   * Updates stateSince, and returns the time at which the subgoal's state will have lasted long enough. Returns
+   * Infinity if the state is false, or if the subgoal doesn't wait for a state.
+   */
   private updateMatchTime(subgoal: Subgoal, now: number): number {
     const id = subgoal.state !== undefined && this.allHold(subgoal.while) ? evaluateState(this.tracker, subgoal) : null;
     if (id === null) {
       this.stateSince = null;
       return Infinity;
     }
+
     if (this.stateSince?.id !== id) this.stateSince = { t: Math.max(now, this.subgoalStartedAt), id };
     return Math.max(this.stateSince.t + (subgoal.forMs ?? 0) * MS, now);
   }
@@ -273,7 +328,10 @@ export class GoalChecker {
     return states.every((p) => evaluateState(this.tracker, p) !== null);
   }
 
-  /** Gives up the open step if its time is over at t, and reports whether it is. */
+  /**
+   * Reports whether the current subgoal has timed out at time t. If so, a checklist fails, and any other goal starts
+   * again with its first subgoal.
+   */
   private expireIfLate(t: number): boolean {
     const subgoal = this.currentSubgoal!;
     const ms = subgoal.withinMs ?? (this.isChecklist ? (subgoal.forMs ?? 0) + DEFAULT_TIMEOUT_MS : Infinity);
@@ -285,6 +343,10 @@ export class GoalChecker {
     return true;
   }
 
+  /**
+   * Fails the try. "Go back" will undo the last action that counted, or everything from the first unlisted action on
+   * if that came earlier.
+   */
   private fail(reason: Reason, at: number): void {
     const beforeLastAction = this.isChecklist ? (this.linkChanges ?? this.lastListedAction).actionsBefore : Math.max(0, this.actionCount - 1);
     const actionsToKeep = Math.min(beforeLastAction, this.firstUnlistedAction?.actionsBefore ?? Infinity);
@@ -310,7 +372,7 @@ export class GoalChecker {
   }
 }
 
-/** Whether two lines change the same setting. */
+/** Reports whether two actions or patterns change the same setting. */
 function isSameSetting(a: string, b: string): boolean {
   return actionKind(a) === 'set' && actionKind(b) === 'set' && a.split(' ')[1] === b.split(' ')[1];
 }

@@ -1,12 +1,13 @@
-// The state in which each page of a lesson opens.
+// Chooses the scenario that runs before the learner gets control of a lesson's cluster. The end of that scenario is
+// the state in which a page or a task opens.
 
 import type { Page } from './pages.ts';
 import { type Lesson, scenarioOf, scenarioToScriptEnd, solutionActions, type Task } from './scenarios.ts';
 import type { Scenario } from './schema.ts';
 
-/** Virtual ms after which an untouched cluster has a leader. */
+/** The virtual time that an undisturbed cluster gets to elect a leader. */
 const SETTLE_MS = 2000;
-/** Virtual ms between a task's opening and the first action of its solution. */
+/** A task opens this much virtual time before the first action of its solution. */
 const LEAD_TIME_MS = 50;
 
 const appendActions = (s: Scenario, ...actions: string[]): Scenario => ({
@@ -14,13 +15,19 @@ const appendActions = (s: Scenario, ...actions: string[]): Scenario => ({
   actions: [...(s.actions ?? []), ...actions],
 });
 
-/** A task opens where its named script ends, or else when its first action is possible. */
+/**
+ * Returns the setup of a task. If the task continues a named script (`from`), it opens at the end of that script.
+ * Otherwise it opens just before the time of its solution's first action.
+ */
 export function initialTaskScenario(lesson: Lesson, task: Task): Scenario {
   const scenario = scenarioOf(lesson, task);
   return task.scenario?.from ? scenario : appendActions(scenario, `${solutionActions(task)[0]!.at - LEAD_TIME_MS} wait`);
 }
 
-/** A page shows its first task, or its script, or else the end of the task that its text follows. */
+/**
+ * Returns the setup of a page. It is the first of these that exists: the setup of the page's first task, the page's
+ * script, the solution of the previous task, and the lesson's default scenario.
+ */
 export function initialPageScenario(lesson: Lesson, page: Page): Scenario {
   const firstTask = lesson.tasks.find((t) => t.id === page.tasks[0]);
   if (firstTask) return initialTaskScenario(lesson, firstTask);

@@ -1,8 +1,8 @@
-// The little Markdown that a task's or a question's text may hold: code, strong
-// and emphasised words. Everything else is text.
+// Renders the small subset of Markdown that short texts, such as tasks and questions, may use.
 
 const ENTITIES: Record<string, string> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;' };
 
+/** Converts `code`, **bold** and *italics* to HTML, and escapes everything else. */
 export function renderInlineMarkdown(text: string): string {
   return text
     .replace(/[&<>"]/g, (c) => ENTITIES[c]!)

@@ -1,4 +1,4 @@
-// Whether lessons offer "Present". Teachers turn it on, so that learners don't see it.
+// Stores whether lessons show the "Present" button. It is off by default, because only teachers need it.
 
 const KEY = 'raftlab-lectures';
 
@@ -6,7 +6,8 @@ export function isLectureModeEnabled(): boolean {
   try {
     return localStorage.getItem(KEY) === 'on';
   } catch {
-    return true; // The choice can't be stored, and teachers still need the button.
+    // The browser refuses storage, so a teacher could never turn the button on. Always show it.
+    return true;
   }
 }
 
@@ -14,6 +15,6 @@ export function setLectureMode(on: boolean): void {
   try {
     localStorage.setItem(KEY, on ? 'on' : 'off');
   } catch {
-    // See lectures.
+    // Without storage, isLectureModeEnabled returns true, so the button is still available.
   }
 }

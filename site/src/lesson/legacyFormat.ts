@@ -1,4 +1,5 @@
-// Reads the earlier forms of lesson.json.
+// Converts older formats of lesson.json to the current one, before schema.ts validates the file. The interfaces in
+// this file describe the oldest format.
 
 interface Action {
   [word: string]: unknown;
@@ -20,7 +21,7 @@ interface Lesson {
   tasks?: { scenario?: Scenario; solution?: unknown[] }[];
 }
 
-/** The keys of an action in the order of the words in its line. */
+/** For each verb, the keys of an action object, in the order in which their values appear in an action line. */
 const ACTION_KEYS: Record<string, string> = {
   crash: 'server between',
   restart: 'server',
@@ -36,8 +37,10 @@ const ACTION_KEYS: Record<string, string> = {
   set: 'name value',
 };
 
+/** Converts an action such as {at: 100, do: 'crash', server: 'S1'} to the line "100 crash S1". */
 function formatAction(action: unknown): unknown {
   if (typeof action === 'string') return action;
+
   const a = action as Action;
   const groups = a.groups?.map((g) => g.join(',')).join('/');
   const fields: Record<string, unknown> = { server: '-', times: 1, ...a, groups };
@@ -45,6 +48,7 @@ function formatAction(action: unknown): unknown {
   return [fields['at'], a.do, ...words].filter((w) => w !== undefined).join(' ');
 }
 
+/** Converts the configuration of a cluster to script lines, such as "servers 5". */
 function formatScript({ kind, servers, clients, seed, exact, config = {}, load = [] }: Scenario): string[] {
   const head = Object.entries({ kind, servers, clients, seed }).filter(([, value]) => value !== undefined);
   return [
@@ -55,10 +59,13 @@ function formatScript({ kind, servers, clients, seed, exact, config = {}, load =
   ].map((words) => words.join(' ').trimEnd());
 }
 
-/** Returns a lesson in today's form. */
+/** Converts a lesson to the current format. A lesson that already has it is returned unchanged. */
 export const migrateLesson = (lesson: unknown): unknown => migratePages(migrateObjects(lesson));
 
-/** `pages` had the actions of pages without a task, by page number. They become scripts named page-N. */
+/**
+ * Converts the old field `pages` to scripts named page-N. That field maps the number of a page without a task to the
+ * actions that set up its cluster.
+ */
 function migratePages(lesson: unknown): unknown {
   const { pages, scripts, ...rest } = lesson as { pages?: object; scripts?: object };
   if (!pages) return lesson;
@@ -66,21 +73,24 @@ function migratePages(lesson: unknown): unknown {
   return { ...rest, scripts: { ...Object.fromEntries(named), ...scripts } };
 }
 
-/** In the first form, the cluster and its actions were objects instead of lines. */
+/** Converts the oldest format, in which the cluster's configuration and the actions are objects, not lines. */
 function migrateObjects(lesson: unknown): unknown {
   const { scenario: base, tasks = [], ...rest } = lesson as Lesson;
   if (!base?.config) return lesson;
+
   const migrateScenario = (s: Scenario): object => ({
     script: formatScript(s),
     ...(s.actions && { actions: s.actions.map(formatAction) }),
     ...(s.logs !== undefined && { logs: s.logs }),
   });
+
   return {
     ...rest,
     scenario: migrateScenario(base),
     tasks: tasks.map((t) => {
       let override = t.scenario;
-      // Another kind has none of the lesson's settings, and another load replaces the lesson's.
+      // In two cases, a task needs a complete script instead of additions to the lesson's script. A different kind of
+      // cluster must not inherit the lesson's settings, and a task's client load must replace the lesson's.
       if (override?.kind && override.kind !== base.kind) override = { ...base, ...override };
       else if (override?.load) override = { ...base, ...override, config: { ...base.config, ...override.config } };
       return { ...t, scenario: override && migrateScenario(override), solution: t.solution?.map(formatAction) };

@@ -1,5 +1,5 @@
-// Reads labs/lessons into a content collection: each lesson in each language as
-// the parts of its pages, with what lesson.json says.
+// Loads labs/lessons into an Astro content collection when the site is built. There is one entry for each lesson and
+// language, such as "03-majority/en". It contains the front matter, the rendered pages and lesson.json.
 
 import { readFile } from 'node:fs/promises';
 import type { Loader } from 'astro/loaders';
@@ -23,6 +23,7 @@ export function lessonLoader(): Loader {
             const meta = Object.fromEntries(
               front.split('\n').map((l) => [l.slice(0, l.indexOf(':')), l.slice(l.indexOf(':') + 1).trim()]),
             );
+
             const sections = [];
             for (const parts of parseSections(file)) {
               const rendered = parts.map(async (p) => ({
@@ -31,6 +32,7 @@ export function lessonLoader(): Loader {
               }));
               sections.push(await Promise.all(rendered));
             }
+
             const data = await parseData({
               id,
               data: { ...meta, minutes: Number(meta['minutes']), name, lang, sections, lesson },
@@ -40,7 +42,10 @@ export function lessonLoader(): Loader {
         }
         logger.info(`${store.keys().length} lesson texts`);
       };
+
       await load();
+
+      // The development server reloads the lessons when one of their files changes.
       watcher?.add(decodeURIComponent(folder.pathname));
       watcher?.on('change', (path) => {
         if (path.includes('/labs/lessons/')) void load();

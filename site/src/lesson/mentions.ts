@@ -1,13 +1,14 @@
-// The names of servers and clients in a lesson's text. Pointing at one lights up its node on the stage.
+// Handles mentions, which are the names of servers and clients in a lesson's text. Pointing at a mention highlights
+// its node in the cluster view.
 import { renderInlineMarkdown } from './inlineMarkdown.ts';
 
-/** Marks names such as S4 and C1 in HTML. Tags stay as they are. */
+/** Wraps each name such as S4 or C1 in a span with data-mention. Attributes of HTML tags are left alone. */
 export const markMentions = (html: string): string =>
   html.replace(/<[^>]*>|\b([SC]\d)\b(?!′)/g, (all, name?: string) =>
     name ? `<span data-mention="${name}">${name}</span>` : all,
   );
 
-/** Curls the quotes outside of code, as Markdown does in the text around it. */
+/** Makes straight quotes outside of code typographic, to match the text that Astro renders from Markdown. */
 function curlQuotes(text: string): string {
   return text.replace(/`[^`]*`|["']/g, (found, at: number) => {
     if (found.length > 1) return found;
@@ -17,10 +18,10 @@ function curlQuotes(text: string): string {
   });
 }
 
-/** Returns the HTML of a line of Markdown, with its names marked. */
+/** Converts a line of Markdown to HTML with typographic quotes and marked mentions. */
 export const renderRichText = (text: string): string => markMentions(renderInlineMarkdown(curlQuotes(text)));
 
-/** Lights up the name under the pointer, or all names in the control that has the keyboard's focus. */
+/** Highlights the node whose name is under the pointer, or all nodes that the focused button mentions. */
 export function highlightMentionedNodes({ type, target }: Event): void {
   if (!(target instanceof Element)) return;
   const focused = type === 'focusin';

@@ -1,4 +1,4 @@
-// Texts of the lesson pages that are not a lesson's own.
+// The user interface texts of the lesson pages, in English and Chinese. The lessons themselves are in labs/lessons.
 
 import type { Lang } from '../base/lang.ts';
 

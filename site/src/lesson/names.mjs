@@ -1,8 +1,10 @@
+// Lists the lessons' folders. It reads the file system, so it runs only in Node.
+
 import { existsSync, readdirSync } from 'node:fs';
 
 const folder = new URL('../../../labs/lessons/', import.meta.url);
 
-/** Names of the lessons that have both texts, in order. */
+/** Returns the sorted names of the folders in labs/lessons that contain a complete lesson. */
 export function lessonNames() {
   return readdirSync(folder, { withFileTypes: true })
     .filter(

@@ -1,5 +1,6 @@
-// The cards that a lesson can add to the nodes on the stage: labs/lessons/FORMAT.md, section 3.4.
-// They are computed from the trace, so they don't change the run.
+// Computes the cards that a lesson can show next to the nodes in the cluster view, such as "voted for: S0". Section
+// 3.4 of labs/lessons/FORMAT.md lists the kinds of cards. They are derived from the existing records of the trace, so
+// they don't change the hash of a run.
 import type { Lang } from '../base/lang.ts';
 import { formatBytes, formatEntry, nodeName } from '../player/describe.ts';
 import type { CardLine, ClusterState, Model, NodeState } from '../player/model.ts';
@@ -8,21 +9,21 @@ import { lessonMessages } from './messages.ts';
 import type { NodeCardKind } from './schema.ts';
 import { ServiceState } from './serviceState.ts';
 
-/** Returns the settings in force at a moment, ns. */
+/** Returns the cluster's settings by name, at the virtual time t in ns. */
 type Settings = (t: number) => ReadonlyMap<string, string[]>;
 
-/** What a server knows beyond its NodeState. */
+/** The state of a server that the cards need, but that the player's NodeState lacks. */
 interface ServerDetails {
   service: ServiceState;
-  /** The last snapshot that it has saved. */
+  /** The last snapshot that the server saved. It survives a restart. */
   snapshot: string;
-  /** The last call of Start. `index` is 0 if the server has refused it. */
+  /** The last call to Start. `index` is 0 if the server refused the command. */
   start: { command: string; index: number } | null;
-  /** The commands that it has applied since it started. */
+  /** The commands that the server applied since it last started. */
   applied: string[];
 }
 
-/** How many commands of applyCh are shown. */
+/** The card for applyCh shows this many of the most recent commands. */
 const SHOWN_COMMANDS = 3;
 
 const decode = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
@@ -33,13 +34,15 @@ const newDetails = (snapshot = ''): ServerDetails => ({
   applied: [],
 });
 
+/** Computes the cards for one run. */
 export class NodeCards {
   private readonly model: Model;
   private readonly settings: Settings;
   private readonly m: ReturnType<typeof lessonMessages>['cards'];
   private servers: ServerDetails[] = [];
-  /** How many records were read, and of which history. */
+  /** The number of the model's records that `servers` reflects. */
   private recordsRead = 0;
+  /** The last seen value of Model.rewriteCount, which changes when records are replaced or discarded. */
   private rewriteCount = -1;
 
   constructor(model: Model, settings: Settings, lang: Lang) {
@@ -48,9 +51,10 @@ export class NodeCards {
     this.m = lessonMessages(lang).cards;
   }
 
-  /** Returns the lines of a node's card at the moment t, which has this state. */
+  /** Returns the lines of a node's card. `state` is the cluster's state at the virtual time t, in ns. */
   card(kinds: readonly NodeCardKind[], node: number, state: ClusterState, t: number): CardLine[] {
     if (node >= this.model.servers) return kinds.includes('lease') ? this.clientLockCard(node, state) : [];
+
     this.readTo(state.at);
     const server = state.nodes[node]!;
     const details = this.servers[node]!;
@@ -97,7 +101,10 @@ export class NodeCards {
     return [{ label: m.lease(lock.holder), value, bar }, ...this.tokenLine(String(lock.token), t)];
   }
 
-  /** A client isn't told when its lease ends, so it believes its last answer. */
+  /**
+   * Returns the card of a client that believes it holds the lock. Nobody tells a client that its lease has expired, so
+   * only the result of its last lock or unlock operation counts.
+   */
   private clientLockCard(client: number, { at, t }: ClusterState): CardLine[] {
     const last = this.model.history.findLast(
       (o) => o.client === client && o.to < at && ['lock', 'unlock'].includes(o.name),
@@ -107,10 +114,12 @@ export class NodeCards {
     return [{ label: this.m.believes, value: this.m.myLock }, ...this.tokenLine(token, t)];
   }
 
+  /** Returns a line with the fencing token, or no line if fencing is off. */
   private tokenLine(value: string | undefined, t: number): CardLine[] {
     return value && this.setting('fencing', t) === 'true' ? [{ label: this.m.token, value }] : [];
   }
 
+  /** Returns the server's member list, such as "S0–S2", or both lists during joint consensus. */
   private membersCard(node: number, server: NodeState): CardLine[] {
     const { m, model } = this;
     const range = (size: number): string =>
@@ -131,19 +140,23 @@ export class NodeCards {
     return this.setting('sessions', t) !== 'none';
   }
 
+  /** Brings `servers` to the state after the first `count` records. */
   private readTo(count: number): void {
     const { model } = this;
+    // Records can't be undone, so start over if the learner went back in time or the history changed.
     if (count < this.recordsRead || model.rewriteCount !== this.rewriteCount) {
       this.servers = Array.from({ length: model.servers }, () => newDetails());
       this.recordsRead = model.first;
       this.rewriteCount = model.rewriteCount;
     }
+
     for (; this.recordsRead < Math.min(count, model.count); this.recordsRead++) this.applyRecord(model.record(this.recordsRead)!);
   }
 
   private applyRecord(r: TraceRecord): void {
     const details = this.servers[r.node];
     if (!details) return;
+
     switch (r.kind) {
       case Kind.Boot:
         this.servers[r.node] = newDetails(details.snapshot);
@@ -152,7 +165,7 @@ export class NodeCards {
         details.snapshot = decode(r.more);
         break;
       case Kind.LogCompact:
-        // Before it has applied anything, a server can only have loaded the snapshot.
+        // A server that has applied nothing since it started can't be taking a snapshot. It is loading its saved one.
         if (details.applied.length === 0) details.service = new ServiceState(details.snapshot);
         break;
       case Kind.ApplySnapshot:
@@ -168,7 +181,10 @@ export class NodeCards {
     }
   }
 
-  /** Start returns at once, so its answer is shown together with the request. */
+  /**
+   * Returns the log index that a call to Start returned, or 0 if the command was refused. It looks ahead in the trace,
+   * because Start returns at once, and the card should show the call together with its result.
+   */
   private findStartIndex(request: TraceRecord): number {
     const answer = this.model.records.find(
       (r) => r.kind === Kind.Respond && r.id === request.id && r.t === request.t,

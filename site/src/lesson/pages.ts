@@ -1,38 +1,44 @@
-// Divides a lesson's text into pages, and decides what the stage shows on each.
+// Divides a lesson's Markdown into pages, and decides what the cluster view shows on each. A page begins at a "##"
+// heading. Directives such as ::task{id=two-sides} place interactive blocks between its paragraphs.
 import type { Lesson } from './scenarios.ts';
 
-/** A piece of a page. Only `words` has Markdown, and only `story` has sentences. */
+/** A piece of a page: either Markdown text or one directive. */
 export interface Block {
-  /** `words`, or the name of a directive. */
+  /** 'words' for Markdown text, or else the name of the directive, such as 'task' or 'story'. */
   kind: string;
+  /** The ID in the directive, or ''. */
   id: string;
+  /** The Markdown of a 'words' block, or ''. */
   text: string;
+  /** The sentences of a 'story' block. A story is a narrated animation of the cluster. */
   sentences: string[];
 }
 
 export interface Page {
   title: string;
-  /** The numbers N for which #scene-N leads here. The first one is the page's address. */
+  /** The numbers N for which the URL fragment #scene-N opens this page. New links use the first one. */
   anchors: number[];
   tasks: string[];
   questions: string[];
-  /** The tasks and questions that count for the learner's progress. */
+  /** The IDs of the tasks and questions that count toward the learner's progress: all except challenges. */
   required: string[];
-  /** Tasks that no longer exist, and whose links lead here. */
+  /** The IDs of removed tasks whose old links open this page. */
   retired: string[];
+  /** The illustration next to the text. 'chart' is Figure 16 of the Raft paper. */
   picture: 'cluster' | 'chart' | 'none';
-  /** The name of the script that the stage shows, or ''. */
+  /** The key in Lesson.scripts of the script that the cluster view shows, or ''. */
   script: string;
-  /** The page tells the script's story. Otherwise it shows the script's end. */
+  /** Whether the page plays the script as a story. Otherwise it shows only the script's final state. */
   narrated: boolean;
-  /** The last task of the earlier pages, or ''. */
+  /** The ID of the last required task on an earlier page, or ''. */
   previousTask: string;
 }
 
 const DIRECTIVE = /^::([a-z0-9]+)(?:\{id=([a-z0-9-]+)\})?[ \t]*$/gm;
+/** Matches the numbered list after a ::story directive. Each item is one sentence. */
 const LIST = /^\s*(\d+\. .*\n)+/;
 
-/** Returns the parts of each page of a text. A page begins at a heading. */
+/** Splits a lesson's Markdown into pages, and returns the blocks of each page. */
 export function parseSections(markdown: string): Block[][] {
   const body = markdown.replace(/^---\n[\s\S]*?\n---/, '');
   return body.split(/^(?=## )/m).map(parseBlocks);
@@ -42,7 +48,7 @@ function parseBlocks(section: string): Block[] {
   const textBlock = (text: string): Block[] =>
     text.trim() ? [{ kind: 'words', id: '', text, sentences: [] }] : [];
 
-  // Split keeps what the groups caught: text, directive, id, text, and so on.
+  // The result of split includes the capture groups: text, directive name, ID, text, and so on.
   const pieces = section.split(DIRECTIVE);
   const blocks = textBlock(pieces[0]!);
   for (let i = 1; i < pieces.length; i += 3) {
@@ -64,11 +70,12 @@ export function buildPages(lesson: Lesson, sections: Block[][], title: string): 
     const tasks = ids('task');
     const anchors = lesson.anchors?.[i] ?? [i + 1];
 
-    // The summary continues nothing, and no page shows the solution of a challenge.
+    // A page without a task or script keeps showing the cluster of the earlier pages. The last page is the lesson's
+    // summary, and inherits nothing.
     const earlierPages = i === sections.length - 1 ? [] : pages;
     const previous = earlierPages.at(-1);
     const inheritedScript = tasks.length === 0 && previous?.tasks.length === 0 ? previous.script : '';
-    // The name page-N comes from older lesson files; see legacyFormat.ts.
+    // legacyFormat.ts generates scripts named page-N for older lesson files.
     const ownScript = [...ids('story'), ...ids('picture'), `page-${i + 1}`].find((id) => lesson.scripts?.[id]);
 
     let picture: Page['picture'] = 'cluster';

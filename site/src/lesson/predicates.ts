@@ -1,19 +1,22 @@
-// The events and states that a goal can wait for: labs/lessons/FORMAT.md, sections 5.2 and 5.3.
+// Evaluates the predicates in a task's goal. A predicate describes either an event, such as {event: 'crash', server:
+// 'leader'}, or a state, such as {state: 'noLeader'}. Sections 5.2 and 5.3 of labs/lessons/FORMAT.md define each of
+// them.
 
 import { leadersOf } from '../player/model.ts';
 import { type LogEntry, Role } from '../player/trace.ts';
 import type { ClusterEvent, ClusterTracker } from './clusterTracker.ts';
 import type { Predicate } from './schema.ts';
 
-/** Whether a fact is the event that a predicate describes. */
+/** Reports whether an event satisfies a predicate. `servers` is the size of the cluster. */
 export function matchesEvent(p: Predicate, event: ClusterEvent, servers: number): boolean {
   if (p.event !== event.event) return false;
   if (p.server !== undefined && !event.classes?.has(p.server)) return false;
   if (p.client !== undefined && p.client !== `C${(event.client ?? -1) + 1}`) return false;
   if (p.value !== undefined && p.value !== event.value) return false;
   if (p.op !== undefined && p.op !== event.op) return false;
-  // "granted" also stands for "granted 3", whatever the fencing token is.
+  // The expected result "granted" also matches a result with any fencing token, such as "granted 3".
   if (p.result !== undefined && p.result !== event.result && !event.result?.startsWith(`${p.result} `)) return false;
+
   switch (p.event) {
     case 'crash':
       return !p.between || event.flag === true;
@@ -34,7 +37,11 @@ export function matchesEvent(p: Predicate, event: ClusterEvent, servers: number)
   }
 }
 
-/** Returns null if a state is false now. Otherwise it returns an identity, such as the leader and its term. */
+/**
+ * Evaluates a state predicate, and returns null if it is false. If it is true, the result identifies the way in which
+ * it is true, such as "2/5" for leader 2 in term 5. This lets a goal require the same leader for some time. Most
+ * states need no such ID and return '', so compare the result with null.
+ */
 export function evaluateState(tracker: ClusterTracker, p: Predicate): string | null {
   const toResult = (b: boolean): string | null => (b ? '' : null);
   const { serverCount, servers } = tracker;
@@ -45,6 +52,7 @@ export function evaluateState(tracker: ClusterTracker, p: Predicate): string | n
   const inClass = (name: string | undefined): number[] =>
     name === undefined ? all : all.filter((i) => tracker.classesOf(i).has(name));
   const others = (i: number): number[] => all.filter((j) => j !== i);
+
   switch (p.state) {
     case 'leader': {
       if (!leader || servers.some((o) => o.up && o.term > leader.term)) return null;
@@ -66,11 +74,13 @@ export function evaluateState(tracker: ClusterTracker, p: Predicate): string | n
     case 'partition': {
       const sides = tracker.partitions();
       if (sides.length < 2) return null;
+
       if (
         p.minority !== undefined &&
         !inClass(p.minority).some((i) => sides.some((g) => g.includes(i) && g.length * 2 <= serverCount))
       )
         return null;
+
       if (p.sizes !== undefined) {
         const sizes = sides.map((g) => g.length).sort((a, b) => b - a);
         if (String(sizes) !== String([...p.sizes].sort((a, b) => b - a))) return null;
@@ -84,6 +94,7 @@ export function evaluateState(tracker: ClusterTracker, p: Predicate): string | n
         ),
       );
     case 'oneWay': {
+      // A deaf server can send but not receive. A mute server can receive but not send.
       const isDeaf = (i: number): boolean =>
         others(i).every((j) => tracker.isCut(j, i)) && others(i).some((j) => !tracker.isCut(i, j));
       const isMute = (i: number): boolean =>
@@ -117,6 +128,7 @@ export function evaluateState(tracker: ClusterTracker, p: Predicate): string | n
       return toResult(servers.some((s, i) => s.up && logs[i]!.length <= last - (p.entries ?? 1)));
     }
     case 'unapplied':
+      // A restarted server has entries in its log, but has not applied any yet.
       return toResult(
         servers.some(
           (s, i) =>
@@ -131,6 +143,7 @@ export function evaluateState(tracker: ClusterTracker, p: Predicate): string | n
     case 'allCompacted':
       return toResult(servers.every((s) => s.base > 0));
     case 'majorityUncommitted': {
+      // As in Figure 8 of the Raft paper, an entry from an earlier term is on a majority, but not committed.
       if (!leader) return null;
       const countCopies = (e: LogEntry, i: number): number => logs.filter((l) => l[i]?.term === e.term).length;
       const isOldUncommitted = (e: LogEntry, i: number): boolean =>
@@ -138,6 +151,7 @@ export function evaluateState(tracker: ClusterTracker, p: Predicate): string | n
       return toResult(tracker.fullLog(leader).some((e, i) => isOldUncommitted(e, i) && countCopies(e, i) * 2 > serverCount));
     }
     case 'waiting': {
+      // The named client waits for an answer. Without a name, every client that ever sent a request does.
       const operations = [...tracker.state.operations.values()];
       const wanted = p.client === undefined ? operations : operations.filter((o) => o.client === tracker.nodeIndex(p.client!));
       if (wanted.length === 0 || wanted.some((o) => o.result)) return null;

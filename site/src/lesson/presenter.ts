@@ -1,19 +1,22 @@
-// Shows a scene part by part, for lectures. Each step needs one key.
+// Presents a lesson like slides, for lectures: each key press reveals one more block of the page. LessonPager.svelte
+// creates a Presenter when the teacher presses "Present".
 
-/** Selects the paragraphs, stories, tasks and questions of the open scene. */
+/** Selects the blocks of the open page: paragraphs, stories, tasks, questions and the chart. */
 export const BLOCK_SELECTOR =
   '.lesson-scene.open :is(.words > :not(h2), .narration, .task, .question, .figure16)';
 
+/** The operations that the Presenter needs from the lesson page. */
 export interface PresenterHost {
-  /** Shows how a task can be solved. */
+  /** Plays the solution of the task with this ID. */
   showSolution(task: string): void;
-  /** Moves the story by a sentence; returns false if there is none. */
+  /** Moves the story to its next or previous sentence. Returns false if there is no such sentence. */
   moveStory(by: 1 | -1): boolean;
-  /** Goes to the beginning of the next or previous scene; returns false if there is none. */
+  /** Opens the next or previous page. Returns false if there is no such page. */
   turnPage(by: 1 | -1): boolean;
 }
 
 export class Presenter {
+  /** The index of the last visible block on the open page. */
   private blockIndex = 0;
   /** Tasks and questions whose answer was shown. */
   private readonly answered = new Set<Element>();
@@ -29,16 +32,18 @@ export class Presenter {
     return [...document.querySelectorAll<HTMLElement>(BLOCK_SELECTOR)];
   }
 
-  /** Shows the open scene up to a part. */
+  /** Shows the blocks up to and including `blockIndex`, and hides the rest. */
   show(blockIndex: number): void {
     this.blockIndex = blockIndex;
     for (const [i, e] of this.blocks().entries()) e.classList.toggle('later', i > blockIndex);
     this.blocks()[blockIndex]?.scrollIntoView({ block: 'center' });
   }
 
+  /** Plays the current block's next sentence or shows its answer. If neither is left, reveals the next block. */
   next(): void {
     const block = this.blocks()[this.blockIndex];
     if (block?.matches('.narration') && this.host.moveStory(1)) return;
+
     if (block?.matches('.task, .question') && !this.answered.has(block)) {
       this.answered.add(block);
       if (block.dataset['task']) this.host.showSolution(block.dataset['task']);

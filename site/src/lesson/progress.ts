@@ -1,42 +1,51 @@
-// What the learner has done, kept in the browser and exported as a file.
+// Stores the learner's progress in localStorage, and encodes it as a file for export and import.
 //
-// Several releases may share one browser, because a tab can stay open for weeks. So within a
-// version, fields are only added, and every release keeps those that it doesn't know. A new
-// version is for everything else: older releases then stop writing.
+// Several releases of the website may share one browser's storage, because a tab can stay open for weeks. So a release
+// may only add fields to the format, and must preserve the fields that it doesn't know. Any other change needs a
+// higher VERSION, which makes older releases stop writing.
 
 const KEY = 'raftlab-progress';
-/** A copy. The first releases write only KEY, and drop what they don't know. */
+/** The key of a second copy. The earliest releases drop unknown fields, but they overwrite only KEY. */
 const BACKUP_KEY = 'raftlab-progress-copy';
-/** What was stored under our keys, but could not be read. */
+/** The key under which unreadable progress is saved before it is overwritten. */
 const DAMAGED_KEY = 'raftlab-progress-broken';
 const VERSION = 1;
-/** Characters of the largest file that is read. */
+/** The maximum length of an imported file, in characters. */
 const MAX_FILE_LENGTH = 400_000;
 
-/** "lesson/task-or-question" of everything done. */
+/** The IDs of all completed work, such as "LESSON/TASK", "LESSON/QUESTION" or "code/election". */
 export type CompletedIds = Set<string>;
 
-/** When something was last answered, as 2026-12-23, and how often in a row a review went well since. */
+/**
+ * The spaced-repetition state of a question: the date of its last answer, such as 2026-12-23, and the number of
+ * consecutive correct reviews.
+ */
 export type ReviewState = [day: string, reviews: number];
 
-/** A quiz: which questions were answered correctly, and how many there were. */
+/** The result of taking the quiz once. */
 export interface QuizScore {
   day: string;
+  /** The IDs of the questions that were answered correctly. */
   right: string[];
+  /** The total number of questions. */
   of: number;
 }
 
-/** Everything that is kept. */
+/** The learner's complete progress. */
 export interface ProgressData {
   done: CompletedIds;
+  /** The review states, by the same IDs as in `done`. */
   answered: Record<string, ReviewState>;
-  /** The same quiz before and after the lessons. */
+  /** The results of the quiz, which the learner takes before and after the lessons. */
   quiz: { before?: QuizScore; after?: QuizScore };
-  /** Fields that this release doesn't know. */
+  /** Fields that this release doesn't know. They are written back unchanged. */
   more: Record<string, unknown>;
 }
 
-/** A text that is no progress of ours. `code` picks the message shown. */
+/**
+ * Thrown for a text that can't be read as progress. It is not a progress file at all ('foreign'), has a higher format
+ * version ('newer'), or has invalid contents ('damaged').
+ */
 export class ProgressError extends Error {
   readonly code: 'foreign' | 'newer' | 'damaged';
   constructor(code: ProgressError['code']) {
@@ -47,16 +56,17 @@ export class ProgressError extends Error {
 
 export const emptyProgress = (): ProgressData => ({ done: new Set(), answered: {}, quiz: {}, more: {} });
 
-/** The learner's date. */
+/** Returns today's date in the learner's time zone, as YYYY-MM-DD. */
 export function today(): string {
   const d = new Date();
   return new Date(d.getTime() - d.getTimezoneOffset() * 60_000).toISOString().slice(0, 10);
 }
 
-/** Sorts the keys, so that equal objects become equal texts. */
+/** Returns a copy with sorted keys, so that equal objects give equal JSON. */
 const sortKeys = <T>(o: Record<string, T>): Record<string, T> =>
   Object.fromEntries(Object.entries(o).sort(([a], [b]) => (a < b ? -1 : 1)));
 
+/** Returns the JSON that is used both for localStorage and for exported files. */
 export function encodeProgress({ done, answered, quiz, more }: ProgressData): string {
   const { before, after } = quiz;
   const file = {
@@ -84,19 +94,24 @@ const isScore = (s: unknown): boolean =>
   Array.isArray(s['right']) &&
   s['right'].every((id) => typeof id === 'string');
 
-/** Reads what is intact of a text, and says whether that is all of it. */
+/**
+ * Parses progress and skips invalid entries. `intact` is false if anything was skipped. Throws a ProgressError if the
+ * text as a whole is unusable.
+ */
 function parseProgress(text: string): { progress: ProgressData; intact: boolean } {
   let file: unknown;
   try {
     file = JSON.parse(text);
   } catch {
-    // Ours, cut short or changed by hand, still says so at its beginning.
+    // A progress file that was truncated or badly edited can still be recognized by its first field.
     throw new ProgressError(/^\s*\{\s*"raftlab"\s*:\s*"progress"/.test(text) ? 'damaged' : 'foreign');
   }
+
   if (!isObject(file) || file['raftlab'] !== 'progress') throw new ProgressError('foreign');
   const { raftlab: _, version, done, answered = {}, quiz = {}, ...more } = file;
   if (typeof version !== 'number' || !(version >= 1)) throw new ProgressError('damaged');
   if (version > VERSION) throw new ProgressError('newer');
+
   let intact = Array.isArray(done) && isObject(answered) && isObject(quiz);
   const noteValidity = (ok: boolean): boolean => {
     intact &&= ok;
@@ -104,6 +119,7 @@ function parseProgress(text: string): { progress: ProgressData; intact: boolean 
   };
   const validEntries = (o: unknown, ok: (id: string, v: unknown) => boolean): Record<string, unknown> =>
     Object.fromEntries(Object.entries(isObject(o) ? o : {}).filter(([id, v]) => noteValidity(ok(id, v))));
+
   const progress = {
     done: new Set(Array.isArray(done) ? done.filter((id) => noteValidity(isId(id))) : []),
     answered: validEntries(answered, (id, a) => isId(id) && isReviewState(a)),
@@ -113,7 +129,7 @@ function parseProgress(text: string): { progress: ProgressData; intact: boolean 
   return { progress, intact };
 }
 
-/** Reads a file that was exported. */
+/** Parses an exported file. Throws a ProgressError unless the whole file is valid. */
 export function decodeProgress(text: string): ProgressData {
   if (text.length > MAX_FILE_LENGTH) throw new ProgressError('foreign');
   const { progress, intact } = parseProgress(text);
@@ -121,44 +137,52 @@ export function decodeProgress(text: string): ProgressData {
   return progress;
 }
 
-/** Both together: the later answer counts, the first quiz before, and the last one after. In doubt, b counts. */
+/**
+ * Returns the union of two sets of progress. For a question in both, the later answer wins, and on the same day the
+ * lower review count. The earliest "before" quiz and the latest "after" quiz win. Ties go to b.
+ */
 function mergeData(a: ProgressData, b: ProgressData): ProgressData {
   const answered = { ...a.answered, ...b.answered };
   for (const [id, fromA] of Object.entries(a.answered)) {
     const fromB = answered[id]!;
     if (fromA[0] > fromB[0] || (fromA[0] === fromB[0] && fromA[1] < fromB[1])) answered[id] = fromA;
   }
+
   const quiz = { ...a.quiz, ...b.quiz };
   if (a.quiz.before && a.quiz.before.day < quiz.before!.day) quiz.before = a.quiz.before;
   if (a.quiz.after && a.quiz.after.day > quiz.after!.day) quiz.after = a.quiz.after;
+
   return { done: new Set([...a.done, ...b.done]), answered, quiz, more: { ...a.more, ...b.more } };
 }
 
-/** What of the browser's storage is used. */
+/** The part of the localStorage interface that ProgressStore needs. */
 export type KeyValueStorage = Pick<Storage, 'getItem' | 'setItem'>;
 
 /**
- * Progress in the browser's storage. Where that is refused, it goes on in memory
- * and `trouble` says so. What another tab has done meanwhile is not lost.
+ * Keeps the progress in the browser's storage. Every write first merges in the stored data, so progress from other
+ * tabs is not lost. If the storage is unusable, the store works in memory and sets storageError.
  */
 export class ProgressStore {
   all = emptyProgress();
-  /** Why nothing is kept: the browser refuses to, or a newer release has written, so that this one must not. */
+  /**
+   * The reason why progress is not being saved, or ''. 'refused' means that the browser denied access. 'newer' means
+   * that the stored data has a higher format version, and must not be overwritten.
+   */
   storageError: '' | 'refused' | 'newer' = '';
   private readonly getStorage: () => KeyValueStorage;
 
-  /** The keeper is asked for each time: even to name localStorage may throw. */
+  /** Takes a function rather than the storage itself, because merely accessing `localStorage` can throw. */
   constructor(getStorage: () => KeyValueStorage) {
     this.getStorage = getStorage;
     this.load();
   }
 
-  /** Takes in what is kept, and puts back what a tab of an older release has dropped. */
+  /** Reads the stored progress, and restores any fields that a tab with an older release dropped. */
   load(): void {
     this.merge(emptyProgress());
   }
 
-  /** Adds what was done today, and keeps it; returns how much was new. */
+  /** Marks IDs as completed today, and saves. Returns the number of IDs that were not completed before. */
   add(done: CompletedIds): number {
     this.load();
     const newIds = [...done].filter((id) => !this.all.done.has(id));
@@ -169,15 +193,17 @@ export class ProgressStore {
     });
   }
 
-  /** Adds and keeps; returns how much was newly done. */
+  /** Merges `update` into the progress, and saves. Returns the number of IDs that were not completed before. */
   merge(update: ProgressData): number {
     let before = this.all;
     this.storageError = '';
+
     try {
       const storage = this.getStorage();
       const texts = [KEY, BACKUP_KEY].map((key) => storage.getItem(key));
       for (const text of texts) if (text !== null) before = mergeData(before, recover(text, storage));
       this.all = mergeData(before, update);
+
       const text = encodeProgress(this.all);
       if (text === encodeProgress(emptyProgress())) return 0;
       if (texts[0] !== text) storage.setItem(KEY, text);
@@ -186,16 +212,20 @@ export class ProgressStore {
       this.all = mergeData(before, update);
       this.storageError = e instanceof ProgressError ? 'newer' : 'refused';
     }
+
     return this.all.done.size - before.done.size;
   }
 
-  /** Whether a storage event with this key is about progress. */
+  /** Reports whether a storage event with this key affects the progress. Null means that the storage was cleared. */
   static ownsKey(key: string | null): boolean {
     return key === null || key === KEY || key === BACKUP_KEY;
   }
 }
 
-/** Reads what is intact of a stored text, and sets the text aside if that is not all. Throws if it is a newer one. */
+/**
+ * Returns the valid parts of a stored text. A damaged text is also appended to DAMAGED_KEY, because the caller is
+ * about to overwrite it. Throws a ProgressError if the text has a higher format version.
+ */
 function recover(text: string, storage: KeyValueStorage): ProgressData {
   let progress = emptyProgress();
   try {
@@ -205,6 +235,7 @@ function recover(text: string, storage: KeyValueStorage): ProgressData {
   } catch (e) {
     if (!(e instanceof ProgressError) || e.code === 'newer') throw e;
   }
+
   const damagedTexts = storage.getItem(DAMAGED_KEY) ?? '';
   if (!damagedTexts.includes(text)) storage.setItem(DAMAGED_KEY, `${damagedTexts}${text}\n`);
   return progress;

@@ -1,10 +1,12 @@
-// What a lesson's cluster starts from, and what is done in it.
+// Helpers for reading a Lesson, mainly for building its scenarios. A scenario consists of a cluster's configuration
+// (`script`) and of timed actions, such as "2000 crash leader". Each lesson has a default scenario, which its tasks
+// and its named scripts (Lesson.scripts) can override.
 import type { Lang } from '../base/lang.ts';
 import type { Lesson, Scenario, ScenarioOverride, Task } from './schema.ts';
 
 export type { Lesson, Question, Subgoal, Task, Text } from './schema.ts';
 
-/** The ids that must be done to finish a lesson. */
+/** Returns the IDs of the tasks and questions that the learner must complete to finish a lesson. */
 export const requiredIds = ({ tasks, questions }: Lesson): string[] =>
   [...tasks.filter((t) => !t.challenge), ...questions].map((x) => x.id);
 
@@ -14,6 +16,7 @@ export function stripForBrowser(lesson: Lesson, lang: Lang): Lesson {
   return JSON.parse(JSON.stringify(lesson, (key, value) => (droppedKeys.includes(key) ? undefined : value)));
 }
 
+/** Returns the lesson's scenario with a task's overrides applied. */
 export const scenarioOf = (lesson: Lesson, task: Task): Scenario => applyOverride(lesson, task.scenario ?? {});
 
 /** A variation's script continues that of its base, unless it begins with a kind of cluster. */
@@ -27,7 +30,10 @@ function applyOverride(lesson: Lesson, { from, script = [], actions, ...viewOpti
   };
 }
 
-/** Returns the scenario that runs a named script to its end. "name:3" stops after three sentences. */
+/**
+ * Returns the scenario that runs a named script to its end, including the actions of its story. A reference such as
+ * "name:3" stops after the story's third sentence.
+ */
 export function scenarioToScriptEnd(lesson: Lesson, reference: string): Scenario {
   const [name = '', sentences = Infinity] = reference.split(':');
   const script = lesson.scripts?.[name];
@@ -39,26 +45,27 @@ export function scenarioToScriptEnd(lesson: Lesson, reference: string): Scenario
   return { ...scenario, actions: [...scenario.actions!, ...storyActions] };
 }
 
-/** Returns the time, in ms, at which the first sentence of a script begins. */
+/** Returns the virtual time at which the story of a named script begins. */
 export const storyStartMs = (lesson: Lesson, name: string): number =>
   parseTimedAction(scenarioToScriptEnd(lesson, `${name}:0`).actions!.at(-1) ?? '0 wait').at;
 
-/** The head of a script; see wasm/cluster/session/script.go. */
+/** Returns a scenario's configuration, without its actions, in the format of wasm/cluster/session/script.go. */
 export const scriptOf = (s: Scenario): string => ['raftlab-cluster 1', ...s.script, ''].join('\n');
 
-/** Reads "2000 crash leader": a time in ms, and an action. */
+/** Splits a line such as "2000 crash leader" into a time in ms and an action. */
 export function parseTimedAction(action: string): { at: number; line: string } {
   const [at = '', ...words] = action.split(' ');
   return { at: Number(at), line: words.join(' ') };
 }
 
-/** The actions of a task's solution. */
+/** Returns the actions of a task's solution, without the waits. Their times are in ms. */
 export const solutionActions = (task: Task): { at: number; line: string }[] =>
   task.solution.map(parseTimedAction).filter((a) => a.line !== 'wait');
 
 /**
- * What a task's solution does to servers and clients apart from crashes and cuts, in any order. So a
- * learner finds the right values, but still has to choose the server and the moment.
+ * Returns the shortcuts that the nodes' menus offer during a task. They are the solution's timeouts, proposals, client
+ * operations and mid-step crashes. Except in client operations, "*" replaces the server's name. So the learner gets
+ * the right values, but still has to choose the server and the moment.
  */
 export function quickActionsFor(task: Task | null): string[] {
   const lines = task ? solutionActions(task).map((a) => a.line) : [];

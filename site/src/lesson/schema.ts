@@ -1,6 +1,6 @@
-// The shape of labs/lessons/*/lesson.json, which FORMAT.md there explains. The page's build and the
-// unit tests read lessons with it. The tests also play each task's solution, which finds lines that the
-// cluster refuses, and names that stand for nobody.
+// The schema of labs/lessons/*/lesson.json, which labs/lessons/FORMAT.md explains. The site's build and the unit tests
+// validate lessons with it. It doesn't check that actions can be executed. The tests do that by playing each task's
+// solution.
 import { z } from 'astro/zod';
 import { migrateLesson } from './legacyFormat.ts';
 
@@ -14,7 +14,10 @@ const node = z.string().regex(/^(S\d|C[1-9])$/);
 const number = z.number();
 const flag = z.literal(true);
 
-/** An event or a state, and what it says about it: EVENT_KEYS and STATE_KEYS list the keys of each. */
+/**
+ * An event or a state that a goal can wait for, such as {event: 'crash', server: 'leader'}. Exactly one of `event` and
+ * `state` is set, and the other keys narrow it down.
+ */
 const predicate = z
   .strictObject({
     event: nonEmpty,
@@ -48,7 +51,7 @@ const predicate = z
   .partial();
 export type Predicate = z.infer<typeof predicate>;
 
-/** The keys of each predicate; those with ! must be there. */
+/** The keys that each event allows, separated by spaces. A "!" marks a required key. */
 export const EVENT_KEYS: Record<string, string> = {
   crash: 'server between',
   restart: 'server',
@@ -72,6 +75,7 @@ export const EVENT_KEYS: Record<string, string> = {
   compacted: 'server',
   installed: 'server',
 };
+/** The keys that each state allows, separated by spaces. A "!" marks a required key. */
 export const STATE_KEYS: Record<string, string> = {
   leader: 'server',
   noLeader: '',
@@ -96,7 +100,7 @@ export const STATE_KEYS: Record<string, string> = {
   config: 'name! atLeast atMost is',
 };
 
-/** Says what is wrong with the keys of a predicate. */
+/** Reports an unknown event or state, keys that it doesn't allow, and required keys that are missing. */
 function checkPredicateKeys(p: Predicate, context: z.RefinementCtx): void {
   const report = (message: string): void => context.addIssue({ code: 'custom', message });
   const row =
@@ -105,13 +109,14 @@ function checkPredicateKeys(p: Predicate, context: z.RefinementCtx): void {
     report(`expected an event or a state, found ${p.event ?? p.state}`);
     return;
   }
+
   const keys = row.split(' ');
   const given = Object.keys(predicate.shape).filter((key) => key in p && key !== 'event' && key !== 'state');
   for (const key of given) if (!row.match(`\\b${key}\\b`)) report(`${key} has no meaning here`);
   for (const key of keys) if (key.endsWith('!') && !given.includes(key.slice(0, -1))) report(`expected ${key}`);
 }
 
-/** Says what is wrong with the keys of a step, which is an action or a predicate. */
+/** Reports invalid keys in a subgoal, which must be either an action (`do`) or a predicate. */
 function checkSubgoalKeys(s: Predicate & { do?: string | undefined }, context: z.RefinementCtx): void {
   if (s.do === undefined) {
     checkPredicateKeys(s, context);
@@ -124,23 +129,31 @@ function checkSubgoalKeys(s: Predicate & { do?: string | undefined }, context: z
 const ACTION = /^(healAll$|(crash|restart|timeOut|cut|heal|partition|propose|client|set) \S)/;
 
 const condition = predicate.superRefine(checkPredicateKeys);
+
+/** One item of a task's goal: an action for the learner to do, or an event or state to wait for. */
 const subgoal = predicate
   .extend({
+    /** The text of the item in the task's checklist. */
     say: textSchema,
-    /** The action that the learner has to do; see actionPatterns.ts. */
+    /** A pattern for the action that the learner has to do, such as "crash follower". */
     do: z.string().regex(ACTION, 'expected an action').optional(),
-    /** Time stands still until the action is done. */
+    /** Pauses the cluster until the learner does the action. */
     pause: flag.optional(),
-    /** Advice for a learner whose try goes wrong at this step. */
+    /** Extra help that is shown if the learner's try goes wrong at this subgoal. */
     advice: textSchema.optional(),
+    /** How many times the event or action must happen. The default is 1. */
     count: z.int().min(1).optional(),
+    /** How long the state must stay true. */
     forMs: ms.optional(),
+    /** The time limit, counted from the completion of the previous subgoal. */
     withinMs: ms.optional(),
-    /** An event after which the step can't match any more, and what to tell the learner. */
+    /** An event that makes the subgoal impossible, and the message to show in that case. */
     miss: z
       .strictObject({ when: condition.refine((p) => p.event, 'expected an event'), say: textSchema })
       .optional(),
+    /** Events and states that fail the try if they occur before the subgoal completes. */
     without: z.array(condition).optional(),
+    /** States that must also be true for the subgoal to complete. */
     while: z.array(condition.refine((p) => p.state, 'expected a state')).optional(),
   })
   .superRefine(checkSubgoalKeys)
@@ -169,13 +182,15 @@ const nodeCardKind = z.enum(['start', 'vote', 'session', 'lease', 'members']);
 export type NodeCardKind = z.infer<typeof nodeCardKind>;
 
 const scenario = z.strictObject({
+  /** The lines that configure the cluster, such as "servers 5". */
   script: z.array(nonEmpty),
+  /** The actions that run before the learner gets control, each with a time in ms: "100 timeOut S0". */
   actions: z.array(nonEmpty).optional(),
-  /** The panel with the logs is open from the start, where there is room. */
+  /** A shorthand for `view: 'logs'`. */
   logs: z.boolean().optional(),
-  /** The panel is open with this view, where there is room. */
+  /** On a wide screen, the details panel starts open and shows this view. */
   view: z.enum(['logs', 'spacetime', 'events', 'clients']).optional(),
-  /** The cards that the nodes get; see nodeCards.ts. */
+  /** The kinds of information cards to show next to the nodes. */
   draws: z.array(nodeCardKind).optional(),
 });
 export type Scenario = z.infer<typeof scenario>;
@@ -187,20 +202,26 @@ const choices = <T extends typeof choice>(choiceSchema: T) =>
     .min(2)
     .refine((all) => all.some((c) => c.correct), 'no choice is correct');
 
+/** A multiple-choice question about what the cluster will do next. */
 const prediction = z.strictObject({ prompt: textSchema, choices: choices(choice) });
 export type Prediction = z.infer<typeof prediction>;
 
-/** Changes to the lesson's scenario, or to the end of the script `from`. "name:3" ends with sentence 3. */
+/**
+ * Changes to the lesson's scenario. With `from`, they continue the script of that name instead. "name:3" continues
+ * after the third sentence of that script's story.
+ */
 const scenarioOverride = scenario.extend({ from: z.string().regex(/^[a-z0-9-]+(:[1-9]\d*)?$/) }).partial();
 export type ScenarioOverride = z.infer<typeof scenarioOverride>;
 
-/** Facts by their subjects, such as {"S1 S2": "follower, term 1"}. Only tests read them. */
+/** The expected state by subject, such as {"S1 S2": "follower, term 1"}. Only tests read it. */
 const assertions = z.record(nonEmpty, nonEmpty);
 
+/** The animation for one sentence of a story. The sentence's text is in the lesson's Markdown. */
 const sentence = z.strictObject({
-  /** Asked before the sentence is told. */
+  /** A prediction that the learner makes before the sentence plays. */
   expect: prediction.optional(),
   actions: z.array(nonEmpty).optional(),
+  /** The virtual time, in ms, at which the sentence ends. */
   until: z.int().min(1),
   shows: assertions.optional(),
 });
@@ -208,13 +229,16 @@ export type Sentence = z.infer<typeof sentence>;
 
 const script = scenarioOverride.extend({ story: z.array(sentence).min(1).optional(), shows: assertions.optional() });
 
-/** A wrong try, and how the page must judge it. Only tests read it. */
+/** A test case: wrong actions for a task, and the result that GoalChecker must give for them. */
 const mistake = z.strictObject({
   actions: z.array(nonEmpty),
+  /** The number of subgoals that complete. */
   ticks: z.int(),
+  /** The expected Mistake.kind. */
   setback: nonEmpty,
+  /** The expected Mistake.final. */
   lost: z.boolean(),
-  /** How many actions remain after going back. */
+  /** The number of actions that remain after "Go back". */
   keeps: z.int(),
 });
 
@@ -224,13 +248,14 @@ const task = z
     title: textSchema,
     text: textSchema,
     hint: textSchema,
-    /** Only its goal is told. It needs no prediction, and isn't part of the progress. */
+    /** Marks an optional task that states only its goal. It has no checklist and no prediction. */
     challenge: flag.optional(),
-    /** What a challenge counts, instead of all actions. */
+    /** Scores a challenge by crashed servers or cut links. By default, every action counts. */
     counts: z.enum(['crash', 'cut']).optional(),
-    /** It goes on with the run in which the learner has solved the task before it. */
+    /** The task continues the run in which the learner solved the previous task. */
     continues: flag.optional(),
     expect: prediction.optional(),
+    /** The message that appears when the task is solved. */
     won: z.strictObject({ title: textSchema, text: textSchema }),
     scenario: scenarioOverride.optional(),
     goal,
@@ -252,12 +277,16 @@ export const lessonSchema = z.preprocess(
   z
     .strictObject({
       scenario,
-      /** The stage looks like the home page, runs at once, and offers only to crash and to restart. */
+      /**
+       * Styles the cluster view like the home page. Outside the challenge, the cluster also starts by itself and
+       * offers only "Crash" and "Restart".
+       */
       calm: flag.optional(),
+      /** Named scenarios, which pages show as stories or pictures, and which tasks can continue. */
       scripts: z.record(id, script).optional(),
-      /** For each page, the numbers N for which #scene-N leads to it. By default, its position. */
+      /** For each page, the numbers N for which #scene-N opens it. The default is the page's position, from 1. */
       anchors: z.array(z.array(z.int().min(1)).min(1)).optional(),
-      /** The tasks and questions that were removed, each with the anchor of the page that replaces it. */
+      /** Maps the ID of each removed task or question to the anchor of the page that its old links open. */
       retired: z.record(id, z.int().min(1)).optional(),
       tasks: z.array(task),
       questions: z.array(questionSchema).min(2).max(4),

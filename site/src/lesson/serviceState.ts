@@ -1,14 +1,16 @@
-// Follows the state machine of labs/lessons/toys/service.go, so that the stage can draw its sessions and
-// its lock. The trace doesn't record them, and a new kind of record would change the hash of every shared
-// run. tests/unit/nodeCards.test.ts compares this class with the snapshots that the servers write.
+// A port of the key/value and lock state machine in labs/lessons/toys/service.go. nodeCards.ts replays the applied
+// entries through it to show each server's sessions and lock. The trace doesn't record that state, and a new kind of
+// record would change the hash of every shared run. tests/unit/nodeCards.test.ts compares this class with the
+// snapshots that the Go servers write.
 
 export class ServiceState {
   /** The last request of each client, by the client's name. */
   readonly sessions = new Map<string, { serial: string; result: string }>();
-  /** The holder is '' if the lock is free. `untilMs` is 0 if it has no lease. */
+  /** `holder` is '' if the lock is free. `untilMs` is the end of the lease, or 0. `token` is the fencing token. */
   lock = { holder: '', untilMs: 0, token: 0 };
   private readonly values = new Map<string, string>();
 
+  /** Restores the state from a snapshot in the text format of the Go service. */
   constructor(snapshot = '') {
     for (const line of snapshot.split('\n')) {
       const [kind, first = '', ...rest] = line.split(' ');
@@ -50,7 +52,7 @@ export class ServiceState {
     }
   }
 
-  /** `lease` is a span of ms such as "1200-3200", or ''. */
+  /** Tries to take the lock. `lease` is the lease's start and end in ms, such as "1200-3200", or '' for no lease. */
   private acquire(client: string, lease: string): string {
     const { holder, untilMs, token } = this.lock;
     const [from, until] = lease.split('-');

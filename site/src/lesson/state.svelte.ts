@@ -1,6 +1,20 @@
-// The lesson that a page shows: its cluster, the task under way, what is solved.
-// The page's islands (cluster, tasks, questions, progress) share the one `page`.
-// It is touched in the browser only: on the server every page would share it.
+// The state of the open lesson. This is the main file of the folder, which turns labs/lessons into interactive pages.
+//
+// A lesson is a series of pages with text next to a simulated cluster. A page can contain:
+// - a story (Narration.svelte): a narrated animation, which storyPlayer.svelte.ts plays sentence by sentence.
+// - tasks (Task.svelte): the learner predicts an outcome, and then follows a checklist of subgoals, such as "crash the
+//   leader". goals.ts checks the run. A challenge is an optional task without a checklist.
+// - multiple-choice questions (Question.svelte).
+//
+// When the site is built, loader.ts, schema.ts and pages.ts read the lessons. In the browser, LessonPager.svelte turns
+// the pages, and LessonCluster.svelte shows the cluster. progress.ts stores the completed work, and curriculum.ts
+// derives the learner's place in the course from it.
+//
+// The components are separate Astro islands without a common parent, so they share the singleton `lessonState`. The
+// quiz, the review, the clinic and the home page use only its progress. Change it only in the browser, because during
+// the build all pages share one instance.
+//
+// Times are virtual and in ns, except that the actions in lesson.json use ms.
 
 import { tick, untrack } from 'svelte';
 import { requestPersistentStorage } from '../base/persist.ts';
@@ -23,146 +37,159 @@ import {
 import type { Scenario } from './schema.ts';
 import { prefersReducedMotion, StoryPlayer } from './storyPlayer.svelte.ts';
 
-/** Virtual ns after its last action in which a solution reaches its goal. */
+/** A solution must reach its goal within this time after its last action. */
 const SOLUTION_TIMEOUT_NS = 15e9;
 
-/** Virtual ns. A longer wait has a counter, and doesn't stop at each event. */
+/** A wait of at least this length shows a progress bar, and the player fast-forwards through it. */
 const LONG_WAIT_NS = 1e9;
 
-/** Thrown inside a played solution when it is not to go on. */
+/** Thrown inside playSolution when the learner takes over or the cluster is replaced. */
 const SOLUTION_CANCELED = Symbol('the solution is not played any more');
 
 class LessonState {
+  /** The name of the lesson's folder, such as "03-majority". */
   name = '';
   lesson: Lesson | null = null;
-  /** The task that the cluster belongs to, or null: the lesson's own cluster. */
+  /** The active task, or null if the cluster only illustrates the page's text. */
   task = $state.raw<Task | null>(null);
-  /** The solution is being played. */
+  /** Whether the task's solution is being played, after a press of "Show me". */
   showingSolution = $state(false);
-  /** Steps of the task's goal that have matched in this world. */
+  /** The number of the active task's subgoals that are complete in the current run. */
   completedSubgoals = $state(0);
-  /** An action that the open item of the checklist accepts, or ''. */
+  /** One of the actions that the current subgoal accepts, or ''. The keyboard focus moves to its control. */
   acceptedAction = $state('');
+  /** The running cluster, or null while it is loading or if it failed to start. */
   session = $state.raw<LiveSession | null>(null);
-  /** The tasks that the learner has skipped during this visit. */
+  /** The IDs of the tasks that the learner skipped since the lesson was loaded. */
   skippedTasks = $state.raw<ReadonlySet<string>>(new Set());
-  /** The scenario of the cluster on the stage. It is null until the first page has opened. */
+  /** The scenario that sets up the current cluster. It is null until the first page opens. */
   scenario = $state.raw<Scenario | null>(null);
-  /** The story that leads up to this cluster. */
+  /** The story that narrates the setup of the current cluster, or null if there is none. */
   story = $state.raw<StoryPlayer | null>(null);
-  /** The moment shown: so many records have happened. */
+  /** The player's position, as a number of records and as a time. */
   private shownRecords = 0;
   private shownTime = 0;
-  /** The learner has set this cluster going. */
+  /** Whether the current cluster was started after its setup. It stays true during pauses. */
   started = $state(false);
-  /** A long wait that is under way: virtual ns so far and in all, and when it ends. */
+  /** The progress of a long wait, such as "no leader for 2 s": the elapsed time, the total, and the end time. */
   waitProgress = $state.raw<{ done: number; all: number; end: number } | null>(null);
-  /** What has gone wrong in this try, or null. */
+  /** The learner's current mistake in the active task, or null. */
   mistake = $state.raw<Mistake | null>(null);
-  /** The controls of the cluster on the page. */
+  /** Callbacks that control the player. LessonCluster.svelte sets them when it mounts. */
   playerControls: { undo(): Promise<void>; pauseAt(t: number): void } | null = null;
-  /** The learner has acted before the moment at which they got the cluster, so the run isn't judged. */
+  /** Whether the learner went back in time and changed the cluster's setup. Such a run is not checked. */
   rewound = $state(false);
-  /** The steps had to begin again. */
+  /** Whether a goal without a checklist timed out and returned to its first subgoal. */
   goalRestarted = $state(false);
-  /** The task was solved just now, or its solution has ended. */
+  /** Whether the current run reached the task's goal, either through the learner or through "Show me". */
   goalReached = $state(false);
-  /** What learners expected, by task: the number of the choice. */
+  /** The index of the choice that the learner predicted, by task ID. */
   predictions = $state.raw<ReadonlyMap<string, number>>(new Map());
-  /** Tasks whose solution was played to its end: they are not solved. */
+  /** The IDs of the tasks whose solution the learner watched to the end. Watching doesn't count as solving. */
   watchedTasks = $state.raw<ReadonlySet<string>>(new Set());
-  /** The action that leads on, while the learner is helped, or ''. */
+  /** The solution's next action, which is highlighted after "Show the next action", or ''. */
   suggestedAction = $state('');
-  /** When the next action is due, once the learner was helped: there, time stands. */
+  /**
+   * For a learner who gets help: the time of the solution's next action, at which the player stops. Else Infinity.
+   */
   pauseTime = $state(Infinity);
-  /** Each action of the solution was done, but it has led nowhere. */
+  /** Whether a learner who gets help did all of the solution's actions, but didn't reach the goal in time. */
   stuck = $state(false);
-  /** The learner has asked for the next action. */
+  /** Whether the learner pressed "Show the next action" and has not acted since. */
   helpRequested = $state(false);
-  /** Tasks in which the learner was helped. */
+  /** The IDs of the tasks in which the learner was shown a next action. */
   helpedTasks = $state.raw<ReadonlySet<string>>(new Set());
-  /** What the learner did to solve a task, by task. */
+  /** The learner's solutions, by task ID. */
   solutions = $state.raw<ReadonlyMap<string, Solution>>(new Map());
-  /** The moment shown is before the one at which the task was solved. */
+  /** Whether the learner reached the goal, and then moved the player back to an earlier time. */
   viewingBeforeGoal = $state(false);
-  /** The cluster plays as soon as it is there. */
+  /** Whether the player is playing. LessonCluster.svelte binds it to the player in both directions. */
   playing = $state(false);
-  /** Why there is no cluster: 'no-wasm', or what went wrong. */
+  /** The reason why the cluster failed to start: 'no-wasm' or an error message. It is '' if nothing failed. */
   clusterError = $state('');
-  /** Why the solution could not be played to its end. */
+  /** The error that stopped "Show me", or ''. */
   solutionError = $state('');
+  /** A reactive copy of the stored progress. It is empty until watchProgress is called or progress is added. */
   progressData = $state.raw<ProgressData>(emptyProgress());
-  /** Why progress is not kept; see ProgressStore. */
+  /** The reason why progress is not being saved, or ''. */
   storageError = $state<ProgressStore['storageError']>('');
+
   private store: ProgressStore | null = null;
   private goal: GoalChecker | null = null;
-  /** How many records the goal has seen. */
+  /** The number of records that were passed to the goal checker. */
   private checkedRecords = 0;
-  /** The page has paused the cluster, and plays on when the open step is done. */
+  /** Whether the cluster was paused for the learner's next action. It resumes when the subgoal completes. */
   private pausedForAction = false;
-  /** undoMistake is under way. A second click must not undo more. */
+  /** Whether undoMistake is running. It keeps a second click from undoing more actions. */
   private undoing = false;
+  /** Counts the calls to loadCluster, so that a slow call can notice that a newer one has replaced it. */
   private loadCount = 0;
-  /** The page that is open, and whether a link has led straight to its task. */
+  /** The open page. `atTask` means that its story is skipped, for example after a link to its task. */
   private currentPage: { page: Page; atTask: boolean } | undefined;
-  /** Actions that belong to the cluster as it was given. */
+  /** The number of leading elements of session.actions that belong to the setup. The rest are the learner's. */
   private setupActionCount = 0;
-  /** When the learner got the cluster, ns. */
+  /** The time at which the setup ended and the learner got control. */
   private handoverTime = 0;
-  /** How many actions the learner had done when we last looked. */
+  /** The number of the learner's actions at the last call to updateHelp. */
   private seenActionCount = 0;
-  /** Time was stopped until the next action. */
+  /** Whether updateHelp paused the cluster because the solution's next action is due. */
   private pausedForHelp = false;
-  /** So many records had happened when the task was solved. */
+  /** The value of shownRecords when the goal was reached. */
   private recordsAtGoal = 0;
-  /** So many actions had been done when the task was solved. */
+  /** The number of actions, including the setup, when the goal was reached. */
   private actionsAtGoal = 0;
 
-  /** Says which lesson the page shows. */
+  /** Sets the lesson. The islands mount in any order, so the pager may already have asked for a page. */
   open(name: string, lesson: Lesson): void {
     this.name = name;
     this.lesson = lesson;
     if (this.currentPage) void this.openPage(this.currentPage.page, this.currentPage.atTask);
   }
 
+  /** Whether the first page has opened. */
   get opened(): boolean {
     return this.scenario !== null;
   }
 
-  /** The stage hides every control except "Crash" and "Restart". */
+  /** Whether the cluster view hides every action except "Crash" and "Restart". */
   get minimalControls(): boolean {
     return this.opened && this.lesson!.calm === true && !this.task?.challenge;
   }
 
-  /** The stage shows a sentence of the story. */
+  /** Whether the cluster view shows a sentence of the story as a subtitle, instead of the player's controls. */
   get narrating(): boolean {
     const { story } = this;
     if (!story || story.interrupted || this.playing) return false;
     if (story.time !== story.end) return story.time < story.end;
 
-    // A checklist that is already open needs the tools, which the subtitle hides.
+    // The story is at its end. Its last sentence stays until the cluster starts or the task's checklist appears,
+    // because the learner then needs the controls that the subtitle hides.
     const listIsOpen = this.task?.expect !== undefined && this.isUnlocked(this.task);
     return !this.started && !listIsOpen;
   }
 
-  /** Opens a page. The learner's run stays if the text goes on from it. */
+  /** Sets up the cluster for a page and its first unsolved task. `atTask` skips the page's story. */
   async openPage(page: Page, atTask: boolean): Promise<void> {
     this.currentPage = { page, atTask };
     if (!this.lesson) return;
+
     const unsolved = page.tasks.find((id) => !this.isDone(this.name, id));
     const task = this.lesson.tasks.find((t) => t.id === unsolved) ?? null;
     const story = this.createStory(task);
+
+    // If the task is already active, keep the learner's try.
     if (task && this.task?.id === task.id && this.story?.name === story?.name) {
       if (atTask && !this.story?.finished) this.story?.skip();
       return;
     }
 
-    // A story is only true of its recording, so a page with a script never keeps the learner's run.
+    // If the learner just solved the previous task, this page can keep that run. A page with a script never does,
+    // because its text describes the scripted run.
     const followsSolvedTask =
       this.goalReached && !this.viewingBeforeGoal && this.task?.id === page.previousTask && !page.script;
     if (followsSolvedTask && (page.tasks.length === 0 || (task?.continues && this.continueRun(task)))) {
-      this.setStory(null);
-      return;
+        this.setStory(null);
+        return;
     }
 
     this.setStory(story);
@@ -170,7 +197,10 @@ class LessonState {
     await this.loadCluster(task, false, false);
   }
 
-  /** Returns the open page's story, unless the stage goes to a later task of that page. */
+  /**
+   * Returns a player for the open page's story, or null. A story leads up to the page's first task, so the later tasks
+   * have none.
+   */
   private createStory(task: Task | null): StoryPlayer | null {
     const lesson = this.lesson!;
     const { narrated, script, tasks } = this.currentPage!.page;
@@ -183,9 +213,9 @@ class LessonState {
     this.story = story;
   }
 
-  /** Moves the story on. Returns false if it has nothing left to tell. */
+  /** Plays the story's next sentence, or resumes an interrupted story. Returns false if no sentence is left. */
   advanceStory(): boolean {
-    // A press that comes before the cluster must not turn the page.
+    // The learner pressed "Next" before the story loaded. Swallow the press, so that it doesn't turn the page.
     if (!this.opened) return this.currentPage?.page.narrated ?? false;
     if (!this.story?.interrupted) return this.story?.next() ?? false;
     void this.resumeStory();
@@ -198,12 +228,16 @@ class LessonState {
     return this.loadCluster(this.task, false, false);
   }
 
-  /** Gives the present run to the next task, unless the learner has taken it somewhere else. */
+  /**
+   * Starts a task in the run that solved the previous task. Returns false if the run is unsuitable: "Show me" is still
+   * playing, the learner acted after reaching the goal, or no node fits the task's first action.
+   */
   private continueRun(task: Task): boolean {
     const session = this.session!;
     const { model } = session;
     if (this.showingSolution || session.actions.length !== this.actionsAtGoal) return false;
     if (targetNodeOf(solutionActions(task)[0]!.line, model.stateAfter(this.shownRecords), model) < 0) return false;
+
     this.reset(task, false);
     this.scenario = initialTaskScenario(this.lesson!, task);
     this.playing = false;
@@ -211,6 +245,7 @@ class LessonState {
     return true;
   }
 
+  /** Makes `task` the active task, and clears the state of the previous try. */
   private reset(task: Task | null, showSolution: boolean): void {
     this.task = task;
     this.showingSolution = showSolution;
@@ -230,7 +265,7 @@ class LessonState {
     this.goal = this.waitProgress = this.mistake = null;
   }
 
-  /** Hands a cluster to the learner: what was done so far isn't theirs. */
+  /** Gives the learner control of the cluster. All actions so far count as setup, and can't be undone. */
   private handOver(session: LiveSession): void {
     session.freezeActions();
     this.setupActionCount = session.actions.length;
@@ -238,25 +273,28 @@ class LessonState {
     if (this.task) this.checkGoal(session, this.task, true);
   }
 
-  /** Lets time run, unless it has run before: then a pause is the learner's choice. */
+  /** Starts the cluster. Later calls do nothing, so that they don't override the learner's own pause. */
   start(): void {
     if (this.started) return;
     this.started = true;
     if (!this.pausedForAction) this.playing = true;
   }
 
-  /** The learner has done an action. A plain stage plays on, and so does a run that a replay has paused. */
+  /**
+   * Called after each action of the learner. The first action starts the cluster. Later ones resume it only with
+   * minimal controls, or if it is paused because the learner replayed the story.
+   */
   onAction(): void {
     if ((this.minimalControls || this.story?.atBookmark) && !this.pausedForAction) this.playing = true;
     this.start();
   }
 
-  /** Leaves a sentence that is being replayed: the task begins where the story ends. */
+  /** Jumps to the end of the story if a sentence is showing, because the task begins there. */
   private leaveStory(): void {
     if (this.narrating) this.story!.skip();
   }
 
-  /** Notes what the learner expects of a task, and lets it begin. */
+  /** Stores the learner's prediction for a task, and starts the task. */
   recordPrediction(task: Task, choice: number): void {
     this.predictions = new Map([...this.predictions, [task.id, choice]]);
     this.leaveStory();
@@ -264,7 +302,7 @@ class LessonState {
     else void this.restartTask(task, false);
   }
 
-  /** Starts a task afresh, after its story. With `show`, its solution is played. */
+  /** Starts a task in a new cluster, and skips its story. With `showSolution`, it also plays the solution. */
   async restartTask(task: Task, showSolution: boolean): Promise<void> {
     if (!this.lesson || !this.currentPage) return;
     this.setStory(this.createStory(task));
@@ -272,10 +310,14 @@ class LessonState {
     await this.loadCluster(task, showSolution, true);
   }
 
-  /** Starts a new cluster for a task, or else for the open page. */
+  /**
+   * Replaces the cluster with a new one, set up for `task`, or for the open page if `task` is null. With `autoplay`,
+   * the cluster starts at once unless the task still needs a prediction.
+   */
   private async loadCluster(task: Task | null, showSolution: boolean, autoplay: boolean): Promise<void> {
     const lesson = this.lesson!;
     const loadId = ++this.loadCount;
+
     const scenario = task
       ? initialTaskScenario(lesson, task)
       : initialPageScenario(lesson, this.currentPage!.page);
@@ -283,10 +325,11 @@ class LessonState {
     void this.session?.close();
     this.session = null;
     this.reset(task, showSolution);
+
     let session: LiveSession;
     let sessionModule: typeof import('../cluster/session.ts');
     try {
-      // The clinic and the quiz use this file too, but run no cluster.
+      // The import is dynamic because the clinic and the quiz also use this file, but need no cluster.
       sessionModule = await import('../cluster/session.ts');
       session = await sessionModule.LiveSession.create(scriptOf(scenario));
       if (loadId !== this.loadCount) return session.close();
@@ -305,6 +348,7 @@ class LessonState {
     session.subscribe((forked) => {
       if (forked) this.onFork(session);
     });
+
     const runsAtOnce = this.minimalControls && !this.story && !prefersReducedMotion();
     this.started = showSolution || runsAtOnce || (autoplay && this.isUnlocked(task));
     this.playing = this.started && !this.pausedForAction;
@@ -312,9 +356,10 @@ class LessonState {
     if (showSolution && task) await this.playSolution(session, task, sessionModule.runActions);
   }
 
-  /** The run's history has changed. If a given action is gone, the task has lost its starting point. */
+  /** Called when an undo or an action in the past discards the end of the run. */
   private onFork(session: LiveSession): void {
     const { story, task } = this;
+    // Part of the setup was discarded, so the run no longer fits the story or the task.
     if (!this.rewound && session.actions.length < this.setupActionCount) {
       story?.interrupt();
       this.reset(task, false);
@@ -325,12 +370,16 @@ class LessonState {
     if (task && !this.rewound) this.checkGoal(session, task, true);
   }
 
-  /** The player shows the moment after so many records. What it has not shown is not judged. */
+  /**
+   * Called whenever the player's position changes. The simulation can be ahead of the player, but the goal is checked
+   * only up to the position that the learner sees.
+   */
   setPlayhead(recordCount: number, time: number): void {
     const { session, task } = this;
     this.shownRecords = recordCount;
     this.shownTime = time;
     if (session) untrack(() => this.story?.setPlayhead(time));
+
     if (!session || !task || this.rewound) return;
     this.checkGoal(session, task, false);
     this.viewingBeforeGoal = this.goalReached && recordCount < this.recordsAtGoal;
@@ -338,13 +387,16 @@ class LessonState {
       this.showingSolution || this.goalReached || !this.isUnlocked(task) ? '' : this.updateHelp(session, task);
   }
 
-  /** The learner has said what they expect, if they are asked. One who has seen the result isn't. */
+  /**
+   * Reports whether the learner may start a task. A task with a prediction is locked until the learner makes it,
+   * unless they already watched or solved the task.
+   */
   isUnlocked(task: Task | null): boolean {
     if (!task?.expect) return true;
     return this.predictions.has(task.id) || this.watchedTasks.has(task.id) || this.isDone(this.name, task.id);
   }
 
-  /** Helps with the next action: time runs until it is due. */
+  /** Handles "Show the next action": runs the cluster until the solution's next action is due, and suggests it. */
   requestHelp(): void {
     this.leaveStory();
     this.helpRequested = this.started = true;
@@ -353,9 +405,13 @@ class LessonState {
     if (!this.pausedForHelp) this.playing = true;
   }
 
-  /** The solution's next action, if the learner has asked for it and its time has come. There, time stands. */
+  /**
+   * Guides a learner who asked for help in this task, by pausing the cluster whenever the solution's next action is
+   * due. Returns that action if it is due and the learner asked to see it, and '' otherwise.
+   */
   private updateHelp(session: LiveSession, task: Task): string {
     const learnerActions = session.actions.slice(this.setupActionCount);
+    // A new action or an undo ends the request for help, and the pause that came with it.
     if (learnerActions.length !== this.seenActionCount) {
       if (this.pausedForHelp) this.playing = true;
       this.helpRequested = this.pausedForHelp = false;
@@ -366,6 +422,7 @@ class LessonState {
 
     if (!this.helpRequested && !this.helpedTasks.has(task.id)) return '';
     if (this.goal?.isWaiting || this.mistake?.final) return '';
+
     const actions = solutionActions(task);
     const completed = countCompletedActions(actions, learnerActions, session.model);
     const next = actions[completed];
@@ -376,11 +433,14 @@ class LessonState {
       this.stuck = this.shownTime > (last?.at ?? 0) + finalWait + SOLUTION_TIMEOUT_NS;
       return '';
     }
+
+    // The action is due after 90 % of the delay that it has in the solution. The factor also converts ms to ns.
     const due = previous && last ? last.at + (next.at - previous.at) * 0.9e6 : next.at * 0.9e6;
     if (this.shownTime < due && !this.goal?.currentSubgoal?.pause) {
       this.pauseTime = due;
       return '';
     }
+
     if (!this.pausedForHelp) {
       this.pausedForHelp = true;
       this.playing = false;
@@ -390,11 +450,11 @@ class LessonState {
     return next.line;
   }
 
-  /** Undoes the learner's actions, back to before the one with which the try went wrong. */
+  /** Handles "Go back": undoes the action that caused the mistake, and all later ones. */
   async undoMistake(): Promise<void> {
     const { session, task, mistake, playerControls } = this;
     if (!session || !task || !mistake || !playerControls || this.undoing) return;
-    // No undo brings back the moment for an urgent first action.
+    // The first action has to happen right when the task opens. Undo can't return to that time, so start over.
     if (mistake.actionsToKeep === 0 && task.goal.steps[0]!.pause) return this.restartTask(task, false);
 
     this.playing = this.helpRequested = this.pausedForHelp = false;
@@ -410,11 +470,11 @@ class LessonState {
 
     this.checkGoal(session, task, true);
     this.playing = this.goal!.isWaiting;
-    // A challenge has no list that could tell when to play on.
+    // A checklist resumes after the right action. A challenge lists no actions, so the learner resumes it.
     this.pausedForAction = !this.playing && !task.challenge;
   }
 
-  /** Gives the goal the records up to number `to`, and the learner's actions between them. */
+  /** Passes the unchecked records before index `to` to the checker, interleaved with the learner's actions. */
   private feedChecker(goal: GoalChecker, { model, actions }: LiveSession, to: number): void {
     const feedRecords = (end: number): void => {
       goal.addRecords(
@@ -422,8 +482,10 @@ class LessonState {
       );
       this.checkedRecords = Math.max(this.checkedRecords, end);
     };
+
     for (const { at, line, record = 0 } of actions.slice(this.setupActionCount + goal.actionCount)) {
-      // Some actions, such as a restart, have no record at the moment when they are done.
+      // Stop at the first action that the player has not reached. The time is compared as well, because some actions,
+      // such as a restart, produce no record immediately.
       const shown = record < to || (at <= this.shownTime && model.countAt(at) <= to);
       if (!shown) break;
       feedRecords(record);
@@ -432,7 +494,10 @@ class LessonState {
     feedRecords(to);
   }
 
-  /** A step has matched. Time stands still if the next one has to be done at this very moment. */
+  /**
+   * Called when a subgoal completes. Pauses the cluster if the next subgoal needs an immediate action. Otherwise it
+   * ends any pause for the completed subgoal.
+   */
   private pauseOrResume(goal: GoalChecker): void {
     if (goal.currentSubgoal?.pause) {
       this.pausedForAction = this.started = true;
@@ -443,30 +508,39 @@ class LessonState {
     }
   }
 
-  /** Lets the goal see what is new, or everything where history has forked. */
+  /**
+   * Checks the run up to the player's position, updates the state that the task displays, and saves the progress if
+   * the task is solved. `forked` means that the run's history changed.
+   */
   private checkGoal(session: LiveSession, task: Task, forked: boolean): void {
     const { model } = session;
+    // A checker can't go backward. Replace it if the history changed, or if the player is now before the mistake.
     const startOver = forked || this.shownTime < (this.goal?.mistake?.at ?? 0);
     if (startOver || !this.goal) {
       this.goal = new GoalChecker(task.goal, session.initialScript, this.handoverTime);
       this.checkedRecords = model.first;
     }
+
     const to = Math.min(this.shownRecords, model.count);
     if (to < this.checkedRecords) return;
     this.feedChecker(this.goal, session, to);
     this.goal.advanceTo(Math.min(this.shownTime, model.end));
+
     const completed = this.goal.completedSubgoals;
     const advanced = completed > this.completedSubgoals;
     if (completed !== this.completedSubgoals) this.goalRestarted = !advanced && !startOver && !this.goal.isChecklist;
     this.completedSubgoals = completed;
-    // It stays the same as long as it is accepted, because the keyboard's focus follows it.
+
+    // Keep acceptedAction while it is valid, because every change moves the keyboard focus.
     const { acceptedActions } = this.goal;
     if (!acceptedActions.includes(this.acceptedAction)) this.acceptedAction = acceptedActions[0] ?? '';
     this.mistake = this.goal.mistake;
     if (advanced && !this.showingSolution) this.pauseOrResume(this.goal);
+
     const { from = 0, to: end = 0 } = this.goal.waitInterval ?? {};
     this.waitProgress =
       end - from >= LONG_WAIT_NS ? { done: Math.max(0, this.shownTime - from), all: end - from, end } : null;
+
     if (!this.goal.solved || this.goalReached) return;
     this.goalReached = true;
     this.recordsAtGoal = this.shownRecords;
@@ -476,25 +550,29 @@ class LessonState {
       this.watchedTasks = new Set([...this.watchedTasks, task.id]);
       return;
     }
+
     const lines = session.actions.slice(this.setupActionCount).map((d) => d.line);
     this.solutions = new Map([...this.solutions, [task.id, scoreLearnerSolution(task, lines, model, to)]]);
-    // A challenge has no prediction to review.
+    // markDone also stores a date for the spaced review. A challenge has no prediction to review, so it needs none.
     if (task.challenge) this.mergeProgress({ done: new Set([`${this.name}/${task.id}`]) });
     else this.markDone(this.name, task.id);
   }
 
   /**
-   * Plays the solution along with the player, which the learner may pause. It must set the session's
-   * limit before it awaits anything, or else the player runs past the first actions.
+   * Handles "Show me": does each action of the solution when the player reaches its time. The learner can pause, or
+   * take over by acting. This method must set session.timeLimit before it yields to the event loop, or else the player
+   * runs past the first actions.
    */
   private async playSolution(session: LiveSession, task: Task, run: typeof runActions): Promise<void> {
     const initialCount = session.actions.length;
     let playedCount = 0;
     const isUndisturbed = (): boolean => session === this.session && session.actions.length === initialCount + playedCount;
+
     const target: ActionTarget = {
       get now() {
         return session.model.end;
       },
+      // The player advances the session, so runTo only sets a limit and waits until the session reaches it.
       runTo: (t) =>
         new Promise((resolve, reject) => {
           session.timeLimit = t;
@@ -504,6 +582,7 @@ class LessonState {
             else resolve();
             return true;
           };
+
           if (trySettle()) return;
           const unsubscribe = session.subscribe(() => {
             if (trySettle()) unsubscribe();
@@ -519,9 +598,11 @@ class LessonState {
         }
       },
     };
+
     try {
       await run(target, task.solution.map(parseTimedAction));
-      // Goals are reached by then, or soon after; then the world stands still.
+
+      // The goal may be reached some time after the last action. Run on in slices of 100 ms, and then pause.
       const end = session.model.end + SOLUTION_TIMEOUT_NS;
       while (!this.goal?.solved && session.model.end < end) await target.runTo(session.model.end + 1e8);
       this.playing = false;
@@ -534,13 +615,14 @@ class LessonState {
     }
   }
 
-  // ---- what is done ----
+  // ---- Stored progress ----
 
   private getStore(): ProgressStore {
     this.store ??= new ProgressStore(() => localStorage);
     return this.store;
   }
 
+  /** Copies the store's state to the reactive fields. */
   private publishProgress(): void {
     const store = this.getStore();
     this.progressData = store.all;
@@ -551,14 +633,18 @@ class LessonState {
     return this.progressData.done;
   }
 
-  /** Whether a task or question of a lesson is done. */
+  /** Reports whether the learner completed a task or question of a lesson. */
   isDone(lesson: string, id: string): boolean {
     return this.done.has(`${lesson}/${id}`);
   }
 
-  /** Reads what was kept, now that there is a browser, and goes on watching. */
+  /**
+   * Loads the stored progress, and follows changes from other tabs. Call it from onMount, because it needs a browser.
+   * Returns a function that stops watching.
+   */
   watchProgress(): () => void {
     this.publishProgress();
+
     const load = (): void => {
       this.getStore().load();
       this.publishProgress();
@@ -566,8 +652,9 @@ class LessonState {
     const onstorage = (e: StorageEvent): void => {
       if (ProgressStore.ownsKey(e.key)) load();
     };
+
     addEventListener('storage', onstorage);
-    // The browser's "back" restores a page that has missed those events.
+    // A page that the browser restores from its back/forward cache has missed the storage events.
     addEventListener('pageshow', load);
     return () => {
       removeEventListener('storage', onstorage);
@@ -575,13 +662,14 @@ class LessonState {
     };
   }
 
+  /** Saves a task or question as completed today. */
   markDone(lesson: string, id: string): void {
     this.getStore().add(new Set([`${lesson}/${id}`]));
     this.publishProgress();
     requestPersistentStorage();
   }
 
-  /** Takes in more; returns how much was newly done. */
+  /** Merges `update` into the stored progress. Returns the number of newly completed IDs. */
   mergeProgress(update: Partial<ProgressData>): number {
     const n = this.getStore().merge({ ...emptyProgress(), ...update });
     this.publishProgress();

@@ -1,5 +1,7 @@
-// Plays a story: labs/lessons/FORMAT.md, section 8. The cluster has run the whole script before the page
-// shows it, so the moment shown determines the current sentence.
+// Plays a story, which is a narrated animation in a lesson. Each sentence covers an interval of a scripted run
+// (section 8 of labs/lessons/FORMAT.md). The cluster runs the whole script first, and StoryPlayer then only moves the
+// playhead through the finished run. The current sentence is derived from the playhead, and storyTiming.ts chooses the
+// speed. Times are virtual and in ns, unless noted.
 import type { Model } from '../player/model.ts';
 import type { Sentence } from './schema.ts';
 import { planSegments, virtualTimeAfter } from './storyTiming.ts';
@@ -7,27 +9,31 @@ import { planSegments, virtualTimeAfter } from './storyTiming.ts';
 export const prefersReducedMotion = (): boolean => matchMedia('(prefers-reduced-motion: reduce)').matches;
 
 export class StoryPlayer {
-  /** The name of its script. */
+  /** The key of the story's script in Lesson.scripts. */
   readonly name: string;
   readonly sentences: readonly Sentence[];
-  /** The moment shown, ns. */
+  /** The position of the playhead. */
   time = $state(0);
   playing = $state(false);
-  /** The learner has acted in the middle of the story, so the run no longer follows it. */
+  /** Whether the learner acted in the middle of the story, so that the run no longer matches the sentences. */
   interrupted = $state(false);
-  /** The learner has moved on from the first sentence. Until then, the text must not scroll. */
+  /** Whether the learner moved to a sentence or skipped the story. Until then, the text must not scroll by itself. */
   hasNavigated = $state(false);
-  /** The learner's predictions: the index of the choice, by the index of the sentence. */
+  /** The index of the choice that the learner predicted, by sentence index. */
   predictions = $state<Record<number, number>>({});
 
-  /** The latest moment that was shown. */
+  /** The furthest position that the playhead ever reached. */
   private furthestTime = $state(0);
-  /** When the first sentence begins, and when each sentence ends, ns. */
+  /** The time at which the first sentence begins. */
   private readonly startTime: number;
   private readonly sentenceEnds: number[];
+  /** The attached cluster view: its run, and a function that moves its playhead. Null while detached. */
   private view = $state.raw<{ model: Model; show(t: number): void } | null>(null);
   private frameRequest = 0;
-  /** Where the learner's own run was when they went back into the story, ns, or 0. */
+  /**
+   * If the learner ran the cluster past the story's end and then replayed a sentence, this is the time to return to
+   * afterward. Otherwise it is 0.
+   */
   private bookmark = 0;
 
   constructor(name: string, sentences: readonly Sentence[], beginMs: number) {
@@ -51,12 +57,12 @@ export class StoryPlayer {
     return this.sentenceEnds.findIndex((t) => this.time <= t);
   }
 
-  /** How many sentences have been played to their end. */
+  /** The number of sentences that were played to their end. */
   get playedCount(): number {
     return this.sentenceEnds.filter((t) => t <= this.furthestTime).length;
   }
 
-  /** How many sentences have begun. The later ones would give the surprise away. */
+  /** The number of sentences that have begun. The later ones stay hidden, because they give away the outcome. */
   get revealedCount(): number {
     return 1 + this.sentenceEnds.filter((t) => t < this.furthestTime).length;
   }
@@ -65,22 +71,22 @@ export class StoryPlayer {
     return this.furthestTime >= this.end && !this.interrupted;
   }
 
-  /** The learner has gone back to a part that they have heard. */
+  /** Whether the playhead is back in a sentence that was already played. */
   get isReplaying(): boolean {
     return this.time < (this.sentenceEnds[this.playedCount - 1] ?? 0);
   }
 
-  /** The moment shown is the end of a sentence. */
+  /** Whether the playhead is exactly at the end of a sentence. */
   get atSentenceEnd(): boolean {
     return this.sentenceEnds.includes(this.time);
   }
 
-  /** A replay has returned to the learner's run, which hasn't moved since. */
+  /** Whether the playhead is back at the time at which the learner left their own run to replay the story. */
   get atBookmark(): boolean {
     return this.time === this.bookmark;
   }
 
-  /** Connects the story to a stage that shows its run, and finishes the current sentence. */
+  /** Connects the story to a cluster view, and plays to the end of the current sentence. */
   attach(model: Model, show: (t: number) => void): void {
     this.view = { model, show };
     this.interrupted = false;
@@ -98,7 +104,7 @@ export class StoryPlayer {
     this.interrupted = true;
   }
 
-  /** Notes the moment that the stage shows. */
+  /** Records the time that the cluster view shows. It doesn't move the view. */
   setPlayhead(time: number): void {
     if (this.interrupted) return;
     this.time = time;
@@ -118,7 +124,8 @@ export class StoryPlayer {
 
     const { current } = this;
     const following = this.sentences[current + 1];
-    // A prediction appears when the sentence before it ends, and a hasty press must not pass it.
+    // The next sentence's prediction appears only when this sentence ends. If the learner presses "Next" before that,
+    // jump to the end of this sentence, so that the prediction isn't skipped.
     const hasNewPrediction = following?.expect !== undefined && this.revealedCount <= current + 1;
     if (!following || (hasNewPrediction && !this.atSentenceEnd)) this.jump(this.sentenceEnds[current]!);
     else this.playSentence(current + 1);
@@ -145,6 +152,7 @@ export class StoryPlayer {
   play(): void {
     const sentenceEnd = this.sentenceEnds[this.current];
     if (!this.view || sentenceEnd === undefined) return;
+
     this.pause();
     if (prefersReducedMotion()) {
       this.show(sentenceEnd);
@@ -155,9 +163,10 @@ export class StoryPlayer {
     let elapsed = 0;
     let last = Infinity;
     const onFrame = (now: number): void => {
-      // A hidden tab gets no frames. Cap the step, so that playback doesn't jump when it returns.
+      // `elapsed` is in real ms. A hidden tab gets no frames, so cap the increment to avoid a jump when it returns.
       elapsed += Math.max(0, Math.min(now - last, 100));
       last = now;
+
       const t = virtualTimeAfter(segments, elapsed);
       this.show(t);
       this.playing = t < sentenceEnd;
@@ -174,7 +183,8 @@ export class StoryPlayer {
   }
 
   private show(t: number): void {
-    // An action at the story's end would discard the learner's run, so a replay ends where they had got to.
+    // A replay ends at the bookmark rather than at the story's end. Otherwise the learner's next action would be in
+    // the past, and would discard their run since the story.
     const time = t === this.end ? Math.max(t, this.bookmark) : t;
     this.setPlayhead(time);
     this.view?.show(time);

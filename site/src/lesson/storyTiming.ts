@@ -1,27 +1,31 @@
-// How fast a sentence of a story plays. A message takes about the same real time in every cluster,
-// whatever its latency is. Idle time and heartbeats that change nothing are compressed.
+// Chooses the playback speed for one sentence of a story, which is a lesson's narrated animation. A message takes
+// about the same real time in every cluster, whatever the simulated latency is. Idle time and heartbeats that change
+// nothing are compressed.
 import type { InFlightMessage, MarkKind, Model } from '../player/model.ts';
 import { decodeRaftMessage } from '../player/raftMessage.ts';
 import { Kind } from '../player/trace.ts';
 
-/** Real ms for a message, for an action to be noticed, and at most for a stretch without messages. */
+/** The real time that a message takes from its sender to its receiver. */
 const MESSAGE_MS = 750;
+/** The real time for which playback stops at a crash, restart or network change, so that the learner notices it. */
 const FAULT_PAUSE_MS = 450;
+/** The maximum real time for a segment in which no message is in flight. */
 const MAX_IDLE_MS = 900;
-/** Real ms that a sentence spends at most on its events, and on the routine between them. */
+/** The maximum real time that one sentence spends on each kind of segment. */
 const BUDGET_MS = { event: 6000, routine: 2000 };
 
 const FAULT_MARKS: readonly MarkKind[] = ['crash', 'restart', 'network'];
 
-/** Virtual time moves evenly between two moments, in ns, during `ms` of real time. */
+/** An interval that plays at constant speed. `from` and `to` are virtual ns, and `ms` is the real duration. */
 export interface PlaybackSegment {
   from: number;
   to: number;
   ms: number;
+  /** 'routine' for idle time and for heartbeats that change nothing, and 'event' for everything else. */
   kind: keyof typeof BUDGET_MS;
 }
 
-/** Plans how the run between two moments is played. */
+/** Divides the run between two virtual times, in ns, into segments, and chooses the real duration of each. */
 export function planSegments(model: Model, from: number, to: number): PlaybackSegment[] {
   const records = model.records.filter((r) => r.t > from && r.t <= to);
   const changeTimes = new Set(
@@ -36,6 +40,7 @@ export function planSegments(model: Model, from: number, to: number): PlaybackSe
   for (const next of new Set([...records.map((r) => r.t), to])) {
     if (faultTimes.has(t)) segments.push({ from: t, to: t, ms: FAULT_PAUSE_MS, kind: 'event' });
 
+    // The fastest message in flight sets the speed. Without messages, playback runs at 0.3 times real speed or more.
     const flights = [...model.stateAfter(model.countAt(t)).flights.values()];
     const arrival = (f: InFlightMessage): number => model.nextDelivery(f.id, t)?.t ?? to;
     const latency = Math.max(1, Math.min(...flights.map((f) => arrival(f) - f.sent)));
@@ -45,6 +50,7 @@ export function planSegments(model: Model, from: number, to: number): PlaybackSe
     t = next;
   }
 
+  // Speed up all segments of a kind evenly if together they exceed their budget.
   for (const [kind, budget] of Object.entries(BUDGET_MS)) {
     const ofKind = segments.filter((s) => s.kind === kind);
     const scale = Math.min(1, budget / totalDuration(ofKind));
@@ -56,7 +62,7 @@ export function planSegments(model: Model, from: number, to: number): PlaybackSe
 export const totalDuration = (segments: readonly PlaybackSegment[]): number =>
   segments.reduce((sum, s) => sum + s.ms, 0);
 
-/** Returns the moment to show after so many ms of real time. */
+/** Returns the virtual time to show after `ms` of playback. */
 export function virtualTimeAfter(segments: readonly PlaybackSegment[], ms: number): number {
   let left = ms;
   for (const s of segments) {

@@ -1,5 +1,9 @@
 <script lang="ts">
-  // The same questions before and after the lessons. Only the second time explains them.
+  // The quiz page. The learner answers the same questions before and after the lessons, and then sees both scores. The
+  // correct answers appear only after the second time. The scores are saved with the learner's progress.
+  //
+  // The questions are in labs/lessons/quiz/questions.json. They differ from the questions in the lessons, so that the
+  // quiz doesn't just measure who remembers an answer.
   import { onMount } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { renderInlineMarkdown } from '../lesson/inlineMarkdown.ts';
@@ -12,18 +16,23 @@
 
   interface Props {
     lang: Lang;
+    /** The questions, each with the name and the URL of the lesson that covers it. */
     questions: (Question & { lesson: string; href: string })[];
-    /** The first lesson, and the pages for writing Raft. */
+    /** The URL of the first lesson, which is offered after the first quiz. */
     lessons: string;
+    /** The URL of the coding pages, which are offered after the second quiz. */
     code: string;
   }
   let { lang, questions, lessons, code }: Props = $props();
 
   const m = $derived(quizMessages(lang));
   let ready = $state(false);
+  /** Whether the form is showing, rather than the results. */
   let answering = $state(false);
+  /** The index of the selected choice by question ID. -1 means "I don't know". */
   let picked = $state<Record<string, number>>({});
   const quiz = $derived(lessonState.progressData.quiz);
+  /** The key under which the next score is saved. */
   const phase = $derived(quiz.before ? 'after' : 'before');
 
   onMount(() => {
@@ -39,6 +48,7 @@
     lessonState.mergeProgress({
       quiz: { [phase]: { day: today(), right, of: questions.length } satisfies QuizScore },
     });
+
     answering = false;
     scrollTo(0, 0);
   }

@@ -1,4 +1,4 @@
-// The texts of the quiz before and after the lessons.
+// The user interface texts of the quiz page, in English and Chinese.
 import type { Lang } from '../base/lang.ts';
 
 const en = {

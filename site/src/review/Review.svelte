@@ -1,5 +1,9 @@
 <script lang="ts">
-  // The questions that are due today, one at a time.
+  // The review page, which uses spaced repetition: it asks solved questions again, one at a time, when they are due.
+  // Only solved questions return, so the learner has no deck to choose.
+  //
+  // deck.ts collects all possible questions (`cards`, by progress ID) when the site is built. schedule.ts decides
+  // which are due, and dueCount.ts counts them for the site's header.
   import { onMount } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { today } from '../lesson/progress.ts';
@@ -12,14 +16,14 @@
 
   let { lang, cards }: { lang: Lang; cards: Record<string, Card> } = $props();
 
-  /** So many questions at once are enough. */
+  /** The maximum number of questions in one round. */
   const ROUND_SIZE = 20;
 
   const m = $derived(reviewMessages(lang));
-  /** Today's questions; they stay while they are answered. */
+  /** The card IDs of this round, or undefined before mounting. Answering a card doesn't remove it from the list. */
   let queue = $state.raw<string[]>();
   let position = $state(0);
-  /** The first answer to each question. */
+  /** Whether the first answer to each question in `queue` was correct. */
   let results = $state<boolean[]>([]);
   const id = $derived(queue?.[position]);
 
@@ -39,7 +43,9 @@
   });
 
   function recordAnswer(correct: boolean): void {
+    // The learner may try again after a wrong answer, but only the first answer counts.
     if (results.length > position) return;
+
     results.push(correct);
     lessonState.mergeProgress({
       answered: { [id!]: nextReviewState(lessonState.progressData.answered[id!], correct, today()) },

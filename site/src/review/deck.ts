@@ -1,4 +1,5 @@
-// Everything that is asked again, collected when the site is built.
+// Collects the flash cards for the review page when the site is built. There is a card for each question of a lesson,
+// each prediction of a task, and each case of the bug clinic.
 import { getCollection } from 'astro:content';
 import { href } from '../base/i18n.ts';
 import type { Lang } from '../base/lang.ts';
@@ -8,16 +9,17 @@ import { clinicMessages } from '../clinic/messages.ts';
 import type { Question, Text } from '../lesson/scenarios.ts';
 
 export interface Card {
-  /** Where it comes from. */
+  /** The title of the lesson, task or case that the card comes from. `href` links to it. */
   title: string;
   href: string;
   question: Question;
 }
 
-/** The cards by their names in the learner's progress. */
+/** Returns all cards, keyed by the ID under which the learner's progress stores them. */
 export async function buildDeck(lang: Lang): Promise<Record<string, Card>> {
   const cards: Record<string, Card> = {};
-  // The page needs one language only.
+
+  // The cards are sent to the browser, so leave the other language empty.
   const localize = (t: Text | string): Text => {
     const s = typeof t === 'string' ? t : t[lang];
     return { en: '', zh: '', [lang]: s };
@@ -37,7 +39,8 @@ export async function buildDeck(lang: Lang): Promise<Record<string, Card>> {
         href: href(lang, page),
         question: buildQuestion(q.id, q.prompt, q.choices),
       };
-    // Of a task, the prediction is asked again. The link leads to its cluster.
+
+    // A task's card repeats its prediction, and uses its success message as the explanation.
     for (const t of lesson.tasks)
       if (t.expect)
         cards[`${name}/${t.id}`] = {
@@ -50,6 +53,7 @@ export async function buildDeck(lang: Lang): Promise<Record<string, Card>> {
           ),
         };
   }
+
   const m = clinicMessages(lang);
   for (const [name, c] of CASES)
     cards[`clinic/${name}`] = {
@@ -65,5 +69,6 @@ export async function buildDeck(lang: Lang): Promise<Record<string, Card>> {
         })),
       ),
     };
+
   return cards;
 }

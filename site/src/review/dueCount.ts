@@ -1,9 +1,9 @@
-// Counts the questions that are due, for the menu of every page.
+// Counts the questions that are due for review. The header of every page shows this number.
 import { href } from '../base/i18n.ts';
 import { ProgressStore, today } from '../lesson/progress.ts';
 import { dueCards } from './schedule.ts';
 
-/** Returns the names of the review's cards, or none if they can't be loaded. */
+/** Fetches the progress IDs that have a review question. Returns an empty list if the request fails. */
 async function loadCardIds(): Promise<string[]> {
   try {
     return (await (await fetch(href('en', 'cards.json'))).json()) as string[];
@@ -12,16 +12,18 @@ async function loadCardIds(): Promise<string[]> {
   }
 }
 
-/** Reports the count now, and whenever another page may have changed it. */
+/** Calls `report` with the number of due questions, and again whenever another page may have changed it. */
 export function watchDueCount(report: (count: number) => void): void {
   const store = new ProgressStore(() => localStorage);
   let cardIds: string[] = [];
   const update = async (): Promise<void> => {
     store.load();
+    // Skip the download unless some completed work is old enough to be due.
     const mayBeDue = dueCards(store.all, [...store.all.done], today()).length > 0;
     if (mayBeDue && cardIds.length === 0) cardIds = await loadCardIds();
     report(dueCards(store.all, cardIds, today()).length);
   };
+
   void update();
   addEventListener('pageshow', (e) => {
     if (e.persisted) void update();

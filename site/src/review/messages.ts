@@ -1,4 +1,4 @@
-// The texts of the review.
+// The user interface texts of the review page, in English and Chinese.
 import type { Lang } from '../base/lang.ts';
 
 const en = {
