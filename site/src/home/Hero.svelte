@@ -47,7 +47,9 @@
       frame = lastFrame(created.model);
     }, fail);
 
-    const observer = new IntersectionObserver((entries) => (visible = entries.at(-1)!.isIntersecting));
+    const observer = new IntersectionObserver((entries) => {
+      visible = entries.at(-1)!.isIntersecting;
+    });
     observer.observe(figure);
     return () => {
       observer.disconnect();
@@ -80,7 +82,10 @@
       if (advancing) return;
 
       advancing = true;
-      advance(cluster, Math.min(now - (last ?? now), MAX_FRAME_MS)).then(() => (advancing = false), fail);
+      const elapsedMs = Math.min(now - (last ?? now), MAX_FRAME_MS);
+      advance(cluster, elapsedMs).then(() => {
+        advancing = false;
+      }, fail);
       last = now;
     });
     return () => cancelAnimationFrame(handle);
@@ -88,7 +93,8 @@
 
   function press(server: number): void {
     pendingPresses.push(server);
-    hasInteracted = playing = true;
+    playing = true;
+    hasInteracted = true;
   }
 </script>
 

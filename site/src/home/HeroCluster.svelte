@@ -39,11 +39,14 @@
       return { x: Math.round(RING_RADIUS * Math.sin(angle)), y: Math.round(-RING_RADIUS * Math.cos(angle)) };
     }),
   );
-  const links = $derived(positions.flatMap((_, to) => positions.slice(0, to).map((_, from) => ({ from, to }))));
+  const links = $derived(
+    positions.flatMap((_, to) => positions.slice(0, to).map((_, from) => ({ from, to }))),
+  );
 
   /** Returns a point on the link between two servers. `fraction` is 0 at the sender and 1 at the receiver. */
   function pointOnLink({ from, to }: Pick<InFlightMessage, 'from' | 'to'>, fraction: number): Point {
-    const [a, b] = [positions[from]!, positions[to]!];
+    const a = positions[from]!;
+    const b = positions[to]!;
     const margin = LINK_MARGIN / Math.hypot(b.x - a.x, b.y - a.y);
     const share = margin + (1 - 2 * margin) * Math.max(0, fraction);
     return { x: a.x + (b.x - a.x) * share, y: a.y + (b.y - a.y) * share };

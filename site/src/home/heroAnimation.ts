@@ -51,9 +51,12 @@ const hasMajority = (frame: Frame): boolean => 2 * countUp(frame) > frame.server
 /** Returns a one-line description of a frame. */
 export function captionOf(m: HeroMessages, frame: Frame): string {
   if (!hasMajority(frame)) return m.noMajority;
-  if (frame.leader < 0) return frame.servers.some((s) => s.up && s.role === Role.Candidate) ? m.election : m.noLeader;
+  if (frame.leader < 0)
+    return frame.servers.some((s) => s.up && s.role === Role.Candidate) ? m.election : m.noLeader;
   const up = countUp(frame);
-  return up < frame.servers.length ? m.enough(`S${frame.leader}`, up, frame.servers.length) : m.leads(`S${frame.leader}`);
+  return up < frame.servers.length
+    ? m.enough(`S${frame.leader}`, up, frame.servers.length)
+    : m.leads(`S${frame.leader}`);
 }
 
 /** The virtual time between two actions of the autopilot. It is enough to commit a command on all servers. */
@@ -74,11 +77,20 @@ export class Autopilot {
    */
   nextAction(frame: Frame, onlyProposes: boolean): string | undefined {
     // The interval starts only once the cluster has a leader and a majority.
-    if (this.nextActionTime === undefined || frame.leader < 0 || !hasMajority(frame)) this.nextActionTime = frame.t + ACTION_INTERVAL_NS;
+    if (this.nextActionTime === undefined || frame.leader < 0 || !hasMajority(frame))
+      this.nextActionTime = frame.t + ACTION_INTERVAL_NS;
     if (frame.t < this.nextActionTime) return undefined;
 
     this.nextActionTime = frame.t + ACTION_INTERVAL_NS;
-    const action = onlyProposes ? 'propose' : ACTIONS[this.actionCount++ % ACTIONS.length];
-    return action === 'propose' ? `propose leader 1 ${COMMANDS[this.commandCount++ % COMMANDS.length]}` : action;
+    let action: string | undefined = 'propose';
+    if (!onlyProposes) {
+      action = ACTIONS[this.actionCount % ACTIONS.length];
+      this.actionCount++;
+    }
+    if (action !== 'propose') return action;
+
+    const command = COMMANDS[this.commandCount % COMMANDS.length];
+    this.commandCount++;
+    return `propose leader 1 ${command}`;
   }
 }

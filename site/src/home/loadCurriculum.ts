@@ -38,7 +38,13 @@ export async function loadCurriculum(lang: Lang): Promise<CourseItem[]> {
         href: href(lang, `steps/#${hash}`),
         exerciseNumber: number,
       });
-      curriculum.push({ kind: 'step', ...commonFields(name), label: t.step(number), title, ids: [`steps/${name}`] });
+      curriculum.push({
+        kind: 'step',
+        ...commonFields(name),
+        label: t.step(number),
+        title,
+        ids: [`steps/${name}`],
+      });
       if (exam.length > 0)
         curriculum.push({
           kind: 'exam',
@@ -70,9 +76,13 @@ export function listExtraItems(lang: Lang): CourseItem[] {
   });
 
   return [
-    ...CASES.map(([name, c]) => createItem('case', 'clinic', name, clinicMessages(lang).clinic, c.title[lang])),
+    ...CASES.map(([name, c]) =>
+      createItem('case', 'clinic', name, clinicMessages(lang).clinic, c.title[lang]),
+    ),
     ...Object.values(LAB_PARTS)
       .flat()
-      .map((name) => createItem('part', 'code', name, curriculumMessages(lang).lab, PART_TITLES[name]![lang])),
+      .map((name) =>
+        createItem('part', 'code', name, curriculumMessages(lang).lab, PART_TITLES[name]![lang]),
+      ),
   ];
 }

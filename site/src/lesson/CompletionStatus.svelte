@@ -15,7 +15,9 @@
   onMount(() => {
     ready = true;
   });
-  const unfinishedPages = $derived(pages.filter((p) => p.required.some((id) => !lessonState.isDone(lesson, id))));
+  const unfinishedPages = $derived(
+    pages.filter((p) => p.required.some((id) => !lessonState.isDone(lesson, id))),
+  );
 </script>
 
 {#if ready && unfinishedPages.length === 0}

@@ -58,7 +58,8 @@
 
   const x = (ms: number): number =>
     BOX.left +
-    ((BOX.right - BOX.left) * Math.log(Math.max(ms, X_RANGE_MS[0]) / X_RANGE_MS[0])) / Math.log(X_RANGE_MS[1] / X_RANGE_MS[0]);
+    ((BOX.right - BOX.left) * Math.log(Math.max(ms, X_RANGE_MS[0]) / X_RANGE_MS[0])) /
+      Math.log(X_RANGE_MS[1] / X_RANGE_MS[0]);
   const y = (share: number): number => BOX.bottom - (BOX.bottom - BOX.top) * share;
   const nameOf = (s: { min: number; max: number }): string => `${s.min}–${s.max}`;
   /** Formats a table cell. A time at or above `limit` belongs to an abandoned trial. */
@@ -128,8 +129,10 @@
   }
 
   function addRange(): void {
-    const [minMs, maxMs] = [Math.round(Number(min)), Math.round(Number(max))];
-    rangeError = series.length >= MAX_SERIES ? m.tooManyRanges : canAddRange(minMs, maxMs, series) ? '' : m.badRange;
+    const minMs = Math.round(Number(min));
+    const maxMs = Math.round(Number(max));
+    rangeError =
+      series.length >= MAX_SERIES ? m.tooManyRanges : canAddRange(minMs, maxMs, series) ? '' : m.badRange;
     if (rangeError) return;
 
     series = [...series, createSeries(minMs, maxMs, true)];

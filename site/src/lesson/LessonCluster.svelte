@@ -74,7 +74,9 @@
     lessonState.open(name, lesson);
     lessonState.playerControls = { undo: async () => player?.undo(), pauseAt: (t) => player?.pauseAt(t) };
     ready = true;
-    void import('../playground/InteractivePlayer.svelte').then((module) => (View = module.default));
+    void import('../playground/InteractivePlayer.svelte').then((module) => {
+      View = module.default;
+    });
   });
 
   /** Closes the success message, and scrolls to the block after the task. If there is none, it presses "Next". */
@@ -115,14 +117,13 @@
   const focusTarget = $derived.by(() => {
     if (solvedTask) return READ_ON_SELECTOR;
 
-    if (
-      !ready ||
-      !lessonState.session ||
-      !lessonState.started ||
-      lessonState.showingSolution ||
-      !lessonState.isUnlocked(lessonState.task)
-    )
-      return '';
+    const isSolving =
+      ready &&
+      lessonState.session &&
+      lessonState.started &&
+      !lessonState.showingSolution &&
+      lessonState.isUnlocked(lessonState.task);
+    if (!isSolving) return '';
 
     if (lessonState.mistake?.final) return GO_BACK_SELECTOR;
     return lessonState.acceptedAction && selectorForAction(lessonState.acceptedAction);
@@ -188,7 +189,9 @@
 >
   {#if ready && lessonState.clusterError !== ''}
     <p class="notice" role="alert">
-      {lessonState.clusterError === 'no-wasm' ? playgroundText.noWasm : playgroundText.failed(lessonState.clusterError)}
+      {lessonState.clusterError === 'no-wasm'
+        ? playgroundText.noWasm
+        : playgroundText.failed(lessonState.clusterError)}
     </p>
   {:else if ready && lessonState.session && View}
     {#key lessonState.session}
@@ -209,7 +212,11 @@
         until={Math.min(lessonState.pauseTime, lessonState.waitProgress?.end ?? Infinity)}
         fastForward={lessonState.helpRequested || lessonState.waitProgress !== null}
         quickActions={lessonState.task ? quickActionsFor(lessonState.task) : defaultQuickActions}
-        customCaption={narrating ? subtitle : solvedTask && !lessonState.viewingBeforeGoal ? success : undefined}
+        customCaption={narrating
+          ? subtitle
+          : solvedTask && !lessonState.viewingBeforeGoal
+            ? success
+            : undefined}
         bind:playing={lessonState.playing}
         onplayhead={(at, time) => lessonState.setPlayhead(at, time)}
       />

@@ -44,7 +44,11 @@
     const solved = (id: string): boolean => lessonState.isDone(lesson, id);
     const ids = [...pages[i]!.tasks, ...pages[i]!.questions];
     if (ids.length > 0) return ids.every(solved);
-    return pagesRead[i] === true || doneCount === requiredIds.length || pages.slice(i).some((s) => s.required.some(solved));
+    return (
+      pagesRead[i] === true ||
+      doneCount === requiredIds.length ||
+      pages.slice(i).some((s) => s.required.some(solved))
+    );
   }
 
   /** Shows page i without changing the URL. `atTask` skips the page's story. */
@@ -111,7 +115,9 @@
       ...document.querySelectorAll<HTMLElement>(`.lesson-scene.open :is(${UNANSWERED})`),
     ].find(
       (block) =>
-        block.offsetParent !== null && (block.matches('.task') || !remindedBlocks.has(block)) && block !== skipped,
+        block.offsetParent !== null &&
+        (block.matches('.task') || !remindedBlocks.has(block)) &&
+        block !== skipped,
     );
     if (unanswered && !lessonState.story?.isReplaying) {
       remindedBlocks.add(unanswered);
@@ -120,7 +126,8 @@
       return true;
     }
 
-    if (lessonState.advanceStory()) return true;
+    const storyAdvanced = lessonState.advanceStory();
+    if (storyAdvanced) return true;
 
     pagesRead[pageIndex] = true;
     return turnPage(1);
@@ -149,7 +156,10 @@
     const observer = new IntersectionObserver(
       (entries) => {
         const { boundingClientRect: taskBounds, rootBounds } = entries.at(-1)!;
-        taskBelowView = taskBounds.bottom > rootBounds!.bottom + 40 && taskBounds.top > rootBounds!.top + 40 ? task : undefined;
+        taskBelowView =
+          taskBounds.bottom > rootBounds!.bottom + 40 && taskBounds.top > rootBounds!.top + 40
+            ? task
+            : undefined;
       },
       { root: task.closest('.text'), threshold: Array.from({ length: 21 }, (_, n) => n / 20) },
     );
@@ -226,10 +236,9 @@
     const linked = linkedPage();
     const firstUnfinished = pages.findIndex((s) => s.required.some((id) => !lessonState.isDone(lesson, id)));
     const hasProgress = requiredIds.some((id) => lessonState.isDone(lesson, id));
-    showPage(
-      pages[linked] ? linked : hasProgress ? Math.max(0, firstUnfinished) : 0,
-      pages[linked]?.tasks.some((id) => location.hash === `#task-${id}`),
-    );
+    const defaultPage = hasProgress ? Math.max(0, firstUnfinished) : 0;
+    const linksToTask = pages[linked]?.tasks.some((id) => location.hash === `#task-${id}`);
+    showPage(pages[linked] ? linked : defaultPage, linksToTask);
   }
 
   function followLink(): void {

@@ -43,13 +43,9 @@
       importFailed = false;
     } catch (e) {
       if (!(e instanceof ProgressError)) importMessage = m.unreadable(file.name);
-      else
-        importMessage =
-          e.code === 'newer'
-            ? m.newer(file.name)
-            : e.code === 'damaged'
-              ? m.damaged(file.name)
-              : m.foreign(file.name);
+      else if (e.code === 'newer') importMessage = m.newer(file.name);
+      else if (e.code === 'damaged') importMessage = m.damaged(file.name);
+      else importMessage = m.foreign(file.name);
     }
 
     // Clear the input, so that choosing the same file again fires another change event.

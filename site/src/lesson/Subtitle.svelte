@@ -18,7 +18,8 @@
   const control = $derived.by(() => {
     if (story.playing) return { label: m.pauseStory, icon: PAUSE_ICON, press: () => story.pause() };
     if (!story.atSentenceEnd) return { label: m.playStory, icon: PLAY_ICON, press: () => story.play() };
-    if (story.time === story.end && !lessonState.task) return { label: m.runOn, icon: PLAY_ICON, press: runCluster };
+    if (story.time === story.end && !lessonState.task)
+      return { label: m.runOn, icon: PLAY_ICON, press: runCluster };
     return { label: m.replay, icon: REPLAY_ICON, press: () => story.playSentence(story.current) };
   });
 

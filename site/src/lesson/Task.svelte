@@ -135,7 +135,10 @@
         {@html renderRichText(explanation)}
         <button type="button" onclick={() => lessonState.undoMistake()}>{m.goBack}</button>
       </p>
-    {:else if active && !lessonState.showingSolution && !lessonState.playing && task.goal.steps[completed]?.pause}
+    {:else if active &&
+      !lessonState.showingSolution &&
+      !lessonState.playing &&
+      task.goal.steps[completed]?.pause}
       <p class="quiet" role="status">{m.paused}</p>
     {/if}
     {#if active &&

@@ -49,7 +49,9 @@ export function expandPattern(pattern: string, tracker: ClusterTracker): string[
   return tracker.servers.flatMap((_, i) => {
     const name = `S${i + tracker.firstServer}`;
     const fits = placeholder === 'any' || placeholder.split('|').some((c) => tracker.classesOf(i).has(c));
-    return fits && !usedNames.includes(name) ? expandPattern(pattern.replace(PLACEHOLDER, name), tracker) : [];
+    return fits && !usedNames.includes(name)
+      ? expandPattern(pattern.replace(PLACEHOLDER, name), tracker)
+      : [];
   });
 }
 
@@ -64,7 +66,10 @@ export function matchesAction(action: string, pattern: string): boolean {
   switch (patternWords[0]) {
     case 'propose':
       // The action is "propose SERVER TIMES VALUE", and the pattern is "propose SERVER [VALUE]".
-      return action.startsWith(`propose ${patternWords[1]} `) && (!patternWords[2] || patternWords[2] === words.slice(3).join(' '));
+      return (
+        action.startsWith(`propose ${patternWords[1]} `) &&
+        (!patternWords[2] || patternWords[2] === words.slice(3).join(' '))
+      );
     case 'client':
       // A "-" in the pattern matches any word.
       return patternWords.every((word, i) => word === '-' || word === words[i]);
@@ -72,9 +77,7 @@ export function matchesAction(action: string, pattern: string): boolean {
       // A value in the pattern can be an inclusive range, such as "101..200".
       return patternWords.every((word, i) => {
         const [min, max] = word.split('..').map(Number);
-        return max === undefined
-          ? word === words[i]
-          : Number(words[i]) >= min! && Number(words[i]) <= max;
+        return max === undefined ? word === words[i] : Number(words[i]) >= min! && Number(words[i]) <= max;
       });
     default:
       return action === pattern;
@@ -156,7 +159,8 @@ function linksAfter(line: string, before: Uint8Array, tracker: ClusterTracker): 
     });
   const setLinks = (senders: number[], receivers: number[], isCut: boolean): void => {
     for (const from of senders)
-      for (const to of receivers) if (from !== to) cut[from * tracker.state.nodes.length + to] = Number(isCut);
+      for (const to of receivers)
+        if (from !== to) cut[from * tracker.state.nodes.length + to] = Number(isCut);
   };
 
   if (verb !== 'partition') {

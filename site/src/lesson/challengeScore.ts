@@ -19,7 +19,12 @@ const joinLinkPairs = (lines: string[]): string[] =>
   lines.join('\n').match(/^(cut|heal) (\S+) all\n\1 all \2$|^.+$/gm) ?? [];
 
 /** Scores the learner's actions, which solved the task within the first `recordCount` records of the run. */
-export function scoreLearnerSolution(task: Task, actions: string[], model: Model, recordCount: number): Solution {
+export function scoreLearnerSolution(
+  task: Task,
+  actions: string[],
+  model: Model,
+  recordCount: number,
+): Solution {
   const lines = joinLinkPairs(actions);
   if (!task.counts) return { lines, score: lines.length };
 

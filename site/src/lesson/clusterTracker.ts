@@ -181,12 +181,18 @@ export class ClusterTracker {
     }
 
     for (const event of events)
-      if (event.server >= 0 && event.server < this.serverCount) event.classes ??= this.classesOf(event.server);
+      if (event.server >= 0 && event.server < this.serverCount)
+        event.classes ??= this.classesOf(event.server);
     return events;
   }
 
   /** Emits the election and commit events for a record that reports a server's Raft status. */
-  private applyStatus(r: TraceRecord, oldState: NodeState, oldClasses: ReadonlySet<string>, emit: EmitEvent): void {
+  private applyStatus(
+    r: TraceRecord,
+    oldState: NodeState,
+    oldClasses: ReadonlySet<string>,
+    emit: EmitEvent,
+  ): void {
     const { term, role, full, commit } = r.status!;
     const isNewRoleOrTerm = !oldState.observed || oldState.role !== role || oldState.term < term;
     if (oldState.role === Role.Leader && role !== Role.Leader) emit('stepDown', { classes: oldClasses });
@@ -212,14 +218,20 @@ export class ClusterTracker {
     if (!full || commit <= this.committed) return;
     const log = this.fullLog(this.state.nodes[r.node]!);
     for (const e of log.slice(this.committed, commit)) {
-      this.committedLog[this.committed++] = e;
+      this.committedLog[this.committed] = e;
+      this.committed++;
       if (e.data.length > 0) emit('committed', { value: entryText(e.data), flag: e.term < term });
     }
     this.committed = commit;
   }
 
   /** Emits an event for each entry that a write removes from a server's log or adds to it. */
-  private applyLogWrite(r: TraceRecord, oldLog: LogEntry[], oldClasses: ReadonlySet<string>, emit: EmitEvent): void {
+  private applyLogWrite(
+    r: TraceRecord,
+    oldLog: LogEntry[],
+    oldClasses: ReadonlySet<string>,
+    emit: EmitEvent,
+  ): void {
     const log = this.fullLog(this.state.nodes[r.node]!);
     for (const [i, old] of oldLog.entries()) {
       if (i < r.index - 1 || log[i]?.term === old.term || old.data.length === 0) continue;

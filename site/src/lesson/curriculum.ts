@@ -84,13 +84,16 @@ export function nextItem<T extends TrackedItem>(
   const previousLesson = items.slice(0, nextIndex).findLast((item) => item.kind === 'lesson');
   const skipsLessons = previousLesson !== undefined && isUnfinished(previousLesson);
   const isCandidate = (item: T): boolean => isUnfinished(item) && !(skipsLessons && item.kind === 'lesson');
-  const next = items.slice(nextIndex).find(isCandidate) ?? items.find(isCandidate) ?? items.find(isUnfinished);
+  const next =
+    items.slice(nextIndex).find(isCandidate) ?? items.find(isCandidate) ?? items.find(isUnfinished);
   if (last?.kind !== 'lesson' || next?.kind === 'lesson') return next;
 
   // The learner moves from a lesson to the code. Each exercise builds on the earlier ones, so continue after the last
   // finished exercise, however many lessons the learner has read.
   const lastExerciseIndex = items.findLastIndex((item) => item.kind === 'step' && !isUnfinished(item));
-  return items.slice(lastExerciseIndex + 1).find((item) => item.kind !== 'lesson' && isUnfinished(item)) ?? next;
+  return (
+    items.slice(lastExerciseIndex + 1).find((item) => item.kind !== 'lesson' && isUnfinished(item)) ?? next
+  );
 }
 
 /** Returns the item with the most recent progress. If several have the same date, the last in `items` wins. */
@@ -121,9 +124,12 @@ export function findContinueTarget(
   const finished = finishedItems(curriculum, progress.done);
   const anyExerciseDone = [...finished].some((item) => item.kind === 'step');
   const examIds = curriculum.flatMap((item) => (anyExerciseDone && item.kind === 'exam' ? item.ids : []));
-  const unambiguous = [...extraItems, ...curriculum].filter((item) => item.kind !== 'exam' && !examIds.includes(item.ids[0]!));
+  const unambiguous = [...extraItems, ...curriculum].filter(
+    (item) => item.kind !== 'exam' && !examIds.includes(item.ids[0]!),
+  );
   const last =
-    [...curriculum, ...extraItems].find((item) => item.href.endsWith(`/${lastLocation}`) && lastLocation) ?? findLatestItem(unambiguous, progress);
+    [...curriculum, ...extraItems].find((item) => item.href.endsWith(`/${lastLocation}`) && lastLocation) ??
+    findLatestItem(unambiguous, progress);
   if (!last) return 'start';
 
   // A lab's part may look finished only because the exam with the same ID was passed, so stay on the part.
@@ -133,7 +139,8 @@ export function findContinueTarget(
     const next = nextItem(curriculum, progress.done, last);
     // A learner who just finished the last exercise or exam isn't sent back to the lessons that they skipped.
     const goesBack = next?.kind === 'lesson' && curriculum.indexOf(next) < curriculum.indexOf(last);
-    const codeIsComplete = last.kind !== 'lesson' && curriculum.every((item) => item.kind === 'lesson' || finished.has(item));
+    const codeIsComplete =
+      last.kind !== 'lesson' && curriculum.every((item) => item.kind === 'lesson' || finished.has(item));
     return !next || (codeIsComplete && goesBack) ? 'end' : next;
   }
 

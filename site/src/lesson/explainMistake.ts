@@ -14,7 +14,8 @@ export function explainMistake(mistake: Mistake, subgoal: Task['goal']['steps'][
 
   const item = subgoal.say[lang];
   const advice = subgoal.advice?.[lang];
-  const earlier = mistake.earlierUnlistedAction && m.earlierStray(describeAction(mistake.earlierUnlistedAction));
+  const earlier =
+    mistake.earlierUnlistedAction && m.earlierStray(describeAction(mistake.earlierUnlistedAction));
 
   switch (mistake.kind) {
     case 'stray':

@@ -141,7 +141,9 @@ export class GoalChecker {
    */
   get waitInterval(): { from: number; to: number } | null {
     const ms = this.currentSubgoal?.forMs;
-    return this.stateSince && ms && this.isActive ? { from: this.stateSince.t, to: this.stateSince.t + ms * MS } : null;
+    return this.stateSince && ms && this.isActive
+      ? { from: this.stateSince.t, to: this.stateSince.t + ms * MS }
+      : null;
   }
 
   /** Whether subgoals can complete now. A checklist ignores everything before the learner's first action. */
@@ -153,7 +155,8 @@ export class GoalChecker {
   addRecords(records: readonly TraceRecord[]): void {
     for (const r of records) {
       // States are checked only after the last of the records that have the same time.
-      if (r.t > this.lastInputTime && this.lastInputTime >= 0) this.checkStates(this.lastInputTime, r.t, false);
+      if (r.t > this.lastInputTime && this.lastInputTime >= 0)
+        this.checkStates(this.lastInputTime, r.t, false);
       if (this.solved) return;
       this.lastInputTime = r.t;
       this.checkRecord(r);
@@ -172,8 +175,12 @@ export class GoalChecker {
 
     if (this.actionCount === 0 && this.isChecklist) this.timerStart = t;
     this.lastInputTime = t;
-    const actionsBefore = this.actionCount++;
-    if (isNoOp(line, this.tracker) || this.noteRestart(line)) return;
+    const actionsBefore = this.actionCount;
+    this.actionCount++;
+
+    if (isNoOp(line, this.tracker)) return;
+    const isRepeatedRestart = this.noteRestart(line);
+    if (isRepeatedRestart) return;
 
     // The new value of the slider may be out of range, so its subgoal has to be checked again.
     if (this.readjustsSlider(line)) this.startSubgoal(this.lastListedAction.subgoal, t);
@@ -246,7 +253,13 @@ export class GoalChecker {
     // describes the effects of the listed actions. An extra command rarely changes those effects, so it is tolerated.
     // So is a wrong value for the requested setting, because a slider passes other values on its way.
     const final = !['propose', 'client'].includes(actionKind(line)) && !isSameSetting(line, pattern);
-    this.mistake = { kind: 'stray', line, at: t, final, actionsToKeep: this.mistake?.actionsToKeep ?? actionsBefore };
+    this.mistake = {
+      kind: 'stray',
+      line,
+      at: t,
+      final,
+      actionsToKeep: this.mistake?.actionsToKeep ?? actionsBefore,
+    };
     if (!final) this.firstUnlistedAction ??= { line, actionsBefore };
   }
 
@@ -302,7 +315,8 @@ export class GoalChecker {
 
       const matchTime = this.updateMatchTime(subgoal, now);
       const reached = matchTime === now || (inclusive ? matchTime <= until : matchTime < until);
-      if (this.expireIfLate(reached ? matchTime : until) || !reached) return;
+      const expired = this.expireIfLate(reached ? matchTime : until);
+      if (expired || !reached) return;
 
       this.completeSubgoal(matchTime);
       now = matchTime;
@@ -314,7 +328,10 @@ export class GoalChecker {
    * Infinity if the state is false, or if the subgoal doesn't wait for a state.
    */
   private updateMatchTime(subgoal: Subgoal, now: number): number {
-    const id = subgoal.state !== undefined && this.allHold(subgoal.while) ? evaluateState(this.tracker, subgoal) : null;
+    const id =
+      subgoal.state !== undefined && this.allHold(subgoal.while)
+        ? evaluateState(this.tracker, subgoal)
+        : null;
     if (id === null) {
       this.stateSince = null;
       return Infinity;
@@ -348,7 +365,9 @@ export class GoalChecker {
    * if that came earlier.
    */
   private fail(reason: Reason, at: number): void {
-    const beforeLastAction = this.isChecklist ? (this.linkChanges ?? this.lastListedAction).actionsBefore : Math.max(0, this.actionCount - 1);
+    const beforeLastAction = this.isChecklist
+      ? (this.linkChanges ?? this.lastListedAction).actionsBefore
+      : Math.max(0, this.actionCount - 1);
     const actionsToKeep = Math.min(beforeLastAction, this.firstUnlistedAction?.actionsBefore ?? Infinity);
     this.mistake = {
       ...reason,
@@ -366,9 +385,12 @@ export class GoalChecker {
 
   private startSubgoal(index: number, t: number): void {
     this.subgoalIndex = index;
-    this.subgoalStartedAt = this.timerStart = t;
+    this.subgoalStartedAt = t;
+    this.timerStart = t;
     this.matchCount = 0;
-    this.stateSince = this.linkChanges = this.mistake = null;
+    this.stateSince = null;
+    this.linkChanges = null;
+    this.mistake = null;
   }
 }
 

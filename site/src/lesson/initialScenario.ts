@@ -21,7 +21,9 @@ const appendActions = (s: Scenario, ...actions: string[]): Scenario => ({
  */
 export function initialTaskScenario(lesson: Lesson, task: Task): Scenario {
   const scenario = scenarioOf(lesson, task);
-  return task.scenario?.from ? scenario : appendActions(scenario, `${solutionActions(task)[0]!.at - LEAD_TIME_MS} wait`);
+  return task.scenario?.from
+    ? scenario
+    : appendActions(scenario, `${solutionActions(task)[0]!.at - LEAD_TIME_MS} wait`);
 }
 
 /**

@@ -92,8 +92,13 @@ function migrateObjects(lesson: unknown): unknown {
       // In two cases, a task needs a complete script instead of additions to the lesson's script. A different kind of
       // cluster must not inherit the lesson's settings, and a task's client load must replace the lesson's.
       if (override?.kind && override.kind !== base.kind) override = { ...base, ...override };
-      else if (override?.load) override = { ...base, ...override, config: { ...base.config, ...override.config } };
-      return { ...t, scenario: override && migrateScenario(override), solution: t.solution?.map(formatAction) };
+      else if (override?.load)
+        override = { ...base, ...override, config: { ...base.config, ...override.config } };
+      return {
+        ...t,
+        scenario: override && migrateScenario(override),
+        solution: t.solution?.map(formatAction),
+      };
     }),
   };
 }

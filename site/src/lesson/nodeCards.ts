@@ -150,7 +150,8 @@ export class NodeCards {
       this.rewriteCount = model.rewriteCount;
     }
 
-    for (; this.recordsRead < Math.min(count, model.count); this.recordsRead++) this.applyRecord(model.record(this.recordsRead)!);
+    for (; this.recordsRead < Math.min(count, model.count); this.recordsRead++)
+      this.applyRecord(model.record(this.recordsRead)!);
   }
 
   private applyRecord(r: TraceRecord): void {
@@ -176,7 +177,8 @@ export class NodeCards {
         details.service.apply(decode(r.data), this.deduplicates(r.t));
         break;
       case Kind.Request:
-        if (r.name === 'start') details.start = { command: formatBytes(r.data, 8), index: this.findStartIndex(r) };
+        if (r.name === 'start')
+          details.start = { command: formatBytes(r.data, 8), index: this.findStartIndex(r) };
         break;
     }
   }

@@ -76,7 +76,9 @@ export function buildPages(lesson: Lesson, sections: Block[][], title: string): 
     const previous = earlierPages.at(-1);
     const inheritedScript = tasks.length === 0 && previous?.tasks.length === 0 ? previous.script : '';
     // legacyFormat.ts generates scripts named page-N for older lesson files.
-    const ownScript = [...ids('story'), ...ids('picture'), `page-${i + 1}`].find((id) => lesson.scripts?.[id]);
+    const ownScript = [...ids('story'), ...ids('picture'), `page-${i + 1}`].find(
+      (id) => lesson.scripts?.[id],
+    );
 
     let picture: Page['picture'] = 'cluster';
     if (ids('picture').includes('none')) picture = 'none';
@@ -92,6 +94,7 @@ export function buildPages(lesson: Lesson, sections: Block[][], title: string): 
       picture,
       script: ownScript ?? inheritedScript,
       narrated: ids('story').length > 0,
+      // Challenges are skipped, so that the next page doesn't give away their solution.
       previousTask: earlierPages.flatMap((p) => p.tasks).findLast(isRequired) ?? '',
     });
   }

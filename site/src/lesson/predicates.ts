@@ -15,7 +15,8 @@ export function matchesEvent(p: Predicate, event: ClusterEvent, servers: number)
   if (p.value !== undefined && p.value !== event.value) return false;
   if (p.op !== undefined && p.op !== event.op) return false;
   // The expected result "granted" also matches a result with any fencing token, such as "granted 3".
-  if (p.result !== undefined && p.result !== event.result && !event.result?.startsWith(`${p.result} `)) return false;
+  if (p.result !== undefined && p.result !== event.result && !event.result?.startsWith(`${p.result} `))
+    return false;
 
   switch (p.event) {
     case 'crash':
@@ -75,11 +76,9 @@ export function evaluateState(tracker: ClusterTracker, p: Predicate): string | n
       const sides = tracker.partitions();
       if (sides.length < 2) return null;
 
-      if (
-        p.minority !== undefined &&
-        !inClass(p.minority).some((i) => sides.some((g) => g.includes(i) && g.length * 2 <= serverCount))
-      )
-        return null;
+      const isInMinority = (i: number): boolean =>
+        sides.some((g) => g.includes(i) && g.length * 2 <= serverCount);
+      if (p.minority !== undefined && !inClass(p.minority).some(isInMinority)) return null;
 
       if (p.sizes !== undefined) {
         const sizes = sides.map((g) => g.length).sort((a, b) => b - a);
@@ -119,7 +118,9 @@ export function evaluateState(tracker: ClusterTracker, p: Predicate): string | n
       const [first = []] = logs;
       const equalsFirst = (log: typeof first): boolean =>
         log.length === first.length && log.every((e, i) => e.term === first[i]!.term);
-      return toResult(first.length >= (p.entries ?? 1) && servers.every((s) => s.up) && logs.every(equalsFirst));
+      return toResult(
+        first.length >= (p.entries ?? 1) && servers.every((s) => s.up) && logs.every(equalsFirst),
+      );
     }
     case 'logsEmpty':
       return toResult(servers.every((s, i) => !s.up || logs[i]!.length === 0));
@@ -145,15 +146,21 @@ export function evaluateState(tracker: ClusterTracker, p: Predicate): string | n
     case 'majorityUncommitted': {
       // As in Figure 8 of the Raft paper, an entry from an earlier term is on a majority, but not committed.
       if (!leader) return null;
-      const countCopies = (e: LogEntry, i: number): number => logs.filter((l) => l[i]?.term === e.term).length;
+      const countCopies = (e: LogEntry, i: number): number =>
+        logs.filter((l) => l[i]?.term === e.term).length;
       const isOldUncommitted = (e: LogEntry, i: number): boolean =>
         e.term < leader.term && i + 1 > tracker.committed && e.data.length > 0;
-      return toResult(tracker.fullLog(leader).some((e, i) => isOldUncommitted(e, i) && countCopies(e, i) * 2 > serverCount));
+      return toResult(
+        tracker.fullLog(leader).some((e, i) => isOldUncommitted(e, i) && countCopies(e, i) * 2 > serverCount),
+      );
     }
     case 'waiting': {
       // The named client waits for an answer. Without a name, every client that ever sent a request does.
       const operations = [...tracker.state.operations.values()];
-      const wanted = p.client === undefined ? operations : operations.filter((o) => o.client === tracker.nodeIndex(p.client!));
+      const wanted =
+        p.client === undefined
+          ? operations
+          : operations.filter((o) => o.client === tracker.nodeIndex(p.client!));
       if (wanted.length === 0 || wanted.some((o) => o.result)) return null;
       return String(wanted.map((o) => o.id).sort());
     }

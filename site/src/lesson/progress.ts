@@ -231,7 +231,7 @@ function recover(text: string, storage: KeyValueStorage): ProgressData {
   try {
     const found = parseProgress(text);
     if (found.intact) return found.progress;
-    ({ progress } = found);
+    progress = found.progress;
   } catch (e) {
     if (!(e instanceof ProgressError) || e.code === 'newer') throw e;
   }

@@ -17,10 +17,17 @@ export function stripForBrowser(lesson: Lesson, lang: Lang): Lesson {
 }
 
 /** Returns the lesson's scenario with a task's overrides applied. */
-export const scenarioOf = (lesson: Lesson, task: Task): Scenario => applyOverride(lesson, task.scenario ?? {});
+export const scenarioOf = (lesson: Lesson, task: Task): Scenario =>
+  applyOverride(lesson, task.scenario ?? {});
 
-/** A variation's script continues that of its base, unless it begins with a kind of cluster. */
-function applyOverride(lesson: Lesson, { from, script = [], actions, ...viewOptions }: ScenarioOverride): Scenario {
+/**
+ * Applies an override to the lesson's scenario, or to the named script `from`. The override's configuration lines are
+ * appended, unless they start with a "kind" line and so describe a whole new cluster.
+ */
+function applyOverride(
+  lesson: Lesson,
+  { from, script = [], actions, ...viewOptions }: ScenarioOverride,
+): Scenario {
   const base = from ? scenarioToScriptEnd(lesson, from) : lesson.scenario;
   return {
     ...base,
@@ -41,7 +48,9 @@ export function scenarioToScriptEnd(lesson: Lesson, reference: string): Scenario
 
   const { story = [], shows: _shows, ...override } = script;
   const scenario = applyOverride(lesson, override);
-  const storyActions = story.slice(0, Number(sentences)).flatMap((s) => [...(s.actions ?? []), `${s.until} wait`]);
+  const storyActions = story
+    .slice(0, Number(sentences))
+    .flatMap((s) => [...(s.actions ?? []), `${s.until} wait`]);
   return { ...scenario, actions: [...scenario.actions!, ...storyActions] };
 }
 
@@ -70,5 +79,7 @@ export const solutionActions = (task: Task): { at: number; line: string }[] =>
 export function quickActionsFor(task: Task | null): string[] {
   const lines = task ? solutionActions(task).map((a) => a.line) : [];
   const shortcuts = lines.filter((line) => /^(timeOut|propose|client) |^crash \S+ ./.test(line));
-  return [...new Set(shortcuts.map((line) => (line.startsWith('client') ? line : line.replace(/ \S+/, ' *'))))];
+  return [
+    ...new Set(shortcuts.map((line) => (line.startsWith('client') ? line : line.replace(/ \S+/, ' *')))),
+  ];
 }

@@ -113,7 +113,8 @@ function checkPredicateKeys(p: Predicate, context: z.RefinementCtx): void {
   const keys = row.split(' ');
   const given = Object.keys(predicate.shape).filter((key) => key in p && key !== 'event' && key !== 'state');
   for (const key of given) if (!row.match(`\\b${key}\\b`)) report(`${key} has no meaning here`);
-  for (const key of keys) if (key.endsWith('!') && !given.includes(key.slice(0, -1))) report(`expected ${key}`);
+  for (const key of keys)
+    if (key.endsWith('!') && !given.includes(key.slice(0, -1))) report(`expected ${key}`);
 }
 
 /** Reports invalid keys in a subgoal, which must be either an action (`do`) or a predicate. */
@@ -227,7 +228,10 @@ const sentence = z.strictObject({
 });
 export type Sentence = z.infer<typeof sentence>;
 
-const script = scenarioOverride.extend({ story: z.array(sentence).min(1).optional(), shows: assertions.optional() });
+const script = scenarioOverride.extend({
+  story: z.array(sentence).min(1).optional(),
+  shows: assertions.optional(),
+});
 
 /** A test case: wrong actions for a task, and the result that GoalChecker must give for them. */
 const mistake = z.strictObject({

@@ -187,9 +187,12 @@ class LessonState {
     // because its text describes the scripted run.
     const followsSolvedTask =
       this.goalReached && !this.viewingBeforeGoal && this.task?.id === page.previousTask && !page.script;
-    if (followsSolvedTask && (page.tasks.length === 0 || (task?.continues && this.continueRun(task)))) {
+    if (followsSolvedTask) {
+      const keptRun = page.tasks.length === 0 || (task?.continues && this.continueRun(task));
+      if (keptRun) {
         this.setStory(null);
         return;
+      }
     }
 
     this.setStory(story);
@@ -236,7 +239,8 @@ class LessonState {
     const session = this.session!;
     const { model } = session;
     if (this.showingSolution || session.actions.length !== this.actionsAtGoal) return false;
-    if (targetNodeOf(solutionActions(task)[0]!.line, model.stateAfter(this.shownRecords), model) < 0) return false;
+    if (targetNodeOf(solutionActions(task)[0]!.line, model.stateAfter(this.shownRecords), model) < 0)
+      return false;
 
     this.reset(task, false);
     this.scenario = initialTaskScenario(this.lesson!, task);
@@ -249,20 +253,27 @@ class LessonState {
   private reset(task: Task | null, showSolution: boolean): void {
     this.task = task;
     this.showingSolution = showSolution;
-    this.completedSubgoals = this.seenActionCount = 0;
-    this.clusterError = this.solutionError = this.suggestedAction = this.acceptedAction = '';
-    this.goalRestarted =
-      this.goalReached =
-      this.viewingBeforeGoal =
-      this.helpRequested =
-      this.pausedForHelp =
-      this.stuck =
-      this.started =
-        false;
-    this.rewound = false;
-    this.pauseTime = Infinity;
+    this.started = false;
     this.pausedForAction = !showSolution && task?.goal.steps[0]?.pause === true;
-    this.goal = this.waitProgress = this.mistake = null;
+    this.clusterError = '';
+    this.solutionError = '';
+
+    this.goal = null;
+    this.completedSubgoals = 0;
+    this.acceptedAction = '';
+    this.waitProgress = null;
+    this.mistake = null;
+    this.goalRestarted = false;
+    this.goalReached = false;
+    this.viewingBeforeGoal = false;
+    this.rewound = false;
+
+    this.helpRequested = false;
+    this.pausedForHelp = false;
+    this.suggestedAction = '';
+    this.seenActionCount = 0;
+    this.pauseTime = Infinity;
+    this.stuck = false;
   }
 
   /** Gives the learner control of the cluster. All actions so far count as setup, and can't be undone. */
@@ -316,7 +327,8 @@ class LessonState {
    */
   private async loadCluster(task: Task | null, showSolution: boolean, autoplay: boolean): Promise<void> {
     const lesson = this.lesson!;
-    const loadId = ++this.loadCount;
+    this.loadCount++;
+    const loadId = this.loadCount;
 
     const scenario = task
       ? initialTaskScenario(lesson, task)
@@ -333,7 +345,10 @@ class LessonState {
       sessionModule = await import('../cluster/session.ts');
       session = await sessionModule.LiveSession.create(scriptOf(scenario));
       if (loadId !== this.loadCount) return session.close();
-      await sessionModule.runActions(sessionModule.asActionTarget(session), (scenario.actions ?? []).map(parseTimedAction));
+      await sessionModule.runActions(
+        sessionModule.asActionTarget(session),
+        (scenario.actions ?? []).map(parseTimedAction),
+      );
     } catch (e) {
       if (loadId !== this.loadCount) return;
       this.setStory(null);
@@ -384,7 +399,9 @@ class LessonState {
     this.checkGoal(session, task, false);
     this.viewingBeforeGoal = this.goalReached && recordCount < this.recordsAtGoal;
     this.suggestedAction =
-      this.showingSolution || this.goalReached || !this.isUnlocked(task) ? '' : this.updateHelp(session, task);
+      this.showingSolution || this.goalReached || !this.isUnlocked(task)
+        ? ''
+        : this.updateHelp(session, task);
   }
 
   /**
@@ -399,7 +416,8 @@ class LessonState {
   /** Handles "Show the next action": runs the cluster until the solution's next action is due, and suggests it. */
   requestHelp(): void {
     this.leaveStory();
-    this.helpRequested = this.started = true;
+    this.started = true;
+    this.helpRequested = true;
     this.pausedForHelp = false;
     this.setPlayhead(this.shownRecords, this.shownTime);
     if (!this.pausedForHelp) this.playing = true;
@@ -414,7 +432,8 @@ class LessonState {
     // A new action or an undo ends the request for help, and the pause that came with it.
     if (learnerActions.length !== this.seenActionCount) {
       if (this.pausedForHelp) this.playing = true;
-      this.helpRequested = this.pausedForHelp = false;
+      this.helpRequested = false;
+      this.pausedForHelp = false;
       this.seenActionCount = learnerActions.length;
     }
     this.pauseTime = Infinity;
@@ -457,10 +476,15 @@ class LessonState {
     // The first action has to happen right when the task opens. Undo can't return to that time, so start over.
     if (mistake.actionsToKeep === 0 && task.goal.steps[0]!.pause) return this.restartTask(task, false);
 
-    this.playing = this.helpRequested = this.pausedForHelp = false;
+    this.pausedForHelp = false;
+    this.helpRequested = false;
+    this.playing = false;
     this.undoing = true;
     try {
-      while (session === this.session && session.actions.length > this.setupActionCount + mistake.actionsToKeep)
+      while (
+        session === this.session &&
+        session.actions.length > this.setupActionCount + mistake.actionsToKeep
+      )
         await playerControls.undo();
     } finally {
       this.undoing = false;
@@ -500,7 +524,8 @@ class LessonState {
    */
   private pauseOrResume(goal: GoalChecker): void {
     if (goal.currentSubgoal?.pause) {
-      this.pausedForAction = this.started = true;
+      this.started = true;
+      this.pausedForAction = true;
       this.playerControls?.pauseAt(goal.subgoalStartedAt);
     } else if (this.pausedForAction) {
       this.pausedForAction = false;
@@ -528,7 +553,8 @@ class LessonState {
 
     const completed = this.goal.completedSubgoals;
     const advanced = completed > this.completedSubgoals;
-    if (completed !== this.completedSubgoals) this.goalRestarted = !advanced && !startOver && !this.goal.isChecklist;
+    if (completed !== this.completedSubgoals)
+      this.goalRestarted = !advanced && !startOver && !this.goal.isChecklist;
     this.completedSubgoals = completed;
 
     // Keep acceptedAction while it is valid, because every change moves the keyboard focus.
@@ -566,7 +592,8 @@ class LessonState {
   private async playSolution(session: LiveSession, task: Task, run: typeof runActions): Promise<void> {
     const initialCount = session.actions.length;
     let playedCount = 0;
-    const isUndisturbed = (): boolean => session === this.session && session.actions.length === initialCount + playedCount;
+    const isUndisturbed = (): boolean =>
+      session === this.session && session.actions.length === initialCount + playedCount;
 
     const target: ActionTarget = {
       get now() {
@@ -583,9 +610,11 @@ class LessonState {
             return true;
           };
 
-          if (trySettle()) return;
+          const settledAtOnce = trySettle();
+          if (settledAtOnce) return;
           const unsubscribe = session.subscribe(() => {
-            if (trySettle()) unsubscribe();
+            const settled = trySettle();
+            if (settled) unsubscribe();
           });
         }),
       act: async (line) => {

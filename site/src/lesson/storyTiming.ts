@@ -44,7 +44,8 @@ export function planSegments(model: Model, from: number, to: number): PlaybackSe
     const flights = [...model.stateAfter(model.countAt(t)).flights.values()];
     const arrival = (f: InFlightMessage): number => model.nextDelivery(f.id, t)?.t ?? to;
     const latency = Math.max(1, Math.min(...flights.map((f) => arrival(f) - f.sent)));
-    const ms = flights.length > 0 ? (MESSAGE_MS * (next - t)) / latency : Math.min(MAX_IDLE_MS, (next - t) / 3e5);
+    const ms =
+      flights.length > 0 ? (MESSAGE_MS * (next - t)) / latency : Math.min(MAX_IDLE_MS, (next - t) / 3e5);
     const isEvent = flights.some((f) => !isHeartbeat(f) || changeTimes.has(arrival(f)));
     segments.push({ from: t, to: next, ms, kind: isEvent ? 'event' : 'routine' });
     t = next;

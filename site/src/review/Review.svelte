@@ -71,7 +71,9 @@
       </p>
     {/if}
   {:else}
-    <p role="status">{queue.length > 0 ? m.finished(results.filter(Boolean).length, queue.length) : m.none}</p>
+    <p role="status">
+      {queue.length > 0 ? m.finished(results.filter(Boolean).length, queue.length) : m.none}
+    </p>
     {#if stillDue.length > 0}
       <button type="button" class="btn main" onclick={startRound}>{m.more(stillDue.length)}</button>
     {:else if lessonState.done.size === 0}
