@@ -1,5 +1,6 @@
 <script lang="ts">
-  // The route in chapters. Each links to its first open lesson and step, and counts them once one is finished.
+  // Shows the curriculum as a list of chapters, on the home page and on the list of lessons. Each chapter links to its
+  // first unfinished lesson and exercise, and shows the learner's progress.
   import type { Lang } from '../base/lang.ts';
   import type { CourseItem } from '../lesson/curriculum.ts';
   import CardGrid, { type Card } from './CardGrid.svelte';
@@ -9,9 +10,11 @@
 
   interface Props {
     lang: Lang;
+    /** The lessons, exercises and exams, in their recommended order. */
     curriculum: CourseItem[];
+    /** The labs' parts and the clinic's cases. They aren't shown, but are needed to find the learner's next item. */
     extraItems: CourseItem[];
-    /** What the lessons' cards say, by name. With it, each lesson has a card instead of a shared link. */
+    /** Descriptions by lesson name. If set, each lesson gets a card. Otherwise a chapter's lessons share one link. */
     lessons?: Record<string, Pick<Card, 'about' | 'time'>>;
   }
   let { lang, curriculum, extraItems, lessons }: Props = $props();
@@ -22,27 +25,28 @@
     () => extraItems,
   );
   const chapters = $derived(groupIntoChapters(curriculum, learner.done, lang));
+  /** The item that the learner should work on next. Its chapter is labeled "You are here". */
   const next = $derived(typeof learner.next === 'string' ? undefined : learner.next);
 </script>
 
 <ol class="chapters" data-ready={learner.ready || undefined}>
   {#each chapters as c, i (c.title)}
-    {@const here = c.rows.some((row) => next && row.items.includes(next))}
-    {@const expanded = lessons && c.rows.find((row) => row.items[0]!.kind === 'lesson')}
-    <li class="t{i + 1}" aria-current={here ? 'step' : undefined}>
+    {@const isCurrent = c.rows.some((row) => next && row.items.includes(next))}
+    {@const cardRow = lessons && c.rows.find((row) => row.items[0]!.kind === 'lesson')}
+    <li class="t{i + 1}" aria-current={isCurrent ? 'step' : undefined}>
       <span class="cell" aria-hidden="true">{i + 1}</span>
       <div class="head">
         <h3>{c.title}</h3>
-        {#if here}
+        {#if isCurrent}
           <small>{m.here}</small>
         {/if}
       </div>
       <p>{c.about}</p>
-      {#if expanded}
-        <CardGrid {lang} cards={expanded.items.map((stop) => ({ ...stop, ...lessons![stop.name]! }))} />
+      {#if cardRow}
+        <CardGrid {lang} cards={cardRow.items.map((item) => ({ ...item, ...lessons![item.name]! }))} />
       {/if}
       <div class="rows">
-        {#each c.rows.filter((row) => row !== expanded) as { label, items, done, href } (label)}
+        {#each c.rows.filter((row) => row !== cardRow) as { label, items, done, href } (label)}
           <a href={next && items.includes(next) ? next.href : href}>
             <span class="label">{label}</span>
             {#if done > 0}

@@ -1,5 +1,6 @@
 <script lang="ts">
-  // The way on: the first lesson, or where the learner last worked.
+  // The home page's main button. It leads a new visitor to the first lesson, and a returning learner to the item that
+  // they should work on next.
   import type { Lang } from '../base/lang.ts';
   import type { CourseItem } from '../lesson/curriculum.ts';
   import { useLearnerProgress } from './learnerProgress.svelte.ts';
@@ -7,12 +8,15 @@
 
   interface Props {
     lang: Lang;
+    /** The lessons, exercises and exams, in their recommended order. */
     curriculum: CourseItem[];
+    /** The items outside the curriculum: the labs' parts and the clinic's cases. */
     extraItems: CourseItem[];
-    /** How long the first lesson takes. */
+    /** The duration of the first lesson, as text for display. */
     time: string;
-    /** The page after the route. */
+    /** The button's target once the curriculum is finished. */
     endHref: string;
+    /** The URL of the page on which learners run and share their finished Raft. */
     finaleHref: string;
   }
   let { lang, curriculum, extraItems, time, endHref, finaleHref }: Props = $props();
@@ -22,20 +26,20 @@
     () => curriculum,
     () => extraItems,
   );
-  const stop = $derived(learner.next);
+  const target = $derived(learner.next);
 </script>
 
 <div class="go" data-ready={learner.ready || undefined}>
-  {#if stop === 'start'}
+  {#if target === 'start'}
     <a href={curriculum[0]!.href}>{m.start} →</a>
     <small>{time}</small>
-  {:else if stop === 'end'}
+  {:else if target === 'end'}
     <a href={endHref}>{m.end} →</a>
     <small>{m.built}<a href={finaleHref}>{m.finale}</a></small>
   {:else}
-    {@const left = stop.ids.filter((id) => !learner.done.has(id)).length}
-    <a href={stop.href}>{m.go(stop.label)} →</a>
-    <small>{stop.title}{stop.kind === 'lesson' ? m.left(left, stop.ids.length) : ''}</small>
+    {@const left = target.ids.filter((id) => !learner.done.has(id)).length}
+    <a href={target.href}>{m.go(target.label)} →</a>
+    <small>{target.title}{target.kind === 'lesson' ? m.left(left, target.ids.length) : ''}</small>
   {/if}
 </div>
 

@@ -1,5 +1,6 @@
 <script lang="ts">
-  // Draws a picture of the cluster. Unlike the player's stage, it measures nothing, so the build can draw it too.
+  // Draws one frame of the home page's cluster for Hero.svelte. Unlike the player's cluster view, it doesn't measure
+  // the DOM, so it can also be prerendered when the site is built.
   import type { Lang } from '../base/lang.ts';
   import type { MessageSummary } from '../player/decodedRun.ts';
   import { formatEntry } from '../player/describe.ts';
@@ -16,40 +17,43 @@
   interface Props {
     lang: Lang;
     frame: Frame;
-    /** Without it, the servers can't be pressed. */
+    /** Called when the visitor presses a server. If it is undefined, the servers have no buttons. */
     onpress: ((server: number) => void) | undefined;
   }
   let { lang, frame, onpress }: Props = $props();
 
-  /** The picture's width and height, and the radii of the ring and of a server. */
+  /** The picture's width and height. All lengths are in SVG units, and the origin is the center. */
   const SIZE = 460;
-  const RING = 172;
-  const RADIUS = 33;
-  /** Links and messages end this far from a server's middle. */
-  const RIM = 48;
+  const RING_RADIUS = 172;
+  const SERVER_RADIUS = 33;
+  /** Links and messages end at this distance from a server's center. */
+  const LINK_MARGIN = 48;
 
   const m = $derived(heroMessages(lang));
-  const pm = $derived(playerMessages(lang));
+  const playerText = $derived(playerMessages(lang));
   const { servers, leader } = $derived(frame);
   const count = $derived(servers.length);
-  const places = $derived(
+  const positions = $derived(
     Array.from({ length: count }, (_, i) => {
       const angle = (2 * Math.PI * i) / count;
-      return { x: Math.round(RING * Math.sin(angle)), y: Math.round(-RING * Math.cos(angle)) };
+      return { x: Math.round(RING_RADIUS * Math.sin(angle)), y: Math.round(-RING_RADIUS * Math.cos(angle)) };
     }),
   );
-  const links = $derived(places.flatMap((_, to) => places.slice(0, to).map((_, from) => ({ from, to }))));
+  const links = $derived(
+    positions.flatMap((_, to) => positions.slice(0, to).map((_, from) => ({ from, to }))),
+  );
 
-  /** Returns the place at a part of the way between two servers' rims. */
-  function along({ from, to }: Pick<InFlightMessage, 'from' | 'to'>, part: number): Point {
-    const [a, b] = [places[from]!, places[to]!];
-    const rim = RIM / Math.hypot(b.x - a.x, b.y - a.y);
-    const share = rim + (1 - 2 * rim) * Math.max(0, part);
+  /** Returns a point on the link between two servers. `fraction` is 0 at the sender and 1 at the receiver. */
+  function pointOnLink({ from, to }: Pick<InFlightMessage, 'from' | 'to'>, fraction: number): Point {
+    const a = positions[from]!;
+    const b = positions[to]!;
+    const margin = LINK_MARGIN / Math.hypot(b.x - a.x, b.y - a.y);
+    const share = margin + (1 - 2 * margin) * Math.max(0, fraction);
     return { x: a.x + (b.x - a.x) * share, y: a.y + (b.y - a.y) * share };
   }
 
-  /** An entry in flight shows its command, as it does in a log. */
-  function gistOf({ from, method, body }: InFlightMessage): MessageSummary | undefined {
+  /** Returns a summary that labels a message with its last entry's command, or undefined if it has no entries. */
+  function summarizeEntries({ from, method, body }: InFlightMessage): MessageSummary | undefined {
     const sent = decodeRaftMessage(method, body);
     if (!sent?.entryTerms.length) return undefined;
     const last = servers[from]!.log[sent.index + sent.entryTerms.length - 1];
@@ -61,7 +65,7 @@
   <div class="water"></div>
   <svg viewBox="{-SIZE / 2} {-SIZE / 2} {SIZE} {SIZE}" aria-hidden="true">
     {#each links as link (link)}
-      {@const [a, b] = [along(link, 0), along(link, 1)]}
+      {@const [a, b] = [pointOnLink(link, 0), pointOnLink(link, 1)]}
       <path
         class="link"
         class:busy={link.from === leader || link.to === leader}
@@ -70,12 +74,12 @@
       />
     {/each}
     {#each servers as node, i (i)}
-      <g transform="translate({places[i]!.x} {places[i]!.y})">
+      <g transform="translate({positions[i]!.x} {positions[i]!.y})">
         <ServerIcon
-          m={pm}
+          m={playerText}
           {node}
           name="S{i}"
-          radius={RADIUS}
+          radius={SERVER_RADIUS}
           timer={timerLeft(node, frame.t)}
           tallies={[]}
           simple
@@ -85,21 +89,21 @@
       </g>
     {/each}
     {#each frame.flights as { flight, part } (flight.id)}
-      {@const [at, was] = [along(flight, part), along(flight, part - 0.25)]}
-      <g transform="translate({at.x} {at.y})">
+      {@const [head, tail] = [pointOnLink(flight, part), pointOnLink(flight, part - 0.25)]}
+      <g transform="translate({head.x} {head.y})">
         <MessageIcon
-          m={pm}
+          m={playerText}
           {flight}
           client={false}
-          summary={gistOf(flight)}
-          trail={{ x: was.x - at.x, y: was.y - at.y }}
+          summary={summarizeEntries(flight)}
+          trail={{ x: tail.x - head.x, y: tail.y - head.y }}
           edgeDistances={[SIZE, SIZE]}
         />
       </g>
     {/each}
   </svg>
   {#if onpress}
-    {#each places as { x, y }, i (i)}
+    {#each positions as { x, y }, i (i)}
       {@const label = (servers[i]!.up ? m.crash : m.restart)(`S${i}`)}
       <button
         type="button"
@@ -118,7 +122,7 @@
     position: relative;
     aspect-ratio: 1;
   }
-  /* Ripples around the raft. They glow in the colour of the leader's term. */
+  /* The ripples behind the cluster. They glow in the color of the leader's term. */
   .water {
     position: absolute;
     z-index: -1;
@@ -137,7 +141,7 @@
     display: block;
     inline-size: 100%;
     user-select: none;
-    /* In its own layer, a frame doesn't repaint the water. */
+    /* Gives the SVG a separate compositing layer, so that the ripples aren't repainted on every frame. */
     will-change: transform;
   }
   .link {

@@ -1,5 +1,6 @@
 <script lang="ts">
-  // Says on the last page that the lesson is finished, or which pages still have something open.
+  // Appears on a lesson's last page. It confirms that the lesson is finished, or links to the pages that still have an
+  // unsolved task or question.
   import { onMount } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { lessonMessages } from './messages.ts';
@@ -9,19 +10,22 @@
   let { lesson, pages, lang }: { lesson: string; pages: Page[]; lang: Lang } = $props();
 
   const m = $derived(lessonMessages(lang));
+  /** Whether the component is mounted. The prerendered HTML can't know the learner's progress. */
   let ready = $state(false);
   onMount(() => {
     ready = true;
   });
-  const open = $derived(pages.filter((p) => p.required.some((id) => !lessonState.isDone(lesson, id))));
+  const unfinishedPages = $derived(
+    pages.filter((p) => p.required.some((id) => !lessonState.isDone(lesson, id))),
+  );
 </script>
 
-{#if ready && open.length === 0}
+{#if ready && unfinishedPages.length === 0}
   <p class="outcome finished">✓ {m.finishedLesson}</p>
 {:else if ready}
   <p class="outcome">
     {m.stillOpen}
-    {#each open as p (p.anchors[0])}
+    {#each unfinishedPages as p (p.anchors[0])}
       <a href="#scene-{p.anchors[0]}">{p.title}</a>
     {/each}
   </p>

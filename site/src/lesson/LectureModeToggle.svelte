@@ -1,5 +1,5 @@
 <script lang="ts">
-  // The switch for "Present".
+  // A checkbox on the list of lessons, with which teachers add a "Present" button to every lesson.
   import { onMount } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { isLectureModeEnabled, setLectureMode } from './lectureMode.ts';
@@ -8,17 +8,18 @@
   let { lang }: { lang: Lang } = $props();
 
   const m = $derived(lessonMessages(lang));
-  let on = $state<boolean>();
+  /** The stored setting. It is undefined until the component is mounted. */
+  let enabled = $state<boolean>();
   onMount(() => {
-    on = isLectureModeEnabled();
+    enabled = isLectureModeEnabled();
   });
 </script>
 
 <label>
   <input
     type="checkbox"
-    checked={on}
-    disabled={on === undefined}
+    checked={enabled}
+    disabled={enabled === undefined}
     onchange={(e) => setLectureMode(e.currentTarget.checked)}
   >
   {m.offerPresent}

@@ -1,5 +1,7 @@
 <script lang="ts">
-  // The lesson's live cluster. It belongs to the scene that is open.
+  // The cluster view next to a lesson's text. It shows the session of `lessonState` in the playground's
+  // InteractivePlayer. It adds a story's subtitles, the nodes' cards and the message for a solved task, and it moves
+  // the keyboard focus along a task's checklist.
   import { onMount, untrack } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import type InteractivePlayer from '../playground/InteractivePlayer.svelte';
@@ -16,6 +18,7 @@
   import { prefersReducedMotion } from './storyPlayer.svelte.ts';
 
   interface Props {
+    /** The name of the lesson's folder. */
     name: string;
     lesson: Lesson;
     /** The sentences of each story, by the name of its script. */
@@ -25,29 +28,35 @@
   let { name, lesson, stories, lang }: Props = $props();
 
   const m = $derived(lessonMessages(lang));
-  const bm = $derived(playgroundMessages(lang));
+  const playgroundText = $derived(playgroundMessages(lang));
+  /** The player component, or null until its code is loaded. */
   let View = $state.raw<typeof InteractivePlayer | null>(null);
   let player: InteractivePlayer | undefined = $state();
   let ready = $state(false);
-  let closed = $state('');
+  /** The ID of the task whose success message the learner closed with "Read on", or ''. */
+  let dismissedTaskId = $state('');
+  /** The index of the node whose menu is open, or -1. */
   let selected = $state(-1);
 
+  /** The view that the scenario requests for the details panel, if any. */
   const view = $derived(
     ready ? (lessonState.scenario?.view ?? (lessonState.scenario?.logs ? 'logs' : undefined)) : undefined,
   );
-  /** The panel is open. The learner's choice lasts until a page asks for another view. */
+  /** Whether the details panel is open. The "Details" button overrides this value until `view` changes. */
   let details = $derived(view !== undefined && innerWidth >= 1200);
   const narrating = $derived(ready && lessonState.narrating);
 
+  // Install the nodes' cards before the player draws a new session.
   $effect.pre(() => {
     const { session, scenario } = lessonState;
     if (!session) {
       selected = -1;
       return;
     }
-    const draws = scenario?.draws;
-    const drawings = new NodeCards(session.model, (t) => session.settings(t), lang);
-    session.model.card = (node, state, t) => (draws ? drawings.card(draws, node, state, t) : []);
+
+    const cardKinds = scenario?.draws;
+    const cards = new NodeCards(session.model, (t) => session.settings(t), lang);
+    session.model.card = (node, state, t) => (cardKinds ? cards.card(cardKinds, node, state, t) : []);
   });
 
   $effect(() => {
@@ -56,7 +65,7 @@
     untrack(() => story?.attach(session.model, (t) => player?.pauseAt(t)));
   });
 
-  // A story waits for a learner who opens a server's menu, or who starts the player.
+  // Pause the story when the learner opens a node's menu or starts the player.
   $effect(() => {
     if (selected >= 0 || lessonState.playing) untrack(() => lessonState.story?.pause());
   });
@@ -65,62 +74,68 @@
     lessonState.open(name, lesson);
     lessonState.playerControls = { undo: async () => player?.undo(), pauseAt: (t) => player?.pauseAt(t) };
     ready = true;
-    void import('../playground/InteractivePlayer.svelte').then((module) => (View = module.default));
+    void import('../playground/InteractivePlayer.svelte').then((module) => {
+      View = module.default;
+    });
   });
 
-  /** Goes to what follows the task in the text, or else to the next scene. */
+  /** Closes the success message, and scrolls to the block after the task. If there is none, it presses "Next". */
   function readOn(task: string): void {
-    closed = task;
-    const parts = [...document.querySelectorAll<HTMLElement>(BLOCK_SELECTOR)];
-    const after = parts[parts.findIndex((part) => part.dataset['task'] === task) + 1];
-    if (!after) {
+    dismissedTaskId = task;
+    const blocks = [...document.querySelectorAll<HTMLElement>(BLOCK_SELECTOR)];
+    const nextBlock = blocks[blocks.findIndex((block) => block.dataset['task'] === task) + 1];
+    if (!nextBlock) {
       document.querySelector<HTMLElement>('.scenes .next')?.click();
       return;
     }
-    after.tabIndex = -1;
-    after.focus({ preventScroll: true });
-    after.scrollIntoView({ behavior: prefersReducedMotion() ? 'auto' : 'smooth', block: 'start' });
+
+    nextBlock.tabIndex = -1;
+    nextBlock.focus({ preventScroll: true });
+    nextBlock.scrollIntoView({ behavior: prefersReducedMotion() ? 'auto' : 'smooth', block: 'start' });
   }
 
-  /** Where the lesson's tasks let servers time out, so do its other pages. */
-  const timeOuts = $derived(
+  /** The menu shortcuts while no task is active: only the election timeout, if any task of the lesson uses it. */
+  const defaultQuickActions = $derived(
     lesson.tasks
       .flatMap(quickActionsFor)
       .filter((line) => line === 'timeOut *')
       .slice(0, 1),
   );
-  const won = $derived(
-    ready && lessonState.goalReached && lessonState.task && lessonState.task.id !== closed
+
+  /** The task whose success message is showing, or null. */
+  const solvedTask = $derived(
+    ready && lessonState.goalReached && lessonState.task && lessonState.task.id !== dismissedTaskId
       ? lessonState.task
       : null,
   );
   $effect(() => {
-    if (!lessonState.goalReached) closed = '';
+    if (!lessonState.goalReached) dismissedTaskId = '';
   });
 
   const focus = new TaskFocus();
   /** The selector of the control that the task needs next, or ''. */
-  const needed = $derived.by(() => {
-    if (won) return READ_ON_SELECTOR;
-    if (
-      !ready ||
-      !lessonState.session ||
-      !lessonState.started ||
-      lessonState.showingSolution ||
-      !lessonState.isUnlocked(lessonState.task)
-    )
-      return '';
+  const focusTarget = $derived.by(() => {
+    if (solvedTask) return READ_ON_SELECTOR;
+
+    const isSolving =
+      ready &&
+      lessonState.session &&
+      lessonState.started &&
+      !lessonState.showingSolution &&
+      lessonState.isUnlocked(lessonState.task);
+    if (!isSolving) return '';
+
     if (lessonState.mistake?.final) return GO_BACK_SELECTOR;
     return lessonState.acceptedAction && selectorForAction(lessonState.acceptedAction);
   });
 
-  /** How many of the checklist's actions are ticked. */
-  const acted = $derived(
+  /** The number of completed subgoals that asked for an action. */
+  const completedActions = $derived(
     lessonState.task?.goal.steps.slice(0, lessonState.completedSubgoals).filter((s) => s.do).length ?? 0,
   );
-  // After such an action, the server's menu would only hide what follows.
+  // Close the node's menu after each action of the checklist, because it would hide the action's effect.
   $effect(() => {
-    if (acted === 0) return;
+    if (completedActions === 0) return;
     untrack(() => {
       if (selected < 0) return;
       focus.moveTo(`.lesson-stage [data-node="${selected}"]`);
@@ -129,8 +144,9 @@
   });
 
   $effect(() => {
-    void lessonState.suggestedAction; // "Show the next action" leads there, too
-    if (needed) focus.moveTo(needed);
+    // This read reruns the effect after "Show the next action", which returns the focus to the control.
+    void lessonState.suggestedAction;
+    if (focusTarget) focus.moveTo(focusTarget);
     return () => focus.cancel();
   });
 </script>
@@ -145,13 +161,13 @@
 {/snippet}
 
 {#snippet success()}
-  {#if won}
+  {#if solvedTask}
     <div class="won" role="status">
       <div>
-        <h2>{won.won.title[lang]}</h2>
-        <p>{@html renderInlineMarkdown(won.won.text[lang])}</p>
+        <h2>{solvedTask.won.title[lang]}</h2>
+        <p>{@html renderInlineMarkdown(solvedTask.won.text[lang])}</p>
       </div>
-      <button type="button" class="main" onclick={() => readOn(won.id)}>{m.readOn}</button>
+      <button type="button" class="main" onclick={() => readOn(solvedTask.id)}>{m.readOn}</button>
     </div>
   {/if}
 {/snippet}
@@ -173,7 +189,9 @@
 >
   {#if ready && lessonState.clusterError !== ''}
     <p class="notice" role="alert">
-      {lessonState.clusterError === 'no-wasm' ? bm.noWasm : bm.failed(lessonState.clusterError)}
+      {lessonState.clusterError === 'no-wasm'
+        ? playgroundText.noWasm
+        : playgroundText.failed(lessonState.clusterError)}
     </p>
   {:else if ready && lessonState.session && View}
     {#key lessonState.session}
@@ -193,13 +211,17 @@
         suggestedAction={lessonState.suggestedAction}
         until={Math.min(lessonState.pauseTime, lessonState.waitProgress?.end ?? Infinity)}
         fastForward={lessonState.helpRequested || lessonState.waitProgress !== null}
-        quickActions={lessonState.task ? quickActionsFor(lessonState.task) : timeOuts}
-        customCaption={narrating ? subtitle : won && !lessonState.viewingBeforeGoal ? success : undefined}
+        quickActions={lessonState.task ? quickActionsFor(lessonState.task) : defaultQuickActions}
+        customCaption={narrating
+          ? subtitle
+          : solvedTask && !lessonState.viewingBeforeGoal
+            ? success
+            : undefined}
         bind:playing={lessonState.playing}
         onplayhead={(at, time) => lessonState.setPlayhead(at, time)}
       />
     {/key}
   {:else}
-    <p class="loading">{bm.loading}</p>
+    <p class="loading">{playgroundText.loading}</p>
   {/if}
 </div>

@@ -1,5 +1,6 @@
 <script lang="ts">
-  // The sentences of a story. They appear one by one, and a click plays one again.
+  // Shows the sentences of a story in a lesson's text. A story is a narrated animation of the cluster. Its sentences
+  // appear one by one as they play, and a click on a sentence replays it.
   import { onMount, tick } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { renderRichText } from './mentions.ts';
@@ -21,17 +22,20 @@
     ready = true;
   });
 
+  /** The player of this story, or null if the cluster view shows something else. */
   const story = $derived(ready && lessonState.story?.name === name ? lessonState.story : null);
-  // If the cluster has failed, or belongs to a later task, the story is plain text.
-  const told = $derived(story ? story.finished : ready && lessonState.opened);
-  const revealed = $derived(story?.revealedCount ?? (told ? sentences.length : 1));
+  // The story has no player if the cluster failed to start or is set up for a later task. It then counts as finished,
+  // and all sentences appear as plain text.
+  const finished = $derived(story ? story.finished : ready && lessonState.opened);
+  const revealedCount = $derived(story?.revealedCount ?? (finished ? sentences.length : 1));
   const current = $derived(story?.current ?? -1);
-  const heard = $derived(story?.playedCount ?? 0);
+  const playedCount = $derived(story?.playedCount ?? 0);
 
   let box: HTMLElement;
+  // Scroll to the open prediction or the current sentence. When the story ends, scroll to the block after it.
   $effect(() => {
     if (current < 0 || !story?.hasNavigated) return;
-    const ended = heard === sentences.length && current === heard - 1;
+    const ended = playedCount === sentences.length && current === playedCount - 1;
     void tick().then(() => {
       const following = ended ? box.parentElement!.nextElementSibling : null;
       const target = following ?? box.querySelector('fieldset') ?? box.querySelector('[aria-current]');
@@ -44,7 +48,7 @@
     story!.playSentence(sentence);
   }
 
-  // The buttons for these two go away, and the focus would be lost with them.
+  // The buttons that call resume and skip disappear when pressed, so both first move the focus to the container.
   function resume(): void {
     box.focus({ preventScroll: true });
     void lessonState.resumeStory();
@@ -60,14 +64,14 @@
   bind:this={box}
   class="narration not-content"
   tabindex="-1"
-  data-told={told || undefined}
-  data-ready={(story ? story.ready : told) || undefined}
-  data-heard={heard}
+  data-told={finished || undefined}
+  data-ready={(story ? story.ready : finished) || undefined}
+  data-heard={playedCount}
 >
   <ol>
     {#each sentences as text, i (i)}
-      {@const prediction = i <= heard && !story?.interrupted ? story?.sentences[i]?.expect : undefined}
-      <li class:untold={i >= revealed && !prediction}>
+      {@const prediction = i <= playedCount && !story?.interrupted ? story?.sentences[i]?.expect : undefined}
+      <li class:untold={i >= revealedCount && !prediction}>
         {#if prediction}
           {@const chosen = story?.predictions[i]}
           <Prediction
@@ -75,14 +79,14 @@
             {lang}
             {chosen}
             seed="{name}-{i}"
-            revealed={i < (chosen === undefined ? revealed : heard)}
+            revealed={i < (chosen === undefined ? revealedCount : playedCount)}
             onchoose={(choice) => predict(i, choice)}
           />
         {/if}
         <button
           type="button"
           class="sentence"
-          class:untold={i >= revealed}
+          class:untold={i >= revealedCount}
           aria-current={i === current ? 'step' : undefined}
           onclick={() => story?.playSentence(i)}
         >
@@ -96,9 +100,9 @@
       {m.takenOver}
       <button type="button" onclick={resume}>{m.resumeStory}</button>
     </p>
-  {:else if story && !told}
+  {:else if story && !finished}
     <p class="aside">
-      {revealed === 1 ? m.howToGoOn : `${current + 1} / ${sentences.length}`}
+      {revealedCount === 1 ? m.howToGoOn : `${current + 1} / ${sentences.length}`}
       <button type="button" class="skip-story" onclick={skip}>{m.skipStory}</button>
     </p>
   {/if}

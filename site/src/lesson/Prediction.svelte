@@ -1,5 +1,6 @@
 <script lang="ts">
-  // Asks what will happen, and later compares the answer with what has happened.
+  // Asks the learner to predict what the cluster will do, and later compares the answer with the outcome. Tasks and
+  // stories both use it.
   import type { Lang } from '../base/lang.ts';
   import { renderRichText } from './mentions.ts';
   import { lessonMessages } from './messages.ts';
@@ -11,8 +12,9 @@
     /** Determines the order of the choices. */
     seed: string;
     lang: Lang;
+    /** The learner's answer as an index into prediction.choices, or undefined if there is none yet. */
     chosen: number | undefined;
-    /** The learner has seen the result. */
+    /** Whether the learner has seen the outcome, so that the correct answer may be shown. */
     revealed: boolean;
     disabled?: boolean;
     onchoose: (choice: number) => void;
@@ -21,18 +23,18 @@
 
   const m = $derived(lessonMessages(lang));
   const { prompt, choices } = $derived(prediction);
-  const own = $derived(chosen === undefined ? undefined : choices[chosen]);
+  const chosenAnswer = $derived(chosen === undefined ? undefined : choices[chosen]);
   let box: HTMLElement;
 
   function choose(choice: number): void {
-    // The buttons go away, and the focus would be lost with them.
+    // The pressed button is about to disappear, so move the focus to the container.
     box.focus({ preventScroll: true });
     onchoose(choice);
   }
 </script>
 
 <div class="prediction" tabindex="-1" bind:this={box}>
-  {#if !own && !revealed}
+  {#if !chosenAnswer && !revealed}
     <fieldset>
       <legend>{@html renderRichText(prompt[lang])}</legend>
       {#each shuffledIndexes(choices.length, seed) as i (i)}
@@ -44,10 +46,10 @@
   {:else}
     <p class="expected" aria-live="polite">
       {@html renderRichText(prompt[lang])}
-      {#if own}
-        <br><b>{m.youExpect}</b> {@html renderRichText(own.text[lang])}
+      {#if chosenAnswer}
+        <br><b>{m.youExpect}</b> {@html renderRichText(chosenAnswer.text[lang])}
       {/if}
-      {#if revealed && own?.correct}
+      {#if revealed && chosenAnswer?.correct}
         <br><b>{m.asExpected}</b>
       {:else if revealed}
         <br><b>{m.inFact}</b> {@html renderRichText(choices.find((c) => c.correct)!.text[lang])}

@@ -1,5 +1,6 @@
 <script lang="ts">
-  // Progress as a file: out of this browser, and into it.
+  // The buttons on the list of lessons that export the learner's progress as a file, and import such a file. An import
+  // adds to the existing progress.
   import { onMount } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { lessonMessages } from './messages.ts';
@@ -11,15 +12,15 @@
 
   const m = $derived(lessonMessages(lang));
   let ready = $state(false);
-  let said = $state('');
-  let bad = $state(false);
+  let importMessage = $state('');
+  let importFailed = $state(false);
   let input: HTMLInputElement;
   onMount(() => {
     ready = true;
     return lessonState.watchProgress();
   });
 
-  function save(): void {
+  function exportFile(): void {
     const url = URL.createObjectURL(
       new Blob([encodeProgress(lessonState.progressData)], { type: 'application/json' }),
     );
@@ -30,25 +31,24 @@
     setTimeout(() => URL.revokeObjectURL(url), 10_000);
   }
 
-  async function load(): Promise<void> {
+  async function importFile(): Promise<void> {
     const file = input.files?.[0];
     if (!file) return;
-    bad = true;
+
+    importFailed = true;
     try {
-      // One byte too many is enough for decodeProgress to refuse it.
+      // Don't load a huge file into memory. One byte more than the limit of decodeProgress is enough to reject it.
       const n = lessonState.mergeProgress(decodeProgress(await file.slice(0, 400_001).text()));
-      said = m.imported(n);
-      bad = false;
+      importMessage = m.imported(n);
+      importFailed = false;
     } catch (e) {
-      if (!(e instanceof ProgressError)) said = m.unreadable(file.name);
-      else
-        said =
-          e.code === 'newer'
-            ? m.newer(file.name)
-            : e.code === 'damaged'
-              ? m.damaged(file.name)
-              : m.foreign(file.name);
+      if (!(e instanceof ProgressError)) importMessage = m.unreadable(file.name);
+      else if (e.code === 'newer') importMessage = m.newer(file.name);
+      else if (e.code === 'damaged') importMessage = m.damaged(file.name);
+      else importMessage = m.foreign(file.name);
     }
+
+    // Clear the input, so that choosing the same file again fires another change event.
     input.value = '';
   }
 </script>
@@ -57,18 +57,18 @@
   <p>{m.keptHere}</p>
   <StorageWarning {lang} />
   <div class="row">
-    <button type="button" class="btn" disabled={!ready} onclick={save}>{m.export}</button>
+    <button type="button" class="btn" disabled={!ready} onclick={exportFile}>{m.export}</button>
     <button type="button" class="btn" disabled={!ready} onclick={() => input.click()}>{m.import}</button>
     <input
       bind:this={input}
       type="file"
       accept=".json,application/json"
       hidden
-      onchange={load}
+      onchange={importFile}
       aria-label={m.import}
     >
   </div>
-  <p role="status" class:bad>{said}</p>
+  <p role="status" class:bad={importFailed}>{importMessage}</p>
 </div>
 
 <style>

@@ -1,5 +1,6 @@
 <script lang="ts">
-  // One question: choices, and why each is right or wrong once it is picked.
+  // A multiple-choice question, used in lessons, the bug clinic and the review. After an answer, it explains why each
+  // picked choice is right or wrong.
   import { onMount } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { renderInlineMarkdown } from './inlineMarkdown.ts';
@@ -9,13 +10,13 @@
   import { lessonState } from './state.svelte.ts';
 
   interface Props {
-    /** The lesson's name. */
+    /** The prefix of the question's progress ID, usually the lesson's name. */
     lesson: string;
     question: Question;
     lang: Lang;
-    /** The choices are moments of a run: they stay in order, and one right answer is enough. */
+    /** Whether the choices are events of a run. They are then not shuffled, and any one correct choice is enough. */
     choicesAreEvents?: boolean;
-    /** The question was answered before and comes back. */
+    /** Whether the question is asked again for review. It then neither shows nor stores that it is solved. */
     isReview?: boolean;
     /** Called for each answer, with the choice that was picked last. */
     onanswer?: (right: boolean, choice: number) => void;
@@ -23,7 +24,7 @@
   let { lesson, question, lang, choicesAreEvents = false, isReview = false, onanswer }: Props = $props();
 
   const m = $derived(lessonMessages(lang));
-  const several = $derived(!choicesAreEvents && question.choices.filter((c) => c.correct).length > 1);
+  const isMultiSelect = $derived(!choicesAreEvents && question.choices.filter((c) => c.correct).length > 1);
   const order = $derived(
     choicesAreEvents
       ? question.choices.map((_, i) => i)
@@ -34,37 +35,42 @@
     ready = true;
   });
   const done = $derived(ready && !isReview && lessonState.isDone(lesson, question.id));
+
+  /** Whether each choice is selected, by its index in question.choices. */
   let picked = $state<boolean[]>([]);
-  /** What was picked when it was checked last; null: not yet, or changed since. */
-  let checked = $state<boolean[] | null>(null);
-  let nothing = $state(false);
-  let last = -1;
+  /** A copy of `picked` from the last check. It is null before the first check and after the selection changes. */
+  let submitted = $state<boolean[] | null>(null);
+  let submittedNothing = $state(false);
+  let lastPicked = -1;
 
   const verdict = $derived.by(() => {
-    if (!checked) return '';
-    const wrong = question.choices.some((c, i) => checked![i] && !c.correct);
-    const missing = !choicesAreEvents && question.choices.some((c, i) => !checked![i] && c.correct);
+    if (!submitted) return '';
+    const wrong = question.choices.some((c, i) => submitted![i] && !c.correct);
+    const missing = !choicesAreEvents && question.choices.some((c, i) => !submitted![i] && c.correct);
     if (!wrong && !missing) return m.right;
-    if (!several) return m.wrong;
+    if (!isMultiSelect) return m.wrong;
     return wrong ? m.mixed : m.partly;
   });
 
   function pick(i: number, on: boolean): void {
-    if (several) picked[i] = on;
+    if (isMultiSelect) picked[i] = on;
     else picked = question.choices.map((_, k) => k === i);
-    checked = null;
-    nothing = false;
-    last = i;
-    if (!several) check(); // one choice: nothing to wait for
+    submitted = null;
+    submittedNothing = false;
+    lastPicked = i;
+
+    // A question with a single answer has no "Check" button.
+    if (!isMultiSelect) check();
   }
 
   function check(): void {
-    nothing = !picked.some((p) => p);
-    if (nothing) return;
-    checked = question.choices.map((_, i) => picked[i] ?? false);
+    submittedNothing = !picked.some((p) => p);
+    if (submittedNothing) return;
+
+    submitted = question.choices.map((_, i) => picked[i] ?? false);
     const right = verdict === m.right;
     if (right && !isReview) lessonState.markDone(lesson, question.id);
-    onanswer?.(right, last);
+    onanswer?.(right, lastPicked);
   }
 </script>
 
@@ -85,7 +91,7 @@
   >
     <fieldset>
       <legend id="question-{question.id}">{@html renderInlineMarkdown(question.prompt[lang])}</legend>
-      {#if several}
+      {#if isMultiSelect}
         <p class="quiet">{m.pickAll}</p>
       {/if}
       {#each order as i (i)}
@@ -93,12 +99,12 @@
         <div
           class="choice"
           data-correct={c.correct || undefined}
-          class:right={checked?.[i] && c.correct}
-          class:wrong={checked?.[i] && !c.correct}
+          class:right={submitted?.[i] && c.correct}
+          class:wrong={submitted?.[i] && !c.correct}
         >
           <label>
             <input
-              type={several ? 'checkbox' : 'radio'}
+              type={isMultiSelect ? 'checkbox' : 'radio'}
               name={question.id}
               disabled={!ready}
               checked={picked[i] ?? false}
@@ -106,7 +112,7 @@
             >
             <span>{@html renderInlineMarkdown(c.text[lang])}</span>
           </label>
-          {#if checked?.[i]}
+          {#if submitted?.[i]}
             <p class="why">
               <span aria-hidden="true">{c.correct ? '✓' : '✗'}</span>
               {@html renderInlineMarkdown(c.why[lang])}
@@ -116,10 +122,10 @@
       {/each}
     </fieldset>
     <div class="row">
-      {#if several}
+      {#if isMultiSelect}
         <button disabled={!ready}>{m.check}</button>
       {/if}
-      <strong class="verdict" role="status">{nothing ? m.chooseFirst : verdict}</strong>
+      <strong class="verdict" role="status">{submittedNothing ? m.chooseFirst : verdict}</strong>
     </div>
   </form>
 </section>

@@ -1,5 +1,6 @@
-// What happened and what is so, for goals: labs/lessons/FORMAT.md, sections 5.1 to 5.3. The cluster's
-// state is the one that the player shows.
+// Translates the records of a simulated run into the events and states that a task's goal can wait for, such as "a
+// leader is elected" or "two logs differ". GoalChecker in goals.ts feeds the records in, and predicates.ts tests the
+// results. Sections 5.1 to 5.3 of labs/lessons/FORMAT.md define the events and states.
 
 import type { ParsedScript } from '../cluster/session.ts';
 import { formatEntry } from '../player/describe.ts';
@@ -7,53 +8,70 @@ import { findPartitions } from '../player/layout.ts';
 import { applyRecord, type ClusterState, leadersOf, type NodeState, newState } from '../player/model.ts';
 import { Kind, type LogEntry, Role, type TraceRecord } from '../player/trace.ts';
 
-/** An event, read off a record. */
+/** An event derived from a trace record. The optional fields are set only for the events that use them. */
 export interface ClusterEvent {
+  /** The event's name in lesson.json, such as 'elected'. */
   event: string;
-  /** The server it happens at, -1 none. */
+  /** The node at which the event happens, or -1 for a client's operation. */
   server: number;
-  /** The server's classes as the event is to see them. */
+  /** The server's name and classes at the time of the event, such as S1, follower and majority. */
   classes?: ReadonlySet<string> | undefined;
+  /** The index of the client: 0 for C1. */
   client?: number;
+  /** The text of a command or log entry, or the arguments of a client's operation. */
   value?: string;
   term?: number;
+  /**
+   * The meaning depends on the event:
+   * - crash: the server crashed in the middle of a step.
+   * - overwritten: the entry was once stored on a majority.
+   * - committed: the entry is from an earlier term.
+   */
   flag?: boolean;
+  /** For 'applied': the number of servers that applied the entry so far. */
   servers?: number;
+  /** The name of a client's operation, such as 'put'. */
   op?: string | undefined;
   result?: string;
+  /** For 'returned': the number of messages that the client sent for the operation. */
   requests?: number;
+  /** For 'violated': the name of the property. */
   property?: string;
 }
 
 const utf8 = new TextDecoder();
 const entryText = (data: Uint8Array): string => formatEntry(data, Infinity);
-const key = (index: number, term: number): string => `${index}/${term}`;
+const entryKey = (index: number, term: number): string => `${index}/${term}`;
 
+/** Tracks the same cluster state as the player does, plus the history that goals need. */
 export class ClusterTracker {
   readonly serverCount: number;
-  /** The number in the first server's name. */
+  /** 0 if the first server is named S0, and 1 if it is named S1. */
   readonly firstServer: number;
   readonly state: ClusterState;
-  /** Settings in force, as words. */
+  /** The current values of the settings by name. For example, electionMs may be ['150', '300']. */
   readonly config: Map<string, string[]>;
-  /** Clients that hold the lock: granted, and no unlock invoked since. */
+  /** The node indexes of the clients that were granted the lock and have not called unlock since. */
   readonly lockHolders = new Set<number>();
+  /** The highest commit index that any server reported. */
   committed = 0;
 
-  /** Servers that have started, but not yet got anything to do. */
-  private readonly booting = new Set<number>();
-  /** The committed entries, also those that snapshots have replaced. */
-  private readonly history: LogEntry[] = [];
-  /** Entries that more than half of all servers once had. */
-  private readonly onMajority = new Set<string>();
-  private readonly applied = new Map<number, Set<number>>();
-  /** Messages that each client has sent for its operation. */
-  private readonly requests = new Map<number, number>();
-  private readonly starts = new Map<number, string>();
+  /** The servers that handled no event since they started. Their log records only restore the saved log. */
+  private readonly bootingServers = new Set<number>();
+  /** The committed entries, including the ones that snapshots replaced. */
+  private readonly committedLog: LogEntry[] = [];
+  /** The entryKey of each entry that was ever stored on a majority of the servers. */
+  private readonly majorityEntries = new Set<string>();
+  private readonly serversByAppliedIndex = new Map<number, Set<number>>();
+  /** The number of messages that each client sent for its current operation, by node index. */
+  private readonly requestCounts = new Map<number, number>();
+  /** The command of each call to Start, by request ID. */
+  private readonly proposedCommands = new Map<number, string>();
   private greatestTerm = 0;
-  /** Who stood for election in the greatest term, and whether anybody won it. */
+  /** The servers that were candidates in greatestTerm. */
   private candidates = new Set<number>();
-  private won = false;
+  /** Whether a server won the election of greatestTerm. */
+  private termHasLeader = false;
 
   constructor({ servers, clients, firstServer, settings }: ParsedScript) {
     this.firstServer = firstServer;
@@ -66,73 +84,77 @@ export class ClusterTracker {
     return this.state.nodes.slice(0, this.serverCount);
   }
 
-  /** Takes a record in and returns the events that it is. */
+  /** Updates the state with a record, and returns the events that the record represents. */
   applyRecord(r: TraceRecord): ClusterEvent[] {
-    const facts: ClusterEvent[] = [];
-    const fact = (event: string, more: Partial<ClusterEvent> = {}): void => {
-      facts.push({ event, server: r.node, ...more });
+    const events: ClusterEvent[] = [];
+    const emit = (event: string, details: Partial<ClusterEvent> = {}): void => {
+      events.push({ event, server: r.node, ...details });
     };
-    const was = r.node < this.serverCount ? this.state.nodes[r.node] : undefined;
-    const before = was && BEFORE.has(r.kind) ? this.classesOf(r.node) : undefined;
-    const log = was && this.fullLog(was);
+
+    // These three are undefined if the record belongs to a client.
+    const oldState = r.node < this.serverCount ? this.state.nodes[r.node] : undefined;
+    const oldClasses = oldState && USES_EARLIER_CLASSES.has(r.kind) ? this.classesOf(r.node) : undefined;
+    const oldLog = oldState && this.fullLog(oldState);
     applyRecord(this.state, r);
+
     switch (r.kind) {
       case Kind.Boot:
-        this.booting.add(r.node);
-        if (was && r.id > 1) fact('restart');
+        this.bootingServers.add(r.node);
+        // The ID of a boot record is the server's incarnation, which starts at 1.
+        if (oldState && r.id > 1) emit('restart');
         break;
       case Kind.Tick:
       case Kind.Receive:
       case Kind.CallFailed:
-        this.booting.delete(r.node);
+        this.bootingServers.delete(r.node);
         break;
       case Kind.Request:
-        this.booting.delete(r.node);
-        if (r.name === 'start') this.starts.set(r.id, entryText(r.data));
+        this.bootingServers.delete(r.node);
+        if (r.name === 'start') this.proposedCommands.set(r.id, entryText(r.data));
         break;
       case Kind.Crash:
-        if (was) fact('crash', { flag: r.flag, classes: before });
+        if (oldState) emit('crash', { flag: r.flag, classes: oldClasses });
         break;
       case Kind.Observe:
-        if (was) this.observe(r, was, before!, fact);
+        if (oldState) this.applyStatus(r, oldState, oldClasses!, emit);
         break;
       case Kind.LogWrite:
-        if (was) this.write(r, log!, before!, fact);
+        if (oldState) this.applyLogWrite(r, oldLog!, oldClasses!, emit);
         break;
       case Kind.LogCompact:
-        for (const [i, e] of log?.slice(0, r.index).entries() ?? []) this.history[i] ??= e;
-        if (!this.booting.has(r.node)) fact('compacted');
+        for (const [i, e] of oldLog?.slice(0, r.index).entries() ?? []) this.committedLog[i] ??= e;
+        if (!this.bootingServers.has(r.node)) emit('compacted');
         break;
       case Kind.ApplySnapshot:
-        fact('installed');
+        emit('installed');
         break;
       case Kind.Apply: {
-        const who = this.applied.get(r.index) ?? new Set<number>();
-        this.applied.set(r.index, who);
-        if (r.data.length === 0 || who.has(r.node)) break;
-        who.add(r.node);
-        fact('applied', { value: entryText(r.data), servers: who.size });
+        const appliedBy = this.serversByAppliedIndex.get(r.index) ?? new Set<number>();
+        this.serversByAppliedIndex.set(r.index, appliedBy);
+        if (r.data.length === 0 || appliedBy.has(r.node)) break;
+        appliedBy.add(r.node);
+        emit('applied', { value: entryText(r.data), servers: appliedBy.size });
         break;
       }
       case Kind.Respond: {
-        const value = this.starts.get(r.id);
+        const value = this.proposedCommands.get(r.id);
         if (value !== undefined)
-          fact(r.flag ? 'accepted' : was?.role === Role.Leader ? 'busy' : 'refused', { value });
+          emit(r.flag ? 'accepted' : oldState?.role === Role.Leader ? 'busy' : 'refused', { value });
         break;
       }
       case Kind.Send:
-        this.requests.set(r.node, (this.requests.get(r.node) ?? 0) + 1);
+        this.requestCounts.set(r.node, (this.requestCounts.get(r.node) ?? 0) + 1);
         break;
       case Kind.Drop:
-        if (r.name === 'dropped by hand') fact('dropped');
+        if (r.name === 'dropped by hand') emit('dropped');
         break;
       case Kind.Dup:
-        fact('duplicated');
+        emit('duplicated');
         break;
       case Kind.Invoke:
-        this.requests.set(r.peer, 0);
+        this.requestCounts.set(r.peer, 0);
         if (r.name === 'unlock') this.lockHolders.delete(r.peer);
-        fact('invoked', {
+        emit('invoked', {
           server: -1,
           client: r.peer - this.serverCount,
           op: r.name,
@@ -142,13 +164,14 @@ export class ClusterTracker {
       case Kind.Return: {
         const op = this.state.operations.get(r.id)?.name;
         const result = utf8.decode(r.data);
-        if (op === 'lock' && result.startsWith('granted')) this.lockHolders.add(r.peer); // with a lease: "granted 3"
-        const requests = this.requests.get(r.peer) ?? 0;
-        fact('returned', { server: -1, client: r.peer - this.serverCount, op, result, requests });
+        // With leases, the result includes a fencing token, as in "granted 3".
+        if (op === 'lock' && result.startsWith('granted')) this.lockHolders.add(r.peer);
+        const requests = this.requestCounts.get(r.peer) ?? 0;
+        emit('returned', { server: -1, client: r.peer - this.serverCount, op, result, requests });
         break;
       }
       case Kind.Violation:
-        fact('violated', { property: r.name });
+        emit('violated', { property: r.name });
         break;
       case Kind.Phase: {
         const [verb, name = '', ...words] = r.name.split(' ');
@@ -156,64 +179,82 @@ export class ClusterTracker {
         break;
       }
     }
-    for (const f of facts)
-      if (f.server >= 0 && f.server < this.serverCount) f.classes ??= this.classesOf(f.server);
-    return facts;
+
+    for (const event of events)
+      if (event.server >= 0 && event.server < this.serverCount)
+        event.classes ??= this.classesOf(event.server);
+    return events;
   }
 
-  private observe(r: TraceRecord, was: NodeState, before: ReadonlySet<string>, fact: Tell): void {
+  /** Emits the election and commit events for a record that reports a server's Raft status. */
+  private applyStatus(
+    r: TraceRecord,
+    oldState: NodeState,
+    oldClasses: ReadonlySet<string>,
+    emit: EmitEvent,
+  ): void {
     const { term, role, full, commit } = r.status!;
-    const news = !was.observed || was.role !== role || was.term < term;
-    if (was.role === Role.Leader && role !== Role.Leader) fact('stepDown', { classes: before });
+    const isNewRoleOrTerm = !oldState.observed || oldState.role !== role || oldState.term < term;
+    if (oldState.role === Role.Leader && role !== Role.Leader) emit('stepDown', { classes: oldClasses });
+
     if (term > this.greatestTerm) {
-      if (this.candidates.size >= 2 && !this.won) fact('splitVote');
+      if (this.candidates.size >= 2 && !this.termHasLeader) emit('splitVote');
       this.greatestTerm = term;
       this.candidates = new Set();
-      this.won = false;
+      this.termHasLeader = false;
     }
-    fact('termAbove', { term });
+    emit('termAbove', { term });
+
     if (role === Role.Candidate) {
       if (term === this.greatestTerm) this.candidates.add(r.node);
-      if (news) fact('campaign');
+      if (isNewRoleOrTerm) emit('campaign');
     }
     if (role === Role.Leader) {
-      if (term === this.greatestTerm) this.won = true;
-      if (news) fact('elected');
+      if (term === this.greatestTerm) this.termHasLeader = true;
+      if (isNewRoleOrTerm) emit('elected');
     }
+
+    // Only a full status includes the commit index.
     if (!full || commit <= this.committed) return;
     const log = this.fullLog(this.state.nodes[r.node]!);
     for (const e of log.slice(this.committed, commit)) {
-      this.history[this.committed++] = e;
-      if (e.data.length > 0) fact('committed', { value: entryText(e.data), flag: e.term < term });
+      this.committedLog[this.committed] = e;
+      this.committed++;
+      if (e.data.length > 0) emit('committed', { value: entryText(e.data), flag: e.term < term });
     }
     this.committed = commit;
   }
 
-  private write(r: TraceRecord, was: LogEntry[], before: ReadonlySet<string>, fact: Tell): void {
+  /** Emits an event for each entry that a write removes from a server's log or adds to it. */
+  private applyLogWrite(
+    r: TraceRecord,
+    oldLog: LogEntry[],
+    oldClasses: ReadonlySet<string>,
+    emit: EmitEvent,
+  ): void {
     const log = this.fullLog(this.state.nodes[r.node]!);
-    for (const [i, old] of was.entries()) {
+    for (const [i, old] of oldLog.entries()) {
       if (i < r.index - 1 || log[i]?.term === old.term || old.data.length === 0) continue;
-      const flag = this.onMajority.has(key(i, old.term));
-      fact('overwritten', { classes: before, value: entryText(old.data), flag });
+      const flag = this.majorityEntries.has(entryKey(i, old.term));
+      emit('overwritten', { classes: oldClasses, value: entryText(old.data), flag });
     }
+
     const logs = this.servers.map((s) => this.fullLog(s));
     for (const [i, e] of log.entries()) {
       if (i < r.index - 1) continue;
       if (logs.filter((l) => l[i]?.term === e.term).length * 2 > this.serverCount)
-        this.onMajority.add(key(i, e.term));
-      if (!this.booting.has(r.node) && e.data.length > 0 && was[i]?.term !== e.term)
-        fact('appended', { value: entryText(e.data) });
+        this.majorityEntries.add(entryKey(i, e.term));
+      if (!this.bootingServers.has(r.node) && e.data.length > 0 && oldLog[i]?.term !== e.term)
+        emit('appended', { value: entryText(e.data) });
     }
   }
 
-  // ---- what is so ----
-
-  /** A server's whole log: log[0] has index 1, also when a snapshot has replaced it. */
+  /** Returns a server's log including the entries that a snapshot replaced. Element 0 has log index 1. */
   fullLog(s: NodeState): LogEntry[] {
-    return this.history.slice(0, s.base).concat(s.log);
+    return this.committedLog.slice(0, s.base).concat(s.log);
   }
 
-  /** Returns the node with a name such as S0 or C1: servers come first, then clients. */
+  /** Returns the node index for a name such as S0 or C1. Servers come first, then clients. */
   nodeIndex(name: string): number {
     const i = Number(name.slice(1));
     return name.startsWith('C') ? this.serverCount + i - 1 : i - this.firstServer;
@@ -223,27 +264,35 @@ export class ClusterTracker {
     return this.state.cut[from * this.state.nodes.length + to] === 1;
   }
 
+  /** Returns the groups of servers that can reach each other. */
   partitions(): number[][] {
     return findPartitions(this.serverCount, (from, to) => this.isCut(from, to));
   }
 
-  /** The classes that a server belongs to now, and its name. */
+  /**
+   * Returns every word by which a goal can refer to server i now: its name, its role, and the size of its side of the
+   * network. An example is S1, follower, majority. The last two are called classes.
+   */
   classesOf(i: number): Set<string> {
     const s = this.state.nodes[i]!;
-    const c = new Set([`S${i + this.firstServer}`]);
-    if (s.role === Role.Follower) c.add('follower');
-    if (s.role === Role.Candidate || s.role === Role.PreCandidate) c.add('candidate');
+    const classes = new Set([`S${i + this.firstServer}`]);
+    if (s.role === Role.Follower) classes.add('follower');
+    if (s.role === Role.Candidate || s.role === Role.PreCandidate) classes.add('candidate');
     if (s.role === Role.Leader) {
-      const [best] = leadersOf(this.state, this.serverCount);
-      c.add(s.term === this.state.nodes[best!]!.term ? 'leader' : 'staleLeader');
+      const [newestLeader] = leadersOf(this.state, this.serverCount);
+      classes.add(s.term === this.state.nodes[newestLeader!]!.term ? 'leader' : 'staleLeader');
     }
+
     const side = this.partitions().find((g) => g.includes(i))!;
-    c.add(side.length * 2 > this.serverCount ? 'majority' : 'minority');
-    return c;
+    classes.add(side.length * 2 > this.serverCount ? 'majority' : 'minority');
+    return classes;
   }
 }
 
-type Tell = (event: string, more?: Partial<ClusterEvent>) => void;
+type EmitEvent = (event: string, details?: Partial<ClusterEvent>) => void;
 
-/** Records whose events see a server's classes as they were. */
-const BEFORE: ReadonlySet<number> = new Set([Kind.Crash, Kind.Observe, Kind.LogWrite]);
+/**
+ * The kinds of records that need the server's classes from before the record. For example, a goal that waits for the
+ * leader's crash means a server that was the leader until it crashed.
+ */
+const USES_EARLIER_CLASSES: ReadonlySet<number> = new Set([Kind.Crash, Kind.Observe, Kind.LogWrite]);

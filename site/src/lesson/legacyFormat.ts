@@ -1,4 +1,5 @@
-// Reads the earlier forms of lesson.json.
+// Converts older formats of lesson.json to the current one, before schema.ts validates the file. The interfaces in
+// this file describe the oldest format.
 
 interface Action {
   [word: string]: unknown;
@@ -20,8 +21,8 @@ interface Lesson {
   tasks?: { scenario?: Scenario; solution?: unknown[] }[];
 }
 
-/** The keys of an action in the order of the words in its line. */
-const WORDS: Record<string, string> = {
+/** For each verb, the keys of an action object, in the order in which their values appear in an action line. */
+const ACTION_KEYS: Record<string, string> = {
   crash: 'server between',
   restart: 'server',
   timeOut: 'server',
@@ -36,16 +37,19 @@ const WORDS: Record<string, string> = {
   set: 'name value',
 };
 
-function lineOf(action: unknown): unknown {
+/** Converts an action such as {at: 100, do: 'crash', server: 'S1'} to the line "100 crash S1". */
+function formatAction(action: unknown): unknown {
   if (typeof action === 'string') return action;
+
   const a = action as Action;
   const groups = a.groups?.map((g) => g.join(',')).join('/');
-  const all: Record<string, unknown> = { server: '-', times: 1, ...a, groups };
-  const words = (WORDS[a.do] ?? '').split(' ').flatMap((key) => all[key]);
-  return [all['at'], a.do, ...words].filter((w) => w !== undefined).join(' ');
+  const fields: Record<string, unknown> = { server: '-', times: 1, ...a, groups };
+  const words = (ACTION_KEYS[a.do] ?? '').split(' ').flatMap((key) => fields[key]);
+  return [fields['at'], a.do, ...words].filter((w) => w !== undefined).join(' ');
 }
 
-function scriptOf({ kind, servers, clients, seed, exact, config = {}, load = [] }: Scenario): string[] {
+/** Converts the configuration of a cluster to script lines, such as "servers 5". */
+function formatScript({ kind, servers, clients, seed, exact, config = {}, load = [] }: Scenario): string[] {
   const head = Object.entries({ kind, servers, clients, seed }).filter(([, value]) => value !== undefined);
   return [
     ...head,
@@ -55,35 +59,46 @@ function scriptOf({ kind, servers, clients, seed, exact, config = {}, load = [] 
   ].map((words) => words.join(' ').trimEnd());
 }
 
-/** Returns a lesson in today's form. */
-export const migrateLesson = (lesson: unknown): unknown => withScripts(withLines(lesson));
+/** Converts a lesson to the current format. A lesson that already has it is returned unchanged. */
+export const migrateLesson = (lesson: unknown): unknown => migratePages(migrateObjects(lesson));
 
-/** `pages` had the actions of pages without a task, by page number. They become scripts named page-N. */
-function withScripts(lesson: unknown): unknown {
+/**
+ * Converts the old field `pages` to scripts named page-N. That field maps the number of a page without a task to the
+ * actions that set up its cluster.
+ */
+function migratePages(lesson: unknown): unknown {
   const { pages, scripts, ...rest } = lesson as { pages?: object; scripts?: object };
   if (!pages) return lesson;
   const named = Object.entries(pages).map(([number, actions]) => [`page-${number}`, { actions }]);
   return { ...rest, scripts: { ...Object.fromEntries(named), ...scripts } };
 }
 
-/** In the first form, the cluster and its actions were objects instead of lines. */
-function withLines(lesson: unknown): unknown {
+/** Converts the oldest format, in which the cluster's configuration and the actions are objects, not lines. */
+function migrateObjects(lesson: unknown): unknown {
   const { scenario: base, tasks = [], ...rest } = lesson as Lesson;
   if (!base?.config) return lesson;
-  const lines = (s: Scenario): object => ({
-    script: scriptOf(s),
-    ...(s.actions && { actions: s.actions.map(lineOf) }),
+
+  const migrateScenario = (s: Scenario): object => ({
+    script: formatScript(s),
+    ...(s.actions && { actions: s.actions.map(formatAction) }),
     ...(s.logs !== undefined && { logs: s.logs }),
   });
+
   return {
     ...rest,
-    scenario: lines(base),
+    scenario: migrateScenario(base),
     tasks: tasks.map((t) => {
-      let own = t.scenario;
-      // Another kind has none of the lesson's settings, and another load replaces the lesson's.
-      if (own?.kind && own.kind !== base.kind) own = { ...base, ...own };
-      else if (own?.load) own = { ...base, ...own, config: { ...base.config, ...own.config } };
-      return { ...t, scenario: own && lines(own), solution: t.solution?.map(lineOf) };
+      let override = t.scenario;
+      // In two cases, a task needs a complete script instead of additions to the lesson's script. A different kind of
+      // cluster must not inherit the lesson's settings, and a task's client load must replace the lesson's.
+      if (override?.kind && override.kind !== base.kind) override = { ...base, ...override };
+      else if (override?.load)
+        override = { ...base, ...override, config: { ...base.config, ...override.config } };
+      return {
+        ...t,
+        scenario: override && migrateScenario(override),
+        solution: t.solution?.map(formatAction),
+      };
     }),
   };
 }

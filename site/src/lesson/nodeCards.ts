@@ -1,5 +1,6 @@
-// The cards that a lesson can add to the nodes on the stage: labs/lessons/FORMAT.md, section 3.4.
-// They are computed from the trace, so they don't change the run.
+// Computes the cards that a lesson can show next to the nodes in the cluster view, such as "voted for: S0". Section
+// 3.4 of labs/lessons/FORMAT.md lists the kinds of cards. They are derived from the existing records of the trace, so
+// they don't change the hash of a run.
 import type { Lang } from '../base/lang.ts';
 import { formatBytes, formatEntry, nodeName } from '../player/describe.ts';
 import type { CardLine, ClusterState, Model, NodeState } from '../player/model.ts';
@@ -8,39 +9,41 @@ import { lessonMessages } from './messages.ts';
 import type { NodeCardKind } from './schema.ts';
 import { ServiceState } from './serviceState.ts';
 
-/** Returns the settings in force at a moment, ns. */
+/** Returns the cluster's settings by name, at the virtual time t in ns. */
 type Settings = (t: number) => ReadonlyMap<string, string[]>;
 
-/** What a server knows beyond its NodeState. */
-interface Memory {
+/** The state of a server that the cards need, but that the player's NodeState lacks. */
+interface ServerDetails {
   service: ServiceState;
-  /** The last snapshot that it has saved. */
+  /** The last snapshot that the server saved. It survives a restart. */
   snapshot: string;
-  /** The last call of Start. `index` is 0 if the server has refused it. */
+  /** The last call to Start. `index` is 0 if the server refused the command. */
   start: { command: string; index: number } | null;
-  /** The commands that it has applied since it started. */
+  /** The commands that the server applied since it last started. */
   applied: string[];
 }
 
-/** How many commands of applyCh are shown. */
-const LAST = 3;
+/** The card for applyCh shows this many of the most recent commands. */
+const SHOWN_COMMANDS = 3;
 
 const decode = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
-const newMemory = (snapshot = ''): Memory => ({
+const newDetails = (snapshot = ''): ServerDetails => ({
   service: new ServiceState(),
   snapshot,
   start: null,
   applied: [],
 });
 
+/** Computes the cards for one run. */
 export class NodeCards {
   private readonly model: Model;
   private readonly settings: Settings;
   private readonly m: ReturnType<typeof lessonMessages>['cards'];
-  private memories: Memory[] = [];
-  /** How many records were read, and of which history. */
-  private read = 0;
-  private rewritten = -1;
+  private servers: ServerDetails[] = [];
+  /** The number of the model's records that `servers` reflects. */
+  private recordsRead = 0;
+  /** The last seen value of Model.rewriteCount, which changes when records are replaced or discarded. */
+  private rewriteCount = -1;
 
   constructor(model: Model, settings: Settings, lang: Lang) {
     this.model = model;
@@ -48,37 +51,38 @@ export class NodeCards {
     this.m = lessonMessages(lang).cards;
   }
 
-  /** Returns the lines of a node's card at the moment t, which has this state. */
-  card(draws: readonly NodeCardKind[], node: number, state: ClusterState, t: number): CardLine[] {
-    if (node >= this.model.servers) return draws.includes('lease') ? this.belief(node, state) : [];
+  /** Returns the lines of a node's card. `state` is the cluster's state at the virtual time t, in ns. */
+  card(kinds: readonly NodeCardKind[], node: number, state: ClusterState, t: number): CardLine[] {
+    if (node >= this.model.servers) return kinds.includes('lease') ? this.clientLockCard(node, state) : [];
+
     this.readTo(state.at);
     const server = state.nodes[node]!;
-    const memory = this.memories[node]!;
+    const details = this.servers[node]!;
     if (!server.up) return [];
 
-    const draw: Record<NodeCardKind, () => CardLine[]> = {
-      start: () => this.calls(memory),
-      vote: () => this.vote(server),
-      session: () => this.sessions(memory.service, t),
-      lease: () => this.lease(memory.service, t),
-      members: () => this.members(node, server),
+    const builders: Record<NodeCardKind, () => CardLine[]> = {
+      start: () => this.startCard(details),
+      vote: () => this.voteCard(server),
+      session: () => this.sessionCard(details.service, t),
+      lease: () => this.leaseCard(details.service, t),
+      members: () => this.membersCard(node, server),
     };
-    return draws.flatMap((name) => draw[name]());
+    return kinds.flatMap((name) => builders[name]());
   }
 
-  private calls({ start, applied }: Memory): CardLine[] {
-    const commands = `${applied.length > LAST ? '… ' : ''}${applied.slice(-LAST).join(' ')}`;
+  private startCard({ start, applied }: ServerDetails): CardLine[] {
+    const commands = `${applied.length > SHOWN_COMMANDS ? '… ' : ''}${applied.slice(-SHOWN_COMMANDS).join(' ')}`;
     const channel = { label: 'applyCh', value: commands || this.m.empty };
     if (!start) return [channel];
     const value = start.index > 0 ? this.m.index(start.index) : this.m.refused;
     return [{ label: `Start(${start.command})`, value }, channel];
   }
 
-  private vote({ vote }: NodeState): CardLine[] {
+  private voteCard({ vote }: NodeState): CardLine[] {
     return [{ label: this.m.votedFor, value: vote < 0 ? this.m.nobody : nodeName(this.model, vote) }];
   }
 
-  private sessions({ sessions }: ServiceState, t: number): CardLine[] {
+  private sessionCard({ sessions }: ServiceState, t: number): CardLine[] {
     if (sessions.size === 0 || !this.deduplicates(t))
       return [{ label: this.m.sessions, value: this.m.empty }];
     return [...sessions.keys()].sort().map((client) => {
@@ -87,31 +91,36 @@ export class NodeCards {
     });
   }
 
-  private lease({ lock }: ServiceState, t: number): CardLine[] {
+  private leaseCard({ lock }: ServiceState, t: number): CardLine[] {
     const { m } = this;
     if (lock.holder === '' || lock.untilMs === 0) return [{ label: m.lock, value: lock.holder || m.free }];
 
     const leftMs = Math.max(0, lock.untilMs - t / 1e6);
     const value = leftMs > 0 ? m.seconds((Math.ceil(leftMs / 100) / 10).toFixed(1)) : m.expired;
     const bar = Math.min(1, leftMs / (Number(this.setting('leaseMs', t)) || 1));
-    return [{ label: m.lease(lock.holder), value, bar }, ...this.token(String(lock.token), t)];
+    return [{ label: m.lease(lock.holder), value, bar }, ...this.tokenLine(String(lock.token), t)];
   }
 
-  /** A client isn't told when its lease ends, so it believes its last answer. */
-  private belief(client: number, { at, t }: ClusterState): CardLine[] {
+  /**
+   * Returns the card of a client that believes it holds the lock. Nobody tells a client that its lease has expired, so
+   * only the result of its last lock or unlock operation counts.
+   */
+  private clientLockCard(client: number, { at, t }: ClusterState): CardLine[] {
     const last = this.model.history.findLast(
       (o) => o.client === client && o.to < at && ['lock', 'unlock'].includes(o.name),
     );
     const [result, token] = last?.result ? formatBytes(last.result).split(' ') : [];
     if (result !== 'granted') return [];
-    return [{ label: this.m.believes, value: this.m.myLock }, ...this.token(token, t)];
+    return [{ label: this.m.believes, value: this.m.myLock }, ...this.tokenLine(token, t)];
   }
 
-  private token(value: string | undefined, t: number): CardLine[] {
+  /** Returns a line with the fencing token, or no line if fencing is off. */
+  private tokenLine(value: string | undefined, t: number): CardLine[] {
     return value && this.setting('fencing', t) === 'true' ? [{ label: this.m.token, value }] : [];
   }
 
-  private members(node: number, server: NodeState): CardLine[] {
+  /** Returns the server's member list, such as "S0–S2", or both lists during joint consensus. */
+  private membersCard(node: number, server: NodeState): CardLine[] {
     const { m, model } = this;
     const range = (size: number): string =>
       [...new Set([0, size - 1])].map((i) => nodeName(model, i)).join('–');
@@ -131,45 +140,54 @@ export class NodeCards {
     return this.setting('sessions', t) !== 'none';
   }
 
+  /** Brings `servers` to the state after the first `count` records. */
   private readTo(count: number): void {
     const { model } = this;
-    if (count < this.read || model.rewriteCount !== this.rewritten) {
-      this.memories = Array.from({ length: model.servers }, () => newMemory());
-      this.read = model.first;
-      this.rewritten = model.rewriteCount;
+    // Records can't be undone, so start over if the learner went back in time or the history changed.
+    if (count < this.recordsRead || model.rewriteCount !== this.rewriteCount) {
+      this.servers = Array.from({ length: model.servers }, () => newDetails());
+      this.recordsRead = model.first;
+      this.rewriteCount = model.rewriteCount;
     }
-    for (; this.read < Math.min(count, model.count); this.read++) this.take(model.record(this.read)!);
+
+    for (; this.recordsRead < Math.min(count, model.count); this.recordsRead++)
+      this.applyRecord(model.record(this.recordsRead)!);
   }
 
-  private take(r: TraceRecord): void {
-    const memory = this.memories[r.node];
-    if (!memory) return;
+  private applyRecord(r: TraceRecord): void {
+    const details = this.servers[r.node];
+    if (!details) return;
+
     switch (r.kind) {
       case Kind.Boot:
-        this.memories[r.node] = newMemory(memory.snapshot);
+        this.servers[r.node] = newDetails(details.snapshot);
         break;
       case Kind.Save:
-        memory.snapshot = decode(r.more);
+        details.snapshot = decode(r.more);
         break;
       case Kind.LogCompact:
-        // Before it has applied anything, a server can only have loaded the snapshot.
-        if (memory.applied.length === 0) memory.service = new ServiceState(memory.snapshot);
+        // A server that has applied nothing since it started can't be taking a snapshot. It is loading its saved one.
+        if (details.applied.length === 0) details.service = new ServiceState(details.snapshot);
         break;
       case Kind.ApplySnapshot:
-        memory.service = new ServiceState(decode(r.data));
+        details.service = new ServiceState(decode(r.data));
         break;
       case Kind.Apply:
-        memory.applied.push(formatEntry(r.data));
-        memory.service.apply(decode(r.data), this.deduplicates(r.t));
+        details.applied.push(formatEntry(r.data));
+        details.service.apply(decode(r.data), this.deduplicates(r.t));
         break;
       case Kind.Request:
-        if (r.name === 'start') memory.start = { command: formatBytes(r.data, 8), index: this.indexOf(r) };
+        if (r.name === 'start')
+          details.start = { command: formatBytes(r.data, 8), index: this.findStartIndex(r) };
         break;
     }
   }
 
-  /** Start returns at once, so its answer is shown together with the request. */
-  private indexOf(request: TraceRecord): number {
+  /**
+   * Returns the log index that a call to Start returned, or 0 if the command was refused. It looks ahead in the trace,
+   * because Start returns at once, and the card should show the call together with its result.
+   */
+  private findStartIndex(request: TraceRecord): number {
     const answer = this.model.records.find(
       (r) => r.kind === Kind.Respond && r.id === request.id && r.t === request.t,
     );

@@ -1,57 +1,63 @@
-// Divides a lesson's text into pages, and decides what the stage shows on each.
+// Divides a lesson's Markdown into pages, and decides what the cluster view shows on each. A page begins at a "##"
+// heading. Directives such as ::task{id=two-sides} place interactive blocks between its paragraphs.
 import type { Lesson } from './scenarios.ts';
 
-/** A piece of a page. Only `words` has Markdown, and only `story` has sentences. */
+/** A piece of a page: either Markdown text or one directive. */
 export interface Block {
-  /** `words`, or the name of a directive. */
+  /** 'words' for Markdown text, or else the name of the directive, such as 'task' or 'story'. */
   kind: string;
+  /** The ID in the directive, or ''. */
   id: string;
+  /** The Markdown of a 'words' block, or ''. */
   text: string;
+  /** The sentences of a 'story' block. A story is a narrated animation of the cluster. */
   sentences: string[];
 }
 
 export interface Page {
   title: string;
-  /** The numbers N for which #scene-N leads here. The first one is the page's address. */
+  /** The numbers N for which the URL fragment #scene-N opens this page. New links use the first one. */
   anchors: number[];
   tasks: string[];
   questions: string[];
-  /** The tasks and questions that count for the learner's progress. */
+  /** The IDs of the tasks and questions that count toward the learner's progress: all except challenges. */
   required: string[];
-  /** Tasks that no longer exist, and whose links lead here. */
+  /** The IDs of removed tasks whose old links open this page. */
   retired: string[];
+  /** The illustration next to the text. 'chart' is Figure 16 of the Raft paper. */
   picture: 'cluster' | 'chart' | 'none';
-  /** The name of the script that the stage shows, or ''. */
+  /** The key in Lesson.scripts of the script that the cluster view shows, or ''. */
   script: string;
-  /** The page tells the script's story. Otherwise it shows the script's end. */
+  /** Whether the page plays the script as a story. Otherwise it shows only the script's final state. */
   narrated: boolean;
-  /** The last task of the earlier pages, or ''. */
+  /** The ID of the last required task on an earlier page, or ''. */
   previousTask: string;
 }
 
 const DIRECTIVE = /^::([a-z0-9]+)(?:\{id=([a-z0-9-]+)\})?[ \t]*$/gm;
+/** Matches the numbered list after a ::story directive. Each item is one sentence. */
 const LIST = /^\s*(\d+\. .*\n)+/;
 
-/** Returns the parts of each page of a text. A page begins at a heading. */
+/** Splits a lesson's Markdown into pages, and returns the blocks of each page. */
 export function parseSections(markdown: string): Block[][] {
   const body = markdown.replace(/^---\n[\s\S]*?\n---/, '');
-  return body.split(/^(?=## )/m).map(partsOf);
+  return body.split(/^(?=## )/m).map(parseBlocks);
 }
 
-function partsOf(section: string): Block[] {
-  const words = (text: string): Block[] =>
+function parseBlocks(section: string): Block[] {
+  const textBlock = (text: string): Block[] =>
     text.trim() ? [{ kind: 'words', id: '', text, sentences: [] }] : [];
 
-  // Split keeps what the groups caught: text, directive, id, text, and so on.
+  // The result of split includes the capture groups: text, directive name, ID, text, and so on.
   const pieces = section.split(DIRECTIVE);
-  const parts = words(pieces[0]!);
+  const blocks = textBlock(pieces[0]!);
   for (let i = 1; i < pieces.length; i += 3) {
     const [kind = '', id = '', rest = ''] = pieces.slice(i, i + 3);
     const list = kind === 'story' ? (LIST.exec(rest)?.[0] ?? '') : '';
-    parts.push({ kind, id, text: '', sentences: list.match(/(?<=^\d+\. ).*/gm) ?? [] });
-    parts.push(...words(rest.slice(list.length)));
+    blocks.push({ kind, id, text: '', sentences: list.match(/(?<=^\d+\. ).*/gm) ?? [] });
+    blocks.push(...textBlock(rest.slice(list.length)));
   }
-  return parts;
+  return blocks;
 }
 
 /** Describes the pages of a lesson. The first one has no heading, so it gets the lesson's title. */
@@ -59,33 +65,37 @@ export function buildPages(lesson: Lesson, sections: Block[][], title: string): 
   const isRequired = (id: string): boolean => !lesson.tasks.some((t) => t.id === id && t.challenge);
   const pages: Page[] = [];
 
-  for (const [i, parts] of sections.entries()) {
-    const ids = (kind: string): string[] => parts.filter((p) => p.kind === kind).map((p) => p.id);
+  for (const [i, blocks] of sections.entries()) {
+    const ids = (kind: string): string[] => blocks.filter((p) => p.kind === kind).map((p) => p.id);
     const tasks = ids('task');
     const anchors = lesson.anchors?.[i] ?? [i + 1];
 
-    // The summary continues nothing, and no page shows the solution of a challenge.
-    const earlier = i === sections.length - 1 ? [] : pages;
-    const previous = earlier.at(-1);
-    const inherited = tasks.length === 0 && previous?.tasks.length === 0 ? previous.script : '';
-    // The name page-N comes from older lesson files; see legacyFormat.ts.
-    const own = [...ids('story'), ...ids('picture'), `page-${i + 1}`].find((id) => lesson.scripts?.[id]);
+    // A page without a task or script keeps showing the cluster of the earlier pages. The last page is the lesson's
+    // summary, and inherits nothing.
+    const earlierPages = i === sections.length - 1 ? [] : pages;
+    const previous = earlierPages.at(-1);
+    const inheritedScript = tasks.length === 0 && previous?.tasks.length === 0 ? previous.script : '';
+    // legacyFormat.ts generates scripts named page-N for older lesson files.
+    const ownScript = [...ids('story'), ...ids('picture'), `page-${i + 1}`].find(
+      (id) => lesson.scripts?.[id],
+    );
 
     let picture: Page['picture'] = 'cluster';
     if (ids('picture').includes('none')) picture = 'none';
-    if (ids('figure16').length > 0 && tasks.length === 0 && !own) picture = 'chart';
+    if (ids('figure16').length > 0 && tasks.length === 0 && !ownScript) picture = 'chart';
 
     pages.push({
-      title: /^## (.*)/.exec(parts[0]?.text ?? '')?.[1]?.replace(/[`*]/g, '') ?? title,
+      title: /^## (.*)/.exec(blocks[0]?.text ?? '')?.[1]?.replace(/[`*]/g, '') ?? title,
       anchors,
       tasks,
       questions: ids('question'),
       required: [...tasks, ...ids('question')].filter(isRequired),
       retired: Object.entries(lesson.retired ?? {}).flatMap(([id, n]) => (anchors.includes(n) ? [id] : [])),
       picture,
-      script: own ?? inherited,
+      script: ownScript ?? inheritedScript,
       narrated: ids('story').length > 0,
-      previousTask: earlier.flatMap((p) => p.tasks).findLast(isRequired) ?? '',
+      // Challenges are skipped, so that the next page doesn't give away their solution.
+      previousTask: earlierPages.flatMap((p) => p.tasks).findLast(isRequired) ?? '',
     });
   }
   return pages;

@@ -1,4 +1,5 @@
-// Everything that is asked again, collected when the site is built.
+// Collects the flash cards for the review page when the site is built. There is a card for each question of a lesson,
+// each prediction of a task, and each case of the bug clinic.
 import { getCollection } from 'astro:content';
 import { href } from '../base/i18n.ts';
 import type { Lang } from '../base/lang.ts';
@@ -8,24 +9,25 @@ import { clinicMessages } from '../clinic/messages.ts';
 import type { Question, Text } from '../lesson/scenarios.ts';
 
 export interface Card {
-  /** Where it comes from. */
+  /** The title of the lesson, task or case that the card comes from. `href` links to it. */
   title: string;
   href: string;
   question: Question;
 }
 
-/** The cards by their names in the learner's progress. */
+/** Returns all cards, keyed by the ID under which the learner's progress stores them. */
 export async function buildDeck(lang: Lang): Promise<Record<string, Card>> {
   const cards: Record<string, Card> = {};
-  // The page needs one language only.
-  const text = (t: Text | string): Text => {
+
+  // The cards are sent to the browser, so leave the other language empty.
+  const localize = (t: Text | string): Text => {
     const s = typeof t === 'string' ? t : t[lang];
     return { en: '', zh: '', [lang]: s };
   };
-  const question = (id: string, prompt: Text | string, choices: Question['choices']): Question => ({
+  const buildQuestion = (id: string, prompt: Text | string, choices: Question['choices']): Question => ({
     id,
-    prompt: text(prompt),
-    choices: choices.map((c) => ({ text: text(c.text), correct: c.correct, why: text(c.why) })),
+    prompt: localize(prompt),
+    choices: choices.map((c) => ({ text: localize(c.text), correct: c.correct, why: localize(c.why) })),
   });
 
   const lessons = await getCollection('lessons', (l) => l.data.lang === lang);
@@ -35,35 +37,38 @@ export async function buildDeck(lang: Lang): Promise<Record<string, Card>> {
       cards[`${name}/${q.id}`] = {
         title,
         href: href(lang, page),
-        question: question(q.id, q.prompt, q.choices),
+        question: buildQuestion(q.id, q.prompt, q.choices),
       };
-    // Of a task, the prediction is asked again. The link leads to its cluster.
+
+    // A task's card repeats its prediction, and uses its success message as the explanation.
     for (const t of lesson.tasks)
       if (t.expect)
         cards[`${name}/${t.id}`] = {
           title: `${title}: ${t.title[lang]}`,
           href: href(lang, `${page}#task-${t.id}`),
-          question: question(
+          question: buildQuestion(
             t.id,
             t.expect.prompt,
             t.expect.choices.map((c) => ({ text: c.text, correct: c.correct ?? false, why: t.won.text })),
           ),
         };
   }
+
   const m = clinicMessages(lang);
   for (const [name, c] of CASES)
     cards[`clinic/${name}`] = {
       title: `${m.clinic}: ${c.title[lang]}`,
       href: href(lang, `clinic/${name}/`),
-      question: question(
+      question: buildQuestion(
         name,
         `${c.story[lang]} ${m.recall}\n\`${reindent(c.broken)}\``,
         c.fixes.map((f) => ({
-          text: text(`\`${reindent(f.code)}\``),
+          text: localize(`\`${reindent(f.code)}\``),
           correct: f.correct ?? false,
           why: f.why,
         })),
       ),
     };
+
   return cards;
 }
