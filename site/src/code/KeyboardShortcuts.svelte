@@ -20,8 +20,8 @@
 
 <details>
   <summary>{m.keys}</summary>
-  {#each Object.entries(keys) as [key, what] (key)}
-    <p><kbd>{key}</kbd> {what}</p>
+  {#each Object.entries(keys) as [key, description] (key)}
+    <p><kbd>{key}</kbd> {description}</p>
   {/each}
 </details>
 

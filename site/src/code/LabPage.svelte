@@ -36,7 +36,7 @@
   import { Project } from './project.svelte.ts';
 
   /** Where this browser keeps which Raft a service stands on. */
-  const RAFT = 'raftlab-raft';
+  const RAFT_STORAGE_KEY = 'raftlab-raft';
 
   interface Props {
     lang: Lang;
@@ -56,21 +56,21 @@
 
   // svelte-ignore state_referenced_locally
   const project = new Project(skeleton, MAIN_FILES[pageLab]!, (copies) => {
-    refresh();
-    if (copies.length) tell(m.otherTab(copies.join(', ')));
+    refreshEditor();
+    if (copies.length) showError(m.otherTab(copies.join(', ')));
   });
   // svelte-ignore state_referenced_locally
   const workbench = new Workbench({
     lang,
-    source: () => ({ files: project.files, version: project.version, lab: labName, raft: below }),
+    source: () => ({ files: project.files, version: project.version, lab: labName, raft: underlyingRaft }),
     write: (file, text) => project.write(file, text),
     run: () => void run(),
-    showError: tell,
+    showError: showError,
     goTo,
     rename: (at) => void rename(at),
-    applyEdits: change,
-    onReady: async (s) => {
-      lab = await s.lab(labName);
+    applyEdits: editFiles,
+    onReady: async (pool) => {
+      lab = await pool.lab(labName);
     },
     hasLiveCluster: true,
     showsWarnings: true,
@@ -80,11 +80,11 @@
   const { workerPool } = $derived(downloads);
 
   const navItems = $derived(
-    Object.entries(LAB_PARTS).flatMap(([of, parts]) =>
+    Object.entries(LAB_PARTS).flatMap(([labId, parts]) =>
       parts.map((name, i) => ({
         name,
         href: `../${name}/`,
-        title: `${LAB_TITLES[of]![lang]} ${i + 1} · ${PART_TITLES[name]![lang]}`,
+        title: `${LAB_TITLES[labId]![lang]} ${i + 1} · ${PART_TITLES[name]![lang]}`,
       })),
     ),
   );
@@ -92,26 +92,26 @@
   let task: HTMLElement;
   let result: HTMLElement;
   let picker: HTMLInputElement;
-  let live: LiveCluster;
+  let liveCluster: LiveCluster;
   /** A cluster that the learner has hidden follows neither edits nor tests. */
-  let hidden = $state(false);
+  let clusterHidden = $state(false);
   let comparing = $state(false);
   let dropping = $state(false);
   /** A message, perhaps with a button. */
-  let told = $state.raw<{ text: string; action?: [label: string, act: () => void]; bad?: boolean }>();
+  let notice = $state.raw<{ text: string; action?: [label: string, act: () => void]; bad?: boolean }>();
 
   let lab = $state.raw<Lab>();
   /** What the folder is graded as; it can be more than Raft when it holds more. */
   // svelte-ignore state_referenced_locally
-  let chosen = $state(pageLab);
+  let chosenLab = $state(pageLab);
   const labs = $derived(availableLabs(project.files, packages));
-  const labName = $derived(labs.includes(chosen) ? chosen : 'raft');
+  const labName = $derived(labs.includes(chosenLab) ? chosenLab : 'raft');
   /** What a service stands on: "submitted", the folder's Raft, or "reference". */
   let raft = $state(savedRaft());
-  const below = $derived(labName !== 'raft' && packages[labName]!.includes('raft') ? raft : '');
+  const underlyingRaft = $derived(labName !== 'raft' && packages[labName]!.includes('raft') ? raft : '');
 
   // svelte-ignore state_referenced_locally
-  let what = $state(labName === pageLab ? 'part' : 'all');
+  let testScope = $state(labName === pageLab ? 'part' : 'all');
   let seed = $state(1);
   let seeds = $state(0);
 
@@ -127,24 +127,24 @@
     if (workerPool && lab && lab.lab !== labName) void setLab(labName);
   });
 
-  function tell(text: string): void {
-    told = { text, bad: true };
+  function showError(text: string): void {
+    notice = { text, bad: true };
   }
 
   // The editor
 
   /** A file as the skeletons have it. */
-  const begun = (name: string): string => labSkeleton[name] ?? skeleton[name] ?? '';
+  const skeletonText = (name: string): string => labSkeleton[name] ?? skeleton[name] ?? '';
 
-  function show(name: string): void {
+  function showFile(name: string): void {
     project.activeFile = name;
     workbench.showFile(name);
-    if (comparing) workbench.editor.showDiff(begun(name));
+    if (comparing) workbench.editor.showDiff(skeletonText(name));
   }
 
   function goTo(file: string, line: number, focus = true): void {
     if (!(file in project.files)) return;
-    show(file);
+    showFile(file);
     workbench.editor.goToLine(line, focus);
   }
 
@@ -158,14 +158,17 @@
 
   /** Opens the page's own file, at the first thing that its part asks for. */
   function showTodo(): void {
-    show(project.defaultFile());
+    showFile(project.defaultFile());
     const lines = (project.files[project.activeFile] ?? '').split('\n');
-    const own = lines.findIndex((l) => l.includes(`TODO part ${LAB_PARTS[pageLab]!.indexOf(part) + 1}`));
-    workbench.editor.goToLine(1 + (own >= 0 ? own : lines.findIndex((l) => l.includes('TODO'))), false);
+    const partTodo = lines.findIndex((l) => l.includes(`TODO part ${LAB_PARTS[pageLab]!.indexOf(part) + 1}`));
+    workbench.editor.goToLine(
+      1 + (partTodo >= 0 ? partTodo : lines.findIndex((l) => l.includes('TODO'))),
+      false,
+    );
   }
 
   /** Changes files; one undo takes back all of it. */
-  function change(edits: readonly Edit[]): void {
+  function editFiles(edits: readonly Edit[]): void {
     const files = { ...project.files };
     const changed = new Set(edits.map((e) => e.file));
     for (const f of changed)
@@ -175,7 +178,8 @@
       );
     const undo = project.replace(files);
     workbench.editor.applyEdits(edits.filter((e) => e.file === project.activeFile));
-    if (changed.size > 1 || !changed.has(project.activeFile)) replaced(m.changed(changed.size), undo);
+    if (changed.size > 1 || !changed.has(project.activeFile))
+      showReplacedFolder(m.changed(changed.size), undo);
     checker.schedule(0);
   }
 
@@ -192,20 +196,20 @@
       name,
     );
     if (version !== project.version) return;
-    if (edits) change(edits);
-    else tell(problem[lang]);
+    if (edits) editFiles(edits);
+    else showError(problem[lang]);
   }
 
-  function compare(): void {
+  function toggleCompare(): void {
     comparing = !comparing;
-    workbench.editor.showDiff(comparing ? begun(project.activeFile) : null);
+    workbench.editor.showDiff(comparing ? skeletonText(project.activeFile) : null);
   }
 
   // The lab
 
   function savedRaft(): string {
     try {
-      return localStorage.getItem(RAFT) === 'reference' ? 'reference' : 'submitted';
+      return localStorage.getItem(RAFT_STORAGE_KEY) === 'reference' ? 'reference' : 'submitted';
     } catch {
       return 'submitted';
     }
@@ -214,7 +218,7 @@
   function setRaft(name: string): void {
     raft = name;
     try {
-      localStorage.setItem(RAFT, name);
+      localStorage.setItem(RAFT_STORAGE_KEY, name);
     } catch {
       /* then it is chosen anew the next time */
     }
@@ -222,9 +226,9 @@
   }
 
   async function setLab(name: string): Promise<void> {
-    chosen = name;
-    scenario = '';
-    what = name === pageLab ? 'part' : 'all';
+    chosenLab = name;
+    huntScenario = '';
+    testScope = name === pageLab ? 'part' : 'all';
     lab = await workerPool?.lab(labName);
     checker.schedule(0);
   }
@@ -232,25 +236,25 @@
   // The grading
 
   /** The scenario that the last successful hunt has found. */
-  let scenario = $state('');
+  let huntScenario = $state('');
 
-  function choice(): TestSelection {
-    const c: TestSelection = {
+  function testSelection(): TestSelection {
+    const selection: TestSelection = {
       lang,
       seed: Math.max(1, Math.floor(seed) || 1),
       seeds: Math.max(0, Math.floor(seeds) || 0),
     };
-    if (labName !== 'raft') c.lab = labName;
-    if (below === 'reference') c.raft = below;
-    if (what === 'found') c.scenario = scenario;
-    else if (what === 'part') c.parts = [part];
-    else if (what !== 'all') c.run = `^${what}$`;
-    return c;
+    if (labName !== 'raft') selection.lab = labName;
+    if (underlyingRaft === 'reference') selection.raft = underlyingRaft;
+    if (testScope === 'found') selection.scenario = huntScenario;
+    else if (testScope === 'part') selection.parts = [part];
+    else if (testScope !== 'all') selection.run = `^${testScope}$`;
+    return selection;
   }
 
-  async function run(subject: GradingInput = { files: project.files }): Promise<void> {
-    if (!begins()) return;
-    if (!(await workbench.grade(choice(), subject))) told = { text: m.cancelled };
+  async function run(input: GradingInput = { files: project.files }): Promise<void> {
+    if (!prepareRun()) return;
+    if (!(await workbench.grade(testSelection(), input))) notice = { text: m.cancelled };
     result.querySelector('.verdict')?.scrollIntoView({ block: 'nearest' });
 
     // After a finished part, the next one is the thing to do.
@@ -258,64 +262,64 @@
   }
 
   /** Prepares the page for a run, unless there is one. */
-  function begins(): boolean {
+  function prepareRun(): boolean {
     if (!workerPool || grading.phase) return false;
     void project.flush();
-    told = undefined;
+    notice = undefined;
     workbench.highlight(undefined, false);
     return true;
   }
 
   /** Searches for a scenario in which the server fails, and shows the run. */
   async function hunt(): Promise<void> {
-    if (!begins()) return;
-    const { parts: _, run: __, scenario: ___, ...any } = choice();
-    const subject = { files: project.files };
-    if (!(await grading.hunt(workerPool!, subject, any, project.version))) told = { text: m.cancelled };
+    if (!prepareRun()) return;
+    const { parts: _, run: __, scenario: ___, ...selection } = testSelection();
+    const input = { files: project.files };
+    if (!(await grading.hunt(workerPool!, input, selection, project.version))) notice = { text: m.cancelled };
     if (grading.error?.problems.length) checker.setProblems(grading.error.problems);
     const found = grading.huntResult?.found;
     if (!found) return;
-    scenario = found.script;
-    what = 'found';
-    await run(subject);
+    huntScenario = found.script;
+    testScope = 'found';
+    await run(input);
   }
 
   /** Runs one test again, on what was graded if that was a module. */
-  function runTest(test: string, n: number): void {
-    if (what !== 'found') {
-      what = test;
-      seed = n;
+  function runTest(test: string, testSeed: number): void {
+    if (testScope !== 'found') {
+      testScope = test;
+      seed = testSeed;
       seeds = 1;
     }
-    const subject = grading.graded?.subject;
-    void run(subject && 'wasm' in subject ? subject : undefined);
+    const input = grading.graded?.subject;
+    void run(input && 'wasm' in input ? input : undefined);
   }
 
   // The folder
 
   /** Shows a folder that has taken the place of another. */
-  function replaced(text: string, undo: () => void): void {
-    refresh();
+  function showReplacedFolder(text: string, undo: () => void): void {
+    refreshEditor();
     const { version } = project;
-    const back = (): void => {
-      const edited = project.version !== version && project.files;
+    const onUndo = (): void => {
+      const editedFiles = project.version !== version && project.files;
       undo();
-      refresh();
-      told = undefined;
-      if (edited) replaced(m.editsUndone, () => project.replace(edited));
+      refreshEditor();
+      notice = undefined;
+      if (editedFiles) showReplacedFolder(m.editsUndone, () => project.replace(editedFiles));
     };
-    told = { text, action: [m.undo, back] };
+    notice = { text, action: [m.undo, onUndo] };
   }
 
-  function refresh(): void {
+  function refreshEditor(): void {
     workbench.editor.retainFiles(project.files);
-    show(project.activeFile);
+    showFile(project.activeFile);
     checker.schedule(0);
   }
 
   /** Adds the files of the page's lab that are not there. */
   function beginLab(): void {
-    replaced(
+    showReplacedFolder(
       m.begun(LAB_TITLES[pageLab]![lang] ?? pageLab),
       project.replace({ ...labSkeleton, ...project.files }),
     );
@@ -324,15 +328,15 @@
   }
 
   /** Brings along the Raft of the steps. It asks first if the learner has written another one here. */
-  function adoptSteps(draft: number): void {
+  function importExerciseRaft(draft: number): void {
     history.replaceState(null, '', location.pathname);
     const inRaft = ([name]: [string, string]): boolean => name.startsWith('raft/');
-    const theirs = Object.entries(new Drafts({}).all[draft] ?? {}).filter(inRaft);
-    if (theirs.length === 0) tell(m.noOwnRaft);
-    if (theirs.every(([name, text]) => project.files[name] === text)) return;
+    const draftFiles = Object.entries(new Drafts({}).all[draft] ?? {}).filter(inRaft);
+    if (draftFiles.length === 0) showError(m.noOwnRaft);
+    if (draftFiles.every(([name, text]) => project.files[name] === text)) return;
     const adopt = (): void => {
       const others = Object.entries(project.files).filter((file) => !inRaft(file));
-      replaced(m.usesOwnRaft, project.replace(Object.fromEntries([...others, ...theirs])));
+      showReplacedFolder(m.usesOwnRaft, project.replace(Object.fromEntries([...others, ...draftFiles])));
       setRaft('submitted');
     };
     const unwritten = Object.entries(project.files)
@@ -343,12 +347,12 @@
       adopt();
     };
     if (unwritten) adopt();
-    else told = { text: m.ownRaft, action: [m.useOwnRaft, saveAndAdopt] };
+    else notice = { text: m.ownRaft, action: [m.useOwnRaft, saveAndAdopt] };
   }
 
   /** On a lab on top of Raft only the lab's own files begin anew. */
   function startOver(): void {
-    replaced(
+    showReplacedFolder(
       pageLab === 'raft' ? m.resetDone : m.resetLabDone,
       project.replace(pageLab === 'raft' ? skeleton : { ...project.files, ...labSkeleton }),
     );
@@ -358,47 +362,50 @@
     const name = prompt(m.newFileName, pageLab === 'raft' ? 'raft/log.go' : `${pageLab}/more.go`)?.trim();
     if (name === undefined) return;
     if (!isValidPath(name) || !/\.(go|md|txt)$/.test(name)) {
-      tell(m.badName(name));
+      showError(m.badName(name));
       return;
     }
     if (name in project.files) {
-      tell(m.fileThere(name));
+      showError(m.fileThere(name));
       return;
     }
 
     project.write(name, name.endsWith('.go') ? `package ${name.split('/').at(-2) ?? 'raft'}\n` : '');
-    show(name);
+    showFile(name);
     checker.schedule();
   }
 
   function removeFile(name: string): void {
     const { [name]: _, ...rest } = project.files;
-    replaced(m.removed(name), project.replace(rest));
+    showReplacedFolder(m.removed(name), project.replace(rest));
   }
 
   /** Takes files that were chosen or dropped: a zip, Go files, or a compiled module. */
-  async function take(list: Iterable<File>): Promise<void> {
-    const given = [...list];
-    const [first] = given;
+  async function importFiles(list: Iterable<File>): Promise<void> {
+    const picked = [...list];
+    const [first] = picked;
     if (!first) return;
-    const single = given.length === 1;
+    const single = picked.length === 1;
     try {
       if (single && first.name.endsWith('.wasm')) {
-        if (first.size > 32 << 20) return tell(m.moduleTooLarge);
+        if (first.size > 32 << 20) return showError(m.moduleTooLarge);
         return await run({ wasm: new Uint8Array(await first.arrayBuffer()) });
       }
       if (single && first.name.endsWith('.zip')) {
         if (first.size > 64 << 20) throw new FolderError('too-large');
         const files = fromZip(new Uint8Array(await first.arrayBuffer()));
-        return replaced(m.imported(Object.keys(files).length), project.replace(files));
+        return showReplacedFolder(m.imported(Object.keys(files).length), project.replace(files));
       }
-      const own: Files = {};
-      for (const f of given)
-        if (f.name.endsWith('.go') && f.size < 1 << 22) own[`${pageLab}/${f.name}`] = await f.text();
-      validateFolder(own);
-      replaced(m.opened(Object.keys(own).length), project.replace({ ...project.files, ...own }));
+      const goFiles: Files = {};
+      for (const f of picked)
+        if (f.name.endsWith('.go') && f.size < 1 << 22) goFiles[`${pageLab}/${f.name}`] = await f.text();
+      validateFolder(goFiles);
+      showReplacedFolder(
+        m.opened(Object.keys(goFiles).length),
+        project.replace({ ...project.files, ...goFiles }),
+      );
     } catch (e) {
-      tell(e instanceof FolderError ? m.trouble[e.code] : String(e));
+      showError(e instanceof FolderError ? m.trouble[e.code] : String(e));
     }
   }
 
@@ -406,7 +413,7 @@
     // The task's text stands in the page itself, for those without JavaScript.
     const text = document.querySelector('.code-text');
     if (text) task.append(text);
-    show(project.activeFile);
+    showFile(project.activeFile);
     void project.open().then(() => {
       if (project.version === 0) showTodo();
       if (labs.includes(pageLab))
@@ -415,14 +422,14 @@
         beginLab(); // other layouts may not fit its skeleton
       else checker.schedule(0);
       const draft = /^#steps-(\d+)$/.exec(location.hash)?.[1];
-      if (draft) adoptSteps(Number(draft));
+      if (draft) importExerciseRaft(Number(draft));
     });
-    const leave = (): void => project.saveOnUnload();
+    const onPageHide = (): void => project.saveOnUnload();
     const save = (): void => void project.flush();
-    addEventListener('pagehide', leave);
+    addEventListener('pagehide', onPageHide);
     document.addEventListener('visibilitychange', save);
     return () => {
-      removeEventListener('pagehide', leave);
+      removeEventListener('pagehide', onPageHide);
       document.removeEventListener('visibilitychange', save);
       project.close();
     };
@@ -440,7 +447,7 @@
   ondrop={(e) => {
     e.preventDefault();
     dropping = false;
-    if (e.dataTransfer) void take(e.dataTransfer.files);
+    if (e.dataTransfer) void importFiles(e.dataTransfer.files);
   }}
 />
 
@@ -450,7 +457,7 @@
   {navItems}
   itemLabel={m.part}
   currentItem={part}
-  hiddenPane={hidden ? 'cluster' : undefined}
+  hiddenPane={clusterHidden ? 'cluster' : undefined}
   class="coding"
   data={{
     ready: workerPool ? 'yes' : 'no',
@@ -482,11 +489,11 @@
           <button class="link" onclick={beginLab}>{m.begin}</button>
         </p>
       {/if}
-      {#if told}
-        <p class="told" class:bad={told.bad} role="status">
-          {told.text}
-          {#if told.action}
-            <button class="link" onclick={told.action[1]}>{told.action[0]}</button>
+      {#if notice}
+        <p class="told" class:bad={notice.bad} role="status">
+          {notice.text}
+          {#if notice.action}
+            <button class="link" onclick={notice.action[1]}>{notice.action[0]}</button>
           {/if}
         </p>
       {/if}
@@ -498,10 +505,10 @@
           {m}
           {lang}
           {grading}
-          controller={hidden ? undefined : controller}
+          controller={clusterHidden ? undefined : controller}
           onmoment={(record) => {
             layout.showPane('cluster');
-            live.goToRecord(record);
+            liveCluster.goToRecord(record);
           }}
           {lab}
           {pageLab}
@@ -517,17 +524,17 @@
   {/snippet}
   {#snippet cluster()}
     <LiveCluster
-      bind:this={live}
+      bind:this={liveCluster}
       {lang}
       {workbench}
       files={project.files}
-      suspended={hidden || grading.phase !== '' || project.saveStatus === 'opening'}
+      suspended={clusterHidden || grading.phase !== '' || project.saveStatus === 'opening'}
     />
   {/snippet}
 </CodingLayout>
 
-{#snippet files(given: boolean)}
-  {#each project.fileNames().filter((name) => isProvidedFile(name) === given) as name (name)}
+{#snippet fileOptions(provided: boolean)}
+  {#each project.fileNames().filter((name) => isProvidedFile(name) === provided) as name (name)}
     <option value={name}>{name}</option>
   {/each}
 {/snippet}
@@ -537,10 +544,10 @@
     class="file"
     aria-label={m.file}
     value={project.activeFile}
-    onchange={(e) => show(e.currentTarget.value)}
+    onchange={(e) => showFile(e.currentTarget.value)}
   >
-    {@render files(false)}
-    <optgroup label={m.otherFiles}>{@render files(true)}</optgroup>
+    {@render fileOptions(false)}
+    <optgroup label={m.otherFiles}>{@render fileOptions(true)}</optgroup>
   </select>
   {#if labs.length > 1}
     <select class="lab" aria-label={m.lab} value={labName} onchange={(e) => setLab(e.currentTarget.value)}>
@@ -549,7 +556,7 @@
       {/each}
     </select>
   {/if}
-  {#if below}
+  {#if underlyingRaft}
     <select
       class="raft"
       aria-label={m.raftTitle}
@@ -569,7 +576,7 @@
     <button onclick={() => workbench.format()} disabled={!workerPool} title={m.formatTitle}>
       {m.format}
     </button>
-    <button aria-pressed={comparing} onclick={compare}>{m.compare}</button>
+    <button aria-pressed={comparing} onclick={toggleCompare}>{m.compare}</button>
     <button onclick={newFile}>{m.newFile}</button>
     {#if project.fileNames().length > 1}
       <button onclick={() => removeFile(project.activeFile)}>{m.removeFile(project.activeFile)}</button>
@@ -582,7 +589,9 @@
       {m.exportZip}
     </button>
     <button onclick={startOver}>{m.reset}</button>
-    <button onclick={() => (hidden = !hidden)}>{hidden ? m.showCluster : m.hideCluster}</button>
+    <button onclick={() => (clusterHidden = !clusterHidden)}>
+      {clusterHidden ? m.showCluster : m.hideCluster}
+    </button>
     <label>{m.seed} <input type="number" min="1" max="9007199254740991" bind:value={seed}></label>
     <label title="0: {m.seedsAuto}"
       >{m.seeds} <input type="number" min="0" max="1000" bind:value={seeds}></label
@@ -597,19 +606,19 @@
     hidden
     bind:this={picker}
     onchange={() => {
-      void take(picker.files ?? []);
+      void importFiles(picker.files ?? []);
       picker.value = '';
     }}
   >
 {/snippet}
 
 {#snippet options()}
-  <select class="what" aria-label={m.what} bind:value={what}>
+  <select class="what" aria-label={m.what} bind:value={testScope}>
     {#if labName === pageLab}
       <option value="part">{m.thisPart(title)}</option>
     {/if}
     <option value="all">{m.allParts}</option>
-    {#if scenario}
+    {#if huntScenario}
       <option value="found">{m.foundScenario}</option>
     {/if}
     {#each lab?.parts ?? [] as p (p.name)}

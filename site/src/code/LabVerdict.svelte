@@ -53,31 +53,31 @@
   const { runs, verdict, graded, huntResult, races } = $derived(grading);
   /** The learner has asked for more than the count and the cause. That holds for later gradings, too. */
   let expanded = $state(false);
-  const earlier = new Map<string, boolean>();
-  let gained = $state.raw({ fixed: 0, broke: 0 });
+  const earlierResults = new Map<string, boolean>();
+  let testChanges = $state.raw({ fixed: 0, broke: 0 });
   /** Undefined while the review is pending, and null if the verdict gets no review. */
   let review = $state.raw<Review | null>();
   $effect.pre(() => {
-    const of = verdict;
+    const reviewed = verdict;
     review = undefined;
-    if (!of) return;
-    gained = countTestChanges(earlier, of.options, of.result);
-    void of.review().then((found) => {
-      if (of === verdict) review = found ?? null;
-      return grading.findRaces(of);
+    if (!reviewed) return;
+    testChanges = countTestChanges(earlierResults, reviewed.options, reviewed.result);
+    void reviewed.review().then((found) => {
+      if (reviewed === verdict) review = found ?? null;
+      return grading.findRaces(reviewed);
     });
   });
-  const number = (n: number): string => String(Math.round(n * 100) / 100);
-  const inRace = (f: Finding): boolean =>
+  const formatPoints = (n: number): string => String(Math.round(n * 100) / 100);
+  const isShownInRace = (f: Finding): boolean =>
     races?.races.some((r) => r.shared?.some((p) => p.file === f.file && p.line === f.line)) ?? false;
   /** Those in the code that was graded. What a data race shows counts once. */
-  const warnings = $derived(
-    (graded?.version === version ? findings.filter((f) => !inRace(f)).length : 0) +
+  const warningCount = $derived(
+    (graded?.version === version ? findings.filter((f) => !isShownInRace(f)).length : 0) +
       (races?.races.length ?? 0),
   );
-  const finished = $derived(verdict && grading.passedPart(part, lab));
+  const passedPart = $derived(verdict && grading.passedPart(part, lab));
   /** The part that follows, also in the next lab. */
-  const next = $derived.by(() => {
+  const nextPart = $derived.by(() => {
     const all = Object.values(LAB_PARTS).flat();
     return all[all.indexOf(part) + 1];
   });
@@ -111,12 +111,12 @@
     {@const { result } = verdict}
     {@const tests = result.parts.flatMap((p) => p.tests)}
     {@const count = m.testsPass(tests.filter((t) => t.status === 'passed').length, tests.length)}
-    {@const changed = gained.fixed + gained.broke > 0}
-    {@const better = gained.fixed > 0 && gained.broke === 0}
+    {@const changed = testChanges.fixed + testChanges.broke > 0}
+    {@const better = testChanges.fixed > 0 && testChanges.broke === 0}
     {@const notes = [
       changed && count,
-      expanded && result.max > 0 && m.points(number(result.points), number(result.max)),
-      warnings > 0 && m.warnings(warnings),
+      expanded && result.max > 0 && m.points(formatPoints(result.points), formatPoints(result.max)),
+      warningCount > 0 && m.warnings(warningCount),
       result.raft === 'reference' && m.onCore,
     ].filter(Boolean)}
     <div
@@ -126,7 +126,7 @@
       data-status={result.status}
     >
       <div class="head">
-        <h2>{changed ? m.gain(gained.fixed, gained.broke) : count}</h2>
+        <h2>{changed ? m.gain(testChanges.fixed, testChanges.broke) : count}</h2>
         <button
           type="button"
           class="link full"
@@ -139,8 +139,8 @@
       {#if notes.length > 0}
         <p>{notes.join(' · ')}</p>
       {/if}
-      {#if finished && next}
-        <p><a class="btn now" href="../{next}/">{m.nextPart}</a></p>
+      {#if passedPart && nextPart}
+        <p><a class="btn now" href="../{nextPart}/">{m.nextPart}</a></p>
       {/if}
     </div>
   {/if}
@@ -176,7 +176,7 @@
   {:else if verdict}
     <p><small>{m.onlyWasm}</small></p>
   {/if}
-  {#if finished}
+  {#if passedPart}
     <p class="actions">
       <small>{m.cli} <code>{command}</code></small>
     </p>

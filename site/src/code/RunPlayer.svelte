@@ -23,29 +23,29 @@
   }
   let { trace, lang, label, decode }: Props = $props();
 
-  const w = $derived(reportMessages(lang));
-  const read = $derived(decodeTrace(trace));
-  const history = $derived(parseViolatingOperations(read.header));
+  const m = $derived(reportMessages(lang));
+  const parsed = $derived(decodeTrace(trace));
+  const history = $derived(parseViolatingOperations(parsed.header));
   let decoded = $state.raw<Decoded>();
-  let failed = $state('');
+  let decodeError = $state('');
   $effect(() => {
-    const of = trace;
+    const requested = trace;
     decoded = undefined;
-    failed = '';
-    if (!decode || !read.header.module) return;
-    decode(of).then(
+    decodeError = '';
+    if (!decode || !parsed.header.module) return;
+    decode(requested).then(
       (d) => {
-        if (of === trace) decoded = d;
+        if (requested === trace) decoded = d;
       },
       (e: unknown) => {
-        if (of === trace && !(e instanceof CancelledError))
-          failed = String(e instanceof Error ? e.message : e);
+        if (requested === trace && !(e instanceof CancelledError))
+          decodeError = String(e instanceof Error ? e.message : e);
       },
     );
   });
 
-  const shown = $derived.by(() => {
-    const { header, records } = read;
+  const playback = $derived.by(() => {
+    const { header, records } = parsed;
     const run = decoded && new DecodedRun(decoded, records);
     const model = Model.fromTrace(header, records, run, Boolean(header.test), history);
     model.failureMessage = header.failure?.[lang] ?? '';
@@ -56,20 +56,20 @@
     return { model, run, lines, broken: model.marks.find((k) => k.kind === 'broken') };
   });
   // svelte-ignore state_referenced_locally
-  let time = $state(shown.broken?.t ?? 0);
+  let time = $state(playback.broken?.t ?? 0);
   // svelte-ignore state_referenced_locally
-  let at = $state(shown.broken ? shown.broken.at + 1 : 0);
+  let at = $state(playback.broken ? playback.broken.at + 1 : 0);
   let player: StudentPlayer | undefined = $state();
   // svelte-ignore state_referenced_locally
   let view = $state<PanelTab>(history.length > 0 ? 'clients' : 'events');
-  const line = $derived(shown.lines.findLast((l) => l.at < at)?.text ?? '');
+  const testLine = $derived(playback.lines.findLast((l) => l.at < at)?.text ?? '');
 </script>
 
 <section class="run" aria-label={label}>
   <StudentPlayer
     bind:this={player}
-    model={shown.model}
-    run={shown.run}
+    model={playback.model}
+    run={playback.run}
     variables={undefined}
     {lang}
     bind:time
@@ -80,15 +80,15 @@
     <ViolatingOperations
       m={playerMessages(lang)}
       {history}
-      model={shown.model}
+      model={playback.model}
       ongo={(record) => player?.goToRecord(record)}
     />
   {/if}
-  {#if shown.lines.length > 0}
-    <p class="test" aria-live="off">{w.testLine}: <code>{line}</code></p>
+  {#if playback.lines.length > 0}
+    <p class="test" aria-live="off">{m.testLine}: <code>{testLine}</code></p>
   {/if}
-  {#if failed}
-    <p class="test" role="status">{w.notDecoded(failed)}</p>
+  {#if decodeError}
+    <p class="test" role="status">{m.notDecoded(decodeError)}</p>
   {/if}
 </section>
 

@@ -40,25 +40,28 @@
   };
   const m = $derived(texts[lang]);
   let link = $state('');
-  let short = $state(false);
-  let told = $state('');
-  let saved = $state(false);
+  let isShortLink = $state(false);
+  let status = $state('');
+  let savedAsFile = $state(false);
   let busy = $state(false);
 
   async function share(): Promise<void> {
     busy = true;
-    const kept = await uploadRun(TRACE_TYPE, trace);
-    const fragment = kept ? null : await encodeTraceLink(trace);
+    const uploaded = await uploadRun(TRACE_TYPE, trace);
+    const fragment = uploaded ? null : await encodeTraceLink(trace);
     busy = false;
-    short = kept !== null;
-    if (kept || fragment) {
-      link = kept?.link ?? new URL(`${href(lang, 'run/')}#${fragment}`, location.href).href;
+    isShortLink = uploaded !== null;
+    if (uploaded || fragment) {
+      link = uploaded?.link ?? new URL(`${href(lang, 'run/')}#${fragment}`, location.href).href;
       const copied = await navigator.clipboard.writeText(link).then(
         () => true,
         () => false,
       ); // it stands on the page as well
-      told = kept
-        ? m.link(copied, kept.until.toLocaleDateString(lang === 'zh' ? 'zh-CN' : 'en', { dateStyle: 'long' }))
+      status = uploaded
+        ? m.link(
+            copied,
+            uploaded.until.toLocaleDateString(lang === 'zh' ? 'zh-CN' : 'en', { dateStyle: 'long' }),
+          )
         : m.whole(copied);
       return;
     }
@@ -68,7 +71,7 @@
     a.download = `${name.replace(/[^\w.-]+/g, '-')}.trace`;
     a.click();
     setTimeout(() => URL.revokeObjectURL(url), 10_000);
-    saved = true;
+    savedAsFile = true;
   }
 </script>
 
@@ -76,8 +79,8 @@
   <button type="button" onclick={share} disabled={busy}>{m.share}</button> <small>{m.what}</small>
   <p role="status">
     {#if link}
-      <a class="short" href={link}>{short ? link : m.theLink}</a> {told}
-    {:else if saved}
+      <a class="short" href={link}>{isShortLink ? link : m.theLink}</a> {status}
+    {:else if savedAsFile}
       {m.file} <a href={href(lang, 'run/')}>{m.page}</a>
     {/if}
   </p>

@@ -48,40 +48,40 @@
   );
 
   let trace = $state.raw<Uint8Array | null>(null);
-  let about = $state('');
+  let heading = $state('');
   let hash = $state('');
   let notice = $state('');
   /** Of a student's servers, whose messages only the grader can read; how much that is to load. */
-  let student = $state(false);
-  let size = $state('');
-  let wanted = $state(false);
-  let coming = $state('');
+  let isStudentRun = $state(false);
+  let decoderSize = $state('');
+  let decodeRequested = $state(false);
+  let downloadStatus = $state('');
 
-  async function read(bytes: Uint8Array): Promise<Decoded> {
+  async function decodeWithProgress(bytes: Uint8Array): Promise<Decoded> {
     try {
       return await decodePayloads(bytes, (done, total) => {
-        coming = m.decoding(formatMegabytes(done), formatMegabytes(total));
+        downloadStatus = m.decoding(formatMegabytes(done), formatMegabytes(total));
       });
     } finally {
-      coming = '';
+      downloadStatus = '';
     }
   }
 
-  async function show(bytes: Uint8Array): Promise<void> {
+  async function showTrace(bytes: Uint8Array): Promise<void> {
     trace = null;
     hash = '';
     try {
-      const read = decodeTrace(bytes);
+      const parsed = decodeTrace(bytes);
       // A page that came without TLS, but for this machine's own, cannot count it up.
       if (crypto.subtle && !(await traceIsIntact(bytes))) throw new LinkError('broken');
-      if (crypto.subtle) hash = read.hash;
-      const { header } = read;
-      about = `${[header.lab, header.test].filter(Boolean).join(' · ')}${lang === 'zh' ? '，' : ', '}${m.seed} ${header.seed}`;
+      if (crypto.subtle) hash = parsed.hash;
+      const { header } = parsed;
+      heading = `${[header.lab, header.test].filter(Boolean).join(' · ')}${lang === 'zh' ? '，' : ', '}${m.seed} ${header.seed}`;
       trace = bytes;
       notice = '';
-      student = Boolean(header.module);
-      if (student && !size)
-        size = await fetchSizes().then(
+      isStudentRun = Boolean(header.module);
+      if (isStudentRun && !decoderSize)
+        decoderSize = await fetchSizes().then(
           (x) => formatMegabytes(x.files['grader.wasm']?.packed ?? 0),
           () => '',
         );
@@ -90,19 +90,19 @@
     }
   }
 
-  async function fromLink(): Promise<void> {
+  async function openFromUrl(): Promise<void> {
     const fragment = location.hash;
     const id = shortId(fragment.slice(1));
     try {
-      const whole = await decodeTraceLink(fragment.slice(1));
-      if (whole) await show(whole);
+      const embeddedTrace = await decodeTraceLink(fragment.slice(1));
+      if (embeddedTrace) await showTrace(embeddedTrace);
       if (id === null) return;
       trace = null;
       notice = m.loading;
       const { type, bytes } = await fetchRun(id);
       if (location.hash !== fragment) return; // another link was opened meanwhile
       if (type !== TRACE_TYPE) throw new LinkError('broken');
-      await show(bytes);
+      await showTrace(bytes);
     } catch (e) {
       if (!(e instanceof LinkError)) throw e;
       notice =
@@ -116,14 +116,14 @@
     }
   }
 
-  async function chosen(e: Event & { currentTarget: HTMLInputElement }): Promise<void> {
+  async function openPickedFile(e: Event & { currentTarget: HTMLInputElement }): Promise<void> {
     const file = e.currentTarget.files?.[0];
-    if (file) await show(new Uint8Array(await file.arrayBuffer()));
+    if (file) await showTrace(new Uint8Array(await file.arrayBuffer()));
   }
 
   onMount(() => {
-    void fromLink();
-    const onhash = (): void => void fromLink();
+    void openFromUrl();
+    const onhash = (): void => void openFromUrl();
     addEventListener('hashchange', onhash);
     return () => removeEventListener('hashchange', onhash);
   });
@@ -133,7 +133,7 @@
   <p>{m.how}</p>
 {/if}
 <p>
-  <label class="open">{m.open} <input type="file" accept=".trace" onchange={chosen}></label>
+  <label class="open">{m.open} <input type="file" accept=".trace" onchange={openPickedFile}></label>
 </p>
 {#if notice}
   <p class="notice" role="status">{notice}</p>
@@ -141,25 +141,25 @@
 {#if trace}
   {#key trace}
     <p class="about">
-      <strong>{about}</strong>{#if hash}
+      <strong>{heading}</strong>{#if hash}
         <small title={m.hashTitle}>{m.hash} <code>{hash.slice(0, 16)}</code></small>
       {/if}
     </p>
-    {#if coming}
-      <p class="notice" role="status">{coming}</p>
-    {:else if student && size && !wanted}
+    {#if downloadStatus}
+      <p class="notice" role="status">{downloadStatus}</p>
+    {:else if isStudentRun && decoderSize && !decodeRequested}
       <p>
         <button
           type="button"
           onclick={() => {
-            wanted = true;
+            decodeRequested = true;
           }}
         >
-          {m.decode(size)}
+          {m.decode(decoderSize)}
         </button>
       </p>
     {/if}
-    <RunPlayer {trace} {lang} label={m.run} decode={wanted ? read : undefined} />
+    <RunPlayer {trace} {lang} label={m.run} decode={decodeRequested ? decodeWithProgress : undefined} />
   {/key}
 {/if}
 

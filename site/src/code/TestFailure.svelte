@@ -25,13 +25,13 @@
     /** Shows the run and all evidence, and not only the cause with its hints. */
     expanded: boolean;
     trace: Uint8Array | undefined;
-    ongo: (file: string, line: number) => void;
+    ongo: (file: string, hintPosition: number) => void;
     onrun: (test: string, seed: number) => void;
     controller: ClusterController | undefined;
     /** Shows the moment after a record of this run. */
     onmoment: (record: number) => void;
     /** Gets the line to look at first, once it is known. */
-    oncause: (file: string, line: number) => void;
+    oncause: (file: string, hintPosition: number) => void;
     /** Puts this run on the stage again. */
     onwatch: () => void;
   }
@@ -60,21 +60,21 @@
     void withCause?.then((f) => (explained = f ?? failure));
   });
   /** The line that the last hint names. */
-  const line = $derived(/[\w./-]+\.go:\d+/.exec(failure.hints?.at(-1)?.en ?? '')?.[0]);
-  const last = $derived.by(() => {
+  const hintPosition = $derived(/[\w./-]+\.go:\d+/.exec(failure.hints?.at(-1)?.en ?? '')?.[0]);
+  const lastChangePosition = $derived.by(() => {
     const main = model?.highlightAt(model.findLastChange(failure.server))?.main;
     return main && `${main.file}:${main.from}`;
   });
-  const culprit = $derived.by(() => {
+  const causePosition = $derived.by(() => {
     const first = explained?.cause?.lines?.[0];
-    return failure.code || (first ? `${first.file}:${first.line}` : explained && line);
+    return failure.code || (first ? `${first.file}:${first.line}` : explained && hintPosition);
   });
   $effect(() => {
-    const [, file, at] = /^(.+):(\d+)$/.exec(culprit ?? '') ?? [];
-    if (file) untrack(() => oncause(file, Number(at)));
+    const [, file, lineNumber] = /^(.+):(\d+)$/.exec(causePosition ?? '') ?? [];
+    if (file) untrack(() => oncause(file, Number(lineNumber)));
   });
   /** Without the test's source line and the simulator's terms. */
-  const shown = $derived.by(() => {
+  const simplified = $derived.by(() => {
     const { test: _, message, ...rest } = shortenServerNamesDeep(explained ?? failure, lang);
     return { ...rest, message: { ...message, [lang]: simplifyMessage(message[lang]).replace(/[.。]$/, '') } };
   });
@@ -83,12 +83,12 @@
 <div class:brief={!expanded}>
   <FailureDetails
     {lang}
-    failure={shown}
+    failure={simplified}
     searching={!explained}
     {ongo}
     onmoment={model && ((t, server) => onmoment(model.findRecordAt(t, server)))}
-    line={explained && line}
-    lastChangeLine={explained && last}
+    line={explained && hintPosition}
+    lastChangeLine={explained && lastChangePosition}
     run={model && run}
     {footer}
   />
@@ -102,7 +102,7 @@
 {#snippet run()}
   <FailureTimeline
     {lang}
-    steps={shown.steps ?? []}
+    steps={simplified.steps ?? []}
     time={controller!.time}
     ongo={(s) => onmoment(model!.findRecordAt(s.time, s.server))}
   />

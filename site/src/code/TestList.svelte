@@ -34,8 +34,8 @@
     title: string;
     total: number;
     done: number;
-    first: number; // index of its first run
-    failed: number; // index of the first failing run, or -1
+    firstRun: number; // index of its first run
+    failedRun: number; // index of the first failing run, or -1
     result: TestResult | undefined;
   }
   const rows = $derived.by(() => {
@@ -53,58 +53,60 @@
           title: titles.get(name) ?? '',
           total: 0,
           done: 0,
-          first: i,
-          failed: -1,
+          firstRun: i,
+          failedRun: -1,
           result,
         };
         byName.set(name, row);
         list.push(row);
       }
       row.total++;
-      const o = outcomes[i];
-      if (o) row.done++;
+      const outcome = outcomes[i];
+      if (outcome) row.done++;
       // A test keeps its points if another one has already lost points for the same mistake.
-      const counts = row.result?.status !== 'passed';
-      if (o && o.run.status !== 'passed' && counts && row.failed < 0) row.failed = i;
+      const mayFail = row.result?.status !== 'passed';
+      if (outcome && outcome.run.status !== 'passed' && mayFail && row.failedRun < 0) row.failedRun = i;
     });
     return list;
   });
   const statusOf = (r: Row): 'passed' | 'failed' | 'running' =>
-    r.failed >= 0 ? 'failed' : r.done === r.total ? 'passed' : 'running';
+    r.failedRun >= 0 ? 'failed' : r.done === r.total ? 'passed' : 'running';
   /** The run whose cause is looked for while the tests go on: the first one to fail for certain. */
-  let early = $state(-1);
+  let earlyRun = $state(-1);
   $effect(() => {
-    if (!earlyCause) early = -1;
-    else if (early < 0) early = outcomes.findIndex((o) => o?.failure && !o.failure.unfinished);
+    if (!earlyCause) earlyRun = -1;
+    else if (earlyRun < 0)
+      earlyRun = outcomes.findIndex((outcome) => outcome?.failure && !outcome.failure.unfinished);
   });
   /** The test that is shown: the one chosen, or the first that failed, because labs begin with simple tests. */
-  let chosen = $state('');
-  const shown = $derived(
-    rows.find((r) => r.name === chosen) ??
-      rows.find((r) => !verdict && r.first <= early && early < r.first + r.total) ??
-      rows.find((r) => r.failed >= 0) ??
+  let chosenName = $state('');
+  const shownRow = $derived(
+    rows.find((r) => r.name === chosenName) ??
+      rows.find((r) => !verdict && r.firstRun <= earlyRun && earlyRun < r.firstRun + r.total) ??
+      rows.find((r) => r.failedRun >= 0) ??
       (rows.length === 1 ? rows[0] : undefined),
   );
-  let listed = $state(false);
+  let listOpen = $state(false);
 
-  function watch(): void {
+  function showInCluster(): void {
     if (!verdict) return;
-    listed = false;
-    const index = shown && (shown.failed < 0 ? shown.first : shown.failed);
+    listOpen = false;
+    const index = shownRow && (shownRow.failedRun < 0 ? shownRow.firstRun : shownRow.failedRun);
     if (index === undefined) void controller?.leaveTest();
-    else void controller?.showTest(verdict, { name: shown!.name, index, outcome: verdict.outcomes[index]! });
+    else
+      void controller?.showTest(verdict, { name: shownRow!.name, index, outcome: verdict.outcomes[index]! });
   }
   $effect(() => {
     void controller;
-    if (verdict) untrack(watch);
+    if (verdict) untrack(showInCluster);
   });
-  const failure = $derived(shown && outcomes[shown.failed]?.failure);
+  const failure = $derived(shownRow && outcomes[shownRow.failedRun]?.failure);
 
-  const number = (n: number): string => String(Math.round(n * 100) / 100);
+  const formatPoints = (n: number): string => String(Math.round(n * 100) / 100);
 </script>
 
-<details class="tests" hidden={!expanded} bind:open={listed}>
-  <summary>{m.allTests}{shown ? m.showing(shown.name) : ''}</summary>
+<details class="tests" hidden={!expanded} bind:open={listOpen}>
+  <summary>{m.allTests}{shownRow ? m.showing(shownRow.name) : ''}</summary>
   <ul>
     {#each rows as row (row.name)}
       {@const status = statusOf(row)}
@@ -120,10 +122,10 @@
           <button
             class="link"
             title={m.watchTest}
-            aria-pressed={row === shown}
+            aria-pressed={row === shownRow}
             onclick={() => {
-              chosen = row.name;
-              watch();
+              chosenName = row.name;
+              showInCluster();
             }}
           >
             {row.name}
@@ -133,28 +135,28 @@
         {/if}
         <span class="title">{row.title}</span>
         {#if row.result?.max}
-          <span>{m.pointsPart(number(row.result.points), number(row.result.max))}</span>
+          <span>{m.pointsPart(formatPoints(row.result.points), formatPoints(row.result.max))}</span>
         {/if}
       </li>
     {/each}
   </ul>
 </details>
-{#if shown && failure}
+{#if shownRow && failure}
   {#key failure}
     <TestFailure
       {lang}
-      name={shown.name}
-      seeded={titles.has(shown.name)}
+      name={shownRow.name}
+      seeded={titles.has(shownRow.name)}
       {failure}
       {expanded}
-      withCause={(verdict?.withCause ?? earlyCause)?.(shown.failed)}
-      trace={verdict && traces.get(shown.failed)}
+      withCause={(verdict?.withCause ?? earlyCause)?.(shownRow.failedRun)}
+      trace={verdict && traces.get(shownRow.failedRun)}
       {ongo}
       {onrun}
       {controller}
       {onmoment}
       {oncause}
-      onwatch={watch}
+      onwatch={showInCluster}
     />
   {/key}
 {/if}

@@ -10,18 +10,18 @@ export interface Advice {
   line?: CauseLine | undefined;
 }
 
-const number = (n: number): string => String(Math.round(n * 100) / 100);
+const formatNumber = (n: number): string => String(Math.round(n * 100) / 100);
 const nameOf = (t: TestResult): string => `${t.part}/${t.name}`;
 
 /** Returns a wrong step or harmless violation of each kind, and the waste that tests have measured. */
 export function collectAdvice(result: Result, lang: Lang): Advice[] {
   const passed = result.parts.flatMap((p) => p.tests).filter((t) => t.status === 'passed');
   // While a test fails, its failure matters more than a harmless step.
-  return [...(result.status === 'passed' ? steps(passed, lang) : []), ...waste(passed, lang)];
+  return [...(result.status === 'passed' ? ruleAdvice(passed, lang) : []), ...budgetAdvice(passed, lang)];
 }
 
 /** Of each kind, takes the step that has a line, or else the first one. */
-function steps(tests: TestResult[], lang: Lang): Advice[] {
+function ruleAdvice(tests: TestResult[], lang: Lang): Advice[] {
   const m = codeMessages(lang);
   const byRule = new Map<string, Advice>();
   for (const t of tests) {
@@ -55,16 +55,16 @@ function steps(tests: TestResult[], lang: Lang): Advice[] {
 }
 
 /** Of each kind in a test, takes the highest value. */
-function waste(tests: TestResult[], lang: Lang): Advice[] {
+function budgetAdvice(tests: TestResult[], lang: Lang): Advice[] {
   const m = codeMessages(lang);
   return tests.flatMap((t) => {
-    const over = t.runs
+    const exceeded = t.runs
       .flatMap((run) => run.budgets ?? [])
       .filter((b) => b.advice && b.used > b.limit)
       .sort((a, b) => a.used - b.used);
-    return [...new Map(over.map((b) => [b.name.en, b])).values()].map((b) => ({
+    return [...new Map(exceeded.map((b) => [b.name.en, b])).values()].map((b) => ({
       test: nameOf(t),
-      text: m.adviceLine(b.name[lang], number(b.used), b.unit[lang], number(b.limit)),
+      text: m.adviceLine(b.name[lang], formatNumber(b.used), b.unit[lang], formatNumber(b.limit)),
     }));
   });
 }

@@ -5,7 +5,7 @@ import type { Files } from '../grader/api.ts';
 import { LAB_PARTS } from '../workbench/labs.ts';
 import { parseTxtar } from '../workbench/txtar.ts';
 
-const labs = new URL('../../../labs/', import.meta.url);
+const labsDir = new URL('../../../labs/', import.meta.url);
 
 /** A section of the handout: a part's, or one that concerns all parts. */
 export interface Section {
@@ -29,27 +29,28 @@ export function handoutLoader(): Loader {
     async load({ store, parseData, renderMarkdown }) {
       store.clear();
       for (const [lab, parts] of Object.entries(LAB_PARTS)) {
-        const files = parseTxtar(await readFile(new URL(`${lab}/skeleton.txtar`, labs), 'utf8'));
+        const files = parseTxtar(await readFile(new URL(`${lab}/skeleton.txtar`, labsDir), 'utf8'));
         for (const lang of ['en', 'zh']) {
-          const [start, ...rest] = (await readFile(new URL(`${lab}/handout/${lang}.md`, labs), 'utf8')).split(
-            /^## /m,
-          );
-          const render = async (text: string): Promise<string> => linked((await renderMarkdown(text)).html);
+          const [intro, ...rest] = (
+            await readFile(new URL(`${lab}/handout/${lang}.md`, labsDir), 'utf8')
+          ).split(/^## /m);
+          const render = async (text: string): Promise<string> =>
+            rewriteHandoutLinks((await renderMarkdown(text)).html);
           const sections: Section[] = [];
-          let n = 0;
+          let partCount = 0;
           for (const text of rest) {
-            const head = text.slice(0, text.indexOf('\n'));
-            const isPart = /^(Part \d|第.部分)/.test(head);
+            const heading = text.slice(0, text.indexOf('\n'));
+            const isPart = /^(Part \d|第.部分)/.test(heading);
             sections.push({
-              part: isPart ? (parts[n++] ?? '') : '',
-              title: isPart ? head.replace(/^(Part \d+: |第.部分：)/, '') : head,
-              html: await render(text.slice(head.length + 1)),
+              part: isPart ? (parts[partCount++] ?? '') : '',
+              title: isPart ? heading.replace(/^(Part \d+: |第.部分：)/, '') : heading,
+              html: await render(text.slice(heading.length + 1)),
             });
           }
-          if (n !== parts.length)
-            throw new Error(`labs/${lab}/handout/${lang}.md: want ${parts.length} parts, found ${n}`);
+          if (partCount !== parts.length)
+            throw new Error(`labs/${lab}/handout/${lang}.md: want ${parts.length} parts, found ${partCount}`);
           const data: Handout = {
-            intro: await render(start!.replace(/^# .*\n/, '')),
+            intro: await render(intro!.replace(/^# .*\n/, '')),
             sections,
             skeleton: files,
           };
@@ -62,7 +63,7 @@ export function handoutLoader(): Loader {
 }
 
 /** A link to another lab's handout leads to that lab's pages here. */
-function linked(html: string): string {
+function rewriteHandoutLinks(html: string): string {
   return html.replace(/href="\.\.\/\.\.\/(\w+)\/handout\/\w+\.md(#[^"]*)?"/g, (all, lab: string) =>
     LAB_PARTS[lab] ? `href="../${LAB_PARTS[lab][0]!}/"` : all,
   );

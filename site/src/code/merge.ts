@@ -9,14 +9,14 @@ import type { Files } from '../grader/api.ts';
 export function mergeFolders(before: Files, mine: Files, theirs: Files): { files: Files; copies: string[] } {
   const files: Files = {};
   const copies: string[] = [];
-  const both: string[] = [];
+  const conflicts: string[] = [];
   for (const name of new Set([...Object.keys(mine), ...Object.keys(theirs)])) {
-    const [old, here, there] = [before[name], mine[name], theirs[name]];
-    const text = here === old ? there : there === old ? here : (here ?? there);
+    const [baseText, myText, theirText] = [before[name], mine[name], theirs[name]];
+    const text = myText === baseText ? theirText : theirText === baseText ? myText : (myText ?? theirText);
     if (text !== undefined) files[name] = text;
-    if (there !== undefined && there !== text && there !== old) both.push(name);
+    if (theirText !== undefined && theirText !== text && theirText !== baseText) conflicts.push(name);
   }
-  for (const name of both) {
+  for (const name of conflicts) {
     let copy = `${name}.other.txt`;
     for (let n = 2; copy in files && files[copy] !== theirs[name]; n++) copy = `${name}.other${n}.txt`;
     files[copy] = theirs[name]!;

@@ -7,12 +7,12 @@ import { mergeFolders } from './merge.ts';
 import { ConflictError, isVersionError, load, save, writeUnloadBackup } from './store.ts';
 
 /** Real ms after a change before it is saved. */
-const PAUSE = 400;
+const SAVE_DELAY_MS = 400;
 
 export class Project {
   readonly skeleton: Files;
   /** The file that is shown first. */
-  private readonly main: string;
+  private readonly mainFile: string;
   files = $state.raw<Files>({});
   activeFile = $state('');
   /** Counts changes, so that what was graded can be told from what is there. */
@@ -24,30 +24,30 @@ export class Project {
   saveStatus = $state<'' | 'opening' | 'busy' | 'failed' | 'newer'>('opening');
   private revision = 0;
   /** The files of that revision. */
-  private saved: Files = {};
+  private savedFiles: Files = {};
   /** Tells other tabs that there is a new revision. */
-  private tabs: BroadcastChannel | undefined;
+  private channel: BroadcastChannel | undefined;
   /** Called when another tab has changed files; copies are what it and this one both had changed. */
-  private readonly merged: (copies: string[]) => void;
+  private readonly onMerge: (copies: string[]) => void;
   private timer: ReturnType<typeof setTimeout> | undefined;
   /** The last save that was asked for. */
-  private last: Promise<void> = Promise.resolve();
+  private queue: Promise<void> = Promise.resolve();
 
-  constructor(skeleton: Files, main: string, merged: (copies: string[]) => void) {
-    this.merged = merged;
+  constructor(skeleton: Files, mainFile: string, onMerge: (copies: string[]) => void) {
+    this.onMerge = onMerge;
     this.skeleton = skeleton;
-    this.main = main;
+    this.mainFile = mainFile;
     this.files = skeleton;
     this.activeFile = this.defaultFile();
   }
 
   /** Reads what was kept; keeps the skeleton if there is nothing. A save waits for this, because it needs the revision. */
   open(): Promise<void> {
-    this.tabs = new BroadcastChannel('raftlab-code');
-    this.tabs.onmessage = () => {
-      this.last = this.last.then(() => this.pull()).catch(() => undefined); // saving finds it, too
+    this.channel = new BroadcastChannel('raftlab-code');
+    this.channel.onmessage = () => {
+      this.queue = this.queue.then(() => this.pull()).catch(() => undefined); // saving finds it, too
     };
-    return (this.last = this.read());
+    return (this.queue = this.read());
   }
 
   private async read(): Promise<void> {
@@ -55,7 +55,7 @@ export class Project {
       const saved = await load();
       if (saved) {
         this.revision = saved.revision;
-        this.saved = saved.files;
+        this.savedFiles = saved.files;
         if (this.version === 0) this.files = saved.files; // nobody was faster
       }
       if (this.saveStatus === 'opening') this.saveStatus = '';
@@ -72,15 +72,17 @@ export class Project {
 
   /** Names: the main file first, or where there is none raft.go; then the server's own files. */
   fileNames(): string[] {
-    const main = (n: string): number => (n.endsWith(this.main) ? 2 : n.endsWith('raft.go') ? 1 : 0);
-    const rank = (n: string): number => Number(isProvidedFile(n));
-    return Object.keys(this.files).sort((a, b) => rank(a) - rank(b) || main(b) - main(a) || (a < b ? -1 : 1));
+    const priority = (n: string): number => (n.endsWith(this.mainFile) ? 2 : n.endsWith('raft.go') ? 1 : 0);
+    const group = (n: string): number => Number(isProvidedFile(n));
+    return Object.keys(this.files).sort(
+      (a, b) => group(a) - group(b) || priority(b) - priority(a) || (a < b ? -1 : 1),
+    );
   }
 
   write(path: string, text: string): void {
     if (this.files[path] === text) return;
     this.files = { ...this.files, [path]: text };
-    this.touched();
+    this.markChanged();
   }
 
   /** Puts another folder in the place of this one; returns what undoes it. */
@@ -88,19 +90,19 @@ export class Project {
     const { files: old, activeFile } = this;
     this.files = { ...files }; // a component's property is a proxy, which the database refuses
     if (!(this.activeFile in files)) this.activeFile = this.defaultFile();
-    this.touched();
+    this.markChanged();
     return () => {
       this.files = old;
       this.activeFile = activeFile;
-      this.touched();
+      this.markChanged();
     };
   }
 
-  private touched(): void {
+  private markChanged(): void {
     this.version++;
     if (this.saveStatus !== 'newer') this.saveStatus = 'busy';
     clearTimeout(this.timer);
-    this.timer = setTimeout(() => void this.flush(), PAUSE);
+    this.timer = setTimeout(() => void this.flush(), SAVE_DELAY_MS);
   }
 
   /**
@@ -109,8 +111,8 @@ export class Project {
    */
   flush(): Promise<void> {
     clearTimeout(this.timer);
-    this.last = this.last.then(() => this.save());
-    return this.last;
+    this.queue = this.queue.then(() => this.save());
+    return this.queue;
   }
 
   private async save(): Promise<void> {
@@ -118,8 +120,8 @@ export class Project {
     const { version, files } = this;
     try {
       this.revision = await save(files, this.revision, version);
-      this.saved = files;
-      this.tabs?.postMessage(this.revision);
+      this.savedFiles = files;
+      this.channel?.postMessage(this.revision);
       requestPersistentStorage();
       if (this.version === version) this.saveStatus = ''; // else the change in between has its own save to come
     } catch (e) {
@@ -136,13 +138,13 @@ export class Project {
   private async pull(): Promise<void> {
     const theirs = await load();
     if (!theirs || theirs.revision === this.revision) return;
-    const { files, copies } = mergeFolders(this.saved, this.files, theirs.files);
+    const { files, copies } = mergeFolders(this.savedFiles, this.files, theirs.files);
     this.files = files;
-    this.saved = theirs.files;
+    this.savedFiles = theirs.files;
     this.revision = theirs.revision;
     this.version++;
     if (!(this.activeFile in files)) this.activeFile = this.defaultFile();
-    this.merged(copies);
+    this.onMerge(copies);
   }
 
   /** The page is being closed: what is not yet saved is noted at once. */
@@ -153,6 +155,6 @@ export class Project {
   }
 
   close(): void {
-    this.tabs?.close();
+    this.channel?.close();
   }
 }

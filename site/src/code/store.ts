@@ -27,25 +27,25 @@ const NAME = 'raftlab-code';
 const STORE = 'folders';
 const KEY = 'raft';
 /** What was found under KEY, but is no folder. */
-const BROKEN = 'raft-broken';
+const BROKEN_KEY = 'raft-broken';
 /** This page among those that have the folder open. (randomUUID wants https.) */
-const PAGE = `${Date.now()}-${Math.random()}`;
+const TAB_ID = `${Date.now()}-${Math.random()}`;
 
-function open(): Promise<IDBDatabase> {
+function openDatabase(): Promise<IDBDatabase> {
   return new Promise((done, fail) => {
-    const r = indexedDB.open(NAME, 1);
-    r.onupgradeneeded = () => r.result.createObjectStore(STORE);
-    r.onsuccess = () => done(r.result);
-    r.onerror = () => fail(r.error ?? new Error('IndexedDB'));
-    r.onblocked = () => fail(new Error('IndexedDB is blocked by another page'));
+    const request = indexedDB.open(NAME, 1);
+    request.onupgradeneeded = () => request.result.createObjectStore(STORE);
+    request.onsuccess = () => done(request.result);
+    request.onerror = () => fail(request.error ?? new Error('IndexedDB'));
+    request.onblocked = () => fail(new Error('IndexedDB is blocked by another page'));
   });
 }
 
 async function transact<T>(
   mode: IDBTransactionMode,
-  work: (s: IDBObjectStore, done: (v: T) => void, tx: IDBTransaction) => void,
+  work: (store: IDBObjectStore, done: (v: T) => void, tx: IDBTransaction) => void,
 ): Promise<T> {
-  const db = await open();
+  const db = await openDatabase();
   try {
     return await new Promise<T>((resolve, fail) => {
       const tx = db.transaction(STORE, mode);
@@ -68,7 +68,7 @@ async function transact<T>(
 
 const isObject = (o: unknown): o is Record<string, unknown> => typeof o === 'object' && o !== null;
 
-const isSaved = (o: unknown): o is SavedFolder =>
+const isSavedFolder = (o: unknown): o is SavedFolder =>
   isObject(o) &&
   Number.isSafeInteger(o['revision']) &&
   isObject(o['files']) &&
@@ -80,8 +80,8 @@ const isSaved = (o: unknown): o is SavedFolder =>
  */
 export function writeUnloadBackup(files: Files, revision: number, change: number): void {
   try {
-    const note: SavedFolder = { files, revision, by: PAGE, change };
-    localStorage.setItem(`${NAME}-${PAGE}`, JSON.stringify(note));
+    const backup: SavedFolder = { files, revision, by: TAB_ID, change };
+    localStorage.setItem(`${NAME}-${TAB_ID}`, JSON.stringify(backup));
   } catch {
     // It is full or closed; the database may still make it.
   }
@@ -93,20 +93,20 @@ export function writeUnloadBackup(files: Files, revision: number, change: number
  * saved newer ones as well, when the browser's "back" has brought it to life
  * again; so its changes are counted, and not its saves alone.
  */
-export function isBackupNewer(note: SavedFolder, saved: SavedFolder | undefined): boolean {
-  if (saved?.by !== undefined && saved.by === note.by) return (note.change ?? 0) > (saved.change ?? 0);
-  return (saved?.revision ?? 0) === note.revision;
+export function isBackupNewer(backup: SavedFolder, saved: SavedFolder | undefined): boolean {
+  if (saved?.by !== undefined && saved.by === backup.by) return (backup.change ?? 0) > (saved.change ?? 0);
+  return (saved?.revision ?? 0) === backup.revision;
 }
 
 /** What closed pages have noted, by its key. The first releases had one key for all. */
-function notes(): [key: string, note: SavedFolder][] {
+function readBackups(): [key: string, backup: SavedFolder][] {
   const found: [string, SavedFolder][] = [];
   try {
     for (const key of Object.keys(localStorage)) {
       if (key !== NAME && !key.startsWith(`${NAME}-`)) continue;
       try {
-        const note: unknown = JSON.parse(localStorage.getItem(key)!);
-        if (isSaved(note)) found.push([key, note]);
+        const backup: unknown = JSON.parse(localStorage.getItem(key)!);
+        if (isSavedFolder(backup)) found.push([key, backup]);
       } catch {
         // It is not ours.
       }
@@ -118,19 +118,19 @@ function notes(): [key: string, note: SavedFolder][] {
 }
 
 /** The files with what a note has, if that is not saved yet. */
-function left(note: SavedFolder, saved: SavedFolder | undefined): Files | undefined {
-  if (!saved || isBackupNewer(note, saved)) return note.files;
-  return saved.by === note.by ? undefined : mergeFolders({}, saved.files, note.files).files;
+function recoverFiles(backup: SavedFolder, saved: SavedFolder | undefined): Files | undefined {
+  if (!saved || isBackupNewer(backup, saved)) return backup.files;
+  return saved.by === backup.by ? undefined : mergeFolders({}, saved.files, backup.files).files;
 }
 
 /** Reads the folder, and saves what closed pages have noted. */
 export async function load(): Promise<SavedFolder | undefined> {
-  let saved = await transact<SavedFolder | undefined>('readonly', (s, done) => {
-    const r = s.get(KEY) as IDBRequest<unknown>;
-    r.onsuccess = () => done(isSaved(r.result) ? r.result : undefined);
+  let saved = await transact<SavedFolder | undefined>('readonly', (store, done) => {
+    const request = store.get(KEY) as IDBRequest<unknown>;
+    request.onsuccess = () => done(isSavedFolder(request.result) ? request.result : undefined);
   });
-  for (const [key, note] of notes()) {
-    const files = left(note, saved);
+  for (const [key, backup] of readBackups()) {
+    const files = recoverFiles(backup, saved);
     try {
       if (files) saved = { files, revision: await save(files, saved?.revision ?? 0, 0) };
     } catch (e) {
@@ -147,16 +147,16 @@ export async function load(): Promise<SavedFolder | undefined> {
  * `revision`; returns the new one.
  */
 export function save(files: Files, revision: number, change: number): Promise<number> {
-  return transact<number>('readwrite', (s, done, tx) => {
-    const r = s.get(KEY) as IDBRequest<unknown>;
-    r.onsuccess = () => {
-      const old = isSaved(r.result) ? r.result : undefined;
+  return transact<number>('readwrite', (store, done, tx) => {
+    const request = store.get(KEY) as IDBRequest<unknown>;
+    request.onsuccess = () => {
+      const old = isSavedFolder(request.result) ? request.result : undefined;
       if ((old?.revision ?? 0) !== revision) {
         tx.abort();
         return;
       }
-      if (!old && r.result !== undefined) s.put(r.result, BROKEN);
-      s.put({ ...old, files, revision: revision + 1, by: PAGE, change } satisfies SavedFolder, KEY);
+      if (!old && request.result !== undefined) store.put(request.result, BROKEN_KEY);
+      store.put({ ...old, files, revision: revision + 1, by: TAB_ID, change } satisfies SavedFolder, KEY);
       done(revision + 1);
     };
   });

@@ -19,7 +19,7 @@
   const t = $derived(exerciseMessages(lang));
   let picker: HTMLInputElement;
 
-  function take(): void {
+  function openPickedZip(): void {
     const zip = picker.files?.[0];
     if (zip) onopen(zip);
     picker.value = '';
@@ -47,4 +47,4 @@
   <button type="button" onclick={onsave}>{t.save}</button>
   <button type="button" onclick={() => picker.click()}>{t.open}</button>
 </EditorMenu>
-<input type="file" accept=".zip" hidden bind:this={picker} onchange={take}>
+<input type="file" accept=".zip" hidden bind:this={picker} onchange={openPickedZip}>

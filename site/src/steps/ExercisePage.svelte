@@ -56,16 +56,16 @@
   const startFresh = $derived(
     exercise.solution && earlierExercises.length > 0 ? () => pageState.startFresh() : undefined,
   );
-  const listed = $derived(
+  const navItems = $derived(
     [
-      ...items.map((s) => ({ name: s.name, title: titleOf(s) })),
+      ...items.map((entry) => ({ name: entry.name, title: titleOf(entry) })),
       ...(hasFinale ? [{ name: 'finale', title: t.finale }] : []),
-    ].map((s) => ({ ...s, href: `#${s.name}` })),
+    ].map((entry) => ({ ...entry, href: `#${entry.name}` })),
   );
 
-  function titleOf(s: CourseItem): string {
-    const label = s.kind === 'exam' ? s.label + t.colon : `${s.exerciseNumber}. `;
-    return (pageState.isDone(s) ? '✓ ' : '') + label + s.title;
+  function titleOf(entry: CourseItem): string {
+    const label = entry.kind === 'exam' ? entry.label + t.colon : `${entry.exerciseNumber}. `;
+    return (pageState.isDone(entry) ? '✓ ' : '') + label + entry.title;
   }
 
   /** Moves the keyboard focus between two selectors. If the learner has put it elsewhere, it stays there. */
@@ -102,18 +102,18 @@
   $effect(() => {
     if (!focusedExercise) return;
     const refused = () => (pageState.notice = pageState.wholeFile ? t.keepMarks : t.onlyGap);
-    const focus = {
+    const options = {
       exerciseNumber: focusedExercise.number,
       folded: !pageState.wholeFile,
       hidden: t.hidden,
       unfold: () => (pageState.wholeFile = true),
       refused,
     };
-    untrack(() => workbench.editor.setExtension(gapExtension(focus)));
+    untrack(() => workbench.editor.setExtension(gapExtension(options)));
   });
   $effect(() => {
-    const [{ controller }, now] = [workbench, scenarioRequest];
-    if (now) untrack(() => controller?.playGuidedScenario(now, drafts.files));
+    const [{ controller }, request] = [workbench, scenarioRequest];
+    if (request) untrack(() => controller?.playGuidedScenario(request, drafts.files));
   });
 </script>
 
@@ -132,12 +132,12 @@
   {lang}
   class={['stepper', { finale: showingFinale }]}
   data={{ ended: grading.endedCount }}
-  navItems={showingFinale && drafts.sharedFiles ? [] : listed}
+  navItems={showingFinale && drafts.sharedFiles ? [] : navItems}
   itemLabel={t.step}
   currentItem={showingFinale ? 'finale' : item.name}
   onopen={(name) => pageState.openNamed(name)}
   hiddenPane={showingFinale ? 'write' : undefined}
-  text={showingFinale ? ending : task}
+  text={showingFinale ? finaleText : task}
   write={code}
 >
   {#snippet cluster()}
@@ -149,12 +149,12 @@
       showRetry={showingFinale}
       preview={pageState.preview}
       fixed={scenarioRequest?.interactive}
-      nextButtons={passed ? undefined : onward}
+      nextButtons={passed ? undefined : nextButton}
     />
   {/snippet}
 </CodingLayout>
 
-{#snippet onward()}
+{#snippet nextButton()}
   {#if showingFinale}
     <button type="button" onclick={() => pageState.playFinale()}>{t.again}</button>
   {:else}
@@ -164,7 +164,7 @@
   {/if}
 {/snippet}
 
-{#snippet ending()}
+{#snippet finaleText()}
   {#if drafts.storageFailed}
     <p class="told bad">{m.notSaved}</p>
   {/if}
@@ -185,8 +185,8 @@
 {/snippet}
 
 <!-- A task's text refers to its problem. -->
-{#snippet formerProblem(of: Exercise)}
-  <p class="former">{t.before}{@html renderInlineMarkdown(of.problem)}</p>
+{#snippet formerProblem(target: Exercise)}
+  <p class="former">{t.before}{@html renderInlineMarkdown(target.problem)}</p>
 {/snippet}
 
 {#snippet task()}
@@ -213,7 +213,7 @@
       <p>{t.examOver}</p>
     {:else if item === lastItem && hasFinale && !lastCheck && !grading.phase}
       <p>{t.examTask}</p>
-      <p>{@render onward()}</p>
+      <p>{@render nextButton()}</p>
     {:else}
       <p><b>{t.examProblem}</b>{t.examTask}</p>
     {/if}
@@ -256,9 +256,9 @@
 {#snippet code()}
   <EditorPane {workbench} label={passed ? '' : t.check}>
     {#snippet origin({ file = '', line = 0 })}
-      {@const of = findExerciseAt(exerciseSet.steps, drafts.files, file, line)}
-      {#if of && (isExam || of !== exercise)}
-        <a class="origin" href="#{of.name}">{t.errorIn(of.number, of.title)}</a>
+      {@const target = findExerciseAt(exerciseSet.steps, drafts.files, file, line)}
+      {#if target && (isExam || target !== exercise)}
+        <a class="origin" href="#{target.name}">{t.errorIn(target.number, target.title)}</a>
       {/if}
     {/snippet}
     {#snippet bar()}
@@ -312,14 +312,14 @@
           stale={!checkIsCurrent}
           {suspects}
           focused={focusedExercise}
-          ongo={(of, line) => pageState.showGap(of, true, line)}
+          ongo={(target, line) => pageState.showGap(target, true, line)}
           onwatch={blamed.cluster && (() => pageState.showFailedRun(blamed.cluster!))}
         />
       {:else if passed}
         <div class="card passed">
           <h2>{drafts.sharedFiles ? t.receivedPassed : isExam ? t.examPassed : t.passed(number)}</h2>
           <p class="onward">
-            {@render onward()}
+            {@render nextButton()}
             {#if !isExam && !noSuccessScenario && pausedRunner?.state !== 'done'}
               {t.tryIt}
             {/if}

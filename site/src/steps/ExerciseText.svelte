@@ -10,23 +10,24 @@
 
   const t = $derived(exerciseMessages(lang));
   const dedent = (code: string): string => code.replace(new RegExp(`^${/^\s*/.exec(code)![0]}`, 'gm'), '');
-  const help = $derived(
+  const helpLevels = $derived(
     [
       ...exercise.hints.map((text, i) => ({ name: t.hint(i + 1), text, code: false })),
       { name: t.pseudocode, text: exercise.pseudocode, code: true },
       { name: t.solution, text: exercise.solution, code: true },
     ].filter((h) => h.text),
   );
-  let shown = $state(0);
-  let end: HTMLElement;
+  let shownCount = $state(0);
+  let footer: HTMLElement;
 
-  async function more(): Promise<void> {
-    shown++;
+  async function revealNextLevel(): Promise<void> {
+    shownCount++;
     await tick();
-    end.scrollIntoView({ block: 'nearest' });
+    footer.scrollIntoView({ block: 'nearest' });
 
     // The last piece of help replaces the button that had the keyboard focus.
-    if (!help[shown]) (end.previousElementSibling as HTMLElement).focus({ preventScroll: true });
+    if (!helpLevels[shownCount])
+      (footer.previousElementSibling as HTMLElement).focus({ preventScroll: true });
   }
 </script>
 
@@ -41,7 +42,7 @@
     <p>{@html renderInlineMarkdown(block)}</p>
   {/if}
 {/each}
-{#each help.slice(0, shown) as { name, text, code } (name)}
+{#each helpLevels.slice(0, shownCount) as { name, text, code } (name)}
   <section tabindex="-1">
     <h3>{name}</h3>
     {#if code}
@@ -51,9 +52,9 @@
     {/if}
   </section>
 {/each}
-<p class="help" bind:this={end}>
-  {#if help[shown]}
-    <button type="button" class="btn" onclick={more}>{help[shown]!.name}</button>
+<p class="help" bind:this={footer}>
+  {#if helpLevels[shownCount]}
+    <button type="button" class="btn" onclick={revealNextLevel}>{helpLevels[shownCount]!.name}</button>
   {/if}
   <!-- Leaving this page would end the compiler, which takes long to start. -->
   <a href="../lessons/{exercise.lesson}/" target="_blank" rel="noopener" title={t.newTab}

@@ -21,7 +21,7 @@
     /** The code was edited since. */
     stale: boolean;
     /** Opens a step's gap, perhaps at a line. */
-    ongo: (step: Exercise, line?: number) => void;
+    ongo: (exercise: Exercise, line?: number) => void;
     onwatch: (() => void) | undefined;
   }
   let { lang, blamed, exercises, currentNumber, suspects, focused, searching, stale, ongo, onwatch }: Props =
@@ -31,25 +31,25 @@
   const { exercise, kind, failure, lines } = $derived(blamed);
   const unwritten = $derived(kind === 'unwritten');
   /** The checks can't tell a mistake in this step from one in the blamed step. */
-  const other = $derived(
+  const alternative = $derived(
     kind === 'wrong' ? exercises.find((s) => s.number === exercise?.sameFunction) : undefined,
   );
-  const named = $derived([exercise, other].filter((s) => s !== undefined));
-  const head = $derived.by(() => {
+  const blamedExercises = $derived([exercise, alternative].filter((s) => s !== undefined));
+  const headline = $derived.by(() => {
     if (!exercise && suspects[0]) return t.lookAt(suspects[0].number);
     if (!exercise) return searching ? t.searching : t.fails;
     if (unwritten) return t.unwritten(exercise.number);
     if (kind === 'probable') return t.probablyIn(exercise.number);
-    if (other) return t.mistakeInEither(exercise.number, other.number);
+    if (alternative) return t.mistakeInEither(exercise.number, alternative.number);
     return exercise.number === currentNumber ? t.notYet(exercise.number) : t.mistakeIn(exercise.number);
   });
   /** The message is about a prepared state, not about the cluster on the stage. */
-  const prepared = $derived(kind === 'wrong' || blamed.shared);
+  const fromUnitTest = $derived(kind === 'wrong' || blamed.shared);
   /** Without a line, the cause may describe code that is right. */
   const cause = $derived(lines.length > 0 ? failure.cause?.what : undefined);
   /** The lab's hints are about a whole Raft, so only an exam offers them. */
-  const hints = $derived(currentNumber === 0 && !prepared && !unwritten ? (failure.hints ?? []) : []);
-  let hinted = $state(0);
+  const hints = $derived(currentNumber === 0 && !fromUnitTest && !unwritten ? (failure.hints ?? []) : []);
+  let shownHintCount = $state(0);
 </script>
 
 <div
@@ -58,12 +58,12 @@
   aria-busy={searching}
   data-step={exercise?.number}
 >
-  <h2>{head}</h2>
+  <h2>{headline}</h2>
   {#if unwritten}
     <p>{t.writeIt(exercise!.number)}</p>
   {:else}
     <p>
-      {prepared ? t.tried : ''}{simplifyMessage(failure.message[lang])}
+      {fromUnitTest ? t.tried : ''}{simplifyMessage(failure.message[lang])}
       {cause ? simplifyMessage(cause[lang]) : ''}
     </p>
   {/if}
@@ -89,20 +89,22 @@
       <p class="rule"><b>{t.ruleOf(focused.number)}</b>{@html renderInlineMarkdown(focused.rule)}</p>
     {/if}
   {:else if exercise && !unwritten}
-    {#each named as s (s.name)}
-      <p class="rule"><b>{other ? t.ruleOf(s.number) : t.rule}</b>{@html renderInlineMarkdown(s.rule)}</p>
+    {#each blamedExercises as s (s.name)}
+      <p class="rule">
+        <b>{alternative ? t.ruleOf(s.number) : t.rule}</b>{@html renderInlineMarkdown(s.rule)}
+      </p>
     {/each}
   {:else if !exercise && !searching}
     <p class="rule">{currentNumber === 0 ? t.unsureInExam : t.unsure}</p>
   {/if}
-  {#each hints.slice(0, hinted) as hint, i (i)}
+  {#each hints.slice(0, shownHintCount) as hint, i (i)}
     <p class="hint" {@attach (p) => p.scrollIntoView({ block: 'nearest' })}>{simplifyMessage(hint[lang])}</p>
   {/each}
   <p class="links">
-    {#if hinted < hints.length}
-      <button type="button" class="link" onclick={() => hinted++}>{t.nextHint}</button>
+    {#if shownHintCount < hints.length}
+      <button type="button" class="link" onclick={() => shownHintCount++}>{t.nextHint}</button>
     {/if}
-    {#each named.filter((s) => s.number !== currentNumber && !suspects.includes(s)) as s (s.name)}
+    {#each blamedExercises.filter((s) => s.number !== currentNumber && !suspects.includes(s)) as s (s.name)}
       <a href="#{s.name}">{t.openStep(s.number, s.title)}</a>
     {/each}
     {#if onwatch}

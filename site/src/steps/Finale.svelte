@@ -32,27 +32,27 @@
     $props();
 
   const t = $derived(exerciseMessages(lang));
-  const lines = $derived(
+  const lineCount = $derived(
     exerciseSet.steps.flatMap((s) => findGap(s, files)?.code.match(/\S.*/g) ?? []).length,
   );
-  const questions = FINALE_SCENARIO.instructions.flatMap((instruction) =>
+  const prompts = FINALE_SCENARIO.instructions.flatMap((instruction) =>
     'do' in instruction && instruction.ask ? [instruction.ask.text] : [],
   );
   /** A trial is survived when the next question comes. The last one has two questions. */
-  let survived = $state(0);
+  let survivedCount = $state(0);
   $effect(() => {
-    if (pausedRunner?.state === 'done') survived = t.trials.length;
+    if (pausedRunner?.state === 'done') survivedCount = t.trials.length;
     else if (pausedRunner?.pendingPrompt)
-      survived = Math.min(questions.indexOf(pausedRunner.pendingPrompt.text), t.trials.length - 1);
+      survivedCount = Math.min(prompts.indexOf(pausedRunner.pendingPrompt.text), t.trials.length - 1);
   });
-  const over = $derived(survived === t.trials.length);
+  const finished = $derived(survivedCount === t.trials.length);
   let link = $state('');
-  let told = $state('');
+  let shareStatus = $state('');
 
   async function share(): Promise<void> {
     const fragment = await encodeFolderLink(exerciseSet.skeleton, files);
     if (!fragment) {
-      told = t.tooLong;
+      shareStatus = t.tooLong;
       return;
     }
     link = new URL(`#${fragment}`, location.href).href;
@@ -60,26 +60,26 @@
       () => true,
       () => false,
     );
-    told = t.shared(copied);
+    shareStatus = t.shared(copied);
   }
 </script>
 
 <header>
   <p class="kind">{isShared ? t.fromLink : t.finale}</p>
   <h2>{isShared ? t.theirRaft : t.built}</h2>
-  <p>{isShared ? t.whatRaftIs : t.underFire(lines)}</p>
+  <p>{isShared ? t.whatRaftIs : t.underFire(lineCount)}</p>
 </header>
 <ol class="trials">
   {#each t.trials as trial, i (trial)}
-    <li class:survived={i < survived} aria-current={i === survived ? 'step' : undefined}>
-      <span>{i < survived ? '✓' : i + 1}</span>
+    <li class:survived={i < survivedCount} aria-current={i === survivedCount ? 'step' : undefined}>
+      <span>{i < survivedCount ? '✓' : i + 1}</span>
       {trial}
     </li>
   {/each}
 </ol>
 <p class="row">
   {#if !isShared}
-    <button type="button" class="btn" class:now={over && !told} onclick={share}>{t.share}</button>
+    <button type="button" class="btn" class:now={finished && !shareStatus} onclick={share}>{t.share}</button>
   {/if}
   <a href={codeHref}>{t.readCode}</a>
   <button type="button" class="link" onclick={onsave}>{t.download}</button>
@@ -88,21 +88,21 @@
   {#if link}
     <a href={link}>{t.link}</a>
   {/if}
-  {told}
+  {shareStatus}
 </p>
 <div class="card">
   {#if isShared}
     <h3>{t.yourTurn}</h3>
     <p>{t.invitation(exerciseSet.steps.length)}</p>
     <p class="row">
-      <button type="button" class="btn" class:now={over} onclick={onown}>{t.writeOwn}</button>
+      <button type="button" class="btn" class:now={finished} onclick={onown}>{t.writeOwn}</button>
       <a href="../">{t.learnFirst}</a>
     </p>
   {:else}
     <h3>{t.buildOn}</h3>
     <p>{t.keyValue}</p>
     <p class="row">
-      <a class="btn" class:now={over && told} href="../code/service/#steps-{draft}">{t.toLab}</a>
+      <a class="btn" class:now={finished && shareStatus} href="../code/service/#steps-{draft}">{t.toLab}</a>
     </p>
   {/if}
 </div>

@@ -37,24 +37,30 @@ export interface FailedCheck {
 }
 
 /** Leaves out the events and hints, which are long and name no step. */
-const clues = ({ message, code, cause }: Failure) => ({ message, code, cause });
+const trimFailure = ({ message, code, cause }: Failure) => ({ message, code, cause });
 
 export function toBlameQuestion({ failed, explained, ...rest }: FailedCheck): BlameQuestion {
   return {
     ...rest,
     failed: failed.map(({ test, failure }) => {
       const [part = '', name = ''] = test.split('/');
-      return { part, name, failure: clues(failure) };
+      return { part, name, failure: trimFailure(failure) };
     }),
-    ...(explained && { explained: clues(explained) }),
+    ...(explained && { explained: trimFailure(explained) }),
   };
 }
 
 export function fromBlameAnswer({ steps, failed, explained }: FailedCheck, answer: BlameAnswer): Blame {
   const { kind, lines, shared } = answer;
-  const step = steps[answer.step - 1];
+  const exercise = steps[answer.step - 1];
   const failure = answer.byCause ? explained! : failed[answer.shown]!.failure;
-  const blamed = { failure, cluster: failed[answer.cluster], kind, lines, ...(step && { exercise: step }) };
+  const blamed = {
+    failure,
+    cluster: failed[answer.cluster],
+    kind,
+    lines,
+    ...(exercise && { exercise: exercise }),
+  };
   if (!shared) return blamed;
   const message = {
     en: exerciseMessages('en').checkBoth(simplifyMessage(failure.message.en), ...shared),

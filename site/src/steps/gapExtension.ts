@@ -16,36 +16,36 @@ export interface GapOptions {
 }
 
 /** Lines, including both ends. */
-interface Lines {
+interface LineRange {
   first: number;
   last: number;
 }
 
 /** The lines of each step's two marks. */
-function gapsOf(doc: Text): Map<number, Lines> {
+function findGaps(doc: Text): Map<number, LineRange> {
   const starts = new Map<number, number>();
-  const gaps = new Map<number, Lines>();
+  const gaps = new Map<number, LineRange>();
   for (let n = 1; n <= doc.lines; n++) {
-    const [, mark, step] = /^\s*\/\/ (STEP|END) (\d+)\b/.exec(doc.line(n).text) ?? [];
-    const first = starts.get(Number(step));
-    if (mark === 'STEP' && !first) starts.set(Number(step), n);
-    if (mark === 'END' && first && !gaps.has(Number(step))) gaps.set(Number(step), { first, last: n });
+    const [, marker, number] = /^\s*\/\/ (STEP|END) (\d+)\b/.exec(doc.line(n).text) ?? [];
+    const first = starts.get(Number(number));
+    if (marker === 'STEP' && !first) starts.set(Number(number), n);
+    if (marker === 'END' && first && !gaps.has(Number(number))) gaps.set(Number(number), { first, last: n });
   }
   return gaps;
 }
 
 /** Widens lines to the declaration around them, with its comment. */
-function declaration(doc: Text, { first, last }: Lines): Lines {
+function enclosingDeclaration(doc: Text, { first, last }: LineRange): LineRange {
   const text = (n: number): string => doc.line(n).text;
-  const starts = (n: number): boolean => /^(func|type|const|var|import|package)\b/.test(text(n));
-  while (first > 1 && !starts(first)) first--;
+  const startsDeclaration = (n: number): boolean => /^(func|type|const|var|import|package)\b/.test(text(n));
+  while (first > 1 && !startsDeclaration(first)) first--;
   while (first > 1 && text(first - 1).startsWith('//')) first--;
-  while (last < doc.lines && !starts(last + 1) && !text(last + 1).startsWith('//')) last++;
+  while (last < doc.lines && !startsDeclaration(last + 1) && !text(last + 1).startsWith('//')) last++;
   while (last > first && text(last) === '') last--;
   return { first, last };
 }
 
-class Fold extends WidgetType {
+class FoldWidget extends WidgetType {
   private readonly label: string;
   private readonly open: () => void;
   constructor(label: string, open: () => void) {
@@ -53,7 +53,7 @@ class Fold extends WidgetType {
     this.label = label;
     this.open = open;
   }
-  override eq(other: Fold): boolean {
+  override eq(other: FoldWidget): boolean {
     return other.label === this.label;
   }
   override toDOM(): HTMLElement {
@@ -62,68 +62,72 @@ class Fold extends WidgetType {
   }
 }
 
-function decorate({ doc, selection }: EditorState, focus: GapOptions): DecorationSet {
-  const all: Range<Decoration>[] = [];
-  const gaps = gapsOf(doc);
-  const gap = gaps.get(focus.exerciseNumber);
-  const style = (n: number, name: string) =>
-    all.push(Decoration.line({ class: name }).range(doc.line(n).from));
-  for (const { first, last } of gaps.values()) for (const n of [first, last]) style(n, 'cm-mark');
-  if (gap) for (let n = gap.first; n <= gap.last; n++) style(n, 'cm-gap');
-  if (!gap || !focus.folded) return Decoration.set(all, true);
+function decorate({ doc, selection }: EditorState, options: GapOptions): DecorationSet {
+  const decorations: Range<Decoration>[] = [];
+  const gaps = findGaps(doc);
+  const gap = gaps.get(options.exerciseNumber);
+  const addLineClass = (n: number, name: string) =>
+    decorations.push(Decoration.line({ class: name }).range(doc.line(n).from));
+  for (const { first, last } of gaps.values()) for (const n of [first, last]) addLineClass(n, 'cm-mark');
+  if (gap) for (let n = gap.first; n <= gap.last; n++) addLineClass(n, 'cm-gap');
+  if (!gap || !options.folded) return Decoration.set(decorations, true);
 
   // Links and searches move the cursor, so its function stays open too.
   const cursor = doc.lineAt(selection.main.head).number;
-  const inside = [...gaps.values()].find((g) => g.first <= cursor && cursor <= g.last);
-  const open = [declaration(doc, gap), declaration(doc, inside ?? { first: cursor, last: cursor })];
-  let next = 1;
+  const gapAtCursor = [...gaps.values()].find((g) => g.first <= cursor && cursor <= g.last);
+  const visible = [
+    enclosingDeclaration(doc, gap),
+    enclosingDeclaration(doc, gapAtCursor ?? { first: cursor, last: cursor }),
+  ];
+  let foldStart = 1;
   for (const { first, last } of [
-    ...open.sort((a, b) => a.first - b.first),
+    ...visible.sort((a, b) => a.first - b.first),
     { first: doc.lines + 1, last: 0 },
   ]) {
-    if (first - next > 2) {
-      const widget = new Fold(focus.hidden(first - next), focus.unfold);
-      all.push(
-        Decoration.replace({ widget, block: true }).range(doc.line(next).from, doc.line(first - 1).to),
+    if (first - foldStart > 2) {
+      const widget = new FoldWidget(options.hidden(first - foldStart), options.unfold);
+      decorations.push(
+        Decoration.replace({ widget, block: true }).range(doc.line(foldStart).from, doc.line(first - 1).to),
       );
     }
-    next = Math.max(next, last + 1);
+    foldStart = Math.max(foldStart, last + 1);
   }
   // The empty gap of a later step would look like a second place to write in.
-  for (const [step, { first, last }] of gaps) {
-    const later = step > focus.exerciseNumber && open.some((d) => d.first < first && last < d.last);
-    if (!later || first === inside?.first) continue;
+  for (const [number, { first, last }] of gaps) {
+    const isVisibleLaterGap =
+      number > options.exerciseNumber && visible.some((d) => d.first < first && last < d.last);
+    if (!isVisibleLaterGap || first === gapAtCursor?.first) continue;
     if (doc.sliceString(doc.line(first).to, doc.line(last).from).trim()) continue;
     const end = doc.line(last + 1).text === '' && cursor !== last + 1 ? last + 1 : last;
-    all.push(Decoration.replace({ block: true }).range(doc.line(first).from, doc.line(end).to));
+    decorations.push(Decoration.replace({ block: true }).range(doc.line(first).from, doc.line(end).to));
   }
-  return Decoration.set(all, true);
+  return Decoration.set(decorations, true);
 }
 
 /** The positions between two marks. */
-const inner = (doc: Text, { first, last }: Lines) => ({
+const editableRange = (doc: Text, { first, last }: LineRange) => ({
   from: doc.line(first).to + 1,
   to: doc.line(last).from - 1,
 });
 
-function allowed(tr: Transaction, { exerciseNumber, folded }: GapOptions): boolean {
+function isEditAllowed(tr: Transaction, { exerciseNumber, folded }: GapOptions): boolean {
   // The page's own changes are formatting and fixes. A completion may add an import.
   if (!tr.docChanged || tr.annotation(isolateHistory) || tr.isUserEvent('input.complete')) return true;
   const { doc } = tr.startState;
-  const gaps = gapsOf(doc);
+  const gaps = findGaps(doc);
   if (!folded || !gaps.has(exerciseNumber)) {
-    const kept = gapsOf(tr.newDoc);
-    return [...gaps.keys()].every((n) => kept.has(n));
+    const newGaps = findGaps(tr.newDoc);
+    return [...gaps.keys()].every((n) => newGaps.has(n));
   }
-  const rooms = [...gaps.values()].map((g) => inner(doc, g));
+  const ranges = [...gaps.values()].map((g) => editableRange(doc, g));
   let ok = true;
   tr.changes.iterChangedRanges((from, to) => {
-    ok &&= rooms.some((r) => r.from <= from && to <= r.to);
+    ok &&= ranges.some((r) => r.from <= from && to <= r.to);
   });
   return ok;
 }
 
-const look = EditorView.theme({
+const gapTheme = EditorView.theme({
   '.cm-line.cm-gap': {
     backgroundColor: 'color-mix(in srgb, var(--t1) 9%, transparent)',
     boxShadow: 'inset 3px 0 var(--t1)',
@@ -145,22 +149,22 @@ const look = EditorView.theme({
   },
 });
 
-export function gapExtension(focus: GapOptions): Extension {
+export function gapExtension(options: GapOptions): Extension {
   const selectGap = (view: EditorView): boolean => {
-    const gap = focus.folded && gapsOf(view.state.doc).get(focus.exerciseNumber);
+    const gap = options.folded && findGaps(view.state.doc).get(options.exerciseNumber);
     if (!gap) return false;
-    const { from, to } = inner(view.state.doc, gap);
+    const { from, to } = editableRange(view.state.doc, gap);
     view.dispatch({ selection: { anchor: from, head: to } });
     return true;
   };
   return [
-    EditorView.decorations.compute(['doc', 'selection'], (state) => decorate(state, focus)),
+    EditorView.decorations.compute(['doc', 'selection'], (state) => decorate(state, options)),
     EditorState.transactionFilter.of((tr) => {
-      if (allowed(tr, focus)) return tr;
-      focus.refused();
+      if (isEditAllowed(tr, options)) return tr;
+      options.refused();
       return [];
     }),
     keymap.of([{ key: 'Mod-a', run: selectGap }]),
-    look,
+    gapTheme,
   ];
 }

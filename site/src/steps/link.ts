@@ -6,7 +6,7 @@ import { FolderError, validateFolder } from '../workbench/folder.ts';
 /** The most code that a link may carry. A finished Raft has about 17 KB in 650 lines. */
 export const LINK_LIMIT = { kb: 200, lines: 5000 };
 
-function fits(files: Files): boolean {
+function fitsInLink(files: Files): boolean {
   const code = Object.values(files).join('\n');
   return new Blob([code]).size <= LINK_LIMIT.kb * 1000 && code.split('\n').length <= LINK_LIMIT.lines;
 }
@@ -14,7 +14,7 @@ function fits(files: Files): boolean {
 /** Returns the fragment for a folder, or null if the folder doesn't fit into a link. */
 export async function encodeFolderLink(skeleton: Files, folder: Files): Promise<string | null> {
   const files = Object.fromEntries(Object.entries(folder).filter(([name, text]) => skeleton[name] !== text));
-  return fits(files) ? encodeCodeLink(files) : null;
+  return fitsInLink(files) ? encodeCodeLink(files) : null;
 }
 
 /** Returns the folder in a fragment, or null if it carries no code. Throws if it is damaged or too large. */
@@ -23,6 +23,6 @@ export async function decodeFolderLink(skeleton: Files, fragment: string): Promi
   if (!files) return null;
   // The editor would convert the line ends, and that would count as the learner's edit.
   for (const [name, text] of Object.entries(files)) files[name] = text.replace(/\r\n?/g, '\n');
-  if (!fits(files)) throw new FolderError('too-large');
+  if (!fitsInLink(files)) throw new FolderError('too-large');
   return validateFolder({ ...skeleton, ...files });
 }

@@ -46,7 +46,7 @@ export interface Layout {
 }
 
 /** The result of a check. It has passed unless it blames something. */
-interface Checked {
+interface CheckResult {
   files: Files;
   blamed?: Blame;
   /** The search for the cause is still running. */
@@ -74,7 +74,7 @@ export class ExercisePageState {
   /** The scene that the cluster plays. */
   scenarioRequest = $state.raw<ScenarioRequest>();
   /** The last check of the open stop. */
-  lastCheck = $state.raw<Checked>();
+  lastCheck = $state.raw<CheckResult>();
 
   private readonly lang: Lang;
   private readonly t: ReturnType<typeof exerciseMessages>;
@@ -83,20 +83,20 @@ export class ExercisePageState {
   private readonly curriculum: CourseItem[];
   private readonly layout: Layout;
   private readonly progress = new ProgressStore(() => localStorage);
-  private done = $state.raw(this.progress.all.done);
+  private doneIds = $state.raw(this.progress.all.done);
 
-  constructor(lang: Lang, path: ExerciseSet, route: CourseItem[], layout: Layout) {
+  constructor(lang: Lang, exerciseSet: ExerciseSet, curriculum: CourseItem[], layout: Layout) {
     this.lang = lang;
     this.t = exerciseMessages(lang);
-    this.exerciseSet = path;
-    this.curriculum = route;
+    this.exerciseSet = exerciseSet;
+    this.curriculum = curriculum;
     this.layout = layout;
 
-    this.items = route.filter((s) => s.exerciseNumber);
+    this.items = curriculum.filter((s) => s.exerciseNumber);
     this.lastItem = this.items.at(-1)!;
     this.item = $state.raw(this.items[0]!);
 
-    this.drafts = new Drafts(solvedFolder(path, 0));
+    this.drafts = new Drafts(solvedFolder(exerciseSet, 0));
     this.workbench = new Workbench({
       lang,
       source: () => ({ files: this.drafts.files, version: this.drafts.version, lab: EXERCISE_LAB, raft: '' }),
@@ -104,7 +104,7 @@ export class ExercisePageState {
       run: () => void this.check(),
       showError: (text) => (this.notice = text),
       goTo: (file, line, focus) => this.goTo(file, line, focus),
-      applyEdits: (edits) => this.change(edits),
+      applyEdits: (edits) => this.applyEdits(edits),
       hasLiveCluster: true,
     });
   }
@@ -113,14 +113,18 @@ export class ExercisePageState {
 
   readonly isExam = $derived.by(() => this.item.kind === 'exam');
   /** The open step, or the last one before the open exam. */
-  readonly exercise = $derived.by(() => this.stepOf(this.item));
+  readonly exercise = $derived.by(() => this.exerciseOf(this.item));
   /** The steps whose code the open stop builds on. */
-  readonly earlierExercises = $derived.by(() => (this.isExam ? this.soFar : this.soFar.slice(0, -1)));
+  readonly earlierExercises = $derived.by(() =>
+    this.isExam ? this.exercisesSoFar : this.exercisesSoFar.slice(0, -1),
+  );
   /** The first earlier step that isn't written. */
   readonly firstSkipped = $derived.by(() =>
-    this.earlierExercises.find((s) => isUntouched(s, this.drafts.files) && !this.done.has(`steps/${s.name}`)),
+    this.earlierExercises.find(
+      (s) => isUntouched(s, this.drafts.files) && !this.doneIds.has(`steps/${s.name}`),
+    ),
   );
-  private readonly soFar = $derived.by(() => this.exerciseSet.steps.slice(0, this.exercise.number));
+  private readonly exercisesSoFar = $derived.by(() => this.exerciseSet.steps.slice(0, this.exercise.number));
 
   /** Where a passed stop leads. That is a lesson only for a learner who reads them. */
   readonly nextLink = $derived.by(() => {
@@ -128,7 +132,8 @@ export class ExercisePageState {
     if (item === this.lastItem) return { label: this.t.finale, href: '#finale' };
 
     const following = curriculum[curriculum.indexOf(item) + 1];
-    if (following?.kind === 'lesson' && nextItem(curriculum, this.done, item) === following) return following;
+    if (following?.kind === 'lesson' && nextItem(curriculum, this.doneIds, item) === following)
+      return following;
 
     const { label, name } = items[items.indexOf(item) + 1]!;
     return { label, href: `#${name}` };
@@ -137,62 +142,62 @@ export class ExercisePageState {
   /** The lab's parts that an exam runs. The last exam also runs those of the exams that were left out. */
   readonly parts = $derived.by(() => {
     const exams = this.item === this.lastItem ? [...this.openExams, this.item] : [this.item];
-    return [...new Set(exams)].flatMap((s) => this.stepOf(s).exam);
+    return [...new Set(exams)].flatMap((s) => this.exerciseOf(s).exam);
   });
 
-  private stepOf(stop: CourseItem): Exercise {
-    return this.exerciseSet.steps[stop.exerciseNumber! - 1]!;
+  private exerciseOf(item: CourseItem): Exercise {
+    return this.exerciseSet.steps[item.exerciseNumber! - 1]!;
   }
 
   // Progress
 
-  private readonly finishedStops = $derived.by(() => finishedItems(this.curriculum, this.done));
+  private readonly doneItems = $derived.by(() => finishedItems(this.curriculum, this.doneIds));
   readonly openExams = $derived.by(() => this.items.filter((s) => s.kind === 'exam' && !this.isDone(s)));
   readonly hasFinale = $derived.by(
     () => this.drafts.sharedFiles !== undefined || this.items.slice(-2).every((s) => this.isDone(s)),
   );
 
-  isDone(stop: CourseItem): boolean {
-    return this.finishedStops.has(stop);
+  isDone(item: CourseItem): boolean {
+    return this.doneItems.has(item);
   }
 
   /** Stores that a stop has passed. Its check has covered the steps before it, too. */
-  private savePass(stop: CourseItem): void {
+  private savePass(item: CourseItem): void {
     const { items, progress } = this;
-    const upTo = items.slice(0, items.indexOf(stop) + 1);
-    const covered = upTo.filter((s) => s.kind === 'step' || s === stop || stop === this.lastItem);
+    const upTo = items.slice(0, items.indexOf(item) + 1);
+    const covered = upTo.filter((s) => s.kind === 'step' || s === item || item === this.lastItem);
 
     progress.load();
     progress.add(idsForPassedItems(covered, items, progress.all.done));
-    this.done = progress.all.done;
+    this.doneIds = progress.all.done;
     requestPersistentStorage();
   }
 
   /** Older progress doesn't say whether a part was passed in the lab or in an exam, but an exam needs the code. */
   migrateLabProgress(): void {
-    const written = (s: Exercise): boolean =>
+    const isWritten = (s: Exercise): boolean =>
       this.drafts.all.some((files) => findGap(s, files) && !isUntouched(s, files));
-    if (!this.exerciseSet.steps.some(written)) return; // the progress may come from another browser
+    if (!this.exerciseSet.steps.some(isWritten)) return; // the progress may come from another browser
 
     const ids = this.items
-      .filter((s) => s.kind === 'exam' && !written(this.stepOf(s)))
-      .flatMap((s) => s.ids.filter((id) => this.done.has(id) && !this.done.has(passedInLabId(id))));
+      .filter((s) => s.kind === 'exam' && !isWritten(this.exerciseOf(s)))
+      .flatMap((s) => s.ids.filter((id) => this.doneIds.has(id) && !this.doneIds.has(passedInLabId(id))));
     if (ids.length === 0) return;
 
     this.progress.add(new Set(ids.map(passedInLabId)));
-    this.done = this.progress.all.done;
+    this.doneIds = this.progress.all.done;
   }
 
   // The cluster
 
-  private readonly problem = $derived.by(() =>
+  private readonly problemScenario = $derived.by(() =>
     this.isExam ? IDLE_SCENARIO : EXERCISE_SCENARIOS[this.item.name]!.problem,
   );
   readonly preview = $derived.by(() =>
-    this.isExam ? undefined : { scenario: this.problem, url: recordingUrl(this.item.name) },
+    this.isExam ? undefined : { scenario: this.problemScenario, url: recordingUrl(this.item.name) },
   );
   /** The scene that follows a pass. The last exam has none. */
-  private readonly reward = $derived.by(() =>
+  private readonly successScenario = $derived.by(() =>
     this.isExam ? EXAM_SCENARIOS[this.item.name] : EXERCISE_SCENARIOS[this.item.name]!.repaired,
   );
 
@@ -215,7 +220,10 @@ export class ExercisePageState {
   readonly noSuccessScenario = $derived.by(() => {
     const state = this.interactiveRunner?.state;
     return (
-      !this.reward || state === 'missed' || state === 'left' || Boolean(this.workbench.controller?.error)
+      !this.successScenario ||
+      state === 'missed' ||
+      state === 'left' ||
+      Boolean(this.workbench.controller?.error)
     );
   });
 
@@ -224,7 +232,7 @@ export class ExercisePageState {
     () =>
       !this.noSuccessScenario &&
       this.pausedRunner?.state !== 'done' &&
-      this.reward!.instructions.some((instruction) => 'ask' in instruction),
+      this.successScenario!.instructions.some((instruction) => 'ask' in instruction),
   );
 
   playFinale(): void {
@@ -257,7 +265,7 @@ export class ExercisePageState {
     this.drafts.write(file, text);
   }
 
-  private change(edits: readonly Edit[]): void {
+  private applyEdits(edits: readonly Edit[]): void {
     const file = edits[0]?.file;
     if (!file) return;
 
@@ -279,12 +287,12 @@ export class ExercisePageState {
     this.goTo(file, line, true);
   }
 
-  showGap(step: Exercise, focus = false, line?: number): void {
-    const gap = findGap(step, this.drafts.files);
-    if (!gap) this.notice = this.t.noMarks(step.number, step.file);
+  showGap(exercise: Exercise, focus = false, line?: number): void {
+    const gap = findGap(exercise, this.drafts.files);
+    if (!gap) this.notice = this.t.noMarks(exercise.number, exercise.file);
 
-    this.focusedExercise = step;
-    this.workbench.showFile(step.file);
+    this.focusedExercise = exercise;
+    this.workbench.showFile(exercise.file);
     this.workbench.editor.goToLine(line ?? (gap ? gap.last - 1 : 1), focus, 'end');
   }
 
@@ -309,35 +317,35 @@ export class ExercisePageState {
 
   /** Opens the stop of that name, or else the one after the last that is done. */
   openNamed(name: string): void {
-    const stop = this.items.find((s) => s.name === name) ?? nextItem(this.items, this.done);
-    if (stop && name !== 'finale') this.open(stop);
+    const item = this.items.find((s) => s.name === name) ?? nextItem(this.items, this.doneIds);
+    if (item && name !== 'finale') this.open(item);
     else this.openFinale();
   }
 
-  private open(stop: CourseItem): void {
-    this.item = stop;
+  private open(item: CourseItem): void {
+    this.item = item;
     this.notice = '';
     this.lastCheck = undefined;
     this.wholeFile = false;
     this.showingFinale = false;
-    history.replaceState(null, '', `#${stop.name}`);
+    history.replaceState(null, '', `#${item.name}`);
 
-    const { workbench, drafts, exercise, reward } = this;
+    const { workbench, drafts, exercise, successScenario } = this;
     this.readDraft();
     workbench.highlight(undefined, false);
     this.showGap(exercise);
 
-    const repaired = (this.isDone(stop) || drafts.sharedFiles) && !isUntouched(exercise, drafts.files);
+    const repaired = (this.isDone(item) || drafts.sharedFiles) && !isUntouched(exercise, drafts.files);
     this.scenarioRequest =
-      repaired && reward
-        ? { scenario: reward, interactive: true }
-        : { scenario: this.problem, interactive: false };
+      repaired && successScenario
+        ? { scenario: successScenario, interactive: true }
+        : { scenario: this.problemScenario, interactive: false };
     this.layout.showPane('text');
     workbench.checker.schedule(0);
   }
 
   /** A link's address stays, so that the visitor can reload it or pass it on. */
-  private openFinale(address = 'finale'): void {
+  private openFinale(fragment = 'finale'): void {
     this.openDraft(this.lastItem);
     if (!this.hasFinale) return;
     if (!this.drafts.sharedFiles && isUntouched(this.exercise, this.drafts.files)) {
@@ -346,7 +354,7 @@ export class ExercisePageState {
     }
 
     this.showingFinale = true;
-    history.replaceState(null, '', `#${address}`);
+    history.replaceState(null, '', `#${fragment}`);
     this.playFinale();
   }
 
@@ -354,7 +362,7 @@ export class ExercisePageState {
 
   private readDraft(): void {
     this.drafts.open((files) =>
-      padEmptyGaps(this.soFar, addCodeUpTo(this.exerciseSet, files, this.exercise.number)),
+      padEmptyGaps(this.exercisesSoFar, addCodeUpTo(this.exerciseSet, files, this.exercise.number)),
     );
     this.workbench.editor.retainFiles(this.drafts.files);
   }
@@ -368,24 +376,24 @@ export class ExercisePageState {
   }
 
   /** Opens a stop after the draft has changed. Undo must not bring back the other draft's text. */
-  private openDraft(stop: CourseItem): void {
+  private openDraft(item: CourseItem): void {
     this.workbench.editor.retainFiles({});
-    this.open(stop);
+    this.open(item);
   }
 
-  chooseDraft(draft: number, stop = this.item): void {
+  chooseDraft(draft: number, item = this.item): void {
     this.drafts.choose(draft);
-    this.openDraft(stop);
+    this.openDraft(item);
   }
 
   /** Returns from shared code to the learner's own. */
   openOwnDraft(): void {
-    this.chooseDraft(this.drafts.activeIndex, nextItem(this.items, this.done));
+    this.chooseDraft(this.drafts.activeIndex, nextItem(this.items, this.doneIds));
   }
 
-  private addDraft(files: Files, stop: CourseItem): void {
+  private addDraft(files: Files, item: CourseItem): void {
     this.drafts.add(files);
-    this.openDraft(stop);
+    this.openDraft(item);
     if (this.drafts.activeIndex > 0) this.notice = this.t.added;
   }
 
@@ -397,8 +405,10 @@ export class ExercisePageState {
   async openZip(zip: File): Promise<void> {
     try {
       if (zip.size > 64 << 20) throw new FolderError('too-large');
-      const { [CURRENT_EXERCISE_FILE]: at, ...files } = fromZip(new Uint8Array(await zip.arrayBuffer()));
-      this.addDraft(files, this.items.find((s) => s.exerciseNumber === Number(at)) ?? this.item);
+      const { [CURRENT_EXERCISE_FILE]: savedNumber, ...files } = fromZip(
+        new Uint8Array(await zip.arrayBuffer()),
+      );
+      this.addDraft(files, this.items.find((s) => s.exerciseNumber === Number(savedNumber)) ?? this.item);
     } catch (e) {
       this.notice = e instanceof FolderError ? codeMessages(this.lang).trouble[e.code] : String(e);
     }
@@ -427,7 +437,9 @@ export class ExercisePageState {
     if (!workbench.downloads.workerPool || grading.phase) return;
 
     // Formatting is an edit, which would make a draft of someone else's code.
-    const written = drafts.sharedFiles ? [] : this.soFar.filter((s) => !isUntouched(s, drafts.files));
+    const written = drafts.sharedFiles
+      ? []
+      : this.exercisesSoFar.filter((s) => !isUntouched(s, drafts.files));
     await workbench.formatFiles([...new Set(written.map((s) => s.file))]);
     if (grading.phase) return;
 
@@ -443,13 +455,13 @@ export class ExercisePageState {
 
     if (verdict.result.status === 'passed') {
       if (!sharedFiles) this.savePass(item);
-      if (item === this.item && !this.showingFinale) await this.celebrate(files, verdict.result);
+      if (item === this.item && !this.showingFinale) await this.showPass(files, verdict.result);
     } else if (item === this.item) {
       const failed = verdict.outcomes.flatMap(({ failure }, index) =>
         failure ? [{ index, failure, test: `${runs[index]!.part}/${runs[index]!.test}` }] : [],
       );
       const check = { files, steps: this.exerciseSet.steps, upTo: this.exercise.number, failed };
-      await this.explain(check).catch((e) => (this.notice = String(e)));
+      await this.showFailure(check).catch((e) => (this.notice = String(e)));
     }
   }
 
@@ -457,20 +469,20 @@ export class ExercisePageState {
     const { workbench, lang, isExam, parts } = this;
 
     // An exam starts with the steps' own checks, because only they can name a step for sure.
-    const tests = this.soFar.flatMap((s) => s.tests).filter((test) => !isExam || isUnitTest(test));
+    const tests = this.exercisesSoFar.flatMap((s) => s.tests).filter((test) => !isExam || isUnitTest(test));
     await workbench.grade({ lang, seed: 1, lab: EXERCISE_LAB, run: `^(${tests.join('|')})$` }, { files });
 
     if (isExam && workbench.grading.verdict?.result.status === 'passed')
       await workbench.grade({ lang, seed: 1, lab: 'raft', parts }, { files });
   }
 
-  private async celebrate(files: Files, result: Result): Promise<void> {
+  private async showPass(files: Files, result: Result): Promise<void> {
     this.lastCheck = { files, result };
     if (!this.checkIsCurrent) return;
 
     this.workbench.highlight(undefined, false);
-    if (this.reward) {
-      this.scenarioRequest = { scenario: this.reward, interactive: true };
+    if (this.successScenario) {
+      this.scenarioRequest = { scenario: this.successScenario, interactive: true };
       this.layout.showPane('cluster');
     } else {
       await tick();
@@ -479,7 +491,7 @@ export class ExercisePageState {
   }
 
   /** Shows which step has the mistake: at once, and again when the cause is known. */
-  private async explain(check: FailedCheck): Promise<void> {
+  private async showFailure(check: FailedCheck): Promise<void> {
     const { files } = check;
     const { item } = this;
     const { verdict } = this.workbench.grading;
@@ -488,7 +500,7 @@ export class ExercisePageState {
     if (this.showingFinale || item !== this.item || verdict !== this.workbench.grading.verdict) return;
 
     if (this.scenarioRequest?.interactive)
-      this.scenarioRequest = { scenario: this.problem, interactive: false };
+      this.scenarioRequest = { scenario: this.problemScenario, interactive: false };
     const run = blamed.cluster;
     const preliminary = { files, blamed, searching: run !== undefined };
     this.lastCheck = preliminary;
@@ -512,11 +524,11 @@ export class ExercisePageState {
   }
 
   private markMistake(blamed: Blame): void {
-    const step = blamed.exercise ?? this.suspects[0];
-    if (!step || !this.checkIsCurrent) return;
+    const exercise = blamed.exercise ?? this.suspects[0];
+    if (!exercise || !this.checkIsCurrent) return;
 
-    const spans = blamed.lines.map(({ line }) => ({ file: step.file, from: line, to: line }));
+    const spans = blamed.lines.map(({ line }) => ({ file: exercise.file, from: line, to: line }));
     this.workbench.highlight(spans[0] && { spans, notes: [], main: spans[0], isError: true }, false);
-    this.showGap(step, false, spans[0]?.from);
+    this.showGap(exercise, false, spans[0]?.from);
   }
 }

@@ -7,4 +7,5 @@ const URLS = import.meta.glob<string>('../../../labs/steps/runs/*.run', {
   query: '?url&no-inline',
 });
 
-export const recordingUrl = (step: string): string => URLS[`../../../labs/steps/runs/${step}.run`]!;
+export const recordingUrl = (exerciseName: string): string =>
+  URLS[`../../../labs/steps/runs/${exerciseName}.run`]!;

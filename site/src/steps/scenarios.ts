@@ -14,28 +14,30 @@ import { Role } from '../player/trace.ts';
 
 const text = (en: string, zh: string): Text => ({ en, zh });
 
-const leads = (n: NodeState): boolean => n.up && n.role === Role.Leader;
-const stands = (n: NodeState): boolean => n.up && n.role === Role.Candidate;
+const isLeader = (n: NodeState): boolean => n.up && n.role === Role.Leader;
+const isCandidate = (n: NodeState): boolean => n.up && n.role === Role.Candidate;
 /** A server's commands, such as "ab". */
 const log = (n: NodeState): string => n.log.map((e) => formatEntry(e.data)).join('');
 /** Reports whether a server has got a kind of message since the last cue. */
-const got = (v: ScenarioState, name: ServerAlias, method: string): boolean =>
+const hasReceived = (v: ScenarioState, name: ServerAlias, method: string): boolean =>
   v.received(name).some((m) => m.method.includes(method));
 /** Counts the requests without entries that a server has got since the last cue. */
-const heartbeats = (v: ScenarioState, name: ServerAlias): number =>
+const countHeartbeats = (v: ScenarioState, name: ServerAlias): number =>
   v.received(name).filter((m) => m.method.includes('AppendEntries') && m.entries === 0).length;
 
-const until = (holds: (v: ScenarioState) => boolean): Instruction => ({ until: holds });
+const until = (condition: (v: ScenarioState) => boolean): Instruction => ({ until: condition });
 /** Waits for a few heartbeats. */
-const still = (holds: (v: ScenarioState) => boolean): Instruction =>
-  until((v) => v.elapsedMs > 300 && holds(v));
-const leader = (name: ServerAlias): Instruction => ({ find: name, who: leads });
-const committed = (name: ServerAlias, index: number): Instruction => until((v) => v[name].commit >= index);
-const everywhere = (index: number): Instruction =>
+const afterHeartbeats = (condition: (v: ScenarioState) => boolean): Instruction =>
+  until((v) => v.elapsedMs > 300 && condition(v));
+const untilLeader = (name: ServerAlias): Instruction => ({ find: name, who: isLeader });
+const untilCommitted = (name: ServerAlias, index: number): Instruction =>
+  until((v) => v[name].commit >= index);
+const untilAllCommitted = (index: number): Instruction =>
   until((v) => v.all.every((n) => !n.up || n.commit >= index));
-const logs = (commands: string): Instruction => until((v) => v.all.every((n) => n.up && log(n) === commands));
+const untilAllLogsAre = (commands: string): Instruction =>
+  until((v) => v.all.every((n) => n.up && log(n) === commands));
 /** The first leader outlasts every timeout. */
-const staysLeader = until((v) => v.elapsedMs > 700 && leads(v.A) && !got(v, 'B', 'RequestVote'));
+const staysLeader = until((v) => v.elapsedMs > 700 && isLeader(v.A) && !hasReceived(v, 'B', 'RequestVote'));
 
 /** Gestures, with the label of their button. */
 interface LabeledAction {
@@ -58,9 +60,10 @@ const propose = (x: ServerAlias, commands: string) =>
     `Propose ${[...commands].join(', ')}`,
     `提议 ${[...commands].join('、')}`,
   );
-const each = (verb: string, names: string): string => [...names].map((x) => `${verb} $${x}`).join('\n');
-const powerOff = (names: string) => action(each('crash', names), 'Cut the power', '断电');
-const powerOn = (names: string) => action(each('restart', names), 'Turn the power on', '恢复供电');
+const forEachServer = (verb: string, names: string): string =>
+  [...names].map((x) => `${verb} $${x}`).join('\n');
+const powerOff = (names: string) => action(forEachServer('crash', names), 'Cut the power', '断电');
+const powerOn = (names: string) => action(forEachServer('restart', names), 'Turn the power on', '恢复供电');
 const split = action('partition $B,$C/$A,$D,$E', 'Split the network', '制造网络分区');
 const swapLeaders = action('crash $A\nheal $B $C\nheal $C $B', 'Crash $A, connect $B', '让 $A 崩溃，连上 $B');
 const snapshot = action('c.snapshot(#A)', 'Take a snapshot', '生成快照');
@@ -86,34 +89,40 @@ function exercise({ setup, fails, problem, works, title, success }: ScenarioPair
   problem: GuidedScenario;
   repaired: GuidedScenario;
 } {
-  const plays = !setup.some((instruction) => 'ask' in instruction);
+  const autoplay = !setup.some((instruction) => 'ask' in instruction);
   return {
     problem: { servers: 3, instructions: [...setup, ...fails], resultText: problem },
-    repaired: { servers: 3, instructions: [...setup, ...works], resultText: success, title, autoplay: plays },
+    repaired: {
+      servers: 3,
+      instructions: [...setup, ...works],
+      resultText: success,
+      title,
+      autoplay: autoplay,
+    },
   };
 }
 
 /** All servers have set their timers. */
-const started = until((v) => v.all.every((n) => n.deadline < Infinity));
+const untilStarted = until((v) => v.all.every((n) => n.deadline < Infinity));
 /** $A leads, and the others have heard from it. */
-const settled: Instruction[] = [leader('A'), until((v) => v.elapsedMs > 50)];
-const withoutC: Instruction[] = [started, crash('C')];
+const electLeader: Instruction[] = [untilLeader('A'), until((v) => v.elapsedMs > 50)];
+const withoutC: Instruction[] = [untilStarted, crash('C')];
 const oneCommand: Instruction[] = [
-  ...settled,
+  ...electLeader,
   ask(propose('A', 'a'), '$A leads. Give it a command.', '$A 是领导者。给它一条命令。'),
 ];
 /** $B replaces $A. A new leader assumes that all servers have its log. */
 const handOver: Instruction[] = [
   { do: 'cut $A $B' },
-  until((v) => stands(v.B)),
+  until((v) => isCandidate(v.B)),
   heal,
-  until((v) => leads(v.B)),
+  until((v) => isLeader(v.B)),
 ];
 const missedEntry: Instruction[] = [
   ...withoutC,
-  ...settled,
+  ...electLeader,
   propose('A', 'a'),
-  everywhere(1),
+  untilAllCommitted(1),
   ...handOver,
   crash('A'),
   propose('B', 'b'),
@@ -125,9 +134,9 @@ const missedEntry: Instruction[] = [
   ),
 ];
 const powerCut: Instruction[] = [
-  ...settled,
+  ...electLeader,
   propose('A', 'ab'),
-  everywhere(2),
+  untilAllCommitted(2),
   ask(
     powerOff('ABC'),
     'All servers have committed “a” and “b”. Cut the power.',
@@ -140,15 +149,15 @@ const powerBack = ask(
   'The faded entries were in memory, which is gone. Start the servers again.',
   '变淡的条目原本在内存里，而内存已经清空。重新启动服务器。',
 );
-const amnesia: Instruction[] = [
+const restartWithoutState: Instruction[] = [
   powerBack,
   until((v) => v.elapsedMs > 50 && v.all.every((n) => n.up && n.term === 0 && log(n) === '')),
 ];
 const missedSnapshot: Instruction[] = [
   ...withoutC,
-  ...settled,
+  ...electLeader,
   propose('A', 'abc'),
-  everywhere(3),
+  untilAllCommitted(3),
   ask(snapshot, '$C is down. Make $A replace its log with a snapshot.', '$C 已宕机。让 $A 用快照替换日志。'),
   until((v) => v.A.base === 3),
   ask(restart('C'), 'The entries are gone from $A. Bring $C back.', '$A 上的条目已经删掉了。让 $C 回来。'),
@@ -157,21 +166,21 @@ const missedSnapshot: Instruction[] = [
 /** By the step's name. */
 export const EXERCISE_SCENARIOS: Record<string, ReturnType<typeof exercise>> = {
   candidate: exercise({
-    setup: [started],
-    fails: [until((v) => v.elapsedMs > 200 && v.all.every((n) => n.term === 0 && !stands(n)))],
+    setup: [untilStarted],
+    fails: [until((v) => v.elapsedMs > 200 && v.all.every((n) => n.term === 0 && !isCandidate(n)))],
     problem: text(
       'Each ring is a server’s timer. The timers run out, and nothing happens.',
       '每个圆环是一台服务器的计时器。计时器到期了，却什么也没有发生。',
     ),
-    works: [{ find: 'A', who: stands }],
+    works: [{ find: 'A', who: isCandidate }],
     title: text('Your servers run for election', '你的服务器开始竞选了'),
     success: text('$A’s timer has run out, and it is now a candidate.', '$A 的计时器到期了，它成了候选人。'),
   }),
   timer: exercise({
-    setup: [started],
+    setup: [untilStarted],
     fails: [
       until((v) =>
-        v.all.every((n) => stands(n) && n.term === 2 && Math.abs(n.deadline - v.A.deadline) < 15e6),
+        v.all.every((n) => isCandidate(n) && n.term === 2 && Math.abs(n.deadline - v.A.deadline) < 15e6),
       ),
     ],
     problem: text(
@@ -182,28 +191,28 @@ export const EXERCISE_SCENARIOS: Record<string, ReturnType<typeof exercise>> = {
       {
         find: 'A',
         who: (n, v) =>
-          stands(n) && v.all.every((o) => o === n || (o.deadline > v.now + 10e6 && o.term < n.term)),
+          isCandidate(n) && v.all.every((o) => o === n || (o.deadline > v.now + 10e6 && o.term < n.term)),
       },
     ],
     title: text('One server goes first', '有一台服务器抢先了'),
     success: text('$A has timed out, while $B and $C are still waiting.', '$A 已经超时，$B 和 $C 还在等待。'),
   }),
   ask: exercise({
-    setup: [started, { find: 'A', who: stands }],
+    setup: [untilStarted, { find: 'A', who: isCandidate }],
     fails: [until((v) => v.elapsedMs > 20 && v.received('B').length + v.received('C').length === 0)],
     problem: text(
       '$A is a candidate, but it sends no message. It has only its own vote.',
       '$A 成了候选人，却没有发送消息，只有自己的一票。',
     ),
-    works: [until((v) => got(v, 'B', 'RequestVote') && got(v, 'C', 'RequestVote'))],
+    works: [until((v) => hasReceived(v, 'B', 'RequestVote') && hasReceived(v, 'C', 'RequestVote'))],
     title: text('Your candidates ask for votes', '你的候选人开始拉票了'),
     success: text('$A’s request has reached both $B and $C.', '$A 的请求到达了 $B 和 $C。'),
   }),
   term: exercise({
     setup: [
       ...withoutC,
-      { find: 'A', who: (n) => n.term >= 3 || leads(n) },
-      until((v) => leads(v.A) || v.A.deadline - v.now < 50e6),
+      { find: 'A', who: (n) => n.term >= 3 || isLeader(n) },
+      until((v) => isLeader(v.A) || v.A.deadline - v.now < 50e6),
       ask(
         restart('C'),
         '$C is down, and still in term 0. Bring it back.',
@@ -223,15 +232,15 @@ export const EXERCISE_SCENARIOS: Record<string, ReturnType<typeof exercise>> = {
     ),
   }),
   count: exercise({
-    setup: [started, { find: 'A', who: stands }],
+    setup: [untilStarted, { find: 'A', who: isCandidate }],
     fails: [
-      until((v) => v.elapsedMs > 30 && v.elapsedMs < 100 && v.received('A').length >= 2 && stands(v.A)),
+      until((v) => v.elapsedMs > 30 && v.elapsedMs < 100 && v.received('A').length >= 2 && isCandidate(v.A)),
     ],
     problem: text(
       'Both servers have said yes, but $A is still a candidate.',
       '另外两台都同意了，$A 却仍是候选人。',
     ),
-    works: [leader('A')],
+    works: [untilLeader('A')],
     title: text('Your candidates can win', '你的候选人能当选了'),
     success: text(
       '$A has counted a majority. It is your first leader.',
@@ -240,7 +249,7 @@ export const EXERCISE_SCENARIOS: Record<string, ReturnType<typeof exercise>> = {
   }),
   vote: exercise({
     setup: [
-      started,
+      untilStarted,
       { find: 'A', who: (n, v) => v.all.every((o) => n.deadline <= o.deadline) },
       { find: 'B', who: (n, v) => n.deadline <= Math.min(v.B.deadline, v.C.deadline) },
       ask(
@@ -249,15 +258,15 @@ export const EXERCISE_SCENARIOS: Record<string, ReturnType<typeof exercise>> = {
         '上次这样做选出了两个领导者。再次切断 $A 和 $B 的连接。',
       ),
     ],
-    fails: [until((v) => leads(v.A) && leads(v.B) && v.A.term === v.B.term)],
+    fails: [until((v) => isLeader(v.A) && isLeader(v.B) && v.A.term === v.B.term)],
     problem: text(
       '$C has said yes to both. $A and $B now lead the same term.',
       '$C 对两边都投了赞成票。$A 和 $B 成了同一任期的领导者。',
     ),
     works: [
-      leader('A'),
-      { find: 'B', who: (n, v) => stands(n) && n.term === v.A.term },
-      until((v) => v.elapsedMs > 30 && leads(v.A) && stands(v.B) && v.A.term === v.B.term),
+      untilLeader('A'),
+      { find: 'B', who: (n, v) => isCandidate(n) && n.term === v.A.term },
+      until((v) => v.elapsedMs > 30 && isLeader(v.A) && isCandidate(v.B) && v.A.term === v.B.term),
     ],
     title: text('One vote in each term', '每个任期只投一票'),
     success: text(
@@ -268,7 +277,7 @@ export const EXERCISE_SCENARIOS: Record<string, ReturnType<typeof exercise>> = {
   late: exercise({
     setup: [
       ...withoutC,
-      { find: 'A', who: stands },
+      { find: 'A', who: isCandidate },
       until((v) => v.hasMessageInFlight('B', 'A')),
       ask(
         action('delay $B $A #1 650\ncrash $B', 'Delay the vote', '延迟这张选票'),
@@ -276,14 +285,14 @@ export const EXERCISE_SCENARIOS: Record<string, ReturnType<typeof exercise>> = {
         '$B 投票给了 $A。延迟这张选票，同时让 $B 宕机。',
       ),
     ],
-    fails: [until((v) => leads(v.A) && v.A.term > v.B.term)],
+    fails: [until((v) => isLeader(v.A) && v.A.term > v.B.term)],
     problem: text(
       'The vote was for an earlier term, but $A has counted it and leads.',
       '这张选票属于更早的任期，$A 却算上它当选了。',
     ),
     works: [
       until((v) => v.received('A').length > 0 && v.A.term > v.B.term),
-      until((v) => v.elapsedMs > 5 && stands(v.A)),
+      until((v) => v.elapsedMs > 5 && isCandidate(v.A)),
     ],
     title: text('Late votes no longer count', '迟到的选票不再算数'),
     success: text(
@@ -292,24 +301,25 @@ export const EXERCISE_SCENARIOS: Record<string, ReturnType<typeof exercise>> = {
     ),
   }),
   heartbeat: exercise({
-    setup: [leader('A')],
+    setup: [untilLeader('A')],
     fails: [
       {
         find: 'B',
-        who: (n, v) => leads(n) && !(['A', 'B', 'C'] as const).some((x) => got(v, x, 'AppendEntries')),
+        who: (n, v) =>
+          isLeader(n) && !(['A', 'B', 'C'] as const).some((x) => hasReceived(v, x, 'AppendEntries')),
       },
     ],
     problem: text(
       '$A sent nothing after it won, so $B has replaced it.',
       '$A 当选后什么也没发，于是 $B 取代了它。',
     ),
-    works: [until((v) => heartbeats(v, 'B') >= 2 && heartbeats(v, 'C') >= 2)],
+    works: [until((v) => countHeartbeats(v, 'B') >= 2 && countHeartbeats(v, 'C') >= 2)],
     title: text('Your leader sends heartbeats', '你的领导者在发送心跳'),
     success: text('$A keeps telling $B and $C that it is alive.', '$A 不断告诉 $B 和 $C 自己还活着。'),
   }),
   follow: exercise({
-    setup: [leader('A'), until((v) => v.received('B').length > 0 && v.received('C').length > 0)],
-    fails: [{ find: 'B', who: stands }],
+    setup: [untilLeader('A'), until((v) => v.received('B').length > 0 && v.received('C').length > 0)],
+    fails: [{ find: 'B', who: isCandidate }],
     problem: text(
       'The heartbeats have reached $B, but its timer ran out anyway.',
       '心跳到达了 $B，它的计时器却照样到期。',
@@ -334,7 +344,7 @@ export const EXERCISE_SCENARIOS: Record<string, ReturnType<typeof exercise>> = {
   }),
   send: exercise({
     setup: oneCommand,
-    fails: [still((v) => log(v.A) === 'a' && v.received('B').every((m) => m.entries === 0))],
+    fails: [afterHeartbeats((v) => log(v.A) === 'a' && v.received('B').every((m) => m.entries === 0))],
     problem: text(
       '“a” is in $A’s log, but its heartbeats don’t carry it.',
       '“a”进了 $A 的日志，心跳却没有带上它。',
@@ -347,7 +357,7 @@ export const EXERCISE_SCENARIOS: Record<string, ReturnType<typeof exercise>> = {
     setup: oneCommand,
     fails: [until((v) => v.elapsedMs > 50 && v.received('B').some((m) => m.entries > 0) && log(v.B) === '')],
     problem: text('“a” has reached $B, but its log is still empty.', '“a”到达了 $B，它的日志却还是空的。'),
-    works: [logs('a')],
+    works: [untilAllLogsAre('a')],
     title: text('Every log has the entry', '每份日志都有了这个条目'),
     success: text(
       '$B and $C have kept “a”. All three logs are the same.',
@@ -365,7 +375,7 @@ export const EXERCISE_SCENARIOS: Record<string, ReturnType<typeof exercise>> = {
       'All servers have “a”, but $A sends it again with every heartbeat.',
       '所有服务器都有了“a”，$A 却在每次心跳里重发它。',
     ),
-    works: [until((v) => heartbeats(v, 'B') >= 2 && heartbeats(v, 'C') >= 2)],
+    works: [until((v) => countHeartbeats(v, 'B') >= 2 && countHeartbeats(v, 'C') >= 2)],
     title: text('Your leader knows who has what', '你的领导者知道谁有什么了'),
     success: text(
       '$A knows that “a” has arrived, and no longer resends it.',
@@ -374,12 +384,12 @@ export const EXERCISE_SCENARIOS: Record<string, ReturnType<typeof exercise>> = {
   }),
   commit: exercise({
     setup: oneCommand,
-    fails: [still((v) => v.all.every((n) => log(n) === 'a' && n.commit === 0))],
+    fails: [afterHeartbeats((v) => v.all.every((n) => log(n) === 'a' && n.commit === 0))],
     problem: text(
       'All three have “a”, but nobody commits it. Its box stays hollow.',
       '三台都有了“a”，却没有谁提交它，方框一直是空心的。',
     ),
-    works: [committed('A', 1)],
+    works: [untilCommitted('A', 1)],
     title: text('Your first commit', '你的第一次提交'),
     success: text(
       'A majority has “a”, so $A has committed it. Its box is filled.',
@@ -388,12 +398,12 @@ export const EXERCISE_SCENARIOS: Record<string, ReturnType<typeof exercise>> = {
   }),
   learn: exercise({
     setup: oneCommand,
-    fails: [still((v) => v.A.commit === 1 && v.B.commit + v.C.commit === 0)],
+    fails: [afterHeartbeats((v) => v.A.commit === 1 && v.B.commit + v.C.commit === 0)],
     problem: text(
       '$A has committed “a”. On $B and $C, its box stays hollow.',
       '$A 提交了“a”。在 $B 和 $C 上，方框仍是空心的。',
     ),
-    works: [everywhere(1)],
+    works: [untilAllCommitted(1)],
     title: text('All servers run the command', '所有服务器都执行了命令'),
     success: text(
       '$B and $C have heard of the commit. All three boxes are filled.',
@@ -403,19 +413,19 @@ export const EXERCISE_SCENARIOS: Record<string, ReturnType<typeof exercise>> = {
   apply: exercise({
     setup: [
       ...oneCommand,
-      everywhere(1),
+      untilAllCommitted(1),
       ask(
         action('c.pause_apply(#A)\npropose $A 1 b\npropose $A 1 c', 'Stall the service', '让服务卡住'),
         'All have committed “a”. Now make the service on $A stall, while “b” and “c” come in.',
         '大家都提交了“a”。现在让 $A 上的服务卡住，同时送来“b”和“c”。',
       ),
     ],
-    fails: [leader('B')],
+    fails: [untilLeader('B')],
     problem: text(
       '$A waits for its service and sends no heartbeats, so $B has replaced it.',
       '$A 在等它的服务，不再发送心跳，于是 $B 取代了它。',
     ),
-    works: [staysLeader, committed('B', 3)],
+    works: [staysLeader, untilCommitted('B', 3)],
     title: text('A slow service stops nobody', '服务再慢也不碍事了'),
     success: text(
       'Its service is stuck, but $A still leads, and has committed “b” and “c”.',
@@ -454,16 +464,16 @@ export const EXERCISE_SCENARIOS: Record<string, ReturnType<typeof exercise>> = {
   }),
   conflict: exercise({
     setup: [
-      ...settled,
+      ...electLeader,
       ask(isolate('A'), '$A leads. Cut it off from the others.', '$A 是领导者。把它和其他服务器隔开。'),
       ask(
         propose('A', 'a'),
         '$A doesn’t know that it is alone. Give it a command.',
         '$A 不知道自己已被隔离。给它一条命令。',
       ),
-      leader('B'),
+      untilLeader('B'),
       propose('B', 'b'),
-      committed('B', 1),
+      untilCommitted('B', 1),
       ask(
         heal,
         '$B has taken over, and has committed “b”. Let $A back in.',
@@ -475,7 +485,7 @@ export const EXERCISE_SCENARIOS: Record<string, ReturnType<typeof exercise>> = {
       '$A has kept “a” and committed it, where the others have “b”.',
       '别人存放“b”的位置，$A 却留着“a”，还提交了它。',
     ),
-    works: [logs('b')],
+    works: [untilAllLogsAre('b')],
     title: text('Wrong entries get replaced', '错误的条目会被替换了'),
     success: text(
       '$A has dropped its uncommitted “a”. All three have “b”.',
@@ -484,10 +494,10 @@ export const EXERCISE_SCENARIOS: Record<string, ReturnType<typeof exercise>> = {
   }),
   restrict: exercise({
     setup: [
-      ...settled,
+      ...electLeader,
       isolate('C'),
       propose('A', 'a'),
-      committed('B', 1),
+      untilCommitted('B', 1),
       until((v) => v.C.term > v.A.term && v.C.deadline - v.now < 15e6),
       ask(
         heal,
@@ -496,7 +506,7 @@ export const EXERCISE_SCENARIOS: Record<string, ReturnType<typeof exercise>> = {
       ),
     ],
     fails: [
-      until((v) => leads(v.C) && log(v.C) === ''),
+      until((v) => isLeader(v.C) && log(v.C) === ''),
       ask(
         propose('C', 'b'),
         '$C has won without “a”. Give it a command.',
@@ -508,7 +518,7 @@ export const EXERCISE_SCENARIOS: Record<string, ReturnType<typeof exercise>> = {
       '$C has won with an old log, and has overwritten the committed “a”.',
       '$C 带着旧日志当选，覆盖了已提交的“a”。',
     ),
-    works: [logs('a')],
+    works: [untilAllLogsAre('a')],
     title: text('Only a complete log can win', '日志完整才能当选'),
     success: text(
       '$C couldn’t win without “a”. The entry is safe, and now $C has it too.',
@@ -517,7 +527,7 @@ export const EXERCISE_SCENARIOS: Record<string, ReturnType<typeof exercise>> = {
   }),
   save: exercise({
     setup: powerCut,
-    fails: [...amnesia, until((v) => v.savedBytes('A') === 0)],
+    fails: [...restartWithoutState, until((v) => v.savedBytes('A') === 0)],
     problem: text(
       'After the power cut, all logs are empty. “a” and “b” are lost.',
       '断电之后，所有日志都空了。“a”和“b”丢了。',
@@ -531,7 +541,7 @@ export const EXERCISE_SCENARIOS: Record<string, ReturnType<typeof exercise>> = {
   }),
   restore: exercise({
     setup: powerCut,
-    fails: [...amnesia, until((v) => v.savedBytes('A') > 0)],
+    fails: [...restartWithoutState, until((v) => v.savedBytes('A') > 0)],
     problem: text(
       'The servers start with empty logs, because they don’t read their disks.',
       '服务器没有读取磁盘，所以启动后日志是空的。',
@@ -545,10 +555,10 @@ export const EXERCISE_SCENARIOS: Record<string, ReturnType<typeof exercise>> = {
   }),
   figure8: exercise({
     setup: [
-      ...settled,
+      ...electLeader,
       isolate('A'),
       propose('A', 'a'),
-      leader('B'),
+      untilLeader('B'),
       isolate('B'),
       propose('B', 'b'),
       until((v) => v.elapsedMs > 20),
@@ -559,7 +569,7 @@ export const EXERCISE_SCENARIOS: Record<string, ReturnType<typeof exercise>> = {
       ),
     ],
     fails: [
-      committed('A', 1),
+      untilCommitted('A', 1),
       ask(
         swapLeaders,
         '$A has committed its old “a”. Now crash it, and let $B reach $C.',
@@ -573,7 +583,7 @@ export const EXERCISE_SCENARIOS: Record<string, ReturnType<typeof exercise>> = {
     ),
     works: [
       until((v) => log(v.C) === 'a'),
-      still((v) => leads(v.A) && v.A.commit === 0),
+      afterHeartbeats((v) => isLeader(v.A) && v.A.commit === 0),
       ask(
         swapLeaders,
         'This time $A doesn’t commit its old “a”. Crash it, and let $B reach $C.',
@@ -590,14 +600,14 @@ export const EXERCISE_SCENARIOS: Record<string, ReturnType<typeof exercise>> = {
   skip: exercise({
     setup: [
       ...withoutC,
-      ...settled,
+      ...electLeader,
       propose('A', 'abcdefghijklmnopqrst'),
-      everywhere(20),
+      untilAllCommitted(20),
       ...handOver,
       until((v) => v.elapsedMs > 50),
       ask(restart('C'), '$C has missed 20 entries. Bring it back.', '$C 错过了 20 个条目。让它回来。'),
     ],
-    fails: [until((v) => v.received('C').length >= 20 && log(v.C) === ''), committed('C', 20)],
+    fails: [until((v) => v.received('C').length >= 20 && log(v.C) === ''), untilCommitted('C', 20)],
     problem: text(
       '$C has caught up, but $B needed more than 20 requests for that.',
       '$C 追上了，但 $B 为此发了 20 多个请求。',
@@ -611,9 +621,9 @@ export const EXERCISE_SCENARIOS: Record<string, ReturnType<typeof exercise>> = {
   }),
   snapshot: exercise({
     setup: [
-      ...settled,
+      ...electLeader,
       propose('A', 'abcdef'),
-      everywhere(6),
+      untilAllCommitted(6),
       ask(
         snapshot,
         'The service on $A has run six commands. Make it take a snapshot.',
@@ -634,7 +644,7 @@ export const EXERCISE_SCENARIOS: Record<string, ReturnType<typeof exercise>> = {
   }),
   install: exercise({
     setup: missedSnapshot,
-    fails: [still((v) => got(v, 'C', 'Snapshot') && v.C.base === 0 && v.C.commit === 0)],
+    fails: [afterHeartbeats((v) => hasReceived(v, 'C', 'Snapshot') && v.C.base === 0 && v.C.commit === 0)],
     problem: text(
       '$A sends its snapshot, but $C ignores it and stays behind.',
       '$A 发来了快照，$C 却没有理会，依然落后。',
@@ -646,18 +656,18 @@ export const EXERCISE_SCENARIOS: Record<string, ReturnType<typeof exercise>> = {
 };
 
 /** The cluster before an exam is passed. */
-export const IDLE_SCENARIO: GuidedScenario = { servers: 5, instructions: [started] };
+export const IDLE_SCENARIO: GuidedScenario = { servers: 5, instructions: [untilStarted] };
 
 /** What the learner tries after an exam. The last one leads to the finale instead. */
 export const EXAM_SCENARIOS: Record<string, GuidedScenario> = {
   'exam-election': {
     servers: 5,
     instructions: [
-      ...settled,
+      ...electLeader,
       ask(crash('A'), 'Your five servers have a leader. Crash it.', '你的五台服务器有了领导者。让它崩溃。'),
-      leader('B'),
+      untilLeader('B'),
       ask(crash('B'), '$B has taken over. Crash it too.', '$B 接任了。让它也崩溃。'),
-      leader('C'),
+      untilLeader('C'),
     ],
     title: text('Your cluster survives two crashes', '你的集群挺过了两次崩溃'),
     resultText: text(
@@ -668,20 +678,20 @@ export const EXAM_SCENARIOS: Record<string, GuidedScenario> = {
   'exam-agreement': {
     servers: 5,
     instructions: [
-      ...settled,
+      ...electLeader,
       propose('A', 'a'),
-      everywhere(1),
+      untilAllCommitted(1),
       ask(
         isolate('A'),
         'All five have committed “a”. Cut off their leader.',
         '五台服务器都提交了“a”。隔离它们的领导者。',
       ),
-      leader('B'),
+      untilLeader('B'),
       propose('B', 'b'),
-      committed('B', 2),
+      untilCommitted('B', 2),
       ask(heal, 'The others have committed “b”. Let $A back in.', '其他服务器提交了“b”。让 $A 回来。'),
-      logs('ab'),
-      everywhere(2),
+      untilAllLogsAre('ab'),
+      untilAllCommitted(2),
     ],
     title: text('Your servers agree', '你的服务器达成了一致'),
     resultText: text(
@@ -691,7 +701,14 @@ export const EXAM_SCENARIOS: Record<string, GuidedScenario> = {
   },
   'exam-persistence': {
     servers: 3,
-    instructions: [...powerCut, powerBack, leader('A'), propose('A', 'c'), logs('abc'), everywhere(3)],
+    instructions: [
+      ...powerCut,
+      powerBack,
+      untilLeader('A'),
+      propose('A', 'c'),
+      untilAllLogsAre('abc'),
+      untilAllCommitted(3),
+    ],
     title: text('Your cluster survives a power cut', '你的集群挺过了断电'),
     resultText: text(
       'It has kept “a” and “b”, and has gone on with “c”.',
@@ -705,27 +722,27 @@ export const FINALE_SCENARIO: GuidedScenario = {
   servers: 5,
   autoplay: true,
   instructions: [
-    ...settled,
+    ...electLeader,
     propose('A', 'a'),
-    everywhere(1),
+    untilAllCommitted(1),
     ask(
       crash('A'),
       'Five servers have agreed on the command “a”. Crash their leader.',
       '五台服务器就命令“a”达成了一致。让领导者崩溃。',
     ),
-    leader('B'),
+    untilLeader('B'),
     propose('B', 'b'),
-    committed('B', 2),
+    untilCommitted('B', 2),
     restart('A'),
-    everywhere(2),
+    untilAllCommitted(2),
     ask(
       split,
       '$B has taken over, and has committed “b”. Leave it with only one follower.',
       '$B 接任并提交了“b”。把它和一个跟随者隔离出去。',
     ),
-    { find: 'A', who: (n, v) => leads(n) && n !== v.B },
+    { find: 'A', who: (n, v) => isLeader(n) && n !== v.B },
     propose('A', 'c'),
-    committed('A', 3),
+    untilCommitted('A', 3),
     ask(
       powerOff('ABCDE'),
       'The majority went on, and has committed “c”. Now cut the power.',
@@ -737,7 +754,7 @@ export const FINALE_SCENARIO: GuidedScenario = {
       'Only the disks are left. Start the servers again.',
       '现在只剩下磁盘了。重新启动服务器。',
     ),
-    leader('A'),
+    untilLeader('A'),
     propose('A', 'd'),
     until((v) => v.all.every((n) => log(n) === 'abcd' && n.commit === 4)),
   ],

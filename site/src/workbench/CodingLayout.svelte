@@ -33,7 +33,7 @@
     text,
     write,
     cluster,
-    class: name,
+    class: className,
     data,
   }: Props = $props();
 
@@ -53,13 +53,13 @@
     },
   };
   const m = $derived(TEXTS[lang]);
-  const [before, after] = $derived(
-    [-1, 1].map((by) => navItems[navItems.findIndex((s) => s.name === currentItem) + by]),
+  const [previousItem, nextItem] = $derived(
+    [-1, 1].map((offset) => navItems[navItems.findIndex((item) => item.name === currentItem) + offset]),
   );
   /** With little room, the text and the cluster take turns. */
   let pane = $state<'text' | 'cluster'>('text');
   let layout: HTMLElement;
-  let words: HTMLElement;
+  let textPane: HTMLElement;
 
   $effect(() => {
     Object.assign(layout.dataset, data);
@@ -70,33 +70,33 @@
     pane = wanted;
     layout.scrollTo(0, 0);
     if (wanted !== 'text') return;
-    words.scrollTo(0, 0);
+    textPane.scrollTo(0, 0);
     // The link that has led here is about to go, so the new text gets the keyboard focus.
     if (document.activeElement?.matches('.now, .next'))
-      void tick().then(() => words.focus({ preventScroll: true }));
+      void tick().then(() => textPane.focus({ preventScroll: true }));
   }
 
-  function open(index: number): void {
+  function openItem(index: number): void {
     if (onopen) onopen(navItems[index]!.name);
     else location.assign(navItems[index]!.href);
   }
 </script>
 
-<div class={['desk', name]} data-pane={pane} data-without={hiddenPane} bind:this={layout}>
+<div class={['desk', className]} data-pane={pane} data-without={hiddenPane} bind:this={layout}>
   {#if navItems.length > 0}
     <nav class="stops" aria-label="{m.previous} / {m.following}">
-      <a class="btn" href={before?.href} aria-label={before && m.previous}>←</a>
+      <a class="btn" href={previousItem?.href} aria-label={previousItem && m.previous}>←</a>
       <select
         aria-label={itemLabel}
         autocomplete="off"
         value={currentItem}
-        onchange={(e) => open(e.currentTarget.selectedIndex)}
+        onchange={(e) => openItem(e.currentTarget.selectedIndex)}
       >
-        {#each navItems as s (s.name)}
-          <option value={s.name}>{s.title}</option>
+        {#each navItems as item (item.name)}
+          <option value={item.name}>{item.title}</option>
         {/each}
       </select>
-      <a class="btn" href={after?.href} aria-label={after && m.following}>→</a>
+      <a class="btn" href={nextItem?.href} aria-label={nextItem && m.following}>→</a>
     </nav>
   {/if}
   <div class="panes" role="tablist" aria-label={m.panes}>
@@ -107,7 +107,7 @@
     {/each}
   </div>
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-  <section class="text" tabindex="0" aria-label={m.pane.text} bind:this={words}>{@render text()}</section>
+  <section class="text" tabindex="0" aria-label={m.pane.text} bind:this={textPane}>{@render text()}</section>
   <div class="write">{@render write()}</div>
   <div class="cluster">{@render cluster()}</div>
 </div>

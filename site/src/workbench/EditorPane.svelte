@@ -23,8 +23,8 @@
 
   const { host, downloads, grading, checker, missingFeatures } = $derived(workbench);
   const m = $derived(codeMessages(host.lang));
-  let place: HTMLElement;
-  onMount(() => workbench.mount(place));
+  let editorContainer: HTMLElement;
+  onMount(() => workbench.mount(editorContainer));
 
   let button: HTMLElement | undefined = $state();
 
@@ -34,7 +34,7 @@
 </script>
 
 <div class="bar">{@render bar()}</div>
-<div class="editor" bind:this={place}></div>
+<div class="editor" bind:this={editorContainer}></div>
 <Problems
   lang={host.lang}
   problems={checker.problems}

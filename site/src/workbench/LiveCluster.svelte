@@ -36,39 +36,39 @@
   const m = $derived(codeMessages(lang));
   const activeRun = $derived(controller?.activeRun);
   let player: ProgramPlayer | undefined = $state();
-  let compiled = $state.raw<SourceSnapshot>();
+  let compiledSource = $state.raw<SourceSnapshot>();
   let compiling = $state(false);
 
-  const due = $derived.by(() => {
+  const sourceToCompile = $derived.by(() => {
     const { lastValidSource } = checker;
-    const known =
-      lastValidSource?.files === compiled?.files &&
-      lastValidSource?.lab === compiled?.lab &&
-      lastValidSource?.raft === compiled?.raft;
-    return lastValidSource?.files === files && !known ? lastValidSource : undefined;
+    const isCompiled =
+      lastValidSource?.files === compiledSource?.files &&
+      lastValidSource?.lab === compiledSource?.lab &&
+      lastValidSource?.raft === compiledSource?.raft;
+    return lastValidSource?.files === files && !isCompiled ? lastValidSource : undefined;
   });
   $effect(() => {
-    const source = due;
+    const source = sourceToCompile;
     if (!source || !controller || !downloads.compilerReady || suspended || compiling) return;
     untrack(() => void compile(source));
   });
 
   /** The compiler and the tests need the processor. */
-  const yields = $derived(compiling || suspended);
+  const shouldPause = $derived(compiling || suspended);
   $effect(() => {
-    if (yields) untrack(() => player?.pause());
+    if (shouldPause) untrack(() => player?.pause());
   });
 
   async function compile(source: SourceSnapshot): Promise<void> {
     compiling = true;
     try {
-      const built = await downloads.workerPool!.build(source.files, source.lab, source.raft, lang);
+      const program = await downloads.workerPool!.build(source.files, source.lab, source.raft, lang);
       if (source.files !== files) return;
-      compiled = source;
-      await controller!.loadProgram(built);
+      compiledSource = source;
+      await controller!.loadProgram(program);
     } catch (e) {
       if (e instanceof CancelledError || source.files !== files) return;
-      compiled = source;
+      compiledSource = source;
       if (e instanceof GraderError && e.response.problems) checker.setProblems(e.response.problems);
       else controller!.error = e instanceof Error ? e.message : String(e);
     } finally {
@@ -85,14 +85,18 @@
   });
 
   /** Leaves out the lines of files that were edited since. */
-  function light(all: CodeHighlight | undefined, asked: boolean): void {
-    const same = ({ file }: { file: string }): boolean =>
+  function highlightCode(highlight: CodeHighlight | undefined, focus: boolean): void {
+    const isUnchanged = ({ file }: { file: string }): boolean =>
       activeRun?.program.options.files?.[file] === files[file];
     workbench.highlight(
-      all && same(all.main)
-        ? { ...all, spans: all.spans.filter(same), notes: all.notes.filter(same) }
+      highlight && isUnchanged(highlight.main)
+        ? {
+            ...highlight,
+            spans: highlight.spans.filter(isUnchanged),
+            notes: highlight.notes.filter(isUnchanged),
+          }
         : undefined,
-      asked,
+      focus,
     );
   }
 
@@ -105,23 +109,30 @@
 <div
   class="live"
   data-shows={controller?.runCount ?? 0}
-  data-busy={Boolean(due || compiling || controller?.pendingChanges)}
+  data-busy={Boolean(sourceToCompile || compiling || controller?.pendingChanges)}
   data-current={activeRun?.program.options.files === files}
 >
   {#if controller && activeRun}
     {#key activeRun}
-      <ProgramPlayer bind:this={player} {controller} {activeRun} {lang} {nextButtons} onhighlight={light} />
+      <ProgramPlayer
+        bind:this={player}
+        {controller}
+        {activeRun}
+        {lang}
+        {nextButtons}
+        onhighlight={highlightCode}
+      />
     {/key}
   {:else if preview}
     {#key preview}
       {#await fetchRecording(preview.url) then recording}
         <RecordingPlayer {lang} scenario={preview.scenario} {recording} tools={previewNote} />
       {:catch}
-        {@render empty()}
+        {@render placeholder()}
       {/await}
     {/key}
   {:else}
-    {@render empty()}
+    {@render placeholder()}
   {/if}
   {#if status && (activeRun || !preview)}
     <p class="status">{status}</p>
@@ -141,7 +152,7 @@
   </p>
 {/snippet}
 
-{#snippet empty()}
+{#snippet placeholder()}
   <div class="empty actions">
     <p class="ghosts" aria-hidden="true"><span>S0</span><span>S1</span><span>S2</span></p>
     <p>

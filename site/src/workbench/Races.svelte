@@ -18,7 +18,7 @@
   const m = $derived(codeMessages(lang));
 </script>
 
-{#snippet places(label: string, list: RacePlace[] | undefined)}
+{#snippet sourceLinks(label: string, list: RacePlace[] | undefined)}
   {#if list?.length}
     <p class="places">
       {label}
@@ -41,12 +41,12 @@
             <code>{a.text}</code>
           </p>
           <p>{a.what[lang]}</p>
-          {@render places(m.raceCallers, a.locks ? [] : a.stack.slice(1))}
+          {@render sourceLinks(m.raceCallers, a.locks ? [] : a.stack.slice(1))}
         </div>
       {/each}
-      {@render places(m.raceOthers, race.others)}
+      {@render sourceLinks(m.raceOthers, race.others)}
       <p><b>{race.advice[lang]}</b></p>
-      {@render places(m.raceShared, race.shared)}
+      {@render sourceLinks(m.raceShared, race.shared)}
       {#if onrun}
         <p>
           <button type="button" class="again" onclick={() => onrun(race.test, race.seed)}>

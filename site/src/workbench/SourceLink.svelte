@@ -5,11 +5,11 @@
     ongo: (file: string, line: number) => void;
   }
   let { position, ongo }: Props = $props();
-  const at = $derived(/^(.+):(\d+)$/.exec(position));
+  const match = $derived(/^(.+):(\d+)$/.exec(position));
 </script>
 
-{#if at}
-  <button type="button" onclick={() => ongo(at[1]!, Number(at[2]))}>{position}</button>
+{#if match}
+  <button type="button" onclick={() => ongo(match[1]!, Number(match[2]))}>{position}</button>
 {:else}
   <code>{position}</code>
 {/if}

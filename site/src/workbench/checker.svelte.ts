@@ -5,9 +5,9 @@ import { CancelledError } from '../grader/workerClient.ts';
 import type { WorkerPool } from './workerPool.ts';
 
 /** Real ms without a key before the types are checked. */
-const PAUSE = 80;
+const CHECK_DELAY_MS = 80;
 /** The lab's own checks take longer, so they wait for a longer pause. */
-const LONG_PAUSE = 700;
+const VET_DELAY_MS = 700;
 
 /** What is checked: a folder as a server of a lab, on the Raft of that name. */
 export interface SourceSnapshot {
@@ -27,10 +27,10 @@ export class Checker {
   lastValidSource = $state.raw<SourceSnapshot>();
   workerPool: WorkerPool | undefined;
   private readonly source: () => SourceSnapshot;
-  private readonly changed: () => void;
-  private readonly failed: (e: unknown) => void;
+  private readonly onChange: () => void;
+  private readonly onError: (e: unknown) => void;
   /** The page shows findings. */
-  private readonly vets: boolean;
+  private readonly vetEnabled: boolean;
   private timer: ReturnType<typeof setTimeout> | undefined;
   private vetTimer: ReturnType<typeof setTimeout> | undefined;
   private checking = false;
@@ -39,28 +39,28 @@ export class Checker {
 
   constructor(
     source: () => SourceSnapshot,
-    changed: () => void,
-    failed: (e: unknown) => void,
-    vets: boolean,
+    onChange: () => void,
+    onError: (e: unknown) => void,
+    vetEnabled: boolean,
   ) {
-    this.vets = vets;
+    this.vetEnabled = vetEnabled;
     this.source = source;
-    this.changed = changed;
-    this.failed = failed;
+    this.onChange = onChange;
+    this.onError = onError;
   }
 
   /** Checks after the next pause. */
-  schedule(pause = PAUSE): void {
+  schedule(delayMs = CHECK_DELAY_MS): void {
     clearTimeout(this.timer);
     clearTimeout(this.vetTimer);
-    this.timer = setTimeout(() => void this.check(), pause);
+    this.timer = setTimeout(() => void this.check(), delayMs);
   }
 
   /** Shows the problems that the compiler found. */
   setProblems(problems: Problem[]): void {
     this.problems = problems;
     if (problems.length) this.findings = [];
-    this.changed();
+    this.onChange();
   }
 
   private async check(): Promise<void> {
@@ -82,10 +82,10 @@ export class Checker {
         if (problems.length === 0) this.lastValidSource = source;
         this.setProblems(problems);
         clearTimeout(this.vetTimer);
-        if (problems.length === 0) this.vetTimer = setTimeout(() => void this.vet(), LONG_PAUSE);
+        if (problems.length === 0) this.vetTimer = setTimeout(() => void this.vet(), VET_DELAY_MS);
       } while (this.stale);
     } catch (e) {
-      if (!(e instanceof CancelledError)) this.failed(e);
+      if (!(e instanceof CancelledError)) this.onError(e);
     } finally {
       this.checking = false;
     }
@@ -93,10 +93,10 @@ export class Checker {
 
   private async vet(): Promise<void> {
     const { files, version, lab, raft } = this.source();
-    const findings = this.vets ? await this.workerPool!.vet(files, lab, raft).catch(() => []) : [];
+    const findings = this.vetEnabled ? await this.workerPool!.vet(files, lab, raft).catch(() => []) : [];
     if (this.source().version !== version) return;
     this.findings = findings;
-    this.changed();
+    this.onChange();
     void this.workerPool!.precompile(files, lab, raft);
   }
 }

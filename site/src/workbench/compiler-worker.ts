@@ -18,30 +18,30 @@ let toolchain: Toolchain;
 const packs: Record<string, Uint8Array> = {};
 
 self.onmessage = (e: MessageEvent<WorkerRequest>) => {
-  const c = e.data;
+  const request = e.data;
   try {
     let answer: unknown = null;
-    switch (c.op) {
+    switch (request.op) {
       case 'start':
-        Object.assign(packs, c.packs);
+        Object.assign(packs, request.packs);
         toolchain = new Toolchain(
-          c.manifest,
-          (name) => c.tools[name]!,
+          request.manifest,
+          (name) => request.tools[name]!,
           (name) => packs[name],
         );
         break;
       case 'pack':
-        packs[c.name] = c.bytes;
+        packs[request.name] = request.bytes;
         break;
       case 'build':
-        answer = toolchain.build(c.commands, (done, total) =>
-          self.postMessage({ id: c.id, progress: { done, total } }),
+        answer = toolchain.build(request.commands, (done, total) =>
+          self.postMessage({ id: request.id, progress: { done, total } }),
         );
         break;
     }
-    self.postMessage({ id: c.id, answer });
+    self.postMessage({ id: request.id, answer });
   } catch (err) {
-    if (err instanceof ToolError) self.postMessage({ id: c.id, output: err.output });
-    else self.postMessage({ id: c.id, thrown: String(err instanceof Error ? err.message : err) });
+    if (err instanceof ToolError) self.postMessage({ id: request.id, output: err.output });
+    else self.postMessage({ id: request.id, thrown: String(err instanceof Error ? err.message : err) });
   }
 };

@@ -26,19 +26,19 @@ export class Downloads {
 
   /** Opens the studio, calls ready, and fetches the compiler. */
   async load(
-    ready: (workerPool: WorkerPool) => Promise<void>,
+    onReady: (workerPool: WorkerPool) => Promise<void>,
     source: () => SourceSnapshot,
     lang: string,
   ): Promise<void> {
     this.error = '';
     try {
-      await this.measure();
+      await this.loadSizes();
       await loadEditorAssets((done, total) => {
         this.fetching = { what: 'editor', done, total };
       });
       this.workerPool = await WorkerPool.open(() => undefined);
       this.fetching = undefined;
-      await ready(this.workerPool);
+      await onReady(this.workerPool);
       // Phones fetch the compiler when it is needed, because it is large.
       this.compilerDeferred = matchMedia('(pointer: coarse) and (max-width: 45rem)').matches;
       if (!this.compilerDeferred) await this.loadCompiler(this.workerPool, source, lang);
@@ -59,15 +59,15 @@ export class Downloads {
     else if (!(e instanceof CancelledError)) this.error = String(e instanceof Error ? e.message : e);
   }
 
-  private async measure(): Promise<void> {
+  private async loadSizes(): Promise<void> {
     const { files } = await fetchSizes();
-    const sum = (names: RegExp): string =>
+    const totalSize = (names: RegExp): string =>
       formatMegabytes(
         Object.entries(files).reduce((n, [name, size]) => (names.test(name) ? n + size.packed : n), 0),
       );
     this.sizes = {
-      editor: sum(/^(grader\.wasm|go\/export)/),
-      tools: sum(/^go\/(compile|link|objects|kit)/),
+      editor: totalSize(/^(grader\.wasm|go\/export)/),
+      tools: totalSize(/^go\/(compile|link|objects|kit)/),
     };
   }
 

@@ -13,19 +13,19 @@ export class Drafts {
   version = $state(0);
   /** The browser refuses to store. */
   storageFailed = $state(false);
-  private readonly start: Files;
+  private readonly initialFiles: Files;
 
-  constructor(start: Files) {
-    this.start = start;
+  constructor(initialFiles: Files) {
+    this.initialFiles = initialFiles;
     this.read();
-    this.attempt(() => {
-      const at = Number(localStorage.getItem(KEY));
-      if (this.all[at]) this.activeIndex = at;
+    this.tryStorage(() => {
+      const index = Number(localStorage.getItem(KEY));
+      if (this.all[index]) this.activeIndex = index;
     });
   }
 
-  open(grow: (files: Files) => Files): void {
-    this.files = grow(this.sharedFiles ?? this.all[this.activeIndex] ?? this.start);
+  open(prepare: (files: Files) => Files): void {
+    this.files = prepare(this.sharedFiles ?? this.all[this.activeIndex] ?? this.initialFiles);
     this.version++;
   }
 
@@ -36,7 +36,7 @@ export class Drafts {
   /** Reads what this tab or another one has stored. */
   read(): void {
     if (this.storageFailed) return;
-    this.attempt(() => {
+    this.tryStorage(() => {
       const all: Files[] = [];
       for (let text: string | null; (text = localStorage.getItem(`${KEY}/${all.length}`)) !== null; )
         all.push(this.parse(text));
@@ -54,38 +54,38 @@ export class Drafts {
     } catch {
       // See below.
     }
-    return { ...this.start, 'damaged.txt': text };
+    return { ...this.initialFiles, 'damaged.txt': text };
   }
 
   write(file: string, text: string): void {
     if (this.files[file] === text) return;
     const files = { ...this.files, [file]: text };
     if (this.sharedFiles) this.add(files);
-    else this.put(files);
+    else this.saveActive(files);
   }
 
   add(files: Files): void {
     // A new visitor keeps an empty draft to start from.
-    if (this.sharedFiles && this.all.length === 0) this.put(this.start);
+    if (this.sharedFiles && this.all.length === 0) this.saveActive(this.initialFiles);
     this.choose(this.all.length);
-    this.put(files);
+    this.saveActive(files);
   }
 
-  choose(at: number): void {
-    this.activeIndex = at;
+  choose(index: number): void {
+    this.activeIndex = index;
     this.sharedFiles = undefined;
     this.version++;
-    this.attempt(() => localStorage.setItem(KEY, String(at)));
+    this.tryStorage(() => localStorage.setItem(KEY, String(index)));
   }
 
-  private put(files: Files): void {
+  private saveActive(files: Files): void {
     this.files = files;
     this.all = Object.assign([...this.all], { [this.activeIndex]: files });
     this.version++;
-    this.attempt(() => localStorage.setItem(`${KEY}/${this.activeIndex}`, JSON.stringify(files)));
+    this.tryStorage(() => localStorage.setItem(`${KEY}/${this.activeIndex}`, JSON.stringify(files)));
   }
 
-  private attempt(work: () => void): void {
+  private tryStorage(work: () => void): void {
     try {
       work();
     } catch {

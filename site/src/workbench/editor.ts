@@ -33,7 +33,7 @@ import { highlightEffect, lineHighlight } from './lineHighlight.ts';
 import { toEditorChanges, toUtf16Offset } from './offsets.ts';
 
 // All colours have enough contrast on tinted lines too.
-const light = HighlightStyle.define([
+const lightSyntax = HighlightStyle.define([
   { tag: tags.keyword, color: '#770088' },
   { tag: [tags.string, tags.character], color: '#a01010' },
   { tag: [tags.number, tags.bool], color: '#0f5c3d' },
@@ -42,7 +42,7 @@ const light = HighlightStyle.define([
   { tag: tags.function(tags.variableName), color: '#1740b0' },
 ]);
 
-const dark = HighlightStyle.define(
+const darkSyntax = HighlightStyle.define(
   [
     { tag: tags.keyword, color: '#d7aef2' },
     { tag: [tags.string, tags.character], color: '#c3e88d' },
@@ -54,7 +54,7 @@ const dark = HighlightStyle.define(
   { themeType: 'dark' },
 );
 
-const look = EditorView.theme({
+const baseTheme = EditorView.theme({
   '&': {
     height: '100%',
     fontSize: 'var(--code-size, 0.78rem)',
@@ -100,21 +100,23 @@ const look = EditorView.theme({
 });
 
 /** A verdict or an error takes room from the editor's lower end. It must not cover the cursor's line. */
-const keepCursor = ViewPlugin.define((view) => {
-  const box = view.scrollDOM;
-  let height = 0;
+const keepCursorVisible = ViewPlugin.define((view) => {
+  const scroller = view.scrollDOM;
+  let oldHeight = 0;
   const observer = new ResizeObserver(() => {
     const { top, bottom } = view.lineBlockAt(view.state.selection.main.head);
-    const covered = bottom > box.scrollTop + box.clientHeight && top < box.scrollTop + height;
-    if (covered) box.scrollTop = Math.min(top, box.scrollTop + Math.max(0, height - box.clientHeight));
-    height = box.clientHeight;
+    const covered =
+      bottom > scroller.scrollTop + scroller.clientHeight && top < scroller.scrollTop + oldHeight;
+    if (covered)
+      scroller.scrollTop = Math.min(top, scroller.scrollTop + Math.max(0, oldHeight - scroller.clientHeight));
+    oldHeight = scroller.clientHeight;
   });
-  observer.observe(box);
+  observer.observe(scroller);
   return { destroy: () => observer.disconnect() };
 });
 
 /** Without the focus, only the editor scrolls. On a phone, the page would leave the task or the cluster. */
-const scrollAlone = EditorView.scrollHandler.of((view, { head }) => {
+const scrollEditorOnly = EditorView.scrollHandler.of((view, { head }) => {
   if (view.hasFocus) return false;
   view.scrollDOM.scrollTop = view.lineBlockAt(head).top - view.scrollDOM.clientHeight / 2;
   return true;
@@ -137,18 +139,18 @@ export class Editor {
   private path = '';
   private readonly states = new Map<string, EditorState>();
   private readonly hooks: EditorHooks;
-  private readonly theme = new Compartment();
-  private readonly merge = new Compartment();
-  private readonly extra = new Compartment();
-  private extension: Extension = [];
-  private readonly themeWatcher = new MutationObserver(() => this.recolour());
-  private original: string | null = null;
+  private readonly themeCompartment = new Compartment();
+  private readonly diffCompartment = new Compartment();
+  private readonly pageCompartment = new Compartment();
+  private pageExtension: Extension = [];
+  private readonly themeWatcher = new MutationObserver(() => this.updateColors());
+  private diffBase: string | null = null;
   private readonly label: string;
 
-  constructor(place: HTMLElement, label: string, hooks: EditorHooks) {
+  constructor(parent: HTMLElement, label: string, hooks: EditorHooks) {
     this.hooks = hooks;
     this.label = label;
-    this.view = new EditorView({ parent: place });
+    this.view = new EditorView({ parent: parent });
     this.themeWatcher.observe(document.documentElement, { attributeFilter: ['data-theme'] });
   }
 
@@ -158,13 +160,13 @@ export class Editor {
 
   /** Adds an extension to all files. It replaces the one that was added before. */
   setExtension(extension: Extension): void {
-    this.extension = extension;
-    this.view.dispatch({ effects: this.extra.reconfigure(extension) });
+    this.pageExtension = extension;
+    this.view.dispatch({ effects: this.pageCompartment.reconfigure(extension) });
   }
 
   private extensions(path: string): Extension[] {
     return [
-      this.extra.of([]),
+      this.pageCompartment.of([]),
       lineNumbers(),
       EditorView.lineWrapping,
       lineHighlight,
@@ -178,8 +180,8 @@ export class Editor {
       highlightActiveLine(),
       highlightSelectionMatches(),
       EditorState.tabSize.of(2),
-      keepCursor,
-      scrollAlone,
+      keepCursorVisible,
+      scrollEditorOnly,
       indentUnit.of('\t'),
       path.endsWith('.go') ? [go(), languageFeatures(this.hooks)] : [],
       keymap.of([
@@ -219,25 +221,25 @@ export class Editor {
         },
       }),
       EditorView.contentAttributes.of({ 'aria-label': `${this.label}: ${path}`, tabindex: '0' }),
-      this.theme.of(this.colours()),
-      this.merge.of([]),
-      look,
+      this.themeCompartment.of(this.colorTheme()),
+      this.diffCompartment.of([]),
+      baseTheme,
       EditorView.updateListener.of((u) => {
         if (u.docChanged && path === this.path) this.hooks.changed(path, u.state.doc.toString());
       }),
     ];
   }
 
-  private colours(): Extension {
+  private colorTheme(): Extension {
     const isDark = document.documentElement.dataset['theme'] === 'dark';
     return [
       EditorView.theme({}, { dark: isDark }),
-      syntaxHighlighting(isDark ? dark : light, { fallback: true }),
+      syntaxHighlighting(isDark ? darkSyntax : lightSyntax, { fallback: true }),
     ];
   }
 
-  private recolour(): void {
-    this.view.dispatch({ effects: this.theme.reconfigure(this.colours()) });
+  private updateColors(): void {
+    this.view.dispatch({ effects: this.themeCompartment.reconfigure(this.colorTheme()) });
   }
 
   /** Shows a file; its history is kept. */
@@ -249,9 +251,9 @@ export class Editor {
     if (!state || state.doc.toString() !== text)
       state = EditorState.create({ doc: text, extensions: this.extensions(path) });
     this.view.setState(state);
-    this.recolour();
-    this.setExtension(this.extension);
-    if (this.original !== null) this.showDiff(this.original);
+    this.updateColors();
+    this.setExtension(this.pageExtension);
+    if (this.diffBase !== null) this.showDiff(this.diffBase);
   }
 
   /** Forgets files that are gone. */
@@ -262,9 +264,9 @@ export class Editor {
 
   /** Shows what differs from a text, or with null no longer. */
   showDiff(original: string | null): void {
-    this.original = original;
+    this.diffBase = original;
     this.view.dispatch({
-      effects: this.merge.reconfigure(
+      effects: this.diffCompartment.reconfigure(
         original === null ? [] : unifiedMergeView({ original, mergeControls: true }),
       ),
     });
@@ -299,18 +301,18 @@ export class Editor {
   /** Marks the problems and findings of the file shown. */
   showDiagnostics(problems: Problem[], findings: Finding[], fixes: Fix[], lang: Lang): void {
     const { doc } = this.view.state;
-    const place = (at: number, col: number): { from: number; to: number } => {
-      const line = doc.line(at);
+    const wordRange = (lineNumber: number, col: number): { from: number; to: number } => {
+      const line = doc.line(lineNumber);
       const from = line.from + Math.min(toUtf16Offset(line.text, col - 1), line.length);
-      const word = /^[\p{L}\p{N}_]+/u.exec(line.text.slice(from - line.from))?.[0].length ?? 1;
-      return { from, to: Math.min(from + Math.max(word, 1), line.to) };
+      const wordLength = /^[\p{L}\p{N}_]+/u.exec(line.text.slice(from - line.from))?.[0].length ?? 1;
+      return { from, to: Math.min(from + Math.max(wordLength, 1), line.to) };
     };
-    const marks: Diagnostic[] = [
+    const diagnostics: Diagnostic[] = [
       ...problems
         .filter((p) => p.line && p.line <= doc.lines)
         .map(
           (p): Diagnostic => ({
-            ...place(p.line!, p.col ?? 1),
+            ...wordRange(p.line!, p.col ?? 1),
             severity: 'error',
             message: p.reason[lang] + (p.advice ? `\n${p.advice[lang]}` : ''),
             actions: fixesOf(p, fixes).map((f) => ({
@@ -323,27 +325,27 @@ export class Editor {
         .filter((f) => f.line <= doc.lines)
         .map(
           (f): Diagnostic => ({
-            ...place(f.line, f.col),
+            ...wordRange(f.line, f.col),
             severity: 'warning',
             message: f.message[lang],
             source: f.check,
           }),
         ),
     ];
-    this.view.dispatch(setDiagnostics(this.view.state, marks));
+    this.view.dispatch(setDiagnostics(this.view.state, diagnostics));
   }
 
   /** Lights up lines of the file shown, or none. */
-  setHighlight(light: CodeHighlight | undefined): void {
-    this.view.dispatch({ effects: highlightEffect(light, this.path, this.view.state.doc) });
+  setHighlight(highlight: CodeHighlight | undefined): void {
+    this.view.dispatch({ effects: highlightEffect(highlight, this.path, this.view.state.doc) });
   }
 
   goToLine(line: number, focus = true, side: 'start' | 'end' = 'start'): void {
     const { doc } = this.view.state;
-    const at = doc.line(Math.min(Math.max(line, 1), doc.lines));
+    const target = doc.line(Math.min(Math.max(line, 1), doc.lines));
     this.view.dispatch({
-      selection: { anchor: side === 'end' ? at.to : at.from },
-      effects: EditorView.scrollIntoView(at.from, { y: 'center' }),
+      selection: { anchor: side === 'end' ? target.to : target.from },
+      effects: EditorView.scrollIntoView(target.from, { y: 'center' }),
     });
     if (focus) this.view.focus();
   }

@@ -18,14 +18,14 @@ export type FolderErrorCode = 'not-a-zip' | 'too-many' | 'too-large' | 'no-go' |
 
 export class FolderError extends Error {
   readonly code: FolderErrorCode;
-  constructor(trouble: FolderErrorCode) {
-    super(trouble);
-    this.code = trouble;
+  constructor(code: FolderErrorCode) {
+    super(code);
+    this.code = code;
   }
 }
 
 /** What of a folder is the learner's: text that is read by people or by Go. */
-function kept(path: string): boolean {
+function shouldImport(path: string): boolean {
   const parts = path.split('/');
   if (parts.some((p) => p === 'node_modules' || p === '__MACOSX' || p.startsWith('.'))) return false;
   return /\.(go|md|txt)$/.test(path) || parts.at(-1) === 'go.mod';
@@ -39,7 +39,7 @@ export function isValidPath(path: string): boolean {
 }
 
 /** Drops a folder that everything lies in. */
-function hoist(files: Files): Files {
+function stripTopFolder(files: Files): Files {
   const names = Object.keys(files);
   const top = names[0]?.split('/')[0] ?? '';
   if (names.some((n) => !n.startsWith(`${top}/`)) || names.some((n) => n === `${top}/raft.go`)) return files;
@@ -53,7 +53,7 @@ export function validateFolder(files: Files): Files {
   if (names.some((n) => !isValidPath(n))) throw new FolderError('bad-name');
   if (!names.some((n) => n.endsWith('.go'))) throw new FolderError('no-go');
   if (Object.values(files).reduce((n, t) => n + t.length, 0) > MAX_SIZE) throw new FolderError('too-large');
-  return hoist(files);
+  return stripTopFolder(files);
 }
 
 export function fromZip(bytes: Uint8Array): Files {
@@ -64,7 +64,7 @@ export function fromZip(bytes: Uint8Array): Files {
     // Sizes are looked at before anything is unpacked.
     unpacked = unzipSync(bytes, {
       filter: (f) => {
-        if (f.name.endsWith('/') || !kept(f.name)) return false;
+        if (f.name.endsWith('/') || !shouldImport(f.name)) return false;
         if ((total += f.originalSize) > MAX_SIZE) throw new FolderError('too-large');
         return true;
       },
@@ -79,9 +79,9 @@ export function fromZip(bytes: Uint8Array): Files {
 
 /** The folder as a zip that unpacks to what `grade` takes. */
 export function toZip(files: Files): Uint8Array<ArrayBuffer> {
-  const z: Zippable = {};
+  const entries: Zippable = {};
   // The same folder gives the same bytes.
   for (const name of Object.keys(files).sort())
-    z[name] = [strToU8(files[name]!), { mtime: '1980-01-01T00:00:00', level: 9 }];
-  return zipSync(z) as Uint8Array<ArrayBuffer>;
+    entries[name] = [strToU8(files[name]!), { mtime: '1980-01-01T00:00:00', level: 9 }];
+  return zipSync(entries) as Uint8Array<ArrayBuffer>;
 }

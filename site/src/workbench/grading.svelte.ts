@@ -72,18 +72,18 @@ export class Grading {
   }
 
   /** Does something and keeps its trouble. Returns false if it was cancelled. */
-  private async attempt(subject: GradingInput, version: number, work: () => Promise<void>): Promise<boolean> {
+  private async track(input: GradingInput, version: number, work: () => Promise<void>): Promise<boolean> {
     this.error = this.verdict = this.races = undefined;
     this.runs = this.outcomes = [];
     this.traces = new Map();
-    this.graded = { subject, version };
+    this.graded = { subject: input, version };
     this.phase = 'check';
     this.done = this.total = 0;
     try {
       await work();
     } catch (e) {
       if (e instanceof CancelledError) return false;
-      this.error = this.explain(e);
+      this.error = this.toGradingError(e);
     } finally {
       this.phase = '';
       this.endedCount++;
@@ -91,9 +91,9 @@ export class Grading {
     return true;
   }
 
-  private readonly watch: Pick<GradingListener, 'onPhase' | 'onProgress'> = {
-    onPhase: (stage) => {
-      this.phase = stage;
+  private readonly progressListener: Pick<GradingListener, 'onPhase' | 'onProgress'> = {
+    onPhase: (phase) => {
+      this.phase = phase;
       this.done = this.total = 0;
     },
     onProgress: (done, total) => {
@@ -105,43 +105,43 @@ export class Grading {
   /** Searches in random scenarios; it goes on where the last hunt of the same code ended. */
   hunt(
     workerPool: WorkerPool,
-    subject: GradingInput,
-    choice: TestSelection,
+    input: GradingInput,
+    selection: TestSelection,
     version: number,
   ): Promise<boolean> {
-    const goesOn = this.huntResult && !this.huntResult.found && this.graded?.version === version;
-    const from = goesOn ? this.huntResult!.scenarios : 0;
+    const resumes = this.huntResult && !this.huntResult.found && this.graded?.version === version;
+    const from = resumes ? this.huntResult!.scenarios : 0;
     this.huntResult = undefined;
-    return this.attempt(subject, version, async () => {
-      this.huntResult = await workerPool.hunt(subject, choice, from, this.watch);
+    return this.track(input, version, async () => {
+      this.huntResult = await workerPool.hunt(input, selection, from, this.progressListener);
     });
   }
 
   /** Grades. */
   run(
     workerPool: WorkerPool,
-    subject: GradingInput,
-    choice: TestSelection,
+    input: GradingInput,
+    selection: TestSelection,
     version: number,
   ): Promise<boolean> {
-    if (!choice.scenario) this.huntResult = undefined;
-    return this.attempt(subject, version, () => this.grade(workerPool, subject, choice));
+    if (!selection.scenario) this.huntResult = undefined;
+    return this.track(input, version, () => this.grade(workerPool, input, selection));
   }
 
-  private async grade(workerPool: WorkerPool, subject: GradingInput, choice: TestSelection): Promise<void> {
+  private async grade(workerPool: WorkerPool, input: GradingInput, selection: TestSelection): Promise<void> {
     const traces = new Map<number, Uint8Array>();
     let outcomes: (Outcome | undefined)[] = [];
     // Dozens of outcomes come each second. The page shows them once a frame.
     let frame = 0;
-    const draw = (): void => {
+    const scheduleUpdate = (): void => {
       frame ||= requestAnimationFrame(() => {
         frame = 0;
         this.outcomes = [...outcomes];
       });
     };
     try {
-      this.verdict = await workerPool.grade(subject, choice, {
-        ...this.watch,
+      this.verdict = await workerPool.grade(input, selection, {
+        ...this.progressListener,
         onRuns: (runs) => {
           this.runs = runs;
           outcomes = new Array<Outcome | undefined>(runs.length);
@@ -149,7 +149,7 @@ export class Grading {
         onOutcome: (i, outcome, trace) => {
           outcomes[i] = outcome;
           if (trace) traces.set(i, trace);
-          draw();
+          scheduleUpdate();
         },
         onCauseFinder: (withCause) => (this.earlyCause = withCause),
       });
@@ -170,22 +170,22 @@ export class Grading {
 
   /** The result of a part if all its tests ran and passed. */
   passedPart(part: string, lab: Lab | undefined): Result['parts'][number] | undefined {
-    const tests = lab?.parts.find((p) => p.name === part)?.tests.length;
+    const testCount = lab?.parts.find((p) => p.name === part)?.tests.length;
     return this.verdict?.result.parts.find(
-      (p) => p.name === part && p.status === 'passed' && p.tests.length === tests,
+      (p) => p.name === part && p.status === 'passed' && p.tests.length === testCount,
     );
   }
 
-  private explain(e: unknown): GradingError {
+  private toGradingError(e: unknown): GradingError {
     const m = this.m();
     if (e instanceof LoadError) return { title: m.loadFailed(e.file), problems: [], text: '' };
     if (!(e instanceof GraderError))
       return { title: m.engineFailed, problems: [], text: String(e instanceof Error ? e.message : e) };
     const { kind, cause, problems, error } = e.response;
-    let head = m.engineFailed;
-    if (kind === 'refused') head = m.refused;
-    else if (cause === 'build') head = m.doesNotCompile;
-    else if (cause === 'usage') head = m.nothing;
-    return { title: head, problems: problems ?? [], text: problems ? '' : error };
+    let title = m.engineFailed;
+    if (kind === 'refused') title = m.refused;
+    else if (cause === 'build') title = m.doesNotCompile;
+    else if (cause === 'usage') title = m.nothing;
+    return { title: title, problems: problems ?? [], text: problems ? '' : error };
   }
 }

@@ -45,16 +45,17 @@ export const MAIN_FILES: Record<string, string> = {
 export type Packages = Record<string, string[]>;
 
 /** Reads them from each lab.star while the site is built, because a page needs them before it has the grader. */
-export function readPackages(labFile: (lab: string) => string): Packages {
-  const of = (lab: string) => JSON.parse(/^ +packages = (\[.*\]),$/m.exec(labFile(lab))![1]!) as string[];
-  return Object.fromEntries(Object.keys(LAB_TITLES).map((lab) => [lab, of(lab)]));
+export function readPackages(readLabFile: (lab: string) => string): Packages {
+  const packagesOf = (lab: string) =>
+    JSON.parse(/^ +packages = (\[.*\]),$/m.exec(readLabFile(lab))![1]!) as string[];
+  return Object.fromEntries(Object.keys(LAB_TITLES).map((lab) => [lab, packagesOf(lab)]));
 }
 
 /** The labs to offer for a folder: it has their own package, and those of the labs below them. The grader checks the rest. */
 export function availableLabs(files: Files, packages: Packages): string[] {
   const folders = Object.keys(files).map((n) => /([^/]+?)1?\/[^/]+(?<!_test)\.go$/.exec(n)?.[1]);
   const missing = Object.values(packages)
-    .map(([own]) => own)
-    .filter((own) => own !== 'raft' && !folders.includes(own));
+    .map(([mainPackage]) => mainPackage)
+    .filter((mainPackage) => mainPackage !== 'raft' && !folders.includes(mainPackage));
   return Object.keys(packages).filter((lab) => !packages[lab]!.some((p) => missing.includes(p)));
 }

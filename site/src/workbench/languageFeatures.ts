@@ -32,29 +32,29 @@ export interface LanguageHooks {
 const ICONS: Record<string, string> = { field: 'property', package: 'namespace' };
 
 export function languageFeatures({ query, goToDefinition, rename }: LanguageHooks): Extension {
-  const complete = async (c: CompletionContext): Promise<CompletionResult | null> => {
-    const text = c.state.doc.toString();
-    if (!c.explicit && !/[\p{L}\p{N}_."/]/u.test(text[c.pos - 1] ?? '')) return null;
-    const found = await query('complete', text, toUtf8Offset(text, c.pos));
+  const complete = async (context: CompletionContext): Promise<CompletionResult | null> => {
+    const text = context.state.doc.toString();
+    if (!context.explicit && !/[\p{L}\p{N}_."/]/u.test(text[context.pos - 1] ?? '')) return null;
+    const found = await query('complete', text, toUtf8Offset(text, context.pos));
     // A list that opens after the editor has lost the focus would stay open.
-    if (!found?.items || c.view?.hasFocus === false) return null;
+    if (!found?.items || context.view?.hasFocus === false) return null;
     return {
       from: toUtf16Offset(text, found.from),
       validFor: /^[\p{L}\p{N}_]*$/u,
-      options: found.items.map((i): Completion => {
-        const { import: add } = i;
+      options: found.items.map((item): Completion => {
+        const { import: importEdit } = item;
         return {
-          label: i.name,
-          type: ICONS[i.kind] ?? i.kind,
-          boost: (i.rank ?? 0) * 10,
-          ...(i.type ? { detail: i.type } : {}),
-          ...(i.doc ? { info: i.doc } : {}),
-          ...(add && {
+          label: item.name,
+          type: ICONS[item.kind] ?? item.kind,
+          boost: (item.rank ?? 0) * 10,
+          ...(item.type ? { detail: item.type } : {}),
+          ...(item.doc ? { info: item.doc } : {}),
+          ...(importEdit && {
             apply: (view, picked, from, to) => {
               view.dispatch(
-                insertCompletionText(view.state, i.name, from, to),
+                insertCompletionText(view.state, item.name, from, to),
                 { annotations: pickedCompletion.of(picked) },
-                { changes: toEditorChanges(text, [add]) }, // it stands above what was typed since
+                { changes: toEditorChanges(text, [importEdit]) }, // it stands above what was typed since
               );
             },
           }),

@@ -4,7 +4,7 @@ import { type Range, StateEffect, StateField, type Text } from '@codemirror/stat
 import { Decoration, type DecorationSet, EditorView, WidgetType } from '@codemirror/view';
 import type { CodeHighlight } from '../livecluster/model.ts';
 
-class Note extends WidgetType {
+class NoteWidget extends WidgetType {
   private readonly text: string;
   constructor(text: string) {
     super();
@@ -15,12 +15,13 @@ class Note extends WidgetType {
   }
 }
 
-const set = StateEffect.define<DecorationSet>();
+const setDecorations = StateEffect.define<DecorationSet>();
 
 export const lineHighlight = [
   StateField.define<DecorationSet>({
     create: () => Decoration.none,
-    update: (old, tr) => tr.effects.find((e) => e.is(set))?.value ?? (tr.docChanged ? Decoration.none : old),
+    update: (old, tr) =>
+      tr.effects.find((e) => e.is(setDecorations))?.value ?? (tr.docChanged ? Decoration.none : old),
     provide: (field) => EditorView.decorations.from(field),
   }),
   EditorView.theme({
@@ -43,19 +44,19 @@ export const lineHighlight = [
 
 /** Lights up what belongs to one file. */
 export function highlightEffect(
-  light: CodeHighlight | undefined,
+  highlight: CodeHighlight | undefined,
   file: string,
   doc: Text,
 ): StateEffect<DecorationSet> {
-  const notes = light?.notes.filter((n) => n.file === file && n.line <= doc.lines) ?? [];
+  const notes = highlight?.notes.filter((n) => n.file === file && n.line <= doc.lines) ?? [];
   const lines = new Set(notes.map((n) => n.line));
-  for (const s of light?.spans ?? [])
+  for (const s of highlight?.spans ?? [])
     for (let n = s.from; s.file === file && n <= Math.min(s.to, doc.lines); n++) lines.add(n);
 
   const marks: Range<Decoration>[] = [...lines].map((n) =>
-    Decoration.line({ class: light?.isError ? 'cm-wrong' : 'cm-lit' }).range(doc.line(n).from),
+    Decoration.line({ class: highlight?.isError ? 'cm-wrong' : 'cm-lit' }).range(doc.line(n).from),
   );
   for (const { line, text } of notes)
-    marks.push(Decoration.widget({ widget: new Note(text), side: 1 }).range(doc.line(line).to));
-  return set.of(Decoration.set(marks, true));
+    marks.push(Decoration.widget({ widget: new NoteWidget(text), side: 1 }).range(doc.line(line).to));
+  return setDecorations.of(Decoration.set(marks, true));
 }

@@ -51,16 +51,16 @@ export class Workbench {
   readonly host: WorkbenchHost;
   private readonly m: CodeMessages;
   /** What the stage points at in this version of the folder. */
-  private lit: { light: CodeHighlight | undefined; version: number } | undefined;
+  private lastHighlight: { highlight: CodeHighlight | undefined; version: number } | undefined;
 
-  constructor(page: WorkbenchHost) {
-    this.host = page;
-    this.m = codeMessages(page.lang);
+  constructor(host: WorkbenchHost) {
+    this.host = host;
+    this.m = codeMessages(host.lang);
     this.checker = new Checker(
-      page.source,
-      () => this.mark(),
-      (e) => page.showError(String(e)),
-      page.showsWarnings ?? false,
+      host.source,
+      () => this.updateDiagnostics(),
+      (e) => host.showError(String(e)),
+      host.showsWarnings ?? false,
     );
   }
 
@@ -68,14 +68,14 @@ export class Workbench {
   get downloadStatus(): string {
     const { fetching } = this.downloads;
     if (!fetching) return '';
-    const say = fetching.what === 'editor' ? this.m.downloadEditor : this.m.downloadTools;
-    return say(formatMegabytes(fetching.done), formatMegabytes(fetching.total));
+    const message = fetching.what === 'editor' ? this.m.downloadEditor : this.m.downloadTools;
+    return message(formatMegabytes(fetching.done), formatMegabytes(fetching.total));
   }
 
   /** Creates the editor and starts the downloads. Returns a function that ends everything. */
-  mount(place: HTMLElement): () => void {
+  mount(parent: HTMLElement): () => void {
     const { host } = this;
-    this.editor = new Editor(place, this.m.editor, {
+    this.editor = new Editor(parent, this.m.editor, {
       changed: (file, text) => {
         host.write(file, text);
         this.checker.schedule();
@@ -89,7 +89,7 @@ export class Workbench {
           this.activeFile,
           at,
         ),
-      goToDefinition: (at) => void this.define(at),
+      goToDefinition: (at) => void this.goToDefinition(at),
       rename: (at) => host.rename?.(at),
       fix: (fix) => host.applyEdits?.(fix.edits),
     });
@@ -104,14 +104,14 @@ export class Workbench {
   /** Starts the downloads, or retries them. */
   load(): void {
     const { host } = this;
-    const ready = async (workerPool: WorkerPool): Promise<void> => {
+    const onReady = async (workerPool: WorkerPool): Promise<void> => {
       this.checker.workerPool = workerPool;
       if (host.hasLiveCluster)
         this.controller ??= new ClusterController(workerPool.createWorker(), host.lang);
       this.checker.schedule(0);
       await host.onReady?.(workerPool);
     };
-    void this.downloads.load(ready, host.source, host.lang);
+    void this.downloads.load(onReady, host.source, host.lang);
   }
 
   /** Fetches the compiler on a phone, where load leaves it out. */
@@ -122,27 +122,29 @@ export class Workbench {
   showFile(file: string, text = this.host.source().files[file] ?? ''): void {
     this.activeFile = file;
     this.editor.show(file, text);
-    this.mark();
-    this.editor.setHighlight(this.lit?.version === this.host.source().version ? this.lit.light : undefined);
+    this.updateDiagnostics();
+    this.editor.setHighlight(
+      this.lastHighlight?.version === this.host.source().version ? this.lastHighlight.highlight : undefined,
+    );
   }
 
   /** Lights up lines until the next edit. `asked`: the learner wants to go there, too. */
-  highlight(light: CodeHighlight | undefined, asked: boolean): void {
-    this.lit = { light, version: this.host.source().version };
-    if (light) this.host.goTo?.(light.main.file, light.main.from, asked);
+  highlight(highlight: CodeHighlight | undefined, focus: boolean): void {
+    this.lastHighlight = { highlight, version: this.host.source().version };
+    if (highlight) this.host.goTo?.(highlight.main.file, highlight.main.from, focus);
     else this.editor.setHighlight(undefined);
   }
 
   /** Grades the page's files, or another subject. Returns false if the learner has cancelled. */
   async grade(
-    choice: TestSelection,
-    subject: GradingInput = { files: this.host.source().files },
+    selection: TestSelection,
+    input: GradingInput = { files: this.host.source().files },
   ): Promise<boolean> {
     const { grading, downloads } = this;
-    const ended = await grading.run(downloads.workerPool!, subject, choice, this.host.source().version);
-    if (grading.verdict && 'files' in subject) downloads.compilerReady = true;
+    const completed = await grading.run(downloads.workerPool!, input, selection, this.host.source().version);
+    if (grading.verdict && 'files' in input) downloads.compilerReady = true;
     if (grading.error?.problems.length) this.checker.setProblems(grading.error.problems);
-    return ended;
+    return completed;
   }
 
   /** Runs gofmt on the file shown. */
@@ -155,13 +157,13 @@ export class Workbench {
       const formatted = await workerPool.format(text);
       if (editor.text === text) editor.replace(formatted);
     } catch (e) {
-      const refusal = e instanceof GraderError ? e.response.problems?.[0] : undefined;
-      if (!refusal) return host.showError(String(e));
+      const syntaxError = e instanceof GraderError ? e.response.problems?.[0] : undefined;
+      if (!syntaxError) return host.showError(String(e));
 
       // The checker finds a missing brace, which gofmt notices only in a later function.
       const { files, lab, raft } = host.source();
       const problems = await workerPool.check(files, lab, raft).catch(() => []);
-      const problem = problems.find((p) => p.file === activeFile && p.line) ?? refusal;
+      const problem = problems.find((p) => p.file === activeFile && p.line) ?? syntaxError;
       editor.goToLine(problem.line ?? 1);
       host.showError(`${activeFile}:${problem.line}: ${problem.reason[host.lang]}`);
     }
@@ -180,7 +182,7 @@ export class Workbench {
     }
   }
 
-  private async define(at: number): Promise<void> {
+  private async goToDefinition(at: number): Promise<void> {
     const { host, activeFile, editor } = this;
     if (!host.goTo) return;
     const found = await this.downloads.workerPool?.query(
@@ -192,12 +194,12 @@ export class Workbench {
     if (found) host.goTo(found.file, found.line, true);
   }
 
-  private mark(): void {
+  private updateDiagnostics(): void {
     const { checker, host } = this;
-    const here = ({ file }: { file?: string }): boolean => file === this.activeFile;
+    const isInActiveFile = ({ file }: { file?: string }): boolean => file === this.activeFile;
     this.editor.showDiagnostics(
-      checker.problems.filter(here),
-      checker.findings.filter(here),
+      checker.problems.filter(isInActiveFile),
+      checker.findings.filter(isInActiveFile),
       host.applyEdits ? checker.fixes : [],
       host.lang,
     );

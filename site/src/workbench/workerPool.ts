@@ -36,7 +36,7 @@ import { codeMessages } from './messages.ts';
 
 /** What a grading tells while it runs. */
 export interface GradingListener {
-  onPhase(stage: 'wait' | 'download' | 'check' | 'compile' | 'prepare' | 'run' | 'hunt' | 'shrink'): void;
+  onPhase(phase: 'wait' | 'download' | 'check' | 'compile' | 'prepare' | 'run' | 'hunt' | 'shrink'): void;
   onProgress(done: number, total: number): void;
   onRuns(runs: Run[]): void;
   onOutcome(index: number, outcome: Outcome, trace: Uint8Array | undefined): void;
@@ -48,9 +48,9 @@ export interface GradingListener {
 export type EarlyCauseFinder = (run: number) => Promise<Failure | undefined> | undefined;
 
 /** Each search before the verdict takes time from the tests. */
-const EARLY_SEARCHES = 2;
+const MAX_EARLY_SEARCHES = 2;
 
-const quiet = { onPhase: () => undefined, onProgress: () => undefined };
+const silentListener = { onPhase: () => undefined, onProgress: () => undefined };
 
 export interface Verdict extends CompiledProgram {
   result: Result;
@@ -79,43 +79,43 @@ export interface HuntResult {
 }
 
 /** How long a hunt starts new scenarios, in ms. */
-const HUNT = 60_000;
+const HUNT_DURATION_MS = 60_000;
 
 /** A server that is ready to run in the first worker. */
-interface Opened {
+interface LoadedProgram {
   wasm: Uint8Array;
-  order: GradingOptions;
+  options: GradingOptions;
   hash: string;
   module: WebAssembly.Module;
   runs: Run[];
   /** In which order to start them. */
-  next: number[];
+  queue: number[];
 }
 
 export class WorkerPool {
-  private readonly stock: EditorAssets;
-  private readonly editor: GraderWorker;
+  private readonly assets: EditorAssets;
+  private readonly editorWorker: GraderWorker;
   private readonly graders: GraderWorker[] = [];
   /** Remembers the causes of earlier gradings. It has a separate worker, so that it delays no grading. */
-  private reviewer: GraderWorker | undefined;
-  private reviews: Promise<unknown> = Promise.resolve();
+  private reviewWorker: GraderWorker | undefined;
+  private reviewQueue: Promise<unknown> = Promise.resolve();
   /** Looks for data races. A grading ends it if it is busy. */
-  private racer: GraderWorker | undefined;
-  private racing = false;
+  private raceWorker: GraderWorker | undefined;
+  private findingRaces = false;
   private compiler: WorkerClient | undefined;
-  private tools: Promise<CompilerAssets> | undefined;
-  private readonly extra = new Map<string, Uint8Array>();
+  private compilerAssets: Promise<CompilerAssets> | undefined;
+  private readonly extraPacks = new Map<string, Uint8Array>();
   private compilerReady: Promise<unknown> = Promise.resolve();
   private running = false;
   /** Counts cancellations: work that began before the last one must not go on. */
-  private cancelled = 0;
+  private cancelCount = 0;
   /** Workers that a grading may use. */
-  private readonly width: number;
+  private readonly maxGraders: number;
 
-  private constructor(stock: EditorAssets) {
-    this.stock = stock;
-    this.editor = new GraderWorker(stock, stock);
-    this.width = Math.max(1, Math.min(navigator.hardwareConcurrency || 2, 6));
+  private constructor(assets: EditorAssets) {
+    this.assets = assets;
+    this.editorWorker = new GraderWorker(assets, assets);
+    this.maxGraders = Math.max(1, Math.min(navigator.hardwareConcurrency || 2, 6));
   }
 
   /** Fetches what is needed to write. */
@@ -123,23 +123,23 @@ export class WorkerPool {
     const workerPool = new WorkerPool(await loadEditorAssets(progress));
     // Without the comments of the standard library, all else still works.
     void loadDocs()
-      .then((text) => workerPool.editor.callJson('docs', text))
+      .then((text) => workerPool.editorWorker.callJson('docs', text))
       .catch(() => undefined);
     return workerPool;
   }
 
   get goVersion(): string {
-    return this.stock.manifest.go;
+    return this.assets.manifest.go;
   }
 
   lab(name: string): Promise<Lab> {
-    return this.editor.callJson<Lab>('lab', name);
+    return this.editorWorker.callJson<Lab>('lab', name);
   }
 
   /** What is wrong with a folder, as far as the types tell. */
   async check(files: Files, lab: string, raft: string): Promise<Problem[]> {
     try {
-      await this.editor.callJson('check', JSON.stringify(files), lab, raft);
+      await this.editorWorker.callJson('check', JSON.stringify(files), lab, raft);
       return [];
     } catch (e) {
       if (e instanceof GraderError && e.response.problems) return e.response.problems;
@@ -149,7 +149,7 @@ export class WorkerPool {
 
   /** What would remove unused imports and variables, and add missing imports. */
   fixes(files: Files): Promise<Fix[]> {
-    return this.editor.callJson<Fix[]>('ask', JSON.stringify({ op: 'fix', files }));
+    return this.editorWorker.callJson<Fix[]>('ask', JSON.stringify({ op: 'fix', files }));
   }
 
   /** Answers a question about a position, in bytes. */
@@ -160,42 +160,46 @@ export class WorkerPool {
     at: number,
     name?: string,
   ): Promise<EditorResponses[Q]> {
-    return this.editor.callJson<EditorResponses[Q]>('ask', JSON.stringify({ op, files, file, at, name }));
+    return this.editorWorker.callJson<EditorResponses[Q]>(
+      'ask',
+      JSON.stringify({ op, files, file, at, name }),
+    );
   }
 
   /** What the lab's checks suspect in a folder that compiles. */
   async vet(files: Files, lab: string, raft: string): Promise<Finding[]> {
-    return (await this.editor.callJson<{ findings: Finding[] }>('vet', JSON.stringify(files), lab, raft))
-      .findings;
+    return (
+      await this.editorWorker.callJson<{ findings: Finding[] }>('vet', JSON.stringify(files), lab, raft)
+    ).findings;
   }
 
   /** Which step has the mistake. The editor's worker answers, because the others may be looking for a cause. */
   blame(question: BlameQuestion): Promise<BlameAnswer> {
-    return this.editor.callJson<BlameAnswer>('blame', JSON.stringify(question));
+    return this.editorWorker.callJson<BlameAnswer>('blame', JSON.stringify(question));
   }
 
   /** A new worker, which the caller has to end. */
   createWorker(): GraderWorker {
-    return new GraderWorker(this.stock, this.stock);
+    return new GraderWorker(this.assets, this.assets);
   }
 
   /** Compiles a folder for the stage; see compile. */
   async build(files: Files, lab: string, raft: string, lang: string): Promise<CompiledProgram> {
     return {
-      wasm: await this.compile(files, lab, raft, quiet),
+      wasm: await this.compile(files, lab, raft, silentListener),
       options: { go: this.goVersion, files, lab, raft, lang },
     };
   }
 
   /** gofmt; throws a GraderError with the place if the text does not parse. */
   async format(text: string): Promise<string> {
-    return (await this.editor.callJson<{ text: string }>('format', text)).text;
+    return (await this.editorWorker.callJson<{ text: string }>('format', text)).text;
   }
 
   /** Fetches the compiler and the linker, once. */
   loadCompiler(progress: ProgressCallback): Promise<CompilerAssets> {
-    return (this.tools ??= loadCompilerAssets(this.stock, progress).catch((e: unknown) => {
-      this.tools = undefined;
+    return (this.compilerAssets ??= loadCompilerAssets(this.assets, progress).catch((e: unknown) => {
+      this.compilerAssets = undefined;
       throw e;
     }));
   }
@@ -205,10 +209,10 @@ export class WorkerPool {
       this.compiler = new WorkerClient(
         new Worker(new URL('./compiler-worker.ts', import.meta.url), { type: 'module', name: 'compiler' }),
       );
-      const packs = { ...tools.packs, ...Object.fromEntries(this.extra) };
+      const packs = { ...tools.packs, ...Object.fromEntries(this.extraPacks) };
       this.compilerReady = this.compiler.call({
         op: 'start',
-        manifest: this.stock.manifest,
+        manifest: this.assets.manifest,
         tools: tools.tools,
         packs,
       });
@@ -225,60 +229,60 @@ export class WorkerPool {
     files: Files,
     lab: string,
     raft: string,
-    watch: Pick<GradingListener, 'onPhase' | 'onProgress'>,
+    listener: Pick<GradingListener, 'onPhase' | 'onProgress'>,
   ): Promise<Uint8Array> {
-    const { cancelled } = this;
-    watch.onPhase('download');
-    const tools = await this.loadCompiler(watch.onProgress);
-    watch.onPhase('check');
-    const { commands } = await this.editor.callObject<{ commands: BuildCommand[] }>(
+    const { cancelCount } = this;
+    listener.onPhase('download');
+    const tools = await this.loadCompiler(listener.onProgress);
+    listener.onPhase('check');
+    const { commands } = await this.editorWorker.callObject<{ commands: BuildCommand[] }>(
       'plan',
       JSON.stringify(files),
       lab,
       raft,
     );
-    if (cancelled !== this.cancelled) throw new CancelledError('ended');
+    if (cancelCount !== this.cancelCount) throw new CancelledError('ended');
     const compiler = await this.startCompiler(tools);
-    for (const imp of commands.at(-1)!.imports) {
-      const pack = this.stock.manifest.objects[imp]?.file;
-      if (pack && !(pack in tools.packs) && !this.extra.has(pack)) {
-        watch.onPhase('download');
-        const bytes = await loadPack(this.stock, pack, watch.onProgress);
-        this.extra.set(pack, bytes);
+    for (const importPath of commands.at(-1)!.imports) {
+      const pack = this.assets.manifest.objects[importPath]?.file;
+      if (pack && !(pack in tools.packs) && !this.extraPacks.has(pack)) {
+        listener.onPhase('download');
+        const bytes = await loadPack(this.assets, pack, listener.onProgress);
+        this.extraPacks.set(pack, bytes);
         await compiler.call({ op: 'pack', name: pack, bytes });
       }
     }
-    watch.onPhase('compile');
+    listener.onPhase('compile');
     try {
       return await compiler.call<Uint8Array>({ op: 'build', commands }, (p) =>
-        watch.onProgress(p.done, p.total),
+        listener.onProgress(p.done, p.total),
       );
     } catch (e) {
-      if (e instanceof CompileError) await this.editor.callJson('explain', e.output);
+      if (e instanceof CompileError) await this.editorWorker.callJson('explain', e.output);
       throw e;
     }
   }
 
   /** Grades. */
-  grade(subject: GradingInput, choice: TestSelection, watch: GradingListener): Promise<Verdict> {
-    return this.alone(() => this.doGrade(subject, choice, watch));
+  grade(input: GradingInput, selection: TestSelection, listener: GradingListener): Promise<Verdict> {
+    return this.runExclusively(() => this.doGrade(input, selection, listener));
   }
 
   /** Runs random scenarios from an index on, until one fails or a minute is over. */
   hunt(
-    subject: GradingInput,
-    choice: TestSelection,
+    input: GradingInput,
+    selection: TestSelection,
     from: number,
-    watch: Pick<GradingListener, 'onPhase' | 'onProgress'>,
+    listener: Pick<GradingListener, 'onPhase' | 'onProgress'>,
   ): Promise<HuntResult> {
-    return this.alone(() => this.doHunt(subject, choice, from, watch));
+    return this.runExclusively(() => this.doHunt(input, selection, from, listener));
   }
 
   /** Only one grading or hunt runs at a time. */
-  private async alone<T>(work: () => Promise<T>): Promise<T> {
+  private async runExclusively<T>(work: () => Promise<T>): Promise<T> {
     if (this.running) throw new Error('a grading is running');
     this.running = true;
-    if (this.racing) this.endRacer();
+    if (this.findingRaces) this.terminateRaceWorker();
     try {
       return await work();
     } finally {
@@ -286,149 +290,158 @@ export class WorkerPool {
     }
   }
 
-  private async open(
-    subject: GradingInput,
-    choice: TestSelection,
-    watch: Pick<GradingListener, 'onPhase' | 'onProgress'>,
-  ): Promise<Opened> {
+  private async loadProgram(
+    input: GradingInput,
+    selection: TestSelection,
+    listener: Pick<GradingListener, 'onPhase' | 'onProgress'>,
+  ): Promise<LoadedProgram> {
     const first = this.grader(0); // starts while the compiler works
     const wasm =
-      'wasm' in subject
-        ? subject.wasm
-        : await this.compile(subject.files, choice.lab ?? '', choice.raft ?? '', watch);
-    watch.onPhase('prepare');
-    const order: GradingOptions = {
-      ...choice,
-      go: 'files' in subject ? this.goVersion : '',
-      ...('files' in subject ? { files: subject.files } : {}),
+      'wasm' in input
+        ? input.wasm
+        : await this.compile(input.files, selection.lab ?? '', selection.raft ?? '', listener);
+    listener.onPhase('prepare');
+    const options: GradingOptions = {
+      ...selection,
+      go: 'files' in input ? this.goVersion : '',
+      ...('files' in input ? { files: input.files } : {}),
     };
-    const { module: hash, runs, order: next, compiled: module } = await first.open(order, wasm);
-    return { wasm, order, hash, module, runs, next };
+    const { module: hash, runs, order: queue, compiled: module } = await first.open(options, wasm);
+    return { wasm, options, hash, module, runs, queue };
   }
 
   /** A worker in which the server is ready, too. */
-  private async ready(n: number, { order, wasm, hash, module }: Opened): Promise<GraderWorker> {
-    const g = this.grader(n);
-    if (n > 0) await g.open(order, wasm, { hash, module });
-    return g;
+  private async prepareGrader(
+    n: number,
+    { options, wasm, hash, module }: LoadedProgram,
+  ): Promise<GraderWorker> {
+    const worker = this.grader(n);
+    if (n > 0) await worker.open(options, wasm, { hash, module });
+    return worker;
   }
 
   private async doHunt(
-    subject: GradingInput,
-    choice: TestSelection,
+    input: GradingInput,
+    selection: TestSelection,
     from: number,
-    watch: Pick<GradingListener, 'onPhase' | 'onProgress'>,
+    listener: Pick<GradingListener, 'onPhase' | 'onProgress'>,
   ): Promise<HuntResult> {
-    const opened = await this.open(subject, choice, watch);
-    watch.onPhase('hunt');
-    const end = performance.now() + HUNT;
+    const program = await this.loadProgram(input, selection, listener);
+    listener.onPhase('hunt');
+    const deadline = performance.now() + HUNT_DURATION_MS;
     let next = from;
     let done = from;
     let found: Counterexample | undefined;
     let shrinking = false;
     const work = async (n: number): Promise<void> => {
-      const g = await this.ready(n, opened);
-      while (!shrinking && performance.now() < end) {
-        const r = await g.hunt(next++, (runs) => {
+      const worker = await this.prepareGrader(n, program);
+      while (!shrinking && performance.now() < deadline) {
+        const response = await worker.hunt(next++, (runs) => {
           shrinking = true;
-          watch.onPhase('shrink');
-          watch.onProgress(runs, 0);
+          listener.onPhase('shrink');
+          listener.onProgress(runs, 0);
         });
         // All scenarios before the one that failed have run, so every machine finds the same.
-        if (r.found && (!found || r.found.scenario < found.scenario)) ({ found } = r);
+        if (response.found && (!found || response.found.scenario < found.scenario)) ({ found } = response);
         done++;
-        if (!shrinking) watch.onProgress(done, 0);
+        if (!shrinking) listener.onProgress(done, 0);
       }
     };
-    await Promise.all(Array.from({ length: this.width }, (_, n) => work(n)));
+    await Promise.all(Array.from({ length: this.maxGraders }, (_, n) => work(n)));
     return { scenarios: done, ...(found && { found }) };
   }
 
   private async doGrade(
-    subject: GradingInput,
-    choice: TestSelection,
-    watch: GradingListener,
+    input: GradingInput,
+    selection: TestSelection,
+    listener: GradingListener,
   ): Promise<Verdict> {
-    const opened = await this.open(subject, choice, watch);
-    watch.onRuns(opened.runs);
-    watch.onPhase('run');
-    const texts: string[] = []; // seeds can be larger than JavaScript's whole numbers
-    const outcomes: Outcome[] = new Array<Outcome>(opened.runs.length);
+    const program = await this.loadProgram(input, selection, listener);
+    listener.onRuns(program.runs);
+    listener.onPhase('run');
+    const rawOutcomes: string[] = []; // seeds can be larger than JavaScript's whole numbers
+    const outcomes: Outcome[] = new Array<Outcome>(program.runs.length);
     const first = this.grader(0);
     const causes = new Map<number, Promise<Failure | undefined>>();
-    const find = async (i: number): Promise<Failure | undefined> =>
-      first.options === opened.order ? first.callJson<Failure>('cause', i, texts[i]) : undefined;
+    const findCause = async (i: number): Promise<Failure | undefined> =>
+      first.options === program.options ? first.callJson<Failure>('cause', i, rawOutcomes[i]) : undefined;
     const withCause = (i: number): Promise<Failure | undefined> => {
-      const cause = causes.get(i) ?? find(i).catch(() => undefined);
+      const cause = causes.get(i) ?? findCause(i).catch(() => undefined);
       causes.set(i, cause);
       return cause;
     };
-    watch.onCauseFinder?.((i) => {
+    listener.onCauseFinder?.((i) => {
       // If some code isn't written yet, another run may find a gap that has to be filled first.
       const certain = !outcomes[i]?.failure?.unfinished;
-      return certain && (causes.has(i) || causes.size < EARLY_SEARCHES) ? withCause(i) : undefined;
+      return certain && (causes.has(i) || causes.size < MAX_EARLY_SEARCHES) ? withCause(i) : undefined;
     });
     let done = 0;
-    watch.onProgress(0, opened.runs.length);
+    listener.onProgress(0, program.runs.length);
     const work = async (n: number): Promise<void> => {
-      const g = await this.ready(n, opened);
-      for (let i = opened.next.shift(); i !== undefined; i = opened.next.shift()) {
-        const r = await g.callObject<{ outcome: string; trace?: Uint8Array }>('run', i);
-        texts[i] = r.outcome;
-        const outcome = JSON.parse(r.outcome) as Outcome;
+      const worker = await this.prepareGrader(n, program);
+      for (let i = program.queue.shift(); i !== undefined; i = program.queue.shift()) {
+        const response = await worker.callObject<{ outcome: string; trace?: Uint8Array }>('run', i);
+        rawOutcomes[i] = response.outcome;
+        const outcome = JSON.parse(response.outcome) as Outcome;
         outcomes[i] = outcome;
-        watch.onOutcome(i, outcome, r.trace);
-        watch.onProgress(++done, outcomes.length);
+        listener.onOutcome(i, outcome, response.trace);
+        listener.onProgress(++done, outcomes.length);
       }
     };
-    const width = Math.min(this.width, outcomes.length);
-    await Promise.all(Array.from({ length: width }, (_, n) => work(n)));
-    const result = await this.grader(0).callJson<Result>('result', `[${texts.join()}]`);
+    const workerCount = Math.min(this.maxGraders, outcomes.length);
+    await Promise.all(Array.from({ length: workerCount }, (_, n) => work(n)));
+    const result = await this.grader(0).callJson<Result>('result', `[${rawOutcomes.join()}]`);
     let review: Promise<Review | undefined> | undefined;
     let races: Promise<RaceCheck> | undefined;
     return {
       result,
       outcomes,
-      review: () => (review ??= this.review(opened, `[${texts.join()}]`)),
-      races: () => (races ??= this.races(opened, `[${texts.join()}]`)),
+      review: () => (review ??= this.review(program, `[${rawOutcomes.join()}]`)),
+      races: () => (races ??= this.findRaces(program, `[${rawOutcomes.join()}]`)),
       withCause,
-      wasm: opened.wasm,
-      options: opened.order,
+      wasm: program.wasm,
+      options: program.options,
     };
   }
 
   /** Reviews one grading after another, because each is compared with those before it. */
-  private review({ order, wasm, hash, module }: Opened, outcomes: string): Promise<Review | undefined> {
+  private review(
+    { options, wasm, hash, module }: LoadedProgram,
+    outcomes: string,
+  ): Promise<Review | undefined> {
     const work = async (): Promise<Review | undefined> => {
-      if (order.scenario) return undefined;
-      const g = (this.reviewer ??= this.createWorker());
-      await g.open(order, wasm, { hash, module });
-      return g.callJson<Review>('review', outcomes, order.lang);
+      if (options.scenario) return undefined;
+      const worker = (this.reviewWorker ??= this.createWorker());
+      await worker.open(options, wasm, { hash, module });
+      return worker.callJson<Review>('review', outcomes, options.lang);
     };
-    const review = this.reviews.then(work).catch(() => undefined);
-    this.reviews = review;
+    const review = this.reviewQueue.then(work).catch(() => undefined);
+    this.reviewQueue = review;
     return review;
   }
 
-  private async races({ order, wasm, hash, module }: Opened, outcomes: string): Promise<RaceCheck> {
-    if (this.running || order.scenario || !order.files) return { races: [] };
-    const g = (this.racer ??= this.createWorker());
-    this.racing = true;
+  private async findRaces(
+    { options, wasm, hash, module }: LoadedProgram,
+    outcomes: string,
+  ): Promise<RaceCheck> {
+    if (this.running || options.scenario || !options.files) return { races: [] };
+    const worker = (this.raceWorker ??= this.createWorker());
+    this.findingRaces = true;
     try {
-      await g.open(order, wasm, { hash, module });
-      return await g.callJson<RaceCheck>('races', outcomes);
+      await worker.open(options, wasm, { hash, module });
+      return await worker.callJson<RaceCheck>('races', outcomes);
     } catch (e) {
       if (e instanceof CancelledError) return { races: [] };
-      this.endRacer();
+      this.terminateRaceWorker();
       return { races: [], unchecked: { en: codeMessages('en').racesOff, zh: codeMessages('zh').racesOff } };
     } finally {
-      this.racing = false;
+      this.findingRaces = false;
     }
   }
 
-  private endRacer(): void {
-    this.racer?.client.terminate();
-    this.racer = undefined;
+  private terminateRaceWorker(): void {
+    this.raceWorker?.client.terminate();
+    this.raceWorker = undefined;
   }
 
   private grader(n: number): GraderWorker {
@@ -451,13 +464,13 @@ export class WorkerPool {
   /** Compiles what will probably be run next, unless the compiler is busy or not here. */
   async precompile(files: Files, lab: string, raft: string): Promise<void> {
     if (!this.compiler || this.running) return;
-    await this.compile(files, lab, raft, quiet).catch(() => undefined); // Run tells what is wrong
+    await this.compile(files, lab, raft, silentListener).catch(() => undefined); // Run tells what is wrong
   }
 
   /** Ends what is under way: pending calls get Cancelled. */
   cancel(): void {
-    this.cancelled++;
-    for (const g of this.graders) g.client.terminate();
+    this.cancelCount++;
+    for (const worker of this.graders) worker.client.terminate();
     this.graders.length = 0;
     this.compiler?.terminate();
     this.compiler = undefined;
@@ -465,8 +478,8 @@ export class WorkerPool {
 
   close(): void {
     this.cancel();
-    this.editor.client.terminate();
-    this.reviewer?.client.terminate();
-    this.endRacer();
+    this.editorWorker.client.terminate();
+    this.reviewWorker?.client.terminate();
+    this.terminateRaceWorker();
   }
 }
