@@ -1,5 +1,5 @@
 <script lang="ts">
-  // What passing tests have seen, although it costs no points.
+  // Lists the advice in a lab's verdict: remarks from passed tests that cost no points, such as sending too many RPCs.
   import type { Lang } from '../base/lang.ts';
   import type { Result } from '../grader/api.ts';
   import { codeMessages } from '../workbench/messages.ts';
@@ -9,6 +9,7 @@
   interface Props {
     lang: Lang;
     result: Result;
+    /** Opens a line in the editor. */
     ongo: (file: string, line: number) => void;
   }
   let { lang, result, ongo }: Props = $props();

@@ -1,12 +1,15 @@
 <script lang="ts">
-  // Which causes are no longer seen since the code has changed, and which are new. Go writes the words.
+  // The section of a lab's full report that compares this grading with earlier ones. It lists the causes of failures
+  // that disappeared or appeared after the learner's edits. The text comes from the grader.
   import type { ChangeSummary } from '../grader/api.ts';
   import SourceLink from '../workbench/SourceLink.svelte';
 
   interface Props {
+    /** The comparison. Nothing is shown if it is null or undefined. */
     change: ChangeSummary | null | undefined;
-    /** The change may still come. */
+    /** Whether the comparison is still being computed. */
     busy: boolean;
+    /** Opens a line in the editor. */
     ongo: (file: string, line: number) => void;
   }
   let { change, busy, ongo }: Props = $props();

@@ -1,5 +1,5 @@
 <script lang="ts">
-  // The editor's shortcuts.
+  // The collapsible list of the editor's keyboard shortcuts, in the menu of a lab page.
   import type { CodeMessages } from '../workbench/messages.ts';
 
   let { m }: { m: CodeMessages } = $props();

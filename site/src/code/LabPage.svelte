@@ -1,5 +1,14 @@
 <script lang="ts">
-  // A part of a lab: its task, the learner's folder with the last grading, and the live cluster.
+  // The page for one part of a lab, such as leader election in the Raft lab. It shows the part's handout, the editor
+  // with the last test results, and a live cluster that runs the learner's code.
+  //
+  // This is the main component of this folder. The editor, the compiler and the grader come from ../workbench.
+  //
+  // - project.svelte.ts holds the learner's files. All labs share one folder, because the service labs build on the
+  //   learner's Raft. store.ts saves that folder in IndexedDB, and merge.ts combines the edits of several tabs.
+  // - LabVerdict shows the test results, using TestList and TestFailure.
+  // - handoutLoader.ts reads the handouts and skeletons when the site is built.
+  // - SharedRunPage is a separate page. It replays a failed run that was shared with ShareRunButton.
   import { onMount } from 'svelte';
   import { download } from '../base/download.ts';
   import type { Lang } from '../base/lang.ts';
@@ -35,20 +44,23 @@
   import LabVerdict from './LabVerdict.svelte';
   import { Project } from './project.svelte.ts';
 
-  /** Where this browser keeps which Raft a service stands on. */
+  /** The localStorage key for the choice between running a service on the learner's Raft or on the reference Raft. */
   const RAFT_STORAGE_KEY = 'raftlab-raft';
 
   interface Props {
     lang: Lang;
-    /** The lab and the part that the page is about. */
+    /** The name of the lab that this page belongs to, such as "raft". */
     pageLab: string;
+    /** The name of the page's part, such as "election". */
     part: string;
+    /** The part's title. */
     title: string;
-    /** The Raft lab's. */
+    /** The skeleton files of the Raft lab. */
     skeleton: Files;
-    /** What a lab on top of Raft adds to that. */
+    /** The additional skeleton files of a lab that builds on Raft. */
     labSkeleton: Files;
     packages: Packages;
+    /** The URL of the Go toolchain's licences. */
     licences: string;
   }
   let { lang, pageLab, part, title, skeleton, labSkeleton, packages, licences }: Props = $props();
@@ -93,36 +105,46 @@
   let result: HTMLElement;
   let picker: HTMLInputElement;
   let liveCluster: LiveCluster;
-  /** A cluster that the learner has hidden follows neither edits nor tests. */
+  /** Whether the learner hid the cluster pane. A hidden cluster is not updated after edits or tests. */
   let clusterHidden = $state(false);
+  /** Whether the editor shows a diff against the skeleton. */
   let comparing = $state(false);
+  /** Whether files are being dragged over the page. */
   let dropping = $state(false);
-  /** A message, perhaps with a button. */
+  /**
+   * The message below the editor. `action` adds a button such as "Undo", and `bad` styles the message as an error.
+   */
   let notice = $state.raw<{ text: string; action?: [label: string, act: () => void]; bad?: boolean }>();
 
+  /** The parts and tests of the lab `labName`, once the grader is loaded. */
   let lab = $state.raw<Lab>();
-  /** What the folder is graded as; it can be more than Raft when it holds more. */
+  /** The lab that the learner selected for grading. One folder can contain the code of several labs. */
   // svelte-ignore state_referenced_locally
   let chosenLab = $state(pageLab);
   const labs = $derived(availableLabs(project.files, packages));
+  /** The lab to grade: the selected lab if the folder contains its packages, and otherwise Raft. */
   const labName = $derived(labs.includes(chosenLab) ? chosenLab : 'raft');
-  /** What a service stands on: "submitted", the folder's Raft, or "reference". */
+  /** The Raft that services run on: "submitted" for the learner's own, or "reference" for the grader's. */
   let raft = $state(savedRaft());
+  /** The value of `raft` if the graded lab is a service on top of Raft, and '' otherwise. */
   const underlyingRaft = $derived(labName !== 'raft' && packages[labName]!.includes('raft') ? raft : '');
 
+  /** The tests to run: 'part' for this page's part, 'all', 'found' for `huntScenario`, or one test's full name. */
   // svelte-ignore state_referenced_locally
   let testScope = $state(labName === pageLab ? 'part' : 'all');
+  /** The first seed. */
   let seed = $state(1);
+  /** The number of seeds per test, or 0 for the lab's default. */
   let seeds = $state(0);
 
-  // A part that is done has a tick on the home page.
+  // Record a passed part in the learner's progress, so that the home page shows a check mark for it.
   $effect(() => {
     if (!grading.passedPart(part, lab)) return;
     const progress = new ProgressStore(() => localStorage);
     progress.add(idsForPassedPart(`code/${part}`, progress.all.done));
   });
 
-  // A folder that no longer holds the service is Raft's again.
+  // Reload the lab's description when `labName` changes. For example, removing a service's files switches to Raft.
   $effect(() => {
     if (workerPool && lab && lab.lab !== labName) void setLab(labName);
   });
@@ -133,7 +155,7 @@
 
   // The editor
 
-  /** A file as the skeletons have it. */
+  /** Returns the skeleton's version of a file, or '' if the skeleton has no such file. */
   const skeletonText = (name: string): string => labSkeleton[name] ?? skeleton[name] ?? '';
 
   function showFile(name: string): void {
@@ -148,15 +170,16 @@
     workbench.editor.goToLine(line, focus);
   }
 
-  /** Opens and marks the line of a failure's cause, unless the learner has edited since. */
+  /** Opens and highlights the line that caused a failure, but only if the editor still contains the graded code. */
   function showCause(file: string, line: number): void {
     const { graded } = grading;
     if (graded?.version !== project.version || 'wasm' in graded.subject) return;
+
     const main = { file, from: line, to: line };
     workbench.highlight({ spans: [main], notes: [], main, isError: true }, false);
   }
 
-  /** Opens the page's own file, at the first thing that its part asks for. */
+  /** Opens the lab's main file at this part's first TODO comment, or else at the first TODO of any part. */
   function showTodo(): void {
     showFile(project.defaultFile());
     const lines = (project.files[project.activeFile] ?? '').split('\n');
@@ -167,7 +190,10 @@
     );
   }
 
-  /** Changes files; one undo takes back all of it. */
+  /**
+   * Applies the edits of a quick fix or a rename. If they change any file other than the open one, a notice offers to
+   * undo all of them together.
+   */
   function editFiles(edits: readonly Edit[]): void {
     const files = { ...project.files };
     const changed = new Set(edits.map((e) => e.file));
@@ -176,6 +202,7 @@
         files[f]!,
         edits.filter((e) => e.file === f),
       );
+
     const undo = project.replace(files);
     workbench.editor.applyEdits(edits.filter((e) => e.file === project.activeFile));
     if (changed.size > 1 || !changed.has(project.activeFile))
@@ -183,10 +210,12 @@
     checker.schedule(0);
   }
 
+  /** Asks for a new name for the identifier at a UTF-16 offset, and renames it in all files. */
   async function rename(at: number): Promise<void> {
     const word = workbench.editor.wordAt(at);
     const name = word && workerPool ? prompt(m.newName(word), word)?.trim() : undefined;
     if (!name || name === word) return;
+
     const { version, files, activeFile } = project;
     const { edits, problem } = await workerPool!.query(
       'rename',
@@ -196,6 +225,7 @@
       name,
     );
     if (version !== project.version) return;
+
     if (edits) editFiles(edits);
     else showError(problem[lang]);
   }
@@ -205,7 +235,7 @@
     workbench.editor.showDiff(comparing ? skeletonText(project.activeFile) : null);
   }
 
-  // The lab
+  // Selecting the lab
 
   function savedRaft(): string {
     try {
@@ -220,7 +250,7 @@
     try {
       localStorage.setItem(RAFT_STORAGE_KEY, name);
     } catch {
-      /* then it is chosen anew the next time */
+      // Without storage, the choice lasts only until the page is closed.
     }
     checker.schedule(0);
   }
@@ -233,9 +263,9 @@
     checker.schedule(0);
   }
 
-  // The grading
+  // Running tests
 
-  /** The scenario that the last successful hunt has found. */
+  /** The script of the failing scenario that "Find more bugs" found most recently, or ''. */
   let huntScenario = $state('');
 
   function testSelection(): TestSelection {
@@ -246,6 +276,7 @@
     };
     if (labName !== 'raft') selection.lab = labName;
     if (underlyingRaft === 'reference') selection.raft = underlyingRaft;
+
     if (testScope === 'found') selection.scenario = huntScenario;
     else if (testScope === 'part') selection.parts = [part];
     else if (testScope !== 'all') selection.run = `^${testScope}$`;
@@ -257,26 +288,32 @@
     if (!(await workbench.grade(testSelection(), input))) notice = { text: m.cancelled };
     result.querySelector('.verdict')?.scrollIntoView({ block: 'nearest' });
 
-    // After a finished part, the next one is the thing to do.
+    // If the part passed, move the keyboard focus from the run button to the link to the next part.
     if (document.activeElement?.matches('.runbar .btn')) result.querySelector<HTMLElement>('.now')?.focus();
   }
 
-  /** Prepares the page for a run, unless there is one. */
+  /** Saves the files and clears old messages before a run. Returns false if the grader is busy or not loaded yet. */
   function prepareRun(): boolean {
     if (!workerPool || grading.phase) return false;
+
     void project.flush();
     notice = undefined;
     workbench.highlight(undefined, false);
     return true;
   }
 
-  /** Searches for a scenario in which the server fails, and shows the run. */
+  /**
+   * Handles "Find more bugs": searches random scenarios for a failure. The failing scenario then runs instead of the
+   * lab's tests, so it is shown and repeated like any other test.
+   */
   async function hunt(): Promise<void> {
     if (!prepareRun()) return;
+
     const { parts: _, run: __, scenario: ___, ...selection } = testSelection();
     const input = { files: project.files };
     if (!(await grading.hunt(workerPool!, input, selection, project.version))) notice = { text: m.cancelled };
     if (grading.error?.problems.length) checker.setProblems(grading.error.problems);
+
     const found = grading.huntResult?.found;
     if (!found) return;
     huntScenario = found.script;
@@ -284,7 +321,7 @@
     await run(input);
   }
 
-  /** Runs one test again, on what was graded if that was a module. */
+  /** Reruns one test with one seed. If the last grading used an imported .wasm module, the rerun uses it too. */
   function runTest(test: string, testSeed: number): void {
     if (testScope !== 'found') {
       testScope = test;
@@ -295,9 +332,9 @@
     void run(input && 'wasm' in input ? input : undefined);
   }
 
-  // The folder
+  // Managing files
 
-  /** Shows a folder that has taken the place of another. */
+  /** Updates the editor after the project's files were replaced, and shows `text` with an "Undo" button. */
   function showReplacedFolder(text: string, undo: () => void): void {
     refreshEditor();
     const { version } = project;
@@ -306,6 +343,7 @@
       undo();
       refreshEditor();
       notice = undefined;
+      // The undo also discarded the edits made after the replacement, so offer to bring them back.
       if (editedFiles) showReplacedFolder(m.editsUndone, () => project.replace(editedFiles));
     };
     notice = { text, action: [m.undo, onUndo] };
@@ -317,7 +355,7 @@
     checker.schedule(0);
   }
 
-  /** Adds the files of the page's lab that are not there. */
+  /** Adds the missing skeleton files of this page's lab. Existing files are kept. */
   function beginLab(): void {
     showReplacedFolder(
       m.begun(LAB_TITLES[pageLab]![lang] ?? pageLab),
@@ -327,18 +365,24 @@
     void setLab(pageLab);
   }
 
-  /** Brings along the Raft of the steps. It asks first if the learner has written another one here. */
+  /**
+   * Replaces the files in raft/ with the Raft that the learner wrote on the exercise page, in the draft with the given
+   * index. If the learner already changed raft/ here, the page asks first and downloads a backup.
+   */
   function importExerciseRaft(draft: number): void {
     history.replaceState(null, '', location.pathname);
+
     const inRaft = ([name]: [string, string]): boolean => name.startsWith('raft/');
     const draftFiles = Object.entries(new Drafts({}).all[draft] ?? {}).filter(inRaft);
     if (draftFiles.length === 0) showError(m.noOwnRaft);
     if (draftFiles.every(([name, text]) => project.files[name] === text)) return;
+
     const adopt = (): void => {
       const others = Object.entries(project.files).filter((file) => !inRaft(file));
       showReplacedFolder(m.usesOwnRaft, project.replace(Object.fromEntries([...others, ...draftFiles])));
       setRaft('submitted');
     };
+
     const unwritten = Object.entries(project.files)
       .filter(inRaft)
       .every(([name, text]) => skeleton[name] === text);
@@ -350,7 +394,7 @@
     else notice = { text: m.ownRaft, action: [m.useOwnRaft, saveAndAdopt] };
   }
 
-  /** On a lab on top of Raft only the lab's own files begin anew. */
+  /** Resets the files to the skeleton. A lab that builds on Raft resets only its own files. */
   function startOver(): void {
     showReplacedFolder(
       pageLab === 'raft' ? m.resetDone : m.resetLabDone,
@@ -380,22 +424,28 @@
     showReplacedFolder(m.removed(name), project.replace(rest));
   }
 
-  /** Takes files that were chosen or dropped: a zip, Go files, or a compiled module. */
+  /**
+   * Imports picked or dropped files. A compiled .wasm module is graded right away, a zip replaces the whole folder,
+   * and Go files are added to the lab's package.
+   */
   async function importFiles(list: Iterable<File>): Promise<void> {
     const picked = [...list];
     const [first] = picked;
     if (!first) return;
+
     const single = picked.length === 1;
     try {
       if (single && first.name.endsWith('.wasm')) {
         if (first.size > 32 << 20) return showError(m.moduleTooLarge);
         return await run({ wasm: new Uint8Array(await first.arrayBuffer()) });
       }
+
       if (single && first.name.endsWith('.zip')) {
         if (first.size > 64 << 20) throw new FolderError('too-large');
         const files = fromZip(new Uint8Array(await first.arrayBuffer()));
         return showReplacedFolder(m.imported(Object.keys(files).length), project.replace(files));
       }
+
       const goFiles: Files = {};
       for (const f of picked)
         if (f.name.endsWith('.go') && f.size < 1 << 22) goFiles[`${pageLab}/${f.name}`] = await f.text();
@@ -410,20 +460,27 @@
   }
 
   onMount(() => {
-    // The task's text stands in the page itself, for those without JavaScript.
+    // The handout is part of the static HTML, so that it is readable without JavaScript. Move it into the text pane.
     const text = document.querySelector('.code-text');
     if (text) task.append(text);
+
     showFile(project.activeFile);
     void project.open().then(() => {
       if (project.version === 0) showTodo();
+
+      // Select this page's lab now that the stored files are loaded. If its files are missing, add them, but only to
+      // a folder with the standard layout. The skeleton may not fit another layout.
       if (labs.includes(pageLab))
         void setLab(pageLab); // only what was kept may hold it
       else if (MAIN_FILES['raft']! in project.files)
         beginLab(); // other layouts may not fit its skeleton
       else checker.schedule(0);
+
+      // The exercise page links here with "#steps-N" to bring along the Raft of draft N.
       const draft = /^#steps-(\d+)$/.exec(location.hash)?.[1];
       if (draft) importExerciseRaft(Number(draft));
     });
+
     const onPageHide = (): void => project.saveOnUnload();
     const save = (): void => void project.flush();
     addEventListener('pagehide', onPageHide);
@@ -633,7 +690,7 @@
 {/snippet}
 
 <style>
-  /* Whole files need 80 columns. */
+  /* Lab pages show whole files, so the editor pane is widened to fit 80 columns. */
   @media (width > 68rem) {
     :global(.desk.coding:not([data-without])) {
       grid-template-columns: minmax(0, 21fr) minmax(0, min(48%, 50rem)) minmax(0, 32fr);

@@ -1,5 +1,6 @@
 <script lang="ts">
-  // What a grading has found, and what to do with it.
+  // The test results below the editor of a lab page. By default, it shows the number of passed tests and the cause of
+  // one failure. "Full report" adds the list of tests, the failure's details and a button to save a submission.
   import { download } from '../base/download.ts';
   import type { Lang } from '../base/lang.ts';
   import type { Finding, Lab, Review } from '../grader/api.ts';
@@ -18,20 +19,24 @@
     m: CodeMessages;
     lang: Lang;
     grading: Grading;
+    /** The live cluster's controller. Undefined while the cluster is hidden or not loaded. */
     controller: ClusterController | undefined;
-    /** Shows the moment after a record of the test on the stage. */
+    /** Moves the cluster's player to just after the trace record with the given index. */
     onmoment: (record: number) => void;
+    /** The description of the lab that is selected for grading. */
     lab: Lab | undefined;
-    /** The page's lab and part. */
+    /** The name of the lab that the page belongs to. */
     pageLab: string;
     part: string;
-    /** The folder's version, which may be newer than what was graded. */
+    /** The current version of the learner's files. It may be newer than the graded version. */
     version: number;
-    /** What the lab's checks suspect in this version. */
+    /** The warnings of `grade vet` for the current files. */
     findings: readonly Finding[];
+    /** Opens a line in the editor. */
     ongo: (file: string, line: number) => void;
-    /** Marks the line that has caused the failure shown. */
+    /** Highlights the line that caused the displayed failure. */
     oncause: (file: string, line: number) => void;
+    /** Reruns one test with one seed. */
     onrun: (test: string, seed: number) => void;
   }
   let {
@@ -51,36 +56,45 @@
   }: Props = $props();
 
   const { runs, verdict, graded, huntResult, races } = $derived(grading);
-  /** The learner has asked for more than the count and the cause. That holds for later gradings, too. */
+
+  /** Whether the full report is open. It stays open for later gradings. */
   let expanded = $state(false);
+  /** Whether each test passed when it last ran. countTestChanges maintains this map. */
   const earlierResults = new Map<string, boolean>();
   let testChanges = $state.raw({ fixed: 0, broke: 0 });
-  /** Undefined while the review is pending, and null if the verdict gets no review. */
+  /**
+   * The result of the search for all failures' causes. Undefined while the search runs, and null if it has no result.
+   */
   let review = $state.raw<Review | null>();
   $effect.pre(() => {
     const reviewed = verdict;
     review = undefined;
     if (!reviewed) return;
+
     testChanges = countTestChanges(earlierResults, reviewed.options, reviewed.result);
     void reviewed.review().then((found) => {
       if (reviewed === verdict) review = found ?? null;
       return grading.findRaces(reviewed);
     });
   });
+
   const formatPoints = (n: number): string => String(Math.round(n * 100) / 100);
   const isShownInRace = (f: Finding): boolean =>
     races?.races.some((r) => r.shared?.some((p) => p.file === f.file && p.line === f.line)) ?? false;
-  /** Those in the code that was graded. What a data race shows counts once. */
+  /**
+   * The number of vet warnings and data races in the graded code. A warning about a reported race isn't counted twice.
+   */
   const warningCount = $derived(
     (graded?.version === version ? findings.filter((f) => !isShownInRace(f)).length : 0) +
       (races?.races.length ?? 0),
   );
   const passedPart = $derived(verdict && grading.passedPart(part, lab));
-  /** The part that follows, also in the next lab. */
+  /** The name of the next part, which may belong to the next lab. */
   const nextPart = $derived.by(() => {
     const all = Object.values(LAB_PARTS).flat();
     return all[all.indexOf(part) + 1];
   });
+  /** The command that grades this part in a terminal. */
   const command = $derived(
     [
       'grade',
@@ -151,14 +165,14 @@
 {#if verdict && expanded}
   <CauseChanges change={review?.change} busy={review === undefined} {ongo} />
 {/if}
-<!-- Without a failure, these are the things left to fix. -->
+<!-- If all tests pass, races and advice are all that is left to fix, so the short report shows them too. -->
 {#if verdict && (expanded || verdict.result.status === 'passed')}
   <Races {lang} check={races} verbose={expanded} {ongo} {onrun} />
   <Advice {lang} result={review?.result ?? verdict.result} {ongo} />
 {/if}
 {#if expanded}
   {#if huntResult}
-    <!-- A scenario has no points to hand in. -->
+    <!-- A random scenario earns no points, so there is no submission to save. -->
   {:else if verdict && graded && 'files' in graded.subject}
     {@const { files } = graded.subject}
     <p class="actions">

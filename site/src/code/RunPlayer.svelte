@@ -1,7 +1,6 @@
 <script lang="ts">
-  // A failing run in the player, at the moment at which the property broke, with
-  // the test's line that was running at the moment shown, and with what the
-  // servers sent and saved once that is decoded.
+  // Replays the trace of a failed run on SharedRunPage. The player opens at the first violation of a property. The
+  // line of the test script that was running at the playback position is shown below the player.
   import type { Lang } from '../base/lang.ts';
   import { CancelledError } from '../grader/workerClient.ts';
   import { type Decoded, DecodedRun, parseViolatingOperations } from '../player/decodedRun.ts';
@@ -16,16 +15,21 @@
   interface Props {
     trace: Uint8Array;
     lang: Lang;
+    /** The player's name for screen readers. */
     label: string;
 
-    /** Reads what a student's servers sent and saved. */
+    /**
+     * Decodes the messages and the persisted state of a student's servers. If omitted, their contents aren't shown.
+     */
     decode?: ((trace: Uint8Array) => Promise<Decoded>) | undefined;
   }
   let { trace, lang, label, decode }: Props = $props();
 
   const m = $derived(reportMessages(lang));
   const parsed = $derived(decodeTrace(trace));
+  /** The client operations that are involved in the violation, if any. */
   const history = $derived(parseViolatingOperations(parsed.header));
+
   let decoded = $state.raw<Decoded>();
   let decodeError = $state('');
   $effect(() => {
@@ -33,6 +37,7 @@
     decoded = undefined;
     decodeError = '';
     if (!decode || !parsed.header.module) return;
+
     decode(requested).then(
       (d) => {
         if (requested === trace) decoded = d;
@@ -44,19 +49,24 @@
     );
   });
 
+  /** The player's model, the executed lines of the test with their record indexes, and the first violation. */
   const playback = $derived.by(() => {
     const { header, records } = parsed;
     const run = decoded && new DecodedRun(decoded, records);
     const model = Model.fromTrace(header, records, run, Boolean(header.test), history);
     model.failureMessage = header.failure?.[lang] ?? '';
+
     const lines: { at: number; text: string }[] = [];
     records.forEach((r, i) => {
       if (r.kind === Kind.Line) lines.push({ at: i, text: `${r.name}  ${model.lines[r.name] ?? ''}` });
     });
     return { model, run, lines, broken: model.marks.find((k) => k.kind === 'broken') };
   });
+
+  /** The playback position in virtual nanoseconds. */
   // svelte-ignore state_referenced_locally
   let time = $state(playback.broken?.t ?? 0);
+  /** The playback position as the number of trace records played. */
   // svelte-ignore state_referenced_locally
   let at = $state(playback.broken ? playback.broken.at + 1 : 0);
   let player: StudentPlayer | undefined = $state();

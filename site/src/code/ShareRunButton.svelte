@@ -1,13 +1,18 @@
 <script lang="ts">
+  // The "Share this run" button below a failed test. It uses the first of these methods that works:
+  //
+  // 1. Upload the trace for a short link, if the site has a Cloudflare Worker that accepts it.
+  // 2. Encode the whole trace in a link, if it fits.
+  // 3. Download the trace as a file.
+  //
+  // SharedRunPage opens all three forms.
   import { href } from '../base/i18n.ts';
   import type { Lang } from '../base/lang.ts';
-  // Gives a failing run away: a short link if a Worker stands behind the site and
-  // takes it, else a link that carries the trace, else, where that does not fit,
-  // the trace file. The page of runs opens all three.
   import { encodeTraceLink } from '../cluster/share.ts';
   import { TRACE_TYPE, uploadRun } from '../cluster/short.ts';
 
   let { trace, name, lang }: { trace: Uint8Array; name: string; lang: Lang } = $props();
+
   interface Texts {
     share: string;
     what: string;
@@ -39,6 +44,7 @@
     },
   };
   const m = $derived(texts[lang]);
+
   let link = $state('');
   let isShortLink = $state(false);
   let status = $state('');
@@ -50,13 +56,15 @@
     const uploaded = await uploadRun(TRACE_TYPE, trace);
     const fragment = uploaded ? null : await encodeTraceLink(trace);
     busy = false;
+
     isShortLink = uploaded !== null;
     if (uploaded || fragment) {
       link = uploaded?.link ?? new URL(`${href(lang, 'run/')}#${fragment}`, location.href).href;
+      // A failure to copy is harmless, because the link is also shown on the page.
       const copied = await navigator.clipboard.writeText(link).then(
         () => true,
         () => false,
-      ); // it stands on the page as well
+      );
       status = uploaded
         ? m.link(
             copied,
@@ -65,6 +73,7 @@
         : m.whole(copied);
       return;
     }
+
     const url = URL.createObjectURL(new Blob([trace as BlobPart], { type: TRACE_TYPE }));
     const a = document.createElement('a');
     a.href = url;

@@ -1,5 +1,6 @@
 <script lang="ts">
-  // A run told by its trace: from a short link, or from a file of the visitor's.
+  // The page that replays a shared run. The run's trace comes from a short link, from a link that contains the whole
+  // trace, or from a file that the visitor opens. ShareRunButton creates all three forms.
   import { onMount } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { decodeTraceLink, LinkError } from '../cluster/share.ts';
@@ -49,10 +50,15 @@
 
   let trace = $state.raw<Uint8Array | null>(null);
   let heading = $state('');
+  /** The verified hash of the trace, or '' if the browser can't verify it. */
   let hash = $state('');
   let notice = $state('');
-  /** Of a student's servers, whose messages only the grader can read; how much that is to load. */
+  /**
+   * Whether the trace comes from a student's program. Decoding its messages requires the grader, which is downloaded
+   * only if the visitor asks for it.
+   */
   let isStudentRun = $state(false);
+  /** The size of the grader's download, formatted like "4.2 MB", or '' if it is unknown. */
   let decoderSize = $state('');
   let decodeRequested = $state(false);
   let downloadStatus = $state('');
@@ -72,13 +78,15 @@
     hash = '';
     try {
       const parsed = decodeTrace(bytes);
-      // A page that came without TLS, but for this machine's own, cannot count it up.
+      // Browsers provide crypto.subtle only over HTTPS and on localhost. Elsewhere, the hash is not verified.
       if (crypto.subtle && !(await traceIsIntact(bytes))) throw new LinkError('broken');
       if (crypto.subtle) hash = parsed.hash;
+
       const { header } = parsed;
       heading = `${[header.lab, header.test].filter(Boolean).join(' · ')}${lang === 'zh' ? '，' : ', '}${m.seed} ${header.seed}`;
       trace = bytes;
       notice = '';
+
       isStudentRun = Boolean(header.module);
       if (isStudentRun && !decoderSize)
         decoderSize = await fetchSizes().then(
@@ -97,14 +105,17 @@
       const embeddedTrace = await decodeTraceLink(fragment.slice(1));
       if (embeddedTrace) await showTrace(embeddedTrace);
       if (id === null) return;
+
       trace = null;
       notice = m.loading;
       const { type, bytes } = await fetchRun(id);
-      if (location.hash !== fragment) return; // another link was opened meanwhile
+      // The visitor may have opened another link during the download.
+      if (location.hash !== fragment) return;
       if (type !== TRACE_TYPE) throw new LinkError('broken');
       await showTrace(bytes);
     } catch (e) {
       if (!(e instanceof LinkError)) throw e;
+
       notice =
         e.code === 'newer'
           ? m.newer
@@ -181,7 +192,7 @@
     border-radius: 0.25rem;
     cursor: pointer;
   }
-  /* The browser's own field speaks the browser's language, not the page's. */
+  /* The native file input is hidden, because its text is in the browser's language instead of the page's. */
   .open input {
     position: absolute;
     opacity: 0;

@@ -1,9 +1,10 @@
 <script lang="ts">
+  // Shows one failed run on a lab page: the cause, the hints and, in the full report, a timeline of events.
+  // Clicking an event moves the cluster's player to that event.
   import { untrack } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import type { Failure } from '../grader/api.ts';
   import type { ClusterController } from '../livecluster/controller.svelte.ts';
-  // A failure on a coding page. Its steps lead to their moments on the stage.
   import FailureDetails from '../player/FailureDetails.svelte';
   import FailureTimeline from '../player/FailureTimeline.svelte';
   import { playerMessages } from '../player/messages.ts';
@@ -17,22 +18,24 @@
     lang: Lang;
     /** The test's name. */
     name: string;
-    /** It is a test of the lab: it has seeds. */
+    /** Whether this is one of the lab's tests, which have seeds. It is false for a scenario from "Find more bugs". */
     seeded: boolean;
     failure: Failure;
-    /** The same failure, once its cause has been looked for. */
+    /** Resolves to the same failure with its cause. Undefined if the search for the cause has not started. */
     withCause: Promise<Failure | undefined> | undefined;
-    /** Shows the run and all evidence, and not only the cause with its hints. */
+    /** Whether to show the timeline and all evidence, in addition to the cause and the hints. */
     expanded: boolean;
     trace: Uint8Array | undefined;
+    /** Opens a line in the editor. */
     ongo: (file: string, hintPosition: number) => void;
+    /** Reruns one test with one seed. */
     onrun: (test: string, seed: number) => void;
     controller: ClusterController | undefined;
-    /** Shows the moment after a record of this run. */
+    /** Moves the cluster's player to just after the trace record with the given index. */
     onmoment: (record: number) => void;
-    /** Gets the line to look at first, once it is known. */
+    /** Called with the line that most likely caused the failure, once that line is known. */
     oncause: (file: string, hintPosition: number) => void;
-    /** Puts this run on the stage again. */
+    /** Loads this run into the cluster pane again. */
     onwatch: () => void;
   }
   let {
@@ -52,19 +55,24 @@
   }: Props = $props();
 
   const m = $derived(codeMessages(lang));
+  /** The player's model of this run, or undefined if the cluster pane shows a different run. */
   const model = $derived(
     controller?.activeRun?.test?.outcome.failure === failure ? controller.activeRun.model : undefined,
   );
+  /** The failure after the search for its cause, or undefined until that search ends. */
   let explained = $state.raw<Failure>();
   $effect(() => {
     void withCause?.then((f) => (explained = f ?? failure));
   });
-  /** The line that the last hint names. */
+
+  /** The source position that the last hint mentions, such as "raft/raft.go:12". */
   const hintPosition = $derived(/[\w./-]+\.go:\d+/.exec(failure.hints?.at(-1)?.en ?? '')?.[0]);
+  /** The source position at which the failing server last changed a variable. */
   const lastChangePosition = $derived.by(() => {
     const main = model?.highlightAt(model.findLastChange(failure.server))?.main;
     return main && `${main.file}:${main.from}`;
   });
+  /** The source position that the learner should look at first. */
   const causePosition = $derived.by(() => {
     const first = explained?.cause?.lines?.[0];
     return failure.code || (first ? `${first.file}:${first.line}` : explained && hintPosition);
@@ -73,7 +81,8 @@
     const [, file, lineNumber] = /^(.+):(\d+)$/.exec(causePosition ?? '') ?? [];
     if (file) untrack(() => oncause(file, Number(lineNumber)));
   });
-  /** Without the test's source line and the simulator's terms. */
+
+  /** The failure as it is displayed: without the test's source line, and without the simulator's jargon. */
   const simplified = $derived.by(() => {
     const { test: _, message, ...rest } = shortenServerNamesDeep(explained ?? failure, lang);
     return { ...rest, message: { ...message, [lang]: simplifyMessage(message[lang]).replace(/[.。]$/, '') } };
@@ -127,11 +136,11 @@
 {/snippet}
 
 <style>
-  /* The details begin with the line that names the property. */
+  /* The short report hides the details, which start at the line that names the violated property (.kind). */
   .brief :global(.failure > :is(.kind, .kind ~ *, details)) {
     display: none;
   }
-  /* Without its time, the cause's title needs a line to itself. */
+  /* The short report hides the time after the cause's title, so the title needs a separate line. */
   .brief :global(.cause strong) {
     display: block;
   }

@@ -1,5 +1,6 @@
 <script lang="ts">
-  // The failure that is looked at, and the list of all tests from which another one can be chosen.
+  // Lists the tests of a grading in a lab's verdict, and shows the failure of the selected test. Selecting a test also
+  // loads its run into the cluster pane.
   import { untrack } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import type { Lab, TestResult } from '../grader/api.ts';
@@ -12,16 +13,23 @@
     lang: Lang;
     grading: Grading;
     lab: Lab | undefined;
-    /** Shows the list and the whole failure, and not only its cause. */
+    /**
+     * Whether to show the list and the failure's details. Otherwise, only the failure's cause and hints are shown.
+     */
     expanded: boolean;
+    /** Highlights the line that caused the displayed failure. */
     oncause: (file: string, line: number) => void;
+    /** Opens a line in the editor. */
     ongo: (file: string, line: number) => void;
+    /** Reruns one test with one seed. */
     onrun: (test: string, seed: number) => void;
     controller: ClusterController | undefined;
+    /** Moves the cluster's player to just after the trace record with the given index. */
     onmoment: (record: number) => void;
   }
   let { lang, grading, lab, expanded, oncause, ongo, onrun, controller, onmoment }: Props = $props();
   const { runs, outcomes, traces, verdict, earlyCause } = $derived(grading);
+  /** The titles of the lab's tests, by full name ("part/test"). */
   const titles = $derived(
     new Map<string, string>(
       lab?.parts.flatMap((p) => p.tests.map((t) => [`${p.name}/${t.name}`, t.title[lang]] as const)),
@@ -29,13 +37,19 @@
   );
   const m = $derived(codeMessages(lang));
 
+  /** One test in the list. A test has one run for each seed. */
   interface Row {
     name: string;
     title: string;
+    /** The number of planned runs. */
     total: number;
+    /** The number of finished runs. */
     done: number;
-    firstRun: number; // index of its first run
-    failedRun: number; // index of the first failing run, or -1
+    /** The index in `runs` of the test's first run. */
+    firstRun: number;
+    /** The index in `runs` of the test's first failed run, or -1 if there is none. */
+    failedRun: number;
+    /** The test's result, or undefined until the whole grading ends. */
     result: TestResult | undefined;
   }
   const rows = $derived.by(() => {
@@ -60,10 +74,11 @@
         byName.set(name, row);
         list.push(row);
       }
+
       row.total++;
       const outcome = outcomes[i];
       if (outcome) row.done++;
-      // A test keeps its points if another one has already lost points for the same mistake.
+      // A test can pass despite a failed run, if another test already lost points for the same mistake.
       const mayFail = row.result?.status !== 'passed';
       if (outcome && outcome.run.status !== 'passed' && mayFail && row.failedRun < 0) row.failedRun = i;
     });
@@ -71,15 +86,21 @@
   });
   const statusOf = (r: Row): 'passed' | 'failed' | 'running' =>
     r.failedRun >= 0 ? 'failed' : r.done === r.total ? 'passed' : 'running';
-  /** The run whose cause is looked for while the tests go on: the first one to fail for certain. */
+
+  /**
+   * The index of the failed run to explain while the other tests are still running, or -1. This is the first run that
+   * failed for a reason other than unwritten code.
+   */
   let earlyRun = $state(-1);
   $effect(() => {
     if (!earlyCause) earlyRun = -1;
     else if (earlyRun < 0)
       earlyRun = outcomes.findIndex((outcome) => outcome?.failure && !outcome.failure.unfinished);
   });
-  /** The test that is shown: the one chosen, or the first that failed, because labs begin with simple tests. */
+
+  /** The name of the test that the learner clicked, or ''. */
   let chosenName = $state('');
+  /** The selected test. It defaults to the first failed test, because labs start with their simplest tests. */
   const shownRow = $derived(
     rows.find((r) => r.name === chosenName) ??
       rows.find((r) => !verdict && r.firstRun <= earlyRun && earlyRun < r.firstRun + r.total) ??
@@ -88,15 +109,21 @@
   );
   let listOpen = $state(false);
 
+  /**
+   * Loads the selected test's run into the cluster pane. Without a selection, the pane returns to the live cluster.
+   */
   function showInCluster(): void {
     if (!verdict) return;
+
     listOpen = false;
     const index = shownRow && (shownRow.failedRun < 0 ? shownRow.firstRun : shownRow.failedRun);
     if (index === undefined) void controller?.leaveTest();
     else
       void controller?.showTest(verdict, { name: shownRow!.name, index, outcome: verdict.outcomes[index]! });
   }
+
   $effect(() => {
+    // Reading `controller` makes this effect run again when the cluster becomes available.
     void controller;
     if (verdict) untrack(showInCluster);
   });

@@ -1,26 +1,33 @@
-// Collects the advice in a result.
+// Collects the advice in a grading's result, for Advice.svelte. Advice is a remark from a passed test, and costs no
+// points. It reports a wrong step (a server did something that Raft forbids), a violation without consequences, or
+// wasted resources.
 
 import type { Lang } from '../base/lang.ts';
 import type { CauseLine, Result, TestResult } from '../grader/api.ts';
 import { codeMessages } from '../workbench/messages.ts';
 
 export interface Advice {
+  /** The full name of the test that produced the advice. */
   test: string;
   text: string;
+  /** The responsible line of the learner's code, if it is known. */
   line?: CauseLine | undefined;
 }
 
 const formatNumber = (n: number): string => String(Math.round(n * 100) / 100);
 const nameOf = (t: TestResult): string => `${t.part}/${t.name}`;
 
-/** Returns a wrong step or harmless violation of each kind, and the waste that tests have measured. */
+/** Returns the advice of all passed tests. */
 export function collectAdvice(result: Result, lang: Lang): Advice[] {
   const passed = result.parts.flatMap((p) => p.tests).filter((t) => t.status === 'passed');
-  // While a test fails, its failure matters more than a harmless step.
+  // If any test failed, omit the advice about broken rules, because the failure matters more.
   return [...(result.status === 'passed' ? ruleAdvice(passed, lang) : []), ...budgetAdvice(passed, lang)];
 }
 
-/** Of each kind, takes the step that has a line, or else the first one. */
+/**
+ * Returns one piece of advice for each rule or property that the tests saw broken. It prefers an occurrence with a
+ * known source line, and otherwise uses the first occurrence.
+ */
 function ruleAdvice(tests: TestResult[], lang: Lang): Advice[] {
   const m = codeMessages(lang);
   const byRule = new Map<string, Advice>();
@@ -35,6 +42,7 @@ function ruleAdvice(tests: TestResult[], lang: Lang): Advice[] {
             line,
           });
       }
+
       for (const { rule, what, time } of wrongSteps) {
         const line = causes.find((c) => c.rule === rule)?.lines?.[0];
         if (line || !byRule.has(rule))
@@ -44,7 +52,8 @@ function ruleAdvice(tests: TestResult[], lang: Lang): Advice[] {
             line,
           });
       }
-      // The other causes are about waste.
+
+      // The causes that belong to no wrong step explain wasted resources.
       for (const { rule, what, lines } of causes) {
         if (what && !byRule.has(rule))
           byRule.set(rule, { test: nameOf(t), text: what[lang], line: lines?.[0] });
@@ -54,7 +63,7 @@ function ruleAdvice(tests: TestResult[], lang: Lang): Advice[] {
   return [...byRule.values()];
 }
 
-/** Of each kind in a test, takes the highest value. */
+/** Returns advice for each recommended limit that a test exceeded, with the highest value among the test's runs. */
 function budgetAdvice(tests: TestResult[], lang: Lang): Advice[] {
   const m = codeMessages(lang);
   return tests.flatMap((t) => {
@@ -62,6 +71,7 @@ function budgetAdvice(tests: TestResult[], lang: Lang): Advice[] {
       .flatMap((run) => run.budgets ?? [])
       .filter((b) => b.advice && b.used > b.limit)
       .sort((a, b) => a.used - b.used);
+    // The Map keeps the last entry for each name, which is the highest one after sorting.
     return [...new Map(exceeded.map((b) => [b.name.en, b])).values()].map((b) => ({
       test: nameOf(t),
       text: m.adviceLine(b.name[lang], formatNumber(b.used), b.unit[lang], formatNumber(b.limit)),

@@ -1,4 +1,4 @@
-// The labs' texts and skeletons, read when the site is built.
+// An Astro content loader that reads the labs' handouts and skeletons from labs/ when the site is built.
 import { readFile } from 'node:fs/promises';
 import type { Loader } from 'astro/loaders';
 import type { Files } from '../grader/api.ts';
@@ -7,22 +7,24 @@ import { parseTxtar } from '../workbench/txtar.ts';
 
 const labsDir = new URL('../../../labs/', import.meta.url);
 
-/** A section of the handout: a part's, or one that concerns all parts. */
+/** A section of a handout, which starts with a "## " heading. */
 export interface Section {
+  /** The name of the lab part that the section describes, or '' if the section applies to all parts. */
   part: string;
   title: string;
   html: string;
 }
 
-/** What a lab's pages show in one language, and what its skeleton adds to that of the labs below. */
+/** The content of a lab's pages in one language. */
 export interface Handout {
-  /** What stands before the first section. */
+  /** The HTML of the text before the first section. */
   intro: string;
   sections: Section[];
+  /** The lab's skeleton files, without the files of the labs that it builds on. */
   skeleton: Files;
 }
 
-/** Reads the handouts; entry ids are "raft-en", "kv-zh" and so on. */
+/** Returns the loader. It creates one entry per lab and language, with IDs such as "raft-en" and "kv-zh". */
 export function handoutLoader(): Loader {
   return {
     name: 'raftlab-handout',
@@ -36,6 +38,7 @@ export function handoutLoader(): Loader {
           ).split(/^## /m);
           const render = async (text: string): Promise<string> =>
             rewriteHandoutLinks((await renderMarkdown(text)).html);
+
           const sections: Section[] = [];
           let partCount = 0;
           for (const text of rest) {
@@ -49,6 +52,7 @@ export function handoutLoader(): Loader {
           }
           if (partCount !== parts.length)
             throw new Error(`labs/${lab}/handout/${lang}.md: want ${parts.length} parts, found ${partCount}`);
+
           const data: Handout = {
             intro: await render(intro!.replace(/^# .*\n/, '')),
             sections,
@@ -62,7 +66,7 @@ export function handoutLoader(): Loader {
   };
 }
 
-/** A link to another lab's handout leads to that lab's pages here. */
+/** Rewrites each link to another lab's Markdown handout so that it leads to that lab's first page on the website. */
 function rewriteHandoutLinks(html: string): string {
   return html.replace(/href="\.\.\/\.\.\/(\w+)\/handout\/\w+\.md(#[^"]*)?"/g, (all, lab: string) =>
     LAB_PARTS[lab] ? `href="../${LAB_PARTS[lab][0]!}/"` : all,

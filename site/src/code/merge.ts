@@ -1,10 +1,12 @@
-// Two tabs can have the same folder open. Nothing that was written in either is lost.
+// Merges the edits of two browser tabs that have the learner's lab folder open at the same time.
 
 import type { Files } from '../grader/api.ts';
 
 /**
- * Puts together what two pages have made of a folder. If both have changed a file, mine keeps
- * its name, and the other version stands next to it.
+ * Performs a three-way merge of whole files, where `before` is the common ancestor of `mine` and `theirs`.
+ *
+ * If both sides changed a file, both versions are kept, because choosing one would lose work. The version in `mine`
+ * keeps the name, and the other gets a name such as "raft.go.other.txt". `copies` lists these new names.
  */
 export function mergeFolders(before: Files, mine: Files, theirs: Files): { files: Files; copies: string[] } {
   const files: Files = {};
@@ -12,10 +14,13 @@ export function mergeFolders(before: Files, mine: Files, theirs: Files): { files
   const conflicts: string[] = [];
   for (const name of new Set([...Object.keys(mine), ...Object.keys(theirs)])) {
     const [baseText, myText, theirText] = [before[name], mine[name], theirs[name]];
+
+    // Use the side that changed. If one side deleted the file and the other edited it, the edit wins.
     const text = myText === baseText ? theirText : theirText === baseText ? myText : (myText ?? theirText);
     if (text !== undefined) files[name] = text;
     if (theirText !== undefined && theirText !== text && theirText !== baseText) conflicts.push(name);
   }
+
   for (const name of conflicts) {
     let copy = `${name}.other.txt`;
     for (let n = 2; copy in files && files[copy] !== theirs[name]; n++) copy = `${name}.other${n}.txt`;

@@ -1,4 +1,5 @@
-// The learner's folder: what is in it, which file is shown, and that it is kept.
+// The learner's files on the lab pages, as reactive state. A Project saves the files to IndexedDB shortly after each
+// change, and merges in the changes that other tabs save.
 
 import { requestPersistentStorage } from '../base/persist.ts';
 import type { Files } from '../grader/api.ts';
@@ -6,31 +7,37 @@ import { isProvidedFile } from '../workbench/folder.ts';
 import { mergeFolders } from './merge.ts';
 import { ConflictError, isVersionError, load, save, writeUnloadBackup } from './store.ts';
 
-/** Real ms after a change before it is saved. */
+/** The delay between the last change and the automatic save. */
 const SAVE_DELAY_MS = 400;
 
 export class Project {
   readonly skeleton: Files;
-  /** The file that is shown first. */
+  /** The path of the file to open first. */
   private readonly mainFile: string;
   files = $state.raw<Files>({});
   activeFile = $state('');
-  /** Counts changes, so that what was graded can be told from what is there. */
+  /** A counter that increases with each change. The page uses it to detect edits made after a grading. */
   version = $state(0);
   /**
-   * '' all is saved; 'opening' what was kept is being read; 'busy'; 'failed' the browser keeps nothing;
-   * 'newer' a later release keeps the folder, so this page must not write.
+   * The state of the automatic save:
+   *
+   * - '': all changes are saved.
+   * - 'opening': the stored files are being loaded.
+   * - 'busy': a change is waiting to be saved.
+   * - 'failed': the browser's storage is full or unavailable.
+   * - 'newer': a newer release of the website upgraded the database, so this page must not write to it.
    */
   saveStatus = $state<'' | 'opening' | 'busy' | 'failed' | 'newer'>('opening');
+  /** The stored revision that this tab last read or wrote, or 0 if there is none. */
   private revision = 0;
-  /** The files of that revision. */
+  /** The files as of `revision`. They are the common ancestor when merging another tab's changes. */
   private savedFiles: Files = {};
-  /** Tells other tabs that there is a new revision. */
+  /** The channel on which tabs notify each other of a new revision. */
   private channel: BroadcastChannel | undefined;
-  /** Called when another tab has changed files; copies are what it and this one both had changed. */
+  /** Called after another tab's changes are merged. `copies` names the files created for conflicting versions. */
   private readonly onMerge: (copies: string[]) => void;
   private timer: ReturnType<typeof setTimeout> | undefined;
-  /** The last save that was asked for. */
+  /** Resolves when all loads and saves requested so far are finished. New ones are chained onto it. */
   private queue: Promise<void> = Promise.resolve();
 
   constructor(skeleton: Files, mainFile: string, onMerge: (copies: string[]) => void) {
@@ -41,12 +48,17 @@ export class Project {
     this.activeFile = this.defaultFile();
   }
 
-  /** Reads what was kept; keeps the skeleton if there is nothing. A save waits for this, because it needs the revision. */
+  /**
+   * Loads the stored files, or keeps the skeleton if none are stored. Saves wait for this load, because they need the
+   * stored revision number.
+   */
   open(): Promise<void> {
     this.channel = new BroadcastChannel('raftlab-code');
     this.channel.onmessage = () => {
-      this.queue = this.queue.then(() => this.pull()).catch(() => undefined); // saving finds it, too
+      // A failure can be ignored here, because the next save also detects the new revision.
+      this.queue = this.queue.then(() => this.pull()).catch(() => undefined);
     };
+
     return (this.queue = this.read());
   }
 
@@ -56,21 +68,25 @@ export class Project {
       if (saved) {
         this.revision = saved.revision;
         this.savedFiles = saved.files;
-        if (this.version === 0) this.files = saved.files; // nobody was faster
+        // Don't overwrite edits that the learner made while the files were loading.
+        if (this.version === 0) this.files = saved.files;
       }
       if (this.saveStatus === 'opening') this.saveStatus = '';
     } catch (e) {
       this.saveStatus = isVersionError(e) ? 'newer' : 'failed';
     }
+
     if (!(this.activeFile in this.files)) this.activeFile = this.defaultFile();
   }
 
-  /** The file to begin with. */
+  /** Returns the path of the file to open by default. */
   defaultFile(): string {
     return this.fileNames()[0] ?? '';
   }
 
-  /** Names: the main file first, or where there is none raft.go; then the server's own files. */
+  /**
+   * Returns the paths in display order: the main file, raft.go, the learner's other files, then the provided files.
+   */
   fileNames(): string[] {
     const priority = (n: string): number => (n.endsWith(this.mainFile) ? 2 : n.endsWith('raft.go') ? 1 : 0);
     const group = (n: string): number => Number(isProvidedFile(n));
@@ -85,12 +101,14 @@ export class Project {
     this.markChanged();
   }
 
-  /** Puts another folder in the place of this one; returns what undoes it. */
+  /** Replaces all files, and returns a function that undoes the replacement. */
   replace(files: Files): () => void {
     const { files: old, activeFile } = this;
-    this.files = { ...files }; // a component's property is a proxy, which the database refuses
+    // Copy the object, because a Svelte prop is a proxy, which IndexedDB can't store.
+    this.files = { ...files };
     if (!(this.activeFile in files)) this.activeFile = this.defaultFile();
     this.markChanged();
+
     return () => {
       this.files = old;
       this.activeFile = activeFile;
@@ -106,8 +124,8 @@ export class Project {
   }
 
   /**
-   * Saves now. One save at a time: a second one that began with the same
-   * revision would take the first for another tab's.
+   * Saves without the usual delay. Saves run one at a time: if two started from the same revision, the second would
+   * mistake the first for another tab's save.
    */
   flush(): Promise<void> {
     clearTimeout(this.timer);
@@ -117,37 +135,43 @@ export class Project {
 
   private async save(): Promise<void> {
     if (this.saveStatus !== 'busy' && this.saveStatus !== 'failed') return;
+
     const { version, files } = this;
     try {
       this.revision = await save(files, this.revision, version);
       this.savedFiles = files;
       this.channel?.postMessage(this.revision);
       requestPersistentStorage();
-      if (this.version === version) this.saveStatus = ''; // else the change in between has its own save to come
+      // If the files changed during the save, the status remains 'busy' until that change is saved too.
+      if (this.version === version) this.saveStatus = '';
     } catch (e) {
       if (!(e instanceof ConflictError)) {
         this.saveStatus = isVersionError(e) ? 'newer' : 'failed';
         return;
       }
+
+      // Another tab saved first. Merge its changes and try again.
       await this.pull();
       await this.save();
     }
   }
 
-  /** Takes in what another tab has saved. */
+  /** Merges the changes that another tab saved into this tab's files. */
   private async pull(): Promise<void> {
     const theirs = await load();
     if (!theirs || theirs.revision === this.revision) return;
+
     const { files, copies } = mergeFolders(this.savedFiles, this.files, theirs.files);
     this.files = files;
     this.savedFiles = theirs.files;
     this.revision = theirs.revision;
     this.version++;
+
     if (!(this.activeFile in files)) this.activeFile = this.defaultFile();
     this.onMerge(copies);
   }
 
-  /** The page is being closed: what is not yet saved is noted at once. */
+  /** Saves when the page is closing. It also writes a synchronous backup, because the save may not finish in time. */
   saveOnUnload(): void {
     if (this.saveStatus === '' || this.saveStatus === 'newer' || this.version === 0) return;
     writeUnloadBackup(this.files, this.revision, this.version);

@@ -1,34 +1,36 @@
-// Keeps the learner's folder in the browser. Two pages may have it open: the
-// one that saves second is told, and nothing is overwritten.
+// Stores the learner's lab folder in IndexedDB.
 //
-// A page may also be of another release. Fields that it doesn't know stay. A release that
-// changes more raises the database's version, which closes it to the older ones.
+// Several tabs may have the folder open. Each save states the revision that it is based on, and fails with a
+// ConflictError if another tab saved in between. So a tab never overwrites changes that it hasn't seen.
+//
+// Tabs may also run different releases of the website, so a save preserves stored fields that it doesn't know. A
+// release that changes the format incompatibly must raise the database's version, which locks older releases out.
 
 import type { Files } from '../grader/api.ts';
 import { mergeFolders } from './merge.ts';
 
 export interface SavedFolder {
   files: Files;
-  /** Counts the saves. */
+  /** A counter that increases with each save. In a backup, it is the revision that the files are based on. */
   revision: number;
-  /** The page that saved. */
+  /** The ID of the tab that wrote the files. */
   by?: string;
-  /** Counts the changes that this page had made by then. */
+  /** The value of the writing tab's edit counter (Project.version) for these files. */
   change?: number;
 }
 
-/** Another page has saved since this one last read. */
+/** Thrown by `save` if another tab saved after this tab last read the folder. */
 export class ConflictError extends Error {}
 
-/** Whether an error says that a later release has changed the database. */
+/** Reports whether an error means that a newer release of the website upgraded the database. */
 export const isVersionError = (e: unknown): boolean => e instanceof DOMException && e.name === 'VersionError';
 
 const NAME = 'raftlab-code';
 const STORE = 'folders';
 const KEY = 'raft';
-/** What was found under KEY, but is no folder. */
+/** If the value under KEY is not a valid folder, `save` copies it to this key before overwriting it. */
 const BROKEN_KEY = 'raft-broken';
-/** This page among those that have the folder open. (randomUUID wants https.) */
+/** A unique ID for this tab. crypto.randomUUID is not used, because it requires HTTPS. */
 const TAB_ID = `${Date.now()}-${Math.random()}`;
 
 function openDatabase(): Promise<IDBDatabase> {
@@ -41,6 +43,10 @@ function openDatabase(): Promise<IDBDatabase> {
   });
 }
 
+/**
+ * Runs `work` in a transaction. After the commit, resolves to the value that `work` passed to `done`. If `work` aborts
+ * the transaction, rejects with a ConflictError.
+ */
 async function transact<T>(
   mode: IDBTransactionMode,
   work: (store: IDBObjectStore, done: (v: T) => void, tx: IDBTransaction) => void,
@@ -75,30 +81,33 @@ const isSavedFolder = (o: unknown): o is SavedFolder =>
   Object.values(o['files']).every((text) => typeof text === 'string');
 
 /**
- * Notes what a page that is being closed could not save any more: the database
- * may not answer in time, this store does. Each page has its own note.
+ * Writes the unsaved files of a closing tab to localStorage. IndexedDB may not finish a write in time, but
+ * localStorage is synchronous. Each tab uses a separate key, and the next `load` recovers the backup.
  */
 export function writeUnloadBackup(files: Files, revision: number, change: number): void {
   try {
     const backup: SavedFolder = { files, revision, by: TAB_ID, change };
     localStorage.setItem(`${NAME}-${TAB_ID}`, JSON.stringify(backup));
   } catch {
-    // It is full or closed; the database may still make it.
+    // localStorage is full or blocked. The regular save to IndexedDB may still succeed.
   }
 }
 
 /**
- * Whether what a page noted when it was closed is newer than what is saved:
- * nobody has saved since, or that page itself, but files of before. It may have
- * saved newer ones as well, when the browser's "back" has brought it to life
- * again; so its changes are counted, and not its saves alone.
+ * Reports whether a closed tab's backup supersedes the saved folder.
+ *
+ * If the same tab wrote both, its edit counter decides. The saved folder can be the newer one, because the browser's
+ * Back button can revive a page after it wrote its backup. If different tabs wrote them, the backup is newer only if
+ * it is based on the saved revision.
  */
 export function isBackupNewer(backup: SavedFolder, saved: SavedFolder | undefined): boolean {
   if (saved?.by !== undefined && saved.by === backup.by) return (backup.change ?? 0) > (saved.change ?? 0);
   return (saved?.revision ?? 0) === backup.revision;
 }
 
-/** What closed pages have noted, by its key. The first releases had one key for all. */
+/**
+ * Returns the backups of closed tabs, with their localStorage keys. Early releases used the key NAME for all tabs.
+ */
 function readBackups(): [key: string, backup: SavedFolder][] {
   const found: [string, SavedFolder][] = [];
   try {
@@ -108,33 +117,40 @@ function readBackups(): [key: string, backup: SavedFolder][] {
         const backup: unknown = JSON.parse(localStorage.getItem(key)!);
         if (isSavedFolder(backup)) found.push([key, backup]);
       } catch {
-        // It is not ours.
+        // The value is not JSON, so it is not a backup.
       }
     }
   } catch {
-    // The browser keeps nothing here.
+    // localStorage is blocked, so there are no backups.
   }
   return found;
 }
 
-/** The files with what a note has, if that is not saved yet. */
+/**
+ * Returns the files to save in order to recover a backup, or undefined if its changes are already saved. If another
+ * tab saved in the meantime, the two folders are merged.
+ */
 function recoverFiles(backup: SavedFolder, saved: SavedFolder | undefined): Files | undefined {
   if (!saved || isBackupNewer(backup, saved)) return backup.files;
   return saved.by === backup.by ? undefined : mergeFolders({}, saved.files, backup.files).files;
 }
 
-/** Reads the folder, and saves what closed pages have noted. */
+/**
+ * Returns the stored folder, or undefined if there is none. Backups of closed tabs are first saved into the folder.
+ */
 export async function load(): Promise<SavedFolder | undefined> {
   let saved = await transact<SavedFolder | undefined>('readonly', (store, done) => {
     const request = store.get(KEY) as IDBRequest<unknown>;
     request.onsuccess = () => done(isSavedFolder(request.result) ? request.result : undefined);
   });
+
   for (const [key, backup] of readBackups()) {
     const files = recoverFiles(backup, saved);
     try {
       if (files) saved = { files, revision: await save(files, saved?.revision ?? 0, 0) };
     } catch (e) {
-      if (e instanceof ConflictError) return load(); // another page was faster
+      // If another tab saved in the meantime, start over from its revision.
+      if (e instanceof ConflictError) return load();
       throw e;
     }
     localStorage.removeItem(key);
@@ -143,8 +159,8 @@ export async function load(): Promise<SavedFolder | undefined> {
 }
 
 /**
- * Saves files, with this page's changes so far, as the revision after
- * `revision`; returns the new one.
+ * Saves the files and returns the new revision. `revision` is the revision that the files are based on, and `change`
+ * is this tab's edit counter. Rejects with a ConflictError if the stored revision is different.
  */
 export function save(files: Files, revision: number, change: number): Promise<number> {
   return transact<number>('readwrite', (store, done, tx) => {
@@ -155,6 +171,7 @@ export function save(files: Files, revision: number, change: number): Promise<nu
         tx.abort();
         return;
       }
+
       if (!old && request.result !== undefined) store.put(request.result, BROKEN_KEY);
       store.put({ ...old, files, revision: revision + 1, by: TAB_ID, change } satisfies SavedFolder, KEY);
       done(revision + 1);

@@ -1,6 +1,6 @@
-// The file that an instructor gets: the Result as grade --json prints it, with
-// the graded files in it. `grade batch verify` builds them again, runs the same tests
-// with the same seeds and compares. grader.ParseSubmission reads it.
+// Encodes the file that a student hands in with "Save the submission": the output of `grade --json`, plus the graded
+// source files. grader.ParseSubmission reads it. An instructor can confirm the result with `grade batch verify`, which
+// rebuilds the files and runs the same tests with the same seeds.
 
 import type { Files, Result } from '../grader/api.ts';
 

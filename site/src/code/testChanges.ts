@@ -1,9 +1,11 @@
-// What a grading has gained and lost, compared with the earlier ones.
+// Compares a grading with earlier ones, for a lab verdict's headline such as "2 more tests pass, none broke".
 import type { GradingOptions, Result } from '../grader/api.ts';
 
 /**
- * Counts the tests that pass and failed when they last ran, and the other way around. It notes the result
- * in `passed`. Other seeds can give another result for the same code, so they aren't compared.
+ * Counts the tests that went from failing to passing (`fixed`) and from passing to failing (`broke`).
+ *
+ * `passed` holds the previous result of each test, and this function updates it. Only results with the same options
+ * are compared, because different seeds can give different results for the same code.
  */
 export function countTestChanges(
   passed: Map<string, boolean>,

@@ -1,5 +1,6 @@
 <script lang="ts">
-  // The menu with everything about the learner's folder: drafts, zips and working code.
+  // The "⋯" menu of the exercise page. It switches between the learner's drafts (separately stored copies of the
+  // code), starts a new draft from working code, and saves or opens a zip.
   import type { Lang } from '../base/lang.ts';
   import type { Drafts } from '../workbench/drafts.svelte.ts';
   import EditorMenu from '../workbench/EditorMenu.svelte';
@@ -8,10 +9,13 @@
   interface Props {
     lang: Lang;
     drafts: Drafts;
+    /** Switches to the draft with the given index. */
     onchoose: (draft: number) => void;
+    /** Downloads the open draft as a zip. */
     onsave: () => void;
+    /** Imports a zip as a new draft. */
     onopen: (zip: File) => void;
-    /** Starts a draft in which the earlier steps are solved. */
+    /** Starts a draft in which the earlier exercises are solved. If undefined, the menu item is hidden. */
     onfresh: (() => void) | undefined;
   }
   let { lang, drafts, onchoose, onsave, onopen, onfresh }: Props = $props();

@@ -1,5 +1,6 @@
 <script lang="ts">
-  // What the learner's Raft has survived in an exam.
+  // The summary that the exercise page shows after a passed exam: the kinds of faults that the learner's Raft
+  // survived, and the numbers of tests, runs and RPCs.
   import type { Lang } from '../base/lang.ts';
   import type { Result } from '../grader/api.ts';
   import { exerciseMessages } from './messages.ts';

@@ -1,5 +1,10 @@
 <script lang="ts">
-  // One step at a time: its task, its gap in the editor with the verdict below, and the learner's cluster.
+  // The page "Raft in steps", on which the learner writes Raft in a series of small exercises. It shows the open
+  // exercise's task, the editor with the result of the last check, and a live cluster that runs the learner's code.
+  //
+  // An exam, which runs the Raft lab's tests, follows each chapter of exercises. The finale is the closing view, in
+  // which the learner tries to break the finished cluster. This component renders them and manages the keyboard focus.
+  // The state and the logic are in pageState.svelte.ts.
   import { onMount, tick, untrack } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import type { CourseItem } from '../lesson/curriculum.ts';
@@ -53,6 +58,9 @@
     $derived(pageState);
   const { number } = $derived(exercise);
 
+  /**
+   * Starts a draft with the earlier exercises solved. Undefined if there are none, or if the site lacks solutions.
+   */
   const startFresh = $derived(
     exercise.solution && earlierExercises.length > 0 ? () => pageState.startFresh() : undefined,
   );
@@ -63,12 +71,16 @@
     ].map((entry) => ({ ...entry, href: `#${entry.name}` })),
   );
 
+  /** Returns the label of an exercise or exam in the navigation drop-down. */
   function titleOf(entry: CourseItem): string {
     const label = entry.kind === 'exam' ? entry.label + t.colon : `${entry.exerciseNumber}. `;
     return (pageState.isDone(entry) ? '✓ ' : '') + label + entry.title;
   }
 
-  /** Moves the keyboard focus between two selectors. If the learner has put it elsewhere, it stays there. */
+  /**
+   * Moves the keyboard focus to the element that matches the selector `to`, but only if the focused element matches
+   * `from`. If the learner put the focus anywhere else, it stays there.
+   */
   async function moveFocus(from: string, to: string): Promise<void> {
     await tick();
     if (document.activeElement?.matches(from))
@@ -79,28 +91,37 @@
     pageState.migrateLabProgress();
     void pageState.openFromUrl();
   });
-  // The finale is nothing without its cluster, so it starts on phones too.
+
+  // Phones normally postpone the compiler's download. The finale needs a running cluster, so download it now.
   $effect(() => {
     if (showingFinale && downloads.compilerDeferred) untrack(() => workbench.fetchCompiler());
   });
-  // The search for data races would delay the scene that follows a pass, so it starts after that.
+
+  // After a passed check, the cluster plays a scenario that shows the fix. The race detector would delay that
+  // scenario, so it starts only once the scenario is loaded.
   $effect(() => {
     if (passed && (pageState.interactiveRunner || noSuccessScenario))
       untrack(() => grading.findRaces(grading.verdict!));
   });
-  // After a pass, the keyboard focus goes to "Next", also from the editor.
+
+  // After a passed check, move the keyboard focus to the "Next" button, even if the editor has the focus.
   $effect(() => {
     if (passed) void moveFocus('body, .cm-content', '.next');
   });
-  // A scene's question takes the focus. Its button disappears once it is pressed, so the focus then moves on.
+
+  // When the scenario prompts the learner to act, focus the prompt's button. That button disappears once it is
+  // pressed, so at the end of the scenario, focus the suggested next action (class "now").
   $effect(() => {
     if (!(passed || showingFinale)) return;
     if (pausedRunner?.state === 'asking') void moveFocus('body, .next, .finale > .text', '.prompt .now');
     else if (pausedRunner || (passed && noSuccessScenario))
       void moveFocus('body, .finale > .text', ':is(a, button).now');
   });
+
+  // Make the editor highlight the focused exercise's gap, which is the range of lines that the learner fills in.
   $effect(() => {
     if (!focusedExercise) return;
+
     const refused = () => (pageState.notice = pageState.wholeFile ? t.keepMarks : t.onlyGap);
     const options = {
       exerciseNumber: focusedExercise.number,
@@ -111,6 +132,8 @@
     };
     untrack(() => workbench.editor.setExtension(gapExtension(options)));
   });
+
+  // Play the requested scenario whenever the request changes, or when the cluster first becomes available.
   $effect(() => {
     const [{ controller }, request] = [workbench, scenarioRequest];
     if (request) untrack(() => controller?.playGuidedScenario(request, drafts.files));
@@ -184,7 +207,7 @@
   {/key}
 {/snippet}
 
-<!-- A task's text refers to its problem. -->
+<!-- Shows the problem that an exercise fixed. It stays on the page because the task's text refers to it. -->
 {#snippet formerProblem(target: Exercise)}
   <p class="former">{t.before}{@html renderInlineMarkdown(target.problem)}</p>
 {/snippet}
@@ -338,7 +361,7 @@
   :global(.stepper .clock) {
     display: none;
   }
-  /* One function leaves room for larger code. */
+  /* The editor usually shows only one function, so there is room for a larger font. */
   :global(.stepper) {
     --code-size: clamp(0.78rem, 1vw, 1.05rem);
   }

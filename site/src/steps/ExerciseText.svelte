@@ -1,5 +1,6 @@
 <script lang="ts">
-  // A step's text, and its help, which the learner uncovers piece by piece.
+  // Shows an exercise's task on the exercise page. Below the task, the learner can reveal help one level at a time:
+  // first the hints, then pseudocode, and finally the solution.
   import { tick } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { renderInlineMarkdown } from '../lesson/inlineMarkdown.ts';
@@ -9,6 +10,7 @@
   let { lang, exercise }: { lang: Lang; exercise: Exercise } = $props();
 
   const t = $derived(exerciseMessages(lang));
+  /** Removes the indentation of the first line from all lines. */
   const dedent = (code: string): string => code.replace(new RegExp(`^${/^\s*/.exec(code)![0]}`, 'gm'), '');
   const helpLevels = $derived(
     [
@@ -17,6 +19,7 @@
       { name: t.solution, text: exercise.solution, code: true },
     ].filter((h) => h.text),
   );
+  /** The number of help levels that are revealed. */
   let shownCount = $state(0);
   let footer: HTMLElement;
 
@@ -25,7 +28,7 @@
     await tick();
     footer.scrollIntoView({ block: 'nearest' });
 
-    // The last piece of help replaces the button that had the keyboard focus.
+    // The button disappears after the last level, so move the keyboard focus to the newly revealed text.
     if (!helpLevels[shownCount])
       (footer.previousElementSibling as HTMLElement).focus({ preventScroll: true });
   }
@@ -56,7 +59,7 @@
   {#if helpLevels[shownCount]}
     <button type="button" class="btn" onclick={revealNextLevel}>{helpLevels[shownCount]!.name}</button>
   {/if}
-  <!-- Leaving this page would end the compiler, which takes long to start. -->
+  <!-- The lesson opens in a new tab. Leaving this page would stop the compiler, which is slow to start again. -->
   <a href="../lessons/{exercise.lesson}/" target="_blank" rel="noopener" title={t.newTab}
     >{t.explained(Number(exercise.lesson.slice(0, 2)))} <span aria-hidden="true">↗</span></a
   >

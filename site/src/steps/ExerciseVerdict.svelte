@@ -1,6 +1,7 @@
 <script lang="ts">
+  // The card that the exercise page shows after a failed check. It names the exercise that contains the mistake,
+  // describes the failure, and links to the lines involved.
   import type { Lang } from '../base/lang.ts';
-  // Says why a check has failed, and where.
   import { renderInlineMarkdown } from '../lesson/inlineMarkdown.ts';
   import { simplifyMessage } from '../player/simplifyMessage.ts';
   import type { Blame } from './blame.ts';
@@ -9,19 +10,22 @@
 
   interface Props {
     lang: Lang;
+    /** The failure, and the exercise that it is attributed to. */
     blamed: Blame;
     exercises: Exercise[];
-    /** The number of the open step, or 0 in an exam. */
+    /** The number of the open exercise, or 0 in an exam. */
     currentNumber: number;
-    /** The steps to look at after a failed exam, and the one in the editor. */
+    /** After a failed exam, the exercises that may contain the mistake, most likely first. */
     suspects: Exercise[];
+    /** The exercise whose code the editor shows. */
     focused: Exercise | undefined;
-    /** The cause may still come. */
+    /** Whether the search for the failure's cause is still running. */
     searching: boolean;
-    /** The code was edited since. */
+    /** Whether the code was edited after the check. */
     stale: boolean;
-    /** Opens a step's gap, perhaps at a line. */
+    /** Opens an exercise's code in the editor, optionally at a given line. */
     ongo: (exercise: Exercise, line?: number) => void;
+    /** Shows the failed run in the cluster pane. Undefined if there is no run to show. */
     onwatch: (() => void) | undefined;
   }
   let { lang, blamed, exercises, currentNumber, suspects, focused, searching, stale, ongo, onwatch }: Props =
@@ -30,7 +34,7 @@
   const t = $derived(exerciseMessages(lang));
   const { exercise, kind, failure, lines } = $derived(blamed);
   const unwritten = $derived(kind === 'unwritten');
-  /** The checks can't tell a mistake in this step from one in the blamed step. */
+  /** Another exercise in the same function as the blamed one. The tests can't tell which of the two is wrong. */
   const alternative = $derived(
     kind === 'wrong' ? exercises.find((s) => s.number === exercise?.sameFunction) : undefined,
   );
@@ -43,11 +47,13 @@
     if (alternative) return t.mistakeInEither(exercise.number, alternative.number);
     return exercise.number === currentNumber ? t.notYet(exercise.number) : t.mistakeIn(exercise.number);
   });
-  /** The message is about a prepared state, not about the cluster on the stage. */
+  /** Whether the failure comes from a unit test on a prepared state, and not from a running cluster. */
   const fromUnitTest = $derived(kind === 'wrong' || blamed.shared);
-  /** Without a line, the cause may describe code that is right. */
+  /**
+   * The description of the cause. It is omitted if no line was identified, because it may then describe correct code.
+   */
   const cause = $derived(lines.length > 0 ? failure.cause?.what : undefined);
-  /** The lab's hints are about a whole Raft, so only an exam offers them. */
+  /** The failure's hints. They assume a complete Raft, so they are offered only in exams. */
   const hints = $derived(currentNumber === 0 && !fromUnitTest && !unwritten ? (failure.hints ?? []) : []);
   let shownHintCount = $state(0);
 </script>

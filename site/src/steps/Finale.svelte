@@ -1,5 +1,7 @@
 <script lang="ts">
-  // The text of the finale, for the learner who has written the Raft or for a visitor with their link.
+  // The text pane of the finale, which follows the last exercise. In the finale, a guided scenario asks the user to
+  // crash the leader, split the network and cut the power. This pane checks off these three trials, and offers to
+  // share or download the code. A visitor who opens a share link sees the finale too, with different texts.
   import type { Lang } from '../base/lang.ts';
   import type { Files } from '../grader/api.ts';
   import type { CourseItem } from '../lesson/curriculum.ts';
@@ -14,31 +16,37 @@
     lang: Lang;
     exerciseSet: ExerciseSet;
     files: Files;
-    /** The number of the draft that has these files. */
+    /** The index of the draft that contains `files`. The key/value lab imports its Raft from this draft. */
     draft: number;
-    /** The code is someone else's. */
+    /** Whether the code came from someone else's share link. */
     isShared: boolean;
-    /** The finale's scene, while it waits at a question or at its end. */
+    /** The runner of the finale's scenario while it is paused at a prompt or at its end. Otherwise undefined. */
     pausedRunner: ScenarioRunner | undefined;
-    /** The exams that the learner has left out. */
+    /** The exams that the learner still has to pass. */
     openExams: CourseItem[];
-    /** The address of the code in the editor. */
+    /** The URL that opens the code in the editor. */
     codeHref: string;
+    /** Downloads the code as a zip. */
     onsave: () => void;
-    /** The visitor wants to write their own Raft. */
+    /** Closes the shared code, so that the visitor can write their own Raft. */
     onown: () => void;
   }
   let { lang, exerciseSet, files, draft, isShared, pausedRunner, openExams, codeHref, onsave, onown }: Props =
     $props();
 
   const t = $derived(exerciseMessages(lang));
+  /** The number of non-blank lines that the learner wrote in all exercises. */
   const lineCount = $derived(
     exerciseSet.steps.flatMap((s) => findGap(s, files)?.code.match(/\S.*/g) ?? []).length,
   );
   const prompts = FINALE_SCENARIO.instructions.flatMap((instruction) =>
     'do' in instruction && instruction.ask ? [instruction.ask.text] : [],
   );
-  /** A trial is survived when the next question comes. The last one has two questions. */
+
+  /**
+   * The number of trials that the cluster survived. A trial counts when the next prompt appears. The last trial has
+   * two prompts (power off and power on), so it counts only when the scenario ends.
+   */
   let survivedCount = $state(0);
   $effect(() => {
     if (pausedRunner?.state === 'done') survivedCount = t.trials.length;
@@ -46,15 +54,18 @@
       survivedCount = Math.min(prompts.indexOf(pausedRunner.pendingPrompt.text), t.trials.length - 1);
   });
   const finished = $derived(survivedCount === t.trials.length);
+
   let link = $state('');
   let shareStatus = $state('');
 
+  /** Creates a link that contains the code, and tries to copy it to the clipboard. */
   async function share(): Promise<void> {
     const fragment = await encodeFolderLink(exerciseSet.skeleton, files);
     if (!fragment) {
       shareStatus = t.tooLong;
       return;
     }
+
     link = new URL(`#${fragment}`, location.href).href;
     const copied = await navigator.clipboard?.writeText(link).then(
       () => true,
@@ -158,7 +169,7 @@
     align-items: center;
     padding-block: 0.3rem;
   }
-  /* On a phone, the cluster comes between the headline and the rest. */
+  /* On a phone, the cluster is placed between the heading and the rest of the text. */
   @media (max-width: 45rem) {
     :global(.workspace .desk.finale[data-pane]) {
       grid-template-areas: "stops" "panes" "cluster";

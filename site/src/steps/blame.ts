@@ -1,42 +1,51 @@
-// Asks Go which step has the mistake, and puts the answer into words. The rules are in internal/blame.
+// When a check fails, the mistake may be in the open exercise or in an earlier one. The Go package internal/blame
+// decides which exercise to blame, for both the website and the `grade` command. This file builds the request to that
+// package and converts its response.
+//
+// The page asks twice: right after the failed check, and again when the failure's cause is known. Each request
+// includes the exercises, so that the grader's module doesn't have to contain them and their solutions.
 import type { BlameAnswer, BlameQuestion, Failure, Files } from '../grader/api.ts';
 import { simplifyMessage } from '../player/simplifyMessage.ts';
 import type { Exercise, ExerciseSet } from './exercises.ts';
 import { exerciseMessages } from './messages.ts';
 
-/** A run that has failed, with its number among the runs of a check. */
+/** A failed run of a test. */
 export interface FailedRun {
+  /** The run's index among all runs of the check. */
   index: number;
+  /** The test's full name, in the form "part/name". */
   test: string;
   failure: Failure;
 }
 
+/** The attribution of a failed check to an exercise. */
 export interface Blame {
-  /** Its message is the verdict. */
+  /** The failure whose message is shown to the learner. */
   failure: Failure;
-  /** The first failure of a whole cluster. Only that can be watched, and can have a cause. */
+  /** The first failed run of a whole cluster. Unlike a unit test, it can be replayed and searched for a cause. */
   cluster: FailedRun | undefined;
-  /** Missing if we aren't sure. */
+  /** The exercise that contains the mistake. It is absent if no exercise could be identified. */
   exercise?: Exercise;
+  /** Whether the exercise is not written yet, certainly wrong, or only probably wrong. */
   kind: BlameAnswer['kind'];
-  /** The failure is from a step's own check, but another step shares its function. */
+  /** Set if a unit test failed in a function that contains the code of two exercises. */
   shared?: true;
-  /** The lines of the step's gap that the failure points to. */
+  /** The lines of the exercise's code that the failure points to. */
   lines: BlameAnswer['lines'];
 }
 
-/** A check that has failed. */
+/** The input and the failed runs of a check. */
 export interface FailedCheck {
   files: Files;
-  /** All steps, of which the first `upTo` were checked. */
+  /** All exercises. The check covered the first `upTo` of them. */
   steps: Exercise[];
   upTo: number;
   failed: FailedRun[];
-  /** The failure of `Blame.cluster`, once the search for its cause has ended. */
+  /** The failure of `Blame.cluster` with its cause. It is set once the search for the cause ends. */
   explained?: Failure;
 }
 
-/** Leaves out the events and hints, which are long and name no step. */
+/** Drops a failure's events and hints, which are long and don't help to identify the exercise. */
 const trimFailure = ({ message, code, cause }: Failure) => ({ message, code, cause });
 
 export function toBlameQuestion({ failed, explained, ...rest }: FailedCheck): BlameQuestion {
@@ -62,6 +71,8 @@ export function fromBlameAnswer({ steps, failed, explained }: FailedCheck, answe
     ...(exercise && { exercise: exercise }),
   };
   if (!shared) return blamed;
+
+  // Two exercises share the failing function, so the message asks the learner to check both.
   const message = {
     en: exerciseMessages('en').checkBoth(simplifyMessage(failure.message.en), ...shared),
     zh: exerciseMessages('zh').checkBoth(simplifyMessage(failure.message.zh), ...shared),
@@ -69,13 +80,17 @@ export function fromBlameAnswer({ steps, failed, explained }: FailedCheck, answe
   return { ...blamed, failure: { ...failure, message }, shared: true };
 }
 
-/** Returns the steps to look at after a failed exam, the likeliest first. A step's own check leaves no doubt. */
+/**
+ * Returns the exercises up to number `upTo` that may have caused a failed exam, most likely first. The list is empty
+ * if a unit test failed, because that already identifies the faulty function.
+ */
 export function findSuspects(
   { steps, suspects }: ExerciseSet,
   upTo: number,
   { exercise, kind, shared, failure }: Blame,
 ): Exercise[] {
   if (kind !== 'probable' || shared) return [];
+
   const related = (suspects[failure.property] ?? []).filter((n) => n <= upTo);
   return [...new Set(exercise ? [exercise.number, ...related] : related)].map((n) => steps[n - 1]!);
 }

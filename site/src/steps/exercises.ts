@@ -1,52 +1,68 @@
-// The steps, as cmd/grade/internal/steps/sitedata prints them.
+// The types of the exercise data, which cmd/grade/internal/steps/sitedata prints as JSON. In each exercise, the
+// learner fills in a gap: the lines between the comments "// STEP n:" and "// END n" in a provided Raft program.
 import type { Files } from '../grader/api.ts';
 
 export interface Exercise {
+  /** The exercise's position, starting at 1. Learners see it as "Step 7". */
   number: number;
   name: string;
+  /** The name of the lesson that explains the topic. */
   lesson: string;
+  /** The full names of the tests that check this exercise. */
   tests: string[];
-  /** The parts of the Raft lab that pass from this step on. */
+  /** The parts of the Raft lab that pass once this exercise is solved. The exam after the exercise runs them. */
   exam: string[];
   title: string;
-  /** What the learner's cluster does wrong before the step. */
+  /** A description of how the cluster misbehaves before the exercise is solved. */
   problem: string;
-  /** Markdown: paragraphs with code spans, and a list ("- ") of the names to use. */
+  /** The task in Markdown: paragraphs with code spans, and a list ("- ") of the identifiers to use. */
   task: string;
+  /** The rule of Raft that the exercise implements. */
   rule: string;
-  /** One paragraph each, to be shown one after the other. */
+  /** The hints, one paragraph each, in the order in which they are revealed. */
   hints: string[];
   pseudocode: string;
+  /** The path of the file that contains the gap. */
   file: string;
-  /** The gap before the step. */
+  /** The initial content of the gap. */
   given: string;
-  /** '' if the site is built without solutions. */
+  /** The code that solves the exercise, or '' if the site is built without solutions. */
   solution: string;
-  /** An earlier step whose gap follows this one in the same function, or 0. */
+  /** The number of an earlier exercise whose gap is further down in the same function, or 0 if there is none. */
   sameFunction: number;
 }
 
-/** Declarations that join the learner's file together, at step `from`. Other code calls them from step `needed` on. */
+/** A group of provided Go declarations, which is appended to a file when the learner reaches a certain exercise. */
 interface Piece {
   file: string;
-  /** The top of the file. */
+  /** The text that the file starts with, in case the file has to be created. */
   head: string;
   code: string;
+  /** The number of the exercise that adds the piece to `file`. */
   from: number;
+  /** The number of the first exercise in which other code refers to the piece. It may be less than `from`. */
   needed: number;
 }
 
 export interface ExerciseSet {
   steps: Exercise[];
   pieces: Piece[];
-  /** The folder without the program. */
+  /** The files that every draft starts with. The Raft program itself is assembled from `pieces`. */
   skeleton: Files;
-  /** For each property, the numbers of the steps that can break it. The likeliest comes first. */
+  /**
+   * Maps the name of a property to the numbers of the exercises whose code can violate it, most likely first. The
+   * lists come from labs/steps/suspects.txt.
+   */
   suspects: Record<string, number[]>;
 }
 
-/** A step's own check calls its function on prepared states, so no other function can break it. */
+/**
+ * Reports whether a test is an exercise's unit test. A unit test calls the exercise's function on prepared states, so
+ * a mistake in another function can't make it fail.
+ */
 export const isUnitTest = (test: string): boolean => test.startsWith('own/');
 
+/** The name of the lab that contains the exercises' tests. */
 export const EXERCISE_LAB = 'raft-steps';
+/** The file in an exported zip that holds the number of the open exercise. */
 export const CURRENT_EXERCISE_FILE = 'raft-step.txt';

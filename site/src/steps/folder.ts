@@ -1,27 +1,43 @@
-// A learner's folder grows with the steps. cmd/grade/internal/steps/folder.go does the same in the terminal.
+// Assembles and inspects the learner's files for the exercises. The files grow as the learner advances, because each
+// exercise adds provided code. The learner writes in the exercise's gap, which is the text between the marker comments
+// "// STEP n:" and "// END n".
+//
+// cmd/grade/internal/steps/folder.go does the same for the terminal. The logic is repeated in TypeScript so that the
+// editor doesn't have to wait for WebAssembly to load.
 import type { Files } from '../grader/api.ts';
 import type { Exercise, ExerciseSet } from './exercises.ts';
 
-/** Has the parts of later steps that the program needs to compile. The last step removes it. */
+/**
+ * A generated file with the declarations of later exercises that the program already needs in order to compile. It is
+ * removed when the learner reaches the last exercise.
+ */
 export const STUBS_FILE = 'raft/later.go';
 
+/** Returns the names of the functions, methods and types that Go source declares. */
 const declaredNames = (code: string): string[] =>
   [...code.matchAll(/^[ \t]*(?:func|type)\s+(?:\(.*?\)\s*)?(\w+)/gm)].map((m) => m[1]!);
 
-/** Adds the code that the steps up to a number bring. Except in STUBS_FILE, it only appends. */
+/**
+ * Returns the files with the provided code of all exercises up to `number`. STUBS_FILE is regenerated, and other files
+ * are only appended to. A folder without STUBS_FILE is already complete, and is returned unchanged.
+ */
 export function addCodeUpTo(exerciseSet: ExerciseSet, old: Files, number: number): Files {
   const { [STUBS_FILE]: oldStubs, ...files } = old;
   if (oldStubs === undefined) return old;
+
+  // The first line of the stubs file records the furthest exercise reached, which may be later than `number`.
   const upTo = Math.max(number, Number(/^.* steps after (\d+)/.exec(oldStubs)?.[1] ?? 0));
   const names = Object.keys(files).flatMap((f) =>
     /^raft\/[^/]+\.go$/.test(f) ? declaredNames(files[f]!) : [],
   );
+
   let stubs = '';
   for (const piece of exerciseSet.pieces) {
     if (declaredNames(piece.code).some((name) => names.includes(name))) continue;
     if (piece.from <= upTo) files[piece.file] = (files[piece.file] || piece.head) + piece.code;
     else if (piece.needed <= upTo) stubs += piece.code;
   }
+
   const imports = ['time', 'raftlab.example/lab/raftapi']
     .filter((pkg) => new RegExp(`${pkg.split('/').at(-1)}\\.[A-Z]`).test(stubs))
     .map((pkg) => `\nimport "${pkg}"\n`)
@@ -32,18 +48,26 @@ export function addCodeUpTo(exerciseSet: ExerciseSet, old: Files, number: number
   return files;
 }
 
-/** Where the code in a step's gap starts and ends. One pattern for both marks would take quadratic time. */
+/**
+ * Returns the start and end offsets of the code in an exercise's gap, or undefined if a marker is missing. The markers
+ * are searched separately, because one regular expression for both would take quadratic time.
+ */
 function findGapOffsets({ number }: Exercise, text: string): { from: number; to: number } | undefined {
   const marker = new RegExp(`// STEP ${number}:[^\n]*\n?`).exec(text);
   if (!marker) return undefined;
+
   const from = marker.index + marker[0].length;
   let to = from + text.slice(from).search(new RegExp(`// END ${number}\\b`));
   if (to < from) return undefined;
+
+  // The indentation of the END marker is not part of the gap.
   while (text[to - 1] === ' ' || text[to - 1] === '\t') to--;
   return { from, to };
 }
 
-/** A folder in which the first steps are solved, and the next one is open. */
+/**
+ * Returns a folder in which the first `solvedCount` exercises are solved, and the next one is ready to be written.
+ */
 export function solvedFolder(exerciseSet: ExerciseSet, solvedCount: number): Files {
   const files = addCodeUpTo(exerciseSet, { ...exerciseSet.skeleton, [STUBS_FILE]: '' }, solvedCount + 1);
   for (const exercise of exerciseSet.steps.slice(0, solvedCount)) {
@@ -54,7 +78,10 @@ export function solvedFolder(exerciseSet: ExerciseSet, solvedCount: number): Fil
   return files;
 }
 
-/** The code in a step's gap, and the lines of its marks, unless the learner has removed one. */
+/**
+ * Returns the code in an exercise's gap, and the 1-based line numbers of its STEP marker (`first`) and its END marker
+ * (`last`). Returns undefined if a marker is missing.
+ */
 export function findGap(
   exercise: Exercise,
   files: Files,
@@ -62,18 +89,19 @@ export function findGap(
   const text = files[exercise.file] ?? '';
   const gap = findGapOffsets(exercise, text);
   if (!gap) return undefined;
+
   const code = text.slice(gap.from, gap.to);
   const first = text.slice(0, gap.from).split('\n').length - 1;
   return { code, first, last: first + code.split('\n').length };
 }
 
-/** Whether a step's gap is empty, or still as the learner has found it. */
+/** Reports whether an exercise's gap is empty or still contains its initial code. */
 export function isUntouched(exercise: Exercise, files: Files): boolean {
   const code = findGap(exercise, files)?.code.trim();
   return code === '' || code === exercise.given.trim();
 }
 
-/** Gives each empty gap of the steps a line to type in. */
+/** Inserts a blank line into each empty gap, so that the learner has a line to type in. */
 export function padEmptyGaps(steps: Exercise[], old: Files): Files {
   const files = { ...old };
   for (const exercise of steps)
@@ -86,8 +114,8 @@ export function padEmptyGaps(steps: Exercise[], old: Files): Files {
 }
 
 /**
- * Returns the step whose code has probably caused an error in a line. An error such as "missing return" is
- * outside the gap, so the nearest edited gap in the same function counts too.
+ * Returns the exercise whose code probably caused a compile error at a line. This is the exercise with the nearest
+ * edited gap in the same function, because an error such as "missing return" is reported outside the gap.
  */
 export function findExerciseAt(
   steps: Exercise[],

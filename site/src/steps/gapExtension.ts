@@ -1,4 +1,6 @@
-// Makes the editor show one step: its gap is tinted, its marks can't be deleted, and other functions are folded.
+// An editor extension that focuses on one exercise. The learner writes in the exercise's gap, which is the text
+// between the marker comments "// STEP n:" and "// END n". The extension tints the gap, prevents the deletion of
+// markers, and folds the other functions.
 
 import { isolateHistory } from '@codemirror/commands';
 import { EditorState, type Extension, type Range, type Text, type Transaction } from '@codemirror/state';
@@ -6,22 +8,23 @@ import { Decoration, type DecorationSet, EditorView, keymap, WidgetType } from '
 
 export interface GapOptions {
   exerciseNumber: number;
-  /** Other functions are hidden, and only gaps can be edited. */
+  /** If true, other functions are hidden, and only gaps can be edited. */
   folded: boolean;
-  /** The text for a number of hidden lines. */
+  /** Returns the label of a fold that hides the given number of lines. */
   hidden(lines: number): string;
+  /** Called when the learner clicks a fold. */
   unfold(): void;
-  /** An edit was refused. */
+  /** Called when the extension rejects an edit. */
   refused(): void;
 }
 
-/** Lines, including both ends. */
+/** A range of 1-based line numbers, including both ends. */
 interface LineRange {
   first: number;
   last: number;
 }
 
-/** The lines of each step's two marks. */
+/** Returns the lines from each STEP marker to its END marker, by exercise number. */
 function findGaps(doc: Text): Map<number, LineRange> {
   const starts = new Map<number, number>();
   const gaps = new Map<number, LineRange>();
@@ -34,10 +37,11 @@ function findGaps(doc: Text): Map<number, LineRange> {
   return gaps;
 }
 
-/** Widens lines to the declaration around them, with its comment. */
+/** Extends a range to the top-level Go declaration that contains it, including the doc comment. */
 function enclosingDeclaration(doc: Text, { first, last }: LineRange): LineRange {
   const text = (n: number): string => doc.line(n).text;
   const startsDeclaration = (n: number): boolean => /^(func|type|const|var|import|package)\b/.test(text(n));
+
   while (first > 1 && !startsDeclaration(first)) first--;
   while (first > 1 && text(first - 1).startsWith('//')) first--;
   while (last < doc.lines && !startsDeclaration(last + 1) && !text(last + 1).startsWith('//')) last++;
@@ -45,6 +49,7 @@ function enclosingDeclaration(doc: Text, { first, last }: LineRange): LineRange 
   return { first, last };
 }
 
+/** The button that is shown instead of folded lines. */
 class FoldWidget extends WidgetType {
   private readonly label: string;
   private readonly open: () => void;
@@ -62,23 +67,28 @@ class FoldWidget extends WidgetType {
   }
 }
 
+/** Computes the styles of the markers and the gap, and the folds. */
 function decorate({ doc, selection }: EditorState, options: GapOptions): DecorationSet {
   const decorations: Range<Decoration>[] = [];
   const gaps = findGaps(doc);
   const gap = gaps.get(options.exerciseNumber);
+
   const addLineClass = (n: number, name: string) =>
     decorations.push(Decoration.line({ class: name }).range(doc.line(n).from));
   for (const { first, last } of gaps.values()) for (const n of [first, last]) addLineClass(n, 'cm-mark');
   if (gap) for (let n = gap.first; n <= gap.last; n++) addLineClass(n, 'cm-gap');
   if (!gap || !options.folded) return Decoration.set(decorations, true);
 
-  // Links and searches move the cursor, so its function stays open too.
+  // A link or a search can move the cursor into another function, so that function stays unfolded too.
   const cursor = doc.lineAt(selection.main.head).number;
   const gapAtCursor = [...gaps.values()].find((g) => g.first <= cursor && cursor <= g.last);
   const visible = [
     enclosingDeclaration(doc, gap),
     enclosingDeclaration(doc, gapAtCursor ?? { first: cursor, last: cursor }),
   ];
+
+  // Fold each stretch of more than two lines before a visible declaration. A sentinel range past the last line makes
+  // the loop fold the end of the file too.
   let foldStart = 1;
   for (const { first, last } of [
     ...visible.sort((a, b) => a.first - b.first),
@@ -92,33 +102,40 @@ function decorate({ doc, selection }: EditorState, options: GapOptions): Decorat
     }
     foldStart = Math.max(foldStart, last + 1);
   }
-  // The empty gap of a later step would look like a second place to write in.
+
+  // Hide the empty gaps of later exercises, which would look like a second place to write in.
   for (const [number, { first, last }] of gaps) {
     const isVisibleLaterGap =
       number > options.exerciseNumber && visible.some((d) => d.first < first && last < d.last);
     if (!isVisibleLaterGap || first === gapAtCursor?.first) continue;
     if (doc.sliceString(doc.line(first).to, doc.line(last).from).trim()) continue;
+
     const end = doc.line(last + 1).text === '' && cursor !== last + 1 ? last + 1 : last;
     decorations.push(Decoration.replace({ block: true }).range(doc.line(first).from, doc.line(end).to));
   }
   return Decoration.set(decorations, true);
 }
 
-/** The positions between two marks. */
+/** Returns the offsets of the text between a gap's two marker lines. */
 const editableRange = (doc: Text, { first, last }: LineRange) => ({
   from: doc.line(first).to + 1,
   to: doc.line(last).from - 1,
 });
 
 function isEditAllowed(tr: Transaction, { exerciseNumber, folded }: GapOptions): boolean {
-  // The page's own changes are formatting and fixes. A completion may add an import.
+  // Always allow formatting and quick fixes, which carry the isolateHistory annotation. Also allow completions, which
+  // may add an import outside the gap.
   if (!tr.docChanged || tr.annotation(isolateHistory) || tr.isUserEvent('input.complete')) return true;
+
   const { doc } = tr.startState;
   const gaps = findGaps(doc);
   if (!folded || !gaps.has(exerciseNumber)) {
+    // The whole file is visible, so any edit is allowed as long as all markers remain.
     const newGaps = findGaps(tr.newDoc);
     return [...gaps.keys()].every((n) => newGaps.has(n));
   }
+
+  // In the folded view, every change must be inside a gap.
   const ranges = [...gaps.values()].map((g) => editableRange(doc, g));
   let ok = true;
   tr.changes.iterChangedRanges((from, to) => {
@@ -150,6 +167,7 @@ const gapTheme = EditorView.theme({
 });
 
 export function gapExtension(options: GapOptions): Extension {
+  // In the folded view, "select all" selects only the gap.
   const selectGap = (view: EditorView): boolean => {
     const gap = options.folded && findGaps(view.state.doc).get(options.exerciseNumber);
     if (!gap) return false;
@@ -157,6 +175,7 @@ export function gapExtension(options: GapOptions): Extension {
     view.dispatch({ selection: { anchor: from, head: to } });
     return true;
   };
+
   return [
     EditorView.decorations.compute(['doc', 'selection'], (state) => decorate(state, options)),
     EditorState.transactionFilter.of((tr) => {

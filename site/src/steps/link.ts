@@ -1,9 +1,10 @@
-// A folder as a link. The link carries the files that differ from the skeleton.
+// Encodes the learner's code as a URL fragment, for the "Share your Raft" link after the last exercise. The link
+// contains only the files that differ from the skeleton.
 import { decodeCodeLink, encodeCodeLink } from '../cluster/share.ts';
 import type { Files } from '../grader/api.ts';
 import { FolderError, validateFolder } from '../workbench/folder.ts';
 
-/** The most code that a link may carry. A finished Raft has about 17 KB in 650 lines. */
+/** The maximum amount of code in a link. A finished Raft is about 17 KB in 650 lines. */
 export const LINK_LIMIT = { kb: 200, lines: 5000 };
 
 function fitsInLink(files: Files): boolean {
@@ -21,7 +22,8 @@ export async function encodeFolderLink(skeleton: Files, folder: Files): Promise<
 export async function decodeFolderLink(skeleton: Files, fragment: string): Promise<Files | null> {
   const files = await decodeCodeLink(fragment);
   if (!files) return null;
-  // The editor would convert the line ends, and that would count as the learner's edit.
+
+  // Normalize line endings now. Otherwise the editor would do it, and that would count as an edit by the learner.
   for (const [name, text] of Object.entries(files)) files[name] = text.replace(/\r\n?/g, '\n');
   if (!fitsInLink(files)) throw new FolderError('too-large');
   return validateFolder({ ...skeleton, ...files });

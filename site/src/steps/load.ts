@@ -1,4 +1,4 @@
-// Asks Go for the steps while the site is built.
+// Loads the exercises when the site is built, by running a Go program that prints them as JSON.
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import type { Lang } from '../base/lang.ts';
@@ -6,7 +6,7 @@ import type { ExerciseSet } from './exercises.ts';
 
 const PROGRAM = 'github.com/raftlab/raftlab/cmd/grade/internal/steps/sitedata';
 
-/** Many pages need the steps, so the program runs once for each set of arguments. */
+/** Caches the program's output by its arguments, because many pages need the exercises. */
 const outputs = new Map<string, Promise<{ stdout: string }>>();
 
 export async function loadExercises(
@@ -16,6 +16,7 @@ export async function loadExercises(
   const args = ['run', PROGRAM, `-lang=${lang}`, `-solutions=${solutions}`];
   const key = args.join(' ');
   const env = { ...process.env, GOTOOLCHAIN: 'local' };
+
   const output = outputs.get(key) ?? promisify(execFile)('go', args, { env });
   outputs.set(key, output);
   return JSON.parse((await output).stdout) as ExerciseSet;

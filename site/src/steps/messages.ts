@@ -1,3 +1,5 @@
+// The texts of the exercise page, in English and Chinese. In these texts, an exercise is called a "step".
+
 import type { Lang } from '../base/lang.ts';
 
 const en = {
@@ -43,7 +45,7 @@ const en = {
   examPassed: 'You passed the exam',
   tryIt: 'Let’s replay it with your fix.',
   survived: 'Your Raft has survived:',
-  /** By the lab's part. */
+  /** The faults that an exam's tests inject, by the name of the lab part. They complete the sentence `survived`. */
   ordeals: {
     election: 'lost leaders, split votes and one-way links',
     agreement: 'failing followers, conflicting logs and late requests',

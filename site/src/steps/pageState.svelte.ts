@@ -1,4 +1,15 @@
-// The state of the page of the steps: the open stop, the learner's drafts and progress, and the last check.
+// This folder is the page "Raft in steps", on which the learner writes Raft a few lines at a time. This file holds the
+// page's state and logic, and ExercisePage.svelte renders it. The folder uses these terms:
+//
+// - An exercise (a "step" to learners) asks for the code in one gap: the lines between "// STEP n:" and "// END n".
+//   exercises.ts defines the data, folder.ts assembles the files, and gapExtension.ts adapts the editor.
+// - An exam follows each chapter of exercises, and runs the Raft lab's tests. An item is an exercise or an exam.
+// - A check runs the tests of the open item and of all earlier exercises. If it fails, blame.ts determines which
+//   exercise contains the mistake.
+// - A draft is one stored copy of the learner's files.
+// - A scenario (scenarios.ts) is a script for the live cluster. An exercise opens with a scenario that shows its
+//   problem. After a passed check, the learner plays the success scenario, in which the same situation ends well.
+// - The finale follows the last exam. It hides the editor, and lets the learner try to break the finished cluster.
 
 import { tick } from 'svelte';
 import { download } from '../base/download.ts';
@@ -39,50 +50,54 @@ import { exerciseMessages } from './messages.ts';
 import { recordingUrl } from './recordings.ts';
 import { EXAM_SCENARIOS, EXERCISE_SCENARIOS, FINALE_SCENARIO, IDLE_SCENARIO } from './scenarios.ts';
 
-/** The parts of the page that a ExercisePageState brings into view. */
+/** The callbacks with which ExercisePageState brings parts of the page into view. */
 export interface Layout {
   showPane(pane: 'text' | 'cluster'): void;
   showResult(): void;
 }
 
-/** The result of a check. It has passed unless it blames something. */
+/** The result of a check. */
 interface CheckResult {
+  /** The files that were checked. */
   files: Files;
+  /** The failure and the exercise that it is attributed to. It is absent if the check passed. */
   blamed?: Blame;
-  /** The search for the cause is still running. */
+  /** Whether the search for the failure's cause is still running. */
   searching?: boolean;
+  /** The grader's result. It is set only if the check passed. */
   result?: Result;
 }
 
 export class ExercisePageState {
   readonly drafts: Drafts;
   readonly workbench: Workbench;
-  /** The steps and exams, in order. */
+  /** The exercises and exams, in order. */
   readonly items: CourseItem[];
   readonly lastItem: CourseItem;
 
-  /** The open step or exam. */
+  /** The open exercise or exam. */
   item: CourseItem;
-  /** The finale has the page. Behind it, the last exam is open. */
+  /** Whether the page shows the finale. In that case, `item` is the last exam. */
   showingFinale = $state(false);
-  /** The step whose gap the editor shows. After a failed check, it may be an earlier one. */
+  /** The exercise whose gap the editor shows. After a failed check, this may be an earlier exercise. */
   focusedExercise = $state.raw<Exercise>();
-  /** The editor shows the whole file, and not only the function with the gap. */
+  /** Whether the editor shows the whole file instead of only the function with the gap. */
   wholeFile = $state(false);
   /** A message below the editor, or ''. */
   notice = $state('');
-  /** The scene that the cluster plays. */
+  /** The scenario that the live cluster should play. */
   scenarioRequest = $state.raw<ScenarioRequest>();
-  /** The last check of the open stop. */
+  /** The result of the most recent check of the open item. */
   lastCheck = $state.raw<CheckResult>();
 
   private readonly lang: Lang;
   private readonly t: ReturnType<typeof exerciseMessages>;
   private readonly exerciseSet: ExerciseSet;
-  /** All stops, including the lessons. */
+  /** All lessons, exercises and exams, in order. */
   private readonly curriculum: CourseItem[];
   private readonly layout: Layout;
   private readonly progress = new ProgressStore(() => localStorage);
+  /** A reactive copy of the completed IDs in the stored progress, such as "steps/vote". */
   private doneIds = $state.raw(this.progress.all.done);
 
   constructor(lang: Lang, exerciseSet: ExerciseSet, curriculum: CourseItem[], layout: Layout) {
@@ -109,24 +124,25 @@ export class ExercisePageState {
     });
   }
 
-  // The open stop
+  // The open exercise or exam
 
   readonly isExam = $derived.by(() => this.item.kind === 'exam');
-  /** The open step, or the last one before the open exam. */
+  /** The open exercise. If an exam is open, this is the last exercise before the exam. */
   readonly exercise = $derived.by(() => this.exerciseOf(this.item));
-  /** The steps whose code the open stop builds on. */
+  /** The exercises that come before the open item. */
   readonly earlierExercises = $derived.by(() =>
     this.isExam ? this.exercisesSoFar : this.exercisesSoFar.slice(0, -1),
   );
-  /** The first earlier step that isn't written. */
+  /** The first earlier exercise that is neither written in this draft nor recorded as passed. */
   readonly firstSkipped = $derived.by(() =>
     this.earlierExercises.find(
       (s) => isUntouched(s, this.drafts.files) && !this.doneIds.has(`steps/${s.name}`),
     ),
   );
+  /** All exercises up to and including `exercise`. */
   private readonly exercisesSoFar = $derived.by(() => this.exerciseSet.steps.slice(0, this.exercise.number));
 
-  /** Where a passed stop leads. That is a lesson only for a learner who reads them. */
+  /** The label and the target of the "Next" button. It skips lessons unless the learner is following them. */
   readonly nextLink = $derived.by(() => {
     const { curriculum, items, item } = this;
     if (item === this.lastItem) return { label: this.t.finale, href: '#finale' };
@@ -139,7 +155,7 @@ export class ExercisePageState {
     return { label, href: `#${name}` };
   });
 
-  /** The lab's parts that an exam runs. The last exam also runs those of the exams that were left out. */
+  /** The lab parts that the open exam tests. The last exam also covers every earlier exam that isn't passed yet. */
   readonly parts = $derived.by(() => {
     const exams = this.item === this.lastItem ? [...this.openExams, this.item] : [this.item];
     return [...new Set(exams)].flatMap((s) => this.exerciseOf(s).exam);
@@ -152,7 +168,9 @@ export class ExercisePageState {
   // Progress
 
   private readonly doneItems = $derived.by(() => finishedItems(this.curriculum, this.doneIds));
+  /** The exams that are not passed yet. */
   readonly openExams = $derived.by(() => this.items.filter((s) => s.kind === 'exam' && !this.isDone(s)));
+  /** Whether the finale is available: for shared code, or once the last exercise and the last exam are passed. */
   readonly hasFinale = $derived.by(
     () => this.drafts.sharedFiles !== undefined || this.items.slice(-2).every((s) => this.isDone(s)),
   );
@@ -161,7 +179,10 @@ export class ExercisePageState {
     return this.doneItems.has(item);
   }
 
-  /** Stores that a stop has passed. Its check has covered the steps before it, too. */
+  /**
+   * Records an item as passed, along with the earlier exercises, which its check also tested. The last exam also
+   * counts for the earlier exams.
+   */
   private savePass(item: CourseItem): void {
     const { items, progress } = this;
     const upTo = items.slice(0, items.indexOf(item) + 1);
@@ -173,11 +194,17 @@ export class ExercisePageState {
     requestPersistentStorage();
   }
 
-  /** Older progress doesn't say whether a part was passed in the lab or in an exam, but an exam needs the code. */
+  /**
+   * Updates progress that an earlier release stored. An exam and a lab part share an ID, such as "code/election", and
+   * earlier releases didn't record which of the two was passed. If no draft contains the code that the exam needs,
+   * this method records the ID as passed in the lab.
+   */
   migrateLabProgress(): void {
     const isWritten = (s: Exercise): boolean =>
       this.drafts.all.some((files) => findGap(s, files) && !isUntouched(s, files));
-    if (!this.exerciseSet.steps.some(isWritten)) return; // the progress may come from another browser
+
+    // If no draft contains any code, the progress may come from another browser, so the drafts prove nothing.
+    if (!this.exerciseSet.steps.some(isWritten)) return;
 
     const ids = this.items
       .filter((s) => s.kind === 'exam' && !isWritten(this.exerciseOf(s)))
@@ -190,24 +217,26 @@ export class ExercisePageState {
 
   // The cluster
 
+  /** The scenario that plays until the open item's check passes. */
   private readonly problemScenario = $derived.by(() =>
     this.isExam ? IDLE_SCENARIO : EXERCISE_SCENARIOS[this.item.name]!.problem,
   );
+  /** The recording to play until the learner's code is compiled. Exams have none. */
   readonly preview = $derived.by(() =>
     this.isExam ? undefined : { scenario: this.problemScenario, url: recordingUrl(this.item.name) },
   );
-  /** The scene that follows a pass. The last exam has none. */
+  /** The scenario that plays after a passed check. The last exam has none. */
   private readonly successScenario = $derived.by(() =>
     this.isExam ? EXAM_SCENARIOS[this.item.name] : EXERCISE_SCENARIOS[this.item.name]!.repaired,
   );
 
-  /** The scene in which the learner acts, once it is on the stage. */
+  /** The runner of the requested scenario, if that scenario is interactive and the cluster has loaded it. */
   readonly interactiveRunner = $derived.by(() => {
     const runner = this.workbench.controller?.activeRun?.runner;
     return runner?.interactive && runner.scenario === this.scenarioRequest?.scenario ? runner : undefined;
   });
 
-  /** That scene, while it waits at a question or at its end. */
+  /** The interactive runner while playback is paused at a prompt or at the scenario's end. Otherwise undefined. */
   readonly pausedRunner = $derived.by(() => {
     const { interactiveRunner } = this;
     if (interactiveRunner?.state !== 'asking' && interactiveRunner?.state !== 'done') return undefined;
@@ -216,7 +245,10 @@ export class ExercisePageState {
     return !pendingChanges && time >= interactiveRunner.pauseTime ? interactiveRunner : undefined;
   });
 
-  /** There is no scene to follow a pass, or it won't reach its end. */
+  /**
+   * Whether the success scenario is missing or can't finish. It can't finish after an error, or if the cluster or the
+   * learner departed from the script.
+   */
   readonly noSuccessScenario = $derived.by(() => {
     const state = this.interactiveRunner?.state;
     return (
@@ -227,7 +259,7 @@ export class ExercisePageState {
     );
   });
 
-  /** The scene that follows a pass has something left for the learner to do. */
+  /** Whether the success scenario asks the learner to act and is not finished yet. */
   readonly hasPendingPrompts = $derived.by(
     () =>
       !this.noSuccessScenario &&
@@ -239,7 +271,7 @@ export class ExercisePageState {
     this.scenarioRequest = { scenario: FINALE_SCENARIO, interactive: true };
   }
 
-  /** Puts a failed run of the last check on the stage. */
+  /** Shows a failed run of the last check in the cluster pane. */
   showFailedRun({ index, test }: FailedRun): void {
     const verdict = this.workbench.grading.verdict!;
     void this.workbench.controller?.showTest(verdict, {
@@ -256,6 +288,7 @@ export class ExercisePageState {
     if (text === this.drafts.files[file]) return;
 
     if (file === STUBS_FILE) {
+      // The stubs file is generated. Restore its text once the editor's current update is over.
       this.notice = this.t.later;
       queueMicrotask(() => this.workbench.showFile(file));
       return;
@@ -265,6 +298,7 @@ export class ExercisePageState {
     this.drafts.write(file, text);
   }
 
+  /** Applies a quick fix. Only the edits in the first edit's file are applied. */
   private applyEdits(edits: readonly Edit[]): void {
     const file = edits[0]?.file;
     if (!file) return;
@@ -280,13 +314,14 @@ export class ExercisePageState {
     this.workbench.editor.goToLine(line, focus);
   }
 
-  /** Shows a line that may be outside the gap. */
+  /** Unfolds the file and jumps to a line, which may be outside the gap. */
   async showLine(file: string, line: number): Promise<void> {
     this.wholeFile = true;
     await tick();
     this.goTo(file, line, true);
   }
 
+  /** Opens an exercise's gap in the editor. The cursor goes to `line`, or by default to the end of the gap. */
   showGap(exercise: Exercise, focus = false, line?: number): void {
     const gap = findGap(exercise, this.drafts.files);
     if (!gap) this.notice = this.t.noMarks(exercise.number, exercise.file);
@@ -298,7 +333,7 @@ export class ExercisePageState {
 
   // Navigation
 
-  /** Opens the stop or the shared code that the address names. */
+  /** Opens the item that the URL's fragment names, or the shared code that the fragment contains. */
   async openFromUrl(): Promise<void> {
     const hash = location.hash.slice(1);
     this.openNamed(hash);
@@ -315,7 +350,7 @@ export class ExercisePageState {
     }
   }
 
-  /** Opens the stop of that name, or else the one after the last that is done. */
+  /** Opens the item with the given name, or the finale. An unknown name opens the learner's next unfinished item. */
   openNamed(name: string): void {
     const item = this.items.find((s) => s.name === name) ?? nextItem(this.items, this.doneIds);
     if (item && name !== 'finale') this.open(item);
@@ -344,7 +379,10 @@ export class ExercisePageState {
     workbench.checker.schedule(0);
   }
 
-  /** A link's address stays, so that the visitor can reload it or pass it on. */
+  /**
+   * Opens the finale, or the last exam if the finale is not available. `fragment` becomes the URL's fragment. A share
+   * link keeps its fragment in this way, so that the visitor can reload the page or pass the link on.
+   */
   private openFinale(fragment = 'finale'): void {
     this.openDraft(this.lastItem);
     if (!this.hasFinale) return;
@@ -360,6 +398,7 @@ export class ExercisePageState {
 
   // Drafts
 
+  /** Loads the active draft, and adds the provided code that the open exercise needs. */
   private readDraft(): void {
     this.drafts.open((files) =>
       padEmptyGaps(this.exercisesSoFar, addCodeUpTo(this.exerciseSet, files, this.exercise.number)),
@@ -367,7 +406,7 @@ export class ExercisePageState {
     this.workbench.editor.retainFiles(this.drafts.files);
   }
 
-  /** Shows the changes that another tab has stored. */
+  /** Reloads the drafts after another tab changed them. */
   reloadDrafts(): void {
     this.drafts.read();
     this.readDraft();
@@ -375,7 +414,7 @@ export class ExercisePageState {
     this.workbench.checker.schedule();
   }
 
-  /** Opens a stop after the draft has changed. Undo must not bring back the other draft's text. */
+  /** Opens an item after a switch of drafts. It clears the undo history, which belongs to the previous draft. */
   private openDraft(item: CourseItem): void {
     this.workbench.editor.retainFiles({});
     this.open(item);
@@ -386,7 +425,7 @@ export class ExercisePageState {
     this.openDraft(item);
   }
 
-  /** Returns from shared code to the learner's own. */
+  /** Closes the shared code and returns to the learner's own draft. */
   openOwnDraft(): void {
     this.chooseDraft(this.drafts.activeIndex, nextItem(this.items, this.doneIds));
   }
@@ -397,11 +436,12 @@ export class ExercisePageState {
     if (this.drafts.activeIndex > 0) this.notice = this.t.added;
   }
 
-  /** Adds a draft in which the earlier steps are solved. */
+  /** Adds and opens a draft in which the earlier exercises are solved. */
   startFresh(): void {
     this.addDraft(solvedFolder(this.exerciseSet, this.earlierExercises.length), this.item);
   }
 
+  /** Imports a zip as a new draft, and opens the exercise at which the zip was saved. */
   async openZip(zip: File): Promise<void> {
     try {
       if (zip.size > 64 << 20) throw new FolderError('too-large');
@@ -421,29 +461,30 @@ export class ExercisePageState {
 
   // The check
 
-  /** The code hasn't changed since the last check. */
+  /** Whether the code is unchanged since the last check. */
   readonly checkIsCurrent = $derived.by(() => this.lastCheck?.files === this.drafts.files);
   readonly passed = $derived.by(() => this.checkIsCurrent && !this.lastCheck?.blamed);
-  /** The steps to look at after a failed exam. */
+  /** After a failed exam, the exercises that may contain the mistake, most likely first. */
   readonly suspects = $derived.by(() =>
     this.isExam && this.lastCheck?.blamed
       ? findSuspects(this.exerciseSet, this.exercise.number, this.lastCheck.blamed)
       : [],
   );
 
+  /** Handles the "Check" button: formats the learner's code, runs the tests and shows the result. */
   private async check(): Promise<void> {
     const { workbench, drafts } = this;
     const { grading } = workbench;
     if (!workbench.downloads.workerPool || grading.phase) return;
 
-    // Formatting is an edit, which would make a draft of someone else's code.
+    // Shared code is not formatted, because any edit would save it as a new draft.
     const written = drafts.sharedFiles
       ? []
       : this.exercisesSoFar.filter((s) => !isUntouched(s, drafts.files));
     await workbench.formatFiles([...new Set(written.map((s) => s.file))]);
     if (grading.phase) return;
 
-    // The learner may edit, or open another stop, while the tests run.
+    // Remember the files and the item, because the learner may edit or open another item while the tests run.
     const { files, sharedFiles } = drafts;
     const { item } = this;
     this.notice = '';
@@ -468,7 +509,7 @@ export class ExercisePageState {
   private async runTests(files: Files): Promise<void> {
     const { workbench, lang, isExam, parts } = this;
 
-    // An exam starts with the steps' own checks, because only they can name a step for sure.
+    // An exam runs the exercises' unit tests first, because only a unit test identifies the faulty exercise for sure.
     const tests = this.exercisesSoFar.flatMap((s) => s.tests).filter((test) => !isExam || isUnitTest(test));
     await workbench.grade({ lang, seed: 1, lab: EXERCISE_LAB, run: `^(${tests.join('|')})$` }, { files });
 
@@ -490,21 +531,26 @@ export class ExercisePageState {
     }
   }
 
-  /** Shows which step has the mistake: at once, and again when the cause is known. */
+  /**
+   * Shows a failed check and the exercise to blame. The result appears immediately, and is refined when the search for
+   * the cause ends.
+   */
   private async showFailure(check: FailedCheck): Promise<void> {
     const { files } = check;
     const { item } = this;
     const { verdict } = this.workbench.grading;
     const blamed = await this.blame(check);
-    // Meanwhile, the learner may have opened another stop or started another check.
+    // Meanwhile, the learner may have opened another item or started another check.
     if (this.showingFinale || item !== this.item || verdict !== this.workbench.grading.verdict) return;
 
     if (this.scenarioRequest?.interactive)
       this.scenarioRequest = { scenario: this.problemScenario, interactive: false };
+
     const run = blamed.cluster;
     const preliminary = { files, blamed, searching: run !== undefined };
     this.lastCheck = preliminary;
-    await tick(); // the verdict takes room from the editor
+    // The verdict makes the editor shorter, so let it render before scrolling to the mistake.
+    await tick();
     if (this.lastCheck !== preliminary) return;
 
     this.markMistake(blamed);
@@ -523,6 +569,7 @@ export class ExercisePageState {
     return fromBlameAnswer(check, await this.workbench.downloads.workerPool!.blame(toBlameQuestion(check)));
   }
 
+  /** Opens the blamed or most likely exercise in the editor, and highlights the lines that the failure points to. */
   private markMistake(blamed: Blame): void {
     const exercise = blamed.exercise ?? this.suspects[0];
     if (!exercise || !this.checkIsCurrent) return;

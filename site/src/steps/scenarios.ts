@@ -1,5 +1,17 @@
-// What the learner's cluster plays. A step opens on its problem. After its check, the same scene ends well,
-// also if later steps are written. tests/long/steps.test.ts plays them all.
+// The guided scenarios that the exercise page plays on a cluster that runs the learner's code.
+//
+// A scenario is a list of instructions. Each one either performs an action, such as a crash, or waits for a state,
+// such as an elected leader. Scenarios wait for states instead of fixed times, so they work with any program. The
+// closing sentence appears only if the cluster reaches the last state.
+//
+// Each exercise has one setup with two endings. The bad ending shows the problem before the exercise is solved, and
+// the good ending plays after its check passes. The good ending must also be reached when later exercises are already
+// solved. tests/long/steps.test.ts plays all scenarios.
+//
+// Servers have the aliases A to E. An instruction `{ find: 'A', who }` waits for a server that satisfies `who`, and
+// gives it the alias A. In actions and texts, $A stands for that server's name and #A for its index. In conditions,
+// `v` is the cluster's state and `n` is one server's state. `v.elapsedMs` and `v.received` cover the time since the
+// previous instruction. `v.now` and `n.deadline`, when the server's timer fires, are in virtual nanoseconds.
 
 import type { Text } from '../grader/api.ts';
 import type {
@@ -16,19 +28,20 @@ const text = (en: string, zh: string): Text => ({ en, zh });
 
 const isLeader = (n: NodeState): boolean => n.up && n.role === Role.Leader;
 const isCandidate = (n: NodeState): boolean => n.up && n.role === Role.Candidate;
-/** A server's commands, such as "ab". */
+/** Returns the commands in a server's log as one string, such as "ab". Each command is a single letter. */
 const log = (n: NodeState): string => n.log.map((e) => formatEntry(e.data)).join('');
-/** Reports whether a server has got a kind of message since the last cue. */
+/** Reports whether a server received a message of the given RPC method since the previous instruction. */
 const hasReceived = (v: ScenarioState, name: ServerAlias, method: string): boolean =>
   v.received(name).some((m) => m.method.includes(method));
-/** Counts the requests without entries that a server has got since the last cue. */
+/** Counts the AppendEntries messages without entries that a server received since the previous instruction. */
 const countHeartbeats = (v: ScenarioState, name: ServerAlias): number =>
   v.received(name).filter((m) => m.method.includes('AppendEntries') && m.entries === 0).length;
 
 const until = (condition: (v: ScenarioState) => boolean): Instruction => ({ until: condition });
-/** Waits for a few heartbeats. */
+/** Waits for 300 ms, which is enough for a few heartbeats, and then until the condition holds. */
 const afterHeartbeats = (condition: (v: ScenarioState) => boolean): Instruction =>
   until((v) => v.elapsedMs > 300 && condition(v));
+/** Waits for a leader, and gives it the alias `name`. */
 const untilLeader = (name: ServerAlias): Instruction => ({ find: name, who: isLeader });
 const untilCommitted = (name: ServerAlias, index: number): Instruction =>
   until((v) => v[name].commit >= index);
@@ -36,11 +49,12 @@ const untilAllCommitted = (index: number): Instruction =>
   until((v) => v.all.every((n) => !n.up || n.commit >= index));
 const untilAllLogsAre = (commands: string): Instruction =>
   until((v) => v.all.every((n) => n.up && log(n) === commands));
-/** The first leader outlasts every timeout. */
+/** Waits until $A has remained leader for longer than any election timeout, without a new election. */
 const staysLeader = until((v) => v.elapsedMs > 700 && isLeader(v.A) && !hasReceived(v, 'B', 'RequestVote'));
 
-/** Gestures, with the label of their button. */
+/** An action on the cluster, with the label of the button that performs it. */
 interface LabeledAction {
+  /** The commands to run, one per line, such as "crash $A". */
   do: string;
   button: Text;
 }
@@ -54,6 +68,7 @@ const restart = (x: ServerAlias) => action(`restart $${x}`, `Restart $${x}`, `�
 const isolate = (x: ServerAlias) => action(`cut $${x} all\ncut all $${x}`, `Cut off $${x}`, `隔离 $${x}`);
 const connect = (x: ServerAlias, y: ServerAlias) =>
   action(`heal $${x} $${y}\nheal $${y} $${x}`, `Connect $${x} and $${y}`, `连通 $${x} 和 $${y}`);
+/** Submits each letter of `commands` to a server as a separate command. */
 const propose = (x: ServerAlias, commands: string) =>
   action(
     [...commands].map((c) => `propose $${x} 1 ${c}`).join('\n'),
@@ -68,20 +83,24 @@ const split = action('partition $B,$C/$A,$D,$E', 'Split the network', '制造网
 const swapLeaders = action('crash $A\nheal $B $C\nheal $C $B', 'Crash $A, connect $B', '让 $A 崩溃，连上 $B');
 const snapshot = action('c.snapshot(#A)', 'Take a snapshot', '生成快照');
 
+/** Prompts the learner to perform an action. If the scenario is not interactive, the action runs automatically. */
 const ask = ({ do: lines, button }: LabeledAction, en: string, zh: string): Instruction => ({
   do: lines,
   ask: { text: text(en, zh), button },
 });
 
-/** One situation with two endings. */
+/** The two scenarios of an exercise, which share their setup and differ in their ending. */
 interface ScenarioPair {
   setup: Instruction[];
-  /** How it ends before the step, and the sentence for that. */
+  /** The ending before the exercise is solved. */
   fails: Instruction[];
+  /** The sentence shown after the `fails` ending. */
   problem: Text;
-  /** How it ends after the step. */
+  /** The ending once the exercise is solved. */
   works: Instruction[];
+  /** The heading shown after the `works` ending. */
   title: Text;
+  /** The sentence shown after the `works` ending. */
   success: Text;
 }
 
@@ -102,22 +121,25 @@ function exercise({ setup, fails, problem, works, title, success }: ScenarioPair
   };
 }
 
-/** All servers have set their timers. */
+/** Waits until every server has started its timer. */
 const untilStarted = until((v) => v.all.every((n) => n.deadline < Infinity));
-/** $A leads, and the others have heard from it. */
+/** Waits until a leader, $A, is elected and its first messages had time to arrive. */
 const electLeader: Instruction[] = [untilLeader('A'), until((v) => v.elapsedMs > 50)];
 const withoutC: Instruction[] = [untilStarted, crash('C')];
 const oneCommand: Instruction[] = [
   ...electLeader,
   ask(propose('A', 'a'), '$A leads. Give it a command.', '$A 是领导者。给它一条命令。'),
 ];
-/** $B replaces $A. A new leader assumes that all servers have its log. */
+
+/** Makes $B replace $A as leader. As a new leader, $B assumes that all followers already have its whole log. */
 const handOver: Instruction[] = [
   { do: 'cut $A $B' },
   until((v) => isCandidate(v.B)),
   heal,
   until((v) => isLeader(v.B)),
 ];
+
+/** Restarts $C after it missed both the entry "a" from leader $A and the entry "b" from the next leader, $B. */
 const missedEntry: Instruction[] = [
   ...withoutC,
   ...electLeader,
@@ -133,6 +155,8 @@ const missedEntry: Instruction[] = [
     '$C 宕机期间错过了“a”和“b”。让它回来。',
   ),
 ];
+
+/** Commits "a" and "b", and then crashes all servers. */
 const powerCut: Instruction[] = [
   ...electLeader,
   propose('A', 'ab'),
@@ -153,6 +177,8 @@ const restartWithoutState: Instruction[] = [
   powerBack,
   until((v) => v.elapsedMs > 50 && v.all.every((n) => n.up && n.term === 0 && log(n) === '')),
 ];
+
+/** Restarts $C after the leader replaced the entries that $C missed with a snapshot. */
 const missedSnapshot: Instruction[] = [
   ...withoutC,
   ...electLeader,
@@ -163,7 +189,7 @@ const missedSnapshot: Instruction[] = [
   ask(restart('C'), 'The entries are gone from $A. Bring $C back.', '$A 上的条目已经删掉了。让 $C 回来。'),
 ];
 
-/** By the step's name. */
+/** The scenarios of each exercise, by exercise name. */
 export const EXERCISE_SCENARIOS: Record<string, ReturnType<typeof exercise>> = {
   candidate: exercise({
     setup: [untilStarted],
@@ -655,10 +681,10 @@ export const EXERCISE_SCENARIOS: Record<string, ReturnType<typeof exercise>> = {
   }),
 };
 
-/** The cluster before an exam is passed. */
+/** The scenario that plays until an exam is passed. It only starts five servers. */
 export const IDLE_SCENARIO: GuidedScenario = { servers: 5, instructions: [untilStarted] };
 
-/** What the learner tries after an exam. The last one leads to the finale instead. */
+/** The scenario that plays after each passed exam, by exam name. The last exam leads to the finale instead. */
 export const EXAM_SCENARIOS: Record<string, GuidedScenario> = {
   'exam-election': {
     servers: 5,
@@ -717,7 +743,10 @@ export const EXAM_SCENARIOS: Record<string, GuidedScenario> = {
   },
 };
 
-/** Visitors with a link see it too, so it doesn't say whose Raft this is. */
+/**
+ * The scenario that follows the last exam. Its texts avoid "your Raft", because visitors with a share link see them
+ * too.
+ */
 export const FINALE_SCENARIO: GuidedScenario = {
   servers: 5,
   autoplay: true,

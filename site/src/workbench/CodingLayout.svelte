@@ -1,5 +1,6 @@
 <script lang="ts">
-  // The layout of the steps, the labs and the clinic: a text, the code and a cluster, side by side.
+  // The layout of the exercise page, the lab pages and the bug clinic. It has three panes side by side: the task's
+  // text, the editor and the cluster. A navigation bar leads to the other exercises, lab parts or cases.
   import { type Snippet, tick } from 'svelte';
   import type { ClassValue } from 'svelte/elements';
   import type { Lang } from '../base/lang.ts';
@@ -7,20 +8,27 @@
 
   interface Props {
     class: ClassValue;
-    /** The page's state, as data attributes. Spreading them would add 2 kB of Svelte to every page. */
+    /**
+     * The page's state, which is set as data-* attributes on the root element. This is a prop because spreading
+     * attributes would add 2 kB of Svelte's runtime to every page.
+     */
     data: Record<string, string | number>;
     lang: Lang;
-    /** The places of this kind, in order, and the word for one of them. */
+    /** The entries of the navigation bar, in order. An empty list hides the bar. */
     navItems: { name: string; href: string; title: string }[];
+    /** The accessible label of the navigation drop-down, such as "Step" or "Part". */
     itemLabel: string;
-    /** The name of the open one. */
+    /** The name of the entry in `navItems` that is open. */
     currentItem: string;
-    /** Opens a stop without following its link. */
+    /** Called when the learner picks an entry in the drop-down. By default, the browser follows the entry's link. */
     onopen?: (name: string) => void;
-    /** A pane that is hidden. It keeps its state. */
+    /** The pane to hide, if any. The pane stays mounted, so it keeps its state. */
     hiddenPane?: 'write' | 'cluster' | undefined;
+    /** The content of the text pane. */
     text: Snippet;
+    /** The content of the editor pane. */
     write: Snippet;
+    /** The content of the cluster pane. */
     cluster: Snippet;
   }
   let {
@@ -37,7 +45,7 @@
     data,
   }: Props = $props();
 
-  // These aren't in messages.ts, because the clinic loads that file only with its editor.
+  // These texts aren't in messages.ts, because the bug clinic loads that file only together with its editor.
   const TEXTS = {
     en: {
       panes: 'Task and cluster',
@@ -56,7 +64,7 @@
   const [previousItem, nextItem] = $derived(
     [-1, 1].map((offset) => navItems[navItems.findIndex((item) => item.name === currentItem) + offset]),
   );
-  /** With little room, the text and the cluster take turns. */
+  /** The selected tab. On a narrow screen, the text and the cluster are two tabs that share one area. */
   let pane = $state<'text' | 'cluster'>('text');
   let layout: HTMLElement;
   let textPane: HTMLElement;
@@ -70,8 +78,11 @@
     pane = wanted;
     layout.scrollTo(0, 0);
     if (wanted !== 'text') return;
+
     textPane.scrollTo(0, 0);
-    // The link that has led here is about to go, so the new text gets the keyboard focus.
+
+    // If a button such as "Next" has the keyboard focus, that button is about to be removed. Move the focus to the new
+    // text.
     if (document.activeElement?.matches('.now, .next'))
       void tick().then(() => textPane.focus({ preventScroll: true }));
   }

@@ -1,11 +1,13 @@
 <script lang="ts">
-  // The menu "⋯" above the editor. Each of its buttons closes it, and so does a choice from a list.
+  // The "⋯" drop-down menu above the editor. The page supplies its items. The menu closes when the learner clicks a
+  // button, picks an option in a <select>, clicks outside the menu or presses Escape.
   import type { Snippet } from 'svelte';
 
   let { label, children }: { label: string; children: Snippet } = $props();
 
   let menu: HTMLDetailsElement;
 
+  /** Closes the menu. If an item has the keyboard focus, the focus returns to the "⋯" button. */
   function close(): void {
     if (menu.contains(document.activeElement)) menu.querySelector('summary')!.focus();
     menu.open = false;

@@ -1,5 +1,6 @@
 <script lang="ts">
-  // The middle of a desk: the editor, the button that tests its code, and the result.
+  // The middle pane of CodingLayout. From top to bottom, it shows a toolbar, the editor, the list of compile errors,
+  // the button that runs the tests, and the test result.
   import { onMount, type Snippet } from 'svelte';
   import type { Problem } from '../grader/api.ts';
   import { codeMessages } from './messages.ts';
@@ -8,15 +9,15 @@
 
   interface Props {
     workbench: Workbench;
-    /** The button's text, or '' if there is nothing left to test. */
+    /** The label of the run button. '' hides the button, for when there is nothing left to test. */
     label: string;
-    /** Above the editor. */
+    /** The content of the toolbar above the editor. */
     bar: Snippet;
-    /** Next to the button. */
+    /** Controls to show next to the run button while no tests are running. */
     options?: Snippet;
-    /** See Problems. */
+    /** Rendered before each compile error, for example to name the exercise that contains the error. */
     origin?: Snippet<[Problem]>;
-    /** The result. */
+    /** The test result and the page's notices. */
     children: Snippet;
   }
   let { workbench, label, bar, options, origin, children }: Props = $props();
@@ -46,7 +47,7 @@
 />
 {#if label}
   <div class="runbar">
-    <!-- It is one button, so that it keeps the keyboard focus. -->
+    <!-- One element serves as both "Run" and "Cancel", so that it keeps the keyboard focus. -->
     <button
       bind:this={button}
       type="button"

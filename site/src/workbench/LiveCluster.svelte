@@ -1,5 +1,7 @@
 <script lang="ts">
-  // The learner's folder as a live cluster: compiles it after each edit, and hands it to the stage.
+  // The cluster pane of the exercise page and the lab pages. It compiles the learner's code after each edit that
+  // passes the type check, and runs the program in a simulated cluster. Until the first program is ready, it shows a
+  // recording or a placeholder.
   import { type Snippet, untrack } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { type Files, GraderError } from '../grader/api.ts';
@@ -17,17 +19,17 @@
   interface Props {
     lang: Lang;
     workbench: Workbench;
-    /** What is in the editor. */
+    /** The current contents of the learner's files. */
     files: Files;
-    /** Nothing is compiled meanwhile. */
+    /** Pauses playback and postpones compilation, for example while tests are running. */
     suspended: boolean;
-    /** Offers to repeat a failed download, for a page that hides the editor. */
+    /** Whether to show a retry button after a failed download. Set it if the editor pane's own button is hidden. */
     showRetry?: boolean;
-    /** See ProgramPlayer. */
+    /** The buttons to show when the learner finishes a guided scenario. */
     nextButtons?: Snippet | undefined;
-    /** A recorded scene, which plays until the learner's code runs. */
+    /** A scenario and the URL of its recording, which plays until the learner's own code is ready to run. */
     preview?: { scenario: GuidedScenario; url: string } | undefined;
-    /** The learner has already fixed the problem that the preview shows. */
+    /** Whether the learner already fixed the problem that the preview shows. This changes the preview's label. */
     fixed?: boolean | undefined;
   }
   let { lang, workbench, files, suspended, showRetry = false, nextButtons, preview, fixed }: Props = $props();
@@ -36,9 +38,11 @@
   const m = $derived(codeMessages(lang));
   const activeRun = $derived(controller?.activeRun);
   let player: ProgramPlayer | undefined = $state();
+  /** The source that was compiled last, even if the compilation failed. */
   let compiledSource = $state.raw<SourceSnapshot>();
   let compiling = $state(false);
 
+  /** The current source if it passed the type check and is not compiled yet. Otherwise undefined. */
   const sourceToCompile = $derived.by(() => {
     const { lastValidSource } = checker;
     const isCompiled =
@@ -53,21 +57,24 @@
     untrack(() => void compile(source));
   });
 
-  /** The compiler and the tests need the processor. */
+  /** Playback pauses while the compiler or the tests need the CPU. */
   const shouldPause = $derived(compiling || suspended);
   $effect(() => {
     if (shouldPause) untrack(() => player?.pause());
   });
 
+  /** Compiles the source and loads it into the cluster. The result is dropped if the learner edits meanwhile. */
   async function compile(source: SourceSnapshot): Promise<void> {
     compiling = true;
     try {
       const program = await downloads.workerPool!.build(source.files, source.lab, source.raft, lang);
       if (source.files !== files) return;
+
       compiledSource = source;
       await controller!.loadProgram(program);
     } catch (e) {
       if (e instanceof CancelledError || source.files !== files) return;
+
       compiledSource = source;
       if (e instanceof GraderError && e.response.problems) checker.setProblems(e.response.problems);
       else controller!.error = e instanceof Error ? e.message : String(e);
@@ -84,7 +91,10 @@
     return checker.problems.length > 0 ? m.clusterWaits : '';
   });
 
-  /** Leaves out the lines of files that were edited since. */
+  /**
+   * Highlights the code that belongs to the selected event. Files that were edited after the program was compiled are
+   * skipped, because their line numbers may have changed.
+   */
   function highlightCode(highlight: CodeHighlight | undefined, focus: boolean): void {
     const isUnchanged = ({ file }: { file: string }): boolean =>
       activeRun?.program.options.files?.[file] === files[file];
@@ -100,7 +110,7 @@
     );
   }
 
-  /** Shows the moment after a record. */
+  /** Moves the player to just after the trace record with the given index. */
   export function goToRecord(record: number): void {
     player?.goToRecord(record);
   }

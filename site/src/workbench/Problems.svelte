@@ -1,5 +1,5 @@
 <script lang="ts">
-  // What is wrong with the code, and what the lab's checks suspect.
+  // The lists of errors and warnings below the editor in EditorPane. Each entry links to its line.
   import type { Snippet } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import type { Finding, Fix, Problem } from '../grader/api.ts';
@@ -7,12 +7,17 @@
 
   interface Props {
     lang: Lang;
+    /** The errors that prevent grading, such as type errors. */
     problems: readonly Problem[];
+    /** The warnings of `grade vet`. */
     findings: readonly Finding[];
+    /** The quick fixes. Each is shown next to the error at its position. */
     fixes: readonly Fix[];
-    /** Says which part of the learner's work has a problem. */
+    /** Rendered before each error, for example to name the exercise that contains the error. */
     origin?: Snippet<[Problem]> | undefined;
+    /** Applies a quick fix. */
     onfix: (fix: Fix) => void;
+    /** Opens a line in the editor. */
     ongo: (file: string, line: number) => void;
   }
   let { lang, problems, findings, fixes, origin, onfix, ongo }: Props = $props();

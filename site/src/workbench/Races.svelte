@@ -1,5 +1,6 @@
 <script lang="ts">
-  // The data races of a grading, which come some time after its verdict. Go writes most of the words.
+  // Lists the data races in the learner's code, below the verdict of an exercise or a lab. The race detector starts
+  // after the tests, so its result arrives later than the verdict. Most of the text comes from the grader.
   import type { Lang } from '../base/lang.ts';
   import type { RaceCheck, RacePlace } from '../grader/api.ts';
   import { codeMessages } from './messages.ts';
@@ -7,11 +8,13 @@
 
   interface Props {
     lang: Lang;
-    /** It is undefined while the check runs. */
+    /** The race detector's result, or undefined until the detector finishes. */
     check: RaceCheck | undefined;
-    /** It also says why the check was off. Otherwise, it is silent unless there is a race. */
+    /** Whether to also show the reason if race detection was skipped. By default, only races are shown. */
     verbose?: boolean;
+    /** Opens a line in the editor. */
     ongo: (file: string, line: number) => void;
+    /** Reruns the test that exposed a race. If omitted, there is no button to rerun it. */
     onrun?: (test: string, seed: number) => void;
   }
   let { lang, check, verbose = false, ongo, onrun }: Props = $props();

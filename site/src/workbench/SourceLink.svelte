@@ -1,7 +1,9 @@
 <script lang="ts">
-  // A place in the learner's code. One with a line, such as raft/raft.go:12, leads into the editor.
+  // Shows a position in the learner's code as part of a test report. A position with a line number, such as
+  // raft/raft.go:12, is a link into the editor. Any other position is plain text.
   interface Props {
     position: string;
+    /** Opens a line in the editor. */
     ongo: (file: string, line: number) => void;
   }
   let { position, ongo }: Props = $props();

@@ -1,40 +1,49 @@
-// Finds problems while the learner types.
+// Checks the code in the background while the learner types. After a short pause in typing, the Checker runs the type
+// checker. If there are no errors and the pause continues, it runs `grade vet` and precompiles the code.
 
 import type { Files, Finding, Fix, Problem } from '../grader/api.ts';
 import { CancelledError } from '../grader/workerClient.ts';
 import type { WorkerPool } from './workerPool.ts';
 
-/** Real ms without a key before the types are checked. */
+/** The delay between the last keystroke and the type check. */
 const CHECK_DELAY_MS = 80;
-/** The lab's own checks take longer, so they wait for a longer pause. */
+/** The delay between a successful type check and `grade vet`. It is longer because `grade vet` is slower. */
 const VET_DELAY_MS = 700;
 
-/** What is checked: a folder as a server of a lab, on the Raft of that name. */
+/** One version of the learner's files, with the settings that are needed to check and compile them. */
 export interface SourceSnapshot {
   files: Files;
+  /** A counter that increases whenever the files change. */
   version: number;
+  /** The name of the lab that the files implement, such as "kv". */
   lab: string;
+  /** The Raft that a service runs on: "reference" for the grader's, and "submitted" or '' for the learner's. */
   raft: string;
 }
 
 export class Checker {
+  /** The current errors, from the type checker or the compiler. */
   problems = $state.raw<Problem[]>([]);
-  /** What would remove some of the problems. */
+  /** Quick fixes for some of the problems, such as adding a missing import. */
   fixes = $state.raw<Fix[]>([]);
-  /** What the lab's checks suspect. Only code that compiles has findings. */
+  /** The warnings of `grade vet`. The list is empty while the code has errors. */
   findings = $state.raw<Finding[]>([]);
-  /** The last folder in which the check has found no problem. */
+  /** The most recent source that passed the type check. */
   lastValidSource = $state.raw<SourceSnapshot>();
+  /** Set by the Workbench once the type checker is downloaded. Until then, nothing is checked. */
   workerPool: WorkerPool | undefined;
+
   private readonly source: () => SourceSnapshot;
+  /** Called after `problems` or `findings` changes. */
   private readonly onChange: () => void;
+  /** Called if the type checker itself fails. */
   private readonly onError: (e: unknown) => void;
-  /** The page shows findings. */
+  /** Whether to run `grade vet`. Only pages that show warnings need it. */
   private readonly vetEnabled: boolean;
   private timer: ReturnType<typeof setTimeout> | undefined;
   private vetTimer: ReturnType<typeof setTimeout> | undefined;
   private checking = false;
-  /** The text changed during a check. */
+  /** Whether another check was requested during the running one, whose result is then out of date. */
   private stale = false;
 
   constructor(
@@ -49,26 +58,28 @@ export class Checker {
     this.onError = onError;
   }
 
-  /** Checks after the next pause. */
+  /** Schedules a check after a delay, replacing any check that is already scheduled. */
   schedule(delayMs = CHECK_DELAY_MS): void {
     clearTimeout(this.timer);
     clearTimeout(this.vetTimer);
     this.timer = setTimeout(() => void this.check(), delayMs);
   }
 
-  /** Shows the problems that the compiler found. */
+  /** Replaces the list of errors. Callers use this to show the compiler's errors. */
   setProblems(problems: Problem[]): void {
     this.problems = problems;
     if (problems.length) this.findings = [];
     this.onChange();
   }
 
+  /** Type-checks the current source. If a check is already running, that check repeats when it ends. */
   private async check(): Promise<void> {
     if (!this.workerPool) return;
     if (this.checking) {
       this.stale = true;
       return;
     }
+
     this.checking = true;
     try {
       do {
@@ -78,9 +89,11 @@ export class Checker {
         const problems = await this.workerPool.check(files, lab, raft);
         const fixes = problems.length ? await this.workerPool.fixes(files) : [];
         if (this.stale) continue;
+
         this.fixes = fixes;
         if (problems.length === 0) this.lastValidSource = source;
         this.setProblems(problems);
+
         clearTimeout(this.vetTimer);
         if (problems.length === 0) this.vetTimer = setTimeout(() => void this.vet(), VET_DELAY_MS);
       } while (this.stale);
@@ -91,10 +104,12 @@ export class Checker {
     }
   }
 
+  /** Updates the warnings, and then precompiles the code so that the next test run starts sooner. */
   private async vet(): Promise<void> {
     const { files, version, lab, raft } = this.source();
     const findings = this.vetEnabled ? await this.workerPool!.vet(files, lab, raft).catch(() => []) : [];
     if (this.source().version !== version) return;
+
     this.findings = findings;
     this.onChange();
     void this.workerPool!.precompile(files, lab, raft);

@@ -1,4 +1,7 @@
-// Fetches what the coding pages need: first the editor's part, then the compiler.
+// Downloads the tools of the coding pages, and exposes the progress as reactive state.
+//
+// There are two downloads. The first, 'editor', contains the grader and its type checker, so that the learner sees
+// errors early. The second, 'tools', contains the Go compiler and linker.
 
 import { fetchSizes, formatMegabytes, LoadError, loadEditorAssets } from '../grader/load.ts';
 import { CancelledError } from '../grader/workerClient.ts';
@@ -7,16 +10,19 @@ import type { CodeMessages } from './messages.ts';
 import { WorkerPool } from './workerPool.ts';
 
 export class Downloads {
+  /** Undefined until the first download is complete. */
   workerPool = $state.raw<WorkerPool>();
-  /** How much there is to fetch. */
+  /** The compressed size of each download, formatted like "4.2 MB". */
   sizes = $state.raw<{ editor: string; tools: string }>();
+  /** The progress of the running download in bytes, or undefined if none is running. */
   fetching = $state.raw<{ what: 'editor' | 'tools'; done: number; total: number }>();
+  /** The error message of a failed download, or ''. */
   error = $state('');
-  /** The compiler comes only when it is asked for. */
+  /** Whether the compiler's download is postponed until the compiler is needed. This is the case on phones. */
   compilerDeferred = $state(false);
-  /** The compiler is here. */
+  /** Whether the compiler is downloaded. */
   compilerReady = $state(false);
-  /** The compiler runs once unseen, so that the browser has fast code for it. */
+  /** Whether the warm-up build is running, which lets the browser optimize the compiler's WebAssembly. */
   warming = $state(false);
   private readonly m: () => CodeMessages;
 
@@ -24,7 +30,10 @@ export class Downloads {
     this.m = m;
   }
 
-  /** Opens the studio, calls ready, and fetches the compiler. */
+  /**
+   * Downloads the grader, creates the worker pool and calls `onReady`. Then downloads the compiler, except on phones.
+   * A failure is stored in `error`.
+   */
   async load(
     onReady: (workerPool: WorkerPool) => Promise<void>,
     source: () => SourceSnapshot,
@@ -39,7 +48,8 @@ export class Downloads {
       this.workerPool = await WorkerPool.open(() => undefined);
       this.fetching = undefined;
       await onReady(this.workerPool);
-      // Phones fetch the compiler when it is needed, because it is large.
+
+      // The compiler is large, so phones download it only when it is needed.
       this.compilerDeferred = matchMedia('(pointer: coarse) and (max-width: 45rem)').matches;
       if (!this.compilerDeferred) await this.loadCompiler(this.workerPool, source, lang);
     } catch (e) {
@@ -47,7 +57,7 @@ export class Downloads {
     }
   }
 
-  /** Fetches the compiler where load has left it out. */
+  /** Downloads the compiler after `load` postponed it. */
   fetchCompiler(source: () => SourceSnapshot, lang: string): Promise<void> {
     this.compilerDeferred = false;
     return this.loadCompiler(this.workerPool!, source, lang).catch((e: unknown) => this.fail(e));
@@ -81,6 +91,7 @@ export class Downloads {
     });
     this.fetching = undefined;
     this.compilerReady = true;
+
     this.warming = true;
     const { files, lab, raft } = source();
     await workerPool.warmUp(files, lab, raft, lang).finally(() => {

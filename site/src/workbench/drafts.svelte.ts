@@ -1,18 +1,26 @@
-// The learner's folders for the steps. Other code always becomes a new draft, so nothing is overwritten.
+// Stores the learner's code for the exercises in localStorage. A draft is one complete set of files. Code from
+// elsewhere, such as a zip or a share link, always becomes a new draft, so that no work is overwritten.
 import type { Files } from '../grader/api.ts';
 
+/** The storage key of the active draft's index. Draft n is stored as JSON under the key "raftlab-steps/n". */
 const KEY = 'raftlab-steps';
 
 export class Drafts {
+  /** The stored drafts, oldest first. */
   all = $state.raw<Files[]>([]);
   activeIndex = $state(0);
-  /** The open draft. What a step adds is stored only with the next edit, so looking ahead changes nothing. */
+  /**
+   * The files in the editor. Opening an exercise adds its skeleton code here, but that code is stored only with the
+   * next edit. So a learner can look at a later exercise without changing the draft.
+   */
   files = $state.raw<Files>({});
-  /** Someone else's code. It is open instead of a draft, and becomes one only with the first edit. */
+  /** Code from a share link, which is shown instead of the active draft. The first edit saves it as a new draft. */
   sharedFiles = $state.raw<Files>();
+  /** A counter that increases whenever the files may have changed. */
   version = $state(0);
-  /** The browser refuses to store. */
+  /** Whether an access to localStorage failed, for example because the storage is full or blocked. */
   storageFailed = $state(false);
+  /** The files that a learner without any draft starts with. */
   private readonly initialFiles: Files;
 
   constructor(initialFiles: Files) {
@@ -24,39 +32,44 @@ export class Drafts {
     });
   }
 
+  /** Loads the shared code or else the active draft into `files`, transformed by `prepare`. Nothing is stored. */
   open(prepare: (files: Files) => Files): void {
     this.files = prepare(this.sharedFiles ?? this.all[this.activeIndex] ?? this.initialFiles);
     this.version++;
   }
 
+  /** Reports whether a localStorage key belongs to a draft. */
   static ownsKey(key: string | null): boolean {
     return key?.startsWith(`${KEY}/`) ?? false;
   }
 
-  /** Reads what this tab or another one has stored. */
+  /** Reloads `all` from localStorage, which includes the changes of other tabs. */
   read(): void {
     if (this.storageFailed) return;
+
     this.tryStorage(() => {
       const all: Files[] = [];
       for (let text: string | null; (text = localStorage.getItem(`${KEY}/${all.length}`)) !== null; )
         all.push(this.parse(text));
+
       this.all = all;
       this.version++;
     });
   }
 
-  /** A damaged draft stays readable as a text file. */
+  /** Parses a stored draft. A damaged draft becomes the initial files plus damaged.txt, which holds the raw text. */
   private parse(text: string): Files {
     try {
       const files: unknown = JSON.parse(text);
       if (files instanceof Object && Object.values(files).every((t) => typeof t === 'string'))
         return files as Files;
     } catch {
-      // See below.
+      // Invalid JSON counts as a damaged draft.
     }
     return { ...this.initialFiles, 'damaged.txt': text };
   }
 
+  /** Stores the new text of a file. If shared code is open, this creates a new draft. */
   write(file: string, text: string): void {
     if (this.files[file] === text) return;
     const files = { ...this.files, [file]: text };
@@ -64,13 +77,16 @@ export class Drafts {
     else this.saveActive(files);
   }
 
+  /** Stores the files as a new draft, and makes that draft active. */
   add(files: Files): void {
-    // A new visitor keeps an empty draft to start from.
+    // A first-time visitor who edits shared code also gets a blank draft, in which to start their own solution.
     if (this.sharedFiles && this.all.length === 0) this.saveActive(this.initialFiles);
+
     this.choose(this.all.length);
     this.saveActive(files);
   }
 
+  /** Makes a draft active and closes any shared code. Call `open` afterwards to load the draft's files. */
   choose(index: number): void {
     this.activeIndex = index;
     this.sharedFiles = undefined;
@@ -85,6 +101,7 @@ export class Drafts {
     this.tryStorage(() => localStorage.setItem(`${KEY}/${this.activeIndex}`, JSON.stringify(files)));
   }
 
+  /** Runs code that accesses localStorage, and sets `storageFailed` if it throws. */
   private tryStorage(work: () => void): void {
     try {
       work();

@@ -1,5 +1,5 @@
-// CodeMirror, set up for Go: one view, and for each file a state with its own
-// history, so that undo never crosses from one file to another.
+// The code editor of the coding pages: CodeMirror, configured for Go. There is one view, but each file has a separate
+// editor state with its undo history, so that undo never affects another file.
 
 import { closeBrackets, closeBracketsKeymap, completionKeymap } from '@codemirror/autocomplete';
 import { defaultKeymap, history, historyKeymap, indentWithTab, isolateHistory } from '@codemirror/commands';
@@ -32,7 +32,7 @@ import { type LanguageHooks, languageFeatures } from './languageFeatures.ts';
 import { highlightEffect, lineHighlight } from './lineHighlight.ts';
 import { toEditorChanges, toUtf16Offset } from './offsets.ts';
 
-// All colours have enough contrast on tinted lines too.
+// All syntax colors have enough contrast even on the tinted background of highlighted lines.
 const lightSyntax = HighlightStyle.define([
   { tag: tags.keyword, color: '#770088' },
   { tag: [tags.string, tags.character], color: '#a01010' },
@@ -62,7 +62,7 @@ const baseTheme = EditorView.theme({
     color: 'var(--sl-color-text)',
   },
   '.cm-scroller': { fontFamily: 'var(--__sl-font-mono, ui-monospace, monospace)', lineHeight: '1.5' },
-  // The rest of a long line is indented.
+  // When a long line wraps, its continuation is indented.
   '.cm-content .cm-line': { paddingLeft: 'calc(6px + 6ch)', textIndent: '-6ch' },
   '.cm-note': { textIndent: 0 },
   '.cm-gutters': {
@@ -73,7 +73,7 @@ const baseTheme = EditorView.theme({
   '.cm-activeLine, .cm-activeLineGutter': {
     backgroundColor: 'color-mix(in srgb, var(--sl-color-accent) 10%, transparent)',
   },
-  // The gutter and tinted lines would cover two sides of the editor's own outline.
+  // The focus ring is drawn as an overlay, because the gutter and tinted lines would cover two sides of an outline.
   '&.cm-focused': { outline: 'none' },
   '&.cm-focused::after': {
     content: '""',
@@ -99,7 +99,7 @@ const baseTheme = EditorView.theme({
   '.cm-panels': { backgroundColor: 'var(--sl-color-bg-nav)', color: 'var(--sl-color-text)' },
 });
 
-/** A verdict or an error takes room from the editor's lower end. It must not cover the cursor's line. */
+/** Keeps the cursor's line visible when the editor shrinks because a verdict or an error appears below it. */
 const keepCursorVisible = ViewPlugin.define((view) => {
   const scroller = view.scrollDOM;
   let oldHeight = 0;
@@ -115,36 +115,48 @@ const keepCursorVisible = ViewPlugin.define((view) => {
   return { destroy: () => observer.disconnect() };
 });
 
-/** Without the focus, only the editor scrolls. On a phone, the page would leave the task or the cluster. */
+/**
+ * Scrolls only the editor, and not the whole page, when a line is revealed while the editor lacks the focus. Otherwise
+ * a phone would scroll away from the task or the cluster that the learner is looking at.
+ */
 const scrollEditorOnly = EditorView.scrollHandler.of((view, { head }) => {
   if (view.hasFocus) return false;
   view.scrollDOM.scrollTop = view.lineBlockAt(head).top - view.scrollDOM.clientHeight / 2;
   return true;
 });
 
-/** What would remove a problem. */
+/** Returns the quick fixes that apply to a problem. */
 export const fixesOf = (p: Problem, fixes: readonly Fix[]): Fix[] =>
   fixes.filter((f) => f.file === p.file && f.line === p.line && f.col === p.col);
 
+/** The callbacks through which the editor reports edits and commands. */
 export interface EditorHooks extends LanguageHooks {
-  /** A file's text has changed. */
+  /** Called after each change to a file's text. */
   changed(path: string, text: string): void;
+  /** Formats the open file (Ctrl+S). */
   format(): void;
+  /** Runs the tests (Ctrl+Enter). */
   run(): void;
+  /** Applies a quick fix. */
   fix(fix: Fix): void;
 }
 
 export class Editor {
   readonly view: EditorView;
+  /** The path of the open file, or '' if there is none. */
   private path = '';
+  /** The saved editor states of previously opened files, by path. */
   private readonly states = new Map<string, EditorState>();
   private readonly hooks: EditorHooks;
   private readonly themeCompartment = new Compartment();
   private readonly diffCompartment = new Compartment();
   private readonly pageCompartment = new Compartment();
+  /** The extension that the page passed to `setExtension`. */
   private pageExtension: Extension = [];
   private readonly themeWatcher = new MutationObserver(() => this.updateColors());
+  /** The text that the open file is compared with, or null if no diff is shown. */
   private diffBase: string | null = null;
+  /** The editor's name for screen readers. */
   private readonly label: string;
 
   constructor(parent: HTMLElement, label: string, hooks: EditorHooks) {
@@ -158,7 +170,7 @@ export class Editor {
     return this.view.state.doc.toString();
   }
 
-  /** Adds an extension to all files. It replaces the one that was added before. */
+  /** Sets a page-specific extension for all files, replacing the previous one. */
   setExtension(extension: Extension): void {
     this.pageExtension = extension;
     this.view.dispatch({ effects: this.pageCompartment.reconfigure(extension) });
@@ -214,7 +226,8 @@ export class Editor {
         ...lintKeymap,
         indentWithTab,
       ]),
-      // Tab leaves after Esc, even if that Esc has ended a completion or a selection. Typing undoes this.
+      // After Escape, Tab moves the focus out of the editor instead of indenting, until the learner types again. This
+      // must also work if the same key press closed the completion list or cleared a selection.
       EditorView.domEventObservers({
         keyup(e, view) {
           if (e.key === 'Escape') view.setTabFocusMode(60_000);
@@ -242,27 +255,29 @@ export class Editor {
     this.view.dispatch({ effects: this.themeCompartment.reconfigure(this.colorTheme()) });
   }
 
-  /** Shows a file; its history is kept. */
+  /** Opens a file. Its undo history is restored, unless the text changed while another file was open. */
   show(path: string, text: string): void {
     if (path === this.path) this.replace(text);
     if (this.path) this.states.set(this.path, this.view.state);
+
     this.path = path;
     let state = this.states.get(path);
     if (!state || state.doc.toString() !== text)
       state = EditorState.create({ doc: text, extensions: this.extensions(path) });
     this.view.setState(state);
+
     this.updateColors();
     this.setExtension(this.pageExtension);
     if (this.diffBase !== null) this.showDiff(this.diffBase);
   }
 
-  /** Forgets files that are gone. */
+  /** Discards the saved state, including the undo history, of every file that is not in `files`. */
   retainFiles(files: Files): void {
     for (const p of this.states.keys()) if (!(p in files)) this.states.delete(p);
     if (!(this.path in files)) this.path = '';
   }
 
-  /** Shows what differs from a text, or with null no longer. */
+  /** Shows an inline diff between `original` and the open file. Passing null hides the diff. */
   showDiff(original: string | null): void {
     this.diffBase = original;
     this.view.dispatch({
@@ -272,11 +287,12 @@ export class Editor {
     });
   }
 
-  /** Replaces the text, as one step of undo, where it differs. */
+  /** Replaces the text of the open file, as a single undoable change. */
   replace(text: string): void {
     const old = this.view.state.doc.toString();
     if (old === text) return;
-    // Small changes keep the cursor in its place.
+
+    // Replace only the ranges that differ, so that the cursor keeps its position.
     const pieces = diff(old, text, { scanLimit: 500 });
     this.view.dispatch({
       changes: pieces.map((p) => ({ from: p.fromA, to: p.toA, insert: text.slice(p.fromB, p.toB) })),
@@ -284,13 +300,13 @@ export class Editor {
     });
   }
 
-  /** The word at a position, or ''. */
+  /** Returns the word at a UTF-16 offset, or '' if there is none. */
   wordAt(at: number): string {
     const word = this.view.state.wordAt(at);
     return word ? this.view.state.sliceDoc(word.from, word.to) : '';
   }
 
-  /** Changes the text, as one step of undo. */
+  /** Applies edits to the open file, as a single undoable change. */
   applyEdits(edits: readonly Edit[]): void {
     this.view.dispatch({
       changes: toEditorChanges(this.view.state.doc.toString(), edits),
@@ -298,15 +314,18 @@ export class Editor {
     });
   }
 
-  /** Marks the problems and findings of the file shown. */
+  /** Underlines errors (`problems`) and warnings (`findings`). All of them must belong to the open file. */
   showDiagnostics(problems: Problem[], findings: Finding[], fixes: Fix[], lang: Lang): void {
     const { doc } = this.view.state;
+
+    // Go reports only a position, with a 1-based column in bytes. Underline the word that starts there.
     const wordRange = (lineNumber: number, col: number): { from: number; to: number } => {
       const line = doc.line(lineNumber);
       const from = line.from + Math.min(toUtf16Offset(line.text, col - 1), line.length);
       const wordLength = /^[\p{L}\p{N}_]+/u.exec(line.text.slice(from - line.from))?.[0].length ?? 1;
       return { from, to: Math.min(from + Math.max(wordLength, 1), line.to) };
     };
+
     const diagnostics: Diagnostic[] = [
       ...problems
         .filter((p) => p.line && p.line <= doc.lines)
@@ -335,11 +354,12 @@ export class Editor {
     this.view.dispatch(setDiagnostics(this.view.state, diagnostics));
   }
 
-  /** Lights up lines of the file shown, or none. */
+  /** Shows the part of a highlight that lies in the open file. Passing undefined clears the highlight. */
   setHighlight(highlight: CodeHighlight | undefined): void {
     this.view.dispatch({ effects: highlightEffect(highlight, this.path, this.view.state.doc) });
   }
 
+  /** Moves the cursor to the start or the end of a 1-based line, and scrolls that line to the center. */
   goToLine(line: number, focus = true, side: 'start' | 'end' = 'start'): void {
     const { doc } = this.view.state;
     const target = doc.line(Math.min(Math.max(line, 1), doc.lines));

@@ -1,19 +1,19 @@
-// A learner's folder as zip files, and the limits that the grader has too.
+// Imports and exports the learner's files as zip archives, and checks imported files against the grader's limits.
 
 import { strFromU8, strToU8, unzipSync, type Zippable, zipSync } from 'fflate';
 import type { Files } from '../grader/api.ts';
 
-/** Bytes of text in all: the grader's limit for Go files. */
+/** The maximum total size of a folder's text, in bytes. The grader has the same limit for Go files. */
 export const MAX_SIZE = 4 << 20;
 const MAX_FILES = 200;
 
-/** Whether a file is one that nobody edits: the lab's framework, tests and texts. */
+/** Reports whether a file comes with the lab and is not meant to be edited, such as labrpc, tests or documents. */
 export const isProvidedFile = (name: string): boolean =>
   /(^|\/)(labrpc|labgob|raftapi|kvapi|tester1?|vendor)\/|(_test\.go|\.md|go\.(mod|sum)|\.gitignore)$/.test(
     name,
   );
 
-/** Why files could not be taken, for messages.ts. */
+/** The reason why an import was rejected. messages.ts has a text for each code. */
 export type FolderErrorCode = 'not-a-zip' | 'too-many' | 'too-large' | 'no-go' | 'bad-name';
 
 export class FolderError extends Error {
@@ -24,13 +24,14 @@ export class FolderError extends Error {
   }
 }
 
-/** What of a folder is the learner's: text that is read by people or by Go. */
+/** Reports whether to import a file from a zip. Only Go source, go.mod and text documents are imported. */
 function shouldImport(path: string): boolean {
   const parts = path.split('/');
   if (parts.some((p) => p === 'node_modules' || p === '__MACOSX' || p.startsWith('.'))) return false;
   return /\.(go|md|txt)$/.test(path) || parts.at(-1) === 'go.mod';
 }
 
+/** Reports whether a path is relative, not too long, and free of ".." and of characters that Windows forbids. */
 export function isValidPath(path: string): boolean {
   return (
     path.length < 200 &&
@@ -38,7 +39,10 @@ export function isValidPath(path: string): boolean {
   );
 }
 
-/** Drops a folder that everything lies in. */
+/**
+ * Strips a top-level folder that contains all files: "lab/raft/raft.go" becomes "raft/raft.go". A folder that directly
+ * contains raft.go is kept, because it is the Raft package itself.
+ */
 function stripTopFolder(files: Files): Files {
   const names = Object.keys(files);
   const top = names[0]?.split('/')[0] ?? '';
@@ -46,7 +50,7 @@ function stripTopFolder(files: Files): Files {
   return Object.fromEntries(names.map((n) => [n.slice(top.length + 1), files[n]!]));
 }
 
-/** Checks a folder that comes from outside. */
+/** Checks imported files, and returns them without an enclosing folder. Throws a FolderError if they are invalid. */
 export function validateFolder(files: Files): Files {
   const names = Object.keys(files);
   if (names.length > MAX_FILES) throw new FolderError('too-many');
@@ -56,12 +60,13 @@ export function validateFolder(files: Files): Files {
   return stripTopFolder(files);
 }
 
+/** Unpacks and validates a zip. Throws a FolderError if it can't be imported. */
 export function fromZip(bytes: Uint8Array): Files {
   const files: Files = {};
   let total = 0;
   let unpacked: Record<string, Uint8Array>;
   try {
-    // Sizes are looked at before anything is unpacked.
+    // The filter checks the declared size of each file before that file is decompressed.
     unpacked = unzipSync(bytes, {
       filter: (f) => {
         if (f.name.endsWith('/') || !shouldImport(f.name)) return false;
@@ -73,14 +78,15 @@ export function fromZip(bytes: Uint8Array): Files {
     if (e instanceof FolderError) throw e;
     throw new FolderError('not-a-zip');
   }
+
   for (const [name, data] of Object.entries(unpacked)) files[name] = strFromU8(data);
   return validateFolder(files);
 }
 
-/** The folder as a zip that unpacks to what `grade` takes. */
+/** Packs the files into a zip. The unpacked folder can be passed to the `grade` command. */
 export function toZip(files: Files): Uint8Array<ArrayBuffer> {
   const entries: Zippable = {};
-  // The same folder gives the same bytes.
+  // Sorted names and a fixed modification time make the archive reproducible.
   for (const name of Object.keys(files).sort())
     entries[name] = [strToU8(files[name]!), { mtime: '1980-01-01T00:00:00', level: 9 }];
   return zipSync(entries) as Uint8Array<ArrayBuffer>;

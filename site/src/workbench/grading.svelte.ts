@@ -1,4 +1,5 @@
-// One grading after another, and what the last one has shown so far.
+// The reactive state of the current or most recent grading, which components read to show its progress and results. A
+// grading compiles the learner's code and runs a selection of tests. WorkerPool does the actual work.
 
 import {
   GraderError,
@@ -22,32 +23,37 @@ import type {
   WorkerPool,
 } from './workerPool.ts';
 
-/** Why there is no verdict. */
+/** The reason why a grading ended without a verdict, such as a compile error. */
 export interface GradingError {
   title: string;
   problems: Problem[];
+  /** The error message, or '' if `title` and `problems` already describe the error. */
   text: string;
 }
 
 export class Grading {
-  /** What is being done; '' if no grading is under way. */
+  /** The current phase, or '' if no grading is in progress. */
   phase = $state<'' | Parameters<GradingListener['onPhase']>[0]>('');
+  /** The progress of the current phase, out of `total`. The unit depends on the phase, such as bytes or runs. */
   done = $state(0);
   total = $state(0);
-  /** Counts gradings that have ended, for whatever reason. */
+  /** The number of gradings that ended, including failed and cancelled ones. */
   endedCount = $state(0);
+  /** The planned runs. A run is one test with one seed. */
   runs = $state.raw<Run[]>([]);
+  /** The outcome of each entry in `runs`, or undefined until that run finishes. */
   outcomes = $state.raw<(Outcome | undefined)[]>([]);
+  /** The encoded traces, by run index. Not every run has a trace. */
   traces = $state.raw(new Map<number, Uint8Array>());
   verdict = $state.raw<Verdict>();
-  /** Those of the verdict, once findRaces has ended. */
+  /** The data races in the graded code, or undefined until `findRaces` finishes. */
   races = $state.raw<RaceCheck>();
-  /** Is set only while the tests run. */
+  /** Finds the cause of a failed run before the verdict is ready. It is set only while the tests are running. */
   earlyCause = $state.raw<EarlyCauseFinder>();
   error = $state.raw<GradingError>();
-  /** What the last hunt came to, until other tests run. */
+  /** The result of the last hunt. It is cleared when the lab's regular tests run. */
   huntResult = $state.raw<HuntResult>();
-  /** What was graded, and the project's version at that time. */
+  /** The files or the module that was graded, and the version of the learner's files at that time. */
   graded = $state.raw<{ subject: GradingInput; version: number }>();
   private readonly m: () => CodeMessages;
 
@@ -55,7 +61,7 @@ export class Grading {
     this.m = m;
   }
 
-  /** What is being done, in words. */
+  /** A description of the current phase for the learner, such as "3 of 12 runs". */
   get statusText(): string {
     const m = this.m();
     return {
@@ -71,14 +77,18 @@ export class Grading {
     }[this.phase];
   }
 
-  /** Does something and keeps its trouble. Returns false if it was cancelled. */
+  /**
+   * Clears the previous results, runs `work` and stores any failure in `error`. Returns false if it was cancelled.
+   */
   private async track(input: GradingInput, version: number, work: () => Promise<void>): Promise<boolean> {
     this.error = this.verdict = this.races = undefined;
     this.runs = this.outcomes = [];
     this.traces = new Map();
+
     this.graded = { subject: input, version };
     this.phase = 'check';
     this.done = this.total = 0;
+
     try {
       await work();
     } catch (e) {
@@ -102,7 +112,10 @@ export class Grading {
     },
   };
 
-  /** Searches in random scenarios; it goes on where the last hunt of the same code ended. */
+  /**
+   * Starts a hunt, which runs random scenarios to find a failure. If the previous hunt of the same code found nothing,
+   * this hunt continues with the next scenario. Returns false if the learner cancels.
+   */
   hunt(
     workerPool: WorkerPool,
     input: GradingInput,
@@ -117,7 +130,7 @@ export class Grading {
     });
   }
 
-  /** Grades. */
+  /** Runs the selected tests. Returns false if the learner cancels. */
   run(
     workerPool: WorkerPool,
     input: GradingInput,
@@ -131,7 +144,8 @@ export class Grading {
   private async grade(workerPool: WorkerPool, input: GradingInput, selection: TestSelection): Promise<void> {
     const traces = new Map<number, Uint8Array>();
     let outcomes: (Outcome | undefined)[] = [];
-    // Dozens of outcomes come each second. The page shows them once a frame.
+
+    // Dozens of outcomes arrive each second, so the page is updated at most once per animation frame.
     let frame = 0;
     const scheduleUpdate = (): void => {
       frame ||= requestAnimationFrame(() => {
@@ -139,6 +153,7 @@ export class Grading {
         this.outcomes = [...outcomes];
       });
     };
+
     try {
       this.verdict = await workerPool.grade(input, selection, {
         ...this.progressListener,
@@ -161,14 +176,17 @@ export class Grading {
     }
   }
 
-  /** Looks for the data races of a verdict, unless there is a newer one. Call it once its causes are shown. */
+  /**
+   * Runs the race detector for a verdict and sets `races`, unless a newer grading replaced the verdict. Call it only
+   * after the causes of the verdict's failures are shown.
+   */
   async findRaces(verdict: Verdict): Promise<void> {
     if (verdict !== this.verdict) return;
     const races = await verdict.races();
     if (verdict === this.verdict) this.races = races;
   }
 
-  /** The result of a part if all its tests ran and passed. */
+  /** Returns the result of a lab part if all of its tests ran and passed, and undefined otherwise. */
   passedPart(part: string, lab: Lab | undefined): Result['parts'][number] | undefined {
     const testCount = lab?.parts.find((p) => p.name === part)?.tests.length;
     return this.verdict?.result.parts.find(
@@ -181,6 +199,7 @@ export class Grading {
     if (e instanceof LoadError) return { title: m.loadFailed(e.file), problems: [], text: '' };
     if (!(e instanceof GraderError))
       return { title: m.engineFailed, problems: [], text: String(e instanceof Error ? e.message : e) };
+
     const { kind, cause, problems, error } = e.response;
     let title = m.engineFailed;
     if (kind === 'refused') title = m.refused;

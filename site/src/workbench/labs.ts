@@ -1,5 +1,4 @@
-// The labs: their names and parts, and which of them a folder can be graded as:
-// that on Raft always, those on top of it when their packages are there.
+// The titles, parts and Go packages of the labs, and the detection of the labs that a learner's folder implements.
 
 import type { Files, Text } from '../grader/api.ts';
 
@@ -13,14 +12,14 @@ export const LAB_TITLES: Record<string, Text> = {
   kvlock: { en: 'Lock on a key/value server', zh: '键值服务器上的锁' },
 };
 
-/** The parts of the labs that have pages here, in the order of the lab and of its handout. No two labs have a part of one name. */
+/** The parts of each lab that has pages on the website, in the handout's order. Part names are unique across labs. */
 export const LAB_PARTS: Record<string, readonly string[]> = {
   raft: ['election', 'agreement', 'persistence', 'partition', 'compaction'],
   kv: ['service', 'faults', 'snapshots'],
   lock: ['lock', 'leases'],
 };
 
-/** What a learner achieves in each part. */
+/** The heading of each part's page, by part name. */
 export const PART_TITLES: Record<string, Text> = {
   election: { en: 'Elect a leader', zh: '选出领导者' },
   agreement: { en: 'Replicate the log', zh: '复制日志' },
@@ -34,25 +33,32 @@ export const PART_TITLES: Record<string, Text> = {
   leases: { en: 'Replace a silent holder', zh: '接替失联的持有者' },
 };
 
-/** The file that a lab begins with. */
+/** The file that the editor opens first, by lab name. */
 export const MAIN_FILES: Record<string, string> = {
   raft: 'raft/raft.go',
   kv: 'kv/server.go',
   lock: 'lock/lock.go',
 };
 
-/** The packages that students write, by lab. The first one is the lab's own. */
+/** The Go packages that students write, by lab name. The lab's main package comes first in each list. */
 export type Packages = Record<string, string[]>;
 
-/** Reads them from each lab.star while the site is built, because a page needs them before it has the grader. */
+/**
+ * Extracts the package lists from the labs' definition files. `readLabFile` returns the text of a lab's lab.star. This
+ * runs when the site is built, because a page needs the lists before the grader is downloaded.
+ */
 export function readPackages(readLabFile: (lab: string) => string): Packages {
   const packagesOf = (lab: string) =>
     JSON.parse(/^ +packages = (\[.*\]),$/m.exec(readLabFile(lab))![1]!) as string[];
   return Object.fromEntries(Object.keys(LAB_TITLES).map((lab) => [lab, packagesOf(lab)]));
 }
 
-/** The labs to offer for a folder: it has their own package, and those of the labs below them. The grader checks the rest. */
+/**
+ * Returns the labs that a folder can be graded as. A lab qualifies if the folder contains its main package and the
+ * main packages of the labs that it builds on. The Raft lab always qualifies. The grader checks the details later.
+ */
 export function availableLabs(files: Files, packages: Packages): string[] {
+  // Find the folder name of each Go file other than a test. A trailing "1", as in MIT's kvraft1, is ignored.
   const folders = Object.keys(files).map((n) => /([^/]+?)1?\/[^/]+(?<!_test)\.go$/.exec(n)?.[1]);
   const missing = Object.values(packages)
     .map(([mainPackage]) => mainPackage)

@@ -1,4 +1,7 @@
-// What the editor offers while one writes Go. The answers come from grader/editor.
+// Adds completion, hover tooltips, go-to-definition and rename to the editor.
+//
+// The Go package grader/editor analyzes the code in a web worker. The website doesn't use gopls, which is large and
+// needs to start processes.
 
 import {
   autocompletion,
@@ -13,7 +16,10 @@ import { EditorView, hoverTooltip, keymap } from '@codemirror/view';
 import type { EditorResponses } from '../grader/api.ts';
 import { toEditorChanges, toUtf8Offset, toUtf16Offset } from './offsets.ts';
 
-/** Asks about a position in the text shown; undefined if nobody can answer. */
+/**
+ * Sends a query, such as 'hover', about the UTF-8 byte offset `at` in `text`, which is the open file's content.
+ * Resolves to undefined if the type checker is not loaded yet.
+ */
 export type LanguageQuery = <Q extends keyof EditorResponses>(
   question: Q,
   text: string,
@@ -23,21 +29,24 @@ export type LanguageQuery = <Q extends keyof EditorResponses>(
 
 export interface LanguageHooks {
   query: LanguageQuery;
-  /** Shows where the thing at a position is declared. */
+  /** Jumps to the declaration of the identifier at a UTF-16 offset. */
   goToDefinition(at: number): void;
-  /** Gives the thing at a position another name. */
+  /** Starts renaming the identifier at a UTF-16 offset. */
   rename(at: number): void;
 }
 
+/** Maps a kind of completion to CodeMirror's icon name, where the two differ. */
 const ICONS: Record<string, string> = { field: 'property', package: 'namespace' };
 
 export function languageFeatures({ query, goToDefinition, rename }: LanguageHooks): Extension {
   const complete = async (context: CompletionContext): Promise<CompletionResult | null> => {
     const text = context.state.doc.toString();
     if (!context.explicit && !/[\p{L}\p{N}_."/]/u.test(text[context.pos - 1] ?? '')) return null;
+
     const found = await query('complete', text, toUtf8Offset(text, context.pos));
-    // A list that opens after the editor has lost the focus would stay open.
+    // The editor may have lost the focus during the query. A completion list that opened now would stay open.
     if (!found?.items || context.view?.hasFocus === false) return null;
+
     return {
       from: toUtf16Offset(text, found.from),
       validFor: /^[\p{L}\p{N}_]*$/u,
@@ -54,7 +63,9 @@ export function languageFeatures({ query, goToDefinition, rename }: LanguageHook
               view.dispatch(
                 insertCompletionText(view.state, item.name, from, to),
                 { annotations: pickedCompletion.of(picked) },
-                { changes: toEditorChanges(text, [importEdit]) }, // it stands above what was typed since
+                // The learner may have typed more since the query. The import is above that text, so its offsets are
+                // still valid.
+                { changes: toEditorChanges(text, [importEdit]) },
               );
             },
           }),

@@ -1,4 +1,5 @@
-// Lights up lines in the editor, with notes in their margin, until the text changes.
+// An editor extension that highlights lines, such as the code that handled an event or caused a failure. A line can
+// also get a short note at its end. Any edit removes the highlight.
 
 import { type Range, StateEffect, StateField, type Text } from '@codemirror/state';
 import { Decoration, type DecorationSet, EditorView, WidgetType } from '@codemirror/view';
@@ -42,7 +43,7 @@ export const lineHighlight = [
   }),
 ];
 
-/** Lights up what belongs to one file. */
+/** Returns the editor effect that shows the lines and notes of `highlight` that lie in `file`. */
 export function highlightEffect(
   highlight: CodeHighlight | undefined,
   file: string,

@@ -1,5 +1,5 @@
-// Every text of the coding pages, in both languages. Chinese must have each key
-// that English has, with the same parameters: the compiler checks it.
+// The texts of the editor and the lab pages, in English and Chinese. TypeScript checks that the Chinese table has
+// every key of the English one, with the same parameters.
 
 import type { Lang } from '../base/lang.ts';
 
@@ -153,6 +153,7 @@ const en = {
   newerPage:
     'Another tab has a newer version of this page, which keeps your files. Reload this tab to see them. It does not save what you write here.',
   otherTab: (copies: string) => `Another tab has changed the same text. Its version is kept here: ${copies}.`,
+  /** The reasons for rejecting an import, by FolderErrorCode. */
   trouble: {
     'not-a-zip': 'That is not a zip file that can be read.',
     'too-many': 'That has more than 200 files; a graded server may not.',

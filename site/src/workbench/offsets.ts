@@ -1,8 +1,8 @@
-// Go counts in bytes of UTF-8, the editor in units of UTF-16.
+// Converts text offsets between the Go tools, which count UTF-8 bytes, and the editor, which counts UTF-16 code units.
 
 import type { Edit } from '../grader/api.ts';
 
-/** Turns a number of UTF-8 bytes at the beginning of text into UTF-16 units. */
+/** Converts a UTF-8 byte offset in `text` to a UTF-16 offset. */
 export function toUtf16Offset(text: string, bytes: number): number {
   let i = 0;
   for (let n = 0; i < text.length && n < bytes; ) {
@@ -13,20 +13,21 @@ export function toUtf16Offset(text: string, bytes: number): number {
   return i;
 }
 
-/** The other way round. */
+/** Converts a UTF-16 offset in `text` to a UTF-8 byte offset. */
 export const toUtf8Offset = (text: string, end: number): number =>
   new TextEncoder().encode(text.slice(0, end)).length;
 
-/** Edits of a text, as the editor counts. */
+/** Converts edits with byte offsets in `text` to CodeMirror changes. */
 export const toEditorChanges = (
   text: string,
   edits: readonly Edit[],
 ): { from: number; to: number; insert: string }[] =>
   edits.map((e) => ({ from: toUtf16Offset(text, e.from), to: toUtf16Offset(text, e.to), insert: e.text }));
 
-/** The text after edits that do not overlap. */
+/** Returns `text` with the edits applied. The edits must not overlap. */
 export function applyEdits(text: string, edits: readonly Edit[]): string {
   let out = text;
+  // Apply the last edit first, so that the offsets of the earlier edits stay valid.
   for (const c of toEditorChanges(text, edits).sort((a, b) => b.from - a.from))
     out = out.slice(0, c.from) + c.insert + out.slice(c.to);
   return out;

@@ -1,6 +1,9 @@
 import type { Files } from '../grader/api.ts';
 
-/** The files of a txtar archive. */
+/**
+ * Parses Go's txtar format: a text archive in which a line "-- name --" starts each file. The labs' skeletons and the
+ * bug clinic's source code are stored in this format.
+ */
 export function parseTxtar(text: string): Files {
   const pieces = text.split(/^-- (.+) --\n/m);
   const files: Files = {};

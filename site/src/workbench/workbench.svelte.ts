@@ -1,5 +1,18 @@
-// An editor with its checker, compiler, grader and live cluster. The steps, the lab pages and the clinic
-// each have one, and keep their files themselves.
+// This folder is the in-browser development environment that all coding pages share: the exercises (../steps), the
+// labs (../code) and the bug clinic (../clinic).
+//
+// Each page creates one Workbench. The page owns and stores the learner's files, and exposes them through a
+// WorkbenchHost. The Workbench connects these parts:
+//
+// - Editor (editor.ts) wraps CodeMirror.
+// - Downloads (downloads.svelte.ts) fetches the grader and the Go compiler, and creates the WorkerPool.
+// - WorkerPool (workerPool.ts) type-checks, compiles and tests the code in web workers.
+// - Checker (checker.svelte.ts) finds errors while the learner types.
+// - Grading (grading.svelte.ts) holds the progress and the results of the tests.
+// - ClusterController (../livecluster) runs the learner's program as a live cluster that the learner can act on.
+//
+// The pages also share their components. CodingLayout arranges the task's text, the editor and the cluster. EditorPane
+// shows the editor with its run button and the result, and LiveCluster shows the cluster.
 
 import type { Lang } from '../base/lang.ts';
 import { type Edit, GraderError } from '../grader/api.ts';
@@ -14,26 +27,28 @@ import { type CodeMessages, codeMessages } from './messages.ts';
 import { toUtf8Offset } from './offsets.ts';
 import type { GradingInput, TestSelection, WorkerPool } from './workerPool.ts';
 
-/** What a workbench needs of its page. The editor offers nothing that the page leaves out. */
+/** The interface that a page implements for its Workbench. Omitting an optional member disables that feature. */
 export interface WorkbenchHost {
   lang: Lang;
+  /** Returns the learner's current files. */
   source(): SourceSnapshot;
-  /** Stores what the learner has typed. */
+  /** Stores the new text of a file after an edit. */
   write(file: string, text: string): void;
   /** Runs the tests. */
   run(): void;
-  /** Reports a problem that has no place in the code. */
+  /** Shows an error message outside the editor. */
   showError(text: string): void;
-  /** Opens a line of any file, and may move the focus there. */
+  /** Opens a file at a line. If `focus` is true, the editor also takes the keyboard focus. */
   goTo?(file: string, line: number, focus: boolean): void;
+  /** Starts renaming the identifier at a UTF-16 offset in the open file. */
   rename?(at: number): void;
-  /** Applies a suggested fix. */
+  /** Applies the edits of a quick fix. */
   applyEdits?(edits: readonly Edit[]): void;
-  /** Called once types can be checked. */
+  /** Called once the type checker is loaded. */
   onReady?(workerPool: WorkerPool): Promise<void>;
-  /** The page shows a live cluster. */
+  /** Whether the page shows a live cluster. */
   hasLiveCluster?: boolean;
-  /** The editor marks the lab's warnings, which are meant for finished servers. */
+  /** Whether to show the warnings of `grade vet`, which are meant for complete programs. */
   showsWarnings?: boolean;
 }
 
@@ -41,16 +56,19 @@ export class Workbench {
   readonly downloads = new Downloads(() => this.m);
   readonly grading = new Grading(() => this.m);
   readonly checker: Checker;
-  /** The features that this browser lacks. */
+  /**
+   * The required features that this browser lacks, such as "WebAssembly". If there are any, nothing is downloaded.
+   */
   readonly missingFeatures = missingBrowserFeatures();
-  /** Set by mount. */
+  /** The editor. It exists only after `mount` is called. */
   editor!: Editor;
+  /** The live cluster's controller. It is undefined until the grader is loaded, and on pages without a cluster. */
   controller = $state.raw<ClusterController>();
-  /** The file in the editor. */
+  /** The path of the file that is open in the editor. */
   activeFile = $state('');
   readonly host: WorkbenchHost;
   private readonly m: CodeMessages;
-  /** What the stage points at in this version of the folder. */
+  /** The most recent highlight, and the version of the files for which its line numbers are valid. */
   private lastHighlight: { highlight: CodeHighlight | undefined; version: number } | undefined;
 
   constructor(host: WorkbenchHost) {
@@ -64,7 +82,7 @@ export class Workbench {
     );
   }
 
-  /** The progress of the download under way, in words, or ''. */
+  /** A progress message for the running download, or '' if there is none. */
   get downloadStatus(): string {
     const { fetching } = this.downloads;
     if (!fetching) return '';
@@ -72,7 +90,7 @@ export class Workbench {
     return message(formatMegabytes(fetching.done), formatMegabytes(fetching.total));
   }
 
-  /** Creates the editor and starts the downloads. Returns a function that ends everything. */
+  /** Creates the editor and starts the downloads. Returns a function that destroys the editor and the web workers. */
   mount(parent: HTMLElement): () => void {
     const { host } = this;
     this.editor = new Editor(parent, this.m.editor, {
@@ -93,6 +111,7 @@ export class Workbench {
       rename: (at) => host.rename?.(at),
       fix: (fix) => host.applyEdits?.(fix.edits),
     });
+
     if (this.missingFeatures.length === 0) this.load();
     return () => {
       this.downloads.workerPool?.close();
@@ -114,11 +133,12 @@ export class Workbench {
     void this.downloads.load(onReady, host.source, host.lang);
   }
 
-  /** Fetches the compiler on a phone, where load leaves it out. */
+  /** Downloads the compiler on a phone, where `load` postpones that download. */
   fetchCompiler(): void {
     void this.downloads.fetchCompiler(this.host.source, this.host.lang);
   }
 
+  /** Opens a file in the editor, with its errors, warnings and highlighted lines. */
   showFile(file: string, text = this.host.source().files[file] ?? ''): void {
     this.activeFile = file;
     this.editor.show(file, text);
@@ -128,30 +148,36 @@ export class Workbench {
     );
   }
 
-  /** Lights up lines until the next edit. `asked`: the learner wants to go there, too. */
+  /**
+   * Highlights lines until the next edit, and scrolls to them. If `focus` is true, the editor also takes the keyboard
+   * focus. Passing undefined clears the highlight.
+   */
   highlight(highlight: CodeHighlight | undefined, focus: boolean): void {
     this.lastHighlight = { highlight, version: this.host.source().version };
     if (highlight) this.host.goTo?.(highlight.main.file, highlight.main.from, focus);
     else this.editor.setHighlight(undefined);
   }
 
-  /** Grades the page's files, or another subject. Returns false if the learner has cancelled. */
+  /** Runs the selected tests on `input`, by default the page's files. Returns false if the learner cancels. */
   async grade(
     selection: TestSelection,
     input: GradingInput = { files: this.host.source().files },
   ): Promise<boolean> {
     const { grading, downloads } = this;
     const completed = await grading.run(downloads.workerPool!, input, selection, this.host.source().version);
+
+    // Grading source files downloads the compiler if necessary, so the compiler is available now.
     if (grading.verdict && 'files' in input) downloads.compilerReady = true;
     if (grading.error?.problems.length) this.checker.setProblems(grading.error.problems);
     return completed;
   }
 
-  /** Runs gofmt on the file shown. */
+  /** Runs gofmt on the open file. If the file has a syntax error, jumps to the error and reports it. */
   async format(): Promise<void> {
     const { editor, activeFile, host } = this;
     const { workerPool } = this.downloads;
     if (!workerPool || !activeFile.endsWith('.go')) return;
+
     const { text } = editor;
     try {
       const formatted = await workerPool.format(text);
@@ -160,7 +186,7 @@ export class Workbench {
       const syntaxError = e instanceof GraderError ? e.response.problems?.[0] : undefined;
       if (!syntaxError) return host.showError(String(e));
 
-      // The checker finds a missing brace, which gofmt notices only in a later function.
+      // Prefer the type checker's error. It locates a missing brace, which gofmt notices only in a later function.
       const { files, lab, raft } = host.source();
       const problems = await workerPool.check(files, lab, raft).catch(() => []);
       const problem = problems.find((p) => p.file === activeFile && p.line) ?? syntaxError;
@@ -169,13 +195,14 @@ export class Workbench {
     }
   }
 
-  /** Runs gofmt on some files. It skips those with syntax errors, which the compiler reports. */
+  /** Runs gofmt on the given files. Files with syntax errors are skipped, because the compiler reports the errors. */
   async formatFiles(files: string[]): Promise<void> {
     const { host } = this;
     for (const file of files) {
       const text = host.source().files[file]!;
       const formatted = await this.downloads.workerPool!.format(text).catch(() => text);
       if (formatted === text || host.source().files[file] !== text) continue;
+
       if (file === this.activeFile) this.editor.replace(formatted);
       else host.write(file, formatted);
       this.checker.schedule(0);
@@ -185,6 +212,7 @@ export class Workbench {
   private async goToDefinition(at: number): Promise<void> {
     const { host, activeFile, editor } = this;
     if (!host.goTo) return;
+
     const found = await this.downloads.workerPool?.query(
       'define',
       host.source().files,

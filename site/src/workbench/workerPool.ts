@@ -1,4 +1,14 @@
-// Checks, compiles and grades: the workers behind the coding pages.
+// Manages the web workers that check, compile and test the learner's code. One worker runs the Go compiler, and all
+// others run the grader (wasm/grader). A grading has four phases:
+//
+// 1. Check. The editor's worker checks the files, adds the lab's support packages, and plans the compiler and linker
+//    commands. The go command can't do this in a browser, because it needs to start processes.
+// 2. Compile. The compiler's worker runs cmd/compile and cmd/link, and caches unchanged packages. Both tools are
+//    unmodified, because trimming them would save little and would break with each Go release.
+// 3. Run. Up to six grader workers share the compiled module and divide the runs among themselves. A run is one test
+//    with one seed. Between its runs, the first worker searches for the cause of the failure on the screen.
+// 4. Review. On a lab page, one more worker then searches for the causes of all failures, and compares them with
+//    earlier gradings. It works on a copy of the verdict, so it changes no result and delays no grading.
 
 import {
   type BlameAnswer,
@@ -34,36 +44,42 @@ import {
 import { CancelledError, CompileError, WorkerClient } from '../grader/workerClient.ts';
 import { codeMessages } from './messages.ts';
 
-/** What a grading tells while it runs. */
+/** Receives progress reports during a grading. */
 export interface GradingListener {
   onPhase(phase: 'wait' | 'download' | 'check' | 'compile' | 'prepare' | 'run' | 'hunt' | 'shrink'): void;
   onProgress(done: number, total: number): void;
+  /** Called once with all planned runs, before the first run starts. */
   onRuns(runs: Run[]): void;
+  /** Called when a run finishes. `index` is the run's position in the list passed to `onRuns`. */
   onOutcome(index: number, outcome: Outcome, trace: Uint8Array | undefined): void;
-  /** Gets a function that looks for causes while the other tests go on. */
+  /** Receives a function that finds the cause of a failed run while the remaining tests are still running. */
   onCauseFinder?(withCause: EarlyCauseFinder): void;
 }
 
-/** Like `Verdict.withCause`, but returns nothing for a run that has to wait for the verdict. */
+/**
+ * Searches for the cause of the failed run with the given index, and resolves to the failure with its cause. Returns
+ * undefined instead of a promise if the search must wait until all tests finish.
+ */
 export type EarlyCauseFinder = (run: number) => Promise<Failure | undefined> | undefined;
 
-/** Each search before the verdict takes time from the tests. */
+/** The maximum number of cause searches while tests are still running. Each search slows the tests down. */
 const MAX_EARLY_SEARCHES = 2;
 
 const silentListener = { onPhase: () => undefined, onProgress: () => undefined };
 
+/** The result of a finished grading, with methods that start the slower analyses on demand. */
 export interface Verdict extends CompiledProgram {
   result: Result;
   outcomes: Outcome[];
-  /** The failure of a run with its cause, which takes further runs. Never rejects. */
+  /** Returns a run's failure with its cause, which is found by repeating the run. Never rejects. */
   withCause(run: number): Promise<Failure | undefined>;
-  /** Looks for all causes, and compares them with the gradings that were reviewed before. Never rejects. */
+  /** Finds the causes of all failures, and compares them with previously reviewed gradings. Never rejects. */
   review(): Promise<Review | undefined>;
-  /** Repeats a few tests to find data races. It gives up when the next grading begins. Never rejects. */
+  /** Repeats a few tests to find data races. The search is abandoned when the next grading starts. Never rejects. */
   races(): Promise<RaceCheck>;
 }
 
-/** What is to be graded: a folder, or a module compiled elsewhere. */
+/** The code to grade: source files, or a module that was already compiled with `grade build`. */
 export type GradingInput = { files: Files } | { wasm: Uint8Array };
 
 export type TestSelection = Pick<
@@ -71,45 +87,51 @@ export type TestSelection = Pick<
   'lab' | 'raft' | 'parts' | 'run' | 'seed' | 'seeds' | 'scenario' | 'lang'
 >;
 
-/** What a hunt has come to. */
+/** The result of a hunt, which is a search for a failure in random scenarios. */
 export interface HuntResult {
-  /** How many scenarios have run, from the first one on. */
+  /** The number of scenarios that ran, including the scenarios of earlier hunts that this hunt continued. */
   scenarios: number;
+  /** The failing scenario after shrinking, if one was found. */
   found?: Counterexample;
 }
 
-/** How long a hunt starts new scenarios, in ms. */
+/** The time after which a hunt stops starting new scenarios. */
 const HUNT_DURATION_MS = 60_000;
 
-/** A server that is ready to run in the first worker. */
+/** A program that is loaded in the first grader worker, with everything needed to load it in other workers. */
 interface LoadedProgram {
   wasm: Uint8Array;
   options: GradingOptions;
   hash: string;
   module: WebAssembly.Module;
   runs: Run[];
-  /** In which order to start them. */
+  /** The indexes of the runs that are not started yet. Runs that fail most often come first. */
   queue: number[];
 }
 
 export class WorkerPool {
   private readonly assets: EditorAssets;
+  /** The worker for quick requests, such as type checks, completion and formatting. */
   private readonly editorWorker: GraderWorker;
+  /** The workers that run tests. They are created on demand. */
   private readonly graders: GraderWorker[] = [];
-  /** Remembers the causes of earlier gradings. It has a separate worker, so that it delays no grading. */
+  /** The worker that reviews verdicts. It remembers the causes that it found in earlier gradings. */
   private reviewWorker: GraderWorker | undefined;
+  /** Resolves when all reviews requested so far are finished. */
   private reviewQueue: Promise<unknown> = Promise.resolve();
-  /** Looks for data races. A grading ends it if it is busy. */
+  /** The worker that runs the race detector. If it is still busy when a new grading starts, it is terminated. */
   private raceWorker: GraderWorker | undefined;
   private findingRaces = false;
   private compiler: WorkerClient | undefined;
   private compilerAssets: Promise<CompilerAssets> | undefined;
+  /** The packs (archives of precompiled packages) that were downloaded on demand, by name. */
   private readonly extraPacks = new Map<string, Uint8Array>();
   private compilerReady: Promise<unknown> = Promise.resolve();
+  /** Whether a grading or a hunt is in progress. */
   private running = false;
-  /** Counts cancellations: work that began before the last one must not go on. */
+  /** The number of calls to `cancel`. A compilation compares it to notice that it was cancelled while waiting. */
   private cancelCount = 0;
-  /** Workers that a grading may use. */
+  /** The maximum number of workers that run tests in parallel. */
   private readonly maxGraders: number;
 
   private constructor(assets: EditorAssets) {
@@ -118,10 +140,10 @@ export class WorkerPool {
     this.maxGraders = Math.max(1, Math.min(navigator.hardwareConcurrency || 2, 6));
   }
 
-  /** Fetches what is needed to write. */
+  /** Downloads the grader and creates a pool. The compiler is downloaded separately, by `loadCompiler`. */
   static async open(progress: ProgressCallback): Promise<WorkerPool> {
     const workerPool = new WorkerPool(await loadEditorAssets(progress));
-    // Without the comments of the standard library, all else still works.
+    // The standard library's documentation is optional, so load it in the background and ignore a failure.
     void loadDocs()
       .then((text) => workerPool.editorWorker.callJson('docs', text))
       .catch(() => undefined);
@@ -132,11 +154,12 @@ export class WorkerPool {
     return this.assets.manifest.go;
   }
 
+  /** Returns the description of a lab, including its parts and tests. */
   lab(name: string): Promise<Lab> {
     return this.editorWorker.callJson<Lab>('lab', name);
   }
 
-  /** What is wrong with a folder, as far as the types tell. */
+  /** Type-checks the files without compiling them, and returns the errors. */
   async check(files: Files, lab: string, raft: string): Promise<Problem[]> {
     try {
       await this.editorWorker.callJson('check', JSON.stringify(files), lab, raft);
@@ -147,12 +170,12 @@ export class WorkerPool {
     }
   }
 
-  /** What would remove unused imports and variables, and add missing imports. */
+  /** Returns quick fixes that remove unused imports and variables, and add missing imports. */
   fixes(files: Files): Promise<Fix[]> {
     return this.editorWorker.callJson<Fix[]>('ask', JSON.stringify({ op: 'fix', files }));
   }
 
-  /** Answers a question about a position, in bytes. */
+  /** Answers an editor query about the byte offset `at` in a file. `name` is the new name for a 'rename' query. */
   query<Q extends keyof EditorResponses>(
     op: Q,
     files: Files,
@@ -166,24 +189,27 @@ export class WorkerPool {
     );
   }
 
-  /** What the lab's checks suspect in a folder that compiles. */
+  /** Returns the warnings of `grade vet`. The files must be free of compile errors. */
   async vet(files: Files, lab: string, raft: string): Promise<Finding[]> {
     return (
       await this.editorWorker.callJson<{ findings: Finding[] }>('vet', JSON.stringify(files), lab, raft)
     ).findings;
   }
 
-  /** Which step has the mistake. The editor's worker answers, because the others may be looking for a cause. */
+  /**
+   * Determines which exercise contains the mistake behind a failed check. This uses the editor's worker, because the
+   * grader workers may be busy searching for a cause.
+   */
   blame(question: BlameQuestion): Promise<BlameAnswer> {
     return this.editorWorker.callJson<BlameAnswer>('blame', JSON.stringify(question));
   }
 
-  /** A new worker, which the caller has to end. */
+  /** Starts a new grader worker. The caller must terminate it. */
   createWorker(): GraderWorker {
     return new GraderWorker(this.assets, this.assets);
   }
 
-  /** Compiles a folder for the stage; see compile. */
+  /** Compiles the files without progress reports, and returns a program that the live cluster can load. */
   async build(files: Files, lab: string, raft: string, lang: string): Promise<CompiledProgram> {
     return {
       wasm: await this.compile(files, lab, raft, silentListener),
@@ -191,12 +217,12 @@ export class WorkerPool {
     };
   }
 
-  /** gofmt; throws a GraderError with the place if the text does not parse. */
+  /** Formats Go source with gofmt. Throws a GraderError with the error's position if the text does not parse. */
   async format(text: string): Promise<string> {
     return (await this.editorWorker.callJson<{ text: string }>('format', text)).text;
   }
 
-  /** Fetches the compiler and the linker, once. */
+  /** Downloads the compiler and the linker. Later calls reuse the download, unless it failed. */
   loadCompiler(progress: ProgressCallback): Promise<CompilerAssets> {
     return (this.compilerAssets ??= loadCompilerAssets(this.assets, progress).catch((e: unknown) => {
       this.compilerAssets = undefined;
@@ -217,13 +243,14 @@ export class WorkerPool {
         packs,
       });
     }
+
     await this.compilerReady;
     return this.compiler;
   }
 
   /**
-   * Compiles a folder for a lab, on the Raft of that name. Throws a GraderError that names the problems if the
-   * compiler refuses it.
+   * Compiles the files for a lab, and returns the WebAssembly module. If `raft` is "reference", a service is built on
+   * the grader's Raft instead of the learner's. Throws a GraderError with the errors if the code does not compile.
    */
   async compile(
     files: Files,
@@ -234,6 +261,7 @@ export class WorkerPool {
     const { cancelCount } = this;
     listener.onPhase('download');
     const tools = await this.loadCompiler(listener.onProgress);
+
     listener.onPhase('check');
     const { commands } = await this.editorWorker.callObject<{ commands: BuildCommand[] }>(
       'plan',
@@ -242,7 +270,9 @@ export class WorkerPool {
       raft,
     );
     if (cancelCount !== this.cancelCount) throw new CancelledError('ended');
+
     const compiler = await this.startCompiler(tools);
+    // Rarely used packages are in separate packs. Download the missing packs that the final link command needs.
     for (const importPath of commands.at(-1)!.imports) {
       const pack = this.assets.manifest.objects[importPath]?.file;
       if (pack && !(pack in tools.packs) && !this.extraPacks.has(pack)) {
@@ -252,23 +282,25 @@ export class WorkerPool {
         await compiler.call({ op: 'pack', name: pack, bytes });
       }
     }
+
     listener.onPhase('compile');
     try {
       return await compiler.call<Uint8Array>({ op: 'build', commands }, (p) =>
         listener.onProgress(p.done, p.total),
       );
     } catch (e) {
+      // The 'explain' call parses the compiler's output, and throws a GraderError with the errors' positions.
       if (e instanceof CompileError) await this.editorWorker.callJson('explain', e.output);
       throw e;
     }
   }
 
-  /** Grades. */
+  /** Compiles the input if necessary, and runs the selected tests. */
   grade(input: GradingInput, selection: TestSelection, listener: GradingListener): Promise<Verdict> {
     return this.runExclusively(() => this.doGrade(input, selection, listener));
   }
 
-  /** Runs random scenarios from an index on, until one fails or a minute is over. */
+  /** Runs random scenarios, starting with scenario number `from`, until one fails or a minute passes. */
   hunt(
     input: GradingInput,
     selection: TestSelection,
@@ -278,9 +310,10 @@ export class WorkerPool {
     return this.runExclusively(() => this.doHunt(input, selection, from, listener));
   }
 
-  /** Only one grading or hunt runs at a time. */
+  /** Runs a grading or a hunt. Throws if another one is already in progress. */
   private async runExclusively<T>(work: () => Promise<T>): Promise<T> {
     if (this.running) throw new Error('a grading is running');
+
     this.running = true;
     if (this.findingRaces) this.terminateRaceWorker();
     try {
@@ -290,16 +323,19 @@ export class WorkerPool {
     }
   }
 
+  /** Compiles the input if necessary, and loads it in the first grader worker. */
   private async loadProgram(
     input: GradingInput,
     selection: TestSelection,
     listener: Pick<GradingListener, 'onPhase' | 'onProgress'>,
   ): Promise<LoadedProgram> {
-    const first = this.grader(0); // starts while the compiler works
+    // Create the worker first, so that it starts up while the compiler is running.
+    const first = this.grader(0);
     const wasm =
       'wasm' in input
         ? input.wasm
         : await this.compile(input.files, selection.lab ?? '', selection.raft ?? '', listener);
+
     listener.onPhase('prepare');
     const options: GradingOptions = {
       ...selection,
@@ -310,7 +346,7 @@ export class WorkerPool {
     return { wasm, options, hash, module, runs, queue };
   }
 
-  /** A worker in which the server is ready, too. */
+  /** Returns grader worker `n` with the program loaded. Worker 0 already loaded it in `loadProgram`. */
   private async prepareGrader(
     n: number,
     { options, wasm, hash, module }: LoadedProgram,
@@ -328,11 +364,13 @@ export class WorkerPool {
   ): Promise<HuntResult> {
     const program = await this.loadProgram(input, selection, listener);
     listener.onPhase('hunt');
+
     const deadline = performance.now() + HUNT_DURATION_MS;
     let next = from;
     let done = from;
     let found: Counterexample | undefined;
     let shrinking = false;
+
     const work = async (n: number): Promise<void> => {
       const worker = await this.prepareGrader(n, program);
       while (!shrinking && performance.now() < deadline) {
@@ -341,12 +379,14 @@ export class WorkerPool {
           listener.onPhase('shrink');
           listener.onProgress(runs, 0);
         });
-        // All scenarios before the one that failed have run, so every machine finds the same.
+        // Several workers may find a failure. Keep the one with the lowest scenario number, so that the result is the
+        // same on every machine. Scenarios start in order, so no earlier scenario is skipped.
         if (response.found && (!found || response.found.scenario < found.scenario)) ({ found } = response);
         done++;
         if (!shrinking) listener.onProgress(done, 0);
       }
     };
+
     await Promise.all(Array.from({ length: this.maxGraders }, (_, n) => work(n)));
     return { scenarios: done, ...(found && { found }) };
   }
@@ -359,9 +399,13 @@ export class WorkerPool {
     const program = await this.loadProgram(input, selection, listener);
     listener.onRuns(program.runs);
     listener.onPhase('run');
-    const rawOutcomes: string[] = []; // seeds can be larger than JavaScript's whole numbers
+
+    // Outcomes go back to the grader as their original JSON, because seeds can exceed JavaScript's safe integers.
+    const rawOutcomes: string[] = [];
     const outcomes: Outcome[] = new Array<Outcome>(program.runs.length);
     const first = this.grader(0);
+
+    // The first worker searches for causes, as long as it still has this program loaded. Results are cached by run.
     const causes = new Map<number, Promise<Failure | undefined>>();
     const findCause = async (i: number): Promise<Failure | undefined> =>
       first.options === program.options ? first.callJson<Failure>('cause', i, rawOutcomes[i]) : undefined;
@@ -371,10 +415,12 @@ export class WorkerPool {
       return cause;
     };
     listener.onCauseFinder?.((i) => {
-      // If some code isn't written yet, another run may find a gap that has to be filled first.
+      // If the run failed because code is not written yet, wait for the verdict. Another run may reveal missing code
+      // that the learner has to write first.
       const certain = !outcomes[i]?.failure?.unfinished;
       return certain && (causes.has(i) || causes.size < MAX_EARLY_SEARCHES) ? withCause(i) : undefined;
     });
+
     let done = 0;
     listener.onProgress(0, program.runs.length);
     const work = async (n: number): Promise<void> => {
@@ -390,6 +436,7 @@ export class WorkerPool {
     };
     const workerCount = Math.min(this.maxGraders, outcomes.length);
     await Promise.all(Array.from({ length: workerCount }, (_, n) => work(n)));
+
     const result = await this.grader(0).callJson<Result>('result', `[${rawOutcomes.join()}]`);
     let review: Promise<Review | undefined> | undefined;
     let races: Promise<RaceCheck> | undefined;
@@ -404,17 +451,19 @@ export class WorkerPool {
     };
   }
 
-  /** Reviews one grading after another, because each is compared with those before it. */
+  /** Queues the review of a grading. Reviews run in order, because each is compared with the earlier ones. */
   private review(
     { options, wasm, hash, module }: LoadedProgram,
     outcomes: string,
   ): Promise<Review | undefined> {
     const work = async (): Promise<Review | undefined> => {
       if (options.scenario) return undefined;
+
       const worker = (this.reviewWorker ??= this.createWorker());
       await worker.open(options, wasm, { hash, module });
       return worker.callJson<Review>('review', outcomes, options.lang);
     };
+
     const review = this.reviewQueue.then(work).catch(() => undefined);
     this.reviewQueue = review;
     return review;
@@ -425,6 +474,7 @@ export class WorkerPool {
     outcomes: string,
   ): Promise<RaceCheck> {
     if (this.running || options.scenario || !options.files) return { races: [] };
+
     const worker = (this.raceWorker ??= this.createWorker());
     this.findingRaces = true;
     try {
@@ -449,8 +499,8 @@ export class WorkerPool {
   }
 
   /**
-   * Compiles and runs once, unseen, so that the browser has made fast code by
-   * the time somebody waits for it.
+   * Compiles and loads the files once in the background. This lets the browser optimize the WebAssembly of the
+   * compiler and the grader before the learner has to wait for them.
    */
   async warmUp(files: Files, lab: string, raft: string, lang: string): Promise<void> {
     try {
@@ -461,13 +511,18 @@ export class WorkerPool {
     }
   }
 
-  /** Compiles what will probably be run next, unless the compiler is busy or not here. */
+  /**
+   * Compiles the files ahead of time to fill the build cache. Does nothing during a grading, or if the compiler is not
+   * started yet.
+   */
   async precompile(files: Files, lab: string, raft: string): Promise<void> {
     if (!this.compiler || this.running) return;
-    await this.compile(files, lab, raft, silentListener).catch(() => undefined); // Run tells what is wrong
+
+    // Errors are ignored here, because the learner sees them when running the tests.
+    await this.compile(files, lab, raft, silentListener).catch(() => undefined);
   }
 
-  /** Ends what is under way: pending calls get Cancelled. */
+  /** Cancels the running compilation and tests by terminating their workers. Pending calls throw CancelledError. */
   cancel(): void {
     this.cancelCount++;
     for (const worker of this.graders) worker.client.terminate();
