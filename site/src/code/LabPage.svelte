@@ -470,10 +470,8 @@
 
       // Select this page's lab now that the stored files are loaded. If its files are missing, add them, but only to
       // a folder with the standard layout. The skeleton may not fit another layout.
-      if (labs.includes(pageLab))
-        void setLab(pageLab); // only what was kept may hold it
-      else if (MAIN_FILES['raft']! in project.files)
-        beginLab(); // other layouts may not fit its skeleton
+      if (labs.includes(pageLab)) void setLab(pageLab);
+      else if (MAIN_FILES['raft']! in project.files) beginLab();
       else checker.schedule(0);
 
       // The exercise page links here with "#steps-N" to bring along the Raft of draft N.

@@ -116,14 +116,10 @@
     } catch (e) {
       if (!(e instanceof LinkError)) throw e;
 
-      notice =
-        e.code === 'newer'
-          ? m.newer
-          : e.code === 'gone'
-            ? m.gone
-            : e.code === 'offline'
-              ? m.offline
-              : m.broken;
+      if (e.code === 'newer') notice = m.newer;
+      else if (e.code === 'gone') notice = m.gone;
+      else if (e.code === 'offline') notice = m.offline;
+      else notice = m.broken;
     }
   }
 

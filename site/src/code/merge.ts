@@ -13,7 +13,9 @@ export function mergeFolders(before: Files, mine: Files, theirs: Files): { files
   const copies: string[] = [];
   const conflicts: string[] = [];
   for (const name of new Set([...Object.keys(mine), ...Object.keys(theirs)])) {
-    const [baseText, myText, theirText] = [before[name], mine[name], theirs[name]];
+    const baseText = before[name];
+    const myText = mine[name];
+    const theirText = theirs[name];
 
     // Use the side that changed. If one side deleted the file and the other edited it, the edit wins.
     const text = myText === baseText ? theirText : theirText === baseText ? myText : (myText ?? theirText);

@@ -59,7 +59,8 @@ export class Project {
       this.queue = this.queue.then(() => this.pull()).catch(() => undefined);
     };
 
-    return (this.queue = this.read());
+    this.queue = this.read();
+    return this.queue;
   }
 
   private async read(): Promise<void> {

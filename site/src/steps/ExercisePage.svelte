@@ -135,7 +135,8 @@
 
   // Play the requested scenario whenever the request changes, or when the cluster first becomes available.
   $effect(() => {
-    const [{ controller }, request] = [workbench, scenarioRequest];
+    const { controller } = workbench;
+    const request = scenarioRequest;
     if (request) untrack(() => controller?.playGuidedScenario(request, drafts.files));
   });
 </script>

@@ -49,8 +49,11 @@ export class Drafts {
 
     this.tryStorage(() => {
       const all: Files[] = [];
-      for (let text: string | null; (text = localStorage.getItem(`${KEY}/${all.length}`)) !== null; )
+      for (;;) {
+        const text = localStorage.getItem(`${KEY}/${all.length}`);
+        if (text === null) break;
         all.push(this.parse(text));
+      }
 
       this.all = all;
       this.version++;

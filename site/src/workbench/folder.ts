@@ -70,7 +70,8 @@ export function fromZip(bytes: Uint8Array): Files {
     unpacked = unzipSync(bytes, {
       filter: (f) => {
         if (f.name.endsWith('/') || !shouldImport(f.name)) return false;
-        if ((total += f.originalSize) > MAX_SIZE) throw new FolderError('too-large');
+        total += f.originalSize;
+        if (total > MAX_SIZE) throw new FolderError('too-large');
         return true;
       },
     });

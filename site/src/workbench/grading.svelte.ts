@@ -81,13 +81,17 @@ export class Grading {
    * Clears the previous results, runs `work` and stores any failure in `error`. Returns false if it was cancelled.
    */
   private async track(input: GradingInput, version: number, work: () => Promise<void>): Promise<boolean> {
-    this.error = this.verdict = this.races = undefined;
-    this.runs = this.outcomes = [];
+    this.races = undefined;
+    this.verdict = undefined;
+    this.error = undefined;
+    this.outcomes = [];
+    this.runs = [];
     this.traces = new Map();
 
     this.graded = { subject: input, version };
     this.phase = 'check';
-    this.done = this.total = 0;
+    this.total = 0;
+    this.done = 0;
 
     try {
       await work();
@@ -104,7 +108,8 @@ export class Grading {
   private readonly progressListener: Pick<GradingListener, 'onPhase' | 'onProgress'> = {
     onPhase: (phase) => {
       this.phase = phase;
-      this.done = this.total = 0;
+      this.total = 0;
+      this.done = 0;
     },
     onProgress: (done, total) => {
       this.done = done;

@@ -224,10 +224,11 @@ export class WorkerPool {
 
   /** Downloads the compiler and the linker. Later calls reuse the download, unless it failed. */
   loadCompiler(progress: ProgressCallback): Promise<CompilerAssets> {
-    return (this.compilerAssets ??= loadCompilerAssets(this.assets, progress).catch((e: unknown) => {
+    this.compilerAssets ??= loadCompilerAssets(this.assets, progress).catch((e: unknown) => {
       this.compilerAssets = undefined;
       throw e;
-    }));
+    });
+    return this.compilerAssets;
   }
 
   private async startCompiler(tools: CompilerAssets): Promise<WorkerClient> {
@@ -381,7 +382,7 @@ export class WorkerPool {
         });
         // Several workers may find a failure. Keep the one with the lowest scenario number, so that the result is the
         // same on every machine. Scenarios start in order, so no earlier scenario is skipped.
-        if (response.found && (!found || response.found.scenario < found.scenario)) ({ found } = response);
+        if (response.found && (!found || response.found.scenario < found.scenario)) found = response.found;
         done++;
         if (!shrinking) listener.onProgress(done, 0);
       }
@@ -431,7 +432,8 @@ export class WorkerPool {
         const outcome = JSON.parse(response.outcome) as Outcome;
         outcomes[i] = outcome;
         listener.onOutcome(i, outcome, response.trace);
-        listener.onProgress(++done, outcomes.length);
+        done++;
+        listener.onProgress(done, outcomes.length);
       }
     };
     const workerCount = Math.min(this.maxGraders, outcomes.length);
@@ -459,7 +461,8 @@ export class WorkerPool {
     const work = async (): Promise<Review | undefined> => {
       if (options.scenario) return undefined;
 
-      const worker = (this.reviewWorker ??= this.createWorker());
+      this.reviewWorker ??= this.createWorker();
+      const worker = this.reviewWorker;
       await worker.open(options, wasm, { hash, module });
       return worker.callJson<Review>('review', outcomes, options.lang);
     };
@@ -475,7 +478,8 @@ export class WorkerPool {
   ): Promise<RaceCheck> {
     if (this.running || options.scenario || !options.files) return { races: [] };
 
-    const worker = (this.raceWorker ??= this.createWorker());
+    this.raceWorker ??= this.createWorker();
+    const worker = this.raceWorker;
     this.findingRaces = true;
     try {
       await worker.open(options, wasm, { hash, module });
@@ -495,7 +499,8 @@ export class WorkerPool {
   }
 
   private grader(n: number): GraderWorker {
-    return (this.graders[n] ??= this.createWorker());
+    this.graders[n] ??= this.createWorker();
+    return this.graders[n];
   }
 
   /**
