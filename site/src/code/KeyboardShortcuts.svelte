@@ -1,5 +1,5 @@
 <script lang="ts">
-  // The editor's shortcuts.
+  // The collapsible list of the editor's keyboard shortcuts, in the menu of a lab page.
   import type { CodeMessages } from '../workbench/messages.ts';
 
   let { m }: { m: CodeMessages } = $props();
@@ -20,8 +20,8 @@
 
 <details>
   <summary>{m.keys}</summary>
-  {#each Object.entries(keys) as [key, what] (key)}
-    <p><kbd>{key}</kbd> {what}</p>
+  {#each Object.entries(keys) as [key, description] (key)}
+    <p><kbd>{key}</kbd> {description}</p>
   {/each}
 </details>
 

@@ -1,5 +1,14 @@
 <script lang="ts">
-  // A part of a lab: its task, the learner's folder with the last grading, and the live cluster.
+  // The page for one part of a lab, such as leader election in the Raft lab. It shows the part's handout, the editor
+  // with the last test results, and a live cluster that runs the learner's code.
+  //
+  // This is the main component of this folder. The editor, the compiler and the grader come from ../workbench.
+  //
+  // - project.svelte.ts holds the learner's files. All labs share one folder, because the service labs build on the
+  //   learner's Raft. store.ts saves that folder in IndexedDB, and merge.ts combines the edits of several tabs.
+  // - LabVerdict shows the test results, using TestList and TestFailure.
+  // - handoutLoader.ts reads the handouts and skeletons when the site is built.
+  // - SharedRunPage is a separate page. It replays a failed run that was shared with ShareRunButton.
   import { onMount } from 'svelte';
   import { download } from '../base/download.ts';
   import type { Lang } from '../base/lang.ts';
@@ -35,20 +44,23 @@
   import LabVerdict from './LabVerdict.svelte';
   import { Project } from './project.svelte.ts';
 
-  /** Where this browser keeps which Raft a service stands on. */
-  const RAFT = 'raftlab-raft';
+  /** The localStorage key for the choice between running a service on the learner's Raft or on the reference Raft. */
+  const RAFT_STORAGE_KEY = 'raftlab-raft';
 
   interface Props {
     lang: Lang;
-    /** The lab and the part that the page is about. */
+    /** The name of the lab that this page belongs to, such as "raft". */
     pageLab: string;
+    /** The name of the page's part, such as "election". */
     part: string;
+    /** The part's title. */
     title: string;
-    /** The Raft lab's. */
+    /** The skeleton files of the Raft lab. */
     skeleton: Files;
-    /** What a lab on top of Raft adds to that. */
+    /** The additional skeleton files of a lab that builds on Raft. */
     labSkeleton: Files;
     packages: Packages;
+    /** The URL of the Go toolchain's licences. */
     licences: string;
   }
   let { lang, pageLab, part, title, skeleton, labSkeleton, packages, licences }: Props = $props();
@@ -56,21 +68,21 @@
 
   // svelte-ignore state_referenced_locally
   const project = new Project(skeleton, MAIN_FILES[pageLab]!, (copies) => {
-    refresh();
-    if (copies.length) tell(m.otherTab(copies.join(', ')));
+    refreshEditor();
+    if (copies.length) showError(m.otherTab(copies.join(', ')));
   });
   // svelte-ignore state_referenced_locally
   const workbench = new Workbench({
     lang,
-    source: () => ({ files: project.files, version: project.version, lab: labName, raft: below }),
+    source: () => ({ files: project.files, version: project.version, lab: labName, raft: underlyingRaft }),
     write: (file, text) => project.write(file, text),
     run: () => void run(),
-    showError: tell,
+    showError: showError,
     goTo,
     rename: (at) => void rename(at),
-    applyEdits: change,
-    onReady: async (s) => {
-      lab = await s.lab(labName);
+    applyEdits: editFiles,
+    onReady: async (pool) => {
+      lab = await pool.lab(labName);
     },
     hasLiveCluster: true,
     showsWarnings: true,
@@ -80,11 +92,11 @@
   const { workerPool } = $derived(downloads);
 
   const navItems = $derived(
-    Object.entries(LAB_PARTS).flatMap(([of, parts]) =>
+    Object.entries(LAB_PARTS).flatMap(([labId, parts]) =>
       parts.map((name, i) => ({
         name,
         href: `../${name}/`,
-        title: `${LAB_TITLES[of]![lang]} ${i + 1} · ${PART_TITLES[name]![lang]}`,
+        title: `${LAB_TITLES[labId]![lang]} ${i + 1} · ${PART_TITLES[name]![lang]}`,
       })),
     ),
   );
@@ -92,80 +104,97 @@
   let task: HTMLElement;
   let result: HTMLElement;
   let picker: HTMLInputElement;
-  let live: LiveCluster;
-  /** A cluster that the learner has hidden follows neither edits nor tests. */
-  let hidden = $state(false);
+  let liveCluster: LiveCluster;
+  /** Whether the learner hid the cluster pane. A hidden cluster is not updated after edits or tests. */
+  let clusterHidden = $state(false);
+  /** Whether the editor shows a diff against the skeleton. */
   let comparing = $state(false);
+  /** Whether files are being dragged over the page. */
   let dropping = $state(false);
-  /** A message, perhaps with a button. */
-  let told = $state.raw<{ text: string; action?: [label: string, act: () => void]; bad?: boolean }>();
+  /**
+   * The message below the editor. `action` adds a button such as "Undo", and `bad` styles the message as an error.
+   */
+  let notice = $state.raw<{ text: string; action?: [label: string, act: () => void]; bad?: boolean }>();
 
+  /** The parts and tests of the lab `labName`, once the grader is loaded. */
   let lab = $state.raw<Lab>();
-  /** What the folder is graded as; it can be more than Raft when it holds more. */
+  /** The lab that the learner selected for grading. One folder can contain the code of several labs. */
   // svelte-ignore state_referenced_locally
-  let chosen = $state(pageLab);
+  let chosenLab = $state(pageLab);
   const labs = $derived(availableLabs(project.files, packages));
-  const labName = $derived(labs.includes(chosen) ? chosen : 'raft');
-  /** What a service stands on: "submitted", the folder's Raft, or "reference". */
+  /** The lab to grade: the selected lab if the folder contains its packages, and otherwise Raft. */
+  const labName = $derived(labs.includes(chosenLab) ? chosenLab : 'raft');
+  /** The Raft that services run on: "submitted" for the learner's own, or "reference" for the grader's. */
   let raft = $state(savedRaft());
-  const below = $derived(labName !== 'raft' && packages[labName]!.includes('raft') ? raft : '');
+  /** The value of `raft` if the graded lab is a service on top of Raft, and '' otherwise. */
+  const underlyingRaft = $derived(labName !== 'raft' && packages[labName]!.includes('raft') ? raft : '');
 
+  /** The tests to run: 'part' for this page's part, 'all', 'found' for `huntScenario`, or one test's full name. */
   // svelte-ignore state_referenced_locally
-  let what = $state(labName === pageLab ? 'part' : 'all');
+  let testScope = $state(labName === pageLab ? 'part' : 'all');
+  /** The first seed. */
   let seed = $state(1);
+  /** The number of seeds per test, or 0 for the lab's default. */
   let seeds = $state(0);
 
-  // A part that is done has a tick on the home page.
+  // Record a passed part in the learner's progress, so that the home page shows a check mark for it.
   $effect(() => {
     if (!grading.passedPart(part, lab)) return;
     const progress = new ProgressStore(() => localStorage);
     progress.add(idsForPassedPart(`code/${part}`, progress.all.done));
   });
 
-  // A folder that no longer holds the service is Raft's again.
+  // Reload the lab's description when `labName` changes. For example, removing a service's files switches to Raft.
   $effect(() => {
     if (workerPool && lab && lab.lab !== labName) void setLab(labName);
   });
 
-  function tell(text: string): void {
-    told = { text, bad: true };
+  function showError(text: string): void {
+    notice = { text, bad: true };
   }
 
   // The editor
 
-  /** A file as the skeletons have it. */
-  const begun = (name: string): string => labSkeleton[name] ?? skeleton[name] ?? '';
+  /** Returns the skeleton's version of a file, or '' if the skeleton has no such file. */
+  const skeletonText = (name: string): string => labSkeleton[name] ?? skeleton[name] ?? '';
 
-  function show(name: string): void {
+  function showFile(name: string): void {
     project.activeFile = name;
     workbench.showFile(name);
-    if (comparing) workbench.editor.showDiff(begun(name));
+    if (comparing) workbench.editor.showDiff(skeletonText(name));
   }
 
   function goTo(file: string, line: number, focus = true): void {
     if (!(file in project.files)) return;
-    show(file);
+    showFile(file);
     workbench.editor.goToLine(line, focus);
   }
 
-  /** Opens and marks the line of a failure's cause, unless the learner has edited since. */
+  /** Opens and highlights the line that caused a failure, but only if the editor still contains the graded code. */
   function showCause(file: string, line: number): void {
     const { graded } = grading;
     if (graded?.version !== project.version || 'wasm' in graded.subject) return;
+
     const main = { file, from: line, to: line };
     workbench.highlight({ spans: [main], notes: [], main, isError: true }, false);
   }
 
-  /** Opens the page's own file, at the first thing that its part asks for. */
+  /** Opens the lab's main file at this part's first TODO comment, or else at the first TODO of any part. */
   function showTodo(): void {
-    show(project.defaultFile());
+    showFile(project.defaultFile());
     const lines = (project.files[project.activeFile] ?? '').split('\n');
-    const own = lines.findIndex((l) => l.includes(`TODO part ${LAB_PARTS[pageLab]!.indexOf(part) + 1}`));
-    workbench.editor.goToLine(1 + (own >= 0 ? own : lines.findIndex((l) => l.includes('TODO'))), false);
+    const partTodo = lines.findIndex((l) => l.includes(`TODO part ${LAB_PARTS[pageLab]!.indexOf(part) + 1}`));
+    workbench.editor.goToLine(
+      1 + (partTodo >= 0 ? partTodo : lines.findIndex((l) => l.includes('TODO'))),
+      false,
+    );
   }
 
-  /** Changes files; one undo takes back all of it. */
-  function change(edits: readonly Edit[]): void {
+  /**
+   * Applies the edits of a quick fix or a rename. If they change any file other than the open one, a notice offers to
+   * undo all of them together.
+   */
+  function editFiles(edits: readonly Edit[]): void {
     const files = { ...project.files };
     const changed = new Set(edits.map((e) => e.file));
     for (const f of changed)
@@ -173,16 +202,20 @@
         files[f]!,
         edits.filter((e) => e.file === f),
       );
+
     const undo = project.replace(files);
     workbench.editor.applyEdits(edits.filter((e) => e.file === project.activeFile));
-    if (changed.size > 1 || !changed.has(project.activeFile)) replaced(m.changed(changed.size), undo);
+    if (changed.size > 1 || !changed.has(project.activeFile))
+      showReplacedFolder(m.changed(changed.size), undo);
     checker.schedule(0);
   }
 
+  /** Asks for a new name for the identifier at a UTF-16 offset, and renames it in all files. */
   async function rename(at: number): Promise<void> {
     const word = workbench.editor.wordAt(at);
     const name = word && workerPool ? prompt(m.newName(word), word)?.trim() : undefined;
     if (!name || name === word) return;
+
     const { version, files, activeFile } = project;
     const { edits, problem } = await workerPool!.query(
       'rename',
@@ -192,20 +225,21 @@
       name,
     );
     if (version !== project.version) return;
-    if (edits) change(edits);
-    else tell(problem[lang]);
+
+    if (edits) editFiles(edits);
+    else showError(problem[lang]);
   }
 
-  function compare(): void {
+  function toggleCompare(): void {
     comparing = !comparing;
-    workbench.editor.showDiff(comparing ? begun(project.activeFile) : null);
+    workbench.editor.showDiff(comparing ? skeletonText(project.activeFile) : null);
   }
 
-  // The lab
+  // Selecting the lab
 
   function savedRaft(): string {
     try {
-      return localStorage.getItem(RAFT) === 'reference' ? 'reference' : 'submitted';
+      return localStorage.getItem(RAFT_STORAGE_KEY) === 'reference' ? 'reference' : 'submitted';
     } catch {
       return 'submitted';
     }
@@ -214,108 +248,116 @@
   function setRaft(name: string): void {
     raft = name;
     try {
-      localStorage.setItem(RAFT, name);
+      localStorage.setItem(RAFT_STORAGE_KEY, name);
     } catch {
-      /* then it is chosen anew the next time */
+      // Without storage, the choice lasts only until the page is closed.
     }
     checker.schedule(0);
   }
 
   async function setLab(name: string): Promise<void> {
-    chosen = name;
-    scenario = '';
-    what = name === pageLab ? 'part' : 'all';
+    chosenLab = name;
+    huntScenario = '';
+    testScope = name === pageLab ? 'part' : 'all';
     lab = await workerPool?.lab(labName);
     checker.schedule(0);
   }
 
-  // The grading
+  // Running tests
 
-  /** The scenario that the last successful hunt has found. */
-  let scenario = $state('');
+  /** The script of the failing scenario that "Find more bugs" found most recently, or ''. */
+  let huntScenario = $state('');
 
-  function choice(): TestSelection {
-    const c: TestSelection = {
+  function testSelection(): TestSelection {
+    const selection: TestSelection = {
       lang,
       seed: Math.max(1, Math.floor(seed) || 1),
       seeds: Math.max(0, Math.floor(seeds) || 0),
     };
-    if (labName !== 'raft') c.lab = labName;
-    if (below === 'reference') c.raft = below;
-    if (what === 'found') c.scenario = scenario;
-    else if (what === 'part') c.parts = [part];
-    else if (what !== 'all') c.run = `^${what}$`;
-    return c;
+    if (labName !== 'raft') selection.lab = labName;
+    if (underlyingRaft === 'reference') selection.raft = underlyingRaft;
+
+    if (testScope === 'found') selection.scenario = huntScenario;
+    else if (testScope === 'part') selection.parts = [part];
+    else if (testScope !== 'all') selection.run = `^${testScope}$`;
+    return selection;
   }
 
-  async function run(subject: GradingInput = { files: project.files }): Promise<void> {
-    if (!begins()) return;
-    if (!(await workbench.grade(choice(), subject))) told = { text: m.cancelled };
+  async function run(input: GradingInput = { files: project.files }): Promise<void> {
+    if (!prepareRun()) return;
+    if (!(await workbench.grade(testSelection(), input))) notice = { text: m.cancelled };
     result.querySelector('.verdict')?.scrollIntoView({ block: 'nearest' });
 
-    // After a finished part, the next one is the thing to do.
+    // If the part passed, move the keyboard focus from the run button to the link to the next part.
     if (document.activeElement?.matches('.runbar .btn')) result.querySelector<HTMLElement>('.now')?.focus();
   }
 
-  /** Prepares the page for a run, unless there is one. */
-  function begins(): boolean {
+  /** Saves the files and clears old messages before a run. Returns false if the grader is busy or not loaded yet. */
+  function prepareRun(): boolean {
     if (!workerPool || grading.phase) return false;
+
     void project.flush();
-    told = undefined;
+    notice = undefined;
     workbench.highlight(undefined, false);
     return true;
   }
 
-  /** Searches for a scenario in which the server fails, and shows the run. */
+  /**
+   * Handles "Find more bugs": searches random scenarios for a failure. The failing scenario then runs instead of the
+   * lab's tests, so it is shown and repeated like any other test.
+   */
   async function hunt(): Promise<void> {
-    if (!begins()) return;
-    const { parts: _, run: __, scenario: ___, ...any } = choice();
-    const subject = { files: project.files };
-    if (!(await grading.hunt(workerPool!, subject, any, project.version))) told = { text: m.cancelled };
+    if (!prepareRun()) return;
+
+    const { parts: _, run: __, scenario: ___, ...selection } = testSelection();
+    const input = { files: project.files };
+    if (!(await grading.hunt(workerPool!, input, selection, project.version))) notice = { text: m.cancelled };
     if (grading.error?.problems.length) checker.setProblems(grading.error.problems);
+
     const found = grading.huntResult?.found;
     if (!found) return;
-    scenario = found.script;
-    what = 'found';
-    await run(subject);
+    huntScenario = found.script;
+    testScope = 'found';
+    await run(input);
   }
 
-  /** Runs one test again, on what was graded if that was a module. */
-  function runTest(test: string, n: number): void {
-    if (what !== 'found') {
-      what = test;
-      seed = n;
+  /** Reruns one test with one seed. If the last grading used an imported .wasm module, the rerun uses it too. */
+  function runTest(test: string, testSeed: number): void {
+    if (testScope !== 'found') {
+      testScope = test;
+      seed = testSeed;
       seeds = 1;
     }
-    const subject = grading.graded?.subject;
-    void run(subject && 'wasm' in subject ? subject : undefined);
+    const input = grading.graded?.subject;
+    void run(input && 'wasm' in input ? input : undefined);
   }
 
-  // The folder
+  // Managing files
 
-  /** Shows a folder that has taken the place of another. */
-  function replaced(text: string, undo: () => void): void {
-    refresh();
+  /** Updates the editor after the project's files were replaced, and shows `text` with an "Undo" button. */
+  function showReplacedFolder(text: string, undo: () => void): void {
+    refreshEditor();
     const { version } = project;
-    const back = (): void => {
-      const edited = project.version !== version && project.files;
+    const onUndo = (): void => {
+      const editedFiles = project.version !== version && project.files;
       undo();
-      refresh();
-      told = undefined;
-      if (edited) replaced(m.editsUndone, () => project.replace(edited));
+      refreshEditor();
+      notice = undefined;
+      // The undo also discarded the edits made after the replacement, so offer to bring them back.
+      if (editedFiles) showReplacedFolder(m.editsUndone, () => project.replace(editedFiles));
     };
-    told = { text, action: [m.undo, back] };
+    notice = { text, action: [m.undo, onUndo] };
   }
 
-  function refresh(): void {
+  function refreshEditor(): void {
     workbench.editor.retainFiles(project.files);
-    show(project.activeFile);
+    showFile(project.activeFile);
     checker.schedule(0);
   }
 
-  /** Adds the files of the page's lab that are not there. */
+  /** Adds the missing skeleton files of this page's lab. Existing files are kept. */
   function beginLab(): void {
-    replaced(
+    showReplacedFolder(
       m.begun(LAB_TITLES[pageLab]![lang] ?? pageLab),
       project.replace({ ...labSkeleton, ...project.files }),
     );
@@ -323,18 +365,24 @@
     void setLab(pageLab);
   }
 
-  /** Brings along the Raft of the steps. It asks first if the learner has written another one here. */
-  function adoptSteps(draft: number): void {
+  /**
+   * Replaces the files in raft/ with the Raft that the learner wrote on the exercise page, in the draft with the given
+   * index. If the learner already changed raft/ here, the page asks first and downloads a backup.
+   */
+  function importExerciseRaft(draft: number): void {
     history.replaceState(null, '', location.pathname);
+
     const inRaft = ([name]: [string, string]): boolean => name.startsWith('raft/');
-    const theirs = Object.entries(new Drafts({}).all[draft] ?? {}).filter(inRaft);
-    if (theirs.length === 0) tell(m.noOwnRaft);
-    if (theirs.every(([name, text]) => project.files[name] === text)) return;
+    const draftFiles = Object.entries(new Drafts({}).all[draft] ?? {}).filter(inRaft);
+    if (draftFiles.length === 0) showError(m.noOwnRaft);
+    if (draftFiles.every(([name, text]) => project.files[name] === text)) return;
+
     const adopt = (): void => {
       const others = Object.entries(project.files).filter((file) => !inRaft(file));
-      replaced(m.usesOwnRaft, project.replace(Object.fromEntries([...others, ...theirs])));
+      showReplacedFolder(m.usesOwnRaft, project.replace(Object.fromEntries([...others, ...draftFiles])));
       setRaft('submitted');
     };
+
     const unwritten = Object.entries(project.files)
       .filter(inRaft)
       .every(([name, text]) => skeleton[name] === text);
@@ -343,12 +391,12 @@
       adopt();
     };
     if (unwritten) adopt();
-    else told = { text: m.ownRaft, action: [m.useOwnRaft, saveAndAdopt] };
+    else notice = { text: m.ownRaft, action: [m.useOwnRaft, saveAndAdopt] };
   }
 
-  /** On a lab on top of Raft only the lab's own files begin anew. */
+  /** Resets the files to the skeleton. A lab that builds on Raft resets only its own files. */
   function startOver(): void {
-    replaced(
+    showReplacedFolder(
       pageLab === 'raft' ? m.resetDone : m.resetLabDone,
       project.replace(pageLab === 'raft' ? skeleton : { ...project.files, ...labSkeleton }),
     );
@@ -358,71 +406,85 @@
     const name = prompt(m.newFileName, pageLab === 'raft' ? 'raft/log.go' : `${pageLab}/more.go`)?.trim();
     if (name === undefined) return;
     if (!isValidPath(name) || !/\.(go|md|txt)$/.test(name)) {
-      tell(m.badName(name));
+      showError(m.badName(name));
       return;
     }
     if (name in project.files) {
-      tell(m.fileThere(name));
+      showError(m.fileThere(name));
       return;
     }
 
     project.write(name, name.endsWith('.go') ? `package ${name.split('/').at(-2) ?? 'raft'}\n` : '');
-    show(name);
+    showFile(name);
     checker.schedule();
   }
 
   function removeFile(name: string): void {
     const { [name]: _, ...rest } = project.files;
-    replaced(m.removed(name), project.replace(rest));
+    showReplacedFolder(m.removed(name), project.replace(rest));
   }
 
-  /** Takes files that were chosen or dropped: a zip, Go files, or a compiled module. */
-  async function take(list: Iterable<File>): Promise<void> {
-    const given = [...list];
-    const [first] = given;
+  /**
+   * Imports picked or dropped files. A compiled .wasm module is graded right away, a zip replaces the whole folder,
+   * and Go files are added to the lab's package.
+   */
+  async function importFiles(list: Iterable<File>): Promise<void> {
+    const picked = [...list];
+    const [first] = picked;
     if (!first) return;
-    const single = given.length === 1;
+
+    const single = picked.length === 1;
     try {
       if (single && first.name.endsWith('.wasm')) {
-        if (first.size > 32 << 20) return tell(m.moduleTooLarge);
+        if (first.size > 32 << 20) return showError(m.moduleTooLarge);
         return await run({ wasm: new Uint8Array(await first.arrayBuffer()) });
       }
+
       if (single && first.name.endsWith('.zip')) {
         if (first.size > 64 << 20) throw new FolderError('too-large');
         const files = fromZip(new Uint8Array(await first.arrayBuffer()));
-        return replaced(m.imported(Object.keys(files).length), project.replace(files));
+        return showReplacedFolder(m.imported(Object.keys(files).length), project.replace(files));
       }
-      const own: Files = {};
-      for (const f of given)
-        if (f.name.endsWith('.go') && f.size < 1 << 22) own[`${pageLab}/${f.name}`] = await f.text();
-      validateFolder(own);
-      replaced(m.opened(Object.keys(own).length), project.replace({ ...project.files, ...own }));
+
+      const goFiles: Files = {};
+      for (const f of picked)
+        if (f.name.endsWith('.go') && f.size < 1 << 22) goFiles[`${pageLab}/${f.name}`] = await f.text();
+      validateFolder(goFiles);
+      showReplacedFolder(
+        m.opened(Object.keys(goFiles).length),
+        project.replace({ ...project.files, ...goFiles }),
+      );
     } catch (e) {
-      tell(e instanceof FolderError ? m.trouble[e.code] : String(e));
+      showError(e instanceof FolderError ? m.trouble[e.code] : String(e));
     }
   }
 
   onMount(() => {
-    // The task's text stands in the page itself, for those without JavaScript.
+    // The handout is part of the static HTML, so that it is readable without JavaScript. Move it into the text pane.
     const text = document.querySelector('.code-text');
     if (text) task.append(text);
-    show(project.activeFile);
+
+    showFile(project.activeFile);
     void project.open().then(() => {
       if (project.version === 0) showTodo();
-      if (labs.includes(pageLab))
-        void setLab(pageLab); // only what was kept may hold it
-      else if (MAIN_FILES['raft']! in project.files)
-        beginLab(); // other layouts may not fit its skeleton
+
+      // Select this page's lab now that the stored files are loaded. If its files are missing, add them, but only to
+      // a folder with the standard layout. The skeleton may not fit another layout.
+      if (labs.includes(pageLab)) void setLab(pageLab);
+      else if (MAIN_FILES['raft']! in project.files) beginLab();
       else checker.schedule(0);
+
+      // The exercise page links here with "#steps-N" to bring along the Raft of draft N.
       const draft = /^#steps-(\d+)$/.exec(location.hash)?.[1];
-      if (draft) adoptSteps(Number(draft));
+      if (draft) importExerciseRaft(Number(draft));
     });
-    const leave = (): void => project.saveOnUnload();
+
+    const onPageHide = (): void => project.saveOnUnload();
     const save = (): void => void project.flush();
-    addEventListener('pagehide', leave);
+    addEventListener('pagehide', onPageHide);
     document.addEventListener('visibilitychange', save);
     return () => {
-      removeEventListener('pagehide', leave);
+      removeEventListener('pagehide', onPageHide);
       document.removeEventListener('visibilitychange', save);
       project.close();
     };
@@ -440,7 +502,7 @@
   ondrop={(e) => {
     e.preventDefault();
     dropping = false;
-    if (e.dataTransfer) void take(e.dataTransfer.files);
+    if (e.dataTransfer) void importFiles(e.dataTransfer.files);
   }}
 />
 
@@ -450,7 +512,7 @@
   {navItems}
   itemLabel={m.part}
   currentItem={part}
-  hiddenPane={hidden ? 'cluster' : undefined}
+  hiddenPane={clusterHidden ? 'cluster' : undefined}
   class="coding"
   data={{
     ready: workerPool ? 'yes' : 'no',
@@ -482,11 +544,11 @@
           <button class="link" onclick={beginLab}>{m.begin}</button>
         </p>
       {/if}
-      {#if told}
-        <p class="told" class:bad={told.bad} role="status">
-          {told.text}
-          {#if told.action}
-            <button class="link" onclick={told.action[1]}>{told.action[0]}</button>
+      {#if notice}
+        <p class="told" class:bad={notice.bad} role="status">
+          {notice.text}
+          {#if notice.action}
+            <button class="link" onclick={notice.action[1]}>{notice.action[0]}</button>
           {/if}
         </p>
       {/if}
@@ -498,10 +560,10 @@
           {m}
           {lang}
           {grading}
-          controller={hidden ? undefined : controller}
+          controller={clusterHidden ? undefined : controller}
           onmoment={(record) => {
             layout.showPane('cluster');
-            live.goToRecord(record);
+            liveCluster.goToRecord(record);
           }}
           {lab}
           {pageLab}
@@ -517,17 +579,17 @@
   {/snippet}
   {#snippet cluster()}
     <LiveCluster
-      bind:this={live}
+      bind:this={liveCluster}
       {lang}
       {workbench}
       files={project.files}
-      suspended={hidden || grading.phase !== '' || project.saveStatus === 'opening'}
+      suspended={clusterHidden || grading.phase !== '' || project.saveStatus === 'opening'}
     />
   {/snippet}
 </CodingLayout>
 
-{#snippet files(given: boolean)}
-  {#each project.fileNames().filter((name) => isProvidedFile(name) === given) as name (name)}
+{#snippet fileOptions(provided: boolean)}
+  {#each project.fileNames().filter((name) => isProvidedFile(name) === provided) as name (name)}
     <option value={name}>{name}</option>
   {/each}
 {/snippet}
@@ -537,10 +599,10 @@
     class="file"
     aria-label={m.file}
     value={project.activeFile}
-    onchange={(e) => show(e.currentTarget.value)}
+    onchange={(e) => showFile(e.currentTarget.value)}
   >
-    {@render files(false)}
-    <optgroup label={m.otherFiles}>{@render files(true)}</optgroup>
+    {@render fileOptions(false)}
+    <optgroup label={m.otherFiles}>{@render fileOptions(true)}</optgroup>
   </select>
   {#if labs.length > 1}
     <select class="lab" aria-label={m.lab} value={labName} onchange={(e) => setLab(e.currentTarget.value)}>
@@ -549,7 +611,7 @@
       {/each}
     </select>
   {/if}
-  {#if below}
+  {#if underlyingRaft}
     <select
       class="raft"
       aria-label={m.raftTitle}
@@ -569,7 +631,7 @@
     <button onclick={() => workbench.format()} disabled={!workerPool} title={m.formatTitle}>
       {m.format}
     </button>
-    <button aria-pressed={comparing} onclick={compare}>{m.compare}</button>
+    <button aria-pressed={comparing} onclick={toggleCompare}>{m.compare}</button>
     <button onclick={newFile}>{m.newFile}</button>
     {#if project.fileNames().length > 1}
       <button onclick={() => removeFile(project.activeFile)}>{m.removeFile(project.activeFile)}</button>
@@ -582,7 +644,9 @@
       {m.exportZip}
     </button>
     <button onclick={startOver}>{m.reset}</button>
-    <button onclick={() => (hidden = !hidden)}>{hidden ? m.showCluster : m.hideCluster}</button>
+    <button onclick={() => (clusterHidden = !clusterHidden)}>
+      {clusterHidden ? m.showCluster : m.hideCluster}
+    </button>
     <label>{m.seed} <input type="number" min="1" max="9007199254740991" bind:value={seed}></label>
     <label title="0: {m.seedsAuto}"
       >{m.seeds} <input type="number" min="0" max="1000" bind:value={seeds}></label
@@ -597,19 +661,19 @@
     hidden
     bind:this={picker}
     onchange={() => {
-      void take(picker.files ?? []);
+      void importFiles(picker.files ?? []);
       picker.value = '';
     }}
   >
 {/snippet}
 
 {#snippet options()}
-  <select class="what" aria-label={m.what} bind:value={what}>
+  <select class="what" aria-label={m.what} bind:value={testScope}>
     {#if labName === pageLab}
       <option value="part">{m.thisPart(title)}</option>
     {/if}
     <option value="all">{m.allParts}</option>
-    {#if scenario}
+    {#if huntScenario}
       <option value="found">{m.foundScenario}</option>
     {/if}
     {#each lab?.parts ?? [] as p (p.name)}
@@ -624,7 +688,7 @@
 {/snippet}
 
 <style>
-  /* Whole files need 80 columns. */
+  /* Lab pages show whole files, so the editor pane is widened to fit 80 columns. */
   @media (width > 68rem) {
     :global(.desk.coding:not([data-without])) {
       grid-template-columns: minmax(0, 21fr) minmax(0, min(48%, 50rem)) minmax(0, 32fr);

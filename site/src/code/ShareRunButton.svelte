@@ -1,13 +1,18 @@
 <script lang="ts">
+  // The "Share this run" button below a failed test. It uses the first of these methods that works:
+  //
+  // 1. Upload the trace for a short link, if the site has a Cloudflare Worker that accepts it.
+  // 2. Encode the whole trace in a link, if it fits.
+  // 3. Download the trace as a file.
+  //
+  // SharedRunPage opens all three forms.
   import { href } from '../base/i18n.ts';
   import type { Lang } from '../base/lang.ts';
-  // Gives a failing run away: a short link if a Worker stands behind the site and
-  // takes it, else a link that carries the trace, else, where that does not fit,
-  // the trace file. The page of runs opens all three.
   import { encodeTraceLink } from '../cluster/share.ts';
   import { TRACE_TYPE, uploadRun } from '../cluster/short.ts';
 
   let { trace, name, lang }: { trace: Uint8Array; name: string; lang: Lang } = $props();
+
   interface Texts {
     share: string;
     what: string;
@@ -39,36 +44,43 @@
     },
   };
   const m = $derived(texts[lang]);
+
   let link = $state('');
-  let short = $state(false);
-  let told = $state('');
-  let saved = $state(false);
+  let isShortLink = $state(false);
+  let status = $state('');
+  let savedAsFile = $state(false);
   let busy = $state(false);
 
   async function share(): Promise<void> {
     busy = true;
-    const kept = await uploadRun(TRACE_TYPE, trace);
-    const fragment = kept ? null : await encodeTraceLink(trace);
+    const uploaded = await uploadRun(TRACE_TYPE, trace);
+    const fragment = uploaded ? null : await encodeTraceLink(trace);
     busy = false;
-    short = kept !== null;
-    if (kept || fragment) {
-      link = kept?.link ?? new URL(`${href(lang, 'run/')}#${fragment}`, location.href).href;
+
+    isShortLink = uploaded !== null;
+    if (uploaded || fragment) {
+      link = uploaded?.link ?? new URL(`${href(lang, 'run/')}#${fragment}`, location.href).href;
+      // A failure to copy is harmless, because the link is also shown on the page.
       const copied = await navigator.clipboard.writeText(link).then(
         () => true,
         () => false,
-      ); // it stands on the page as well
-      told = kept
-        ? m.link(copied, kept.until.toLocaleDateString(lang === 'zh' ? 'zh-CN' : 'en', { dateStyle: 'long' }))
+      );
+      status = uploaded
+        ? m.link(
+            copied,
+            uploaded.until.toLocaleDateString(lang === 'zh' ? 'zh-CN' : 'en', { dateStyle: 'long' }),
+          )
         : m.whole(copied);
       return;
     }
+
     const url = URL.createObjectURL(new Blob([trace as BlobPart], { type: TRACE_TYPE }));
     const a = document.createElement('a');
     a.href = url;
     a.download = `${name.replace(/[^\w.-]+/g, '-')}.trace`;
     a.click();
     setTimeout(() => URL.revokeObjectURL(url), 10_000);
-    saved = true;
+    savedAsFile = true;
   }
 </script>
 
@@ -76,8 +88,8 @@
   <button type="button" onclick={share} disabled={busy}>{m.share}</button> <small>{m.what}</small>
   <p role="status">
     {#if link}
-      <a class="short" href={link}>{short ? link : m.theLink}</a> {told}
-    {:else if saved}
+      <a class="short" href={link}>{isShortLink ? link : m.theLink}</a> {status}
+    {:else if savedAsFile}
       {m.file} <a href={href(lang, 'run/')}>{m.page}</a>
     {/if}
   </p>

@@ -1,5 +1,6 @@
 <script lang="ts">
-  // The failure that is looked at, and the list of all tests from which another one can be chosen.
+  // Lists the tests of a grading in a lab's verdict, and shows the failure of the selected test. Selecting a test also
+  // loads its run into the cluster pane.
   import { untrack } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import type { Lab, TestResult } from '../grader/api.ts';
@@ -12,16 +13,23 @@
     lang: Lang;
     grading: Grading;
     lab: Lab | undefined;
-    /** Shows the list and the whole failure, and not only its cause. */
+    /**
+     * Whether to show the list and the failure's details. Otherwise, only the failure's cause and hints are shown.
+     */
     expanded: boolean;
+    /** Highlights the line that caused the displayed failure. */
     oncause: (file: string, line: number) => void;
+    /** Opens a line in the editor. */
     ongo: (file: string, line: number) => void;
+    /** Reruns one test with one seed. */
     onrun: (test: string, seed: number) => void;
     controller: ClusterController | undefined;
+    /** Moves the cluster's player to just after the trace record with the given index. */
     onmoment: (record: number) => void;
   }
   let { lang, grading, lab, expanded, oncause, ongo, onrun, controller, onmoment }: Props = $props();
   const { runs, outcomes, traces, verdict, earlyCause } = $derived(grading);
+  /** The titles of the lab's tests, by full name ("part/test"). */
   const titles = $derived(
     new Map<string, string>(
       lab?.parts.flatMap((p) => p.tests.map((t) => [`${p.name}/${t.name}`, t.title[lang]] as const)),
@@ -29,13 +37,19 @@
   );
   const m = $derived(codeMessages(lang));
 
+  /** One test in the list. A test has one run for each seed. */
   interface Row {
     name: string;
     title: string;
+    /** The number of planned runs. */
     total: number;
+    /** The number of finished runs. */
     done: number;
-    first: number; // index of its first run
-    failed: number; // index of the first failing run, or -1
+    /** The index in `runs` of the test's first run. */
+    firstRun: number;
+    /** The index in `runs` of the test's first failed run, or -1 if there is none. */
+    failedRun: number;
+    /** The test's result, or undefined until the whole grading ends. */
     result: TestResult | undefined;
   }
   const rows = $derived.by(() => {
@@ -53,58 +67,73 @@
           title: titles.get(name) ?? '',
           total: 0,
           done: 0,
-          first: i,
-          failed: -1,
+          firstRun: i,
+          failedRun: -1,
           result,
         };
         byName.set(name, row);
         list.push(row);
       }
+
       row.total++;
-      const o = outcomes[i];
-      if (o) row.done++;
-      // A test keeps its points if another one has already lost points for the same mistake.
-      const counts = row.result?.status !== 'passed';
-      if (o && o.run.status !== 'passed' && counts && row.failed < 0) row.failed = i;
+      const outcome = outcomes[i];
+      if (outcome) row.done++;
+      // A test can pass despite a failed run, if another test already lost points for the same mistake.
+      const mayFail = row.result?.status !== 'passed';
+      if (outcome && outcome.run.status !== 'passed' && mayFail && row.failedRun < 0) row.failedRun = i;
     });
     return list;
   });
   const statusOf = (r: Row): 'passed' | 'failed' | 'running' =>
-    r.failed >= 0 ? 'failed' : r.done === r.total ? 'passed' : 'running';
-  /** The run whose cause is looked for while the tests go on: the first one to fail for certain. */
-  let early = $state(-1);
+    r.failedRun >= 0 ? 'failed' : r.done === r.total ? 'passed' : 'running';
+
+  /**
+   * The index of the failed run to explain while the other tests are still running, or -1. This is the first run that
+   * failed for a reason other than unwritten code.
+   */
+  let earlyRun = $state(-1);
   $effect(() => {
-    if (!earlyCause) early = -1;
-    else if (early < 0) early = outcomes.findIndex((o) => o?.failure && !o.failure.unfinished);
+    if (!earlyCause) earlyRun = -1;
+    else if (earlyRun < 0)
+      earlyRun = outcomes.findIndex((outcome) => outcome?.failure && !outcome.failure.unfinished);
   });
-  /** The test that is shown: the one chosen, or the first that failed, because labs begin with simple tests. */
-  let chosen = $state('');
-  const shown = $derived(
-    rows.find((r) => r.name === chosen) ??
-      rows.find((r) => !verdict && r.first <= early && early < r.first + r.total) ??
-      rows.find((r) => r.failed >= 0) ??
+
+  /** The name of the test that the learner clicked, or ''. */
+  let chosenName = $state('');
+  /** The selected test. It defaults to the first failed test, because labs start with their simplest tests. */
+  const shownRow = $derived(
+    rows.find((r) => r.name === chosenName) ??
+      rows.find((r) => !verdict && r.firstRun <= earlyRun && earlyRun < r.firstRun + r.total) ??
+      rows.find((r) => r.failedRun >= 0) ??
       (rows.length === 1 ? rows[0] : undefined),
   );
-  let listed = $state(false);
+  let listOpen = $state(false);
 
-  function watch(): void {
+  /**
+   * Loads the selected test's run into the cluster pane. Without a selection, the pane returns to the live cluster.
+   */
+  function showInCluster(): void {
     if (!verdict) return;
-    listed = false;
-    const index = shown && (shown.failed < 0 ? shown.first : shown.failed);
-    if (index === undefined) void controller?.leaveTest();
-    else void controller?.showTest(verdict, { name: shown!.name, index, outcome: verdict.outcomes[index]! });
-  }
-  $effect(() => {
-    void controller;
-    if (verdict) untrack(watch);
-  });
-  const failure = $derived(shown && outcomes[shown.failed]?.failure);
 
-  const number = (n: number): string => String(Math.round(n * 100) / 100);
+    listOpen = false;
+    const index = shownRow && (shownRow.failedRun < 0 ? shownRow.firstRun : shownRow.failedRun);
+    if (index === undefined) void controller?.leaveTest();
+    else
+      void controller?.showTest(verdict, { name: shownRow!.name, index, outcome: verdict.outcomes[index]! });
+  }
+
+  $effect(() => {
+    // Reading `controller` makes this effect run again when the cluster becomes available.
+    void controller;
+    if (verdict) untrack(showInCluster);
+  });
+  const failure = $derived(shownRow && outcomes[shownRow.failedRun]?.failure);
+
+  const formatPoints = (n: number): string => String(Math.round(n * 100) / 100);
 </script>
 
-<details class="tests" hidden={!expanded} bind:open={listed}>
-  <summary>{m.allTests}{shown ? m.showing(shown.name) : ''}</summary>
+<details class="tests" hidden={!expanded} bind:open={listOpen}>
+  <summary>{m.allTests}{shownRow ? m.showing(shownRow.name) : ''}</summary>
   <ul>
     {#each rows as row (row.name)}
       {@const status = statusOf(row)}
@@ -120,10 +149,10 @@
           <button
             class="link"
             title={m.watchTest}
-            aria-pressed={row === shown}
+            aria-pressed={row === shownRow}
             onclick={() => {
-              chosen = row.name;
-              watch();
+              chosenName = row.name;
+              showInCluster();
             }}
           >
             {row.name}
@@ -133,28 +162,28 @@
         {/if}
         <span class="title">{row.title}</span>
         {#if row.result?.max}
-          <span>{m.pointsPart(number(row.result.points), number(row.result.max))}</span>
+          <span>{m.pointsPart(formatPoints(row.result.points), formatPoints(row.result.max))}</span>
         {/if}
       </li>
     {/each}
   </ul>
 </details>
-{#if shown && failure}
+{#if shownRow && failure}
   {#key failure}
     <TestFailure
       {lang}
-      name={shown.name}
-      seeded={titles.has(shown.name)}
+      name={shownRow.name}
+      seeded={titles.has(shownRow.name)}
       {failure}
       {expanded}
-      withCause={(verdict?.withCause ?? earlyCause)?.(shown.failed)}
-      trace={verdict && traces.get(shown.failed)}
+      withCause={(verdict?.withCause ?? earlyCause)?.(shownRow.failedRun)}
+      trace={verdict && traces.get(shownRow.failedRun)}
       {ongo}
       {onrun}
       {controller}
       {onmoment}
       {oncause}
-      onwatch={watch}
+      onwatch={showInCluster}
     />
   {/key}
 {/if}

@@ -1,55 +1,60 @@
-// The labs' texts and skeletons, read when the site is built.
+// An Astro content loader that reads the labs' handouts and skeletons from labs/ when the site is built.
 import { readFile } from 'node:fs/promises';
 import type { Loader } from 'astro/loaders';
 import type { Files } from '../grader/api.ts';
 import { LAB_PARTS } from '../workbench/labs.ts';
 import { parseTxtar } from '../workbench/txtar.ts';
 
-const labs = new URL('../../../labs/', import.meta.url);
+const labsDir = new URL('../../../labs/', import.meta.url);
 
-/** A section of the handout: a part's, or one that concerns all parts. */
+/** A section of a handout, which starts with a "## " heading. */
 export interface Section {
+  /** The name of the lab part that the section describes, or '' if the section applies to all parts. */
   part: string;
   title: string;
   html: string;
 }
 
-/** What a lab's pages show in one language, and what its skeleton adds to that of the labs below. */
+/** The content of a lab's pages in one language. */
 export interface Handout {
-  /** What stands before the first section. */
+  /** The HTML of the text before the first section. */
   intro: string;
   sections: Section[];
+  /** The lab's skeleton files, without the files of the labs that it builds on. */
   skeleton: Files;
 }
 
-/** Reads the handouts; entry ids are "raft-en", "kv-zh" and so on. */
+/** Returns the loader. It creates one entry per lab and language, with IDs such as "raft-en" and "kv-zh". */
 export function handoutLoader(): Loader {
   return {
     name: 'raftlab-handout',
     async load({ store, parseData, renderMarkdown }) {
       store.clear();
       for (const [lab, parts] of Object.entries(LAB_PARTS)) {
-        const files = parseTxtar(await readFile(new URL(`${lab}/skeleton.txtar`, labs), 'utf8'));
+        const files = parseTxtar(await readFile(new URL(`${lab}/skeleton.txtar`, labsDir), 'utf8'));
         for (const lang of ['en', 'zh']) {
-          const [start, ...rest] = (await readFile(new URL(`${lab}/handout/${lang}.md`, labs), 'utf8')).split(
-            /^## /m,
-          );
-          const render = async (text: string): Promise<string> => linked((await renderMarkdown(text)).html);
+          const [intro, ...rest] = (
+            await readFile(new URL(`${lab}/handout/${lang}.md`, labsDir), 'utf8')
+          ).split(/^## /m);
+          const render = async (text: string): Promise<string> =>
+            rewriteHandoutLinks((await renderMarkdown(text)).html);
+
           const sections: Section[] = [];
-          let n = 0;
+          let partCount = 0;
           for (const text of rest) {
-            const head = text.slice(0, text.indexOf('\n'));
-            const isPart = /^(Part \d|第.部分)/.test(head);
+            const heading = text.slice(0, text.indexOf('\n'));
+            const isPart = /^(Part \d|第.部分)/.test(heading);
             sections.push({
-              part: isPart ? (parts[n++] ?? '') : '',
-              title: isPart ? head.replace(/^(Part \d+: |第.部分：)/, '') : head,
-              html: await render(text.slice(head.length + 1)),
+              part: isPart ? (parts[partCount++] ?? '') : '',
+              title: isPart ? heading.replace(/^(Part \d+: |第.部分：)/, '') : heading,
+              html: await render(text.slice(heading.length + 1)),
             });
           }
-          if (n !== parts.length)
-            throw new Error(`labs/${lab}/handout/${lang}.md: want ${parts.length} parts, found ${n}`);
+          if (partCount !== parts.length)
+            throw new Error(`labs/${lab}/handout/${lang}.md: want ${parts.length} parts, found ${partCount}`);
+
           const data: Handout = {
-            intro: await render(start!.replace(/^# .*\n/, '')),
+            intro: await render(intro!.replace(/^# .*\n/, '')),
             sections,
             skeleton: files,
           };
@@ -61,8 +66,8 @@ export function handoutLoader(): Loader {
   };
 }
 
-/** A link to another lab's handout leads to that lab's pages here. */
-function linked(html: string): string {
+/** Rewrites each link to another lab's Markdown handout so that it leads to that lab's first page on the website. */
+function rewriteHandoutLinks(html: string): string {
   return html.replace(/href="\.\.\/\.\.\/(\w+)\/handout\/\w+\.md(#[^"]*)?"/g, (all, lab: string) =>
     LAB_PARTS[lab] ? `href="../${LAB_PARTS[lab][0]!}/"` : all,
   );

@@ -1,4 +1,5 @@
-// The learner's folder: what is in it, which file is shown, and that it is kept.
+// The learner's files on the lab pages, as reactive state. A Project saves the files to IndexedDB shortly after each
+// change, and merges in the changes that other tabs save.
 
 import { requestPersistentStorage } from '../base/persist.ts';
 import type { Files } from '../grader/api.ts';
@@ -6,48 +7,60 @@ import { isProvidedFile } from '../workbench/folder.ts';
 import { mergeFolders } from './merge.ts';
 import { ConflictError, isVersionError, load, save, writeUnloadBackup } from './store.ts';
 
-/** Real ms after a change before it is saved. */
-const PAUSE = 400;
+/** The delay between the last change and the automatic save. */
+const SAVE_DELAY_MS = 400;
 
 export class Project {
   readonly skeleton: Files;
-  /** The file that is shown first. */
-  private readonly main: string;
+  /** The path of the file to open first. */
+  private readonly mainFile: string;
   files = $state.raw<Files>({});
   activeFile = $state('');
-  /** Counts changes, so that what was graded can be told from what is there. */
+  /** A counter that increases with each change. The page uses it to detect edits made after a grading. */
   version = $state(0);
   /**
-   * '' all is saved; 'opening' what was kept is being read; 'busy'; 'failed' the browser keeps nothing;
-   * 'newer' a later release keeps the folder, so this page must not write.
+   * The state of the automatic save:
+   *
+   * - '': all changes are saved.
+   * - 'opening': the stored files are being loaded.
+   * - 'busy': a change is waiting to be saved.
+   * - 'failed': the browser's storage is full or unavailable.
+   * - 'newer': a newer release of the website upgraded the database, so this page must not write to it.
    */
   saveStatus = $state<'' | 'opening' | 'busy' | 'failed' | 'newer'>('opening');
+  /** The stored revision that this tab last read or wrote, or 0 if there is none. */
   private revision = 0;
-  /** The files of that revision. */
-  private saved: Files = {};
-  /** Tells other tabs that there is a new revision. */
-  private tabs: BroadcastChannel | undefined;
-  /** Called when another tab has changed files; copies are what it and this one both had changed. */
-  private readonly merged: (copies: string[]) => void;
+  /** The files as of `revision`. They are the common ancestor when merging another tab's changes. */
+  private savedFiles: Files = {};
+  /** The channel on which tabs notify each other of a new revision. */
+  private channel: BroadcastChannel | undefined;
+  /** Called after another tab's changes are merged. `copies` names the files created for conflicting versions. */
+  private readonly onMerge: (copies: string[]) => void;
   private timer: ReturnType<typeof setTimeout> | undefined;
-  /** The last save that was asked for. */
-  private last: Promise<void> = Promise.resolve();
+  /** Resolves when all loads and saves requested so far are finished. New ones are chained onto it. */
+  private queue: Promise<void> = Promise.resolve();
 
-  constructor(skeleton: Files, main: string, merged: (copies: string[]) => void) {
-    this.merged = merged;
+  constructor(skeleton: Files, mainFile: string, onMerge: (copies: string[]) => void) {
+    this.onMerge = onMerge;
     this.skeleton = skeleton;
-    this.main = main;
+    this.mainFile = mainFile;
     this.files = skeleton;
     this.activeFile = this.defaultFile();
   }
 
-  /** Reads what was kept; keeps the skeleton if there is nothing. A save waits for this, because it needs the revision. */
+  /**
+   * Loads the stored files, or keeps the skeleton if none are stored. Saves wait for this load, because they need the
+   * stored revision number.
+   */
   open(): Promise<void> {
-    this.tabs = new BroadcastChannel('raftlab-code');
-    this.tabs.onmessage = () => {
-      this.last = this.last.then(() => this.pull()).catch(() => undefined); // saving finds it, too
+    this.channel = new BroadcastChannel('raftlab-code');
+    this.channel.onmessage = () => {
+      // A failure can be ignored here, because the next save also detects the new revision.
+      this.queue = this.queue.then(() => this.pull()).catch(() => undefined);
     };
-    return (this.last = this.read());
+
+    this.queue = this.read();
+    return this.queue;
   }
 
   private async read(): Promise<void> {
@@ -55,97 +68,111 @@ export class Project {
       const saved = await load();
       if (saved) {
         this.revision = saved.revision;
-        this.saved = saved.files;
-        if (this.version === 0) this.files = saved.files; // nobody was faster
+        this.savedFiles = saved.files;
+        // Don't overwrite edits that the learner made while the files were loading.
+        if (this.version === 0) this.files = saved.files;
       }
       if (this.saveStatus === 'opening') this.saveStatus = '';
     } catch (e) {
       this.saveStatus = isVersionError(e) ? 'newer' : 'failed';
     }
+
     if (!(this.activeFile in this.files)) this.activeFile = this.defaultFile();
   }
 
-  /** The file to begin with. */
+  /** Returns the path of the file to open by default. */
   defaultFile(): string {
     return this.fileNames()[0] ?? '';
   }
 
-  /** Names: the main file first, or where there is none raft.go; then the server's own files. */
+  /**
+   * Returns the paths in display order: the main file, raft.go, the learner's other files, then the provided files.
+   */
   fileNames(): string[] {
-    const main = (n: string): number => (n.endsWith(this.main) ? 2 : n.endsWith('raft.go') ? 1 : 0);
-    const rank = (n: string): number => Number(isProvidedFile(n));
-    return Object.keys(this.files).sort((a, b) => rank(a) - rank(b) || main(b) - main(a) || (a < b ? -1 : 1));
+    const priority = (n: string): number => (n.endsWith(this.mainFile) ? 2 : n.endsWith('raft.go') ? 1 : 0);
+    const group = (n: string): number => Number(isProvidedFile(n));
+    return Object.keys(this.files).sort(
+      (a, b) => group(a) - group(b) || priority(b) - priority(a) || (a < b ? -1 : 1),
+    );
   }
 
   write(path: string, text: string): void {
     if (this.files[path] === text) return;
     this.files = { ...this.files, [path]: text };
-    this.touched();
+    this.markChanged();
   }
 
-  /** Puts another folder in the place of this one; returns what undoes it. */
+  /** Replaces all files, and returns a function that undoes the replacement. */
   replace(files: Files): () => void {
     const { files: old, activeFile } = this;
-    this.files = { ...files }; // a component's property is a proxy, which the database refuses
+    // Copy the object, because a Svelte prop is a proxy, which IndexedDB can't store.
+    this.files = { ...files };
     if (!(this.activeFile in files)) this.activeFile = this.defaultFile();
-    this.touched();
+    this.markChanged();
+
     return () => {
       this.files = old;
       this.activeFile = activeFile;
-      this.touched();
+      this.markChanged();
     };
   }
 
-  private touched(): void {
+  private markChanged(): void {
     this.version++;
     if (this.saveStatus !== 'newer') this.saveStatus = 'busy';
     clearTimeout(this.timer);
-    this.timer = setTimeout(() => void this.flush(), PAUSE);
+    this.timer = setTimeout(() => void this.flush(), SAVE_DELAY_MS);
   }
 
   /**
-   * Saves now. One save at a time: a second one that began with the same
-   * revision would take the first for another tab's.
+   * Saves without the usual delay. Saves run one at a time: if two started from the same revision, the second would
+   * mistake the first for another tab's save.
    */
   flush(): Promise<void> {
     clearTimeout(this.timer);
-    this.last = this.last.then(() => this.save());
-    return this.last;
+    this.queue = this.queue.then(() => this.save());
+    return this.queue;
   }
 
   private async save(): Promise<void> {
     if (this.saveStatus !== 'busy' && this.saveStatus !== 'failed') return;
+
     const { version, files } = this;
     try {
       this.revision = await save(files, this.revision, version);
-      this.saved = files;
-      this.tabs?.postMessage(this.revision);
+      this.savedFiles = files;
+      this.channel?.postMessage(this.revision);
       requestPersistentStorage();
-      if (this.version === version) this.saveStatus = ''; // else the change in between has its own save to come
+      // If the files changed during the save, the status remains 'busy' until that change is saved too.
+      if (this.version === version) this.saveStatus = '';
     } catch (e) {
       if (!(e instanceof ConflictError)) {
         this.saveStatus = isVersionError(e) ? 'newer' : 'failed';
         return;
       }
+
+      // Another tab saved first. Merge its changes and try again.
       await this.pull();
       await this.save();
     }
   }
 
-  /** Takes in what another tab has saved. */
+  /** Merges the changes that another tab saved into this tab's files. */
   private async pull(): Promise<void> {
     const theirs = await load();
     if (!theirs || theirs.revision === this.revision) return;
-    const { files, copies } = mergeFolders(this.saved, this.files, theirs.files);
+
+    const { files, copies } = mergeFolders(this.savedFiles, this.files, theirs.files);
     this.files = files;
-    this.saved = theirs.files;
+    this.savedFiles = theirs.files;
     this.revision = theirs.revision;
     this.version++;
+
     if (!(this.activeFile in files)) this.activeFile = this.defaultFile();
-    this.merged(copies);
+    this.onMerge(copies);
   }
 
-  /** The page is being closed: what is not yet saved is noted at once. */
+  /** Saves when the page is closing. It also writes a synchronous backup, because the save may not finish in time. */
   saveOnUnload(): void {
     if (this.saveStatus === '' || this.saveStatus === 'newer' || this.version === 0) return;
     writeUnloadBackup(this.files, this.revision, this.version);
@@ -153,6 +180,6 @@ export class Project {
   }
 
   close(): void {
-    this.tabs?.close();
+    this.channel?.close();
   }
 }

@@ -1,5 +1,6 @@
 <script lang="ts">
-  // A step's text, and its help, which the learner uncovers piece by piece.
+  // Shows an exercise's task on the exercise page. Below the task, the learner can reveal help one level at a time:
+  // first the hints, then pseudocode, and finally the solution.
   import { tick } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { renderInlineMarkdown } from '../lesson/inlineMarkdown.ts';
@@ -9,24 +10,27 @@
   let { lang, exercise }: { lang: Lang; exercise: Exercise } = $props();
 
   const t = $derived(exerciseMessages(lang));
+  /** Removes the indentation of the first line from all lines. */
   const dedent = (code: string): string => code.replace(new RegExp(`^${/^\s*/.exec(code)![0]}`, 'gm'), '');
-  const help = $derived(
+  const helpLevels = $derived(
     [
       ...exercise.hints.map((text, i) => ({ name: t.hint(i + 1), text, code: false })),
       { name: t.pseudocode, text: exercise.pseudocode, code: true },
       { name: t.solution, text: exercise.solution, code: true },
     ].filter((h) => h.text),
   );
-  let shown = $state(0);
-  let end: HTMLElement;
+  /** The number of help levels that are revealed. */
+  let shownCount = $state(0);
+  let footer: HTMLElement;
 
-  async function more(): Promise<void> {
-    shown++;
+  async function revealNextLevel(): Promise<void> {
+    shownCount++;
     await tick();
-    end.scrollIntoView({ block: 'nearest' });
+    footer.scrollIntoView({ block: 'nearest' });
 
-    // The last piece of help replaces the button that had the keyboard focus.
-    if (!help[shown]) (end.previousElementSibling as HTMLElement).focus({ preventScroll: true });
+    // The button disappears after the last level, so move the keyboard focus to the newly revealed text.
+    if (!helpLevels[shownCount])
+      (footer.previousElementSibling as HTMLElement).focus({ preventScroll: true });
   }
 </script>
 
@@ -41,7 +45,7 @@
     <p>{@html renderInlineMarkdown(block)}</p>
   {/if}
 {/each}
-{#each help.slice(0, shown) as { name, text, code } (name)}
+{#each helpLevels.slice(0, shownCount) as { name, text, code } (name)}
   <section tabindex="-1">
     <h3>{name}</h3>
     {#if code}
@@ -51,11 +55,11 @@
     {/if}
   </section>
 {/each}
-<p class="help" bind:this={end}>
-  {#if help[shown]}
-    <button type="button" class="btn" onclick={more}>{help[shown]!.name}</button>
+<p class="help" bind:this={footer}>
+  {#if helpLevels[shownCount]}
+    <button type="button" class="btn" onclick={revealNextLevel}>{helpLevels[shownCount]!.name}</button>
   {/if}
-  <!-- Leaving this page would end the compiler, which takes long to start. -->
+  <!-- The lesson opens in a new tab. Leaving this page would stop the compiler, which is slow to start again. -->
   <a href="../lessons/{exercise.lesson}/" target="_blank" rel="noopener" title={t.newTab}
     >{t.explained(Number(exercise.lesson.slice(0, 2)))} <span aria-hidden="true">↗</span></a
   >

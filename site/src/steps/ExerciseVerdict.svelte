@@ -1,6 +1,7 @@
 <script lang="ts">
+  // The card that the exercise page shows after a failed check. It names the exercise that contains the mistake,
+  // describes the failure, and links to the lines involved.
   import type { Lang } from '../base/lang.ts';
-  // Says why a check has failed, and where.
   import { renderInlineMarkdown } from '../lesson/inlineMarkdown.ts';
   import { simplifyMessage } from '../player/simplifyMessage.ts';
   import type { Blame } from './blame.ts';
@@ -9,19 +10,22 @@
 
   interface Props {
     lang: Lang;
+    /** The failure, and the exercise that it is attributed to. */
     blamed: Blame;
     exercises: Exercise[];
-    /** The number of the open step, or 0 in an exam. */
+    /** The number of the open exercise, or 0 in an exam. */
     currentNumber: number;
-    /** The steps to look at after a failed exam, and the one in the editor. */
+    /** After a failed exam, the exercises that may contain the mistake, most likely first. */
     suspects: Exercise[];
+    /** The exercise whose code the editor shows. */
     focused: Exercise | undefined;
-    /** The cause may still come. */
+    /** Whether the search for the failure's cause is still running. */
     searching: boolean;
-    /** The code was edited since. */
+    /** Whether the code was edited after the check. */
     stale: boolean;
-    /** Opens a step's gap, perhaps at a line. */
-    ongo: (step: Exercise, line?: number) => void;
+    /** Opens an exercise's code in the editor, optionally at a given line. */
+    ongo: (exercise: Exercise, line?: number) => void;
+    /** Shows the failed run in the cluster pane. Undefined if there is no run to show. */
     onwatch: (() => void) | undefined;
   }
   let { lang, blamed, exercises, currentNumber, suspects, focused, searching, stale, ongo, onwatch }: Props =
@@ -30,26 +34,28 @@
   const t = $derived(exerciseMessages(lang));
   const { exercise, kind, failure, lines } = $derived(blamed);
   const unwritten = $derived(kind === 'unwritten');
-  /** The checks can't tell a mistake in this step from one in the blamed step. */
-  const other = $derived(
+  /** Another exercise in the same function as the blamed one. The tests can't tell which of the two is wrong. */
+  const alternative = $derived(
     kind === 'wrong' ? exercises.find((s) => s.number === exercise?.sameFunction) : undefined,
   );
-  const named = $derived([exercise, other].filter((s) => s !== undefined));
-  const head = $derived.by(() => {
+  const blamedExercises = $derived([exercise, alternative].filter((s) => s !== undefined));
+  const headline = $derived.by(() => {
     if (!exercise && suspects[0]) return t.lookAt(suspects[0].number);
     if (!exercise) return searching ? t.searching : t.fails;
     if (unwritten) return t.unwritten(exercise.number);
     if (kind === 'probable') return t.probablyIn(exercise.number);
-    if (other) return t.mistakeInEither(exercise.number, other.number);
+    if (alternative) return t.mistakeInEither(exercise.number, alternative.number);
     return exercise.number === currentNumber ? t.notYet(exercise.number) : t.mistakeIn(exercise.number);
   });
-  /** The message is about a prepared state, not about the cluster on the stage. */
-  const prepared = $derived(kind === 'wrong' || blamed.shared);
-  /** Without a line, the cause may describe code that is right. */
+  /** Whether the failure comes from a unit test on a prepared state, and not from a running cluster. */
+  const fromUnitTest = $derived(kind === 'wrong' || blamed.shared);
+  /**
+   * The description of the cause. It is omitted if no line was identified, because it may then describe correct code.
+   */
   const cause = $derived(lines.length > 0 ? failure.cause?.what : undefined);
-  /** The lab's hints are about a whole Raft, so only an exam offers them. */
-  const hints = $derived(currentNumber === 0 && !prepared && !unwritten ? (failure.hints ?? []) : []);
-  let hinted = $state(0);
+  /** The failure's hints. They assume a complete Raft, so they are offered only in exams. */
+  const hints = $derived(currentNumber === 0 && !fromUnitTest && !unwritten ? (failure.hints ?? []) : []);
+  let shownHintCount = $state(0);
 </script>
 
 <div
@@ -58,12 +64,12 @@
   aria-busy={searching}
   data-step={exercise?.number}
 >
-  <h2>{head}</h2>
+  <h2>{headline}</h2>
   {#if unwritten}
     <p>{t.writeIt(exercise!.number)}</p>
   {:else}
     <p>
-      {prepared ? t.tried : ''}{simplifyMessage(failure.message[lang])}
+      {fromUnitTest ? t.tried : ''}{simplifyMessage(failure.message[lang])}
       {cause ? simplifyMessage(cause[lang]) : ''}
     </p>
   {/if}
@@ -89,20 +95,22 @@
       <p class="rule"><b>{t.ruleOf(focused.number)}</b>{@html renderInlineMarkdown(focused.rule)}</p>
     {/if}
   {:else if exercise && !unwritten}
-    {#each named as s (s.name)}
-      <p class="rule"><b>{other ? t.ruleOf(s.number) : t.rule}</b>{@html renderInlineMarkdown(s.rule)}</p>
+    {#each blamedExercises as s (s.name)}
+      <p class="rule">
+        <b>{alternative ? t.ruleOf(s.number) : t.rule}</b>{@html renderInlineMarkdown(s.rule)}
+      </p>
     {/each}
   {:else if !exercise && !searching}
     <p class="rule">{currentNumber === 0 ? t.unsureInExam : t.unsure}</p>
   {/if}
-  {#each hints.slice(0, hinted) as hint, i (i)}
+  {#each hints.slice(0, shownHintCount) as hint, i (i)}
     <p class="hint" {@attach (p) => p.scrollIntoView({ block: 'nearest' })}>{simplifyMessage(hint[lang])}</p>
   {/each}
   <p class="links">
-    {#if hinted < hints.length}
-      <button type="button" class="link" onclick={() => hinted++}>{t.nextHint}</button>
+    {#if shownHintCount < hints.length}
+      <button type="button" class="link" onclick={() => shownHintCount++}>{t.nextHint}</button>
     {/if}
-    {#each named.filter((s) => s.number !== currentNumber && !suspects.includes(s)) as s (s.name)}
+    {#each blamedExercises.filter((s) => s.number !== currentNumber && !suspects.includes(s)) as s (s.name)}
       <a href="#{s.name}">{t.openStep(s.number, s.title)}</a>
     {/each}
     {#if onwatch}

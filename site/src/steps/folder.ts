@@ -1,88 +1,121 @@
-// A learner's folder grows with the steps. cmd/grade/internal/steps/folder.go does the same in the terminal.
+// Assembles and inspects the learner's files for the exercises. The files grow as the learner advances, because each
+// exercise adds provided code. The learner writes in the exercise's gap, which is the text between the marker comments
+// "// STEP n:" and "// END n".
+//
+// cmd/grade/internal/steps/folder.go does the same for the terminal. The logic is repeated in TypeScript so that the
+// editor doesn't have to wait for WebAssembly to load.
 import type { Files } from '../grader/api.ts';
 import type { Exercise, ExerciseSet } from './exercises.ts';
 
-/** Has the parts of later steps that the program needs to compile. The last step removes it. */
+/**
+ * A generated file with the declarations of later exercises that the program already needs in order to compile. It is
+ * removed when the learner reaches the last exercise.
+ */
 export const STUBS_FILE = 'raft/later.go';
 
-const declared = (code: string): string[] =>
+/** Returns the names of the functions, methods and types that Go source declares. */
+const declaredNames = (code: string): string[] =>
   [...code.matchAll(/^[ \t]*(?:func|type)\s+(?:\(.*?\)\s*)?(\w+)/gm)].map((m) => m[1]!);
 
-/** Adds the code that the steps up to a number bring. Except in STUBS_FILE, it only appends. */
-export function addCodeUpTo(path: ExerciseSet, old: Files, number: number): Files {
-  const { [STUBS_FILE]: before, ...files } = old;
-  if (before === undefined) return old;
-  const n = Math.max(number, Number(/^.* steps after (\d+)/.exec(before)?.[1] ?? 0));
-  const names = Object.keys(files).flatMap((f) => (/^raft\/[^/]+\.go$/.test(f) ? declared(files[f]!) : []));
-  let later = '';
-  for (const p of path.pieces) {
-    if (declared(p.code).some((name) => names.includes(name))) continue;
-    if (p.from <= n) files[p.file] = (files[p.file] || p.head) + p.code;
-    else if (p.needed <= n) later += p.code;
+/**
+ * Returns the files with the provided code of all exercises up to `number`. STUBS_FILE is regenerated, and other files
+ * are only appended to. A folder without STUBS_FILE is already complete, and is returned unchanged.
+ */
+export function addCodeUpTo(exerciseSet: ExerciseSet, old: Files, number: number): Files {
+  const { [STUBS_FILE]: oldStubs, ...files } = old;
+  if (oldStubs === undefined) return old;
+
+  // The first line of the stubs file records the furthest exercise reached, which may be later than `number`.
+  const upTo = Math.max(number, Number(/^.* steps after (\d+)/.exec(oldStubs)?.[1] ?? 0));
+  const names = Object.keys(files).flatMap((f) =>
+    /^raft\/[^/]+\.go$/.test(f) ? declaredNames(files[f]!) : [],
+  );
+
+  let stubs = '';
+  for (const piece of exerciseSet.pieces) {
+    if (declaredNames(piece.code).some((name) => names.includes(name))) continue;
+    if (piece.from <= upTo) files[piece.file] = (files[piece.file] || piece.head) + piece.code;
+    else if (piece.needed <= upTo) stubs += piece.code;
   }
+
   const imports = ['time', 'raftlab.example/lab/raftapi']
-    .filter((pkg) => new RegExp(`${pkg.split('/').at(-1)}\\.[A-Z]`).test(later))
+    .filter((pkg) => new RegExp(`${pkg.split('/').at(-1)}\\.[A-Z]`).test(stubs))
     .map((pkg) => `\nimport "${pkg}"\n`)
     .join('');
-  if (n < path.steps.length)
+  if (upTo < exerciseSet.steps.length)
     files[STUBS_FILE] =
-      `// Code generated for the steps after ${n}. DO NOT EDIT.\n\npackage raft\n${imports}${later}`;
+      `// Code generated for the steps after ${upTo}. DO NOT EDIT.\n\npackage raft\n${imports}${stubs}`;
   return files;
 }
 
-/** Where the code in a step's gap starts and ends. One pattern for both marks would take quadratic time. */
-function span({ number }: Exercise, text: string): { from: number; to: number } | undefined {
-  const mark = new RegExp(`// STEP ${number}:[^\n]*\n?`).exec(text);
-  if (!mark) return undefined;
-  const from = mark.index + mark[0].length;
+/**
+ * Returns the start and end offsets of the code in an exercise's gap, or undefined if a marker is missing. The markers
+ * are searched separately, because one regular expression for both would take quadratic time.
+ */
+function findGapOffsets({ number }: Exercise, text: string): { from: number; to: number } | undefined {
+  const marker = new RegExp(`// STEP ${number}:[^\n]*\n?`).exec(text);
+  if (!marker) return undefined;
+
+  const from = marker.index + marker[0].length;
   let to = from + text.slice(from).search(new RegExp(`// END ${number}\\b`));
   if (to < from) return undefined;
+
+  // The indentation of the END marker is not part of the gap.
   while (text[to - 1] === ' ' || text[to - 1] === '\t') to--;
   return { from, to };
 }
 
-/** A folder in which the first steps are solved, and the next one is open. */
-export function solvedFolder(path: ExerciseSet, solved: number): Files {
-  const files = addCodeUpTo(path, { ...path.skeleton, [STUBS_FILE]: '' }, solved + 1);
-  for (const s of path.steps.slice(0, solved)) {
-    const text = files[s.file]!;
-    const { from, to } = span(s, text)!;
-    files[s.file] = text.slice(0, from) + s.solution + text.slice(to);
+/**
+ * Returns a folder in which the first `solvedCount` exercises are solved, and the next one is ready to be written.
+ */
+export function solvedFolder(exerciseSet: ExerciseSet, solvedCount: number): Files {
+  const files = addCodeUpTo(exerciseSet, { ...exerciseSet.skeleton, [STUBS_FILE]: '' }, solvedCount + 1);
+  for (const exercise of exerciseSet.steps.slice(0, solvedCount)) {
+    const text = files[exercise.file]!;
+    const { from, to } = findGapOffsets(exercise, text)!;
+    files[exercise.file] = text.slice(0, from) + exercise.solution + text.slice(to);
   }
   return files;
 }
 
-/** The code in a step's gap, and the lines of its marks, unless the learner has removed one. */
+/**
+ * Returns the code in an exercise's gap, and the 1-based line numbers of its STEP marker (`first`) and its END marker
+ * (`last`). Returns undefined if a marker is missing.
+ */
 export function findGap(
-  step: Exercise,
+  exercise: Exercise,
   files: Files,
 ): { code: string; first: number; last: number } | undefined {
-  const text = files[step.file] ?? '';
-  const gap = span(step, text);
+  const text = files[exercise.file] ?? '';
+  const gap = findGapOffsets(exercise, text);
   if (!gap) return undefined;
+
   const code = text.slice(gap.from, gap.to);
   const first = text.slice(0, gap.from).split('\n').length - 1;
   return { code, first, last: first + code.split('\n').length };
 }
 
-/** Whether a step's gap is empty, or still as the learner has found it. */
-export function isUntouched(step: Exercise, files: Files): boolean {
-  const code = findGap(step, files)?.code.trim();
-  return code === '' || code === step.given.trim();
+/** Reports whether an exercise's gap is empty or still contains its initial code. */
+export function isUntouched(exercise: Exercise, files: Files): boolean {
+  const code = findGap(exercise, files)?.code.trim();
+  return code === '' || code === exercise.given.trim();
 }
 
-/** Gives each empty gap of the steps a line to type in. */
+/** Inserts a blank line into each empty gap, so that the learner has a line to type in. */
 export function padEmptyGaps(steps: Exercise[], old: Files): Files {
   const files = { ...old };
-  for (const s of steps)
-    if (findGap(s, files)?.code === '')
-      files[s.file] = files[s.file]!.replace(new RegExp(`^([ \\t]*)// END ${s.number}\\b`, 'm'), '$1\n$&');
+  for (const exercise of steps)
+    if (findGap(exercise, files)?.code === '')
+      files[exercise.file] = files[exercise.file]!.replace(
+        new RegExp(`^([ \\t]*)// END ${exercise.number}\\b`, 'm'),
+        '$1\n$&',
+      );
   return files;
 }
 
 /**
- * Returns the step whose code has probably caused an error in a line. An error such as "missing return" is
- * outside the gap, so the nearest edited gap in the same function counts too.
+ * Returns the exercise whose code probably caused a compile error at a line. This is the exercise with the nearest
+ * edited gap in the same function, because an error such as "missing return" is reported outside the gap.
  */
 export function findExerciseAt(
   steps: Exercise[],
@@ -94,11 +127,11 @@ export function findExerciseAt(
   const declarationOf = (n: number): number =>
     lines.slice(0, n).findLastIndex((l) => /^(func|type) /.test(l));
 
-  const candidates = steps.flatMap((step) => {
-    const gap = step.file === file ? findGap(step, files) : undefined;
-    if (!gap || gap.code.trim() === step.given.trim()) return [];
+  const candidates = steps.flatMap((exercise) => {
+    const gap = exercise.file === file ? findGap(exercise, files) : undefined;
+    if (!gap || gap.code.trim() === exercise.given.trim()) return [];
     if (declarationOf(gap.first) !== declarationOf(line)) return [];
-    return [{ step, distance: Math.max(0, gap.first - line, line - gap.last) }];
+    return [{ step: exercise, distance: Math.max(0, gap.first - line, line - gap.last) }];
   });
   return candidates.sort((a, b) => a.distance - b.distance)[0]?.step;
 }

@@ -1,4 +1,6 @@
-// Makes the editor show one step: its gap is tinted, its marks can't be deleted, and other functions are folded.
+// An editor extension that focuses on one exercise. The learner writes in the exercise's gap, which is the text
+// between the marker comments "// STEP n:" and "// END n". The extension tints the gap, prevents the deletion of
+// markers, and folds the other functions.
 
 import { isolateHistory } from '@codemirror/commands';
 import { EditorState, type Extension, type Range, type Text, type Transaction } from '@codemirror/state';
@@ -6,46 +8,49 @@ import { Decoration, type DecorationSet, EditorView, keymap, WidgetType } from '
 
 export interface GapOptions {
   exerciseNumber: number;
-  /** Other functions are hidden, and only gaps can be edited. */
+  /** If true, other functions are hidden, and only gaps can be edited. */
   folded: boolean;
-  /** The text for a number of hidden lines. */
+  /** Returns the label of a fold that hides the given number of lines. */
   hidden(lines: number): string;
+  /** Called when the learner clicks a fold. */
   unfold(): void;
-  /** An edit was refused. */
+  /** Called when the extension rejects an edit. */
   refused(): void;
 }
 
-/** Lines, including both ends. */
-interface Lines {
+/** A range of 1-based line numbers, including both ends. */
+interface LineRange {
   first: number;
   last: number;
 }
 
-/** The lines of each step's two marks. */
-function gapsOf(doc: Text): Map<number, Lines> {
+/** Returns the lines from each STEP marker to its END marker, by exercise number. */
+function findGaps(doc: Text): Map<number, LineRange> {
   const starts = new Map<number, number>();
-  const gaps = new Map<number, Lines>();
+  const gaps = new Map<number, LineRange>();
   for (let n = 1; n <= doc.lines; n++) {
-    const [, mark, step] = /^\s*\/\/ (STEP|END) (\d+)\b/.exec(doc.line(n).text) ?? [];
-    const first = starts.get(Number(step));
-    if (mark === 'STEP' && !first) starts.set(Number(step), n);
-    if (mark === 'END' && first && !gaps.has(Number(step))) gaps.set(Number(step), { first, last: n });
+    const [, marker, number] = /^\s*\/\/ (STEP|END) (\d+)\b/.exec(doc.line(n).text) ?? [];
+    const first = starts.get(Number(number));
+    if (marker === 'STEP' && !first) starts.set(Number(number), n);
+    if (marker === 'END' && first && !gaps.has(Number(number))) gaps.set(Number(number), { first, last: n });
   }
   return gaps;
 }
 
-/** Widens lines to the declaration around them, with its comment. */
-function declaration(doc: Text, { first, last }: Lines): Lines {
+/** Extends a range to the top-level Go declaration that contains it, including the doc comment. */
+function enclosingDeclaration(doc: Text, { first, last }: LineRange): LineRange {
   const text = (n: number): string => doc.line(n).text;
-  const starts = (n: number): boolean => /^(func|type|const|var|import|package)\b/.test(text(n));
-  while (first > 1 && !starts(first)) first--;
+  const startsDeclaration = (n: number): boolean => /^(func|type|const|var|import|package)\b/.test(text(n));
+
+  while (first > 1 && !startsDeclaration(first)) first--;
   while (first > 1 && text(first - 1).startsWith('//')) first--;
-  while (last < doc.lines && !starts(last + 1) && !text(last + 1).startsWith('//')) last++;
+  while (last < doc.lines && !startsDeclaration(last + 1) && !text(last + 1).startsWith('//')) last++;
   while (last > first && text(last) === '') last--;
   return { first, last };
 }
 
-class Fold extends WidgetType {
+/** The button that is shown instead of folded lines. */
+class FoldWidget extends WidgetType {
   private readonly label: string;
   private readonly open: () => void;
   constructor(label: string, open: () => void) {
@@ -53,7 +58,7 @@ class Fold extends WidgetType {
     this.label = label;
     this.open = open;
   }
-  override eq(other: Fold): boolean {
+  override eq(other: FoldWidget): boolean {
     return other.label === this.label;
   }
   override toDOM(): HTMLElement {
@@ -62,68 +67,84 @@ class Fold extends WidgetType {
   }
 }
 
-function decorate({ doc, selection }: EditorState, focus: GapOptions): DecorationSet {
-  const all: Range<Decoration>[] = [];
-  const gaps = gapsOf(doc);
-  const gap = gaps.get(focus.exerciseNumber);
-  const style = (n: number, name: string) =>
-    all.push(Decoration.line({ class: name }).range(doc.line(n).from));
-  for (const { first, last } of gaps.values()) for (const n of [first, last]) style(n, 'cm-mark');
-  if (gap) for (let n = gap.first; n <= gap.last; n++) style(n, 'cm-gap');
-  if (!gap || !focus.folded) return Decoration.set(all, true);
+/** Computes the styles of the markers and the gap, and the folds. */
+function decorate({ doc, selection }: EditorState, options: GapOptions): DecorationSet {
+  const decorations: Range<Decoration>[] = [];
+  const gaps = findGaps(doc);
+  const gap = gaps.get(options.exerciseNumber);
 
-  // Links and searches move the cursor, so its function stays open too.
+  const addLineClass = (n: number, name: string) =>
+    decorations.push(Decoration.line({ class: name }).range(doc.line(n).from));
+  for (const { first, last } of gaps.values()) for (const n of [first, last]) addLineClass(n, 'cm-mark');
+  if (gap) for (let n = gap.first; n <= gap.last; n++) addLineClass(n, 'cm-gap');
+  if (!gap || !options.folded) return Decoration.set(decorations, true);
+
+  // A link or a search can move the cursor into another function, so that function stays unfolded too.
   const cursor = doc.lineAt(selection.main.head).number;
-  const inside = [...gaps.values()].find((g) => g.first <= cursor && cursor <= g.last);
-  const open = [declaration(doc, gap), declaration(doc, inside ?? { first: cursor, last: cursor })];
-  let next = 1;
+  const gapAtCursor = [...gaps.values()].find((g) => g.first <= cursor && cursor <= g.last);
+  const visible = [
+    enclosingDeclaration(doc, gap),
+    enclosingDeclaration(doc, gapAtCursor ?? { first: cursor, last: cursor }),
+  ];
+
+  // Fold each stretch of more than two lines before a visible declaration. A sentinel range past the last line makes
+  // the loop fold the end of the file too.
+  let foldStart = 1;
   for (const { first, last } of [
-    ...open.sort((a, b) => a.first - b.first),
+    ...visible.sort((a, b) => a.first - b.first),
     { first: doc.lines + 1, last: 0 },
   ]) {
-    if (first - next > 2) {
-      const widget = new Fold(focus.hidden(first - next), focus.unfold);
-      all.push(
-        Decoration.replace({ widget, block: true }).range(doc.line(next).from, doc.line(first - 1).to),
+    if (first - foldStart > 2) {
+      const widget = new FoldWidget(options.hidden(first - foldStart), options.unfold);
+      decorations.push(
+        Decoration.replace({ widget, block: true }).range(doc.line(foldStart).from, doc.line(first - 1).to),
       );
     }
-    next = Math.max(next, last + 1);
+    foldStart = Math.max(foldStart, last + 1);
   }
-  // The empty gap of a later step would look like a second place to write in.
-  for (const [step, { first, last }] of gaps) {
-    const later = step > focus.exerciseNumber && open.some((d) => d.first < first && last < d.last);
-    if (!later || first === inside?.first) continue;
+
+  // Hide the empty gaps of later exercises, which would look like a second place to write in.
+  for (const [number, { first, last }] of gaps) {
+    const isVisibleLaterGap =
+      number > options.exerciseNumber && visible.some((d) => d.first < first && last < d.last);
+    if (!isVisibleLaterGap || first === gapAtCursor?.first) continue;
     if (doc.sliceString(doc.line(first).to, doc.line(last).from).trim()) continue;
+
     const end = doc.line(last + 1).text === '' && cursor !== last + 1 ? last + 1 : last;
-    all.push(Decoration.replace({ block: true }).range(doc.line(first).from, doc.line(end).to));
+    decorations.push(Decoration.replace({ block: true }).range(doc.line(first).from, doc.line(end).to));
   }
-  return Decoration.set(all, true);
+  return Decoration.set(decorations, true);
 }
 
-/** The positions between two marks. */
-const inner = (doc: Text, { first, last }: Lines) => ({
+/** Returns the offsets of the text between a gap's two marker lines. */
+const editableRange = (doc: Text, { first, last }: LineRange) => ({
   from: doc.line(first).to + 1,
   to: doc.line(last).from - 1,
 });
 
-function allowed(tr: Transaction, { exerciseNumber, folded }: GapOptions): boolean {
-  // The page's own changes are formatting and fixes. A completion may add an import.
+function isEditAllowed(tr: Transaction, { exerciseNumber, folded }: GapOptions): boolean {
+  // Always allow formatting and quick fixes, which carry the isolateHistory annotation. Also allow completions, which
+  // may add an import outside the gap.
   if (!tr.docChanged || tr.annotation(isolateHistory) || tr.isUserEvent('input.complete')) return true;
+
   const { doc } = tr.startState;
-  const gaps = gapsOf(doc);
+  const gaps = findGaps(doc);
   if (!folded || !gaps.has(exerciseNumber)) {
-    const kept = gapsOf(tr.newDoc);
-    return [...gaps.keys()].every((n) => kept.has(n));
+    // The whole file is visible, so any edit is allowed as long as all markers remain.
+    const newGaps = findGaps(tr.newDoc);
+    return [...gaps.keys()].every((n) => newGaps.has(n));
   }
-  const rooms = [...gaps.values()].map((g) => inner(doc, g));
+
+  // In the folded view, every change must be inside a gap.
+  const ranges = [...gaps.values()].map((g) => editableRange(doc, g));
   let ok = true;
   tr.changes.iterChangedRanges((from, to) => {
-    ok &&= rooms.some((r) => r.from <= from && to <= r.to);
+    ok &&= ranges.some((r) => r.from <= from && to <= r.to);
   });
   return ok;
 }
 
-const look = EditorView.theme({
+const gapTheme = EditorView.theme({
   '.cm-line.cm-gap': {
     backgroundColor: 'color-mix(in srgb, var(--t1) 9%, transparent)',
     boxShadow: 'inset 3px 0 var(--t1)',
@@ -145,22 +166,24 @@ const look = EditorView.theme({
   },
 });
 
-export function gapExtension(focus: GapOptions): Extension {
+export function gapExtension(options: GapOptions): Extension {
+  // In the folded view, "select all" selects only the gap.
   const selectGap = (view: EditorView): boolean => {
-    const gap = focus.folded && gapsOf(view.state.doc).get(focus.exerciseNumber);
+    const gap = options.folded && findGaps(view.state.doc).get(options.exerciseNumber);
     if (!gap) return false;
-    const { from, to } = inner(view.state.doc, gap);
+    const { from, to } = editableRange(view.state.doc, gap);
     view.dispatch({ selection: { anchor: from, head: to } });
     return true;
   };
+
   return [
-    EditorView.decorations.compute(['doc', 'selection'], (state) => decorate(state, focus)),
+    EditorView.decorations.compute(['doc', 'selection'], (state) => decorate(state, options)),
     EditorState.transactionFilter.of((tr) => {
-      if (allowed(tr, focus)) return tr;
-      focus.refused();
+      if (isEditAllowed(tr, options)) return tr;
+      options.refused();
       return [];
     }),
     keymap.of([{ key: 'Mod-a', run: selectGap }]),
-    look,
+    gapTheme,
   ];
 }

@@ -1,5 +1,6 @@
 <script lang="ts">
-  // The layout of the steps, the labs and the clinic: a text, the code and a cluster, side by side.
+  // The layout of the exercise page, the lab pages and the bug clinic. It has three panes side by side: the task's
+  // text, the editor and the cluster. A navigation bar leads to the other exercises, lab parts or cases.
   import { type Snippet, tick } from 'svelte';
   import type { ClassValue } from 'svelte/elements';
   import type { Lang } from '../base/lang.ts';
@@ -7,20 +8,27 @@
 
   interface Props {
     class: ClassValue;
-    /** The page's state, as data attributes. Spreading them would add 2 kB of Svelte to every page. */
+    /**
+     * The page's state, which is set as data-* attributes on the root element. This is a prop because spreading
+     * attributes would add 2 kB of Svelte's runtime to every page.
+     */
     data: Record<string, string | number>;
     lang: Lang;
-    /** The places of this kind, in order, and the word for one of them. */
+    /** The entries of the navigation bar, in order. An empty list hides the bar. */
     navItems: { name: string; href: string; title: string }[];
+    /** The accessible label of the navigation drop-down, such as "Step" or "Part". */
     itemLabel: string;
-    /** The name of the open one. */
+    /** The name of the entry in `navItems` that is open. */
     currentItem: string;
-    /** Opens a stop without following its link. */
+    /** Called when the learner picks an entry in the drop-down. By default, the browser follows the entry's link. */
     onopen?: (name: string) => void;
-    /** A pane that is hidden. It keeps its state. */
+    /** The pane to hide, if any. The pane stays mounted, so it keeps its state. */
     hiddenPane?: 'write' | 'cluster' | undefined;
+    /** The content of the text pane. */
     text: Snippet;
+    /** The content of the editor pane. */
     write: Snippet;
+    /** The content of the cluster pane. */
     cluster: Snippet;
   }
   let {
@@ -33,11 +41,11 @@
     text,
     write,
     cluster,
-    class: name,
+    class: className,
     data,
   }: Props = $props();
 
-  // These aren't in messages.ts, because the clinic loads that file only with its editor.
+  // These texts aren't in messages.ts, because the bug clinic loads that file only together with its editor.
   const TEXTS = {
     en: {
       panes: 'Task and cluster',
@@ -53,13 +61,13 @@
     },
   };
   const m = $derived(TEXTS[lang]);
-  const [before, after] = $derived(
-    [-1, 1].map((by) => navItems[navItems.findIndex((s) => s.name === currentItem) + by]),
+  const [previousItem, nextItem] = $derived(
+    [-1, 1].map((offset) => navItems[navItems.findIndex((item) => item.name === currentItem) + offset]),
   );
-  /** With little room, the text and the cluster take turns. */
+  /** The selected tab. On a narrow screen, the text and the cluster are two tabs that share one area. */
   let pane = $state<'text' | 'cluster'>('text');
   let layout: HTMLElement;
-  let words: HTMLElement;
+  let textPane: HTMLElement;
 
   $effect(() => {
     Object.assign(layout.dataset, data);
@@ -70,33 +78,36 @@
     pane = wanted;
     layout.scrollTo(0, 0);
     if (wanted !== 'text') return;
-    words.scrollTo(0, 0);
-    // The link that has led here is about to go, so the new text gets the keyboard focus.
+
+    textPane.scrollTo(0, 0);
+
+    // If a button such as "Next" has the keyboard focus, that button is about to be removed. Move the focus to the new
+    // text.
     if (document.activeElement?.matches('.now, .next'))
-      void tick().then(() => words.focus({ preventScroll: true }));
+      void tick().then(() => textPane.focus({ preventScroll: true }));
   }
 
-  function open(index: number): void {
+  function openItem(index: number): void {
     if (onopen) onopen(navItems[index]!.name);
     else location.assign(navItems[index]!.href);
   }
 </script>
 
-<div class={['desk', name]} data-pane={pane} data-without={hiddenPane} bind:this={layout}>
+<div class={['desk', className]} data-pane={pane} data-without={hiddenPane} bind:this={layout}>
   {#if navItems.length > 0}
     <nav class="stops" aria-label="{m.previous} / {m.following}">
-      <a class="btn" href={before?.href} aria-label={before && m.previous}>←</a>
+      <a class="btn" href={previousItem?.href} aria-label={previousItem && m.previous}>←</a>
       <select
         aria-label={itemLabel}
         autocomplete="off"
         value={currentItem}
-        onchange={(e) => open(e.currentTarget.selectedIndex)}
+        onchange={(e) => openItem(e.currentTarget.selectedIndex)}
       >
-        {#each navItems as s (s.name)}
-          <option value={s.name}>{s.title}</option>
+        {#each navItems as item (item.name)}
+          <option value={item.name}>{item.title}</option>
         {/each}
       </select>
-      <a class="btn" href={after?.href} aria-label={after && m.following}>→</a>
+      <a class="btn" href={nextItem?.href} aria-label={nextItem && m.following}>→</a>
     </nav>
   {/if}
   <div class="panes" role="tablist" aria-label={m.panes}>
@@ -107,7 +118,7 @@
     {/each}
   </div>
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-  <section class="text" tabindex="0" aria-label={m.pane.text} bind:this={words}>{@render text()}</section>
+  <section class="text" tabindex="0" aria-label={m.pane.text} bind:this={textPane}>{@render text()}</section>
   <div class="write">{@render write()}</div>
   <div class="cluster">{@render cluster()}</div>
 </div>

@@ -1,5 +1,7 @@
 <script lang="ts">
-  // The learner's folder as a live cluster: compiles it after each edit, and hands it to the stage.
+  // The cluster pane of the exercise page and the lab pages. It compiles the learner's code after each edit that
+  // passes the type check, and runs the program in a simulated cluster. Until the first program is ready, it shows a
+  // recording or a placeholder.
   import { type Snippet, untrack } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { type Files, GraderError } from '../grader/api.ts';
@@ -17,17 +19,17 @@
   interface Props {
     lang: Lang;
     workbench: Workbench;
-    /** What is in the editor. */
+    /** The current contents of the learner's files. */
     files: Files;
-    /** Nothing is compiled meanwhile. */
+    /** Pauses playback and postpones compilation, for example while tests are running. */
     suspended: boolean;
-    /** Offers to repeat a failed download, for a page that hides the editor. */
+    /** Whether to show a retry button after a failed download. Set it if the editor pane's own button is hidden. */
     showRetry?: boolean;
-    /** See ProgramPlayer. */
+    /** The buttons to show when the learner finishes a guided scenario. */
     nextButtons?: Snippet | undefined;
-    /** A recorded scene, which plays until the learner's code runs. */
+    /** A scenario and the URL of its recording, which plays until the learner's own code is ready to run. */
     preview?: { scenario: GuidedScenario; url: string } | undefined;
-    /** The learner has already fixed the problem that the preview shows. */
+    /** Whether the learner already fixed the problem that the preview shows. This changes the preview's label. */
     fixed?: boolean | undefined;
   }
   let { lang, workbench, files, suspended, showRetry = false, nextButtons, preview, fixed }: Props = $props();
@@ -36,39 +38,44 @@
   const m = $derived(codeMessages(lang));
   const activeRun = $derived(controller?.activeRun);
   let player: ProgramPlayer | undefined = $state();
-  let compiled = $state.raw<SourceSnapshot>();
+  /** The source that was compiled last, even if the compilation failed. */
+  let compiledSource = $state.raw<SourceSnapshot>();
   let compiling = $state(false);
 
-  const due = $derived.by(() => {
+  /** The current source if it passed the type check and is not compiled yet. Otherwise undefined. */
+  const sourceToCompile = $derived.by(() => {
     const { lastValidSource } = checker;
-    const known =
-      lastValidSource?.files === compiled?.files &&
-      lastValidSource?.lab === compiled?.lab &&
-      lastValidSource?.raft === compiled?.raft;
-    return lastValidSource?.files === files && !known ? lastValidSource : undefined;
+    const isCompiled =
+      lastValidSource?.files === compiledSource?.files &&
+      lastValidSource?.lab === compiledSource?.lab &&
+      lastValidSource?.raft === compiledSource?.raft;
+    return lastValidSource?.files === files && !isCompiled ? lastValidSource : undefined;
   });
   $effect(() => {
-    const source = due;
+    const source = sourceToCompile;
     if (!source || !controller || !downloads.compilerReady || suspended || compiling) return;
     untrack(() => void compile(source));
   });
 
-  /** The compiler and the tests need the processor. */
-  const yields = $derived(compiling || suspended);
+  /** Playback pauses while the compiler or the tests need the CPU. */
+  const shouldPause = $derived(compiling || suspended);
   $effect(() => {
-    if (yields) untrack(() => player?.pause());
+    if (shouldPause) untrack(() => player?.pause());
   });
 
+  /** Compiles the source and loads it into the cluster. The result is dropped if the learner edits meanwhile. */
   async function compile(source: SourceSnapshot): Promise<void> {
     compiling = true;
     try {
-      const built = await downloads.workerPool!.build(source.files, source.lab, source.raft, lang);
+      const program = await downloads.workerPool!.build(source.files, source.lab, source.raft, lang);
       if (source.files !== files) return;
-      compiled = source;
-      await controller!.loadProgram(built);
+
+      compiledSource = source;
+      await controller!.loadProgram(program);
     } catch (e) {
       if (e instanceof CancelledError || source.files !== files) return;
-      compiled = source;
+
+      compiledSource = source;
       if (e instanceof GraderError && e.response.problems) checker.setProblems(e.response.problems);
       else controller!.error = e instanceof Error ? e.message : String(e);
     } finally {
@@ -84,19 +91,26 @@
     return checker.problems.length > 0 ? m.clusterWaits : '';
   });
 
-  /** Leaves out the lines of files that were edited since. */
-  function light(all: CodeHighlight | undefined, asked: boolean): void {
-    const same = ({ file }: { file: string }): boolean =>
+  /**
+   * Highlights the code that belongs to the selected event. Files that were edited after the program was compiled are
+   * skipped, because their line numbers may have changed.
+   */
+  function highlightCode(highlight: CodeHighlight | undefined, focus: boolean): void {
+    const isUnchanged = ({ file }: { file: string }): boolean =>
       activeRun?.program.options.files?.[file] === files[file];
     workbench.highlight(
-      all && same(all.main)
-        ? { ...all, spans: all.spans.filter(same), notes: all.notes.filter(same) }
+      highlight && isUnchanged(highlight.main)
+        ? {
+            ...highlight,
+            spans: highlight.spans.filter(isUnchanged),
+            notes: highlight.notes.filter(isUnchanged),
+          }
         : undefined,
-      asked,
+      focus,
     );
   }
 
-  /** Shows the moment after a record. */
+  /** Moves the player to just after the trace record with the given index. */
   export function goToRecord(record: number): void {
     player?.goToRecord(record);
   }
@@ -105,23 +119,30 @@
 <div
   class="live"
   data-shows={controller?.runCount ?? 0}
-  data-busy={Boolean(due || compiling || controller?.pendingChanges)}
+  data-busy={Boolean(sourceToCompile || compiling || controller?.pendingChanges)}
   data-current={activeRun?.program.options.files === files}
 >
   {#if controller && activeRun}
     {#key activeRun}
-      <ProgramPlayer bind:this={player} {controller} {activeRun} {lang} {nextButtons} onhighlight={light} />
+      <ProgramPlayer
+        bind:this={player}
+        {controller}
+        {activeRun}
+        {lang}
+        {nextButtons}
+        onhighlight={highlightCode}
+      />
     {/key}
   {:else if preview}
     {#key preview}
       {#await fetchRecording(preview.url) then recording}
         <RecordingPlayer {lang} scenario={preview.scenario} {recording} tools={previewNote} />
       {:catch}
-        {@render empty()}
+        {@render placeholder()}
       {/await}
     {/key}
   {:else}
-    {@render empty()}
+    {@render placeholder()}
   {/if}
   {#if status && (activeRun || !preview)}
     <p class="status">{status}</p>
@@ -141,7 +162,7 @@
   </p>
 {/snippet}
 
-{#snippet empty()}
+{#snippet placeholder()}
   <div class="empty actions">
     <p class="ghosts" aria-hidden="true"><span>S0</span><span>S1</span><span>S2</span></p>
     <p>

@@ -1,5 +1,6 @@
 <script lang="ts">
-  // The data races of a grading, which come some time after its verdict. Go writes most of the words.
+  // Lists the data races in the learner's code, below the verdict of an exercise or a lab. The race detector starts
+  // after the tests, so its result arrives later than the verdict. Most of the text comes from the grader.
   import type { Lang } from '../base/lang.ts';
   import type { RaceCheck, RacePlace } from '../grader/api.ts';
   import { codeMessages } from './messages.ts';
@@ -7,18 +8,20 @@
 
   interface Props {
     lang: Lang;
-    /** It is undefined while the check runs. */
+    /** The race detector's result, or undefined until the detector finishes. */
     check: RaceCheck | undefined;
-    /** It also says why the check was off. Otherwise, it is silent unless there is a race. */
+    /** Whether to also show the reason if race detection was skipped. By default, only races are shown. */
     verbose?: boolean;
+    /** Opens a line in the editor. */
     ongo: (file: string, line: number) => void;
+    /** Reruns the test that exposed a race. If omitted, there is no button to rerun it. */
     onrun?: (test: string, seed: number) => void;
   }
   let { lang, check, verbose = false, ongo, onrun }: Props = $props();
   const m = $derived(codeMessages(lang));
 </script>
 
-{#snippet places(label: string, list: RacePlace[] | undefined)}
+{#snippet sourceLinks(label: string, list: RacePlace[] | undefined)}
   {#if list?.length}
     <p class="places">
       {label}
@@ -41,12 +44,12 @@
             <code>{a.text}</code>
           </p>
           <p>{a.what[lang]}</p>
-          {@render places(m.raceCallers, a.locks ? [] : a.stack.slice(1))}
+          {@render sourceLinks(m.raceCallers, a.locks ? [] : a.stack.slice(1))}
         </div>
       {/each}
-      {@render places(m.raceOthers, race.others)}
+      {@render sourceLinks(m.raceOthers, race.others)}
       <p><b>{race.advice[lang]}</b></p>
-      {@render places(m.raceShared, race.shared)}
+      {@render sourceLinks(m.raceShared, race.shared)}
       {#if onrun}
         <p>
           <button type="button" class="again" onclick={() => onrun(race.test, race.seed)}>

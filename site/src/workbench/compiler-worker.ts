@@ -1,8 +1,15 @@
-// A Web Worker that compiles and links.
+// The web worker that runs Go's compiler and linker as WebAssembly. WorkerPool starts it and sends it requests.
 
 import { Toolchain, ToolError } from '../../../wasm/toolchain/toolchain.mjs';
 import type { BuildCommand, Manifest } from '../grader/api.ts';
 
+/**
+ * A request to the worker. The response carries the same `id`.
+ *
+ * - 'start' supplies the compiler, the linker and the common packs. A pack is an archive of precompiled Go packages.
+ * - 'pack' adds a pack that was downloaded on demand.
+ * - 'build' runs the build commands, and responds with the linked module.
+ */
 export type WorkerRequest =
   | {
       id: number;
@@ -18,30 +25,31 @@ let toolchain: Toolchain;
 const packs: Record<string, Uint8Array> = {};
 
 self.onmessage = (e: MessageEvent<WorkerRequest>) => {
-  const c = e.data;
+  const request = e.data;
   try {
     let answer: unknown = null;
-    switch (c.op) {
+    switch (request.op) {
       case 'start':
-        Object.assign(packs, c.packs);
+        Object.assign(packs, request.packs);
         toolchain = new Toolchain(
-          c.manifest,
-          (name) => c.tools[name]!,
+          request.manifest,
+          (name) => request.tools[name]!,
           (name) => packs[name],
         );
         break;
       case 'pack':
-        packs[c.name] = c.bytes;
+        packs[request.name] = request.bytes;
         break;
       case 'build':
-        answer = toolchain.build(c.commands, (done, total) =>
-          self.postMessage({ id: c.id, progress: { done, total } }),
+        answer = toolchain.build(request.commands, (done, total) =>
+          self.postMessage({ id: request.id, progress: { done, total } }),
         );
         break;
     }
-    self.postMessage({ id: c.id, answer });
+    self.postMessage({ id: request.id, answer });
   } catch (err) {
-    if (err instanceof ToolError) self.postMessage({ id: c.id, output: err.output });
-    else self.postMessage({ id: c.id, thrown: String(err instanceof Error ? err.message : err) });
+    // A ToolError means that the compiler or the linker rejected the code. Any other error is a failure of the worker.
+    if (err instanceof ToolError) self.postMessage({ id: request.id, output: err.output });
+    else self.postMessage({ id: request.id, thrown: String(err instanceof Error ? err.message : err) });
   }
 };

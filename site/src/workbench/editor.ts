@@ -1,5 +1,5 @@
-// CodeMirror, set up for Go: one view, and for each file a state with its own
-// history, so that undo never crosses from one file to another.
+// The code editor of the coding pages: CodeMirror, configured for Go. There is one view, but each file has a separate
+// editor state with its undo history, so that undo never affects another file.
 
 import { closeBrackets, closeBracketsKeymap, completionKeymap } from '@codemirror/autocomplete';
 import { defaultKeymap, history, historyKeymap, indentWithTab, isolateHistory } from '@codemirror/commands';
@@ -32,8 +32,8 @@ import { type LanguageHooks, languageFeatures } from './languageFeatures.ts';
 import { highlightEffect, lineHighlight } from './lineHighlight.ts';
 import { toEditorChanges, toUtf16Offset } from './offsets.ts';
 
-// All colours have enough contrast on tinted lines too.
-const light = HighlightStyle.define([
+// All syntax colors have enough contrast even on the tinted background of highlighted lines.
+const lightSyntax = HighlightStyle.define([
   { tag: tags.keyword, color: '#770088' },
   { tag: [tags.string, tags.character], color: '#a01010' },
   { tag: [tags.number, tags.bool], color: '#0f5c3d' },
@@ -42,7 +42,7 @@ const light = HighlightStyle.define([
   { tag: tags.function(tags.variableName), color: '#1740b0' },
 ]);
 
-const dark = HighlightStyle.define(
+const darkSyntax = HighlightStyle.define(
   [
     { tag: tags.keyword, color: '#d7aef2' },
     { tag: [tags.string, tags.character], color: '#c3e88d' },
@@ -54,7 +54,7 @@ const dark = HighlightStyle.define(
   { themeType: 'dark' },
 );
 
-const look = EditorView.theme({
+const baseTheme = EditorView.theme({
   '&': {
     height: '100%',
     fontSize: 'var(--code-size, 0.78rem)',
@@ -62,7 +62,7 @@ const look = EditorView.theme({
     color: 'var(--sl-color-text)',
   },
   '.cm-scroller': { fontFamily: 'var(--__sl-font-mono, ui-monospace, monospace)', lineHeight: '1.5' },
-  // The rest of a long line is indented.
+  // When a long line wraps, its continuation is indented.
   '.cm-content .cm-line': { paddingLeft: 'calc(6px + 6ch)', textIndent: '-6ch' },
   '.cm-note': { textIndent: 0 },
   '.cm-gutters': {
@@ -73,7 +73,7 @@ const look = EditorView.theme({
   '.cm-activeLine, .cm-activeLineGutter': {
     backgroundColor: 'color-mix(in srgb, var(--sl-color-accent) 10%, transparent)',
   },
-  // The gutter and tinted lines would cover two sides of the editor's own outline.
+  // The focus ring is drawn as an overlay, because the gutter and tinted lines would cover two sides of an outline.
   '&.cm-focused': { outline: 'none' },
   '&.cm-focused::after': {
     content: '""',
@@ -99,56 +99,70 @@ const look = EditorView.theme({
   '.cm-panels': { backgroundColor: 'var(--sl-color-bg-nav)', color: 'var(--sl-color-text)' },
 });
 
-/** A verdict or an error takes room from the editor's lower end. It must not cover the cursor's line. */
-const keepCursor = ViewPlugin.define((view) => {
-  const box = view.scrollDOM;
-  let height = 0;
+/** Keeps the cursor's line visible when the editor shrinks because a verdict or an error appears below it. */
+const keepCursorVisible = ViewPlugin.define((view) => {
+  const scroller = view.scrollDOM;
+  let oldHeight = 0;
   const observer = new ResizeObserver(() => {
     const { top, bottom } = view.lineBlockAt(view.state.selection.main.head);
-    const covered = bottom > box.scrollTop + box.clientHeight && top < box.scrollTop + height;
-    if (covered) box.scrollTop = Math.min(top, box.scrollTop + Math.max(0, height - box.clientHeight));
-    height = box.clientHeight;
+    const covered =
+      bottom > scroller.scrollTop + scroller.clientHeight && top < scroller.scrollTop + oldHeight;
+    if (covered)
+      scroller.scrollTop = Math.min(top, scroller.scrollTop + Math.max(0, oldHeight - scroller.clientHeight));
+    oldHeight = scroller.clientHeight;
   });
-  observer.observe(box);
+  observer.observe(scroller);
   return { destroy: () => observer.disconnect() };
 });
 
-/** Without the focus, only the editor scrolls. On a phone, the page would leave the task or the cluster. */
-const scrollAlone = EditorView.scrollHandler.of((view, { head }) => {
+/**
+ * Scrolls only the editor, and not the whole page, when a line is revealed while the editor lacks the focus. Otherwise
+ * a phone would scroll away from the task or the cluster that the learner is looking at.
+ */
+const scrollEditorOnly = EditorView.scrollHandler.of((view, { head }) => {
   if (view.hasFocus) return false;
   view.scrollDOM.scrollTop = view.lineBlockAt(head).top - view.scrollDOM.clientHeight / 2;
   return true;
 });
 
-/** What would remove a problem. */
+/** Returns the quick fixes that apply to a problem. */
 export const fixesOf = (p: Problem, fixes: readonly Fix[]): Fix[] =>
   fixes.filter((f) => f.file === p.file && f.line === p.line && f.col === p.col);
 
+/** The callbacks through which the editor reports edits and commands. */
 export interface EditorHooks extends LanguageHooks {
-  /** A file's text has changed. */
+  /** Called after each change to a file's text. */
   changed(path: string, text: string): void;
+  /** Formats the open file (Ctrl+S). */
   format(): void;
+  /** Runs the tests (Ctrl+Enter). */
   run(): void;
+  /** Applies a quick fix. */
   fix(fix: Fix): void;
 }
 
 export class Editor {
   readonly view: EditorView;
+  /** The path of the open file, or '' if there is none. */
   private path = '';
+  /** The saved editor states of previously opened files, by path. */
   private readonly states = new Map<string, EditorState>();
   private readonly hooks: EditorHooks;
-  private readonly theme = new Compartment();
-  private readonly merge = new Compartment();
-  private readonly extra = new Compartment();
-  private extension: Extension = [];
-  private readonly themeWatcher = new MutationObserver(() => this.recolour());
-  private original: string | null = null;
+  private readonly themeCompartment = new Compartment();
+  private readonly diffCompartment = new Compartment();
+  private readonly pageCompartment = new Compartment();
+  /** The extension that the page passed to `setExtension`. */
+  private pageExtension: Extension = [];
+  private readonly themeWatcher = new MutationObserver(() => this.updateColors());
+  /** The text that the open file is compared with, or null if no diff is shown. */
+  private diffBase: string | null = null;
+  /** The editor's name for screen readers. */
   private readonly label: string;
 
-  constructor(place: HTMLElement, label: string, hooks: EditorHooks) {
+  constructor(parent: HTMLElement, label: string, hooks: EditorHooks) {
     this.hooks = hooks;
     this.label = label;
-    this.view = new EditorView({ parent: place });
+    this.view = new EditorView({ parent: parent });
     this.themeWatcher.observe(document.documentElement, { attributeFilter: ['data-theme'] });
   }
 
@@ -156,15 +170,15 @@ export class Editor {
     return this.view.state.doc.toString();
   }
 
-  /** Adds an extension to all files. It replaces the one that was added before. */
+  /** Sets a page-specific extension for all files, replacing the previous one. */
   setExtension(extension: Extension): void {
-    this.extension = extension;
-    this.view.dispatch({ effects: this.extra.reconfigure(extension) });
+    this.pageExtension = extension;
+    this.view.dispatch({ effects: this.pageCompartment.reconfigure(extension) });
   }
 
   private extensions(path: string): Extension[] {
     return [
-      this.extra.of([]),
+      this.pageCompartment.of([]),
       lineNumbers(),
       EditorView.lineWrapping,
       lineHighlight,
@@ -178,8 +192,8 @@ export class Editor {
       highlightActiveLine(),
       highlightSelectionMatches(),
       EditorState.tabSize.of(2),
-      keepCursor,
-      scrollAlone,
+      keepCursorVisible,
+      scrollEditorOnly,
       indentUnit.of('\t'),
       path.endsWith('.go') ? [go(), languageFeatures(this.hooks)] : [],
       keymap.of([
@@ -212,69 +226,73 @@ export class Editor {
         ...lintKeymap,
         indentWithTab,
       ]),
-      // Tab leaves after Esc, even if that Esc has ended a completion or a selection. Typing undoes this.
+      // After Escape, Tab moves the focus out of the editor instead of indenting, until the learner types again. This
+      // must also work if the same key press closed the completion list or cleared a selection.
       EditorView.domEventObservers({
         keyup(e, view) {
           if (e.key === 'Escape') view.setTabFocusMode(60_000);
         },
       }),
       EditorView.contentAttributes.of({ 'aria-label': `${this.label}: ${path}`, tabindex: '0' }),
-      this.theme.of(this.colours()),
-      this.merge.of([]),
-      look,
+      this.themeCompartment.of(this.colorTheme()),
+      this.diffCompartment.of([]),
+      baseTheme,
       EditorView.updateListener.of((u) => {
         if (u.docChanged && path === this.path) this.hooks.changed(path, u.state.doc.toString());
       }),
     ];
   }
 
-  private colours(): Extension {
+  private colorTheme(): Extension {
     const isDark = document.documentElement.dataset['theme'] === 'dark';
     return [
       EditorView.theme({}, { dark: isDark }),
-      syntaxHighlighting(isDark ? dark : light, { fallback: true }),
+      syntaxHighlighting(isDark ? darkSyntax : lightSyntax, { fallback: true }),
     ];
   }
 
-  private recolour(): void {
-    this.view.dispatch({ effects: this.theme.reconfigure(this.colours()) });
+  private updateColors(): void {
+    this.view.dispatch({ effects: this.themeCompartment.reconfigure(this.colorTheme()) });
   }
 
-  /** Shows a file; its history is kept. */
+  /** Opens a file. Its undo history is restored, unless the text changed while another file was open. */
   show(path: string, text: string): void {
     if (path === this.path) this.replace(text);
     if (this.path) this.states.set(this.path, this.view.state);
+
     this.path = path;
     let state = this.states.get(path);
     if (!state || state.doc.toString() !== text)
       state = EditorState.create({ doc: text, extensions: this.extensions(path) });
     this.view.setState(state);
-    this.recolour();
-    this.setExtension(this.extension);
-    if (this.original !== null) this.showDiff(this.original);
+
+    this.updateColors();
+    this.setExtension(this.pageExtension);
+    if (this.diffBase !== null) this.showDiff(this.diffBase);
   }
 
-  /** Forgets files that are gone. */
+  /** Discards the saved state, including the undo history, of every file that is not in `files`. */
   retainFiles(files: Files): void {
     for (const p of this.states.keys()) if (!(p in files)) this.states.delete(p);
     if (!(this.path in files)) this.path = '';
   }
 
-  /** Shows what differs from a text, or with null no longer. */
+  /** Shows an inline diff between `original` and the open file. Passing null hides the diff. */
   showDiff(original: string | null): void {
-    this.original = original;
+    this.diffBase = original;
     this.view.dispatch({
-      effects: this.merge.reconfigure(
+      effects: this.diffCompartment.reconfigure(
         original === null ? [] : unifiedMergeView({ original, mergeControls: true }),
       ),
     });
   }
 
-  /** Replaces the text, as one step of undo, where it differs. */
+  /** Replaces the text of the open file, as a single undoable change. */
   replace(text: string): void {
     const old = this.view.state.doc.toString();
     if (old === text) return;
-    // Small changes keep the cursor in its place.
+
+    // Replace only the ranges that differ, so that the cursor keeps its position.
     const pieces = diff(old, text, { scanLimit: 500 });
     this.view.dispatch({
       changes: pieces.map((p) => ({ from: p.fromA, to: p.toA, insert: text.slice(p.fromB, p.toB) })),
@@ -282,13 +300,13 @@ export class Editor {
     });
   }
 
-  /** The word at a position, or ''. */
+  /** Returns the word at a UTF-16 offset, or '' if there is none. */
   wordAt(at: number): string {
     const word = this.view.state.wordAt(at);
     return word ? this.view.state.sliceDoc(word.from, word.to) : '';
   }
 
-  /** Changes the text, as one step of undo. */
+  /** Applies edits to the open file, as a single undoable change. */
   applyEdits(edits: readonly Edit[]): void {
     this.view.dispatch({
       changes: toEditorChanges(this.view.state.doc.toString(), edits),
@@ -296,21 +314,24 @@ export class Editor {
     });
   }
 
-  /** Marks the problems and findings of the file shown. */
+  /** Underlines errors (`problems`) and warnings (`findings`). All of them must belong to the open file. */
   showDiagnostics(problems: Problem[], findings: Finding[], fixes: Fix[], lang: Lang): void {
     const { doc } = this.view.state;
-    const place = (at: number, col: number): { from: number; to: number } => {
-      const line = doc.line(at);
+
+    // Go reports only a position, with a 1-based column in bytes. Underline the word that starts there.
+    const wordRange = (lineNumber: number, col: number): { from: number; to: number } => {
+      const line = doc.line(lineNumber);
       const from = line.from + Math.min(toUtf16Offset(line.text, col - 1), line.length);
-      const word = /^[\p{L}\p{N}_]+/u.exec(line.text.slice(from - line.from))?.[0].length ?? 1;
-      return { from, to: Math.min(from + Math.max(word, 1), line.to) };
+      const wordLength = /^[\p{L}\p{N}_]+/u.exec(line.text.slice(from - line.from))?.[0].length ?? 1;
+      return { from, to: Math.min(from + Math.max(wordLength, 1), line.to) };
     };
-    const marks: Diagnostic[] = [
+
+    const diagnostics: Diagnostic[] = [
       ...problems
         .filter((p) => p.line && p.line <= doc.lines)
         .map(
           (p): Diagnostic => ({
-            ...place(p.line!, p.col ?? 1),
+            ...wordRange(p.line!, p.col ?? 1),
             severity: 'error',
             message: p.reason[lang] + (p.advice ? `\n${p.advice[lang]}` : ''),
             actions: fixesOf(p, fixes).map((f) => ({
@@ -323,27 +344,28 @@ export class Editor {
         .filter((f) => f.line <= doc.lines)
         .map(
           (f): Diagnostic => ({
-            ...place(f.line, f.col),
+            ...wordRange(f.line, f.col),
             severity: 'warning',
             message: f.message[lang],
             source: f.check,
           }),
         ),
     ];
-    this.view.dispatch(setDiagnostics(this.view.state, marks));
+    this.view.dispatch(setDiagnostics(this.view.state, diagnostics));
   }
 
-  /** Lights up lines of the file shown, or none. */
-  setHighlight(light: CodeHighlight | undefined): void {
-    this.view.dispatch({ effects: highlightEffect(light, this.path, this.view.state.doc) });
+  /** Shows the part of a highlight that lies in the open file. Passing undefined clears the highlight. */
+  setHighlight(highlight: CodeHighlight | undefined): void {
+    this.view.dispatch({ effects: highlightEffect(highlight, this.path, this.view.state.doc) });
   }
 
+  /** Moves the cursor to the start or the end of a 1-based line, and scrolls that line to the center. */
   goToLine(line: number, focus = true, side: 'start' | 'end' = 'start'): void {
     const { doc } = this.view.state;
-    const at = doc.line(Math.min(Math.max(line, 1), doc.lines));
+    const target = doc.line(Math.min(Math.max(line, 1), doc.lines));
     this.view.dispatch({
-      selection: { anchor: side === 'end' ? at.to : at.from },
-      effects: EditorView.scrollIntoView(at.from, { y: 'center' }),
+      selection: { anchor: side === 'end' ? target.to : target.from },
+      effects: EditorView.scrollIntoView(target.from, { y: 'center' }),
     });
     if (focus) this.view.focus();
   }

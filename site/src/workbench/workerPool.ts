@@ -1,4 +1,14 @@
-// Checks, compiles and grades: the workers behind the coding pages.
+// Manages the web workers that check, compile and test the learner's code. One worker runs the Go compiler, and all
+// others run the grader (wasm/grader). A grading has four phases:
+//
+// 1. Check. The editor's worker checks the files, adds the lab's support packages, and plans the compiler and linker
+//    commands. The go command can't do this in a browser, because it needs to start processes.
+// 2. Compile. The compiler's worker runs cmd/compile and cmd/link, and caches unchanged packages. Both tools are
+//    unmodified, because trimming them would save little and would break with each Go release.
+// 3. Run. Up to six grader workers share the compiled module and divide the runs among themselves. A run is one test
+//    with one seed. Between its runs, the first worker searches for the cause of the failure on the screen.
+// 4. Review. On a lab page, one more worker then searches for the causes of all failures, and compares them with
+//    earlier gradings. It works on a copy of the verdict, so it changes no result and delays no grading.
 
 import {
   type BlameAnswer,
@@ -34,36 +44,42 @@ import {
 import { CancelledError, CompileError, WorkerClient } from '../grader/workerClient.ts';
 import { codeMessages } from './messages.ts';
 
-/** What a grading tells while it runs. */
+/** Receives progress reports during a grading. */
 export interface GradingListener {
-  onPhase(stage: 'wait' | 'download' | 'check' | 'compile' | 'prepare' | 'run' | 'hunt' | 'shrink'): void;
+  onPhase(phase: 'wait' | 'download' | 'check' | 'compile' | 'prepare' | 'run' | 'hunt' | 'shrink'): void;
   onProgress(done: number, total: number): void;
+  /** Called once with all planned runs, before the first run starts. */
   onRuns(runs: Run[]): void;
+  /** Called when a run finishes. `index` is the run's position in the list passed to `onRuns`. */
   onOutcome(index: number, outcome: Outcome, trace: Uint8Array | undefined): void;
-  /** Gets a function that looks for causes while the other tests go on. */
+  /** Receives a function that finds the cause of a failed run while the remaining tests are still running. */
   onCauseFinder?(withCause: EarlyCauseFinder): void;
 }
 
-/** Like `Verdict.withCause`, but returns nothing for a run that has to wait for the verdict. */
+/**
+ * Searches for the cause of the failed run with the given index, and resolves to the failure with its cause. Returns
+ * undefined instead of a promise if the search must wait until all tests finish.
+ */
 export type EarlyCauseFinder = (run: number) => Promise<Failure | undefined> | undefined;
 
-/** Each search before the verdict takes time from the tests. */
-const EARLY_SEARCHES = 2;
+/** The maximum number of cause searches while tests are still running. Each search slows the tests down. */
+const MAX_EARLY_SEARCHES = 2;
 
-const quiet = { onPhase: () => undefined, onProgress: () => undefined };
+const silentListener = { onPhase: () => undefined, onProgress: () => undefined };
 
+/** The result of a finished grading, with methods that start the slower analyses on demand. */
 export interface Verdict extends CompiledProgram {
   result: Result;
   outcomes: Outcome[];
-  /** The failure of a run with its cause, which takes further runs. Never rejects. */
+  /** Returns a run's failure with its cause, which is found by repeating the run. Never rejects. */
   withCause(run: number): Promise<Failure | undefined>;
-  /** Looks for all causes, and compares them with the gradings that were reviewed before. Never rejects. */
+  /** Finds the causes of all failures, and compares them with previously reviewed gradings. Never rejects. */
   review(): Promise<Review | undefined>;
-  /** Repeats a few tests to find data races. It gives up when the next grading begins. Never rejects. */
+  /** Repeats a few tests to find data races. The search is abandoned when the next grading starts. Never rejects. */
   races(): Promise<RaceCheck>;
 }
 
-/** What is to be graded: a folder, or a module compiled elsewhere. */
+/** The code to grade: source files, or a module that was already compiled with `grade build`. */
 export type GradingInput = { files: Files } | { wasm: Uint8Array };
 
 export type TestSelection = Pick<
@@ -71,75 +87,82 @@ export type TestSelection = Pick<
   'lab' | 'raft' | 'parts' | 'run' | 'seed' | 'seeds' | 'scenario' | 'lang'
 >;
 
-/** What a hunt has come to. */
+/** The result of a hunt, which is a search for a failure in random scenarios. */
 export interface HuntResult {
-  /** How many scenarios have run, from the first one on. */
+  /** The number of scenarios that ran, including the scenarios of earlier hunts that this hunt continued. */
   scenarios: number;
+  /** The failing scenario after shrinking, if one was found. */
   found?: Counterexample;
 }
 
-/** How long a hunt starts new scenarios, in ms. */
-const HUNT = 60_000;
+/** The time after which a hunt stops starting new scenarios. */
+const HUNT_DURATION_MS = 60_000;
 
-/** A server that is ready to run in the first worker. */
-interface Opened {
+/** A program that is loaded in the first grader worker, with everything needed to load it in other workers. */
+interface LoadedProgram {
   wasm: Uint8Array;
-  order: GradingOptions;
+  options: GradingOptions;
   hash: string;
   module: WebAssembly.Module;
   runs: Run[];
-  /** In which order to start them. */
-  next: number[];
+  /** The indexes of the runs that are not started yet. Runs that fail most often come first. */
+  queue: number[];
 }
 
 export class WorkerPool {
-  private readonly stock: EditorAssets;
-  private readonly editor: GraderWorker;
+  private readonly assets: EditorAssets;
+  /** The worker for quick requests, such as type checks, completion and formatting. */
+  private readonly editorWorker: GraderWorker;
+  /** The workers that run tests. They are created on demand. */
   private readonly graders: GraderWorker[] = [];
-  /** Remembers the causes of earlier gradings. It has a separate worker, so that it delays no grading. */
-  private reviewer: GraderWorker | undefined;
-  private reviews: Promise<unknown> = Promise.resolve();
-  /** Looks for data races. A grading ends it if it is busy. */
-  private racer: GraderWorker | undefined;
-  private racing = false;
+  /** The worker that reviews verdicts. It remembers the causes that it found in earlier gradings. */
+  private reviewWorker: GraderWorker | undefined;
+  /** Resolves when all reviews requested so far are finished. */
+  private reviewQueue: Promise<unknown> = Promise.resolve();
+  /** The worker that runs the race detector. If it is still busy when a new grading starts, it is terminated. */
+  private raceWorker: GraderWorker | undefined;
+  private findingRaces = false;
   private compiler: WorkerClient | undefined;
-  private tools: Promise<CompilerAssets> | undefined;
-  private readonly extra = new Map<string, Uint8Array>();
+  private compilerAssets: Promise<CompilerAssets> | undefined;
+  /** The packs (archives of precompiled packages) that were downloaded on demand, by name. */
+  private readonly extraPacks = new Map<string, Uint8Array>();
   private compilerReady: Promise<unknown> = Promise.resolve();
+  /** Whether a grading or a hunt is in progress. */
   private running = false;
-  /** Counts cancellations: work that began before the last one must not go on. */
-  private cancelled = 0;
-  /** Workers that a grading may use. */
-  private readonly width: number;
+  /** The number of calls to `cancel`. A compilation compares it to notice that it was cancelled while waiting. */
+  private cancelCount = 0;
+  /** The maximum number of workers that run tests in parallel. */
+  private readonly maxGraders: number;
 
-  private constructor(stock: EditorAssets) {
-    this.stock = stock;
-    this.editor = new GraderWorker(stock, stock);
-    this.width = Math.max(1, Math.min(navigator.hardwareConcurrency || 2, 6));
+  private constructor(assets: EditorAssets) {
+    this.assets = assets;
+    this.editorWorker = new GraderWorker(assets, assets);
+    this.maxGraders = Math.max(1, Math.min(navigator.hardwareConcurrency || 2, 6));
   }
 
-  /** Fetches what is needed to write. */
+  /** Downloads the grader and creates a pool. The compiler is downloaded separately, by `loadCompiler`. */
   static async open(progress: ProgressCallback): Promise<WorkerPool> {
     const workerPool = new WorkerPool(await loadEditorAssets(progress));
-    // Without the comments of the standard library, all else still works.
+    // The standard library's documentation is optional, so load it in the background and ignore a failure.
     void loadDocs()
-      .then((text) => workerPool.editor.callJson('docs', text))
+      .then((text) => workerPool.editorWorker.callJson('docs', text))
       .catch(() => undefined);
     return workerPool;
   }
 
   get goVersion(): string {
-    return this.stock.manifest.go;
+    return this.assets.manifest.go;
   }
 
+  /** Returns the description of a lab, including its parts and tests. */
   lab(name: string): Promise<Lab> {
-    return this.editor.callJson<Lab>('lab', name);
+    return this.editorWorker.callJson<Lab>('lab', name);
   }
 
-  /** What is wrong with a folder, as far as the types tell. */
+  /** Type-checks the files without compiling them, and returns the errors. */
   async check(files: Files, lab: string, raft: string): Promise<Problem[]> {
     try {
-      await this.editor.callJson('check', JSON.stringify(files), lab, raft);
+      await this.editorWorker.callJson('check', JSON.stringify(files), lab, raft);
       return [];
     } catch (e) {
       if (e instanceof GraderError && e.response.problems) return e.response.problems;
@@ -147,12 +170,12 @@ export class WorkerPool {
     }
   }
 
-  /** What would remove unused imports and variables, and add missing imports. */
+  /** Returns quick fixes that remove unused imports and variables, and add missing imports. */
   fixes(files: Files): Promise<Fix[]> {
-    return this.editor.callJson<Fix[]>('ask', JSON.stringify({ op: 'fix', files }));
+    return this.editorWorker.callJson<Fix[]>('ask', JSON.stringify({ op: 'fix', files }));
   }
 
-  /** Answers a question about a position, in bytes. */
+  /** Answers an editor query about the byte offset `at` in a file. `name` is the new name for a 'rename' query. */
   query<Q extends keyof EditorResponses>(
     op: Q,
     files: Files,
@@ -160,44 +183,52 @@ export class WorkerPool {
     at: number,
     name?: string,
   ): Promise<EditorResponses[Q]> {
-    return this.editor.callJson<EditorResponses[Q]>('ask', JSON.stringify({ op, files, file, at, name }));
+    return this.editorWorker.callJson<EditorResponses[Q]>(
+      'ask',
+      JSON.stringify({ op, files, file, at, name }),
+    );
   }
 
-  /** What the lab's checks suspect in a folder that compiles. */
+  /** Returns the warnings of `grade vet`. The files must be free of compile errors. */
   async vet(files: Files, lab: string, raft: string): Promise<Finding[]> {
-    return (await this.editor.callJson<{ findings: Finding[] }>('vet', JSON.stringify(files), lab, raft))
-      .findings;
+    return (
+      await this.editorWorker.callJson<{ findings: Finding[] }>('vet', JSON.stringify(files), lab, raft)
+    ).findings;
   }
 
-  /** Which step has the mistake. The editor's worker answers, because the others may be looking for a cause. */
+  /**
+   * Determines which exercise contains the mistake behind a failed check. This uses the editor's worker, because the
+   * grader workers may be busy searching for a cause.
+   */
   blame(question: BlameQuestion): Promise<BlameAnswer> {
-    return this.editor.callJson<BlameAnswer>('blame', JSON.stringify(question));
+    return this.editorWorker.callJson<BlameAnswer>('blame', JSON.stringify(question));
   }
 
-  /** A new worker, which the caller has to end. */
+  /** Starts a new grader worker. The caller must terminate it. */
   createWorker(): GraderWorker {
-    return new GraderWorker(this.stock, this.stock);
+    return new GraderWorker(this.assets, this.assets);
   }
 
-  /** Compiles a folder for the stage; see compile. */
+  /** Compiles the files without progress reports, and returns a program that the live cluster can load. */
   async build(files: Files, lab: string, raft: string, lang: string): Promise<CompiledProgram> {
     return {
-      wasm: await this.compile(files, lab, raft, quiet),
+      wasm: await this.compile(files, lab, raft, silentListener),
       options: { go: this.goVersion, files, lab, raft, lang },
     };
   }
 
-  /** gofmt; throws a GraderError with the place if the text does not parse. */
+  /** Formats Go source with gofmt. Throws a GraderError with the error's position if the text does not parse. */
   async format(text: string): Promise<string> {
-    return (await this.editor.callJson<{ text: string }>('format', text)).text;
+    return (await this.editorWorker.callJson<{ text: string }>('format', text)).text;
   }
 
-  /** Fetches the compiler and the linker, once. */
+  /** Downloads the compiler and the linker. Later calls reuse the download, unless it failed. */
   loadCompiler(progress: ProgressCallback): Promise<CompilerAssets> {
-    return (this.tools ??= loadCompilerAssets(this.stock, progress).catch((e: unknown) => {
-      this.tools = undefined;
+    this.compilerAssets ??= loadCompilerAssets(this.assets, progress).catch((e: unknown) => {
+      this.compilerAssets = undefined;
       throw e;
-    }));
+    });
+    return this.compilerAssets;
   }
 
   private async startCompiler(tools: CompilerAssets): Promise<WorkerClient> {
@@ -205,80 +236,87 @@ export class WorkerPool {
       this.compiler = new WorkerClient(
         new Worker(new URL('./compiler-worker.ts', import.meta.url), { type: 'module', name: 'compiler' }),
       );
-      const packs = { ...tools.packs, ...Object.fromEntries(this.extra) };
+      const packs = { ...tools.packs, ...Object.fromEntries(this.extraPacks) };
       this.compilerReady = this.compiler.call({
         op: 'start',
-        manifest: this.stock.manifest,
+        manifest: this.assets.manifest,
         tools: tools.tools,
         packs,
       });
     }
+
     await this.compilerReady;
     return this.compiler;
   }
 
   /**
-   * Compiles a folder for a lab, on the Raft of that name. Throws a GraderError that names the problems if the
-   * compiler refuses it.
+   * Compiles the files for a lab, and returns the WebAssembly module. If `raft` is "reference", a service is built on
+   * the grader's Raft instead of the learner's. Throws a GraderError with the errors if the code does not compile.
    */
   async compile(
     files: Files,
     lab: string,
     raft: string,
-    watch: Pick<GradingListener, 'onPhase' | 'onProgress'>,
+    listener: Pick<GradingListener, 'onPhase' | 'onProgress'>,
   ): Promise<Uint8Array> {
-    const { cancelled } = this;
-    watch.onPhase('download');
-    const tools = await this.loadCompiler(watch.onProgress);
-    watch.onPhase('check');
-    const { commands } = await this.editor.callObject<{ commands: BuildCommand[] }>(
+    const { cancelCount } = this;
+    listener.onPhase('download');
+    const tools = await this.loadCompiler(listener.onProgress);
+
+    listener.onPhase('check');
+    const { commands } = await this.editorWorker.callObject<{ commands: BuildCommand[] }>(
       'plan',
       JSON.stringify(files),
       lab,
       raft,
     );
-    if (cancelled !== this.cancelled) throw new CancelledError('ended');
+    if (cancelCount !== this.cancelCount) throw new CancelledError('ended');
+
     const compiler = await this.startCompiler(tools);
-    for (const imp of commands.at(-1)!.imports) {
-      const pack = this.stock.manifest.objects[imp]?.file;
-      if (pack && !(pack in tools.packs) && !this.extra.has(pack)) {
-        watch.onPhase('download');
-        const bytes = await loadPack(this.stock, pack, watch.onProgress);
-        this.extra.set(pack, bytes);
+    // Rarely used packages are in separate packs. Download the missing packs that the final link command needs.
+    for (const importPath of commands.at(-1)!.imports) {
+      const pack = this.assets.manifest.objects[importPath]?.file;
+      if (pack && !(pack in tools.packs) && !this.extraPacks.has(pack)) {
+        listener.onPhase('download');
+        const bytes = await loadPack(this.assets, pack, listener.onProgress);
+        this.extraPacks.set(pack, bytes);
         await compiler.call({ op: 'pack', name: pack, bytes });
       }
     }
-    watch.onPhase('compile');
+
+    listener.onPhase('compile');
     try {
       return await compiler.call<Uint8Array>({ op: 'build', commands }, (p) =>
-        watch.onProgress(p.done, p.total),
+        listener.onProgress(p.done, p.total),
       );
     } catch (e) {
-      if (e instanceof CompileError) await this.editor.callJson('explain', e.output);
+      // The 'explain' call parses the compiler's output, and throws a GraderError with the errors' positions.
+      if (e instanceof CompileError) await this.editorWorker.callJson('explain', e.output);
       throw e;
     }
   }
 
-  /** Grades. */
-  grade(subject: GradingInput, choice: TestSelection, watch: GradingListener): Promise<Verdict> {
-    return this.alone(() => this.doGrade(subject, choice, watch));
+  /** Compiles the input if necessary, and runs the selected tests. */
+  grade(input: GradingInput, selection: TestSelection, listener: GradingListener): Promise<Verdict> {
+    return this.runExclusively(() => this.doGrade(input, selection, listener));
   }
 
-  /** Runs random scenarios from an index on, until one fails or a minute is over. */
+  /** Runs random scenarios, starting with scenario number `from`, until one fails or a minute passes. */
   hunt(
-    subject: GradingInput,
-    choice: TestSelection,
+    input: GradingInput,
+    selection: TestSelection,
     from: number,
-    watch: Pick<GradingListener, 'onPhase' | 'onProgress'>,
+    listener: Pick<GradingListener, 'onPhase' | 'onProgress'>,
   ): Promise<HuntResult> {
-    return this.alone(() => this.doHunt(subject, choice, from, watch));
+    return this.runExclusively(() => this.doHunt(input, selection, from, listener));
   }
 
-  /** Only one grading or hunt runs at a time. */
-  private async alone<T>(work: () => Promise<T>): Promise<T> {
+  /** Runs a grading or a hunt. Throws if another one is already in progress. */
+  private async runExclusively<T>(work: () => Promise<T>): Promise<T> {
     if (this.running) throw new Error('a grading is running');
+
     this.running = true;
-    if (this.racing) this.endRacer();
+    if (this.findingRaces) this.terminateRaceWorker();
     try {
       return await work();
     } finally {
@@ -286,158 +324,188 @@ export class WorkerPool {
     }
   }
 
-  private async open(
-    subject: GradingInput,
-    choice: TestSelection,
-    watch: Pick<GradingListener, 'onPhase' | 'onProgress'>,
-  ): Promise<Opened> {
-    const first = this.grader(0); // starts while the compiler works
+  /** Compiles the input if necessary, and loads it in the first grader worker. */
+  private async loadProgram(
+    input: GradingInput,
+    selection: TestSelection,
+    listener: Pick<GradingListener, 'onPhase' | 'onProgress'>,
+  ): Promise<LoadedProgram> {
+    // Create the worker first, so that it starts up while the compiler is running.
+    const first = this.grader(0);
     const wasm =
-      'wasm' in subject
-        ? subject.wasm
-        : await this.compile(subject.files, choice.lab ?? '', choice.raft ?? '', watch);
-    watch.onPhase('prepare');
-    const order: GradingOptions = {
-      ...choice,
-      go: 'files' in subject ? this.goVersion : '',
-      ...('files' in subject ? { files: subject.files } : {}),
+      'wasm' in input
+        ? input.wasm
+        : await this.compile(input.files, selection.lab ?? '', selection.raft ?? '', listener);
+
+    listener.onPhase('prepare');
+    const options: GradingOptions = {
+      ...selection,
+      go: 'files' in input ? this.goVersion : '',
+      ...('files' in input ? { files: input.files } : {}),
     };
-    const { module: hash, runs, order: next, compiled: module } = await first.open(order, wasm);
-    return { wasm, order, hash, module, runs, next };
+    const { module: hash, runs, order: queue, compiled: module } = await first.open(options, wasm);
+    return { wasm, options, hash, module, runs, queue };
   }
 
-  /** A worker in which the server is ready, too. */
-  private async ready(n: number, { order, wasm, hash, module }: Opened): Promise<GraderWorker> {
-    const g = this.grader(n);
-    if (n > 0) await g.open(order, wasm, { hash, module });
-    return g;
+  /** Returns grader worker `n` with the program loaded. Worker 0 already loaded it in `loadProgram`. */
+  private async prepareGrader(
+    n: number,
+    { options, wasm, hash, module }: LoadedProgram,
+  ): Promise<GraderWorker> {
+    const worker = this.grader(n);
+    if (n > 0) await worker.open(options, wasm, { hash, module });
+    return worker;
   }
 
   private async doHunt(
-    subject: GradingInput,
-    choice: TestSelection,
+    input: GradingInput,
+    selection: TestSelection,
     from: number,
-    watch: Pick<GradingListener, 'onPhase' | 'onProgress'>,
+    listener: Pick<GradingListener, 'onPhase' | 'onProgress'>,
   ): Promise<HuntResult> {
-    const opened = await this.open(subject, choice, watch);
-    watch.onPhase('hunt');
-    const end = performance.now() + HUNT;
+    const program = await this.loadProgram(input, selection, listener);
+    listener.onPhase('hunt');
+
+    const deadline = performance.now() + HUNT_DURATION_MS;
     let next = from;
     let done = from;
     let found: Counterexample | undefined;
     let shrinking = false;
+
     const work = async (n: number): Promise<void> => {
-      const g = await this.ready(n, opened);
-      while (!shrinking && performance.now() < end) {
-        const r = await g.hunt(next++, (runs) => {
+      const worker = await this.prepareGrader(n, program);
+      while (!shrinking && performance.now() < deadline) {
+        const response = await worker.hunt(next++, (runs) => {
           shrinking = true;
-          watch.onPhase('shrink');
-          watch.onProgress(runs, 0);
+          listener.onPhase('shrink');
+          listener.onProgress(runs, 0);
         });
-        // All scenarios before the one that failed have run, so every machine finds the same.
-        if (r.found && (!found || r.found.scenario < found.scenario)) ({ found } = r);
+        // Several workers may find a failure. Keep the one with the lowest scenario number, so that the result is the
+        // same on every machine. Scenarios start in order, so no earlier scenario is skipped.
+        if (response.found && (!found || response.found.scenario < found.scenario)) found = response.found;
         done++;
-        if (!shrinking) watch.onProgress(done, 0);
+        if (!shrinking) listener.onProgress(done, 0);
       }
     };
-    await Promise.all(Array.from({ length: this.width }, (_, n) => work(n)));
+
+    await Promise.all(Array.from({ length: this.maxGraders }, (_, n) => work(n)));
     return { scenarios: done, ...(found && { found }) };
   }
 
   private async doGrade(
-    subject: GradingInput,
-    choice: TestSelection,
-    watch: GradingListener,
+    input: GradingInput,
+    selection: TestSelection,
+    listener: GradingListener,
   ): Promise<Verdict> {
-    const opened = await this.open(subject, choice, watch);
-    watch.onRuns(opened.runs);
-    watch.onPhase('run');
-    const texts: string[] = []; // seeds can be larger than JavaScript's whole numbers
-    const outcomes: Outcome[] = new Array<Outcome>(opened.runs.length);
+    const program = await this.loadProgram(input, selection, listener);
+    listener.onRuns(program.runs);
+    listener.onPhase('run');
+
+    // Outcomes go back to the grader as their original JSON, because seeds can exceed JavaScript's safe integers.
+    const rawOutcomes: string[] = [];
+    const outcomes: Outcome[] = new Array<Outcome>(program.runs.length);
     const first = this.grader(0);
+
+    // The first worker searches for causes, as long as it still has this program loaded. Results are cached by run.
     const causes = new Map<number, Promise<Failure | undefined>>();
-    const find = async (i: number): Promise<Failure | undefined> =>
-      first.options === opened.order ? first.callJson<Failure>('cause', i, texts[i]) : undefined;
+    const findCause = async (i: number): Promise<Failure | undefined> =>
+      first.options === program.options ? first.callJson<Failure>('cause', i, rawOutcomes[i]) : undefined;
     const withCause = (i: number): Promise<Failure | undefined> => {
-      const cause = causes.get(i) ?? find(i).catch(() => undefined);
+      const cause = causes.get(i) ?? findCause(i).catch(() => undefined);
       causes.set(i, cause);
       return cause;
     };
-    watch.onCauseFinder?.((i) => {
-      // If some code isn't written yet, another run may find a gap that has to be filled first.
+    listener.onCauseFinder?.((i) => {
+      // If the run failed because code is not written yet, wait for the verdict. Another run may reveal missing code
+      // that the learner has to write first.
       const certain = !outcomes[i]?.failure?.unfinished;
-      return certain && (causes.has(i) || causes.size < EARLY_SEARCHES) ? withCause(i) : undefined;
+      return certain && (causes.has(i) || causes.size < MAX_EARLY_SEARCHES) ? withCause(i) : undefined;
     });
+
     let done = 0;
-    watch.onProgress(0, opened.runs.length);
+    listener.onProgress(0, program.runs.length);
     const work = async (n: number): Promise<void> => {
-      const g = await this.ready(n, opened);
-      for (let i = opened.next.shift(); i !== undefined; i = opened.next.shift()) {
-        const r = await g.callObject<{ outcome: string; trace?: Uint8Array }>('run', i);
-        texts[i] = r.outcome;
-        const outcome = JSON.parse(r.outcome) as Outcome;
+      const worker = await this.prepareGrader(n, program);
+      for (let i = program.queue.shift(); i !== undefined; i = program.queue.shift()) {
+        const response = await worker.callObject<{ outcome: string; trace?: Uint8Array }>('run', i);
+        rawOutcomes[i] = response.outcome;
+        const outcome = JSON.parse(response.outcome) as Outcome;
         outcomes[i] = outcome;
-        watch.onOutcome(i, outcome, r.trace);
-        watch.onProgress(++done, outcomes.length);
+        listener.onOutcome(i, outcome, response.trace);
+        done++;
+        listener.onProgress(done, outcomes.length);
       }
     };
-    const width = Math.min(this.width, outcomes.length);
-    await Promise.all(Array.from({ length: width }, (_, n) => work(n)));
-    const result = await this.grader(0).callJson<Result>('result', `[${texts.join()}]`);
+    const workerCount = Math.min(this.maxGraders, outcomes.length);
+    await Promise.all(Array.from({ length: workerCount }, (_, n) => work(n)));
+
+    const result = await this.grader(0).callJson<Result>('result', `[${rawOutcomes.join()}]`);
     let review: Promise<Review | undefined> | undefined;
     let races: Promise<RaceCheck> | undefined;
     return {
       result,
       outcomes,
-      review: () => (review ??= this.review(opened, `[${texts.join()}]`)),
-      races: () => (races ??= this.races(opened, `[${texts.join()}]`)),
+      review: () => (review ??= this.review(program, `[${rawOutcomes.join()}]`)),
+      races: () => (races ??= this.findRaces(program, `[${rawOutcomes.join()}]`)),
       withCause,
-      wasm: opened.wasm,
-      options: opened.order,
+      wasm: program.wasm,
+      options: program.options,
     };
   }
 
-  /** Reviews one grading after another, because each is compared with those before it. */
-  private review({ order, wasm, hash, module }: Opened, outcomes: string): Promise<Review | undefined> {
+  /** Queues the review of a grading. Reviews run in order, because each is compared with the earlier ones. */
+  private review(
+    { options, wasm, hash, module }: LoadedProgram,
+    outcomes: string,
+  ): Promise<Review | undefined> {
     const work = async (): Promise<Review | undefined> => {
-      if (order.scenario) return undefined;
-      const g = (this.reviewer ??= this.createWorker());
-      await g.open(order, wasm, { hash, module });
-      return g.callJson<Review>('review', outcomes, order.lang);
+      if (options.scenario) return undefined;
+
+      this.reviewWorker ??= this.createWorker();
+      const worker = this.reviewWorker;
+      await worker.open(options, wasm, { hash, module });
+      return worker.callJson<Review>('review', outcomes, options.lang);
     };
-    const review = this.reviews.then(work).catch(() => undefined);
-    this.reviews = review;
+
+    const review = this.reviewQueue.then(work).catch(() => undefined);
+    this.reviewQueue = review;
     return review;
   }
 
-  private async races({ order, wasm, hash, module }: Opened, outcomes: string): Promise<RaceCheck> {
-    if (this.running || order.scenario || !order.files) return { races: [] };
-    const g = (this.racer ??= this.createWorker());
-    this.racing = true;
+  private async findRaces(
+    { options, wasm, hash, module }: LoadedProgram,
+    outcomes: string,
+  ): Promise<RaceCheck> {
+    if (this.running || options.scenario || !options.files) return { races: [] };
+
+    this.raceWorker ??= this.createWorker();
+    const worker = this.raceWorker;
+    this.findingRaces = true;
     try {
-      await g.open(order, wasm, { hash, module });
-      return await g.callJson<RaceCheck>('races', outcomes);
+      await worker.open(options, wasm, { hash, module });
+      return await worker.callJson<RaceCheck>('races', outcomes);
     } catch (e) {
       if (e instanceof CancelledError) return { races: [] };
-      this.endRacer();
+      this.terminateRaceWorker();
       return { races: [], unchecked: { en: codeMessages('en').racesOff, zh: codeMessages('zh').racesOff } };
     } finally {
-      this.racing = false;
+      this.findingRaces = false;
     }
   }
 
-  private endRacer(): void {
-    this.racer?.client.terminate();
-    this.racer = undefined;
+  private terminateRaceWorker(): void {
+    this.raceWorker?.client.terminate();
+    this.raceWorker = undefined;
   }
 
   private grader(n: number): GraderWorker {
-    return (this.graders[n] ??= this.createWorker());
+    this.graders[n] ??= this.createWorker();
+    return this.graders[n];
   }
 
   /**
-   * Compiles and runs once, unseen, so that the browser has made fast code by
-   * the time somebody waits for it.
+   * Compiles and loads the files once in the background. This lets the browser optimize the WebAssembly of the
+   * compiler and the grader before the learner has to wait for them.
    */
   async warmUp(files: Files, lab: string, raft: string, lang: string): Promise<void> {
     try {
@@ -448,16 +516,21 @@ export class WorkerPool {
     }
   }
 
-  /** Compiles what will probably be run next, unless the compiler is busy or not here. */
+  /**
+   * Compiles the files ahead of time to fill the build cache. Does nothing during a grading, or if the compiler is not
+   * started yet.
+   */
   async precompile(files: Files, lab: string, raft: string): Promise<void> {
     if (!this.compiler || this.running) return;
-    await this.compile(files, lab, raft, quiet).catch(() => undefined); // Run tells what is wrong
+
+    // Errors are ignored here, because the learner sees them when running the tests.
+    await this.compile(files, lab, raft, silentListener).catch(() => undefined);
   }
 
-  /** Ends what is under way: pending calls get Cancelled. */
+  /** Cancels the running compilation and tests by terminating their workers. Pending calls throw CancelledError. */
   cancel(): void {
-    this.cancelled++;
-    for (const g of this.graders) g.client.terminate();
+    this.cancelCount++;
+    for (const worker of this.graders) worker.client.terminate();
     this.graders.length = 0;
     this.compiler?.terminate();
     this.compiler = undefined;
@@ -465,8 +538,8 @@ export class WorkerPool {
 
   close(): void {
     this.cancel();
-    this.editor.client.terminate();
-    this.reviewer?.client.terminate();
-    this.endRacer();
+    this.editorWorker.client.terminate();
+    this.reviewWorker?.client.terminate();
+    this.terminateRaceWorker();
   }
 }
