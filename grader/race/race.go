@@ -95,7 +95,7 @@ func (res *Result) add(run grader.RaceRun) {
 		}
 		i, known := slices.BinarySearchFunc(res.Races, r, compareRaces)
 		if !known {
-			r.Report = stacks(r.Accesses)
+			r.Report = formatStacks(r.Accesses)
 			res.Races = slices.Insert(res.Races, i, r)
 		}
 		res.Races[i].Runs++

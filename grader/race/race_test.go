@@ -7,7 +7,7 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/racedetector"
 )
 
-func between(variable string, write, read int) grader.Race {
+func raceBetween(variable string, write, read int) grader.Race {
 	at := func(line int, write bool) racedetector.Access {
 		p := racedetector.Place{File: "a.go", Line: line, Func: "f"}
 		return racedetector.Access{Write: write, At: p, Stack: []racedetector.Place{p}}
@@ -17,8 +17,8 @@ func between(variable string, write, read int) grader.Race {
 
 func TestEachPairOfLinesCountsOncePerRun(t *testing.T) {
 	var res Result
-	res.add(grader.RaceRun{Run: grader.Run{Seed: 1}, Races: []grader.Race{between("x", 30, 20), between("y", 30, 20)}})
-	res.add(grader.RaceRun{Run: grader.Run{Seed: 2}, Races: []grader.Race{between("x", 30, 20), between("x", 9, 100)}, Failed: true})
+	res.add(grader.RaceRun{Run: grader.Run{Seed: 1}, Races: []grader.Race{raceBetween("x", 30, 20), raceBetween("y", 30, 20)}})
+	res.add(grader.RaceRun{Run: grader.Run{Seed: 2}, Races: []grader.Race{raceBetween("x", 30, 20), raceBetween("x", 9, 100)}, Failed: true})
 	if len(res.Races) != 2 || len(res.Failed) != 1 {
 		t.Fatalf("got %+v", res)
 	}

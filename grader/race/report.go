@@ -70,8 +70,8 @@ func (a Access) verb() string {
 	return "Read"
 }
 
-// stacks returns the text for Race.Report.
-func stacks(accesses [2]Access) string {
+// formatStacks returns the text for Race.Report.
+func formatStacks(accesses [2]Access) string {
 	var b strings.Builder
 	frame := func(p Place) { fmt.Fprintf(&b, "\n  %s()\n      %s:%d", p.Func, p.File, p.Line) }
 	b.WriteString("WARNING: DATA RACE")

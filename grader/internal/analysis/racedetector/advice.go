@@ -40,22 +40,22 @@ func (a Access) Where() i18n.Text {
 	return i18n.Verbatim(a.At.String())
 }
 
-// function returns the name of the function that the goroutine began with.
-func (a Access) function() string {
+// outermostFunction returns the name of the function that the goroutine began with.
+func (a Access) outermostFunction() string {
 	name := a.Stack[len(a.Stack)-1].Func
 	return name[strings.LastIndex(name, ".")+1:]
 }
 
-// sentence returns the text for a.What.
-func (a Access) sentence() i18n.Text {
+// formatSentence returns the text for a.What.
+func (a Access) formatSentence() i18n.Text {
 	if a.encodesReply {
 		return i18n.Sprintf("The reply of %s is encoded after the handler has returned, without a lock.",
-			"%s 的回复在处理函数返回之后才编码，这时没有持有锁。", a.function())
+			"%s 的回复在处理函数返回之后才编码，这时没有持有锁。", a.outermostFunction())
 	}
-	who := i18n.Sprintf("A call to %s", "对 %s 的调用", a.function())
+	who := i18n.Sprintf("A call to %s", "对 %s 的调用", a.outermostFunction())
 	switch {
 	case a.Entry == EntryRPC:
-		who = i18n.Sprintf("The RPC handler %s", "RPC 处理函数 %s ", a.function())
+		who = i18n.Sprintf("The RPC handler %s", "RPC 处理函数 %s ", a.outermostFunction())
 	case a.Started != nil && a.Entry == EntryTimer:
 		who = i18n.Sprintf("The timer set at %s", "在 %s 设置的定时器", a.Started.String())
 	case a.Started != nil:
@@ -88,8 +88,8 @@ func (a Access) sentence() i18n.Text {
 
 func (a Access) inMake() bool { return a.Entry == EntryMake || a.Entry == EntryMaker }
 
-// innocence is lowest for the access that most likely needs a change.
-func (a Access) innocence() int {
+// fixRank is lowest for the access that most likely needs a change.
+func (a Access) fixRank() int {
 	switch unlocked := a.Locks == nil; {
 	case unlocked && (a.InCall() || a.encodesReply || a.inMake()):
 		return 0
@@ -106,7 +106,7 @@ func (a Access) innocence() int {
 // advise orders the accesses, and sets the advice. element says that the memory is inside a slice or a map.
 func (r *Race) advise(element bool) {
 	slices.SortStableFunc(r.Accesses[:], func(a, b Access) int {
-		return cmp.Or(cmp.Compare(a.innocence(), b.innocence()), a.At.Compare(b.At))
+		return cmp.Or(cmp.Compare(a.fixRank(), b.fixRank()), a.At.Compare(b.At))
 	})
 	r.Advice = adviceFor(r.Accesses[0], r.Accesses[1], element)
 }
@@ -133,7 +133,7 @@ func adviceFor(a, other Access, element bool) i18n.Text {
 			"请为每条消息使用单独的结构体，开始发送之后就不要再修改它。")
 	case a.inMake() && a.Locks == nil:
 		return i18n.Sprintf("Start your goroutines at the end of %s, after everything is set up.",
-			"请在 %s 的末尾、一切都初始化之后再启动 goroutine。", a.function())
+			"请在 %s 的末尾、一切都初始化之后再启动 goroutine。", a.outermostFunction())
 	case other.Locks == nil:
 		return i18n.New("Hold the same lock in both places, or give each goroutine its own copy.",
 			"请在两处持有同一把锁，或者让每个 goroutine 使用自己的副本。")

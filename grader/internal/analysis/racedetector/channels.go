@@ -7,7 +7,7 @@ import "github.com/raftlab/raftlab/grader/internal/sandbox/goruntime"
 type channel struct {
 	sent, received clock
 	sends          uint32
-	ofKit          bool // it orders nothing, except by closing
+	madeByKit      bool // it orders nothing, except by closing
 }
 
 // Words in Go's description of a channel.
@@ -34,7 +34,7 @@ func (d *detector) accessForSelect(t *task, args uint32) {
 	sends := int(min(d.word(args, 3), maxCases))
 	for i := range sends {
 		d.accessChannel(t, d.word(cases, 2*i), 0)
-		d.left--
+		d.workLeft--
 	}
 }
 
@@ -52,14 +52,14 @@ func (d *detector) channel(address uint32) *channel {
 	return d.channels[address]
 }
 
-func (d *detector) madeChannel(_ *task, args uint32) {
+func (d *detector) onMakeChannel(_ *task, args uint32) {
 	c := d.channel(d.word(args, 2))
-	*c = channel{sent: c.sent[:0], received: c.received[:0], ofKit: d.caller(args) == kit}
+	*c = channel{sent: c.sent[:0], received: c.received[:0], madeByKit: d.callerRole(args) == kit}
 }
 
 func (d *detector) beginTransfer(t *task, address uint32, send bool) {
 	switch c := d.channel(address); {
-	case c.ofKit:
+	case c.madeByKit:
 	case send:
 		d.releaseTo(t, &c.sent)
 	default:
@@ -76,8 +76,8 @@ func (d *detector) endTransfer(t *task, address uint32, send bool) {
 	}
 }
 
-// transfer returns the hooks for a send or a receive. The word result says whether it has happened.
-func transfer(send bool, result int) hooks {
+// transferHooks returns the hooks for a send or a receive. The word result says whether it has happened.
+func transferHooks(send bool, result int) hooks {
 	return hooks{
 		func(d *detector, t *task, args uint32) { d.beginTransfer(t, d.word(args, 0), send) },
 		func(d *detector, t *task, args uint32) {
@@ -94,10 +94,10 @@ const maxCases = 1 << 16
 func (d *detector) beginSelect(t *task, args uint32) {
 	cases, before := d.word(args, 0), cap(t.cases)
 	t.cases, t.sends = t.cases[:0], int(min(d.word(args, 3), maxCases))
-	for i := 0; i < t.sends+int(min(d.word(args, 4), maxCases)) && d.words <= maxClockWords; i++ {
+	for i := 0; i < t.sends+int(min(d.word(args, 4), maxCases)) && d.clockWords <= maxClockWords; i++ {
 		t.cases = append(t.cases, d.word(cases, 2*i))
 		d.beginTransfer(t, t.cases[i], i < t.sends)
-		d.left--
+		d.workLeft--
 	}
 	d.reserve(cap(t.cases) - before)
 }
@@ -108,19 +108,19 @@ func (d *detector) endSelect(t *task, args uint32) {
 	}
 }
 
-// closeChannel also orders Make before all that the kit calls later. The kit closes its first channel when Make
+// onCloseChannel also orders Make before all that the kit calls later. The kit closes its first channel when Make
 // has returned.
-func (d *detector) closeChannel(t *task, args uint32) {
+func (d *detector) onCloseChannel(t *task, args uint32) {
 	c := d.channel(d.word(args, 0))
 	d.releaseTo(t, &c.sent)
-	if !c.ofKit || d.made != nil {
+	if !c.madeByKit || d.makeClock != nil {
 		return
 	}
-	d.made = clock{}
-	d.join(&d.made, c.sent)
+	d.makeClock = clock{}
+	d.join(&d.makeClock, c.sent)
 	for _, other := range d.tasks {
 		if d.roleAt(other.creator) == kit {
-			d.join(&other.clock, d.made)
+			d.join(&other.clock, d.makeClock)
 		}
 	}
 }

@@ -28,48 +28,48 @@ type Report struct {
 // Check returns the races of a run. limit bounds the detector's work, in probes. Ten million take about a second.
 // If there is a race, Check repeats the run.
 func (p *Program) Check(run Runner, limit uint32) Report {
-	first := &pass{Program: p, left: int64(limit), seen: map[[2]origin]bool{}}
+	first := &pass{Program: p, workLeft: int64(limit), seen: map[[2]origin]bool{}}
 	run(first.wrap, func() bool { return first.stopped })
 	if len(first.conflicts) == 0 {
 		return Report{Cut: first.stopped}
 	}
-	second := &pass{Program: p, left: int64(limit), witness: newWitness(first.conflicts)}
+	second := &pass{Program: p, workLeft: int64(limit), collector: newCollector(first.conflicts)}
 	run(second.wrap, func() bool { return second.stopped })
-	return Report{Races: p.describe(first.conflicts, second.witness), Cut: first.stopped}
+	return Report{Races: p.describe(first.conflicts, second.collector), Cut: first.stopped}
 }
 
 // A pass has what the detectors of all servers share during a run.
 type pass struct {
 	*Program
-	serial  uint32 // of the current probe
-	lives   int    // servers that have started
-	left    int64  // work
-	words   int    // in clocks
-	pages   int
-	stopped bool
+	serial       uint32 // of the current probe
+	incarnations int    // servers that have started
+	workLeft     int64  // work
+	clockWords   int    // in clocks
+	pages        int
+	stopped      bool
 
 	conflicts []conflict
 	seen      map[[2]origin]bool
-	witness   *witness // nil in the first pass
+	collector *collector // nil in the first pass
 }
 
 // A conflict is a race as the detector sees it.
 type conflict struct {
 	location
-	accesses       [2]record
+	accesses       [2]shadowAccess
 	server, client int // one is -1
 	time           sim.Time
 }
 
 // A location is an address during one life of one server.
 type location struct {
-	life    int
-	address uint32
+	incarnation int
+	address     uint32
 }
 
 func (p *pass) wrap(factory sim.Factory) sim.Factory {
-	return func(node, life int, seed uint64) sim.Server {
-		s := factory(node, life, seed)
+	return func(node, incarnation int, seed uint64) sim.Server {
+		s := factory(node, incarnation, seed)
 		d := newDetector(p, s.(host.Probed), node)
 		d.server.SetProbe(d.probe)
 		return &watchedServer{s, d}
@@ -84,7 +84,7 @@ type watchedServer struct {
 func (s *watchedServer) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
 	d := s.detector
 	d.now = now
-	d.stepBegan = d.serial
+	d.stepStartSerial = d.serial
 	if ev.Kind == sim.Boot {
 		d.servers = ev.Boot.Servers
 	}

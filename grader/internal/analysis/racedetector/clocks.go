@@ -18,17 +18,17 @@ func (c clock) at(slot int) uint32 {
 
 // A task is a goroutine, or one event that a goroutine of the kit handles.
 type task struct {
-	clock  clock
-	slot   int    // its place in all clocks; noSlot before its first access
-	last   uint32 // the epoch of its last access
-	site   int32  // its last probe in the student's code
-	silent bool   // it belongs to Go's runtime, so its accesses don't count
-	muted  bool   // it is inside a lock of the kit, whose atomics would order too much
+	clock        clock
+	slot         int    // its place in all clocks; noSlot before its first access
+	lastAccess   uint32 // the epoch of its last access
+	site         int32  // its last probe in the student's code
+	isRuntime    bool   // it belongs to Go's runtime, so its accesses don't count
+	inLockMethod bool   // it is inside a lock of the kit, whose atomics would order too much
 
 	creator instrument.PC // its go statement, which may be in a library
 	// Places in the student's code, or 0: its first access, what has started it, and what starts its next child.
-	first, started, starts instrument.PC
-	locks                  []heldLock
+	firstProbe, startedAt, childStartedAt instrument.PC
+	locks                                 []heldLock
 
 	lock  uint32   // that it is inside of
 	cases []uint32 // the channels of a select, beginning with its sends
@@ -45,8 +45,8 @@ const wordsPerProbe = 64
 
 // reserve counts memory that stays in use until the server ends.
 func (d *detector) reserve(words int) {
-	d.words += words
-	d.ownWords += words
+	d.clockWords += words
+	d.reservedWords += words
 }
 
 // grow makes room for n slots.
@@ -59,7 +59,7 @@ func (d *detector) grow(c *clock, n int) {
 
 func (d *detector) join(c *clock, other clock) {
 	d.grow(c, len(other))
-	d.left -= int64(len(other) / wordsPerProbe)
+	d.workLeft -= int64(len(other) / wordsPerProbe)
 	mine := (*c)[:len(other)]
 	for i, epoch := range other {
 		mine[i] = max(mine[i], epoch)
@@ -92,8 +92,8 @@ func (d *detector) acquire(t *task, key uint32) {
 
 // A freeSlot belonged to a task that has ended.
 type freeSlot struct {
-	slot        int
-	last, epoch uint32
+	slot              int
+	lastAccess, epoch uint32
 }
 
 // quarantine is how many slots wait before one goes to a task that isn't ordered after its last owner.
@@ -101,15 +101,15 @@ type freeSlot struct {
 const quarantine = 48
 
 func (d *detector) takeSlot(t *task) {
-	d.left -= int64(len(d.free) / wordsPerProbe)
-	i := slices.IndexFunc(d.free, func(f freeSlot) bool { return t.clock.at(f.slot) >= f.last })
-	if i < 0 && len(d.free) >= quarantine {
+	d.workLeft -= int64(len(d.freeSlots) / wordsPerProbe)
+	i := slices.IndexFunc(d.freeSlots, func(f freeSlot) bool { return t.clock.at(f.slot) >= f.lastAccess })
+	if i < 0 && len(d.freeSlots) >= quarantine {
 		i = 0
 	}
 	f := freeSlot{slot: d.slots}
 	if i >= 0 {
-		f = d.free[i]
-		d.free = slices.Delete(d.free, i, i+1)
+		f = d.freeSlots[i]
+		d.freeSlots = slices.Delete(d.freeSlots, i, i+1)
 	} else {
 		d.slots++
 	}
@@ -119,13 +119,13 @@ func (d *detector) takeSlot(t *task) {
 
 func (d *detector) freeSlot(t *task) {
 	if t.slot != noSlot {
-		d.free = append(d.free, freeSlot{t.slot, t.last, t.clock[t.slot]})
+		d.freeSlots = append(d.freeSlots, freeSlot{t.slot, t.lastAccess, t.clock[t.slot]})
 		t.slot = noSlot
 	}
 }
 
-// renew turns t into a task that nothing has happened before.
-func (d *detector) renew(t *task, creator instrument.PC) {
+// resetTask turns t into a task that nothing has happened before.
+func (d *detector) resetTask(t *task, creator instrument.PC) {
 	d.freeSlot(t)
-	*t = task{clock: t.clock[:0], cases: t.cases[:0], slot: noSlot, creator: creator, silent: d.roleAt(creator) == goRuntime}
+	*t = task{clock: t.clock[:0], cases: t.cases[:0], slot: noSlot, creator: creator, isRuntime: d.roleAt(creator) == goRuntime}
 }

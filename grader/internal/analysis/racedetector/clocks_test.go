@@ -18,7 +18,7 @@ func TestConflictsAreUnordered(t *testing.T) {
 		r := rand.New(rand.NewPCG(seed, 0))
 		d := newDetector(&pass{seen: map[[2]origin]bool{}}, nil, 0)
 		d.Memory = make(noise, noiseSize)
-		d.site = &site{role: own}
+		d.site = &site{role: studentCode}
 		tasks := make([]modelled, 6)
 		released := make([]big.Int, 2)
 		for i := range tasks {

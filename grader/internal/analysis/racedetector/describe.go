@@ -12,7 +12,7 @@ import (
 
 // A side is one access of a conflict.
 type side struct {
-	*moment
+	*accessDetails
 	mode    mode
 	anchors []anchor // nil unless the student's function itself loads or stores
 }
@@ -25,24 +25,24 @@ func (s side) use() use {
 }
 
 // describe turns conflicts into races. It leaves out those that are not in the student's code, or only repeat another.
-func (p *Program) describe(conflicts []conflict, w *witness) (list []Race) {
+func (p *Program) describe(conflicts []conflict, w *collector) (list []Race) {
 	for _, c := range conflicts {
-		if r, ok := p.race(c, w); ok && !slices.ContainsFunc(list, r.SameLines) {
+		if r, ok := p.describeConflict(c, w); ok && !slices.ContainsFunc(list, r.SameLines) {
 			list = append(list, r)
 		}
 	}
 	return list
 }
 
-func (p *Program) race(c conflict, w *witness) (r Race, ok bool) {
+func (p *Program) describeConflict(c conflict, w *collector) (r Race, ok bool) {
 	var sides [2]side
 	for i, access := range c.accesses {
-		m := w.moments[access.serial]
+		m := w.details[access.serial]
 		if m == nil { // the run was cancelled
 			return r, false
 		}
-		sides[i] = (side{moment: m, mode: access.mode})
-		if m.site.role == own && m.site.hook == nil {
+		sides[i] = (side{accessDetails: m, mode: access.mode})
+		if m.site.role == studentCode && m.site.hook == nil {
 			sides[i].anchors = p.anchors(m.site)
 		}
 	}
@@ -50,14 +50,14 @@ func (p *Program) race(c conflict, w *witness) (r Race, ok bool) {
 	if !o.inServer {
 		o = sides[1].objects[c.address]
 	}
-	if slices.ContainsFunc(o.path, p.isHidden) {
+	if slices.ContainsFunc(o.path, p.isRuntimeField) {
 		return r, false
 	}
 
 	r = Race{Server: c.server, Client: c.client, Time: c.time}
-	t := p.name(&r, o, sides)
+	t := p.nameVariable(&r, o, sides)
 	for i, s := range sides {
-		r.Accesses[i], ok = p.access(s, t)
+		r.Accesses[i], ok = p.describeAccess(s, t)
 		if !ok {
 			return r, false
 		}
@@ -66,19 +66,19 @@ func (p *Program) race(c conflict, w *witness) (r Race, ok bool) {
 	return r, true
 }
 
-// isHidden reports whether a field is inside a map or a function value. Then that value has a race too.
-func (p *Program) isHidden(f field) bool {
-	isGos := strings.HasPrefix(f.shape, goruntime.MapGroup) || strings.HasPrefix(f.shape, goruntime.Closure)
-	return isGos && !p.source().declares(f.shape)
+// isRuntimeField reports whether a field is inside a map or a function value. Then that value has a race too.
+func (p *Program) isRuntimeField(f field) bool {
+	isRuntimeShape := strings.HasPrefix(f.shape, goruntime.MapGroup) || strings.HasPrefix(f.shape, goruntime.Closure)
+	return isRuntimeShape && !p.source().declares(f.shape)
 }
 
-// access describes a side. It reports false if none of the student's lines has led to it.
-func (p *Program) access(s side, t *target) (a Access, ok bool) {
-	a = Access{Write: s.mode&write != 0, Entry: p.entry(s.moment), onChannel: s.mode&ofChannel != 0}
-	calls := p.stack(&a, s, t)
+// describeAccess describes a side. It reports false if none of the student's lines has led to it.
+func (p *Program) describeAccess(s side, t *target) (a Access, ok bool) {
+	a = Access{Write: s.mode&write != 0, Entry: p.findEntry(s.accessDetails), onChannel: s.mode&ofChannel != 0}
+	calls := p.buildStack(&a, s, t)
 	a.encodesReply = calls == nil && a.Entry == EntryRPC && s.mode == byCodec
 	if a.encodesReply { // the handler has returned
-		calls, _ = p.ownCalls(s.first.Start())
+		calls, _ = p.studentCalls(s.firstProbe.Start())
 		a.In = inCodec
 	}
 	if calls == nil {
@@ -93,17 +93,17 @@ func (p *Program) access(s side, t *target) (a Access, ok bool) {
 		a.Stack = slices.Delete(a.Stack, maxStack-1, len(a.Stack)-1)
 	}
 	a.At, a.Text = a.Stack[0], p.source().text(calls[0].Line)
-	if started, _ := p.ownCalls(s.started); started != nil {
+	if started, _ := p.studentCalls(s.startedAt); started != nil {
 		a.Started = new(p.place(started[0]))
 	}
 	for _, l := range s.locks {
 		name := ""
-		if locked, _ := p.ownCalls(l.at); locked != nil {
+		if locked, _ := p.studentCalls(l.at); locked != nil {
 			name = p.source().lockAt(locked[0].Line)
 		}
 		a.Locks = append(a.Locks, Lock{cmp.Or(name, "sync.Locker"), l.reading})
 	}
-	a.What = a.sentence()
+	a.What = a.formatSentence()
 	return a, true
 }
 
@@ -113,19 +113,19 @@ const maxStack = 8
 // wrapper matches the functions that the compiler adds for go and defer.
 var wrapper = regexp.MustCompile(`\.(go|defer)wrap\d+$`)
 
-// stack returns the student's lines that have led to an access, the innermost first. It sets a.In and a.Near.
-func (p *Program) stack(a *Access, s side, t *target) (calls []instrument.Call) {
+// buildStack returns the student's lines that have led to an access, the innermost first. It sets a.In and a.Near.
+func (p *Program) buildStack(a *Access, s side, t *target) (calls []instrument.Call) {
 	callee := p.nameAt(s.site.First)
-	if s.site.role == own {
+	if s.site.role == studentCode {
 		callee = ""
 	}
 	if s.anchors != nil {
-		m := p.source().find(s.anchors, t, s.use())
-		inlined := slices.IndexFunc(s.anchors, func(a anchor) bool { return a.inside != "" })
+		m := p.source().findMention(s.anchors, t, s.use())
+		inlined := slices.IndexFunc(s.anchors, func(a anchor) bool { return a.inlined != "" })
 		switch {
-		case m.distance >= wrongSide && inlined >= 0:
+		case m.distance >= wrongSidePenalty && inlined >= 0:
 			calls = s.anchors[inlined].calls
-			callee = s.anchors[inlined].inside
+			callee = s.anchors[inlined].inlined
 		case m.mention != nil:
 			calls = m.calls
 		default:
@@ -135,7 +135,7 @@ func (p *Program) stack(a *Access, s side, t *target) (calls []instrument.Call) 
 	}
 	isRPC := false
 	for _, pc := range s.callers {
-		more, inside := p.ownCalls(pc)
+		more, inside := p.studentCalls(pc)
 		if calls == nil {
 			callee, isRPC = cmp.Or(inside, callee), isRPC || strings.HasPrefix(p.nameAt(pc), "labrpc.")
 		}
@@ -162,17 +162,17 @@ var entries = map[string]string{
 	"kit/guest.(*server).makeNode": EntryMaker,
 }
 
-func (p *Program) entry(m *moment) string {
+func (p *Program) findEntry(m *accessDetails) string {
 	switch {
 	case p.nameAt(m.creator) == goruntime.TimerFunc:
 		return EntryTimer
-	case m.started != 0:
+	case m.startedAt != 0:
 		return EntryGo
 	}
 	outermost := p.nameAt(m.site.First)
 	for _, pc := range m.callers {
 		switch entry := entries[p.nameAt(pc)]; {
-		case p.roleAt(pc) == own:
+		case p.roleAt(pc) == studentCode:
 			outermost = p.nameAt(pc)
 		case entry == EntryMaker && strings.HasSuffix(outermost, ".Make"):
 			return EntryMake

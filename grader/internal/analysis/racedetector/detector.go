@@ -11,27 +11,27 @@ import (
 type detector struct {
 	*pass
 	memory
-	server              host.Probed
-	life, node, servers int
-	now                 sim.Time
-	stepBegan           uint32 // pass.serial at that moment
+	server                     host.Probed
+	incarnation, node, servers int
+	now                        sim.Time
+	stepStartSerial            uint32 // pass.serial at that moment
 
 	site   *site  // of the current probe
 	g      uint32 // its goroutine
 	task   *task  // of g, or nil
 	length uint32 // see instrument.SiteLength
 
-	tasks    map[uint32]*task  // by goroutine
-	clocks   map[uint32]*clock // of locks, atomics, semaphores, timers and objects in pools
-	channels map[uint32]*channel
-	made     clock // when Make returned
-	slots    int
-	free     []freeSlot
-	ownWords int // its share of pass.words
+	tasks         map[uint32]*task  // by goroutine
+	clocks        map[uint32]*clock // of locks, atomics, semaphores, timers and objects in pools
+	channels      map[uint32]*channel
+	makeClock     clock // when Make returned
+	slots         int
+	freeSlots     []freeSlot
+	reservedWords int // its share of pass.words
 
-	shadow   []*page
-	turn     int             // chooses the record to replace
-	counters map[uint32]bool // the kit's, in the student's loops
+	shadow       []*page
+	evictions    int             // chooses the record to replace
+	loopCounters map[uint32]bool // the kit's, in the student's loops
 
 	// Only a witness needs these.
 	roots []value                  // the server and its services
@@ -39,26 +39,26 @@ type detector struct {
 }
 
 func newDetector(p *pass, server host.Probed, node int) *detector {
-	p.lives++
+	p.incarnations++
 	return &detector{
-		pass: p, server: server, life: p.lives, node: node,
+		pass: p, server: server, incarnation: p.incarnations, node: node,
 		tasks: map[uint32]*task{}, clocks: map[uint32]*clock{}, channels: map[uint32]*channel{},
-		counters: map[uint32]bool{}, setAt: map[uint32]instrument.PC{},
+		loopCounters: map[uint32]bool{}, setAt: map[uint32]instrument.PC{},
 	}
 }
 
 // close gives the detector's memory back to the pass.
 func (d *detector) close() {
-	d.forget()
-	d.words -= d.ownWords
+	d.clearShadow()
+	d.clockWords -= d.reservedWords
 	*d = detector{pass: d.pass}
 }
 
 // probe is a host.Probe.
 func (d *detector) probe(m host.Memory, number int, g, value uint32) {
 	d.serial++
-	d.left--
-	exhausted := d.left < 0 || d.words > maxClockWords || d.serial-d.stepBegan >= maxStepProbes
+	d.workLeft--
+	exhausted := d.workLeft < 0 || d.clockWords > maxClockWords || d.serial-d.stepStartSerial >= maxStepProbes
 	if d.stopped || exhausted || number >= len(d.sites) {
 		d.stopped = true
 		d.server.SetProbe(nil) // probes burn no fuel, so the rest of the step could take very long
@@ -69,14 +69,14 @@ func (d *detector) probe(m host.Memory, number int, g, value uint32) {
 	}
 	s, t := &d.sites[number], d.task
 	d.Memory, d.site = m, s
-	if s.role == own {
+	if s.role == studentCode {
 		t.site = int32(number)
-		if t.first == 0 {
-			t.first = s.First
+		if t.firstProbe == 0 {
+			t.firstProbe = s.First
 		}
 	}
-	if d.witness != nil {
-		d.witness.look(d, t)
+	if d.collector != nil {
+		d.collector.onProbe(d, t)
 	}
 
 	size := s.Size
@@ -108,19 +108,19 @@ func (s *site) mode() mode {
 // taskOf returns the task of a goroutine. If no go statement has made it, it is the scheduler's.
 func (d *detector) taskOf(g uint32) *task {
 	if d.tasks[g] == nil {
-		d.tasks[g] = &task{slot: noSlot, silent: true}
+		d.tasks[g] = &task{slot: noSlot, isRuntime: true}
 		d.reserve(objectWords)
 	}
 	return d.tasks[g]
 }
 
-// caller returns the role of the function that has called the one with these arguments.
-func (d *detector) caller(args uint32) role { return d.roleAt(d.returnAddress(args)) }
+// callerRole returns the role of the function that has called the one with these arguments.
+func (d *detector) callerRole(args uint32) role { return d.roleAt(d.returnAddress(args)) }
 
 func (d *detector) returnAddress(args uint32) instrument.PC { return instrument.PC(d.word(args, -1)) }
 
-// copy notes what the runtime does for the current site.
-func (d *detector) copy(t *task, c goruntime.Copy) {
+// accessCopy notes what the runtime does for the current site.
+func (d *detector) accessCopy(t *task, c goruntime.Copy) {
 	if c.From != 0 && d.site.role != decoder {
 		d.access(t, c.From, c.Size, origin{t.site, d.site.mode()})
 	}
@@ -129,14 +129,14 @@ func (d *detector) copy(t *task, c goruntime.Copy) {
 	}
 }
 
-// found notes a conflict, unless the same code has had one before.
-func (d *detector) found(address uint32, old, now record) {
+// addConflict notes a conflict, unless the same code has had one before.
+func (d *detector) addConflict(address uint32, old, now shadowAccess) {
 	key := [2]origin{{old.site, old.mode}, {now.site, now.mode}}
-	if d.seen[key] || d.counters[address] || len(d.conflicts) == maxConflicts || d.worksOnPooledMemory() {
+	if d.seen[key] || d.loopCounters[address] || len(d.conflicts) == maxConflicts || d.worksOnPooledMemory() {
 		return
 	}
 	d.seen[key], d.seen[[2]origin{key[1], key[0]}] = true, true
-	c := conflict{location{d.life, address}, [2]record{old, now}, d.node, -1, d.now}
+	c := conflict{location{d.incarnation, address}, [2]shadowAccess{old, now}, d.node, -1, d.now}
 	if d.node >= d.servers {
 		c.server = -1
 		c.client = d.node - d.servers
@@ -152,7 +152,7 @@ func (d *detector) worksOnPooledMemory() bool {
 		return false
 	}
 	for pc := range d.callers {
-		d.left--
+		d.workLeft--
 		if r := d.roleAt(pc); r != library {
 			return r == noEdges
 		}

@@ -42,16 +42,16 @@ var kitHooks = []goruntime.Hook{
 
 // Keys in detector.clocks that are not addresses. An empty pool returns nil, so they begin after its offset.
 const (
-	keyCoroutines = afterPut + 1 + iota
+	keyCoroutines = poolClock + 1 + iota
 	keyOperations
 	keyService
 )
 
 // An object has further clocks at these offsets, where no atomic can be.
 const (
-	afterWriters = 1
-	afterReaders = 2
-	afterPut     = 3
+	writerClock = 1
+	readerClock = 2
+	poolClock   = 3
 )
 
 func hooksOf(name string) hooks {
@@ -59,57 +59,57 @@ func hooksOf(name string) hooks {
 		return hooks{entry: atomicOperation(m[1], m[2])}
 	}
 	if goruntime.IsMalloc(name) {
-		return hooks{exit: (*detector).allocated}
+		return hooks{exit: (*detector).onAllocated}
 	}
 	return hooksByName[name]
 }
 
 var hooksByName = map[string]hooks{
 	goruntime.Newproc:  {entry: (*detector).noteGo},
-	goruntime.Newproc1: {exit: (*detector).started},
+	goruntime.Newproc1: {exit: (*detector).onGoroutineCreated},
 	goruntime.Goexit:   {entry: func(d *detector, t *task, _ uint32) { d.freeSlot(t) }},
 	// From now on, the memory of any variable may become that of another.
-	goruntime.Sweep: {entry: func(d *detector, _ *task, _ uint32) { d.forget() }},
+	goruntime.Sweep: {entry: func(d *detector, _ *task, _ uint32) { d.clearShadow() }},
 
-	goruntime.Makechan:  {exit: (*detector).madeChannel},
-	goruntime.Chansend:  transfer(true, 4),
-	goruntime.Chanrecv:  transfer(false, 3),
-	goruntime.Closechan: {entry: (*detector).closeChannel},
+	goruntime.Makechan:  {exit: (*detector).onMakeChannel},
+	goruntime.Chansend:  transferHooks(true, 4),
+	goruntime.Chanrecv:  transferHooks(false, 3),
+	goruntime.Closechan: {entry: (*detector).onCloseChannel},
 	goruntime.Select:    {(*detector).beginSelect, (*detector).endSelect},
 
-	goruntime.SetTimer: {entry: (*detector).setTimer},
-	goruntime.RunTimer: {entry: (*detector).runTimer},
+	goruntime.SetTimer: {entry: (*detector).onSetTimer},
+	goruntime.RunTimer: {entry: (*detector).onRunTimer},
 
-	goruntime.Semacquire: {exit: (*detector).woken},
-	goruntime.Semrelease: {entry: (*detector).wake},
-	goruntime.CondWait:   {exit: (*detector).woken},
-	goruntime.CondOne:    {entry: (*detector).wake},
-	goruntime.CondAll:    {entry: (*detector).wake},
+	goruntime.Semacquire: {exit: (*detector).onWoken},
+	goruntime.Semrelease: {entry: (*detector).onWake},
+	goruntime.CondWait:   {exit: (*detector).onWoken},
+	goruntime.CondOne:    {entry: (*detector).onWake},
+	goruntime.CondAll:    {entry: (*detector).onWake},
 
-	goruntime.PoolPut: {entry: (*detector).put},
-	goruntime.PoolGet: {exit: func(d *detector, t *task, a uint32) { d.acquire(t, d.word(a, 2)+afterPut) }},
+	goruntime.PoolPut: {entry: (*detector).onPoolPut},
+	goruntime.PoolGet: {exit: func(d *detector, t *task, a uint32) { d.acquire(t, d.word(a, 2)+poolClock) }},
 
 	goruntime.CoroLeave:  {entry: func(d *detector, _ *task, a uint32) { d.release(d.taskOf(d.word(a, 0)), keyCoroutines) }},
-	goruntime.CoroStart:  {entry: (*detector).resume},
-	goruntime.CoroSwitch: {exit: (*detector).resume},
+	goruntime.CoroStart:  {entry: (*detector).onCoroutineResumed},
+	goruntime.CoroSwitch: {exit: (*detector).onCoroutineResumed},
 
 	goruntime.MapLen:   {entry: readsMap(0, byCodec)}, // labgob reads maps with reflect
 	goruntime.MapClone: {entry: readsMap(1, byLibrary)},
 
-	kitMutex + "Lock":       lock(afterWriters, false),
-	kitMutex + "TryLock":    lock(afterWriters, true),
-	kitMutex + "Unlock":     unlock(afterWriters),
-	kitRWMutex + "Lock":     lock(afterWriters, false),
-	kitRWMutex + "TryLock":  lock(afterWriters, true),
-	kitRWMutex + "Unlock":   unlock(afterWriters),
-	kitRWMutex + "RLock":    lock(afterReaders, false),
-	kitRWMutex + "TryRLock": lock(afterReaders, true),
-	kitRWMutex + "RUnlock":  unlock(afterReaders),
+	kitMutex + "Lock":       lockHooks(writerClock, false),
+	kitMutex + "TryLock":    lockHooks(writerClock, true),
+	kitMutex + "Unlock":     unlockHooks(writerClock),
+	kitRWMutex + "Lock":     lockHooks(writerClock, false),
+	kitRWMutex + "TryLock":  lockHooks(writerClock, true),
+	kitRWMutex + "Unlock":   unlockHooks(writerClock),
+	kitRWMutex + "RLock":    lockHooks(readerClock, false),
+	kitRWMutex + "TryRLock": lockHooks(readerClock, true),
+	kitRWMutex + "RUnlock":  unlockHooks(readerClock),
 
 	// The kit uses a goroutine for many events. In the course, each has a new one.
 	kitEvent: {entry: func(d *detector, t *task, _ uint32) {
-		d.renew(t, t.creator)
-		d.join(&t.clock, d.made)
+		d.resetTask(t, t.creator)
+		d.join(&t.clock, d.makeClock)
 	}},
 	// A client does one operation after the other.
 	kitOperation: {
@@ -131,51 +131,51 @@ func (d *detector) actAsService(t *task, _ uint32) {
 	d.release(t, keyService)
 }
 
-// started orders a go statement before its goroutine. Go reuses the goroutines that have ended.
-func (d *detector) started(_ *task, args uint32) {
+// onGoroutineCreated orders a go statement before its goroutine. Go reuses the goroutines that have ended.
+func (d *detector) onGoroutineCreated(_ *task, args uint32) {
 	parent := d.taskOf(d.word(args, 1))
 	child := d.taskOf(d.word(args, 4))
-	d.renew(child, instrument.PC(d.word(args, 2)))
+	d.resetTask(child, instrument.PC(d.word(args, 2)))
 	d.releaseTo(parent, &child.clock)
-	child.started = parent.starts
+	child.startedAt = parent.childStartedAt
 	if d.roleAt(child.creator) == kit {
-		d.join(&child.clock, d.made)
+		d.join(&child.clock, d.makeClock)
 	}
 }
 
-func (d *detector) resume(t *task, _ uint32) { d.acquire(t, keyCoroutines) }
+func (d *detector) onCoroutineResumed(t *task, _ uint32) { d.acquire(t, keyCoroutines) }
 
-func (d *detector) setTimer(t *task, args uint32) {
-	if !t.silent { // the scheduler sets those of time.Sleep
+func (d *detector) onSetTimer(t *task, args uint32) {
+	if !t.isRuntime { // the scheduler sets those of time.Sleep
 		d.release(t, d.word(args, 0))
-		d.notePlace(d.word(args, 0), d.ownCaller())
+		d.notePlace(d.word(args, 0), d.studentCaller())
 	}
 }
 
-// runTimer gives the scheduler the timer's clock. It then sends on a channel, or starts a goroutine.
-func (d *detector) runTimer(t *task, args uint32) {
-	if t.silent {
-		t.clock, t.starts = t.clock[:0], d.setAt[d.word(args, 0)]
+// onRunTimer gives the scheduler the timer's clock. It then sends on a channel, or starts a goroutine.
+func (d *detector) onRunTimer(t *task, args uint32) {
+	if t.isRuntime {
+		t.clock, t.childStartedAt = t.clock[:0], d.setAt[d.word(args, 0)]
 	}
 	d.acquire(t, d.word(args, 0))
 }
 
-// woken and wake are for semaphores and conditions. The garbage collector's semaphores would order all tasks.
-func (d *detector) woken(t *task, args uint32) {
-	if !t.muted && d.caller(args) != goRuntime {
+// onWoken and wake are for semaphores and conditions. The garbage collector's semaphores would order all tasks.
+func (d *detector) onWoken(t *task, args uint32) {
+	if !t.inLockMethod && d.callerRole(args) != goRuntime {
 		d.acquire(t, d.word(args, 0))
 	}
 }
 
-func (d *detector) wake(t *task, args uint32) {
-	if !t.muted {
+func (d *detector) onWake(t *task, args uint32) {
+	if !t.inLockMethod {
 		d.release(t, d.word(args, 0))
 	}
 }
 
-func (d *detector) put(t *task, args uint32) {
-	if d.caller(args) != noEdges {
-		d.release(t, d.word(args, 2)+afterPut)
+func (d *detector) onPoolPut(t *task, args uint32) {
+	if d.callerRole(args) != noEdges {
+		d.release(t, d.word(args, 2)+poolClock)
 	}
 }
 
@@ -189,39 +189,39 @@ func readsMap(argument int, m mode) hook {
 
 // addCounter notes a variable that the kit has added to one of the student's loops.
 func (d *detector) addCounter(_ *task, args uint32) {
-	if address := d.word(args, 0); !d.counters[address] {
-		d.counters[address] = true
+	if address := d.word(args, 0); !d.loopCounters[address] {
+		d.loopCounters[address] = true
 		d.reserve(objectWords)
 	}
 }
 
-// lock returns the hooks of a method that locks for writers or for readers.
-func lock(side uint32, mayFail bool) hooks {
+// lockHooks returns the hooks of a method that locks for writers or for readers.
+func lockHooks(side uint32, mayFail bool) hooks {
 	return hooks{
-		func(d *detector, t *task, args uint32) { t.lock, t.muted = d.word(args, 0), true },
+		func(d *detector, t *task, args uint32) { t.lock, t.inLockMethod = d.word(args, 0), true },
 		func(d *detector, t *task, args uint32) {
-			t.muted = false
+			t.inLockMethod = false
 			if mayFail && !d.flag(args, 1) {
 				return
 			}
-			d.acquire(t, t.lock+afterWriters)
-			if side == afterWriters {
-				d.acquire(t, t.lock+afterReaders)
+			d.acquire(t, t.lock+writerClock)
+			if side == writerClock {
+				d.acquire(t, t.lock+readerClock)
 			}
-			d.noteLock(t, heldLock{address: t.lock, reading: side == afterReaders}, d.returnAddress(args))
+			d.noteLock(t, heldLock{address: t.lock, reading: side == readerClock}, d.returnAddress(args))
 		},
 	}
 }
 
-func unlock(side uint32) hooks {
+func unlockHooks(side uint32) hooks {
 	return hooks{
 		func(d *detector, t *task, args uint32) {
 			t.lock = d.word(args, 0)
-			t.muted = true
+			t.inLockMethod = true
 			d.release(t, t.lock+side)
 			t.locks = slices.DeleteFunc(t.locks, func(l heldLock) bool { return l.address == t.lock })
 		},
-		func(_ *detector, t *task, _ uint32) { t.muted = false },
+		func(_ *detector, t *task, _ uint32) { t.inLockMethod = false },
 	}
 }
 
@@ -238,7 +238,7 @@ func atomicOperation(verb, bits string) hook {
 		m |= write
 	}
 	return func(d *detector, t *task, args uint32) {
-		if t.muted {
+		if t.inLockMethod {
 			return
 		}
 		from := d.returnAddress(args)
@@ -250,7 +250,7 @@ func atomicOperation(verb, bits string) hook {
 		if loads {
 			d.acquire(t, address)
 		}
-		if caller == own { // another access to it may be a plain one
+		if caller == studentCode { // another access to it may be a plain one
 			d.access(t, address, size, origin{int32(from), m})
 		}
 		if stores {

@@ -47,7 +47,7 @@ type noisyServer struct {
 func (s *noisyServer) SetProbe(p host.Probe) { s.probe = p }
 func (s *noisyServer) StackPointer() uint32  { return noiseSize / 2 }
 
-func testHostileMemory(t *testing.T, s subject) {
+func testHostileMemory(t *testing.T, s testProgram) {
 	var hooked []int
 	for i, site := range s.sites {
 		if site.hook != nil && site.Callee == nil {
@@ -62,7 +62,7 @@ func testHostileMemory(t *testing.T, s subject) {
 			memory := newNoise(r, s.sites)
 			d := wrap(func(int, int, uint64) sim.Server { return server })(0, 0, 0).(*watchedServer).detector
 			for g := uint32(0); g < noiseSize; g += wordSize { // noise rarely looks like a go statement
-				d.taskOf(g).silent = false
+				d.taskOf(g).isRuntime = false
 			}
 			for server.probe != nil {
 				number := r.IntN(len(s.sites))
@@ -85,8 +85,8 @@ func testHostileMemory(t *testing.T, s subject) {
 func TestSearchInHostileMemoryIsLimited(t *testing.T) {
 	for seed := range uint64(300) {
 		r := rand.New(rand.NewPCG(seed, 0))
-		s := search{memory: memory{newNoise(r, nil)}, target: r.Uint32N(4 * noiseSize)}
-		v, _ := s.from([]value{{address: wordSize, typ: 2 * wordSize}}, func(string) bool { return true })
+		s := pathSearch{memory: memory{newNoise(r, nil)}, target: r.Uint32N(4 * noiseSize)}
+		v, _ := s.findFrom([]value{{address: wordSize, typ: 2 * wordSize}}, func(string) bool { return true })
 		if len(v.path) > 2*maxDepth+1 || s.visits > maxVisits+(maxDepth+1)*maxFields {
 			t.Errorf("seed %d: a path of %d fields after %d visits", seed, len(v.path), s.visits)
 		}

@@ -26,8 +26,8 @@ const (
 func exactly(name string) string { return "^" + regexp.QuoteMeta(name) + "$" }
 
 func TestIdioms(t *testing.T) {
-	files := read(fixtures + "correct")
-	for name, f := range read("testdata") {
+	files := readFolders(fixtures + "correct")
+	for name, f := range readFolders("testdata") {
 		files["raft/"+name] = f
 	}
 	// Only the end of Make orders these reads.
@@ -37,7 +37,7 @@ func TestIdioms(t *testing.T) {
 	s := compile(t, raftSource(files))
 	for _, test := range []struct {
 		name string
-		run  func(*testing.T, subject)
+		run  func(*testing.T, testProgram)
 	}{
 		{"clean ones have no race", testClean}, {"each edge is needed", testEdges}, {"racy ones have their race", testRacy},
 		{"the run stays the same", testSameRun}, {"greedy ones meet a limit", testLimits},
@@ -50,7 +50,7 @@ func TestIdioms(t *testing.T) {
 	}
 }
 
-func testClean(t *testing.T, s subject) {
+func testClean(t *testing.T, s testProgram) {
 	for seed := range uint64(9) {
 		if r := s.check(scenario{servers: clean, seed: seed}); r.Races != nil || r.Cut {
 			t.Errorf("seed %d: %+v", seed, r)
@@ -58,10 +58,10 @@ func testClean(t *testing.T, s subject) {
 	}
 }
 
-func testEdges(t *testing.T, s subject) {
-	accuses := func(s subject) bool {
+func testEdges(t *testing.T, s testProgram) {
+	findsRace := func(s testProgram) bool {
 		return slices.ContainsFunc([]uint64{0, 1, 2}, func(seed uint64) bool {
-			return s.watch(scenario{servers: clean, seed: seed}, nil).conflicts != nil
+			return s.runPass(scenario{servers: clean, seed: seed}, nil).conflicts != nil
 		})
 	}
 	for _, name := range []string{
@@ -73,40 +73,40 @@ func testEdges(t *testing.T, s subject) {
 		"sync/atomic.LoadInt32", "sync/atomic.StoreInt32", "sync/atomic.AddInt64", "sync/atomic.CompareAndSwapInt32",
 		"sync/atomic.LoadPointer",
 	} {
-		if !accuses(s.without(exactly(name))) {
+		if !findsRace(s.withoutHooks(exactly(name))) {
 			t.Errorf("no idiom needs the hook of %s", name)
 		}
 	}
 
 	// Libraries use Go's own locks, which consist of atomics and semaphores.
-	plain := s.without("^kit/sync")
-	if accuses(plain) {
+	plain := s.withoutHooks("^kit/sync")
+	if findsRace(plain) {
 		t.Error("Go's own locks don't order the idioms")
 	}
 	for _, name := range []string{goruntime.Semacquire, goruntime.Semrelease} {
-		if !accuses(plain.without(exactly(name))) {
+		if !findsRace(plain.withoutHooks(exactly(name))) {
 			t.Errorf("no idiom needs the hook of %s", name)
 		}
 	}
 
 	// Without its hook, no goroutine would count at all. So this one only drops the edge.
-	orphans := s.without()
+	orphans := s.withoutHooks()
 	for i, site := range orphans.sites {
 		if s.nameAt(site.First) == goruntime.Newproc1 {
 			orphans.sites[i].hook = func(d *detector, t *task, args uint32) {
-				d.started(t, args)
+				d.onGoroutineCreated(t, args)
 				clear(d.taskOf(d.word(args, 4)).clock)
 			}
 		}
 	}
-	if !accuses(orphans) {
+	if !findsRace(orphans) {
 		t.Error("no idiom needs the edge of the go statement")
 	}
 }
 
-func testRacy(t *testing.T, s subject) {
+func testRacy(t *testing.T, s testProgram) {
 	found := s.check(scenario{servers: racy}).Races
-	for i, line := range strings.Split(string(read("testdata")["racy.go"].Data), "\n") {
+	for i, line := range strings.Split(string(readFolders("testdata")["racy.go"].Data), "\n") {
 		_, variable, wanted := strings.Cut(line, "// want ")
 		here := slices.DeleteFunc(slices.Clone(found), func(r Race) bool { return !r.HasLine("raft/racy.go", i+1) })
 		isExact := func(r Race) bool {
@@ -126,21 +126,21 @@ func testRacy(t *testing.T, s subject) {
 	}
 }
 
-func testSameRun(t *testing.T, s subject) {
-	plain := s.running(s.built.Wasm)
+func testSameRun(t *testing.T, s testProgram) {
+	plain := s.withModule(s.built.Wasm)
 	never := func() bool { return false }
 	for _, sc := range []scenario{{servers: clean, seed: 1}, {servers: clean, seed: 2}, {servers: racy, seed: 2}} {
-		p := &pass{Program: s.Program, left: ample, seen: map[[2]origin]bool{}}
+		p := &pass{Program: s.Program, workLeft: ampleWork, seen: map[[2]origin]bool{}}
 		if s.run(sc, p.wrap, never) != plain.run(sc, func(f sim.Factory) sim.Factory { return f }, never) {
 			t.Errorf("%+v: the probes have changed the run", sc)
 		}
 	}
 }
 
-func testLimits(t *testing.T, s subject) {
+func testLimits(t *testing.T, s testProgram) {
 	for name, servers := range map[string]int{"probes in a step": spinning, "memory for clocks": manyClocks} {
-		if p := s.watch(scenario{servers: servers}, nil); !p.stopped || p.left <= 0 || p.conflicts != nil {
-			t.Errorf("%s: stopped is %v, with %d conflicts and work for %d probes left", name, p.stopped, len(p.conflicts), p.left)
+		if p := s.runPass(scenario{servers: servers}, nil); !p.stopped || p.workLeft <= 0 || p.conflicts != nil {
+			t.Errorf("%s: stopped is %v, with %d conflicts and work for %d probes left", name, p.stopped, len(p.conflicts), p.workLeft)
 		}
 	}
 	r := s.Check(func(wrap func(sim.Factory) sim.Factory, enough func() bool) {
@@ -150,15 +150,15 @@ func testLimits(t *testing.T, s subject) {
 		t.Errorf("with little work, want the first races of a run that is cut, got %+v", r)
 	}
 
-	p := &pass{Program: s.Program, left: ample}
+	p := &pass{Program: s.Program, workLeft: ampleWork}
 	most := 0
 	s.run(scenario{servers: muchMemory}, p.wrap, func() bool { most = max(most, p.pages); return false })
-	if most == 0 || most > maxPages+muchMemory || p.pages != 0 || p.words != 0 {
-		t.Errorf("%d pages at most, and %d pages and %d words at the end", most, p.pages, p.words)
+	if most == 0 || most > maxPages+muchMemory || p.pages != 0 || p.clockWords != 0 {
+		t.Errorf("%d pages at most, and %d pages and %d words at the end", most, p.pages, p.clockWords)
 	}
 }
 
-func testUnknownRelease(t *testing.T, s subject) {
+func testUnknownRelease(t *testing.T, s testProgram) {
 	for want, change := range map[string]func(*instrument.Function){
 		"selectgo is missing":  func(f *instrument.Function) { f.Name += "2" },
 		"selectgo is inlined":  func(f *instrument.Function) { f.Inlined = []string{f.Name} },
@@ -174,7 +174,7 @@ func testUnknownRelease(t *testing.T, s subject) {
 }
 
 func TestOperationsOfAClientAreOrdered(t *testing.T) {
-	files := read(fixtures+"correct", fixtures+"correct-kv")
+	files := readFolders(fixtures+"correct", fixtures+"correct-kv")
 	replace(t, files["kv/client.go"], `.*ck\.mu\.(Unl|L)ock\(\)`, "")
 	lab, _ := labs.Named("kv")
 	s := compile(t, submission.Source{Dir: ".", Files: files, Lab: submission.Lab{Packages: []string{"kv", "raft"}, Files: lab}})
@@ -182,13 +182,13 @@ func TestOperationsOfAClientAreOrdered(t *testing.T) {
 	if r := s.check(sc); r.Races != nil {
 		t.Errorf("a clerk needs no lock, but got %+v", r)
 	}
-	if r := s.without(exactly(kitOperation)).check(sc); r.Races == nil || r.Races[0].Client != 0 {
+	if r := s.withoutHooks(exactly(kitOperation)).check(sc); r.Races == nil || r.Races[0].Client != 0 {
 		t.Errorf("without the edge, want a race in the client, got %+v", r)
 	}
 }
 
 func TestScriptedSnapshotsAreOrderedLikeAService(t *testing.T) {
-	files := read(fixtures + "correct")
+	files := readFolders(fixtures + "correct")
 	replace(t, files["raft/apply.go"], `rf\.applyCh <- msg`, "marks[msg.CommandIndex+msg.SnapshotIndex] = 1\n$0")
 	replace(t, files["raft/snapshot.go"], `func \(rf \*Raft\) Snapshot\(.*\n`, "$0\tsum += marks[index]\n")
 	replace(t, files["raft/snapshot.go"], `\z`, "var marks [100]int\nvar sum int\n")
@@ -198,7 +198,7 @@ func TestScriptedSnapshotsAreOrderedLikeAService(t *testing.T) {
 		t.Errorf("a service receives a message before its snapshot, but got %+v", r)
 	}
 	for _, name := range []string{kitService + "apply", kitService + "restore", kitSnapshot} {
-		if s.without(exactly(name)).watch(sc, nil).conflicts == nil {
+		if s.withoutHooks(exactly(name)).runPass(sc, nil).conflicts == nil {
 			t.Errorf("the server doesn't need the hook of %s", name)
 		}
 	}

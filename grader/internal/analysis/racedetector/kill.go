@@ -30,14 +30,14 @@ func (s *keptServer) Close() {}
 
 // Wrap returns a factory whose servers stay open until their node restarts, or until k.Close.
 func (k *Killer) Wrap(factory sim.Factory) sim.Factory {
-	return func(node, life int, seed uint64) sim.Server {
+	return func(node, incarnation int, seed uint64) sim.Server {
 		for len(k.servers) <= node {
 			k.servers = append(k.servers, nil)
 		}
 		if earlier := k.servers[node]; earlier != nil {
 			earlier.Server.Close()
 		}
-		k.servers[node] = &keptServer{Server: factory(node, life, seed)}
+		k.servers[node] = &keptServer{Server: factory(node, incarnation, seed)}
 		return k.servers[node]
 	}
 }

@@ -12,15 +12,15 @@ import (
 
 // An anchor is a recorded line next to an access.
 type anchor struct {
-	calls  []instrument.Call // the student's, the innermost first
-	before bool              // the access comes after it
-	inside string            // the library's function that was inlined there, or ""
+	calls   []instrument.Call // the student's, the innermost first
+	before  bool              // the access comes after it
+	inlined string            // the library's function that was inlined there, or ""
 }
 
-// ownCalls returns the student's lines at an address, and the function that the first of them has inlined there.
-func (p *Program) ownCalls(pc instrument.PC) (calls []instrument.Call, inside string) {
+// studentCalls returns the student's lines at an address, and the function that the first of them has inlined there.
+func (p *Program) studentCalls(pc instrument.PC) (calls []instrument.Call, inside string) {
 	for _, c := range p.symbols.Calls(pc) {
-		if p.isOwn(c.File) {
+		if p.isStudentFile(c.File) {
 			calls = append(calls, c)
 		} else if calls == nil {
 			inside = c.Function
@@ -38,7 +38,7 @@ const anchorsBefore = 3
 // anchors returns the lines after a load or a store, and then those before it.
 func (p *Program) anchors(s *site) (list []anchor) {
 	add := func(pc instrument.PC, before bool) {
-		if calls, inside := p.ownCalls(pc); calls != nil {
+		if calls, inside := p.studentCalls(pc); calls != nil {
 			if pc+1 < s.First { // that function has ended
 				inside = ""
 			}
@@ -63,15 +63,15 @@ type match struct {
 
 // What makes a mention less likely, in lines of distance.
 const (
-	inCaller  = 4  // the anchor is in a function that was inlined into the mention's
-	unsure    = 6  // see fitsMaybe
-	wrongSide = 30 // the compiler has moved the access, or the line of a loop's head follows its body
-	inBranch  = 60 // the code at the anchor can run without it
-	tooFar    = 1 << 20
+	callerPenalty    = 4  // the anchor is in a function that was inlined into the mention's
+	maybePenalty     = 6  // see fitsMaybe
+	wrongSidePenalty = 30 // the compiler has moved the access, or the line of a loop's head follows its body
+	branchPenalty    = 60 // the code at the anchor can run without it
+	tooFar           = 1 << 20
 )
 
-// find returns the mention of a target that is closest to the anchors. Its distance is tooFar if there is none.
-func (s *source) find(anchors []anchor, t *target, u use) match {
+// findMention returns the mention of a target that is closest to the anchors. Its distance is tooFar if there is none.
+func (s *source) findMention(anchors []anchor, t *target, u use) match {
 	best := match{distance: tooFar}
 	for _, a := range anchors {
 		for depth, call := range a.calls {
@@ -80,9 +80,9 @@ func (s *source) find(anchors []anchor, t *target, u use) match {
 				if f == fitsNot {
 					continue
 				}
-				distance := m.distance(call.Line.Line, a.before) + depth*inCaller
+				distance := m.distance(call.Line.Line, a.before) + depth*callerPenalty
 				if f == fitsMaybe {
-					distance += unsure
+					distance += maybePenalty
 				}
 				if distance < best.distance {
 					best = match{m, slices.Clone(a.calls[depth:]), distance}
@@ -94,8 +94,8 @@ func (s *source) find(anchors []anchor, t *target, u use) match {
 	return best
 }
 
-// reach is how many mentions before and after the start of a line are searched. That is about 40 lines each way.
-const reach = 200
+// mentionWindow is how many mentions before and after the start of a line are searched. That is about 40 lines each way.
+const mentionWindow = 200
 
 // mentionsAround returns the mentions near a line that are in its function. The first and the last line of a function
 // literal also belong to the function around it.
@@ -103,12 +103,12 @@ func (s *source) mentionsAround(l instrument.Line) (list []*mention) {
 	all := s.files[l.File].mentions
 	at, _ := slices.BinarySearchFunc(all, l.Line, func(m mention, line int) int { return m.line - line })
 	innermost := 0
-	for i := max(0, at-reach); i < min(len(all), at+reach); i++ {
+	for i := max(0, at-mentionWindow); i < min(len(all), at+mentionWindow); i++ {
 		f := all[i].function
-		if f.has(l.Line) {
+		if f.contains(l.Line) {
 			list = append(list, &all[i])
 		}
-		if f.has(l.Line-1) && f.has(l.Line+1) {
+		if f.contains(l.Line-1) && f.contains(l.Line+1) {
 			innermost = max(innermost, f.first)
 		}
 	}
@@ -123,14 +123,14 @@ func (m *mention) distance(line int, before bool) int {
 	}
 	distance := max(lines, -lines)
 	// A call has the line of its parenthesis, although its arguments come first.
-	if sameStatement := (span{m.statement.first, m.line}).has(line); lines < 0 && !sameStatement {
-		distance += wrongSide
+	if sameStatement := (span{m.statement.first, m.line}).contains(line); lines < 0 && !sameStatement {
+		distance += wrongSidePenalty
 	}
 	if before { // that line may be in another branch, so it says less
-		return distance + wrongSide/2
+		return distance + wrongSidePenalty/2
 	}
-	if !m.block.has(line) {
-		distance += inBranch
+	if !m.block.contains(line) {
+		distance += branchPenalty
 	}
 	return distance
 }

@@ -19,8 +19,8 @@ import (
 
 var programsFlag = flag.String("programs", fixtures+"variants/*", "compare the lines in the Rafts that match this `pattern`")
 
-// A listed is a load or a store in the compiler's listing, which has the line of every instruction.
-type listed struct {
+// A listingKey is a load or a store in the compiler's listing, which has the line of every instruction.
+type listingKey struct {
 	function string
 	pc       instrument.PC // within the function
 	kind     instrument.SiteKind
@@ -30,7 +30,7 @@ type listed struct {
 var listingLine = regexp.MustCompile(`^\t0x\w+ (\d+) \((.*:\d+)\)\t[IF]\d\d(Load|Store)\w*\t\$(\d+)$`)
 
 // listing returns the places of the student's loads and stores, with the base names of their files.
-func listing(t *testing.T, src submission.Source, s subject) map[listed][]string {
+func listing(t *testing.T, src submission.Source, s testProgram) map[listingKey][]string {
 	src.GoVersion = s.built.Go
 	tree := must(submission.Prepare(src))
 	dir := t.TempDir()
@@ -45,13 +45,13 @@ func listing(t *testing.T, src submission.Source, s subject) map[listed][]string
 		t.Fatalf("%v\n%s", err, out)
 	}
 	kinds := map[string]instrument.SiteKind{"Load": instrument.SiteLoad, "Store": instrument.SiteStore}
-	places := map[listed][]string{}
+	places := map[listingKey][]string{}
 	function := ""
 	for line := range strings.SplitSeq(string(out), "\n") {
 		if name, _, ok := strings.Cut(line, " STEXT"); ok {
 			function = name
 		} else if m := listingLine.FindStringSubmatch(line); m != nil {
-			key := listed{function, instrument.PC(must(strconv.Atoi(m[1]))), kinds[m[3]], uint32(must(strconv.Atoi(m[4])))}
+			key := listingKey{function, instrument.PC(must(strconv.Atoi(m[1]))), kinds[m[3]], uint32(must(strconv.Atoi(m[4])))}
 			places[key] = append(places[key], path.Base(m[2]))
 		}
 	}
@@ -66,19 +66,19 @@ func TestLinesAreThoseOfTheCompiler(t *testing.T) {
 	for _, dir := range must(filepath.Glob(*programsFlag)) {
 		t.Run(filepath.Base(dir), func(t *testing.T) {
 			src := raftSource(os.DirFS(dir))
-			s := compile(t, src).without(`^kit/sync|^sync|\.sem|\.chan|\.select`)
+			s := compile(t, src).withoutHooks(`^kit/sync|^sync|\.sem|\.chan|\.select`)
 			places := listing(t, src, s)
 			compared := map[*site]bool{}
 			seen := map[[2]origin]bool{}
 			for seed := range uint64(6) {
 				sc := scenario{servers: 3, seed: seed}
-				first := &pass{Program: s.Program, left: ample, seen: seen}
+				first := &pass{Program: s.Program, workLeft: ampleWork, seen: seen}
 				s.run(sc, first.wrap, func() bool { return false })
-				w := s.watch(sc, newWitness(first.conflicts)).witness
+				w := s.runPass(sc, newCollector(first.conflicts)).collector
 				for _, c := range first.conflicts {
-					r, ok := s.race(c, w)
+					r, ok := s.describeConflict(c, w)
 					for _, access := range c.accesses {
-						site := w.moments[access.serial].site
+						site := w.details[access.serial].site
 						if want := s.listedAt(places, site); ok && want != nil && !compared[site] {
 							compared[site] = true
 							if !hasLine(t, r, site.Kind == instrument.SiteStore, want) {
@@ -98,9 +98,9 @@ func TestLinesAreThoseOfTheCompiler(t *testing.T) {
 }
 
 // listedAt returns the places in the student's files that the listing has for a site.
-func (s subject) listedAt(places map[listed][]string, at *site) (list []string) {
+func (s testProgram) listedAt(places map[listingKey][]string, at *site) (list []string) {
 	for pc := at.First; pc <= at.Last && at.Size > 0; pc++ {
-		list = append(list, places[listed{s.symbols.At(pc).Name, pc - pc.Start(), at.Kind, at.Offset}]...)
+		list = append(list, places[listingKey{s.symbols.At(pc).Name, pc - pc.Start(), at.Kind, at.Offset}]...)
 	}
 	for _, place := range list {
 		if !slices.ContainsFunc(s.built.Sources, func(f submission.SourceFile) bool { return strings.HasPrefix(place, path.Base(f.Path)) }) {

@@ -64,24 +64,26 @@ func shapeOf(names []string) string { return strings.Join(names, ",") }
 type value struct {
 	address, typ uint32
 	path         []field
-	direct       int // path has no pointer from here on
+	directFrom   int // path has no pointer from here on
 }
 
 // inner returns a part of v.
 func (v value) inner(address, typ uint32, f field) value {
-	return value{address, typ, append(slices.Clip(v.path), f), v.direct}
+	return value{address, typ, append(slices.Clip(v.path), f), v.directFrom}
 }
 
-// A search looks for the way to an address.
-type search struct {
+// A pathSearch looks for the way to an address.
+type pathSearch struct {
 	memory
 	target uint32
 	visits int
 }
 
-func (s *search) within(address, size uint32) bool { return address != 0 && s.target-address < size }
+func (s *pathSearch) containsTarget(address, size uint32) bool {
+	return address != 0 && s.target-address < size
+}
 
-func (s *search) fields(v value) (list []value) {
+func (s *pathSearch) fields(v value) (list []value) {
 	var names []string
 	for i := range int(min(s.word(v.typ, typeFields+1), maxFields)) {
 		f := s.word(v.typ, typeFields) + uint32(i*fieldWords*wordSize)
@@ -98,19 +100,19 @@ func (s *search) fields(v value) (list []value) {
 }
 
 // element returns the element with the target, in a list that begins at an address.
-func (s *search) element(list value, address, typ uint32) value {
+func (s *pathSearch) element(list value, address, typ uint32) value {
 	return list.inner(s.target-(s.target-address)%max(1, s.size(typ)), typ, field{})
 }
 
 // narrow returns the smallest part of v that contains the target.
-func (s *search) narrow(v value) value {
+func (s *pathSearch) narrow(v value) value {
 	for range maxDepth {
 		switch s.kind(v.typ) {
 		case reflect.Array:
 			v = s.element(v, v.address, s.elem(v.typ))
 		case reflect.Struct:
 			fields := s.fields(v)
-			i := slices.IndexFunc(fields, func(f value) bool { return s.within(f.address, s.size(f.typ)) })
+			i := slices.IndexFunc(fields, func(f value) bool { return s.containsTarget(f.address, s.size(f.typ)) })
 			if i < 0 {
 				return v
 			}
@@ -120,41 +122,41 @@ func (s *search) narrow(v value) value {
 	return v
 }
 
-// from returns the target by the shortest way from some values. It enters only the structs whose shapes are known.
-func (s *search) from(roots []value, known func(shape string) bool) (_ value, found bool) {
+// findFrom returns the target by the shortest way from some values. It enters only the structs whose shapes are known.
+func (s *pathSearch) findFrom(roots []value, known func(shape string) bool) (_ value, found bool) {
 	for queue := slices.Clone(roots); len(queue) > 0 && s.visits < maxVisits; queue = queue[1:] {
 		v := queue[0]
 		s.visits++
 		if v.address == 0 || len(v.path) > maxDepth {
 			continue
 		}
-		if s.within(v.address, s.size(v.typ)) {
+		if s.containsTarget(v.address, s.size(v.typ)) {
 			return s.narrow(v), true
 		}
-		to := s.word(v.address, 0)
+		pointer := s.word(v.address, 0)
 		elem := s.elem(v.typ)
-		beyond := value{to, elem, v.path, len(v.path)}
+		pointee := value{pointer, elem, v.path, len(v.path)}
 		switch s.kind(v.typ) {
 		case reflect.Struct:
 			if fields := s.fields(v); len(fields) > 0 && known(fields[0].path[len(v.path)].shape) {
 				queue = append(queue, fields...)
 			}
 		case reflect.Pointer:
-			queue = append(queue, beyond)
+			queue = append(queue, pointee)
 		case reflect.Map:
-			if to == s.target {
-				return beyond.inner(to, 0, field{}), true
+			if pointer == s.target {
+				return pointee.inner(pointer, 0, field{}), true
 			}
 		case reflect.Chan:
-			if to+channelBuffer*wordSize == s.target {
-				return beyond.inner(to, 0, field{}), true
+			if pointer+channelBuffer*wordSize == s.target {
+				return pointee.inner(pointer, 0, field{}), true
 			}
 		case reflect.Slice:
-			if s.within(to, s.word(v.address, 2)*s.size(elem)) {
-				return s.narrow(s.element(beyond, to, elem)), true
+			if s.containsTarget(pointer, s.word(v.address, 2)*s.size(elem)) {
+				return s.narrow(s.element(pointee, pointer, elem)), true
 			}
 			for i := range min(s.word(v.address, 1), maxElements) {
-				queue = append(queue, beyond.inner(to+i*s.size(elem), elem, field{}))
+				queue = append(queue, pointee.inner(pointer+i*s.size(elem), elem, field{}))
 			}
 		}
 	}

@@ -120,11 +120,11 @@ func (s *source) useByBuiltin(argument ast.Expr, call *ast.CallExpr) use {
 
 // A target is the memory of a race, in the terms of the source.
 type target struct {
-	fields  []field        // that contain it
-	element bool           // it is in an element of a slice, an array or a map
-	holders []string       // the names of the variables that lead to it
-	owners  []string       // the shapes of the structs that have them
-	names   []types.Object // the variables that may contain it
+	fields     []field        // that contain it
+	element    bool           // it is in an element of a slice, an array or a map
+	pathNames  []string       // the names of the variables that lead to it
+	pathShapes []string       // the shapes of the structs that have them
+	variables  []types.Object // the variables that may contain it
 }
 
 // A fit says how surely a mention means a target.
@@ -146,7 +146,7 @@ func (s *source) fit(m *mention, t *target, u use) fit {
 	}
 	switch e := m.expr.(type) {
 	case *ast.Ident:
-		if slices.Contains(t.names, s.info.ObjectOf(e)) && !s.pointsTo(e, t) {
+		if slices.Contains(t.variables, s.info.ObjectOf(e)) && !s.pointsTo(e, t) {
 			return fitsSurely
 		}
 	case *ast.SelectorExpr:
@@ -154,7 +154,7 @@ func (s *source) fit(m *mention, t *target, u use) fit {
 			return fitsSurely
 		}
 		// The fields of a package's variable are unknown.
-		if base := baseOf(e); t.fields == nil && !t.element && slices.Contains(t.names, s.info.ObjectOf(base)) {
+		if base := baseOf(e); t.fields == nil && !t.element && slices.Contains(t.variables, s.info.ObjectOf(base)) {
 			return fitsMaybe
 		}
 	case *ast.KeyValueExpr:
@@ -185,10 +185,10 @@ func (s *source) leadsTo(name *ast.Ident, t *target) fit {
 	if name == nil {
 		return fitsMaybe
 	}
-	if slices.Contains(t.holders, name.Name) {
+	if slices.Contains(t.pathNames, name.Name) {
 		return fitsSurely
 	}
-	if shape, isField := s.shapes[s.info.Uses[name]]; isField && slices.Contains(t.owners, shape) {
+	if shape, isField := s.shapes[s.info.Uses[name]]; isField && slices.Contains(t.pathShapes, shape) {
 		return fitsNot // another field of the same server
 	}
 	if list, ok := s.typeOf(name).(*types.Slice); ok && t.fields != nil {

@@ -7,9 +7,9 @@ import (
 	"slices"
 )
 
-// name sets the variable of a race, and returns what its mentions look like. The server's fields have their names from
+// nameVariable sets the variable of a race, and returns what its mentions look like. The server's fields have their names from
 // the memory. Other variables have them from the line that has allocated them, or from the lines of the accesses.
-func (p *Program) name(r *Race, o object, sides [2]side) *target {
+func (p *Program) nameVariable(r *Race, o object, sides [2]side) *target {
 	s := p.source()
 	t := s.targetOf(o)
 	if o.inServer {
@@ -17,26 +17,26 @@ func (p *Program) name(r *Race, o object, sides [2]side) *target {
 		return t
 	}
 
-	made, _ := p.ownCalls(o.madeAt)
+	allocation, _ := p.studentCalls(o.allocatedAt)
 	var candidates []ast.Expr
 	if !o.inHeap {
 		candidates = p.globalsAt(sides)
 	}
-	for _, call := range made { // an inlined function may return the memory
+	for _, call := range allocation { // an inlined function may return the memory
 		if candidates == nil {
 			candidates = s.assignedAt(call.Line)
 		}
 	}
-	chosen, t := p.choose(candidates, t, sides)
+	chosen, t := p.chooseCandidate(candidates, t, sides)
 	switch {
 	case len(o.path) > 0 && s.structs[o.path[0].shape] != "" && !o.path[0].inMessage(): // such as a clerk
 		r.Variable = s.pathName(o.path)
 	case chosen != nil:
-		r.Variable, r.Declared = p.variable(chosen)
+		r.Variable, r.Declared = p.variableName(chosen)
 	default:
 		for _, side := range sides {
-			if m := s.find(side.anchors, t, side.use()); m.mention != nil && r.Variable == "" && nameIn(m.expr) != nil {
-				r.Variable, r.Declared = p.variable(baseOf(m.expr))
+			if m := s.findMention(side.anchors, t, side.use()); m.mention != nil && r.Variable == "" && nameIn(m.expr) != nil {
+				r.Variable, r.Declared = p.variableName(baseOf(m.expr))
 			}
 		}
 	}
@@ -50,13 +50,13 @@ func (s *source) targetOf(o object) *target {
 	t := new(target)
 	for i, f := range o.path {
 		switch {
-		case i >= o.direct && f.name == "":
+		case i >= o.directFrom && f.name == "":
 			t.element = true
-		case i >= o.direct:
+		case i >= o.directFrom:
 			t.fields = append(t.fields, f)
 		}
-		t.holders = append(t.holders, f.name)
-		t.owners = append(t.owners, f.shape)
+		t.pathNames = append(t.pathNames, f.name)
+		t.pathShapes = append(t.pathShapes, f.shape)
 	}
 	return t
 }
@@ -83,7 +83,7 @@ const maxCandidates = 16
 func (p *Program) globalsAt(sides [2]side) (list []ast.Expr) {
 	s := p.source()
 	distances := map[types.Object]int{}
-	for _, a := range slices.Concat(p.surroundings(sides[0]), p.surroundings(sides[1])) {
+	for _, a := range slices.Concat(p.anchorsOrCall(sides[0]), p.anchorsOrCall(sides[1])) {
 		for _, m := range s.mentionsAround(a.calls[0].Line) {
 			name := baseOf(m.expr)
 			v, ok := s.info.Uses[name].(*types.Var)
@@ -103,26 +103,26 @@ func (p *Program) globalsAt(sides [2]side) (list []ast.Expr) {
 	return list
 }
 
-// surroundings returns a side's anchors or, if a library has the access, the student's call.
-func (p *Program) surroundings(s side) []anchor {
+// anchorsOrCall returns a side's anchors or, if a library has the access, the student's call.
+func (p *Program) anchorsOrCall(s side) []anchor {
 	for _, pc := range s.callers {
-		if calls, _ := p.ownCalls(pc); calls != nil && s.anchors == nil {
+		if calls, _ := p.studentCalls(pc); calls != nil && s.anchors == nil {
 			return []anchor{{calls: calls}}
 		}
 	}
 	return s.anchors
 }
 
-// choose returns the candidate whose mentions are closest to both accesses, and the target with its name.
+// chooseCandidate returns the candidate whose mentions are closest to both accesses, and the target with its name.
 // Without candidates, it returns nil and t.
-func (p *Program) choose(candidates []ast.Expr, t *target, sides [2]side) (chosen ast.Expr, best *target) {
+func (p *Program) chooseCandidate(candidates []ast.Expr, t *target, sides [2]side) (chosen ast.Expr, best *target) {
 	s, least := p.source(), 0
 	best = t
 	for _, e := range candidates[:min(len(candidates), maxCandidates)] {
 		named := *t
-		named.holders = append(slices.Clip(t.holders), nameIn(e).Name)
+		named.pathNames = append(slices.Clip(t.pathNames), nameIn(e).Name)
 		if name, ok := e.(*ast.Ident); ok {
-			named.names = []types.Object{s.info.ObjectOf(name)}
+			named.variables = []types.Object{s.info.ObjectOf(name)}
 		}
 		switch s.typeOf(e).(type) {
 		case *types.Map, *types.Slice: // a map is a struct, and so is a slice with one struct
@@ -130,7 +130,7 @@ func (p *Program) choose(candidates []ast.Expr, t *target, sides [2]side) (chose
 		}
 		distance := 0
 		for _, side := range sides {
-			distance += s.find(p.surroundings(side), &named, side.use()).distance
+			distance += s.findMention(p.anchorsOrCall(side), &named, side.use()).distance
 		}
 		if chosen == nil || distance < least {
 			chosen = e
@@ -141,8 +141,8 @@ func (p *Program) choose(candidates []ast.Expr, t *target, sides [2]side) (chose
 	return chosen, best
 }
 
-// variable returns the name for an expression. A plain name also gets its declaration, because it may not be unique.
-func (p *Program) variable(e ast.Expr) (name string, declared *Place) {
+// variableName returns the name for an expression. A plain name also gets its declaration, because it may not be unique.
+func (p *Program) variableName(e ast.Expr) (name string, declared *Place) {
 	s := p.source()
 	last := nameIn(e)
 	v := s.info.ObjectOf(last)

@@ -43,11 +43,11 @@ type hook func(d *detector, t *task, args uint32)
 type role uint8
 
 const (
-	unwatched role = iota
-	own            // has some of the student's lines
-	library        // works on its caller's memory
-	encoder        // reads it for labgob
-	decoder        // writes it for labgob
+	unwatched   role = iota
+	studentCode      // has some of the student's lines
+	library          // works on its caller's memory
+	encoder          // reads it for labgob
+	decoder          // writes it for labgob
 	kit
 	goRuntime
 	noEdges // its atomics and pools order nothing that the student can rely on
@@ -58,9 +58,9 @@ var (
 		"slices/", "maps/", "sort/", "container/", "internal/reflectlite/swapper.go",
 		"math/rand/rand.go", "math/rand/rng.go", "math/rand/v2/pcg.go",
 	}
-	encoders = regexp.MustCompile(`^labgob\.\(\*encoder\)\.(value|field|slice|element)$`)
-	decoders = regexp.MustCompile(`^labgob\.\(\*decoder\)\.(value|field|slice|byteSlice)$`)
-	edgeless = regexp.MustCompile(`^(sync\.\(\*(Pool|poolChain|poolDequeue)\)|sync/atomic\.\w+Pointer$|fmt\.|` +
+	encoders        = regexp.MustCompile(`^labgob\.\(\*encoder\)\.(value|field|slice|element)$`)
+	decoders        = regexp.MustCompile(`^labgob\.\(\*decoder\)\.(value|field|slice|byteSlice)$`)
+	noEdgeFunctions = regexp.MustCompile(`^(sync\.\(\*(Pool|poolChain|poolDequeue)\)|sync/atomic\.\w+Pointer$|fmt\.|` +
 		`labgob\.(Marshal|Unmarshal|\(\*buffers\)|\(\*LabEncoder\)\.Encode$))`)
 )
 
@@ -76,17 +76,17 @@ func plainName(name string) string {
 	return name
 }
 
-func (p *Program) isOwn(file string) bool { return p.files[file].Path != "" }
+func (p *Program) isStudentFile(file string) bool { return p.files[file].Path != "" }
 
 func (p *Program) roleOf(f *instrument.Function) role {
 	name := plainName(f.Name)
-	hasFunction := func(prefix string) bool { return strings.HasPrefix(f.Files[0], prefix) }
+	isDefinedIn := func(prefix string) bool { return strings.HasPrefix(f.Files[0], prefix) }
 	switch {
 	case len(f.Files) == 0, strings.HasPrefix(name, "runtime."):
 		return goRuntime
-	case slices.ContainsFunc(f.Files, p.isOwn): // also if they were inlined into our adapter
-		return own
-	case slices.ContainsFunc(libraries, hasFunction) && !strings.HasSuffix(name, ".Seed"): // which writes 607 words
+	case slices.ContainsFunc(f.Files, p.isStudentFile): // also if they were inlined into our adapter
+		return studentCode
+	case slices.ContainsFunc(libraries, isDefinedIn) && !strings.HasSuffix(name, ".Seed"): // which writes 607 words
 		return library
 	case strings.HasPrefix(name, "kit/guest."):
 		return kit
@@ -94,7 +94,7 @@ func (p *Program) roleOf(f *instrument.Function) role {
 		return encoder
 	case decoders.MatchString(name):
 		return decoder
-	case edgeless.MatchString(name):
+	case noEdgeFunctions.MatchString(name):
 		return noEdges
 	}
 	return unwatched
@@ -136,7 +136,7 @@ func Prepare(wasm []byte, files []File) (*Program, error) {
 	}
 
 	var sites []instrument.Site
-	p.Wasm, sites, err = instrument.Accesses(wasm, symbols, p.watch)
+	p.Wasm, sites, err = instrument.Accesses(wasm, symbols, p.probesFor)
 	if err != nil {
 		return nil, err
 	}
@@ -150,11 +150,11 @@ func Prepare(wasm []byte, files []File) (*Program, error) {
 	return p, nil
 }
 
-func (p *Program) watch(function int) instrument.Watch {
+func (p *Program) probesFor(function int) instrument.Watch {
 	switch r := p.roles[function]; r {
-	case own, library, encoder, decoder:
+	case studentCode, library, encoder, decoder:
 		accesses := func(callee *instrument.Function) bool {
-			return goruntime.CopyBy(callee.Name) != nil || (r == own && channelCalls[callee.Name] != nil)
+			return goruntime.CopyBy(callee.Name) != nil || (r == studentCode && channelCalls[callee.Name] != nil)
 		}
 		return instrument.Watch{Loads: r != decoder, Stores: r != encoder, Calls: accesses}
 	}
@@ -169,9 +169,9 @@ func (p *Program) hookAt(s instrument.Site) hook {
 		useChannel := channelCalls[s.Callee.Name]
 		return func(d *detector, t *task, args uint32) {
 			if read != nil {
-				d.copy(t, read(d.word, args))
+				d.accessCopy(t, read(d.word, args))
 			}
-			if useChannel != nil && d.site.role == own {
+			if useChannel != nil && d.site.role == studentCode {
 				useChannel(d, t, args)
 			}
 		}

@@ -116,10 +116,10 @@ const (
 // ByVariable returns the clearest race on each variable, with the lines of the others that hold no lock.
 func ByVariable(all []Race) (list []Race) {
 	all = slices.Clone(all)
-	slices.SortStableFunc(all, func(a, b Race) int { return cmp.Compare(a.obscurity(), b.obscurity()) })
+	slices.SortStableFunc(all, func(a, b Race) int { return cmp.Compare(a.clarityRank(), b.clarityRank()) })
 	for _, r := range all {
 		if i := slices.IndexFunc(list, r.sameVariable); i >= 0 {
-			list[i].add(r)
+			list[i].mergeLines(r)
 		} else if len(list) < maxVariables {
 			r.Others = slices.Clone(r.Others)
 			list = append(list, r)
@@ -128,8 +128,8 @@ func ByVariable(all []Race) (list []Race) {
 	return list
 }
 
-// obscurity is lowest if both lines are certain, and one of them shows which lock to take.
-func (r Race) obscurity() int {
+// clarityRank is lowest if both lines are certain, and one of them shows which lock to take.
+func (r Race) clarityRank() int {
 	switch {
 	case r.Variable == "" || r.Accesses[0].Near || r.Accesses[1].Near:
 		return 2
@@ -139,7 +139,7 @@ func (r Race) obscurity() int {
 	return 0
 }
 
-func (r *Race) add(other Race) {
+func (r *Race) mergeLines(other Race) {
 	places := slices.Clone(other.Others)
 	for _, a := range other.Accesses {
 		if a.Locks == nil && !a.Near {

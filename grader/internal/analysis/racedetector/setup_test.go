@@ -27,8 +27,8 @@ func must[T any](v T, err error) T {
 	return v
 }
 
-// read returns the files of some folders, laid over each other.
-func read(dirs ...string) fstest.MapFS {
+// readFolders returns the files of some folders, laid over each other.
+func readFolders(dirs ...string) fstest.MapFS {
 	files := fstest.MapFS{}
 	for _, dir := range dirs {
 		must(0, fs.WalkDir(os.DirFS(dir), ".", func(name string, e fs.DirEntry, err error) error {
@@ -53,33 +53,33 @@ func raftSource(files fs.FS) submission.Source {
 	return submission.Source{Dir: ".", Files: files, Lab: submission.Lab{Packages: []string{"raft"}, Files: labs.Raft()}}
 }
 
-// A subject is a compiled server with probes.
-type subject struct {
+// A testProgram is a compiled server with probes.
+type testProgram struct {
 	*Program
 	t      *testing.T
 	built  *build.Module
 	module *host.Module
 }
 
-func compile(t *testing.T, src submission.Source) subject {
+func compile(t *testing.T, src submission.Source) testProgram {
 	tier.Long(t)
-	s := subject{t: t, built: must(build.Build(t.Context(), src, build.Options{}))}
+	s := testProgram{t: t, built: must(build.Build(t.Context(), src, build.Options{}))}
 	var files []File
 	for _, f := range s.built.Sources {
 		files = append(files, File{f.Path, f.Module, f.Data})
 	}
 	s.Program = must(Prepare(s.built.Wasm, files))
-	return s.running(s.Wasm)
+	return s.withModule(s.Wasm)
 }
 
-func (s subject) running(wasm []byte) subject {
+func (s testProgram) withModule(wasm []byte) testProgram {
 	s.module = must(host.Compile(s.t.Context(), wasm, host.Options{}))
 	s.t.Cleanup(func() { s.module.Close() })
 	return s
 }
 
-// without returns the subject without the hooks of the functions whose names match one of the patterns.
-func (s subject) without(patterns ...string) subject {
+// withoutHooks returns the subject without the hooks of the functions whose names match one of the patterns.
+func (s testProgram) withoutHooks(patterns ...string) testProgram {
 	p := *s.Program
 	s.Program, p.sites = &p, slices.Clone(p.sites)
 	for _, pattern := range patterns {
@@ -127,7 +127,7 @@ func (f *faults) Watch(r *sim.Record) {
 const lateBoot = 20
 
 // run returns the hash of the run.
-func (s subject) run(sc scenario, wrap func(sim.Factory) sim.Factory, enough func() bool) string {
+func (s testProgram) run(sc scenario, wrap func(sim.Factory) sim.Factory, enough func() bool) string {
 	rec := sim.NewRecorder(false)
 	stopped := new(faults)
 	last := applied{}
@@ -170,15 +170,15 @@ func (s subject) run(sc scenario, wrap func(sim.Factory) sim.Factory, enough fun
 	return rec.Hash().String()
 }
 
-const ample = 50_000_000
+const ampleWork = 50_000_000
 
-func (s subject) check(sc scenario) Report {
-	return s.Check(func(wrap func(sim.Factory) sim.Factory, enough func() bool) { s.run(sc, wrap, enough) }, ample)
+func (s testProgram) check(sc scenario) Report {
+	return s.Check(func(wrap func(sim.Factory) sim.Factory, enough func() bool) { s.run(sc, wrap, enough) }, ampleWork)
 }
 
-// watch runs one pass.
-func (s subject) watch(sc scenario, w *witness) *pass {
-	p := &pass{Program: s.Program, left: ample, seen: map[[2]origin]bool{}, witness: w}
+// runPass runs one pass.
+func (s testProgram) runPass(sc scenario, w *collector) *pass {
+	p := &pass{Program: s.Program, workLeft: ampleWork, seen: map[[2]origin]bool{}, collector: w}
 	s.run(sc, p.wrap, func() bool { return p.stopped })
 	return p
 }

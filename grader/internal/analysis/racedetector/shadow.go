@@ -24,8 +24,8 @@ type origin struct {
 	mode mode
 }
 
-// A record is an access to some bytes of a word.
-type record struct {
+// A shadowAccess is an access to some bytes of a word.
+type shadowAccess struct {
 	epoch  uint32
 	serial uint32 // of its probe
 	site   int32
@@ -36,19 +36,19 @@ type record struct {
 
 // conflicts reports whether two accesses to the same bytes need an order. labgob shares its own memory
 // through a pool whose edges don't count.
-func (r *record) conflicts(other *record) bool {
+func (r *shadowAccess) conflicts(other *shadowAccess) bool {
 	return (r.mode|other.mode)&write != 0 && r.mode&other.mode&(atomically|byCodec) == 0
 }
 
 // replaces reports whether r is in every race that an access before it can still be in.
-func (r *record) replaces(old *record) bool {
+func (r *shadowAccess) replaces(old *shadowAccess) bool {
 	return old.mask&^r.mask == 0 && old.mode&^r.mode&write == 0 && r.mode&^old.mode&atomically == 0
 }
 
 const pageSize = 1 << 10
 
 // A cell has the latest accesses to a word. Further ones replace them.
-type cell [4]record
+type cell [4]shadowAccess
 
 type page [pageSize / wordSize]cell
 
@@ -57,15 +57,15 @@ var sparePages = sync.Pool{New: func() any { return new(page) }}
 // pageWork is how many probes take as long as clearing a page.
 const pageWork = 8
 
-// forget drops all accesses.
-func (d *detector) forget() {
-	d.left -= int64(len(d.shadow) / wordsPerProbe)
+// clearShadow drops all accesses.
+func (d *detector) clearShadow() {
+	d.workLeft -= int64(len(d.shadow) / wordsPerProbe)
 	for i, p := range d.shadow {
 		if p != nil {
 			*p, d.shadow[i] = page{}, nil
 			sparePages.Put(p)
 			d.pages--
-			d.left -= pageWork
+			d.workLeft -= pageWork
 		}
 	}
 }
@@ -77,7 +77,7 @@ func (d *detector) cell(address uint32) *cell {
 	}
 	if d.shadow[n] == nil {
 		if d.pages >= maxPages {
-			d.forget()
+			d.clearShadow()
 		}
 		d.shadow[n] = sparePages.Get().(*page)
 		d.pages++
@@ -90,16 +90,16 @@ const maxRange = 16 << 10
 
 // access checks and records that t uses some memory. The second pass already knows the conflicts.
 func (d *detector) access(t *task, address, size uint32, from origin) {
-	if t.silent || size == 0 || address >= limits.Memory || d.witness != nil || d.onStack(d.g, address) {
+	if t.isRuntime || size == 0 || address >= limits.Memory || d.collector != nil || d.onStack(d.g, address) {
 		return
 	}
 	if t.slot == noSlot {
 		d.takeSlot(t)
 	}
-	t.last = t.clock[t.slot]
+	t.lastAccess = t.clock[t.slot]
 	size = min(size, maxRange)
-	d.left -= int64(size / (4 * wordSize))
-	now := record{epoch: t.last, serial: d.serial, site: from.site, slot: uint16(t.slot), mode: from.mode}
+	d.workLeft -= int64(size / (4 * wordSize))
+	now := shadowAccess{epoch: t.lastAccess, serial: d.serial, site: from.site, slot: uint16(t.slot), mode: from.mode}
 	for end := address + size; address < end; {
 		offset := address % wordSize
 		n := min(end-address, wordSize-offset)
@@ -109,16 +109,16 @@ func (d *detector) access(t *task, address, size uint32, from origin) {
 	}
 }
 
-func (d *detector) accessWord(t *task, address uint32, now *record) {
+func (d *detector) accessWord(t *task, address uint32, now *shadowAccess) {
 	c := d.cell(address)
-	var unused *record
+	var unused *shadowAccess
 	for i := range c {
 		old := &c[i]
 		switch shared := old.mask & now.mask; {
 		case shared == 0:
 		case old.epoch > t.clock.at(int(old.slot)):
 			if now.conflicts(old) {
-				d.found(address+uint32(bits.TrailingZeros8(shared)), *old, *now)
+				d.addConflict(address+uint32(bits.TrailingZeros8(shared)), *old, *now)
 			}
 		case now.replaces(old):
 			old.mask = 0
@@ -128,10 +128,10 @@ func (d *detector) accessWord(t *task, address uint32, now *record) {
 		}
 	}
 	if unused == nil { // keep a write, if there is a read to replace
-		d.turn++
-		unused = &c[d.turn%len(c)]
+		d.evictions++
+		unused = &c[d.evictions%len(c)]
 		if unused.mode&write != 0 {
-			unused = &c[(d.turn+1)%len(c)]
+			unused = &c[(d.evictions+1)%len(c)]
 		}
 	}
 	*unused = *now

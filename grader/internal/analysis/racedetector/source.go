@@ -113,7 +113,7 @@ func (s *source) line(pos token.Pos) int { return s.fset.PositionFor(pos, false)
 // A span has the first and the last of some lines.
 type span struct{ first, last int }
 
-func (s span) has(line int) bool { return s.first <= line && line <= s.last }
+func (s span) contains(line int) bool { return s.first <= line && line <= s.last }
 
 func (s *source) span(n ast.Node) span { return span{s.line(n.Pos()), s.line(n.End())} }
 
@@ -142,7 +142,7 @@ func (s *source) text(l instrument.Line) string {
 func (s *source) nodesAt(l instrument.Line) (list []ast.Node) {
 	if f := s.files[l.File]; f != nil {
 		ast.Inspect(f.syntax, func(n ast.Node) bool {
-			inLine := n != nil && s.span(n).has(l.Line)
+			inLine := n != nil && s.span(n).contains(l.Line)
 			if inLine {
 				list = append(list, n)
 			}

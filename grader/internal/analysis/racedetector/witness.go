@@ -7,16 +7,16 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/sandbox/host/instrument"
 )
 
-// A witness watches the second pass. It knows the probes of the conflicts in advance, and notes what would be too
+// A collector watches the second pass. It knows the probes of the conflicts in advance, and notes what would be too
 // slow to note for every access.
-type witness struct {
-	wanted map[uint32][]uint32 // the addresses of the conflicts, by serial
-	last   uint32              // the highest serial
+type collector struct {
+	addresses  map[uint32][]uint32 // the addresses of the conflicts, by serial
+	lastSerial uint32              // the highest serial
 
 	locations   []location // sorted
 	allocations map[location]allocation
 
-	moments map[uint32]*moment // by serial
+	details map[uint32]*accessDetails // by serial
 }
 
 // An allocation has made the memory at a location.
@@ -25,22 +25,22 @@ type allocation struct {
 	at                 instrument.PC // in the student's code, or 0
 }
 
-// A moment is what a witness has seen at an access.
-type moment struct {
+// A accessDetails is what a witness has seen at an access.
+type accessDetails struct {
 	site    *site
 	callers []instrument.PC
 	locks   []heldLock
 	objects map[uint32]object // by address
 
-	creator, first, started instrument.PC // see task
+	creator, firstProbe, startedAt instrument.PC // see task
 }
 
 // An object says what is at an address.
 type object struct {
 	value
-	inServer bool          // the path begins at the server, and not at the allocation
-	inHeap   bool          // otherwise it is in a variable of a package
-	madeAt   instrument.PC // see allocation.at
+	inServer    bool          // the path begins at the server, and not at the allocation
+	inHeap      bool          // otherwise it is in a variable of a package
+	allocatedAt instrument.PC // see allocation.at
 }
 
 type heldLock struct {
@@ -57,16 +57,16 @@ const (
 )
 
 func compareLocations(a, b location) int {
-	return cmp.Or(cmp.Compare(a.life, b.life), cmp.Compare(a.address, b.address))
+	return cmp.Or(cmp.Compare(a.incarnation, b.incarnation), cmp.Compare(a.address, b.address))
 }
 
-func newWitness(conflicts []conflict) *witness {
-	w := &witness{wanted: map[uint32][]uint32{}, allocations: map[location]allocation{}, moments: map[uint32]*moment{}}
+func newCollector(conflicts []conflict) *collector {
+	w := &collector{addresses: map[uint32][]uint32{}, allocations: map[location]allocation{}, details: map[uint32]*accessDetails{}}
 	for _, c := range conflicts {
 		w.locations = append(w.locations, c.location)
 		for _, r := range c.accesses {
-			w.wanted[r.serial] = append(w.wanted[r.serial], c.address)
-			w.last = max(w.last, r.serial)
+			w.addresses[r.serial] = append(w.addresses[r.serial], c.address)
+			w.lastSerial = max(w.lastSerial, r.serial)
 		}
 	}
 	slices.SortFunc(w.locations, compareLocations)
@@ -74,29 +74,29 @@ func newWitness(conflicts []conflict) *witness {
 	return w
 }
 
-// look is called at each probe.
-func (w *witness) look(d *detector, t *task) {
-	addresses := w.wanted[d.serial]
+// onProbe is called at each probe.
+func (w *collector) onProbe(d *detector, t *task) {
+	addresses := w.addresses[d.serial]
 	if addresses == nil {
 		return
 	}
-	m := &moment{
+	m := &accessDetails{
 		site: d.site, callers: slices.Collect(d.callers), locks: slices.Clone(t.locks), objects: map[uint32]object{},
-		creator: t.creator, first: t.first, started: t.started,
+		creator: t.creator, firstProbe: t.firstProbe, startedAt: t.startedAt,
 	}
 	for _, address := range addresses {
 		m.objects[address] = w.objectAt(d, address)
 	}
-	w.moments[d.serial] = m
-	d.stopped = d.serial == w.last
+	w.details[d.serial] = m
+	d.stopped = d.serial == w.lastSerial
 }
 
-func (w *witness) objectAt(d *detector, address uint32) (o object) {
-	a, inHeap := w.allocations[location{d.life, address}]
+func (w *collector) objectAt(d *detector, address uint32) (o object) {
+	a, inHeap := w.allocations[location{d.incarnation, address}]
 	o.inHeap = inHeap
-	o.madeAt = a.at
-	s := search{memory: d.memory, target: address}
-	o.value, o.inServer = s.from(d.roots, d.source().declares)
+	o.allocatedAt = a.at
+	s := pathSearch{memory: d.memory, target: address}
+	o.value, o.inServer = s.findFrom(d.roots, d.source().declares)
 	if o.inServer || !inHeap {
 		return o
 	}
@@ -129,11 +129,11 @@ func (d *detector) callers(yield func(instrument.PC) bool) {
 
 // The following functions do nothing in the first pass.
 
-// ownCaller returns the innermost call in the student's code, or 0.
-func (d *detector) ownCaller() instrument.PC {
-	if d.witness != nil {
+// studentCaller returns the innermost call in the student's code, or 0.
+func (d *detector) studentCaller() instrument.PC {
+	if d.collector != nil {
 		for pc := range d.callers {
-			if d.roleAt(pc) == own {
+			if d.roleAt(pc) == studentCode {
 				return pc
 			}
 		}
@@ -141,16 +141,16 @@ func (d *detector) ownCaller() instrument.PC {
 	return 0
 }
 
-func (d *detector) allocated(_ *task, args uint32) {
-	w := d.witness
+func (d *detector) onAllocated(_ *task, args uint32) {
+	w := d.collector
 	if w == nil {
 		return
 	}
 	a := allocation{address: d.word(args, 3), size: d.word(args, 0), typ: d.word(args, 1)}
-	from, _ := slices.BinarySearchFunc(w.locations, location{d.life, a.address}, compareLocations)
-	to, _ := slices.BinarySearchFunc(w.locations, location{d.life, a.address + a.size}, compareLocations)
+	from, _ := slices.BinarySearchFunc(w.locations, location{d.incarnation, a.address}, compareLocations)
+	to, _ := slices.BinarySearchFunc(w.locations, location{d.incarnation, a.address + a.size}, compareLocations)
 	if from < to {
-		a.at = d.ownCaller()
+		a.at = d.studentCaller()
 		for _, l := range w.locations[from:to] {
 			w.allocations[l] = a
 		}
@@ -159,29 +159,29 @@ func (d *detector) allocated(_ *task, args uint32) {
 
 // addRoot takes an interface with a pointer to a server.
 func (d *detector) addRoot(_ *task, args uint32) {
-	if d.witness != nil && len(d.roots) < maxRoots {
+	if d.collector != nil && len(d.roots) < maxRoots {
 		d.roots = append(d.roots, value{address: d.word(args, 1), typ: d.elem(d.word(args, 0))})
 	}
 }
 
 func (d *detector) noteGo(t *task, _ uint32) {
-	if !t.silent { // the scheduler has the place of its timer
-		t.starts = d.ownCaller()
+	if !t.isRuntime { // the scheduler has the place of its timer
+		t.childStartedAt = d.studentCaller()
 	}
 }
 
 func (d *detector) notePlace(address uint32, pc instrument.PC) {
-	if d.witness != nil && len(d.setAt) < maxClockWords/objectWords {
+	if d.collector != nil && len(d.setAt) < maxClockWords/objectWords {
 		d.setAt[address] = pc
 	}
 }
 
 // noteLock notes that t has taken a lock. If Cond.Wait has done that, an earlier call names the lock.
 func (d *detector) noteLock(t *task, l heldLock, returnAddress instrument.PC) {
-	if d.witness == nil || len(t.locks) == maxLocks {
+	if d.collector == nil || len(t.locks) == maxLocks {
 		return
 	}
-	if d.roleAt(returnAddress) == own {
+	if d.roleAt(returnAddress) == studentCode {
 		d.notePlace(l.address, returnAddress-1)
 	}
 	l.at = d.setAt[l.address]

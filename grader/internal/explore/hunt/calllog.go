@@ -16,7 +16,7 @@ type CallLog struct {
 	Service    script.Service // the service of the test's lab
 	lines      []recordedLine
 	calls      []recordedCall
-	open       bool // the last call has not returned yet
+	inCall     bool // the last call has not returned yet
 	concurrent bool // calls overlapped
 }
 
@@ -33,31 +33,31 @@ type recordedCall struct {
 
 // Begin records the start of a call.
 func (l *CallLog) Begin(at sim.Time, method string) {
-	l.concurrent = l.concurrent || l.open || method == "spawn"
+	l.concurrent = l.concurrent || l.inCall || method == "spawn"
 	l.calls = append(l.calls, recordedCall{at: at, end: at})
-	l.open = true
+	l.inCall = true
 }
 
 // End records the end of the call.
 func (l *CallLog) End(at sim.Time) {
 	l.calls[len(l.calls)-1].end = at
-	l.open = false
+	l.inCall = false
 }
 
 // Line records a line of code. If a Start turns out not to return, its line replaces the earlier
 // one without waiting.
 func (l *CallLog) Line(at sim.Time, line string) {
-	quiet := recordedLine{at, strings.TrimSuffix(line, ")") + ", wait = False)"}
-	if k := len(l.calls) - 1; !l.open || at < l.calls[k].at {
+	noWait := recordedLine{at, strings.TrimSuffix(line, ")") + ", wait = False)"}
+	if k := len(l.calls) - 1; !l.inCall || at < l.calls[k].at {
 		l.concurrent = true
-	} else if c := &l.calls[k]; c.line == "" || c.line == quiet.line {
+	} else if c := &l.calls[k]; c.line == "" || c.line == noWait.line {
 		c.line = line
 	}
 	i := len(l.lines)
 	for i > 0 && l.lines[i-1].at > at {
 		i--
 	}
-	if k := slices.Index(l.lines[:i], quiet); k >= 0 {
+	if k := slices.Index(l.lines[:i], noWait); k >= 0 {
 		l.lines[k].line = line
 		return
 	}
@@ -70,8 +70,8 @@ func (l *CallLog) Line(at sim.Time, line string) {
 // calls of the test one after the other, including the waits. It keeps failing if the exact
 // timing matters.
 func (l *CallLog) Scenarios(t *script.Test, seed uint64, v *check.Violation) []*Scenario {
-	candidates := []*Scenario{l.scenario(t, seed, v, false)}
-	if wait := l.scenario(t, seed, v, true); wait != nil {
+	candidates := []*Scenario{l.timedScenario(t, seed, v, false)}
+	if wait := l.timedScenario(t, seed, v, true); wait != nil {
 		candidates = append(candidates, wait)
 		if check.KindOf(v.Property) == check.Liveness {
 			slices.Reverse(candidates)
@@ -117,18 +117,18 @@ func (l *CallLog) exactScenario(t *script.Test, seed uint64, v *check.Violation)
 	return sc
 }
 
-// scenario contains the recorded faults and commands. It ends with the last wait if wait is true,
+// timedScenario contains the recorded faults and commands. It ends with the last wait if wait is true,
 // and otherwise at the time of v. It is nil if wait is true but the test has not waited.
-func (l *CallLog) scenario(t *script.Test, seed uint64, v *check.Violation, wait bool) *Scenario {
+func (l *CallLog) timedScenario(t *script.Test, seed uint64, v *check.Violation, wait bool) *Scenario {
 	sc := l.emptyScenario(t, seed)
 	last := -1
 	for i, e := range l.lines {
-		if wait && waits(e.line) {
+		if wait && isWaitLine(e.line) {
 			last = i
 		}
 	}
 	for i, e := range l.lines {
-		if i == last || !waits(e.line) {
+		if i == last || !isWaitLine(e.line) {
 			sc.Actions = append(sc.Actions, e.action())
 		}
 		if i == last {
@@ -156,9 +156,9 @@ func (e recordedLine) action() Action {
 	return Action{At: e.at, Op: Line, Text: e.line}
 }
 
-// waits reports whether a line only waits for something, or itself causes the lines that are
+// isWaitLine reports whether a line only waits for something, or itself causes the lines that are
 // recorded after it.
-func waits(line string) bool {
+func isWaitLine(line string) bool {
 	for _, m := range []string{"wait_", "catch_up(", "commit(", "not_applied(", "no_leader(", "stable_leader(", "same_term(",
 		"short_log(", "quiet("} {
 		if len(line) > 2+len(m) && line[2:2+len(m)] == m {

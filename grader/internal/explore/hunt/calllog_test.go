@@ -10,9 +10,9 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// fails runs the body of a test function, which must fail, and returns the scenarios made from
+// recordFailure runs the body of a test function, which must fail, and returns the scenarios made from
 // it.
-func fails(t *testing.T, f sim.Factory, body string) (*script.Outcome, []*Scenario) {
+func recordFailure(t *testing.T, f sim.Factory, body string) (*script.Outcome, []*Scenario) {
 	t.Helper()
 	src := "def run(c):\n    " + strings.ReplaceAll(strings.TrimSpace(body), "\n",
 		"\n    ") + "\n\nscenario(run, seed = 7)\n"
@@ -60,11 +60,11 @@ c.sleep(3 * s)
 c.budget("RPC Budget", "RPCs", c.rpcs() - a - 7, 2, "RPCs")`, `c.rpcs() - before - 7, 2, "RPCs")`},
 	} {
 		t.Run(name, func(t *testing.T) {
-			out, candidates := fails(t, core(), x.body)
+			out, candidates := recordFailure(t, referenceServers(), x.body)
 			if s := candidates[0].Script("", ""); !strings.Contains(s, x.line) {
 				t.Errorf("expected a line with %s, found\n%s", x.line, s)
 			}
-			again := candidates[0].Run(t.Context(), core())
+			again := candidates[0].Run(t.Context(), referenceServers())
 			if v := again.Violation; v == nil || v.Property != out.Violation.Property ||
 				v.Time != out.Violation.Time || v.Found != out.Violation.Found {
 				t.Errorf("the test broke %v, its scenario %v (%v)", out.Violation, v, again.Err)
@@ -75,7 +75,7 @@ c.budget("RPC Budget", "RPCs", c.rpcs() - a - 7, 2, "RPCs")`, `c.rpcs() - before
 
 // A scenario with a fixed number would fail on every server.
 func TestUnexplainedBudgetIsNotRecorded(t *testing.T) {
-	_, candidates := fails(t, core(), `
+	_, candidates := recordFailure(t, referenceServers(), `
 c.sleep(1 * s)
 c.rpcs()
 c.budget("RPC Budget", "RPCs", 5.5, 2, "RPCs")`)
@@ -84,18 +84,18 @@ c.budget("RPC Budget", "RPCs", 5.5, 2, "RPCs")`)
 	}
 }
 
-// mute returns a server whose Start never returns.
-func mute(node, life int, seed uint64) sim.Server {
-	s := core()(node, life, seed)
+// newSilentAfterRestart returns a server whose Start never returns.
+func newSilentAfterRestart(node, life int, seed uint64) sim.Server {
+	s := referenceServers()(node, life, seed)
 	if life == 0 {
 		return s
 	}
-	return silent{s}
+	return silentServer{s}
 }
 
-type silent struct{ sim.Server }
+type silentServer struct{ sim.Server }
 
-func (s silent) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
+func (s silentServer) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
 	n := len(fx)
 	fx, deadline := s.Server.Step(now, ev, fx)
 	return append(fx[:n], slices.DeleteFunc(slices.Clone(fx[n:]),
@@ -103,7 +103,7 @@ func (s silent) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect
 }
 
 func TestScenarioWaitsForStartThatNeverReturns(t *testing.T) {
-	out, candidates := fails(t, mute, `
+	out, candidates := recordFailure(t, newSilentAfterRestart, `
 c.wait_leader()
 c.crash(0)
 c.restart(0)
@@ -116,7 +116,7 @@ c.start(0, 42)`)
 		strings.Contains(s, "c.start(0, 42, wait") {
 		t.Errorf("expected 42 to be waited for, and 41 not:\n%s", s)
 	}
-	again := sc.Run(t.Context(), mute)
+	again := sc.Run(t.Context(), newSilentAfterRestart)
 	if v := again.Violation; v == nil || v.Property != out.Violation.Property || v.Server != out.Violation.Server {
 		t.Errorf("the test broke %v, its scenario %v (%v)\n%s", out.Violation, v, again.Err, s)
 	}

@@ -14,35 +14,35 @@ func Generate(seed uint64, service script.Service, snapshots bool) *Scenario {
 	g := &generator{rng: sim.NewRNG(seed, 77)}
 	g.scenario = &Scenario{
 		Seed: g.rng.Uint64() >> 1, Servers: pick(g, 3, 3, 3, 3, 5, 5, 4, 7),
-		ServerConfig: script.ServerConfig{Preempt: g.n(3), SnapshotEvery: pick(g, 0, 0, 0, 3, 5, 10)},
+		ServerConfig: script.ServerConfig{Preempt: g.intN(3), SnapshotEvery: pick(g, 0, 0, 0, 3, 5, 10)},
 		Net:          pick(g, nets...), Service: service,
 	}
 	if !snapshots {
 		g.scenario.SnapshotEvery = 0
 	}
 	g.snapshotEvery = g.scenario.SnapshotEvery
-	maneuvers := nemeses
+	available := nemeses
 	if service.Model != "" {
 		g.useService()
-		maneuvers = slices.Concat(maneuvers, clientNemeses)
+		available = slices.Concat(available, clientNemeses)
 	}
 	g.maxPause = pick(g, 20*sim.Millisecond, 60*sim.Millisecond, 200*sim.Millisecond, 600*sim.Millisecond)
 	var kinds []func(*generator)
-	for n := 1 + g.n(4); len(kinds) < n; {
-		if m := pick(g, maneuvers...); g.rng.Chance(m.often) && (!m.snapshots || g.snapshotEvery > 0) {
-			kinds = append(kinds, m.do)
+	for n := 1 + g.intN(4); len(kinds) < n; {
+		if m := pick(g, available...); g.rng.Chance(m.probability) && (!m.needsSnapshots || g.snapshotEvery > 0) {
+			kinds = append(kinds, m.generate)
 			g.scenario.Servers = max(g.scenario.Servers, pick(g, 3, m.servers))
 		}
 	}
-	g.wait(sim.Time(200+g.n(700)) * sim.Millisecond)
-	for n := 4 + g.n(12); n > 0 && len(g.scenario.Actions) < maxActions; n-- {
+	g.wait(sim.Time(200+g.intN(700)) * sim.Millisecond)
+	for n := 4 + g.intN(12); n > 0 && len(g.scenario.Actions) < maxActions; n-- {
 		g.findLeader()
 		pick(g, kinds...)(g)
 		if g.rng.Chance(0.4) {
-			g.start(leader, 1+g.n(3))
+			g.start(leader, 1+g.intN(3))
 		}
 		if g.rng.Chance(0.25) {
-			g.wait(sim.Time(300+g.n(900)) * sim.Millisecond)
+			g.wait(sim.Time(300+g.intN(900)) * sim.Millisecond)
 		}
 	}
 	g.endScenario()
@@ -70,32 +70,32 @@ var nets = []sim.Link{
 
 // A nemesis is a group of actions that provoke a certain kind of problem.
 type nemesis struct {
-	do        func(*generator)
-	often     float64 // probability of being used when drawn
-	snapshots bool    // needs snapshots
-	servers   int     // the number of servers for which it works best, or 0
+	generate       func(*generator)
+	probability    float64 // probability of being used when drawn
+	needsSnapshots bool    // needs snapshots
+	servers        int     // the number of servers for which it works best, or 0
 }
 
 var nemeses = []nemesis{
-	{do: commands, often: 0.6},
-	{do: crashes, often: 0.4},
-	{do: crashPoints, often: 0.4},
-	{do: cuts, often: 0.3},
-	{do: partitions, often: 0.3},
-	{do: networks, often: 0.2},
-	{do: pausedApply, often: 0.15},
-	{do: delays, often: 0.3},
-	{do: allRestart, often: 0.15},
-	{do: competingCandidates, often: 0.3},
-	{do: staleReply, often: 0.25},
-	{do: returningLeader, often: 0.3},
-	{do: oneWay, often: 0.2},
-	{do: crashAfterReply, often: 0.25},
-	{do: slowFollower, often: 0.3},
-	{do: lostVote, often: 0.4},
-	{do: crashWhileVoting, often: 0.4},
-	{do: staleCandidates, often: 0.4, servers: 9},
-	{do: snapshotRace, often: 0.5, snapshots: true},
+	{generate: commands, probability: 0.6},
+	{generate: crashes, probability: 0.4},
+	{generate: crashPoints, probability: 0.4},
+	{generate: cuts, probability: 0.3},
+	{generate: partitions, probability: 0.3},
+	{generate: networks, probability: 0.2},
+	{generate: pausedApply, probability: 0.15},
+	{generate: delays, probability: 0.3},
+	{generate: allRestart, probability: 0.15},
+	{generate: competingCandidates, probability: 0.3},
+	{generate: staleReply, probability: 0.25},
+	{generate: returningLeader, probability: 0.3},
+	{generate: oneWay, probability: 0.2},
+	{generate: crashAfterReply, probability: 0.25},
+	{generate: slowFollower, probability: 0.3},
+	{generate: lostVote, probability: 0.4},
+	{generate: crashWhileVoting, probability: 0.4},
+	{generate: staleCandidates, probability: 0.4, servers: 9},
+	{generate: snapshotRace, probability: 0.5, needsSnapshots: true},
 }
 
 type generator struct {
@@ -103,35 +103,39 @@ type generator struct {
 	scenario      *Scenario
 	snapshotEvery int      // number of commands between snapshots, or 0
 	maxPause      sim.Time // upper limit of short pauses
-	value         int
+	lastValue     int
 	pause         sim.Time // pause before the next action
 }
 
 var leader = NodeRef{FromLeader: true}
 
-func after(n int) NodeRef { return NodeRef{FromLeader: true, N: n} }
+func leaderPlus(n int) NodeRef { return NodeRef{FromLeader: true, N: n} }
 
-func pick[T any](g *generator, of ...T) T { return of[g.n(len(of))] }
+func pick[T any](g *generator, of ...T) T { return of[g.intN(len(of))] }
 
-func (g *generator) n(n int) int                 { return int(g.rng.N(int64(n))) }
-func (g *generator) between(lo, hi int) sim.Time { return sim.Time(lo+g.n(hi-lo+1)) * sim.Millisecond }
-func (g *generator) wait(t sim.Time)             { g.pause += t }
-func (g *generator) anyServer() NodeRef          { return after(g.n(g.scenario.Servers)) }
-func (g *generator) follower() NodeRef           { return after(1 + g.n(g.scenario.Servers-1)) }
-func (g *generator) findLeader() {
-	g.add(Action{Op: FindLeader, A: NodeRef{N: g.n(g.scenario.Servers)}})
+func (g *generator) intN(n int) int { return int(g.rng.N(int64(n))) }
+func (g *generator) millisBetween(lo, hi int) sim.Time {
+	return sim.Time(lo+g.intN(hi-lo+1)) * sim.Millisecond
 }
-func (g *generator) addFor(op Op, a NodeRef)  { g.add(Action{Op: op, A: a}) }
-func (g *generator) link(op Op, a, b NodeRef) { g.add(Action{Op: op, A: a, B: b}) }
-func (g *generator) revive(a NodeRef)         { g.addFor(Revive, a) }
+func (g *generator) wait(t sim.Time)    { g.pause += t }
+func (g *generator) anyServer() NodeRef { return leaderPlus(g.intN(g.scenario.Servers)) }
+func (g *generator) follower() NodeRef  { return leaderPlus(1 + g.intN(g.scenario.Servers-1)) }
+func (g *generator) findLeader() {
+	g.add(Action{Op: FindLeader, A: NodeRef{N: g.intN(g.scenario.Servers)}})
+}
+func (g *generator) addFor(op Op, a NodeRef)        { g.add(Action{Op: op, A: a}) }
+func (g *generator) addForLink(op Op, a, b NodeRef) { g.add(Action{Op: op, A: a, B: b}) }
+func (g *generator) revive(a NodeRef)               { g.addFor(Revive, a) }
 func (g *generator) shortPause() {
 	g.wait(sim.Time(g.rng.N(int64(g.maxPause)))/sim.Millisecond*sim.Millisecond + sim.Millisecond)
 }
-func (g *generator) election()                           { g.wait(g.between(300, 1500)) }
-func (g *generator) delay(a, b NodeRef, k string, n int) { g.delayBy(a, b, k, n, g.between(50, 900)) }
+func (g *generator) waitForElection() { g.wait(g.millisBetween(300, 1500)) }
+func (g *generator) delay(a, b NodeRef, k string, n int) {
+	g.delayBy(a, b, k, n, g.millisBetween(50, 900))
+}
 
 func (g *generator) delayBy(a, b NodeRef, kind string, n int, by sim.Time) {
-	g.add(Action{Op: DelayNext, A: a, B: b, What: kind, Count: n, Skip: g.n(2), By: by})
+	g.add(Action{Op: DelayNext, A: a, B: b, What: kind, Count: n, Skip: g.intN(2), By: by})
 }
 
 func (g *generator) add(a Action) {
@@ -146,23 +150,23 @@ func (g *generator) add(a Action) {
 func (g *generator) start(at NodeRef, n int) {
 	if g.scenario.Service.Model != "" {
 		for range n {
-			g.clientCall(g.n(g.scenario.Clients))
+			g.clientCall(g.intN(g.scenario.Clients))
 		}
 		return
 	}
-	g.add(Action{Op: Start, A: at, Value: g.value + 1, Count: n})
-	g.value += n
+	g.add(Action{Op: Start, A: at, Value: g.lastValue + 1, Count: n})
+	g.lastValue += n
 }
 
 func (g *generator) crashOn(a NodeRef) {
 	g.add(Action{Op: CrashOn, A: a, What: pick(g, "save", "save", "reply", "reply", "send", "apply"),
-		Before: g.rng.Chance(0.4), Skip: g.n(4)})
+		Before: g.rng.Chance(0.4), Skip: g.intN(4)})
 }
 
 // commands sends commands to the leader, and to servers that may believe they are the leader.
 func commands(g *generator) {
-	for k := 1 + g.n(3); k > 0; k-- {
-		g.start(pick(g, leader, leader, g.anyServer()), 1+g.n(4))
+	for k := 1 + g.intN(3); k > 0; k-- {
+		g.start(pick(g, leader, leader, g.anyServer()), 1+g.intN(4))
 		g.shortPause()
 	}
 }
@@ -177,27 +181,27 @@ func crashes(g *generator) {
 	g.shortPause()
 	if g.rng.Chance(0.5) {
 		g.start(g.anyServer(), 1)
-		g.election()
+		g.waitForElection()
 	}
 	g.revive(a)
 }
 
 // crashPoints crashes servers between saving, replying and applying.
 func crashPoints(g *generator) {
-	victims := 1 + g.n(2)
-	var who []NodeRef
+	victims := 1 + g.intN(2)
+	var armed []NodeRef
 	for ; victims > 0; victims-- {
 		a := g.anyServer()
-		who = append(who, a)
+		armed = append(armed, a)
 		g.crashOn(a)
 	}
-	g.start(leader, 1+g.n(3))
+	g.start(leader, 1+g.intN(3))
 	g.shortPause()
 	if g.rng.Chance(0.3) {
 		g.addFor(Restart, leader)
 	}
 	g.shortPause()
-	for _, a := range who {
+	for _, a := range armed {
 		g.revive(a)
 		if g.rng.Chance(0.5) {
 			g.addFor(Disarm, a)
@@ -206,10 +210,10 @@ func crashPoints(g *generator) {
 }
 
 func cuts(g *generator) {
-	for k := 1 + g.n(3); k > 0; k-- {
-		a := g.n(g.scenario.Servers)
-		b := (a + 1 + g.n(g.scenario.Servers-1)) % g.scenario.Servers
-		g.link(pick(g, Cut, Cut, Heal), after(a), after(b))
+	for k := 1 + g.intN(3); k > 0; k-- {
+		a := g.intN(g.scenario.Servers)
+		b := (a + 1 + g.intN(g.scenario.Servers-1)) % g.scenario.Servers
+		g.addForLink(pick(g, Cut, Cut, Heal), leaderPlus(a), leaderPlus(b))
 		g.shortPause()
 	}
 	if g.rng.Chance(0.4) {
@@ -218,17 +222,17 @@ func cuts(g *generator) {
 }
 
 func partitions(g *generator) {
-	k := 1 + g.n(g.scenario.Servers-1)
-	from := g.n(g.scenario.Servers)
+	k := 1 + g.intN(g.scenario.Servers-1)
+	from := g.intN(g.scenario.Servers)
 	var group []NodeRef
 	for i := range k {
-		group = append(group, after((from+i)%g.scenario.Servers))
+		group = append(group, leaderPlus((from+i)%g.scenario.Servers))
 	}
 	g.add(Action{Op: Partition, Group: group})
-	g.start(leader, 1+g.n(3))
+	g.start(leader, 1+g.intN(3))
 	g.shortPause()
 	if g.rng.Chance(0.5) {
-		g.election()
+		g.waitForElection()
 		g.start(g.anyServer(), 1)
 	}
 	g.shortPause()
@@ -239,7 +243,7 @@ func partitions(g *generator) {
 
 func networks(g *generator) {
 	a := Action{Op: Network, A: Any, B: Any, Link: pick(g, nets...)}
-	switch g.n(3) {
+	switch g.intN(3) {
 	case 0:
 		a.A = g.anyServer()
 	case 1:
@@ -253,33 +257,33 @@ func networks(g *generator) {
 func pausedApply(g *generator) {
 	a := g.anyServer()
 	g.addFor(Pause, a)
-	g.start(leader, 2+g.n(8))
-	g.wait(g.between(50, 1500))
+	g.start(leader, 2+g.intN(8))
+	g.wait(g.millisBetween(50, 1500))
 	if g.rng.Chance(0.5) {
 		g.addFor(pick(g, Crash, Isolate), leader)
-		g.election()
+		g.waitForElection()
 	}
 	g.addFor(Resume, a)
 }
 
 // delays delays single messages.
 func delays(g *generator) {
-	for k := 1 + g.n(3); k > 0; k-- {
-		a := g.n(g.scenario.Servers)
-		b := (a + 1 + g.n(g.scenario.Servers-1)) % g.scenario.Servers
-		g.delay(after(a), after(b), pick(g, "reply", "call", "any"), 1+g.n(3))
+	for k := 1 + g.intN(3); k > 0; k-- {
+		a := g.intN(g.scenario.Servers)
+		b := (a + 1 + g.intN(g.scenario.Servers-1)) % g.scenario.Servers
+		g.delay(leaderPlus(a), leaderPlus(b), pick(g, "reply", "call", "any"), 1+g.intN(3))
 	}
-	g.start(leader, 1+g.n(2))
+	g.start(leader, 1+g.intN(2))
 	g.shortPause()
 }
 
 func allRestart(g *generator) {
 	for i := range g.scenario.Servers {
-		g.addFor(Crash, after(i))
+		g.addFor(Crash, leaderPlus(i))
 	}
 	g.shortPause()
 	for i := range g.scenario.Servers {
-		g.revive(after(i))
+		g.revive(leaderPlus(i))
 		if g.rng.Chance(0.3) {
 			g.shortPause()
 		}
@@ -290,36 +294,36 @@ func allRestart(g *generator) {
 // server that both can reach gets one request late, or replies late, or crashes while it votes
 // and restarts immediately.
 func competingCandidates(g *generator) {
-	v, a, b := leader, after(1), after(2)
-	g.link(Cut, a, b)
-	g.link(Cut, b, a)
-	late := g.rng.Chance(0.5)
-	slow := g.rng.Chance(0.4)
-	dies := g.rng.Chance(0.5)
-	if late {
-		g.add(Action{Op: DelayNext, A: v, B: a, What: "reply", Count: 1 + g.n(4), By: g.between(250, 900)})
+	voter, a, b := leader, leaderPlus(1), leaderPlus(2)
+	g.addForLink(Cut, a, b)
+	g.addForLink(Cut, b, a)
+	delayReply := g.rng.Chance(0.5)
+	delayRequest := g.rng.Chance(0.4)
+	crashVoter := g.rng.Chance(0.5)
+	if delayReply {
+		g.add(Action{Op: DelayNext, A: voter, B: a, What: "reply", Count: 1 + g.intN(4), By: g.millisBetween(250, 900)})
 	}
-	if slow {
-		g.add(Action{Op: DelayNext, A: b, B: v, What: "call", Count: 1 + g.n(3), By: g.between(50, 500)})
+	if delayRequest {
+		g.add(Action{Op: DelayNext, A: b, B: voter, What: "call", Count: 1 + g.intN(3), By: g.millisBetween(50, 500)})
 	}
-	g.addFor(Crash, v)
-	g.wait(g.between(50, 600))
-	g.revive(v)
-	if dies {
-		g.add(Action{Op: CrashOn, A: v, What: pick(g, "save", "save", "reply"), Before: g.rng.Chance(0.3),
-			Skip: g.n(4)})
+	g.addFor(Crash, voter)
+	g.wait(g.millisBetween(50, 600))
+	g.revive(voter)
+	if crashVoter {
+		g.add(Action{Op: CrashOn, A: voter, What: pick(g, "save", "save", "reply"), Before: g.rng.Chance(0.3),
+			Skip: g.intN(4)})
 	}
-	for k := 2 + g.n(4); k > 0; k-- {
-		g.wait(g.between(20, 300))
-		if dies {
-			g.revive(v)
+	for k := 2 + g.intN(4); k > 0; k-- {
+		g.wait(g.millisBetween(20, 300))
+		if crashVoter {
+			g.revive(voter)
 		}
 		if g.rng.Chance(0.2) {
 			g.addFor(Restart, pick(g, a, b))
 		}
 	}
-	if dies {
-		g.addFor(Disarm, v)
+	if crashVoter {
+		g.addFor(Disarm, voter)
 	}
 	if g.rng.Chance(0.7) {
 		g.add(Action{Op: HealAll})
@@ -330,36 +334,36 @@ func competingCandidates(g *generator) {
 // one. By then its log has lost the entries that the reply confirms.
 func staleReply(g *generator) {
 	l, f := leader, g.follower()
-	g.delayBy(f, l, "reply", 1+g.n(3), g.between(1000, 5000))
+	g.delayBy(f, l, "reply", 1+g.intN(3), g.millisBetween(1000, 5000))
 	g.add(Action{Op: Partition, Group: []NodeRef{l, f}})
-	g.start(l, 3+g.n(8))
-	g.wait(g.between(50, 300))
+	g.start(l, 3+g.intN(8))
+	g.wait(g.millisBetween(50, 300))
 	g.addFor(Isolate, l)
 	if g.rng.Chance(0.7) {
 		g.addFor(Isolate, f)
 	}
-	g.election()
-	rest := after(1)
+	g.waitForElection()
+	rest := leaderPlus(1)
 	if f == rest {
-		rest = after(2)
+		rest = leaderPlus(2)
 	}
 	for i := range g.scenario.Servers {
-		g.start(after(i), 1)
+		g.start(leaderPlus(i), 1)
 	}
 	g.shortPause()
 	g.add(Action{Op: HealAll})
-	g.wait(g.between(200, 700))
-	for k := 1 + g.n(4); k > 0; k-- {
+	g.wait(g.millisBetween(200, 700))
+	for k := 1 + g.intN(4); k > 0; k-- {
 		g.addFor(ReplaceLeader, l)
-		g.wait(g.between(300, 800))
+		g.wait(g.millisBetween(300, 800))
 	}
-	g.link(Cut, l, f)
+	g.addForLink(Cut, l, f)
 	if g.rng.Chance(0.6) {
-		g.link(Cut, l, rest)
+		g.addForLink(Cut, l, rest)
 	}
-	for k := 2 + g.n(3); k > 0; k-- {
-		g.start(l, 1+g.n(4))
-		g.wait(g.between(50, 700))
+	for k := 2 + g.intN(3); k > 0; k-- {
+		g.start(l, 1+g.intN(4))
+		g.wait(g.millisBetween(50, 700))
 	}
 	g.add(Action{Op: HealAll})
 }
@@ -367,10 +371,10 @@ func staleReply(g *generator) {
 // returningLeader isolates a leader with uncommitted entries and lets it return.
 func returningLeader(g *generator) {
 	g.addFor(Isolate, leader)
-	g.start(leader, 1+g.n(6))
-	g.election()
+	g.start(leader, 1+g.intN(6))
+	g.waitForElection()
 	for i := range g.scenario.Servers {
-		g.start(after(i), 1)
+		g.start(leaderPlus(i), 1)
 	}
 	g.shortPause()
 	if g.rng.Chance(0.4) {
@@ -380,8 +384,8 @@ func returningLeader(g *generator) {
 	g.shortPause()
 	if g.rng.Chance(0.5) {
 		g.addFor(ReplaceLeader, leader)
-		g.election()
-		g.start(leader, 1+g.n(3))
+		g.waitForElection()
+		g.start(leader, 1+g.intN(3))
 		g.shortPause()
 	}
 	g.add(Action{Op: HealAll})
@@ -392,16 +396,16 @@ func oneWay(g *generator) {
 	a := pick(g, leader, g.anyServer())
 	mute := g.rng.Chance(0.5)
 	for i := range g.scenario.Servers {
-		switch b := after(i); {
+		switch b := leaderPlus(i); {
 		case b == a:
 		case mute:
-			g.link(Cut, a, b)
+			g.addForLink(Cut, a, b)
 		default:
-			g.link(Cut, b, a)
+			g.addForLink(Cut, b, a)
 		}
 	}
-	g.start(leader, 1+g.n(3))
-	g.election()
+	g.start(leader, 1+g.intN(3))
+	g.waitForElection()
 	g.start(g.anyServer(), 1)
 	g.add(Action{Op: HealAll})
 }
@@ -411,17 +415,17 @@ func crashAfterReply(g *generator) {
 	f := g.follower()
 	for i := 1; i < g.scenario.Servers; i++ {
 		if i != f.N && i%2 == 0 == g.rng.Chance(0.5) {
-			g.addFor(Isolate, after(i))
+			g.addFor(Isolate, leaderPlus(i))
 		}
 	}
-	g.add(Action{Op: CrashOn, A: f, What: pick(g, "reply", "reply", "save"), Before: g.rng.Chance(0.2), Skip: g.n(2)})
-	g.start(leader, 1+g.n(3))
-	g.wait(g.between(20, 250))
+	g.add(Action{Op: CrashOn, A: f, What: pick(g, "reply", "reply", "save"), Before: g.rng.Chance(0.2), Skip: g.intN(2)})
+	g.start(leader, 1+g.intN(3))
+	g.wait(g.millisBetween(20, 250))
 	g.addFor(Crash, leader)
 	g.add(Action{Op: HealAll})
 	g.revive(f)
 	g.addFor(Disarm, f)
-	g.election()
+	g.waitForElection()
 	g.start(g.anyServer(), 1)
 	g.shortPause()
 	g.revive(leader)
@@ -431,11 +435,11 @@ func crashAfterReply(g *generator) {
 func slowFollower(g *generator) {
 	f := g.follower()
 	g.addFor(pick(g, Isolate, Crash), f)
-	g.start(leader, 4+g.n(2*max(g.snapshotEvery, 4)))
-	g.wait(g.between(20, 300))
+	g.start(leader, 4+g.intN(2*max(g.snapshotEvery, 4)))
+	g.wait(g.millisBetween(20, 300))
 	if g.rng.Chance(0.5) {
 		g.addFor(pick(g, Restart, Crash, Isolate), leader)
-		g.election()
+		g.waitForElection()
 	}
 	g.addFor(Rejoin, f)
 	g.revive(f)
@@ -447,21 +451,21 @@ func slowFollower(g *generator) {
 // lostVote restarts the leader while a request of its term is still in flight to the voter. The
 // voter crashes while it saves the next term, and restarts.
 func lostVote(g *generator) {
-	v, a, b := leader, after(1), after(2)
-	g.link(Cut, a, b)
-	g.link(Cut, b, a)
-	g.add(Action{Op: DelayNext, A: b, B: v, What: "call", Count: 1 + g.n(2), By: g.between(250, 600)})
-	g.addFor(Crash, v)
-	g.wait(g.between(20, 200))
-	g.revive(v)
-	g.wait(g.between(300, 700))
+	voter, a, b := leader, leaderPlus(1), leaderPlus(2)
+	g.addForLink(Cut, a, b)
+	g.addForLink(Cut, b, a)
+	g.add(Action{Op: DelayNext, A: b, B: voter, What: "call", Count: 1 + g.intN(2), By: g.millisBetween(250, 600)})
+	g.addFor(Crash, voter)
+	g.wait(g.millisBetween(20, 200))
+	g.revive(voter)
+	g.wait(g.millisBetween(300, 700))
 	g.addFor(Restart, a)
-	g.add(Action{Op: CrashOn, A: v, What: "save", Before: g.rng.Chance(0.2), Skip: pick(g, 0, 0, 0, 1, 2)})
-	for k := 4 + g.n(4); k > 0; k-- {
-		g.wait(g.between(30, 150))
-		g.revive(v)
+	g.add(Action{Op: CrashOn, A: voter, What: "save", Before: g.rng.Chance(0.2), Skip: pick(g, 0, 0, 0, 1, 2)})
+	for k := 4 + g.intN(4); k > 0; k-- {
+		g.wait(g.millisBetween(30, 150))
+		g.revive(voter)
 	}
-	g.addFor(Disarm, v)
+	g.addFor(Disarm, voter)
 	g.add(Action{Op: HealAll})
 }
 
@@ -469,19 +473,19 @@ func lostVote(g *generator) {
 // next term. It restarts in the old term, for which another request is still in flight. The next
 // term starts as soon as the first candidate has won.
 func crashWhileVoting(g *generator) {
-	v, a, b := leader, after(1), after(2)
-	g.link(Cut, a, b)
-	g.link(Cut, b, a)
-	g.add(Action{Op: DelayNext, A: b, B: v, What: "call", Count: 1 + g.n(2), By: g.between(300, 1000)})
-	g.addFor(Crash, v)
-	g.wait(g.between(10, 300))
-	g.revive(v)
-	g.add(Action{Op: AwaitElection, A: v, By: 1500 * sim.Millisecond})
-	g.addFor(ReplaceLeader, v)
-	g.add(Action{Op: CrashOn, A: v, What: pick(g, "save", "save", "save", "reply"), Before: g.rng.Chance(0.2),
+	voter, a, b := leader, leaderPlus(1), leaderPlus(2)
+	g.addForLink(Cut, a, b)
+	g.addForLink(Cut, b, a)
+	g.add(Action{Op: DelayNext, A: b, B: voter, What: "call", Count: 1 + g.intN(2), By: g.millisBetween(300, 1000)})
+	g.addFor(Crash, voter)
+	g.wait(g.millisBetween(10, 300))
+	g.revive(voter)
+	g.add(Action{Op: AwaitElection, A: voter, By: 1500 * sim.Millisecond})
+	g.addFor(ReplaceLeader, voter)
+	g.add(Action{Op: CrashOn, A: voter, What: pick(g, "save", "save", "save", "reply"), Before: g.rng.Chance(0.2),
 		InStep: g.rng.Chance(0.8), Skip: pick(g, 0, 0, 0, 1)})
-	g.add(Action{Op: KeepRunning, A: v, By: g.between(600, 1500)})
-	g.addFor(Disarm, v)
+	g.add(Action{Op: KeepRunning, A: voter, By: g.millisBetween(600, 1500)})
+	g.addFor(Disarm, voter)
 	g.add(Action{Op: HealAll})
 }
 
@@ -490,23 +494,23 @@ func crashWhileVoting(g *generator) {
 func staleCandidates(g *generator) {
 	n := g.scenario.Servers
 	stale := n / 2
-	core := []NodeRef{after(1)}
+	quorum := []NodeRef{leaderPlus(1)}
 	for i := range stale {
-		g.addFor(Isolate, after(n-1-i))
-		core = append(core, after(n-1-i))
+		g.addFor(Isolate, leaderPlus(n-1-i))
+		quorum = append(quorum, leaderPlus(n-1-i))
 	}
-	g.start(leader, 1+g.n(3))
-	g.wait(g.between(150, 400))
+	g.start(leader, 1+g.intN(3))
+	g.wait(g.millisBetween(150, 400))
 	g.add(Action{Op: HealAll})
 	for i := range n - stale {
 		if i != 1 {
-			g.addFor(pick(g, Crash, Isolate), after(i))
+			g.addFor(pick(g, Crash, Isolate), leaderPlus(i))
 		}
 	}
-	g.add(Action{Op: EndFaults, Group: core})
-	g.add(Action{Op: HasLeader, Group: core, By: 6 * sim.Second})
+	g.add(Action{Op: EndFaults, Group: quorum})
+	g.add(Action{Op: HasLeader, Group: quorum, By: 6 * sim.Second})
 	g.add(Action{Op: EndFaults})
-	g.election()
+	g.waitForElection()
 }
 
 // snapshotRace lets a server that needs a snapshot return over a slow link, so that snapshots and
@@ -514,20 +518,20 @@ func staleCandidates(g *generator) {
 func snapshotRace(g *generator) {
 	f := g.follower()
 	g.addFor(Isolate, f)
-	g.start(leader, g.snapshotEvery+1+g.n(2*g.snapshotEvery))
-	g.wait(g.between(50, 300))
+	g.start(leader, g.snapshotEvery+1+g.intN(2*g.snapshotEvery))
+	g.wait(g.millisBetween(50, 300))
 	g.add(Action{Op: Network, A: pick(g, Any, leader), B: f,
-		Link: sim.Link{Min: 10 * sim.Millisecond, Max: g.between(50, 500), Dup: pick(g, 0, 0.5)}})
+		Link: sim.Link{Min: 10 * sim.Millisecond, Max: g.millisBetween(50, 500), Dup: pick(g, 0, 0.5)}})
 	if g.rng.Chance(0.4) {
 		g.crashOn(f)
 	}
 	if g.rng.Chance(0.3) {
 		g.addFor(ReplaceLeader, g.follower())
-		g.election()
+		g.waitForElection()
 	}
 	g.addFor(Rejoin, f)
-	for k := 1 + g.n(4); k > 0; k-- {
-		g.start(leader, 1+g.n(g.snapshotEvery))
+	for k := 1 + g.intN(4); k > 0; k-- {
+		g.start(leader, 1+g.intN(g.snapshotEvery))
 		g.shortPause()
 	}
 	g.revive(f)
@@ -539,28 +543,28 @@ func snapshotRace(g *generator) {
 // majority, then for all.
 func (g *generator) endScenario() {
 	n := g.scenario.Servers
-	var core []NodeRef
+	var quorum []NodeRef
 	if g.rng.Chance(0.4) {
 		order := make([]int, n)
 		for i := range order {
 			order[i] = i
 		}
 		g.rng.Shuffle(n, func(i, j int) { order[i], order[j] = order[j], order[i] })
-		for _, i := range order[:n/2+1+g.n(n-n/2)] {
-			core = append(core, NodeRef{N: i})
+		for _, i := range order[:n/2+1+g.intN(n-n/2)] {
+			quorum = append(quorum, NodeRef{N: i})
 		}
 	}
-	if core != nil {
-		g.add(Action{Op: EndFaults, Group: core})
-		g.add(Action{Op: HasLeader, Group: core, By: 6 * sim.Second})
+	if quorum != nil {
+		g.add(Action{Op: EndFaults, Group: quorum})
+		g.add(Action{Op: HasLeader, Group: quorum, By: 6 * sim.Second})
 		if g.scenario.Service.Model == "" {
-			g.add(Action{Op: Commit, Group: core, Value: 9001, By: 10 * sim.Second})
+			g.add(Action{Op: Commit, Group: quorum, Value: 9001, By: 10 * sim.Second})
 		}
 	}
-	g.wait(g.between(0, 500))
+	g.wait(g.millisBetween(0, 500))
 	g.add(Action{Op: EndFaults})
 	if g.scenario.Service.Model != "" {
-		g.endOfService()
+		g.addServiceAssertions()
 		return
 	}
 	g.add(Action{Op: Commit, Value: 9002, By: 10 * sim.Second})

@@ -25,7 +25,7 @@ func (d *digest) Restore(snapshot []byte) {
 	}
 }
 
-func core() sim.Factory {
+func referenceServers() sim.Factory {
 	return reference.New(reference.Options{
 		Config: reference.Lab(), Service: func(int) reference.Service { d := digest(wire.NewDigest()); return &d },
 	})
@@ -38,7 +38,7 @@ func unmetered(f func() sim.Factory) func() (sim.Factory, func() uint64) {
 
 // withoutDisk returns servers that do not save anything.
 func withoutDisk() sim.Factory {
-	whole := core()
+	whole := referenceServers()
 	return func(node, life int, seed uint64) sim.Server { return diskless{whole(node, life, seed)} }
 }
 
@@ -75,7 +75,7 @@ func TestGeneratedScenariosAreValid(t *testing.T) {
 func TestScenarioDependsOnlyOnSeed(t *testing.T) {
 	hash := func(seed uint64) string {
 		rec := sim.NewRecorder(false)
-		if out := Generate(seed, script.Service{}, true).Run(t.Context(), core(), rec); out.Err != nil {
+		if out := Generate(seed, script.Service{}, true).Run(t.Context(), referenceServers(), rec); out.Err != nil {
 			t.Fatal(out.Err)
 		}
 		return rec.Hash().String()
@@ -103,7 +103,7 @@ func TestResultDoesNotDependOnWorkers(t *testing.T) {
 		if s.Found == nil {
 			t.Fatalf("no violation in %d scenarios of servers without a disk", s.Scenarios)
 		}
-		sh := Shrinker{Servers: unmetered(withoutDisk), Correct: core, Property: s.Found.Violation.Property,
+		sh := Shrinker{Servers: unmetered(withoutDisk), Correct: referenceServers, Property: s.Found.Violation.Property,
 			Workers: workers}
 		small, runs, err := sh.Shrink(t.Context(), s.Found.Scenario)
 		if err != nil {
@@ -117,7 +117,7 @@ func TestResultDoesNotDependOnWorkers(t *testing.T) {
 			out.Violation.Property != s.Found.Violation.Property {
 			t.Errorf("the small scenario violates %v, expected %s", out.Violation, s.Found.Violation.Property)
 		}
-		if out := small.Run(t.Context(), core()); out.Violation != nil {
+		if out := small.Run(t.Context(), referenceServers()); out.Violation != nil {
 			t.Errorf("the reference fails the small scenario: %v", out.Violation)
 		}
 		scripts = append(scripts, small.Script("", ""))
@@ -155,10 +155,10 @@ func TestRecordedRunFailsInTheSameWay(t *testing.T) {
 	for i := range 12 {
 		sc.Actions = append(sc.Actions,
 			Action{Op: FindLeader, Pause: 333*sim.Millisecond + 7},
-			Action{Op: CrashOn, A: after(1), What: "reply"},
+			Action{Op: CrashOn, A: leaderPlus(1), What: "reply"},
 			Action{Op: Start, A: leader, Value: i + 1, Count: 1},
 			Action{Op: Restart, A: leader, Pause: 61 * sim.Millisecond},
-			Action{Op: Revive, A: after(1), Pause: 17 * sim.Millisecond})
+			Action{Op: Revive, A: leaderPlus(1), Pause: 17 * sim.Millisecond})
 	}
 	lab, test, err := script.LoadScenario("sc", []byte(sc.Script("", "")))
 	if err != nil {
@@ -176,7 +176,7 @@ func TestRecordedRunFailsInTheSameWay(t *testing.T) {
 }
 
 func TestShrinkRejectsOtherViolation(t *testing.T) {
-	sh := Shrinker{Servers: unmetered(core), Property: check.ElectionSafety, Workers: 1}
+	sh := Shrinker{Servers: unmetered(referenceServers), Property: check.ElectionSafety, Workers: 1}
 	sc := Generate(1, script.Service{}, true)
 	if got, _, err := sh.Shrink(t.Context(), sc); err != ErrOtherViolation || got != sc {
 		t.Errorf("got %v, want ErrOtherViolation", err)
@@ -208,7 +208,7 @@ func TestRecordedLabTestsGiveTheSameRun(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	n, whole := 0, 0
+	n, exact := 0, 0
 	for _, p := range lab.Parts {
 		for _, x := range p.Tests {
 			if x.Clients > 0 {
@@ -217,7 +217,7 @@ func TestRecordedLabTestsGiveTheSameRun(t *testing.T) {
 			n++
 			var log CallLog
 			var want events
-			out := lab.Run(x, script.RunConfig{Seed: 1, Factory: core(), Recorder: &log, Watch: []sim.Watcher{&want}})
+			out := lab.Run(x, script.RunConfig{Seed: 1, Factory: referenceServers(), Recorder: &log, Watch: []sim.Watcher{&want}})
 			if out.Err != nil || out.Violation != nil {
 				t.Fatalf("%s/%s: the core fails: %v %v", p.Name, x.Name, out.Err, out.Violation)
 			}
@@ -225,11 +225,11 @@ func TestRecordedLabTestsGiveTheSameRun(t *testing.T) {
 			scenarios := map[string]*Scenario{"moment by moment": log.Scenarios(x, 1, end)[0]}
 			if sc := log.exactScenario(x, 1, end); sc != nil {
 				scenarios["call by call"] = sc
-				whole++
+				exact++
 			}
 			for how, sc := range scenarios {
 				var got events
-				again := sc.Run(t.Context(), core(), &got)
+				again := sc.Run(t.Context(), referenceServers(), &got)
 				if again.Err != nil {
 					t.Errorf("%s/%s: %s, its run is no scenario: %v", p.Name, x.Name, how, again.Err)
 					continue
@@ -244,9 +244,9 @@ func TestRecordedLabTestsGiveTheSameRun(t *testing.T) {
 			}
 		}
 	}
-	t.Logf("%d tests, %d of them call by call", n, whole)
-	if whole < n/2 {
-		t.Errorf("only %d of %d tests can be event call by call", whole, n)
+	t.Logf("%d tests, %d of them call by call", n, exact)
+	if exact < n/2 {
+		t.Errorf("only %d of %d tests can be event call by call", exact, n)
 	}
 }
 

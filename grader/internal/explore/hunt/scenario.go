@@ -85,9 +85,9 @@ const (
 	Line         Op = "line" // a line of Starlark from a CallLog
 )
 
-// isClaim reports whether the action claims that something is true. Claims are allowed only after
+// isAssertion reports whether the action claims that something is true. Claims are allowed only after
 // EndFaults.
-func (a *Action) isClaim() bool {
+func (a *Action) isAssertion() bool {
 	switch a.Op {
 	case HasLeader, Commit, ClientResult, Stable, IdleTraffic, ShortLog:
 		return true
@@ -207,7 +207,7 @@ func (a *Action) lines(servers int) []string {
 	case HealReplies:
 		return one("c.heal(%s, c.client(%s))", a.A, a.B)
 	case Partition:
-		return one("c.partition(%s, [i for i in range(c.servers) if i not in %s])", group(a.Group), group(a.Group))
+		return one("c.partition(%s, [i for i in range(c.servers) if i not in %s])", formatGroup(a.Group), formatGroup(a.Group))
 	case Network:
 		return []string{a.networkLine()}
 	case DelayNext:
@@ -225,9 +225,9 @@ func (a *Action) lines(servers int) []string {
 		if a.Group == nil {
 			return one("c.calm()")
 		}
-		return one("c.calm(%s)", group(a.Group))
+		return one("c.calm(%s)", formatGroup(a.Group))
 	case HasLeader:
-		return one("c.wait_leader(among = %s, within = %s)", among(a.Group), script.DurationText(a.By))
+		return one("c.wait_leader(among = %s, within = %s)", formatGroupOrAll(a.Group), script.DurationText(a.By))
 	case Commit:
 		n := len(a.Group)
 		if a.Group == nil {
@@ -244,7 +244,7 @@ func (a *Action) lines(servers int) []string {
 		}
 	case ShortLog:
 		return one(`[c.budget("Log Size", "saved state of server %%d without its snapshot" %% i, c.state_size(i), `+
-			`%d, "bytes") for i in %s]`, a.Value, among(a.Group))
+			`%d, "bytes") for i in %s]`, a.Value, formatGroupOrAll(a.Group))
 	case Wait:
 		return nil
 	case Line:
@@ -314,18 +314,18 @@ func (a *Action) startLine() string {
 	return fmt.Sprintf("c.start(%s, %s%s)", a.A, command, wait)
 }
 
-// among returns the code for a list of servers. nil stands for all.
-func among(g []NodeRef) string {
+// formatGroupOrAll returns the code for a list of servers. nil stands for all.
+func formatGroupOrAll(g []NodeRef) string {
 	if g == nil {
 		return "range(c.servers)"
 	}
-	return group(g)
+	return formatGroup(g)
 }
 
-func group(g []NodeRef) string {
+func formatGroup(g []NodeRef) string {
 	names := make([]string, len(g))
-	for i, sc := range g {
-		names[i] = sc.String()
+	for i, node := range g {
+		names[i] = node.String()
 	}
 	return "[" + strings.Join(names, ", ") + "]"
 }

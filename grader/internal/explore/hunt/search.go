@@ -60,21 +60,21 @@ func Search(ctx context.Context, o Options) (*SearchResult, error) {
 		s     = &SearchResult{}
 		start = time.Now()
 	)
-	g, running := errgroup.WithContext(ctx)
+	g, groupCtx := errgroup.WithContext(ctx)
 	g.SetLimit(max(o.Workers, 1))
-	over := func() bool {
-		return s.Found != nil || running.Err() != nil || (o.Scenarios > 0 && next-o.First >= o.Scenarios) ||
+	isDone := func() bool {
+		return s.Found != nil || groupCtx.Err() != nil || (o.Scenarios > 0 && next-o.First >= o.Scenarios) ||
 			(o.Time > 0 && time.Since(start) >= o.Time)
 	}
-	run := running
+	runCtx := groupCtx
 	if o.Time > 0 {
 		var cancel context.CancelFunc
-		run, cancel = context.WithTimeout(running, o.Time)
+		runCtx, cancel = context.WithTimeout(groupCtx, o.Time)
 		defer cancel()
 	}
 	runNext := func() error {
 		mu.Lock()
-		if over() {
+		if isDone() {
 			mu.Unlock()
 			return nil
 		}
@@ -82,10 +82,10 @@ func Search(ctx context.Context, o Options) (*SearchResult, error) {
 		next++
 		mu.Unlock()
 		sc := Generate(ScenarioSeed(o.Seed, i), o.Service, !o.NoSnapshots)
-		out := sc.Run(run, o.Factory())
+		out := sc.Run(runCtx, o.Factory())
 		mu.Lock()
 		defer mu.Unlock()
-		if errors.Is(out.Err, script.ErrCancelled) && running.Err() == nil {
+		if errors.Is(out.Err, script.ErrCancelled) && groupCtx.Err() == nil {
 			return nil // the time is up
 		}
 		if out.Violation != nil && (s.Found == nil || s.Found.Index > i) {
@@ -100,7 +100,7 @@ func Search(ctx context.Context, o Options) (*SearchResult, error) {
 	}
 	for {
 		mu.Lock()
-		done := over()
+		done := isDone()
 		mu.Unlock()
 		if done {
 			break

@@ -47,7 +47,7 @@ type Shrinker struct {
 // work is the cost of runs.
 type work struct{ steps, fuel uint64 }
 
-func (sc *work) add(o work) { sc.steps, sc.fuel = sc.steps+o.steps, sc.fuel+o.fuel }
+func (w *work) add(o work) { w.steps, w.fuel = w.steps+o.steps, w.fuel+o.fuel }
 
 // ErrOtherViolation means that the scenario does not violate the expected property.
 var ErrOtherViolation = errors.New("the scenario does not violate this property")
@@ -77,13 +77,13 @@ func (s *Shrinker) Shrink(ctx context.Context, sc *Scenario) (*Scenario, int, er
 		s.simplifySettings()
 		s.simplifyCommands()
 		s.mergeAll() // removing hundreds of commands one by one would take too many runs
-		s.remove()
+		s.removeActions()
 		s.merge()
 		if sc := s.best.WithPauses(); sc.hasTimes() != s.best.hasTimes() {
 			s.try(withOtherSeeds(sc))
 		}
 		s.shortenPauses()
-		s.simplify()
+		s.simplifyActions()
 		if s.best == before {
 			break
 		}
@@ -102,12 +102,12 @@ const (
 )
 
 func (s *Shrinker) hasBudget() bool {
-	return s.err == nil && s.runs < s.Runs && !s.work.enough() && s.ctx.Err() == nil && !s.late()
+	return s.err == nil && s.runs < s.Runs && !s.work.reachedLimit() && s.ctx.Err() == nil && !s.isPastDeadline()
 }
 
-func (s *Shrinker) late() bool { return !s.Deadline.IsZero() && time.Now().After(s.Deadline) }
+func (s *Shrinker) isPastDeadline() bool { return !s.Deadline.IsZero() && time.Now().After(s.Deadline) }
 
-func (sc *work) enough() bool { return sc.steps >= maxSteps || sc.fuel >= maxFuel }
+func (w *work) reachedLimit() bool { return w.steps >= maxSteps || w.fuel >= maxFuel }
 
 // try runs candidates in parallel and keeps the first one in order that still violates the
 // property. The result is its index, or -1. The number of workers does not affect the result.
@@ -118,14 +118,14 @@ func (s *Shrinker) try(candidates []*Scenario) int {
 		g     errgroup.Group
 		next  int
 		found = -1
-		took  = make([]work, len(candidates))
-		known = s.work // including finished runs of this round
+		costs = make([]work, len(candidates))
+		total = s.work // including finished runs of this round
 	)
 	g.SetLimit(max(s.Workers, 1))
 	for range candidates {
 		g.Go(func() error {
 			mu.Lock()
-			if found >= 0 || s.err != nil || known.enough() || s.late() {
+			if found >= 0 || s.err != nil || total.reachedLimit() || s.isPastDeadline() {
 				mu.Unlock()
 				return nil
 			}
@@ -135,8 +135,8 @@ func (s *Shrinker) try(candidates []*Scenario) int {
 			fails, n, err := s.fails(candidates[i])
 			mu.Lock()
 			defer mu.Unlock()
-			took[i] = n
-			known.add(n)
+			costs[i] = n
+			total.add(n)
 			switch {
 			case err != nil:
 				s.err = err
@@ -149,11 +149,11 @@ func (s *Shrinker) try(candidates []*Scenario) int {
 	g.Wait()
 	// Count only the runs that a single worker would have needed.
 	for i := range candidates {
-		if s.work.enough() {
+		if s.work.reachedLimit() {
 			return -1
 		}
 		s.runs++
-		s.work.add(took[i])
+		s.work.add(costs[i])
 		if i == found {
 			break
 		}
@@ -171,10 +171,10 @@ func (s *Shrinker) try(candidates []*Scenario) int {
 // fails reports whether sc violates the property although correct servers do not, and returns the
 // cost of the runs.
 func (s *Shrinker) fails(sc *Scenario) (bool, work, error) {
-	var took work
+	var cost work
 	run := func(servers sim.Factory) (check.Property, error) {
 		out := sc.run(s.ctx, script.RunConfig{Factory: servers, OwnPanic: s.OwnPanic})
-		took.steps += out.Steps
+		cost.steps += out.Steps
 		var invalid *script.Error // for example, the test waits for something that cannot happen
 		switch {
 		case errors.As(out.Err, &invalid) || (out.Err == nil && out.Violation == nil):
@@ -184,18 +184,18 @@ func (s *Shrinker) fails(sc *Scenario) (bool, work, error) {
 		}
 		return out.Violation.Property, nil
 	}
-	factory, burnt := s.Servers()
+	factory, fuelUsed := s.Servers()
 	p, err := run(factory)
-	took.fuel = burnt()
+	cost.fuel = fuelUsed()
 	if err != nil || p != s.Property {
-		return false, took, err
+		return false, cost, err
 	}
 	if s.Correct != nil {
 		if p, err := run(s.Correct()); err != nil || p != "" {
-			return false, took, err
+			return false, cost, err
 		}
 	}
-	return true, took, nil
+	return true, cost, nil
 }
 
 // seedsPerCandidate is the number of seeds with which a smaller scenario is tried. Removing an
@@ -226,7 +226,7 @@ func (s *Shrinker) truncate(out *script.Outcome) {
 	switch a := sc.Actions[at]; {
 	case paused:
 		sc.Actions = append(sc.Actions[:at], Action{Op: Wait, Pause: a.Pause, At: a.At})
-	case a.isClaim():
+	case a.isAssertion():
 		sc.Actions = sc.Actions[:at+1]
 	default:
 		sc.Actions = append(sc.Actions[:at+1], Action{Op: Wait, Pause: 3 * sim.Second})
@@ -236,32 +236,32 @@ func (s *Shrinker) truncate(out *script.Outcome) {
 	}
 }
 
-// remove removes actions: first half of them at once, at the end single ones.
-func (s *Shrinker) remove() {
+// removeActions removes actions: first half of them at once, at the end single ones.
+func (s *Shrinker) removeActions() {
 	for size := max(len(s.best.Actions)/2, 1); ; size /= 2 {
 		at := 0
 		for s.hasBudget() {
 			var candidates []*Scenario
-			var places []int
-			end := s.best.closingStart()
+			var starts []int
+			end := s.best.fixedTailStart()
 			for k := at; k < end; k += size {
 				for _, sc := range withOtherSeeds(s.best.without(k, min(k+size, end))) {
 					candidates = append(candidates, sc)
-					places = append(places, k)
+					starts = append(starts, k)
 				}
 			}
 			k := s.try(candidates)
 			if k < 0 {
 				break
 			}
-			at = places[k]
+			at = starts[k]
 		}
 		if size == 1 || !s.hasBudget() {
 			break
 		}
 	}
 	// Client operations at the end are not needed for the claims there.
-	for i := len(s.best.Actions) - 1; i >= s.best.closingStart() && s.hasBudget(); i-- {
+	for i := len(s.best.Actions) - 1; i >= s.best.fixedTailStart() && s.hasBudget(); i-- {
 		if op := s.best.Actions[i].Op; op == ClientCall || op == ClientResult {
 			s.try(withOtherSeeds(s.best.without(i, i+1)))
 		}
@@ -304,8 +304,8 @@ func (s *Shrinker) simplifySettings() {
 	}
 }
 
-// leastState is the lowest value of maxraftstate that the shrinker tries, in bytes.
-const leastState = 100
+// minStateLimit is the lowest value of maxraftstate that the shrinker tries, in bytes.
+const minStateLimit = 100
 
 // snapshotSooner halves the number of commands between snapshots, so that the scenario needs
 // fewer commands. It returns false if that is not allowed: a service that takes many snapshots
@@ -315,7 +315,7 @@ func (s *Shrinker) snapshotSooner(sc *Scenario) bool {
 	least := 1
 	if sc.Service.Model != "" {
 		every = &sc.MaxRaftState
-		least = leastState
+		least = minStateLimit
 		if kind := check.KindOf(s.Property); kind != check.Safety && kind != check.Fault {
 			return false
 		}
@@ -329,7 +329,7 @@ func (s *Shrinker) snapshotSooner(sc *Scenario) bool {
 
 // shortenPauses tries shorter pauses.
 func (s *Shrinker) shortenPauses() {
-	for i := 0; i < s.best.closingStart() && s.hasBudget(); i++ {
+	for i := 0; i < s.best.fixedTailStart() && s.hasBudget(); i++ {
 		for s.hasBudget() {
 			a := s.best.Actions[i]
 			if a.Pause == 0 || a.At > 0 {
@@ -374,7 +374,7 @@ func (s *Shrinker) simplifyCommands() {
 func (s *Shrinker) mergeAll() bool {
 	all := func(spaced bool) []*Scenario {
 		sc := s.best
-		for i := 0; i < sc.closingStart(); i++ {
+		for i := 0; i < sc.fixedTailStart(); i++ {
 			sc = sc.merged(i, sc.endOfSeries(i), spaced)
 		}
 		if sc.Size() == s.best.Size() {
@@ -390,7 +390,7 @@ func (s *Shrinker) merge() {
 	if s.mergeAll() {
 		return
 	}
-	for i := 0; i < s.best.closingStart() && s.hasBudget(); i++ {
+	for i := 0; i < s.best.fixedTailStart() && s.hasBudget(); i++ {
 		end := s.best.endOfSeries(i)
 		if end == i+1 {
 			continue
@@ -409,7 +409,7 @@ func (s *Shrinker) merge() {
 // i.
 func (sc *Scenario) endOfSeries(i int) int {
 	end := i + 1
-	for end < sc.closingStart() && sc.Actions[end].continues(sc.Actions[i]) {
+	for end < sc.fixedTailStart() && sc.Actions[end].canMergeInto(sc.Actions[i]) {
 		end++
 	}
 	return end
@@ -423,24 +423,24 @@ func (sc *Scenario) merged(i, j int, spaced bool) *Scenario {
 	}
 	o := sc.without(i+1, j)
 	a := &o.Actions[i]
-	gaps, time := 0, sim.Time(0)
+	added, duration := 0, sim.Time(0)
 	for _, b := range sc.Actions[i+1 : j] {
-		gaps += max(b.Count, 1)
-		time += b.Pause + b.By*sim.Time(max(b.Count, 1))
+		added += max(b.Count, 1)
+		duration += b.Pause + b.By*sim.Time(max(b.Count, 1))
 	}
 	if a.At > 0 {
-		time = sc.Actions[j-1].At - a.At
+		duration = sc.Actions[j-1].At - a.At
 	}
-	a.Count = max(a.Count, 1) + gaps
+	a.Count = max(a.Count, 1) + added
 	if a.Op == ClientCall { // the client executes them in order; each needs a unique text
-		a.Text = numbered.ReplaceAllString(a.Text, `${1}.%d>" % i`)
+		a.Text = appendArgs.ReplaceAllString(a.Text, `${1}.%d>" % i`)
 		return o
 	}
 	a.Size = max(a.Size, len(a.Text))
 	a.Text = ""
 	a.By = 0
 	if spaced {
-		a.By = time / sim.Time(gaps) / sim.Millisecond * sim.Millisecond
+		a.By = duration / sim.Time(added) / sim.Millisecond * sim.Millisecond
 		if i+1 < len(o.Actions) && a.At == 0 {
 			next := &o.Actions[i+1]
 			next.Pause = max(next.Pause-a.By*sim.Time(a.Count), 0)
@@ -449,24 +449,24 @@ func (sc *Scenario) merged(i, j int, spaced bool) *Scenario {
 	return o
 }
 
-// numbered matches the arguments of an append with one or several unique texts. The group is
+// appendArgs matches the arguments of an append with one or several unique texts. The group is
 // their common part.
-var numbered = regexp.MustCompile(`^("[^"]*", "<[^>%]*?)(?:\.%d>" % i|>")$`)
+var appendArgs = regexp.MustCompile(`^("[^"]*", "<[^>%]*?)(?:\.%d>" % i|>")$`)
 
-// continues reports whether a can be merged with the earlier action of.
-func (a *Action) continues(of Action) bool {
-	if a.Op == ClientCall && of.Op == ClientCall {
-		return a.A == of.A && a.What == "append" && of.What == "append" && numbered.MatchString(a.Text) &&
-			numbered.MatchString(of.Text)
+// canMergeInto reports whether a can be merged with the earlier action of.
+func (a *Action) canMergeInto(first Action) bool {
+	if a.Op == ClientCall && first.Op == ClientCall {
+		return a.A == first.A && a.What == "append" && first.What == "append" && appendArgs.MatchString(a.Text) &&
+			appendArgs.MatchString(first.Text)
 	}
-	return a.Op == Start && of.Op == Start && a.A == of.A && a.NoWait && of.NoWait &&
-		(a.Size+len(a.Text) > 0) == (of.Size+len(of.Text) > 0)
+	return a.Op == Start && first.Op == Start && a.A == first.A && a.NoWait && first.NoWait &&
+		(a.Size+len(a.Text) > 0) == (first.Size+len(first.Text) > 0)
 }
 
-// simplify simplifies single actions. For example, it tries one command instead of five, and a
+// simplifyActions simplifies single actions. For example, it tries one command instead of five, and a
 // crash instead of a crash point.
-func (s *Shrinker) simplify() {
-	for i := 0; i < s.best.closingStart() && s.hasBudget(); i++ {
+func (s *Shrinker) simplifyActions() {
+	for i := 0; i < s.best.fixedTailStart() && s.hasBudget(); i++ {
 		var candidates []*Scenario
 		change := func(f func(*Action)) {
 			sc := s.best.clone()
@@ -572,7 +572,7 @@ func (sc *Scenario) without(i, j int) *Scenario {
 // that leader as if server v had been found.
 func (sc *Scenario) withFixedLeader(i, v int) *Scenario {
 	o := sc.without(i, i+1)
-	name := func(x NodeRef) NodeRef {
+	resolve := func(x NodeRef) NodeRef {
 		if x.FromLeader {
 			return NodeRef{N: (v + x.N) % sc.Servers}
 		}
@@ -580,10 +580,10 @@ func (sc *Scenario) withFixedLeader(i, v int) *Scenario {
 	}
 	for k := i; k < len(o.Actions) && o.Actions[k].Op != FindLeader; k++ {
 		a := &o.Actions[k]
-		a.A, a.B = name(a.A), name(a.B)
+		a.A, a.B = resolve(a.A), resolve(a.B)
 		a.Group = slices.Clone(a.Group)
 		for g := range a.Group {
-			a.Group[g] = name(a.Group[g])
+			a.Group[g] = resolve(a.Group[g])
 		}
 	}
 	return o
@@ -639,9 +639,9 @@ func (sc *Scenario) limitServers(n int) bool {
 	return true
 }
 
-// closingStart returns the index of the actions at the end that must stay together: claims about
+// fixedTailStart returns the index of the actions at the end that must stay together: claims about
 // costs and about a stable leader are valid only some time after the last fault.
-func (sc *Scenario) closingStart() int {
+func (sc *Scenario) fixedTailStart() int {
 	calm := len(sc.Actions)
 	for i := len(sc.Actions) - 1; i >= 0; i-- {
 		switch sc.Actions[i].Op {
@@ -659,29 +659,29 @@ func (sc *Scenario) closingStart() int {
 // valid reports whether a correct server must pass the scenario: claims refer only to servers
 // without faults. It also checks that every reference to a leader follows a FindLeader.
 func (sc *Scenario) valid() bool {
-	var calm *Action
-	seen := false
+	var endFaults *Action
+	leaderFound := false
 	for i := range sc.Actions {
 		a := &sc.Actions[i]
-		rel := a.Op != FindLeader && (a.A.FromLeader || a.B.FromLeader ||
+		refersToLeader := a.Op != FindLeader && (a.A.FromLeader || a.B.FromLeader ||
 			slices.ContainsFunc(a.Group, func(x NodeRef) bool { return x.FromLeader }))
-		if rel && !seen {
+		if refersToLeader && !leaderFound {
 			return false
 		}
 		switch {
 		case a.Op == FindLeader:
-			seen = true
+			leaderFound = true
 		case a.Op == EndFaults:
-			calm = a
+			endFaults = a
 			if a.Group != nil && len(a.Group) <= sc.Servers/2 {
 				return false
 			}
-		case a.isClaim():
-			if calm == nil || !slices.Equal(calm.Group, a.Group) {
+		case a.isAssertion():
+			if endFaults == nil || !slices.Equal(endFaults.Group, a.Group) {
 				return false
 			}
 		case a.Op != Start && a.Op != ClientCall && a.Op != Wait && a.Op != Line:
-			calm = nil
+			endFaults = nil
 		}
 	}
 	return true

@@ -32,68 +32,68 @@ type Assignment struct {
 	Line *Span `json:"line,omitempty"`
 }
 
-// A camera follows a run. While it is on, it keeps the records and reads the variables after every
+// A stateReader follows a run. While it is on, it keeps the records and reads the variables after every
 // step. What it shows doesn't depend on when it was turned on.
-type camera struct {
-	stage    *Stage
-	on       bool
-	from     sim.Time // variables aren't read before this time
-	servers  []seen
-	flights  []flight // oldest first
-	commands commands
-	dumps    map[uint64]bool // requests for stacks, which are no part of the story
+type stateReader struct {
+	cluster   *Stage
+	recording bool
+	readFrom  sim.Time // variables aren't read before this time
+	servers   []serverState
+	messages  []inFlightMessage // oldest first
+	commands  knownCommands
+	dumps     map[uint64]bool // requests for stacks, which are no part of the story
 
 	records []sim.Record
 	steps   map[int]*ServerStep
 }
 
-// seen is what is known about a server.
-type seen struct {
-	program  host.Inspector // nil while it is down
-	live     *exectrace.Live
-	status   sim.Status // what GetState says, and what it has applied
-	fields   []host.Field
-	picture  picture
-	stepped  sim.Time // when it last took a step
-	examined bool     // placeholder is known
+// serverState is what is known about a server.
+type serverState struct {
+	program          host.Inspector // nil while it is down
+	live             *exectrace.Live
+	status           sim.Status // what GetState says, and what it has applied
+	fields           []host.Field
+	view             serverView
+	lastStepTime     sim.Time // when it last took a step
+	placeholderKnown bool     // placeholder is known
 	// These two survive a crash.
-	placeholder bool // its log began with an entry that stands for index 0
-	snapshot    bool // it has saved one
+	hasPlaceholder bool // its log began with an entry that stands for index 0
+	hasSnapshot    bool // it has saved one
 }
 
-type flight struct {
+type inFlightMessage struct {
 	id               uint64
 	from, to, copies int
 }
 
-func newCamera(s *Stage, servers int) *camera {
-	return &camera{
-		stage: s, servers: make([]seen, servers),
-		commands: commands{map[uint64]string{}, map[int64][]byte{}},
+func newStateReader(s *Stage, servers int) *stateReader {
+	return &stateReader{
+		cluster: s, servers: make([]serverState, servers),
+		commands: knownCommands{map[uint64]string{}, map[int64][]byte{}},
 		dumps:    map[uint64]bool{}, steps: map[int]*ServerStep{},
 	}
 }
 
-// turnOn begins to record. The viewer already has what the servers hold now.
-func (c *camera) turnOn() {
-	c.on = true
+// startRecording begins to record. The viewer already has what the servers hold now.
+func (c *stateReader) startRecording() {
+	c.recording = true
 	for n := range c.servers {
 		if s := &c.servers[n]; s.program != nil {
-			if s.stepped >= c.from {
+			if s.lastStepTime >= c.readFrom {
 				s.fields = s.program.State()
 			}
-			s.picture = c.stage.legend.draw(s, c.commands)
+			s.view = c.cluster.layout.buildView(s, c.commands)
 		}
 	}
 }
 
-// inFlight returns the link of a message, and which one it is there, from 1. k is 0 if the message
+// findInFlight returns the link of a message, and which one it is there, from 1. k is 0 if the message
 // is not in flight.
-func (c *camera) inFlight(id uint64) (from, to, k int) {
-	i := slices.IndexFunc(c.flights, func(f flight) bool { return f.id == id })
-	for _, f := range c.flights[:i+1] {
-		from = c.flights[i].from
-		to = c.flights[i].to
+func (c *stateReader) findInFlight(id uint64) (from, to, k int) {
+	i := slices.IndexFunc(c.messages, func(f inFlightMessage) bool { return f.id == id })
+	for _, f := range c.messages[:i+1] {
+		from = c.messages[i].from
+		to = c.messages[i].to
 		if f.from == from && f.to == to {
 			k++
 		}
@@ -101,20 +101,20 @@ func (c *camera) inFlight(id uint64) (from, to, k int) {
 	return from, to, k
 }
 
-func (c *camera) addCopies(id uint64, n int) {
-	if i := slices.IndexFunc(c.flights, func(f flight) bool { return f.id == id }); i >= 0 {
-		c.flights[i].copies += n
-		if c.flights[i].copies == 0 {
-			c.flights = slices.Delete(c.flights, i, i+1)
+func (c *stateReader) addCopies(id uint64, n int) {
+	if i := slices.IndexFunc(c.messages, func(f inFlightMessage) bool { return f.id == id }); i >= 0 {
+		c.messages[i].copies += n
+		if c.messages[i].copies == 0 {
+			c.messages = slices.Delete(c.messages, i, i+1)
 		}
 	}
 }
 
 // Watch implements sim.Watcher.
-func (c *camera) Watch(r *sim.Record) {
+func (c *stateReader) Watch(r *sim.Record) {
 	switch r.Kind {
 	case sim.RecSend:
-		c.flights = append(c.flights, flight{r.ID, r.Node, r.Peer, 1})
+		c.messages = append(c.messages, inFlightMessage{r.ID, r.Node, r.Peer, 1})
 	case sim.RecDup:
 		c.addCopies(r.ID, 1)
 	case sim.RecReceive, sim.RecDrop:
@@ -131,15 +131,15 @@ func (c *camera) Watch(r *sim.Record) {
 			return
 		}
 	}
-	if !c.on {
+	if !c.recording {
 		return
 	}
 	switch r.Kind {
 	case sim.RecFault, sim.RecBusy:
-		c.steps[len(c.records)] = &ServerStep{Handler: spanAt(c.stage.host.Place(string(r.Data)))}
+		c.steps[len(c.records)] = &ServerStep{Handler: spanAt(c.cluster.host.Place(string(r.Data)))}
 	case sim.RecSave:
-		if r.T >= c.from {
-			c.steps[len(c.records)] = &ServerStep{Saved: c.stage.host.Saved(r.Data)}
+		if r.T >= c.readFrom {
+			c.steps[len(c.records)] = &ServerStep{Saved: c.cluster.host.Saved(r.Data)}
 		}
 	}
 	c.records = append(c.records, *r)
@@ -148,39 +148,39 @@ func (c *camera) Watch(r *sim.Record) {
 	}
 }
 
-func (c *camera) wrap(factory sim.Factory) sim.Factory {
+func (c *stateReader) wrap(factory sim.Factory) sim.Factory {
 	return func(node, incarnation int, seed uint64) sim.Server {
 		s := factory(node, incarnation, seed)
 		if node >= len(c.servers) {
 			return s
 		}
-		return &filmed{c.stage.host.Code.Live(s, exectrace.Variable(c.stage.legend.log)), c, node, incarnation}
+		return &observedServer{c.cluster.host.Code.Live(s, exectrace.Variable(c.cluster.layout.log)), c, node, incarnation}
 	}
 }
 
-// filmed is a server whose steps a camera sees.
-type filmed struct {
+// observedServer is a server whose steps a camera sees.
+type observedServer struct {
 	*exectrace.Live
-	camera            *camera
+	reader            *stateReader
 	node, incarnation int
 }
 
-func (f *filmed) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
-	c, before := f.camera, len(fx)
+func (f *observedServer) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
+	c, before := f.reader, len(fx)
 	fx, next := f.Live.Step(now, ev, fx)
 	s := &c.servers[f.node]
 	if ev.Kind == sim.Boot {
-		*s = seen{live: f.Live, placeholder: s.placeholder, snapshot: s.snapshot}
+		*s = serverState{live: f.Live, hasPlaceholder: s.hasPlaceholder, hasSnapshot: s.hasSnapshot}
 		s.program, _ = f.Server.(host.Inspector)
 	}
-	s.stepped = now
+	s.lastStepTime = now
 	if ev.Kind == sim.RequestOp && request.Start.Is(ev.Req.Op) {
-		c.commands.start(ev.Req.Data)
+		c.commands.addStarted(ev.Req.Data)
 	}
-	if f.incarnation == 1 && s.program != nil && !s.examined {
+	if f.incarnation == 1 && s.program != nil && !s.placeholderKnown {
 		fields := s.program.State() // nil until Make has returned
-		s.placeholder = c.stage.legend.hasEntries(fields)
-		s.examined = fields != nil
+		s.hasPlaceholder = c.cluster.layout.hasEntries(fields)
+		s.placeholderKnown = fields != nil
 	}
 	for _, e := range fx[before:] {
 		switch e.Kind {
@@ -192,40 +192,40 @@ func (f *filmed) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effec
 		case sim.ApplySnapshot:
 			s.status.Applied = e.Index
 		case sim.Save:
-			s.snapshot = s.snapshot || len(e.More) > 0
+			s.hasSnapshot = s.hasSnapshot || len(e.More) > 0
 		case sim.Fault:
 			return fx, next
 		}
 	}
-	if c.on {
-		c.film(now, f.node, ev)
+	if c.recording {
+		c.recordStep(now, f.node, ev)
 	}
 	return fx, next
 }
 
-// film records what a step has changed in a server.
-func (c *camera) film(now sim.Time, node int, ev *sim.Event) {
+// recordStep records what a step has changed in a server.
+func (c *stateReader) recordStep(now sim.Time, node int, ev *sim.Event) {
 	s := &c.servers[node]
-	legend := c.stage.legend
+	layout := c.cluster.layout
 	before := *s
-	if now >= c.from && s.program != nil {
+	if now >= c.readFrom && s.program != nil {
 		if fields := s.program.State(); fields != nil {
 			s.fields = fields
 		}
 	}
-	s.picture = legend.draw(s, c.commands)
-	for _, r := range s.picture.since(before.picture) {
+	s.view = layout.buildView(s, c.commands)
+	for _, r := range s.view.changesSince(before.view) {
 		r.T = now
 		r.Node = node
 		r.Peer = -1
 		c.records = append(c.records, r)
 	}
 
-	step := c.stage.stepOf(ev, s.live.Ran)
+	step := c.cluster.stepOf(ev, s.live.Ran)
 	for _, f := range s.fields {
 		if old := valueOf(before.fields, f.Name); old != f.Value {
-			a := Assignment{Field: f.Name, Before: legend.text(f.Name, old), After: legend.text(f.Name, f.Value)}
-			a.Line = c.stage.lineOf(s.live.Setter(exectrace.Variable(f.Name)))
+			a := Assignment{Field: f.Name, Before: layout.formatValue(f.Name, old), After: layout.formatValue(f.Name, f.Value)}
+			a.Line = c.cluster.lineOf(s.live.Setter(exectrace.Variable(f.Name)))
 			step.Changes = append(step.Changes, a)
 		}
 	}
@@ -239,8 +239,8 @@ func (c *camera) film(now sim.Time, node int, ev *sim.Event) {
 	c.steps[len(c.records)-1] = step
 }
 
-// since returns the records that turn an older picture of a server into p.
-func (p picture) since(old picture) (records []sim.Record) {
+// changesSince returns the records that turn an older picture of a server into p.
+func (p serverView) changesSince(old serverView) (records []sim.Record) {
 	same := 0
 	if p.base != old.base {
 		records = append(records, sim.Record{Kind: sim.RecLogCompact, Index: p.base})

@@ -19,16 +19,16 @@ type Meaning struct {
 	Open bool `json:"open"`
 }
 
-// A legend says how to read a server's variables. Names are "" if they are unknown.
-type legend struct {
+// A layout says how to read a server's variables. Names are "" if they are unknown.
+type layout struct {
 	meanings                           []Meaning
 	log, vote, commit, snapshot, timer string
 	currentTerm                        string
 	role, candidate                    string            // a variable and its value
-	roles                              map[string]string // names of constants, by value
+	roleNames                          map[string]string // names of constants, by value
 	// An entry has so many fields. The others are positions among them, or -1.
-	fields, term, index, command int
-	termField, commandField      string
+	entryFields, termPos, indexPos, commandPos int
+	termField, commandField                    string
 }
 
 // usualNames has the names that leave no doubt about a meaning.
@@ -38,7 +38,7 @@ var usualNames = map[string]roles.Names{
 }
 
 // choose settles a meaning by the learner's answer, or by the only option with a usual name.
-func (l *legend) choose(name string, options []string, answers map[string]string, evident ...string) string {
+func (l *layout) choose(name string, options []string, answers map[string]string, fallback ...string) string {
 	if len(options) == 0 {
 		return ""
 	}
@@ -50,8 +50,8 @@ func (l *legend) choose(name string, options []string, answers map[string]string
 		m.Chosen = answer
 	case len(named) == 1:
 		m.Chosen = named[0]
-	case len(evident) == 1:
-		m.Chosen = evident[0]
+	case len(fallback) == 1:
+		m.Chosen = fallback[0]
 	default:
 		m.Open = !answered || answer != ""
 	}
@@ -59,8 +59,8 @@ func (l *legend) choose(name string, options []string, answers map[string]string
 	return m.Chosen
 }
 
-func (s *source) legend(answers map[string]string) *legend {
-	l := &legend{meanings: []Meaning{}, roles: map[string]string{}}
+func (s *source) inferLayout(answers map[string]string) *layout {
+	l := &layout{meanings: []Meaning{}, roleNames: map[string]string{}}
 	var lists, numbers, times, states, terms []string
 	for _, v := range s.variables {
 		switch t := v.field.Type(); {
@@ -103,7 +103,7 @@ func (s *source) legend(answers map[string]string) *legend {
 	var candidate string
 	l.role, candidate, _ = strings.Cut(l.choose("candidate", states, answers), " = ")
 	for _, c := range s.constants(l.role) {
-		l.roles[c.value] = c.name
+		l.roleNames[c.value] = c.name
 		if c.name == candidate {
 			l.candidate = c.value
 		}
@@ -112,29 +112,29 @@ func (s *source) legend(answers map[string]string) *legend {
 }
 
 // readEntry finds the fields of a log's entries.
-func (l *legend) readEntry(entry *types.Struct, answers map[string]string) {
+func (l *layout) readEntry(entry *types.Struct, answers map[string]string) {
 	var names, numbers []string
-	l.fields = entry.NumFields()
-	l.index = -1
-	l.command = -1
+	l.entryFields = entry.NumFields()
+	l.indexPos = -1
+	l.commandPos = -1
 	for f := range entry.Fields() {
 		switch {
 		case isInteger(f.Type()) && roles.EntryIndexNames.Match(f.Name()):
-			l.index = len(names)
+			l.indexPos = len(names)
 		case isInteger(f.Type()):
 			numbers = append(numbers, f.Name())
 		case types.IsInterface(f.Type()):
-			l.command, l.commandField = len(names), f.Name()
+			l.commandPos, l.commandField = len(names), f.Name()
 		}
 		names = append(names, f.Name())
 	}
 	l.termField = l.choose("entryTerm", numbers, answers, numbers...)
-	l.term = slices.Index(names, l.termField)
+	l.termPos = slices.Index(names, l.termField)
 }
 
-// text returns a value as the code spells it.
-func (l *legend) text(field, value string) string {
-	if name, ok := l.roles[value]; ok && field == l.role {
+// formatValue returns a value as the code spells it.
+func (l *layout) formatValue(field, value string) string {
+	if name, ok := l.roleNames[value]; ok && field == l.role {
 		return name
 	}
 	return value

@@ -11,21 +11,21 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// A picture is a server as the stage draws it.
-type picture struct {
+// A serverView is a server as the stage draws it.
+type serverView struct {
 	status sim.Status
 	base   uint64 // log[0] has the index base+1
 	// log has the term 0 for entries that can't be read.
 	log []sim.LogEntry
 }
 
-// commands are those that a run has seen.
-type commands struct {
+// knownCommands are those that a run has seen.
+type knownCommands struct {
 	applied map[uint64]string // by index, as variables show them
 	started map[int64][]byte  // by their number in a exectrace.Variable, as a picture shows them
 }
 
-func (c commands) start(command []byte) {
+func (c knownCommands) addStarted(command []byte) {
 	switch v, _ := wire.ParseCommand(command); v := v.(type) {
 	case int:
 		c.started[int64(v)] = []byte(strconv.Itoa(v))
@@ -49,9 +49,9 @@ func valueOf(fields []host.Field, name string) string {
 	return ""
 }
 
-// draw reads a server's variables. A leader and its term are always those of GetState.
-func (l *legend) draw(s *seen, known commands) picture {
-	p := picture{status: s.status}
+// buildView reads a server's variables. A leader and its term are always those of GetState.
+func (l *layout) buildView(s *serverState, known knownCommands) serverView {
+	p := serverView{status: s.status}
 	if s.fields == nil {
 		return p
 	}
@@ -81,26 +81,26 @@ func (l *legend) draw(s *seen, known commands) picture {
 	if t, err := strconv.ParseFloat(strings.TrimSuffix(valueOf(s.fields, l.timer), " s"), 64); err == nil {
 		st.Deadline = sim.Time(t * float64(sim.Second))
 	}
-	if l.log != "" && l.term >= 0 {
-		p.base, p.log = l.drawLog(s, known)
+	if l.log != "" && l.termPos >= 0 {
+		p.base, p.log = l.buildLog(s, known)
 	}
 	return p
 }
 
-// drawLog returns no entries unless it knows their indexes.
-func (l *legend) drawLog(s *seen, known commands) (base uint64, log []sim.LogEntry) {
-	entries := elements(valueOf(s.fields, l.log))
+// buildLog returns no entries unless it knows their indexes.
+func (l *layout) buildLog(s *serverState, known knownCommands) (base uint64, log []sim.LogEntry) {
+	entries := parseList(valueOf(s.fields, l.log))
 	base, err := strconv.ParseUint(valueOf(s.fields, l.snapshot), 10, 64)
 	if len(entries) == 0 {
 		return base, nil
 	}
 
-	first := l.member(entries[0], l.command)
+	first := l.entryField(entries[0], l.commandPos)
 	applied := known.applied
 	// Some programs drop the placeholder with their first snapshot.
-	placeholder := s.placeholder && (base == 0 || first == "" || first != applied[base+1] || first == applied[base])
-	if index, bad := strconv.ParseUint(l.member(entries[0], l.index), 10, 64); err != nil && s.snapshot {
-		if bad != nil || index == 0 {
+	placeholder := s.hasPlaceholder && (base == 0 || first == "" || first != applied[base+1] || first == applied[base])
+	if index, indexErr := strconv.ParseUint(l.entryField(entries[0], l.indexPos), 10, 64); err != nil && s.hasSnapshot {
+		if indexErr != nil || index == 0 {
 			return 0, nil
 		}
 		base = index
@@ -123,8 +123,8 @@ func (l *legend) drawLog(s *seen, known commands) (base uint64, log []sim.LogEnt
 			}
 			continue
 		}
-		log[i].Term, _ = strconv.ParseUint(l.member(e, l.term), 10, 64)
-		command := l.member(e, l.command)
+		log[i].Term, _ = strconv.ParseUint(l.entryField(e, l.termPos), 10, 64)
+		command := l.entryField(e, l.commandPos)
 		if text, err := strconv.Unquote(command); err == nil {
 			log[i].Data = []byte(text)
 		} else if command != "nil" {
@@ -137,13 +137,13 @@ func (l *legend) drawLog(s *seen, known commands) (base uint64, log []sim.LogEnt
 	return base, log
 }
 
-func (l *legend) hasEntries(fields []host.Field) bool {
-	return len(elements(valueOf(fields, l.log))) > 0
+func (l *layout) hasEntries(fields []host.Field) bool {
+	return len(parseList(valueOf(fields, l.log))) > 0
 }
 
-// member returns a field of an entry such as {3 "x"}, or "".
-func (l *legend) member(entry string, i int) string {
-	if members, whole := split(entry); whole && len(members) == l.fields && i >= 0 {
+// entryField returns a field of an entry such as {3 "x"}, or "".
+func (l *layout) entryField(entry string, i int) string {
+	if members, whole := splitBracketed(entry); whole && len(members) == l.entryFields && i >= 0 {
 		return members[i]
 	}
 	return ""
@@ -152,10 +152,10 @@ func (l *legend) member(entry string, i int) string {
 // shownLast is how many elements the kit shows at the end of a long list.
 const shownLast = 6
 
-// elements returns the elements of a list as the kit shows it, with "" for those that it leaves
+// parseList returns the elements of a list as the kit shows it, with "" for those that it leaves
 // out. The result is nil if the text is cut off before it tells the length.
-func elements(list string) []string {
-	items, whole := split(list)
+func parseList(list string) []string {
+	items, whole := splitBracketed(list)
 	for i, item := range items {
 		count, ok := strings.CutSuffix(strings.TrimPrefix(item, "..."), " more...")
 		if n, err := strconv.Atoi(count); ok && err == nil {
@@ -177,8 +177,8 @@ func elements(list string) []string {
 // units are the words that the kit writes after a number, as in "13 bytes".
 var units = []string{"s", "bytes", "more..."}
 
-// split returns the complete values between a pair of brackets, and whether the pair is closed.
-func split(text string) (items []string, whole bool) {
+// splitBracketed returns the complete values between a pair of brackets, and whether the pair is closed.
+func splitBracketed(text string) (items []string, whole bool) {
 	depth, begin := 0, 1
 	add := func(end int) {
 		switch item := text[begin:end]; {

@@ -20,7 +20,7 @@ func TestElements(t *testing.T) {
 		`[a b ...2 more... c d e f g h]`:  {"a", "b", "", "", "c", "d", "e", "f", "g", "h"},
 		`[a b ...2 more... c {1 "cut ...`: {"a", "b", "", "", "c", "", "", "", "", ""},
 	} {
-		if got := elements(text); !slices.Equal(got, want) {
+		if got := parseList(text); !slices.Equal(got, want) {
 			t.Errorf("%s: got %q, want %q", text, got, want)
 		}
 	}
@@ -32,13 +32,13 @@ func TestACandidateThatKeepsTheLockIsDrawnInItsNewTerm(t *testing.T) {
 		const (follower role = iota; candidate)
 		type Raft struct { role role; currentTerm, snapshotTerm int }
 		func (rf *Raft) GetState() {}`
-	legend := readSource([]submission.SourceFile{{Path: "raft/raft.go", Data: []byte(code)}}).legend(nil)
+	layout := readSource([]submission.SourceFile{{Path: "raft/raft.go", Data: []byte(code)}}).inferLayout(nil)
 
-	server := &seen{
+	server := &serverState{
 		status: sim.Status{Term: 0}, // GetState's last answer
 		fields: []host.Field{{Name: "role", Value: "1"}, {Name: "currentTerm", Value: "1"}},
 	}
-	if got := legend.draw(server, commands{}).status; got.Role != sim.Candidate || got.Term != 1 {
+	if got := layout.buildView(server, knownCommands{}).status; got.Role != sim.Candidate || got.Term != 1 {
 		t.Errorf("got %+v, want a candidate in term 1", got)
 	}
 }
@@ -46,7 +46,7 @@ func TestACandidateThatKeepsTheLockIsDrawnInItsNewTerm(t *testing.T) {
 func FuzzElements(f *testing.F) {
 	f.Add(`[{0 nil} {1 "a"} ...2 more... {1 [2 3]}]`)
 	f.Fuzz(func(t *testing.T, text string) {
-		if n := len(elements(text)); n > len(text)+maxEntries {
+		if n := len(parseList(text)); n > len(text)+maxEntries {
 			t.Errorf("%d elements", n)
 		}
 	})

@@ -14,7 +14,7 @@ import (
 // A run is a simulation in a coroutine, which continues only when it is asked to.
 type run struct {
 	test   *script.Test
-	camera *camera
+	reader *stateReader
 	now    sim.Time // all events up to this time have happened; -1 at first
 	end    sim.Time // the run goes no further
 	err    error    // why it has stopped early
@@ -29,7 +29,7 @@ type run struct {
 
 // start begins a run. With calls, the test's function acts on the cluster, otherwise gestures do.
 func (s *Stage) start(t *script.Test, seed uint64, calls *callLog) *run {
-	r := &run{test: t, camera: newCamera(s, t.Servers), now: -1, end: t.TimeLimit, calls: calls}
+	r := &run{test: t, reader: newStateReader(s, t.Servers), now: -1, end: t.TimeLimit, calls: calls}
 	ctx, cancel := context.WithCancel(context.Background())
 	resume, stop := iter.Pull(func(yield func(struct{}) bool) {
 		r.err = s.host.Run(ctx, t, seed, func(c *script.RunConfig) {
@@ -37,7 +37,7 @@ func (s *Stage) start(t *script.Test, seed uint64, calls *callLog) *run {
 		})
 	})
 	r.resume, r.close = resume, func() {
-		r.camera.on = false
+		r.reader.recording = false
 		cancel()
 		stop()
 	}
@@ -46,17 +46,17 @@ func (s *Stage) start(t *script.Test, seed uint64, calls *callLog) *run {
 
 // configure makes the simulation call pause whenever it has done what it was asked for.
 func (r *run) configure(c *script.RunConfig, pause func() bool) {
-	c.Factory = r.camera.wrap(c.Factory)
+	c.Factory = r.reader.wrap(c.Factory)
 	if r.calls != nil {
 		c.Recorder = r.calls
 		c.Watch = append(c.Watch, watcher(func(rec *sim.Record) {
 			for rec.T > r.now && pause() {
 			}
-			r.camera.Watch(rec)
+			r.reader.Watch(rec)
 		}))
 		return
 	}
-	c.Watch = []sim.Watcher{r.camera}
+	c.Watch = []sim.Watcher{r.reader}
 	c.Strict = true
 	c.Live = func() (line string, ok bool) {
 		for len(r.lines) == 0 {
@@ -112,21 +112,21 @@ func (r *run) runTo(t sim.Time, gestures []Gesture) error {
 	return r.execute(untilLine(t))
 }
 
-// slice is how far a run goes before it asks whether to go on.
-const slice = 10 * sim.Millisecond
+// timeSlice is how far a run goes before it asks whether to go on.
+const timeSlice = 10 * sim.Millisecond
 
 // runWhile is runTo, but stops early once more returns false.
 func (r *run) runWhile(more func() bool, t sim.Time, gestures []Gesture) error {
 	for {
-		err := r.runTo(min(t, r.now+slice), gestures)
+		err := r.runTo(min(t, r.now+timeSlice), gestures)
 		if err != nil || r.now >= min(t, r.end) || !more() {
 			return err
 		}
 	}
 }
 
-// leadsTo reports whether the run can continue to time t of a story with these gestures.
-func (r *run) leadsTo(t sim.Time, gestures []Gesture) bool {
+// canContinueTo reports whether the run can continue to time t of a story with these gestures.
+func (r *run) canContinueTo(t sim.Time, gestures []Gesture) bool {
 	n := len(r.done)
 	return r.err == nil && r.now <= t && n <= len(gestures) && slices.Equal(r.done, gestures[:n]) &&
 		(n == len(gestures) || gestures[n].At >= r.now)

@@ -52,9 +52,9 @@ func readSource(files []submission.SourceFile) *source {
 	}
 	for _, dir := range slices.Sorted(maps.Keys(packages)) {
 		pkg, _ := (&types.Config{Error: func(error) {}}).Check(dir, fset, packages[dir], s.info)
-		s.readTypes(pkg)
+		s.findServerFields(pkg)
 		for _, file := range packages[dir] {
-			ast.Inspect(file, s.note)
+			ast.Inspect(file, s.visit)
 		}
 	}
 	for _, v := range s.variables {
@@ -63,7 +63,7 @@ func readSource(files []submission.SourceFile) *source {
 	return s
 }
 
-func (s *source) readTypes(pkg *types.Package) {
+func (s *source) findServerFields(pkg *types.Package) {
 	for _, name := range pkg.Scope().Names() {
 		t, ok := pkg.Scope().Lookup(name).(*types.TypeName)
 		if !ok || structOf(t.Type()) == nil {
@@ -91,7 +91,7 @@ func flatten(t *types.Struct, prefix string, depth int) (all []variable) {
 	return all
 }
 
-func (s *source) note(n ast.Node) bool {
+func (s *source) visit(n ast.Node) bool {
 	switch n := n.(type) {
 	case *ast.Field:
 		for _, name := range n.Names {
@@ -102,19 +102,19 @@ func (s *source) note(n ast.Node) bool {
 	case *ast.AssignStmt:
 		for i, target := range n.Lhs {
 			if field, ok := target.(*ast.SelectorExpr); ok && n.Tok == token.ASSIGN && len(n.Lhs) == len(n.Rhs) {
-				s.assign(field.Sel, n.Rhs[i])
+				s.recordAssignment(field.Sel, n.Rhs[i])
 			}
 		}
 	case *ast.KeyValueExpr:
 		if field, ok := n.Key.(*ast.Ident); ok {
-			s.assign(field, n.Value)
+			s.recordAssignment(field, n.Value)
 		}
 	}
 	return true
 }
 
-// assign notes the value of a field, if it is a string or a named number.
-func (s *source) assign(field *ast.Ident, value ast.Expr) {
+// recordAssignment notes the value of a field, if it is a string or a named number.
+func (s *source) recordAssignment(field *ast.Ident, value ast.Expr) {
 	c := s.info.Types[value].Value
 	v := s.info.Uses[field]
 	if c == nil {

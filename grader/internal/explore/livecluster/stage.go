@@ -32,28 +32,28 @@ type Host struct {
 
 // A Stage shows one run of a program at a time. It is not safe for concurrent use.
 type Stage struct {
-	host   Host
-	source *source
-	legend *legend
-	story  Story
+	host     Host
+	source   *source
+	layout   *layout
+	scenario Story
 	// head runs ahead of the moment that the viewer sees, and trail stays behind it. So a gesture
 	// at that moment continues trail, and nothing has to run again from the start.
-	head, trail *run
+	head, standby *run
 }
 
 // New returns a Stage on which nothing runs yet.
 func New(h Host) *Stage {
 	src := readSource(h.Sources)
-	return &Stage{host: h, source: src, legend: src.legend(nil)}
+	return &Stage{host: h, source: src, layout: src.inferLayout(nil)}
 }
 
 // Close ends what runs on the stage.
 func (s *Stage) Close() {
-	drop(&s.head)
-	drop(&s.trail)
+	closeRun(&s.head)
+	closeRun(&s.standby)
 }
 
-func drop(r **run) {
+func closeRun(r **run) {
 	if *r != nil {
 		(*r).close()
 		*r = nil
@@ -64,8 +64,8 @@ func drop(r **run) {
 // learner's choice for each Meaning's name; "" means that there is no such variable.
 func (s *Stage) Interpret(answers map[string]string) []Meaning {
 	s.Close()
-	s.legend = s.source.legend(answers)
-	return s.legend.meanings
+	s.layout = s.source.inferLayout(answers)
+	return s.layout.meanings
 }
 
 // NewStory returns a story without gestures, for the lab's service. Its messages are slow enough
@@ -96,20 +96,20 @@ func (s *Stage) findTest(match func(*script.Test) bool) *script.Test {
 
 // Play puts a story on the stage, and runs it unseen until just before the time from.
 func (s *Stage) Play(story Story, from sim.Time) error {
-	drop(&s.head)
-	if s.trail != nil && story.Setup == s.story.Setup && s.trail.leadsTo(from-1, story.Gestures) {
-		s.head, s.trail = s.trail, nil
+	closeRun(&s.head)
+	if s.standby != nil && story.Setup == s.scenario.Setup && s.standby.canContinueTo(from-1, story.Gestures) {
+		s.head, s.standby = s.standby, nil
 	} else {
-		drop(&s.trail)
+		closeRun(&s.standby)
 		t, err := story.test()
 		if err != nil {
 			return err
 		}
 		s.head = s.start(t, t.Scenario.Seed, nil)
 	}
-	s.story, s.head.camera.from = story, story.ReadFrom
+	s.scenario, s.head.reader.readFrom = story, story.ReadFrom
 	err := s.head.runTo(from-1, story.Gestures)
-	s.head.camera.turnOn()
+	s.head.reader.startRecording()
 	return err
 }
 
@@ -120,35 +120,35 @@ func (s *Stage) Watch(part, test string, seed uint64, from, end sim.Time) error 
 	if t == nil {
 		return fmt.Errorf("the lab has no test %s/%s", part, test)
 	}
-	s.story = Story{ReadFrom: from, Setup: setupOf(hunt.Scenario{
+	s.scenario = Story{ReadFrom: from, Setup: setupOf(hunt.Scenario{
 		Seed: t.ClusterSeed(seed), Servers: t.Servers, Clients: t.Clients, Net: t.Link,
 		ServerConfig: t.ServerConfig(seed), Service: s.host.Lab.Service, OnlyHarm: t.OnlyHarm,
 	})}
 	s.head = s.start(t, seed, &callLog{})
 	s.head.end = end
-	s.head.camera.from = from
-	s.head.camera.turnOn()
+	s.head.reader.readFrom = from
+	s.head.reader.startRecording()
 	return nil
 }
 
 // Story returns what was done up to a time, by the learner or by the test.
 func (s *Stage) Story(until sim.Time) Story {
-	all := s.story.Gestures
+	all := s.scenario.Gestures
 	if s.head != nil && s.head.calls != nil {
 		all = s.head.calls.gestures
 	}
 	gestures := slices.DeleteFunc(append([]Gesture{}, all...), func(g Gesture) bool { return g.At > until })
-	return Story{s.story.Setup, gestures, min(s.story.ReadFrom, max(0, until-sim.Second))}
+	return Story{s.scenario.Setup, gestures, min(s.scenario.ReadFrom, max(0, until-sim.Second))}
 }
 
-var errEmpty = errors.New("no story is on the stage")
+var errNoScenario = errors.New("no story is on the stage")
 
 // Advance runs up to time t, or until more returns false.
 func (s *Stage) Advance(t sim.Time, more func() bool) error {
 	if s.head == nil {
-		return errEmpty
+		return errNoScenario
 	}
-	return s.head.runWhile(more, t, s.story.Gestures)
+	return s.head.runWhile(more, t, s.scenario.Gestures)
 }
 
 // Follow prepares for a gesture at time t, until more returns false. It reports whether it has
@@ -157,24 +157,24 @@ func (s *Stage) Follow(t sim.Time, more func() bool) bool {
 	if s.head == nil || s.head.calls != nil {
 		return true
 	}
-	if s.trail == nil || !s.trail.leadsTo(t, s.story.Gestures) {
-		drop(&s.trail)
-		s.trail = s.start(s.head.test, s.head.test.Scenario.Seed, nil)
+	if s.standby == nil || !s.standby.canContinueTo(t, s.scenario.Gestures) {
+		closeRun(&s.standby)
+		s.standby = s.start(s.head.test, s.head.test.Scenario.Seed, nil)
 	}
-	return s.trail.runWhile(more, t, s.story.Gestures) != nil || s.trail.now >= min(t, s.trail.end)
+	return s.standby.runWhile(more, t, s.scenario.Gestures) != nil || s.standby.now >= min(t, s.standby.end)
 }
 
 // Act makes a gesture now, and returns its line in the story. It also takes "dropMessage ID",
 // "delayMessage ID MS" and "duplicateMessage ID MS". After an error, nothing has changed.
 func (s *Stage) Act(line string) (string, error) {
 	if s.head == nil || s.head.calls != nil {
-		return "", errEmpty
+		return "", errNoScenario
 	}
 	r := s.head
 	// A change of the code changes the IDs, so the story names a message by its link.
 	if w := strings.Fields(line); len(w) > 1 && strings.HasSuffix(w[0], "Message") {
 		id, _ := strconv.ParseUint(w[1], 10, 64)
-		from, to, k := r.camera.inFlight(id)
+		from, to, k := r.reader.findInFlight(id)
 		if k == 0 {
 			return "", errors.New("this message is no longer in flight")
 		}
@@ -185,9 +185,9 @@ func (s *Stage) Act(line string) (string, error) {
 	now := max(r.now, 0)
 	gestures := append(slices.Clone(r.done), Gesture{now, line})
 	if err := r.runTo(now, gestures); err != nil {
-		return "", errors.Join(err, s.Play(s.story, now+1))
+		return "", errors.Join(err, s.Play(s.scenario, now+1))
 	}
-	s.story.Gestures = gestures
+	s.scenario.Gestures = gestures
 	return line, nil
 }
 
@@ -208,7 +208,7 @@ type Footage struct {
 
 // Take returns the news. It must follow a successful Play or Watch.
 func (s *Stage) Take() Footage {
-	r, c := s.head, s.head.camera
+	r, c := s.head, s.head.reader
 	f := Footage{
 		Now: max(r.now, 0), Ended: r.now >= r.end, Steps: c.steps, Lines: map[string]string{},
 		Servers: r.test.Servers, Clients: r.test.Clients, GroupSize: r.test.Config.GroupSize,

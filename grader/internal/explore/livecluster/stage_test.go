@@ -38,9 +38,9 @@ func check(err error) {
 
 func always() bool { return true }
 
-// open builds a folder of the fixtures, or the correct server with the edits of a design. replace has pairs of
+// loadCluster builds a folder of the fixtures, or the correct server with the edits of a design. replace has pairs of
 // old and new text.
-func open(t *testing.T, name string, replace ...string) (*grader.Program, *livecluster.Stage, fstest.MapFS) {
+func loadCluster(t *testing.T, name string, replace ...string) (*grader.Program, *livecluster.Stage, fstest.MapFS) {
 	tier.Long(t)
 	var edits []txtar.File
 	if strings.HasPrefix(name, "designs/") {
@@ -78,8 +78,8 @@ func open(t *testing.T, name string, replace ...string) (*grader.Program, *livec
 
 const end = 9 * sim.Second
 
-// eventful returns a story with elections, repeated commands, conflicts, snapshots and restarts.
-func eventful(s *livecluster.Stage) livecluster.Story {
+// eventfulScenario returns a story with elections, repeated commands, conflicts, snapshots and restarts.
+func eventfulScenario(s *livecluster.Stage) livecluster.Story {
 	story := s.NewStory(3, 1)
 	story.Setup = strings.TrimSuffix(story.Setup, ")") + ", snapshot_every = 14)"
 	for i, fault := range []string{"healAll", "partition S0/S1,S2", "partition S1/S0,S2", "crash S2", "restart S2", "healAll", "healAll"} {
@@ -96,17 +96,17 @@ func play(s *livecluster.Stage, story livecluster.Story, from, until sim.Time) l
 	return s.Take()
 }
 
-// drawn is a server as the page draws it from the records.
-type drawn struct {
+// drawnServer is a server as the page draws it from the records.
+type drawnServer struct {
 	sim.Status
 	base uint64
 	log  []sim.LogEntry
 }
 
-func (d *drawn) apply(r sim.Record) {
+func (d *drawnServer) apply(r sim.Record) {
 	switch r.Kind {
 	case sim.RecBoot:
-		*d = drawn{}
+		*d = drawnServer{}
 	case sim.RecObserve:
 		d.Status = *r.Status
 	case sim.RecLogCompact:
@@ -117,7 +117,7 @@ func (d *drawn) apply(r sim.Record) {
 }
 
 // logText returns the log as the kit shows it after the placeholder.
-func (d *drawn) logText() string {
+func (d *drawnServer) logText() string {
 	var text string
 	for i, e := range d.log {
 		switch n := len(d.log); {
@@ -136,7 +136,7 @@ func TestPictureMatchesVariablesAtEveryStep(t *testing.T) {
 	for _, design := range []string{"odd-names", "atomics", "modern", "replicator", "json-state"} {
 		t.Run(design, func(t *testing.T) {
 			t.Parallel()
-			p, s, _ := open(t, "designs/"+design)
+			p, s, _ := loadCluster(t, "designs/"+design)
 			term := "currentTerm"
 			vote := "votedFor"
 			commit := "commitIndex"
@@ -151,14 +151,14 @@ func TestPictureMatchesVariablesAtEveryStep(t *testing.T) {
 				}
 				s.Interpret(map[string]string{"vote": vote, "commit": commit})
 			}
-			story := eventful(s)
+			story := eventfulScenario(s)
 			records := play(s, story, 0, end).Trace.Records
 			rec := must(grader.RecordReplay(t.Context(), p, must(grader.ReadScenario("story", []byte(must(story.Scenario(end)))))))
 			if f := rec.Outcome.Failure; f != nil {
 				t.Fatal(f.Message)
 			}
 
-			var servers [3]drawn
+			var servers [3]drawnServer
 			state := rec.State(0)
 			for i, step := range rec.Steps {
 				// A step's records are its cause and all that follows before the next one.
@@ -197,15 +197,15 @@ func TestPictureMatchesVariablesAtEveryStep(t *testing.T) {
 func TestOtherLayoutsShowEntriesAtTheirIndex(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{"actor", "beginner", "polling", "seeded"} {
-		_, s, _ := open(t, "variants/"+name)
+		_, s, _ := loadCluster(t, "variants/"+name)
 		t.Log(name, s.Interpret(nil))
-		checkEntries(t, play(s, eventful(s), 0, end))
+		checkEntries(t, play(s, eventfulScenario(s), 0, end))
 	}
 }
 
 // checkEntries checks that each entry on the stage has a term, and the command that is applied at its index.
 func checkEntries(t *testing.T, f livecluster.Footage) {
-	var servers [3]drawn
+	var servers [3]drawnServer
 	longest := 0
 	for _, r := range f.Trace.Records {
 		d := &servers[r.Node]
@@ -233,7 +233,7 @@ func TestEndlessLoopStopsOnlyItsServer(t *testing.T) {
 	for n, loop := range loops {
 		code += fmt.Sprintf("if rf.me == %d { %s }\n", n, loop)
 	}
-	_, s, files := open(t, "correct", vote, code+vote)
+	_, s, files := loadCluster(t, "correct", vote, code+vote)
 	story := s.NewStory(7, 1)
 	story.ReadFrom = sim.Never
 	f := play(s, story, 0, 5*sim.Second)
@@ -262,8 +262,8 @@ func events(records []sim.Record, from sim.Time) []sim.Record {
 
 func TestStories(t *testing.T) {
 	t.Parallel()
-	p, s, files := open(t, "correct")
-	story := eventful(s)
+	p, s, files := loadCluster(t, "correct")
+	story := eventfulScenario(s)
 	whole := play(s, story, 0, end)
 
 	t.Run("going back changes nothing", func(t *testing.T) {
@@ -365,7 +365,7 @@ func sends(records []sim.Record) []sim.Record {
 
 // A run that fails by a strike goes the same way on the stage.
 func TestWatchFollowsAStrike(t *testing.T) {
-	p, s, _ := open(t, "correct", "entries[i:]...)\n\t\t\trf.persist()", "entries[i:]...)")
+	p, s, _ := loadCluster(t, "correct", "entries[i:]...)\n\t\t\trf.persist()", "entries[i:]...)")
 	out := must(p.Run(t.Context(), grader.Run{Part: "persistence", Test: "confirmed", Seed: 1}))
 	if out.Run.Strike == nil {
 		t.Fatalf("want a strike, got %+v", out.Failure)

@@ -33,7 +33,7 @@ type Gesture struct {
 	Line string   `json:"line"`
 }
 
-func (g Gesture) waits() bool { return strings.HasPrefix(g.Line, "c.until(") }
+func (g Gesture) isUntil() bool { return strings.HasPrefix(g.Line, "c.until(") }
 
 // setupOf returns the Setup of a story with the settings of a scenario.
 func setupOf(sc hunt.Scenario) string {
@@ -76,14 +76,14 @@ func untilLine(t sim.Time) string { return "c.until(" + script.DurationText(t) +
 // nextLines returns the lines of a test that wait for a gesture's time and make it, after earlier gestures.
 func nextLines(earlier []Gesture, g Gesture, t *script.Test) ([]string, error) {
 	lines, err := translate(g.Line, t)
-	if g.waits() {
+	if g.isUntil() {
 		return lines, err
 	}
 	for _, e := range slices.Backward(earlier) {
 		if e.At != g.At || !strings.HasPrefix(g.Line, "c.") {
 			break
 		}
-		if e.waits() || strings.HasPrefix(e.Line, "c.gather(") { // waiting would miss that moment, or end the gathering
+		if e.isUntil() || strings.HasPrefix(e.Line, "c.gather(") { // waiting would miss that moment, or end the gathering
 			return lines, err
 		}
 	}
@@ -151,7 +151,7 @@ func (tr *translation) action(a action.Action) {
 			tr.emit("c.start(%d, %q, wait = False)", tr.server(a.Nodes[0]), value)
 		}
 	case "client":
-		tr.operate(a)
+		tr.clientOperation(a)
 	default:
 		tr.fail("a story can't have this action")
 	}
@@ -232,8 +232,8 @@ func (tr *translation) intercept(a action.Action) {
 	}
 }
 
-// operate ignores the action's server, because the program's own client chooses one.
-func (tr *translation) operate(a action.Action) {
+// clientOperation ignores the action's server, because the program's own client chooses one.
+func (tr *translation) clientOperation(a action.Action) {
 	switch client := tr.node(a.Nodes[0]) - tr.test.Servers; {
 	case a.Name == "acquire" || a.Name == "release":
 		tr.emit(`c.%s(%d, "lock", wait = False)`, a.Name, client)
@@ -250,13 +250,13 @@ func (tr *translation) operate(a action.Action) {
 
 // callLog turns what a test does to the cluster into gestures. It is a script.CallRecorder.
 type callLog struct {
-	gestures []Gesture
-	moment   Gesture // waits for the moment at which the test acts; empty if a gesture's time is enough
-	named    Gesture // the last c.until among the gestures
+	gestures     []Gesture
+	pendingUntil Gesture // waits for the moment at which the test acts; empty if a gesture's time is enough
+	lastUntil    Gesture // the last c.until among the gestures
 }
 
-// faults are the methods of a cluster that change it without waiting.
-var faults = []string{"crash", "restart", "crash_on", "disarm", "hold", "intercept", "calm", "cut", "heal", "isolate",
+// faultMethods are the methods of a cluster that change it without waiting.
+var faultMethods = []string{"crash", "restart", "crash_on", "disarm", "hold", "intercept", "calm", "cut", "heal", "isolate",
 	"rejoin", "partition", "network", "reach", "pause_apply", "resume_apply", "snapshot", "goroutines",
 	"block", "unblock", "deliver", "repeat", "gather", "hold_goroutines"}
 
@@ -267,22 +267,22 @@ func (l *callLog) End(sim.Time)           {}
 func (l *callLog) Resume(at sim.Time, steps uint64, midway bool) {
 	switch {
 	case midway:
-		l.moment = Gesture{at, fmt.Sprintf("c.until(%s, steps = %d)", script.DurationText(at), steps)}
-	case l.named.waits() && l.named.At == at:
-		l.moment = Gesture{at, untilLine(at)}
+		l.pendingUntil = Gesture{at, fmt.Sprintf("c.until(%s, steps = %d)", script.DurationText(at), steps)}
+	case l.lastUntil.isUntil() && l.lastUntil.At == at:
+		l.pendingUntil = Gesture{at, untilLine(at)}
 	default:
-		l.moment = Gesture{}
+		l.pendingUntil = Gesture{}
 	}
 }
 
 func (l *callLog) Line(at sim.Time, line string) {
 	method, _, _ := strings.Cut(strings.TrimPrefix(line, "c."), "(")
-	if !slices.Contains(faults, method) && !strings.HasSuffix(line, "wait = False)") {
+	if !slices.Contains(faultMethods, method) && !strings.HasSuffix(line, "wait = False)") {
 		return
 	}
-	if l.moment.waits() && l.moment.At == at && l.moment != l.named {
-		l.gestures = append(l.gestures, l.moment)
-		l.named = l.moment
+	if l.pendingUntil.isUntil() && l.pendingUntil.At == at && l.pendingUntil != l.lastUntil {
+		l.gestures = append(l.gestures, l.pendingUntil)
+		l.lastUntil = l.pendingUntil
 	}
 	l.gestures = append(l.gestures, Gesture{at, line})
 }
