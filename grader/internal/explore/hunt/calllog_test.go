@@ -84,8 +84,8 @@ c.budget("RPC Budget", "RPCs", 5.5, 2, "RPCs")`)
 	}
 }
 
-// newSilentAfterRestart returns a server whose Start never returns.
-func newSilentAfterRestart(node, life int, seed uint64) sim.Server {
+// newSilentServer returns a server whose Start never returns.
+func newSilentServer(node, life int, seed uint64) sim.Server {
 	s := referenceServers()(node, life, seed)
 	if life == 0 {
 		return s
@@ -103,7 +103,7 @@ func (s silentServer) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.
 }
 
 func TestScenarioWaitsForStartThatNeverReturns(t *testing.T) {
-	out, candidates := recordFailure(t, newSilentAfterRestart, `
+	out, candidates := recordFailure(t, newSilentServer, `
 c.wait_leader()
 c.crash(0)
 c.restart(0)
@@ -116,7 +116,7 @@ c.start(0, 42)`)
 		strings.Contains(s, "c.start(0, 42, wait") {
 		t.Errorf("expected 42 to be waited for, and 41 not:\n%s", s)
 	}
-	again := sc.Run(t.Context(), newSilentAfterRestart)
+	again := sc.Run(t.Context(), newSilentServer)
 	if v := again.Violation; v == nil || v.Property != out.Violation.Property || v.Server != out.Violation.Server {
 		t.Errorf("the test broke %v, its scenario %v (%v)\n%s", out.Violation, v, again.Err, s)
 	}
