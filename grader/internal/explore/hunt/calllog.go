@@ -10,25 +10,26 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// CallLog records what a test does in a run, to create scenarios from it. It is a
-// script.CallRecorder.
+// CallLog records the calls that a lab's test makes on the cluster during one run, such as c.crash(1), so that the run
+// can be converted into scenarios and shrunk. It implements script.CallRecorder.
 type CallLog struct {
 	Service    script.Service // the service of the test's lab
-	lines      []recordedLine
-	calls      []recordedCall
-	inCall     bool // the last call has not returned yet
-	concurrent bool // calls overlapped
+	lines      []recordedLine // sorted by time; includes the lines that a call causes internally
+	calls      []recordedCall // in the order in which the calls began
+	inCall     bool           // the last call has not returned yet
+	concurrent bool           // the test ran several threads, or its calls overlapped
 }
 
+// A recordedLine is a line of Starlark with the virtual time at which it took effect.
 type recordedLine struct {
 	at   sim.Time
 	line string
 }
 
-// recordedCall is a method call of the test.
+// A recordedCall is one call of a cluster method by the test.
 type recordedCall struct {
 	at, end sim.Time
-	line    string // empty if the call was not recorded
+	line    string // the call as Starlark; empty for calls that only observe or sleep
 }
 
 // Begin records the start of a call.
@@ -38,21 +39,26 @@ func (l *CallLog) Begin(at sim.Time, method string) {
 	l.inCall = true
 }
 
-// End records the end of the call.
+// End records the end of the latest call.
 func (l *CallLog) End(at sim.Time) {
 	l.calls[len(l.calls)-1].end = at
 	l.inCall = false
 }
 
-// Line records a line of code. If a Start turns out not to return, its line replaces the earlier
-// one without waiting.
+// Line records a line of Starlark that took effect at the given time, which may lie in the past.
+//
+// A call of Start is first recorded with "wait = False". If the server's Start then never returns, the same line
+// arrives again without that argument, and replaces the first version.
 func (l *CallLog) Line(at sim.Time, line string) {
 	noWait := recordedLine{at, strings.TrimSuffix(line, ")") + ", wait = False)"}
+
+	// The first line during a call is the call itself.
 	if k := len(l.calls) - 1; !l.inCall || at < l.calls[k].at {
 		l.concurrent = true
 	} else if c := &l.calls[k]; c.line == "" || c.line == noWait.line {
 		c.line = line
 	}
+
 	i := len(l.lines)
 	for i > 0 && l.lines[i-1].at > at {
 		i--
@@ -64,11 +70,13 @@ func (l *CallLog) Line(at sim.Time, line string) {
 	l.lines = slices.Insert(l.lines, i, recordedLine{at, line})
 }
 
-// Scenarios returns scenarios that may reproduce the recorded run, the most likely one first.
-// They contain the same faults and commands at the same times, but do not wait for anything. One
-// of them ends with the test's last wait, which may be what failed. The last one contains all
-// calls of the test one after the other, including the waits. It keeps failing if the exact
-// timing matters.
+// Scenarios returns up to three scenarios that may reproduce the violation v of the recorded run, the most promising
+// one first:
+//
+//   - The recorded faults and commands at their recorded times, without the test's waits.
+//   - The same, but ending with the test's last wait, such as c.wait_leader(), which may be what failed. For a
+//     liveness violation, this scenario comes first.
+//   - All calls of the test in sequence, including the waits. This one still fails if the exact timing matters.
 func (l *CallLog) Scenarios(t *script.Test, seed uint64, v *check.Violation) []*Scenario {
 	candidates := []*Scenario{l.timedScenario(t, seed, v, false)}
 	if wait := l.timedScenario(t, seed, v, true); wait != nil {
@@ -91,16 +99,18 @@ func (l *CallLog) emptyScenario(t *script.Test, seed uint64) *Scenario {
 	}
 }
 
-// exactScenario contains the run call by call. It is nil if calls overlapped.
+// exactScenario returns a scenario that repeats the test call by call, including its waits. It returns nil if calls
+// overlapped. It also returns nil for a service, because the waits for client operations are not recorded.
 func (l *CallLog) exactScenario(t *script.Test, seed uint64, v *check.Violation) *Scenario {
-	if l.concurrent || l.Service.Model != "" { // client operations are recorded without waiting
+	if l.concurrent || l.Service.Model != "" {
 		return nil
 	}
+
 	sc := l.emptyScenario(t, seed)
 	now := sim.Time(0)
 	for _, c := range l.calls {
 		if c.line == "" {
-			continue // observing and sleeping become a pause
+			continue // the call only observed or slept, so its time goes into the next pause
 		}
 		a := recordedLine{c.at, c.line}.action()
 		a.At = 0
@@ -111,30 +121,36 @@ func (l *CallLog) exactScenario(t *script.Test, seed uint64, v *check.Violation)
 		}
 		sc.Actions = append(sc.Actions, a)
 	}
+
 	if v.Time >= now {
 		sc.Actions = append(sc.Actions, Action{Pause: v.Time + 1 - now, Op: Wait})
 	}
 	return sc
 }
 
-// timedScenario contains the recorded faults and commands. It ends with the last wait if wait is true,
-// and otherwise at the time of v. It is nil if wait is true but the test has not waited.
+// timedScenario returns a scenario with the recorded faults and commands at their absolute times. If wait is false,
+// the scenario ends just after the violation v. If wait is true, it ends with the test's last wait, and the result is
+// nil if the test never waited.
 func (l *CallLog) timedScenario(t *script.Test, seed uint64, v *check.Violation, wait bool) *Scenario {
 	sc := l.emptyScenario(t, seed)
-	last := -1
+
+	last := -1 // index of the wait that ends the scenario
 	for i, e := range l.lines {
 		if wait && isWaitLine(e.line) {
 			last = i
 		}
 	}
+
 	for i, e := range l.lines {
 		if i == last || !isWaitLine(e.line) {
 			sc.Actions = append(sc.Actions, e.action())
 		}
 		if i == last {
-			return sc // the wait itself causes the following lines
+			// The remaining lines were recorded during the wait, which will cause them again.
+			return sc
 		}
 	}
+
 	if wait {
 		return nil
 	}
@@ -142,33 +158,37 @@ func (l *CallLog) timedScenario(t *script.Test, seed uint64, v *check.Violation,
 	return sc
 }
 
-// action converts a line to an Action. Commands that are numbers, or strings that start with one,
-// can be simplified later.
+// action converts the line to an Action. A c.start that does not wait becomes a Start action, which the Shrinker can
+// merge and simplify. Every other line becomes an opaque Line action.
 func (e recordedLine) action() Action {
 	a := Action{At: e.at, Op: Start, NoWait: true}
 	if n, _ := fmt.Sscanf(e.line, "c.start(%d, %d", &a.A.N, &a.Value); n < 2 {
+		// The command may be a string such as "7:abc". Its leading number can later replace it.
 		fmt.Sscanf(e.line, "c.start(%d, %q", &a.A.N, &a.Text)
 		fmt.Sscanf(a.Text, "%d:", &a.Value)
 	}
+
+	// The parsed action is correct only if it prints as the original line.
 	if slices.Equal(a.lines(0), []string{e.line}) {
 		return a
 	}
 	return Action{At: e.at, Op: Line, Text: e.line}
 }
 
-// isWaitLine reports whether a line only waits for something, or itself causes the lines that are
-// recorded after it.
+// isWaitLine reports whether a line calls a method that waits for a condition, such as c.wait_leader. Some of these
+// methods, such as c.commit, also send commands, which are recorded as separate lines.
 func isWaitLine(line string) bool {
 	for _, m := range []string{"wait_", "catch_up(", "commit(", "not_applied(", "no_leader(", "stable_leader(", "same_term(",
 		"short_log(", "quiet("} {
-		if len(line) > 2+len(m) && line[2:2+len(m)] == m {
+		if len(line) > 2+len(m) && line[2:2+len(m)] == m { // the method name follows "c."
 			return true
 		}
 	}
 	return false
 }
 
-// WithPauses returns a copy with pauses instead of absolute times. Pauses can be shortened.
+// WithPauses returns a copy whose actions have pauses instead of absolute times, because the Shrinker can shorten only
+// pauses.
 func (sc *Scenario) WithPauses() *Scenario {
 	o := sc.clone()
 	now := sim.Time(0)

@@ -10,8 +10,8 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// recordFailure runs the body of a test function, which must fail, and returns the scenarios made from
-// it.
+// recordFailure runs body as a Starlark test, which must fail. It returns the outcome, and the scenarios that a
+// CallLog derives from the run.
 func recordFailure(t *testing.T, f sim.Factory, body string) (*script.Outcome, []*Scenario) {
 	t.Helper()
 	src := "def run(c):\n    " + strings.ReplaceAll(strings.TrimSpace(body), "\n",
@@ -20,6 +20,7 @@ func recordFailure(t *testing.T, f sim.Factory, body string) (*script.Outcome, [
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var log CallLog
 	out := lab.Run(test, script.RunConfig{Factory: f, Recorder: &log})
 	if out.Err != nil || out.Violation == nil {
@@ -28,7 +29,8 @@ func recordFailure(t *testing.T, f sim.Factory, body string) (*script.Outcome, [
 	return out, log.Scenarios(test, 0, out.Violation)
 }
 
-// The scenario repeats the measurement, so that it can be shrunk.
+// When a test exceeds a budget, the recorded scenario must measure the value again instead of containing the measured
+// number. Otherwise it could not be shrunk.
 func TestRecordedBudgetIncludesItsMeasurement(t *testing.T) {
 	for name, x := range map[string]struct{ body, line string }{
 		"a reading": {`
@@ -64,6 +66,7 @@ c.budget("RPC Budget", "RPCs", c.rpcs() - a - 7, 2, "RPCs")`, `c.rpcs() - before
 			if s := candidates[0].Script("", ""); !strings.Contains(s, x.line) {
 				t.Errorf("expected a line with %s, found\n%s", x.line, s)
 			}
+
 			again := candidates[0].Run(t.Context(), referenceServers())
 			if v := again.Violation; v == nil || v.Property != out.Violation.Property ||
 				v.Time != out.Violation.Time || v.Found != out.Violation.Found {
@@ -73,7 +76,8 @@ c.budget("RPC Budget", "RPCs", c.rpcs() - a - 7, 2, "RPCs")`, `c.rpcs() - before
 	}
 }
 
-// A scenario with a fixed number would fail on every server.
+// A budget check is left out if the recorder cannot tell how its value was measured. With the value as a constant, the
+// scenario would fail on every server.
 func TestUnexplainedBudgetIsNotRecorded(t *testing.T) {
 	_, candidates := recordFailure(t, referenceServers(), `
 c.sleep(1 * s)
@@ -93,6 +97,7 @@ func newSilentServer(node, life int, seed uint64) sim.Server {
 	return silentServer{s}
 }
 
+// silentServer drops the server's responses to requests from the test, such as Start.
 type silentServer struct{ sim.Server }
 
 func (s silentServer) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
@@ -110,12 +115,15 @@ c.restart(0)
 c.sleep(1 * s)
 c.start(0, 41, wait = False)
 c.start(0, 42)`)
-	sc := candidates[len(candidates)-1] // the whole run: in front of it is one up to the last wait for something
+
+	// The last candidate contains the whole run. An earlier one ends at c.wait_leader.
+	sc := candidates[len(candidates)-1]
 	s := sc.Script("", "")
 	if !strings.Contains(s, "c.start(0, 42)\n") || !strings.Contains(s, "c.start(0, 41, wait = False)\n") ||
 		strings.Contains(s, "c.start(0, 42, wait") {
 		t.Errorf("expected 42 to be waited for, and 41 not:\n%s", s)
 	}
+
 	again := sc.Run(t.Context(), newSilentServer)
 	if v := again.Violation; v == nil || v.Property != out.Violation.Property || v.Server != out.Violation.Server {
 		t.Errorf("the test broke %v, its scenario %v (%v)\n%s", out.Violation, v, again.Err, s)
@@ -127,7 +135,7 @@ func ExampleCallLog() {
 	log.Line(3, "c.crash(1)")
 	log.Line(5, "c.start(0, 7, wait = False)")
 	log.Line(9, "c.restart(1)")
-	log.Line(5, "c.start(0, 7)") // it did not return
+	log.Line(5, "c.start(0, 7)") // Start did not return, so this line replaces the earlier one
 	log.Line(4, "before = c.rpcs()")
 	for _, l := range log.lines {
 		fmt.Println(l.at, l.line)

@@ -7,40 +7,46 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// Worlds of a service: its clients give the commands, and in the end each of them
-// must have its answers.
+// This file generates the parts of a random scenario that are specific to a service, such as a key/value store or a
+// lock service. Clients send the commands there, and in the end every client must get its answers.
 
-// minLogLimit is the lowest size limit for the log of a service, in bytes. An entry takes about 40.
+// minLogLimit is the lowest maxraftstate that a random scenario gives to a service, in bytes. A log entry takes about
+// 40 bytes.
 const minLogLimit = 800
 
-// useService configures the scenario for its service.
+// useService adds clients to the scenario, and adapts its network and snapshot settings to the service.
 func (g *generator) useService() {
 	g.scenario.Clients = 1 + g.intN(4)
 	if g.scenario.Service.CourseNetwork {
 		g.scenario.Net.Dup = 0
 	}
-	// A command takes about a hundred bytes of the log.
+
+	// A service takes snapshots by the size of its log, not by the number of commands. So g.snapshotEvery becomes a
+	// rough estimate. A command takes about a hundred bytes of the log.
 	if g.snapshotEvery > 0 {
 		g.scenario.SnapshotEvery, g.scenario.MaxRaftState = 0, pick(g, minLogLimit, 1500, 3000)
 		g.snapshotEvery = g.scenario.MaxRaftState / 200
 	}
 }
 
+// clientNemeses are the fault patterns that need clients.
 var clientNemeses = []nemesis{
 	{generate: lostReplies, probability: 0.5},
 	{generate: oldLeader, probability: 0.5},
 	{generate: restartAfterLostReplies, probability: 0.5},
 }
 
-// clientKeys are few, so that clients use the same ones. Locks have the same names.
+// clientKeys are the keys and lock names of random operations. There are few of them, so that clients collide. "a" is
+// listed twice to make it more likely.
 var clientKeys = []string{"a", "a", "b"}
 
-// clientCall gives a client a random operation.
+// clientCall adds an action that starts a random operation on a client. Each written value is unique, such as "<7>".
 func (g *generator) clientCall(client int) {
 	key := fmt.Sprintf("%q", pick(g, clientKeys...))
 	a := Action{Op: ClientCall, A: NodeRef{N: client}, What: "get", Text: key}
 	g.lastValue++
 	text := fmt.Sprintf(`"<%d>"`, g.lastValue)
+
 	switch k := g.intN(10); {
 	case history.HasLocks(g.scenario.Service.Model):
 		// The run skips a release by a client that does not have the lock.
@@ -66,10 +72,12 @@ func lostReplies(g *generator) {
 		g.clientCall(client.N)
 	}
 	g.shortPause()
+
 	if g.rng.Chance(0.4) {
 		g.addFor(pick(g, Restart, Isolate), leader)
 		g.waitForElection()
 	}
+
 	for i := range g.scenario.Servers {
 		g.addForLink(HealReplies, NodeRef{N: i}, client)
 	}
@@ -86,6 +94,7 @@ func restartAfterLostReplies(g *generator) {
 	g.clientCall(client.N)
 	g.start(leader, g.intN(2*max(g.snapshotEvery, 1)))
 	g.wait(g.millisBetween(50, 500))
+
 	allRestart(g)
 	for i := range g.scenario.Servers {
 		g.addForLink(HealReplies, NodeRef{N: i}, client)
@@ -93,12 +102,13 @@ func restartAfterLostReplies(g *generator) {
 	g.shortPause()
 }
 
-// oldLeader separates the leader from the other servers, but not from the clients. A client that
-// knows only this leader reads from it after others have written elsewhere.
+// oldLeader separates the leader from the other servers, but not from the clients. A client that still uses the old
+// leader may then get a stale read after other clients wrote through the new leader.
 func oldLeader(g *generator) {
 	reader := NodeRef{N: g.intN(g.scenario.Clients)}
 	g.clientCall(reader.N)
 	g.shortPause()
+
 	g.add(Action{Op: Partition, Group: []NodeRef{leader}})
 	g.clientCall(reader.N)
 	g.waitForElection()
@@ -106,14 +116,15 @@ func oldLeader(g *generator) {
 	g.wait(g.millisBetween(50, 400))
 	g.clientCall(reader.N)
 	g.shortPause()
+
 	if g.rng.Chance(0.5) {
 		g.addFor(Restart, leader)
 	}
 	g.add(Action{Op: HealAll})
 }
 
-// addServiceAssertions claims that every client gets its results after the faults have ended. The clients
-// may have to finish earlier operations first, and to wait for leases.
+// addServiceAssertions asserts that every client gets its results after the faults end. The time limit allows for
+// clients that first have to finish earlier operations or wait for a lease to expire.
 func (g *generator) addServiceAssertions() {
 	g.add(Action{Op: HasLeader, By: 6 * sim.Second})
 	const within = 15 * sim.Second
@@ -121,13 +132,15 @@ func (g *generator) addServiceAssertions() {
 		g.addLockAssertions(within)
 		return
 	}
+
 	for i := range g.scenario.Clients {
 		g.clientResult(i, "append", fmt.Sprintf(`"a", "<end %d>"`, i), within)
 		g.clientResult(i, "get", `"a"`, within)
 		g.clientResult(i, "get", `"b"`, within)
 	}
+
 	if !g.scenario.Service.CourseNetwork && g.scenario.MaxRaftState == minLogLimit {
-		// Write enough to exceed the limit without snapshots.
+		// Write so much that a service without snapshots would exceed the size limit of the log.
 		g.add(Action{Op: ClientCall, A: NodeRef{N: 0}, What: "append", Text: `"b", "<more.%d>" % i`,
 			Count: 3 * minLogLimit / 40})
 		g.clientResult(0, "get", `"b"`, within)
@@ -137,7 +150,7 @@ func (g *generator) addServiceAssertions() {
 	}
 }
 
-// addLockAssertions does the same for locks.
+// addLockAssertions asserts that every client of a lock service can acquire and release locks after the faults end.
 func (g *generator) addLockAssertions(within sim.Time) {
 	for i := range g.scenario.Clients {
 		g.add(Action{Op: ClientCall, A: NodeRef{N: i}, What: "release", Text: `"a"`})
@@ -147,8 +160,9 @@ func (g *generator) addLockAssertions(within sim.Time) {
 		g.clientResult(i, "acquire", `"a"`, within)
 		g.clientResult(i, "release", `"a"`, within)
 	}
-	// Nobody holds a lock now. Released locks are free immediately, and locks do not affect each
-	// other. Otherwise a client would have to wait for a lease, which takes 2 s.
+
+	// No client holds a lock now. A released lock must be free immediately, and locks must not affect each other. A
+	// service that gets this wrong makes a client wait 2 s for a lease to expire, so the limit is below 2 s.
 	const free = 1500 * sim.Millisecond
 	for i := range g.scenario.Clients {
 		g.clientResult(i, "acquire", `"a"`, free)
@@ -157,6 +171,7 @@ func (g *generator) addLockAssertions(within sim.Time) {
 	}
 }
 
+// clientResult asserts that the client's operation what(args) returns within the time limit.
 func (g *generator) clientResult(client int, what, args string, within sim.Time) {
 	g.add(Action{Op: ClientResult, A: NodeRef{N: client}, What: what, Text: args, By: within})
 }

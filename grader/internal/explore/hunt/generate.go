@@ -7,9 +7,9 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// Generate returns the random scenario for a seed. Each scenario uses only a few kinds of faults,
-// because with all of them at once, servers rarely make progress. In a scenario with a service,
-// its clients send the commands. snapshots allows the scenario to use snapshots.
+// Generate returns the random scenario for a seed. Each scenario uses only a few kinds of faults, because with all of
+// them at once, servers rarely make progress. If service is not zero, its clients send the commands. If snapshots is
+// false, the servers take no snapshots.
 func Generate(seed uint64, service script.Service, snapshots bool) *Scenario {
 	g := &generator{rng: sim.NewRNG(seed, 77)}
 	g.scenario = &Scenario{
@@ -21,12 +21,15 @@ func Generate(seed uint64, service script.Service, snapshots bool) *Scenario {
 		g.scenario.SnapshotEvery = 0
 	}
 	g.snapshotEvery = g.scenario.SnapshotEvery
+
 	available := nemeses
 	if service.Model != "" {
 		g.useService()
 		available = slices.Concat(available, clientNemeses)
 	}
 	g.maxPause = pick(g, 20*sim.Millisecond, 60*sim.Millisecond, 200*sim.Millisecond, 600*sim.Millisecond)
+
+	// Choose one to four fault patterns.
 	var kinds []func(*generator)
 	for n := 1 + g.intN(4); len(kinds) < n; {
 		if m := pick(g, available...); g.rng.Chance(m.probability) && (!m.needsSnapshots || g.snapshotEvery > 0) {
@@ -34,6 +37,8 @@ func Generate(seed uint64, service script.Service, snapshots bool) *Scenario {
 			g.scenario.Servers = max(g.scenario.Servers, pick(g, 3, m.servers))
 		}
 	}
+
+	// Apply the chosen patterns up to 15 times in all, mixed with commands and quiet periods.
 	g.wait(sim.Time(200+g.intN(700)) * sim.Millisecond)
 	for n := 4 + g.intN(12); n > 0 && len(g.scenario.Actions) < maxActions; n-- {
 		g.findLeader()
@@ -45,14 +50,15 @@ func Generate(seed uint64, service script.Service, snapshots bool) *Scenario {
 			g.wait(sim.Time(300+g.intN(900)) * sim.Millisecond)
 		}
 	}
+
 	g.endScenario()
 	return g.scenario
 }
 
-// maxActions limits the number of actions before the faults end.
+// maxActions is the number of actions at which Generate stops adding fault patterns.
 const maxActions = 90
 
-// nets are the networks that a scenario can have.
+// nets are the network behaviors from which a random scenario chooses.
 var nets = []sim.Link{
 	sim.Reliable, sim.Reliable,
 	{Min: 1 * sim.Millisecond, Max: 10 * sim.Millisecond},
@@ -68,12 +74,12 @@ var nets = []sim.Link{
 	{Min: 150 * sim.Millisecond, Max: 900 * sim.Millisecond},
 }
 
-// A nemesis is a group of actions that provoke a certain kind of problem.
+// A nemesis (the term comes from Jepsen) is a fault pattern: a sequence of actions that provokes one kind of bug.
 type nemesis struct {
-	generate       func(*generator)
-	probability    float64 // probability of being used when drawn
-	needsSnapshots bool    // needs snapshots
-	servers        int     // the number of servers for which it works best, or 0
+	generate       func(*generator) // appends the actions to the scenario
+	probability    float64          // the chance that Generate keeps the pattern after drawing it
+	needsSnapshots bool
+	servers        int // the cluster size for which the pattern works best, or 0
 }
 
 var nemeses = []nemesis{
@@ -98,55 +104,76 @@ var nemeses = []nemesis{
 	{generate: snapshotRace, probability: 0.5, needsSnapshots: true},
 }
 
+// A generator builds one random scenario. Its methods only append actions; nothing runs yet.
 type generator struct {
 	rng           *sim.RNG
 	scenario      *Scenario
 	snapshotEvery int      // number of commands between snapshots, or 0
 	maxPause      sim.Time // upper limit of short pauses
-	lastValue     int
+	lastValue     int      // counter that makes commands and written values unique
 	pause         sim.Time // pause before the next action
 }
 
+// leader refers to the server that the latest FindLeader action found. It keeps referring to that server even after
+// another server is elected.
 var leader = NodeRef{FromLeader: true}
 
+// leaderPlus refers to the n-th server after the leader, wrapping around at the end.
 func leaderPlus(n int) NodeRef { return NodeRef{FromLeader: true, N: n} }
 
+// pick returns one of its arguments at random. Callers repeat an argument to make it more likely.
 func pick[T any](g *generator, of ...T) T { return of[g.intN(len(of))] }
 
 func (g *generator) intN(n int) int { return int(g.rng.N(int64(n))) }
+
+// millisBetween returns a random duration of lo to hi whole milliseconds, inclusive.
 func (g *generator) millisBetween(lo, hi int) sim.Time {
 	return sim.Time(lo+g.intN(hi-lo+1)) * sim.Millisecond
 }
-func (g *generator) wait(t sim.Time)    { g.pause += t }
+
+// wait lengthens the pause before the next action.
+func (g *generator) wait(t sim.Time) { g.pause += t }
+
 func (g *generator) anyServer() NodeRef { return leaderPlus(g.intN(g.scenario.Servers)) }
 func (g *generator) follower() NodeRef  { return leaderPlus(1 + g.intN(g.scenario.Servers-1)) }
+
 func (g *generator) findLeader() {
 	g.add(Action{Op: FindLeader, A: NodeRef{N: g.intN(g.scenario.Servers)}})
 }
+
 func (g *generator) addFor(op Op, a NodeRef)        { g.add(Action{Op: op, A: a}) }
 func (g *generator) addForLink(op Op, a, b NodeRef) { g.add(Action{Op: op, A: a, B: b}) }
 func (g *generator) revive(a NodeRef)               { g.addFor(Revive, a) }
+
+// shortPause waits for a random number of whole milliseconds, from 1 ms to g.maxPause.
 func (g *generator) shortPause() {
 	g.wait(sim.Time(g.rng.N(int64(g.maxPause)))/sim.Millisecond*sim.Millisecond + sim.Millisecond)
 }
+
+// waitForElection waits for a random time in which an election may take place.
 func (g *generator) waitForElection() { g.wait(g.millisBetween(300, 1500)) }
+
+// delay is delayBy with a random duration.
 func (g *generator) delay(a, b NodeRef, k string, n int) {
 	g.delayBy(a, b, k, n, g.millisBetween(50, 900))
 }
 
+// delayBy delays n messages from a to b. kind is "call", "reply" or "any".
 func (g *generator) delayBy(a, b NodeRef, kind string, n int, by sim.Time) {
 	g.add(Action{Op: DelayNext, A: a, B: b, What: kind, Count: n, Skip: g.intN(2), By: by})
 }
 
+// add appends an action, preceded by the pause that calls of wait accumulated.
 func (g *generator) add(a Action) {
 	a.Pause = a.Pause + g.pause
 	g.pause = 0
 	if g.scenario.Service.CourseNetwork {
-		a.Link.Dup = 0
+		a.Link.Dup = 0 // the network of MIT's service tests never duplicates a message
 	}
 	g.scenario.Actions = append(g.scenario.Actions, a)
 }
 
+// start sends n new commands to the server at. With a service, it starts n operations on random clients instead.
 func (g *generator) start(at NodeRef, n int) {
 	if g.scenario.Service.Model != "" {
 		for range n {
@@ -158,6 +185,7 @@ func (g *generator) start(at NodeRef, n int) {
 	g.lastValue += n
 }
 
+// crashOn arranges for server a to crash at one of its next saves, replies, sends or applies.
 func (g *generator) crashOn(a NodeRef) {
 	g.add(Action{Op: CrashOn, A: a, What: pick(g, "save", "save", "reply", "reply", "send", "apply"),
 		Before: g.rng.Chance(0.4), Skip: g.intN(4)})
@@ -171,6 +199,7 @@ func commands(g *generator) {
 	}
 }
 
+// crashes crashes one server, often the leader, and restarts it later.
 func crashes(g *generator) {
 	a := pick(g, leader, g.anyServer())
 	if g.rng.Chance(0.5) {
@@ -195,12 +224,14 @@ func crashPoints(g *generator) {
 		armed = append(armed, a)
 		g.crashOn(a)
 	}
+
 	g.start(leader, 1+g.intN(3))
 	g.shortPause()
 	if g.rng.Chance(0.3) {
 		g.addFor(Restart, leader)
 	}
 	g.shortPause()
+
 	for _, a := range armed {
 		g.revive(a)
 		if g.rng.Chance(0.5) {
@@ -209,6 +240,7 @@ func crashPoints(g *generator) {
 	}
 }
 
+// cuts cuts or heals a few random links, each in one direction.
 func cuts(g *generator) {
 	for k := 1 + g.intN(3); k > 0; k-- {
 		a := g.intN(g.scenario.Servers)
@@ -221,6 +253,7 @@ func cuts(g *generator) {
 	}
 }
 
+// partitions splits the cluster in two, and sends commands while it is split.
 func partitions(g *generator) {
 	k := 1 + g.intN(g.scenario.Servers-1)
 	from := g.intN(g.scenario.Servers)
@@ -228,6 +261,7 @@ func partitions(g *generator) {
 	for i := range k {
 		group = append(group, leaderPlus((from+i)%g.scenario.Servers))
 	}
+
 	g.add(Action{Op: Partition, Group: group})
 	g.start(leader, 1+g.intN(3))
 	g.shortPause()
@@ -241,6 +275,7 @@ func partitions(g *generator) {
 	}
 }
 
+// networks changes the behavior of all links, or of the links from or to one server.
 func networks(g *generator) {
 	a := Action{Op: Network, A: Any, B: Any, Link: pick(g, nets...)}
 	switch g.intN(3) {
@@ -266,7 +301,7 @@ func pausedApply(g *generator) {
 	g.addFor(Resume, a)
 }
 
-// delays delays single messages.
+// delays delays a few messages on random links.
 func delays(g *generator) {
 	for k := 1 + g.intN(3); k > 0; k-- {
 		a := g.intN(g.scenario.Servers)
@@ -277,6 +312,7 @@ func delays(g *generator) {
 	g.shortPause()
 }
 
+// allRestart crashes all servers and restarts them.
 func allRestart(g *generator) {
 	for i := range g.scenario.Servers {
 		g.addFor(Crash, leaderPlus(i))
@@ -290,13 +326,14 @@ func allRestart(g *generator) {
 	}
 }
 
-// competingCandidates creates two candidates in the same term that cannot hear each other. The
-// server that both can reach gets one request late, or replies late, or crashes while it votes
-// and restarts immediately.
+// competingCandidates tries to create two candidates in the same term that cannot hear each other. The old leader
+// restarts and becomes the voter that both can reach. It may get one request late, reply late, or crash while it votes
+// and restart immediately.
 func competingCandidates(g *generator) {
 	voter, a, b := leader, leaderPlus(1), leaderPlus(2)
 	g.addForLink(Cut, a, b)
 	g.addForLink(Cut, b, a)
+
 	delayReply := g.rng.Chance(0.5)
 	delayRequest := g.rng.Chance(0.4)
 	crashVoter := g.rng.Chance(0.5)
@@ -306,6 +343,7 @@ func competingCandidates(g *generator) {
 	if delayRequest {
 		g.add(Action{Op: DelayNext, A: b, B: voter, What: "call", Count: 1 + g.intN(3), By: g.millisBetween(50, 500)})
 	}
+
 	g.addFor(Crash, voter)
 	g.wait(g.millisBetween(50, 600))
 	g.revive(voter)
@@ -322,6 +360,7 @@ func competingCandidates(g *generator) {
 			g.addFor(Restart, pick(g, a, b))
 		}
 	}
+
 	if crashVoter {
 		g.addFor(Disarm, voter)
 	}
@@ -330,14 +369,16 @@ func competingCandidates(g *generator) {
 	}
 }
 
-// staleReply delays a reply to a leader until the leader has lost an election and won another
-// one. By then its log has lost the entries that the reply confirms.
+// staleReply delays a follower's reply until the leader is deposed and then elected again. By then, the entries that
+// the reply confirms are gone from the leader's log.
 func staleReply(g *generator) {
 	l, f := leader, g.follower()
 	g.delayBy(f, l, "reply", 1+g.intN(3), g.millisBetween(1000, 5000))
 	g.add(Action{Op: Partition, Group: []NodeRef{l, f}})
 	g.start(l, 3+g.intN(8))
 	g.wait(g.millisBetween(50, 300))
+
+	// Let another leader overwrite the entries of l.
 	g.addFor(Isolate, l)
 	if g.rng.Chance(0.7) {
 		g.addFor(Isolate, f)
@@ -353,10 +394,14 @@ func staleReply(g *generator) {
 	g.shortPause()
 	g.add(Action{Op: HealAll})
 	g.wait(g.millisBetween(200, 700))
+
+	// Restart other leaders in the hope that l wins again.
 	for k := 1 + g.intN(4); k > 0; k-- {
 		g.addFor(ReplaceLeader, l)
 		g.wait(g.millisBetween(300, 800))
 	}
+
+	// Give l new entries that f cannot receive, so that only the stale reply seems to confirm them.
 	g.addForLink(Cut, l, f)
 	if g.rng.Chance(0.6) {
 		g.addForLink(Cut, l, rest)
@@ -377,6 +422,7 @@ func returningLeader(g *generator) {
 		g.start(leaderPlus(i), 1)
 	}
 	g.shortPause()
+
 	if g.rng.Chance(0.4) {
 		g.addFor(Isolate, g.follower())
 	}
@@ -404,6 +450,7 @@ func oneWay(g *generator) {
 			g.addForLink(Cut, b, a)
 		}
 	}
+
 	g.start(leader, 1+g.intN(3))
 	g.waitForElection()
 	g.start(g.anyServer(), 1)
@@ -418,9 +465,11 @@ func crashAfterReply(g *generator) {
 			g.addFor(Isolate, leaderPlus(i))
 		}
 	}
+
 	g.add(Action{Op: CrashOn, A: f, What: pick(g, "reply", "reply", "save"), Before: g.rng.Chance(0.2), Skip: g.intN(2)})
 	g.start(leader, 1+g.intN(3))
 	g.wait(g.millisBetween(20, 250))
+
 	g.addFor(Crash, leader)
 	g.add(Action{Op: HealAll})
 	g.revive(f)
@@ -431,7 +480,7 @@ func crashAfterReply(g *generator) {
 	g.revive(leader)
 }
 
-// slowFollower lets a server fall behind, and changes the leader before it returns.
+// slowFollower lets a follower fall behind, and sometimes replaces the leader before the follower returns.
 func slowFollower(g *generator) {
 	f := g.follower()
 	g.addFor(pick(g, Isolate, Crash), f)
@@ -441,6 +490,7 @@ func slowFollower(g *generator) {
 		g.addFor(pick(g, Restart, Crash, Isolate), leader)
 		g.waitForElection()
 	}
+
 	g.addFor(Rejoin, f)
 	g.revive(f)
 	g.shortPause()
@@ -448,49 +498,57 @@ func slowFollower(g *generator) {
 	g.revive(leader)
 }
 
-// lostVote restarts the leader while a request of its term is still in flight to the voter. The
-// voter crashes while it saves the next term, and restarts.
+// lostVote tries to make a server forget its vote. Candidates a and b cannot hear each other, and b's vote request is
+// delayed, so a can win. Then a restarts, which leads to a new term. The voter crashes while it saves that term and
+// restarts, with b's request for the old term possibly still in flight.
 func lostVote(g *generator) {
 	voter, a, b := leader, leaderPlus(1), leaderPlus(2)
 	g.addForLink(Cut, a, b)
 	g.addForLink(Cut, b, a)
 	g.add(Action{Op: DelayNext, A: b, B: voter, What: "call", Count: 1 + g.intN(2), By: g.millisBetween(250, 600)})
+
 	g.addFor(Crash, voter)
 	g.wait(g.millisBetween(20, 200))
 	g.revive(voter)
 	g.wait(g.millisBetween(300, 700))
+
 	g.addFor(Restart, a)
 	g.add(Action{Op: CrashOn, A: voter, What: "save", Before: g.rng.Chance(0.2), Skip: pick(g, 0, 0, 0, 1, 2)})
 	for k := 4 + g.intN(4); k > 0; k-- {
 		g.wait(g.millisBetween(30, 150))
 		g.revive(voter)
 	}
+
 	g.addFor(Disarm, voter)
 	g.add(Action{Op: HealAll})
 }
 
-// crashWhileVoting crashes the voter between two effects of the step in which it learns about the
-// next term. It restarts in the old term, for which another request is still in flight. The next
-// term starts as soon as the first candidate has won.
+// crashWhileVoting tries to make a server vote twice in a term. Two candidates compete, and the vote request of one is
+// delayed. The winner restarts as soon as it is elected, which leads to a new term. The voter crashes while it handles
+// the first message of that term, for example between two saves. It can then restart in the old term and receive the
+// delayed request.
 func crashWhileVoting(g *generator) {
 	voter, a, b := leader, leaderPlus(1), leaderPlus(2)
 	g.addForLink(Cut, a, b)
 	g.addForLink(Cut, b, a)
 	g.add(Action{Op: DelayNext, A: b, B: voter, What: "call", Count: 1 + g.intN(2), By: g.millisBetween(300, 1000)})
+
 	g.addFor(Crash, voter)
 	g.wait(g.millisBetween(10, 300))
 	g.revive(voter)
 	g.add(Action{Op: AwaitElection, A: voter, By: 1500 * sim.Millisecond})
+
 	g.addFor(ReplaceLeader, voter)
 	g.add(Action{Op: CrashOn, A: voter, What: pick(g, "save", "save", "save", "reply"), Before: g.rng.Chance(0.2),
 		InStep: g.rng.Chance(0.8), Skip: pick(g, 0, 0, 0, 1)})
 	g.add(Action{Op: KeepRunning, A: voter, By: g.millisBetween(600, 1500)})
+
 	g.addFor(Disarm, voter)
 	g.add(Action{Op: HealAll})
 }
 
-// staleCandidates leaves only one server with the latest log among just enough servers that
-// cannot win, and expects them to elect a leader.
+// staleCandidates leaves a bare majority in which only one server has the latest log, and asserts that this majority
+// elects a leader. The servers with stale logs cannot win, and must not keep that server from winning.
 func staleCandidates(g *generator) {
 	n := g.scenario.Servers
 	stale := n / 2
@@ -501,12 +559,14 @@ func staleCandidates(g *generator) {
 	}
 	g.start(leader, 1+g.intN(3))
 	g.wait(g.millisBetween(150, 400))
+
 	g.add(Action{Op: HealAll})
 	for i := range n - stale {
 		if i != 1 {
 			g.addFor(pick(g, Crash, Isolate), leaderPlus(i))
 		}
 	}
+
 	g.add(Action{Op: EndFaults, Group: quorum})
 	g.add(Action{Op: HasLeader, Group: quorum, By: 6 * sim.Second})
 	g.add(Action{Op: EndFaults})
@@ -520,6 +580,7 @@ func snapshotRace(g *generator) {
 	g.addFor(Isolate, f)
 	g.start(leader, g.snapshotEvery+1+g.intN(2*g.snapshotEvery))
 	g.wait(g.millisBetween(50, 300))
+
 	g.add(Action{Op: Network, A: pick(g, Any, leader), B: f,
 		Link: sim.Link{Min: 10 * sim.Millisecond, Max: g.millisBetween(50, 500), Dup: pick(g, 0, 0.5)}})
 	if g.rng.Chance(0.4) {
@@ -529,18 +590,20 @@ func snapshotRace(g *generator) {
 		g.addFor(ReplaceLeader, g.follower())
 		g.waitForElection()
 	}
+
 	g.addFor(Rejoin, f)
 	for k := 1 + g.intN(4); k > 0; k-- {
 		g.start(leader, 1+g.intN(g.snapshotEvery))
 		g.shortPause()
 	}
+
 	g.revive(f)
 	g.addFor(Disarm, f)
 	g.add(Action{Op: Network, A: Any, B: Any, Link: g.scenario.Net})
 }
 
-// endScenario ends the faults and adds the claims: first for some of the servers, at least a
-// majority, then for all.
+// endScenario ends the faults and adds the final assertions. Sometimes it first heals only a random majority, which
+// must make progress without the other servers.
 func (g *generator) endScenario() {
 	n := g.scenario.Servers
 	var quorum []NodeRef
@@ -554,6 +617,7 @@ func (g *generator) endScenario() {
 			quorum = append(quorum, NodeRef{N: i})
 		}
 	}
+
 	if quorum != nil {
 		g.add(Action{Op: EndFaults, Group: quorum})
 		g.add(Action{Op: HasLeader, Group: quorum, By: 6 * sim.Second})
@@ -561,12 +625,14 @@ func (g *generator) endScenario() {
 			g.add(Action{Op: Commit, Group: quorum, Value: 9001, By: 10 * sim.Second})
 		}
 	}
+
 	g.wait(g.millisBetween(0, 500))
 	g.add(Action{Op: EndFaults})
 	if g.scenario.Service.Model != "" {
 		g.addServiceAssertions()
 		return
 	}
+
 	g.add(Action{Op: Commit, Value: 9002, By: 10 * sim.Second})
 	g.wait(2500 * sim.Millisecond) // wait for delayed messages
 	g.add(Action{Op: Commit, Value: 9003, By: 10 * sim.Second})

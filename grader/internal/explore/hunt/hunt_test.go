@@ -14,7 +14,7 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// digest is the service of the lab's tests.
+// digest is the state machine that the Raft lab's tests replicate: a hash of the applied commands.
 type digest wire.Digest
 
 func (d *digest) Apply(_ uint64, command []byte) { (*wire.Digest)(d).Apply(command) }
@@ -31,7 +31,7 @@ func referenceServers() sim.Factory {
 	})
 }
 
-// unmetered returns servers that use no fuel.
+// unmetered adapts f for Shrinker.Servers, and reports that the servers used no fuel.
 func unmetered(f func() sim.Factory) func() (sim.Factory, func() uint64) {
 	return func() (sim.Factory, func() uint64) { return f(), func() uint64 { return 0 } }
 }
@@ -61,6 +61,7 @@ func TestGeneratedScenariosAreValid(t *testing.T) {
 		if i%2 == 1 && sc.SnapshotEvery > 0 {
 			t.Errorf("scenario %d takes snapshots", i)
 		}
+
 		_, test, err := script.LoadScenario("sc", []byte(sc.Script("two\nlines", check.Agreement)))
 		if err != nil {
 			t.Fatalf("scenario %d: %v\n%s", i, err, sc.Script("", ""))
@@ -80,6 +81,7 @@ func TestScenarioDependsOnlyOnSeed(t *testing.T) {
 		}
 		return rec.Hash().String()
 	}
+
 	seen := map[string]bool{}
 	for i := range 10 {
 		h := hash(ScenarioSeed(1, i))
@@ -103,12 +105,14 @@ func TestResultDoesNotDependOnWorkers(t *testing.T) {
 		if s.Found == nil {
 			t.Fatalf("no violation in %d scenarios of servers without a disk", s.Scenarios)
 		}
+
 		sh := Shrinker{Servers: unmetered(withoutDisk), Correct: referenceServers, Property: s.Found.Violation.Property,
 			Workers: workers}
 		small, runs, err := sh.Shrink(t.Context(), s.Found.Scenario)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if small.Size() > 8 {
 			t.Errorf("%d of %d actions are left after %d runs:\n%s",
 				small.Size(), s.Found.Scenario.Size(), runs, small.Script("", ""))
@@ -122,17 +126,20 @@ func TestResultDoesNotDependOnWorkers(t *testing.T) {
 		}
 		scripts = append(scripts, small.Script("", ""))
 	}
+
 	if scripts[0] != scripts[1] {
 		t.Errorf("one worker:\n%s\nthree:\n%s", scripts[0], scripts[1])
 	}
 }
 
-// Shrinking stops during a round, and with the same result for any number of workers.
+// The fuel limit stops shrinking even in the middle of a batch of parallel runs, with the same result for any number
+// of workers.
 func TestShrinkingStopsAtFuelLimit(t *testing.T) {
 	found, err := Search(t.Context(), Options{Factory: withoutDisk, Seed: 1, Scenarios: 200, Workers: 1})
 	if err != nil || found.Found == nil {
 		t.Fatalf("nothing found in servers without a disk: %v", err)
 	}
+
 	var scripts []string
 	for _, workers := range []int{1, 4} {
 		sh := Shrinker{Property: found.Found.Violation.Property, Workers: workers,
@@ -160,6 +167,7 @@ func TestRecordedRunFailsInTheSameWay(t *testing.T) {
 			Action{Op: Restart, A: leader, Pause: 61 * sim.Millisecond},
 			Action{Op: Revive, A: leaderPlus(1), Pause: 17 * sim.Millisecond})
 	}
+
 	lab, test, err := script.LoadScenario("sc", []byte(sc.Script("", "")))
 	if err != nil {
 		t.Fatal(err)
@@ -169,6 +177,7 @@ func TestRecordedRunFailsInTheSameWay(t *testing.T) {
 	if out.Violation == nil {
 		t.Fatal("servers without a disk pass")
 	}
+
 	again := log.Scenarios(test, 0, out.Violation)[0].Run(t.Context(), withoutDisk())
 	if v := again.Violation; v == nil || v.Property != out.Violation.Property || v.Time != out.Violation.Time {
 		t.Errorf("the test broke %v at %d, its log %v", out.Violation, out.Violation.Time, v)
@@ -183,7 +192,7 @@ func TestShrinkRejectsOtherViolation(t *testing.T) {
 	}
 }
 
-// event is a record without the fields that differ between a test and the scenario made from it.
+// event is a sim.Record without the fields that differ between a test and the scenario made from it.
 type event struct {
 	T          sim.Time
 	Kind       sim.RecordKind
@@ -208,6 +217,7 @@ func TestRecordedLabTestsGiveTheSameRun(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	n, exact := 0, 0
 	for _, p := range lab.Parts {
 		for _, x := range p.Tests {
@@ -221,6 +231,7 @@ func TestRecordedLabTestsGiveTheSameRun(t *testing.T) {
 			if out.Err != nil || out.Violation != nil {
 				t.Fatalf("%s/%s: the core fails: %v %v", p.Name, x.Name, out.Err, out.Violation)
 			}
+
 			end := &check.Violation{Property: check.ElectionSafety, Time: out.Virtual}
 			scenarios := map[string]*Scenario{"moment by moment": log.Scenarios(x, 1, end)[0]}
 			if sc := log.exactScenario(x, 1, end); sc != nil {
@@ -244,6 +255,7 @@ func TestRecordedLabTestsGiveTheSameRun(t *testing.T) {
 			}
 		}
 	}
+
 	t.Logf("%d tests, %d of them call by call", n, exact)
 	if exact < n/2 {
 		t.Errorf("only %d of %d tests can be event call by call", exact, n)
@@ -259,6 +271,7 @@ func TestAppendsAreMerged(t *testing.T) {
 		ask(0, "append", `"a", "<1>"`), ask(0, "append", `"b", "<2>"`), ask(0, "append", `"a", "<3>"`),
 		ask(1, "append", `"a", "<4>"`), ask(1, "get", `"a"`), ask(1, "append", `"a", "5%d"`),
 	}}
+
 	if n := sc.endOfSeries(0); n != 3 {
 		t.Fatalf("the first series ends at %d, expected 3", n)
 	}
@@ -267,11 +280,13 @@ func TestAppendsAreMerged(t *testing.T) {
 			t.Errorf("the series from %d ends at %d, expected %d", i, n, end)
 		}
 	}
+
 	const line = `[c.append(0, "a", "<1.%d>" % i, wait = False) for i in range(3)]`
 	m := sc.merged(0, 3, true)
 	if got := m.Actions[0].lines(3); len(m.Actions) != 4 || got[0] != line {
 		t.Errorf("%d actions, the first %v, expected 4 and %s", len(m.Actions), got, line)
 	}
+
 	m.Actions = slices.Insert(m.Actions, 1, ask(0, "append", `"a", "<9>"`))
 	if got := m.merged(0, 2, false).Actions[0].lines(3)[0]; got != strings.Replace(line, "range(3)", "range(4)", 1) {
 		t.Errorf("a series and another became %s", got)

@@ -1,5 +1,8 @@
 package hunt
 
+// This file defines scenarios and prints them as Starlark scenario files. In the printed code, c is the cluster, and l
+// is the leader that the latest FindLeader action found.
+
 import (
 	"fmt"
 	"strings"
@@ -17,48 +20,50 @@ type Scenario struct {
 	Servers int
 	Net     sim.Link
 	script.ServerConfig
-	Service  script.Service // what clients are offered; zero for Raft without a service
+	Service  script.Service // the service on top of Raft; zero for plain Raft
 	Clients  int            // number of clients of the service
-	OnlyHarm bool           // as in script.Lab
+	OnlyHarm bool           // some violations are only advice; copied from script.Lab.OnlyHarm
 	Actions  []Action
 }
 
-// Action is something that is done to the cluster, after a pause.
+// Action is a fault, a command or an assertion, together with the pause that precedes it. Op determines which of the
+// other fields are used.
 type Action struct {
 	Pause sim.Time // pause before the action
 	At    sim.Time // absolute virtual time instead of Pause, or 0
 	Op    Op
 
 	A, B   NodeRef   // the servers; for ClientCall and ClientResult, A is a client
-	Group  []NodeRef // for Partition, EndFaults and claims; nil for all servers
+	Group  []NodeRef // for Partition, EndFaults and assertions; nil for all servers
 	Link   sim.Link  // for Network
 	What   string    // crash point ("save"), kind of message ("reply") or client operation ("append")
 	Before bool      // crash before the effect instead of after it
-	InStep bool      // crash only between two effects of the same step
+	InStep bool      // crash only between two effects (saves, sends, ...) of the same event
 	By     sim.Time  // a delay, a time limit, or the pause after each of Count commands
-	Skip   int
-	Count  int
-	Size   int    // for Start: send generated commands of this size, unless it is 0
-	NoWait bool   // for Start: do not wait until it returns
-	Value  int    // a command or a limit
-	Text   string // a line of Starlark, the arguments of a client operation, or a command that is no number
+	Skip   int       // for CrashOn and DelayNext: the number of matching effects or messages to let pass first
+	Count  int       // the number of commands, client operations or delayed messages; 0 counts as 1
+	Size   int       // for Start: send generated commands of this size, unless it is 0
+	NoWait bool      // for Start: do not wait for the server's Start method to return
+	Value  int       // the command of Start and Commit, or the limit of IdleTraffic and ShortLog
+	Text   string    // a line of Starlark, the arguments of a client operation, or a string command
 }
 
 // Op is the type of an Action. Most types are methods of the cluster, which
 // docs/lab-authors/reference.md describes.
 type Op string
 
-// Faults and commands, followed by claims about the end of the scenario.
+// The first group contains the faults and commands. The second contains mainly the assertions, which can follow
+// EndFaults.
 const (
-	FindLeader    Op = "look" // later actions can refer to this leader
+	FindLeader    Op = "look" // look up the leader for later actions; use A if there is none
 	Crash         Op = "crash"
 	Restart       Op = "restart"
-	Revive        Op = "revive"  // restart A if it is down
-	ReplaceLeader Op = "unseat"  // restart the leader, unless it is A
-	AwaitElection Op = "elected" // wait for a leader other than A, at most By
-	KeepRunning   Op = "keep up" // for a time of By, restart A whenever it is down
-	CrashOn       Op = "crash_on"
-	Disarm        Op = "disarm"
+	Revive        Op = "revive"   // restart A if it is down
+	ReplaceLeader Op = "unseat"   // restart the leader, unless it is A
+	AwaitElection Op = "elected"  // wait up to By for a leader other than A
+	KeepRunning   Op = "keep up"  // for the duration By, restart A whenever it is down
+	CrashOn       Op = "crash_on" // crash A when it next does What, such as "save"
+	Disarm        Op = "disarm"   // cancel CrashOn
 	Cut           Op = "cut"
 	Heal          Op = "heal"
 	HealAll       Op = "heal all"
@@ -66,26 +71,26 @@ const (
 	Rejoin        Op = "rejoin"
 	Partition     Op = "partition" // separate Group from the other servers
 	Network       Op = "network"
-	DelayNext     Op = "hold"
-	Pause         Op = "pause_apply"
+	DelayNext     Op = "hold"        // delay the next Count messages from A to B
+	Pause         Op = "pause_apply" // stop reading the applyCh of A
 	Resume        Op = "resume_apply"
 	CutReplies    Op = "deaf" // drop messages from server A to client B
 	HealReplies   Op = "hear" // undo CutReplies
 	Start         Op = "start"
 	ClientCall    Op = "ask" // start an operation of client A without waiting for its result
 
-	EndFaults    Op = "calm"
-	HasLeader    Op = "wait_leader"
-	Commit       Op = "commit"
-	ClientResult Op = "answer" // client A gets a result after finishing earlier operations
-	Stable       Op = "stable_leader"
-	IdleTraffic  Op = "quiet"
-	ShortLog     Op = "short log"
-	Wait         Op = "wait" // only pause
-	Line         Op = "line" // a line of Starlark from a CallLog
+	EndFaults    Op = "calm"          // end all faults within Group, and cut off the other servers
+	HasLeader    Op = "wait_leader"   // Group elects a leader within By
+	Commit       Op = "commit"        // Group commits the command Value within By
+	ClientResult Op = "answer"        // client A gets a result within By, after its earlier operations
+	Stable       Op = "stable_leader" // the leader stays the same for the duration By
+	IdleTraffic  Op = "quiet"         // the cluster sends at most Value RPCs in an idle second
+	ShortLog     Op = "short log"     // each saved state has at most Value bytes, not counting the snapshot
+	Wait         Op = "wait"          // do nothing after the pause
+	Line         Op = "line"          // a line of Starlark from a CallLog
 )
 
-// isAssertion reports whether the action claims that something is true. Claims are allowed only after
+// isAssertion reports whether the action checks something and so can fail the run. Assertions are allowed only after
 // EndFaults.
 func (a *Action) isAssertion() bool {
 	switch a.Op {
@@ -95,16 +100,17 @@ func (a *Action) isAssertion() bool {
 	return false
 }
 
-// NodeRef refers to a server: to server N or, with FromLeader, to the N-th server after the
-// leader that the last FindLeader has found.
+// NodeRef refers to server N. If FromLeader is set, it refers to server (leader + N) % Servers instead, where leader
+// is the result of the latest FindLeader action.
 type NodeRef struct {
 	FromLeader bool
 	N          int
 }
 
-// Any stands for all servers, as the end of a link.
+// Any stands for all servers as the source or the target of a Network action.
 var Any = NodeRef{N: -1}
 
+// String returns the reference as a Starlark expression.
 func (n NodeRef) String() string {
 	switch {
 	case !n.FromLeader:
@@ -115,12 +121,14 @@ func (n NodeRef) String() string {
 	return fmt.Sprintf("(l + %d) %% c.servers", n.N)
 }
 
-// Script returns the scenario as a scenario file. The lines of head are inserted as comments.
+// Script returns the scenario as a Starlark scenario file. The lines of head become a comment at the top. breaks is
+// the property that the scenario is known to violate, or "".
 func (sc *Scenario) Script(head string, breaks check.Property) string {
 	var b strings.Builder
 	for line := range strings.Lines(strings.TrimSpace(head)) {
 		b.WriteString("# " + strings.TrimRight(line, "\n") + "\n")
 	}
+
 	b.WriteString("\ndef run(c):\n")
 	if len(sc.Actions) == 0 {
 		b.WriteString("    pass\n")
@@ -134,6 +142,7 @@ func (sc *Scenario) Script(head string, breaks check.Property) string {
 			b.WriteString("    " + line + "\n")
 		}
 	}
+
 	fmt.Fprintf(&b, "\nscenario(run, seed = %d, servers = %d", sc.Seed, sc.Servers)
 	if sc.Net != sim.Reliable {
 		fmt.Fprintf(&b, ", net = %s", script.LinkText(sc.Net))
@@ -178,7 +187,7 @@ func (sc *Scenario) pauseLine(i int) string {
 	return ""
 }
 
-// lines returns the Starlark code of the action.
+// lines returns the Starlark code of the action, without its pause. servers is the size of the cluster.
 func (a *Action) lines(servers int) []string {
 	one := func(format string, args ...any) []string { return []string{fmt.Sprintf(format, args...)} }
 	switch a.Op {
@@ -297,13 +306,16 @@ func (a *Action) startLine() string {
 	if a.Size > 0 {
 		command = fmt.Sprintf("c.command(size = %d)", a.Size)
 	}
+
 	wait := ""
 	if a.NoWait {
 		wait = ", wait = False"
 	}
+
 	if a.Count > 1 {
 		pause := ""
-		if a.By > 0 { // only with NoWait, where start returns None
+		// By is set only together with NoWait. Then c.start returns None, so "or" always evaluates the sleep.
+		if a.By > 0 {
 			pause = fmt.Sprintf(" or c.sleep(%s)", script.DurationText(a.By))
 		}
 		if a.Size == 0 {
@@ -314,7 +326,7 @@ func (a *Action) startLine() string {
 	return fmt.Sprintf("c.start(%s, %s%s)", a.A, command, wait)
 }
 
-// formatGroupOrAll returns the code for a list of servers. nil stands for all.
+// formatGroupOrAll returns a Starlark expression for the servers in g, or for all servers if g is nil.
 func formatGroupOrAll(g []NodeRef) string {
 	if g == nil {
 		return "range(c.servers)"

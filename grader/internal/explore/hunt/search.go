@@ -20,16 +20,17 @@ type Options struct {
 	Factory func() sim.Factory
 	Seed    uint64
 	First   int // index of the first scenario
-	// The search ends at the first violation. It also ends after this number of scenarios, or
-	// when Time has passed, if they are not 0.
+	// Scenarios and Time limit the number of scenarios and the wall-clock time. Zero means no limit. The search always
+	// ends at the first violation.
 	Scenarios int
 	Time      time.Duration
 	Workers   int // number of parallel runs, at least 1
 	// NoSnapshots prevents the service from taking snapshots, for servers that do not support
 	// them.
 	NoSnapshots bool
-	Service     script.Service // what clients are offered; zero for Raft without a service
-	// Progress, if not nil, is called after each scenario, but never concurrently.
+	Service     script.Service // the service on top of Raft; zero for plain Raft
+	// Progress, if not nil, is called after each scenario with the number of finished scenarios. It is never called
+	// concurrently.
 	Progress func(scenarios int)
 }
 
@@ -47,7 +48,7 @@ type SearchResult struct {
 	Found     *Found   // nil if there was no violation
 }
 
-// ScenarioSeed returns the seed from which the scenario with an index is generated.
+// ScenarioSeed returns the seed of scenario number index in the search with the given seed.
 func ScenarioSeed(seed uint64, index int) uint64 { return sim.NewRNG(seed, uint64(index)).Uint64() }
 
 // Search runs random scenarios until a property is violated. Scenarios depend only on their
@@ -55,34 +56,41 @@ func ScenarioSeed(seed uint64, index int) uint64 { return sim.NewRNG(seed, uint6
 // with the lowest index.
 func Search(ctx context.Context, o Options) (*SearchResult, error) {
 	var (
-		mu    sync.Mutex
+		mu    sync.Mutex // guards next and s
 		next  = o.First
 		s     = &SearchResult{}
 		start = time.Now()
 	)
 	g, groupCtx := errgroup.WithContext(ctx)
 	g.SetLimit(max(o.Workers, 1))
+
+	// The caller of isDone must hold mu.
 	isDone := func() bool {
 		return s.Found != nil || groupCtx.Err() != nil || (o.Scenarios > 0 && next-o.First >= o.Scenarios) ||
 			(o.Time > 0 && time.Since(start) >= o.Time)
 	}
+
 	runCtx := groupCtx
 	if o.Time > 0 {
 		var cancel context.CancelFunc
 		runCtx, cancel = context.WithTimeout(groupCtx, o.Time)
 		defer cancel()
 	}
+
 	runNext := func() error {
 		mu.Lock()
 		if isDone() {
 			mu.Unlock()
 			return nil
 		}
-		i := next // taken under the lock, so that all scenarios before the one found run
+		// Indexes are handed out in order, so every scenario before a failing one also runs.
+		i := next
 		next++
 		mu.Unlock()
+
 		sc := Generate(ScenarioSeed(o.Seed, i), o.Service, !o.NoSnapshots)
 		out := sc.Run(runCtx, o.Factory())
+
 		mu.Lock()
 		defer mu.Unlock()
 		if errors.Is(out.Err, script.ErrCancelled) && groupCtx.Err() == nil {
@@ -98,6 +106,7 @@ func Search(ctx context.Context, o Options) (*SearchResult, error) {
 		}
 		return out.Err
 	}
+
 	for {
 		mu.Lock()
 		done := isDone()
@@ -111,7 +120,7 @@ func Search(ctx context.Context, o Options) (*SearchResult, error) {
 	return s, cmp.Or(ctx.Err(), err)
 }
 
-// Run runs the scenario. It loads the scenario's file, so running that file gives the same run.
+// Run prints the scenario as a scenario file and runs that file, so replaying the file later gives the same run.
 func (sc *Scenario) Run(ctx context.Context, servers sim.Factory, watch ...sim.Watcher) *script.Outcome {
 	return sc.run(ctx, script.RunConfig{Factory: servers, Watch: watch})
 }

@@ -21,30 +21,31 @@ import (
 
 // Shrinker simplifies a failing scenario as long as it violates the same property.
 type Shrinker struct {
-	// Servers returns a factory for the servers of one run, and a function that returns the fuel
-	// they have used.
+	// Servers returns a factory for the servers of one run, and a function that returns the fuel they used. Fuel is
+	// the sandbox's deterministic measure of CPU work.
 	Servers  func() (factory sim.Factory, burnt func() uint64)
 	Property check.Property
 	Workers  int // number of parallel runs, at least 1
 	Runs     int // maximum number of runs; default 600
-	// Deadline ends the shrinking early, with what it has reached. The zero time means never.
+	// Deadline is the time at which Shrink stops and returns its best scenario so far. Zero means no deadline.
 	Deadline time.Time
 	// Correct, if not nil, returns a factory for correct servers. A scenario in which they fail
 	// is invalid and therefore rejected.
 	Correct func() sim.Factory
-	// OwnPanic is that of script.RunConfig. With it, a real panic doesn't shrink to that of a watchdog.
+	// OwnPanic is passed on to script.RunConfig, which uses it to recognize panics from a program's own watchdog. That
+	// keeps a real panic from shrinking to a scenario in which only the watchdog panics.
 	OwnPanic func(stack string) bool
-	// Progress, if not nil, is called when the scenario has become smaller.
+	// Progress, if not nil, is called whenever a simpler failing scenario is found.
 	Progress func(actions, runs int)
 
 	ctx  context.Context
-	best *Scenario
-	runs int
-	work work
-	err  error
+	best *Scenario // the simplest failing scenario so far
+	runs int       // the number of scenarios tried
+	work work      // the total cost of those runs
+	err  error     // an error that ends the shrinking
 }
 
-// work is the cost of runs.
+// work is the cost of one or more runs: the number of events that the servers handled, and the fuel they used.
 type work struct{ steps, fuel uint64 }
 
 func (w *work) add(o work) { w.steps, w.fuel = w.steps+o.steps, w.fuel+o.fuel }
@@ -52,9 +53,9 @@ func (w *work) add(o work) { w.steps, w.fuel = w.steps+o.steps, w.fuel+o.fuel }
 // ErrOtherViolation means that the scenario does not violate the expected property.
 var ErrOtherViolation = errors.New("the scenario does not violate this property")
 
-// Shrink returns the smallest scenario it has found, and the number of runs it took. Neither
-// depends on Workers. If ctx ends or the scenario does not violate the property, it returns sc
-// and an error.
+// Shrink returns the smallest failing scenario that it finds, and the number of runs it took. Neither depends on
+// Workers. It returns an error if ctx ends. If sc itself does not violate the property, it returns sc and
+// ErrOtherViolation.
 func (s *Shrinker) Shrink(ctx context.Context, sc *Scenario) (*Scenario, int, error) {
 	s.ctx = ctx
 	s.best = sc
@@ -63,6 +64,7 @@ func (s *Shrinker) Shrink(ctx context.Context, sc *Scenario) (*Scenario, int, er
 	if s.Runs == 0 {
 		s.Runs = 600
 	}
+
 	factory, _ := s.Servers()
 	out := sc.run(ctx, script.RunConfig{Factory: factory, OwnPanic: s.OwnPanic})
 	switch {
@@ -72,6 +74,8 @@ func (s *Shrinker) Shrink(ctx context.Context, sc *Scenario) (*Scenario, int, er
 		return sc, s.runs, ErrOtherViolation
 	}
 	s.truncate(out)
+
+	// Repeat all simplifications until none of them succeeds.
 	for s.hasBudget() {
 		before := s.best
 		s.simplifySettings()
@@ -88,6 +92,7 @@ func (s *Shrinker) Shrink(ctx context.Context, sc *Scenario) (*Scenario, int, er
 			break
 		}
 	}
+
 	if s.err != nil {
 		return sc, s.runs, s.err
 	}
@@ -101,6 +106,7 @@ const (
 	maxFuel  = 5_000_000_000
 )
 
+// hasBudget reports whether shrinking may continue: no error occurred, and no limit is reached.
 func (s *Shrinker) hasBudget() bool {
 	return s.err == nil && s.runs < s.Runs && !s.work.reachedLimit() && s.ctx.Err() == nil && !s.isPastDeadline()
 }
@@ -109,8 +115,8 @@ func (s *Shrinker) isPastDeadline() bool { return !s.Deadline.IsZero() && time.N
 
 func (w *work) reachedLimit() bool { return w.steps >= maxSteps || w.fuel >= maxFuel }
 
-// try runs candidates in parallel and keeps the first one in order that still violates the
-// property. The result is its index, or -1. The number of workers does not affect the result.
+// try runs the candidates in parallel, and stores the first one in the list that still violates the property in
+// s.best. It returns the index of that candidate, or -1. The number of workers does not affect the result.
 func (s *Shrinker) try(candidates []*Scenario) int {
 	candidates = candidates[:max(min(len(candidates), s.Runs-s.runs), 0)]
 	var (
@@ -119,8 +125,9 @@ func (s *Shrinker) try(candidates []*Scenario) int {
 		next  int
 		found = -1
 		costs = make([]work, len(candidates))
-		total = s.work // including finished runs of this round
+		total = s.work // s.work plus the runs of this call that finished
 	)
+
 	g.SetLimit(max(s.Workers, 1))
 	for range candidates {
 		g.Go(func() error {
@@ -129,10 +136,13 @@ func (s *Shrinker) try(candidates []*Scenario) int {
 				mu.Unlock()
 				return nil
 			}
-			i := next // taken under the lock, so that all candidates before the one found run
+			// Indexes are handed out in order, so every candidate before a failing one also runs.
+			i := next
 			next++
 			mu.Unlock()
+
 			fails, n, err := s.fails(candidates[i])
+
 			mu.Lock()
 			defer mu.Unlock()
 			costs[i] = n
@@ -147,6 +157,7 @@ func (s *Shrinker) try(candidates []*Scenario) int {
 		})
 	}
 	g.Wait()
+
 	// Count only the runs that a single worker would have needed.
 	for i := range candidates {
 		if s.work.reachedLimit() {
@@ -158,6 +169,7 @@ func (s *Shrinker) try(candidates []*Scenario) int {
 			break
 		}
 	}
+
 	if found < 0 {
 		return -1
 	}
@@ -175,7 +187,10 @@ func (s *Shrinker) fails(sc *Scenario) (bool, work, error) {
 	run := func(servers sim.Factory) (check.Property, error) {
 		out := sc.run(s.ctx, script.RunConfig{Factory: servers, OwnPanic: s.OwnPanic})
 		cost.steps += out.Steps
-		var invalid *script.Error // for example, the test waits for something that cannot happen
+
+		// A simplified scenario can have a script error, for example if it waits for something that can no longer
+		// happen. Such a run counts as passed.
+		var invalid *script.Error
 		switch {
 		case errors.As(out.Err, &invalid) || (out.Err == nil && out.Violation == nil):
 			return "", nil
@@ -184,12 +199,14 @@ func (s *Shrinker) fails(sc *Scenario) (bool, work, error) {
 		}
 		return out.Violation.Property, nil
 	}
+
 	factory, fuelUsed := s.Servers()
 	p, err := run(factory)
 	cost.fuel = fuelUsed()
 	if err != nil || p != s.Property {
 		return false, cost, err
 	}
+
 	if s.Correct != nil {
 		if p, err := run(s.Correct()); err != nil || p != "" {
 			return false, cost, err
@@ -202,7 +219,7 @@ func (s *Shrinker) fails(sc *Scenario) (bool, work, error) {
 // action changes the random numbers for the others.
 const seedsPerCandidate = 3
 
-// withOtherSeeds returns sc with its own seed and with others, or nothing if sc is invalid.
+// withOtherSeeds returns sc followed by copies with different seeds, or nil if sc is invalid.
 func withOtherSeeds(sc *Scenario) []*Scenario {
 	if !sc.valid() {
 		return nil
@@ -216,12 +233,13 @@ func withOtherSeeds(sc *Scenario) []*Scenario {
 	return candidates
 }
 
-// truncate removes the actions after the violation.
+// truncate tries to remove all actions after the one that was running when out's violation occurred.
 func (s *Shrinker) truncate(out *script.Outcome) {
 	at, paused := s.best.actionAt(out.Line)
 	if at < 0 {
 		return
 	}
+
 	sc := s.best.clone()
 	switch a := sc.Actions[at]; {
 	case paused:
@@ -236,13 +254,14 @@ func (s *Shrinker) truncate(out *script.Outcome) {
 	}
 }
 
-// removeActions removes actions: first half of them at once, at the end single ones.
+// removeActions tries to remove chunks of consecutive actions. The chunk size starts at half of the scenario and is
+// halved down to a single action.
 func (s *Shrinker) removeActions() {
 	for size := max(len(s.best.Actions)/2, 1); ; size /= 2 {
 		at := 0
 		for s.hasBudget() {
 			var candidates []*Scenario
-			var starts []int
+			var starts []int // for each candidate, the index of the removed chunk
 			end := s.best.fixedTailStart()
 			for k := at; k < end; k += size {
 				for _, sc := range withOtherSeeds(s.best.without(k, min(k+size, end))) {
@@ -250,6 +269,7 @@ func (s *Shrinker) removeActions() {
 					starts = append(starts, k)
 				}
 			}
+
 			k := s.try(candidates)
 			if k < 0 {
 				break
@@ -260,7 +280,9 @@ func (s *Shrinker) removeActions() {
 			break
 		}
 	}
-	// Client operations at the end are not needed for the claims there.
+
+	// The loop above skips the fixed tail of the scenario. Client operations can be removed there too, because the
+	// other assertions don't depend on them.
 	for i := len(s.best.Actions) - 1; i >= s.best.fixedTailStart() && s.hasBudget(); i-- {
 		if op := s.best.Actions[i].Op; op == ClientCall || op == ClientResult {
 			s.try(withOtherSeeds(s.best.without(i, i+1)))
@@ -268,8 +290,10 @@ func (s *Shrinker) removeActions() {
 	}
 }
 
-// simplifySettings tries fewer servers and a better network.
+// simplifySettings tries fewer servers and clients, a better network, no preemption, and either no snapshots or
+// earlier ones.
 func (s *Shrinker) simplifySettings() {
+	// Each function modifies a copy of s.best and reports whether that made a difference.
 	for _, change := range []func(*Scenario) bool{
 		func(sc *Scenario) bool { return sc.limitServers(3) },
 		func(sc *Scenario) bool { return sc.limitServers(5) },
@@ -297,6 +321,7 @@ func (s *Shrinker) simplifySettings() {
 			s.try(withOtherSeeds(sc))
 		}
 	}
+
 	for s.hasBudget() {
 		if sc := s.best.clone(); !s.snapshotSooner(sc) || s.try(withOtherSeeds(sc)) < 0 {
 			break
@@ -307,9 +332,9 @@ func (s *Shrinker) simplifySettings() {
 // minStateLimit is the lowest value of maxraftstate that the shrinker tries, in bytes.
 const minStateLimit = 100
 
-// snapshotSooner halves the number of commands between snapshots, so that the scenario needs
-// fewer commands. It returns false if that is not allowed: a service that takes many snapshots
-// may be slow for a good reason.
+// snapshotSooner halves the interval between snapshots in sc, so that fewer commands are needed to reach a snapshot.
+// It reports whether it changed sc. For a service, it does so only if the failure is a safety violation or a fault
+// such as a panic, because even a correct service may be slow if it takes many snapshots.
 func (s *Shrinker) snapshotSooner(sc *Scenario) bool {
 	every := &sc.SnapshotEvery
 	least := 1
@@ -320,6 +345,7 @@ func (s *Shrinker) snapshotSooner(sc *Scenario) bool {
 			return false
 		}
 	}
+
 	if *every/2 < least {
 		return false
 	}
@@ -327,7 +353,7 @@ func (s *Shrinker) snapshotSooner(sc *Scenario) bool {
 	return true
 }
 
-// shortenPauses tries shorter pauses.
+// shortenPauses tries to drop, halve or round down each pause.
 func (s *Shrinker) shortenPauses() {
 	for i := 0; i < s.best.fixedTailStart() && s.hasBudget(); i++ {
 		for s.hasBudget() {
@@ -335,6 +361,7 @@ func (s *Shrinker) shortenPauses() {
 			if a.Pause == 0 || a.At > 0 {
 				break
 			}
+
 			var candidates []*Scenario
 			round := 10 * sim.Millisecond
 			if a.Pause < 2*round {
@@ -346,6 +373,7 @@ func (s *Shrinker) shortenPauses() {
 					candidates = append(candidates, sc)
 				}
 			}
+
 			if s.try(candidates) < 0 || s.best.Actions[i].Pause == 0 {
 				break
 			}
@@ -353,7 +381,7 @@ func (s *Shrinker) shortenPauses() {
 	}
 }
 
-// simplifyCommands replaces all commands by numbers.
+// simplifyCommands tries to replace all string commands by numbers.
 func (s *Shrinker) simplifyCommands() {
 	sc := s.best.clone()
 	texts := false
@@ -369,8 +397,8 @@ func (s *Shrinker) simplifyCommands() {
 	}
 }
 
-// mergeAll merges consecutive commands to the same server or client into one action, everywhere
-// at once. It reports whether that worked.
+// mergeAll tries to merge every series of consecutive commands to the same server or client into one action, all in a
+// single candidate. It reports whether a merged scenario still fails.
 func (s *Shrinker) mergeAll() bool {
 	all := func(spaced bool) []*Scenario {
 		sc := s.best
@@ -385,16 +413,18 @@ func (s *Shrinker) mergeAll() bool {
 	return s.try(append(all(true), all(false)...)) >= 0
 }
 
-// merge does the same, but if that fails, it tries one place after the other.
+// merge calls mergeAll. If that does not succeed, it tries to merge each series of commands separately.
 func (s *Shrinker) merge() {
 	if s.mergeAll() {
 		return
 	}
+
 	for i := 0; i < s.best.fixedTailStart() && s.hasBudget(); i++ {
 		end := s.best.endOfSeries(i)
 		if end == i+1 {
 			continue
 		}
+
 		candidates := append(withOtherSeeds(s.best.merged(i, end, true)), s.best.merged(i, end, false))
 		if half := i + (end-i)/2; half > i+1 {
 			candidates = append(candidates, s.best.merged(i, half, true))
@@ -405,8 +435,7 @@ func (s *Shrinker) merge() {
 	}
 }
 
-// endOfSeries returns the index after the last of the consecutive commands that start at action
-// i.
+// endOfSeries returns the end (exclusive) of the series of mergeable commands that starts at action i.
 func (sc *Scenario) endOfSeries(i int) int {
 	end := i + 1
 	for end < sc.fixedTailStart() && sc.Actions[end].canMergeInto(sc.Actions[i]) {
@@ -415,12 +444,13 @@ func (sc *Scenario) endOfSeries(i int) int {
 	return end
 }
 
-// merged returns a copy in which one action replaces the actions from i up to j. It sends all
-// their commands at once or, if spaced is true, over the same time.
+// merged returns a scenario in which one action replaces the commands in Actions[i:j]. If spaced is true, the new
+// action spreads the commands evenly over their original duration. Otherwise it sends them all at once.
 func (sc *Scenario) merged(i, j int, spaced bool) *Scenario {
 	if j == i+1 {
 		return sc
 	}
+
 	o := sc.without(i+1, j)
 	a := &o.Actions[i]
 	added, duration := 0, sim.Time(0)
@@ -432,15 +462,20 @@ func (sc *Scenario) merged(i, j int, spaced bool) *Scenario {
 		duration = sc.Actions[j-1].At - a.At
 	}
 	a.Count = max(a.Count, 1) + added
-	if a.Op == ClientCall { // the client executes them in order; each needs a unique text
+
+	// A client runs its operations one at a time, so they need no spacing. Each appended value must stay unique, so
+	// "<7>" becomes "<7.0>", "<7.1>" and so on.
+	if a.Op == ClientCall {
 		a.Text = appendArgs.ReplaceAllString(a.Text, `${1}.%d>" % i`)
 		return o
 	}
+
 	a.Size = max(a.Size, len(a.Text))
 	a.Text = ""
 	a.By = 0
 	if spaced {
 		a.By = duration / sim.Time(added) / sim.Millisecond * sim.Millisecond
+		// sc.without added the removed pauses to the next action, but now the merged action takes that time.
 		if i+1 < len(o.Actions) && a.At == 0 {
 			next := &o.Actions[i+1]
 			next.Pause = max(next.Pause-a.By*sim.Time(a.Count), 0)
@@ -449,11 +484,11 @@ func (sc *Scenario) merged(i, j int, spaced bool) *Scenario {
 	return o
 }
 
-// appendArgs matches the arguments of an append with one or several unique texts. The group is
-// their common part.
+// appendArgs matches the arguments of a single append, `"a", "<7>"`, or of a merged series, `"a", "<7.%d>" % i`. In
+// both cases, it captures `"a", "<7`.
 var appendArgs = regexp.MustCompile(`^("[^"]*", "<[^>%]*?)(?:\.%d>" % i|>")$`)
 
-// canMergeInto reports whether a can be merged with the earlier action of.
+// canMergeInto reports whether a can join the series of commands that begins with first.
 func (a *Action) canMergeInto(first Action) bool {
 	if a.Op == ClientCall && first.Op == ClientCall {
 		return a.A == first.A && a.What == "append" && first.What == "append" && appendArgs.MatchString(a.Text) &&
@@ -463,8 +498,8 @@ func (a *Action) canMergeInto(first Action) bool {
 		(a.Size+len(a.Text) > 0) == (first.Size+len(first.Text) > 0)
 }
 
-// simplifyActions simplifies single actions. For example, it tries one command instead of five, and a
-// crash instead of a crash point.
+// simplifyActions tries simpler versions of each action: for example, one command instead of five, or an immediate
+// crash instead of a crash at the next save.
 func (s *Shrinker) simplifyActions() {
 	for i := 0; i < s.best.fixedTailStart() && s.hasBudget(); i++ {
 		var candidates []*Scenario
@@ -475,6 +510,7 @@ func (s *Shrinker) simplifyActions() {
 				candidates = append(candidates, sc)
 			}
 		}
+
 		switch a := s.best.Actions[i]; a.Op {
 		case FindLeader:
 			for v := range s.best.Servers {
@@ -522,13 +558,14 @@ func (s *Shrinker) simplifyActions() {
 				change(func(a *Action) { *a = Action{Pause: a.Pause, At: a.At, Op: Isolate, A: a.Group[0]} })
 			}
 		}
+
 		if len(candidates) > 0 {
 			s.try(candidates)
 		}
 	}
 }
 
-// unusedNumber returns a number that is not part of any client's text.
+// unusedNumber returns a number n for which no client writes the value "<n>" yet.
 func (sc *Scenario) unusedNumber() int {
 	most := 0
 	for i := range sc.Actions {
@@ -541,20 +578,23 @@ func (sc *Scenario) unusedNumber() int {
 	return most + 1
 }
 
+// textNumber captures the number in a written value such as "<7>" or "<end 2>".
 var textNumber = regexp.MustCompile(`"<(?:end )?(\d+)`)
 
-// hasTimes reports whether actions have absolute times instead of pauses.
+// hasTimes reports whether any action has an absolute time instead of a pause.
 func (sc *Scenario) hasTimes() bool {
 	return slices.ContainsFunc(sc.Actions, func(a Action) bool { return a.At > 0 })
 }
 
+// clone returns a copy with its own Actions slice. The Group slices of the actions stay shared.
 func (sc *Scenario) clone() *Scenario {
 	o := *sc
 	o.Actions = slices.Clone(sc.Actions)
 	return &o
 }
 
-// without returns a copy without the actions from i up to j. The later actions keep their times.
+// without returns a copy without Actions[i:j]. Their pauses are added to the next action, so that later actions keep
+// their times.
 func (sc *Scenario) without(i, j int) *Scenario {
 	o := sc.clone()
 	pause := sim.Time(0)
@@ -578,6 +618,7 @@ func (sc *Scenario) withFixedLeader(i, v int) *Scenario {
 		}
 		return x
 	}
+
 	for k := i; k < len(o.Actions) && o.Actions[k].Op != FindLeader; k++ {
 		a := &o.Actions[k]
 		a.A, a.B = resolve(a.A), resolve(a.B)
@@ -607,15 +648,17 @@ func (sc *Scenario) limitClients(n int) bool {
 	return true
 }
 
-// limitServers reduces the number of servers to n. It reports whether that changes anything.
+// limitServers reduces the number of servers to n, and reports whether it changed the scenario. It leaves a scenario
+// with Line actions alone, because it cannot renumber the servers in their code.
 func (sc *Scenario) limitServers(n int) bool {
 	if sc.Servers <= n || slices.ContainsFunc(sc.Actions, func(a Action) bool { return a.Op == Line }) {
 		return false
 	}
+
 	sc.Servers = n
 	for i := range sc.Actions {
 		a := &sc.Actions[i]
-		ends := []*NodeRef{&a.A, &a.B}
+		ends := []*NodeRef{&a.A, &a.B} // the references to servers, as opposed to clients
 		switch a.Op {
 		case ClientCall, ClientResult:
 			ends = nil
@@ -627,6 +670,7 @@ func (sc *Scenario) limitServers(n int) bool {
 				x.N %= n
 			}
 		}
+
 		var g []NodeRef
 		for _, x := range a.Group {
 			x.N %= n
@@ -639,8 +683,9 @@ func (sc *Scenario) limitServers(n int) bool {
 	return true
 }
 
-// fixedTailStart returns the index of the actions at the end that must stay together: claims about
-// costs and about a stable leader are valid only some time after the last fault.
+// fixedTailStart returns the index at which the fixed tail of the scenario starts, or len(sc.Actions) if there is
+// none. The tail starts at the EndFaults that precedes the last assertion about costs or a stable leader. These
+// assertions hold only some time after the last fault, so the Shrinker must not shorten the tail.
 func (sc *Scenario) fixedTailStart() int {
 	calm := len(sc.Actions)
 	for i := len(sc.Actions) - 1; i >= 0; i-- {
@@ -656,10 +701,10 @@ func (sc *Scenario) fixedTailStart() int {
 	return len(sc.Actions)
 }
 
-// valid reports whether a correct server must pass the scenario: claims refer only to servers
-// without faults. It also checks that every reference to a leader follows a FindLeader.
+// valid reports whether a correct server can be expected to pass the scenario. Each assertion must follow an EndFaults
+// for the same majority of servers, with no fault in between. Each reference to the leader must follow a FindLeader.
 func (sc *Scenario) valid() bool {
-	var endFaults *Action
+	var endFaults *Action // the latest EndFaults, or nil if a fault came after it
 	leaderFound := false
 	for i := range sc.Actions {
 		a := &sc.Actions[i]
@@ -668,6 +713,7 @@ func (sc *Scenario) valid() bool {
 		if refersToLeader && !leaderFound {
 			return false
 		}
+
 		switch {
 		case a.Op == FindLeader:
 			leaderFound = true
@@ -687,18 +733,18 @@ func (sc *Scenario) valid() bool {
 	return true
 }
 
-// firstBodyLine is the line of a scenario file without comments on which the body of its function
-// starts.
+// firstBodyLine is the line number of the first action in the output of Script, if head is empty.
 const firstBodyLine = 3
 
-// actionAt returns the action at a position of the scenario file, or -1. paused is true if the
-// line is the pause before the action.
+// actionAt returns the index of the action at a position in the scenario file, such as "scenario.star:12", or -1.
+// paused is true if that line is the pause before the action.
 func (sc *Scenario) actionAt(line string) (at int, paused bool) {
 	_, number, _ := strings.Cut(line, ":")
 	n, err := strconv.Atoi(number)
 	if err != nil || n < firstBodyLine {
 		return -1, false
 	}
+
 	here := firstBodyLine
 	for i := range sc.Actions {
 		a := &sc.Actions[i]
@@ -716,8 +762,8 @@ func (sc *Scenario) actionAt(line string) (at int, paused bool) {
 	return -1, false
 }
 
-// ShortScenario is the number of actions that a reader can grasp easily. If a scenario stays
-// longer, the shrinker should try another representation.
+// ShortScenario is the number of actions that a reader can grasp easily. If a shrunk scenario is still longer, the
+// caller should also shrink the next result of CallLog.Scenarios.
 const ShortScenario = 15
 
 // Size returns the number of actions.

@@ -16,43 +16,47 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// Host is what a Stage needs of a program.
+// Host gives a Stage access to the student's compiled program and to its lab.
 type Host struct {
 	Lab     *script.Lab
 	Sources []submission.SourceFile
-	Code    *exectrace.Code // with the blocks of the probes in the program
-	Types   json.RawMessage // see sim.Header
-	// Run runs a test once, as a grading does, after adjust has changed its configuration.
+	Code    *exectrace.Code // the parsed source, which maps the program's probes to statements
+	Types   json.RawMessage // the program's RPC and disk types, for sim.Header.Types
+	// Run runs a test once, in the same way as for grading. It first calls adjust, which may change the configuration
+	// of the run.
 	Run func(ctx context.Context, t *script.Test, seed uint64, adjust func(*script.RunConfig)) error
-	// Place returns the first line of the student's code in a stack, as file:line.
+	// Place returns the innermost line of the student's code in a stack trace, as file:line.
 	Place func(stack string) string
-	// Saved returns the variables in a saved state, as far as their names are known.
+	// Saved decodes a server's persistent state into values by variable name. It omits values with unknown names.
 	Saved func(state []byte) map[string]string
 }
 
-// A Stage shows one run of a program at a time. It is not safe for concurrent use.
+// A Stage is a live cluster: it runs one scenario or test at a time, as far as its caller asks. Start a run with Play
+// or Watch, continue it with Advance, and collect its events with Take. A Stage is not safe for concurrent use.
 type Stage struct {
 	host     Host
 	source   *source
 	layout   *layout
 	scenario Story
-	// head runs ahead of the moment that the viewer sees, and trail stays behind it. So a gesture
-	// at that moment continues trail, and nothing has to run again from the start.
+	// head is the run that produces the events. It is ahead of the time that the learner sees, and a simulation cannot
+	// go back. So standby, a second run of the same scenario, waits at or before that time. When the learner acts,
+	// standby becomes head, and nothing has to run again from the start. Either may be nil.
 	head, standby *run
 }
 
-// New returns a Stage on which nothing runs yet.
+// New returns a live cluster without a run.
 func New(h Host) *Stage {
 	src := readSource(h.Sources)
 	return &Stage{host: h, source: src, layout: src.inferLayout(nil)}
 }
 
-// Close ends what runs on the stage.
+// Close ends the current runs. Play or Watch can start a new run afterwards.
 func (s *Stage) Close() {
 	closeRun(&s.head)
 	closeRun(&s.standby)
 }
 
+// closeRun ends the run *r, if there is one, and sets *r to nil.
 func closeRun(r **run) {
 	if *r != nil {
 		(*r).close()
@@ -60,21 +64,25 @@ func closeRun(r **run) {
 	}
 }
 
-// Interpret says which variables are drawn in the runs that begin from now on. answers has the
-// learner's choice for each Meaning's name; "" means that there is no such variable.
+// Interpret decides which of the program's variables hold the log, the vote and so on, and returns the decisions. It
+// ends the current runs. answers maps a Meaning's name to the option that the learner chose, or to "" if the learner
+// says that there is no such variable.
 func (s *Stage) Interpret(answers map[string]string) []Meaning {
 	s.Close()
 	s.layout = s.source.inferLayout(answers)
 	return s.layout.meanings
 }
 
-// NewStory returns a story without gestures, for the lab's service. Its messages are slow enough
-// to overlap.
+// NewStory returns a scenario without actions for the lab's service. Its network is slow enough for several messages
+// to be in flight at once.
 func (s *Stage) NewStory(servers int, seed uint64) Story {
 	sc := hunt.Scenario{
 		Seed: seed, Servers: servers, Service: s.host.Lab.Service,
 		Net: sim.Link{Min: 4 * sim.Millisecond, Max: 8 * sim.Millisecond},
 	}
+
+	// A lab with clients gets two of them. If its tests use a single server or replica groups, their number of servers
+	// overrides the argument.
 	if t := s.findTest(func(t *script.Test) bool { return t.Clients > 0 && t.Config.Component == "" }); t != nil {
 		sc.Clients = 2
 		sc.GroupSize = t.Config.GroupSize
@@ -94,7 +102,8 @@ func (s *Stage) findTest(match func(*script.Test) bool) *script.Test {
 	return nil
 }
 
-// Play puts a story on the stage, and runs it unseen until just before the time from.
+// Play starts a scenario, and runs it without recording until just before the time from. It continues the standby run
+// if possible, and otherwise starts from the beginning.
 func (s *Stage) Play(story Story, from sim.Time) error {
 	closeRun(&s.head)
 	if s.standby != nil && story.Setup == s.scenario.Setup && s.standby.canContinueTo(from-1, story.Gestures) {
@@ -107,19 +116,22 @@ func (s *Stage) Play(story Story, from sim.Time) error {
 		}
 		s.head = s.start(t, t.Scenario.Seed, nil)
 	}
+
 	s.scenario, s.head.reader.readFrom = story, story.ReadFrom
 	err := s.head.runTo(from-1, story.Gestures)
 	s.head.reader.startRecording()
 	return err
 }
 
-// Watch puts a run of a test on the stage, up to the time end. from is as Story.ReadFrom.
+// Watch starts a run of one of the lab's tests, which will stop at the time end. The servers' variables are not read
+// before the time from.
 func (s *Stage) Watch(part, test string, seed uint64, from, end sim.Time) error {
 	s.Close()
 	t := s.findTest(func(t *script.Test) bool { return t.Part.Name == part && t.Name == test })
 	if t == nil {
 		return fmt.Errorf("the lab has no test %s/%s", part, test)
 	}
+
 	s.scenario = Story{ReadFrom: from, Setup: setupOf(hunt.Scenario{
 		Seed: t.ClusterSeed(seed), Servers: t.Servers, Clients: t.Clients, Net: t.Link,
 		ServerConfig: t.ServerConfig(seed), Service: s.host.Lab.Service, OnlyHarm: t.OnlyHarm,
@@ -131,7 +143,7 @@ func (s *Stage) Watch(part, test string, seed uint64, from, end sim.Time) error 
 	return nil
 }
 
-// Story returns what was done up to a time, by the learner or by the test.
+// Story returns the current run as a scenario, with the actions of the learner or the test up to the time until.
 func (s *Stage) Story(until sim.Time) Story {
 	all := s.scenario.Gestures
 	if s.head != nil && s.head.calls != nil {
@@ -143,7 +155,7 @@ func (s *Stage) Story(until sim.Time) Story {
 
 var errNoScenario = errors.New("no story is on the stage")
 
-// Advance runs up to time t, or until more returns false.
+// Advance continues the current run up to time t, or until more returns false.
 func (s *Stage) Advance(t sim.Time, more func() bool) error {
 	if s.head == nil {
 		return errNoScenario
@@ -151,12 +163,13 @@ func (s *Stage) Advance(t sim.Time, more func() bool) error {
 	return s.head.runWhile(more, t, s.scenario.Gestures)
 }
 
-// Follow prepares for a gesture at time t, until more returns false. It reports whether it has
-// finished.
+// Follow advances the standby run to time t, so that an action at that time can take effect without delay. It stops
+// early if more returns false, and reports whether no work remains. While a test runs, it does nothing.
 func (s *Stage) Follow(t sim.Time, more func() bool) bool {
 	if s.head == nil || s.head.calls != nil {
 		return true
 	}
+
 	if s.standby == nil || !s.standby.canContinueTo(t, s.scenario.Gestures) {
 		closeRun(&s.standby)
 		s.standby = s.start(s.head.test, s.head.test.Scenario.Seed, nil)
@@ -164,14 +177,17 @@ func (s *Stage) Follow(t sim.Time, more func() bool) bool {
 	return s.standby.runWhile(more, t, s.scenario.Gestures) != nil || s.standby.now >= min(t, s.standby.end)
 }
 
-// Act makes a gesture now, and returns its line in the story. It also takes "dropMessage ID",
-// "delayMessage ID MS" and "duplicateMessage ID MS". After an error, nothing has changed.
+// Act performs an action at the run's current time, and discards the scenario's later actions. It returns the line
+// that it added to the scenario. Besides the lines that Gesture describes, it accepts "dropMessage ID", "delayMessage
+// ID MS" and "duplicateMessage ID MS". After an error, the scenario is unchanged.
 func (s *Stage) Act(line string) (string, error) {
 	if s.head == nil || s.head.calls != nil {
 		return "", errNoScenario
 	}
 	r := s.head
-	// A change of the code changes the IDs, so the story names a message by its link.
+
+	// Message IDs change when the learner edits the code. So the scenario identifies a message by its link and its
+	// position there: "dropMessage 17" becomes, for example, "drop S0 S1 #2".
 	if w := strings.Fields(line); len(w) > 1 && strings.HasSuffix(w[0], "Message") {
 		id, _ := strconv.ParseUint(w[1], 10, 64)
 		from, to, k := r.reader.findInFlight(id)
@@ -185,28 +201,30 @@ func (s *Stage) Act(line string) (string, error) {
 	now := max(r.now, 0)
 	gestures := append(slices.Clone(r.done), Gesture{now, line})
 	if err := r.runTo(now, gestures); err != nil {
+		// The failed action may have ended the run, so replay the scenario without it.
 		return "", errors.Join(err, s.Play(s.scenario, now+1))
 	}
 	s.scenario.Gestures = gestures
 	return line, nil
 }
 
-// Footage is what has happened on the stage since the last call of Take.
+// Footage contains the events of the live cluster since the previous call of Take.
 type Footage struct {
 	Now       sim.Time `json:"now"`
 	Ended     bool     `json:"ended"`
 	Servers   int      `json:"servers"`
 	Clients   int      `json:"clients"`
 	GroupSize int      `json:"groupSize"`
-	// Steps are the servers' steps, by the number of the record after which their changes hold.
+	// Steps describes how the servers handled their events. The key is the index in Trace.Records of the record after
+	// which the step's changes are visible.
 	Steps map[int]*ServerStep `json:"steps"`
-	// Lines has the text of the test's lines, by file:line.
+	// Lines maps file:line to the source text of each line of the test that ran.
 	Lines map[string]string `json:"lines"`
-	// Trace has the records of the run, and those that the reference Raft would add for its state.
+	// Trace contains the simulator's records, and the generated records that describe each server's status and log.
 	Trace sim.Trace `json:"-"`
 }
 
-// Take returns the news. It must follow a successful Play or Watch.
+// Take returns the events since its previous call. It must follow a successful Play or Watch.
 func (s *Stage) Take() Footage {
 	r, c := s.head, s.head.reader
 	f := Footage{
@@ -221,6 +239,7 @@ func (s *Stage) Take() Footage {
 			f.Lines[rec.Name] = s.host.Lab.Source(rec.Name)
 		}
 	}
+
 	c.records = nil
 	c.steps = map[int]*ServerStep{}
 	return f

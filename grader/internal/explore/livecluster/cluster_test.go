@@ -1,5 +1,8 @@
 package livecluster_test
 
+// These tests compile Raft servers from grader/testdata and run them as a live cluster (Stage). A Story is a scenario,
+// and a Gesture is one of its actions.
+
 import (
 	"fmt"
 	"io/fs"
@@ -38,8 +41,9 @@ func check(err error) {
 
 func always() bool { return true }
 
-// loadCluster builds a folder of the fixtures, or the correct server with the edits of a design. replace has pairs of
-// old and new text.
+// loadCluster compiles a server, and returns it with its live cluster and its source files. name is a folder in
+// testdata, or "designs/NAME" for the correct server with the edits in that txtar file. replace contains further
+// edits, as pairs of old and new text.
 func loadCluster(t *testing.T, name string, replace ...string) (*grader.Program, *livecluster.Stage, fstest.MapFS) {
 	tier.Long(t)
 	var edits []txtar.File
@@ -47,13 +51,17 @@ func loadCluster(t *testing.T, name string, replace ...string) (*grader.Program,
 		edits = must(txtar.ParseFile(testdata + name + ".txtar")).Files
 		name = "correct"
 	}
+
 	files := fstest.MapFS{}
 	dir := os.DirFS(testdata + name)
 	for _, f := range append(must(fs.Glob(dir, "raft/*.go")), "go.mod") {
 		files[f] = &fstest.MapFile{Data: must(fs.ReadFile(dir, f))}
 	}
+
+	// An edit consists of three sections: the file name, the old text and the new text. A single section at the end is
+	// a new file.
 	for e := range slices.Chunk(edits, 3) {
-		if len(e) == 1 { // a new file
+		if len(e) == 1 {
 			files[e[0].Name] = &fstest.MapFile{Data: e[0].Data}
 			continue
 		}
@@ -65,6 +73,7 @@ func loadCluster(t *testing.T, name string, replace ...string) (*grader.Program,
 			f.Data = []byte(strings.Replace(string(f.Data), edit[0], edit[1], 1))
 		}
 	}
+
 	lab := must(grader.OpenLab("raft"))
 	m := must(build.Build(t.Context(), submission.Source{Dir: ".", Files: files, Lab: lab.Submission()}, build.Options{}))
 	p, s, err := grader.LoadStage(t.Context(), lab, m)
@@ -78,7 +87,7 @@ func loadCluster(t *testing.T, name string, replace ...string) (*grader.Program,
 
 const end = 9 * sim.Second
 
-// eventfulScenario returns a story with elections, repeated commands, conflicts, snapshots and restarts.
+// eventfulScenario returns a scenario with elections, repeated commands, conflicts, snapshots and restarts.
 func eventfulScenario(s *livecluster.Stage) livecluster.Story {
 	story := s.NewStory(3, 1)
 	story.Setup = strings.TrimSuffix(story.Setup, ")") + ", snapshot_every = 14)"
@@ -90,13 +99,14 @@ func eventfulScenario(s *livecluster.Stage) livecluster.Story {
 	return story
 }
 
+// play runs a scenario and returns its events between two times.
 func play(s *livecluster.Stage, story livecluster.Story, from, until sim.Time) livecluster.Footage {
 	check(s.Play(story, from))
 	check(s.Advance(until, always))
 	return s.Take()
 }
 
-// drawnServer is a server as the page draws it from the records.
+// drawnServer rebuilds a server's state from the records, as the website does.
 type drawnServer struct {
 	sim.Status
 	base uint64
@@ -116,7 +126,7 @@ func (d *drawnServer) apply(r sim.Record) {
 	}
 }
 
-// logText returns the log as the kit shows it after the placeholder.
+// logText formats the log like the printed value of the server's log variable, starting after the dummy entry.
 func (d *drawnServer) logText() string {
 	var text string
 	for i, e := range d.log {
@@ -130,7 +140,8 @@ func (d *drawnServer) logText() string {
 	return text + "]"
 }
 
-// The expected values come from grade debug's recording of the saved story.
+// After every event, the state that the records describe must equal the server's variables. The expected values come
+// from replaying the same scenario with the recorder of "grade debug".
 func TestPictureMatchesVariablesAtEveryStep(t *testing.T) {
 	t.Parallel()
 	for _, design := range []string{"odd-names", "atomics", "modern", "replicator", "json-state"} {
@@ -151,6 +162,7 @@ func TestPictureMatchesVariablesAtEveryStep(t *testing.T) {
 				}
 				s.Interpret(map[string]string{"vote": vote, "commit": commit})
 			}
+
 			story := eventfulScenario(s)
 			records := play(s, story, 0, end).Trace.Records
 			rec := must(grader.RecordReplay(t.Context(), p, must(grader.ReadScenario("story", []byte(must(story.Scenario(end)))))))
@@ -161,7 +173,8 @@ func TestPictureMatchesVariablesAtEveryStep(t *testing.T) {
 			var servers [3]drawnServer
 			state := rec.State(0)
 			for i, step := range rec.Steps {
-				// A step's records are its cause and all that follows before the next one.
+				// Apply the records of one step: the event that caused it (a kind up to RecRequest), and all records
+				// before the next such event.
 				for causes := 0; !step.Down && len(records) > 0; records = records[1:] {
 					if r := records[0]; r.Kind <= sim.RecRequest {
 						causes++
@@ -175,6 +188,7 @@ func TestPictureMatchesVariablesAtEveryStep(t *testing.T) {
 				if step.Down {
 					continue
 				}
+
 				v := map[string]string{}
 				d := servers[step.Server]
 				for _, f := range state[step.Server] {
@@ -203,7 +217,7 @@ func TestOtherLayoutsShowEntriesAtTheirIndex(t *testing.T) {
 	}
 }
 
-// checkEntries checks that each entry on the stage has a term, and the command that is applied at its index.
+// checkEntries checks that each drawn log entry has a term, and contains the command that is applied at its index.
 func checkEntries(t *testing.T, f livecluster.Footage) {
 	var servers [3]drawnServer
 	longest := 0
@@ -233,10 +247,12 @@ func TestEndlessLoopStopsOnlyItsServer(t *testing.T) {
 	for n, loop := range loops {
 		code += fmt.Sprintf("if rf.me == %d { %s }\n", n, loop)
 	}
+
 	_, s, files := loadCluster(t, "correct", vote, code+vote)
 	story := s.NewStory(7, 1)
 	story.ReadFrom = sim.Never
 	f := play(s, story, 0, 5*sim.Second)
+
 	var stopped []int
 	for i, r := range f.Trace.Records {
 		if r.Kind == sim.RecFault || r.Kind == sim.RecBusy {
@@ -253,7 +269,7 @@ func TestEndlessLoopStopsOnlyItsServer(t *testing.T) {
 	}
 }
 
-// events returns what servers did from a time on.
+// events returns the records of the nodes' own activity at or after the time from.
 func events(records []sim.Record, from sim.Time) []sim.Record {
 	return slices.DeleteFunc(slices.Clone(records), func(r sim.Record) bool {
 		return r.T < from || r.Kind >= sim.RecLine || r.Node < 0
@@ -330,7 +346,7 @@ func TestStories(t *testing.T) {
 			{At: first.T, Line: fmt.Sprintf("c.until(%s, steps = 0)", script.DurationText(first.T))},
 			{At: first.T, Line: fmt.Sprintf("c.crash(%d)", first.Node)},
 		}
-		// Its message is already in flight when the story begins to wait.
+		// The message that arrives at first.T is already in flight when c.until begins to wait.
 		got := play(s, story, first.T, first.T).Trace.Records
 		if len(got) == 0 || got[0].Kind != sim.RecCrash || got[0].T != first.T || slices.ContainsFunc(got, isReceive) {
 			t.Errorf("want a crash at %d before the message arrives, got %+v", first.T, got)
@@ -363,13 +379,15 @@ func sends(records []sim.Record) []sim.Record {
 	return slices.DeleteFunc(records, func(r sim.Record) bool { return r.Kind != sim.RecSend })
 }
 
-// A run that fails by a strike goes the same way on the stage.
+// If a test fails only with a targeted fault (Run.Strike), the live cluster injects the same fault and shows the same
+// violation.
 func TestWatchFollowsAStrike(t *testing.T) {
 	p, s, _ := loadCluster(t, "correct", "entries[i:]...)\n\t\t\trf.persist()", "entries[i:]...)")
 	out := must(p.Run(t.Context(), grader.Run{Part: "persistence", Test: "confirmed", Seed: 1}))
 	if out.Run.Strike == nil {
 		t.Fatalf("want a strike, got %+v", out.Failure)
 	}
+
 	check(s.Watch("persistence", "confirmed", 1, 0, out.Failure.Time))
 	check(s.Advance(out.Failure.Time, always))
 	records := s.Take().Trace.Records

@@ -1,5 +1,8 @@
 package livecluster
 
+// This file decides which fields of the student's server struct hold the log, the vote, the commit index and so on. It
+// goes by the fields' types and names, and leaves unclear cases for the learner to answer.
+
 import (
 	"go/types"
 	"slices"
@@ -8,40 +11,51 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/roles"
 )
 
-// A Meaning is something that the stage draws, with the variable that holds it.
+// A Meaning is a piece of Raft's state that the website draws, together with the variable that holds it.
 type Meaning struct {
 	// Name is "log", "entryTerm", "vote", "commit", "snapshot", "candidate" or "timer".
 	Name string `json:"name"`
 	// Chosen is one of Options, or "" if nothing is drawn.
-	Chosen  string   `json:"chosen"`
+	Chosen string `json:"chosen"`
+	// Options lists the variables with a suitable type. For "candidate", an option is a variable with a value, such as
+	// "state = Candidate".
 	Options []string `json:"options"`
-	// Open is set if neither the code nor the learner has settled it.
+	// Open means that the learner should be asked, because neither the names nor an answer decide among the options.
 	Open bool `json:"open"`
 }
 
-// A layout says how to read a server's variables. Names are "" if they are unknown.
+// A layout describes where a student's server keeps its Raft state. A name is "" if the variable is unknown.
 type layout struct {
-	meanings                           []Meaning
+	meanings []Meaning
+
+	// The names of the variables. snapshot is the variable with the last index that the snapshot covers.
 	log, vote, commit, snapshot, timer string
 	currentTerm                        string
-	role, candidate                    string            // a variable and its value
-	roleNames                          map[string]string // names of constants, by value
-	// An entry has so many fields. The others are positions among them, or -1.
+
+	// role is the name of the role variable, and candidate is its printed value while the server is a candidate.
+	role, candidate string
+	roleNames       map[string]string // the names of the role constants, by printed value
+
+	// entryFields is the number of fields in the struct of a log entry. The other three are the positions of the term,
+	// the index and the command in that struct, or -1.
 	entryFields, termPos, indexPos, commandPos int
-	termField, commandField                    string
+	termField, commandField                    string // field names in that struct
 }
 
-// usualNames has the names that leave no doubt about a meaning.
+// usualNames maps a Meaning's name to the conventional variable names that identify it, such as votedFor for "vote".
 var usualNames = map[string]roles.Names{
 	"log": roles.LogNames, "entryTerm": roles.EntryTermNames, "vote": roles.VoteNames, "commit": roles.CommitNames,
 	"snapshot": roles.BaseNames, "candidate": roles.CandidateNames, "timer": roles.TimerNames,
 }
 
-// choose settles a meaning by the learner's answer, or by the only option with a usual name.
+// choose picks the option for the Meaning with the given name, and adds that Meaning to l.meanings. It prefers the
+// learner's answer, then the only option with a conventional name, and then the only fallback. It returns "" if none
+// of these exists.
 func (l *layout) choose(name string, options []string, answers map[string]string, fallback ...string) string {
 	if len(options) == 0 {
 		return ""
 	}
+
 	m := Meaning{Name: name, Options: options}
 	named := slices.DeleteFunc(slices.Clone(options), func(o string) bool { return !usualNames[name].Match(o) })
 	answer, answered := answers[name]
@@ -53,12 +67,14 @@ func (l *layout) choose(name string, options []string, answers map[string]string
 	case len(fallback) == 1:
 		m.Chosen = fallback[0]
 	default:
+		// The answer "" means that the program has no such variable. Any other answer is outdated here.
 		m.Open = !answered || answer != ""
 	}
 	l.meanings = append(l.meanings, m)
 	return m.Chosen
 }
 
+// inferLayout returns the layout of the server's struct. answers contains the learner's choices by Meaning name.
 func (s *source) inferLayout(answers map[string]string) *layout {
 	l := &layout{meanings: []Meaning{}, roleNames: map[string]string{}}
 	var lists, numbers, times, states, terms []string
@@ -80,12 +96,13 @@ func (s *source) inferLayout(answers map[string]string) *layout {
 		}
 	}
 
-	// GetState usually has the term, so it isn't worth a question to the learner.
+	// GetState usually provides the term, so the learner is never asked about this variable.
 	if len(terms) == 1 {
 		l.currentTerm = terms[0]
 	}
 
-	// A number with the usual name of one meaning is no option for another.
+	// number chooses among the integer variables. It leaves out those whose names indicate another meaning: for
+	// example, commitIndex is not offered as the vote.
 	number := func(name string) string {
 		return l.choose(name, slices.DeleteFunc(slices.Clone(numbers), func(n string) bool {
 			return slices.ContainsFunc([]string{"vote", "commit", "snapshot"}, func(other string) bool {
@@ -100,6 +117,7 @@ func (s *source) inferLayout(answers map[string]string) *layout {
 		l.commit, l.snapshot = number("commit"), number("snapshot")
 	}
 	l.vote, l.timer = number("vote"), l.choose("timer", times, answers)
+
 	var candidate string
 	l.role, candidate, _ = strings.Cut(l.choose("candidate", states, answers), " = ")
 	for _, c := range s.constants(l.role) {
@@ -111,7 +129,7 @@ func (s *source) inferLayout(answers map[string]string) *layout {
 	return l
 }
 
-// readEntry finds the fields of a log's entries.
+// readEntry finds the term, the index and the command among the fields of the log entry struct.
 func (l *layout) readEntry(entry *types.Struct, answers map[string]string) {
 	var names, numbers []string
 	l.entryFields = entry.NumFields()
@@ -128,11 +146,12 @@ func (l *layout) readEntry(entry *types.Struct, answers map[string]string) {
 		}
 		names = append(names, f.Name())
 	}
+
 	l.termField = l.choose("entryTerm", numbers, answers, numbers...)
 	l.termPos = slices.Index(names, l.termField)
 }
 
-// formatValue returns a value as the code spells it.
+// formatValue returns a variable's value for display. A role is replaced by the name of its constant.
 func (l *layout) formatValue(field, value string) string {
 	if name, ok := l.roleNames[value]; ok && field == l.role {
 		return name
@@ -140,7 +159,7 @@ func (l *layout) formatValue(field, value string) string {
 	return value
 }
 
-// entryOf returns the elements of a slice of structs, or nil for another type.
+// entryOf returns the struct type S if t is []S or []*S, and nil otherwise.
 func entryOf(t types.Type) *types.Struct {
 	if list, ok := t.Underlying().(*types.Slice); ok {
 		return structOf(list.Elem())
@@ -148,6 +167,7 @@ func entryOf(t types.Type) *types.Struct {
 	return nil
 }
 
+// structOf returns the struct type S if t is S or *S, and nil otherwise.
 func structOf(t types.Type) *types.Struct {
 	if p, ok := t.Underlying().(*types.Pointer); ok {
 		t = p.Elem()

@@ -10,14 +10,14 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// A Span is a range of lines in the student's code.
+// A Span is a range of lines in the student's code. From and To are inclusive.
 type Span struct {
 	File string `json:"file"`
 	From int    `json:"from"`
 	To   int    `json:"to"`
 }
 
-// spanAt returns the span of "file:line", or nil for "".
+// spanAt parses "file:line" into a span of one line. It returns nil if place has another form.
 func spanAt(place string) *Span {
 	i := strings.LastIndexByte(place, ':')
 	line, err := strconv.Atoi(place[i+1:])
@@ -33,7 +33,7 @@ func (s *Stage) span(from, to token.Pos) *Span {
 	return &Span{file, first, last}
 }
 
-// lineOf returns the first line of a statement, or nil for nil.
+// lineOf returns the first line of a statement, or nil if at is nil.
 func (s *Stage) lineOf(at *exectrace.Statement) *Span {
 	if at == nil {
 		return nil
@@ -41,7 +41,7 @@ func (s *Stage) lineOf(at *exectrace.Statement) *Span {
 	return s.span(at.Node.Pos(), at.Node.Pos())
 }
 
-// stepOf returns a step without changes, in which some statements ran after an event.
+// stepOf describes how a server handled ev, given the statements that it executed. The caller fills in Changes.
 func (s *Stage) stepOf(ev *sim.Event, ran []*exectrace.Statement) *ServerStep {
 	step := &ServerStep{Ran: map[string][]int{}}
 	if ev.Kind == sim.Receive {
@@ -51,7 +51,9 @@ func (s *Stage) stepOf(ev *sim.Event, ran []*exectrace.Statement) *ServerStep {
 		file, line := s.host.Code.Position(at.Node.Pos())
 		step.Ran[file] = append(step.Ran[file], line)
 	}
-	// A reply first passes through functions such as sendRequestVote, which only return it.
+
+	// The first executed statement identifies the handler. But a reply first passes through short wrappers such as
+	// sendRequestVote, which only return it, so these are skipped.
 	isReply := ev.Kind == sim.CallFailed || (ev.Kind == sim.Receive && ev.Msg.Kind == sim.MsgReply)
 	i := slices.IndexFunc(ran, func(at *exectrace.Statement) bool {
 		return !isReply || at.Parent != nil || len(at.Function.Body.List) > 2
@@ -59,6 +61,7 @@ func (s *Stage) stepOf(ev *sim.Event, ran []*exectrace.Statement) *ServerStep {
 	switch {
 	case i < 0 || ev.Kind == sim.Tick:
 	case isReply:
+		// The handling of a reply begins in the middle of the function that sent the request.
 		step.Handler = s.span(ran[i].Node.Pos(), ran[i].Function.End())
 	default:
 		step.Handler = s.span(ran[i].Function.Pos(), ran[i].Function.End())

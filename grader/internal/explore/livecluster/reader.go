@@ -1,5 +1,9 @@
 package livecluster
 
+// This file collects the records of a run for the website. A student's server does not report its vote or its log. So
+// after each step (a server's handling of one event), a stateReader reads the server's variables, and adds records
+// that describe the changes.
+
 import (
 	"bytes"
 	"slices"
@@ -11,56 +15,61 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// A ServerStep is what a server did after one event.
+// A ServerStep describes how a server handled one event.
 type ServerStep struct {
-	Message uint64 `json:"message,omitempty"` // the ID of the message that it handled
-	// Handler is the code that got the event. For a fault or a busy loop, it is the line where that happened.
+	Message uint64 `json:"message,omitempty"` // the ID of the received message, or 0 for other events
+	// Handler is the code that handled the event. For a fault, such as a panic, or for a busy loop, it is the line
+	// where the server stopped.
 	Handler *Span `json:"handler,omitempty"`
-	// Ran has the lines that ran, by file.
+	// Ran contains the numbers of the executed lines, by file.
 	Ran     map[string][]int `json:"ran,omitempty"`
 	Changes []Assignment     `json:"changes,omitempty"`
-	// Saved has the values that a Save has put on the disk, by variable.
+	// Saved contains the values that the server wrote to its disk, by variable name.
 	Saved map[string]string `json:"saved,omitempty"`
 }
 
-// An Assignment is a new value of a variable. Before is "" for the first value that was seen.
+// An Assignment is a change of a variable's value. Before is "" when the variable is read for the first time.
 type Assignment struct {
 	Field  string `json:"field"`
 	Before string `json:"before"`
 	After  string `json:"after"`
-	// Line has made it. It is nil if no statement of the step names the variable.
+	// Line is the statement that changed the variable. It is nil if no statement of the step names the variable.
 	Line *Span `json:"line,omitempty"`
 }
 
-// A stateReader follows a run. While it is on, it keeps the records and reads the variables after every
-// step. What it shows doesn't depend on when it was turned on.
+// A stateReader observes one run. While it is recording, it keeps the simulator's records and reads the variables
+// after every step. Before that, it tracks just enough state that its later output does not depend on when the
+// recording starts.
 type stateReader struct {
 	cluster   *Stage
 	recording bool
-	readFrom  sim.Time // variables aren't read before this time
-	servers   []serverState
+	readFrom  sim.Time          // variables aren't read before this time
+	servers   []serverState     // indexed by node ID
 	messages  []inFlightMessage // oldest first
 	commands  knownCommands
-	dumps     map[uint64]bool // requests for stacks, which are no part of the story
+	dumps     map[uint64]bool // the IDs of requests for goroutine stacks, which are hidden from the learner
 
+	// The output since the last call of Stage.Take. The keys of steps are indexes in records.
 	records []sim.Record
 	steps   map[int]*ServerStep
 }
 
-// serverState is what is known about a server.
+// serverState is the stateReader's knowledge about one server.
 type serverState struct {
-	program          host.Inspector // nil while it is down
-	live             *exectrace.Live
-	status           sim.Status // what GetState says, and what it has applied
-	fields           []host.Field
-	view             serverView
-	lastStepTime     sim.Time // when it last took a step
-	placeholderKnown bool     // placeholder is known
-	// These two survive a crash.
-	hasPlaceholder bool // its log began with an entry that stands for index 0
-	hasSnapshot    bool // it has saved one
+	program          host.Inspector  // reads the variables; nil while the server is down
+	live             *exectrace.Live // reports the statements of the latest step
+	status           sim.Status      // the term and role from GetState, and the last applied index
+	fields           []host.Field    // the variables as they were last read
+	view             serverView      // the state that the records so far describe
+	lastStepTime     sim.Time
+	placeholderKnown bool // hasPlaceholder was determined in this incarnation
+
+	// The following fields keep their values when the server restarts.
+	hasPlaceholder bool // the initial log contained a dummy entry for index 0
+	hasSnapshot    bool // the server saved a snapshot
 }
 
+// An inFlightMessage is a message that is still in the network. copies exceeds 1 if the message was duplicated.
 type inFlightMessage struct {
 	id               uint64
 	from, to, copies int
@@ -74,7 +83,8 @@ func newStateReader(s *Stage, servers int) *stateReader {
 	}
 }
 
-// startRecording begins to record. The viewer already has what the servers hold now.
+// startRecording starts to keep records. The servers' current state becomes the baseline for later changes. It gets no
+// records, because the website already has that state.
 func (c *stateReader) startRecording() {
 	c.recording = true
 	for n := range c.servers {
@@ -87,8 +97,8 @@ func (c *stateReader) startRecording() {
 	}
 }
 
-// findInFlight returns the link of a message, and which one it is there, from 1. k is 0 if the message
-// is not in flight.
+// findInFlight returns the sender and the receiver of a message, and its position k among the messages in flight on
+// that link. k is 1 for the oldest message, and 0 if the message is not in flight.
 func (c *stateReader) findInFlight(id uint64) (from, to, k int) {
 	i := slices.IndexFunc(c.messages, func(f inFlightMessage) bool { return f.id == id })
 	for _, f := range c.messages[:i+1] {
@@ -101,6 +111,7 @@ func (c *stateReader) findInFlight(id uint64) (from, to, k int) {
 	return from, to, k
 }
 
+// addCopies adds n, which may be negative, to the number of copies of a message. It forgets a message without copies.
 func (c *stateReader) addCopies(id uint64, n int) {
 	if i := slices.IndexFunc(c.messages, func(f inFlightMessage) bool { return f.id == id }); i >= 0 {
 		c.messages[i].copies += n
@@ -123,7 +134,8 @@ func (c *stateReader) Watch(r *sim.Record) {
 		if r.Node < len(c.servers) {
 			c.servers[r.Node].program = nil
 		}
-	case sim.RecObserve: // film has shown it
+	case sim.RecObserve:
+		// recordStep already generated a more complete record of the server's status.
 		return
 	case sim.RecRequest, sim.RecRespond:
 		if request.Dump.Is(r.Name) || c.dumps[r.ID] {
@@ -134,6 +146,7 @@ func (c *stateReader) Watch(r *sim.Record) {
 	if !c.recording {
 		return
 	}
+
 	switch r.Kind {
 	case sim.RecFault, sim.RecBusy:
 		c.steps[len(c.records)] = &ServerStep{Handler: spanAt(c.cluster.host.Place(string(r.Data)))}
@@ -142,12 +155,15 @@ func (c *stateReader) Watch(r *sim.Record) {
 			c.steps[len(c.records)] = &ServerStep{Saved: c.cluster.host.Saved(r.Data)}
 		}
 	}
+
 	c.records = append(c.records, *r)
 	if r.Kind == sim.RecTick {
-		c.records[len(c.records)-1].Flag = true // it need not be the election timer
+		// The flag tells the website that any of the program's timers may have fired, not only the election timer.
+		c.records[len(c.records)-1].Flag = true
 	}
 }
 
+// wrap returns a factory whose servers report their steps to c. Clients are not observed.
 func (c *stateReader) wrap(factory sim.Factory) sim.Factory {
 	return func(node, incarnation int, seed uint64) sim.Server {
 		s := factory(node, incarnation, seed)
@@ -158,7 +174,7 @@ func (c *stateReader) wrap(factory sim.Factory) sim.Factory {
 	}
 }
 
-// observedServer is a server whose steps a camera sees.
+// An observedServer is a server that updates a stateReader after each of its steps.
 type observedServer struct {
 	*exectrace.Live
 	reader            *stateReader
@@ -168,6 +184,7 @@ type observedServer struct {
 func (f *observedServer) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
 	c, before := f.reader, len(fx)
 	fx, next := f.Live.Step(now, ev, fx)
+
 	s := &c.servers[f.node]
 	if ev.Kind == sim.Boot {
 		*s = serverState{live: f.Live, hasPlaceholder: s.hasPlaceholder, hasSnapshot: s.hasSnapshot}
@@ -177,11 +194,14 @@ func (f *observedServer) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]s
 	if ev.Kind == sim.RequestOp && request.Start.Is(ev.Req.Op) {
 		c.commands.addStarted(ev.Req.Data)
 	}
+
+	// If the log is not empty right after the very first start, its entry must be a dummy for index 0.
 	if f.incarnation == 1 && s.program != nil && !s.placeholderKnown {
 		fields := s.program.State() // nil until Make has returned
 		s.hasPlaceholder = c.cluster.layout.hasEntries(fields)
 		s.placeholderKnown = fields != nil
 	}
+
 	for _, e := range fx[before:] {
 		switch e.Kind {
 		case sim.Observe:
@@ -197,13 +217,15 @@ func (f *observedServer) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]s
 			return fx, next
 		}
 	}
+
 	if c.recording {
 		c.recordStep(now, f.node, ev)
 	}
 	return fx, next
 }
 
-// recordStep records what a step has changed in a server.
+// recordStep reads a server's variables after it handled ev. It adds records for the changes of the status and the
+// log, and a ServerStep for the changed variables.
 func (c *stateReader) recordStep(now sim.Time, node int, ev *sim.Event) {
 	s := &c.servers[node]
 	layout := c.cluster.layout
@@ -213,6 +235,7 @@ func (c *stateReader) recordStep(now sim.Time, node int, ev *sim.Event) {
 			s.fields = fields
 		}
 	}
+
 	s.view = layout.buildView(s, c.commands)
 	for _, r := range s.view.changesSince(before.view) {
 		r.T = now
@@ -232,16 +255,18 @@ func (c *stateReader) recordStep(now sim.Time, node int, ev *sim.Event) {
 	if step.Message == 0 && len(step.Changes) == 0 {
 		return
 	}
-	// The request for a dump has left no record to which the step could belong.
+
+	// The step is attached to the last record, which must belong to this server and have no step yet. If there is no
+	// such record, as after a hidden request for goroutine stacks, a tick record is added for it.
 	if n := len(c.records) - 1; n < 0 || c.records[n].Node != node || c.steps[n] != nil {
 		c.records = append(c.records, sim.Record{T: now, Kind: sim.RecTick, Flag: true, Node: node, Peer: -1})
 	}
 	c.steps[len(c.records)-1] = step
 }
 
-// changesSince returns the records that turn an older picture of a server into p.
+// changesSince returns the records that turn the view old into p.
 func (p serverView) changesSince(old serverView) (records []sim.Record) {
-	same := 0
+	same := 0 // the length of the common prefix of both logs
 	if p.base != old.base {
 		records = append(records, sim.Record{Kind: sim.RecLogCompact, Index: p.base})
 	} else {
@@ -250,6 +275,7 @@ func (p serverView) changesSince(old serverView) (records []sim.Record) {
 			same++
 		}
 	}
+
 	if same < max(len(p.log), len(old.log)) {
 		records = append(records, sim.Record{Kind: sim.RecLogWrite, Index: p.base + uint64(same) + 1, Entries: p.log[same:]})
 	}

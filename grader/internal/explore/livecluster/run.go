@@ -11,23 +11,25 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// A run is a simulation in a coroutine, which continues only when it is asked to.
+// A run is a simulation that can be paused. It executes in a coroutine, and advances only when runTo resumes it. It is
+// driven either by one of the lab's tests, or by the actions (type Gesture) of a scenario.
 type run struct {
 	test   *script.Test
 	reader *stateReader
 	now    sim.Time // all events up to this time have happened; -1 at first
-	end    sim.Time // the run goes no further
-	err    error    // why it has stopped early
+	end    sim.Time // the time at which the run stops
+	err    error    // the error that ended the run early
 
-	calls *callLog  // what the test has done; nil for a story
-	done  []Gesture // of a story
-	lines []string  // that a story's thread executes next
+	calls *callLog  // the actions of the test so far; nil for a scenario
+	done  []Gesture // the actions of the scenario that were already performed
+	lines []string  // the Starlark lines that the scenario executes when it is resumed
 
-	resume func() (struct{}, bool)
+	resume func() (struct{}, bool) // runs until the next pause; returns false if the simulation ended
 	close  func()
 }
 
-// start begins a run. With calls, the test's function acts on the cluster, otherwise gestures do.
+// start creates a paused run. If calls is not nil, the test's function drives the cluster, and calls records its
+// actions. Otherwise t provides only the configuration, and the actions are passed to runTo.
 func (s *Stage) start(t *script.Test, seed uint64, calls *callLog) *run {
 	r := &run{test: t, reader: newStateReader(s, t.Servers), now: -1, end: t.TimeLimit, calls: calls}
 	ctx, cancel := context.WithCancel(context.Background())
@@ -36,6 +38,7 @@ func (s *Stage) start(t *script.Test, seed uint64, calls *callLog) *run {
 			r.configure(c, func() bool { return yield(struct{}{}) })
 		})
 	})
+
 	r.resume, r.close = resume, func() {
 		r.reader.recording = false
 		cancel()
@@ -44,9 +47,12 @@ func (s *Stage) start(t *script.Test, seed uint64, calls *callLog) *run {
 	return r
 }
 
-// configure makes the simulation call pause whenever it has done what it was asked for.
+// configure connects the simulation to r. The simulation will call pause whenever it reaches the requested point.
+// pause blocks until the run is resumed, and returns false if the run is closed instead.
 func (r *run) configure(c *script.RunConfig, pause func() bool) {
 	c.Factory = r.reader.wrap(c.Factory)
+
+	// A test pauses before the first record that lies after r.now.
 	if r.calls != nil {
 		c.Recorder = r.calls
 		c.Watch = append(c.Watch, watcher(func(rec *sim.Record) {
@@ -56,6 +62,8 @@ func (r *run) configure(c *script.RunConfig, pause func() bool) {
 		}))
 		return
 	}
+
+	// A scenario pauses when it runs out of lines.
 	c.Watch = []sim.Watcher{r.reader}
 	c.Strict = true
 	c.Live = func() (line string, ok bool) {
@@ -70,11 +78,12 @@ func (r *run) configure(c *script.RunConfig, pause func() bool) {
 	}
 }
 
+// watcher adapts a function to sim.Watcher.
 type watcher func(*sim.Record)
 
 func (w watcher) Watch(r *sim.Record) { w(r) }
 
-// execute runs lines of a story.
+// execute resumes a scenario's run until the given Starlark lines are executed.
 func (r *run) execute(lines ...string) error {
 	r.lines = lines
 	if _, ok := r.resume(); !ok {
@@ -84,17 +93,20 @@ func (r *run) execute(lines ...string) error {
 	return nil
 }
 
-// runTo runs up to time t. On the way, it makes the gestures that follow those it has made.
+// runTo advances the run to time t, and performs the actions that become due. gestures lists all actions of the
+// scenario, so it must begin with r.done. It is ignored if a test drives the run.
 func (r *run) runTo(t sim.Time, gestures []Gesture) error {
 	t = min(t, r.end)
 	if t < max(r.now, 0) {
 		return nil
 	}
+
 	if r.calls != nil {
 		r.now = t
 		r.resume()
 		return r.err
 	}
+
 	for _, g := range gestures[len(r.done):] {
 		if g.At > t {
 			break
@@ -108,11 +120,12 @@ func (r *run) runTo(t sim.Time, gestures []Gesture) error {
 			return err
 		}
 	}
+
 	r.now = t
 	return r.execute(untilLine(t))
 }
 
-// timeSlice is how far a run goes before it asks whether to go on.
+// timeSlice is the virtual time that runWhile simulates between two calls of more.
 const timeSlice = 10 * sim.Millisecond
 
 // runWhile is runTo, but stops early once more returns false.
@@ -125,7 +138,8 @@ func (r *run) runWhile(more func() bool, t sim.Time, gestures []Gesture) error {
 	}
 }
 
-// canContinueTo reports whether the run can continue to time t of a story with these gestures.
+// canContinueTo reports whether continuing r gives the same result as a new run with the given actions up to time t.
+// That requires that r is not past t, and that it neither missed an action nor performed a different one.
 func (r *run) canContinueTo(t sim.Time, gestures []Gesture) bool {
 	n := len(r.done)
 	return r.err == nil && r.now <= t && n <= len(gestures) && slices.Equal(r.done, gestures[:n]) &&

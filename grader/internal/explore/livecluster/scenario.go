@@ -1,5 +1,8 @@
 package livecluster
 
+// This file translates the actions of a scenario, such as "crash S1", into the Starlark of tests, such as
+// "c.crash(1)", where c is the cluster. It also records the calls of a test as actions.
+
 import (
 	"errors"
 	"fmt"
@@ -13,21 +16,25 @@ import (
 	"github.com/raftlab/raftlab/internal/action"
 )
 
-// A Story is a cluster and what is done to it.
+// A Story is a scenario of the live cluster: a cluster configuration, and a list of actions in order of time.
 type Story struct {
-	// Setup is the last line of a scenario file: scenario(run, seed = 1, servers = 3).
+	// Setup is the configuration, written as the last line of a scenario file: for example, "scenario(run, seed = 1,
+	// servers = 3)".
 	Setup    string    `json:"setup"`
 	Gestures []Gesture `json:"gestures"`
-	// ReadFrom is when the stage begins to read variables, which is what makes a long run slow.
+	// ReadFrom is the time from which the servers' variables are read. Reading them is the slow part of a long run.
 	ReadFrom sim.Time `json:"readFrom,omitempty"`
 }
 
-// A Gesture happens after all events up to its time. Its line is an action of package action, or a line of
-// a test that doesn't wait: c.METHOD(...). Nodes are called S0, S1, C0 and so on, and the group "all" is
-// every server. A story selects a message only as #K, and has no timeOut, work, set or wait.
+// A Gesture is an action of a scenario. It takes place after all events up to and including the time At.
 //
-// A test can also act between two events of the same time. A gesture c.until(...) then names that moment, and
-// the test's lines follow it without waiting.
+// Line is either in the syntax of package action, such as "crash S1", or a Starlark call that does not wait, such as
+// "c.crash(1)". In the first form, servers are called S0, S1, ..., clients C0, C1, ..., and the group "all" means all
+// servers. A message can be selected only by its position on a link, such as #2. The verbs timeOut, work, set and wait
+// are not supported.
+//
+// A test can also act between two events that have the same time. Its recorded actions then begin with the line
+// "c.until(T, steps = N)", which stops at that exact point, and the following lines run without further waiting.
 type Gesture struct {
 	At   sim.Time `json:"at"`
 	Line string   `json:"line"`
@@ -35,24 +42,25 @@ type Gesture struct {
 
 func (g Gesture) isUntil() bool { return strings.HasPrefix(g.Line, "c.until(") }
 
-// setupOf returns the Setup of a story with the settings of a scenario.
+// setupOf returns the settings of sc in the format of Story.Setup.
 func setupOf(sc hunt.Scenario) string {
 	file := strings.TrimSpace(sc.Script("", ""))
 	return file[strings.LastIndexByte(file, '\n')+1:]
 }
 
-// test returns a test with the story's cluster.
+// test returns an empty test with the scenario's cluster configuration.
 func (s Story) test() (*script.Test, error) {
 	_, t, err := script.LoadScenario("story", []byte("def run(c):\n    pass\n"+s.Setup))
 	return t, err
 }
 
-// Scenario returns the story up to a time as a scenario file.
+// Scenario returns a scenario file for "grade replay" that runs s up to the time until.
 func (s Story) Scenario(until sim.Time) (string, error) {
 	t, err := s.test()
 	if err != nil {
 		return "", err
 	}
+
 	var b strings.Builder
 	b.WriteString("# A story from the page. Run it with: grade replay story.star FOLDER\n\ndef run(c):\n")
 	for i, g := range s.Gestures {
@@ -67,34 +75,40 @@ func (s Story) Scenario(until sim.Time) (string, error) {
 			fmt.Fprintf(&b, "    %s\n", line)
 		}
 	}
+
 	fmt.Fprintf(&b, "    %s\n    c.no_busy_loop()\n\n%s\n", untilLine(until), s.Setup)
 	return b.String(), nil
 }
 
 func untilLine(t sim.Time) string { return "c.until(" + script.DurationText(t) + ")" }
 
-// nextLines returns the lines of a test that wait for a gesture's time and make it, after earlier gestures.
+// nextLines returns the Starlark lines that wait for the time of the action g and then perform it. earlier contains
+// the scenario's actions before g.
 func nextLines(earlier []Gesture, g Gesture, t *script.Test) ([]string, error) {
 	lines, err := translate(g.Line, t)
 	if g.isUntil() {
 		return lines, err
 	}
+
+	// A Starlark call must not wait if it follows c.until or c.gather at the same time. Waiting would move past the
+	// exact point at which c.until stopped, or end the batch of events that c.gather collects for a server.
 	for _, e := range slices.Backward(earlier) {
 		if e.At != g.At || !strings.HasPrefix(g.Line, "c.") {
 			break
 		}
-		if e.isUntil() || strings.HasPrefix(e.Line, "c.gather(") { // waiting would miss that moment, or end the gathering
+		if e.isUntil() || strings.HasPrefix(e.Line, "c.gather(") {
 			return lines, err
 		}
 	}
 	return append([]string{untilLine(g.At)}, lines...), err
 }
 
-// translate returns the lines of a test that make a gesture.
+// translate returns the Starlark lines that perform an action. gesture is the action's Line.
 func translate(gesture string, t *script.Test) ([]string, error) {
 	if strings.HasPrefix(gesture, "c.") {
 		return []string{gesture}, nil
 	}
+
 	a, err := action.Parse(gesture)
 	tr := &translation{test: t, err: err}
 	if err == nil {
@@ -106,7 +120,7 @@ func translate(gesture string, t *script.Test) ([]string, error) {
 	return tr.lines, nil
 }
 
-// A translation collects the lines of a test, and keeps the first error.
+// A translation collects the Starlark lines for one action, and keeps the first error.
 type translation struct {
 	test  *script.Test
 	lines []string
@@ -157,6 +171,7 @@ func (tr *translation) action(a action.Action) {
 	}
 }
 
+// nodeName returns the name of node n, such as "S0" or "C1". Clients have the node IDs after the servers.
 func nodeName(n int, t *script.Test) string {
 	if n < t.Servers {
 		return "S" + strconv.Itoa(n)
@@ -164,6 +179,7 @@ func nodeName(n int, t *script.Test) string {
 	return "C" + strconv.Itoa(n-t.Servers)
 }
 
+// node returns the ID of the named server or client.
 func (tr *translation) node(name string) int {
 	for n := range tr.test.Servers + tr.test.Clients {
 		if nodeName(n, tr.test) == name {
@@ -195,6 +211,7 @@ func (tr *translation) group(names []string) (nodes []int) {
 	return nodes
 }
 
+// links emits c.cut or c.heal, depending on verb, for each link from one group to the other.
 func (tr *translation) links(verb string, from, to []string) {
 	for _, a := range tr.group(from) {
 		for _, b := range tr.group(to) {
@@ -216,6 +233,7 @@ func (tr *translation) crash(a action.Action) {
 	}
 }
 
+// intercept translates an action that drops, delays or duplicates a message in flight.
 func (tr *translation) intercept(a action.Action) {
 	from := tr.node(a.Nodes[0])
 	to := tr.node(a.Nodes[1])
@@ -232,7 +250,8 @@ func (tr *translation) intercept(a action.Action) {
 	}
 }
 
-// clientOperation ignores the action's server, because the program's own client chooses one.
+// clientOperation translates an operation such as get or put. It ignores the server that the action names, because the
+// student's client code chooses the server itself.
 func (tr *translation) clientOperation(a action.Action) {
 	switch client := tr.node(a.Nodes[0]) - tr.test.Servers; {
 	case a.Name == "acquire" || a.Name == "release":
@@ -248,14 +267,17 @@ func (tr *translation) clientOperation(a action.Action) {
 	}
 }
 
-// callLog turns what a test does to the cluster into gestures. It is a script.CallRecorder.
+// A callLog records a test's faults and commands as actions, so that the learner can continue the test's run as a
+// scenario. It implements script.CallRecorder.
 type callLog struct {
-	gestures     []Gesture
-	pendingUntil Gesture // waits for the moment at which the test acts; empty if a gesture's time is enough
-	lastUntil    Gesture // the last c.until among the gestures
+	gestures []Gesture
+	// pendingUntil is the c.until action that stops at the point at which the test now runs. Line adds it before the
+	// test's next action. It is zero if the time alone identifies that point.
+	pendingUntil Gesture
+	lastUntil    Gesture // the last c.until that was added to gestures
 }
 
-// faultMethods are the methods of a cluster that change it without waiting.
+// faultMethods are the Starlark methods that change the cluster without waiting.
 var faultMethods = []string{"crash", "restart", "crash_on", "disarm", "hold", "intercept", "calm", "cut", "heal", "isolate",
 	"rejoin", "partition", "network", "reach", "pause_apply", "resume_apply", "snapshot", "goroutines",
 	"block", "unblock", "deliver", "repeat", "gather", "hold_goroutines"}
@@ -263,23 +285,28 @@ var faultMethods = []string{"crash", "restart", "crash_on", "disarm", "hold", "i
 func (l *callLog) Begin(sim.Time, string) {}
 func (l *callLog) End(sim.Time)           {}
 
-// Resume notes the moment at which a thread of the test continues.
+// Resume is called whenever a thread of the test continues. midway means that more events with the same time follow.
+// Then only steps, the number of events that all nodes handled so far, identifies the point.
 func (l *callLog) Resume(at sim.Time, steps uint64, midway bool) {
 	switch {
 	case midway:
 		l.pendingUntil = Gesture{at, fmt.Sprintf("c.until(%s, steps = %d)", script.DurationText(at), steps)}
 	case l.lastUntil.isUntil() && l.lastUntil.At == at:
+		// An earlier action stopped between the events of this time, so the remaining events must be awaited
+		// explicitly.
 		l.pendingUntil = Gesture{at, untilLine(at)}
 	default:
 		l.pendingUntil = Gesture{}
 	}
 }
 
+// Line records a call of the test if it is a fault, or a request that does not wait for its result.
 func (l *callLog) Line(at sim.Time, line string) {
 	method, _, _ := strings.Cut(strings.TrimPrefix(line, "c."), "(")
 	if !slices.Contains(faultMethods, method) && !strings.HasSuffix(line, "wait = False)") {
 		return
 	}
+
 	if l.pendingUntil.isUntil() && l.pendingUntil.At == at && l.pendingUntil != l.lastUntil {
 		l.gestures = append(l.gestures, l.pendingUntil)
 		l.lastUntil = l.pendingUntil

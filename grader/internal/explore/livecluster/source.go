@@ -14,25 +14,27 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// source is what the student's files say about the variables of the Raft server.
+// source describes the variables of the student's Raft server, which are the fields of its struct. It is derived from
+// the source code alone.
 type source struct {
 	info      *types.Info
-	variables []variable            // in the order of their declaration
-	fields    map[string]*types.Var // the same, by name
-	times     map[*types.Var]bool   // fields of type time.Time
-	assigned  map[types.Object][]namedValue
+	variables []variable                    // in the order of their declaration
+	fields    map[string]*types.Var         // the variables by name
+	times     map[*types.Var]bool           // whether a field has the type time.Time
+	assigned  map[types.Object][]namedValue // the constants that the code assigns to each field
 }
 
+// A variable is a field of the server's struct. The name of a nested field contains dots, as in "state.term".
 type variable struct {
 	name  string
 	field *types.Var
 }
 
-// A namedValue is a constant as the code spells it, and as the kit shows it.
+// A namedValue is a constant, with its spelling in the code (such as Candidate) and its printed value (such as 1).
 type namedValue struct{ name, value string }
 
-// readSource checks each package without its imports. That leaves the types of other packages
-// unknown, but the stage needs none of them.
+// readSource parses the student's files, and type-checks each package without its imports. Imported types stay
+// unknown, but the live cluster needs none of them.
 func readSource(files []submission.SourceFile) *source {
 	s := &source{
 		fields: map[string]*types.Var{}, times: map[*types.Var]bool{}, assigned: map[types.Object][]namedValue{},
@@ -40,6 +42,7 @@ func readSource(files []submission.SourceFile) *source {
 			Types: map[ast.Expr]types.TypeAndValue{}, Defs: map[*ast.Ident]types.Object{}, Uses: map[*ast.Ident]types.Object{},
 		},
 	}
+
 	fset := token.NewFileSet()
 	packages := map[string][]*ast.File{}
 	for _, f := range files {
@@ -50,6 +53,7 @@ func readSource(files []submission.SourceFile) *source {
 			packages[path.Dir(f.Path)] = append(packages[path.Dir(f.Path)], file)
 		}
 	}
+
 	for _, dir := range slices.Sorted(maps.Keys(packages)) {
 		pkg, _ := (&types.Config{Error: func(error) {}}).Check(dir, fset, packages[dir], s.info)
 		s.findServerFields(pkg)
@@ -57,12 +61,15 @@ func readSource(files []submission.SourceFile) *source {
 			ast.Inspect(file, s.visit)
 		}
 	}
+
 	for _, v := range s.variables {
 		s.fields[v.name] = v.field
 	}
 	return s
 }
 
+// findServerFields sets s.variables if pkg declares the server's struct, which is recognized by its GetState method.
+// Among several such structs, the one named Raft wins.
 func (s *source) findServerFields(pkg *types.Package) {
 	for _, name := range pkg.Scope().Names() {
 		t, ok := pkg.Scope().Lookup(name).(*types.TypeName)
@@ -76,7 +83,8 @@ func (s *source) findServerFields(pkg *types.Package) {
 	}
 }
 
-// flatten names the fields of a struct as the kit does.
+// flatten lists the fields of a struct, and expands nested structs up to two levels deep. The names must match those
+// that the kit (our code inside the student's program) uses when it prints the server's state.
 func flatten(t *types.Struct, prefix string, depth int) (all []variable) {
 	for f := range t.Fields() {
 		switch inner := structOf(f.Type()); {
@@ -91,6 +99,7 @@ func flatten(t *types.Struct, prefix string, depth int) (all []variable) {
 	return all
 }
 
+// visit is a callback for ast.Inspect that fills in s.times and s.assigned.
 func (s *source) visit(n ast.Node) bool {
 	switch n := n.(type) {
 	case *ast.Field:
@@ -113,25 +122,27 @@ func (s *source) visit(n ast.Node) bool {
 	return true
 }
 
-// recordAssignment notes the value of a field, if it is a string or a named number.
+// recordAssignment adds value to s.assigned if it is a constant string or a named integer constant.
 func (s *source) recordAssignment(field *ast.Ident, value ast.Expr) {
 	c := s.info.Types[value].Value
 	v := s.info.Uses[field]
 	if c == nil {
 		return
 	}
+
 	if _, named := value.(*ast.Ident); (named && c.Kind() == constant.Int) || c.Kind() == constant.String {
 		s.assigned[v] = append(s.assigned[v], namedValue{types.ExprString(value), c.ExactString()})
 	}
 }
 
-// constants returns the named values that a variable can have: the constants of its type, and those
-// that are assigned to it.
+// constants returns the constants that a variable can hold, one for each value. These are the constants that the code
+// assigns to the variable, and the constants that are declared with its type.
 func (s *source) constants(variable string) (list []namedValue) {
 	field := s.fields[variable]
 	if field == nil {
 		return nil
 	}
+
 	all := slices.Clone(s.assigned[field])
 	if _, named := field.Type().(*types.Named); named {
 		scope := field.Pkg().Scope()
@@ -141,6 +152,7 @@ func (s *source) constants(variable string) (list []namedValue) {
 			}
 		}
 	}
+
 	for _, c := range all {
 		if !slices.ContainsFunc(list, func(o namedValue) bool { return o.value == c.value }) {
 			list = append(list, c)

@@ -1,5 +1,9 @@
 package livecluster
 
+// This file derives a server's Raft state from the printed values of its variables. The kit (our code inside the
+// student's program) prints a struct as {3 "x"} and a slice as [a b c]. It abbreviates a long slice as [a b ...20
+// more... c d e f g h], and cuts off a text that is too long.
+
 import (
 	"slices"
 	"strconv"
@@ -11,26 +15,31 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// A serverView is a server as the stage draws it.
+// A serverView is the state of a server as the website draws it.
 type serverView struct {
 	status sim.Status
 	base   uint64 // log[0] has the index base+1
-	// log has the term 0 for entries that can't be read.
+	// In log, an entry that could not be read has term 0.
 	log []sim.LogEntry
 }
 
-// knownCommands are those that a run has seen.
+// knownCommands contains the commands that appeared in a run so far.
 type knownCommands struct {
-	applied map[uint64]string // by index, as variables show them
-	started map[int64][]byte  // by their number in a exectrace.Variable, as a picture shows them
+	// applied maps a log index to the printed value of the command that was applied there.
+	applied map[uint64]string
+	// started contains the display text of the commands that were passed to Start. The key is the number that probes
+	// report for a command: the value of an integer, or the checksum of a string.
+	started map[int64][]byte
 }
 
+// addStarted adds an encoded command to c.started.
 func (c knownCommands) addStarted(command []byte) {
 	switch v, _ := wire.ParseCommand(command); v := v.(type) {
 	case int:
 		c.started[int64(v)] = []byte(strconv.Itoa(v))
 	case string:
-		// Long texts can differ behind the part that the checksum covers.
+		// The checksum covers only the beginning of a string, so it does not identify a long command. A command is
+		// short enough if an extra character changes its checksum.
 		if sum := exectrace.Checksum([]byte(v)); sum != exectrace.Checksum([]byte(v+".")) {
 			c.started[sum] = []byte(v)
 		}
@@ -40,6 +49,7 @@ func (c knownCommands) addStarted(command []byte) {
 // maxEntries is the length of the longest log that is drawn.
 const maxEntries = 100_000
 
+// valueOf returns the printed value of the named variable, or "" if there is no such variable.
 func valueOf(fields []host.Field, name string) string {
 	for _, f := range fields {
 		if f.Name == name {
@@ -49,29 +59,34 @@ func valueOf(fields []host.Field, name string) string {
 	return ""
 }
 
-// buildView reads a server's variables. A leader and its term are always those of GetState.
+// buildView derives the view of a server from its variables. Only GetState decides whether the server is the leader,
+// and a leader's term also comes from GetState.
 func (l *layout) buildView(s *serverState, known knownCommands) serverView {
 	p := serverView{status: s.status}
 	if s.fields == nil {
 		return p
 	}
+
 	st := &p.status
 	st.Full = true
 	st.Vote = -1
 	st.Lead = -1
 	st.Commit = st.Applied
 	st.Deadline = sim.Never
+
 	if st.Role != sim.Leader && l.role != "" {
 		st.Role = sim.Follower
 		if valueOf(s.fields, l.role) == l.candidate {
 			st.Role = sim.Candidate
 		}
 
-		// GetState can't answer while another goroutine keeps the lock, so its term may be older than the role.
+		// GetState can't answer while another goroutine holds the lock, so the term that it last returned may be older
+		// than the role variable.
 		if n, err := strconv.ParseUint(valueOf(s.fields, l.currentTerm), 10, 64); err == nil {
 			st.Term = max(st.Term, n)
 		}
 	}
+
 	if n, err := strconv.Atoi(valueOf(s.fields, l.vote)); err == nil {
 		st.Vote = max(n, -1)
 	}
@@ -87,7 +102,8 @@ func (l *layout) buildView(s *serverState, known knownCommands) serverView {
 	return p
 }
 
-// buildLog returns no entries unless it knows their indexes.
+// buildLog returns the server's log without its dummy entry. The first entry has the index base+1. The log is nil if
+// the indexes cannot be determined.
 func (l *layout) buildLog(s *serverState, known knownCommands) (base uint64, log []sim.LogEntry) {
 	entries := parseList(valueOf(s.fields, l.log))
 	base, err := strconv.ParseUint(valueOf(s.fields, l.snapshot), 10, 64)
@@ -97,7 +113,8 @@ func (l *layout) buildLog(s *serverState, known knownCommands) (base uint64, log
 
 	first := l.entryField(entries[0], l.commandPos)
 	applied := known.applied
-	// Some programs drop the placeholder with their first snapshot.
+	// A program that starts with a dummy entry may drop it with its first snapshot. That is evident if the first
+	// entry contains the command of index base+1, and not the command of index base.
 	placeholder := s.hasPlaceholder && (base == 0 || first == "" || first != applied[base+1] || first == applied[base])
 	if index, indexErr := strconv.ParseUint(l.entryField(entries[0], l.indexPos), 10, 64); err != nil && s.hasSnapshot {
 		if indexErr != nil || index == 0 {
@@ -109,7 +126,8 @@ func (l *layout) buildLog(s *serverState, known knownCommands) (base uint64, log
 		}
 	}
 
-	// The text leaves out the middle of a long log. The probes have read it.
+	// The printed value omits the middle of a long log. For these entries, use the terms and the command numbers that
+	// probes read from the program's memory.
 	terms := s.live.Elements(l.termField)
 	numbers := s.live.Elements(l.commandField)
 	log = make([]sim.LogEntry, len(entries))
@@ -123,6 +141,7 @@ func (l *layout) buildLog(s *serverState, known knownCommands) (base uint64, log
 			}
 			continue
 		}
+
 		log[i].Term, _ = strconv.ParseUint(l.entryField(e, l.termPos), 10, 64)
 		command := l.entryField(e, l.commandPos)
 		if text, err := strconv.Unquote(command); err == nil {
@@ -131,6 +150,7 @@ func (l *layout) buildLog(s *serverState, known knownCommands) (base uint64, log
 			log[i].Data = []byte(command)
 		}
 	}
+
 	if placeholder {
 		log = log[1:]
 	}
@@ -141,7 +161,8 @@ func (l *layout) hasEntries(fields []host.Field) bool {
 	return len(parseList(valueOf(fields, l.log))) > 0
 }
 
-// entryField returns a field of an entry such as {3 "x"}, or "".
+// entryField returns field i of a printed log entry such as {3 "x"}. It returns "" if i is -1 or the entry is
+// incomplete.
 func (l *layout) entryField(entry string, i int) string {
 	if members, whole := splitBracketed(entry); whole && len(members) == l.entryFields && i >= 0 {
 		return members[i]
@@ -149,11 +170,11 @@ func (l *layout) entryField(entry string, i int) string {
 	return ""
 }
 
-// shownLast is how many elements the kit shows at the end of a long list.
+// shownLast is the number of elements that the kit prints after "...N more..." in a long slice.
 const shownLast = 6
 
-// parseList returns the elements of a list as the kit shows it, with "" for those that it leaves
-// out. The result is nil if the text is cut off before it tells the length.
+// parseList returns the elements of a printed slice, with "" for each omitted element. It returns nil if the text is
+// cut off so early that the length is unknown, or if more than maxEntries elements are omitted.
 func parseList(list string) []string {
 	items, whole := splitBracketed(list)
 	for i, item := range items {
@@ -168,6 +189,7 @@ func parseList(list string) []string {
 			return all
 		}
 	}
+
 	if !whole {
 		return nil
 	}
@@ -177,7 +199,8 @@ func parseList(list string) []string {
 // units are the words that the kit writes after a number, as in "13 bytes".
 var units = []string{"s", "bytes", "more..."}
 
-// splitBracketed returns the complete values between a pair of brackets, and whether the pair is closed.
+// splitBracketed splits a printed slice or struct into its top-level values. whole reports whether the closing bracket
+// was found. If the text is cut off, the incomplete last value is dropped.
 func splitBracketed(text string) (items []string, whole bool) {
 	depth, begin := 0, 1
 	add := func(end int) {
@@ -189,6 +212,7 @@ func splitBracketed(text string) (items []string, whole bool) {
 		}
 		begin = end + 1
 	}
+
 	for i := 0; i < len(text); i++ {
 		switch c := text[i]; {
 		case c == '[' || c == '{':
