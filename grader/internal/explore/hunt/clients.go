@@ -24,7 +24,8 @@ func (g *generator) useService() {
 	// A service takes snapshots by the size of its log, not by the number of commands. So g.snapshotEvery becomes a
 	// rough estimate. A command takes about a hundred bytes of the log.
 	if g.snapshotEvery > 0 {
-		g.scenario.SnapshotEvery, g.scenario.MaxRaftState = 0, pick(g, minLogLimit, 1500, 3000)
+		g.scenario.SnapshotEvery = 0
+		g.scenario.MaxRaftState = pick(g, minLogLimit, 1500, 3000)
 		g.snapshotEvery = g.scenario.MaxRaftState / 200
 	}
 }
@@ -55,9 +56,11 @@ func (g *generator) clientCall(client int) {
 		a.What = "append"
 		a.Text = key + ", " + text
 	case k == 5:
-		a.What, a.Text = "test_and_set", fmt.Sprintf(`%s, "", %s`, key, text)
+		a.What = "test_and_set"
+		a.Text = fmt.Sprintf(`%s, "", %s`, key, text)
 	case k == 6:
-		a.What, a.Text = "put", fmt.Sprintf("%s, %s, %d", key, text, g.intN(4))
+		a.What = "put"
+		a.Text = fmt.Sprintf("%s, %s, %d", key, text, g.intN(4))
 	}
 	g.add(a)
 }

@@ -32,7 +32,8 @@ func Generate(seed uint64, service script.Service, snapshots bool) *Scenario {
 	// Choose one to four fault patterns.
 	var kinds []func(*generator)
 	for n := 1 + g.intN(4); len(kinds) < n; {
-		if m := pick(g, available...); g.rng.Chance(m.probability) && (!m.needsSnapshots || g.snapshotEvery > 0) {
+		m := pick(g, available...)
+		if g.rng.Chance(m.probability) && (!m.needsSnapshots || g.snapshotEvery > 0) {
 			kinds = append(kinds, m.generate)
 			g.scenario.Servers = max(g.scenario.Servers, pick(g, 3, m.servers))
 		}
@@ -461,7 +462,7 @@ func oneWay(g *generator) {
 func crashAfterReply(g *generator) {
 	f := g.follower()
 	for i := 1; i < g.scenario.Servers; i++ {
-		if i != f.N && i%2 == 0 == g.rng.Chance(0.5) {
+		if i != f.N && (i%2 == 0) == g.rng.Chance(0.5) {
 			g.addFor(Isolate, leaderPlus(i))
 		}
 	}

@@ -159,7 +159,10 @@ func (sc *Scenario) Script(head string, breaks check.Property) string {
 	for _, setting := range []struct {
 		name  string
 		value int
-	}{{"snapshot_every", sc.SnapshotEvery}, {"max_state", sc.MaxRaftState}, {"preempt", sc.Preempt}, {"group_size", sc.GroupSize}} {
+	}{
+		{"snapshot_every", sc.SnapshotEvery}, {"max_state", sc.MaxRaftState},
+		{"preempt", sc.Preempt}, {"group_size", sc.GroupSize},
+	} {
 		if setting.value > 0 {
 			fmt.Fprintf(&b, ", %s = %d", setting.name, setting.value)
 		}

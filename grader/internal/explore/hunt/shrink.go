@@ -23,7 +23,7 @@ import (
 type Shrinker struct {
 	// Servers returns a factory for the servers of one run, and a function that returns the fuel they used. Fuel is
 	// the sandbox's deterministic measure of CPU work.
-	Servers  func() (factory sim.Factory, burnt func() uint64)
+	Servers  func() (factory sim.Factory, fuelUsed func() uint64)
 	Property check.Property
 	Workers  int // number of parallel runs, at least 1
 	Runs     int // maximum number of runs; default 600
@@ -48,7 +48,10 @@ type Shrinker struct {
 // work is the cost of one or more runs: the number of events that the servers handled, and the fuel they used.
 type work struct{ steps, fuel uint64 }
 
-func (w *work) add(o work) { w.steps, w.fuel = w.steps+o.steps, w.fuel+o.fuel }
+func (w *work) add(o work) {
+	w.steps += o.steps
+	w.fuel += o.fuel
+}
 
 // ErrOtherViolation means that the scenario does not violate the expected property.
 var ErrOtherViolation = errors.New("the scenario does not violate this property")
@@ -317,13 +320,20 @@ func (s *Shrinker) simplifySettings() {
 		},
 		func(sc *Scenario) bool { sc.Preempt = 0; return s.best.Preempt > 0 },
 	} {
-		if sc := s.best.clone(); s.hasBudget() && change(sc) {
+		if !s.hasBudget() {
+			continue
+		}
+		sc := s.best.clone()
+		changed := change(sc)
+		if changed {
 			s.try(withOtherSeeds(sc))
 		}
 	}
 
 	for s.hasBudget() {
-		if sc := s.best.clone(); !s.snapshotSooner(sc) || s.try(withOtherSeeds(sc)) < 0 {
+		sc := s.best.clone()
+		changed := s.snapshotSooner(sc)
+		if !changed || s.try(withOtherSeeds(sc)) < 0 {
 			break
 		}
 	}
@@ -453,7 +463,8 @@ func (sc *Scenario) merged(i, j int, spaced bool) *Scenario {
 
 	o := sc.without(i+1, j)
 	a := &o.Actions[i]
-	added, duration := 0, sim.Time(0)
+	added := 0
+	duration := sim.Time(0)
 	for _, b := range sc.Actions[i+1 : j] {
 		added += max(b.Count, 1)
 		duration += b.Pause + b.By*sim.Time(max(b.Count, 1))
@@ -527,11 +538,11 @@ func (s *Shrinker) simplifyActions() {
 			if a.By > 0 {
 				change(func(a *Action) { a.By = 0 })
 			}
-			if key, _, _ := strings.Cut(a.Text, ","); a.Op == ClientCall && a.What != "append" &&
-				!history.HasLocks(s.best.Service.Model) {
+			key, _, _ := strings.Cut(a.Text, ",")
+			if a.Op == ClientCall && a.What != "append" && !history.HasLocks(s.best.Service.Model) {
 				change(func(a *Action) {
-					a.What, a.Text = "append",
-						fmt.Sprintf(`%s, "<%d>"`, key, s.best.unusedNumber())
+					a.What = "append"
+					a.Text = fmt.Sprintf(`%s, "<%d>"`, key, s.best.unusedNumber())
 				})
 			}
 		case CrashOn:
@@ -687,13 +698,13 @@ func (sc *Scenario) limitServers(n int) bool {
 // none. The tail starts at the EndFaults that precedes the last assertion about costs or a stable leader. These
 // assertions hold only some time after the last fault, so the Shrinker must not shorten the tail.
 func (sc *Scenario) fixedTailStart() int {
-	calm := len(sc.Actions)
+	needsTail := false
 	for i := len(sc.Actions) - 1; i >= 0; i-- {
 		switch sc.Actions[i].Op {
 		case Stable, IdleTraffic, ShortLog:
-			calm = 0
+			needsTail = true
 		case EndFaults:
-			if calm == 0 {
+			if needsTail {
 				return i
 			}
 		}

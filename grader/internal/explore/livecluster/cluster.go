@@ -107,7 +107,8 @@ func (s *Stage) findTest(match func(*script.Test) bool) *script.Test {
 func (s *Stage) Play(story Story, from sim.Time) error {
 	closeRun(&s.head)
 	if s.standby != nil && story.Setup == s.scenario.Setup && s.standby.canContinueTo(from-1, story.Gestures) {
-		s.head, s.standby = s.standby, nil
+		s.head = s.standby
+		s.standby = nil
 	} else {
 		closeRun(&s.standby)
 		t, err := story.test()
@@ -117,7 +118,8 @@ func (s *Stage) Play(story Story, from sim.Time) error {
 		s.head = s.start(t, t.Scenario.Seed, nil)
 	}
 
-	s.scenario, s.head.reader.readFrom = story, story.ReadFrom
+	s.scenario = story
+	s.head.reader.readFrom = story.ReadFrom
 	err := s.head.runTo(from-1, story.Gestures)
 	s.head.reader.startRecording()
 	return err
@@ -150,7 +152,11 @@ func (s *Stage) Story(until sim.Time) Story {
 		all = s.head.calls.gestures
 	}
 	gestures := slices.DeleteFunc(append([]Gesture{}, all...), func(g Gesture) bool { return g.At > until })
-	return Story{s.scenario.Setup, gestures, min(s.scenario.ReadFrom, max(0, until-sim.Second))}
+	return Story{
+		Setup:    s.scenario.Setup,
+		Gestures: gestures,
+		ReadFrom: min(s.scenario.ReadFrom, max(0, until-sim.Second)),
+	}
 }
 
 var errNoScenario = errors.New("no story is on the stage")
@@ -174,7 +180,8 @@ func (s *Stage) Follow(t sim.Time, more func() bool) bool {
 		closeRun(&s.standby)
 		s.standby = s.start(s.head.test, s.head.test.Scenario.Seed, nil)
 	}
-	return s.standby.runWhile(more, t, s.scenario.Gestures) != nil || s.standby.now >= min(t, s.standby.end)
+	err := s.standby.runWhile(more, t, s.scenario.Gestures)
+	return err != nil || s.standby.now >= min(t, s.standby.end)
 }
 
 // Act performs an action at the run's current time, and discards the scenario's later actions. It returns the line
@@ -194,7 +201,8 @@ func (s *Stage) Act(line string) (string, error) {
 		if k == 0 {
 			return "", errors.New("this message is no longer in flight")
 		}
-		w[0], w[1] = strings.TrimSuffix(w[0], "Message"), fmt.Sprintf("%s %s #%d", nodeName(from, r.test), nodeName(to, r.test), k)
+		w[0] = strings.TrimSuffix(w[0], "Message")
+		w[1] = fmt.Sprintf("%s %s #%d", nodeName(from, r.test), nodeName(to, r.test), k)
 		line = strings.Join(w, " ")
 	}
 

@@ -114,9 +114,11 @@ func (s *source) inferLayout(answers map[string]string) *layout {
 	l.log = l.choose("log", lists, answers)
 	if l.log != "" {
 		l.readEntry(entryOf(s.fields[l.log].Type()), answers)
-		l.commit, l.snapshot = number("commit"), number("snapshot")
+		l.commit = number("commit")
+		l.snapshot = number("snapshot")
 	}
-	l.vote, l.timer = number("vote"), l.choose("timer", times, answers)
+	l.vote = number("vote")
+	l.timer = l.choose("timer", times, answers)
 
 	var candidate string
 	l.role, candidate, _ = strings.Cut(l.choose("candidate", states, answers), " = ")
@@ -142,7 +144,8 @@ func (l *layout) readEntry(entry *types.Struct, answers map[string]string) {
 		case isInteger(f.Type()):
 			numbers = append(numbers, f.Name())
 		case types.IsInterface(f.Type()):
-			l.commandPos, l.commandField = len(names), f.Name()
+			l.commandPos = len(names)
+			l.commandField = f.Name()
 		}
 		names = append(names, f.Name())
 	}

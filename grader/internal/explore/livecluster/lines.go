@@ -24,13 +24,13 @@ func spanAt(place string) *Span {
 	if i < 0 || err != nil {
 		return nil
 	}
-	return &Span{place[:i], line, line}
+	return &Span{File: place[:i], From: line, To: line}
 }
 
 func (s *Stage) span(from, to token.Pos) *Span {
 	file, first := s.host.Code.Position(from)
 	_, last := s.host.Code.Position(to)
-	return &Span{file, first, last}
+	return &Span{File: file, From: first, To: last}
 }
 
 // lineOf returns the first line of a statement, or nil if at is nil.

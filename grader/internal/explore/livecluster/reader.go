@@ -78,7 +78,7 @@ type inFlightMessage struct {
 func newStateReader(s *Stage, servers int) *stateReader {
 	return &stateReader{
 		cluster: s, servers: make([]serverState, servers),
-		commands: knownCommands{map[uint64]string{}, map[int64][]byte{}},
+		commands: knownCommands{applied: map[uint64]string{}, started: map[int64][]byte{}},
 		dumps:    map[uint64]bool{}, steps: map[int]*ServerStep{},
 	}
 }
@@ -125,7 +125,7 @@ func (c *stateReader) addCopies(id uint64, n int) {
 func (c *stateReader) Watch(r *sim.Record) {
 	switch r.Kind {
 	case sim.RecSend:
-		c.messages = append(c.messages, inFlightMessage{r.ID, r.Node, r.Peer, 1})
+		c.messages = append(c.messages, inFlightMessage{id: r.ID, from: r.Node, to: r.Peer, copies: 1})
 	case sim.RecDup:
 		c.addCopies(r.ID, 1)
 	case sim.RecReceive, sim.RecDrop:
@@ -170,7 +170,8 @@ func (c *stateReader) wrap(factory sim.Factory) sim.Factory {
 		if node >= len(c.servers) {
 			return s
 		}
-		return &observedServer{c.cluster.host.Code.Live(s, exectrace.Variable(c.cluster.layout.log)), c, node, incarnation}
+		live := c.cluster.host.Code.Live(s, exectrace.Variable(c.cluster.layout.log))
+		return &observedServer{Live: live, reader: c, node: node, incarnation: incarnation}
 	}
 }
 
@@ -182,7 +183,8 @@ type observedServer struct {
 }
 
 func (f *observedServer) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
-	c, before := f.reader, len(fx)
+	c := f.reader
+	before := len(fx)
 	fx, next := f.Live.Step(now, ev, fx)
 
 	s := &c.servers[f.node]
@@ -208,7 +210,8 @@ func (f *observedServer) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]s
 			s.status.Term = e.Status.Term
 			s.status.Role = e.Status.Role
 		case sim.Apply:
-			s.status.Applied, c.commands.applied[e.Index] = e.Index, wire.CommandText(e.Data)
+			s.status.Applied = e.Index
+			c.commands.applied[e.Index] = wire.CommandText(e.Data)
 		case sim.ApplySnapshot:
 			s.status.Applied = e.Index
 		case sim.Save:

@@ -39,7 +39,8 @@ func (s *Stage) start(t *script.Test, seed uint64, calls *callLog) *run {
 		})
 	})
 
-	r.resume, r.close = resume, func() {
+	r.resume = resume
+	r.close = func() {
 		r.reader.recording = false
 		cancel()
 		stop()
@@ -86,7 +87,8 @@ func (w watcher) Watch(r *sim.Record) { w(r) }
 // execute resumes a scenario's run until the given Starlark lines are executed.
 func (r *run) execute(lines ...string) error {
 	r.lines = lines
-	if _, ok := r.resume(); !ok {
+	_, running := r.resume()
+	if !running {
 		r.end = r.now
 		return cmp.Or(r.err, errors.New("the run has ended"))
 	}

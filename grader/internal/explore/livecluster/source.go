@@ -39,7 +39,9 @@ func readSource(files []submission.SourceFile) *source {
 	s := &source{
 		fields: map[string]*types.Var{}, times: map[*types.Var]bool{}, assigned: map[types.Object][]namedValue{},
 		info: &types.Info{
-			Types: map[ast.Expr]types.TypeAndValue{}, Defs: map[*ast.Ident]types.Object{}, Uses: map[*ast.Ident]types.Object{},
+			Types: map[ast.Expr]types.TypeAndValue{},
+			Defs:  map[*ast.Ident]types.Object{},
+			Uses:  map[*ast.Ident]types.Object{},
 		},
 	}
 
@@ -130,7 +132,8 @@ func (s *source) recordAssignment(field *ast.Ident, value ast.Expr) {
 		return
 	}
 
-	if _, named := value.(*ast.Ident); (named && c.Kind() == constant.Int) || c.Kind() == constant.String {
+	_, named := value.(*ast.Ident)
+	if (named && c.Kind() == constant.Int) || c.Kind() == constant.String {
 		s.assigned[v] = append(s.assigned[v], namedValue{types.ExprString(value), c.ExactString()})
 	}
 }

@@ -115,8 +115,12 @@ func (l *layout) buildLog(s *serverState, known knownCommands) (base uint64, log
 	applied := known.applied
 	// A program that starts with a dummy entry may drop it with its first snapshot. That is evident if the first
 	// entry contains the command of index base+1, and not the command of index base.
-	placeholder := s.hasPlaceholder && (base == 0 || first == "" || first != applied[base+1] || first == applied[base])
-	if index, indexErr := strconv.ParseUint(l.entryField(entries[0], l.indexPos), 10, 64); err != nil && s.hasSnapshot {
+	startsAfterBase := base != 0 && first != "" && first == applied[base+1] && first != applied[base]
+	placeholder := s.hasPlaceholder && !startsAfterBase
+
+	// If there is a snapshot but no known variable holds its index, use the index field of the first entry.
+	if err != nil && s.hasSnapshot {
+		index, indexErr := strconv.ParseUint(l.entryField(entries[0], l.indexPos), 10, 64)
 		if indexErr != nil || index == 0 {
 			return 0, nil
 		}
