@@ -11,18 +11,19 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// Result is the result of Run.
+// Result lists the data races that Run found.
 type Result struct {
-	Grader string `json:"grader"`
+	Grader string `json:"grader"` // the grader's version
 	Lab    string `json:"lab"`
 	Runs   int    `json:"runs"`
 	Tests  int    `json:"tests"`
-	Races  []Race `json:"races"` // in the order of their places
-	// Variables has the clearest race on each variable, with its locks and advice.
+	Races  []Race `json:"races"` // one for each pair of accesses, sorted by file and line
+	// Variables contains one race for each variable, with the held locks and advice on the fix. It is the race that is
+	// easiest to understand.
 	Variables []grader.Race `json:"variables"`
 	// Failed lists the runs in which the test failed, perhaps because of a race.
 	Failed []grader.Run `json:"failed"`
-	// Cut lists the runs that took too much work to be checked to their ends.
+	// Cut lists the runs that reached the detector's work limit, so that only their beginning was checked.
 	Cut []grader.Run `json:"cut,omitempty"`
 }
 
@@ -33,18 +34,18 @@ type Race struct {
 	// Run is the first run with this race, in the lab's order. Server, Client and Time tell where
 	// and when the race happened in that run.
 	Run    grader.Run `json:"run"`
-	Server int        `json:"server"` // -1 if it was a client
-	Client int        `json:"client"` // -1 if it was a server
+	Server int        `json:"server"` // -1 if the race is in a client
+	Client int        `json:"client"` // -1 if the race is in a server
 	Time   sim.Time   `json:"time"`   // virtual time
 	Runs   int        `json:"runs"`   // number of runs with this race
 	Report string     `json:"report"` // both stacks, in the style of Go's detector
 }
 
-// Run compiles a submission, runs the tests that the spec selects, and collects the data races. Without a number of
-// seeds in the spec, each test runs once. o.PassedDir also keeps the compiled module.
+// Run compiles a submission, runs the tests that s selects, and collects the data races. If s.Seeds is 0, each test
+// runs once. The compiled module is cached in o.PassedDir.
 //
-// It returns the same errors as [grader.Grade], and a *submission.Error if the submission does
-// not compile or the detector doesn't work with this Go release.
+// Run returns the same errors as [grader.Grade], and a *submission.Error if the submission does not compile or the
+// detector doesn't work with this Go release.
 func Run(
 	ctx context.Context, lab *grader.Lab, src submission.Source, s grader.Spec, o grader.Options,
 ) (*Result, error) {
@@ -52,6 +53,7 @@ func Run(
 	if err := s.Check(lab); err != nil {
 		return nil, err
 	}
+
 	program, err := grader.Build(ctx, lab, src, build.Options{ModuleDir: o.PassedDir, Progress: func(stage build.Stage) {
 		if o.Progress != nil {
 			o.Progress(grader.Progress{Stage: string(stage)})
@@ -61,6 +63,7 @@ func Run(
 		return nil, err
 	}
 	defer program.Close()
+
 	runs, err := grader.CheckRaces(ctx, program, s, o)
 	if err != nil {
 		return nil, err
@@ -79,7 +82,8 @@ func Run(
 	return res, nil
 }
 
-// add adds a run. Two races with the same two places are the same.
+// add merges the races of one run into res. Races with the same lines and kinds of access count as one race, even if
+// their variables differ.
 func (res *Result) add(run grader.RaceRun) {
 	if run.Failed {
 		res.Failed = append(res.Failed, run.Run)
@@ -87,12 +91,14 @@ func (res *Result) add(run grader.RaceRun) {
 	if run.Cut {
 		res.Cut = append(res.Cut, run.Run)
 	}
-	var counted []Race
+
+	var counted []Race // the races whose Runs already includes this run
 	for _, found := range run.Races {
 		r := Race{Accesses: accessesOf(found), Run: run.Run, Server: found.Server, Client: found.Client, Time: found.Time}
 		if slices.ContainsFunc(counted, func(other Race) bool { return compareRaces(r, other) == 0 }) {
 			continue
 		}
+
 		i, known := slices.BinarySearchFunc(res.Races, r, compareRaces)
 		if !known {
 			r.Report = formatStacks(r.Accesses)

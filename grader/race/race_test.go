@@ -7,6 +7,7 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/racedetector"
 )
 
+// raceBetween returns a race between a write and a read with the given line numbers.
 func raceBetween(variable string, write, read int) grader.Race {
 	at := func(line int, write bool) racedetector.Access {
 		p := racedetector.Place{File: "a.go", Line: line, Func: "f"}

@@ -9,7 +9,7 @@ import (
 
 // Place is a line in the student's code.
 type Place struct {
-	File string `json:"file"` // as the student sees it
+	File string `json:"file"` // the path within the student's folder
 	Line int    `json:"line"`
 	Func string `json:"func"` // such as (*Raft).RequestVote
 }
@@ -18,18 +18,19 @@ type Place struct {
 type Access struct {
 	Write bool  `json:"write"`
 	At    Place `json:"at"`
-	// In is the function or the package that the line calls and that accesses the memory, such as
-	// labrpc.Call or labgob. It is empty if the line itself does.
+	// In is the function or package that accesses the memory on behalf of the line At, such as labrpc.Call or labgob.
+	// It is empty if the line accesses the memory directly.
 	In string `json:"in,omitempty"`
 	// Stack contains the frames in the student's code, starting with the innermost one.
 	Stack []Place `json:"stack"`
-	// Entry tells what runs this goroutine. It is one of the Entry constants.
+	// Entry tells how the goroutine entered the student's code. It is one of the Entry constants.
 	Entry string `json:"entry"`
 	// Started is the line where the student's code started the goroutine, for EntryGo and EntryTimer.
 	Started *Place `json:"started,omitempty"`
 }
 
-// What runs a goroutine.
+// Values of Access.Entry. EntryMake, EntryStart, EntrySnapshot and EntryGetState mean that the grader called the Raft
+// function of that name.
 const (
 	EntryMake     = racedetector.EntryMake
 	EntryRPC      = racedetector.EntryRPC // the outermost frame is an RPC handler
@@ -38,11 +39,11 @@ const (
 	EntryGetState = racedetector.EntryGetState
 	EntryMaker    = racedetector.EntryMaker // the outermost frame creates a service, a clerk or a lock
 	EntryCall     = racedetector.EntryCall  // the outermost frame is an operation of a client, or a method of a server
-	EntryTimer    = racedetector.EntryTimer // time.AfterFunc
-	EntryGo       = racedetector.EntryGo    // a go statement in the student's code
+	EntryTimer    = racedetector.EntryTimer // the goroutine runs a callback of time.AfterFunc
+	EntryGo       = racedetector.EntryGo    // a go statement in the student's code started the goroutine
 )
 
-// accessesOf returns the accesses of a race in the order of their places.
+// accessesOf converts the accesses of r to this package's type, and sorts them by file and line.
 func accessesOf(r racedetector.Race) (list [2]Access) {
 	for i, a := range r.Accesses {
 		list[i] = Access{Write: a.Write, At: Place(a.At), In: a.In, Entry: a.Entry, Started: (*Place)(a.Started)}

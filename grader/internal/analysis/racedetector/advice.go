@@ -1,5 +1,7 @@
 package racedetector
 
+// This file contains the texts of a race report: the title, a sentence about each access, and advice on the fix.
+
 import (
 	"cmp"
 	"fmt"
@@ -20,7 +22,7 @@ func (r Race) Title() i18n.Text {
 // Command returns the command that repeats the race.
 func (r Race) Command() string { return fmt.Sprintf("grade race %s --seed %d", r.Test, r.Seed) }
 
-// FullAdvice returns the advice, and then the lines in r.Shared.
+// FullAdvice returns the advice, followed by a reference to the lines in r.Shared.
 func (r Race) FullAdvice() i18n.Text {
 	var places []string
 	for _, p := range r.Shared {
@@ -32,7 +34,7 @@ func (r Race) FullAdvice() i18n.Text {
 	return i18n.Sprintf("%v See %s.", "%v请看 %s。", r.Advice, strings.Join(places, ", "))
 }
 
-// Where returns the place of an access, and says so if its line is uncertain.
+// Where returns the access's "file:line", or "near file:line" if the exact line is unknown.
 func (a Access) Where() i18n.Text {
 	if a.Near {
 		return i18n.Sprintf("near %s", "%s 附近", a.At.String())
@@ -40,18 +42,19 @@ func (a Access) Where() i18n.Text {
 	return i18n.Verbatim(a.At.String())
 }
 
-// outermostFunction returns the name of the function that the goroutine began with.
+// outermostFunction returns the unqualified name of the outermost function in a.Stack, such as "RequestVote".
 func (a Access) outermostFunction() string {
 	name := a.Stack[len(a.Stack)-1].Func
 	return name[strings.LastIndex(name, ".")+1:]
 }
 
-// formatSentence returns the text for a.What.
+// formatSentence returns the text for a.What, which names the goroutine, the kind of access and the held locks.
 func (a Access) formatSentence() i18n.Text {
 	if a.encodesReply {
 		return i18n.Sprintf("The reply of %s is encoded after the handler has returned, without a lock.",
 			"%s 的回复在处理函数返回之后才编码，这时没有持有锁。", a.outermostFunction())
 	}
+
 	who := i18n.Sprintf("A call to %s", "对 %s 的调用", a.outermostFunction())
 	switch {
 	case a.Entry == EntryRPC:
@@ -61,6 +64,7 @@ func (a Access) formatSentence() i18n.Text {
 	case a.Started != nil:
 		who = i18n.Sprintf("The goroutine started at %s", "在 %s 启动的 goroutine ", a.Started.String())
 	}
+
 	does := i18n.New("reads it", "读取它")
 	switch {
 	case a.onChannel && a.Write:
@@ -73,6 +77,7 @@ func (a Access) formatSentence() i18n.Text {
 	if a.In != "" {
 		does = i18n.Sprintf("%v in %s", "通过 %[2]s %[1]v", does, a.In)
 	}
+
 	if a.Locks == nil {
 		return i18n.Sprintf("%v %v without a lock.", "%v%v，没有持有锁。", who, does)
 	}
@@ -86,9 +91,10 @@ func (a Access) formatSentence() i18n.Text {
 	return i18n.Sprintf("%v %v while holding %s.", "%v%v，持有 %s。", who, does, strings.Join(names, ", "))
 }
 
+// inMake reports whether the access happens in a constructor, such as Make or MakeClerk.
 func (a Access) inMake() bool { return a.Entry == EntryMake || a.Entry == EntryMaker }
 
-// fixRank is lowest for the access that most likely needs a change.
+// fixRank ranks the accesses of a race. The access with the lower rank is more likely the one that needs a fix.
 func (a Access) fixRank() int {
 	switch unlocked := a.Locks == nil; {
 	case unlocked && (a.InCall() || a.encodesReply || a.inMake()):
@@ -103,7 +109,8 @@ func (a Access) fixRank() int {
 	return 4
 }
 
-// advise orders the accesses, and sets the advice. element says that the memory is inside a slice or a map.
+// advise puts the access that more likely needs a fix first, and sets r.Advice. element is true if the race is on an
+// element of a slice or a map.
 func (r *Race) advise(element bool) {
 	slices.SortStableFunc(r.Accesses[:], func(a, b Access) int {
 		return cmp.Or(cmp.Compare(a.fixRank(), b.fixRank()), a.At.Compare(b.At))
@@ -111,13 +118,15 @@ func (r *Race) advise(element bool) {
 	r.Advice = adviceFor(r.Accesses[0], r.Accesses[1], element)
 }
 
+// adviceFor returns advice on how to fix the access a, which races with other.
 func adviceFor(a, other Access, element bool) i18n.Text {
 	sends := a.InCall() || a.encodesReply
 	switch {
 	case a.onChannel && a.Write && other.Write:
 		return i18n.New("Close the channel in only one place. Closing it a second time panics.",
 			"请只在一处关闭这个 channel。再次关闭会引发 panic。")
-	case a.onChannel: // leaving it open is no general remedy, because the labs of 2025 require closing applyCh
+	case a.onChannel:
+		// We can't advise leaving the channel open, because the labs of 2025 require closing applyCh.
 		return i18n.New(
 			"Close the channel only after all sends have ended, for example in the only goroutine that sends. A send on a closed channel panics.",
 			"请等所有发送都结束之后再关闭 channel，例如由唯一负责发送的 goroutine 来关闭。向已关闭的 channel 发送会引发 panic。")

@@ -1,24 +1,37 @@
 package racedetector
 
+// This file creates the happens-before edges of channels, and detects races between a send and a close. Its hooks run
+// at the entry or exit of the following runtime functions. d.word(args, n) reads word n of the arguments, which the
+// results follow.
+//
+//	makechan(type, size) channel
+//	chansend(channel, elem, block, pc) sent
+//	chanrecv(channel, elem, block) selected
+//	closechan(channel)
+//	selectgo(cases, order, pcs, sends, receives, block) chosen
+//
+// Each case of a select takes two words, of which the first is the channel. The sends come first.
+
 import "github.com/raftlab/raftlab/grader/internal/sandbox/goruntime"
 
-// A channel orders each receive after all sends that have begun. Once it has had more sends than it holds, it also
-// orders each send after all receives that have begun.
+// A channel holds the vector clocks of a Go channel. A receive is ordered after all sends that began before it ended.
+// Once the number of sends exceeds the capacity, a send is also ordered after all receives that began before it ended.
+// This is more order than Go guarantees, which can only hide races.
 type channel struct {
 	sent, received clock
-	sends          uint32
-	madeByKit      bool // it orders nothing, except by closing
+	sends          uint32 // the number of completed sends
+	madeByKit      bool   // our code in the program (the kit) made the channel, so only closing it creates an edge
 }
 
-// Words in Go's description of a channel.
+// Word offsets in runtime.hchan, the struct behind a channel.
 const (
 	channelCapacity = 1
-	channelBuffer   = 2 // only the runtime uses it, so it can stand for the channel in accesses
+	channelBuffer   = 2 // only the runtime touches this word, so sends and closes are recorded as accesses to it
 )
 
-// channelCalls has the hooks for the calls with which the student's code sends on a channel or closes it. As in Go's
-// own detector, a send reads the channel and a close writes it, because a send on a closed channel panics.
-// These hooks run before those of the callee, so an access precedes the edges of its operation.
+// channelCalls maps the runtime functions that send on a channel or close it to the hooks for their calls in the
+// student's code. As in Go's own detector, a send reads the channel and a close writes it, because a send on a closed
+// channel panics. These hooks run before the callee's hooks, so the access precedes the operation's edges.
 var channelCalls = map[string]hook{
 	goruntime.SendStatement: (*detector).accessForSend,
 	goruntime.SendOrDefault: (*detector).accessForSend,
@@ -28,7 +41,7 @@ var channelCalls = map[string]hook{
 
 func (d *detector) accessForSend(t *task, args uint32) { d.accessChannel(t, d.word(args, 0), 0) }
 
-// accessForSelect counts each case that sends, because another schedule could choose it.
+// accessForSelect records a read for every send case of a select, because another schedule could choose any of them.
 func (d *detector) accessForSelect(t *task, args uint32) {
 	cases := d.word(args, 0)
 	sends := int(min(d.word(args, 3), maxCases))
@@ -52,11 +65,13 @@ func (d *detector) channel(address uint32) *channel {
 	return d.channels[address]
 }
 
+// onMakeChannel resets the state for a new channel, whose address may have belonged to an earlier channel.
 func (d *detector) onMakeChannel(_ *task, args uint32) {
 	c := d.channel(d.word(args, 2))
 	*c = channel{sent: c.sent[:0], received: c.received[:0], madeByKit: d.callerRole(args) == kit}
 }
 
+// beginTransfer releases t's clock to the channel before a send or a receive.
 func (d *detector) beginTransfer(t *task, address uint32, send bool) {
 	switch c := d.channel(address); {
 	case c.madeByKit:
@@ -67,6 +82,7 @@ func (d *detector) beginTransfer(t *task, address uint32, send bool) {
 	}
 }
 
+// endTransfer acquires the clock of the other side after a successful send or receive.
 func (d *detector) endTransfer(t *task, address uint32, send bool) {
 	c := d.channel(address)
 	if !send {
@@ -76,7 +92,8 @@ func (d *detector) endTransfer(t *task, address uint32, send bool) {
 	}
 }
 
-// transferHooks returns the hooks for a send or a receive. The word result says whether it has happened.
+// transferHooks returns the hooks for chansend or chanrecv. result is the index of the word in which the function
+// returns whether the operation took place.
 func transferHooks(send bool, result int) hooks {
 	return hooks{
 		func(d *detector, t *task, args uint32) { d.beginTransfer(t, d.word(args, 0), send) },
@@ -88,12 +105,14 @@ func transferHooks(send bool, result int) hooks {
 	}
 }
 
-// maxCases is Go's limit for a select.
+// maxCases is Go's limit on the number of cases in a select.
 const maxCases = 1 << 16
 
+// beginSelect begins a transfer on every channel of a select, because the chosen case is not known yet.
 func (d *detector) beginSelect(t *task, args uint32) {
 	cases, before := d.word(args, 0), cap(t.cases)
 	t.cases, t.sends = t.cases[:0], int(min(d.word(args, 3), maxCases))
+
 	for i := 0; i < t.sends+int(min(d.word(args, 4), maxCases)) && d.clockWords <= maxClockWords; i++ {
 		t.cases = append(t.cases, d.word(cases, 2*i))
 		d.beginTransfer(t, t.cases[i], i < t.sends)
@@ -102,20 +121,23 @@ func (d *detector) beginSelect(t *task, args uint32) {
 	d.reserve(cap(t.cases) - before)
 }
 
+// endSelect ends the transfer of the chosen case. The default case has the index -1.
 func (d *detector) endSelect(t *task, args uint32) {
 	if i := int(int32(d.word(args, 6))); i >= 0 && i < len(t.cases) {
 		d.endTransfer(t, t.cases[i], i < t.sends)
 	}
 }
 
-// onCloseChannel also orders Make before all that the kit calls later. The kit closes its first channel when Make
-// has returned.
+// onCloseChannel orders a close before later receives.
 func (d *detector) onCloseChannel(t *task, args uint32) {
 	c := d.channel(d.word(args, 0))
 	d.releaseTo(t, &c.sent)
 	if !c.madeByKit || d.makeClock != nil {
 		return
 	}
+
+	// The kit first closes one of its channels when the student's Make returns. Order Make before all later calls from
+	// the kit into the student's code.
 	d.makeClock = clock{}
 	d.join(&d.makeClock, c.sent)
 	for _, other := range d.tasks {

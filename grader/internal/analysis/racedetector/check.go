@@ -1,72 +1,80 @@
 package racedetector
 
+// This file checks a run in two passes. The first pass finds pairs of unordered accesses. The second repeats the same
+// run to collect the stacks and locks of just these accesses. The program reports its accesses and its synchronization
+// through probes, which are calls to the host that Prepare inserted.
+
 import (
 	"github.com/raftlab/raftlab/grader/internal/sandbox/host"
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// Limits for all servers of a run. They count work and not time, so that a report is the same on every machine.
+// These limits apply to all servers of a run together. They measure work instead of time, so that a report is the same
+// on every machine.
 const (
-	maxClockWords = 8 << 20 // of 4 bytes
-	maxPages      = 6 << 10 // of 8 KiB; then a server forgets its accesses
+	maxClockWords = 8 << 20 // memory for vector clocks, in words of 4 bytes; the check stops beyond it
+	maxPages      = 6 << 10 // shadow memory, in pages of 8 KiB; beyond it, a detector forgets its recorded accesses
 	maxConflicts  = 200
-	// maxStepProbes ends the check before an engine drops a probe, and with it an edge.
+	// maxStepProbes limits the probes that one server passes while it handles one event. The browser's engine drops
+	// further probes, and a lost synchronization would cause false races, so the check stops first.
 	maxStepProbes = host.MaxProbes - 1
 )
 
-// A Runner runs a test on servers of Program.Wasm, which it passes through wrap. It should stop as soon as enough
-// returns true. Each call must be the same run.
+// A Runner runs a test on servers created from Program.Wasm, and must pass their factory through wrap. It should stop
+// as soon as enough returns true. Every call must produce exactly the same run.
 type Runner func(wrap func(sim.Factory) sim.Factory, enough func() bool)
 
-// A Report has the races of a run.
+// A Report lists the races of one run.
 type Report struct {
 	Races []Race // one for each variable and pair of lines, in their order in the run
-	// Cut means that the run has reached a limit, and only its beginning was checked.
+	// Cut means that the check reached a limit, so it covers only the beginning of the run.
 	Cut bool
 }
 
-// Check returns the races of a run. limit bounds the detector's work, in probes. Ten million take about a second.
-// If there is a race, Check repeats the run.
+// Check returns the races of a run. It calls run once, and a second time if it finds a race. limit bounds the work of
+// each pass. Its unit is the cost of one probe, and ten million take about a second.
 func (p *Program) Check(run Runner, limit uint32) Report {
 	first := &pass{Program: p, workLeft: int64(limit), seen: map[[2]origin]bool{}}
 	run(first.wrap, func() bool { return first.stopped })
 	if len(first.conflicts) == 0 {
 		return Report{Cut: first.stopped}
 	}
+
 	second := &pass{Program: p, workLeft: int64(limit), collector: newCollector(first.conflicts)}
 	run(second.wrap, func() bool { return second.stopped })
 	return Report{Races: p.describe(first.conflicts, second.collector), Cut: first.stopped}
 }
 
-// A pass has what the detectors of all servers share during a run.
+// A pass is one execution of the run. It holds the state that the detectors of all servers share.
 type pass struct {
 	*Program
-	serial       uint32 // of the current probe
-	incarnations int    // servers that have started
-	workLeft     int64  // work
-	clockWords   int    // in clocks
-	pages        int
-	stopped      bool
+	serial       uint32 // counts the probes so far, and so identifies the same access in both passes
+	incarnations int    // the number of server starts so far, including restarts
+	workLeft     int64  // the remaining budget, in probes
+	clockWords   int    // the memory in use that counts toward maxClockWords
+	pages        int    // the number of shadow memory pages in use
+	stopped      bool   // a limit was reached, or the second pass collected everything
 
 	conflicts []conflict
-	seen      map[[2]origin]bool
-	collector *collector // nil in the first pass
+	seen      map[[2]origin]bool // the pairs of code locations that already have a conflict
+	collector *collector         // nil in the first pass
 }
 
-// A conflict is a race as the detector sees it.
+// A conflict is a race in raw form: an address and two accesses, without names or source lines.
 type conflict struct {
 	location
-	accesses       [2]shadowAccess
-	server, client int // one is -1
+	accesses       [2]shadowAccess // the earlier access first
+	server, client int             // the server or the client with the race; the other field is -1
 	time           sim.Time
 }
 
-// A location is an address during one life of one server.
+// A location is an address in the memory of one incarnation (from start to crash) of a server.
 type location struct {
-	incarnation int
+	incarnation int // unique among all servers of the run
 	address     uint32
 }
 
+// wrap returns a factory that attaches a new detector to each server that it creates.
 func (p *pass) wrap(factory sim.Factory) sim.Factory {
 	return func(node, incarnation int, seed uint64) sim.Server {
 		s := factory(node, incarnation, seed)
@@ -76,6 +84,7 @@ func (p *pass) wrap(factory sim.Factory) sim.Factory {
 	}
 }
 
+// A watchedServer is a server that tells its detector when each event begins, and when the server is closed.
 type watchedServer struct {
 	sim.Server
 	detector *detector

@@ -1,12 +1,18 @@
 package racedetector
 
+// This file implements vector clocks. Each task (roughly, a goroutine) that accesses memory owns a slot, which is its
+// index in all clocks. The task's epoch is the value of that slot in its own clock, and grows with each release, such
+// as an Unlock. An access with slot s and epoch e happens before all that task t does from now on if e <= t.clock[s].
+// The slots of finished tasks are reused to keep the clocks short.
+
 import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/internal/sandbox/host/instrument"
 )
 
-// A clock has the latest epoch of each slot that happened before.
+// A clock is a vector clock. For each slot, it holds the latest epoch that is known to have happened before. Missing
+// slots count as 0.
 type clock []uint32
 
 func (c clock) at(slot int) uint32 {
@@ -16,40 +22,46 @@ func (c clock) at(slot int) uint32 {
 	return 0
 }
 
-// A task is a goroutine, or one event that a goroutine of the kit handles.
+// A task is a thread of execution with its own clock. Usually it is a goroutine. But the kit (our code inside the
+// student's program) reuses its goroutines for many events, such as RPCs, and each event counts as a new task.
 type task struct {
 	clock        clock
-	slot         int    // its place in all clocks; noSlot before its first access
-	lastAccess   uint32 // the epoch of its last access
-	site         int32  // its last probe in the student's code
-	isRuntime    bool   // it belongs to Go's runtime, so its accesses don't count
-	inLockMethod bool   // it is inside a lock of the kit, whose atomics would order too much
+	slot         int    // the task's index in all clocks; noSlot before its first access
+	lastAccess   uint32 // the epoch of the task's latest access
+	site         int32  // the number of the latest probe that the task passed in the student's code
+	isRuntime    bool   // the task belongs to Go's runtime, so its accesses are ignored
+	inLockMethod bool   // the task is inside Lock or Unlock, whose internal synchronization is ignored
 
-	creator instrument.PC // its go statement, which may be in a library
-	// Places in the student's code, or 0: its first access, what has started it, and what starts its next child.
+	creator instrument.PC // the go statement that created the goroutine, which may be in a library
+
+	// Addresses in the student's code for the report, or 0 if they are unknown.
 	firstProbe, startedAt, childStartedAt instrument.PC
-	locks                                 []heldLock
 
-	lock  uint32   // that it is inside of
-	cases []uint32 // the channels of a select, beginning with its sends
-	sends int
+	locks []heldLock // tracked only in the second pass, which collects details for the report
+
+	// The hook at a function's entry saves these fields for the hook at its exit.
+	lock  uint32   // the address of the mutex that is being locked or unlocked
+	cases []uint32 // the channel addresses of the current select, with the sends first
+	sends int      // the number of sends in cases
 }
 
 const noSlot = -1
 
-// objectWords is about what a task, a channel or an empty clock takes, with its place in a map.
+// objectWords is the approximate size of a task, a channel or an empty clock, including its map entry. The unit is a
+// word of 4 bytes.
 const objectWords = 40
 
-// wordsPerProbe is how many words of a clock take as long as a probe.
+// wordsPerProbe converts loops into units of pass.workLeft: processing this many clock entries takes about as long as
+// one probe.
 const wordsPerProbe = 64
 
-// reserve counts memory that stays in use until the server ends.
+// reserve counts memory toward maxClockWords until the detector is closed.
 func (d *detector) reserve(words int) {
 	d.clockWords += words
 	d.reservedWords += words
 }
 
-// grow makes room for n slots.
+// grow extends c with zeros to at least n slots.
 func (d *detector) grow(c *clock, n int) {
 	if before := cap(*c); n > len(*c) {
 		*c = append(*c, make(clock, n-len(*c))...)
@@ -57,6 +69,7 @@ func (d *detector) grow(c *clock, n int) {
 	}
 }
 
+// join sets c to the element-wise maximum of c and other.
 func (d *detector) join(c *clock, other clock) {
 	d.grow(c, len(other))
 	d.workLeft -= int64(len(other) / wordsPerProbe)
@@ -66,7 +79,8 @@ func (d *detector) join(c *clock, other clock) {
 	}
 }
 
-// releaseTo orders what t has done so far before any task that joins c later.
+// releaseTo joins t's clock into c, and starts a new epoch for t. All earlier accesses of t then happen before any
+// task that later acquires c.
 func (d *detector) releaseTo(t *task, c *clock) {
 	d.join(c, t.clock)
 	if t.slot != noSlot {
@@ -74,6 +88,7 @@ func (d *detector) releaseTo(t *task, c *clock) {
 	}
 }
 
+// release calls releaseTo on the clock d.clocks[key], which it creates if necessary.
 func (d *detector) release(t *task, key uint32) {
 	c := d.clocks[key]
 	if c == nil {
@@ -84,28 +99,32 @@ func (d *detector) release(t *task, key uint32) {
 	d.releaseTo(t, c)
 }
 
+// acquire orders t after all earlier releases with the same key.
 func (d *detector) acquire(t *task, key uint32) {
 	if c := d.clocks[key]; c != nil {
 		d.join(&t.clock, *c)
 	}
 }
 
-// A freeSlot belonged to a task that has ended.
+// A freeSlot is the slot of a finished task, with the epoch of that task's last access and its final epoch.
 type freeSlot struct {
 	slot              int
 	lastAccess, epoch uint32
 }
 
-// quarantine is how many slots wait before one goes to a task that isn't ordered after its last owner.
-// That orders the two, which can hide a race. Without it, clocks would grow with each RPC.
+// quarantine is the number of free slots at which the oldest one is reused unconditionally. That orders the new owner
+// after the previous owner, which can hide a race. But otherwise the clocks would grow with each RPC.
 const quarantine = 48
 
+// takeSlot assigns a slot to t. It prefers a free slot whose last access already happens before t, because reusing
+// such a slot hides no race.
 func (d *detector) takeSlot(t *task) {
 	d.workLeft -= int64(len(d.freeSlots) / wordsPerProbe)
 	i := slices.IndexFunc(d.freeSlots, func(f freeSlot) bool { return t.clock.at(f.slot) >= f.lastAccess })
 	if i < 0 && len(d.freeSlots) >= quarantine {
 		i = 0
 	}
+
 	f := freeSlot{slot: d.slots}
 	if i >= 0 {
 		f = d.freeSlots[i]
@@ -113,6 +132,7 @@ func (d *detector) takeSlot(t *task) {
 	} else {
 		d.slots++
 	}
+
 	d.grow(&t.clock, f.slot+1)
 	t.slot, t.clock[f.slot] = f.slot, f.epoch+1
 }
@@ -124,7 +144,7 @@ func (d *detector) freeSlot(t *task) {
 	}
 }
 
-// resetTask turns t into a task that nothing has happened before.
+// resetTask turns t into a new task with an empty clock, so that it is not ordered after any other task.
 func (d *detector) resetTask(t *task, creator instrument.PC) {
 	d.freeSlot(t)
 	*t = task{clock: t.clock[:0], cases: t.cases[:0], slot: noSlot, creator: creator, isRuntime: d.roleAt(creator) == goRuntime}

@@ -6,13 +6,15 @@ import (
 	"testing"
 )
 
-// Random tasks start, end, synchronize and use a few words. The model keeps the set of all accesses before each task.
-// The detector reuses slots and drops records, but each of its conflicts must be one in the model.
+// This test compares the detector with an exact model of happens-before. Tasks randomly start, end, synchronize and
+// access a few words. The detector may miss races, because it reuses clock slots and evicts accesses. But every
+// conflict that it reports must be a race in the model.
 func TestConflictsAreUnordered(t *testing.T) {
 	type modelled struct {
 		task
-		past big.Int
+		past big.Int // bit n is set if the access with serial number n happens before the task
 	}
+
 	conflicts := 0
 	for seed := range uint64(200) {
 		r := rand.New(rand.NewPCG(seed, 0))
@@ -24,6 +26,7 @@ func TestConflictsAreUnordered(t *testing.T) {
 		for i := range tasks {
 			tasks[i].slot = noSlot
 		}
+
 		for d.serial = range uint32(3000) {
 			m, key := &tasks[r.IntN(len(tasks))], r.Uint32N(2)
 			switch r.IntN(8) {
@@ -40,6 +43,7 @@ func TestConflictsAreUnordered(t *testing.T) {
 				d.access(&m.task, r.Uint32N(64), 1+r.Uint32N(9), origin{int32(d.serial), mode(r.IntN(2))})
 				m.past.SetBit(&m.past, int(d.serial), 1)
 			}
+
 			for _, c := range d.conflicts {
 				old := c.accesses[0]
 				now := c.accesses[1]
@@ -51,6 +55,7 @@ func TestConflictsAreUnordered(t *testing.T) {
 			d.conflicts = nil
 		}
 	}
+
 	if conflicts == 0 {
 		t.Error("there was no conflict")
 	}

@@ -7,53 +7,54 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/sandbox/host/instrument"
 )
 
-// A collector watches the second pass. It knows the probes of the conflicts in advance, and notes what would be too
-// slow to note for every access.
+// A collector gathers the details for race reports: stacks, held locks and variables. That would be too slow for every
+// access. So the first pass over a run only finds the conflicts, and the collector watches an identical second pass.
+// It recognizes the conflicting accesses by their serial numbers (pass.serial).
 type collector struct {
-	addresses  map[uint32][]uint32 // the addresses of the conflicts, by serial
-	lastSerial uint32              // the highest serial
+	addresses  map[uint32][]uint32 // the addresses with conflicts, by the serial number of the access
+	lastSerial uint32              // the highest key in addresses; the pass stops there
 
-	locations   []location // sorted
-	allocations map[location]allocation
+	locations   []location              // the locations of all conflicts, sorted
+	allocations map[location]allocation // the latest heap allocation that covers each of the locations
 
-	details map[uint32]*accessDetails // by serial
+	details map[uint32]*accessDetails // the results, by the serial number of the access
 }
 
-// An allocation has made the memory at a location.
+// An allocation is a block of heap memory.
 type allocation struct {
-	address, size, typ uint32        // typ may be 0, or the type of each element
-	at                 instrument.PC // in the student's code, or 0
+	address, size, typ uint32        // typ is the address of the type descriptor (the element type for a slice), or 0
+	at                 instrument.PC // the call in the student's code that led to the allocation, or 0
 }
 
-// A accessDetails is what a witness has seen at an access.
+// accessDetails is the state of a goroutine at one conflicting access.
 type accessDetails struct {
 	site    *site
-	callers []instrument.PC
+	callers []instrument.PC // the call stack, innermost first
 	locks   []heldLock
-	objects map[uint32]object // by address
+	objects map[uint32]object // the variables with conflicts, by address
 
-	creator, firstProbe, startedAt instrument.PC // see task
+	creator, firstProbe, startedAt instrument.PC // copied from the goroutine's task
 }
 
-// An object says what is at an address.
+// An object describes the variable at the address of a conflict.
 type object struct {
 	value
-	inServer    bool          // the path begins at the server, and not at the allocation
-	inHeap      bool          // otherwise it is in a variable of a package
-	allocatedAt instrument.PC // see allocation.at
+	inServer    bool          // value.path starts at the server's struct; otherwise it starts at the allocated block
+	inHeap      bool          // false for a package-level variable
+	allocatedAt instrument.PC // the call in the student's code that allocated the memory, or 0
 }
 
 type heldLock struct {
 	address uint32
-	reading bool
-	at      instrument.PC // a call that names it, or 0
+	reading bool          // the lock was taken with RLock
+	at      instrument.PC // a Lock call in the student's code, whose line provides the lock's name; or 0
 }
 
-// Limits for what a witness notes.
+// Limits on the collected details.
 const (
-	maxFrames = 64
-	maxLocks  = 4
-	maxRoots  = 8
+	maxFrames = 64 // frames per stack
+	maxLocks  = 4  // held locks per task
+	maxRoots  = 8  // entries in detector.roots
 )
 
 func compareLocations(a, b location) int {
@@ -69,17 +70,19 @@ func newCollector(conflicts []conflict) *collector {
 			w.lastSerial = max(w.lastSerial, r.serial)
 		}
 	}
+
 	slices.SortFunc(w.locations, compareLocations)
 	w.locations = slices.Compact(w.locations)
 	return w
 }
 
-// onProbe is called at each probe.
+// onProbe is called at every probe. If the current access is part of a conflict, it saves the details.
 func (w *collector) onProbe(d *detector, t *task) {
 	addresses := w.addresses[d.serial]
 	if addresses == nil {
 		return
 	}
+
 	m := &accessDetails{
 		site: d.site, callers: slices.Collect(d.callers), locks: slices.Clone(t.locks), objects: map[uint32]object{},
 		creator: t.creator, firstProbe: t.firstProbe, startedAt: t.startedAt,
@@ -91,16 +94,21 @@ func (w *collector) onProbe(d *detector, t *task) {
 	d.stopped = d.serial == w.lastSerial
 }
 
+// objectAt describes the variable at an address. It prefers a path from the server's struct, such as rf.log[3].Term,
+// and otherwise uses the path within the allocated block.
 func (w *collector) objectAt(d *detector, address uint32) (o object) {
 	a, inHeap := w.allocations[location{d.incarnation, address}]
 	o.inHeap = inHeap
 	o.allocatedAt = a.at
+
 	s := pathSearch{memory: d.memory, target: address}
 	o.value, o.inServer = s.findFrom(d.roots, d.source().declares)
 	if o.inServer || !inHeap {
 		return o
 	}
+
 	o.value = (value{address: a.address, typ: a.typ})
+	// If the block's size differs from the size of its type, the block is an array of that type.
 	if a.size != d.size(a.typ) {
 		o.value = s.element(o.value, a.address, a.typ)
 	}
@@ -108,8 +116,9 @@ func (w *collector) objectAt(d *detector, address uint32) (o object) {
 	return o
 }
 
-// callers yields the addresses of the calls that have led to the current probe, the innermost first.
+// callers walks the current goroutine's stack, and yields the address of each call, the innermost first.
 func (d *detector) callers(yield func(instrument.PC) bool) {
+	// Move sp to the innermost return address. Its distance from the stack pointer depends on the kind of probe.
 	sp := d.server.StackPointer()
 	switch d.site.Kind {
 	case instrument.SiteLoad, instrument.SiteStore:
@@ -117,8 +126,9 @@ func (d *detector) callers(yield func(instrument.PC) bool) {
 	case instrument.SiteExit:
 		sp -= wordSize
 	}
+
 	for i := 0; i < maxFrames && d.onStack(d.g, sp); i++ {
-		call := instrument.PC(d.word(sp, 0)) - 1
+		call := instrument.PC(d.word(sp, 0)) - 1 // the call precedes its return address
 		f := d.symbols.At(call)
 		if f == nil || !yield(call) {
 			return
@@ -127,9 +137,9 @@ func (d *detector) callers(yield func(instrument.PC) bool) {
 	}
 }
 
-// The following functions do nothing in the first pass.
+// The following functions collect nothing in the first pass, in which d.collector is nil.
 
-// studentCaller returns the innermost call in the student's code, or 0.
+// studentCaller returns the address of the innermost call in the student's code on the current stack, or 0.
 func (d *detector) studentCaller() instrument.PC {
 	if d.collector != nil {
 		for pc := range d.callers {
@@ -141,11 +151,14 @@ func (d *detector) studentCaller() instrument.PC {
 	return 0
 }
 
+// onAllocated runs at the exit of runtime.mallocgc(size, type, needzero), which returns the address. It saves the
+// allocation if it contains the location of a conflict.
 func (d *detector) onAllocated(_ *task, args uint32) {
 	w := d.collector
 	if w == nil {
 		return
 	}
+
 	a := allocation{address: d.word(args, 3), size: d.word(args, 0), typ: d.word(args, 1)}
 	from, _ := slices.BinarySearchFunc(w.locations, location{d.incarnation, a.address}, compareLocations)
 	to, _ := slices.BinarySearchFunc(w.locations, location{d.incarnation, a.address + a.size}, compareLocations)
@@ -157,26 +170,31 @@ func (d *detector) onAllocated(_ *task, args uint32) {
 	}
 }
 
-// addRoot takes an interface with a pointer to a server.
+// addRoot runs when the RPC handlers of a server or a service are registered, and adds its struct to d.roots. The
+// hooked function's argument is an interface value: a pointer type, followed by the pointer.
 func (d *detector) addRoot(_ *task, args uint32) {
 	if d.collector != nil && len(d.roots) < maxRoots {
 		d.roots = append(d.roots, value{address: d.word(args, 1), typ: d.elem(d.word(args, 0))})
 	}
 }
 
+// noteGo runs at a go statement, and saves its place in the student's code for the new goroutine.
 func (d *detector) noteGo(t *task, _ uint32) {
-	if !t.isRuntime { // the scheduler has the place of its timer
+	// If the scheduler starts the goroutine for a timer, onRunTimer already saved the place that set the timer.
+	if !t.isRuntime {
 		t.childStartedAt = d.studentCaller()
 	}
 }
 
+// notePlace saves pc as the call that locked the lock, or set the timer, at the given address.
 func (d *detector) notePlace(address uint32, pc instrument.PC) {
 	if d.collector != nil && len(d.setAt) < maxClockWords/objectWords {
 		d.setAt[address] = pc
 	}
 }
 
-// noteLock notes that t has taken a lock. If Cond.Wait has done that, an earlier call names the lock.
+// noteLock adds l to the locks that t holds. If the caller is not the student's code, as when Cond.Wait locks again,
+// the student's last Lock call on that mutex provides the name.
 func (d *detector) noteLock(t *task, l heldLock, returnAddress instrument.PC) {
 	if d.collector == nil || len(t.locks) == maxLocks {
 		return

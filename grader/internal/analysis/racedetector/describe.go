@@ -1,5 +1,8 @@
 package racedetector
 
+// This file turns a conflict, which is an address with two unordered accesses, into a Race that a student can read. It
+// uses the stacks and locks that the collector saved during the second pass over the run.
+
 import (
 	"cmp"
 	"regexp"
@@ -10,11 +13,11 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/sandbox/host/instrument"
 )
 
-// A side is one access of a conflict.
+// A side is one of the two accesses of a conflict.
 type side struct {
 	*accessDetails
 	mode    mode
-	anchors []anchor // nil unless the student's function itself loads or stores
+	anchors []anchor // the known source lines around the access; nil unless it is a load or a store in the student's code
 }
 
 func (s side) use() use {
@@ -24,7 +27,7 @@ func (s side) use() use {
 	return reads
 }
 
-// describe turns conflicts into races. It leaves out those that are not in the student's code, or only repeat another.
+// describe turns conflicts into races. It leaves out duplicates, and conflicts outside of the student's code.
 func (p *Program) describe(conflicts []conflict, w *collector) (list []Race) {
 	for _, c := range conflicts {
 		if r, ok := p.describeConflict(c, w); ok && !slices.ContainsFunc(list, r.SameLines) {
@@ -34,11 +37,12 @@ func (p *Program) describe(conflicts []conflict, w *collector) (list []Race) {
 	return list
 }
 
+// describeConflict turns one conflict into a race. ok is false if the conflict should not be reported.
 func (p *Program) describeConflict(c conflict, w *collector) (r Race, ok bool) {
 	var sides [2]side
 	for i, access := range c.accesses {
 		m := w.details[access.serial]
-		if m == nil { // the run was cancelled
+		if m == nil { // the second pass was cancelled before this access
 			return r, false
 		}
 		sides[i] = (side{accessDetails: m, mode: access.mode})
@@ -46,6 +50,8 @@ func (p *Program) describeConflict(c conflict, w *collector) (r Race, ok bool) {
 			sides[i].anchors = p.anchors(m.site)
 		}
 	}
+
+	// The memory may be reachable from the server's struct at only one of the two accesses.
 	o := sides[0].objects[c.address]
 	if !o.inServer {
 		o = sides[1].objects[c.address]
@@ -66,33 +72,38 @@ func (p *Program) describeConflict(c conflict, w *collector) (r Race, ok bool) {
 	return r, true
 }
 
-// isRuntimeField reports whether a field is inside a map or a function value. Then that value has a race too.
+// isRuntimeField reports whether f belongs to Go's internal representation of a map or a closure. A race there needs
+// no report, because the map or the function value itself then has a race too.
 func (p *Program) isRuntimeField(f field) bool {
 	isRuntimeShape := strings.HasPrefix(f.shape, goruntime.MapGroup) || strings.HasPrefix(f.shape, goruntime.Closure)
 	return isRuntimeShape && !p.source().declares(f.shape)
 }
 
-// describeAccess describes a side. It reports false if none of the student's lines has led to it.
+// describeAccess describes one side of a race on t. ok is false if the student's code did not cause the access.
 func (p *Program) describeAccess(s side, t *target) (a Access, ok bool) {
 	a = Access{Write: s.mode&write != 0, Entry: p.findEntry(s.accessDetails), onChannel: s.mode&ofChannel != 0}
 	calls := p.buildStack(&a, s, t)
 	a.encodesReply = calls == nil && a.Entry == EntryRPC && s.mode == byCodec
-	if a.encodesReply { // the handler has returned
+	// The handler already returned, so it is not on the stack. It is the first of the student's functions that ran.
+	if a.encodesReply {
 		calls, _ = p.studentCalls(s.firstProbe.Start())
 		a.In = inCodec
 	}
 	if calls == nil {
 		return a, false
 	}
+
 	for i, c := range calls {
 		if i == 0 || !wrapper.MatchString(c.Function) {
 			a.Stack = append(a.Stack, p.place(c))
 		}
 	}
+	// Shorten a long stack, but keep the outermost frame, which names the handler or the goroutine.
 	if len(a.Stack) > maxStack {
 		a.Stack = slices.Delete(a.Stack, maxStack-1, len(a.Stack)-1)
 	}
 	a.At, a.Text = a.Stack[0], p.source().text(calls[0].Line)
+
 	if started, _ := p.studentCalls(s.startedAt); started != nil {
 		a.Started = new(p.place(started[0]))
 	}
@@ -103,27 +114,33 @@ func (p *Program) describeAccess(s side, t *target) (a Access, ok bool) {
 		}
 		a.Locks = append(a.Locks, Lock{cmp.Or(name, "sync.Locker"), l.reading})
 	}
+
 	a.What = a.formatSentence()
 	return a, true
 }
 
-// maxStack limits Access.Stack.
+// maxStack is the maximum number of frames in Access.Stack.
 const maxStack = 8
 
 // wrapper matches the functions that the compiler adds for go and defer.
 var wrapper = regexp.MustCompile(`\.(go|defer)wrap\d+$`)
 
-// buildStack returns the student's lines that have led to an access, the innermost first. It sets a.In and a.Near.
+// buildStack returns the student's frames on the stack of an access, the innermost first. It also sets a.In and
+// a.Near.
 func (p *Program) buildStack(a *Access, s side, t *target) (calls []instrument.Call) {
+	// callee is the function that makes the access on behalf of the student's code, or "".
 	callee := p.nameAt(s.site.First)
 	if s.site.role == studentCode {
 		callee = ""
 	}
+
+	// The binary has no exact line for a load or a store, so look for a nearby expression that uses the variable.
 	if s.anchors != nil {
 		m := p.source().findMention(s.anchors, t, s.use())
 		inlined := slices.IndexFunc(s.anchors, func(a anchor) bool { return a.inlined != "" })
 		switch {
 		case m.distance >= wrongSidePenalty && inlined >= 0:
+			// No expression fits well, so attribute the access to the library function that was inlined here.
 			calls = s.anchors[inlined].calls
 			callee = s.anchors[inlined].inlined
 		case m.mention != nil:
@@ -133,6 +150,7 @@ func (p *Program) buildStack(a *Access, s side, t *target) (calls []instrument.C
 			a.Near = true
 		}
 	}
+
 	isRPC := false
 	for _, pc := range s.callers {
 		more, inside := p.studentCalls(pc)
@@ -141,6 +159,7 @@ func (p *Program) buildStack(a *Access, s side, t *target) (calls []instrument.C
 		}
 		calls = append(calls, more...)
 	}
+
 	switch name := lastElement(callee); {
 	case isRPC:
 		a.In = inCall
@@ -152,7 +171,7 @@ func (p *Program) buildStack(a *Access, s side, t *target) (calls []instrument.C
 	return calls
 }
 
-// entries has the Entry for the functions of the kit that call the student's code.
+// entries maps our functions that call into the student's code to the corresponding values of Access.Entry.
 var entries = map[string]string{
 	"kit/guest.(*server).serve":    EntryRPC,
 	"kit/guest.(*server).start":    EntryStart,
@@ -162,6 +181,7 @@ var entries = map[string]string{
 	"kit/guest.(*server).makeNode": EntryMaker,
 }
 
+// findEntry returns the value for Access.Entry, which tells how the goroutine entered the student's code.
 func (p *Program) findEntry(m *accessDetails) string {
 	switch {
 	case p.nameAt(m.creator) == goruntime.TimerFunc:
@@ -169,6 +189,7 @@ func (p *Program) findEntry(m *accessDetails) string {
 	case m.startedAt != 0:
 		return EntryGo
 	}
+
 	outermost := p.nameAt(m.site.First)
 	for _, pc := range m.callers {
 		switch entry := entries[p.nameAt(pc)]; {
@@ -188,7 +209,8 @@ func (p *Program) place(c instrument.Call) Place {
 	return Place{File: p.files[c.File].Path, Line: c.Line.Line, Func: function}
 }
 
-// lastElement returns a function's name without the path to its package, and without type arguments.
+// lastElement shortens a function's name by removing type arguments and the directories of the import path. For
+// example, "6.5840/raft.last[int]" becomes "raft.last".
 func lastElement(name string) string {
 	if open, end := strings.Index(name, "["), strings.LastIndex(name, "]"); 0 <= open && open < end {
 		name = name[:open] + name[end+1:]

@@ -1,5 +1,8 @@
 package racedetector
 
+// This file receives the probes of a running server, which report its loads, stores and synchronizing calls. Accesses
+// go to the shadow memory (shadow.go), and calls to the hooks that update the vector clocks (edges.go).
+
 import (
 	"github.com/raftlab/raftlab/grader/internal/sandbox/goruntime"
 	"github.com/raftlab/raftlab/grader/internal/sandbox/host"
@@ -7,35 +10,35 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// A detector watches one life of a server.
+// A detector finds the races in one incarnation (from start to crash) of a server or a client.
 type detector struct {
 	*pass
 	memory
 	server                     host.Probed
 	incarnation, node, servers int
 	now                        sim.Time
-	stepStartSerial            uint32 // pass.serial at that moment
+	stepStartSerial            uint32 // pass.serial when the server began to handle the current event
 
-	site   *site  // of the current probe
-	g      uint32 // its goroutine
-	task   *task  // of g, or nil
-	length uint32 // see instrument.SiteLength
+	site   *site  // the site of the current probe
+	g      uint32 // the current goroutine, as the address of its runtime.g
+	task   *task  // caches tasks[g]; nil before the first probe
+	length uint32 // the size in bytes of the next bulk copy or fill, from an instrument.SiteLength probe
 
-	tasks         map[uint32]*task  // by goroutine
-	clocks        map[uint32]*clock // of locks, atomics, semaphores, timers and objects in pools
-	channels      map[uint32]*channel
-	makeClock     clock // when Make returned
-	slots         int
-	freeSlots     []freeSlot
-	reservedWords int // its share of pass.words
+	tasks         map[uint32]*task    // by goroutine address
+	clocks        map[uint32]*clock   // the clocks of locks, atomics, semaphores, timers and pooled objects, by address
+	channels      map[uint32]*channel // by address
+	makeClock     clock               // the clock at which the student's Make returned; nil until then
+	slots         int                 // the number of vector clock slots created so far
+	freeSlots     []freeSlot          // oldest first
+	reservedWords int                 // this detector's share of pass.clockWords
 
-	shadow       []*page
-	evictions    int             // chooses the record to replace
-	loopCounters map[uint32]bool // the kit's, in the student's loops
+	shadow       []*page         // indexed by address / pageSize; nil for pages without accesses
+	evictions    int             // selects, round-robin, the access to evict from a full cell
+	loopCounters map[uint32]bool // the addresses of the counters that the grader adds to the student's loops
 
-	// Only a witness needs these.
-	roots []value                  // the server and its services
-	setAt map[uint32]instrument.PC // where the student's code has locked a lock, or set a timer
+	// The following fields are filled only in the second pass, which collects details for the report.
+	roots []value                  // the structs of the Raft server and its services
+	setAt map[uint32]instrument.PC // by address of a lock or a timer: the student's call that last locked or set it
 }
 
 func newDetector(p *pass, server host.Probed, node int) *detector {
@@ -47,28 +50,33 @@ func newDetector(p *pass, server host.Probed, node int) *detector {
 	}
 }
 
-// close gives the detector's memory back to the pass.
+// close frees the detector's memory, so that it no longer counts toward the limits of the pass.
 func (d *detector) close() {
 	d.clearShadow()
 	d.clockWords -= d.reservedWords
 	*d = detector{pass: d.pass}
 }
 
-// probe is a host.Probe.
+// probe is the host.Probe that the sandbox calls whenever goroutine g passes the probe with the given number.
+// Depending on the kind of site, value is the accessed address, a length, or the address of a call's arguments.
 func (d *detector) probe(m host.Memory, number int, g, value uint32) {
 	d.serial++
 	d.workLeft--
 	exhausted := d.workLeft < 0 || d.clockWords > maxClockWords || d.serial-d.stepStartSerial >= maxStepProbes
 	if d.stopped || exhausted || number >= len(d.sites) {
 		d.stopped = true
-		d.server.SetProbe(nil) // probes burn no fuel, so the rest of the step could take very long
+		// End the program at its next probe. Probes don't count toward the sandbox's CPU limit (fuel), so handling the
+		// rest of the event could take very long.
+		d.server.SetProbe(nil)
 		return
 	}
+
 	if g != d.g || d.task == nil {
 		d.g, d.task = g, d.taskOf(g)
 	}
 	s, t := &d.sites[number], d.task
 	d.Memory, d.site = m, s
+
 	if s.role == studentCode {
 		t.site = int32(number)
 		if t.firstProbe == 0 {
@@ -95,6 +103,7 @@ func (d *detector) probe(m host.Memory, number int, g, value uint32) {
 	}
 }
 
+// mode returns the flags that all accesses at the site have.
 func (s *site) mode() mode {
 	switch s.role {
 	case encoder, decoder:
@@ -105,7 +114,8 @@ func (s *site) mode() mode {
 	return 0
 }
 
-// taskOf returns the task of a goroutine. If no go statement has made it, it is the scheduler's.
+// taskOf returns the task of goroutine g. A goroutine that no go statement created belongs to Go's scheduler, so a new
+// task starts with isRuntime set.
 func (d *detector) taskOf(g uint32) *task {
 	if d.tasks[g] == nil {
 		d.tasks[g] = &task{slot: noSlot, isRuntime: true}
@@ -114,12 +124,14 @@ func (d *detector) taskOf(g uint32) *task {
 	return d.tasks[g]
 }
 
-// callerRole returns the role of the function that has called the one with these arguments.
+// callerRole returns the role of the caller of a hooked function, given the address of the function's arguments.
 func (d *detector) callerRole(args uint32) role { return d.roleAt(d.returnAddress(args)) }
 
+// returnAddress returns the return address of a call, which lies on the stack just below the arguments.
 func (d *detector) returnAddress(args uint32) instrument.PC { return instrument.PC(d.word(args, -1)) }
 
-// accessCopy notes what the runtime does for the current site.
+// accessCopy records the read and the write that a runtime function, such as memmove, performs for the current site.
+// As with loads and stores, only the reads of labgob's encoder and the writes of its decoder count.
 func (d *detector) accessCopy(t *task, c goruntime.Copy) {
 	if c.From != 0 && d.site.role != decoder {
 		d.access(t, c.From, c.Size, origin{t.site, d.site.mode()})
@@ -129,12 +141,14 @@ func (d *detector) accessCopy(t *task, c goruntime.Copy) {
 	}
 }
 
-// addConflict notes a conflict, unless the same code has had one before.
+// addConflict records two unordered accesses to an address. Each pair of code locations is recorded only once, and
+// memory that does not belong to the student is ignored.
 func (d *detector) addConflict(address uint32, old, now shadowAccess) {
 	key := [2]origin{{old.site, old.mode}, {now.site, now.mode}}
 	if d.seen[key] || d.loopCounters[address] || len(d.conflicts) == maxConflicts || d.worksOnPooledMemory() {
 		return
 	}
+
 	d.seen[key], d.seen[[2]origin{key[1], key[0]}] = true, true
 	c := conflict{location{d.incarnation, address}, [2]shadowAccess{old, now}, d.node, -1, d.now}
 	if d.node >= d.servers {
@@ -144,9 +158,9 @@ func (d *detector) addConflict(address uint32, old, now shadowAccess) {
 	d.conflicts = append(d.conflicts, c)
 }
 
-// worksOnPooledMemory reports whether the current access is that of a library on behalf of fmt or labgob. For example,
-// fmt.Errorf sorts a slice with package slices. That memory passes between goroutines through a pool whose edges
-// don't count, so its accesses only seem unordered.
+// worksOnPooledMemory reports whether a library makes the current access on behalf of fmt or labgob. For example,
+// fmt.Errorf sorts a slice with package slices. Such memory passes between goroutines through a sync.Pool whose
+// synchronization the detector ignores, so the accesses only seem unordered.
 func (d *detector) worksOnPooledMemory() bool {
 	if d.site.role != library {
 		return false

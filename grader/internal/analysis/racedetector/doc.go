@@ -1,10 +1,48 @@
-// Package racedetector finds data races in the sandbox.
+// Package racedetector finds data races in a student's program while it runs in the WebAssembly sandbox. It knows
+// nothing about Raft or the lab's tests.
 //
-// Probes in the compiled module report the loads and stores of the student's functions, and the calls that
-// synchronize goroutines. They change no memory, so a run is the same as without them. A detector with vector
-// clocks decides whether two accesses are ordered. If some are not, the run is repeated, and a witness notes the
-// stacks, the locks and the variable at these accesses.
+// [Prepare] inserts probes, which are calls to the host, into the compiled module. They report memory accesses and the
+// calls that synchronize goroutines. Probes change no memory, so a run is the same as without them. [Program.Check]
+// then works in three phases:
 //
-// A report must never be wrong. So every shortcut either forgets an access or orders too much. The server's memory
-// is untrusted, and all work on it is limited. The package knows nothing of Raft or of the tests.
+//  1. The first pass runs the test with one detector for each server (detector.go). The detector tracks the
+//     happens-before order with vector clocks (clocks.go, edges.go, channels.go), and keeps the recent accesses to
+//     each word in shadow memory (shadow.go). Two unordered accesses, of which at least one writes, are a conflict.
+//  2. If there are conflicts, a second pass repeats the run. At the conflicting accesses, it collects the stacks and
+//     the held locks (collector.go), and the path from the server's struct to the address (memory.go).
+//  3. Each conflict becomes a [Race] (describe.go) with a variable name (names.go), source lines (lines.go,
+//     mentions.go, source.go) and advice (advice.go).
+//
+// # Accesses and edges
+//
+// Probes report the loads, stores, copies and map operations of the student's functions, of the RPC codec labgob, and
+// of a few libraries such as slices. A send in the student's code counts as a read of the channel, and a close as a
+// write. The detector keeps four accesses for each word, and forgets all accesses at a garbage collection.
+//
+// Happens-before edges come from go statements, channels, select, timers, atomics, semaphores, sync.Cond, sync.Pool,
+// iter.Pull and mutexes. Once, WaitGroup, sync.Map and context are built from these.
+//
+// The kit is our code inside the student's program. It provides the mutexes, and calls the student's methods for each
+// event, such as an RPC. Each event gets a fresh clock, and the kit adds only three orderings: Make precedes all
+// events, a client's operations follow each other, and Snapshot follows the messages that the service received.
+//
+// # No false positives
+//
+// A reported race must be real. So every approximation either forgets an access or adds an edge, and both can only
+// hide a race. A missing edge, in contrast, would invent a race. Prepare therefore fails if a function in
+// goruntime.Hooks is missing, is inlined or has unexpected arguments. For the same reason, a check stops before the
+// browser's engine would start to drop probes. The tests remove each edge in turn, and expect a race in code that has
+// none. Servers with planted races are in grader/testdata/races and races-kv.
+//
+// The server's memory is untrusted, so all work on it is bounded.
+//
+// # Why this design
+//
+// Go's own race detector needs a C compiler, runs the student's code with the user's privileges, and cannot repeat a
+// run. Instrumenting the source would need a second build, whose runs would differ from the graded ones. Locksets and
+// static analysis give false positives for designs that use channels or atomics. Vector clocks need no unlucky timing,
+// only both accesses in the same run, so a few tests find most races.
+//
+// The grader reports a race as advice, which costs no points, because many finished solutions contain one and MIT's
+// tests can miss it.
 package racedetector

@@ -8,14 +8,19 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/sandbox/host/instrument"
 )
 
-// An edge orders what one task has done before what another will do. Once, WaitGroup, Map and context need no hooks.
-// They consist of atomics, semaphores and channels.
+// This file creates the happens-before edges. It hooks the synchronizing functions of Go's runtime and of the kit,
+// which is our code inside the student's program. For an edge, one task (roughly, a goroutine) releases a vector
+// clock, and another task later acquires the same clock. Once, WaitGroup, sync.Map and context need no hooks, because
+// they are built from atomics, semaphores and channels.
+//
+// In a hook, d.word(args, n) reads word n of the hooked function's arguments, which its results follow.
 
-// hooks run when a function begins and when it returns. Either may be nil. An entry may run twice.
-// An exit may read the arguments that the function never assigns to.
+// hooks holds the handlers for a function's entry and exit. Either may be nil. The entry hook runs a second time if
+// the goroutine's stack has to grow. The exit hook may read the results, and those arguments that the function never
+// assigns to.
 type hooks struct{ entry, exit hook }
 
-// Functions of the kit, by their plain names.
+// The names of the hooked functions in the kit, as plainName returns them.
 const (
 	kitEvent     = "kit/guest.(*server).do"
 	kitOperation = "kit/guest.(*server).invoke"
@@ -27,7 +32,8 @@ const (
 	kitRWMutex   = "kit/sync.(*RWMutex)."
 )
 
-// kitHooks is like goruntime.Hooks. The kit itself keeps Go from inlining the methods that lock.
+// kitHooks lists the functions of the kit that checkHooks verifies in addition to goruntime.Hooks. The Lock methods
+// are not listed, because the kit itself prevents their inlining.
 var kitHooks = []goruntime.Hook{
 	{Name: kitEvent, Words: 2},
 	{Name: kitOperation, Words: 8},
@@ -40,20 +46,23 @@ var kitHooks = []goruntime.Hook{
 	{Name: kitRWMutex + "RUnlock", Words: 1, NeededBy: kitRWMutex + "RUnlock"},
 }
 
-// Keys in detector.clocks that are not addresses. An empty pool returns nil, so they begin after its offset.
+// These keys in detector.clocks belong to no object. They start above poolClock, because Get on an empty pool returns
+// nil, and so acquires the key 0 + poolClock.
 const (
 	keyCoroutines = poolClock + 1 + iota
 	keyOperations
 	keyService
 )
 
-// An object has further clocks at these offsets, where no atomic can be.
+// These offsets are added to an object's address to form keys in detector.clocks. Atomic variables are aligned, so
+// their keys cannot collide with these.
 const (
-	writerClock = 1
-	readerClock = 2
-	poolClock   = 3
+	writerClock = 1 // released by Unlock
+	readerClock = 2 // released by RUnlock
+	poolClock   = 3 // released when the object is put into a sync.Pool
 )
 
+// hooksOf returns the hooks for the named function. Both are nil for most functions.
 func hooksOf(name string) hooks {
 	if m := atomics.FindStringSubmatch(name); m != nil {
 		return hooks{entry: atomicOperation(m[1], m[2])}
@@ -68,7 +77,8 @@ var hooksByName = map[string]hooks{
 	goruntime.Newproc:  {entry: (*detector).noteGo},
 	goruntime.Newproc1: {exit: (*detector).onGoroutineCreated},
 	goruntime.Goexit:   {entry: func(d *detector, t *task, _ uint32) { d.freeSlot(t) }},
-	// From now on, the memory of any variable may become that of another.
+	// The garbage collector is about to free memory. An address may then be reused for another variable, so the
+	// recorded accesses become invalid.
 	goruntime.Sweep: {entry: func(d *detector, _ *task, _ uint32) { d.clearShadow() }},
 
 	goruntime.Makechan:  {exit: (*detector).onMakeChannel},
@@ -89,6 +99,7 @@ var hooksByName = map[string]hooks{
 	goruntime.PoolPut: {entry: (*detector).onPoolPut},
 	goruntime.PoolGet: {exit: func(d *detector, t *task, a uint32) { d.acquire(t, d.word(a, 2)+poolClock) }},
 
+	// These three functions implement iter.Pull.
 	goruntime.CoroLeave:  {entry: func(d *detector, _ *task, a uint32) { d.release(d.taskOf(d.word(a, 0)), keyCoroutines) }},
 	goruntime.CoroStart:  {entry: (*detector).onCoroutineResumed},
 	goruntime.CoroSwitch: {exit: (*detector).onCoroutineResumed},
@@ -106,7 +117,8 @@ var hooksByName = map[string]hooks{
 	kitRWMutex + "TryRLock": lockHooks(readerClock, true),
 	kitRWMutex + "RUnlock":  unlockHooks(readerClock),
 
-	// The kit uses a goroutine for many events. In the course, each has a new one.
+	// The kit reuses one goroutine for many events, but with MIT's tester each event has its own goroutine. So each
+	// event starts as a new task, which is ordered only after Make.
 	kitEvent: {entry: func(d *detector, t *task, _ uint32) {
 		d.resetTask(t, t.creator)
 		d.join(&t.clock, d.makeClock)
@@ -124,14 +136,15 @@ var hooksByName = map[string]hooks{
 	kitSnapshot:            {(*detector).actAsService, (*detector).actAsService},
 }
 
-// actAsService orders what a real service does on one goroutine: it receives messages, and calls Snapshot. In the kit,
-// a Snapshot that a test asks for is an event with its own task.
+// actAsService orders the receiving of applied messages and the calls of Snapshot, because a real service does both on
+// one goroutine. Without this hook, a Snapshot that a test requests would be an unordered event.
 func (d *detector) actAsService(t *task, _ uint32) {
 	d.acquire(t, keyService)
 	d.release(t, keyService)
 }
 
-// onGoroutineCreated orders a go statement before its goroutine. Go reuses the goroutines that have ended.
+// onGoroutineCreated orders a go statement before the new goroutine. It runs at the exit of runtime.newproc1(fn,
+// parent, callerPC, ...), which returns the child. Go reuses finished goroutines, so the child's task must be reset.
 func (d *detector) onGoroutineCreated(_ *task, args uint32) {
 	parent := d.taskOf(d.word(args, 1))
 	child := d.taskOf(d.word(args, 4))
@@ -145,14 +158,17 @@ func (d *detector) onGoroutineCreated(_ *task, args uint32) {
 
 func (d *detector) onCoroutineResumed(t *task, _ uint32) { d.acquire(t, keyCoroutines) }
 
+// onSetTimer orders the setting of a timer before its firing. It skips the timers of time.Sleep, which the scheduler
+// sets.
 func (d *detector) onSetTimer(t *task, args uint32) {
-	if !t.isRuntime { // the scheduler sets those of time.Sleep
+	if !t.isRuntime {
 		d.release(t, d.word(args, 0))
 		d.notePlace(d.word(args, 0), d.studentCaller())
 	}
 }
 
-// onRunTimer gives the scheduler the timer's clock. It then sends on a channel, or starts a goroutine.
+// onRunTimer gives the scheduler's task the clock of a timer that fires. The scheduler passes that clock on when it
+// sends on the timer's channel or starts the goroutine of time.AfterFunc.
 func (d *detector) onRunTimer(t *task, args uint32) {
 	if t.isRuntime {
 		t.clock, t.childStartedAt = t.clock[:0], d.setAt[d.word(args, 0)]
@@ -160,25 +176,30 @@ func (d *detector) onRunTimer(t *task, args uint32) {
 	d.acquire(t, d.word(args, 0))
 }
 
-// onWoken and wake are for semaphores and conditions. The garbage collector's semaphores would order all tasks.
+// onWoken runs when a wait on a semaphore or a sync.Cond ends. It ignores the runtime's own waits, because the
+// semaphores of the garbage collector would order all tasks.
 func (d *detector) onWoken(t *task, args uint32) {
 	if !t.inLockMethod && d.callerRole(args) != goRuntime {
 		d.acquire(t, d.word(args, 0))
 	}
 }
 
+// onWake runs when a task releases a semaphore or signals a sync.Cond.
 func (d *detector) onWake(t *task, args uint32) {
 	if !t.inLockMethod {
 		d.release(t, d.word(args, 0))
 	}
 }
 
+// onPoolPut orders Pool.Put before the Get that returns the same object, except for the pools of fmt and labgob.
 func (d *detector) onPoolPut(t *task, args uint32) {
 	if d.callerRole(args) != noEdges {
 		d.release(t, d.word(args, 2)+poolClock)
 	}
 }
 
+// readsMap returns a hook that records a read of the map in the given argument word. The first word of a map stands
+// for the whole map.
 func readsMap(argument int, m mode) hook {
 	return func(d *detector, t *task, args uint32) {
 		if address := d.word(args, argument); address != 0 {
@@ -187,7 +208,7 @@ func readsMap(argument int, m mode) hook {
 	}
 }
 
-// addCounter notes a variable that the kit has added to one of the student's loops.
+// addCounter registers a counter that the grader added to one of the student's loops. Races on it are not reported.
 func (d *detector) addCounter(_ *task, args uint32) {
 	if address := d.word(args, 0); !d.loopCounters[address] {
 		d.loopCounters[address] = true
@@ -195,7 +216,8 @@ func (d *detector) addCounter(_ *task, args uint32) {
 	}
 }
 
-// lockHooks returns the hooks of a method that locks for writers or for readers.
+// lockHooks returns the hooks for a method that takes a mutex. side is writerClock for Lock and readerClock for RLock.
+// mayFail is set for TryLock and TryRLock.
 func lockHooks(side uint32, mayFail bool) hooks {
 	return hooks{
 		func(d *detector, t *task, args uint32) { t.lock, t.inLockMethod = d.word(args, 0), true },
@@ -204,6 +226,8 @@ func lockHooks(side uint32, mayFail bool) hooks {
 			if mayFail && !d.flag(args, 1) {
 				return
 			}
+
+			// A reader is ordered only after earlier writers. A writer is also ordered after earlier readers.
 			d.acquire(t, t.lock+writerClock)
 			if side == writerClock {
 				d.acquire(t, t.lock+readerClock)
@@ -213,6 +237,7 @@ func lockHooks(side uint32, mayFail bool) hooks {
 	}
 }
 
+// unlockHooks returns the hooks for Unlock if side is writerClock, or for RUnlock if it is readerClock.
 func unlockHooks(side uint32) hooks {
 	return hooks{
 		func(d *detector, t *task, args uint32) {
@@ -225,8 +250,11 @@ func unlockHooks(side uint32) hooks {
 	}
 }
 
+// atomics matches the functions of sync/atomic, and captures the operation and the operand's width.
 var atomics = regexp.MustCompile(`^sync/atomic\.(Load|Store|Add|Swap|CompareAndSwap|And|Or)(?:Int|Uint|Pointer)(32|64|ptr)?$`)
 
+// atomicOperation returns the hook for a function of sync/atomic, such as AddInt32 for verb "Add" and bits "32".
+// Loading acquires the clock of the address, and storing releases it.
 func atomicOperation(verb, bits string) hook {
 	loads := verb != "Store"
 	stores := verb != "Load"
@@ -237,6 +265,7 @@ func atomicOperation(verb, bits string) hook {
 	if stores {
 		m |= write
 	}
+
 	return func(d *detector, t *task, args uint32) {
 		if t.inLockMethod {
 			return
@@ -247,10 +276,12 @@ func atomicOperation(verb, bits string) hook {
 		if caller == noEdges {
 			return
 		}
+
 		if loads {
 			d.acquire(t, address)
 		}
-		if caller == studentCode { // another access to it may be a plain one
+		// An atomic operation can still race with a plain access to the same variable.
+		if caller == studentCode {
 			d.access(t, address, size, origin{int32(from), m})
 		}
 		if stores {

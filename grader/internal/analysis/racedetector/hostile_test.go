@@ -1,5 +1,7 @@
 package racedetector
 
+// These tests check that the detector neither panics nor hangs if the student's program corrupts its own memory.
+
 import (
 	"encoding/binary"
 	"math/rand/v2"
@@ -10,8 +12,8 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// noise is a server's memory after unsafe code has overwritten it. Its words look like pointers into it, like
-// kinds of types, like return addresses, or like nothing.
+// noise imitates a server's memory that unsafe code overwrote. Its words are random numbers, or look like valid
+// pointers, return addresses or the kind bytes of type descriptors.
 type noise []byte
 
 const noiseSize = 1 << 10
@@ -38,7 +40,7 @@ func (n noise) Read(address, size uint32) []byte {
 	return n[address : address+size]
 }
 
-// A noisyServer lets a test call its probe.
+// A noisyServer is a fake server that exposes the detector's probe function, so that a test can call it directly.
 type noisyServer struct {
 	sim.Server
 	probe host.Probe
@@ -54,6 +56,7 @@ func testHostileMemory(t *testing.T, s testProgram) {
 			hooked = append(hooked, i)
 		}
 	}
+
 	described := 0
 	for seed := range uint64(40) {
 		report := s.Check(func(wrap func(sim.Factory) sim.Factory, _ func() bool) {
@@ -61,9 +64,13 @@ func testHostileMemory(t *testing.T, s testProgram) {
 			server := new(noisyServer)
 			memory := newNoise(r, s.sites)
 			d := wrap(func(int, int, uint64) sim.Server { return server })(0, 0, 0).(*watchedServer).detector
-			for g := uint32(0); g < noiseSize; g += wordSize { // noise rarely looks like a go statement
+
+			// The detector ignores goroutines that no go statement created, and random probes rarely form a go
+			// statement.
+			for g := uint32(0); g < noiseSize; g += wordSize {
 				d.taskOf(g).isRuntime = false
 			}
+
 			for server.probe != nil {
 				number := r.IntN(len(s.sites))
 				if r.IntN(4) == 0 {
@@ -77,6 +84,7 @@ func testHostileMemory(t *testing.T, s testProgram) {
 			t.Errorf("seed %d: cut is %v, with %d races", seed, report.Cut, len(report.Races))
 		}
 	}
+
 	if described == 0 {
 		t.Error("the noise has never reached the code that describes a race")
 	}

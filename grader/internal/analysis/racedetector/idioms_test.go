@@ -1,5 +1,8 @@
 package racedetector
 
+// These tests add the concurrency idioms in testdata to a correct Raft server. The idioms in clean.go are properly
+// synchronized, those in racy.go have races, and those in greedy.go exhaust the detector's limits.
+
 import (
 	"reflect"
 	"regexp"
@@ -14,7 +17,8 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// The numbers of servers that choose the idioms: see tryIdioms in testdata.
+// The size of the cluster selects the idioms that tryIdioms in testdata runs, so one compiled program serves all
+// tests.
 const (
 	clean = iota + 3
 	racy
@@ -30,11 +34,14 @@ func TestIdioms(t *testing.T) {
 	for name, f := range readFolders("testdata") {
 		files["raft/"+name] = f
 	}
-	// Only the end of Make orders these reads.
+
+	// Make writes the variable made, and three methods read it without a lock. Only the edge from the end of Make
+	// orders these accesses.
 	replace(t, files["raft/raft.go"], `\treturn rf\n`, "\ttryIdioms(len(peers), me)\n\tmade = true\n$0")
 	replace(t, files["raft/raft.go"], `func \(rf \*Raft\) (GetState|Start|Snapshot)\(.*\n`, "$0\tuse(made)\n")
 	replace(t, files["raft/raft.go"], `\z`, "var made bool\n")
 	s := compile(t, raftSource(files))
+
 	for _, test := range []struct {
 		name string
 		run  func(*testing.T, testProgram)
@@ -58,6 +65,8 @@ func testClean(t *testing.T, s testProgram) {
 	}
 }
 
+// testEdges disables one hook at a time, and expects a false race in the clean idioms. That shows that the idioms
+// exercise each happens-before edge.
 func testEdges(t *testing.T, s testProgram) {
 	findsRace := func(s testProgram) bool {
 		return slices.ContainsFunc([]uint64{0, 1, 2}, func(seed uint64) bool {
@@ -78,7 +87,8 @@ func testEdges(t *testing.T, s testProgram) {
 		}
 	}
 
-	// Libraries use Go's own locks, which consist of atomics and semaphores.
+	// Libraries use Go's own mutexes, which have no hooks. The hooks for the atomics and semaphores inside a mutex
+	// must be enough to order its users.
 	plain := s.withoutHooks("^kit/sync")
 	if findsRace(plain) {
 		t.Error("Go's own locks don't order the idioms")
@@ -89,7 +99,8 @@ func testEdges(t *testing.T, s testProgram) {
 		}
 	}
 
-	// Without its hook, no goroutine would count at all. So this one only drops the edge.
+	// Without the hook for go statements, the detector would ignore all goroutines. So keep the hook, and remove only
+	// its edge by clearing the new goroutine's clock.
 	orphans := s.withoutHooks()
 	for i, site := range orphans.sites {
 		if s.nameAt(site.First) == goruntime.Newproc1 {
@@ -104,6 +115,7 @@ func testEdges(t *testing.T, s testProgram) {
 	}
 }
 
+// testRacy expects a race in each line of racy.go that ends with the comment "want VARIABLE".
 func testRacy(t *testing.T, s testProgram) {
 	found := s.check(scenario{servers: racy}).Races
 	for i, line := range strings.Split(string(readFolders("testdata")["racy.go"].Data), "\n") {
@@ -121,6 +133,7 @@ func testRacy(t *testing.T, s testProgram) {
 			t.Errorf("racy.go:%d: want a race on %s, got %+v", i+1, variable, here)
 		}
 	}
+
 	if again := s.check(scenario{servers: racy}).Races; !reflect.DeepEqual(found, again) {
 		t.Error("the same run has other races")
 	}
@@ -143,6 +156,7 @@ func testLimits(t *testing.T, s testProgram) {
 			t.Errorf("%s: stopped is %v, with %d conflicts and work for %d probes left", name, p.stopped, len(p.conflicts), p.workLeft)
 		}
 	}
+
 	r := s.Check(func(wrap func(sim.Factory) sim.Factory, enough func() bool) {
 		s.run(scenario{servers: racy}, wrap, enough)
 	}, 30_000)
@@ -178,6 +192,7 @@ func TestOperationsOfAClientAreOrdered(t *testing.T) {
 	replace(t, files["kv/client.go"], `.*ck\.mu\.(Unl|L)ock\(\)`, "")
 	lab, _ := labs.Named("kv")
 	s := compile(t, submission.Source{Dir: ".", Files: files, Lab: submission.Lab{Packages: []string{"kv", "raft"}, Files: lab}})
+
 	sc := scenario{servers: 3, clients: 1}
 	if r := s.check(sc); r.Races != nil {
 		t.Errorf("a clerk needs no lock, but got %+v", r)
@@ -193,6 +208,7 @@ func TestScriptedSnapshotsAreOrderedLikeAService(t *testing.T) {
 	replace(t, files["raft/snapshot.go"], `func \(rf \*Raft\) Snapshot\(.*\n`, "$0\tsum += marks[index]\n")
 	replace(t, files["raft/snapshot.go"], `\z`, "var marks [100]int\nvar sum int\n")
 	s := compile(t, raftSource(files))
+
 	sc := scenario{servers: 3, snapshots: true}
 	if r := s.check(sc); r.Races != nil || r.Cut {
 		t.Errorf("a service receives a message before its snapshot, but got %+v", r)

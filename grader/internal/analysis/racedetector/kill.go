@@ -5,8 +5,9 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// A Killer calls Kill on the servers of a finished run, as the course's tester does at the end of each test.
-// The simulation never calls Kill, except in a few tests of 2025, so the detector would miss all races with it.
+// A Killer calls Kill on the servers of a finished run, as MIT's tester does at the end of each test in some course
+// years. The simulation itself calls Kill only in a few tests of 2025, so without a Killer the detector would miss the
+// races that involve Kill.
 //
 // The Killer works outside of the simulation, and discards the servers' effects. So the run stays the same, and
 // nothing that happens after Kill can fail a test. The zero value is ready to use. Call Close at the end.
@@ -14,10 +15,10 @@ type Killer struct {
 	servers []*keptServer // the last incarnation of each node, or nil
 }
 
-// A keptServer stays open after the simulation has closed it.
+// A keptServer is a server that ignores the simulation's call of Close, so that the Killer can still use it.
 type keptServer struct {
 	sim.Server
-	now, deadline sim.Time // of its last step
+	now, deadline sim.Time // the time of the server's last event, and of its next timer
 }
 
 func (s *keptServer) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
@@ -46,11 +47,12 @@ func (k *Killer) Wrap(factory sim.Factory) sim.Factory {
 // and notice that it was killed.
 const afterKill = sim.Second
 
-// atEndOfTest is the Index of a Kill request that follows a finished run. Such a request also reaches a service,
-// works in every year, and gets no answer.
+// atEndOfTest is the value of Request.Index that marks a Kill request after a finished run. Unlike a test's Kill
+// request, it also kills the service, works in every course year, and gets no response.
 const atEndOfTest = 1
 
-// Kill calls Kill on each server, also on a crashed one. It stops as soon as enough returns true.
+// Kill calls Kill on each server, including crashed ones, and then fires its timers for the duration afterKill. It
+// stops as soon as enough returns true.
 func (k *Killer) Kill(enough func() bool) {
 	for _, s := range k.servers {
 		if s == nil || enough() {

@@ -6,18 +6,20 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/sandbox/host/instrument"
 )
 
-// On WebAssembly, Go records the line of each call, but not of each load and store. These lie between two recorded
-// lines, with no call in between. So the line of an access is the one there that uses its variable in the same way.
-// If there are two, both are in the race.
+// This file finds the source line of a load or a store. On WebAssembly, Go's line table contains the lines of calls
+// and of the ends of blocks, but not those of single loads and stores. An access lies between two such known lines,
+// called anchors, with no call in between. So we pick the expression (a mention) that is closest to the anchors and
+// uses the same variable in the same way. If two lines there qualify, either is right, because both are in the race.
 
-// An anchor is a recorded line next to an access.
+// An anchor is an entry of the line table that is close to an access.
 type anchor struct {
-	calls   []instrument.Call // the student's, the innermost first
-	before  bool              // the access comes after it
-	inlined string            // the library's function that was inlined there, or ""
+	calls   []instrument.Call // the student's frames, innermost first; more than one if functions were inlined
+	before  bool              // the anchor precedes the access
+	inlined string            // the library function that was inlined at the anchor, or ""
 }
 
-// studentCalls returns the student's lines at an address, and the function that the first of them has inlined there.
+// studentCalls returns the student's frames at pc, the innermost first. Inlining can put several frames at one
+// address. inside is the library function that the innermost of these frames calls inline at pc, or "".
 func (p *Program) studentCalls(pc instrument.PC) (calls []instrument.Call, inside string) {
 	for _, c := range p.symbols.Calls(pc) {
 		if p.isStudentFile(c.File) {
@@ -32,19 +34,21 @@ func (p *Program) studentCalls(pc instrument.PC) (calls []instrument.Call, insid
 // maxAnchors limits the work for an access in a very long block.
 const maxAnchors = 32
 
-// anchorsBefore reaches back over the check of an index, because Go delays a load until its value is used.
+// anchorsBefore is the number of code addresses before an access that serve as anchors. It is large enough to reach
+// back past a bounds check, because the compiler delays a load until its value is used.
 const anchorsBefore = 3
 
-// anchors returns the lines after a load or a store, and then those before it.
+// anchors returns the anchors of a load or a store: first those that follow it, then those that precede it.
 func (p *Program) anchors(s *site) (list []anchor) {
 	add := func(pc instrument.PC, before bool) {
 		if calls, inside := p.studentCalls(pc); calls != nil {
-			if pc+1 < s.First { // that function has ended
+			if pc+1 < s.First { // a function that was inlined this far back ended before the access
 				inside = ""
 			}
 			list = append(list, anchor{calls, before, inside})
 		}
 	}
+
 	for pc := s.First; pc <= min(s.Last, s.First+maxAnchors); pc++ {
 		add(pc, false)
 	}
@@ -54,23 +58,30 @@ func (p *Program) anchors(s *site) (list []anchor) {
 	return list
 }
 
-// A match is the mention that an access stands for.
+// A match is the expression that most likely made an access.
 type match struct {
 	*mention
-	calls    []instrument.Call
-	distance int
+	calls    []instrument.Call // the student's frames, starting with the line of the expression
+	distance int               // the distance from the anchor in lines, plus penalties
 }
 
-// What makes a mention less likely, in lines of distance.
+// These penalties, measured in lines, are added to the distance of a mention that is less likely to be the access.
 const (
-	callerPenalty    = 4  // the anchor is in a function that was inlined into the mention's
-	maybePenalty     = 6  // see fitsMaybe
-	wrongSidePenalty = 30 // the compiler has moved the access, or the line of a loop's head follows its body
-	branchPenalty    = 60 // the code at the anchor can run without it
-	tooFar           = 1 << 20
+	// The anchor is in an inlined function, and the mention is in its caller.
+	callerPenalty = 4
+	// The mention may refer to another variable (fitsMaybe).
+	maybePenalty = 6
+	// The mention is on the wrong side of the anchor. It can still be the access, because the compiler moves code and
+	// places the header of a loop after its body.
+	wrongSidePenalty = 30
+	// The mention is in a block that does not contain the anchor, so it may not have run.
+	branchPenalty = 60
+	// tooFar is the distance if no mention is found.
+	tooFar = 1 << 20
 )
 
-// findMention returns the mention of a target that is closest to the anchors. Its distance is tooFar if there is none.
+// findMention returns the expression closest to the anchors that reads or writes t, as u specifies. If there is none,
+// the match has a nil mention and the distance tooFar.
 func (s *source) findMention(anchors []anchor, t *target, u use) match {
 	best := match{distance: tooFar}
 	for _, a := range anchors {
@@ -80,6 +91,7 @@ func (s *source) findMention(anchors []anchor, t *target, u use) match {
 				if f == fitsNot {
 					continue
 				}
+
 				distance := m.distance(call.Line.Line, a.before) + depth*callerPenalty
 				if f == fitsMaybe {
 					distance += maybePenalty
@@ -94,15 +106,15 @@ func (s *source) findMention(anchors []anchor, t *target, u use) match {
 	return best
 }
 
-// mentionWindow is how many mentions before and after the start of a line are searched. That is about 40 lines each way.
+// mentionWindow is the number of mentions that are searched on each side of a line. That is about 40 lines each way.
 const mentionWindow = 200
 
-// mentionsAround returns the mentions near a line that are in its function. The first and the last line of a function
-// literal also belong to the function around it.
+// mentionsAround returns the mentions that are near the line l and in the same function. The first and the last line
+// of a function literal also count as part of the enclosing function.
 func (s *source) mentionsAround(l instrument.Line) (list []*mention) {
 	all := s.files[l.File].mentions
 	at, _ := slices.BinarySearchFunc(all, l.Line, func(m mention, line int) int { return m.line - line })
-	innermost := 0
+	innermost := 0 // the first line of the innermost function that strictly encloses l
 	for i := max(0, at-mentionWindow); i < min(len(all), at+mentionWindow); i++ {
 		f := all[i].function
 		if f.contains(l.Line) {
@@ -115,18 +127,23 @@ func (s *source) mentionsAround(l instrument.Line) (list []*mention) {
 	return slices.DeleteFunc(list, func(m *mention) bool { return m.function.first < innermost })
 }
 
-// distance says how far a mention is from an anchor's line.
+// distance returns the number of lines between m and an anchor's line, plus penalties. before means that the anchor
+// precedes the access.
 func (m *mention) distance(line int, before bool) int {
 	lines := line - m.line
 	if before {
 		lines = -lines
 	}
 	distance := max(lines, -lines)
-	// A call has the line of its parenthesis, although its arguments come first.
+
+	// A call that spans several lines has the line of its opening parenthesis. Its arguments are on later lines but
+	// run first, so they are not on the wrong side.
 	if sameStatement := (span{m.statement.first, m.line}).contains(line); lines < 0 && !sameStatement {
 		distance += wrongSidePenalty
 	}
-	if before { // that line may be in another branch, so it says less
+
+	// An anchor that precedes the access may belong to another branch, so it is weaker evidence.
+	if before {
 		return distance + wrongSidePenalty/2
 	}
 	if !m.block.contains(line) {

@@ -19,17 +19,19 @@ import (
 
 var programsFlag = flag.String("programs", fixtures+"variants/*", "compare the lines in the Rafts that match this `pattern`")
 
-// A listingKey is a load or a store in the compiler's listing, which has the line of every instruction.
+// A listingKey identifies a load or a store in the compiler's assembly listing. Unlike the binary, the listing
+// contains the source line of every instruction.
 type listingKey struct {
 	function string
-	pc       instrument.PC // within the function
+	pc       instrument.PC // relative to the start of the function
 	kind     instrument.SiteKind
 	offset   uint32
 }
 
 var listingLine = regexp.MustCompile(`^\t0x\w+ (\d+) \((.*:\d+)\)\t[IF]\d\d(Load|Store)\w*\t\$(\d+)$`)
 
-// listing returns the places of the student's loads and stores, with the base names of their files.
+// listing compiles the student's package with -S, and returns the source lines of its loads and stores in the form
+// "raft.go:12".
 func listing(t *testing.T, src submission.Source, s testProgram) map[listingKey][]string {
 	src.GoVersion = s.built.Go
 	tree := must(submission.Prepare(src))
@@ -38,12 +40,14 @@ func listing(t *testing.T, src submission.Source, s testProgram) map[listingKey]
 		must(0, os.MkdirAll(filepath.Join(dir, path.Dir(name)), 0o777))
 		must(0, os.WriteFile(filepath.Join(dir, name), data, 0o666))
 	}
+
 	cmd := exec.Command("go", "build", "-trimpath", "-gcflags=-S", path.Dir(s.built.Sources[0].Module))
 	cmd.Dir, cmd.Env = dir, append(os.Environ(), "GOOS=wasip1", "GOARCH=wasm", "GOWORK=off")
 	out, err := cmd.CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
+
 	kinds := map[string]instrument.SiteKind{"Load": instrument.SiteLoad, "Store": instrument.SiteStore}
 	places := map[listingKey][]string{}
 	function := ""
@@ -58,8 +62,11 @@ func listing(t *testing.T, src submission.Source, s testProgram) map[listingKey]
 	return places
 }
 
-// Without the edges of locks and channels, almost every access of a server is in a race. A few lines differ.
-// The compiler gives some loads the line that uses their value, and two lines in a row may read the same variable.
+// This test compares the lines that the detector infers with the lines in the compiler's listing. It disables the
+// hooks of locks and channels, so that almost every access of a server is reported as a race.
+//
+// A few differences are expected: the compiler attributes some loads to the line that uses the value, and two
+// consecutive lines may read the same variable.
 func TestLinesAreThoseOfTheCompiler(t *testing.T) {
 	tier.Long(t)
 	all, differ := 0, 0
@@ -75,6 +82,7 @@ func TestLinesAreThoseOfTheCompiler(t *testing.T) {
 				first := &pass{Program: s.Program, workLeft: ampleWork, seen: seen}
 				s.run(sc, first.wrap, func() bool { return false })
 				w := s.runPass(sc, newCollector(first.conflicts)).collector
+
 				for _, c := range first.conflicts {
 					r, ok := s.describeConflict(c, w)
 					for _, access := range c.accesses {
@@ -91,13 +99,15 @@ func TestLinesAreThoseOfTheCompiler(t *testing.T) {
 			all += len(compared)
 		})
 	}
+
 	t.Logf("%d of %d lines differ", differ, all)
 	if 20*differ >= all {
 		t.Error("want fewer than one in twenty")
 	}
 }
 
-// listedAt returns the places in the student's files that the listing has for a site.
+// listedAt returns the source lines that the listing gives for a probe's instruction. It returns nil if any of them is
+// outside of the student's files.
 func (s testProgram) listedAt(places map[listingKey][]string, at *site) (list []string) {
 	for pc := at.First; pc <= at.Last && at.Size > 0; pc++ {
 		list = append(list, places[listingKey{s.symbols.At(pc).Name, pc - pc.Start(), at.Kind, at.Offset}]...)
@@ -110,7 +120,7 @@ func (s testProgram) listedAt(places map[listingKey][]string, at *site) (list []
 	return list
 }
 
-// hasLine reports whether a race has one of the lines, for its write or for its read.
+// hasLine reports whether one of the lines in want is on the stack of a write of r, or of a read if writes is false.
 func hasLine(t *testing.T, r Race, writes bool, want []string) bool {
 	var got []string
 	for _, a := range r.Accesses {

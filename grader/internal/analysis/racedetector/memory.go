@@ -1,5 +1,12 @@
 package racedetector
 
+// This file finds out which variable lives at an address, so that a report can say "rf.log" instead of a number. It
+// works like package reflect, but from outside of the sandbox: it starts at the server's struct, and follows fields,
+// pointers and slices with the help of the type descriptors that Go stores in the program's memory. A type (t or typ)
+// is always the address of such a descriptor.
+//
+// The student's program can overwrite any of this memory, so every loop is bounded.
+
 import (
 	"encoding/binary"
 	"reflect"
@@ -9,12 +16,14 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/sandbox/host"
 )
 
-// memory reads a server's values, and Go's descriptions of their types. Addresses outside of it read as zero.
+// memory reads values and type descriptors from a sandboxed program. An address that is out of range reads as zero.
 type memory struct{ host.Memory }
 
+// wordSize is the size in bytes of a pointer or an int in Go on WebAssembly.
 const wordSize = 8
 
-// word returns the lower half of word n from an address. That is all of a pointer or a length.
+// word returns the low 32 bits of the word at address + n*wordSize. They are enough for any pointer or length, because
+// WebAssembly has 32-bit addresses.
 func (m memory) word(address uint32, n int) uint32 {
 	if b := m.Read(address+uint32(wordSize*n), 4); len(b) == 4 {
 		return binary.LittleEndian.Uint32(b)
@@ -22,9 +31,11 @@ func (m memory) word(address uint32, n int) uint32 {
 	return 0
 }
 
+// flag returns the bool at address + n*wordSize.
 func (m memory) flag(address uint32, n int) bool { return m.word(address, n)&0xff != 0 }
 
-// onStack reports whether an address is on the stack of goroutine g, which begins with its bounds.
+// onStack reports whether an address is on a goroutine's stack. g is the address of the goroutine's runtime.g, whose
+// first two words are the bounds of the stack. If g is invalid, the result is true.
 func (m memory) onStack(g, address uint32) bool {
 	b := m.Read(g, 2*wordSize)
 	if len(b) == 0 {
@@ -33,20 +44,21 @@ func (m memory) onStack(g, address uint32) bool {
 	return binary.LittleEndian.Uint32(b) <= address && address < binary.LittleEndian.Uint32(b[wordSize:])
 }
 
-// The description of a type in Go's package internal/abi.
+// The layout of a type descriptor, as Go's package internal/abi defines it. Its first word is the type's size.
 const (
-	typeKindByte = 23
-	typeElem     = 6 // a word, like the following ones
-	typeFields   = 7
-	fieldWords   = 3 // name, type, offset
+	typeKindByte = 23 // byte offset of the reflect.Kind, which is in the low 5 bits
+	typeElem     = 6  // word offset of the element type of a pointer, a slice or an array
+	typeFields   = 7  // word offset of a struct's slice of field descriptors
+	fieldWords   = 3  // words in a field descriptor: name, type and offset
 )
 
-// Limits for the search of one address.
+// Limits for one pathSearch.
 const (
-	maxFields = 200
-	maxDepth  = 8
-	maxVisits = 2000 // values and fields
-	// maxElements are searched in a slice. That is enough for one of each peer.
+	maxFields = 200  // fields that are read from one struct
+	maxDepth  = 8    // levels of nesting that are followed
+	maxVisits = 2000 // values and fields that are examined in total
+	// maxElements is the number of slice elements that are searched for further pointers. It is enough for a slice
+	// with one element per peer.
 	maxElements = 9
 )
 
@@ -54,43 +66,50 @@ func (m memory) size(t uint32) uint32       { return m.word(t, 0) }
 func (m memory) elem(t uint32) uint32       { return m.word(t, typeElem) }
 func (m memory) kind(t uint32) reflect.Kind { return reflect.Kind(m.word(t+typeKindByte, 0) & 31) }
 
-// A field is a field of a struct, or an element if it has no name. The names of all fields stand for the struct's type,
-// so a name only reaches a report if the source has the same struct.
+// A field is one component of a path: a struct field or, if name is "", an element of a slice, an array or a map.
+// shape identifies the struct that contains the field. A name from the untrusted memory appears in a report only if
+// the student's source declares a struct with the same shape.
 type field struct{ name, shape string }
 
+// shapeOf returns the shape of a struct, which is the list of its field names, such as "Term,Command". Shapes match
+// the struct types in memory with the struct types in the source.
 func shapeOf(names []string) string { return strings.Join(names, ",") }
 
-// A value is a variable in memory, with the way to it.
+// A value is a variable in the program's memory, together with the path by which the search reached it.
 type value struct {
 	address, typ uint32
-	path         []field
-	directFrom   int // path has no pointer from here on
+	path         []field // for rf.log[3].Term, the names are "log", "" and "Term"
+	directFrom   int     // path[directFrom:] is the part after the last pointer, slice or map was followed
 }
 
-// inner returns a part of v.
+// inner returns the field or element f of v, which has the given address and type.
 func (v value) inner(address, typ uint32, f field) value {
 	return value{address, typ, append(slices.Clip(v.path), f), v.directFrom}
 }
 
-// A pathSearch looks for the way to an address.
+// A pathSearch finds the field path, such as rf.log[3].Term, that leads to the address target.
 type pathSearch struct {
 	memory
 	target uint32
-	visits int
+	visits int // the work so far, limited by maxVisits
 }
 
+// containsTarget reports whether the target lies within the size bytes that start at address.
 func (s *pathSearch) containsTarget(address, size uint32) bool {
 	return address != 0 && s.target-address < size
 }
 
+// fields returns the fields of the struct v.
 func (s *pathSearch) fields(v value) (list []value) {
 	var names []string
 	for i := range int(min(s.word(v.typ, typeFields+1), maxFields)) {
 		f := s.word(v.typ, typeFields) + uint32(i*fieldWords*wordSize)
 		name := s.word(f, 0) // flags, length, text
 		names = append(names, string(s.Read(name+2, s.word(name+1, 0)&0x7f)))
+
 		list = append(list, v.inner(v.address+s.word(f, 2), s.word(f, 1), field{name: names[i]}))
 	}
+
 	shape := shapeOf(names)
 	for _, f := range list {
 		f.path[len(v.path)].shape = shape
@@ -99,12 +118,13 @@ func (s *pathSearch) fields(v value) (list []value) {
 	return list
 }
 
-// element returns the element with the target, in a list that begins at an address.
+// element returns the element of the array or slice list that contains the target. The elements start at address and
+// have the type typ.
 func (s *pathSearch) element(list value, address, typ uint32) value {
 	return list.inner(s.target-(s.target-address)%max(1, s.size(typ)), typ, field{})
 }
 
-// narrow returns the smallest part of v that contains the target.
+// narrow returns the innermost field or array element of v that contains the target. It follows no pointers.
 func (s *pathSearch) narrow(v value) value {
 	for range maxDepth {
 		switch s.kind(v.typ) {
@@ -122,7 +142,8 @@ func (s *pathSearch) narrow(v value) value {
 	return v
 }
 
-// findFrom returns the target by the shortest way from some values. It enters only the structs whose shapes are known.
+// findFrom searches breadth-first from the roots, and returns the variable at the target with its shortest path. It
+// follows the pointers in a struct only if known returns true for the struct's shape.
 func (s *pathSearch) findFrom(roots []value, known func(shape string) bool) (_ value, found bool) {
 	for queue := slices.Clone(roots); len(queue) > 0 && s.visits < maxVisits; queue = queue[1:] {
 		v := queue[0]
@@ -133,6 +154,8 @@ func (s *pathSearch) findFrom(roots []value, known func(shape string) bool) (_ v
 		if s.containsTarget(v.address, s.size(v.typ)) {
 			return s.narrow(v), true
 		}
+
+		// Pointers, maps, channels and slices all begin with a pointer. For other kinds, these values are not used.
 		pointer := s.word(v.address, 0)
 		elem := s.elem(v.typ)
 		pointee := value{pointer, elem, v.path, len(v.path)}
@@ -144,10 +167,12 @@ func (s *pathSearch) findFrom(roots []value, known func(shape string) bool) (_ v
 		case reflect.Pointer:
 			queue = append(queue, pointee)
 		case reflect.Map:
+			// Every operation on a map is recorded as an access to the map's first word.
 			if pointer == s.target {
 				return pointee.inner(pointer, 0, field{}), true
 			}
 		case reflect.Chan:
+			// A send or a close is recorded as an access to the channel's buffer pointer.
 			if pointer+channelBuffer*wordSize == s.target {
 				return pointee.inner(pointer, 0, field{}), true
 			}

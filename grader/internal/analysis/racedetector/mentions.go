@@ -1,5 +1,9 @@
 package racedetector
 
+// This file decides which expressions in the student's source may have made a given memory access. For example,
+// "rf.log[i].Term = 3" can be a write to a log entry, but "len(rf.log)" cannot. The binary has no exact lines for
+// loads and stores, so lines.go picks the closest expression that fits.
+
 import (
 	"go/ast"
 	"go/token"
@@ -10,13 +14,14 @@ import (
 // A mention is an expression that reads or writes a variable.
 type mention struct {
 	expr     ast.Expr
-	self     use // of the variable
-	elements use // of its elements, if it is a slice or a map
+	self     use // how the variable itself is used
+	elements use // how its elements are used, if the variable is a slice or a map
 
 	line                       int
-	statement, block, function span // that it is in
+	statement, block, function span // the lines of the innermost enclosing statement, block and function
 }
 
+// A use is a set of the flags reads and writes.
 type use uint8
 
 const (
@@ -24,7 +29,8 @@ const (
 	writes
 )
 
-// mentionOf returns the mention that n is. outer has the nodes around it.
+// mentionOf returns n as a mention. ok is false unless n reads or writes a variable inside a function. outer contains
+// the ancestors of n, the outermost first.
 func (s *source) mentionOf(n ast.Node, outer []ast.Node) (m mention, ok bool) {
 	switch n := n.(type) {
 	case *ast.Ident:
@@ -36,8 +42,10 @@ func (s *source) mentionOf(n ast.Node, outer []ast.Node) (m mention, ok bool) {
 	default:
 		return m, false
 	}
+
 	m.expr, m.line = n.(ast.Expr), s.line(n.Pos())
 	m.self, m.elements = s.useOf(m.expr, outer[len(outer)-1])
+
 	var statement, block, function ast.Node
 	for _, o := range outer {
 		switch o.(type) {
@@ -56,16 +64,18 @@ func (s *source) mentionOf(n ast.Node, outer []ast.Node) (m mention, ok bool) {
 	if function == nil {
 		return m, false
 	}
+
 	m.statement, m.block, m.function = s.span(statement), s.span(block), s.span(function)
 	return m, m.self|m.elements != 0
 }
 
-// useOf returns what parent does with an expression, and with its elements.
+// useOf returns whether the parent node reads or writes the expression e, and whether it reads or writes e's elements.
 func (s *source) useOf(e ast.Expr, parent ast.Node) (self, elements use) {
 	switch e.(type) {
 	case *ast.CompositeLit, *ast.KeyValueExpr:
 		return writes, 0
 	}
+
 	switch p := parent.(type) {
 	case *ast.AssignStmt:
 		if !slices.Contains(p.Lhs, e) {
@@ -93,7 +103,7 @@ func (s *source) useOf(e ast.Expr, parent ast.Node) (self, elements use) {
 	case *ast.SelectorExpr:
 		_, isStruct := s.typeOf(e).(*types.Struct)
 		if _, isField := s.info.Uses[p.Sel].(*types.Var); isStruct && isField {
-			return 0, 0 // only that field is used
+			return 0, 0 // e.f accesses only the field f, not the whole struct
 		}
 	case *ast.CallExpr:
 		return reads, s.useByBuiltin(e, p)
@@ -101,7 +111,8 @@ func (s *source) useOf(e ast.Expr, parent ast.Node) (self, elements use) {
 	return reads, 0
 }
 
-// useByBuiltin returns what a call does with the elements of an argument.
+// useByBuiltin returns how a call of append, copy, clear or len uses the elements of an argument. It returns 0 for
+// other calls.
 func (s *source) useByBuiltin(argument ast.Expr, call *ast.CallExpr) use {
 	_, isMap := s.typeOf(argument).(*types.Map)
 	name, ok := call.Fun.(*ast.Ident)
@@ -118,24 +129,26 @@ func (s *source) useByBuiltin(argument ast.Expr, call *ast.CallExpr) use {
 	return reads
 }
 
-// A target is the memory of a race, in the terms of the source.
+// A target describes the memory of a race in terms that can be compared with the source. The examples are for
+// rf.log[3].Term. The shape of a struct is the list of its field names, which identifies its type.
 type target struct {
-	fields     []field        // that contain it
-	element    bool           // it is in an element of a slice, an array or a map
-	pathNames  []string       // the names of the variables that lead to it
-	pathShapes []string       // the shapes of the structs that have them
-	variables  []types.Object // the variables that may contain it
+	fields     []field        // the struct fields that contain the memory itself: Term
+	element    bool           // the memory is inside an element of a slice, an array or a map
+	pathNames  []string       // the names of all fields and variables on the path to the memory: log and Term
+	pathShapes []string       // the shapes of the structs on that path
+	variables  []types.Object // the local or package-level variables that may contain the memory
 }
 
-// A fit says how surely a mention means a target.
+// A fit is the confidence that a mention refers to a target.
 type fit int
 
 const (
 	fitsNot   fit = iota
-	fitsMaybe     // through another slice or pointer
+	fitsMaybe     // for example, the mention uses a slice or a pointer that may be an alias
 	fitsSurely
 )
 
+// fit returns the confidence that m reads or writes t, as u specifies.
 func (s *source) fit(m *mention, t *target, u use) fit {
 	through := s.leadsTo(nameIn(m.expr), t)
 	if t.element && m.elements&u != 0 {
@@ -144,6 +157,7 @@ func (s *source) fit(m *mention, t *target, u use) fit {
 	if m.self&u == 0 {
 		return fitsNot
 	}
+
 	switch e := m.expr.(type) {
 	case *ast.Ident:
 		if slices.Contains(t.variables, s.info.ObjectOf(e)) && !s.pointsTo(e, t) {
@@ -153,7 +167,7 @@ func (s *source) fit(m *mention, t *target, u use) fit {
 		if s.isField(e.Sel, t) && !(t.element && s.isCopy(e.X)) {
 			return fitsSurely
 		}
-		// The fields of a package's variable are unknown.
+		// A target in a package-level variable has no field information, so any field of that variable may fit.
 		if base := baseOf(e); t.fields == nil && !t.element && slices.Contains(t.variables, s.info.ObjectOf(base)) {
 			return fitsMaybe
 		}
@@ -165,7 +179,8 @@ func (s *source) fit(m *mention, t *target, u use) fit {
 		if t.element {
 			return through
 		}
-		if through == fitsSurely { // a slice of one element looks like a single value
+		// The allocation of a slice with one element looks like a single value, so t.element may be wrongly false.
+		if through == fitsSurely {
 			return fitsMaybe
 		}
 	case *ast.StarExpr:
@@ -180,7 +195,8 @@ func (s *source) fit(m *mention, t *target, u use) fit {
 	return fitsNot
 }
 
-// leadsTo says whether a slice, a map or a pointer with this name leads to the target. name may be nil.
+// leadsTo returns the confidence that the named slice, map or pointer refers to the target's memory. name is nil for
+// an expression without a name.
 func (s *source) leadsTo(name *ast.Ident, t *target) fit {
 	if name == nil {
 		return fitsMaybe
@@ -189,8 +205,10 @@ func (s *source) leadsTo(name *ast.Ident, t *target) fit {
 		return fitsSurely
 	}
 	if shape, isField := s.shapes[s.info.Uses[name]]; isField && slices.Contains(t.pathShapes, shape) {
-		return fitsNot // another field of the same server
+		return fitsNot // a different field of a struct on the path, such as rf.nextIndex for rf.log
 	}
+
+	// A slice of numbers or strings cannot contain a struct field.
 	if list, ok := s.typeOf(name).(*types.Slice); ok && t.fields != nil {
 		if number, ok := list.Elem().Underlying().(*types.Basic); ok && number.Kind() != types.Invalid {
 			return fitsNot
@@ -199,17 +217,20 @@ func (s *source) leadsTo(name *ast.Ident, t *target) fit {
 	return fitsMaybe
 }
 
+// isIn reports whether the target lies directly inside a struct with the given shape.
 func (t *target) isIn(shape string) bool {
 	return slices.ContainsFunc(t.fields, func(f field) bool { return f.shape == shape })
 }
 
-// isField reports whether a name is one of the target's fields. If its struct is unknown, the name is enough.
+// isField reports whether name refers to one of t.fields. If the type of its struct is unknown, only the field names
+// are compared.
 func (s *source) isField(name *ast.Ident, t *target) bool {
 	shape, known := s.shapes[s.info.Uses[name]]
 	return slices.ContainsFunc(t.fields, func(f field) bool { return f.name == name.Name && (!known || f.shape == shape) })
 }
 
-// isCopy reports whether an expression is a struct in a variable or in a result, and so not in a slice.
+// isCopy reports whether e is a variable or a call result of a struct type. Such a struct cannot be the element of a
+// slice, only a copy of one.
 func (s *source) isCopy(e ast.Expr) bool {
 	_, isStruct := s.typeOf(e).(*types.Struct)
 	switch e.(type) {
@@ -219,7 +240,7 @@ func (s *source) isCopy(e ast.Expr) bool {
 	return false
 }
 
-// pointsTo reports whether a variable only leads to the target, and doesn't contain it.
+// pointsTo reports whether the named variable only points to the target, instead of containing it.
 func (s *source) pointsTo(name *ast.Ident, t *target) bool {
 	switch s.typeOf(name).(type) {
 	case *types.Pointer, *types.Slice, *types.Map:

@@ -1,5 +1,9 @@
 package racedetector
 
+// This file chooses the variable name that a race report shows. Memory that is reachable from the server's struct is
+// named by its field path, such as rf.log. Other variables have no name at run time. Their names are inferred from the
+// source: from the line that allocated the memory, or from the lines around the two accesses.
+
 import (
 	"cmp"
 	"go/ast"
@@ -7,8 +11,8 @@ import (
 	"slices"
 )
 
-// nameVariable sets the variable of a race, and returns what its mentions look like. The server's fields have their names from
-// the memory. Other variables have them from the line that has allocated them, or from the lines of the accesses.
+// nameVariable sets r.Variable and r.Declared for a race on o. It returns a target, with which the caller can find the
+// expressions that access the variable.
 func (p *Program) nameVariable(r *Race, o object, sides [2]side) *target {
 	s := p.source()
 	t := s.targetOf(o)
@@ -22,7 +26,8 @@ func (p *Program) nameVariable(r *Race, o object, sides [2]side) *target {
 	if !o.inHeap {
 		candidates = p.globalsAt(sides)
 	}
-	for _, call := range allocation { // an inlined function may return the memory
+	// If an inlined function allocates the memory and only returns it, the assignment is in one of its callers.
+	for _, call := range allocation {
 		if candidates == nil {
 			candidates = s.assignedAt(call.Line)
 		}
@@ -30,6 +35,7 @@ func (p *Program) nameVariable(r *Race, o object, sides [2]side) *target {
 	chosen, t := p.chooseCandidate(candidates, t, sides)
 	switch {
 	case len(o.path) > 0 && s.structs[o.path[0].shape] != "" && !o.path[0].inMessage(): // such as a clerk
+		// The memory is in a struct with methods, such as a clerk, so use a name such as ck.leader.
 		r.Variable = s.pathName(o.path)
 	case chosen != nil:
 		r.Variable, r.Declared = p.variableName(chosen)
@@ -43,9 +49,11 @@ func (p *Program) nameVariable(r *Race, o object, sides [2]side) *target {
 	return t
 }
 
-// inMessage reports whether the struct looks like an RPC's. All fields of a request or a reply are one variable.
+// inMessage reports whether f's struct looks like an RPC request or reply, because its first field is exported. All
+// fields of such a message are reported as one variable.
 func (f field) inMessage() bool { return ast.IsExported(f.shape) }
 
+// targetOf converts the field path of o into a target, which can be compared with expressions in the source.
 func (s *source) targetOf(o object) *target {
 	t := new(target)
 	for i, f := range o.path {
@@ -61,7 +69,8 @@ func (s *source) targetOf(o object) *target {
 	return t
 }
 
-// pathName returns a name such as rf.log. It ends before an element, and before the fields of a library's struct.
+// pathName returns a name such as rf.log for a field path. The name starts with the struct's receiver name. It stops
+// before the first element of a slice or a map, and before the fields of a library's struct.
 func (s *source) pathName(path []field) (name string) {
 	for _, f := range path {
 		if f.name == "" || !s.declares(f.shape) {
@@ -76,10 +85,10 @@ func (s *source) pathName(path []field) (name string) {
 	return clip(name, maxName)
 }
 
-// maxCandidates limits the variables that choose compares.
+// maxCandidates is the maximum number of variables that chooseCandidate compares.
 const maxCandidates = 16
 
-// globalsAt returns the variables of packages that the functions of the accesses mention, the closest first.
+// globalsAt returns the package-level variables that appear in the code around the two accesses, the closest first.
 func (p *Program) globalsAt(sides [2]side) (list []ast.Expr) {
 	s := p.source()
 	distances := map[types.Object]int{}
@@ -97,13 +106,15 @@ func (p *Program) globalsAt(sides [2]side) (list []ast.Expr) {
 			distances[v] = min(distances[v], m.distance(a.calls[0].Line.Line, a.before))
 		}
 	}
+
 	slices.SortStableFunc(list, func(a, b ast.Expr) int {
 		return cmp.Compare(distances[s.info.Uses[nameIn(a)]], distances[s.info.Uses[nameIn(b)]])
 	})
 	return list
 }
 
-// anchorsOrCall returns a side's anchors or, if a library has the access, the student's call.
+// anchorsOrCall returns the known source lines around an access. If a library made the access, it returns the line of
+// the student's innermost call instead.
 func (p *Program) anchorsOrCall(s side) []anchor {
 	for _, pc := range s.callers {
 		if calls, _ := p.studentCalls(pc); calls != nil && s.anchors == nil {
@@ -113,8 +124,8 @@ func (p *Program) anchorsOrCall(s side) []anchor {
 	return s.anchors
 }
 
-// chooseCandidate returns the candidate whose mentions are closest to both accesses, and the target with its name.
-// Without candidates, it returns nil and t.
+// chooseCandidate returns the candidate variable that appears closest to both accesses, and a copy of t that includes
+// this variable. Without candidates, it returns nil and t.
 func (p *Program) chooseCandidate(candidates []ast.Expr, t *target, sides [2]side) (chosen ast.Expr, best *target) {
 	s, least := p.source(), 0
 	best = t
@@ -125,9 +136,12 @@ func (p *Program) chooseCandidate(candidates []ast.Expr, t *target, sides [2]sid
 			named.variables = []types.Object{s.info.ObjectOf(name)}
 		}
 		switch s.typeOf(e).(type) {
-		case *types.Map, *types.Slice: // a map is a struct, and so is a slice with one struct
+		case *types.Map, *types.Slice:
+			// The allocation of a map looks like a plain struct, and so does that of a slice with a single struct.
+			// Only the variable's type reveals that the memory is an element.
 			named.element = t.element || t.fields != nil
 		}
+
 		distance := 0
 		for _, side := range sides {
 			distance += s.findMention(p.anchorsOrCall(side), &named, side.use()).distance
@@ -141,7 +155,8 @@ func (p *Program) chooseCandidate(candidates []ast.Expr, t *target, sides [2]sid
 	return chosen, best
 }
 
-// variableName returns the name for an expression. A plain name also gets its declaration, because it may not be unique.
+// variableName returns the name to report for the expression e. For a plain identifier, such as reply, it also returns
+// the declaration, because several variables may have that name.
 func (p *Program) variableName(e ast.Expr) (name string, declared *Place) {
 	s := p.source()
 	last := nameIn(e)
@@ -152,6 +167,7 @@ func (p *Program) variableName(e ast.Expr) (name string, declared *Place) {
 	if v == nil || baseOf(e) != last {
 		return clip(types.ExprString(e), maxName), nil
 	}
+
 	at := s.fset.PositionFor(v.Pos(), false)
 	return clip(last.Name, maxName), &Place{File: p.files[at.Filename].Path, Line: at.Line}
 }

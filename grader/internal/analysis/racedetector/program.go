@@ -1,5 +1,8 @@
 package racedetector
 
+// This file decides which functions of a compiled program get probes, and how the detector reacts to each probe. A
+// probe is a call to the host that is inserted before a load, a store or a call, or at a function's entry or exit.
+
 import (
 	"regexp"
 	"slices"
@@ -13,46 +16,48 @@ import (
 
 // A File is one of the student's files.
 type File struct {
-	Path     string // in the student's folder
-	Compiled string // in stack traces
+	Path     string // the path within the student's folder
+	Compiled string // the name that stack traces use
 	Data     []byte
 }
 
-// A Program is a module with probes. It can check several runs at the same time.
+// A Program is a WebAssembly module with the race detector's probes. It can check several runs concurrently.
 type Program struct {
 	Wasm []byte
 
 	symbols *instrument.Symbols
-	roles   []role // of each function
-	sites   []site
-	files   map[string]File // by their compiled names
-	source  func() *source  // only a race needs it
+	roles   []role          // indexed like symbols.Functions
+	sites   []site          // indexed by probe number
+	files   map[string]File // keyed by File.Compiled
+	source  func() *source  // parses the files on first use, because only the description of a race needs them
 }
 
-// A site is a probe, with what the detector does there.
+// A site is the location of a probe in the code, together with the detector's handler for it.
 type site struct {
 	instrument.Site
-	role role // of its function
+	role role // the role of the function that contains the probe
 	hook hook // nil for a load or a store
 }
 
-// A hook is called with the address of a function's arguments.
+// A hook handles a probe at a call, or at a function's entry or exit. t is the running task. args is the address of
+// the function's arguments, which its results follow, so d.word(args, n) reads word n of them.
 type hook func(d *detector, t *task, args uint32)
 
-// A role says what a function is.
+// A role classifies a function by how the detector treats it.
 type role uint8
 
 const (
-	unwatched   role = iota
-	studentCode      // has some of the student's lines
-	library          // works on its caller's memory
-	encoder          // reads it for labgob
-	decoder          // writes it for labgob
-	kit
-	goRuntime
-	noEdges // its atomics and pools order nothing that the student can rely on
+	unwatched   role = iota // none of the following
+	studentCode             // contains at least one of the student's lines
+	library                 // accesses its caller's memory, as slices.Sort does
+	encoder                 // reads the student's values for labgob, the RPC codec
+	decoder                 // writes the student's values for labgob
+	kit                     // our code that calls the student's methods (package kit/guest)
+	goRuntime               // Go's runtime
+	noEdges                 // synchronizes only internally, as fmt does; its atomics and pools create no edges
 )
 
+// Patterns for roleOf. libraries contains prefixes of file paths, and the others match function names.
 var (
 	libraries = []string{
 		"slices/", "maps/", "sort/", "container/", "internal/reflectlite/swapper.go",
@@ -64,8 +69,8 @@ var (
 		`labgob\.(Marshal|Unmarshal|\(\*buffers\)|\(\*LabEncoder\)\.Encode$))`)
 )
 
-// plainName removes the student's module from the name of a function of the kit. That leaves "kit/guest.Main" or
-// "labgob.Marshal".
+// plainName strips the student's module path from the name of a function in the kit, which leaves a name such as
+// "kit/guest.Main" or "labgob.Marshal". Other names are returned unchanged.
 func plainName(name string) string {
 	path, _, _ := strings.Cut(name, "[") // type arguments have paths too
 	for _, start := range []string{"kit/guest.", "kit/sync.", "kit/sched.", "labgob.", "labrpc."} {
@@ -84,9 +89,11 @@ func (p *Program) roleOf(f *instrument.Function) role {
 	switch {
 	case len(f.Files) == 0, strings.HasPrefix(name, "runtime."):
 		return goRuntime
-	case slices.ContainsFunc(f.Files, p.isStudentFile): // also if they were inlined into our adapter
+	case slices.ContainsFunc(f.Files, p.isStudentFile):
+		// This includes our adapter functions if the compiler inlined the student's code into them.
 		return studentCode
-	case slices.ContainsFunc(libraries, isDefinedIn) && !strings.HasSuffix(name, ".Seed"): // which writes 607 words
+	case slices.ContainsFunc(libraries, isDefinedIn) && !strings.HasSuffix(name, ".Seed"):
+		// The Seed methods are left out because seeding math/rand writes 607 words.
 		return library
 	case strings.HasPrefix(name, "kit/guest."):
 		return kit
@@ -100,6 +107,7 @@ func (p *Program) roleOf(f *instrument.Function) role {
 	return unwatched
 }
 
+// roleAt returns the role of the function that contains pc. An unknown address counts as Go's runtime.
 func (p *Program) roleAt(pc instrument.PC) role {
 	if p.symbols.At(pc) == nil {
 		return goRuntime
@@ -107,7 +115,7 @@ func (p *Program) roleAt(pc instrument.PC) role {
 	return p.roles[pc.Function()]
 }
 
-// nameAt returns the plain name of the function that contains an address, or "".
+// nameAt returns the plainName of the function that contains pc, or "" for an unknown address.
 func (p *Program) nameAt(pc instrument.PC) string {
 	if f := p.symbols.At(pc); f != nil {
 		return plainName(f.Name)
@@ -115,7 +123,8 @@ func (p *Program) nameAt(pc instrument.PC) string {
 	return ""
 }
 
-// maxSites limits the time and the memory for compiling the probes. A service with its Raft has about 3,000.
+// maxSites limits the number of probes, and so the time and the memory needed to compile them. A service together with
+// its Raft has about 3,000 probes.
 const maxSites = 60_000
 
 // Prepare adds probes to a module. It fails if the check would not be reliable, as with an unknown Go release.
@@ -127,6 +136,7 @@ func Prepare(wasm []byte, files []File) (*Program, error) {
 	if err := checkHooks(symbols.Functions); err != nil {
 		return nil, err
 	}
+
 	p := &Program{symbols: symbols, files: map[string]File{}, source: sync.OnceValue(func() *source { return parse(files) })}
 	for _, f := range files {
 		p.files[f.Compiled] = f
@@ -144,12 +154,15 @@ func Prepare(wasm []byte, files []File) (*Program, error) {
 		return nil, i18n.Errorf("the program needs %d probes, but the limit is %d",
 			"程序需要 %d 个探针，但上限是 %d", len(sites), maxSites)
 	}
+
 	for _, s := range sites {
 		p.sites = append(p.sites, site{s, p.roleAt(s.First), p.hookAt(s)})
 	}
 	return p, nil
 }
 
+// probesFor selects the probes for the function with the given index. Functions that work on the student's data get
+// probes at their accesses. Synchronizing functions get them at their entry or exit.
 func (p *Program) probesFor(function int) instrument.Watch {
 	switch r := p.roles[function]; r {
 	case studentCode, library, encoder, decoder:
@@ -158,10 +171,12 @@ func (p *Program) probesFor(function int) instrument.Watch {
 		}
 		return instrument.Watch{Loads: r != decoder, Stores: r != encoder, Calls: accesses}
 	}
+
 	h := hooksOf(plainName(p.symbols.Functions[function].Name))
 	return instrument.Watch{Entry: h.entry != nil, Exit: h.exit != nil}
 }
 
+// hookAt returns the hook for a probe, or nil if the probe belongs to a load or a store.
 func (p *Program) hookAt(s instrument.Site) hook {
 	switch s.Kind {
 	case instrument.SiteCall:
@@ -183,9 +198,10 @@ func (p *Program) hookAt(s instrument.Site) hook {
 	return nil
 }
 
-// checkHooks returns an error if the detector would miss some synchronization.
+// checkHooks verifies that the functions that the detector hooks exist, are not inlined and have arguments of the
+// expected size. Otherwise the detector would miss synchronization and report false races.
 func checkHooks(functions []instrument.Function) error {
-	words := map[string]int{}
+	words := map[string]int{} // the size of the arguments and results, by function name
 	inlined := map[string]bool{}
 	for _, f := range functions {
 		words[plainName(f.Name)] = (f.Args + wordSize - 1) / wordSize
@@ -193,6 +209,7 @@ func checkHooks(functions []instrument.Function) error {
 			inlined[plainName(name)] = true
 		}
 	}
+
 	has := func(name string) bool { _, ok := words[name]; return ok || inlined[name] }
 	for _, h := range slices.Concat(goruntime.Hooks, kitHooks) {
 		switch needed := h.NeededBy == "" || has(h.NeededBy); {
@@ -205,6 +222,7 @@ func checkHooks(functions []instrument.Function) error {
 				"函数 %s 的参数占 %d 个字，应为 %d 个", h.Name, words[h.Name], h.Words)
 		}
 	}
+
 	if has(goruntime.EarlyFree) {
 		return i18n.Errorf("the function %s reuses memory early", "函数 %s 会提前重用内存", goruntime.EarlyFree)
 	}

@@ -9,42 +9,43 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// A Race is a pair of accesses to a variable that nothing orders. At least one of them writes.
+// A Race is a pair of unsynchronized accesses to the same variable. At least one of them is a write.
 type Race struct {
 	Variable string `json:"variable"`           // such as rf.log or votes; "" if it is unknown
-	Declared *Place `json:"declared,omitempty"` // nil for a field
-	// Accesses begins with the one that more likely needs a change. It is zero if a course withholds lines.
+	Declared *Place `json:"declared,omitempty"` // the variable's declaration; nil for a struct field
+	// Accesses lists first the access that more likely needs a fix. It is zero if the course hides source lines.
 	Accesses [2]Access `json:"accesses,omitzero"`
-	// Others has further lines that race on the variable, and hold no lock.
+	// Others lists further lines that race on the same variable without holding a lock.
 	Others []Place   `json:"others,omitempty"`
 	Advice i18n.Text `json:"advice"`
-	// Shared has the lines that hand the variable to a message or a goroutine, if grade vet has found them.
+	// Shared lists the lines that pass the variable to a message or a goroutine, if "grade vet" found any.
 	Shared []Place `json:"shared,omitempty"`
 
 	Test   string   `json:"test"` // as part/test
 	Seed   uint64   `json:"seed"`
-	Server int      `json:"server"` // -1 if it was a client
-	Client int      `json:"client"` // -1 if it was a server
-	Time   sim.Time `json:"time"`   // of the later access
+	Server int      `json:"server"` // -1 if the race is in a client
+	Client int      `json:"client"` // -1 if the race is in a server
+	Time   sim.Time `json:"time"`   // the virtual time of the later access
 }
 
 // An Access is one side of a race.
 type Access struct {
 	Write bool   `json:"write"`
 	At    Place  `json:"at"`
-	Near  bool   `json:"near,omitempty"` // the line is only close to the access
-	Text  string `json:"text"`           // of the line
-	// In is what the line calls to use the memory, such as labrpc.Call. It is empty if the line itself does.
+	Near  bool   `json:"near,omitempty"` // the exact line is unknown, and At is a line nearby
+	Text  string `json:"text"`           // the source text of the line At
+	// In is the function or package that accesses the memory on behalf of the line, such as labrpc.Call. It is empty
+	// if the line accesses the memory directly.
 	In      string  `json:"in,omitempty"`
-	Stack   []Place `json:"stack"`             // in the student's code, from At on
-	Entry   string  `json:"entry"`             // what runs the goroutine
+	Stack   []Place `json:"stack"`             // the frames in the student's code, starting with At
+	Entry   string  `json:"entry"`             // how the goroutine entered that code; an Entry constant
 	Started *Place  `json:"started,omitempty"` // the go statement, or where the timer was set
 	Locks   []Lock  `json:"locks,omitempty"`
-	// What says who makes the access, and with which locks.
+	// What is a sentence for the report, such as "The RPC handler RequestVote reads it without a lock."
 	What i18n.Text `json:"what"`
 
-	encodesReply bool // the kit makes the access, and At is the first line of the handler
-	onChannel    bool // the access is a send, or a close if Write is set
+	encodesReply bool // the access encodes the reply after an RPC handler returned; At is the handler's first line
+	onChannel    bool // the access is a channel send, or a close if Write is set
 }
 
 // A Place is a line of the student's code.
@@ -63,10 +64,10 @@ func (p Place) Compare(other Place) int {
 
 func (p Place) sameLine(other Place) bool { return p.Compare(other) == 0 }
 
-// A Lock is a lock that a goroutine has taken, and not yet released.
+// A Lock is a lock that a goroutine holds during an access.
 type Lock struct {
 	Name    string `json:"name"`
-	Reading bool   `json:"reading,omitempty"` // with RLock
+	Reading bool   `json:"reading,omitempty"` // the lock was taken with RLock
 }
 
 // Values of Access.Entry. Package grader/race explains them.
@@ -88,9 +89,11 @@ const (
 	inCodec = "labgob"
 )
 
-// InCall reports whether an RPC makes the access. It reads its arguments, and writes its reply.
+// InCall reports whether the access happens inside labrpc's Call, which reads the arguments and writes the reply.
 func (a Access) InCall() bool { return a.In == inCall }
 
+// sameVariable reports whether two races are on the same variable. Unnamed variables count as the same if the first
+// accesses are in the same line.
 func (r Race) sameVariable(other Race) bool {
 	if r.Variable == "" {
 		return other.Variable == "" && r.Accesses[0].At.sameLine(other.Accesses[0].At)
@@ -109,11 +112,12 @@ func (r Race) SameLines(other Race) bool {
 
 // Limits for the result of ByVariable.
 const (
-	maxVariables = 30
-	maxOthers    = 20
+	maxVariables = 30 // the number of races
+	maxOthers    = 20 // the length of Race.Others, and of Race.Shared
 )
 
-// ByVariable returns the clearest race on each variable, with the lines of the others that hold no lock.
+// ByVariable returns one race for each variable, choosing the race that is easiest to understand. It adds the unlocked
+// lines of the variable's other races to Others.
 func ByVariable(all []Race) (list []Race) {
 	all = slices.Clone(all)
 	slices.SortStableFunc(all, func(a, b Race) int { return cmp.Compare(a.clarityRank(), b.clarityRank()) })
@@ -128,7 +132,8 @@ func ByVariable(all []Race) (list []Race) {
 	return list
 }
 
-// clarityRank is lowest if both lines are certain, and one of them shows which lock to take.
+// clarityRank ranks races by how easy they are to understand. The best rank, 0, means that the variable and both lines
+// are known, and that one access holds a lock and so shows which lock to take.
 func (r Race) clarityRank() int {
 	switch {
 	case r.Variable == "" || r.Accesses[0].Near || r.Accesses[1].Near:
@@ -139,6 +144,7 @@ func (r Race) clarityRank() int {
 	return 0
 }
 
+// mergeLines adds the lines of another race on the same variable to r.Others and r.Shared.
 func (r *Race) mergeLines(other Race) {
 	places := slices.Clone(other.Others)
 	for _, a := range other.Accesses {
@@ -146,6 +152,7 @@ func (r *Race) mergeLines(other Race) {
 			places = append(places, a.At)
 		}
 	}
+
 	for _, p := range places {
 		shown := p.sameLine(r.Accesses[0].At) || p.sameLine(r.Accesses[1].At) || slices.ContainsFunc(r.Others, p.sameLine)
 		if !shown && len(r.Others) < maxOthers {
@@ -153,24 +160,25 @@ func (r *Race) mergeLines(other Race) {
 		}
 	}
 	slices.SortFunc(r.Others, Place.Compare)
+
 	for _, p := range other.Shared {
 		r.AddShared(p.File, p.Line)
 	}
 }
 
-// AddShared adds a line to r.Shared.
+// AddShared adds a line to r.Shared, unless the list already contains it or is full.
 func (r *Race) AddShared(file string, line int) {
 	if p := (Place{File: file, Line: line}); !slices.Contains(r.Shared, p) && len(r.Shared) < maxOthers {
 		r.Shared = append(slices.Clip(r.Shared), p)
 	}
 }
 
-// HasLine reports whether a line makes one of the accesses, or has led to one.
+// HasLine reports whether a line is in the stack of either access, or in r.Others.
 func (r Race) HasLine(file string, line int) bool {
 	return slices.ContainsFunc(slices.Concat(r.Accesses[0].Stack, r.Accesses[1].Stack, r.Others), Place{File: file, Line: line}.sameLine)
 }
 
-// Sides returns the accesses, or nil after WithoutLines.
+// Sides returns the two accesses, or nil if WithoutLines removed them.
 func (r Race) Sides() []Access {
 	if r.Accesses[0].At.File == "" {
 		return nil
@@ -178,7 +186,7 @@ func (r Race) Sides() []Access {
 	return r.Accesses[:]
 }
 
-// WithoutLines returns the race for a course that withholds lines.
+// WithoutLines returns a copy without source locations, for a course that hides them from students.
 func (r Race) WithoutLines() Race {
 	r.Declared = nil
 	r.Accesses = [2]Access{}

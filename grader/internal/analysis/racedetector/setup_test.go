@@ -1,5 +1,7 @@
 package racedetector
 
+// This file contains the test helpers that compile a server with probes and run it in a small simulated cluster.
+
 import (
 	"io/fs"
 	"os"
@@ -27,7 +29,7 @@ func must[T any](v T, err error) T {
 	return v
 }
 
-// readFolders returns the files of some folders, laid over each other.
+// readFolders merges the files of several folders. A file in a later folder replaces one with the same name.
 func readFolders(dirs ...string) fstest.MapFS {
 	files := fstest.MapFS{}
 	for _, dir := range dirs {
@@ -41,6 +43,7 @@ func readFolders(dirs ...string) fstest.MapFS {
 	return files
 }
 
+// replace replaces all matches of a regular expression in f, and fails the test if there are none.
 func replace(t *testing.T, f *fstest.MapFile, pattern, text string) {
 	old := regexp.MustCompile(pattern)
 	if !old.Match(f.Data) {
@@ -72,16 +75,18 @@ func compile(t *testing.T, src submission.Source) testProgram {
 	return s.withModule(s.Wasm)
 }
 
+// withModule returns a copy of s that runs the given WebAssembly module.
 func (s testProgram) withModule(wasm []byte) testProgram {
 	s.module = must(host.Compile(s.t.Context(), wasm, host.Options{}))
 	s.t.Cleanup(func() { s.module.Close() })
 	return s
 }
 
-// withoutHooks returns the subject without the hooks of the functions whose names match one of the patterns.
+// withoutHooks returns a copy of s in which the detector ignores the functions whose names match any of the patterns.
 func (s testProgram) withoutHooks(patterns ...string) testProgram {
 	p := *s.Program
 	s.Program, p.sites = &p, slices.Clone(p.sites)
+
 	for _, pattern := range patterns {
 		re := regexp.MustCompile(pattern)
 		found := false
@@ -98,14 +103,15 @@ func (s testProgram) withoutHooks(patterns ...string) testProgram {
 	return s
 }
 
-// A scenario runs a cluster for three seconds. Ten times a second, the servers get a command, or the client an operation.
+// A scenario configures a run of 30 rounds of 100 ms. In each round, every server gets a command. If there is a
+// client, it gets an operation instead.
 type scenario struct {
 	servers, clients int
 	seed             uint64
-	snapshots        bool // the servers are also asked for snapshots, and server 0 is down until it needs one
+	snapshots        bool // also request snapshots, and start server 0 so late that it needs one
 }
 
-// applied has the last index that each server has applied.
+// applied is a sim.Watcher that tracks the last applied index of each server.
 type applied map[int]uint64
 
 func (a applied) Watch(r *sim.Record) {
@@ -114,7 +120,7 @@ func (a applied) Watch(r *sim.Record) {
 	}
 }
 
-// faults collects why servers have stopped.
+// faults is a sim.Watcher that collects the servers' fatal errors, such as panics.
 type faults []string
 
 func (f *faults) Watch(r *sim.Record) {
@@ -126,7 +132,7 @@ func (f *faults) Watch(r *sim.Record) {
 // lateBoot is the round in which server 0 starts, in a scenario with snapshots.
 const lateBoot = 20
 
-// run returns the hash of the run.
+// run runs a scenario until it ends or enough returns true, and returns the hash of its records.
 func (s testProgram) run(sc scenario, wrap func(sim.Factory) sim.Factory, enough func() bool) string {
 	rec := sim.NewRecorder(false)
 	stopped := new(faults)
@@ -141,6 +147,7 @@ func (s testProgram) run(sc scenario, wrap func(sim.Factory) sim.Factory, enough
 			c.Boot(node)
 		}
 	}
+
 	waits := false
 	for i := 0; i < 30 && !enough(); i++ {
 		c.RunUntil(c.Now() + 100*sim.Millisecond)
@@ -152,7 +159,7 @@ func (s testProgram) run(sc scenario, wrap func(sim.Factory) sim.Factory, enough
 				c.Boot(0)
 			}
 			if i >= lateBoot {
-				continue // so the last message that it applies is a snapshot
+				continue // send no more commands, so that the last thing server 0 applies is a snapshot
 			}
 		}
 		if sc.clients == 0 {
@@ -164,19 +171,21 @@ func (s testProgram) run(sc scenario, wrap func(sim.Factory) sim.Factory, enough
 			c.Request(sc.servers, "get", 0, wire.AppendTexts(nil, "key"), func(*sim.Effect) { waits = false })
 		}
 	}
+
 	if *stopped != nil && !enough() {
 		s.t.Fatalf("seed %d: %s", sc.seed, (*stopped)[0])
 	}
 	return rec.Hash().String()
 }
 
+// ampleWork is a limit for Check that no test reaches.
 const ampleWork = 50_000_000
 
 func (s testProgram) check(sc scenario) Report {
 	return s.Check(func(wrap func(sim.Factory) sim.Factory, enough func() bool) { s.run(sc, wrap, enough) }, ampleWork)
 }
 
-// runPass runs one pass.
+// runPass runs a single pass of the detector: the first pass if w is nil, and otherwise the second.
 func (s testProgram) runPass(sc scenario, w *collector) *pass {
 	p := &pass{Program: s.Program, workLeft: ampleWork, seen: map[[2]origin]bool{}, collector: w}
 	s.run(sc, p.wrap, func() bool { return p.stopped })

@@ -1,5 +1,8 @@
 package racedetector
 
+// This file implements the shadow memory, which remembers up to four recent accesses to each 8-byte word of the
+// server's memory. Each new access is compared with them, using the vector clocks of clocks.go.
+
 import (
 	"math/bits"
 	"sync"
@@ -7,57 +10,60 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/sandbox/limits"
 )
 
-// A mode says how memory is used. 0 is a plain read.
+// A mode is a set of flags that describe an access. Zero is a plain read.
 type mode uint8
 
 const (
 	write mode = 1 << iota
 	atomically
-	byCodec   // labgob
-	byLibrary // such as slices or math/rand
-	ofChannel // a send, or with write a close
+	byCodec   // made by labgob, the RPC codec
+	byLibrary // made by a library such as slices or math/rand
+	ofChannel // a channel send, or a close if write is also set
 )
 
-// An origin tells the accesses of different code apart.
+// An origin identifies the code that made an access, so that repeated conflicts can be skipped.
 type origin struct {
-	site int32 // see task.site; for an atomic, its return address
+	site int32 // the task's latest probe in the student's code; for an atomic operation, its return address
 	mode mode
 }
 
-// A shadowAccess is an access to some bytes of a word.
+// A shadowAccess is a remembered access to some bytes of one word.
 type shadowAccess struct {
-	epoch  uint32
-	serial uint32 // of its probe
-	site   int32
-	slot   uint16 // maxClockWords keeps it small
-	mask   uint8  // the bytes; 0 if the record is unused
+	epoch  uint32 // the task's own clock value at the access
+	serial uint32 // pass.serial at the access
+	site   int32  // copied from the origin
+	slot   uint16 // the task's index in the clocks; maxClockWords keeps it within 16 bits
+	mask   uint8  // one bit for each accessed byte; 0 marks an unused entry
 	mode   mode
 }
 
-// conflicts reports whether two accesses to the same bytes need an order. labgob shares its own memory
-// through a pool whose edges don't count.
+// conflicts reports whether two accesses to the same bytes are a race if they are unordered. At least one must write,
+// and they must not both be atomic. Two accesses by labgob don't count either, because labgob shares its own buffers
+// through a sync.Pool whose synchronization the detector ignores.
 func (r *shadowAccess) conflicts(other *shadowAccess) bool {
 	return (r.mode|other.mode)&write != 0 && r.mode&other.mode&(atomically|byCodec) == 0
 }
 
-// replaces reports whether r is in every race that an access before it can still be in.
+// replaces reports whether old, which happens before r, can be forgotten because any later access that races with old
+// also races with r.
 func (r *shadowAccess) replaces(old *shadowAccess) bool {
 	return old.mask&^r.mask == 0 && old.mode&^r.mode&write == 0 && r.mode&^old.mode&atomically == 0
 }
 
+// pageSize is the number of bytes of the server's memory that one page describes.
 const pageSize = 1 << 10
 
-// A cell has the latest accesses to a word. Further ones replace them.
+// A cell holds the recent accesses to one word. If it is full, a new access evicts an old one.
 type cell [4]shadowAccess
 
 type page [pageSize / wordSize]cell
 
 var sparePages = sync.Pool{New: func() any { return new(page) }}
 
-// pageWork is how many probes take as long as clearing a page.
+// pageWork is the cost of clearing a page, in units of pass.workLeft.
 const pageWork = 8
 
-// clearShadow drops all accesses.
+// clearShadow forgets all accesses.
 func (d *detector) clearShadow() {
 	d.workLeft -= int64(len(d.shadow) / wordsPerProbe)
 	for i, p := range d.shadow {
@@ -70,6 +76,7 @@ func (d *detector) clearShadow() {
 	}
 }
 
+// cell returns the cell for an address, and allocates its page if necessary.
 func (d *detector) cell(address uint32) *cell {
 	n := int(address / pageSize)
 	if n >= len(d.shadow) {
@@ -85,20 +92,23 @@ func (d *detector) cell(address uint32) *cell {
 	return &d.shadow[n][address%pageSize/wordSize]
 }
 
-// maxRange is how many bytes of a large copy are checked.
+// maxRange is the number of bytes that are checked at the beginning of a large copy. The rest is ignored.
 const maxRange = 16 << 10
 
-// access checks and records that t uses some memory. The second pass already knows the conflicts.
+// access checks an access by task t for conflicts, and records it. It ignores the goroutine's own stack. It does
+// nothing in the second pass (d.collector != nil), in which the conflicts are already known.
 func (d *detector) access(t *task, address, size uint32, from origin) {
 	if t.isRuntime || size == 0 || address >= limits.Memory || d.collector != nil || d.onStack(d.g, address) {
 		return
 	}
+
 	if t.slot == noSlot {
 		d.takeSlot(t)
 	}
 	t.lastAccess = t.clock[t.slot]
 	size = min(size, maxRange)
 	d.workLeft -= int64(size / (4 * wordSize))
+
 	now := shadowAccess{epoch: t.lastAccess, serial: d.serial, site: from.site, slot: uint16(t.slot), mode: from.mode}
 	for end := address + size; address < end; {
 		offset := address % wordSize
@@ -109,6 +119,7 @@ func (d *detector) access(t *task, address, size uint32, from origin) {
 	}
 }
 
+// accessWord compares now with the remembered accesses to the word at address, and then stores it among them.
 func (d *detector) accessWord(t *task, address uint32, now *shadowAccess) {
 	c := d.cell(address)
 	var unused *shadowAccess
@@ -116,7 +127,7 @@ func (d *detector) accessWord(t *task, address uint32, now *shadowAccess) {
 		old := &c[i]
 		switch shared := old.mask & now.mask; {
 		case shared == 0:
-		case old.epoch > t.clock.at(int(old.slot)):
+		case old.epoch > t.clock.at(int(old.slot)): // old does not happen before now
 			if now.conflicts(old) {
 				d.addConflict(address+uint32(bits.TrailingZeros8(shared)), *old, *now)
 			}
@@ -127,7 +138,10 @@ func (d *detector) accessWord(t *task, address uint32, now *shadowAccess) {
 			unused = old
 		}
 	}
-	if unused == nil { // keep a write, if there is a read to replace
+
+	// If the cell is full, evict its entries in turn. Writes are more valuable than reads, so if the turn falls on a
+	// write, evict the next entry instead.
+	if unused == nil {
 		d.evictions++
 		unused = &c[d.evictions%len(c)]
 		if unused.mode&write != 0 {

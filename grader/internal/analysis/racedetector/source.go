@@ -12,26 +12,28 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/sandbox/host/instrument"
 )
 
-// source is what the student's files say about variables. Files have their compiled names.
+// source is the student's parsed and type-checked code, from which race reports take their names and lines. A struct
+// type is identified by its shape: the list of its field names, such as "Term,Command".
 type source struct {
 	fset  *token.FileSet
 	info  types.Info
-	files map[string]*sourceFile
-	// structs has the usual name of each struct's receiver, or "", by its shape.
+	files map[string]*sourceFile // keyed by File.Compiled
+	// structs maps the shape of each declared struct to the receiver name of its methods, such as "rf", or to "".
 	structs map[string]string
-	shapes  map[types.Object]string // of the struct that has a field
+	shapes  map[types.Object]string // maps each field to the shape of its struct
 }
 
 type sourceFile struct {
 	syntax   *ast.File
 	lines    []string
-	mentions []mention
+	mentions []mention // the expressions that read or write variables, in source order
 }
 
-// maxNesting limits the work for each node. No code that a person writes is that deep.
+// maxNesting is the depth at which parse stops descending into a syntax tree, which bounds the work for each node.
+// Handwritten code is never that deep.
 const maxNesting = 200
 
-// parse reads the files. Their imports stay unknown, so only a package's own variables get types.
+// parse parses and type-checks the files. It does not load their imports, so imported types stay unknown.
 func parse(files []File) *source {
 	s := &source{
 		fset: token.NewFileSet(), files: map[string]*sourceFile{}, structs: map[string]string{}, shapes: map[types.Object]string{},
@@ -39,9 +41,10 @@ func parse(files []File) *source {
 			Types: map[ast.Expr]types.TypeAndValue{}, Defs: map[*ast.Ident]types.Object{}, Uses: map[*ast.Ident]types.Object{},
 		},
 	}
+
 	packages := map[string][]*ast.File{}
 	for _, f := range files {
-		// The file has compiled, and even after an error there is a tree.
+		// The error can be ignored: the file already compiled, and ParseFile returns a tree even after an error.
 		syntax, _ := parser.ParseFile(s.fset, f.Compiled, string(f.Data), parser.SkipObjectResolution)
 		s.files[f.Compiled] = &sourceFile{syntax: syntax, lines: strings.Split(string(f.Data), "\n")}
 		packages[path.Dir(f.Compiled)] = append(packages[path.Dir(f.Compiled)], syntax)
@@ -49,6 +52,7 @@ func parse(files []File) *source {
 	for dir, syntax := range packages {
 		(&types.Config{Error: func(error) {}}).Check(dir, s.fset, syntax, &s.info)
 	}
+
 	for _, f := range files {
 		file := s.files[f.Compiled]
 		ast.PreorderStack(file.syntax, nil, func(n ast.Node, outer []ast.Node) bool {
@@ -65,7 +69,7 @@ func parse(files []File) *source {
 	return s
 }
 
-// addStruct notes the struct that n declares, or has as its receiver.
+// addStruct updates s.structs and s.shapes if n is a struct type or a method of a struct.
 func (s *source) addStruct(n ast.Node) {
 	var t types.Type
 	receiver := ""
@@ -85,6 +89,7 @@ func (s *source) addStruct(n ast.Node) {
 	if !ok {
 		return
 	}
+
 	var names []string
 	for f := range fields.Fields() {
 		names = append(names, f.Name())
@@ -98,9 +103,10 @@ func (s *source) addStruct(n ast.Node) {
 	}
 }
 
+// declares reports whether the student's code declares a struct with the given shape.
 func (s *source) declares(shape string) bool { _, ok := s.structs[shape]; return ok }
 
-// typeOf returns the underlying type of an expression, or nil if it comes from an import.
+// typeOf returns the underlying type of an expression, or nil if the type is unknown because it is imported.
 func (s *source) typeOf(e ast.Expr) types.Type {
 	if t := s.info.TypeOf(e); t != nil && t.Underlying() != types.Typ[types.Invalid] {
 		return t.Underlying()
@@ -110,19 +116,20 @@ func (s *source) typeOf(e ast.Expr) types.Type {
 
 func (s *source) line(pos token.Pos) int { return s.fset.PositionFor(pos, false).Line }
 
-// A span has the first and the last of some lines.
+// A span is an inclusive range of line numbers.
 type span struct{ first, last int }
 
 func (s span) contains(line int) bool { return s.first <= line && line <= s.last }
 
 func (s *source) span(n ast.Node) span { return span{s.line(n.Pos()), s.line(n.End())} }
 
-// Limits for the student's texts in a report, in bytes.
+// The maximum lengths of a source line and of a name in a report, in bytes.
 const (
 	maxText = 160
 	maxName = 60
 )
 
+// clip cuts a text that is longer than n bytes, and marks the cut with an ellipsis.
 func clip(text string, n int) string {
 	if len(text) <= n {
 		return text
@@ -130,7 +137,7 @@ func clip(text string, n int) string {
 	return strings.ToValidUTF8(text[:n], "") + "…"
 }
 
-// text returns a line without its indentation.
+// text returns the source text of a line without its indentation, or "" if the line does not exist.
 func (s *source) text(l instrument.Line) string {
 	if f := s.files[l.File]; f != nil && 0 < l.Line && l.Line <= len(f.lines) {
 		return clip(strings.TrimSpace(f.lines[l.Line-1]), maxText)
@@ -138,7 +145,7 @@ func (s *source) text(l instrument.Line) string {
 	return ""
 }
 
-// nodesAt returns the nodes that have a part in a line, the outer ones first.
+// nodesAt returns the syntax nodes that overlap a line, the outer ones first.
 func (s *source) nodesAt(l instrument.Line) (list []ast.Node) {
 	if f := s.files[l.File]; f != nil {
 		ast.Inspect(f.syntax, func(n ast.Node) bool {
@@ -152,7 +159,7 @@ func (s *source) nodesAt(l instrument.Line) (list []ast.Node) {
 	return list
 }
 
-// lockAt returns the lock that a line takes, or "".
+// lockAt returns the name of the lock that a line takes, such as "rf.mu" for rf.mu.Lock(), or "".
 func (s *source) lockAt(l instrument.Line) string {
 	for _, n := range s.nodesAt(l) {
 		if method, ok := n.(*ast.SelectorExpr); ok && strings.HasSuffix(method.Sel.Name, "Lock") {
@@ -162,14 +169,16 @@ func (s *source) lockAt(l instrument.Line) string {
 	return ""
 }
 
-// assignedAt returns the variables that a line declares or sets. One of them gets the memory that the line allocates.
+// assignedAt returns the variables that a line declares or assigns. If the line allocates memory, they are the
+// candidates for the name of that memory.
 func (s *source) assignedAt(l instrument.Line) (list []ast.Expr) {
-	var parameters []ast.Expr // they come last, because few are in the heap
+	var parameters []ast.Expr // listed last, because parameters rarely live on the heap
 	add := func(to *[]ast.Expr, names []*ast.Ident) {
 		for _, name := range names {
 			*to = append(*to, name)
 		}
 	}
+
 	for _, n := range s.nodesAt(l) {
 		if s.line(n.Pos()) != l.Line {
 			continue
@@ -187,11 +196,12 @@ func (s *source) assignedAt(l instrument.Line) (list []ast.Expr) {
 			add(&parameters, n.Names)
 		}
 	}
+
 	list = append(list, parameters...)
 	return slices.DeleteFunc(list, func(e ast.Expr) bool { return nameIn(e) == nil || nameIn(e).Name == "_" })
 }
 
-// nameIn returns the last name in x, rf.x, rf.x[i] or *x. It returns nil for other expressions.
+// nameIn returns the identifier x in an expression such as x, rf.x, rf.x[i], x[i:] or *x, and otherwise nil.
 func nameIn(e ast.Expr) *ast.Ident {
 	switch e := ast.Unparen(e).(type) {
 	case *ast.Ident:
@@ -208,7 +218,7 @@ func nameIn(e ast.Expr) *ast.Ident {
 	return nil
 }
 
-// baseOf returns the first name in such an expression, or nil.
+// baseOf returns the first identifier in an expression, such as rf in rf.log[i], or nil.
 func baseOf(e ast.Expr) *ast.Ident {
 	for n := range ast.Preorder(e) {
 		if name, ok := n.(*ast.Ident); ok {
