@@ -87,7 +87,11 @@ func (d *detector) endTransfer(t *task, address uint32, send bool) {
 	c := d.channel(address)
 	if !send {
 		d.join(&t.clock, c.sent)
-	} else if c.sends++; c.sends > d.word(address, channelCapacity) {
+		return
+	}
+
+	c.sends++
+	if c.sends > d.word(address, channelCapacity) {
 		d.join(&t.clock, c.received)
 	}
 }
@@ -96,8 +100,8 @@ func (d *detector) endTransfer(t *task, address uint32, send bool) {
 // returns whether the operation took place.
 func transferHooks(send bool, result int) hooks {
 	return hooks{
-		func(d *detector, t *task, args uint32) { d.beginTransfer(t, d.word(args, 0), send) },
-		func(d *detector, t *task, args uint32) {
+		entry: func(d *detector, t *task, args uint32) { d.beginTransfer(t, d.word(args, 0), send) },
+		exit: func(d *detector, t *task, args uint32) {
 			if d.flag(args, result) {
 				d.endTransfer(t, d.word(args, 0), send)
 			}
@@ -110,8 +114,10 @@ const maxCases = 1 << 16
 
 // beginSelect begins a transfer on every channel of a select, because the chosen case is not known yet.
 func (d *detector) beginSelect(t *task, args uint32) {
-	cases, before := d.word(args, 0), cap(t.cases)
-	t.cases, t.sends = t.cases[:0], int(min(d.word(args, 3), maxCases))
+	cases := d.word(args, 0)
+	before := cap(t.cases)
+	t.cases = t.cases[:0]
+	t.sends = int(min(d.word(args, 3), maxCases))
 
 	for i := 0; i < t.sends+int(min(d.word(args, 4), maxCases)) && d.clockWords <= maxClockWords; i++ {
 		t.cases = append(t.cases, d.word(cases, 2*i))

@@ -35,7 +35,9 @@ type task struct {
 	creator instrument.PC // the go statement that created the goroutine, which may be in a library
 
 	// Addresses in the student's code for the report, or 0 if they are unknown.
-	firstProbe, startedAt, childStartedAt instrument.PC
+	firstProbe     instrument.PC // the first probe that the task passed
+	startedAt      instrument.PC // the go statement or the timer that started the task
+	childStartedAt instrument.PC // startedAt for the next goroutine that this task creates
 
 	locks []heldLock // tracked only in the second pass, which collects details for the report
 
@@ -134,12 +136,13 @@ func (d *detector) takeSlot(t *task) {
 	}
 
 	d.grow(&t.clock, f.slot+1)
-	t.slot, t.clock[f.slot] = f.slot, f.epoch+1
+	t.slot = f.slot
+	t.clock[f.slot] = f.epoch + 1
 }
 
 func (d *detector) freeSlot(t *task) {
 	if t.slot != noSlot {
-		d.freeSlots = append(d.freeSlots, freeSlot{t.slot, t.lastAccess, t.clock[t.slot]})
+		d.freeSlots = append(d.freeSlots, freeSlot{slot: t.slot, lastAccess: t.lastAccess, epoch: t.clock[t.slot]})
 		t.slot = noSlot
 	}
 }
@@ -147,5 +150,11 @@ func (d *detector) freeSlot(t *task) {
 // resetTask turns t into a new task with an empty clock, so that it is not ordered after any other task.
 func (d *detector) resetTask(t *task, creator instrument.PC) {
 	d.freeSlot(t)
-	*t = task{clock: t.clock[:0], cases: t.cases[:0], slot: noSlot, creator: creator, isRuntime: d.roleAt(creator) == goRuntime}
+	*t = task{
+		clock:     t.clock[:0],
+		cases:     t.cases[:0],
+		slot:      noSlot,
+		creator:   creator,
+		isRuntime: d.roleAt(creator) == goRuntime,
+	}
 }

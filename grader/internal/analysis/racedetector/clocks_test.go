@@ -28,7 +28,8 @@ func TestConflictsAreUnordered(t *testing.T) {
 		}
 
 		for d.serial = range uint32(3000) {
-			m, key := &tasks[r.IntN(len(tasks))], r.Uint32N(2)
+			m := &tasks[r.IntN(len(tasks))]
+			key := r.Uint32N(2)
 			switch r.IntN(8) {
 			case 0, 1:
 				d.release(&m.task, key)

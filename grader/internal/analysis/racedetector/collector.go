@@ -62,7 +62,11 @@ func compareLocations(a, b location) int {
 }
 
 func newCollector(conflicts []conflict) *collector {
-	w := &collector{addresses: map[uint32][]uint32{}, allocations: map[location]allocation{}, details: map[uint32]*accessDetails{}}
+	w := &collector{
+		addresses:   map[uint32][]uint32{},
+		allocations: map[location]allocation{},
+		details:     map[uint32]*accessDetails{},
+	}
 	for _, c := range conflicts {
 		w.locations = append(w.locations, c.location)
 		for _, r := range c.accesses {
@@ -107,7 +111,7 @@ func (w *collector) objectAt(d *detector, address uint32) (o object) {
 		return o
 	}
 
-	o.value = (value{address: a.address, typ: a.typ})
+	o.value = value{address: a.address, typ: a.typ}
 	// If the block's size differs from the size of its type, the block is an array of that type.
 	if a.size != d.size(a.typ) {
 		o.value = s.element(o.value, a.address, a.typ)

@@ -45,7 +45,7 @@ func (p *Program) describeConflict(c conflict, w *collector) (r Race, ok bool) {
 		if m == nil { // the second pass was cancelled before this access
 			return r, false
 		}
-		sides[i] = (side{accessDetails: m, mode: access.mode})
+		sides[i] = side{accessDetails: m, mode: access.mode}
 		if m.site.role == studentCode && m.site.hook == nil {
 			sides[i].anchors = p.anchors(m.site)
 		}
@@ -102,7 +102,8 @@ func (p *Program) describeAccess(s side, t *target) (a Access, ok bool) {
 	if len(a.Stack) > maxStack {
 		a.Stack = slices.Delete(a.Stack, maxStack-1, len(a.Stack)-1)
 	}
-	a.At, a.Text = a.Stack[0], p.source().text(calls[0].Line)
+	a.At = a.Stack[0]
+	a.Text = p.source().text(calls[0].Line)
 
 	if started, _ := p.studentCalls(s.startedAt); started != nil {
 		a.Started = new(p.place(started[0]))
@@ -112,7 +113,7 @@ func (p *Program) describeAccess(s side, t *target) (a Access, ok bool) {
 		if locked, _ := p.studentCalls(l.at); locked != nil {
 			name = p.source().lockAt(locked[0].Line)
 		}
-		a.Locks = append(a.Locks, Lock{cmp.Or(name, "sync.Locker"), l.reading})
+		a.Locks = append(a.Locks, Lock{Name: cmp.Or(name, "sync.Locker"), Reading: l.reading})
 	}
 
 	a.What = a.formatSentence()
@@ -155,7 +156,8 @@ func (p *Program) buildStack(a *Access, s side, t *target) (calls []instrument.C
 	for _, pc := range s.callers {
 		more, inside := p.studentCalls(pc)
 		if calls == nil {
-			callee, isRPC = cmp.Or(inside, callee), isRPC || strings.HasPrefix(p.nameAt(pc), "labrpc.")
+			callee = cmp.Or(inside, callee)
+			isRPC = isRPC || strings.HasPrefix(p.nameAt(pc), "labrpc.")
 		}
 		calls = append(calls, more...)
 	}

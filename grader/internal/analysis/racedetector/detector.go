@@ -14,10 +14,12 @@ import (
 type detector struct {
 	*pass
 	memory
-	server                     host.Probed
-	incarnation, node, servers int
-	now                        sim.Time
-	stepStartSerial            uint32 // pass.serial when the server began to handle the current event
+	server          host.Probed
+	incarnation     int // unique among all detectors of the pass
+	node            int
+	servers         int // the size of the cluster; node IDs from here up are clients
+	now             sim.Time
+	stepStartSerial uint32 // pass.serial when the server began to handle the current event
 
 	site   *site  // the site of the current probe
 	g      uint32 // the current goroutine, as the address of its runtime.g
@@ -72,10 +74,13 @@ func (d *detector) probe(m host.Memory, number int, g, value uint32) {
 	}
 
 	if g != d.g || d.task == nil {
-		d.g, d.task = g, d.taskOf(g)
+		d.g = g
+		d.task = d.taskOf(g)
 	}
-	s, t := &d.sites[number], d.task
-	d.Memory, d.site = m, s
+	s := &d.sites[number]
+	t := d.task
+	d.Memory = m
+	d.site = s
 
 	if s.role == studentCode {
 		t.site = int32(number)
@@ -149,8 +154,16 @@ func (d *detector) addConflict(address uint32, old, now shadowAccess) {
 		return
 	}
 
-	d.seen[key], d.seen[[2]origin{key[1], key[0]}] = true, true
-	c := conflict{location{d.incarnation, address}, [2]shadowAccess{old, now}, d.node, -1, d.now}
+	d.seen[key] = true
+	d.seen[[2]origin{key[1], key[0]}] = true
+
+	c := conflict{
+		location: location{d.incarnation, address},
+		accesses: [2]shadowAccess{old, now},
+		server:   d.node,
+		client:   -1,
+		time:     d.now,
+	}
 	if d.node >= d.servers {
 		c.server = -1
 		c.client = d.node - d.servers

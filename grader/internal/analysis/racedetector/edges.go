@@ -100,7 +100,9 @@ var hooksByName = map[string]hooks{
 	goruntime.PoolGet: {exit: func(d *detector, t *task, a uint32) { d.acquire(t, d.word(a, 2)+poolClock) }},
 
 	// These three functions implement iter.Pull.
-	goruntime.CoroLeave:  {entry: func(d *detector, _ *task, a uint32) { d.release(d.taskOf(d.word(a, 0)), keyCoroutines) }},
+	goruntime.CoroLeave: {entry: func(d *detector, _ *task, a uint32) {
+		d.release(d.taskOf(d.word(a, 0)), keyCoroutines)
+	}},
 	goruntime.CoroStart:  {entry: (*detector).onCoroutineResumed},
 	goruntime.CoroSwitch: {exit: (*detector).onCoroutineResumed},
 
@@ -171,7 +173,8 @@ func (d *detector) onSetTimer(t *task, args uint32) {
 // sends on the timer's channel or starts the goroutine of time.AfterFunc.
 func (d *detector) onRunTimer(t *task, args uint32) {
 	if t.isRuntime {
-		t.clock, t.childStartedAt = t.clock[:0], d.setAt[d.word(args, 0)]
+		t.clock = t.clock[:0]
+		t.childStartedAt = d.setAt[d.word(args, 0)]
 	}
 	d.acquire(t, d.word(args, 0))
 }
@@ -220,8 +223,11 @@ func (d *detector) addCounter(_ *task, args uint32) {
 // mayFail is set for TryLock and TryRLock.
 func lockHooks(side uint32, mayFail bool) hooks {
 	return hooks{
-		func(d *detector, t *task, args uint32) { t.lock, t.inLockMethod = d.word(args, 0), true },
-		func(d *detector, t *task, args uint32) {
+		entry: func(d *detector, t *task, args uint32) {
+			t.lock = d.word(args, 0)
+			t.inLockMethod = true
+		},
+		exit: func(d *detector, t *task, args uint32) {
 			t.inLockMethod = false
 			if mayFail && !d.flag(args, 1) {
 				return
@@ -240,13 +246,13 @@ func lockHooks(side uint32, mayFail bool) hooks {
 // unlockHooks returns the hooks for Unlock if side is writerClock, or for RUnlock if it is readerClock.
 func unlockHooks(side uint32) hooks {
 	return hooks{
-		func(d *detector, t *task, args uint32) {
+		entry: func(d *detector, t *task, args uint32) {
 			t.lock = d.word(args, 0)
 			t.inLockMethod = true
 			d.release(t, t.lock+side)
 			t.locks = slices.DeleteFunc(t.locks, func(l heldLock) bool { return l.address == t.lock })
 		},
-		func(_ *detector, t *task, _ uint32) { t.inLockMethod = false },
+		exit: func(_ *detector, t *task, _ uint32) { t.inLockMethod = false },
 	}
 }
 
@@ -258,7 +264,8 @@ var atomics = regexp.MustCompile(`^sync/atomic\.(Load|Store|Add|Swap|CompareAndS
 func atomicOperation(verb, bits string) hook {
 	loads := verb != "Store"
 	stores := verb != "Load"
-	size, m := uint32(8), atomically
+	size := uint32(8)
+	m := atomically
 	if bits == "32" {
 		size = 4
 	}

@@ -45,7 +45,7 @@ func (p *Program) anchors(s *site) (list []anchor) {
 			if pc+1 < s.First { // a function that was inlined this far back ended before the access
 				inside = ""
 			}
-			list = append(list, anchor{calls, before, inside})
+			list = append(list, anchor{calls: calls, before: before, inlined: inside})
 		}
 	}
 
@@ -97,7 +97,7 @@ func (s *source) findMention(anchors []anchor, t *target, u use) match {
 					distance += maybePenalty
 				}
 				if distance < best.distance {
-					best = match{m, slices.Clone(a.calls[depth:]), distance}
+					best = match{mention: m, calls: slices.Clone(a.calls[depth:]), distance: distance}
 					best.calls[0].Line.Line = m.line
 				}
 			}
@@ -138,7 +138,8 @@ func (m *mention) distance(line int, before bool) int {
 
 	// A call that spans several lines has the line of its opening parenthesis. Its arguments are on later lines but
 	// run first, so they are not on the wrong side.
-	if sameStatement := (span{m.statement.first, m.line}).contains(line); lines < 0 && !sameStatement {
+	sameStatement := span{m.statement.first, m.line}.contains(line)
+	if lines < 0 && !sameStatement {
 		distance += wrongSidePenalty
 	}
 

@@ -42,7 +42,8 @@ func listing(t *testing.T, src submission.Source, s testProgram) map[listingKey]
 	}
 
 	cmd := exec.Command("go", "build", "-trimpath", "-gcflags=-S", path.Dir(s.built.Sources[0].Module))
-	cmd.Dir, cmd.Env = dir, append(os.Environ(), "GOOS=wasip1", "GOARCH=wasm", "GOWORK=off")
+	cmd.Dir = dir
+	cmd.Env = append(os.Environ(), "GOOS=wasip1", "GOARCH=wasm", "GOWORK=off")
 	out, err := cmd.CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v\n%s", err, out)

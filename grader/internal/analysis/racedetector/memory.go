@@ -84,7 +84,7 @@ type value struct {
 
 // inner returns the field or element f of v, which has the given address and type.
 func (v value) inner(address, typ uint32, f field) value {
-	return value{address, typ, append(slices.Clip(v.path), f), v.directFrom}
+	return value{address: address, typ: typ, path: append(slices.Clip(v.path), f), directFrom: v.directFrom}
 }
 
 // A pathSearch finds the field path, such as rf.log[3].Term, that leads to the address target.
@@ -102,12 +102,17 @@ func (s *pathSearch) containsTarget(address, size uint32) bool {
 // fields returns the fields of the struct v.
 func (s *pathSearch) fields(v value) (list []value) {
 	var names []string
-	for i := range int(min(s.word(v.typ, typeFields+1), maxFields)) {
-		f := s.word(v.typ, typeFields) + uint32(i*fieldWords*wordSize)
-		name := s.word(f, 0) // flags, length, text
+	count := int(min(s.word(v.typ, typeFields+1), maxFields))
+	for i := range count {
+		descriptor := s.word(v.typ, typeFields) + uint32(i*fieldWords*wordSize)
+
+		// A name is stored as a byte of flags, a byte with the length, and the text.
+		name := s.word(descriptor, 0)
 		names = append(names, string(s.Read(name+2, s.word(name+1, 0)&0x7f)))
 
-		list = append(list, v.inner(v.address+s.word(f, 2), s.word(f, 1), field{name: names[i]}))
+		offset := s.word(descriptor, 2)
+		typ := s.word(descriptor, 1)
+		list = append(list, v.inner(v.address+offset, typ, field{name: names[i]}))
 	}
 
 	shape := shapeOf(names)
@@ -158,7 +163,7 @@ func (s *pathSearch) findFrom(roots []value, known func(shape string) bool) (_ v
 		// Pointers, maps, channels and slices all begin with a pointer. For other kinds, these values are not used.
 		pointer := s.word(v.address, 0)
 		elem := s.elem(v.typ)
-		pointee := value{pointer, elem, v.path, len(v.path)}
+		pointee := value{address: pointer, typ: elem, path: v.path, directFrom: len(v.path)}
 		switch s.kind(v.typ) {
 		case reflect.Struct:
 			if fields := s.fields(v); len(fields) > 0 && known(fields[0].path[len(v.path)].shape) {
@@ -177,10 +182,12 @@ func (s *pathSearch) findFrom(roots []value, known func(shape string) bool) (_ v
 				return pointee.inner(pointer, 0, field{}), true
 			}
 		case reflect.Slice:
-			if s.containsTarget(pointer, s.word(v.address, 2)*s.size(elem)) {
+			capacity := s.word(v.address, 2)
+			if s.containsTarget(pointer, capacity*s.size(elem)) {
 				return s.narrow(s.element(pointee, pointer, elem)), true
 			}
-			for i := range min(s.word(v.address, 1), maxElements) {
+			length := s.word(v.address, 1)
+			for i := range min(length, maxElements) {
 				queue = append(queue, pointee.inner(pointer+i*s.size(elem), elem, field{}))
 			}
 		}

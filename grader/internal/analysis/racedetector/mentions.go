@@ -43,7 +43,8 @@ func (s *source) mentionOf(n ast.Node, outer []ast.Node) (m mention, ok bool) {
 		return m, false
 	}
 
-	m.expr, m.line = n.(ast.Expr), s.line(n.Pos())
+	m.expr = n.(ast.Expr)
+	m.line = s.line(n.Pos())
 	m.self, m.elements = s.useOf(m.expr, outer[len(outer)-1])
 
 	var statement, block, function ast.Node
@@ -56,7 +57,8 @@ func (s *source) mentionOf(n ast.Node, outer []ast.Node) (m mention, ok bool) {
 		case *ast.BlockStmt:
 			block = o
 		case *ast.CaseClause, *ast.CommClause:
-			block, statement = o, o
+			block = o
+			statement = o
 		case ast.Stmt:
 			statement = o
 		}
@@ -65,7 +67,9 @@ func (s *source) mentionOf(n ast.Node, outer []ast.Node) (m mention, ok bool) {
 		return m, false
 	}
 
-	m.statement, m.block, m.function = s.span(statement), s.span(block), s.span(function)
+	m.statement = s.span(statement)
+	m.block = s.span(block)
+	m.function = s.span(function)
 	return m, m.self|m.elements != 0
 }
 

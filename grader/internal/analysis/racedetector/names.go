@@ -33,15 +33,18 @@ func (p *Program) nameVariable(r *Race, o object, sides [2]side) *target {
 		}
 	}
 	chosen, t := p.chooseCandidate(candidates, t, sides)
+
+	hasReceiver := len(o.path) > 0 && s.structs[o.path[0].shape] != ""
 	switch {
-	case len(o.path) > 0 && s.structs[o.path[0].shape] != "" && !o.path[0].inMessage(): // such as a clerk
+	case hasReceiver && !o.path[0].inMessage():
 		// The memory is in a struct with methods, such as a clerk, so use a name such as ck.leader.
 		r.Variable = s.pathName(o.path)
 	case chosen != nil:
 		r.Variable, r.Declared = p.variableName(chosen)
 	default:
 		for _, side := range sides {
-			if m := s.findMention(side.anchors, t, side.use()); m.mention != nil && r.Variable == "" && nameIn(m.expr) != nil {
+			m := s.findMention(side.anchors, t, side.use())
+			if m.mention != nil && r.Variable == "" && nameIn(m.expr) != nil {
 				r.Variable, r.Declared = p.variableName(baseOf(m.expr))
 			}
 		}
@@ -127,7 +130,8 @@ func (p *Program) anchorsOrCall(s side) []anchor {
 // chooseCandidate returns the candidate variable that appears closest to both accesses, and a copy of t that includes
 // this variable. Without candidates, it returns nil and t.
 func (p *Program) chooseCandidate(candidates []ast.Expr, t *target, sides [2]side) (chosen ast.Expr, best *target) {
-	s, least := p.source(), 0
+	s := p.source()
+	least := 0
 	best = t
 	for _, e := range candidates[:min(len(candidates), maxCandidates)] {
 		named := *t

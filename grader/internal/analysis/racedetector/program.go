@@ -137,7 +137,11 @@ func Prepare(wasm []byte, files []File) (*Program, error) {
 		return nil, err
 	}
 
-	p := &Program{symbols: symbols, files: map[string]File{}, source: sync.OnceValue(func() *source { return parse(files) })}
+	p := &Program{
+		symbols: symbols,
+		files:   map[string]File{},
+		source:  sync.OnceValue(func() *source { return parse(files) }),
+	}
 	for _, f := range files {
 		p.files[f.Compiled] = f
 	}
@@ -156,7 +160,7 @@ func Prepare(wasm []byte, files []File) (*Program, error) {
 	}
 
 	for _, s := range sites {
-		p.sites = append(p.sites, site{s, p.roleAt(s.First), p.hookAt(s)})
+		p.sites = append(p.sites, site{Site: s, role: p.roleAt(s.First), hook: p.hookAt(s)})
 	}
 	return p, nil
 }

@@ -175,7 +175,8 @@ func (r *Race) AddShared(file string, line int) {
 
 // HasLine reports whether a line is in the stack of either access, or in r.Others.
 func (r Race) HasLine(file string, line int) bool {
-	return slices.ContainsFunc(slices.Concat(r.Accesses[0].Stack, r.Accesses[1].Stack, r.Others), Place{File: file, Line: line}.sameLine)
+	places := slices.Concat(r.Accesses[0].Stack, r.Accesses[1].Stack, r.Others)
+	return slices.ContainsFunc(places, Place{File: file, Line: line}.sameLine)
 }
 
 // Sides returns the two accesses, or nil if WithoutLines removed them.

@@ -85,7 +85,8 @@ func (s testProgram) withModule(wasm []byte) testProgram {
 // withoutHooks returns a copy of s in which the detector ignores the functions whose names match any of the patterns.
 func (s testProgram) withoutHooks(patterns ...string) testProgram {
 	p := *s.Program
-	s.Program, p.sites = &p, slices.Clone(p.sites)
+	p.sites = slices.Clone(p.sites)
+	s.Program = &p
 
 	for _, pattern := range patterns {
 		re := regexp.MustCompile(pattern)

@@ -47,7 +47,9 @@ func (r *shadowAccess) conflicts(other *shadowAccess) bool {
 // replaces reports whether old, which happens before r, can be forgotten because any later access that races with old
 // also races with r.
 func (r *shadowAccess) replaces(old *shadowAccess) bool {
-	return old.mask&^r.mask == 0 && old.mode&^r.mode&write == 0 && r.mode&^old.mode&atomically == 0
+	return old.mask&^r.mask == 0 && // r covers all bytes of old
+		old.mode&^r.mode&write == 0 && // r writes if old does
+		r.mode&^old.mode&atomically == 0 // r is atomic only if old is
 }
 
 // pageSize is the number of bytes of the server's memory that one page describes.
@@ -68,7 +70,8 @@ func (d *detector) clearShadow() {
 	d.workLeft -= int64(len(d.shadow) / wordsPerProbe)
 	for i, p := range d.shadow {
 		if p != nil {
-			*p, d.shadow[i] = page{}, nil
+			*p = page{}
+			d.shadow[i] = nil
 			sparePages.Put(p)
 			d.pages--
 			d.workLeft -= pageWork

@@ -36,9 +36,14 @@ const maxNesting = 200
 // parse parses and type-checks the files. It does not load their imports, so imported types stay unknown.
 func parse(files []File) *source {
 	s := &source{
-		fset: token.NewFileSet(), files: map[string]*sourceFile{}, structs: map[string]string{}, shapes: map[types.Object]string{},
+		fset:    token.NewFileSet(),
+		files:   map[string]*sourceFile{},
+		structs: map[string]string{},
+		shapes:  map[types.Object]string{},
 		info: types.Info{
-			Types: map[ast.Expr]types.TypeAndValue{}, Defs: map[*ast.Ident]types.Object{}, Uses: map[*ast.Ident]types.Object{},
+			Types: map[ast.Expr]types.TypeAndValue{},
+			Defs:  map[*ast.Ident]types.Object{},
+			Uses:  map[*ast.Ident]types.Object{},
 		},
 	}
 
