@@ -1,5 +1,8 @@
 package racedetector
 
+// This file turns a conflict, which is an address with two unordered accesses, into a Race that a student can read. It
+// uses the stacks and locks that the collector saved during the second pass over the run.
+
 import (
 	"cmp"
 	"regexp"
@@ -10,11 +13,11 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/sandbox/host/instrument"
 )
 
-// A side is one access of a conflict.
+// A side is one of the two accesses of a conflict.
 type side struct {
-	*moment
+	*accessDetails
 	mode    mode
-	anchors []anchor // nil unless the student's function itself loads or stores
+	anchors []anchor // the known source lines around the access; nil unless it is a load or a store in the student's code
 }
 
 func (s side) use() use {
@@ -24,40 +27,43 @@ func (s side) use() use {
 	return reads
 }
 
-// describe turns conflicts into races. It leaves out those that are not in the student's code, or only repeat another.
-func (p *Program) describe(conflicts []conflict, w *witness) (list []Race) {
+// describe turns conflicts into races. It leaves out duplicates, and conflicts outside of the student's code.
+func (p *Program) describe(conflicts []conflict, w *collector) (list []Race) {
 	for _, c := range conflicts {
-		if r, ok := p.race(c, w); ok && !slices.ContainsFunc(list, r.SameLines) {
+		if r, ok := p.describeConflict(c, w); ok && !slices.ContainsFunc(list, r.SameLines) {
 			list = append(list, r)
 		}
 	}
 	return list
 }
 
-func (p *Program) race(c conflict, w *witness) (r Race, ok bool) {
+// describeConflict turns one conflict into a race. ok is false if the conflict should not be reported.
+func (p *Program) describeConflict(c conflict, w *collector) (r Race, ok bool) {
 	var sides [2]side
 	for i, access := range c.accesses {
-		m := w.moments[access.serial]
-		if m == nil { // the run was cancelled
+		m := w.details[access.serial]
+		if m == nil { // the second pass was cancelled before this access
 			return r, false
 		}
-		sides[i] = (side{moment: m, mode: access.mode})
-		if m.site.role == own && m.site.hook == nil {
+		sides[i] = side{accessDetails: m, mode: access.mode}
+		if m.site.role == studentCode && m.site.hook == nil {
 			sides[i].anchors = p.anchors(m.site)
 		}
 	}
+
+	// The memory may be reachable from the server's struct at only one of the two accesses.
 	o := sides[0].objects[c.address]
 	if !o.inServer {
 		o = sides[1].objects[c.address]
 	}
-	if slices.ContainsFunc(o.path, p.isHidden) {
+	if slices.ContainsFunc(o.path, p.isRuntimeField) {
 		return r, false
 	}
 
 	r = Race{Server: c.server, Client: c.client, Time: c.time}
-	t := p.name(&r, o, sides)
+	t := p.nameVariable(&r, o, sides)
 	for i, s := range sides {
-		r.Accesses[i], ok = p.access(s, t)
+		r.Accesses[i], ok = p.describeAccess(s, t)
 		if !ok {
 			return r, false
 		}
@@ -66,66 +72,78 @@ func (p *Program) race(c conflict, w *witness) (r Race, ok bool) {
 	return r, true
 }
 
-// isHidden reports whether a field is inside a map or a function value. Then that value has a race too.
-func (p *Program) isHidden(f field) bool {
-	isGos := strings.HasPrefix(f.shape, goruntime.MapGroup) || strings.HasPrefix(f.shape, goruntime.Closure)
-	return isGos && !p.source().declares(f.shape)
+// isRuntimeField reports whether f belongs to Go's internal representation of a map or a closure. A race there needs
+// no report, because the map or the function value itself then has a race too.
+func (p *Program) isRuntimeField(f field) bool {
+	isRuntimeShape := strings.HasPrefix(f.shape, goruntime.MapGroup) || strings.HasPrefix(f.shape, goruntime.Closure)
+	return isRuntimeShape && !p.source().declares(f.shape)
 }
 
-// access describes a side. It reports false if none of the student's lines has led to it.
-func (p *Program) access(s side, t *target) (a Access, ok bool) {
-	a = Access{Write: s.mode&write != 0, Entry: p.entry(s.moment), onChannel: s.mode&ofChannel != 0}
-	calls := p.stack(&a, s, t)
+// describeAccess describes one side of a race on t. ok is false if the student's code did not cause the access.
+func (p *Program) describeAccess(s side, t *target) (a Access, ok bool) {
+	a = Access{Write: s.mode&write != 0, Entry: p.findEntry(s.accessDetails), onChannel: s.mode&ofChannel != 0}
+	calls := p.buildStack(&a, s, t)
 	a.encodesReply = calls == nil && a.Entry == EntryRPC && s.mode == byCodec
-	if a.encodesReply { // the handler has returned
-		calls, _ = p.ownCalls(s.first.Start())
+	// The handler already returned, so it is not on the stack. It is the first of the student's functions that ran.
+	if a.encodesReply {
+		calls, _ = p.studentCalls(s.firstProbe.Start())
 		a.In = inCodec
 	}
 	if calls == nil {
 		return a, false
 	}
+
 	for i, c := range calls {
 		if i == 0 || !wrapper.MatchString(c.Function) {
 			a.Stack = append(a.Stack, p.place(c))
 		}
 	}
+	// Shorten a long stack, but keep the outermost frame, which names the handler or the goroutine.
 	if len(a.Stack) > maxStack {
 		a.Stack = slices.Delete(a.Stack, maxStack-1, len(a.Stack)-1)
 	}
-	a.At, a.Text = a.Stack[0], p.source().text(calls[0].Line)
-	if started, _ := p.ownCalls(s.started); started != nil {
+	a.At = a.Stack[0]
+	a.Text = p.source().text(calls[0].Line)
+
+	if started, _ := p.studentCalls(s.startedAt); started != nil {
 		a.Started = new(p.place(started[0]))
 	}
 	for _, l := range s.locks {
 		name := ""
-		if locked, _ := p.ownCalls(l.at); locked != nil {
+		if locked, _ := p.studentCalls(l.at); locked != nil {
 			name = p.source().lockAt(locked[0].Line)
 		}
-		a.Locks = append(a.Locks, Lock{cmp.Or(name, "sync.Locker"), l.reading})
+		a.Locks = append(a.Locks, Lock{Name: cmp.Or(name, "sync.Locker"), Reading: l.reading})
 	}
-	a.What = a.sentence()
+
+	a.What = a.formatSentence()
 	return a, true
 }
 
-// maxStack limits Access.Stack.
+// maxStack is the maximum number of frames in Access.Stack.
 const maxStack = 8
 
 // wrapper matches the functions that the compiler adds for go and defer.
 var wrapper = regexp.MustCompile(`\.(go|defer)wrap\d+$`)
 
-// stack returns the student's lines that have led to an access, the innermost first. It sets a.In and a.Near.
-func (p *Program) stack(a *Access, s side, t *target) (calls []instrument.Call) {
+// buildStack returns the student's frames on the stack of an access, the innermost first. It also sets a.In and
+// a.Near.
+func (p *Program) buildStack(a *Access, s side, t *target) (calls []instrument.Call) {
+	// callee is the function that makes the access on behalf of the student's code, or "".
 	callee := p.nameAt(s.site.First)
-	if s.site.role == own {
+	if s.site.role == studentCode {
 		callee = ""
 	}
+
+	// The binary has no exact line for a load or a store, so look for a nearby expression that uses the variable.
 	if s.anchors != nil {
-		m := p.source().find(s.anchors, t, s.use())
-		inlined := slices.IndexFunc(s.anchors, func(a anchor) bool { return a.inside != "" })
+		m := p.source().findMention(s.anchors, t, s.use())
+		inlined := slices.IndexFunc(s.anchors, func(a anchor) bool { return a.inlined != "" })
 		switch {
-		case m.distance >= wrongSide && inlined >= 0:
+		case m.distance >= wrongSidePenalty && inlined >= 0:
+			// No expression fits well, so attribute the access to the library function that was inlined here.
 			calls = s.anchors[inlined].calls
-			callee = s.anchors[inlined].inside
+			callee = s.anchors[inlined].inlined
 		case m.mention != nil:
 			calls = m.calls
 		default:
@@ -133,14 +151,17 @@ func (p *Program) stack(a *Access, s side, t *target) (calls []instrument.Call) 
 			a.Near = true
 		}
 	}
+
 	isRPC := false
 	for _, pc := range s.callers {
-		more, inside := p.ownCalls(pc)
+		more, inside := p.studentCalls(pc)
 		if calls == nil {
-			callee, isRPC = cmp.Or(inside, callee), isRPC || strings.HasPrefix(p.nameAt(pc), "labrpc.")
+			callee = cmp.Or(inside, callee)
+			isRPC = isRPC || strings.HasPrefix(p.nameAt(pc), "labrpc.")
 		}
 		calls = append(calls, more...)
 	}
+
 	switch name := lastElement(callee); {
 	case isRPC:
 		a.In = inCall
@@ -152,7 +173,7 @@ func (p *Program) stack(a *Access, s side, t *target) (calls []instrument.Call) 
 	return calls
 }
 
-// entries has the Entry for the functions of the kit that call the student's code.
+// entries maps our functions that call into the student's code to the corresponding values of Access.Entry.
 var entries = map[string]string{
 	"kit/guest.(*server).serve":    EntryRPC,
 	"kit/guest.(*server).start":    EntryStart,
@@ -162,17 +183,19 @@ var entries = map[string]string{
 	"kit/guest.(*server).makeNode": EntryMaker,
 }
 
-func (p *Program) entry(m *moment) string {
+// findEntry returns the value for Access.Entry, which tells how the goroutine entered the student's code.
+func (p *Program) findEntry(m *accessDetails) string {
 	switch {
 	case p.nameAt(m.creator) == goruntime.TimerFunc:
 		return EntryTimer
-	case m.started != 0:
+	case m.startedAt != 0:
 		return EntryGo
 	}
+
 	outermost := p.nameAt(m.site.First)
 	for _, pc := range m.callers {
 		switch entry := entries[p.nameAt(pc)]; {
-		case p.roleAt(pc) == own:
+		case p.roleAt(pc) == studentCode:
 			outermost = p.nameAt(pc)
 		case entry == EntryMaker && strings.HasSuffix(outermost, ".Make"):
 			return EntryMake
@@ -188,7 +211,8 @@ func (p *Program) place(c instrument.Call) Place {
 	return Place{File: p.files[c.File].Path, Line: c.Line.Line, Func: function}
 }
 
-// lastElement returns a function's name without the path to its package, and without type arguments.
+// lastElement shortens a function's name by removing type arguments and the directories of the import path. For
+// example, "6.5840/raft.last[int]" becomes "raft.last".
 func lastElement(name string) string {
 	if open, end := strings.Index(name, "["), strings.LastIndex(name, "]"); 0 <= open && open < end {
 		name = name[:open] + name[end+1:]

@@ -1,5 +1,8 @@
 package racedetector
 
+// This file receives the probes of a running server, which report its loads, stores and synchronizing calls. Accesses
+// go to the shadow memory (shadow.go), and calls to the hooks that update the vector clocks (edges.go).
+
 import (
 	"github.com/raftlab/raftlab/grader/internal/sandbox/goruntime"
 	"github.com/raftlab/raftlab/grader/internal/sandbox/host"
@@ -7,76 +10,86 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// A detector watches one life of a server.
+// A detector finds the races in one incarnation (from start to crash) of a server or a client.
 type detector struct {
 	*pass
 	memory
-	server              host.Probed
-	life, node, servers int
-	now                 sim.Time
-	stepBegan           uint32 // pass.serial at that moment
+	server          host.Probed
+	incarnation     int // unique among all detectors of the pass
+	node            int
+	servers         int // the size of the cluster; node IDs from here up are clients
+	now             sim.Time
+	stepStartSerial uint32 // pass.serial when the server began to handle the current event
 
-	site   *site  // of the current probe
-	g      uint32 // its goroutine
-	task   *task  // of g, or nil
-	length uint32 // see instrument.SiteLength
+	site   *site  // the site of the current probe
+	g      uint32 // the current goroutine, as the address of its runtime.g
+	task   *task  // caches tasks[g]; nil before the first probe
+	length uint32 // the size in bytes of the next bulk copy or fill, from an instrument.SiteLength probe
 
-	tasks    map[uint32]*task  // by goroutine
-	clocks   map[uint32]*clock // of locks, atomics, semaphores, timers and objects in pools
-	channels map[uint32]*channel
-	made     clock // when Make returned
-	slots    int
-	free     []freeSlot
-	ownWords int // its share of pass.words
+	tasks         map[uint32]*task    // by goroutine address
+	clocks        map[uint32]*clock   // the clocks of locks, atomics, semaphores, timers and pooled objects, by address
+	channels      map[uint32]*channel // by address
+	makeClock     clock               // the clock at which the student's Make returned; nil until then
+	slots         int                 // the number of vector clock slots created so far
+	freeSlots     []freeSlot          // oldest first
+	reservedWords int                 // this detector's share of pass.clockWords
 
-	shadow   []*page
-	turn     int             // chooses the record to replace
-	counters map[uint32]bool // the kit's, in the student's loops
+	shadow       []*page         // indexed by address / pageSize; nil for pages without accesses
+	evictions    int             // selects, round-robin, the access to evict from a full cell
+	loopCounters map[uint32]bool // the addresses of the counters that the grader adds to the student's loops
 
-	// Only a witness needs these.
-	roots []value                  // the server and its services
-	setAt map[uint32]instrument.PC // where the student's code has locked a lock, or set a timer
+	// The following fields are filled only in the second pass, which collects details for the report.
+	roots []value                  // the structs of the Raft server and its services
+	setAt map[uint32]instrument.PC // by address of a lock or a timer: the student's call that last locked or set it
 }
 
 func newDetector(p *pass, server host.Probed, node int) *detector {
-	p.lives++
+	p.incarnations++
 	return &detector{
-		pass: p, server: server, life: p.lives, node: node,
+		pass: p, server: server, incarnation: p.incarnations, node: node,
 		tasks: map[uint32]*task{}, clocks: map[uint32]*clock{}, channels: map[uint32]*channel{},
-		counters: map[uint32]bool{}, setAt: map[uint32]instrument.PC{},
+		loopCounters: map[uint32]bool{}, setAt: map[uint32]instrument.PC{},
 	}
 }
 
-// close gives the detector's memory back to the pass.
+// close frees the detector's memory, so that it no longer counts toward the limits of the pass.
 func (d *detector) close() {
-	d.forget()
-	d.words -= d.ownWords
+	d.clearShadow()
+	d.clockWords -= d.reservedWords
 	*d = detector{pass: d.pass}
 }
 
-// probe is a host.Probe.
+// probe is the host.Probe that the sandbox calls whenever goroutine g passes the probe with the given number.
+// Depending on the kind of site, value is the accessed address, a length, or the address of a call's arguments.
 func (d *detector) probe(m host.Memory, number int, g, value uint32) {
 	d.serial++
-	d.left--
-	exhausted := d.left < 0 || d.words > maxClockWords || d.serial-d.stepBegan >= maxStepProbes
+	d.workLeft--
+	exhausted := d.workLeft < 0 || d.clockWords > maxClockWords || d.serial-d.stepStartSerial >= maxStepProbes
 	if d.stopped || exhausted || number >= len(d.sites) {
 		d.stopped = true
-		d.server.SetProbe(nil) // probes burn no fuel, so the rest of the step could take very long
+		// End the program at its next probe. Probes don't count toward the sandbox's CPU limit (fuel), so handling the
+		// rest of the event could take very long.
+		d.server.SetProbe(nil)
 		return
 	}
+
 	if g != d.g || d.task == nil {
-		d.g, d.task = g, d.taskOf(g)
+		d.g = g
+		d.task = d.taskOf(g)
 	}
-	s, t := &d.sites[number], d.task
-	d.Memory, d.site = m, s
-	if s.role == own {
+	s := &d.sites[number]
+	t := d.task
+	d.Memory = m
+	d.site = s
+
+	if s.role == studentCode {
 		t.site = int32(number)
-		if t.first == 0 {
-			t.first = s.First
+		if t.firstProbe == 0 {
+			t.firstProbe = s.First
 		}
 	}
-	if d.witness != nil {
-		d.witness.look(d, t)
+	if d.collector != nil {
+		d.collector.onProbe(d, t)
 	}
 
 	size := s.Size
@@ -95,6 +108,7 @@ func (d *detector) probe(m host.Memory, number int, g, value uint32) {
 	}
 }
 
+// mode returns the flags that all accesses at the site have.
 func (s *site) mode() mode {
 	switch s.role {
 	case encoder, decoder:
@@ -105,22 +119,25 @@ func (s *site) mode() mode {
 	return 0
 }
 
-// taskOf returns the task of a goroutine. If no go statement has made it, it is the scheduler's.
+// taskOf returns the task of goroutine g. A goroutine that no go statement created belongs to Go's scheduler, so a new
+// task starts with isRuntime set.
 func (d *detector) taskOf(g uint32) *task {
 	if d.tasks[g] == nil {
-		d.tasks[g] = &task{slot: noSlot, silent: true}
+		d.tasks[g] = &task{slot: noSlot, isRuntime: true}
 		d.reserve(objectWords)
 	}
 	return d.tasks[g]
 }
 
-// caller returns the role of the function that has called the one with these arguments.
-func (d *detector) caller(args uint32) role { return d.roleAt(d.returnAddress(args)) }
+// callerRole returns the role of the caller of a hooked function, given the address of the function's arguments.
+func (d *detector) callerRole(args uint32) role { return d.roleAt(d.returnAddress(args)) }
 
+// returnAddress returns the return address of a call, which lies on the stack just below the arguments.
 func (d *detector) returnAddress(args uint32) instrument.PC { return instrument.PC(d.word(args, -1)) }
 
-// copy notes what the runtime does for the current site.
-func (d *detector) copy(t *task, c goruntime.Copy) {
+// accessCopy records the read and the write that a runtime function, such as memmove, performs for the current site.
+// As with loads and stores, only the reads of labgob's encoder and the writes of its decoder count.
+func (d *detector) accessCopy(t *task, c goruntime.Copy) {
 	if c.From != 0 && d.site.role != decoder {
 		d.access(t, c.From, c.Size, origin{t.site, d.site.mode()})
 	}
@@ -129,14 +146,24 @@ func (d *detector) copy(t *task, c goruntime.Copy) {
 	}
 }
 
-// found notes a conflict, unless the same code has had one before.
-func (d *detector) found(address uint32, old, now record) {
+// addConflict records two unordered accesses to an address. Each pair of code locations is recorded only once, and
+// memory that does not belong to the student is ignored.
+func (d *detector) addConflict(address uint32, old, now shadowAccess) {
 	key := [2]origin{{old.site, old.mode}, {now.site, now.mode}}
-	if d.seen[key] || d.counters[address] || len(d.conflicts) == maxConflicts || d.worksOnPooledMemory() {
+	if d.seen[key] || d.loopCounters[address] || len(d.conflicts) == maxConflicts || d.worksOnPooledMemory() {
 		return
 	}
-	d.seen[key], d.seen[[2]origin{key[1], key[0]}] = true, true
-	c := conflict{location{d.life, address}, [2]record{old, now}, d.node, -1, d.now}
+
+	d.seen[key] = true
+	d.seen[[2]origin{key[1], key[0]}] = true
+
+	c := conflict{
+		location: location{d.incarnation, address},
+		accesses: [2]shadowAccess{old, now},
+		server:   d.node,
+		client:   -1,
+		time:     d.now,
+	}
 	if d.node >= d.servers {
 		c.server = -1
 		c.client = d.node - d.servers
@@ -144,15 +171,15 @@ func (d *detector) found(address uint32, old, now record) {
 	d.conflicts = append(d.conflicts, c)
 }
 
-// worksOnPooledMemory reports whether the current access is that of a library on behalf of fmt or labgob. For example,
-// fmt.Errorf sorts a slice with package slices. That memory passes between goroutines through a pool whose edges
-// don't count, so its accesses only seem unordered.
+// worksOnPooledMemory reports whether a library makes the current access on behalf of fmt or labgob. For example,
+// fmt.Errorf sorts a slice with package slices. Such memory passes between goroutines through a sync.Pool whose
+// synchronization the detector ignores, so the accesses only seem unordered.
 func (d *detector) worksOnPooledMemory() bool {
 	if d.site.role != library {
 		return false
 	}
 	for pc := range d.callers {
-		d.left--
+		d.workLeft--
 		if r := d.roleAt(pc); r != library {
 			return r == noEdges
 		}

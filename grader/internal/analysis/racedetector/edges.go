@@ -8,14 +8,19 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/sandbox/host/instrument"
 )
 
-// An edge orders what one task has done before what another will do. Once, WaitGroup, Map and context need no hooks.
-// They consist of atomics, semaphores and channels.
+// This file creates the happens-before edges. It hooks the synchronizing functions of Go's runtime and of the kit,
+// which is our code inside the student's program. For an edge, one task (roughly, a goroutine) releases a vector
+// clock, and another task later acquires the same clock. Once, WaitGroup, sync.Map and context need no hooks, because
+// they are built from atomics, semaphores and channels.
+//
+// In a hook, d.word(args, n) reads word n of the hooked function's arguments, which its results follow.
 
-// hooks run when a function begins and when it returns. Either may be nil. An entry may run twice.
-// An exit may read the arguments that the function never assigns to.
+// hooks holds the handlers for a function's entry and exit. Either may be nil. The entry hook runs a second time if
+// the goroutine's stack has to grow. The exit hook may read the results, and those arguments that the function never
+// assigns to.
 type hooks struct{ entry, exit hook }
 
-// Functions of the kit, by their plain names.
+// The names of the hooked functions in the kit, as plainName returns them.
 const (
 	kitEvent     = "kit/guest.(*server).do"
 	kitOperation = "kit/guest.(*server).invoke"
@@ -27,7 +32,8 @@ const (
 	kitRWMutex   = "kit/sync.(*RWMutex)."
 )
 
-// kitHooks is like goruntime.Hooks. The kit itself keeps Go from inlining the methods that lock.
+// kitHooks lists the functions of the kit that checkHooks verifies in addition to goruntime.Hooks. The Lock methods
+// are not listed, because the kit itself prevents their inlining.
 var kitHooks = []goruntime.Hook{
 	{Name: kitEvent, Words: 2},
 	{Name: kitOperation, Words: 8},
@@ -40,76 +46,84 @@ var kitHooks = []goruntime.Hook{
 	{Name: kitRWMutex + "RUnlock", Words: 1, NeededBy: kitRWMutex + "RUnlock"},
 }
 
-// Keys in detector.clocks that are not addresses. An empty pool returns nil, so they begin after its offset.
+// These keys in detector.clocks belong to no object. They start above poolClock, because Get on an empty pool returns
+// nil, and so acquires the key 0 + poolClock.
 const (
-	keyCoroutines = afterPut + 1 + iota
+	keyCoroutines = poolClock + 1 + iota
 	keyOperations
 	keyService
 )
 
-// An object has further clocks at these offsets, where no atomic can be.
+// These offsets are added to an object's address to form keys in detector.clocks. Atomic variables are aligned, so
+// their keys cannot collide with these.
 const (
-	afterWriters = 1
-	afterReaders = 2
-	afterPut     = 3
+	writerClock = 1 // released by Unlock
+	readerClock = 2 // released by RUnlock
+	poolClock   = 3 // released when the object is put into a sync.Pool
 )
 
+// hooksOf returns the hooks for the named function. Both are nil for most functions.
 func hooksOf(name string) hooks {
 	if m := atomics.FindStringSubmatch(name); m != nil {
 		return hooks{entry: atomicOperation(m[1], m[2])}
 	}
 	if goruntime.IsMalloc(name) {
-		return hooks{exit: (*detector).allocated}
+		return hooks{exit: (*detector).onAllocated}
 	}
 	return hooksByName[name]
 }
 
 var hooksByName = map[string]hooks{
 	goruntime.Newproc:  {entry: (*detector).noteGo},
-	goruntime.Newproc1: {exit: (*detector).started},
+	goruntime.Newproc1: {exit: (*detector).onGoroutineCreated},
 	goruntime.Goexit:   {entry: func(d *detector, t *task, _ uint32) { d.freeSlot(t) }},
-	// From now on, the memory of any variable may become that of another.
-	goruntime.Sweep: {entry: func(d *detector, _ *task, _ uint32) { d.forget() }},
+	// The garbage collector is about to free memory. An address may then be reused for another variable, so the
+	// recorded accesses become invalid.
+	goruntime.Sweep: {entry: func(d *detector, _ *task, _ uint32) { d.clearShadow() }},
 
-	goruntime.Makechan:  {exit: (*detector).madeChannel},
-	goruntime.Chansend:  transfer(true, 4),
-	goruntime.Chanrecv:  transfer(false, 3),
-	goruntime.Closechan: {entry: (*detector).closeChannel},
+	goruntime.Makechan:  {exit: (*detector).onMakeChannel},
+	goruntime.Chansend:  transferHooks(true, 4),
+	goruntime.Chanrecv:  transferHooks(false, 3),
+	goruntime.Closechan: {entry: (*detector).onCloseChannel},
 	goruntime.Select:    {(*detector).beginSelect, (*detector).endSelect},
 
-	goruntime.SetTimer: {entry: (*detector).setTimer},
-	goruntime.RunTimer: {entry: (*detector).runTimer},
+	goruntime.SetTimer: {entry: (*detector).onSetTimer},
+	goruntime.RunTimer: {entry: (*detector).onRunTimer},
 
-	goruntime.Semacquire: {exit: (*detector).woken},
-	goruntime.Semrelease: {entry: (*detector).wake},
-	goruntime.CondWait:   {exit: (*detector).woken},
-	goruntime.CondOne:    {entry: (*detector).wake},
-	goruntime.CondAll:    {entry: (*detector).wake},
+	goruntime.Semacquire: {exit: (*detector).onWoken},
+	goruntime.Semrelease: {entry: (*detector).onWake},
+	goruntime.CondWait:   {exit: (*detector).onWoken},
+	goruntime.CondOne:    {entry: (*detector).onWake},
+	goruntime.CondAll:    {entry: (*detector).onWake},
 
-	goruntime.PoolPut: {entry: (*detector).put},
-	goruntime.PoolGet: {exit: func(d *detector, t *task, a uint32) { d.acquire(t, d.word(a, 2)+afterPut) }},
+	goruntime.PoolPut: {entry: (*detector).onPoolPut},
+	goruntime.PoolGet: {exit: func(d *detector, t *task, a uint32) { d.acquire(t, d.word(a, 2)+poolClock) }},
 
-	goruntime.CoroLeave:  {entry: func(d *detector, _ *task, a uint32) { d.release(d.taskOf(d.word(a, 0)), keyCoroutines) }},
-	goruntime.CoroStart:  {entry: (*detector).resume},
-	goruntime.CoroSwitch: {exit: (*detector).resume},
+	// These three functions implement iter.Pull.
+	goruntime.CoroLeave: {entry: func(d *detector, _ *task, a uint32) {
+		d.release(d.taskOf(d.word(a, 0)), keyCoroutines)
+	}},
+	goruntime.CoroStart:  {entry: (*detector).onCoroutineResumed},
+	goruntime.CoroSwitch: {exit: (*detector).onCoroutineResumed},
 
 	goruntime.MapLen:   {entry: readsMap(0, byCodec)}, // labgob reads maps with reflect
 	goruntime.MapClone: {entry: readsMap(1, byLibrary)},
 
-	kitMutex + "Lock":       lock(afterWriters, false),
-	kitMutex + "TryLock":    lock(afterWriters, true),
-	kitMutex + "Unlock":     unlock(afterWriters),
-	kitRWMutex + "Lock":     lock(afterWriters, false),
-	kitRWMutex + "TryLock":  lock(afterWriters, true),
-	kitRWMutex + "Unlock":   unlock(afterWriters),
-	kitRWMutex + "RLock":    lock(afterReaders, false),
-	kitRWMutex + "TryRLock": lock(afterReaders, true),
-	kitRWMutex + "RUnlock":  unlock(afterReaders),
+	kitMutex + "Lock":       lockHooks(writerClock, false),
+	kitMutex + "TryLock":    lockHooks(writerClock, true),
+	kitMutex + "Unlock":     unlockHooks(writerClock),
+	kitRWMutex + "Lock":     lockHooks(writerClock, false),
+	kitRWMutex + "TryLock":  lockHooks(writerClock, true),
+	kitRWMutex + "Unlock":   unlockHooks(writerClock),
+	kitRWMutex + "RLock":    lockHooks(readerClock, false),
+	kitRWMutex + "TryRLock": lockHooks(readerClock, true),
+	kitRWMutex + "RUnlock":  unlockHooks(readerClock),
 
-	// The kit uses a goroutine for many events. In the course, each has a new one.
+	// The kit reuses one goroutine for many events, but with MIT's tester each event has its own goroutine. So each
+	// event starts as a new task, which is ordered only after Make.
 	kitEvent: {entry: func(d *detector, t *task, _ uint32) {
-		d.renew(t, t.creator)
-		d.join(&t.clock, d.made)
+		d.resetTask(t, t.creator)
+		d.join(&t.clock, d.makeClock)
 	}},
 	// A client does one operation after the other.
 	kitOperation: {
@@ -124,61 +138,71 @@ var hooksByName = map[string]hooks{
 	kitSnapshot:            {(*detector).actAsService, (*detector).actAsService},
 }
 
-// actAsService orders what a real service does on one goroutine: it receives messages, and calls Snapshot. In the kit,
-// a Snapshot that a test asks for is an event with its own task.
+// actAsService orders the receiving of applied messages and the calls of Snapshot, because a real service does both on
+// one goroutine. Without this hook, a Snapshot that a test requests would be an unordered event.
 func (d *detector) actAsService(t *task, _ uint32) {
 	d.acquire(t, keyService)
 	d.release(t, keyService)
 }
 
-// started orders a go statement before its goroutine. Go reuses the goroutines that have ended.
-func (d *detector) started(_ *task, args uint32) {
+// onGoroutineCreated orders a go statement before the new goroutine. It runs at the exit of runtime.newproc1(fn,
+// parent, callerPC, ...), which returns the child. Go reuses finished goroutines, so the child's task must be reset.
+func (d *detector) onGoroutineCreated(_ *task, args uint32) {
 	parent := d.taskOf(d.word(args, 1))
 	child := d.taskOf(d.word(args, 4))
-	d.renew(child, instrument.PC(d.word(args, 2)))
+	d.resetTask(child, instrument.PC(d.word(args, 2)))
 	d.releaseTo(parent, &child.clock)
-	child.started = parent.starts
+	child.startedAt = parent.childStartedAt
 	if d.roleAt(child.creator) == kit {
-		d.join(&child.clock, d.made)
+		d.join(&child.clock, d.makeClock)
 	}
 }
 
-func (d *detector) resume(t *task, _ uint32) { d.acquire(t, keyCoroutines) }
+func (d *detector) onCoroutineResumed(t *task, _ uint32) { d.acquire(t, keyCoroutines) }
 
-func (d *detector) setTimer(t *task, args uint32) {
-	if !t.silent { // the scheduler sets those of time.Sleep
+// onSetTimer orders the setting of a timer before its firing. It skips the timers of time.Sleep, which the scheduler
+// sets.
+func (d *detector) onSetTimer(t *task, args uint32) {
+	if !t.isRuntime {
 		d.release(t, d.word(args, 0))
-		d.notePlace(d.word(args, 0), d.ownCaller())
+		d.notePlace(d.word(args, 0), d.studentCaller())
 	}
 }
 
-// runTimer gives the scheduler the timer's clock. It then sends on a channel, or starts a goroutine.
-func (d *detector) runTimer(t *task, args uint32) {
-	if t.silent {
-		t.clock, t.starts = t.clock[:0], d.setAt[d.word(args, 0)]
+// onRunTimer gives the scheduler's task the clock of a timer that fires. The scheduler passes that clock on when it
+// sends on the timer's channel or starts the goroutine of time.AfterFunc.
+func (d *detector) onRunTimer(t *task, args uint32) {
+	if t.isRuntime {
+		t.clock = t.clock[:0]
+		t.childStartedAt = d.setAt[d.word(args, 0)]
 	}
 	d.acquire(t, d.word(args, 0))
 }
 
-// woken and wake are for semaphores and conditions. The garbage collector's semaphores would order all tasks.
-func (d *detector) woken(t *task, args uint32) {
-	if !t.muted && d.caller(args) != goRuntime {
+// onWoken runs when a wait on a semaphore or a sync.Cond ends. It ignores the runtime's own waits, because the
+// semaphores of the garbage collector would order all tasks.
+func (d *detector) onWoken(t *task, args uint32) {
+	if !t.inLockMethod && d.callerRole(args) != goRuntime {
 		d.acquire(t, d.word(args, 0))
 	}
 }
 
-func (d *detector) wake(t *task, args uint32) {
-	if !t.muted {
+// onWake runs when a task releases a semaphore or signals a sync.Cond.
+func (d *detector) onWake(t *task, args uint32) {
+	if !t.inLockMethod {
 		d.release(t, d.word(args, 0))
 	}
 }
 
-func (d *detector) put(t *task, args uint32) {
-	if d.caller(args) != noEdges {
-		d.release(t, d.word(args, 2)+afterPut)
+// onPoolPut orders Pool.Put before the Get that returns the same object, except for the pools of fmt and labgob.
+func (d *detector) onPoolPut(t *task, args uint32) {
+	if d.callerRole(args) != noEdges {
+		d.release(t, d.word(args, 2)+poolClock)
 	}
 }
 
+// readsMap returns a hook that records a read of the map in the given argument word. The first word of a map stands
+// for the whole map.
 func readsMap(argument int, m mode) hook {
 	return func(d *detector, t *task, args uint32) {
 		if address := d.word(args, argument); address != 0 {
@@ -187,58 +211,70 @@ func readsMap(argument int, m mode) hook {
 	}
 }
 
-// addCounter notes a variable that the kit has added to one of the student's loops.
+// addCounter registers a counter that the grader added to one of the student's loops. Races on it are not reported.
 func (d *detector) addCounter(_ *task, args uint32) {
-	if address := d.word(args, 0); !d.counters[address] {
-		d.counters[address] = true
+	if address := d.word(args, 0); !d.loopCounters[address] {
+		d.loopCounters[address] = true
 		d.reserve(objectWords)
 	}
 }
 
-// lock returns the hooks of a method that locks for writers or for readers.
-func lock(side uint32, mayFail bool) hooks {
+// lockHooks returns the hooks for a method that takes a mutex. side is writerClock for Lock and readerClock for RLock.
+// mayFail is set for TryLock and TryRLock.
+func lockHooks(side uint32, mayFail bool) hooks {
 	return hooks{
-		func(d *detector, t *task, args uint32) { t.lock, t.muted = d.word(args, 0), true },
-		func(d *detector, t *task, args uint32) {
-			t.muted = false
+		entry: func(d *detector, t *task, args uint32) {
+			t.lock = d.word(args, 0)
+			t.inLockMethod = true
+		},
+		exit: func(d *detector, t *task, args uint32) {
+			t.inLockMethod = false
 			if mayFail && !d.flag(args, 1) {
 				return
 			}
-			d.acquire(t, t.lock+afterWriters)
-			if side == afterWriters {
-				d.acquire(t, t.lock+afterReaders)
+
+			// A reader is ordered only after earlier writers. A writer is also ordered after earlier readers.
+			d.acquire(t, t.lock+writerClock)
+			if side == writerClock {
+				d.acquire(t, t.lock+readerClock)
 			}
-			d.noteLock(t, heldLock{address: t.lock, reading: side == afterReaders}, d.returnAddress(args))
+			d.noteLock(t, heldLock{address: t.lock, reading: side == readerClock}, d.returnAddress(args))
 		},
 	}
 }
 
-func unlock(side uint32) hooks {
+// unlockHooks returns the hooks for Unlock if side is writerClock, or for RUnlock if it is readerClock.
+func unlockHooks(side uint32) hooks {
 	return hooks{
-		func(d *detector, t *task, args uint32) {
+		entry: func(d *detector, t *task, args uint32) {
 			t.lock = d.word(args, 0)
-			t.muted = true
+			t.inLockMethod = true
 			d.release(t, t.lock+side)
 			t.locks = slices.DeleteFunc(t.locks, func(l heldLock) bool { return l.address == t.lock })
 		},
-		func(_ *detector, t *task, _ uint32) { t.muted = false },
+		exit: func(_ *detector, t *task, _ uint32) { t.inLockMethod = false },
 	}
 }
 
+// atomics matches the functions of sync/atomic, and captures the operation and the operand's width.
 var atomics = regexp.MustCompile(`^sync/atomic\.(Load|Store|Add|Swap|CompareAndSwap|And|Or)(?:Int|Uint|Pointer)(32|64|ptr)?$`)
 
+// atomicOperation returns the hook for a function of sync/atomic, such as AddInt32 for verb "Add" and bits "32".
+// Loading acquires the clock of the address, and storing releases it.
 func atomicOperation(verb, bits string) hook {
 	loads := verb != "Store"
 	stores := verb != "Load"
-	size, m := uint32(8), atomically
+	size := uint32(8)
+	m := atomically
 	if bits == "32" {
 		size = 4
 	}
 	if stores {
 		m |= write
 	}
+
 	return func(d *detector, t *task, args uint32) {
-		if t.muted {
+		if t.inLockMethod {
 			return
 		}
 		from := d.returnAddress(args)
@@ -247,10 +283,12 @@ func atomicOperation(verb, bits string) hook {
 		if caller == noEdges {
 			return
 		}
+
 		if loads {
 			d.acquire(t, address)
 		}
-		if caller == own { // another access to it may be a plain one
+		// An atomic operation can still race with a plain access to the same variable.
+		if caller == studentCode {
 			d.access(t, address, size, origin{int32(from), m})
 		}
 		if stores {

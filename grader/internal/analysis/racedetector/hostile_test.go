@@ -1,5 +1,7 @@
 package racedetector
 
+// These tests check that the detector neither panics nor hangs if the student's program corrupts its own memory.
+
 import (
 	"encoding/binary"
 	"math/rand/v2"
@@ -10,8 +12,8 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// noise is a server's memory after unsafe code has overwritten it. Its words look like pointers into it, like
-// kinds of types, like return addresses, or like nothing.
+// noise imitates a server's memory that unsafe code overwrote. Its words are random numbers, or look like valid
+// pointers, return addresses or the kind bytes of type descriptors.
 type noise []byte
 
 const noiseSize = 1 << 10
@@ -38,7 +40,7 @@ func (n noise) Read(address, size uint32) []byte {
 	return n[address : address+size]
 }
 
-// A noisyServer lets a test call its probe.
+// A noisyServer is a fake server that exposes the detector's probe function, so that a test can call it directly.
 type noisyServer struct {
 	sim.Server
 	probe host.Probe
@@ -47,13 +49,14 @@ type noisyServer struct {
 func (s *noisyServer) SetProbe(p host.Probe) { s.probe = p }
 func (s *noisyServer) StackPointer() uint32  { return noiseSize / 2 }
 
-func testHostileMemory(t *testing.T, s subject) {
+func testHostileMemory(t *testing.T, s testProgram) {
 	var hooked []int
 	for i, site := range s.sites {
 		if site.hook != nil && site.Callee == nil {
 			hooked = append(hooked, i)
 		}
 	}
+
 	described := 0
 	for seed := range uint64(40) {
 		report := s.Check(func(wrap func(sim.Factory) sim.Factory, _ func() bool) {
@@ -61,9 +64,13 @@ func testHostileMemory(t *testing.T, s subject) {
 			server := new(noisyServer)
 			memory := newNoise(r, s.sites)
 			d := wrap(func(int, int, uint64) sim.Server { return server })(0, 0, 0).(*watchedServer).detector
-			for g := uint32(0); g < noiseSize; g += wordSize { // noise rarely looks like a go statement
-				d.taskOf(g).silent = false
+
+			// The detector ignores goroutines that no go statement created, and random probes rarely form a go
+			// statement.
+			for g := uint32(0); g < noiseSize; g += wordSize {
+				d.taskOf(g).isRuntime = false
 			}
+
 			for server.probe != nil {
 				number := r.IntN(len(s.sites))
 				if r.IntN(4) == 0 {
@@ -77,6 +84,7 @@ func testHostileMemory(t *testing.T, s subject) {
 			t.Errorf("seed %d: cut is %v, with %d races", seed, report.Cut, len(report.Races))
 		}
 	}
+
 	if described == 0 {
 		t.Error("the noise has never reached the code that describes a race")
 	}
@@ -85,8 +93,8 @@ func testHostileMemory(t *testing.T, s subject) {
 func TestSearchInHostileMemoryIsLimited(t *testing.T) {
 	for seed := range uint64(300) {
 		r := rand.New(rand.NewPCG(seed, 0))
-		s := search{memory: memory{newNoise(r, nil)}, target: r.Uint32N(4 * noiseSize)}
-		v, _ := s.from([]value{{address: wordSize, typ: 2 * wordSize}}, func(string) bool { return true })
+		s := pathSearch{memory: memory{newNoise(r, nil)}, target: r.Uint32N(4 * noiseSize)}
+		v, _ := s.findFrom([]value{{address: wordSize, typ: 2 * wordSize}}, func(string) bool { return true })
 		if len(v.path) > 2*maxDepth+1 || s.visits > maxVisits+(maxDepth+1)*maxFields {
 			t.Errorf("seed %d: a path of %d fields after %d visits", seed, len(v.path), s.visits)
 		}

@@ -19,18 +19,20 @@ import (
 
 var programsFlag = flag.String("programs", fixtures+"variants/*", "compare the lines in the Rafts that match this `pattern`")
 
-// A listed is a load or a store in the compiler's listing, which has the line of every instruction.
-type listed struct {
+// A listingKey identifies a load or a store in the compiler's assembly listing. Unlike the binary, the listing
+// contains the source line of every instruction.
+type listingKey struct {
 	function string
-	pc       instrument.PC // within the function
+	pc       instrument.PC // relative to the start of the function
 	kind     instrument.SiteKind
 	offset   uint32
 }
 
 var listingLine = regexp.MustCompile(`^\t0x\w+ (\d+) \((.*:\d+)\)\t[IF]\d\d(Load|Store)\w*\t\$(\d+)$`)
 
-// listing returns the places of the student's loads and stores, with the base names of their files.
-func listing(t *testing.T, src submission.Source, s subject) map[listed][]string {
+// listing compiles the student's package with -S, and returns the source lines of its loads and stores in the form
+// "raft.go:12".
+func listing(t *testing.T, src submission.Source, s testProgram) map[listingKey][]string {
 	src.GoVersion = s.built.Go
 	tree := must(submission.Prepare(src))
 	dir := t.TempDir()
@@ -38,47 +40,54 @@ func listing(t *testing.T, src submission.Source, s subject) map[listed][]string
 		must(0, os.MkdirAll(filepath.Join(dir, path.Dir(name)), 0o777))
 		must(0, os.WriteFile(filepath.Join(dir, name), data, 0o666))
 	}
+
 	cmd := exec.Command("go", "build", "-trimpath", "-gcflags=-S", path.Dir(s.built.Sources[0].Module))
-	cmd.Dir, cmd.Env = dir, append(os.Environ(), "GOOS=wasip1", "GOARCH=wasm", "GOWORK=off")
+	cmd.Dir = dir
+	cmd.Env = append(os.Environ(), "GOOS=wasip1", "GOARCH=wasm", "GOWORK=off")
 	out, err := cmd.CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
+
 	kinds := map[string]instrument.SiteKind{"Load": instrument.SiteLoad, "Store": instrument.SiteStore}
-	places := map[listed][]string{}
+	places := map[listingKey][]string{}
 	function := ""
 	for line := range strings.SplitSeq(string(out), "\n") {
 		if name, _, ok := strings.Cut(line, " STEXT"); ok {
 			function = name
 		} else if m := listingLine.FindStringSubmatch(line); m != nil {
-			key := listed{function, instrument.PC(must(strconv.Atoi(m[1]))), kinds[m[3]], uint32(must(strconv.Atoi(m[4])))}
+			key := listingKey{function, instrument.PC(must(strconv.Atoi(m[1]))), kinds[m[3]], uint32(must(strconv.Atoi(m[4])))}
 			places[key] = append(places[key], path.Base(m[2]))
 		}
 	}
 	return places
 }
 
-// Without the edges of locks and channels, almost every access of a server is in a race. A few lines differ.
-// The compiler gives some loads the line that uses their value, and two lines in a row may read the same variable.
+// This test compares the lines that the detector infers with the lines in the compiler's listing. It disables the
+// hooks of locks and channels, so that almost every access of a server is reported as a race.
+//
+// A few differences are expected: the compiler attributes some loads to the line that uses the value, and two
+// consecutive lines may read the same variable.
 func TestLinesAreThoseOfTheCompiler(t *testing.T) {
 	tier.Long(t)
 	all, differ := 0, 0
 	for _, dir := range must(filepath.Glob(*programsFlag)) {
 		t.Run(filepath.Base(dir), func(t *testing.T) {
 			src := raftSource(os.DirFS(dir))
-			s := compile(t, src).without(`^kit/sync|^sync|\.sem|\.chan|\.select`)
+			s := compile(t, src).withoutHooks(`^kit/sync|^sync|\.sem|\.chan|\.select`)
 			places := listing(t, src, s)
 			compared := map[*site]bool{}
 			seen := map[[2]origin]bool{}
 			for seed := range uint64(6) {
 				sc := scenario{servers: 3, seed: seed}
-				first := &pass{Program: s.Program, left: ample, seen: seen}
+				first := &pass{Program: s.Program, workLeft: ampleWork, seen: seen}
 				s.run(sc, first.wrap, func() bool { return false })
-				w := s.watch(sc, newWitness(first.conflicts)).witness
+				w := s.runPass(sc, newCollector(first.conflicts)).collector
+
 				for _, c := range first.conflicts {
-					r, ok := s.race(c, w)
+					r, ok := s.describeConflict(c, w)
 					for _, access := range c.accesses {
-						site := w.moments[access.serial].site
+						site := w.details[access.serial].site
 						if want := s.listedAt(places, site); ok && want != nil && !compared[site] {
 							compared[site] = true
 							if !hasLine(t, r, site.Kind == instrument.SiteStore, want) {
@@ -91,16 +100,18 @@ func TestLinesAreThoseOfTheCompiler(t *testing.T) {
 			all += len(compared)
 		})
 	}
+
 	t.Logf("%d of %d lines differ", differ, all)
 	if 20*differ >= all {
 		t.Error("want fewer than one in twenty")
 	}
 }
 
-// listedAt returns the places in the student's files that the listing has for a site.
-func (s subject) listedAt(places map[listed][]string, at *site) (list []string) {
+// listedAt returns the source lines that the listing gives for a probe's instruction. It returns nil if any of them is
+// outside of the student's files.
+func (s testProgram) listedAt(places map[listingKey][]string, at *site) (list []string) {
 	for pc := at.First; pc <= at.Last && at.Size > 0; pc++ {
-		list = append(list, places[listed{s.symbols.At(pc).Name, pc - pc.Start(), at.Kind, at.Offset}]...)
+		list = append(list, places[listingKey{s.symbols.At(pc).Name, pc - pc.Start(), at.Kind, at.Offset}]...)
 	}
 	for _, place := range list {
 		if !slices.ContainsFunc(s.built.Sources, func(f submission.SourceFile) bool { return strings.HasPrefix(place, path.Base(f.Path)) }) {
@@ -110,7 +121,7 @@ func (s subject) listedAt(places map[listed][]string, at *site) (list []string) 
 	return list
 }
 
-// hasLine reports whether a race has one of the lines, for its write or for its read.
+// hasLine reports whether one of the lines in want is on the stack of a write of r, or of a read if writes is false.
 func hasLine(t *testing.T, r Race, writes bool, want []string) bool {
 	var got []string
 	for _, a := range r.Accesses {

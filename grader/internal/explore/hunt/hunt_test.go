@@ -14,7 +14,7 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// digest is the service of the lab's tests.
+// digest is the state machine that the Raft lab's tests replicate: a hash of the applied commands.
 type digest wire.Digest
 
 func (d *digest) Apply(_ uint64, command []byte) { (*wire.Digest)(d).Apply(command) }
@@ -25,20 +25,20 @@ func (d *digest) Restore(snapshot []byte) {
 	}
 }
 
-func core() sim.Factory {
+func referenceServers() sim.Factory {
 	return reference.New(reference.Options{
 		Config: reference.Lab(), Service: func(int) reference.Service { d := digest(wire.NewDigest()); return &d },
 	})
 }
 
-// unmetered returns servers that use no fuel.
+// unmetered adapts f for Shrinker.Servers, and reports that the servers used no fuel.
 func unmetered(f func() sim.Factory) func() (sim.Factory, func() uint64) {
 	return func() (sim.Factory, func() uint64) { return f(), func() uint64 { return 0 } }
 }
 
 // withoutDisk returns servers that do not save anything.
 func withoutDisk() sim.Factory {
-	whole := core()
+	whole := referenceServers()
 	return func(node, life int, seed uint64) sim.Server { return diskless{whole(node, life, seed)} }
 }
 
@@ -61,6 +61,7 @@ func TestGeneratedScenariosAreValid(t *testing.T) {
 		if i%2 == 1 && sc.SnapshotEvery > 0 {
 			t.Errorf("scenario %d takes snapshots", i)
 		}
+
 		_, test, err := script.LoadScenario("sc", []byte(sc.Script("two\nlines", check.Agreement)))
 		if err != nil {
 			t.Fatalf("scenario %d: %v\n%s", i, err, sc.Script("", ""))
@@ -75,11 +76,12 @@ func TestGeneratedScenariosAreValid(t *testing.T) {
 func TestScenarioDependsOnlyOnSeed(t *testing.T) {
 	hash := func(seed uint64) string {
 		rec := sim.NewRecorder(false)
-		if out := Generate(seed, script.Service{}, true).Run(t.Context(), core(), rec); out.Err != nil {
+		if out := Generate(seed, script.Service{}, true).Run(t.Context(), referenceServers(), rec); out.Err != nil {
 			t.Fatal(out.Err)
 		}
 		return rec.Hash().String()
 	}
+
 	seen := map[string]bool{}
 	for i := range 10 {
 		h := hash(ScenarioSeed(1, i))
@@ -103,12 +105,14 @@ func TestResultDoesNotDependOnWorkers(t *testing.T) {
 		if s.Found == nil {
 			t.Fatalf("no violation in %d scenarios of servers without a disk", s.Scenarios)
 		}
-		sh := Shrinker{Servers: unmetered(withoutDisk), Correct: core, Property: s.Found.Violation.Property,
+
+		sh := Shrinker{Servers: unmetered(withoutDisk), Correct: referenceServers, Property: s.Found.Violation.Property,
 			Workers: workers}
 		small, runs, err := sh.Shrink(t.Context(), s.Found.Scenario)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if small.Size() > 8 {
 			t.Errorf("%d of %d actions are left after %d runs:\n%s",
 				small.Size(), s.Found.Scenario.Size(), runs, small.Script("", ""))
@@ -117,22 +121,25 @@ func TestResultDoesNotDependOnWorkers(t *testing.T) {
 			out.Violation.Property != s.Found.Violation.Property {
 			t.Errorf("the small scenario violates %v, expected %s", out.Violation, s.Found.Violation.Property)
 		}
-		if out := small.Run(t.Context(), core()); out.Violation != nil {
+		if out := small.Run(t.Context(), referenceServers()); out.Violation != nil {
 			t.Errorf("the reference fails the small scenario: %v", out.Violation)
 		}
 		scripts = append(scripts, small.Script("", ""))
 	}
+
 	if scripts[0] != scripts[1] {
 		t.Errorf("one worker:\n%s\nthree:\n%s", scripts[0], scripts[1])
 	}
 }
 
-// Shrinking stops during a round, and with the same result for any number of workers.
+// The fuel limit stops shrinking even in the middle of a batch of parallel runs, with the same result for any number
+// of workers.
 func TestShrinkingStopsAtFuelLimit(t *testing.T) {
 	found, err := Search(t.Context(), Options{Factory: withoutDisk, Seed: 1, Scenarios: 200, Workers: 1})
 	if err != nil || found.Found == nil {
 		t.Fatalf("nothing found in servers without a disk: %v", err)
 	}
+
 	var scripts []string
 	for _, workers := range []int{1, 4} {
 		sh := Shrinker{Property: found.Found.Violation.Property, Workers: workers,
@@ -155,11 +162,12 @@ func TestRecordedRunFailsInTheSameWay(t *testing.T) {
 	for i := range 12 {
 		sc.Actions = append(sc.Actions,
 			Action{Op: FindLeader, Pause: 333*sim.Millisecond + 7},
-			Action{Op: CrashOn, A: after(1), What: "reply"},
+			Action{Op: CrashOn, A: leaderPlus(1), What: "reply"},
 			Action{Op: Start, A: leader, Value: i + 1, Count: 1},
 			Action{Op: Restart, A: leader, Pause: 61 * sim.Millisecond},
-			Action{Op: Revive, A: after(1), Pause: 17 * sim.Millisecond})
+			Action{Op: Revive, A: leaderPlus(1), Pause: 17 * sim.Millisecond})
 	}
+
 	lab, test, err := script.LoadScenario("sc", []byte(sc.Script("", "")))
 	if err != nil {
 		t.Fatal(err)
@@ -169,6 +177,7 @@ func TestRecordedRunFailsInTheSameWay(t *testing.T) {
 	if out.Violation == nil {
 		t.Fatal("servers without a disk pass")
 	}
+
 	again := log.Scenarios(test, 0, out.Violation)[0].Run(t.Context(), withoutDisk())
 	if v := again.Violation; v == nil || v.Property != out.Violation.Property || v.Time != out.Violation.Time {
 		t.Errorf("the test broke %v at %d, its log %v", out.Violation, out.Violation.Time, v)
@@ -176,14 +185,14 @@ func TestRecordedRunFailsInTheSameWay(t *testing.T) {
 }
 
 func TestShrinkRejectsOtherViolation(t *testing.T) {
-	sh := Shrinker{Servers: unmetered(core), Property: check.ElectionSafety, Workers: 1}
+	sh := Shrinker{Servers: unmetered(referenceServers), Property: check.ElectionSafety, Workers: 1}
 	sc := Generate(1, script.Service{}, true)
 	if got, _, err := sh.Shrink(t.Context(), sc); err != ErrOtherViolation || got != sc {
 		t.Errorf("got %v, want ErrOtherViolation", err)
 	}
 }
 
-// event is a record without the fields that differ between a test and the scenario made from it.
+// event is a sim.Record without the fields that differ between a test and the scenario made from it.
 type event struct {
 	T          sim.Time
 	Kind       sim.RecordKind
@@ -208,7 +217,8 @@ func TestRecordedLabTestsGiveTheSameRun(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	n, whole := 0, 0
+
+	n, exact := 0, 0
 	for _, p := range lab.Parts {
 		for _, x := range p.Tests {
 			if x.Clients > 0 {
@@ -217,19 +227,20 @@ func TestRecordedLabTestsGiveTheSameRun(t *testing.T) {
 			n++
 			var log CallLog
 			var want events
-			out := lab.Run(x, script.RunConfig{Seed: 1, Factory: core(), Recorder: &log, Watch: []sim.Watcher{&want}})
+			out := lab.Run(x, script.RunConfig{Seed: 1, Factory: referenceServers(), Recorder: &log, Watch: []sim.Watcher{&want}})
 			if out.Err != nil || out.Violation != nil {
 				t.Fatalf("%s/%s: the core fails: %v %v", p.Name, x.Name, out.Err, out.Violation)
 			}
+
 			end := &check.Violation{Property: check.ElectionSafety, Time: out.Virtual}
 			scenarios := map[string]*Scenario{"moment by moment": log.Scenarios(x, 1, end)[0]}
 			if sc := log.exactScenario(x, 1, end); sc != nil {
 				scenarios["call by call"] = sc
-				whole++
+				exact++
 			}
 			for how, sc := range scenarios {
 				var got events
-				again := sc.Run(t.Context(), core(), &got)
+				again := sc.Run(t.Context(), referenceServers(), &got)
 				if again.Err != nil {
 					t.Errorf("%s/%s: %s, its run is no scenario: %v", p.Name, x.Name, how, again.Err)
 					continue
@@ -244,9 +255,10 @@ func TestRecordedLabTestsGiveTheSameRun(t *testing.T) {
 			}
 		}
 	}
-	t.Logf("%d tests, %d of them call by call", n, whole)
-	if whole < n/2 {
-		t.Errorf("only %d of %d tests can be event call by call", whole, n)
+
+	t.Logf("%d tests, %d of them call by call", n, exact)
+	if exact < n/2 {
+		t.Errorf("only %d of %d tests can be event call by call", exact, n)
 	}
 }
 
@@ -259,6 +271,7 @@ func TestAppendsAreMerged(t *testing.T) {
 		ask(0, "append", `"a", "<1>"`), ask(0, "append", `"b", "<2>"`), ask(0, "append", `"a", "<3>"`),
 		ask(1, "append", `"a", "<4>"`), ask(1, "get", `"a"`), ask(1, "append", `"a", "5%d"`),
 	}}
+
 	if n := sc.endOfSeries(0); n != 3 {
 		t.Fatalf("the first series ends at %d, expected 3", n)
 	}
@@ -267,11 +280,13 @@ func TestAppendsAreMerged(t *testing.T) {
 			t.Errorf("the series from %d ends at %d, expected %d", i, n, end)
 		}
 	}
+
 	const line = `[c.append(0, "a", "<1.%d>" % i, wait = False) for i in range(3)]`
 	m := sc.merged(0, 3, true)
 	if got := m.Actions[0].lines(3); len(m.Actions) != 4 || got[0] != line {
 		t.Errorf("%d actions, the first %v, expected 4 and %s", len(m.Actions), got, line)
 	}
+
 	m.Actions = slices.Insert(m.Actions, 1, ask(0, "append", `"a", "<9>"`))
 	if got := m.merged(0, 2, false).Actions[0].lines(3)[0]; got != strings.Replace(line, "range(3)", "range(4)", 1) {
 		t.Errorf("a series and another became %s", got)

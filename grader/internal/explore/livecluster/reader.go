@@ -1,0 +1,289 @@
+package livecluster
+
+// This file collects the records of a run for the website. A student's server does not report its vote or its log. So
+// after each step (a server's handling of one event), a stateReader reads the server's variables, and adds records
+// that describe the changes.
+
+import (
+	"bytes"
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
+	"github.com/raftlab/raftlab/grader/internal/protocol/request"
+	"github.com/raftlab/raftlab/grader/internal/sandbox/host"
+	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/labs/kit/wire"
+)
+
+// A ServerStep describes how a server handled one event.
+type ServerStep struct {
+	Message uint64 `json:"message,omitempty"` // the ID of the received message, or 0 for other events
+	// Handler is the code that handled the event. For a fault, such as a panic, or for a busy loop, it is the line
+	// where the server stopped.
+	Handler *Span `json:"handler,omitempty"`
+	// Ran contains the numbers of the executed lines, by file.
+	Ran     map[string][]int `json:"ran,omitempty"`
+	Changes []Assignment     `json:"changes,omitempty"`
+	// Saved contains the values that the server wrote to its disk, by variable name.
+	Saved map[string]string `json:"saved,omitempty"`
+}
+
+// An Assignment is a change of a variable's value. Before is "" when the variable is read for the first time.
+type Assignment struct {
+	Field  string `json:"field"`
+	Before string `json:"before"`
+	After  string `json:"after"`
+	// Line is the statement that changed the variable. It is nil if no statement of the step names the variable.
+	Line *Span `json:"line,omitempty"`
+}
+
+// A stateReader observes one run. While it is recording, it keeps the simulator's records and reads the variables
+// after every step. Before that, it tracks just enough state that its later output does not depend on when the
+// recording starts.
+type stateReader struct {
+	cluster   *Stage
+	recording bool
+	readFrom  sim.Time          // variables aren't read before this time
+	servers   []serverState     // indexed by node ID
+	messages  []inFlightMessage // oldest first
+	commands  knownCommands
+	dumps     map[uint64]bool // the IDs of requests for goroutine stacks, which are hidden from the learner
+
+	// The output since the last call of Stage.Take. The keys of steps are indexes in records.
+	records []sim.Record
+	steps   map[int]*ServerStep
+}
+
+// serverState is the stateReader's knowledge about one server.
+type serverState struct {
+	program          host.Inspector  // reads the variables; nil while the server is down
+	live             *exectrace.Live // reports the statements of the latest step
+	status           sim.Status      // the term and role from GetState, and the last applied index
+	fields           []host.Field    // the variables as they were last read
+	view             serverView      // the state that the records so far describe
+	lastStepTime     sim.Time
+	placeholderKnown bool // hasPlaceholder was determined in this incarnation
+
+	// The following fields keep their values when the server restarts.
+	hasPlaceholder bool // the initial log contained a dummy entry for index 0
+	hasSnapshot    bool // the server saved a snapshot
+}
+
+// An inFlightMessage is a message that is still in the network. copies exceeds 1 if the message was duplicated.
+type inFlightMessage struct {
+	id               uint64
+	from, to, copies int
+}
+
+func newStateReader(s *Stage, servers int) *stateReader {
+	return &stateReader{
+		cluster: s, servers: make([]serverState, servers),
+		commands: knownCommands{applied: map[uint64]string{}, started: map[int64][]byte{}},
+		dumps:    map[uint64]bool{}, steps: map[int]*ServerStep{},
+	}
+}
+
+// startRecording starts to keep records. The servers' current state becomes the baseline for later changes. It gets no
+// records, because the website already has that state.
+func (c *stateReader) startRecording() {
+	c.recording = true
+	for n := range c.servers {
+		if s := &c.servers[n]; s.program != nil {
+			if s.lastStepTime >= c.readFrom {
+				s.fields = s.program.State()
+			}
+			s.view = c.cluster.layout.buildView(s, c.commands)
+		}
+	}
+}
+
+// findInFlight returns the sender and the receiver of a message, and its position k among the messages in flight on
+// that link. k is 1 for the oldest message, and 0 if the message is not in flight.
+func (c *stateReader) findInFlight(id uint64) (from, to, k int) {
+	i := slices.IndexFunc(c.messages, func(f inFlightMessage) bool { return f.id == id })
+	for _, f := range c.messages[:i+1] {
+		from = c.messages[i].from
+		to = c.messages[i].to
+		if f.from == from && f.to == to {
+			k++
+		}
+	}
+	return from, to, k
+}
+
+// addCopies adds n, which may be negative, to the number of copies of a message. It forgets a message without copies.
+func (c *stateReader) addCopies(id uint64, n int) {
+	if i := slices.IndexFunc(c.messages, func(f inFlightMessage) bool { return f.id == id }); i >= 0 {
+		c.messages[i].copies += n
+		if c.messages[i].copies == 0 {
+			c.messages = slices.Delete(c.messages, i, i+1)
+		}
+	}
+}
+
+// Watch implements sim.Watcher.
+func (c *stateReader) Watch(r *sim.Record) {
+	switch r.Kind {
+	case sim.RecSend:
+		c.messages = append(c.messages, inFlightMessage{id: r.ID, from: r.Node, to: r.Peer, copies: 1})
+	case sim.RecDup:
+		c.addCopies(r.ID, 1)
+	case sim.RecReceive, sim.RecDrop:
+		c.addCopies(r.ID, -1)
+	case sim.RecCrash, sim.RecFault:
+		if r.Node < len(c.servers) {
+			c.servers[r.Node].program = nil
+		}
+	case sim.RecObserve:
+		// recordStep already generated a more complete record of the server's status.
+		return
+	case sim.RecRequest, sim.RecRespond:
+		if request.Dump.Is(r.Name) || c.dumps[r.ID] {
+			c.dumps[r.ID] = true
+			return
+		}
+	}
+	if !c.recording {
+		return
+	}
+
+	switch r.Kind {
+	case sim.RecFault, sim.RecBusy:
+		c.steps[len(c.records)] = &ServerStep{Handler: spanAt(c.cluster.host.Place(string(r.Data)))}
+	case sim.RecSave:
+		if r.T >= c.readFrom {
+			c.steps[len(c.records)] = &ServerStep{Saved: c.cluster.host.Saved(r.Data)}
+		}
+	}
+
+	c.records = append(c.records, *r)
+	if r.Kind == sim.RecTick {
+		// The flag tells the website that any of the program's timers may have fired, not only the election timer.
+		c.records[len(c.records)-1].Flag = true
+	}
+}
+
+// wrap returns a factory whose servers report their steps to c. Clients are not observed.
+func (c *stateReader) wrap(factory sim.Factory) sim.Factory {
+	return func(node, incarnation int, seed uint64) sim.Server {
+		s := factory(node, incarnation, seed)
+		if node >= len(c.servers) {
+			return s
+		}
+		live := c.cluster.host.Code.Live(s, exectrace.Variable(c.cluster.layout.log))
+		return &observedServer{Live: live, reader: c, node: node, incarnation: incarnation}
+	}
+}
+
+// An observedServer is a server that updates a stateReader after each of its steps.
+type observedServer struct {
+	*exectrace.Live
+	reader            *stateReader
+	node, incarnation int
+}
+
+func (f *observedServer) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
+	c := f.reader
+	before := len(fx)
+	fx, next := f.Live.Step(now, ev, fx)
+
+	s := &c.servers[f.node]
+	if ev.Kind == sim.Boot {
+		*s = serverState{live: f.Live, hasPlaceholder: s.hasPlaceholder, hasSnapshot: s.hasSnapshot}
+		s.program, _ = f.Server.(host.Inspector)
+	}
+	s.lastStepTime = now
+	if ev.Kind == sim.RequestOp && request.Start.Is(ev.Req.Op) {
+		c.commands.addStarted(ev.Req.Data)
+	}
+
+	// If the log is not empty right after the very first start, its entry must be a dummy for index 0.
+	if f.incarnation == 1 && s.program != nil && !s.placeholderKnown {
+		fields := s.program.State() // nil until Make has returned
+		s.hasPlaceholder = c.cluster.layout.hasEntries(fields)
+		s.placeholderKnown = fields != nil
+	}
+
+	for _, e := range fx[before:] {
+		switch e.Kind {
+		case sim.Observe:
+			s.status.Term = e.Status.Term
+			s.status.Role = e.Status.Role
+		case sim.Apply:
+			s.status.Applied = e.Index
+			c.commands.applied[e.Index] = wire.CommandText(e.Data)
+		case sim.ApplySnapshot:
+			s.status.Applied = e.Index
+		case sim.Save:
+			s.hasSnapshot = s.hasSnapshot || len(e.More) > 0
+		case sim.Fault:
+			return fx, next
+		}
+	}
+
+	if c.recording {
+		c.recordStep(now, f.node, ev)
+	}
+	return fx, next
+}
+
+// recordStep reads a server's variables after it handled ev. It adds records for the changes of the status and the
+// log, and a ServerStep for the changed variables.
+func (c *stateReader) recordStep(now sim.Time, node int, ev *sim.Event) {
+	s := &c.servers[node]
+	layout := c.cluster.layout
+	before := *s
+	if now >= c.readFrom && s.program != nil {
+		if fields := s.program.State(); fields != nil {
+			s.fields = fields
+		}
+	}
+
+	s.view = layout.buildView(s, c.commands)
+	for _, r := range s.view.changesSince(before.view) {
+		r.T = now
+		r.Node = node
+		r.Peer = -1
+		c.records = append(c.records, r)
+	}
+
+	step := c.cluster.stepOf(ev, s.live.Ran)
+	for _, f := range s.fields {
+		if old := valueOf(before.fields, f.Name); old != f.Value {
+			a := Assignment{Field: f.Name, Before: layout.formatValue(f.Name, old), After: layout.formatValue(f.Name, f.Value)}
+			a.Line = c.cluster.lineOf(s.live.Setter(exectrace.Variable(f.Name)))
+			step.Changes = append(step.Changes, a)
+		}
+	}
+	if step.Message == 0 && len(step.Changes) == 0 {
+		return
+	}
+
+	// The step is attached to the last record, which must belong to this server and have no step yet. If there is no
+	// such record, as after a hidden request for goroutine stacks, a tick record is added for it.
+	if n := len(c.records) - 1; n < 0 || c.records[n].Node != node || c.steps[n] != nil {
+		c.records = append(c.records, sim.Record{T: now, Kind: sim.RecTick, Flag: true, Node: node, Peer: -1})
+	}
+	c.steps[len(c.records)-1] = step
+}
+
+// changesSince returns the records that turn the view old into p.
+func (p serverView) changesSince(old serverView) (records []sim.Record) {
+	same := 0 // the length of the common prefix of both logs
+	if p.base != old.base {
+		records = append(records, sim.Record{Kind: sim.RecLogCompact, Index: p.base})
+	} else {
+		for same < min(len(p.log), len(old.log)) && p.log[same].Term == old.log[same].Term &&
+			bytes.Equal(p.log[same].Data, old.log[same].Data) {
+			same++
+		}
+	}
+
+	if same < max(len(p.log), len(old.log)) {
+		records = append(records, sim.Record{Kind: sim.RecLogWrite, Index: p.base + uint64(same) + 1, Entries: p.log[same:]})
+	}
+	if p.status != old.status {
+		records = append(records, sim.Record{Kind: sim.RecObserve, Status: &p.status})
+	}
+	return records
+}
