@@ -213,7 +213,7 @@ func (b Bug) Apply(correct fs.FS) (fs.FS, error) {
 			return nil, fmt.Errorf("bug %s, edit %d: the correct solution has no file %s", b.Name, i+1, e.File)
 		}
 		data := files.Files[k].Data
-		places := lines(string(data), e.Old)
+		places := findAtLineStart(string(data), e.Old)
 		if len(places) != 1 {
 			return nil, fmt.Errorf("bug %s, edit %d: expected its old lines once in %s, found them %d times:\n%s", b.Name, i+1, e.File, len(places), e.Old)
 		}
@@ -222,8 +222,8 @@ func (b Bug) Apply(correct fs.FS) (fs.FS, error) {
 	return txtar.FS(&files)
 }
 
-// lines returns the places in text where old stands and begins a line.
-func lines(text, old string) []int {
+// findAtLineStart returns the places in text where old stands and begins a line.
+func findAtLineStart(text, old string) []int {
 	var places []int
 	for at := 0; at < len(text) && old != ""; at++ {
 		if strings.HasPrefix(text[at:], old) && (at == 0 || text[at-1] == '\n') {

@@ -8,12 +8,12 @@ import (
 	"testing/fstest"
 )
 
-// own are names that only the solution itself uses: any other name would do.
-var own = regexp.MustCompile(`\b(lastIndex|entry|persist|resetElectionTimer|becomeFollower|backUp|sendTo|cutLog|acknowledge|advanceCommit|becomeLeader|` +
+// privateNames are names that only the solution itself uses: any other name would do.
+var privateNames = regexp.MustCompile(`\b(lastIndex|entry|persist|resetElectionTimer|becomeFollower|backUp|sendTo|cutLog|acknowledge|advanceCommit|becomeLeader|` +
 	`upToDate|startElection|sendSnapshot|sendEntries|heartbeats|conflictIndex|baseIndex|commitIndex|lastApplied|currentTerm|votedFor|matchIndex|nextIndex)\b`)
 
-// timeouts are the solution's own choices of time, in milliseconds.
-var timeouts = regexp.MustCompile(`(electionTimeoutMax = )800( \* time\.Millisecond)`)
+// maxElectionTimeout are the solution's own choices of time, in milliseconds.
+var maxElectionTimeout = regexp.MustCompile(`(electionTimeoutMax = )800( \* time\.Millisecond)`)
 
 // Variant returns the solution, or one with a bug in it, as the n-th of many
 // students would have written it: other names, and an election timeout that is
@@ -27,8 +27,8 @@ func Variant(files fs.FS, n int) (fs.FS, error) {
 		}
 		data, err := fs.ReadFile(files, name)
 		if n > 0 && path.Ext(name) == ".go" {
-			data = own.ReplaceAll(data, fmt.Appendf(nil, "${1}%d", n))
-			data = timeouts.ReplaceAll(data, fmt.Appendf(nil, "${1}%d${2}", 800+n%200))
+			data = privateNames.ReplaceAll(data, fmt.Appendf(nil, "${1}%d", n))
+			data = maxElectionTimeout.ReplaceAll(data, fmt.Appendf(nil, "${1}%d${2}", 800+n%200))
 		}
 		out[name] = &fstest.MapFile{Data: data, Mode: 0o444}
 		return err

@@ -53,14 +53,14 @@ func TestPlantedBugsFailNatively(t *testing.T) {
 				if !ok {
 					t.Fatal("the table has no run for this bug. Run make verdicts")
 				}
-				s := failing(t, b, grader.Run{Part: part, Test: test, Seed: seed})
+				s := findFailingRun(t, b, grader.Run{Part: part, Test: test, Seed: seed})
 				if s == nil {
 					t.Fatal("no test fails in the sandbox")
 				}
 				if same, _ := s.Same(); same {
 					alike++
 				} else {
-					t.Logf("%v: want %s, got %s", s.run, ending(s.Sandbox), ending(s.Native))
+					t.Logf("%v: want %s, got %s", s.run, formatOutcome(s.Sandbox), formatOutcome(s.Native))
 				}
 			})
 		}
@@ -71,9 +71,9 @@ func TestPlantedBugsFailNatively(t *testing.T) {
 	}
 }
 
-// failing plants a bug into the correct server, and returns a session for the first run that fails; nil if
+// findFailingRun plants a bug into the correct server, and returns a session for the first run that fails; nil if
 // no run fails. It tries the likely runs first.
-func failing(t *testing.T, b corpus.Bug, likely ...grader.Run) *Session {
+func findFailingRun(t *testing.T, b corpus.Bug, likely ...grader.Run) *Session {
 	t.Helper()
 	tier.Long(t)
 	files, err := corpus.Solution(os.DirFS("../testdata/correct"), os.DirFS("../testdata/correct-kv"))

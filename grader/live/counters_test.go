@@ -33,6 +33,6 @@ func TestNativeClientsShareTheirCounters(t *testing.T) {
 
 	s := prepareIn(t, "kv", dir, grader.Run{Part: "service", Test: "concurrent", Seed: 1}, "")
 	if _, exactly := s.Same(); !exactly || s.Sandbox.Failure != nil {
-		t.Errorf("natively %s, and in the sandbox %s. Want the same run, which passes", ending(s.Native), ending(s.Sandbox))
+		t.Errorf("natively %s, and in the sandbox %s. Want the same run, which passes", formatOutcome(s.Native), formatOutcome(s.Sandbox))
 	}
 }

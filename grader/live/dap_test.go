@@ -37,10 +37,10 @@ func attach(t *testing.T, port int) *editor {
 	}
 	t.Cleanup(func() { conn.Close() })
 	e := &editor{t: t, conn: conn, in: bufio.NewReader(conn)}
-	e.ask("initialize", map[string]any{"adapterID": "go", "pathFormat": "path"}, nil)
+	e.request("initialize", map[string]any{"adapterID": "go", "pathFormat": "path"}, nil)
 	e.send("attach", map[string]any{"mode": "remote", "hideSystemGoroutines": true, "showPprofLabels": []string{"server"}})
 	e.wait(nil, "initialized")
-	e.ask("configurationDone", nil, nil)
+	e.request("configurationDone", nil, nil)
 	return e
 }
 
@@ -72,8 +72,8 @@ func (e *editor) send(command string, args any) int {
 	return e.seq
 }
 
-// ask sends a request and decodes the body of the answer into out, unless that is nil.
-func (e *editor) ask(command string, args, out any) {
+// request sends a request and decodes the body of the answer into out, unless that is nil.
+func (e *editor) request(command string, args, out any) {
 	e.t.Helper()
 	seq := e.send(command, args)
 	for {
@@ -129,13 +129,13 @@ type frame struct {
 // stack returns the stack of a goroutine that has stopped.
 func (e *editor) stack(thread int) []frame {
 	var b struct{ StackFrames []frame }
-	e.ask("stackTrace", map[string]any{"threadId": thread}, &b)
+	e.request("stackTrace", map[string]any{"threadId": thread}, &b)
 	return b.StackFrames
 }
 
 // value evaluates an expression in a frame.
 func (e *editor) value(frame int, expression string) string {
 	var b struct{ Result string }
-	e.ask("evaluate", map[string]any{"expression": expression, "frameId": frame, "context": "watch"}, &b)
+	e.request("evaluate", map[string]any{"expression": expression, "frameId": frame, "context": "watch"}, &b)
 	return b.Result
 }

@@ -21,8 +21,8 @@ import (
 	"github.com/raftlab/raftlab/internal/tier"
 )
 
-// read reads a bug from a folder of testdata.
-func read(t *testing.T, folder, name string) corpus.Bug {
+// readBug reads a bug from a folder of testdata.
+func readBug(t *testing.T, folder, name string) corpus.Bug {
 	t.Helper()
 	data, err := os.ReadFile("../testdata/" + folder + "/" + name + ".txtar")
 	if err != nil {
@@ -38,7 +38,7 @@ func read(t *testing.T, folder, name string) corpus.Bug {
 // plant writes a correct server with a planted bug to a folder.
 func plant(t *testing.T, name string) string {
 	t.Helper()
-	files, err := read(t, "bugs", name).Apply(os.DirFS("../testdata/correct"))
+	files, err := readBug(t, "bugs", name).Apply(os.DirFS("../testdata/correct"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -127,7 +127,7 @@ func TestServersStopWhereTheyFail(t *testing.T) {
 		{"bugs-kv", "duplicates-checked-on-arrival", "breakpoint", "Clerk"},
 	} {
 		t.Run(c.bug, func(t *testing.T) {
-			s := failing(t, read(t, c.folder, c.bug))
+			s := findFailingRun(t, readBug(t, c.folder, c.bug))
 			if s == nil {
 				t.Fatal("no test fails")
 			}
@@ -151,7 +151,7 @@ func TestServersStopWhereTheyFail(t *testing.T) {
 				if found {
 					break
 				}
-				e.ask("continue", map[string]any{"threadId": stopped.ThreadID}, nil)
+				e.request("continue", map[string]any{"threadId": stopped.ThreadID}, nil)
 			}
 			e.conn.Close()
 			result()
@@ -186,7 +186,7 @@ func TestClusterWaitsForTheEditor(t *testing.T) {
 					Name string
 				}
 			}
-			e.ask("threads", nil, &threads)
+			e.request("threads", nil, &threads)
 			for _, x := range threads.Threads {
 				if x.ID == stopped.ThreadID {
 					handlers = append(handlers, x.Name)
@@ -197,9 +197,9 @@ func TestClusterWaitsForTheEditor(t *testing.T) {
 			}
 			time.Sleep(time.Second) // longer than any election timeout
 		}
-		e.ask("continue", map[string]any{"threadId": stopped.ThreadID}, nil)
+		e.request("continue", map[string]any{"threadId": stopped.ThreadID}, nil)
 	}
-	e.ask("disconnect", nil, nil)
+	e.request("disconnect", nil, nil)
 	out, err := result()
 	if err != nil {
 		t.Fatal(err)
@@ -211,12 +211,12 @@ func TestClusterWaitsForTheEditor(t *testing.T) {
 		t.Errorf("want stops at both votes and at the wrong step, all on server 2, got %q", handlers)
 	}
 	// In the sandbox, each look at the clock takes 1 ns.
-	if got, want := ending(out), ending(s.Sandbox); got != want || out.Run.Behavior != s.Sandbox.Run.Behavior {
+	if got, want := formatOutcome(out), formatOutcome(s.Sandbox); got != want || out.Run.Behavior != s.Sandbox.Run.Behavior {
 		t.Errorf("the run ended with %s, want %s", got, want)
 	}
 }
 
-func ending(o *grader.Outcome) string {
+func formatOutcome(o *grader.Outcome) string {
 	if o.Failure == nil {
 		return "no failure"
 	}
@@ -253,7 +253,7 @@ var (
 	}
 	s := prepare(t, dir, twoCandidates, "")
 	if _, exactly := s.Same(); !exactly {
-		t.Errorf("natively %s, want %s", ending(s.Native), ending(s.Sandbox))
+		t.Errorf("natively %s, want %s", formatOutcome(s.Native), formatOutcome(s.Sandbox))
 	}
 }
 
@@ -270,7 +270,7 @@ func TestOtherReleasesDoTheSame(t *testing.T) {
 			t.Errorf("%s: %v does not find the planted bug", cmd, twoCandidates)
 		}
 		if _, exactly := s.Same(); !exactly {
-			t.Errorf("%s: natively %s, want %s", cmd, ending(s.Native), ending(s.Sandbox))
+			t.Errorf("%s: natively %s, want %s", cmd, formatOutcome(s.Native), formatOutcome(s.Sandbox))
 		}
 	}
 }

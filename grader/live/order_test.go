@@ -58,7 +58,7 @@ func TestNativeRunsNeedTheRecording(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			p.limit = stepLimit
+			p.stepTimeout = stepLimit
 			s.Native, err = s.repeat(t.Context(), p)
 			p.close()
 			if err != nil {

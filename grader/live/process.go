@@ -29,15 +29,15 @@ type process struct {
 	output *output
 	ended  chan struct{}
 
-	socket  net.Listener
-	connect sync.Once
-	conn    net.Conn
-	in      *bufio.Reader
-	err     error // of the connection
-	starts  int   // of servers
+	socket       net.Listener
+	connect      sync.Once
+	conn         net.Conn
+	in           *bufio.Reader
+	err          error // of the connection
+	lastServerID int   // of servers
 
-	limit time.Duration // for a step; 0: none
-	left  func()        // called when the debugger has ended the process; nil without a debugger
+	stepTimeout    time.Duration // for a step; 0: none
+	onDebuggerExit func()        // called when the debugger has ended the process; nil without a debugger
 }
 
 // startProcess starts a command that runs the program of build.Debug.
@@ -46,7 +46,7 @@ func startProcess(out io.Writer, command ...string) (*process, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &process{dir: dir, ended: make(chan struct{}), output: &output{to: out, listens: make(chan struct{})}}
+	p := &process{dir: dir, ended: make(chan struct{}), output: &output{to: out, listening: make(chan struct{})}}
 	name := filepath.Join(dir, "host")
 	p.socket, err = net.Listen("unix", name)
 	if err != nil {
@@ -75,10 +75,10 @@ func startProcess(out io.Writer, command ...string) (*process, error) {
 	return p, nil
 }
 
-// listens waits until Delve listens.
-func (p *process) listens(ctx context.Context) error {
+// waitForDelve waits until Delve listens.
+func (p *process) waitForDelve(ctx context.Context) error {
 	select {
-	case <-p.output.listens:
+	case <-p.output.listening:
 		return nil
 	case <-p.ended:
 		return fmt.Errorf("dlv has ended: %s", strings.TrimSpace(p.output.String()))
@@ -110,26 +110,26 @@ func (p *process) interrupt() {
 
 // output passes on what the program and Delve write, and keeps its end.
 type output struct {
-	mu      sync.Mutex
-	to      io.Writer
-	kept    bytes.Buffer
-	listens chan struct{}
-	open    bool // listens is closed
+	mu          sync.Mutex
+	to          io.Writer
+	tail        bytes.Buffer
+	listening   chan struct{}
+	isListening bool // listens is closed
 }
 
 func (o *output) Write(b []byte) (int, error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if o.kept.Len() > 1<<20 {
-		o.kept.Next(1 << 19)
+	if o.tail.Len() > 1<<20 {
+		o.tail.Next(1 << 19)
 	}
-	o.kept.Write(b)
-	if !o.open && bytes.Contains(o.kept.Bytes(), []byte("listening at:")) {
-		o.open = true
-		close(o.listens)
+	o.tail.Write(b)
+	if !o.isListening && bytes.Contains(o.tail.Bytes(), []byte("listening at:")) {
+		o.isListening = true
+		close(o.listening)
 		return len(b), nil
 	}
-	if o.open {
+	if o.isListening {
 		o.to.Write(b)
 	}
 	return len(b), nil
@@ -138,25 +138,25 @@ func (o *output) Write(b []byte) (int, error) {
 func (o *output) String() string {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	return o.kept.String()
+	return o.tail.String()
 }
 
 // server is one start of a server in the process. It implements sim.Server.
 type server struct {
-	p        *process
-	id       int
-	node     int
-	seed     uint64
-	history  *history
-	counters host.CounterCopy
-	taken    int // steps
-	servers  int
-	dead     bool
+	p          *process
+	id         int
+	node       int
+	seed       uint64
+	history    *history
+	counters   host.CounterCopy
+	stepsTaken int // steps
+	servers    int
+	dead       bool
 }
 
-func (p *process) server(node int, seed uint64, h *history, shared *host.Counters) *server {
-	p.starts++
-	return &server{p: p, id: p.starts, node: node, seed: seed, history: h, counters: host.CounterCopy{Shared: shared}}
+func (p *process) newServer(node int, seed uint64, h *history, shared *host.Counters) *server {
+	p.lastServerID++
+	return &server{p: p, id: p.lastServerID, node: node, seed: seed, history: h, counters: host.CounterCopy{Shared: shared}}
 }
 
 func (s *server) Close() { s.dead = true }
@@ -181,10 +181,10 @@ func (s *server) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effec
 		m.Frame = f.Append(nil)
 	}
 	m.Frame = s.counters.Before(m.Frame)
-	if s.p.left != nil && s.taken < len(s.history.steps) {
-		m.Stops = s.history.steps[s.taken].stops
+	if s.p.onDebuggerExit != nil && s.stepsTaken < len(s.history.steps) {
+		m.Stops = s.history.steps[s.stepsTaken].stops
 	}
-	s.taken++
+	s.stepsTaken++
 	fx, next, err := s.p.step(&m, s.servers, fx)
 	if err != nil {
 		s.dead = true
@@ -206,8 +206,8 @@ func (p *process) step(m *wire.DebugStep, servers int, fx []sim.Effect) ([]sim.E
 	if p.err != nil {
 		return fx, 0, p.err
 	}
-	if p.limit > 0 {
-		p.conn.SetDeadline(time.Now().Add(p.limit))
+	if p.stepTimeout > 0 {
+		p.conn.SetDeadline(time.Now().Add(p.stepTimeout))
 	}
 	p.err = json.NewEncoder(p.conn).Encode(m)
 	if p.err != nil {
@@ -240,8 +240,8 @@ func (p *process) fault(err error) sim.Effect {
 	}
 	text := p.output.String()
 	kind := native.Fault(text)
-	if p.left != nil && kind != sim.FaultPanic {
-		p.left()
+	if p.onDebuggerExit != nil && kind != sim.FaultPanic {
+		p.onDebuggerExit()
 	}
 	return sim.Effect{Kind: sim.Fault, Text: kind, Data: []byte(text)}
 }

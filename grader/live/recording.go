@@ -14,10 +14,10 @@ import (
 )
 
 // recording has what a run's servers did in the sandbox.
-type recording map[start]*history
+type recording map[incarnationID]*history
 
-// A start is one start of a node.
-type start struct{ node, incarnation int }
+// A incarnationID is one start of a node.
+type incarnationID struct{ node, incarnation int }
 
 type history struct {
 	replay wire.Replay
@@ -33,20 +33,20 @@ type step struct {
 }
 
 // factory wraps the factory of a program that was built with Options.Record.
-func (r recording) factory(make sim.Factory) sim.Factory {
+func (r recording) factory(newServer sim.Factory) sim.Factory {
 	return func(node, incarnation int, seed uint64) sim.Server {
 		h := new(history)
-		r[start{node, incarnation}] = h
-		return &recorded{make(node, incarnation, seed), h}
+		r[incarnationID{node, incarnation}] = h
+		return &recordedServer{newServer(node, incarnation, seed), h}
 	}
 }
 
-type recorded struct {
+type recordedServer struct {
 	sim.Server
 	*history
 }
 
-func (r *recorded) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
+func (r *recordedServer) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
 	fx, next := r.Server.Step(now, ev, fx)
 	r.steps = append(r.steps, step{begin: now})
 	r.replay.Turns = append(r.replay.Turns, nil)
@@ -68,9 +68,9 @@ func (r *recorded) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Eff
 		case wire.NoteRandom:
 			r.replay.Random = append(r.replay.Random, binary.LittleEndian.Uint64(e.Data))
 		case wire.NoteTurns:
-			*turns = numbers(e.Data)
+			*turns = decodeUint16s(e.Data)
 		case wire.NoteChoices:
-			*choices = numbers(e.Data)
+			*choices = decodeUint16s(e.Data)
 		case wire.NotePlace:
 			s.place = string(e.Data)
 		default:
@@ -81,7 +81,7 @@ func (r *recorded) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Eff
 	return fx, next
 }
 
-func numbers(b []byte) (list []uint16) {
+func decodeUint16s(b []byte) (list []uint16) {
 	for ; len(b) > 1; b = b[2:] {
 		list = append(list, binary.LittleEndian.Uint16(b))
 	}
@@ -91,9 +91,9 @@ func numbers(b []byte) (list []uint16) {
 // maxStops is the number of bits in wire.DebugStep.Stops.
 const maxStops = 64
 
-// stopAt sets the breakpoints for a failure, and returns them with their places. Each event leads to the
+// setBreakpoints sets the breakpoints for a failure, and returns them with their places. Each event leads to the
 // first line of the student's code in the step in which it happened.
-func (r recording) stopAt(f *grader.Failure) (stops []Stop, places []string) {
+func (r recording) setBreakpoints(f *grader.Failure) (stops []Stop, places []string) {
 	add := func(s *step, place string, e grader.TimelineEvent) {
 		if s == nil || (place == "" && s.place == "") {
 			return
@@ -115,20 +115,20 @@ func (r recording) stopAt(f *grader.Failure) (stops []Stop, places []string) {
 			what := i18n.Sprintf("%v, on server %d: %v", "%v，服务器 %d：%v", c.Title, l.Server, cmp.Or(l.Role, i18n.Verbatim(l.Text)))
 			if l.Breakpoint > 0 {
 				e := grader.TimelineEvent{Time: l.Time, Server: l.Server, Peer: -1, What: what}
-				add(r.at(l.Server, l.Time), fmt.Sprintf("%s:%d", l.File, l.Breakpoint), e)
+				add(r.stepAt(l.Server, l.Time), fmt.Sprintf("%s:%d", l.File, l.Breakpoint), e)
 			}
 		}
 	}
 	if f.Kind == check.Safety || f.Kind == check.Fault { // the steps of other failures are summaries
 		for _, e := range f.Steps {
-			add(r.at(e.Server, e.Time), "", e)
+			add(r.stepAt(e.Server, e.Time), "", e)
 		}
 	}
 	for _, o := range f.History {
 		var client int
 		if n, _ := fmt.Sscanf(o.Client, "C%d", &client); n == 1 {
 			node := f.Servers + client
-			add(r.at(node, o.Call), "", grader.TimelineEvent{Time: o.Call, Server: node, Peer: -1, What: i18n.Sprintf(
+			add(r.stepAt(node, o.Call), "", grader.TimelineEvent{Time: o.Call, Server: node, Peer: -1, What: i18n.Sprintf(
 				"client %d: %s", "客户端 %d：%s", client, o.Operation)})
 		}
 	}
@@ -141,7 +141,7 @@ func (r recording) stopAt(f *grader.Failure) (stops []Stop, places []string) {
 			}
 		}
 	}
-	add(r.at(f.Server, f.Time), f.Code, grader.TimelineEvent{Time: f.Time, Server: f.Server, Peer: -1, What: f.Message})
+	add(r.stepAt(f.Server, f.Time), f.Code, grader.TimelineEvent{Time: f.Time, Server: f.Server, Peer: -1, What: f.Message})
 	if s, node := r.lastRequest(f); len(stops) == 0 && s != nil {
 		add(s, "", grader.TimelineEvent{Time: s.begin, Server: node, Peer: -1, What: i18n.Sprintf(
 			"server %d handles the last request before the failure", "服务器 %d 处理失败前的最后一个请求", node)})
@@ -165,9 +165,9 @@ func (r recording) lastRequest(f *grader.Failure) (found *step, node int) {
 	return found, node
 }
 
-// at returns the step of a node at a virtual time; nil if it took none. Within a step, each look at the
+// stepAt returns the step of a node at a virtual time; nil if it took none. Within a step, each look at the
 // clock takes 1 ns.
-func (r recording) at(node int, t sim.Time) (found *step) {
+func (r recording) stepAt(node int, t sim.Time) (found *step) {
 	for at, h := range r {
 		if at.node != node {
 			continue

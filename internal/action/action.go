@@ -68,9 +68,9 @@ func Parse(line string) (Action, error) {
 		a.Nodes = []string{r.word()}
 		a.Effect, a.Before = r.crashPoint()
 	case "cut", "heal":
-		a.Groups = groups(r.word(), r.word())
+		a.Groups = parseGroups(r.word(), r.word())
 	case "partition":
-		a.Groups = groups(strings.Split(r.word(), "/")...)
+		a.Groups = parseGroups(strings.Split(r.word(), "/")...)
 	case "drop", "delay", "duplicate":
 		a.Nodes = []string{r.word(), r.word()}
 		if strings.HasPrefix(r.peek(), "#") {
@@ -106,7 +106,7 @@ func Parse(line string) (Action, error) {
 	return a, r.err
 }
 
-func groups(texts ...string) (all [][]string) {
+func parseGroups(texts ...string) (all [][]string) {
 	for _, text := range texts {
 		all = append(all, strings.Split(text, ","))
 	}

@@ -15,24 +15,24 @@ type change struct {
 	// files are the added, edited and deleted files, whether committed or not. A renamed file has both names.
 	files []string
 	tree  fs.FS
-	// before returns a file of the base revision, or "" if the file is new.
-	before func(file string) string
+	// baseContent returns a file of the base revision, or "" if the file is new.
+	baseContent func(file string) string
 	// packages are the folders of the Go packages with tests, such as "grader/sim".
 	packages []string
 }
 
 // readChange asks git about the repository in root. It ignores the commits that only base has.
 func readChange(root, base string) (*change, error) {
-	fork, err := output(root, "git", "merge-base", "--end-of-options", base, "HEAD")
+	fork, err := commandOutput(root, "git", "merge-base", "--end-of-options", base, "HEAD")
 	if err != nil {
 		return nil, fmt.Errorf("%w\nName the revision to compare with, such as BASE=origin/main or BASE=HEAD", err)
 	}
 	fork = strings.TrimSpace(fork)
-	tracked, err := output(root, "git", "diff", "--name-only", "--no-renames", "-z", fork, "--")
+	tracked, err := commandOutput(root, "git", "diff", "--name-only", "--no-renames", "-z", fork, "--")
 	if err != nil {
 		return nil, err
 	}
-	untracked, err := output(root, "git", "ls-files", "--others", "--exclude-standard", "-z")
+	untracked, err := commandOutput(root, "git", "ls-files", "--others", "--exclude-standard", "-z")
 	if err != nil {
 		return nil, err
 	}
@@ -40,16 +40,16 @@ func readChange(root, base string) (*change, error) {
 	files := strings.FieldsFunc(tracked+untracked, func(r rune) bool { return r == 0 })
 	slices.Sort(files)
 	before := func(file string) string {
-		text, _ := output(root, "git", "show", fork+":"+file) // it fails for a new file
+		text, _ := commandOutput(root, "git", "show", fork+":"+file) // it fails for a new file
 		return text
 	}
-	return &change{files: slices.Compact(files), tree: os.DirFS(root), before: before}, nil
+	return &change{files: slices.Compact(files), tree: os.DirFS(root), baseContent: before}, nil
 }
 
 // testedPackages asks the go command, because it knows about build constraints and nested modules.
 func testedPackages() ([]string, error) {
 	const format = "{{if or .TestGoFiles .XTestGoFiles}}{{slice .ImportPath (len .Module.Path)}}{{end}}"
-	out, err := output(".", cmp.Or(os.Getenv("GO"), "go"), "list", "-e", "-f", format, "./...")
+	out, err := commandOutput(".", cmp.Or(os.Getenv("GO"), "go"), "list", "-e", "-f", format, "./...")
 	dirs := strings.Fields(out)
 	for i, dir := range dirs {
 		dirs[i] = strings.TrimPrefix(dir, "/")
@@ -57,9 +57,9 @@ func testedPackages() ([]string, error) {
 	return dirs, err
 }
 
-// values returns what a value in the table stands for, given the file that has changed. If it returns
+// expand returns what a value in the table stands for, given the file that has changed. If it returns
 // nothing, the target has nothing to test.
-func (c *change) values(value, separator, file string) ([]string, error) {
+func (c *change) expand(value, separator, file string) ([]string, error) {
 	switch value {
 	case "{package}":
 		return c.packageOf(file), nil
@@ -92,7 +92,7 @@ func (c *change) packageOf(file string) []string {
 // changedRows returns the names of the new and the edited rows in the table of verdicts. A quick test checks
 // that no program has lost its row.
 func (c *change) changedRows(file string) (programs, attacks []string) {
-	old := strings.Split(c.before(file), "\n")
+	old := strings.Split(c.baseContent(file), "\n")
 	text, _ := fs.ReadFile(c.tree, file)
 	for line := range strings.SplitSeq(string(text), "\n") {
 		words := strings.Fields(line)

@@ -15,7 +15,7 @@ import (
 
 func mustRun(t *testing.T, dir, program string, args ...string) string {
 	t.Helper()
-	out, err := output(dir, program, args...)
+	out, err := commandOutput(dir, program, args...)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -53,8 +53,8 @@ func TestEachKindOfChangeCounts(t *testing.T) {
 		if d := cmp.Diff(slices.Sorted(slices.Values(want)), c.files); d != "" {
 			t.Errorf("since %s (- want, + got):\n%s", base, d)
 		}
-		if c.before("edited") != "edited\n" || c.before("staged") != "" {
-			t.Errorf("%s has the files %q and %q", base, c.before("edited"), c.before("staged"))
+		if c.baseContent("edited") != "edited\n" || c.baseContent("staged") != "" {
+			t.Errorf("%s has the files %q and %q", base, c.baseContent("edited"), c.baseContent("staged"))
 		}
 	}
 	if _, err := readChange(dir, "missing"); err == nil || !strings.Contains(err.Error(), "BASE=") {
@@ -140,11 +140,11 @@ func TestCommandsForAChange(t *testing.T) {
 		{"new/file.go", "make test-all"},
 		{"grader/testdata/correct/raft/raft.go", "make test-all"},
 	} {
-		p, err := choose(&change{
-			files:    strings.Fields(c.files),
-			tree:     smallTree(),
-			before:   func(string) string { return "bugs/a missed\nbugs/b fails a/b 1 Memory\nbugs/gone missed\n" },
-			packages: []string{"grader", "grader/sim"},
+		p, err := makePlan(&change{
+			files:       strings.Fields(c.files),
+			tree:        smallTree(),
+			baseContent: func(string) string { return "bugs/a missed\nbugs/b fails a/b 1 Memory\nbugs/gone missed\n" },
+			packages:    []string{"grader", "grader/sim"},
 		})
 		if err != nil {
 			t.Fatal(err)
@@ -204,7 +204,7 @@ func TestTableNamesWhatExists(t *testing.T) {
 		}
 		return true // the table of verdicts refuses values that select nothing
 	}
-	for _, r := range append(table, rule{"", "lint-go; " + always}) {
+	for _, r := range append(table, tableRow{"", "lint-go; " + commonTargets}) {
 		for pattern := range strings.FieldsSeq(r.paths) {
 			if !slices.ContainsFunc(files, func(f string) bool { return matches(pattern, f) && targetsFor(f) == r.targets }) {
 				t.Errorf("no file gets its targets from the pattern %s", pattern)

@@ -36,13 +36,13 @@ func main() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	p, err := choose(c)
+	p, err := makePlan(c)
 	if err != nil {
 		log.Fatal(err)
 	}
 
 	fmt.Printf("# Files that differ from %s: %d\n", *base, len(c.files))
-	for _, file := range p.unknown {
+	for _, file := range p.unmatchedFiles {
 		fmt.Printf("# %s can affect any test.\n", file)
 	}
 	commands := p.commands()
@@ -70,8 +70,8 @@ func runAll(commands []string) (failed []string) {
 	return failed
 }
 
-// output runs a program in a folder, and returns what it prints.
-func output(dir, program string, args ...string) (string, error) {
+// commandOutput runs a program in a folder, and returns what it prints.
+func commandOutput(dir, program string, args ...string) (string, error) {
 	cmd := exec.Command(program, args...)
 	cmd.Dir = dir
 	out, err := cmd.Output()

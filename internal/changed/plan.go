@@ -9,13 +9,13 @@ import (
 
 // A plan has the make targets for a change, each of them once.
 type plan struct {
-	whole    []string    // targets without settings
-	narrowed []*narrowed // targets with settings
-	unknown  []string    // the files that select everything
+	whole          []string          // targets without settings
+	narrowed       []*narrowedTarget // targets with settings
+	unmatchedFiles []string          // the files that select everything
 }
 
-// A narrowed target runs only some of its tests. The values of its last setting add up over all files.
-type narrowed struct {
+// A narrowedTarget target runs only some of its tests. The values of its last setting add up over all files.
+type narrowedTarget struct {
 	target  string
 	fixed   []string // the settings before the last one, such as "BUGS=correct/"
 	setting string   // such as "TESTS"
@@ -30,15 +30,15 @@ var separators = map[string]string{
 // partOf has the target that includes all tests of another one.
 var partOf = map[string]string{"test-tour": "test-site", "test-browser": "test-site"}
 
-func choose(c *change) (*plan, error) {
+func makePlan(c *change) (*plan, error) {
 	p := new(plan)
 	for _, file := range c.files {
 		targets := targetsFor(file)
-		if targets == everything {
-			p.unknown = append(p.unknown, file)
+		if targets == fallbackTarget {
+			p.unmatchedFiles = append(p.unmatchedFiles, file)
 			continue
 		}
-		targets = always + "; " + targets
+		targets = commonTargets + "; " + targets
 		if ext := path.Ext(file); ext == ".go" || ext == ".yml" {
 			targets = "lint-go; " + targets
 		}
@@ -60,7 +60,7 @@ func targetsFor(file string) string {
 			}
 		}
 	}
-	return everything
+	return fallbackTarget
 }
 
 func matches(pattern, file string) bool {
@@ -86,7 +86,7 @@ func (p *plan) add(words []string, c *change, file string) error {
 
 	fixed := settings[:len(settings)-1]
 	setting, value, _ := strings.Cut(settings[len(fixed)], "=")
-	values, err := c.values(value, separators[setting], file)
+	values, err := c.expand(value, separators[setting], file)
 	if len(values) == 0 {
 		return err
 	}
@@ -96,7 +96,7 @@ func (p *plan) add(words []string, c *change, file string) error {
 			return nil
 		}
 	}
-	p.narrowed = append(p.narrowed, &narrowed{target, fixed, setting, values})
+	p.narrowed = append(p.narrowed, &narrowedTarget{target, fixed, setting, values})
 	return nil
 }
 
@@ -111,8 +111,8 @@ func union(list []string, more ...string) []string {
 
 // commands returns the plan as lines for a shell. The whole targets share one make, which runs two at a time.
 func (p *plan) commands() []string {
-	if len(p.unknown) > 0 {
-		return []string{"make " + everything}
+	if len(p.unmatchedFiles) > 0 {
+		return []string{"make " + fallbackTarget}
 	}
 	included := func(target string) bool { return slices.Contains(p.whole, partOf[target]) }
 	whole := slices.DeleteFunc(slices.Clone(p.whole), included)

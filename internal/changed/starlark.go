@@ -21,7 +21,7 @@ func testsOf(tree fs.FS, file string) (patterns []string, err error) {
 		return nil, err
 	}
 	file = strings.TrimPrefix(file, "labs/")
-	affected, err := withLoaders(labs, file)
+	affected, err := findDependents(labs, file)
 	if err != nil {
 		return nil, err
 	}
@@ -50,8 +50,8 @@ func testsOf(tree fs.FS, file string) (patterns []string, err error) {
 	return patterns, nil
 }
 
-// withLoaders returns a file and all files that load it, directly or through others. They are named "lab/file.star".
-func withLoaders(labs fs.FS, file string) ([]string, error) {
+// findDependents returns a file and all files that load it, directly or through others. They are named "lab/file.star".
+func findDependents(labs fs.FS, file string) ([]string, error) {
 	loaders := make(map[string][]string)
 	all, _ := fs.Glob(labs, "*/*.star")
 	for _, name := range all {
@@ -65,7 +65,7 @@ func withLoaders(labs fs.FS, file string) ([]string, error) {
 		}
 		for _, statement := range parsed.Stmts {
 			if load, ok := statement.(*syntax.LoadStmt); ok {
-				loaded := withLab(path.Dir(name), load.ModuleName())
+				loaded := qualifyFile(path.Dir(name), load.ModuleName())
 				loaders[loaded] = append(loaders[loaded], name)
 			}
 		}
@@ -78,8 +78,8 @@ func withLoaders(labs fs.FS, file string) ([]string, error) {
 	return found, nil
 }
 
-// withLab returns "lab/file.star" for a file that a lab names. A name with a slash already begins with a lab.
-func withLab(lab, file string) string {
+// qualifyFile returns "lab/file.star" for a file that a lab names. A name with a slash already begins with a lab.
+func qualifyFile(lab, file string) string {
 	if strings.Contains(file, "/") {
 		return file
 	}
@@ -88,7 +88,7 @@ func withLab(lab, file string) string {
 
 // affectedTests returns patterns for the tests of one lab that depend on the affected files.
 func affectedTests(name string, lab *script.Lab, affected []string) (patterns []string) {
-	isAffected := func(file string) bool { return slices.Contains(affected, withLab(name, file)) }
+	isAffected := func(file string) bool { return slices.Contains(affected, qualifyFile(name, file)) }
 	changedBase := slices.ContainsFunc(lab.Extends, func(base string) bool { return isAffected(base + "/lab.star") })
 	if isAffected("lab.star") || isAffected(lab.StrikeFile) || changedBase {
 		return []string{"^" + name + "/"}

@@ -1,7 +1,7 @@
 package main
 
-// A rule says which tests a change to some files can affect.
-type rule struct {
+// A tableRow says which tests a change to some files can affect.
+type tableRow struct {
 	// paths has patterns for path.Match, separated by spaces. A pattern also matches all files in a folder that it
 	// matches. After "**/", it matches the name of a file in any folder.
 	paths string
@@ -16,21 +16,21 @@ type rule struct {
 }
 
 // Every change gets these targets. A Go file or a workflow also gets lint-go.
-const always = "lint-text; test-go"
+const commonTargets = "lint-text; test-go"
 
 // A file without a rule gets this target.
-const everything = "test-all"
+const fallbackTarget = "test-all"
 
 const (
 	ownTests = "test-packages PACKAGES={package}"
-	// engine is for code that takes part in every run. The whole table would take too long, so it gets the sample.
-	engine = "test-tour; test-verdicts QUICK=1; test-grader RUN=ClinicRuns|SameHash; " + ownTests
+	// engineTests is for code that takes part in every run. The whole table would take too long, so it gets the sample.
+	engineTests = "test-tour; test-verdicts QUICK=1; test-grader RUN=ClinicRuns|SameHash; " + ownTests
 	// labTests includes the handouts, because they list the limits of each test.
 	labTests = "test-verdicts TESTS={tests}; test-grader RUN=Handouts"
 )
 
 // table has the rules. The first one that matches a file counts.
-var table = []rule{
+var table = []tableRow{
 	// Documents.
 	{"docs/students/mit-*.md labs/*/handout", "test-docs; test-grader RUN=Differences|Handouts"},
 	{"docs/instructors/*/* .github", "test-cmd"},
@@ -41,7 +41,7 @@ var table = []rule{
 	{"grader/testdata/bugs* grader/testdata/designs", "test-verdicts BUGS={name}"},
 	{"grader/testdata/cases grader/testdata/races* grader/testdata/situations.txt", "test-grader"},
 	{"grader/internal/acceptance/*.go grader/internal/acceptance/verdicts", "test-grader; test-verdicts QUICK=1"},
-	{"grader/testdata", everything},
+	{"grader/testdata", fallbackTarget},
 	{"**/*_test.go grader/internal/acceptance internal/changed", ownTests},
 
 	// The website, and the labs.
@@ -51,8 +51,8 @@ var table = []rule{
 	{"labs/raft/*.star", labTests + "; test-grader RUN=Situations; test-cmd RUN=ChaptersPassTheirExams"},
 	{"labs/*/*.star", labTests},
 	{"labs/*/hints.json", "test-docs; test-cmd RUN=Scripts"},
-	{"labs/kit", engine + "; test-packages PACKAGES=./labs/..."},
-	{"labs grader/submission", engine + "; test-grader"},
+	{"labs/kit", engineTests + "; test-packages PACKAGES=./labs/..."},
+	{"labs grader/submission", engineTests + "; test-grader"},
 
 	// The command and the grader.
 	{"cmd grader/report internal/progress", "test-tour; test-cmd; " + ownTests},
@@ -68,7 +68,7 @@ var table = []rule{
 	},
 	{
 		"grader/build grader/internal/sandbox/host grader/internal/sandbox/goruntime",
-		engine + "; hostile; test-packages PACKAGES=./grader/internal/acceptance/compare",
+		engineTests + "; hostile; test-packages PACKAGES=./grader/internal/acceptance/compare",
 	},
-	{"grader raft", engine},
+	{"grader raft", engineTests},
 }

@@ -70,9 +70,9 @@ func FreeLateness(keys []string) Finding {
 	return Idle("free-lateness", keys, i18n.New("lateness costs nothing without late.per_day", "没有 late.per_day，迟交不扣分"))
 }
 
-// where returns the keys that are set to a value that fits a regular expression.
-func (s Settings) where(value string, keys ...string) []string {
-	fits := regexp.MustCompile("^(" + value + ")$").MatchString
+// keysMatching returns the keys that are set to a value that fits a regular expression.
+func (s Settings) keysMatching(pattern string, keys ...string) []string {
+	fits := regexp.MustCompile("^(" + pattern + ")$").MatchString
 	return slices.DeleteFunc(keys, func(key string) bool { return !fits(s.Text(key)) })
 }
 
@@ -80,30 +80,30 @@ func (s Settings) where(value string, keys ...string) []string {
 func (s Settings) Check() []Finding {
 	const positive = `.*[1-9].*`
 	all := []Finding{
-		{"no-late-limit", s.where("0", "late.max_days"),
+		{"no-late-limit", s.keysMatching("0", "late.max_days"),
 			i18n.New("0 sets no limit, so late work is accepted forever", "0 表示不设上限，迟交多久都会接受"),
 			i18n.New("Delete it. To accept no late work, write per_day = 100", "请删除它。如果不接受迟交，请写 per_day = 100")},
-		{"below-one-percent", s.where(`0\.\d+`, "late.per_day", "safety.part_cap", "safety.total_cap"),
+		{"below-one-percent", s.keysMatching(`0\.\d+`, "late.per_day", "safety.part_cap", "safety.total_cap"),
 			i18n.New("Less than one percent", "不到百分之一"),
 			i18n.New("For 20%, write 20", "20% 应写成 20")},
-		Idle("means-default", s.where(`0[smh]?|\[\]`, "parts", "seeds.first", "seeds.count", "limits.work", "limits.cpu", "limits.time"),
+		Idle("means-default", s.keysMatching(`0[smh]?|\[\]`, "parts", "seeds.first", "seeds.count", "limits.work", "limits.cpu", "limits.time"),
 			i18n.New("0 or an empty list means the default", " 0 或空列表表示使用默认值")),
-		Idle("not-a-number", s.where("NaN", "late.per_day", "limits.work"), i18n.New("nan is not a number", " nan 不是数字")),
-		Idle("cap-of-100", s.where("100", "safety.part_cap", "safety.total_cap"),
+		Idle("not-a-number", s.keysMatching("NaN", "late.per_day", "limits.work"), i18n.New("nan is not a number", " nan 不是数字")),
+		Idle("cap-of-100", s.keysMatching("100", "safety.part_cap", "safety.total_cap"),
 			i18n.New("a cap of 100 leaves all points", "上限 100 会保留全部分数")),
 	}
-	if len(s.where(positive, "late.per_day", "late.max_days")) == 0 {
-		all = append(all, FreeLateness(s.where(positive, "late.grace", "late.free_days")))
+	if len(s.keysMatching(positive, "late.per_day", "late.max_days")) == 0 {
+		all = append(all, FreeLateness(s.keysMatching(positive, "late.grace", "late.free_days")))
 	}
 	return all
 }
 
 // Gradescope returns the settings that an autograder ignores, because it sees only one team's submissions.
 func (s Settings) Gradescope() Finding {
-	keys := s.where(".+", "assignment", "given", "groups")
+	keys := s.keysMatching(".+", "assignment", "given", "groups")
 	students := s.table("students")
 	for _, name := range slices.Sorted(maps.Keys(students)) {
-		for _, key := range students.table(name).where(".+", "attempt", "attempts", "submitted", "team", "same_as") {
+		for _, key := range students.table(name).keysMatching(".+", "attempt", "attempts", "submitted", "team", "same_as") {
 			keys = append(keys, "students."+name+"."+key)
 		}
 	}

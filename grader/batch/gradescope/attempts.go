@@ -21,14 +21,14 @@ import (
 // the latest one. So if the course compares attempts, each result carries its own outcome and all earlier
 // ones in extra_data, which students don't see. A submission without a result breaks this chain.
 
-// previous is an entry of previous_submissions in the metadata.
-type previous struct {
-	Time    when            `json:"submission_time"`
+// previousSubmission is an entry of previous_submissions in the metadata.
+type previousSubmission struct {
+	Time    optionalTime    `json:"submission_time"`
 	Results json.RawMessage `json:"results"`
 }
 
-// carried is what a result passes on in extra_data.
-type carried struct {
+// extraData is what a result passes on in extra_data.
+type extraData struct {
 	Attempt *outcome `json:"attempt"`
 	// Earlier is a history as compressed JSON. It has every attempt, because an extension or a change of
 	// the points can make any of them count. Release 47a1d1d5 didn't write it.
@@ -59,7 +59,7 @@ type outcome struct {
 
 // outcomeOf shortens a record. Seeds become relative to the first one, which may be secret.
 func outcomeOf(r *batch.Record) *outcome {
-	o := &outcome{Verdict: r.Verdict, Unrecognized: r.Unrecognized, Tests: testsOf(r.Spec)}
+	o := &outcome{Verdict: r.Verdict, Unrecognized: r.Unrecognized, Tests: testSetID(r.Spec)}
 	if r.Verdict != batch.Ungraded { // an error of the grader may name a seed
 		o.Reason = r.Reason
 	}
@@ -71,7 +71,7 @@ func outcomeOf(r *batch.Record) *outcome {
 	return o
 }
 
-func testsOf(s batch.Spec) string { return strings.Join(append([]string{s.Hash}, s.Parts...), " ") }
+func testSetID(s batch.Spec) string { return strings.Join(append([]string{s.Hash}, s.Parts...), " ") }
 
 // shorten drops the details of runs and failures, and adds a number to each seed. It keeps enough of the
 // advice for a course that enforces it.
@@ -100,8 +100,8 @@ func (o *outcome) shorten(shift uint64) {
 	}
 }
 
-// lacks reports whether a test was not among those that the attempt was graded with.
-func (o *outcome) lacks(t batch.TestGrade) bool {
+// lacksTest reports whether a test was not among those that the attempt was graded with.
+func (o *outcome) lacksTest(t batch.TestGrade) bool {
 	return !slices.ContainsFunc(o.Parts, func(p grader.PartResult) bool {
 		return p.Name == t.Part && (p.Status == grader.Absent ||
 			slices.ContainsFunc(p.Tests, func(r grader.TestResult) bool { return r.Name == t.Name }))
@@ -115,7 +115,7 @@ func (m *metadata) history() history {
 	var known history
 	for _, p := range m.Previous {
 		var results struct {
-			Extra carried `json:"extra_data"`
+			Extra extraData `json:"extra_data"`
 		}
 		if json.Unmarshal(p.Results, &results) != nil {
 			continue
@@ -159,22 +159,22 @@ func unpackHistory(b []byte) (h history) {
 	return h
 }
 
-// graded reports whether tests ran for any of the attempts.
-func (h history) graded() bool {
+// anyGraded reports whether tests ran for any of the attempts.
+func (h history) anyGraded() bool {
 	return slices.ContainsFunc(h, func(a attempt) bool { return a.Outcome != nil && a.Outcome.Verdict == batch.Graded })
 }
 
 // addTo adds the known attempts to a results folder that has only the current submission, whose record is
 // own. If that was not graded, they replace it. addTo changes the seeds in the outcomes.
-func (h history) addTo(store *batch.Store, own *batch.Record) error {
+func (h history) addTo(store *batch.Store, currentRecord *batch.Record) error {
 	dir := filepath.Join(store.Dir(), "facts")
-	spec := own.Spec
+	spec := currentRecord.Spec
 	log, err := ledger.Read(dir)
 	if err != nil {
 		return err
 	}
 	current := log[0]
-	if own.Verdict == batch.Ungraded {
+	if currentRecord.Verdict == batch.Ungraded {
 		log = nil
 		if err := os.RemoveAll(dir); err != nil {
 			return err
@@ -207,13 +207,13 @@ func (h history) addTo(store *batch.Store, own *batch.Record) error {
 
 // warning returns the lines that say what a score leaves out. tests are the tests that count. The text
 // doesn't depend on whether an attempt would have changed the score, because that would reveal hidden tests.
-func (h history) warning(own *batch.Record, tests []batch.TestGrade) (all []i18n.Text) {
+func (h history) warning(currentRecord *batch.Record, tests []batch.TestGrade) (all []i18n.Text) {
 	switch {
-	case own.Unrecognized:
+	case currentRecord.Unrecognized:
 		all = append(all, i18n.New(
 			"This submission was not graded, because the autograder can't find your lab's code in it. Submit only the folder with that code.",
 			"自动评分器找不到实验代码，这次提交没有评分。请只提交装有实验代码的文件夹。"))
-	case own.Verdict == batch.Ungraded:
+	case currentRecord.Verdict == batch.Ungraded:
 		all = append(all, i18n.New(
 			"This submission was not graded, because the autograder failed. Ask your instructor to rerun it.",
 			"自动评分器出错，这次提交没有评分。请联系老师重新运行。"))
@@ -230,7 +230,7 @@ func (h history) warning(own *batch.Record, tests []batch.TestGrade) (all []i18n
 			why = i18n.New("its result is not available", "无法取得它的结果")
 		case o.Verdict == batch.Ungraded && !o.Unrecognized:
 			why = i18n.New("the autograder failed", "自动评分器出错")
-		case o.Verdict == batch.Graded && o.Tests != testsOf(own.Spec) && slices.ContainsFunc(tests, o.lacks):
+		case o.Verdict == batch.Graded && o.Tests != testSetID(currentRecord.Spec) && slices.ContainsFunc(tests, o.lacksTest):
 			why = i18n.New("it has no points for tests that were added since", "之后新增的测试没有给它计分")
 		default:
 			continue

@@ -223,15 +223,15 @@ func TestSubmissionWithoutTimeIsUnknown(t *testing.T) {
 	}
 }
 
-// rules are a course's policy for fourParts. They compute grades without package batch.
-type rules struct {
+// policy are a course's policy for fourParts. They compute grades without package batch.
+type policy struct {
 	best                  bool
 	due                   []time.Time // for each part
 	perDay, maxDays, free int
 }
 
-func randomRules(r *rand.Rand) (c rules, file string) {
-	c = rules{best: r.IntN(2) == 0, perDay: 10 * r.IntN(4), maxDays: 2 * r.IntN(3), free: r.IntN(3)}
+func randomPolicy(r *rand.Rand) (c policy, file string) {
+	c = policy{best: r.IntN(2) == 0, perDay: 10 * r.IntN(4), maxDays: 2 * r.IntN(3), free: r.IntN(3)}
 	file = fmt.Sprintf("late = {per_day = %d, max_days = %d, free_days = %d}\n", c.perDay, c.maxDays, c.free)
 	if c.best {
 		file += "attempts = 'best'\n"
@@ -247,7 +247,7 @@ func randomRules(r *rand.Rand) (c rules, file string) {
 }
 
 // grade returns the highest total for the parts from first on. It tries each attempt with each number of free days.
-func (c rules) grade(attempts []*submission, first, free int) (most float64) {
+func (c policy) grade(attempts []*submission, first, free int) (most float64) {
 	if first == len(partNames) {
 		return 0
 	}
@@ -295,7 +295,7 @@ func TestRandomSubmissionsGetTheirGrade(t *testing.T) {
 	for seed := range seeds {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			r := rand.New(rand.NewPCG(seed, 0))
-			c, file := randomRules(r)
+			c, file := randomPolicy(r)
 			g := newMock(t, lab, file)
 			g.shuffle, g.listsAll = r.Shuffle, r.IntN(2) == 0
 			t.Log(file)
@@ -329,7 +329,7 @@ func TestRandomSubmissionsGetTheirGrade(t *testing.T) {
 func noResults(s *submission) bool { return s.results == nil }
 
 // checkGrade compares the results of submission n with the rules.
-func checkGrade(g *mock, c rules, n int) {
+func checkGrade(g *mock, c policy, n int) {
 	g.t.Helper()
 	s := g.submissions[n]
 	var known []*submission

@@ -126,14 +126,14 @@ func (g *mock) run(s *submission) {
 
 	file := filepath.Join(t.TempDir(), "grade.toml")
 	must(t, os.WriteFile(file, []byte(g.course), 0o666))
-	course, err := courseIn(file, &meta)
+	course, err := loadCourse(file, &meta)
 	must(t, err)
 	store, err := batch.OpenStore(t.TempDir())
 	must(t, err)
 	_, err = batch.Run(t.Context(), batch.Options{Class: &batch.Class{Students: meta.students(t.TempDir())},
 		Course: course, Lab: g.lab, Store: store, Executor: executor{g.lab, s.code}})
 	must(t, err)
-	b, err := result(store, course, g.lab, &meta, &Options{})
+	b, err := buildResults(store, course, g.lab, &meta, &Options{})
 	_, s.failed = errors.AsType[*ErrNotGraded](err)
 	if s.failed {
 		return

@@ -49,7 +49,7 @@ func Pack(w io.Writer, c *Contents) error {
 	case !isSum(c.GoSum):
 		return i18n.Errorf("--go-sum: expected a SHA-256 with 64 hex digits, found %q", "--go-sum：应为 64 位十六进制的 SHA-256，实为 %q", c.GoSum)
 	}
-	if err := isLinux(c.Command); err != nil {
+	if err := checkLinuxBinary(c.Command); err != nil {
 		return err
 	}
 	z := zip.NewWriter(w)
@@ -143,9 +143,9 @@ var isVariable = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_]*$`).MatchString
 // ErrNotLinux means that a file is not a program for Gradescope's machines.
 var ErrNotLinux = i18n.Errorf("expected a program for linux/amd64, because Gradescope runs that", "应为 linux/amd64 的程序，因为 Gradescope 使用这种系统")
 
-// isLinux checks that a program is for linux/amd64. It doesn't check libraries, because
+// checkLinuxBinary checks that a program is for linux/amd64. It doesn't check libraries, because
 // setup.sh runs the program when the image is built.
-func isLinux(name string) error {
+func checkLinuxBinary(name string) error {
 	f, err := elf.Open(name)
 	if err != nil {
 		return i18n.Errorf("%s: %v", "%s：%v", name, ErrNotLinux)

@@ -11,7 +11,7 @@ import (
 )
 
 func TestZipHasBuiltInLab(t *testing.T) {
-	if isLinux("/bin/sh") != nil {
+	if checkLinuxBinary("/bin/sh") != nil {
 		t.Skip("needs a small program for linux/amd64")
 	}
 	for _, name := range labs.Names {

@@ -43,9 +43,9 @@ func (e *ErrNotGraded) Error() string { return "not graded: " + e.Reason }
 // metadata is what submission_metadata.json says, as far as it is used.
 // https://gradescope-autograders.readthedocs.io/en/latest/submission_metadata/
 type metadata struct {
-	Created    when       `json:"created_at"`
-	Assignment assignment `json:"assignment"`
-	Previous   []previous `json:"previous_submissions"`
+	Created    optionalTime         `json:"created_at"`
+	Assignment assignment           `json:"assignment"`
+	Previous   []previousSubmission `json:"previous_submissions"`
 	Users      []struct {
 		Name  string          `json:"name"`
 		Email string          `json:"email"`
@@ -56,13 +56,13 @@ type metadata struct {
 }
 
 type assignment struct {
-	Due when `json:"due_date"`
+	Due optionalTime `json:"due_date"`
 }
 
-// when is a time, or zero for none.
-type when struct{ time.Time }
+// optionalTime is a time, or zero for none.
+type optionalTime struct{ time.Time }
 
-func (w *when) UnmarshalJSON(b []byte) error {
+func (w *optionalTime) UnmarshalJSON(b []byte) error {
 	var s *string
 	if err := json.Unmarshal(b, &s); err != nil {
 		return fmt.Errorf("expected a time, found %s", b)
@@ -131,7 +131,7 @@ func Run(ctx context.Context, o Options) error {
 		return err
 	}
 	file := filepath.Join(source, "grade.toml")
-	course, err := courseIn(file, meta)
+	course, err := loadCourse(file, meta)
 	if err != nil {
 		return err
 	}
@@ -159,7 +159,7 @@ func Run(ctx context.Context, o Options) error {
 		if err != nil {
 			return err
 		}
-		students, err = skeleton(tmp)
+		students, err = writeSkeleton(tmp)
 		if err != nil {
 			return err
 		}
@@ -174,7 +174,7 @@ func Run(ctx context.Context, o Options) error {
 	}); err != nil {
 		return err
 	}
-	b, err := result(store, course, lab, meta, &o)
+	b, err := buildResults(store, course, lab, meta, &o)
 	if err != nil || o.Check {
 		return err
 	}
@@ -185,8 +185,8 @@ func Run(ctx context.Context, o Options) error {
 	return os.WriteFile(filepath.Join(results, "results.json"), b, 0o666)
 }
 
-// courseIn reads the course file, if there is one, and adapts it to Gradescope.
-func courseIn(file string, meta *metadata) (*batch.Course, error) {
+// loadCourse reads the course file, if there is one, and adapts it to Gradescope.
+func loadCourse(file string, meta *metadata) (*batch.Course, error) {
 	course := &batch.Course{}
 	if _, err := os.Stat(file); err == nil {
 		course, err = batch.ReadCourse(file)
@@ -209,25 +209,25 @@ func courseIn(file string, meta *metadata) (*batch.Course, error) {
 	return course, nil
 }
 
-// result returns results.json for the submission that a batch has graded.
-func result(store *batch.Store, course *batch.Course, lab *grader.Lab, meta *metadata, o *Options) ([]byte, error) {
+// buildResults returns results.json for the submission that a batch has graded.
+func buildResults(store *batch.Store, course *batch.Course, lab *grader.Lab, meta *metadata, o *Options) ([]byte, error) {
 	m, err := store.Manifest()
 	if err != nil {
 		return nil, err
 	}
 	r := store.Record(m.Entries[0].Key)
-	compares, earlier := course.Attempts == "best" || len(course.Deadlines) > 0, meta.history()
+	comparesAttempts, earlier := course.Attempts == "best" || len(course.Deadlines) > 0, meta.history()
 	failsCheck := o.Check && r.Verdict != batch.Graded // the skeleton builds on any machine that works
 	if r.Verdict == batch.Ungraded || failsCheck {
 		err := &ErrNotGraded{string(r.Verdict) + ": " + r.Reason.En}
-		if !compares || !earlier.graded() {
+		if !comparesAttempts || !earlier.anyGraded() {
 			return nil, err
 		}
 		// Without a result, the next submission would lose the earlier attempts.
 		fmt.Fprintln(os.Stderr, err) // only instructors see this
 	}
-	if !compares {
-		b, _, err := report(store, course, lab, o.Now)
+	if !comparesAttempts {
+		b, _, err := exportGrade(store, course, lab, o.Now)
 		return b, err
 	}
 
@@ -238,7 +238,7 @@ func result(store *batch.Store, course *batch.Course, lab *grader.Lab, meta *met
 	if err := earlier.addTo(store, r); err != nil {
 		return nil, err
 	}
-	b, grade, err := report(store, course, lab, o.Now)
+	b, grade, err := exportGrade(store, course, lab, o.Now)
 	if err != nil {
 		return nil, err
 	}
@@ -258,18 +258,18 @@ func result(store *batch.Store, course *batch.Course, lab *grader.Lab, meta *met
 	return json.MarshalIndent(fields, "", "  ")
 }
 
-// report returns the grade for the attempts in a results folder, also in the format of results.json.
-func report(store *batch.Store, course *batch.Course, lab *grader.Lab, now time.Time) ([]byte, *batch.Grade, error) {
+// exportGrade returns the grade for the attempts in a results folder, also in the format of results.json.
+func exportGrade(store *batch.Store, course *batch.Course, lab *grader.Lab, now time.Time) ([]byte, *batch.Grade, error) {
 	book, err := batch.MakeGradeBook(store, course, lab)
 	if err != nil {
 		return nil, nil, err
 	}
 	grade := book.Students[0]
-	split := slices.ContainsFunc(book.Students, func(g *batch.Grade) bool { return g.Final != grade.Final })
+	gradesDiffer := slices.ContainsFunc(book.Students, func(g *batch.Grade) bool { return g.Final != grade.Final })
 	extended := course.Late.FreeDays > 0 || len(course.Deadlines) > 0
 	for _, s := range course.Students {
 		extended = extended || s.When != nil
-		if split { // a team has one score
+		if gradesDiffer { // a team has one score
 			s.Points, s.Adjust = nil, 0
 		}
 	}
@@ -283,8 +283,8 @@ func report(store *batch.Store, course *batch.Course, lab *grader.Lab, now time.
 	return b, grade, err
 }
 
-// skeleton writes the skeleton of the Raft lab as the only submission.
-func skeleton(tmp string) ([]batch.Student, error) {
+// writeSkeleton writes the skeleton of the Raft lab as the only submission.
+func writeSkeleton(tmp string) ([]batch.Student, error) {
 	files, err := labs.Skeleton(labs.Raft())
 	if err != nil {
 		return nil, err

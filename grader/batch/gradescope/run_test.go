@@ -48,7 +48,7 @@ feedback = {hide_seeds = true, hidden = ["agreement"]}
 			t.Errorf("%s: score %g, expected %g and %s", c.rule, s.score, c.score, c.visibility)
 		}
 		var results struct {
-			Extra carried `json:"extra_data"`
+			Extra extraData `json:"extra_data"`
 		}
 		must(t, json.Unmarshal(s.results, &results))
 		earlier, err := json.Marshal(unpackHistory(results.Extra.Earlier))

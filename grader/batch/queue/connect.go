@@ -108,7 +108,7 @@ func Address(urls string) (shown string, err error) {
 	for s := range strings.SplitSeq(urls, ",") {
 		// The error of url.Parse contains the URL, and with it the password.
 		u, err := url.Parse(strings.TrimSpace(s))
-		if err != nil || !namesServer(u) {
+		if err != nil || !isServerURL(u) {
 			return "", &Error{Kind: BadAddress}
 		}
 		all = append(all, u.Scheme+"://"+u.Host)
@@ -116,19 +116,19 @@ func Address(urls string) (shown string, err error) {
 	return strings.Join(all, ","), nil
 }
 
-// namesServer reports whether a URL has a scheme of NATS, a host, and no path.
-func namesServer(u *url.URL) bool {
+// isServerURL reports whether a URL has a scheme of NATS, a host, and no path.
+func isServerURL(u *url.URL) bool {
 	knownScheme := slices.Contains([]string{"nats", "tls", "ws", "wss"}, u.Scheme)
 	return knownScheme && u.Host != "" && strings.Trim(u.Path, "/") == ""
 }
 
-// link is a connection to the queue that survives restarts of the server.
-type link struct {
-	o      Options
-	server string
-	nc     *nats.Conn
-	js     jetstream.JetStream
-	denied atomic.Pointer[error] // what the server refused, told out of turn
+// client is a connection to the queue that survives restarts of the server.
+type client struct {
+	options Options
+	server  string
+	nc      *nats.Conn
+	js      jetstream.JetStream
+	denied  atomic.Pointer[error] // what the server refused, told out of turn
 
 	ready           bool // the rest is set
 	work            jetstream.Stream
@@ -137,12 +137,12 @@ type link struct {
 
 // The time limit for one answer. A result can have megabytes.
 const (
-	answerTime = 5 * time.Second
-	objectTime = time.Minute
+	requestTimeout = 5 * time.Second
+	objectTimeout  = time.Minute
 )
 
 // connect waits for the server and creates missing streams and buckets.
-func connect(ctx context.Context, o Options) (*link, error) {
+func connect(ctx context.Context, o Options) (*client, error) {
 	server, err := Address(o.URL)
 	if err != nil {
 		return nil, err
@@ -150,9 +150,9 @@ func connect(ctx context.Context, o Options) (*link, error) {
 	if o.Patience <= 0 {
 		o.Patience = DefaultPatience
 	}
-	q := &link{o: o, server: server}
+	q := &client{options: o, server: server}
 	opts := []nats.Option{
-		nats.Name("raftlab"), nats.Timeout(answerTime), nats.MaxReconnects(-1), nats.ReconnectWait(500 * time.Millisecond),
+		nats.Name("raftlab"), nats.Timeout(requestTimeout), nats.MaxReconnects(-1), nats.ReconnectWait(500 * time.Millisecond),
 		nats.PingInterval(10 * time.Second), nats.MaxPingsOutstanding(2), nats.ReconnectBufSize(-1),
 		nats.ErrorHandler(func(_ *nats.Conn, _ *nats.Subscription, err error) {
 			if errors.Is(err, nats.ErrPermissionViolation) || errors.Is(err, nats.ErrAuthorization) {
@@ -186,7 +186,7 @@ func connect(ctx context.Context, o Options) (*link, error) {
 	if err != nil {
 		return nil, err
 	}
-	q.js, err = jetstream.New(q.nc, jetstream.WithDefaultTimeout(answerTime))
+	q.js, err = jetstream.New(q.nc, jetstream.WithDefaultTimeout(requestTimeout))
 	if err == nil {
 		err = q.retry(ctx, func(ctx context.Context) (err error) {
 			q.work, q.inputs, q.results, err = q.setUp(ctx)
@@ -198,29 +198,29 @@ func connect(ctx context.Context, o Options) (*link, error) {
 		return nil, err
 	}
 	q.ready = true
-	q.tell(Event{Kind: Connected})
+	q.notify(Event{Kind: Connected})
 	return q, nil
 }
 
-func (q *link) tell(e Event) {
+func (q *client) notify(e Event) {
 	e.Server = q.server
-	if q.o.Tell != nil {
-		q.o.Tell(e)
+	if q.options.Tell != nil {
+		q.options.Tell(e)
 	}
 }
 
 // retry calls f until it succeeds, fails with an error that waiting can't fix, or the patience
 // is over. Each call gets a context with the time limit for one answer.
-func (q *link) retry(ctx context.Context, f func(context.Context) error) error {
-	return q.retryFor(ctx, answerTime, f)
+func (q *client) retry(ctx context.Context, f func(context.Context) error) error {
+	return q.retryWithTimeout(ctx, requestTimeout, f)
 }
 
-func (q *link) retryFor(ctx context.Context, each time.Duration, f func(context.Context) error) error {
+func (q *client) retryWithTimeout(ctx context.Context, timeout time.Duration, f func(context.Context) error) error {
 	begin := time.Now()
 	pause := 100 * time.Millisecond
 	for try := 1; ; try++ {
-		one, cancel := context.WithTimeout(ctx, each)
-		err := f(one)
+		tryCtx, cancel := context.WithTimeout(ctx, timeout)
+		err := f(tryCtx)
 		cancel()
 		switch {
 		case err == nil:
@@ -231,43 +231,43 @@ func (q *link) retryFor(ctx context.Context, each time.Duration, f func(context.
 		if q.ready && q.nc.IsConnected() {
 			// The server may come back empty. Create the streams again, so that the work can
 			// be sent again.
-			again, cancel := context.WithTimeout(ctx, answerTime)
-			q.setUp(again)
+			setUpCtx, cancel := context.WithTimeout(ctx, requestTimeout)
+			q.setUp(setUpCtx)
 			cancel()
 		}
 		if refused := q.denied.Load(); refused != nil {
 			return &Error{Kind: Denied, Server: q.server, Err: *refused}
 		}
-		kind, passes := judge(err)
+		kind, temporary := classifyError(err)
 		if kind == NoJetStream && time.Since(begin) < 5*time.Second {
-			passes = true // it may still be starting
+			temporary = true // it may still be starting
 		}
 		waited := time.Since(begin)
 		switch {
-		case !passes && kind == "":
+		case !temporary && kind == "":
 			return err
-		case !passes:
+		case !temporary:
 			return &Error{Kind: kind, Server: q.server, Err: err}
-		case waited >= q.o.Patience:
+		case waited >= q.options.Patience:
 			if kind == "" {
 				kind = Unreachable
 			}
 			return &Error{Kind: kind, Server: q.server, Waited: waited.Round(time.Second), Err: err}
 		}
 		if try == 2 {
-			q.tell(Event{Kind: Lost, Err: err})
+			q.notify(Event{Kind: Lost, Err: err})
 		}
 		select {
 		case <-ctx.Done():
 			return context.Cause(ctx)
-		case <-time.After(min(pause, q.o.Patience-waited)):
+		case <-time.After(min(pause, q.options.Patience-waited)):
 		}
 		pause = min(2*pause, 5*time.Second)
 	}
 }
 
-// judge classifies an error and reports whether waiting may fix it.
-func judge(err error) (kind Kind, passes bool) {
+// classifyError classifies an error and reports whether waiting may fix it.
+func classifyError(err error) (kind Kind, temporary bool) {
 	var cert *tls.CertificateVerificationError
 	var authority x509.UnknownAuthorityError
 	var host x509.HostnameError

@@ -33,8 +33,8 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// self is the command that grades.
-func self() []string {
+// gradingCommand is the command that grades.
+func gradingCommand() []string {
 	name, err := os.Executable()
 	if err != nil {
 		panic(err)
@@ -43,10 +43,10 @@ func self() []string {
 }
 
 // goRelease is found once: each look costs a start of go.
-var goRelease = sync.OnceValues(func() (string, error) { return batch.Prepare(context.Background(), self(), "", true) })
+var goRelease = sync.OnceValues(func() (string, error) { return batch.Prepare(context.Background(), gradingCommand(), "", true) })
 
-// job is one that a grading without points answers: the submission is empty.
-func job(t *testing.T, grader string) *batch.Job {
+// emptyJob is one that a grading without points answers: the submission is empty.
+func emptyJob(t *testing.T, grader string) *batch.Job {
 	t.Helper()
 	release, err := goRelease()
 	if err != nil {
@@ -62,13 +62,13 @@ func job(t *testing.T, grader string) *batch.Job {
 	return &batch.Job{Key: spec.Key(files.Hash()), Submission: files.Hash(), Spec: spec, Zip: files.Zip()}
 }
 
-func worker(t *testing.T, o Options) *Worker {
+func newWorker(t *testing.T, o Options) *Worker {
 	t.Helper()
 	release, err := goRelease()
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &Worker{Options: o, Command: self(), GoRelease: release, Slots: 1}
+	return &Worker{Options: o, Command: gradingCommand(), GoRelease: release, Slots: 1}
 }
 
 // send has one job done and returns its record.
@@ -85,8 +85,8 @@ func send(ctx context.Context, o Options, j *batch.Job) (rec *batch.Record, err 
 	return rec, err
 }
 
-// start runs a worker until the test ends, and returns a channel with its error.
-func start(t *testing.T, w *Worker) chan error {
+// startWorker runs a worker until the test ends, and returns a channel with its error.
+func startWorker(t *testing.T, w *Worker) chan error {
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
 	var wg sync.WaitGroup
@@ -101,7 +101,7 @@ func start(t *testing.T, w *Worker) chan error {
 	return ended
 }
 
-func open(t *testing.T, o Options) *link {
+func open(t *testing.T, o Options) *client {
 	t.Helper()
 	q, err := connect(t.Context(), o)
 	if err != nil {
@@ -122,12 +122,12 @@ func TestServerComesLateAndForgets(t *testing.T) {
 			lost <- e
 		}
 	}}
-	start(t, worker(t, o))
+	startWorker(t, newWorker(t, o))
 	<-lost // it says that nobody answers
 	if err := s.Start(); err != nil {
 		t.Fatal(err)
 	}
-	j := job(t, batch.Version())
+	j := emptyJob(t, batch.Version())
 	rec, err := send(t.Context(), o, j)
 	if err != nil || rec.Verdict != batch.Nothing {
 		t.Fatalf("%v %v", rec, err)
@@ -149,14 +149,14 @@ func TestIdempotentByKey(t *testing.T) {
 	t.Parallel()
 	o := Options{URL: natstest.Start(t).URL(), Patience: time.Minute}
 	q := open(t, o)
-	j := job(t, batch.Version())
+	j := emptyJob(t, batch.Version())
 	order, _ := orderFor(j)
 	for range 3 {
 		if err := q.send(t.Context(), order); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if all, err := q.waiting(t.Context(), workSubjects+".*.*"); err != nil || len(all) != 1 {
+	if all, err := q.queuedSubjects(t.Context(), workSubjects+".*.*"); err != nil || len(all) != 1 {
 		t.Fatalf("%v %v", all, err)
 	}
 	rec := []byte(nil)
@@ -190,7 +190,7 @@ func TestFullStream(t *testing.T) {
 	if _, err := q.js.UpdateStream(t.Context(), c); err != nil {
 		t.Fatal(err)
 	}
-	order, _ := orderFor(job(t, batch.Version()))
+	order, _ := orderFor(emptyJob(t, batch.Version()))
 	if err := q.send(t.Context(), order); err == nil || !strings.Contains(err.Error(), "maximum bytes exceeded") {
 		t.Errorf("%v", err)
 	}
@@ -201,11 +201,11 @@ func TestOtherGraderIsRefused(t *testing.T) {
 	t.Parallel()
 	o := Options{URL: natstest.Start(t).URL(), Patience: time.Minute}
 	q := open(t, o)
-	order, _ := orderFor(job(t, "v0.0.0-other"))
+	order, _ := orderFor(emptyJob(t, "v0.0.0-other"))
 	if err := q.send(t.Context(), order); err != nil {
 		t.Fatal(err)
 	}
-	err := <-start(t, worker(t, o))
+	err := <-startWorker(t, newWorker(t, o))
 	var e *Error
 	if !errors.As(err, &e) || e.Kind != OtherGrader || !strings.Contains(err.Error(), "is for grader v0.0.0-other, go1.") || !strings.Contains(err.Error(), "this worker is grader "+batch.Version()) {
 		t.Errorf("worker: %v", err)
@@ -216,9 +216,9 @@ func TestOtherGraderIsRefused(t *testing.T) {
 func TestOnlyOthersWork(t *testing.T) {
 	t.Parallel()
 	o := Options{URL: natstest.Start(t).URL(), Patience: time.Minute}
-	start(t, worker(t, o))
+	startWorker(t, newWorker(t, o))
 	// One that has graded something stays, whatever else there is.
-	if rec, err := send(t.Context(), o, job(t, batch.Version())); err != nil || rec.Verdict != batch.Nothing {
+	if rec, err := send(t.Context(), o, emptyJob(t, batch.Version())); err != nil || rec.Verdict != batch.Nothing {
 		t.Fatalf("%v %v", rec, err)
 	}
 	var seen Event
@@ -227,7 +227,7 @@ func TestOnlyOthersWork(t *testing.T) {
 			seen = e
 		}
 	}
-	_, err := send(t.Context(), o, job(t, "v0.0.0-other"))
+	_, err := send(t.Context(), o, emptyJob(t, "v0.0.0-other"))
 	if seen.Others != 1 || seen.Workers != 1 || !strings.Contains(seen.Other, batch.Version()) {
 		t.Errorf("%+v", seen)
 	}
@@ -243,7 +243,7 @@ func TestPoisonIsNamed(t *testing.T) {
 	t.Parallel()
 	o := Options{URL: natstest.Start(t).URL(), Patience: time.Minute}
 	q := open(t, o)
-	j := job(t, batch.Version())
+	j := emptyJob(t, batch.Version())
 	order, inputs := orderFor(j)
 	for name, data := range inputs {
 		if err := q.put(t.Context(), q.inputs, name, data, true); err != nil {
@@ -253,9 +253,9 @@ func TestPoisonIsNamed(t *testing.T) {
 	if err := q.send(t.Context(), order); err != nil {
 		t.Fatal(err)
 	}
-	w := worker(t, o)
+	w := newWorker(t, o)
 	w.AckWait = time.Second
-	k := &working{link: q, w: w, grader: graderID(batch.Version(), w.GoRelease)}
+	k := &workerState{client: q, w: w, grader: graderID(batch.Version(), w.GoRelease)}
 	cons, err := k.subscribe(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -269,7 +269,7 @@ func TestPoisonIsNamed(t *testing.T) {
 			t.Fatalf("%+v %v", meta, err)
 		}
 	}
-	start(t, w)
+	startWorker(t, w)
 	rec, err := send(t.Context(), o, j)
 	if err != nil {
 		t.Fatal(err)
@@ -294,7 +294,7 @@ func TestDamageIsMended(t *testing.T) {
 		}
 	}}
 	q := open(t, o)
-	j := job(t, batch.Version())
+	j := emptyJob(t, batch.Version())
 	if err := q.put(t.Context(), q.results, j.Key, []byte(`{"record":"bm8="}`), true); err != nil {
 		t.Fatal(err)
 	}
@@ -306,7 +306,7 @@ func TestDamageIsMended(t *testing.T) {
 	if err := q.send(t.Context(), order); err != nil { // without its submission
 		t.Fatal(err)
 	}
-	start(t, worker(t, o))
+	startWorker(t, newWorker(t, o))
 	if rec, err := send(t.Context(), o, j); err != nil || rec.Verdict != batch.Nothing {
 		t.Errorf("%v %v", rec, err)
 	}
@@ -318,7 +318,7 @@ func TestDamageIsMended(t *testing.T) {
 // found to be gone; the read alone would wait for as long as the patience.
 func TestRemovedWhileRead(t *testing.T) {
 	t.Parallel()
-	q := open(t, Options{URL: natstest.Start(t).URL(), Patience: objectTime})
+	q := open(t, Options{URL: natstest.Start(t).URL(), Patience: objectTimeout})
 	if err := q.put(t.Context(), q.results, "gone", []byte("whole"), true); err != nil {
 		t.Fatal(err)
 	}

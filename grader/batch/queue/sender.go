@@ -17,26 +17,26 @@ type Sender struct{ Options }
 // How often a sender asks for workers, and how often it looks for lost announcements and lost
 // work.
 const (
-	askEvery  = 2 * time.Second
-	lookEvery = 5 * time.Second
-	// damagedMost is the number of retries before an unreadable result is final.
-	damagedMost = 3
+	pingInterval      = 2 * time.Second
+	reconcileInterval = 5 * time.Second
+	// maxUnreadable is the number of retries before an unreadable result is final.
+	maxUnreadable = 3
 )
 
-// sending is one call of Grade.
-type sending struct {
-	*link
-	pending map[string]*order // the keys without a result; the values are nil
+// senderState is one call of Grade.
+type senderState struct {
+	*client
+	pending map[string]*workOrder // the keys without a result; the values are nil
 	job     func(string) (*batch.Job, error)
 	done    func(string, *batch.Reply) error
 	grader  string // graderID of this batch
 	name    string // graderName of this batch
 
-	seen       map[string]presence  // the workers that have answered recently, by ID
-	lastSeen   map[string]time.Time // has the same keys as seen
-	lastSign   time.Time            // of life: a fitting worker's answer, or a result
-	told       Event                // the last Crew event, so that only changes are reported
-	unreadable map[string]int       // damaged results so far, by key
+	workers       map[string]workerInfo // the workers that have answered recently, by ID
+	lastSeen      map[string]time.Time  // has the same keys as seen
+	lastActivity  time.Time             // of life: a fitting worker's answer, or a result
+	lastCrewEvent Event                 // the last Crew event, so that only changes are reported
+	unreadable    map[string]int        // damaged results so far, by key
 }
 
 // Grade sends the work and passes each result to done. It gives up when the queue, or every
@@ -51,9 +51,9 @@ func (s *Sender) Grade(ctx context.Context, keys []string, job func(string) (*ba
 		return err
 	}
 	defer q.nc.Close()
-	g := &sending{
-		link: q, job: job, done: done, pending: make(map[string]*order, len(keys)),
-		seen: make(map[string]presence), lastSeen: make(map[string]time.Time), unreadable: make(map[string]int), lastSign: time.Now(),
+	g := &senderState{
+		client: q, job: job, done: done, pending: make(map[string]*workOrder, len(keys)),
+		workers: make(map[string]workerInfo), lastSeen: make(map[string]time.Time), unreadable: make(map[string]int), lastActivity: time.Now(),
 	}
 	for _, key := range keys {
 		g.pending[key] = nil
@@ -66,7 +66,7 @@ func (s *Sender) Grade(ctx context.Context, keys []string, job func(string) (*ba
 	return g.run(ctx, keys)
 }
 
-func (g *sending) run(ctx context.Context, keys []string) error {
+func (g *senderState) run(ctx context.Context, keys []string) error {
 	finished := make(chan *nats.Msg, 1024)
 	answers := make(chan *nats.Msg, 1024)
 	inbox := nats.NewInbox()
@@ -78,13 +78,13 @@ func (g *sending) run(ctx context.Context, keys []string) error {
 	}
 	// Don't accept a verdict that isn't final from an earlier batch.
 	for _, key := range keys {
-		r, rec, err := g.result(ctx, key)
+		r, rec, err := g.getResult(ctx, key)
 		switch {
 		case err != nil:
 			return err
 		case r == nil:
 		case rec.Verdict.Final():
-			if err := g.take(key, r); err != nil {
+			if err := g.deliver(key, r); err != nil {
 				return err
 			}
 		default:
@@ -93,35 +93,35 @@ func (g *sending) run(ctx context.Context, keys []string) error {
 			}
 		}
 	}
-	if err := g.look(ctx, false); err != nil {
+	if err := g.reconcile(ctx, false); err != nil {
 		return err
 	}
-	g.lastSign = time.Now() // sending may have taken long
-	ask := time.NewTicker(askEvery)
-	look := time.NewTicker(lookEvery)
-	defer ask.Stop()
-	defer look.Stop()
-	g.ask(inbox)
+	g.lastActivity = time.Now() // sending may have taken long
+	pingTicker := time.NewTicker(pingInterval)
+	reconcileTicker := time.NewTicker(reconcileInterval)
+	defer pingTicker.Stop()
+	defer reconcileTicker.Stop()
+	g.pingWorkers(inbox)
 	for len(g.pending) > 0 {
 		select {
 		case <-ctx.Done():
 			return context.Cause(ctx)
 		case m := <-finished:
-			if err := g.fetch(ctx, string(m.Data)); err != nil {
+			if err := g.fetchResult(ctx, string(m.Data)); err != nil {
 				return err
 			}
 		case m := <-answers:
-			var p presence
+			var p workerInfo
 			if json.Unmarshal(m.Data, &p) == nil && p.ID != "" {
-				g.seen[p.ID], g.lastSeen[p.ID] = p, time.Now()
+				g.workers[p.ID], g.lastSeen[p.ID] = p, time.Now()
 			}
-		case <-ask.C:
-			g.ask(inbox)
-			if err := g.crew(); err != nil {
+		case <-pingTicker.C:
+			g.pingWorkers(inbox)
+			if err := g.checkWorkers(); err != nil {
 				return err
 			}
-		case <-look.C:
-			if err := g.look(ctx, true); err != nil {
+		case <-reconcileTicker.C:
+			if err := g.reconcile(ctx, true); err != nil {
 				return err
 			}
 		}
@@ -129,15 +129,15 @@ func (g *sending) run(ctx context.Context, keys []string) error {
 	return nil
 }
 
-// take passes a result to done.
-func (g *sending) take(key string, r *batch.Reply) error {
+// deliver passes a result to done.
+func (g *senderState) deliver(key string, r *batch.Reply) error {
 	delete(g.pending, key)
-	g.lastSign = time.Now()
+	g.lastActivity = time.Now()
 	return g.done(key, r)
 }
 
-// fetch takes the result of a key if it is needed and available.
-func (g *sending) fetch(ctx context.Context, key string) error {
+// fetchResult takes the result of a key if it is needed and available.
+func (g *senderState) fetchResult(ctx context.Context, key string) error {
 	if _, wanted := g.pending[key]; !wanted {
 		return nil
 	}
@@ -150,28 +150,28 @@ func (g *sending) fetch(ctx context.Context, key string) error {
 		_, err = r.Check(key)
 	}
 	if err == nil {
-		return g.take(key, &r)
+		return g.deliver(key, &r)
 	}
-	g.tell(Event{Kind: Damaged, Key: key, Err: err})
+	g.notify(Event{Kind: Damaged, Key: key, Err: err})
 	g.unreadable[key]++
-	if g.unreadable[key] < damagedMost {
+	if g.unreadable[key] < maxUnreadable {
 		return g.remove(ctx, g.results, key) // look sends it again
 	}
 	j, jobErr := g.job(key)
 	if jobErr != nil {
 		return jobErr
 	}
-	return g.take(key, j.Abandon(
-		i18n.Sprintf("the queue's result was unreadable %d times: %v", "队列中的结果 %d 次无法读取：%v", damagedMost, err),
+	return g.deliver(key, j.Abandon(
+		i18n.Sprintf("the queue's result was unreadable %d times: %v", "队列中的结果 %d 次无法读取：%v", maxUnreadable, err),
 		i18n.New("Check who can write to the queue, and run the batch again.", "请检查谁能写入队列，然后重新运行。")))
 }
 
-// look compares what is needed with the contents of the queue. It takes results whose
+// reconcile compares what is needed with the contents of the queue. It takes results whose
 // announcement was lost, and sends work that is missing.
-func (g *sending) look(ctx context.Context, results bool) error {
+func (g *senderState) reconcile(ctx context.Context, fetchResults bool) error {
 	// Look at the work first and then at the results. A worker stores the result before it
 	// removes the work, so what is in neither is lost.
-	waiting, err := g.waiting(ctx, workSubjects+"."+g.grader+".*")
+	waiting, err := g.queuedSubjects(ctx, workSubjects+"."+g.grader+".*")
 	if err != nil {
 		return err
 	}
@@ -179,8 +179,8 @@ func (g *sending) look(ctx context.Context, results bool) error {
 		if waiting[workSubjects+"."+g.grader+"."+key] > 0 {
 			continue
 		}
-		if results {
-			if err := g.fetch(ctx, key); err != nil {
+		if fetchResults {
+			if err := g.fetchResult(ctx, key); err != nil {
 				return err
 			}
 			if _, still := g.pending[key]; !still {
@@ -204,34 +204,34 @@ func (g *sending) look(ctx context.Context, results bool) error {
 	return nil
 }
 
-// ask asks all workers to answer to the inbox.
-func (g *sending) ask(inbox string) {
+// pingWorkers asks all workers to answer to the inbox.
+func (g *senderState) pingWorkers(inbox string) {
 	g.nc.PublishRequest(pingSubject, inbox, nil) // one that is lost is asked again
 }
 
-// crew counts the workers that have answered recently. It gives up when none of this version
+// checkWorkers counts the workers that have answered recently. It gives up when none of this version
 // did for longer than the patience.
-func (g *sending) crew() error {
+func (g *senderState) checkWorkers() error {
 	e := Event{Kind: Crew}
-	for id, p := range g.seen {
-		if time.Since(g.lastSeen[id]) > 5*askEvery {
-			delete(g.seen, id)
+	for id, p := range g.workers {
+		if time.Since(g.lastSeen[id]) > 5*pingInterval {
+			delete(g.workers, id)
 			delete(g.lastSeen, id)
 			continue
 		}
 		if graderID(p.Grader, p.Go) == g.grader {
-			g.lastSign = time.Now()
+			g.lastActivity = time.Now()
 		} else {
 			e.Others++
 			e.Other = graderName(p.Grader, p.Go)
 		}
 		e.Workers++
 	}
-	if e != g.told {
-		g.told = e
-		g.tell(e)
+	if e != g.lastCrewEvent {
+		g.lastCrewEvent = e
+		g.notify(e)
 	}
-	if waited := time.Since(g.lastSign); waited > g.o.Patience {
+	if waited := time.Since(g.lastActivity); waited > g.options.Patience {
 		err := &Error{Kind: NoWorkers, Server: g.server, Waited: waited.Round(time.Second), Ours: g.name}
 		if e.Others > 0 {
 			err.Kind = OnlyOthers

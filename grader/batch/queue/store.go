@@ -25,8 +25,8 @@ const (
 	inputBucket  = "RAFTLAB_inputs"
 	resultBucket = "RAFTLAB_results"
 
-	// kept is how long the queue keeps results that nobody collects.
-	kept = 30 * 24 * time.Hour
+	// retention is how long the queue keeps results that nobody collects.
+	retention = 30 * 24 * time.Hour
 	// maxObject limits the size of an object, in bytes.
 	maxObject = 256 << 20
 	// storeFailed is the server's error code for a message that it couldn't store, for any reason.
@@ -35,7 +35,7 @@ const (
 
 // setUp creates missing streams and buckets. It accepts existing ones if they work, because an
 // operator may want more replicas.
-func (q *link) setUp(ctx context.Context) (work jetstream.Stream, inputs, results jetstream.ObjectStore, err error) {
+func (q *client) setUp(ctx context.Context) (work jetstream.Stream, inputs, results jetstream.ObjectStore, err error) {
 	fail := func(err error) (jetstream.Stream, jetstream.ObjectStore, jetstream.ObjectStore, error) {
 		return nil, nil, nil, err
 	}
@@ -46,7 +46,7 @@ func (q *link) setUp(ctx context.Context) (work jetstream.Stream, inputs, result
 	if errors.Is(err, jetstream.ErrStreamNotFound) {
 		work, err = q.js.CreateStream(ctx, jetstream.StreamConfig{
 			Name: workStream, Description: "raftlab: gradings to be done", Subjects: []string{workSubjects + ".*.*"},
-			Retention: jetstream.WorkQueuePolicy, MaxAge: kept,
+			Retention: jetstream.WorkQueuePolicy, MaxAge: retention,
 			// A subject stands for one grading, so it takes only one message.
 			MaxMsgsPerSubject: 1, Discard: jetstream.DiscardNew, DiscardNewPerSubject: true,
 		})
@@ -60,7 +60,7 @@ func (q *link) setUp(ctx context.Context) (work jetstream.Stream, inputs, result
 	bucket := func(name, description string) (b jetstream.ObjectStore, err error) {
 		b, err = q.js.ObjectStore(ctx, name)
 		if errors.Is(err, jetstream.ErrBucketNotFound) {
-			b, err = q.js.CreateObjectStore(ctx, jetstream.ObjectStoreConfig{Bucket: name, Description: description, TTL: kept})
+			b, err = q.js.CreateObjectStore(ctx, jetstream.ObjectStoreConfig{Bucket: name, Description: description, TTL: retention})
 		}
 		return b, err
 	}
@@ -76,9 +76,9 @@ func (q *link) setUp(ctx context.Context) (work jetstream.Stream, inputs, result
 }
 
 // put stores an object completely or not at all, unless one with that name exists and may stay.
-func (q *link) put(ctx context.Context, b jetstream.ObjectStore, name string, data []byte, keep bool) error {
-	return q.retryFor(ctx, objectTime, func(ctx context.Context) error {
-		if keep {
+func (q *client) put(ctx context.Context, b jetstream.ObjectStore, name string, data []byte, keepExisting bool) error {
+	return q.retryWithTimeout(ctx, objectTimeout, func(ctx context.Context) error {
+		if keepExisting {
 			if _, err := b.GetInfo(ctx, name); err == nil || !errors.Is(err, jetstream.ErrObjectNotFound) {
 				return err
 			}
@@ -89,15 +89,15 @@ func (q *link) put(ctx context.Context, b jetstream.ObjectStore, name string, da
 }
 
 // get returns an object, or nil if it does not exist.
-func (q *link) get(ctx context.Context, b jetstream.ObjectStore, name string) ([]byte, error) {
+func (q *client) get(ctx context.Context, b jetstream.ObjectStore, name string) ([]byte, error) {
 	var data []byte
-	each := answerTime
-	err := q.retryFor(ctx, objectTime, func(ctx context.Context) error {
+	timeout := requestTimeout
+	err := q.retryWithTimeout(ctx, objectTimeout, func(ctx context.Context) error {
 		// If an object is removed while we read it, the read never ends. So start again after
 		// a while, and allow more time each round, because the object may be large.
-		ctx, cancel := context.WithTimeout(ctx, each)
+		ctx, cancel := context.WithTimeout(ctx, timeout)
 		defer cancel()
-		each = min(2*each, objectTime)
+		timeout = min(2*timeout, objectTimeout)
 		info, err := b.GetInfo(ctx, name)
 		if err == nil && info.Size > maxObject {
 			return fmt.Errorf("%s in the queue has %d bytes; the limit is %d", name, info.Size, maxObject)
@@ -114,7 +114,7 @@ func (q *link) get(ctx context.Context, b jetstream.ObjectStore, name string) ([
 }
 
 // remove deletes an object if it exists.
-func (q *link) remove(ctx context.Context, b jetstream.ObjectStore, name string) error {
+func (q *client) remove(ctx context.Context, b jetstream.ObjectStore, name string) error {
 	return q.retry(ctx, func(ctx context.Context) error {
 		if err := b.Delete(ctx, name); !errors.Is(err, jetstream.ErrObjectNotFound) {
 			return err
@@ -123,9 +123,9 @@ func (q *link) remove(ctx context.Context, b jetstream.ObjectStore, name string)
 	})
 }
 
-// result returns the result of a key. It returns nil without an error if there is none, or if
+// getResult returns the result of a key. It returns nil without an error if there is none, or if
 // it was unreadable and has been removed.
-func (q *link) result(ctx context.Context, key string) (*batch.Reply, *batch.Record, error) {
+func (q *client) getResult(ctx context.Context, key string) (*batch.Reply, *batch.Record, error) {
 	b, err := q.get(ctx, q.results, key)
 	if b == nil || err != nil {
 		return nil, nil, err
@@ -137,14 +137,14 @@ func (q *link) result(ctx context.Context, key string) (*batch.Reply, *batch.Rec
 		rec, err = r.Check(key)
 	}
 	if err != nil {
-		q.tell(Event{Kind: Damaged, Key: key, Err: err})
+		q.notify(Event{Kind: Damaged, Key: key, Err: err})
 		return nil, nil, q.remove(ctx, q.results, key)
 	}
 	return &r, rec, nil
 }
 
-// order is the message for one grading.
-type order struct {
+// workOrder is the message for one grading.
+type workOrder struct {
 	Format     int        `json:"format"`
 	Key        string     `json:"key"`
 	Submission string     `json:"submission"`
@@ -162,8 +162,8 @@ func hashOf(b []byte) string {
 }
 
 // orderFor returns the message for a job, with the objects that it refers to.
-func orderFor(j *batch.Job) (o *order, inputs map[string][]byte) {
-	o = &order{Format: orderFormat, Key: j.Key, Submission: j.Submission, Spec: j.Spec, Player: j.Player}
+func orderFor(j *batch.Job) (o *workOrder, inputs map[string][]byte) {
+	o = &workOrder{Format: orderFormat, Key: j.Key, Submission: j.Submission, Spec: j.Spec, Player: j.Player}
 	inputs = map[string][]byte{"submission/" + j.Submission: j.Zip}
 	if len(j.Lab) > 0 {
 		o.Lab = hashOf(j.Lab)
@@ -173,8 +173,8 @@ func orderFor(j *batch.Job) (o *order, inputs map[string][]byte) {
 }
 
 // readOrder parses a message and checks its key.
-func readOrder(b []byte) (*order, error) {
-	var o order
+func readOrder(b []byte) (*workOrder, error) {
+	var o workOrder
 	if err := json.Unmarshal(b, &o); err != nil {
 		return nil, fmt.Errorf("expected the JSON of an order: %w", err)
 	}
@@ -187,9 +187,9 @@ func readOrder(b []byte) (*order, error) {
 	return &o, nil
 }
 
-// load fetches the objects that an order refers to. It returns nil without an error if they are
+// loadJob fetches the objects that an order refers to. It returns nil without an error if they are
 // no longer in the queue.
-func (q *link) load(ctx context.Context, o *order) (*batch.Job, error) {
+func (q *client) loadJob(ctx context.Context, o *workOrder) (*batch.Job, error) {
 	j := &batch.Job{Key: o.Key, Submission: o.Submission, Spec: o.Spec, Player: o.Player}
 	var err error
 	j.Zip, err = q.get(ctx, q.inputs, "submission/"+o.Submission)
@@ -202,7 +202,7 @@ func (q *link) load(ctx context.Context, o *order) (*batch.Job, error) {
 			return nil, err
 		}
 		if h := hashOf(j.Lab); h != o.Lab {
-			q.tell(Event{Kind: Damaged, Key: o.Key, Err: fmt.Errorf("expected the lab %.12s, found %.12s", o.Lab, h)})
+			q.notify(Event{Kind: Damaged, Key: o.Key, Err: fmt.Errorf("expected the lab %.12s, found %.12s", o.Lab, h)})
 			return nil, q.remove(ctx, q.inputs, "lab/"+o.Lab)
 		}
 	}
@@ -214,8 +214,8 @@ func graderName(grader, goRelease string) string { return "grader " + grader + "
 
 func graderID(grader, goRelease string) string { return hashOf([]byte(grader + "\n" + goRelease))[:16] }
 
-// waiting returns the subjects of the work stream that match a pattern.
-func (q *link) waiting(ctx context.Context, pattern string) (map[string]uint64, error) {
+// queuedSubjects returns the subjects of the work stream that match a pattern.
+func (q *client) queuedSubjects(ctx context.Context, pattern string) (map[string]uint64, error) {
 	var info *jetstream.StreamInfo
 	err := q.retry(ctx, func(ctx context.Context) (err error) {
 		info, err = q.work.Info(ctx, jetstream.WithSubjectFilter(pattern))
@@ -227,28 +227,28 @@ func (q *link) waiting(ctx context.Context, pattern string) (map[string]uint64, 
 	return info.State.Subjects, nil
 }
 
-// presence is a worker's answer to a ping.
-type presence struct {
+// workerInfo is a worker's answer to a ping.
+type workerInfo struct {
 	ID     string `json:"id"`
 	Grader string `json:"grader"`
 	Go     string `json:"go"`
 }
 
-// isFull reports whether a subject already has a message. Only the description tells this from a full disk.
-func isFull(err error) bool {
+// isAlreadyQueued reports whether a subject already has a message. Only the description tells this from a full disk.
+func isAlreadyQueued(err error) bool {
 	var api *jetstream.APIError
 	return errors.As(err, &api) && api.ErrorCode == storeFailed && strings.Contains(api.Description, "per subject")
 }
 
 // send puts an order into the stream, unless it is already there.
-func (q *link) send(ctx context.Context, o *order) error {
+func (q *client) send(ctx context.Context, o *workOrder) error {
 	b, err := json.Marshal(o)
 	if err != nil {
 		return err
 	}
 	m := &nats.Msg{Subject: workSubjects + "." + graderID(o.Spec.Grader, o.Spec.Go) + "." + o.Key, Data: b}
 	return q.retry(ctx, func(ctx context.Context) error {
-		if _, err := q.js.PublishMsg(ctx, m); err != nil && !isFull(err) {
+		if _, err := q.js.PublishMsg(ctx, m); err != nil && !isAlreadyQueued(err) {
 			return err
 		}
 		return nil

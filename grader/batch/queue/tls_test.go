@@ -111,8 +111,8 @@ func TestPermissions(t *testing.T) {
 	as := func(user string) Options {
 		return Options{URL: strings.Replace(s.URL(), "//", fmt.Sprintf("//%s:p@", user), 1), Patience: time.Minute}
 	}
-	start(t, worker(t, as("fits")))
-	if rec, err := send(t.Context(), as("fits"), job(t, batch.Version())); err != nil || rec.Verdict != batch.Nothing {
+	startWorker(t, newWorker(t, as("fits")))
+	if rec, err := send(t.Context(), as("fits"), emptyJob(t, batch.Version())); err != nil || rec.Verdict != batch.Nothing {
 		t.Errorf("%v %v", rec, err)
 	}
 	q := open(t, as("fits"))

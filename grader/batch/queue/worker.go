@@ -36,16 +36,16 @@ const DefaultAckWait = 30 * time.Second
 // of the server or a stopped worker counts too, so this says nothing about the submission.
 const MaxTries = 5
 
-// working is one call of Work.
-type working struct {
-	*link
+// workerState is one call of Work.
+type workerState struct {
+	*client
 	w        *Worker
 	id       string
 	grader   string // graderID of this worker
 	consumer jetstream.Consumer
 
 	busy     atomic.Int32 // slots that are handling a message
-	did      atomic.Int64 // gradings
+	gradings atomic.Int64 // gradings
 	lastWork atomic.Int64 // when there was work, in ns
 }
 
@@ -60,7 +60,7 @@ func (w *Worker) Work(ctx context.Context) error {
 	if w.AckWait <= 0 {
 		w.AckWait = DefaultAckWait
 	}
-	k := &working{link: q, w: w, id: nats.NewInbox(), grader: graderID(batch.Version(), w.GoRelease)}
+	k := &workerState{client: q, w: w, id: nats.NewInbox(), grader: graderID(batch.Version(), w.GoRelease)}
 	k.lastWork.Store(time.Now().UnixNano())
 	err = q.retry(ctx, func(ctx context.Context) (err error) {
 		k.consumer, err = k.subscribe(ctx)
@@ -69,7 +69,7 @@ func (w *Worker) Work(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	hello, err := json.Marshal(presence{k.id, batch.Version(), w.GoRelease})
+	hello, err := json.Marshal(workerInfo{k.id, batch.Version(), w.GoRelease})
 	if err != nil {
 		return err
 	}
@@ -81,7 +81,7 @@ func (w *Worker) Work(ctx context.Context) error {
 	var wg sync.WaitGroup
 	for range max(1, w.Slots) {
 		wg.Go(func() {
-			if err := k.slot(ctx); err != nil {
+			if err := k.runSlot(ctx); err != nil {
 				cancel(err)
 			}
 		})
@@ -94,31 +94,31 @@ func (w *Worker) Work(ctx context.Context) error {
 }
 
 // subscribe creates the consumer that all workers of one version share.
-func (k *working) subscribe(ctx context.Context) (jetstream.Consumer, error) {
+func (k *workerState) subscribe(ctx context.Context) (jetstream.Consumer, error) {
 	return k.js.CreateOrUpdateConsumer(ctx, workStream, jetstream.ConsumerConfig{
 		Durable: "grader-" + k.grader, Description: graderName(batch.Version(), k.w.GoRelease),
 		FilterSubject: workSubjects + "." + k.grader + ".*", AckPolicy: jetstream.AckExplicitPolicy, AckWait: k.w.AckWait,
 		// The server delivers without a limit. If it gave up, the message would silently stay
 		// in the stream. Instead, a worker gives up and stores a result.
-		MaxDeliver: -1, MaxAckPending: -1, InactiveThreshold: kept,
+		MaxDeliver: -1, MaxAckPending: -1, InactiveThreshold: retention,
 	})
 }
 
 var errIdle = errors.New("no work for as long as was asked for")
 
-// fetchTime is how long a slot waits for work before it checks other things.
-const fetchTime = 2 * time.Second
+// fetchTimeout is how long a slot waits for work before it checks other things.
+const fetchTimeout = 2 * time.Second
 
-// slot does one grading after another.
-func (k *working) slot(ctx context.Context) error {
+// runSlot does one grading after another.
+func (k *workerState) runSlot(ctx context.Context) error {
 	failures := 0
 	for ctx.Err() == nil {
-		m, err := k.next(ctx)
+		m, err := k.nextMessage(ctx)
 		if err != nil {
 			return err
 		}
 		if m == nil {
-			if err := k.lookAround(ctx); err != nil {
+			if err := k.checkIdle(ctx); err != nil {
 				return err
 			}
 			continue
@@ -148,15 +148,15 @@ func sleep(ctx context.Context, d time.Duration) {
 	}
 }
 
-// next waits for a message for a while. It returns nil if there is none.
-func (k *working) next(ctx context.Context) (jetstream.Msg, error) {
+// nextMessage waits for a message for a while. It returns nil if there is none.
+func (k *workerState) nextMessage(ctx context.Context) (jetstream.Msg, error) {
 	var m jetstream.Msg
-	err := k.retryFor(ctx, fetchTime+answerTime, func(ctx context.Context) error {
-		some, err := k.consumer.Fetch(1, jetstream.FetchMaxWait(fetchTime))
+	err := k.retryWithTimeout(ctx, fetchTimeout+requestTimeout, func(ctx context.Context) error {
+		fetched, err := k.consumer.Fetch(1, jetstream.FetchMaxWait(fetchTimeout))
 		if err == nil {
-			for m = range some.Messages() {
+			for m = range fetched.Messages() {
 			}
-			err = some.Error()
+			err = fetched.Error()
 		}
 		noWork := err == nil && k.nc.IsConnected() // without a connection, silence says nothing
 		if m != nil || noWork {
@@ -165,7 +165,7 @@ func (k *working) next(ctx context.Context) (jetstream.Msg, error) {
 		if err == nil {
 			return nats.ErrDisconnected
 		}
-		if _, again := k.subscribe(ctx); again == nil && !errors.Is(err, nats.ErrTimeout) {
+		if _, subscribeErr := k.subscribe(ctx); subscribeErr == nil && !errors.Is(err, nats.ErrTimeout) {
 			return nats.ErrTimeout // the server had lost the consumer
 		}
 		return err
@@ -173,19 +173,19 @@ func (k *working) next(ctx context.Context) (jetstream.Msg, error) {
 	return m, err
 }
 
-// lookAround runs when a slot has no work. It ends the worker if there has been none for a long
+// checkIdle runs when a slot has no work. It ends the worker if there has been none for a long
 // time, or if there is only work for another version.
-func (k *working) lookAround(ctx context.Context) error {
+func (k *workerState) checkIdle(ctx context.Context) error {
 	if k.busy.Load() > 0 {
 		return nil
 	}
 	if k.w.Idle > 0 && time.Since(time.Unix(0, k.lastWork.Load())) > k.w.Idle {
 		return errIdle
 	}
-	if k.did.Load() > 0 {
+	if k.gradings.Load() > 0 {
 		return nil
 	}
-	waiting, err := k.waiting(ctx, workSubjects+".*.*")
+	waiting, err := k.queuedSubjects(ctx, workSubjects+".*.*")
 	if err != nil {
 		return err
 	}
@@ -217,43 +217,43 @@ func (k *working) lookAround(ctx context.Context) error {
 }
 
 // handle does the work in a message. ok is false if this machine failed.
-func (k *working) handle(ctx context.Context, m jetstream.Msg) (ok bool, err error) {
+func (k *workerState) handle(ctx context.Context, m jetstream.Msg) (ok bool, err error) {
 	meta, err := m.Metadata()
 	if err != nil {
 		return true, m.Term()
 	}
 	o, err := readOrder(m.Data())
 	if err != nil {
-		k.tell(Event{Kind: Damaged, Err: err})
-		return true, k.settle(ctx, m) // the batch sends it again
+		k.notify(Event{Kind: Damaged, Err: err})
+		return true, k.ack(ctx, m) // the batch sends it again
 	}
 	alive, stop := context.WithCancel(ctx)
 	defer stop()
-	go k.signal(alive, m)
+	go k.keepAlive(alive, m)
 
-	_, rec, err := k.result(ctx, o.Key)
+	_, rec, err := k.getResult(ctx, o.Key)
 	if err != nil {
 		return false, err
 	}
 	if rec != nil && rec.Verdict.Final() {
-		return true, k.conclude(ctx, m, o, nil)
+		return true, k.finish(ctx, m, o, nil)
 	}
 	tries := int(meta.NumDelivered)
-	k.tell(Event{Kind: Took, Key: o.Key, Tries: tries})
+	k.notify(Event{Kind: Took, Key: o.Key, Tries: tries})
 	j := &batch.Job{Key: o.Key, Submission: o.Submission, Spec: o.Spec}
 	if tries > MaxTries {
 		r := j.Abandon(
 			i18n.Sprintf("%d workers were lost while they graded it", "有 %d 个工作进程在评分时丢失", tries-1),
 			i18n.New("This submission may crash machines: grade it alone, on a machine that you can afford to lose.",
 				"这份提交可能会使机器崩溃：请在一台可以损失的机器上单独评分。"))
-		return true, k.conclude(ctx, m, o, r)
+		return true, k.finish(ctx, m, o, r)
 	}
-	j, err = k.load(ctx, o)
+	j, err = k.loadJob(ctx, o)
 	if err != nil {
 		return false, err
 	}
 	if j == nil { // the queue has lost the submission: the batch sends it again
-		return true, k.settle(ctx, m)
+		return true, k.ack(ctx, m)
 	}
 	j.CacheDir = k.w.GoCache
 	r, err := batch.Attempt(ctx, k.w.Command, j)
@@ -266,33 +266,33 @@ func (k *working) handle(ctx context.Context, m jetstream.Msg) (ok bool, err err
 	if err != nil {
 		return false, err
 	}
-	k.did.Add(1)
+	k.gradings.Add(1)
 	settled := rec.Verdict.Final() || rec.Unrecognized
 	if !settled && tries < MaxTries {
 		// This machine failed, not the submission. Another one may succeed.
-		k.tell(Event{Kind: Finished, Key: o.Key, Verdict: string(rec.Verdict), Err: errors.New(rec.Reason.En)})
+		k.notify(Event{Kind: Finished, Key: o.Key, Verdict: string(rec.Verdict), Err: errors.New(rec.Reason.En)})
 		return false, k.retry(ctx, func(context.Context) error { return m.NakWithDelay(2 * time.Second) })
 	}
-	k.tell(Event{Kind: Finished, Key: o.Key, Verdict: string(rec.Verdict)})
-	return settled, k.conclude(ctx, m, o, r)
+	k.notify(Event{Kind: Finished, Key: o.Key, Verdict: string(rec.Verdict)})
+	return settled, k.finish(ctx, m, o, r)
 }
 
-// signal tells the server that a grading is still running.
-func (k *working) signal(ctx context.Context, m jetstream.Msg) {
-	t := time.NewTicker(k.w.AckWait / 3)
-	defer t.Stop()
+// keepAlive tells the server that a grading is still running.
+func (k *workerState) keepAlive(ctx context.Context, m jetstream.Msg) {
+	ticker := time.NewTicker(k.w.AckWait / 3)
+	defer ticker.Stop()
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case <-t.C:
+		case <-ticker.C:
 			m.InProgress() // one that is lost is followed by another
 		}
 	}
 }
 
-// conclude stores a result, if there is one, announces it and removes the message.
-func (k *working) conclude(ctx context.Context, m jetstream.Msg, o *order, r *batch.Reply) error {
+// finish stores a result, if there is one, announces it and removes the message.
+func (k *workerState) finish(ctx context.Context, m jetstream.Msg, o *workOrder, r *batch.Reply) error {
 	if r != nil {
 		b, err := json.Marshal(r)
 		if err != nil {
@@ -303,15 +303,15 @@ func (k *working) conclude(ctx context.Context, m jetstream.Msg, o *order, r *ba
 		}
 	}
 	k.nc.Publish(doneSubjects+"."+k.grader, []byte(o.Key)) // one that is lost is looked for
-	return k.settle(ctx, m)
+	return k.ack(ctx, m)
 }
 
-// settle removes a message from the stream. If the server can't be reached, the message comes
+// ack removes a message from the stream. If the server can't be reached, the message comes
 // again, and the next worker finds the result.
-func (k *working) settle(ctx context.Context, m jetstream.Msg) error {
+func (k *workerState) ack(ctx context.Context, m jetstream.Msg) error {
 	for range 3 {
-		one, cancel := context.WithTimeout(ctx, answerTime)
-		err := m.DoubleAck(one)
+		ackCtx, cancel := context.WithTimeout(ctx, requestTimeout)
+		err := m.DoubleAck(ackCtx)
 		cancel()
 		if err == nil || errors.Is(err, jetstream.ErrMsgAlreadyAckd) {
 			break

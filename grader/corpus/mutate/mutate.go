@@ -89,7 +89,7 @@ func All(files fs.FS, dir string) ([]*Mutant, error) {
 		for _, d := range f.Decls {
 			if fn, ok := d.(*ast.FuncDecl); ok && fn.Body != nil {
 				m := mutator{name: name, src: data, file: fset.File(f.Pos()), fn: fn, seen: make(map[string]int)}
-				m.function()
+				m.mutateFunction()
 				all = append(all, m.found...)
 			}
 		}
@@ -122,28 +122,28 @@ func (m *mutator) replace(operator string, from, to token.Pos, text string) {
 	})
 }
 
-func (m *mutator) function() {
-	asked := m.asked()
+func (m *mutator) mutateFunction() {
+	sources := m.findArgumentSources()
 	ast.Inspect(m.fn.Body, func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.BlockStmt:
-			m.statements(n.List)
+			m.mutateStatements(n.List)
 		case *ast.CaseClause:
-			m.statements(n.Body)
+			m.mutateStatements(n.Body)
 		case *ast.CommClause:
-			m.statements(n.Body)
+			m.mutateStatements(n.Body)
 		case *ast.IfStmt:
-			m.condition(n.Cond)
+			m.mutateCondition(n.Cond)
 		case *ast.ForStmt:
 			if n.Cond != nil {
-				m.comparison(n.Cond)
+				m.mutateComparison(n.Cond)
 			}
 		case *ast.CallExpr:
-			m.copied(n)
+			m.mutateCopy(n)
 		case *ast.BinaryExpr:
-			m.offByOne(n)
+			m.mutateOffset(n)
 		case *ast.SelectorExpr:
-			if now := asked[m.text(n)]; now != "" {
+			if now := sources[m.text(n)]; now != "" {
 				m.replace("present", n.Pos(), n.End(), now)
 			}
 		}
@@ -151,31 +151,31 @@ func (m *mutator) function() {
 	})
 }
 
-// statements drops single statements, and saves too early or too late.
-func (m *mutator) statements(list []ast.Stmt) {
+// mutateStatements drops single statements, and saves too early or too late.
+func (m *mutator) mutateStatements(list []ast.Stmt) {
 	for i, s := range list {
-		if droppable(s) {
+		if isDroppable(s) {
 			m.replace("drop", s.Pos(), s.End(), "")
 		}
 		if i == 0 {
 			continue
 		}
 		prev := list[i-1]
-		if simple(prev) && simple(s) && (saves(prev) != saves(s)) {
+		if isSwappable(prev) && isSwappable(s) && (isSave(prev) != isSave(s)) {
 			m.replace("swap", prev.Pos(), s.End(), m.text(s)+"\n"+m.text(prev))
 		}
 		// Unlock, call, Lock: hold the lock during the call.
-		if i+1 < len(list) && locks(prev, "Unlock") && locks(list[i+1], "Lock") {
+		if i+1 < len(list) && callsMethod(prev, "Unlock") && callsMethod(list[i+1], "Lock") {
 			m.replace("hold-lock", prev.Pos(), list[i+1].End(), m.text(s))
 		}
 	}
 }
 
-// droppable reports whether a program usually compiles without the statement.
-func droppable(s ast.Stmt) bool {
+// isDroppable reports whether a program usually compiles without the statement.
+func isDroppable(s ast.Stmt) bool {
 	switch s := s.(type) {
 	case *ast.ExprStmt:
-		return !locks(s, "Lock") && !locks(s, "Unlock") && !prints(s) // that would only deadlock, race, or change nothing
+		return !callsMethod(s, "Lock") && !callsMethod(s, "Unlock") && !isPrint(s) // that would only deadlock, race, or change nothing
 	case *ast.AssignStmt:
 		return s.Tok != token.DEFINE
 	case *ast.IncDecStmt:
@@ -190,8 +190,8 @@ func droppable(s ast.Stmt) bool {
 	return false
 }
 
-// simple reports whether swapping the statement with another one makes sense.
-func simple(s ast.Stmt) bool {
+// isSwappable reports whether swapping the statement with another one makes sense.
+func isSwappable(s ast.Stmt) bool {
 	switch s := s.(type) {
 	case *ast.ExprStmt:
 		return true
@@ -203,24 +203,24 @@ func simple(s ast.Stmt) bool {
 	return false
 }
 
-func locks(s ast.Stmt, method string) bool { return called(s) == method }
+func callsMethod(s ast.Stmt, method string) bool { return calledMethod(s) == method }
 
-// prints reports whether the statement only writes a message, by its name.
-func prints(s *ast.ExprStmt) bool {
+// isPrint reports whether the statement only writes a message, by its name.
+func isPrint(s *ast.ExprStmt) bool {
 	call, ok := s.X.(*ast.CallExpr)
 	return ok && printers.MatchString(types.ExprString(call.Fun))
 }
 
 var printers = regexp.MustCompile(`(?i)print|debug|fatal|\b(log|info|warn|trace)f?$`)
 
-// saves reports whether the statement writes to the disk, by its name.
-func saves(s ast.Stmt) bool {
-	name := strings.ToLower(called(s))
+// isSave reports whether the statement writes to the disk, by its name.
+func isSave(s ast.Stmt) bool {
+	name := strings.ToLower(calledMethod(s))
 	return strings.Contains(name, "persist") || strings.Contains(name, "save") || strings.Contains(name, "write")
 }
 
-// called returns the name of the method that a statement calls, "" for anything else.
-func called(s ast.Stmt) string {
+// calledMethod returns the name of the method that a statement calls, "" for anything else.
+func calledMethod(s ast.Stmt) string {
 	if e, ok := s.(*ast.ExprStmt); ok {
 		if call, ok := e.X.(*ast.CallExpr); ok {
 			if sel, ok := call.Fun.(*ast.SelectorExpr); ok {
@@ -231,41 +231,41 @@ func called(s ast.Stmt) string {
 	return ""
 }
 
-// condition forgets a part of a condition, or shifts a comparison.
-func (m *mutator) condition(e ast.Expr) {
+// mutateCondition forgets a part of a condition, or shifts a comparison.
+func (m *mutator) mutateCondition(e ast.Expr) {
 	if b, ok := e.(*ast.BinaryExpr); ok && (b.Op == token.LAND || b.Op == token.LOR) {
 		m.replace("forget", b.Pos(), b.End(), m.text(b.X))
 		m.replace("forget", b.Pos(), b.End(), m.text(b.Y))
-		m.condition(b.X)
-		m.condition(b.Y)
+		m.mutateCondition(b.X)
+		m.mutateCondition(b.Y)
 		return
 	}
-	m.comparison(e)
+	m.mutateComparison(e)
 }
 
-var shifted = map[token.Token]string{token.LSS: "<=", token.LEQ: "<", token.GTR: ">=", token.GEQ: ">", token.EQL: "!=", token.NEQ: "=="}
+var wrongOperators = map[token.Token]string{token.LSS: "<=", token.LEQ: "<", token.GTR: ">=", token.GEQ: ">", token.EQL: "!=", token.NEQ: "=="}
 
-func (m *mutator) comparison(e ast.Expr) {
+func (m *mutator) mutateComparison(e ast.Expr) {
 	b, ok := e.(*ast.BinaryExpr)
-	if !ok || shifted[b.Op] == "" || m.text(b.Y) == "nil" {
+	if !ok || wrongOperators[b.Op] == "" || m.text(b.Y) == "nil" {
 		return
 	}
 	operator := "boundary"
 	if b.Op == token.EQL || b.Op == token.NEQ {
 		operator = "negate"
 	}
-	m.replace(operator, b.OpPos, b.OpPos+token.Pos(len(b.Op.String())), shifted[b.Op])
+	m.replace(operator, b.OpPos, b.OpPos+token.Pos(len(b.Op.String())), wrongOperators[b.Op])
 }
 
-// offByOne forgets a +1 or a -1.
-func (m *mutator) offByOne(b *ast.BinaryExpr) {
+// mutateOffset forgets a +1 or a -1.
+func (m *mutator) mutateOffset(b *ast.BinaryExpr) {
 	if lit, ok := b.Y.(*ast.BasicLit); ok && lit.Value == "1" && (b.Op == token.ADD || b.Op == token.SUB) {
 		m.replace("off-by-one", b.Pos(), b.End(), m.text(b.X))
 	}
 }
 
-// copied shares a slice instead of copying it: append([]T(nil), x...) becomes x.
-func (m *mutator) copied(call *ast.CallExpr) {
+// mutateCopy shares a slice instead of copying it: append([]T(nil), x...) becomes x.
+func (m *mutator) mutateCopy(call *ast.CallExpr) {
 	fn, ok := call.Fun.(*ast.Ident)
 	if !ok || fn.Name != "append" || len(call.Args) != 2 || !call.Ellipsis.IsValid() {
 		return
@@ -285,10 +285,10 @@ func (m *mutator) copied(call *ast.CallExpr) {
 	m.replace("share", call.Pos(), call.End(), m.text(call.Args[1]))
 }
 
-// asked finds what a function asks other servers with: after args := Args{Term: rf.term}, a
+// findArgumentSources finds what a function asks other servers with: after args := Args{Term: rf.term}, a
 // student may read rf.term where the answer belongs to args.Term. It maps the latter to the
 // former.
-func (m *mutator) asked() map[string]string {
+func (m *mutator) findArgumentSources() map[string]string {
 	if !bytes.Contains(m.src[m.offset(m.fn.Pos()):m.offset(m.fn.End())], []byte(".Call(")) {
 		return nil
 	}

@@ -51,12 +51,12 @@ type Entry struct {
 
 // Types contains the types of a module. With a nil *Types, values have field names, but no types.
 type Types struct {
-	types   []described
+	types   []goType
 	byName  map[string]int // concrete types by their names on the wire
 	byShape map[string]int // composite types by shape; unclear if two have the same
 }
 
-type described struct {
+type goType struct {
 	Kind   string `json:"kind"`
 	Name   string `json:"name"`
 	Fields []struct {
@@ -68,8 +68,8 @@ type described struct {
 	Length int `json:"length"`
 }
 
-// unclear means that there is no such type, or more than one.
-const unclear = -1
+// unknownType means that there is no such type, or more than one.
+const unknownType = -1
 
 // Parse parses the JSON of labgob's Describe.
 func Parse(description []byte) (*Types, error) {
@@ -79,7 +79,7 @@ func Parse(description []byte) (*Types, error) {
 			Name string `json:"name"`
 			Type int    `json:"type"`
 		} `json:"concrete"`
-		Types []described `json:"types"`
+		Types []goType `json:"types"`
 	}
 	if err := json.Unmarshal(description, &d); err != nil {
 		return nil, fmt.Errorf("description of types: %w", err)
@@ -94,7 +94,7 @@ func Parse(description []byte) (*Types, error) {
 	for i := range t.types {
 		shape := t.shape(i, shapeDepth)
 		if _, taken := t.byShape[shape]; taken {
-			t.byShape[shape] = unclear
+			t.byShape[shape] = unknownType
 		} else {
 			t.byShape[shape] = i
 		}
@@ -108,15 +108,15 @@ const (
 	shapeFields = 100
 )
 
-func (t *Types) at(i int) *described {
+func (t *Types) typeAt(i int) *goType {
 	if t == nil || i < 0 || i >= len(t.types) {
-		return &described{Key: unclear, Elem: unclear}
+		return &goType{Key: unknownType, Elem: unknownType}
 	}
 	return &t.types[i]
 }
 
 func (t *Types) shape(i, depth int) string {
-	d := t.at(i)
+	d := t.typeAt(i)
 	if depth == 0 {
 		return d.Kind
 	}
@@ -142,42 +142,42 @@ func (t *Types) shape(i, depth int) string {
 }
 
 // find returns the only type that a type of the stream can be, or unclear.
-func (t *Types) find(w *wire) int {
-	if t == nil || w.basic() {
-		return unclear
+func (t *Types) find(w *wireType) int {
+	if t == nil || w.isBasic() {
+		return unknownType
 	}
-	if !w.sought {
-		w.sought = true
-		w.found = unclear
+	if !w.searched {
+		w.searched = true
+		w.goTypeIndex = unknownType
 		if i, ok := t.byShape[w.shape(shapeDepth)]; ok {
-			w.found = i
+			w.goTypeIndex = i
 		}
 	}
-	return w.found
+	return w.goTypeIndex
 }
 
-// wire is a type as a stream defines it.
-type wire struct {
-	kind      string
-	fields    []wireField
-	key, elem *wire
-	length    int
-	sought    bool // whether found is the result of Types.find
-	found     int
+// wireType is a type as a stream defines it.
+type wireType struct {
+	kind        string
+	fields      []wireField
+	key, elem   *wireType
+	length      int
+	searched    bool // whether found is the result of Types.find
+	goTypeIndex int
 }
 
 type wireField struct {
 	name string
-	typ  *wire
+	typ  *wireType
 }
 
-// basic reports whether w is a basic type. Many Go types are sent as one of these, so w does not
+// isBasic reports whether w is a basic type. Many Go types are sent as one of these, so w does not
 // identify a Go type.
-func (w *wire) basic() bool {
+func (w *wireType) isBasic() bool {
 	return w.kind != "struct" && w.kind != "slice" && w.kind != "array" && w.kind != "map"
 }
 
-func (w *wire) shape(depth int) string {
+func (w *wireType) shape(depth int) string {
 	if depth == 0 {
 		return w.kind
 	}
@@ -206,30 +206,30 @@ var basicKinds = [...]string{1: "bool", "int", "uint", "float", "complex", "stri
 	"binary"}
 
 // basicWires contains the types that need no definition, by number.
-var basicWires = func() (ws [16]*wire) {
+var basicWires = func() (ws [16]*wireType) {
 	for i := 1; i < len(basicKinds); i++ {
-		ws[i] = &wire{kind: basicKinds[i]}
+		ws[i] = &wireType{kind: basicKinds[i]}
 	}
 	return ws
 }()
 
-// tagged contains the types of interface values that need no definition, starting with tag 1.
-var tagged = strings.Fields("int int8 int16 int32 int64 uint uint8 uint16 uint32 uint64 " +
+// taggedTypeNames contains the types of interface values that need no definition, starting with tag 1.
+var taggedTypeNames = strings.Fields("int int8 int16 int32 int64 uint uint8 uint16 uint32 uint64 " +
 	"float32 float64 complex64 complex128 uintptr bool string " +
 	"[]uint8 []int []int8 []int16 []int32 []int64 []uint []uint16 []uint32 []uint64 " +
 	"[]float32 []float64 []complex64 []complex128 []uintptr []bool []string")
 
-func taggedWire(name string) *wire {
+func taggedWire(name string) *wireType {
 	if name == "[]uint8" {
-		return &wire{kind: "bytes"}
+		return &wireType{kind: "bytes"}
 	}
 	if strings.HasPrefix(name, "[]") {
-		return &wire{kind: "slice", elem: taggedWire(name[2:])}
+		return &wireType{kind: "slice", elem: taggedWire(name[2:])}
 	}
 	if strings.HasPrefix(name, "uintptr") {
-		return &wire{kind: "uint"}
+		return &wireType{kind: "uint"}
 	}
-	return &wire{kind: strings.TrimRight(name, "0123456789")}
+	return &wireType{kind: strings.TrimRight(name, "0123456789")}
 }
 
 // Limits of what is shown, so that a trace cannot fill the memory.
@@ -244,33 +244,33 @@ type reader struct {
 	types    *Types
 	b        []byte
 	values   int
-	wires    []*wire
-	concrete []concrete
+	wires    []*wireType
+	concrete []concreteType
 
 	termField string // see ScanTerms
 }
 
-type concrete struct {
+type concreteType struct {
 	name string
-	typ  *wire
+	typ  *wireType
 }
 
-// damage is the reason why the rest of a stream is unreadable.
-type damage struct{ error }
+// decodeError is the reason why the rest of a stream is unreadable.
+type decodeError struct{ error }
 
-func fail(format string, args ...any) { panic(damage{fmt.Errorf(format, args...)}) }
+func fail(format string, args ...any) { panic(decodeError{fmt.Errorf(format, args...)}) }
 
 // Values returns the values in a stream of messages: one for the arguments or the reply of an
 // RPC, and several for saved state. If there is an error, it also returns the values before it.
 func (t *Types) Values(data []byte) (values []Value, err error) {
 	r := &reader{types: t, b: data}
 	defer func() {
-		if d, ok := recover().(damage); ok {
+		if d, ok := recover().(decodeError); ok {
 			err = fmt.Errorf("value %d, %d bytes before the end: %w", len(values)+1, len(r.b), d.error)
 		}
 	}()
 	for len(r.b) > 0 {
-		values = append(values, r.message())
+		values = append(values, r.readMessage())
 	}
 	return values, nil
 }
@@ -312,15 +312,15 @@ func (r *reader) count() int {
 	return int(n)
 }
 
-func (r *reader) message() Value {
-	w, rest := r.head()
-	v := r.value(w, r.types.find(w), 0)
+func (r *reader) readMessage() Value {
+	w, rest := r.readHead()
+	v := r.readValue(w, r.types.find(w), 0)
 	r.b = rest
 	return v
 }
 
-// head reads a message up to its value. It returns the value's type, and the stream after the message.
-func (r *reader) head() (w *wire, rest []byte) {
+// readHead reads a message up to its value. It returns the value's type, and the stream after the message.
+func (r *reader) readHead() (w *wireType, rest []byte) {
 	body := r.bytes()
 	rest = r.b
 	r.b = body
@@ -331,10 +331,10 @@ func (r *reader) head() (w *wire, rest []byte) {
 		r.define(defs)
 		r.b = value
 	}
-	return r.ref(head / 2), rest
+	return r.typeByNumber(head / 2), rest
 }
 
-func (r *reader) ref(n uint64) *wire {
+func (r *reader) typeByNumber(n uint64) *wireType {
 	if n < 16 && basicWires[n] != nil {
 		return basicWires[n]
 	}
@@ -344,7 +344,7 @@ func (r *reader) ref(n uint64) *wire {
 	return r.wires[n-16]
 }
 
-func (r *reader) definition() {
+func (r *reader) readDefinition() {
 	switch what := r.uint(); what {
 	case 0:
 		rest := r.uint()
@@ -352,16 +352,16 @@ func (r *reader) definition() {
 		n := block.count()
 		first := len(r.wires)
 		for i := 0; i < n; i++ {
-			r.wires = append(r.wires, new(wire))
+			r.wires = append(r.wires, new(wireType))
 		}
-		ref := func() *wire {
+		ref := func() *wireType {
 			switch k := block.uint(); {
 			case k < 16:
-				return r.ref(k)
+				return r.typeByNumber(k)
 			case k%2 == 0:
-				return r.ref(k/2 - 8 + 16 + uint64(first))
+				return r.typeByNumber(k/2 - 8 + 16 + uint64(first))
 			default:
-				return r.ref((k-17)/2 + 16)
+				return r.typeByNumber((k-17)/2 + 16)
 			}
 		}
 		for _, w := range r.wires[first:] {
@@ -389,7 +389,7 @@ func (r *reader) definition() {
 		}
 	case 1:
 		name := string(r.bytes())
-		r.concrete = append(r.concrete, concrete{name, r.ref(r.uint())})
+		r.concrete = append(r.concrete, concreteType{name, r.typeByNumber(r.uint())})
 	default:
 		fail("unknown kind of definition %d", what)
 	}
@@ -401,17 +401,17 @@ var errTooMuch = errors.New("more than can be shown")
 func (r *reader) countValue(depth int) {
 	r.values++
 	if r.values > maxValues || depth > maxDepth {
-		panic(damage{errTooMuch})
+		panic(decodeError{errTooMuch})
 	}
 }
 
-// value reads a value of type w. i is its number in the module's description.
-func (r *reader) value(w *wire, i, depth int) Value {
+// readValue reads a value of type w. i is its number in the module's description.
+func (r *reader) readValue(w *wireType, i, depth int) Value {
 	r.countValue(depth)
-	d := r.types.at(i)
+	d := r.types.typeAt(i)
 	if d.Kind != w.kind {
 		i = r.types.find(w)
-		d = r.types.at(i)
+		d = r.types.typeAt(i)
 	}
 	v := Value{Kind: w.kind, Type: d.Name}
 	switch w.kind {
@@ -431,37 +431,37 @@ func (r *reader) value(w *wire, i, depth int) Value {
 	case "bytes":
 		v.Text = shorten(r.bytes(), hex.EncodeToString)
 	case "gob", "binary":
-		v.Text = external(d.Name, r.bytes())
+		v.Text = formatSelfEncoded(d.Name, r.bytes())
 	case "interface":
-		return r.content(v, depth)
+		return r.readInterface(v, depth)
 	case "slice", "array":
 		for n := r.count(); n > 0; n-- {
-			v.Elems = append(v.Elems, r.value(w.elem, d.Elem, depth+1))
+			v.Elems = append(v.Elems, r.readValue(w.elem, d.Elem, depth+1))
 		}
 	case "map":
 		for n := r.count(); n > 0; n-- {
-			k := r.value(w.key, d.Key, depth+1)
-			v.Entries = append(v.Entries, Entry{k, r.value(w.elem, d.Elem, depth+1)})
+			k := r.readValue(w.key, d.Key, depth+1)
+			v.Entries = append(v.Entries, Entry{k, r.readValue(w.elem, d.Elem, depth+1)})
 		}
 	case "struct":
-		r.fields(&v, w, d, depth)
+		r.readFields(&v, w, d, depth)
 	default:
 		fail("a type is used that is not yet defined")
 	}
 	return v
 }
 
-func (r *reader) fields(v *Value, w *wire, d *described, depth int) {
+func (r *reader) readFields(v *Value, w *wireType, d *goType, depth int) {
 	sent := make([]bool, len(w.fields))
-	number := func(k int) int {
+	goTypeOf := func(k int) int {
 		if k < len(d.Fields) && d.Fields[k].Name == w.fields[k].name {
 			return d.Fields[k].Type
 		}
-		return unclear
+		return unknownType
 	}
 	v.Fields = make([]Field, len(w.fields))
 	read := func(k int) {
-		v.Fields[k].Value = r.value(w.fields[k].typ, number(k), depth+1)
+		v.Fields[k].Value = r.readValue(w.fields[k].typ, goTypeOf(k), depth+1)
 		sent[k] = true
 	}
 	if len(w.fields) <= 8 {
@@ -487,7 +487,7 @@ func (r *reader) fields(v *Value, w *wire, d *described, depth int) {
 	for k, f := range w.fields {
 		v.Fields[k].Name = f.name
 		if !sent[k] {
-			v.Fields[k].Value = Value{Kind: f.typ.kind, Type: r.types.at(number(k)).Name, Text: zeroText(f.typ.kind),
+			v.Fields[k].Value = Value{Kind: f.typ.kind, Type: r.types.typeAt(goTypeOf(k)).Name, Text: zeroText(f.typ.kind),
 				Omitted: true}
 		}
 	}
@@ -510,26 +510,26 @@ func zeroText(kind string) string {
 	return "zero"
 }
 
-// content reads the value in an interface. It returns v if there is none.
-func (r *reader) content(v Value, depth int) Value {
+// readInterface reads the value in an interface. It returns v if there is none.
+func (r *reader) readInterface(v Value, depth int) Value {
 	switch tag := r.uint(); {
 	case tag == 0:
 		v.Text = "nil"
 		return v
-	case tag <= uint64(len(tagged)):
-		name := tagged[tag-1]
-		c := r.value(taggedWire(name), unclear, depth+1)
+	case tag <= uint64(len(taggedTypeNames)):
+		name := taggedTypeNames[tag-1]
+		c := r.readValue(taggedWire(name), unknownType, depth+1)
 		c.Type = name
 		return c
 	case tag >= 64 && tag-64 < uint64(len(r.concrete)):
 		c := r.concrete[tag-64]
-		i := unclear
+		i := unknownType
 		if r.types != nil {
 			if k, ok := r.types.byName[c.name]; ok {
 				i = k
 			}
 		}
-		content := r.value(c.typ, i, depth+1)
+		content := r.readValue(c.typ, i, depth+1)
 		if content.Type == "" {
 			content.Type = c.name
 		}
@@ -547,9 +547,9 @@ func shorten(b []byte, text func([]byte) string) string {
 	return text(b[:maxText]) + "... (" + strconv.Itoa(len(b)) + " bytes)"
 }
 
-// external returns the text of a value that encodes itself. It knows times, and shows others as
+// formatSelfEncoded returns the text of a value that encodes itself. It knows times, and shows others as
 // bytes.
-func external(name string, b []byte) string {
+func formatSelfEncoded(name string, b []byte) string {
 	if name == "time.Time" {
 		var t time.Time
 		if err := t.UnmarshalBinary(b); err == nil {
@@ -612,10 +612,10 @@ func (v Value) write(b *strings.Builder) {
 // Brief returns the value on one line with at most the given number of characters. It contains
 // the fields of a struct as Name:value, including zero ones, and the length of a slice, with its
 // elements if there is room. It contains no names of types.
-func (v Value) Brief(most int) string {
-	s := v.brief(most)
-	if r := []rune(s); len(r) > most {
-		s = string(r[:most-1]) + "…"
+func (v Value) Brief(maxLen int) string {
+	s := v.brief(maxLen)
+	if r := []rune(s); len(r) > maxLen {
+		s = string(r[:maxLen-1]) + "…"
 	}
 	return s
 }
@@ -628,15 +628,15 @@ func (v Value) WithLongStrings() string { return v.allFields(true) }
 
 func (v Value) allFields(longStrings bool) string {
 	const (
-		listRoom   = 32 // characters; a longer list shows only its length
-		fieldRoom  = 120
-		mostFields = 50 // more than any honest message has
+		listRoom  = 32 // characters; a longer list shows only its length
+		fieldRoom = 120
+		maxFields = 50 // more than any honest message has
 	)
 	if v.Kind != "struct" {
 		return v.Brief(fieldRoom)
 	}
 	var parts []string
-	for _, f := range v.Fields[:min(len(v.Fields), mostFields)] {
+	for _, f := range v.Fields[:min(len(v.Fields), maxFields)] {
 		text := f.Value.Brief(listRoom)
 		if f.Value.Kind == "struct" {
 			text = "{" + f.Value.Brief(fieldRoom) + "}"
@@ -649,36 +649,36 @@ func (v Value) allFields(longStrings bool) string {
 }
 
 // Uncut returns Brief if that has room for every field, and else AllFields.
-func (v Value) Uncut(most int) string {
-	if s := v.brief(most); len([]rune(s)) <= most {
+func (v Value) Uncut(maxLen int) string {
+	if s := v.brief(maxLen); len([]rune(s)) <= maxLen {
 		return s
 	}
 	return v.AllFields()
 }
 
-func (v Value) brief(most int) string {
+func (v Value) brief(maxLen int) string {
 	switch v.Kind {
 	case "struct":
 		var parts []string
 		for _, f := range v.Fields {
-			parts = append(parts, f.Name+":"+f.Value.inner(most/2))
+			parts = append(parts, f.Name+":"+f.Value.briefNested(maxLen/2))
 		}
 		return strings.Join(parts, " ")
 	}
-	return v.inner(most)
+	return v.briefNested(maxLen)
 }
 
-// inner is like brief, but for a value inside another one.
-func (v Value) inner(most int) string {
+// briefNested is like brief, but for a value inside another one.
+func (v Value) briefNested(maxLen int) string {
 	switch v.Kind {
 	case "struct":
-		return "{" + v.brief(most) + "}"
+		return "{" + v.brief(maxLen) + "}"
 	case "slice", "array":
 		var parts []string
 		for _, e := range v.Elems {
-			parts = append(parts, e.inner(most))
+			parts = append(parts, e.briefNested(maxLen))
 		}
-		if s := "[" + strings.Join(parts, " ") + "]"; len(s) <= most {
+		if s := "[" + strings.Join(parts, " ") + "]"; len(s) <= maxLen {
 			return s
 		}
 		return "[" + strconv.Itoa(len(v.Elems)) + "×]"

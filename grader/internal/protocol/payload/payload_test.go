@@ -165,7 +165,7 @@ func TestWithChangesOnlyOneField(t *testing.T) {
 			}
 			got, want := large{}, before
 			change(&want)
-			err = labgob.NewDecoder(bytes.NewReader(With(b, n))).Decode(&got)
+			err = labgob.NewDecoder(bytes.NewReader(ReplaceField(b, n))).Decode(&got)
 			if err != nil || !reflect.DeepEqual(got, want) {
 				t.Errorf("%+v with %+v: got %+v, %v", before, n, got, err)
 			}
@@ -187,6 +187,6 @@ func FuzzValues(f *testing.F) {
 		types.Values(b)
 		(*Types)(nil).Values(b)
 		Scan(b)
-		With(b, Number{Name: "Term", Value: 1})
+		ReplaceField(b, Number{Name: "Term", Value: 1})
 	})
 }

@@ -54,11 +54,11 @@ const (
 // The term of an item is its field Term.
 func Scan(data []byte) *Flat { return ScanTerms(data, "Term") }
 
-// onDamage is deferred. It ends a panic of the reader and calls f.
-func onDamage(f func()) {
+// recoverDecodeError is deferred. It ends a panic of the reader and calls f.
+func recoverDecodeError(f func()) {
 	switch p := recover().(type) {
 	case nil:
-	case damage:
+	case decodeError:
 		f()
 	default:
 		panic(p)
@@ -67,10 +67,10 @@ func onDamage(f func()) {
 
 // ScanTerms is like Scan, but the term of an item is the field with this name.
 func ScanTerms(data []byte, termField string) (f *Flat) {
-	defer onDamage(func() { f = nil })
+	defer recoverDecodeError(func() { f = nil })
 	f = &Flat{Numbers: make([]Number, 0, 6)}
 	for r := (&reader{b: data, termField: termField}); len(r.b) > 0; {
-		w, rest := r.head()
+		w, rest := r.readHead()
 		r.scan(f, w, "", nil, 0)
 		r.b = rest
 	}
@@ -78,7 +78,7 @@ func ScanTerms(data []byte, termField string) (f *Flat) {
 }
 
 // scan adds a value to f. item is the Item that contains it, or nil.
-func (r *reader) scan(f *Flat, w *wire, name string, item *Item, depth int) {
+func (r *reader) scan(f *Flat, w *wireType, name string, item *Item, depth int) {
 	r.countValue(depth)
 	switch w.kind {
 	case "int":
@@ -98,7 +98,7 @@ func (r *reader) scan(f *Flat, w *wire, name string, item *Item, depth int) {
 			item.Command = TextCommand(r.bytes())
 		case tag != 0:
 			r.b, f.Other = start, true
-			r.content(Value{}, depth)
+			r.readInterface(Value{}, depth)
 		}
 	case "slice", "array", "map":
 		r.scanList(f, w, depth)
@@ -106,7 +106,7 @@ func (r *reader) scan(f *Flat, w *wire, name string, item *Item, depth int) {
 		r.scanFields(f, w, item, depth)
 	default:
 		f.Other = true
-		r.value(w, unclear, depth)
+		r.readValue(w, unknownType, depth)
 	}
 }
 
@@ -123,7 +123,7 @@ func (r *reader) addNumber(f *Flat, n Number, item *Item) {
 	}
 }
 
-func (r *reader) scanList(f *Flat, w *wire, depth int) {
+func (r *reader) scanList(f *Flat, w *wireType, depth int) {
 	n := r.count()
 	if f.Items == nil {
 		f.Items = make([]Item, 0, min(n, maxValues))
@@ -131,7 +131,7 @@ func (r *reader) scanList(f *Flat, w *wire, depth int) {
 	var item Item
 	for range n {
 		if w.kind == "map" {
-			r.value(w.key, unclear, depth+1)
+			r.readValue(w.key, unknownType, depth+1)
 		}
 		item = Item{}
 		r.scan(f, w.elem, "", &item, depth+1)
@@ -143,7 +143,7 @@ func (r *reader) scanList(f *Flat, w *wire, depth int) {
 	}
 }
 
-func (r *reader) scanFields(f *Flat, w *wire, item *Item, depth int) {
+func (r *reader) scanFields(f *Flat, w *wireType, item *Item, depth int) {
 	for k, sent := range r.fieldsSent(w) {
 		field := w.fields[k]
 		if sent {
@@ -151,23 +151,23 @@ func (r *reader) scanFields(f *Flat, w *wire, item *Item, depth int) {
 			continue
 		}
 		r.countValue(depth)
-		if field.typ.numeric() {
+		if field.typ.isNumeric() {
 			r.addNumber(f, Number{field.name, 0, field.typ.kind == "bool"}, item)
 		}
 	}
 }
 
-func (w *wire) numeric() bool { return w.kind == "int" || w.kind == "uint" || w.kind == "bool" }
+func (w *wireType) isNumeric() bool { return w.kind == "int" || w.kind == "uint" || w.kind == "bool" }
 
-// small reports whether a struct begins with a mask of the fields that follow. In a large one, each field has its
+// usesFieldMask reports whether a struct begins with a mask of the fields that follow. In a large one, each field has its
 // distance from the one before it.
-func (w *wire) small() bool { return len(w.fields) <= 8 }
+func (w *wireType) usesFieldMask() bool { return len(w.fields) <= 8 }
 
 // fieldsSent yields the position of each field of a struct, and whether it was sent. If so, the caller must read it.
-func (r *reader) fieldsSent(w *wire) iter.Seq2[int, bool] {
+func (r *reader) fieldsSent(w *wireType) iter.Seq2[int, bool] {
 	return func(yield func(int, bool) bool) {
 		mask, next := byte(0), -1
-		if w.small() {
+		if w.usesFieldMask() {
 			mask = r.take(1)[0]
 		} else {
 			next += int(r.uint())

@@ -14,26 +14,26 @@ type Call struct {
 	// The positions at which the request left and arrived, and those at which the reply did; 0 before that.
 	Sent, Arrived, Answered, Returned int
 
-	request *letter
+	request *lazyRequest
 	reply   *Reply
 }
 
-// A letter is a request that is read only on demand, because many never arrive.
-type letter struct {
-	calls  *Calls
-	method string
-	body   []byte
-	read   *Request
+// A lazyRequest is a request that is read only on demand, because many never arrive.
+type lazyRequest struct {
+	calls   *Calls
+	method  string
+	body    []byte
+	decoded *Request
 }
 
 // Request returns what the request says. It never returns nil.
 func (c *Call) Request() *Request {
 	l := c.request
-	if l.read == nil {
-		l.read = l.calls.readRequest(l.method, l.body)
+	if l.decoded == nil {
+		l.decoded = l.calls.readRequest(l.method, l.body)
 		l.body = nil
 	}
-	return l.read
+	return l.decoded
 }
 
 // Reply returns what the reply says. Before there is a reply, all of that is unknown.
@@ -54,23 +54,23 @@ func (c *Call) Refused() bool { return c.Reply().Answer == No }
 func (c *Call) Accepted() bool { return c.Reply().Answer == Yes }
 
 // Granted reports whether the reply gives a real vote.
-func (c *Call) Granted() bool { return c.promises() && c.Request().Kind == Vote }
+func (c *Call) Granted() bool { return c.isBinding() && c.Request().Kind == Vote }
 
 // Confirmed reports whether the reply confirms all entries of the request, or a whole snapshot.
 func (c *Call) Confirmed() bool {
-	return c.promises() && c.Request().Kind.FromLeader() && !c.Request().Chunk
+	return c.isBinding() && c.Request().Kind.FromLeader() && !c.Request().Chunk
 }
 
-// promises reports whether the reply says yes without limits. With a newer term, its sender is just deposed.
-func (c *Call) promises() bool {
+// isBinding reports whether the reply says yes without limits. With a newer term, its sender is just deposed.
+func (c *Call) isBinding() bool {
 	return c.Accepted() && !c.reply.Qualified && !c.reply.Term.Above(c.Request().Term.value)
 }
 
 // Calls pairs the requests of a run with their replies.
 type Calls struct {
-	vocabulary *Schema
-	sent       map[uint64]*Call   // by the ID of the request or the reply
-	handling   map[uint64][]*Call // by the ID of the request: the deliveries without a reply
+	schema   *Schema
+	sent     map[uint64]*Call   // by the ID of the request or the reply
+	handling map[uint64][]*Call // by the ID of the request: the deliveries without a reply
 
 	// Most short messages repeat earlier ones.
 	requests map[requestKey]*Request
@@ -85,14 +85,14 @@ type (
 	}
 )
 
-// maxRemembered is the size in bytes up to which a message is read only once. Longer ones have entries, and
+// maxCachedSize is the size in bytes up to which a message is read only once. Longer ones have entries, and
 // rarely repeat.
-const maxRemembered = 256
+const maxCachedSize = 256
 
 // NewCalls returns a Calls for one run of a program with this vocabulary, which may be nil.
 func NewCalls(v *Schema) *Calls {
 	return &Calls{
-		vocabulary: v, sent: map[uint64]*Call{}, handling: map[uint64][]*Call{},
+		schema: v, sent: map[uint64]*Call{}, handling: map[uint64][]*Call{},
 		requests: map[requestKey]*Request{}, replies: map[replyKey]*Reply{},
 	}
 }
@@ -103,16 +103,16 @@ func NewCalls(v *Schema) *Calls {
 func (all *Calls) Watch(r *sim.Record, at int) *Call {
 	switch {
 	case r.Kind == sim.RecReceive:
-		return all.received(r, at)
+		return all.onReceive(r, at)
 	case r.Kind != sim.RecSend:
 		return nil
 	case sim.MsgKind(r.Term) == sim.MsgReply:
-		return all.answered(r, at)
+		return all.onReplySent(r, at)
 	}
 	_, method, _ := strings.Cut(r.Name, ".")
 	c := &Call{
 		ID: r.ID, From: r.Node, To: r.Peer, Method: method, Sent: at,
-		request: &letter{calls: all, method: r.Name, body: r.Data},
+		request: &lazyRequest{calls: all, method: r.Name, body: r.Data},
 	}
 	all.sent[r.ID] = c
 	return c
@@ -121,7 +121,7 @@ func (all *Calls) Watch(r *sim.Record, at int) *Call {
 // Of returns the call as it was when a request or a reply left, or nil if no message has this ID.
 func (all *Calls) Of(id uint64) *Call { return all.sent[id] }
 
-func (all *Calls) received(r *sim.Record, at int) *Call {
+func (all *Calls) onReceive(r *sim.Record, at int) *Call {
 	if all.sent[r.ID] == nil {
 		return nil
 	}
@@ -135,7 +135,7 @@ func (all *Calls) received(r *sim.Record, at int) *Call {
 	return &c
 }
 
-func (all *Calls) answered(r *sim.Record, at int) *Call {
+func (all *Calls) onReplySent(r *sim.Record, at int) *Call {
 	waiting := all.handling[r.Call]
 	if len(waiting) == 0 {
 		return nil
@@ -155,24 +155,24 @@ func (all *Calls) answered(r *sim.Record, at int) *Call {
 }
 
 func (all *Calls) readRequest(method string, body []byte) *Request {
-	if len(body) > maxRemembered {
-		return all.vocabulary.Request(method, body)
+	if len(body) > maxCachedSize {
+		return all.schema.Request(method, body)
 	}
 	q := all.requests[requestKey{method, string(body)}]
 	if q == nil {
-		q = all.vocabulary.Request(method, body)
+		q = all.schema.Request(method, body)
 		all.requests[requestKey{method, string(body)}] = q
 	}
 	return q
 }
 
 func (all *Calls) readReply(q *Request, body []byte) *Reply {
-	if len(body) > maxRemembered || !q.Empty {
-		return all.vocabulary.Reply(q, body)
+	if len(body) > maxCachedSize || !q.Empty {
+		return all.schema.Reply(q, body)
 	}
 	r := all.replies[replyKey{q, string(body)}]
 	if r == nil {
-		r = all.vocabulary.Reply(q, body)
+		r = all.schema.Reply(q, body)
 		all.replies[replyKey{q, string(body)}] = r
 	}
 	return r

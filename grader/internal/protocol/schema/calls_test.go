@@ -24,7 +24,7 @@ type (
 	}
 )
 
-func encoded(v any) []byte {
+func mustEncode(v any) []byte {
 	b, err := labgob.Marshal(v)
 	if err != nil {
 		panic(err)
@@ -36,7 +36,7 @@ func TestEachDeliveryIsPairedWithOneReply(t *testing.T) {
 	const method = "Raft.RequestVote"
 	reply := func(id uint64, granted bool) sim.Record {
 		return sim.Record{Kind: sim.RecSend, Node: 2, Peer: 1, ID: id, Call: 7, Term: uint64(sim.MsgReply), Name: method,
-			Data: encoded(voteReply{4, granted})}
+			Data: mustEncode(voteReply{4, granted})}
 	}
 	type summary struct {
 		positions        [4]int
@@ -47,7 +47,7 @@ func TestEachDeliveryIsPairedWithOneReply(t *testing.T) {
 		record sim.Record
 		want   summary
 	}{
-		{sim.Record{Kind: sim.RecSend, Node: 1, Peer: 2, ID: 7, Term: uint64(sim.MsgCall), Name: method, Data: encoded(voteArgs{Term: 4})},
+		{sim.Record{Kind: sim.RecSend, Node: 1, Peer: 2, ID: 7, Term: uint64(sim.MsgCall), Name: method, Data: mustEncode(voteArgs{Term: 4})},
 			summary{positions: [4]int{1}}},
 		{sim.Record{Kind: sim.RecReceive, ID: 7}, summary{positions: [4]int{1, 2}}},
 		{reply(8, true), summary{positions: [4]int{1, 2, 3}, granted: true}},

@@ -6,20 +6,20 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// notingEngineFaults returns a factory whose servers set *err when the engine fails, for example without memory.
+// reportEngineFaults returns a factory whose servers set *err when the engine fails, for example without memory.
 // Unlike a server's own panic, that may not happen again.
-func notingEngineFaults(factory sim.Factory, err *error) sim.Factory {
+func reportEngineFaults(factory sim.Factory, err *error) sim.Factory {
 	return func(node, incarnation int, seed uint64) sim.Server {
-		return watched{factory(node, incarnation, seed), err}
+		return faultReporter{factory(node, incarnation, seed), err}
 	}
 }
 
-type watched struct {
+type faultReporter struct {
 	sim.Server
 	err *error
 }
 
-func (w watched) Step(now sim.Time, ev *sim.Event, effects []sim.Effect) ([]sim.Effect, sim.Time) {
+func (w faultReporter) Step(now sim.Time, ev *sim.Event, effects []sim.Effect) ([]sim.Effect, sim.Time) {
 	effects, deadline := w.Server.Step(now, ev, effects)
 	for _, e := range effects {
 		if e.Kind == sim.Fault && e.Text == sim.FaultEngine {

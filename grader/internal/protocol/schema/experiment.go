@@ -62,8 +62,8 @@ type step struct {
 	before, after status
 }
 
-// A life is a server with all its steps. Repeating them needs no other server.
-type life struct {
+// A recordedServer is a server with all its steps. Repeating them needs no other server.
+type recordedServer struct {
 	sim.Server
 	status
 	node  int
@@ -72,7 +72,7 @@ type life struct {
 }
 
 // Step implements sim.Server.
-func (l *life) Step(now sim.Time, ev *sim.Event, effects []sim.Effect) ([]sim.Effect, sim.Time) {
+func (l *recordedServer) Step(now sim.Time, ev *sim.Event, effects []sim.Effect) ([]sim.Effect, sim.Time) {
 	s := &step{number: len(l.steps), now: now, event: *ev, before: l.status}
 	effects, deadline := l.Server.Step(now, ev, effects)
 	l.update(effects)
@@ -80,16 +80,16 @@ func (l *life) Step(now sim.Time, ev *sim.Event, effects []sim.Effect) ([]sim.Ef
 	return effects, deadline
 }
 
-// first returns the number of the first step after which the status is as wanted, or -1.
-func (l *life) first(wanted func(status) bool) int {
+// firstStep returns the number of the first step after which the status is as wanted, or -1.
+func (l *recordedServer) firstStep(wanted func(status) bool) int {
 	return slices.IndexFunc(l.steps, func(s *step) bool { return wanted(s.after) })
 }
 
-// An accepted is a command that Start has accepted.
-type accepted struct {
+// An logPosition is a command that Start has accepted.
+type logPosition struct {
 	index, term int64
 	round       int64 // from 1
-	previous    *accepted
+	previous    *logPosition
 	holders     [servers]bool // the servers that are certain to have it
 }
 
@@ -97,20 +97,20 @@ type accepted struct {
 type exchange struct {
 	*experiment
 	method                            string
-	from, to                          *life
+	from, to                          *recordedServer
 	request, reply                    *payload.Flat // empty if unreadable; reply is nil until there is one
 	requestBody, replyBody            []byte
 	sent, arrived, answered, returned *step
-	last                              *accepted // the end of the sender's log, if that is certain
-	upToDate                          bool      // no server has a newer log than the sender
-	kind                              Kind      // what the request was seen to do
+	last                              *logPosition // the end of the sender's log, if that is certain
+	upToDate                          bool         // no server has a newer log than the sender
+	kind                              Kind         // what the request was seen to do
 }
 
 // A success is an election or a commit. It needs a yes to a request that the server sent from step begin on.
 type success struct {
 	*experiment
 	kind       Kind // of that request
-	server     *life
+	server     *recordedServer
 	begin, end int
 	reached    func(status) bool // first true after step end
 }
@@ -118,12 +118,12 @@ type success struct {
 // An experiment is a run in which the terms and the indexes are known without reading a message.
 type experiment struct {
 	cluster   *sim.Cluster
-	lives     [servers]*life
+	nodes     [servers]*recordedServer
 	exchanges []*exchange
 	successes []success
-	commands  map[Command]*accepted
-	log       map[int64]*accepted // by index
-	newest    *accepted
+	commands  map[Command]*logPosition
+	log       map[int64]*logPosition // by index
+	newest    *logPosition
 
 	byID map[uint64]*exchange // of the request or the reply
 	cost int
@@ -132,11 +132,11 @@ type experiment struct {
 // Watch implements sim.Watcher.
 func (x *experiment) Watch(r *sim.Record) {
 	x.cost += 1 + (len(r.Data)+len(r.More))>>10
-	toPeer := r.Kind == sim.RecSend && r.Peer != r.Node && x.has(r.Peer)
+	toPeer := r.Kind == sim.RecSend && r.Peer != r.Node && x.isBooted(r.Peer)
 	if !toPeer || x.cost > maxCost {
 		return
 	}
-	from := x.lives[r.Node]
+	from := x.nodes[r.Node]
 	now, flat := from.steps[len(from.steps)-1], namesOnly.scan(r.Data)
 	if flat == nil {
 		flat = new(payload.Flat)
@@ -147,7 +147,7 @@ func (x *experiment) Watch(r *sim.Record) {
 		}
 		return
 	}
-	e := &exchange{experiment: x, method: r.Name, from: from, to: x.lives[r.Peer], request: flat, requestBody: r.Data, sent: now}
+	e := &exchange{experiment: x, method: r.Name, from: from, to: x.nodes[r.Peer], request: flat, requestBody: r.Data, sent: now}
 	if x.isUpToDate(from) {
 		e.last = x.newest
 		e.upToDate = true
@@ -156,42 +156,46 @@ func (x *experiment) Watch(r *sim.Record) {
 	x.byID[r.ID] = e
 }
 
-func (x *experiment) isUpToDate(l *life) bool { return x.newest == nil || x.newest.holders[l.node] }
+func (x *experiment) isUpToDate(l *recordedServer) bool {
+	return x.newest == nil || x.newest.holders[l.node]
+}
 
-func (x *experiment) has(node int) bool { return node >= 0 && node < servers && x.lives[node] != nil }
+func (x *experiment) isBooted(node int) bool {
+	return node >= 0 && node < servers && x.nodes[node] != nil
+}
 
 // runExperiment lets two servers elect a leader and commit some commands, while the third one is cut off. Then the
 // leader is cut off, and the third server returns with an old log for the next round.
 func runExperiment(factory sim.Factory, seed uint64, snapshotEvery int) *experiment {
-	x := &experiment{commands: map[Command]*accepted{}, log: map[int64]*accepted{}, byID: map[uint64]*exchange{}}
+	x := &experiment{commands: map[Command]*logPosition{}, log: map[int64]*logPosition{}, byID: map[uint64]*exchange{}}
 	x.cluster = sim.New(sim.Config{
 		Servers: servers, Seed: seed, ServerConfig: wire.ServerConfig{SnapshotEvery: snapshotEvery},
 		// Some candidates count their votes only when all calls have ended.
 		CutNotice: [2]sim.Time{20 * sim.Millisecond, 40 * sim.Millisecond},
 		New: func(node, incarnation int, seed uint64) sim.Server {
-			x.lives[node] = &life{Server: factory(node, incarnation, seed), node: node, seed: seed}
-			return x.lives[node]
+			x.nodes[node] = &recordedServer{Server: factory(node, incarnation, seed), node: node, seed: seed}
+			return x.nodes[node]
 		},
 	}, x)
 	defer x.cluster.Close()
-	away := int(seed % servers)
-	x.isolate(away)
+	isolated := int(seed % servers)
+	x.isolate(isolated)
 	x.cluster.BootAll()
-	x.wait(settleTime, func() bool { return !slices.Contains(x.lives[:], nil) })
-	for round := int64(1); round <= rounds && !slices.Contains(x.lives[:], nil); round++ {
-		leader := x.round(round, x.lives[(away+1)%servers], x.lives[(away+2)%servers])
+	x.wait(settleTime, func() bool { return !slices.Contains(x.nodes[:], nil) })
+	for round := int64(1); round <= rounds && !slices.Contains(x.nodes[:], nil); round++ {
+		leader := x.runRound(round, x.nodes[(isolated+1)%servers], x.nodes[(isolated+2)%servers])
 		if leader == nil {
 			break
 		}
-		away = leader.node
-		x.isolate(away)
+		isolated = leader.node
+		x.isolate(isolated)
 	}
-	x.noteArrivals()
+	x.linkArrivals()
 	return x
 }
 
-// round returns the server that has won the election, or nil.
-func (x *experiment) round(round int64, leader, follower *life) *life {
+// runRound returns the server that has won the election, or nil.
+func (x *experiment) runRound(round int64, leader, follower *recordedServer) *recordedServer {
 	elected := func() bool { return leader.leads != follower.leads && leader.term == follower.term }
 	if !x.wait(electionTime, elected) {
 		return nil
@@ -202,8 +206,8 @@ func (x *experiment) round(round int64, leader, follower *life) *life {
 	term := leader.term
 	if x.isUpToDate(leader) { // otherwise it has not deserved the vote
 		won := func(s status) bool { return s.leads && s.term == term }
-		begin := leader.first(func(s status) bool { return s.term == term })
-		x.successes = append(x.successes, success{x, Vote, leader, begin, leader.first(won), won})
+		begin := leader.firstStep(func(s status) bool { return s.term == term })
+		x.successes = append(x.successes, success{x, Vote, leader, begin, leader.firstStep(won), won})
 	}
 	// The first burst sets indexes apart from terms and from the numbers of servers, and brings the follower up
 	// to date. The single command is a clean commit. The follower doesn't learn that the last burst is committed,
@@ -211,7 +215,7 @@ func (x *experiment) round(round int64, leader, follower *life) *life {
 	for _, burst := range []int64{5 + round, 1, 2} {
 		x.wait(settleTime, func() bool { return false })
 		begin := len(leader.steps)
-		last := x.start(leader, burst, round)
+		last := x.startCommands(leader, burst, round)
 		if last == nil {
 			break
 		}
@@ -221,7 +225,7 @@ func (x *experiment) round(round int64, leader, follower *life) *life {
 		}
 		last.holders[follower.node] = true
 		if burst == 1 {
-			x.successes = append(x.successes, success{x, Append, leader, begin, leader.first(applied), applied})
+			x.successes = append(x.successes, success{x, Append, leader, begin, leader.firstStep(applied), applied})
 		}
 	}
 	return leader
@@ -230,8 +234,8 @@ func (x *experiment) round(round int64, leader, follower *life) *life {
 // firstCommand is far from all terms and indexes.
 const firstCommand = 70_001
 
-// start passes n new commands to a leader. It returns the last one that Start has accepted, or nil.
-func (x *experiment) start(leader *life, n, round int64) (last *accepted) {
+// startCommands passes n new commands to a leader. It returns the last one that Start has accepted, or nil.
+func (x *experiment) startCommands(leader *recordedServer, n, round int64) (last *logPosition) {
 	for range n {
 		number := firstCommand + len(x.commands)
 		command := payload.IntCommand(int64(number))
@@ -239,7 +243,7 @@ func (x *experiment) start(leader *life, n, round int64) (last *accepted) {
 		x.cluster.Request(leader.node, string(request.Start), 0, wire.AppendCommand(nil, number), func(e *sim.Effect) {
 			n--
 			if index := int64(e.Index); e.Flag && index > 0 {
-				last = &accepted{index: index, term: int64(e.Term), round: round, previous: x.log[index-1]}
+				last = &logPosition{index: index, term: int64(e.Term), round: round, previous: x.log[index-1]}
 				last.holders[leader.node] = true
 				x.newest = last
 				x.log[index] = last
@@ -254,7 +258,7 @@ func (x *experiment) start(leader *life, n, round int64) (last *accepted) {
 // wait runs the cluster until done, and reports whether that has happened in time.
 func (x *experiment) wait(d sim.Time, done func() bool) bool {
 	end := x.cluster.Now() + d
-	for !x.over() {
+	for !x.isAborted() {
 		switch {
 		case done():
 			return true
@@ -267,8 +271,8 @@ func (x *experiment) wait(d sim.Time, done func() bool) bool {
 	return false
 }
 
-func (x *experiment) over() bool {
-	return x.cost > maxCost || slices.ContainsFunc(x.lives[:], func(l *life) bool { return l != nil && l.dead })
+func (x *experiment) isAborted() bool {
+	return x.cost > maxCost || slices.ContainsFunc(x.nodes[:], func(l *recordedServer) bool { return l != nil && l.dead })
 }
 
 func (x *experiment) isolate(node int) {
@@ -285,8 +289,8 @@ func (x *experiment) isolate(node int) {
 	}
 }
 
-func (x *experiment) noteArrivals() {
-	for _, l := range x.lives {
+func (x *experiment) linkArrivals() {
+	for _, l := range x.nodes {
 		if l == nil {
 			continue
 		}

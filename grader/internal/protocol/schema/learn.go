@@ -33,11 +33,11 @@ func Learn(factory sim.Factory) (v *Schema) {
 			return
 		}
 		if reason := recover(); reason != nil {
-			v = failed(reason)
+			v = schemaAfterPanic(reason)
 		}
 	}()
 	v = &Schema{rpcs: map[string]*rpc{}}
-	factory = notingEngineFaults(factory, &v.err)
+	factory = reportEngineFaults(factory, &v.err)
 	l := &learner{Schema: v, factory: factory, exchanges: map[string][]*exchange{}}
 	var plain []*exchange
 	for seed := uint64(1); seed <= maxAttempts && len(l.successes) < 2*minValues; seed++ {
@@ -48,9 +48,9 @@ func Learn(factory sim.Factory) (v *Schema) {
 			break
 		}
 	}
-	l.add(plain)
+	l.addExchanges(plain)
 	if slices.ContainsFunc(l.successes, func(s success) bool { return s.kind == Append }) {
-		l.add(runExperiment(factory, maxAttempts+1, snapshotEvery).exchanges)
+		l.addExchanges(runExperiment(factory, maxAttempts+1, snapshotEvery).exchanges)
 	}
 
 	l.learnKinds()
@@ -68,25 +68,25 @@ func Learn(factory sim.Factory) (v *Schema) {
 		}
 	}
 	l.voteHidden = hidesVote(plain)
-	l.gaps = l.findGaps(plain)
+	l.limitations = l.findLimitations(plain)
 	return l.Schema
 }
 
-func (l *learner) add(exchanges []*exchange) {
+func (l *learner) addExchanges(exchanges []*exchange) {
 	for _, e := range exchanges {
-		e.kind = e.effect()
+		e.kind = e.observedKind()
 		l.exchanges[e.method] = append(l.exchanges[e.method], e)
 	}
 }
 
 func (l *learner) methods() []string { return slices.Sorted(maps.Keys(l.exchanges)) }
 
-// effect returns the kind of request that does what e has done, or Unknown.
-func (e *exchange) effect() Kind {
+// observedKind returns the kind of request that does what e has done, or Unknown.
+func (e *exchange) observedKind() Kind {
 	before := e.sent.before
 	after := e.sent.after
 	switch {
-	case after.leads && e.snapshot() > 0:
+	case after.leads && e.snapshotIndex() > 0:
 		return Snapshot
 	case after.leads && e.carriesCommand():
 		return Append
@@ -95,7 +95,7 @@ func (e *exchange) effect() Kind {
 	}
 	adopted := e.arrived.before.term < after.term && e.arrived.after.term == after.term
 	wins := func(s status) bool { return s.leads && s.term == after.term }
-	if adopted && (before.term < after.term || e.from.first(wins) >= 0) {
+	if adopted && (before.term < after.term || e.from.firstStep(wins) >= 0) {
 		return Vote
 	}
 	return Unknown
@@ -105,8 +105,8 @@ func (e *exchange) carriesCommand() bool {
 	return slices.ContainsFunc(e.request.Items, func(x Entry) bool { return e.commands[x.Command] != nil })
 }
 
-// snapshot returns the index of the snapshot that the request carries or completes, or 0.
-func (e *exchange) snapshot() int64 {
+// snapshotIndex returns the index of the snapshot that the request carries or completes, or 0.
+func (e *exchange) snapshotIndex() int64 {
 	for _, blob := range e.request.Blobs {
 		if d, err := wire.ParseDigest(blob); err == nil && e.log[int64(d.Index)] != nil {
 			return int64(d.Index)
@@ -124,13 +124,13 @@ func (e *exchange) isHeartbeat() bool {
 	if !e.sent.after.leads || e.arrived == nil {
 		return false
 	}
-	won := e.from.first(func(s status) bool { return s.leads && s.term == e.sent.after.term })
+	won := e.from.firstStep(func(s status) bool { return s.leads && s.term == e.sent.after.term })
 	return e.sent.now-e.from.steps[won].now >= settleTime
 }
 
 // learnKinds gives each method the kind that its requests have shown.
 func (l *learner) learnKinds() {
-	var beating []string
+	var heartbeatMethods []string
 	for _, method := range l.methods() {
 		count := map[Kind]int{}
 		for _, e := range l.exchanges[method] {
@@ -147,19 +147,19 @@ func (l *learner) learnKinds() {
 		case shown(Snapshot):
 			l.setKind(method, Snapshot)
 		case slices.ContainsFunc(l.exchanges[method], (*exchange).isHeartbeat):
-			beating = append(beating, method)
+			heartbeatMethods = append(heartbeatMethods, method)
 		}
 	}
 	// If the entries are packed or not written yet, AppendEntries is the one method that leaders keep calling.
-	if len(beating) == 1 && !l.hasLearned(Append) {
-		l.setKind(beating[0], Append)
+	if len(heartbeatMethods) == 1 && !l.hasLearned(Append) {
+		l.setKind(heartbeatMethods[0], Append)
 	}
 }
 
 func (l *learner) setKind(method string, kind Kind) {
 	l.rpcs[method] = &rpc{kind: kind}
-	if named := kindNamed(method); named != Unknown && named != kind {
-		l.misleading = true
+	if named := guessKind(method); named != Unknown && named != kind {
+		l.namesMislead = true
 	}
 }
 
@@ -177,14 +177,14 @@ func (l *learner) learnConditions(r *rpc, all []*exchange) {
 	if len(proven) == 0 {
 		return
 	}
-	m := l.withNames(r.request, proven[0], meaningInRequest)
+	m := l.fillFromNames(r.request, proven[0], guessRequestField)
 	for _, f := range proven[0] {
 		mayBeSwitch := f.Bool || !inAll(rest, f) // a bool may be one that the experiments have never turned
 		if mayBeSwitch && inAll(proven, f) && !m.explains(f) {
-			r.when = append(r.when, f)
+			r.requiredValues = append(r.requiredValues, f)
 		}
 	}
-	r.seen = true
+	r.verified = true
 }
 
 // inAll reports whether each message has the field with this value.

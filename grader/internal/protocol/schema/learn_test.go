@@ -47,7 +47,7 @@ func TestUselessServersLeaveTheNamesInForce(t *testing.T) {
 		if (gaps == "") != (x.gap == "") || !strings.Contains(gaps, x.gap) {
 			t.Errorf("%s: the gaps are %q, want %q", x.name, gaps, x.gap)
 		}
-		if q := v.Request("Raft.RequestVote", encoded(voteArgs{Term: 1})); q.Kind != Vote {
+		if q := v.Request("Raft.RequestVote", mustEncode(voteArgs{Term: 1})); q.Kind != Vote {
 			t.Errorf("%s: a usual request reads as %+v", x.name, q)
 		}
 	}

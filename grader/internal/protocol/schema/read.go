@@ -8,21 +8,21 @@ import (
 
 // Request reads a request. It never returns nil.
 func (v *Schema) Request(method string, body []byte) *Request {
-	v = v.orNames()
+	v = v.orDefault()
 	flat := v.scan(body)
 	if flat == nil {
 		return new(Request)
 	}
-	q := &Request{rpc: v.rpc(method), Empty: len(flat.Items) == 0 && !hasData(flat)}
+	q := &Request{rpc: v.lookupRPC(method), Empty: len(flat.Items) == 0 && !hasData(flat)}
 	if q.rpc == nil {
 		return q
 	}
-	m := v.withNames(q.rpc.request, flat.Numbers, meaningInRequest)
+	m := v.fillFromNames(q.rpc.request, flat.Numbers, guessRequestField)
 	numbers, others := m.split(flat.Numbers)
-	q.Term = numbers[theTerm]
-	q.Index = numbers[theIndex]
-	q.LogTerm = numbers[theLogTerm]
-	q.Commit = numbers[theCommit]
+	q.Term = numbers[termField]
+	q.Index = numbers[indexField]
+	q.LogTerm = numbers[logTermField]
+	q.Commit = numbers[commitField]
 	q.Entries = flat.Items
 	q.Blobs = flat.Blobs
 	q.Others = others
@@ -30,13 +30,13 @@ func (v *Schema) Request(method string, body []byte) *Request {
 		return q
 	}
 
-	strange := slices.ContainsFunc(others, func(f Field) bool { return !m.explains(f) && !switchedOff(f) })
+	hasUnexplained := slices.ContainsFunc(others, func(f Field) bool { return !m.explains(f) && !isDisabledExtension(f) })
 	// Commands that aren't ints or strings also set Other.
 	packed := len(flat.Blobs) > 0 || (flat.Other && len(flat.Items) == 0)
-	doubtful := packed || (strange && !q.rpc.seen) || !hasAll(flat.Numbers, q.rpc.when)
+	doubtful := packed || (hasUnexplained && !q.rpc.verified) || !hasAll(flat.Numbers, q.rpc.requiredValues)
 	switch kind := q.rpc.kind; {
 	case kind == Snapshot:
-		q.Kind, q.Chunk = Snapshot, mayBeChunk(others, strange)
+		q.Kind, q.Chunk = Snapshot, mayBeChunk(others, hasUnexplained)
 	case !doubtful:
 		q.Kind = kind
 	case kind == Vote:
@@ -46,45 +46,45 @@ func (v *Schema) Request(method string, body []byte) *Request {
 }
 
 // mayBeChunk takes a bool for the field done of Figure 13. Without one, any strange number may be an offset.
-func mayBeChunk(others []Field, strange bool) bool {
+func mayBeChunk(others []Field, hasUnexplained bool) bool {
 	if !slices.ContainsFunc(others, isBool) {
-		return strange
+		return hasUnexplained
 	}
 	return slices.ContainsFunc(others, func(f Field) bool { return f.Bool && f.Value == 0 })
 }
 
 // Reply reads the reply to q. It never returns nil.
 func (v *Schema) Reply(q *Request, body []byte) *Reply {
-	v = v.orNames()
+	v = v.orDefault()
 	flat := v.scan(body)
 	if flat == nil || q.rpc == nil {
 		return new(Reply)
 	}
-	m := v.withNames(q.rpc.reply, flat.Numbers, meaningInReply)
+	m := v.fillFromNames(q.rpc.reply, flat.Numbers, guessReplyField)
 	numbers, others := m.split(flat.Numbers)
-	r := &Reply{Term: numbers[theTerm]}
+	r := &Reply{Term: numbers[termField]}
 
-	yes := q.rpc.yes
-	if yes == nil && q.rpc.idle == nil && !v.misleading {
-		yes = yesNamed(others)
+	yes := q.rpc.yesValues
+	if yes == nil && q.rpc.ignoredFields == nil && !v.namesMislead {
+		yes = guessYesValues(others)
 	}
-	r.Answer, r.AnswerName = answer(others, yes)
+	r.Answer, r.AnswerName = readAnswer(others, yes)
 	r.Others = slices.DeleteFunc(others, func(f Field) bool { return hasName(yes, f.Name) })
 
 	mayLimit := func(f Field) bool {
 		if v.trusting {
-			return f.Value > 0 && (f.Bool || mentions(f.Name, "match", "next", "last"))
+			return f.Value > 0 && (f.Bool || containsAny(f.Name, "match", "next", "last"))
 		}
-		if q.rpc.idle != nil {
-			return !slices.Contains(q.rpc.idle, f.Name)
+		if q.rpc.ignoredFields != nil {
+			return !slices.Contains(q.rpc.ignoredFields, f.Name)
 		}
-		return v.misleading || !isHint(f)
+		return v.namesMislead || !isConflictHint(f)
 	}
 	limited := slices.ContainsFunc(r.Others, func(f Field) bool { return !m.explains(f) && mayLimit(f) })
 	r.Qualified = limited || hasData(flat) || !r.Term.Known()
 
 	// Nobody gives a part of a vote. If experiments show that another field counts, the vote may be somebody else's.
-	alsoDecides := limited && q.rpc.idle != nil
+	alsoDecides := limited && q.rpc.ignoredFields != nil
 	if alsoDecides && q.Kind.AsksForVotes() && r.Answer == Yes {
 		r.Answer = Unclear
 		r.AnswerName = ""
@@ -98,23 +98,23 @@ func (v *Schema) Reply(q *Request, body []byte) *Reply {
 	return r
 }
 
-// answer compares a reply with the values that say yes. It also returns the name of the field that decides.
-func answer(fields, yes []Field) (Answer, string) {
+// readAnswer compares a reply with the values that say yes. It also returns the name of the field that decides.
+func readAnswer(fields, yes []Field) (Answer, string) {
 	// A reply says no only if all these bools do. Another number may be another way to say yes, and so may a flag
 	// that is set next to the answer.
-	var against []Field
+	var no []Field
 	for _, want := range yes {
 		if want.Bool && (want.Value != 0 || len(yes) == 1) {
-			against = append(against, Field{Name: want.Name, Value: 1 - want.Value, Bool: true})
+			no = append(no, Field{Name: want.Name, Value: 1 - want.Value, Bool: true})
 		}
 	}
 	switch {
-	case len(against) > 0 && hasAll(fields, against):
-		return No, against[0].Name
+	case len(no) > 0 && hasAll(fields, no):
+		return No, no[0].Name
 	case len(yes) == 0 || !hasAll(fields, yes):
 		return Unclear, ""
-	case len(against) > 0:
-		return Yes, against[0].Name
+	case len(no) > 0:
+		return Yes, no[0].Name
 	}
 	return Yes, yes[0].Name
 }

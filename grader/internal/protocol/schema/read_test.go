@@ -39,7 +39,7 @@ func TestRequestsByTheirNames(t *testing.T) {
 		{"InstallSnapshot", chunk{4, 9, 6, true}, Snapshot, 9, false},
 		{"InstallSnapshot", struct{ Term, Offset, Size int }{4, 0, 12}, Snapshot, -1, true},
 	} {
-		q := (*Schema)(nil).Request("Raft."+x.method, encoded(x.args))
+		q := (*Schema)(nil).Request("Raft."+x.method, mustEncode(x.args))
 		if q.Kind != x.kind || q.End().Or(-1) != x.end || q.Chunk != x.chunk {
 			t.Errorf("%s %+v: got %+v", x.method, x.args, q)
 		}
@@ -92,7 +92,7 @@ func TestRepliesByTheirNames(t *testing.T) {
 		{"Other", voteReply{4, true}, Unclear, false},
 	} {
 		var v *Schema
-		r := v.Reply(v.Request("Raft."+x.method, encoded(struct{ Term int }{4})), encoded(x.reply))
+		r := v.Reply(v.Request("Raft."+x.method, mustEncode(struct{ Term int }{4})), mustEncode(x.reply))
 		if r.Answer != x.answer || r.Qualified != x.qualified {
 			t.Errorf("%s %+v: got %+v", x.method, x.reply, r)
 		}
@@ -119,16 +119,16 @@ func TestLearnedAnswers(t *testing.T) {
 		{[]Field{{Name: "Status", Value: 2}}, []Field{{Name: "Status", Value: 3}}, Unclear},
 		{nil, []Field{a1}, Unclear},
 	} {
-		if got, _ := answer(x.reply, x.yes); got != x.want {
+		if got, _ := readAnswer(x.reply, x.yes); got != x.want {
 			t.Errorf("%v, if %v says yes: got %v, want %v", x.reply, x.yes, got, x.want)
 		}
 	}
 }
 
 func TestLeaderTerm(t *testing.T) {
-	swapped := &Schema{misleading: true, rpcs: map[string]*rpc{
+	swapped := &Schema{namesMislead: true, rpcs: map[string]*rpc{
 		"Raft.AppendEntries": {kind: Vote},
-		"Raft.RequestVote":   {kind: Append, leadersOnly: true, request: meanings{theTerm: "PrevLogTerm"}},
+		"Raft.RequestVote":   {kind: Append, leadersOnly: true, request: meanings{termField: "PrevLogTerm"}},
 	}}
 	for _, x := range []struct {
 		v      *Schema
@@ -142,7 +142,7 @@ func TestLeaderTerm(t *testing.T) {
 		{swapped, "Raft.AppendEntriesToo", "0 false"},
 		{swapped, "Raft.RequestVote", "3 true"},
 	} {
-		if got := fmt.Sprint(x.v.LeaderTerm(x.method, encoded(appendArgs{Term: 4, PrevLogTerm: 3}))); got != x.want {
+		if got := fmt.Sprint(x.v.LeaderTerm(x.method, mustEncode(appendArgs{Term: 4, PrevLogTerm: 3}))); got != x.want {
 			t.Errorf("%s with %+v: got %s, want %s", x.method, x.v, got, x.want)
 		}
 	}
@@ -156,26 +156,26 @@ func TestValuesOverruleNames(t *testing.T) {
 		want       string
 		misleading bool
 	}{
-		{"a new name", func(t int64) []Field { return numbered("A", t-1, "B", t) }, "B", false},
-		{"swapped names", func(t int64) []Field { return numbered("Term", t-1, "LastLogTerm", t) }, "LastLogTerm", true},
-		{"a tie", func(t int64) []Field { return numbered("A", t, "B", t) }, "", false},
-		{"a tie with a usual name", func(t int64) []Field { return numbered("A", t, "Term", t) }, "Term", false},
-		{"one wrong value", func(t int64) []Field { return numbered("A", 0, "B", min(t, 8)) }, "B", false},
-		{"two right values", func(t int64) []Field { return numbered("A", 0, "B", min(t, 5)) }, "", false},
+		{"a new name", func(t int64) []Field { return twoFields("A", t-1, "B", t) }, "B", false},
+		{"swapped names", func(t int64) []Field { return twoFields("Term", t-1, "LastLogTerm", t) }, "LastLogTerm", true},
+		{"a tie", func(t int64) []Field { return twoFields("A", t, "B", t) }, "", false},
+		{"a tie with a usual name", func(t int64) []Field { return twoFields("A", t, "Term", t) }, "Term", false},
+		{"one wrong value", func(t int64) []Field { return twoFields("A", 0, "B", min(t, 8)) }, "B", false},
+		{"two right values", func(t int64) []Field { return twoFields("A", 0, "B", min(t, 5)) }, "", false},
 	} {
 		var ev evidence
 		for _, term := range terms {
-			ev.addServer(x.fields(term), &life{node: 1})
-			ev.add(theTerm, x.fields(term), term)
+			ev.addServer(x.fields(term), &recordedServer{node: 1})
+			ev.add(termField, x.fields(term), term)
 		}
 		l := &learner{Schema: new(Schema)}
-		if got := l.conclude(&ev, meaningInRequest)[theTerm]; got != x.want || l.misleading != x.misleading {
-			t.Errorf("%s: the term is %q, and misleading is %v", x.name, got, l.misleading)
+		if got := l.assignMeanings(&ev, guessRequestField)[termField]; got != x.want || l.namesMislead != x.misleading {
+			t.Errorf("%s: the term is %q, and misleading is %v", x.name, got, l.namesMislead)
 		}
 	}
 }
 
-func numbered(a string, x int64, b string, y int64) []Field {
+func twoFields(a string, x int64, b string, y int64) []Field {
 	return []Field{{Name: a, Value: x}, {Name: b, Value: y}}
 }
 
@@ -185,22 +185,22 @@ func TestLayoutsOfTheSavedVote(t *testing.T) {
 		save     func(term, candidate int64) []Field
 		readable bool
 	}{
-		{"plain", func(t, c int64) []Field { return numbered("", t, "", c) }, true},
-		{"counted from 1", func(t, c int64) []Field { return numbered("", c+1, "", t) }, true},
-		{"no vote", func(t, _ int64) []Field { return numbered("", t, "", 0) }, true},
-		{"a bit mask", func(t, c int64) []Field { return numbered("", t, "", 1<<c) }, false},
-		{"one ballot", func(t, c int64) []Field { return numbered("", t<<8|c, "", 0) }, false},
+		{"plain", func(t, c int64) []Field { return twoFields("", t, "", c) }, true},
+		{"counted from 1", func(t, c int64) []Field { return twoFields("", c+1, "", t) }, true},
+		{"no vote", func(t, _ int64) []Field { return twoFields("", t, "", 0) }, true},
+		{"a bit mask", func(t, c int64) []Field { return twoFields("", t, "", 1<<c) }, false},
+		{"one ballot", func(t, c int64) []Field { return twoFields("", t<<8|c, "", 0) }, false},
 	} {
 		var states []savedVote
 		for term := int64(1); term <= rounds; term++ {
 			states = append(states, savedVote{State{numbers: x.save(term, term%servers)}, term, term % servers})
 		}
-		if got := showVote(states); got != x.readable {
+		if got := isVoteReadable(states); got != x.readable {
 			t.Errorf("%s: got %v", x.name, got)
 		}
 	}
-	hidden := (&Schema{voteHidden: true}).State(slices.Concat(encoded(3), encoded(4)))
-	plain := (*Schema)(nil).State(slices.Concat(encoded(3), encoded(4)))
+	hidden := (&Schema{voteHidden: true}).State(slices.Concat(mustEncode(3), mustEncode(4)))
+	plain := (*Schema)(nil).State(slices.Concat(mustEncode(3), mustEncode(4)))
 	if hidden.LacksVote(7, 1) || !plain.LacksVote(7, 1) {
 		t.Error("only a plain state can lack a vote")
 	}

@@ -13,7 +13,7 @@ type State struct {
 
 // State reads saved state.
 func (v *Schema) State(data []byte) State {
-	v = v.orNames()
+	v = v.orDefault()
 	flat := v.scan(data)
 	if flat == nil {
 		return State{Opaque: true}
@@ -24,13 +24,13 @@ func (v *Schema) State(data []byte) State {
 // LacksVote reports whether it is established that the state has neither this vote nor the next term.
 func (s *State) LacksVote(term int64, candidate int) bool {
 	// Some programs count servers from 1.
-	holdsVote := s.holds(term, int64(candidate)) || s.holds(term, int64(candidate+1))
-	return s.plain() && !holdsVote && !s.holds(term+1)
+	holdsVote := s.contains(term, int64(candidate)) || s.contains(term, int64(candidate+1))
+	return s.isPlain() && !holdsVote && !s.contains(term+1)
 }
 
 // ClearsVote reports whether the state is still in the term, and differs from old only in that the vote is -1.
 func (s *State) ClearsVote(old *State, term int64, candidate int) bool {
-	if !s.plain() || len(old.numbers) != len(s.numbers) || s.holds(term, int64(candidate)) {
+	if !s.isPlain() || len(old.numbers) != len(s.numbers) || s.contains(term, int64(candidate)) {
 		return false
 	}
 	cleared := false
@@ -42,17 +42,17 @@ func (s *State) ClearsVote(old *State, term int64, candidate int) bool {
 			return false
 		}
 	}
-	return cleared && s.holds(term) && !s.holds(term+1)
+	return cleared && s.contains(term) && !s.contains(term+1)
 }
 
-// plain reports whether the term and the vote can only be among the state's integers.
-func (s *State) plain() bool {
+// isPlain reports whether the term and the vote can only be among the state's integers.
+func (s *State) isPlain() bool {
 	readable := !s.Opaque && !s.voteHidden
 	return readable && len(s.numbers) >= 2 && !slices.ContainsFunc(s.numbers, isBool)
 }
 
-// holds reports whether the state has all these numbers, in different places.
-func (s *State) holds(numbers ...int64) bool {
+// contains reports whether the state has all these numbers, in different places.
+func (s *State) contains(numbers ...int64) bool {
 	for _, n := range s.numbers {
 		if i := slices.Index(numbers, n.Value); i >= 0 {
 			numbers = slices.Delete(numbers, i, i+1)
@@ -73,7 +73,7 @@ func hidesVote(all []*exchange) bool {
 		}
 	}
 	// A bug rarely spoils both kinds of save. A program that hardly elects anybody leaves nothing in doubt.
-	return len(ofVoters) >= minValues && !showVote(ofVoters) && !showVote(ofCandidates)
+	return len(ofVoters) >= minValues && !isVoteReadable(ofVoters) && !isVoteReadable(ofCandidates)
 }
 
 // A savedVote is a state that was saved after a vote.
@@ -82,8 +82,8 @@ type savedVote struct {
 	term, candidate int64
 }
 
-// showVote reports whether the states have a plain term, and either a plain vote or no room for any.
-func showVote(states []savedVote) bool {
+// isVoteReadable reports whether the states have a plain term, and either a plain vote or no room for any.
+func isVoteReadable(states []savedVote) bool {
 	always := func(i int, want func(savedVote) int64) bool {
 		return !slices.ContainsFunc(states, func(s savedVote) bool { return i >= len(s.numbers) || s.numbers[i].Value != want(s) })
 	}

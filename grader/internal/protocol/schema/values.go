@@ -30,14 +30,14 @@ func (ev *evidence) add(m meaning, fields []Field, want ...int64) {
 }
 
 // addIndex adds the index of an entry, counted from 1, from 0, and with a hidden entry from each leader.
-func (ev *evidence) addIndex(m meaning, fields []Field, a *accepted, offset int64) {
+func (ev *evidence) addIndex(m meaning, fields []Field, a *logPosition, offset int64) {
 	index := a.index + offset
 	ev.add(m, fields, index, index-1, index+a.round)
 }
 
 // addServer adds the number of a server, counted from 0 and from 1.
-func (ev *evidence) addServer(fields []Field, l *life) {
-	ev.add(theSender, fields, int64(l.node), int64(l.node+1))
+func (ev *evidence) addServer(fields []Field, l *recordedServer) {
+	ev.add(senderField, fields, int64(l.node), int64(l.node+1))
 }
 
 // agreement returns the share of the samples in which a field is right, under the best convention. Repeated
@@ -88,11 +88,11 @@ func (ev *evidence) matches() (all []match) {
 	return all
 }
 
-// conclude gives each meaning to the field that agrees best. A tie leaves the choice to the names. It notes if the
+// assignMeanings gives each meaning to the field that agrees best. A tie leaves the choice to the names. It notes if the
 // result contradicts them.
-func (l *learner) conclude(ev *evidence, guess func(Field) meaning) (learned meanings) {
+func (l *learner) assignMeanings(ev *evidence, guess func(Field) meaning) (learned meanings) {
 	var named meanings
-	if senders := ev[theSender]; len(senders) > 0 {
+	if senders := ev[senderField]; len(senders) > 0 {
 		named = named.fill(senders[0].fields, guess)
 	}
 	var decided [numMeanings]bool
@@ -114,7 +114,7 @@ func (l *learner) conclude(ev *evidence, guess func(Field) meaning) (learned mea
 			learned[m.meaning] = named[m.meaning]
 		case len(tied) == 1:
 			learned[m.meaning] = m.field.Name
-			l.misleading = l.misleading || named.contradict(m)
+			l.namesMislead = l.namesMislead || named.contradict(m)
 		}
 	}
 	return learned
@@ -123,7 +123,7 @@ func (l *learner) conclude(ev *evidence, guess func(Field) meaning) (learned mea
 // contradict reports whether the names give the field another meaning, or the meaning to another field. The names
 // of senders are too vague for that: ID may identify anything.
 func (named meanings) contradict(m match) bool {
-	named[theSender] = ""
+	named[senderField] = ""
 	return named[m.meaning] != "" || named.explains(m.field)
 }
 
@@ -135,40 +135,40 @@ func (l *learner) learnRequest(r *rpc, all []*exchange) {
 		ev.addServer(fields, e.from)
 		switch {
 		case r.kind == Vote && e.kind == Vote:
-			ev.add(theTerm, fields, sender.term)
+			ev.add(termField, fields, sender.term)
 			ev.addLast(fields, e.last)
 		case r.kind == Snapshot && e.kind == Snapshot:
-			ev.add(theTerm, fields, sender.term)
-			ev.addLast(fields, e.log[e.snapshot()])
+			ev.add(termField, fields, sender.term)
+			ev.addLast(fields, e.log[e.snapshotIndex()])
 		case r.kind == Append && sender.leads && e.kind != Snapshot:
-			ev.add(theTerm, fields, sender.term)
+			ev.add(termField, fields, sender.term)
 			ev.addEntries(e, &ofEntry)
 		}
 	}
-	r.request = l.conclude(&ev, meaningInRequest)
+	r.request = l.assignMeanings(&ev, guessRequestField)
 	if r.kind != Append {
 		return
 	}
 	if matches := ofEntry.matches(); len(matches) == 1 {
-		l.entryTerm = matches[0].field.Name
+		l.entryTermField = matches[0].field.Name
 	}
-	r.leadersOnly = r.request[theTerm] != "" && !slices.ContainsFunc(all, func(e *exchange) bool {
-		return !e.claimsOwnTerm(r.request[theTerm])
+	r.leadersOnly = r.request[termField] != "" && !slices.ContainsFunc(all, func(e *exchange) bool {
+		return !e.claimsOwnTerm(r.request[termField])
 	})
 }
 
 // claimsOwnTerm reports whether a field of the request has a term that the sender leads at some time.
 func (e *exchange) claimsOwnTerm(name string) bool {
-	return e.from.first(func(s status) bool {
+	return e.from.firstStep(func(s status) bool {
 		return s.leads && slices.Contains(e.request.Numbers, Field{Name: name, Value: s.term})
 	}) >= 0
 }
 
 // addLast adds a request that should name an entry, unless that is nil.
-func (ev *evidence) addLast(fields []Field, last *accepted) {
+func (ev *evidence) addLast(fields []Field, last *logPosition) {
 	if last != nil {
-		ev.addIndex(theIndex, fields, last, 0)
-		ev.add(theLogTerm, fields, last.term)
+		ev.addIndex(indexField, fields, last, 0)
+		ev.add(logTermField, fields, last.term)
 	}
 }
 
@@ -176,7 +176,7 @@ func (ev *evidence) addLast(fields []Field, last *accepted) {
 func (ev *evidence) addEntries(e *exchange, ofEntry *evidence) {
 	fields := e.request.Numbers
 	if applied := e.log[e.sent.after.applied]; applied != nil {
-		ev.addIndex(theCommit, fields, applied, 0)
+		ev.addIndex(commitField, fields, applied, 0)
 	}
 	if len(e.request.Items) == 0 {
 		return
@@ -185,11 +185,11 @@ func (ev *evidence) addEntries(e *exchange, ofEntry *evidence) {
 	if first == nil {
 		return
 	}
-	ofEntry.add(theTerm, e.request.First, first.term)
-	ev.addIndex(theIndex, fields, first, -1)
+	ofEntry.add(termField, e.request.First, first.term)
+	ev.addIndex(indexField, fields, first, -1)
 	if first.previous != nil {
 		// A hidden entry before the first command of a term has that term.
-		ev.add(theLogTerm, fields, first.previous.term, first.term)
+		ev.add(logTermField, fields, first.previous.term, first.term)
 	}
 }
 
@@ -199,8 +199,8 @@ func (l *learner) learnReply(r *rpc, all []*exchange) {
 		if e.reply != nil {
 			ev.addServer(e.reply.Numbers, e.to)
 			// Some handlers fill in the term before they adopt that of the request.
-			ev.add(theTerm, e.reply.Numbers, e.answered.after.term, e.answered.before.term)
+			ev.add(termField, e.reply.Numbers, e.answered.after.term, e.answered.before.term)
 		}
 	}
-	r.reply = l.conclude(&ev, meaningInReply)
+	r.reply = l.assignMeanings(&ev, guessReplyField)
 }

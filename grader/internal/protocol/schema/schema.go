@@ -12,13 +12,13 @@ import (
 
 // A Schema says what the messages of one program mean. A nil *Vocabulary relies on the usual names.
 type Schema struct {
-	rpcs       map[string]*rpc // by method: those whose purpose an experiment has shown
-	entryTerm  string          // the field of an entry that has its term, if an experiment has shown it
-	misleading bool            // an experiment has contradicted a name, so no name counts
-	voteHidden bool            // the vote may be saved in another form than a plain number
-	trusting   bool            // see Trusting
-	gaps       []i18n.Text
-	err        error
+	rpcs           map[string]*rpc // by method: those whose purpose an experiment has shown
+	entryTermField string          // the field of an entry that has its term, if an experiment has shown it
+	namesMislead   bool            // an experiment has contradicted a name, so no name counts
+	voteHidden     bool            // the vote may be saved in another form than a plain number
+	trusting       bool            // see Trusting
+	limitations    []i18n.Text
+	err            error
 }
 
 // An rpc is what is known about a method.
@@ -26,15 +26,15 @@ type rpc struct {
 	kind           Kind
 	request, reply meanings // from experiments
 
-	// seen means that experiments have seen requests do their job. Those had the values in when. Their other
+	// verified means that experiments have seen requests do their job. Those had the values in when. Their other
 	// fields don't change the meaning.
-	seen bool
-	when []Field
+	verified       bool
+	requiredValues []Field
 	// leadersOnly means that the term of each request in the experiments was one that its sender led.
 	leadersOnly bool
 
-	yes  []Field  // a reply says yes if it has all these values
-	idle []string // fields of a reply that don't limit a yes
+	yesValues     []Field  // a reply says yes if it has all these values
+	ignoredFields []string // fields of a reply that don't limit a yes
 }
 
 // A meaning is the role of a field.
@@ -42,11 +42,11 @@ type meaning uint8
 
 const (
 	unexplained meaning = iota
-	theTerm
-	theSender
-	theIndex
-	theLogTerm
-	theCommit
+	termField
+	senderField
+	indexField
+	logTermField
+	commitField
 	numMeanings
 )
 
@@ -73,7 +73,7 @@ func (m *meanings) explains(f Field) bool { return f.Name != "" && slices.Contai
 func (m *meanings) split(fields []Field) (numbers [numMeanings]Number, others []Field) {
 	for _, f := range fields {
 		x := slices.Index(m[:], f.Name)
-		if x > 0 && meaning(x) != theSender && !numbers[x].Known() {
+		if x > 0 && meaning(x) != senderField && !numbers[x].Known() {
 			numbers[x] = Number{f.Name, f.Value}
 		} else {
 			others = append(others, f)
@@ -85,7 +85,7 @@ func (m *meanings) split(fields []Field) (numbers [numMeanings]Number, others []
 // namesOnly replaces a nil *Vocabulary.
 var namesOnly Schema
 
-func (v *Schema) orNames() *Schema {
+func (v *Schema) orDefault() *Schema {
 	if v == nil {
 		return &namesOnly
 	}
@@ -98,7 +98,7 @@ var Trusting = &Schema{trusting: true}
 
 // Err returns why the engine could not finish the experiments, or nil. With an error, tests may aim other faults,
 // so there must be no verdict.
-func (v *Schema) Err() error { return v.orNames().err }
+func (v *Schema) Err() error { return v.orDefault().err }
 
 // Watch does nothing. It lets a Vocabulary travel to a run among the run's watchers, where Among finds it.
 func (*Schema) Watch(*sim.Record) {}
@@ -114,31 +114,31 @@ func Among(watchers []sim.Watcher) *Schema {
 }
 
 // Gaps returns a sentence for each thing that can't be read. It names the checks that are therefore off.
-func (v *Schema) Gaps() []i18n.Text { return v.orNames().gaps }
+func (v *Schema) Gaps() []i18n.Text { return v.orDefault().limitations }
 
 // EntryTerm returns the name of the field that has the term of a log entry, or "" if no experiment has shown it.
-func (v *Schema) EntryTerm() string { return v.orNames().entryTerm }
+func (v *Schema) EntryTerm() string { return v.orDefault().entryTermField }
 
 // KindOf returns what the requests of a method, such as "Raft.RequestVote", are for. It returns Vote for a method
 // that serves both votes and polls.
 func (v *Schema) KindOf(method string) Kind {
-	if r := v.orNames().rpc(method); r != nil {
+	if r := v.orDefault().lookupRPC(method); r != nil {
 		return r.kind
 	}
 	return Unknown
 }
 
-// rpc returns nil if the method's purpose is unknown. A name counts only if no other method does that job.
-func (v *Schema) rpc(method string) *rpc {
+// lookupRPC returns nil if the method's purpose is unknown. A name counts only if no other method does that job.
+func (v *Schema) lookupRPC(method string) *rpc {
 	r, learned := v.rpcs[method]
 	if learned {
 		return r
 	}
-	kind := kindNamed(method)
-	if kind == Unknown || v.misleading || v.hasLearned(kind) {
+	kind := guessKind(method)
+	if kind == Unknown || v.namesMislead || v.hasLearned(kind) {
 		return nil
 	}
-	return &rpc{kind: kind, seen: v.trusting && kind == Append}
+	return &rpc{kind: kind, verified: v.trusting && kind == Append}
 }
 
 func (v *Schema) hasLearned(kind Kind) bool {
@@ -150,9 +150,9 @@ func (v *Schema) hasLearned(kind Kind) bool {
 	return false
 }
 
-// withNames adds what names suggest to the learned meanings.
-func (v *Schema) withNames(learned meanings, fields []Field, guess func(Field) meaning) meanings {
-	if v.misleading {
+// fillFromNames adds what names suggest to the learned meanings.
+func (v *Schema) fillFromNames(learned meanings, fields []Field, guess func(Field) meaning) meanings {
+	if v.namesMislead {
 		return learned
 	}
 	return learned.fill(fields, guess)
@@ -167,8 +167,8 @@ func (v *Schema) scan(data []byte) *payload.Flat {
 	switch {
 	case len(data) > maxData:
 		return nil
-	case v.entryTerm != "" || v.misleading:
-		return payload.ScanTerms(data, v.entryTerm)
+	case v.entryTermField != "" || v.namesMislead:
+		return payload.ScanTerms(data, v.entryTermField)
 	}
 	return payload.Scan(data)
 }
@@ -176,7 +176,7 @@ func (v *Schema) scan(data []byte) *payload.Flat {
 // LeaderTerm returns the term of an AppendEntries, which only the leader of that term may send. ok is false for
 // other calls, and if there is no such field. It decides verdicts, so it accepts fewer names than Request.
 func (v *Schema) LeaderTerm(method string, body []byte) (term uint64, ok bool) {
-	v = v.orNames()
+	v = v.orDefault()
 	r, learned := v.rpcs[method]
 	switch {
 	case r != nil && r.leadersOnly:
@@ -187,14 +187,14 @@ func (v *Schema) LeaderTerm(method string, body []byte) (term uint64, ok bool) {
 	case learned && v.KindOf(method) != Append, !learned && v.hasLearned(Append):
 		return 0, false
 	}
-	if v.misleading || !strings.Contains(method, ".AppendEntr") {
+	if v.namesMislead || !strings.Contains(method, ".AppendEntr") {
 		return 0, false
 	}
-	return fieldTerm(body)
+	return decodeTermField(body)
 }
 
-// fieldTerm returns the field Term of a message of any size.
-func fieldTerm(body []byte) (term uint64, ok bool) {
+// decodeTermField returns the field Term of a message of any size.
+func decodeTermField(body []byte) (term uint64, ok bool) {
 	values, err := (*payload.Types)(nil).Values(body)
 	if err != nil || len(values) != 1 {
 		return 0, false

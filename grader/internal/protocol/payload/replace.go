@@ -5,23 +5,23 @@ import (
 	"slices"
 )
 
-// With returns a message in which each field with the name of n has the value of n. These fields must be among
+// ReplaceField returns a message in which each field with the name of n has the value of n. These fields must be among
 // the message's Flat.Numbers. It returns nil if the message is damaged.
-func With(message []byte, n Number) (changed []byte) {
-	defer onDamage(func() { changed = nil })
+func ReplaceField(message []byte, n Number) (changed []byte) {
+	defer recoverDecodeError(func() { changed = nil })
 	body := (&reader{b: message}).bytes()
 	r := &reader{b: message}
-	w, _ := r.head()
+	w, _ := r.readHead()
 	head := body[:len(body)-len(r.b)]
 	body = slices.Concat(head, r.rewrite(w, n, 0))
 	return append(appendUint(nil, uint64(len(body))), body...)
 }
 
 // rewrite reads a value, and returns its encoding after the change.
-func (r *reader) rewrite(w *wire, n Number, depth int) (out []byte) {
+func (r *reader) rewrite(w *wireType, n Number, depth int) (out []byte) {
 	if w.kind != "struct" {
 		start := r.b
-		r.value(w, unclear, depth)
+		r.readValue(w, unknownType, depth)
 		return start[:len(start)-len(r.b)]
 	}
 	r.countValue(depth)
@@ -32,26 +32,26 @@ func (r *reader) rewrite(w *wire, n Number, depth int) (out []byte) {
 		if sent {
 			value = r.rewrite(field.typ, n, depth+1)
 		}
-		if field.name == n.Name && field.typ.numeric() {
+		if field.name == n.Name && field.typ.isNumeric() {
 			value = encodeNumber(field.typ, n.Value)
 		}
 		if value == nil {
 			continue
 		}
-		if !w.small() {
+		if !w.usesFieldMask() {
 			out = appendUint(out, uint64(k-last))
 		}
 		out = append(out, value...)
 		mask = mask | 1<<k
 		last = k
 	}
-	if w.small() {
+	if w.usesFieldMask() {
 		return append([]byte{mask}, out...)
 	}
 	return append(out, 0)
 }
 
-func encodeNumber(w *wire, v int64) []byte {
+func encodeNumber(w *wireType, v int64) []byte {
 	if w.kind == "int" {
 		return appendUint(nil, uint64(v<<1^v>>63))
 	}

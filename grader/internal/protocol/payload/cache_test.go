@@ -22,8 +22,8 @@ func encodeAll(t *testing.T, values ...any) []byte {
 }
 
 func TestOnlyReadersWithoutTypesShareDefinitions(t *testing.T) {
-	typeOf := func(types *Types, v any) *wire {
-		w, _ := (&reader{types: types, b: encodeAll(t, v)}).head()
+	typeOf := func(types *Types, v any) *wireType {
+		w, _ := (&reader{types: types, b: encodeAll(t, v)}).readHead()
 		return w
 	}
 	first := typeOf(nil, args{Term: 1})
@@ -45,7 +45,7 @@ func TestStreamsThatBeginAlikeKeepTheirLaterTypes(t *testing.T) {
 	for range 3 { // in turns, so that each could overwrite the definitions of another
 		last = nil
 		for _, r := range readers {
-			last = append(last, r.message().String())
+			last = append(last, r.readMessage().String())
 		}
 	}
 	if got, want := fmt.Sprint(last), `[{Key:"b"} {Name:"d"} {Term:6}]`; got != want {
@@ -54,7 +54,7 @@ func TestStreamsThatBeginAlikeKeepTheirLaterTypes(t *testing.T) {
 }
 
 func TestCollidingDefinitionsAreNotConfused(t *testing.T) {
-	for i := range len(shared) + 1 {
+	for i := range len(definitionCache) + 1 {
 		name := fmt.Sprint("Field", i)
 		typ := reflect.StructOf([]reflect.StructField{{Name: name, Type: reflect.TypeFor[int]()}})
 		values, err := (*Types)(nil).Values(encodeAll(t, reflect.Zero(typ).Interface()))

@@ -14,13 +14,13 @@ const maxTrialFields = 16
 // learnAnswer finds the fields without which a reply leads to no success. A bool or a constant says yes. A number
 // that varies may say how much the reply confirms.
 func (l *learner) learnAnswer(r *rpc, method string) {
-	var tried *success
+	var replayed *success
 	var replies [][]Field
 	winners := map[int]bool{}
 	for _, s := range l.successes {
 		for _, e := range s.exchanges(method, r.kind) {
-			if tried == nil {
-				tried = &s // the earliest one is the cheapest to repeat
+			if replayed == nil {
+				replayed = &s // the earliest one is the cheapest to repeat
 			}
 			replies = append(replies, e.reply.Numbers)
 			winners[s.server.node] = true
@@ -30,21 +30,21 @@ func (l *learner) learnAnswer(r *rpc, method string) {
 	if len(winners) < 2 || len(replies[0]) > maxTrialFields {
 		return
 	}
-	m := l.withNames(r.reply, replies[0], meaningInReply)
-	open := slices.DeleteFunc(slices.Clone(replies[0]), m.explains)
-	calls := tried.exchanges(method, r.kind)
+	m := l.fillFromNames(r.reply, replies[0], guessReplyField)
+	candidates := slices.DeleteFunc(slices.Clone(replies[0]), m.explains)
+	calls := replayed.exchanges(method, r.kind)
 
 	var yes []Field
-	idle := []string{}
-	for _, f := range open {
+	ignored := []string{}
+	for _, f := range candidates {
 		// Both values are below the index of any success.
 		zero := Field{Name: f.Name, Bool: f.Bool}
 		one := Field{Name: f.Name, Value: 1, Bool: f.Bool}
-		zeroStops := l.stops(tried, calls, zero)
-		oneStops := l.stops(tried, calls, one)
+		zeroStops := l.preventsSuccess(replayed, calls, zero)
+		oneStops := l.preventsSuccess(replayed, calls, one)
 		switch {
 		case !zeroStops && !oneStops:
-			idle = append(idle, f.Name)
+			ignored = append(ignored, f.Name)
 		case f.Bool && !oneStops:
 			yes = append(yes, one)
 		case f.Bool && !zeroStops:
@@ -54,35 +54,35 @@ func (l *learner) learnAnswer(r *rpc, method string) {
 		}
 	}
 	switch {
-	case !l.repeats(tried, nil): // then the trials prove nothing
-	case len(idle) < len(open):
-		r.yes, r.idle = yes, idle
-		if named := yesNamed(open); named != nil && yes != nil && !hasAll(yes, named) {
-			l.misleading = true
+	case !l.replaySucceeds(replayed, nil): // then the trials prove nothing
+	case len(ignored) < len(candidates):
+		r.yesValues, r.ignoredFields = yes, ignored
+		if named := guessYesValues(candidates); named != nil && yes != nil && !hasAll(yes, named) {
+			l.namesMislead = true
 		}
 	default:
-		r.yes, r.idle = ignoredAnswer(open, replies)
+		r.yesValues, r.ignoredFields = guessIgnoredAnswer(candidates, replies)
 	}
 }
 
-// ignoredAnswer serves a program that succeeds whatever the replies say. If the only field that is ever set in the
+// guessIgnoredAnswer serves a program that succeeds whatever the replies say. If the only field that is ever set in the
 // replies to good requests is a bool that is always true, it is the answer.
-func ignoredAnswer(open []Field, replies [][]Field) (yes []Field, idle []string) {
-	idle = []string{}
-	for _, f := range open {
+func guessIgnoredAnswer(candidates []Field, replies [][]Field) (yes []Field, ignored []string) {
+	ignored = []string{}
+	for _, f := range candidates {
 		switch {
 		case !inAll(replies, f), f.Value > 0 && !f.Bool:
 			return nil, nil
 		case f.Value > 0:
 			yes = append(yes, f)
 		default:
-			idle = append(idle, f.Name)
+			ignored = append(ignored, f.Name)
 		}
 	}
 	if len(yes) != 1 {
 		return nil, nil
 	}
-	return yes, idle
+	return yes, ignored
 }
 
 // exchanges returns the calls of a method that began and ended on the way to a success of this kind.
@@ -99,19 +99,19 @@ func (s *success) exchanges(method string, kind Kind) (found []*exchange) {
 	return found
 }
 
-// stops reports whether the success fails to happen if a field has this value in all replies.
-func (l *learner) stops(s *success, calls []*exchange, f Field) bool {
+// preventsSuccess reports whether the success fails to happen if a field has this value in all replies.
+func (l *learner) preventsSuccess(s *success, calls []*exchange, f Field) bool {
 	changed := map[*step][]byte{}
 	for _, e := range calls {
 		if !slices.Contains(e.reply.Numbers, f) {
-			changed[e.returned] = payload.With(e.replyBody, f)
+			changed[e.returned] = payload.ReplaceField(e.replyBody, f)
 		}
 	}
-	return len(changed) > 0 && !l.repeats(s, changed)
+	return len(changed) > 0 && !l.replaySucceeds(s, changed)
 }
 
-// repeats reports whether the success happens again if some steps get other messages.
-func (l *learner) repeats(s *success, changed map[*step][]byte) bool {
+// replaySucceeds reports whether the success happens again if some steps get other messages.
+func (l *learner) replaySucceeds(s *success, changed map[*step][]byte) bool {
 	server := l.factory(s.server.node, 1, s.server.seed)
 	defer server.Close()
 	var now status

@@ -8,42 +8,42 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// findGaps reads the experiments with the finished vocabulary, and says what stays unknown.
-func (l *learner) findGaps(plain []*exchange) (gaps []i18n.Text) {
+// findLimitations reads the experiments with the finished vocabulary, and says what stays unknown.
+func (l *learner) findLimitations(plain []*exchange) (limitations []i18n.Text) {
 	for _, method := range l.methods() {
-		if gap := l.gapIn(method); gap.En != "" {
-			gaps = append(gaps, gap)
+		if limitation := l.findLimitation(method); limitation.En != "" {
+			limitations = append(limitations, limitation)
 		}
 	}
 	opaque := slices.ContainsFunc(plain, func(e *exchange) bool { return l.State(e.sent.after.saved).Opaque })
 	saves := slices.ContainsFunc(plain, func(e *exchange) bool { return len(e.sent.after.saved) > 0 })
 	switch {
 	case opaque:
-		gaps = append(gaps, i18n.New(
+		limitations = append(limitations, i18n.New(
 			"We can't read the saved state, so we don't check which entries and which vote it contains.",
 			"我们读不懂保存的状态，所以不检查其中有哪些条目和哪一票。"))
 	case saves && l.voteHidden:
-		gaps = append(gaps, i18n.New(
+		limitations = append(limitations, i18n.New(
 			"We can't find the vote in the saved state, so we don't check which vote it contains.",
 			"我们在保存的状态里找不到投票，所以不检查其中保存的是哪一票。"))
 	}
-	return gaps
+	return limitations
 }
 
-// gapIn returns the first thing that no call of a method has established, or an empty text.
-func (l *learner) gapIn(method string) i18n.Text {
-	var readable, located, replied, answered, promised bool
+// findLimitation returns the first thing that no call of a method has established, or an empty text.
+func (l *learner) findLimitation(method string) i18n.Text {
+	var readable, namesEntry, replied, answered, unqualified bool
 	for _, e := range l.exchanges[method] {
 		q := l.Request(method, e.requestBody)
 		if q.Kind == Unknown || q.Kind == Poll {
 			continue
 		}
-		readable, located = true, located || q.Located()
+		readable, namesEntry = true, namesEntry || q.Located()
 		if e.reply != nil {
 			r := l.Reply(q, e.replyBody)
 			replied = true
 			answered = answered || r.Answer != Unclear
-			promised = promised || !r.Qualified
+			unqualified = unqualified || !r.Qualified
 		}
 	}
 	_, name, _ := strings.Cut(method, ".")
@@ -56,11 +56,11 @@ func (l *learner) gapIn(method string) i18n.Text {
 		return i18n.Sprintf(
 			"We can't tell whether a reply to %s says yes or no, so we don't check the answers.",
 			"我们无法确定 %s 的回复是同意还是拒绝，所以不检查这些回答。", name)
-	case replied && !promised:
+	case replied && !unqualified:
 		return i18n.Sprintf(
 			"We can't explain all fields in the replies to %s, so we don't check whether a server keeps what it promises there.",
 			"我们无法解释 %s 的回复中的所有字段，所以不检查服务器是否遵守了其中的承诺。", name)
-	case !located:
+	case !namesEntry:
 		return i18n.Sprintf(
 			"We can't find the index and the term of a log entry in %s, so we don't compare its requests with the logs.",
 			"我们在 %s 中找不到日志条目的索引和任期，所以不把它的请求与日志对照。", name)
@@ -68,10 +68,10 @@ func (l *learner) gapIn(method string) i18n.Text {
 	return i18n.Text{}
 }
 
-// failed returns the vocabulary for a program on which Learn has panicked. It relies on the usual names, and its
+// schemaAfterPanic returns the vocabulary for a program on which Learn has panicked. It relies on the usual names, and its
 // gap reports the mistake.
-func failed(reason any) *Schema {
-	return &Schema{gaps: []i18n.Text{i18n.Sprintf(
+func schemaAfterPanic(reason any) *Schema {
+	return &Schema{limitations: []i18n.Text{i18n.Sprintf(
 		"A bug in raftlab stopped the experiments on the messages (%s), so we read them only by their names.",
 		"raftlab 的一个缺陷中断了对消息的实验（%s），所以我们只按名称来理解消息。", fmt.Sprint(reason))}}
 }

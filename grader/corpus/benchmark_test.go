@@ -17,18 +17,18 @@ import (
 	"github.com/raftlab/raftlab/internal/tier"
 )
 
-const ruler = "../testdata/ruler/"
+const benchmarkDir = "../testdata/ruler/"
 
 // Each mistake of the ruler fails its native proof, and the correct server
 // passes all of them. So no mistake is equivalent to the correct code.
 func TestRulerProofs(t *testing.T) {
 	tier.Long(t)
-	halves := loadRuler(t)
-	server := os.DirFS(ruler + "server")
+	halves := loadBenchmark(t)
+	server := os.DirFS(benchmarkDir + "server")
 	var proofs []string
 	for half, mistakes := range halves {
 		for _, m := range mistakes {
-			proof := filepath.Join(ruler, half, m.Name+"_test.go")
+			proof := filepath.Join(benchmarkDir, half, m.Name+"_test.go")
 			proofs = append(proofs, proof)
 			t.Run(m.Name, func(t *testing.T) {
 				t.Parallel()
@@ -36,7 +36,7 @@ func TestRulerProofs(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				if out, err := prove(t, files, proof); err == nil {
+				if out, err := runProofs(t, files, proof); err == nil {
 					t.Errorf("%s (%s) passes its proof:\n%s", m.Name, m.Title, out)
 				}
 			})
@@ -44,7 +44,7 @@ func TestRulerProofs(t *testing.T) {
 	}
 	t.Run("correct", func(t *testing.T) {
 		t.Parallel()
-		if out, err := prove(t, server, append(proofs, ruler+"proof/server_test.go")...); err != nil {
+		if out, err := runProofs(t, server, append(proofs, benchmarkDir+"proof/server_test.go")...); err != nil {
 			t.Errorf("the correct server fails: %v\n%s", err, out)
 		}
 	})
@@ -54,7 +54,7 @@ func TestRulerProofs(t *testing.T) {
 // hashes.
 func TestRulerHalves(t *testing.T) {
 	hash := func(m corpus.Bug) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(m.Name))) }
-	halves := loadRuler(t)
+	halves := loadBenchmark(t)
 	a, b := halves["a"], halves["b"]
 	if len(a) != 20 || len(b) != 20 {
 		t.Errorf("the halves have %d and %d mistakes, want 20 and 20", len(a), len(b))
@@ -65,11 +65,11 @@ func TestRulerHalves(t *testing.T) {
 	}
 }
 
-func loadRuler(t *testing.T) map[string][]corpus.Bug {
+func loadBenchmark(t *testing.T) map[string][]corpus.Bug {
 	t.Helper()
 	halves := map[string][]corpus.Bug{}
 	for _, half := range []string{"a", "b"} {
-		mistakes, err := corpus.Load(os.DirFS(ruler + half))
+		mistakes, err := corpus.Load(os.DirFS(benchmarkDir + half))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -78,12 +78,12 @@ func loadRuler(t *testing.T) map[string][]corpus.Bug {
 	return halves
 }
 
-// prove runs native tests on a server. It returns their output, and an error if
+// runProofs runs native tests on a server. It returns their output, and an error if
 // one fails. A server that doesn't compile is a mistake of the ruler itself.
-func prove(t *testing.T, server fs.FS, proofs ...string) (string, error) {
+func runProofs(t *testing.T, server fs.FS, proofs ...string) (string, error) {
 	t.Helper()
 	dir := t.TempDir()
-	for _, files := range []fs.FS{server, os.DirFS(ruler + "framework")} {
+	for _, files := range []fs.FS{server, os.DirFS(benchmarkDir + "framework")} {
 		if err := os.CopyFS(dir, files); err != nil {
 			t.Fatal(err)
 		}
@@ -94,7 +94,7 @@ func prove(t *testing.T, server fs.FS, proofs ...string) (string, error) {
 	}
 	raft := filepath.Join(dir, "src", "raft1")
 	useLocks(t, raft)
-	for _, from := range append(proofs, ruler+"proof/cluster_test.go") {
+	for _, from := range append(proofs, benchmarkDir+"proof/cluster_test.go") {
 		data, err := os.ReadFile(from)
 		if err != nil {
 			t.Fatal(err)

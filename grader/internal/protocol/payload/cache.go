@@ -12,30 +12,30 @@ import (
 // definitions are the parsed definitions at the start of a stream. They never change.
 type definitions struct {
 	text     string
-	wires    []*wire
-	concrete []concrete
+	wires    []*wireType
+	concrete []concreteType
 }
 
-// maxSharedText limits the size of shared definitions in bytes, so that a hostile server cannot fill the memory.
-const maxSharedText = 2 << 10
+// maxCachedSize limits the size of shared definitions in bytes, so that a hostile server cannot fill the memory.
+const maxCachedSize = 2 << 10
 
 // shared has recent definitions by the hash of their text. After a collision, the newer ones stay. It only saves
 // time, and is safe for concurrent use.
 var (
-	shared     [256]atomic.Pointer[definitions]
-	sharedSeed = maphash.MakeSeed()
+	definitionCache [256]atomic.Pointer[definitions]
+	cacheSeed       = maphash.MakeSeed()
 )
 
 // define adds the definitions in text to the reader's types.
 func (r *reader) define(text []byte) {
 	// Later definitions may refer to earlier ones, and Types.find writes its result into a wire.
 	first := len(r.wires) == 0 && len(r.concrete) == 0
-	if !first || r.types != nil || len(text) > maxSharedText {
+	if !first || r.types != nil || len(text) > maxCachedSize {
 		r.parseDefinitions(text)
 		return
 	}
 
-	slot := &shared[maphash.Bytes(sharedSeed, text)%uint64(len(shared))]
+	slot := &definitionCache[maphash.Bytes(cacheSeed, text)%uint64(len(definitionCache))]
 	if known := slot.Load(); known != nil && known.text == string(text) {
 		r.wires = known.wires
 		r.concrete = known.concrete
@@ -49,6 +49,6 @@ func (r *reader) define(text []byte) {
 
 func (r *reader) parseDefinitions(text []byte) {
 	for r.b = text; len(r.b) > 0; {
-		r.definition()
+		r.readDefinition()
 	}
 }
