@@ -6,8 +6,8 @@ import (
 	"sync/atomic"
 )
 
-// Each RPC is a stream that begins with the definitions of its types, and all RPCs of a method begin with the same
-// ones. Parsing them takes longer than reading the value, so readers share the result.
+// This file caches parsed type definitions. Each RPC message starts with the definitions of its types, which are the
+// same for all calls of a method. Parsing them takes longer than decoding the value, so readers share the result.
 
 // definitions are the parsed definitions at the start of a stream. They never change.
 type definitions struct {
@@ -16,11 +16,11 @@ type definitions struct {
 	concrete []concreteType
 }
 
-// maxCachedSize limits the size of shared definitions in bytes, so that a hostile server cannot fill the memory.
+// maxCachedSize limits the size of cached definitions in bytes, so that a hostile server cannot fill the memory.
 const maxCachedSize = 2 << 10
 
-// shared has recent definitions by the hash of their text. After a collision, the newer ones stay. It only saves
-// time, and is safe for concurrent use.
+// definitionCache holds recent definitions, indexed by the hash of their text. On a collision, the newer definitions
+// replace the older ones. The cache never changes a result, and is safe for concurrent use.
 var (
 	definitionCache [256]atomic.Pointer[definitions]
 	cacheSeed       = maphash.MakeSeed()
@@ -28,7 +28,8 @@ var (
 
 // define adds the definitions in text to the reader's types.
 func (r *reader) define(text []byte) {
-	// Later definitions may refer to earlier ones, and Types.find writes its result into a wire.
+	// Only the first definitions of a stream are cached, because later ones may refer to earlier ones. A reader with
+	// Types bypasses the cache, because Types.find modifies the wire types.
 	first := len(r.wires) == 0 && len(r.concrete) == 0
 	if !first || r.types != nil || len(text) > maxCachedSize {
 		r.parseDefinitions(text)
@@ -43,7 +44,7 @@ func (r *reader) define(text []byte) {
 	}
 	r.parseDefinitions(text)
 
-	// Without spare capacity, a reader that appends further definitions gets a copy.
+	// Clip the slices, so that a reader that appends more definitions gets a copy.
 	slot.Store(&definitions{string(text), slices.Clip(r.wires), slices.Clip(r.concrete)})
 }
 

@@ -42,7 +42,8 @@ func TestStreamsThatBeginAlikeKeepTheirLaterTypes(t *testing.T) {
 		{b: encodeAll(t, args{}, ambiguous1{5}, ambiguous1{6})},
 	}
 	var last []string
-	for range 3 { // in turns, so that each could overwrite the definitions of another
+	// Interleave the readers, so that each has a chance to overwrite the definitions of another.
+	for range 3 {
 		last = nil
 		for _, r := range readers {
 			last = append(last, r.readMessage().String())

@@ -1,11 +1,15 @@
-// Package payload shows what a student's server has sent or saved, field by field.
+// Package payload decodes the messages and the saved state of a student's server, without knowing what they mean.
 //
-// It decodes the format of labs/kit/labgob. The student's Go types only exist inside the module, so it
-// uses the description of them that labgob's Describe returns. It shares no code with labgob, so that
-// the tests of each also check the other.
+// The data is in the format of labs/kit/labgob, whose package comment specifies it. A stream in that format is a
+// sequence of messages with one value each. It defines the structure and the field names of its types, but mostly
+// lacks the names of the types. The student's Go types exist only inside the WebAssembly module, so these names come
+// from the description that labgob.Describe returns.
 //
-// Start with Parse, which parses a description of types, and Types.Values, which decodes a message or
-// saved state.
+// [Parse] parses such a description, and [Types.Values] decodes a stream into trees of [Value] for display. [Scan] is
+// a faster alternative that extracts only numbers, byte strings and log entries. [ReplaceField] changes one field of a
+// message.
+//
+// The package shares no code with labgob, so the tests of each also check the other.
 package payload
 
 import (
@@ -21,7 +25,7 @@ import (
 	"time"
 )
 
-// Value is a value as text.
+// Value is a decoded value, prepared for display.
 type Value struct {
 	// Kind is bool, int, uint, float, complex, string, bytes, struct, slice, array, map, gob,
 	// binary, or interface for a nil interface.
@@ -49,13 +53,15 @@ type Entry struct {
 	Value Value `json:"value"`
 }
 
-// Types contains the types of a module. With a nil *Types, values have field names, but no types.
+// Types describes the Go types of a student's module. A nil *Types is valid: it decodes values with their field names,
+// but without looking up type names.
 type Types struct {
 	types   []goType
-	byName  map[string]int // concrete types by their names on the wire
-	byShape map[string]int // composite types by shape; unclear if two have the same
+	byName  map[string]int // index in types, by the name under which a type is sent in an interface
+	byShape map[string]int // index in types, by the result of shape; unknownType if that is ambiguous
 }
 
+// A goType is one type in the JSON of labgob.Describe. Type, Key and Elem are indexes in Types.types.
 type goType struct {
 	Kind   string `json:"kind"`
 	Name   string `json:"name"`
@@ -68,7 +74,7 @@ type goType struct {
 	Length int `json:"length"`
 }
 
-// unknownType means that there is no such type, or more than one.
+// unknownType replaces an index in Types.types if no type matches, or more than one does.
 const unknownType = -1
 
 // Parse parses the JSON of labgob's Describe.
@@ -87,6 +93,7 @@ func Parse(description []byte) (*Types, error) {
 	if d.Version != 1 {
 		return nil, fmt.Errorf("description of types has version %d; this program knows version 1", d.Version)
 	}
+
 	t := &Types{types: d.Types, byName: make(map[string]int), byShape: make(map[string]int)}
 	for _, c := range d.Concrete {
 		t.byName[c.Name] = c.Type
@@ -102,12 +109,14 @@ func Parse(description []byte) (*Types, error) {
 	return t, nil
 }
 
-// Limits for comparing types. In a malicious stream, types may contain each other many times.
+// These constants limit the nesting depth and the number of struct fields in a shape (see Types.shape). Without them,
+// a malicious stream whose types contain each other many times would produce huge shapes.
 const (
 	shapeDepth  = 2
 	shapeFields = 100
 )
 
+// typeAt returns the type with index i, or an empty type if there is none.
 func (t *Types) typeAt(i int) *goType {
 	if t == nil || i < 0 || i >= len(t.types) {
 		return &goType{Key: unknownType, Elem: unknownType}
@@ -115,11 +124,14 @@ func (t *Types) typeAt(i int) *goType {
 	return &t.types[i]
 }
 
+// shape describes the structure of type i down to the given depth, such as "struct{Term int;OK bool;}". A type in a
+// stream is matched with the Go type of the same shape.
 func (t *Types) shape(i, depth int) string {
 	d := t.typeAt(i)
 	if depth == 0 {
 		return d.Kind
 	}
+
 	switch d.Kind {
 	case "struct":
 		var b strings.Builder
@@ -141,7 +153,7 @@ func (t *Types) shape(i, depth int) string {
 	return d.Kind
 }
 
-// find returns the only type that a type of the stream can be, or unclear.
+// find returns the index of the only Go type that has the shape of w, or unknownType. It caches the result in w.
 func (t *Types) find(w *wireType) int {
 	if t == nil || w.isBasic() {
 		return unknownType
@@ -156,14 +168,14 @@ func (t *Types) find(w *wireType) int {
 	return w.goTypeIndex
 }
 
-// wireType is a type as a stream defines it.
+// A wireType is a type as it is defined in a stream.
 type wireType struct {
 	kind        string
 	fields      []wireField
 	key, elem   *wireType
 	length      int
-	searched    bool // whether found is the result of Types.find
-	goTypeIndex int
+	searched    bool // goTypeIndex is valid
+	goTypeIndex int  // the cached result of Types.find
 }
 
 type wireField struct {
@@ -177,10 +189,12 @@ func (w *wireType) isBasic() bool {
 	return w.kind != "struct" && w.kind != "slice" && w.kind != "array" && w.kind != "map"
 }
 
+// shape describes the structure of w in the same format as Types.shape.
 func (w *wireType) shape(depth int) string {
 	if depth == 0 {
 		return w.kind
 	}
+
 	switch w.kind {
 	case "struct":
 		var b strings.Builder
@@ -205,7 +219,7 @@ func (w *wireType) shape(depth int) string {
 var basicKinds = [...]string{1: "bool", "int", "uint", "float", "complex", "string", "bytes", "interface", "gob",
 	"binary"}
 
-// basicWires contains the types that need no definition, by number.
+// basicWires contains the predefined types, indexed by their numbers in a stream.
 var basicWires = func() (ws [16]*wireType) {
 	for i := 1; i < len(basicKinds); i++ {
 		ws[i] = &wireType{kind: basicKinds[i]}
@@ -213,12 +227,14 @@ var basicWires = func() (ws [16]*wireType) {
 	return ws
 }()
 
-// taggedTypeNames contains the types of interface values that need no definition, starting with tag 1.
+// taggedTypeNames lists the types that an interface value can have without a definition. The value starts with a tag,
+// which is the index in this list plus 1.
 var taggedTypeNames = strings.Fields("int int8 int16 int32 int64 uint uint8 uint16 uint32 uint64 " +
 	"float32 float64 complex64 complex128 uintptr bool string " +
 	"[]uint8 []int []int8 []int16 []int32 []int64 []uint []uint16 []uint32 []uint64 " +
 	"[]float32 []float64 []complex64 []complex128 []uintptr []bool []string")
 
+// taggedWire returns the wire type for a name in taggedTypeNames.
 func taggedWire(name string) *wireType {
 	if name == "[]uint8" {
 		return &wireType{kind: "bytes"}
@@ -232,30 +248,31 @@ func taggedWire(name string) *wireType {
 	return &wireType{kind: strings.TrimRight(name, "0123456789")}
 }
 
-// Limits of what is shown, so that a trace cannot fill the memory.
+// These limits keep the decoded values of a huge or malicious stream from filling the memory.
 const (
 	maxValues = 100_000
 	maxDepth  = 200
 	maxText   = 200 // bytes of a string or []byte
 )
 
-// reader is the unread part of a stream. Its methods panic with damage if the stream is damaged.
+// A reader decodes a stream. Its methods panic with a decodeError if the stream is malformed.
 type reader struct {
 	types    *Types
-	b        []byte
-	values   int
-	wires    []*wireType
-	concrete []concreteType
+	b        []byte         // the unread bytes
+	values   int            // the number of values so far, limited by maxValues
+	wires    []*wireType    // the composite types that the stream defined so far
+	concrete []concreteType // the types for interface values that it defined so far
 
-	termField string // see ScanTerms
+	termField string // the name of the field that ScanTerms stores in Item.Term
 }
 
+// A concreteType is a named type that can be sent in an interface.
 type concreteType struct {
 	name string
 	typ  *wireType
 }
 
-// decodeError is the reason why the rest of a stream is unreadable.
+// A decodeError is the value with which a reader panics. It explains why the rest of the stream is unreadable.
 type decodeError struct{ error }
 
 func fail(format string, args ...any) { panic(decodeError{fmt.Errorf(format, args...)}) }
@@ -284,6 +301,8 @@ func (r *reader) take(n uint64) []byte {
 	return b
 }
 
+// uint reads an unsigned number. A number up to 247 takes one byte. A larger one is a byte 247+n, followed by n bytes
+// in little-endian order.
 func (r *reader) uint() uint64 {
 	c := r.take(1)[0]
 	if c <= 247 {
@@ -294,6 +313,7 @@ func (r *reader) uint() uint64 {
 	return binary.LittleEndian.Uint64(b[:])
 }
 
+// int reads a zigzag-encoded signed number.
 func (r *reader) int() int64 {
 	u := r.uint()
 	return int64(u>>1) ^ -int64(u&1)
@@ -319,13 +339,15 @@ func (r *reader) readMessage() Value {
 	return v
 }
 
-// readHead reads a message up to its value. It returns the value's type, and the stream after the message.
+// readHead reads the length, the type and the type definitions of a message, and leaves the message's value in r.b. It
+// returns the value's type, and the stream after the message.
 func (r *reader) readHead() (w *wireType, rest []byte) {
 	body := r.bytes()
 	rest = r.b
 	r.b = body
+
 	head := r.uint()
-	if head&1 != 0 {
+	if head&1 != 0 { // type definitions follow
 		defs := r.bytes()
 		value := r.b
 		r.define(defs)
@@ -334,6 +356,8 @@ func (r *reader) readHead() (w *wireType, rest []byte) {
 	return r.typeByNumber(head / 2), rest
 }
 
+// typeByNumber returns the type with the number n. Numbers below 16 are predefined, and 16+i is the i-th composite
+// type of the stream.
 func (r *reader) typeByNumber(n uint64) *wireType {
 	if n < 16 && basicWires[n] != nil {
 		return basicWires[n]
@@ -344,9 +368,10 @@ func (r *reader) typeByNumber(n uint64) *wireType {
 	return r.wires[n-16]
 }
 
+// readDefinition reads one type definition, and adds its types to the reader.
 func (r *reader) readDefinition() {
 	switch what := r.uint(); what {
-	case 0:
+	case 0: // a block of composite types, which may refer to each other
 		rest := r.uint()
 		block := &reader{b: r.take(rest)}
 		n := block.count()
@@ -354,6 +379,9 @@ func (r *reader) readDefinition() {
 		for i := 0; i < n; i++ {
 			r.wires = append(r.wires, new(wireType))
 		}
+
+		// ref reads a reference to a type. 16+2i is the i-th type of this block, and 17+2i is the i-th type of the
+		// whole stream.
 		ref := func() *wireType {
 			switch k := block.uint(); {
 			case k < 16:
@@ -364,6 +392,7 @@ func (r *reader) readDefinition() {
 				return r.typeByNumber((k-17)/2 + 16)
 			}
 		}
+
 		for _, w := range r.wires[first:] {
 			switch kind := block.uint(); kind {
 			case 1:
@@ -387,7 +416,7 @@ func (r *reader) readDefinition() {
 				fail("unknown kind of type %d", kind)
 			}
 		}
-	case 1:
+	case 1: // a concrete type for interface values
 		name := string(r.bytes())
 		r.concrete = append(r.concrete, concreteType{name, r.typeByNumber(r.uint())})
 	default:
@@ -397,7 +426,7 @@ func (r *reader) readDefinition() {
 
 var errTooMuch = errors.New("more than can be shown")
 
-// countValue enforces the limits for one more value.
+// countValue counts one more value, and panics if that exceeds maxValues or maxDepth.
 func (r *reader) countValue(depth int) {
 	r.values++
 	if r.values > maxValues || depth > maxDepth {
@@ -405,7 +434,7 @@ func (r *reader) countValue(depth int) {
 	}
 }
 
-// readValue reads a value of type w. i is its number in the module's description.
+// readValue reads a value of type w. i is the index of its Go type in r.types, or unknownType.
 func (r *reader) readValue(w *wireType, i, depth int) Value {
 	r.countValue(depth)
 	d := r.types.typeAt(i)
@@ -413,6 +442,7 @@ func (r *reader) readValue(w *wireType, i, depth int) Value {
 		i = r.types.find(w)
 		d = r.types.typeAt(i)
 	}
+
 	v := Value{Kind: w.kind, Type: d.Name}
 	switch w.kind {
 	case "bool":
@@ -451,6 +481,7 @@ func (r *reader) readValue(w *wireType, i, depth int) Value {
 	return v
 }
 
+// readFields reads the fields of a struct into v. Fields that were not sent are marked as Omitted.
 func (r *reader) readFields(v *Value, w *wireType, d *goType, depth int) {
 	sent := make([]bool, len(w.fields))
 	goTypeOf := func(k int) int {
@@ -459,11 +490,15 @@ func (r *reader) readFields(v *Value, w *wireType, d *goType, depth int) {
 		}
 		return unknownType
 	}
+
 	v.Fields = make([]Field, len(w.fields))
 	read := func(k int) {
 		v.Fields[k].Value = r.readValue(w.fields[k].typ, goTypeOf(k), depth+1)
 		sent[k] = true
 	}
+
+	// A small struct starts with a bit mask of the fields that were sent. In a larger one, each field starts with its
+	// distance from the previous field, and a distance of 0 ends the struct.
 	if len(w.fields) <= 8 {
 		mask := r.take(1)[0]
 		for k := range w.fields {
@@ -484,6 +519,7 @@ func (r *reader) readFields(v *Value, w *wireType, d *goType, depth int) {
 			read(k)
 		}
 	}
+
 	for k, f := range w.fields {
 		v.Fields[k].Name = f.name
 		if !sent[k] {
@@ -493,7 +529,7 @@ func (r *reader) readFields(v *Value, w *wireType, d *goType, depth int) {
 	}
 }
 
-// zeroText returns the text of a field that was left out.
+// zeroText returns the text of the zero value of a kind.
 func zeroText(kind string) string {
 	switch kind {
 	case "bool":
@@ -510,7 +546,7 @@ func zeroText(kind string) string {
 	return "zero"
 }
 
-// readInterface reads the value in an interface. It returns v if there is none.
+// readInterface reads the value in an interface. For a nil interface, it returns v with the text "nil".
 func (r *reader) readInterface(v Value, depth int) Value {
 	switch tag := r.uint(); {
 	case tag == 0:
@@ -540,6 +576,7 @@ func (r *reader) readInterface(v Value, depth int) Value {
 	return v
 }
 
+// shorten formats the first maxText bytes of b with text. If b is longer, it appends the full length.
 func shorten(b []byte, text func([]byte) string) string {
 	if len(b) <= maxText {
 		return text(b)
@@ -547,8 +584,8 @@ func shorten(b []byte, text func([]byte) string) string {
 	return text(b[:maxText]) + "... (" + strconv.Itoa(len(b)) + " bytes)"
 }
 
-// formatSelfEncoded returns the text of a value that encodes itself. It knows times, and shows others as
-// bytes.
+// formatSelfEncoded formats a value whose type implements GobEncoder or BinaryMarshaler. It decodes a time.Time, and
+// shows all other types in hexadecimal.
 func formatSelfEncoded(name string, b []byte) string {
 	if name == "time.Time" {
 		var t time.Time
@@ -609,9 +646,8 @@ func (v Value) write(b *strings.Builder) {
 	}
 }
 
-// Brief returns the value on one line with at most the given number of characters. It contains
-// the fields of a struct as Name:value, including zero ones, and the length of a slice, with its
-// elements if there is room. It contains no names of types.
+// Brief formats the value on one line of at most maxLen characters, such as "Term:3 Entries:[12×] Commit:0". It
+// includes fields that are zero, but no type names. A slice that doesn't fit is shown as its length.
 func (v Value) Brief(maxLen int) string {
 	s := v.brief(maxLen)
 	if r := []rune(s); len(r) > maxLen {
@@ -630,7 +666,7 @@ func (v Value) allFields(longStrings bool) string {
 	const (
 		listRoom  = 32 // characters; a longer list shows only its length
 		fieldRoom = 120
-		maxFields = 50 // more than any honest message has
+		maxFields = 50 // more than any real message has
 	)
 	if v.Kind != "struct" {
 		return v.Brief(fieldRoom)
@@ -648,7 +684,7 @@ func (v Value) allFields(longStrings bool) string {
 	return strings.Join(parts, " ")
 }
 
-// Uncut returns Brief if that has room for every field, and else AllFields.
+// Uncut returns the result of Brief if no field is cut off, and the result of AllFields otherwise.
 func (v Value) Uncut(maxLen int) string {
 	if s := v.brief(maxLen); len([]rune(s)) <= maxLen {
 		return s
@@ -656,6 +692,7 @@ func (v Value) Uncut(maxLen int) string {
 	return v.AllFields()
 }
 
+// brief is Brief without the final truncation, so its result may exceed maxLen.
 func (v Value) brief(maxLen int) string {
 	switch v.Kind {
 	case "struct":

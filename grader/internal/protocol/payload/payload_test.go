@@ -157,7 +157,7 @@ func TestWithChangesOnlyOneField(t *testing.T) {
 			{Name: "X", Value: 70000}: func(v *large) { v.Inner.X = 70000 },
 			{Name: "Yes", Value: 1}:   func(v *large) { v.Inner.Yes = true },
 			{Name: "Yes"}:             func(v *large) { v.Inner.Yes = false },
-			{Name: "Term", Value: 9}:  func(*large) {}, // it is in a list
+			{Name: "Term", Value: 9}:  func(*large) {}, // fields inside a slice don't change
 		} {
 			b, err := labgob.Marshal(before)
 			if err != nil {

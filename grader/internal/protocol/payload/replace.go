@@ -5,25 +5,28 @@ import (
 	"slices"
 )
 
-// ReplaceField returns a message in which each field with the name of n has the value of n. These fields must be among
-// the message's Flat.Numbers. It returns nil if the message is damaged.
+// ReplaceField returns a copy of a labgob message in which each field named n.Name has the value n.Value. It changes
+// only integers and bools outside of slices, arrays, maps and interfaces. It returns nil if the message is malformed.
 func ReplaceField(message []byte, n Number) (changed []byte) {
 	defer recoverDecodeError(func() { changed = nil })
+
 	body := (&reader{b: message}).bytes()
 	r := &reader{b: message}
 	w, _ := r.readHead()
 	head := body[:len(body)-len(r.b)]
+
 	body = slices.Concat(head, r.rewrite(w, n, 0))
 	return append(appendUint(nil, uint64(len(body))), body...)
 }
 
-// rewrite reads a value, and returns its encoding after the change.
+// rewrite reads a value of type w, and returns its encoding with the field n replaced.
 func (r *reader) rewrite(w *wireType, n Number, depth int) (out []byte) {
 	if w.kind != "struct" {
 		start := r.b
 		r.readValue(w, unknownType, depth)
 		return start[:len(start)-len(r.b)]
 	}
+
 	r.countValue(depth)
 	mask, last := byte(0), -1
 	for k, sent := range r.fieldsSent(w) {
@@ -38,6 +41,7 @@ func (r *reader) rewrite(w *wireType, n Number, depth int) (out []byte) {
 		if value == nil {
 			continue
 		}
+
 		if !w.usesFieldMask() {
 			out = appendUint(out, uint64(k-last))
 		}
@@ -45,6 +49,7 @@ func (r *reader) rewrite(w *wireType, n Number, depth int) (out []byte) {
 		mask = mask | 1<<k
 		last = k
 	}
+
 	if w.usesFieldMask() {
 		return append([]byte{mask}, out...)
 	}
@@ -53,7 +58,7 @@ func (r *reader) rewrite(w *wireType, n Number, depth int) (out []byte) {
 
 func encodeNumber(w *wireType, v int64) []byte {
 	if w.kind == "int" {
-		return appendUint(nil, uint64(v<<1^v>>63))
+		return appendUint(nil, uint64(v<<1^v>>63)) // zigzag encoding
 	}
 	return appendUint(nil, uint64(v))
 }

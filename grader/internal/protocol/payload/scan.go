@@ -2,35 +2,37 @@ package payload
 
 import "iter"
 
-// Flat is a message or saved state without its structure. It is much cheaper than Values.
+// Flat lists the contents of a message or saved state, without their nesting. It is much cheaper to decode than a tree
+// of Values.
 type Flat struct {
-	Numbers []Number // outside of lists
-	Blobs   [][]byte // bytes and strings that aren't empty, outside of interfaces
-	Items   []Item   // the structs in lists and maps
-	// First has the numbers of the first item.
+	Numbers []Number // the integers and bools outside of slices, arrays and maps
+	Blobs   [][]byte // the non-empty byte slices and strings outside of interfaces
+	Items   []Item   // the structs in slices, arrays and maps
+	// First contains the integers and bools of the first item.
 	First []Number
-	// Other is set if there is a value that none of the fields above shows.
+	// Other is true if the data contains a value that the fields above don't represent, such as a float.
 	Other bool
 }
 
-// Number is an integer or a bool. Name is empty unless it is a field.
+// Number is an integer, or a bool with the Value 0 or 1. Name is empty unless the number is a struct field.
 type Number struct {
 	Name  string
 	Value int64
 	Bool  bool
 }
 
-// Item is a struct in a list, such as an entry of a log.
+// Item is a struct in a slice, array or map, typically a log entry.
 type Item struct {
-	Term    int64 // or 0 if it has no such field
+	Term    int64 // 0 if the struct has no term field
 	Command Command
 }
 
-// Command identifies an int or a string in an interface. The zero value stands for neither.
+// Command is a comparable fingerprint of the command in a log entry, which is an int or a string in an interface. The
+// zero value means that the entry has no such command.
 type Command struct {
 	set    bool
-	number int64    // or the length of a string
-	start  [16]byte // of a string
+	number int64    // the int, or the length of the string
+	start  [16]byte // the first bytes of the string
 }
 
 // IntCommand returns the Command for an int.
@@ -44,17 +46,17 @@ func TextCommand(b []byte) Command {
 	return c
 }
 
-// Tags of interface values. See tagged.
+// The tags of int and string in interface values: their positions in taggedTypeNames, counted from 1.
 const (
 	tagInt    = 1
 	tagString = 17
 )
 
-// Scan reads a stream. It returns nil if that is damaged, has another format or is too long.
-// The term of an item is its field Term.
+// Scan decodes a stream. It returns nil if the stream is malformed, has another format, or contains too many values.
+// Item.Term comes from the field named Term.
 func Scan(data []byte) *Flat { return ScanTerms(data, "Term") }
 
-// recoverDecodeError is deferred. It ends a panic of the reader and calls f.
+// recoverDecodeError recovers from a panic with a decodeError and calls f. It must be called with defer.
 func recoverDecodeError(f func()) {
 	switch p := recover().(type) {
 	case nil:
@@ -65,7 +67,7 @@ func recoverDecodeError(f func()) {
 	}
 }
 
-// ScanTerms is like Scan, but the term of an item is the field with this name.
+// ScanTerms is like Scan, but takes Item.Term from the field named termField.
 func ScanTerms(data []byte, termField string) (f *Flat) {
 	defer recoverDecodeError(func() { f = nil })
 	f = &Flat{Numbers: make([]Number, 0, 6)}
@@ -77,7 +79,8 @@ func ScanTerms(data []byte, termField string) (f *Flat) {
 	return f
 }
 
-// scan adds a value to f. item is the Item that contains it, or nil.
+// scan reads a value of type w and adds it to f. name is the value's field name, and item is the Item that contains
+// the value, or nil.
 func (r *reader) scan(f *Flat, w *wireType, name string, item *Item, depth int) {
 	r.countValue(depth)
 	switch w.kind {
@@ -97,6 +100,7 @@ func (r *reader) scan(f *Flat, w *wireType, name string, item *Item, depth int) 
 		case tag == tagString && item != nil && !item.Command.set:
 			item.Command = TextCommand(r.bytes())
 		case tag != 0:
+			// The value is not a command. Go back to its tag, and skip it.
 			r.b, f.Other = start, true
 			r.readInterface(Value{}, depth)
 		}
@@ -128,6 +132,7 @@ func (r *reader) scanList(f *Flat, w *wireType, depth int) {
 	if f.Items == nil {
 		f.Items = make([]Item, 0, min(n, maxValues))
 	}
+
 	var item Item
 	for range n {
 		if w.kind == "map" {
@@ -150,6 +155,8 @@ func (r *reader) scanFields(f *Flat, w *wireType, item *Item, depth int) {
 			r.scan(f, field.typ, field.name, item, depth+1)
 			continue
 		}
+
+		// The encoder omits fields that are zero.
 		r.countValue(depth)
 		if field.typ.isNumeric() {
 			r.addNumber(f, Number{field.name, 0, field.typ.kind == "bool"}, item)
@@ -159,11 +166,12 @@ func (r *reader) scanFields(f *Flat, w *wireType, item *Item, depth int) {
 
 func (w *wireType) isNumeric() bool { return w.kind == "int" || w.kind == "uint" || w.kind == "bool" }
 
-// usesFieldMask reports whether a struct begins with a mask of the fields that follow. In a large one, each field has its
-// distance from the one before it.
+// usesFieldMask reports whether a struct of type w starts with a bit mask of the fields that were sent. In a larger
+// struct, each field instead starts with its distance from the previous field.
 func (w *wireType) usesFieldMask() bool { return len(w.fields) <= 8 }
 
-// fieldsSent yields the position of each field of a struct, and whether it was sent. If so, the caller must read it.
+// fieldsSent yields the index of each field of a struct, and whether the field was sent. The caller must read each
+// sent field before it continues.
 func (r *reader) fieldsSent(w *wireType) iter.Seq2[int, bool] {
 	return func(yield func(int, bool) bool) {
 		mask, next := byte(0), -1

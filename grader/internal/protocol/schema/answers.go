@@ -6,13 +6,17 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/protocol/payload"
 )
 
-// This file finds a field by its effect: a server repeats its life with one field of some replies changed.
+// This file finds the field of a reply that means yes, such as VoteGranted, without relying on its name. It takes a
+// success (a won election or a commit) from an experiment, and replays the winning server's events with one field of
+// the replies changed. If the success no longer happens, the field is part of the answer.
 
-// maxTrialFields limits the cost for a program with huge replies. Real ones have at most half as many fields.
+// maxTrialFields is the largest number of reply fields for which replays are tried. It limits the cost for a program
+// with huge replies. Real programs have at most half as many fields.
 const maxTrialFields = 16
 
-// learnAnswer finds the fields without which a reply leads to no success. A bool or a constant says yes. A number
-// that varies may say how much the reply confirms.
+// learnAnswer sets r.yesValues and r.ignoredFields by replaying a success with each unexplained reply field set to 0
+// and to 1. A field that matters is part of the answer if it is a bool or a constant. If it is a varying number, it
+// may count the accepted entries, so it goes into neither list.
 func (l *learner) learnAnswer(r *rpc, method string) {
 	var replayed *success
 	var replies [][]Field
@@ -20,16 +24,18 @@ func (l *learner) learnAnswer(r *rpc, method string) {
 	for _, s := range l.successes {
 		for _, e := range s.exchanges(method, r.kind) {
 			if replayed == nil {
-				replayed = &s // the earliest one is the cheapest to repeat
+				replayed = &s // the earliest success is the cheapest to replay
 			}
 			replies = append(replies, e.reply.Numbers)
 			winners[s.server.node] = true
 		}
 	}
-	// With a single winner, its number would look like a constant.
+
+	// If the same server always won, a field with that server's ID would look like a constant.
 	if len(winners) < 2 || len(replies[0]) > maxTrialFields {
 		return
 	}
+
 	m := l.fillFromNames(r.reply, replies[0], guessReplyField)
 	candidates := slices.DeleteFunc(slices.Clone(replies[0]), m.explains)
 	calls := replayed.exchanges(method, r.kind)
@@ -37,7 +43,7 @@ func (l *learner) learnAnswer(r *rpc, method string) {
 	var yes []Field
 	ignored := []string{}
 	for _, f := range candidates {
-		// Both values are below the index of any success.
+		// Every replayed commit has an index above 1, so both values prevent it if the field is a match index.
 		zero := Field{Name: f.Name, Bool: f.Bool}
 		one := Field{Name: f.Name, Value: 1, Bool: f.Bool}
 		zeroStops := l.preventsSuccess(replayed, calls, zero)
@@ -53,8 +59,10 @@ func (l *learner) learnAnswer(r *rpc, method string) {
 			yes = append(yes, f)
 		}
 	}
+
 	switch {
-	case !l.replaySucceeds(replayed, nil): // then the trials prove nothing
+	case !l.replaySucceeds(replayed, nil):
+		// Even the unchanged replay fails, so the changed replays prove nothing.
 	case len(ignored) < len(candidates):
 		r.yesValues, r.ignoredFields = yes, ignored
 		if named := guessYesValues(candidates); named != nil && yes != nil && !hasAll(yes, named) {
@@ -65,8 +73,9 @@ func (l *learner) learnAnswer(r *rpc, method string) {
 	}
 }
 
-// guessIgnoredAnswer serves a program that succeeds whatever the replies say. If the only field that is ever set in the
-// replies to good requests is a bool that is always true, it is the answer.
+// guessIgnoredAnswer finds the answer field in a buggy program that succeeds regardless of the replies. The replies
+// belong to requests that deserved a yes. So if one bool is true in all of them, and no other candidate field is ever
+// set, that bool is the answer. Otherwise both results are nil.
 func guessIgnoredAnswer(candidates []Field, replies [][]Field) (yes []Field, ignored []string) {
 	ignored = []string{}
 	for _, f := range candidates {
@@ -85,7 +94,8 @@ func guessIgnoredAnswer(candidates []Field, replies [][]Field) (yes []Field, ign
 	return yes, ignored
 }
 
-// exchanges returns the calls of a method that began and ended on the way to a success of this kind.
+// exchanges returns the calls of a method that s.server sent and completed between s.begin and s.end. It returns nil
+// if s is not of the given kind.
 func (s *success) exchanges(method string, kind Kind) (found []*exchange) {
 	if s.kind != kind {
 		return nil
@@ -99,7 +109,7 @@ func (s *success) exchanges(method string, kind Kind) (found []*exchange) {
 	return found
 }
 
-// preventsSuccess reports whether the success fails to happen if a field has this value in all replies.
+// preventsSuccess reports whether s no longer happens if the field f has f's value in the replies to all calls.
 func (l *learner) preventsSuccess(s *success, calls []*exchange, f Field) bool {
 	changed := map[*step][]byte{}
 	for _, e := range calls {
@@ -110,10 +120,12 @@ func (l *learner) preventsSuccess(s *success, calls []*exchange, f Field) bool {
 	return len(changed) > 0 && !l.replaySucceeds(s, changed)
 }
 
-// replaySucceeds reports whether the success happens again if some steps get other messages.
+// replaySucceeds replays the events of s.server on a new server, and reports whether s happens again. changed maps
+// steps to replacements for the bodies of their messages.
 func (l *learner) replaySucceeds(s *success, changed map[*step][]byte) bool {
 	server := l.factory(s.server.node, 1, s.server.seed)
 	defer server.Close()
+
 	var now status
 	for _, step := range s.server.steps[:s.end+1] {
 		event := step.event

@@ -6,19 +6,21 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// A Call is one delivery of a request, with its reply. A request that arrives twice has two.
+// A Call is one delivery of an RPC request, together with its reply. If the network duplicates a request, each copy
+// gets a separate Call.
 type Call struct {
-	ID       uint64 // of the request
+	ID       uint64 // the request's message ID
 	From, To int
-	Method   string // without the type, such as "RequestVote"
-	// The positions at which the request left and arrived, and those at which the reply did; 0 before that.
+	Method   string // without the receiver type, such as "RequestVote"
+	// These are positions of records, as passed to Calls.Watch, or 0 before the event happens. Sent and Arrived are
+	// the departure and arrival of the request. Answered and Returned are the departure and arrival of the reply.
 	Sent, Arrived, Answered, Returned int
 
 	request *lazyRequest
 	reply   *Reply
 }
 
-// A lazyRequest is a request that is read only on demand, because many never arrive.
+// A lazyRequest is a request that is decoded on first use, because many requests never arrive.
 type lazyRequest struct {
 	calls   *Calls
 	method  string
@@ -26,7 +28,7 @@ type lazyRequest struct {
 	decoded *Request
 }
 
-// Request returns what the request says. It never returns nil.
+// Request returns the decoded request. It never returns nil.
 func (c *Call) Request() *Request {
 	l := c.request
 	if l.decoded == nil {
@@ -36,7 +38,7 @@ func (c *Call) Request() *Request {
 	return l.decoded
 }
 
-// Reply returns what the reply says. Before there is a reply, all of that is unknown.
+// Reply returns the decoded reply. If no reply was sent yet, all fields of the result are unknown.
 func (c *Call) Reply() *Reply {
 	if c.reply == nil {
 		return new(Reply)
@@ -44,16 +46,17 @@ func (c *Call) Reply() *Reply {
 	return c.reply
 }
 
-// Readable reports whether the kind of the request and the answer are established.
+// Readable reports whether both the kind of the request and the answer are known.
 func (c *Call) Readable() bool { return c.Request().Kind != Unknown && c.Reply().Answer != Unclear }
 
-// Refused reports whether the reply says no.
+// Refused reports whether the reply is known to be negative.
 func (c *Call) Refused() bool { return c.Reply().Answer == No }
 
-// Accepted reports whether the reply says yes. That may be to a poll, or to a part of the request.
+// Accepted reports whether the reply is known to be positive. Unlike Granted and Confirmed, it is also true for a
+// pre-vote, and for a reply that may accept only a part of the request.
 func (c *Call) Accepted() bool { return c.Reply().Answer == Yes }
 
-// Granted reports whether the reply gives a real vote.
+// Granted reports whether the reply grants a real vote, as opposed to a pre-vote.
 func (c *Call) Granted() bool { return c.isBinding() && c.Request().Kind == Vote }
 
 // Confirmed reports whether the reply confirms all entries of the request, or a whole snapshot.
@@ -61,7 +64,8 @@ func (c *Call) Confirmed() bool {
 	return c.isBinding() && c.Request().Kind.FromLeader() && !c.Request().Chunk
 }
 
-// isBinding reports whether the reply says yes without limits. With a newer term, its sender is just deposed.
+// isBinding reports whether the reply accepts the whole request. A reply with a higher term doesn't count, because it
+// only makes the caller step down.
 func (c *Call) isBinding() bool {
 	return c.Accepted() && !c.reply.Qualified && !c.reply.Term.Above(c.Request().Term.value)
 }
@@ -69,10 +73,10 @@ func (c *Call) isBinding() bool {
 // Calls pairs the requests of a run with their replies.
 type Calls struct {
 	schema   *Schema
-	sent     map[uint64]*Call   // by the ID of the request or the reply
-	handling map[uint64][]*Call // by the ID of the request: the deliveries without a reply
+	sent     map[uint64]*Call   // by the message ID of the request or the reply
+	handling map[uint64][]*Call // the delivered but unanswered calls, by the request's message ID
 
-	// Most short messages repeat earlier ones.
+	// These maps cache decoded messages, because most short messages repeat earlier ones.
 	requests map[requestKey]*Request
 	replies  map[replyKey]*Reply
 }
@@ -85,11 +89,11 @@ type (
 	}
 )
 
-// maxCachedSize is the size in bytes up to which a message is read only once. Longer ones have entries, and
+// maxCachedSize is the size in bytes of the largest message that is cached. Longer messages carry log entries, and
 // rarely repeat.
 const maxCachedSize = 256
 
-// NewCalls returns a Calls for one run of a program with this vocabulary, which may be nil.
+// NewCalls returns a Calls for one run of a program with the schema v, which may be nil.
 func NewCalls(v *Schema) *Calls {
 	return &Calls{
 		schema: v, sent: map[uint64]*Call{}, handling: map[uint64][]*Call{},
@@ -97,18 +101,21 @@ func NewCalls(v *Schema) *Calls {
 	}
 }
 
-// Watch takes the next record and its position, which must be positive. It returns the call that the record
-// belongs to, or nil. Exactly one of the call's positions then equals at. The Call of an arrival is updated when
-// the reply leaves. All others stay as they are.
+// Watch processes the next record of the run. at is the record's position, which must be positive. Watch returns the
+// call that the record belongs to, or nil. Exactly one of the call's four positions equals at.
+//
+// The Call that is returned when a request arrives is updated in place when the reply is sent. All other returned
+// Calls never change.
 func (all *Calls) Watch(r *sim.Record, at int) *Call {
 	switch {
 	case r.Kind == sim.RecReceive:
 		return all.onReceive(r, at)
 	case r.Kind != sim.RecSend:
 		return nil
-	case sim.MsgKind(r.Term) == sim.MsgReply:
+	case sim.MsgKind(r.Term) == sim.MsgReply: // a RecSend record stores the kind of message in Term
 		return all.onReplySent(r, at)
 	}
+
 	_, method, _ := strings.Cut(r.Name, ".")
 	c := &Call{
 		ID: r.ID, From: r.Node, To: r.Peer, Method: method, Sent: at,
@@ -118,13 +125,16 @@ func (all *Calls) Watch(r *sim.Record, at int) *Call {
 	return c
 }
 
-// Of returns the call as it was when a request or a reply left, or nil if no message has this ID.
+// Of returns the call to which the message with this ID belongs, in its state when that message was sent. It returns
+// nil for an unknown ID.
 func (all *Calls) Of(id uint64) *Call { return all.sent[id] }
 
+// onReceive handles the arrival of a request or a reply. It copies the Call, because the message may arrive again.
 func (all *Calls) onReceive(r *sim.Record, at int) *Call {
 	if all.sent[r.ID] == nil {
 		return nil
 	}
+
 	c := *all.sent[r.ID]
 	if c.reply != nil {
 		c.Returned = at
@@ -135,19 +145,23 @@ func (all *Calls) onReceive(r *sim.Record, at int) *Call {
 	return &c
 }
 
+// onReplySent attaches a reply to the oldest unanswered delivery of its request.
 func (all *Calls) onReplySent(r *sim.Record, at int) *Call {
 	waiting := all.handling[r.Call]
 	if len(waiting) == 0 {
 		return nil
 	}
+
 	c := waiting[0]
 	if len(waiting) == 1 {
 		delete(all.handling, r.Call)
 	} else {
-		// This reply may be the one to the copy, so the next one may belong to the first arrival.
+		// The request was duplicated, and its handlers may finish in any order. The next reply could thus belong to
+		// the first delivery, so it gets the earlier arrival position too.
 		waiting[1].Arrived = c.Arrived
 		all.handling[r.Call] = waiting[1:]
 	}
+
 	c.reply = all.readReply(c.Request(), r.Data)
 	c.Answered = at
 	all.sent[r.ID] = c

@@ -1,45 +1,52 @@
-// Package schema reads the messages of a student's servers. It is the only package that knows what an RPC or a
-// field means.
+// Package schema interprets the messages and the saved state of a student's Raft. Students choose their own RPCs and
+// field names, so the grader must find out which method requests votes, which field is the term, and so on. A [Schema]
+// is that knowledge for one program. No other package knows what an RPC or a field means.
 //
 // # Reading a run
 //
-// Pass each record to a [Calls], which pairs requests with their replies:
+// Pass each record of the simulator to a [Calls], which pairs requests with their replies:
 //
-//	calls := facts.NewCalls(vocabulary)
+//	calls := schema.NewCalls(programSchema)
 //	for at, record := range records {
 //		if c := calls.Watch(record, at); c != nil && at == c.Answered && c.Granted() {
-//			// server c.To has just voted for c.From, in the term c.Request().Term
+//			// Server c.To just voted for c.From, in term c.Request().Term.
 //		}
 //	}
 //
-// [Schema.Request] and [Schema.Reply] read single messages. [Schema.KindOf] classifies a method, even
-// if its messages are still empty.
+// [Schema.Request] and [Schema.Reply] decode single messages, and [Schema.State] decodes saved state. [Schema.KindOf]
+// classifies a method, even if the student's messages have no fields yet.
 //
-// # Established or unknown
+// # Known or unknown
 //
-// Each fact is either established or unknown, and each zero value is unknown. A predicate such as [Number.Below]
-// or [Call.Refused] reports true only if the fact is established. So never accuse a server because a predicate
-// is false: !c.Accepted() doesn't mean c.Refused().
+// Any piece of information may be unknown, and the zero value always means unknown. A predicate such as [Number.Below]
+// or [Call.Refused] returns true only if it is sure. So never report a bug because a predicate is false: !c.Accepted()
+// doesn't imply c.Refused(). An unknown field thus switches off the checks that depend on it. [Schema.Limitations]
+// lists these checks for the student.
 //
-// # The vocabulary
+// # One schema per program
 //
-// A [Schema] belongs to a program, not to a run. In package grader, Program.vocabulary returns it, and code
-// that reads a recorded run takes it as an argument. Tests aim their faults with it, so code that repeats a run
-// must call Program.runTest, not Lab.Run. A Vocabulary is safe for concurrent use. A nil *Vocabulary is valid and
-// relies on the usual names, which suits tests with written records. [Schema.Gaps] lists what can't be read in
-// a program, and which checks are therefore off.
+// A Schema belongs to a program, not to a run. Package grader learns it before the program's first test, and code that
+// reads a recorded run takes it as an argument. Tests use the schema to target their faults, so a run repeats exactly
+// only with the same schema. Package grader must therefore repeat runs with Program.runTest, which passes the schema,
+// and not with Lab.Run.
 //
-// # How meanings are established
+// A Schema is safe for concurrent use. A nil *Schema is valid and relies on the usual field names, which suits tests
+// with handwritten records.
 //
-// [Learn] runs three servers through a few elections and commits, in which GetState and Start tell it each term
-// and index (experiment.go). Then it establishes, without looking at a name:
+// # How a schema is learned
 //
-//   - the kind of a method, from what its requests carry and cause (learn.go);
-//   - terms and indexes, from their values (values.go);
-//   - the answer in a reply, by repeating a server's life with one field changed (trials.go);
+// [Learn] runs experiments: three servers go through a few elections and commits, in which GetState and Start reveal
+// each term and index (experiment.go). Without looking at any name, Learn then determines:
+//
+//   - the purpose of each method, from the contents and the effects of its requests (learn.go);
+//   - the fields for terms and indexes, from their values (values.go);
+//   - the field of a reply that means yes, by replaying a server's events with one field changed (answers.go);
 //   - whether the vote is saved as a plain number (state.go).
 //
-// The usual names (names.go) fill the gaps, which are common in a program with a bug. They suffice only while
-// nothing casts doubt on them. If an experiment contradicts one name, no name counts in that program. A field
-// that neither source explains turns a Vote into a Poll, makes an Append Unknown, and makes a reply Qualified.
+// Experiments learn little from a buggy program that can't elect a leader, so the names that students usually choose
+// explain the remaining methods and fields (names.go). Names alone would not be enough either: they can make a
+// pre-vote look like a real vote. If an experiment contradicts one name, all names in that program are ignored.
+//
+// A field that neither source explains could change the meaning of its message. Such a vote request is classified as
+// [Poll], such an AppendEntries as [Unknown], and such a reply is marked as Qualified.
 package schema

@@ -6,14 +6,15 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// reportEngineFaults returns a factory whose servers set *err when the engine fails, for example without memory.
-// Unlike a server's own panic, that may not happen again.
+// reportEngineFaults returns a factory whose servers set *err if the WebAssembly engine fails, for example because the
+// machine is out of memory. Unlike a panic in the student's code, such a failure is not deterministic.
 func reportEngineFaults(factory sim.Factory, err *error) sim.Factory {
 	return func(node, incarnation int, seed uint64) sim.Server {
 		return faultReporter{factory(node, incarnation, seed), err}
 	}
 }
 
+// A faultReporter wraps a server and stores failures of the engine in *err.
 type faultReporter struct {
 	sim.Server
 	err *error

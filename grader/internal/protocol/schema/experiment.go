@@ -1,5 +1,9 @@
 package schema
 
+// This file runs the experiments from which Learn derives the meaning of a program's messages. An experiment drives
+// three of the student's servers through several rounds, each with an election and a few commits. GetState and Start
+// reveal the true terms and indexes, so the recorded messages can later be compared with them.
+
 import (
 	"slices"
 
@@ -10,30 +14,35 @@ import (
 )
 
 const (
-	// servers is the size of the cluster. One is always cut off, so one reply decides each election and commit.
+	// servers is the size of the cluster. One server is always isolated, so a single reply decides each election and
+	// each commit.
 	servers = 3
-	// rounds gives each server a turn as leader. A round shows logs and snapshots from the round before, so
-	// this leaves one value more than minValues.
+	// rounds is the number of elections, enough for each server to become leader. Vote requests and snapshots describe
+	// the log of the previous round, so five rounds yield four different values, one more than minValues.
 	rounds = 5
 
-	electionTime = 8 * sim.Second // the tests allow 5 s, and here a stale server may disturb first
-	commitTime   = 2 * sim.Second // as in the tests
-	// settleTime lets a follower hear two heartbeats at the usual rate.
+	// electionTime is the time limit for an election. The lab's tests allow 5 s, but here a server with a stale log
+	// may disrupt the election first.
+	electionTime = 8 * sim.Second
+	// commitTime is the time limit for a commit, the same as in the lab's tests.
+	commitTime = 2 * sim.Second
+	// settleTime is long enough for a follower to receive two heartbeats at the usual rate.
 	settleTime = 250 * sim.Millisecond
 
-	// maxCost ends an experiment with a program that floods the network or polls without a pause. A record
-	// costs 1, and so does a KiB of data. The valid designs among the fixtures need less than half of it.
+	// maxCost limits the work of an experiment, in case the program floods the network or polls without a pause. Each
+	// record of the simulator costs 1, plus 1 per KiB of data. The correct servers in the fixtures need less than half
+	// of the limit.
 	maxCost = 12_000
 )
 
-// A status is what a server has shown so far.
+// A status is the externally visible state of a server.
 type status struct {
 	term      int64
 	leads     bool
-	applied   int64
-	installed int64 // the index of a snapshot
-	saved     []byte
-	dead      bool
+	applied   int64  // the highest applied index
+	installed int64  // the last included index of the latest installed snapshot
+	saved     []byte // the latest persisted state
+	dead      bool   // the server failed, for example with a panic
 }
 
 func (s *status) update(effects []sim.Effect) {
@@ -55,14 +64,15 @@ func (s *status) update(effects []sim.Effect) {
 	}
 }
 
+// A step is a server's handling of one event.
 type step struct {
-	number        int
+	number        int // index in recordedServer.steps
 	now           sim.Time
 	event         sim.Event
 	before, after status
 }
 
-// A recordedServer is a server with all its steps. Repeating them needs no other server.
+// A recordedServer wraps a server and records its steps, so that they can be replayed without the other servers.
 type recordedServer struct {
 	sim.Server
 	status
@@ -80,39 +90,44 @@ func (l *recordedServer) Step(now sim.Time, ev *sim.Event, effects []sim.Effect)
 	return effects, deadline
 }
 
-// firstStep returns the number of the first step after which the status is as wanted, or -1.
+// firstStep returns the number of the first step whose resulting status satisfies wanted, or -1.
 func (l *recordedServer) firstStep(wanted func(status) bool) int {
 	return slices.IndexFunc(l.steps, func(s *step) bool { return wanted(s.after) })
 }
 
-// An logPosition is a command that Start has accepted.
+// A logPosition is the place in the log that Start returned for a command.
 type logPosition struct {
 	index, term int64
-	round       int64 // from 1
-	previous    *logPosition
-	holders     [servers]bool // the servers that are certain to have it
+	round       int64         // the round of the experiment, starting at 1
+	previous    *logPosition  // the command at index-1, or nil
+	holders     [servers]bool // the servers that certainly store the entry
 }
 
-// An exchange is a request and its reply, with the steps that they belong to. Those are nil until they happen.
+// An exchange is one RPC in an experiment: a request and its reply.
 type exchange struct {
 	*experiment
-	method                            string
-	from, to                          *recordedServer
-	request, reply                    *payload.Flat // empty if unreadable; reply is nil until there is one
-	requestBody, replyBody            []byte
+	method                 string
+	from, to               *recordedServer
+	request, reply         *payload.Flat // empty if undecodable; reply is nil until it is sent
+	requestBody, replyBody []byte
+
+	// The steps in which the request was sent and arrived, and in which the reply was sent and arrived. Each is nil if
+	// that didn't happen.
 	sent, arrived, answered, returned *step
-	last                              *logPosition // the end of the sender's log, if that is certain
-	upToDate                          bool         // no server has a newer log than the sender
-	kind                              Kind         // what the request was seen to do
+
+	last     *logPosition // the last command in the sender's log, or nil if that is uncertain
+	upToDate bool         // no server has a newer log than the sender
+	kind     Kind         // the result of observedKind
 }
 
-// A success is an election or a commit. It needs a yes to a request that the server sent from step begin on.
+// A success is a won election or a commit. It requires a positive reply to a request that the server sent between the
+// steps begin and end.
 type success struct {
 	*experiment
-	kind       Kind // of that request
+	kind       Kind // Vote for an election, Append for a commit
 	server     *recordedServer
-	begin, end int
-	reached    func(status) bool // first true after step end
+	begin, end int               // indexes in server.steps
+	reached    func(status) bool // detects the success; becomes true in step end
 }
 
 // An experiment is a run in which the terms and the indexes are known without reading a message.
@@ -121,32 +136,36 @@ type experiment struct {
 	nodes     [servers]*recordedServer
 	exchanges []*exchange
 	successes []success
-	commands  map[Command]*logPosition
-	log       map[int64]*logPosition // by index
-	newest    *logPosition
+	commands  map[Command]*logPosition // all submitted commands; the value is nil unless Start accepted it
+	log       map[int64]*logPosition   // the accepted commands by log index
+	newest    *logPosition             // the most recently accepted command
 
-	byID map[uint64]*exchange // of the request or the reply
-	cost int
+	byID map[uint64]*exchange // by the message ID of the request or the reply
+	cost int                  // the work so far, limited by maxCost
 }
 
-// Watch implements sim.Watcher.
+// Watch implements sim.Watcher. It records each RPC between two servers as an exchange.
 func (x *experiment) Watch(r *sim.Record) {
 	x.cost += 1 + (len(r.Data)+len(r.More))>>10
 	toPeer := r.Kind == sim.RecSend && r.Peer != r.Node && x.isBooted(r.Peer)
 	if !toPeer || x.cost > maxCost {
 		return
 	}
+
 	from := x.nodes[r.Node]
 	now, flat := from.steps[len(from.steps)-1], namesOnly.scan(r.Data)
 	if flat == nil {
 		flat = new(payload.Flat)
 	}
+
+	// A RecSend record stores the kind of the message in its Term field.
 	if sim.MsgKind(r.Term) == sim.MsgReply {
 		if e := x.byID[r.Call]; e != nil {
 			e.reply, e.replyBody, e.answered, x.byID[r.ID] = flat, r.Data, now, e
 		}
 		return
 	}
+
 	e := &exchange{experiment: x, method: r.Name, from: from, to: x.nodes[r.Peer], request: flat, requestBody: r.Data, sent: now}
 	if x.isUpToDate(from) {
 		e.last = x.newest
@@ -156,6 +175,7 @@ func (x *experiment) Watch(r *sim.Record) {
 	x.byID[r.ID] = e
 }
 
+// isUpToDate reports whether the server certainly stores the newest command, if there is one.
 func (x *experiment) isUpToDate(l *recordedServer) bool {
 	return x.newest == nil || x.newest.holders[l.node]
 }
@@ -164,13 +184,15 @@ func (x *experiment) isBooted(node int) bool {
 	return node >= 0 && node < servers && x.nodes[node] != nil
 }
 
-// runExperiment lets two servers elect a leader and commit some commands, while the third one is cut off. Then the
-// leader is cut off, and the third server returns with an old log for the next round.
+// runExperiment runs one experiment. In each round, two servers elect a leader and commit some commands while the
+// third server is isolated. Then the leader is isolated, and the third server rejoins with a stale log. If
+// snapshotEvery is 0, the servers take no snapshots.
 func runExperiment(factory sim.Factory, seed uint64, snapshotEvery int) *experiment {
 	x := &experiment{commands: map[Command]*logPosition{}, log: map[int64]*logPosition{}, byID: map[uint64]*exchange{}}
 	x.cluster = sim.New(sim.Config{
 		Servers: servers, Seed: seed, ServerConfig: wire.ServerConfig{SnapshotEvery: snapshotEvery},
-		// Some candidates count their votes only when all calls have ended.
+		// Make calls to the isolated server fail quickly, because some candidates count their votes only after all
+		// calls return.
 		CutNotice: [2]sim.Time{20 * sim.Millisecond, 40 * sim.Millisecond},
 		New: func(node, incarnation int, seed uint64) sim.Server {
 			x.nodes[node] = &recordedServer{Server: factory(node, incarnation, seed), node: node, seed: seed}
@@ -178,10 +200,12 @@ func runExperiment(factory sim.Factory, seed uint64, snapshotEvery int) *experim
 		},
 	}, x)
 	defer x.cluster.Close()
+
 	isolated := int(seed % servers)
 	x.isolate(isolated)
 	x.cluster.BootAll()
 	x.wait(settleTime, func() bool { return !slices.Contains(x.nodes[:], nil) })
+
 	for round := int64(1); round <= rounds && !slices.Contains(x.nodes[:], nil); round++ {
 		leader := x.runRound(round, x.nodes[(isolated+1)%servers], x.nodes[(isolated+2)%servers])
 		if leader == nil {
@@ -190,11 +214,13 @@ func runExperiment(factory sim.Factory, seed uint64, snapshotEvery int) *experim
 		isolated = leader.node
 		x.isolate(isolated)
 	}
+
 	x.linkArrivals()
 	return x
 }
 
-// runRound returns the server that has won the election, or nil.
+// runRound waits for an election between two servers, given in any order, and commits commands. It returns the new
+// leader, or nil if none was elected.
 func (x *experiment) runRound(round int64, leader, follower *recordedServer) *recordedServer {
 	elected := func() bool { return leader.leads != follower.leads && leader.term == follower.term }
 	if !x.wait(electionTime, elected) {
@@ -203,15 +229,18 @@ func (x *experiment) runRound(round int64, leader, follower *recordedServer) *re
 	if follower.leads {
 		leader, follower = follower, leader
 	}
+
 	term := leader.term
-	if x.isUpToDate(leader) { // otherwise it has not deserved the vote
+	// A leader with a stale log should not have won, so its election is no example of a granted vote.
+	if x.isUpToDate(leader) {
 		won := func(s status) bool { return s.leads && s.term == term }
 		begin := leader.firstStep(func(s status) bool { return s.term == term })
 		x.successes = append(x.successes, success{x, Vote, leader, begin, leader.firstStep(won), won})
 	}
-	// The first burst sets indexes apart from terms and from the numbers of servers, and brings the follower up
-	// to date. The single command is a clean commit. The follower doesn't learn that the last burst is committed,
-	// so its last index differs from its commit index.
+
+	// Submit three bursts of commands. The first makes the indexes larger than terms and server IDs, and brings the
+	// follower up to date. The second is a single command, whose commit is recorded as a success. The round ends
+	// before the follower learns that the third is committed, so its last index differs from its commit index.
 	for _, burst := range []int64{5 + round, 1, 2} {
 		x.wait(settleTime, func() bool { return false })
 		begin := len(leader.steps)
@@ -219,6 +248,7 @@ func (x *experiment) runRound(round int64, leader, follower *recordedServer) *re
 		if last == nil {
 			break
 		}
+
 		applied := func(s status) bool { return s.applied >= last.index }
 		if !x.wait(commitTime, func() bool { return applied(leader.status) }) {
 			break
@@ -231,10 +261,11 @@ func (x *experiment) runRound(round int64, leader, follower *recordedServer) *re
 	return leader
 }
 
-// firstCommand is far from all terms and indexes.
+// firstCommand is the value of the first command. It is large so that no command equals a term or an index.
 const firstCommand = 70_001
 
-// startCommands passes n new commands to a leader. It returns the last one that Start has accepted, or nil.
+// startCommands calls the leader's Start with n new commands. It returns the position of the last accepted command, or
+// nil.
 func (x *experiment) startCommands(leader *recordedServer, n, round int64) (last *logPosition) {
 	for range n {
 		number := firstCommand + len(x.commands)
@@ -242,7 +273,7 @@ func (x *experiment) startCommands(leader *recordedServer, n, round int64) (last
 		x.commands[command] = nil
 		x.cluster.Request(leader.node, string(request.Start), 0, wire.AppendCommand(nil, number), func(e *sim.Effect) {
 			n--
-			if index := int64(e.Index); e.Flag && index > 0 {
+			if index := int64(e.Index); e.Flag && index > 0 { // Flag is Start's isLeader
 				last = &logPosition{index: index, term: int64(e.Term), round: round, previous: x.log[index-1]}
 				last.holders[leader.node] = true
 				x.newest = last
@@ -255,7 +286,8 @@ func (x *experiment) startCommands(leader *recordedServer, n, round int64) (last
 	return last
 }
 
-// wait runs the cluster until done, and reports whether that has happened in time.
+// wait runs the cluster until done returns true, for at most d. It returns false after a timeout, or if the experiment
+// is aborted.
 func (x *experiment) wait(d sim.Time, done func() bool) bool {
 	end := x.cluster.Now() + d
 	for !x.isAborted() {
@@ -271,10 +303,12 @@ func (x *experiment) wait(d sim.Time, done func() bool) bool {
 	return false
 }
 
+// isAborted reports whether the experiment exceeded maxCost or a server failed.
 func (x *experiment) isAborted() bool {
 	return x.cost > maxCost || slices.ContainsFunc(x.nodes[:], func(l *recordedServer) bool { return l != nil && l.dead })
 }
 
+// isolate disconnects node from the other servers, and restores all other links.
 func (x *experiment) isolate(node int) {
 	for a := range servers {
 		for b := range servers {
@@ -289,6 +323,7 @@ func (x *experiment) isolate(node int) {
 	}
 }
 
+// linkArrivals stores in each exchange the steps in which its request and its reply arrived.
 func (x *experiment) linkArrivals() {
 	for _, l := range x.nodes {
 		if l == nil {

@@ -1,5 +1,8 @@
 package schema
 
+// This file contains Learn, which runs the experiments of experiment.go and derives a Schema from the RPCs that it
+// observed. It also determines the purpose of each RPC method.
+
 import (
 	"maps"
 	"slices"
@@ -10,25 +13,30 @@ import (
 )
 
 const (
-	// maxAttempts is the number of experiments without snapshots for a program whose bug ends them early.
+	// maxAttempts limits the number of experiments without snapshots. Several are needed only if a bug in the program
+	// ends them early.
 	maxAttempts = 3
-	// snapshotEvery is less than the commands of a round, so that the returning server needs a snapshot.
+	// snapshotEvery is the number of commands between snapshots in the experiment with snapshots. A round commits more
+	// commands than this, so the server that was isolated needs a snapshot to catch up.
 	snapshotEvery = 5
 )
 
-// panicsEndTests is set in every test binary, so that no test passes because the experiments have failed.
+// panicsEndTests stops Learn from recovering from a panic. It is true in test binaries, where recovering would hide a
+// bug in this package.
 var panicsEndTests = testing.Testing()
 
+// A learner builds a Schema from the observations of all experiments on one program.
 type learner struct {
 	*Schema
 	factory   sim.Factory
-	exchanges map[string][]*exchange // by method
-	successes []success
+	exchanges map[string][]*exchange // the observed RPCs, by method name
+	successes []success              // the observed elections and commits
 }
 
 // Learn finds out by experiment what the messages of a program mean. The result depends only on the program.
 func Learn(factory sim.Factory) (v *Schema) {
-	defer func() { // the student still gets a verdict
+	// A bug in this package must not cost the student the verdict.
+	defer func() {
 		if panicsEndTests {
 			return
 		}
@@ -36,10 +44,12 @@ func Learn(factory sim.Factory) (v *Schema) {
 			v = schemaAfterPanic(reason)
 		}
 	}()
+
 	v = &Schema{rpcs: map[string]*rpc{}}
 	factory = reportEngineFaults(factory, &v.err)
 	l := &learner{Schema: v, factory: factory, exchanges: map[string][]*exchange{}}
-	var plain []*exchange
+
+	var plain []*exchange // the RPCs of the experiments without snapshots
 	for seed := uint64(1); seed <= maxAttempts && len(l.successes) < 2*minValues; seed++ {
 		x := runExperiment(factory, seed, 0)
 		plain = append(plain, x.exchanges...)
@@ -48,7 +58,9 @@ func Learn(factory sim.Factory) (v *Schema) {
 			break
 		}
 	}
+
 	l.addExchanges(plain)
+	// Snapshots can be observed only in a program that commits entries.
 	if slices.ContainsFunc(l.successes, func(s success) bool { return s.kind == Append }) {
 		l.addExchanges(runExperiment(factory, maxAttempts+1, snapshotEvery).exchanges)
 	}
@@ -60,13 +72,15 @@ func Learn(factory sim.Factory) (v *Schema) {
 			l.learnReply(r, l.exchanges[method])
 		}
 	}
-	// Only now is it clear which fields the names can explain.
+
+	// This needs a second pass, because any method in the first pass may reveal that the names are misleading.
 	for _, method := range l.methods() {
 		if r := l.rpcs[method]; r != nil && r.kind != Snapshot {
 			l.learnConditions(r, l.exchanges[method])
 			l.learnAnswer(r, method)
 		}
 	}
+
 	l.voteHidden = hidesVote(plain)
 	l.limitations = l.findLimitations(plain)
 	return l.Schema
@@ -81,7 +95,8 @@ func (l *learner) addExchanges(exchanges []*exchange) {
 
 func (l *learner) methods() []string { return slices.Sorted(maps.Keys(l.exchanges)) }
 
-// observedKind returns the kind of request that does what e has done, or Unknown.
+// observedKind infers the kind of the request from its contents and its effect. It returns Unknown if they fit no
+// kind.
 func (e *exchange) observedKind() Kind {
 	before := e.sent.before
 	after := e.sent.after
@@ -93,6 +108,9 @@ func (e *exchange) observedKind() Kind {
 	case before.leads || after.leads || e.arrived == nil:
 		return Unknown
 	}
+
+	// The sender is not a leader. The request asks for a vote if the receiver adopts the sender's term, and the sender
+	// either just started that term or becomes its leader.
 	adopted := e.arrived.before.term < after.term && e.arrived.after.term == after.term
 	wins := func(s status) bool { return s.leads && s.term == after.term }
 	if adopted && (before.term < after.term || e.from.firstStep(wins) >= 0) {
@@ -101,17 +119,21 @@ func (e *exchange) observedKind() Kind {
 	return Unknown
 }
 
+// carriesCommand reports whether the request contains a command that the experiment submitted and Start accepted.
 func (e *exchange) carriesCommand() bool {
 	return slices.ContainsFunc(e.request.Items, func(x Entry) bool { return e.commands[x.Command] != nil })
 }
 
-// snapshotIndex returns the index of the snapshot that the request carries or completes, or 0.
+// snapshotIndex returns the last included index of the snapshot in the request, or 0 if there is no snapshot.
 func (e *exchange) snapshotIndex() int64 {
 	for _, blob := range e.request.Blobs {
 		if d, err := wire.ParseDigest(blob); err == nil && e.log[int64(d.Index)] != nil {
 			return int64(d.Index)
 		}
 	}
+
+	// The snapshot may be split into chunks or encoded differently. Check whether the request made the receiver
+	// install one.
 	broughtData := e.arrived != nil && len(e.request.Blobs) > 0
 	if broughtData && e.arrived.after.installed > e.arrived.before.installed {
 		return e.arrived.after.installed
@@ -119,7 +141,8 @@ func (e *exchange) snapshotIndex() int64 {
 	return 0
 }
 
-// isHeartbeat reports whether a settled leader has sent the request. A new one may still be asking for votes.
+// isHeartbeat reports whether the request arrived and came from a server that was leader for at least settleTime. A
+// newer leader may still be sending vote requests.
 func (e *exchange) isHeartbeat() bool {
 	if !e.sent.after.leads || e.arrived == nil {
 		return false
@@ -128,7 +151,7 @@ func (e *exchange) isHeartbeat() bool {
 	return e.sent.now-e.from.steps[won].now >= settleTime
 }
 
-// learnKinds gives each method the kind that its requests have shown.
+// learnKinds classifies each method by the observed kinds of its requests.
 func (l *learner) learnKinds() {
 	var heartbeatMethods []string
 	for _, method := range l.methods() {
@@ -136,13 +159,14 @@ func (l *learner) learnKinds() {
 		for _, e := range l.exchanges[method] {
 			count[e.kind]++
 		}
+
 		shown := func(k Kind) bool { return count[k] >= 2 } // once may be a coincidence
 		switch {
 		case shown(Vote) && (shown(Append) || shown(Snapshot)):
 			l.rpcs[method] = nil // it serves several purposes
 		case shown(Vote):
 			l.setKind(method, Vote)
-		case shown(Append): // it may also carry snapshots, but Request doesn't read those
+		case shown(Append): // the method may also carry snapshots, which Schema.Request doesn't interpret
 			l.setKind(method, Append)
 		case shown(Snapshot):
 			l.setKind(method, Snapshot)
@@ -150,12 +174,15 @@ func (l *learner) learnKinds() {
 			heartbeatMethods = append(heartbeatMethods, method)
 		}
 	}
-	// If the entries are packed or not written yet, AppendEntries is the one method that leaders keep calling.
+
+	// No entries are visible if the program encodes them as bytes, or doesn't replicate yet. AppendEntries is then the
+	// only method that leaders keep calling.
 	if len(heartbeatMethods) == 1 && !l.hasLearned(Append) {
 		l.setKind(heartbeatMethods[0], Append)
 	}
 }
 
+// setKind stores the learned kind of a method, and checks whether the method's name contradicts it.
 func (l *learner) setKind(method string, kind Kind) {
 	l.rpcs[method] = &rpc{kind: kind}
 	if named := guessKind(method); named != Unknown && named != kind {
@@ -163,8 +190,8 @@ func (l *learner) setKind(method string, kind Kind) {
 	}
 }
 
-// learnConditions finds the fields that set the requests which did their job apart from the others of the method,
-// such as the flag of a pre-vote.
+// learnConditions sets r.requiredValues: the field values that distinguish the requests that took effect from the
+// method's other requests. An example is PreVote = false in a method that serves both votes and pre-votes.
 func (l *learner) learnConditions(r *rpc, all []*exchange) {
 	var proven, rest [][]Field
 	for _, e := range all {
@@ -177,9 +204,11 @@ func (l *learner) learnConditions(r *rpc, all []*exchange) {
 	if len(proven) == 0 {
 		return
 	}
+
 	m := l.fillFromNames(r.request, proven[0], guessRequestField)
 	for _, f := range proven[0] {
-		mayBeSwitch := f.Bool || !inAll(rest, f) // a bool may be one that the experiments have never turned
+		// A bool may select a mode even if it had the same value in all requests of the experiments.
+		mayBeSwitch := f.Bool || !inAll(rest, f)
 		if mayBeSwitch && inAll(proven, f) && !m.explains(f) {
 			r.requiredValues = append(r.requiredValues, f)
 		}
@@ -187,7 +216,7 @@ func (l *learner) learnConditions(r *rpc, all []*exchange) {
 	r.verified = true
 }
 
-// inAll reports whether each message has the field with this value.
+// inAll reports whether every message contains the field f with f's value.
 func inAll(messages [][]Field, f Field) bool {
 	return !slices.ContainsFunc(messages, func(fields []Field) bool { return !slices.Contains(fields, f) })
 }

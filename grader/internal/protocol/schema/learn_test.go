@@ -7,8 +7,9 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// The acceptance tests run Learn on real servers. These are the worst ones.
+// This file runs Learn on fake servers that don't work at all. The acceptance tests run it on real servers.
 
+// A serverFunc is a sim.Server that ignores its events. It returns its effects and its next deadline.
 type serverFunc func(now sim.Time) ([]sim.Effect, sim.Time)
 
 func (f serverFunc) Step(now sim.Time, _ *sim.Event, _ []sim.Effect) ([]sim.Effect, sim.Time) {

@@ -1,5 +1,8 @@
 package schema
 
+// This file writes the messages that tell a student which RPCs and saved state the grader can't interpret, and which
+// checks it therefore skips.
+
 import (
 	"fmt"
 	"slices"
@@ -8,13 +11,15 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// findLimitations reads the experiments with the finished vocabulary, and says what stays unknown.
+// findLimitations decodes the data of the experiments with the finished schema, and returns a message for each part
+// that remains unknown. plain contains the RPCs of the experiments without snapshots.
 func (l *learner) findLimitations(plain []*exchange) (limitations []i18n.Text) {
 	for _, method := range l.methods() {
 		if limitation := l.findLimitation(method); limitation.En != "" {
 			limitations = append(limitations, limitation)
 		}
 	}
+
 	opaque := slices.ContainsFunc(plain, func(e *exchange) bool { return l.State(e.sent.after.saved).Opaque })
 	saves := slices.ContainsFunc(plain, func(e *exchange) bool { return len(e.sent.after.saved) > 0 })
 	switch {
@@ -30,7 +35,8 @@ func (l *learner) findLimitations(plain []*exchange) (limitations []i18n.Text) {
 	return limitations
 }
 
-// findLimitation returns the first thing that no call of a method has established, or an empty text.
+// findLimitation describes the most basic information that could not be decoded from any call of the method. It
+// returns an empty text if nothing is missing.
 func (l *learner) findLimitation(method string) i18n.Text {
 	var readable, namesEntry, replied, answered, unqualified bool
 	for _, e := range l.exchanges[method] {
@@ -46,6 +52,7 @@ func (l *learner) findLimitation(method string) i18n.Text {
 			unqualified = unqualified || !r.Qualified
 		}
 	}
+
 	_, name, _ := strings.Cut(method, ".")
 	switch {
 	case !readable:
@@ -68,8 +75,8 @@ func (l *learner) findLimitation(method string) i18n.Text {
 	return i18n.Text{}
 }
 
-// schemaAfterPanic returns the vocabulary for a program on which Learn has panicked. It relies on the usual names, and its
-// gap reports the mistake.
+// schemaAfterPanic returns the schema for a program on which Learn panicked. The schema relies on the usual names, and
+// reports the panic as its only limitation.
 func schemaAfterPanic(reason any) *Schema {
 	return &Schema{limitations: []i18n.Text{i18n.Sprintf(
 		"A bug in raftlab stopped the experiments on the messages (%s), so we read them only by their names.",

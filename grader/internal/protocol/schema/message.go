@@ -5,14 +5,15 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// A Kind says what a request is for.
+// A Kind is the purpose of a request.
 type Kind uint8
 
-// The kinds. Vote, Append and Snapshot are the RPCs of Figures 2 and 13.
+// The kinds of requests. Vote, Append and Snapshot are RequestVote, AppendEntries and InstallSnapshot in Figures 2 and
+// 13 of the Raft paper.
 const (
 	Unknown Kind = iota
 	Vote
-	Poll // asks for votes, but the answer may bind nobody: a pre-vote, or a request that may be one
+	Poll // a pre-vote, or a vote request that might be one, so the answer may not be binding
 	Append
 	Snapshot
 )
@@ -26,13 +27,13 @@ func (k Kind) FromLeader() bool { return k == Append || k == Snapshot }
 type (
 	// A Field is a number or a bool in a message. Nothing is known about its meaning.
 	Field = payload.Number
-	// An Entry is an entry of a log. Its Term is 0 if it is unknown.
+	// An Entry is a log entry. Its Term is 0 if the term is unknown.
 	Entry = payload.Item
-	// A Command identifies what was passed to Start.
+	// A Command identifies a value that was passed to Raft's Start method.
 	Command = payload.Command
 )
 
-// CommandOf returns the command in a record's data, in the form that an Entry has.
+// CommandOf converts the encoded command in a sim.Record's Data, so that it can be compared with Entry.Command.
 func CommandOf(data []byte) Command {
 	v, _ := wire.ParseCommand(data)
 	if n, ok := v.(int); ok {
@@ -41,29 +42,31 @@ func CommandOf(data []byte) Command {
 	return payload.TextCommand(data[min(1, len(data)):])
 }
 
-// A Request is a request in the paper's terms. Equal messages may share one, so don't modify it.
+// A Request is an RPC request, translated into the fields of the Raft paper. Equal messages may share a Request, so
+// callers must not modify it.
 type Request struct {
-	// Kind is Unknown unless Term is established. An Append also needs all its entries in Entries, and no field
-	// that may change its meaning.
+	// Kind is Unknown if Term is unknown. An AppendEntries is also Unknown if some of its entries can't be decoded, or
+	// if an unexplained field might change its meaning.
 	Kind Kind
 	Term Number
-	// Index and LogTerm name an entry: a candidate's last one, the one before the new entries, or the last
-	// one in a snapshot.
+	// Index and LogTerm identify a log entry: the candidate's last entry for a Vote or Poll, the entry before the new
+	// ones for an Append, and the last included entry for a Snapshot.
 	Index, LogTerm Number
-	Commit         Number
+	Commit         Number // the leader's commit index
 	Entries        []Entry
-	Blobs          [][]byte // bytes and strings, such as a snapshot
-	Others         []Field
-	Chunk          bool // a Snapshot may be incomplete
-	Empty          bool // it is established to carry neither entries nor a snapshot, whatever its kind
+	Blobs          [][]byte // byte slices and strings, such as a snapshot
+	Others         []Field  // the remaining numbers and bools, including the sender's ID
+	Chunk          bool     // the request may carry only a part of a snapshot
+	Empty          bool     // the request certainly carries no entries and no snapshot; valid for any Kind
 
-	rpc *rpc // says how to read the reply; nil if the method is unknown
+	rpc *rpc // needed to decode the reply; nil if the method is unknown
 }
 
-// Located reports whether the request names an entry by its index and its term.
+// Located reports whether both Index and LogTerm are known.
 func (q *Request) Located() bool { return q.Index.Known() && q.LogTerm.Known() }
 
-// End returns the index of the last entry that the request covers. Its name is that of Index.
+// End returns the index of the last entry that the request covers: Index plus the number of entries. The result has
+// the field name of Index.
 func (q *Request) End() Number {
 	if q.Kind == Unknown || !q.Index.Known() {
 		return Number{}
@@ -71,7 +74,7 @@ func (q *Request) End() Number {
 	return Number{q.Index.name, q.Index.value + int64(len(q.Entries))}
 }
 
-// An Answer says whether a reply accepts its request.
+// An Answer tells whether a reply accepts or rejects its request.
 type Answer uint8
 
 // The answers.
@@ -81,14 +84,16 @@ const (
 	Yes
 )
 
-// A Reply is a reply in the paper's terms. Equal messages may share one, so don't modify it.
+// A Reply is an RPC reply, translated into the fields of the Raft paper. Equal messages may share a Reply, so callers
+// must not modify it.
 type Reply struct {
 	Term Number
-	// Answer is what the field AnswerName says. The paper's reply to a snapshot has no such field. There, a
-	// reply says yes unless its term is newer.
+	// Answer comes from the field named AnswerName, such as "VoteGranted". The paper's InstallSnapshot reply has no
+	// such field, so it counts as Yes unless its term is higher than the request's.
 	Answer     Answer
 	AnswerName string
-	// Qualified means that other fields may limit the answer. For example, they say how much it confirms.
+	// Qualified is true if a Yes might not apply to the whole request. For example, an unexplained field could be the
+	// number of entries that the follower accepted.
 	Qualified bool
-	Others    []Field // such as the hints for a fast backup
+	Others    []Field // the remaining numbers and bools, such as ConflictIndex
 }

@@ -5,23 +5,26 @@ import (
 	"strings"
 )
 
-// This file has the names that students usually choose. They count only where experiments have shown nothing.
+// This file guesses the meaning of RPC methods and message fields from the names that students usually choose. The
+// guesses apply only where the experiments of Learn were inconclusive.
 
-// containsAny reports whether name contains one of the words, in any case.
+// containsAny reports whether name contains one of the lowercase words, ignoring the case of name.
 func containsAny(name string, words ...string) bool {
 	name = strings.ToLower(name)
 	return slices.ContainsFunc(words, func(w string) bool { return strings.Contains(name, w) })
 }
 
-// equalsAny reports whether name is one of the words, in any case.
+// equalsAny reports whether name equals one of the words, ignoring case.
 func equalsAny(name string, words ...string) bool {
 	return slices.ContainsFunc(words, func(w string) bool { return strings.EqualFold(name, w) })
 }
 
+// guessKind guesses the purpose of a method, such as "Raft.RequestVote", from its name.
 func guessKind(method string) Kind {
 	_, name, _ := strings.Cut(method, ".")
 	switch {
 	case containsAny(name, "pre", "reply", "respon", "result", "answer"):
+		// Names such as RequestPreVote and AppendReply must not match the cases below.
 	case containsAny(name, "requestvote") || equalsAny(name, "vote"):
 		return Vote
 	case containsAny(name, "append"):
@@ -33,7 +36,7 @@ func guessKind(method string) Kind {
 }
 
 func guessRequestField(f Field) meaning {
-	ofEntry := containsAny(f.Name, "pre", "last", "snap", "includ")
+	ofEntry := containsAny(f.Name, "pre", "last", "snap", "includ") // the field may describe a log entry
 	switch {
 	case f.Bool:
 	case containsAny(f.Name, "commit"):
@@ -55,7 +58,8 @@ func guessReplyField(f Field) meaning {
 	case f.Bool:
 	case equalsAny(f.Name, "term", "currentterm", "currterm", "curterm", "leaderterm", "candidateterm", "followerterm", "replyterm"):
 		return termField
-	case isServerIDName(f.Name) && !containsAny(f.Name, "candidate", "leader"): // that may say who has the vote
+	case isServerIDName(f.Name) && !containsAny(f.Name, "candidate", "leader"):
+		// Candidates and leaders are excluded because such a field may identify the server that got the vote.
 		return senderField
 	}
 	return unexplained
@@ -63,17 +67,20 @@ func guessReplyField(f Field) meaning {
 
 func endsWith(name, word string) bool { return strings.HasSuffix(strings.ToLower(name), word) }
 
+// isServerIDName reports whether name is a usual name for a server's ID, such as "ID", "From" or "LeaderId".
 func isServerIDName(name string) bool {
 	servers := []string{"", "candidate", "leader", "follower", "voter", "server", "peer", "node", "sender", "from", "me"}
 	return name != "" && slices.ContainsFunc(servers, func(s string) bool { return equalsAny(name, s, s+"id") })
 }
 
-// guessYesValues returns the value that grants or confirms a request, or nil unless exactly one field sounds like it.
+// guessYesValues returns the field value that makes a reply positive, such as VoteGranted = true. It returns nil
+// unless exactly one bool has a suitable name.
 func guessYesValues(reply []Field) (yes []Field) {
 	bools := slices.DeleteFunc(slices.Clone(reply), func(f Field) bool { return !f.Bool })
 	for _, f := range bools {
 		clear := containsAny(f.Name, "succ", "grant", "accept") || equalsAny(f.Name, "ok")
-		vague := equalsAny(f.Name, "vote", "voted", "agree") // next to another bool, it may mean something else
+		// These names count only for the sole bool of a reply. Next to VoteGranted, Voted means something else.
+		vague := equalsAny(f.Name, "vote", "voted", "agree")
 		if clear || (vague && len(bools) == 1) {
 			yes = append(yes, Field{Name: f.Name, Value: 1, Bool: true})
 		}
@@ -84,14 +91,16 @@ func guessYesValues(reply []Field) (yes []Field) {
 	return yes
 }
 
-// isDisabledExtension reports whether a field of a request says that an extension of Raft doesn't apply.
+// isDisabledExtension reports whether a request field is the flag of a Raft extension and is false, such as PreVote =
+// false.
 func isDisabledExtension(f Field) bool {
 	return f.Bool && f.Value == 0 && containsAny(f.Name, "pre", "transfer", "force", "heartbeat")
 }
 
-// isConflictHint reports whether a field of a reply only helps the leader to back up after a refusal.
+// isConflictHint reports whether a reply field only helps the leader to lower nextIndex after a rejection.
 func isConflictHint(f Field) bool {
-	if f.Value <= 0 && containsAny(f.Name, "next", "len") { // when it is set, it may say how much is confirmed
+	// A positive NextIndex or LogLen could also report how many entries the follower accepted.
+	if f.Value <= 0 && containsAny(f.Name, "next", "len") {
 		return true
 	}
 	return containsAny(f.Name, "conflict", "xterm", "xindex", "xlen", "first", "retry", "hint", "back")

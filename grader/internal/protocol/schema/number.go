@@ -1,18 +1,19 @@
 package schema
 
-// A Number is a field of a message whose meaning is established. The zero value is unknown.
+// A Number is a term or an index in a message. The zero value means that the number is unknown, because no field of
+// the message is known to contain it.
 type Number struct {
 	name  string
 	value int64
 }
 
-// Known reports whether the number is established.
+// Known reports whether the number was found in the message.
 func (n Number) Known() bool { return n.name != "" }
 
 // Name returns the field's name in the program, or "" if the number is unknown.
 func (n Number) Name() string { return n.name }
 
-// Get returns the value, and whether it is established.
+// Get returns the value, and whether it is known.
 func (n Number) Get() (value int64, known bool) { return n.value, n.Known() }
 
 // Or returns the value, or fallback if the number is unknown.

@@ -1,22 +1,26 @@
 package schema
 
+// This file uses a Schema to translate a student's RPC messages into the fields of the Raft paper.
+
 import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/internal/protocol/payload"
 )
 
-// Request reads a request. It never returns nil.
+// Request decodes a request of a method such as "Raft.AppendEntries". It never returns nil.
 func (v *Schema) Request(method string, body []byte) *Request {
 	v = v.orDefault()
 	flat := v.scan(body)
 	if flat == nil {
 		return new(Request)
 	}
+
 	q := &Request{rpc: v.lookupRPC(method), Empty: len(flat.Items) == 0 && !hasData(flat)}
 	if q.rpc == nil {
 		return q
 	}
+
 	m := v.fillFromNames(q.rpc.request, flat.Numbers, guessRequestField)
 	numbers, others := m.split(flat.Numbers)
 	q.Term = numbers[termField]
@@ -31,7 +35,8 @@ func (v *Schema) Request(method string, body []byte) *Request {
 	}
 
 	hasUnexplained := slices.ContainsFunc(others, func(f Field) bool { return !m.explains(f) && !isDisabledExtension(f) })
-	// Commands that aren't ints or strings also set Other.
+	// packed means that the request may hide entries in data that can't be decoded. flat.Other alone doesn't prove
+	// that, because a visible entry also sets it if its command is neither an int nor a string.
 	packed := len(flat.Blobs) > 0 || (flat.Other && len(flat.Items) == 0)
 	doubtful := packed || (hasUnexplained && !q.rpc.verified) || !hasAll(flat.Numbers, q.rpc.requiredValues)
 	switch kind := q.rpc.kind; {
@@ -45,7 +50,8 @@ func (v *Schema) Request(method string, body []byte) *Request {
 	return q
 }
 
-// mayBeChunk takes a bool for the field done of Figure 13. Without one, any strange number may be an offset.
+// mayBeChunk reports whether an InstallSnapshot request may leave the snapshot incomplete. It assumes that a bool is
+// the field "done" of Figure 13. Without a bool, any unexplained number could be the offset of a chunk.
 func mayBeChunk(others []Field, hasUnexplained bool) bool {
 	if !slices.ContainsFunc(others, isBool) {
 		return hasUnexplained
@@ -53,13 +59,14 @@ func mayBeChunk(others []Field, hasUnexplained bool) bool {
 	return slices.ContainsFunc(others, func(f Field) bool { return f.Bool && f.Value == 0 })
 }
 
-// Reply reads the reply to q. It never returns nil.
+// Reply decodes the reply to q. It never returns nil.
 func (v *Schema) Reply(q *Request, body []byte) *Reply {
 	v = v.orDefault()
 	flat := v.scan(body)
 	if flat == nil || q.rpc == nil {
 		return new(Reply)
 	}
+
 	m := v.fillFromNames(q.rpc.reply, flat.Numbers, guessReplyField)
 	numbers, others := m.split(flat.Numbers)
 	r := &Reply{Term: numbers[termField]}
@@ -71,6 +78,7 @@ func (v *Schema) Reply(q *Request, body []byte) *Reply {
 	r.Answer, r.AnswerName = readAnswer(others, yes)
 	r.Others = slices.DeleteFunc(others, func(f Field) bool { return hasName(yes, f.Name) })
 
+	// mayLimit reports whether a field might restrict a positive answer to a part of the request.
 	mayLimit := func(f Field) bool {
 		if v.trusting {
 			return f.Value > 0 && (f.Bool || containsAny(f.Name, "match", "next", "last"))
@@ -83,12 +91,15 @@ func (v *Schema) Reply(q *Request, body []byte) *Reply {
 	limited := slices.ContainsFunc(r.Others, func(f Field) bool { return !m.explains(f) && mayLimit(f) })
 	r.Qualified = limited || hasData(flat) || !r.Term.Known()
 
-	// Nobody gives a part of a vote. If experiments show that another field counts, the vote may be somebody else's.
+	// A vote can't be granted in part. If the experiments showed that another field matters too, that field may name
+	// the candidate that got the vote, which could be a different server.
 	alsoDecides := limited && q.rpc.ignoredFields != nil
 	if alsoDecides && q.Kind.AsksForVotes() && r.Answer == Yes {
 		r.Answer = Unclear
 		r.AnswerName = ""
 	}
+
+	// The paper's InstallSnapshot reply contains only a term.
 	if q.Kind == Snapshot && yes == nil {
 		r.Answer = Yes
 		if r.Term.Above(q.Term.value) {
@@ -98,16 +109,19 @@ func (v *Schema) Reply(q *Request, body []byte) *Reply {
 	return r
 }
 
-// readAnswer compares a reply with the values that say yes. It also returns the name of the field that decides.
+// readAnswer compares the fields of a reply with the values that mean yes. It returns the answer, and the name of the
+// deciding field.
 func readAnswer(fields, yes []Field) (Answer, string) {
-	// A reply says no only if all these bools do. Another number may be another way to say yes, and so may a flag
-	// that is set next to the answer.
+	// The answer is No only if the reply has all the values in no, which are the negated bools of yes. Numbers are
+	// left out, because a different status code might mean yes too. For the same reason, a bool that should be false
+	// is left out unless it is the only field in yes.
 	var no []Field
 	for _, want := range yes {
 		if want.Bool && (want.Value != 0 || len(yes) == 1) {
 			no = append(no, Field{Name: want.Name, Value: 1 - want.Value, Bool: true})
 		}
 	}
+
 	switch {
 	case len(no) > 0 && hasAll(fields, no):
 		return No, no[0].Name
@@ -121,7 +135,7 @@ func readAnswer(fields, yes []Field) (Answer, string) {
 
 func isBool(f Field) bool { return f.Bool }
 
-// hasData reports whether there is a value that is neither a number nor an entry with a known command.
+// hasData reports whether flat contains anything besides numbers and log entries with int or string commands.
 func hasData(flat *payload.Flat) bool { return flat.Other || len(flat.Blobs) > 0 }
 
 func hasAll(fields, wanted []Field) bool {

@@ -6,7 +6,8 @@ import (
 	"testing"
 )
 
-// Without experiments, names suffice only while nothing casts doubt on them.
+// A nil Schema classifies a request by its method and field names, unless an unexplained field might change the
+// request's meaning.
 func TestRequestsByTheirNames(t *testing.T) {
 	type poll struct {
 		Args    voteArgs
@@ -20,7 +21,7 @@ func TestRequestsByTheirNames(t *testing.T) {
 		method string
 		args   any
 		kind   Kind
-		end    int64 // -1 if it is unknown
+		end    int64 // the expected Request.End, or -1 for unknown
 		chunk  bool
 	}{
 		{"RequestVote", voteArgs{4, 1, 9, 3}, Vote, 9, false},

@@ -10,53 +10,61 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// A Schema says what the messages of one program mean. A nil *Vocabulary relies on the usual names.
+// A Schema describes the meaning of the RPCs and message fields of one student's program. [Learn] creates it by
+// running experiments on the program. A nil *Schema guesses from the usual names, such as "PrevLogIndex".
 type Schema struct {
-	rpcs           map[string]*rpc // by method: those whose purpose an experiment has shown
-	entryTermField string          // the field of an entry that has its term, if an experiment has shown it
-	namesMislead   bool            // an experiment has contradicted a name, so no name counts
-	voteHidden     bool            // the vote may be saved in another form than a plain number
-	trusting       bool            // see Trusting
+	// rpcs maps a method name to what the experiments revealed about the method. The value is nil for a method that
+	// serves several purposes.
+	rpcs map[string]*rpc
+
+	entryTermField string // name of the term field of a log entry, or "" if no experiment found it
+	namesMislead   bool   // an experiment contradicted a name, so all names are ignored
+	voteHidden     bool   // the saved state may encode the vote as something other than a plain number
+	trusting       bool   // true only in the schema Trusting
 	limitations    []i18n.Text
 	err            error
 }
 
-// An rpc is what is known about a method.
+// An rpc describes one RPC method of the program.
 type rpc struct {
 	kind           Kind
-	request, reply meanings // from experiments
+	request, reply meanings // the field meanings that experiments found
 
-	// verified means that experiments have seen requests do their job. Those had the values in when. Their other
-	// fields don't change the meaning.
-	verified       bool
+	// verified is true if the experiments saw requests take effect, for example by replicating a command. Unexplained
+	// fields of a request are then assumed not to change its meaning, except for requiredValues.
+	verified bool
+	// requiredValues are the field values that all effective requests shared, such as PreVote = false.
 	requiredValues []Field
-	// leadersOnly means that the term of each request in the experiments was one that its sender led.
+	// leadersOnly is true if each request in the experiments carried a term in which its sender was leader.
 	leadersOnly bool
 
-	yesValues     []Field  // a reply says yes if it has all these values
-	ignoredFields []string // fields of a reply that don't limit a yes
+	// yesValues are the field values that together make a reply positive, such as Success = true.
+	yesValues []Field
+	// ignoredFields names the fields of a positive reply that make no difference to the caller. It is nil if the
+	// experiments were inconclusive, and empty if every field matters.
+	ignoredFields []string
 }
 
-// A meaning is the role of a field.
+// A meaning is the role of a message field in the Raft protocol.
 type meaning uint8
 
 const (
-	unexplained meaning = iota
-	termField
-	senderField
-	indexField
-	logTermField
-	commitField
+	unexplained  meaning = iota
+	termField            // the sender's current term
+	senderField          // the sender's ID
+	indexField           // lastLogIndex, prevLogIndex or lastIncludedIndex
+	logTermField         // the term of the log entry at that index
+	commitField          // leaderCommit
 	numMeanings
 )
 
-// meanings has the name of the field for each meaning, or "".
+// meanings maps each meaning to the name of the field that has it, or to "" if the field is unknown.
 type meanings [numMeanings]string
 
-// fill gives the remaining meanings to the remaining fields, as guess suggests.
+// fill returns a copy of m in which the unassigned meanings are given to unexplained fields, according to guess.
 func (m meanings) fill(fields []Field, guess func(Field) meaning) meanings {
 	for _, f := range fields {
-		if m.explains(f) { // guessing takes longer than this
+		if m.explains(f) { // checked first, because guess is slow
 			continue
 		}
 		if x := guess(f); x != unexplained && m[x] == "" {
@@ -66,10 +74,11 @@ func (m meanings) fill(fields []Field, guess func(Field) meaning) meanings {
 	return m
 }
 
+// explains reports whether m assigns a meaning to f.
 func (m *meanings) explains(f Field) bool { return f.Name != "" && slices.Contains(m[:], f.Name) }
 
-// split returns the number for each meaning, and the fields that the paper's terms don't cover. The sender is
-// among those.
+// split returns the terms and indexes among fields, indexed by meaning, and all other fields. The sender's ID counts
+// as one of the others.
 func (m *meanings) split(fields []Field) (numbers [numMeanings]Number, others []Field) {
 	for _, f := range fields {
 		x := slices.Index(m[:], f.Name)
@@ -82,7 +91,7 @@ func (m *meanings) split(fields []Field) (numbers [numMeanings]Number, others []
 	return numbers, others
 }
 
-// namesOnly replaces a nil *Vocabulary.
+// namesOnly is the schema that a nil *Schema stands for. It knows only the usual names.
 var namesOnly Schema
 
 func (v *Schema) orDefault() *Schema {
@@ -92,18 +101,19 @@ func (v *Schema) orDefault() *Schema {
 	return v
 }
 
-// Trusting relies on the usual names, and ignores strange fields in an AppendEntries and in replies. Release
-// 47a1d1d5 read messages in that way. It serves only to repeat that release's runs.
+// Trusting is a schema that reads messages as release 47a1d1d5 did. It relies on the usual names, and ignores most
+// unexplained fields in AppendEntries requests and in replies. Its only use is to repeat that release's runs.
 var Trusting = &Schema{trusting: true}
 
-// Err returns why the engine could not finish the experiments, or nil. With an error, tests may aim other faults,
-// so there must be no verdict.
+// Err returns the error of the WebAssembly engine that interrupted the experiments, or nil. After an error the schema
+// may be incomplete, and tests might inject different faults than usual, so the caller must not give a verdict.
 func (v *Schema) Err() error { return v.orDefault().err }
 
-// Watch does nothing. It lets a Vocabulary travel to a run among the run's watchers, where Among finds it.
+// Watch implements sim.Watcher and does nothing. It exists so that a Schema can be passed to a run in the run's list
+// of watchers.
 func (*Schema) Watch(*sim.Record) {}
 
-// Among returns the first Vocabulary among the watchers, or nil.
+// Among returns the first Schema in a list of watchers, or nil.
 func Among(watchers []sim.Watcher) *Schema {
 	for _, w := range watchers {
 		if v, ok := w.(*Schema); ok {
@@ -113,14 +123,15 @@ func Among(watchers []sim.Watcher) *Schema {
 	return nil
 }
 
-// Gaps returns a sentence for each thing that can't be read. It names the checks that are therefore off.
+// Gaps returns a message for the student about each RPC or saved state that the schema can't fully interpret. The
+// message names the checks that are skipped as a result.
 func (v *Schema) Gaps() []i18n.Text { return v.orDefault().limitations }
 
-// EntryTerm returns the name of the field that has the term of a log entry, or "" if no experiment has shown it.
+// EntryTerm returns the name of the term field of a log entry, or "" if no experiment found it.
 func (v *Schema) EntryTerm() string { return v.orDefault().entryTermField }
 
-// KindOf returns what the requests of a method, such as "Raft.RequestVote", are for. It returns Vote for a method
-// that serves both votes and polls.
+// KindOf returns the purpose of a method, such as "Raft.RequestVote". It returns Vote for a method that serves both
+// votes and pre-votes.
 func (v *Schema) KindOf(method string) Kind {
 	if r := v.orDefault().lookupRPC(method); r != nil {
 		return r.kind
@@ -128,12 +139,14 @@ func (v *Schema) KindOf(method string) Kind {
 	return Unknown
 }
 
-// lookupRPC returns nil if the method's purpose is unknown. A name counts only if no other method does that job.
+// lookupRPC returns the description of a method, or nil if its purpose is unknown. If the experiments revealed nothing
+// about the method, its name decides, unless another method is known to have that purpose.
 func (v *Schema) lookupRPC(method string) *rpc {
 	r, learned := v.rpcs[method]
 	if learned {
 		return r
 	}
+
 	kind := guessKind(method)
 	if kind == Unknown || v.namesMislead || v.hasLearned(kind) {
 		return nil
@@ -141,6 +154,7 @@ func (v *Schema) lookupRPC(method string) *rpc {
 	return &rpc{kind: kind, verified: v.trusting && kind == Append}
 }
 
+// hasLearned reports whether the experiments found a method of the given kind.
 func (v *Schema) hasLearned(kind Kind) bool {
 	for _, r := range v.rpcs {
 		if r != nil && r.kind == kind {
@@ -150,7 +164,7 @@ func (v *Schema) hasLearned(kind Kind) bool {
 	return false
 }
 
-// fillFromNames adds what names suggest to the learned meanings.
+// fillFromNames completes the learned meanings with guesses from field names, unless the names are misleading.
 func (v *Schema) fillFromNames(learned meanings, fields []Field, guess func(Field) meaning) meanings {
 	if v.namesMislead {
 		return learned
@@ -162,7 +176,7 @@ func (v *Schema) fillFromNames(learned meanings, fields []Field, guess func(Fiel
 // down the tests with long commands.
 const maxData = 1 << 18
 
-// scan returns nil if data is too long or has another format.
+// scan decodes a message or saved state. It returns nil if data exceeds maxData or is not in labgob's format.
 func (v *Schema) scan(data []byte) *payload.Flat {
 	switch {
 	case len(data) > maxData:
@@ -173,8 +187,9 @@ func (v *Schema) scan(data []byte) *payload.Flat {
 	return payload.Scan(data)
 }
 
-// LeaderTerm returns the term of an AppendEntries, which only the leader of that term may send. ok is false for
-// other calls, and if there is no such field. It decides verdicts, so it accepts fewer names than Request.
+// LeaderTerm returns the term of an AppendEntries request, which only the leader of that term may send. ok is false
+// for other requests, and if the term field is not found. The result can fail a test, so LeaderTerm accepts fewer
+// method and field names than Request does.
 func (v *Schema) LeaderTerm(method string, body []byte) (term uint64, ok bool) {
 	v = v.orDefault()
 	r, learned := v.rpcs[method]
@@ -185,15 +200,17 @@ func (v *Schema) LeaderTerm(method string, body []byte) (term uint64, ok bool) {
 			return uint64(max(n, 0)), n >= 0
 		}
 	case learned && v.KindOf(method) != Append, !learned && v.hasLearned(Append):
+		// The experiments showed that this method is not AppendEntries, or that another method is.
 		return 0, false
 	}
+
 	if v.namesMislead || !strings.Contains(method, ".AppendEntr") {
 		return 0, false
 	}
 	return decodeTermField(body)
 }
 
-// decodeTermField returns the field Term of a message of any size.
+// decodeTermField returns the value of the field named Term, in any case. Unlike scan, it is not limited to maxData.
 func decodeTermField(body []byte) (term uint64, ok bool) {
 	values, err := (*payload.Types)(nil).Values(body)
 	if err != nil || len(values) != 1 {

@@ -2,16 +2,16 @@ package schema
 
 import "slices"
 
-// A State is what a server has saved, without its snapshot. The zero value is an empty disk.
+// A State is the decoded persistent state of a server, without its snapshot. The zero value is an empty disk.
 type State struct {
 	Entries []Entry
-	Opaque  bool // it may have entries that Entries lacks
+	Opaque  bool // some data could not be decoded, so Entries may be incomplete
 
-	numbers    []Field
-	voteHidden bool // see Vocabulary
+	numbers    []Field // the values outside of the log; it is unknown which are the term and the vote
+	voteHidden bool    // the program may encode the vote as something other than a plain number
 }
 
-// State reads saved state.
+// State decodes the state that a server persisted.
 func (v *Schema) State(data []byte) State {
 	v = v.orDefault()
 	flat := v.scan(data)
@@ -21,18 +21,21 @@ func (v *Schema) State(data []byte) State {
 	return State{Entries: flat.Items, Opaque: hasData(flat), numbers: flat.Numbers, voteHidden: v.voteHidden}
 }
 
-// LacksVote reports whether it is established that the state has neither this vote nor the next term.
+// LacksVote reports whether the state certainly doesn't contain a vote for candidate in term. It returns false if the
+// state may already be in term+1, where that vote is obsolete.
 func (s *State) LacksVote(term int64, candidate int) bool {
 	// Some programs count servers from 1.
 	holdsVote := s.contains(term, int64(candidate)) || s.contains(term, int64(candidate+1))
 	return s.isPlain() && !holdsVote && !s.contains(term+1)
 }
 
-// ClearsVote reports whether the state is still in the term, and differs from old only in that the vote is -1.
+// ClearsVote reports whether s is still in term, and its numbers differ from old's only in that the vote for candidate
+// became -1.
 func (s *State) ClearsVote(old *State, term int64, candidate int) bool {
 	if !s.isPlain() || len(old.numbers) != len(s.numbers) || s.contains(term, int64(candidate)) {
 		return false
 	}
+
 	cleared := false
 	for i, was := range old.numbers {
 		switch now := s.numbers[i].Value; {
@@ -45,13 +48,13 @@ func (s *State) ClearsVote(old *State, term int64, candidate int) bool {
 	return cleared && s.contains(term) && !s.contains(term+1)
 }
 
-// isPlain reports whether the term and the vote can only be among the state's integers.
+// isPlain reports whether the term and the vote, if they are saved at all, must be plain integers in s.numbers.
 func (s *State) isPlain() bool {
 	readable := !s.Opaque && !s.voteHidden
 	return readable && len(s.numbers) >= 2 && !slices.ContainsFunc(s.numbers, isBool)
 }
 
-// contains reports whether the state has all these numbers, in different places.
+// contains reports whether each of the numbers occurs in a separate field of the state.
 func (s *State) contains(numbers ...int64) bool {
 	for _, n := range s.numbers {
 		if i := slices.Index(numbers, n.Value); i >= 0 {
@@ -61,7 +64,8 @@ func (s *State) contains(numbers ...int64) bool {
 	return len(numbers) == 0
 }
 
-// hidesVote reports whether the saved state may have the vote in another form than the candidate's number.
+// hidesVote reports whether the program may save its vote as something other than the candidate's ID, such as a bit
+// mask. It inspects the states that were saved during the vote requests among all.
 func hidesVote(all []*exchange) bool {
 	var ofVoters, ofCandidates []savedVote
 	for _, e := range all {
@@ -72,24 +76,30 @@ func hidesVote(all []*exchange) bool {
 			ofCandidates = append(ofCandidates, savedVote{namesOnly.State(e.sent.after.saved), term, candidate})
 		}
 	}
-	// A bug rarely spoils both kinds of save. A program that hardly elects anybody leaves nothing in doubt.
+
+	// A missing save should not look like a hidden vote. A bug rarely affects the saves of both voters and candidates,
+	// so one readable kind is enough. With too few elections, the vote is assumed to be plain.
 	return len(ofVoters) >= minValues && !isVoteReadable(ofVoters) && !isVoteReadable(ofCandidates)
 }
 
-// A savedVote is a state that was saved after a vote.
+// A savedVote is the saved state of a server that should have just voted for candidate in term.
 type savedVote struct {
 	State
 	term, candidate int64
 }
 
-// isVoteReadable reports whether the states have a plain term, and either a plain vote or no room for any.
+// isVoteReadable reports whether the states contain the term as a plain number, and either contain the vote as a plain
+// number too, or contain no varying data that could encode it.
 func isVoteReadable(states []savedVote) bool {
+	// always reports whether the i-th number of every state has the wanted value.
 	always := func(i int, want func(savedVote) int64) bool {
 		return !slices.ContainsFunc(states, func(s savedVote) bool { return i >= len(s.numbers) || s.numbers[i].Value != want(s) })
 	}
-	// Before the first command, a log has at most a dummy entry. More items may be records of votes.
+
 	hasTerm := false
 	hasVote := false
+	// hasRoom means that other data could encode the vote. The first state precedes all commands, so its log has at
+	// most a dummy entry. Any further list items might store votes.
 	hasRoom := len(states[0].Entries) > 1
 	for i, first := range states[0].numbers {
 		switch {

@@ -5,46 +5,51 @@ import (
 	"slices"
 )
 
-// This file finds a field by its values: in an experiment, it agrees with what GetState and Start have said.
+// This file identifies the fields for terms, indexes and server IDs by their values. In an experiment (experiment.go),
+// GetState and Start reveal the true values. For example, a field that keeps agreeing with the sender's current term
+// must be the term field.
 
 const (
-	// minValues is the number of different values in which a field must agree. Two may be a coincidence among
-	// small terms and the numbers of servers.
+	// minValues is the number of distinct expected values that a field must match. Two matches may be a coincidence,
+	// because terms and server IDs are both small numbers.
 	minValues = 3
-	// minAgreement is below 1 so that the field is still found if a bug sometimes fills it wrongly.
+	// minAgreement is the fraction of samples that a field must match. It is below 1 so that the field is still found
+	// if a bug sometimes fills it wrongly.
 	minAgreement = 2.0 / 3
 )
 
-// A sample has the fields of a message, and the value that one of them should have. Programs differ in how they
-// count, so there is a value for each convention.
+// A sample contains the fields of one message, and the value that one of them should have. Programs follow different
+// conventions, such as counting from 0 or from 1, so want has one value per convention.
 type sample struct {
 	fields []Field
 	want   []int64
 }
 
-// evidence has the samples for each meaning.
+// evidence collects the samples of one message type, indexed by the meaning of the field that is sought.
 type evidence [numMeanings][]sample
 
 func (ev *evidence) add(m meaning, fields []Field, want ...int64) {
 	ev[m] = append(ev[m], sample{fields, want})
 }
 
-// addIndex adds the index of an entry, counted from 1, from 0, and with a hidden entry from each leader.
+// addIndex adds a sample that expects the log index a.index+offset. The three conventions are a log that starts at 1,
+// a log that starts at 0, and a log to which each leader adds a no-op entry that Start doesn't count.
 func (ev *evidence) addIndex(m meaning, fields []Field, a *logPosition, offset int64) {
 	index := a.index + offset
 	ev.add(m, fields, index, index-1, index+a.round)
 }
 
-// addServer adds the number of a server, counted from 0 and from 1.
+// addServer adds a sample that expects the ID of server l, counted from 0 or from 1.
 func (ev *evidence) addServer(fields []Field, l *recordedServer) {
 	ev.add(senderField, fields, int64(l.node), int64(l.node+1))
 }
 
-// agreement returns the share of the samples in which a field is right, under the best convention. Repeated
-// values count once.
+// agreement returns the fraction of samples in which the named field has the expected value, under the convention that
+// fits best. Samples with the same actual and expected values count once. The result is 0 if fewer than minValues
+// distinct values match.
 func agreement(samples []sample, name string) (best float64) {
 	for convention := range samples[0].want {
-		pairs := map[[2]int64]bool{}
+		pairs := map[[2]int64]bool{} // the set of {actual, expected}
 		right := 0
 		for _, s := range samples {
 			i := slices.IndexFunc(s.fields, func(f Field) bool { return f.Name == name })
@@ -53,6 +58,7 @@ func agreement(samples []sample, name string) (best float64) {
 			}
 			pairs[[2]int64{s.fields[i].Value, s.want[convention]}] = true
 		}
+
 		for pair := range pairs {
 			if pair[0] == pair[1] {
 				right++
@@ -65,14 +71,14 @@ func agreement(samples []sample, name string) (best float64) {
 	return best
 }
 
-// A match is a field that may have a meaning.
+// A match is a field whose values fit a meaning.
 type match struct {
 	meaning   meaning
 	field     Field
 	agreement float64
 }
 
-// matches returns the matches, the best one first.
+// matches returns all matches that reach minAgreement, the best one first.
 func (ev *evidence) matches() (all []match) {
 	for m, samples := range ev {
 		if len(samples) == 0 {
@@ -88,13 +94,14 @@ func (ev *evidence) matches() (all []match) {
 	return all
 }
 
-// assignMeanings gives each meaning to the field that agrees best. A tie leaves the choice to the names. It notes if the
-// result contradicts them.
+// assignMeanings gives each meaning to the field whose values fit it best. guess derives a meaning from a field's
+// name, and breaks ties. If the values contradict the names, assignMeanings sets l.namesMislead.
 func (l *learner) assignMeanings(ev *evidence, guess func(Field) meaning) (learned meanings) {
 	var named meanings
 	if senders := ev[senderField]; len(senders) > 0 {
 		named = named.fill(senders[0].fields, guess)
 	}
+
 	var decided [numMeanings]bool
 	all := ev.matches()
 	for _, m := range all {
@@ -102,6 +109,7 @@ func (l *learner) assignMeanings(ev *evidence, guess func(Field) meaning) (learn
 			continue
 		}
 		decided[m.meaning] = true
+
 		var tied []string
 		for _, other := range all {
 			equal := other.meaning == m.meaning && other.agreement == m.agreement
@@ -109,6 +117,7 @@ func (l *learner) assignMeanings(ev *evidence, guess func(Field) meaning) (learn
 				tied = append(tied, other.field.Name)
 			}
 		}
+
 		switch {
 		case slices.Contains(tied, named[m.meaning]):
 			learned[m.meaning] = named[m.meaning]
@@ -120,13 +129,16 @@ func (l *learner) assignMeanings(ev *evidence, guess func(Field) meaning) (learn
 	return learned
 }
 
-// contradict reports whether the names give the field another meaning, or the meaning to another field. The names
-// of senders are too vague for that: ID may identify anything.
+// contradict reports whether the meanings that were guessed from names conflict with m: they already assign its
+// meaning, or already explain its field. The guess for the sender is ignored, because a field named ID could identify
+// anything.
 func (named meanings) contradict(m match) bool {
 	named[senderField] = ""
 	return named[m.meaning] != "" || named.explains(m.field)
 }
 
+// learnRequest identifies the request fields of the method r from all of its calls. For AppendEntries, it also finds
+// the term field of a log entry, and sets r.leadersOnly.
 func (l *learner) learnRequest(r *rpc, all []*exchange) {
 	var ev, ofEntry evidence
 	for _, e := range all {
@@ -145,10 +157,12 @@ func (l *learner) learnRequest(r *rpc, all []*exchange) {
 			ev.addEntries(e, &ofEntry)
 		}
 	}
+
 	r.request = l.assignMeanings(&ev, guessRequestField)
 	if r.kind != Append {
 		return
 	}
+
 	if matches := ofEntry.matches(); len(matches) == 1 {
 		l.entryTermField = matches[0].field.Name
 	}
@@ -157,14 +171,15 @@ func (l *learner) learnRequest(r *rpc, all []*exchange) {
 	})
 }
 
-// claimsOwnTerm reports whether a field of the request has a term that the sender leads at some time.
+// claimsOwnTerm reports whether the named request field contains a term in which the sender is leader at some point.
 func (e *exchange) claimsOwnTerm(name string) bool {
 	return e.from.firstStep(func(s status) bool {
 		return s.leads && slices.Contains(e.request.Numbers, Field{Name: name, Value: s.term})
 	}) >= 0
 }
 
-// addLast adds a request that should name an entry, unless that is nil.
+// addLast adds samples for a request that should contain the index and the term of last. It does nothing if last is
+// nil.
 func (ev *evidence) addLast(fields []Field, last *logPosition) {
 	if last != nil {
 		ev.addIndex(indexField, fields, last, 0)
@@ -172,12 +187,14 @@ func (ev *evidence) addLast(fields []Field, last *logPosition) {
 	}
 }
 
-// addEntries adds what an AppendEntries should say about the log.
+// addEntries adds samples for leaderCommit, prevLogIndex and prevLogTerm of an AppendEntries request. It adds a sample
+// for the term field of the request's first entry to ofEntry.
 func (ev *evidence) addEntries(e *exchange, ofEntry *evidence) {
 	fields := e.request.Numbers
 	if applied := e.log[e.sent.after.applied]; applied != nil {
 		ev.addIndex(commitField, fields, applied, 0)
 	}
+
 	if len(e.request.Items) == 0 {
 		return
 	}
@@ -185,20 +202,22 @@ func (ev *evidence) addEntries(e *exchange, ofEntry *evidence) {
 	if first == nil {
 		return
 	}
+
 	ofEntry.add(termField, e.request.First, first.term)
 	ev.addIndex(indexField, fields, first, -1)
 	if first.previous != nil {
-		// A hidden entry before the first command of a term has that term.
+		// If the leader inserts a no-op entry before its first command, prevLogTerm is the command's own term.
 		ev.add(logTermField, fields, first.previous.term, first.term)
 	}
 }
 
+// learnReply identifies the reply fields for the term and the sender's ID, from all calls of the method r.
 func (l *learner) learnReply(r *rpc, all []*exchange) {
 	var ev evidence
 	for _, e := range all {
 		if e.reply != nil {
 			ev.addServer(e.reply.Numbers, e.to)
-			// Some handlers fill in the term before they adopt that of the request.
+			// Some handlers set the reply's term before they adopt the request's term.
 			ev.add(termField, e.reply.Numbers, e.answered.after.term, e.answered.before.term)
 		}
 	}
