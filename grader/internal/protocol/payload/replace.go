@@ -28,7 +28,8 @@ func (r *reader) rewrite(w *wireType, n Number, depth int) (out []byte) {
 	}
 
 	r.countValue(depth)
-	mask, last := byte(0), -1
+	var mask byte // one bit for each written field
+	last := -1    // the index of the last written field
 	for k, sent := range r.fieldsSent(w) {
 		var value []byte
 		field := w.fields[k]

@@ -101,7 +101,8 @@ func (r *reader) scan(f *Flat, w *wireType, name string, item *Item, depth int) 
 			item.Command = TextCommand(r.bytes())
 		case tag != 0:
 			// The value is not a command. Go back to its tag, and skip it.
-			r.b, f.Other = start, true
+			r.b = start
+			f.Other = true
 			r.readInterface(Value{}, depth)
 		}
 	case "slice", "array", "map":
@@ -174,7 +175,8 @@ func (w *wireType) usesFieldMask() bool { return len(w.fields) <= 8 }
 // sent field before it continues.
 func (r *reader) fieldsSent(w *wireType) iter.Seq2[int, bool] {
 	return func(yield func(int, bool) bool) {
-		mask, next := byte(0), -1
+		var mask byte
+		next := -1 // the index of the next sent field, if there is no mask
 		if w.usesFieldMask() {
 			mask = r.take(1)[0]
 		} else {

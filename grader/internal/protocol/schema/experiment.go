@@ -86,7 +86,8 @@ func (l *recordedServer) Step(now sim.Time, ev *sim.Event, effects []sim.Effect)
 	s := &step{number: len(l.steps), now: now, event: *ev, before: l.status}
 	effects, deadline := l.Server.Step(now, ev, effects)
 	l.update(effects)
-	s.after, l.steps = l.status, append(l.steps, s)
+	s.after = l.status
+	l.steps = append(l.steps, s)
 	return effects, deadline
 }
 
@@ -153,7 +154,8 @@ func (x *experiment) Watch(r *sim.Record) {
 	}
 
 	from := x.nodes[r.Node]
-	now, flat := from.steps[len(from.steps)-1], namesOnly.scan(r.Data)
+	now := from.steps[len(from.steps)-1]
+	flat := namesOnly.scan(r.Data)
 	if flat == nil {
 		flat = new(payload.Flat)
 	}
@@ -161,12 +163,18 @@ func (x *experiment) Watch(r *sim.Record) {
 	// A RecSend record stores the kind of the message in its Term field.
 	if sim.MsgKind(r.Term) == sim.MsgReply {
 		if e := x.byID[r.Call]; e != nil {
-			e.reply, e.replyBody, e.answered, x.byID[r.ID] = flat, r.Data, now, e
+			e.reply = flat
+			e.replyBody = r.Data
+			e.answered = now
+			x.byID[r.ID] = e
 		}
 		return
 	}
 
-	e := &exchange{experiment: x, method: r.Name, from: from, to: x.nodes[r.Peer], request: flat, requestBody: r.Data, sent: now}
+	e := &exchange{
+		experiment: x, method: r.Name, from: from, to: x.nodes[r.Peer],
+		request: flat, requestBody: r.Data, sent: now,
+	}
 	if x.isUpToDate(from) {
 		e.last = x.newest
 		e.upToDate = true
@@ -235,7 +243,10 @@ func (x *experiment) runRound(round int64, leader, follower *recordedServer) *re
 	if x.isUpToDate(leader) {
 		won := func(s status) bool { return s.leads && s.term == term }
 		begin := leader.firstStep(func(s status) bool { return s.term == term })
-		x.successes = append(x.successes, success{x, Vote, leader, begin, leader.firstStep(won), won})
+		x.successes = append(x.successes, success{
+			experiment: x, kind: Vote, server: leader,
+			begin: begin, end: leader.firstStep(won), reached: won,
+		})
 	}
 
 	// Submit three bursts of commands. The first makes the indexes larger than terms and server IDs, and brings the
@@ -255,7 +266,10 @@ func (x *experiment) runRound(round int64, leader, follower *recordedServer) *re
 		}
 		last.holders[follower.node] = true
 		if burst == 1 {
-			x.successes = append(x.successes, success{x, Append, leader, begin, leader.firstStep(applied), applied})
+			x.successes = append(x.successes, success{
+				experiment: x, kind: Append, server: leader,
+				begin: begin, end: leader.firstStep(applied), reached: applied,
+			})
 		}
 	}
 	return leader

@@ -44,7 +44,8 @@ func (l *learner) findLimitation(method string) i18n.Text {
 		if q.Kind == Unknown || q.Kind == Poll {
 			continue
 		}
-		readable, namesEntry = true, namesEntry || q.Located()
+		readable = true
+		namesEntry = namesEntry || q.Located()
 		if e.reply != nil {
 			r := l.Reply(q, e.replyBody)
 			replied = true

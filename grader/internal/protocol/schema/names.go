@@ -56,7 +56,8 @@ func guessRequestField(f Field) meaning {
 func guessReplyField(f Field) meaning {
 	switch {
 	case f.Bool:
-	case equalsAny(f.Name, "term", "currentterm", "currterm", "curterm", "leaderterm", "candidateterm", "followerterm", "replyterm"):
+	case equalsAny(f.Name, "term", "currentterm", "currterm", "curterm",
+		"leaderterm", "candidateterm", "followerterm", "replyterm"):
 		return termField
 	case isServerIDName(f.Name) && !containsAny(f.Name, "candidate", "leader"):
 		// Candidates and leaders are excluded because such a field may identify the server that got the vote.

@@ -41,7 +41,8 @@ func (v *Schema) Request(method string, body []byte) *Request {
 	doubtful := packed || (hasUnexplained && !q.rpc.verified) || !hasAll(flat.Numbers, q.rpc.requiredValues)
 	switch kind := q.rpc.kind; {
 	case kind == Snapshot:
-		q.Kind, q.Chunk = Snapshot, mayBeChunk(others, hasUnexplained)
+		q.Kind = Snapshot
+		q.Chunk = mayBeChunk(others, hasUnexplained)
 	case !doubtful:
 		q.Kind = kind
 	case kind == Vote:

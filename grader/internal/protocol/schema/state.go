@@ -93,7 +93,9 @@ type savedVote struct {
 func isVoteReadable(states []savedVote) bool {
 	// always reports whether the i-th number of every state has the wanted value.
 	always := func(i int, want func(savedVote) int64) bool {
-		return !slices.ContainsFunc(states, func(s savedVote) bool { return i >= len(s.numbers) || s.numbers[i].Value != want(s) })
+		return !slices.ContainsFunc(states, func(s savedVote) bool {
+			return i >= len(s.numbers) || s.numbers[i].Value != want(s)
+		})
 	}
 
 	hasTerm := false
@@ -105,7 +107,8 @@ func isVoteReadable(states []savedVote) bool {
 		switch {
 		case always(i, func(s savedVote) int64 { return s.term }):
 			hasTerm = true
-		case always(i, func(s savedVote) int64 { return s.candidate }), always(i, func(s savedVote) int64 { return s.candidate + 1 }):
+		case always(i, func(s savedVote) int64 { return s.candidate }),
+			always(i, func(s savedVote) int64 { return s.candidate + 1 }):
 			hasVote = true
 		case !always(i, func(savedVote) int64 { return first.Value }):
 			hasRoom = true
