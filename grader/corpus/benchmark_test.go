@@ -1,5 +1,9 @@
 package corpus_test
 
+// This file checks the benchmark set in testdata/ruler: 40 planted mistakes that measure how many bugs the grader
+// finds. Half "a" is used to improve the grader, and half "b" is held out. Each mistake comes with a proof, which is
+// an ordinary Go test that exposes the mistake without the grader.
+
 import (
 	"bytes"
 	"crypto/sha256"
@@ -19,8 +23,8 @@ import (
 
 const benchmarkDir = "../testdata/ruler/"
 
-// Each mistake of the ruler fails its native proof, and the correct server
-// passes all of them. So no mistake is equivalent to the correct code.
+// Each mistake must fail its proof, and the correct server must pass all proofs. This shows that no mistake is
+// equivalent to the correct code.
 func TestRulerProofs(t *testing.T) {
 	tier.Long(t)
 	halves := loadBenchmark(t)
@@ -50,8 +54,7 @@ func TestRulerProofs(t *testing.T) {
 	})
 }
 
-// The halves depend only on the names of the mistakes: half a has the lower
-// hashes.
+// The split into halves must depend only on the names of the mistakes: half "a" gets the names with the lower hashes.
 func TestRulerHalves(t *testing.T) {
 	hash := func(m corpus.Bug) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(m.Name))) }
 	halves := loadBenchmark(t)
@@ -78,8 +81,8 @@ func loadBenchmark(t *testing.T) map[string][]corpus.Bug {
 	return halves
 }
 
-// runProofs runs native tests on a server. It returns their output, and an error if
-// one fails. A server that doesn't compile is a mistake of the ruler itself.
+// runProofs runs the test files in proofs on a server. It returns their output, and an error if a test fails. A
+// compile error ends the calling test, because it means that the benchmark set itself is broken.
 func runProofs(t *testing.T, server fs.FS, proofs ...string) (string, error) {
 	t.Helper()
 	dir := t.TempDir()
@@ -88,7 +91,7 @@ func runProofs(t *testing.T, server fs.FS, proofs ...string) (string, error) {
 			t.Fatal(err)
 		}
 	}
-	// testing/synctest needs a newer version than a checkout of 2025 has.
+	// testing/synctest needs a newer Go version than the go.mod of MIT's 2025 course declares.
 	if err := os.WriteFile(filepath.Join(dir, "src", "go.mod"), []byte("module 6.5840\n\ngo 1.25\n"), 0o666); err != nil {
 		t.Fatal(err)
 	}
@@ -117,7 +120,8 @@ func runProofs(t *testing.T, server fs.FS, proofs ...string) (string, error) {
 	return string(out), err
 }
 
-// useLocks makes a server use the framework's mutex.
+// useLocks replaces package sync in a server's files with the benchmark's package locks. Its mutex lets the virtual
+// time of testing/synctest advance while a goroutine waits for the lock.
 func useLocks(t *testing.T, dir string) {
 	t.Helper()
 	files, err := filepath.Glob(filepath.Join(dir, "*.go"))

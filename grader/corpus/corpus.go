@@ -19,7 +19,7 @@ import (
 // Parts are the parts of the Raft lab, in order.
 var Parts = []string{"election", "agreement", "persistence", "partition", "compaction"}
 
-// PartsOf lists the parts of the labs that have a corpus, in order.
+// PartsOf maps the name of a lab with planted bugs to its parts, in order.
 //
 // Deprecated: Read the parts from the lab.
 var PartsOf = map[string][]string{
@@ -31,7 +31,8 @@ var PartsOf = map[string][]string{
 	"shardkv": {"controller", "shards", "recovery", "fencing", "challenges"},
 }
 
-// labParts has a function for each built-in lab that returns the names of its parts.
+// labParts maps the name of each built-in lab to a function that returns the names of its parts. The function loads
+// the lab on its first call.
 var labParts = func() map[string]func() ([]string, error) {
 	all := make(map[string]func() ([]string, error))
 	for _, name := range labs.Names {
@@ -50,29 +51,28 @@ var labParts = func() map[string]func() ([]string, error) {
 	return all
 }()
 
-// A Bug is one mistake, as edits to the correct solution.
+// A Bug is a planted bug: one mistake, written as edits to a correct solution.
 type Bug struct {
-	Name   string // of its file, without the ending
-	Title  string // what the code does
-	Breaks string // what goes wrong because of it, in a sentence
-	Lab    string // the one of labs.Names whose tests must find it
+	Name   string // the file name without ".txtar"
+	Title  string // a short description of the mistake
+	Breaks string // its consequence, in one sentence
+	Lab    string // the built-in lab whose tests must find the bug
 	Part   string // the first part of the lab whose tests should fail
 	Area   string // "election", "replication", "commit", ...
-	Source string // "own", or the kind's number in docs/bugs.md
-	// Properties are those one of which a failure must name.
+	Source string // the origin, such as the number of a known kind of mistake, or "own" if we invented it
+	// Properties lists the properties that the bug can violate. The grader must report one of them.
 	Properties []check.Property
 	Edits      []Edit
 }
 
-// An Edit replaces whole lines of a file. Old stands in the file exactly once,
-// after the edits before this one.
+// An Edit replaces whole lines of a file. Old must occur in the file exactly once after the earlier edits are applied.
 type Edit struct {
 	File string // slash-separated path in the student's folder
 	Old  string
 	New  string
 }
 
-// Solution is the correct solution whose parts are in several folders, as one.
+// Solution merges several folders, such as a Raft and a service on top of it, into one solution.
 func Solution(parts ...fs.FS) (fs.FS, error) {
 	var a txtar.Archive
 	for _, part := range parts {
@@ -100,6 +100,7 @@ func Load(dir fs.FS) ([]Bug, error) {
 	if len(files) == 0 {
 		return nil, errors.New("found no bugs: expected files named *.txtar")
 	}
+
 	var bugs []Bug
 	for _, file := range files {
 		data, err := fs.ReadFile(dir, file)
@@ -115,14 +116,30 @@ func Load(dir fs.FS) ([]Bug, error) {
 	return bugs, nil
 }
 
-// Parse reads one bug. Its comment is made of lines "key: value", one for each
-// of title, breaks, part, area, source and properties (a list with
-// commas), and lab unless it is the Raft lab; its sections are "1/file", "1/old", "1/new", "2/file" and so on.
+// Parse parses a bug in txtar format, such as:
+//
+//	title: A vote is not saved
+//	breaks: A voter that restarts within the term votes a second time.
+//	part: persistence
+//	area: persistence
+//	source: 3
+//	properties: Election Safety
+//
+//	-- 1/file --
+//	raft/election.go
+//	-- 1/old --
+//	(the lines to replace)
+//	-- 1/new --
+//	(their replacement)
+//
+// All six keys are required, and commas separate several properties. The optional key "lab" defaults to "raft".
+// Further edits use the sections "2/file", "2/old", "2/new" and so on.
 func Parse(name string, data []byte) (Bug, error) {
 	b := Bug{Name: name}
 	fail := func(format string, args ...any) (Bug, error) {
 		return Bug{}, fmt.Errorf("bug %s: %s", name, fmt.Sprintf(format, args...))
 	}
+
 	archive := txtar.Parse(data)
 	fields := map[string]string{}
 	for line := range strings.Lines(string(archive.Comment)) {
@@ -136,6 +153,7 @@ func Parse(name string, data []byte) (Bug, error) {
 		}
 		fields[key] = value
 	}
+
 	b.Lab = fields["lab"]
 	if b.Lab == "" {
 		b.Lab = "raft"
@@ -150,6 +168,7 @@ func Parse(name string, data []byte) (Bug, error) {
 		}
 		delete(fields, key)
 	}
+
 	for p := range strings.SplitSeq(fields["properties"], ",") {
 		p := check.Property(strings.TrimSpace(p))
 		if !check.Known(p) {
@@ -161,6 +180,7 @@ func Parse(name string, data []byte) (Bug, error) {
 	for key := range fields {
 		return fail("there is no key %q", key)
 	}
+
 	if labParts[b.Lab] == nil {
 		return fail("expected lab to be one of %s, found %q", strings.Join(labs.Names, ", "), b.Lab)
 	}
@@ -194,7 +214,7 @@ func Parse(name string, data []byte) (Bug, error) {
 // Apply returns the correct solution's files with the bug in them.
 func (b Bug) Apply(correct fs.FS) (fs.FS, error) {
 	var files txtar.Archive
-	at := map[string]int{}
+	at := map[string]int{} // index in files.Files, by file name
 	err := fs.WalkDir(correct, ".", func(name string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
 			return err
@@ -207,6 +227,7 @@ func (b Bug) Apply(correct fs.FS) (fs.FS, error) {
 	if err != nil {
 		return nil, fmt.Errorf("bug %s: %w", b.Name, err)
 	}
+
 	for i, e := range b.Edits {
 		k, ok := at[e.File]
 		if !ok {
@@ -222,7 +243,7 @@ func (b Bug) Apply(correct fs.FS) (fs.FS, error) {
 	return txtar.FS(&files)
 }
 
-// findAtLineStart returns the places in text where old stands and begins a line.
+// findAtLineStart returns the byte offsets of all occurrences of old in text that start a line.
 func findAtLineStart(text, old string) []int {
 	var places []int
 	for at := 0; at < len(text) && old != ""; at++ {

@@ -29,8 +29,7 @@ func load(t *testing.T) ([]corpus.Bug, fs.FS) {
 	return bugs, os.DirFS("../testdata/correct")
 }
 
-// Every bug applies to the correct solution and compiles against the framework
-// of the skeleton; so do the correct solution and its variants.
+// The correct solution, its variants and each planted bug must compile against the packages of the lab's skeleton.
 func TestEveryBugCompiles(t *testing.T) {
 	bugs, correct := load(t)
 	c := newChecker(t)
@@ -49,8 +48,8 @@ func TestEveryBugCompiles(t *testing.T) {
 	}
 }
 
-// So does every bug of the labs on top of Raft, to the service or the lock; and
-// each part of these labs has some.
+// Each planted bug of the key/value service and the lock must compile. Each part of these labs needs at least four
+// bugs.
 func TestEveryBugOfAServiceCompiles(t *testing.T) {
 	bugs, err := corpus.Load(os.DirFS("../testdata/bugs-kv"))
 	if err != nil {
@@ -109,8 +108,8 @@ func TestEveryPartHasBugs(t *testing.T) {
 	t.Log(len(bugs), count)
 }
 
-// docs/bugs.md has the 58 kinds of mistakes: which bugs of the corpus are of which
-// kind, and why a kind without any cannot be planted.
+// A Markdown table lists 58 known kinds of Raft mistakes. Each row must name exactly the planted bugs of its kind, or
+// explain why the kind can't be planted.
 func TestEveryKindIsPlanted(t *testing.T) {
 	bugs, _ := load(t)
 	of := map[string][]string{}
@@ -218,7 +217,7 @@ func fsOf(t *testing.T, name, data string) fs.FS {
 	return os.DirFS(dir)
 }
 
-// checker type-checks students' Raft packages: it finds what the compiler would.
+// A checker type-checks students' packages, to find compile errors without running the compiler.
 type checker struct {
 	fset      *token.FileSet
 	standard  types.Importer
@@ -247,7 +246,7 @@ func (c *checker) Import(path string) (*types.Package, error) {
 	return c.standard.Import(path)
 }
 
-// check fails unless package raft compiles and offers what the lab asks for.
+// check fails the test unless package raft compiles and implements the lab's interface.
 func (c *checker) check(t *testing.T, files fs.FS) {
 	t.Helper()
 	raft := c.pkg(t, files, "raft")

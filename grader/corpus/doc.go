@@ -1,6 +1,11 @@
-// Package corpus reads planted bugs. Each is one realistic mistake in a correct solution of a lab, with
-// the properties of which the grader must name one.
+// Package corpus reads planted bugs, with which raftlab tests its grader. The package serves raftlab itself, and is
+// not meant for use by other modules.
 //
-// It knows the format of a bug, and applies it to a solution. It grades nothing. The bugs are in
-// ../testdata/bugs and the folders next to it.
+// A planted bug is one realistic mistake, written as edits to a correct solution of a lab. It lists the properties
+// that the mistake can violate, and the grader must report one of them. [Load] and [Parse] read bugs, and [Bug.Apply]
+// plants one in a solution. This package grades nothing.
+//
+// The bugs are in the folders grader/testdata/bugs*, and are model-written. Many reproduce a known kind of mistake
+// from the bug trackers of Raft libraries, from papers or from guides. The others are variants of these, and typical
+// mistakes with goroutines, locks, timers and slices.
 package corpus

@@ -8,17 +8,17 @@ import (
 	"testing/fstest"
 )
 
-// privateNames are names that only the solution itself uses: any other name would do.
+// privateNames matches identifiers of the correct Raft solution that are not part of the lab's API, and so can be
+// renamed.
 var privateNames = regexp.MustCompile(`\b(lastIndex|entry|persist|resetElectionTimer|becomeFollower|backUp|sendTo|cutLog|acknowledge|advanceCommit|becomeLeader|` +
 	`upToDate|startElection|sendSnapshot|sendEntries|heartbeats|conflictIndex|baseIndex|commitIndex|lastApplied|currentTerm|votedFor|matchIndex|nextIndex)\b`)
 
-// maxElectionTimeout are the solution's own choices of time, in milliseconds.
+// maxElectionTimeout matches the line that sets the solution's longest election timeout.
 var maxElectionTimeout = regexp.MustCompile(`(electionTimeoutMax = )800( \* time\.Millisecond)`)
 
-// Variant returns the solution, or one with a bug in it, as the n-th of many
-// students would have written it: other names, and an election timeout that is
-// up to 199 ms longer. Its module and its runs differ from every other's; the
-// 0-th is the solution itself.
+// Variant returns the n-th variant of the correct Raft solution, which may contain a planted bug. Variants imitate the
+// submissions of many different students. Each has n appended to its private names, and a maximum election timeout
+// that is n%200 ms longer, which changes both its compiled module and its runs. Variant 0 is the unchanged solution.
 func Variant(files fs.FS, n int) (fs.FS, error) {
 	out := make(fstest.MapFS)
 	err := fs.WalkDir(files, ".", func(name string, d fs.DirEntry, err error) error {

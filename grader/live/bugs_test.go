@@ -20,11 +20,11 @@ var (
 	soakFlag = flag.Bool("soak", false, "also run the searches and experiments that take minutes")
 )
 
-// someBugs are planted without -soak.
+// someBugs matches the planted bugs that are tested when neither -bugs nor -soak is given.
 const someBugs = "^(vote-not-saved|table-not-in-snapshot)$"
 
-// Every bug that fails in the table of verdicts is found. Nine of ten fail natively as they do in the
-// sandbox.
+// Each planted bug that fails according to testdata/verdicts.txt must fail in the sandbox. At least nine out of ten
+// must fail natively in the same way.
 func TestPlantedBugsFailNatively(t *testing.T) {
 	tier.Long(t)
 	only := *bugsFlag
@@ -71,8 +71,8 @@ func TestPlantedBugsFailNatively(t *testing.T) {
 	}
 }
 
-// findFailingRun plants a bug into the correct server, and returns a session for the first run that fails; nil if
-// no run fails. It tries the likely runs first.
+// findFailingRun plants a bug in the correct server, and returns a session for the first run that fails, or nil. It
+// tries the runs in likely first.
 func findFailingRun(t *testing.T, b corpus.Bug, likely ...grader.Run) *Session {
 	t.Helper()
 	tier.Long(t)
@@ -90,7 +90,7 @@ func findFailingRun(t *testing.T, b corpus.Bug, likely ...grader.Run) *Session {
 	}
 	for _, part := range lab.Parts {
 		for _, test := range part.Tests {
-			test.OnlyHarm = false // so that a harmless bug, such as a busy loop, has a failure too
+			test.OnlyHarm = false // so that a busy loop, which normally costs no points, fails too
 		}
 	}
 	src := submission.Source{Dir: ".", Files: files}

@@ -9,7 +9,8 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// With equal IDs, the service would take one client's operations for repetitions of another's.
+// The clerks in this test take their IDs from a package-level counter, so they must share that variable. With equal
+// IDs, the service would drop one client's operations as duplicates of another's.
 func TestNativeClientsShareTheirCounters(t *testing.T) {
 	dir := t.TempDir()
 	for _, layer := range []string{"../testdata/correct", "../testdata/correct-kv"} {

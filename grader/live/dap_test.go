@@ -11,13 +11,13 @@ import (
 	"testing"
 )
 
-// editor speaks the Debug Adapter Protocol, as VS Code does.
+// An editor is a minimal client of the Debug Adapter Protocol, which VS Code uses to talk to Delve.
 type editor struct {
 	t    *testing.T
 	conn net.Conn
 	in   *bufio.Reader
 	seq  int
-	// events that came before the answer to a request
+	// events queues the messages that arrived while request waited for a response.
 	events []message
 }
 
@@ -72,7 +72,7 @@ func (e *editor) send(command string, args any) int {
 	return e.seq
 }
 
-// request sends a request and decodes the body of the answer into out, unless that is nil.
+// request sends a request and waits for the response. If out is not nil, it decodes the response's body into out.
 func (e *editor) request(command string, args, out any) {
 	e.t.Helper()
 	seq := e.send(command, args)
@@ -126,7 +126,7 @@ type frame struct {
 	Source struct{ Path string }
 }
 
-// stack returns the stack of a goroutine that has stopped.
+// stack returns the stack of a stopped goroutine.
 func (e *editor) stack(thread int) []frame {
 	var b struct{ StackFrames []frame }
 	e.request("stackTrace", map[string]any{"threadId": thread}, &b)

@@ -35,7 +35,7 @@ func readBug(t *testing.T, folder, name string) corpus.Bug {
 	return b
 }
 
-// plant writes a correct server with a planted bug to a folder.
+// plant writes the correct server with the named bug to a temporary folder, and returns the folder.
 func plant(t *testing.T, name string) string {
 	t.Helper()
 	files, err := readBug(t, "bugs", name).Apply(os.DirFS("../testdata/correct"))
@@ -76,7 +76,8 @@ func prepareIn(t *testing.T, labName, dir string, r grader.Run, goCmd string) *S
 	return s
 }
 
-// delve returns the path of the pinned version. The go command keeps it in its cache.
+// delve returns the path of the dlv command whose version is pinned in delve/go.mod. The go command builds it once and
+// caches it.
 func delve(t *testing.T) string {
 	t.Helper()
 	cmd := exec.Command("go", "tool", "-n", "dlv")
@@ -89,7 +90,7 @@ func delve(t *testing.T) string {
 	return strings.TrimSpace(string(out))
 }
 
-// debug starts the run under Delve, and returns the port where it waits. result returns the outcome.
+// debug starts the run under Delve. It returns Delve's port, and a function that waits for the outcome.
 func debug(t *testing.T, s *Session) (port int, result func() (*grader.Outcome, error)) {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -116,12 +117,12 @@ func debug(t *testing.T, s *Session) (port int, result func() (*grader.Outcome, 
 
 var twoCandidates = grader.Run{Part: "persistence", Test: "two_candidates", Seed: 1}
 
-// The servers stop by themselves at a panic, in an endless loop, and in a service on top of Raft.
+// The debugger stops without manual breakpoints at a panic, in an endless loop, and in a service on top of Raft.
 func TestServersStopWhereTheyFail(t *testing.T) {
 	for _, c := range []struct{ folder, bug, reason, in string }{
 		{"bugs", "short-log-panics", "exception", "AppendEntries"},
-		{"bugs", "make-never-returns", "breakpoint", "runHasFailed"},          // they only wait
-		{"bugs", "length-hint-too-high", "breakpoint", "backUp"},              // the wrong step
+		{"bugs", "make-never-returns", "breakpoint", "runHasFailed"},          // blocked servers stop at the end
+		{"bugs", "length-hint-too-high", "breakpoint", "backUp"},              // the diagnosed cause
 		{"bugs-kv", "put-makes-key-of-any-version", "breakpoint", "KVServer"}, // the last request
 		{"bugs", "ticker-spins", "breakpoint", "ticker"},
 		{"bugs-kv", "duplicates-checked-on-arrival", "breakpoint", "Clerk"},
@@ -159,7 +160,7 @@ func TestServersStopWhereTheyFail(t *testing.T) {
 	}
 }
 
-// The whole cluster waits while one server stands at a breakpoint. Then the run ends as in the report.
+// The whole cluster waits while one server is stopped at a breakpoint, so the run ends as it did in the sandbox.
 func TestClusterWaitsForTheEditor(t *testing.T) {
 	s := prepare(t, plant(t, "vote-not-saved"), twoCandidates, "")
 	if same, exactly := s.Same(); !same || !exactly {
@@ -210,12 +211,13 @@ func TestClusterWaitsForTheEditor(t *testing.T) {
 	if len(handlers) != 3 || strings.Count(strings.Join(handlers, " "), "S2") != 3 {
 		t.Errorf("want stops at both votes and at the wrong step, all on server 2, got %q", handlers)
 	}
-	// In the sandbox, each look at the clock takes 1 ns.
 	if got, want := formatOutcome(out), formatOutcome(s.Sandbox); got != want || out.Run.Behavior != s.Sandbox.Run.Behavior {
 		t.Errorf("the run ended with %s, want %s", got, want)
 	}
 }
 
+// formatOutcome describes the end of a run for comparisons. It truncates the time to microseconds, because in the
+// sandbox each reading of the clock adds 1 ns.
 func formatOutcome(o *grader.Outcome) string {
 	if o.Failure == nil {
 		return "no failure"
@@ -259,7 +261,7 @@ var (
 
 var goFlag = flag.String("go", "", "repeat a run with these `COMMANDS` of other Go releases, separated by commas")
 
-// The native build patches Go's runtime, so each release is tried.
+// The native build patches Go's runtime, so it must be tested with each Go release.
 func TestOtherReleasesDoTheSame(t *testing.T) {
 	if *goFlag == "" {
 		t.Skip("needs -go: see .ci/other-go")

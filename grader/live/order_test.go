@@ -10,7 +10,8 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// A native run does the same as the sandbox only with what the sandbox recorded. docs/sandbox.md says why.
+// A native run matches the run in the sandbox only if it replays both the recorded goroutine order and the recorded
+// random numbers. The test leaves out each in turn, and counts the runs that still match.
 func TestNativeRunsNeedTheRecording(t *testing.T) {
 	if !*soakFlag {
 		t.Skip("needs -soak: it repeats every test of the Raft lab three times")

@@ -5,5 +5,6 @@ import (
 	"syscall"
 )
 
-// dieWithParent interrupts the command when this process ends for whatever reason. Delve would wait on.
+// dieWithParent makes the kernel interrupt the command when this process exits for any reason. Otherwise Delve would
+// keep waiting.
 func dieWithParent(c *exec.Cmd) { c.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGINT} }

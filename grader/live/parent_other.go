@@ -4,5 +4,5 @@ package live
 
 import "os/exec"
 
-// dieWithParent does nothing: only Linux can tie a command to this process.
+// dieWithParent does nothing on this system. On Linux, it ends the command when this process exits.
 func dieWithParent(*exec.Cmd) {}

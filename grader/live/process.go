@@ -22,30 +22,32 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// process is the program with all servers of a run, perhaps with Delve as its parent.
+// A process is the native program that hosts all servers of a run, started either directly or through Delve. It
+// connects to the simulator over a Unix socket, receives one event at a time, and answers with the server's effects.
 type process struct {
-	dir    string // its working directory, which is deleted at the end
+	dir    string // the temporary working directory
 	cmd    *exec.Cmd
 	output *output
-	ended  chan struct{}
+	ended  chan struct{} // closed when cmd exits
 
 	socket       net.Listener
 	connect      sync.Once
 	conn         net.Conn
 	in           *bufio.Reader
-	err          error // of the connection
-	lastServerID int   // of servers
+	err          error // the first error on the connection
+	lastServerID int   // each incarnation of a server gets a new ID
 
-	stepTimeout    time.Duration // for a step; 0: none
-	onDebuggerExit func()        // called when the debugger has ended the process; nil without a debugger
+	stepTimeout    time.Duration // the real time allowed for one step; 0 means no limit
+	onDebuggerExit func()        // called if the debugger ends the process; nil without a debugger
 }
 
-// startProcess starts a command that runs the program of build.Debug.
+// startProcess starts command, which is a program built by build.Debug, or Delve with such a program.
 func startProcess(out io.Writer, command ...string) (*process, error) {
 	dir, err := os.MkdirTemp("", "raftlab-live-")
 	if err != nil {
 		return nil, err
 	}
+
 	p := &process{dir: dir, ended: make(chan struct{}), output: &output{to: out, listening: make(chan struct{})}}
 	name := filepath.Join(dir, "host")
 	p.socket, err = net.Listen("unix", name)
@@ -53,8 +55,9 @@ func startProcess(out io.Writer, command ...string) (*process, error) {
 		os.RemoveAll(dir)
 		return nil, err
 	}
+
 	p.cmd = exec.Command(command[0], command[1:]...)
-	// asynctimerchan: if go.mod has a version before 1.23, Go would use old timers, which do not work
+	// Without asynctimerchan=0, a go.mod with a version before 1.23 would select Go's old timers, which don't work
 	// with virtual time.
 	p.cmd.Env = append(os.Environ(), "RAFTLAB_HOST="+name, "GODEBUG=asynctimerchan=0,asyncpreemptoff=1")
 	p.cmd.Dir = dir
@@ -67,6 +70,7 @@ func startProcess(out io.Writer, command ...string) (*process, error) {
 		os.RemoveAll(dir)
 		return nil, err
 	}
+
 	go func() {
 		p.cmd.Wait()
 		p.socket.Close()
@@ -75,7 +79,7 @@ func startProcess(out io.Writer, command ...string) (*process, error) {
 	return p, nil
 }
 
-// waitForDelve waits until Delve listens.
+// waitForDelve waits until Delve accepts connections.
 func (p *process) waitForDelve(ctx context.Context) error {
 	select {
 	case <-p.output.listening:
@@ -87,12 +91,14 @@ func (p *process) waitForDelve(ctx context.Context) error {
 	}
 }
 
-// close ends the process. A debugger gets a moment to notice the end of the program.
+// close ends the process and deletes its directory. It waits 2 s before it sends a signal, so that a debugger can see
+// the program exit normally.
 func (p *process) close() {
 	if p.conn != nil {
 		p.conn.Close()
 	}
 	p.socket.Close()
+
 	interrupt := time.AfterFunc(2*time.Second, p.interrupt)
 	kill := time.AfterFunc(6*time.Second, func() { p.cmd.Process.Kill() })
 	<-p.ended
@@ -101,20 +107,22 @@ func (p *process) close() {
 	os.RemoveAll(p.dir)
 }
 
-// interrupt ends the process, even if it stands at a breakpoint. Delve then ends the program, too.
+// interrupt ends the process, even if it is stopped at a breakpoint. If the process is Delve, it ends the debugged
+// program too.
 func (p *process) interrupt() {
 	if p.cmd.Process.Signal(os.Interrupt) != nil { // Windows has no such signal
 		p.cmd.Process.Kill()
 	}
 }
 
-// output passes on what the program and Delve write, and keeps its end.
+// An output receives the standard output and error of a process. It forwards everything after Delve's "listening at:"
+// line, and keeps the most recent text for error messages.
 type output struct {
 	mu          sync.Mutex
 	to          io.Writer
 	tail        bytes.Buffer
-	listening   chan struct{}
-	isListening bool // listens is closed
+	listening   chan struct{} // closed when Delve accepts connections
+	isListening bool          // the channel listening is closed
 }
 
 func (o *output) Write(b []byte) (int, error) {
@@ -124,6 +132,7 @@ func (o *output) Write(b []byte) (int, error) {
 		o.tail.Next(1 << 19)
 	}
 	o.tail.Write(b)
+
 	if !o.isListening && bytes.Contains(o.tail.Bytes(), []byte("listening at:")) {
 		o.isListening = true
 		close(o.listening)
@@ -141,16 +150,16 @@ func (o *output) String() string {
 	return o.tail.String()
 }
 
-// server is one start of a server in the process. It implements sim.Server.
+// A server is the simulator's proxy for one incarnation of a server in the process. It implements sim.Server.
 type server struct {
 	p          *process
 	id         int
 	node       int
 	seed       uint64
-	history    *history
-	counters   host.CounterCopy
-	stepsTaken int // steps
-	servers    int
+	history    *history         // the recording of this incarnation from the sandbox
+	counters   host.CounterCopy // synchronizes the package variables that the nodes share
+	stepsTaken int
+	servers    int // the size of the cluster; node IDs from here up are clients
 	dead       bool
 }
 
@@ -165,6 +174,7 @@ func (s *server) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effec
 	if s.dead {
 		return fx, sim.Never
 	}
+
 	m := wire.DebugStep{ID: s.id, Now: int64(now)}
 	if b := ev.Boot; ev.Kind == sim.Boot {
 		s.servers = b.Servers
@@ -176,18 +186,23 @@ func (s *server) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effec
 			m.Boot.Name = fmt.Sprint("C", s.node-b.Servers)
 		}
 	}
+
 	if ev.Kind != sim.Tick {
 		f := host.Frame(ev, s.seed)
 		m.Frame = f.Append(nil)
 	}
 	m.Frame = s.counters.Before(m.Frame)
+
+	// Enable the automatic breakpoints only under a debugger.
 	if s.p.onDebuggerExit != nil && s.stepsTaken < len(s.history.steps) {
 		m.Stops = s.history.steps[s.stepsTaken].stops
 	}
 	s.stepsTaken++
+
 	fx, next, err := s.p.step(&m, s.servers, fx)
 	if err != nil {
 		s.dead = true
+		// With ErrEnded, the server ended itself, and fx already contains the reason.
 		if !errors.Is(err, native.ErrEnded) {
 			fx = append(fx, s.p.fault(err))
 		}
@@ -196,6 +211,8 @@ func (s *server) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effec
 	return s.counters.After(fx), next
 }
 
+// step sends one event to the process. It appends the server's effects to fx, and returns them with the server's next
+// deadline.
 func (p *process) step(m *wire.DebugStep, servers int, fx []sim.Effect) ([]sim.Effect, sim.Time, error) {
 	p.connect.Do(func() {
 		p.conn, p.err = p.socket.Accept()
@@ -206,6 +223,7 @@ func (p *process) step(m *wire.DebugStep, servers int, fx []sim.Effect) ([]sim.E
 	if p.err != nil {
 		return fx, 0, p.err
 	}
+
 	if p.stepTimeout > 0 {
 		p.conn.SetDeadline(time.Now().Add(p.stepTimeout))
 	}
@@ -213,6 +231,7 @@ func (p *process) step(m *wire.DebugStep, servers int, fx []sim.Effect) ([]sim.E
 	if p.err != nil {
 		return fx, 0, p.err
 	}
+
 	fx, next, err := native.Answer(p.in, servers, fx)
 	if !errors.Is(err, native.ErrEnded) {
 		p.err = err
@@ -224,16 +243,18 @@ func (p *process) step(m *wire.DebugStep, servers int, fx []sim.Effect) ([]sim.E
 func (p *process) stopAtEnd(ctx context.Context, why string) {
 	defer context.AfterFunc(ctx, p.interrupt)()
 	if p.err == nil && json.NewEncoder(p.conn).Encode(wire.DebugStep{Failed: why}) == nil {
-		p.in.ReadByte() // fails when the program has ended
+		p.in.ReadByte() // blocks until the program exits
 	}
 }
 
-// fault says why the process no longer answers.
+// fault returns a Fault effect that explains why the connection to the process failed with err.
 func (p *process) fault(err error) sim.Effect {
 	if errors.Is(err, os.ErrDeadlineExceeded) {
 		p.cmd.Process.Kill()
 		return sim.Effect{Kind: sim.Fault, Text: sim.FaultSpin, Data: []byte(wire.Cause("long-step", stepLimit.String()))}
 	}
+
+	// Give the process time to finish its output, which may contain a panic message.
 	select {
 	case <-p.ended:
 	case <-time.After(2 * time.Second):

@@ -1,5 +1,8 @@
 package live
 
+// This file records a run in the WebAssembly sandbox, so that native servers can replay it. It also chooses the
+// automatic breakpoints. Each breakpoint is enabled for only one step, which is a server's handling of one event.
+
 import (
 	"cmp"
 	"encoding/binary"
@@ -13,26 +16,27 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// recording has what a run's servers did in the sandbox.
+// A recording contains the history of each server incarnation in a run.
 type recording map[incarnationID]*history
 
-// A incarnationID is one start of a node.
+// An incarnationID identifies a node between one start and the next crash.
 type incarnationID struct{ node, incarnation int }
 
+// A history is the recording of one incarnation.
 type history struct {
-	replay wire.Replay
+	replay wire.Replay // its random numbers, goroutine order and select choices
 	steps  []step
 }
 
 type step struct {
 	begin  sim.Time
-	place  string // the first line of the student's code, such as raft/raft.go:42
-	caller int    // whose request the step handles, or -1
-	busy   bool   // a loop ran again and again without waiting
-	stops  uint64 // breakpoints, one per bit
+	place  string // the first line of the student's code that ran, such as raft/raft.go:42
+	caller int    // the node whose RPC request the step handles, or -1
+	busy   bool   // the step ran a busy loop
+	stops  uint64 // bit k enables the breakpoint at the k-th place that setBreakpoints returns
 }
 
-// factory wraps the factory of a program that was built with Options.Record.
+// factory wraps newServer so that its servers are recorded in r. The program must be built with build.Options.Record.
 func (r recording) factory(newServer sim.Factory) sim.Factory {
 	return func(node, incarnation int, seed uint64) sim.Server {
 		h := new(history)
@@ -41,6 +45,7 @@ func (r recording) factory(newServer sim.Factory) sim.Factory {
 	}
 }
 
+// A recordedServer wraps a server in the sandbox, and appends each of its steps to a history.
 type recordedServer struct {
 	sim.Server
 	*history
@@ -48,6 +53,7 @@ type recordedServer struct {
 
 func (r *recordedServer) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
 	fx, next := r.Server.Step(now, ev, fx)
+
 	r.steps = append(r.steps, step{begin: now})
 	r.replay.Turns = append(r.replay.Turns, nil)
 	r.replay.Choices = append(r.replay.Choices, nil)
@@ -55,10 +61,13 @@ func (r *recordedServer) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]s
 	s := &r.steps[last]
 	turns := &r.replay.Turns[last]
 	choices := &r.replay.Choices[last]
+
 	s.caller = -1
 	if ev.Kind == sim.Receive && ev.Msg.Kind == sim.MsgCall {
 		s.caller = ev.From
 	}
+
+	// The server reports the runtime's choices as Note effects. Store these notes, and hide them from the simulator.
 	fx = slices.DeleteFunc(fx, func(e sim.Effect) bool {
 		s.busy = s.busy || e.Kind == sim.Busy
 		if e.Kind != sim.Note {
@@ -91,9 +100,11 @@ func decodeUint16s(b []byte) (list []uint16) {
 // maxStops is the number of bits in wire.DebugStep.Stops.
 const maxStops = 64
 
-// setBreakpoints sets the breakpoints for a failure, and returns them with their places. Each event leads to the
-// first line of the student's code in the step in which it happened.
+// setBreakpoints enables breakpoints in the recorded steps that led to the failure f. It returns the breakpoints in
+// order of time, and their distinct source lines.
 func (r recording) setBreakpoints(f *grader.Failure) (stops []Stop, places []string) {
+	// add sets a breakpoint for the event e in step s. An empty place means the first line of the student's code that
+	// ran in the step.
 	add := func(s *step, place string, e grader.TimelineEvent) {
 		if s == nil || (place == "" && s.place == "") {
 			return
@@ -104,12 +115,15 @@ func (r recording) setBreakpoints(f *grader.Failure) (stops []Stop, places []str
 			k = len(places)
 			places = append(places, place)
 		}
+
 		if k >= maxStops || s.stops&(1<<k) != 0 {
 			return
 		}
 		s.stops |= 1 << k
 		stops = append(stops, Stop{e, place})
 	}
+
+	// Stop at the lines of the diagnosed cause.
 	if c := f.Cause; c != nil && f.Kind != check.Fault {
 		for _, l := range c.Lines {
 			what := i18n.Sprintf("%v, on server %d: %v", "%v，服务器 %d：%v", c.Title, l.Server, cmp.Or(l.Role, i18n.Verbatim(l.Text)))
@@ -119,11 +133,16 @@ func (r recording) setBreakpoints(f *grader.Failure) (stops []Stop, places []str
 			}
 		}
 	}
-	if f.Kind == check.Safety || f.Kind == check.Fault { // the steps of other failures are summaries
+
+	// Stop at the events of the report's timeline. For other kinds of failure, the timeline contains summaries instead
+	// of single events.
+	if f.Kind == check.Safety || f.Kind == check.Fault {
 		for _, e := range f.Steps {
 			add(r.stepAt(e.Server, e.Time), "", e)
 		}
 	}
+
+	// Stop at the start of each client operation that the failure lists.
 	for _, o := range f.History {
 		var client int
 		if n, _ := fmt.Sscanf(o.Client, "C%d", &client); n == 1 {
@@ -132,20 +151,25 @@ func (r recording) setBreakpoints(f *grader.Failure) (stops []Stop, places []str
 				"client %d: %s", "客户端 %d：%s", client, o.Operation)})
 		}
 	}
+
+	// Stop at the first busy loop of each incarnation.
 	for at, h := range r {
 		for i := range h.steps {
 			if s := &h.steps[i]; s.busy {
 				add(s, "", grader.TimelineEvent{Time: s.begin, Server: at.node, Peer: -1, What: i18n.Sprintf(
 					"server %d runs a loop that never waits", "服务器 %d 在运行一个从不等待的循环", at.node)})
-				break // others are the same loop
+				break // later busy steps are usually the same loop
 			}
 		}
 	}
+
+	// Stop at the failure itself. If there is still no breakpoint, fall back to the last request.
 	add(r.stepAt(f.Server, f.Time), f.Code, grader.TimelineEvent{Time: f.Time, Server: f.Server, Peer: -1, What: f.Message})
 	if s, node := r.lastRequest(f); len(stops) == 0 && s != nil {
 		add(s, "", grader.TimelineEvent{Time: s.begin, Server: node, Peer: -1, What: i18n.Sprintf(
 			"server %d handles the last request before the failure", "服务器 %d 处理失败前的最后一个请求", node)})
 	}
+
 	slices.SortStableFunc(stops, func(a, b Stop) int { return cmp.Compare(a.Event.Time, b.Event.Time) })
 	return stops, places[:min(len(places), maxStops)]
 }
@@ -157,6 +181,7 @@ func (r recording) lastRequest(f *grader.Failure) (found *step, node int) {
 		for i := range h.steps {
 			s := &h.steps[i]
 			later := found == nil || s.begin > found.begin || (s.begin == found.begin && at.node < node)
+			// f.Servers is the first client's ID, or 0 in a test without clients.
 			if s.caller >= f.Servers && s.place != "" && s.begin <= f.Time && later {
 				found, node = s, at.node
 			}
@@ -165,8 +190,8 @@ func (r recording) lastRequest(f *grader.Failure) (found *step, node int) {
 	return found, node
 }
 
-// stepAt returns the step of a node at a virtual time; nil if it took none. Within a step, each look at the
-// clock takes 1 ns.
+// stepAt returns the step that a node took at virtual time t, or nil. It tolerates a difference below 1 µs, because
+// the clock advances by 1 ns each time that the server reads it.
 func (r recording) stepAt(node int, t sim.Time) (found *step) {
 	for at, h := range r {
 		if at.node != node {

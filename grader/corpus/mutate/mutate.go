@@ -1,9 +1,20 @@
-// Package mutate derives programs with a single mistake from a correct one. Its operators
-// mimic what students do: they forget a save or a check, are off by one, compare with the
-// present value instead of the one they asked with, or hold a lock too long.
+// Package mutate derives programs with a single mistake from a correct one, for mutation testing of the grader. The
+// package serves raftlab itself, and is not meant for use by other modules.
 //
-// It knows Go's syntax and nothing about Raft, except that saving, locking and calling other
-// servers have names. It must not know how mutants are tested.
+// Its operators imitate the mistakes of students:
+//
+//	drop        delete a statement
+//	swap        swap a save with the statement before or after it
+//	hold-lock   keep a lock during a statement that ran without it
+//	forget      delete one operand of && or ||
+//	boundary    confuse < with <=, or > with >=
+//	negate      confuse == with !=
+//	off-by-one  delete a +1 or a -1
+//	share       share a slice instead of copying it
+//	present     use a variable's current value instead of the value that was sent in an RPC
+//
+// The package works on Go's syntax alone, and recognizes saves, locks and RPCs by their method names. It must not know
+// how mutants are tested.
 package mutate
 
 import (
@@ -23,14 +34,14 @@ import (
 	"testing/fstest"
 )
 
-// A Mutant is a change of one file.
+// A Mutant is one small change to one file of a program.
 type Mutant struct {
-	ID       string // stays the same while the surrounding function does
-	Operator string
+	ID       string // stable as long as the surrounding function is unchanged
+	Operator string // the kind of mistake, such as "drop"
 	File     string
 	Line     int
 	Old, New string // the changed text
-	from, to int    // its place
+	from, to int    // the byte offsets of Old in the file
 }
 
 func (m *Mutant) String() string {
@@ -72,6 +83,7 @@ func All(files fs.FS, dir string) ([]*Mutant, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	var all []*Mutant
 	for _, name := range names {
 		if strings.HasSuffix(name, "_test.go") {
@@ -86,6 +98,7 @@ func All(files fs.FS, dir string) ([]*Mutant, error) {
 		if err != nil {
 			return nil, err
 		}
+
 		for _, d := range f.Decls {
 			if fn, ok := d.(*ast.FuncDecl); ok && fn.Body != nil {
 				m := mutator{name: name, src: data, file: fset.File(f.Pos()), fn: fn, seen: make(map[string]int)}
@@ -103,7 +116,7 @@ type mutator struct {
 	src   []byte
 	file  *token.File
 	fn    *ast.FuncDecl
-	seen  map[string]int // how often a change was made, for IDs
+	seen  map[string]int // counts equal changes, so that each gets a different ID
 	found []*Mutant
 }
 
@@ -111,6 +124,7 @@ func (m *mutator) text(n ast.Node) string { return string(m.src[m.offset(n.Pos()
 
 func (m *mutator) offset(p token.Pos) int { return m.file.Offset(p) }
 
+// replace adds a mutant that replaces the source between from and to with text.
 func (m *mutator) replace(operator string, from, to token.Pos, text string) {
 	old := string(m.src[m.offset(from):m.offset(to)])
 	key := m.name + "\n" + m.fn.Name.Name + "\n" + operator + "\n" + old + "\n" + text
@@ -151,12 +165,13 @@ func (m *mutator) mutateFunction() {
 	})
 }
 
-// mutateStatements drops single statements, and saves too early or too late.
+// mutateStatements adds mutants that drop a statement, save too early or too late, or hold a lock too long.
 func (m *mutator) mutateStatements(list []ast.Stmt) {
 	for i, s := range list {
 		if isDroppable(s) {
 			m.replace("drop", s.Pos(), s.End(), "")
 		}
+
 		if i == 0 {
 			continue
 		}
@@ -164,18 +179,20 @@ func (m *mutator) mutateStatements(list []ast.Stmt) {
 		if isSwappable(prev) && isSwappable(s) && (isSave(prev) != isSave(s)) {
 			m.replace("swap", prev.Pos(), s.End(), m.text(s)+"\n"+m.text(prev))
 		}
-		// Unlock, call, Lock: hold the lock during the call.
+
+		// In the sequence Unlock, s, Lock, remove the Unlock and the Lock.
 		if i+1 < len(list) && callsMethod(prev, "Unlock") && callsMethod(list[i+1], "Lock") {
 			m.replace("hold-lock", prev.Pos(), list[i+1].End(), m.text(s))
 		}
 	}
 }
 
-// isDroppable reports whether a program usually compiles without the statement.
+// isDroppable reports whether deleting the statement gives a useful mutant, which usually still compiles.
 func isDroppable(s ast.Stmt) bool {
 	switch s := s.(type) {
 	case *ast.ExprStmt:
-		return !callsMethod(s, "Lock") && !callsMethod(s, "Unlock") && !isPrint(s) // that would only deadlock, race, or change nothing
+		// Dropping a Lock or an Unlock would only cause a race or a deadlock. Dropping a print changes nothing.
+		return !callsMethod(s, "Lock") && !callsMethod(s, "Unlock") && !isPrint(s)
 	case *ast.AssignStmt:
 		return s.Tok != token.DEFINE
 	case *ast.IncDecStmt:
@@ -205,7 +222,7 @@ func isSwappable(s ast.Stmt) bool {
 
 func callsMethod(s ast.Stmt, method string) bool { return calledMethod(s) == method }
 
-// isPrint reports whether the statement only writes a message, by its name.
+// isPrint reports whether the statement only logs a message, judging by the name of the called function.
 func isPrint(s *ast.ExprStmt) bool {
 	call, ok := s.X.(*ast.CallExpr)
 	return ok && printers.MatchString(types.ExprString(call.Fun))
@@ -213,13 +230,13 @@ func isPrint(s *ast.ExprStmt) bool {
 
 var printers = regexp.MustCompile(`(?i)print|debug|fatal|\b(log|info|warn|trace)f?$`)
 
-// isSave reports whether the statement writes to the disk, by its name.
+// isSave reports whether the statement persists state, judging by the name of the called method.
 func isSave(s ast.Stmt) bool {
 	name := strings.ToLower(calledMethod(s))
 	return strings.Contains(name, "persist") || strings.Contains(name, "save") || strings.Contains(name, "write")
 }
 
-// calledMethod returns the name of the method that a statement calls, "" for anything else.
+// calledMethod returns the name of the method that s calls, or "" if s is not a method call.
 func calledMethod(s ast.Stmt) string {
 	if e, ok := s.(*ast.ExprStmt); ok {
 		if call, ok := e.X.(*ast.CallExpr); ok {
@@ -231,7 +248,7 @@ func calledMethod(s ast.Stmt) string {
 	return ""
 }
 
-// mutateCondition forgets a part of a condition, or shifts a comparison.
+// mutateCondition adds mutants that delete an operand of && or ||, or change a comparison operator.
 func (m *mutator) mutateCondition(e ast.Expr) {
 	if b, ok := e.(*ast.BinaryExpr); ok && (b.Op == token.LAND || b.Op == token.LOR) {
 		m.replace("forget", b.Pos(), b.End(), m.text(b.X))
@@ -243,6 +260,7 @@ func (m *mutator) mutateCondition(e ast.Expr) {
 	m.mutateComparison(e)
 }
 
+// wrongOperators maps each comparison operator to its replacement in a mutant.
 var wrongOperators = map[token.Token]string{token.LSS: "<=", token.LEQ: "<", token.GTR: ">=", token.GEQ: ">", token.EQL: "!=", token.NEQ: "=="}
 
 func (m *mutator) mutateComparison(e ast.Expr) {
@@ -257,14 +275,14 @@ func (m *mutator) mutateComparison(e ast.Expr) {
 	m.replace(operator, b.OpPos, b.OpPos+token.Pos(len(b.Op.String())), wrongOperators[b.Op])
 }
 
-// mutateOffset forgets a +1 or a -1.
+// mutateOffset adds a mutant that turns x+1 or x-1 into x.
 func (m *mutator) mutateOffset(b *ast.BinaryExpr) {
 	if lit, ok := b.Y.(*ast.BasicLit); ok && lit.Value == "1" && (b.Op == token.ADD || b.Op == token.SUB) {
 		m.replace("off-by-one", b.Pos(), b.End(), m.text(b.X))
 	}
 }
 
-// mutateCopy shares a slice instead of copying it: append([]T(nil), x...) becomes x.
+// mutateCopy adds a mutant that shares a slice instead of copying it: append([]T(nil), x...) becomes x.
 func (m *mutator) mutateCopy(call *ast.CallExpr) {
 	fn, ok := call.Fun.(*ast.Ident)
 	if !ok || fn.Name != "append" || len(call.Args) != 2 || !call.Ellipsis.IsValid() {
@@ -285,13 +303,14 @@ func (m *mutator) mutateCopy(call *ast.CallExpr) {
 	m.replace("share", call.Pos(), call.End(), m.text(call.Args[1]))
 }
 
-// findArgumentSources finds what a function asks other servers with: after args := Args{Term: rf.term}, a
-// student may read rf.term where the answer belongs to args.Term. It maps the latter to the
-// former.
+// findArgumentSources maps the fields of RPC arguments to the variables that they were copied from. For args :=
+// Args{Term: rf.term}, it maps "args.Term" to "rf.term". Students often use rf.term when they handle the reply,
+// although it may have changed during the call. The result is nil if the function makes no RPC.
 func (m *mutator) findArgumentSources() map[string]string {
 	if !bytes.Contains(m.src[m.offset(m.fn.Pos()):m.offset(m.fn.End())], []byte(".Call(")) {
 		return nil
 	}
+
 	out := make(map[string]string)
 	ast.Inspect(m.fn.Body, func(n ast.Node) bool {
 		a, ok := n.(*ast.AssignStmt)
@@ -305,6 +324,7 @@ func (m *mutator) findArgumentSources() map[string]string {
 		if !ok {
 			return true
 		}
+
 		for _, e := range lit.Elts {
 			kv, ok := e.(*ast.KeyValueExpr)
 			if !ok {
