@@ -236,7 +236,8 @@ func (b Bug) Apply(correct fs.FS) (fs.FS, error) {
 		data := files.Files[k].Data
 		places := findAtLineStart(string(data), e.Old)
 		if len(places) != 1 {
-			return nil, fmt.Errorf("bug %s, edit %d: expected its old lines once in %s, found them %d times:\n%s", b.Name, i+1, e.File, len(places), e.Old)
+			return nil, fmt.Errorf("bug %s, edit %d: expected its old lines once in %s, found them %d times:\n%s",
+				b.Name, i+1, e.File, len(places), e.Old)
 		}
 		files.Files[k].Data = slices.Concat(data[:places[0]], []byte(e.New), data[places[0]+len(e.Old):])
 	}

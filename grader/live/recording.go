@@ -126,7 +126,8 @@ func (r recording) setBreakpoints(f *grader.Failure) (stops []Stop, places []str
 	// Stop at the lines of the diagnosed cause.
 	if c := f.Cause; c != nil && f.Kind != check.Fault {
 		for _, l := range c.Lines {
-			what := i18n.Sprintf("%v, on server %d: %v", "%v，服务器 %d：%v", c.Title, l.Server, cmp.Or(l.Role, i18n.Verbatim(l.Text)))
+			role := cmp.Or(l.Role, i18n.Verbatim(l.Text))
+			what := i18n.Sprintf("%v, on server %d: %v", "%v，服务器 %d：%v", c.Title, l.Server, role)
 			if l.Breakpoint > 0 {
 				e := grader.TimelineEvent{Time: l.Time, Server: l.Server, Peer: -1, What: what}
 				add(r.stepAt(l.Server, l.Time), fmt.Sprintf("%s:%d", l.File, l.Breakpoint), e)
@@ -164,7 +165,8 @@ func (r recording) setBreakpoints(f *grader.Failure) (stops []Stop, places []str
 	}
 
 	// Stop at the failure itself. If there is still no breakpoint, fall back to the last request.
-	add(r.stepAt(f.Server, f.Time), f.Code, grader.TimelineEvent{Time: f.Time, Server: f.Server, Peer: -1, What: f.Message})
+	failure := grader.TimelineEvent{Time: f.Time, Server: f.Server, Peer: -1, What: f.Message}
+	add(r.stepAt(f.Server, f.Time), f.Code, failure)
 	if s, node := r.lastRequest(f); len(stops) == 0 && s != nil {
 		add(s, "", grader.TimelineEvent{Time: s.begin, Server: node, Peer: -1, What: i18n.Sprintf(
 			"server %d handles the last request before the failure", "服务器 %d 处理失败前的最后一个请求", node)})

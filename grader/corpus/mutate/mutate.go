@@ -261,7 +261,9 @@ func (m *mutator) mutateCondition(e ast.Expr) {
 }
 
 // wrongOperators maps each comparison operator to its replacement in a mutant.
-var wrongOperators = map[token.Token]string{token.LSS: "<=", token.LEQ: "<", token.GTR: ">=", token.GEQ: ">", token.EQL: "!=", token.NEQ: "=="}
+var wrongOperators = map[token.Token]string{
+	token.LSS: "<=", token.LEQ: "<", token.GTR: ">=", token.GEQ: ">", token.EQL: "!=", token.NEQ: "==",
+}
 
 func (m *mutator) mutateComparison(e ast.Expr) {
 	b, ok := e.(*ast.BinaryExpr)
