@@ -17,9 +17,11 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// An autograder has no storage. Gradescope lists the earlier submissions, but passes the results of only
-// the latest one. So if the course compares attempts, each result carries its own outcome and all earlier
-// ones in extra_data, which students don't see. A submission without a result breaks this chain.
+// This file keeps track of a student's earlier submissions, for courses in which they can affect the grade.
+//
+// An autograder has no storage. Gradescope lists all earlier submissions, but passes the results.json of only the
+// latest one. So each results.json carries its own outcome and all earlier outcomes in the field extra_data, which
+// students don't see. A submission without a result breaks this chain, and the student then gets a warning.
 
 // previousSubmission is an entry of previous_submissions in the metadata.
 type previousSubmission struct {
@@ -27,11 +29,11 @@ type previousSubmission struct {
 	Results json.RawMessage `json:"results"`
 }
 
-// extraData is what a result passes on in extra_data.
+// extraData contains the fields of extra_data that a result passes on to the next submission.
 type extraData struct {
 	Attempt *outcome `json:"attempt"`
-	// Earlier is a history as compressed JSON. It has every attempt, because an extension or a change of
-	// the points can make any of them count. Release 47a1d1d5 didn't write it.
+	// Earlier is the history as gzipped JSON. It contains every attempt, because a later extension or a change of the
+	// points can make any of them count. Release 47a1d1d5 didn't write this field.
 	Earlier []byte `json:"earlier"`
 }
 
@@ -41,26 +43,29 @@ type attempt struct {
 	Outcome *outcome  `json:"outcome"` // nil if it is unknown
 }
 
-// A history is the submissions before the current one, oldest first.
+// A history lists the submissions before the current one, oldest first.
 type history []attempt
 
-// outcome is as much of a record as a grade needs.
+// An outcome is the part of a batch.Record that is needed to compute a grade.
 type outcome struct {
 	Verdict batch.Verdict       `json:"verdict"`
 	Reason  i18n.Text           `json:"reason,omitzero"`
 	Parts   []grader.PartResult `json:"parts,omitempty"`
-	// Unrecognized means that the layout is unknown. As in a results folder, the attempt never counts.
+	// Unrecognized is true if the grader could not find the lab's code in the submission. Such an attempt never
+	// counts.
 	Unrecognized bool `json:"unrecognized,omitempty"`
-	// Tests identifies the tests that the autograder had. Release 47a1d1d5 didn't write it.
+	// Tests is the testSetID of the tests with which the attempt was graded. Release 47a1d1d5 didn't write this field.
 	Tests string `json:"tests,omitempty"`
-	// Edition decides which tests count, in a lab whose tests differ by year. Releases up to d35a2f3d didn't write it.
+	// Edition is the submission's course year. It decides which tests count in a lab whose tests differ by year.
+	// Releases up to d35a2f3d didn't write this field.
 	Edition string `json:"edition,omitempty"`
 }
 
-// outcomeOf shortens a record. Seeds become relative to the first one, which may be secret.
+// outcomeOf reduces a stored result to an outcome, and modifies r.Result in doing so. It subtracts the course's first
+// seed from all seeds, because that seed may be secret.
 func outcomeOf(r *batch.Record) *outcome {
 	o := &outcome{Verdict: r.Verdict, Unrecognized: r.Unrecognized, Tests: testSetID(r.Spec)}
-	if r.Verdict != batch.Ungraded { // an error of the grader may name a seed
+	if r.Verdict != batch.Ungraded { // the text of a grader error might reveal a seed
 		o.Reason = r.Reason
 	}
 	if r.Result != nil {
@@ -71,10 +76,11 @@ func outcomeOf(r *batch.Record) *outcome {
 	return o
 }
 
+// testSetID identifies a set of tests by the lab's hash and the selected parts.
 func testSetID(s batch.Spec) string { return strings.Join(append([]string{s.Hash}, s.Parts...), " ") }
 
-// shorten drops the details of runs and failures, and adds a number to each seed. It keeps enough of the
-// advice for a course that enforces it.
+// shorten drops the details of runs and failures, and adds shift to each seed. It keeps each test's first data race
+// and each run's first harmless violation, because a course can choose to deduct points for them.
 func (o *outcome) shorten(shift uint64) {
 	for _, p := range o.Parts {
 		for k, t := range p.Tests {
@@ -82,6 +88,7 @@ func (o *outcome) shorten(shift uint64) {
 				r := t.Races[0]
 				p.Tests[k].Races = []grader.Race{{Variable: r.Variable, Test: r.Test, Seed: r.Seed + shift, Time: r.Time}}
 			}
+
 			for i, r := range t.Runs {
 				t.Runs[i] = grader.RunResult{Seed: r.Seed + shift, Status: r.Status, Virtual: r.Virtual, Budgets: r.Budgets}
 				if len(r.Harmless) > 0 {
@@ -89,6 +96,7 @@ func (o *outcome) shorten(shift uint64) {
 					t.Runs[i].Harmless = []grader.HarmlessViolation{{Property: v.Property, Time: v.Time, Message: v.Message}}
 				}
 			}
+
 			for _, f := range []*grader.Failure{t.Failure, t.Waived} {
 				if f == nil {
 					continue
@@ -100,7 +108,7 @@ func (o *outcome) shorten(shift uint64) {
 	}
 }
 
-// lacksTest reports whether a test was not among those that the attempt was graded with.
+// lacksTest reports whether the attempt was graded without the test t.
 func (o *outcome) lacksTest(t batch.TestGrade) bool {
 	return !slices.ContainsFunc(o.Parts, func(p grader.PartResult) bool {
 		return p.Name == t.Part && (p.Status == grader.Absent ||
@@ -108,9 +116,9 @@ func (o *outcome) lacksTest(t batch.TestGrade) bool {
 	})
 }
 
-// history returns the earlier submissions that Gradescope lists, with the outcomes that their results
-// carry. Gradescope documents neither the order of the list, nor whether a rerun also finds the submission
-// itself and later ones in it.
+// history returns the earlier submissions that Gradescope lists, each with its outcome if some result carries it. It
+// sorts the list, and drops the current and later submissions. Gradescope documents neither the order of the list, nor
+// whether it contains those submissions during a rerun.
 func (m *metadata) history() history {
 	var known history
 	for _, p := range m.Previous {
@@ -120,7 +128,8 @@ func (m *metadata) history() history {
 		if json.Unmarshal(p.Results, &results) != nil {
 			continue
 		}
-		if o := results.Extra.Attempt; o != nil { // it comes first, because a copy may predate a rerun
+		// A submission's own outcome takes precedence, because a copy in another result may predate a rerun.
+		if o := results.Extra.Attempt; o != nil {
 			known = slices.Insert(known, 0, attempt{p.Time.Time, o})
 		}
 		known = append(known, unpackHistory(results.Extra.Earlier)...)
@@ -142,7 +151,7 @@ func (m *metadata) history() history {
 	return h
 }
 
-// pack returns the history for carried.Earlier.
+// pack encodes the history for extraData.Earlier.
 func (h history) pack() ([]byte, error) {
 	var b bytes.Buffer
 	z := gzip.NewWriter(&b)
@@ -164,8 +173,9 @@ func (h history) anyGraded() bool {
 	return slices.ContainsFunc(h, func(a attempt) bool { return a.Outcome != nil && a.Outcome.Verdict == batch.Graded })
 }
 
-// addTo adds the known attempts to a results folder that has only the current submission, whose record is
-// own. If that was not graded, they replace it. addTo changes the seeds in the outcomes.
+// addTo adds the attempts with known outcomes to store, a results folder that contains only the current submission. If
+// the current submission was not graded, addTo removes it. addTo modifies h, by turning the relative seeds of the
+// outcomes back into absolute ones.
 func (h history) addTo(store *batch.Store, currentRecord *batch.Record) error {
 	dir := filepath.Join(store.Dir(), "facts")
 	spec := currentRecord.Spec
@@ -173,6 +183,7 @@ func (h history) addTo(store *batch.Store, currentRecord *batch.Record) error {
 	if err != nil {
 		return err
 	}
+
 	current := log[0]
 	if currentRecord.Verdict == batch.Ungraded {
 		log = nil
@@ -180,11 +191,13 @@ func (h history) addTo(store *batch.Store, currentRecord *batch.Record) error {
 			return err
 		}
 	}
+
 	for _, a := range h {
 		o, hash := a.Outcome, ledger.Hash([]byte(a.Time.UTC().String()))
 		if o == nil || o.Verdict == batch.Ungraded {
 			continue
 		}
+
 		r := &batch.Record{Format: batch.RecordFormat, Key: spec.Key(hash), Submission: hash, Spec: spec, Verdict: o.Verdict, Reason: o.Reason}
 		o.shorten(spec.Seed)
 		if o.Verdict == batch.Graded {
@@ -193,6 +206,7 @@ func (h history) addTo(store *batch.Store, currentRecord *batch.Record) error {
 		if err := store.Put(r.Key, &batch.Reply{Record: r.JSON()}); err != nil {
 			return err
 		}
+
 		in := &ledger.Input{}
 		for _, member := range current.Input.Attempts {
 			member.Submission = hash
@@ -205,8 +219,9 @@ func (h history) addTo(store *batch.Store, currentRecord *batch.Record) error {
 	return log.Save(dir)
 }
 
-// warning returns the lines that say what a score leaves out. tests are the tests that count. The text
-// doesn't depend on whether an attempt would have changed the score, because that would reveal hidden tests.
+// warning returns lines that tell the student which submissions the score doesn't fully count. tests are the tests
+// that count toward the grade. The text doesn't depend on whether an attempt would have changed the score, because
+// that would reveal the results of hidden tests.
 func (h history) warning(currentRecord *batch.Record, tests []batch.TestGrade) (all []i18n.Text) {
 	switch {
 	case currentRecord.Unrecognized:
@@ -235,6 +250,7 @@ func (h history) warning(currentRecord *batch.Record, tests []batch.TestGrade) (
 		default:
 			continue
 		}
+
 		at := i18n.Verbatim(a.Time.Format("2006-01-02 15:04:05 -07:00"))
 		if a.Time.IsZero() {
 			at = i18n.New("unknown time", "时间未知")
@@ -244,6 +260,7 @@ func (h history) warning(currentRecord *batch.Record, tests []batch.TestGrade) (
 	if len(lines) == 0 {
 		return all
 	}
+
 	all = append(all, i18n.New(
 		"Warning: this score may be wrong, because it doesn't fully count these earlier submissions:",
 		"警告：以下较早的提交没有完整计入，分数可能有误："))

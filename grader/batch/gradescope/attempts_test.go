@@ -17,7 +17,7 @@ import (
 
 var partNames = []string{"one", "two", "three", "four"}
 
-// fourParts returns a lab whose parts have one test of 25 points.
+// fourParts returns a lab with four parts, each of which has one test worth 25 points.
 func fourParts(t *testing.T) *grader.Lab {
 	files := fstest.MapFS{"lab.star": {Data: []byte(
 		`lab(name = "raft", title = "Raft", parts = ["one.star", "two.star", "three.star", "four.star"])`)}}
@@ -38,7 +38,7 @@ const fourDeadlines = `late.per_day = 20
 deadlines = {one = 2026-10-01T12:00:00Z, two = 2026-10-15T12:00:00Z, three = 2026-10-29T12:00:00Z, four = 2026-11-12T12:00:00Z}
 `
 
-// warnedAbout returns the indexes of the submissions that the output of s names.
+// warnedAbout returns the indexes of the submissions that the output of s warns about.
 func (g *mock) warnedAbout(s *submission) (all []int) {
 	for i, p := range g.submissions {
 		if strings.Contains(s.output, p.at.Add(-7*time.Hour).Format(time.DateTime)+" -07:00") {
@@ -48,7 +48,7 @@ func (g *mock) warnedAbout(s *submission) (all []int) {
 	return all
 }
 
-// expect checks the score of the last submission, and the earlier ones that it warns about.
+// expect checks the score of the last submission, and the indexes of the earlier submissions that it warns about.
 func (g *mock) expect(score float64, warned ...int) {
 	g.t.Helper()
 	s := g.submissions[len(g.submissions)-1]
@@ -223,10 +223,11 @@ func TestSubmissionWithoutTimeIsUnknown(t *testing.T) {
 	}
 }
 
-// policy are a course's policy for fourParts. They compute grades without package batch.
+// A policy is a course's late policy for the lab fourParts. It computes the expected grades independently of package
+// batch.
 type policy struct {
 	best                  bool
-	due                   []time.Time // for each part
+	due                   []time.Time // the deadline of each part
 	perDay, maxDays, free int
 }
 
@@ -246,7 +247,8 @@ func randomPolicy(r *rand.Rand) (c policy, file string) {
 	return c, file + "due = " + c.due[3].Format(time.RFC3339)
 }
 
-// grade returns the highest total for the parts from first on. It tries each attempt with each number of free days.
+// grade returns the highest total for partNames[first:], with the given number of free late days left. It tries each
+// attempt with each number of free days.
 func (c policy) grade(attempts []*submission, first, free int) (most float64) {
 	if first == len(partNames) {
 		return 0
@@ -257,7 +259,7 @@ func (c policy) grade(attempts []*submission, first, free int) (most float64) {
 	}
 	for i, a := range attempts {
 		if !c.best && i+1 < len(attempts) && !attempts[i+1].at.After(due) {
-			continue // a punctual attempt has replaced it
+			continue // a later attempt that is still on time replaces this one
 		}
 		points := 0.0
 		for _, name := range partNames[first:next] {
@@ -284,8 +286,9 @@ func randomCode(r *rand.Rand) string {
 	return strings.Join(slices.DeleteFunc(slices.Clone(partNames), func(string) bool { return r.IntN(2) == 0 }), " ")
 }
 
-// Each score is the grade for all submissions since the last one without results, and the output names the
-// others. Reruns from the oldest to the latest give the grade for all submissions.
+// A submission without results loses the history up to that point. So each score must count exactly the submissions
+// after the last such loss, and warn about the others. After a rerun of all submissions from the oldest to the latest,
+// the score must count all of them.
 func TestRandomSubmissionsGetTheirGrade(t *testing.T) {
 	lab := fourParts(t)
 	seeds := uint64(20)
@@ -307,7 +310,7 @@ func TestRandomSubmissionsGetTheirGrade(t *testing.T) {
 				t.Logf("%d: %s %q", i, at.Format(time.DateTime), s.code)
 				checkGrade(g, c, i)
 			}
-			// A rerun changes nothing, as long as it is passed results that have the same history.
+			// A rerun must give the same grade, unless Gradescope passes it a later result that lost the history.
 			if i := r.IntN(len(g.submissions)); !g.listsAll || !slices.ContainsFunc(g.submissions[i:], noResults) {
 				g.run(g.submissions[i])
 				checkGrade(g, c, i)
@@ -328,7 +331,7 @@ func TestRandomSubmissionsGetTheirGrade(t *testing.T) {
 
 func noResults(s *submission) bool { return s.results == nil }
 
-// checkGrade compares the results of submission n with the rules.
+// checkGrade checks the score and the warnings of submission n against the policy.
 func checkGrade(g *mock, c policy, n int) {
 	g.t.Helper()
 	s := g.submissions[n]
@@ -354,7 +357,8 @@ func checkGrade(g *mock, c policy, n int) {
 	}
 }
 
-// Otherwise, a student would get the points for enforced advice back by submitting again.
+// A course can deduct points for advice, such as a data race. A shortened outcome must keep the advice, or a student
+// would get these points back by submitting again.
 func TestEarlierAttemptsKeepTheirAdvice(t *testing.T) {
 	const secret = 4711
 	o := outcome{Parts: []grader.PartResult{{Tests: []grader.TestResult{

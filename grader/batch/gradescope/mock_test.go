@@ -16,7 +16,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// mock is one student's assignment on Gradescope. It follows these files in docs/ of
+// A mock imitates Gradescope for one student's assignment. It follows these files in docs/ of
 // https://github.com/gradescope/autograder_samples, at commit af5dee4c (January 2025):
 //
 //   - submission_metadata.md: each previous submission has a time, a score and autograder_error. Only the
@@ -29,10 +29,10 @@ import (
 type mock struct {
 	t          *testing.T
 	lab        *grader.Lab
-	course     string // grade.toml
-	due, users string // as in the metadata
+	course     string // the contents of grade.toml
+	due, users string // the metadata's due_date, and the JSON objects in its list of users
 
-	shuffle  func(n int, swap func(i, j int)) // reorders the list; nil keeps the oldest first
+	shuffle  func(n int, swap func(i, j int)) // reorders previous_submissions; nil keeps the oldest first
 	listsAll bool                             // a rerun also lists the submission itself and later ones
 
 	submissions []*submission
@@ -40,9 +40,9 @@ type mock struct {
 
 type submission struct {
 	at      time.Time
-	code    string // the parts that pass, or one of the constants below
-	results []byte // nil if there are none
-	failed  bool   // autograder_error
+	code    string // the names of the parts that pass, separated by spaces, or one of the constants below
+	results []byte // the contents of results.json, or nil if none was written
+	failed  bool   // Gradescope's field autograder_error
 	score   float64
 	output  string
 }
@@ -61,7 +61,7 @@ func newMock(t *testing.T, lab *grader.Lab, course string) *mock {
 	return &mock{t: t, lab: lab, course: course, users: `{"email": "ana@example.org", "id": 1, "name": "Ana Arden"}`}
 }
 
-// october returns 10:00 UTC on a day that is counted from 1 October 2026.
+// october returns 10:00 UTC on the given day of October 2026. Days above 31 continue into November.
 func october(day int) time.Time { return time.Date(2026, 10, day, 10, 0, 0, 365935000, time.UTC) }
 
 func (g *mock) submit(at time.Time, code string) *submission {
@@ -151,7 +151,8 @@ func (g *mock) run(s *submission) {
 	s.results, s.score, s.output = b, *results.Score, results.Output
 }
 
-// executor gives a submission the record that its code describes.
+// An executor is a fake batch.Executor. Instead of running tests, it makes up the result that submission.code
+// describes.
 type executor struct {
 	lab  *grader.Lab
 	code string

@@ -25,14 +25,14 @@ var (
 	runAutograder string
 )
 
-// Contents says what goes into a zip.
+// Contents describes the files in an autograder's zip.
 type Contents struct {
-	Command string // the file of the command, for linux/amd64
-	Course  string // the course file; "" for none
+	Command string // the path of the grade executable, built for linux/amd64
+	Course  string // the path of the course file, or "" for none
 	Lab     string // a built-in lab's name, or a lab's folder; "" is the Raft lab
-	Go      string // the Go release that compiles: "go1.26.0"
-	GoSum   string // the SHA-256 of its archive for linux-amd64; "" is not checked
-	// Getenv looks up the secret seed, if the course file names a variable for it.
+	Go      string // the Go release that the autograder installs, such as "go1.26.0"
+	GoSum   string // the SHA-256 of that release's linux-amd64 archive; "" skips the check
+	// Getenv looks up the environment variable with the secret seed, if the course file names one.
 	Getenv func(string) string
 }
 
@@ -41,7 +41,7 @@ var (
 	isSum     = regexp.MustCompile(`^([0-9a-f]{64})?$`).MatchString
 )
 
-// Pack writes the zip with all files at its root, as Gradescope requires.
+// Pack writes the autograder's zip to w. The zip has no enclosing folder, as Gradescope requires.
 func Pack(w io.Writer, c *Contents) error {
 	switch {
 	case !isRelease(c.Go):
@@ -52,9 +52,11 @@ func Pack(w io.Writer, c *Contents) error {
 	if err := checkLinuxBinary(c.Command); err != nil {
 		return err
 	}
+
 	z := zip.NewWriter(w)
 	put := func(name string, mode fs.FileMode, b []byte) error {
-		h := &zip.FileHeader{Name: name, Method: zip.Deflate, Modified: time.Date(2020, 1, 1, 0, 0, 0, 0, time.UTC)} // equal contents, equal zips
+		// A fixed modification time makes the zip reproducible.
+		h := &zip.FileHeader{Name: name, Method: zip.Deflate, Modified: time.Date(2020, 1, 1, 0, 0, 0, 0, time.UTC)}
 		h.SetMode(mode)
 		f, err := z.CreateHeader(h)
 		if err == nil {
@@ -62,6 +64,7 @@ func Pack(w io.Writer, c *Contents) error {
 		}
 		return err
 	}
+
 	command, err := os.ReadFile(c.Command)
 	if err != nil {
 		return err
@@ -77,6 +80,7 @@ func Pack(w io.Writer, c *Contents) error {
 			return err
 		}
 	}
+
 	if c.Course != "" {
 		b, secret, err := readCourse(c)
 		if err != nil {
@@ -91,6 +95,7 @@ func Pack(w io.Writer, c *Contents) error {
 			}
 		}
 	}
+
 	if c.Lab != "" {
 		lab, ok := labs.Named(c.Lab)
 		if !ok {
@@ -113,8 +118,8 @@ func Pack(w io.Writer, c *Contents) error {
 	return z.Close()
 }
 
-// readCourse returns the course file and, if the seed is in a variable, the line that sets the
-// variable.
+// readCourse returns the contents of the course file. If the course takes its first seed from an environment variable,
+// secret is the shell line "NAME=SEED" that sets the variable.
 func readCourse(c *Contents) (file []byte, secret string, err error) {
 	b, err := os.ReadFile(c.Course)
 	if err != nil {
@@ -124,6 +129,7 @@ func readCourse(c *Contents) (file []byte, secret string, err error) {
 	if err != nil {
 		return nil, "", err
 	}
+
 	if name := course.Seeds.FirstEnv; name != "" {
 		if !isVariable(name) {
 			return nil, "", i18n.Errorf("%s: seeds.first_env: expected the name of a variable, found %q", "%s：seeds.first_env：应为变量名，实为 %q", c.Course, name)
@@ -132,7 +138,7 @@ func readCourse(c *Contents) (file []byte, secret string, err error) {
 		if err != nil {
 			return nil, "", i18n.Errorf("%s: %v", "%s：%v", c.Course, err)
 		}
-		// Store the number and not the text, so that nothing has to be quoted for a shell.
+		// Store the numeric seed instead of the variable's text, so that nothing needs quoting for the shell.
 		secret = fmt.Sprintf("%s=%d\n", name, seed)
 	}
 	return b, secret, nil
@@ -143,15 +149,15 @@ var isVariable = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_]*$`).MatchString
 // ErrNotLinux means that a file is not a program for Gradescope's machines.
 var ErrNotLinux = i18n.Errorf("expected a program for linux/amd64, because Gradescope runs that", "应为 linux/amd64 的程序，因为 Gradescope 使用这种系统")
 
-// checkLinuxBinary checks that a program is for linux/amd64. It doesn't check libraries, because
-// setup.sh runs the program when the image is built.
+// checkLinuxBinary returns an error unless the file is an executable for linux/amd64. It doesn't check for shared
+// libraries, because setup.sh runs the executable when Gradescope builds the image.
 func checkLinuxBinary(name string) error {
 	f, err := elf.Open(name)
 	if err != nil {
 		return i18n.Errorf("%s: %v", "%s：%v", name, ErrNotLinux)
 	}
 	defer f.Close()
-	executable := f.Type == elf.ET_EXEC || f.Type == elf.ET_DYN // the second is position-independent
+	executable := f.Type == elf.ET_EXEC || f.Type == elf.ET_DYN // ET_DYN is a position-independent executable
 	if f.Machine != elf.EM_X86_64 || !executable {
 		return i18n.Errorf("%s: %v", "%s：%v", name, ErrNotLinux)
 	}

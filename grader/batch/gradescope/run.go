@@ -1,5 +1,7 @@
 package gradescope
 
+// This file is the part of the autograder that runs in Gradescope's container, once for each submission.
+
 import (
 	"bytes"
 	"cmp"
@@ -24,23 +26,23 @@ import (
 // after ten minutes, and then there is no result.
 const defaultTime = 9 * time.Minute
 
-// Options says what to grade.
+// Options configures Run.
 type Options struct {
-	Root    string   // /autograder
-	Command []string // the process that does a grading (batch.Options.Command)
+	Root    string   // the autograder's folder, which is /autograder on Gradescope
+	Command []string // the command line of the grading process, as in batch.Options.Command
 	Now     time.Time
-	// Check checks the course file, grades the Raft lab's skeleton, and writes no result. It fails
-	// if this machine can't grade.
+	// Check selects a self-test: Run validates the course file and grades the Raft lab's skeleton, but writes no
+	// result. It returns an error if this machine can't grade.
 	Check bool
 }
 
-// ErrNotGraded means that there is no result, and says why. Gradescope then reports a failed
+// ErrNotGraded means that the submission could not be graded, so Run wrote no result. Gradescope then reports a failed
 // autograder and sets no score.
 type ErrNotGraded struct{ Reason string }
 
 func (e *ErrNotGraded) Error() string { return "not graded: " + e.Reason }
 
-// metadata is what submission_metadata.json says, as far as it is used.
+// metadata contains the fields of Gradescope's submission_metadata.json that the autograder uses.
 // https://gradescope-autograders.readthedocs.io/en/latest/submission_metadata/
 type metadata struct {
 	Created    optionalTime         `json:"created_at"`
@@ -50,7 +52,8 @@ type metadata struct {
 		Name  string          `json:"name"`
 		Email string          `json:"email"`
 		SID   json.RawMessage `json:"sid"`
-		// Assignment may have a student's individual dates. The documentation of January 2025 lacks it.
+		// Assignment may contain the student's individual due date. Gradescope's documentation of January 2025 doesn't
+		// mention this field.
 		Assignment assignment `json:"assignment"`
 	} `json:"users"`
 }
@@ -59,7 +62,7 @@ type assignment struct {
 	Due optionalTime `json:"due_date"`
 }
 
-// optionalTime is a time, or zero for none.
+// An optionalTime is a time in the metadata. JSON null and "" decode to the zero time.
 type optionalTime struct{ time.Time }
 
 func (w *optionalTime) UnmarshalJSON(b []byte) error {
@@ -78,12 +81,14 @@ func (w *optionalTime) UnmarshalJSON(b []byte) error {
 	return nil
 }
 
-// students returns the authors of the submission in a folder.
+// students returns the authors of the submission, as one team whose code is in dir. If the metadata lists no users, it
+// returns one anonymous student.
 func (m *metadata) students(dir string) []batch.Student {
 	all := make([]batch.Student, max(1, len(m.Users)))
 	for i := range all {
 		all[i] = batch.Student{ID: fmt.Sprint("submission-", i+1), Group: "team", Path: dir, Submitted: m.Created.Time}
 	}
+
 	for i, u := range m.Users {
 		all[i].Name = u.Name
 		all[i].Email = u.Email
@@ -98,7 +103,7 @@ func (m *metadata) students(dir string) []batch.Student {
 	return all
 }
 
-// due returns the assignment's deadline or, without one, the latest of its authors.
+// due returns the assignment's deadline. If there is none, it returns the latest individual deadline of the authors.
 func (m *metadata) due() (latest time.Time) {
 	for _, u := range m.Users {
 		if u.Assignment.Due.After(latest) {
@@ -111,7 +116,7 @@ func (m *metadata) due() (latest time.Time) {
 func readMetadata(name string) (*metadata, error) {
 	b, err := os.ReadFile(name)
 	if errors.Is(err, fs.ErrNotExist) {
-		return &metadata{}, nil // a trial outside Gradescope
+		return &metadata{}, nil // the autograder is being tried outside Gradescope
 	}
 	if err != nil {
 		return nil, err
@@ -123,7 +128,7 @@ func readMetadata(name string) (*metadata, error) {
 	return &m, nil
 }
 
-// Run grades what Gradescope has put into Root, and writes results/results.json.
+// Run grades the submission in o.Root, and writes results/results.json there.
 func Run(ctx context.Context, o Options) error {
 	source := filepath.Join(o.Root, "source")
 	meta, err := readMetadata(filepath.Join(o.Root, "submission_metadata.json"))
@@ -135,6 +140,7 @@ func Run(ctx context.Context, o Options) error {
 	if err != nil {
 		return err
 	}
+
 	labDir := filepath.Join(source, "lab")
 	if _, err := os.Stat(labDir); err != nil {
 		labDir = ""
@@ -143,17 +149,20 @@ func Run(ctx context.Context, o Options) error {
 	if err != nil {
 		return err
 	}
+
 	tmp, err := os.MkdirTemp("", "raftlab-gradescope-")
 	if err != nil {
 		return err
 	}
 	defer os.RemoveAll(tmp)
+
 	students := meta.students(filepath.Join(o.Root, "submission"))
 	if o.Check {
 		if err := course.Validate(file, lab); err != nil {
 			return err
 		}
-		// Other labs and editions have no skeleton, or one that doesn't build by itself.
+		// Always use the built-in Raft lab. Other labs and course years have no skeleton, or one that doesn't build by
+		// itself.
 		course = &batch.Course{Seeds: course.Seeds, Limits: course.Limits}
 		lab, err = batch.OpenLab("")
 		if err != nil {
@@ -164,6 +173,7 @@ func Run(ctx context.Context, o Options) error {
 			return err
 		}
 	}
+
 	store, err := batch.OpenStore(filepath.Join(tmp, "results"))
 	if err != nil {
 		return err
@@ -174,6 +184,7 @@ func Run(ctx context.Context, o Options) error {
 	}); err != nil {
 		return err
 	}
+
 	b, err := buildResults(store, course, lab, meta, &o)
 	if err != nil || o.Check {
 		return err
@@ -194,13 +205,15 @@ func loadCourse(file string, meta *metadata) (*batch.Course, error) {
 			return nil, err
 		}
 	}
-	course.Due.Time = cmp.Or(meta.due(), course.Due.Time) // Gradescope's dates are those that students see
+
+	// Gradescope's deadline takes precedence, because it is the one that students see.
+	course.Due.Time = cmp.Or(meta.due(), course.Due.Time)
 	course.Limits.Time.Duration = cmp.Or(course.Limits.Time.Duration, defaultTime)
 	course.Given = ""
 	course.Groups = "teams"
 	for _, s := range course.Students {
-		// These name attempts of a results folder. On Gradescope, instructors activate a submission instead.
-		// coursefile.Settings.Gradescope tells them.
+		// These settings refer to attempts in a results folder of grade batch. On Gradescope, the instructor activates
+		// a submission instead. coursefile.Settings.Gradescope warns that they are ignored.
 		s.Attempt = ""
 		s.Attempts = nil
 		s.Submitted = nil
@@ -209,12 +222,14 @@ func loadCourse(file string, meta *metadata) (*batch.Course, error) {
 	return course, nil
 }
 
-// buildResults returns results.json for the submission that a batch has graded.
+// buildResults returns the contents of results.json for the graded submission in store. If the course counts the best
+// attempt, or has deadlines for single parts, the score also depends on the earlier submissions.
 func buildResults(store *batch.Store, course *batch.Course, lab *grader.Lab, meta *metadata, o *Options) ([]byte, error) {
 	m, err := store.Manifest()
 	if err != nil {
 		return nil, err
 	}
+
 	r := store.Record(m.Entries[0].Key)
 	comparesAttempts, earlier := course.Attempts == "best" || len(course.Deadlines) > 0, meta.history()
 	failsCheck := o.Check && r.Verdict != batch.Graded // the skeleton builds on any machine that works
@@ -223,7 +238,7 @@ func buildResults(store *batch.Store, course *batch.Course, lab *grader.Lab, met
 		if !comparesAttempts || !earlier.anyGraded() {
 			return nil, err
 		}
-		// Without a result, the next submission would lose the earlier attempts.
+		// Write a result anyway, because it carries the earlier attempts to the next submission.
 		fmt.Fprintln(os.Stderr, err) // only instructors see this
 	}
 	if !comparesAttempts {
@@ -231,6 +246,7 @@ func buildResults(store *batch.Store, course *batch.Course, lab *grader.Lab, met
 		return b, err
 	}
 
+	// Pack the history first, because addTo modifies it.
 	packed, err := earlier.pack()
 	if err != nil {
 		return nil, err
@@ -242,6 +258,7 @@ func buildResults(store *batch.Store, course *batch.Course, lab *grader.Lab, met
 	if err != nil {
 		return nil, err
 	}
+
 	var fields map[string]any
 	if err := json.Unmarshal(b, &fields); err != nil {
 		return nil, err
@@ -253,37 +270,44 @@ func buildResults(store *batch.Store, course *batch.Course, lab *grader.Lab, met
 	if warning != "" {
 		fields["output"] = warning + "\n" + fields["output"].(string)
 	}
+
 	extra := fields["extra_data"].(map[string]any)
 	extra["attempt"], extra["earlier"] = outcomeOf(r), packed
 	return json.MarshalIndent(fields, "", "  ")
 }
 
-// exportGrade returns the grade for the attempts in a results folder, also in the format of results.json.
+// exportGrade computes the grade for the attempts in store. It returns the grade both in the format of results.json
+// and as a batch.Grade.
 func exportGrade(store *batch.Store, course *batch.Course, lab *grader.Lab, now time.Time) ([]byte, *batch.Grade, error) {
 	book, err := batch.MakeGradeBook(store, course, lab)
 	if err != nil {
 		return nil, nil, err
 	}
+
 	grade := book.Students[0]
 	gradesDiffer := slices.ContainsFunc(book.Students, func(g *batch.Grade) bool { return g.Final != grade.Final })
 	extended := course.Late.FreeDays > 0 || len(course.Deadlines) > 0
 	for _, s := range course.Students {
 		extended = extended || s.When != nil
-		if gradesDiffer { // a team has one score
+		// Gradescope gives a whole team one score, so drop individual corrections if the members' grades differ.
+		if gradesDiffer {
 			s.Points, s.Adjust = nil, 0
 		}
 	}
+
 	if _, err := batch.Report(store, course, lab, now, []export.Format{export.Gradescope}); err != nil {
 		return nil, nil, err
 	}
 	b, err := os.ReadFile(filepath.Join(store.Dir(), "gradescope", grade.ID+".json"))
-	if extended { // Gradescope doesn't know when the last deadline of the course file is over
+	// Gradescope doesn't know the later deadlines and extensions in the course file. Keep hidden tests hidden until
+	// the instructor publishes the grades.
+	if extended {
 		b = bytes.ReplaceAll(b, []byte(`"visibility": "after_due_date"`), []byte(`"visibility": "after_published"`))
 	}
 	return b, grade, err
 }
 
-// writeSkeleton writes the skeleton of the Raft lab as the only submission.
+// writeSkeleton copies the Raft lab's skeleton into tmp, and returns a class with one student who submitted it.
 func writeSkeleton(tmp string) ([]batch.Student, error) {
 	files, err := labs.Skeleton(labs.Raft())
 	if err != nil {

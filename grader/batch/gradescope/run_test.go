@@ -8,7 +8,8 @@ import (
 	"github.com/raftlab/raftlab/grader/batch"
 )
 
-// A first submission passes only election on 1 October. The second passes only agreement, two days late.
+// Each case grades the same two submissions with different course settings. The first is on time and passes only the
+// part election. The second is two days late and passes only agreement.
 func TestAutograderFollowsTheCourseFile(t *testing.T) {
 	const common = `parts = ["election", "agreement"]
 points = {election = 50, agreement = 50}

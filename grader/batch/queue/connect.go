@@ -1,5 +1,8 @@
 package queue
 
+// This file connects to the NATS server, retries failed requests, and defines the events and errors that senders and
+// workers report.
+
 import (
 	"context"
 	"crypto/tls"
@@ -17,14 +20,17 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 )
 
-// Options says where the queue is and how to connect.
+// Options configures the connection to the queue's NATS server.
 type Options struct {
 	// URL is nats://HOST:PORT, tls://..., ws://... or wss://..., if necessary with
 	// user:password@ or token@ before the host. Commas separate several servers of one
 	// cluster.
-	URL                  string
-	Creds, CA, Cert, Key string // files: NATS credentials, authorities, this end's certificate and key; "" for none
-	// Patience is how long to wait for the server. 0 means DefaultPatience.
+	URL string
+	// These are optional file names: the NATS credentials, the trusted certificate authorities, and the client's TLS
+	// certificate and private key.
+	Creds, CA, Cert, Key string
+	// Patience is how long to wait for an unreachable server. A Sender waits equally long for workers. 0 means
+	// DefaultPatience.
 	Patience time.Duration
 	// Tell, if not nil, is called with events to show to the user.
 	Tell func(Event)
@@ -33,18 +39,17 @@ type Options struct {
 // DefaultPatience is long enough for a restart of the server and its machine.
 const DefaultPatience = 10 * time.Minute
 
-// Event is something to show to the user.
+// Event is a progress report for the user. Its Kind determines which other fields are set.
 type Event struct {
 	Kind   EventKind
-	Server string // without the user and the password
-	Err    error  // Lost: why
-	// Workers is the number of workers that answer. Others of them run another version, such
-	// as Other.
+	Server string // the server's URL, without credentials
+	Err    error  // the cause, for Lost, Damaged, and a Finished job that will be retried
+	// For Crew, Workers is the number of live workers, and Others is the number of them that run a different version.
 	Workers, Others int
-	Other           string
-	Key             string // Took, Finished, Damaged: a grading's
-	Tries           int    // Took: how many workers have tried it, including this one
-	Verdict         string // Finished
+	Other           string // for Crew: one of those different versions
+	Key             string // for Took, Finished and Damaged: the job's key
+	Tries           int    // for Took: the number of deliveries of the job, including this one
+	Verdict         string // for Finished: the job's verdict
 }
 
 // EventKind is the kind of an event.
@@ -53,10 +58,10 @@ type EventKind string
 const (
 	Connected EventKind = "connected"
 	Lost      EventKind = "lost"    // the server does not answer, and the client retries
-	Crew      EventKind = "crew"    // the number of workers has changed
-	Took      EventKind = "took"    // a worker starts a grading
-	Finished  EventKind = "done"    // a worker has stored a result
-	Damaged   EventKind = "damaged" // something in the queue cannot be read and is made anew
+	Crew      EventKind = "crew"    // the number of workers changed
+	Took      EventKind = "took"    // a worker started a job
+	Finished  EventKind = "done"    // a worker finished a job
+	Damaged   EventKind = "damaged" // a job, input or result in the queue is unreadable and will be recreated
 )
 
 // Kind is the reason why a queue can't be used.
@@ -64,22 +69,22 @@ type Kind string
 
 const (
 	BadAddress    Kind = "bad address"
-	Unreachable   Kind = "unreachable"    // for longer than the patience
-	Denied        Kind = "denied"         // by user, password, credentials, certificate or permission
+	Unreachable   Kind = "unreachable"    // the server didn't answer within Options.Patience
+	Denied        Kind = "denied"         // authentication failed, or the user lacks a permission
 	NoJetStream   Kind = "no jetstream"   // the server runs without JetStream
-	WrongSettings Kind = "wrong settings" // a stream of that name has other settings
-	OtherGrader   Kind = "other grader"   // all work is for another version
-	NoWorkers     Kind = "no workers"     // none answered for longer than the patience
-	OnlyOthers    Kind = "other workers"  // those that answered were of another grader
+	WrongSettings Kind = "wrong settings" // the work stream exists, but with unsuitable settings
+	OtherGrader   Kind = "other grader"   // all queued jobs need a different version than this worker's
+	NoWorkers     Kind = "no workers"     // no worker answered within Options.Patience
+	OnlyOthers    Kind = "other workers"  // only workers of a different version answered
 )
 
 // Error explains why a queue can't be used.
 type Error struct {
 	Kind   Kind
-	Server string        // without user and password
-	Waited time.Duration // Unreachable, NoWorkers, OnlyOthers
-	Ours   string        // OtherGrader, OnlyOthers: our version
-	Theirs string        // and the other version
+	Server string        // the server's URL, without credentials
+	Waited time.Duration // for Unreachable, NoWorkers and OnlyOthers: the time spent waiting
+	Ours   string        // for OtherGrader and OnlyOthers: the version of this process
+	Theirs string        // for OtherGrader and OnlyOthers: the version of the other side
 	Err    error         // the cause, if there is one
 }
 
@@ -106,7 +111,7 @@ func (e *Error) Error() string {
 func Address(urls string) (shown string, err error) {
 	var all []string
 	for s := range strings.SplitSeq(urls, ",") {
-		// The error of url.Parse contains the URL, and with it the password.
+		// Don't return the error of url.Parse: it contains the URL, including the password.
 		u, err := url.Parse(strings.TrimSpace(s))
 		if err != nil || !isServerURL(u) {
 			return "", &Error{Kind: BadAddress}
@@ -116,26 +121,26 @@ func Address(urls string) (shown string, err error) {
 	return strings.Join(all, ","), nil
 }
 
-// isServerURL reports whether a URL has a scheme of NATS, a host, and no path.
+// isServerURL reports whether u has a scheme that NATS supports, a host, and no path.
 func isServerURL(u *url.URL) bool {
 	knownScheme := slices.Contains([]string{"nats", "tls", "ws", "wss"}, u.Scheme)
 	return knownScheme && u.Host != "" && strings.Trim(u.Path, "/") == ""
 }
 
-// client is a connection to the queue that survives restarts of the server.
+// A client is a connection to the queue that survives restarts of the server.
 type client struct {
 	options Options
-	server  string
+	server  string // the server's URL, without credentials
 	nc      *nats.Conn
 	js      jetstream.JetStream
-	denied  atomic.Pointer[error] // what the server refused, told out of turn
+	denied  atomic.Pointer[error] // the latest permission error, which the server reports asynchronously
 
-	ready           bool // the rest is set
+	ready           bool // the fields below are set
 	work            jetstream.Stream
 	inputs, results jetstream.ObjectStore
 }
 
-// The time limit for one answer. A result can have megabytes.
+// The time limits for an ordinary request, and for the transfer of an object, which may have many megabytes.
 const (
 	requestTimeout = 5 * time.Second
 	objectTimeout  = time.Minute
@@ -150,6 +155,7 @@ func connect(ctx context.Context, o Options) (*client, error) {
 	if o.Patience <= 0 {
 		o.Patience = DefaultPatience
 	}
+
 	q := &client{options: o, server: server}
 	opts := []nats.Option{
 		nats.Name("raftlab"), nats.Timeout(requestTimeout), nats.MaxReconnects(-1), nats.ReconnectWait(500 * time.Millisecond),
@@ -176,6 +182,7 @@ func connect(ctx context.Context, o Options) (*client, error) {
 		}
 		opts = append(opts, f.opt())
 	}
+
 	err = q.retry(ctx, func(context.Context) error {
 		nc, err := nats.Connect(o.URL, opts...)
 		if err == nil {
@@ -186,6 +193,7 @@ func connect(ctx context.Context, o Options) (*client, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	q.js, err = jetstream.New(q.nc, jetstream.WithDefaultTimeout(requestTimeout))
 	if err == nil {
 		err = q.retry(ctx, func(ctx context.Context) (err error) {
@@ -197,6 +205,7 @@ func connect(ctx context.Context, o Options) (*client, error) {
 		q.nc.Close()
 		return nil, err
 	}
+
 	q.ready = true
 	q.notify(Event{Kind: Connected})
 	return q, nil
@@ -209,12 +218,13 @@ func (q *client) notify(e Event) {
 	}
 }
 
-// retry calls f until it succeeds, fails with an error that waiting can't fix, or the patience
-// is over. Each call gets a context with the time limit for one answer.
+// retry calls f until it succeeds, fails permanently, or Options.Patience runs out. Each call gets a context that
+// expires after requestTimeout.
 func (q *client) retry(ctx context.Context, f func(context.Context) error) error {
 	return q.retryWithTimeout(ctx, requestTimeout, f)
 }
 
+// retryWithTimeout is like retry, but with the given timeout for each call of f.
 func (q *client) retryWithTimeout(ctx context.Context, timeout time.Duration, f func(context.Context) error) error {
 	begin := time.Now()
 	pause := 100 * time.Millisecond
@@ -228,9 +238,9 @@ func (q *client) retryWithTimeout(ctx context.Context, timeout time.Duration, f 
 		case ctx.Err() != nil:
 			return context.Cause(ctx)
 		}
+
 		if q.ready && q.nc.IsConnected() {
-			// The server may come back empty. Create the streams again, so that the work can
-			// be sent again.
+			// The server may have restarted without its data. Recreate the streams, so that the jobs can be resent.
 			setUpCtx, cancel := context.WithTimeout(ctx, requestTimeout)
 			q.setUp(setUpCtx)
 			cancel()
@@ -238,9 +248,10 @@ func (q *client) retryWithTimeout(ctx context.Context, timeout time.Duration, f 
 		if refused := q.denied.Load(); refused != nil {
 			return &Error{Kind: Denied, Server: q.server, Err: *refused}
 		}
+
 		kind, temporary := classifyError(err)
 		if kind == NoJetStream && time.Since(begin) < 5*time.Second {
-			temporary = true // it may still be starting
+			temporary = true // JetStream may still be starting
 		}
 		waited := time.Since(begin)
 		switch {
@@ -254,6 +265,7 @@ func (q *client) retryWithTimeout(ctx context.Context, timeout time.Duration, f 
 			}
 			return &Error{Kind: kind, Server: q.server, Waited: waited.Round(time.Second), Err: err}
 		}
+
 		if try == 2 {
 			q.notify(Event{Kind: Lost, Err: err})
 		}
@@ -266,13 +278,14 @@ func (q *client) retryWithTimeout(ctx context.Context, timeout time.Duration, f 
 	}
 }
 
-// classifyError classifies an error and reports whether waiting may fix it.
+// classifyError returns the Kind of err, or "" if no Kind fits, and reports whether a retry may succeed.
 func classifyError(err error) (kind Kind, temporary bool) {
 	var cert *tls.CertificateVerificationError
 	var authority x509.UnknownAuthorityError
 	var host x509.HostnameError
 	var record tls.RecordHeaderError
 	var api *jetstream.APIError
+
 	switch {
 	case errors.Is(err, nats.ErrAuthorization), errors.Is(err, nats.ErrAuthExpired), errors.Is(err, nats.ErrAuthRevoked),
 		errors.Is(err, nats.ErrPermissionViolation), errors.Is(err, nats.ErrNkeysNotSupported), errors.Is(err, nats.ErrNoUserCB),
@@ -282,7 +295,8 @@ func classifyError(err error) (kind Kind, temporary bool) {
 		return Denied, false
 	case errors.Is(err, jetstream.ErrJetStreamNotEnabled), errors.Is(err, jetstream.ErrJetStreamNotEnabledForAccount):
 		return NoJetStream, false
-	case errors.Is(err, nats.ErrConnectionClosed): // for good: nats.go gives up after two refusals of a user
+	case errors.Is(err, nats.ErrConnectionClosed):
+		// The connection is closed permanently. nats.go stops reconnecting after two failed logins.
 		return Unreachable, false
 	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, os.ErrDeadlineExceeded), errors.Is(err, nats.ErrTimeout), errors.Is(err, nats.ErrNoServers),
 		errors.Is(err, nats.ErrNoResponders), errors.Is(err, nats.ErrDisconnected), errors.Is(err, nats.ErrReconnectBufExceeded),
@@ -292,6 +306,7 @@ func classifyError(err error) (kind Kind, temporary bool) {
 	case errors.As(err, &api):
 		return "", api.Code == 503 || api.Code == 404
 	}
+
 	var syscallErr *os.SyscallError
 	return "", errors.As(err, &syscallErr) || strings.Contains(err.Error(), "EOF") || strings.Contains(err.Error(), "digest")
 }

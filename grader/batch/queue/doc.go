@@ -1,22 +1,33 @@
-// Package queue distributes the gradings of a batch over any number of machines, with a NATS
-// server and JetStream. A batch sends the work and collects the results. Workers grade.
+// Package queue distributes the grading of a class over any number of machines, through a NATS server with JetStream.
+// The package serves raftlab itself, and is not meant for use by other modules.
 //
-// It knows the queue's streams and buckets, and what to do when a worker, a batch or the server
-// dies. It must not know what a verdict means, link the server, or change a record's bytes.
-//
-// Start with [Sender], which a batch uses as its Executor, and [Worker].
+// A job is the grading of one submission. A batch uses a [Sender] as its Executor, which queues the jobs and collects
+// their results. Each machine runs a [Worker], which takes jobs from the queue and grades them. The package must not
+// interpret verdicts, change the bytes of a result, or link the NATS server into the command.
 //
 // # Contents of the queue
 //
-//	stream RAFTLAB_WORK             one message for each unfinished grading,
-//	                                raftlab.work.GRADER.KEY
-//	object store RAFTLAB_inputs     submission/HASH and lab/HASH
-//	object store RAFTLAB_results    KEY: a batch.Reply
-//	raftlab.done.GRADER             a worker announces the result of a key
-//	raftlab.ping                    asks for workers
+//	stream RAFTLAB_WORK             one message for each unfinished job, with the
+//	                                subject raftlab.work.GRADER.KEY
+//	object store RAFTLAB_inputs     the objects submission/HASH and lab/HASH
+//	object store RAFTLAB_results    a batch.Reply for each finished job, named KEY
+//	subject raftlab.done.GRADER     workers announce the KEY of each finished job
+//	subject raftlab.ping            senders ask which workers are alive
 //
-// GRADER is the version of the grader and the Go release, so a worker never takes work for
-// another version. A subject holds at most one message, so sending a grading twice is the same
-// as sending it once. A message is acknowledged when its result is stored. If that takes too
-// long, it goes to another worker, and a late worker finds an equal result there.
+// KEY identifies a job by its submission and its settings. GRADER is a hash of the grader's version and the Go
+// release, so a worker never takes a job for another version.
+//
+// # Failures
+//
+// Workers, senders and the server may die at any time. Each job has its own subject, which holds at most one message,
+// so sending a job twice is harmless. The sender therefore doesn't rely on announcements. Every 5 s, it resends each
+// job that is neither queued nor finished.
+//
+// A worker acknowledges a job after it stores the result. If the worker goes silent before that, the server delivers
+// the job to another worker. Grading is deterministic, so both workers store the same result if the first one was only
+// slow.
+//
+// The workers count the deliveries of a job themselves, because JetStream's own limit is silent and would leave the
+// sender waiting forever. After [MaxTries] deliveries, the result is "not graded". It is not zero points, because a
+// power cut looks the same as a crash that the submission caused.
 package queue

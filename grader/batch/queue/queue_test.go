@@ -21,7 +21,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// TestMain makes the test's own program the one that grades.
+// TestMain lets the test binary also act as the child process that grades one job.
 func TestMain(m *testing.M) {
 	if len(os.Args) > 1 && os.Args[1] == "serve-one-grading" {
 		if err := batch.Serve(context.Background(), os.Stdin, os.Stdout); err != nil {
@@ -33,7 +33,7 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// gradingCommand is the command that grades.
+// gradingCommand returns the command line that starts the test binary as a grading process.
 func gradingCommand() []string {
 	name, err := os.Executable()
 	if err != nil {
@@ -42,10 +42,11 @@ func gradingCommand() []string {
 	return []string{name, "serve-one-grading"}
 }
 
-// goRelease is found once: each look costs a start of go.
+// goRelease returns the installed Go release. The result is cached, because each lookup runs the go command.
 var goRelease = sync.OnceValues(func() (string, error) { return batch.Prepare(context.Background(), gradingCommand(), "", true) })
 
-// emptyJob is one that a grading without points answers: the submission is empty.
+// emptyJob returns a job for the given grader version. Its submission contains no code, so its verdict is
+// batch.Nothing.
 func emptyJob(t *testing.T, grader string) *batch.Job {
 	t.Helper()
 	release, err := goRelease()
@@ -71,7 +72,7 @@ func newWorker(t *testing.T, o Options) *Worker {
 	return &Worker{Options: o, Command: gradingCommand(), GoRelease: release, Slots: 1}
 }
 
-// send has one job done and returns its record.
+// send grades one job through the queue, and returns its result.
 func send(ctx context.Context, o Options, j *batch.Job) (rec *batch.Record, err error) {
 	s := &Sender{o}
 	err = s.Grade(ctx, []string{j.Key}, func(string) (*batch.Job, error) { return j, nil }, func(key string, r *batch.Reply) error {
@@ -111,8 +112,7 @@ func open(t *testing.T, o Options) *client {
 	return q
 }
 
-// The server, the worker and the batch may come in any order, and the server may
-// come back with nothing of what it had.
+// A worker may start before the server, and the server may restart without its data.
 func TestServerComesLateAndForgets(t *testing.T) {
 	t.Parallel()
 	s := natstest.New(t, "-js")
@@ -123,7 +123,7 @@ func TestServerComesLateAndForgets(t *testing.T) {
 		}
 	}}
 	startWorker(t, newWorker(t, o))
-	<-lost // it says that nobody answers
+	<-lost // wait until the worker reports that the server is unreachable
 	if err := s.Start(); err != nil {
 		t.Fatal(err)
 	}
@@ -143,8 +143,7 @@ func TestServerComesLateAndForgets(t *testing.T) {
 	}
 }
 
-// A grading is sent once and its result is stored once, however often it is
-// asked for; a result that is there is not made again.
+// A job that is sent several times is queued only once. A job that already has a stored result is not graded again.
 func TestIdempotentByKey(t *testing.T) {
 	t.Parallel()
 	o := Options{URL: natstest.Start(t).URL(), Patience: time.Minute}
@@ -161,7 +160,7 @@ func TestIdempotentByKey(t *testing.T) {
 	}
 	rec := []byte(nil)
 	for range 2 {
-		// No worker: only a result that is there can be the answer.
+		// No worker is running, so the sender can only return the result that is stored here.
 		r := j.Abandon(i18n.Verbatim("a reason"), i18n.Text{})
 		var parsed batch.Record
 		if err := json.Unmarshal(r.Record, &parsed); err != nil {
@@ -196,7 +195,7 @@ func TestFullStream(t *testing.T) {
 	}
 }
 
-// A worker of another grader takes nothing, says so and ends.
+// If all queued jobs need a different grader version, a new worker exits with an error that names both versions.
 func TestOtherGraderIsRefused(t *testing.T) {
 	t.Parallel()
 	o := Options{URL: natstest.Start(t).URL(), Patience: time.Minute}
@@ -212,12 +211,12 @@ func TestOtherGraderIsRefused(t *testing.T) {
 	}
 }
 
-// A batch says that there are workers, but none of its grader, and gives up.
+// If all workers run a different grader version, the sender reports them and gives up.
 func TestOnlyOthersWork(t *testing.T) {
 	t.Parallel()
 	o := Options{URL: natstest.Start(t).URL(), Patience: time.Minute}
 	startWorker(t, newWorker(t, o))
-	// One that has graded something stays, whatever else there is.
+	// Give the worker a job first. Otherwise it would exit when it sees the job for the other version.
 	if rec, err := send(t.Context(), o, emptyJob(t, batch.Version())); err != nil || rec.Verdict != batch.Nothing {
 		t.Fatalf("%v %v", rec, err)
 	}
@@ -237,8 +236,8 @@ func TestOnlyOthersWork(t *testing.T) {
 	}
 }
 
-// A submission that costs one worker after the other is given up, with a result
-// that says so and is no zero; when the batch is run again it is tried again.
+// A job that kills one worker after another is abandoned. Its result is "not graded" and not zero points, and the next
+// batch tries the job again.
 func TestPoisonIsNamed(t *testing.T) {
 	t.Parallel()
 	o := Options{URL: natstest.Start(t).URL(), Patience: time.Minute}
@@ -260,7 +259,8 @@ func TestPoisonIsNamed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for try := 1; try <= MaxTries; try++ { // workers that take it and are heard of no more
+	// Imitate workers that take the job and then die.
+	for try := 1; try <= MaxTries; try++ {
 		m, err := cons.Next(jetstream.FetchMaxWait(20 * time.Second))
 		if err != nil {
 			t.Fatal(err)
@@ -283,8 +283,7 @@ func TestPoisonIsNamed(t *testing.T) {
 	}
 }
 
-// What cannot be read is made anew: a result, an order, a submission that the
-// queue has lost.
+// Grading succeeds despite an unreadable result, an unreadable work order, and a missing submission.
 func TestDamageIsMended(t *testing.T) {
 	t.Parallel()
 	damaged := make(chan Event, 100)
@@ -314,8 +313,7 @@ func TestDamageIsMended(t *testing.T) {
 	<-damaged
 }
 
-// An object that another removes between this one's look at it and its read is
-// found to be gone; the read alone would wait for as long as the patience.
+// If another client deletes an object while get downloads it, get reports it as missing instead of hanging.
 func TestRemovedWhileRead(t *testing.T) {
 	t.Parallel()
 	q := open(t, Options{URL: natstest.Start(t).URL(), Patience: objectTimeout})
@@ -339,8 +337,7 @@ func TestRemovedWhileRead(t *testing.T) {
 	}
 }
 
-// A server that cannot be used is named with its reason, at once if waiting
-// cannot fix it, after the patience if it might have; no password is told.
+// Connecting to an unusable server gives an error of the right Kind. No error or event reveals the password.
 func TestUnusableServers(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -398,7 +395,7 @@ func TestUnusableServers(t *testing.T) {
 	}
 }
 
-// The server is not part of the command, nor of its module.
+// Neither the grade command nor raftlab's go.mod may depend on the NATS server.
 func TestServerIsNotLinked(t *testing.T) {
 	cmd := exec.Command("go", "list", "-deps", "./cmd/grade")
 	cmd.Dir = "../../.."

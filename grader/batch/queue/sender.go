@@ -11,37 +11,36 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// Sender lets the workers of a queue do a batch's gradings.
+// Sender is a batch.Executor that hands a batch's grading jobs to queue workers, and collects their results.
 type Sender struct{ Options }
 
-// How often a sender asks for workers, and how often it looks for lost announcements and lost
-// work.
 const (
-	pingInterval      = 2 * time.Second
+	// pingInterval is how often a sender asks which workers are alive.
+	pingInterval = 2 * time.Second
+	// reconcileInterval is how often a sender checks for lost jobs and for results that it missed.
 	reconcileInterval = 5 * time.Second
-	// maxUnreadable is the number of retries before an unreadable result is final.
+	// maxUnreadable is the number of unreadable results after which a job is abandoned.
 	maxUnreadable = 3
 )
 
-// senderState is one call of Grade.
+// senderState is the state of one call of Sender.Grade.
 type senderState struct {
 	*client
-	pending map[string]*workOrder // the keys without a result; the values are nil
+	pending map[string]*workOrder // the keys of the jobs without a result; the values are nil
 	job     func(string) (*batch.Job, error)
 	done    func(string, *batch.Reply) error
 	grader  string // graderID of this batch
 	name    string // graderName of this batch
 
-	workers       map[string]workerInfo // the workers that have answered recently, by ID
-	lastSeen      map[string]time.Time  // has the same keys as seen
-	lastActivity  time.Time             // of life: a fitting worker's answer, or a result
-	lastCrewEvent Event                 // the last Crew event, so that only changes are reported
-	unreadable    map[string]int        // damaged results so far, by key
+	workers       map[string]workerInfo // the workers that recently answered a ping, by ID
+	lastSeen      map[string]time.Time  // the time of each worker's last answer, by ID
+	lastActivity  time.Time             // the last time that a result arrived or a worker of our version was alive
+	lastCrewEvent Event                 // kept so that only changes are reported
+	unreadable    map[string]int        // the number of unreadable results, by job key
 }
 
-// Grade sends the work and passes each result to done. It gives up when the queue, or every
-// worker of this version, is gone for longer than the patience. What it has sent stays in the
-// queue.
+// Grade queues a job for each key, and passes each result to done. It returns an error if the server, or all workers
+// of this version, are unreachable for longer than Options.Patience. Jobs that it already sent then stay in the queue.
 func (s *Sender) Grade(ctx context.Context, keys []string, job func(string) (*batch.Job, error), done func(string, *batch.Reply) error) error {
 	if len(keys) == 0 {
 		return nil
@@ -51,6 +50,7 @@ func (s *Sender) Grade(ctx context.Context, keys []string, job func(string) (*ba
 		return err
 	}
 	defer q.nc.Close()
+
 	g := &senderState{
 		client: q, job: job, done: done, pending: make(map[string]*workOrder, len(keys)),
 		workers: make(map[string]workerInfo), lastSeen: make(map[string]time.Time), unreadable: make(map[string]int), lastActivity: time.Now(),
@@ -58,6 +58,8 @@ func (s *Sender) Grade(ctx context.Context, keys []string, job func(string) (*ba
 	for _, key := range keys {
 		g.pending[key] = nil
 	}
+
+	// All jobs of a batch need the same version.
 	j, err := job(keys[0])
 	if err != nil {
 		return err
@@ -66,17 +68,20 @@ func (s *Sender) Grade(ctx context.Context, keys []string, job func(string) (*ba
 	return g.run(ctx, keys)
 }
 
+// run sends the jobs, and waits until each has a result.
 func (g *senderState) run(ctx context.Context, keys []string) error {
 	finished := make(chan *nats.Msg, 1024)
 	answers := make(chan *nats.Msg, 1024)
 	inbox := nats.NewInbox()
-	// Both survive a reconnection. look finds what is lost in the meantime.
+	// Both subscriptions survive a reconnection. reconcile finds any results that were announced in the meantime.
 	for subject, to := range map[string]chan *nats.Msg{doneSubjects + "." + g.grader: finished, inbox: answers} {
 		if _, err := g.nc.ChanSubscribe(subject, to); err != nil {
 			return err
 		}
 	}
-	// Don't accept a verdict that isn't final from an earlier batch.
+
+	// Reuse the results that an earlier batch left in the queue. Delete a "not graded" result instead, so that the job
+	// is tried again.
 	for _, key := range keys {
 		r, rec, err := g.getResult(ctx, key)
 		switch {
@@ -93,10 +98,12 @@ func (g *senderState) run(ctx context.Context, keys []string) error {
 			}
 		}
 	}
+
 	if err := g.reconcile(ctx, false); err != nil {
 		return err
 	}
-	g.lastActivity = time.Now() // sending may have taken long
+	g.lastActivity = time.Now() // the upload doesn't count as waiting for workers
+
 	pingTicker := time.NewTicker(pingInterval)
 	reconcileTicker := time.NewTicker(reconcileInterval)
 	defer pingTicker.Stop()
@@ -129,14 +136,14 @@ func (g *senderState) run(ctx context.Context, keys []string) error {
 	return nil
 }
 
-// deliver passes a result to done.
+// deliver marks a job as finished, and passes its result to g.done.
 func (g *senderState) deliver(key string, r *batch.Reply) error {
 	delete(g.pending, key)
 	g.lastActivity = time.Now()
 	return g.done(key, r)
 }
 
-// fetchResult takes the result of a key if it is needed and available.
+// fetchResult downloads and delivers the result of a pending job. It does nothing if there is no result yet.
 func (g *senderState) fetchResult(ctx context.Context, key string) error {
 	if _, wanted := g.pending[key]; !wanted {
 		return nil
@@ -145,6 +152,7 @@ func (g *senderState) fetchResult(ctx context.Context, key string) error {
 	if err != nil || b == nil {
 		return err
 	}
+
 	var r batch.Reply
 	if err = json.Unmarshal(b, &r); err == nil {
 		_, err = r.Check(key)
@@ -152,11 +160,13 @@ func (g *senderState) fetchResult(ctx context.Context, key string) error {
 	if err == nil {
 		return g.deliver(key, &r)
 	}
+
 	g.notify(Event{Kind: Damaged, Key: key, Err: err})
 	g.unreadable[key]++
 	if g.unreadable[key] < maxUnreadable {
-		return g.remove(ctx, g.results, key) // look sends it again
+		return g.remove(ctx, g.results, key) // reconcile resends the job
 	}
+
 	j, jobErr := g.job(key)
 	if jobErr != nil {
 		return jobErr
@@ -166,15 +176,16 @@ func (g *senderState) fetchResult(ctx context.Context, key string) error {
 		i18n.New("Check who can write to the queue, and run the batch again.", "请检查谁能写入队列，然后重新运行。")))
 }
 
-// reconcile compares what is needed with the contents of the queue. It takes results whose
-// announcement was lost, and sends work that is missing.
+// reconcile sends each pending job that is not in the work stream. If fetchResults is true, it first checks whether
+// the job has a result whose announcement was lost.
 func (g *senderState) reconcile(ctx context.Context, fetchResults bool) error {
-	// Look at the work first and then at the results. A worker stores the result before it
-	// removes the work, so what is in neither is lost.
+	// Read the work stream before the results. A worker stores the result before it removes the job, so a job that is
+	// found in neither place is really lost.
 	waiting, err := g.queuedSubjects(ctx, workSubjects+"."+g.grader+".*")
 	if err != nil {
 		return err
 	}
+
 	for key := range g.pending {
 		if waiting[workSubjects+"."+g.grader+"."+key] > 0 {
 			continue
@@ -187,6 +198,7 @@ func (g *senderState) reconcile(ctx context.Context, fetchResults bool) error {
 				continue
 			}
 		}
+
 		j, err := g.job(key)
 		if err != nil {
 			return err
@@ -204,13 +216,13 @@ func (g *senderState) reconcile(ctx context.Context, fetchResults bool) error {
 	return nil
 }
 
-// pingWorkers asks all workers to answer to the inbox.
+// pingWorkers asks all workers to send their workerInfo to the subject inbox.
 func (g *senderState) pingWorkers(inbox string) {
-	g.nc.PublishRequest(pingSubject, inbox, nil) // one that is lost is asked again
+	g.nc.PublishRequest(pingSubject, inbox, nil) // errors are ignored, because the ping repeats
 }
 
-// checkWorkers counts the workers that have answered recently. It gives up when none of this version
-// did for longer than the patience.
+// checkWorkers counts the workers that recently answered a ping, and reports a change to the user. It returns an error
+// if no worker of our version was active for longer than Options.Patience.
 func (g *senderState) checkWorkers() error {
 	e := Event{Kind: Crew}
 	for id, p := range g.workers {
@@ -227,10 +239,12 @@ func (g *senderState) checkWorkers() error {
 		}
 		e.Workers++
 	}
+
 	if e != g.lastCrewEvent {
 		g.lastCrewEvent = e
 		g.notify(e)
 	}
+
 	if waited := time.Since(g.lastActivity); waited > g.options.Patience {
 		err := &Error{Kind: NoWorkers, Server: g.server, Waited: waited.Round(time.Second), Ours: g.name}
 		if e.Others > 0 {

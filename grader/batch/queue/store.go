@@ -1,5 +1,8 @@
 package queue
 
+// This file reads and writes the data on the NATS server: a stream of grading jobs, and two object stores ("buckets")
+// for the inputs and the results of the jobs.
+
 import (
 	"context"
 	"crypto/sha256"
@@ -16,7 +19,7 @@ import (
 	"github.com/raftlab/raftlab/grader/batch"
 )
 
-// Names in the queue. See the package documentation.
+// The names of the stream, the subjects and the buckets. The package comment describes their contents.
 const (
 	workStream   = "RAFTLAB_WORK"
 	workSubjects = "raftlab.work"
@@ -25,7 +28,7 @@ const (
 	inputBucket  = "RAFTLAB_inputs"
 	resultBucket = "RAFTLAB_results"
 
-	// retention is how long the queue keeps results that nobody collects.
+	// retention is how long the server keeps jobs, inputs and results.
 	retention = 30 * 24 * time.Hour
 	// maxObject limits the size of an object, in bytes.
 	maxObject = 256 << 20
@@ -33,8 +36,8 @@ const (
 	storeFailed = 10077
 )
 
-// setUp creates missing streams and buckets. It accepts existing ones if they work, because an
-// operator may want more replicas.
+// setUp opens the work stream and the two buckets, and creates any that are missing. It checks only the essential
+// settings of an existing stream, because an operator may want to change others, such as the number of replicas.
 func (q *client) setUp(ctx context.Context) (work jetstream.Stream, inputs, results jetstream.ObjectStore, err error) {
 	fail := func(err error) (jetstream.Stream, jetstream.ObjectStore, jetstream.ObjectStore, error) {
 		return nil, nil, nil, err
@@ -42,12 +45,13 @@ func (q *client) setUp(ctx context.Context) (work jetstream.Stream, inputs, resu
 	if _, err := q.js.AccountInfo(ctx); err != nil {
 		return fail(err)
 	}
+
 	work, err = q.js.Stream(ctx, workStream)
 	if errors.Is(err, jetstream.ErrStreamNotFound) {
 		work, err = q.js.CreateStream(ctx, jetstream.StreamConfig{
 			Name: workStream, Description: "raftlab: gradings to be done", Subjects: []string{workSubjects + ".*.*"},
 			Retention: jetstream.WorkQueuePolicy, MaxAge: retention,
-			// A subject stands for one grading, so it takes only one message.
+			// Each job has its own subject, so these settings reject a duplicate of a queued job.
 			MaxMsgsPerSubject: 1, Discard: jetstream.DiscardNew, DiscardNewPerSubject: true,
 		})
 	}
@@ -57,6 +61,7 @@ func (q *client) setUp(ctx context.Context) (work jetstream.Stream, inputs, resu
 	if c := work.CachedInfo().Config; c.Retention != jetstream.WorkQueuePolicy || c.MaxMsgsPerSubject != 1 || !c.DiscardNewPerSubject {
 		return fail(&Error{Kind: WrongSettings, Server: q.server, Err: fmt.Errorf("expected the stream %s with work queue retention and at most one message for each subject, of which the older stays", workStream)})
 	}
+
 	bucket := func(name, description string) (b jetstream.ObjectStore, err error) {
 		b, err = q.js.ObjectStore(ctx, name)
 		if errors.Is(err, jetstream.ErrBucketNotFound) {
@@ -75,7 +80,7 @@ func (q *client) setUp(ctx context.Context) (work jetstream.Stream, inputs, resu
 	return work, inputs, results, nil
 }
 
-// put stores an object completely or not at all, unless one with that name exists and may stay.
+// put stores an object atomically. If keepExisting is true, it doesn't overwrite an object of the same name.
 func (q *client) put(ctx context.Context, b jetstream.ObjectStore, name string, data []byte, keepExisting bool) error {
 	return q.retryWithTimeout(ctx, objectTimeout, func(ctx context.Context) error {
 		if keepExisting {
@@ -93,11 +98,12 @@ func (q *client) get(ctx context.Context, b jetstream.ObjectStore, name string) 
 	var data []byte
 	timeout := requestTimeout
 	err := q.retryWithTimeout(ctx, objectTimeout, func(ctx context.Context) error {
-		// If an object is removed while we read it, the read never ends. So start again after
-		// a while, and allow more time each round, because the object may be large.
+		// A read hangs if the object is deleted in the meantime, so start with a short timeout. Double it for each
+		// retry, because the object may simply be large.
 		ctx, cancel := context.WithTimeout(ctx, timeout)
 		defer cancel()
 		timeout = min(2*timeout, objectTimeout)
+
 		info, err := b.GetInfo(ctx, name)
 		if err == nil && info.Size > maxObject {
 			return fmt.Errorf("%s in the queue has %d bytes; the limit is %d", name, info.Size, maxObject)
@@ -123,13 +129,14 @@ func (q *client) remove(ctx context.Context, b jetstream.ObjectStore, name strin
 	})
 }
 
-// getResult returns the result of a key. It returns nil without an error if there is none, or if
-// it was unreadable and has been removed.
+// getResult returns the stored result of a job, or nil if there is none. It deletes an unreadable result, and treats
+// it as missing.
 func (q *client) getResult(ctx context.Context, key string) (*batch.Reply, *batch.Record, error) {
 	b, err := q.get(ctx, q.results, key)
 	if b == nil || err != nil {
 		return nil, nil, err
 	}
+
 	var r batch.Reply
 	err = json.Unmarshal(b, &r)
 	var rec *batch.Record
@@ -143,17 +150,17 @@ func (q *client) getResult(ctx context.Context, key string) (*batch.Reply, *batc
 	return &r, rec, nil
 }
 
-// workOrder is the message for one grading.
+// A workOrder is the message for one job in the work stream. It refers to the job's inputs by their hashes.
 type workOrder struct {
 	Format     int        `json:"format"`
 	Key        string     `json:"key"`
 	Submission string     `json:"submission"`
 	Spec       batch.Spec `json:"spec"`
-	Lab        string     `json:"lab,omitempty"` // hash of the lab's files; "": the built-in lab
+	Lab        string     `json:"lab,omitempty"` // hash of the lab's files, or "" for a built-in lab
 	Player     bool       `json:"player,omitempty"`
 }
 
-// orderFormat is the version of an order's JSON form.
+// orderFormat is the version of a workOrder's JSON form.
 const orderFormat = 2
 
 func hashOf(b []byte) string {
@@ -161,7 +168,7 @@ func hashOf(b []byte) string {
 	return hex.EncodeToString(sum[:])
 }
 
-// orderFor returns the message for a job, with the objects that it refers to.
+// orderFor returns the message for a job, and the input objects that it refers to, by name.
 func orderFor(j *batch.Job) (o *workOrder, inputs map[string][]byte) {
 	o = &workOrder{Format: orderFormat, Key: j.Key, Submission: j.Submission, Spec: j.Spec, Player: j.Player}
 	inputs = map[string][]byte{"submission/" + j.Submission: j.Zip}
@@ -187,8 +194,8 @@ func readOrder(b []byte) (*workOrder, error) {
 	return &o, nil
 }
 
-// loadJob fetches the objects that an order refers to. It returns nil without an error if they are
-// no longer in the queue.
+// loadJob downloads the inputs of an order, and returns the complete job. It returns nil without an error if an input
+// is missing or the lab is corrupted.
 func (q *client) loadJob(ctx context.Context, o *workOrder) (*batch.Job, error) {
 	j := &batch.Job{Key: o.Key, Submission: o.Submission, Spec: o.Spec, Player: o.Player}
 	var err error
@@ -196,6 +203,7 @@ func (q *client) loadJob(ctx context.Context, o *workOrder) (*batch.Job, error) 
 	if err != nil || j.Zip == nil {
 		return nil, err
 	}
+
 	if o.Lab != "" {
 		j.Lab, err = q.get(ctx, q.inputs, "lab/"+o.Lab)
 		if err != nil || j.Lab == nil {
@@ -209,12 +217,13 @@ func (q *client) loadJob(ctx context.Context, o *workOrder) (*batch.Job, error) 
 	return j, nil
 }
 
-// graderName identifies the grader and the Go release for people, graderID for subjects.
+// graderName formats the grader's version and the Go release for messages.
 func graderName(grader, goRelease string) string { return "grader " + grader + ", " + goRelease }
 
+// graderID returns a short hash of the grader's version and the Go release, for use in subjects.
 func graderID(grader, goRelease string) string { return hashOf([]byte(grader + "\n" + goRelease))[:16] }
 
-// queuedSubjects returns the subjects of the work stream that match a pattern.
+// queuedSubjects returns the number of messages for each subject in the work stream that matches pattern.
 func (q *client) queuedSubjects(ctx context.Context, pattern string) (map[string]uint64, error) {
 	var info *jetstream.StreamInfo
 	err := q.retry(ctx, func(ctx context.Context) (err error) {
@@ -234,7 +243,8 @@ type workerInfo struct {
 	Go     string `json:"go"`
 }
 
-// isAlreadyQueued reports whether a subject already has a message. Only the description tells this from a full disk.
+// isAlreadyQueued reports whether a publish failed because the subject already has a message. A full disk gives the
+// same error code, so the description must be checked too.
 func isAlreadyQueued(err error) bool {
 	var api *jetstream.APIError
 	return errors.As(err, &api) && api.ErrorCode == storeFailed && strings.Contains(api.Description, "per subject")
@@ -246,6 +256,7 @@ func (q *client) send(ctx context.Context, o *workOrder) error {
 	if err != nil {
 		return err
 	}
+
 	m := &nats.Msg{Subject: workSubjects + "." + graderID(o.Spec.Grader, o.Spec.Go) + "." + o.Key, Data: b}
 	return q.retry(ctx, func(ctx context.Context) error {
 		if _, err := q.js.PublishMsg(ctx, m); err != nil && !isAlreadyQueued(err) {

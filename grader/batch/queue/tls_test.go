@@ -22,13 +22,13 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/queue/natstest"
 )
 
-// authority signs certificates.
+// An authority is a certificate and its key, which can sign other certificates.
 type authority struct {
 	cert *x509.Certificate
 	key  *ecdsa.PrivateKey
 }
 
-// certificate writes NAME.pem and NAME.key into dir; signed by itself if by is nil.
+// certificate writes NAME.pem and NAME.key into dir. If by is nil, the certificate is self-signed.
 func certificate(t *testing.T, dir, name string, by *authority) *authority {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
@@ -61,8 +61,8 @@ func certificate(t *testing.T, dir, name string, by *authority) *authority {
 	return &authority{c, key}
 }
 
-// A queue with TLS that asks for certificates works with those that its
-// authority has signed, and refuses at once without them.
+// A server that requires client certificates accepts the ones that its authority signed. Every wrong TLS setup fails
+// with Denied instead of being retried.
 func TestTLS(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -92,8 +92,8 @@ func TestTLS(t *testing.T) {
 	}
 }
 
-// The permissions that docs/instructors/many-machines.md names are enough for a batch and a worker;
-// a user who lacks them is told so, and not kept waiting.
+// The NATS permissions listed in docs/instructors/many-machines.md are enough for a sender and a worker. A user who
+// lacks them gets an error instead of waiting.
 func TestPermissions(t *testing.T) {
 	t.Parallel()
 	conf := filepath.Join(t.TempDir(), "nats.conf")
@@ -116,7 +116,7 @@ func TestPermissions(t *testing.T) {
 		t.Errorf("%v %v", rec, err)
 	}
 	q := open(t, as("fits"))
-	large := make([]byte, 8<<20) // the server controls the flow of large objects
+	large := make([]byte, 8<<20) // large objects need the permission for flow control
 	if err := q.put(t.Context(), q.inputs, "large", large, false); err != nil {
 		t.Error(err)
 	}

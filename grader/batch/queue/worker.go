@@ -15,28 +15,28 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// Worker grades the work in a queue.
+// Worker is a queue worker: it takes jobs from the queue, grades their submissions, and stores the results.
 type Worker struct {
 	Options
-	Command   []string // the program, with arguments, whose process calls batch.Serve
-	GoCache   string   // contains the compiled standard library; "" means Go's own build cache
-	GoRelease string   // from batch.Prepare
-	Slots     int      // gradings in parallel
-	// AckWait is how long a worker may be silent before its grading goes to another one. 0
-	// means DefaultAckWait. All workers of a queue should use the same value.
+	Command   []string // the command line that grades one job, by calling batch.Serve
+	GoCache   string   // a build cache with the compiled standard library; "" means Go's default cache
+	GoRelease string   // the installed Go release, as returned by batch.Prepare
+	Slots     int      // the number of jobs to grade in parallel
+	// AckWait is how long a worker may be silent before the server gives its job to another worker. 0 means
+	// DefaultAckWait. All workers of a queue should use the same value.
 	AckWait time.Duration
 	// Idle is how long to wait for work before the worker ends. 0 means forever.
 	Idle time.Duration
 }
 
-// DefaultAckWait is three times the interval in which a worker reports that it is alive.
+// DefaultAckWait is the default for Worker.AckWait. A busy worker reports that it is alive three times per AckWait.
 const DefaultAckWait = 30 * time.Second
 
-// MaxTries is how many workers may be lost over one grading before it is abandoned. A restart
-// of the server or a stopped worker counts too, so this says nothing about the submission.
+// MaxTries is how often a job is tried before it is abandoned. A restart of the server or a stopped worker also uses
+// up a try, so reaching the limit doesn't prove that the submission is at fault.
 const MaxTries = 5
 
-// workerState is one call of Work.
+// workerState is the state of one call of Worker.Work.
 type workerState struct {
 	*client
 	w        *Worker
@@ -44,9 +44,9 @@ type workerState struct {
 	grader   string // graderID of this worker
 	consumer jetstream.Consumer
 
-	busy     atomic.Int32 // slots that are handling a message
-	gradings atomic.Int64 // gradings
-	lastWork atomic.Int64 // when there was work, in ns
+	busy     atomic.Int32 // the number of slots that are handling a job
+	gradings atomic.Int64 // the number of jobs that this worker graded
+	lastWork atomic.Int64 // when the worker started or last finished a job, in Unix nanoseconds
 }
 
 // Work grades until ctx ends, or until there has been no work for Idle. When ctx ends,
@@ -57,6 +57,7 @@ func (w *Worker) Work(ctx context.Context) error {
 		return err
 	}
 	defer q.nc.Close()
+
 	if w.AckWait <= 0 {
 		w.AckWait = DefaultAckWait
 	}
@@ -69,6 +70,7 @@ func (w *Worker) Work(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	hello, err := json.Marshal(workerInfo{k.id, batch.Version(), w.GoRelease})
 	if err != nil {
 		return err
@@ -76,6 +78,7 @@ func (w *Worker) Work(ctx context.Context) error {
 	if _, err := q.nc.Subscribe(pingSubject, func(m *nats.Msg) { m.Respond(hello) }); err != nil {
 		return err
 	}
+
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	var wg sync.WaitGroup
@@ -87,6 +90,7 @@ func (w *Worker) Work(ctx context.Context) error {
 		})
 	}
 	wg.Wait()
+
 	if err := context.Cause(ctx); !errors.Is(err, errIdle) {
 		return err
 	}
@@ -98,18 +102,18 @@ func (k *workerState) subscribe(ctx context.Context) (jetstream.Consumer, error)
 	return k.js.CreateOrUpdateConsumer(ctx, workStream, jetstream.ConsumerConfig{
 		Durable: "grader-" + k.grader, Description: graderName(batch.Version(), k.w.GoRelease),
 		FilterSubject: workSubjects + "." + k.grader + ".*", AckPolicy: jetstream.AckExplicitPolicy, AckWait: k.w.AckWait,
-		// The server delivers without a limit. If it gave up, the message would silently stay
-		// in the stream. Instead, a worker gives up and stores a result.
+		// Let the server redeliver without a limit. If it gave up, the message would silently stay in the stream.
+		// Instead, a worker gives up after MaxTries and stores a result that says so.
 		MaxDeliver: -1, MaxAckPending: -1, InactiveThreshold: retention,
 	})
 }
 
 var errIdle = errors.New("no work for as long as was asked for")
 
-// fetchTimeout is how long a slot waits for work before it checks other things.
+// fetchTimeout is how long a slot waits for a job before it checks whether the worker should exit.
 const fetchTimeout = 2 * time.Second
 
-// runSlot does one grading after another.
+// runSlot grades one job after another. Each of the Worker.Slots goroutines runs it.
 func (k *workerState) runSlot(ctx context.Context) error {
 	failures := 0
 	for ctx.Err() == nil {
@@ -123,6 +127,7 @@ func (k *workerState) runSlot(ctx context.Context) error {
 			}
 			continue
 		}
+
 		k.busy.Add(1)
 		ok, err := k.handle(ctx, m)
 		k.busy.Add(-1)
@@ -130,7 +135,8 @@ func (k *workerState) runSlot(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		// If this machine keeps failing, leave the work to others.
+
+		// If this machine keeps failing, back off and leave the jobs to other workers.
 		failures++
 		if ok {
 			failures = 0
@@ -148,7 +154,7 @@ func sleep(ctx context.Context, d time.Duration) {
 	}
 }
 
-// nextMessage waits for a message for a while. It returns nil if there is none.
+// nextMessage waits up to fetchTimeout for a job's message. It returns nil if there is none.
 func (k *workerState) nextMessage(ctx context.Context) (jetstream.Msg, error) {
 	var m jetstream.Msg
 	err := k.retryWithTimeout(ctx, fetchTimeout+requestTimeout, func(ctx context.Context) error {
@@ -158,7 +164,9 @@ func (k *workerState) nextMessage(ctx context.Context) (jetstream.Msg, error) {
 			}
 			err = fetched.Error()
 		}
-		noWork := err == nil && k.nc.IsConnected() // without a connection, silence says nothing
+
+		// An empty fetch means that there is no job only if the connection is up.
+		noWork := err == nil && k.nc.IsConnected()
 		if m != nil || noWork {
 			return nil
 		}
@@ -166,15 +174,16 @@ func (k *workerState) nextMessage(ctx context.Context) (jetstream.Msg, error) {
 			return nats.ErrDisconnected
 		}
 		if _, subscribeErr := k.subscribe(ctx); subscribeErr == nil && !errors.Is(err, nats.ErrTimeout) {
-			return nats.ErrTimeout // the server had lost the consumer
+			// The server may have lost the consumer, which now exists again. Return a temporary error to get a retry.
+			return nats.ErrTimeout
 		}
 		return err
 	})
 	return m, err
 }
 
-// checkIdle runs when a slot has no work. It ends the worker if there has been none for a long
-// time, or if there is only work for another version.
+// checkIdle is called when a slot finds no job. It returns an error that ends the worker if Worker.Idle has passed, or
+// if the worker never graded anything and all queued jobs need a different version.
 func (k *workerState) checkIdle(ctx context.Context) error {
 	if k.busy.Load() > 0 {
 		return nil
@@ -182,6 +191,7 @@ func (k *workerState) checkIdle(ctx context.Context) error {
 	if k.w.Idle > 0 && time.Since(time.Unix(0, k.lastWork.Load())) > k.w.Idle {
 		return errIdle
 	}
+
 	if k.gradings.Load() > 0 {
 		return nil
 	}
@@ -190,16 +200,19 @@ func (k *workerState) checkIdle(ctx context.Context) error {
 		return err
 	}
 	for subject := range waiting {
+		// Keep running if the GRADER in the subject raftlab.work.GRADER.KEY is our version.
 		if len(subject) > len(workSubjects)+len(k.grader) && subject[len(workSubjects)+1:][:len(k.grader)] == k.grader {
 			return nil
 		}
 	}
+
+	// Any queued jobs need a different version. Read one of them to name that version in the error.
 	for subject := range waiting {
 		var m *jetstream.RawStreamMsg
 		err := k.retry(ctx, func(ctx context.Context) (err error) {
 			m, err = k.work.GetLastMsgForSubject(ctx, subject)
 			if errors.Is(err, jetstream.ErrMsgNotFound) {
-				m, err = nil, nil // another has just done it
+				m, err = nil, nil // another worker just finished the job
 			}
 			return err
 		})
@@ -216,7 +229,7 @@ func (k *workerState) checkIdle(ctx context.Context) error {
 	return nil
 }
 
-// handle does the work in a message. ok is false if this machine failed.
+// handle grades the job in a message. ok is false if the grading failed because of this machine.
 func (k *workerState) handle(ctx context.Context, m jetstream.Msg) (ok bool, err error) {
 	meta, err := m.Metadata()
 	if err != nil {
@@ -225,12 +238,14 @@ func (k *workerState) handle(ctx context.Context, m jetstream.Msg) (ok bool, err
 	o, err := readOrder(m.Data())
 	if err != nil {
 		k.notify(Event{Kind: Damaged, Err: err})
-		return true, k.ack(ctx, m) // the batch sends it again
+		return true, k.ack(ctx, m) // the sender will resend the job
 	}
+
 	alive, stop := context.WithCancel(ctx)
 	defer stop()
 	go k.keepAlive(alive, m)
 
+	// An earlier worker may have stored the result without acknowledging the message.
 	_, rec, err := k.getResult(ctx, o.Key)
 	if err != nil {
 		return false, err
@@ -238,6 +253,7 @@ func (k *workerState) handle(ctx context.Context, m jetstream.Msg) (ok bool, err
 	if rec != nil && rec.Verdict.Final() {
 		return true, k.finish(ctx, m, o, nil)
 	}
+
 	tries := int(meta.NumDelivered)
 	k.notify(Event{Kind: Took, Key: o.Key, Tries: tries})
 	j := &batch.Job{Key: o.Key, Submission: o.Submission, Spec: o.Spec}
@@ -248,17 +264,21 @@ func (k *workerState) handle(ctx context.Context, m jetstream.Msg) (ok bool, err
 				"这份提交可能会使机器崩溃：请在一台可以损失的机器上单独评分。"))
 		return true, k.finish(ctx, m, o, r)
 	}
+
 	j, err = k.loadJob(ctx, o)
 	if err != nil {
 		return false, err
 	}
-	if j == nil { // the queue has lost the submission: the batch sends it again
+	if j == nil {
+		// An input of the job is missing. Drop the job, so that the sender resends it with its inputs.
 		return true, k.ack(ctx, m)
 	}
+
 	j.CacheDir = k.w.GoCache
 	r, err := batch.Attempt(ctx, k.w.Command, j)
 	if err != nil {
-		m.Nak() // at once; if it is lost, the silence says the same
+		// Hand the job to another worker now. If the Nak is lost, the server does so after AckWait.
+		m.Nak()
 		k.nc.FlushTimeout(time.Second)
 		return false, err
 	}
@@ -266,10 +286,12 @@ func (k *workerState) handle(ctx context.Context, m jetstream.Msg) (ok bool, err
 	if err != nil {
 		return false, err
 	}
+
 	k.gradings.Add(1)
+	// A submission whose layout is not recognized would fail on any machine, so it is not retried.
 	settled := rec.Verdict.Final() || rec.Unrecognized
 	if !settled && tries < MaxTries {
-		// This machine failed, not the submission. Another one may succeed.
+		// This machine failed, not the submission. Another machine may succeed.
 		k.notify(Event{Kind: Finished, Key: o.Key, Verdict: string(rec.Verdict), Err: errors.New(rec.Reason.En)})
 		return false, k.retry(ctx, func(context.Context) error { return m.NakWithDelay(2 * time.Second) })
 	}
@@ -277,7 +299,7 @@ func (k *workerState) handle(ctx context.Context, m jetstream.Msg) (ok bool, err
 	return settled, k.finish(ctx, m, o, r)
 }
 
-// keepAlive tells the server that a grading is still running.
+// keepAlive periodically tells the server that the job in m is still being graded, until ctx ends.
 func (k *workerState) keepAlive(ctx context.Context, m jetstream.Msg) {
 	ticker := time.NewTicker(k.w.AckWait / 3)
 	defer ticker.Stop()
@@ -286,12 +308,12 @@ func (k *workerState) keepAlive(ctx context.Context, m jetstream.Msg) {
 		case <-ctx.Done():
 			return
 		case <-ticker.C:
-			m.InProgress() // one that is lost is followed by another
+			m.InProgress() // errors are ignored, because the next tick tries again
 		}
 	}
 }
 
-// finish stores a result, if there is one, announces it and removes the message.
+// finish stores the result r unless it is nil, announces that the job is done, and removes the job from the queue.
 func (k *workerState) finish(ctx context.Context, m jetstream.Msg, o *workOrder, r *batch.Reply) error {
 	if r != nil {
 		b, err := json.Marshal(r)
@@ -302,12 +324,14 @@ func (k *workerState) finish(ctx context.Context, m jetstream.Msg, o *workOrder,
 			return err
 		}
 	}
-	k.nc.Publish(doneSubjects+"."+k.grader, []byte(o.Key)) // one that is lost is looked for
+
+	// If this announcement is lost, the sender's periodic check finds the result.
+	k.nc.Publish(doneSubjects+"."+k.grader, []byte(o.Key))
 	return k.ack(ctx, m)
 }
 
-// ack removes a message from the stream. If the server can't be reached, the message comes
-// again, and the next worker finds the result.
+// ack removes a message from the stream. A failure to reach the server is not an error: the message is then
+// redelivered, and the next worker finds the stored result.
 func (k *workerState) ack(ctx context.Context, m jetstream.Msg) error {
 	for range 3 {
 		ackCtx, cancel := context.WithTimeout(ctx, requestTimeout)

@@ -1,6 +1,8 @@
-// Package natstest starts real NATS servers for tests, as processes of their
-// own that can be killed. It knows the module of the server and how to run it.
-// It must not know what is sent through it.
+// Package natstest starts real NATS servers for tests. It serves raftlab itself, and is not meant for use by other
+// modules.
+//
+// Each server is a separate process, so a test can kill it. The server is built from the module in ../natsserver,
+// which keeps it out of raftlab's go.mod.
 package natstest
 
 import (
@@ -13,14 +15,15 @@ import (
 	"testing"
 )
 
-// program returns the path of the server's program. The go command keeps it in its
-// cache, so only the first test on a machine builds it.
+// program returns the path of the nats-server executable. The go command caches it, so only the first test on a
+// machine builds it.
 func program(t testing.TB) string {
 	t.Helper()
 	root, err := exec.Command("go", "list", "-m", "-f", "{{.Dir}}").Output()
 	if err != nil {
 		t.Fatalf("finding raftlab's sources: %v", err)
 	}
+
 	cmd := exec.Command("go", "tool", "-n", "nats-server")
 	cmd.Dir = filepath.Join(strings.TrimSpace(string(root)), "grader", "batch", "queue", "natsserver")
 	cmd.Env = append(os.Environ(), "GOFLAGS=-trimpath", "GOWORK=off")
@@ -35,19 +38,20 @@ func program(t testing.TB) string {
 // Server is a NATS server on this machine's loopback address.
 type Server struct {
 	Port int
-	Dir  string // what it stores
+	Dir  string // the storage directory
 	args []string
 	exe  string
 	cmd  *exec.Cmd
 }
 
-// New prepares a server that is not started; its address is chosen. args are
-// added to its command line.
+// New returns a server with a free port, without starting it. args are added to its command line. With -short, New
+// skips the test.
 func New(t testing.TB, args ...string) *Server {
 	t.Helper()
 	if testing.Short() {
 		t.Skip("compiles the NATS server")
 	}
+
 	exe := program(t)
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -72,15 +76,15 @@ func Start(t testing.TB, args ...string) *Server {
 // URL is the server's address.
 func (s *Server) URL() string { return fmt.Sprintf("nats://127.0.0.1:%d", s.Port) }
 
-// Start starts the server, or starts it again on what it has stored. Its
-// clients wait until it answers.
+// Start starts or restarts the server with the data in Dir. It returns before the server accepts connections, so
+// clients must retry.
 func (s *Server) Start() error {
 	s.cmd = exec.Command(s.exe, append([]string{"-a", "127.0.0.1", "-p", fmt.Sprint(s.Port), "-sd", s.Dir}, s.args...)...)
 	dieWithParent(s.cmd)
 	return s.cmd.Start()
 }
 
-// Kill kills the server as kill -9 does, and waits for its end.
+// Kill kills the server like kill -9, and waits for it to exit.
 func (s *Server) Kill() {
 	if s.cmd != nil && s.cmd.Process != nil {
 		s.cmd.Process.Kill()

@@ -5,5 +5,5 @@ import (
 	"syscall"
 )
 
-// dieWithParent ends the server with the test, however that ends.
+// dieWithParent makes the kernel kill the server when the test process exits for any reason.
 func dieWithParent(c *exec.Cmd) { c.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL} }

@@ -4,5 +4,5 @@ package natstest
 
 import "os/exec"
 
-// dieWithParent does nothing here, so a test that is killed leaves its server.
+// dieWithParent does nothing on this system, so a test process that is killed leaves its server running.
 func dieWithParent(*exec.Cmd) {}
