@@ -193,12 +193,17 @@ func (h history) addTo(store *batch.Store, currentRecord *batch.Record) error {
 	}
 
 	for _, a := range h {
-		o, hash := a.Outcome, ledger.Hash([]byte(a.Time.UTC().String()))
+		o := a.Outcome
+		// The attempt's code is not available, so a hash of its time replaces the hash of its files.
+		hash := ledger.Hash([]byte(a.Time.UTC().String()))
 		if o == nil || o.Verdict == batch.Ungraded {
 			continue
 		}
 
-		r := &batch.Record{Format: batch.RecordFormat, Key: spec.Key(hash), Submission: hash, Spec: spec, Verdict: o.Verdict, Reason: o.Reason}
+		r := &batch.Record{
+			Format: batch.RecordFormat, Key: spec.Key(hash), Submission: hash, Spec: spec,
+			Verdict: o.Verdict, Reason: o.Reason,
+		}
 		o.shorten(spec.Seed)
 		if o.Verdict == batch.Graded {
 			r.Result = &grader.Result{Lab: spec.Lab, Edition: o.Edition, Seed: spec.Seed, Seeds: spec.Seeds, Parts: o.Parts}

@@ -45,9 +45,11 @@ var (
 func Pack(w io.Writer, c *Contents) error {
 	switch {
 	case !isRelease(c.Go):
-		return i18n.Errorf("--go: expected a Go release such as go1.26.0, found %q", "--go：应为 go1.26.0 这样的 Go 版本，实为 %q", c.Go)
+		return i18n.Errorf("--go: expected a Go release such as go1.26.0, found %q",
+			"--go：应为 go1.26.0 这样的 Go 版本，实为 %q", c.Go)
 	case !isSum(c.GoSum):
-		return i18n.Errorf("--go-sum: expected a SHA-256 with 64 hex digits, found %q", "--go-sum：应为 64 位十六进制的 SHA-256，实为 %q", c.GoSum)
+		return i18n.Errorf("--go-sum: expected a SHA-256 with 64 hex digits, found %q",
+			"--go-sum：应为 64 位十六进制的 SHA-256，实为 %q", c.GoSum)
 	}
 	if err := checkLinuxBinary(c.Command); err != nil {
 		return err
@@ -132,7 +134,8 @@ func readCourse(c *Contents) (file []byte, secret string, err error) {
 
 	if name := course.Seeds.FirstEnv; name != "" {
 		if !isVariable(name) {
-			return nil, "", i18n.Errorf("%s: seeds.first_env: expected the name of a variable, found %q", "%s：seeds.first_env：应为变量名，实为 %q", c.Course, name)
+			return nil, "", i18n.Errorf("%s: seeds.first_env: expected the name of a variable, found %q",
+				"%s：seeds.first_env：应为变量名，实为 %q", c.Course, name)
 		}
 		seed, err := course.Seeds.FirstSeed(c.Getenv)
 		if err != nil {
@@ -147,7 +150,8 @@ func readCourse(c *Contents) (file []byte, secret string, err error) {
 var isVariable = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_]*$`).MatchString
 
 // ErrNotLinux means that a file is not a program for Gradescope's machines.
-var ErrNotLinux = i18n.Errorf("expected a program for linux/amd64, because Gradescope runs that", "应为 linux/amd64 的程序，因为 Gradescope 使用这种系统")
+var ErrNotLinux = i18n.Errorf("expected a program for linux/amd64, because Gradescope runs that",
+	"应为 linux/amd64 的程序，因为 Gradescope 使用这种系统")
 
 // checkLinuxBinary returns an error unless the file is an executable for linux/amd64. It doesn't check for shared
 // libraries, because setup.sh runs the executable when Gradescope builds the image.

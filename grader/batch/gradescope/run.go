@@ -231,7 +231,8 @@ func buildResults(store *batch.Store, course *batch.Course, lab *grader.Lab, met
 	}
 
 	r := store.Record(m.Entries[0].Key)
-	comparesAttempts, earlier := course.Attempts == "best" || len(course.Deadlines) > 0, meta.history()
+	comparesAttempts := course.Attempts == "best" || len(course.Deadlines) > 0
+	earlier := meta.history()
 	failsCheck := o.Check && r.Verdict != batch.Graded // the skeleton builds on any machine that works
 	if r.Verdict == batch.Ungraded || failsCheck {
 		err := &ErrNotGraded{string(r.Verdict) + ": " + r.Reason.En}
@@ -272,7 +273,8 @@ func buildResults(store *batch.Store, course *batch.Course, lab *grader.Lab, met
 	}
 
 	extra := fields["extra_data"].(map[string]any)
-	extra["attempt"], extra["earlier"] = outcomeOf(r), packed
+	extra["attempt"] = outcomeOf(r)
+	extra["earlier"] = packed
 	return json.MarshalIndent(fields, "", "  ")
 }
 

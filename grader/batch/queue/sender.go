@@ -41,7 +41,9 @@ type senderState struct {
 
 // Grade queues a job for each key, and passes each result to done. It returns an error if the server, or all workers
 // of this version, are unreachable for longer than Options.Patience. Jobs that it already sent then stay in the queue.
-func (s *Sender) Grade(ctx context.Context, keys []string, job func(string) (*batch.Job, error), done func(string, *batch.Reply) error) error {
+func (s *Sender) Grade(
+	ctx context.Context, keys []string, job func(string) (*batch.Job, error), done func(string, *batch.Reply) error,
+) error {
 	if len(keys) == 0 {
 		return nil
 	}
@@ -53,7 +55,8 @@ func (s *Sender) Grade(ctx context.Context, keys []string, job func(string) (*ba
 
 	g := &senderState{
 		client: q, job: job, done: done, pending: make(map[string]*workOrder, len(keys)),
-		workers: make(map[string]workerInfo), lastSeen: make(map[string]time.Time), unreadable: make(map[string]int), lastActivity: time.Now(),
+		workers: make(map[string]workerInfo), lastSeen: make(map[string]time.Time),
+		unreadable: make(map[string]int), lastActivity: time.Now(),
 	}
 	for _, key := range keys {
 		g.pending[key] = nil
@@ -64,7 +67,8 @@ func (s *Sender) Grade(ctx context.Context, keys []string, job func(string) (*ba
 	if err != nil {
 		return err
 	}
-	g.grader, g.name = graderID(j.Spec.Grader, j.Spec.Go), graderName(j.Spec.Grader, j.Spec.Go)
+	g.grader = graderID(j.Spec.Grader, j.Spec.Go)
+	g.name = graderName(j.Spec.Grader, j.Spec.Go)
 	return g.run(ctx, keys)
 }
 
@@ -120,7 +124,8 @@ func (g *senderState) run(ctx context.Context, keys []string) error {
 		case m := <-answers:
 			var p workerInfo
 			if json.Unmarshal(m.Data, &p) == nil && p.ID != "" {
-				g.workers[p.ID], g.lastSeen[p.ID] = p, time.Now()
+				g.workers[p.ID] = p
+				g.lastSeen[p.ID] = time.Now()
 			}
 		case <-pingTicker.C:
 			g.pingWorkers(inbox)

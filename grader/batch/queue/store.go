@@ -58,8 +58,11 @@ func (q *client) setUp(ctx context.Context) (work jetstream.Stream, inputs, resu
 	if err != nil {
 		return fail(err)
 	}
-	if c := work.CachedInfo().Config; c.Retention != jetstream.WorkQueuePolicy || c.MaxMsgsPerSubject != 1 || !c.DiscardNewPerSubject {
-		return fail(&Error{Kind: WrongSettings, Server: q.server, Err: fmt.Errorf("expected the stream %s with work queue retention and at most one message for each subject, of which the older stays", workStream)})
+	c := work.CachedInfo().Config
+	if c.Retention != jetstream.WorkQueuePolicy || c.MaxMsgsPerSubject != 1 || !c.DiscardNewPerSubject {
+		return fail(&Error{Kind: WrongSettings, Server: q.server, Err: fmt.Errorf(
+			"expected the stream %s with work queue retention and at most one message for each subject, of which the older stays",
+			workStream)})
 	}
 
 	bucket := func(name, description string) (b jetstream.ObjectStore, err error) {

@@ -71,7 +71,7 @@ func (w *Worker) Work(ctx context.Context) error {
 		return err
 	}
 
-	hello, err := json.Marshal(workerInfo{k.id, batch.Version(), w.GoRelease})
+	hello, err := json.Marshal(workerInfo{ID: k.id, Grader: batch.Version(), Go: w.GoRelease})
 	if err != nil {
 		return err
 	}
@@ -223,7 +223,10 @@ func (k *workerState) checkIdle(ctx context.Context) error {
 			continue
 		}
 		if o, err := readOrder(m.Data); err == nil {
-			return &Error{Kind: OtherGrader, Server: k.server, Ours: graderName(batch.Version(), k.w.GoRelease), Theirs: graderName(o.Spec.Grader, o.Spec.Go)}
+			return &Error{
+				Kind: OtherGrader, Server: k.server,
+				Ours: graderName(batch.Version(), k.w.GoRelease), Theirs: graderName(o.Spec.Grader, o.Spec.Go),
+			}
 		}
 	}
 	return nil

@@ -1,5 +1,5 @@
-// The NATS server that the tests start as its own process. It is a
-// separate module, so that nothing of it is in the command, nor in its go.mod.
+// This module pins the version of the NATS server that the tests start. It is separate so that
+// neither the grade command nor the main go.mod depends on the server.
 module github.com/raftlab/raftlab/grader/batch/queue/natsserver
 
 go 1.26.0
