@@ -1,24 +1,27 @@
-// Package action parses what a learner does to a live cluster. The lessons' scripts and the stories of
-// the coding pages store actions as these lines, where N is a node, S a server and C a client:
+// Package action parses the actions that a learner can perform on a simulated cluster on the website, such as crashing
+// a server. The scripts of lessons and the scenarios of the coding pages store one action per line.
 //
-//	crash S [[before] EFFECT]              now, or at its next save, send, reply or apply
+// Below, S is a server, C is a client, and N is either. A GROUP is a list N,N..., and MS is in milliseconds.
+//
+//	crash S [[before] EFFECT]              crash now, or at the next save, send, reply or apply
 //	restart S
 //	timeOut S
-//	cut GROUP GROUP; heal GROUP GROUP      the links from the first group to the second
-//	partition GROUP/GROUP...               a group is N,N...
+//	cut GROUP GROUP; heal GROUP GROUP      cut or restore the links from the first group to the second
+//	partition GROUP/GROUP...
 //	healAll
-//	drop N N [METHOD]                      the messages in flight on a link
+//	drop N N [METHOD]                      drop the messages in flight from the first node to the second
 //	delay N N MS [METHOD]; duplicate N N MS [METHOD]
-//	drop N N #K                            only the K-th oldest of them
+//	drop N N #K                            drop only the K-th oldest of these messages
 //	delay N N #K MS; duplicate N N #K MS
 //	dropMessage ID; delayMessage ID MS; duplicateMessage ID MS
-//	propose S TIMES [VALUE]
-//	client C OPERATION S|- [ARGUMENTS]
-//	work C MS                              repeat random puts and gets; 0 ends that
-//	set NAME VALUE...
+//	propose S TIMES [VALUE]                submit TIMES commands to S
+//	client C OPERATION S|- [ARGUMENTS]     start an operation, and ask S first unless it is "-"
+//	work C MS                              repeat random puts and gets with pauses of MS; 0 stops them
+//	set NAME VALUE...                      change a setting
 //	wait
 //
-// Each kind of cluster has its own names for nodes, and rejects the actions that it can't do.
+// This package checks only the syntax. Each kind of cluster has its own names for nodes, and rejects the actions that
+// it doesn't support.
 package action
 
 import (
@@ -33,33 +36,34 @@ import (
 // An Action is a parsed line. The fields that its verb doesn't use are zero.
 type Action struct {
 	Verb   string
-	Nodes  []string   // in the order of the line
-	Groups [][]string // of cut, heal and partition
+	Nodes  []string   // the names of the nodes, in the order in which they appear
+	Groups [][]string // the groups of nodes, for cut, heal and partition
 
-	Effect string // at which a server crashes, or "" for immediately
-	Before bool
+	Effect string // for crash: "save", "send", "reply" or "apply", or "" to crash immediately
+	Before bool   // crash before the effect instead of after it
 
-	Method  string // selects messages on a link
-	Nth     int    // selects one message on a link, from 1
+	Method  string // selects the messages of one RPC method on a link
+	Nth     int    // selects the n-th oldest message on a link, counted from 1
 	Message uint64 // selects a message by its ID
 	Millis  float64
 
-	Times int
-	Value string   // to propose
-	Name  string   // of an operation or a setting
-	Args  []string // its arguments or values
+	Times int      // for propose: the number of commands
+	Value string   // for propose: the first command
+	Name  string   // the name of a client's operation, or of a setting
+	Args  []string // the operation's arguments, or the setting's values
 }
 
 // ErrTooFewWords means that a line ends too early.
 var ErrTooFewWords = errors.New("too few words")
 
-// maxNumber limits milliseconds and the K of #K.
+// maxNumber is the upper limit for Action.Millis and Action.Nth.
 const maxNumber = 1e6
 
 // Parse parses a line. It ignores words after the last one that the verb takes.
 func Parse(line string) (Action, error) {
 	r := &reader{rest: line}
 	a := Action{Verb: r.word()}
+
 	switch a.Verb {
 	case "wait", "healAll":
 	case "restart", "timeOut":
@@ -121,12 +125,14 @@ func (a Action) String() string {
 	}
 	millis := strconv.FormatFloat(a.Millis, 'f', -1, 64)
 	id := strconv.FormatUint(a.Message, 10)
+
 	words := append([]string{a.Verb}, a.Nodes...)
 	add := func(applies bool, more ...string) {
 		if applies {
 			words = append(words, more...)
 		}
 	}
+
 	switch a.Verb {
 	case "crash":
 		add(a.Before, "before")
@@ -156,7 +162,7 @@ func (a Action) String() string {
 	return strings.Join(append(words, a.Args...), " ")
 }
 
-// Values returns the commands that propose gives to the server: v, v2, v3 and so on.
+// Values returns the commands of a propose action. For "propose S1 3 v", they are v, v2 and v3.
 func (a Action) Values() []string {
 	values := []string{a.Value}
 	for i := 2; i <= a.Times; i++ {
@@ -223,6 +229,7 @@ func (r *reader) id() uint64 {
 	return id
 }
 
+// crashPoint reads the optional "[before] EFFECT" of a crash action.
 func (r *reader) crashPoint() (effect string, before bool) {
 	if r.peek() == "" {
 		return "", false

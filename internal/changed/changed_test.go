@@ -24,7 +24,8 @@ func mustRun(t *testing.T, dir, program string, args ...string) string {
 
 func TestEachKindOfChangeCounts(t *testing.T) {
 	dir := t.TempDir()
-	for _, variable := range os.Environ() { // in a hook of git, they name our own repository
+	// Inside a git hook, the GIT_ variables would point git at raftlab's own repository.
+	for _, variable := range os.Environ() {
 		if name, _, _ := strings.Cut(variable, "="); strings.HasPrefix(name, "GIT_") {
 			t.Setenv(name, "") // restores the value afterwards
 			os.Unsetenv(name)
@@ -62,7 +63,7 @@ func TestEachKindOfChangeCounts(t *testing.T) {
 	}
 }
 
-// smallTree has two labs. The second one loads a file of the first one.
+// smallTree returns a repository with the labs raft and kv. kv loads one of raft's files.
 func smallTree() fstest.MapFS {
 	const body = "def x(c):\n    pass\n"
 	tree := make(fstest.MapFS)
@@ -202,7 +203,7 @@ func TestTableNamesWhatExists(t *testing.T) {
 		case setting == "PACKAGES":
 			return slices.Contains(files, filepath.ToSlash(filepath.Clean(strings.TrimSuffix(value, "..."))))
 		}
-		return true // the table of verdicts refuses values that select nothing
+		return true // make test-verdicts itself rejects values that select nothing
 	}
 	for _, r := range append(table, tableRow{"", "lint-go; " + commonTargets}) {
 		for pattern := range strings.FieldsSeq(r.paths) {

@@ -70,7 +70,7 @@ func runAll(commands []string) (failed []string) {
 	return failed
 }
 
-// commandOutput runs a program in a folder, and returns what it prints.
+// commandOutput runs a program in dir, and returns its standard output.
 func commandOutput(dir, program string, args ...string) (string, error) {
 	cmd := exec.Command(program, args...)
 	cmd.Dir = dir

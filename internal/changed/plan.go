@@ -7,29 +7,31 @@ import (
 	"strings"
 )
 
-// A plan has the make targets for a change, each of them once.
+// A plan lists the make targets that test a change, without duplicates.
 type plan struct {
-	whole          []string          // targets without settings
-	narrowed       []*narrowedTarget // targets with settings
-	unmatchedFiles []string          // the files that select everything
+	whole          []string          // targets that run all of their tests
+	narrowed       []*narrowedTarget // targets that run only some of their tests
+	unmatchedFiles []string          // changed files that can affect any test
 }
 
-// A narrowedTarget target runs only some of its tests. The values of its last setting add up over all files.
+// A narrowedTarget is a make target with settings (make variables) that select some of its tests, such as
+// "test-verdicts BUGS=a,b". The last setting collects the values for all changed files.
 type narrowedTarget struct {
 	target  string
 	fixed   []string // the settings before the last one, such as "BUGS=correct/"
-	setting string   // such as "TESTS"
+	setting string   // the name of the last setting, such as "TESTS"
 	values  []string
 }
 
-// separators has the text between two values of each setting.
+// separators maps each make variable to the separator between its values.
 var separators = map[string]string{
 	"ATTACKS": "|", "BUGS": ",", "FILES": " ", "PACKAGES": " ", "QUICK": " ", "RUN": "|", "TESTS": "|",
 }
 
-// partOf has the target that includes all tests of another one.
+// partOf maps a make target to a larger target that includes all of its tests.
 var partOf = map[string]string{"test-tour": "test-site", "test-browser": "test-site"}
 
+// makePlan looks up each changed file in the table, and merges the targets.
 func makePlan(c *change) (*plan, error) {
 	p := new(plan)
 	for _, file := range c.files {
@@ -38,6 +40,7 @@ func makePlan(c *change) (*plan, error) {
 			p.unmatchedFiles = append(p.unmatchedFiles, file)
 			continue
 		}
+
 		targets = commonTargets + "; " + targets
 		if ext := path.Ext(file); ext == ".go" || ext == ".yml" {
 			targets = "lint-go; " + targets
@@ -51,7 +54,7 @@ func makePlan(c *change) (*plan, error) {
 	return p, nil
 }
 
-// targetsFor returns the targets of the first rule that matches a file.
+// targetsFor returns the targets of the first row of the table that matches a file.
 func targetsFor(file string) string {
 	for _, r := range table {
 		for pattern := range strings.FieldsSeq(r.paths) {
@@ -63,6 +66,7 @@ func targetsFor(file string) string {
 	return fallbackTarget
 }
 
+// matches reports whether file matches one of the patterns that tableRow.paths describes.
 func matches(pattern, file string) bool {
 	if name, anywhere := strings.CutPrefix(pattern, "**/"); anywhere {
 		pattern, file = name, path.Base(file)
@@ -75,7 +79,7 @@ func matches(pattern, file string) bool {
 	return false
 }
 
-// add adds one target of the table, with its settings, for a file that has changed.
+// add adds one make target for a changed file. words are the target and its settings, as written in the table.
 func (p *plan) add(words []string, c *change, file string) error {
 	target := words[0]
 	settings := words[1:]
@@ -90,6 +94,7 @@ func (p *plan) add(words []string, c *change, file string) error {
 	if len(values) == 0 {
 		return err
 	}
+
 	for _, n := range p.narrowed {
 		if n.target == target && n.setting == setting && slices.Equal(n.fixed, fixed) {
 			n.values = union(n.values, values...)
@@ -109,11 +114,13 @@ func union(list []string, more ...string) []string {
 	return list
 }
 
-// commands returns the plan as lines for a shell. The whole targets share one make, which runs two at a time.
+// commands returns the plan as shell commands. All targets in p.whole share one make command, which runs two of them
+// at a time.
 func (p *plan) commands() []string {
 	if len(p.unmatchedFiles) > 0 {
 		return []string{"make " + fallbackTarget}
 	}
+
 	included := func(target string) bool { return slices.Contains(p.whole, partOf[target]) }
 	whole := slices.DeleteFunc(slices.Clone(p.whole), included)
 	lines := []string{"make -j2 -k " + strings.Join(whole, " ")}

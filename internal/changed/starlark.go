@@ -1,5 +1,8 @@
 package main
 
+// This file finds the lab tests that a changed Starlark file can affect. Each lab is a folder in labs/ with a
+// lab.star, one file of tests for each part, and helper files that any lab can load.
+
 import (
 	"cmp"
 	"fmt"
@@ -50,7 +53,8 @@ func testsOf(tree fs.FS, file string) (patterns []string, err error) {
 	return patterns, nil
 }
 
-// findDependents returns a file and all files that load it, directly or through others. They are named "lab/file.star".
+// findDependents returns file and all files that load it, directly or indirectly. All names have the form
+// "lab/file.star".
 func findDependents(labs fs.FS, file string) ([]string, error) {
 	loaders := make(map[string][]string)
 	all, _ := fs.Glob(labs, "*/*.star")
@@ -78,7 +82,8 @@ func findDependents(labs fs.FS, file string) ([]string, error) {
 	return found, nil
 }
 
-// qualifyFile returns "lab/file.star" for a file that a lab names. A name with a slash already begins with a lab.
+// qualifyFile turns a file name that is used in lab into the form "lab/file.star". A name with a slash already has
+// that form.
 func qualifyFile(lab, file string) string {
 	if strings.Contains(file, "/") {
 		return file

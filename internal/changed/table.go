@@ -1,42 +1,44 @@
 package main
 
-// A tableRow says which tests a change to some files can affect.
+// A tableRow maps files of the repository to the make targets that must run when one of the files changes.
 type tableRow struct {
-	// paths has patterns for path.Match, separated by spaces. A pattern also matches all files in a folder that it
-	// matches. After "**/", it matches the name of a file in any folder.
+	// paths contains patterns for path.Match, separated by spaces. A pattern that matches a folder matches all files
+	// in it. A pattern that starts with "**/" matches a file name in any folder.
 	paths string
-	// targets has arguments for make, separated by semicolons. A value may be one of these:
+	// targets contains make targets with their variables, separated by semicolons. The value of a target's last
+	// variable may be a placeholder that depends on the changed file:
 	//
 	//	{package}  the nearest Go package with tests, at or above the file
 	//	{name}     the name of the file, without its extension
-	//	{tests}    the tests of labs that the .star file declares, or that load it
-	//	{rows}     the rows that have changed in the table of verdicts, except for the hostile submissions
-	//	{attacks}  the hostile submissions among those rows
+	//	{tests}    the lab tests that the .star file declares, or that load it
+	//	{rows}     the changed rows of verdicts.txt, except for hostile submissions
+	//	{attacks}  the changed rows of hostile submissions
 	targets string
 }
 
-// Every change gets these targets. A Go file or a workflow also gets lint-go.
+// commonTargets run for every change. A changed Go file or CI workflow also selects lint-go.
 const commonTargets = "lint-text; test-go"
 
-// A file without a rule gets this target.
+// fallbackTarget runs if a changed file matches no row of the table.
 const fallbackTarget = "test-all"
 
 const (
 	ownTests = "test-packages PACKAGES={package}"
-	// engineTests is for code that takes part in every run. The whole table would take too long, so it gets the sample.
+	// engineTests is for code that takes part in every run. Checking all of verdicts.txt would take too long, so
+	// QUICK=1 checks a sample.
 	engineTests = "test-tour; test-verdicts QUICK=1; test-grader RUN=ClinicRuns|SameHash; " + ownTests
 	// labTests includes the handouts, because they list the limits of each test.
 	labTests = "test-verdicts TESTS={tests}; test-grader RUN=Handouts"
 )
 
-// table has the rules. The first one that matches a file counts.
+// table selects the targets for a changed file. The first matching row wins.
 var table = []tableRow{
 	// Documents.
 	{"docs/students/mit-*.md labs/*/handout", "test-docs; test-grader RUN=Differences|Handouts"},
 	{"docs/instructors/*/* .github", "test-cmd"},
 	{"docs *.md site/README.md LICENSE", "test-docs"},
 
-	// Tests and fixtures. The correct servers have no rule, because all kinds of tests use them.
+	// Tests and fixtures. The correct servers select the fallback target, because all kinds of tests use them.
 	{"grader/testdata/verdicts.txt", "test-verdicts BUGS={rows}; hostile ATTACKS={attacks}"},
 	{"grader/testdata/bugs* grader/testdata/designs", "test-verdicts BUGS={name}"},
 	{"grader/testdata/cases grader/testdata/races* grader/testdata/situations.txt", "test-grader"},
@@ -61,7 +63,8 @@ var table = []tableRow{
 	{"grader/debug grader/editor grader/live grader/vet", "test-tour; test-cmd RUN=Scripts; " + ownTests},
 	{"grader/race grader/races.go grader/internal/analysis/racedetector", "test-grader RUN=Race; test-cmd RUN=Scripts; " + ownTests},
 	{
-		// These explain a failure, but change no run. A few tests show whether they accuse a correct server.
+		// These packages explain failures, but don't affect runs. A few tests on correct servers check for false
+		// positives.
 		"grader/internal/analysis/activity grader/internal/analysis/diagnosis grader/internal/analysis/roles grader/internal/analysis/exectrace grader/internal/analysis/timeline internal/explain",
 		"test-verdicts BUGS=bugs,ruler/; test-verdicts BUGS=correct/,designs/ TESTS=walk|duels|old_leader|outdated; " +
 			"test-grader RUN=Reports|Sentences|Explanations|AdviceNames; " + ownTests,

@@ -1,5 +1,8 @@
-// Package coursefile finds the settings of a course file that have no effect, as far as the file alone shows
-// that. The batch adds what depends on the lab and the class. The package must know neither.
+// Package coursefile finds settings in an instructor's course file (grade.toml) that have no effect, or a different
+// effect than they seem to have. These get a warning instead of an error, because stored course files must still open.
+//
+// The package looks only at the file, and must know neither the lab nor the class. Package batch adds the warnings
+// that depend on them.
 package coursefile
 
 import (
@@ -14,13 +17,14 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// Settings are the tables and values of a course file, as they are written.
+// Settings are the raw TOML tables and values of a course file, without any defaults.
 type Settings map[string]any
 
-// fences are the lines around a file that was copied from Markdown.
+// fences matches the lines that open and close a Markdown code block.
 var fences = regexp.MustCompile("(?m)^```.*$")
 
-// Plain removes what copying from a web page adds to a course file.
+// Plain repairs a course file that was pasted from a web page. It removes Markdown code fences, and replaces
+// non-breaking spaces with ordinary ones.
 func Plain(text string) []byte {
 	return []byte(fences.ReplaceAllString(strings.ReplaceAll(text, "\u00a0", " "), ""))
 }
@@ -41,7 +45,9 @@ func (s Settings) Text(key string) string {
 	if s[key] != nil {
 		return fmt.Sprint(s[key])
 	}
-	for i, r := range key { // a student's name can contain dots
+
+	// Try each dot as the end of the table's name, because a student's name can contain dots too.
+	for i, r := range key {
 		if t := s.table(key[:i]); r == '.' && t != nil {
 			if text := t.Text(key[i+1:]); text != "" {
 				return text
@@ -51,32 +57,34 @@ func (s Settings) Text(key string) string {
 	return ""
 }
 
-// A Finding names settings that don't do what they say, for one reason.
+// A Finding is a warning about settings that are ineffective or misleading for the same reason.
 type Finding struct {
-	// ID identifies the reason. Results folders store their confirmations under it, so it must never change.
+	// ID identifies the reason. When an instructor confirms a warning, the results folder stores that under the ID, so
+	// an ID must never change.
 	ID           string
-	Keys         []string // may be empty
+	Keys         []string // the affected settings; empty if the warning doesn't apply
 	What, Remedy i18n.Text
 }
 
-// Idle returns the finding for settings that can change nothing.
+// Idle returns a finding for settings that have no effect, for the given reason.
 func Idle(id string, keys []string, because i18n.Text) Finding {
 	return Finding{id, keys, i18n.Sprintf("No effect, because %s", "没有效果，因为%s", because),
 		i18n.New("Correct or delete that, and pass the file again", "请改正或删除，再给出一次该文件")}
 }
 
-// FreeLateness returns the finding for rules about lateness in a course without a late penalty.
+// FreeLateness returns the finding for settings about late work in a course without a late penalty.
 func FreeLateness(keys []string) Finding {
 	return Idle("free-lateness", keys, i18n.New("lateness costs nothing without late.per_day", "没有 late.per_day，迟交不扣分"))
 }
 
-// keysMatching returns the keys that are set to a value that fits a regular expression.
+// keysMatching returns the keys whose whole value, as text, matches the regular expression pattern.
 func (s Settings) keysMatching(pattern string, keys ...string) []string {
 	fits := regexp.MustCompile("^(" + pattern + ")$").MatchString
 	return slices.DeleteFunc(keys, func(key string) bool { return !fits(s.Text(key)) })
 }
 
-// Check returns the values that mean something other than they seem to.
+// Check returns findings for values that are easily misunderstood, such as late.max_days = 0. The result includes
+// findings without Keys, which don't apply to this file.
 func (s Settings) Check() []Finding {
 	const positive = `.*[1-9].*`
 	all := []Finding{
@@ -92,13 +100,15 @@ func (s Settings) Check() []Finding {
 		Idle("cap-of-100", s.keysMatching("100", "safety.part_cap", "safety.total_cap"),
 			i18n.New("a cap of 100 leaves all points", "上限 100 会保留全部分数")),
 	}
+
 	if len(s.keysMatching(positive, "late.per_day", "late.max_days")) == 0 {
 		all = append(all, FreeLateness(s.keysMatching(positive, "late.grace", "late.free_days")))
 	}
 	return all
 }
 
-// Gradescope returns the settings that an autograder ignores, because it sees only one team's submissions.
+// Gradescope returns a finding for the settings that a Gradescope autograder ignores, because it sees only one team's
+// submissions.
 func (s Settings) Gradescope() Finding {
 	keys := s.keysMatching(".+", "assignment", "given", "groups")
 	students := s.table("students")

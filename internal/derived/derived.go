@@ -8,15 +8,17 @@ import (
 	"testing/fstest"
 )
 
-// A Test can be ended with an error, like a *testing.T or a script.
+// A Test is the part of *testing.T and *testscript.TestScript that reports a fatal error.
 type Test interface {
 	Fatalf(format string, args ...any)
 }
 
-// MIT2025 returns a Raft of our own lab as a checkout of MIT's course of 2025.
+// MIT2025 converts a solution of raftlab's own Raft lab to the folder layout and the import paths of MIT's 2025
+// course.
 func MIT2025(t Test, lab fs.FS) fs.FS {
 	imports := strings.NewReplacer(`"raftlab.example/lab/tester"`, `tester "6.5840/tester1"`, `"raftlab.example/lab/`, `"6.5840/`)
 	checkout := fstest.MapFS{"src/go.mod": {Data: []byte("module 6.5840\n\ngo 1.22\n")}}
+
 	names, _ := fs.Glob(lab, "raft/*.go")
 	if len(names) == 0 {
 		t.Fatalf("the server has no files in raft/")

@@ -1,3 +1,3 @@
-// Package release has only tests. They check that users can install grade in each way that the
-// docs and the skeletons recommend, with nothing but what Git tracks.
+// Package release contains only tests. They install the grade command in each way that the documentation and the labs'
+// skeletons recommend, using only the files that Git tracks.
 package release

@@ -36,7 +36,8 @@ func files(t *testing.T) (list []zip.File) {
 	}
 	names := run(t, root, nil, "git", "ls-files", "-z", "--cached", "--others", "--exclude-standard")
 	for name := range strings.SplitSeq(strings.TrimSuffix(names, "\x00"), "\x00") {
-		// Go's test cache doesn't see what git reads. With these calls, it notices a new file.
+		// Go's test cache doesn't see the files that git reads. Calling Stat on each folder makes a new file
+		// invalidate the cached result.
 		for dir := name; dir != "."; {
 			dir = filepath.Dir(dir)
 			os.Stat(filepath.Join(root, dir))
@@ -97,7 +98,8 @@ func TestGoInstall(t *testing.T) {
 	run(t, root, []string{"GOWORK=off"}, "go", "mod", "download")
 	downloads := filepath.Join(run(t, root, nil, "go", "env", "GOMODCACHE"), "cache", "download")
 
-	// Git finds the module in the local repository, and Go finds the others among its downloads.
+	// Stay offline: Git fetches raftlab from the local repository, and Go takes the dependencies from its download
+	// cache.
 	run(t, t.TempDir(), []string{
 		"GIT_ALLOW_PROTOCOL=file", "GIT_CONFIG_COUNT=1",
 		"GIT_CONFIG_KEY_0=url.file://" + repository + ".insteadOf", "GIT_CONFIG_VALUE_0=https://" + module,
@@ -120,8 +122,8 @@ func TestReleaseArchive(t *testing.T) {
 	checkGrades(t, filepath.Join(dir, name, "grade"), revision)
 }
 
-// checkGrades checks that an installed command knows its revision, and that it tells a correct
-// server from a skeleton in a folder outside the checkout.
+// checkGrades checks that the installed grade command prints its revision, passes a correct server, and fails the
+// lab's skeleton. It runs the command outside the repository.
 func checkGrades(t *testing.T, grade, revision string) {
 	t.Helper()
 	dir := t.TempDir()
