@@ -87,13 +87,15 @@ func Parse(line string) (Action, error) {
 	case "dropMessage":
 		a.Message = r.id()
 	case "delayMessage", "duplicateMessage":
-		a.Message, a.Millis = r.id(), r.millis()
+		a.Message = r.id()
+		a.Millis = r.millis()
 	case "propose":
 		a.Nodes = []string{r.word()}
 		a.Times = r.number(r.word(), 1, 1000)
 		a.Value = strings.TrimPrefix(r.rest, " ")
 	case "client":
-		a.Nodes, a.Name = []string{r.word()}, r.word()
+		a.Nodes = []string{r.word()}
+		a.Name = r.word()
 		if server := r.word(); server != "-" {
 			a.Nodes = append(a.Nodes, server)
 		}

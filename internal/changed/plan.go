@@ -69,7 +69,8 @@ func targetsFor(file string) string {
 // matches reports whether file matches one of the patterns that tableRow.paths describes.
 func matches(pattern, file string) bool {
 	if name, anywhere := strings.CutPrefix(pattern, "**/"); anywhere {
-		pattern, file = name, path.Base(file)
+		pattern = name
+		file = path.Base(file)
 	}
 	for ; file != "."; file = path.Dir(file) {
 		if ok, _ := path.Match(pattern, file); ok {
@@ -101,7 +102,7 @@ func (p *plan) add(words []string, c *change, file string) error {
 			return nil
 		}
 	}
-	p.narrowed = append(p.narrowed, &narrowedTarget{target, fixed, setting, values})
+	p.narrowed = append(p.narrowed, &narrowedTarget{target: target, fixed: fixed, setting: setting, values: values})
 	return nil
 }
 

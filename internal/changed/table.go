@@ -61,7 +61,10 @@ var table = []tableRow{
 	{"grader/latent.go grader/batch/latent.go", "test-batch; test-grader RUN=Latent; " + ownTests},
 	{"grader/batch internal/coursefile", "test-batch; hostile; test-packages PACKAGES=./cmd/grade"},
 	{"grader/debug grader/editor grader/live grader/vet", "test-tour; test-cmd RUN=Scripts; " + ownTests},
-	{"grader/race grader/races.go grader/internal/analysis/racedetector", "test-grader RUN=Race; test-cmd RUN=Scripts; " + ownTests},
+	{
+		"grader/race grader/races.go grader/internal/analysis/racedetector",
+		"test-grader RUN=Race; test-cmd RUN=Scripts; " + ownTests,
+	},
 	{
 		// These packages explain failures, but don't affect runs. A few tests on correct servers check for false
 		// positives.

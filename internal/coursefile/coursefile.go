@@ -68,8 +68,11 @@ type Finding struct {
 
 // Idle returns a finding for settings that have no effect, for the given reason.
 func Idle(id string, keys []string, because i18n.Text) Finding {
-	return Finding{id, keys, i18n.Sprintf("No effect, because %s", "没有效果，因为%s", because),
-		i18n.New("Correct or delete that, and pass the file again", "请改正或删除，再给出一次该文件")}
+	return Finding{
+		ID: id, Keys: keys,
+		What:   i18n.Sprintf("No effect, because %s", "没有效果，因为%s", because),
+		Remedy: i18n.New("Correct or delete that, and pass the file again", "请改正或删除，再给出一次该文件"),
+	}
 }
 
 // FreeLateness returns the finding for settings about late work in a course without a late penalty.
@@ -94,7 +97,8 @@ func (s Settings) Check() []Finding {
 		{"below-one-percent", s.keysMatching(`0\.\d+`, "late.per_day", "safety.part_cap", "safety.total_cap"),
 			i18n.New("Less than one percent", "不到百分之一"),
 			i18n.New("For 20%, write 20", "20% 应写成 20")},
-		Idle("means-default", s.keysMatching(`0[smh]?|\[\]`, "parts", "seeds.first", "seeds.count", "limits.work", "limits.cpu", "limits.time"),
+		Idle("means-default",
+			s.keysMatching(`0[smh]?|\[\]`, "parts", "seeds.first", "seeds.count", "limits.work", "limits.cpu", "limits.time"),
 			i18n.New("0 or an empty list means the default", " 0 或空列表表示使用默认值")),
 		Idle("not-a-number", s.keysMatching("NaN", "late.per_day", "limits.work"), i18n.New("nan is not a number", " nan 不是数字")),
 		Idle("cap-of-100", s.keysMatching("100", "safety.part_cap", "safety.total_cap"),

@@ -16,7 +16,10 @@ type Test interface {
 // MIT2025 converts a solution of raftlab's own Raft lab to the folder layout and the import paths of MIT's 2025
 // course.
 func MIT2025(t Test, lab fs.FS) fs.FS {
-	imports := strings.NewReplacer(`"raftlab.example/lab/tester"`, `tester "6.5840/tester1"`, `"raftlab.example/lab/`, `"6.5840/`)
+	imports := strings.NewReplacer(
+		`"raftlab.example/lab/tester"`, `tester "6.5840/tester1"`,
+		`"raftlab.example/lab/`, `"6.5840/`,
+	)
 	checkout := fstest.MapFS{"src/go.mod": {Data: []byte("module 6.5840\n\ngo 1.22\n")}}
 
 	names, _ := fs.Glob(lab, "raft/*.go")
