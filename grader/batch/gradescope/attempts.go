@@ -250,7 +250,8 @@ func (h history) warning(currentRecord *batch.Record, tests []batch.TestGrade) (
 			why = i18n.New("its result is not available", "无法取得它的结果")
 		case o.Verdict == batch.Ungraded && !o.Unrecognized:
 			why = i18n.New("the autograder failed", "自动评分器出错")
-		case o.Verdict == batch.Graded && o.Tests != testSetID(currentRecord.Spec) && slices.ContainsFunc(tests, o.lacksTest):
+		case o.Verdict == batch.Graded && o.Tests != testSetID(currentRecord.Spec) &&
+			slices.ContainsFunc(tests, o.lacksTest):
 			why = i18n.New("it has no points for tests that were added since", "之后新增的测试没有给它计分")
 		default:
 			continue

@@ -289,7 +289,8 @@ func classifyError(err error) (kind Kind, temporary bool) {
 
 	switch {
 	case errors.Is(err, nats.ErrAuthorization), errors.Is(err, nats.ErrAuthExpired), errors.Is(err, nats.ErrAuthRevoked),
-		errors.Is(err, nats.ErrPermissionViolation), errors.Is(err, nats.ErrNkeysNotSupported), errors.Is(err, nats.ErrNoUserCB),
+		errors.Is(err, nats.ErrPermissionViolation), errors.Is(err, nats.ErrNkeysNotSupported),
+		errors.Is(err, nats.ErrNoUserCB),
 		errors.As(err, &cert), errors.As(err, &authority), errors.As(err, &host), errors.As(err, &record),
 		errors.Is(err, nats.ErrSecureConnRequired), errors.Is(err, nats.ErrSecureConnWanted),
 		strings.Contains(err.Error(), "tls: "), strings.Contains(err.Error(), "nkeys: "):

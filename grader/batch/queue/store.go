@@ -68,7 +68,9 @@ func (q *client) setUp(ctx context.Context) (work jetstream.Stream, inputs, resu
 	bucket := func(name, description string) (b jetstream.ObjectStore, err error) {
 		b, err = q.js.ObjectStore(ctx, name)
 		if errors.Is(err, jetstream.ErrBucketNotFound) {
-			b, err = q.js.CreateObjectStore(ctx, jetstream.ObjectStoreConfig{Bucket: name, Description: description, TTL: retention})
+			b, err = q.js.CreateObjectStore(ctx, jetstream.ObjectStoreConfig{
+				Bucket: name, Description: description, TTL: retention,
+			})
 		}
 		return b, err
 	}
