@@ -9,7 +9,8 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// With equal IDs, the service would take one client's operations for repetitions of another's.
+// The clerks in this test take their IDs from a package-level counter, so they must share that variable. With equal
+// IDs, the service would drop one client's operations as duplicates of another's.
 func TestNativeClientsShareTheirCounters(t *testing.T) {
 	dir := t.TempDir()
 	for _, layer := range []string{"../testdata/correct", "../testdata/correct-kv"} {
@@ -33,6 +34,6 @@ func TestNativeClientsShareTheirCounters(t *testing.T) {
 
 	s := prepareIn(t, "kv", dir, grader.Run{Part: "service", Test: "concurrent", Seed: 1}, "")
 	if _, exactly := s.Same(); !exactly || s.Sandbox.Failure != nil {
-		t.Errorf("natively %s, and in the sandbox %s. Want the same run, which passes", ending(s.Native), ending(s.Sandbox))
+		t.Errorf("natively %s, and in the sandbox %s. Want the same run, which passes", formatOutcome(s.Native), formatOutcome(s.Sandbox))
 	}
 }

@@ -11,13 +11,13 @@ import (
 	"testing"
 )
 
-// editor speaks the Debug Adapter Protocol, as VS Code does.
+// An editor is a minimal client of the Debug Adapter Protocol, which VS Code uses to talk to Delve.
 type editor struct {
 	t    *testing.T
 	conn net.Conn
 	in   *bufio.Reader
 	seq  int
-	// events that came before the answer to a request
+	// events queues the messages that arrived while request waited for a response.
 	events []message
 }
 
@@ -37,10 +37,10 @@ func attach(t *testing.T, port int) *editor {
 	}
 	t.Cleanup(func() { conn.Close() })
 	e := &editor{t: t, conn: conn, in: bufio.NewReader(conn)}
-	e.ask("initialize", map[string]any{"adapterID": "go", "pathFormat": "path"}, nil)
+	e.request("initialize", map[string]any{"adapterID": "go", "pathFormat": "path"}, nil)
 	e.send("attach", map[string]any{"mode": "remote", "hideSystemGoroutines": true, "showPprofLabels": []string{"server"}})
 	e.wait(nil, "initialized")
-	e.ask("configurationDone", nil, nil)
+	e.request("configurationDone", nil, nil)
 	return e
 }
 
@@ -72,8 +72,8 @@ func (e *editor) send(command string, args any) int {
 	return e.seq
 }
 
-// ask sends a request and decodes the body of the answer into out, unless that is nil.
-func (e *editor) ask(command string, args, out any) {
+// request sends a request and waits for the response. If out is not nil, it decodes the response's body into out.
+func (e *editor) request(command string, args, out any) {
 	e.t.Helper()
 	seq := e.send(command, args)
 	for {
@@ -126,16 +126,16 @@ type frame struct {
 	Source struct{ Path string }
 }
 
-// stack returns the stack of a goroutine that has stopped.
+// stack returns the stack of a stopped goroutine.
 func (e *editor) stack(thread int) []frame {
 	var b struct{ StackFrames []frame }
-	e.ask("stackTrace", map[string]any{"threadId": thread}, &b)
+	e.request("stackTrace", map[string]any{"threadId": thread}, &b)
 	return b.StackFrames
 }
 
 // value evaluates an expression in a frame.
 func (e *editor) value(frame int, expression string) string {
 	var b struct{ Result string }
-	e.ask("evaluate", map[string]any{"expression": expression, "frameId": frame, "context": "watch"}, &b)
+	e.request("evaluate", map[string]any{"expression": expression, "frameId": frame, "context": "watch"}, &b)
 	return b.Result
 }

@@ -7,38 +7,41 @@ import (
 	"strings"
 )
 
-// A plan has the make targets for a change, each of them once.
+// A plan lists the make targets that test a change, without duplicates.
 type plan struct {
-	whole    []string    // targets without settings
-	narrowed []*narrowed // targets with settings
-	unknown  []string    // the files that select everything
+	whole          []string          // targets that run all of their tests
+	narrowed       []*narrowedTarget // targets that run only some of their tests
+	unmatchedFiles []string          // changed files that can affect any test
 }
 
-// A narrowed target runs only some of its tests. The values of its last setting add up over all files.
-type narrowed struct {
+// A narrowedTarget is a make target with settings (make variables) that select some of its tests, such as
+// "test-verdicts BUGS=a,b". The last setting collects the values for all changed files.
+type narrowedTarget struct {
 	target  string
 	fixed   []string // the settings before the last one, such as "BUGS=correct/"
-	setting string   // such as "TESTS"
+	setting string   // the name of the last setting, such as "TESTS"
 	values  []string
 }
 
-// separators has the text between two values of each setting.
+// separators maps each make variable to the separator between its values.
 var separators = map[string]string{
 	"ATTACKS": "|", "BUGS": ",", "FILES": " ", "PACKAGES": " ", "QUICK": " ", "RUN": "|", "TESTS": "|",
 }
 
-// partOf has the target that includes all tests of another one.
+// partOf maps a make target to a larger target that includes all of its tests.
 var partOf = map[string]string{"test-tour": "test-site", "test-browser": "test-site"}
 
-func choose(c *change) (*plan, error) {
+// makePlan looks up each changed file in the table, and merges the targets.
+func makePlan(c *change) (*plan, error) {
 	p := new(plan)
 	for _, file := range c.files {
 		targets := targetsFor(file)
-		if targets == everything {
-			p.unknown = append(p.unknown, file)
+		if targets == fallbackTarget {
+			p.unmatchedFiles = append(p.unmatchedFiles, file)
 			continue
 		}
-		targets = always + "; " + targets
+
+		targets = commonTargets + "; " + targets
 		if ext := path.Ext(file); ext == ".go" || ext == ".yml" {
 			targets = "lint-go; " + targets
 		}
@@ -51,7 +54,7 @@ func choose(c *change) (*plan, error) {
 	return p, nil
 }
 
-// targetsFor returns the targets of the first rule that matches a file.
+// targetsFor returns the targets of the first row of the table that matches a file.
 func targetsFor(file string) string {
 	for _, r := range table {
 		for pattern := range strings.FieldsSeq(r.paths) {
@@ -60,12 +63,14 @@ func targetsFor(file string) string {
 			}
 		}
 	}
-	return everything
+	return fallbackTarget
 }
 
+// matches reports whether file matches one of the patterns that tableRow.paths describes.
 func matches(pattern, file string) bool {
 	if name, anywhere := strings.CutPrefix(pattern, "**/"); anywhere {
-		pattern, file = name, path.Base(file)
+		pattern = name
+		file = path.Base(file)
 	}
 	for ; file != "."; file = path.Dir(file) {
 		if ok, _ := path.Match(pattern, file); ok {
@@ -75,7 +80,7 @@ func matches(pattern, file string) bool {
 	return false
 }
 
-// add adds one target of the table, with its settings, for a file that has changed.
+// add adds one make target for a changed file. words are the target and its settings, as written in the table.
 func (p *plan) add(words []string, c *change, file string) error {
 	target := words[0]
 	settings := words[1:]
@@ -86,17 +91,18 @@ func (p *plan) add(words []string, c *change, file string) error {
 
 	fixed := settings[:len(settings)-1]
 	setting, value, _ := strings.Cut(settings[len(fixed)], "=")
-	values, err := c.values(value, separators[setting], file)
+	values, err := c.expand(value, separators[setting], file)
 	if len(values) == 0 {
 		return err
 	}
+
 	for _, n := range p.narrowed {
 		if n.target == target && n.setting == setting && slices.Equal(n.fixed, fixed) {
 			n.values = union(n.values, values...)
 			return nil
 		}
 	}
-	p.narrowed = append(p.narrowed, &narrowed{target, fixed, setting, values})
+	p.narrowed = append(p.narrowed, &narrowedTarget{target: target, fixed: fixed, setting: setting, values: values})
 	return nil
 }
 
@@ -109,11 +115,13 @@ func union(list []string, more ...string) []string {
 	return list
 }
 
-// commands returns the plan as lines for a shell. The whole targets share one make, which runs two at a time.
+// commands returns the plan as shell commands. All targets in p.whole share one make command, which runs two of them
+// at a time.
 func (p *plan) commands() []string {
-	if len(p.unknown) > 0 {
-		return []string{"make " + everything}
+	if len(p.unmatchedFiles) > 0 {
+		return []string{"make " + fallbackTarget}
 	}
+
 	included := func(target string) bool { return slices.Contains(p.whole, partOf[target]) }
 	whole := slices.DeleteFunc(slices.Clone(p.whole), included)
 	lines := []string{"make -j2 -k " + strings.Join(whole, " ")}

@@ -8,7 +8,8 @@ import (
 	"github.com/raftlab/raftlab/grader/batch"
 )
 
-// A first submission passes only election on 1 October. The second passes only agreement, two days late.
+// Each case grades the same two submissions with different course settings. The first is on time and passes only the
+// part election. The second is two days late and passes only agreement.
 func TestAutograderFollowsTheCourseFile(t *testing.T) {
 	const common = `parts = ["election", "agreement"]
 points = {election = 50, agreement = 50}
@@ -48,7 +49,7 @@ feedback = {hide_seeds = true, hidden = ["agreement"]}
 			t.Errorf("%s: score %g, expected %g and %s", c.rule, s.score, c.score, c.visibility)
 		}
 		var results struct {
-			Extra carried `json:"extra_data"`
+			Extra extraData `json:"extra_data"`
 		}
 		must(t, json.Unmarshal(s.results, &results))
 		earlier, err := json.Marshal(unpackHistory(results.Extra.Earlier))

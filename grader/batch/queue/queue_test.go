@@ -21,7 +21,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// TestMain makes the test's own program the one that grades.
+// TestMain lets the test binary also act as the child process that grades one job.
 func TestMain(m *testing.M) {
 	if len(os.Args) > 1 && os.Args[1] == "serve-one-grading" {
 		if err := batch.Serve(context.Background(), os.Stdin, os.Stdout); err != nil {
@@ -33,8 +33,8 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// self is the command that grades.
-func self() []string {
+// gradingCommand returns the command line that starts the test binary as a grading process.
+func gradingCommand() []string {
 	name, err := os.Executable()
 	if err != nil {
 		panic(err)
@@ -42,11 +42,12 @@ func self() []string {
 	return []string{name, "serve-one-grading"}
 }
 
-// goRelease is found once: each look costs a start of go.
-var goRelease = sync.OnceValues(func() (string, error) { return batch.Prepare(context.Background(), self(), "", true) })
+// goRelease returns the installed Go release. The result is cached, because each lookup runs the go command.
+var goRelease = sync.OnceValues(func() (string, error) { return batch.Prepare(context.Background(), gradingCommand(), "", true) })
 
-// job is one that a grading without points answers: the submission is empty.
-func job(t *testing.T, grader string) *batch.Job {
+// emptyJob returns a job for the given grader version. Its submission contains no code, so its verdict is
+// batch.Nothing.
+func emptyJob(t *testing.T, grader string) *batch.Job {
 	t.Helper()
 	release, err := goRelease()
 	if err != nil {
@@ -62,16 +63,16 @@ func job(t *testing.T, grader string) *batch.Job {
 	return &batch.Job{Key: spec.Key(files.Hash()), Submission: files.Hash(), Spec: spec, Zip: files.Zip()}
 }
 
-func worker(t *testing.T, o Options) *Worker {
+func newWorker(t *testing.T, o Options) *Worker {
 	t.Helper()
 	release, err := goRelease()
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &Worker{Options: o, Command: self(), GoRelease: release, Slots: 1}
+	return &Worker{Options: o, Command: gradingCommand(), GoRelease: release, Slots: 1}
 }
 
-// send has one job done and returns its record.
+// send grades one job through the queue, and returns its result.
 func send(ctx context.Context, o Options, j *batch.Job) (rec *batch.Record, err error) {
 	s := &Sender{o}
 	err = s.Grade(ctx, []string{j.Key}, func(string) (*batch.Job, error) { return j, nil }, func(key string, r *batch.Reply) error {
@@ -85,8 +86,8 @@ func send(ctx context.Context, o Options, j *batch.Job) (rec *batch.Record, err 
 	return rec, err
 }
 
-// start runs a worker until the test ends, and returns a channel with its error.
-func start(t *testing.T, w *Worker) chan error {
+// startWorker runs a worker until the test ends, and returns a channel with its error.
+func startWorker(t *testing.T, w *Worker) chan error {
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
 	var wg sync.WaitGroup
@@ -101,7 +102,7 @@ func start(t *testing.T, w *Worker) chan error {
 	return ended
 }
 
-func open(t *testing.T, o Options) *link {
+func open(t *testing.T, o Options) *client {
 	t.Helper()
 	q, err := connect(t.Context(), o)
 	if err != nil {
@@ -111,8 +112,7 @@ func open(t *testing.T, o Options) *link {
 	return q
 }
 
-// The server, the worker and the batch may come in any order, and the server may
-// come back with nothing of what it had.
+// A worker may start before the server, and the server may restart without its data.
 func TestServerComesLateAndForgets(t *testing.T) {
 	t.Parallel()
 	s := natstest.New(t, "-js")
@@ -122,12 +122,12 @@ func TestServerComesLateAndForgets(t *testing.T) {
 			lost <- e
 		}
 	}}
-	start(t, worker(t, o))
-	<-lost // it says that nobody answers
+	startWorker(t, newWorker(t, o))
+	<-lost // wait until the worker reports that the server is unreachable
 	if err := s.Start(); err != nil {
 		t.Fatal(err)
 	}
-	j := job(t, batch.Version())
+	j := emptyJob(t, batch.Version())
 	rec, err := send(t.Context(), o, j)
 	if err != nil || rec.Verdict != batch.Nothing {
 		t.Fatalf("%v %v", rec, err)
@@ -143,25 +143,24 @@ func TestServerComesLateAndForgets(t *testing.T) {
 	}
 }
 
-// A grading is sent once and its result is stored once, however often it is
-// asked for; a result that is there is not made again.
+// A job that is sent several times is queued only once. A job that already has a stored result is not graded again.
 func TestIdempotentByKey(t *testing.T) {
 	t.Parallel()
 	o := Options{URL: natstest.Start(t).URL(), Patience: time.Minute}
 	q := open(t, o)
-	j := job(t, batch.Version())
+	j := emptyJob(t, batch.Version())
 	order, _ := orderFor(j)
 	for range 3 {
 		if err := q.send(t.Context(), order); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if all, err := q.waiting(t.Context(), workSubjects+".*.*"); err != nil || len(all) != 1 {
+	if all, err := q.queuedSubjects(t.Context(), workSubjects+".*.*"); err != nil || len(all) != 1 {
 		t.Fatalf("%v %v", all, err)
 	}
 	rec := []byte(nil)
 	for range 2 {
-		// No worker: only a result that is there can be the answer.
+		// No worker is running, so the sender can only return the result that is stored here.
 		r := j.Abandon(i18n.Verbatim("a reason"), i18n.Text{})
 		var parsed batch.Record
 		if err := json.Unmarshal(r.Record, &parsed); err != nil {
@@ -190,35 +189,35 @@ func TestFullStream(t *testing.T) {
 	if _, err := q.js.UpdateStream(t.Context(), c); err != nil {
 		t.Fatal(err)
 	}
-	order, _ := orderFor(job(t, batch.Version()))
+	order, _ := orderFor(emptyJob(t, batch.Version()))
 	if err := q.send(t.Context(), order); err == nil || !strings.Contains(err.Error(), "maximum bytes exceeded") {
 		t.Errorf("%v", err)
 	}
 }
 
-// A worker of another grader takes nothing, says so and ends.
+// If all queued jobs need a different grader version, a new worker exits with an error that names both versions.
 func TestOtherGraderIsRefused(t *testing.T) {
 	t.Parallel()
 	o := Options{URL: natstest.Start(t).URL(), Patience: time.Minute}
 	q := open(t, o)
-	order, _ := orderFor(job(t, "v0.0.0-other"))
+	order, _ := orderFor(emptyJob(t, "v0.0.0-other"))
 	if err := q.send(t.Context(), order); err != nil {
 		t.Fatal(err)
 	}
-	err := <-start(t, worker(t, o))
+	err := <-startWorker(t, newWorker(t, o))
 	var e *Error
 	if !errors.As(err, &e) || e.Kind != OtherGrader || !strings.Contains(err.Error(), "is for grader v0.0.0-other, go1.") || !strings.Contains(err.Error(), "this worker is grader "+batch.Version()) {
 		t.Errorf("worker: %v", err)
 	}
 }
 
-// A batch says that there are workers, but none of its grader, and gives up.
+// If all workers run a different grader version, the sender reports them and gives up.
 func TestOnlyOthersWork(t *testing.T) {
 	t.Parallel()
 	o := Options{URL: natstest.Start(t).URL(), Patience: time.Minute}
-	start(t, worker(t, o))
-	// One that has graded something stays, whatever else there is.
-	if rec, err := send(t.Context(), o, job(t, batch.Version())); err != nil || rec.Verdict != batch.Nothing {
+	startWorker(t, newWorker(t, o))
+	// Give the worker a job first. Otherwise it would exit when it sees the job for the other version.
+	if rec, err := send(t.Context(), o, emptyJob(t, batch.Version())); err != nil || rec.Verdict != batch.Nothing {
 		t.Fatalf("%v %v", rec, err)
 	}
 	var seen Event
@@ -227,7 +226,7 @@ func TestOnlyOthersWork(t *testing.T) {
 			seen = e
 		}
 	}
-	_, err := send(t.Context(), o, job(t, "v0.0.0-other"))
+	_, err := send(t.Context(), o, emptyJob(t, "v0.0.0-other"))
 	if seen.Others != 1 || seen.Workers != 1 || !strings.Contains(seen.Other, batch.Version()) {
 		t.Errorf("%+v", seen)
 	}
@@ -237,13 +236,13 @@ func TestOnlyOthersWork(t *testing.T) {
 	}
 }
 
-// A submission that costs one worker after the other is given up, with a result
-// that says so and is no zero; when the batch is run again it is tried again.
+// A job that kills one worker after another is abandoned. Its result is "not graded" and not zero points, and the next
+// batch tries the job again.
 func TestPoisonIsNamed(t *testing.T) {
 	t.Parallel()
 	o := Options{URL: natstest.Start(t).URL(), Patience: time.Minute}
 	q := open(t, o)
-	j := job(t, batch.Version())
+	j := emptyJob(t, batch.Version())
 	order, inputs := orderFor(j)
 	for name, data := range inputs {
 		if err := q.put(t.Context(), q.inputs, name, data, true); err != nil {
@@ -253,14 +252,15 @@ func TestPoisonIsNamed(t *testing.T) {
 	if err := q.send(t.Context(), order); err != nil {
 		t.Fatal(err)
 	}
-	w := worker(t, o)
+	w := newWorker(t, o)
 	w.AckWait = time.Second
-	k := &working{link: q, w: w, grader: graderID(batch.Version(), w.GoRelease)}
+	k := &workerState{client: q, w: w, grader: graderID(batch.Version(), w.GoRelease)}
 	cons, err := k.subscribe(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
-	for try := 1; try <= MaxTries; try++ { // workers that take it and are heard of no more
+	// Imitate workers that take the job and then die.
+	for try := 1; try <= MaxTries; try++ {
 		m, err := cons.Next(jetstream.FetchMaxWait(20 * time.Second))
 		if err != nil {
 			t.Fatal(err)
@@ -269,7 +269,7 @@ func TestPoisonIsNamed(t *testing.T) {
 			t.Fatalf("%+v %v", meta, err)
 		}
 	}
-	start(t, w)
+	startWorker(t, w)
 	rec, err := send(t.Context(), o, j)
 	if err != nil {
 		t.Fatal(err)
@@ -283,8 +283,7 @@ func TestPoisonIsNamed(t *testing.T) {
 	}
 }
 
-// What cannot be read is made anew: a result, an order, a submission that the
-// queue has lost.
+// Grading succeeds despite an unreadable result, an unreadable work order, and a missing submission.
 func TestDamageIsMended(t *testing.T) {
 	t.Parallel()
 	damaged := make(chan Event, 100)
@@ -294,7 +293,7 @@ func TestDamageIsMended(t *testing.T) {
 		}
 	}}
 	q := open(t, o)
-	j := job(t, batch.Version())
+	j := emptyJob(t, batch.Version())
 	if err := q.put(t.Context(), q.results, j.Key, []byte(`{"record":"bm8="}`), true); err != nil {
 		t.Fatal(err)
 	}
@@ -306,7 +305,7 @@ func TestDamageIsMended(t *testing.T) {
 	if err := q.send(t.Context(), order); err != nil { // without its submission
 		t.Fatal(err)
 	}
-	start(t, worker(t, o))
+	startWorker(t, newWorker(t, o))
 	if rec, err := send(t.Context(), o, j); err != nil || rec.Verdict != batch.Nothing {
 		t.Errorf("%v %v", rec, err)
 	}
@@ -314,11 +313,10 @@ func TestDamageIsMended(t *testing.T) {
 	<-damaged
 }
 
-// An object that another removes between this one's look at it and its read is
-// found to be gone; the read alone would wait for as long as the patience.
+// If another client deletes an object while get downloads it, get reports it as missing instead of hanging.
 func TestRemovedWhileRead(t *testing.T) {
 	t.Parallel()
-	q := open(t, Options{URL: natstest.Start(t).URL(), Patience: objectTime})
+	q := open(t, Options{URL: natstest.Start(t).URL(), Patience: objectTimeout})
 	if err := q.put(t.Context(), q.results, "gone", []byte("whole"), true); err != nil {
 		t.Fatal(err)
 	}
@@ -339,8 +337,7 @@ func TestRemovedWhileRead(t *testing.T) {
 	}
 }
 
-// A server that cannot be used is named with its reason, at once if waiting
-// cannot fix it, after the patience if it might have; no password is told.
+// Connecting to an unusable server gives an error of the right Kind. No error or event reveals the password.
 func TestUnusableServers(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -398,7 +395,7 @@ func TestUnusableServers(t *testing.T) {
 	}
 }
 
-// The server is not part of the command, nor of its module.
+// Neither the grade command nor raftlab's go.mod may depend on the NATS server.
 func TestServerIsNotLinked(t *testing.T) {
 	cmd := exec.Command("go", "list", "-deps", "./cmd/grade")
 	cmd.Dir = "../../.."

@@ -1,5 +1,8 @@
 package queue
 
+// This file reads and writes the data on the NATS server: a stream of grading jobs, and two object stores ("buckets")
+// for the inputs and the results of the jobs.
+
 import (
 	"context"
 	"crypto/sha256"
@@ -16,7 +19,7 @@ import (
 	"github.com/raftlab/raftlab/grader/batch"
 )
 
-// Names in the queue. See the package documentation.
+// The names of the stream, the subjects and the buckets. The package comment describes their contents.
 const (
 	workStream   = "RAFTLAB_WORK"
 	workSubjects = "raftlab.work"
@@ -25,42 +28,49 @@ const (
 	inputBucket  = "RAFTLAB_inputs"
 	resultBucket = "RAFTLAB_results"
 
-	// kept is how long the queue keeps results that nobody collects.
-	kept = 30 * 24 * time.Hour
+	// retention is how long the server keeps jobs, inputs and results.
+	retention = 30 * 24 * time.Hour
 	// maxObject limits the size of an object, in bytes.
 	maxObject = 256 << 20
 	// storeFailed is the server's error code for a message that it couldn't store, for any reason.
 	storeFailed = 10077
 )
 
-// setUp creates missing streams and buckets. It accepts existing ones if they work, because an
-// operator may want more replicas.
-func (q *link) setUp(ctx context.Context) (work jetstream.Stream, inputs, results jetstream.ObjectStore, err error) {
+// setUp opens the work stream and the two buckets, and creates any that are missing. It checks only the essential
+// settings of an existing stream, because an operator may want to change others, such as the number of replicas.
+func (q *client) setUp(ctx context.Context) (work jetstream.Stream, inputs, results jetstream.ObjectStore, err error) {
 	fail := func(err error) (jetstream.Stream, jetstream.ObjectStore, jetstream.ObjectStore, error) {
 		return nil, nil, nil, err
 	}
 	if _, err := q.js.AccountInfo(ctx); err != nil {
 		return fail(err)
 	}
+
 	work, err = q.js.Stream(ctx, workStream)
 	if errors.Is(err, jetstream.ErrStreamNotFound) {
 		work, err = q.js.CreateStream(ctx, jetstream.StreamConfig{
 			Name: workStream, Description: "raftlab: gradings to be done", Subjects: []string{workSubjects + ".*.*"},
-			Retention: jetstream.WorkQueuePolicy, MaxAge: kept,
-			// A subject stands for one grading, so it takes only one message.
+			Retention: jetstream.WorkQueuePolicy, MaxAge: retention,
+			// Each job has its own subject, so these settings reject a duplicate of a queued job.
 			MaxMsgsPerSubject: 1, Discard: jetstream.DiscardNew, DiscardNewPerSubject: true,
 		})
 	}
 	if err != nil {
 		return fail(err)
 	}
-	if c := work.CachedInfo().Config; c.Retention != jetstream.WorkQueuePolicy || c.MaxMsgsPerSubject != 1 || !c.DiscardNewPerSubject {
-		return fail(&Error{Kind: WrongSettings, Server: q.server, Err: fmt.Errorf("expected the stream %s with work queue retention and at most one message for each subject, of which the older stays", workStream)})
+	c := work.CachedInfo().Config
+	if c.Retention != jetstream.WorkQueuePolicy || c.MaxMsgsPerSubject != 1 || !c.DiscardNewPerSubject {
+		return fail(&Error{Kind: WrongSettings, Server: q.server, Err: fmt.Errorf(
+			"expected the stream %s with work queue retention and at most one message for each subject, of which the older stays",
+			workStream)})
 	}
+
 	bucket := func(name, description string) (b jetstream.ObjectStore, err error) {
 		b, err = q.js.ObjectStore(ctx, name)
 		if errors.Is(err, jetstream.ErrBucketNotFound) {
-			b, err = q.js.CreateObjectStore(ctx, jetstream.ObjectStoreConfig{Bucket: name, Description: description, TTL: kept})
+			b, err = q.js.CreateObjectStore(ctx, jetstream.ObjectStoreConfig{
+				Bucket: name, Description: description, TTL: retention,
+			})
 		}
 		return b, err
 	}
@@ -75,10 +85,10 @@ func (q *link) setUp(ctx context.Context) (work jetstream.Stream, inputs, result
 	return work, inputs, results, nil
 }
 
-// put stores an object completely or not at all, unless one with that name exists and may stay.
-func (q *link) put(ctx context.Context, b jetstream.ObjectStore, name string, data []byte, keep bool) error {
-	return q.retryFor(ctx, objectTime, func(ctx context.Context) error {
-		if keep {
+// put stores an object atomically. If keepExisting is true, it doesn't overwrite an object of the same name.
+func (q *client) put(ctx context.Context, b jetstream.ObjectStore, name string, data []byte, keepExisting bool) error {
+	return q.retryWithTimeout(ctx, objectTimeout, func(ctx context.Context) error {
+		if keepExisting {
 			if _, err := b.GetInfo(ctx, name); err == nil || !errors.Is(err, jetstream.ErrObjectNotFound) {
 				return err
 			}
@@ -89,15 +99,16 @@ func (q *link) put(ctx context.Context, b jetstream.ObjectStore, name string, da
 }
 
 // get returns an object, or nil if it does not exist.
-func (q *link) get(ctx context.Context, b jetstream.ObjectStore, name string) ([]byte, error) {
+func (q *client) get(ctx context.Context, b jetstream.ObjectStore, name string) ([]byte, error) {
 	var data []byte
-	each := answerTime
-	err := q.retryFor(ctx, objectTime, func(ctx context.Context) error {
-		// If an object is removed while we read it, the read never ends. So start again after
-		// a while, and allow more time each round, because the object may be large.
-		ctx, cancel := context.WithTimeout(ctx, each)
+	timeout := requestTimeout
+	err := q.retryWithTimeout(ctx, objectTimeout, func(ctx context.Context) error {
+		// A read hangs if the object is deleted in the meantime, so start with a short timeout. Double it for each
+		// retry, because the object may simply be large.
+		ctx, cancel := context.WithTimeout(ctx, timeout)
 		defer cancel()
-		each = min(2*each, objectTime)
+		timeout = min(2*timeout, objectTimeout)
+
 		info, err := b.GetInfo(ctx, name)
 		if err == nil && info.Size > maxObject {
 			return fmt.Errorf("%s in the queue has %d bytes; the limit is %d", name, info.Size, maxObject)
@@ -114,7 +125,7 @@ func (q *link) get(ctx context.Context, b jetstream.ObjectStore, name string) ([
 }
 
 // remove deletes an object if it exists.
-func (q *link) remove(ctx context.Context, b jetstream.ObjectStore, name string) error {
+func (q *client) remove(ctx context.Context, b jetstream.ObjectStore, name string) error {
 	return q.retry(ctx, func(ctx context.Context) error {
 		if err := b.Delete(ctx, name); !errors.Is(err, jetstream.ErrObjectNotFound) {
 			return err
@@ -123,13 +134,14 @@ func (q *link) remove(ctx context.Context, b jetstream.ObjectStore, name string)
 	})
 }
 
-// result returns the result of a key. It returns nil without an error if there is none, or if
-// it was unreadable and has been removed.
-func (q *link) result(ctx context.Context, key string) (*batch.Reply, *batch.Record, error) {
+// getResult returns the stored result of a job, or nil if there is none. It deletes an unreadable result, and treats
+// it as missing.
+func (q *client) getResult(ctx context.Context, key string) (*batch.Reply, *batch.Record, error) {
 	b, err := q.get(ctx, q.results, key)
 	if b == nil || err != nil {
 		return nil, nil, err
 	}
+
 	var r batch.Reply
 	err = json.Unmarshal(b, &r)
 	var rec *batch.Record
@@ -137,23 +149,23 @@ func (q *link) result(ctx context.Context, key string) (*batch.Reply, *batch.Rec
 		rec, err = r.Check(key)
 	}
 	if err != nil {
-		q.tell(Event{Kind: Damaged, Key: key, Err: err})
+		q.notify(Event{Kind: Damaged, Key: key, Err: err})
 		return nil, nil, q.remove(ctx, q.results, key)
 	}
 	return &r, rec, nil
 }
 
-// order is the message for one grading.
-type order struct {
+// A workOrder is the message for one job in the work stream. It refers to the job's inputs by their hashes.
+type workOrder struct {
 	Format     int        `json:"format"`
 	Key        string     `json:"key"`
 	Submission string     `json:"submission"`
 	Spec       batch.Spec `json:"spec"`
-	Lab        string     `json:"lab,omitempty"` // hash of the lab's files; "": the built-in lab
+	Lab        string     `json:"lab,omitempty"` // hash of the lab's files, or "" for a built-in lab
 	Player     bool       `json:"player,omitempty"`
 }
 
-// orderFormat is the version of an order's JSON form.
+// orderFormat is the version of a workOrder's JSON form.
 const orderFormat = 2
 
 func hashOf(b []byte) string {
@@ -161,9 +173,9 @@ func hashOf(b []byte) string {
 	return hex.EncodeToString(sum[:])
 }
 
-// orderFor returns the message for a job, with the objects that it refers to.
-func orderFor(j *batch.Job) (o *order, inputs map[string][]byte) {
-	o = &order{Format: orderFormat, Key: j.Key, Submission: j.Submission, Spec: j.Spec, Player: j.Player}
+// orderFor returns the message for a job, and the input objects that it refers to, by name.
+func orderFor(j *batch.Job) (o *workOrder, inputs map[string][]byte) {
+	o = &workOrder{Format: orderFormat, Key: j.Key, Submission: j.Submission, Spec: j.Spec, Player: j.Player}
 	inputs = map[string][]byte{"submission/" + j.Submission: j.Zip}
 	if len(j.Lab) > 0 {
 		o.Lab = hashOf(j.Lab)
@@ -173,8 +185,8 @@ func orderFor(j *batch.Job) (o *order, inputs map[string][]byte) {
 }
 
 // readOrder parses a message and checks its key.
-func readOrder(b []byte) (*order, error) {
-	var o order
+func readOrder(b []byte) (*workOrder, error) {
+	var o workOrder
 	if err := json.Unmarshal(b, &o); err != nil {
 		return nil, fmt.Errorf("expected the JSON of an order: %w", err)
 	}
@@ -187,35 +199,37 @@ func readOrder(b []byte) (*order, error) {
 	return &o, nil
 }
 
-// load fetches the objects that an order refers to. It returns nil without an error if they are
-// no longer in the queue.
-func (q *link) load(ctx context.Context, o *order) (*batch.Job, error) {
+// loadJob downloads the inputs of an order, and returns the complete job. It returns nil without an error if an input
+// is missing or the lab is corrupted.
+func (q *client) loadJob(ctx context.Context, o *workOrder) (*batch.Job, error) {
 	j := &batch.Job{Key: o.Key, Submission: o.Submission, Spec: o.Spec, Player: o.Player}
 	var err error
 	j.Zip, err = q.get(ctx, q.inputs, "submission/"+o.Submission)
 	if err != nil || j.Zip == nil {
 		return nil, err
 	}
+
 	if o.Lab != "" {
 		j.Lab, err = q.get(ctx, q.inputs, "lab/"+o.Lab)
 		if err != nil || j.Lab == nil {
 			return nil, err
 		}
 		if h := hashOf(j.Lab); h != o.Lab {
-			q.tell(Event{Kind: Damaged, Key: o.Key, Err: fmt.Errorf("expected the lab %.12s, found %.12s", o.Lab, h)})
+			q.notify(Event{Kind: Damaged, Key: o.Key, Err: fmt.Errorf("expected the lab %.12s, found %.12s", o.Lab, h)})
 			return nil, q.remove(ctx, q.inputs, "lab/"+o.Lab)
 		}
 	}
 	return j, nil
 }
 
-// graderName identifies the grader and the Go release for people, graderID for subjects.
+// graderName formats the grader's version and the Go release for messages.
 func graderName(grader, goRelease string) string { return "grader " + grader + ", " + goRelease }
 
+// graderID returns a short hash of the grader's version and the Go release, for use in subjects.
 func graderID(grader, goRelease string) string { return hashOf([]byte(grader + "\n" + goRelease))[:16] }
 
-// waiting returns the subjects of the work stream that match a pattern.
-func (q *link) waiting(ctx context.Context, pattern string) (map[string]uint64, error) {
+// queuedSubjects returns the number of messages for each subject in the work stream that matches pattern.
+func (q *client) queuedSubjects(ctx context.Context, pattern string) (map[string]uint64, error) {
 	var info *jetstream.StreamInfo
 	err := q.retry(ctx, func(ctx context.Context) (err error) {
 		info, err = q.work.Info(ctx, jetstream.WithSubjectFilter(pattern))
@@ -227,28 +241,30 @@ func (q *link) waiting(ctx context.Context, pattern string) (map[string]uint64, 
 	return info.State.Subjects, nil
 }
 
-// presence is a worker's answer to a ping.
-type presence struct {
+// workerInfo is a worker's answer to a ping.
+type workerInfo struct {
 	ID     string `json:"id"`
 	Grader string `json:"grader"`
 	Go     string `json:"go"`
 }
 
-// isFull reports whether a subject already has a message. Only the description tells this from a full disk.
-func isFull(err error) bool {
+// isAlreadyQueued reports whether a publish failed because the subject already has a message. A full disk gives the
+// same error code, so the description must be checked too.
+func isAlreadyQueued(err error) bool {
 	var api *jetstream.APIError
 	return errors.As(err, &api) && api.ErrorCode == storeFailed && strings.Contains(api.Description, "per subject")
 }
 
 // send puts an order into the stream, unless it is already there.
-func (q *link) send(ctx context.Context, o *order) error {
+func (q *client) send(ctx context.Context, o *workOrder) error {
 	b, err := json.Marshal(o)
 	if err != nil {
 		return err
 	}
+
 	m := &nats.Msg{Subject: workSubjects + "." + graderID(o.Spec.Grader, o.Spec.Go) + "." + o.Key, Data: b}
 	return q.retry(ctx, func(ctx context.Context) error {
-		if _, err := q.js.PublishMsg(ctx, m); err != nil && !isFull(err) {
+		if _, err := q.js.PublishMsg(ctx, m); err != nil && !isAlreadyQueued(err) {
 			return err
 		}
 		return nil

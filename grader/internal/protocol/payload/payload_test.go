@@ -157,7 +157,7 @@ func TestWithChangesOnlyOneField(t *testing.T) {
 			{Name: "X", Value: 70000}: func(v *large) { v.Inner.X = 70000 },
 			{Name: "Yes", Value: 1}:   func(v *large) { v.Inner.Yes = true },
 			{Name: "Yes"}:             func(v *large) { v.Inner.Yes = false },
-			{Name: "Term", Value: 9}:  func(*large) {}, // it is in a list
+			{Name: "Term", Value: 9}:  func(*large) {}, // fields inside a slice don't change
 		} {
 			b, err := labgob.Marshal(before)
 			if err != nil {
@@ -165,7 +165,7 @@ func TestWithChangesOnlyOneField(t *testing.T) {
 			}
 			got, want := large{}, before
 			change(&want)
-			err = labgob.NewDecoder(bytes.NewReader(With(b, n))).Decode(&got)
+			err = labgob.NewDecoder(bytes.NewReader(ReplaceField(b, n))).Decode(&got)
 			if err != nil || !reflect.DeepEqual(got, want) {
 				t.Errorf("%+v with %+v: got %+v, %v", before, n, got, err)
 			}
@@ -187,6 +187,6 @@ func FuzzValues(f *testing.F) {
 		types.Values(b)
 		(*Types)(nil).Values(b)
 		Scan(b)
-		With(b, Number{Name: "Term", Value: 1})
+		ReplaceField(b, Number{Name: "Term", Value: 1})
 	})
 }

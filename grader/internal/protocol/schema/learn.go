@@ -1,5 +1,8 @@
 package schema
 
+// This file contains Learn, which runs the experiments of experiment.go and derives a Schema from the RPCs that it
+// observed. It also determines the purpose of each RPC method.
+
 import (
 	"maps"
 	"slices"
@@ -10,36 +13,43 @@ import (
 )
 
 const (
-	// maxAttempts is the number of experiments without snapshots for a program whose bug ends them early.
+	// maxAttempts limits the number of experiments without snapshots. Several are needed only if a bug in the program
+	// ends them early.
 	maxAttempts = 3
-	// snapshotEvery is less than the commands of a round, so that the returning server needs a snapshot.
+	// snapshotEvery is the number of commands between snapshots in the experiment with snapshots. A round commits more
+	// commands than this, so the server that was isolated needs a snapshot to catch up.
 	snapshotEvery = 5
 )
 
-// panicsEndTests is set in every test binary, so that no test passes because the experiments have failed.
+// panicsEndTests stops Learn from recovering from a panic. It is true in test binaries, where recovering would hide a
+// bug in this package.
 var panicsEndTests = testing.Testing()
 
+// A learner builds a Schema from the observations of all experiments on one program.
 type learner struct {
 	*Schema
 	factory   sim.Factory
-	exchanges map[string][]*exchange // by method
-	successes []success
+	exchanges map[string][]*exchange // the observed RPCs, by method name
+	successes []success              // the observed elections and commits
 }
 
 // Learn finds out by experiment what the messages of a program mean. The result depends only on the program.
 func Learn(factory sim.Factory) (v *Schema) {
-	defer func() { // the student still gets a verdict
+	// A bug in this package must not cost the student the verdict.
+	defer func() {
 		if panicsEndTests {
 			return
 		}
 		if reason := recover(); reason != nil {
-			v = failed(reason)
+			v = schemaAfterPanic(reason)
 		}
 	}()
+
 	v = &Schema{rpcs: map[string]*rpc{}}
-	factory = notingEngineFaults(factory, &v.err)
+	factory = reportEngineFaults(factory, &v.err)
 	l := &learner{Schema: v, factory: factory, exchanges: map[string][]*exchange{}}
-	var plain []*exchange
+
+	var plain []*exchange // the RPCs of the experiments without snapshots
 	for seed := uint64(1); seed <= maxAttempts && len(l.successes) < 2*minValues; seed++ {
 		x := runExperiment(factory, seed, 0)
 		plain = append(plain, x.exchanges...)
@@ -48,9 +58,11 @@ func Learn(factory sim.Factory) (v *Schema) {
 			break
 		}
 	}
-	l.add(plain)
+
+	l.addExchanges(plain)
+	// Snapshots can be observed only in a program that commits entries.
 	if slices.ContainsFunc(l.successes, func(s success) bool { return s.kind == Append }) {
-		l.add(runExperiment(factory, maxAttempts+1, snapshotEvery).exchanges)
+		l.addExchanges(runExperiment(factory, maxAttempts+1, snapshotEvery).exchanges)
 	}
 
 	l.learnKinds()
@@ -60,58 +72,68 @@ func Learn(factory sim.Factory) (v *Schema) {
 			l.learnReply(r, l.exchanges[method])
 		}
 	}
-	// Only now is it clear which fields the names can explain.
+
+	// This needs a second pass, because any method in the first pass may reveal that the names are misleading.
 	for _, method := range l.methods() {
 		if r := l.rpcs[method]; r != nil && r.kind != Snapshot {
 			l.learnConditions(r, l.exchanges[method])
 			l.learnAnswer(r, method)
 		}
 	}
+
 	l.voteHidden = hidesVote(plain)
-	l.gaps = l.findGaps(plain)
+	l.limitations = l.findLimitations(plain)
 	return l.Schema
 }
 
-func (l *learner) add(exchanges []*exchange) {
+func (l *learner) addExchanges(exchanges []*exchange) {
 	for _, e := range exchanges {
-		e.kind = e.effect()
+		e.kind = e.observedKind()
 		l.exchanges[e.method] = append(l.exchanges[e.method], e)
 	}
 }
 
 func (l *learner) methods() []string { return slices.Sorted(maps.Keys(l.exchanges)) }
 
-// effect returns the kind of request that does what e has done, or Unknown.
-func (e *exchange) effect() Kind {
+// observedKind infers the kind of the request from its contents and its effect. It returns Unknown if they fit no
+// kind.
+func (e *exchange) observedKind() Kind {
 	before := e.sent.before
 	after := e.sent.after
 	switch {
-	case after.leads && e.snapshot() > 0:
+	case after.leads && e.snapshotIndex() > 0:
 		return Snapshot
 	case after.leads && e.carriesCommand():
 		return Append
 	case before.leads || after.leads || e.arrived == nil:
 		return Unknown
 	}
+
+	// The sender is not a leader. The request asks for a vote if the receiver adopts the sender's term, and the sender
+	// either just started that term or becomes its leader.
 	adopted := e.arrived.before.term < after.term && e.arrived.after.term == after.term
 	wins := func(s status) bool { return s.leads && s.term == after.term }
-	if adopted && (before.term < after.term || e.from.first(wins) >= 0) {
+	if adopted && (before.term < after.term || e.from.firstStep(wins) >= 0) {
 		return Vote
 	}
 	return Unknown
 }
 
+// carriesCommand reports whether the request contains a command that the experiment submitted and Start accepted.
 func (e *exchange) carriesCommand() bool {
 	return slices.ContainsFunc(e.request.Items, func(x Entry) bool { return e.commands[x.Command] != nil })
 }
 
-// snapshot returns the index of the snapshot that the request carries or completes, or 0.
-func (e *exchange) snapshot() int64 {
+// snapshotIndex returns the last included index of the snapshot in the request, or 0 if there is no snapshot.
+func (e *exchange) snapshotIndex() int64 {
 	for _, blob := range e.request.Blobs {
 		if d, err := wire.ParseDigest(blob); err == nil && e.log[int64(d.Index)] != nil {
 			return int64(d.Index)
 		}
 	}
+
+	// The snapshot may be split into chunks or encoded differently. Check whether the request made the receiver
+	// install one.
 	broughtData := e.arrived != nil && len(e.request.Blobs) > 0
 	if broughtData && e.arrived.after.installed > e.arrived.before.installed {
 		return e.arrived.after.installed
@@ -119,52 +141,57 @@ func (e *exchange) snapshot() int64 {
 	return 0
 }
 
-// isHeartbeat reports whether a settled leader has sent the request. A new one may still be asking for votes.
+// isHeartbeat reports whether the request arrived and came from a server that was leader for at least settleTime. A
+// newer leader may still be sending vote requests.
 func (e *exchange) isHeartbeat() bool {
 	if !e.sent.after.leads || e.arrived == nil {
 		return false
 	}
-	won := e.from.first(func(s status) bool { return s.leads && s.term == e.sent.after.term })
+	won := e.from.firstStep(func(s status) bool { return s.leads && s.term == e.sent.after.term })
 	return e.sent.now-e.from.steps[won].now >= settleTime
 }
 
-// learnKinds gives each method the kind that its requests have shown.
+// learnKinds classifies each method by the observed kinds of its requests.
 func (l *learner) learnKinds() {
-	var beating []string
+	var heartbeatMethods []string
 	for _, method := range l.methods() {
 		count := map[Kind]int{}
 		for _, e := range l.exchanges[method] {
 			count[e.kind]++
 		}
+
 		shown := func(k Kind) bool { return count[k] >= 2 } // once may be a coincidence
 		switch {
 		case shown(Vote) && (shown(Append) || shown(Snapshot)):
 			l.rpcs[method] = nil // it serves several purposes
 		case shown(Vote):
 			l.setKind(method, Vote)
-		case shown(Append): // it may also carry snapshots, but Request doesn't read those
+		case shown(Append): // the method may also carry snapshots, which Schema.Request doesn't interpret
 			l.setKind(method, Append)
 		case shown(Snapshot):
 			l.setKind(method, Snapshot)
 		case slices.ContainsFunc(l.exchanges[method], (*exchange).isHeartbeat):
-			beating = append(beating, method)
+			heartbeatMethods = append(heartbeatMethods, method)
 		}
 	}
-	// If the entries are packed or not written yet, AppendEntries is the one method that leaders keep calling.
-	if len(beating) == 1 && !l.hasLearned(Append) {
-		l.setKind(beating[0], Append)
+
+	// No entries are visible if the program encodes them as bytes, or doesn't replicate yet. AppendEntries is then the
+	// only method that leaders keep calling.
+	if len(heartbeatMethods) == 1 && !l.hasLearned(Append) {
+		l.setKind(heartbeatMethods[0], Append)
 	}
 }
 
+// setKind stores the learned kind of a method, and checks whether the method's name contradicts it.
 func (l *learner) setKind(method string, kind Kind) {
 	l.rpcs[method] = &rpc{kind: kind}
-	if named := kindNamed(method); named != Unknown && named != kind {
-		l.misleading = true
+	if named := guessKind(method); named != Unknown && named != kind {
+		l.namesMislead = true
 	}
 }
 
-// learnConditions finds the fields that set the requests which did their job apart from the others of the method,
-// such as the flag of a pre-vote.
+// learnConditions sets r.requiredValues: the field values that distinguish the requests that took effect from the
+// method's other requests. An example is PreVote = false in a method that serves both votes and pre-votes.
 func (l *learner) learnConditions(r *rpc, all []*exchange) {
 	var proven, rest [][]Field
 	for _, e := range all {
@@ -177,17 +204,19 @@ func (l *learner) learnConditions(r *rpc, all []*exchange) {
 	if len(proven) == 0 {
 		return
 	}
-	m := l.withNames(r.request, proven[0], meaningInRequest)
+
+	m := l.fillFromNames(r.request, proven[0], guessRequestField)
 	for _, f := range proven[0] {
-		mayBeSwitch := f.Bool || !inAll(rest, f) // a bool may be one that the experiments have never turned
+		// A bool may select a mode even if it had the same value in all requests of the experiments.
+		mayBeSwitch := f.Bool || !inAll(rest, f)
 		if mayBeSwitch && inAll(proven, f) && !m.explains(f) {
-			r.when = append(r.when, f)
+			r.requiredValues = append(r.requiredValues, f)
 		}
 	}
-	r.seen = true
+	r.verified = true
 }
 
-// inAll reports whether each message has the field with this value.
+// inAll reports whether every message contains the field f with f's value.
 func inAll(messages [][]Field, f Field) bool {
 	return !slices.ContainsFunc(messages, func(fields []Field) bool { return !slices.Contains(fields, f) })
 }

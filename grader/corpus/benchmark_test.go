@@ -1,5 +1,9 @@
 package corpus_test
 
+// This file checks the benchmark set in testdata/ruler: 40 planted mistakes that measure how many bugs the grader
+// finds. Half "a" is used to improve the grader, and half "b" is held out. Each mistake comes with a proof, which is
+// an ordinary Go test that exposes the mistake without the grader.
+
 import (
 	"bytes"
 	"crypto/sha256"
@@ -17,18 +21,18 @@ import (
 	"github.com/raftlab/raftlab/internal/tier"
 )
 
-const ruler = "../testdata/ruler/"
+const benchmarkDir = "../testdata/ruler/"
 
-// Each mistake of the ruler fails its native proof, and the correct server
-// passes all of them. So no mistake is equivalent to the correct code.
+// Each mistake must fail its proof, and the correct server must pass all proofs. This shows that no mistake is
+// equivalent to the correct code.
 func TestRulerProofs(t *testing.T) {
 	tier.Long(t)
-	halves := loadRuler(t)
-	server := os.DirFS(ruler + "server")
+	halves := loadBenchmark(t)
+	server := os.DirFS(benchmarkDir + "server")
 	var proofs []string
 	for half, mistakes := range halves {
 		for _, m := range mistakes {
-			proof := filepath.Join(ruler, half, m.Name+"_test.go")
+			proof := filepath.Join(benchmarkDir, half, m.Name+"_test.go")
 			proofs = append(proofs, proof)
 			t.Run(m.Name, func(t *testing.T) {
 				t.Parallel()
@@ -36,7 +40,7 @@ func TestRulerProofs(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				if out, err := prove(t, files, proof); err == nil {
+				if out, err := runProofs(t, files, proof); err == nil {
 					t.Errorf("%s (%s) passes its proof:\n%s", m.Name, m.Title, out)
 				}
 			})
@@ -44,17 +48,16 @@ func TestRulerProofs(t *testing.T) {
 	}
 	t.Run("correct", func(t *testing.T) {
 		t.Parallel()
-		if out, err := prove(t, server, append(proofs, ruler+"proof/server_test.go")...); err != nil {
+		if out, err := runProofs(t, server, append(proofs, benchmarkDir+"proof/server_test.go")...); err != nil {
 			t.Errorf("the correct server fails: %v\n%s", err, out)
 		}
 	})
 }
 
-// The halves depend only on the names of the mistakes: half a has the lower
-// hashes.
+// The split into halves must depend only on the names of the mistakes: half "a" gets the names with the lower hashes.
 func TestRulerHalves(t *testing.T) {
 	hash := func(m corpus.Bug) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(m.Name))) }
-	halves := loadRuler(t)
+	halves := loadBenchmark(t)
 	a, b := halves["a"], halves["b"]
 	if len(a) != 20 || len(b) != 20 {
 		t.Errorf("the halves have %d and %d mistakes, want 20 and 20", len(a), len(b))
@@ -65,11 +68,11 @@ func TestRulerHalves(t *testing.T) {
 	}
 }
 
-func loadRuler(t *testing.T) map[string][]corpus.Bug {
+func loadBenchmark(t *testing.T) map[string][]corpus.Bug {
 	t.Helper()
 	halves := map[string][]corpus.Bug{}
 	for _, half := range []string{"a", "b"} {
-		mistakes, err := corpus.Load(os.DirFS(ruler + half))
+		mistakes, err := corpus.Load(os.DirFS(benchmarkDir + half))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -78,23 +81,23 @@ func loadRuler(t *testing.T) map[string][]corpus.Bug {
 	return halves
 }
 
-// prove runs native tests on a server. It returns their output, and an error if
-// one fails. A server that doesn't compile is a mistake of the ruler itself.
-func prove(t *testing.T, server fs.FS, proofs ...string) (string, error) {
+// runProofs runs the test files in proofs on a server. It returns their output, and an error if a test fails. A
+// compile error ends the calling test, because it means that the benchmark set itself is broken.
+func runProofs(t *testing.T, server fs.FS, proofs ...string) (string, error) {
 	t.Helper()
 	dir := t.TempDir()
-	for _, files := range []fs.FS{server, os.DirFS(ruler + "framework")} {
+	for _, files := range []fs.FS{server, os.DirFS(benchmarkDir + "framework")} {
 		if err := os.CopyFS(dir, files); err != nil {
 			t.Fatal(err)
 		}
 	}
-	// testing/synctest needs a newer version than a checkout of 2025 has.
+	// testing/synctest needs a newer Go version than the go.mod of MIT's 2025 course declares.
 	if err := os.WriteFile(filepath.Join(dir, "src", "go.mod"), []byte("module 6.5840\n\ngo 1.25\n"), 0o666); err != nil {
 		t.Fatal(err)
 	}
 	raft := filepath.Join(dir, "src", "raft1")
 	useLocks(t, raft)
-	for _, from := range append(proofs, ruler+"proof/cluster_test.go") {
+	for _, from := range append(proofs, benchmarkDir+"proof/cluster_test.go") {
 		data, err := os.ReadFile(from)
 		if err != nil {
 			t.Fatal(err)
@@ -117,7 +120,8 @@ func prove(t *testing.T, server fs.FS, proofs ...string) (string, error) {
 	return string(out), err
 }
 
-// useLocks makes a server use the framework's mutex.
+// useLocks replaces package sync in a server's files with the benchmark's package locks. Its mutex lets the virtual
+// time of testing/synctest advance while a goroutine waits for the lock.
 func useLocks(t *testing.T, dir string) {
 	t.Helper()
 	files, err := filepath.Glob(filepath.Join(dir, "*.go"))

@@ -22,8 +22,8 @@ func encodeAll(t *testing.T, values ...any) []byte {
 }
 
 func TestOnlyReadersWithoutTypesShareDefinitions(t *testing.T) {
-	typeOf := func(types *Types, v any) *wire {
-		w, _ := (&reader{types: types, b: encodeAll(t, v)}).head()
+	typeOf := func(types *Types, v any) *wireType {
+		w, _ := (&reader{types: types, b: encodeAll(t, v)}).readHead()
 		return w
 	}
 	first := typeOf(nil, args{Term: 1})
@@ -42,10 +42,11 @@ func TestStreamsThatBeginAlikeKeepTheirLaterTypes(t *testing.T) {
 		{b: encodeAll(t, args{}, ambiguous1{5}, ambiguous1{6})},
 	}
 	var last []string
-	for range 3 { // in turns, so that each could overwrite the definitions of another
+	// Interleave the readers, so that each has a chance to overwrite the definitions of another.
+	for range 3 {
 		last = nil
 		for _, r := range readers {
-			last = append(last, r.message().String())
+			last = append(last, r.readMessage().String())
 		}
 	}
 	if got, want := fmt.Sprint(last), `[{Key:"b"} {Name:"d"} {Term:6}]`; got != want {
@@ -54,7 +55,7 @@ func TestStreamsThatBeginAlikeKeepTheirLaterTypes(t *testing.T) {
 }
 
 func TestCollidingDefinitionsAreNotConfused(t *testing.T) {
-	for i := range len(shared) + 1 {
+	for i := range len(definitionCache) + 1 {
 		name := fmt.Sprint("Field", i)
 		typ := reflect.StructOf([]reflect.StructField{{Name: name, Type: reflect.TypeFor[int]()}})
 		values, err := (*Types)(nil).Values(encodeAll(t, reflect.Zero(typ).Interface()))

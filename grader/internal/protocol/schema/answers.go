@@ -1,0 +1,142 @@
+package schema
+
+import (
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/internal/protocol/payload"
+)
+
+// This file finds the field of a reply that means yes, such as VoteGranted, without relying on its name. It takes a
+// success (a won election or a commit) from an experiment, and replays the winning server's events with one field of
+// the replies changed. If the success no longer happens, the field is part of the answer.
+
+// maxTrialFields is the largest number of reply fields for which replays are tried. It limits the cost for a program
+// with huge replies. Real programs have at most half as many fields.
+const maxTrialFields = 16
+
+// learnAnswer sets r.yesValues and r.ignoredFields by replaying a success with each unexplained reply field set to 0
+// and to 1. A field that matters is part of the answer if it is a bool or a constant. If it is a varying number, it
+// may count the accepted entries, so it goes into neither list.
+func (l *learner) learnAnswer(r *rpc, method string) {
+	var replayed *success
+	var replies [][]Field
+	winners := map[int]bool{}
+	for _, s := range l.successes {
+		for _, e := range s.exchanges(method, r.kind) {
+			if replayed == nil {
+				replayed = &s // the earliest success is the cheapest to replay
+			}
+			replies = append(replies, e.reply.Numbers)
+			winners[s.server.node] = true
+		}
+	}
+
+	// If the same server always won, a field with that server's ID would look like a constant.
+	if len(winners) < 2 || len(replies[0]) > maxTrialFields {
+		return
+	}
+
+	m := l.fillFromNames(r.reply, replies[0], guessReplyField)
+	candidates := slices.DeleteFunc(slices.Clone(replies[0]), m.explains)
+	calls := replayed.exchanges(method, r.kind)
+
+	var yes []Field
+	ignored := []string{}
+	for _, f := range candidates {
+		// Every replayed commit has an index above 1, so both values prevent it if the field is a match index.
+		zero := Field{Name: f.Name, Bool: f.Bool}
+		one := Field{Name: f.Name, Value: 1, Bool: f.Bool}
+		zeroStops := l.preventsSuccess(replayed, calls, zero)
+		oneStops := l.preventsSuccess(replayed, calls, one)
+		switch {
+		case !zeroStops && !oneStops:
+			ignored = append(ignored, f.Name)
+		case f.Bool && !oneStops:
+			yes = append(yes, one)
+		case f.Bool && !zeroStops:
+			yes = append(yes, zero)
+		case inAll(replies, f):
+			yes = append(yes, f)
+		}
+	}
+
+	switch {
+	case !l.replaySucceeds(replayed, nil):
+		// Even the unchanged replay fails, so the changed replays prove nothing.
+	case len(ignored) < len(candidates):
+		r.yesValues, r.ignoredFields = yes, ignored
+		if named := guessYesValues(candidates); named != nil && yes != nil && !hasAll(yes, named) {
+			l.namesMislead = true
+		}
+	default:
+		r.yesValues, r.ignoredFields = guessIgnoredAnswer(candidates, replies)
+	}
+}
+
+// guessIgnoredAnswer finds the answer field in a buggy program that succeeds regardless of the replies. The replies
+// belong to requests that deserved a yes. So if one bool is true in all of them, and no other candidate field is ever
+// set, that bool is the answer. Otherwise both results are nil.
+func guessIgnoredAnswer(candidates []Field, replies [][]Field) (yes []Field, ignored []string) {
+	ignored = []string{}
+	for _, f := range candidates {
+		switch {
+		case !inAll(replies, f), f.Value > 0 && !f.Bool:
+			return nil, nil
+		case f.Value > 0:
+			yes = append(yes, f)
+		default:
+			ignored = append(ignored, f.Name)
+		}
+	}
+	if len(yes) != 1 {
+		return nil, nil
+	}
+	return yes, ignored
+}
+
+// exchanges returns the calls of a method that s.server sent and completed between s.begin and s.end. It returns nil
+// if s is not of the given kind.
+func (s *success) exchanges(method string, kind Kind) (found []*exchange) {
+	if s.kind != kind {
+		return nil
+	}
+	for _, e := range s.experiment.exchanges {
+		ours := e.method == method && e.from == s.server && e.returned != nil
+		if ours && e.sent.number >= s.begin && e.returned.number <= s.end {
+			found = append(found, e)
+		}
+	}
+	return found
+}
+
+// preventsSuccess reports whether s no longer happens if the field f has f's value in the replies to all calls.
+func (l *learner) preventsSuccess(s *success, calls []*exchange, f Field) bool {
+	changed := map[*step][]byte{}
+	for _, e := range calls {
+		if !slices.Contains(e.reply.Numbers, f) {
+			changed[e.returned] = payload.ReplaceField(e.replyBody, f)
+		}
+	}
+	return len(changed) > 0 && !l.replaySucceeds(s, changed)
+}
+
+// replaySucceeds replays the events of s.server on a new server, and reports whether s happens again. changed maps
+// steps to replacements for the bodies of their messages.
+func (l *learner) replaySucceeds(s *success, changed map[*step][]byte) bool {
+	server := l.factory(s.server.node, 1, s.server.seed)
+	defer server.Close()
+
+	var now status
+	for _, step := range s.server.steps[:s.end+1] {
+		event := step.event
+		if body, ok := changed[step]; ok {
+			event.Msg.Body = body
+		}
+		effects, _ := server.Step(step.now, &event, nil)
+		now.update(effects)
+		if now.dead || s.reached(now) {
+			break
+		}
+	}
+	return s.reached(now)
+}
