@@ -19,35 +19,35 @@ import (
 var files embed.FS
 
 // Raft returns the files of the Raft lab.
-func Raft() fs.FS { return lab("raft") }
+func Raft() fs.FS { return labFS("raft") }
 
 // Names are the names of the labs. Labs with a skeleton come first, each after the lab that it
 // builds on. The others are for checkouts of the MIT course.
-var Names = names()
+var Names = sortedNames()
 
-func names() []string {
+func sortedNames() []string {
 	declarations, _ := fs.Glob(files, "*/lab.star") // the pattern is valid
 	var names []string
-	below := make(map[string][]string) // the labs that each one builds on, the first one first, and itself
+	sortKeys := make(map[string][]string) // the labs that each one builds on, the first one first, and itself
 	for _, f := range declarations {
 		name := path.Dir(f)
 		names = append(names, name)
 		for lab := name; lab != ""; {
 			a, err := fs.ReadFile(files, lab+"/skeleton.txtar")
 			if err != nil {
-				below[name] = []string{"~", name} // after all letters
+				sortKeys[name] = []string{"~", name} // after all letters
 				break
 			}
-			below[name] = append([]string{lab}, below[name]...)
-			lab = onTopOf(txtar.Parse(a))
+			sortKeys[name] = append([]string{lab}, sortKeys[name]...)
+			lab = baseLabName(txtar.Parse(a))
 		}
 	}
-	slices.SortFunc(names, func(a, b string) int { return slices.Compare(below[a], below[b]) })
+	slices.SortFunc(names, func(a, b string) int { return slices.Compare(sortKeys[a], sortKeys[b]) })
 	return names
 }
 
-// onTopOf returns the lab whose skeleton this one adds to, or "".
-func onTopOf(skeleton *txtar.Archive) string {
+// baseLabName returns the lab whose skeleton this one adds to, or "".
+func baseLabName(skeleton *txtar.Archive) string {
 	for line := range strings.Lines(string(skeleton.Comment)) {
 		if name, ok := strings.CutPrefix(strings.TrimSpace(line), "On top of: "); ok {
 			return name
@@ -62,10 +62,10 @@ func Named(name string) (fs.FS, bool) {
 	if !slices.Contains(Names, name) {
 		return nil, false
 	}
-	return lab(name), true
+	return labFS(name), true
 }
 
-func lab(name string) fs.FS {
+func labFS(name string) fs.FS {
 	sub, err := fs.Sub(files, name)
 	if err != nil {
 		panic(err) // the name is a constant
@@ -105,7 +105,7 @@ func skeleton(lab fs.FS) ([]txtar.File, error) {
 		return nil, err
 	}
 	a := txtar.Parse(data)
-	below := onTopOf(a)
+	below := baseLabName(a)
 	if below == "" {
 		return a.Files, nil
 	}

@@ -61,8 +61,8 @@ func TestSkeletonStubsAgreeWithKit(t *testing.T) {
 			if _, err := fs.Stat(stubs, pkg); err != nil {
 				continue
 			}
-			in := exported(t, kit.FS, pkg)
-			for name, decl := range exported(t, stubs, pkg) {
+			in := exportedDecls(t, kit.FS, pkg)
+			for name, decl := range exportedDecls(t, stubs, pkg) {
 				if in[name] != decl {
 					t.Errorf("%s.%s: the skeleton has\n\t%s\nthe kit has\n\t%s", pkg, name, decl, in[name])
 				}
@@ -71,10 +71,10 @@ func TestSkeletonStubsAgreeWithKit(t *testing.T) {
 	}
 }
 
-// exported returns the exported functions, methods and types of a package as
+// exportedDecls returns the exported functions, methods and types of a package as
 // text without comments and bodies. Of a struct in which nothing is exported
 // only the name counts.
-func exported(t *testing.T, fsys fs.FS, pkg string) map[string]string {
+func exportedDecls(t *testing.T, fsys fs.FS, pkg string) map[string]string {
 	t.Helper()
 	files, err := fs.Glob(fsys, path.Join(pkg, "*.go"))
 	if err != nil || len(files) == 0 {
@@ -138,16 +138,16 @@ var requires = regexp.MustCompile(`requires = \["(\w+)"\]`)
 // only checkouts of the MIT course have.
 func parts(t *testing.T, lab string) (names []string) {
 	t.Helper()
-	files, err := fs.Glob(named(lab), "*.star")
+	files, err := fs.Glob(labFiles(lab), "*.star")
 	if err != nil {
 		t.Fatal(err)
 	}
-	first, err := fs.ReadFile(skeleton(t, lab), labs.FirstFile(named(lab)))
+	first, err := fs.ReadFile(skeleton(t, lab), labs.FirstFile(labFiles(lab)))
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, file := range files {
-		src, err := fs.ReadFile(named(lab), file)
+		src, err := fs.ReadFile(labFiles(lab), file)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -161,7 +161,7 @@ func parts(t *testing.T, lab string) (names []string) {
 
 func TestEveryPartHasATestInTheSkeleton(t *testing.T) {
 	for _, name := range withSkeleton {
-		folder := path.Dir(labs.FirstFile(named(name)))
+		folder := path.Dir(labs.FirstFile(labFiles(name)))
 		file := folder + "/" + folder + "_test.go"
 		tests, err := fs.ReadFile(skeleton(t, name), file)
 		if err != nil {
@@ -175,7 +175,7 @@ func TestEveryPartHasATestInTheSkeleton(t *testing.T) {
 	}
 }
 
-func named(name string) fs.FS {
+func labFiles(name string) fs.FS {
 	lab, _ := labs.Named(name)
 	return lab
 }
@@ -184,7 +184,7 @@ func named(name string) fs.FS {
 func TestEveryLabHasHandouts(t *testing.T) {
 	for _, name := range withSkeleton {
 		for _, lang := range []string{"en", "zh"} {
-			text, err := fs.ReadFile(named(name), "handout/"+lang+".md")
+			text, err := fs.ReadFile(labFiles(name), "handout/"+lang+".md")
 			if err != nil {
 				t.Error(err)
 				continue

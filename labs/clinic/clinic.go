@@ -88,7 +88,7 @@ func Load() ([]Case, error) {
 	var errs []error
 	for _, name := range names {
 		c := Case{Name: strings.TrimSuffix(path.Base(name), ".json")}
-		errs = append(errs, read(name, &c))
+		errs = append(errs, readJSON(name, &c))
 		cases = append(cases, c)
 	}
 	return cases, errors.Join(errs...)
@@ -97,10 +97,10 @@ func Load() ([]Case, error) {
 // Properties names the properties of the cases, and says in one sentence what each means.
 func Properties() (map[string]i18n.Text, error) {
 	var p map[string]i18n.Text
-	return p, read("cases/properties.json", &p)
+	return p, readJSON("cases/properties.json", &p)
 }
 
-func read(name string, v any) error {
+func readJSON(name string, v any) error {
 	data, err := fs.ReadFile(files, name)
 	if err != nil {
 		return err

@@ -155,13 +155,13 @@ func checkRun(t *testing.T, c Case) {
 	if run.Failure.Property != c.Property {
 		t.Errorf("the recorded run breaks %s, not %s", run.Failure.Property, c.Property)
 	}
-	if got := c.Clue.Find(steps); !slices.Equal(got, rightSteps[c.Name]) {
-		t.Errorf("the steps %v count as right answers, expected %v of\n%s", got, rightSteps[c.Name], strings.Join(steps, "\n"))
+	if got := c.Clue.Find(steps); !slices.Equal(got, correctEvents[c.Name]) {
+		t.Errorf("the steps %v count as right answers, expected %v of\n%s", got, correctEvents[c.Name], strings.Join(steps, "\n"))
 	}
 }
 
-// rightSteps are the steps of each recorded run for which the case's Moment is true.
-var rightSteps = map[string][]int{
+// correctEvents are the steps of each recorded run for which the case's Moment is true.
+var correctEvents = map[string][]int{
 	"01-no-patience":               {4},
 	"02-one-vote-for-life":         {1, 3},
 	"03-two-of-five":               {2, 5},

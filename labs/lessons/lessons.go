@@ -236,28 +236,28 @@ func (s *Scenario) UnmarshalJSON(data []byte) error {
 		w := strings.Fields(line)
 		switch w[0] {
 		case "set":
-			config[w[1]] = value(w[2:])
+			config[w[1]] = jsonValue(w[2:])
 		case "load":
 			load = append(load, map[string]any{
-				"client": w[1], "op": w[2], "everyMs": value(w[3:4]), "value": strings.Join(w[4:], " ")})
+				"client": w[1], "op": w[2], "everyMs": jsonValue(w[3:4]), "value": strings.Join(w[4:], " ")})
 		case "exact", "fromZero":
 			head[w[0]] = true
 		default:
-			head[w[0]] = value(w[1:])
+			head[w[0]] = jsonValue(w[1:])
 		}
 	}
 	head["config"] = config
 	if len(load) > 0 || head["kind"] != nil {
 		head["load"] = load
 	}
-	old, err := json.Marshal(head)
-	return errors.Join(err, json.Unmarshal(old, (*fields)(s)), json.Unmarshal(data, (*fields)(s)))
+	asObject, err := json.Marshal(head)
+	return errors.Join(err, json.Unmarshal(asObject, (*fields)(s)), json.Unmarshal(data, (*fields)(s)))
 }
 
-// value returns the words of a setting as a JSON value.
-func value(words []string) any {
+// jsonValue returns the words of a setting as a JSON value.
+func jsonValue(words []string) any {
 	if len(words) > 1 {
-		return []any{value(words[:1]), value(words[1:])}
+		return []any{jsonValue(words[:1]), jsonValue(words[1:])}
 	}
 	if json.Valid([]byte(words[0])) {
 		return json.RawMessage(words[0])
@@ -265,8 +265,8 @@ func value(words []string) any {
 	return words[0]
 }
 
-// arguments lists the fields of each action's words.
-var arguments = map[string]string{
+// actionFields lists the fields of each action's words.
+var actionFields = map[string]string{
 	"crash": "server between", "restart": "server", "timeOut": "server", "cut": "from to", "heal": "from to",
 	"partition": "groups", "drop": "from to method", "delay": "from to ms method", "duplicate": "from to ms method",
 	"propose": "server times value", "client": "client op server value", "set": "name value",
@@ -284,7 +284,7 @@ func (a *Action) UnmarshalJSON(data []byte) error {
 		return fmt.Errorf("action %q: expected a time and an action", line)
 	}
 	object := map[string]any{"at": json.RawMessage(w[0]), "do": w[1]}
-	names := strings.Fields(arguments[w[1]])
+	names := strings.Fields(actionFields[w[1]])
 	for i, name := range names[:min(len(names), len(w)-2)] {
 		switch word := w[i+2]; {
 		case name == "groups":
@@ -296,7 +296,7 @@ func (a *Action) UnmarshalJSON(data []byte) error {
 		case name == "ms" || name == "times":
 			object[name] = json.RawMessage(word)
 		case name == "value" && w[1] == "set":
-			object[name] = value(w[i+2:])
+			object[name] = jsonValue(w[i+2:])
 		case name == "value" && (w[3] == "put" || w[3] == "get" || w[3] == "add"):
 			object["key"] = word
 			if len(w) > i+3 {
@@ -308,8 +308,8 @@ func (a *Action) UnmarshalJSON(data []byte) error {
 			object[name] = word
 		}
 	}
-	old, err := json.Marshal(object)
-	return errors.Join(err, json.Unmarshal(old, (*fields)(a)))
+	asObject, err := json.Marshal(object)
+	return errors.Join(err, json.Unmarshal(asObject, (*fields)(a)))
 }
 
 // UnmarshalJSON reads a number or "all".

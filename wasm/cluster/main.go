@@ -14,71 +14,71 @@ import (
 	"github.com/raftlab/raftlab/wasm/cluster/session"
 )
 
-// live is the current cluster. There is only one at a time.
-var live *session.Session
+// current is the current cluster. There is only one at a time.
+var current *session.Session
 
 func main() {
 	api := map[string]any{
 		"engine":   session.Engine,
-		"create":   call(create),
-		"rewind":   call(rewind),
-		"act":      call(act),
-		"advance":  call(advance),
-		"take":     call(take),
-		"flights":  call(flights),
-		"hash":     call(func([]js.Value) any { return live.Hash() }),
-		"script":   call(func([]js.Value) any { return live.Script() }),
-		"election": call(election),
+		"create":   jsFunc(create),
+		"rewind":   jsFunc(rewind),
+		"act":      jsFunc(act),
+		"advance":  jsFunc(advance),
+		"take":     jsFunc(take),
+		"flights":  jsFunc(flights),
+		"hash":     jsFunc(func([]js.Value) any { return current.Hash() }),
+		"script":   jsFunc(func([]js.Value) any { return current.Script() }),
+		"election": jsFunc(election),
 	}
 	js.Global().Call("raftlabReady", api)
 	select {}
 }
 
-// call returns f as a JavaScript function. Errors are returned as {error: text}, because a Go
+// jsFunc returns f as a JavaScript function. Errors are returned as {error: text}, because a Go
 // function cannot throw.
-func call(f func([]js.Value) any) js.Func {
+func jsFunc(f func([]js.Value) any) js.Func {
 	return js.FuncOf(func(_ js.Value, args []js.Value) any { return f(args) })
 }
 
-func failure(err error) any { return map[string]any{"error": err.Error()} }
+func errorValue(err error) any { return map[string]any{"error": err.Error()} }
 
 // create(script) creates the cluster of a script and runs the script. It returns the virtual time
 // in ns.
 func create(args []js.Value) any {
 	script, err := session.ParseScript(args[0].String())
 	if err != nil {
-		return failure(err)
+		return errorValue(err)
 	}
-	return begin(script)
+	return startSession(script)
 }
 
-func begin(script *session.Script) any {
+func startSession(script *session.Script) any {
 	s, err := session.New(script)
 	if err != nil {
-		return failure(err)
+		return errorValue(err)
 	}
-	if live != nil {
-		live.Close()
+	if current != nil {
+		current.Close()
 	}
-	live = s
+	current = s
 	return float64(s.Now())
 }
 
 // rewind(t, n) goes back to the virtual time t. It repeats the first n actions up to then, and
 // removes the others.
 func rewind(args []js.Value) any {
-	script, err := session.ParseScript(live.Script())
+	script, err := session.ParseScript(current.Script())
 	if err != nil {
-		return failure(err)
+		return errorValue(err)
 	}
-	return begin(script.Before(sim.Time(args[0].Float()), args[1].Int()))
+	return startSession(script.Before(sim.Time(args[0].Float()), args[1].Int()))
 }
 
 // act(action) executes an action. It returns {line}, the action with the names of nodes resolved.
 func act(args []js.Value) any {
-	line, err := live.Act(args[0].String())
+	line, err := current.Act(args[0].String())
 	if err != nil {
-		return failure(err)
+		return errorValue(err)
 	}
 	return map[string]any{"line": line}
 }
@@ -87,24 +87,24 @@ func act(args []js.Value) any {
 // returns the virtual time in ns.
 func advance(args []js.Value) any {
 	end := time.Now().Add(time.Duration(args[1].Float() * float64(time.Millisecond)))
-	live.Advance(sim.Time(args[0].Float()), func() bool { return time.Now().After(end) })
-	return float64(live.Now())
+	current.Advance(sim.Time(args[0].Float()), func() bool { return time.Now().After(end) })
+	return float64(current.Now())
 }
 
 // take() returns the records since the last call as bytes.
-func take([]js.Value) any { return bytesOf(live.Take()) }
+func take([]js.Value) any { return bytesToJS(current.Take()) }
 
 // flights() returns the messages on their way, each as two float64: the ID and the time of
 // arrival in ns.
 func flights([]js.Value) any {
 	var b []byte
-	for _, f := range live.Flights() {
+	for _, f := range current.Flights() {
 		b = binary.LittleEndian.AppendUint64(b, math.Float64bits(f))
 	}
-	return bytesOf(b)
+	return bytesToJS(b)
 }
 
-func bytesOf(b []byte) js.Value {
+func bytesToJS(b []byte) js.Value {
 	a := js.Global().Get("Uint8Array").New(len(b))
 	js.CopyBytesToJS(a, b)
 	return a

@@ -4,11 +4,11 @@
 import go from './worker.mjs';
 
 /** Go refuses a run of so many bytes: more of a body is of no use to it (MaxTrace in share/run.go). */
-const KEPT = (1 << 20) + 1;
+const MAX_KEPT_BYTES = (1 << 20) + 1;
 /** After so many bytes nobody listens any more. */
-const PATIENCE = 16 << 20;
+const MAX_READ_BYTES = 16 << 20;
 
-const refuse = (status, code, error) => Response.json({ code, error },
+const errorResponse = (status, code, error) => Response.json({ code, error },
   { status, headers: { 'cache-control': 'no-store', 'x-content-type-options': 'nosniff' } });
 
 /**
@@ -16,16 +16,16 @@ const refuse = (status, code, error) => Response.json({ code, error },
  * connection of who is answered in the middle of a large body, so that the
  * answer may be lost, and with it the next request on the same connection.
  */
-async function heard(request) {
+async function bufferRequest(request) {
   if (!request.body) return request;
   const reader = request.body.getReader();
   const parts = [];
   let kept = 0;
-  for (let all = 0; all < PATIENCE;) {
+  for (let received = 0; received < MAX_READ_BYTES;) {
     const { done, value } = await reader.read();
     if (done) break;
-    all += value.length;
-    const part = value.subarray(0, KEPT - kept);
+    received += value.length;
+    const part = value.subarray(0, MAX_KEPT_BYTES - kept);
     if (part.length) parts.push(part);
     kept += part.length;
   }
@@ -43,43 +43,43 @@ async function heard(request) {
 // github.com/syumai/workers waits for Go to say that it is ready, and then for its
 // answer. If Go dies before, neither comes, and workerd ends the request with a
 // 500: so the client is told that Go has ended.
-const waiting = new WeakMap();
+const rejectByContext = new WeakMap();
 const { run } = Go.prototype;
 Go.prototype.run = function (instance, context) {
-  const ended = (why) => waiting.get(context.ctx)?.(why);
-  const over = run.call(this, instance, context);
-  over.then(() => ended(new Error('Go has ended')), ended);
-  return over;
+  const ended = (why) => rejectByContext.get(context.ctx)?.(why);
+  const exited = run.call(this, instance, context);
+  exited.then(() => ended(new Error('Go has ended')), ended);
+  return exited;
 };
 
 /** Lets Go answer. Throws if it cannot, or ends before it has. */
-function answer(request, env, ctx) {
+function callGo(request, env, ctx) {
   return new Promise((resolve, reject) => {
-    waiting.set(ctx, reject);
+    rejectByContext.set(ctx, reject);
     go.fetch(request, env, ctx).then(resolve, reject);
   });
 }
 
 export default {
   async fetch(request, env, ctx) {
-    let whole;
+    let buffered;
     try {
-      whole = await heard(request);
+      buffered = await bufferRequest(request);
     } catch {
-      return refuse(400, 'body', 'the body broke off');
+      return errorResponse(400, 'body', 'the body broke off');
     }
     const { pathname } = new URL(request.url);
-    if (!/^\/(api|s)\//.test(pathname)) return env.ASSETS.fetch(whole);
+    if (!/^\/(api|s)\//.test(pathname)) return env.ASSETS.fetch(buffered);
     try {
       decodeURI(pathname); // github.com/syumai/workers fails on what is no address to Go
     } catch {
-      return refuse(404, 'id', 'no ID of a run: the address has a % that begins no character');
+      return errorResponse(404, 'id', 'no ID of a run: the address has a % that begins no character');
     }
     try {
-      return await answer(whole, env, ctx);
+      return await callGo(buffered, env, ctx);
     } catch (e) {
       console.error(`edge: Go does not answer: ${e}`);
-      return refuse(503, 'busy', 'the service has no room for this request now: try again, or use the link that carries the run in its fragment');
+      return errorResponse(503, 'busy', 'the service has no room for this request now: try again, or use the link that carries the run in its fragment');
     }
   },
 };

@@ -25,7 +25,7 @@ func main() {
 	if v := cloudflare.GetBinding("LIFETIME_DAYS"); v.Type() == js.TypeNumber && v.Int() >= 1 {
 		days = v.Int()
 	}
-	workers.Serve(whole{&share.Service{
+	workers.Serve(bufferedHandler{&share.Service{
 		Store:    kv{cloudflare.GetBinding("RUNS")},
 		Writes:   limiter{cloudflare.GetBinding("WRITES")},
 		Reads:    limiter{cloudflare.GetBinding("READS")},
@@ -35,12 +35,12 @@ func main() {
 	}})
 }
 
-// whole sends responses in one piece. With the stream of github.com/syumai/workers, an instance
+// bufferedHandler sends responses in one piece. With the stream of github.com/syumai/workers, an instance
 // of Go would keep all its memory until the slowest client has received the last byte.
-type whole struct{ handler http.Handler }
+type bufferedHandler struct{ handler http.Handler }
 
-func (h whole) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	a := &answer{header: w.Header(), status: http.StatusOK}
+func (h bufferedHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	a := &responseBuffer{header: w.Header(), status: http.StatusOK}
 	h.handler.ServeHTTP(a, r)
 	body := js.Null()
 	if a.body.Len() > 0 && r.Method != http.MethodHead {
@@ -51,15 +51,15 @@ func (h whole) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w.(interface{ WriteRawJSBody(js.Value) }).WriteRawJSBody(body)
 }
 
-type answer struct {
+type responseBuffer struct {
 	header http.Header
 	status int
 	body   bytes.Buffer
 }
 
-func (a *answer) Header() http.Header         { return a.header }
-func (a *answer) WriteHeader(status int)      { a.status = status }
-func (a *answer) Write(b []byte) (int, error) { return a.body.Write(b) }
+func (a *responseBuffer) Header() http.Header         { return a.header }
+func (a *responseBuffer) WriteHeader(status int)      { a.status = status }
+func (a *responseBuffer) Write(b []byte) (int, error) { return a.body.Write(b) }
 
 // kv is a namespace of Workers KV. It calls the platform directly, because the binding of
 // github.com/syumai/workers does not distinguish missing values from texts.
@@ -114,17 +114,17 @@ func await(start func() js.Value) (value js.Value, err error) {
 		err   error
 	}
 	done := make(chan outcome, 1)
-	then := js.FuncOf(func(_ js.Value, args []js.Value) any {
+	onFulfilled := js.FuncOf(func(_ js.Value, args []js.Value) any {
 		done <- outcome{value: args[0]}
 		return nil
 	})
-	defer then.Release()
-	failed := js.FuncOf(func(_ js.Value, args []js.Value) any {
+	defer onFulfilled.Release()
+	onRejected := js.FuncOf(func(_ js.Value, args []js.Value) any {
 		done <- outcome{err: errors.New(args[0].Call("toString").String())}
 		return nil
 	})
-	defer failed.Release()
-	start().Call("then", then, failed)
+	defer onRejected.Release()
+	start().Call("then", onFulfilled, onRejected)
 	o := <-done
 	return o.value, o.err
 }

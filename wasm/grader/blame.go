@@ -10,8 +10,8 @@ import (
 	"github.com/raftlab/raftlab/internal/blame"
 )
 
-// blameStep(question) says which step has the mistake. It needs no open program.
-func blameStep(args []js.Value) (any, error) {
+// blameExercise(question) says which step has the mistake. It needs no open program.
+func blameExercise(args []js.Value) (any, error) {
 	var q blame.Question
 	if err := json.Unmarshal([]byte(args[0].String()), &q); err != nil {
 		return nil, fmt.Errorf("the failed check: %w", err)
@@ -20,5 +20,5 @@ func blameStep(args []js.Value) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return text(answer), nil
+	return toJSON(answer), nil
 }

@@ -38,13 +38,13 @@ func newWorkspace(m *manifest, lib *importer) (*editor.Workspace, error) {
 	return w, nil
 }
 
-// docs(json) takes in the comments of the standard library.
-func (a *app) docs(args []js.Value) (any, error) {
+// loadDocs(json) takes in the comments of the standard library.
+func (a *app) loadDocs(args []js.Value) (any, error) {
 	return "{}", json.Unmarshal([]byte(args[0].String()), &a.editor.Docs)
 }
 
-// ask(question) answers what the editor asks about a position in a folder.
-func (a *app) ask(args []js.Value) (any, error) {
+// queryEditor(question) answers what the editor asks about a position in a folder.
+func (a *app) queryEditor(args []js.Value) (any, error) {
 	var q struct {
 		Op    string       `json:"op"`
 		Files editor.Files `json:"files"`
@@ -58,22 +58,22 @@ func (a *app) ask(args []js.Value) (any, error) {
 	switch q.Op {
 	case "complete":
 		from, items := a.editor.Complete(q.Files, q.File, q.At)
-		return text(struct {
+		return toJSON(struct {
 			From  int           `json:"from"`
 			Items []editor.Item `json:"items"`
 		}{from, items}), nil
 	case "hover":
-		return text(a.editor.Hover(q.Files, q.File, q.At)), nil
+		return toJSON(a.editor.Hover(q.Files, q.File, q.At)), nil
 	case "define":
-		return text(a.editor.Definition(q.Files, q.File, q.At)), nil
+		return toJSON(a.editor.Definition(q.Files, q.File, q.At)), nil
 	case "rename":
 		edits, problem := a.editor.Rename(q.Files, q.File, q.At, q.Name)
-		return text(struct {
+		return toJSON(struct {
 			Edits   []editor.Edit `json:"edits"`
 			Problem i18n.Text     `json:"problem"`
 		}{edits, problem}), nil
 	case "fix":
-		return text(a.editor.Fixes(q.Files)), nil
+		return toJSON(a.editor.Fixes(q.Files)), nil
 	}
 	return nil, fmt.Errorf("no question is called %q", q.Op)
 }

@@ -29,67 +29,67 @@ import (
 
 // app is what one worker knows.
 type app struct {
-	lib     build.Library
-	types   submission.TypeChecker
-	editor  *editor.Workspace
-	files   map[string]string // the folder last prepared
-	labs    map[string]*grader.Lab
-	tree    *submission.Tree // made of it, nil if it is refused
-	program *grader.Program  // nil until open
-	spec    grader.Spec
-	runs    []grader.Run
-	seen    trackers
+	lib      build.Library
+	types    submission.TypeChecker
+	editor   *editor.Workspace
+	files    map[string]string // the folder last prepared
+	labs     map[string]*grader.Lab
+	tree     *submission.Tree // made of it, nil if it is refused
+	program  *grader.Program  // nil until open
+	spec     grader.Spec
+	runs     []grader.Run
+	progress trackers
 
-	stage      func(stageCall) (any, error) // nil unless the order asks for it
-	closeStage func()
+	liveHandler func(liveRequest) (any, error) // nil unless the order asks for it
+	closeLive   func()
 }
 
 func main() {
-	a := &app{labs: make(map[string]*grader.Lab), seen: trackers{}}
+	a := &app{labs: make(map[string]*grader.Lab), progress: trackers{}}
 	js.Global().Call("raftlabReady", map[string]any{
 		"version": grader.Version(),
-		"lab":     call(a.parts),
-		"library": call(a.library),
-		"check":   call(a.check),
-		"vet":     call(a.vet),
-		"docs":    call(a.docs),
-		"ask":     call(a.ask),
-		"format":  call(formatted),
-		"plan":    call(a.plan),
-		"explain": call(a.explain),
-		"open":    call(a.open),
-		"run":     call(a.run),
-		"result":  call(a.result),
-		"cause":   call(a.cause),
-		"review":  call(a.review),
-		"races":   call(a.races),
-		"blame":   call(blameStep),
-		"hunt":    call(a.hunt),
-		"decoded": call(decoded),
-		"stage":   call(a.onStage),
-		"replay":  call(a.replay),
+		"lab":     jsFunc(a.describeLab),
+		"library": jsFunc(a.loadLibrary),
+		"check":   jsFunc(a.check),
+		"vet":     jsFunc(a.vet),
+		"docs":    jsFunc(a.loadDocs),
+		"ask":     jsFunc(a.queryEditor),
+		"format":  jsFunc(formatSource),
+		"plan":    jsFunc(a.plan),
+		"explain": jsFunc(a.explain),
+		"open":    jsFunc(a.open),
+		"run":     jsFunc(a.run),
+		"result":  jsFunc(a.result),
+		"cause":   jsFunc(a.cause),
+		"review":  jsFunc(a.review),
+		"races":   jsFunc(a.races),
+		"blame":   jsFunc(blameExercise),
+		"hunt":    jsFunc(a.hunt),
+		"decoded": jsFunc(decodeTrace),
+		"stage":   jsFunc(a.callLiveCluster),
+		"replay":  jsFunc(a.replay),
 	})
 	select {}
 }
 
-// call makes a function of f that never throws.
-func call(f func(args []js.Value) (any, error)) js.Func {
+// jsFunc makes a function of f that never throws.
+func jsFunc(f func(args []js.Value) (any, error)) js.Func {
 	return js.FuncOf(func(_ js.Value, args []js.Value) (out any) {
 		defer func() {
 			if r := recover(); r != nil {
-				out = failure(fmt.Errorf("the grader failed: %v", r))
+				out = errorJSON(fmt.Errorf("the grader failed: %v", r))
 			}
 		}()
 		v, err := f(args)
 		if err != nil {
-			return failure(err)
+			return errorJSON(err)
 		}
 		return v
 	})
 }
 
-// failure is an error for JavaScript.
-func failure(err error) any {
+// errorJSON is an error for JavaScript.
+func errorJSON(err error) any {
 	var be *submission.Error
 	out := struct {
 		Error    string               `json:"error"`
@@ -101,10 +101,10 @@ func failure(err error) any {
 		out.Kind = be.Kind
 		out.Problems = be.Problems
 	}
-	return text(out)
+	return toJSON(out)
 }
 
-func text(v any) any {
+func toJSON(v any) any {
 	b, err := json.Marshal(v)
 	if err != nil {
 		panic(err)
@@ -112,13 +112,13 @@ func text(v any) any {
 	return string(b)
 }
 
-func bytesOf(b []byte) js.Value {
+func bytesToJS(b []byte) js.Value {
 	a := js.Global().Get("Uint8Array").New(len(b))
 	js.CopyBytesToJS(a, b)
 	return a
 }
 
-func bytesFrom(v js.Value) []byte {
+func bytesFromJS(v js.Value) []byte {
 	b := make([]byte, v.Get("length").Int())
 	js.CopyBytesToGo(b, v)
 	return b
@@ -137,8 +137,8 @@ func (a *app) openLab(name string) (*grader.Lab, error) {
 	return lab, err
 }
 
-// textOf is an argument that may be left out.
-func textOf(args []js.Value, i int) string {
+// optionalString is an argument that may be left out.
+func optionalString(args []js.Value, i int) string {
 	if i >= len(args) || args[i].Type() != js.TypeString {
 		return ""
 	}
@@ -146,29 +146,29 @@ func textOf(args []js.Value, i int) string {
 }
 
 // lab(name) lists a lab's parts and tests, as they are for our own skeleton.
-func (a *app) parts(args []js.Value) (any, error) {
-	lab, err := a.openLab(textOf(args, 0))
+func (a *app) describeLab(args []js.Value) (any, error) {
+	lab, err := a.openLab(optionalString(args, 0))
 	if err != nil {
 		return nil, err
 	}
 	return string(report.LabJSON(lab.ForEdition("raftlab"))), nil
 }
 
-// library(manifest, export) takes in the Go release that the page has.
-func (a *app) library(args []js.Value) (any, error) {
+// loadLibrary(manifest, export) takes in the Go release that the page has.
+func (a *app) loadLibrary(args []js.Value) (any, error) {
 	var m manifest
 	if err := json.Unmarshal([]byte(args[0].String()), &m); err != nil {
 		return nil, fmt.Errorf("the manifest of the Go toolchain: %w", err)
 	}
 	a.lib = m.Library
-	lib := newImporter(&m, bytesFrom(args[1]))
+	lib := newImporter(&m, bytesFromJS(args[1]))
 	a.types = submission.TypeChecker{GoVersion: m.Go, Library: lib}
 	var err error
 	a.editor, err = newWorkspace(&m, lib)
 	if err != nil {
 		return nil, err
 	}
-	return text(struct {
+	return toJSON(struct {
 		Go string `json:"go"`
 	}{m.Go}), nil
 }
@@ -203,40 +203,40 @@ func (a *app) prepare(files, lab, raft string) error {
 // check(files, lab, raft) says what is wrong with a folder, as far as that is known without
 // compiling it.
 func (a *app) check(args []js.Value) (any, error) {
-	if err := a.prepare(args[0].String(), textOf(args, 1), textOf(args, 2)); err != nil {
+	if err := a.prepare(args[0].String(), optionalString(args, 1), optionalString(args, 2)); err != nil {
 		return nil, err
 	}
 	if err := a.types.Check(a.tree); err != nil {
 		return nil, err
 	}
-	return text(struct{}{}), nil
+	return toJSON(struct{}{}), nil
 }
 
 // vet(files, lab, raft) says what the lab's checks suspect in a folder that compiles.
 func (a *app) vet(args []js.Value) (any, error) {
-	if err := a.prepare(args[0].String(), textOf(args, 1), textOf(args, 2)); err != nil {
+	if err := a.prepare(args[0].String(), optionalString(args, 1), optionalString(args, 2)); err != nil {
 		return nil, err
 	}
 	found, err := vet.Check(a.tree, a.types.Library, a.lib.Go)
 	if err != nil {
 		return nil, err
 	}
-	return text(struct {
+	return toJSON(struct {
 		Findings []vet.Finding `json:"findings"`
 	}{found}), nil
 }
 
-// decoded(trace) says what a run's messages, disks and commands hold.
-func decoded(args []js.Value) (any, error) {
-	t, err := sim.DecodeTrace(bytesFrom(args[0]))
+// decodeTrace(trace) says what a run's messages, disks and commands hold.
+func decodeTrace(args []js.Value) (any, error) {
+	t, err := sim.DecodeTrace(bytesFromJS(args[0]))
 	if err != nil {
 		return nil, err
 	}
-	return text(report.Decode(t)), nil
+	return toJSON(report.Decode(t)), nil
 }
 
 // format(text) is gofmt.
-func formatted(args []js.Value) (any, error) {
+func formatSource(args []js.Value) (any, error) {
 	out, err := format.Source([]byte(args[0].String()))
 	var list scanner.ErrorList
 	if errors.As(err, &list) && len(list) > 0 {
@@ -252,14 +252,14 @@ func formatted(args []js.Value) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return text(struct {
+	return toJSON(struct {
 		Text string `json:"text"`
 	}{string(out)}), nil
 }
 
 // plan(files, lab, raft) returns the commands that compile a folder.
 func (a *app) plan(args []js.Value) (any, error) {
-	if err := a.prepare(args[0].String(), textOf(args, 1), textOf(args, 2)); err != nil {
+	if err := a.prepare(args[0].String(), optionalString(args, 1), optionalString(args, 2)); err != nil {
 		return nil, err
 	}
 	commands, err := build.Commands(a.tree, &a.lib)
@@ -270,17 +270,17 @@ func (a *app) plan(args []js.Value) (any, error) {
 	for i, c := range commands {
 		files := make(map[string]any)
 		for name, data := range c.Files {
-			files[name] = bytesOf(data)
+			files[name] = bytesToJS(data)
 		}
 		out[i] = map[string]any{
-			"tool": c.Tool, "args": strings(c.Args), "files": files, "imports": strings(c.Imports),
+			"tool": c.Tool, "args": stringsToJS(c.Args), "files": files, "imports": stringsToJS(c.Imports),
 			"package": c.Package, "out": c.Out, "key": c.Key,
 		}
 	}
 	return map[string]any{"commands": out}, nil
 }
 
-func strings(list []string) []any {
+func stringsToJS(list []string) []any {
 	out := make([]any, len(list))
 	for i, s := range list {
 		out[i] = s
@@ -298,7 +298,7 @@ func (a *app) explain(args []js.Value) (any, error) {
 }
 
 // What open is told besides the module.
-type order struct {
+type openRequest struct {
 	Hash  string            `json:"hash"` // of the module, if another worker has compiled it
 	Lab   string            `json:"lab"`  // by name, "" for the Raft lab
 	Raft  string            `json:"raft"` // what a service stands on, "" for the folder's
@@ -316,19 +316,19 @@ type order struct {
 // open(order, module) makes a module ready to be graded and lists the runs, and in which order to
 // start them.
 func (a *app) open(args []js.Value) (any, error) {
-	var o order
+	var o openRequest
 	if err := json.Unmarshal([]byte(args[0].String()), &o); err != nil {
 		return nil, fmt.Errorf("the order: %w", err)
 	}
-	if a.stage != nil {
-		a.closeStage()
-		a.stage, a.closeStage = nil, nil
+	if a.liveHandler != nil {
+		a.closeLive()
+		a.liveHandler, a.closeLive = nil, nil
 	}
 	if a.program != nil {
 		a.program.Close()
 		a.program = nil
 	}
-	m := build.NewModule(bytesFrom(args[1]), o.Go)
+	m := build.NewModule(bytesFromJS(args[1]), o.Go)
 	if o.Files != nil {
 		files, err := json.Marshal(o.Files)
 		if err != nil {
@@ -366,28 +366,28 @@ func (a *app) open(args []js.Value) (any, error) {
 	}
 	var program *grader.Program
 	if o.Stage {
-		program, err = a.openStage(lab, m)
+		program, err = a.openLiveCluster(lab, m)
 	} else {
 		program, err = grader.Load(context.Background(), lab, m, "")
 	}
 	if err != nil {
 		return nil, err
 	}
-	var first []int
+	var startOrder []int
 	a.runs, err = program.Runs(a.spec)
 	if err == nil {
-		first, err = program.RunOrder(a.spec)
+		startOrder, err = program.RunOrder(a.spec)
 	}
 	if err != nil {
 		program.Close()
 		return nil, err
 	}
 	a.program = program
-	return text(struct {
+	return toJSON(struct {
 		Module string       `json:"module"`
 		Runs   []grader.Run `json:"runs"`
 		Order  []int        `json:"order"`
-	}{m.Hash, a.runs, first}), nil
+	}{m.Hash, a.runs, startOrder}), nil
 }
 
 var errNotOpen = errors.New("no module is open")
@@ -413,13 +413,13 @@ func (a *app) run(args []js.Value) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	v := map[string]any{"outcome": text(out)}
+	v := map[string]any{"outcome": toJSON(out)}
 	if out.Failure != nil {
 		trace, err := out.Trace.Encode()
 		if err != nil {
 			return nil, err
 		}
-		v["trace"] = bytesOf(trace)
+		v["trace"] = bytesToJS(trace)
 	}
 	return v, nil
 }
@@ -435,10 +435,10 @@ func (a *app) cause(args []js.Value) (any, error) {
 		return nil, fmt.Errorf("the outcome: %w", err)
 	}
 	t := &grader.TestResult{Part: r.Part, Name: r.Test, Runs: []grader.RunResult{out.Run}, Failure: out.Failure}
-	if err := explain.Failures(context.Background(), a.program, explain.Alone(t), explain.Options{Causes: true, Vet: a.findings}); err != nil {
+	if err := explain.Failures(context.Background(), a.program, explain.Alone(t), explain.Options{Causes: true, Vet: a.vetFindings}); err != nil {
 		return nil, err
 	}
-	return text(out.Failure), nil
+	return toJSON(out.Failure), nil
 }
 
 // result(outcomes) is the verdict.
@@ -447,7 +447,7 @@ func (a *app) result(args []js.Value) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return text(res), nil
+	return toJSON(res), nil
 }
 
 // verdictOf returns the verdict for the outcomes of all runs, as a JSON list.
@@ -477,5 +477,5 @@ func (a *app) hunt(args []js.Value) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return text(res), nil
+	return toJSON(res), nil
 }

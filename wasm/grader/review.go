@@ -21,15 +21,15 @@ func (a *app) review(args []js.Value) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := explain.Failures(context.Background(), a.program, res, explain.Options{Causes: true, Vet: a.findings}); err != nil {
+	if err := explain.Failures(context.Background(), a.program, res, explain.Options{Causes: true, Vet: a.vetFindings}); err != nil {
 		return nil, err
 	}
 	key := res.Lab + " " + string(res.Raft)
-	if a.seen[key] == nil {
-		a.seen[key] = new(progress.Tracker)
+	if a.progress[key] == nil {
+		a.progress[key] = new(progress.Tracker)
 	}
-	return text(struct {
+	return toJSON(struct {
 		Result *grader.Result    `json:"result"`
 		Change *progress.Summary `json:"change"`
-	}{res, a.seen[key].Add(res).Summary(textOf(args, 1))}), nil
+	}{res, a.progress[key].Add(res).Summary(optionalString(args, 1))}), nil
 }

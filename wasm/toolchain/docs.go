@@ -14,12 +14,12 @@ import (
 	"github.com/raftlab/raftlab/grader/editor"
 )
 
-// docs writes the comments on the exported names of all packages that submitted code may
+// writeDocs writes the comments on the exported names of all packages that submitted code may
 // import, for the editor.
-func (c *collector) docs() error {
-	out, err := c.goTool("", append([]string{"list", "-f",
+func (c *collector) writeDocs() error {
+	out, err := c.runGo("", append([]string{"list", "-f",
 		`{{$d := .}}{{range .GoFiles}}{{$d.ImportPath}}{{"\t"}}{{$d.Dir}}{{"\t"}}{{.}}{{"\n"}}{{end}}`},
-		slices.Sorted(maps.Keys(c.m.Export))...)...)
+		slices.Sorted(maps.Keys(c.manifest.Export))...)...)
 	if err != nil {
 		return err
 	}

@@ -18,9 +18,9 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// kit compiles the kit as a server begun from the lab's skeleton has it, so that
+// writeKit compiles the kit as a server begun from the lab's skeleton has it, so that
 // the page need not.
-func (c *collector) kit() error {
+func (c *collector) writeKit() error {
 	lab, err := grader.OpenLab("")
 	if err != nil {
 		return err
@@ -30,11 +30,11 @@ func (c *collector) kit() error {
 		return err
 	}
 	t, err := submission.Prepare(submission.Source{Files: skeleton, Dir: ".", Lab: lab.Submission(),
-		GoVersion: c.m.Go})
+		GoVersion: c.manifest.Go})
 	if err != nil {
 		return err
 	}
-	commands, err := build.Commands(t, &c.m.Library)
+	commands, err := build.Commands(t, &c.manifest.Library)
 	if err != nil {
 		return err
 	}
@@ -43,22 +43,22 @@ func (c *collector) kit() error {
 		return err
 	}
 	defer r.close()
-	own := make(map[string]bool) // folders of the student's
+	notKit := make(map[string]bool) // folders of the student's
 	for _, s := range t.Sources {
-		own[s.Module[:strings.LastIndexByte(s.Module, '/')]] = true
+		notKit[s.Module[:strings.LastIndexByte(s.Module, '/')]] = true
 	}
-	own[t.Module+"/"+t.Main] = true
+	notKit[t.Module+"/"+t.Main] = true
 	var pack bytes.Buffer
-	c.m.Kit = make(map[string]Place)
+	c.manifest.Kit = make(map[string]Place)
 	for i := range commands {
-		if own[commands[i].Package] {
+		if notKit[commands[i].Package] {
 			continue
 		}
 		b, err := r.run(&commands[i])
 		if err != nil {
 			return err
 		}
-		c.m.Kit[commands[i].Key] = Place{"kit", pack.Len(), len(b)}
+		c.manifest.Kit[commands[i].Key] = Place{"kit", pack.Len(), len(b)}
 		pack.Write(b)
 	}
 	return c.write("kit", ".pack", pack.Bytes())
@@ -67,32 +67,32 @@ func (c *collector) kit() error {
 // runner runs commands of a plan with the installed tools, in a folder that
 // takes the place of the root.
 type runner struct {
-	root, tools string
-	own         map[string]bool // packages that the plan makes
-	library     string          // the list of all others
+	root, toolDir string
+	planned       map[string]bool // packages that the plan makes
+	stdImportCfg  string          // the list of all others
 }
 
 func (c *collector) newRunner(commands []build.Command) (*runner, error) {
 	var env struct{ GOTOOLDIR string }
-	if err := c.goJSON(&env, "", "env", "-json", "GOTOOLDIR"); err != nil {
+	if err := c.runGoJSON(&env, "", "env", "-json", "GOTOOLDIR"); err != nil {
 		return nil, err
 	}
-	r := &runner{tools: env.GOTOOLDIR, own: make(map[string]bool)}
+	r := &runner{toolDir: env.GOTOOLDIR, planned: make(map[string]bool)}
 	for _, cmd := range commands {
-		r.own[cmd.Package] = true
+		r.planned[cmd.Package] = true
 	}
 	var std []string
 	for _, imp := range commands[len(commands)-1].Imports {
-		if !r.own[imp] {
+		if !r.planned[imp] {
 			std = append(std, imp)
 		}
 	}
-	found, err := c.exported(std)
+	found, err := c.findArchives(std)
 	if err != nil {
 		return nil, err
 	}
 	for _, p := range slices.Sorted(maps.Keys(found)) {
-		r.library += fmt.Sprintf("packagefile %s=%s\n", p, found[p])
+		r.stdImportCfg += fmt.Sprintf("packagefile %s=%s\n", p, found[p])
 	}
 	r.root, err = os.MkdirTemp("", "raftlab-")
 	return r, err
@@ -102,18 +102,18 @@ func (r *runner) close() { os.RemoveAll(r.root) }
 
 // run runs a command, those before it having run, and returns what it made.
 func (r *runner) run(c *build.Command) ([]byte, error) {
-	move := strings.NewReplacer("/src/", r.root+"/src/", "/pkg/", r.root+"/pkg/", "/importcfg", r.root+"/importcfg",
+	toRealPaths := strings.NewReplacer("/src/", r.root+"/src/", "/pkg/", r.root+"/pkg/", "/importcfg", r.root+"/importcfg",
 		"/module.wasm", r.root+"/module.wasm")
 	for name, data := range c.Files {
 		if name == "/importcfg" {
 			var list strings.Builder
 			for line := range strings.Lines(string(data)) {
 				imp, _, _ := strings.Cut(strings.TrimPrefix(line, "packagefile "), "=")
-				if r.own[imp] || strings.HasPrefix(line, "modinfo ") {
+				if r.planned[imp] || strings.HasPrefix(line, "modinfo ") {
 					list.WriteString(line)
 				}
 			}
-			data = []byte(move.Replace(list.String()) + r.library)
+			data = []byte(toRealPaths.Replace(list.String()) + r.stdImportCfg)
 		}
 		if err := r.write(name, data); err != nil {
 			return nil, err
@@ -124,12 +124,12 @@ func (r *runner) run(c *build.Command) ([]byte, error) {
 	}
 	args := make([]string, len(c.Args))
 	for i, a := range c.Args {
-		args[i] = move.Replace(a)
+		args[i] = toRealPaths.Replace(a)
 		if strings.HasPrefix(a, "/src=>") {
 			args[i] = r.root + a
 		}
 	}
-	cmd := exec.Command(filepath.Join(r.tools, c.Tool), args...)
+	cmd := exec.Command(filepath.Join(r.toolDir, c.Tool), args...)
 	cmd.Env = append(os.Environ(), "GOOS=wasip1", "GOARCH=wasm", "GOROOT=", "GOEXPERIMENT=")
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return nil, fmt.Errorf("%s %s: %w\n%s", c.Tool, c.Package, err, out)

@@ -20,7 +20,7 @@ import (
 // compiler and linker: what comes out is what go build makes.
 func TestPlanMakesTheSameModule(t *testing.T) {
 	tier.Long(t)
-	c := collector{m: Manifest{Library: build.Library{Debug: map[int]string{}}}}
+	c := collector{manifest: Manifest{Library: build.Library{Debug: map[int]string{}}}}
 	old := fstest.MapFS{"util/util.go": {Data: []byte("package util\n\nimport \"sort\"\n\nfunc Sorted(x []int) { sort.Ints(x) }\n")}}
 	skeleton, err := labs.Skeleton(labs.Raft())
 	if err != nil {
@@ -47,7 +47,7 @@ func TestPlanMakesTheSameModule(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, c2 := range []struct {
+	for _, tc := range []struct {
 		name string
 		lab  string
 		o    submission.Source
@@ -60,28 +60,28 @@ func TestPlanMakesTheSameModule(t *testing.T) {
 		{"a helper package and an old go line", "", submission.Source{Files: old, Dir: "."}},
 		{"a module in the folder vendor", "", submission.Source{Files: vendored, Dir: "."}},
 	} {
-		t.Run(c2.name, func(t *testing.T) {
-			lab, err := grader.OpenLab(c2.lab)
+		t.Run(tc.name, func(t *testing.T) {
+			lab, err := grader.OpenLab(tc.lab)
 			if err != nil {
 				t.Fatal(err)
 			}
-			c2.o.Lab = lab.Submission()
-			want, err := build.Build(t.Context(), c2.o, build.Options{})
+			tc.o.Lab = lab.Submission()
+			want, err := build.Build(t.Context(), tc.o, build.Options{})
 			if err != nil {
 				t.Fatal(err)
 			}
-			if c.m.Go == "" {
-				c.m.Go = want.Go
-				if err := c.debug(); err != nil {
+			if c.manifest.Go == "" {
+				c.manifest.Go = want.Go
+				if err := c.collectGODEBUG(); err != nil {
 					t.Fatal(err)
 				}
 			}
-			c2.o.GoVersion = want.Go
-			tree, err := submission.Prepare(c2.o)
+			tc.o.GoVersion = want.Go
+			tree, err := submission.Prepare(tc.o)
 			if err != nil {
 				t.Fatal(err)
 			}
-			commands, err := build.Commands(tree, &c.m.Library)
+			commands, err := build.Commands(tree, &c.manifest.Library)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -121,7 +121,7 @@ func TestForeignNotices(t *testing.T) {
 		{"another's below Go's", own + "\npackage x\n\n// origin: x.c\n// Copyright (C) 1993 by Sun Microsystems, Inc. All rights reserved.\n", 1},
 		{"none", "package x // copyright is a word\n", 0},
 	} {
-		if got := foreign(c.src); len(got) != c.want {
+		if got := thirdPartyNotices(c.src); len(got) != c.want {
 			t.Errorf("%s: want %d notices, got %q", c.name, c.want, got)
 		}
 	}

@@ -11,12 +11,12 @@ import (
 	"strings"
 )
 
-// licences writes licences.txt: Go's licence and patent grant, and each other
+// writeLicences writes licences.txt: Go's licence and patent grant, and each other
 // notice that stands at the head of a file of the tools or of the library that
 // is passed on, once, with the files that carry it.
-func (c *collector) licences() error {
+func (c *collector) writeLicences() error {
 	var out bytes.Buffer
-	fmt.Fprintf(&out, "The Go compiler, the Go linker and the Go standard library of %s, unmodified,\nas compiled to WebAssembly for this page. Their licences and notices follow.\n", c.m.Go)
+	fmt.Fprintf(&out, "The Go compiler, the Go linker and the Go standard library of %s, unmodified,\nas compiled to WebAssembly for this page. Their licences and notices follow.\n", c.manifest.Go)
 	for _, name := range []string{"LICENSE", "PATENTS"} {
 		b, err := os.ReadFile(filepath.Join(c.goroot, name))
 		if err != nil {
@@ -24,15 +24,15 @@ func (c *collector) licences() error {
 		}
 		fmt.Fprintf(&out, "\n==== Go: %s\n\n%s", name, b)
 	}
-	dirs, err := c.goTool("", append([]string{"list", "-deps", "-f",
+	sourceFiles, err := c.runGo("", append([]string{"list", "-deps", "-f",
 		"{{$d := .Dir}}{{range .GoFiles}}{{$d}}/{{.}}\n{{end}}{{range .SFiles}}{{$d}}/{{.}}\n{{end}}", "cmd/compile",
-		"cmd/link"}, strings.Fields(common)...)...)
+		"cmd/link"}, strings.Fields(commonPackages)...)...)
 	if err != nil {
 		return err
 	}
 	notices := make(map[string][]string)
 	vendored := make(map[string]bool)
-	for _, file := range strings.Fields(string(dirs)) {
+	for _, file := range strings.Fields(string(sourceFiles)) {
 		rel, err := filepath.Rel(filepath.Join(c.goroot, "src"), file)
 		if err != nil || strings.HasPrefix(rel, "..") {
 			return fmt.Errorf("want a file of Go's source, found %s", file)
@@ -47,7 +47,7 @@ func (c *collector) licences() error {
 		if err != nil {
 			return err
 		}
-		for _, n := range foreign(string(src)) {
+		for _, n := range thirdPartyNotices(string(src)) {
 			notices[n] = append(notices[n], rel)
 		}
 	}
@@ -70,9 +70,9 @@ func (c *collector) licences() error {
 	return os.WriteFile(filepath.Join(c.dir, "licences.txt"), out.Bytes(), 0o666)
 }
 
-// foreign returns the comments of a source file that carry a copyright other
+// thirdPartyNotices returns the comments of a source file that carry a copyright other
 // than that of the Go authors.
-func foreign(src string) []string {
+func thirdPartyNotices(src string) []string {
 	var found, block []string
 	flush := func() {
 		text := strings.Join(block, "\n")

@@ -54,9 +54,9 @@ type Place struct {
 	Size int    `json:"size"`
 }
 
-// common are the packages that a Raft usually imports, and those of the kit.
+// commonPackages are the packages that a Raft usually imports, and those of the kit.
 // The rest of what the rules allow lies in the file "more", fetched on demand.
-const common = `bytes context encoding/binary encoding/gob errors fmt io log maps math math/bits
+const commonPackages = `bytes context encoding/binary encoding/gob errors fmt io log maps math math/bits
 	math/rand math/rand/v2 os reflect runtime runtime/debug slices sort strconv strings sync sync/atomic syscall time unicode/utf8 container/list container/heap cmp iter`
 
 func main() {
@@ -76,11 +76,11 @@ func main() {
 func collect(dir string) error {
 	c := collector{dir: dir}
 	var env struct{ GOVERSION, GOROOT string }
-	if err := c.goJSON(&env, "", "env", "-json", "GOVERSION", "GOROOT"); err != nil {
+	if err := c.runGoJSON(&env, "", "env", "-json", "GOVERSION", "GOROOT"); err != nil {
 		return err
 	}
 	c.goroot = env.GOROOT
-	std, err := c.goTool("", "list", "std")
+	std, err := c.runGo("", "list", "std")
 	if err != nil {
 		return err
 	}
@@ -89,7 +89,7 @@ func collect(dir string) error {
 		return !ok || p == "unsafe"
 	})
 	sum := sha256.Sum256(fmt.Appendln(nil, env.GOVERSION, c.allowed, mainSource, licencesSource))
-	c.m = Manifest{
+	c.manifest = Manifest{
 		Library: build.Library{Go: env.GOVERSION, Debug: make(map[int]string)},
 		Files:   make(map[string]File), Export: make(map[string]Place), Objects: make(map[string]Place),
 		Key: hex.EncodeToString(sum[:8]),
@@ -97,8 +97,8 @@ func collect(dir string) error {
 	name := filepath.Join(dir, "manifest.json")
 	if b, err := os.ReadFile(name); err == nil {
 		var old Manifest
-		if json.Unmarshal(b, &old) == nil && old.Key == c.m.Key {
-			c.m = old
+		if json.Unmarshal(b, &old) == nil && old.Key == c.manifest.Key {
+			c.manifest = old
 			return c.finish() // the kit may be another
 		}
 	}
@@ -108,7 +108,7 @@ func collect(dir string) error {
 	if err := os.MkdirAll(dir, 0o777); err != nil {
 		return err
 	}
-	for _, step := range []func() error{c.tools, c.library, c.debug, c.licences} {
+	for _, step := range []func() error{c.buildTools, c.writeLibrary, c.collectGODEBUG, c.writeLicences} {
 		if err := step(); err != nil {
 			return err
 		}
@@ -125,10 +125,10 @@ var (
 )
 
 func (c *collector) finish() error {
-	if err := errors.Join(c.kit(), c.docs()); err != nil {
+	if err := errors.Join(c.writeKit(), c.writeDocs()); err != nil {
 		return err
 	}
-	b, err := json.Marshal(&c.m)
+	b, err := json.Marshal(&c.manifest)
 	if err != nil {
 		return err
 	}
@@ -138,11 +138,11 @@ func (c *collector) finish() error {
 type collector struct {
 	dir, goroot string
 	allowed     []string // the standard packages that a server may import
-	m           Manifest
+	manifest    Manifest
 }
 
-// goTool runs the go command for the students' system.
-func (c *collector) goTool(dir string, args ...string) ([]byte, error) {
+// runGo runs the go command for the students' system.
+func (c *collector) runGo(dir string, args ...string) ([]byte, error) {
 	cmd := exec.Command("go", args...)
 	cmd.Dir = dir
 	cmd.Env = append(os.Environ(), "GOOS=wasip1", "GOARCH=wasm", "GOTOOLCHAIN=local", "GOFLAGS=", "GOWORK=off",
@@ -156,8 +156,8 @@ func (c *collector) goTool(dir string, args ...string) ([]byte, error) {
 	return out, nil
 }
 
-func (c *collector) goJSON(v any, dir string, args ...string) error {
-	out, err := c.goTool(dir, args...)
+func (c *collector) runGoJSON(v any, dir string, args ...string) error {
+	out, err := c.runGo(dir, args...)
 	if err != nil {
 		return err
 	}
@@ -170,15 +170,15 @@ func (c *collector) write(name, ext string, data []byte) error {
 	if err := os.WriteFile(filepath.Join(c.dir, file), data, 0o666); err != nil {
 		return err
 	}
-	c.m.Files[name] = File{Parts: []string{file}, Bytes: len(data)}
+	c.manifest.Files[name] = File{Parts: []string{file}, Bytes: len(data)}
 	return nil
 }
 
-// tools builds the compiler and the linker, as they are.
-func (c *collector) tools() error {
+// buildTools builds the compiler and the linker, as they are.
+func (c *collector) buildTools() error {
 	for _, tool := range []string{"compile", "link"} {
 		tmp := filepath.Join(c.dir, tool+".tmp")
-		if _, err := c.goTool("", "build", "-trimpath", "-ldflags=-s -w", "-o", tmp, "cmd/"+tool); err != nil {
+		if _, err := c.runGo("", "build", "-trimpath", "-ldflags=-s -w", "-o", tmp, "cmd/"+tool); err != nil {
 			return err
 		}
 		b, err := os.ReadFile(tmp)
@@ -192,10 +192,10 @@ func (c *collector) tools() error {
 	return nil
 }
 
-// library writes the archives of the packages that submitted code may import
+// writeLibrary writes the archives of the packages that submitted code may import
 // and of those that they need.
-func (c *collector) library() error {
-	base := strings.Fields(common)
+func (c *collector) writeLibrary() error {
+	base := strings.Fields(commonPackages)
 	rest := slices.DeleteFunc(slices.Clone(c.allowed), func(p string) bool { return slices.Contains(base, p) })
 	exports := map[string]bool{}
 	for _, p := range append(slices.Clone(base), rest...) {
@@ -206,27 +206,27 @@ func (c *collector) library() error {
 		file  string
 		roots []string
 	}{{"objects", base}, {"more", rest}} {
-		found, err := c.exported(group.roots)
+		found, err := c.findArchives(group.roots)
 		if err != nil {
 			return err
 		}
 		var objects bytes.Buffer
 		for _, p := range slices.Sorted(maps.Keys(found)) {
-			if _, there := c.m.Objects[p]; there {
+			if _, there := c.manifest.Objects[p]; there {
 				continue
 			}
 			b, err := os.ReadFile(found[p])
 			if err != nil {
 				return err
 			}
-			def, object, err := split(b)
+			def, object, err := splitArchive(b)
 			if err != nil {
 				return fmt.Errorf("%s: %w", p, err)
 			}
-			c.m.Objects[p] = Place{group.file, objects.Len(), len(object)}
+			c.manifest.Objects[p] = Place{group.file, objects.Len(), len(object)}
 			objects.Write(object)
 			if exports[p] {
-				c.m.Export[p] = Place{"export", export.Len(), len(def)}
+				c.manifest.Export[p] = Place{"export", export.Len(), len(def)}
 				export.Write(def)
 			}
 		}
@@ -237,9 +237,9 @@ func (c *collector) library() error {
 	return c.write("export", ".pack", export.Bytes())
 }
 
-// exported returns the archives of packages and of all that they import.
-func (c *collector) exported(roots []string) (map[string]string, error) {
-	out, err := c.goTool("", append([]string{"list", "-trimpath", "-export", "-deps", "-f",
+// findArchives returns the archives of packages and of all that they import.
+func (c *collector) findArchives(roots []string) (map[string]string, error) {
+	out, err := c.runGo("", append([]string{"list", "-trimpath", "-export", "-deps", "-f",
 		"{{.ImportPath}}\t{{.Export}}"}, roots...)...)
 	if err != nil {
 		return nil, err
@@ -254,40 +254,40 @@ func (c *collector) exported(roots []string) (map[string]string, error) {
 	return files, nil
 }
 
-// split parts an archive into what the compiler reads of an imported package,
+// splitArchive parts an archive into what the compiler reads of an imported package,
 // its first member, and what the linker reads.
-func split(b []byte) (def, object []byte, err error) {
-	const magic, head = "!<arch>\n", 60
+func splitArchive(b []byte) (exportData, object []byte, err error) {
+	const magic, headerLen = "!<arch>\n", 60
 	if !bytes.HasPrefix(b, []byte(magic)) {
 		return nil, nil, errors.New("want an archive, found something else")
 	}
-	def, object = []byte(magic), []byte(magic)
+	exportData, object = []byte(magic), []byte(magic)
 	for b = b[len(magic):]; len(b) > 0; {
-		if len(b) < head {
+		if len(b) < headerLen {
 			return nil, nil, errors.New("the archive ends in a header")
 		}
 		n, err := strconv.Atoi(strings.TrimSpace(string(b[48:58])))
-		if err != nil || head+n > len(b) {
+		if err != nil || headerLen+n > len(b) {
 			return nil, nil, fmt.Errorf("a member of the archive has the size %q", b[48:58])
 		}
-		end := min(head+n+n&1, len(b))
+		end := min(headerLen+n+n&1, len(b))
 		if strings.HasPrefix(string(b), "__.PKGDEF ") {
-			def = append(def, b[:end]...)
+			exportData = append(exportData, b[:end]...)
 		} else {
 			object = append(object, b[:end]...)
 		}
 		b = b[end:]
 	}
-	return def, object, nil
+	return exportData, object, nil
 }
 
-// debug asks the go command which settings of the runtime follow from go.mod's
+// collectGODEBUG asks the go command which settings of the runtime follow from go.mod's
 // go line.
-func (c *collector) debug() error {
-	newest, _, _ := strings.Cut(strings.TrimPrefix(c.m.Go, "go1."), ".")
+func (c *collector) collectGODEBUG() error {
+	newest, _, _ := strings.Cut(strings.TrimPrefix(c.manifest.Go, "go1."), ".")
 	last, err := strconv.Atoi(newest)
 	if err != nil {
-		return fmt.Errorf("want a Go release, found %q", c.m.Go)
+		return fmt.Errorf("want a Go release, found %q", c.manifest.Go)
 	}
 	tmp, err := os.MkdirTemp("", "raftlab-")
 	if err != nil {
@@ -303,11 +303,11 @@ func (c *collector) debug() error {
 			0o666); err != nil {
 			return err
 		}
-		out, err := c.goTool(tmp, "list", "-f", "{{.DefaultGODEBUG}}", ".")
+		out, err := c.runGo(tmp, "list", "-f", "{{.DefaultGODEBUG}}", ".")
 		if err != nil {
 			return err
 		}
-		c.m.Debug[n] = strings.TrimSpace(string(out))
+		c.manifest.Debug[n] = strings.TrimSpace(string(out))
 	}
 	return nil
 }

@@ -1,4 +1,4 @@
-// Compiles and links with Go's own tools, in memory. What is run, and with which
+// Compiles and links with Go's archives tools, in memory. What is run, and with which
 // arguments, is planned by grader/build; here the plan is carried out, and what
 // came out before is not made again.
 import { run } from './wasi.mjs';
@@ -31,7 +31,7 @@ export class Toolchain {
     /** The kit's archives, by key. */
     this.kit = new Map();
     /** What the last two builds have made, by key: a module takes megabytes. */
-    this.made = [new Map(), new Map()];
+    this.recentBuilds = [new Map(), new Map()];
     const kit = pack('kit');
     for (const [key, { at, size }] of Object.entries(kit ? manifest.kit : {})) this.kit.set(key, kit.subarray(at, at + size));
   }
@@ -52,21 +52,21 @@ export class Toolchain {
    * @returns {Uint8Array} the module
    */
   build(commands, progress) {
-    const own = new Map();
-    const made = new Map();
+    const archives = new Map();
+    const outputs = new Map();
     let out;
     commands.forEach((c, i) => {
       progress?.(i, commands.length);
-      out = this.kit.get(c.key) ?? this.made[0].get(c.key) ?? this.made[1].get(c.key) ?? this.run(c, own);
-      made.set(c.key, out);
-      own.set(c.package, out);
+      out = this.kit.get(c.key) ?? this.recentBuilds[0].get(c.key) ?? this.recentBuilds[1].get(c.key) ?? this.run(c, archives);
+      outputs.set(c.key, out);
+      archives.set(c.package, out);
     });
-    if (!this.made[0].has(commands.at(-1).key)) this.made = [made, this.made[0]];
+    if (!this.recentBuilds[0].has(commands.at(-1).key)) this.recentBuilds = [outputs, this.recentBuilds[0]];
     return out;
   }
 
-  /** Runs one command; own are the archives made before it. */
-  run(command, own) {
+  /** Runs one command; archives are the archives made before it. */
+  run(command, archives) {
     const files = new Map(Object.entries(command.files));
     const link = command.tool === 'link';
     const add = (imp, place) => {
@@ -75,7 +75,7 @@ export class Toolchain {
       files.set(`/pkg/${imp}.a`, pack.subarray(place.at, place.at + place.size));
     };
     for (const imp of command.imports) {
-      const archive = own.get(imp);
+      const archive = archives.get(imp);
       if (archive) files.set(`/pkg/${imp}.a`, archive);
       else if (!link && this.manifest.export[imp]) add(imp, this.manifest.export[imp]);
     }

@@ -21,15 +21,15 @@ class File {
   constructor(bytes) {
     this.bytes = bytes;
     this.size = bytes.length;
-    this.own = false;
+    this.ownsBytes = false;
   }
   /** Makes room for n bytes. */
   reserve(n) {
-    if (this.own && this.bytes.length >= n) return;
-    const b = new Uint8Array(Math.max(n, this.own ? 2 * this.bytes.length : this.size, 4096));
+    if (this.ownsBytes && this.bytes.length >= n) return;
+    const b = new Uint8Array(Math.max(n, this.ownsBytes ? 2 * this.bytes.length : this.size, 4096));
     b.set(this.bytes.subarray(0, this.size));
     this.bytes = b;
-    this.own = true;
+    this.ownsBytes = true;
   }
   resize(n) {
     this.reserve(n);
@@ -70,7 +70,7 @@ export function run(module, { args, env = {}, files, outputMax = 1 << 20 }) {
   const output = [];
   let printed = 0;
   let memory, buffer, u8, view;
-  const look = () => {
+  const refreshViews = () => {
     if (memory.buffer !== buffer) {
       buffer = memory.buffer;
       u8 = new Uint8Array(buffer);
@@ -78,7 +78,7 @@ export function run(module, { args, env = {}, files, outputMax = 1 << 20 }) {
     }
   };
   const path = (fd, p, n) => clean(`${open[fd]?.path ?? ''}/${decoder.decode(u8.subarray(p, p + n))}`);
-  const enter = (entry) => {
+  const allocateFd = (entry) => {
     let fd = 4;
     while (open[fd]) fd++;
     open[fd] = entry;
@@ -91,7 +91,7 @@ export function run(module, { args, env = {}, files, outputMax = 1 << 20 }) {
     view.setBigUint64(p + 24, 1n, true);
     view.setBigUint64(p + 32, BigInt(size), true);
   };
-  const strings = (list, at, into) => {
+  const writeStrings = (list, at, into) => {
     for (const s of list) {
       view.setUint32(at, into, true);
       at += 4;
@@ -101,13 +101,13 @@ export function run(module, { args, env = {}, files, outputMax = 1 << 20 }) {
     }
     return OK;
   };
-  const sizes = (list, count, bytes) => {
+  const writeSizes = (list, count, bytes) => {
     view.setUint32(count, list.length, true);
     view.setUint32(bytes, list.reduce((n, s) => n + encoder.encode(s).length + 1, 0), true);
     return OK;
   };
-  /** Calls f with each piece of memory of a vector, until one is cut short. */
-  const vector = (iov, n, f) => {
+  /** Calls f with each piece of memory of a transferVector, until one is cut short. */
+  const transferVector = (iov, n, f) => {
     let total = 0;
     for (let i = 0; i < n; i++) {
       const p = view.getUint32(iov + 8 * i, true), size = view.getUint32(iov + 8 * i + 4, true);
@@ -133,10 +133,10 @@ export function run(module, { args, env = {}, files, outputMax = 1 << 20 }) {
   let clock = 1n;
 
   const system = {
-    args_sizes_get: (a, b) => sizes(args, a, b),
-    args_get: (a, b) => strings(args, a, b),
-    environ_sizes_get: (a, b) => sizes(variables, a, b),
-    environ_get: (a, b) => strings(variables, a, b),
+    args_sizes_get: (a, b) => writeSizes(args, a, b),
+    args_get: (a, b) => writeStrings(args, a, b),
+    environ_sizes_get: (a, b) => writeSizes(variables, a, b),
+    environ_get: (a, b) => writeStrings(variables, a, b),
     clock_time_get: (_id, _precision, p) => {
       clock = BigInt(Math.round(performance.now() * 1e6)) + 1n; // the tools only measure with it
       view.setBigUint64(p, clock, true);
@@ -202,22 +202,22 @@ export function run(module, { args, env = {}, files, outputMax = 1 << 20 }) {
       else return NOENT;
       return OK;
     },
-    path_open: (fd, _look, p, n, how, _rights, _inherit, flags, to) => {
+    path_open: (fd, _look, p, n, oflags, _rights, _inherit, flags, to) => {
       if (!open[fd]) return BADF;
       const name = path(fd, p, n);
       let file = tree.get(name);
       if (!file && folders.has(name)) {
-        view.setUint32(to, enter({ kind: TYPE_DIR, path: name }), true);
+        view.setUint32(to, allocateFd({ kind: TYPE_DIR, path: name }), true);
         return OK;
       }
-      if (how & DIRECTORY) return file ? NOTDIR : NOENT;
-      if (file && how & CREATE && how & EXCLUSIVE) return EXIST;
+      if (oflags & DIRECTORY) return file ? NOTDIR : NOENT;
+      if (file && oflags & CREATE && oflags & EXCLUSIVE) return EXIST;
       if (!file) {
-        if (!(how & CREATE)) return NOENT;
+        if (!(oflags & CREATE)) return NOENT;
         tree.set(name, file = new File(new Uint8Array(0)));
       }
-      if (how & TRUNCATE) file.resize(0);
-      view.setUint32(to, enter({ kind: TYPE_FILE, file, at: 0, flags }), true);
+      if (oflags & TRUNCATE) file.resize(0);
+      view.setUint32(to, allocateFd({ kind: TYPE_FILE, file, at: 0, flags }), true);
       return OK;
     },
     fd_close: (fd) => {
@@ -229,14 +229,14 @@ export function run(module, { args, env = {}, files, outputMax = 1 << 20 }) {
       const f = open[fd];
       if (!f) return BADF;
       if (f.kind === TYPE_DIR) return ISDIR;
-      const done = f.file ? vector(iov, n, readAt(f.file, f.at)) : 0;
+      const done = f.file ? transferVector(iov, n, readAt(f.file, f.at)) : 0;
       if (f.file) f.at += done;
       view.setUint32(to, done, true);
       return OK;
     },
     fd_pread: (fd, iov, n, at, to) => {
       if (!open[fd]?.file) return BADF;
-      view.setUint32(to, vector(iov, n, readAt(open[fd].file, Number(at))), true);
+      view.setUint32(to, transferVector(iov, n, readAt(open[fd].file, Number(at))), true);
       return OK;
     },
     fd_write: (fd, iov, n, to) => {
@@ -245,10 +245,10 @@ export function run(module, { args, env = {}, files, outputMax = 1 << 20 }) {
       let done;
       if (f.file) {
         if (f.flags & APPEND) f.at = f.file.size;
-        done = vector(iov, n, writeAt(f.file, f.at));
+        done = transferVector(iov, n, writeAt(f.file, f.at));
         f.at += done;
       } else {
-        done = vector(iov, n, (p, size) => {
+        done = transferVector(iov, n, (p, size) => {
           if (printed < outputMax) output.push(u8.slice(p, p + Math.min(size, outputMax - printed)));
           printed += size;
           return size;
@@ -259,7 +259,7 @@ export function run(module, { args, env = {}, files, outputMax = 1 << 20 }) {
     },
     fd_pwrite: (fd, iov, n, at, to) => {
       if (!open[fd]?.file) return BADF;
-      view.setUint32(to, vector(iov, n, writeAt(open[fd].file, Number(at))), true);
+      view.setUint32(to, transferVector(iov, n, writeAt(open[fd].file, Number(at))), true);
       return OK;
     },
     fd_seek: (fd, offset, whence, to) => {
@@ -295,7 +295,7 @@ export function run(module, { args, env = {}, files, outputMax = 1 << 20 }) {
   const imports = {};
   for (const f of WebAssembly.Module.imports(module)) {
     const call = system[f.name] ?? (() => NOSYS);
-    (imports[f.module] ??= {})[f.name] = (...a) => { look(); return call(...a); };
+    (imports[f.module] ??= {})[f.name] = (...a) => { refreshViews(); return call(...a); };
   }
   const { exports } = new WebAssembly.Instance(module, imports);
   memory = exports.memory;

@@ -40,82 +40,82 @@ func (s *Settings) nodeOf(name string) int {
 	return n - s.firstServer()
 }
 
-// program is what a client does with an operation: it asks servers, one
+// clientProtocol is what a client does with an operation: it asks servers, one
 // question at a time, by the methods of its caller.
-type program interface {
+type clientProtocol interface {
 	// begin starts the operation op with its argument; hint is the server to
 	// ask first, or -1.
-	begin(c *caller, op, arg string, hint int)
-	// answer takes the answer to the last question.
-	answer(c *caller, words string)
-	// alarm is called when the caller's alarm goes off.
-	alarm(c *caller)
+	begin(c *clientNode, op, arg string, hint int)
+	// onReply takes the answer to the last question.
+	onReply(c *clientNode, words string)
+	// onAlarm is called when the caller's alarm goes off.
+	onAlarm(c *clientNode)
 }
 
-// caller is a client: one operation at a time, questions repeated until they
+// clientNode is a client: one operation at a time, questions repeated until they
 // are answered, and an alarm.
-type caller struct {
+type clientNode struct {
 	node, servers int
-	set           *Settings
-	prog          program
+	settings      *Settings
+	protocol      clientProtocol
 	now           sim.Time
 	fx            []sim.Effect
 
-	request uint64 // the operation under way, 0 if none
-	serial  int    // of the last operation
+	operationID uint64 // the operation under way, 0 if none
+	serial      int    // of the last operation
 	// The question under way: sent again every interval until answered.
-	asking   bool
-	to       int
-	method   string
-	words    string
-	question int
-	again    sim.Time
-	interval sim.Time
-	at       sim.Time // alarm, or Never
+	awaitingReply bool
+	to            int
+	method        string
+	words         string
+	requestNumber int
+	resendAt      sim.Time
+	interval      sim.Time
+	alarmAt       sim.Time // alarm, or Never
 }
 
-func newCaller(node, servers int, set *Settings, p program) *caller {
-	return &caller{node: node, servers: servers, set: set, prog: p, again: sim.Never, at: sim.Never}
+func newClientNode(node, servers int, set *Settings, p clientProtocol) *clientNode {
+	return &clientNode{node: node, servers: servers, settings: set, protocol: p, resendAt: sim.Never, alarmAt: sim.Never}
 }
 
-const everyAsk = 200 * sim.Millisecond
+const resendInterval = 200 * sim.Millisecond
 
-func (c *caller) Close() {}
+func (c *clientNode) Close() {}
 
-func (c *caller) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
+func (c *clientNode) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
 	c.now, c.fx = now, fx
 	switch ev.Kind {
 	case sim.RequestOp:
-		if c.request != 0 { // one operation at a time
+		if c.operationID != 0 { // one operation at a time
 			c.fx = append(c.fx, sim.Effect{Kind: sim.Respond, ID: ev.Req.ID, Data: []byte("busy")})
 			break
 		}
-		c.request = ev.Req.ID
+		c.operationID = ev.Req.ID
 		c.serial++
-		c.prog.begin(c, ev.Req.Op, string(ev.Req.Data), int(ev.Req.Index)-1)
+		c.protocol.begin(c, ev.Req.Op, string(ev.Req.Data), int(ev.Req.Index)-1)
 	case sim.Receive:
 		number, words, _ := strings.Cut(string(ev.Msg.Body), " ")
-		if c.asking && number == strconv.Itoa(c.question) {
-			c.asking = false
-			c.again = sim.Never
-			c.prog.answer(c, words)
+		if c.awaitingReply && number == strconv.Itoa(c.requestNumber) {
+			c.awaitingReply = false
+			c.resendAt = sim.Never
+			c.protocol.onReply(c, words)
 		}
 	case sim.Tick:
-		if now >= c.at {
-			c.at = sim.Never
-			c.prog.alarm(c)
+		if now >= c.alarmAt {
+			c.alarmAt = sim.Never
+			c.protocol.onAlarm(c)
 		}
-		if c.asking && now >= c.again {
+		if c.awaitingReply && now >= c.resendAt {
 			c.send()
 		}
 	}
-	return c.fx, min(c.again, c.at)
+	return c.fx, min(c.resendAt, c.alarmAt)
 }
 
-// ask asks a server and repeats the question every interval; Never: not at all.
-func (c *caller) ask(to int, method, words string, interval sim.Time) {
-	c.question++
-	c.asking = true
+// call asks a server and repeats the question every interval; Never: not at all.
+func (c *clientNode) call(to int, method, words string, interval sim.Time) {
+	c.requestNumber++
+	c.awaitingReply = true
 	c.to = to
 	c.method = method
 	c.words = words
@@ -123,43 +123,43 @@ func (c *caller) ask(to int, method, words string, interval sim.Time) {
 	c.send()
 }
 
-// askAs is ask with the operation's serial as the question's number, so that a
+// callWithSerial is ask with the operation's serial as the question's number, so that a
 // server knows the operation again when it is asked a second time.
-func (c *caller) askAs(to int, method, words string, interval sim.Time) {
-	c.question = c.serial - 1
-	c.ask(to, method, words, interval)
+func (c *clientNode) callWithSerial(to int, method, words string, interval sim.Time) {
+	c.requestNumber = c.serial - 1
+	c.call(to, method, words, interval)
 }
 
-func (c *caller) send() {
-	c.fx = append(c.fx, message(c.to, c.method, strconv.Itoa(c.question)+" "+c.words))
-	c.again = sim.Never
+func (c *clientNode) send() {
+	c.fx = append(c.fx, message(c.to, c.method, strconv.Itoa(c.requestNumber)+" "+c.words))
+	c.resendAt = sim.Never
 	if c.interval != sim.Never {
-		c.again = c.now + c.interval
+		c.resendAt = c.now + c.interval
 	}
 }
 
-func (c *caller) quiet() { c.asking, c.again = false, sim.Never }
+func (c *clientNode) cancelCall() { c.awaitingReply, c.resendAt = false, sim.Never }
 
-func (c *caller) finish(result string) {
-	c.quiet()
-	c.at = sim.Never
-	c.fx = append(c.fx, sim.Effect{Kind: sim.Respond, ID: c.request, Flag: true, Data: []byte(result)})
-	c.request = 0
+func (c *clientNode) finish(result string) {
+	c.cancelCall()
+	c.alarmAt = sim.Never
+	c.fx = append(c.fx, sim.Effect{Kind: sim.Respond, ID: c.operationID, Flag: true, Data: []byte(result)})
+	c.operationID = 0
 }
 
 // kvClient has its operations done by whatever server leads.
 type kvClient struct {
-	lead   int
+	leader int
 	op     string
 	method string
 	token  string // of the last lease, which a write carries if Fencing is on
 }
 
-func (k *kvClient) begin(c *caller, op, arg string, hint int) {
+func (k *kvClient) begin(c *clientNode, op, arg string, hint int) {
 	if hint >= 0 {
-		k.lead = hint
+		k.leader = hint
 	}
-	if op == "write" && c.set.Fencing {
+	if op == "write" && c.settings.Fencing {
 		arg += " " + k.token
 	}
 	k.op = strings.TrimRight(op+" "+arg, " ")
@@ -167,15 +167,15 @@ func (k *kvClient) begin(c *caller, op, arg string, hint int) {
 	if op == "get" {
 		k.method = methodGet
 	}
-	k.try(c)
+	k.callLeader(c)
 }
 
-func (k *kvClient) try(c *caller) {
-	c.askAs(k.lead, k.method, k.op, sim.Never)
-	c.at = c.now + 500*sim.Millisecond
+func (k *kvClient) callLeader(c *clientNode) {
+	c.callWithSerial(k.leader, k.method, k.op, sim.Never)
+	c.alarmAt = c.now + 500*sim.Millisecond
 }
 
-func (k *kvClient) answer(c *caller, words string) {
+func (k *kvClient) onReply(c *clientNode, words string) {
 	verb, rest, _ := strings.Cut(words, " ")
 	switch verb {
 	case "=":
@@ -184,19 +184,19 @@ func (k *kvClient) answer(c *caller, words string) {
 		}
 		c.finish(rest)
 	case "ask":
-		k.lead = max(c.set.nodeOf(rest), 0)
-		k.try(c)
+		k.leader = max(c.settings.nodeOf(rest), 0)
+		k.callLeader(c)
 	case "nobody":
-		k.lead = (k.lead + 1) % c.servers
-		c.at = c.now + 50*sim.Millisecond
+		k.leader = (k.leader + 1) % c.servers
+		c.alarmAt = c.now + 50*sim.Millisecond
 	default: // busy: the same server again
-		c.at = c.now + 50*sim.Millisecond
+		c.alarmAt = c.now + 50*sim.Millisecond
 	}
 }
 
-func (k *kvClient) alarm(c *caller) {
-	if c.asking { // 500 ms of silence
-		k.lead = (k.lead + 1) % c.servers
+func (k *kvClient) onAlarm(c *clientNode) {
+	if c.awaitingReply { // 500 ms of silence
+		k.leader = (k.leader + 1) % c.servers
 	}
-	k.try(c)
+	k.callLeader(c)
 }

@@ -29,9 +29,9 @@ const (
 func newDeciderServer(node, servers int, set *Settings) sim.Server {
 	switch {
 	case set.Variant == VariantVMFT && node > 0:
-		return &twin{set: set, node: node}
+		return &vmftServer{settings: set, node: node}
 	case node == 0:
-		return &decider{set: set, servers: servers}
+		return &decider{settings: set, servers: servers}
 	default:
 		return &worker{}
 	}
@@ -41,28 +41,28 @@ func newDeciderServer(node, servers int, set *Settings) sim.Server {
 // test-and-set of VM fault tolerance in one, for they differ only in what they
 // are asked. What it decided is on its disk, a line each.
 type decider struct {
-	set     *Settings
-	servers int
-	jobs    []job
-	turn    int
-	winner  string // of the test-and-set; "" nobody yet
+	settings   *Settings
+	servers    int
+	jobs       []job
+	lastWorker int
+	winner     string // of the test-and-set; "" nobody yet
 }
 
 // job is a client's job in hand.
 type job struct {
-	id      string // client and serial
-	client  string
-	serial  string
-	done    bool
-	worker  int
-	again   sim.Time // when the next worker gets it
-	nodeNum int      // the client's node
+	id         string // client and serial
+	client     string
+	serial     string
+	done       bool
+	worker     int
+	assignAt   sim.Time // when the next worker gets it
+	clientNode int      // the client's node
 }
 
 const (
-	reportWithin = 300 * sim.Millisecond
+	taskTimeout = 300 * sim.Millisecond
 	// A job that is done is remembered as long as its client may ask again.
-	jobsKept = 32
+	maxJobs = 32
 )
 
 func (d *decider) Close() {}
@@ -76,11 +76,11 @@ func (d *decider) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effe
 		serial, words, _ := strings.Cut(string(ev.Msg.Body), " ")
 		switch ev.Msg.Method {
 		case methodJob:
-			fx = d.take(now, ev.From, serial, fx)
+			fx = d.acceptJob(now, ev.From, serial, fx)
 		case methodTaskDone:
-			fx = d.report(words, fx)
+			fx = d.completeJob(words, fx)
 		case methodWhere:
-			fx = append(fx, message(ev.From, methodReply, serial+" "+d.set.serverName(d.placeOf(words))))
+			fx = append(fx, message(ev.From, methodReply, serial+" "+d.settings.serverName(d.chunkServer(words))))
 		case methodTestAndSet:
 			if d.winner == "" {
 				d.winner = words
@@ -94,18 +94,18 @@ func (d *decider) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effe
 			fx = append(fx, message(ev.From, methodReply, serial+" "+answer))
 		}
 	}
-	fx = d.giveOut(now, fx)
+	fx = d.assignJobs(now, fx)
 	next := sim.Never
 	for i := range d.jobs {
 		if !d.jobs[i].done {
-			next = min(next, d.jobs[i].again)
+			next = min(next, d.jobs[i].assignAt)
 		}
 	}
 	return fx, next
 }
 
-// placeOf says which worker a chunk's reader is sent to; every one holds it.
-func (d *decider) placeOf(chunk string) int {
+// chunkServer says which worker a chunk's reader is sent to; every one holds it.
+func (d *decider) chunkServer(chunk string) int {
 	sum := 0
 	for _, b := range []byte(chunk) {
 		sum += int(b)
@@ -113,8 +113,8 @@ func (d *decider) placeOf(chunk string) int {
 	return 1 + sum%max(1, d.servers-1)
 }
 
-// take takes in a job, which the client may have asked for before.
-func (d *decider) take(now sim.Time, from int, serial string, fx []sim.Effect) []sim.Effect {
+// acceptJob takes in a job, which the client may have asked for before.
+func (d *decider) acceptJob(now sim.Time, from int, serial string, fx []sim.Effect) []sim.Effect {
 	client := clientName(from, d.servers)
 	id := client + "." + serial
 	for _, j := range d.jobs {
@@ -126,37 +126,37 @@ func (d *decider) take(now sim.Time, from int, serial string, fx []sim.Effect) [
 		}
 		return fx
 	}
-	if len(d.jobs) >= jobsKept {
+	if len(d.jobs) >= maxJobs {
 		d.jobs = d.jobs[1:]
 	}
-	d.jobs = append(d.jobs, job{id: id, client: client, serial: serial, nodeNum: from, again: now})
+	d.jobs = append(d.jobs, job{id: id, client: client, serial: serial, clientNode: from, assignAt: now})
 	return d.save(fx)
 }
 
-// giveOut gives each job that is due to the next worker.
-func (d *decider) giveOut(now sim.Time, fx []sim.Effect) []sim.Effect {
+// assignJobs gives each job that is due to the next worker.
+func (d *decider) assignJobs(now sim.Time, fx []sim.Effect) []sim.Effect {
 	if d.servers < 2 {
 		return fx
 	}
 	for i := range d.jobs {
 		j := &d.jobs[i]
-		if j.done || now < j.again {
+		if j.done || now < j.assignAt {
 			continue
 		}
-		d.turn = d.turn%(d.servers-1) + 1
-		j.worker = d.turn
-		j.again = now + reportWithin
+		d.lastWorker = d.lastWorker%(d.servers-1) + 1
+		j.worker = d.lastWorker
+		j.assignAt = now + taskTimeout
 		fx = append(fx, message(j.worker, methodTask, "0 "+j.id))
 	}
 	return fx
 }
 
-func (d *decider) report(id string, fx []sim.Effect) []sim.Effect {
+func (d *decider) completeJob(id string, fx []sim.Effect) []sim.Effect {
 	for i := range d.jobs {
 		if j := &d.jobs[i]; j.id == id && !j.done {
 			j.done = true
 			fx = d.save(fx)
-			fx = append(fx, message(j.nodeNum, methodReply, j.serial+" done"))
+			fx = append(fx, message(j.clientNode, methodReply, j.serial+" done"))
 		}
 	}
 	return fx
@@ -185,14 +185,14 @@ func (d *decider) restore(now sim.Time, state string) {
 		// A client Ck is the node after the servers and the clients before it.
 		number, _ := strconv.Atoi(strings.TrimPrefix(w[0], "C"))
 		d.jobs = append(d.jobs, job{id: w[0] + "." + w[1], client: w[0], serial: w[1], done: len(w) == 3,
-			nodeNum: d.servers + number - 1, again: now})
+			clientNode: d.servers + number - 1, assignAt: now})
 	}
 }
 
 // worker needs 100 ms for a task, one after the other, and holds every chunk.
 type worker struct {
-	tasks []string
-	ready sim.Time
+	tasks  []string
+	doneAt sim.Time
 }
 
 const taskTime = 100 * sim.Millisecond
@@ -208,21 +208,21 @@ func (w *worker) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effec
 		switch ev.Msg.Method {
 		case methodTask:
 			if len(w.tasks) == 0 {
-				w.ready = now + taskTime
+				w.doneAt = now + taskTime
 			}
 			w.tasks = append(w.tasks, words)
 		case methodRead:
 			fx = append(fx, message(ev.From, methodReply, serial+" data"))
 		}
 	case sim.Tick:
-		if len(w.tasks) > 0 && now >= w.ready {
+		if len(w.tasks) > 0 && now >= w.doneAt {
 			fx = append(fx, message(0, methodTaskDone, "0 "+w.tasks[0]))
 			w.tasks = w.tasks[1:]
-			w.ready = now + taskTime
+			w.doneAt = now + taskTime
 		}
 	}
 	if len(w.tasks) == 0 {
 		return fx, sim.Never
 	}
-	return fx, w.ready
+	return fx, w.doneAt
 }

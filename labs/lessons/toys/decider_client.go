@@ -7,39 +7,39 @@ import (
 // deciderClient asks for a job, a chunk or a request to be done, in the way of
 // the service's variant.
 type deciderClient struct {
-	op, arg string
-	place   map[string]place // chunks whose worker it remembers
-	target  int
-	reading bool
-	serving int // vmft: the twin it believes to serve
+	op, arg   string
+	locations map[string]chunkLocation // chunks whose worker it remembers
+	target    int
+	reading   bool
+	primary   int // vmft: the twin it believes to serve
 }
 
-type place struct {
-	worker int
-	until  sim.Time
+type chunkLocation struct {
+	worker    int
+	expiresAt sim.Time
 }
 
 const (
-	rememberFor = 2 * sim.Second
-	passOver    = 300 * sim.Millisecond
+	locationLifetime = 2 * sim.Second
+	failoverTimeout  = 300 * sim.Millisecond
 )
 
-func (d *deciderClient) begin(c *caller, op, arg string, _ int) {
+func (d *deciderClient) begin(c *clientNode, op, arg string, _ int) {
 	d.op = op
 	d.arg = arg
 	d.reading = false
 	switch op {
 	case "job":
-		c.askAs(0, methodJob, arg, everyAsk)
+		c.callWithSerial(0, methodJob, arg, resendInterval)
 	case "read":
-		if p, ok := d.place[arg]; ok && c.now < p.until {
+		if p, ok := d.locations[arg]; ok && c.now < p.expiresAt {
 			d.read(c, p.worker)
 			return
 		}
-		c.ask(0, methodWhere, arg, everyAsk)
+		c.call(0, methodWhere, arg, resendInterval)
 	case "request":
-		if d.serving == 0 {
-			d.serving = 1
+		if d.primary == 0 {
+			d.primary = 1
 		}
 		d.request(c)
 	default:
@@ -47,38 +47,38 @@ func (d *deciderClient) begin(c *caller, op, arg string, _ int) {
 	}
 }
 
-func (d *deciderClient) read(c *caller, worker int) {
+func (d *deciderClient) read(c *clientNode, worker int) {
 	d.reading = true
 	d.target = worker
-	c.ask(worker, methodRead, d.arg, everyAsk)
-	c.at = c.now + passOver
+	c.call(worker, methodRead, d.arg, resendInterval)
+	c.alarmAt = c.now + failoverTimeout
 }
 
-func (d *deciderClient) request(c *caller) {
-	c.askAs(d.serving, methodRequest, d.arg, everyAsk)
-	c.at = c.now + passOver
+func (d *deciderClient) request(c *clientNode) {
+	c.callWithSerial(d.primary, methodRequest, d.arg, resendInterval)
+	c.alarmAt = c.now + failoverTimeout
 }
 
-func (d *deciderClient) answer(c *caller, words string) {
+func (d *deciderClient) onReply(c *clientNode, words string) {
 	if d.op == "read" && !d.reading {
-		if d.place == nil {
-			d.place = map[string]place{}
+		if d.locations == nil {
+			d.locations = map[string]chunkLocation{}
 		}
-		worker := max(c.set.nodeOf(words), 1)
-		d.place[d.arg] = place{worker, c.now + rememberFor}
+		worker := max(c.settings.nodeOf(words), 1)
+		d.locations[d.arg] = chunkLocation{worker, c.now + locationLifetime}
 		d.read(c, worker)
 		return
 	}
 	c.finish(words)
 }
 
-// alarm goes on to the next server after a silence.
-func (d *deciderClient) alarm(c *caller) {
+// onAlarm goes on to the next server after a silence.
+func (d *deciderClient) onAlarm(c *clientNode) {
 	switch d.op {
 	case "read":
 		d.read(c, 1+d.target%max(1, c.servers-1))
 	case "request":
-		d.serving = 3 - d.serving
+		d.primary = 3 - d.primary
 		d.request(c)
 	}
 }

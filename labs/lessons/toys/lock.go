@@ -20,7 +20,7 @@ func (s *lockServer) Step(_ sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Eff
 	switch ev.Kind {
 	case sim.Boot:
 		s.holder = string(ev.Boot.Disk.State)
-		fx = s.show(fx)
+		fx = s.noteHolder(fx)
 	case sim.Receive:
 		serial, who, _ := strings.Cut(string(ev.Msg.Body), " ")
 		answer := "yes"
@@ -28,92 +28,92 @@ func (s *lockServer) Step(_ sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Eff
 		case ev.Msg.Method == methodTestAndSet && s.holder != "" && s.holder != who:
 			answer = "no"
 		case ev.Msg.Method == methodTestAndSet && s.holder == "":
-			fx = s.keep(fx, who)
+			fx = s.setHolder(fx, who)
 		case ev.Msg.Method == methodFree && s.holder == who:
-			fx = s.keep(fx, "")
+			fx = s.setHolder(fx, "")
 		}
 		fx = append(fx, message(ev.From, methodReply, serial+" "+answer))
 	}
 	return fx, sim.Never
 }
 
-func (s *lockServer) keep(fx []sim.Effect, holder string) []sim.Effect {
+func (s *lockServer) setHolder(fx []sim.Effect, holder string) []sim.Effect {
 	s.holder = holder
 	fx = append(fx, sim.Effect{Kind: sim.Save, Data: []byte(holder)})
-	return s.show(fx)
+	return s.noteHolder(fx)
 }
 
-func (s *lockServer) show(fx []sim.Effect) []sim.Effect {
+func (s *lockServer) noteHolder(fx []sim.Effect) []sim.Effect {
 	return append(fx, sim.Effect{Kind: sim.Note, Text: "holder", Data: []byte(s.holder)})
 }
 
 // lockClient asks one lock server after the other.
 type lockClient struct {
-	freeing bool
-	result  string // what unlock, or freeing after a refusal, returns
-	at      int    // the server now asked
-	said    []bool // which servers said yes in this operation
+	freeing  bool
+	result   string // what unlock, or freeing after a refusal, returns
+	server   int    // the server now asked
+	acquired []bool // which servers said yes in this operation
 }
 
-func (l *lockClient) begin(c *caller, op, _ string, _ int) {
+func (l *lockClient) begin(c *clientNode, op, _ string, _ int) {
 	l.freeing = op == "unlock"
 	l.result = resultReleased
-	l.said = make([]bool, c.servers)
+	l.acquired = make([]bool, c.servers)
 	if l.freeing {
-		for i := range l.said {
-			l.said[i] = true // free them all
+		for i := range l.acquired {
+			l.acquired[i] = true // free them all
 		}
 	}
-	l.at = -1
-	l.next(c)
+	l.server = -1
+	l.callNextServer(c)
 }
 
-// next asks the next server, or ends.
-func (l *lockClient) next(c *caller) {
-	l.at++
-	for l.freeing && l.at < c.servers && !l.said[l.at] {
-		l.at++
+// callNextServer asks the next server, or ends.
+func (l *lockClient) callNextServer(c *clientNode) {
+	l.server++
+	for l.freeing && l.server < c.servers && !l.acquired[l.server] {
+		l.server++
 	}
 	method := methodTestAndSet
 	switch {
-	case l.at < c.servers && l.freeing:
+	case l.server < c.servers && l.freeing:
 		method = methodFree
-	case l.at < c.servers:
+	case l.server < c.servers:
 	case l.freeing:
 		c.finish(l.result)
 		return
 	default:
-		for _, yes := range l.said {
+		for _, yes := range l.acquired {
 			if yes {
 				c.finish(resultGranted)
 				return
 			}
 		}
-		l.at = 0 // everybody was passed over: begin again
+		l.server = 0 // everybody was passed over: begin again
 	}
-	c.ask(l.at, method, clientName(c.node, c.servers), everyAsk)
-	c.at = sim.Never
-	if c.set.GoOnAlone {
-		c.at = c.now + 300*sim.Millisecond
+	c.call(l.server, method, clientName(c.node, c.servers), resendInterval)
+	c.alarmAt = sim.Never
+	if c.settings.GoOnAlone {
+		c.alarmAt = c.now + 300*sim.Millisecond
 	}
 }
 
-func (l *lockClient) answer(c *caller, words string) {
-	c.at = sim.Never
+func (l *lockClient) onReply(c *clientNode, words string) {
+	c.alarmAt = sim.Never
 	switch {
 	case l.freeing:
 	case words == "yes":
-		l.said[l.at] = true
+		l.acquired[l.server] = true
 	default:
 		l.freeing = true
 		l.result = resultRefused
-		l.at = -1
+		l.server = -1
 	}
-	l.next(c)
+	l.callNextServer(c)
 }
 
-// alarm passes over the server that is silent.
-func (l *lockClient) alarm(c *caller) {
-	c.quiet()
-	l.next(c)
+// onAlarm passes over the server that is silent.
+func (l *lockClient) onAlarm(c *clientNode) {
+	c.cancelCall()
+	l.callNextServer(c)
 }

@@ -18,30 +18,30 @@ const (
 
 // replica is a server of the core with a key/value service on top.
 type replica struct {
-	set  *Settings
-	cfg  raft.Config
-	core *raft.Server
+	settings *Settings
+	cfg      raft.Config
+	core     *raft.Server
 	// servers is the number of all servers, members or not.
 	servers int
 	rng     *sim.RNG
-	in      raft.Message
+	inbound raft.Message
 
-	shown    raft.Status
-	observed bool
-	applied  uint64
+	lastStatus     raft.Status
+	statusReported bool
+	applied        uint64
 
-	service service
-	value   string // what a Note last said about the service
-	// waiting are the clients' operations that this server, as leader, has put
+	service  service
+	lastNote string // what a Note last said about the service
+	// pendingOps are the clients' operations that this server, as leader, has put
 	// into its log, by index; none once it leads no more.
-	waiting map[uint64]waiter
-	// reading are the reads for which a majority is being asked whether this
+	pendingOps map[uint64]pendingRequest
+	// pendingReads are the reads for which a majority is being asked whether this
 	// server still leads, by number.
-	reading map[uint64]waiter
-	reads   uint64
+	pendingReads map[uint64]pendingRequest
+	lastReadID   uint64
 }
 
-type waiter struct {
+type pendingRequest struct {
 	client int
 	serial string
 	term   uint64
@@ -56,8 +56,8 @@ func newReplica(node, servers, voters int, seed uint64, set *Settings) sim.Serve
 	if node < voters {
 		c.Members.Voters = firstServers(voters)
 	} // else it waits until a leader adds it
-	return &replica{set: set, cfg: c, servers: servers, rng: sim.NewRNG(seed, 7),
-		service: newService(), waiting: map[uint64]waiter{}, reading: map[uint64]waiter{}}
+	return &replica{settings: set, cfg: c, servers: servers, rng: sim.NewRNG(seed, 7),
+		service: newService(), pendingOps: map[uint64]pendingRequest{}, pendingReads: map[uint64]pendingRequest{}}
 }
 
 func (s *replica) Close() {}
@@ -74,16 +74,16 @@ func (s *replica) Step(at sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effec
 		if err != nil {
 			return append(fx, sim.Effect{Kind: sim.Fault, Text: sim.FaultPanic, Data: []byte(err.Error())}), sim.Never
 		}
-		fx = s.restart(fx)
+		fx = s.restoreFromDisk(fx)
 	case sim.Tick:
 		s.core.Tick(now)
 	case sim.Receive:
 		switch ev.Msg.Method {
 		case methodPut, methodGet:
-			fx = s.operate(now, ev.From, ev.Msg.Method, string(ev.Msg.Body), fx)
+			fx = s.handleClientRequest(now, ev.From, ev.Msg.Method, string(ev.Msg.Body), fx)
 		default:
-			if err := raft.DecodeMessage(ev.Msg.Body, &s.in); err == nil {
-				_ = s.core.Step(now, &s.in) // misdirected: impossible here
+			if err := raft.DecodeMessage(ev.Msg.Body, &s.inbound); err == nil {
+				_ = s.core.Step(now, &s.inbound) // misdirected: impossible here
 			}
 		}
 	case sim.RequestOp:
@@ -95,9 +95,9 @@ func (s *replica) Step(at sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effec
 				respond.Data = []byte(err.Error())
 			}
 		case OpTimeOut:
-			timeOut(s.core, now)
+			fireElectionTimer(s.core, now)
 		case OpTune:
-			tune(s.core, s.set.config(), now, s.rng.Uint64())
+			reconfigure(s.core, s.settings.config(), now, s.rng.Uint64())
 		case OpMembers:
 			err := s.core.ChangeMembership(now, firstServers(int(ev.Req.Index)), nil)
 			respond = &sim.Effect{Kind: sim.Respond, ID: ev.Req.ID, Flag: err == nil}
@@ -106,14 +106,14 @@ func (s *replica) Step(at sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effec
 			}
 		}
 	}
-	fx = s.effects(fx, respond)
+	fx = s.drainCore(fx, respond)
 	return fx, sim.Time(s.core.Deadline())
 }
 
-// operate takes in a client's "serial op key value".
-func (s *replica) operate(now time.Duration, client int, method, body string, fx []sim.Effect) []sim.Effect {
+// handleClientRequest takes in a client's "serial op key value".
+func (s *replica) handleClientRequest(now time.Duration, client int, method, body string, fx []sim.Effect) []sim.Effect {
 	serial, op, _ := strings.Cut(body, " ")
-	for _, pending := range []map[uint64]waiter{s.waiting, s.reading} {
+	for _, pending := range []map[uint64]pendingRequest{s.pendingOps, s.pendingReads} {
 		for _, w := range pending {
 			if w.client == client && w.serial == serial {
 				return fx // asked again: it is on its way
@@ -122,80 +122,80 @@ func (s *replica) operate(now time.Duration, client int, method, body string, fx
 	}
 	if key, isGet := strings.CutPrefix(op, "get "); method == methodGet && isGet {
 		switch {
-		case s.set.Reads == ReadsAny, s.set.Reads == ReadsLeader && s.shown.Role == raft.Leader:
+		case s.settings.Reads == ReadsAny, s.settings.Reads == ReadsLeader && s.lastStatus.Role == raft.Leader:
 			return append(fx, message(client, methodReply, serial+" = "+s.service.values[key]))
-		case s.set.Reads == ReadsIndex:
-			s.reads++
-			err := s.core.ReadIndex(now, s.reads)
+		case s.settings.Reads == ReadsIndex:
+			s.lastReadID++
+			err := s.core.ReadIndex(now, s.lastReadID)
 			if err == nil {
-				s.reading[s.reads] = waiter{client: client, serial: serial, key: key}
+				s.pendingReads[s.lastReadID] = pendingRequest{client: client, serial: serial, key: key}
 				return fx
 			}
 			if err == raft.ErrNotLeader {
-				return append(fx, s.elsewhere(client, serial))
+				return append(fx, s.redirect(client, serial))
 			}
 			// It does not know what is committed before an entry of its own term
 			// is; the read, put into the log, is that entry.
 		}
 	}
-	if op == "lock" && s.set.Lease > 0 {
+	if op == "lock" && s.settings.Lease > 0 {
 		// The leader's clock decides, so that the lease ends alike on all servers.
-		op += " " + span(now, now+s.set.Lease)
+		op += " " + formatInterval(now, now+s.settings.Lease)
 	}
 	// The entry ends with who asked for it, so that it is carried out once.
 	entry := op + " #" + clientName(client, s.servers) + "." + serial
 	index, term, err := s.core.Propose(now, []byte(entry))
 	switch err {
 	case nil:
-		s.waiting[index] = waiter{client: client, serial: serial, term: term}
+		s.pendingOps[index] = pendingRequest{client: client, serial: serial, term: term}
 		return fx
 	case raft.ErrNotLeader:
-		return append(fx, s.elsewhere(client, serial))
+		return append(fx, s.redirect(client, serial))
 	default:
 		return append(fx, message(client, methodReply, serial+" busy"))
 	}
 }
 
-// elsewhere tells a client whom to ask instead of this server.
-func (s *replica) elsewhere(client int, serial string) sim.Effect {
+// redirect tells a client whom to ask instead of this server.
+func (s *replica) redirect(client int, serial string) sim.Effect {
 	answer := "nobody"
 	if lead := s.core.Status().Lead; lead != raft.None && lead != s.cfg.ID {
-		answer = "ask " + s.set.serverName(int(lead)-1)
+		answer = "ask " + s.settings.serverName(int(lead)-1)
 	}
 	return message(client, methodReply, serial+" "+answer)
 }
 
-// answer gives the reads that a majority has confirmed their values, and sends
+// answerReads gives the reads that a majority has confirmed their values, and sends
 // those away that it has not.
-func (s *replica) answer(fx []sim.Effect, reads []raft.Read) []sim.Effect {
+func (s *replica) answerReads(fx []sim.Effect, reads []raft.Read) []sim.Effect {
 	for _, r := range reads {
-		w := s.reading[r.ID]
-		delete(s.reading, r.ID)
+		w := s.pendingReads[r.ID]
+		delete(s.pendingReads, r.ID)
 		if r.OK {
 			fx = append(fx, message(w.client, methodReply, w.serial+" = "+s.service.values[w.key]))
 		} else {
-			fx = append(fx, s.elsewhere(w.client, w.serial))
+			fx = append(fx, s.redirect(w.client, w.serial))
 		}
 	}
 	return fx
 }
 
-// effects returns the effects of the core as effects of the simulation, in order.
-func (s *replica) effects(fx []sim.Effect, respond *sim.Effect) []sim.Effect {
-	fx = s.round(fx, respond)
-	for s.compact() {
-		fx = s.round(fx, nil)
+// drainCore returns the effects of the core as effects of the simulation, in order.
+func (s *replica) drainCore(fx []sim.Effect, respond *sim.Effect) []sim.Effect {
+	fx = s.appendCoreEffects(fx, respond)
+	for s.maybeCompact() {
+		fx = s.appendCoreEffects(fx, nil)
 	}
 	return fx
 }
 
-// round carries out one batch of the core's effects.
-func (s *replica) round(fx []sim.Effect, respond *sim.Effect) []sim.Effect {
+// appendCoreEffects carries out one batch of the core's effects.
+func (s *replica) appendCoreEffects(fx []sim.Effect, respond *sim.Effect) []sim.Effect {
 	out := s.core.Effects()
 	fx = save(fx, out)
-	fx = s.observe(fx)
-	if s.shown.Role != raft.Leader {
-		clear(s.waiting)
+	fx = s.reportStatus(fx)
+	if s.lastStatus.Role != raft.Leader {
+		clear(s.pendingOps)
 	}
 	if respond != nil {
 		fx = append(fx, *respond)
@@ -214,23 +214,23 @@ func (s *replica) round(fx []sim.Effect, respond *sim.Effect) []sim.Effect {
 	for i := range out.Apply {
 		fx = s.apply(fx, &out.Apply[i])
 	}
-	fx = s.answer(fx, out.Reads)
-	return s.observe(fx)
+	fx = s.answerReads(fx, out.Reads)
+	return s.reportStatus(fx)
 }
 
 func (s *replica) apply(fx []sim.Effect, e *raft.Entry) []sim.Effect {
 	s.applied = e.Index
-	data := text(e)
+	data := entryText(e)
 	fx = append(fx, sim.Effect{Kind: sim.Apply, Index: e.Index, Term: e.Term, Data: data})
 	op, who, byClient := strings.Cut(string(data), " #")
 	if !byClient {
 		return fx
 	}
 	client, serial, _ := strings.Cut(who, ".")
-	result := s.service.do(client, serial, op, s.set.Sessions != SessionsNone)
+	result := s.service.execute(client, serial, op, s.settings.Sessions != SessionsNone)
 	fx = s.noteValue(fx)
-	if w, ok := s.waiting[e.Index]; ok {
-		delete(s.waiting, e.Index)
+	if w, ok := s.pendingOps[e.Index]; ok {
+		delete(s.pendingOps, e.Index)
 		if w.term == e.Term && w.serial == serial {
 			fx = append(fx, message(w.client, methodReply, serial+" = "+result))
 		}
@@ -242,33 +242,33 @@ func (s *replica) apply(fx []sim.Effect, e *raft.Entry) []sim.Effect {
 const NoteValue = "value"
 
 func (s *replica) noteValue(fx []sim.Effect) []sim.Effect {
-	shown := s.service.shown()
-	if shown == s.value {
+	shown := s.service.summary()
+	if shown == s.lastNote {
 		return fx
 	}
-	s.value = shown
+	s.lastNote = shown
 	return append(fx, sim.Effect{Kind: sim.Note, Text: NoteValue, Data: []byte(shown)})
 }
 
 var roles = [...]sim.Role{raft.Follower: sim.Follower, raft.PreCandidate: sim.PreCandidate,
 	raft.Candidate: sim.Candidate, raft.Leader: sim.Leader}
 
-func (s *replica) observe(fx []sim.Effect) []sim.Effect {
+func (s *replica) reportStatus(fx []sim.Effect) []sim.Effect {
 	st := s.core.Status()
 	st.Applied = s.applied
-	if s.observed && st == s.shown {
+	if s.statusReported && st == s.lastStatus {
 		return fx
 	}
-	s.shown, s.observed = st, true
+	s.lastStatus, s.statusReported = st, true
 	return append(fx, sim.Effect{Kind: sim.Observe, Status: sim.Status{
 		Term: st.Term, Role: roles[st.Role], Full: true, Vote: int(st.Vote) - 1, Lead: int(st.Lead) - 1,
 		Commit: st.Commit, Applied: st.Applied, First: st.First, Last: st.Last, Deadline: sim.Time(st.Deadline)}})
 }
 
-func logWrite(fx []sim.Effect, index uint64, entries []raft.Entry) []sim.Effect {
+func reportLogWrite(fx []sim.Effect, index uint64, entries []raft.Entry) []sim.Effect {
 	shown := make([]sim.LogEntry, len(entries))
 	for i, e := range entries {
-		shown[i] = sim.LogEntry{Term: e.Term, Data: text(&e)}
+		shown[i] = sim.LogEntry{Term: e.Term, Data: entryText(&e)}
 	}
 	return append(fx, sim.Effect{Kind: sim.LogWrite, Index: index, Entries: shown})
 }

@@ -10,17 +10,17 @@ import (
 // service is what a replica makes of its log: a key/value store and one lock.
 // It is a state machine: equal logs give equal services.
 type service struct {
-	values map[string]string
-	last   string // the key that was written last
-	holder string // of the lock: a client's name, or "" for nobody
-	until  int    // when the holder's lease ends, in ms; 0: never
-	token  int    // the fencing token of the last lease
-	// done is the last operation of each client, which has one at a time. Asked
+	values   map[string]string
+	lastKey  string // the key that was written last
+	holder   string // of the lock: a client's name, or "" for nobody
+	leaseEnd int    // when the holder's lease ends, in ms; 0: never
+	token    int    // the fencing token of the last lease
+	// sessions is the last operation of each client, which has one at a time. Asked
 	// again, it is answered again and not done again (section 8 of the paper).
-	done map[string]outcome
+	sessions map[string]session
 }
 
-type outcome struct{ serial, result string }
+type session struct{ serial, result string }
 
 // Results of lock, unlock and write.
 const (
@@ -29,17 +29,17 @@ const (
 	resultReleased = "released"
 )
 
-// guarded is the key that write changes: the file that the lock protects.
-const guarded = "file"
+// guardedKey is the key that write changes: the file that the lock protects.
+const guardedKey = "file"
 
 func newService() service {
-	return service{values: map[string]string{}, done: map[string]outcome{}}
+	return service{values: map[string]string{}, sessions: map[string]session{}}
 }
 
-// do carries out a client's operation, "put x 1". If remember is set, it does so
+// execute carries out a client's operation, "put x 1". If remember is set, it does so
 // only once per serial.
-func (s *service) do(client, serial, op string, remember bool) (result string) {
-	if d := s.done[client]; remember && d.serial == serial {
+func (s *service) execute(client, serial, op string, deduplicate bool) (result string) {
+	if d := s.sessions[client]; deduplicate && d.serial == serial {
 		return d.result
 	}
 	verb, rest, _ := strings.Cut(op, " ")
@@ -51,7 +51,7 @@ func (s *service) do(client, serial, op string, remember bool) (result string) {
 	case "get":
 		result = s.values[rest]
 	case "add":
-		result = strconv.Itoa(number(s.values[key]) + number(value))
+		result = strconv.Itoa(atoiOrZero(s.values[key]) + atoiOrZero(value))
 		s.write(key, result)
 	case "lock": // test-and-set
 		result = s.lock(client, rest)
@@ -61,60 +61,60 @@ func (s *service) do(client, serial, op string, remember bool) (result string) {
 		}
 		result = resultReleased
 	case "write": // a value, and the client's token if it sends one
-		if value != "" && number(value) < s.token {
+		if value != "" && atoiOrZero(value) < s.token {
 			result = resultRefused
 			break
 		}
-		s.write(guarded, key)
+		s.write(guardedKey, key)
 	}
-	s.done[client] = outcome{serial, result}
+	s.sessions[client] = session{serial, result}
 	return result
 }
 
-func (s *service) write(key, value string) { s.values[key], s.last = value, key }
+func (s *service) write(key, value string) { s.values[key], s.lastKey = value, key }
 
-// shown is what a page shows of the state: "x = 3", or "" before the first write.
-func (s *service) shown() string {
-	if s.last == "" {
+// summary is what a page shows of the state: "x = 3", or "" before the first write.
+func (s *service) summary() string {
+	if s.lastKey == "" {
 		return ""
 	}
-	return s.last + " = " + s.values[s.last]
+	return s.lastKey + " = " + s.values[s.lastKey]
 }
 
 // lock gives the lock to a client if it is free. lease is when the request came
 // and when a lease ends that begins then, "1200-3200", or "".
 func (s *service) lock(client, lease string) string {
 	from, until, leased := strings.Cut(lease, "-")
-	if s.holder != "" && s.holder != client && (!leased || number(from) < s.until) {
+	if s.holder != "" && s.holder != client && (!leased || atoiOrZero(from) < s.leaseEnd) {
 		return resultRefused
 	}
 	s.holder = client
 	if !leased {
 		return resultGranted
 	}
-	s.until = number(until)
+	s.leaseEnd = atoiOrZero(until)
 	s.token++
 	return resultGranted + " " + strconv.Itoa(s.token)
 }
 
-// number reads a number; 0 if it is none.
-func number(text string) int {
+// atoiOrZero reads a number; 0 if it is none.
+func atoiOrZero(text string) int {
 	n, _ := strconv.Atoi(text)
 	return n
 }
 
 // snapshot writes the state as text, a line for each part of it. Without
 // sessions, what was done for each client is left out.
-func (s *service) snapshot(sessions bool) []byte {
+func (s *service) snapshot(withSessions bool) []byte {
 	var b strings.Builder
 	line := func(words ...string) { b.WriteString(strings.Join(words, " ") + "\n") }
 	for _, key := range slices.Sorted(maps.Keys(s.values)) {
 		line("value", key, s.values[key])
 	}
-	line("lock", strconv.Itoa(s.until), strconv.Itoa(s.token), s.holder)
-	if sessions {
-		for _, client := range slices.Sorted(maps.Keys(s.done)) {
-			line("done", client, s.done[client].serial, s.done[client].result)
+	line("lock", strconv.Itoa(s.leaseEnd), strconv.Itoa(s.token), s.holder)
+	if withSessions {
+		for _, client := range slices.Sorted(maps.Keys(s.sessions)) {
+			line("done", client, s.sessions[client].serial, s.sessions[client].result)
 		}
 	}
 	return []byte(b.String())
@@ -131,10 +131,10 @@ func (s *service) restore(snapshot []byte) {
 			s.write(first, rest)
 		case "lock":
 			token, holder, _ := strings.Cut(rest, " ")
-			s.until, s.token, s.holder = number(first), number(token), holder
+			s.leaseEnd, s.token, s.holder = atoiOrZero(first), atoiOrZero(token), holder
 		case "done":
 			serial, result, _ := strings.Cut(rest, " ")
-			s.done[first] = outcome{serial, result}
+			s.sessions[first] = session{serial, result}
 		}
 	}
 }

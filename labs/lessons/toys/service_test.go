@@ -8,22 +8,22 @@ import (
 func TestASnapshotHoldsTheWholeService(t *testing.T) {
 	s := newService()
 	for serial, op := range []string{"put x a b", "add y 3", "lock 100-2100", "write red 1"} {
-		s.do("C1", string(rune('1'+serial)), op, true)
+		s.execute("C1", string(rune('1'+serial)), op, true)
 	}
-	s.do("C2", "1", "lock 200-2200", true) // refused: its answer belongs to the session
+	s.execute("C2", "1", "lock 200-2200", true) // refused: its answer belongs to the session
 
 	var restored service
 	restored.restore(s.snapshot(true))
-	restored.last = s.last // only says what a page shows
+	restored.lastKey = s.lastKey // only says what a page shows
 	if !reflect.DeepEqual(restored, s) {
 		t.Errorf("restored %+v, expected %+v", restored, s)
 	}
-	if result := restored.do("C1", "4", "write red 1", true); result != "ok" || restored.values[guarded] != "red" {
+	if result := restored.execute("C1", "4", "write red 1", true); result != "ok" || restored.values[guardedKey] != "red" {
 		t.Errorf("a repeated request returned %q", result)
 	}
 	restored.restore(s.snapshot(false))
-	if len(restored.done) != 0 {
-		t.Errorf("a snapshot without sessions has %v", restored.done)
+	if len(restored.sessions) != 0 {
+		t.Errorf("a snapshot without sessions has %v", restored.sessions)
 	}
 }
 
@@ -36,7 +36,7 @@ func TestAnExpiredLeaseCanBeTaken(t *testing.T) {
 		{"C1", "write red 1", "refused"},
 		{"C1", "write red", "ok"}, // without a token, nothing stops it
 	} {
-		if got := s.do(c.client, "", c.op, false); got != c.want {
+		if got := s.execute(c.client, "", c.op, false); got != c.want {
 			t.Errorf("%s: %s returned %q, expected %q", c.client, c.op, got, c.want)
 		}
 	}

@@ -102,13 +102,13 @@ func New(kind string, servers int, set *Settings) sim.Factory {
 		case kind == KindRaft && !client:
 			return newReplica(node, servers, voters, seed, set)
 		case kind == KindRaft:
-			return newCaller(node, servers, set, &kvClient{})
+			return newClientNode(node, servers, set, &kvClient{})
 		case kind == KindLock && !client:
 			return &lockServer{}
 		case kind == KindLock:
-			return newCaller(node, servers, set, &lockClient{})
+			return newClientNode(node, servers, set, &lockClient{})
 		case client:
-			return newCaller(node, servers, set, &deciderClient{})
+			return newClientNode(node, servers, set, &deciderClient{})
 		default:
 			return newDeciderServer(node, servers, set)
 		}

@@ -8,17 +8,17 @@ import (
 	"github.com/raftlab/raftlab/raft"
 )
 
-// compact replaces the log by a snapshot if it is time, and reports whether it did.
-func (s *replica) compact() bool {
-	every := uint64(s.set.SnapshotEvery)
+// maybeCompact replaces the log by a snapshot if it is time, and reports whether it did.
+func (s *replica) maybeCompact() bool {
+	every := uint64(s.settings.SnapshotEvery)
 	if every == 0 || s.applied < s.core.Status().First+every-1 {
 		return false
 	}
-	return s.core.Compact(s.applied, s.service.snapshot(s.set.Sessions == SessionsSaved)) == nil
+	return s.core.Compact(s.applied, s.service.snapshot(s.settings.Sessions == SessionsSaved)) == nil
 }
 
-// restart loads the service from the snapshot on disk, and shows the log there.
-func (s *replica) restart(fx []sim.Effect) []sim.Effect {
+// restoreFromDisk loads the service from the snapshot on disk, and shows the log there.
+func (s *replica) restoreFromDisk(fx []sim.Effect) []sim.Effect {
 	st := s.core.Status()
 	if snap := s.core.Snapshot(); snap.Index > 0 {
 		s.applied = snap.Index
@@ -27,7 +27,7 @@ func (s *replica) restart(fx []sim.Effect) []sim.Effect {
 		fx = s.noteValue(fx)
 	}
 	if st.Last >= st.First {
-		fx = logWrite(fx, st.First, s.core.Entries(st.First, st.Last))
+		fx = reportLogWrite(fx, st.First, s.core.Entries(st.First, st.Last))
 	}
 	return fx
 }
@@ -45,14 +45,14 @@ func save(fx []sim.Effect, out *raft.Effects) []sim.Effect {
 		fx = append(fx, sim.Effect{Kind: sim.WriteAhead, Data: raft.AppendRecord(nil, out)})
 	}
 	if len(out.Append) > 0 {
-		fx = logWrite(fx, out.Append[0].Index, out.Append)
+		fx = reportLogWrite(fx, out.Append[0].Index, out.Append)
 	}
 	return fx
 }
 
-// text is what an entry shows: a command as it is, a membership as "members 5",
+// entryText is what an entry shows: a command as it is, a membership as "members 5",
 // and "members 3+5" while the change is under way.
-func text(e *raft.Entry) []byte {
+func entryText(e *raft.Entry) []byte {
 	if e.Kind != raft.MembershipChange {
 		return e.Data
 	}
@@ -75,7 +75,7 @@ func firstServers(n int) []raft.ID {
 	return ids
 }
 
-// span writes a stretch of time as "1200-3200", in milliseconds.
-func span(from, to time.Duration) string {
+// formatInterval writes a stretch of time as "1200-3200", in milliseconds.
+func formatInterval(from, to time.Duration) string {
 	return strconv.FormatInt(from.Milliseconds(), 10) + "-" + strconv.FormatInt(to.Milliseconds(), 10)
 }

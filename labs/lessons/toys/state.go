@@ -34,7 +34,7 @@ func StateOf(s sim.Server) State {
 		return out
 	case *lockServer:
 		return State{Note: "holder " + s.holder}
-	case *twin:
+	case *vmftServer:
 		return State{Note: s.role}
 	case *decider:
 		return State{Note: "decider " + s.winner}

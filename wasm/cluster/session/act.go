@@ -21,7 +21,7 @@ func (s *Session) Act(line string) (string, error) {
 	}
 	a, err := s.script.parseAction(line)
 	if err == nil {
-		err = s.do(&a)
+		err = s.execute(&a)
 	}
 	if err == ErrNobody {
 		return "", err
@@ -35,15 +35,15 @@ func (s *Session) Act(line string) (string, error) {
 	return a.String(), nil
 }
 
-// do executes an action that parseAction has accepted, and gives its nodes their fixed names.
-func (s *Session) do(a *action.Action) error {
-	nodes, err := s.pin(a.Nodes)
+// execute executes an action that parseAction has accepted, and gives its nodes their fixed names.
+func (s *Session) execute(a *action.Action) error {
+	nodes, err := s.resolveNames(a.Nodes)
 	if err != nil {
 		return err
 	}
 	switch a.Verb {
 	case "set":
-		return s.setNow(*a)
+		return s.executeSet(*a)
 	case "crash":
 		s.crash(nodes[0], *a)
 	case "restart":
@@ -57,7 +57,7 @@ func (s *Session) do(a *action.Action) error {
 	case "healAll":
 		s.cluster.Heal(-1, -1)
 	case "cut", "heal":
-		return s.cut(*a)
+		return s.cutOrHeal(*a)
 	case "partition":
 		return s.partition(a)
 	case "drop", "delay", "duplicate":
@@ -79,9 +79,9 @@ func (s *Session) do(a *action.Action) error {
 	return nil
 }
 
-// pin returns the nodes that names currently stand for, and replaces the names with the fixed ones.
+// resolveNames returns the nodes that names currently stand for, and replaces the names with the fixed ones.
 // It skips "all" and "rest".
-func (s *Session) pin(names []string) (nodes []int, err error) {
+func (s *Session) resolveNames(names []string) (nodes []int, err error) {
 	for i, name := range names {
 		if name == "all" || name == "rest" {
 			continue
@@ -116,12 +116,12 @@ func (s *Session) crash(n int, a action.Action) {
 	}
 }
 
-// cut cuts or heals the links from one group to another.
-func (s *Session) cut(a action.Action) error {
+// cutOrHeal cuts or heals the links from one group to another.
+func (s *Session) cutOrHeal(a action.Action) error {
 	var ends [2][]int
 	for i, names := range a.Groups {
 		var err error
-		ends[i], err = s.pin(names)
+		ends[i], err = s.resolveNames(names)
 		if err != nil {
 			return err
 		}
@@ -151,7 +151,7 @@ func (s *Session) partition(a *action.Action) error {
 	group := map[int]int{}
 	rest := -1
 	for g, names := range a.Groups {
-		nodes, err := s.pin(names)
+		nodes, err := s.resolveNames(names)
 		if err != nil {
 			return err
 		}

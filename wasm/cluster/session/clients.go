@@ -14,9 +14,9 @@ import (
 // does: a get must not return a value that was already replaced when the get started.
 const FreshReads check.Property = "Fresh Reads"
 
-// reads checks FreshReads for the clients' puts and gets. It reports nothing if it is not sure.
+// readChecker checks FreshReads for the clients' puts and gets. It reports nothing if it is not sure.
 // If a value was put twice, it assumes the later put.
-type reads struct {
+type readChecker struct {
 	servers  int
 	running  map[uint64]op // operations that have not returned
 	puts     map[string][]*put
@@ -35,30 +35,30 @@ type op struct {
 // put is a write. All gets that start after since must see it, because it had returned by then,
 // or a get had returned its value.
 type put struct {
-	client         int
-	value          string
-	invoked, since sim.Time
+	client             int
+	value              string
+	invoked, visibleAt sim.Time
 }
 
-func newReads(servers int) *reads {
-	return &reads{servers: servers, running: map[uint64]op{}, puts: map[string][]*put{}}
+func newReadChecker(servers int) *readChecker {
+	return &readChecker{servers: servers, running: map[uint64]op{}, puts: map[string][]*put{}}
 }
 
-// take returns the violations since the last call.
-func (c *reads) take() []sim.Record {
-	news := c.pending
+// takeViolations returns the violations since the last call.
+func (c *readChecker) takeViolations() []sim.Record {
+	violations := c.pending
 	c.pending = nil
-	return news
+	return violations
 }
 
 // Watch implements sim.Watcher.
-func (c *reads) Watch(r *sim.Record) {
+func (c *readChecker) Watch(r *sim.Record) {
 	switch r.Kind {
 	case sim.RecInvoke:
 		key, value, _ := strings.Cut(string(r.Data), " ")
 		o := op{client: r.Peer, verb: r.Name, key: key, invoked: r.T}
 		if o.verb == "put" {
-			o.put = &put{client: r.Peer, value: value, invoked: r.T, since: sim.Never}
+			o.put = &put{client: r.Peer, value: value, invoked: r.T, visibleAt: sim.Never}
 			c.puts[key] = append(c.puts[key], o.put)
 		}
 		c.running[r.ID] = o
@@ -68,7 +68,7 @@ func (c *reads) Watch(r *sim.Record) {
 		switch {
 		case !ok:
 		case o.put != nil:
-			o.put.since = min(o.put.since, r.T)
+			o.put.visibleAt = min(o.put.visibleAt, r.T)
 		case o.verb == "get":
 			c.checkGet(&o, string(r.Data), r.T)
 		}
@@ -76,23 +76,23 @@ func (c *reads) Watch(r *sim.Record) {
 }
 
 // checkGet checks a get that returned value at time t.
-func (c *reads) checkGet(o *op, value string, t sim.Time) {
+func (c *readChecker) checkGet(o *op, value string, t sim.Time) {
 	// Every key begins with the empty value, written before time itself.
-	from := []*put{{client: -1, invoked: -1, since: -1}}
+	sources := []*put{{client: -1, invoked: -1, visibleAt: -1}}
 	if value != "" {
-		from = nil
+		sources = nil
 	}
 	for _, p := range c.puts[o.key] {
 		if p.value == value {
-			from = append(from, p)
+			sources = append(sources, p)
 		}
 	}
 	var newer *put
-	for _, p := range from {
-		later := c.overwritten(o, p)
+	for _, p := range sources {
+		later := c.findOverwrite(o, p)
 		if later == nil {
-			if len(from) == 1 && p.client >= 0 {
-				p.since = min(p.since, t) // this put has been seen
+			if len(sources) == 1 && p.client >= 0 {
+				p.visibleAt = min(p.visibleAt, t) // this put has been seen
 			}
 			return
 		}
@@ -110,10 +110,10 @@ func (c *reads) checkGet(o *op, value string, t sim.Time) {
 		Name: string(FreshReads)})
 }
 
-// overwritten returns a put that surely happened after p and before o, or nil.
-func (c *reads) overwritten(o *op, p *put) *put {
+// findOverwrite returns a put that surely happened after p and before o, or nil.
+func (c *readChecker) findOverwrite(o *op, p *put) *put {
 	for _, w := range c.puts[o.key] {
-		if p.since < w.invoked && w.since < o.invoked {
+		if p.visibleAt < w.invoked && w.visibleAt < o.invoked {
 			return w
 		}
 	}
@@ -129,18 +129,18 @@ const workStream = 3
 // startWork makes a client repeat random puts and gets, with a pause between them. A pause of 0 ends
 // that.
 func (s *Session) startWork(c int, every sim.Time) {
-	s.workShift[c]++
+	s.workGeneration[c]++
 	if every > 0 {
-		s.continueWork(c, s.workShift[c], every)
+		s.continueWork(c, s.workGeneration[c], every)
 	}
 }
 
 // continueWork starts the client's next operation, unless startWork was called again.
-func (s *Session) continueWork(c, shift int, every sim.Time) {
-	if s.workShift[c] != shift {
+func (s *Session) continueWork(c, generation int, every sim.Time) {
+	if s.workGeneration[c] != generation {
 		return
 	}
-	again := func() { s.cluster.At(s.cluster.Now()+every, func() { s.continueWork(c, shift, every) }) }
+	again := func() { s.cluster.At(s.cluster.Now()+every, func() { s.continueWork(c, generation, every) }) }
 	verb := "get"
 	arg := workKeys[s.rng.N(int64(len(workKeys)))]
 	if s.rng.Chance(0.5) {
@@ -153,11 +153,11 @@ func (s *Session) continueWork(c, shift int, every sim.Time) {
 
 // startOperation makes a client start an operation. nodes has the client, and may have the server to ask first.
 func (s *Session) startOperation(nodes []int, a action.Action) error {
-	hint := -1
+	firstServer := -1
 	if len(nodes) > 1 {
-		hint = nodes[1]
+		firstServer = nodes[1]
 	}
-	if !s.invoke(nodes[0], a.Name, strings.Join(a.Args, " "), hint, nil) {
+	if !s.invoke(nodes[0], a.Name, strings.Join(a.Args, " "), firstServer, nil) {
 		return errors.New("this client's operation is still under way")
 	}
 	return nil

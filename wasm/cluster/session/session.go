@@ -21,19 +21,19 @@ type Session struct {
 	settings toys.Settings
 	link     sim.Link // of pairs of servers; clients' links lose nothing
 
-	hasher    *sim.Recorder // hashes the run
-	recent    *sim.Recorder // keeps the records since the last Take
-	rules     *rules
-	reads     *reads
-	busy      map[int]bool // clients whose operation has not returned
-	workShift map[int]int  // how often a client was told to work by itself, or to stop
-	rng       *sim.RNG     // what clients that work by themselves do
-	lastOp    uint64
-	servers   []sim.Server // those that run, by node
+	hasher         *sim.Recorder // hashes the run
+	recent         *sim.Recorder // keeps the records since the last Take
+	safety         *safetyChecker
+	reads          *readChecker
+	busy           map[int]bool // clients whose operation has not returned
+	workGeneration map[int]int  // how often a client was told to work by itself, or to stop
+	rng            *sim.RNG     // what clients that work by themselves do
+	lastOp         uint64
+	servers        []sim.Server // those that run, by node
 }
 
 // New creates the cluster of a script and runs it until Until, or past the last action if that is
-// later. It returns an error if the script takes more than maxWork steps, because a shared link
+// later. It returns an error if the script takes more than maxReplaySteps steps, because a shared link
 // must not keep a page busy for minutes.
 func New(script *Script) (*Session, error) {
 	s := &Session{
@@ -41,7 +41,7 @@ func New(script *Script) (*Session, error) {
 			Seed: script.Seed, Exact: script.Exact, FromZero: script.FromZero, Set: script.Set, Load: script.Load},
 		settings: toys.Default(), link: sim.Link{Min: 10 * sim.Millisecond, Max: 20 * sim.Millisecond},
 		hasher: sim.NewRecorder(false), recent: sim.NewRecorder(true), busy: map[int]bool{},
-		workShift: map[int]int{}, rng: sim.NewRNG(script.Seed, workStream),
+		workGeneration: map[int]int{}, rng: sim.NewRNG(script.Seed, workStream),
 		servers: make([]sim.Server, script.Servers+script.Clients),
 	}
 	s.settings.FromZero = script.FromZero
@@ -53,19 +53,19 @@ func New(script *Script) (*Session, error) {
 	if err := s.validateSettings(); err != nil {
 		return nil, err
 	}
-	s.rules, s.reads = newRules(script.Servers), newReads(script.Servers)
+	s.safety, s.reads = newSafetyChecker(script.Servers), newReadChecker(script.Servers)
 	s.cluster = sim.New(sim.Config{
 		Servers: script.Servers, Clients: script.Clients, Seed: script.Seed, Exact: script.Exact,
-		Link: s.link, New: s.keep(toys.New(script.Kind, script.Servers, &s.settings)),
-	}, hashed{s.hasher}, watcher{s}, s.rules, s.reads)
+		Link: s.link, New: s.trackServers(toys.New(script.Kind, script.Servers, &s.settings)),
+	}, hashFilter{s.hasher}, recentWatcher{s}, s.safety, s.reads)
 	s.applyLinks(false)
 	for _, l := range script.Load {
-		if err := s.load(l); err != nil {
+		if err := s.startLoad(l); err != nil {
 			return nil, err
 		}
 	}
 	s.cluster.BootAll()
-	left := maxWork
+	left := maxReplaySteps
 	for _, a := range script.Actions {
 		if err := s.replay(a.At, &left, script); err != nil {
 			return nil, err
@@ -81,19 +81,19 @@ func New(script *Script) (*Session, error) {
 	return s, nil
 }
 
-// maxWork limits the steps of the simulation that a script may take. They take about ten seconds
+// maxReplaySteps limits the steps of the simulation that a script may take. They take about ten seconds
 // in a page, and cover hours of virtual time.
-const maxWork = 3_000_000
+const maxReplaySteps = 3_000_000
 
 // replay runs until the virtual time t, with at most left steps.
-func (s *Session) replay(t sim.Time, left *int, script *Script) error {
-	over := false
+func (s *Session) replay(t sim.Time, stepsLeft *int, script *Script) error {
+	exhausted := false
 	s.Advance(t, func() bool {
-		*left -= askEvery
-		over = *left <= 0
-		return over
+		*stepsLeft -= stopCheckInterval
+		exhausted = *stepsLeft <= 0
+		return exhausted
 	})
-	if !over {
+	if !exhausted {
 		return nil
 	}
 	end := script.Until
@@ -103,42 +103,42 @@ func (s *Session) replay(t sim.Time, left *int, script *Script) error {
 	at := s.Now()
 	s.Close()
 	return fmt.Errorf("script: it goes on to %v of the cluster's time, and %d steps, the limit, lead only to %v: share a shorter run",
-		time.Duration(end).Round(time.Second), maxWork, time.Duration(at).Round(time.Second))
+		time.Duration(end).Round(time.Second), maxReplaySteps, time.Duration(at).Round(time.Second))
 }
 
-// hashed passes those records to the recorder that a run's hash covers. Notes about a store's
+// hashFilter passes those records to the recorder that a run's hash covers. Notes about a store's
 // values follow from the others, and links from before there were such notes must stay valid.
-type hashed struct{ *sim.Recorder }
+type hashFilter struct{ *sim.Recorder }
 
-func (h hashed) Watch(r *sim.Record) {
+func (h hashFilter) Watch(r *sim.Record) {
 	if r.Kind != sim.RecNote || r.Name != toys.NoteValue {
 		h.Recorder.Watch(r)
 	}
 }
 
-// watcher passes records to the current recorder, which Take replaces.
-type watcher struct{ s *Session }
+// recentWatcher passes records to the current recorder, which Take replaces.
+type recentWatcher struct{ s *Session }
 
-func (w watcher) Watch(r *sim.Record) { w.s.recent.Watch(r) }
+func (w recentWatcher) Watch(r *sim.Record) { w.s.recent.Watch(r) }
 
 // Close releases the cluster.
 func (s *Session) Close() { s.cluster.Close() }
 
-// keep remembers the servers that a factory makes for as long as they run.
-func (s *Session) keep(factory sim.Factory) sim.Factory {
+// trackServers remembers the servers that a factory makes for as long as they run.
+func (s *Session) trackServers(factory sim.Factory) sim.Factory {
 	return func(node, life int, seed uint64) sim.Server {
 		s.servers[node] = factory(node, life, seed)
-		return running{s.servers[node], func() { s.servers[node] = nil }}
+		return trackedServer{s.servers[node], func() { s.servers[node] = nil }}
 	}
 }
 
-type running struct {
+type trackedServer struct {
 	sim.Server
-	stopped func()
+	onClose func()
 }
 
-func (r running) Close() {
-	r.stopped()
+func (r trackedServer) Close() {
+	r.onClose()
 	r.Server.Close()
 }
 
@@ -167,8 +167,8 @@ func (s *Session) Script() string {
 // Hash returns the hash of the run so far.
 func (s *Session) Hash() string { return s.hasher.Hash().String() }
 
-// askEvery is the number of steps after which Advance calls stop.
-const askEvery = 64
+// stopCheckInterval is the number of steps after which Advance calls stop.
+const stopCheckInterval = 64
 
 // Advance runs the cluster up to and including the virtual time t. It returns earlier if stop,
 // which it calls from time to time, returns true. It always finishes the current instant, so that
@@ -177,7 +177,7 @@ func (s *Session) Advance(t sim.Time, stop func() bool) {
 	for n := 1; s.cluster.Next() <= t; n++ {
 		s.cluster.Step()
 		s.emitViolations()
-		if stop != nil && n%askEvery == 0 && stop() {
+		if stop != nil && n%stopCheckInterval == 0 && stop() {
 			s.finishInstant()
 			return
 		}
@@ -204,10 +204,10 @@ func (s *Session) finishInstant() {
 
 // emitViolations adds new violations to the trace.
 func (s *Session) emitViolations() {
-	for _, v := range s.rules.take() {
+	for _, v := range s.safety.takeViolations() {
 		s.cluster.Emit(v)
 	}
-	for _, v := range s.reads.take() {
+	for _, v := range s.reads.takeViolations() {
 		s.cluster.Emit(v)
 	}
 }
@@ -233,8 +233,8 @@ func (s *Session) Flights() []float64 {
 	return list
 }
 
-// load starts an operation that a client repeats.
-func (s *Session) load(l Load) error {
+// startLoad starts an operation that a client repeats.
+func (s *Session) startLoad(l Load) error {
 	client, err := s.resolve(l.Client)
 	if err != nil || client < s.script.Servers {
 		return errors.New("script: load " + l.Client + ": expected a client")
@@ -250,7 +250,7 @@ func (s *Session) load(l Load) error {
 }
 
 // invoke starts an operation of a client. It returns false if the client is down or busy.
-func (s *Session) invoke(client int, op, arg string, hint int, done func()) bool {
+func (s *Session) invoke(client int, op, arg string, firstServer int, done func()) bool {
 	if s.busy[client] || !s.cluster.Up(client) {
 		return false
 	}
@@ -258,7 +258,7 @@ func (s *Session) invoke(client int, op, arg string, hint int, done func()) bool
 	id := s.lastOp
 	s.busy[client] = true
 	s.cluster.Emit(sim.Record{Kind: sim.RecInvoke, Node: -1, Peer: client, ID: id, Name: op, Data: []byte(arg)})
-	s.cluster.Request(client, op, uint64(hint+1), []byte(arg), func(e *sim.Effect) {
+	s.cluster.Request(client, op, uint64(firstServer+1), []byte(arg), func(e *sim.Effect) {
 		s.busy[client] = false
 		s.cluster.Emit(sim.Record{Kind: sim.RecReturn, Node: -1, Peer: client, ID: id, Data: e.Data})
 		if done != nil {
@@ -286,7 +286,7 @@ func (s *Session) Trace() []byte {
 	}
 	run := sim.NewRecorder(true)
 	for i := range all.Records {
-		hashed{run}.Watch(&all.Records[i])
+		hashFilter{run}.Watch(&all.Records[i])
 	}
 	write(run)
 	return b.Bytes()

@@ -10,7 +10,7 @@ import (
 	"github.com/raftlab/raftlab/wasm/cluster/session"
 )
 
-const five = `raftlab-cluster 1
+const fiveServers = `raftlab-cluster 1
 kind raft
 servers 5
 clients 1
@@ -31,7 +31,7 @@ func run(t *testing.T, text string) *session.Session {
 	return s
 }
 
-func do(t *testing.T, s *session.Session, lines ...string) {
+func act(t *testing.T, s *session.Session, lines ...string) {
 	t.Helper()
 	for _, line := range lines {
 		if _, err := s.Act(line); err != nil {
@@ -41,8 +41,8 @@ func do(t *testing.T, s *session.Session, lines ...string) {
 	}
 }
 
-// broken returns the first property on the trace that broke, or "".
-func broken(t *testing.T, s *session.Session) string {
+// firstViolation returns the first property on the trace that broke, or "".
+func firstViolation(t *testing.T, s *session.Session) string {
 	t.Helper()
 	tr, err := sim.DecodeTrace(s.Trace())
 	if err != nil {
@@ -57,9 +57,9 @@ func broken(t *testing.T, s *session.Session) string {
 }
 
 func TestScriptReplaysToTheSameHash(t *testing.T) {
-	s := run(t, five)
+	s := run(t, fiveServers)
 	s.Advance(2*sim.Second, nil)
-	do(t, s, "propose leader 3 a", "crash leader save", "propose leader 1 b", "restart down1",
+	act(t, s, "propose leader 3 a", "crash leader save", "propose leader 1 b", "restart down1",
 		"partition leader,follower1/rest",
 		"client C1 put - x 1", "set electionMs 200 400", "set heartbeatMs 70", "timeOut follower2", "healAll",
 		"set loss 0.1",
@@ -68,18 +68,18 @@ func TestScriptReplaysToTheSameHash(t *testing.T) {
 	if s.Hash() != again.Hash() {
 		t.Errorf("run %s, replayed %s\n%s", s.Hash(), again.Hash(), s.Script())
 	}
-	if p := broken(t, s); p != "" {
+	if p := firstViolation(t, s); p != "" {
 		t.Errorf("%s broke\n%s", p, s.Script())
 	}
 }
 
 func TestBackIsByExecution(t *testing.T) {
-	a := run(t, five)
+	a := run(t, fiveServers)
 	a.Advance(3*sim.Second, nil)
-	do(t, a, "propose leader 1 a")
+	act(t, a, "propose leader 1 a")
 	at, hash := a.Now(), a.Hash()
 	a.Advance(at+1, nil)
-	do(t, a, "crash leader")
+	act(t, a, "crash leader")
 	script, err := session.ParseScript(a.Script())
 	if err != nil {
 		t.Fatal(err)
@@ -95,8 +95,8 @@ func TestBackIsByExecution(t *testing.T) {
 }
 
 func TestTakeGivesEveryRecordOnce(t *testing.T) {
-	whole := run(t, five)
-	parts := run(t, five)
+	whole := run(t, fiveServers)
+	parts := run(t, fiveServers)
 	whole.Advance(3*sim.Second, nil)
 	n := 0
 	for parts.Now() < 3*sim.Second {
@@ -116,13 +116,13 @@ func TestTakeGivesEveryRecordOnce(t *testing.T) {
 // Without randomness in the timeouts, servers that boot together split the vote
 // again and again (section 9.3).
 func TestFixedTimeoutsSplitTheVote(t *testing.T) {
-	s := run(t, strings.Replace(five, "clients 1",
+	s := run(t, strings.Replace(fiveServers, "clients 1",
 		"clients 0\nexact\nset randomTimeouts false\nset preVote false\nset latencyMs 10 10", 1))
 	s.Advance(10*sim.Second, nil)
 	if _, err := s.Act("crash leader"); err != session.ErrNobody {
 		t.Errorf("after 10 s: %v, expected no leader", err)
 	}
-	do(t, s, "set randomTimeouts true")
+	act(t, s, "set randomTimeouts true")
 	s.Advance(s.Now()+5*sim.Second, nil)
 	if _, err := s.Act("crash leader"); err != nil {
 		t.Errorf("with random timeouts: %v, expected a leader", err)
@@ -131,35 +131,35 @@ func TestFixedTimeoutsSplitTheVote(t *testing.T) {
 
 // Without persistence a majority that restarts forgets what was committed.
 func TestWithoutPersistenceAPropertyBreaks(t *testing.T) {
-	s := run(t, strings.Replace(five, "clients 1", "clients 0\nset persistence false", 1))
+	s := run(t, strings.Replace(fiveServers, "clients 1", "clients 0\nset persistence false", 1))
 	s.Advance(2*sim.Second, nil)
-	do(t, s, "propose leader 2 a")
+	act(t, s, "propose leader 2 a")
 	for n := 1; n <= 5; n++ {
-		do(t, s, fmt.Sprintf("crash S%d", n))
+		act(t, s, fmt.Sprintf("crash S%d", n))
 	}
 	for n := 1; n <= 5; n++ {
-		do(t, s, fmt.Sprintf("restart S%d", n))
+		act(t, s, fmt.Sprintf("restart S%d", n))
 	}
 	s.Advance(s.Now()+2*sim.Second, nil)
-	do(t, s, "propose leader 1 b")
-	if p := broken(t, s); p == "" {
+	act(t, s, "propose leader 1 b")
+	if p := firstViolation(t, s); p == "" {
 		t.Error("nothing broke")
 	}
 }
 
 func TestKVClientFindsTheLeader(t *testing.T) {
-	s := run(t, five)
+	s := run(t, fiveServers)
 	s.Advance(2*sim.Second, nil)
-	do(t, s, "client C1 put - x 5", "client C1 get - x", "crash leader")
+	act(t, s, "client C1 put - x 5", "client C1 get - x", "crash leader")
 	s.Advance(s.Now()+3*sim.Second, nil)
-	do(t, s, "client C1 get - x")
+	act(t, s, "client C1 get - x")
 	s.Advance(s.Now()+2*sim.Second, nil)
-	if got, want := returns(t, s), "[ok 5 5]"; got != want {
+	if got, want := clientResults(t, s), "[ok 5 5]"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
 
-func returns(t *testing.T, s *session.Session) string {
+func clientResults(t *testing.T, s *session.Session) string {
 	t.Helper()
 	tr, err := sim.DecodeTrace(s.Trace())
 	if err != nil {
@@ -174,7 +174,7 @@ func returns(t *testing.T, s *session.Session) string {
 	return fmt.Sprint(got)
 }
 
-const three = `raftlab-cluster 1
+const threeServers = `raftlab-cluster 1
 kind raft
 servers 3
 clients 2
@@ -185,20 +185,20 @@ set checkQuorum false
 // The lock of two servers that both split, on three servers of the core: one
 // client at most holds it, and a cut or a crash stops nobody in the majority.
 func TestLockOnThreeServers(t *testing.T) {
-	s := run(t, three)
+	s := run(t, threeServers)
 	s.Advance(2*sim.Second, nil)
-	do(t, s, "partition leader,C1/follower1,follower2,C2", "client C1 lock leader", "client C2 lock -")
+	act(t, s, "partition leader,C1/follower1,follower2,C2", "client C1 lock leader", "client C2 lock -")
 	s.Advance(s.Now()+4*sim.Second, nil)
-	if got, want := returns(t, s), "[granted]"; got != want {
+	if got, want := clientResults(t, s), "[granted]"; got != want {
 		t.Fatalf("in the partition: got %s, want %s", got, want)
 	}
-	do(t, s, "healAll")
+	act(t, s, "healAll")
 	s.Advance(s.Now()+2*sim.Second, nil)
-	do(t, s, "client C2 unlock -")
+	act(t, s, "client C2 unlock -")
 	s.Advance(s.Now()+sim.Second, nil)
-	do(t, s, "crash leader", "client C1 lock -")
+	act(t, s, "crash leader", "client C1 lock -")
 	s.Advance(s.Now()+3*sim.Second, nil)
-	if got, want := returns(t, s), "[granted refused released granted]"; got != want {
+	if got, want := clientResults(t, s), "[granted refused released granted]"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
@@ -211,25 +211,25 @@ func TestReadsOfAnOldLeader(t *testing.T) {
 		{"leader", "[ok ok 1]", string(session.FreshReads)},
 		{"any", "[ok ok 1]", string(session.FreshReads)},
 	} {
-		s := run(t, three+"set reads "+c.reads+"\n")
+		s := run(t, threeServers+"set reads "+c.reads+"\n")
 		s.Advance(2*sim.Second, nil)
-		do(t, s, "client C1 put - x 1")
+		act(t, s, "client C1 put - x 1")
 		s.Advance(s.Now()+sim.Second, nil)
-		do(t, s, "partition leader,C1/follower1,follower2,C2")
+		act(t, s, "partition leader,C1/follower1,follower2,C2")
 		s.Advance(s.Now()+sim.Second, nil)
-		do(t, s, "client C2 put follower1 x 2")
+		act(t, s, "client C2 put follower1 x 2")
 		s.Advance(s.Now()+3*sim.Second, nil)
-		do(t, s, "client C1 get oldLeader x")
+		act(t, s, "client C1 get oldLeader x")
 		s.Advance(s.Now()+3*sim.Second, nil)
-		if got := returns(t, s); got != c.want {
+		if got := clientResults(t, s); got != c.want {
 			t.Errorf("%s: got %s, want %s", c.reads, got, c.want)
 		}
-		if got := broken(t, s); got != c.broken {
+		if got := firstViolation(t, s); got != c.broken {
 			t.Errorf("%s: broke %q, want %q", c.reads, got, c.broken)
 		}
-		do(t, s, "healAll")
+		act(t, s, "healAll")
 		s.Advance(s.Now()+3*sim.Second, nil)
-		if got := returns(t, s); c.broken == "" && got != "[ok ok 2]" {
+		if got := clientResults(t, s); c.broken == "" && got != "[ok ok 2]" {
 			t.Errorf("%s: after the partition got %s", c.reads, got)
 		}
 	}
@@ -237,10 +237,10 @@ func TestReadsOfAnOldLeader(t *testing.T) {
 
 // A read by index puts no entry into the log, but for the first of a term.
 func TestReadIndexWritesNothing(t *testing.T) {
-	s := run(t, three+"set reads index\n")
+	s := run(t, threeServers+"set reads index\n")
 	s.Advance(2*sim.Second, nil)
 	for range 6 {
-		do(t, s, "client C1 get - x")
+		act(t, s, "client C1 get - x")
 	}
 	tr, err := sim.DecodeTrace(s.Trace())
 	if err != nil {
@@ -255,7 +255,7 @@ func TestReadIndexWritesNothing(t *testing.T) {
 	if len(entries) != 1 {
 		t.Errorf("entries %v, want one", entries)
 	}
-	if got, want := returns(t, s), "[     ]"; got != want {
+	if got, want := clientResults(t, s), "[     ]"; got != want {
 		t.Errorf("returns %q, want %q", got, want)
 	}
 }
@@ -264,9 +264,9 @@ func TestReadIndexWritesNothing(t *testing.T) {
 // from servers that answer by the log or by index; the same shift replays.
 func TestClientsAtWork(t *testing.T) {
 	for _, reads := range []string{"log", "index"} {
-		s := run(t, three+"set loss 0.2\nset reads "+reads+"\n")
+		s := run(t, threeServers+"set loss 0.2\nset reads "+reads+"\n")
 		s.Advance(sim.Second, nil)
-		do(t, s, "work C1 20", "work C2 30")
+		act(t, s, "work C1 20", "work C2 30")
 		for range 6 {
 			for _, line := range []string{"crash leader", "restart down1", "timeOut follower1"} {
 				for {
@@ -282,11 +282,11 @@ func TestClientsAtWork(t *testing.T) {
 			}
 			s.Advance(s.Now()+sim.Second, nil)
 		}
-		do(t, s, "work C1 0")
-		if got := broken(t, s); got != "" {
+		act(t, s, "work C1 0")
+		if got := firstViolation(t, s); got != "" {
 			t.Errorf("%s: broke %q", reads, got)
 		}
-		if n := len(strings.Fields(returns(t, s))); n < 40 {
+		if n := len(strings.Fields(clientResults(t, s))); n < 40 {
 			t.Errorf("%s: %d operations", reads, n)
 		}
 		if again := run(t, s.Script()); again.Hash() != s.Hash() {
@@ -299,12 +299,12 @@ func TestFreshReadsIsSure(t *testing.T) {
 	for _, c := range []struct{ reads, want string }{
 		{"log", ""}, {"any", string(session.FreshReads)},
 	} {
-		s := run(t, three+"set reads "+c.reads+"\n")
+		s := run(t, threeServers+"set reads "+c.reads+"\n")
 		s.Advance(2*sim.Second, nil)
-		do(t, s, "cut leader follower1", "set electionMs 2000 4000", "client C1 put leader x 1",
+		act(t, s, "cut leader follower1", "set electionMs 2000 4000", "client C1 put leader x 1",
 			"client C2 get follower1 x")
 		s.Advance(s.Now()+sim.Second, nil)
-		if got := broken(t, s); got != c.want {
+		if got := firstViolation(t, s); got != c.want {
 			t.Errorf("%s: broke %q, want %q", c.reads, got, c.want)
 		}
 	}
@@ -317,10 +317,10 @@ func TestLock(t *testing.T) {
 	} {
 		s := run(t, "raftlab-cluster 1\nkind lock\nservers 2\nclients 2\nseed 3\nset policy "+policy+"\n")
 		s.Advance(100*sim.Millisecond, nil)
-		do(t, s, "client C1 lock -", "client C2 lock -", "client C1 unlock -", "partition S1,C1/S2,C2",
+		act(t, s, "client C1 lock -", "client C2 lock -", "client C1 unlock -", "partition S1,C1/S2,C2",
 			"client C1 lock -", "client C2 lock -")
 		s.Advance(s.Now()+5*sim.Second, nil)
-		if got := returns(t, s); got != want {
+		if got := clientResults(t, s); got != want {
 			t.Errorf("%s: got %s, want %s", policy, got, want)
 		}
 	}
@@ -335,28 +335,28 @@ func TestDecider(t *testing.T) {
 		s := run(t, text)
 		s.Advance(3*sim.Second, nil)
 		count := func() int {
-			return strings.Count(returns(t, s), variant.result)
+			return strings.Count(clientResults(t, s), variant.result)
 		}
 		alive := count()
 		if alive < 5 {
 			t.Fatalf("%s: %d operations in 3 s", variant.name, alive)
 		}
 		if variant.name == "vmft" {
-			do(t, s, "crash S2")
+			act(t, s, "crash S2")
 			s.Advance(s.Now()+5*sim.Second, nil)
 			if count() < alive+5 {
 				t.Error("vmft: the backup did not go on alone")
 			}
 			continue
 		}
-		do(t, s, "crash S1")
+		act(t, s, "crash S1")
 		s.Advance(s.Now()+4*sim.Second, nil)
 		dead := count()
 		s.Advance(s.Now()+4*sim.Second, nil)
 		if count() != dead {
 			t.Errorf("%s: goes on without the decider", variant.name)
 		}
-		do(t, s, "restart S1")
+		act(t, s, "restart S1")
 		s.Advance(s.Now()+2*sim.Second, nil)
 		if count() < dead+3 {
 			t.Errorf("%s: does not go on after the decider's restart", variant.name)
@@ -390,39 +390,39 @@ func TestFromZeroOnlyRenames(t *testing.T) {
 		}
 	}
 	for _, lines := range []string{"at 1 crash S0\n", "fromZero\nat 1 crash S5\n"} {
-		if _, err := session.ParseScript(five + lines); err == nil {
+		if _, err := session.ParseScript(fiveServers + lines); err == nil {
 			t.Errorf("%q names no server, but was accepted", lines)
 		}
 	}
 }
 
 func TestBadScripts(t *testing.T) {
-	for _, text := range []string{"", "hello", "raftlab-cluster 2\n", five + "at x crash S1\n", five + "servers 10\n",
-		five + "at 5 wait\nat 4 wait\n", five + "kind paxos\n", five + "fly\n", five +
+	for _, text := range []string{"", "hello", "raftlab-cluster 2\n", fiveServers + "at x crash S1\n", fiveServers + "servers 10\n",
+		fiveServers + "at 5 wait\nat 4 wait\n", fiveServers + "kind paxos\n", fiveServers + "fly\n", fiveServers +
 			"at 999999999999999999999 wait\n",
-		five + "at 5 crash S9\n", five + "at 5 crash leader now\n", five + "set heartbeatMs 900\n", five +
-			"at 5 set loss NaN\n", five + "load S1 x 5\n",
-		five + "at 5 cut S1 C2\n", five + "at 5 partition S1,S+2/rest\n", five + "at 5 drop S1\n", five +
+		fiveServers + "at 5 crash S9\n", fiveServers + "at 5 crash leader now\n", fiveServers + "set heartbeatMs 900\n", fiveServers +
+			"at 5 set loss NaN\n", fiveServers + "load S1 x 5\n",
+		fiveServers + "at 5 cut S1 C2\n", fiveServers + "at 5 partition S1,S+2/rest\n", fiveServers + "at 5 drop S1\n", fiveServers +
 			"at 5 delayMessage 3 -1\n",
-		five + "at 5 propose S1 1001 x\n", five + "at 5 <script>alert(1)</script>\n", five +
+		fiveServers + "at 5 propose S1 1001 x\n", fiveServers + "at 5 <script>alert(1)</script>\n", fiveServers +
 			"at 5 propose S1 1 a\x00b\n",
-		five + "at 5 propose S1 1 \xff\n", five + "at 5 propose S1 1 " + strings.Repeat("x",
-			5000) + "\n", five + strings.Repeat("set loss 0.1\n", 65),
-		five + "at 5 client C1 fly - x\n", five + "at 5 client S1 put - x 1\n", five +
-			"at 5 client leader put - x 1\n", five + "at 5 crash C1\n",
-		five + "at 5 work S1 5\n", five + "at 5 work leader 5\n", five + "at 5 work C2 5\n", five + "at 5 work C1\n",
-		five + "at 5 work C1 -1\n",
-		five + "at 5 work C1 1e3\n", five + "at 5 work C1 1000001\n", strings.Replace(five, "kind raft", "kind lock",
+		fiveServers + "at 5 propose S1 1 \xff\n", fiveServers + "at 5 propose S1 1 " + strings.Repeat("x",
+			5000) + "\n", fiveServers + strings.Repeat("set loss 0.1\n", 65),
+		fiveServers + "at 5 client C1 fly - x\n", fiveServers + "at 5 client S1 put - x 1\n", fiveServers +
+			"at 5 client leader put - x 1\n", fiveServers + "at 5 crash C1\n",
+		fiveServers + "at 5 work S1 5\n", fiveServers + "at 5 work leader 5\n", fiveServers + "at 5 work C2 5\n", fiveServers + "at 5 work C1\n",
+		fiveServers + "at 5 work C1 -1\n",
+		fiveServers + "at 5 work C1 1e3\n", fiveServers + "at 5 work C1 1000001\n", strings.Replace(fiveServers, "kind raft", "kind lock",
 			1) + "at 5 work C1 5\n",
-		five + "at 5 crash S1 reply\n", five + "at 5 drop S1 S2 #1\n", five + "at 5 propose S1 1\n",
-		five + "load C1 fly 5\n", five + "at 5 partition S1,,S2/rest\n", five + "at 5 partition S1/\n"} {
+		fiveServers + "at 5 crash S1 reply\n", fiveServers + "at 5 drop S1 S2 #1\n", fiveServers + "at 5 propose S1 1\n",
+		fiveServers + "load C1 fly 5\n", fiveServers + "at 5 partition S1,,S2/rest\n", fiveServers + "at 5 partition S1/\n"} {
 		if _, err := session.ParseScript(text); err == nil {
 			t.Errorf("%q was taken", text)
 		}
 	}
-	for _, text := range []string{five + "at 5 crash leader\n", five + "at 5 set heartbeatMs 900\n",
-		five + "at 5 dropMessage 77\n",
-		five + "set reads never\n"} {
+	for _, text := range []string{fiveServers + "at 5 crash leader\n", fiveServers + "at 5 set heartbeatMs 900\n",
+		fiveServers + "at 5 dropMessage 77\n",
+		fiveServers + "set reads never\n"} {
 		script, err := session.ParseScript(text)
 		if err != nil {
 			continue // found before it runs
@@ -435,13 +435,13 @@ func TestBadScripts(t *testing.T) {
 
 // What is done is kept in a form that is taken again, whatever the words were.
 func TestDoneActionsAreTakenAgain(t *testing.T) {
-	s := run(t, five)
+	s := run(t, fiveServers)
 	s.Advance(2*sim.Second, nil)
 	for _, line := range []string{"partition S1,S2,S3,S4,S5/rest", "partition rest/S1,C1",
 		"partition leader,C1/rest", "partition S3", "healAll", "work C1 20",
 		"work C1 0", "crash leader before send", "restart down1", "client C1 put leader k a  b",
 		"propose leader 2 v  w", "cut all C1", "heal C1 all", "delay S1 S2 1.5", "set electionMs 200 400"} {
-		do(t, s, line)
+		act(t, s, line)
 	}
 	again, err := session.ParseScript(s.Script())
 	if err != nil {
@@ -460,7 +460,7 @@ func TestDoneActionsAreTakenAgain(t *testing.T) {
 // A script that goes on for a day of the cluster's time is refused after a
 // bounded number of steps, with how far they lead; an hour opens.
 func TestLongScriptIsRefused(t *testing.T) {
-	script, err := session.ParseScript(five + "until 86400000000000\n")
+	script, err := session.ParseScript(fiveServers + "until 86400000000000\n")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -470,13 +470,13 @@ func TestLongScriptIsRefused(t *testing.T) {
 		t.Errorf("%v", err)
 	}
 	t.Log(err)
-	if s := run(t, five+"until 3600000000000\n"); s.Now() != 3600*sim.Second {
+	if s := run(t, fiveServers+"until 3600000000000\n"); s.Now() != 3600*sim.Second {
 		t.Errorf("an hour ended at %v", s.Now())
 	}
 }
 
 func FuzzScript(f *testing.F) {
-	f.Add(five + "at 1000000 crash S1\nat 1000000 partition S1,C1/rest\nuntil 50000000\n")
+	f.Add(fiveServers + "at 1000000 crash S1\nat 1000000 partition S1,C1/rest\nuntil 50000000\n")
 	f.Fuzz(func(t *testing.T, text string) {
 		script, err := session.ParseScript(text)
 		if err != nil || script.Until > sim.Second || len(script.Actions) > 20 {

@@ -13,8 +13,8 @@ import (
 	"github.com/raftlab/raftlab/labs/lessons/toys"
 )
 
-// setNow changes a setting of the running cluster.
-func (s *Session) setNow(a action.Action) error {
+// executeSet changes a setting of the running cluster.
+func (s *Session) executeSet(a action.Action) error {
 	old := s.settings
 	oldLink := s.link
 	leader := -1
@@ -87,33 +87,33 @@ func (s *Session) validateSettings() error {
 }
 
 // changeSetting changes a setting. w contains its name and its values.
-func (s *Session) changeSetting(w []string) error {
-	if len(w) < 2 {
+func (s *Session) changeSetting(words []string) error {
+	if len(words) < 2 {
 		return action.ErrTooFewWords
 	}
 	ms := func(i int) (time.Duration, error) {
-		if i >= len(w) {
+		if i >= len(words) {
 			return 0, action.ErrTooFewWords
 		}
-		if w[0] == "electionMs" && w[i] == "86400000" { // a day: servers time out only when they are told to
+		if words[0] == "electionMs" && words[i] == "86400000" { // a day: servers time out only when they are told to
 			return 24 * time.Hour, nil
 		}
-		n, err := action.ParseMillis(w[i])
+		n, err := action.ParseMillis(words[i])
 		return time.Duration(millis(n)), err
 	}
 	flag := func(to *bool) error {
-		v, err := strconv.ParseBool(w[1])
+		v, err := strconv.ParseBool(words[1])
 		*to = v
 		return err
 	}
 	choice := func(options ...string) error {
-		if !slices.Contains(options, w[1]) {
-			return fmt.Errorf("%s: expected one of %s", w[0], strings.Join(options, ", "))
+		if !slices.Contains(options, words[1]) {
+			return fmt.Errorf("%s: expected one of %s", words[0], strings.Join(options, ", "))
 		}
 		return nil
 	}
 	var err, err2 error
-	switch w[0] {
+	switch words[0] {
 	case "electionMs":
 		s.settings.ElectionMin, err = ms(1)
 		s.settings.ElectionMax, err2 = ms(2)
@@ -135,7 +135,7 @@ func (s *Session) changeSetting(w []string) error {
 		s.link.Min = sim.Time(lo)
 		s.link.Max = sim.Time(hi)
 	case "loss":
-		s.link.Loss, err = strconv.ParseFloat(w[1], 64)
+		s.link.Loss, err = strconv.ParseFloat(words[1], 64)
 		if err == nil && !(s.link.Loss >= 0 && s.link.Loss <= 1) {
 			err = errors.New("loss: expected a probability")
 		}
@@ -150,31 +150,31 @@ func (s *Session) changeSetting(w []string) error {
 	case "randomTimeouts":
 		return flag(&s.settings.RandomTimeouts)
 	case "maxPending":
-		return parseNumber(w[1], 0, 1e6, &s.settings.MaxPending)
+		return parseNumber(words[1], 0, 1e6, &s.settings.MaxPending)
 	case "reads":
-		s.settings.Reads = w[1]
+		s.settings.Reads = words[1]
 		return choice(toys.ReadsLog, toys.ReadsIndex, toys.ReadsLeader, toys.ReadsAny)
 	case "snapshotEvery":
-		return parseNumber(w[1], 0, 1e6, &s.settings.SnapshotEvery)
+		return parseNumber(words[1], 0, 1e6, &s.settings.SnapshotEvery)
 	case "sessions":
-		s.settings.Sessions = w[1]
+		s.settings.Sessions = words[1]
 		return choice(toys.SessionsSaved, toys.SessionsMemory, toys.SessionsNone)
 	case "leaseMs":
 		s.settings.Lease, err = ms(1)
 	case "fencing":
 		return flag(&s.settings.Fencing)
 	case "members":
-		return parseNumber(w[1], 0, maxServers, &s.settings.Members)
+		return parseNumber(words[1], 0, maxServers, &s.settings.Members)
 	case "jointConsensus":
 		return flag(&s.settings.JointConsensus)
 	case "policy":
-		s.settings.GoOnAlone = w[1] == "goOnAlone"
+		s.settings.GoOnAlone = words[1] == "goOnAlone"
 		return choice("waitForBoth", "goOnAlone")
 	case "variant":
-		s.settings.Variant = w[1]
+		s.settings.Variant = words[1]
 		return choice(toys.VariantMapReduce, toys.VariantGFS, toys.VariantVMFT)
 	default:
-		return fmt.Errorf("unknown setting %q", w[0])
+		return fmt.Errorf("unknown setting %q", words[0])
 	}
 	return err
 }

@@ -29,7 +29,7 @@ func TestRunsOfEarlierReleasesOpen(t *testing.T) {
 		if err := json.Unmarshal(data, &kept.values); err != nil || len(kept.values) == 0 {
 			t.Fatalf("%s: %d runs, %v", file, len(kept.values), err)
 		}
-		s := &share.Service{Store: kept, Writes: limit{ok: true}, Reads: limit{ok: true},
+		s := &share.Service{Store: kept, Writes: fakeLimiter{ok: true}, Reads: fakeLimiter{ok: true},
 			Lifetime: 24 * time.Hour, Now: time.Now, Log: t.Logf}
 		for id := range kept.values {
 			for path, want := range map[string]int{"/api/runs/" + id: http.StatusOK, "/s/" + id: http.StatusFound} {

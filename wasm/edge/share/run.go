@@ -59,7 +59,7 @@ func (r Run) ID() string {
 	return string(r.Kind) + base64.RawURLEncoding.EncodeToString(sum[:15])
 }
 
-var idForm = regexp.MustCompile(`^[rt][A-Za-z0-9_-]{20}$`)
+var idPattern = regexp.MustCompile(`^[rt][A-Za-z0-9_-]{20}$`)
 
 // Type returns the media type of a run.
 func (k Kind) Type() string {
@@ -79,7 +79,7 @@ func Decode(mediaType string, b []byte) (Run, error) {
 		}
 		return Run{Script, []byte(s.String())}, nil
 	case TraceType:
-		b, err := trace(b)
+		b, err := normalizeTrace(b)
 		return Run{Trace, b}, err
 	}
 	return Run{}, fmt.Errorf("type %q: expected %s or %s", mediaType, ScriptType, TraceType)
@@ -91,7 +91,7 @@ type Shared struct {
 	Script *session.Script
 }
 
-var hashForm = regexp.MustCompile(`^[0-9a-f]{64}$`)
+var hashPattern = regexp.MustCompile(`^[0-9a-f]{64}$`)
 
 // ParseScript parses a run that is described by its script. It does not check the hash, because
 // that requires running the script.
@@ -110,7 +110,7 @@ func ParseScript(b []byte) (*Shared, error) {
 	}
 	hash, rest, _ := strings.Cut(rest, "\n")
 	sum, ok := strings.CutPrefix(hash, "hash ")
-	if !ok || !hashForm.MatchString(sum) {
+	if !ok || !hashPattern.MatchString(sum) {
 		return nil, fmt.Errorf("run: line 3: expected hash and 64 hex digits, found %.80q", hash)
 	}
 	script, err := session.ParseScript(rest)
@@ -125,14 +125,14 @@ func (s *Shared) String() string {
 	return runHead + "\nengine " + session.Engine + "\nhash " + s.Hash + "\n" + s.Script.String()
 }
 
-// trace checks and normalizes a trace. It removes unknown fields from the header.
-func trace(b []byte) ([]byte, error) {
+// normalizeTrace checks and normalizes a trace. It removes unknown fields from the header.
+func normalizeTrace(b []byte) ([]byte, error) {
 	if len(b) > MaxTrace {
 		return nil, fmt.Errorf("trace: %d bytes, expected at most %d", len(b), MaxTrace)
 	}
-	nodes, records := -1, 0
+	highestNode, records := -1, 0
 	h, _, err := sim.WalkTrace(b, func(r *sim.Record) error {
-		nodes = max(nodes, r.Node, r.Peer)
+		highestNode = max(highestNode, r.Node, r.Peer)
 		records++
 		return nil
 	})
@@ -145,8 +145,8 @@ func trace(b []byte) ([]byte, error) {
 	case h.Servers < 1 || h.Clients < 0 || all > maxNodes:
 		return nil, fmt.Errorf("trace: header: %d servers and %d clients, expected 1 to %d nodes",
 			h.Servers, h.Clients, maxNodes)
-	case nodes >= all:
-		return nil, fmt.Errorf("trace: a record is of node %d, the header tells of %d nodes", nodes, all)
+	case highestNode >= all:
+		return nil, fmt.Errorf("trace: a record is of node %d, the header tells of %d nodes", highestNode, all)
 	}
 	head, err := json.Marshal(h)
 	if err != nil {
@@ -155,13 +155,13 @@ func trace(b []byte) ([]byte, error) {
 	if len(head) > maxHeader {
 		return nil, fmt.Errorf("trace: header: %d bytes, expected at most %d", len(head), maxHeader)
 	}
-	magic := len("RAFTLAB") + 1
-	n, size := binary.Uvarint(b[magic:])
+	magicLen := len("RAFTLAB") + 1
+	oldHeaderLen, varintLen := binary.Uvarint(b[magicLen:])
 	var out bytes.Buffer
-	out.Write(b[:magic])
+	out.Write(b[:magicLen])
 	out.Write(binary.AppendUvarint(nil, uint64(len(head))))
 	out.Write(head)
-	out.Write(b[magic+size+int(n):])
+	out.Write(b[magicLen+varintLen+int(oldHeaderLen):])
 	if out.Len() > MaxTrace {
 		return nil, fmt.Errorf("trace: %d bytes, expected at most %d", out.Len(), MaxTrace)
 	}

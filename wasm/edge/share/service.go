@@ -45,7 +45,7 @@ func (s *Service) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	defer func() {
 		if p := recover(); p != nil {
 			s.Log("panic: %v", p)
-			refuse(w, http.StatusInternalServerError, "broken",
+			writeError(w, http.StatusInternalServerError, "broken",
 				"the service failed; use the link that carries the run in its fragment")
 		}
 	}()
@@ -58,37 +58,37 @@ func (s *Service) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	path := r.URL.Path
 	switch {
 	case path == "/api/runs":
-		if s.method(w, r, http.MethodPost) {
-			s.keep(w, r)
+		if s.checkMethod(w, r, http.MethodPost) {
+			s.handleUpload(w, r)
 		}
 	case strings.HasPrefix(path, "/api/runs/"):
-		if s.method(w, r, http.MethodGet, http.MethodHead) {
-			s.give(w, r, path[len("/api/runs/"):])
+		if s.checkMethod(w, r, http.MethodGet, http.MethodHead) {
+			s.handleDownload(w, r, path[len("/api/runs/"):])
 		}
 	case strings.HasPrefix(path, "/s/"):
-		if s.method(w, r, http.MethodGet, http.MethodHead) {
-			s.lead(w, r, path[len("/s/"):])
+		if s.checkMethod(w, r, http.MethodGet, http.MethodHead) {
+			s.handleShortLink(w, r, path[len("/s/"):])
 		}
 	default:
-		refuse(w, http.StatusNotFound, "no-route", "expected POST /api/runs, GET /api/runs/ID or GET /s/ID")
+		writeError(w, http.StatusNotFound, "no-route", "expected POST /api/runs, GET /api/runs/ID or GET /s/ID")
 	}
 }
 
-func (s *Service) method(w http.ResponseWriter, r *http.Request, allowed ...string) bool {
+func (s *Service) checkMethod(w http.ResponseWriter, r *http.Request, allowed ...string) bool {
 	for _, m := range allowed {
 		if r.Method == m {
 			return true
 		}
 	}
 	w.Header().Set("Allow", strings.Join(allowed, ", "))
-	refuse(w, http.StatusMethodNotAllowed, "method",
+	writeError(w, http.StatusMethodNotAllowed, "method",
 		"expected "+strings.Join(allowed, " or ")+", found "+strconv.Quote(r.Method))
 	return false
 }
 
-// allow asks a limiter. If the limiter fails, the request is allowed, because the store has its
+// checkRateLimit asks a limiter. If the limiter fails, the request is allowed, because the store has its
 // own limits.
-func (s *Service) allow(w http.ResponseWriter, r *http.Request, l Limiter) bool {
+func (s *Service) checkRateLimit(w http.ResponseWriter, r *http.Request, l Limiter) bool {
 	ok, err := l.Allow(r.Context(), r.Header.Get("CF-Connecting-IP"))
 	if err != nil {
 		s.Log("limiter: %v", err)
@@ -96,69 +96,69 @@ func (s *Service) allow(w http.ResponseWriter, r *http.Request, l Limiter) bool 
 	}
 	if !ok {
 		w.Header().Set("Retry-After", "60")
-		refuse(w, http.StatusTooManyRequests, "rate", "too many requests from this address: try again in a minute")
+		writeError(w, http.StatusTooManyRequests, "rate", "too many requests from this address: try again in a minute")
 	}
 	return ok
 }
 
-// receive reads and checks the run in a request. If it returns false, it has sent an error.
-func (s *Service) receive(w http.ResponseWriter, r *http.Request) (run Run, ok bool) {
+// readRun reads and checks the run in a request. If it returns false, it has sent an error.
+func (s *Service) readRun(w http.ResponseWriter, r *http.Request) (run Run, ok bool) {
 	if o := r.Header.Get("Origin"); o != "" {
 		if u, err := url.Parse(o); err != nil || u.Host != r.URL.Host {
-			refuse(w, http.StatusForbidden, "origin",
+			writeError(w, http.StatusForbidden, "origin",
 				fmt.Sprintf("expected a page of this site, found one of %.100q", o))
 			return Run{}, false
 		}
 	}
 	if e := r.Header.Get("Content-Encoding"); e != "" && e != "identity" {
-		refuse(w, http.StatusUnsupportedMediaType, "encoding",
+		writeError(w, http.StatusUnsupportedMediaType, "encoding",
 			fmt.Sprintf("expected no Content-Encoding, found %.40q", e))
 		return Run{}, false
 	}
-	kind, _, err := mime.ParseMediaType(r.Header.Get("Content-Type"))
-	most := int64(MaxScript)
+	mediaType, _, err := mime.ParseMediaType(r.Header.Get("Content-Type"))
+	maxBytes := int64(MaxScript)
 	switch {
-	case err == nil && kind == ScriptType:
-	case err == nil && kind == TraceType:
-		most = MaxTrace
+	case err == nil && mediaType == ScriptType:
+	case err == nil && mediaType == TraceType:
+		maxBytes = MaxTrace
 	default:
-		refuse(w, http.StatusUnsupportedMediaType, "type",
+		writeError(w, http.StatusUnsupportedMediaType, "type",
 			fmt.Sprintf("expected Content-Type %s or %s, found %.60q",
 				ScriptType, TraceType, r.Header.Get("Content-Type")))
 		return Run{}, false
 	}
 	tooBig := func() {
-		refuse(w, http.StatusRequestEntityTooLarge, "size",
+		writeError(w, http.StatusRequestEntityTooLarge, "size",
 			fmt.Sprintf("expected at most %d bytes: share a file, or the link that carries the run in its fragment",
-				most))
+				maxBytes))
 	}
-	if r.ContentLength > most {
+	if r.ContentLength > maxBytes {
 		tooBig()
 		return Run{}, false
 	}
-	if !s.allow(w, r, s.Writes) {
+	if !s.checkRateLimit(w, r, s.Writes) {
 		return Run{}, false
 	}
-	body, err := io.ReadAll(io.LimitReader(r.Body, most+1))
+	body, err := io.ReadAll(io.LimitReader(r.Body, maxBytes+1))
 	if err != nil {
-		refuse(w, http.StatusBadRequest, "body", "the body broke off")
+		writeError(w, http.StatusBadRequest, "body", "the body broke off")
 		return Run{}, false
 	}
-	if int64(len(body)) > most {
+	if int64(len(body)) > maxBytes {
 		tooBig()
 		return Run{}, false
 	}
-	run, err = Decode(kind, body)
+	run, err = Decode(mediaType, body)
 	if err != nil {
-		refuse(w, http.StatusUnprocessableEntity, "content", err.Error())
+		writeError(w, http.StatusUnprocessableEntity, "content", err.Error())
 		return Run{}, false
 	}
 	return run, true
 }
 
-// keep stores the run in a request.
-func (s *Service) keep(w http.ResponseWriter, r *http.Request) {
-	run, ok := s.receive(w, r)
+// handleUpload stores the run in a request.
+func (s *Service) handleUpload(w http.ResponseWriter, r *http.Request) {
+	run, ok := s.readRun(w, r)
 	if !ok {
 		return
 	}
@@ -166,34 +166,34 @@ func (s *Service) keep(w http.ResponseWriter, r *http.Request) {
 	// link that the page gets would lead nowhere.
 	id := run.ID()
 	status := http.StatusCreated
-	kept := s.Now()
-	if err := s.Store.Put(r.Context(), id, append(envelope(kept), run.Body...), s.Lifetime); err != nil {
+	storedAt := s.Now()
+	if err := s.Store.Put(r.Context(), id, append(timestampLine(storedAt), run.Body...), s.Lifetime); err != nil {
 		// KV has limits for writes, one of them a second for each key. The run may be there already.
-		old, before, _ := s.get(r.Context(), id)
+		old, oldStoredAt, _ := s.load(r.Context(), id)
 		if !bytes.Equal(old, run.Body) {
-			s.unavailable(w, err)
+			s.writeStoreError(w, err)
 			return
 		}
 		status = http.StatusOK
-		kept = before
+		storedAt = oldStoredAt
 	}
-	answer(w, status, map[string]string{"id": id, "link": "/s/" + id,
-		"until": kept.Add(s.Lifetime).UTC().Format(time.RFC3339)})
+	writeJSON(w, status, map[string]string{"id": id, "link": "/s/" + id,
+		"until": storedAt.Add(s.Lifetime).UTC().Format(time.RFC3339)})
 }
 
-func (s *Service) unavailable(w http.ResponseWriter, err error) {
+func (s *Service) writeStoreError(w http.ResponseWriter, err error) {
 	s.Log("store: %v", err)
 	w.Header().Set("Retry-After", "3600")
-	refuse(w, http.StatusServiceUnavailable, "store",
+	writeError(w, http.StatusServiceUnavailable, "store",
 		"the store takes nothing now, its daily limit may be reached: use the link that carries the run in its fragment")
 }
 
-// envelope returns a line with the time at which a run was stored. It is stored before the run,
+// timestampLine returns a line with the time at which a run was stored. It is stored before the run,
 // because the store only has values.
-func envelope(t time.Time) []byte { return fmt.Appendf(nil, "kept 1 %d\n", t.Unix()) }
+func timestampLine(t time.Time) []byte { return fmt.Appendf(nil, "kept 1 %d\n", t.Unix()) }
 
-// get returns a run and the time at which it was stored, or nil if there is none.
-func (s *Service) get(ctx context.Context, id string) ([]byte, time.Time, error) {
+// load returns a run and the time at which it was stored, or nil if there is none.
+func (s *Service) load(ctx context.Context, id string) ([]byte, time.Time, error) {
 	value, err := s.Store.Get(ctx, id)
 	if err != nil || value == nil {
 		return nil, time.Time{}, err
@@ -207,30 +207,30 @@ func (s *Service) get(ctx context.Context, id string) ([]byte, time.Time, error)
 	return body, time.Unix(unix, 0), nil
 }
 
-// find returns a run. If there is none, it sends an error and returns nil.
-func (s *Service) find(w http.ResponseWriter, r *http.Request, id string) []byte {
-	if !idForm.MatchString(id) {
-		refuse(w, http.StatusNotFound, "id", "no ID of a run: expected r or t and 20 letters, digits, - or _")
+// findRun returns a run. If there is none, it sends an error and returns nil.
+func (s *Service) findRun(w http.ResponseWriter, r *http.Request, id string) []byte {
+	if !idPattern.MatchString(id) {
+		writeError(w, http.StatusNotFound, "id", "no ID of a run: expected r or t and 20 letters, digits, - or _")
 		return nil
 	}
-	if !s.allow(w, r, s.Reads) {
+	if !s.checkRateLimit(w, r, s.Reads) {
 		return nil
 	}
-	body, _, err := s.get(r.Context(), id)
+	body, _, err := s.load(r.Context(), id)
 	if err != nil {
-		s.unavailable(w, err)
+		s.writeStoreError(w, err)
 		return nil
 	}
 	if body == nil {
-		refuse(w, http.StatusNotFound, "gone",
+		writeError(w, http.StatusNotFound, "gone",
 			fmt.Sprintf("no run is kept here: runs are kept for %d days after they were shared",
 				int(s.Lifetime.Hours()/24)))
 	}
 	return body
 }
 
-func (s *Service) give(w http.ResponseWriter, r *http.Request, id string) {
-	body := s.find(w, r, id)
+func (s *Service) handleDownload(w http.ResponseWriter, r *http.Request, id string) {
+	body := s.findRun(w, r, id)
 	if body == nil {
 		return
 	}
@@ -246,10 +246,10 @@ func (s *Service) give(w http.ResponseWriter, r *http.Request, id string) {
 	w.Write(body) //nolint:errcheck // the client is gone
 }
 
-// lead redirects to the page in the visitor's language. The fragment contains the ID of the run,
+// handleShortLink redirects to the page in the visitor's language. The fragment contains the ID of the run,
 // and the page fetches it.
-func (s *Service) lead(w http.ResponseWriter, r *http.Request, id string) {
-	if s.find(w, r, id) == nil {
+func (s *Service) handleShortLink(w http.ResponseWriter, r *http.Request, id string) {
+	if s.findRun(w, r, id) == nil {
 		return
 	}
 	to := "/"
@@ -266,11 +266,11 @@ func (s *Service) lead(w http.ResponseWriter, r *http.Request, id string) {
 	w.WriteHeader(http.StatusFound)
 }
 
-func refuse(w http.ResponseWriter, status int, code, text string) {
-	answer(w, status, map[string]string{"error": text, "code": code})
+func writeError(w http.ResponseWriter, status int, code, text string) {
+	writeJSON(w, status, map[string]string{"error": text, "code": code})
 }
 
-func answer(w http.ResponseWriter, status int, v map[string]string) {
+func writeJSON(w http.ResponseWriter, status int, v map[string]string) {
 	b, err := json.Marshal(v)
 	if err != nil {
 		panic(err) // strings marshal

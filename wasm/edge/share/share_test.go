@@ -85,12 +85,12 @@ func (s store) Put(_ context.Context, key string, v []byte, _ time.Duration) err
 	return s.err
 }
 
-type limit struct {
+type fakeLimiter struct {
 	ok  bool
 	err error
 }
 
-func (l limit) Allow(context.Context, string) (bool, error) {
+func (l fakeLimiter) Allow(context.Context, string) (bool, error) {
 	if l.err == errPanic {
 		panic(l.err)
 	}
@@ -107,19 +107,19 @@ func TestWhenThePlatformFails(t *testing.T) {
 	for _, c := range []struct {
 		name   string
 		store  store
-		limit  limit
+		limit  fakeLimiter
 		status int
 		logs   bool
 	}{
-		{"all is well", store{}, limit{ok: true}, http.StatusCreated, false},
-		{"the store fails", store{err: errors.New("quota")}, limit{ok: true}, http.StatusServiceUnavailable, true},
-		{"a limiter that fails stops nobody", store{}, limit{err: errors.New("down")}, http.StatusCreated, true},
-		{"too many", store{}, limit{}, http.StatusTooManyRequests, false},
-		{"a panic", store{}, limit{err: errPanic}, http.StatusInternalServerError, true},
+		{"all is well", store{}, fakeLimiter{ok: true}, http.StatusCreated, false},
+		{"the store fails", store{err: errors.New("quota")}, fakeLimiter{ok: true}, http.StatusServiceUnavailable, true},
+		{"a limiter that fails stops nobody", store{}, fakeLimiter{err: errors.New("down")}, http.StatusCreated, true},
+		{"too many", store{}, fakeLimiter{}, http.StatusTooManyRequests, false},
+		{"a panic", store{}, fakeLimiter{err: errPanic}, http.StatusInternalServerError, true},
 		{"the store fails, but has the run", store{values: map[string][]byte{run.ID(): []byte("kept 1 5\n" + goodRun)},
-			err: errors.New("quota")}, limit{ok: true}, http.StatusOK, false},
+			err: errors.New("quota")}, fakeLimiter{ok: true}, http.StatusOK, false},
 		{"the store fails, and what it has is no run", store{values: map[string][]byte{run.ID(): []byte("x")},
-			err: errors.New("quota")}, limit{ok: true}, http.StatusServiceUnavailable, true},
+			err: errors.New("quota")}, fakeLimiter{ok: true}, http.StatusServiceUnavailable, true},
 	} {
 		if c.store.values == nil {
 			c.store.values = map[string][]byte{}
@@ -143,7 +143,7 @@ func TestWhenThePlatformFails(t *testing.T) {
 
 func TestANewLinkWorksAtOnce(t *testing.T) {
 	s := &share.Service{Store: store{values: map[string][]byte{}, missing: map[string]bool{}},
-		Writes: limit{ok: true}, Reads: limit{ok: true}, Lifetime: time.Hour, Now: time.Now, Log: t.Logf}
+		Writes: fakeLimiter{ok: true}, Reads: fakeLimiter{ok: true}, Lifetime: time.Hour, Now: time.Now, Log: t.Logf}
 	r := httptest.NewRequest(http.MethodPost, "/api/runs", strings.NewReader(goodRun))
 	r.Header.Set("Content-Type", share.ScriptType)
 	w := httptest.NewRecorder()

@@ -7,32 +7,32 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// rules checks the properties of Figure 3 in the paper, and that servers vote once per term. It
+// safetyChecker checks the properties of Figure 3 in the paper, and that servers vote once per term. It
 // needs servers that show their whole state. It reports each property once, because other
 // violations usually follow from the first one.
-type rules struct {
-	servers []server
+type safetyChecker struct {
+	servers []serverState
 	leaders map[uint64]int // who led in a term
 	votes   map[ballot]int
 	entries map[position]loggedEntry // every entry ever seen in a log
 	// committed holds, from index 1 on, the entries that were committed, with
 	// the greatest term seen by then.
 	committed []committedEntry
-	applied   map[uint64]applied
+	applied   map[uint64]appliedEntry
 	maxTerm   uint64
 
 	reported map[check.Property]bool
 	pending  []sim.Record
 }
 
-type server struct {
+type serverState struct {
 	role   sim.Role
 	term   uint64
 	commit uint64
 	log    []entry // log[0] has index 1, also when a snapshot has replaced it
-	// overwrote is the index at which a leader has changed its own log in the
+	// overwrittenIndex is the index at which a leader has changed its own log in the
 	// current step, or 0. The server may have stepped down since.
-	overwrote uint64
+	overwrittenIndex uint64
 }
 
 type entry struct {
@@ -48,33 +48,33 @@ type ballot struct {
 type position struct{ index, term uint64 }
 
 type loggedEntry struct {
-	by       int
+	node     int
 	prevTerm uint64
 	data     []byte
 }
 
 type committedEntry struct {
-	term, byTerm uint64
+	term, maxTerm uint64
 }
 
-type applied struct {
-	by   int
+type appliedEntry struct {
+	node int
 	data []byte
 }
 
-func newRules(servers int) *rules {
-	return &rules{servers: make([]server, servers), leaders: map[uint64]int{}, votes: map[ballot]int{},
-		entries: map[position]loggedEntry{}, applied: map[uint64]applied{}, reported: map[check.Property]bool{}}
+func newSafetyChecker(servers int) *safetyChecker {
+	return &safetyChecker{servers: make([]serverState, servers), leaders: map[uint64]int{}, votes: map[ballot]int{},
+		entries: map[position]loggedEntry{}, applied: map[uint64]appliedEntry{}, reported: map[check.Property]bool{}}
 }
 
-// take returns the violations since the last call.
-func (c *rules) take() []sim.Record {
-	news := c.pending
+// takeViolations returns the violations since the last call.
+func (c *safetyChecker) takeViolations() []sim.Record {
+	violations := c.pending
 	c.pending = nil
-	return news
+	return violations
 }
 
-func (c *rules) report(p check.Property, node, peer int, index, term uint64) {
+func (c *safetyChecker) report(p check.Property, node, peer int, index, term uint64) {
 	if c.reported[p] {
 		return
 	}
@@ -84,45 +84,45 @@ func (c *rules) report(p check.Property, node, peer int, index, term uint64) {
 }
 
 // Watch implements sim.Watcher.
-func (c *rules) Watch(r *sim.Record) {
+func (c *safetyChecker) Watch(r *sim.Record) {
 	if r.Node < 0 || r.Node >= len(c.servers) {
 		return
 	}
 	s := &c.servers[r.Node]
 	switch r.Kind {
 	case sim.RecBoot:
-		*s = server{}
+		*s = serverState{}
 	case sim.RecTick, sim.RecReceive, sim.RecRequest:
-		c.checkOwnLog(r.Node, s)
+		c.checkAppendOnly(r.Node, s)
 	case sim.RecLogWrite:
-		c.write(r, s)
+		c.onLogWrite(r, s)
 	case sim.RecLogCompact:
-		c.compact(r, s)
+		c.onLogCompact(r, s)
 	case sim.RecObserve:
 		if r.Status.Full {
-			c.observe(r, s)
+			c.onStatus(r, s)
 		}
 	case sim.RecApply:
-		c.apply(r)
+		c.onApply(r)
 	}
 }
 
-// checkOwnLog checks at the end of a step whether a leader has changed entries in its log.
-func (c *rules) checkOwnLog(node int, s *server) {
-	if s.overwrote > 0 && s.role == sim.Leader {
-		c.report(check.LeaderAppendOnly, node, -1, s.overwrote, s.term)
+// checkAppendOnly checks at the end of a step whether a leader has changed entries in its log.
+func (c *safetyChecker) checkAppendOnly(node int, s *serverState) {
+	if s.overwrittenIndex > 0 && s.role == sim.Leader {
+		c.report(check.LeaderAppendOnly, node, -1, s.overwrittenIndex, s.term)
 	}
-	s.overwrote = 0
+	s.overwrittenIndex = 0
 }
 
-func (c *rules) write(r *sim.Record, s *server) {
+func (c *safetyChecker) onLogWrite(r *sim.Record, s *serverState) {
 	n := int(r.Index) - 1
 	if n < 0 || n > len(s.log) {
 		return
 	}
 	for i, e := range s.log[n:] {
 		if s.role == sim.Leader && (i >= len(r.Entries) || r.Entries[i].Term != e.term) {
-			s.overwrote = r.Index + uint64(i)
+			s.overwrittenIndex = r.Index + uint64(i)
 			break
 		}
 	}
@@ -136,15 +136,15 @@ func (c *rules) write(r *sim.Record, s *server) {
 		if h, ok := c.entries[at]; !ok {
 			c.entries[at] = loggedEntry{r.Node, prev, e.Data}
 		} else if h.prevTerm != prev || !bytes.Equal(h.data, e.Data) {
-			c.report(check.LogMatching, r.Node, h.by, at.index, at.term)
+			c.report(check.LogMatching, r.Node, h.node, at.index, at.term)
 		}
 		s.log = append(s.log, entry{e.Term, e.Data})
 	}
 }
 
-// compact handles a snapshot. It keeps the entries that the snapshot covers. If the server never
+// onLogCompact handles a snapshot. It keeps the entries that the snapshot covers. If the server never
 // had them, it uses the committed ones.
-func (c *rules) compact(r *sim.Record, s *server) {
+func (c *safetyChecker) onLogCompact(r *sim.Record, s *serverState) {
 	n := int(r.Index)
 	if n <= len(s.log) && s.log[n-1].term == r.Term {
 		return
@@ -158,11 +158,11 @@ func (c *rules) compact(r *sim.Record, s *server) {
 	}
 }
 
-func (c *rules) observe(r *sim.Record, s *server) {
+func (c *safetyChecker) onStatus(r *sim.Record, s *serverState) {
 	st := r.Status
-	became := st.Role == sim.Leader && (s.role != sim.Leader || s.term != st.Term)
+	becameLeader := st.Role == sim.Leader && (s.role != sim.Leader || s.term != st.Term)
 	if st.Role != sim.Leader || st.Term != s.term {
-		s.overwrote = 0
+		s.overwrittenIndex = 0
 	}
 	s.role = st.Role
 	s.term = st.Term
@@ -175,7 +175,7 @@ func (c *rules) observe(r *sim.Record, s *server) {
 			c.report(check.VoteOnce, r.Node, st.Vote, 0, st.Term)
 		}
 	}
-	if became {
+	if becameLeader {
 		c.checkNewLeader(r.Node, s)
 	}
 	// The commit index is volatile; only what is new counts.
@@ -193,13 +193,13 @@ func (c *rules) observe(r *sim.Record, s *server) {
 
 // checkNewLeader checks that a new leader is the only one in its term and has all committed
 // entries.
-func (c *rules) checkNewLeader(node int, s *server) {
+func (c *safetyChecker) checkNewLeader(node int, s *serverState) {
 	if other, ok := c.leaders[s.term]; ok && other != node {
 		c.report(check.ElectionSafety, node, other, 0, s.term)
 	}
 	c.leaders[s.term] = node
 	for i, f := range c.committed {
-		if f.byTerm >= s.term {
+		if f.maxTerm >= s.term {
 			continue
 		}
 		if i >= len(s.log) || s.log[i].term != f.term {
@@ -209,10 +209,10 @@ func (c *rules) checkNewLeader(node int, s *server) {
 	}
 }
 
-func (c *rules) apply(r *sim.Record) {
+func (c *safetyChecker) onApply(r *sim.Record) {
 	if a, ok := c.applied[r.Index]; !ok {
-		c.applied[r.Index] = applied{r.Node, r.Data}
+		c.applied[r.Index] = appliedEntry{r.Node, r.Data}
 	} else if !bytes.Equal(a.data, r.Data) {
-		c.report(check.StateMachineSafety, r.Node, a.by, r.Index, r.Term)
+		c.report(check.StateMachineSafety, r.Node, a.node, r.Index, r.Term)
 	}
 }

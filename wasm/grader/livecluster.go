@@ -15,8 +15,8 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// stageCall is what the page asks of the stage. Op says which fields count.
-type stageCall struct {
+// liveRequest is what the page asks of the stage. Op says which fields count.
+type liveRequest struct {
 	Op          string
 	Answers     map[string]string
 	Servers     int
@@ -28,41 +28,41 @@ type stageCall struct {
 	Budget      time.Duration // real ms; 0: no limit
 }
 
-// onStage(call) works with the open module as a live cluster.
-func (a *app) onStage(args []js.Value) (any, error) {
-	var c stageCall
+// callLiveCluster(call) works with the open module as a live cluster.
+func (a *app) callLiveCluster(args []js.Value) (any, error) {
+	var c liveRequest
 	if err := json.Unmarshal([]byte(args[0].String()), &c); err != nil {
 		return nil, fmt.Errorf("the call: %w", err)
 	}
-	if a.program == nil || a.stage == nil {
+	if a.program == nil || a.liveHandler == nil {
 		return nil, errNotOpen
 	}
-	return a.stage(c)
+	return a.liveHandler(c)
 }
 
-// openStage loads a module, and sets a.stage and a.closeStage. They are functions because the stage's type
+// openLiveCluster loads a module, and sets a.stage and a.closeLive. They are functions because the stage's type
 // is internal.
-func (a *app) openStage(lab *grader.Lab, m *build.Module) (*grader.Program, error) {
+func (a *app) openLiveCluster(lab *grader.Lab, m *build.Module) (*grader.Program, error) {
 	program, s, err := grader.LoadStage(context.Background(), lab, m)
 	if err != nil {
 		return nil, err
 	}
-	a.closeStage = s.Close
-	a.stage = func(c stageCall) (_ any, err error) {
+	a.closeLive = s.Close
+	a.liveHandler = func(c liveRequest) (_ any, err error) {
 		begin := time.Now()
-		more := func() bool { return c.Budget == 0 || time.Since(begin) < c.Budget*time.Millisecond }
+		withinBudget := func() bool { return c.Budget == 0 || time.Since(begin) < c.Budget*time.Millisecond }
 		switch c.Op {
 		case "interpret":
-			return text(s.Interpret(c.Answers)), nil
+			return toJSON(s.Interpret(c.Answers)), nil
 		case "new":
-			return text(s.NewStory(c.Servers, c.Seed)), nil
+			return toJSON(s.NewStory(c.Servers, c.Seed)), nil
 		case "story":
-			return text(s.Story(c.Until)), nil
+			return toJSON(s.Story(c.Until)), nil
 		case "scenario":
 			file, err := s.Story(c.Until).Scenario(c.Until)
-			return text(file), err
+			return toJSON(file), err
 		case "follow":
-			return text(s.Follow(c.Until, more)), nil
+			return toJSON(s.Follow(c.Until, withinBudget)), nil
 		case "play":
 			story := s.Story(-1)
 			if err = json.Unmarshal(c.Story, &story); err == nil {
@@ -72,7 +72,7 @@ func (a *app) openStage(lab *grader.Lab, m *build.Module) (*grader.Program, erro
 			r := a.runs[c.Run]
 			err = s.Watch(r.Part, r.Test, r.Seed, c.From, c.Until)
 		case "advance":
-			err = s.Advance(c.Until, more)
+			err = s.Advance(c.Until, withinBudget)
 		case "act":
 			c.Line, err = s.Act(c.Line)
 		default:
@@ -89,7 +89,7 @@ func (a *app) openStage(lab *grader.Lab, m *build.Module) (*grader.Program, erro
 			records.Watch(&f.Trace.Records[i])
 		}
 		return map[string]any{
-			"footage": text(f), "decoded": text(report.Decode(&f.Trace)), "records": bytesOf(records.Kept()), "line": c.Line,
+			"footage": toJSON(f), "decoded": toJSON(report.Decode(&f.Trace)), "records": bytesToJS(records.Kept()), "line": c.Line,
 		}, nil
 	}
 	return program, nil
@@ -108,5 +108,5 @@ func (a *app) replay(args []js.Value) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return text(res.Failure), nil
+	return toJSON(res.Failure), nil
 }

@@ -57,11 +57,11 @@ func (s *Script) parseAction(line string) (action.Action, error) {
 	if err != nil {
 		return a, err
 	}
-	others := "all"
+	wildcard := "all"
 	if a.Verb == "partition" {
-		others = "rest"
+		wildcard = "rest"
 	}
-	grouped := slices.DeleteFunc(slices.Concat(a.Groups...), func(name string) bool { return name == others })
+	grouped := slices.DeleteFunc(slices.Concat(a.Groups...), func(name string) bool { return name == wildcard })
 	for _, name := range append(grouped, a.Nodes...) {
 		if !s.hasName(name) {
 			return a, fmt.Errorf("unknown name %q", name)

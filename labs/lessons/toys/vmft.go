@@ -16,73 +16,73 @@ const (
 	roleHalted  = "halted"
 )
 
-// twin is S1 or S2 of VM fault tolerance: the primary forwards each request to
+// vmftServer is S1 or S2 of VM fault tolerance: the primary forwards each request to
 // the backup before it answers; either, when it does not hear the other, asks
 // the decider who may go on alone.
-type twin struct {
-	set   *Settings
-	node  int
-	role  string
-	peer  int
-	heard sim.Time // the other twin
-	beat  sim.Time
-	ask   sim.Time
+type vmftServer struct {
+	settings    *Settings
+	node        int
+	role        string
+	peer        int
+	lastHeard   sim.Time // the other twin
+	heartbeatAt sim.Time
+	askAt       sim.Time
 	// forwarded are requests that the backup has not acknowledged: its number
 	// is the key, the client and its question the value.
-	forwarded map[string]forwarded
-	count     int
-	question  int
+	forwarded     map[string]forwardedRequest
+	lastForwarded int
+	requestNumber int
 }
 
-type forwarded struct {
+type forwardedRequest struct {
 	client int
 	serial string
-	since  sim.Time
+	sentAt sim.Time
 }
 
 const (
-	twinBeat    = 100 * sim.Millisecond
-	twinSilence = 500 * sim.Millisecond
-	twinAsks    = 300 * sim.Millisecond
+	vmftHeartbeatInterval = 100 * sim.Millisecond
+	vmftPeerTimeout       = 500 * sim.Millisecond
+	vmftAskInterval       = 300 * sim.Millisecond
 )
 
-func (s *twin) Close() {}
+func (s *vmftServer) Close() {}
 
-func (s *twin) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
+func (s *vmftServer) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
 	switch ev.Kind {
 	case sim.Boot:
 		if s.node > 2 {
 			return fx, sim.Never // only S1 and S2 are twins
 		}
 		s.peer = 3 - s.node
-		s.heard = now
-		s.beat = now
-		s.forwarded = map[string]forwarded{}
+		s.lastHeard = now
+		s.heartbeatAt = now
+		s.forwarded = map[string]forwardedRequest{}
 		s.role = rolePrimary
 		if s.node == 2 {
 			s.role = roleBackup
 		}
-		fx = s.show(fx)
+		fx = s.noteRole(fx)
 	case sim.Receive:
 		fx = s.receive(now, ev, fx)
 	}
-	return s.timers(now, fx)
+	return s.runTimers(now, fx)
 }
 
-func (s *twin) show(fx []sim.Effect) []sim.Effect {
+func (s *vmftServer) noteRole(fx []sim.Effect) []sim.Effect {
 	return append(fx, sim.Effect{Kind: sim.Note, Text: s.role})
 }
 
-func (s *twin) become(role string, fx []sim.Effect) []sim.Effect {
+func (s *vmftServer) become(role string, fx []sim.Effect) []sim.Effect {
 	s.role = role
 	clear(s.forwarded)
-	return s.show(fx)
+	return s.noteRole(fx)
 }
 
-func (s *twin) receive(now sim.Time, ev *sim.Event, fx []sim.Effect) []sim.Effect {
+func (s *vmftServer) receive(now sim.Time, ev *sim.Event, fx []sim.Effect) []sim.Effect {
 	serial, words, _ := strings.Cut(string(ev.Msg.Body), " ")
 	if ev.From == s.peer {
-		s.heard = now
+		s.lastHeard = now
 	}
 	switch ev.Msg.Method {
 	case methodRequest:
@@ -90,9 +90,9 @@ func (s *twin) receive(now sim.Time, ev *sim.Event, fx []sim.Effect) []sim.Effec
 		case roleAlone:
 			fx = append(fx, message(ev.From, methodReply, serial+" ok"))
 		case rolePrimary:
-			s.count++
-			number := strconv.Itoa(s.count)
-			s.forwarded[number] = forwarded{ev.From, serial, now}
+			s.lastForwarded++
+			number := strconv.Itoa(s.lastForwarded)
+			s.forwarded[number] = forwardedRequest{ev.From, serial, now}
 			fx = append(fx, message(s.peer, methodLog, number))
 		}
 	case methodLog:
@@ -117,31 +117,31 @@ func (s *twin) receive(now sim.Time, ev *sim.Event, fx []sim.Effect) []sim.Effec
 	return fx
 }
 
-// timers does what is due, and returns when the next thing is.
-func (s *twin) timers(now sim.Time, fx []sim.Effect) ([]sim.Effect, sim.Time) {
+// runTimers does what is due, and returns when the next thing is.
+func (s *vmftServer) runTimers(now sim.Time, fx []sim.Effect) ([]sim.Effect, sim.Time) {
 	if s.role == rolePrimary || s.role == roleBackup {
-		silent := s.heard + twinSilence
+		peerDeadline := s.lastHeard + vmftPeerTimeout
 		for _, f := range s.forwarded {
-			silent = min(silent, f.since+twinSilence)
+			peerDeadline = min(peerDeadline, f.sentAt+vmftPeerTimeout)
 		}
-		if now >= silent {
+		if now >= peerDeadline {
 			fx = s.become(roleAsking, fx)
-			s.ask = now
+			s.askAt = now
 		} else {
-			if now >= s.beat {
+			if now >= s.heartbeatAt {
 				fx = append(fx, message(s.peer, methodHeartbeat, "0"))
-				s.beat = now + twinBeat
+				s.heartbeatAt = now + vmftHeartbeatInterval
 			}
-			return fx, min(s.beat, silent)
+			return fx, min(s.heartbeatAt, peerDeadline)
 		}
 	}
 	if s.role != roleAsking {
 		return fx, sim.Never
 	}
-	if now >= s.ask {
-		s.question++
-		fx = append(fx, message(0, methodTestAndSet, strconv.Itoa(s.question)+" "+s.set.serverName(s.node)))
-		s.ask = now + twinAsks
+	if now >= s.askAt {
+		s.requestNumber++
+		fx = append(fx, message(0, methodTestAndSet, strconv.Itoa(s.requestNumber)+" "+s.settings.serverName(s.node)))
+		s.askAt = now + vmftAskInterval
 	}
-	return fx, s.ask
+	return fx, s.askAt
 }
