@@ -1,0 +1,30 @@
+//go:build js && wasm
+
+// Command grader is the grader of the website's coding pages. It is compiled to WebAssembly and runs in a web
+// worker, where it exposes package grader to JavaScript. It serves raftlab itself and is not meant for use by
+// other modules.
+//
+// # Calling convention
+//
+// At startup, the program calls the global JavaScript function raftlabReady with an object that contains its API.
+// site/src/grader/api.ts declares the types. Most structured arguments and results are JSON strings, and binary
+// data is a Uint8Array. No function throws: it returns a JSON object with the key "error" instead.
+//
+// # Grading a folder
+//
+// The website calls the API in this order:
+//
+//  1. library loads the type information of Go's standard library.
+//  2. check validates the learner's folder and type-checks it.
+//  3. plan returns the compiler and linker commands that build the folder. The go command can't do the build,
+//     because a browser has no processes. Another web worker runs the commands with wasm/toolchain/toolchain.mjs.
+//  4. open loads the compiled module and lists the runs. A run is one test with one seed.
+//  5. run executes one run. Up to six web workers open the same module and divide the runs among themselves.
+//     Between its runs, the first web worker calls cause for the failure that is on the screen.
+//  6. result combines the outcomes of all runs into the verdict.
+//  7. On a lab page, one more web worker calls review to find the causes of all failures. It works on a copy of
+//     the verdict, so it changes no result and delays no grading.
+//
+// A hunt searches random scenarios for a failure, and shrinks the scenario that fails. The website passes that
+// scenario to open, where it replaces the lab's tests. Showing and repeating the failure then needs no extra code.
+package main
